@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "node/engine/engine.h"
+#include "proto/timer.h"
 
 enum { LOOK_MS = 500, DAY_S = 86400 };
 
@@ -62,7 +63,7 @@ engine_look_at_config(struct engine *e, int64_t now_ms)
 {
     char error[CONFIG_ERROR_CHARS];
     struct config *c;
-    if (!engine_every(&e->config_looked_ms, now_ms, LOOK_MS)) {
+    if (!timer_every(&e->config_looked_ms, now_ms, LOOK_MS)) {
         return;
     }
     if (!config_changed(e->path, &e->config_seen)) {

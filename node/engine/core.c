@@ -35,17 +35,6 @@ engine_say(struct engine *e, const char *format, ...)
     }
 }
 
-bool
-engine_say_again(int64_t *said_ms)
-{
-    int64_t now_ms = net_time_ms();
-    if (*said_ms != 0 && now_ms - *said_ms < ENGINE_SAY_AGAIN_MS) {
-        return false;
-    }
-    *said_ms = now_ms;
-    return true;
-}
-
 void
 engine_json(struct call_sink *sink, const json_t *o)
 {
@@ -137,14 +126,6 @@ engine_written(void *ctx, enum status st)
 {
     (void)st;
     free(ctx);
-}
-
-bool
-engine_every(int64_t *last_ms, int64_t now_ms, int64_t every_ms)
-{
-    bool passed = now_ms - *last_ms >= every_ms;
-    *last_ms = passed ? now_ms : *last_ms;
-    return passed;
 }
 
 bool

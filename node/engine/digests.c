@@ -8,6 +8,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "proto/text.h"
+#include "proto/timer.h"
 
 enum {
     LOOK_MS = 1000,
@@ -167,8 +168,7 @@ on_tick(struct engine *e, int64_t now_ms)
     for (size_t i = 0; e->daemon && i < e->network_count; i++) {
         struct network *n = &e->networks[i];
         tidy(n, now_ms);
-        if (now_ms >= n->digest_ms + LOOK_MS) {
-            n->digest_ms = now_ms;
+        if (timer_every(&n->digest_ms, now_ms, LOOK_MS)) {
             publish(n);
         }
     }

@@ -10,6 +10,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "proto/json_read.h"
+#include "proto/timer.h"
 #include "store/kv.h"
 
 enum { LOOK_MS = 60000 };
@@ -115,7 +116,7 @@ adopt(struct network *n, struct view file)
 static void
 on_tick(struct engine *e, int64_t now_ms)
 {
-    if (!e->daemon || e->later_runs || !engine_every(&e->later_looked_ms, now_ms, LOOK_MS)) {
+    if (!e->daemon || e->later_runs || !timer_every(&e->later_looked_ms, now_ms, LOOK_MS)) {
         return;
     }
     for (size_t i = 0; i < e->network_count && !e->later_runs; i++) {

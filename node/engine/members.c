@@ -10,6 +10,7 @@
 #include "node/logs/cosigned.h"
 #include "proto/json_alloc.h"
 #include "proto/text.h"
+#include "proto/timer.h"
 #include "store/kv.h"
 
 enum {
@@ -214,13 +215,11 @@ dial_quiet(struct network *n)
 static void
 members_tick(struct engine *e, int64_t now_ms)
 {
-    if (!e->daemon || now_ms - e->heard_noted_ms < NOTE_HEARD_MS) {
+    bool first = e->heard_noted_ms == 0, dialled = e->quiet_dialled_ms != 0;
+    if (!e->daemon || !timer_every(&e->heard_noted_ms, now_ms, NOTE_HEARD_MS)) {
         return;
     }
-    bool first = e->heard_noted_ms == 0;
-    e->heard_noted_ms = now_ms;
-    bool dials = e->quiet_dialled_ms != 0 && now_ms - e->quiet_dialled_ms >= NOTE_HEARD_MS;
-    e->quiet_dialled_ms = dials || e->quiet_dialled_ms == 0 ? now_ms : e->quiet_dialled_ms;
+    bool dials = timer_every(&e->quiet_dialled_ms, now_ms, NOTE_HEARD_MS) && dialled;
     for (size_t i = 0; !first && i < e->network_count; i++) {
         if (dials) {
             dial_quiet(&e->networks[i]);

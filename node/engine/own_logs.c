@@ -11,6 +11,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "proto/text.h"
+#include "proto/timer.h"
 #include "proto/words.h"
 #include "store/kv.h"
 
@@ -340,7 +341,9 @@ engine_last_signed(struct engine *e)
     store_abort(txn);
     count = waits ? drop_pubs(heads, count) : count;
     enum status st = home_io_signed(e->path, heads, count, error);
-    if (st == STATUS_OK || (st == STATUS_NO_SPACE && !engine_say_again(&e->signed_said_ms))) {
+    if (st == STATUS_OK ||
+        (st == STATUS_NO_SPACE &&
+         !timer_every(&e->signed_said_ms, net_time_ms(), ENGINE_SAY_AGAIN_MS))) {
         return;
     }
     engine_say(e, "%s", error);
@@ -380,7 +383,7 @@ on_signed_head(struct network *n, const struct own_log *log)
 static void
 on_after(struct engine *e, int64_t now_ms)
 {
-    if (e->unclean && engine_every(&e->unclean_looked_ms, now_ms, UNCLEAN_LOOK_MS)) {
+    if (e->unclean && timer_every(&e->unclean_looked_ms, now_ms, UNCLEAN_LOOK_MS)) {
         if (heard_all(e)) {
             engine_last_signed(e);
         }

@@ -6,6 +6,7 @@
 #include "node/logs/receipted.h"
 #include "node/lookup/receipts.h"
 #include "proto/text.h"
+#include "proto/timer.h"
 #include "proto/words.h"
 
 _Static_assert((int)RECEIPT_HEAD_BYTES_MAX == (int)ENGINE_HEAD_BYTES_MAX, "one kind of heads");
@@ -224,7 +225,7 @@ after_signing(struct engine *e, int64_t now_ms)
     for (size_t i = 0; i < e->network_count; i++) {
         (void)pay_all(&e->networks[i]);
     }
-    if (engine_every(&e->due_saved_ms, now_ms, RECEIPT_SAVE_MS)) {
+    if (timer_every(&e->due_saved_ms, now_ms, RECEIPT_SAVE_MS)) {
         save_due(e, false);
     }
 }

@@ -5,6 +5,7 @@
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "proto/timer.h"
 #include "proto/words.h"
 
 enum {
@@ -133,12 +134,11 @@ on_no_room(struct engine *e, enum store_purpose purpose)
 static void
 on_after(struct engine *e, int64_t now_ms)
 {
-    if (now_ms - e->room_looked_ms >= (e->room >= ROOM_RESERVE ? LOOK_SOON_MS : LOOK_MS)) {
-        struct store_room s;
-        e->room_looked_ms = now_ms;
-        if (store_room(e->store, &s) == STATUS_OK) {
-            look(e, &s);
-        }
+    struct store_room s;
+    if (timer_every(&e->room_looked_ms, now_ms,
+                    e->room >= ROOM_RESERVE ? LOOK_SOON_MS : LOOK_MS) &&
+        store_room(e->store, &s) == STATUS_OK) {
+        look(e, &s);
     }
 }
 

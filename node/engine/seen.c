@@ -4,6 +4,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "node/logs/seen.h"
+#include "proto/timer.h"
 
 enum { SEEN_MS = 3600 * 1000 };
 
@@ -42,12 +43,11 @@ dates_heads(const struct network *n)
 static void
 on_tick(struct engine *e, int64_t now_ms)
 {
-    if (!e->daemon || (e->seen_noted_ms != 0 && now_ms - e->seen_noted_ms < SEEN_MS)) {
+    bool first = e->seen_noted_ms == 0;
+    if (!e->daemon || !timer_every(&e->seen_noted_ms, now_ms, SEEN_MS) || first) {
         return;
     }
-    bool first = e->seen_noted_ms == 0;
-    e->seen_noted_ms = now_ms;
-    for (size_t i = 0; !first && i < e->network_count; i++) {
+    for (size_t i = 0; i < e->network_count; i++) {
         struct network *n = &e->networks[i];
         struct seen_job *j = dates_heads(n) ? calloc(1, sizeof *j) : NULL;
         if (j != NULL) {

@@ -6,6 +6,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "proto/text.h"
+#include "proto/timer.h"
 #include "proto/words.h"
 #include "store/index.h"
 
@@ -98,7 +99,8 @@ mend(struct engine *e, enum status st)
     if (!store_poisoned(e->store)) {
         return;
     }
-    if (st != STATUS_NO_SPACE || engine_say_again(&e->mend_said_ms)) {
+    if (st != STATUS_NO_SPACE ||
+        timer_every(&e->mend_said_ms, net_time_ms(), ENGINE_SAY_AGAIN_MS)) {
         engine_say(e, "the store: %s while writing; opening it again", status_text(st));
     }
     enum status again = store_reopen(e->store);
@@ -376,7 +378,7 @@ static void
 look_at_check(struct engine *e, int64_t now_ms)
 {
     unsigned percent;
-    if (!engine_every(&e->checked_ms, now_ms, CHECK_LOOK_MS)) {
+    if (!timer_every(&e->checked_ms, now_ms, CHECK_LOOK_MS)) {
         return;
     }
     if (store_checked(e->store, &percent) == STATUS_CORRUPT) {
@@ -406,12 +408,10 @@ house_keeping(struct engine *e, int64_t now_ms)
         }
         e->idle_since_ms = now_ms;
     }
-    if (now_ms - e->readers_checked_ms >= ENGINE_READERS_MS) {
-        int dead;
-        e->readers_checked_ms = now_ms;
-        if (store_reader_check(e->store, &dead) == STATUS_OK && dead > 0) {
-            engine_say(e, "the store: %d readers that died were cleared", dead);
-        }
+    int dead;
+    if (timer_every(&e->readers_checked_ms, now_ms, ENGINE_READERS_MS) &&
+        store_reader_check(e->store, &dead) == STATUS_OK && dead > 0) {
+        engine_say(e, "the store: %d readers that died were cleared", dead);
     }
 }
 

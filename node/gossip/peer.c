@@ -245,7 +245,7 @@ request_answered(struct step *s)
     note_answer(s, p, e->now_ms - r->sent_ms);
     struct gdial *d = member_dial(g, p->institution);
     if (d != NULL && p->strikes == 0) {
-        d->failures = 0;
+        d->pause_ms = 0;
     }
     if (!e->last && (r->type == GREQ_FRONTIER || r->type == GREQ_BUCKETS)) {
         struct greq kept = *r; /* more frames of this answer follow */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "node/gossip/state.h"
+#include "proto/timer.h"
 
 bool
 bytes_set(struct bytes *b, struct view v)
@@ -117,12 +118,8 @@ peer_back_off(struct step *s, const char *institution, int64_t least_ms)
         return;
     }
     d->dialling = false;
-    if (d->failures < 16) {
-        d->failures++;
-    }
     d->next_address++;
-    int64_t wait = (int64_t)GOSSIP_BACKOFF_MS_MIN << (d->failures < 9 ? d->failures : 9);
-    wait = wait > GOSSIP_BACKOFF_MS_MAX ? GOSSIP_BACKOFF_MS_MAX : wait;
+    int64_t wait = timer_pause(&d->pause_ms, 2 * GOSSIP_BACKOFF_MS_MIN, GOSSIP_BACKOFF_MS_MAX);
     wait = wait / 2 +
            /* random: half to one and a half times the value */
            (int64_t)(step_random(s) % (uint64_t)wait);

@@ -12,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "proto/timer.h"
 #include "proto/words.h"
 
 enum {
@@ -409,10 +410,9 @@ static void
 sweep(struct mllp_server *s)
 {
     int64_t now = now_ms();
-    if (now - s->swept_ms < SWEEP_MS) {
+    if (!timer_every(&s->swept_ms, now, SWEEP_MS)) {
         return;
     }
-    s->swept_ms = now;
     for (struct connection *c = s->connections; c != NULL; c = c->next) {
         if (c->fd >= 0 && now - c->moved_ms > OPEN_MS_MAX &&
             (c->reader.open || c->out_count > 0)) {

@@ -1,4 +1,5 @@
 #include "node/net/loop_op_io.h"
+#include "proto/timer.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -279,7 +280,7 @@ struct loop_listener {
     void *owner;
     struct acceptor acceptors[ACCEPTS_AT_ONCE];
     size_t busy;      /* pending acceptors */
-    int64_t pause_ms; /* length of the next pause */
+    int64_t pause_ms; /* length of the last pause */
     int64_t retry_ms; /* when to accept again; INT64_MAX while accepting */
     bool closed;
     struct reaper_task close_task;
@@ -354,7 +355,7 @@ acceptor_done(void *owner)
     if (k->closed && stream != NULL) {
         loop_drop(k->loop, stream);
     } else if (!k->closed && stream != NULL) {
-        k->pause_ms = ACCEPT_PAUSE_MS_MIN;
+        k->pause_ms = 0;
         if (k->retry_ms == INT64_MAX) {
             acceptor_start(a); /* first, because the work below may take long */
         }
@@ -362,9 +363,8 @@ acceptor_done(void *owner)
     } else if (!k->closed && k->retry_ms == INT64_MAX) {
         /* Do not accept again at once: without file descriptors that would be a busy loop
          * (N15). */
-        k->retry_ms = loop_now_ms() + k->pause_ms;
-        k->pause_ms =
-            k->pause_ms * 2 < ACCEPT_PAUSE_MS_MAX ? k->pause_ms * 2 : ACCEPT_PAUSE_MS_MAX;
+        k->retry_ms =
+            loop_now_ms() + timer_pause(&k->pause_ms, ACCEPT_PAUSE_MS_MIN, ACCEPT_PAUSE_MS_MAX);
         k->events->failed(k->owner, loop_status(rc));
     }
     k->busy--;
@@ -400,11 +400,8 @@ loop_listen(struct loop *l, const char *url, const struct loop_listener_events *
     if (k == NULL) {
         return STATUS_NO_MEMORY;
     }
-    *k = (struct loop_listener){.loop = l,
-                                .events = events,
-                                .owner = owner,
-                                .pause_ms = ACCEPT_PAUSE_MS_MIN,
-                                .next = loop_listeners(l)};
+    *k = (struct loop_listener){
+        .loop = l, .events = events, .owner = owner, .next = loop_listeners(l)};
     int rc = 0;
     for (size_t i = 0; i < ACCEPTS_AT_ONCE && rc == 0; i++) {
         k->acceptors[i].listener = k;

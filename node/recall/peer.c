@@ -6,6 +6,7 @@
 #include "node/recall/state.h"
 #include "proto/frame.h"
 #include "proto/list.h"
+#include "proto/timer.h"
 
 struct peer *
 recall_peer_find(struct recall_context *s, const char *institution)
@@ -25,9 +26,7 @@ recall_peer_find(struct recall_context *s, const char *institution)
         return NULL;
     }
     struct peer *p = &r->peers[r->peer_count++];
-    *p = (struct peer){.backoff_ms = RECALL_BACKOFF_MS,
-                       .budget = (int64_t)RECALL_BUDGET * 1000,
-                       .budget_ms = s->e->now_ms};
+    *p = (struct peer){.budget = (int64_t)RECALL_BUDGET * 1000, .budget_ms = s->e->now_ms};
     memcpy(p->institution, institution, strlen(institution) + 1);
     return p;
 }
@@ -49,7 +48,7 @@ recall_peer_work(struct recall_context *s, struct peer *p)
 {
     if (!p->work) {
         p->work = true;
-        p->backoff_ms = RECALL_BACKOFF_MS;
+        p->backoff_ms = 0;
         p->due_ms = s->e->now_ms;
     }
 }
@@ -72,12 +71,10 @@ recall_peer_budget(struct recall_context *s, struct peer *p, int64_t rows)
 void
 recall_complain(struct recall_context *s, struct peer *p, const char *what)
 {
-    if (p->said_ms != 0 && s->e->now_ms - p->said_ms < RECALL_SAY_MS) {
-        return;
-    }
-    struct recall_action *a = recall_act(s, RECALL_SAY);
+    struct recall_action *a = timer_every(&p->said_ms, s->e->now_ms, RECALL_SAY_MS)
+                                  ? recall_act(s, RECALL_SAY)
+                                  : NULL;
     if (a != NULL) {
-        p->said_ms = s->e->now_ms + 1;
         snprintf(a->text, sizeof a->text, "%s: %s", p->institution, what);
     }
 }
@@ -85,7 +82,7 @@ recall_complain(struct recall_context *s, struct peer *p, const char *what)
 void
 recall_peer_answered(struct recall_context *s, struct peer *p)
 {
-    p->backoff_ms = RECALL_BACKOFF_MS;
+    p->backoff_ms = 0;
     p->waiting -= p->waiting > 0;
     if (p->waiting == 0) {
         p->due_ms = s->e->now_ms;
@@ -232,10 +229,8 @@ try_peer(struct recall_context *s, struct peer *p, unsigned *dials)
         p->due_ms = s->e->now_ms + RECALL_BACKOFF_MS;
         return;
     }
-    p->due_ms = s->e->now_ms + p->backoff_ms;
-    p->backoff_ms *= 2;
-    p->backoff_ms =
-        p->backoff_ms > RECALL_BACKOFF_MS_MAX ? RECALL_BACKOFF_MS_MAX : p->backoff_ms;
+    p->due_ms =
+        s->e->now_ms + timer_pause(&p->backoff_ms, RECALL_BACKOFF_MS, RECALL_BACKOFF_MS_MAX);
 }
 
 void

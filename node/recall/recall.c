@@ -124,7 +124,7 @@ peer_changed(struct recall_context *s, bool up)
     }
     if (up) {
         p->session = s->e->session;
-        p->backoff_ms = RECALL_BACKOFF_MS;
+        p->backoff_ms = 0;
         p->due_ms = s->e->now_ms;
     } else if (p->session == s->e->session) {
         p->session = 0;

@@ -16,7 +16,7 @@ struct peer {
     bool early;          /* a notice must wait until our log is signed */
     int64_t due_ms;      /* time of the next try */
     int64_t tried_ms;    /* time of the last try; 0: never */
-    int64_t backoff_ms;  /* pause after the next try */
+    int64_t backoff_ms;  /* the pause after the last try */
     unsigned waiting;    /* messages of this round without an answer */
     unsigned writes;     /* writes under way because of its messages */
     int64_t budget;      /* new rows that it may still cause, in thousandths */

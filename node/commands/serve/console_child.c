@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "node/home/file_io.h"
+#include "proto/timer.h"
 #include "proto/words.h"
 
 enum { PAUSE_MS = 1000, PAUSE_MS_MAX = 60 * 1000, END_MS = 5000, LOOK_MS = 20 };
@@ -66,11 +67,8 @@ console_child_keep(struct console_child *c, int64_t now_ms, int *code)
         *code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
         c->pid = 0;
         /* It waits longer each time, unless it had run for a while. */
-        c->pause_ms = now_ms - c->began_ms > PAUSE_MS_MAX ? PAUSE_MS
-                      : c->pause_ms == 0                  ? PAUSE_MS
-                      : c->pause_ms * 2 < PAUSE_MS_MAX    ? c->pause_ms * 2
-                                                          : PAUSE_MS_MAX;
-        c->next_ms = now_ms + c->pause_ms;
+        c->pause_ms = now_ms - c->began_ms > PAUSE_MS_MAX ? 0 : c->pause_ms;
+        c->next_ms = now_ms + timer_pause(&c->pause_ms, PAUSE_MS, PAUSE_MS_MAX);
     }
     if (c->pid == 0 && now_ms >= c->next_ms) {
         pid_t parent = getpid();

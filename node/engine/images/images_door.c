@@ -17,6 +17,7 @@
 #include "node/publish/publisher.h"
 #include "proto/json_read.h"
 #include "proto/pbcheck.h"
+#include "proto/timer.h"
 #include "store/log.h"
 
 enum {
@@ -674,7 +675,7 @@ on_tick(struct engine *e, int64_t now_ms)
     struct images_doors *d = e->images_doors;
     int64_t now = net_time_ms();
     struct images_job *next;
-    if (engine_every(&e->parcels_looked_ms, now_ms, PARCELS_LOOK_MS)) {
+    if (timer_every(&e->parcels_looked_ms, now_ms, PARCELS_LOOK_MS)) {
         e->parcels_here = engine_parcels_are_here(e);
     }
     for (struct images_job *job = d == NULL ? NULL : d->jobs; job != NULL; job = next) {

@@ -15,6 +15,7 @@
 #include "node/net/net.h"
 #include "node/publish/older.h"
 #include "proto/text.h"
+#include "proto/timer.h"
 #include "store/kv.h"
 #include "store/log.h"
 
@@ -134,7 +135,7 @@ say_progress(struct upgrade_progress *p, uint64_t entries)
 {
     int64_t now_ms = net_time_ms();
     p->done += entries;
-    if (p->total > 0 && engine_every(&p->said_ms, now_ms, SAY_MS)) {
+    if (p->total > 0 && timer_every(&p->said_ms, now_ms, SAY_MS)) {
         engine_say(p->e, "converting the store: %" PRIu64 " %% of %" PRIu64 " entries",
                    p->done * 100 / p->total, p->total);
     }
