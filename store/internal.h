@@ -288,7 +288,9 @@ struct store_log;
 MUST_USE enum status log_set_indexed(struct store_txn *t, const struct store_log *log,
                                      uint64_t indexed_to);
 
-/* ---- store.c ---- */
+/* ---- txn.c ---- */
+
+pid_t store_process(void); /* getpid, without a call of the kernel */
 
 /* The smallest snapshot id among the open read transactions, or UINT64_MAX. */
 uint64_t store_oldest_reader(struct store *s);
