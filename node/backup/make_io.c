@@ -477,10 +477,7 @@ end_added(const struct making *m)
     (void)snprintf(name, sizeof name, "%u", m->number);
     enum status st = backup_path(m->to, name, path, m->error);
     st = st == STATUS_OK ? backup_sync_folder(m->folder, m->error) : st;
-    if (st == STATUS_OK && rename(m->folder, path) != 0) {
-        st = backup_trouble(m->error, "make", path);
-    }
-    return st == STATUS_OK ? backup_sync_folder(m->to, m->error) : st;
+    return st == STATUS_OK ? file_rename(m->folder, path, m->error) : st;
 }
 
 /* ---- all of it ------------------------------------------------------------------------------

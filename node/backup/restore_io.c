@@ -120,10 +120,7 @@ put_config(const char *from, const char *home, const struct backup_file *f,
     enum status st = backup_path(home, "config.yaml.new", path, error);
     st = st == STATUS_OK ? backup_path(home, "config.yaml", to, error) : st;
     st = st == STATUS_OK ? put_file(from, home, f, "config.yaml.new", master, error) : st;
-    if (st == STATUS_OK && rename(path, to) != 0) {
-        st = backup_trouble(error, "write", to);
-    }
-    return st;
+    return st == STATUS_OK ? file_rename(path, to, error) : st;
 }
 
 /* Whether the logs of the store are those of the list. */

@@ -51,11 +51,8 @@ spool_pipe(int pipe, const char *folder, int *fd, char error[FILE_ERROR_CHARS])
         if (n < 0) {
             return file_trouble(errno, _("read"), _("the input"), error);
         }
-        for (ssize_t at = 0, put; at < n; at += put) {
-            put = write(*fd, block + at, (size_t)(n - at));
-            if (put < 0) {
-                return file_trouble(errno, _("write a file in"), folder, error);
-            }
+        if (!file_put(*fd, (struct view){block, (size_t)n})) {
+            return file_trouble(errno, _("write a file in"), folder, error);
         }
     }
     return STATUS_OK;

@@ -14,9 +14,8 @@
 #define BUNDLE_DRAFT ".tmp"
 
 struct bundle_output {
-    int fd;
-    char path[FILE_PATH_CHARS_MAX]; /* "-": standard output */
-    char draft[FILE_PATH_CHARS_MAX];
+    struct file_draft file;
+    bool piped; /* to standard output, whose path is "-" */
     crypto_hash_sha256_state hash;
     uint64_t bytes;
     char *error; /* the caller's, of FILE_ERROR_CHARS */

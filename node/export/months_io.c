@@ -22,6 +22,7 @@ struct month_file {
     uint64_t used;                    /* when a row came last; 0: not open */
     char name[ORIGIN_CHARS_MAX + 64]; /* below the folder */
     gzFile file;                      /* being written; NULL: this month is not wanted */
+    struct file_draft draft;          /* what `file` writes to */
     struct export_rows rows;          /* being compared */
     bool told;                        /* the file cannot be compared */
 };
@@ -54,6 +55,7 @@ months_close(struct months *m)
     for (size_t i = 0; m != NULL && i < OPEN_MAX; i++) {
         if (m->open[i].file != NULL) {
             (void)gzclose(m->open[i].file);
+            file_draft_drop(&m->open[i].draft);
         }
         export_rows_close(&m->open[i].rows);
     }
@@ -81,30 +83,24 @@ months_rows(const struct months *m)
 /* ---- writing --------------------------------------------------------------------------------
  */
 
-static bool
-write_path(const struct months *m, const struct month_file *f, const char *end,
-           char out[FILE_PATH_CHARS_MAX])
-{
-    return (size_t)snprintf(out, FILE_PATH_CHARS_MAX, "%s/%s%s", m->o.folder, f->name, end) <
-           FILE_PATH_CHARS_MAX;
-}
-
 static enum status
 begin_writing(struct months *m, struct month_file *f, char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
-    if (!write_path(m, f, ".draft", path)) {
+    if ((size_t)snprintf(path, sizeof path, "%s/%s", m->o.folder, f->name) >= sizeof path) {
         return file_trouble(ENAMETOOLONG, _("cannot write"), m->o.folder, error);
     }
-    int fd = file_make_folders(path)
-                 ? open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)
-                 : -1;
-    f->file = fd < 0 ? NULL : gzdopen(fd, "wb3");
-    if (f->file == NULL) {
-        enum status st = file_trouble(errno, _("cannot write"), path, error);
-        if (fd >= 0) {
-            (void)close(fd);
-        }
+    enum status st = file_make_folders(path)
+                         ? file_draft_begin(&f->draft, path, ".draft", 0600, error)
+                         : file_trouble(errno, _("cannot write"), path, error);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    int fd = dup(f->draft.fd); /* zlib closes what it writes to */
+    if ((f->file = fd < 0 ? NULL : gzdopen(fd, "wb3")) == NULL) {
+        st = file_trouble(errno, _("cannot write"), path, error);
+        (void)close(fd);
+        file_draft_drop(&f->draft);
         return st;
     }
     (void)gzbuffer(f->file, BUFFER_BYTES);
@@ -136,20 +132,17 @@ is_same_file(const char *left, const char *right)
 
 /* A file that is the same as before is left alone, so that its date says what is new. */
 static enum status
-end_writing(const struct months *m, struct month_file *f, char error[FILE_ERROR_CHARS])
+end_writing(struct month_file *f, char error[FILE_ERROR_CHARS])
 {
-    char draft[FILE_PATH_CHARS_MAX], path[FILE_PATH_CHARS_MAX];
     errno = 0;
-    int ended = gzclose(f->file);
+    enum status st =
+        gzclose(f->file) != Z_OK
+            ? file_trouble(errno == 0 ? EIO : errno, _("cannot write"), f->draft.path, error)
+        : is_same_file(f->draft.name, f->draft.path) ? STATUS_OK
+                                                     : file_draft_keep(&f->draft, true, error);
     f->file = NULL;
-    (void)write_path(m, f, "", path);
-    if (!write_path(m, f, ".draft", draft) || ended != Z_OK) {
-        return file_trouble(errno == 0 ? EIO : errno, _("cannot write"), path, error);
-    }
-    if (is_same_file(draft, path) ? unlink(draft) != 0 : rename(draft, path) != 0) {
-        return file_trouble(errno, _("cannot write"), path, error);
-    }
-    return STATUS_OK;
+    file_draft_drop(&f->draft);
+    return st;
 }
 
 /* ---- comparing ---- */
@@ -249,7 +242,7 @@ end_comparing(const struct months *m, struct month_file *f)
 static enum status
 end_file(struct months *m, struct month_file *f, char error[FILE_ERROR_CHARS])
 {
-    enum status st = f->file != NULL ? end_writing(m, f, error) : STATUS_OK;
+    enum status st = f->file != NULL ? end_writing(f, error) : STATUS_OK;
     if (f->used > 0 && m->o.with != NULL) {
         end_comparing(m, f);
     }

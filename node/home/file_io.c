@@ -271,22 +271,20 @@ file_read_passphrase(const char *path, uint8_t **out, size_t *count,
 
 /* ---- writing ------------------------------------------------------------------ */
 
-/* The functions below return 0 or an errno. */
-
-static int
-write_all(int fd, struct view bytes)
+bool
+file_put(int fd, struct view bytes)
 {
     while (bytes.count > 0) {
         ssize_t n = write(fd, bytes.bytes, bytes.count);
         if (n < 0 && errno != EINTR) {
-            return errno;
+            return false;
         }
-        bytes.bytes += n > 0 ? n : 0;
-        bytes.count -= n > 0 ? (size_t)n : 0;
+        bytes = view_from(bytes, n > 0 ? (size_t)n : 0);
     }
-    return fsync(fd) == 0 ? 0 : errno;
+    return true;
 }
 
+/* This function and the next return 0 or an errno. */
 static int
 sync_folder(const char *path)
 {
@@ -300,24 +298,6 @@ sync_folder(const char *path)
     }
     int code = fsync(fd) == 0 || errno == EINVAL ? 0 : errno; /* EINVAL: it cannot be synced */
     (void)close(fd);
-    return code;
-}
-
-/* Write the whole file under the name `draft`, and sync it. */
-static int
-write_draft(const char *draft, struct view bytes, unsigned mode)
-{
-    int fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, (mode_t)mode);
-    if (fd < 0) {
-        return errno;
-    }
-    int code = write_all(fd, bytes);
-    if (close(fd) != 0 && code == 0) {
-        code = errno;
-    }
-    if (code != 0) {
-        (void)unlink(draft);
-    }
     return code;
 }
 
@@ -351,52 +331,105 @@ sleep_until(int64_t at_ms)
     }
 }
 
-static enum status
-write_named(const char *path, const char *draft, struct view bytes, unsigned mode, bool replace,
-            int64_t at_ms, char *error)
+enum status
+file_draft_begin(struct file_draft *d, const char *path, const char *ending, unsigned mode,
+                 char error[FILE_ERROR_CHARS])
+{
+    const int flags = O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC;
+    d->fd = -1;
+    d->at_ms = 0;
+    if ((size_t)snprintf(d->name, sizeof d->name, "%s%s", path, ending) >= sizeof d->name) {
+        return file_trouble(ENAMETOOLONG, _("cannot write"), path, error);
+    }
+    memcpy(d->path, path, strlen(path) + 1);
+    d->fd = open(d->name, flags, (mode_t)mode);
+    if (d->fd < 0 && errno == EEXIST) {
+        if (unlink(d->name) != 0) {
+            return file_trouble(errno, _("cannot write"), d->name, error);
+        }
+        d->fd = open(d->name, flags, (mode_t)mode);
+    }
+    return d->fd >= 0 ? STATUS_OK : file_trouble(errno, _("cannot write"), path, error);
+}
+
+enum status
+file_draft_write(struct file_draft *d, struct view bytes, char error[FILE_ERROR_CHARS])
+{
+    return file_put(d->fd, bytes) ? STATUS_OK
+                                  : file_trouble(errno, _("cannot write"), d->path, error);
+}
+
+enum status
+file_draft_keep(struct file_draft *d, bool replace, char error[FILE_ERROR_CHARS])
 {
     struct stat there;
-    if (replace && lstat(path, &there) == 0 && !S_ISREG(there.st_mode)) {
+    if (replace && lstat(d->path, &there) == 0 && !S_ISREG(there.st_mode)) {
+        file_draft_drop(d);
         return refuse(STATUS_REFUSED, error, _("cannot write %.300s: it is not a regular file"),
-                      path);
+                      d->path);
     }
-    int code = write_draft(draft, bytes, mode);
+    int code = fsync(d->fd) == 0 ? 0 : errno;
+    if (close(d->fd) != 0 && code == 0) {
+        code = errno;
+    }
+    d->fd = -1;
     if (code == 0) {
-        sleep_until(at_ms);
-        code = !replace ? name_new(draft, path) : rename(draft, path) == 0 ? 0 : errno;
-        if (code != 0) {
-            (void)unlink(draft);
-        }
+        sleep_until(d->at_ms);
+        code = !replace                        ? name_new(d->name, d->path)
+               : rename(d->name, d->path) == 0 ? 0
+                                               : errno;
     }
-    code = code == 0 ? sync_folder(path) : code;
-    return code == 0 ? STATUS_OK : file_trouble(code, _("cannot write"), path, error);
+    if (code != 0) {
+        (void)unlink(d->name);
+    }
+    code = code == 0 ? sync_folder(d->path) : code;
+    return code == 0 ? STATUS_OK : file_trouble(code, _("cannot write"), d->path, error);
+}
+
+void
+file_draft_drop(struct file_draft *d)
+{
+    if (d->fd >= 0) {
+        (void)close(d->fd);
+        (void)unlink(d->name);
+        d->fd = -1;
+    }
+}
+
+static enum status
+write_whole(const char *path, const char *ending, struct view bytes, unsigned mode,
+            bool replace, int64_t at_ms, char *error)
+{
+    struct file_draft d;
+    enum status st = file_draft_begin(&d, path, ending, mode, error);
+    d.at_ms = at_ms;
+    st = st == STATUS_OK ? file_draft_write(&d, bytes, error) : st;
+    st = st == STATUS_OK ? file_draft_keep(&d, replace, error) : st;
+    file_draft_drop(&d);
+    return st;
 }
 
 enum status
 file_write(const char *path, struct view bytes, unsigned mode, bool replace,
            char error[FILE_ERROR_CHARS])
 {
-    /* The pid is in the name because another process may write the same file. */
-    char draft[FILE_PATH_CHARS_MAX];
-    int n = snprintf(draft, sizeof draft, "%s.%ld.new", path, (long)getpid());
-    return n < 0 || (size_t)n >= sizeof draft
-               ? file_trouble(ENAMETOOLONG, _("cannot write"), path, error)
-               : write_named(path, draft, bytes, mode, replace, 0, error);
+    char ending[32]; /* another process may write the same file */
+    snprintf(ending, sizeof ending, ".%ld.new", (long)getpid());
+    return write_whole(path, ending, bytes, mode, replace, 0, error);
 }
 
 enum status
 file_write_own(const char *path, struct view bytes, unsigned mode, int64_t at_ms,
                char error[FILE_ERROR_CHARS])
 {
-    char draft[FILE_PATH_CHARS_MAX];
-    int n = snprintf(draft, sizeof draft, "%s.new", path);
-    if (n < 0 || (size_t)n >= sizeof draft) {
-        return file_trouble(ENAMETOOLONG, _("cannot write"), path, error);
-    }
-    if (unlink(draft) != 0 && errno != ENOENT) {
-        return file_trouble(errno, _("cannot write"), draft, error);
-    }
-    return write_named(path, draft, bytes, mode, true, at_ms, error);
+    return write_whole(path, ".new", bytes, mode, true, at_ms, error);
+}
+
+enum status
+file_rename(const char *draft, const char *path, char error[FILE_ERROR_CHARS])
+{
+    int code = rename(draft, path) == 0 ? sync_folder(path) : errno;
+    return code == 0 ? STATUS_OK : file_trouble(code, _("cannot write"), path, error);
 }
 
 enum status

@@ -57,17 +57,40 @@ MUST_USE enum status file_read_passphrase(const char *path, uint8_t **out, size_
 
 /* ---- writing ------------------------------------------------------------------ */
 
-/* Write a file so that all of it exists or nothing, also after a crash: the bytes are
- * written under another name and synced, the file is renamed, and its folder is synced.
- * `mode` is 0600 or 0644.  With `replace` a regular file is replaced; without it, an
- * existing file is left alone.
+/* All of a file exists or nothing, also after a crash: it is written as a draft under another
+ * name and synced, then it is renamed, and its folder is synced. */
+struct file_draft {
+    int fd; /* open for reading and writing; -1: the draft has ended */
+    char path[FILE_PATH_CHARS_MAX], name[FILE_PATH_CHARS_MAX];
+    int64_t at_ms; /* see file_write_own */
+};
+
+/* Begin a draft of `path`, whose name is `path` and `ending`.  One that a crash left there is
+ * removed.  `mode` is 0600 or 0644.
  *
- * STATUS_OK
- * STATUS_EXISTS
- * STATUS_REFUSED  the existing file is not a regular file.
+ * STATUS_OK         the caller keeps or drops it.
  * STATUS_NOT_FOUND  there is no such folder.
  * STATUS_TOO_BIG    the path is too long.
  * STATUS_NO_SPACE, STATUS_IO */
+MUST_USE enum status file_draft_begin(struct file_draft *d, const char *path,
+                                      const char *ending, unsigned mode,
+                                      char error[FILE_ERROR_CHARS]);
+MUST_USE enum status file_draft_write(struct file_draft *d, struct view bytes,
+                                      char error[FILE_ERROR_CHARS]);
+
+/* Give the file its name.  With `replace` a regular file is replaced; without it, an existing
+ * file is left alone.  The draft ends, whatever the status.
+ *
+ * STATUS_EXISTS
+ * STATUS_REFUSED  the existing file is not a regular file.
+ * STATUS_NO_SPACE, STATUS_IO */
+MUST_USE enum status file_draft_keep(struct file_draft *d, bool replace,
+                                     char error[FILE_ERROR_CHARS]);
+
+/* Remove the draft, unless it has ended. */
+void file_draft_drop(struct file_draft *d);
+
+/* Begin, write and keep a draft. */
 MUST_USE enum status file_write(const char *path, struct view bytes, unsigned mode,
                                 bool replace, char error[FILE_ERROR_CHARS]);
 
@@ -97,6 +120,13 @@ bool file_changed(const char *path, struct file_seen *seen);
 /* Open what is empty to readers and takes whatever is written: /dev/null, or a file in memory
  * where a bare root has no devices.  -1: see errno. */
 int file_open_nothing(void);
+
+/* Write all bytes.  False: see errno. */
+MUST_USE bool file_put(int fd, struct view bytes);
+
+/* Rename a draft that is synced, a folder for example, and sync the folder that holds it. */
+MUST_USE enum status file_rename(const char *draft, const char *path,
+                                 char error[FILE_ERROR_CHARS]);
 
 /* Sync the folder that holds `path`, so that a new name in it survives a power failure. */
 MUST_USE enum status file_sync_folder(const char *path, char error[FILE_ERROR_CHARS]);

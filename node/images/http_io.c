@@ -270,20 +270,6 @@ struct part {
     bool alone;
 };
 
-static bool
-write_all(int fd, const char *bytes, size_t count)
-{
-    while (count > 0) {
-        ssize_t n = write(fd, bytes, count);
-        if (n <= 0) {
-            return false;
-        }
-        bytes += n;
-        count -= (size_t)n;
-    }
-    return true;
-}
-
 static size_t
 take_part(char *data, size_t size, size_t n, void *ctx)
 {
@@ -301,7 +287,7 @@ take_part(char *data, size_t size, size_t n, void *ctx)
     }
     p->count += all - at;
     return (p->begun || at == all) && p->count <= p->most &&
-                   write_all(p->fd, data + at, all - at)
+                   file_put(p->fd, (struct view){(const uint8_t *)data + at, all - at})
                ? all
                : 0;
 }

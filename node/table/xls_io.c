@@ -8,6 +8,7 @@
 
 #include <freexl.h>
 
+#include "node/home/file_io.h"
 #include "node/table/book_io.h"
 #include "node/table/ole.h"
 #include "proto/bigend.h"
@@ -355,12 +356,9 @@ xls_open(struct view file, struct book *out, const char **why)
     int fd = memfd_create("workbook", 0);
     const void *handle = NULL;
     unsigned sheets = 0;
-    for (size_t at = 0; fd >= 0 && at < file.count;) {
-        ssize_t n = write(fd, file.bytes + at, file.count - at);
-        if (n <= 0) {
-            return STATUS_IO;
-        }
-        at += (size_t)n;
+    if (fd >= 0 && !file_put(fd, file)) {
+        (void)close(fd);
+        return STATUS_IO;
     }
     snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
     int code = fd < 0 ? FREEXL_FILE_NOT_FOUND : freexl_open(path, &handle);

@@ -188,6 +188,32 @@ test_what_is_no_regular_file_is_refused(void **state)
 }
 
 static void
+test_a_draft_has_its_name_only_when_it_is_kept(void **state)
+{
+    struct file_draft d;
+    struct stat s;
+    (void)state;
+    /* What a crash left, or a link that somebody laid, is not written into. */
+    assert_int_equal(symlink(in_folder("other"), in_folder("long.tmp")), 0);
+    for (int keep = 0; keep < 2; keep++) {
+        happened[0] = '\0';
+        assert_int_equal(file_draft_begin(&d, in_folder("long"), ".tmp", 0600, error),
+                         STATUS_OK);
+        assert_int_equal(file_draft_write(&d, text_view("abc"), error), STATUS_OK);
+        assert_int_equal(file_draft_write(&d, text_view("de"), error), STATUS_OK);
+        assert_int_equal(lstat(in_folder("long"), &s), -1);
+        assert_true(!keep || file_draft_keep(&d, true, error) == STATUS_OK);
+        file_draft_drop(&d);
+        assert_string_equal(happened, keep ? "file folder " : "");
+        assert_int_equal(lstat(in_folder("long.tmp"), &s), -1);
+        assert_int_equal(lstat(in_folder("long"), &s), keep ? 0 : -1);
+    }
+    assert_int_equal(s.st_size, 5);
+    assert_int_equal(lstat(in_folder("other"), &s), -1);
+    assert_int_equal(unlink(in_folder("long")), 0);
+}
+
+static void
 test_a_passphrase_is_one_line_that_others_cannot_read(void **state)
 {
     uint8_t *bytes;
@@ -216,6 +242,7 @@ main(void)
         cmocka_unit_test(test_what_is_there_is_left_alone_also_without_hard_links),
         cmocka_unit_test(test_files_are_replaced_whole_and_read_within_limits),
         cmocka_unit_test(test_what_is_no_regular_file_is_refused),
+        cmocka_unit_test(test_a_draft_has_its_name_only_when_it_is_kept),
         cmocka_unit_test(test_a_passphrase_is_one_line_that_others_cannot_read),
     };
     return cmocka_run_group_tests(tests, setup, teardown);

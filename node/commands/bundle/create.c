@@ -306,7 +306,7 @@ static enum status
 write_and_tell(void *ctx, struct view bytes)
 {
     struct told_output *t = ctx;
-    bundle_progress(t->cli, t->out.path, t->out.bytes, &t->shown_s);
+    bundle_progress(t->cli, t->out.file.path, t->out.bytes, &t->shown_s);
     return bundle_output_write(&t->out, bytes);
 }
 

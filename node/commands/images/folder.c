@@ -10,6 +10,7 @@
 
 #include "node/commands/caller.h"
 #include "node/commands/reasons.h"
+#include "node/home/file_io.h"
 #include "node/home/home_io.h"
 #include "node/images/dcmtk_io.h"
 #include "proto/words.h"
@@ -19,9 +20,11 @@ enum { TRIES = 40, AGAIN_MS = 250 };
 /* What a call answers: an image in parts, or the list of series. */
 struct part {
     struct cli *cli;
-    FILE *file;
+    struct file_draft file;
     json_t *data;
-    bool full; /* the disk took not all */
+    bool empty;
+    enum status written;
+    char error[FILE_ERROR_CHARS];
 };
 
 static void
@@ -44,32 +47,30 @@ take_blob(void *ctx, const char *name, struct view bytes)
 {
     struct part *p = ctx;
     (void)name;
-    p->full = p->full || fwrite(bytes.bytes, 1, bytes.count, p->file) != bytes.count;
+    p->empty = p->empty && bytes.count == 0;
+    p->written =
+        p->written == STATUS_OK ? file_draft_write(&p->file, bytes, p->error) : p->written;
 }
 
 /* Fetch one image to `path`.  Exit code 1: too many are under way. */
 static int
 fetch(struct cli *cli, struct caller *caller, json_t *args, const char *path, bool *empty)
 {
-    struct part p = {.cli = cli, .file = fopen(path, "wbe")};
-    const struct call_sink sink = {
+    struct part p = {.cli = cli, .empty = true};
+    struct call_sink sink = {
         .ctx = &p, .data = take_data, .note = take_note, .blob = take_blob};
-    struct call_sink now = sink;
     const struct call call = {.command = "images", .args = args};
-    if (p.file == NULL) {
-        return cli_error(cli, CLI_TROUBLE, "write %s: %s", path, strerror(errno));
+    p.written = file_draft_begin(&p.file, path, ".new", 0644, p.error);
+    int code = p.written == STATUS_OK ? caller_run(caller, &call, &sink) : CLI_YES;
+    if (code == CLI_YES && p.written == STATUS_OK && !p.empty) {
+        p.written = file_draft_keep(&p.file, true, p.error);
     }
-    int code = caller_run(caller, &call, &now);
-    *empty = ftell(p.file) <= 0;
-    bool closed = fclose(p.file) == 0;
+    file_draft_drop(&p.file);
     json_decref(p.data);
-    if (code == CLI_YES && (p.full || !closed)) {
-        code = cli_error(cli, CLI_TROUBLE, "write %s: %s", path, strerror(errno));
-    }
-    if (code != CLI_YES || *empty) {
-        (void)unlink(path);
-    }
-    return code;
+    *empty = p.empty;
+    return code == CLI_YES && p.written != STATUS_OK
+               ? cli_error(cli, CLI_TROUBLE, "%s", p.error)
+               : code;
 }
 
 static void

@@ -84,7 +84,7 @@ no_room(const struct engine *e, uint64_t needed, uint64_t there, char *error, si
 static enum status
 make_copy(struct engine *e, uint64_t more, char *error, size_t error_bytes)
 {
-    char draft[HOME_IO_PATH_CHARS], copy[HOME_IO_PATH_CHARS], why[HOME_IO_ERROR_CHARS];
+    char draft[HOME_IO_PATH_CHARS], copy[HOME_IO_PATH_CHARS];
     struct store_room room;
     enum status st = home_io_path(e->path, DRAFT, draft);
     st = st == STATUS_OK ? home_io_path(e->path, UPGRADE_COPY, copy) : st;
@@ -110,8 +110,7 @@ make_copy(struct engine *e, uint64_t more, char *error, size_t error_bytes)
     }
     if (st == STATUS_OK) {
         drop_copy(copy);
-        st = rename(draft, copy) == 0 ? file_sync_folder(copy, why)
-                                      : file_trouble(errno, _("rename"), draft, error);
+        st = file_rename(draft, copy, error);
     }
     if (st != STATUS_OK) {
         drop_copy(draft);
