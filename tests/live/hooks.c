@@ -154,6 +154,33 @@ test_texts_of_others_are_no_markdown_and_summaries_are_short(void **state)
 }
 
 static void
+test_an_answer_with_gaps_is_never_without_a_card(void **state)
+{
+    static const char *const cases[][2] = {
+        {"\"unseen\":[{\"name\":\"三院\",\"why\":\"unmapped\"}]", "- 三院"},
+        {"\"unseen\":[{\"why\":\"not_heard\"},{},{},{},{},{\"name\":\"六院\",\"why\":"
+         "\"unmapped\"}]",
+         "- 六院"},
+        {"\"as_of\":[{\"origin\":\"n/h7/pub\",\"behind\":true}]", "- h7"},
+        {"\"warnings\":[\"the clock\"]", "- the clock"},
+        {"\"unseen\":[],\"warnings\":[],\"as_of\":[{\"origin\":\"n/h7/pub\"}]", NULL}};
+    static char text[600];
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        snprintf(text, sizeof text,
+                 "{\"items\":[{\"item\":\"LAB.K\",\"ordered\":0}],\"results\":[],%s}",
+                 cases[i][0]);
+        answer_text = text;
+        struct live_answer a = call("order-sign", "钾", woman);
+        json_t *o = json_loads(a.body, 0, NULL);
+        assert_int_equal(json_array_size(json_object_get(o, "cards")), cases[i][1] != NULL);
+        assert_true(cases[i][1] == NULL || strstr(a.body, cases[i][1]) != NULL);
+        json_decref(o);
+        free(a.body);
+    }
+}
+
+static void
 test_what_speaks_against_a_result_stands_in_place_of_its_verdict(void **state)
 {
     (void)state;
@@ -253,6 +280,8 @@ main(void)
                                         begin, end),
         cmocka_unit_test_setup_teardown(
             test_what_speaks_against_a_result_stands_in_place_of_its_verdict, begin, end),
+        cmocka_unit_test_setup_teardown(test_an_answer_with_gaps_is_never_without_a_card, begin,
+                                        end),
         cmocka_unit_test_setup_teardown(test_feedback_reaches_each_decision_of_the_card, begin,
                                         end),
         cmocka_unit_test_setup_teardown(test_only_the_hospitals_system_may_call, begin, end)};

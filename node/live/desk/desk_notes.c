@@ -135,14 +135,7 @@ put_unasked(const struct desk *d)
         }
         begin_note(d, "quiet", "");
         put_call(d, json_text(one, "name"), json_text(one, "telephone"));
-        page_put(d->p, "%s",
-                 strcmp(json_text(one, "why"), "unmapped") == 0
-                     ? _(" has reports of this patient that cannot be searched by examination: "
-                         "ask there.")
-                 : strcmp(json_text(one, "why"), "not_heard") == 0
-                     ? _(" was not heard for long, so what it published lately is not known: "
-                         "ask there.")
-                     : _(" has not sent anything yet, so what it holds is not known."));
+        page_put(d->p, "%s", desk_unseen_words(one));
         end_note(d, false);
     }
     if (unheard > NAMED) {

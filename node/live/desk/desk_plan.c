@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "proto/json_read.h"
+#include "proto/words.h"
 
 /* ---- one result ------------------------------------------------------------------------ */
 
@@ -326,4 +327,17 @@ desk_plan_has(const struct desk_plan *p, const json_t *item, enum desk_state sta
         found = found || (p->lines[i].item == item && p->lines[i].state == state);
     }
     return found;
+}
+
+const char *
+desk_unseen_words(const json_t *unseen)
+{
+    const char *why = json_text(unseen, "why");
+    return strcmp(why, "unmapped") == 0
+               ? _(" has reports of this patient that cannot be searched by examination: "
+                   "ask there.")
+           : strcmp(why, "not_heard") == 0
+               ? _(" was not heard for long, so what it published lately is not known: "
+                   "ask there.")
+               : _(" has not sent anything yet, so what it holds is not known.");
 }

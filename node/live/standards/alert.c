@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/live/desk/desk_plan.h"
 #include "node/lookup/alerts.h"
 #include "node/lookup/members.h"
 #include "node/recall/told.h"
@@ -41,4 +42,41 @@ alerts_add(const json_t *r, json_t *texts)
             add(texts, _("Not a final result: "), _(status));
         }
     }
+}
+
+void
+alerts_add_gaps(const json_t *answer, json_t *texts)
+{
+    enum { NAMED = 3 }; /* of those that were not heard: in a province they may be a thousand */
+    const json_t *unseen = json_object_get(answer, "unseen");
+    const json_t *as_of = json_object_get(answer, "as_of");
+    size_t unheard = 0;
+    for (size_t i = 0; i < json_array_size(unseen); i++) {
+        const json_t *one = json_array_get(unseen, i);
+        if (strcmp(json_text(one, "why"), "unmapped") == 0 || unheard++ < NAMED) {
+            json_array_append_new(
+                texts, json_sprintf("%s%s", json_text(one, "name"), desk_unseen_words(one)));
+        }
+    }
+    if (unheard > NAMED) {
+        json_array_append_new(
+            texts,
+            json_sprintf(
+                _("Of %zu more hospitals it is not known what they hold, or have published "
+                  "lately."),
+                unheard - NAMED));
+    }
+    for (size_t i = 0, behind = 0; i < json_array_size(as_of) && behind < NAMED; i++) {
+        const json_t *log = json_array_get(as_of, i);
+        const char *code = strchr(json_text(log, "origin"), '/'); /* NETWORK/HOSPITAL/pub */
+        if (json_flag(log, "behind") && code != NULL) {
+            behind++;
+            json_array_append_new(
+                texts,
+                json_sprintf("%.*s%s", (int)strcspn(code + 1, "/"), code + 1,
+                             _(" has newer results that did not arrive here yet. Look up "
+                               "again, or ask there.")));
+        }
+    }
+    (void)json_array_extend(texts, json_object_get(answer, "warnings"));
 }

@@ -9,4 +9,8 @@
  * present language; nothing if there is none. */
 void alerts_add(const json_t *result, json_t *texts);
 
+/* Likewise each reason why a whole answer may lack results, but for silent hospitals; then its
+ * warnings. */
+void alerts_add_gaps(const json_t *answer, json_t *texts);
+
 #endif

@@ -159,16 +159,19 @@ cards_trouble(const struct cards *c, const char *why)
                                       &detail, "warning"));
 }
 
-/* Name each hospital that did not answer in time.  NULL: all did. */
+/* Name each hospital that did not answer in time, and what else may be missing: without a card
+ * a doctor takes it that nobody has a result.  NULL: the answer is whole. */
 static json_t *
-silent_card(const struct cards *c)
+gaps_card(const struct cards *c)
 {
     const json_t *names = json_object_get(c->answer, "silent_names");
-    const json_t *warnings = json_object_get(c->answer, "warnings");
+    json_t *gaps = json_array();
     struct page detail = {0};
     char line[4 * CARD_SUMMARY_CHARS_MAX + 4], summary[8 * CARD_SUMMARY_CHARS_MAX] = "";
     size_t used = 0;
-    if (json_array_size(names) == 0) {
+    alerts_add_gaps(c->answer, gaps);
+    if (json_array_size(names) + json_array_size(gaps) == 0) {
+        json_decref(gaps);
         return NULL;
     }
     for (size_t i = 0; i < json_array_size(names); i++) {
@@ -182,12 +185,18 @@ silent_card(const struct cards *c)
         put(&detail, one == NULL ? "" : one);
         page_put(&detail, "\n");
     }
-    page_put(&detail, "\n%s\n",
-             _("They may hold results. Open the page and look up again, or ask there."));
-    for (size_t i = 0; i < json_array_size(warnings); i++) {
+    if (json_array_size(names) > 0) {
+        page_put(&detail, "\n%s\n\n",
+                 _("They may hold results. Open the page and look up again, or ask there."));
+    }
+    for (size_t i = 0; i < json_array_size(gaps); i++) {
+        page_put(&detail, "- ");
+        put(&detail, json_string_value(json_array_get(gaps, i)));
         page_put(&detail, "\n");
-        put(&detail, json_string_value(json_array_get(warnings, i)));
-        page_put(&detail, "\n");
+    }
+    json_decref(gaps);
+    if (json_array_size(names) == 0) {
+        return make_card(c, _("This look-up may be incomplete"), &detail, "info");
     }
     char text[sizeof summary + 100];
     snprintf(text, sizeof text, _("No answer in time: %s"), summary);
@@ -415,6 +424,6 @@ cards_make(const struct cards *c)
         json_decref(f.take);
         json_decref(f.ask);
     }
-    add(cards, silent_card(c));
+    add(cards, gaps_card(c));
     return json_alloc_checked(cards, failures);
 }

@@ -258,12 +258,12 @@ add_result(const struct fhir_found *f, const json_t *r, json_t *reports)
 
 /* ---- the Bundle ---- */
 
-/* Add what a person has to know: who was silent, and all warnings. */
+/* Add what a person has to know: who was silent, and what else may be missing. */
 static void
 add_issues(const json_t *answer, json_t *issues)
 {
     const json_t *silent = json_object_get(answer, "silent_names");
-    const json_t *warnings = json_object_get(answer, "warnings");
+    json_t *gaps = json_array();
     char text[1200], shown[1000];
     for (size_t i = 0; i < json_array_size(silent); i++) {
         const char *name = json_string_value(json_array_get(silent, i));
@@ -271,11 +271,13 @@ add_issues(const json_t *answer, json_t *issues)
         snprintf(text, sizeof text, _("No answer in time: %s"), shown);
         json_array_append_new(issues, fhir_issue("warning", "timeout", NULL, text));
     }
-    for (size_t i = 0; i < json_array_size(warnings); i++) {
-        const char *one = json_string_value(json_array_get(warnings, i));
+    alerts_add_gaps(answer, gaps);
+    for (size_t i = 0; i < json_array_size(gaps); i++) {
+        const char *one = json_string_value(json_array_get(gaps, i));
         (void)text_show(text_view(one == NULL ? "" : one), shown, sizeof shown);
         json_array_append_new(issues, fhir_issue("warning", "informational", NULL, shown));
     }
+    json_decref(gaps);
 }
 
 char *
