@@ -74,7 +74,8 @@ struct tail {
     uint64_t seen_id; /* in a read-only store: the snapshot that the tail was filled from */
 };
 
-struct grid; /* tiles.h */
+struct grid;  /* tiles.h */
+struct known; /* known.c */
 
 /* What is done with the pages while the store is in use (beside.c). */
 struct beside {
@@ -117,6 +118,7 @@ struct store {
     struct beside beside;
     bool whole; /* no I/O error since the pages were checked, or since a clean end */
     struct tail tail;
+    struct known *known;
     struct grid *grids; /* scratch memory of the writer: one grid for each tile level */
 };
 
@@ -213,6 +215,13 @@ MUST_USE enum status row_put_next(struct store_txn *t, enum store_db db, struct 
 MUST_USE enum status row_next(struct store_txn *t, enum store_db db, struct view after,
                               size_t prefix, struct view *key, struct view *out);
 uint32_t crc32_of(struct view v);
+
+/* ---- known.c ---- */
+
+struct known *known_new(void); /* free it; NULL: no memory */
+/* Did this very row pass its check lately?  Note one that did. */
+bool known_has(const struct known *k, enum store_db db, struct view key, struct view stored);
+void known_add(struct known *k, enum store_db db, struct view key, struct view stored);
 
 /* ---- room.c ---- */
 

@@ -183,7 +183,12 @@ row_get(struct store_txn *t, enum store_db db, struct view key, struct view *out
     struct view stored;
     enum status st = raw_get(t, db, key, &stored);
 
-    return st == STATUS_OK ? row_open(db, key, stored, out) : st;
+    if (st == STATUS_OK && known_has(t->s->known, db, key, stored)) {
+        *out = view_from(stored, STORE_ROW_CHECK_BYTES);
+    } else if (st == STATUS_OK && (st = row_open(db, key, stored, out)) == STATUS_OK) {
+        known_add(t->s->known, db, key, stored);
+    }
+    return st;
 }
 
 static void

@@ -425,7 +425,8 @@ store_open(const char *path, const struct store_options *options, struct store *
     if (s->options.map_bytes > s->options.map_bytes_max) {
         s->options.map_bytes = s->options.map_bytes_max;
     }
-    if ((s->path = strdup(path)) == NULL || (s->grids = grids_new()) == NULL) {
+    if ((s->path = strdup(path)) == NULL || (s->grids = grids_new()) == NULL ||
+        (s->known = known_new()) == NULL) {
         st = STATUS_NO_MEMORY;
     } else if ((st = tail_init(&s->tail)) == STATUS_OK && (st = sync_init(s)) == STATUS_OK &&
                (st = space_check_fs(path)) == STATUS_OK &&
@@ -473,6 +474,7 @@ store_close(struct store *s)
     }
     tail_free(&s->tail);
     free(s->grids);
+    free(s->known);
     free(s->path);
     free(s);
 }

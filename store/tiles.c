@@ -93,7 +93,8 @@ tiles_view_checked(struct store_txn *t, uint32_t log, unsigned level, uint64_t i
 
     tile_key(key, log, level, index);
     if ((st = raw_get(t, DB_TILES, view_of(key, sizeof key), &stored)) != STATUS_OK ||
-        (st = view_of_row(stored, out)) != STATUS_OK) {
+        (st = view_of_row(stored, out)) != STATUS_OK ||
+        known_has(t->s->known, DB_TILES, view_of(key, sizeof key), stored)) {
         return st;
     }
     tile_check(key, stored.bytes + TILE_CHECK_BYTES,
@@ -125,6 +126,9 @@ grid_write(struct store_txn *t, uint32_t log, unsigned level, uint64_t index,
     p = v.mv_data;
     put_be16(p + TILE_CHECK_BYTES, (uint16_t)g->width);
     tile_check(key, p + TILE_CHECK_BYTES, view_of(p + TILE_HEAD_BYTES, nodes_bytes), p);
+    if (g->width < TILE_HASHES) { /* the next append reads it */
+        known_add(t->s->known, DB_TILES, view_of(key, sizeof key), view_of_val(v));
+    }
     return STATUS_OK;
 }
 

@@ -492,6 +492,53 @@ test_a_read_only_store_follows_its_owner(void **state)
     dir_remove(&dir);
 }
 
+/* Change the first byte of these bytes, wherever the file has them. */
+static void
+rot(const char *folder, const struct hash *bytes)
+{
+    static uint8_t all[1 << 20];
+    char path[64];
+
+    (void)snprintf(path, sizeof path, "%s/data.mdb", folder);
+    FILE *f = fopen(path, "r+b");
+    size_t count = fread(all, 1, sizeof all, f), found = 0;
+    for (size_t i = 0; i + sizeof *bytes <= count; i++) {
+        if (memcmp(all + i, bytes, sizeof *bytes) == 0) {
+            assert_int_equal(fseek(f, (long)i, SEEK_SET), 0);
+            found += fputc(all[i] ^ 1, f) != EOF;
+        }
+    }
+    assert_int_equal(fclose(f), 0);
+    assert_true(found > 0);
+}
+
+static void
+test_a_row_that_rots_after_it_was_checked_is_refused(void **state)
+{
+    struct test_dir dir = dir_make();
+    struct store *s = open_store(dir.path);
+    struct store_txn *t = begin_write(s);
+    struct store_log log;
+    struct hash root, leaf;
+    uint32_t id;
+
+    (void)state;
+    OK(store_log_create(t, text("n/h1/pub"), 0, 0, &id));
+    OK(store_commit(t));
+    OK(append_entries(s, id, 0, 3, &root));
+    t = begin_read(s);
+    OK(store_leaf_get(t, id, 1, &leaf));
+    rot(dir.path, &leaf);
+    assert_int_equal(store_leaf_get(t, id, 1, &leaf), STATUS_CORRUPT);
+    assert_int_equal(append_entries(s, id, 3, 1, NULL), STATUS_CORRUPT);
+    OK(store_log_get(t, id, &log));
+    rot(dir.path, &root);
+    assert_int_equal(store_log_get(t, id, &log), STATUS_CORRUPT);
+    store_abort(t);
+    store_close(s);
+    dir_remove(&dir);
+}
+
 int
 main(void)
 {
@@ -504,6 +551,7 @@ main(void)
         cmocka_unit_test(test_records_must_hash_to_what_the_entry_says),
         cmocka_unit_test(test_appends_over_the_limits_are_refused),
         cmocka_unit_test(test_a_log_that_is_cleared_leaves_nothing_but_what_was_cosigned),
+        cmocka_unit_test(test_a_row_that_rots_after_it_was_checked_is_refused),
         cmocka_unit_test(test_a_read_only_store_follows_its_owner),
     };
     return cmocka_run_group_tests_name("store_log", tests, NULL, NULL);

@@ -16,7 +16,7 @@
 /* ---- room ---- */
 
 static int
-read_after_growth(const char *path)
+read_after_growth(const char *path, int up, int down)
 {
     struct store_options options = {.read_only = true, .map_bytes = 1 << 20};
     struct store_txn *t;
@@ -25,8 +25,8 @@ read_after_growth(const char *path)
     struct store_log log;
     uint8_t bytes[TEST_ENTRY_BYTES];
 
-    if (store_open(path, &options, &s) != STATUS_OK || write(3, "", 1) != 1 ||
-        read(4, bytes, 1) != 1 || store_begin_read(s, &t) != STATUS_OK ||
+    if (store_open(path, &options, &s) != STATUS_OK || write(up, "", 1) != 1 ||
+        read(down, bytes, 1) != 1 || store_begin_read(s, &t) != STATUS_OK ||
         store_log_get(t, 1, &log) != STATUS_OK ||
         store_entry_get(t, 1, log.size - 1, &entry) != STATUS_OK) {
         return 1;
@@ -63,11 +63,7 @@ test_the_map_grows_and_a_reader_in_another_process_follows(void **state)
     pid_t child = fork();
     assert_true(child >= 0);
     if (child == 0) {
-        (void)dup2(up[1], 13); /* out of the way of each other first */
-        (void)dup2(down[0], 14);
-        (void)dup2(13, 3);
-        (void)dup2(14, 4);
-        _exit(read_after_growth(dir.path));
+        _exit(read_after_growth(dir.path, up[1], down[0]));
     }
     assert_int_equal(read(up[0], &byte, 1), 1);
 

@@ -1,0 +1,71 @@
+/* Rows that are read again and again: a log's size, its cosigned head, the last tile of its
+ * tree. What is equal to bytes that passed their check passes it too, and comparing takes a
+ * fiftieth of the time of hashing.  Only public rows are kept, so nothing erased stays here. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "store/internal.h"
+
+enum { ROWS = 32, ROW_BYTES_MAX = 16 * 1024 };
+
+struct known {
+    pthread_t thread; /* which opened the store; others do without, so nothing is locked */
+    size_t next;      /* the place that is taken next */
+    struct {
+        enum store_db db;
+        uint32_t key_count, count; /* 0: the place is empty */
+        uint8_t key[ORIGIN_CHARS_MAX];
+    } rows[ROWS];
+    uint8_t stored[ROWS][ROW_BYTES_MAX];
+};
+
+struct known *
+known_new(void)
+{
+    struct known *k = calloc(1, sizeof *k);
+    if (k != NULL) {
+        k->thread = pthread_self();
+    }
+    return k;
+}
+
+static bool
+may_keep(const struct known *k, enum store_db db, struct view key, struct view stored)
+{
+    return (db == DB_ORIGINS || db == DB_LOGS || db == DB_NOTES || db == DB_TILES) &&
+           key.count > 0 && key.count <= sizeof k->rows[0].key &&
+           stored.count <= ROW_BYTES_MAX && pthread_equal(k->thread, pthread_self());
+}
+
+/* ROWS: it has none. */
+static size_t
+place_of(const struct known *k, enum store_db db, struct view key)
+{
+    size_t i = 0;
+    while (i < ROWS && (k->rows[i].db != db || k->rows[i].key_count != key.count ||
+                        memcmp(k->rows[i].key, key.bytes, key.count) != 0)) {
+        i++;
+    }
+    return i;
+}
+
+bool
+known_has(const struct known *k, enum store_db db, struct view key, struct view stored)
+{
+    size_t i = may_keep(k, db, key, stored) ? place_of(k, db, key) : ROWS;
+    return i < ROWS && view_equal(stored, view_of(k->stored[i], k->rows[i].count));
+}
+
+void
+known_add(struct known *k, enum store_db db, struct view key, struct view stored)
+{
+    if (may_keep(k, db, key, stored)) {
+        size_t i = place_of(k, db, key);
+        i = i < ROWS ? i : k->next++ % ROWS;
+        k->rows[i].db = db;
+        k->rows[i].key_count = (uint32_t)key.count;
+        k->rows[i].count = (uint32_t)stored.count;
+        memcpy(k->rows[i].key, key.bytes, key.count);
+        memcpy(k->stored[i], stored.bytes, stored.count);
+    }
+}
