@@ -16,22 +16,38 @@ struct writer {
 };
 
 static void
+grow(struct writer *w, size_t count)
+{
+    size_t room = 2 * (w->room + count);
+    char *more = w->text == NULL ? NULL : w->take(room);
+    if (more != NULL) {
+        memcpy(more, w->text, w->count);
+    }
+    free(w->text);
+    w->text = more;
+    w->room = more == NULL ? w->count : room;
+}
+
+static inline void
 put(struct writer *w, const void *bytes, size_t count)
 {
-    if (w->text != NULL && count >= w->room - w->count) {
-        size_t room = 2 * (w->room + count);
-        char *more = w->take(room);
-        if (more != NULL) {
-            memcpy(more, w->text, w->count);
-        }
-        free(w->text);
-        w->text = more;
-        w->room = room;
+    if (count >= w->room - w->count) {
+        grow(w, count);
     }
     if (w->text != NULL) {
         memcpy(w->text + w->count, bytes, count);
         w->count += count;
     }
+}
+
+/* Bytes that are written as they are, a bit for each: printable ASCII but " and \, what goes on
+ * with a character, and what begins one from U+3000 to U+9FFF, as Chinese does. */
+static bool
+is_plain(uint8_t byte)
+{
+    static const uint64_t plain[4] = {0xFFFFFFFB00000000u, 0x7FFFFFFFEFFFFFFFu, UINT64_MAX,
+                                      0x000003F800000000u};
+    return (plain[byte / 64] >> byte % 64 & 1) != 0;
 }
 
 static void
@@ -56,11 +72,14 @@ put_string(struct writer *w, const char *text, size_t count)
     size_t written = 0, size;
     put(w, "\"", 1);
     for (size_t at = 0; at < count; at += size) {
+        while (at < count && is_plain(v.bytes[at])) {
+            at++;
+        }
+        if (at == count) {
+            break;
+        }
         uint32_t point = v.bytes[at];
         size = 1;
-        if (point >= ' ' && point < 0x7F && point != '"' && point != '\\') {
-            continue;
-        }
         if (point >= 0x80) {
             size = text_next(v, at, &point);
             if (size == 0 || text_is_printable(point)) { /* jansson holds nothing but UTF-8 */
@@ -79,25 +98,31 @@ put_string(struct writer *w, const char *text, size_t count)
 static void
 put_number(struct writer *w, const json_t *value)
 {
-    char text[64];
-    size_t count = json_is_integer(value)
-                       ? (size_t)snprintf(text, sizeof text, "%" JSON_INTEGER_FORMAT,
-                                          json_integer_value(value))
-                       : json_dumpb(value, text, sizeof text, JSON_ENCODE_ANY);
-    put(w, text, count);
+    char text[64], *at = text + sizeof text;
+    if (!json_is_integer(value) || json_integer_value(value) < 0) {
+        put(w, text, json_dumpb(value, text, sizeof text, JSON_ENCODE_ANY));
+        return;
+    }
+    json_int_t n = json_integer_value(value);
+    do {
+        *--at = (char)('0' + n % 10);
+    } while ((n /= 10) > 0);
+    put(w, at, (size_t)(text + sizeof text - at));
 }
 
 static void
 put_value(struct writer *w, json_t *value)
 {
-    const char *before = "";
+    bool first = true;
     switch (json_typeof(value)) {
     case JSON_OBJECT:
         put(w, "{", 1);
         for (void *i = json_object_iter(value); i != NULL;
-             i = json_object_iter_next(value, i), before = ",") {
+             i = json_object_iter_next(value, i), first = false) {
             const char *name = json_object_iter_key(i);
-            put(w, before, strlen(before));
+            if (!first) {
+                put(w, ",", 1);
+            }
             put_string(w, name, strlen(name));
             put(w, ":", 1);
             put_value(w, json_object_iter_value(i));
@@ -106,8 +131,10 @@ put_value(struct writer *w, json_t *value)
         break;
     case JSON_ARRAY:
         put(w, "[", 1);
-        for (size_t i = 0; i < json_array_size(value); i++, before = ",") {
-            put(w, before, strlen(before));
+        for (size_t i = 0; i < json_array_size(value); i++, first = false) {
+            if (!first) {
+                put(w, ",", 1);
+            }
             put_value(w, json_array_get(value, i));
         }
         put(w, "]", 1);

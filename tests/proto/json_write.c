@@ -11,6 +11,7 @@
 #include <cmocka.h>
 
 #include "proto/json_write.h"
+#include "proto/text.h"
 
 static void
 expect(json_t *value, const char *text)
@@ -41,6 +42,27 @@ test_what_cannot_be_printed_is_escaped(void **state)
     expect(json_string("a\x7f\xc2\x9b\xe2\x80\xae\xf4\x8f\xbf\xbfz"),
            "\"a\\u007f\\u009b\\u202e\\udbff\\udfffz\"");
     expect(json_pack("{s:i}", "\xe2\x80\xae", 1), "{\"\\u202e\":1}");
+}
+
+static void
+test_each_character_is_escaped_just_if_it_cannot_be_printed(void **state)
+{
+    (void)state;
+    for (uint32_t p = 1; p <= 0x10FFFF; p += p == 0xD7FF ? 0x801 : p < 0x20000 ? 1 : 127) {
+        char text[32];
+        size_t count;
+        if (p < 0x10000) {
+            snprintf(text, sizeof text, "\"\\u%04x\"", p);
+        } else {
+            snprintf(text, sizeof text, "\"\\u%04x\\u%04x\"", 0xD800 + ((p - 0x10000) >> 10),
+                     0xDC00 + (p & 0x3FF));
+        }
+        json_t *value = json_loads(text, JSON_DECODE_ANY, NULL);
+        char *got = json_write(value, &count);
+        assert_int_equal(got[1] == '\\', !text_is_printable(p) || p == '"' || p == '\\');
+        free(got);
+        json_decref(value);
+    }
 }
 
 static uint32_t chance = 7;
@@ -107,6 +129,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_text_is_escaped_as_json_wants),
         cmocka_unit_test(test_what_cannot_be_printed_is_escaped),
+        cmocka_unit_test(test_each_character_is_escaped_just_if_it_cannot_be_printed),
         cmocka_unit_test(test_any_value_is_written_as_jansson_writes_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
