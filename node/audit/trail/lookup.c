@@ -25,7 +25,11 @@ struct trail_browsing {
     uint64_t all, counted; /* look-ups, and up to which one they were counted */
     uint64_t waiting;      /* of a finding, for a fact */
     int64_t waiting_ms;
-    uint32_t at[DAY_S]; /* by seconds of the day */
+    size_t first[WINDOWS], end; /* of each window in `at`; they only grow */
+    struct {
+        int64_t second;
+        uint64_t count;
+    } at[DAY_S]; /* a ring of the seconds that have look-ups */
 };
 
 static enum status
@@ -53,25 +57,25 @@ trail_end_browsing(const struct trail_reading *r)
     return st;
 }
 
-/* Let the windows end at this second. */
+/* Let the windows end at this second, and note one look-up in it. */
 static void
 move_windows(struct trail_browsing *b, int64_t second)
 {
-    if (second - b->second >= DAY_S || second < b->second - 60) { /* also: another clock */
-        memset(b->at, 0, sizeof b->at);
-        memset(b->in, 0, sizeof b->in);
-        b->second = second;
-    }
-    for (; b->second < second; b->second++) {
-        for (size_t i = 0; i < WINDOWS; i++) {
-            int64_t leaves = b->second + 1 - windows[i].seconds;
-            b->in[i] -= leaves < 0 ? 0 : b->at[leaves % DAY_S];
+    bool anew = second < b->second - 60; /* another clock */
+    b->second = anew || second > b->second ? second : b->second;
+    for (size_t i = 0; i < WINDOWS; i++) {
+        while (b->first[i] < b->end &&
+               (anew || b->at[b->first[i] % DAY_S].second <= b->second - windows[i].seconds)) {
+            b->in[i] -= b->at[b->first[i]++ % DAY_S].count;
         }
-        b->at[(b->second + 1) % DAY_S] = 0;
     }
+    if (b->first[0] == b->end || b->at[(b->end - 1) % DAY_S].second != b->second) {
+        b->at[b->end % DAY_S].second = b->second;
+        b->at[b->end++ % DAY_S].count = 0;
+    }
+    b->at[(b->end - 1) % DAY_S].count++;
 }
 
-/* Count a new look-up that names no encounter. */
 static enum status
 count_browsing(const struct trail_reading *r)
 {
@@ -88,7 +92,6 @@ count_browsing(const struct trail_reading *r)
         st = keep_waiting(r);
     }
     move_windows(b, r->at_ms / 1000);
-    b->at[b->second % DAY_S]++;
     b->all++;
     for (size_t i = 0; i < WINDOWS; i++) {
         uint64_t before = b->all - ++b->in[i];
