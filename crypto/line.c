@@ -108,7 +108,10 @@ line_is_clean(struct view t, bool lf_allowed)
     uint32_t point;
 
     while (at < t.count) {
-        if (!next_point(t, &at, &point) || (point < 0x20 && !(lf_allowed && point == '\n'))) {
+        if (t.bytes[at] >= 0x20 && t.bytes[at] < 0x80) {
+            at++;
+        } else if (!next_point(t, &at, &point) ||
+                   (point < 0x20 && !(lf_allowed && point == '\n'))) {
             return false;
         }
     }
