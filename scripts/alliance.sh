@@ -30,6 +30,7 @@
 #   HR_QUALITY    a quality.csv to use instead of the default (all hospitals passed all rounds)
 set -euo pipefail
 export PATH=/usr/bin:/bin:$PATH # a version manager's python3 takes ten times as long to start
+enable -f /usr/lib/bash/sleep sleep 2>/dev/null || true # who waits in a loop starts no program for it
 here=$(cd "$(dirname "$0")/.." && pwd)
 HUREN=${HUREN:-$here/build/huren}
 NETWORK=${HR_NETWORK:-yx-county.hb.cn}
@@ -240,21 +241,19 @@ up() {
 
 # Ready: everybody has all four documents and may sign.
 wait_ready() {
-    local dir=$1 h
-    shift
-    for _ in $(seq 600); do
-        local waiting=
+    local dir=$1 h status waiting=" ${*:2}"
+    local ready='"signing":\{"pub":\{"state":"open"[^}]*\},"exch":\{"state":"open".*"charter":\{("[a-z]+":\{[^}]*\},?){4}\}'
+    for _ in {1..1200}; do
+        set -- $waiting
+        waiting=
         for h in "$@"; do
-            "$HUREN" --home "$dir/$h" --json status 2>/dev/null | python3 -c '
-import json, sys
-s = json.load(sys.stdin)["networks"][0]
-ok = len(s["charter"]) == 4 and all(g["state"] == "open" for g in s["signing"].values())
-sys.exit(0 if ok else 1)' || waiting="$waiting $h"
+            status=$("$HUREN" --home "$dir/$h" --json status 2>/dev/null) || true
+            [[ $status =~ $ready ]] || waiting="$waiting $h"
         done
         [ -z "$waiting" ] && return 0
         sleep 0.1
     done
-    say "alliance.sh: not ready after a minute:$waiting"
+    say "alliance.sh: not ready after two minutes:$waiting"
     for h in $waiting; do say "--- $h"; tail -5 "$dir/$h/serve.log" >&2; done
     return 1
 }

@@ -7,7 +7,7 @@ build="gcc libc6-dev cmake ninja-build pkg-config python3 ccache git gettext pro
  libsodium-dev libssl-dev liblmdb-dev libnng-dev libyaml-dev libcyaml-dev libjansson-dev libcsv-dev libzstd-dev zlib1g-dev libcmocka-dev
  libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libjs-bootstrap5
  libqrencode-dev libpng-dev libjpeg-dev libzbar0 libexpat1-dev libfreexl-dev libxlsxwriter-dev"
-tests="systemd-container g++ clang lld libclang-rt-14-dev clang-format procps gdb libfaketime python3-hl7 python3-jsonschema python3-openpyxl python3-xlwt xlsx2csv openssl iproute2 curl chromium orthanc orthanc-dicomweb dcmtk libgdcm-tools libjpeg-turbo-progs"
+tests="bash-builtins systemd-container g++ clang lld libclang-rt-14-dev clang-format procps gdb libfaketime python3-hl7 python3-jsonschema python3-openpyxl python3-xlwt xlsx2csv openssl iproute2 curl chromium orthanc orthanc-dicomweb dcmtk libgdcm-tools libjpeg-turbo-progs"
 lint="clang-tidy shellcheck flake8 mypy"
 package="binutils rpm xz-utils libzbar0"
 arm64="gcc-aarch64-linux-gnu mmdebstrap"

@@ -4,6 +4,7 @@
 # the daemons that the scenario started, by their process ids, when it ends.
 set -euo pipefail
 export PATH=/usr/bin:/bin:$PATH # a version manager's python3 takes ten times as long to start
+enable -f /usr/lib/bash/sleep sleep 2>/dev/null || true # who waits in a loop starts no program for it
 export LC_ALL=C.UTF-8 # the scenarios read English text
 HUREN=$(realpath "${1:?usage: bash tests/e2e/x.sh BINARY}")
 export HUREN
@@ -140,8 +141,14 @@ wait_index() { # HOME h SIZE BY
     wait_status "$1" 90 "log['$2/pub']['size'] >= $3 and log['$2/pub']['cosigned_size'] >= $3 and log['$2/pub']['cosigned_by'] >= $4"
 }
 day() { TZ=Asia/Shanghai date -d "@$((HR_BEGUN + 86400 * ${1:-0}))" +%F; } # of the hospitals, N days from the scenario's begin: midnight may pass
-card() { python3 "$lib/messages.py" --card "$1"; }
-messages() { HR_BEGUN=$HR_BEGUN python3 "$lib/messages.py" "$@"; }
+card() { # N: as messages.py has it, which takes ten times as long to start
+    local digits i sum=0 weights=(7 9 10 5 8 4 2 1 6 3 7 9 10 5 8 4 2) checks=10X98765432
+    TZ=UTC printf -v digits '110105%(%Y%m%d)T%03d' $((($1 / 900 - 7305) * 86400)) $(($1 % 900 + 1))
+    [ "$1" != 0 ] || digits=11010519491231002
+    for i in {0..16}; do sum=$((sum + ${digits:i:1} * weights[i])); done
+    echo "$digits${checks:sum % 11:1}"
+}
+messages() { HR_BEGUN=$HR_BEGUN python3 -S "$lib/messages.py" "$@"; }
 up() { scripts/alliance.sh up "$A" "$@" 2>"$work/up.log" || { cat "$work/up.log"; exit 1; }; }
 # No home, no network, no environment of ours.
 alone() { env -i ${FAKETIME:+"FAKETIME=$FAKETIME" "LD_PRELOAD=$LD_PRELOAD"} HOME=/nonexistent PATH=/usr/bin:/bin HUREN_HOME=/nonexistent/home LC_ALL=C "$HUREN" "$@"; }

@@ -146,6 +146,7 @@ class Publish(Scenario):
 
 class Adopt(Scenario):
     """huren charter adopt of all four documents"""
+    counts = 3  # a run that was held up also does what is due after some time
 
     def prepare(self, home):
         fresh("h2", home)
