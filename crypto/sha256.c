@@ -51,14 +51,14 @@ sha256_3(struct view a, struct view b, struct view c, struct hash *out)
 /* A round of SHA-256 waits for the one before.  libcrypto has a function for TLS that meanwhile
  * works at other messages; it stands in none of its headers.  These are its arguments: word w
  * of lane l is word[w][l], and a lane ends after its own number of blocks. */
-enum { LANES = 4, LANES_ROOM = 8, BLOCKS_MAX = 16 /* of a message that is hashed so */ };
+enum { LANES = 8, BLOCKS_MAX = 16 /* of a message that is hashed so */ };
 
 struct lane {
     const uint8_t *bytes;
     int blocks;
 };
 
-void sha256_multi_block(uint32_t word[8][LANES_ROOM], const struct lane *lanes, int fours);
+void sha256_multi_block(uint32_t word[8][LANES], const struct lane *lanes, int fours);
 
 /* Messages of as many blocks, which wait for each other. */
 struct company {
@@ -86,7 +86,7 @@ hash_company(struct view prefix, const struct view *items, size_t blocks, struct
              struct hash *outs)
 {
     uint8_t padded[LANES][BLOCKS_MAX * SHA256_CBLOCK];
-    uint32_t word[8][LANES_ROOM];
+    uint32_t word[8][LANES];
     struct lane lanes[LANES];
     SHA256_CTX begin;
     SHA256_Init(&begin);
@@ -99,7 +99,7 @@ hash_company(struct view prefix, const struct view *items, size_t blocks, struct
             pad(prefix, items[c->at[l]], blocks, padded[l]);
         }
     }
-    sha256_multi_block(word, lanes, 1);
+    sha256_multi_block(word, lanes, c->count > 4 ? 2 : 1); /* AVX2 takes two fours at once */
     for (size_t l = 0; l < c->count; l++) {
         for (size_t w = 0; w < 8; w++) {
             put_be32(outs[c->at[l]].bytes + 4 * w, word[w][l]);
