@@ -9,8 +9,9 @@
 static bool
 is_same(const char a[LIVE_ID_CHARS], const char *b)
 {
+    _Static_assert(LIVE_ID_CHARS - 1 == crypto_verify_32_BYTES, "an id is compared at once");
     return a[0] != '\0' && strlen(b) == LIVE_ID_CHARS - 1 &&
-           sodium_memcmp(a, b, LIVE_ID_CHARS - 1) == 0;
+           crypto_verify_32((const uint8_t *)a, (const uint8_t *)b) == 0;
 }
 
 static void
@@ -49,6 +50,10 @@ launch_clear(struct live_launch *l)
 static void
 sweep(struct live_sessions *all, int64_t now_s)
 {
+    if (all->swept_s == now_s) {
+        return;
+    }
+    all->swept_s = now_s;
     for (size_t i = 0; i < LIVE_SESSIONS_MAX; i++) {
         struct live_session *s = &all->at[i];
         if (s->id[0] != '\0' &&

@@ -67,6 +67,7 @@ struct live_launch {
 struct live_sessions {
     struct live_session at[LIVE_SESSIONS_MAX];
     struct live_launch launches[LIVE_LAUNCHES_MAX];
+    int64_t swept_s; /* when those were ended whose time is over */
 };
 
 /* Begin a session; `chance` are 32 random bytes.  The session that was unused for longest makes
