@@ -182,7 +182,7 @@ charter_store_load_one(struct store_txn *txn, const char *network, enum charter_
 
 static enum status
 load(struct store_txn *txn, const char *network, int64_t until_s, const struct charter *before,
-     struct charter **out, char reason[CHARTER_REASON_CHARS])
+     bool rules_only, struct charter **out, char reason[CHARTER_REASON_CHARS])
 {
     struct document_list list = {.before = before};
     uint64_t lowest[CHARTER_KIND_COUNT];
@@ -191,8 +191,10 @@ load(struct store_txn *txn, const char *network, int64_t until_s, const struct c
     enum status st = add_roots(txn, network, &list, reason);
     for (unsigned k = CHARTER_ROOT + 1; st == STATUS_OK && k < CHARTER_KIND_COUNT; k++) {
         lowest[k] = UINT64_MAX;
-        st = add_newest_until(txn, network, (enum charter_kind)k, until_s, &lowest[k], &list,
-                              reason);
+        st = rules_only && k != CHARTER_POLICY
+                 ? STATUS_NOT_FOUND
+                 : add_newest_until(txn, network, (enum charter_kind)k, until_s, &lowest[k],
+                                    &list, reason);
         lowest[k] = st == STATUS_NOT_FOUND ? 0 : lowest[k];
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
@@ -228,21 +230,28 @@ enum status
 charter_store_load(struct store_txn *txn, const char *network, struct charter **out,
                    char reason[CHARTER_REASON_CHARS])
 {
-    return load(txn, network, INT64_MAX, NULL, out, reason);
+    return load(txn, network, INT64_MAX, NULL, false, out, reason);
+}
+
+enum status
+charter_store_load_rules(struct store_txn *txn, const char *network, struct charter **out,
+                         char reason[CHARTER_REASON_CHARS])
+{
+    return load(txn, network, INT64_MAX, NULL, true, out, reason);
 }
 
 enum status
 charter_store_load_at(struct store_txn *txn, const char *network, int64_t at_s,
                       struct charter **out, char reason[CHARTER_REASON_CHARS])
 {
-    return load(txn, network, at_s + CHARTER_SKEW_S_MAX, NULL, out, reason);
+    return load(txn, network, at_s + CHARTER_SKEW_S_MAX, NULL, false, out, reason);
 }
 
 enum status
 charter_store_reload(struct store_txn *txn, const char *network, const struct charter *before,
                      struct charter **out, char reason[CHARTER_REASON_CHARS])
 {
-    return load(txn, network, INT64_MAX, before, out, reason);
+    return load(txn, network, INT64_MAX, before, false, out, reason);
 }
 
 enum status

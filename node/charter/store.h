@@ -20,6 +20,11 @@ MUST_USE enum status charter_store_load(struct store_txn *txn, const char *netwo
                                         struct charter **out,
                                         char reason[CHARTER_REASON_CHARS]);
 
+/* The same with roots and policy alone: members and quality of a province take seconds. */
+MUST_USE enum status charter_store_load_rules(struct store_txn *txn, const char *network,
+                                              struct charter **out,
+                                              char reason[CHARTER_REASON_CHARS]);
+
 /* The same as of a moment: of each kind the newest document that was issued by then, up to the
  * usual difference of clocks.  Roots are those of today. */
 MUST_USE enum status charter_store_load_at(struct store_txn *txn, const char *network,

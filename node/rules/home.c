@@ -91,7 +91,7 @@ policy_home_add(struct store_txn *txn, struct policy_set *set)
         char reason[CHARTER_REASON_CHARS];
         memcpy(after, network.bytes, network.count);
         after[network.count] = '\0';
-        st = charter_store_load(txn, after, &c, reason);
+        st = charter_store_load_rules(txn, after, &c, reason);
         if (st == STATUS_OK) {
             st = add_of_charter(txn, set, c);
         } else if (st == STATUS_NOT_FOUND) {
