@@ -20,7 +20,7 @@ TOGETHER = [
     ("net", "loop_io stream_io", "streams are a part of the loop"),
     ("net", "connection_io net_io", "connections are a part of the net"),
     ("store", "check checklog", "one check, of which checklog does the logs"),
-    ("store", "entries index log room store tail", "not opened yet"),
+    ("store", "entries index log room tail txn", "not opened yet"),
 ]
 
 
