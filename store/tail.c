@@ -417,6 +417,23 @@ find_pending(struct store_txn *t, const uint8_t handle[TOKEN_BYTES], struct foun
     return st;
 }
 
+/* They were found newest first, so the many rows of one log only have to be turned round. */
+static void
+sort_found(struct found *f)
+{
+    for (size_t i = 1; i < f->count; i++) {
+        if (by_leaf(&f->rows[i - 1], &f->rows[i]) < 0) {
+            qsort(f->rows, f->count, sizeof *f->rows, by_leaf);
+            return;
+        }
+    }
+    for (size_t i = 0; i < f->count / 2; i++) {
+        struct tail_row row = f->rows[i];
+        f->rows[i] = f->rows[f->count - 1 - i];
+        f->rows[f->count - 1 - i] = row;
+    }
+}
+
 enum status
 tail_find(struct store_txn *t, const uint8_t handle[TOKEN_BYTES], struct tail_quota *quota,
           struct tail_row **rows, size_t *count)
@@ -445,9 +462,7 @@ tail_find(struct store_txn *t, const uint8_t handle[TOKEN_BYTES], struct tail_qu
         free(f.rows);
         return st;
     }
-    if (f.count > 1) {
-        qsort(f.rows, f.count, sizeof *f.rows, by_leaf);
-    }
+    sort_found(&f);
     *rows = f.rows;
     *count = f.count;
     return STATUS_OK;

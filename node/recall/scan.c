@@ -215,6 +215,7 @@ recall_sweep_some(struct recall_context *s)
         r->sweep_on = true;
     }
     for (int i = 0; i < RECALL_SWEEP_ROWS && s->status == STATUS_OK; i++) {
+        const struct recall_row before = r->sweep;
         enum status st = recall_row_next(s->e->txn, r->options.network, RECALL_ALL, &r->sweep,
                                          &r->sweep_begun);
         if (st != STATUS_OK) {
@@ -223,7 +224,9 @@ recall_sweep_some(struct recall_context *s)
             r->sweep_ms = s->e->now_ms + RECALL_SWEEP_MS;
             return;
         }
-        if (is_first_use(s, &r->sweep)) {
+        bool again =
+            before.leaf == r->sweep.leaf && strcmp(before.origin, r->sweep.origin) == 0;
+        if (!again && is_first_use(s, &r->sweep)) {
             sweep_one(s);
         }
     }
