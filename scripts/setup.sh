@@ -11,7 +11,7 @@ tests="bash-builtins systemd-container g++ clang lld libclang-rt-14-dev clang-fo
 lint="clang-tidy shellcheck flake8 mypy"
 package="binutils rpm xz-utils libzbar0"
 arm64="gcc-aarch64-linux-gnu mmdebstrap"
-bench="postgresql postgresql-client redis-server redis-tools openssl"
+bench="postgresql postgresql-client redis-server redis-tools openssl wrk"
 want=() list=''
 [ "${1:-}" != --list ] || { list=yes; shift; }
 for set in "${@:-build test}"; do

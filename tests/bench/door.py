@@ -10,10 +10,10 @@ import pathlib
 import re
 import resource
 import socket
+import statistics
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 from collections.abc import Callable
 
@@ -60,32 +60,43 @@ class Connection:
         return head, body
 
 
-def look_up(c: Connection, post: Callable[[str], bytes], _: str) -> bytes:
-    return c.fetch(post("lookup"))[1]
+def look_up(c: Connection, post: Callable[[str], bytes], _: str) -> tuple[float, bytes]:
+    """When the wait began, and the answer."""
+    return time.perf_counter(), c.fetch(post("lookup"))[1]
 
 
-def open_page(c: Connection, post: Callable[[str], bytes], host: str) -> bytes:
-    """The hospital's system asks for a link, and a browser opens it."""
+def open_page(c: Connection, post: Callable[[str], bytes], host: str) -> tuple[float, bytes]:
+    """The hospital's system asks for a link; the doctor waits from when a browser opens it."""
     link = json.loads(c.fetch(post("launch"))[1])["url"].split(host, 1)[1]
+    begun = time.perf_counter()
     head, _ = c.fetch(f"GET {link} HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
-    return c.fetch(b"GET " + head[b"location"] + f" HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())[1]
+    return begun, c.fetch(b"GET " + head[b"location"] + f" HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())[1]
 
 
-def repeat(ask: Callable[..., bytes], host: str, post: Callable[[str], bytes], until: float, times: list[float]) -> None:
-    """Ask one after the other, on one connection if the node keeps it."""
+def repeat(ask: Callable[..., tuple[float, bytes]], host: str, post: Callable[[str], bytes]) -> tuple[int, float]:
+    """Ask one after the other, on one connection if the node keeps it.  Returns the count and the median time."""
     name, port = host.split(":")
-    connection = Connection((name, int(port)))
+    connection, until, times = Connection((name, int(port))), time.time() + SECONDS, []
     while time.time() < until:
-        begun = time.perf_counter()
-        if b"4.10" not in ask(connection, post, host):
-            sys.exit("door.py: a call got no result")
+        begun, answer = ask(connection, post, host)
         times.append(time.perf_counter() - begun)
+        if b"4.10" not in answer:
+            sys.exit("door.py: a call got no result")
+    return len(times), statistics.median(times)
 
 
-def show(what: str, times: list[float], seconds: float, cpu_ms: float) -> None:
-    times.sort()
-    print(f"{what:28} {len(times) / seconds:7.0f}/s, half within {1000 * times[len(times) // 2]:6.1f} ms, "
-          f"processor {cpu_ms / len(times):5.2f} ms each")
+def crowd(script: pathlib.Path, host: str, token: str, body: str) -> tuple[int, float]:
+    """The same for 64 at once, by wrk: as many threads of Python would take a third of the machine."""
+    script.write_text(f"""wrk.method, wrk.body, wrk.headers["Authorization"] = "POST", [[{body} ]], "Bearer {token}"
+function response(status, headers, body) if not body:find("4.10", 1, true) then print("no result") end end
+function done(all, times) print("figures", all.requests, times:percentile(50)) end""", encoding="utf-8")
+    said = run("wrk", "-t1", "-c64", f"-d{SECONDS:.0f}s", "-s", str(script), f"http://{host}/api/v1/lookup")
+    count, median_us = said.split("figures")[1].split()
+    return int(count) - said.count("no result"), int(median_us) / 1e6
+
+
+def show(what: str, count: int, median_s: float, cpu_ms: float) -> None:
+    print(f"{what:28} {count / SECONDS:7.0f}/s, half within {1000 * median_s:6.1f} ms, processor {cpu_ms / count:5.2f} ms each")
 
 
 def measure(folder: pathlib.Path, card: str) -> None:
@@ -100,15 +111,10 @@ def measure(folder: pathlib.Path, card: str) -> None:
 
     pids = [int((folder / h / "serve.pid").read_text(encoding="ascii")) for h in (HOLDER, ASKER)]
     pids += [int(p) for p in pathlib.Path(f"/proc/{pids[1]}/task/{pids[1]}/children").read_text(encoding="ascii").split()]
-    for what, ask, count in ("HTTP, 1 at once", look_up, 1), ("HTTP, 64 at once", look_up, 64), ("page from a link", open_page, 1):
-        times: list[float] = []
-        before, until = processor_ms(pids), time.time() + SECONDS
-        callers = [threading.Thread(target=repeat, args=(ask, url, post, until, times)) for _ in range(count)]
-        for c in callers:
-            c.start()
-        for c in callers:
-            c.join()
-        show(what, times, SECONDS, processor_ms(pids) - before)
+    for what, ask in (("HTTP, 1 at once", lambda: repeat(look_up, url, post)), ("HTTP, 64 at once", lambda: crowd(folder / "post.lua", url, token, body)),
+                      ("page from a link", lambda: repeat(open_page, url, post))):
+        before = processor_ms(pids)
+        show(what, *ask(), processor_ms(pids) - before)
     for words in ["lookup", "--patient", f"RI:{card}", "--item", "LAB.K"], ["todo"]:
         times, used = [], resource.getrusage(resource.RUSAGE_CHILDREN)
         while sum(times) < SECONDS:
@@ -116,7 +122,7 @@ def measure(folder: pathlib.Path, card: str) -> None:
             subprocess.run([HUREN, "--home", str(home), *words], stdout=subprocess.DEVNULL, check=False)
             times.append(time.perf_counter() - begun)
         now = resource.getrusage(resource.RUSAGE_CHILDREN)
-        show(f"huren {words[0]}", times, SECONDS, 1000 * (now.ru_utime + now.ru_stime - used.ru_utime - used.ru_stime))
+        show(f"huren {words[0]}", len(times), statistics.median(times), 1000 * (now.ru_utime + now.ru_stime - used.ru_utime - used.ru_stime))
 
 
 def fill(folder: pathlib.Path) -> None:
