@@ -1,4 +1,5 @@
 #include "proto/frame.h"
+#include "proto/bigend.h"
 #include "proto/list.h"
 
 #include <assert.h>
@@ -29,11 +30,11 @@ void
 frame_encode(const struct frame *f, uint8_t *out)
 {
     assert(frame_check(f) == STATUS_OK);
-    frame_put_u32(out, (uint32_t)(frame_bytes(f) - FRAME_LENGTH_BYTES));
-    frame_put_u32(out + 4, f->request);
+    put_be32(out, (uint32_t)(frame_bytes(f) - FRAME_LENGTH_BYTES));
+    put_be32(out + 4, f->request);
     out[8] = f->kind;
     out[9] = f->last ? 1 : 0;
-    frame_put_u32(out + 10, (uint32_t)f->message.count);
+    put_be32(out + 10, (uint32_t)f->message.count);
     out += FRAME_LENGTH_BYTES + FRAME_HEAD_BYTES;
     if (f->message.count > 0) {
         memcpy(out, f->message.bytes, f->message.count);
@@ -53,14 +54,14 @@ frame_decode(struct view bytes, struct frame *out)
     if (bytes.count < FRAME_HEAD_BYTES || bytes.bytes[5] > 1) {
         return STATUS_MALFORMED;
     }
-    uint32_t message_count = frame_get_u32(bytes.bytes + 6);
+    uint32_t message_count = get_be32(bytes.bytes + 6);
     if (message_count > MESSAGE_BYTES_MAX) {
         return STATUS_TOO_BIG;
     }
     if (message_count > bytes.count - FRAME_HEAD_BYTES) {
         return STATUS_MALFORMED;
     }
-    out->request = frame_get_u32(bytes.bytes);
+    out->request = get_be32(bytes.bytes);
     out->kind = bytes.bytes[4];
     out->last = bytes.bytes[5] == 1;
     out->message = (struct view){bytes.bytes + FRAME_HEAD_BYTES, message_count};
@@ -73,7 +74,7 @@ frame_decode(struct view bytes, struct frame *out)
 static enum status
 frame_length(const uint8_t *bytes, size_t *length)
 {
-    *length = frame_get_u32(bytes);
+    *length = get_be32(bytes);
     if (*length > FRAME_BYTES_MAX) {
         return STATUS_TOO_BIG;
     }

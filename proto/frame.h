@@ -134,20 +134,4 @@ struct view frame_queue_view(const struct frame_queue *q);
 void frame_queue_drop(struct frame_queue *q, size_t count);
 void frame_queue_free(struct frame_queue *q);
 
-/* Big-endian integers of the formats. */
-static inline void
-frame_put_u32(uint8_t out[4], uint32_t v)
-{
-    out[0] = (uint8_t)(v >> 24);
-    out[1] = (uint8_t)(v >> 16);
-    out[2] = (uint8_t)(v >> 8);
-    out[3] = (uint8_t)v;
-}
-
-static inline uint32_t
-frame_get_u32(const uint8_t in[4])
-{
-    return (uint32_t)in[0] << 24 | (uint32_t)in[1] << 16 | (uint32_t)in[2] << 8 | in[3];
-}
-
 #endif

@@ -8,6 +8,7 @@
 #include <zstd.h>
 
 #include "crypto/keys.h"
+#include "proto/bigend.h"
 #include "proto/civil.h"
 #include "proto/formats.h"
 #include "proto/text.h"
@@ -207,8 +208,8 @@ put_frame(struct bundle_writer *w, const struct frame *f)
     struct frame head = {f->request, f->kind, f->last, {NULL, 0}, {NULL, 0}};
     uint8_t bytes[FRAME_LENGTH_BYTES + FRAME_HEAD_BYTES];
     frame_encode(&head, bytes);
-    frame_put_u32(bytes, (uint32_t)(frame_bytes(f) - FRAME_LENGTH_BYTES));
-    frame_put_u32(bytes + sizeof bytes - 4, (uint32_t)f->message.count);
+    put_be32(bytes, (uint32_t)(frame_bytes(f) - FRAME_LENGTH_BYTES));
+    put_be32(bytes + sizeof bytes - 4, (uint32_t)f->message.count);
     enum status st = put(w, (struct view){bytes, sizeof bytes}, true);
     st = st == STATUS_OK ? put(w, f->message, false) : st;
     return st == STATUS_OK ? put(w, f->raw, false) : st;
@@ -319,8 +320,7 @@ read_packed(struct bundle_reader *r, struct view raw, bundle_read_fn *each, void
     for (size_t at = 0; at < n;) {
         struct frame f;
         size_t left = n - at;
-        size_t size_of =
-            left < FRAME_LENGTH_BYTES ? left : frame_get_u32(r->frames_of_packed + at);
+        size_t size_of = left < FRAME_LENGTH_BYTES ? left : get_be32(r->frames_of_packed + at);
         if (left < FRAME_LENGTH_BYTES || size_of > left - FRAME_LENGTH_BYTES ||
             frame_decode((struct view){r->frames_of_packed + at + FRAME_LENGTH_BYTES, size_of},
                          &f) != STATUS_OK ||

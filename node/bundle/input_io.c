@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "proto/list.h"
 #include "proto/words.h"
 
 enum { FIRST_BYTES = 4096 };
@@ -222,13 +223,8 @@ take_frame(void *ctx, const struct frame *f)
         return STATUS_OK;
     }
     size_t count = f->message.count + f->raw.count;
-    if (count > in->frame_room) {
-        uint8_t *grown = realloc(in->frame, count);
-        if (grown == NULL) {
-            return STATUS_NO_MEMORY;
-        }
-        in->frame = grown;
-        in->frame_room = count;
+    if (!list_grow(&in->frame, &in->frame_room, count, 1)) {
+        return STATUS_NO_MEMORY;
     }
     if (f->message.count > 0) {
         memcpy(in->frame, f->message.bytes, f->message.count);

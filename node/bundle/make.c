@@ -9,6 +9,7 @@
 #include "node/bundle/lines.h"
 #include "node/gossip/sync.h"
 #include "node/rules/file.h"
+#include "proto/bigend.h"
 #include "proto/text.h"
 #include "proto/wire.pb-c.h"
 #include "store/log.h"
@@ -437,7 +438,7 @@ count_records(struct view raw)
 {
     uint64_t n = 0;
     while (raw.count >= 4) {
-        size_t size = frame_get_u32(raw.bytes);
+        size_t size = get_be32(raw.bytes);
         n += size > 0;
         raw = (struct view){raw.bytes + 4 + size, raw.count - 4 - size};
     }

@@ -5,29 +5,12 @@
 #include <string.h>
 
 #include "node/charter/impl.h"
+#include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/kv.h"
 #include "store/spaces.h"
 
 enum { NUMBER_BYTES = 8, NOISE_LINES = 4, LINES_MAX = NOTE_SIGNATURES_MAX };
-
-static void
-put_number(uint64_t v, uint8_t out[NUMBER_BYTES])
-{
-    for (int i = NUMBER_BYTES; i-- > 0; v >>= 8) {
-        out[i] = (uint8_t)v;
-    }
-}
-
-static uint64_t
-get_number(struct view name)
-{
-    uint64_t v = 0;
-    for (size_t i = 0; i < name.count && i < NUMBER_BYTES; i++) {
-        v = v << 8 | name.bytes[i];
-    }
-    return v;
-}
 
 /* ---- what of a note is kept ---------------------------------------------------- */
 
@@ -116,7 +99,7 @@ charter_refused_each(struct store_txn *txn, const char *network, charter_refused
         st = open_row(value, r);
         if (st == STATUS_OK) {
             const struct charter_refused e = {
-                .number = get_number(name),
+                .number = name.count == NUMBER_BYTES ? get_be64(name.bytes) : 0,
                 .why = (enum status)r->m->status,
                 .rank = (enum charter_refused_rank)r->m->rank,
                 .at_s = (int64_t)r->m->at,
@@ -128,7 +111,7 @@ charter_refused_each(struct store_txn *txn, const char *network, charter_refused
                 .note = {r->m->note.data, r->m->note.len},
                 .header = r->header,
             };
-            put_number(e.number, at);
+            put_be64(at, e.number);
             fn(ctx, &e);
         }
         pb_close(&r->box);
@@ -176,7 +159,7 @@ static enum status
 drop(struct store_txn *txn, const char *network, uint64_t number)
 {
     uint8_t name[NUMBER_BYTES];
-    put_number(number, name);
+    put_be64(name, number);
     return store_kv_drop(txn, SPACE_REFUSED, text_view(network),
                          (struct view){name, NUMBER_BYTES});
 }
@@ -206,7 +189,7 @@ write_row(struct store_txn *txn, const char *network, const Hr__RefusedDocument 
     uint8_t name[NUMBER_BYTES];
     size_t count = 0;
     uint8_t *bytes = malloc(CHARTER_REFUSED_WRITE_BYTES);
-    put_number(number, name);
+    put_be64(name, number);
     enum status st = bytes == NULL
                          ? STATUS_NO_MEMORY
                          : pb_pack(&m->base, bytes, CHARTER_REFUSED_WRITE_BYTES, &count);
@@ -318,7 +301,7 @@ charter_refused_close(struct store_txn *txn, const char *network, uint64_t numbe
     if (r == NULL) {
         return STATUS_NO_MEMORY;
     }
-    put_number(number, name);
+    put_be64(name, number);
     enum status st = store_kv_get(txn, SPACE_REFUSED, text_view(network),
                                   (struct view){name, NUMBER_BYTES}, &value);
     if (st == STATUS_OK && (st = open_row(value, r)) == STATUS_OK) {

@@ -11,6 +11,7 @@
 #include "node/lookup/waiting.h"
 #include "node/recall/doubt_reason.h"
 #include "node/upgrade/entry.h"
+#include "proto/bigend.h"
 #include "proto/log.pb-c.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -264,7 +265,7 @@ engine_waiting_write(struct lookup_run *run, struct store_txn *txn)
 bool
 engine_told_record(struct view *raw, struct view *record)
 {
-    uint32_t bytes = raw->count < 4 ? 0 : frame_get_u32(raw->bytes);
+    uint32_t bytes = raw->count < 4 ? 0 : get_be32(raw->bytes);
     if (raw->count < 4 || bytes > RECORD_BYTES_MAX || bytes > raw->count - 4) {
         return false;
     }

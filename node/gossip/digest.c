@@ -10,6 +10,7 @@
 #include "node/gossip/range.h"
 #include "node/gossip/state.h"
 #include "node/logs/proven.h"
+#include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/pbcheck.h"
 #include "proto/wire.pb-c.h"
@@ -286,7 +287,7 @@ join_sets(struct gossip_update *u, const struct view *sets, size_t count, struct
     }
     *raw = (struct view){at, bytes};
     for (size_t i = 0; i < count; i++) {
-        frame_put_u32(at, (uint32_t)sets[i].count);
+        put_be32(at, (uint32_t)sets[i].count);
         memcpy(at + 4, sets[i].bytes, sets[i].count);
         at += 4 + sets[i].count;
     }

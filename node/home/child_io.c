@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "node/home/file_io.h"
+#include "proto/list.h"
 
 enum { CPU_S = 60, OUT_FD = 3 };
 
@@ -66,19 +67,11 @@ child(const struct child_work *w, int fd)
 static uint8_t *
 read_all(int fd, size_t *count)
 {
-    size_t room = 256 * 1024;
-    uint8_t *all = malloc(room);
+    size_t room = 0;
+    uint8_t *all = NULL;
     ssize_t n = 1;
     *count = 0;
-    while (all != NULL && n != 0) {
-        if (*count == room) {
-            room += room / 2;
-            uint8_t *more = realloc(all, room);
-            if (more == NULL) {
-                break;
-            }
-            all = more;
-        }
+    while (n != 0 && list_grow(&all, &room, *count + 64 * 1024, 1)) {
         n = read(fd, all + *count, room - *count);
         if (n < 0 && errno != EINTR) {
             break;

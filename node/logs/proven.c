@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "node/logs/cosigned.h"
+#include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/pbcheck.h"
 #include "proto/wire.pb-c.h"
@@ -118,7 +119,7 @@ proven_read(struct view bytes, struct view before, struct pb_arena *memory, stru
 bool
 proven_next(struct view *rest, struct view *one)
 {
-    uint32_t count = rest->count < 4 ? 0 : frame_get_u32(rest->bytes);
+    uint32_t count = rest->count < 4 ? 0 : get_be32(rest->bytes);
     if (rest->count < 4 || count > rest->count - 4) {
         return false;
     }

@@ -4,7 +4,9 @@
 #include <string.h>
 
 #include "node/lookup/places.h"
+#include "proto/bigend.h"
 #include "proto/frame.h"
+#include "proto/list.h"
 #include "proto/text.h"
 #include "proto/wire.pb-c.h"
 #include "store/index.h"
@@ -122,14 +124,8 @@ give(struct answering *a, uint64_t leaf, bool *full)
 {
     struct places_told *t = a->out;
     size_t count;
-    if (t->raw_count + 4 + PROVEN_BYTES_MAX > a->room) {
-        size_t room = 2 * a->room + 4 + PROVEN_BYTES_MAX;
-        uint8_t *more = realloc(t->raw, room);
-        if (more == NULL) {
-            return STATUS_NO_MEMORY;
-        }
-        t->raw = more;
-        a->room = room;
+    if (!list_grow(&t->raw, &a->room, t->raw_count + 4 + PROVEN_BYTES_MAX, 1)) {
+        return STATUS_NO_MEMORY;
     }
     struct view note;
     enum status st = proven_write(a->txn, a->log.id, leaf, false, a->note,
@@ -137,7 +133,7 @@ give(struct answering *a, uint64_t leaf, bool *full)
     *full = st == STATUS_TOO_BIG ||
             (st == STATUS_OK && t->raw_count + 4 + count > (size_t)RAW_BYTES_MAX);
     if (st == STATUS_OK && !*full) {
-        frame_put_u32(t->raw + t->raw_count, (uint32_t)count);
+        put_be32(t->raw + t->raw_count, (uint32_t)count);
         t->raw_count += 4 + count;
         a->note = note;
     }

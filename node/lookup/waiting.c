@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "proto/bigend.h"
+#include "proto/row.h"
 #include "proto/text.h"
 #include "store/kv.h"
 #include "store/spaces.h"
@@ -86,31 +87,25 @@ waiting_question_put(struct store_txn *txn, const char *network,
                      const struct waiting_question *q)
 {
     uint8_t name[1 + HASH_BYTES], value[QUESTION_HEAD_BYTES + INSTITUTION_CHARS_MAX];
-    size_t n = strlen(q->institution);
-    put_be32(value, q->log);
-    put_be64(value + 4, q->index);
-    put_be64(value + 12, q->asked_ms);
-    put_be64(value + 20, q->answered_ms);
-    memcpy(value + QUESTION_HEAD_BYTES, q->institution, n);
+    size_t n = row_put_number(value, q->log, 4);
+    n += row_put_number(value + n, q->index, 8);
+    n += row_put_number(value + n, q->asked_ms, 8);
+    n += row_put_number(value + n, q->answered_ms, 8);
+    n += row_put_text(value + n, q->institution, false);
     return store_kv_put(txn, SPACE_WAITING, text_view(network), question_name(&q->asked, name),
-                        (struct view){value, QUESTION_HEAD_BYTES + n});
+                        (struct view){value, n});
 }
 
 static enum status
 read_question(struct view v, struct waiting_question *q)
 {
-    if (v.count < QUESTION_HEAD_BYTES ||
-        v.count > QUESTION_HEAD_BYTES + INSTITUTION_CHARS_MAX) {
-        return STATUS_CORRUPT;
-    }
-    size_t n = v.count - QUESTION_HEAD_BYTES;
-    q->log = get_be32(v.bytes);
-    q->index = get_be64(v.bytes + 4);
-    q->asked_ms = get_be64(v.bytes + 12);
-    q->answered_ms = get_be64(v.bytes + 20);
-    memcpy(q->institution, v.bytes + QUESTION_HEAD_BYTES, n);
-    q->institution[n] = '\0';
-    return STATUS_OK;
+    uint64_t log = 0;
+    bool whole = row_take_number(&v, 4, &log) && row_take_number(&v, 8, &q->index) &&
+                 row_take_number(&v, 8, &q->asked_ms) &&
+                 row_take_number(&v, 8, &q->answered_ms) &&
+                 row_take_text(&v, q->institution, INSTITUTION_CHARS_MAX, false);
+    q->log = (uint32_t)log;
+    return whole ? STATUS_OK : STATUS_CORRUPT;
 }
 
 enum status

@@ -4,28 +4,11 @@
 #include <string.h>
 
 #include "node/recall/use.h"
+#include "proto/bigend.h"
+#include "proto/row.h"
 #include "proto/text.h"
 
 enum { VALUE_BYTES = 8 + 8 + 8 + 4 + 1 };
-
-static size_t
-put_number(uint8_t *out, uint64_t v, size_t bytes)
-{
-    for (size_t i = 0; i < bytes; i++) {
-        out[i] = (uint8_t)(v >> (8 * (bytes - 1 - i)));
-    }
-    return bytes;
-}
-
-static uint64_t
-get_number(const uint8_t *in, size_t bytes)
-{
-    uint64_t v = 0;
-    for (size_t i = 0; i < bytes; i++) {
-        v = v << 8 | in[i];
-    }
-    return v;
-}
 
 struct recall_row
 recall_row_of(enum recall_kind kind, const char *who, const char *origin, uint64_t leaf)
@@ -65,17 +48,6 @@ has_entry(enum recall_kind kind)
     return kind == RECALL_DOUBTED || kind == RECALL_CONFIRMED;
 }
 
-static size_t
-put_text(uint8_t *out, const char *text, bool end)
-{
-    size_t n = strlen(text);
-    memcpy(out, text, n);
-    if (end) {
-        out[n++] = 0;
-    }
-    return n;
-}
-
 /* Write the name of a row, or the first part of it that `scope` selects. */
 static struct view
 name_of(const struct recall_row *r, enum recall_scope scope,
@@ -87,19 +59,19 @@ name_of(const struct recall_row *r, enum recall_scope scope,
         return (struct view){out, n};
     }
     if (of_decision(r->kind)) {
-        n += put_number(out + n, r->exch_log, 4);
-        n += put_number(out + n, r->exch, 8);
+        n += row_put_number(out + n, r->exch_log, 4);
+        n += row_put_number(out + n, r->exch, 8);
         return (struct view){out, n};
     }
-    n += who_first(r->kind) ? put_text(out + n, r->who, true) : 0;
+    n += who_first(r->kind) ? row_put_text(out + n, r->who, true) : 0;
     if (who_first(r->kind) && scope == RECALL_FIRST) {
         return (struct view){out, n};
     }
-    n += put_text(out + n, r->origin, true);
+    n += row_put_text(out + n, r->origin, true);
     if (scope == RECALL_FIRST || r->kind == RECALL_SCANNED) {
         return (struct view){out, n};
     }
-    n += put_number(out + n, r->leaf, 8);
+    n += row_put_number(out + n, r->leaf, 8);
     return (struct view){out, n};
 }
 
@@ -109,40 +81,12 @@ whole_name(const struct recall_row *r, uint8_t out[STORE_KV_NAME_BYTES_MAX])
     struct view v = name_of(r, RECALL_LEAF, out);
     size_t n = v.count;
     if (who_last(r->kind)) {
-        n += put_text(out + n, r->who, false);
+        n += row_put_text(out + n, r->who, false);
     } else if (r->kind == RECALL_USE) {
-        n += put_number(out + n, r->exch_log, 4);
-        n += put_number(out + n, r->exch, 8);
+        n += row_put_number(out + n, r->exch_log, 4);
+        n += row_put_number(out + n, r->exch, 8);
     }
     return (struct view){out, n};
-}
-
-/* Read one text of a name. It is ended by a zero byte, or, if `end` is false, by the end of
- * the name. */
-static bool
-take_text(struct view *v, char *out, size_t max, bool end)
-{
-    const uint8_t *zero = end && v->count > 0 ? memchr(v->bytes, 0, v->count) : NULL;
-    size_t n = zero != NULL ? (size_t)(zero - v->bytes) : v->count;
-    if ((end && zero == NULL) || n > max || memchr(v->bytes, 0, n) != NULL) {
-        return false;
-    }
-    memcpy(out, v->bytes, n);
-    out[n] = '\0';
-    n += end;
-    *v = view_from(*v, n);
-    return true;
-}
-
-static bool
-take_number(struct view *v, size_t bytes, uint64_t *out)
-{
-    if (v->count < bytes) {
-        return false;
-    }
-    *out = get_number(v->bytes, bytes);
-    *v = view_from(*v, bytes);
-    return true;
 }
 
 static bool
@@ -153,15 +97,15 @@ read_name(struct view v, struct recall_row *r)
     r->kind = ok ? (enum recall_kind)v.bytes[0] : r->kind;
     v = ok ? view_from(v, 1) : v;
     if (ok && !of_decision(r->kind)) {
-        ok = !who_first(r->kind) || take_text(&v, r->who, INSTITUTION_CHARS_MAX, true);
-        ok = ok && take_text(&v, r->origin, ORIGIN_CHARS_MAX, true);
-        ok = ok && (r->kind == RECALL_SCANNED || take_number(&v, 8, &r->leaf));
+        ok = !who_first(r->kind) || row_take_text(&v, r->who, INSTITUTION_CHARS_MAX, true);
+        ok = ok && row_take_text(&v, r->origin, ORIGIN_CHARS_MAX, true);
+        ok = ok && (r->kind == RECALL_SCANNED || row_take_number(&v, 8, &r->leaf));
         if (who_last(r->kind)) {
-            ok = ok && take_text(&v, r->who, INSTITUTION_CHARS_MAX, false);
+            ok = ok && row_take_text(&v, r->who, INSTITUTION_CHARS_MAX, false);
         }
     }
     if (ok && (of_decision(r->kind) || r->kind == RECALL_USE)) {
-        ok = take_number(&v, 4, &log) && take_number(&v, 8, &r->exch);
+        ok = row_take_number(&v, 4, &log) && row_take_number(&v, 8, &r->exch);
         r->exch_log = (uint32_t)log;
     }
     return ok && v.count == 0;
@@ -173,24 +117,24 @@ read_value(struct view v, struct recall_row *r)
     if (v.count < VALUE_BYTES) {
         return false;
     }
-    r->by = get_number(v.bytes, 8);
-    r->at_ms = get_number(v.bytes + 8, 8);
-    r->then_ms = get_number(v.bytes + 16, 8);
-    r->count = (uint32_t)get_number(v.bytes + 24, 4);
+    r->by = get_be64(v.bytes);
+    r->at_ms = get_be64(v.bytes + 8);
+    r->then_ms = get_be64(v.bytes + 16);
+    r->count = get_be32(v.bytes + 24);
     r->what = v.bytes[28];
     v = view_from(v, VALUE_BYTES);
     if (has_entry(r->kind)) {
         uint64_t log = 0;
-        bool ok = take_number(&v, 4, &log) && take_number(&v, 8, &r->exch);
+        bool ok = row_take_number(&v, 4, &log) && row_take_number(&v, 8, &r->exch);
         r->exch_log = (uint32_t)log;
         r->said_ms = 0;
         ok = ok && v.count >= HASH_BYTES;
         memcpy(r->hash, v.bytes, ok ? HASH_BYTES : 0);
         v = view_from(v, (ok ? HASH_BYTES : 0));
         /* Rows of earlier releases end here. */
-        return ok && (v.count == 0 || (take_number(&v, 8, &r->said_ms) && v.count == 0));
+        return ok && (v.count == 0 || (row_take_number(&v, 8, &r->said_ms) && v.count == 0));
     }
-    return take_text(&v, r->item, CODE_CHARS_MAX, false);
+    return row_take_text(&v, r->item, CODE_CHARS_MAX, false);
 }
 
 enum status
@@ -198,20 +142,20 @@ recall_row_put(struct store_txn *txn, const char *network, const struct recall_r
 {
     uint8_t name[STORE_KV_NAME_BYTES_MAX];
     uint8_t value[VALUE_BYTES + CODE_CHARS_MAX + 1];
-    put_number(value, r->by, 8);
-    put_number(value + 8, r->at_ms, 8);
-    put_number(value + 16, r->then_ms, 8);
-    put_number(value + 24, r->count, 4);
+    row_put_number(value, r->by, 8);
+    row_put_number(value + 8, r->at_ms, 8);
+    row_put_number(value + 16, r->then_ms, 8);
+    row_put_number(value + 24, r->count, 4);
     value[28] = r->what;
     size_t n = VALUE_BYTES;
     if (has_entry(r->kind)) {
-        n += put_number(value + n, r->exch_log, 4);
-        n += put_number(value + n, r->exch, 8);
+        n += row_put_number(value + n, r->exch_log, 4);
+        n += row_put_number(value + n, r->exch, 8);
         memcpy(value + n, r->hash, HASH_BYTES);
         n += HASH_BYTES;
-        n += put_number(value + n, r->said_ms, 8);
+        n += row_put_number(value + n, r->said_ms, 8);
     } else {
-        n += put_text(value + n, r->item, false);
+        n += row_put_text(value + n, r->item, false);
     }
     return store_kv_put(txn, RECALL_SPACE, text_view(network), whole_name(r, name),
                         (struct view){value, n});
@@ -308,7 +252,7 @@ recall_row_next_who(struct store_txn *txn, const char *network, enum recall_kind
     assert(who_first(kind));
     name[n++] = (uint8_t)kind;
     if (who[0] != '\0') {
-        n += put_text(name + n, who, false);
+        n += row_put_text(name + n, who, false);
         name[n++] = 1; /* sorts after all names that begin with this text and a zero byte */
     }
     enum status st = store_kv_next(txn, RECALL_SPACE, text_view(network),

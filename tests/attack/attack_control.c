@@ -15,6 +15,7 @@
 
 #include "attack.h"
 #include "node/net/control.h"
+#include "proto/bigend.h"
 
 static int
 knock(const char *home)
@@ -57,7 +58,7 @@ nonsense(const char *home)
             bytes[k] = (uint8_t)chance(256);
         }
         if (i % 3 == 0) {
-            frame_put_u32(bytes, i % 2 == 0 ? UINT32_MAX : FRAME_BYTES_MAX + 1);
+            put_be32(bytes, i % 2 == 0 ? UINT32_MAX : FRAME_BYTES_MAX + 1);
             count = 4;
         }
         (void)send_all(fd, bytes, count);

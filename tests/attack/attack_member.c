@@ -14,6 +14,7 @@
 #include "attack.h"
 #include "crypto/checkpoint.h"
 #include "crypto/origin.h"
+#include "proto/bigend.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
 #include "proto/text.h"
@@ -213,7 +214,7 @@ records(const char *origin, uint32_t count)
     printf("records: status %u:", status);
     const uint8_t *at = answer.raw.bytes;
     for (uint32_t i = 0; i < got; i++) {
-        uint32_t bytes = frame_get_u32(at);
+        uint32_t bytes = get_be32(at);
         printf(" %s", bytes > 0 ? "given" : "none");
         at += 4 + bytes;
     }

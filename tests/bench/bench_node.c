@@ -31,6 +31,7 @@
 #include "node/digest/make.h"
 #include "node/engine/engine.h"
 #include "node/publish/publisher.h"
+#include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/text.h"
 #include "store/index.h"
@@ -164,7 +165,7 @@ static void
 put_field(const void *bytes, uint32_t count)
 {
     uint8_t head[4];
-    frame_put_u32(head, count);
+    put_be32(head, count);
     fwrite(head, 1, 4, stdout);
     fwrite(bytes, 1, count, stdout);
 }

@@ -14,6 +14,7 @@
 #include <zstd.h>
 
 #include "node/bundle/file.h"
+#include "proto/bigend.h"
 #include "proto/text.h"
 
 enum { FRAMES = 60, FILE_BYTES_MAX = 16 * 1024 * 1024 };
@@ -178,7 +179,7 @@ write_bomb(struct bundle_writer *w)
     uint8_t *plain = calloc(1, BUNDLE_PACKED_BYTES), *out = malloc(BUNDLE_PACKED_BYTES);
     assert_non_null(plain);
     assert_non_null(out);
-    frame_put_u32(plain, BUNDLE_PACKED_BYTES - FRAME_LENGTH_BYTES);
+    put_be32(plain, BUNDLE_PACKED_BYTES - FRAME_LENGTH_BYTES);
     plain[8] = FRAME_RANGE;
     size_t n = ZSTD_compress(out, BUNDLE_PACKED_BYTES, plain, BUNDLE_PACKED_BYTES, 3);
     assert_false(ZSTD_isError(n));

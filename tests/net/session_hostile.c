@@ -2,6 +2,7 @@
  * no more than is agreed.
  * Method: a hostile member written here with crypto/noise.h alone, who holds the right
  * keys, against a session machine. */
+#include "proto/bigend.h"
 #include "tests/net/fixture.h"
 
 struct hostile {
@@ -193,22 +194,22 @@ test_frames_over_their_limits_end_it_at_their_first_bytes(void **state)
     struct hostile h;
     uint8_t head[FRAME_LENGTH_BYTES + FRAME_HEAD_BYTES] = {0};
     hostile_up(&h);
-    frame_put_u32(head, FRAME_BYTES_MAX);
+    put_be32(head, FRAME_BYTES_MAX);
     assert_int_equal(hostile_say(&h, head, 4), STATUS_OK); /* the limit itself */
     session_free(h.a.s);
     hostile_up(&h);
-    frame_put_u32(head, FRAME_BYTES_MAX + 1);
+    put_be32(head, FRAME_BYTES_MAX + 1);
     assert_int_equal(hostile_say(&h, head, 4), STATUS_TOO_BIG);
     session_free(h.a.s);
     hostile_up(&h);
-    frame_put_u32(head, FRAME_HEAD_BYTES);
+    put_be32(head, FRAME_HEAD_BYTES);
     head[8] = FRAME_LOOKUP;
     head[9] = 1;
-    frame_put_u32(head + 10, MESSAGE_BYTES_MAX + 1);
+    put_be32(head + 10, MESSAGE_BYTES_MAX + 1);
     assert_int_equal(hostile_say(&h, head, sizeof head), STATUS_TOO_BIG);
     session_free(h.a.s);
     hostile_up(&h); /* a message that is longer than its frame */
-    frame_put_u32(head + 10, 1);
+    put_be32(head + 10, 1);
     assert_int_equal(hostile_say(&h, head, sizeof head), STATUS_MALFORMED);
     session_free(h.a.s);
     hostile_up(&h); /* a transport message that cannot hold its tag */

@@ -12,6 +12,7 @@
 
 #include <cmocka.h>
 
+#include "proto/bigend.h"
 #include "proto/frame.h"
 
 static uint8_t stream[4 * 1024];
@@ -104,19 +105,19 @@ test_limits_are_accepted_and_one_more_is_refused(void **state)
     whole = (struct frame){1, FRAME_RANGE, true, {big, MESSAGE_BYTES_MAX + 1}, {big, 0}};
     assert_int_equal(frame_check(&whole), STATUS_TOO_BIG);
 
-    frame_put_u32(big + 6, MESSAGE_BYTES_MAX);
+    put_be32(big + 6, MESSAGE_BYTES_MAX);
     assert_int_equal(frame_decode((struct view){big, FRAME_BYTES_MAX}, &f), STATUS_OK);
     assert_int_equal(f.message.count, MESSAGE_BYTES_MAX);
     assert_int_equal(frame_decode((struct view){big, FRAME_BYTES_MAX + 1}, &f), STATUS_TOO_BIG);
-    frame_put_u32(big + 6, MESSAGE_BYTES_MAX + 1);
+    put_be32(big + 6, MESSAGE_BYTES_MAX + 1);
     assert_int_equal(frame_decode((struct view){big, FRAME_BYTES_MAX}, &f), STATUS_TOO_BIG);
-    frame_put_u32(big + 6, 5);
+    put_be32(big + 6, 5);
     assert_int_equal(frame_decode((struct view){big, FRAME_HEAD_BYTES + 5}, &f), STATUS_OK);
     assert_int_equal(frame_decode((struct view){big, FRAME_HEAD_BYTES + 4}, &f),
                      STATUS_MALFORMED);
     assert_int_equal(frame_decode((struct view){big, FRAME_HEAD_BYTES - 1}, &f),
                      STATUS_MALFORMED);
-    frame_put_u32(big + 6, 0);
+    put_be32(big + 6, 0);
     big[5] = 2;
     assert_int_equal(frame_decode((struct view){big, FRAME_HEAD_BYTES}, &f), STATUS_MALFORMED);
     free(big);
@@ -134,7 +135,7 @@ test_an_announced_length_over_the_limit_takes_no_memory(void **state)
             struct frame_reader r = {0};
             struct frame f;
             bool got;
-            frame_put_u32(bytes, lengths[i]);
+            put_be32(bytes, lengths[i]);
             struct view input = {bytes, first};
             enum status st = frame_reader_next(&r, &input, &f, &got);
             if (first < 4) {
@@ -159,7 +160,7 @@ test_memory_grows_with_what_came_not_with_what_was_announced(void **state)
     struct frame f;
     bool got;
     uint8_t head[4], some[1000] = {0};
-    frame_put_u32(head, FRAME_BYTES_MAX);
+    put_be32(head, FRAME_BYTES_MAX);
     struct view input = {head, 4};
     assert_int_equal(frame_reader_next(&r, &input, &f, &got), STATUS_OK);
     for (size_t came = 4; came + sizeof some < FRAME_BYTES_MAX; came += sizeof some) {

@@ -3,6 +3,7 @@
 #include "node/logs/candidates.h"
 #include "node/lookup/addressed.h"
 #include "node/publish/publisher.h"
+#include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
@@ -162,7 +163,7 @@ static bool
 take_records(struct ask *a, const char *institution, const Hr__Answered *m, struct view raw)
 {
     for (size_t i = 0; i < m->n_leaves; i++) {
-        uint32_t bytes = raw.count < 4 ? UINT32_MAX : frame_get_u32(raw.bytes);
+        uint32_t bytes = raw.count < 4 ? UINT32_MAX : get_be32(raw.bytes);
         if (bytes > RECORD_BYTES_MAX || bytes > raw.count - 4) {
             return false;
         }
@@ -399,7 +400,7 @@ give(struct node *n, struct store_txn *t, uint32_t log, uint64_t leaf, struct ma
         return false;
     }
     (void)n;
-    frame_put_u32(m->raw + m->raw_count, (uint32_t)record.count);
+    put_be32(m->raw + m->raw_count, (uint32_t)record.count);
     memcpy(m->raw + m->raw_count + 4, record.bytes, record.count);
     m->raw_count += 4 + record.count;
     m->given[m->given_count++] = leaf;

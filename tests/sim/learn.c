@@ -2,6 +2,7 @@
 
 #include "node/gossip/frontier.h"
 #include "node/lookup/released.h"
+#include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/log.pb-c.h"
 #include "proto/wire.pb-c.h"
@@ -98,7 +99,7 @@ judge_range(struct world *w, const struct node *n, int to, const struct message 
           "%s gives %s %zu bytes that it may not read", n->institution,
           w->nodes[to].institution, m->raw_count);
     for (uint64_t leaf = m->request & 0xff; records && at < end; leaf++) {
-        uint32_t count = frame_get_u32(at);
+        uint32_t count = get_be32(at);
         CHECK(w, "I9",
               count == 0 || !node_honest(author) ||
                   !is_gone(author->history, leaf, n->largest[author->member]),

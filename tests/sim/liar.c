@@ -4,6 +4,7 @@
 #include "crypto/checkpoint.h"
 #include "crypto/token.h"
 #include "node/gossip/frontier.h"
+#include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
@@ -128,7 +129,7 @@ change_range(struct world *w, struct node *n, struct message *m)
     bool tile = m->raw_count == (size_t)t->count * HASH_BYTES;
     size_t one = m->raw_count < 2 ? 0 : 2 + ((size_t)raw[0] << 8) + raw[1];
     if (one == 2 && m->raw_count >= 4) { /* records have longer length fields than entries */
-        one = 4 + (size_t)frame_get_u32(raw);
+        one = 4 + (size_t)get_be32(raw);
     }
     /* one half of them refuses everything, the other half is slow as well */
     unsigned refused = n->lies >> 31 != 0 ? 100 : 50;

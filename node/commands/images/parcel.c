@@ -9,6 +9,7 @@
 
 #include "crypto/age.h"
 #include "node/backup/partfile_io.h"
+#include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/words.h"
 
@@ -29,7 +30,7 @@ key_of(const struct parcel *p, uint32_t number, const uint8_t salt[SALT],
        struct age_stream *out)
 {
     uint8_t text[4 + SALT];
-    frame_put_u32(text, number);
+    put_be32(text, number);
     memcpy(text + 4, salt, SALT);
     crypto_generichash(out->key, sizeof out->key, text, sizeof text, p->secret,
                        sizeof p->secret);

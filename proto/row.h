@@ -1,0 +1,25 @@
+/* row.h: the fields of stored rows and of their names, one after the other.  Numbers are
+ * big-endian, so that names sort as their numbers do.  Pure.
+ *
+ * Who writes has room for all fields, and gets the bytes that one took.  Who takes a field gets
+ * false if the row is too short for it; else *rest begins behind it. */
+#ifndef PROTO_ROW_H
+#define PROTO_ROW_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "proto/status.h"
+#include "proto/view.h"
+
+/* A number of 1 to 8 bytes. */
+size_t row_put_number(uint8_t *out, uint64_t number, size_t bytes);
+MUST_USE bool row_take_number(struct view *rest, size_t bytes, uint64_t *out);
+
+/* A text that a zero byte ends; or, without `ended`, the end of the row.  `out` has room for
+ * `chars_max` and a zero; a longer text is not taken. */
+size_t row_put_text(uint8_t *out, const char *text, bool ended);
+MUST_USE bool row_take_text(struct view *rest, char *out, size_t chars_max, bool ended);
+
+#endif
