@@ -1,5 +1,6 @@
 #include "proto/words.h"
 
+#include <stdatomic.h>
 #include <stdint.h>
 #include <string.h>
 
@@ -10,7 +11,7 @@ extern const unsigned char words_catalogue[];
 
 enum { COUNT = 8, ENGLISH = 12, CHINESE = 16, ROW_BYTES = 8 };
 
-static bool speaks_chinese;
+static atomic_bool speaks_chinese; /* the thread that checks the store reads it, too */
 
 static uint32_t
 number_at(size_t place)
@@ -60,7 +61,5 @@ words_english(void)
 bool
 words_speak(bool english)
 {
-    bool before = !speaks_chinese;
-    speaks_chinese = !english;
-    return before;
+    return !atomic_exchange_explicit(&speaks_chinese, !english, memory_order_relaxed);
 }
