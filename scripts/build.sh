@@ -11,7 +11,7 @@ cache=scripts/presets/$preset.cmake
 }
 out=build
 [ "$preset" = release ] || out=build/$preset
-cmake -S . -B "$out" -G Ninja -C "$cache" >"/tmp/huren-cmake.$$" 2>&1 || {
+[ -f "$out/build.ninja" ] || cmake -S . -B "$out" -G Ninja -C "$cache" >"/tmp/huren-cmake.$$" 2>&1 || {
     cat "/tmp/huren-cmake.$$" >&2
     rm -f "/tmp/huren-cmake.$$"
     exit 1
