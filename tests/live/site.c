@@ -443,6 +443,8 @@ test_a_sheet_for_the_chart_names_its_patient(void **state)
     struct live_answer a = ask("/lookup", cookie, "", form);
     snprintf(form, sizeof form, "%s/print", a.location);
     expect(ask(form, cookie, "", NULL), 200, "王&#60;b&#62;", NULL);
+    expect(ask(form, cookie, "", NULL), 200, "<thead><tr><th colspan=7>王",
+           NULL); /* each leaf */
 }
 
 /* Who reads the chart does not see the page. */

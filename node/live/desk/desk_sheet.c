@@ -124,8 +124,14 @@ desk_sheet(const struct desk *d)
                   desk_reported_name(d));
     }
     desk_notes(d, &plan);
+    /* The head of the table stands on each leaf, and leaves of a chart get mixed. */
+    const char *name = json_text(d->v->asked, "name");
+    page_html(d->p, "<table class=\"desk sheet\"><thead><tr><th colspan=7>%s %s %s",
+              name[0] != '\0' ? name : desk_reported_name(d),
+              html_card_name(json_text(d->v->asked, "type")),
+              json_text(d->v->asked, "number_shown"));
     page_put(d->p,
-             "<table class=\"desk sheet\"><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s"
+             "<tr><th>%s<th>%s<th>%s<th>%s<th>%s"
              "<th>%s<th>%s</thead>",
              _("Examination"), _("Result"), _("Reference"), _("Sampled"), _("Hospital"),
              _("Report"), _("Decision"));

@@ -173,6 +173,10 @@ def main(profile, url, token, *paths):
             troubles = list(spoken(browser))
             for width, height in SIZES:
                 troubles += [f"{width} wide: {t}" for t in shown(browser, language, width, height, looks_up)]
+            browser.call("Emulation.setEmulatedMedia", media="print")
+            if browser.value("[...document.querySelectorAll('.tell')].some(note => note.offsetHeight === 0)"):
+                troubles.append("a note is not printed")
+            browser.call("Emulation.setEmulatedMedia", media="")
             for trouble in troubles:
                 print(f"{path}, {language}: {trouble}")
                 bad = 1
