@@ -243,7 +243,7 @@ up() {
 wait_ready() {
     local dir=$1 h status waiting=" ${*:2}"
     local ready='"signing":\{"pub":\{"state":"open"[^}]*\},"exch":\{"state":"open".*"charter":\{("[a-z]+":\{[^}]*\},?){4}\}'
-    for _ in {1..1200}; do
+    for _ in {1..600}; do
         set -- $waiting
         waiting=
         for h in "$@"; do
@@ -253,7 +253,7 @@ wait_ready() {
         [ -z "$waiting" ] && return 0
         sleep 0.1
     done
-    say "alliance.sh: not ready after two minutes:$waiting"
+    say "alliance.sh: not ready after a minute:$waiting"
     for h in $waiting; do say "--- $h"; tail -5 "$dir/$h/serve.log" >&2; done
     return 1
 }

@@ -18,11 +18,6 @@
 #include "tests/store/util.h"
 
 enum { HOUR = 3600, DAY = 24 * HOUR, SEEDS = 1, ASKED_STEPS = 2 };
-#ifdef HR_SANITIZED /* how often alarms are false or late, the release's run shows */
-enum { USUAL_DAYS = 75, STOPS = 1 };
-#else
-enum { USUAL_DAYS = 365, STOPS = 2 };
-#endif
 
 struct world {
     uint64_t chance;
@@ -166,7 +161,7 @@ nobody_is_called_who_goes_on_as_usual(void **state)
     for (size_t i = 0; i < sizeof senders / sizeof senders[0]; i++) {
         struct world w = {.chance = i << 24, .first = civil_days(2026, 1, 1)};
         int64_t after;
-        const unsigned alarms = live(&w, &senders[i], USUAL_DAYS, INT64_MAX, &after);
+        const unsigned alarms = live(&w, &senders[i], 365, INT64_MAX, &after);
         printf("%s %s: %u false alarms in a year\n", senders[i].what,
                senders[i].file == NULL ? "" : senders[i].file->what, alarms);
         assert_in_range(alarms, 0, 1);
@@ -180,7 +175,7 @@ who_stops_is_missed_in_time(void **state)
     static const double hours_most[2][8] = {{2, 4, 2, 100, 22, 27, 15, 172},
                                             {11, 14, 12, 110, 10, 39, 27, 184}};
     (void)state;
-    for (int before = 0; before < STOPS; before++) {
+    for (int before = 0; before < 2; before++) {
         for (size_t i = 0; i < sizeof senders / sizeof senders[0]; i++) {
             for (uint64_t seed = 0; seed < SEEDS; seed++) {
                 struct world w = {.chance = seed << 32 | i << 24,

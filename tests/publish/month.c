@@ -83,11 +83,7 @@ struct month {
     struct message *messages;
 };
 
-#ifdef HR_SANITIZED /* rare cases are for the release's run */
-static size_t reports_wanted = 1000;
-#else
 static size_t reports_wanted = 3000;
-#endif
 static uint64_t seed = 1;
 
 static unsigned
