@@ -98,16 +98,12 @@ put_string(struct writer *w, const char *text, size_t count)
 static void
 put_number(struct writer *w, const json_t *value)
 {
-    char text[64], *at = text + sizeof text;
-    if (!json_is_integer(value) || json_integer_value(value) < 0) {
-        put(w, text, json_dumpb(value, text, sizeof text, JSON_ENCODE_ANY));
-        return;
-    }
-    json_int_t n = json_integer_value(value);
-    do {
-        *--at = (char)('0' + n % 10);
-    } while ((n /= 10) > 0);
-    put(w, at, (size_t)(text + sizeof text - at));
+    char text[64];
+    size_t count = json_is_integer(value)
+                       ? (size_t)snprintf(text, sizeof text, "%" JSON_INTEGER_FORMAT,
+                                          json_integer_value(value))
+                       : json_dumpb(value, text, sizeof text, JSON_ENCODE_ANY);
+    put(w, text, count);
 }
 
 static void

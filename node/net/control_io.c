@@ -45,9 +45,9 @@ struct control_conn {
     int64_t moved_ms;             /* when bytes last came or went; loop_now_ms */
     unsigned long alloc_failures; /* json_alloc_failures when the call began */
     struct call_sink sink;
-    size_t out_first, out_count;
-    uint8_t in[IN_BYTES]; /* from here on nothing is cleared */
+    uint8_t in[IN_BYTES];
     uint8_t out[OUT_BYTES];
+    size_t out_first, out_count;
 };
 
 struct control {
@@ -124,7 +124,7 @@ conn_pump(struct control_conn *c)
 
 /* Queue raw bytes in as many frames as they take. */
 static void
-conn_queue(struct control_conn *c, enum control_kind kind, struct view name, struct view raw)
+conn_tell(struct control_conn *c, enum control_kind kind, struct view name, struct view raw)
 {
     do {
         struct frame f = {.kind = (uint8_t)kind, .message = name, .raw = raw};
@@ -144,12 +144,6 @@ conn_queue(struct control_conn *c, enum control_kind kind, struct view name, str
         raw.bytes = raw.bytes == NULL ? NULL : raw.bytes + f.raw.count;
         raw.count -= f.raw.count;
     } while (raw.count > 0);
-}
-
-static void
-conn_tell(struct control_conn *c, enum control_kind kind, struct view name, struct view raw)
-{
-    conn_queue(c, kind, name, raw);
     conn_pump(c);
 }
 
@@ -170,10 +164,7 @@ sink_blob(void *ctx, const char *name, struct view bytes)
 {
     struct view v = {(const uint8_t *)name, strlen(name)};
     assert(control_name_ok(v));
-    conn_queue(ctx, CONTROL_BLOB, v, bytes);
-    if (strcmp(name, "answer") != 0) { /* `done` follows that at once: the caller wakes once */
-        conn_pump(ctx);
-    }
+    conn_tell(ctx, CONTROL_BLOB, v, bytes);
 }
 
 static void
@@ -328,13 +319,12 @@ on_accepted(void *owner, nng_stream *stream)
     }
     if (k->conn_count < 2 * CONTROL_CALLS_MAX &&
         (!known || uid == 0 || uid == (uint64_t)geteuid())) {
-        c = malloc(sizeof *c);
+        c = calloc(1, sizeof *c);
     }
     if (c == NULL) {
         loop_drop(net_loop(k->net), stream);
         return;
     }
-    memset(c, 0, offsetof(struct control_conn, in));
     if (loop_stream_open(net_loop(k->net), stream, &stream_events, c, &c->stream) !=
         STATUS_OK) {
         free(c);

@@ -1,8 +1,9 @@
 #include "node/net/loop_op_io.h"
-#include "proto/timer.h"
 
 #include <assert.h>
 #include <stdlib.h>
+
+#include "proto/timer.h"
 
 enum { ACCEPT_PAUSE_MS_MIN = 10, ACCEPT_PAUSE_MS_MAX = 1000, ACCEPTS_AT_ONCE = 16 };
 
