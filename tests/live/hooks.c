@@ -12,6 +12,7 @@
 
 #include <cmocka.h>
 
+#include "node/live/standards/fhir_found.h"
 #include "tests/live/fixture.h"
 
 static const char *answer_text; /* NULL: the node does not answer */
@@ -162,6 +163,10 @@ test_an_answer_with_gaps_is_never_without_a_card(void **state)
          "\"unmapped\"}]",
          "- 六院"},
         {"\"as_of\":[{\"origin\":\"n/h7/pub\",\"behind\":true}]", "- h7"},
+        {"\"as_of\":[{\"origin\":\"n/a/pub\",\"behind\":true},{\"origin\":\"n/b/"
+         "pub\",\"behind\":true},"
+         "{\"origin\":\"n/c/pub\",\"behind\":true},{\"origin\":\"n/h8/pub\",\"behind\":true}]",
+         "- h8"},
         {"\"warnings\":[\"the clock\"]", "- the clock"},
         {"\"unseen\":[],\"warnings\":[],\"as_of\":[{\"origin\":\"n/h7/pub\"}]", NULL}};
     static char text[600];
@@ -175,6 +180,16 @@ test_an_answer_with_gaps_is_never_without_a_card(void **state)
         json_t *o = json_loads(a.body, 0, NULL);
         assert_int_equal(json_array_size(json_object_get(o, "cards")), cases[i][1] != NULL);
         assert_true(cases[i][1] == NULL || strstr(a.body, cases[i][1]) != NULL);
+        json_decref(o);
+        /* FHIR tells the same, without the dash of a list. */
+        o = json_loads(text, 0, NULL);
+        json_t *issues = json_array();
+        char *bundle = fhir_found(&(struct fhir_found){
+            .answer = o, .patient = "RI:1", .url = "http://h", .issues = issues});
+        assert_int_equal(strstr(bundle, "OperationOutcome") != NULL, cases[i][1] != NULL);
+        assert_true(cases[i][1] == NULL || strstr(bundle, cases[i][1] + 2) != NULL);
+        free(bundle);
+        json_decref(issues);
         json_decref(o);
         free(a.body);
     }

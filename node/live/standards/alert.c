@@ -66,11 +66,10 @@ alerts_add_gaps(const json_t *answer, json_t *texts)
                   "lately."),
                 unheard - NAMED));
     }
-    for (size_t i = 0, behind = 0; i < json_array_size(as_of) && behind < NAMED; i++) {
+    for (size_t i = 0; i < json_array_size(as_of); i++) {
         const json_t *log = json_array_get(as_of, i);
         const char *code = strchr(json_text(log, "origin"), '/'); /* NETWORK/HOSPITAL/pub */
         if (json_flag(log, "behind") && code != NULL) {
-            behind++;
             json_array_append_new(
                 texts,
                 json_sprintf("%.*s%s", (int)strcspn(code + 1, "/"), code + 1,

@@ -9,8 +9,8 @@
  * present language; nothing if there is none. */
 void alerts_add(const json_t *result, json_t *texts);
 
-/* Likewise each reason why a whole answer may lack results, but for silent hospitals; then its
- * warnings. */
+/* Add each reason why a whole answer may lack results, and its warnings.  The caller names the
+ * hospitals that were silent. */
 void alerts_add_gaps(const json_t *answer, json_t *texts);
 
 #endif
