@@ -71,6 +71,7 @@ out_has "5 published"
 wait_status "$A/h1" 60 "log['h1/pub']['head'] == 10 and n['signing']['pub']['state'] == 'waiting'"
 for h in h2 regulator; do scripts/alliance.sh start "$A/$h"; done
 wait_status "$A/h1" 60 "n['signing']['pub']['state'] == 'lost'"
+wait_status "$A/h1" 60 "n['signing']['exch']['state'] == 'open'" # it was rolled back too, and may go on under a new name
 no_fork
 expect 0 --home "$A/h1" log retire pub
 exch=$(origin "$A/h1" exch)

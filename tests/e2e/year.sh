@@ -16,7 +16,7 @@ year=$(($(date -u +%Y) + 1))
 day() { # MM-DD: nine in the morning of that day, for everybody
     today=$year-$1
     clock "$today 09:00"
-    sleep 1.2 # daemons look at the file once a second
+    sleep 1.2 # daemons do what is due once a second
 }
 hospitals=(h1 h2 h3 h4 h5 h6 h7 h8)
 a() { expect 0 --home "$A/authority" "$@"; }

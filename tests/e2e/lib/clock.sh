@@ -11,8 +11,9 @@ in_days() { # DAYS COMMAND...: it happens so many days from now. A daemon: in_da
 moving_clock() { # from here on $HUREN, daemons too, has the time that `clock` set last; with PROGRAM=x, x has it
     cat >"$work/huren" <<END
 #!/bin/sh
-unset FAKETIME # it goes before the file; and with the "fix" below, who waits spins
-FAKETIME_TIMESTAMP_FILE=$work/clock FAKETIME_CACHE_DURATION=1 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 \\
+unset FAKETIME # it goes before the file
+# With its "monotonic fix", libfaketime ends every timed wait at once, and daemons spin.
+FAKETIME_TIMESTAMP_FILE=$work/clock FAKETIME_NO_CACHE=1 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 \\
     LD_PRELOAD=$faketime exec "\${PROGRAM:-$HUREN}" "\$@"
 END
     chmod +x "$work/huren"
