@@ -1,8 +1,9 @@
 /* row.h: the fields of stored rows and of their names, one after the other.  Numbers are
  * big-endian, so that names sort as their numbers do.  Pure.
  *
- * Who writes has room for all fields, and gets the bytes that one took.  Who takes a field gets
- * false if the row is too short for it; else *rest begins behind it. */
+ * The put functions return how many bytes they wrote; the caller must have room for them.  The
+ * take functions move *rest behind the field, or return false if the row is too short for it.
+ */
 #ifndef PROTO_ROW_H
 #define PROTO_ROW_H
 

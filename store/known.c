@@ -1,6 +1,6 @@
 /* Rows that are read again and again: a log's size, its cosigned head, the last tile of its
- * tree. What is equal to bytes that passed their check passes it too, and comparing takes a
- * fiftieth of the time of hashing.  Only public rows are kept, so nothing erased stays here. */
+ * tree. A row that equals one which passed its check need not be hashed.  Only public rows are
+ * kept, so nothing that was erased stays here. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -86,7 +86,7 @@ def repeat(ask: Callable[..., tuple[float, bytes]], host: str, post: Callable[[s
 
 
 def crowd(script: pathlib.Path, host: str, token: str, body: str) -> tuple[int, float]:
-    """The same for 64 at once, by wrk: as many threads of Python would take a third of the machine."""
+    """The same for 64 at once, by wrk: as many threads of Python would take processor time from the nodes."""
     script.write_text(f"""wrk.method, wrk.body, wrk.headers["Authorization"] = "POST", [[{body} ]], "Bearer {token}"
 function response(status, headers, body) if not body:find("4.10", 1, true) then print("no result") end end
 function done(all, times) print("figures", all.requests, times:percentile(50)) end""", encoding="utf-8")

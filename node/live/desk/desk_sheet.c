@@ -124,7 +124,7 @@ desk_sheet(const struct desk *d)
                   desk_reported_name(d));
     }
     desk_notes(d, &plan);
-    /* The head of the table stands on each leaf, and leaves of a chart get mixed. */
+    /* The head of the table is printed on each page, so each page names its patient. */
     const char *name = json_text(d->v->asked, "name");
     page_html(d->p, "<table class=\"desk sheet\"><thead><tr><th colspan=7>%s %s %s",
               name[0] != '\0' ? name : desk_reported_name(d),
