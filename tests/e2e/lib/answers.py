@@ -119,14 +119,14 @@ class Alliance:
         return json.loads(said.stdout) if said.returncode == 0 else None
 
     def settle(self):
-        """Everybody holds, and has witnesses for, what everybody published, and all notices arrived."""
+        """Everybody holds, and has witnesses for, what everybody published, and all notices and receipts arrived."""
         for _ in range(600):
             networks = [s["networks"][0] for s in map(self.status, HOMES) if s]
             logs = [log for n in networks for log in n["logs"]]
             size = {log["origin"]: log["size"] for log in logs if log["own"]}
             if len(networks) == len(HOMES) and all(
                     log["size"] == size.get(log["origin"], log["size"]) and ("/pub" not in log["origin"] or log["cosigned_size"] == log["size"])
-                    for log in logs) and not any(n["recalls"]["outstanding"] for n in networks):
+                    for log in logs) and not any(n["recalls"]["outstanding"] or any(p["receipts_due"] for p in n["peers"]) for n in networks):
                 return
             time.sleep(0.1)
         sys.exit("answers.py: the alliance does not settle")
