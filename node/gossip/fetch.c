@@ -91,8 +91,9 @@ sync_pump(struct step *s, struct glog *log)
             break;
         }
     }
-    if (sync_asked(log->sync) > 0 || log->ticket != 0 || s->e->now_ms < log->pause_until_ms) {
-        /* during a pause the store is the cause, not a lack of sources */
+    if (sync_asked(log->sync) > 0 || sync_holds_entries(log->sync) || log->ticket != 0 ||
+        s->e->now_ms < log->pause_until_ms) {
+        /* what is here waits for the store, not for a source */
         log->starved_since_ms = 0;
     } else if (log->starved_since_ms == 0) {
         log->starved_since_ms = s->e->now_ms;

@@ -103,6 +103,12 @@ sync_asked(const struct sync *s)
     return s->asked;
 }
 
+bool
+sync_holds_entries(const struct sync *s)
+{
+    return s->chunks[s->stored / TILE_HASHES % SYNC_CHUNKS].state == CHUNK_CHECKED;
+}
+
 /* ---- tiles --------------------------------------------------------------- */
 
 /* Return the verified hashes of a tile, or NULL if we do not have them. Then the tile, or its

@@ -105,4 +105,7 @@ void sync_stored(struct sync *s, bool ok);
 /* The number of requests that wait for an answer. */
 size_t sync_asked(const struct sync *s);
 
+/* Do verified entries wait to be stored? */
+bool sync_holds_entries(const struct sync *s);
+
 #endif

@@ -100,12 +100,14 @@ head_of(const char *origin, uint64_t size, bool cosigned)
 
 static struct peer {
     uint32_t session;
-    uint64_t size; /* of its copy */
-    bool mute;     /* it never gives a range */
-    bool crumbs;   /* it gives one entry at a time */
-    size_t ranges; /* that it was asked for */
+    uint64_t size;  /* of its copy */
+    bool mute;      /* it never gives a range */
+    bool crumbs;    /* it gives one entry at a time */
+    size_t ranges;  /* that it was asked for */
+    size_t entries; /* that it gave */
 } peers[PEERS];
 static char origin[] = "n.cn/h2/pub";
+static uint64_t room;   /* the store takes no entries beyond so many */
 static bool load_early; /* the logs are loaded between each commit and the word of it */
 
 static struct view
@@ -166,6 +168,7 @@ tell_range(struct peer *p, uint32_t request, const Hr__RangeAsk *ask)
         memset(raw, 0, used);
     } else {
         assert_true(ask->from + ask->count <= p->size);
+        p->entries += t.count;
         for (uint32_t i = 0; i < t.count; i++) {
             assert_int_equal(
                 tile_bundle_add(entry_of(ask->from + i, bytes), raw, sizeof raw, &used),
@@ -222,6 +225,11 @@ static void
 apply(const struct gossip_action *a)
 {
     struct store_txn *t = NULL;
+    if (a->type == GOSSIP_STORE_ENTRIES && a->first + a->count > room) {
+        step((struct gossip_event){
+            .type = GOSSIP_STORED, .ticket = a->ticket, .status = STATUS_NO_SPACE});
+        return;
+    }
     assert_int_equal(store_begin_write(store, STORE_PUBLISH, 8 << 20, &t), STATUS_OK);
     struct note_signer witness;
     char name[KEY_NAME_CHARS_MAX + 1];
@@ -289,6 +297,7 @@ static int
 begin_member(void **state)
 {
     memset(peers, 0, sizeof peers);
+    room = UINT64_MAX;
     publish(SIZE_MAX);
     return begin(state);
 }
@@ -353,6 +362,25 @@ test_a_copy_gets_as_far_as_anybody_present_can_bring_it(void **state)
     h2 = come(7, "h2", ENTRIES);
     live(5000);
     assert_int_equal(size_of(origin), ENTRIES);
+}
+
+static void
+test_entries_that_wait_for_the_store_are_not_fetched_again(void **state)
+{
+    (void)state;
+    room = 3 * TILE_HASHES;
+    struct peer *h2 = come(5, "h2", 2000);
+    tell_head(h2, 0, origin, 2000, false);
+    live(1000);
+    h2->size = ENTRIES; /* a newer head comes meanwhile */
+    tell_head(h2, 0, origin, ENTRIES, false);
+    live(60 * 1000);
+    assert_int_equal(size_of(origin), room);
+    assert_int_equal(h2->entries, 2000);
+    room = UINT64_MAX;
+    live(60 * 1000);
+    assert_int_equal(size_of(origin), ENTRIES);
+    assert_int_equal(h2->entries, ENTRIES);
 }
 
 static void
@@ -545,6 +573,7 @@ main(void)
         TEST(test_who_names_logs_of_another_keeps_out_none_of_them),
         TEST(test_missing_reports_are_not_given_up_while_nobody_can_be_asked),
         TEST(test_a_copy_gets_as_far_as_anybody_present_can_bring_it),
+        TEST(test_entries_that_wait_for_the_store_are_not_fetched_again),
         TEST(test_a_source_that_gives_nothing_holds_nobody_up),
         TEST(test_who_gives_one_entry_at_a_time_is_left_for_who_has_fewer),
         TEST(test_of_a_log_that_members_does_not_name_only_the_head_is_known),
