@@ -136,8 +136,11 @@ is_overdue(const struct past *p, uint64_t silent)
     const uint64_t oldest = p->now - FEED_STEPS;
     uint64_t before = 0, most = 0, least = UINT64_MAX;
     unsigned pauses = 0;
-    for (uint64_t step = oldest > p->feed->first ? oldest : p->feed->first; step <= last;
-         step++) {
+    if (silent <= FEED_DAY_STEPS / 2) {
+        return false; /* shorter than any pause that counts */
+    }
+    for (uint64_t step = oldest > p->feed->first ? oldest : p->feed->first;
+         step <= last && most < silent; step++) {
         if (!has(p->feed, step)) {
             continue;
         }
