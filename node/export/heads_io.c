@@ -19,29 +19,42 @@
 enum { HEADS_BYTES_MAX = 256 * 1024 * 1024 };
 enum { LOG, NETWORK, HOSPITAL, SIZE, ROOT, FIRST, LAST, MONTH, HEAD, COLUMNS };
 
+/* The place of the first head whose log is not before this one. */
+static size_t
+place_of(const struct export_heads *h, const char *log)
+{
+    size_t low = 0, high = h->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (strcmp(h->at[middle].log, log) < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
 enum status
 heads_put(struct export_heads *h, const struct export_head *head)
 {
-    struct export_head *old = heads_find(h, head->log);
-    if (old == NULL && !list_grow(&h->at, &h->room, h->count + 1, sizeof *h->at)) {
+    size_t at = place_of(h, head->log);
+    if (heads_find(h, head->log) != NULL) {
+        free(h->at[at].note);
+    } else if (list_grow(&h->at, &h->room, h->count + 1, sizeof *h->at)) {
+        memmove(h->at + at + 1, h->at + at, (h->count++ - at) * sizeof *h->at);
+    } else {
         return STATUS_NO_MEMORY;
     }
-    if (old != NULL) {
-        free(old->note);
-    }
-    old = old == NULL ? &h->at[h->count++] : old;
-    *old = *head;
+    h->at[at] = *head;
     return STATUS_OK;
 }
 
 struct export_head *
 heads_find(const struct export_heads *h, const char *log)
 {
-    size_t i = 0;
-    while (i < h->count && strcmp(h->at[i].log, log) != 0) {
-        i++;
-    }
-    return i < h->count ? &h->at[i] : NULL;
+    size_t at = place_of(h, log);
+    return at < h->count && strcmp(h->at[at].log, log) == 0 ? &h->at[at] : NULL;
 }
 
 void
@@ -154,12 +167,6 @@ heads_read(struct export_heads *h, const char *folder, char error[FILE_ERROR_CHA
 
 /* ---- writing ---- */
 
-static int
-log_order(const void *a, const void *b)
-{
-    return strcmp(((const struct export_head *)a)->log, ((const struct export_head *)b)->log);
-}
-
 enum status
 heads_write(struct export_heads *h, const char *folder, char error[FILE_ERROR_CHARS])
 {
@@ -171,9 +178,6 @@ heads_write(struct export_heads *h, const char *folder, char error[FILE_ERROR_CH
         return STATUS_TOO_BIG;
     }
     (void)file_make_folders(path); /* else the file says what is wrong */
-    if (h->count > 1) {
-        qsort(h->at, h->count, sizeof *h->at, log_order);
-    }
     page_put(&p, "%s\n", HEADS_COLUMNS);
     for (size_t i = 0; i < h->count; i++) {
         const struct export_head *one = &h->at[i];

@@ -20,7 +20,7 @@ struct export_head {
 /* All zero at first. */
 struct export_heads {
     size_t count, room;
-    struct export_head *at; /* sorted by log once they were read or written */
+    struct export_head *at; /* sorted by log */
 };
 
 /* Take a head, in the place of one of the same log; it owns `note` then.  STATUS_NO_MEMORY. */
