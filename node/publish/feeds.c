@@ -9,7 +9,8 @@
 
 enum { ROW_BYTES = 16 + FEED_STEPS / 8 };
 
-/* A name of no bytes is none in the store, so all begin with a dot. */
+/* All names begin with a dot: the store has none of no bytes, and rows of images follow them in
+ * the same space. */
 static struct view
 key_of(const char *sender, char key[FEED_NAME_BYTES + 2])
 {
@@ -45,6 +46,7 @@ feeds_next(struct store_txn *txn, const char *network, const char *after, struct
     enum status st =
         store_kv_next(txn, SPACE_FEED, text_view(network),
                       after == NULL ? (struct view){NULL, 0} : key_of(after, key), &name, &row);
+    st = st == STATUS_OK && !text_begins(name, ".") ? STATUS_NOT_FOUND : st;
     return st == STATUS_OK ? read_row(name, row, out) : st;
 }
 

@@ -15,6 +15,9 @@
 #include "node/publish/feeds.h"
 #include "node/publish/holidays.h"
 #include "proto/civil.h"
+#include "proto/text.h"
+#include "store/kv.h"
+#include "store/spaces.h"
 #include "tests/store/util.h"
 
 enum { HOUR = 3600, DAY = 24 * HOUR, SEEDS = 1, ASKED_STEPS = 2 };
@@ -203,6 +206,9 @@ senders_stand_in_the_store_and_the_most_silent_makes_room(void **state)
     const int64_t now = 1790000000;
     for (int i = 0; i < FEEDS_MAX + 5; i++) {
         struct store_txn *t = begin_write(s);
+        /* Who asked for images by stick has such a row in the same space. */
+        OK(store_kv_put_u64(t, SPACE_IMAGES, text_view("yx"), text_view("asked yx/h2/pub 1"),
+                            1));
         (void)snprintf(name, sizeof name, "检验科检验信息系统检验科检验信息系统%c%03d",
                        '0' + i / 60, i);
         OK(feeds_note(t, "yx", i == 0 ? "" : name, now + i * HOUR));
