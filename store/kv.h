@@ -4,10 +4,11 @@
 #define STORE_KV_H
 
 #include "crypto/tree.h"
+#include "store/spaces.h"
 #include "store/store.h"
 
 /* Named values, per network (an empty network is the home itself).  The space
- * is the caller's: one byte for each kind of thing (node/ keeps the list).
+ * is one byte for each kind of thing (spaces.h).
  * Put replaces; an empty value is a value.  Names are any bytes, at least one. */
 enum {
     STORE_KV_NAME_BYTES_MAX = 256,

@@ -7,7 +7,6 @@
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 enum { NAME_BYTES = 9, VALUE_BYTES = 8 + HASH_BYTES };
 

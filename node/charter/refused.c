@@ -8,7 +8,6 @@
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 enum { NUMBER_BYTES = 8, NOISE_LINES = 4, LINES_MAX = NOTE_SIGNATURES_MAX };
 

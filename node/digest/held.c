@@ -17,7 +17,6 @@
 #include "proto/list.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 enum { ROW = 'D', ITEM = 'S', COVER = 'C' };
 enum {

@@ -7,7 +7,6 @@
 #include "proto/list.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 enum { TOKEN_BITS = 64, BUCKET_BITS = TOKEN_BITS - DIGEST_LOW_BITS };
 

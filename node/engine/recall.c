@@ -17,8 +17,6 @@
 #include "proto/text.h"
 #include "store/log.h"
 
-_Static_assert((int)SPACE_RECALL == (int)RECALL_SPACE, "one space for the rows");
-
 static size_t
 log_keys(void *ctx, struct view origin, struct note_key *keys, size_t max)
 {

@@ -48,7 +48,7 @@ apply_entries(struct store_txn *t, const struct gossip_action *a, const char *ne
         st = budget_apply(t, a, network, now_s);
     }
     if (st == STATUS_OK && !a->complete) {
-        return store_kv_put(t, GOSSIP_KV_TARGET, text_view(network), a->origin, a->note);
+        return store_kv_put(t, SPACE_TARGET, text_view(network), a->origin, a->note);
     }
     /* The head is stored as ours only if our copy of the tree has its root. */
     if (st == STATUS_OK) {
@@ -61,13 +61,12 @@ apply_entries(struct store_txn *t, const struct gossip_action *a, const char *ne
         st = store_note_put(t, log.id, STORE_NOTE_HEAD, a->note);
     }
     if (st == STATUS_OK) {
-        st = store_kv_put_u64(t, GOSSIP_KV_CHANGED, text_view(network), a->origin,
-                              (uint64_t)now_s);
+        st = store_kv_put_u64(t, SPACE_CHANGED, text_view(network), a->origin, (uint64_t)now_s);
     }
     /* If our copy is larger than this head, only the target's head covers the rest of it: it
      * would be needed to prove a fork. */
     if (st == STATUS_OK && log.size + a->count <= a->size) {
-        enum status dropped = store_kv_drop(t, GOSSIP_KV_TARGET, text_view(network), a->origin);
+        enum status dropped = store_kv_drop(t, SPACE_TARGET, text_view(network), a->origin);
         st = dropped == STATUS_NOT_FOUND ? STATUS_OK : dropped;
     }
     return st;
@@ -371,7 +370,7 @@ apply_fork(struct store_txn *t, const struct gossip_action *a, const char *netwo
         return STATUS_OK; /* the log is frozen: the first proof of a fork is kept */
     }
     uint64_t serve_to = a->first < log.size ? a->first : log.size;
-    st = store_kv_put(t, GOSSIP_KV_FORK, text_view(network), a->origin, a->raw);
+    st = store_kv_put(t, SPACE_FORKED, text_view(network), a->origin, a->raw);
     if (st == STATUS_OK) {
         st = store_log_set(t, log.id, log.flags | STORE_LOG_FROZEN, serve_to);
     }
@@ -399,7 +398,7 @@ gossip_apply(struct store_txn *txn, const struct gossip_action *action,
         st = store_blob_put(txn, action->note, &hash);
         return st == STATUS_OK && !hash_equal(&hash, &action->hash) ? STATUS_BAD_PROOF : st;
     case GOSSIP_STORE_RECORDS_TO:
-        return store_kv_put_u64(txn, GOSSIP_KV_RECORDS, text_view(network), action->origin,
+        return store_kv_put_u64(txn, SPACE_RECORDS, text_view(network), action->origin,
                                 action->first);
     case GOSSIP_STORE_FORK:
         return apply_fork(txn, action, network, now_s);
@@ -420,7 +419,7 @@ enum status
 gossip_drop_copy(struct store_txn *txn, const char *network, struct view origin,
                  uint64_t *entries)
 {
-    static const uint8_t spaces[] = {GOSSIP_KV_TARGET, GOSSIP_KV_RECORDS, GOSSIP_KV_CHANGED};
+    static const uint8_t spaces[] = {SPACE_TARGET, SPACE_RECORDS, SPACE_CHANGED};
     struct store_log log;
     enum status st = store_log_find(txn, origin, &log);
     if (st != STATUS_OK || log.size == 0) {

@@ -40,7 +40,7 @@ read_taken(struct store_txn *txn, const char *network, const struct origin *o, i
     uint64_t day = now_s < 0 ? 0 : (uint64_t)now_s / DAY_S;
     *out = (struct gtaken){.day = day};
     enum status st =
-        store_kv_get(txn, GOSSIP_KV_TAKEN, text_view(network), name_of(o, name), &value);
+        store_kv_get(txn, SPACE_TAKEN, text_view(network), name_of(o, name), &value);
     if (st == STATUS_OK && value.count == VALUE_BYTES) {
         uint64_t then = get_be64(value.bytes);
         if (then == day || then == day + 1) { /* our clock may have gone back over midnight */
@@ -129,7 +129,7 @@ budget_take(struct store_txn *txn, const char *network, struct view origin, int6
     put_be64(value, taken.day);
     put_be64(value + 8, taken.entries + entries);
     put_be64(value + 16, taken.bytes + bytes);
-    return store_kv_put(txn, GOSSIP_KV_TAKEN, text_view(network), name_of(&o, name),
+    return store_kv_put(txn, SPACE_TAKEN, text_view(network), name_of(&o, name),
                         (struct view){value, sizeof value});
 }
 

@@ -125,7 +125,7 @@ head_fork(struct step *s, struct glog *log, struct view theirs, const struct syn
     struct view name = text_view(log->origin);
     enum status st = STATUS_NOT_FOUND;
     if (!log->own && (!log->has_head || log->size > log->head_size)) {
-        st = store_kv_get(s->e->txn, GOSSIP_KV_TARGET, text_view(s->g->network), name, &ours);
+        st = store_kv_get(s->e->txn, SPACE_TARGET, text_view(s->g->network), name, &ours);
     }
     if (st != STATUS_OK && log->in_store) {
         st = store_note_get(s->e->txn, log->id, STORE_NOTE_HEAD, &ours);

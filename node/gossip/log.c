@@ -380,7 +380,7 @@ load_notes(struct step *s, struct glog *log)
     }
     /* The head for which entries were being fetched when the process ended. */
     if (log->wanted.note.count == 0 && !log->own &&
-        store_kv_get(s->e->txn, GOSSIP_KV_TARGET, text_view(g->network), origin, &note) ==
+        store_kv_get(s->e->txn, SPACE_TARGET, text_view(g->network), origin, &note) ==
             STATUS_OK &&
         witness_recall(note, origin, keys, now_s, &head) == STATUS_OK &&
         head.size > log->head_size && ghead_set(s, &log->wanted, note, head.size, &head.root)) {
@@ -448,7 +448,7 @@ log_load(struct step *s, struct glog *log)
     load_notes(s, log);
     uint64_t changed_s = 0;
     if (log->changed_s == 0 &&
-        store_kv_get_u64(s->e->txn, GOSSIP_KV_CHANGED, text_view(s->g->network),
+        store_kv_get_u64(s->e->txn, SPACE_CHANGED, text_view(s->g->network),
                          text_view(log->origin), &changed_s) == STATUS_OK) {
         log->changed_s = (int64_t)changed_s;
     }
@@ -456,7 +456,7 @@ log_load(struct step *s, struct glog *log)
     load_digests(s, log);
     if (s->g->full && log->records_to_stored == 0 && !log->own) {
         uint64_t records_to = 0;
-        if (store_kv_get_u64(s->e->txn, GOSSIP_KV_RECORDS, text_view(s->g->network),
+        if (store_kv_get_u64(s->e->txn, SPACE_RECORDS, text_view(s->g->network),
                              text_view(log->origin), &records_to) == STATUS_OK &&
             records_to <= log->size) {
             log->records_to_stored = log->records_to = records_to;
@@ -637,7 +637,7 @@ gossip_fork_proof(struct store_txn *txn, const char *network, struct view origin
 {
     struct forkproof *p = NULL;
     bool proven = false;
-    if (store_kv_get(txn, GOSSIP_KV_FORK, text_view(network), origin, out) == STATUS_OK &&
+    if (store_kv_get(txn, SPACE_FORKED, text_view(network), origin, out) == STATUS_OK &&
         (p = calloc(1, sizeof *p)) != NULL && forkproof_read(*out, p) == STATUS_OK) {
         proven = p->proven;
         forkproof_free(p);

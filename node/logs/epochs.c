@@ -62,7 +62,7 @@ epochs_get(struct store_txn *txn, const char *network, uint32_t epoch, const cha
     uint8_t name[NAME_BYTES_MAX];
     struct view value;
     *out = (struct epoch_sizes){UINT64_MAX, UINT64_MAX};
-    enum status st = store_kv_get(txn, EPOCHS_SPACE, text_view(network),
+    enum status st = store_kv_get(txn, SPACE_EPOCH, text_view(network),
                                   name_of(epoch, origin, name), &value);
     if (st == STATUS_OK && value.count == MARK_BYTES) {
         out->ended = get_be64(value.bytes);
@@ -78,7 +78,7 @@ epochs_put(struct store_txn *txn, const char *network, uint32_t epoch, const cha
     uint8_t name[NAME_BYTES_MAX], value[MARK_BYTES];
     put_be64(value, sizes->ended);
     put_be64(value + 8, sizes->closed);
-    return store_kv_put(txn, EPOCHS_SPACE, text_view(network), name_of(epoch, origin, name),
+    return store_kv_put(txn, SPACE_EPOCH, text_view(network), name_of(epoch, origin, name),
                         (struct view){value, sizeof value});
 }
 

@@ -41,9 +41,7 @@ bool epochs_note(struct epoch_sizes *sizes, const struct epoch_copy *copy, int64
 enum epoch_state { EPOCH_IN_TIME, EPOCH_LATE, EPOCH_REFUSED };
 enum epoch_state epochs_judge(const struct epoch_sizes *sizes, uint64_t leaf);
 
-/* The noted sizes in the store, by epoch and origin, among the named values of SPACE_EPOCH
- * (engine.h). */
-enum { EPOCHS_SPACE = 17 };
+/* The noted sizes in the store, by epoch and origin. */
 MUST_USE enum status epochs_get(struct store_txn *txn, const char *network, uint32_t epoch,
                                 const char *origin, struct epoch_sizes *out);
 MUST_USE enum status epochs_put(struct store_txn *txn, const char *network, uint32_t epoch,

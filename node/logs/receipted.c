@@ -6,7 +6,6 @@
 #include "crypto/origin.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 static uint64_t
 size_of(struct view bytes)

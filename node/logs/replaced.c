@@ -6,7 +6,6 @@
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 enum { NAME_BYTES = 4 + 8 };
 static const struct view whole_home = {NULL, 0}; /* the space holds logs of all networks */

@@ -8,7 +8,6 @@
 #include "proto/pbcheck.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 /* Each head takes its name, size, root and at most 64 bytes around them. */
 _Static_assert(SEEN_HEADS_MAX *(ORIGIN_CHARS_MAX + HASH_BYTES + 8 + 2 * 8) < ENTRY_BYTES_MAX,

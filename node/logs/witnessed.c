@@ -116,7 +116,7 @@ witnessed_get(struct store_txn *txn, const char *network, const char *origin,
     struct view value;
     *out = (struct witnessed_wait){UINT64_MAX, 0};
     enum status st =
-        store_kv_get(txn, WITNESSED_SPACE, text_view(network), text_view(origin), &value);
+        store_kv_get(txn, SPACE_WITNESSED, text_view(network), text_view(origin), &value);
     if (st == STATUS_OK && value.count == MARK_BYTES) {
         out->from = get_be64(value.bytes);
         out->since_s = (int64_t)get_be64(value.bytes + 8);
@@ -130,11 +130,11 @@ put_wait(struct store_txn *txn, const char *network, const char *origin,
 {
     uint8_t value[MARK_BYTES];
     if (wait->from == UINT64_MAX) {
-        return store_kv_drop(txn, WITNESSED_SPACE, text_view(network), text_view(origin));
+        return store_kv_drop(txn, SPACE_WITNESSED, text_view(network), text_view(origin));
     }
     put_be64(value, wait->from);
     put_be64(value + 8, (uint64_t)wait->since_s);
-    return store_kv_put(txn, WITNESSED_SPACE, text_view(network), text_view(origin),
+    return store_kv_put(txn, SPACE_WITNESSED, text_view(network), text_view(origin),
                         (struct view){value, sizeof value});
 }
 

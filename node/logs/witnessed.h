@@ -63,9 +63,7 @@ MUST_USE enum status witnessed_as_of(struct store_txn *txn, const struct charter
                                      const char *institution, const char *us, uint32_t log,
                                      uint64_t size, int64_t now_s, int64_t *at_s);
 
-/* The waits in the store, by origin, among the named values of SPACE_WITNESSED (engine.h). If
- * nothing is stored, no entry waits. */
-enum { WITNESSED_SPACE = 18 };
+/* The waits in the store, by origin. If nothing is stored, no entry waits. */
 MUST_USE enum status witnessed_get(struct store_txn *txn, const char *network,
                                    const char *origin, struct witnessed_wait *out);
 

@@ -8,7 +8,6 @@
 #include "proto/text.h"
 #include "proto/wire.pb-c.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 static int
 by_leaf(const void *a, const void *b)

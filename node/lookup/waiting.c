@@ -7,7 +7,6 @@
 #include "proto/row.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 /* Names: L, origin, 0, leaf; Q, hash of the Asked entry. */
 enum {

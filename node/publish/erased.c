@@ -68,10 +68,9 @@ forget(struct store_txn *txn, const char *network, uint32_t log, uint64_t leaf, 
     }
     st = st == STATUS_OK ? none_is_fine(store_record_drop(txn, log, leaf)) : st;
     st = st == STATUS_OK ? none_is_fine(store_salt_drop(txn, log, leaf)) : st;
-    st = st == STATUS_OK
-             ? none_is_fine(store_kv_drop(txn, PUBLISHER_KV_UNCODED, text_view(network),
-                                          (struct view){name, sizeof name}))
-             : st;
+    st = st == STATUS_OK ? none_is_fine(store_kv_drop(txn, SPACE_UNCODED, text_view(network),
+                                                      (struct view){name, sizeof name}))
+                         : st;
     const struct ledger_row rest = {.leaf = leaf,
                                     .group = leaf,
                                     .what = row.what,

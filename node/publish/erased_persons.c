@@ -5,7 +5,6 @@
 #include "proto/text.h"
 #include "store/index.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 bool
 erased_has(const struct erased_persons *who, const uint8_t *person, size_t bytes)

@@ -81,8 +81,8 @@ static const struct {
     uint8_t space;
     const ProtobufCMessageDescriptor *of;
     enum row_fate (*clean)(const struct erased_wanted *w, ProtobufCMessage *m);
-} tables[] = {{PUBLISHER_KV_NUMBERS, &hr__patient_number__descriptor, clean_number},
-              {LEDGER_KV_TAKEN_BACK, &hr__taken_back_list__descriptor, clean_withdrawals}};
+} tables[] = {{SPACE_NUMBERS, &hr__patient_number__descriptor, clean_number},
+              {SPACE_TAKEN_BACK, &hr__taken_back_list__descriptor, clean_withdrawals}};
 
 static enum status
 write(struct store_txn *txn, const char *network, const struct erased_rows *at,
@@ -115,7 +115,7 @@ take(struct store_txn *txn, const char *network, const struct erased_wanted *wan
         st == STATUS_OK ? tables[at->table].clean(wanted, box.message) : ROW_STAYS;
     if (fate != ROW_STAYS) {
         at->count++;
-        if (tables[at->table].space == PUBLISHER_KV_NUMBERS && at->after_count == 8 &&
+        if (tables[at->table].space == SPACE_NUMBERS && at->after_count == 8 &&
             at->number_count < ERASED_NUMBERS_MAX) {
             at->numbers[at->number_count++] = get_be64(at->after);
         }

@@ -5,7 +5,6 @@
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 enum { ROW_BYTES = 16 + FEED_STEPS / 8 };
 

@@ -245,7 +245,7 @@ read_list(struct store_txn *txn, const struct publish_context *c, const Hr__Repo
     struct view value;
     ProtobufCMessage *m = NULL;
     identity_number(c->ledger_key, whose, report->report_id, ANY_DAY, name);
-    enum status st = store_kv_get(txn, LEDGER_KV_TAKEN_BACK, text_view(c->network),
+    enum status st = store_kv_get(txn, SPACE_TAKEN_BACK, text_view(c->network),
                                   (struct view){name, HANDLE_BYTES}, &value);
     if (st == STATUS_OK) {
         st = pb_unpack(&hr__taken_back_list__descriptor, value, STORE_KV_VALUE_BYTES_MAX, arena,
@@ -327,7 +327,7 @@ write_list(struct store_txn *txn, const struct publish_context *c, const uint8_t
     }
     hr__taken_back_list__pack(list, bytes);
     enum status st =
-        store_kv_put(txn, LEDGER_KV_TAKEN_BACK, text_view(c->network),
+        store_kv_put(txn, SPACE_TAKEN_BACK, text_view(c->network),
                      (struct view){name, HANDLE_BYTES}, (struct view){bytes, count});
     free(bytes);
     return st;

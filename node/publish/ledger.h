@@ -96,7 +96,7 @@ MUST_USE enum status ledger_entry(struct store_txn *txn, uint32_t log, uint64_t 
 
 /* ---- withdrawals ------------------------------------------------------------------------- */
 
-enum { LEDGER_KV_TAKEN_BACK = 0x64, TAKEN_BACK_MAX = 64 /* of one number: the newest */ };
+enum { TAKEN_BACK_MAX = 64 /* of one number: the newest */ };
 
 /* Store a withdrawal of results of `person` (identity_person; NULL: the message has no valid
  * identifier).  `stood` is a report that it withdraws, or NULL: service and time of collection

@@ -444,7 +444,7 @@ note_merge(struct merging *g)
     }
     if (st == STATUS_OK && !p->merged) {
         p->merged = true;
-        st = store_kv_put(p->txn, PUBLISHER_KV_NUMBERS, text_view(p->context->network), any,
+        st = store_kv_put(p->txn, SPACE_NUMBERS, text_view(p->context->network), any,
                           (struct view){NULL, 0});
     }
     return st;

@@ -123,7 +123,7 @@ numbers_read(struct publisher *p, uint64_t number, Hr__PatientNumber **out)
     struct view value;
     ProtobufCMessage *m = NULL;
     put_be64(name, number);
-    enum status st = store_kv_get(p->txn, PUBLISHER_KV_NUMBERS, text_view(p->context->network),
+    enum status st = store_kv_get(p->txn, SPACE_NUMBERS, text_view(p->context->network),
                                   (struct view){name, sizeof name}, &value);
     if (st == STATUS_NOT_FOUND) {
         *out = report_alloc(p->arena, sizeof **out);
@@ -160,7 +160,7 @@ numbers_write(struct publisher *p, uint64_t number, const Hr__PatientNumber *kno
     put_be64(name, number);
     hr__patient_number__pack(&next, bytes);
     enum status st =
-        store_kv_put(p->txn, PUBLISHER_KV_NUMBERS, text_view(p->context->network),
+        store_kv_put(p->txn, SPACE_NUMBERS, text_view(p->context->network),
                      (struct view){name, sizeof name}, (struct view){bytes, count});
     free(bytes);
     return st;

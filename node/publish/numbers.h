@@ -12,8 +12,7 @@
 #include "node/publish/publisher.h"
 #include "proto/ledger.pb-c.h"
 
-/* PUBLISHER_KV_NUMBERS: space of store_kv: a hash below -> hr.PatientNumber. */
-enum { PUBLISHER_KV_NUMBERS = 0x67, NUMBERS_PERSONS_MAX = 8 };
+enum { NUMBERS_PERSONS_MAX = 8 };
 
 /* Keyed hashes of a number of this hospital, of an identifier that holds everywhere, and of a
  * patient's name. */

@@ -11,9 +11,6 @@
 
 #include "node/publish/publisher.h"
 
-/* Space of store_kv: origin -> u64; leaves below it may have incomplete rows. */
-enum { PUBLISHER_KV_OLDER = 0x6a };
-
 /* Complete the rows of this patient's results that the message may concern. */
 MUST_USE enum status older_complete(struct publisher *p, const struct publish_message *m,
                                     const Hr__Identifier *id);

@@ -14,7 +14,6 @@
 #include "proto/text.h"
 #include "store/kv.h"
 #include "store/log.h"
-#include "store/spaces.h"
 
 enum {
     ARENA_BYTES_MAX = 64 * 1024 * 1024, /* for what one message needs */
@@ -54,10 +53,10 @@ publisher_begin(struct publisher *p, const struct publish_context *c, struct sto
     memset(p, 0, sizeof *p);
     enum status st = store_log_get(txn, log, &row);
     st = st == STATUS_OK ? returned_from(txn, c->network, row.origin, &p->returned) : st;
-    st = st == STATUS_OK ? store_kv_get_u64(txn, PUBLISHER_KV_OLDER, text_view(c->network),
-                                            row.origin, &p->older)
-                         : st;
-    st = st == STATUS_OK ? read_flag(c, txn, PUBLISHER_KV_NUMBERS, &p->merged) : st;
+    st = st == STATUS_OK
+             ? store_kv_get_u64(txn, SPACE_OLDER, text_view(c->network), row.origin, &p->older)
+             : st;
+    st = st == STATUS_OK ? read_flag(c, txn, SPACE_NUMBERS, &p->merged) : st;
     st = st == STATUS_OK ? read_erased(c, txn, &p->erased) : st;
     if (st != STATUS_OK) {
         return st;

@@ -19,10 +19,9 @@ returned_from(struct store_txn *txn, const char *network, struct view origin, ui
 {
     struct view value;
     *first = NO_LEAF;
-    enum status st =
-        store_kv_get(txn, PUBLISHER_KV_RETURNED, text_view(network), origin, &value);
+    enum status st = store_kv_get(txn, SPACE_RETURNED, text_view(network), origin, &value);
     if (st == STATUS_OK) {
-        st = store_kv_get_u64(txn, PUBLISHER_KV_RETURNED, text_view(network), origin, first);
+        st = store_kv_get_u64(txn, SPACE_RETURNED, text_view(network), origin, first);
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
@@ -35,7 +34,7 @@ returned_note(struct store_txn *txn, const char *network, struct view origin, ui
     if (st != STATUS_OK || before <= first) {
         return st;
     }
-    return store_kv_put_u64(txn, PUBLISHER_KV_RETURNED, text_view(network), origin, first);
+    return store_kv_put_u64(txn, SPACE_RETURNED, text_view(network), origin, first);
 }
 
 enum status
@@ -125,7 +124,7 @@ returned_waiting(struct store_txn *txn, const char *network, uint64_t *count)
     uint64_t first, seen = 0;
     enum status st;
     *count = 0;
-    while ((st = store_kv_next(txn, PUBLISHER_KV_RETURNED, text_view(network), origin, &origin,
+    while ((st = store_kv_next(txn, SPACE_RETURNED, text_view(network), origin, &origin,
                                &value)) == STATUS_OK) {
         if (!origin_is_pub(origin)) { /* earlier releases noted exchange logs, too */
             continue;

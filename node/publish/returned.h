@@ -15,9 +15,6 @@
 
 #include "node/publish/standing.h"
 
-/* Space of store_kv: origin -> u64, the lowest leaf that came back. */
-enum { PUBLISHER_KV_RETURNED = 0x63 };
-
 /* Note that the entries from `first` on of our log `origin` came back from peers.  Call it in
  * the transaction that appends them. */
 MUST_USE enum status returned_note(struct store_txn *txn, const char *network,

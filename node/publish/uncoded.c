@@ -21,7 +21,7 @@ uncoded_note(struct publisher *p, uint64_t leaf, const Hr__Identifier *id)
     Hr__KnownPerson *person;
     enum status st = numbers_seal(p, id, &person);
     return st == STATUS_OK
-               ? store_kv_put(p->txn, PUBLISHER_KV_UNCODED, text_view(p->context->network),
+               ? store_kv_put(p->txn, SPACE_UNCODED, text_view(p->context->network),
                               name_of(leaf, name),
                               (struct view){person->sealed.data, person->sealed.len})
                : st;
@@ -31,7 +31,7 @@ enum status
 uncoded_drop(struct publisher *p, uint64_t leaf, bool *was_noted)
 {
     uint8_t name[LEAF_BYTES];
-    enum status st = store_kv_drop(p->txn, PUBLISHER_KV_UNCODED, text_view(p->context->network),
+    enum status st = store_kv_drop(p->txn, SPACE_UNCODED, text_view(p->context->network),
                                    name_of(leaf, name));
     *was_noted = st == STATUS_OK;
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;

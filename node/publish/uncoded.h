@@ -8,9 +8,6 @@
 
 #include "node/publish/publisher.h"
 
-/* Space of store_kv: a leaf, as 8 bytes -> identifier_seal of its patient. */
-enum { PUBLISHER_KV_UNCODED = 0x68 };
-
 MUST_USE enum status uncoded_note(struct publisher *p, uint64_t leaf, const Hr__Identifier *id);
 /* Does nothing if the leaf was not noted. */
 MUST_USE enum status uncoded_drop(struct publisher *p, uint64_t leaf, bool *was_noted);

@@ -157,7 +157,7 @@ recall_row_put(struct store_txn *txn, const char *network, const struct recall_r
     } else {
         n += row_put_text(value + n, r->item, false);
     }
-    return store_kv_put(txn, RECALL_SPACE, text_view(network), whole_name(r, name),
+    return store_kv_put(txn, SPACE_RECALL, text_view(network), whole_name(r, name),
                         (struct view){value, n});
 }
 
@@ -167,7 +167,7 @@ recall_row_get(struct store_txn *txn, const char *network, struct recall_row *r)
     uint8_t name[STORE_KV_NAME_BYTES_MAX];
     struct view value;
     enum status st =
-        store_kv_get(txn, RECALL_SPACE, text_view(network), whole_name(r, name), &value);
+        store_kv_get(txn, SPACE_RECALL, text_view(network), whole_name(r, name), &value);
     return st == STATUS_OK && !read_value(value, r) ? STATUS_CORRUPT : st;
 }
 
@@ -175,7 +175,7 @@ enum status
 recall_row_drop(struct store_txn *txn, const char *network, const struct recall_row *r)
 {
     uint8_t name[STORE_KV_NAME_BYTES_MAX];
-    return store_kv_drop(txn, RECALL_SPACE, text_view(network), whole_name(r, name));
+    return store_kv_drop(txn, SPACE_RECALL, text_view(network), whole_name(r, name));
 }
 
 static enum status
@@ -189,7 +189,7 @@ next_row(struct store_txn *txn, const char *network, enum recall_scope scope,
         *begun ? whole_name(row, after_bytes) : name_of(row, scope, after_bytes);
     struct view name;
     struct view value;
-    enum status st = store_kv_next(txn, RECALL_SPACE, text_view(network), after, &name, &value);
+    enum status st = store_kv_next(txn, SPACE_RECALL, text_view(network), after, &name, &value);
     if (st == STATUS_OK &&
         (name.count < prefix.count || memcmp(name.bytes, prefix.bytes, prefix.count) != 0)) {
         st = STATUS_NOT_FOUND;
@@ -255,7 +255,7 @@ recall_row_next_who(struct store_txn *txn, const char *network, enum recall_kind
         n += row_put_text(name + n, who, false);
         name[n++] = 1; /* sorts after all names that begin with this text and a zero byte */
     }
-    enum status st = store_kv_next(txn, RECALL_SPACE, text_view(network),
+    enum status st = store_kv_next(txn, SPACE_RECALL, text_view(network),
                                    (struct view){name, n}, &found, &value);
     if (st == STATUS_OK && (found.count == 0 || found.bytes[0] != (uint8_t)kind)) {
         st = STATUS_NOT_FOUND;

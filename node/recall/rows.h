@@ -39,8 +39,6 @@
 #include "proto/view.h"
 #include "store/kv.h"
 
-enum { RECALL_SPACE = 24 }; /* SPACE_RECALL of engine.h */
-
 enum recall_kind {
     RECALL_RELYING = 'R',
     RECALL_TELLING = 'T',

@@ -15,8 +15,8 @@ static const struct view no_network = {NULL, 0};
 enum status
 policy_home_note(struct store_txn *txn, const struct hash *address)
 {
-    return store_kv_put(txn, POLICY_HOME_SPACE, no_network,
-                        (struct view){address->bytes, HASH_BYTES}, (struct view){NULL, 0});
+    return store_kv_put(txn, SPACE_PACKS, no_network, (struct view){address->bytes, HASH_BYTES},
+                        (struct view){NULL, 0});
 }
 
 enum status
@@ -100,8 +100,8 @@ policy_home_add(struct store_txn *txn, struct policy_set *set)
         charter_free(c);
     }
     st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
-    while (st == STATUS_OK && (st = store_kv_next(txn, POLICY_HOME_SPACE, no_network, last,
-                                                  &name, &value)) == STATUS_OK) {
+    while (st == STATUS_OK && (st = store_kv_next(txn, SPACE_PACKS, no_network, last, &name,
+                                                  &value)) == STATUS_OK) {
         if (name.count != HASH_BYTES) {
             return STATUS_CORRUPT;
         }

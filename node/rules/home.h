@@ -10,10 +10,6 @@
 #include "node/rules/rules.h"
 #include "store/store.h"
 
-/* The space of store/kv.h in which adopted files are recorded by address.  It belongs to no
- * network. */
-enum { POLICY_HOME_SPACE = 32 };
-
 /* Record that the file with this address was adopted.  The caller stores its blobs.
  * Returns a status of the store. */
 MUST_USE enum status policy_home_note(struct store_txn *txn, const struct hash *address);

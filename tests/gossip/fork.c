@@ -552,7 +552,7 @@ the_target_stays_until_its_entries_are_covered(void **state)
                                    .note = text_view("head")};
         assert_int_equal(store_root_at(t, log.id, size, &a.root), STATUS_OK);
         assert_int_equal(gossip_apply(t, &a, NULL, NETWORK, 1800000000), STATUS_OK);
-        assert_int_equal(store_kv_get(t, GOSSIP_KV_TARGET, network, origin, &note),
+        assert_int_equal(store_kv_get(t, SPACE_TARGET, network, origin, &note),
                          size == 2 ? STATUS_OK : STATUS_NOT_FOUND);
     }
     store_abort(t);

@@ -17,7 +17,6 @@
 #include "proto/civil.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 #include "tests/store/util.h"
 
 enum { HOUR = 3600, DAY = 24 * HOUR, SEEDS = 1, ASKED_STEPS = 2 };

@@ -65,14 +65,14 @@ make_bare(struct world *w, const Hr__Report *report)
         OK(ledger_put_again(t, h->log, &row));
     }
     struct view name, value; /* version 1 kept no withdrawals either */
-    while (store_kv_next(t, LEDGER_KV_TAKEN_BACK, text_view(FIXTURE_NETWORK), text_view(""),
-                         &name, &value) == STATUS_OK) {
+    while (store_kv_next(t, SPACE_TAKEN_BACK, text_view(FIXTURE_NETWORK), text_view(""), &name,
+                         &value) == STATUS_OK) {
         uint8_t copy[HANDLE_BYTES];
         memcpy(copy, name.bytes, sizeof copy);
-        OK(store_kv_drop(t, LEDGER_KV_TAKEN_BACK, text_view(FIXTURE_NETWORK),
+        OK(store_kv_drop(t, SPACE_TAKEN_BACK, text_view(FIXTURE_NETWORK),
                          (struct view){copy, sizeof copy}));
     }
-    OK(store_kv_put_u64(t, PUBLISHER_KV_OLDER, text_view(FIXTURE_NETWORK), text_view(h->origin),
+    OK(store_kv_put_u64(t, SPACE_OLDER, text_view(FIXTURE_NETWORK), text_view(h->origin),
                         size));
     OK(store_commit(t));
 }

@@ -7,7 +7,6 @@
 #include "proto/log.pb-c.h"
 #include "proto/wire.pb-c.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 #include "tests/sim/exchange_state.h"
 
 /* Bits of the id of a liar's request; the lowest eight say from where on it asks. */

@@ -90,8 +90,8 @@ engine_uncoded_json(struct network *n)
         return json_null();
     }
     while (count < ENGINE_BACKLOG_MAX &&
-           (st = store_kv_next(txn, PUBLISHER_KV_UNCODED, text_view(n->name), name, &name,
-                               &value)) == STATUS_OK) {
+           (st = store_kv_next(txn, SPACE_UNCODED, text_view(n->name), name, &name, &value)) ==
+               STATUS_OK) {
         count++;
     }
     if (count > 0 && n->publish.network_key != NULL &&

@@ -154,7 +154,7 @@ step_rows(struct store_txn *txn, struct converted *c, uint64_t from, uint64_t to
     }
     /* In the same transaction, since a later run finds nothing to convert here. */
     return st == STATUS_OK && any
-               ? store_kv_put_u64(txn, PUBLISHER_KV_OLDER, text_view(c->network->name),
+               ? store_kv_put_u64(txn, SPACE_OLDER, text_view(c->network->name),
                                   text_view(c->origin), c->size)
                : st;
 }

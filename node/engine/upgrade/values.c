@@ -8,7 +8,6 @@
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/kv.h"
-#include "store/spaces.h"
 
 /* A named value, copied, because views do not survive a write. */
 struct value {
