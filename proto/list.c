@@ -22,3 +22,16 @@ list_grow(void *at, size_t *room, size_t wanted, size_t bytes)
     *room = larger;
     return true;
 }
+
+bool
+list_insert(void *at, size_t *count, size_t *room, size_t place, size_t bytes)
+{
+    char *list;
+    if (!list_grow(at, room, *count + 1, bytes)) {
+        return false;
+    }
+    memcpy(&list, at, sizeof list);
+    memmove(list + (place + 1) * bytes, list + place * bytes, (*count - place) * bytes);
+    ++*count;
+    return true;
+}

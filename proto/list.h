@@ -1,4 +1,4 @@
-/* list.h: lists that grow.  Pure. */
+/* list.h: lists that grow, and sorted ones.  Pure. */
 #ifndef PROTO_LIST_H
 #define PROTO_LIST_H
 
@@ -11,5 +11,15 @@
  * to them (NULL at first), and *room says for how many there is room.  False: memory is short,
  * and the list as it was. */
 MUST_USE bool list_grow(void *at, size_t *room, size_t wanted, size_t bytes);
+
+/* Make room for one more, move those from `place` on behind it, and count it.  The caller
+ * fills the place.  False as above. */
+MUST_USE bool list_insert(void *at, size_t *count, size_t *room, size_t place, size_t bytes);
+
+/* Search by halving.  The variable `at` becomes the first place at which `before`, an
+ * expression with `at` in it, is false; `count` if there is none. */
+#define LIST_PLACE(at, count, before)                                                          \
+    for (size_t low_ = 0, high_ = (count); (at) = low_ + (high_ - low_) / 2, low_ < high_;)    \
+    (before) ? (low_ = (at) + 1) : (high_ = (at))
 
 #endif

@@ -51,16 +51,9 @@ state_of(const char *name)
 static size_t
 find(const struct ledger *l, const char *id)
 {
-    size_t low = 0, high = l->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (strcmp(l->lines[middle].id, id) < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    size_t at;
+    LIST_PLACE(at, l->count, strcmp(l->lines[at].id, id) < 0);
+    return at;
 }
 
 static bool
@@ -97,13 +90,9 @@ put(struct ledger *l, const json_t *o, bool changed)
     if (is_at(l, at, id)) {
         l->bytes -= strlen(l->lines[at].text) + 1;
         free(l->lines[at].text);
-    } else {
-        if (!list_grow(&l->lines, &l->room, l->count + 1, sizeof *l->lines)) {
-            free(text);
-            return STATUS_NO_MEMORY;
-        }
-        memmove(&l->lines[at + 1], &l->lines[at], (l->count - at) * sizeof *l->lines);
-        l->count++;
+    } else if (!list_insert(&l->lines, &l->count, &l->room, at, sizeof *l->lines)) {
+        free(text);
+        return STATUS_NO_MEMORY;
     }
     l->lines[at] = (struct line){.state = (uint8_t)state, .changed = changed, .text = text};
     memcpy(l->lines[at].id, id, ID_CHARS + 1);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "node/bundle/lines.h"
+#include "proto/list.h"
 
 /* A line that all recipients have, perhaps with other values. */
 struct line {
@@ -154,16 +155,10 @@ find(const struct bundle_base *b, enum frontier_what what, struct view name)
     const struct frontier_line wanted = {.what = what, .name = name};
     struct view key = {(const uint8_t *)text, frontier_write(&wanted, text)};
     key = lines_key(key);
-    for (size_t low = 0, high = b->line_count; low < high;) {
-        size_t mid = low + (high - low) / 2;
-        int c = lines_compare(lines_key(b->lines[mid].text), key);
-        if (c == 0) {
-            return &b->lines[mid];
-        }
-        low = c < 0 ? mid + 1 : low;
-        high = c < 0 ? high : mid;
-    }
-    return NULL;
+    size_t at;
+    LIST_PLACE(at, b->line_count, lines_compare(lines_key(b->lines[at].text), key) < 0);
+    bool is = at < b->line_count && lines_compare(lines_key(b->lines[at].text), key) == 0;
+    return is ? &b->lines[at] : NULL;
 }
 
 uint64_t

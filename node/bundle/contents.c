@@ -409,16 +409,9 @@ bundle_contents_end(struct bundle_contents *c)
 static size_t
 count_to(const struct bundle_contents *c, const struct item *wanted)
 {
-    size_t low = 0, high = c->item_count;
-    while (low < high) {
-        size_t mid = low + (high - low) / 2;
-        if (compare(&c->items[mid], wanted) <= 0) {
-            low = mid + 1;
-        } else {
-            high = mid;
-        }
-    }
-    return low;
+    size_t at;
+    LIST_PLACE(at, c->item_count, compare(&c->items[at], wanted) <= 0);
+    return at;
 }
 
 static bool

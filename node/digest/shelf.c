@@ -52,16 +52,9 @@ is_alike(uint64_t entry, uint64_t token)
 static size_t
 first_from(struct view row, uint64_t from)
 {
-    size_t low = 0, high = row.count / 8;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (get_be64(row.bytes + 8 * middle) < from) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    size_t at;
+    LIST_PLACE(at, row.count / 8, get_be64(row.bytes + 8 * at) < from);
+    return at;
 }
 
 /* Entries of lists that have the bits of a token. */

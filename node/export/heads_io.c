@@ -23,16 +23,9 @@ enum { LOG, NETWORK, HOSPITAL, SIZE, ROOT, FIRST, LAST, MONTH, HEAD, COLUMNS };
 static size_t
 place_of(const struct export_heads *h, const char *log)
 {
-    size_t low = 0, high = h->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (strcmp(h->at[middle].log, log) < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    size_t at;
+    LIST_PLACE(at, h->count, strcmp(h->at[at].log, log) < 0);
+    return at;
 }
 
 enum status
@@ -41,9 +34,7 @@ heads_put(struct export_heads *h, const struct export_head *head)
     size_t at = place_of(h, head->log);
     if (heads_find(h, head->log) != NULL) {
         free(h->at[at].note);
-    } else if (list_grow(&h->at, &h->room, h->count + 1, sizeof *h->at)) {
-        memmove(h->at + at + 1, h->at + at, (h->count++ - at) * sizeof *h->at);
-    } else {
+    } else if (!list_insert(&h->at, &h->count, &h->room, at, sizeof *h->at)) {
         return STATUS_NO_MEMORY;
     }
     h->at[at] = *head;

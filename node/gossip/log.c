@@ -6,6 +6,7 @@
 #include "node/digest/held.h"
 #include "node/gossip/state.h"
 #include "proto/list.h"
+#include "proto/text.h"
 #include "store/kv.h"
 
 enum {
@@ -28,36 +29,18 @@ log_due(struct gossip *g, struct glog *log)
 }
 
 static size_t
-log_place(const struct gossip *g, struct view origin, bool *found)
+log_place(const struct gossip *g, struct view origin)
 {
-    size_t low = 0, high = g->log_count;
-    while (low < high) {
-        size_t mid = low + (high - low) / 2;
-        size_t n = strlen(g->logs[mid]->origin);
-        int c = memcmp(g->logs[mid]->origin, origin.bytes, n < origin.count ? n : origin.count);
-        if (c == 0 && n != origin.count) {
-            c = n < origin.count ? -1 : 1;
-        }
-        if (c == 0) {
-            *found = true;
-            return mid;
-        }
-        if (c < 0) {
-            low = mid + 1;
-        } else {
-            high = mid;
-        }
-    }
-    *found = false;
-    return low;
+    size_t at;
+    LIST_PLACE(at, g->log_count, text_compare(origin, g->logs[at]->origin) > 0);
+    return at;
 }
 
 struct glog *
 log_find(struct gossip *g, struct view origin)
 {
-    bool found = false;
-    size_t i = origin.count == 0 ? 0 : log_place(g, origin, &found);
-    return found ? g->logs[i] : NULL;
+    size_t at = origin.count == 0 ? g->log_count : log_place(g, origin);
+    return at < g->log_count && text_is(origin, g->logs[at]->origin) ? g->logs[at] : NULL;
 }
 
 bool
@@ -232,21 +215,18 @@ bool
 log_enter(struct step *s, struct glog *log)
 {
     struct gossip *g = s->g;
-    bool found = false;
     if (!has_place(g, log)) {
         log_free(log);
         return false;
     }
-    if (!list_grow(&g->logs, &g->log_room, g->log_count + 1, sizeof *g->logs)) {
+    assert(log_find(g, text_view(log->origin)) == NULL);
+    size_t at = log_place(g, text_view(log->origin));
+    if (!list_insert(&g->logs, &g->log_count, &g->log_room, at, sizeof *g->logs)) {
         step_fail(s, STATUS_NO_MEMORY);
         log_free(log);
         return false;
     }
-    size_t at = log_place(g, text_view(log->origin), &found);
-    assert(!found);
-    memmove(g->logs + at + 1, g->logs + at, (g->log_count - at) * sizeof *g->logs);
     g->logs[at] = log;
-    g->log_count++;
     return true;
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "node/gossip/state.h"
+#include "proto/list.h"
 #include "proto/timer.h"
 
 bool
@@ -50,20 +51,10 @@ step_random(struct step *s)
 const struct gossip_member *
 member_find(const struct gossip *g, const char *institution)
 {
-    size_t low = 0, high = g->member_count;
-    while (low < high) {
-        size_t mid = low + (high - low) / 2;
-        int c = strcmp(g->members[mid].institution, institution);
-        if (c == 0) {
-            return &g->members[mid];
-        }
-        if (c < 0) {
-            low = mid + 1;
-        } else {
-            high = mid;
-        }
-    }
-    return NULL;
+    size_t at;
+    LIST_PLACE(at, g->member_count, strcmp(g->members[at].institution, institution) < 0);
+    bool is = at < g->member_count && strcmp(g->members[at].institution, institution) == 0;
+    return is ? &g->members[at] : NULL;
 }
 
 struct gdial *

@@ -243,20 +243,10 @@ catalog_names(const struct catalog *c, size_t *count)
 static const struct catalog_item *
 search(const struct catalog_item *const *list, size_t count, bool by_loinc, struct view key)
 {
-    size_t low = 0, high = count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        int c = text_compare(key, by_loinc ? list[middle]->loinc : list[middle]->code);
-        if (c == 0) {
-            return list[middle];
-        }
-        if (c < 0) {
-            high = middle;
-        } else {
-            low = middle + 1;
-        }
-    }
-    return NULL;
+    size_t at;
+    LIST_PLACE(at, count, text_compare(key, by_loinc ? list[at]->loinc : list[at]->code) > 0);
+    return at < count && text_is(key, by_loinc ? list[at]->loinc : list[at]->code) ? list[at]
+                                                                                   : NULL;
 }
 
 const struct catalog_item *

@@ -521,15 +521,8 @@ find_row(const struct codemap *m, const struct codemap_sender *sender,
 {
     const struct map_row *best = NULL;
     unsigned best_score = 0;
-    size_t low = 0, high = m->map_count;
-    while (low < high) { /* the first row that is not before the code */
-        size_t middle = low + (high - low) / 2;
-        if (text_compare(key->code, m->map[middle].code) > 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
+    size_t low;
+    LIST_PLACE(low, m->map_count, text_compare(key->code, m->map[low].code) > 0);
     for (; low < m->map_count && text_compare(key->code, m->map[low].code) == 0; low++) {
         const struct map_row *row = &m->map[low];
         unsigned s = (row->meaning != NULL) == field ? score(row, sender, key) : 0;

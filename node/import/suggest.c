@@ -5,6 +5,7 @@
 
 #include "node/import/specimen.h"
 #include "node/table/fold.h"
+#include "proto/list.h"
 #include "proto/text.h"
 
 enum { KEY_MAX = 64 };
@@ -21,14 +22,19 @@ struct suggest {
 };
 
 static int
+key_order(const struct entry *x, const struct entry *y)
+{
+    int c = memcmp(x->key, y->key, x->count < y->count ? x->count : y->count);
+    return c != 0 ? c : (x->count > y->count) - (x->count < y->count);
+}
+
+static int
 compare(const void *a, const void *b)
 {
     const struct entry *x = a, *y = b;
-    int c = memcmp(x->key, y->key, x->count < y->count ? x->count : y->count);
-    return c != 0                               ? c
-           : x->count != y->count               ? (x->count < y->count ? -1 : 1)
-           : x->item->number != y->item->number ? (x->item->number < y->item->number ? -1 : 1)
-                                                : 0;
+    int c = key_order(x, y);
+    return c != 0 ? c
+                  : (x->item->number > y->item->number) - (x->item->number < y->item->number);
 }
 
 static bool
@@ -98,20 +104,9 @@ find(const struct suggest *s, struct view name, uint32_t specimens)
     if (!make_key(text_trim(name), &key)) {
         return NULL;
     }
-    size_t low = 0, high = s->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        const struct entry *e = &s->entries[middle];
-        int c = memcmp(e->key, key.key, e->count < key.count ? e->count : key.count);
-        if (c < 0 || (c == 0 && e->count < key.count)) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    for (; low < s->count && s->entries[low].count == key.count &&
-           memcmp(s->entries[low].key, key.key, key.count) == 0;
-         low++) {
+    size_t low;
+    LIST_PLACE(low, s->count, key_order(&s->entries[low], &key) < 0);
+    for (; low < s->count && key_order(&s->entries[low], &key) == 0; low++) {
         const struct catalog_item *item = s->entries[low].item;
         if (specimen_fits(specimens, item->specimens)) {
             if (found != NULL && found != item) {

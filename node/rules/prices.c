@@ -178,15 +178,8 @@ price_list_free(struct price_list *p)
 int64_t
 price_of(const struct price_list *p, uint64_t item, int32_t day)
 {
-    size_t low = 0, high = p->count;
-    while (low < high) { /* the first row after this item and day */
-        size_t middle = low + (high - low) / 2;
-        const struct price *m = &p->at[middle];
-        if (m->item < item || (m->item == item && m->from <= day)) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
+    size_t low; /* the first row after this item and day */
+    LIST_PLACE(low, p->count,
+               p->at[low].item < item || (p->at[low].item == item && p->at[low].from <= day));
     return low > 0 && p->at[low - 1].item == item ? p->at[low - 1].fen : -1;
 }

@@ -84,16 +84,9 @@ by_time(const void *a, const void *b)
 static size_t
 rank_of(const int64_t *sorted, size_t count, int64_t ms)
 {
-    size_t low = 0, high = count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (sorted[middle] <= ms) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    size_t at;
+    LIST_PLACE(at, count, sorted[at] <= ms);
+    return at;
 }
 
 /* The heaviest chain of runs that ends in a run, and the run before it in that chain. */

@@ -23,16 +23,12 @@ enum {
 static size_t
 place_of(const struct trail *t, const char *hospital, uint64_t part)
 {
-    size_t low = 0, high = t->part_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        const struct trail_part *p = &t->parts[middle];
-        int d = strcmp(p->hospital, hospital);
-        bool before = d < 0 || (d == 0 && p->part < part);
-        low = before ? middle + 1 : low;
-        high = before ? high : middle;
-    }
-    return low;
+    size_t at;
+    int d;
+    LIST_PLACE(at, t->part_count,
+               (d = strcmp(t->parts[at].hospital, hospital)) < 0 ||
+                   (d == 0 && t->parts[at].part < part));
+    return at;
 }
 
 static bool
@@ -58,11 +54,10 @@ counts_of(struct trail *t, const struct trail_row *log, const struct trail_fact 
     if (is_at(t, low, hospital, part)) {
         return &t->parts[low].counts;
     }
-    if (!list_grow(&t->parts, &t->part_room, t->part_count + 1, sizeof *t->parts)) {
+    if (!list_insert(&t->parts, &t->part_count, &t->part_room, low, sizeof *t->parts)) {
         return NULL;
     }
     struct trail_part *new = &t->parts[low];
-    memmove(new + 1, new, (t->part_count++ - low) * sizeof *new);
     *new = (struct trail_part){.hospital = hospital,
                                .part = part,
                                .log = log->origin,

@@ -19,15 +19,8 @@ enum { DAY_MS = 86400000, VISITS_MAX = 10 /* on one day */, AGAINST_MAX = 4096 }
 static size_t
 first_of(const struct trail *t, uint64_t who)
 {
-    size_t low = 0, high = t->row_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (t->by_who[middle].who < who) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
+    size_t low;
+    LIST_PLACE(low, t->row_count, t->by_who[low].who < who);
     return low < t->row_count && t->by_who[low].who == who ? low : t->row_count;
 }
 

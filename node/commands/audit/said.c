@@ -91,15 +91,8 @@ bool
 said_take(struct said *s, const char *line)
 {
     const uint64_t number = number_of(line, strlen(line));
-    size_t low = 0, high = s->count;
-    while (low < high) { /* the first one that is not smaller */
-        size_t middle = low + (high - low) / 2;
-        if (s->lines[middle].number < number) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
+    size_t low;
+    LIST_PLACE(low, s->count, s->lines[low].number < number);
     while (low < s->count && s->lines[low].number == number && s->lines[low].taken) {
         low++;
     }

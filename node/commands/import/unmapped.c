@@ -69,25 +69,16 @@ unmapped_add(struct unmapped_list *l, const struct import_unmapped *u)
     for (size_t i = 0; i < PARTS; i++) {
         text_show(parts[i], e.part[i], PART_BYTES);
     }
-    size_t low = 0, high = l->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        int c = compare(&e, &l->entries[middle]);
-        if (c == 0) {
-            l->entries[middle].count++;
-            return;
-        }
-        low = c > 0 ? middle + 1 : low;
-        high = c > 0 ? high : middle;
-    }
-    if (l->count == CODES_MAX ||
-        !list_grow(&l->entries, &l->room, l->count + 1, sizeof *l->entries)) {
+    size_t at;
+    LIST_PLACE(at, l->count, compare(&e, &l->entries[at]) > 0);
+    if (at < l->count && compare(&e, &l->entries[at]) == 0) {
+        l->entries[at].count++;
+    } else if (l->count < CODES_MAX &&
+               list_insert(&l->entries, &l->count, &l->room, at, sizeof *l->entries)) {
+        l->entries[at] = e;
+    } else {
         l->lost = true;
-        return;
     }
-    memmove(&l->entries[low + 1], &l->entries[low], (l->count - low) * sizeof *l->entries);
-    l->entries[low] = e;
-    l->count++;
 }
 
 static int
