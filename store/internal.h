@@ -115,6 +115,8 @@ struct store {
     _Atomic uint64_t disk_free; /* when the disk was last asked; 0: never */
     _Atomic int64_t disk_asked_ms;
     uint64_t held_until; /* blocks of the disk were asked for up to this byte of the file */
+    uint64_t length;     /* of the file, when it was last looked at */
+    uint64_t lengthened; /* how often it had grown then */
     struct beside beside;
     bool whole; /* no I/O error since the pages were checked, or since a clean end */
     struct tail tail;
@@ -232,7 +234,8 @@ MUST_USE enum status space_check_fs(const char *path);
 MUST_USE enum status space_set_map(struct store *s, size_t bytes);
 MUST_USE enum status space_prepare(struct store *s, enum store_purpose purpose, uint64_t bytes);
 /* Fill a file that ends before its last page with zeros, because reading a missing page
- * would crash the process.  LMDB or our checks then report the zeros. */
+ * would crash the process.  LMDB or our checks then report the zeros.  Called when the store
+ * opens, and by the writer after each commit. */
 MUST_USE enum status space_fill_file(struct store *s);
 
 /* ---- beside.c ---- */

@@ -17,7 +17,9 @@ enum {
     HELD_SHARE = 8,          /* blocks behind the last page, by the size of the file, ... */
     HELD_BYTES_MIN = 1 << 21,
     HELD_BYTES_MAX = 1 << 26,
-    DISK_ASKED_MS = 100
+    DISK_ASKED_MS = 100,
+    AHEAD_AFTER = 32, /* commits that made the file longer; no short command has so many */
+    AHEAD_BYTES = 1 << 17
 };
 #define RESERVE_BYTES_MAX ((uint64_t)1 << 30) /* ... but no more than this */
 #define PLENTY_BYTES ((uint64_t)4 << 30)      /* more than is written in DISK_ASKED_MS */
@@ -119,7 +121,7 @@ struct room {
     uint64_t file_bytes; /* up to the last page ever used */
     uint64_t map_bytes;
     uint64_t disk_free;
-    uint64_t held;   /* blocks that the file has behind that page */
+    uint64_t held; /* blocks that the file has behind that page; 0 beside plenty of free ones */
     uint64_t growth; /* by how much the file can still grow */
     bool disk;       /* the disk limits the growth, not the cap */
 };
@@ -173,7 +175,7 @@ room_of(struct store *s, struct room *out)
     out->file_bytes = ((uint64_t)info.me_last_pgno + 1) * s->page_bytes;
     out->map_bytes = info.me_mapsize;
     out->growth = cap > out->file_bytes ? cap - out->file_bytes : 0;
-    out->held = held_bytes(s, out->file_bytes);
+    out->held = out->disk_free < PLENTY_BYTES ? held_bytes(s, out->file_bytes) : 0;
     uint64_t on_disk = out->disk_free + out->held;
     out->disk = out->growth > on_disk;
     if (out->disk) {
@@ -291,24 +293,42 @@ space_prepare(struct store *s, enum store_purpose purpose, uint64_t bytes)
     return st == STATUS_BUSY ? STATUS_OK : st;
 }
 
+/* A flush takes longer if the file has grown, because the file system then has records of its
+ * own to write.  So write zeros ahead of the last page, into blocks that are set aside. */
+static void
+write_ahead(struct store *s, int fd)
+{
+    static uint8_t zeros[AHEAD_BYTES];
+    if (++s->lengthened >= AHEAD_AFTER && s->length + AHEAD_BYTES <= s->held_until) {
+        ssize_t written = pwrite(fd, zeros, AHEAD_BYTES, (off_t)s->length);
+        s->length += written > 0 ? (uint64_t)written : 0;
+    }
+}
+
 enum status
 space_fill_file(struct store *s)
 {
     MDB_envinfo info;
     struct stat file;
     int fd;
-
     /* LMDB's own descriptor: opening and closing another would drop its locks (L4). */
-    if (mdb_env_info(s->env, &info) != 0 || mdb_env_get_fd(s->env, &fd) != 0 ||
-        fstat(fd, &file) != 0) {
+    if (mdb_env_info(s->env, &info) != 0 || mdb_env_get_fd(s->env, &fd) != 0) {
         return STATUS_IO;
     }
-    off_t bytes = (off_t)((info.me_last_pgno + 1) * s->page_bytes);
-    if (file.st_size >= bytes) {
+    uint64_t bytes = ((uint64_t)info.me_last_pgno + 1) * s->page_bytes;
+    if (bytes <= s->length) {
         return STATUS_OK;
     }
-    if (s->options.read_only) {
+    if (fstat(fd, &file) != 0) {
+        return STATUS_IO;
+    }
+    if ((uint64_t)file.st_size < bytes && s->options.read_only) {
         return STATUS_CORRUPT;
     }
-    return ftruncate(fd, bytes) == 0 ? STATUS_OK : STATUS_IO;
+    if ((uint64_t)file.st_size < bytes && ftruncate(fd, (off_t)bytes) != 0) {
+        return STATUS_IO;
+    }
+    s->length = (uint64_t)file.st_size > bytes ? (uint64_t)file.st_size : bytes;
+    write_ahead(s, fd);
+    return STATUS_OK;
 }

@@ -355,6 +355,7 @@ environment_open(struct store *s)
         return status_of_mdb(rc);
     }
     s->page_bytes = stat.ms_psize;
+    s->length = s->lengthened = 0;
     if (!s->options.read_only && (rc = mdb_reader_check(s->env, &dead)) != 0) {
         return status_of_mdb(rc);
     }

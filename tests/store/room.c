@@ -425,6 +425,38 @@ test_a_compacted_copy_is_whole(void **state)
     dir_remove(&copy);
 }
 
+static void
+test_many_small_commits_seldom_make_the_file_longer(void **state)
+{
+    (void)state;
+    enum { COMMITS = 200, ENTRIES = 100 };
+    struct test_dir dir = dir_make();
+    struct store *s = open_store(dir.path);
+    struct store_check_options check = {0};
+    struct store_check_totals totals;
+    struct store_txn *t = begin_write(s);
+    struct stat before = {0}, after;
+    unsigned longer = 0;
+    char file[64];
+    uint32_t id;
+    (void)snprintf(file, sizeof file, "%s/data.mdb", dir.path);
+    OK(store_log_create(t, text("n/a/pub"), 0, 1, &id));
+    OK(store_commit(t));
+    for (uint64_t i = 0; i < COMMITS; i++) {
+        OK(append_entries(s, id, i * ENTRIES, ENTRIES, NULL));
+        assert_int_equal(stat(file, &after), 0);
+        longer += i >= COMMITS / 2 && after.st_size > before.st_size;
+        before = after;
+    }
+    assert_in_range(longer, 1, COMMITS / 10);
+    store_close(s);
+    s = open_store(dir.path); /* no zero went over a page */
+    OK(store_check(s, &check, &totals));
+    assert_int_equal(totals.entries, COMMITS * ENTRIES);
+    store_close(s);
+    dir_remove(&dir);
+}
+
 int
 main(void)
 {
@@ -436,6 +468,7 @@ main(void)
         cmocka_unit_test(test_rows_of_the_index_are_written_under_a_small_cap),
         cmocka_unit_test(test_a_disk_that_fills_in_a_commit_poisons_until_reopened),
         cmocka_unit_test(test_a_compacted_copy_is_whole),
+        cmocka_unit_test(test_many_small_commits_seldom_make_the_file_longer),
     };
     return cmocka_run_group_tests_name("store_room", tests, NULL, NULL);
 }
