@@ -292,30 +292,34 @@ two(const uint8_t *at, int32_t max)
     return n <= max ? n : -1;
 }
 
-/* Read the form that nearly all stored times have, 2024-01-05T08:03:00+08:00 or ...Z.  False:
- * it is another one, or no time. */
+/* Read the forms that nearly all stored times have: 2024-01-05, 2024-01-05T08:03:00+08:00 or
+ * ...Z.  False: it is another one, or no time. */
 static bool
 take_usual(struct view v, struct civil *c)
 {
     const uint8_t *b = v.bytes;
-    bool zulu = v.count == 20 && b[19] == 'Z';
-    if ((!zulu && v.count != 25) || b[4] != '-' || b[7] != '-' || b[10] != 'T' ||
-        b[13] != ':' || b[16] != ':' || (!zulu && (b[19] != '+' || b[22] != ':'))) {
+    bool day = v.count == 10, zulu = v.count == 20 && b[19] == 'Z';
+    if ((!day && !zulu && v.count != 25) || b[4] != '-' || b[7] != '-') {
         return false;
     }
     int32_t century = two(b, 99), year = two(b + 2, 99);
-    int32_t east = zulu ? 0 : two(b + 20, 23), minutes = zulu ? 0 : two(b + 23, 59);
     *c = (struct civil){.year = century * 100 + year,
                         .month = two(b + 5, 12),
                         .day = two(b + 8, 31),
-                        .hour = two(b + 11, 23),
-                        .minute = two(b + 14, 59),
-                        .second = two(b + 17, 59),
-                        .has_offset = true,
-                        .offset_min = east * 60 + minutes,
-                        .precision = CIVIL_SECOND};
-    return century >= 0 && year >= 0 && c->hour >= 0 && c->minute >= 0 && c->second >= 0 &&
-           east >= 0 && minutes >= 0 && civil_is_date(c->year, c->month, c->day);
+                        .precision = day ? CIVIL_DAY : CIVIL_SECOND};
+    bool is_date = century >= 0 && year >= 0 && civil_is_date(c->year, c->month, c->day);
+    if (day || !is_date) {
+        return is_date;
+    }
+    int32_t east = zulu ? 0 : two(b + 20, 23), minutes = zulu ? 0 : two(b + 23, 59);
+    c->hour = two(b + 11, 23);
+    c->minute = two(b + 14, 59);
+    c->second = two(b + 17, 59);
+    c->has_offset = true;
+    c->offset_min = east * 60 + minutes;
+    return b[10] == 'T' && b[13] == ':' && b[16] == ':' &&
+           (zulu || (b[19] == '+' && b[22] == ':')) && c->hour >= 0 && c->minute >= 0 &&
+           c->second >= 0 && east >= 0 && minutes >= 0;
 }
 
 enum status
