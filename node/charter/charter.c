@@ -16,50 +16,65 @@ enum { UNPACKED_TIMES = 64 };
 
 /* ---- copies of documents -------------------------------------------------- */
 
-/* Copy a document with everything that it points to. */
-static struct charter_stored *
-stored_copy(const struct charter_document *d)
+static void
+stored_free(struct charter_stored *s)
 {
+    if (s != NULL && atomic_fetch_sub(&s->users, 1) == 1) {
+        charter_document_free(&s->doc);
+        pb_free(&s->arena);
+        free(s->rows);
+        free(s);
+    }
+}
+
+/* Copy a document with everything that it points to, and unpack its rows; or share the copy
+ * that another charter has.  The caller frees *out, also after a failure. */
+static enum status
+stored_take(const struct charter_document *d, struct charter_stored **out, char *reason)
+{
+    struct charter_stored *s = d->kept;
+    if (s != NULL && s->doc.rows == d->rows && view_equal(s->doc.note, d->note)) {
+        atomic_fetch_add(&s->users, 1);
+        *out = s;
+        return STATUS_OK;
+    }
     size_t total = d->note.count;
     for (size_t i = 0; i < d->row_count; i++) {
         total += d->rows[i].count;
     }
-    struct charter_stored *s = malloc(sizeof *s + total);
-    if (s == NULL) {
-        return NULL;
+    if ((*out = s = malloc(sizeof *s + total)) == NULL) {
+        return STATUS_NO_MEMORY;
     }
+    atomic_init(&s->users, 1);
+    pb_arena_init(&s->arena, s->arena_memory, sizeof s->arena_memory,
+                  (size_t)1024 * 1024 + UNPACKED_TIMES * (total + d->row_count));
+    s->rows = calloc(d->row_count + 1, sizeof *s->rows);
     s->doc = *d;
+    s->doc.kept = s;
     s->doc.rows = calloc(d->row_count + 1, sizeof *s->doc.rows);
     s->doc.indexes = d->indexes == NULL ? NULL : calloc(d->row_count + 1, sizeof *d->indexes);
-    if (s->doc.rows == NULL || (d->indexes != NULL && s->doc.indexes == NULL)) {
-        charter_document_free(&s->doc);
-        free(s);
-        return NULL;
+    if (s->rows == NULL || s->doc.rows == NULL ||
+        (d->indexes != NULL && s->doc.indexes == NULL)) {
+        return STATUS_NO_MEMORY;
+    }
+    if (d->indexes != NULL) {
+        memcpy(s->doc.indexes, d->indexes, d->row_count * sizeof *d->indexes);
     }
     uint8_t *at = s->bytes;
     memcpy(at, d->note.bytes, d->note.count);
     s->doc.note.bytes = at;
     at += d->note.count;
-    for (size_t i = 0; i < d->row_count; i++) {
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < d->row_count; i++) {
         if (d->rows[i].count > 0) {
             memcpy(at, d->rows[i].bytes, d->rows[i].count);
         }
         s->doc.rows[i] = (struct view){at, d->rows[i].count};
         at += d->rows[i].count;
+        st = charter_row_decode(d->header.kind, d->header.network, s->doc.rows[i], &s->arena,
+                                &s->rows[i], reason);
     }
-    if (d->indexes != NULL) {
-        memcpy(s->doc.indexes, d->indexes, d->row_count * sizeof *d->indexes);
-    }
-    return s;
-}
-
-static void
-stored_free(struct charter_stored *s)
-{
-    if (s != NULL) {
-        charter_document_free(&s->doc);
-        free(s);
-    }
+    return st;
 }
 
 void
@@ -73,11 +88,9 @@ charter_free(struct charter *c)
     }
     for (unsigned k = 0; k < CHARTER_KIND_COUNT; k++) {
         stored_free(c->owned[k]);
-        free(c->rows[k]);
     }
     free(c->roots);
     free(c->sessions);
-    pb_free(&c->arena);
     free(c);
 }
 
@@ -303,37 +316,6 @@ index_members(struct charter *c)
     return STATUS_OK;
 }
 
-static enum status
-decode_rows(struct charter *c, char *reason)
-{
-    size_t bytes = 0;
-    for (unsigned k = 0; k < CHARTER_KIND_COUNT; k++) {
-        for (size_t i = 0; c->docs[k] != NULL && i < c->docs[k]->row_count; i++) {
-            bytes += c->docs[k]->rows[i].count + 1;
-        }
-    }
-    pb_arena_init(&c->arena, c->arena_memory, sizeof c->arena_memory,
-                  (size_t)1024 * 1024 + UNPACKED_TIMES * bytes);
-    for (unsigned k = 0; k < CHARTER_KIND_COUNT; k++) {
-        const struct charter_document *d = c->docs[k];
-        if (d == NULL) {
-            continue;
-        }
-        c->rows[k] = calloc(d->row_count + 1, sizeof *c->rows[k]);
-        if (c->rows[k] == NULL) {
-            return STATUS_NO_MEMORY;
-        }
-        for (size_t i = 0; i < d->row_count; i++) {
-            enum status st = charter_row_decode((enum charter_kind)k, d->header.network,
-                                                d->rows[i], &c->arena, &c->rows[k][i], reason);
-            if (st != STATUS_OK) {
-                return st;
-            }
-        }
-    }
-    return index_members(c);
-}
-
 /* ---- load ----------------------------------------------------------------- */
 
 static enum status
@@ -344,30 +326,27 @@ build(struct charter *c, const struct loader *l)
         return STATUS_NO_MEMORY;
     }
     for (size_t i = 0; i < l->chain_count; i++) {
-        c->roots[i] = stored_copy(l->chain[i]);
-        if (c->roots[i] == NULL) {
-            return STATUS_NO_MEMORY;
+        enum status st = stored_take(l->chain[i], &c->roots[c->root_count++], l->reason);
+        if (st != STATUS_OK) {
+            return st;
         }
-        c->root_count++;
     }
+    c->rows[CHARTER_ROOT] = c->roots[c->root_count - 1]->rows;
     c->docs[CHARTER_ROOT] = &c->roots[c->root_count - 1]->doc;
     c->signed_under[CHARTER_ROOT] = c->docs[CHARTER_ROOT]->header.version;
     for (unsigned k = CHARTER_ROOT + 1; k < CHARTER_KIND_COUNT; k++) {
         const struct charter_document *d;
         enum status st = find_document(l, (enum charter_kind)k, &d, &c->signed_under[k]);
+        st = st == STATUS_OK && d != NULL ? stored_take(d, &c->owned[k], l->reason) : st;
         if (st != STATUS_OK) {
             return st;
         }
-        if (d == NULL) {
-            continue;
+        if (d != NULL) {
+            c->docs[k] = &c->owned[k]->doc;
+            c->rows[k] = c->owned[k]->rows;
         }
-        c->owned[k] = stored_copy(d);
-        if (c->owned[k] == NULL) {
-            return STATUS_NO_MEMORY;
-        }
-        c->docs[k] = &c->owned[k]->doc;
     }
-    return decode_rows(c, l->reason);
+    return index_members(c);
 }
 
 static enum status
@@ -396,11 +375,7 @@ load(const struct charter_document *trusted, const struct charter_document *cons
     st = walk_roots(&l, trusted);
     if (st == STATUS_OK) {
         c = calloc(1, sizeof *c);
-        st = c == NULL ? STATUS_NO_MEMORY : STATUS_OK;
-    }
-    if (st == STATUS_OK) {
-        pb_arena_init(&c->arena, c->arena_memory, sizeof c->arena_memory, 0);
-        st = build(c, &l);
+        st = c == NULL ? STATUS_NO_MEMORY : build(c, &l);
     }
     free(l.chain);
     if (st != STATUS_OK) {

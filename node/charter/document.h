@@ -81,11 +81,12 @@ MUST_USE enum status charter_note_read(struct view bytes, struct note *out);
  * which the caller must keep.  Free it with charter_document_free. */
 struct charter_document {
     struct charter_header header;
-    struct view note;  /* with its signature lines */
-    bool whole;        /* `rows` has all rows of the document */
-    size_t row_count;  /* number of entries in `rows` */
-    struct view *rows; /* in rising order of index */
-    uint32_t *indexes; /* index of each row in the document; NULL if whole */
+    struct view note;            /* with its signature lines */
+    bool whole;                  /* `rows` has all rows of the document */
+    size_t row_count;            /* number of entries in `rows` */
+    struct view *rows;           /* in rising order of index */
+    uint32_t *indexes;           /* index of each row in the document; NULL if whole */
+    struct charter_stored *kept; /* of a charter, if the document lies in one; else NULL */
 };
 
 /* Make a document from its note and all its rows.  This checks the text, the number of
@@ -100,6 +101,12 @@ struct charter_document {
 MUST_USE enum status charter_document_make(struct view note, const struct view *rows,
                                            size_t row_count, struct charter_document *out,
                                            char reason[CHARTER_REASON_CHARS]);
+
+/* The same for a document that was checked before it was stored.  Of a quality document, which
+ * may have a million rows, only the root is checked: charter_load reads each row anyway. */
+MUST_USE enum status charter_document_reopen(struct view note, const struct view *rows,
+                                             size_t row_count, struct charter_document *out,
+                                             char reason[CHARTER_REASON_CHARS]);
 
 /* Make a document from a file (CharterDocument) of at most CHARTER_FILE_BYTES_MAX bytes.
  * Checks and statuses as charter_document_make. */

@@ -2,11 +2,18 @@
 #ifndef NODE_CHARTER_IMPL_H
 #define NODE_CHARTER_IMPL_H
 
+#include <stdatomic.h>
+
 #include "node/charter/charter.h"
 
-/* A document, followed by the bytes that its views point into. */
+/* A document with its rows unpacked, followed by the bytes that its views point into.  It never
+ * changes, so a charter shares it with those that are made from it. */
 struct charter_stored {
     struct charter_document doc;
+    atomic_size_t users;
+    ProtobufCMessage **rows;
+    struct pb_arena arena;
+    uint8_t arena_memory[PB_ARENA_BYTES];
     uint8_t bytes[];
 };
 
@@ -24,8 +31,6 @@ struct charter {
     struct charter_stored *owned[CHARTER_KIND_COUNT];
     uint64_t signed_under[CHARTER_KIND_COUNT];
 
-    struct pb_arena arena;
-    uint8_t arena_memory[PB_ARENA_BYTES];
     ProtobufCMessage **rows[CHARTER_KIND_COUNT]; /* the unpacked rows of docs[kind] */
 
     size_t members_from; /* 1 if row 0 holds the epochs, else 0 */

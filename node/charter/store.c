@@ -52,7 +52,7 @@ read_document(struct store_txn *txn, const struct store_charter_key *key, struct
     }
     enum status st = store_charter_rows(txn, key, 0, rows, &got);
     if (st == STATUS_OK) {
-        st = charter_document_make(note, rows, row_count, out, reason);
+        st = charter_document_reopen(note, rows, row_count, out, reason);
         st = st == STATUS_OK || st == STATUS_NO_MEMORY ? st : STATUS_CORRUPT;
     }
     free(rows);

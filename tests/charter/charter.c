@@ -223,6 +223,28 @@ with(struct charter *c, const struct fixture_doc *d)
 }
 
 static void
+test_the_next_charter_shares_what_did_not_change(void **state)
+{
+    struct fixture_doc root = root_1(3), m = fixture_members(5, 3, 2, 3);
+    struct charter *c = with(load(&root.doc), &m), *next;
+    const struct charter_document *members = charter_document(c, CHARTER_MEMBERS);
+    (void)state;
+    c = with(c, &root); /* the first one is freed */
+    assert_ptr_equal(charter_document(c, CHARTER_MEMBERS), members);
+    assert_int_equal(charter_member_count(c), 3);
+    struct charter_document cut = *members; /* the same rows, without the last signature */
+    do {
+        cut.note.count--;
+    } while (cut.note.bytes[cut.note.count - 1] != '\n');
+    assert_int_equal(charter_with_draft(c, &cut, &next, reason), STATUS_OK);
+    assert_int_equal(charter_document(next, CHARTER_MEMBERS)->note.count, cut.note.count);
+    charter_free(next);
+    charter_free(c);
+    fixture_doc_free(&m);
+    fixture_doc_free(&root);
+}
+
+static void
 test_versions_only_rise(void **state)
 {
     struct fixture_doc root = root_1(3), m5 = fixture_members(5, 3, 2, 3);
@@ -531,6 +553,7 @@ main(void)
         cmocka_unit_test(test_a_damaged_signature_refuses_the_document),
         cmocka_unit_test(test_time_is_judged_and_has_its_own_words),
         cmocka_unit_test(test_members_need_the_threshold_of_the_root_in_force),
+        cmocka_unit_test(test_the_next_charter_shares_what_did_not_change),
         cmocka_unit_test(test_versions_only_rise),
         cmocka_unit_test(test_another_network_is_refused),
         cmocka_unit_test(test_a_root_walks_one_version_at_a_time),
