@@ -7,6 +7,7 @@ import re
 import sys
 
 import manual
+from embed_words import LONG_STRINGS, literal
 
 out, rules, folders = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2]), sys.argv[3:]
 files = [(f"policy/built/{p.relative_to(rules).as_posix()}", p.read_bytes()) for p in sorted(rules.rglob("*")) if p.is_file()]
@@ -21,12 +22,9 @@ files.append(("live/film.js", pathlib.Path("node/live/film.js").read_bytes()))
 files.append(("live/answers.json", pathlib.Path("node/live/answers.json").read_bytes()))
 files.append(("live/style.css", (reset + pathlib.Path("node/live/style.css").read_text()).encode()))
 files += [(f"schema/{p.name}", p.read_bytes()) for p in sorted(pathlib.Path("node/export/schema").iterdir())]
-lines = ['#include "node/rules/embedded.h"', "#include <string.h>"]
+lines = ['#include "node/rules/embedded.h"', "#include <string.h>", LONG_STRINGS]
 for n, (_, data) in enumerate(files):
-    lines.append(f"static const uint8_t file_{n}[{len(data) + 1}] = {{")
-    for i in range(0, len(data), 24):
-        lines.append(",".join(str(b) for b in data[i:i + 24]) + ",")
-    lines.append("0};")
+    lines.append(f"static const uint8_t file_{n}[] =\n{literal(data)};")
 lines.append("const struct embedded_file embedded_files[] = {")
 for n, (path, _) in enumerate(files):
     lines.append(f'    {{"{path}", {{file_{n}, sizeof file_{n} - 1}}}},')
