@@ -58,7 +58,7 @@ start() { # HOME: run the daemon and wait until it is ready
     ${!inside:+nsenter --net="/proc/${!inside}/ns/net"} "$HUREN" --lang "${HR_LANG:-en}" --home "$home" serve </dev/null >"$home/serve.log" 2>&1 &
     pid=$!
     echo "$pid" >"$home/serve.pid"
-    for _ in $(seq 1200); do
+    for _ in {1..1200}; do
         grep -q -e ' ready$' -e ' 已就绪$' "$home/serve.log" && return 0
         kill -0 "$pid" 2>/dev/null || break
         sleep 0.05
@@ -75,7 +75,7 @@ stop() { # HOME: end the daemon that start began, if it still runs
     # The process id must still be that of this home's daemon.
     if [ -r "/proc/$pid/cmdline" ] && tr '\0' ' ' <"/proc/$pid/cmdline" | grep -qF -- "--home $home serve"; then
         kill "$pid" 2>/dev/null || return 0
-        for _ in $(seq 200); do kill -0 "$pid" 2>/dev/null || return 0; sleep 0.05; done
+        for _ in {1..200}; do kill -0 "$pid" 2>/dev/null || return 0; sleep 0.05; done
         kill -9 "$pid" 2>/dev/null || return 0
     fi
 }

@@ -59,7 +59,7 @@ fail() { echo "FAILED: $*"; failed=$((failed + 1)); }
 try() { # CODES ARGS...
     local accepted=$1 i
     shift
-    for i in $(seq 20); do
+    for i in {1..20}; do
         code=0
         "$HUREN" "$@" >"$work/out" 2>"$work/err" || code=$?
         [[ $accepted != *$code* && " $* " = *" lookup "* ]] &&
