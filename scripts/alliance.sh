@@ -55,6 +55,7 @@ quiet() {
 
 start() { # HOME: run the daemon and wait until it is ready
     local home=$1 pid inside=HR_NETNS_${1##*/}
+    : >"$home/serve.log" # or the "ready" of the last start is read before the daemon empties it
     ${!inside:+nsenter --net="/proc/${!inside}/ns/net"} "$HUREN" --lang "${HR_LANG:-en}" --home "$home" serve </dev/null >"$home/serve.log" 2>&1 &
     pid=$!
     echo "$pid" >"$home/serve.pid"
