@@ -173,3 +173,8 @@ look 2
 # -- no file names the study -------------------------------------------------------------------------------------
 found=$(grep -rlaF -- "$uid" "$A" || true)
 [ -z "$found" ] || fail "the study lies open in: $found"
+
+# Who has asked for images still takes the first result of a laboratory system.
+messages 700 1 --tag N >"$work/new.hl7"
+expect 0 --home "$A/h2" import "$work/new.hl7"
+out_has "1 published"
