@@ -2,8 +2,8 @@
 # Goal: the pages of doctors, operators and auditors fit a desk's screen and a telephone in both
 # languages, say nothing to the console, are small, can be used by everybody (axe-core) and by
 # keyboard alone, and show what messages, codes and names hold as text, however long.
-# Method: a laboratory sends hostile texts, and three results of one patient; Chromium opens each
-# page (lib/browser.py).
+# Method: a laboratory sends hostile texts, three results of one patient and thirty of another;
+# Chromium opens each page (lib/browser.py).
 . tests/e2e/lib/common.sh
 command -v chromium >/dev/null || { echo "SKIPPED: no chromium: NO PAGE WAS OPENED"; exit 0; }
 if programs_of_others; then
@@ -31,14 +31,22 @@ row = text.split("\r")[3]
 more = [row.replace("OBX|1", f"OBX|{n}").replace("2823-3^钾", code) for n, code in ((2, "2951-2^钠"), (3, "2075-0^氯"))]
 sys.stdout.write(text.rstrip("\r") + "\r" + "\r".join(more) + "\r")' >"$work/three.hl7"
 expect 0 --home "$A/h1" import "$work/three.hl7"
+many=$(awk -F, '$3 == "lab" && $9 ~ /^[0-9]+-[0-9]$/ && n++ < 30 {print $2, $9}' policy/catalog/catalog.csv)
+messages 8 1 --tag C --days 1 | python3 -c '
+import sys
+*head, row = sys.stdin.read().split("\r")[:4]
+rows = [row.replace("OBX|1", f"OBX|{n}").replace("2823-3^钾", "{1}^{0}".format(*line.split())) for n, line in enumerate(sys.argv[1].splitlines(), 1)]
+sys.stdout.write("\r".join(head + rows) + "\r")' "$many" >"$work/many.hl7"
+expect 0 --home "$A/h1" import "$work/many.hl7"
 browse() { # HOME ROLE PATH...
     local url token
     url=$("$HUREN" --home "$A/$1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
     token=$("$HUREN" --home "$A/$1" token new --role "$2" 2>/dev/null)
     python3 "$lib/browser.py" "$work/profile-$1" "$url" "$token" "${@:3}" || fail "the pages of the $2"
 }
-wait_index "$A/h2" h1 7 1
-browse h2 doctor / "?$(card 7) LAB.K,LAB.NA,LAB.CL" "?$(card 6) LAB.K" "?$(card 6) " "keys $(card 7) LAB.NA|LAB.CL"
+wait_index "$A/h2" h1 8 1
+browse h2 doctor / "?$(card 7) LAB.K,LAB.NA,LAB.CL" "?$(card 6) LAB.K" "?$(card 6) " "keys $(card 7) LAB.NA|LAB.CL" \
+    "paper $(card 8) $(cut -d' ' -f1 <<<"$many" | paste -sd,)"
 scripts/alliance.sh stop "$A/h2"
 browse h1 operator / /network /codes /quarantine /state
 browse regulator auditor / /oversight

@@ -142,6 +142,23 @@ def keyboard(browser, url, number, items):
     return None if browser.value("document.querySelector('.sum em') !== null && document.querySelector('[name=take]') === null") else "nothing is recorded"
 
 
+def look_up(browser, url, number, items):
+    browser.open(url + "/")
+    browser.loaded(lambda: browser.value(
+        f"document.querySelector('input[name=number]').value={json.dumps(number)};"
+        f"document.querySelector('input[name=items]').value={json.dumps(items)};"
+        "document.querySelector('form.ask').requestSubmit()"))
+
+
+def fits_paper(browser):
+    """Is an answer whose normal results are folded no wider than A4?"""
+    browser.call("Emulation.setDeviceMetricsOverride", width=718, height=1000, deviceScaleFactor=1, mobile=False)
+    browser.call("Emulation.setEmulatedMedia", media="print")
+    fits = browser.value("document.querySelector('.dense summary') !== null && document.documentElement.scrollWidth <= innerWidth")
+    browser.call("Emulation.setEmulatedMedia", media="")
+    return fits
+
+
 def main(profile, url, token, *paths):
     browser, bad = Browser(profile), 0
     browser.open(url + "/")
@@ -157,14 +174,16 @@ def main(profile, url, token, *paths):
                     print(f"by keyboard, {language}: {why}")
                     bad = 1
                 continue
+            if path.startswith("paper "):
+                look_up(browser, url, *path.split(" ")[1:])
+                if not fits_paper(browser):
+                    print(f"on paper, {language}: many results are cut off")
+                    bad = 1
+                continue
             looks_up = path[0] == "?"
             if looks_up:
-                browser.open(url + "/")
                 number, items = path[1:].split(" ", 1)
-                browser.loaded(lambda: browser.value(
-                    f"document.querySelector('input[name=number]').value={json.dumps(number)};"
-                    f"document.querySelector('input[name=items]').value={json.dumps(items)};"
-                    "document.querySelector('form.ask').requestSubmit()"))
+                look_up(browser, url, number, items)
                 path = browser.value("location.pathname")
                 if not browser.value("document.querySelector('.desk td') !== null"):
                     print(f"{items}: nothing was found")
