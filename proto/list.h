@@ -12,11 +12,11 @@
  * and the list as it was. */
 MUST_USE bool list_grow(void *at, size_t *room, size_t wanted, size_t bytes);
 
-/* Make room for one more, move those from `place` on behind it, and count it.  The caller
- * fills the place.  False as above. */
+/* Open a gap at `place` and add one to *count; the caller fills the gap.  False: memory is
+ * short, and the list is as it was. */
 MUST_USE bool list_insert(void *at, size_t *count, size_t *room, size_t place, size_t bytes);
 
-/* Search by halving.  The variable `at` becomes the first place at which `before`, an
+/* Binary search.  The variable `at` becomes the first place at which `before`, an
  * expression with `at` in it, is false; `count` if there is none. */
 #define LIST_PLACE(at, count, before)                                                          \
     for (size_t low_ = 0, high_ = (count); (at) = low_ + (high_ - low_) / 2, low_ < high_;)    \

@@ -116,7 +116,7 @@ struct store {
     _Atomic int64_t disk_asked_ms;
     uint64_t held_until; /* blocks of the disk were asked for up to this byte of the file */
     uint64_t length;     /* of the file, when it was last looked at */
-    uint64_t lengthened; /* how often it had grown then */
+    uint64_t lengthened; /* how often it was found longer since the store opened */
     struct beside beside;
     bool whole; /* no I/O error since the pages were checked, or since a clean end */
     struct tail tail;

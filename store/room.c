@@ -18,7 +18,7 @@ enum {
     HELD_BYTES_MIN = 1 << 21,
     HELD_BYTES_MAX = 1 << 26,
     DISK_ASKED_MS = 100,
-    AHEAD_AFTER = 32, /* commits that made the file longer; no short command has so many */
+    AHEAD_AFTER = 32, /* zeros are written once so many commits have made the file longer */
     AHEAD_BYTES = 1 << 17
 };
 #define RESERVE_BYTES_MAX ((uint64_t)1 << 30) /* ... but no more than this */

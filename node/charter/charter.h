@@ -2,7 +2,7 @@
  *
  * Source: DESIGN 5, 6, 7; RELIABILITY F21.  A struct charter is immutable and keeps its own
  * copies of the documents.  When a new document is adopted, a new struct charter is made,
- * which shares the others with the one before.
+ * which shares the unchanged documents with the old one.
  * Pure except for memory allocation.  The time is always an argument, in Unix seconds;
  * dates are civil dates in UTC+8, as text "YYYY-MM-DD".
  *

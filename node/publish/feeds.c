@@ -8,8 +8,8 @@
 
 enum { ROW_BYTES = 16 + FEED_STEPS / 8 };
 
-/* All names begin with a dot: the store has none of no bytes, and rows of images follow them in
- * the same space. */
+/* All names begin with a dot.  The store takes no empty name, and the dot tells a sender from
+ * the rows of images, which share this space. */
 static struct view
 key_of(const char *sender, char key[FEED_NAME_BYTES + 2])
 {
