@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a second backup into the same folder adds what is new, quickly and in little room, and whatever befalls it the folder
 # holds a whole backup: the one before, or the new one.
 # Method: a home gets reports between backups; a backup is killed, finds the disk full, meets a second one, a folder of an

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: quick
 # Goal: what h1 and h2 take in is found at h3, verified and decided; a correction
 # is shown; evidence is checked by anybody with the root alone, and no altered
 # copy passes; the JSON of the command line keeps its shape.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: an item list that came later, as a signed annex, is used in marks, look-ups,
 # decisions at the command line and the check of evidence; who has not got it says so
 # and decides as if nothing were known.

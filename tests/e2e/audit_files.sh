@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: an auditor tells a log that was made up anew from the true one, and takes one that has
 # grown since; files from somebody else cannot stop a command; what is private stays so on disk.
 # Method: a hospital with its own key leaves out entries; pipes, devices and links in folders;

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: what an honest official does by mistake is refused before it harms, or can be undone.
 # Method: a small network without daemons, with three keys of which two must sign, as an official founds it.
 . tests/e2e/lib/common.sh

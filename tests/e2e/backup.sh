@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a backup of a running node is whole and checked, refused when it was changed, and
 # what comes back from it loses nothing, publishes nothing twice and signs nothing twice.
 # Method: backups while reports come in; each file changed; the home lost and put back.

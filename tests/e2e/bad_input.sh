@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: truncated, oversized and hostile files, homes and charters give one clear line, the
 # right exit code, no crash and nothing lost; no message, log or file shows a patient.
 # Method: the command line with files made for the purpose, a small disk, a full home.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: the copy of a log may be behind, after a start or within a second of a correction.  A doctor
 # then learns what became of the result, and never sees the old value.
 # Method: others take two entries of a member in a day; the correction and the withdrawal that h2

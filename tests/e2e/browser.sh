@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: the pages of doctors, operators and auditors fit a desk's screen and a telephone in both
 # languages, say nothing to the console, are small, can be used by everybody (axe-core) and by
 # keyboard alone, and show what messages, codes and names hold as text, however long.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a root of 2 of 3 is adopted with two signatures, refused with one, and with one
 # signer twice; documents out of time or of another key are refused with the reason.
 # Method: the command line alone, three signers and a stranger.

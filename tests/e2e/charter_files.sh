@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a node that missed ten rotations of the root (other keys, other thresholds)
 # catches up from files in any order and from a folder, and not with one missing; several
 # people sign copies, merge says who is missing; diff says what a change means.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a node that was away for ten rotations of the root catches up by gossip; a roster
 # that ran ahead under a stolen key is undone everywhere by a root that names it void;
 # signatures of the new keys under the texts in force reach everybody from one member; a

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a failure in `quality` that is dated before lists every recognition that leaned on
 # it, where the document is adopted by hand and where it comes by gossip, with what the
 # doctor did and without any patient; others are not listed; `status` counts them.  A recovery

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: everybody knows of each member whether its results are here; a restart does not forget it,
 # and begins no second exchange log while the witnesses are away.
 # Method: three hospitals with empty logs, a fourth that is listed and never runs.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: under load, kills, stops, a network that is cut in two, a member that leaves and one that
 # joins, no look-up says anything that is not so, and afterwards all homes hold the same.
 # Method: real daemons, and a model of what each look-up must say (lib/county.py).  Every other

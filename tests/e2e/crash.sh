@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: at whatever system call a publication, an adoption, a backup, a restore, a look-up, an
 # exchange by stick or a daemon that takes in another's entries is killed or meets an error of input or
 # output (EIO, ENOSPC, a write that is cut): what was acknowledged is there, nothing is half there, and the

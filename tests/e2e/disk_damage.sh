@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: bit flips, zeroed and torn pages and truncation of a home's file are found before a
 # wrong byte is served, with their place, and kill neither the audit nor a node (F6).
 # Method: a home that published, looked up and gossiped, copied and damaged at random many

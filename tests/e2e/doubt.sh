@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: quick
 # Goal: a doubt about a result reaches its issuer, also one that was off; the answer comes back;
 # meanwhile all who look the result up see that it is in doubt, and both list it; no log and no
 # stranger learns the words.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a member that left gets no new network key, no new entry and no answer, and keeps
 # what it had; what is published under the old epoch is late, and refused after 60 days.
 # Method: three hospitals; the authority lists one as left, others hear of it late.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: what a hospital holds of a patient is erased: nobody is given it any more, who used it reads why, no alarm is
 # raised, every proof still checks, and the laboratory does not bring it back.
 # Method: three daemons on loopback.  h1 publishes, h3 recognizes one result and keeps evidence of it.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: where all hospitals hold copies of all records, these go when their issuer erases a patient, and leave the files;
 # a home that is killed in the midst of it goes on by itself.
 # Method: three daemons; evidence says which bytes must go; h1 is killed while it erases results of many quarters.

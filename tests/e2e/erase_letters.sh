@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: where results travel by stick alone, what is erased goes at every hospital that the next stick reaches, an answer that
 # was on its way brings nobody back, and who was erased by mistake is published again.
 # Method: two hospitals without daemons, and one folder that both exchange.

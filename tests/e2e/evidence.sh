@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: quick
 # Goal: `huren verify` says what is proven, for whom and of whom, and calls nothing verified that
 # only the maker of the file claims; no hospital's text deceives who reads it on a terminal.
 # Method: a result whose unit holds escape codes, a line end and reversed text; its evidence with

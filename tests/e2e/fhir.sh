@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: results that a system sends by FHIR R4, live or as files, are at the other hospitals as it wrote them, where a search
 # finds them; every answer is valid R4.
 # Method: two nodes; the validator of the npm package fhir.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a folder of files is taken in as a whole, in the order of their names, and what is done is moved aside: never a file
 # whose reports are not stored, and none over another.
 # Method: a home without daemons; good files, one above the limit, a subfolder; then a run each night.

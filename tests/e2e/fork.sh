@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a log that showed two histories is frozen by everybody, on a proof that convinces
 # who never saw either; its hospital goes on in a log that members must name.
 # Method: an operator lets a copy of h1's home sign, cut off from all others; later it comes

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: what 84ed75c and 6e2e3b35 stored opens whole: results, corrections, decisions, backups, evidence and charter.
 # Method: their frozen homes, which the shared folder has, run with the new program, and each value is compared.  The
 # addresses in these homes are fixed (ports 27481 to 27484), so one release comes after the other.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: a store that is full, by its disk or by store_bytes_max, refuses publications in words and loses
 # nothing; the reserve keeps look-ups, answers and receipts going, also where another program took all
 # of the disk; when it is used up these are refused in words, too, and what reads goes on; nothing spins

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a healthy node starts after ordinary administration as after any stop; a copied home goes on in
 # its exchange log if the witnesses know nothing later; if they are away a new one begins, and `todo`
 # says what has to be done; after a restore `todo` tells what is missing, and nothing false.

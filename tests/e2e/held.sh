@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: quick
 # Goal: what a hospital holds back is seen by nobody until it is released to him; then he
 # gets it in a logged answer, can verify it and make evidence; taking it back ends that;
 # corrections stay held; a refusal stands in the log with its reason.

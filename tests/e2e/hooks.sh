@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a hospital's system that speaks CDS Hooks 2.0 gets cards from other hospitals' results, and what the doctor did with them is recorded;
 # only who shows a token of the node, or one signed by a listed system, is answered.
 # Method: two nodes; @medplum/core makes the calls, jose signs.

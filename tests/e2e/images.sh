@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a doctor sees the images of a result that he looked up, slice by slice, through the nodes; no
 # other study, no other patient, nobody else; an archive that is slow, broken or lying ends this alone,
 # in words; both hospitals log it; and no file of any home names the study.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: the link to the images that came with a report opens them for the doctor who looked it up, and
 # for nobody else: what is secret in it, and the number of the study, lie open in no file of any home,
 # and on no paper and in no evidence; a link that ended says so; a newer one takes its place.

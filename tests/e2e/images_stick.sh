@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: where there is no network, the images of a result come by stick to the doctor who asked for them, and
 # open as if their hospital showed them; nobody who finds the stick sees any; what broke off goes on; a stick
 # that is too small is named before the work begins; a damaged image is never shown.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: chest CT, knee film and brain MR of an assessed hospital are recognized in Taiyuan,
 # Shanxi, Hubei and Sichuan-Chongqing when it declares its imaging; what it declares is shown
 # as declared; an examination without images stays `may` and says what is missing; a failed

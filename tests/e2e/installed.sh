@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: the package does what hospitals do with it, under systemd: nothing starts before `init`; what root types, the
 # service can read; it waits for disk and address and comes up after a power cut; upgrade, removal and purge keep the home.
 # Method: this machine's own system under an overlay, with systemd as first process and no network but loopback.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a hospital that cannot take part yet is told why and what to do, wherever it tries; and so is
 # the authority that enters a hospital without its external quality assessment.
 # Method: a hospital joins a network step by step, and each step that is missing is tried first.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: keys of a hospital are exchanged while others are away; revoked ones open nothing
 # and sign nothing any more, and what was cosigned before stays good.
 # Method: three hospitals and an authority that writes three versions of members; a thief

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: what was acknowledged survives SIGKILL at any moment, of a daemon and of an
 # import that owns the home; nothing is there half or twice.
 # Method: many kills at random moments; then everything is imported again, looked up,

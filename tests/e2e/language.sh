@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: whoever reads Chinese gets no English sentence, and whoever reads English no Chinese one,
 # from any command, with good and bad input; programs read the same in both.
 # Method: the same command lines in both languages, to homes with and without a daemon, whose

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: an auditor that joins later can judge what was decided before, by the documents of that time.
 # Method: a county without a network decides on a result; then its roster changes, and an auditor joins by stick.
 . tests/e2e/lib/common.sh

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: what a hospital published until its last day stays visible, also to hospitals that join later, and
 # the hospital still corrects it; a recall that it cannot acknowledge is shown as such. When it comes back,
 # all goes on as before.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: quick
 # Goal: a doctor's browser and the hospital's system get what the command line gives, each with a
 # token of its own; requests that two programs could read differently, that are too large or that
 # never end are refused; the patient's number stands in no log.

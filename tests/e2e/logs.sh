@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: the logs of a home are what C2SP and RFC 6962 say, so that somebody without
 # our software can check them: heads, cosignatures, proofs, tiles.
 # Method: an independent implementation (lib/tlog.py, with its own Ed25519) reads what

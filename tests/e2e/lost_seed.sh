@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a hospital that lost its seed and its whole home comes back under new keys, in the
 # same log: nothing it had published is lost, nothing occurs twice, old evidence holds, and
 # it signs nothing before it heard its witnesses.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: whichever allocation fails, once or with all after it, in a publication, an adoption, a backup,
 # an exchange by stick, a look-up, a check of evidence, a decision, an audit, `status`, or a daemon that
 # takes in another's entries and answers: no crash, no half answer, what was acknowledged is there, and

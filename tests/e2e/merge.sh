@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: two patients of a hospital are one: the results of both are found under the card of the one
 # who remains, by the hospital's own numbers, and whoever used the others is told; a merge that is
 # not certain changes nothing until a person decides.

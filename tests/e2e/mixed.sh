@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: hospitals update one by one: with an older release at one hospital and the authority, or at all but one, the
 # scenarios come out as if all had one program.
 # Method: a script in place of the program, which chooses the release by the home.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a result that a laboratory system sends by MLLP is found at another hospital; AA means that
 # it is on the disk, also after any kill, and nothing stands twice; a mistake is named to the sender
 # and kept with its reason; a full store resets the connection and takes the message later; nobody is disturbed by

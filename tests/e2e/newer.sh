@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: what a later version wrote is refused in words that say so, and is left as it is.
 # Method: each file that people hand over or keep gets a higher number in its mark.
 . tests/e2e/lib/common.sh

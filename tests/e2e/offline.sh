@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a county without a network publishes, carries, recognizes and corrects results by a stick alone;
 # bad files cost what is bad in them and nothing else; an old stick never lets a restored home sign.
 # Method: scripts/county.sh plays the daily work; then the stick is damaged, cut, mixed and forged, and a

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: logs, decisions and evidence that older releases wrote are read for good, and programs
 # find in --json what these releases gave.
 # Method: frozen homes and files of both releases, which the shared folder has.  No daemon runs.

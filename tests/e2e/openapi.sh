@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: the description of the calls is true: real answers have the members that it describes and no others, and a client
 # that a program of other people makes of it compiles and works.
 # Method: two nodes; jsonschema; openapi-typescript and openapi-fetch.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: the archive of scripts/package.sh does the main job wherever it is unpacked, and in a root that has nothing
 # else: no C library, no shell, no /proc, no devices.
 # Method: an alliance runs from the unpacked archive, in a folder with a blank; then one home moves into an empty root.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a pack that a policy document names by hash reaches every member as data
 # and is used there; not before 48 hours; a pack of which a vector fails is used
 # nowhere; and a draft is tried on recorded decisions before it is signed.

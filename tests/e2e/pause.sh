@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: a daemon or command that is stopped for a while, or whose disk takes seconds to sync, goes
 # on where it was: nothing acknowledged is lost or doubled, sessions do not pile up, nobody takes
 # its lock or finds two of it, nothing is frozen or revoked, no second history is signed (F11).

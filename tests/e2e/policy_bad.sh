@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: every pack that must not be used is refused with file, line and reason, and
 # nothing is written; a pack is signed with an open or a locked key, and a signature that
 # does not hold is refused.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: `huren policy` answers line by line, refuses what it must with the exit
 # code that says so, and signs what it builds.
 # Method: the shipped packs and vectors, damaged copies, pipes.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: in a network whose hospitals hold only the logs of their own alliance, results of all others are found, decided on,
 # proven and recalled as before; a witness answers for a silent issuer; what cannot be known is said; the charter turns this on
 # and off while all run, and nothing is missed meanwhile.

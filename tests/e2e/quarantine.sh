@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: one bad message loses no other: the good ones of a GB 18030 batch go in, the bad one is
 # named and kept, sealed; one that waits for a row of the code map is kept, too, says which row,
 # and is taken up with it; messages that are no results are counted and not kept.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: quick
 # Goal: a correction or withdrawal reaches everybody who fetched the result or decided
 # on it, is acknowledged, and logged by both; it survives restarts and absences; what
 # stays open is listed by the issuer and, from the exchange logs alone, by the

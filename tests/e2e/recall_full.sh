@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: where records are replicated, a hospital decides on a copy that it has from
 # somebody else: its reliance still reaches the issuer, whom it never spoke to, and the
 # recall comes back; SIGKILL of either side at any moment loses none and doubles no

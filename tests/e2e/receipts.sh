@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: each side of a look-up shows the other that its exchange log holds it.  Who does not gets no
 # more answers, whatever sessions it begins and whenever the other side starts anew.  An honest
 # hospital is never refused: not while it waits for its witnesses, nor after a power failure.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: where every member holds the records, the record of a result that was corrected, withdrawn or
 # is held from now on is deleted everywhere, and nobody gets it any more: from its issuer, from a
 # copy, or from a home that was put back from an older backup.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: `huren report` prints files and published reports, marks only what the charter
 # bears out, and says what it cannot print; nothing leaves the machine.
 # Method: a file without a home, the same in an alliance, the published report, refusals.

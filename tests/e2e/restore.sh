@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a home that was put back from an old copy, or runs twice, never signs a second
 # history; it hears its witnesses first and takes its own entries back.
 # Method: copies of a real home; every checkpoint that anybody ever showed is collected,

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a home restored from a backup takes new messages before the laboratory system has sent
 # the days since the backup again: a withdrawal and a correction of results that the home has
 # forgotten reach them, whoever used the old value is told, and the old reports, when they come

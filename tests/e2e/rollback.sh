@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a machine that was rolled back to an old snapshot, and looks clean to itself, signs
 # nothing that contradicts what it signed before; what it published meanwhile accuses nobody.
 # Method: an old copy of a home whose last-signed is made to fit it, as a snapshot's would.

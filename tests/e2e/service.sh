@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: the service of the packages comes up by itself after every boot: its disk is mounted late, the clock is not set,
 # its address is not there yet, the power fails. It never gives up, and says what it waits for.
 # Method: the unit file under a small supervisor with systemd's documented rules (lib/supervisor.py), in a network of its own.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: two packs over one case are both shown, the strongest first, with their duties
 # united; a result that is critical, preliminary, corrected, or of a doubtful identity is
 # never pre-selected.

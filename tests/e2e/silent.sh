@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a hospital that is off takes nothing away from the others: what h1 published and
 # h2 passed on is still answered at h3; what only h2 holds is named as silent, soon.
 # A hospital that hangs gets one connection at a time, however many look-ups want it.

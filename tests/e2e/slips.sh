@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a patient's sheet is checked and decided on at a hospital that its issuer does not answer; its
 # issuer learns of that, and a correction comes back; no other patient's sheet and no altered code counts.
 # Method: real daemons; h1 prints the codes and goes off, h3 reads them, h1 comes back and corrects.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a backup that is larger than a file may be on a FAT32 stick is written in parts, with and without a passphrase, and
 # restored whole; a part that is missing or changed is noticed.
 # Method: a folder that takes no file above 100,000 bytes (tests/inject/short_files.c).

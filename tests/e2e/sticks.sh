@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: whoever carries sticks is told what is missing, in which part it is and whose stick brings it, and nothing
 # of the kind when all is there; a folder that is not there, a folder on the stick and the stick of another county
 # are named as that.

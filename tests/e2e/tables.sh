@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: an official adds the tables of a laboratory centre, one round after the other: nothing that was
 # known is lost, unknown names are asked once, a second run changes nothing, and what contradicts is said.
 # So it is with a list of hospitals.  A document for another day may be adopted before.  The examples that huren prints work as they are printed.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: what needs a person stands on the list of `huren todo` while it is so: members that cannot
 # be reached, a correction that nobody acknowledged, a message that cannot be read, a quality
 # document past its day.  Each command that the list gives works as it is typed, and ends its line.

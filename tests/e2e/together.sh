@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: many doctors ask at once; each gets the answer to his own question.
 # Method: 60 look-ups side by side through one daemon, for 20 patients, five of whom
 # nobody knows; questions to one holder travel together and must not be mixed up.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a regulator finds what a hospital made up with its own key, and can prove it; honest logs
 # give no finding; what was dealt with is not named again.
 # Method: real hospitals look up, recognize, repeat and correct; their logs at the regulator, by

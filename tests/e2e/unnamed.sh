@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: a result whose patient has only a number of the hospital, a wrong card, or no name yet, is
 # kept, and published by itself once it is known whose it is; one that is dated ahead waits for its
 # time; a finding in two messages is published whole; a newborn under its mother's number is never the mother.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: the home of the first release is converted when it is opened, whole, wherever that is killed or the
 # disk is full, and one can go back; its backups come back; its results are repeated, corrected and
 # withdrawn as if they were published today.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: whoever watches a node learns whether it lives, works and needs somebody, from this machine alone or with a token;
 # and who helps by telephone reads what is wrong beside what mends it.
 # Method: a real node with pages and TLS, asked by curl; Prometheus' own promtool reads the figures, if it is there.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: what a stranger or a member sends wrongly on the wire opens no session, is taken in
 # once at most, and ends at its limit: replays, flipped bits, N + 1 of everything.
 # Method: a daemon of an alliance and attack_wire, a hostile peer that speaks Noise; the

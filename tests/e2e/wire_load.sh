@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: while strangers and a hostile member do their worst to h1, an honest member's look-ups
 # there go on, and are as fast as before soon after; memory, descriptors, the daemon's log and the
 # exchange log stay bounded.

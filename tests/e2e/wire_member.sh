@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: a member with valid keys that does not play by the rules harms nobody else: it hides no
 # logs, stops no replication, fills no disks, writes nothing into the signed logs of others.
 # Method: three honest hospitals, and attack_wire with the keys of h4 and h5, whose daemons are

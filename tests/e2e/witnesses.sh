@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: while witnesses are away results go on, and are shown as seen by too few, with the
 # time until which that is accepted; when they are back all is well (F23).  What comes after
 # that time is a matter of hours: tests/logs/witnessed.c.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: change
 # Goal: one table gives the same results as workbook of Excel or WPS, as CSV and as text with tabs, in each
 # character set; what huren writes as a workbook can be filled in and given back.
 # Method: openpyxl and xlwt write, xlsx2csv reads; no daemon.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# Tier: full
 # Goal: an official founds a network and runs it for a year without an accident: after each document every
 # hospital's look-ups give what the documents say, and nobody is cut off.
 # Method: eight hospitals whose clocks are moved by libfaketime; two of three people sign.
