@@ -27,8 +27,4 @@ void sha256(const uint8_t *data, size_t count, struct hash *out);
 void sha256_2(struct view a, struct view b, struct hash *out);
 void sha256_3(struct view a, struct view b, struct view c, struct hash *out);
 
-/* outs[i] = SHA-256(prefix || items[i]) for every i < count: twice as fast as one at a time, if
- * many are of like length.  No item may lie in `outs`. */
-void sha256_many(struct view prefix, const struct view *items, size_t count, struct hash *outs);
-
 #endif

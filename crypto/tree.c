@@ -14,7 +14,9 @@ tree_leaf_hash(const uint8_t *entry, size_t entry_bytes, struct hash *out)
 void
 tree_leaf_hashes(const struct view *entries, size_t count, struct hash *outs)
 {
-    sha256_many((struct view){LEAF_PREFIX, 1}, entries, count, outs);
+    for (size_t i = 0; i < count; i++) {
+        tree_leaf_hash(entries[i].bytes, entries[i].count, &outs[i]);
+    }
 }
 
 void
@@ -27,13 +29,9 @@ tree_node_hash(const struct hash *left, const struct hash *right, struct hash *o
 void
 tree_node_hashes(const struct hash *row, size_t count, struct hash *outs)
 {
-    struct view pairs[TILE_HASHES / 2];
-
-    assert(count <= TILE_HASHES / 2);
     for (size_t i = 0; i < count; i++) {
-        pairs[i] = (struct view){row[2 * i].bytes, 2 * HASH_BYTES};
+        tree_node_hash(&row[2 * i], &row[2 * i + 1], &outs[i]);
     }
-    sha256_many((struct view){NODE_PREFIX, 1}, pairs, count, outs);
 }
 
 void

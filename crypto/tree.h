@@ -21,15 +21,14 @@
  * `entry` may be NULL when `entry_bytes` is 0. */
 void tree_leaf_hash(const uint8_t *entry, size_t entry_bytes, struct hash *out);
 
-/* The same for many entries: faster than one at a time. */
+/* The same for many entries. */
 void tree_leaf_hashes(const struct view *entries, size_t count, struct hash *outs);
 
 /* Hash an inner node: SHA-256(0x01 || left || right).
  * `out` may alias `left` or `right`. */
 void tree_node_hash(const struct hash *left, const struct hash *right, struct hash *out);
 
-/* Hash the nodes above a row of `count` pairs, at most TILE_HASHES / 2: faster than one at a
- * time.  `outs` may not alias the row. */
+/* Hash the nodes above a row of `count` pairs.  `outs` may not alias the row. */
 void tree_node_hashes(const struct hash *row, size_t count, struct hash *outs);
 
 /* The root of the tree without leaves: SHA-256(""). */

@@ -52,13 +52,12 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 tree() { # ROOT: everything below /usr, the same in all packages
-    local usr=$1/usr doc=$1/usr/share/doc/huren late=()
+    local usr=$1/usr doc=$1/usr/share/doc/huren
     mkdir -p "$usr/bin" "$usr/lib/huren" "$doc"
     "$triplet-gcc" --sysroot="$root" -O2 -Wall -Wextra -Werror -static -s -ffile-prefix-map="$PWD"/= -o "$usr/bin/huren" scripts/package/launch.c
     "$triplet-strip" -o "$usr/lib/huren/program" "$binary"
-    # What the program loads when it first needs it: see scripts/late.py, node/paper/scan_io.c.
-    mapfile -t late < <(grep -oshE '"lib[^"]+\.so\.[0-9]+"' "$(dirname "$binary")/late.c" | tr -d '"' | sort -u)
-    python3 scripts/package/libraries.py "$usr" "$root" "$triplet" "$version" libzbar.so.0 "${late[@]}"
+    # node/paper/scan_io.c loads libzbar with dlopen, so the dynamic section does not name it.
+    python3 scripts/package/libraries.py "$usr" "$root" "$triplet" "$version" libzbar.so.0
     python3 scripts/manual.py man "$usr/share/man"
     find "$usr/share/man" -type f -exec gzip -9n {} +
     install -Dm644 scripts/package/completion.bash "$usr/share/bash-completion/completions/huren"

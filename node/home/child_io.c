@@ -92,9 +92,6 @@ child_run(const struct child_work *w, uint8_t **out, size_t *count)
     struct tail t = {0};
     *out = NULL;
     *count = 0;
-    if (late_decoders != NULL) {
-        late_decoders();
-    }
     (void)fflush(NULL); /* else the child might write it again */
     if (pipe(fds) != 0) {
         return STATUS_IO;

@@ -29,8 +29,4 @@ MUST_USE enum status child_run(const struct child_work *w, uint8_t **out, size_t
 /* In the child: open no more files or sockets, and let none grow. */
 void child_shut(void);
 
-/* Load the libraries that read images, archives and XML, which a child without files cannot;
- * call it before fork.  NULL where they are loaded at the start (scripts/late.py). */
-extern void late_decoders(void) __attribute__((weak));
-
 #endif

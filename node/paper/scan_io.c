@@ -287,9 +287,6 @@ scan_codes(struct view file, void (*found)(void *ctx, struct view text), void *c
         free(all);
         return STATUS_IO;
     }
-    if (late_decoders != NULL) {
-        late_decoders();
-    }
     (void)fflush(NULL); /* else the child might write it again */
     pid_t pid = fork();
     if (pid == 0) {

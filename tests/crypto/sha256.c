@@ -1,4 +1,4 @@
-/* Goal: SHA-256 is right whatever the number of threads that hash at one time, and of messages.
+/* Goal: SHA-256 is right whatever the number of threads that hash at one time.
  * Method: many threads, each compares every result with libsodium's.  Run under TSan, too. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -24,12 +24,12 @@ hash_away(void *arg)
     memset(data, *(const uint8_t *)arg, sizeof data);
     for (size_t i = 0; i < ROUNDS; i++) {
         struct view items[2] = {{data + 10, i % 280}, {data, i % 7}};
-        struct hash got, want, many[2];
+        struct hash got, want;
         data[i % sizeof data]++;
         sha256_3((struct view){data, 10}, items[0], items[1], &got);
-        sha256_many((struct view){data, 10}, items, 2, many);
+        sha256_2((struct view){data, 10}, items[0], &got);
         crypto_hash_sha256(want.bytes, data, 10 + i % 280);
-        if (!hash_equal(&many[0], &want)) {
+        if (!hash_equal(&got, &want)) {
             return arg;
         }
         sha256(data, 10 + i % 280, &got);
@@ -58,35 +58,11 @@ test_many_threads_hash_at_one_time(void **state)
     }
 }
 
-/* Messages are hashed in company of others with as many blocks, up to 16. */
-static void
-test_messages_hashed_together_have_the_hashes_of_each(void **state)
-{
-    enum { MANY = 1300 };
-    static uint8_t data[2 * MANY];
-    struct view items[MANY];
-    struct hash got[MANY], want;
-
-    (void)state;
-    randombytes_buf(data, sizeof data);
-    for (size_t count = 0; count <= MANY; count = 3 * count + 1) {
-        for (size_t i = 0; i < count; i++) {
-            items[i] = (struct view){data + 1 + i, i * 7 % MANY};
-        }
-        sha256_many((struct view){data, 1}, items, count, got);
-        for (size_t i = 0; i < count; i++) {
-            sha256_2((struct view){data, 1}, items[i], &want);
-            assert_true(hash_equal(&got[i], &want));
-        }
-    }
-}
-
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_many_threads_hash_at_one_time),
-        cmocka_unit_test(test_messages_hashed_together_have_the_hashes_of_each),
     };
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests_name("sha256", tests, NULL, NULL);
 }

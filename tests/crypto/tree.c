@@ -47,7 +47,6 @@ test_sha256_agrees_with_another_implementation_at_every_length(void **state)
         data[i] = (uint8_t)(i * 131 + (i >> 3));
     }
     for (size_t n = 0; n <= sizeof data; n++) {
-        struct view item = {data + n / 3, n - n / 3};
         crypto_hash_sha256(b.bytes, data, n);
         sha256(data, n, &a);
         assert_true(hash_equal(&a, &b));
@@ -55,8 +54,6 @@ test_sha256_agrees_with_another_implementation_at_every_length(void **state)
         assert_true(hash_equal(&a, &b));
         sha256_3((struct view){data, n / 3}, (struct view){data + n / 3, n / 3},
                  (struct view){data + 2 * (n / 3), n - 2 * (n / 3)}, &a);
-        assert_true(hash_equal(&a, &b));
-        sha256_many((struct view){data, n / 3}, &item, 1, &a);
         assert_true(hash_equal(&a, &b));
     }
     a.bytes[31] ^= 1;
