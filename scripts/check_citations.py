@@ -3,7 +3,7 @@
 
 sections   "DESIGN 5", "FORMATS 2 to 4", "INTERFACES.md 1.5, 1.9": a numbered heading of the
            page.  PAGES says where each page is
-ids        F23, I4, L5 and their kind: a row of tests/RELIABILITY.md; AMB-G02: of policy/README.md
+ids        F23, I4, L5 and their kind: a row of node/docs/RELIABILITY.md; AMB-G02: of policy/README.md
 decisions  "crypto/README.md, decision 4": a numbered item of that file
 files      node/x/y.h, README.md, *_io.c, links of Markdown: found from the top, from the file's
            own folder, or by name anywhere
@@ -18,9 +18,9 @@ import re
 import sys
 
 PAGES = {
-    "DESIGN": "node/DESIGN.md", "INTERFACES": "node/INTERFACES.md", "FORMATS": "proto/FORMATS.md",
+    "DESIGN": "node/docs/DESIGN.md", "INTERFACES": "node/docs/INTERFACES.md", "FORMATS": "proto/FORMATS.md",
     "DECIDE": "policy/DECIDE.md",
-    "RELIABILITY": "tests/RELIABILITY.md", "PERFORMANCE": "tests/bench/PERFORMANCE.md",
+    "RELIABILITY": "node/docs/RELIABILITY.md", "PERFORMANCE": "node/docs/PERFORMANCE.md",
 }
 FOLDERS = ("node", "proto", "crypto", "store", "policy", "tests", "scripts")
 SKIP = re.compile(r"tests/(fuzz/corpus|vectors|scripts)/|scripts/demo/")
