@@ -44,8 +44,8 @@ MUST_USE enum status backup_verify(const char *from, struct view passphrase, bac
 /* Open the store in the folder `path` in a child process and recompute all hashes
  * (store/check.h).  Before that the changes of the list `added` are added, which lie there as
  * changes.2 and so on; after it, without a list, the marks of the store are written there.  *b
- * gets the home's own logs.  STATUS_CORRUPT: the check found damage, or the child crashed;
- * `error` says which. */
+ * gets the home's own logs.  STATUS_CORRUPT: the check found damage.  STATUS_IO: the child
+ * crashed or could not run. */
 MUST_USE enum status backup_check(const char *path, const struct backup *added,
                                   struct backup *b, char error[BACKUP_ERROR_CHARS]);
 

@@ -249,9 +249,11 @@ backup_check(const char *path, const struct backup *added, struct backup *b,
                        path);
         st = STATUS_IO;
     } else if (!told || !WIFEXITED(code)) {
-        (void)snprintf(
-            error, BACKUP_ERROR_CHARS,
-            _("check %s: it is damaged: reading it ended the program that checks it"), path);
+        (void)snprintf(error, BACKUP_ERROR_CHARS,
+                       _("check %s: the checking process died (signal %d), so nothing is known "
+                         "about the data; try again, if possible on another machine"),
+                       path, WTERMSIG(code));
+        st = STATUS_IO;
     } else if (s->status != STATUS_OK) {
         s->finding[sizeof s->finding - 1] = '\0';
         (void)snprintf(error, BACKUP_ERROR_CHARS, _("check %s: %s%s%s"), path,

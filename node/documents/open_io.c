@@ -170,7 +170,8 @@ documents_read(struct view file, uint8_t **text, size_t *count, size_t *refused,
     snprintf(said, DOCUMENTS_SAID_CHARS, "%.*s", DOCUMENTS_SAID_CHARS - 1, heard.said);
     *refused = heard.refused;
     if (st == STATUS_CORRUPT) {
-        snprintf(said, DOCUMENTS_SAID_CHARS, "%s", _("cannot be decoded"));
+        snprintf(said, DOCUMENTS_SAID_CHARS, "%s",
+                 _("the process that decodes it died, so nothing was read; import it again"));
         st = STATUS_MALFORMED;
     }
     return st;

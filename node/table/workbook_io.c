@@ -327,7 +327,8 @@ workbook_read(struct view file, const struct workbook_wish *wish, uint8_t **text
     r.said[WORKBOOK_SAID_CHARS - 1] = r.sheet[WORKBOOK_SHEET_BYTES - 1] = '\0';
     if (st == STATUS_CORRUPT) {
         snprintf(r.said, sizeof r.said, "%s",
-                 _("cannot be decoded: open it in Excel or WPS and save it again"));
+                 _("the process that decodes it died, so nothing was read; try again, or save "
+                   "it again in Excel or WPS"));
         st = STATUS_MALFORMED;
     }
     memcpy(said, r.said, WORKBOOK_SAID_CHARS);
