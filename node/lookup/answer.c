@@ -307,6 +307,8 @@ lookup_answer_result(struct lookup *l, const struct lookup_result *r)
     o->examined = leaf->c.held || leaf->c.brief_bad || leaf->hinted
                       ? 0
                       : (int64_t)leaf->c.brief.day * 86400;
+    o->examined_ms = r->examined_ms;
+    o->older = r->older;
     o->origin = leaf->c.origin;
     o->leaf = leaf->c.leaf;
     o->correction = leaf->c.correct && !leaf->c.confirms;

@@ -8,15 +8,18 @@
 
 #include <jansson.h>
 
+#include "node/lookup/caveat_find.h"
 #include "node/lookup/lookup.h"
 #include "node/rules/rules.h"
 #include "proto/answer.pb-c.h"
 
-/* The decisions of one result, in the order of the answer. */
+/* One result: its decisions, in the order of the answer, and its caveats. */
 struct lookup_again {
     size_t count;
     const struct hr_pack **packs;
     struct hr_decision *decisions;
+    struct caveat_list caveats;
+    bool preselected;
 };
 
 /* An answer with its decisions. */
@@ -24,6 +27,8 @@ struct lookup_told {
     const Hr__Answer__Lookup *answer;
     const struct policy_set *policy;
     struct lookup_again *results; /* one for each */
+    struct caveat_list *items;    /* one for each ordered item */
+    struct caveat_list caveats;
 };
 
 /* Decide again about each result.  `out` borrows answer and packs, and lives in `memory`.

@@ -1,0 +1,215 @@
+/* lookup/caveat_find.c: lists of caveats, and those of ordered items and of the look-up. */
+#include "node/lookup/caveat_find.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "node/lookup/show.h"
+#include "proto/words.h"
+
+enum { UNHEARD_NAMED_MAX = 10 };
+
+static bool
+comes_before(enum caveat_kind a, enum caveat_kind b)
+{
+    enum caveat_severity x = caveat_class(a)->severity, y = caveat_class(b)->severity;
+    return x != y ? x > y : a < b;
+}
+
+struct caveat_found *
+caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, ...)
+{
+    static _Thread_local struct caveat_found lost; /* without memory the whole answer fails */
+    va_list arguments;
+    va_start(arguments, format);
+    int length = vsnprintf(NULL, 0, format, arguments);
+    va_end(arguments);
+    size_t bytes = length < 0 ? 1 : (size_t)length + 1;
+    struct caveat_found *c = pb_take(list->memory, sizeof *c + bytes), **at = &list->first;
+    list->against = list->against || caveat_class(kind)->against;
+    if (c == NULL) {
+        return &lost;
+    }
+    while (*at != NULL && !comes_before(kind, (*at)->kind)) {
+        at = &(*at)->next;
+    }
+    *c = (struct caveat_found){.next = *at, .kind = kind};
+    va_start(arguments, format);
+    vsnprintf(c->text, bytes, format, arguments);
+    va_end(arguments);
+    return *at = c;
+}
+
+const char *
+caveat_hospital(struct pb_arena *memory, const char *name, const char *telephone)
+{
+    size_t bytes = strlen(name) + strlen(telephone) + 32;
+    char *out = telephone[0] == '\0' ? NULL : pb_take(memory, bytes);
+    if (out == NULL) {
+        return name;
+    }
+    snprintf(out, bytes, _("%s (telephone %s)"), name, telephone);
+    return out;
+}
+
+/* ---- the look-up ---- */
+
+/* Nobody expects an answer of a hospital that left the network, and its results say so. */
+static bool
+has_left(const Hr__Answer__Lookup *a, const char *institution)
+{
+    for (size_t i = 0; i < a->n_results; i++) {
+        if (a->results[i]->issuer_left[0] != '\0' &&
+            strcmp(a->results[i]->issuer, institution) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *
+silent_hospital(const Hr__Answer__Lookup *a, size_t i, struct pb_arena *memory)
+{
+    return caveat_hospital(memory, i < a->n_silent_names ? a->silent_names[i] : a->silent[i],
+                           i < a->n_silent_telephones ? a->silent_telephones[i] : "");
+}
+
+static void
+add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
+{
+    char day[11];
+    const char *name = caveat_hospital(list->memory, u->name, u->telephone);
+    charter_date(u->reports > 0 ? u->newest : u->heard, day);
+    if (u->reports > 0) {
+        caveat_add(list, CAVEAT_KIND_unseen,
+                   _("NOT SEARCHABLE at %s: %lld report(s) of this patient, the newest of %s, "
+                     "have results whose codes it has not mapped; ask there"),
+                   name, (long long)u->reports, day);
+    } else if (u->why != HR__ANSWER__UNSEEN__WHY__not_heard) {
+        caveat_add(list, CAVEAT_KIND_unseen,
+                   _("NOTHING RECEIVED from %s so far: what it holds is not known here"), name);
+    } else if (u->heard != 0) {
+        caveat_add(
+            list, CAVEAT_KIND_unseen,
+            _("CANNOT TELL what %s has published since %s, when it was last heard: ask there"),
+            name, day);
+    } else {
+        caveat_add(list, CAVEAT_KIND_unseen,
+                   _("CANNOT TELL what %s has published: only a part came; ask there"), name);
+    }
+}
+
+static enum caveat_kind
+kind_of_warning(const Hr__Answer__Warning *w)
+{
+#define SAME(name)                                                                             \
+    case HR__ANSWER__WARNING__WHAT__##name:                                                    \
+        return CAVEAT_KIND_##name
+    switch (w->what) {
+        SAME(clock_wrong);
+        SAME(no_policy);
+        SAME(no_pack);
+        SAME(no_annex);
+        SAME(left_out);
+        SAME(contradictions);
+        SAME(unlinked);
+        SAME(refused);
+        SAME(posted);
+        SAME(travels);
+        SAME(uncovered);
+        SAME(stale);
+    case _HR__ANSWER__WARNING__WHAT_IS_INT_SIZE:
+    default:
+        return CAVEAT_KIND_stale;
+    }
+#undef SAME
+}
+
+struct caveat_list
+caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
+{
+    struct caveat_list list = {.memory = memory};
+    char text[LOOKUP_WARNING_CHARS];
+    size_t unheard = 0, behind = 0;
+    for (size_t i = 0; i < a->n_silent; i++) {
+        if (!has_left(a, a->silent[i])) {
+            caveat_add(&list, CAVEAT_KIND_silent,
+                       _("SILENT: %s gave no answer in time, so its results may be missing"),
+                       silent_hospital(a, i, memory))
+                ->retry = true;
+        }
+    }
+    for (size_t i = 0; i < a->n_unseen; i++) {
+        if (a->unseen[i]->reports > 0 || unheard++ < UNHEARD_NAMED_MAX) {
+            add_unseen(&list, a->unseen[i]);
+        }
+    }
+    if (unheard > UNHEARD_NAMED_MAX) {
+        caveat_add(&list, CAVEAT_KIND_unseen,
+                   _("%zu more were not heard, or not for long; --json names them all"),
+                   unheard - UNHEARD_NAMED_MAX);
+    }
+    for (size_t i = 0; i < a->n_warnings; i++) {
+        lookup_show_warning(a->warnings[i], text);
+        caveat_add(&list, kind_of_warning(a->warnings[i]), "%s", text);
+    }
+    for (size_t i = 0; i < a->n_as_of; i++) {
+        behind += a->as_of[i]->behind != 0;
+    }
+    if (behind > 0) {
+        caveat_add(&list, CAVEAT_KIND_behind,
+                   _("The newest entries of %zu log(s) are still on their way here; look up "
+                     "again in a moment"),
+                   behind)
+            ->retry = true;
+    }
+    return list;
+}
+
+/* ---- an ordered item ---- */
+
+static bool
+was_all_searched(const Hr__Answer__Lookup *a)
+{
+    bool all = a->n_silent == 0 && a->n_unseen == 0;
+    for (size_t i = 0; i < a->n_warnings; i++) {
+        enum caveat_kind kind = kind_of_warning(a->warnings[i]);
+        all = all && kind != CAVEAT_KIND_unlinked && kind != CAVEAT_KIND_uncovered &&
+              kind != CAVEAT_KIND_contradictions;
+    }
+    return all;
+}
+
+enum item_state
+caveat_item_state(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item, const char **text)
+{
+    if (item->found == HR__ANSWER__FOUND__OF__unknown_code) {
+        *text = _("NOT LOOKED UP: the catalog of items does not have this code");
+        return ITEM_NOT_UNDERSTOOD;
+    }
+    if (item->found == HR__ANSWER__FOUND__OF__results) {
+        *text = item->results > 0 ? "" : _("a report exists, but it could not be opened");
+        return ITEM_RESULTS;
+    }
+    if (!was_all_searched(a)) {
+        *text = _("no result so far, but the search was not complete");
+        return ITEM_NOT_ASKED;
+    }
+    *text = _("no result found");
+    return ITEM_NOTHING_FOUND;
+}
+
+struct caveat_list
+caveats_of_item(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item,
+                struct pb_arena *memory)
+{
+    struct caveat_list list = {.memory = memory};
+    for (size_t i = 0; item->found == HR__ANSWER__FOUND__OF__none && i < a->n_silent; i++) {
+        caveat_add(&list, CAVEAT_KIND_item_incomplete,
+                   _("%s gave no answer, and may have a result of this item"),
+                   silent_hospital(a, i, memory))
+            ->retry = true;
+    }
+    return list;
+}
