@@ -26,8 +26,8 @@ case $arch in
     *) echo "package.sh: there are packages for amd64 and arm64, none for $arch" >&2; exit 2 ;;
 esac
 triplet=$machine-linux-gnu
-scripts/setup.sh build
-[[ " ${want[*]} " != *" rpm "* ]] || scripts/setup.sh package
+scripts/setup.sh build package
+[[ " ${want[*]} " != *" rpm "* ]] || scripts/setup.sh rpm
 preset=package root=/
 if [ "$arch" != "$(dpkg --print-architecture)" ]; then
     [ -e "scripts/presets/$arch.cmake" ] || { echo "package.sh: packages for $arch are made on $arch" >&2; exit 2; }

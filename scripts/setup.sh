@@ -1,50 +1,85 @@
 #!/usr/bin/env bash
 # Install what Huren builds and tests with, from Debian's packages.
-# usage: scripts/setup.sh [--list] [build|test|lint|package|arm64|bench]...   (default: build test)
-# Does nothing, and needs no rights, when all of it is there already.
+# usage: scripts/setup.sh [--list] [SET...]   (default: build test)
+#   build    the program                      tools    all other tests: browser, PACS, databases, clang, ...
+#   test     the quick tier of tests          lint, package, arm64, bench: the scripts of these names
+# It names the packages before it installs them, and it neither starts nor enables a service: tests start their own servers.
+# It does nothing, and needs no rights, when everything is there.  --list only prints the packages of the sets.
 set -euo pipefail
-build="gcc libc6-dev cmake ninja-build pkg-config python3 ccache git gettext protobuf-c-compiler libprotobuf-c-dev
- libsodium-dev libssl-dev liblmdb-dev libnng-dev libyaml-dev libcyaml-dev libjansson-dev libcsv-dev libzstd-dev zlib1g-dev libcmocka-dev
- libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libjs-bootstrap5
- libqrencode-dev libpng-dev libjpeg-dev libzbar0 libexpat1-dev libfreexl-dev libxlsxwriter-dev"
-tests="bash-builtins systemd-container g++ clang lld libclang-rt-14-dev clang-format procps gdb libfaketime python3-hl7 python3-jsonschema python3-openpyxl python3-xlwt xlsx2csv openssl iproute2 curl chromium orthanc orthanc-dicomweb dcmtk libgdcm-tools libjpeg-turbo-progs"
-lint="clang-tidy shellcheck flake8 mypy"
-package="binutils rpm xz-utils libzbar0"
-arm64="gcc-aarch64-linux-gnu mmdebstrap"
-bench="postgresql postgresql-client redis-server redis-tools openssl wrk"
-want=() list=''
-[ "${1:-}" != --list ] || { list=yes; shift; }
-for set in "${@:-build test}"; do
-    for one in $set; do
-        case $one in
-            build) want+=($build) ;;
-            test) want+=($tests) ;;
-            lint) want+=($lint) ;;
-            package) want+=($package) ;;
-            arm64) want+=($arm64) ;;
-            bench) want+=($bench) ;;
-            *) echo "setup.sh: no set '$one'; there are build, test, lint, package, arm64 and bench" >&2; exit 2 ;;
+# PACKAGE:COMMAND is not installed if the machine has the command from elsewhere.
+declare -A sets=(
+    [build]="gcc libc6-dev cmake ninja-build pkg-config python3 ccache git gettext protobuf-c-compiler libprotobuf-c-dev
+        libsodium-dev libssl-dev liblmdb-dev libnng-dev libyaml-dev libcyaml-dev libjansson-dev libcsv-dev libzstd-dev zlib1g-dev libcmocka-dev
+        libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libjs-bootstrap5
+        libqrencode-dev libpng-dev libjpeg-dev libzbar0 libexpat1-dev libfreexl-dev libxlsxwriter-dev"
+    [test]="bash-builtins procps libfaketime python3-hl7 python3-jsonschema openssl curl xz-utils"
+    [clang]="clang lld libclang-rt-14-dev"
+    [tools]="g++ gdb iproute2 python3-openpyxl python3-xlwt xlsx2csv libreoffice-calc-nogui:soffice chromium:chromium npm:npm
+        orthanc orthanc-dicomweb dcmtk libgdcm-tools libjpeg-turbo-progs postgresql:pg_lsclusters clickhouse-server clickhouse-client
+        prometheus:promtool default-jdk-headless:javac mono-mcs libmono-system-runtime-serialization4.0-cil libmono-system-xml-linq4.0-cil
+        systemd-container qemu-user"
+    [lint]="clang-format clang-tidy shellcheck flake8 mypy"
+    [package]="binutils xz-utils libzbar0"
+    [rpm]="rpm"
+    [arm64]="gcc-aarch64-linux-gnu mmdebstrap"
+    [bench]="postgresql:pg_lsclusters postgresql-client redis-server redis-tools openssl wrk"
+)
+sets[tools]+=" ${sets[clang]} ${sets[package]}"
+
+boot_links() { # what is enabled at boot, by systemd or by SysV init
+    find /etc/systemd/system /etc/rc[2-5S].d -type l \( -path '*.wants/*' -o -path '/etc/rc*/S*' \) 2>/dev/null | sort || true
+}
+policy=/usr/sbin/policy-rc.d
+restore_machine() { # disable what the installation enabled, and nothing else; put the administrator's policy back
+    local link
+    for link in $(comm -13 <(echo "$enabled") <(boot_links)); do
+        [ -L "$link" ] || continue
+        case $link in
+            /etc/rc*) update-rc.d "${link##*/S[0-9][0-9]}" disable >>"$log" 2>&1 || rm "$link" ;;
+            *) rm "$link" ;;
         esac
     done
-done
-[ -z "$list" ] || { printf '%s\n' "${want[@]}"; exit 0; }
-missing=()
-there=$(dpkg-query -W -f='|${Package} ${Status}|' "${want[@]}" 2>/dev/null || true)
-for package in "${want[@]}"; do
-    [[ $there == *"|$package install ok installed|"* ]] || missing+=("$package")
-done
-[ ${#missing[@]} = 0 ] && exit 0
-run=()
-if [ "$(id -u)" != 0 ]; then
-    command -v sudo >/dev/null || { echo "setup.sh: needs root (or sudo) to install: ${missing[*]}" >&2; exit 2; }
-    run=(sudo)
-fi
-echo "installing from Debian: ${missing[*]}"
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
-"${run[@]}" env DEBIAN_FRONTEND=noninteractive apt-get update >"$log" 2>&1 &&
-    "${run[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}" >>"$log" 2>&1 || {
-    cat "$log" >&2
-    echo "setup.sh: could not install the packages above" >&2
-    exit 2
+    rm -f "$policy" "$log"
+    [ ! -e "$policy.huren" ] && [ ! -L "$policy.huren" ] || mv "$policy.huren" "$policy"
 }
+install_without_services() { # PACKAGE..., as root
+    exec 9<"$0" && flock 9
+    export DEBIAN_FRONTEND=noninteractive HUREN_SETUP=1
+    enabled=$(boot_links) log=$(mktemp)
+    # Debian's packages ask this script before they start a service.  It refuses only our own installation.
+    if [ -e "$policy" ] || [ -L "$policy" ]; then grep -qs HUREN_SETUP "$policy" || mv "$policy" "$policy.huren"; fi
+    trap restore_machine EXIT
+    printf '#!/bin/sh\n[ -z "$HUREN_SETUP" ] || exit 101\n[ ! -x %s ] || exec %s "$@"\n' "$policy.huren" "$policy.huren" >"$policy"
+    chmod 755 "$policy"
+    local apt=(apt-get -o DPkg::Lock::Timeout=600)
+    { "${apt[@]}" update && "${apt[@]}" install -y --no-install-recommends "$@"; } 2>&1 9<&- | tee "$log" |
+        { grep --line-buffered -E '^([0-9]+ upgraded|Need to get|After this operation|Fetched)' || true; } || {
+        cat "$log" >&2
+        echo "setup.sh: could not install the packages above" >&2
+        exit 2
+    }
+}
+
+list=''
+case ${1:-} in
+    --install) shift && install_without_services "$@"; exit ;;
+    --list) list=yes && shift ;;
+esac
+[ $# -gt 0 ] || set -- build test
+want=() missing=()
+for name in "$@"; do
+    [ -n "${sets[$name]:-}" ] || { echo "setup.sh: no set '$name'; there are: ${!sets[*]}" >&2; exit 2; }
+    for entry in ${sets[$name]}; do want+=("$entry"); done
+done
+[ -z "$list" ] || { printf '%s\n' "${want[@]%:*}"; exit 0; }
+there=$(dpkg-query -W -f='|${Package} ${Status}|' "${want[@]%:*}" 2>/dev/null || true)
+for entry in "${want[@]}"; do
+    [[ $entry == *:* ]] && command -v "${entry#*:}" >/dev/null && continue
+    [[ $there == *"|${entry%:*} install ok installed|"* ]] || missing+=("${entry%:*}")
+done
+[ ${#missing[@]} -gt 0 ] || exit 0
+echo "These Debian packages will be installed, with their dependencies; no service is started or enabled:"
+echo "${missing[*]}" | fold -sw 100 | sed 's/^/  /'
+[ "$(id -u)" != 0 ] || exec "$0" --install "${missing[@]}"
+command -v sudo >/dev/null || { echo "setup.sh: that needs root or sudo" >&2; exit 2; }
+exec sudo "$0" --install "${missing[@]}"
