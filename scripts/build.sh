@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Build with a preset: scripts/build.sh [release|dev|asan|tsan|fuzz] [TARGET...]
+# Build with a preset: scripts/build.sh [release|dev|asan|tsan|fuzz|unoptimized] [TARGET...]
 # release goes to build/ (the binary is build/huren), the others to build/PRESET.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -11,11 +11,20 @@ cache=scripts/presets/$preset.cmake
 }
 out=build
 [ "$preset" = release ] || out=build/$preset
-[ -f "$out/build.ninja" ] || cmake -S . -B "$out" -G Ninja -C "$cache" >"/tmp/huren-cmake.$$" 2>&1 || {
-    cat "/tmp/huren-cmake.$$" >&2
-    rm -f "/tmp/huren-cmake.$$"
-    exit 1
-}
-rm -f "/tmp/huren-cmake.$$"
+if [ ! -f "$out/build.ninja" ]; then
+    echo "configuring $out"
+    said=$(cmake -S . -B "$out" -G Ninja -C "$cache" 2>&1) || { echo "$said" >&2; exit 1; }
+fi
 shift $(($# > 0 ? 1 : 0))
-cmake --build "$out" ${1:+--target "$@"}
+[ ! -t 1 ] || exec cmake --build "$out" ${1:+--target "$@"}
+# A terminal shows ninja's status line.  A log gets one every five seconds, and all that the compiler says.
+cmake --build "$out" ${1:+--target "$@"} | {
+    shown=$SECONDS
+    while IFS= read -r line; do
+        if [[ $line =~ ^\[[0-9]+/[0-9]+\]\  ]]; then
+            [ $((SECONDS - shown)) -ge 5 ] || continue
+            shown=$SECONDS
+        fi
+        printf '%s\n' "$line"
+    done
+}

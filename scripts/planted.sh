@@ -5,7 +5,7 @@
 #   scripts/planted.sh               every patch, in a scratch copy of the tree
 #   scripts/planted.sh NAME...       these
 #   scripts/planted.sh --check       only: does each patch still apply?
-#   scripts/planted.sh --some N      --check, and N of them, others each day, of
+#   scripts/planted.sh --some N      --check, and N of them, others at each commit, of
 #                                    those that 100 seeds are enough for
 #
 # Exit 1 if a bug is not found or a patch no longer applies.
@@ -62,8 +62,8 @@ if [ "$mode" = check ] || [ "$broken" -gt 0 ]; then
     echo "planted: ${#names[@]} patches, $broken do not apply"
     exit $((broken > 0))
 fi
-if [ "$mode" = some ]; then # others each day
-    day=$(($(date +%s) / 86400))
+if [ "$mode" = some ]; then
+    turn=$(git -C "$tree" rev-list --count HEAD 2>/dev/null || echo 0)
     easy=()
     for name in "${names[@]}"; do
         if [ "$(sed -n 's/^seeds: //p' "$tree/tests/planted/$name.patch")" -le 100 ]; then
@@ -72,7 +72,7 @@ if [ "$mode" = some ]; then # others each day
     done
     picked=()
     for ((i = 0; i < some; i++)); do
-        picked+=("${easy[$(((day * some + i) % ${#easy[@]}))]}")
+        picked+=("${easy[$(((turn * some + i) % ${#easy[@]}))]}")
     done
     names=("${picked[@]}")
 fi
@@ -84,6 +84,7 @@ for name in "${names[@]}"; do
     seeds=$(sed -n 's/^seeds: //p' "$patch")
     scenario=$(sed -n 's/^scenario: //p' "$patch")
     why=$(sed -n 's/^why: //p' "$patch")
+    echo "planting $name"
     git apply -C1 "$patch"
     scripts/build.sh release sim >"$scratch/build.log" 2>&1 || {
         tail -20 "$scratch/build.log"

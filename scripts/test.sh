@@ -1,56 +1,103 @@
 #!/usr/bin/env bash
-# Install what is needed, build, run all tests.  usage: scripts/test.sh [PRESET...]
-# Presets: release (default), asan, dev, tsan.  The last line counts the tests.
-set -euo pipefail
-cd "$(dirname "$0")/.."
-scripts/setup.sh build test
-[ $# -gt 0 ] || set -- release
-# scripts/planted.sh builds a copy of this folder: with these, ccache knows what was compiled here.
+# Install what the tests need, build them, and run each once.  The last line counts them.
+#
+#   scripts/test.sh                  the quick tier: unit tests, checks of the tree, 20 simulated worlds, the main job
+#   scripts/test.sh --all [PART...]  everything, or these parts of it; a missing tool is a failure
+#   scripts/test.sh PRESET...        all tiers in this build: release, dev, asan, tsan
+#
+#   quick        see above                         lint         clang-format and the linters
+#   change       the other functional scenarios    asan         unit tests under AddressSanitizer and UBSan
+#   full         faults, load, packages, older     tsan         threads under ThreadSanitizer
+#                releases, large simulations       fuzz         every fuzz target for 3 seconds
+#   demo         scripts/demo.sh                   unoptimized  the main job, built with gcc -O0
+#   share        a seventh of full, fuzz and unoptimized; HR_SHARE=0..6 chooses it, by default the number of commits does
+#
+# CTEST_ARGS is passed on to ctest.  HR_SEED replaces the fixed seed of the scenarios.
+set -uo pipefail
+cd "$(dirname "$0")/.." || exit 2
+# With these, ccache also finds what another checkout has compiled.
 export CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1
-passed=0
-failed=0
-skipped=0
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
-if [ -z "${HUREN_SHARED:-}" ] && [ ! -d ../shared/vectors ]; then
-    echo "SKIPPED: published vectors and samples are not beside this folder (../shared or \$HUREN_SHARED): the tests that need them say so and skip"
+all=(quick change full demo lint asan tsan fuzz unoptimized)
+counts=$(mktemp)
+trap 'rm -f "$counts"' EXIT
+read -ra ctest_args <<<"${CTEST_ARGS:-}"
+
+count() { # COMMAND...: one check that is no test of ctest
+    "$@"
+    case $? in
+        0) echo "1 0 0" ;;
+        *) echo "failed: $*" >&2 && echo "0 1 0" ;;
+    esac >>"$counts"
+}
+run() { # PRESET TARGETS CTEST_ARGUMENT...
+    local dir=build/$1 before
+    [ "$1" != release ] || dir=build
+    # shellcheck disable=SC2086
+    scripts/build.sh "$1" $2 || { echo "failed: the build of $1"; echo "0 1 0" >>"$counts"; return; }
+    before=$(wc -l <"$counts")
+    python3 scripts/run_tests.py "$dir" "$counts" "${@:3}" "${ctest_args[@]}"
+    [ "$(wc -l <"$counts")" -gt "$before" ] || echo "0 1 0" >>"$counts" # the runner itself crashed
+}
+need() { scripts/setup.sh build "$@" || exit 2; }
+names() { ctest --test-dir build -N "$@" 2>/dev/null | sed -n 's/^ *Test *#[0-9]*: //p'; }
+
+part_quick() { need test; run release quick -L '^quick$'; }
+part_change() { need test tools; run release all -L '^change$'; }
+part_full() { need test tools; run release all -L '^full$'; }
+part_demo() { count scripts/demo.sh; }
+part_lint() {
+    count scripts/check_format.sh
+    count scripts/lint.sh
+}
+# The preset fuzz has the sanitizers of asan, so one build serves both parts.
+part_asan() { need test clang; run fuzz quick -L '^quick$' -R '^(test_|sim)'; }
+part_fuzz() { count scripts/fuzz.sh 3; }
+part_tsan() { need test clang; run tsan threads -L '^threads$'; }
+part_unoptimized() { need test; run unoptimized huren -R '^e2e_(alliance|live)$'; }
+part_share() {
+    local share=${HR_SHARE:-$(($(git rev-list --count HEAD) % 7))} chosen
+    [[ $share = [0-6] ]] || { echo "test.sh: HR_SHARE is a number from 0 to 6" >&2; exit 2; }
+    need test tools
+    scripts/build.sh release || exit 1
+    chosen=$(names -L '^full$' | sort | awk -v share="$share" 'NR % 7 == share' | paste -sd'|')
+    echo "To repeat this share ($chosen): HR_SHARE=$share scripts/test.sh --all share"
+    run release all -R "^($chosen)\$"
+    case $share in
+        0) part_fuzz ;;
+        3) part_unoptimized ;;
+    esac
+}
+part_preset() { need test tools; run "$1" all; }
+
+sum() { awk -v from="$1" 'NR > from { p += $1; f += $2; s += $3 } END { printf "%d passed, %d failed, %d skipped", p, f, s }' "$counts"; }
+timed() { # NAME COMMAND...
+    local TIMEFORMAT counted
+    counted=$(wc -l <"$counts")
+    echo "== $1"
+    TIMEFORMAT="== $1: %0R s wall, %0U s user and %0S s system CPU time"
+    time "${@:2}"
+    echo "== $1: $(sum "$counted")"
+}
+
+more=''
+if [ $# = 0 ]; then
+    timed quick part_quick
+    [ ! -f build/CTestTestfile.cmake ] ||
+        more="; $(names -LE '^quick$' | wc -l) more tests in scripts/test.sh --all, besides linters, sanitizers and fuzzing"
+elif [ "$1" = --all ]; then
+    export HR_STRICT=1
+    shift
+    [ $# -gt 0 ] || set -- "${all[@]}"
+    for part; do
+        [[ " ${all[*]} share " = *" $part "* ]] || { echo "test.sh: no part '$part'; there are: ${all[*]} share" >&2; exit 2; }
+    done
+    for part; do timed "$part" "part_$part"; done
+else
+    for preset; do
+        [ -f "scripts/presets/$preset.cmake" ] || { sed -n '2,/^set /s/^# \{0,1\}//p' scripts/test.sh; [ "$preset" = --help ] && exit 0 || exit 2; }
+    done
+    for preset; do timed "$preset" part_preset "$preset"; done
 fi
-for preset in "$@"; do
-    echo "== $preset: build"
-    scripts/build.sh "$preset" >"$log" 2>&1 || { tail -60 "$log"; exit 1; }
-    dir=build
-    [ "$preset" = release ] || dir=build/$preset
-    echo "== $preset: tests"
-    : >"$log"
-    code=0 # more at once than there are cores: scenarios wait for each other most of the time
-    (cd "$dir" && ctest --output-on-failure --no-tests=error -j$((2 * $(nproc))) -O "$log" ${CTEST_ARGS:-} >/dev/null 2>&1) || code=$?
-    awk '!/^ +Start / && !/ Passed /' "$log"
-    awk '/SKIPPED:/ && !seen[$0]++ && n++ < 20' "$dir/Testing/Temporary/LastTest.log"
-    count() { awk -v p="$1" '$0 ~ p {n++} END {print n + 0}' "$log"; }
-    ok=$(count 'Test +#[0-9]+: .* Passed')
-    bad=$(count 'Test +#[0-9]+: .*[*][*][*]')
-    skip=$(count 'Test +#[0-9]+: .*[*][*][*]Skipped')
-    # Scenarios wait for real processes.  Four or fewer that failed beside others run once more,
-    # alone; who passes only so is named, to be looked at.
-    again=$(sed -n '/Skipped/d; s/.*Test *#[0-9]*: \([A-Za-z0-9_]*\) .*[*][*][*].*/\1/p' "$log" | sort -u)
-    if [ -n "$again" ] && [ "$(wc -l <<<"$again")" -le 4 ] && ! grep -qv '^e2e_' <<<"$again"; then
-        for one in $again; do
-            if (cd "$dir" && ctest --output-on-failure --no-tests=error -R "^$one\$" >"$log.again" 2>&1); then
-                echo "PASSED ONLY ALONE, failed beside others: $one"
-                ok=$((ok + 1)) bad=$((bad - 1))
-            else
-                cat "$log.again"
-            fi
-        done
-        rm -f "$log.again"
-        [ $((bad - skip)) -gt 0 ] || code=0
-    fi
-    passed=$((passed + ok))
-    skipped=$((skipped + skip))
-    failed=$((failed + bad - skip))
-    # A run that failed as a whole (no tests, ctest itself) must not look clean.
-    [ "$code" = 0 ] || [ $((bad - skip)) -gt 0 ] || failed=$((failed + 1))
-done
-if [ -n "${HR_TEST_COUNTS:-}" ]; then echo "$passed $failed $skipped" >"$HR_TEST_COUNTS"; fi
-echo "$passed passed, $failed failed, $skipped skipped"
-[ "$failed" = 0 ]
+[ -z "${HR_TEST_COUNTS:-}" ] || cat "$counts" >>"$HR_TEST_COUNTS"
+echo "$(sum 0)$more"
+[[ $(sum 0) = *", 0 failed"* ]]

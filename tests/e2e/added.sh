@@ -98,7 +98,7 @@ if mkdir "$work/full" && mount -t tmpfs -o size=12m tmpfs "$work/full" 2>/dev/nu
     same "$work/full/b" "after a full disk"
     umount "$work/full"
 else
-    echo "SKIPPED: a full disk: no tmpfs may be mounted here"
+    echo "SKIPPED HERE: a full disk: no tmpfs may be mounted here"
 fi
 
 # -- what is there already ------------------------------------------------------------------

@@ -158,7 +158,7 @@ if mount -t tmpfs -o size=14m tmpfs "$A/h1" 2>/dev/null; then
     echo "full disk: $acked acknowledged before, all there with more room"
     scripts/alliance.sh stop "$A/h1"
 else
-    echo "SKIPPED: a full disk: no tmpfs may be mounted here"
+    echo "SKIPPED HERE: a full disk: no tmpfs may be mounted here"
     rmdir "$A/h1"
     mv "$work/roomy" "$A/h1"
 fi

@@ -6,7 +6,7 @@
 # Method: a laboratory sends hostile texts, three results of one patient and thirty of another;
 # Chromium opens each page (lib/browser.py).
 . tests/e2e/lib/common.sh
-command -v chromium >/dev/null || { echo "SKIPPED: no chromium: NO PAGE WAS OPENED"; exit 0; }
+command -v chromium >/dev/null || { echo "SKIPPED: no chromium: NO PAGE WAS OPENED"; exit 77; }
 if programs_of_others; then
     export AXE=$work/npm/node_modules/axe-core/axe.min.js
 else

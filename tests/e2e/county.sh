@@ -27,7 +27,7 @@ if [ -n "${HR_SIDES:-}" ]; then
     far route add 192.0.2.1 dev to_near src 192.0.2.2
     for i in $(seq 2 2 "${2:-4}"); do export "HR_ADDRESS_h$i=192.0.2.2" "HR_NETNS_h$i=$HR_FAR_SIDE"; done
 else
-    echo "SKIPPED: this machine allows no network namespaces: the network is not cut in two"
+    echo "SKIPPED HERE: this machine allows no network namespaces: the network is not cut in two"
 fi
 up "${2:-4}"
 settle=$([ "${3:-15}" -ge 60 ] && echo 15 || echo 6) # how long news may take

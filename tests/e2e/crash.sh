@@ -12,7 +12,7 @@
 inject=$(dirname "$HUREN")/inject
 if [ ! -x "$inject" ] || ! "$inject" kill close 60000 /dev/null true 2>"$work/err"; then
     echo "SKIPPED: no inject, or it may not trace here: NO CRASH OR I/O FAULT WAS TRIED: $(head -1 "$work/err")"
-    exit 0
+    exit 77
 fi
 small_network "$work/net" || exit 1
 messages 1 3 --tag A >"$work/m.hl7"

@@ -1,13 +1,24 @@
 #!/usr/bin/env bash
 # Tier: change
-# Goal: what 84ed75c and 6e2e3b35 stored opens whole: results, corrections, decisions, backups, evidence and charter.
-# Method: their frozen homes, which the shared folder has, run with the new program, and each value is compared.  The
-# addresses in these homes are fixed (ports 27481 to 27484), so one release comes after the other.
+# Goal: what every release stored opens whole: results, corrections, decisions, backups, evidence and charter.
+# Method: their frozen data directories, which the shared folder has, run with the new program, and each value is compared.
+# Their ports are fixed (27481 to 27484), so each runs in a network namespace or, where none can be made, under a lock.
 . tests/e2e/lib/common.sh
 frozen=$(realpath -m "${HUREN_SHARED:-../shared}/compat")
-[ -f "$frozen/check.sh" ] || { echo "SKIPPED: no frozen homes at $frozen: NOTHING THAT AN OLDER RELEASE STORED WAS OPENED"; exit 0; }
-for release in 84ed75c 6e2e3b35; do
-    bash "$frozen/check.sh" "$HUREN" "$frozen/$release" >"$work/said" 2>&1 && continue
-    fail "what $release stored does not open whole"
-    grep -v '^ok ' "$work/said"
+[ -f "$frozen/check.sh" ] || { echo "SKIPPED: no frozen homes at $frozen: NOTHING THAT AN OLDER RELEASE STORED WAS OPENED"; exit 77; }
+apart=(unshare -rn sh -c 'ip link set lo up && exec "$@"' sh)
+"${apart[@]}" true 2>/dev/null || apart=(flock "$frozen/check.sh")
+opened=0
+for folder in "$frozen"/*/; do
+    [ -d "$folder" ] || continue
+    release=$(basename "$folder")
+    # The last line is "N of N" checks.
+    if "${apart[@]}" bash "$frozen/check.sh" "$HUREN" "$folder" >"$work/said" 2>&1 && tail -1 "$work/said" | has -xE '([1-9][0-9]*) of \1'; then
+        echo "$release: $(tail -1 "$work/said")"
+        opened=$((opened + 1))
+    else
+        fail "what $release stored does not open whole"
+        grep -v '^ok ' "$work/said" || true
+    fi
 done
+[ "$opened" -gt 0 ] || fail "no release was opened from $frozen"

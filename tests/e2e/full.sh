@@ -296,6 +296,6 @@ each_write() {
     fi
 }
 
-disk || echo "SKIPPED: no tmpfs may be mounted here: NO DISK WAS FILLED"
+disk || echo "SKIPPED HERE: no tmpfs may be mounted here: NO DISK WAS FILLED"
 cap
 each_write

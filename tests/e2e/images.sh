@@ -6,7 +6,7 @@
 # Method: two archives (Orthanc) with synthetic studies beside real nodes; then a false archive.
 . tests/e2e/lib/common.sh
 . "$lib/archive.sh"
-command -v Orthanc >/dev/null || { echo "SKIPPED: no orthanc: NO IMAGE WAS SHOWN"; exit 0; }
+command -v Orthanc >/dev/null || { echo "SKIPPED: no orthanc: NO IMAGE WAS SHOWN"; exit 77; }
 day=$(day -3)
 uid=1.2.826.0.1.3680043.9.77.4712
 

@@ -6,8 +6,8 @@
 # Method: a county of homes that share a folder, an archive at one of them; then the stick is cut, changed, full.
 . tests/e2e/lib/common.sh
 . "$lib/archive.sh"
-command -v Orthanc >/dev/null || { echo "SKIPPED: no orthanc: NO IMAGE TRAVELLED"; exit 0; }
-command -v dcmj2pnm >/dev/null || { echo "SKIPPED: no dcmtk: NO IMAGE TRAVELLED"; exit 0; }
+command -v Orthanc >/dev/null || { echo "SKIPPED: no orthanc: NO IMAGE TRAVELLED"; exit 77; }
+command -v dcmj2pnm >/dev/null || { echo "SKIPPED: no dcmtk: NO IMAGE TRAVELLED"; exit 77; }
 day=$(day -3)
 uid=1.2.826.0.1.3680043.9.77.4713
 stick=$A/stick
@@ -87,7 +87,7 @@ if mount -t tmpfs -o size=500k tmpfs "$work/small" 2>/dev/null; then
     cp -r "$work/small"/*.images.* "$stick"
     umount "$work/small"
 else
-    echo "SKIPPED: no right to mount: NO STICK WAS FULL"
+    echo "SKIPPED HERE: no right to mount: NO STICK WAS FULL"
 fi
 "$HUREN" --home "$A/h1" bundle exchange "$stick" >"$work/out" 2>&1 &
 killed=$!

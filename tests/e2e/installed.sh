@@ -4,8 +4,9 @@
 # service can read; it waits for disk and address and comes up after a power cut; upgrade, removal and purge keep the home.
 # Method: this machine's own system under an overlay, with systemd as first process and no network but loopback.
 if [ -z "${INSTALLED_INSIDE:-}" ]; then
-    if [ "$(id -u)" != 0 ] || ! command -v systemd-nspawn >/dev/null || ! unshare -m true 2>/dev/null; then
-        echo "SKIPPED: no root, or no systemd-nspawn: NO PACKAGE WAS INSTALLED"
+    command -v systemd-nspawn >/dev/null || { echo "SKIPPED: no systemd-nspawn: NO PACKAGE WAS INSTALLED"; exit 77; }
+    if [ "$(id -u)" != 0 ] || ! unshare -m true 2>/dev/null; then
+        echo "SKIPPED HERE: no right to mount: NO PACKAGE WAS INSTALLED"
         exit 77
     fi
     INSTALLED_INSIDE=1 exec unshare -m --propagation private bash "$0" "$@"

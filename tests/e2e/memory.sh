@@ -10,9 +10,10 @@
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/small_network.sh
 library=$(dirname "$HUREN")/libfail_alloc.so
-if [ ! -f "$library" ] || ldd "$HUREN" | has -E 'lib(a|t)san' || nm "$HUREN" 2>/dev/null | has -E '__(a|t)san_init'; then
-    echo "SKIPPED: no $library, or a sanitizer has its own malloc: NO ALLOCATION FAILED HERE"
-    exit 0
+[ -f "$library" ] || { echo "SKIPPED: $library is not built: NO ALLOCATION FAILED"; exit 77; }
+if ldd "$HUREN" | has -E 'lib(a|t)san' || nm "$HUREN" 2>/dev/null | has -E '__(a|t)san_init'; then
+    echo "SKIPPED HERE: a sanitizer has its own malloc: NO ALLOCATION FAILED"
+    exit 77
 fi
 small_network "$work/net" || exit 1
 messages 1 3 --tag A >"$work/m.hl7"

@@ -9,7 +9,7 @@
 shift
 old=$(released "${HR_OLD:-6e2e3b35}") || {
     echo "SKIPPED: the release before is not in the history of this clone (git fetch --unshallow): NOTHING WAS TRIED BESIDE IT"
-    exit 0
+    exit 77
 }
 mkdir "$work/bin"
 ln -s "$(dirname "$HUREN")"/* "$work/bin/" # scenarios look for helpers beside the program

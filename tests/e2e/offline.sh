@@ -88,7 +88,7 @@ if mount -t tmpfs -o size=200k tmpfs "$work/small" 2>/dev/null; then
     expect 0 --home "$A/h1" bundle exchange "$work/small" # its older files make room
     umount "$work/small"
 else
-    echo "SKIPPED: a full stick: no tmpfs may be mounted here"
+    echo "SKIPPED HERE: a full stick: no tmpfs may be mounted here"
 fi
 
 # -- a wrong clock --------------------------------------------------------------------------------

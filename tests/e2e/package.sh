@@ -12,7 +12,7 @@ if [[ ${HR_PACKAGE:=} == *.tar.xz && $HR_PACKAGE != *"-$(uname -m).tar.xz" && -z
         cat /usr/lib/binfmt.d/qemu-aarch64.conf >/proc/sys/fs/binfmt_misc/register && exec bash "$0" "$@"' "$0" "$@"
 fi
 for tool in xz strings; do
-    command -v "$tool" >/dev/null || { echo "SKIPPED: there is no $tool to make packages with"; trap - EXIT; rm -rf "$work"; exit 77; }
+    command -v "$tool" >/dev/null || { echo "SKIPPED: there is no $tool to make packages with"; exit 77; }
 done
 [ -n "$HR_PACKAGE" ] || XZ_OPT=-0 scripts/package.sh --binary "$HUREN" --out "$work/made" tar >"$work/log" 2>&1 || { cat "$work/log"; exit 1; }
 mkdir "$work/any where"
@@ -32,7 +32,7 @@ expect 2 --home "$A/h2" lookup --from "$work/a.hl7" # no image
 expect 0 --home "$A/h1" --lang zh todo
 out_has "暂无待办事项"
 
-[ "$(id -u)" = 0 ] || { echo "SKIPPED: only root can try an empty root"; exit 0; }
+[ "$(id -u)" = 0 ] || { echo "SKIPPED HERE: only root can try an empty root"; exit 77; }
 root="$work/any where"
 kill "$(cat "$A/h2/serve.pid")"
 wait_status "$A/h2" 30 "not s['running']"

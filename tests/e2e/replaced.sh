@@ -23,7 +23,8 @@ at_rest() { # HOME WANTED: so many records; `audit verify` finds nothing wrong
 messages 0 4 --tag P >"$work/p.hl7"
 expect 0 --home "$A/h2" import "$work/p.hl7"
 wait_index "$A/h1" h2 4 2
-for _ in $(seq 100); do given h1 "given given given given" >/dev/null; [ "$failed" = 0 ] && break; failed=0; sleep 0.1; done
+has_copies() { "$attack" records "$A/h1" "$A/h4" "$NET/h2/pub" 4 | has -x "records: status 0: given given given given"; }
+wait_until "h1 has copied the records" has_copies
 given h1 "given given given given"
 given h2 "given given given given"
 at_rest h1 4

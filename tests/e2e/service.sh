@@ -5,7 +5,7 @@
 # Method: the unit file under a small supervisor with systemd's documented rules (lib/supervisor.py), in a network of its own.
 . tests/e2e/lib/common.sh
 [ -n "${SERVICE_INSIDE:-}" ] || {
-    unshare -rnmu true 2>/dev/null || { echo "SKIPPED: a network and mounts of its own cannot be made here"; trap - EXIT; rm -rf "$work"; exit 77; }
+    unshare -rnmu true 2>/dev/null || { echo "SKIPPED HERE: a network and mounts of its own cannot be made here"; exit 77; }
     trap - EXIT
     rm -rf "$work"
     SERVICE_INSIDE=1 exec unshare -rnmu bash "$0" "$@"

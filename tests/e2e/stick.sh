@@ -6,7 +6,7 @@
 . tests/e2e/lib/common.sh
 . "$lib/small_network.sh"
 short=$(dirname "$HUREN")/short_files.so
-[ -f "$short" ] || { echo "SKIPPED: $short is not built"; trap - EXIT; rm -rf "$work"; exit 77; }
+[ -f "$short" ] || { echo "SKIPPED: $short is not built"; exit 77; }
 small_network "$work/net"
 home=$work/net/h1
 expect 0 --home "$home" charter adopt "$work"/net/charter/*.charter

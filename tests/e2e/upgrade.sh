@@ -11,7 +11,7 @@ release=${HR_RELEASE:-84ed75c}
 frozen=${HUREN_SHARED:-../shared}/compat/$release/homes.tar.xz
 if [ ! -f "$frozen" ]; then
     echo "SKIPPED: $frozen is absent: NO HOME OF AN EARLIER RELEASE WAS CONVERTED"
-    exit 0
+    exit 77
 fi
 mkdir "$work/f"
 tar -C "$work/f" -xJf "$frozen"
@@ -125,7 +125,7 @@ if mount -t tmpfs -o size=24m none "$small" 2>/dev/null; then
     [ "$(sha256sum <"$small/h/store/data.mdb")" = "$before" ] || fail "without room the store was changed all the same"
     [ ! -e "$small/h/store-before-upgrade" ] || fail "half a copy is left"
 else
-    echo "SKIPPED: no right to mount: NO FULL DISK WAS TRIED"
+    echo "SKIPPED HERE: no right to mount: NO FULL DISK WAS TRIED"
 fi
 
 # -- a command meets a home under conversion ---------------------------------------------

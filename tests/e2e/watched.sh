@@ -19,6 +19,8 @@ out_has 'huren_members_connected{network="yx-county.hb.cn"} 3'
 out_has '# EOF'
 if command -v promtool >/dev/null; then
     promtool check metrics <"$work/out" >"$work/promtool" 2>&1 || fail "promtool: $(cat "$work/promtool")"
+else
+    echo "SKIPPED: no promtool: PROMETHEUS DID NOT CHECK THE METRICS"
 fi
 expect 1 --home "$A/h1" doctor # the alliance of a test is on loopback
 out_has "which is this machine alone"

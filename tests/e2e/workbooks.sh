@@ -87,7 +87,7 @@ if command -v soffice >/dev/null; then
         cmp -s want got || fail "LibreOffice's ${kind%%:*} gives other results: $(diff want got | head -4)"
     done
 else
-    echo "workbooks: LibreOffice (soffice) is not here: its files were NOT tried" >&2
+    echo "SKIPPED: no LibreOffice (soffice): ITS FILES WERE NOT TRIED"
 fi
 results t.xlsx >/dev/null
 err_has "hidden rows were left out"

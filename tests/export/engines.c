@@ -76,7 +76,9 @@ load(const char *folder, const char *engine, char *csv, size_t max)
     csv[fread(csv, 1, max - 1, f)] = '\0';
     int code = WEXITSTATUS(pclose(f));
     if (code == NOT_HERE) {
-        print_message("SKIPPED: %s is not on this machine\n", engine);
+        /* Debian has no DuckDB, so scripts/setup.sh cannot install it. */
+        print_message("%s: %s is not on this machine\n",
+                      strcmp(engine, "duckdb") == 0 ? "SKIPPED HERE" : "SKIPPED", engine);
     }
     loaded += code != NOT_HERE;
     return code;

@@ -212,7 +212,7 @@ test_a_start_is_clean_only_on_the_store_that_signed(void **state)
     (void)state;
 
     if (home_io_machine(machine) != STATUS_OK) {
-        print_message("SKIPPED: this machine has no /etc/machine-id, no start can be clean\n");
+        print_message("SKIPPED HERE: without /etc/machine-id no start can be clean\n");
         skip();
     }
     assert_false(clean(heads, 2)); /* nothing was signed yet */

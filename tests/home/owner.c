@@ -53,7 +53,7 @@ setup(void **state)
 {
     (void)state;
     if (geteuid() != 0) {
-        print_message("SKIPPED: only root can make files of several users\n");
+        print_message("SKIPPED HERE: only root can make files of several users\n");
         exit(0);
     }
     if (mkdtemp(base) == NULL || chmod(base, 0755) != 0) {

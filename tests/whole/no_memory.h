@@ -101,7 +101,7 @@ no_memory_teardown(void **state)
 {
     (void)state;
     if (!can_fail()) {
-        print_message("SKIPPED: malloc is not ours here: NO ALLOCATION FAILED\n");
+        print_message("SKIPPED HERE: malloc is not ours here: NO ALLOCATION FAILED\n");
         tried = LONG_MAX;
     }
     world_close(w);

@@ -17,6 +17,9 @@ A=$work/a      # the alliance, when there is one
 NET=yx-county.hb.cn
 failed=0
 HR_BEGUN=$(date +%s)
+export HR_SEED=${HR_SEED:-1} PYTHONHASHSEED=${HR_SEED:-1}
+RANDOM=$HR_SEED # only in this shell: bash seeds each subshell anew
+echo "$scenario: HR_SEED=$HR_SEED"
 started=()     # daemons beside the alliance: process ids
 # A binary built with a sanitizer says what it finds in a file of its own, whoever started it
 # and whatever became of its output; finish() looks for these.
@@ -34,12 +37,16 @@ finish() {
     if [ -f "${reports[0]}" ] && ! python3 "$lib/sanitizer.py" "${reports[@]}"; then
         fail "a sanitizer reports what stands above"
     fi
-    if [ "$status" != 0 ] || [ "$failed" != 0 ]; then
+    # The file also counts failures in subshells and pipelines, whose variables are lost.
+    [ ! -s "$work/.failures" ] || failed=$(wc -l <"$work/.failures")
+    if [ "$status" = 77 ] && [ "$failed" = 0 ]; then
+        echo "$scenario: skipped"
+    elif [ "$status" != 0 ] || [ "$failed" != 0 ]; then
         for log in "$A"/*/serve.log; do
             [ -f "$log" ] && { echo "--- $log"; tail -5 "$log"; }
         done
         echo "$scenario: FAILED (exit $status, $failed failures)"
-        [ "$status" != 0 ] || status=1
+        [[ $status != 0 && $status != 77 ]] || status=1
     else
         echo "$scenario: ok"
     fi
@@ -51,7 +58,15 @@ finish() {
 trap finish EXIT
 trap 'echo "$scenario: line $LINENO: $BASH_COMMAND" >&2' ERR
 
-fail() { echo "FAILED: $*"; failed=$((failed + 1)); }
+fail() { echo "FAILED: $*"; failed=$((failed + 1)); echo >>"$work/.failures"; }
+# Wait until a command succeeds.  The limit only ends a run that would hang.
+wait_until() { # WHAT COMMAND...
+    local until=$((SECONDS + 120))
+    until "${@:2}"; do
+        [ "$SECONDS" -lt "$until" ] || { fail "waited in vain until $1"; return 0; }
+        sleep 0.05
+    done
+}
 
 # Run huren; its exit code is in $code, what it printed in $work/out and $work/err.  On an
 # overloaded machine a holder may miss the 400 ms that a look-up waits: then it is asked again,

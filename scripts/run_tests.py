@@ -1,0 +1,78 @@
+#!/usr/bin/env python3
+"""Run tests with ctest, once each, show progress, and count what passed, failed and was skipped.
+
+usage: run_tests.py BUILD_DIR COUNTS_FILE [CTEST_ARGUMENT...]
+
+A test counts as skipped if it exits with 77 or prints a line about a skipped part:
+
+    SKIPPED: why         a tool or input is missing; with HR_STRICT=1 the test has failed
+    SKIPPED HERE: why    nothing that setup.sh installs would help: missing rights, or a sanitizer's own malloc
+
+"PASSED FAILED SKIPPED" is appended to COUNTS_FILE.  The exit code is 1 if anything failed.
+"""
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from xml.etree import ElementTree
+
+PROGRESS = re.compile(r" *(\d+/\d+) +Test +#\d+: (\S+) \.*[ *]*(.*?) +([\d.]+) sec")
+SKIP = re.compile(r"SKIPPED(?: HERE)?: .*")
+
+
+def run(build: str, report: str, arguments: list[str]) -> int:
+    jobs = 2 * len(os.sched_getaffinity(0))  # scenarios wait most of the time
+    command = ["ctest", "--test-dir", build, f"-j{jobs}", "--no-tests=error", "--output-on-failure", "--output-junit", report,
+               "--test-output-size-passed", "100000000", *arguments]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stdin=subprocess.DEVNULL, text=True, errors="replace") as ctest:
+        assert ctest.stdout
+        failing = False
+        for line in ctest.stdout:
+            if done := PROGRESS.match(line):
+                count, name, result, seconds = done.groups()
+                failing = result not in ("Passed", "Skipped")
+                print(f"{count:>9} {name:<40} {seconds:>7} s{'  ' + result.upper() if result != 'Passed' else ''}", flush=True)
+            elif re.match(r" +Start +\d+: |\d+% tests passed", line):
+                failing = False
+            elif failing:
+                print(line, end="")
+    return ctest.returncode
+
+
+def judge(case: ElementTree.Element, strict: bool) -> tuple[str, list[str]]:
+    """The verdict on one test, and its reasons for skipping."""
+    output = case.findtext("system-out") or ""
+    reasons = list(dict.fromkeys(SKIP.findall(output)))
+    not_run = case.find("skipped")
+    exit_77 = not_run is not None and not_run.get("message") == "SKIP_RETURN_CODE=77"
+    if case.get("status") != "run" and not exit_77:  # ctest also calls a missing executable skipped
+        return "failed", reasons
+    if not reasons and (exit_77 or "[  SKIPPED ]" in output):
+        reasons = ["SKIPPED: it gave no reason"]
+    if strict and any(reason.startswith("SKIPPED:") for reason in reasons):
+        return "failed", reasons
+    return "skipped" if reasons else "passed", reasons
+
+
+def main(build: str, counts_file: str, *arguments: str) -> int:
+    counts = {"passed": 0, "failed": 0, "skipped": 0}
+    with tempfile.TemporaryDirectory() as folder:
+        report = os.path.join(folder, "report.xml")
+        code = run(build, report, list(arguments))
+        cases = ElementTree.parse(report).findall("testcase") if os.path.exists(report) else []
+    for case in cases:
+        verdict, reasons = judge(case, os.environ.get("HR_STRICT") == "1")
+        counts[verdict] += 1
+        if verdict != "passed":
+            print(f"{verdict}: {case.get('name')}", *reasons, sep="\n    ")
+    if (code != 0 or not cases) and counts["failed"] == 0:
+        print(f"failed: ctest itself, with exit code {code}")
+        counts["failed"] = 1
+    with open(counts_file, "a") as out:
+        print(*counts.values(), file=out)
+    return int(counts["failed"] > 0)
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]) if len(sys.argv) > 2 else __doc__)

@@ -1,0 +1,171 @@
+# The tests.  A new tests/MODULE/.../x.c, tests/fuzz/fuzz_x.c, tests/bench/bench_x.c, tests/sim/x.c, tests/scripts/x.py or
+# tests/e2e/x.sh needs no line here.  This file is included from the top, so the executables stand beside the program.
+
+# The target `quick` builds what the quick tier runs.
+add_custom_target(quick)
+add_dependencies(quick huren sim large_pages)
+
+# hr_add_test(NAME quick|change|full COMMAND...): every test has one tier as its label, runs at the top of the tree, and
+# skips by exit code 77.
+function(hr_add_test name tier)
+    add_test(NAME ${name} COMMAND ${ARGN} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} COMMAND_EXPAND_LISTS)
+    set_tests_properties(${name} PROPERTIES LABELS ${tier} TIMEOUT 900 SKIP_RETURN_CODE 77)
+endfunction()
+
+# Allocations that fail on purpose: for test_whole_no_memory, and for the binary by LD_PRELOAD.
+add_library(fail_alloc SHARED tests/inject/fail_alloc.c)
+target_include_directories(fail_alloc PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
+target_link_libraries(fail_alloc PRIVATE ${CMAKE_DL_LIBS})
+# What tests link.  Under sanitizers, it takes longer to optimise a test than to run it as it is.
+add_library(hr_test INTERFACE)
+target_link_libraries(hr_test INTERFACE hr_node PkgConfig::CMOCKA)
+if(HR_SANITIZE)
+    target_compile_options(hr_test INTERFACE -O0)
+    target_compile_definitions(hr_test INTERFACE HR_SANITIZED)
+endif()
+find_program(LLD ld.lld)
+if(LLD AND NOT CMAKE_CROSSCOMPILING) # it links a test in half the time
+    target_link_options(hr_test INTERFACE -fuse-ld=lld LINKER:--threads=1)
+endif()
+# tests/MODULE/FILE.c is the target test_MODULE_FILE, and tests/MODULE/daemon/FILE.c is test_MODULE_daemon_FILE.
+file(GLOB_RECURSE tests RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS tests/*.c)
+list(FILTER tests EXCLUDE REGEX "^tests/(attack|bench|e2e|fuzz|inject|vendor|sim)/")
+foreach(source IN LISTS tests)
+    string(REGEX REPLACE "^tests/(.*)\\.c$" "test_\\1" name ${source})
+    string(REPLACE / _ name ${name})
+    add_executable(${name} ${source})
+    target_link_libraries(${name} PRIVATE hr_test)
+    target_compile_definitions(${name} PRIVATE HR_SOURCE_DIR=".") # an absolute path would defeat ccache
+    if(HR_FUZZ) # no fuzzer follows the paths of a test
+        set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -fno-sanitize=fuzzer-no-link)
+        if(name MATCHES "^test_(digest_set|digest_held|gossip_sync|publish_feeds)$") # these compute much themselves
+            set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS -O1)
+        endif()
+    elseif(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT HR_SANITIZE) # a third of the time; gcc then knows no ranges of numbers
+        set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS "-Og;-Wno-format-truncation")
+    endif()
+    if(name STREQUAL "test_export_engines") # it needs database servers
+        hr_add_test(${name} change ${name})
+    else()
+        hr_add_test(${name} quick ${name})
+        add_dependencies(quick ${name})
+    endif()
+endforeach()
+foreach(name test_whole_no_memory test_whole_no_memory_state)
+    target_link_libraries(${name} PRIVATE fail_alloc)
+endforeach()
+file(GLOB sim_sources CONFIGURE_DEPENDS tests/sim/*.c)
+add_executable(sim ${sim_sources})
+target_link_libraries(sim PRIVATE hr_node)
+target_link_options(sim PRIVATE -Wl,--wrap=crypto_sign_verify_detached -Wl,--wrap=crypto_core_ed25519_is_valid_point)
+hr_add_test(sim_quick quick sim --count 20 --seed 1)
+if(HR_SANITIZE) # they are slow, and what they look for shows in few seeds and flips
+    set_tests_properties(test_store_crash PROPERTIES ENVIRONMENT HUREN_TEST_FLIPS=100)
+else()
+    # 300 worlds in all.
+    hr_add_test(sim_change change sim --count 80 --seed 21)
+    hr_add_test(sim_full full sim --count 200 --seed 101)
+    # One planted bug, another at each commit; and all of them must still apply.
+    hr_add_test(planted_apply quick bash scripts/planted.sh --check)
+    hr_add_test(planted full bash scripts/planted.sh --some 1)
+    # Figures of gossip at size, in simulated time: the same on any machine.
+    hr_add_test(sim_idle change sim --scenario idle --nodes 30)
+    hr_add_test(sim_spread full sim --scenario spread --nodes 300)
+    hr_add_test(sim_province full sim --scenario province --nodes 30 --days 11)
+    hr_add_test(sim_layout full bash tests/sim/layout.sh $<TARGET_FILE:sim>)
+endif()
+
+# A scenario names its tier in its head.  One that does not fails, in the quick tier.
+file(GLOB_RECURSE scenarios RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS tests/e2e/*.sh)
+list(FILTER scenarios EXCLUDE REGEX "/(lib|node_modules)/")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${scenarios})
+foreach(source IN LISTS scenarios)
+    string(REGEX REPLACE "^tests/(.*)\\.sh$" "\\1" name ${source})
+    string(REPLACE / _ name ${name})
+    file(STRINGS ${source} tier REGEX "^# Tier: ")
+    if(tier MATCHES "^# Tier: (quick|change|full)$")
+        hr_add_test(${name} ${CMAKE_MATCH_1} bash ${source} $<TARGET_FILE:huren>)
+    else()
+        hr_add_test(${name} quick sh -c "echo '${source} needs one line # Tier: quick, change or full' && false")
+    endif()
+    set_property(TEST ${name} APPEND PROPERTY LABELS e2e)
+endforeach()
+# They take longest: begin with them, so that none is left alone at the end.
+set_tests_properties(e2e_receipts e2e_year e2e_wire_load PROPERTIES COST 100)
+set_tests_properties(e2e_manual e2e_full e2e_wire_member e2e_trail e2e_silent e2e_answers e2e_live sim_quick PROPERTIES COST 50)
+
+# What shares memory between threads: the target and the label `threads`, for ThreadSanitizer.  scripts/faults.sh has more.
+set(threaded test_net_net test_net_control test_crypto_sha256 test_store_store)
+add_custom_target(threads)
+add_dependencies(threads ${threaded} huren attack_wire)
+set_property(TEST ${threaded} e2e_wire APPEND PROPERTY LABELS threads)
+
+foreach(name check_includes check_citations check_functions check_translations)
+    hr_add_test(${name} quick ${Python3_EXECUTABLE} scripts/${name}.py)
+endforeach()
+# tests/scripts/X.py plants violations for scripts/X.py to find.
+file(GLOB script_tests CONFIGURE_DEPENDS tests/scripts/*.py)
+foreach(source IN LISTS script_tests)
+    get_filename_component(name ${source} NAME_WE)
+    hr_add_test(${name}_planted quick ${Python3_EXECUTABLE} ${source})
+endforeach()
+
+# No files of a module use each other in a circle.
+hr_add_test(check_circles quick ${Python3_EXECUTABLE} scripts/check_circles.py $<TARGET_OBJECTS:hr_proto>
+            $<TARGET_OBJECTS:hr_crypto> $<TARGET_OBJECTS:hr_store> $<TARGET_OBJECTS:hr_policy> $<TARGET_OBJECTS:hr_node>)
+
+# No function is exported for nobody.  (A sanitizer exports names of its own.)
+if(NOT HR_SANITIZE)
+    hr_add_test(check_exports quick ${Python3_EXECUTABLE} scripts/check_exports.py $<TARGET_FILE:hr_proto> $<TARGET_FILE:hr_crypto>
+                $<TARGET_FILE:hr_store> $<TARGET_FILE:hr_policy> $<TARGET_FILE:hr_node> $<TARGET_OBJECTS:huren>)
+endif()
+
+# The hostile peer of tests/e2e/wire*.sh, beside the binary.
+file(GLOB attacks CONFIGURE_DEPENDS tests/attack/*.c)
+add_executable(attack_wire ${attacks})
+target_link_libraries(attack_wire PRIVATE hr_node)
+
+# Makes one system call of a command fail (tests/e2e/lib/faults.py): it knows this processor only.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    add_executable(inject tests/inject/inject.c)
+    target_link_libraries(inject PRIVATE hr_flags)
+endif()
+# Put before the binary by LD_PRELOAD, it makes writes of LMDB fail (tests/e2e/full.sh).
+# Likewise, a folder takes no large files (tests/e2e/stick.sh), and pages of memory are large.
+foreach(name fail_store short_files large_pages)
+    add_library(${name} MODULE tests/inject/${name}.c)
+    target_link_libraries(${name} PRIVATE hr_flags ${CMAKE_DL_LIBS})
+    set_target_properties(${name} PROPERTIES PREFIX "")
+endforeach()
+
+if(NOT HR_SANITIZE)
+    hr_add_test(store_large_pages quick test_store_pages)
+    set_tests_properties(store_large_pages PROPERTIES ENVIRONMENT LD_PRELOAD=$<TARGET_FILE:large_pages>)
+endif()
+
+file(GLOB benches CONFIGURE_DEPENDS tests/bench/bench_*.c)
+foreach(source IN LISTS benches)
+    get_filename_component(name ${source} NAME_WE)
+    add_executable(${name} ${source})
+    target_link_libraries(${name} PRIVATE hr_node)
+    list(APPEND bench_targets ${name})
+endforeach()
+target_link_libraries(bench_audit PRIVATE PkgConfig::CMOCKA) # its logs are those of tests
+if(HR_SANITIZE) # they say nothing about speed
+    set_target_properties(${bench_targets} PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()
+
+if(HR_FUZZ)
+    file(GLOB fuzzers CONFIGURE_DEPENDS tests/fuzz/fuzz_*.c)
+    foreach(source IN LISTS fuzzers)
+        get_filename_component(name ${source} NAME_WE)
+        add_executable(${name} ${source})
+        target_link_libraries(${name} PRIVATE hr_test)
+        target_link_options(${name} PRIVATE -fsanitize=fuzzer)
+    endforeach()
+endif()
+
+# Debian's own python3: the other reader of HL7 v2 is one of its packages.
+hr_add_test(second_reader quick /usr/bin/python3 tests/import/second_reader.py $<TARGET_FILE:huren>)
+hr_add_test(policy_schema quick /usr/bin/python3 tests/policy_schema.py $<TARGET_FILE:huren>)
+hr_add_test(policy_reference quick ${Python3_EXECUTABLE} tests/policy_reference.py check $<TARGET_FILE:huren> 3000)
