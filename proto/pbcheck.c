@@ -293,7 +293,10 @@ struct found {
 
 /* Return whether protobuf-c always packs this field to the bytes that it was unpacked from.
  * `value` is the varint or length of the field.  A wrong "no" only costs time, because the
- * bytes are then compared. */
+ * bytes are then compared.
+ *
+ * Singular fields in order with non-default values, and repeated strings, bytes and
+ * messages, always pack to the same bytes.  Any other message is packed again and compared. */
 static bool
 field_is_sure(const ProtobufCFieldDescriptor *f, bool again, uint64_t value)
 {

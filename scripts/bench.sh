@@ -6,11 +6,11 @@
 # Builds, installs PostgreSQL and Redis if they are missing (scripts/setup.sh bench), starts both on
 # loopback with TLS in a temporary folder, makes an alliance of hospitals beside them, and measures
 # row by row, ours and theirs in turn.  While one is measured the others sleep.  Prints the
-# table of tests/bench/README.md: the median of the ratios of all rounds, and their range, since
+# table of node/docs/PERFORMANCE.md: the median of the ratios of all rounds, and their range, since
 # only ratios mean anything on a machine that does other work as well.  Nothing here passes or fails.
 #
 #   --quick       a tenth of the size or less, three rounds
-#   --write       put the table into tests/bench/README.md, in place of the one before
+#   --write       put the table into node/docs/PERFORMANCE.md, in place of the one before
 #   HR_ROUNDS     rounds (default 5, quick 3)
 #   HR_ROWS       which rows, of: door publish insert lookup entries audit (default all)
 #   HR_BENCH_DIR  where to put data (default: a temporary folder; some 10 GB for the whole size)
@@ -21,7 +21,7 @@ quick= write=
 for option; do
     case $option in
         --quick) quick=1 ;;
-        --write) write=tests/bench/README.md ;;
+        --write) write=node/docs/PERFORMANCE.md ;;
         *) sed -n '2,18p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2 ;;
     esac
 done

@@ -1,15 +1,17 @@
 #!/usr/bin/env python3
-"""Fail when a comment or page cites something that is not there, or a page is a diary.
+"""Fail when a comment or page cites something that is not there, or a page is a diary or too long.
 
 sections   "DESIGN 5", "FORMATS 2 to 4", "INTERFACES.md 1.5, 1.9": a numbered heading of the
            page.  PAGES says where each page is
 ids        F23, I4, L5 and their kind: a row of node/docs/RELIABILITY.md; AMB-G02: of policy/README.md
 decisions  "crypto/README.md, decision 4": a numbered item of that file
-files      node/x/y.h, README.md, *_io.c, links of Markdown: found from the top, from the file's
+links      of Markdown: the file, from the page's own folder, and the heading in it
+files      node/x/y.h, README.md, *_io.c: found from the top, from the file's
            own folder, or by name anywhere
 names      `some_name` in a page: a word of the sources
 dates      none in a page, since it says what holds; git tells what happened when.  Examples (code,
            the manual) may have some, and so may laws: "in force since 2022-03-01"
+length     a README below the top has at most 15 lines, and the pages for developers 2,500 in all
 
 usage: check_citations.py [TOP OF THE TREE]"""
 import fnmatch
@@ -39,8 +41,19 @@ PLACE = re.compile(r"(?<![\w@/$}.-])((?:%s)/[\w./*-]*\w/?)(?![\w*{])" % "|".join
 NAME = re.compile(r"`([a-z][a-z0-9]*(?:_[a-z0-9]+)+)(?:\(\))?`")
 SHELL = re.compile(r"(?<![\w/.])([a-z]+(?:_[a-z]+)*_io)\b(?![\w.*(])")
 DATE = re.compile(r"`[^`]*`|(?<!since )\b(20\d\d-[01]\d-[0-3]\d)\b")
-PLACEHOLDER = re.compile(r"(^|[/_])(x|y|X|NAME|ROOM|FILE|ID|TARGET|LANGUAGE|PAGE|OUT)([./_]|$)")
+PLACEHOLDER = re.compile(r"(^|[/_])(x|y|X|NAME|ROOM|MODULE|FILE|ID|TARGET|LANGUAGE|PAGE|OUT)([./_]|$)")
 OF_A_HOME = {"store/data.mdb"}
+README_LINES_MAX = 15
+LONG_READMES = {"README.md", "policy/README.md"}
+DEVELOPER_LINES_MAX = 2500
+USER_MANUAL = ("node/manual/en/", "node/manual/zh/")
+
+
+def anchors(page: pathlib.Path) -> set[str]:
+    """The link targets that the headings of a page get on a Git host."""
+    text = re.sub(r"^```.*?^```", "", page.read_text(), flags=re.M | re.S)
+    return {re.sub(r"[^\w -]", "", title).lower().replace(" ", "-")
+            for title in re.findall(r"^#+ (.*)", text, re.M)}
 
 
 def prose(path, text):
@@ -114,6 +127,30 @@ class Tree:
     def complain(self, path, line, what):
         self.bad.append(f"{path}:{line}: {what}")
 
+    def check_link(self, page: pathlib.Path, line: int, link: str) -> None:
+        if re.match(r"\w+:", link):
+            return
+        where = page.relative_to(self.top).as_posix()
+        name, _, anchor = link.partition("#")
+        target = page.parent / name if name else page
+        if not target.exists():
+            self.complain(where, line, f"there is no {name}")
+        elif anchor and (not target.is_file() or anchor not in anchors(target)):
+            self.complain(where, line, f"{name or page.name} has no heading #{anchor}")
+
+    def check_lengths(self) -> None:
+        total = 0
+        for page in sorted(self.paths):
+            if not page.endswith(".md") or page.startswith(USER_MANUAL) or "/node_modules/" in page:
+                continue
+            lines = len((self.top / page).read_text().splitlines())
+            total += lines
+            if page.endswith("README.md") and page not in LONG_READMES and lines > README_LINES_MAX:
+                self.complain(page, lines, f"a README has at most {README_LINES_MAX} lines")
+        if total > DEVELOPER_LINES_MAX:
+            self.complain("README.md", 1, f"the pages for developers have {total} lines; "
+                                          f"the limit is {DEVELOPER_LINES_MAX}")
+
     def check_file(self, path):
         where = path.relative_to(self.top).as_posix()
         lines = prose(path, path.read_text())
@@ -136,8 +173,8 @@ class Tree:
             cited.update((start(m.start()), m.group(1)) for m in pattern.finditer(text))
         cited.update((start(m.start()), m.group(1) + ".c") for m in SHELL.finditer(text))
         if path.suffix == ".md":
-            links = [m for m in LINK.finditer(text) if not re.match(r"#|\w+:", m.group(1))]
-            cited.update((start(m.start()), m.group(1).split("#")[0]) for m in links)
+            for match in LINK.finditer(text):
+                self.check_link(path, start(match.start()), match.group(1))
             for match in NAME.finditer(text):
                 if match.group(1) not in self.words:
                     self.complain(where, start(match.start()), f"the sources have no {match.group(1)}")
@@ -152,6 +189,7 @@ class Tree:
         for path in self.files:
             if path.suffix in PROSE and not SKIP.search(path.relative_to(self.top).as_posix()):
                 self.check_file(path)
+        self.check_lengths()
         return self.bad
 
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Run simulated seeds on all cores: scripts/sim_sweep.sh COUNT [FIRST_SEED].
-# The simulator is tests/sim (README.md there); one seed is one world.  A seed
+# The simulator is tests/sim (node/docs/DEVELOPING.md); one seed is one world.  A seed
 # that fails is told with the command that runs it again, the end of its trace
 # in words, and the file that holds all of it (SIM_TRACE_DIR, else /tmp).
 # SIM_BINARY names another binary than build/sim.

@@ -391,6 +391,9 @@ write_all(struct run *r, store_log_fn fn, void *context)
     return st;
 }
 
+/* Records and entries, nine tenths of a store, follow from the logs and are not read.  The
+ * small tables are hashed in stretches of about a hundred rows.  A list of changed rows
+ * would be faster here, but every commit would pay for it. */
 enum status
 store_changes_write(struct store *s, const struct store_changes *c, store_log_fn fn,
                     void *context)

@@ -96,7 +96,7 @@ function done(all, times) print("figures", all.requests, times:percentile(50)) e
 
 
 def show(what: str, count: int, median_s: float, cpu_ms: float) -> None:
-    print(f"{what:28} {count / SECONDS:7.0f}/s, half within {1000 * median_s:6.1f} ms, processor {cpu_ms / count:5.2f} ms each")
+    print(f"{what:28} {count / SECONDS:7.0f}/s, median {1000 * median_s:6.1f} ms, CPU {cpu_ms / count:5.2f} ms each")
 
 
 def measure(folder: pathlib.Path, card: str) -> None:

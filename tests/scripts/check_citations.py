@@ -34,6 +34,11 @@ PLANTED = [
     ("node/net/*.c", "/* gone_*.c, loop_*.c */", "there is no gone_*.c"),
     ("node/*.md", "[a](gone/README.md) [b](net/README.md) [c](https://example.org/gone.md)",
      "there is no gone/README.md"),
+    ("node/*.md", "[a](DESIGN.md)", "there is no DESIGN.md"),  # it exists, but not beside the page
+    ("node/*.md", "# A, b\n[a](#a-b) [b](docs/DESIGN.md#6-logs) [c](docs/DESIGN.md#6-gone)",
+     "docs/DESIGN.md has no heading #6-gone"),
+    ("tests/*/README.md", "\n" * 14, ""),
+    ("tests/*/README.md", "\n" * 15, "a README has at most 15 lines"),
     ("node/*.md", "`tests/gone/` and `tests/sim/`", "there is no tests/gone/"),
     ("node/*.md", "`store_gone_now` and `store_open`", "the sources have no store_gone_now"),
     ("node/*.md", "```\nnode/gone.c\n```", ""),
@@ -55,8 +60,16 @@ with tempfile.TemporaryDirectory() as folder:
     expected = {}
     for number, (place, text, said) in enumerate(PLANTED):
         path = place.replace("*", f"planted_{number}")
+        (top / path).parent.mkdir(exist_ok=True)
         (top / path).write_text(text + "\n")
         expected[path] = {said} - {""}
+    limit = check_citations.DEVELOPER_LINES_MAX
+    check_citations.DEVELOPER_LINES_MAX = 100
+    short = check_citations.Tree(top)
+    short.check_lengths()
+    if not any("the limit is 100" in line for line in short.bad):
+        wrong.append("too many lines in all are not found")
+    check_citations.DEVELOPER_LINES_MAX = 2 * limit  # the planted pages do not count
     found = {path: set() for path in expected}
     for line in check_citations.Tree(top).check():
         path, _, said = line.split(":", 2)
