@@ -75,7 +75,11 @@ static const struct ask asks[] = {
       {"person", "--person", ASK_TEXT, "person_id", NULL,
        "Number of the doctor, at most 64 bytes. It stays in this hospital."},
       {"anyway", "--anyway", ASK_FLAG, NULL, NULL,
-       "Record reasons, too, that the rules do not accept."}}},
+       "Record reasons, too, that the rules do not accept."},
+      {"also", "--also", ASK_TEXTS, NULL, NULL,
+       "More decisions with the same outcome and reason. All are recorded, or none."},
+      {"patient", "--patient", ASK_PATIENT, NULL, NULL,
+       "Record nothing unless each decision is about this patient: TYPE:VALUE."}}},
     {"doubt",
      MAY(LIVE_DOCTOR) | MAY(LIVE_OPERATOR) | MAY(LIVE_INTEGRATION),
      false,
@@ -222,7 +226,7 @@ form_of(const struct ask_member *m)
     case ASK_TEXT:
         return _("a text");
     case ASK_TEXTS:
-        return _("a list of at most 16 texts");
+        return _("a list of at most 64 texts");
     case ASK_ITEMS:
         return _("a list of at most 64 texts, such as [\"LAB.K\"]");
     case ASK_FLAG:

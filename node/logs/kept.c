@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "proto/bigend.h"
 #include "proto/text.h"
 
 enum {
@@ -57,6 +58,23 @@ kept_question(const uint8_t salt[STORE_SALT_BYTES], const char *type, const char
         crypto_hash_sha256_update(&h, (const uint8_t *)items[i], strlen(items[i]) + 1);
     }
     end_hash(&h, out);
+}
+
+void
+kept_visit(const uint8_t key[KEY_BYTES], const char *type, const char *value,
+           const char *encounter, uint64_t at_ms, uint8_t out[SHORT_HASH_BYTES])
+{
+    enum { DAY_MS = 86400000, CHINA_MS = 8 * 3600000 };
+    const char *const texts[] = {"huren visit v1", type, value, encounter};
+    uint8_t day[8];
+    crypto_generichash_state h;
+    put_be64(day, encounter[0] == '\0' ? (at_ms + CHINA_MS) / DAY_MS : 0);
+    crypto_generichash_init(&h, key, KEY_BYTES, SHORT_HASH_BYTES);
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        crypto_generichash_update(&h, (const uint8_t *)texts[i], strlen(texts[i]) + 1);
+    }
+    crypto_generichash_update(&h, day, sizeof day);
+    crypto_generichash_final(&h, out, SHORT_HASH_BYTES);
 }
 
 /* ---- the store ---- */
@@ -132,6 +150,29 @@ kept_get(struct store_txn *txn, const uint8_t key[KEY_BYTES], uint32_t log, uint
         (*out)->note = note;
     }
     return STATUS_OK;
+}
+
+enum status
+kept_get_question(struct store_txn *txn, const uint8_t key[KEY_BYTES], uint32_t log,
+                  uint64_t entry, struct pb_arena *arena, uint8_t salt[STORE_SALT_BYTES],
+                  Hr__Kept **out)
+{
+    enum status st = kept_get(txn, key, log, entry, arena, salt, out);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    Hr__Kept *kept = *out, *first = kept;
+    if (kept->items_back != 0) {
+        st = kept_get(txn, key, log, entry - kept->items_back, arena, salt, &first);
+    }
+    if (st == STATUS_OK) {
+        kept->items = first->items;
+        kept->n_items = first->n_items;
+        kept->n_older = kept->n_picked = 0;
+        kept->items_back = kept->packs = 0;
+        *out = first->erased != 0 ? first : kept;
+    }
+    return st;
 }
 
 enum status

@@ -26,6 +26,11 @@ void kept_hash(const uint8_t salt[STORE_SALT_BYTES], const char *text,
 void kept_question(const uint8_t salt[STORE_SALT_BYTES], const char *type, const char *value,
                    const char *const *items, size_t count, uint8_t out[SHORT_HASH_BYTES]);
 
+/* Decided.visit: the same for all look-ups of one patient and encounter.  If `encounter` is
+ * empty, the civil day of `at_ms` takes its place. */
+void kept_visit(const uint8_t key[KEY_BYTES], const char *type, const char *value,
+                const char *encounter, uint64_t at_ms, uint8_t out[SHORT_HASH_BYTES]);
+
 /* Keep the texts of an entry of our exchange log, with its random salt, in the transaction that
  * writes the entry.  STATUS_TOO_BIG, STATUS_NO_MEMORY, or what the store said. */
 MUST_USE enum status kept_put(struct store_txn *txn, const uint8_t key[KEY_BYTES], uint32_t log,
@@ -36,6 +41,11 @@ MUST_USE enum status kept_put(struct store_txn *txn, const uint8_t key[KEY_BYTES
 MUST_USE enum status kept_get(struct store_txn *txn, const uint8_t key[KEY_BYTES], uint32_t log,
                               uint64_t entry, struct pb_arena *arena,
                               uint8_t salt[STORE_SALT_BYTES], Hr__Kept **out);
+/* Like kept_get, for an auditor: with the items of the whole question, and without older
+ * values.  If the items were erased, *out says only that. */
+MUST_USE enum status kept_get_question(struct store_txn *txn, const uint8_t key[KEY_BYTES],
+                                       uint32_t log, uint64_t entry, struct pb_arena *arena,
+                                       uint8_t salt[STORE_SALT_BYTES], Hr__Kept **out);
 /* Erase the texts of an entry, with its salt.  Entry `by` of the log `origin` says so. */
 MUST_USE enum status kept_erase(struct store_txn *txn, const uint8_t key[KEY_BYTES],
                                 uint32_t log, uint64_t entry, const char *origin, uint64_t by);

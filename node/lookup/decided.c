@@ -12,7 +12,7 @@
  * ENTRY_BYTES_MAX. */
 enum { SILENT_NAMES_MAX = 40 };
 _Static_assert(DECISION_INPUT_BYTES_MAX + SILENT_NAMES_MAX * (INSTITUTION_CHARS_MAX + 2) +
-                       ORIGIN_CHARS_MAX + 2 * CODE_CHARS_MAX + 520 <
+                       ORIGIN_CHARS_MAX + 2 * CODE_CHARS_MAX + 544 <
                    ENTRY_BYTES_MAX,
                "a Decided entry fits");
 
@@ -44,6 +44,17 @@ bytes_of(struct view v)
     return (ProtobufCBinaryData){v.count, (uint8_t *)(uintptr_t)v.bytes};
 }
 
+void
+lookup_set_verdict(const struct hr_decision *decision, struct hash *whole, Hr__Decided *e)
+{
+    decision_digest(decision, whole);
+    e->whole = (ProtobufCBinaryData){SHORT_HASH_BYTES, whole->bytes};
+    e->contract = HR_CONTRACT;
+    e->release = (char *)(uintptr_t)HR_RELEASE;
+    e->verdict = decision->verdict;
+    e->at_best = decision->at_best;
+}
+
 /* Set what the pack decided, from which input. */
 static enum status
 set_decision(const struct lookup *l, const struct lookup_decision *d, uint8_t pack[HASH_BYTES],
@@ -56,16 +67,26 @@ set_decision(const struct lookup *l, const struct lookup_decision *d, uint8_t pa
     if (st != STATUS_OK) {
         return st;
     }
-    decision_digest(&alone, whole);
+    lookup_set_verdict(&alone, whole, e);
     memcpy(pack, policy_set_hash(set, d->pack), HASH_BYTES);
     e->pack_hash = (ProtobufCBinaryData){HASH_BYTES, pack};
-    e->whole = (ProtobufCBinaryData){SHORT_HASH_BYTES, whole->bytes};
     e->input = (Hr__Decision__Input *)(uintptr_t)d->input;
-    e->contract = HR_CONTRACT;
-    e->release = (char *)(uintptr_t)HR_RELEASE;
     e->verdict = d->decision.verdict;
     e->at_best = d->decision.at_best;
     return STATUS_OK;
+}
+
+bool
+lookup_is_offered(const struct lookup *l, const struct lookup_result *r)
+{
+    if (l->question.whole_origin != NULL) { /* a report is being read; nothing is ordered */
+        return false;
+    }
+    const struct lookup_result *first = l->results;
+    while (first < r && (first->item == NULL || strcmp(first->asked, r->asked) != 0)) {
+        first++;
+    }
+    return r->preselected || first->leaf == r->leaf;
 }
 
 enum status
@@ -101,6 +122,9 @@ lookup_decided(const struct lookup *l, const struct lookup_result *r,
         e.leaf = from->paper ? NULL : &leaf;
         if (from->paper) {
             e.paper = bytes_of((struct view){l->question.paper->hash, SHORT_HASH_BYTES});
+        } else if (l->question.visit_hash.count > 0) {
+            e.visit = bytes_of(l->question.visit_hash);
+            e.offered = lookup_is_offered(l, r);
         }
         e.item = (char *)(uintptr_t)r->code;
         e.cosigned_by = (uint32_t)from->cosigned_by;

@@ -1,8 +1,11 @@
 /* engine/lookup/lookup_decided.c: the decisions of a look-up are written to the exchange log.
  */
+#include <sodium.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "crypto/record.h"
+#include "node/engine/decision.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/publish/side.h"
 
@@ -39,67 +42,226 @@ write_value(const Hr__Item *item, char out[VALUE_KEPT_CHARS])
     }
 }
 
-static enum status
-write_one_decided(struct store_txn *txn, struct lookup_run *run, const struct lookup_result *r,
-                  struct lookup_decision *d)
+/* Room for the kept texts of one value. */
+struct value_texts {
+    Hr__Kept kept;
+    char value[VALUE_KEPT_CHARS];
+};
+
+/* Add to t->kept what is kept of the row's value. */
+static void
+keep_value(const struct lookup_run *run, const struct lookup_result *r, struct value_texts *t)
 {
-    const struct lookup_leaf *leaf = r == NULL ? NULL : &run->lookup->leaves[r->leaf];
-    bool paper = leaf != NULL && leaf->paper;
-    struct view asked = r == NULL || paper ? (struct view){NULL, 0} : asked_for(run, r);
+    const struct lookup_leaf *leaf = &run->lookup->leaves[r->leaf];
+    t->value[0] = '\0';
+    write_value(r->item, t->value);
+    t->kept.decided_value = t->value;
+    t->kept.side = (uint32_t)value_side(r->item);
+    t->kept.report = leaf->report->report_id;
+    t->kept.paper = leaf->paper ? (char *)(uintptr_t)run->paper.words : t->kept.paper;
+    const uint8_t *salt =
+        leaf->by_hand ? record_salt((struct view){leaf->record, leaf->record_bytes}) : NULL;
+    if (salt != NULL) {
+        t->kept.seen = (ProtobufCBinaryData){SALT_BYTES, (uint8_t *)(uintptr_t)salt};
+    }
+}
+
+/* ---- older values (engine/decision.h) ---- */
+
+/* With the items of the question and a Picked for each decision, this fits in a Kept. */
+enum { OLDER_BYTES_MAX = 5 * 1024, OLDER_ROWS_MAX = 64 };
+
+struct writing {
+    struct store_txn *txn;
+    struct lookup_run *run;
+    uint64_t first; /* the first Decided entry of the look-up; UINT64_MAX: none yet */
+    /* The older values that are listed beside the row that is being written. */
+    size_t count;
+    const struct lookup_result *rows[OLDER_ROWS_MAX];
+    Hr__Older older[OLDER_ROWS_MAX], *list[OLDER_ROWS_MAX];
+    struct value_texts texts[OLDER_ROWS_MAX];
+    bool done[]; /* for each row */
+};
+
+/* Auditors compare all values of one item in one report as a set, so these are logged together.
+ */
+static bool
+is_only_value(const Hr__Report *report, const Hr__Item *item)
+{
+    size_t same = 0;
+    for (size_t i = 0; i < report->n_items; i++) {
+        same += strcmp(report->items[i]->code, item->code) == 0;
+    }
+    return same == 1;
+}
+
+/* The index of the row's decision by this pack; decision_count: it has none. */
+static size_t
+decision_by(const struct lookup_result *r, size_t pack)
+{
+    size_t i = 0;
+    while (i < r->decision_count && r->decisions[i].pack != pack) {
+        i++;
+    }
+    return i;
+}
+
+/* Whether the entries of `old` can be made later from those of `r` and an Older. */
+static bool
+can_list(const struct lookup_run *run, const struct lookup_result *r,
+         const struct lookup_result *old)
+{
+    const struct lookup_leaf *a = &run->lookup->leaves[r->leaf];
+    const struct lookup_leaf *b = &run->lookup->leaves[old->leaf];
+    if (!old->older || old->decision_count != r->decision_count ||
+        strcmp(old->code, r->code) != 0 || strcmp(a->c.origin, b->c.origin) != 0 ||
+        strcmp(old->asked, r->asked) != 0 || old->answer != r->answer || a->paper || b->paper) {
+        return false;
+    }
+    for (size_t i = 0; i < old->decision_count; i++) {
+        size_t k = decision_by(r, old->decisions[i].pack);
+        const char *x = old->decisions[i].input->item;
+        const char *y = k == r->decision_count ? NULL : r->decisions[k].input->item;
+        if (x == NULL || y == NULL || strcmp(x, y) != 0) {
+            return false;
+        }
+    }
+    const struct view x = asked_for(run, r), y = asked_for(run, old);
+    return x.count == y.count && (x.count == 0 || memcmp(x.bytes, y.bytes, x.count) == 0) &&
+           is_only_value(b->report, old->item) && !lookup_is_offered(run->lookup, old);
+}
+
+/* Collect the older values of a row.  One that does not fit gets entries of its own, and lists
+ * the next ones. */
+static void
+list_older(struct writing *w, const struct lookup_result *r)
+{
+    const struct lookup *l = w->run->lookup;
+    size_t bytes = 0;
+    w->count = 0;
+    for (size_t i = 0; i < l->result_count && w->count < OLDER_ROWS_MAX &&
+                       (w->count + 1) * r->decision_count <= DECISION_OLDER_MAX;
+         i++) {
+        const struct lookup_result *old = &l->results[i];
+        if (w->done[i] || !can_list(w->run, r, old)) {
+            continue;
+        }
+        Hr__Older *o = w->list[w->count] = &w->older[w->count];
+        hr__older__init(o);
+        o->leaf = l->leaves[old->leaf].c.leaf;
+        o->cosigned_by = (uint32_t)l->leaves[old->leaf].cosigned_by;
+        o->result = old->decisions[0].input->result;
+        o->texts = &w->texts[w->count].kept;
+        hr__kept__init(o->texts);
+        keep_value(w->run, old, &w->texts[w->count]);
+        bytes += hr__older__get_packed_size(o);
+        if (bytes > OLDER_BYTES_MAX) {
+            break;
+        }
+        w->rows[w->count++] = old;
+        w->done[i] = true;
+    }
+}
+
+/* ---- entries ---- */
+
+static enum status
+write_one_decided(struct writing *w, const struct lookup_result *r, struct lookup_decision *d)
+{
+    struct lookup_run *run = w->run;
+    struct network *n = run->network;
+    bool asked = r != NULL && !run->lookup->leaves[r->leaf].paper;
     uint8_t entry[ENTRY_BYTES_MAX];
     size_t count;
     uint64_t index;
-    enum status st = lookup_decided(run->lookup, r, d, run->at_ms,
-                                    (struct view){run->asked_hash, SHORT_HASH_BYTES}, asked,
-                                    entry, sizeof entry, &count);
-    if (st == STATUS_OK) {
-        st = engine_exch_append(run->network, txn, (struct view){entry, count}, &index, NULL);
+    enum status st = lookup_decided(
+        run->lookup, r, d, run->at_ms, (struct view){run->asked_hash, SHORT_HASH_BYTES},
+        asked ? asked_for(run, r) : (struct view){NULL, 0}, entry, sizeof entry, &count);
+    if (st != STATUS_OK || (st = engine_exch_append(n, w->txn, (struct view){entry, count},
+                                                    &index, NULL)) != STATUS_OK) {
+        return st;
     }
-    if (st == STATUS_OK && d != NULL) {
+    struct value_texts t = {.kept = run->kept};
+    if (w->first == UINT64_MAX) {
+        w->first = index;
+    } else {
+        t.kept.n_items = 0;
+        t.kept.items_back = (uint32_t)(index - w->first);
+    }
+    if (r != NULL) {
         d->logged = index;
+        keep_value(run, r, &t);
     }
-    Hr__Kept kept = run->kept;
-    kept.paper = paper ? (char *)(uintptr_t)run->paper.words : kept.paper;
-    kept.side = r == NULL || r->item == NULL ? 0 : (uint32_t)value_side(r->item);
-    char value[VALUE_KEPT_CHARS] = "";
-    if (r != NULL && r->item != NULL) {
-        write_value(r->item, value);
+    if (r != NULL && d == r->decisions && w->count > 0) {
+        t.kept.older = w->list;
+        t.kept.n_older = w->count;
+        t.kept.packs = (uint32_t)r->decision_count;
     }
-    kept.decided_value = value;
-    const uint8_t *salt = leaf != NULL && leaf->by_hand
-                              ? record_salt((struct view){leaf->record, leaf->record_bytes})
-                              : NULL;
-    if (salt != NULL) {
-        kept.seen = (ProtobufCBinaryData){SALT_BYTES, (uint8_t *)(uintptr_t)salt};
+    return kept_put(w->txn, n->ledger_key, n->exch.id, index, run->salt, &t.kept);
+}
+
+static enum status
+write_row(struct writing *w, const struct lookup_result *r)
+{
+    const struct lookup_leaf *leaf = &w->run->lookup->leaves[r->leaf];
+    const size_t packs = r->decision_count;
+    enum status st = STATUS_OK;
+    w->count = 0;
+    if (packs > 0) {
+        list_older(w, r);
     }
-    if (r != NULL && r->item != NULL) {
-        kept.report = leaf->report->report_id;
+    for (size_t d = 0; st == STATUS_OK && d < packs; d++) {
+        st = write_one_decided(w, r, &r->decisions[d]);
     }
-    return st == STATUS_OK ? kept_put(txn, run->network->ledger_key, run->network->exch.id,
-                                      index, run->salt, &kept)
-                           : st;
+    const uint64_t entry = packs > 0 ? r->decisions[0].logged : UINT64_MAX;
+    for (size_t i = 0; i < w->count; i++) {
+        for (size_t k = 0; k < packs; k++) {
+            struct lookup_decision *d = &w->rows[i]->decisions[k];
+            d->logged = engine_decision_number(entry, i * packs + decision_by(r, d->pack));
+        }
+    }
+    return st == STATUS_OK && !leaf->paper && (packs > 0 || !r->older)
+               ? engine_note_result_use(w->run->network, w->txn, leaf, r->code, entry, packs,
+                                        w->run->at_ms)
+               : st;
+}
+
+/* Write the opened rows that are, or are not, older values, unless they are listed already. */
+static enum status
+write_rows(struct writing *w, bool older)
+{
+    const struct lookup *l = w->run->lookup;
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < l->result_count; i++) {
+        if (!w->done[i] && l->results[i].item != NULL && l->results[i].older == older) {
+            w->done[i] = true;
+            st = write_row(w, &l->results[i]);
+        }
+    }
+    return st;
 }
 
 enum status
 engine_lookup_write_decided(struct store_txn *txn, void *ctx)
 {
     struct lookup_run *run = ctx;
-    const struct lookup *l = run->lookup;
-    enum status st = STATUS_OK;
-    bool any = false;
-    for (size_t i = 0; st == STATUS_OK && i < l->result_count; i++) {
-        const struct lookup_result *r = &l->results[i];
-        for (size_t d = 0; st == STATUS_OK && d < r->decision_count; d++) {
-            st = write_one_decided(txn, run, r, &r->decisions[d]);
-            any = true;
-        }
-        if (st == STATUS_OK && r->item != NULL && !l->leaves[r->leaf].paper) {
-            st = engine_note_result_use(run->network, txn, &l->leaves[r->leaf], r->code,
-                                        r->decision_count > 0 ? r->decisions[0].logged
-                                                              : UINT64_MAX,
-                                        r->decision_count, run->at_ms);
-        }
+    struct lookup_question *q = &run->lookup->question;
+    uint8_t visit[SHORT_HASH_BYTES];
+    struct writing *w = calloc(1, sizeof *w + run->lookup->result_count * sizeof *w->done);
+    if (w == NULL) {
+        return STATUS_NO_MEMORY;
     }
-    st = st == STATUS_OK && !any ? write_one_decided(txn, run, NULL, NULL) : st;
+    w->txn = txn;
+    w->run = run;
+    w->first = UINT64_MAX;
+    kept_visit(run->network->ledger_key, q->type, q->value, run->stated.encounter, run->at_ms,
+               visit);
+    q->visit_hash = (struct view){visit, sizeof visit};
+    enum status st = write_rows(w, false);
+    st = st == STATUS_OK ? write_rows(w, true) : st;
+    st = st == STATUS_OK && w->first == UINT64_MAX ? write_one_decided(w, NULL, NULL) : st;
+    q->visit_hash = (struct view){NULL, 0};
+    sodium_memzero(w, sizeof *w);
+    free(w);
     return st == STATUS_OK ? engine_waiting_write(run, txn) : st;
 }

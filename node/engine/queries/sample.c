@@ -291,7 +291,7 @@ open_entry(struct opening *o, struct store_txn *txn, struct pb_arena *arena,
     struct network *n = o->network;
     uint8_t salt[STORE_SALT_BYTES];
     enum status st =
-        kept_get(txn, n->ledger_key, o->log.id, out->entry, arena, salt, &out->texts);
+        kept_get_question(txn, n->ledger_key, o->log.id, out->entry, arena, salt, &out->texts);
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
