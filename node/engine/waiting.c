@@ -105,18 +105,6 @@ engine_waiting_look(struct lookup_run *run, struct store_txn *txn)
     return st;
 }
 
-bool
-engine_waiting_travels(const struct lookup_run *run, const char *institution)
-{
-    const struct lookup_leaf *leaves[LOOKUP_LEAVES_ASKED_MAX];
-    size_t count = lookup_wanted(run->lookup, institution, leaves, LOOKUP_LEAVES_ASKED_MAX);
-    bool all = true;
-    for (size_t i = 0; i < count; i++) {
-        all = all && leaves[i]->travels;
-    }
-    return all;
-}
-
 /* ---- the look-up ends ---- */
 
 bool

@@ -624,7 +624,8 @@ candidates_free(struct candidates *c)
 bool
 candidate_may_hold(const struct candidate *c, uint32_t number)
 {
-    if (c->held || c->brief.more) {
+    const struct brief *b = &c->brief;
+    if (c->held || (b->more && (b->count == 0 || number > b->numbers[b->count - 1]))) {
         return true;
     }
     for (uint32_t i = 0; i < c->brief.count; i++) {

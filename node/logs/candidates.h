@@ -132,7 +132,7 @@ MUST_USE enum status candidates_counts(struct store_txn *txn, uint32_t log, uint
                                        bool *counts);
 
 /* Can this candidate's report hold the item with this catalog number? True also if the brief
- * is missing or does not list all items (*more*). */
+ * is missing, or is full (*more*) and ends before this number. */
 bool candidate_may_hold(const struct candidate *c, uint32_t number);
 
 #endif

@@ -301,7 +301,7 @@ lookup_answer_result(struct lookup *l, const struct lookup_result *r)
         m == NULL || charter_is_member(m, l->question.at_s) ? o->issuer_left : m->left;
     o->item = (char *)(uintptr_t)r->code;
     o->asked = (char *)(uintptr_t)r->asked;
-    o->listed = r->asked[0] == '\0';
+    o->listed = l->question.item_count == 0;
     o->answers = (char *)(uintptr_t)hr_answer_name(r->answer);
     o->status = (char *)(uintptr_t)status_of(leaf, r, o->issuer_left[0] != '\0');
     o->examined = leaf->c.held || leaf->c.brief_bad || leaf->hinted

@@ -47,6 +47,8 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(report_corrected, INFO, false, RESULT)                                                   \
     X(late, INFO, false, RESULT)                                                               \
     X(item_incomplete, WARNING, false, ITEM)                                                   \
+    X(item_unread, WARNING, false, ITEM)                                                       \
+    X(item_older, INFO, false, ITEM)                                                           \
     X(silent, WARNING, false, LOOKUP)                                                          \
     X(refused, WARNING, false, LOOKUP)                                                         \
     X(unseen, WARNING, false, LOOKUP)                                                          \

@@ -176,9 +176,22 @@ was_all_searched(const Hr__Answer__Lookup *a)
     for (size_t i = 0; i < a->n_warnings; i++) {
         enum caveat_kind kind = kind_of_warning(a->warnings[i]);
         all = all && kind != CAVEAT_KIND_unlinked && kind != CAVEAT_KIND_uncovered &&
-              kind != CAVEAT_KIND_contradictions;
+              kind != CAVEAT_KIND_contradictions && kind != CAVEAT_KIND_left_out;
     }
     return all;
+}
+
+/* A restricted report that was not opened has no item, and may contain any. */
+static bool
+has_restricted(const Hr__Answer__Lookup *a)
+{
+    for (size_t i = 0; i < a->n_results; i++) {
+        if (a->results[i]->asked[0] == '\0' &&
+            strcmp(a->results[i]->status, "withdrawn") != 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 enum item_state
@@ -192,8 +205,12 @@ caveat_item_state(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item, co
         *text = item->results > 0 ? "" : _("a report exists, but it could not be opened");
         return ITEM_RESULTS;
     }
-    if (!was_all_searched(a)) {
+    if (item->unread > 0 || !was_all_searched(a)) {
         *text = _("no result so far, but the search was not complete");
+        return ITEM_NOT_ASKED;
+    }
+    if (has_restricted(a)) {
+        *text = _("no result so far, but a restricted report could not be searched");
         return ITEM_NOT_ASKED;
     }
     *text = _("no result found");
@@ -210,6 +227,17 @@ caveats_of_item(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item,
                    _("%s gave no answer, and may have a result of this item"),
                    silent_hospital(a, i, memory))
             ->retry = true;
+    }
+    if (item->unread > 0) {
+        caveat_add(
+            &list, CAVEAT_KIND_item_unread,
+            _("NOT READ: %zu more result(s) of this item exceed the limits of a look-up, "
+              "and the newest may be among them"),
+            (size_t)item->unread);
+    }
+    if (item->older_left_out > 0) {
+        caveat_add(&list, CAVEAT_KIND_item_older, _("%zu older result(s) are not shown"),
+                   (size_t)item->older_left_out);
     }
     return list;
 }

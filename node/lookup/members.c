@@ -202,6 +202,8 @@ static const struct answer_member asked[] = {
     {"caveats", "What a doctor has to know about the search for it.", ALWAYS,
      .made = "[Caveat]"},
     {"results", "How many results were opened.", ALWAYS},
+    {"older_left_out", "Older results that are not shown.", IF_ANY},
+    {"unread", "Results beyond a limit of the look-up; the newest may be among them.", IF_ANY},
     {"ordered", "Which of the question's items asked for it; the first is 0.", IF_ANY,
      .made = "integer"},
     {"panel", "The panel in which it was ordered.", IF_ANY, .made = "string"},

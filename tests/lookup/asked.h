@@ -81,7 +81,11 @@ shown(struct lookup *l)
         const char *value = json_string_value(json_object_get(o, "value"));
         const char *status = json_string_value(json_object_get(o, "status"));
         bool on = json_is_true(json_object_get(o, "preselected"));
-        assert_string_equal(json_string_value(json_object_get(o, "item")), "LAB.K");
+        if (value == NULL && l->leaves[l->results[i].leaf].c.held) {
+            assert_true(json_is_null(json_object_get(o, "item")));
+        } else {
+            assert_string_equal(json_string_value(json_object_get(o, "item")), "LAB.K");
+        }
         assert_int_equal(on, l->results[i].preselected);
         snprintf(text + strlen(text), sizeof text - strlen(text), "%s%s%s", i > 0 ? ", " : "",
                  on ? "+" : "", value != NULL ? value : status);

@@ -203,7 +203,8 @@ many_results_of_one_hospital_bury_none_of_another(void **state)
         at++;
     }
     assert_int_equal(at, LOOKUP_FIRST_MAX);
-    assert_true(l->result_count > 200 && l->left_out > 0);
+    assert_int_equal(l->result_count, LOOKUP_SERIES_MAX + 1);
+    assert_int_equal(l->cut[0].unread, ROWS - LOOKUP_SERIES_MAX);
 }
 
 static void
@@ -415,17 +416,17 @@ static void
 a_log_with_very_many_reports_leaves_room_for_the_others(void **state)
 {
     struct asked *s = *state;
-    for (unsigned i = 0; i < LOOKUP_RESULTS_MAX + 40; i++) {
+    for (unsigned i = 0; i < LOOKUP_HOSPITAL_MAX + 40; i++) {
         char id[16];
         snprintf(id, sizeof id, "R%u", i);
         publish(s, 0, id, "4.1");
     }
     publish(s, 1, "R1", "4.2");
     struct lookup *l = decide(s);
-    assert_true(l->leaf_count <= LOOKUP_RESULTS_MAX);
-    assert_int_equal(l->leaf_count + l->left_out, LOOKUP_RESULTS_MAX + 41);
+    assert_int_equal(l->leaf_count, LOOKUP_HOSPITAL_MAX + 1);
+    assert_int_equal(l->cut[0].unread, 40);
     assert_string_equal(l->leaves[l->leaf_count - 1].c.institution, "h1");
-    assert_int_equal(l->leaves[l->leaf_count - 2].c.leaf, LOOKUP_RESULTS_MAX + 39);
+    assert_int_equal(l->leaves[l->leaf_count - 2].c.leaf, LOOKUP_HOSPITAL_MAX + 39);
 }
 
 /* What concerns all logs is remembered from one look-up to the next, as long as it holds. */

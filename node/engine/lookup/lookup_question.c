@@ -148,6 +148,7 @@ engine_lookup_question(struct lookup_run *run)
     }
     q->type = type;
     q->value = run->value;
+    q->compact = json_flag(a, "compact");
     q->name = text_arg(a, "name");
     q->sex = text_arg(a, "sex");
     q->birth_date = text_arg(a, "birth_date");
@@ -214,17 +215,18 @@ engine_lookup_hash(struct lookup_run *run)
 }
 
 enum status
-engine_lookup_asked(struct lookup_run *run, struct lookup_holder *h)
+engine_lookup_asked(struct lookup_run *run, struct lookup_holder *h,
+                    const struct lookup_leaf *const *leaves, size_t count)
 {
-    const struct lookup_leaf *leaves[LOOKUP_LEAVES_ASKED_MAX];
     Hr__Leaf list[LOOKUP_LEAVES_ASKED_MAX];
     Hr__Leaf *pointers[LOOKUP_LEAVES_ASKED_MAX];
-    size_t count = lookup_wanted(run->lookup, h->institution, leaves, LOOKUP_LEAVES_ASKED_MAX);
     for (size_t i = 0; i < count; i++) {
         hr__leaf__init(&list[i]);
         list[i].origin = (char *)(uintptr_t)leaves[i]->c.origin;
         list[i].index = leaves[i]->c.leaf;
         pointers[i] = &list[i];
+        run->lookup->leaves[leaves[i] - run->lookup->leaves].question =
+            (size_t)(h - run->holders);
     }
     Hr__Asked a = HR__ASKED__INIT;
     Hr__ExchEntry e = HR__EXCH_ENTRY__INIT;

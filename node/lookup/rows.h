@@ -1,0 +1,21 @@
+/* rows.h: turns the reports of a look-up into the rows of its answer.
+ *
+ * A row is one result for one ordered item.  The rows of one ordered item, result item and
+ * hospital form a series.  A row is `older` if its series has a later one that is at least as
+ * reliable, so a preliminary or doubted value never hides a final one.  Of the older rows,
+ * those of the LOOKUP_HISTORY_MAX reports examined last stay; the others are counted in
+ * lookup.cut. */
+#ifndef NODE_LOOKUP_ROWS_H
+#define NODE_LOOKUP_ROWS_H
+
+#include "node/lookup/lookup.h"
+
+/* Fill l->results, in their final order, from the leaves.  Their records must be open and their
+ * doubts known.  A leaf that answers nothing becomes LOOKUP_OTHER.
+ * STATUS_OK or STATUS_NO_MEMORY. */
+MUST_USE enum status rows_make(struct lookup *l);
+
+/* Is there a reason not to rely on an opened result, whatever the rules say of it? */
+bool rows_is_doubtful(const struct lookup_leaf *leaf, const struct lookup_result *r);
+
+#endif
