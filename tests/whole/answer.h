@@ -14,6 +14,7 @@ result_json(struct lookup *l, const struct lookup_result *r)
     struct lookup_told told;
     a.results = &m;
     a.n_results = 1;
+    a.at = l->question.at_s;
     json_t *all =
         m != NULL && lookup_told_open(&a, l->place.policy, &l->memory, &told) == STATUS_OK
             ? lookup_show_json(&told)
