@@ -86,7 +86,7 @@ shown(struct lookup *l)
         } else {
             assert_string_equal(json_string_value(json_object_get(o, "item")), "LAB.K");
         }
-        assert_int_equal(on, l->results[i].preselected);
+        assert_true(!on || l->results[i].preselected); /* a caveat may veto it */
         snprintf(text + strlen(text), sizeof text - strlen(text), "%s%s%s", i > 0 ? ", " : "",
                  on ? "+" : "", value != NULL ? value : status);
         json_decref(o);

@@ -77,7 +77,7 @@ what_its_issuer_recalled_is_not_used_before_its_log_says_so(void **state)
         OK(store_commit(t));
         struct lookup *l = decide(s);
         assert_string_equal(shown(l), what == 1
-                                          ? "+4.2, corrected, the new version is not here yet"
+                                          ? "4.2, corrected, the new version is not here yet"
                                           : "+4.2, withdrawn");
         assert_int_equal(l->results[1].decision_count, 0);
         assert_int_equal(l->leaves[l->results[1].leaf].recalled, what);
@@ -109,7 +109,7 @@ as_of_is_the_hash_of_the_frontier_lines(void **state)
 }
 
 static void
-usable_results_come_first_and_the_newest_of_them_is_suggested(void **state)
+usable_results_come_first_and_the_newest_of_them_is_the_candidate(void **state)
 {
     struct asked *s = *state;
     s->r.report.examined_at = text_of("2027-01-09T08:00:00+08:00");
@@ -121,7 +121,9 @@ usable_results_come_first_and_the_newest_of_them_is_suggested(void **state)
     s->r.report.examined_at = text_of("2027-01-13T08:00:00+08:00");
     s->r.items[0].status = text_of("preliminary");
     publish(s, 2, "R2", "early");
-    assert_string_equal(shown(decide(s)), "+newest, middle, oldest, early");
+    assert_string_equal(shown(decide(s)), "newest, middle, oldest, early");
+    assert_true(
+        s->a.l->results[0].preselected); /* until the newer preliminary value vetoes it */
 }
 
 static void
@@ -179,7 +181,8 @@ a_result_in_the_future_does_not_push_the_others_away(void **state)
     publish(s, 0, "R1", "4.1");
     s->r.report.examined_at = text_of("2027-03-12T08:00:00+08:00");
     publish(s, 1, "R1", "9.9"); /* in the same quarter, so it is found */
-    assert_string_equal(shown(decide(s)), "+4.1, 9.9");
+    assert_string_equal(shown(decide(s)), "4.1, 9.9");
+    assert_false(s->a.l->results[0].older);
 }
 
 /* One report has 600 rows of the item asked for, newer than that of another hospital. */
@@ -623,7 +626,7 @@ main(void)
         TEST(nothing_held_is_an_answer),
         TEST(what_its_issuer_recalled_is_not_used_before_its_log_says_so),
         TEST(as_of_is_the_hash_of_the_frontier_lines),
-        TEST(usable_results_come_first_and_the_newest_of_them_is_suggested),
+        TEST(usable_results_come_first_and_the_newest_of_them_is_the_candidate),
         TEST(what_is_in_doubt_is_never_suggested),
         TEST(a_value_that_may_kill_is_never_suggested_flag_or_not),
         TEST(a_newer_critical_value_keeps_an_older_one_from_being_suggested),

@@ -10,16 +10,19 @@ static inline json_t *
 result_json(struct lookup *l, const struct lookup_result *r)
 {
     Hr__Answer__Lookup a = HR__ANSWER__LOOKUP__INIT;
-    Hr__Answer__Result *m = lookup_answer_result(l, r);
     struct lookup_told told;
-    a.results = &m;
-    a.n_results = 1;
     a.at = l->question.at_s;
-    json_t *all =
-        m != NULL && lookup_told_open(&a, l->place.policy, &l->memory, &told) == STATUS_OK
-            ? lookup_show_json(&told)
-            : NULL;
-    json_t *one = json_incref(json_array_get(json_object_get(all, "results"), 0));
+    a.results = pb_take(&l->memory, l->result_count * sizeof *a.results);
+    bool ok = a.results != NULL;
+    for (; ok && a.n_results < l->result_count; a.n_results++) { /* caveats compare them */
+        a.results[a.n_results] = lookup_answer_result(l, &l->results[a.n_results]);
+        ok = a.results[a.n_results] != NULL;
+    }
+    json_t *all = ok && lookup_told_open(&a, l->place.policy, &l->memory, &told) == STATUS_OK
+                      ? lookup_show_json(&told)
+                      : NULL;
+    json_t *one =
+        json_incref(json_array_get(json_object_get(all, "results"), (size_t)(r - l->results)));
     json_decref(all);
     return one;
 }
