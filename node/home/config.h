@@ -57,6 +57,8 @@ struct config_imaging {
     uint32_t protocol_complete, reviewed;
 };
 
+enum { PUBLIC_URL_CHARS_MAX = 150 };
+
 struct config {
     const char *institution;     /* in lower case */
     const char *name;            /* of the institution, UTF-8 */
@@ -67,6 +69,8 @@ struct config {
     const char *http, *http_certificate, *http_key;
     const char *http_frames;  /* origins whose pages may show ours in a frame, between blanks */
     const char *http_origins; /* origins whose programs may call from a browser, likewise */
+    const char
+        *public_url; /* the address of `http` as callers see it behind a proxy; "": the same */
     const char *http_clients; /* file with the keys of systems that sign their own tokens */
     /* Who is told of what is urgent: a command (/...), an address (http...) to which the JSON
      * of chat robots is posted, or a mail address; "": nobody. */

@@ -84,10 +84,11 @@ launch(struct turn *t, const struct live_token *token, json_t *args)
     }
     const char *id = live_launch_add(&t->site->sessions, token, t->q->chance, json_incref(args),
                                      NULL, t->q->now_s);
-    json_t *o = id == NULL ? NULL
-                           : json_pack("{s:o,s:s}", "url",
-                                       json_sprintf("%s/open/%s", t->site->options.url, id),
-                                       "page", id);
+    json_t *o = id == NULL
+                    ? NULL
+                    : json_pack("{s:o,s:s}", "url",
+                                json_sprintf("%s/open/%s", t->site->options.public_url, id),
+                                "page", id);
     give(t, o);
     json_decref(o);
 }
@@ -114,16 +115,37 @@ orders(struct turn *t, const struct live_token *token, const json_t *args)
     json_decref(left);
 }
 
+/* Generated clients tend to encode a file as one JSON string. */
+static bool
+is_json_string(struct view body)
+{
+    json_t *o = text_begins(body, "\"")
+                    ? json_loadb((const char *)body.bytes, body.count, JSON_DECODE_ANY, NULL)
+                    : NULL;
+    bool is = o != NULL;
+    json_decref(o);
+    return is;
+}
+
 /* Take in a file with results, whatever its form, and say what became of each report. */
 static void
 take_results(struct turn *t)
 {
     const struct site_options *o = &t->site->options;
+    if (is_json_string(t->q->body)) {
+        refuse(t, 400, NULL,
+               "the body is a JSON string: send the bytes of the file as they are");
+        return;
+    }
     char *why = NULL;
     size_t i;
-    json_t *line, *lines = o->import(o->ctx, t->q->body, &why), *list = json_array();
+    const json_t *refused = NULL;
+    json_t *line, *lines = o->import(o->ctx, t->q->body, false, &why), *list = json_array();
     json_array_foreach(lines, i, line)
     {
+        refused = refused == NULL && strcmp(json_text(line, "outcome"), "refused") == 0
+                      ? line
+                      : refused;
         const char *source = strrchr(json_text(line, "source"), ':');
         json_array_append_new(
             list, json_pack("{s:i,s:s,s:s,s:s}", "record",
@@ -133,6 +155,8 @@ take_results(struct turn *t)
     }
     if (json_array_size(lines) == 0) { /* nothing was stored: the sender has to send again */
         refuse(t, 503, NULL, turn_reason(why));
+    } else if (refused != NULL && live_prefers(t->q, "handling=strict")) {
+        refuse(t, 422, NULL, json_text(refused, "reason"));
     } else {
         give(t, list);
     }
@@ -281,7 +305,7 @@ api_answer(struct turn *t, const char *name)
 {
     (void)words_speak(true);                                /* whatever the last page spoke */
     if (!t->q->post && strcmp(name, "openapi.json") == 0) { /* it tells nothing of this node */
-        json_t *o = openapi(t->site->options.url);
+        json_t *o = openapi(t->site->options.public_url);
         give(t, o);
         json_decref(o);
         return;

@@ -60,6 +60,25 @@ live_is_standard(const char *path)
 }
 
 bool
+live_prefers(const struct live_request *q, const char *preference)
+{
+    for (const char *at = q->prefer == NULL ? "" : q->prefer; *at != '\0'; at += *at != '\0') {
+        const char *wanted = preference;
+        bool same = true;
+        for (; *at != '\0' && *at != ',' && *at != ';'; at++) {
+            if (same && strchr(" \t\"", *at) == NULL) {
+                same = strncasecmp(at, wanted, 1) == 0;
+                wanted += same;
+            }
+        }
+        if (same && *wanted == '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 live_is_listed(const char *list, const char *origin)
 {
     size_t size = strlen(origin);

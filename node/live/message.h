@@ -22,8 +22,10 @@ struct live_request {
     bool post; /* POST, or else GET */
     bool head; /* HEAD: a GET that changes nothing, and of whose answer only the head goes */
     /* Without a query: requests with one are refused, because addresses are written to logs and
-     * to the browser's history.  That of a search by FHIR stands in `body`, like a form. */
+     * to the browser's history.  Only FHIR has one, in `query`. */
     const char *path;
+    struct view query;
+    const char *prefer; /* the header Prefer (RFC 7240); NULL is allowed */
     const char *host, *origin, *authorization, *cookie, *type, *accept, *languages, *encodings;
     bool near; /* it comes from this machine */
     struct view body;
@@ -54,6 +56,9 @@ bool live_is_own_host(const char *host, const char *own);
 bool live_is_standard(const char *path);
 /* Does a page of `origin` stand in a list of origins with blanks between them? */
 bool live_is_listed(const char *list, const char *origin);
+
+/* Does the header Prefer name this preference, such as "handling=strict"? */
+bool live_prefers(const struct live_request *q, const char *preference);
 
 /* How much does a header Accept want this media type, from 0 to 1000?  Only the type itself
  * counts, not a range that it is in. */

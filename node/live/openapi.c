@@ -184,15 +184,19 @@ add_call(json_t *paths, const struct call *c, json_t *sent)
     json_t *given =
         c->rows ? json_pack("{s:s,s:o}", "type", "array", "items", ref(c->name)) : ref(c->name);
     bool needed = json_array_size(json_object_get(sent, "required")) > 0;
-    json_t *body = sent == NULL ? json_pack("{s:b,s:{s:{}}}", "required", 1, "content",
-                                            "application/octet-stream")
-                                : json_pack("{s:b,s:{s:{s:o}}}", "required", (int)needed,
-                                            "content", "application/json", "schema", sent);
+    json_t *body = sent == NULL
+                       ? json_pack("{s:b,s:{s:{s:{s:s,s:s,s:s}}}}", "required", 1, "content",
+                                   "application/octet-stream", "schema", "type", "string",
+                                   "format", "binary", "description",
+                                   "The bytes of the file as they are, not encoded as JSON.")
+                       : json_pack("{s:b,s:{s:{s:o}}}", "required", (int)needed, "content",
+                                   "application/json", "schema", sent);
     json_t *responses = json_pack("{s:{s:s,s:{s:{s:o}}},s:{s:s}}", "200", "description",
                                   "The answer.", "content", "application/json", "schema", given,
                                   "default", "$ref", "#/components/responses/Problem");
     json_object_set_new(paths, path,
-                        json_pack("{s:{s:s,s:s,s:o,s:o}}", "post", "operationId", c->name,
+                        json_pack("{s:{s:s,s:o,s:s,s:o,s:o}}", "post", "operationId", c->name,
+                                  "summary", json_stringn(c->about, strcspn(c->about, ".:")),
                                   "description", text, "requestBody", body, "responses",
                                   responses));
 }
@@ -221,12 +225,15 @@ paths_json(void)
              json_pack("{s:s,s:b,s:[s],s:{s:{s:s,s:s}}}", "type", "object",
                        "additionalProperties", 0, "required", "page", "properties", "page",
                        "type", "string", "description", "The page, as launch named it."));
-    add_call(paths,
-             &(struct call){"results",
-                            "Take in results of this hospital: the body is a file as huren "
-                            "import reads it, HL7 v2, a document by WS/T 500 or a table.",
-                            1U << LIVE_INTEGRATION, true},
-             NULL);
+    add_call(
+        paths,
+        &(struct call){"results",
+                       "Take in results of this hospital: the body is a file as huren "
+                       "import reads it, HL7 v2, a document by WS/T 500 or a table. Read the "
+                       "outcome of each report: the status is 200 also if one is refused. With "
+                       "the header `Prefer: handling=strict` it is 422 if any is.",
+                       1U << LIVE_INTEGRATION, true},
+        NULL);
     return paths;
 }
 

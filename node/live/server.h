@@ -21,7 +21,8 @@ struct live_server_options {
     const char *certificate, *key; /* in PEM, a chain and its key; NULL: no TLS */
     const char
         *frames; /* origins whose pages may show ours in a frame, between blanks; "": none */
-    const char *origins; /* origins whose programs may call live_is_standard, likewise */
+    const char *origins;    /* origins whose programs may call live_is_standard, likewise */
+    const char *public_url; /* its host is accepted in the header Host, too; NULL: none */
     /* Write the answer to a request.  Called by several threads at a time. */
     void (*answer)(void *ctx, const struct live_request *q, struct live_answer *a);
     void *ctx;

@@ -16,6 +16,7 @@
 #include "node/home/file_io.h"
 #include "node/live/listen.h"
 #include "node/live/problem.h"
+#include "proto/text.h"
 #include "proto/words.h"
 
 enum {
@@ -57,7 +58,8 @@ struct visit {
     bool standard, fhir; /* live_is_standard; and it speaks FHIR */
     bool cross;          /* a page of an origin that may call here sent it */
     bool bundle;         /* its body is one of BUNDLES_MAX */
-    char accept[LIST_CHARS], languages[LIST_CHARS], encodings[LIST_CHARS];
+    char accept[LIST_CHARS], languages[LIST_CHARS], encodings[LIST_CHARS], prefer[LIST_CHARS];
+    char *query;            /* allocated; NULL: the address has none */
     struct refusal refusal; /* when all of the body has come; status 0: none */
     uint8_t *body;
     size_t body_size, body_room;
@@ -95,6 +97,11 @@ forget_request(struct visit *v)
     if (v->body != NULL) {
         sodium_memzero(v->body, v->body_size);
     }
+    if (v->query != NULL) {
+        sodium_memzero(v->query, strlen(v->query));
+    }
+    free(v->query);
+    v->query = NULL;
     free(v->body);
     free(v->answer.body);
     v->server->bundles -= v->bundle;
@@ -200,7 +207,9 @@ allow_origin(const struct visit *v, struct MHD_Response *r, bool asks)
         header(r, "Access-Control-Allow-Origin", v->request.origin);
         header(r, "Access-Control-Allow-Methods", asks ? "GET, POST, OPTIONS" : "");
         header(r, "Access-Control-Allow-Headers",
-               asks ? "Authorization, Content-Type, Accept, Origin, X-Requested-With" : "");
+               asks ? "Authorization, Content-Type, Accept, Origin, X-Requested-With, Prefer"
+                    : "");
+        header(r, "Access-Control-Expose-Headers", asks ? "" : "Location");
         header(r, "Access-Control-Max-Age", asks ? "3600" : "");
     }
 }
@@ -380,9 +389,8 @@ on_address(void *ctx, const char *address, struct MHD_Connection *connection)
     const char *query = strchr(address, '?');
     if (v != NULL) {
         v->address_size = strlen(address);
-        if (query != NULL && v->body == NULL &&
-            (v->body = (uint8_t *)strdup(query + 1)) != NULL) {
-            v->body_size = strlen(query + 1);
+        if (query != NULL && v->query == NULL) {
+            v->query = strdup(query + 1);
         }
     }
     return NULL;
@@ -444,6 +452,8 @@ on_header(void *ctx, enum MHD_ValueKind kind, const char *name, size_t name_size
         add_to_list(h->visit->accept, value);
     } else if (strcasecmp(name, "Accept-Language") == 0) {
         add_to_list(h->visit->languages, value);
+    } else if (strcasecmp(name, "Prefer") == 0) {
+        add_to_list(h->visit->prefer, value);
     } else if (strcasecmp(name, "Accept-Encoding") == 0) {
         add_to_list(h->visit->encodings, value);
     }
@@ -484,6 +494,16 @@ check_framing(const struct headers *h, bool post, const char *version)
                : fine;
 }
 
+/* A proxy may hand on the host that its caller named. */
+static bool
+is_public_host(const struct live_server *s, const char *host)
+{
+    const char *name =
+        s->options.public_url == NULL ? NULL : strstr(s->options.public_url, "://");
+    size_t count = name == NULL ? 0 : strcspn(name + 3, "/");
+    return count > 0 && strlen(host) == count && strncasecmp(host, name + 3, count) == 0;
+}
+
 /* Check the head of a request. */
 static struct refusal
 check_head(struct visit *v, const struct headers *h, const char *url, const char *method,
@@ -493,7 +513,7 @@ check_head(struct visit *v, const struct headers *h, const char *url, const char
     if (strlen(url) > LIVE_PATH_CHARS_MAX) {
         return (struct refusal){MHD_HTTP_URI_TOO_LONG, NULL};
     }
-    if (h->query && (q->post || strncmp(url, "/fhir/", 6) != 0)) {
+    if (h->query && (!v->fhir || v->query == NULL)) {
         return (struct refusal){
             MHD_HTTP_BAD_REQUEST,
             "no address here has a query (?): arguments of a call are members "
@@ -510,7 +530,7 @@ check_head(struct visit *v, const struct headers *h, const char *url, const char
         return r;
     }
     v->plain = v->plain && h->codings == 0;
-    if (!live_is_own_host(q->host, v->server->own)) {
+    if (!live_is_own_host(q->host, v->server->own) && !is_public_host(v->server, q->host)) {
         return (struct refusal){MHD_HTTP_MISDIRECTED_REQUEST, NULL};
     }
     return r;
@@ -535,9 +555,11 @@ begin(struct visit *v, const char *url, const char *method, const char *version)
 {
     struct live_request *q = &v->request;
     struct headers h = {.visit = v};
-    v->accept[0] = v->languages[0] = v->encodings[0] = '\0';
+    v->prefer[0] = v->accept[0] = v->languages[0] = v->encodings[0] = '\0';
     q->host = q->origin = q->authorization = q->cookie = q->type = "";
     q->accept = v->accept;
+    q->prefer = v->prefer;
+    q->query = text_view(v->query == NULL ? "" : v->query);
     q->languages = v->languages;
     q->encodings = v->encodings;
     (void)MHD_get_connection_values_n(v->connection, MHD_HEADER_KIND | MHD_GET_ARGUMENT_KIND,

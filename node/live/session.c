@@ -178,6 +178,14 @@ live_launch_add(struct live_sessions *all, const struct live_token *t, const uin
     memcpy(l->token, t->id, sizeof l->token);
     l->made_s = now_s;
     l->until_s = now_s + (answer == NULL ? LIVE_LAUNCH_S : LIVE_FRESH_S);
+    if (answer != NULL) {
+        struct live_launch **oldest = &all->answered[all->next_answered++ % LIVE_ANSWERED_MAX];
+        if (*oldest != NULL) {
+            json_decref((*oldest)->answer);
+            (*oldest)->answer = NULL;
+        }
+        *oldest = l;
+    }
     l->question = question;
     l->answer = answer;
     return l->id;

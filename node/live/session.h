@@ -14,8 +14,10 @@
 
 enum {
     LIVE_SESSIONS_MAX = 1024,
-    LIVE_VIEWS_MAX = 16,      /* answers of a session; the oldest makes room */
-    LIVE_LAUNCHES_MAX = 1024, /* links that were not opened yet */
+    LIVE_VIEWS_MAX = 16,       /* answers of a session; the oldest makes room */
+    LIVE_LAUNCHES_MAX = 16384, /* links that are valid at a time */
+    LIVE_ANSWERED_MAX =
+        1024, /* the newest of them keep their answer; the others look up again */
     LIVE_ID_CHARS = 33,
     LIVE_BASE_CHARS = 40,
     LIVE_IDLE_S = 30 * 60,
@@ -67,6 +69,8 @@ struct live_launch {
 struct live_sessions {
     struct live_session at[LIVE_SESSIONS_MAX];
     struct live_launch launches[LIVE_LAUNCHES_MAX];
+    struct live_launch *answered[LIVE_ANSWERED_MAX]; /* a ring of the links with an answer */
+    size_t next_answered;
     int64_t swept_s; /* when those were ended whose time is over */
 };
 

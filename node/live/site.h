@@ -25,6 +25,7 @@ struct site_reply {
 struct site_options {
     const char *institution; /* name of the hospital; borrowed, as all pointers here */
     const char *url;         /* where the site is, without a slash at its end */
+    const char *public_url;  /* the same as callers see it: it differs behind a proxy */
     bool english;            /* the language for whom neither browser nor cookie has one */
     void *ctx;
     /* Answer a question, with ->text if `text` is set, else with ->answers.  Returns the exit
@@ -41,8 +42,8 @@ struct site_options {
     int (*feed)(void *ctx, const char *const *words, struct view in, char **out, size_t *size,
                 char **err);
     /* Import HL7 v2 messages, as `huren import --json` does.  Returns its lines as an array;
-     * *err is what it said of trouble, allocated. */
-    json_t *(*import)(void *ctx, struct view messages, char **err);
+     * *err is what it said of trouble, allocated.  With `atomic` all are stored or none. */
+    json_t *(*import)(void *ctx, struct view messages, bool atomic, char **err);
     /* All tokens as they are now; valid until the next call of any function. */
     const struct live_tokens *(*tokens)(void *ctx);
     /* The systems that sign their own tokens (live/standards/jwt.h), as they are now; valid

@@ -91,7 +91,7 @@ site_begin(struct site_options o)
     assert_int_equal(policy_set_load_embedded(&policy, error, sizeof error), STATUS_OK);
     o.institution = "县医院";
     o.policy = all_rules;
-    o.url = "http://127.0.0.1:8420";
+    o.url = o.public_url = "http://127.0.0.1:8420";
     o.english = true;
     o.tokens = all_tokens;
     o.clients = all_clients;

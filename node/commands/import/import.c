@@ -35,6 +35,7 @@ struct import {
     struct importer *importer; /* NULL: --dry-run */
     const struct import_options *options;
     bool retrying, hold, due, patients;
+    bool atomic;  /* all of the file is stored or nothing */
     bool answers; /* a program waits for what became of each record */
     uint32_t reports, refused, ignored, results, unmapped;
     struct rest *rest;              /* --retry: the parts of messages */
@@ -152,6 +153,9 @@ read_documents(struct import *im, const char *name, uint8_t **bytes, size_t *cou
     if (st != STATUS_OK) {
         p.kind = others ? PROBLEM_IGNORED : PROBLEM_REFUSED;
         *count = 0;
+    }
+    if (im->atomic && refused > 0) {
+        p.kind = PROBLEM_REFUSED;
     }
     if (st != STATUS_OK || said[0] != '\0') {
         p.reason = said[0] != '\0' ? said : status_text(st);
@@ -313,7 +317,7 @@ import_path(struct import *im, const char *path)
     char why[FILE_ERROR_CHARS];
     if (!folder_is_one(path)) {
         const bool taken = take_file(im, path);
-        return store_files(im) && taken;
+        return (taken || !im->atomic) && store_files(im) && taken;
     }
     im->folders = true;
     size_t growing = 0;
@@ -459,6 +463,12 @@ run(struct import *im, const struct import_options *o, bool retry, int argc, cha
     if (im->importer != NULL) {
         importer_name_sender(im->importer, o->sender);
     }
+    if (im->atomic) {
+        if (im->importer == NULL || argc != 2 || folder_is_one(argv[1])) {
+            return cli_error(im->cli, CLI_TROUBLE, "--atomic wants one file to store");
+        }
+        importer_be_atomic(im->importer);
+    }
     if (retry) {
         im->rest = rest_new();
         ok = im->rest != NULL && importer_retry(im->importer, im->due, retry_record, im) &&
@@ -532,19 +542,14 @@ cmd_import(struct cli *cli, int argc, char **argv)
     struct cli_values maps;
     struct import_options o = {.institution = "", .offset_min = importer_zone(cli->home)};
     struct import im = {.cli = cli};
-    const struct cli_option options[] = {{"--dry-run", .flag = &dry},
-                                         {"--map", .values = &maps, .most = MAPS_MAX},
-                                         {"--sender", .value = &o.sender},
-                                         {"--zone", .value = &zone},
-                                         {"--due", .flag = &im.due},
-                                         {"--patients", .flag = &im.patients},
-                                         {"--retry", .flag = &retry},
-                                         {"--network", .value = &network},
-                                         {"--hold", .flag = &im.hold},
-                                         {"--unmapped", .flag = &unmapped},
-                                         {"--xlsx", .value = &xlsx},
-                                         {"--done", .value = &im.done},
-                                         {0}};
+    const struct cli_option options[] = {
+        {"--dry-run", .flag = &dry},       {"--map", .values = &maps, .most = MAPS_MAX},
+        {"--sender", .value = &o.sender},  {"--zone", .value = &zone},
+        {"--due", .flag = &im.due},        {"--patients", .flag = &im.patients},
+        {"--retry", .flag = &retry},       {"--network", .value = &network},
+        {"--hold", .flag = &im.hold},      {"--atomic", .flag = &im.atomic},
+        {"--unmapped", .flag = &unmapped}, {"--xlsx", .value = &xlsx},
+        {"--done", .value = &im.done},     {0}};
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }

@@ -16,6 +16,7 @@
 
 enum {
     PART_REPORTS = 500,
+    ATOMIC_REPORTS = 4000, /* below the blobs that one call may have */
     PART_BYTES = 8 * 1024 * 1024,
     RETRY_AT_ONCE = 64,
     KEPT_AT_ONCE = 64,
@@ -39,6 +40,7 @@ struct waiting_report {
     char *file;
     uint32_t record;
     bool undecided, unnamed;
+    bool kept;           /* its message waits in the quarantine */
     importer_told *told; /* NULL: the outcome is printed */
     void *user;
     char *kept_as; /* --retry: the hash by which the quarantine has the message */
@@ -48,7 +50,7 @@ struct importer {
     struct cli *cli;
     struct caller *caller;
     const char *network;
-    struct waiting_report waiting[PART_REPORTS];
+    struct waiting_report waiting[ATOMIC_REPORTS];
     size_t count, bytes;
     json_t *reports; /* the JSON arguments that go with the waiting reports */
     struct importer_counts counts;
@@ -57,8 +59,9 @@ struct importer {
     struct view *blobs; /* records from quarantine, copied with malloc */
     char *names[RETRY_AT_ONCE];
     size_t blob_count, blob_bytes;
-    bool blobs_full; /* the page is full; the next call continues */
-    bool lost;       /* a part could not be stored */
+    bool blobs_full;      /* the page is full; the next call continues */
+    bool atomic, spoiled; /* all or nothing; a record was refused, so nothing */
+    bool lost;            /* a part could not be stored */
     /* records that wait for the code map, on their way to the quarantine; malloced copies */
     struct view kept[KEPT_AT_ONCE];
     size_t kept_count, kept_bytes;
@@ -165,6 +168,12 @@ importer_tell(struct importer *im, importer_told *told, void *user)
 {
     im->told = told;
     im->user = user;
+}
+
+void
+importer_be_atomic(struct importer *im)
+{
+    im->atomic = true;
 }
 
 bool
@@ -313,6 +322,9 @@ print_outcome(struct importer *im, const struct waiting_report *w, const char *o
         o = o == NULL ? json_object() : o;
         json_object_set_new(o, "outcome", json_string(outcome));
         json_object_set_new(o, "reason", json_string(reason));
+        if (!im->atomic && (w->kept || w->undecided)) {
+            json_object_set_new(o, "quarantined", json_true());
+        }
         cli_answer_new(im->cli, o);
         return;
     }
@@ -335,8 +347,9 @@ read_answer(struct importer *im)
             print_outcome(im, w, "not_published", w->why);
             continue;
         }
-        const json_t *o = json_array_get(im->answers, next++);
-        const char *outcome = json_string_value(json_object_get(o, "outcome"));
+        const json_t *o = im->spoiled ? NULL : json_array_get(im->answers, next++);
+        const char *outcome =
+            im->spoiled ? "rolled_back" : json_string_value(json_object_get(o, "outcome"));
         const char *reason = json_text(o, "reason");
         if (outcome == NULL) {
             return i;
@@ -348,9 +361,9 @@ read_answer(struct importer *im)
             outcome = "not_published"; /* the import knows more of the reason */
             reason = w->why;
         }
+        w->undecided = strcmp(outcome, "undecided") == 0 || (w->unnamed && is_unnamed);
         count_outcome(im, outcome, reason);
         print_outcome(im, w, outcome, reason);
-        w->undecided = strcmp(outcome, "undecided") == 0 || (w->unnamed && is_unnamed);
     }
     return im->count;
 }
@@ -388,10 +401,11 @@ keep_undecided(struct importer *im)
 bool
 importer_flush(struct importer *im)
 {
-    struct view blobs[PART_REPORTS];
+    struct view blobs[ATOMIC_REPORTS];
     size_t sent = 0;
     bool ok = true;
     for (size_t i = 0; i < im->count; i++) {
+        im->spoiled = im->spoiled || (im->atomic && im->waiting[i].never);
         if (!im->waiting[i].never) {
             blobs[sent++] = (struct view){im->waiting[i].bytes, im->waiting[i].count};
         }
@@ -399,12 +413,13 @@ importer_flush(struct importer *im)
     if (im->count > 0) {
         json_t *args = json_object();
         json_object_set(args, "reports", im->reports);
-        ok = sent == 0 || make_call(im, "publish", args, blobs, sent) == CLI_YES;
+        json_object_set_new(args, "atomic", json_boolean(im->atomic));
+        ok = sent == 0 || im->spoiled || make_call(im, "publish", args, blobs, sent) == CLI_YES;
         json_decref(args);
         size_t known = ok ? read_answer(im) : 0;
         ok = known == im->count;
         im->counts.failed += (uint32_t)(im->count - known);
-        ok = ok && keep_undecided(im);
+        ok = ok && (im->atomic || keep_undecided(im));
         im->lost = im->lost || !ok;
         fflush(im->cli->out);
     }
@@ -507,6 +522,7 @@ fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *re
     w->told = im->told;
     w->user = im->user;
     w->unnamed = n->unnamed;
+    w->kept = n->waits;
     w->why = copy_text(n->unnamed || n->unsays ? n->action_reason : why);
     w->bytes = malloc(w->never ? 1 : w->count + 1);
     w->source = copy_text(source);
@@ -521,7 +537,11 @@ fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *re
 enum status
 importer_report(struct importer *im, const struct imported *n)
 {
-    if (im->count == PART_REPORTS || im->bytes > PART_BYTES) {
+    if (im->count == ATOMIC_REPORTS) {
+        im->spoiled = true;
+    }
+    if (im->atomic ? im->count == ATOMIC_REPORTS
+                   : im->count == PART_REPORTS || im->bytes > PART_BYTES) {
         if (!importer_flush(im)) {
             return STATUS_UNAVAILABLE;
         }
@@ -578,7 +598,8 @@ put_away(struct importer *im, const char *file, const struct kept *as,
 enum status
 importer_problem(struct importer *im, const struct problem *p)
 {
-    if (p->kind != PROBLEM_REFUSED || p->raw.count == 0 ||
+    im->spoiled = im->spoiled || (im->atomic && p->kind != PROBLEM_WARNING);
+    if (im->atomic || p->kind != PROBLEM_REFUSED || p->raw.count == 0 ||
         p->raw.count > HL7_MESSAGE_BYTES_MAX) { /* its file has it, and its reason says so */
         return STATUS_OK;
     }
@@ -641,6 +662,9 @@ importer_keep(struct importer *im, const struct imported *n)
                             : n->waits     ? IMPORT_WAIT_ROW
                                            : IMPORT_WAIT_MENDING,
                             n->until_s};
+    if (im->atomic) {
+        return STATUS_OK; /* the report is not published, which spoils the whole */
+    }
     if (im->retried != NULL) { /* it is kept already, and has to be */
         return json_array_append_new(im->unsettled, json_string(im->retried)) == 0
                    ? STATUS_OK

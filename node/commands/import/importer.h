@@ -42,6 +42,11 @@ struct importer_counts {
 /* `network` may be NULL.  NULL when memory is short. */
 MUST_USE struct importer *importer_open(struct cli *cli, const char *network);
 
+/* Store all that is added before the next flush in one commit, or nothing of it: also nothing
+ * goes to the quarantine.  Reports that fail only because another one did have the outcome
+ * "rolled_back". */
+void importer_be_atomic(struct importer *im);
+
 /* Tell the code map which items the charter of the home calls sensitive.  False: the home
  * did not answer, so nothing may be imported. */
 MUST_USE bool importer_add_sensitive(struct importer *im, struct codemap *m);

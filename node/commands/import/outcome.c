@@ -30,6 +30,7 @@ outcome_words(const char *outcome)
         {"not_published", N_("not published")},
         {"waits",
          N_("withdraws a result that has not come yet; kept, and applied when it comes")},
+        {"rolled_back", N_("not stored, because another report of the file was not taken")},
         {"published", N_("published")},
         {"corrected", N_("corrected")},
         {"withdrawn", N_("withdrawn")},

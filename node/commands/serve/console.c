@@ -188,7 +188,7 @@ feed(void *ctx, const char *const *words, struct view in, char **out, size_t *si
 
 /* The messages go by a file that has no name: others may read standard input meanwhile. */
 static json_t *
-import(void *ctx, struct view messages, char **err)
+import(void *ctx, struct view messages, bool atomic, char **err)
 {
     char path[40], *out = NULL, *rest = NULL;
     size_t size;
@@ -197,7 +197,7 @@ import(void *ctx, struct view messages, char **err)
     *err = NULL;
     snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
     if (fd >= 0 && write(fd, messages.bytes, messages.count) == (ssize_t)messages.count) {
-        const char *const words[] = {"import", path, NULL};
+        const char *const words[] = {"import", path, atomic ? "--atomic" : NULL, NULL};
         (void)run_command(ctx, words, true, &out, &size, err);
     }
     for (char *line = out == NULL ? NULL : strtok_r(out, "\n", &rest); line != NULL;
@@ -325,6 +325,18 @@ tell_daemon(struct cli *cli, const char *url)
     (void)call_run_shown(cli, "listening", json_pack("{s:s}", "http", url), NULL, NULL);
 }
 
+/* The address that callers use, without a slash at its end. */
+static const char *
+public_url_of(const struct config *config, const struct live_server *server,
+              char out[LIVE_URL_CHARS])
+{
+    const char *url =
+        config->public_url[0] != '\0' ? config->public_url : live_server_url(server);
+    size_t count = strlen(url);
+    snprintf(out, LIVE_URL_CHARS, "%.*s", (int)(count - (url[count - 1] == '/')), url);
+    return out;
+}
+
 static int
 listen_and_answer(struct cli *cli, const struct config *config, const char *address)
 {
@@ -360,15 +372,19 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
                                                        .key = tls ? key : NULL,
                                                        .frames = config->http_frames,
                                                        .origins = config->http_origins,
+                                                       .public_url = config->public_url,
                                                        .answer = answer_request,
                                                        .ctx = &c},
                          &server, error) != STATUS_OK) {
         pthread_mutex_unlock(&turn);
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+    char public_url[LIVE_URL_CHARS];
     const struct site_options options = {.institution = config->name,
                                          .policy = policy,
                                          .url = live_server_url(server),
+                                         .public_url =
+                                             public_url_of(config, server, public_url),
                                          .english = words_english(),
                                          .ctx = &c,
                                          .ask = ask,
@@ -423,6 +439,7 @@ is_same(const struct config *a, const struct config *b)
            strcmp(a->http_key, b->http_key) == 0 &&
            strcmp(a->http_frames, b->http_frames) == 0 &&
            strcmp(a->http_origins, b->http_origins) == 0 &&
+           strcmp(a->public_url, b->public_url) == 0 &&
            strcmp(a->http_clients, b->http_clients) == 0 &&
            strcmp(network == NULL ? "" : network, other == NULL ? "" : other) == 0;
 }

@@ -34,11 +34,12 @@ caller_find(struct turn *t, struct live_token *out)
     if (known != NULL) {
         *out = *known;
     } else {
-        char own[LIVE_PATH_CHARS_MAX + 300], named[LIVE_PATH_CHARS_MAX + 300];
+        char own[LIVE_PATH_CHARS_MAX + 300], named[sizeof own], outside[sizeof own];
         const char *scheme = strncmp(o->url, "https:", 6) == 0 ? "https" : "http";
         snprintf(own, sizeof own, "%s%s", o->url, t->q->path);
         snprintf(named, sizeof named, "%s://%.290s%s", scheme, t->q->host, t->q->path);
-        struct jwt_call call = {{own, named}, t->q->now_s};
+        snprintf(outside, sizeof outside, "%s%s", o->public_url, t->q->path);
+        struct jwt_call call = {{own, named, outside}, t->q->now_s};
         issuer = jwt_check(text_view(text), o->clients(o->ctx), &call, &t->site->used, &why);
         if (issuer == NULL) {
             return refuse(t, why);

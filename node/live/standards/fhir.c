@@ -105,7 +105,7 @@ import(struct turn *t, struct view messages, const json_t *records, json_t *issu
 {
     const struct site_options *o = &t->site->options;
     char *why = NULL;
-    json_t *lines = o->import(o->ctx, messages, &why);
+    json_t *lines = o->import(o->ctx, messages, false, &why);
     bool answered = json_array_size(lines) > 0;
     for (size_t i = 0; answered && i < json_array_size(records); i++) {
         const char *place = json_string_value(json_array_get(records, i));

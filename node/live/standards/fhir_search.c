@@ -102,7 +102,7 @@ fhir_search(struct turn *t)
     const struct site_options *o = &t->site->options;
     json_t *question = json_object(), *issues = json_array(), *answers = NULL;
     char *why = NULL;
-    read_form(t->q->body, question, issues);
+    read_form(t->q->post ? t->q->body : t->q->query, question, issues);
     const char *patient = json_string_value(json_object_get(question, "patient"));
     if (patient == NULL) {
         fhir_refuse(t, 400, "required", NULL,

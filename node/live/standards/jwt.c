@@ -91,7 +91,8 @@ is_for(const json_t *payload, const struct jwt_call *call)
     size_t count = json_is_array(aud) ? json_array_size(aud) : 1;
     for (size_t i = 0; i < count; i++) {
         const char *one = json_string_value(json_is_array(aud) ? json_array_get(aud, i) : aud);
-        for (size_t k = 0; one != NULL && k < 2; k++) {
+        for (size_t k = 0; one != NULL && k < sizeof call->addresses / sizeof *call->addresses;
+             k++) {
             if (call->addresses[k] != NULL && strcmp(call->addresses[k], one) == 0) {
                 return true;
             }

@@ -31,7 +31,7 @@ struct jwt_used {
 };
 
 struct jwt_call {
-    const char *addresses[2]; /* names of the endpoint that is called; NULL: it has one */
+    const char *addresses[3]; /* names of the endpoint that is called; NULL: no more */
     int64_t now_s;
 };
 
