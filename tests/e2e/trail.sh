@@ -266,29 +266,32 @@ out_has "the audit ended early"
 [ -z "$(ls -A "$work/tmp")" ] || fail "an audit that ended early leaves files behind"
 # Killed at one write after the other, an audit goes on: all runs together print what one run does.
 inject=$(dirname "$HUREN")/inject
-killed() { # N ARGS...: at the N-th write, half of which may be done; 1: it ended before
-    local how=kill
-    [ $((RANDOM % 2)) = 0 ] || how=torn
-    TMPDIR=$work/tmp "$inject" $how write "$1" "$work/hit" "$HUREN" "${@:2}" >>"$work/all" 2>>"$work/said" || true
+how=kill
+killed() { # N ARGS...: at the N-th write, half of which is done if $how is torn; 1: it ended before
+    local fault=$how faults=(kill torn)
+    [ "$how" != random ] || fault=${faults[RANDOM % 2]}
+    TMPDIR=$work/tmp "$inject" "$fault" write "$1" "$work/hit" "$HUREN" "${@:2}" >>"$work/all" 2>>"$work/said" || true
     grep -q fired "$work/hit"
-}
-goes_on() { # LOGS STEP ARGS...: killed up to STEP writes later each time
-    local n
-    "$HUREN" "${@:3}" >"$work/whole" 2>/dev/null || true
-    for _ in 1 2 3; do # few writes follow the mark of a single log, and each of them may be missed
-        rm -f "$A/regulator/findings" "$work/all" "$work/said"
-        n=1
-        while killed $n "${@:3}"; do n=$((n + RANDOM % $2 + 1)); done
-        ! grep -q "goes on: $1 logs were read before" "$work/said" || break
-    done
-    diff <(sort "$work/all") <(sort "$work/whole") || fail "interrupted, audit prints something else"
-    tail -1 "$work/all" | cmp - <(tail -1 "$work/whole") || fail "the summary is not the last line"
-    grep -q "goes on: $1 logs were read before" "$work/said" || { fail "no log was skipped"; cat "$work/said"; }
-    [ -z "$(ls -A "$work/tmp")" ] || fail "an audit that ended leaves files behind"
 }
 leave_marks() { # COUNT ARGS...
     local n=1
     while [ "$(cat "$work"/tmp/*/marks 2>/dev/null | wc -l)" -lt "$1" ] && killed $n "${@:2}"; do n=$((n + 1)); done
+}
+goes_on() { # LOGS STEP ARGS...: killed one write later each time, and then at random up to STEP writes later
+    local n how
+    "$HUREN" "${@:3}" >"$work/whole" 2>/dev/null || true
+    for how in kill torn random; do
+        rm -f "$A/regulator/findings" "$work/all" "$work/said"
+        leave_marks 1 "${@:3}"
+        n=1
+        while killed $n "${@:3}"; do
+            if [ $how = random ]; then n=$((n + RANDOM % $2 + 1)); else n=$((n + 1)); fi
+        done
+        diff <(sort "$work/all") <(sort "$work/whole") || fail "interrupted ($how), audit prints something else"
+        tail -1 "$work/all" | cmp - <(tail -1 "$work/whole") || fail "the summary is not the last line"
+        grep -q "goes on: $1 logs were read before" "$work/said" || { fail "no log was skipped"; cat "$work/said"; }
+        [ -z "$(ls -A "$work/tmp")" ] || fail "an audit that ended leaves files behind"
+    done
 }
 if "$inject" kill close 60000 /dev/null true 2>/dev/null; then
     goes_on "[12] of 3" 3 "${r[@]}" --json audit replay "$work/logs" # a log that is damaged is read again

@@ -178,18 +178,19 @@ print_finding(struct told *t, json_t *f)
 static void
 tell(struct told *t, void (*print)(struct told *t, json_t *o), json_t *o)
 {
-    FILE *out = t->cli->out;
+    FILE *out = t->cli->out, *bytes = t->cli->bytes;
     char *text = NULL;
     size_t count;
-    t->cli->out = open_memstream(&text, &count);
-    if (t->cli->out == NULL) {
-        t->cli->out = out;
+    FILE *memory = open_memstream(&text, &count);
+    if (memory == NULL) {
         print(t, o);
         return;
     }
+    t->cli->out = t->cli->bytes = memory; /* JSON is written to `bytes` */
     print(t, o);
-    (void)fclose(t->cli->out);
+    (void)fclose(memory);
     t->cli->out = out;
+    t->cli->bytes = bytes;
     for (char *line = text, *end; line != NULL && (end = strchr(line, '\n')) != NULL;
          line = end + 1) {
         *end = '\0';
