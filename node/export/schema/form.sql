@@ -26,13 +26,14 @@ FROM (
                 d.encounter AS encounter, CASE WHEN coalesce(d.encounter, '') = '' THEN d.day END AS visit,
                 d.result_log AS result_log, d.result_idx AS result_idx, d.item AS item, d.kind AS kind,
                 CASE WHEN d.verdict IN ('should', 'must') THEN 1 ELSE 0 END AS one_prompt,
-                CASE WHEN d.at_ms + 86400000 <= heard.last_ms THEN 1 ELSE 0 END AS one_waited,
+                CASE WHEN d.at_ms + 86400000 <= l.heard_ms THEN 1 ELSE 0 END AS one_waited,
                 CASE WHEN d.outcome = 'recognized' THEN d.outcome_at_ms * 4 + 1
                     WHEN d.outcome = 'repeated' THEN d.outcome_at_ms * 4 + 2 ELSE 0 END AS one_ended
-            FROM decisions AS d JOIN logs AS l ON l.log = d.log
-            -- a hospital may go on in a new log
-            JOIN (SELECT network, hospital, max(last_ms) AS last_ms FROM logs GROUP BY network, hospital) AS heard
-                ON heard.network = l.network AND heard.hospital = l.hospital
+            FROM decisions AS d JOIN (
+                -- a hospital may go on in a new log; old ClickHouse allows one JOIN in each SELECT
+                SELECT log, network, heard_ms FROM logs
+                JOIN (SELECT network, hospital, max(last_ms) AS heard_ms FROM logs GROUP BY network, hospital) AS heard USING (network, hospital)
+            ) AS l ON l.log = d.log
             WHERE d.answer IN ('given', 'copy')
         ) AS marked
         GROUP BY year, month, network, hospital, encounter, visit, result_log, result_idx, item, kind
