@@ -39,11 +39,25 @@ usage() { sed -n '2,30p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2; }
 
 free_ports() { # COUNT -> that many loopback ports nobody listens on
     python3 - "$1" <<'PY'
-import socket, sys
-held = [socket.socket() for _ in range(int(sys.argv[1]))]
-for s in held:
-    s.bind(("127.0.0.1", 0))
-print(*[s.getsockname()[1] for s in held])
+# Ports below the ephemeral range are handed out in turn, so that neither another alliance nor an
+# outgoing connection takes one before its daemon has started, or while it is stopped.
+import fcntl, os, socket, sys
+FIRST, COUNT = 10000, 17000
+counter = os.open(f"/tmp/huren-ports-{os.getuid()}", os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600)
+fcntl.flock(counter, fcntl.LOCK_EX)
+turn = int.from_bytes(os.read(counter, 4), "big")
+ports = []
+for turn in range(turn + 1, turn + COUNT):
+    with socket.socket() as s:
+        try:
+            s.bind(("127.0.0.1", FIRST + turn % COUNT))
+        except OSError:
+            continue
+        ports.append(s.getsockname()[1])
+    if len(ports) == int(sys.argv[1]):
+        break
+os.pwrite(counter, (turn % COUNT).to_bytes(4, "big"), 0)
+print(*ports)
 PY
 }
 
