@@ -11,9 +11,7 @@ keep=
 [ "${1:-}" = --keep ] && keep=${2:?--keep wants a folder}
 scripts/setup.sh build
 [ -x build/huren ] || echo "building, a minute or two the first time ..."
-log=$(mktemp)
-scripts/build.sh release huren >"$log" 2>&1 || { tail -40 "$log"; rm -f "$log"; echo "demo.sh: it does not build" >&2; exit 2; }
-rm -f "$log"
+scripts/build.sh release huren || { echo "demo.sh: it does not build" >&2; exit 2; }
 HUREN=$PWD/build/huren
 work=${keep:-$(mktemp -d)/alliance}
 files=$(mktemp -d)
