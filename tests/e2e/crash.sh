@@ -5,7 +5,7 @@
 # output (EIO, ENOSPC, a write that is cut): what was acknowledged is there, nothing is half there, and the
 # same command again succeeds once (F1, F3).
 # Method: one fault a run (tests/inject), on a fresh home; see lib/faults.py.  Here a sample that
-# differs from day to day; HR_FAULTS=all (scripts/faults.sh crash) runs every call, and
+# differs from commit to commit; HR_FAULTS=all (scripts/faults.sh crash) runs every call, and
 # HR_SCENARIO=receive, or another of lib/trial.py, that one alone.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/small_network.sh
@@ -18,6 +18,6 @@ small_network "$work/net" || exit 1
 messages 1 3 --tag A >"$work/m.hl7"
 mkdir "$work/runs"
 sample=(${HR_SCENARIO:+--scenario "$HR_SCENARIO"})
-[ "${HR_FAULTS:-}" = all ] || sample+=(--every "${HR_EVERY:-60}" --offset "$((10#$(date -u +%j)))")
+[ "${HR_FAULTS:-}" = all ] || sample+=(--every "${HR_EVERY:-60}" --offset "$(sample_number)")
 python3 "$lib/faults.py" "$HUREN" "$work/net" "$work/runs" "$work/m.hl7" "${sample[@]}" ||
     fail "some fault lost, doubled or halved something"

@@ -79,6 +79,7 @@ out_has "tell whoever may have used it"
 messages 0 1 --tag B --value 4.4 --days 0 >"$work/b.hl7"
 expect 0 --home "$A/h1" --json import "$work/b.hl7"
 json "a new examination" "o['outcome'] == 'published'" <"$work/out"
+wait_same "$A/h3" h1
 
 # -- the hospital that looked the patient up ------------------------------------------------------
 expect 0 --home "$A/h3" --json audit who --patient "$me"
@@ -148,7 +149,7 @@ mv "$A/h1" "$work/lost"
 expect 0 --home "$A/h1" restore "$work/backup"
 scripts/alliance.sh start "$A/h1"
 wait_status "$A/h1" 60 "log['h1/pub']['size'] == $size and n['signing']['pub']['state'] == 'open'"
-sleep 12
+sleep 12 # nothing may come back in this time
 expect 1 --home "$A/h1" --json erase --patient "RI:$(card 30)" --dry-run
 for who in d e; do
     expect 0 --home "$A/h1" --json import "$work/$who.hl7"
@@ -162,8 +163,9 @@ expect 0 --home "$A/h2" import "$work/old.hl7"
 expect 0 --home "$A/h2" import "$work/young.hl7"
 wait_index "$A/h3" h2 31 2
 sed -i '1a keep_years: 1' "$A/h2/config.yaml"
-sleep 1.5; sed -i 's/^keep_years: 1$/keep_years: 3/' "$A/h2/config.yaml"
-for _ in $(seq 100); do grep -q 'erased 30 results' "$A/h2/serve.log" && break; sleep 0.2; done
+wait_until "h2 has read keep_years" grep -q "keep_years: '1'" "$A/h2/serve.log"
+sed -i 's/^keep_years: 1$/keep_years: 3/' "$A/h2/config.yaml"
+wait_until "old results are erased" grep -q 'erased 30 results' "$A/h2/serve.log"
 grep -q "keep_years: '1' is not a number of years from 2 to 100" "$A/h2/serve.log" || fail "too few years are not refused"
 grep -q 'erased 30 results' "$A/h2/serve.log" || fail "old results stay"
 wait_index "$A/h3" h2 61 2

@@ -6,7 +6,7 @@
 # or fills a log; with room again all goes on within a minute without a restart (F4, F5; DESIGN 10).
 # Method: two real daemons, the small one on a tmpfs that ballast fills, then one under a cap.
 # Then LMDB refuses single writes (lib/map_full.py, tests/inject/fail_store.c), a sample that differs
-# from day to day.  HR_FAULTS=all fills and frees the disk 100 times and refuses every write;
+# from commit to commit.  HR_FAULTS=all fills and frees the disk 100 times and refuses every write;
 # HR_RANDOM=N adds N at random.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/small_network.sh
@@ -211,8 +211,7 @@ disk() {
     json "there is room" "o['space']['alarm'] is None and o['space']['bound'] == 'disk' and not o['space']['publishing_stops']" <"$work/out"
     fill 1 2500 3500000 while_full
     wait_status "$h2" 20 "s['space']['alarm'] is None"
-    sleep 2
-    grep -q 'space: there is room again' "$h2.log" || fail "the log does not say that there is room again"
+    wait_until "the log says that there is room again" grep -q 'space: there is room again' "$h2.log"
     for n in $(seq 2 "$fills"); do fill "$n" 1000 1950000 true; done
     wait_status "$h1" 30 "log['h2/pub']['size'] == $(entries "$h2" h2/pub)"
     expect 0 --home "$h2" audit verify
@@ -281,7 +280,8 @@ cap() {
 
 # ---- the map, at each write -----------------------------------------------------------------
 each_write() {
-    local paths=(publish adopt receive lookup answer outcome correct quarantine release told erase) day=$((10#$(date -u +%j)))
+    local paths=(publish adopt receive lookup answer outcome correct quarantine release told erase) turn
+    turn=$(sample_number)
     local args=("$HUREN" "$(dirname "$HUREN")/fail_store.so" "$work/each" "$work/runs" "$work/m.hl7")
     small_network "$work/each" || exit 1
     messages 1 3 --tag A >"$work/m.hl7"
@@ -291,8 +291,8 @@ each_write() {
         [ "${HR_RANDOM:-0}" = 0 ] || python3 "$lib/map_full.py" "${args[@]}" --random "$HR_RANDOM" --seed "${HR_SEED:-1}" ||
             fail "some write that was refused at random"
     else # two paths a day, some writes of each
-        python3 "$lib/map_full.py" "${args[@]}" --scenario "${paths[day % 11]}" --scenario "${paths[(day + 3) % 11]}" \
-            --random 8 --seed "$day" || fail "some write that was refused lost, doubled or halved something"
+        python3 "$lib/map_full.py" "${args[@]}" --scenario "${paths[turn % 11]}" --scenario "${paths[(turn + 3) % 11]}" \
+            --random 8 --seed "$turn" || fail "some write that was refused lost, doubled or halved something"
     fi
 }
 

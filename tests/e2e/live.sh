@@ -39,7 +39,7 @@ expect 0 --home "$A/h2" token revoke "$id"
     fail "a revoked token is accepted"
 # A changed configuration is in force without a restart, and a mistake in it changes nothing.
 sed -i 's/^name: .*/name: "New Name Hospital"/; s/^networks:/store_bytes_max: many\n&/' "$A/h2/config.yaml"
-sleep 2
+wait_until "h2 has read the mistake" grep -q store_bytes_max "$A/h2/serve.log"
 url=$(url_of "$A/h2")
 curl -s "$url/" | has 'New Name Hospital' && fail "a configuration that cannot be read is in force"
 sed -i '/^store_bytes_max: many/d; s/^http: .*/&\nhttp_frames: https:\/\/his.example/' "$A/h2/config.yaml"

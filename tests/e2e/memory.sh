@@ -5,7 +5,7 @@
 # takes in another's entries and answers: no crash, no half answer, what was acknowledged is there, and
 # the same command again succeeds; a daemon that has started goes on after one failure (F7).
 # Method: tests/inject/fail_alloc.c in front of the real binary; see lib/memory.py.  Here a sample
-# that differs from day to day; HR_FAULTS=all (scripts/faults.sh) takes the first and the last
+# that differs from commit to commit; HR_FAULTS=all (scripts/faults.sh) takes the first and the last
 # allocation of every way through the program that leads to one.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/small_network.sh
@@ -21,7 +21,7 @@ mkdir "$work/runs"
 if [ "${HR_FAULTS:-}" = all ]; then
     sample=()
 else
-    sample=(--every "${HR_EVERY:-401}" --offset "$((10#$(date -u +%j)))")
+    sample=(--every "${HR_EVERY:-401}" --offset "$(sample_number)")
 fi
 python3 "$lib/memory.py" "$HUREN" "$library" "$work/net" "$work/runs" "$work/m.hl7" "${sample[@]}" ||
     fail "some failed allocation crashed, lost or halved something"

@@ -62,9 +62,10 @@ while [ $SECONDS -lt $until ]; do
 done
 kill -CONT "$hangs"
 hangs=0
-sleep 2
+sessions_are_closed() { [ "$(sessions)" -le $((before + 2)) ]; }
+sleep 2 # h1 accepts the connections that have queued up
+wait_until "look-ups leave no sessions behind" sessions_are_closed
 echo "$asked look-ups while h1 hung, the last in $ms ms; sessions: $before, then $(sessions)"
-[ "$(sessions)" -le $((before + 2)) ] || fail "look-ups leave sessions behind"
 took --patient "RI:$(card 0)"
 [ "$code" = 0 ] || fail "h1 is awake and not found: exit $code"
 

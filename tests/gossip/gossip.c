@@ -596,6 +596,15 @@ test_who_opens_sessions_without_end_gets_no_new_ones_for_a_while(void **state)
     assert_true(gossip_spend(g, "h1", GOSSIP_BUDGET_SESSIONS, 0, clock_ms));
 }
 
+/* A number below `bound`, the same in every run. */
+static uint32_t
+draw(uint32_t bound)
+{
+    static uint64_t seed = 1;
+    seed = seed * 6364136223846793005u + 1442695040888963407u;
+    return (uint32_t)(seed >> 33) % bound;
+}
+
 static void
 test_hostile_frames_change_nothing_but_the_sender(void **state)
 {
@@ -604,19 +613,20 @@ test_hostile_frames_change_nothing_but_the_sender(void **state)
     up(5, "h1");
     up(6, "h2");
     for (int i = 0; i < 3000; i++) {
-        size_t n = randombytes_uniform(sizeof bytes);
+        size_t n = draw(sizeof bytes);
         static const uint8_t kinds[] = {2, 3, 4, 5, 9, 6, 0x82, 0x83, 0x84, 0x85, 0x89, 0xff};
-        randombytes_buf(bytes, n);
-        uint8_t kind = kinds[randombytes_uniform(sizeof kinds)];
-        uint32_t request = randombytes_uniform(3) == 0 ? 0
-                           : randombytes_uniform(2) == 0
-                               ? GOSSIP_REQUEST_ID_FIRST + randombytes_uniform(8)
-                               : 7;
+        for (size_t k = 0; k < n; k++) {
+            bytes[k] = (uint8_t)draw(256);
+        }
+        uint8_t kind = kinds[draw(sizeof kinds)];
+        uint32_t request = draw(3) == 0   ? 0
+                           : draw(2) == 0 ? GOSSIP_REQUEST_ID_FIRST + draw(8)
+                                          : 7;
         step((struct gossip_event){.type = GOSSIP_FRAME,
                                    .session = 5,
                                    .request = request,
                                    .kind = kind,
-                                   .last = randombytes_uniform(2) == 0,
+                                   .last = draw(2) == 0,
                                    .message = {bytes, n / 2},
                                    .raw = {bytes + n / 2, n - n / 2}});
         for (size_t k = 0; k < u.count; k++) {

@@ -8,6 +8,7 @@ enable -f /usr/lib/bash/sleep sleep 2>/dev/null || true # who waits in a loop st
 export LC_ALL=C.UTF-8 # the scenarios read English text
 HUREN=$(realpath "${1:?usage: bash tests/e2e/x.sh BINARY}")
 export HUREN
+source_tree=$PWD
 lib=tests/e2e/lib
 export HR_HTTP=${HR_HTTP:-no} # few scenarios need the processes that answer browsers ...
 export HR_MLLP=${HR_MLLP:-no} # ... or laboratory systems
@@ -59,6 +60,12 @@ trap finish EXIT
 trap 'echo "$scenario: line $LINENO: $BASH_COMMAND" >&2' ERR
 
 fail() { echo "FAILED: $*"; failed=$((failed + 1)); echo >>"$work/.failures"; }
+# Scenarios that try only a sample of all faults take another at each commit.  HR_SAMPLE repeats one.
+sample_number() {
+    local number=${HR_SAMPLE:-$(git -C "$source_tree" rev-list --count HEAD 2>/dev/null || echo 1)}
+    echo "$scenario: HR_SAMPLE=$number" >&2
+    echo "$number"
+}
 # Wait until a command succeeds.  The limit only ends a run that would hang.
 wait_until() { # WHAT COMMAND...
     local until=$((SECONDS + 120))
@@ -79,6 +86,7 @@ try() { # CODES ARGS...
         "$HUREN" "$@" >"$work/out" 2>"$work/err" || code=$?
         [[ $accepted != *$code* && " $* " = *" lookup "* ]] &&
             grep -qE 'issuer silent|"silent":\["|SILENT, gave no answer' "$work/out" || return 0
+        echo "$scenario: a holder missed the deadline of a look-up ($i)" >&2
         sleep 0.5
     done
 }
@@ -154,6 +162,11 @@ sys.exit(1)' "$@" && return 0
 # Until the index of h's pub log stands at SIZE in a home, cosigned by BY.
 wait_index() { # HOME h SIZE BY
     wait_status "$1" 90 "log['$2/pub']['size'] >= $3 and log['$2/pub']['cosigned_size'] >= $3 and log['$2/pub']['cosigned_by'] >= $4"
+}
+wait_same() { # HOME h: until a home has all that h has published, cosigned
+    wait_index "$1" "$2" "$("$HUREN" --home "$A/$2" --json status | python3 -S -c '
+import json, sys
+print(max(l["size"] for l in json.load(sys.stdin)["networks"][0]["logs"] if l["origin"].split("/")[1:3] == [sys.argv[1], "pub"]))' "$2")" 2
 }
 day() { TZ=Asia/Shanghai date -d "@$((HR_BEGUN + 86400 * ${1:-0}))" +%F; } # of the hospitals, N days from the scenario's begin: midnight may pass
 card() { # N: as messages.py has it, which takes ten times as long to start

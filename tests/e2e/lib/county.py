@@ -351,7 +351,7 @@ def main():
     p = argparse.ArgumentParser()
     p.add_argument("alliance", type=pathlib.Path)
     p.add_argument("seconds", type=int)
-    p.add_argument("--seed", type=int, default=random.randrange(1 << 30))
+    p.add_argument("--seed", type=int, default=int(os.environ.get("HR_SEED", 1)))
     p.add_argument("--settle", type=float, default=15)
     p.add_argument("--workers", type=int, default=3)
     a = p.parse_args()
