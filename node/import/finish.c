@@ -212,6 +212,17 @@ key_of(struct import_run *r, const Hr__Report *report, const Hr__Item *item, uin
         .specimens = specimen_join(kinds, import_name_specimen(r, text_view(item->name)))};
 }
 
+/* Is it the susceptibility of an organism to one antibiotic, or a test for a resistance
+ * mechanism? */
+static bool
+is_of_antibiogram(const Hr__Item *item)
+{
+    return item->organism[0] != '\0' ||
+           text_has_any(text_view(item->name),
+                        "ESBL|MRSA|内酰胺酶|碳青霉烯酶|头孢西丁筛|"
+                        "克林霉素诱导|诱导克林霉素|lactamase|carbapenemase");
+}
+
 /* Does this result have no item, though the code map does not say that there is none for its
  * code?  Then the `unmapped` callback gets it. */
 static bool
@@ -232,6 +243,8 @@ is_unmapped(struct import_run *r, const Hr__Report *report, const Hr__Item *item
         const struct catalog_item *meant =
             strcmp(report->kind, "laboratory") != 0
                 ? suggest_imaging(codemap_catalog(r->o->map), text_view(item->name))
+            : is_of_antibiogram(item)
+                ? catalog_by_code(codemap_catalog(r->o->map), text_view("LAB.BACT.AST"))
             : strcmp(item->local_system, "LN") == 0
                 ? NULL
                 : suggest_item(codemap_names(r->o->map), text_view(item->name), key.specimens);

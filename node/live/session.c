@@ -26,6 +26,8 @@ view_clear(struct live_view *v)
     json_decref(v->asked);
     json_decref(v->answer);
     json_decref(v->done);
+    json_decref(v->acknowledged);
+    json_decref(v->draft);
     *v = (struct live_view){.asked = NULL};
 }
 
@@ -128,6 +130,7 @@ live_view_add(struct live_session *s, const uint8_t chance[16], json_t *asked, j
     v->asked = asked;
     v->answer = answer;
     v->done = json_object();
+    v->acknowledged = json_object();
     return v;
 }
 

@@ -38,6 +38,10 @@ struct live_view {
     json_t *answer;   /* as `huren --json lookup` prints it */
     json_t *question; /* with the number, to ask again */
     json_t *done;
+    json_t *acknowledged; /* decisions whose correction the physician has acknowledged here */
+    /* A form that was sent and is not fully recorded: the "ticks" by decision, the "reasons" by
+     * number of the panel, and "why" it came back.  NULL: there is none. */
+    json_t *draft;
 };
 
 struct live_session {

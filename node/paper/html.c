@@ -4,7 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/lookup/caveat_find.h"
 #include "node/paper/words.h"
+#include "node/publish/side.h"
 #include "node/rules/marks.h"
 #include "node/rules/page.h"
 #include "proto/text.h"
@@ -437,24 +439,44 @@ put_flag(struct page *p, const char *flag)
     }
 }
 
-/* Print an arrow for a value outside the reference interval, and other flags as they were
- * sent. */
+/* The caveats that a value has by itself, as a look-up would show them.  Notes and the state of
+ * the specimen are not among those printed here, since put_qualifiers prints them all. */
+static void
+put_caveats(struct page *p, const Hr__Item *item, const char *before, const char *after)
+{
+    struct pb_box box;
+    Hr__Item alone = *item;
+    alone.note = alone.specimen_state = (char *)(uintptr_t) "";
+    pb_box_init(&box);
+    struct caveat_list list = caveats_of_value(&alone, &box.arena);
+    for (const struct caveat_found *c = list.first; c != NULL; c = c->next) {
+        page_put(p, "%s", before);
+        page_html(p, "<b>%s</b>", c->text);
+        page_put(p, "%s", after);
+    }
+    p->failed = p->failed || box.arena.trouble != STATUS_OK;
+    pb_close(&box);
+}
+
+/* Print an arrow for a value outside the reference interval, whether or not the sender flagged
+ * it, and the flags that the arrow does not say as they were sent. */
 static void
 put_flags(struct page *p, const Hr__Item *item)
 {
+    enum value_side side = value_seen(item);
+    bool twice = value_critical(item);
+    const char *said = side == SIDE_ABOVE   ? "N|H|HH|↑|↑↑"
+                       : side == SIDE_BELOW ? "N|L|LL|↓|↓↓"
+                                            : "N";
     for (size_t i = 0; i < item->n_flags; i++) {
-        const char *flag = item->flags[i];
-        if (flag[0] == '\0' || strcmp(flag, "N") == 0) {
-            continue;
-        }
-        put_flag(p, strcmp(flag, "H") == 0    ? "↑"
-                    : strcmp(flag, "HH") == 0 ? "↑↑"
-                    : strcmp(flag, "L") == 0  ? "↓"
-                    : strcmp(flag, "LL") == 0 ? "↓↓"
-                                              : flag);
+        twice = twice || text_is_any(text_view(item->flags[i]), "HH|LL|↑↑|↓↓");
     }
-    put_flag(p, item->critical ? _("critical") : "");
-    put_flag(p, item->doubtful ? _("doubtful") : "");
+    put_flag(p, side == SIDE_ABOVE   ? (twice ? "↑↑" : "↑")
+                : side == SIDE_BELOW ? (twice ? "↓↓" : "↓")
+                                     : "");
+    for (size_t i = 0; i < item->n_flags; i++) {
+        put_flag(p, text_is_any(text_view(item->flags[i]), said) ? "" : item->flags[i]);
+    }
     const char *s = item->status;
     put_flag(p, strcmp(s, "preliminary") == 0                              ? _("not final")
                 : strcmp(s, "corrected") == 0 || strcmp(s, "amended") == 0 ? _("amended")
@@ -513,6 +535,7 @@ put_row(struct page *p, const struct report_form *f, size_t at)
     put_flags(p, item);
     page_html(p, "</td><td>%s</td><td>%s</td><td>%s</td></tr>\n", item->unit, item->reference,
               item->method);
+    put_caveats(p, item, "<tr class=\"sub caveat\"><td></td><td colspan=\"6\">", "</td></tr>\n");
     put_qualifiers(p, item, "<tr class=\"sub\"><td></td><td colspan=\"6\">", "</td></tr>\n");
 }
 
@@ -646,6 +669,7 @@ put_examination(struct page *p, const struct report_form *f)
                       item->unit);
         }
         put_flags(p, item);
+        put_caveats(p, item, " ", "");
         put_qualifiers(p, item, _(" ("), _(")"));
         page_put(p, "</div>\n");
     }

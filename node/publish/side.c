@@ -1,5 +1,6 @@
 #include "node/publish/side.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "proto/text.h"
@@ -67,9 +68,9 @@ take_any(struct view *v, const char *const *texts)
     return false;
 }
 
-/* Compare a number with "3.5-5.3", "< 5.2" or "≥60", as laboratories print intervals. */
-static enum value_side
-compare(double value, const char *interval)
+/* Read "3.5-5.3", "< 5.2" or "≥60", as laboratories print intervals. */
+static bool
+read_interval(struct view v, struct value_interval *out)
 {
     static const char *const most[] = {"<=", "≤", "<", NULL},
                              *const least[] = {">=", "≥", ">", NULL}, *const to[] = {"--", "-",
@@ -77,27 +78,26 @@ compare(double value, const char *interval)
                                                                                      "–",  "至",
                                                                                      NULL};
     uint8_t narrow[INTERVAL_BYTES_MAX];
-    struct view v = text_view(interval);
-    double low, high;
+    *out = (struct value_interval){-INFINITY, INFINITY};
     if (v.count > sizeof narrow) {
-        return SIDE_UNKNOWN;
+        return false;
     }
     v = (struct view){narrow, text_narrow(v, narrow)};
-    if (take_any(&v, most)) {
-        return !take_number(&v, &high) || v.count > 0 ? SIDE_UNKNOWN
-               : value > high                         ? SIDE_ABOVE
-                                                      : SIDE_INSIDE;
-    }
-    if (take_any(&v, least)) {
-        return !take_number(&v, &low) || v.count > 0 ? SIDE_UNKNOWN
-               : value < low                         ? SIDE_BELOW
-                                                     : SIDE_INSIDE;
-    }
-    if (!take_number(&v, &low) || !take_any(&v, to) || !take_number(&v, &high) || v.count > 0 ||
-        low > high) {
-        return SIDE_UNKNOWN;
-    }
-    return value < low ? SIDE_BELOW : value > high ? SIDE_ABOVE : SIDE_INSIDE;
+    bool read = take_any(&v, most)    ? take_number(&v, &out->high)
+                : take_any(&v, least) ? take_number(&v, &out->low)
+                                      : take_number(&v, &out->low) && take_any(&v, to) &&
+                                            take_number(&v, &out->high);
+    return read && v.count == 0 && out->low <= out->high;
+}
+
+static enum value_side
+compare(double value, const char *interval)
+{
+    struct value_interval i;
+    return !read_interval(text_view(interval), &i) ? SIDE_UNKNOWN
+           : value < i.low                         ? SIDE_BELOW
+           : value > i.high                        ? SIDE_ABOVE
+                                                   : SIDE_INSIDE;
 }
 
 enum value_side
@@ -154,6 +154,12 @@ without_word(struct view v)
         at--;
     }
     return at > 0 && v.bytes[at - 1] == ' ' ? text_trim((struct view){v.bytes, at}) : v;
+}
+
+bool
+value_interval(const char *reference, const char *unit, struct value_interval *out)
+{
+    return read_interval(without_word(without_end(text_view(reference), unit)), out);
 }
 
 /* Read a value like "7.3 ↑" or "<0.5"; *bound is -1 if it is less than the number, 1 if it is

@@ -24,6 +24,13 @@ enum value_side value_side(const Hr__Item *item);
  * them: "7.3 ↑", "<0.5", "1+". */
 enum value_side value_seen(const Hr__Item *item);
 
+/* An open end is infinite. */
+struct value_interval {
+    double low, high;
+};
+/* Read a reference interval as value_seen does.  False: it is no interval of numbers. */
+bool value_interval(const char *reference, const char *unit, struct value_interval *out);
+
 /* "below", "inside", "above", "outside"; NULL: unknown. */
 const char *value_side_name(enum value_side side);
 

@@ -34,6 +34,11 @@ c.feed(open(sys.argv[1], encoding="utf-8").read())
 assert not c.stack
 P
 
+# A critical value is printed as one although its sender set no flag.
+python3 "$lib/patient.py" "$number" recent | alone report --html - --only L00 >"$work/out"
+out_has '<td>6.9<span class="flag">↑↑</span>'
+out_has 'CRITICAL VALUE: 6.9'
+
 # Refusals, one line each.
 expect 2 report "$work/p.hl7"
 err_lines 1

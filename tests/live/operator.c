@@ -225,6 +225,13 @@ test_only_marked_codes_are_written(void **state)
              proof);
     expect(ask("/codes", cookie, "", form), 200, "2 rows written", NULL);
     assert_string_equal(said, "map|--|AMK|-|map|--|GEN|-|import|--retry|");
+    /* Antibiotics have a tick of their own, which keeps them in the antibiogram. */
+    snprintf(form, sizeof form,
+             "proof=%s&rest=1&antibiotics=1&local_code0=1&item0=LAB.K&local_code1=AMK&item1="
+             "LAB.BACT.AST",
+             proof);
+    expect(ask("/codes", cookie, "", form), 200, "1 rows written", NULL);
+    assert_string_equal(said, "map|--|AMK|LAB.BACT.AST|import|--retry|");
     snprintf(form, sizeof form, "proof=%s&local_code0=1&item0=LAB.K&yes0=1", proof);
     answers[2] = (struct answer){"map|", 2, "", "no item <x>\n"};
     expect(ask("/codes", cookie, "", form), 200, "no item &#60;x&#62;", "3 published");

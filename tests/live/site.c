@@ -163,8 +163,8 @@ test_an_answer_cannot_become_markup(void **state)
              "proof=%s&type=RI&number=11010519491231002X&items=%%3Cb%%3E%%EF%%BC%%8CGLU",
              proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
-    assert_string_equal(
-        said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"<b>，GLU\"]}|");
+    assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"<b>"
+                              "，GLU\"]}|");
     assert_int_equal(a.status, 303);
     assert_null(strstr(a.location, "11010519491231002X"));
     a = ask(a.location, cookie, "", NULL);
@@ -181,7 +181,8 @@ test_an_answer_cannot_become_markup(void **state)
     /* A value that is too long is none, not its beginning. */
     snprintf(form, sizeof form, "proof=%s&type=RIRIRIRIRIRIRI&number=1&items=K", proof);
     expect(ask("/lookup", cookie, "", form), 422, NULL, NULL);
-    assert_string_equal(said, "lookup|{\"patient\":\":1\",\"items\":[\"K\"]}|");
+    assert_string_equal(said,
+                        "lookup|{\"patient\":\":1\",\"items\":[\"K\"]}|");
 }
 
 /* The server hands paths over decoded, so any sign may stand in one. */
@@ -336,7 +337,8 @@ test_a_row_of_a_list_opens_and_the_number_stays_here(void **state)
     sign_in(LIVE_DOCTOR, cookie, proof);
     snprintf(form, sizeof form, "proof=%s&type=RI&number=11010519491231002X&items=", proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
-    assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[]}|");
+    assert_string_equal(
+        said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[]}|");
     expect(ask(a.location, cookie, "", NULL), 200, "2026-12-21", "11010519491231002X");
     expect(ask(a.location, cookie, "", NULL), 200, "held by the issuer", "<b>h1");
     answer = answer_json;
@@ -358,64 +360,13 @@ test_a_row_of_a_list_opens_and_the_number_stays_here(void **state)
     expect(ask("/row", cookie, "", form), 404, NULL, NULL); /* it is no list */
 }
 
-/* Whatever speaks against a result stands on the page, as in the text of huren lookup. */
 static void
-test_nothing_that_speaks_against_a_result_is_missing(void **state)
+test_an_old_page_says_so_and_the_language_is_the_visitors(void **state)
 {
     (void)state;
-    static const char *const cases[][2] = {
-        {"\"late\":true", "network key that had ended"},
-        {"\"doubted\":\"value\"", "its value is implausible"},
-        {"\"cosigned\":{\"state\":\"too_few\"}", "TOO FEW WITNESSES"},
-        {"\"answers\":\"part\",\"asked\":\"LAB.GLU\"", "is a part of what was asked for: "},
-        {"\"correction\":true", "Its report was corrected."},
-        {"\"status\":\"corrected\",\"correction\":true", "corrects an earlier value"},
-        {"\"findings\":\"a nodule\"", "a nodule"},
-        {"\"status\":\"corrected\",\"correction\":true,\"recalled\":{\"used_at\":\"2026-12-"
-         "22T14:07:00"
-         "+08:00\",\"used_value\":\"4.7\"}",
-         "Corrected: 4.7 → 4.1"},
-        {"\"status\":\"corrected\",\"correction\":true,\"recalled\":{\"decision\":\"b4db74c3/"
-         "2\","
-         "\"outcome\":\"recognized\",\"used_value\":\"4.7\",\"read_at\":null}",
-         "name=decision value=\"b4db74c3/2\"><button class=small name=what value=read>"},
-        {"\"identity_in_doubt\":\"name differs from the one asked "
-         "for\",\"reported_person\":{\"name\":"
-         "\"<b>no\",\"sex\":\"F\"}",
-         "The report says &#60;b&#62;no female"},
-        {"\"reported_name\":\"<b>no\"", "The reports are of &#60;b&#62;no"},
-        {"\"status\":\"<b>no\"", "Not a final result: &#60;b&#62;no"},
-        {"\"x\":0}],\"unseen\":[{},{},{},{},{},{\"why\":\"unmapped\",\"name\":\"六院\"}],"
-         "\"items\":[{\"x\":0",
-         "Of 2 more hospitals"},
-        {"\"x\":0}],\"unseen\":[{},{},{},{},{\"why\":\"unmapped\",\"name\":\"五院\"}],"
-         "\"items\":[{\"x\":0",
-         "五院 has reports"},
-        {"\"x\":0}],\"clock_wrong\":true,\"items\":[{\"found\":\"none\"", "clock"},
-        {"\"x\":0}],\"as_of\":[{\"origin\":\"n/h3/pub\",\"behind\":true}],\"items\":[{\"x\":0",
-         "h3 has newer results"},
-        {"\"x\":0}],\"silent\":[\"h4\"],\"silent_names\":[\"<i>四院\"],\"silent_telephones\":"
-         "[\"0717-<1>\"],\"items\":[{\"x\":0",
-         "&#60;i&#62;四院 (telephone <b>0717-&#60;1&#62;</b>) did not answer"},
-        {"\"identity_in_doubt\":\"sex differs from the card number; name differs from the one "
-         "asked for\"",
-         "sex differs from the card number; name"}};
-    char cookie[100], proof[40], form[200], text[600];
+    char cookie[100], proof[40], form[200];
     sign_in(LIVE_DOCTOR, cookie, proof);
     snprintf(form, sizeof form, "proof=%s&type=RI&number=1&items=K", proof);
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        snprintf(
-            text, sizeof text,
-            "{\"results\":[{\"item\":\"LAB.K\",\"value\":\"4.1\",\"report_id\":\"A-1\",%s%s}]}",
-            strstr(cases[i][0], "status") == NULL ? "\"status\":\"final\"," : "", cases[i][0]);
-        answer = text;
-        struct live_answer a = ask("/lookup", cookie, "", form);
-        struct live_answer page = ask(a.location, cookie, "", NULL);
-        if (strstr(page.body, cases[i][1]) == NULL || strstr(page.body, "<b>no") != NULL) {
-            fail_msg("%s: %s", cases[i][0], page.body);
-        }
-        free(page.body);
-    }
     struct live_answer old = ask("/lookup", cookie, "", form);
     expect(ask(old.location, cookie, "", NULL), 200, NULL, "minutes old");
     now_s += LIVE_FRESH_S + 1;
@@ -445,31 +396,6 @@ test_a_sheet_for_the_chart_names_its_patient(void **state)
     expect(ask(form, cookie, "", NULL), 200, "王&#60;b&#62;", NULL);
     expect(ask(form, cookie, "", NULL), 200, "<thead><tr><th colspan=7>王",
            NULL); /* each leaf */
-}
-
-/* Who reads the chart does not see the page. */
-static void
-test_a_sheet_for_the_chart_says_what_speaks_against_a_result(void **state)
-{
-    (void)state;
-    static const char *const cases[][2] = {
-        {"\"identity_in_doubt\":\"sex differs from the card number\",\"reported_name\":\"王\"",
-         "4.1</span> <small></small><p class=alert>same person?"},
-        {"\"identity_in_doubt\":\"sex differs from the card number\"", "sex differs from"},
-        {"\"status\":\"preliminary\"", "Not a final result"},
-        {"\"doubted\":\"value\"", "<p class=alert>"},
-        {"\"x\":0}],\"silent\":[\"h4\"],\"items\":[{\"x\":0", "h4 did not answer"}};
-    char cookie[100], proof[40], form[300], path[300], text[600];
-    sign_in(LIVE_DOCTOR, cookie, proof);
-    snprintf(form, sizeof form, "proof=%s&type=RI&number=1&items=K", proof);
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        snprintf(
-            text, sizeof text, "{\"results\":[{\"item\":\"LAB.K\",\"value\":\"4.1\",%s%s}]}",
-            strstr(cases[i][0], "status") == NULL ? "\"status\":\"final\"," : "", cases[i][0]);
-        answer = text;
-        snprintf(path, sizeof path, "%s/print", ask("/lookup", cookie, "", form).location);
-        expect(ask(path, cookie, "", NULL), 200, cases[i][1], "as named in the reports");
-    }
 }
 
 static void
@@ -649,33 +575,6 @@ test_one_click_recognizes_and_the_rest_is_ordered(void **state)
     answer = answer_json;
 }
 
-/* A germ and what it resists are one line, and recognized together. */
-static void
-test_a_germ_stands_with_its_resistances(void **state)
-{
-    (void)state;
-    char link[80];
-#define ROW(n, item, name, value, germ)                                                        \
-    "{\"item\":\"LAB.BACT." item "\",\"asked\":\"LAB.BACT.ID_AST\",\"name\":\"" name           \
-    "\",\"value\":\"" value "\",\"organism\":\"" germ                                          \
-    "\",\"status\":\"final\",\"report_id\":\"B1\",\"preselected\":true,\"decisions\":[{"       \
-    "\"verdict\":\"must\",\"decided\":\"b4db74c3/" n "\"}]}"
-    answer = "{\"items\":[{\"given\":\"LAB.BACT.ID_AST\",\"item\":\"LAB.BACT.ID_AST\","
-             "\"found\":\"results\"}],"
-             "\"results\":[" ROW("1", "ID", "ID", "Klebsiella", "") "," ROW(
-                 "2", "AST", "ceftriaxone", "R", "Klebsiella") "," ROW("3", "AST", "meropenem",
-                                                                       "S", "Klebsiella") "]}";
-    struct live_answer a = launch("{\"patient\":\"RI:" CARD "\",\"items\":[\"x\"]}", link);
-    expect(ask(a.location, "", "", NULL), 200, "resistant: ceftriaxone</span>",
-           "2 can be recognized");
-    expect(ask(a.location, "", "", NULL), 200, "value=\"b4db74c3/1,b4db74c3/2,b4db74c3/3\"",
-           NULL);
-    post_to(a.location, "/take", "take=b4db74c3%2F1%2Cb4db74c3%2F2%2Cb4db74c3%2F3", 303);
-    assert_int_equal(outcomes, 3);
-    expect(ask(a.location, "", "", NULL), 200, "<em>1 results recognized</em>", "name=take");
-    answer = answer_json;
-}
-
 /* Clients of hospital systems embed Chromium 49: what newer ones know may only stand in rules
  * of operators' pages, and no page runs a script. */
 static void
@@ -733,14 +632,12 @@ main(void)
         TEST(test_all_examinations_that_fit_the_field_are_asked_for),
         TEST(test_a_result_is_doubted_from_the_page),
         TEST(test_a_row_of_a_list_opens_and_the_number_stays_here),
-        TEST(test_nothing_that_speaks_against_a_result_is_missing),
+        TEST(test_an_old_page_says_so_and_the_language_is_the_visitors),
         TEST(test_a_sheet_for_the_chart_names_its_patient),
-        TEST(test_a_sheet_for_the_chart_says_what_speaks_against_a_result),
         TEST(test_a_session_ends_with_its_token_and_its_time),
         TEST(test_a_page_belongs_to_one_patient_for_good),
         TEST(test_a_page_that_ended_keeps_what_was_typed),
         TEST(test_one_click_recognizes_and_the_rest_is_ordered),
-        TEST(test_a_germ_stands_with_its_resistances),
         TEST(test_links_that_nobody_opened_make_room),
         TEST(test_the_doctors_pages_need_no_newer_browser),
     };

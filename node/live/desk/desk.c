@@ -1,6 +1,7 @@
 #include "node/live/desk/desk.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "node/live/desk/desk_part.h"
@@ -97,11 +98,8 @@ put_listed(const struct desk *d, size_t row)
                  ? _("The index does not say what it is about: ask there.")
              : json_flag(r, "more") ? _(" and more")
                                     : "");
-    desk_alerts(d, r);
-    if (!open && json_object_get(r, "recalled") == NULL) {
-        page_html(d->p, "<p class=alert>%s</p>", _(json_text(r, "status")));
-    }
-    page_put(d->p, "<td>");
+    desk_caveats(d, r, NULL);
+    page_html(d->p, "<td>%s", open ? "" : _(json_text(r, "status")));
     if (open && json_array_size(items) > 0) {
         desk_form(d, "/row", "");
         page_put(d->p, "<button class=small name=row value=%zu>%s</button></form>", row,
@@ -109,53 +107,110 @@ put_listed(const struct desk *d, size_t row)
     }
 }
 
+struct dated {
+    const char *day;
+    size_t row;
+};
+
+static int
+newest_first(const void *a, const void *b)
+{
+    const struct dated *x = a, *y = b;
+    int order = strcmp(y->day, x->day);
+    return order != 0 ? order : (x->row > y->row) - (x->row < y->row);
+}
+
 static void
 put_list(const struct desk *d)
 {
     const json_t *results = json_object_get(d->v->answer, "results");
-    page_put(d->p, "<div class=sum><h1>");
-    page_put(d->p, _("%zu reports of other hospitals"), json_array_size(results));
-    page_put(d->p, "</h1></div><p class=s>%s</p><table class=desk>",
-             _("None was opened, and no hospital was asked yet."));
-    for (size_t i = 0; i < json_array_size(results); i++) {
-        put_listed(d, i);
+    size_t count = json_array_size(results);
+    struct dated *rows = calloc(count + 1, sizeof *rows);
+    if (rows == NULL) {
+        d->p->failed = true;
+        return;
     }
+    for (size_t i = 0; i < count; i++) {
+        rows[i] = (struct dated){json_text(json_array_get(results, i), "examined_at"), i};
+    }
+    qsort(rows, count, sizeof *rows, newest_first);
+    page_put(d->p, "<div class=sum><h1>");
+    page_put(d->p, _("%zu reports of other hospitals"), count);
+    page_put(d->p, "</h1></div>");
+    desk_notes(d);
+    page_put(d->p, "<p class=s>%s</p><table class=desk>",
+             _("None was opened, and no hospital was asked yet."));
+    for (size_t i = 0; i < count; i++) {
+        put_listed(d, rows[i].row);
+    }
+    free(rows);
     page_put(d->p, "</table>");
 }
 
 /* ---- what must still be ordered ---------------------------------------------------------- */
 
-/* Name the examinations that no result spares. */
+/* Name the examinations that no result spares.  A panel that is ordered whole has one name. */
 static void
 put_orders(const struct desk *d, const struct desk_plan *plan)
 {
     const char *between = "";
-    const json_t *last = NULL;
-    for (size_t i = 0; i < plan->line_count; i++) {
-        const struct desk_line *l = &plan->lines[i];
-        if (l->item != NULL && l->item != last && !desk_plan_has(plan, l->item, DESK_TAKEN)) {
-            page_put(d->p, "%s", between);
-            desk_name(d, l->item);
+    for (const struct desk_group *g = plan->groups; g < plan->groups + plan->group_count; g++) {
+        const struct desk_line *lines = &plan->lines[g->first];
+        bool whole = g->panel != NULL;
+        for (size_t i = 0; i < g->count; i++) {
+            whole = whole && lines[i].state != DESK_TAKEN;
+        }
+        if (whole) {
+            page_html(d->p, "%s%s", between, g->panel);
             between = _(", ");
-            last = l->item;
+        }
+        for (size_t i = 0; !whole && i < g->count; i++) {
+            if (lines[i].leads && !desk_plan_has(plan, lines[i].item, DESK_TAKEN)) {
+                page_put(d->p, "%s", between);
+                desk_name(d, lines[i].item);
+                between = _(", ");
+            }
         }
     }
+}
+
+/* Was every item searched for, with no warning that something may be missing? */
+static bool
+is_surely_nothing(const json_t *answer)
+{
+    const json_t *items = json_object_get(answer, "items");
+    bool sure = caveat_worst(answer) == CAVEAT_INFO;
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        const json_t *item = json_array_get(items, i);
+        sure = sure && strcmp(json_text(item, "state"), "nothing_found") == 0 &&
+               caveat_worst(item) == CAVEAT_INFO;
+    }
+    return sure;
 }
 
 static void
 put_sum(const struct desk *d, const struct desk_plan *plan)
 {
     size_t asked = plan->taken + plan->take + plan->ask + plan->order;
+    bool open = false;
+    for (size_t i = 0; i < plan->line_count; i++) {
+        open = open || plan->lines[i].state == DESK_TAKE || plan->lines[i].state == DESK_ASK;
+    }
     page_put(d->p, "<div class=sum><h1>");
-    if (plan->taken > 0) {
+    if (plan->taken + plan->repeated > 0) {
         page_put(d->p, _("<em>%zu results recognized</em>"), plan->taken);
+        if (plan->repeated > 0) {
+            page_put(d->p, _(", %zu recorded as repeats"), plan->repeated);
+        }
         if (plan->taken < asked) {
             page_put(d->p, _(", %zu to order: "), asked - plan->taken);
+            page_put(d->p, "<small>");
             put_orders(d, plan);
+            page_put(d->p, "</small>");
         }
     } else if (json_array_size(json_object_get(d->v->answer, "results")) == 0) {
         page_put(d->p, "%s",
-                 json_array_size(json_object_get(d->v->answer, "silent")) > 0
+                 !is_surely_nothing(d->v->answer)
                      ? _("No result of another hospital was found so far")
                      : _("No result of another hospital was found: order as usual"));
     } else {
@@ -170,9 +225,10 @@ put_sum(const struct desk *d, const struct desk_plan *plan)
     }
     page_put(d->p, "</h1>");
     desk_undo(d);
-    if (plan->take + plan->ask > 0) {
+    if (open || plan->ask > 0 || (plan->taken + plan->repeated > 0 && !d->v->settled)) {
         desk_form(d, "/take", "take");
-        page_put(d->p, "<button%s>%s</button></form>", plan->taken > 0 ? " class=second" : "",
+        page_put(d->p, "<button%s%s>%s</button></form>", d->v->settled ? " class=second" : "",
+                 d->v->draft != NULL ? " name=confirmed value=1" : "",
                  _("Recognize what is ticked, order the rest"));
     }
     page_put(d->p, "</div>");
@@ -186,8 +242,6 @@ desk_answer(const struct desk *d)
 {
     struct desk_plan plan;
     if (d->v->listed) {
-        desk_note_age(d);
-        desk_notes(d, NULL);
         put_list(d);
         return;
     }
@@ -200,8 +254,11 @@ desk_answer(const struct desk *d)
                  json_text(d->v->asked, "list"), _("Back to the list"));
     }
     put_sum(d, &plan);
-    desk_note_age(d);
-    desk_notes(d, &plan);
+    if (d->v->draft != NULL) {
+        page_html(d->p, "<div class=\"tell critical\" role=alert>%s</div>",
+                  json_text(d->v->draft, "why"));
+    }
+    desk_notes(d);
     desk_table(d, &plan);
     desk_foot(d);
     desk_plan_free(&plan);

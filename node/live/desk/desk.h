@@ -12,6 +12,7 @@ struct desk {
     const struct live_session *s;
     const struct live_view *v;
     const struct policy_set *policy;
+    bool printed; /* the sheet for the chart, where nothing can be unfolded */
 };
 
 /* The form that asks; `asked` (may be NULL) fills it in. */

@@ -1,5 +1,5 @@
-/* live/desk/desk_notes.c: what concerns a whole answer, above its results. */
-#include <stdio.h>
+/* live/desk/desk_notes.c: renders the caveats of a look-up, an item or a result.  The
+ * severity decides how a caveat looks, so a new kind needs no change here. */
 #include <string.h>
 
 #include "node/live/desk/desk_part.h"
@@ -7,245 +7,211 @@
 #include "proto/json_read.h"
 #include "proto/words.h"
 
-static void
-begin_note(const struct desk *d, const char *class, const char *title)
-{
-    page_put(d->p, "<div class=\"tell %s\"><b>%s</b> ", class, title);
-}
+enum { FOLDED_SHOWN = 2 }; /* warnings of folded rows that are shown without a click */
 
-/* End a note, with a button that looks up again if that may help. */
+/* The buttons that a caveat offers.  They belong to the forms of desk_forms. */
 static void
-end_note(const struct desk *d, bool again)
+put_buttons(const struct desk *d, const struct caveat *c)
 {
-    if (again) {
-        page_put(d->p, "<button class=small form=again>%s</button>", _("Look up again"));
+    if (c->retry) {
+        page_put(d->p, " <button class=small form=again>%s</button>", _("Look up again"));
     }
-    page_put(d->p, "</div>");
+    if (json_object_get(d->v->acknowledged, c->acknowledge) != NULL) {
+        page_put(d->p, " <small>✓ %s</small>", _("I have read it"));
+    } else if (c->acknowledge[0] != '\0') {
+        page_html(d->p, " <button class=small form=read name=decision value=\"%s\">%s</button>",
+                  c->acknowledge, _("I have read it"));
+    }
 }
 
-/* The name of a hospital as far as the answer has it. */
+/* `of` is the row that has the caveat if that row has no line of its own, and else NULL. */
 static void
-put_hospital(const struct desk *d, const char *code)
+put_caveat(const struct desk *d, const struct caveat *c, const json_t *of)
 {
-    static const char *const lists[][3] = {{"results", "issuer", "issuer_name"},
-                                           {"unseen", "institution", "name"}};
-    for (size_t i = 0; i < 2; i++) {
-        const json_t *list = json_object_get(d->v->answer, lists[i][0]);
-        for (size_t k = 0; k < json_array_size(list); k++) {
-            const json_t *one = json_array_get(list, k);
-            if (strcmp(json_text(one, lists[i][1]), code) == 0 &&
-                json_text(one, lists[i][2])[0]) {
-                html_member(d->p, one, lists[i][2]);
-                return;
-            }
+    page_put(d->p, "<p class=\"caveat %s\">", caveat_severity_name(c->severity));
+    if (of != NULL) {
+        page_put(d->p, "<span class=of>");
+        html_time(d->p, json_text(of, "examined_at"));
+        page_put(d->p, " ");
+        desk_name(d, of);
+        page_html(d->p, " %s %s</span> ", json_text(of, "value"), json_text(of, "unit"));
+    }
+    html_text(d->p, c->text);
+    put_buttons(d, c);
+    page_put(d->p, "</p>");
+}
+
+void
+desk_caveats(const struct desk *d, const json_t *owner, json_t *seen)
+{
+    struct caveat c;
+    for (size_t i = 0; caveat_at(owner, i, &c); i++) {
+        if (desk_first_time(seen, c.text)) {
+            put_caveat(d, &c, NULL);
         }
     }
-    html_text(d->p, code);
 }
 
-static void
-put_unknown(const struct desk *d, const struct desk_plan *plan)
-{
-    bool any = false;
-    for (size_t i = 0; i < plan->line_count; i++) {
-        if (plan->lines[i].state == DESK_UNKNOWN) {
-            if (!any) {
-                begin_note(d, "", _("Not understood"));
-            }
-            page_html(d->p, "%s%s", any ? _(", ") : "",
-                      json_text(plan->lines[i].item, "given"));
-            any = true;
-        }
-    }
-    if (any) {
-        page_put(d->p, "%s",
-                 _(": nobody was asked for it. Write its name or code as in the "
-                   "regulation, or order it."));
-        end_note(d, false);
-    }
-}
+/* ---- earlier results --------------------------------------------------------------------- */
 
-/* The name of a hospital and its telephone, if the charter has one. */
-static void
-put_call(const struct desk *d, const char *name, const char *telephone)
-{
-    html_text(d->p, name);
-    if (telephone != NULL && telephone[0] != '\0') {
-        page_html(d->p, "%s<b>%s</b>%s", _(" (telephone "), telephone, _(")"));
-    }
-}
-
-/* Nobody expects an answer of a hospital that left the network; its results say so. */
+/* Does the caveat only say that its row is an earlier result?  Standing behind the newer result
+ * shows that already.  Every other kind is printed. */
 static bool
-has_left(const json_t *answer, const char *code)
+says_only_earlier(const struct caveat *c)
 {
-    const json_t *results = json_object_get(answer, "results");
-    bool left = false;
-    for (size_t i = 0; i < json_array_size(results); i++) {
-        const json_t *r = json_array_get(results, i);
-        left = left || (strcmp(json_text(r, "issuer"), code) == 0 &&
-                        json_text(r, "issuer_left")[0] != '\0');
+    static const enum caveat_kind kinds[] = {CAVEAT_KIND_history, CAVEAT_KIND_newer_value,
+                                             CAVEAT_KIND_newer_critical, CAVEAT_KIND_too_old};
+    bool found = false;
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        found = found || strcmp(c->kind, caveat_class(kinds[i])->name) == 0;
     }
-    return left;
+    return found;
 }
 
-/* Hospitals that did not answer, first of all that the physician reads. */
-static void
-put_silent(const struct desk *d)
+void
+desk_history_caveats(const struct desk *d, const json_t *r)
 {
-    const json_t *silent = json_object_get(d->v->answer, "silent");
-    const json_t *names = json_object_get(d->v->answer, "silent_names");
-    const json_t *telephones = json_object_get(d->v->answer, "silent_telephones");
-    bool any = false;
-    for (size_t i = 0; i < json_array_size(silent); i++) {
-        const char *code = json_string_value(json_array_get(silent, i));
-        const char *name = json_string_value(json_array_get(names, i));
-        if (has_left(d->v->answer, code)) {
-            continue;
-        }
-        if (!any) {
-            begin_note(d, "", _("Not reached"));
-        }
-        page_put(d->p, "%s", any ? _(", ") : "");
-        put_call(d, name == NULL ? code : name,
-                 json_string_value(json_array_get(telephones, i)));
-        any = true;
-    }
-    if (any) {
-        page_put(d->p, "%s",
-                 _(" did not answer in time; it may hold results. Look up again, "
-                   "or ask there."));
-        end_note(d, true);
-    }
-}
-
-/* Members that may hold more than is shown.  On a hospital's first day in a province a thousand
- * were not heard yet: a few are named, so that the results stay in sight. */
-static void
-put_unasked(const struct desk *d)
-{
-    const json_t *unseen = json_object_get(d->v->answer, "unseen");
-    const json_t *warnings = json_object_get(d->v->answer, "warnings");
-    enum { NAMED = 3 };
-    size_t unheard = 0;
-    for (size_t i = 0; i < json_array_size(unseen); i++) {
-        const json_t *one = json_array_get(unseen, i);
-        if (strcmp(json_text(one, "why"), "unmapped") != 0 && unheard++ >= NAMED) {
-            continue;
-        }
-        begin_note(d, "quiet", "");
-        put_call(d, json_text(one, "name"), json_text(one, "telephone"));
-        page_put(d->p, "%s", desk_unseen_words(one));
-        end_note(d, false);
-    }
-    if (unheard > NAMED) {
-        begin_note(d, "", "");
-        page_put(d->p,
-                 _("Of %zu more hospitals it is not known what they hold, or have published "
-                   "lately."),
-                 unheard - NAMED);
-        end_note(d, false);
-    }
-    for (size_t i = 0; i < json_array_size(warnings); i++) {
-        begin_note(d, "quiet", "");
-        html_text(d->p, json_string_value(json_array_get(warnings, i)));
-        end_note(d, false);
-    }
-}
-
-/* Name the hospitals of whose results newer ones are known to exist than were searched. */
-static void
-put_behind(const struct desk *d)
-{
-    const json_t *as_of = json_object_get(d->v->answer, "as_of");
-    for (size_t i = 0; i < json_array_size(as_of); i++) {
-        const json_t *log = json_array_get(as_of, i);
-        const char *origin = json_text(log, "origin"), *name = strchr(origin, '/');
-        if (json_flag(log, "behind")) { /* the origin is NETWORK/HOSPITAL/pub */
-            char code[64];
-            name = name == NULL ? origin : name + 1;
-            snprintf(code, sizeof code, "%.*s", (int)strcspn(name, "/"), name);
-            begin_note(d, "quiet", "");
-            put_hospital(d, code);
-            page_put(d->p, "%s",
-                     _(" has newer results that did not arrive here yet. Look up "
-                       "again, or ask there."));
-            end_note(d, true);
+    struct caveat c;
+    for (size_t i = 0; caveat_at(r, i, &c); i++) {
+        if (!says_only_earlier(&c)) {
+            put_caveat(d, &c, NULL);
         }
     }
 }
 
-/* A number alone does not show that it was copied from the patient before: tell whose results
- * these are. */
+/* The caveats of one severity that the rows behind a line have.  Many warnings fold on the
+ * screen; critical caveats never do. */
 static void
-put_name(const struct desk *d)
-{
-    const char *name = desk_reported_name(d);
-    if (name[0] != '\0') {
-        begin_note(d, "quiet", "");
-        page_html(d->p, _("The reports are of %s. Is this your patient?"), name);
-        end_note(d, false);
-    }
-}
-
-/* Tell once, not with each result, that reports name somebody else. */
-static void
-put_people(const struct desk *d)
+put_folded(const struct desk *d, const struct desk_plan *plan, const struct desk_line *l,
+           enum caveat_severity severity, json_t *seen)
 {
     const json_t *results = json_object_get(d->v->answer, "results");
+    size_t count = 0;
+    bool folds = false;
+    struct caveat c;
     for (size_t i = 0; i < json_array_size(results); i++) {
         const json_t *r = json_array_get(results, i);
-        const json_t *person = json_object_get(r, "reported_person");
-        bool told = false;
-        for (size_t k = 0; k < i; k++) {
-            const json_t *before = json_array_get(results, k);
-            told = told || (strcmp(json_text(before, "identity_in_doubt"),
-                                   json_text(r, "identity_in_doubt")) == 0 &&
-                            (person == NULL ||
-                             json_equal(json_object_get(before, "reported_person"), person)));
+        for (size_t k = 0; i != l->row && plan->hosts[i] == l->row && caveat_at(r, k, &c);
+             k++) {
+            /* The rows of a culture are recognized with its line, so all their caveats count.
+             */
+            bool counts = desk_same_germ(r, l->result) ||
+                          (severity != CAVEAT_INFO && !says_only_earlier(&c));
+            if (c.severity != severity || !counts || !desk_first_time(seen, c.text)) {
+                continue;
+            }
+            if (count++ == FOLDED_SHOWN && severity != CAVEAT_CRITICAL && !d->printed) {
+                page_put(d->p, "<details><summary>%s</summary>", _("More remarks"));
+                folds = true;
+            }
+            put_caveat(d, &c, r);
         }
-        if (!told && json_text(r, "identity_in_doubt")[0] != '\0') {
-            begin_note(d, "stop", "");
-            desk_doubt(d, r);
-            end_note(d, false);
+    }
+    page_put(d->p, "%s", folds ? "</details>" : "");
+}
+
+/* ---- lines and panels -------------------------------------------------------------------- */
+
+static bool
+has_caveat(const json_t *owner, const char *text)
+{
+    bool found = false;
+    struct caveat c;
+    for (size_t i = 0; !found && caveat_at(owner, i, &c); i++) {
+        found = strcmp(c.text, text) == 0;
+    }
+    return found;
+}
+
+static const json_t *
+owner_of(const struct desk_line *l, enum caveat_scope scope)
+{
+    return scope == CAVEAT_OF_ITEM ? l->item : l->result;
+}
+
+/* Do all results of the group have this caveat, or all its items?  One alone does not share. */
+static bool
+is_shared(const struct desk_plan *plan, const struct desk_group *g, enum caveat_scope scope,
+          const char *text)
+{
+    size_t count = 0;
+    for (size_t i = g->first; i < g->first + g->count; i++) {
+        const json_t *owner = owner_of(&plan->lines[i], scope);
+        if (owner != NULL && !has_caveat(owner, text)) {
+            return false;
+        }
+        count += owner != NULL;
+    }
+    return count > 1;
+}
+
+void
+desk_group_caveats(const struct desk *d, const struct desk_plan *plan,
+                   const struct desk_group *g, json_t *shared)
+{
+    static const enum caveat_scope scopes[] = {CAVEAT_OF_RESULT, CAVEAT_OF_ITEM};
+    struct caveat c;
+    for (size_t s = 0; s < sizeof scopes / sizeof *scopes; s++) {
+        for (size_t i = g->first; i < g->first + g->count; i++) {
+            for (size_t k = 0; caveat_at(owner_of(&plan->lines[i], scopes[s]), k, &c); k++) {
+                if (is_shared(plan, g, scopes[s], c.text) && desk_first_time(shared, c.text)) {
+                    put_caveat(d, &c, NULL);
+                }
+            }
         }
     }
 }
 
 void
-desk_notes(const struct desk *d, const struct desk_plan *plan)
+desk_line_caveats(const struct desk *d, const struct desk_plan *plan, const struct desk_line *l,
+                  json_t *shared)
+{
+    json_t *seen = json_copy(shared);
+    desk_caveats(d, l->result, seen);
+    if (l->result != NULL) {
+        put_folded(d, plan, l, CAVEAT_CRITICAL, seen);
+        put_folded(d, plan, l, CAVEAT_WARNING, seen);
+        put_folded(d, plan, l, CAVEAT_INFO, seen);
+    }
+    if (l->leads) {
+        desk_caveats(d, l->item, seen);
+    }
+    json_decref(seen);
+}
+
+/* ---- the whole answer -------------------------------------------------------------------- */
+
+void
+desk_forms(const struct desk *d)
 {
     desk_form(d, "/again", "again");
     page_put(d->p, "</form>");
-    if (json_flag(d->v->answer, "clock_wrong")) {
-        begin_note(d, "stop", "");
-        page_put(d->p, "%s",
-                 _("The clock of this node is wrong: ages and what depends on them "
-                   "are doubtful."));
-        end_note(d, false);
-    }
-    put_silent(d);
-    for (size_t i = 0; i < json_array_size(json_object_get(d->v->answer, "results")); i++) {
-        desk_correction(d, json_array_get(json_object_get(d->v->answer, "results"), i));
-    }
-    put_name(d);
-    put_people(d);
-    if (plan != NULL) {
-        put_unknown(d, plan);
-    }
-    put_unasked(d);
-    put_behind(d);
+    desk_form(d, "/outcome", "read");
+    page_put(d->p, "<input type=hidden name=what value=read></form>");
 }
 
 void
-desk_note_age(const struct desk *d)
+desk_notes(const struct desk *d)
 {
-    if (d->s->used_s - d->v->made_s >
-        LIVE_FRESH_S) { /* its issuer may have corrected one since */
-        begin_note(d, "stop", "");
-        page_put(d->p, "%s",
-                 _("This answer is more than ten minutes old. Look up again before "
-                   "you use a result."));
-        end_note(d, true);
+    struct caveat c;
+    const char *name = desk_reported_name(d);
+    desk_forms(d);
+    if (d->s->used_s - d->v->made_s > LIVE_FRESH_S) { /* a result may be corrected by now */
+        page_put(
+            d->p,
+            "<div class=\"tell critical\">%s<button class=small form=again>%s</button></div>",
+            _("This answer is more than ten minutes old. Look up again before you use a "
+              "result."),
+            _("Look up again"));
+    }
+    for (size_t i = 0; caveat_at(d->v->answer, i, &c); i++) {
+        page_html(d->p, "<div class=\"tell %s\">%s", caveat_severity_name(c.severity), c.text);
+        put_buttons(d, &c);
+        page_put(d->p, "</div>");
+    }
+    if (name[0] != '\0' && !d->printed) { /* a mistyped number shows only in the name */
+        page_put(d->p, "<div class=\"tell info\">");
+        page_html(d->p, _("The reports are of %s. Is this your patient?"), name);
+        page_put(d->p, "</div>");
     }
 }

@@ -4,10 +4,7 @@
 #include <string.h>
 
 #include "node/live/html.h"
-#include "node/live/reason.h"
-#include "node/lookup/alerts.h"
 #include "node/lookup/members.h"
-#include "node/recall/told.h"
 #include "proto/civil.h"
 #include "proto/json_read.h"
 #include "proto/words.h"
@@ -36,9 +33,48 @@ desk_name(const struct desk *d, const json_t *r)
         html_member(d->p, r, "name");
     } else if (json_text(r, "item")[0] != '\0') {
         desk_item(d, json_text(r, "item"));
-    } else {
+    } else if (json_text(r, "given")[0] != '\0') {
         html_member(d->p, r, "given");
+    } else { /* a restricted report does not say what it is about */
+        page_put(d->p, "%s", _("Another report"));
     }
+}
+
+void
+desk_line_name(const struct desk *d, const struct desk_line *l)
+{
+    const json_t *r = l->result;
+    desk_name(d, r == NULL || (desk_germ(r) != NULL && l->item != NULL) ? l->item : r);
+}
+
+const char *
+desk_group_title(const struct desk_group *g)
+{
+    const char *const kinds[] = {_("Others"), _("Laboratory"), _("Imaging"), _("Pathology")};
+    return g->panel == NULL ? kinds[g->kind] : g->panel;
+}
+
+bool
+desk_first_time(json_t *seen, const char *text)
+{
+    bool first = json_object_get(seen, text) == NULL;
+    if (first && seen != NULL) {
+        json_object_set_new(seen, text, json_true());
+    }
+    return first;
+}
+
+/* Does a caveat of the result end by quoting this text? */
+static bool
+is_quoted(const json_t *r, const char *text)
+{
+    bool found = false;
+    struct caveat c;
+    for (size_t i = 0; caveat_at(r, i, &c); i++) {
+        size_t size = strlen(c.text), tail = strlen(text);
+        found = found || (size >= tail && strcmp(c.text + size - tail, text) == 0);
+    }
+    return found;
 }
 
 void
@@ -47,7 +83,8 @@ desk_qualifiers(const struct desk *d, const json_t *r)
     const char *test = json_text(json_object_get(r, "apart"), "test");
     const struct answer_member *m;
     for (size_t i = 0; (m = answer_shown_at(i)) != NULL; i++) {
-        if (m->beside != NULL && json_text(r, m->name)[0] != '\0') {
+        if (m->beside != NULL && json_text(r, m->name)[0] != '\0' &&
+            !is_quoted(r, json_text(r, m->name))) {
             page_html(d->p, " <small>%s</small>", json_text(r, m->name));
         }
     }
@@ -133,9 +170,10 @@ desk_when(const struct desk *d, const char *time)
     if (known && (days == 0 || days == 1)) {
         page_html(d->p, "%s %s", days == 0 ? _("today") : _("yesterday"),
                   minute ? text + DAY_CHARS + 1 : "");
-    } else if (known && days > 1 && days < 100) {
+    } else if (known && days > 1) {
+        bool this_year = strncmp(text, json_text(d->v->answer, "at"), strlen("2026")) == 0;
         text[DAY_CHARS] = '\0';
-        page_html(d->p, "%s <small>", text + strlen("2026-"));
+        page_html(d->p, "%s <small>", text + (this_year ? strlen("2026-") : 0));
         page_put(d->p, _("%d days ago"), (int)days);
         page_put(d->p, "</small>");
     } else {
@@ -143,87 +181,7 @@ desk_when(const struct desk *d, const char *time)
     }
 }
 
-/* ---- what must not be overlooked ------------------------------------------------------- */
-
-void
-desk_alert(const struct desk *d, const char *text)
-{
-    page_put(d->p, "<p class=alert>%s</p>", text);
-}
-
-/* Did a decision of this hospital use an earlier version, and has nobody read of the recall? */
-static bool
-is_unread(const struct desk *d, const json_t *r)
-{
-    const json_t *recalled = json_object_get(r, "recalled");
-    const char *decision = json_text(recalled, "decision");
-    return decision[0] != '\0' && json_text(recalled, "read_at")[0] == '\0' &&
-           json_object_get(d->v->done, decision) == NULL;
-}
-
-/* "4.7 → 6.9 mmol/L; 4.7 was recognized here on ...": whoever acted on the old value has to
- * know. False: there is no such value. */
-static bool
-put_changed(const struct desk *d, const json_t *r)
-{
-    const json_t *recalled = json_object_get(r, "recalled");
-    const char *before = json_text(recalled, "used_value");
-    if (before[0] == '\0' || json_text(r, "value")[0] == '\0' || !json_flag(r, "correction")) {
-        return false;
-    }
-    if (desk_is_unchanged(r)) {
-        return true;
-    }
-    page_html(d->p, "<p class=alert>%s%s → %s %s%s", _("Corrected: "), before,
-              json_text(r, "value"), json_text(r, "unit"),
-              strcmp(json_text(recalled, "outcome"), "recognized") == 0
-                  ? _("; the old value was recognized here on ")
-                  : _("; the old value was read here on "));
-    html_time(d->p, json_text(recalled, "used_at"));
-    page_put(d->p, "</p>");
-    return true;
-}
-
-static void
-put_recalled(const struct desk *d, const json_t *r)
-{
-    const char *used_at, *told = put_changed(d, r) ? NULL : recall_told(r, &used_at);
-    if (told != NULL) {
-        page_put(d->p, "<p class=alert>%s", told);
-        html_time(d->p, used_at);
-        page_put(d->p, "</p>");
-    }
-}
-
-void
-desk_correction(const struct desk *d, const json_t *r)
-{
-    if (!is_unread(d, r) || desk_is_unchanged(r)) {
-        return;
-    }
-    page_put(d->p, "<div class=\"tell stop\">");
-    desk_form(d, "/outcome", "");
-    page_html(d->p,
-              "<input type=hidden name=decision value=\"%s\"><button class=small name=what "
-              "value=read>%s</button></form><b>",
-              json_text(json_object_get(r, "recalled"), "decision"), _("I have read it"));
-    desk_name(d, r);
-    page_html(d->p, "</b> <small>%s</small>", json_text(r, "issuer_name"));
-    put_recalled(d, r);
-    page_put(d->p, "</div>");
-}
-
-/* Tell that the result is of another examination than the one that is to be ordered. */
-static void
-put_other_item(const struct desk *d, const json_t *r)
-{
-    const char *words = answer_words(json_text(r, "answers"));
-    if (words[0] != '\0' && json_object_get(r, "report_id") != NULL) {
-        page_put(d->p, "<p class=alert>%s%s%s", _("This result "), words, _(": "));
-        desk_item(d, json_text(r, "asked"));
-        page_put(d->p, "</p>");
-    }
-}
+/* ---- the patient ------------------------------------------------------------------------- */
 
 const char *
 desk_reported_name(const struct desk *d)
@@ -236,63 +194,6 @@ desk_reported_name(const struct desk *d)
             json_text(r, "identity_in_doubt")[0] == '\0' ? json_text(r, "reported_name") : "";
     }
     return name;
-}
-
-/* Name, sex and birth date, as far as they are stated. */
-static void
-put_person(const struct desk *d, const json_t *o)
-{
-    const char *sex = json_text(o, "sex");
-    page_html(d->p, "%s %s %s", json_text(o, "name"),
-              strcmp(sex, "M") == 0   ? _("male")
-              : strcmp(sex, "F") == 0 ? _("female")
-                                      : "",
-              json_text(o, "birth_date"));
-}
-
-/* Why this may be another person's: reasons parted by "; ", with what both sides say. */
-void
-desk_doubt(const struct desk *d, const json_t *r)
-{
-    char words[ALERT_CHARS];
-    const char *reasons = json_text(r, "identity_in_doubt");
-    if (reasons[0] == '\0') {
-        return;
-    }
-    page_html(d->p, "<p class=alert>%s%s", _("Is this the same person? "),
-              alerts_words(reasons, words));
-    if (json_object_get(r, "reported_person") != NULL) {
-        page_put(d->p, "%s", _(". The report says "));
-        put_person(d, json_object_get(r, "reported_person"));
-        page_put(d->p, "%s", _(", asked for was "));
-        put_person(d, d->v->asked);
-    }
-    page_put(d->p, "</p>");
-}
-
-static void
-put_status(const struct desk *d, const json_t *r)
-{
-    const char *status = json_text(r, "status");
-    if (json_is_string(json_object_get(r, "value")) && strcmp(status, "final") != 0 &&
-        strcmp(status, "corrected") != 0) {
-        page_html(d->p, "<p class=alert>%s%s</p>", _("Not a final result: "), _(status));
-    }
-}
-
-void
-desk_alerts(const struct desk *d, const json_t *r)
-{
-    json_t *alerts = alerts_of(r);
-    if (!is_unread(d, r)) { /* else it is told by desk_correction */
-        put_recalled(d, r);
-    }
-    for (size_t i = 0; i < json_array_size(alerts); i++) {
-        page_html(d->p, "<p class=alert>%s</p>", json_string_value(json_array_get(alerts, i)));
-    }
-    json_decref(alerts);
-    put_other_item(d, r);
-    put_status(d, r);
 }
 
 /* ---- forms ------------------------------------------------------------------------------- */
@@ -344,22 +245,4 @@ void
 desk_link(const struct desk *d, size_t row)
 {
     page_put(d->p, "%s/lookup/%s/%zu", d->s->base, d->v->id, row);
-}
-
-void
-desk_reasons(const struct desk *d, const json_t *decision, const char *code)
-{
-    struct reason r;
-    for (size_t i = 0; reason_at(d->policy, decision, i, &r); i++) {
-        bool wanted = code == NULL || (strlen(code) == r.code.size &&
-                                       memcmp(code, r.code.bytes, r.code.size) == 0);
-        if (code == NULL) {
-            page_put(d->p, "<option value=\"");
-            put_text(d->p, r.code);
-            page_put(d->p, "\">");
-        }
-        if (wanted) { /* packs come from the charter, too */
-            put_text(d->p, r.words);
-        }
-    }
 }

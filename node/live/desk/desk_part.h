@@ -19,20 +19,26 @@ void desk_value(const struct desk *d, const json_t *r);
 /* When something was examined: "today 06:10", "12-21 08:05". */
 void desk_when(const struct desk *d, const char *time);
 
-/* Whatever speaks against a result, each in a paragraph.  A critical value, and that the
- * patient may be another one, are told by who shows it. */
-void desk_alerts(const struct desk *d, const json_t *r);
-/* Why a result may be another person's, with what the report and this hospital say. */
-void desk_doubt(const struct desk *d, const json_t *r);
-/* What concerns the whole answer: who was silent, whose results these are, what was corrected.
- * `plan` is NULL for a list. */
-void desk_notes(const struct desk *d, const struct desk_plan *plan);
-/* Tell if the answer is too old to be used. */
-void desk_note_age(const struct desk *d);
-void desk_alert(const struct desk *d, const char *text);
-/* Tell of a recall that nobody has read whose earlier version was used here, with a button for
- * that. */
-void desk_correction(const struct desk *d, const json_t *r);
+/* An organism with its antibiogram. */
+void desk_culture(const struct desk *d, const json_t *r);
+
+/* True the first time that a text is added to `seen`, and always if that is NULL. */
+bool desk_first_time(json_t *seen, const char *text);
+
+/* desk_notes.c: the caveats of a result or an item whose texts are not in `seen` yet. */
+void desk_caveats(const struct desk *d, const json_t *owner, json_t *seen);
+/* The caveats of a result in a list by date, without those that only say it is earlier. */
+void desk_history_caveats(const struct desk *d, const json_t *r);
+/* The caveats that all lines of a group have, once.  Their texts are added to `shared`. */
+void desk_group_caveats(const struct desk *d, const struct desk_plan *plan,
+                        const struct desk_group *g, json_t *shared);
+/* The other caveats of a line: of its result, of the rows folded into it, and of its item. */
+void desk_line_caveats(const struct desk *d, const struct desk_plan *plan,
+                       const struct desk_line *l, json_t *shared);
+/* The forms that the buttons of caveats send.  A page has them once. */
+void desk_forms(const struct desk *d);
+/* These forms, and the caveats of the whole look-up. */
+void desk_notes(const struct desk *d);
 
 /* Begin a form of this page: `action` is a path like "/outcome". */
 void desk_form(const struct desk *d, const char *action, const char *id);
@@ -44,13 +50,27 @@ void desk_images(const struct desk *d, const json_t *r);
 /* The address of a result's own page. */
 void desk_link(const struct desk *d, size_t row);
 
-/* The words of the reason for which an examination is repeated; without `code` all reasons that
- * the rules of the decision know, as choices. */
-void desk_reasons(const struct desk *d, const json_t *decision, const char *code);
+/* desk_repeat.c: the words of the reason with this code. */
+void desk_reason(const struct desk *d, const json_t *decision, const char *code);
+/* The fields for the reason of a repeat under the rules of `r`: for a group of the table, or
+ * with NULL for that result alone. */
+void desk_reason_fields(const struct desk *d, const json_t *r, const struct desk_group *g);
 
-/* The values of one test over time, as a small picture; nothing if there is only one. */
-void desk_trend(const struct desk *d, const json_t *r);
+/* desk_trend.c: the time axis that all sparklines of an answer share. */
+struct desk_axis {
+    int64_t from_ms, to_ms;
+    const json_t *first; /* the result at its beginning; NULL: the answer has no numbers */
+};
+struct desk_axis desk_axis(const json_t *answer);
+/* The values of one test over time.  False: there is only one, and nothing was drawn. */
+bool desk_trend(const struct desk *d, const struct desk_axis *axis, const json_t *r);
+/* All results of the same test as a table, newest first; nothing if there is only one. */
+void desk_history(const struct desk *d, const json_t *r);
 
+/* The title of a group. */
+const char *desk_group_title(const struct desk_group *g);
+/* The name that a line has in the first column. */
+void desk_line_name(const struct desk *d, const struct desk_line *l);
 /* One line for each result, in the panels of the order. */
 void desk_table(const struct desk *d, const struct desk_plan *plan);
 /* The rules, once for the page, and what else can be done on it. */

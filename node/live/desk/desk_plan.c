@@ -1,5 +1,6 @@
 #include "node/live/desk/desk_plan.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -42,6 +43,9 @@ desk_state(const json_t *result, const json_t *done)
     if (json_flag(result, "own")) {
         return DESK_OWN;
     }
+    if (decision == NULL && json_flag(result, "older")) {
+        return DESK_OLDER;
+    }
     if (decision == NULL || json_text(result, "report_id")[0] == '\0' ||
         !json_is_string(json_object_get(result, "status"))) {
         return DESK_CLOSED;
@@ -54,59 +58,30 @@ desk_state(const json_t *result, const json_t *done)
                                                : DESK_ASK;
 }
 
-bool
-desk_is_unchanged(const json_t *r)
+static bool
+is_same(const json_t *a, const json_t *b, const char *member)
 {
-    const char *before = json_text(json_object_get(r, "recalled"), "used_value");
-    size_t same = strlen(json_text(r, "value"));
-    return same > 0 && strncmp(before, json_text(r, "value"), same) == 0 &&
-           (before[same] == '\0' || before[same] == ' ');
+    return strcmp(json_text(a, member), json_text(b, member)) == 0;
 }
 
-/* Does something about the result want the physician's eyes? */
+/* Is `r` only history of the test that `shown` has newer?  A result keeps its line if it is
+ * suggested, has an outcome, could not be opened, or is what the patient brought.  So does a
+ * culture, because an earlier one may have grown another organism. */
 static bool
-is_remarkable(const json_t *r)
+is_earlier(const json_t *r, enum desk_state state, const json_t *shown)
 {
-    static const char *const members[] = {"critical", "contradicted", "disputed", "doubtful",
-                                          "newer",    "paper",        "brought"};
-    bool found = json_is_object(json_object_get(r, "recalled")) && !desk_is_unchanged(r);
-    for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
-        found = found || json_flag(r, members[i]);
+    bool history =
+        state == DESK_BARRED || state == DESK_OLDER || state == DESK_OWN || state == DESK_ASK;
+    if (!is_same(r, shown, "item") || !is_same(r, shown, "identity_in_doubt") ||
+        json_flag(r, "paper") || json_flag(r, "brought") || desk_germ(r) != NULL) {
+        return false;
     }
-    return found;
-}
-
-bool
-desk_replaced(const json_t *r, const json_t *value)
-{
-    const json_t *leaf = json_object_get(json_object_get(value, "other"), "leaf");
-    return strcmp(json_text(value, "place"), "reported_earlier") == 0 && leaf != NULL &&
-           json_equal(leaf, json_object_get(r, "leaf")) &&
-           strcmp(json_text(r, "origin"), json_text(value, "origin")) == 0 &&
-           strcmp(json_text(r, "item"), json_text(value, "item")) == 0;
-}
-
-/* Does the value that replaced this one have a line, which names it? */
-static bool
-is_replaced(const json_t *r, const json_t *results)
-{
-    bool found = false;
-    for (size_t i = 0; i < json_array_size(results); i++) {
-        found = found || desk_replaced(json_array_get(results, i), r);
+    if (state == DESK_OLDER && is_same(r, shown, "origin") &&
+        json_equal(json_object_get(json_object_get(r, "other"), "leaf"),
+                   json_object_get(shown, "leaf"))) {
+        return true; /* `shown` was reported later for the same measurement */
     }
-    return found;
-}
-
-/* Is `r` only an older result of the test that `shown` has newer? */
-static bool
-is_earlier(const json_t *r, const json_t *done, const json_t *shown)
-{
-    enum desk_state state = desk_state(r, done);
-    return shown != NULL && state >= DESK_OWN && state <= DESK_TAKE && !is_remarkable(r) &&
-           strcmp(json_text(r, "item"), json_text(shown, "item")) == 0 &&
-           strcmp(json_text(r, "identity_in_doubt"), json_text(shown, "identity_in_doubt")) ==
-               0 &&
-           strcmp(json_text(r, "report_id"), json_text(shown, "report_id")) != 0 &&
+    return history && !(is_same(r, shown, "report_id") && is_same(r, shown, "issuer")) &&
            strcmp(json_text(r, "examined_at"), json_text(shown, "examined_at")) < 0;
 }
 
@@ -126,6 +101,13 @@ desk_same_germ(const json_t *a, const json_t *b)
     return x != NULL && y != NULL && strcmp(x, y) == 0 &&
            strcmp(json_text(a, "report_id"), json_text(b, "report_id")) == 0 &&
            strcmp(json_text(a, "issuer"), json_text(b, "issuer")) == 0;
+}
+
+bool
+desk_is_merged(const json_t *other, const json_t *r)
+{
+    return desk_same_germ(other, r) && is_same(other, r, "asked") &&
+           desk_decision(other) != NULL;
 }
 
 /* ---- lines ------------------------------------------------------------------------------- */
@@ -150,44 +132,52 @@ is_repeated(const json_t *items, size_t at)
     return found;
 }
 
+/* Put a result behind one of the lines from `first` on, if it needs none of its own. */
+static bool
+fold(struct desk_plan *p, size_t first, const json_t *r, size_t row, enum desk_state state)
+{
+    for (struct desk_line *l = &p->lines[first]; l < &p->lines[p->line_count]; l++) {
+        if (desk_same_germ(l->result, r)) { /* one tick recognizes all rows of the organism */
+            bool open = state == DESK_ASK || state == DESK_TAKE;
+            if (open &&
+                (l->state == DESK_TAKEN || (l->state == DESK_TAKE && caveat_any_against(r)))) {
+                l->state = DESK_ASK;
+            }
+        } else if (is_earlier(r, state, l->result)) {
+            l->earlier++;
+        } else {
+            continue;
+        }
+        p->hosts[row] = l->row;
+        return true;
+    }
+    return false;
+}
+
 /* Add the lines of one examination, and count what it leaves to do. */
 static void
 add_item(struct desk_plan *p, const json_t *item, const json_t *results, const json_t *done)
 {
-    const json_t *shown = NULL;
     size_t first = p->line_count;
-    enum desk_state best = json_text(item, "item")[0] == '\0' ? DESK_UNKNOWN : DESK_NONE;
+    enum desk_state best = DESK_NONE;
     for (size_t i = 0; i < json_array_size(results); i++) {
         const json_t *r = json_array_get(results, i);
-        if (!answers(r, item)) {
-            continue;
+        if (answers(r, item) && !fold(p, first, r, i, desk_state(r, done))) {
+            p->lines[p->line_count++] = (struct desk_line){
+                .item = item, .result = r, .row = i, .state = desk_state(r, done)};
         }
-        if (desk_state(r, done) == DESK_OLDER && is_replaced(r, results)) {
-            continue;
-        }
-        if (is_earlier(r, done, shown)) {
-            p->lines[first].earlier++;
-            continue;
-        }
-        enum desk_state state = desk_state(r, done);
-        size_t same = first;
-        while (same < p->line_count && !desk_same_germ(p->lines[same].result, r)) {
-            same++;
-        }
-        if (same < p->line_count) {
-            struct desk_line *l = &p->lines[same];
-            l->state = state > l->state ? state : l->state;
-            best = state > best ? state : best;
-            continue;
-        }
-        shown = shown == NULL ? r : shown;
-        best = state > best ? state : best;
-        p->lines[p->line_count++] =
-            (struct desk_line){.item = item, .result = r, .row = i, .state = state};
     }
-    if (shown == NULL) {
-        p->lines[p->line_count++] = (struct desk_line){.item = item, .state = best};
+    if (p->line_count == first) {
+        p->lines[p->line_count++] = (struct desk_line){.item = item, .state = DESK_NONE};
     }
+    p->lines[first].leads = true;
+    for (size_t i = first; i < p->line_count; i++) {
+        best = p->lines[i].state > best ? p->lines[i].state : best;
+    }
+    for (size_t i = first; best != DESK_TAKEN && i < p->line_count; i++) {
+        best = p->lines[i].state == DESK_REPEATED ? DESK_REPEATED : best;
+    }
+    p->repeated += best == DESK_REPEATED;
     p->taken += best == DESK_TAKEN;
     p->take += best == DESK_TAKE;
     p->ask += best >= DESK_OWN && best <= DESK_ASK;
@@ -221,7 +211,7 @@ raise_critical(struct desk_plan *p, const struct desk_group *of)
         bool critical = false;
         for (size_t i = 0; i < p->line_count; i++) {
             critical = critical || (is_same_group(&group, &of[i]) &&
-                                    json_flag(p->lines[i].result, "critical"));
+                                    caveat_worst(p->lines[i].result) == CAVEAT_CRITICAL);
         }
         if (critical) {
             for (size_t k = g; k > to; k--) {
@@ -247,7 +237,8 @@ make_groups(struct desk_plan *p, const struct policy_set *policy)
     for (size_t i = 0; i < p->line_count; i++) {
         of[i] = (struct desk_group){
             .panel = json_string_value(json_object_get(p->lines[i].item, "panel")),
-            .kind = kind_of(&p->lines[i], policy)};
+            .kind = kind_of(&p->lines[i], policy),
+            .number = p->group_count};
         size_t g = 0;
         while (g < p->group_count && !is_same_group(&p->groups[g], &of[i])) {
             g++;
@@ -262,7 +253,7 @@ make_groups(struct desk_plan *p, const struct policy_set *policy)
         for (int critical = 1; critical >= 0; critical--) {
             for (size_t i = 0; i < p->line_count; i++) {
                 if (is_same_group(&p->groups[g], &of[i]) &&
-                    json_flag(p->lines[i].result, "critical") == (critical == 1)) {
+                    (caveat_worst(p->lines[i].result) == CAVEAT_CRITICAL) == (critical == 1)) {
                     sorted[count++] = p->lines[i];
                 }
             }
@@ -283,10 +274,14 @@ desk_plan(const json_t *answer, const json_t *done, const struct policy_set *pol
     const json_t *results = json_object_get(answer, "results");
     size_t most = json_array_size(items) + json_array_size(results) + 1;
     *out = (struct desk_plan){.lines = calloc(most, sizeof *out->lines),
-                              .groups = calloc(most, sizeof *out->groups)};
-    if (out->lines == NULL || out->groups == NULL) {
+                              .groups = calloc(most, sizeof *out->groups),
+                              .hosts = calloc(most, sizeof *out->hosts)};
+    if (out->lines == NULL || out->groups == NULL || out->hosts == NULL) {
         desk_plan_free(out);
         return STATUS_NO_MEMORY;
+    }
+    for (size_t i = 0; i < json_array_size(results); i++) {
+        out->hosts[i] = i;
     }
     for (size_t i = 0; i < json_array_size(items); i++) {
         if (!is_repeated(items, i)) {
@@ -316,6 +311,7 @@ desk_plan_free(struct desk_plan *p)
 {
     free(p->lines);
     free(p->groups);
+    free(p->hosts);
     *p = (struct desk_plan){.lines = NULL};
 }
 
@@ -327,6 +323,57 @@ desk_plan_has(const struct desk_plan *p, const json_t *item, enum desk_state sta
         found = found || (p->lines[i].item == item && p->lines[i].state == state);
     }
     return found;
+}
+
+/* ---- ticks ------------------------------------------------------------------------------- */
+
+bool
+desk_is_ticked(const struct desk_line *l, const json_t *draft)
+{
+    if (draft == NULL || (l->state != DESK_TAKE && l->state != DESK_ASK)) {
+        return l->state == DESK_TAKE;
+    }
+    return json_flag(json_object_get(draft, "ticks"),
+                     json_text(desk_decision(l->result), "decided"));
+}
+
+bool
+desk_is_repeat(const struct desk_plan *p, const struct desk_line *l, const json_t *draft)
+{
+    if (l->item == NULL || (l->state != DESK_TAKE && l->state != DESK_ASK)) {
+        return false;
+    }
+    /* An item is repeated once: for its suggested results, or else for its first one. */
+    for (const struct desk_line *o = p->lines; o < &p->lines[p->line_count]; o++) {
+        bool before = o->state == DESK_TAKE || (o->state == DESK_ASK && o < l);
+        if (o->item == l->item &&
+            (o->state == DESK_TAKEN || o->state == DESK_REPEATED || desk_is_ticked(o, draft) ||
+             (l->state == DESK_ASK && before))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+const json_t *
+desk_needs_reason(const struct desk_plan *p, const struct desk_group *g, const json_t *draft)
+{
+    for (size_t i = g->first; i < g->first + g->count; i++) {
+        const json_t *r = p->lines[i].result;
+        if (desk_is_repeat(p, &p->lines[i], draft) &&
+            strcmp(json_text(desk_decision(r), "repeat"), hr_repeat_name(HR_FREE)) != 0) {
+            return r;
+        }
+    }
+    return NULL;
+}
+
+json_t *
+desk_draft_reason(const json_t *draft, const struct desk_group *g)
+{
+    char number[24];
+    snprintf(number, sizeof number, "%zu", g->number);
+    return json_object_get(json_object_get(draft, "reasons"), number);
 }
 
 const char *

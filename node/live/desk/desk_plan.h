@@ -8,16 +8,16 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+#include "node/lookup/caveat.h"
 #include "node/rules/rules.h"
 #include "proto/status.h"
 
 /* What a line leaves to do; a later one of the list counts more for its examination. */
 enum desk_state {
-    DESK_UNKNOWN, /* no examination has this name */
-    DESK_NONE,    /* nothing was found */
-    DESK_CLOSED,  /* there is a result, but it cannot be read here */
-    DESK_BARRED,  /* the rules do not let it be recognized */
-    DESK_OLDER,   /* a later value of the same measurement counts */
+    DESK_NONE,   /* there is no result; the item says why */
+    DESK_CLOSED, /* there is a result, but it cannot be read here */
+    DESK_BARRED, /* the rules do not let it be recognized */
+    DESK_OLDER,  /* history, or a later report of the same measurement counts */
     DESK_REPEATED,
     DESK_OWN,   /* a result of this hospital */
     DESK_WAITS, /* what was done with it is being recorded */
@@ -32,21 +32,25 @@ struct desk_line {
     size_t row;           /* of the result in the answer */
     enum desk_state state;
     size_t earlier; /* older results of the same test, which have no line */
+    bool leads;     /* it is the first line of its item */
 };
 
 struct desk_group {
     const char *panel; /* as it was ordered; NULL: single examinations of `kind` */
     enum hr_kind kind;
     size_t first, count; /* lines */
+    size_t number;       /* names it in forms, wherever it moves on the page */
 };
 
 struct desk_plan {
     struct desk_line *lines;
     struct desk_group *groups;
     size_t line_count, group_count;
+    size_t *hosts; /* for each row of the answer, the row whose line shows it */
     /* Examinations that were asked for: recorded as recognized, suggested, left to the
      * physician, still to be ordered. */
     size_t taken, take, ask, order;
+    size_t repeated; /* of those to be ordered: recorded as repeats */
 };
 
 /* `answer` is as `huren --json lookup` prints it, and `done` as in struct live_view; both must
@@ -63,12 +67,19 @@ const char *desk_germ(const json_t *result);
 /* Do both say something of one germ of one culture? */
 bool desk_same_germ(const json_t *a, const json_t *b);
 
-/* Did `r` replace this value of the same measurement, by being reported later? */
-bool desk_replaced(const json_t *r, const json_t *value);
+/* Is `other` a row of the same antibiogram that is recognized or repeated with `r`? */
+bool desk_is_merged(const json_t *other, const json_t *r);
 
-/* Does the result still have the value that was used here?  Then its report was corrected
- * elsewhere, and nobody has to know. */
-bool desk_is_unchanged(const json_t *r);
+/* The ticks of the page.  `draft` is live_view.draft; without one, what is preselected is
+ * ticked. */
+bool desk_is_ticked(const struct desk_line *l, const json_t *draft);
+/* Would these ticks order an examination again although this line offers its result? */
+bool desk_is_repeat(const struct desk_plan *p, const struct desk_line *l, const json_t *draft);
+/* The first result of the group for whose repeat the rules want a reason; NULL: none. */
+const json_t *desk_needs_reason(const struct desk_plan *p, const struct desk_group *g,
+                                const json_t *draft);
+/* The reason that was given for a group, as members of the call `outcome`; NULL: none. */
+json_t *desk_draft_reason(const json_t *draft, const struct desk_group *g);
 
 /* What is left to do with a result. */
 enum desk_state desk_state(const json_t *result, const json_t *done);

@@ -51,6 +51,9 @@ put_facts(const struct desk *d, const json_t *r)
             put_fact(p, _(m->below), r, m->name);
         }
     }
+    if (json_text(r, "value")[0] != '\0') { /* otherwise it is the heading */
+        put_fact(p, "", r, "impression");
+    }
     put_fact(p, _("findings: "), r, "findings");
     put_fact(p, _("report "), r, "report_id");
     put_study(p, r);
@@ -106,7 +109,7 @@ put_duties(struct page *p, const json_t *r, const char *when, const char *title)
     if (json_array_size(names) == 0) {
         return;
     }
-    page_put(p, "<h3>%s</h3><ul>", title);
+    page_put(p, "<h2>%s</h2><ul>", title);
     for (size_t i = 0; i < json_array_size(names); i++) {
         const json_t *duty = NULL;
         for (size_t d = 0; duty == NULL && d < json_array_size(decisions); d++) {
@@ -129,7 +132,7 @@ put_why(struct page *p, const json_t *r)
     page_put(p, "<details class=why open><summary>%s</summary>", _("Reasons and duties"));
     for (size_t i = 0; i < json_array_size(decisions); i++) {
         const json_t *one = json_array_get(decisions, i);
-        page_html(p, "<h3>%s%s%s</h3>", json_text(one, "document"), _(": "),
+        page_html(p, "<h2>%s%s%s</h2>", json_text(one, "document"), _(": "),
                   hr_verdict_title(desk_verdict(one), words_english()));
         put_rules(p, one);
     }
@@ -147,41 +150,6 @@ put_why(struct page *p, const json_t *r)
 
 /* ---- what can be done ---------------------------------------------------------------------
  */
-
-static const struct choice {
-    const char *value, *words;
-} titles[] = {{"junior", N_("resident")},
-              {"intermediate", N_("attending")},
-              {"associate", N_("associate chief")},
-              {"chief", N_("chief physician")}},
-  informed[] = {{"patient", N_("the patient")},
-                {"family", N_("the family")},
-                {"nobody", N_("nobody yet")}};
-
-/* A choice that may stay open. */
-static void
-put_choice(struct page *p, const char *label, const char *name, const struct choice *all,
-           size_t count)
-{
-    page_put(p, "<label>%s<select name=%s><option value=\"\">", label, name);
-    for (size_t i = 0; i < count; i++) {
-        page_put(p, "<option value=%s>%s", all[i].value, _(all[i].words));
-    }
-    page_put(p, "</select></label>");
-}
-
-/* Whether the rules want a physician's signature under a repeat. */
-static bool
-wants_signature(const json_t *r)
-{
-    const json_t *names = json_object_get(json_object_get(r, "obligations"), "if_repeated");
-    bool wants = false;
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        const char *name = json_string_value(json_array_get(names, i));
-        wants = wants || (name != NULL && strncmp(name, "sign_off", 8) == 0);
-    }
-    return wants;
-}
 
 static void
 begin_outcome(const struct desk *d, const json_t *decision)
@@ -207,19 +175,7 @@ put_actions(const struct desk *d, const json_t *r)
     }
     page_put(d->p, "<details class=again><summary>%s</summary>", _("Repeat ..."));
     begin_outcome(d, decision);
-    page_put(d->p, "<label>%s<select name=code required><option value=\"\">%s",
-             _("Why it is repeated"), _("choose a reason"));
-    desk_reasons(d, decision, NULL);
-    page_put(d->p,
-             "</select></label><label>%s<input name=note maxlength=1000 autocomplete=off>"
-             "</label>",
-             _("Note"));
-    if (wants_signature(r)) {
-        put_choice(d->p, _("Title of who signs"), "title", titles,
-                   sizeof titles / sizeof *titles);
-    }
-    put_choice(d->p, _("Who was told of it"), "informed", informed,
-               sizeof informed / sizeof *informed);
+    desk_reason_fields(d, r, NULL);
     page_put(d->p, "<button name=what value=repeated>%s</button></form></details>",
              _("Record the repeat"));
     if (!json_flag(r, "paper")) { /* its hospital would not know which result is meant */
@@ -253,7 +209,7 @@ put_chart(const struct desk *d, const json_t *r, const json_t *done)
     if (!recognized) {
         const char *told = json_text(json_object_get(done, "typed"), "informed");
         page_put(p, "%s", _("; reason: "));
-        desk_reasons(d, desk_decision(r), json_text(done, "code"));
+        desk_reason(d, desk_decision(r), json_text(done, "code"));
         page_html(
             p, "%s%s%s", json_text(done, "note")[0] == '\0' ? "" : " ", json_text(done, "note"),
             strcmp(told, "patient") == 0
@@ -266,12 +222,33 @@ put_chart(const struct desk *d, const json_t *r, const json_t *done)
     page_put(p, "%s</p>", _("."));
 }
 
+/* The caveats of a result.  A culture shows its antibiogram and the caveats of all its rows,
+ * because the buttons below decide on all of them. */
+static void
+put_caveats(const struct desk *d, const json_t *r)
+{
+    const json_t *results = json_object_get(d->v->answer, "results");
+    json_t *seen = json_object();
+    desk_caveats(d, r, seen);
+    for (size_t i = 0; i < json_array_size(results); i++) {
+        if (desk_same_germ(json_array_get(results, i), r)) {
+            desk_caveats(d, json_array_get(results, i), seen);
+        }
+    }
+    json_decref(seen);
+    if (desk_germ(r) != NULL) {
+        page_put(d->p, "<div class=culture>");
+        desk_culture(d, r);
+        page_put(d->p, "</div>");
+    }
+}
+
 void
 desk_result(const struct desk *d, size_t row)
 {
     const json_t *r = json_array_get(json_object_get(d->v->answer, "results"), row);
     const json_t *decision = desk_decision(r);
-    bool critical = json_flag(r, "critical");
+    bool critical = caveat_worst(r) == CAVEAT_CRITICAL;
     enum hr_verdict verdict =
         critical && desk_verdict(decision) > HR_MAY ? HR_MAY : desk_verdict(decision);
     const json_t *done = json_object_get(d->v->done, json_text(decision, "decided"));
@@ -279,31 +256,32 @@ desk_result(const struct desk *d, size_t row)
         d->p,
         "<p><a href=\"%s/lookup/%s\">← %s</a></p><article class=%s><p class=verdict>%s</p><h1>",
         d->s->base, d->v->id, _("All results"), hr_verdict_name(verdict),
-        json_flag(r, "own") ? _("of this hospital")
-        : critical          ? _("for you to judge")
-        : decision == NULL  ? _("no decision")
-                            : hr_verdict_title(verdict, words_english()));
+        json_flag(r, "own")                 ? _("of this hospital")
+        : critical                          ? _("for you to judge")
+        : desk_state(r, NULL) == DESK_OLDER ? _("earlier result")
+        : decision == NULL                  ? _("no decision")
+                                            : hr_verdict_title(verdict, words_english()));
     desk_name(d, r);
     page_put(d->p, " ");
     desk_value(d, r);
     desk_qualifiers(d, r);
     page_put(d->p, "</h1>");
-    if (critical) {
-        desk_alert(d, _("Critical value"));
-    }
-    desk_correction(d, r);
-    desk_doubt(d, r);
-    desk_alerts(d, r);
+    desk_forms(d);
+    put_caveats(d, r);
     put_facts(d, r);
     desk_images(d, r);
     put_actions(d, r);
     if (json_flag(done, "waits")) {
-        desk_alert(d, _("This is being recorded. Load the page again."));
+        page_put(d->p, "<p class=alert>%s</p>",
+                 _("This is being recorded. Load the page again."));
     } else if (done != NULL) {
         put_chart(d, r, done);
         if (json_number(done, "at") == live_view_undo_s(d->v, d->s->used_s)) {
             desk_undo(d);
         }
+    }
+    if (desk_germ(r) == NULL) {
+        desk_history(d, r);
     }
     put_why(d->p, r);
     page_put(d->p, "</article>");

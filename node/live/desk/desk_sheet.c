@@ -13,8 +13,7 @@ static void
 put_rule(const struct desk *d, const json_t *rule, json_t *seen)
 {
     const char *text = json_text(rule, words_english() ? "en" : "zh");
-    if (text[0] != '\0' && json_object_get(seen, text) == NULL) {
-        json_object_set_new(seen, text, json_true());
+    if (text[0] != '\0' && desk_first_time(seen, text)) {
         page_html(d->p, "<span>%s <small>%s</small></span> ", text,
                   json_text(rule, "citation"));
     }
@@ -75,34 +74,32 @@ put_done(const struct desk *d, const struct desk_line *l)
              : l->state == DESK_REPEATED ? _("to be repeated")
              : l->state == DESK_OWN      ? _("of this hospital")
                                          : _("not used"));
-    if (l->state == DESK_REPEATED) {
+    if (l->state == DESK_REPEATED && json_text(done, "code")[0] != '\0') {
         page_put(d->p, "%s", _("; reason: "));
-        desk_reasons(d, decision, json_text(done, "code"));
+        desk_reason(d, decision, json_text(done, "code"));
         page_html(d->p, " %s", json_text(done, "note"));
     }
 }
 
 static void
-put_row(const struct desk *d, const struct desk_line *l)
+put_row(const struct desk *d, const struct desk_plan *plan, const struct desk_line *l,
+        json_t *shared)
 {
     const json_t *r = l->result;
     page_put(d->p, "<tr><td class=name>");
-    desk_name(d, r == NULL ? l->item : r);
+    desk_line_name(d, l);
     if (r == NULL) {
-        page_put(d->p, "<td colspan=5>%s<td>%s", _("no result of another hospital was found"),
-                 _("to be ordered"));
+        page_html(d->p, "<td colspan=5>%s", json_text(l->item, "state_text"));
+        desk_line_caveats(d, plan, l, shared);
+        page_put(d->p, "<td>%s", _("to be ordered"));
         return;
     }
     page_put(d->p, "<td>");
-    desk_value(d, r);
-    desk_qualifiers(d, r); /* who reads the chart does not see the page */
-    if (json_flag(r, "critical")) {
-        page_put(d->p, " <b>%s</b>", _("critical"));
+    (desk_germ(r) != NULL ? desk_culture : desk_value)(d, r);
+    if (desk_germ(r) == NULL || json_text(r, "organism")[0] == '\0') {
+        desk_qualifiers(d, r); /* who reads the chart does not see the page */
     }
-    if (json_text(r, "identity_in_doubt")[0] != '\0') { /* the notes say why */
-        desk_alert(d, _("same person?"));
-    }
-    desk_alerts(d, r);
+    desk_line_caveats(d, plan, l, shared);
     page_html(d->p, "<td class=s>%s<td class=s>", json_text(r, "reference"));
     html_time(d->p, json_text(r, "examined_at"));
     page_html(d->p, "<td class=s>%s<td class=s>%s<td>", json_text(r, "issuer_name"),
@@ -123,7 +120,7 @@ desk_sheet(const struct desk *d)
         page_html(d->p, "<p>%s<b>%s</b>", _("Patient, as named in the reports: "),
                   desk_reported_name(d));
     }
-    desk_notes(d, &plan);
+    desk_notes(d);
     /* The head of the table is printed on each page, so each page names its patient. */
     const char *name = json_text(d->v->asked, "name");
     page_html(d->p, "<table class=\"desk sheet\"><thead><tr><th colspan=7>%s %s %s",
@@ -135,8 +132,14 @@ desk_sheet(const struct desk *d)
              "<th>%s<th>%s</thead>",
              _("Examination"), _("Result"), _("Reference"), _("Sampled"), _("Hospital"),
              _("Report"), _("Decision"));
-    for (size_t i = 0; i < plan.line_count; i++) {
-        put_row(d, &plan.lines[i]);
+    for (const struct desk_group *g = plan.groups; g < plan.groups + plan.group_count; g++) {
+        json_t *shared = json_object();
+        page_html(d->p, "<tr class=group><th colspan=7>%s", desk_group_title(g));
+        desk_group_caveats(d, &plan, g, shared);
+        for (size_t i = g->first; i < g->first + g->count; i++) {
+            put_row(d, &plan, &plan.lines[i], shared);
+        }
+        json_decref(shared);
     }
     page_put(d->p, "</table><footer>");
     put_rules(d);

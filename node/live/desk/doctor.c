@@ -13,13 +13,7 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum {
-    FIELD_CHARS = 6200,
-    NUMBER_CHARS = 80,
-    TYPE_CHARS = 8,
-    NAME_CHARS = 400,
-    TAKE_MAX = 512
-};
+enum { FIELD_CHARS = 6200, NUMBER_CHARS = 80, TYPE_CHARS = 8, NAME_CHARS = 400 };
 
 /* ---- whose page it is -------------------------------------------------------------------- */
 
@@ -103,29 +97,6 @@ ask_again(struct turn *t, unsigned status, const char *why, const json_t *questi
     turn_page(t, &p);
 }
 
-/* Keep once what all results have: the texts of the rules are most of an answer. */
-static void
-share_rules(json_t *answer)
-{
-    static const char *const members[] = {"rules", "duties", "scopes"};
-    json_t *results = json_object_get(answer, "results"), *last[3] = {NULL};
-    for (size_t i = 0; i < json_array_size(results); i++) {
-        json_t *decisions = json_object_get(json_array_get(results, i), "decisions");
-        for (size_t k = 0; k < json_array_size(decisions); k++) {
-            json_t *one = json_array_get(decisions, k);
-            json_object_del(one, "input");
-            for (size_t m = 0; m < 3; m++) {
-                json_t *value = json_object_get(one, members[m]);
-                if (last[m] != NULL && value != last[m] && json_equal(value, last[m])) {
-                    json_object_set(one, members[m], last[m]);
-                } else {
-                    last[m] = value;
-                }
-            }
-        }
-    }
-}
-
 /* What a whole report has besides was not asked for by name; its lines count as well. */
 static void
 name_all(json_t *answer)
@@ -140,7 +111,7 @@ name_all(json_t *answer)
         }
         if (!named) {
             json_array_append_new(items, json_pack("{s:O,s:O,s:s,s:i}", "given", asked, "item",
-                                                   asked, "found", "results", "results", 1));
+                                                   asked, "state", "results", "results", 1));
         }
     }
 }
@@ -151,7 +122,6 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, json_t *answe
             int64_t made_s)
 {
     char path[64];
-    share_rules(answer);
     name_all(answer);
     struct live_view *v =
         live_view_add(t->session, t->q->chance + 32, json_incref(asked), json_incref(answer));
@@ -316,7 +286,7 @@ get_lookup(struct turn *t, const char *path)
         turn_say(t, 404, _("This answer is no longer kept. Look up again."));
         return;
     }
-    const struct desk d = {&p, t->session, v, o->policy(o->ctx)};
+    const struct desk d = {&p, t->session, v, o->policy(o->ctx), print};
     turn_begin_for(t, &p, _("Results of other hospitals"), v->asked);
     if (print) {
         desk_sheet(&d);
@@ -326,173 +296,6 @@ get_lookup(struct turn *t, const char *path)
         desk_answer(&d);
     }
     turn_page(t, &p);
-}
-
-/* ---- what was done ----------------------------------------------------------------------- */
-
-/* Add who signed, who was told, and who records it, as far as that is known. */
-static void
-add_stated(struct turn *t, const struct live_view *v, json_t *args)
-{
-    static const char *const fields[] = {"title", "informed"}, *const known[] = {"person",
-                                                                                 "department"};
-    for (size_t i = 0; i < 2; i++) {
-        char value[16];
-        if (turn_field(t, fields[i], value, sizeof value)[0] != '\0') {
-            json_object_set_new(args, fields[i], json_string(value));
-        }
-        if (json_is_string(json_object_get(v->asked, known[i]))) {
-            json_object_set(args, known[i], json_object_get(v->asked, known[i]));
-        }
-    }
-}
-
-/* Give a member the value that it had; NULL: none. */
-static void
-put_back(json_t *o, const char *name, json_t *before)
-{
-    if (before == NULL) {
-        json_object_del(o, name);
-    } else {
-        json_object_set(o, name, before);
-    }
-}
-
-/* Go back to the page, or say why it could not be done; takes `why`. */
-static void
-end_post(struct turn *t, char *why)
-{
-    if (why == NULL) {
-        turn_go(t, t->back);
-    } else {
-        turn_say(t, 422, why);
-    }
-    free(why);
-}
-
-/* Record what was done with a result, once however often it is told.  Others may be answered
- * meanwhile, so *v is looked for again; NULL: it is gone.  *why is NULL if it is recorded. */
-static void
-record(struct turn *t, struct live_view **v, const char *decision, json_t *args, char **why)
-{
-    char id[LIVE_ID_CHARS];
-    json_t *answers;
-    json_t *done = json_pack("{s:O,s:b,s:O}", "what", json_object_get(args, "what"), "waits", 1,
-                             "typed", args); /* to know the form again */
-    json_t *before = json_incref(json_object_get((*v)->done, decision));
-    json_t *code = json_array_get(json_object_get(args, "codes"), 0);
-    json_object_set(done, "code", code == NULL ? json_null() : code);
-    json_object_set(done, "note", json_object_get(args, "note"));
-    memcpy(id, (*v)->id, sizeof id);
-    *why = NULL;
-    if (!json_equal(args, json_object_get(before, "typed"))) {
-        json_object_set((*v)->done, decision, done); /* so that a second form finds it */
-        bool ok = turn_ask(t, "outcome", args, &answers, why) == 0;
-        *v = t->session == NULL ? NULL : live_view_find(t->session, id);
-        if (ok) {
-            json_object_del(done, "waits");
-            if (strcmp(json_text(args, "what"), "read") != 0) { /* which nobody takes back */
-                json_object_set_new(done, "at", json_integer(t->q->now_s));
-            }
-            free(*why);
-            *why = NULL;
-        } else if (*v != NULL && json_object_get((*v)->done, decision) == done) {
-            put_back((*v)->done, decision, before);
-        }
-        json_decref(answers);
-    }
-    json_decref(before);
-    json_decref(done);
-}
-
-static void
-post_outcome(struct turn *t, struct live_view *v)
-{
-    char decision[80], what[16], code[64], note[FIELD_CHARS], *why;
-    turn_field(t, "decision", decision, sizeof decision);
-    turn_field(t, "what", what, sizeof what);
-    turn_field(t, "code", code, sizeof code);
-    turn_field(t, "note", note, sizeof note);
-    json_t *args = json_pack("{s:s,s:s}", "decision", decision, "what", what);
-    if (code[0] != '\0') {
-        json_object_set_new(args, "codes", json_pack("[s]", code));
-    }
-    if (note[0] != '\0') {
-        json_object_set_new(args, "note", json_string(note));
-    }
-    add_stated(t, v, args);
-    record(t, &v, decision, args, &why);
-    end_post(t, why);
-    json_decref(args);
-}
-
-/* Recognize all results that are ticked; whatever else was asked for is to be ordered. */
-static void
-post_take(struct turn *t, struct live_view *v)
-{
-    char line[FIELD_CHARS], *why = NULL, *rest;
-    for (size_t i = 0;
-         i < TAKE_MAX && live_form_value(t->q->body, "take", i, line, sizeof line) != NULL;
-         i++) {
-        for (char *one = strtok_r(line, ",", &rest); v != NULL && why == NULL && one != NULL;
-             one = strtok_r(NULL, ",", &rest)) {
-            json_t *args = json_pack("{s:s,s:s}", "decision", one, "what", "recognized");
-            add_stated(t, v, args);
-            record(t, &v, one, args, &why);
-            json_decref(args);
-        }
-    }
-    if (v != NULL) {
-        v->settled = why == NULL;
-    }
-    end_post(t, why);
-}
-
-/* The decisions of the last click. */
-static json_t *
-last_click(const struct live_view *v, int64_t now_s)
-{
-    const char *decision;
-    json_t *done, *list = json_array();
-    int64_t at_s = live_view_undo_s(v, now_s);
-    json_object_foreach(v->done, decision, done)
-    {
-        if (at_s != 0 && json_number(done, "at") == at_s) {
-            json_array_append_new(list, json_string(decision));
-        }
-    }
-    return list;
-}
-
-/* Take back what the last click recorded. */
-static void
-post_undo(struct turn *t, struct live_view *v)
-{
-    char id[LIVE_ID_CHARS], *why = NULL;
-    json_t *list = last_click(v, t->q->now_s), *answers;
-    memcpy(id, v->id, sizeof id);
-    if (json_array_size(list) == 0) {
-        why = strdup(_("This was recorded more than a minute ago. Open the result and record "
-                       "what was done instead."));
-    }
-    for (size_t i = 0; v != NULL && why == NULL && i < json_array_size(list); i++) {
-        json_t *decision = json_array_get(list, i);
-        json_t *args = json_pack("{s:O,s:s}", "decision", decision, "what", "undone");
-        bool ok = turn_ask(t, "outcome", args, &answers, &why) == 0;
-        v = t->session == NULL ? NULL : live_view_find(t->session, id);
-        if (ok) {
-            free(why);
-            why = NULL;
-        }
-        if (ok && v != NULL) {
-            json_object_del(v->done, json_string_value(decision));
-            v->settled = false;
-        }
-        json_decref(answers);
-        json_decref(args);
-    }
-    json_decref(list);
-    end_post(t, why);
 }
 
 /* ---- the hospital's system --------------------------------------------------------------- */
@@ -581,9 +384,14 @@ doctor_post(struct turn *t, const char *path)
     static const struct {
         const char *path;
         void (*post)(struct turn *t, struct live_view *v);
-    } forms[] = {{"/row", post_row},     {"/again", post_again},     {"/take", post_take},
-                 {"/undo", post_undo},   {"/outcome", post_outcome}, {"/doubt", doubt_post},
-                 {"/images", film_post}, {"/keep", film_keep}};
+    } forms[] = {{"/row", post_row},
+                 {"/again", post_again},
+                 {"/take", doctor_post_take},
+                 {"/undo", doctor_post_undo},
+                 {"/outcome", doctor_post_outcome},
+                 {"/doubt", doubt_post},
+                 {"/images", film_post},
+                 {"/keep", film_keep}};
     const size_t count = sizeof forms / sizeof *forms;
     size_t i = 0;
     if (!t->session->launched && strcmp(path, "/lookup") == 0) {

@@ -13,6 +13,18 @@ void doctor_open(struct turn *t, const char *id);
 /* Say that the page has ended, and give back what was typed there. */
 void doctor_ended(struct turn *t);
 
+/* doctor_record.c: the forms that record outcomes: of one result, of the whole page, and undo.
+ */
+void doctor_post_outcome(struct turn *t, struct live_view *v);
+void doctor_post_take(struct turn *t, struct live_view *v);
+void doctor_post_undo(struct turn *t, struct live_view *v);
+/* The result of this answer that has the decision; NULL: the decision is not this page's. */
+json_t *doctor_result(const struct live_view *v, const char *decision);
+void doctor_refuse_foreign(struct turn *t);
+/* Add a caveat against a result for something that happened after its look-up. */
+void doctor_object(json_t *result, const char *kind, const char *severity, const char *text,
+                   bool retry);
+
 /* doubt.c: the form to doubt a result; nothing if that was just done here. */
 void doubt_form(struct page *p, const struct live_session *s, const struct live_view *v,
                 const json_t *result);

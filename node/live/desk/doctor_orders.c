@@ -21,6 +21,8 @@ is_same_result(const json_t *a, const json_t *b)
            strcmp(json_text(a, "origin"), json_text(b, "origin")) == 0 &&
            json_equal(json_object_get(a, "leaf"), json_object_get(b, "leaf")) &&
            strcmp(json_text(a, "item"), json_text(b, "item")) == 0 &&
+           strcmp(json_text(a, "name"), json_text(b, "name")) == 0 &&
+           strcmp(json_text(a, "moment"), json_text(b, "moment")) == 0 &&
            strcmp(json_text(a, "organism"), json_text(b, "organism")) == 0;
 }
 
@@ -144,7 +146,7 @@ json_t *
 doctor_orders(const struct live_session *s, const struct policy_set *policy)
 {
     struct left l = {json_array(), json_array(), json_object(), json_object(), false};
-    bool any = false, whole = true;
+    bool any = false, whole = true, open = false; /* a form came back and was not completed */
     for (int rest = 0; rest < 2; rest++) {
         for (size_t i = 0; i < LIVE_VIEWS_MAX; i++) {
             const struct live_view *v = view_at(s, i);
@@ -153,6 +155,7 @@ doctor_orders(const struct live_session *s, const struct policy_set *policy)
             }
             any = true;
             l.settled = l.settled || v->settled;
+            open = v->draft != NULL || (open && !v->settled);
             whole = add_lines(&l, v, policy, rest == 1) && whole;
             if (rest == 0) {
                 add_recognized(&l, v);
@@ -160,7 +163,7 @@ doctor_orders(const struct live_session *s, const struct policy_set *policy)
         }
     }
     json_t *out = !any || !whole ? NULL
-                                 : json_pack("{s:b,s:O,s:O}", "settled", l.settled,
+                                 : json_pack("{s:b,s:O,s:O}", "settled", l.settled && !open,
                                              "recognized", l.recognized, "order", l.order);
     json_decref(l.recognized);
     json_decref(l.order);

@@ -49,15 +49,13 @@ doubt_form(struct page *p, const struct live_session *s, const struct live_view 
 static void
 note_doubt(struct live_view *v, const char *decision, const char *reason)
 {
-    const json_t *results = json_object_get(v->answer, "results");
-    for (size_t i = 0; i < json_array_size(results); i++) {
-        json_t *result = json_array_get(results, i);
-        if (strcmp(decision_of(result), decision) == 0) {
-            json_object_set_new(result, "doubted", json_string(reason));
-            json_object_set_new(result, "doubted_here", json_true());
-            json_object_set_new(result, "preselected", json_false());
-        }
-    }
+    json_t *result = doctor_result(v, decision);
+    json_t *text =
+        json_sprintf("%s%s", _("This hospital doubts the result and told its issuer: "),
+                     doubt_reason_words(doubt_reason_find(reason)));
+    doctor_object(result, "doubted", "warning", json_string_value(text), false);
+    json_object_set_new(result, "doubted_here", json_true());
+    json_decref(text);
 }
 
 void
@@ -69,6 +67,10 @@ doubt_post(struct turn *t, struct live_view *v)
     turn_field(t, "decision", decision, sizeof decision);
     turn_field(t, "reason", reason, sizeof reason);
     turn_field(t, "note", note, sizeof note);
+    if (doctor_result(v, decision) == NULL) {
+        doctor_refuse_foreign(t);
+        return;
+    }
     json_t *args =
         json_pack("{s:s,s:s,s:s}", "decision", decision, "reason", reason, "note", note);
     if (turn_ask(t, "doubt", args, &answers, &why) != 0) {

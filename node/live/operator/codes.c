@@ -3,10 +3,12 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "proto/words.h"
 
 enum { ROWS_SHOWN = 40, CELL_CHARS = 300, PARTS = 6 };
+#define AST "LAB.BACT.AST"
 
 /* The cells of a row of the code map, as huren import --unmapped names them, and as huren map
  * wants them. */
@@ -92,24 +94,33 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
                  "<table><thead><tr><th scope=col>%s<th scope=col>%s<th scope=col>%s<th "
                  "scope=col>%s<th scope=col>%s</tr></thead><tbody>",
                  _("Code"), _("Printed as"), _("Count of results"), _("Item"), _("Right"));
-        size_t open = 0;
+        size_t open = 0, antibiotics = 0;
         for (size_t i = 0; i < count && i < ROWS_SHOWN; i++) {
             put_row(p, policy, json_array_get(list, i), i);
             open += json_text(json_array_get(list, i), "suggestion")[0] == '\0';
+            antibiotics += strcmp(json_text(json_array_get(list, i), "suggestion"), AST) == 0;
         }
         page_put(p, "</tbody></table>");
         put_items(p, policy);
-        if (open > 1) { /* antibiotics of a susceptibility list come by the dozen */
+        if (antibiotics > 1) { /* they come by the dozen */
+            page_put(p, "<p><label><input type=checkbox name=antibiotics value=1> ");
+            page_put(p, _("the %zu suggested as susceptibility tests are right"), antibiotics);
+            page_put(p, "</label></p>");
+        }
+        if (open > 1) {
             page_put(p, "<p><label><input type=checkbox name=rest value=1> ");
-            page_put(p, _("the catalog has none of the %zu that have no suggestion"), open);
+            page_put(p,
+                     _("the catalog has none of the %zu that have no suggestion: other "
+                       "hospitals will not see these results"),
+                     open);
             page_put(p, "</label></p>");
         }
         page_put(p, "<p class=do><button>%s</button></p></form>", _("Write the marked rows"));
     }
 }
 
-/* Write one row of the form, if it is marked; with `rest` also one without an item, as one that
- * the catalog does not have.  False: nothing is left. */
+/* Write one row of the form, if it is marked, by itself or with all antibiotics; with `rest`
+ * also one without an item, as one that the catalog does not have.  False: nothing is left. */
 static bool
 write_row(struct turn *t, size_t i, bool rest, struct page *p, size_t *written)
 {
@@ -128,7 +139,9 @@ write_row(struct turn *t, size_t i, bool rest, struct page *p, size_t *written)
     snprintf(name, sizeof name, "yes%zu", i);
     char yes[4];
     bool none = rest && cells[ITEM][0] == '\0' && cells[CODE][0] != '\0';
-    if (turn_field(t, name, yes, sizeof yes)[0] == '\0' && !none) {
+    bool antibiotic = strcmp(cells[ITEM], AST) == 0 &&
+                      turn_field(t, "antibiotics", yes, sizeof yes)[0] != '\0';
+    if (turn_field(t, name, yes, sizeof yes)[0] == '\0' && !none && !antibiotic) {
         return cells[CODE][0] != '\0';
     }
     words[count++] = "--";

@@ -1,0 +1,87 @@
+/* live/desk/desk_culture.c: an organism with its antibiogram. */
+#include <string.h>
+
+#include "node/live/desk/desk_part.h"
+#include "node/live/html.h"
+#include "proto/json_read.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+/* Rows without an interpretation come first: ESBL and other resistance markers are among them.
+ */
+static const struct category {
+    const char *spellings, *title, *class;
+} categories[] = {
+    {"", N_("other findings"), ""},
+    {"R|耐药|resistant", N_("resistant"), "hi"},
+    {"NS|不敏感|非敏感|nonsusceptible", N_("not susceptible"), "hi"},
+    {"I|MS|中介|中敏|中度敏感|intermediate", N_("intermediate"), "open"},
+    {"SDD|剂量依赖性敏感|剂量依赖敏感", N_("susceptible, dose-dependent"), "open"},
+    {"S|敏感|susceptible|sensitive", N_("susceptible"), ""}};
+enum { CATEGORIES = sizeof categories / sizeof *categories };
+
+/* The category that the whole text names; 0: none.  不敏感 must never pass for 敏感. */
+static size_t
+category_named(const char *text)
+{
+    for (size_t k = 1; text != NULL && k < CATEGORIES; k++) {
+        if (text_is_any(text_trim(text_view(text)), categories[k].spellings)) {
+            return k;
+        }
+    }
+    return 0;
+}
+
+/* Laboratories send the interpretation as the value, or as a flag (OBX-8) beside the MIC.  A
+ * row whose statements disagree has no category, and is shown as it was sent. */
+static size_t
+category_of(const json_t *r)
+{
+    const json_t *flags = json_object_get(r, "flags");
+    size_t found = category_named(json_text(r, "value"));
+    for (size_t i = 0; i < json_array_size(flags); i++) {
+        size_t k = category_named(json_string_value(json_array_get(flags, i)));
+        if (k != 0 && found != 0 && k != found) {
+            return 0;
+        }
+        found = k != 0 ? k : found;
+    }
+    return found;
+}
+
+static void
+put_test(const struct desk *d, const json_t *r, size_t category)
+{
+    desk_name(d, r);
+    if (category == 0) {
+        page_put(d->p, " ");
+        desk_value(d, r);
+    } else if (category_named(json_text(r, "value")) == 0) {
+        page_html(d->p, " <small>%s %s</small>", json_text(r, "value"), json_text(r, "unit"));
+    }
+}
+
+void
+desk_culture(const struct desk *d, const json_t *r)
+{
+    const json_t *results = json_object_get(d->v->answer, "results");
+    page_html(d->p, "<b>%s</b> <small>%s</small>", desk_germ(r), json_text(r, "specimen"));
+    for (size_t k = 0; k < CATEGORIES; k++) {
+        size_t count = 0;
+        for (size_t i = 0; i < json_array_size(results); i++) {
+            const json_t *one = json_array_get(results, i);
+            if (!desk_same_germ(one, r) || strcmp(json_text(one, "value"), desk_germ(r)) == 0 ||
+                category_of(one) != k) {
+                continue;
+            }
+            if (count++ == 0) {
+                page_put(d->p, "<div class=\"ast %s\"><b>%s</b> ", categories[k].class,
+                         _(categories[k].title));
+            } else {
+                page_put(d->p, "%s", _(", "));
+            }
+            put_test(d, one, k);
+        }
+        page_put(d->p, "%s", count > 0 ? "</div>" : "");
+    }
+}

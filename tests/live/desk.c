@@ -1,0 +1,418 @@
+/* Goal: the doctor's pages show every caveat, antibiogram and earlier value of an answer, and
+ * record exactly what the physician decided, for their own patient only.
+ * Method: a site whose look-ups and outcomes are answered by this test. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "proto/json_read.h"
+#include "tests/live/fixture.h"
+
+static json_t *answer;
+static char logged[1000];   /* each outcome as "DECISION WHAT CODE;" */
+static const char *refused; /* the decision whose outcome is refused */
+static char view[200], orders[80];
+
+static int
+answer_it(void *ctx, const struct ask *a, const json_t *q, bool text, struct site_reply *reply)
+{
+    (void)ctx;
+    (void)text;
+    const char *code = json_string_value(json_array_get(json_object_get(q, "codes"), 0));
+    if (strcmp(a->name, "lookup") == 0) {
+        reply->answers = json_pack("[o]", json_deep_copy(answer));
+    } else if (strcmp(json_text(q, "decision"), refused) == 0) {
+        reply->why = strdup("corrected: 4.1 → 6.9");
+        return 1;
+    } else {
+        snprintf(logged + strlen(logged), sizeof logged - strlen(logged), "%s %s %s;",
+                 json_text(q, "decision"), json_text(q, "what"), code == NULL ? "" : code);
+    }
+    return 0;
+}
+
+static int
+begin(void **state)
+{
+    (void)state;
+    logged[0] = '\0';
+    refused = "none";
+    json_decref(answer);
+    answer =
+        json_pack("{s:s,s:[],s:[]}", "at", "2026-12-23T20:00:00+08:00", "items", "results");
+    return site_begin((struct site_options){.ask = answer_it});
+}
+
+/* JSON that is written with single quotes. */
+static json_t *
+parse(const char *quoted)
+{
+    char *text = strdup(quoted);
+    for (char *at = strchr(text, '\''); at != NULL; at = strchr(at, '\'')) {
+        *at = '"';
+    }
+    json_t *o = json_loads(text, 0, NULL);
+    assert_non_null(o);
+    free(text);
+    return o;
+}
+
+static json_t *
+item(const char *code, const char *panel)
+{
+    json_t *o = json_pack("{s:s,s:s,s:s*,s:s}", "given", code, "item", code, "panel", panel,
+                          "state", "results");
+    json_array_append_new(json_object_get(answer, "items"), o);
+    return o;
+}
+
+/* A preselected result that must be recognized.  Its decision is "d/ROW". */
+static json_t *
+result(const char *code, const char *more)
+{
+    json_t *results = json_object_get(answer, "results"), *other = parse(more);
+    json_t *o = parse("{'value':'4.1','unit':'mmol/L','status':'final','report_id':'A',"
+                      "'examined_at':'2026-12-23T08:00:00+08:00','preselected':true}");
+    json_object_set_new(o, "item", json_string(code));
+    json_object_set_new(o, "decisions",
+                        json_pack("[{s:s,s:s,s:s,s:o}]", "pack", "hubei-2023", "verdict",
+                                  "must", "repeat", "listed_reason", "decided",
+                                  json_sprintf("d/%zu", json_array_size(results))));
+    json_object_update(o, other);
+    json_decref(other);
+    json_array_append_new(results, o);
+    return o;
+}
+
+static json_t *
+caveat(json_t *owner, const char *severity, const char *text)
+{
+    json_t *c =
+        json_pack("{s:s,s:s,s:s}", "kind", "invented", "severity", severity, "text", text);
+    json_object_set_new(owner, "caveats", json_pack("[o]", c));
+    return c;
+}
+
+static struct live_answer
+call(const char *path, const char *body)
+{
+    char bearer[80];
+    snprintf(bearer, sizeof bearer, "Bearer %s", tokens_of[LIVE_INTEGRATION]);
+    return ask(path, "", bearer, body);
+}
+
+static void
+launch(void)
+{
+    char link[80];
+    struct live_answer a = call("/api/v1/launch", "{\"patient\":\"RI:1\",\"items\":[\"K\"]}");
+    snprintf(link, sizeof link, "%.38s", strstr(a.body, "/open/"));
+    snprintf(orders, sizeof orders, "{\"page\":\"%.32s\"}", link + strlen("/open/"));
+    free(a.body);
+    snprintf(view, sizeof view, "%.190s", ask(link, "", "", NULL).location);
+}
+
+/* `part` is "" for the table, "/print" for the sheet, "/ROW" for a result. */
+static char *
+page(const char *part)
+{
+    char path[300];
+    snprintf(path, sizeof path, "%s%s", view, part);
+    struct live_answer a = ask(path, "", "", NULL);
+    assert_int_equal(a.status, 200);
+    return a.body;
+}
+
+static void
+shows(const char *part, const char *text, unsigned times)
+{
+    char *body = page(part);
+    unsigned found = 0;
+    for (const char *at = strstr(body, text); at != NULL; at = strstr(at + 1, text)) {
+        found++;
+    }
+    if (found != times) {
+        fail_msg("%u times, not %u: %s\n%s", found, times, text, body);
+    }
+    free(body);
+}
+
+static void
+post(const char *action, const char *fields, unsigned status)
+{
+    char path[80], form[400], proof[40], *body = page("");
+    take_proof(body, proof);
+    free(body);
+    snprintf(path, sizeof path, "%.36s%s", view, action);
+    snprintf(form, sizeof form, "proof=%s&view=%s&%s", proof, strrchr(view, '/') + 1, fields);
+    expect(ask(path, "", "", form), status, NULL, NULL);
+}
+
+static void
+is_settled(bool settled)
+{
+    expect(call("/api/v1/orders", orders), 200,
+           settled ? "\"settled\":true" : "\"settled\":false", NULL);
+}
+
+/* Potassium and sodium of one panel, and glucose. */
+static void
+three_results(void)
+{
+    static const char *const codes[] = {"LAB.K", "LAB.NA", "LAB.GLU"};
+    for (size_t i = 0; i < 3; i++) {
+        item(codes[i], i < 2 ? "salts" : NULL);
+        result(codes[i], "{}");
+    }
+}
+
+#define EARLIER(day) "'older':true,'decisions':[],'report_id':'B','examined_at':'" day "'"
+
+/* ---- what is shown ---- */
+
+static void
+test_a_caveat_of_any_kind_is_shown_once(void **state)
+{
+    (void)state;
+    caveat(answer, "info", "<of the look-up>");
+    caveat(item("LAB.K", "salts"), "warning", "of the item");
+    item("LAB.NA", "salts");
+    item("LAB.GLU", NULL);
+    caveat(result("LAB.K", "{}"), "warning", "of the panel");
+    caveat(result("LAB.NA", "{}"), "warning", "of the panel");
+    caveat(result("LAB.GLU", "{}"), "info", "of the result");
+    caveat(result("LAB.GLU", "{" EARLIER("2026-01-02") "}"), "critical", "of a folded row");
+    caveat(result("", "{'status':'held by the issuer','value':null,'decisions':[]}"), "warning",
+           "of a restricted report");
+    launch();
+    static const char *const texts[] = {
+        "&#60;of the look-up", "of the item",     "of the panel",  "of the result",
+        "of a folded row",     "of a restricted", "Another report"};
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        shows("", texts[i], 1);
+        shows("/print", texts[i], 1);
+    }
+    shows("", "<td class=name>", 4);
+    shows("/0", "of the panel", 1);
+    shows("/2", "of a folded row", 1);
+}
+
+static void
+test_an_item_without_a_result_says_why(void **state)
+{
+    (void)state;
+    json_t *one = item("LAB.K", NULL);
+    json_object_set_new(one, "state", json_string("not_asked"));
+    json_object_set_new(one, "state_text", json_string("nobody was asked"));
+    launch();
+    shows("", "nobody was asked", 1);
+    shows("/print", "nobody was asked", 1);
+    shows("", "order as usual", 0);
+    json_object_set_new(one, "state", json_string("nothing_found"));
+    launch();
+    shows("", "order as usual", 1);
+}
+
+static void
+test_an_antibiogram_is_whole_and_decided_together(void **state)
+{
+    (void)state;
+#define OF "'asked':'LAB.BACT.ID_AST','unit':'','organism':'E. coli',"
+    item("LAB.BACT.ID_AST", NULL);
+    result("LAB.BACT.ID", "{'asked':'LAB.BACT.ID_AST','value':'E. coli'}");
+    result("LAB.BACT.AST", "{" OF "'name':'ceftriaxone','value':'64','flags':['R']}");
+    result("LAB.BACT.AST", "{" OF "'name':'meropenem','value':'敏感'}");
+    result("LAB.BACT.AST", "{" OF "'name':'colistin','value':'不敏感'}");
+    json_t *esbl = result("LAB.BACT.AST", "{" OF "'name':'ESBL','value':'阳性'}");
+    launch();
+    static const char *const parts[] = {"", "/0", "/print"};
+    for (size_t i = 0; i < 3; i++) {
+        shows(parts[i], "<b>resistant</b> ceftriaxone <small>64", 1);
+        shows(parts[i], "<b>susceptible</b> meropenem</div>", 1);
+        shows(parts[i], "<b>not susceptible</b> colistin", 1);
+        shows(parts[i], "ESBL <span class=\"value\">阳性", 1);
+    }
+    shows("", "name=take checked", 1);
+    post("/take", "take=d/0", 303);
+    assert_string_equal(logged, "d/0 recognized ;d/1 recognized ;d/2 recognized ;"
+                                "d/3 recognized ;d/4 recognized ;");
+    json_object_set_new(caveat(esbl, "warning", "to be confirmed"), "against", json_true());
+    launch();
+    shows("", "to be confirmed", 1);
+    shows("", "name=take checked", 0);
+}
+
+static void
+test_an_impression_is_not_cut(void **state)
+{
+    (void)state;
+#define LONG "1. A nodule of 8 mm in the right upper lobe. 2. Small effusions. 3. Malignant?"
+    item("CT", NULL);
+    result("CT", "{'value':'','impression':'" LONG "'}");
+    launch();
+    shows("", LONG, 1);
+    shows("", "<details", 0);
+}
+
+/* The picture is 110 by 22, with a margin of 3.  The axis spans 10 days. */
+static void
+test_trends_share_an_axis_and_keep_proportion(void **state)
+{
+    (void)state;
+    item("LAB.NA", NULL);
+    item("LAB.K", NULL);
+    result("LAB.NA", "{'value':'139','reference':'137-147'}");
+    result("LAB.NA", "{'value':'140','reference':'137.0～147.00','unit':'mmol/l'," EARLIER(
+                         "2026-12-18T08:00:00+08:00") "}");
+    result("LAB.NA", "{'value':'322','unit':'mg/dL'," EARLIER("2026-12-20T08:00:00+08:00") "}");
+    result("LAB.K", "{'value':'4'}");
+    result("LAB.K", "{'value':'2'," EARLIER("2026-12-13T08:00:00+08:00") "}");
+    launch();
+    shows("", "<rect y=3.0 width=110 height=16.0 /><path d=\"M55.0 14.2h0L107.0 15.8\"", 1);
+    shows("", "</title><path d=\"M3.0 11.0h0L107.0 3.0\"", 1); /* no interval: from zero */
+    shows("/0", ">140</span>", 1);
+    shows("/0", ">322</span> <small>mg/dL", 1);
+}
+
+static void
+test_a_list_is_by_date_and_old_reports_keep_their_age(void **state)
+{
+    (void)state;
+    char cookie[100], proof[40], form[200];
+    result("", "{'examined_at':'2026-01-17'}");
+    result("", "{'examined_at':'2026-12-20'}");
+    sign_in(LIVE_DOCTOR, cookie, proof);
+    snprintf(form, sizeof form, "proof=%s&type=RI&number=1&items=", proof);
+    struct live_answer a = ask(ask("/lookup", cookie, "", form).location, cookie, "", NULL);
+    assert_non_null(strstr(a.body, ">3 days ago"));
+    assert_non_null(strstr(strstr(a.body, ">3 days ago"), ">340 days ago"));
+    free(a.body);
+}
+
+/* ---- what is recorded ---- */
+
+static void
+test_unticked_results_need_one_reason_for_their_panel(void **state)
+{
+    (void)state;
+    three_results();
+    launch();
+    shows("", "<select name=code", 0);
+    post("/take", "take=d/2", 303);
+    assert_string_equal(logged, "");
+    is_settled(false);
+    shows("", "<select name=code", 1);
+    shows("", "name=take checked", 1); /* as the physician left them */
+    post("/take", "take=d/2&code0=NEG.EMERGENCY", 303);
+    assert_string_equal(
+        logged, "d/0 repeated NEG.EMERGENCY;d/1 repeated NEG.EMERGENCY;d/2 recognized ;");
+    is_settled(true);
+    shows("", "1 results recognized</em>, 2 recorded as repeats", 1);
+    shows("", "name=take", 0);
+    post("/undo", "", 303);
+    is_settled(false);
+    shows("", "name=take checked", 3);
+}
+
+static void
+test_one_button_unticks_a_panel(void **state)
+{
+    (void)state;
+    three_results();
+    launch();
+    post("/take", "take=d/0&take=d/1&take=d/2&untick=0", 303);
+    assert_string_equal(logged, "");
+    shows("", "name=take checked", 1);
+    shows("", "<select name=code0", 1);
+}
+
+static void
+test_a_rejected_reason_keeps_the_form(void **state)
+{
+    (void)state;
+    three_results();
+    launch();
+    refused = "d/0";
+    post("/take", "take=d/2&code0=NEG.OTHER&note0=%22typed", 303);
+    assert_string_equal(logged, "");
+    is_settled(false);
+    shows("", "value=\"NEG.OTHER\" selected", 1);
+    shows("", "value=\"&#34;typed\"", 1);
+}
+
+static void
+test_a_form_without_ticks_asks_first(void **state)
+{
+    (void)state;
+    item("LAB.K", NULL);
+    result("LAB.K", "{'decisions':[{'verdict':'may','repeat':'free','decided':'d/0'}]}");
+    launch();
+    post("/take", "", 303);
+    is_settled(false);
+    shows("", "name=confirmed", 1);
+    post("/take", "confirmed=1", 303);
+    assert_string_equal(logged, "d/0 repeated ;");
+    is_settled(true);
+}
+
+static void
+test_a_page_records_only_its_own_decisions(void **state)
+{
+    (void)state;
+    three_results();
+    json_object_set_new(caveat(answer, "critical", "corrected"), "acknowledge",
+                        json_string("old/7"));
+    launch();
+    post("/take", "take=d/0&take=d/1&take=d/2&take=other/1", 403);
+    post("/outcome", "decision=other/1&what=recognized", 403);
+    post("/outcome", "decision=other/1&what=repeated&code=NEG.EMERGENCY", 403);
+    post("/outcome", "decision=other/1&what=undone", 403);
+    post("/outcome", "decision=other/1&what=read", 403);
+    post("/outcome", "decision=old/7&what=recognized", 403);
+    post("/outcome", "decision=&what=read", 403);
+    post("/doubt", "decision=other/1&reason=value", 403);
+    assert_string_equal(logged, "");
+    shows("", "form=read name=decision value=\"old/7\"", 1);
+    post("/outcome", "decision=old/7&what=read", 303);
+    assert_string_equal(logged, "old/7 read ;");
+    shows("", "form=read", 0);
+}
+
+static void
+test_a_value_corrected_meanwhile_is_shown_and_not_settled(void **state)
+{
+    (void)state;
+    three_results();
+    launch();
+    refused = "d/1";
+    post("/take", "take=d/0&take=d/1&take=d/2", 303);
+    assert_string_equal(logged, "d/0 recognized ;d/2 recognized ;");
+    is_settled(false);
+    shows("", "4.1 → 6.9", 1);
+    shows("/1", "4.1 → 6.9", 1);
+    shows("", "name=take checked", 0);
+}
+
+int
+main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
+    const struct CMUnitTest tests[] = {
+        TEST(test_a_caveat_of_any_kind_is_shown_once),
+        TEST(test_an_item_without_a_result_says_why),
+        TEST(test_an_antibiogram_is_whole_and_decided_together),
+        TEST(test_an_impression_is_not_cut),
+        TEST(test_trends_share_an_axis_and_keep_proportion),
+        TEST(test_a_list_is_by_date_and_old_reports_keep_their_age),
+        TEST(test_unticked_results_need_one_reason_for_their_panel),
+        TEST(test_one_button_unticks_a_panel),
+        TEST(test_a_rejected_reason_keeps_the_form),
+        TEST(test_a_form_without_ticks_asks_first),
+        TEST(test_a_page_records_only_its_own_decisions),
+        TEST(test_a_value_corrected_meanwhile_is_shown_and_not_settled),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
