@@ -274,6 +274,7 @@ add_argument(struct cli *cli, const struct ask_member *m, json_t *value, json_t 
     int64_t at_s;
     switch (m->how) {
     case ASK_PATIENT:
+    case ASK_PATIENT_IF_ANY:
         return patient_argument(cli, m->option, text, args);
     case ASK_ITEMS:
         return add_items(value, name, args);

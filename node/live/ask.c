@@ -78,7 +78,7 @@ static const struct ask asks[] = {
        "Record reasons, too, that the rules do not accept."},
       {"also", "--also", ASK_TEXTS, NULL, NULL,
        "More decisions with the same outcome and reason. All are recorded, or none."},
-      {"patient", "--patient", ASK_PATIENT, NULL, NULL,
+      {"patient", "--patient", ASK_PATIENT_IF_ANY, NULL, NULL,
        "Record nothing unless each decision is about this patient: TYPE:VALUE."}}},
     {"doubt",
      MAY(LIVE_DOCTOR) | MAY(LIVE_OPERATOR) | MAY(LIVE_INTEGRATION),
@@ -178,6 +178,7 @@ is_right(const struct ask_member *m, const json_t *v)
     switch (m->how) {
     case ASK_TEXT:
     case ASK_PATIENT:
+    case ASK_PATIENT_IF_ANY:
     case ASK_TIME:
     case ASK_SEX:
     case ASK_BIRTH:
@@ -236,6 +237,7 @@ form_of(const struct ask_member *m)
     case ASK_WORD:
         return _("one of the words:");
     case ASK_PATIENT:
+    case ASK_PATIENT_IF_ANY:
         return _("a text such as RI:11010519491231002X");
     case ASK_TIME:
         return _("a text such as 2026-11-22T09:30:00+08:00");

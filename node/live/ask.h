@@ -20,20 +20,21 @@ enum { ASK_MEMBERS_MAX = 16, ASK_TEXTS_MAX = 64, ASK_ITEMS_MAX = 64, ASK_ERROR_C
 /* What a member is in JSON, and what commands/answer.c makes of it for the owner of the home.
  */
 enum ask_how {
-    ASK_TEXT = 1,  /* text, handed on as it is */
-    ASK_TEXTS,     /* a list of texts; the option is given once for each */
-    ASK_FLAG,      /* true or false; an option without a value */
-    ASK_NUMBER,    /* from 0 to 2^32 - 1 */
-    ASK_WORD,      /* one of `words`; without an option it stands first, and may be left out */
-    ASK_PATIENT,   /* text: TYPE:VALUE of a card */
-    ASK_ITEMS,     /* a list of texts: codes or names of examinations */
-    ASK_TIME,      /* text: a time as in RFC 3339 */
-    ASK_SEX,       /* text: M or F, as any system writes them (proto/person.h) */
-    ASK_BIRTH,     /* text: a birth date, likewise */
-    ASK_ENCOUNTER, /* text: outpatient, inpatient or emergency */
-    ASK_ORDER,     /* object: the order of a decision's input (policy/DECIDE.md) */
-    ASK_DOCTOR,    /* object: the doctor of the same */
-    ASK_OBJECT     /* object, handed on as it is */
+    ASK_TEXT = 1, /* text, handed on as it is */
+    ASK_TEXTS,    /* a list of texts; the option is given once for each */
+    ASK_FLAG,     /* true or false; an option without a value */
+    ASK_NUMBER,   /* from 0 to 2^32 - 1 */
+    ASK_WORD,     /* one of `words`; without an option it stands first, and may be left out */
+    ASK_PATIENT,  /* text: TYPE:VALUE of a card */
+    ASK_PATIENT_IF_ANY, /* the same, but it may be left out */
+    ASK_ITEMS,          /* a list of texts: codes or names of examinations */
+    ASK_TIME,           /* text: a time as in RFC 3339 */
+    ASK_SEX,            /* text: M or F, as any system writes them (proto/person.h) */
+    ASK_BIRTH,          /* text: a birth date, likewise */
+    ASK_ENCOUNTER,      /* text: outpatient, inpatient or emergency */
+    ASK_ORDER,          /* object: the order of a decision's input (policy/DECIDE.md) */
+    ASK_DOCTOR,         /* object: the doctor of the same */
+    ASK_OBJECT          /* object, handed on as it is */
 };
 
 struct ask_member {

@@ -57,6 +57,7 @@ member_schema(const struct ask_member *m)
         return json_pack("{s:s}", "type", "object");
     case ASK_TEXT:
     case ASK_PATIENT:
+    case ASK_PATIENT_IF_ANY:
     case ASK_SEX:
     case ASK_BIRTH:
     case ASK_ENCOUNTER:
