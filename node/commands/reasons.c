@@ -72,6 +72,16 @@ static const char *const words[CALL_REASON_COUNT] = {
         N_("nothing was recorded for this decision, so there is nothing to undo"),
     [CALL_NOT_RECALLED] = N_("as far as this home knows, the result of that decision was "
                              "neither corrected nor withdrawn"),
+    [CALL_VALUE_CORRECTED] = N_("{item} was corrected by its issuer to {value}, so the earlier "
+                                "value cannot be recognized; look the patient up again"),
+    [CALL_VALUE_CRITICAL] =
+        N_("{item} was corrected by its issuer to {value}, a CRITICAL VALUE, so the earlier "
+           "value cannot be recognized; assess the patient"),
+    [CALL_VALUE_WITHDRAWN] =
+        N_("{item} was withdrawn by its issuer, so it cannot be recognized"),
+    [CALL_REPORT_CORRECTED] =
+        N_("the report with {item} was corrected by its issuer, so this version cannot be "
+           "recognized; look the patient up again for the new value"),
     [CALL_UNDONE_LATE] = N_("it was recorded more than a minute ago, and others count on it: "
                             "record what was done instead"),
     [CALL_NOT_LOGGED] = N_("it could not be written to the exchange log: {why}"),

@@ -49,6 +49,8 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(item_incomplete, WARNING, false, ITEM)                                                   \
     X(item_unread, WARNING, false, ITEM)                                                       \
     X(item_older, INFO, false, ITEM)                                                           \
+    X(correction, CRITICAL, false, LOOKUP)                                                     \
+    X(correction_seen, WARNING, false, LOOKUP)                                                 \
     X(silent, WARNING, false, LOOKUP)                                                          \
     X(refused, WARNING, false, LOOKUP)                                                         \
     X(unseen, WARNING, false, LOOKUP)                                                          \

@@ -132,6 +132,9 @@ caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
     struct caveat_list list = {.memory = memory};
     char text[LOOKUP_WARNING_CHARS];
     size_t unheard = 0, behind = 0;
+    for (size_t i = 0; i < a->n_corrections; i++) {
+        caveat_add_correction(&list, a->corrections[i]);
+    }
     for (size_t i = 0; i < a->n_silent; i++) {
         if (!has_left(a, a->silent[i])) {
             caveat_add(&list, CAVEAT_KIND_silent,

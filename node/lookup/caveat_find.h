@@ -42,6 +42,8 @@ enum item_state caveat_item_state(const Hr__Answer__Lookup *a, const Hr__Answer_
 __attribute__((format(printf, 3, 4))) struct caveat_found *
 caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, ...);
 
+void caveat_add_correction(struct caveat_list *list, const Hr__Answer__Correction *c);
+
 /* "Name (telephone)" of a hospital, in `memory`. */
 const char *caveat_hospital(struct pb_arena *memory, const char *name, const char *telephone);
 

@@ -154,6 +154,9 @@ static void
 add_recall(struct caveat_list *list, const Hr__Answer__Result *r)
 {
     const Hr__Answer__Recalled *c = r->recalled;
+    if (r->change == HR__ANSWER__RESULT__CHANGE__unchanged) {
+        return; /* whatever status its issuer gave to the whole report */
+    }
     if (c != NULL && c->used_at != 0) {
         add_recall_after_use(list, r);
     } else if (c != NULL ? c->what == HR__ANSWER__RECALLED__WHAT__withdrawn
@@ -163,7 +166,13 @@ add_recall(struct caveat_list *list, const Hr__Answer__Result *r)
     } else if (c != NULL && r->row == NULL) {
         caveat_add(list, CAVEAT_KIND_replaced, "%s",
                    _("Its issuer has corrected this result."));
-    } else if (is(r->status, "corrected") || is(r->status, "amended")) {
+    } else if (r->change == HR__ANSWER__RESULT__CHANGE__unknown) {
+        bool marked = is(r->status, "corrected") || is(r->status, "amended");
+        caveat_add(list, marked ? CAVEAT_KIND_corrected : CAVEAT_KIND_report_corrected, "%s",
+                   _("Its report was corrected, and its issuer does not say whether this value "
+                     "changed."));
+    } else if (r->change == HR__ANSWER__RESULT__CHANGE__changed || is(r->status, "corrected") ||
+               is(r->status, "amended")) {
         caveat_add(list, CAVEAT_KIND_corrected, "%s", _("This corrects an earlier value."));
     } else if (r->correction && r->row != NULL) {
         caveat_add(list, CAVEAT_KIND_report_corrected, "%s", _("Its report was corrected."));

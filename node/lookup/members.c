@@ -54,6 +54,10 @@ static const struct answer_member result[] = {
     {"decisions", "What each set of rules says, the strongest first.", ALWAYS,
      .made = "[Decision]"},
     {"obligations", "What all rules together ask of the doctor.", ALWAYS, .made = "Duties"},
+    {"change",
+     "If its report corrects an earlier one: whether this value changed; unknown: neither its "
+     "issuer says so nor can this node compare.",
+     IF_ANY},
     {"recalled", "It was corrected or withdrawn.", IF_ANY},
     {"decided_before", "When this hospital used the earlier version.", IF_ANY,
      .form = ANSWER_TIME},
@@ -168,6 +172,27 @@ static const struct answer_member cosigned[] = {
     {"until", "Until when it waits.", IF_ANY, .form = ANSWER_TIME},
     {0}};
 
+static const struct answer_member correction[] = {
+    {"item", "Its code in the catalog.", ALWAYS},
+    {"name", "Its name there.", ALWAYS},
+    {"issuer", "The hospital that issued it.", ALWAYS},
+    {"issuer_name", "Its name.", ALWAYS},
+    {"state",
+     "What became of the value. awaited: the new version has not arrived; restricted: its "
+     "issuer has not released it; uncompared: this node cannot tell whether the value changed.",
+     ALWAYS},
+    {"used_value", "The value that was used, with its unit; null: a long text.", OR_NULL},
+    {"new_value", "The value that stands now; null: none, not known, or a long text.", OR_NULL},
+    {"critical", "The new value is critical.", ALWAYS},
+    {"decision",
+     "A decision that used it. The outcome `read` acknowledges the correction for the person "
+     "who sends it.",
+     ALWAYS},
+    {"outcome", "What the doctor did then: recognized or repeated.", OR_NULL},
+    {"person", "Who decided.", OR_NULL},
+    {"used_at", "When.", ALWAYS, .form = ANSWER_TIME},
+    {0}};
+
 static const struct answer_member recalled[] = {
     {"what", "What happened.", ALWAYS},
     {"leaf", "The entry that was recalled.", ALWAYS},
@@ -181,7 +206,7 @@ static const struct answer_member recalled[] = {
      IF_ANY},
     {"outcome", "What the doctor did then: recognized or repeated.", OR_NULL,
      .with = "decision"},
-    {"read_at", "When the doctor read of the recall; null: not yet.", OR_NULL,
+    {"read_at", "When the look-up's person acknowledged the recall; null: not yet.", OR_NULL,
      .form = ANSWER_TIME, .with = "decision"},
     {"withdrawn_at", "When its hospital took it back, if that was stated.", IF_ANY,
      .form = ANSWER_TIME},
@@ -247,6 +272,10 @@ static const struct answer_member lookup[] = {
      "The logs that were searched; of those that are known by their digests, the five that are "
      "known least far.",
      ALWAYS},
+    {"corrections",
+     "Values of this patient that were used here and were corrected or withdrawn since, "
+     "whatever was asked for, until the look-up's person acknowledges them.",
+     ALWAYS},
     {"more_covered", "How many more logs were searched by their digests.", IF_ANY},
     {"silent", "Members that did not answer in time: their results may be missing.", ALWAYS},
     {"silent_names", "Their names, in the same order.", ALWAYS},
@@ -287,6 +316,9 @@ static const struct answer_object objects[] = {
     {"Recalled",
      "A correction or withdrawal.",
      {{&hr__answer__recalled__descriptor, recalled}}},
+    {"Correction",
+     "What became of a value that was used here.",
+     {{&hr__answer__correction__descriptor, correction}}},
     {"Head", "A log that was searched.", {{&hr__answer__head__descriptor, head}}},
     {"Unseen", "A member that may hold more.", {{&hr__answer__unseen__descriptor, unseen}}},
     {"Charter", "Documents, by their kind.", {{&hr__answer__charter__descriptor, charter}}}};

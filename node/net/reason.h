@@ -47,6 +47,10 @@
     X(CALL_NOTHING_UNDONE, "nothing_to_undo")          /* - */                                 \
     X(CALL_UNDONE_LATE, "undone_too_late")             /* - */                                 \
     X(CALL_NOT_RECALLED, "not_recalled")               /* - */                                 \
+    X(CALL_VALUE_CORRECTED, "value_corrected")         /* item, value */                       \
+    X(CALL_VALUE_CRITICAL, "value_critical")           /* item, value */                       \
+    X(CALL_VALUE_WITHDRAWN, "value_withdrawn")         /* item */                              \
+    X(CALL_REPORT_CORRECTED, "report_corrected")       /* item */                              \
     X(CALL_NOT_LOGGED, "not_logged")                   /* why */                               \
     X(CALL_NOT_ERASED, "not_erased")                   /* why */                               \
     X(CALL_ERASED_LATER, "erased_later")               /* why */                               \

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "node/publish/fingerprint.h"
 #include "node/publish/part.h"
 
 /* What becomes of a result that stands. */
@@ -346,8 +347,10 @@ judge(struct planner *p, size_t i, const struct row *x, bool *older, bool *contr
     if (says_nothing(&said) && !says_nothing(&x->r)) {
         return LEFT;
     }
+    bool new_state = order == VERSION_NEWER && said.item->specimen_state[0] != '\0' &&
+                     strcmp(said.item->specimen_state, x->r.item->specimen_state) != 0;
     if (says_nothing(&said) ||
-        (identity_same_value(&(struct result){&whole, said.item}, &x->r) &&
+        (identity_same_value(&(struct result){&whole, said.item}, &x->r) && !new_state &&
          !was_misplaced(&said, &x->r))) {
         return order != VERSION_OLDER && has_news(p, &said, x->leaf, &x->r) ? NEWS : SAME;
     }
@@ -538,6 +541,36 @@ take_said(struct planner *p, const struct leaf_plan *leaf, bool join, bool *take
     }
 }
 
+/* Say which rows of a correction differ from the rows that they replace.  A row that joins the
+ * report replaces nothing. */
+static void
+mark_changed(const struct planner *p, const struct leaf_plan *leaf, const Hr__Report *whole,
+             const bool *taken, struct plan_step *s)
+{
+    if (s->held || s->confirms || s->report == NULL ||
+        s->report->n_items > 8 * sizeof s->changed) {
+        return;
+    }
+    s->changed_bytes = 1;
+    for (size_t j = 0; j < leaf->count; j++) {
+        const struct row *x = &leaf->rows[j];
+        if (x->fate < SAME || x->fate > CHANGED) {
+            continue;
+        }
+        const struct fingerprint before = fingerprint_of(&x->r);
+        const struct fingerprint now =
+            fingerprint_of(&(struct result){whole, p->report->items[x->said_by]});
+        size_t at = 0;
+        for (size_t i = 0; i < x->said_by; i++) {
+            at += taken[i];
+        }
+        if (!fingerprint_equal(&before, &now)) {
+            s->changed[at / 8] |= (uint8_t)(1u << at % 8);
+            s->changed_bytes = at / 8 < s->changed_bytes ? s->changed_bytes : at / 8 + 1;
+        }
+    }
+}
+
 static enum status
 emit_leaf(struct planner *p, const struct leaf_plan *leaf)
 {
@@ -573,6 +606,7 @@ emit_leaf(struct planner *p, const struct leaf_plan *leaf)
         take_said(p, leaf, grown, said);
         const Hr__Report whole = part_with_texts(p->arena, p->report, leaf->at->report);
         s->report = part_of(p->arena, &whole, said);
+        mark_changed(p, leaf, &whole, said, s);
     } else {
         add_step(p, PUBLISH_WITHDRAW, leaf)->reason =
             count(leaf, GONE, GONE) > 0 ? p->reason : REASON_CORRECTED;

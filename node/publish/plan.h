@@ -91,6 +91,8 @@ struct plan_step {
     uint64_t follows; /* of PUBLISH_NEW: the replaced leaf whose place it takes, in whole or for
                          these results; else NO_LEAF */
     bool held;        /* its record must be held */
+    uint8_t changed[16]; /* Correct.changed of log.proto, and its length */
+    size_t changed_bytes;
     int64_t sent_s, doubted_s; /* as in struct standing */
     const Hr__Report *report;  /* the results to publish; not of PUBLISH_WITHDRAW */
 };

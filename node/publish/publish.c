@@ -182,6 +182,8 @@ pack_entry(const struct publish_step *step, struct entry_parts *parts,
         k.confirms = step->plan.confirms;
         k.before = before;
         k.n_before = step->before_count;
+        k.changed = (ProtobufCBinaryData){step->plan.changed_bytes,
+                                          (uint8_t *)(uintptr_t)step->plan.changed};
         e.what_case = HR__PUB_ENTRY__WHAT_CORRECT;
         e.correct = &k;
     } else {

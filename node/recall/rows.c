@@ -31,7 +31,7 @@ static bool
 who_last(enum recall_kind kind)
 {
     return kind == RECALL_RELYING || kind == RECALL_TOLD || kind == RECALL_DOUBTED ||
-           kind == RECALL_CONFIRMED;
+           kind == RECALL_CONFIRMED || kind == RECALL_KNOWN;
 }
 
 /* Is the name that of a decision? */

@@ -21,6 +21,9 @@
  *   OUTCOME    exch log and entry           what the doctor did after the decision
  *   READ       exch log and entry           who decided has read that leaf `then_ms` recalls
  *                                           what was used; `by`: our entry that says so
+ *                                           (`count` 1: KNOWN rows say who knows what)
+ *   KNOWN      origin, leaf, who            a person has acknowledged state `by` of a used
+ *                                           value; `who` is a keyed hash of person and value
  *   SCANNED    origin                       replacements below `by` in our log were handled
  *   DOUBTED    origin, leaf, who            `who` doubts a leaf; what became of that (doubt.h)
  *   CONFIRMED  origin, leaf, who            the issuer looked again, and the leaf stands
@@ -50,6 +53,7 @@ enum recall_kind {
     RECALL_FOLLOWED = 'F',
     RECALL_OUTCOME = 'O',
     RECALL_READ = 'V',
+    RECALL_KNOWN = 'W',
     RECALL_SCANNED = 'S',
     RECALL_DOUBTED = 'D',
     RECALL_CONFIRMED = 'C',

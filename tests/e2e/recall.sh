@@ -195,7 +195,7 @@ expect 0 --home "$A/h3" --json outcome "$decision" undone
 [ "$(cat "$work/out")" = "$undone" ] || fail "an undo that is sent again is logged twice"
 expect 0 --home "$A/h3" --json recall list
 json "what was undone is no outcome" "'$decision' in [u['decided'] for u in o[0]['uses'] if u['outcome'] is None]" <<<"[$(paste -sd, "$work/out")]"
-expect 0 --home "$A/h3" outcome "$decision" recognized
+expect 0 --home "$A/h3" outcome "$decision" repeated --code NEG.EMERGENCY
 grep -q before "$work/err" && fail "an outcome that was taken back is told as one before"
 fi
 expect 1 --home "$A/h3" outcome "${decision%/*}/99999" recognized

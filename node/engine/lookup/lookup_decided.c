@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "crypto/record.h"
+#include "node/engine/correction/correction.h"
 #include "node/engine/decision.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/publish/side.h"
@@ -27,25 +28,11 @@ asked_for(const struct lookup_run *run, const struct lookup_result *r)
     return (struct view){NULL, 0};
 }
 
-enum { VALUE_KEPT_CHARS = 64 }; /* a text is compared by eye */
-
-/* A value with its unit; nothing of a longer one. */
-static void
-write_value(const Hr__Item *item, char out[VALUE_KEPT_CHARS])
-{
-    size_t value = strlen(item->value), unit = strlen(item->unit);
-    if (value + unit + 2 <= VALUE_KEPT_CHARS) {
-        memcpy(out, item->value, value);
-        out[value] = ' ';
-        memcpy(out + value + 1, item->unit, unit + 1);
-        out[unit == 0 ? value : value + 1 + unit] = '\0';
-    }
-}
-
 /* Room for the kept texts of one value. */
 struct value_texts {
     Hr__Kept kept;
-    char value[VALUE_KEPT_CHARS];
+    char value[CORRECTION_VALUE_CHARS];
+    struct fingerprint print;
 };
 
 /* Add to t->kept what is kept of the row's value. */
@@ -53,8 +40,9 @@ static void
 keep_value(const struct lookup_run *run, const struct lookup_result *r, struct value_texts *t)
 {
     const struct lookup_leaf *leaf = &run->lookup->leaves[r->leaf];
-    t->value[0] = '\0';
-    write_value(r->item, t->value);
+    correction_value(r->item, t->value);
+    t->print = fingerprint_of(&(struct result){leaf->report, r->item});
+    t->kept.decided_print = (ProtobufCBinaryData){sizeof t->print, (uint8_t *)&t->print};
     t->kept.decided_value = t->value;
     t->kept.side = (uint32_t)value_side(r->item);
     t->kept.report = leaf->report->report_id;
@@ -263,5 +251,6 @@ engine_lookup_write_decided(struct store_txn *txn, void *ctx)
     q->visit_hash = (struct view){NULL, 0};
     sodium_memzero(w, sizeof *w);
     free(w);
+    st = st == STATUS_OK ? correction_follow(run, txn) : st;
     return st == STATUS_OK ? engine_waiting_write(run, txn) : st;
 }

@@ -298,6 +298,8 @@ open_entry(struct opening *o, struct store_txn *txn, struct pb_arena *arena,
     static char nobody[] = "";
     out->texts->person = nobody;
     out->texts->decided_value = nobody;
+    out->texts->decided_print = (ProtobufCBinaryData){0, NULL};
+    out->texts->followed = NULL;
     out->texts->side = 0;
     out->texts->seen = (ProtobufCBinaryData){0, NULL};
     out->salt = copy_bytes(arena, salt, sizeof salt);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "node/live/desk/desk_part.h"
+#include "node/recall/state_words.h"
 #include "proto/json_read.h"
 #include "proto/words.h"
 
@@ -14,15 +15,44 @@ is_recognized(const json_t *use)
     return strcmp(json_text(use, "outcome"), "recognized") == 0;
 }
 
-/* Is this use shown?  All that were recognized are; if none was, the newest stands for all. */
+static bool
+is_unchanged(const json_t *use)
+{
+    return strcmp(json_text(use, "state"), "unchanged") == 0;
+}
+
+/* Is this use shown?  All that were recognized are; if the item was only looked at, its newest
+ * use stands for all. */
 static bool
 is_shown(const json_t *uses, size_t at)
 {
-    bool any = false;
-    for (size_t i = 0; i < json_array_size(uses); i++) {
-        any = any || is_recognized(json_array_get(uses, i));
+    const json_t *use = json_array_get(uses, at);
+    for (size_t i = 0; !is_recognized(use) && i < json_array_size(uses); i++) {
+        const json_t *other = json_array_get(uses, i);
+        if (strcmp(json_text(other, "item"), json_text(use, "item")) == 0 &&
+            !is_unchanged(other) && (i > at || is_recognized(other))) {
+            return false;
+        }
     }
-    return any ? is_recognized(json_array_get(uses, at)) : at + 1 == json_array_size(uses);
+    return true;
+}
+
+/* The value that was used beside the one that stands now. */
+static void
+put_values(struct page *p, const json_t *use)
+{
+    const char *state = json_text(use, "state"), *now = json_text(use, "new_value");
+    page_html(p, "<td>%s", json_text(use, "value"));
+    if (now[0] != '\0') {
+        page_html(p, " → <b>%s</b>", now);
+    }
+    if (json_flag(use, "critical")) {
+        page_html(p, " <b class=no>%s</b>", _("Critical value"));
+    }
+    if (now[0] == '\0' || strcmp(state, "changed") != 0) {
+        page_html(p, "<br><b>%s</b>", recall_state_words(state));
+    }
+    page_html(p, "%s", is_recognized(use) ? "" : _(" (looked at)"));
 }
 
 /* "RI:4205…0023", with the kind of document in words. */
@@ -42,12 +72,12 @@ put_use(const struct desk *d, const struct turn *t, const json_t *row, const jso
 {
     page_put(d->p, "<tr><td class=name>");
     desk_item(d, json_text(use, "item"));
-    page_html(d->p, "<td><b>%s</b>%s<td>%s%s", json_text(use, "value"),
-              is_recognized(use) ? "" : _(" (looked at)"),
+    put_values(d->p, use);
+    page_html(d->p, "<td>%s%s",
               json_text(row, "name")[0] == '\0' ? json_text(row, "institution")
                                                 : json_text(row, "name"),
-              strcmp(json_text(row, "what"), "withdrawn") == 0 ? _(" withdrew it on ")
-                                                               : _(" corrected it on "));
+              strcmp(json_text(use, "state"), "withdrawn") == 0 ? _(" withdrew it on ")
+                                                                : _(" corrected it on "));
     html_time(d->p, json_text(row, "heard_at"));
     page_put(d->p, "<td>");
     html_time(d->p, json_text(use, "at"));
@@ -63,7 +93,7 @@ put_use(const struct desk *d, const struct turn *t, const json_t *row, const jso
         page_html(d->p,
                   "<input type=hidden name=decision value=\"%s\"><button "
                   "class=small>%s</button></form>",
-                  json_text(use, "decided"), _("The physician knows"));
+                  json_text(use, "decided"), _("Record that the physician was told"));
     }
 }
 
@@ -71,13 +101,19 @@ put_use(const struct desk *d, const struct turn *t, const json_t *row, const jso
 static void
 put_heard(const struct desk *d, const struct turn *t, const json_t *list)
 {
-    size_t used = 0, seen = 0;
-    for (size_t i = 0; i < json_array_size(list); i++) {
+    size_t used = 0, seen = 0, unchanged = 0;
+    json_t *listed = json_object(); /* a report that was corrected twice names its uses twice */
+    for (size_t i = json_array_size(list); i-- > 0;) {
         const json_t *row = json_array_get(list, i), *uses = json_object_get(row, "uses");
         for (size_t k = 0; k < json_array_size(uses); k++) {
             const json_t *use = json_array_get(uses, k);
-            if (!is_shown(uses, k)) {
-                seen++;
+            const char *decision = json_text(use, "decided");
+            if (decision[0] != '\0' && json_object_get(listed, decision) != NULL) {
+                continue;
+            }
+            json_object_set_new(listed, decision, json_true());
+            if (is_unchanged(use) || !is_shown(uses, k)) {
+                ++*(is_unchanged(use) ? &unchanged : &seen);
                 continue;
             }
             if (used++ == 0) {
@@ -85,19 +121,26 @@ put_heard(const struct desk *d, const struct turn *t, const json_t *list)
                          "<h2>%s</h2><table class=desk><thead><tr><th>%s<th>%s<th>%s<th>%s"
                          "<th>%s<th>%s<th>%s</thead>",
                          _("Tell these physicians: a value that they used has changed"),
-                         _("Examination"), _("Value that was used"), _("What became of it"),
-                         _("Used on"), _("Visit"), _("Physician"), _("Read"));
+                         _("Examination"), _("Value used, and new value"),
+                         _("What became of it"), _("Used on"), _("Visit"), _("Physician"),
+                         _("Read"));
             }
             put_use(d, t, row, use);
         }
     }
+    json_decref(listed);
     page_put(d->p, used > 0 ? "</table><p class=note>" : "<p class=note>");
     if (used > 0) {
         page_put(d->p, "%s",
-                 _("The new value stands on the page of the patient, once the physician looks "
-                   "him up again. "));
+                 _("Every look-up of the patient also shows this to the physician, until he "
+                   "acknowledges it there. "));
     } else {
         page_put(d->p, "%s", _("No value that was used here has changed. "));
+    }
+    if (unchanged > 0) {
+        page_put(d->p,
+                 _("Values that were used and that a corrected report left unchanged: %zu. "),
+                 unchanged);
     }
     if (seen > 0) {
         page_put(d->p, _("%zu times a value was seen here that changed since, and not used."),
@@ -121,7 +164,9 @@ put_told(const struct desk *d, const json_t *list)
                      _("Corrections of this hospital"), _("Hospital"), _("Told on"),
                      _("Acknowledged on"));
         }
-        page_html(d->p, "<tr><td>%s<td>", json_text(row, "institution"));
+        page_html(d->p, "<tr><td>%s<td>",
+                  json_text(row, "name")[0] == '\0' ? json_text(row, "institution")
+                                                    : json_text(row, "name"));
         html_time(d->p, json_text(row, "told_at"));
         page_put(d->p, "<td>");
         if (json_text(row, "acknowledged_at")[0] != '\0') {

@@ -1,0 +1,324 @@
+/* engine/correction/fetch.c: gets the new version of a used report that was corrected.
+ *
+ * The node looks the patient up for the items that were used, one report at a time.  The
+ * request is logged by both sides like any other, or travels with the next bundle; nothing is
+ * decided. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "crypto/origin.h"
+#include "node/engine/correction/correction.h"
+#include "node/engine/parts.h"
+#include "proto/text.h"
+
+enum {
+    ROWS_AT_ONCE = 64,
+    PAUSE_MIN_MS = 250, /* between passes; it doubles while something stays open */
+    PAUSE_MAX_MS = 3600 * 1000
+};
+/* After so long only a physician's look-up gets the new value. */
+static const uint64_t GIVE_UP_MS = UINT64_C(90) * 24 * 3600 * 1000;
+
+struct correction_fetch {
+    struct network *network;
+    int64_t due_ms, pause_ms;
+    bool again;              /* something happened during this pass */
+    bool open;               /* this pass left something open */
+    struct recall_row heard; /* where the pass stands */
+    bool begun;
+    json_t *args; /* of the look-up that runs; NULL: none does */
+    struct call_sink sink;
+    /* A command that waits for the end of the pass. */
+    void (*then)(struct network *, const json_t *, struct call_sink *);
+    const json_t *then_args;
+    struct call_sink *then_sink;
+};
+
+void
+correction_fetch_soon(struct network *n)
+{
+    struct correction_fetch *f = n->correction_fetch;
+    if (f != NULL) {
+        int64_t soon_ms = net_time_ms() + PAUSE_MIN_MS;
+        f->again = true;
+        f->pause_ms = PAUSE_MIN_MS;
+        f->due_ms = f->due_ms < soon_ms ? f->due_ms : soon_ms;
+    }
+}
+
+void
+correction_fetch_first(struct network *n, const struct call *call, struct call_sink *sink,
+                       void (*then)(struct network *, const json_t *, struct call_sink *))
+{
+    struct correction_fetch *f = n->correction_fetch;
+    if (n->engine->daemon || f == NULL || f->then != NULL || n->charter == NULL) {
+        then(n, call->args, sink);
+        return;
+    }
+    f->then = then;
+    f->then_args = call->args;
+    f->then_sink = sink;
+    f->due_ms = 0;
+}
+
+/* ---- the look-up ---- */
+
+/* Note when the issuer was asked in vain, so that it is not asked again at once. */
+static enum status
+note_tried(const struct lookup_run *run, struct store_txn *txn)
+{
+    const struct network *n = run->network;
+    struct correction_walk w = {0};
+    enum status st = STATUS_OK;
+    while (st == STATUS_OK && correction_walk_next(run, txn, &w)) {
+        struct pb_box box;
+        pb_box_init(&box);
+        const struct correction c = correction_of(n, txn, &w.use, &box.arena);
+        bool asked = false;
+        for (size_t i = 0; i < run->question.item_count; i++) {
+            asked = asked || strcmp(run->question.items[i], w.use.item) == 0;
+        }
+        if (asked && c.open && c.kept->followed != NULL) {
+            Hr__Followed f = *c.kept->followed;
+            f.tries++;
+            f.tried_ms = run->at_ms;
+            st = correction_put(n, txn, &w.use, &f);
+        }
+        pb_close(&box);
+    }
+    return st;
+}
+
+static enum status
+write_findings(struct store_txn *txn, void *ctx)
+{
+    struct lookup_run *run = ctx;
+    enum status st = correction_follow(run, txn);
+    st = st == STATUS_OK ? note_tried(run, txn) : st;
+    return st == STATUS_OK ? engine_waiting_write(run, txn) : st;
+}
+
+static void
+ignore(void *ctx, struct view json)
+{
+    (void)ctx, (void)json;
+}
+
+static void
+ignore_blob(void *ctx, const char *name, struct view bytes)
+{
+    (void)ctx, (void)name, (void)bytes;
+}
+
+static void
+lookup_done(void *ctx, int exit_code)
+{
+    struct correction_fetch *f = ctx;
+    (void)exit_code; /* the next pass sees what is still open */
+    json_decref(f->args);
+    f->args = NULL;
+}
+
+/* ---- what to look up ---- */
+
+enum reach { REACH_NOT, REACH_ASKING, REACH_HERE };
+
+/* How the version that replaced a leaf can be had now. */
+static enum reach
+reach_of(struct network *n, struct store_txn *txn, const struct recall_row *heard)
+{
+    struct origin o;
+    struct store_log log;
+    struct charter_settings settings;
+    uint64_t by;
+    if (origin_parse(text_view(heard->origin), &o) != STATUS_OK) {
+        return REACH_NOT;
+    }
+    charter_settings(n->charter, &settings);
+    (void)engine_newest_recall(n, txn, heard->origin, heard->leaf, &by);
+    bool copied =
+        store_log_find(txn, text_view(heard->origin), &log) == STATUS_OK && log.size > 0;
+    if (copied && log.size <= by) {
+        return REACH_NOT; /* the notice came before the log */
+    }
+    if (copied && store_record_has(txn, log.id, by) == STATUS_OK) {
+        return REACH_HERE;
+    }
+    return settings.replication == CHARTER_FULL ||
+                   strcmp(o.institution, n->engine->institution) == 0 ||
+                   engine_has_courier(n, txn, o.institution) ||
+                   (n->engine->daemon && engine_session(n, o.institution) != 0)
+               ? REACH_ASKING
+               : REACH_NOT;
+}
+
+/* The pause after a request that brought nothing doubles from a second on. */
+static bool
+is_due(const Hr__Followed *f, uint64_t now_ms)
+{
+    return f == NULL || f->tries == 0 ||
+           now_ms >= f->tried_ms + (UINT64_C(500) << (f->tries < 24 ? f->tries : 24));
+}
+
+static void
+add_item(struct correction_fetch *f, const Hr__Kept *kept, const char *item)
+{
+    if (f->args == NULL) {
+        f->args = json_pack("{s:s,s:s,s:s,s:[]}", "type", kept->type, "value", kept->value,
+                            "purpose", "treatment", "items");
+    }
+    json_t *items = json_object_get(f->args, "items");
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        if (strcmp(json_string_value(json_array_get(items, i)), item) == 0) {
+            return;
+        }
+    }
+    if (json_array_size(items) < LOOKUP_ITEMS_MAX) {
+        json_array_append_new(items, json_string(item));
+    }
+}
+
+/* Make the arguments of a look-up if a value of the recalled leaf is open and can be had. */
+static void
+consider(struct correction_fetch *f, struct store_txn *txn, uint64_t now_ms)
+{
+    struct network *n = f->network;
+    struct recall_row use = recall_row_of(RECALL_USE, "", f->heard.origin, f->heard.leaf);
+    bool begun = false;
+    while (recall_row_next(txn, n->name, RECALL_LEAF, &use, &begun) == STATUS_OK) {
+        struct pb_box box;
+        pb_box_init(&box);
+        const struct correction c = correction_of(n, txn, &use, &box.arena);
+        if (c.open && c.kept->value[0] != '\0') {
+            enum reach reach = reach_of(n, txn, &f->heard);
+            f->open = true;
+            if (reach == REACH_HERE ||
+                (reach == REACH_ASKING && is_due(c.kept->followed, now_ms))) {
+                add_item(f, c.kept, use.item);
+            }
+        }
+        pb_close(&box);
+    }
+    uint64_t by;
+    if (f->args != NULL && engine_newest_recall(n, txn, f->heard.origin, f->heard.leaf, &by)) {
+        /* The report is opened however many newer ones there are. */
+        json_object_set_new(f->args, "report",
+                            json_sprintf("%s/%" PRIu64, f->heard.origin, by));
+    }
+}
+
+static void
+end_pass(struct correction_fetch *f, int64_t now_ms)
+{
+    f->due_ms = f->open || f->again ? now_ms + f->pause_ms : INT64_MAX;
+    f->pause_ms = f->pause_ms < PAUSE_MAX_MS ? 2 * f->pause_ms : f->pause_ms;
+    f->begun = f->open = f->again = false;
+    f->heard = recall_row_of(RECALL_HEARD, "", "", 0);
+    if (f->then != NULL) {
+        void (*then)(struct network *, const json_t *, struct call_sink *) = f->then;
+        f->then = NULL;
+        then(f->network, f->then_args, f->then_sink);
+    }
+}
+
+static void
+go_on(struct correction_fetch *f, int64_t now_ms)
+{
+    struct network *n = f->network;
+    struct store_txn *txn;
+    uint64_t wall_ms = (uint64_t)engine_now_ms();
+    enum status st = store_begin_read(n->engine->store, &txn);
+    if (st == STATUS_OK) {
+        for (int i = 0; st == STATUS_OK && f->args == NULL && i < ROWS_AT_ONCE; i++) {
+            st = recall_row_next(txn, n->name, RECALL_ALL, &f->heard, &f->begun);
+            if (st == STATUS_OK && f->heard.at_ms + GIVE_UP_MS > wall_ms) {
+                consider(f, txn, wall_ms);
+            }
+        }
+        store_abort(txn);
+    }
+    if (f->args != NULL) {
+        const struct call call = {.command = "lookup", .args = f->args};
+        engine_lookup_start(n, &call, &f->sink, write_findings);
+    } else if (st != STATUS_OK) {
+        f->open = f->open || st != STATUS_NOT_FOUND;
+        end_pass(f, now_ms);
+    }
+}
+
+/* ---- the part ---- */
+
+static int64_t
+due_ms(const struct network *n)
+{
+    const struct correction_fetch *f = n->correction_fetch;
+    bool runs = f != NULL && f->args == NULL && n->charter != NULL &&
+                (n->engine->daemon || f->then != NULL);
+    return runs ? f->due_ms : INT64_MAX;
+}
+
+static enum status
+on_open(struct network *n, struct store_txn *txn)
+{
+    struct correction_fetch *f = n->correction_fetch = malloc(sizeof *f);
+    (void)txn;
+    if (f == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    *f = (struct correction_fetch){.network = n,
+                                   .pause_ms = PAUSE_MIN_MS,
+                                   .heard = recall_row_of(RECALL_HEARD, "", "", 0),
+                                   .sink = {f, ignore, ignore, ignore_blob, lookup_done}};
+    return STATUS_OK;
+}
+
+/* The look-ups are closed before this part, so none runs. */
+static void
+on_close(struct engine *e)
+{
+    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+        if (n->correction_fetch != NULL && n->correction_fetch->then != NULL) {
+            engine_fail(n->correction_fetch->then_sink, CALL_ENDED, "{}");
+        }
+        free(n->correction_fetch);
+        n->correction_fetch = NULL;
+    }
+}
+
+static void
+on_peer(struct network *n, const struct net_event *ev)
+{
+    if (ev->type == NET_UP && n->correction_fetch != NULL &&
+        n->correction_fetch->due_ms != INT64_MAX) {
+        correction_fetch_soon(n);
+    }
+}
+
+static void
+on_tick(struct engine *e, int64_t now_ms)
+{
+    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+        if (now_ms >= due_ms(n)) {
+            go_on(n->correction_fetch, now_ms);
+        }
+    }
+}
+
+static int64_t
+deadline_ms(const struct engine *e)
+{
+    int64_t next = INT64_MAX;
+    for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+        next = due_ms(n) < next ? due_ms(n) : next;
+    }
+    return next;
+}
+
+const struct part engine_correction_part = {
+    .open = on_open,
+    .close = on_close,
+    .peer = on_peer,
+    .tick = on_tick,
+    .deadline_ms = deadline_ms,
+};

@@ -1,0 +1,25 @@
+#include "node/recall/state_words.h"
+
+#include <string.h>
+
+#include "proto/words.h"
+
+const char *
+recall_state_words(const char *state)
+{
+    static const struct {
+        const char *state, *words;
+    } all[] = {
+        {"unchanged", N_("this value did not change")},
+        {"changed", N_("corrected by its issuer")},
+        {"uncompared", N_("the report was corrected; this node cannot tell whether this result "
+                          "changed")},
+        {"withdrawn", N_("withdrawn, with no new value")},
+        {"restricted", N_("the corrected report is restricted: ask its issuer")}};
+    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+        if (strcmp(state, all[i].state) == 0) {
+            return _(all[i].words);
+        }
+    }
+    return _("the new value has not arrived yet");
+}
