@@ -10,7 +10,7 @@
 #include "proto/report.h"
 #include "proto/text.h"
 
-enum { ORDERS_MAX = 1000, WORDS_MAX = 64, ORDER_BYTES_MAX = 1024 * 1024 };
+enum { ORDERS_MAX = 1000, NAME_WORDS_MAX = 16, ORDER_BYTES_MAX = 1024 * 1024 };
 
 /* One row of orders.csv. */
 struct order {
@@ -206,42 +206,76 @@ add_sum(const struct ordered_book *b, struct view text, json_t *list)
     return known;
 }
 
-/* The text from the first of these words to the last one. */
+static const char *const blanks[] = {" ", "\t", "　", NULL};
+
+/* The text from the beginning of `first` to the end of `last`. */
 static struct view
-run_of(const struct view *words, size_t first, size_t end)
+run_of(struct view first, struct view last)
 {
-    const uint8_t *stop = words[end - 1].bytes + words[end - 1].count;
-    return (struct view){words[first].bytes, (size_t)(stop - words[first].bytes)};
+    return (struct view){first.bytes, (size_t)(last.bytes + last.count - first.bytes)};
 }
 
-/* "钾 钠 氯" and "头颅 CT 血常规": the longest run of words that has a name counts. */
-static void
-add_words(const struct ordered_book *b, struct view text, json_t *list)
+/* Take the longest run of words at the start of *rest that has a name.  False: none has. */
+static bool
+add_longest(const struct ordered_book *b, struct view *rest, json_t *list)
 {
-    static const char *const blanks[] = {" ", "\t", "　", NULL};
-    struct view words[WORDS_MAX], rest = text;
-    size_t count = 0, unknown = 0; /* first word that nothing explains yet */
-    while (rest.count > 0 && count < WORDS_MAX) {
-        words[count] = take_part(&rest, blanks);
+    struct view words[NAME_WORDS_MAX], after[NAME_WORDS_MAX], text = *rest;
+    size_t count = 0;
+    while (text.count > 0 && count < NAME_WORDS_MAX) {
+        words[count] = take_part(&text, blanks);
+        after[count] = text;
         count += words[count].count > 0;
     }
-    for (size_t i = 0; i < count;) {
-        json_t *found = json_array();
-        size_t next = i;
-        for (size_t end = count; end > i && next == i; end--) {
-            struct view run = run_of(words, i, end);
-            next = add_named(b, run, found) || add_sum(b, run, found) ? end : next;
+    json_t *found = json_array();
+    for (; count > 0; count--) {
+        struct view run = run_of(words[0], words[count - 1]);
+        if (add_named(b, run, found) || add_sum(b, run, found)) {
+            json_array_extend(list, found);
+            *rest = after[count - 1];
+            break;
         }
-        if (next > i && unknown < i) {
-            add_unknown(run_of(words, unknown, i), list);
-        }
-        unknown = next > i ? next : unknown;
-        i = next > i ? next : i + 1;
-        json_array_extend(list, found);
-        json_decref(found);
     }
-    if (unknown < count) {
-        add_unknown(run_of(words, unknown, count), list);
+    json_decref(found);
+    return count > 0;
+}
+
+/* "vitamin D" is one name, but "ESR BNP" and "心电图 血沉" are two. */
+static bool
+is_english_phrase(struct view text)
+{
+    size_t lower = 0;
+    bool word = false;
+    for (size_t i = 0; i < text.count; i++) {
+        if (text.bytes[i] >= 0x80) {
+            return false;
+        }
+        lower = text.bytes[i] >= 'a' && text.bytes[i] <= 'z' ? lower + 1 : 0;
+        word = word || lower == 3;
+    }
+    return word;
+}
+
+/* "钾 钠 氯" and "头颅 CT 血常规": the longest run of words that has a name counts, and every
+ * other word is an unknown item. */
+static void
+add_words(const struct ordered_book *b, struct view rest, json_t *list)
+{
+    struct view unknown = {NULL, 0}; /* the last element of the list, if that is unknown */
+    while (rest.count > 0) {
+        if (add_longest(b, &rest, list)) {
+            unknown.count = 0;
+            continue;
+        }
+        struct view word = take_part(&rest, blanks);
+        if (word.count == 0) {
+            continue;
+        }
+        if (unknown.count > 0 && is_english_phrase(run_of(unknown, word))) {
+            json_array_remove(list, json_array_size(list) - 1);
+            word = run_of(unknown, word);
+        }
+        unknown = word;
+        add_unknown(word, list);
     }
 }
 

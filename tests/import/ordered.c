@@ -67,6 +67,31 @@ test_orders_are_read_as_doctors_write_them(void **state)
     ordered_close(b);
 }
 
+static void
+test_blanks_separate_unknown_items_and_no_word_is_dropped(void **state)
+{
+    static const struct {
+        const char *text;
+        size_t items;
+    } cases[] = {{"心电图 血沉 腹部彩超", 3}, {"ESR BNP 钾 PCT", 4}, {"vitamin D  心电图", 2}};
+    struct ordered_book *b = open_book();
+    json_t *list = json_array();
+    char many[400];
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        ordered_read(b, text_view(cases[i].text), list);
+        assert_int_equal(json_array_size(list), cases[i].items);
+        json_array_clear(list);
+    }
+    for (size_t i = 0; i < sizeof many; i++) {
+        many[i] = "AST "[i % 4];
+    }
+    ordered_read(b, (struct view){(const uint8_t *)many, sizeof many}, list);
+    assert_int_equal(json_array_size(list), 100);
+    json_decref(list);
+    ordered_close(b);
+}
+
 /* An order without a name must not list all that others hold. */
 static void
 test_nothing_stays_one_unknown_item(void **state)
@@ -148,6 +173,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_orders_are_read_as_doctors_write_them),
+        cmocka_unit_test(test_blanks_separate_unknown_items_and_no_word_is_dropped),
         cmocka_unit_test(test_nothing_stays_one_unknown_item),
         cmocka_unit_test(test_an_item_of_two_panels_is_asked_once_and_knows_its_panel),
         cmocka_unit_test(test_every_row_names_items_and_takes_no_name_away),
