@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/lookup/lookup.h"
+
 /* Note the reports with results that are not mapped.  Returns how many there are. */
 static size_t
 note_unmapped(const struct charter *c, const struct candidates *found, struct unseen *all)
@@ -19,8 +21,11 @@ note_unmapped(const struct charter *c, const struct candidates *found, struct un
             noted++;
             if (all != NULL) {
                 all[at].reports++;
-                all[at].newest_day =
-                    one->brief.day > all[at].newest_day ? one->brief.day : all[at].newest_day;
+                if (one->brief.day > all[at].newest_day) {
+                    all[at].newest_day = one->brief.day;
+                    all[at].of_that_day = 0;
+                }
+                all[at].of_that_day += one->brief.day == all[at].newest_day;
             }
         }
     }
@@ -84,4 +89,38 @@ unseen_find(const struct copies *copies, const struct searched *searched,
     free(all);
     out->at = list;
     return STATUS_OK;
+}
+
+/* Does the hospital show a usable result of this item that none of its unmapped results can
+ * supersede?  It is of a later day, or in the only such report of its day. */
+static bool
+shows_newer(const struct lookup *l, const struct unseen *u, const char *item)
+{
+    for (size_t i = 0; i < l->result_count && l->results[i].usability == LOOKUP_USABLE; i++) {
+        const struct lookup_result *r = &l->results[i];
+        const struct candidate *c = &l->leaves[r->leaf].c;
+        if ((c->brief.day > u->newest_day ||
+             (c->brief.day == u->newest_day && c->brief.unmapped && u->of_that_day == 1)) &&
+            strcmp(r->code, item) == 0 && strcmp(c->institution, u->member->institution) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+unseen_drop_outdated(struct lookup *l)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < l->unseen.count; i++) {
+        const struct unseen *u = &l->unseen.at[i];
+        bool outdated = u->reports > 0 && l->question.item_count > 0;
+        for (size_t k = 0; outdated && k < l->question.item_count; k++) {
+            outdated = shows_newer(l, u, l->question.items[k]);
+        }
+        if (!outdated) {
+            l->unseen.at[kept++] = *u;
+        }
+    }
+    l->unseen.count = kept;
 }

@@ -17,6 +17,7 @@ struct unseen {
     const Hr__MemberRow *member; /* of the charter */
     size_t reports;      /* with results that are not mapped; 0: its log is not here, or old */
     uint16_t newest_day; /* of these reports */
+    size_t of_that_day;  /* how many of them are of that day */
     bool received;       /* its log is here, but old; ... */
     int64_t heard_s;     /* ... when its author was last heard, 0: not known */
 };
@@ -43,5 +44,10 @@ bool copies_is_old(const struct copies *c, const char *institution);
  * STATUS_OK, STATUS_NO_MEMORY. */
 MUST_USE enum status unseen_find(const struct copies *copies, const struct searched *searched,
                                  const struct candidates *found, struct unseen_list *out);
+
+struct lookup;
+/* Once the rows are made: drop each hospital whose unmapped results are all older than what it
+ * shows for every ordered item.  Releases before 0.4.0 also flagged results mapped to "-". */
+void unseen_drop_outdated(struct lookup *l);
 
 #endif

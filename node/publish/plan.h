@@ -43,6 +43,7 @@ struct publish_message {
     const char *const *numbers;
     size_t number_count;
     bool uncoded;   /* a result has no item yet (uncoded.h) */
+    bool explained; /* the code map says of every result without an item that it has none */
     uint64_t again; /* 0, or 1 + the leaf whose results get their items now */
 };
 

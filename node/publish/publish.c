@@ -135,15 +135,19 @@ brief_status_of(const Hr__Report *report)
 }
 
 static enum status
-make_brief(const struct publish_context *c, const Hr__Report *report, uint16_t day,
+make_brief(const struct publish_context *c, const struct publish_step *step, uint16_t day,
            struct brief *out)
 {
+    const Hr__Report *report = step->plan.report;
+    /* The import checks the codes of these kinds only. */
+    bool explained = step->explained && (strcmp(report->kind, "laboratory") == 0 ||
+                                         strcmp(report->kind, "imaging") == 0);
     uint32_t numbers[REPORT_ITEMS_MAX];
     size_t count = 0;
     bool unmapped = false;
     for (size_t i = 0; i < report->n_items && count < REPORT_ITEMS_MAX; i++) {
         uint32_t n = c->number(c->ctx, report->items[i]->code);
-        unmapped = unmapped || n == 0;
+        unmapped = unmapped || (n == 0 && !(explained && report->items[i]->code[0] == '\0'));
         numbers[count] = n;
         count += n != 0;
     }
@@ -274,7 +278,7 @@ make_entry(const struct publish_context *c, const struct publish_step *step, uin
     if (out->held) {
         return STATUS_OK;
     }
-    enum status st = make_brief(c, step->plan.report, day, &brief);
+    enum status st = make_brief(c, step, day, &brief);
     if (st == STATUS_OK) {
         st = brief_seal(&brief, keys->brief_key, c->origin,
                         (struct view){out->entry, out->entry_count}, parts.brief);

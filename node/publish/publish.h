@@ -73,6 +73,8 @@ struct publish_step {
     const uint8_t *handle;            /* of its row in the ledger; NULL for PUBLISH_WITHDRAW */
     uint64_t before[PUBLISH_BEFORE_MAX]; /* earlier leaves that the replaced one confirmed */
     size_t before_count;
+    bool
+        explained; /* its results without an item are mapped to "-": nobody searches for them */
 };
 
 /* The bytes of one step.  `record` is malloced; free with publication_free. */

@@ -84,7 +84,7 @@ publisher_forget(struct publisher *p)
     p->steps = NULL;
     p->step_count = p->step_room = 0;
     p->number_count = 0;
-    p->uncoded = false;
+    p->uncoded = p->explained = false;
     memset(p->numbers, 0, sizeof p->numbers);
 }
 
@@ -342,6 +342,7 @@ find_patient(struct adding *a, bool *doubt)
     a->named.count = count;
     take_numbers(p, a->m);
     p->uncoded = a->m->uncoded;
+    p->explained = a->m->explained;
     own_count = p->number_count;
     memcpy(own, p->numbers, sizeof own);
     enum status st = numbers_owner(p, a->m, false, a->named.ids, &a->named.count, doubt);

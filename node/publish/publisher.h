@@ -38,7 +38,8 @@ struct publisher {
     /* of the current message: */
     uint64_t numbers[LEDGER_NUMBERS_MAX]; /* the hospital's own numbers of the patient */
     size_t number_count;
-    bool uncoded; /* some result has no item (uncoded.h) */
+    bool explained; /* see struct publish_message */
+    bool uncoded;   /* some result has no item (uncoded.h) */
     struct report_arena *arena;
     struct pb_arena opened; /* reports that stand */
     uint8_t *memory;        /* first block of `opened` */

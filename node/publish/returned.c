@@ -354,8 +354,11 @@ match_one(struct publisher *p, const struct candidates *list, const struct candi
     for (size_t i = 0; i < count; i++) {
         const Hr__Report *whole = sources[i].report;
         const Hr__Report *part = part_named(p, whole, &c->brief, true);
+        struct brief with_uncoded = c->brief; /* a brief is silent on results mapped to "-" */
+        with_uncoded.unmapped = true;
+        const Hr__Report *wider = part_named(p, whole, &with_uncoded, true);
         bool same = false;
-        if (part == NULL) {
+        if (part == NULL || wider == NULL) {
             return STATUS_NO_MEMORY;
         }
         enum status st = STATUS_OK;
@@ -364,6 +367,10 @@ match_one(struct publisher *p, const struct candidates *list, const struct candi
             st = try_one(p, c, by, rest, whole, sources[i].sent_s, id, found, &same);
             if (st == STATUS_OK && !same && part->n_items < whole->n_items) {
                 st = try_one(p, c, by, rest, part, sources[i].sent_s, id, found, &same);
+            }
+            if (st == STATUS_OK && !same && part->n_items < wider->n_items &&
+                wider->n_items < whole->n_items) {
+                st = try_one(p, c, by, rest, wider, sources[i].sent_s, id, found, &same);
             }
         }
         *any = *any || same;

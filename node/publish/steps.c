@@ -200,6 +200,9 @@ make_one(struct publisher *p, size_t i, const struct rows *of_number,
     if (s->plan.held) {
         held_key(random, i, q->held_key);
     }
+    /* The entry may take over results from an earlier one. */
+    uint64_t earlier = s->plan.what == PUBLISH_NEW ? s->plan.follows : s->plan.replaces;
+    s->explained = p->explained && (earlier == NO_LEAF || !uncoded_has(p, earlier));
     return publish_make(p->context, s, q->held_key, &q->made);
 }
 

@@ -27,6 +27,15 @@ uncoded_note(struct publisher *p, uint64_t leaf, const Hr__Identifier *id)
                : st;
 }
 
+bool
+uncoded_has(struct publisher *p, uint64_t leaf)
+{
+    uint8_t name[LEAF_BYTES];
+    struct view sealed;
+    return store_kv_get(p->txn, SPACE_UNCODED, text_view(p->context->network),
+                        name_of(leaf, name), &sealed) != STATUS_NOT_FOUND;
+}
+
 enum status
 uncoded_drop(struct publisher *p, uint64_t leaf, bool *was_noted)
 {

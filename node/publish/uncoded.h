@@ -9,6 +9,8 @@
 #include "node/publish/publisher.h"
 
 MUST_USE enum status uncoded_note(struct publisher *p, uint64_t leaf, const Hr__Identifier *id);
+/* Is the leaf noted?  True also if the store cannot tell. */
+bool uncoded_has(struct publisher *p, uint64_t leaf);
 /* Does nothing if the leaf was not noted. */
 MUST_USE enum status uncoded_drop(struct publisher *p, uint64_t leaf, bool *was_noted);
 
