@@ -23,9 +23,12 @@ if(HR_SANITIZE)
     target_compile_options(hr_test INTERFACE -O0)
     target_compile_definitions(hr_test INTERFACE HR_SANITIZED)
 endif()
-find_program(LLD ld.lld)
-if(LLD AND NOT CMAKE_CROSSCOMPILING) # it links a test in half the time
-    target_link_options(hr_test INTERFACE -fuse-ld=lld LINKER:--threads=1)
+# Both link a test in less than half the time of ld.  gold comes with gcc; the presets for clang choose lld.
+find_program(GOLD ld.gold)
+if(CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld=lld")
+    target_link_options(hr_test INTERFACE LINKER:--threads=1)
+elseif(GOLD AND NOT CMAKE_CROSSCOMPILING)
+    target_link_options(hr_test INTERFACE -fuse-ld=gold)
 endif()
 # tests/MODULE/FILE.c is the target test_MODULE_FILE, and tests/MODULE/daemon/FILE.c is test_MODULE_daemon_FILE.
 file(GLOB_RECURSE tests RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS tests/*.c)
