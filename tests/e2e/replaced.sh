@@ -39,7 +39,8 @@ expect 0 --home "$A/h2" import --hold "$work/held.hl7"
 wait_index "$A/h1" h2 7 2
 given h2 "none none none given"
 given h1 "none none none given"
-sleep 2
+holds_two() { "$HUREN" --home "$A/h1" --json audit verify | has '"records":2[,}]'; }
+wait_until "h1 has deleted the replaced records" holds_two
 at_rest h1 2
 
 # -- a backup of before ---------------------------------------------------------------------------
