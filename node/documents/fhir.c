@@ -3,12 +3,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/documents/fhir_parts.h"
+#include "node/documents/fhir_range.h"
 #include "proto/identifier.h"
 #include "proto/json_alloc.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { DEPTH_MAX = 6, TIME_CHARS = 32, VALUE_CHARS = 400 };
+enum { TIME_CHARS = 32, VALUE_CHARS = 400 };
 
 /* One document on its way to messages. */
 struct translation {
@@ -18,6 +20,9 @@ struct translation {
     json_t *used;            /* resources that belong to a report, by their place in memory */
     const json_t *container; /* the resource of the Bundle that is being written */
     char place[RESOURCES_PLACE_CHARS]; /* its own */
+    const json_t *patient;             /* its subject, or NULL */
+    const char *time;                  /* when it was examined */
+    bool confidential;
 };
 
 bool
@@ -276,21 +281,21 @@ value_of(const json_t *o, char out[VALUE_CHARS])
     return out[0] != '\0' ? out : first_text(o, plain);
 }
 
-/* The reference interval as it is printed, or made of its ends. */
-static void
-put_range(const struct translation *t, const json_t *o)
+/* A reference range as it is printed, or made of its ends. */
+static const char *
+range_text(const json_t *range, char out[VALUE_CHARS])
 {
-    const char *text = resource_text(o, "referenceRange/text");
-    const char *low = resource_text(o, "referenceRange/low/value");
-    const char *high = resource_text(o, "referenceRange/high/value");
-    char out[VALUE_CHARS] = "";
+    const char *text = resource_text(range, "text");
+    const char *low = resource_text(range, "low/value"),
+               *high = resource_text(range, "high/value");
+    out[0] = '\0';
     if (low[0] != '\0' && high[0] != '\0') {
-        snprintf(out, sizeof out, "%s-%s", low, high);
+        snprintf(out, VALUE_CHARS, "%s-%s", low, high);
     } else if (low[0] != '\0' || high[0] != '\0') {
-        snprintf(out, sizeof out, "%s%s",
+        snprintf(out, VALUE_CHARS, "%s%s",
                  low[0] != '\0' ? ">=" : "<=", low[0] != '\0' ? low : high);
     }
-    put(t, 7, 1, text[0] != '\0' ? text : out);
+    return text[0] != '\0' ? text : out;
 }
 
 static void
@@ -301,6 +306,42 @@ write_note(const struct translation *t, const char *text)
         put(t, 3, 1, text);
     }
 }
+
+static void
+write_notes(const struct translation *t, const json_t *resource)
+{
+    const json_t *notes = json_object_get(resource, "note");
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        write_note(t, resource_text(json_array_get(notes, i), "text"));
+    }
+}
+
+/* Name all reference ranges in a note, since none is known to be the patient's. */
+static void
+write_ranges(const struct translation *t, const json_t *ranges)
+{
+    for (size_t i = 0; i < json_array_size(ranges); i++) {
+        const json_t *one = json_array_get(ranges, i);
+        char text[VALUE_CHARS];
+        json_t *line = json_sprintf(
+            "参考区间（未确定是否适用）：%s %s %s%s%s%s %s",
+            name_of_concept(json_object_get(one, "type")),
+            name_of_concept(json_object_get(one, "appliesTo")),
+            resource_text(one, "age/low/value"), json_object_get(one, "age") == NULL ? "" : "~",
+            resource_text(one, "age/high/value"),
+            resource_text(one, resource_get(one, "age/high") == NULL ? "age/low/unit"
+                                                                     : "age/high/unit"),
+            range_text(one, text));
+        write_note(t, line == NULL ? "" : json_string_value(line));
+        json_decref(line);
+    }
+}
+
+/* An Observation, and those that it is a member of: their notes hold for it, too. */
+struct lineage {
+    const json_t *observation;
+    const struct lineage *above;
+};
 
 /* Codes of LOINC for the parts of an examination's report, by the names that laboratories use.
  */
@@ -319,10 +360,12 @@ part_name(const json_t *code)
 
 /* Write an Observation or a component of one, which has its time and status from it. */
 static void
-write_result(const struct translation *t, const json_t *o, const json_t *whole,
+write_result(const struct translation *t, const json_t *o, const struct lineage *line,
              const char *status)
 {
-    char made[VALUE_CHARS];
+    const json_t *whole = line->observation, *ranges = json_object_get(o, "referenceRange");
+    const json_t *range = fhir_range_choose(ranges, t->patient, t->time);
+    char made[VALUE_CHARS], interval[VALUE_CHARS];
     const char *value = value_of(o, made), *part = part_name(json_object_get(o, "code"));
     const char *unit = resource_text(o, "valueQuantity/unit");
     const json_t *flags = json_object_get(o, "interpretation");
@@ -335,7 +378,7 @@ write_result(const struct translation *t, const json_t *o, const json_t *whole,
     }
     put(t, 5, 1, value);
     put(t, 6, 1, unit[0] != '\0' ? unit : resource_text(o, "valueQuantity/code"));
-    put_range(t, o);
+    put(t, 7, 1, range_text(range, interval));
     for (size_t i = 0; i < json_array_size(flags); i++) {
         const char *flag = resource_text(json_array_get(flags, i), "coding/code");
         flag = flag[0] != '\0' ? flag : resource_text(json_array_get(flags, i), "text");
@@ -350,13 +393,18 @@ write_result(const struct translation *t, const json_t *o, const json_t *whole,
     put_time(t, 14, first_text(whole, times));
     put(t, 17, 2, name_of_concept(json_object_get(whole, "method")));
     put(t, 23, 1, performer(t, whole, true));
-    write_note(t, resource_text(o, "note/text"));
+    write_ranges(t, range == NULL ? ranges : NULL);
+    for (; line != NULL; line = line->above) {
+        write_notes(t, line->observation);
+    }
 }
 
 /* Write an Observation with its components and members. */
 static void
-write_observation(const struct translation *t, const json_t *o, const char *above, int depth)
+write_observation(const struct translation *t, const json_t *o, const struct lineage *group,
+                  const char *above, int depth)
 {
+    const struct lineage line = {o, group};
     char value[VALUE_CHARS];
     const json_t *components = json_object_get(o, "component");
     const json_t *members = json_object_get(o, "hasMember");
@@ -364,15 +412,15 @@ write_observation(const struct translation *t, const json_t *o, const char *abov
     letter = letter == NULL ? above : letter;
     if (value_of(o, value)[0] != '\0' ||
         json_array_size(components) + json_array_size(members) == 0) {
-        write_result(t, o, o, letter);
+        write_result(t, o, &line, letter);
     }
     for (size_t i = 0; i < json_array_size(components); i++) {
-        write_result(t, json_array_get(components, i), o, letter);
+        write_result(t, json_array_get(components, i), &line, letter);
     }
-    for (size_t i = 0; depth < DEPTH_MAX && i < json_array_size(members); i++) {
+    for (size_t i = 0; depth < FHIR_PARTS_DEPTH_MAX && i < json_array_size(members); i++) {
         const json_t *one = find(t, o, json_array_get(members, i));
         if (resource_is(one, "Observation")) {
-            write_observation(t, one, letter, depth + 1);
+            write_observation(t, one, &line, letter, depth + 1);
         }
     }
 }
@@ -485,7 +533,14 @@ write_specimen(const struct translation *t, const json_t *resource)
         put(t, 4, 2, name_of_concept(json_object_get(s, "type")));
         put(t, 8, 2, name_of_concept(resource_get(s, "collection/bodySite")));
         put_time(t, 17, resource_text(s, "collection/collectedDateTime"));
-        put(t, 24, 2, name_of_concept(json_array_get(json_object_get(s, "condition"), 0)));
+        const json_t *conditions = json_object_get(s, "condition");
+        for (size_t i = 0; i < json_array_size(conditions); i++) {
+            if (t->w->field == 24) {
+                message_repeat(t->w);
+            }
+            put(t, 24, 2, name_of_concept(json_array_get(conditions, i)));
+        }
+        write_notes(t, s);
     }
 }
 
@@ -555,17 +610,23 @@ write_report(const struct translation *t, const json_t *resource)
     message_begin(t->w, "FHIR", text_view(performer(t, resource, true)), hl7_time(issued, made),
                   text_view(id[0] != '\0' ? id : number_of(resource, "ACSN", true)));
     write_patient(t, resource);
+    if (t->confidential) {
+        message_segment(t->w, "ORC");
+        put(t, 1, 1, "RE");
+        put(t, 28, 1, "R");
+    }
     write_order(t, resource, study);
     write_note(t, imaging ? "" : conclusion);
+    write_notes(t, study);
     write_specimen(t, resource);
     for (size_t i = 0; i < json_array_size(results); i++) {
         const json_t *one = find(t, resource, json_array_get(results, i));
         if (resource_is(one, "Observation")) {
-            write_observation(t, one, status, 0);
+            write_observation(t, one, NULL, status, 0);
         }
     }
     if (resource_is(resource, "Observation")) {
-        write_observation(t, resource, status, 0);
+        write_observation(t, resource, NULL, status, 0);
     }
     write_text(t, "检查结论", imaging ? conclusion : "", status);
     write_study(t, study);
@@ -653,15 +714,26 @@ is_result(const json_t *resource)
 
 /* Write the resource at this place, if it is a result that no report has. */
 static void
-take(const struct translation *t, const json_t *entry, const json_t *resource)
+take(struct translation *t, const json_t *entry, const json_t *resource)
 {
     char key[24];
     key_of(resource, key);
     if (strcmp(resource_text(entry, "request/method"), "DELETE") == 0) {
         refuse(t, "", "not-supported",
                N_("results are not deleted: send them again with the status entered-in-error"));
+    } else if (text_is_any(text_view(resource_text(entry, "request/method")),
+                           "GET|HEAD|PATCH")) {
+        refuse(t, "", "not-supported", N_("an entry can only send a result, by POST or PUT"));
     } else if (is_result(resource) && json_object_get(t->used, key) == NULL &&
                is_whole(t, resource)) {
+        struct fhir_parts parts = fhir_parts_check(&t->resources, entry, resource);
+        if (parts.text != NULL) {
+            refuse(t, "", parts.code, parts.text);
+            return;
+        }
+        t->confidential = parts.confidential;
+        t->patient = find(t, resource, json_object_get(resource, "subject"));
+        t->time = time_of(t, resource);
         write_report(t, resource);
         json_array_append_new(t->reading->records, json_string(t->place));
     }

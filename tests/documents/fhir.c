@@ -180,11 +180,78 @@ test_values_of_all_types_keep_their_letters(void **state)
     }
 }
 
+/* A report of the patient whose one result has these further members. */
+static const char *
+report_with(const char *members)
+{
+    static char text[4000];
+    snprintf(
+        text, sizeof text,
+        REPORT(
+            "final", REFERENCE("#p"), "#k",
+            ",\"contained\":[" PATIENT(
+                "\"id\":\"p\",") ",{\"resourceType\":\"Observation\",\"id\":\"k\",\"status\":"
+                                 "\"final\",\"code\":{\"coding\":[{\"system\":\"http://"
+                                 "loinc.org\",\"code\":\"2823-3\"}]},\"valueQuantity\":{"
+                                 "\"value\":5.8,\"unit\":\"mmol/L\"},%s}]"),
+        members);
+    return text;
+}
+
+static void
+test_a_result_that_may_mean_something_else_is_refused(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {"\"subject\":{\"identifier\":{\"value\":\"110105194912310021\"}}", "another subject"},
+        {"\"subject\":" REFERENCE("Patient/other"), "another subject"},
+        {"\"focus\":[{\"display\":\"胎儿\"}]", "focus"},
+        {"\"modifierExtension\":[{\"url\":\"x\"}]", "modifierExtension"},
+        {"\"referenceRange\":[{\"modifierExtension\":[{}]}]", "modifierExtension"},
+        {"\"hasMember\":[" REFERENCE("#gone") "]", "hasMember"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        uint8_t *message = NULL;
+        size_t count, refused;
+        assert_int_equal(documents_read(text_view(report_with(cases[i][0])), &message, &count,
+                                        &refused, said),
+                         STATUS_MALFORMED);
+        assert_non_null(strstr(said, cases[i][1]));
+        free(message);
+    }
+}
+
+static void
+test_labels_notes_and_ranges_are_read_in_full(void **state)
+{
+    (void)state;
+    static const char *const cases[][3] = {
+        {"\"meta\":{\"security\":[{\"code\":\"N\"}]}", "0.action", "publish"},
+        {"\"subject\":{\"identifier\":{\"value\":\"" CARD "\"}}", "0.action", "publish"},
+        {"\"note\":[{\"text\":\"已复核\"},{\"text\":\"标本严重溶血\"}]", "0.items.0.note",
+         "已复核\n标本严重溶血"},
+        {"\"referenceRange\":[{\"text\":\"3.7-5.9\",\"age\":{\"high\":{\"value\":28,\"code\":"
+         "\"d\"}}},{\"text\":\"3.5-5.3\",\"age\":{\"low\":{\"value\":18,\"code\":\"a\"}}}]",
+         "0.items.0.reference", "3.5-5.3"},
+        {"\"referenceRange\":[{\"text\":\"1-2\",\"appliesTo\":[{\"text\":\"男\"}]},{\"text\":"
+         "\"3-4\",\"appliesTo\":[{\"text\":\"女\"}]}]",
+         "0.items.0.reference", "3-4"},
+        {"\"referenceRange\":[{\"text\":\"2.8-6.2\",\"type\":{\"text\":\"危急值\"}},{\"text\":"
+         "\"3.5-5.3\"}]",
+         "0.items.0.reference", "3.5-5.3"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct outcome o = read_text(report_with(cases[i][0]), 0);
+        EXPECT(&o, cases[i][1], cases[i][2]);
+        outcome_free(&o);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_report_is_whole_however_it_refers_to_its_parts),
+        cmocka_unit_test(test_a_result_that_may_mean_something_else_is_refused),
+        cmocka_unit_test(test_labels_notes_and_ranges_are_read_in_full),
         cmocka_unit_test(test_each_status_has_its_effect),
         cmocka_unit_test(test_what_cannot_be_taken_is_named_by_its_place),
         cmocka_unit_test(test_resources_stand_one_after_another),
