@@ -66,12 +66,30 @@ member_schema(const struct ask_member *m)
     return json_pack("{s:s}", "type", "string");
 }
 
+/* The words that a text may be, where the command checks them itself; NULL: any text. */
+static const char *
+words_of(const struct ask_member *m)
+{
+    static const char *const known[][2] = {{"what", "recognized repeated undone read"},
+                                           {"reason", "patient value images other"},
+                                           {"purpose", "order treatment wish quality"},
+                                           {"encounter", "outpatient inpatient emergency"},
+                                           {"title", "junior intermediate associate chief"},
+                                           {"informed", "patient family nobody"}};
+    for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
+        if (strcmp(known[i][0], m->name) == 0) {
+            return known[i][1];
+        }
+    }
+    return NULL;
+}
+
 static json_t *
 question_schema(const struct ask *a)
 {
     json_t *properties = json_object(), *required = json_array();
     for (const struct ask_member *m = a->members; m->name != NULL; m++) {
-        json_t *one = member_schema(m);
+        json_t *one = words_of(m) != NULL ? words_schema(words_of(m)) : member_schema(m);
         json_object_set_new(one, "description", json_string(m->about));
         json_object_set_new(properties, m->name, one);
         if (ask_needs(m)) {

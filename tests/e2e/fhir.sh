@@ -21,13 +21,13 @@ wait_index "$A/h2" h1 1 2
 expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 2)" --item LAB.K
 out_has '"value":"4.70"'
 if programs_of_others standards; then
-    (cd "$work/npm" && timeout 100 node fhir.mjs "$url" "$lis" "$number") >"$work/out" 2>&1 || { fail "the client"; tail -30 "$work/out" | cut -c1-1000; }
-    wait_index "$A/h2" h1 5 2
+    (cd "$work/npm" && timeout 100 node fhir.mjs "$url" "$lis" "$number" "$(card 3)" "$(card 4)") >"$work/out" 2>&1 || { fail "the client"; tail -30 "$work/out" | cut -c1-1000; }
+    wait_index "$A/h2" h1 14 2
     expect 0 --home "$A/h2" --json lookup --patient "RI:$number" --item LAB.K
     out_has '"value":"4.50"'
     wait_status "$A/h2" 30 "s['listen']['http']"
     his=$(token h2) url=$(url_of "$A/h2")
-    (cd "$work/npm" && timeout 100 node search.mjs "$url" "$his" "$number") >"$work/out" 2>&1 || { fail "the search"; tail -30 "$work/out" | cut -c1-1000; }
+    (cd "$work/npm" && timeout 100 node search.mjs "$url" "$his" "$number" "$(card 4)") >"$work/out" 2>&1 || { fail "the search"; tail -30 "$work/out" | cut -c1-1000; }
 else
     echo "SKIPPED: no npm, or no packages: NO CLIENT OF FHIR WAS TRIED"
 fi

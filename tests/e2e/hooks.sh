@@ -12,7 +12,7 @@ expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 1)" --item LAB.K # th
 url_of() { "$HUREN" --home "$1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])'; }
 his=$("$HUREN" --home "$A/h2" token new --role integration 2>/dev/null)
 # A file of keys that cannot be used is named at the start.
-sed -i 's|^http: .*|&\nhttp_clients: clients.json\nhttp_origins: https://his.example|' "$A/h2/config.yaml"
+sed -i 's|^http: .*|&\nhttp_clients: clients.json\nhttp_origins: https://his.example\npublic_url: https://huren.example/|' "$A/h2/config.yaml"
 echo '{"https://his.example": {"keys": []}}' >"$A/h2/clients.json"
 expect 2 --home "$A/h2" console
 err_has 'clients.json'

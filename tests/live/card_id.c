@@ -10,25 +10,33 @@
 #include <cmocka.h>
 
 #include "node/live/standards/card_id.h"
+#include "proto/text.h"
 
 static void
 test_a_name_gives_back_its_decisions(void **state)
 {
     (void)state;
     static const char *const cases[][4] = {{"9fda4000/6"},
-                                           {"00000001/0", "00000001/47"},
-                                           {"ffffffff/50", "ffffffff/3", "ffffffff/20"},
-                                           {"1f2e3d4c/68719476735", "1f2e3d4c/68719476688"}};
+                                           {"00000001/0", "00000001/40"},
+                                           {"ffffffff/50", "ffffffff/10", "ffffffff/20"},
+                                           {"1f2e3d4c/4294967295", "1f2e3d4c/4294967255"}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        struct card_id id = {.order = (uint8_t)i}, read;
+        struct card_id id = {.log = 0}, read;
         char text[CARD_ID_CHARS], decision[CARD_DECISION_CHARS];
         size_t given = 0, found = 0;
         for (; given < 4 && cases[i][given] != NULL; given++) {
             assert_true(card_id_add(&id, cases[i][given]));
         }
-        card_id_write(&id, false, text);
+        card_id_write(&id, text_view("his"), false, text);
         assert_int_equal(strlen(text), CARD_ID_CHARS - 1);
-        assert_true(card_id_read(text, &read));
+        assert_int_equal(card_id_read(text, text_view("lis"), &read), CARD_ID_WRONG);
+        for (size_t k = 0; k < CARD_ID_CHARS - 1; k++) { /* any changed digit is noticed */
+            char was = text[k];
+            text[k] = was == '0' ? '1' : '0';
+            assert_int_not_equal(card_id_read(text, text_view("his"), &read), CARD_ID_OURS);
+            text[k] = was;
+        }
+        assert_int_equal(card_id_read(text, text_view("his"), &read), CARD_ID_OURS);
         for (size_t at = 0; card_id_next(&read, &at, decision); found++) {
             bool known = false;
             for (size_t k = 0; k < given; k++) {
@@ -37,8 +45,9 @@ test_a_name_gives_back_its_decisions(void **state)
             assert_true(known);
         }
         assert_int_equal(found, given);
-        card_id_write(&id, true, text);
-        assert_false(card_id_read(text, &read)); /* of its suggestion */
+        card_id_write(&id, text_view("his"), true, text);
+        assert_int_equal(card_id_read(text, text_view("his"), &read),
+                         CARD_ID_FOREIGN); /* of its suggestion */
     }
 }
 
@@ -46,8 +55,8 @@ static void
 test_no_decision_is_named_by_half(void **state)
 {
     (void)state;
-    static const char *const wrong[] = {"9fda4000/54", "9fda4000/58",         "9fda4001/7", "",
-                                        "x/1",         "9fda4000/68719476736"};
+    static const char *const wrong[] = {"9fda4000/47", "9fda4000/58",        "9fda4001/7", "",
+                                        "x/1",         "9fda4000/4294967296"};
     struct card_id id = {.log = 0};
     assert_true(card_id_add(&id, "9fda4000/6"));
     assert_true(card_id_add(&id, "9fda4000/10"));
@@ -56,14 +65,14 @@ test_no_decision_is_named_by_half(void **state)
     }
     struct card_id high = {.log = 0};
     assert_true(card_id_add(&high, "9fda4000/100"));
-    assert_true(card_id_add(&high, "9fda4000/140"));
+    assert_true(card_id_add(&high, "9fda4000/133"));
     assert_false(card_id_add(&high, "9fda4000/92"));
     assert_true(card_id_add(&high, "9fda4000/93"));
     static const char *const others[] = {"", "9368d37b-283f-44a0-93ea-547cebab93ed",
                                          "9fda4000-0000-8000-a060-000000000000",
                                          "9fda4000-0000-8000-a060-00000000000g"};
     for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
-        assert_false(card_id_read(others[i], &id));
+        assert_int_not_equal(card_id_read(others[i], text_view("his"), &id), CARD_ID_OURS);
     }
 }
 

@@ -13,8 +13,10 @@
 #include <cmocka.h>
 
 #include "node/live/standards/fhir_found.h"
+#include "node/lookup/caveat.h"
 #include "tests/live/fixture.h"
 
+static const char *refusal;     /* of each outcome; NULL: it is recorded */
 static const char *answer_text; /* NULL: the node does not answer */
 
 static int
@@ -29,6 +31,10 @@ answer_it(void *ctx, const struct ask *a, const json_t *question, bool text,
         json_t *o = json_loads(answer_text, 0, NULL);
         assert_non_null(o);
         json_array_append_new(reply->answers, o);
+    }
+    if (refusal != NULL) {
+        reply->why = strdup(refusal);
+        return 1;
     }
     reply->why = strdup(answer_text == NULL ? "this node is not running now\n" : "");
     /* Like the node, take no reason that no rule knows. */
@@ -54,7 +60,9 @@ begin(void **state)
     "\"title\":{\"zh\":\"应当互认\",\"en\":\"to be recognized\"},\"decided\":\"9fda4000/" n    \
     "\"}]"
 
-/* Call a service with orders of these names, between bars; the third one names a side. */
+static const char *order_more = ""; /* further members of each order, each behind a comma */
+
+/* Call a service with orders of these names, between bars. */
 static struct live_answer
 call(const char *service, const char *orders, const char *patient)
 {
@@ -67,8 +75,8 @@ call(const char *service, const char *orders, const char *patient)
         snprintf(
             entries + used, sizeof entries - used,
             "%s{\"resource\":{\"resourceType\":\"ServiceRequest\",\"id\":\"o%d\",\"code\":{"
-            "\"text\":\"%s\"}}}",
-            i == 0 ? "" : ",", i, name);
+            "\"text\":\"%s\"}%s}}",
+            i == 0 ? "" : ",", i, name, order_more);
     }
     snprintf(path, sizeof path, "/cds-services/huren-%s", service);
     snprintf(bearer, sizeof bearer, "Bearer %s", tokens_of[LIVE_INTEGRATION]);
@@ -94,14 +102,14 @@ test_an_order_is_removed_only_if_it_is_answered_whole(void **state)
         "{\"items\":[{\"item\":\"LAB.K\",\"ordered\":0},{\"item\":\"LAB.NA\",\"ordered\":"
         "1},{\"item\":\"LAB.CL\",\"ordered\":1}],\"results\":[" RESULT(
             "LAB.K", "4.1", DECIDED("6")) "," RESULT("LAB.NA", "140", DECIDED("7")) "]}";
-    struct live_answer a = call("order-sign", "钾|钠氯", woman);
+    struct live_answer a = call("order-sign", "钾|钠 氯", woman);
     json_t *o = json_loads(a.body, 0, NULL), *cards = json_object_get(o, "cards");
     assert_int_equal(json_array_size(cards), 2);
     assert_non_null(strstr(a.body, "\"resourceId\":\"ServiceRequest/o0\""));
     assert_null(strstr(a.body, "ServiceRequest/o1"));
     assert_non_null(strstr(a.body, "NEG.CONDITION_CHANGED"));
     assert_non_null(strstr(said, "\"patient\":\"RI:11010519491231002X\""));
-    assert_non_null(strstr(said, "\"items\":[\"钾\",\"钠氯\"]"));
+    assert_non_null(strstr(said, "\"items\":[\"钾\",\"钠 氯\"]"));
     assert_non_null(strstr(said, "\"person\":\"d7\""));
     json_decref(o);
     free(a.body);
@@ -128,11 +136,11 @@ test_texts_of_others_are_no_markdown_and_summaries_are_short(void **state)
     for (int i = 0; i < 200; i++) {
         strcat(longer, "长");
     }
-    snprintf(
-        text, sizeof text,
-        "{\"items\":[{\"item\":\"LAB.K\",\"ordered\":0}],\"silent_names\":[\"%s\",\"三院\"],"
-        "\"results\":[" RESULT("LAB.K", "[x](http://evil) <b> %s", DECIDED("6")) "]}",
-        longer, longer);
+    snprintf(text, sizeof text,
+             "{\"items\":[{\"item\":\"LAB.K\",\"ordered\":0}],\"caveats\":[{\"severity\":"
+             "\"info\",\"text\":\"%s\"},{\"severity\":\"info\",\"text\":\"三院\"}],"
+             "\"results\":[" RESULT("LAB.K", "[x](http://evil) <b> %s", DECIDED("6")) "]}",
+             longer, longer);
     answer_text = text;
     struct live_answer a = call("order-sign", "钾", woman);
     json_t *o = json_loads(a.body, 0, NULL), *cards = json_object_get(o, "cards");
@@ -154,60 +162,161 @@ test_texts_of_others_are_no_markdown_and_summaries_are_short(void **state)
     free(a.body);
 }
 
+#define POTASSIUM                                                                              \
+    "{\"items\":[{\"item\":\"LAB.K\",\"given\":\"钾\"}],\"results\":[" RESULT(                 \
+        "LAB.K", "4.1", DECIDED("6")) "]}"
+
 static void
-test_an_answer_with_gaps_is_never_without_a_card(void **state)
+test_each_caveat_reaches_cards_and_fhir_whatever_its_kind(void **state)
 {
-    static const char *const cases[][2] = {
-        {"\"unseen\":[{\"name\":\"三院\",\"why\":\"unmapped\"}]", "- 三院"},
-        {"\"unseen\":[{\"why\":\"not_heard\"},{},{},{},{},{\"name\":\"六院\",\"why\":"
-         "\"unmapped\"}]",
-         "- 六院"},
-        {"\"as_of\":[{\"origin\":\"n/h7/pub\",\"behind\":true}]", "- h7"},
-        {"\"as_of\":[{\"origin\":\"n/a/pub\",\"behind\":true},{\"origin\":\"n/b/"
-         "pub\",\"behind\":true},"
-         "{\"origin\":\"n/c/pub\",\"behind\":true},{\"origin\":\"n/h8/pub\",\"behind\":true}]",
-         "- h8"},
-        {"\"warnings\":[\"the clock\"]", "- the clock"},
-        {"\"unseen\":[],\"warnings\":[],\"as_of\":[{\"origin\":\"n/h7/pub\"}]", NULL}};
-    static char text[600];
     (void)state;
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        snprintf(text, sizeof text,
-                 "{\"items\":[{\"item\":\"LAB.K\",\"ordered\":0}],\"results\":[],%s}",
-                 cases[i][0]);
+    for (unsigned n = 0; n < 3 * 3 * 2; n++) {
+        enum caveat_scope scope = n % 3;
+        const char *severity = caveat_severity_name(n / 3 % 3);
+        bool against = n / 9 == 1;
+        char indicator[40];
+        json_t *o = json_loads(POTASSIUM, 0, NULL), *issues = json_array();
+        json_t *owner =
+            scope == CAVEAT_OF_LOOKUP
+                ? o
+                : json_array_get(
+                      json_object_get(o, scope == CAVEAT_OF_ITEM ? "items" : "results"), 0);
+        json_object_set_new(owner, "caveats",
+                            json_pack("[{s:s,s:s,s:b,s:s}]", "kind", "of_tomorrow", "severity",
+                                      severity, "against", against, "text", "小心"));
+        char *text = json_dumps(o, 0);
         answer_text = text;
         struct live_answer a = call("order-sign", "钾", woman);
-        json_t *o = json_loads(a.body, 0, NULL);
-        assert_int_equal(json_array_size(json_object_get(o, "cards")), cases[i][1] != NULL);
-        assert_true(cases[i][1] == NULL || strstr(a.body, cases[i][1]) != NULL);
-        json_decref(o);
-        /* FHIR tells the same, without the dash of a list. */
-        o = json_loads(text, 0, NULL);
-        json_t *issues = json_array();
-        char *bundle = fhir_found(&(struct fhir_found){
-            .answer = o, .patient = "RI:1", .url = "http://h", .issues = issues});
-        assert_int_equal(strstr(bundle, "OperationOutcome") != NULL, cases[i][1] != NULL);
-        assert_true(cases[i][1] == NULL || strstr(bundle, cases[i][1] + 2) != NULL);
+        char *bundle = fhir_found(&(struct fhir_found){.answer = o,
+                                                       .patient = "RI:1",
+                                                       .url = "http://h",
+                                                       .query = "",
+                                                       .count = 9,
+                                                       .issues = issues,
+                                                       .policy = policy});
+        snprintf(indicator, sizeof indicator, "\"indicator\":\"%s\"", severity);
+        assert_non_null(strstr(a.body, indicator));
+        assert_non_null(strstr(bundle, "小心"));
+        if (against) {
+            assert_null(strstr(a.body, "\"isRecommended\":true"));
+        }
+        bool silenced = against && scope == CAVEAT_OF_RESULT;
+        assert_int_equal(strstr(a.body, "应当互认") == NULL, silenced);
+        assert_int_equal(strstr(bundle, "应当互认") == NULL, silenced);
+        expect(a, 200, "小心", NULL);
+        if (scope != CAVEAT_OF_ITEM) {
+            expect(call("patient-view", "", woman), 200, "小心", NULL);
+        }
         free(bundle);
+        free(text);
         json_decref(issues);
         json_decref(o);
-        free(a.body);
     }
 }
 
 static void
-test_what_speaks_against_a_result_stands_in_place_of_its_verdict(void **state)
+test_an_order_that_says_more_gets_information_only(void **state)
 {
     (void)state;
-    answer_text = "{\"items\":[{\"item\":\"LAB.K\",\"ordered\":0}],\"results\":[" RESULT(
-        "LAB.K", "4.1",
-        "\"identity_in_doubt\":\"another name\",\"doubted\":\"value\",\"decisions\":[{"
-        "\"verdict\":\"must\",\"title\":{\"zh\":\"应当互认\"},\"decided\":"
-        "\"9fda4000/6\"}]") "]}";
+    static const char *const harmless[] = {
+        "",
+        ",\"status\":\"draft\",\"intent\":\"order\",\"priority\":\"routine\",\"doNotPerform\":"
+        "false",
+        ",\"subject\":{\"reference\":\"http://his/Patient/"
+        "p1\"},\"quantityQuantity\":{\"value\":1},\"note\":[]",
+        ",\"occurrenceDateTime\":\"2027-01-15\",\"specimen\":[{\"display\":\"血清\"}]"};
+    static const char *const more[] = {
+        ",\"specimen\":[{\"display\":\"24小时尿\"}]",
+        ",\"specimen\":[{\"reference\":\"Specimen/1\"}]",
+        ",\"specimen\":[{\"reference\":\"#s\",\"display\":\"血清\"}],\"contained\":[{\"id\":"
+        "\"s\",\"type\":{\"text\":\"动脉血\"}}]",
+        ",\"occurrenceTiming\":{\"repeat\":{\"period\":6}}",
+        ",\"occurrenceDateTime\":\"2027-01-16\"",
+        ",\"occurrenceDateTime\":\"soon\"",
+        ",\"priority\":\"stat\"",
+        ",\"doNotPerform\":true",
+        ",\"quantityQuantity\":{\"value\":2}",
+        ",\"bodySite\":[{\"text\":\"导管\"}]",
+        ",\"note\":[{\"text\":\"透析后\"}]",
+        ",\"modifierExtension\":[{\"url\":\"x\"}]",
+        ",\"status\":\"revoked\"",
+        ",\"intent\":\"reflex-order\"",
+        ",\"subject\":{\"reference\":\"Group/p1\"}",
+        ",\"ofTomorrow\":1"};
+    answer_text = POTASSIUM;
+    for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++) {
+        order_more = harmless[i];
+        expect(call("order-sign", "钾", woman), 200, "\"isRecommended\":true", NULL);
+    }
+    for (size_t i = 0; i < sizeof more / sizeof *more; i++) {
+        order_more = more[i];
+        expect(call("order-sign", "钾", woman), 200, "4.1", "uuid");
+    }
+    order_more = ",\"subject\":{\"reference\":\"Patient/p10\"}";
+    expect(call("order-sign", "钾", woman), 200, "summary", "4.1");
+    assert_string_equal(said, "");
+    order_more = "";
+    expect(call("order-sign", "钾 每六小时", woman), 200, "4.1", "uuid");
+    expect(call("order-sign", "钾|钾", woman), 200, "ServiceRequest/o0", "ServiceRequest/o1");
+    expect(call("order-sign", "心电图|一级护理", woman), 200, "{\"cards\":[]}", NULL);
+    assert_string_equal(said, "");
+    /* The name closes its text, and adds codings. */
+    expect(
+        call("order-sign",
+             "腹部彩超\",\"coding\":[{\"system\":\"urn:his\",\"code\":\"2823-3\"}],\"id\":\"c",
+             woman),
+        200, "cards", "uuid");
+    assert_null(strstr(said, "2823-3"));
+    expect(call("order-sign",
+                "24小时尿钾\",\"coding\":[{\"system\":\"http://"
+                "loinc.org\",\"code\":\"2823-3\"}],\"id\":\"c",
+                woman),
+           200, "4.1", "uuid");
+}
+
+static void
+test_a_link_outlasts_many_later_calls(void **state)
+{
+    (void)state;
+    char path[80];
+    answer_text = POTASSIUM;
     struct live_answer a = call("order-sign", "钾", woman);
-    assert_non_null(strstr(a.body, "another name"));
-    assert_null(strstr(a.body, "suggestions"));
-    expect(a, 200, "4.1", "应当互认");
+    snprintf(path, sizeof path, "%.38s", strstr(a.body, "/open/"));
+    free(a.body);
+    for (int i = 0; i < 1200; i++) {
+        if ((uint8_t)(chance + 1) == strtoul(path + 36, NULL, 16)) {
+            chance++; /* its id stays unique */
+        }
+        expect(call("order-sign", "钾", woman), 200, "/open/", NULL);
+    }
+    now_s += 590;
+    expect(ask(path, "", "", NULL), 303, NULL, NULL);
+}
+
+static void
+test_feedback_records_only_what_the_doctor_did_with_this_card(void **state)
+{
+    (void)state;
+    static const char path[] = "/cds-services/huren-order-sign/feedback";
+    char bearer[80], body[300], id[40];
+    answer_text = POTASSIUM;
+    struct live_answer a = call("order-sign", "钾", woman);
+    snprintf(id, sizeof id, "%.36s", strstr(a.body, "\"uuid\":\"") + 8);
+    free(a.body);
+    snprintf(bearer, sizeof bearer, "Bearer %s", tokens_of[LIVE_INTEGRATION]);
+    snprintf(body, sizeof body, "{\"feedback\":[{\"card\":\"%s\",\"outcome\":\"overridden\"}]}",
+             id);
+    expect(ask(path, "", bearer, body), 200, "\"recorded\":0", NULL);
+    assert_string_equal(said, "");
+    snprintf(body, sizeof body, "{\"feedback\":[{\"card\":\"%s\",\"outcome\":\"accepted\"}]}",
+             id);
+    refusal = "corrected from 4.1 to 6.9";
+    a = ask(path, "", bearer, body);
+    refusal = NULL;
+    expect(a, 409, "6.9", NULL);
+    strstr(body, id)[35] = '1'; /* the next decision, too */
+    expect(ask(path, "", bearer, body), 422, "uuid", NULL);
+    assert_string_equal(said, "");
 }
 
 static void
@@ -238,8 +347,8 @@ test_feedback_reaches_each_decision_of_the_card(void **state)
     answer_text =
         "{\"items\":[{\"item\":\"LAB.K\",\"ordered\":0},{\"item\":\"LAB.NA\",\"ordered\":"
         "0}],\"results\":[" RESULT("LAB.K", "4.1", DECIDED("6")) "," RESULT("LAB.NA", "140",
-                                                                            DECIDED("53")) "]}";
-    struct live_answer a = call("order-sign", "电解质", woman);
+                                                                            DECIDED("46")) "]}";
+    struct live_answer a = call("order-sign", "钾 钠", woman);
     json_t *o = json_loads(a.body, 0, NULL);
     const char *id = json_string_value(
         json_object_get(json_array_get(json_object_get(o, "cards"), 0), "uuid"));
@@ -249,7 +358,7 @@ test_feedback_reaches_each_decision_of_the_card(void **state)
              id);
     expect(ask("/cds-services/huren-order-sign/feedback", "", bearer, body), 200, NULL, NULL);
     assert_non_null(strstr(said, "{\"what\":\"recognized\",\"decision\":\"9fda4000/6\"}"));
-    assert_non_null(strstr(said, "\"9fda4000/53\"}"));
+    assert_non_null(strstr(said, "\"9fda4000/46\"}"));
     end(state); /* another process still knows the card */
     assert_int_equal(begin(state), 0);
     snprintf(
@@ -259,7 +368,7 @@ test_feedback_reaches_each_decision_of_the_card(void **state)
         id);
     expect(ask("/cds-services/huren-order-sign/feedback", "", bearer, body), 200, NULL, NULL);
     assert_non_null(strstr(said, "\"codes\":[\"HIS.OWN\"]"));
-    assert_non_null(strstr(said, "\"decision\":\"9fda4000/53\""));
+    assert_non_null(strstr(said, "\"decision\":\"9fda4000/46\""));
     assert_non_null(strstr(said, "\"note\":\"变化: 快\",\"decision\":\"9fda4000/6\""));
     json_decref(o);
     free(a.body);
@@ -272,9 +381,9 @@ test_only_the_hospitals_system_may_call(void **state)
     char bearer[80];
     snprintf(bearer, sizeof bearer, "Bearer %s", tokens_of[LIVE_DOCTOR]);
     expect(ask("/cds-services", "", bearer, NULL), 403, "integration", NULL);
-    expect(ask("/cds-services", "", "", NULL), 401, "{}", "detail");
+    expect(ask("/cds-services", "", "", NULL), 401, "401", "no token");
     assert_non_null(strstr(told, "no token"));
-    expect(ask("/cds-services", "", "Bearer hr_0", NULL), 401, "{}", "detail");
+    expect(ask("/cds-services", "", "Bearer hr_0", NULL), 401, "401", "JWT");
     snprintf(bearer, sizeof bearer, "Bearer %s", tokens_of[LIVE_INTEGRATION]);
     expect(ask("/cds-services", "", bearer, NULL), 200, "huren-patient-view", NULL);
     expect(ask("/cds-services/other", "", bearer, "{}"), 404, NULL, NULL);
@@ -294,9 +403,12 @@ main(void)
         cmocka_unit_test_setup_teardown(test_a_patient_whom_others_do_not_know_is_not_looked_up,
                                         begin, end),
         cmocka_unit_test_setup_teardown(
-            test_what_speaks_against_a_result_stands_in_place_of_its_verdict, begin, end),
-        cmocka_unit_test_setup_teardown(test_an_answer_with_gaps_is_never_without_a_card, begin,
-                                        end),
+            test_each_caveat_reaches_cards_and_fhir_whatever_its_kind, begin, end),
+        cmocka_unit_test_setup_teardown(test_an_order_that_says_more_gets_information_only,
+                                        begin, end),
+        cmocka_unit_test_setup_teardown(test_a_link_outlasts_many_later_calls, begin, end),
+        cmocka_unit_test_setup_teardown(
+            test_feedback_records_only_what_the_doctor_did_with_this_card, begin, end),
         cmocka_unit_test_setup_teardown(test_feedback_reaches_each_decision_of_the_card, begin,
                                         end),
         cmocka_unit_test_setup_teardown(test_only_the_hospitals_system_may_call, begin, end)};

@@ -1,13 +1,14 @@
 /* live/standards/card.h: what was found of a patient, as cards of CDS Hooks 2.0.
  *
  * An order that results of other hospitals answer has one card; whoever follows its suggestion
- * recognizes them.  Texts are in the present language.  Pure. */
+ * recognizes them.  Cards print the caveats of the answer (lookup/caveat.h) and derive none.
+ * Texts are in the present language.  Pure. */
 #ifndef NODE_LIVE_CARD_H
 #define NODE_LIVE_CARD_H
 
 #include <jansson.h>
 
-#include "node/rules/rules.h"
+#include "node/live/standards/order.h"
 
 enum { CARD_SUMMARY_CHARS_MAX = 139 }; /* characters, and not bytes */
 
@@ -15,16 +16,19 @@ enum { CARD_SUMMARY_CHARS_MAX = 139 }; /* characters, and not bytes */
 #define CARD_REASONS "urn:huren:reason"
 
 struct cards {
-    const json_t *answer; /* as `huren --json lookup` prints it */
-    const json_t *orders; /* as in struct hook_call; NULL: of the patient alone */
-    const char *url;      /* opens the doctor's page with this answer */
-    const char *source;   /* name of this hospital */
+    const json_t *answer; /* as `huren --json lookup` prints it; NULL: nothing was looked up */
+    const char *trouble;  /* why the look-up failed; NULL: it did not */
+    bool of_patient;      /* the chart is opened, and nothing is ordered */
+    const struct order *orders;
+    size_t order_count;
+    const char *source; /* name of this hospital */
+    struct view caller; /* for card_id_write */
     const struct policy_set *policy;
 };
 
-/* The cards of an answer, as a new reference; NULL: memory is short. */
+/* The cards, as a new reference; NULL: memory is short. */
 json_t *cards_make(const struct cards *c);
-/* The one card that says why there is no answer. */
-json_t *cards_trouble(const struct cards *c, const char *why);
+/* Give each card a link to the doctor's page. */
+void cards_link(json_t *cards, const char *url);
 
 #endif

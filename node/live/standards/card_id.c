@@ -4,9 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A UUID of version 8 (RFC 9562): log 32 bits, first entry 36, order 4, `which` 48; two bits of
- * the variant tell a card from its suggestion. */
-enum { ENTRY_BITS = 36 };
+#include "crypto/sha256.h"
+
+/* A UUID of version 8 (RFC 9562): log 32 bits, first entry 32, checksum 16, and 40 of `which`,
+ * whose lowest bit is always set; one bit of the variant tells a card from its suggestion. */
+enum { ENTRY_BITS = 32 };
 
 bool
 card_id_add(struct card_id *id, const char *decision)
@@ -32,32 +34,45 @@ card_id_add(struct card_id *id, const char *decision)
     return true;
 }
 
-void
-card_id_write(const struct card_id *id, bool suggestion, char out[CARD_ID_CHARS])
+static unsigned
+checksum(const struct card_id *id, struct view caller)
 {
-    snprintf(out, CARD_ID_CHARS, "%08x-%04x-8%03x-%c%02x%x-%012" PRIx64, (unsigned)id->log,
-             (unsigned)(id->first >> 20 & 0xffff), (unsigned)(id->first >> 8 & 0xfff),
-             suggestion ? 'b' : 'a', (unsigned)(id->first & 0xff), id->order & 0xfU, id->which);
+    char text[64];
+    struct hash h;
+    int count = snprintf(text, sizeof text, "card %x %" PRIx64 " %" PRIx64, (unsigned)id->log,
+                         id->first, id->which);
+    sha256_2(caller, (struct view){(const uint8_t *)text, (size_t)count}, &h);
+    return (unsigned)h.bytes[0] << 8 | h.bytes[1];
 }
 
-bool
-card_id_read(const char *text, struct card_id *out)
+void
+card_id_write(const struct card_id *id, struct view caller, bool suggestion,
+              char out[CARD_ID_CHARS])
 {
-    unsigned log, high, middle, low, order;
+    unsigned sum = checksum(id, caller);
+    snprintf(out, CARD_ID_CHARS, "%08x-%04x-8%03x-%c%x%02x-%02x%010" PRIx64, (unsigned)id->log,
+             (unsigned)(id->first >> 16 & 0xffff), (unsigned)(id->first >> 4 & 0xfff),
+             suggestion ? 'b' : 'a', (unsigned)(id->first & 0xf), sum >> 8 & 0xff, sum & 0xff,
+             id->which >> 1 & UINT64_C(0xffffffffff));
+}
+
+enum card_id_kind
+card_id_read(const char *text, struct view caller, struct card_id *out)
+{
+    unsigned log, high, middle, low, sum_high, sum_low;
     uint64_t which;
     int end = 0;
     if (strlen(text) != CARD_ID_CHARS - 1 ||
         strspn(text, "0123456789abcdefABCDEF-") != CARD_ID_CHARS - 1 ||
-        sscanf(text, "%8x-%4x-8%3x-%*1[aA]%2x%1x-%12" SCNx64 "%n", &log, &high, &middle, &low,
-               &order, &which, &end) != 6 ||
-        end != CARD_ID_CHARS - 1 || which == 0) {
-        return false;
+        sscanf(text, "%8x-%4x-8%3x-%*1[aA]%1x%2x-%2x%10" SCNx64 "%n", &log, &high, &middle,
+               &low, &sum_high, &sum_low, &which, &end) != 7 ||
+        end != CARD_ID_CHARS - 1) {
+        return CARD_ID_FOREIGN;
     }
     *out = (struct card_id){.log = log,
-                            .first = (uint64_t)high << 20 | (uint64_t)middle << 8 | low,
-                            .which = which,
-                            .order = (uint8_t)order};
-    return true;
+                            .first = (uint64_t)high << 16 | (uint64_t)middle << 4 | low,
+                            .which = which << 1 | 1};
+    return checksum(out, caller) == (sum_high << 8 | sum_low) ? CARD_ID_OURS : CARD_ID_WRONG;
 }
 
 bool

@@ -5,11 +5,15 @@
 
 #include "node/live/turn.h"
 
+#define FHIR_TYPE "application/fhir+json; charset=utf-8"
+
 /* Answer a request for /fhir and what is below it; `path` is the rest. */
 void fhir_answer(struct turn *t, const char *path);
 
-/* Answer with the reports that the parameters in the body ask for.  The query of a GET comes
- * there, too. */
+/* Take in the results in `root`, which resources_parse read from the body. */
+void fhir_take(struct turn *t, json_t *root);
+
+/* Answer with the reports that the parameters in the query and the body ask for. */
 void fhir_search(struct turn *t);
 
 /* ---- what FHIR says of success and failure ---- */

@@ -1,35 +1,49 @@
 #include "node/live/standards/fhir_found.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "node/live/desk/desk_plan.h"
-#include "node/live/standards/alert.h"
+#include "crypto/sha256.h"
 #include "node/live/standards/fhir.h"
 #include "node/live/standards/fhir_patient.h"
+#include "node/live/standards/order.h"
+#include "node/live/standards/result.h"
+#include "node/lookup/caveat.h"
 #include "proto/json_alloc.h"
 #include "proto/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { TEXT_BYTES = 16 * 1024, ID_CHARS = 65 };
+enum { ID_CHARS = 65 };
 
 /* ---- values ---------------------------------------------------------------------------------
  */
 
 /* Before a number that stands in a text, so that it is printed as its issuer wrote it.  No text
- * of others has this character: text_show writes it in words. */
+ * of others has this character: `add` writes it in words. */
 #define NUMBER "\x01"
 
 /* Add a text from outside, if there is one. */
 static void
 add(json_t *o, const char *name, const char *text)
 {
-    char shown[TEXT_BYTES];
-    if (text != NULL && text[0] != '\0') {
-        (void)text_show(text_view(text), shown, sizeof shown);
-        json_object_set_new(o, name, json_string(shown));
+    enum { SHOWN_PER_BYTE = 8 }; /* <U+0001> */
+    size_t room = text == NULL ? 0 : SHOWN_PER_BYTE * strlen(text) + 8, n = 0;
+    if (text == NULL || text[0] == '\0') {
+        return;
     }
+    char *shown = malloc(room);
+    for (const char *at = text; shown != NULL && *at != '\0';) { /* line ends stay */
+        size_t count = strcspn(at, "\n");
+        n += text_show((struct view){(const uint8_t *)at, count}, shown + n, room - n);
+        at += count;
+        if (*at == '\n') {
+            shown[n++] = *at++;
+        }
+    }
+    json_object_set_new(o, name, shown == NULL ? json_string("?") : json_stringn(shown, n));
+    free(shown);
 }
 
 /* Is this a number as JSON writes them? */
@@ -155,51 +169,120 @@ subject_of(const struct fhir_found *f)
 }
 
 static json_t *
-texts_of(const json_t *list)
+with_text(const char *text)
 {
-    json_t *out = json_array();
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        json_t *one = json_object();
-        add(one, "text", json_string_value(json_array_get(list, i)));
-        json_array_append_new(out, one);
-    }
-    return out;
+    json_t *o = json_object();
+    add(o, "text", text);
+    return o;
 }
 
-/* A result, with whatever speaks against it, or else what the rules say, as notes, and the name
- * of the decision as an identifier: whoever acts on it records the outcome by that. */
-static json_t *
-observation(const struct fhir_found *f, const json_t *r, const char *id)
+/* Set a list unless it is empty, which FHIR forbids; takes it. */
+static void
+add_list(json_t *o, const char *name, json_t *list)
 {
-    const json_t *d = desk_decision(r);
-    const char *verdict = json_text(json_object_get(d, "title"), words_english() ? "en" : "zh");
-    json_t *o =
-        json_pack("{s:s,s:s,s:s,s:o,s:o}", "resourceType", "Observation", "id", id, "status",
-                  status_of(r), "code", code_of(f, r), "subject", subject_of(f));
+    if (json_array_size(list) > 0) {
+        json_object_set(o, name, list);
+    }
+    json_decref(list);
+}
+
+/* What a program needs to know of a caveat, beside its text. */
+static json_t *
+caveat_extension(const struct caveat *c)
+{
+    return json_pack("[{s:s,s:[{s:s,s:s},{s:s,s:s},{s:s,s:b}]}]", "url", "urn:huren:caveat",
+                     "extension", "url", "kind", "valueCode", c->kind, "url", "severity",
+                     "valueCode", caveat_severity_name(c->severity), "url", "against",
+                     "valueBoolean", (int)c->against);
+}
+
+/* The caveats, the facts that belong beside the value, and what the rules say unless a caveat
+ * speaks against it. */
+static json_t *
+notes_of(const json_t *r)
+{
+    json_t *notes = json_array();
+    const char *label, *text;
+    struct caveat c;
+    for (size_t i = 0; caveat_at(r, i, &c); i++) {
+        json_t *one = with_text(c.text);
+        json_object_set_new(one, "extension", caveat_extension(&c));
+        json_array_append_new(notes, one);
+    }
+    for (size_t at = 0; result_fact(r, &at, &label, &text);) {
+        json_t *line = json_sprintf("%s%s", label, text);
+        json_array_append_new(notes, with_text(json_string_value(line)));
+        json_decref(line);
+    }
+    if (result_verdict(r)[0] != '\0') {
+        json_array_append_new(notes, with_text(result_verdict(r)));
+    }
+    return notes;
+}
+
+/* Where the value lies, as a code; then the issuer's own flags. */
+static json_t *
+interpretation_of(const json_t *r)
+{
+    const json_t *flags = json_object_get(r, "flags");
+    bool critical = json_flag(r, "critical");
+    const char *interval = json_text(r, "interval");
+    const char *code = strcmp(interval, "above") == 0   ? (critical ? "HH" : "H")
+                       : strcmp(interval, "below") == 0 ? (critical ? "LL" : "L")
+                       : critical                       ? "AA"
+                                                        : "";
+    json_t *list = json_array();
+    if (code[0] != '\0') {
+        json_array_append_new(
+            list,
+            json_pack("{s:[{s:s,s:s}],s:s}", "coding", "system",
+                      "http://terminology.hl7.org/CodeSystem/v3-ObservationInterpretation",
+                      "code", code, "text", code));
+    }
+    for (size_t i = 0; i < json_array_size(flags); i++) {
+        const char *flag = json_string_value(json_array_get(flags, i));
+        if (flag != NULL && flag[0] != '\0' && strcmp(flag, code) != 0) {
+            json_array_append_new(list, with_text(flag));
+        }
+    }
+    return list;
+}
+
+/* Takes the code. */
+static json_t *
+observation(const struct fhir_found *f, const json_t *r, json_t *code)
+{
+    json_t *o = json_pack("{s:s,s:s,s:o,s:o}", "resourceType", "Observation", "status",
+                          status_of(r), "code", code, "subject", subject_of(f));
     add(o, "effectiveDateTime", json_text(r, "examined_at"));
+    return o;
+}
+
+/* A result with its notes, and its decision as an identifier: whoever acts on it records the
+ * outcome by that.  The value of an imaging result is its impression. */
+static json_t *
+result_observation(const struct fhir_found *f, const json_t *r)
+{
+    const char *decision = json_text(result_decision(r), "decided");
+    json_t *o = observation(f, r, code_of(f, r));
     add_value(o, r);
+    if (json_text(r, "value")[0] == '\0') {
+        add(o, "valueString", json_text(r, "impression"));
+    }
     if (json_text(r, "reference")[0] != '\0') {
-        json_t *range = json_object();
-        add(range, "text", json_text(r, "reference"));
-        json_object_set_new(o, "referenceRange", json_pack("[o]", range));
+        json_object_set_new(o, "referenceRange",
+                            json_pack("[o]", with_text(json_text(r, "reference"))));
     }
-    if (json_array_size(json_object_get(r, "flags")) > 0) {
-        json_object_set_new(o, "interpretation", texts_of(json_object_get(r, "flags")));
+    if (decision[0] != '\0') {
+        json_object_set_new(
+            o, "identifier",
+            json_pack("[{s:s,s:s}]", "system", "urn:huren:decision", "value", decision));
+        json_object_set_new(o, "extension",
+                            json_pack("[{s:s,s:b}]", "url", "urn:huren:preselected",
+                                      "valueBoolean", (int)result_is_offered(r)));
     }
-    if (json_text(d, "decided")[0] != '\0') {
-        json_object_set_new(o, "identifier",
-                            json_pack("[{s:s,s:s}]", "system", "urn:huren:decision", "value",
-                                      json_text(d, "decided")));
-    }
-    json_t *alerts = json_array();
-    alerts_add(r, alerts);
-    if (json_array_size(alerts) == 0 && verdict[0] != '\0') {
-        json_array_append_new(alerts, json_string(verdict));
-    }
-    if (json_array_size(alerts) > 0) {
-        json_object_set_new(o, "note", texts_of(alerts));
-    }
-    json_decref(alerts);
+    add_list(o, "interpretation", interpretation_of(r));
+    add_list(o, "note", notes_of(r));
     return o;
 }
 
@@ -227,57 +310,129 @@ report(const struct fhir_found *f, const json_t *r, const char *id)
     return o;
 }
 
-/* Add a result to the report that it stands in: `reports` has that by the hospital and its
- * entry there. */
+/* Add an Observation to its report; takes it. */
+static void
+contain(json_t *parent, json_t *o)
+{
+    if (json_object_get(parent, "contained") == NULL) {
+        json_object_set_new(parent, "contained", json_array());
+        json_object_set_new(parent, "result", json_array());
+    }
+    json_t *contained = json_object_get(parent, "contained");
+    size_t number = json_array_size(contained) + 1;
+    json_object_set_new(o, "id", json_sprintf("r%zu", number));
+    json_array_append_new(contained, o);
+    json_array_append_new(json_object_get(parent, "result"),
+                          json_pack("{s:o}", "reference", json_sprintf("#r%zu", number)));
+}
+
+/* Add a result to the report that it stands in.  `reports` has, by the hospital and its entry
+ * there, each "resource" and the codes that it was "asked" for. */
 static void
 add_result(const struct fhir_found *f, const json_t *r, json_t *reports)
 {
-    char id[ID_CHARS], part[24], reference[32];
+    char id[ID_CHARS];
     snprintf(id, sizeof id, "%.40s.%lld", json_text(r, "issuer"), json_number(r, "leaf"));
     for (char *c = id; *c != '\0'; c++) {
         *c = *c == '_' ? '-' : *c; /* not in an id of FHIR */
     }
-    json_t *o = json_object_get(reports, id);
-    if (o == NULL) {
-        o = report(f, r, id);
-        json_object_set_new(reports, id, o);
+    bool fresh = json_object_get(reports, id) == NULL;
+    if (fresh) {
+        json_object_set_new(reports, id,
+                            json_pack("{s:o,s:[]}", "resource", report(f, r, id), "asked"));
     }
-    if (json_text(r, "value")[0] != '\0') {
-        if (json_object_get(o, "contained") == NULL) {
-            json_object_set_new(o, "contained", json_array());
-            json_object_set_new(o, "result", json_array());
-        }
-        json_t *contained = json_object_get(o, "contained");
-        snprintf(part, sizeof part, "r%zu", json_array_size(contained) + 1);
-        snprintf(reference, sizeof reference, "#%s", part);
-        json_array_append_new(contained, observation(f, r, part));
-        json_array_append_new(json_object_get(o, "result"),
-                              json_pack("{s:s}", "reference", reference));
+    json_t *entry = json_object_get(reports, id), *o = json_object_get(entry, "resource");
+    json_array_append_new(json_object_get(entry, "asked"), json_string(result_asked(r)));
+    if (json_text(r, "value")[0] != '\0' || result_decision(r) != NULL || caveat_count(r) > 0) {
+        contain(o, result_observation(f, r));
+    }
+    if (fresh && json_text(r, "findings")[0] != '\0') {
+        json_t *findings =
+            observation(f, r,
+                        json_pack("{s:[{s:s,s:s}],s:s}", "coding", "system", "http://loinc.org",
+                                  "code", "59776-5", "text", _("findings")));
+        add(findings, "valueString", json_text(r, "findings"));
+        contain(o, findings);
     }
 }
 
 /* ---- the Bundle ---- */
 
-/* Add what a person has to know: who was silent, and what else may be missing. */
-static void
-add_issues(const json_t *answer, json_t *issues)
+/* Takes the text. */
+static json_t *
+add_issue(const struct fhir_found *f, const char *severity, const char *code, json_t *text)
 {
-    const json_t *silent = json_object_get(answer, "silent_names");
-    json_t *gaps = json_array();
-    char text[1200], shown[1000];
-    for (size_t i = 0; i < json_array_size(silent); i++) {
-        const char *name = json_string_value(json_array_get(silent, i));
-        (void)text_show(text_view(name == NULL ? "" : name), shown, sizeof shown);
-        snprintf(text, sizeof text, _("No answer in time: %s"), shown);
-        json_array_append_new(issues, fhir_issue("warning", "timeout", NULL, text));
+    json_t *one = fhir_issue(severity, code, NULL, "");
+    add(one, "diagnostics", json_string_value(text));
+    json_decref(text);
+    return json_array_append_new(f->issues, one) == 0 ? one : NULL;
+}
+
+/* A search that succeeds has no errors, so a critical caveat is a warning here, too. */
+static void
+add_caveats(const struct fhir_found *f, const json_t *owner, const char *name)
+{
+    struct caveat c;
+    for (size_t i = 0; caveat_at(owner, i, &c); i++) {
+        json_t *one =
+            add_issue(f, c.severity == CAVEAT_INFO ? "information" : "warning",
+                      c.retry ? "timeout" : "informational",
+                      json_sprintf("%s%s%s", name, name[0] == '\0' ? "" : ": ", c.text));
+        json_object_set_new(one, "extension", caveat_extension(&c));
     }
-    alerts_add_gaps(answer, gaps);
-    for (size_t i = 0; i < json_array_size(gaps); i++) {
-        const char *one = json_string_value(json_array_get(gaps, i));
-        (void)text_show(text_view(one == NULL ? "" : one), shown, sizeof shown);
-        json_array_append_new(issues, fhir_issue("warning", "informational", NULL, shown));
+}
+
+/* Add the caveats of the look-up, and say of each item without results why it has none. */
+static void
+add_issues(const struct fhir_found *f)
+{
+    const json_t *items = json_object_get(f->answer, "items");
+    add_caveats(f, f->answer, "");
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        const json_t *item = json_array_get(items, i);
+        const char *state = json_text(item, "state"), *text = json_text(item, "state_text");
+        bool none = strcmp(state, "nothing_found") == 0;
+        if (text[0] != '\0') {
+            (void)add_issue(f, none ? "information" : "warning",
+                            none                                   ? "not-found"
+                            : strcmp(state, "not_understood") == 0 ? "code-invalid"
+                                                                   : "incomplete",
+                            json_sprintf("%s: %s", json_text(item, "given"), text));
+        }
+        add_caveats(f, item, json_text(item, "given"));
     }
-    json_decref(gaps);
+}
+
+/* Does a report answer each parameter `code`?  Of a restricted one nobody here can tell, so it
+ * is given. */
+static bool
+matches(const struct fhir_found *f, const json_t *asked)
+{
+    bool all = true;
+    for (size_t i = 0; all && json_array_size(f->groups) > 1 && i < json_array_size(f->groups);
+         i++) {
+        all = false;
+        for (size_t k = 0; !all && k < json_array_size(asked); k++) {
+            const char *code = json_string_value(json_array_get(asked, k));
+            all = code[0] == '\0' || order_lists(json_array_get(f->groups, i), code);
+        }
+    }
+    return all;
+}
+
+/* Reports have no address at which they can be read.  The same one always gets the same UUID
+ * (version 8). */
+static json_t *
+full_url(const char *id)
+{
+    struct hash h;
+    char hex[33];
+    sha256_2(text_view("huren report "), text_view(id), &h);
+    for (size_t i = 0; i < 16; i++) {
+        snprintf(hex + 2 * i, 3, "%02x", h.bytes[i]);
+    }
+    return json_sprintf("urn:uuid:%.8s-%.4s-8%.3s-8%.3s-%.12s", hex, hex + 8, hex + 13,
+                        hex + 17, hex + 20);
 }
 
 char *
@@ -287,33 +442,40 @@ fhir_found(const struct fhir_found *f)
     const json_t *results = json_object_get(f->answer, "results");
     json_t *reports = json_object(), *entries = json_array(), *one;
     const char *id;
+    size_t total = 0;
     for (size_t i = 0; i < json_array_size(results); i++) {
         add_result(f, json_array_get(results, i), reports);
     }
     json_object_foreach(reports, id, one)
     {
-        json_array_append_new(entries,
-                              json_pack("{s:o,s:O,s:{s:s}}", "fullUrl",
-                                        json_sprintf("%s/fhir/DiagnosticReport/%s", f->url, id),
-                                        "resource", one, "search", "mode", "match"));
+        if (matches(f, json_object_get(one, "asked")) && total++ < f->count) {
+            json_array_append_new(entries,
+                                  json_pack("{s:o,s:O,s:{s:s}}", "fullUrl", full_url(id),
+                                            "resource", json_object_get(one, "resource"),
+                                            "search", "mode", "match"));
+        }
     }
-    add_issues(f->answer, f->issues);
+    add_issues(f);
+    if (total > f->count) {
+        (void)add_issue(
+            f, "warning", "incomplete",
+            json_sprintf(_("%zu reports are left out because of _count, with their warnings"),
+                         total - f->count));
+    }
     if (json_array_size(f->issues) > 0) {
         json_array_append_new(entries, json_pack("{s:o,s:{s:s}}", "resource",
                                                  fhir_outcome(json_incref(f->issues)), "search",
                                                  "mode", "outcome"));
     }
-    json_t *o = json_pack("{s:s,s:s,s:i}", "resourceType", "Bundle", "type", "searchset",
-                          "total", (int)json_object_size(reports));
-    if (json_array_size(entries) > 0) {
-        json_object_set(o, "entry", entries);
-    }
+    json_t *o = json_pack("{s:s,s:s,s:i,s:[{s:s,s:o}]}", "resourceType", "Bundle", "type",
+                          "searchset", "total", (int)total, "link", "relation", "self", "url",
+                          json_sprintf("%s/fhir/DiagnosticReport?%s", f->url, f->query));
+    add_list(o, "entry", entries);
     char *text = json_alloc_dumps(o, JSON_COMPACT, failures);
     if (text != NULL) {
         print_numbers(text);
     }
     json_decref(o);
-    json_decref(entries);
     json_decref(reports);
     return text;
 }

@@ -10,7 +10,12 @@ struct fhir_found {
     const json_t *answer; /* as `huren --json lookup` prints it */
     const char *patient;  /* TYPE:VALUE */
     const char *url;      /* of this node */
-    json_t *issues;       /* what else is to be told, borrowed; more are added */
+    const char *query;    /* the parameters that were used, encoded */
+    /* For each parameter `code` a list of catalog codes.  A report matches if it answers one of
+     * each list. */
+    const json_t *groups;
+    size_t count;   /* the most reports to give */
+    json_t *issues; /* what else is to be told, borrowed; more are added */
     const struct policy_set *policy;
 };
 

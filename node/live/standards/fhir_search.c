@@ -1,3 +1,4 @@
+/* live/standards/fhir_search.c: the parameters of a search for DiagnosticReport. */
 #include "node/live/standards/fhir.h"
 
 #include <stdio.h>
@@ -6,23 +7,28 @@
 
 #include "node/live/standards/fhir_found.h"
 #include "node/live/standards/fhir_patient.h"
+#include "node/live/standards/order.h"
+#include "node/rules/page.h"
+#include "proto/text.h"
 #include "proto/words.h"
 
-enum { VALUE_CHARS = 2000, NAME_CHARS = 60 };
+enum { VALUE_CHARS = 16 * 1024, NAME_CHARS = 60, PARAMETERS_MAX = 512 };
 
-/* Names of the parameters that count: those of the patient, and those of the examinations. */
-static const char *const patients[] = {"patient.identifier", "subject.identifier",
-                                       "patient:Patient.identifier",
-                                       "subject:Patient.identifier", NULL};
-static const char *const codes[] = {"code", "code:text", NULL};
+struct search {
+    struct turn *t;
+    char patient[FHIR_PATIENT_CHARS];
+    json_t *items;  /* of the look-up */
+    json_t *groups; /* as in struct fhir_found */
+    json_t *issues;
+    size_t count;
+    struct page used; /* the query of the self link */
+};
 
 static bool
-is_one(const char *const *names, const char *name)
+refuse(const struct search *s, unsigned status, const char *code, const char *text)
 {
-    while (*names != NULL && strcmp(*names, name) != 0) {
-        names++;
-    }
-    return *names != NULL;
+    fhir_refuse(s->t, status, code, NULL, text);
+    return false;
 }
 
 /* Split "system|value"; without a bar all is the value. */
@@ -37,89 +43,188 @@ split_token(char *token, const char **system)
     return bar == NULL ? token : bar + 1;
 }
 
-/* Add the examinations that a parameter names, between commas. */
+/* Name a parameter in the self link. */
 static void
-add_items(char *value, json_t *items)
+note_used(struct search *s, const char *name, const char *value)
 {
-    const char *system;
-    char *rest;
-    for (char *one = strtok_r(value, ",", &rest);
-         one != NULL && json_array_size(items) < ASK_ITEMS_MAX;
+    page_put(&s->used, "%s%s=", s->used.size == 0 ? "" : "&", name);
+    for (const uint8_t *c = (const uint8_t *)value; *c != '\0'; c++) {
+        bool plain = text_is_letter(*c) || strchr("0123456789.,:-_/", *c) != NULL;
+        page_put(&s->used, plain && *c < 0x80 ? "%c" : "%%%02X", *c);
+    }
+}
+
+static bool
+take_patient(struct search *s, const char *name, char *value)
+{
+    char patient[FHIR_PATIENT_CHARS];
+    const char *system, *number = split_token(value, &system);
+    if (!fhir_identifier(system, "", number, patient)) {
+        return refuse(
+            s, 400, "required",
+            _("name the patient: patient.identifier=urn:oid:2.16.156.10011.1.3|NUMBER, a valid "
+              "number of a document that other hospitals know"));
+    }
+    if (s->patient[0] != '\0' && strcmp(s->patient, patient) != 0) {
+        return refuse(s, 400, "not-supported",
+                      _("a search is for one patient, named by one identifier"));
+    }
+    memcpy(s->patient, patient, sizeof patient);
+    note_used(s, name, "REDACTED"); /* links end up in logs */
+    return true;
+}
+
+/* The codes of one parameter are alternatives. */
+static bool
+take_codes(struct search *s, const char *name, char *value)
+{
+    const struct site_options *o = &s->t->site->options;
+    json_t *group = json_array();
+    char *rest, shown[200], text[400];
+    note_used(s, name, value);
+    json_array_append_new(s->groups, group);
+    for (char *one = strtok_r(value, ",", &rest); one != NULL;
          one = strtok_r(NULL, ",", &rest)) {
-        json_array_append_new(items, json_string(split_token(one, &system)));
-    }
-}
-
-/* Read one parameter, whose name is `name` and whose value was decoded. */
-static void
-take(json_t *question, json_t *items, json_t *issues, const char *name, char *value)
-{
-    char patient[FHIR_PATIENT_CHARS], text[200];
-    const char *system;
-    if (is_one(patients, name)) {
-        const char *number = split_token(value, &system);
-        if (fhir_identifier(system, "", number, patient)) {
-            json_object_set_new(question, "patient", json_string(patient));
+        const char *system = "",
+                   *code = strcmp(name, "code") == 0 ? split_token(one, &system) : one;
+        bool known = system[0] == '\0' || order_coded(o->policy(o->ctx), system, code) != NULL;
+        if (json_array_size(s->items) + json_array_size(s->issues) >= ASK_ITEMS_MAX) {
+            snprintf(text, sizeof text, _("a search has at most %d codes"), ASK_ITEMS_MAX);
+            return refuse(s, 400, "too-costly", text);
         }
-    } else if (is_one(codes, name)) {
-        add_items(value, items);
-    } else if (strcmp(name, "_format") != 0) { /* JSON is all there is */
-        snprintf(text, sizeof text, _("the parameter %.60s does not count here"), name);
-        json_array_append_new(issues, fhir_issue("information", "not-supported", NULL, text));
+        if (known) {
+            json_array_append_new(s->items, json_string(code));
+            (void)order_items(o->policy(o->ctx), code, group, NULL);
+        } else {
+            snprintf(text, sizeof text, "%.150s|%.150s", system, code);
+            (void)text_show(text_view(text), shown, sizeof shown);
+            snprintf(text, sizeof text,
+                     _("%s: this code is not understood, so nothing was looked up for it"),
+                     shown);
+            json_array_append_new(s->issues, fhir_issue("warning", "code-invalid", NULL, text));
+        }
     }
+    return true;
 }
 
-/* Read all parameters of a form. */
-static void
-read_form(struct view form, json_t *question, json_t *issues)
+/* Read one parameter.  False: the search was refused. */
+static bool
+take(struct search *s, const char *name, char *value)
 {
-    json_t *items = json_array();
+    char shown[NAME_CHARS], text[300];
+    uint32_t count;
+    if (value[0] == '\0' || text_is_any(text_view(name), "_format|_pretty")) {
+        return true;
+    }
+    if (text_is_any(text_view(name),
+                    "patient.identifier|subject.identifier|patient:Patient.identifier|subject:"
+                    "Patient.identifier|patient:identifier|subject:identifier")) {
+        return take_patient(s, name, value);
+    }
+    if (text_is_any(text_view(name), "code|code:text")) {
+        return take_codes(s, name, value);
+    }
+    if (strcmp(name, "_count") == 0) {
+        if (!text_to_u32(text_view(value), &count)) {
+            return refuse(s, 400, "invalid", _("_count has to be a whole number"));
+        }
+        s->count = count < s->count ? count : s->count;
+        note_used(s, name, value);
+        return true;
+    }
+    (void)text_show(text_view(name), shown, sizeof shown);
+    if (strchr(name, ':') != NULL || live_prefers(s->t->q, "handling=strict")) {
+        snprintf(text, sizeof text, _("the parameter or modifier %s is not supported"), shown);
+        return refuse(s, 400, "not-supported", text);
+    }
+    snprintf(text, sizeof text, _("the parameter %.60s does not count here"), shown);
+    json_array_append_new(s->issues, fhir_issue("warning", "not-supported", NULL, text));
+    return true;
+}
+
+/* Decode one side of a parameter, by way of a form that has nothing else. */
+static bool
+decode(struct view text, char *out, size_t cap)
+{
+    uint8_t form[2 + VALUE_CHARS] = "v=";
+    if (text.count > VALUE_CHARS) {
+        return false;
+    }
+    memcpy(form + 2, text.bytes, text.count);
+    return live_form_value((struct view){form, 2 + text.count}, "v", 0, out, cap) != NULL;
+}
+
+static bool
+read_form(struct search *s, struct view form)
+{
     char name[NAME_CHARS], value[VALUE_CHARS];
-    for (size_t at = 0; at < form.count;) {
-        struct view rest = {form.bytes + at, form.count - at};
-        const uint8_t *stop = memchr(rest.bytes, '&', rest.count);
-        size_t count = stop == NULL ? rest.count : (size_t)(stop - rest.bytes);
-        const uint8_t *sign = memchr(rest.bytes, '=', count);
-        size_t length = sign == NULL ? count : (size_t)(sign - rest.bytes);
-        struct view one = {rest.bytes, count};
-        snprintf(name, sizeof name, "%.*s", (int)(length < sizeof name ? length : 0),
-                 (const char *)rest.bytes);
-        if (name[0] != '\0' && live_form_value(one, name, 0, value, sizeof value) != NULL) {
-            for (char *c = strstr(name, "%3A"); c != NULL; c = strstr(name, "%3A")) {
-                *c = ':'; /* code%3Atext */
-                memmove(c + 1, c + 3, strlen(c + 3) + 1);
-            }
-            take(question, items, issues, name, value);
-        }
+    bool ok = true;
+    for (size_t at = 0, seen = 0; ok && at < form.count; seen++) {
+        const uint8_t *begin = form.bytes + at, *stop = memchr(begin, '&', form.count - at);
+        size_t count = stop == NULL ? form.count - at : (size_t)(stop - begin);
+        const uint8_t *sign = memchr(begin, '=', count);
+        size_t length = sign == NULL ? count : (size_t)(sign - begin),
+               skip = length + (sign != NULL);
+        ok =
+            seen < PARAMETERS_MAX && decode((struct view){begin, length}, name, sizeof name) &&
+                    decode((struct view){begin + skip, count - skip}, value, sizeof value)
+                ? take(s, name, value)
+                : refuse(s, 400, "invalid",
+                         _("the parameters are too many or too long, or are no form in UTF-8"));
         at += count + 1;
     }
-    json_object_set_new(question, "items", items);
+    return ok;
+}
+
+static void
+look_up(struct search *s, const char *used)
+{
+    const struct site_options *o = &s->t->site->options;
+    json_t *answers,
+        *question = json_pack("{s:s,s:O}", "patient", s->patient, "items", s->items);
+    char *why;
+    (void)turn_ask(s->t, "lookup", question, &answers, &why);
+    const struct fhir_found f = {.answer = json_array_get(answers, 0),
+                                 .patient = s->patient,
+                                 .url = o->public_url,
+                                 .query = used,
+                                 .groups = s->groups,
+                                 .count = s->count,
+                                 .issues = s->issues,
+                                 .policy = o->policy(o->ctx)};
+    if (f.answer == NULL) {
+        fhir_refuse(s->t, 422, "processing", NULL, turn_reason(why));
+    } else {
+        turn_body(s->t, FHIR_TYPE, fhir_found(&f));
+    }
+    free(why);
+    json_decref(answers);
+    json_decref(question);
 }
 
 void
 fhir_search(struct turn *t)
 {
-    const struct site_options *o = &t->site->options;
-    json_t *question = json_object(), *issues = json_array(), *answers = NULL;
-    char *why = NULL;
-    read_form(t->q->post ? t->q->body : t->q->query, question, issues);
-    const char *patient = json_string_value(json_object_get(question, "patient"));
-    if (patient == NULL) {
-        fhir_refuse(t, 400, "required", NULL,
-                    _("name the patient: patient.identifier=urn:oid:2.16.156.10011.1.3|NUMBER, "
-                      "a valid number of a document that other hospitals know"));
-    } else {
-        (void)turn_ask(t, "lookup", question, &answers, &why);
-        const struct fhir_found f = {json_array_get(answers, 0), patient, o->url, issues,
-                                     o->policy(o->ctx)};
-        if (f.answer == NULL) {
-            fhir_refuse(t, 422, "processing", NULL, why);
-        } else {
-            turn_body(t, "application/fhir+json; charset=utf-8", fhir_found(&f));
-        }
+    struct search s = {.t = t,
+                       .items = json_array(),
+                       .groups = json_array(),
+                       .issues = json_array(),
+                       .count = SIZE_MAX};
+    char *used = NULL, nobody[] = "";
+    bool ok = read_form(&s, t->q->query) && (!t->q->post || read_form(&s, t->q->body)) &&
+              (s.patient[0] != '\0' || take_patient(&s, "", nobody));
+    if (page_finish(&s.used, &used) != STATUS_OK) {
+        turn_body(t, "", NULL);
+    } else if (ok && json_array_size(s.groups) > 0 && json_array_size(s.items) == 0) {
+        /* An empty Bundle would say that there is no result. */
+        fhir_refuse(t, 422, "code-invalid", NULL,
+                    _("no code of this search is understood: send LOINC, a code of the catalog "
+                      "(urn:huren:item), or a name without a system"));
+    } else if (ok) {
+        look_up(&s, used);
     }
-    free(why);
-    json_decref(answers);
-    json_decref(question);
-    json_decref(issues);
+    free(used);
+    json_decref(s.items);
+    json_decref(s.groups);
+    json_decref(s.issues);
 }

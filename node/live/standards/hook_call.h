@@ -6,7 +6,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#include "node/rules/rules.h"
+#include "node/live/standards/order.h"
 
 struct hook {
     const char *name, *id, *title, *about; /* the texts are marked for translation */
@@ -15,21 +15,21 @@ struct hook {
 
 /* The hooks that are answered; NULL: there are no more. */
 const struct hook *hook_at(size_t i);
-/* NULL: no service has this id. */
-const struct hook *hook_find(const char *id);
+/* The hook of this name, or any if `name` is NULL, that the service `id` answers; NULL: there
+ * is none. */
+const struct hook *hook_find(const char *id, const char *name);
 
 struct hook_call {
-    json_t *question; /* of a look-up */
-    /* For each of the question's `items` the order that it stands for: "name", and "reference"
-     * if it has one. */
-    json_t *orders;
+    json_t *question;     /* of a look-up; NULL: there is nothing to ask */
+    struct order *orders; /* they borrow from the body */
+    size_t order_count;
 };
 
-/* Read the body of a call.  0: *out is the caller's; orders that are no examinations are left
- * out, and perhaps none is left.  Else the status for HTTP, and *member and *why say what is
- * wrong. */
+/* Read the body of a call.  0: *out is the caller's; orders that are no known examinations are
+ * left out, and perhaps none is left.  Else the status for HTTP, and *member and *why say what
+ * is wrong. */
 unsigned hook_read(const struct hook *hook, const json_t *body, const struct policy_set *policy,
-                   struct hook_call *out, const char **member, const char **why);
+                   int64_t now_s, struct hook_call *out, const char **member, const char **why);
 void hook_call_free(struct hook_call *c);
 
 #endif

@@ -96,6 +96,7 @@ def main():
         if [row.get("outcome") for row in call("results", sent)] != [outcome]:
             failed += 1
             print("FAILED: a document is not", outcome, answers["results"])
+    call("results", b'"MSH|^~"', 400)
     asked = set(described.document["paths"]) - {"/api/v1/" + name for name in answers}
     if asked or described.silent():
         failed += 1

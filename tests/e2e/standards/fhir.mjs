@@ -1,8 +1,8 @@
 // Systems that speak FHIR R4 send results to one hospital and read them at another; the validator of the package fhir checks every answer.
-// usage: node fhir.mjs HERE TOKEN CARD     where results are sent
+// usage: node fhir.mjs HERE TOKEN CARD OTHER THIRD     where results are sent
 import { Fhir } from 'fhir';
 
-const [url, token, card] = process.argv.slice(2);
+const [url, token, card, other, third] = process.argv.slice(2);
 const fhir = new Fhir();
 let failed = 0;
 const check = (what, good, seen) => {
@@ -17,7 +17,7 @@ async function call(path, body, headers = {}) {
     const resource = await r.json();
     const { valid, messages } = fhir.validate(resource);
     check(`${path} ${r.status}: valid R4`, valid && r.headers.get('content-type').startsWith('application/fhir+json'), messages);
-    return { status: r.status, resource };
+    return { status: r.status, resource, location: r.headers.get('location') };
 }
 
 const patient = { resourceType: 'Patient', id: 'p', name: [{ text: '欧阳测试' }], gender: 'female', birthDate: '1950-01-01',
@@ -43,7 +43,38 @@ check('a transaction is taken whole or not at all', whole.status === 422 && whol
 const parts = await call('/fhir', bundle('batch', report('F2', 'final'), report('F3', 'ready')));
 check('a batch in parts', parts.resource.entry[1].response.status.startsWith('201') && parts.resource.entry[2].response.status.startsWith('422'), parts);
 const alone = { ...potassium, subject: { identifier: patient.identifier[0] }, effectiveDateTime: day, identifier: [{ value: 'F4' }] };
-check('one Observation', (await call('/fhir/Observation', alone)).status === 201);
+const created = await call('/fhir/Observation?_format=json', { ...alone, method: { text: '"id", {x}' } });
+check('create returns the resource and where it is', created.status === 201 && created.resource.valueQuantity.value === 4.5 &&
+    created.location === `${url}/fhir/Observation/${created.resource.id}`, created);
+const again = await call('/fhir/Observation', { ...alone, method: { text: '"id", {x}' } }, { Prefer: 'return=OperationOutcome' });
+check('a repeat is 200', again.status === 200 && again.location === created.location && again.resource.issue[0].diagnostics === 'repeat', again);
+check('it says that it cannot be read', (await call(created.location.slice(url.length))).status === 405);
+check('no XML', (await call('/fhir/metadata?_format=xml')).status === 406);
+check('the base', (await call('/fhir/metadata')).resource.implementation.url === `${url}/fhir`);
+const empty = await call('/fhir', { resourceType: 'Bundle', type: 'transaction' });
+check('an empty transaction', empty.status === 200 && empty.resource.type === 'transaction-response', empty);
+
+// Results of other patients, so that the search finds the first one's alone.
+const single = (number, more = {}) => ({ resource: { ...alone, subject: { identifier: { value: other } }, identifier: [{ value: number }], ...more }, request: { method: 'POST', url: 'Observation' } });
+const send = (type, ...entry) => call('/fhir', { resourceType: 'Bundle', type, entry });
+const condition = { resource: { resourceType: 'Condition', subject }, request: { method: 'POST', url: 'Condition' } };
+check('a result for the engine to compare with', (await send('transaction', single('T0', { status: 'corrected', issued: new Date().toISOString() }))).status === 200);
+const late = { size: single('T', { valueQuantity: undefined, valueString: 'x'.repeat(300000) }), identity: single('T', { subject: { identifier: { value: '17' } } }),
+    future: single('T', { effectiveDateTime: '2099-01-01' }), engine: single('T0', { issued: day, valueQuantity: { value: 3.9, unit: 'mmol/L' } }),
+    type: condition, method: { request: { method: 'GET', url: 'Patient/1' } } };
+for (const [why, second] of Object.entries(late)) {
+    const refused = await send('transaction', single(`T-${why}`), second);
+    check(`a transaction fails by its second entry: ${why}`, refused.status === 422 && refused.resource.issue[0].expression[0].startsWith('Bundle.entry[1]'), refused);
+    const first = await send('transaction', single(`T-${why}`));
+    check(`and its first was not stored: ${why}`, first.resource.entry[0].response.status.startsWith('201'), first);
+}
+const mixed = await send('batch', single('T-size'), condition, late.method, late.size);
+check('an entry that failed has no 2xx', mixed.resource.entry.map((e) => e.response.status.slice(0, 3)).join() === '200,422,422,422', mixed);
+const secret = { ...single('S1').resource, subject: { identifier: { value: third } }, meta: { security: [{ system: 'http://terminology.hl7.org/CodeSystem/v3-Confidentiality', code: 'R' }] } };
+check('a confidential result is taken', (await call('/fhir/Observation', secret)).status === 201);
+const critical = { ...single('S2').resource, subject: secret.subject, code: { coding: [{ system: 'http://loinc.org', code: '2951-2' }] }, valueQuantity: { value: 172, unit: 'mmol/L' },
+    referenceRange: [{ text: '137-147' }], note: [{ text: '已复核' }, { text: '标本严重溶血' }] };
+check('a critical result is taken', (await call('/fhir/Observation', critical)).status === 201);
 check('another one than the address says', (await call('/fhir/DiagnosticReport', alone)).status === 400);
 check('no result in it', (await call('/fhir', patient)).status === 422);
 check('no JSON', (await call('/fhir', '{"resourceType":')).status === 400);

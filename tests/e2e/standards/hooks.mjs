@@ -6,6 +6,8 @@ import { MedplumClient } from '@medplum/core';
 import * as jose from 'jose';
 
 const [url, token, card, keys] = process.argv.slice(2);
+const outside = 'https://huren.example'; // public_url
+const linkOf = (c) => c.links[0].url.startsWith(outside) && c.links[0].url.replace(outside, url);
 let failed = 0;
 const check = (what, good, seen) => {
     if (!good) {
@@ -39,6 +41,7 @@ function checkCards(answer) {
 const client = new MedplumClient({ baseUrl: `${url}/`, fetch: (to, options) => fetch(to, options), cdsServicesUrl: `${url}/cds-services`, accessToken: token });
 const { services } = await client.getCdsServices();
 check('three services', services.map((s) => s.hook).join() === 'patient-view,order-select,order-sign', services);
+check('both order hooks are one service', services[1].id === services[2].id, services);
 const context = { userId: 'Practitioner/d7', patientId: 'p1', encounterId: 'e1', draftOrders };
 // A busy holder may be silent, which a card tells: then it is asked again.
 async function awake(ask, times = 20) {
@@ -56,7 +59,11 @@ check('a suggestion removes the order', cards[0].suggestions?.[0].actions[0].res
 check('a panel that is not answered whole stays', !cards[1].suggestions, cards[1]);
 const selected = checkCards(await call('order-select', { selections: ['ServiceRequest/o2'] }));
 check('only chosen orders count', selected.length === 0, selected);
-const page = await fetch(cards[0].links[0].url);
+const only = async (more) => checkCards(await call('order-sign', { draftOrders: { ...draftOrders, entry: [{ resource: { ...draftOrders.entry[0].resource, ...more } }] } }));
+const urine = await only({ specimen: [{ display: '24小时尿' }] });
+check('an order that says more gets information only', urine.length === 1 && !urine[0].suggestions && urine[0].detail.includes('4.10'), urine);
+check('an unknown order is quiet', (await only({ code: { text: '心电图' } })).length === 0);
+const page = await fetch(linkOf(cards[0]));
 const text = await page.text();
 check('the link opens the doctor\'s page', page.ok && text.includes('4.10'), text);
 for (const wrong of [{}, { patient: { ...patient, id: 'p2' } }, { patient: { ...patient, identifier: [{ system: 'urn:his', value: '17' }] } }]) {
@@ -93,11 +100,12 @@ for (const alg of ['ES384', 'RS384']) {
     check(`${alg}, replayed`, (await with_(good)).status === 401);
 }
 check('several addresses', (await with_(await sign('ES384', { aud: ['https://elsewhere.example', discovery] }))).status === 200);
+check('the address behind a proxy', (await with_(await sign('ES384', { aud: `${outside}/cds-services` }))).status === 200);
 const service = '/cds-services/huren-order-sign';
 const called = await awake(async () => JSON.parse((await with_(await sign('ES384', { aud: url + service }), service,
     { hook: 'order-sign', hookInstance: randomUUID(), context, prefetch: { patient } })).text));
 check('a call with a token of its own', called.cards?.length === 2, called);
-check('its link opens', (await fetch(called.cards[0].links[0].url)).ok);
+check('its link opens', (await fetch(linkOf(called.cards[0]))).ok);
 const now = Math.floor(Date.now() / 1000);
 const b64 = (o) => Buffer.from(JSON.stringify(o)).toString('base64url');
 const refused = {
@@ -109,7 +117,7 @@ const refused = {
     'a changed signature': (await sign('ES384')).replace(/.{20}$/, 'A'.repeat(20)), nonsense: 'a.b.c', 'no token': '' };
 for (const [what, jwt] of Object.entries(refused)) {
     const r = await with_(jwt);
-    check(`401 without detail: ${what}`, r.status === 401 && r.text === '{}', r);
+    check(`401 without detail: ${what}`, r.status === 401 && r.text === (await send('/cds-services')).text, r);
 }
 
 // ---- programs in browsers ----

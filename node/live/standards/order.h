@@ -1,0 +1,54 @@
+/* live/standards/order.h: what a ServiceRequest orders, and whether it says more than that.
+ *
+ * A result can only stand in for an order that is understood in full.  So the reader works from
+ * a list of the elements that are known to be harmless, and names every other one.  Pure; one
+ * thread at a time. */
+#ifndef NODE_LIVE_ORDER_H
+#define NODE_LIVE_ORDER_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "node/rules/rules.h"
+
+enum { ORDER_REFERENCE_CHARS = 200 };
+
+/* Texts are borrowed from the call. */
+struct order {
+    const char *name;                      /* as the doctor reads it */
+    const char *asked;                     /* what a look-up is asked for */
+    char reference[ORDER_REFERENCE_CHARS]; /* "ServiceRequest/ID"; "": it has no id */
+    json_t *items;    /* codes of the catalog; empty: the order is not known */
+    json_t *more;     /* names of the elements that are not understood */
+    const char *side; /* left, right or both; "": it names none */
+    bool sited;       /* bodySite names the side */
+    bool blood;       /* it names venous blood as its specimen */
+    bool foreign;     /* its subject is another patient */
+};
+
+struct order_context {
+    const struct policy_set *policy;
+    const json_t *bundle; /* the draft orders, with what they refer to */
+    const char *patient_id;
+    int64_t now_s;
+};
+
+/* *out has to be freed. */
+void order_read(const struct order_context *c, const json_t *request, struct order *out);
+void order_free(struct order *o);
+
+/* Is this result of a look-up of the side and the specimen that the order names? */
+bool order_fits(const struct order *o, const struct policy_set *policy, const json_t *result);
+
+/* The item of a code of LOINC or of the catalog; NULL: there is none in this system. */
+const struct hr_item *order_coded(const struct policy_set *policy, const char *system,
+                                  const char *code);
+/* Append the catalog codes that a name or code stands for (血常规, 2823-3).  False: a part of
+ * it is not known.  `beyond`, unless NULL, gets what its panels have besides the catalog. */
+bool order_items(const struct policy_set *policy, const char *text, json_t *codes,
+                 json_t *beyond);
+/* Is this code in a list of codes? */
+bool order_lists(const json_t *codes, const char *code);
+
+#endif
