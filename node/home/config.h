@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "node/home/preselect.h"
 #include "proto/limits.h"
 #include "proto/status.h"
 #include "proto/view.h"
@@ -91,6 +92,7 @@ struct config {
     const char *const *mllp_senders;
     /* Results and texts that are older are erased; 0: all are kept. */
     uint32_t keep_years;
+    struct preselect_days preselect_days;
     /* Largest size of the store's file; 0: only the disk limits it. */
     uint64_t store_bytes_max;
     size_t network_count;

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "node/home/config.h"
 #include "proto/formats.h"
@@ -233,6 +234,21 @@ put_keep(struct writer *w, const struct config *c)
         c->keep_years);
 }
 
+static void
+put_preselect(struct writer *w, const struct preselect_days *set)
+{
+    static const struct preselect_days defaults;
+    put(w,
+        _("\n# Where the rules set no time limit, a result is preselected for so many days.  "
+          "These are\n# the defaults; the verdict does not change.  See huren help lookup.\n"));
+    put(w, "%spreselect_days:\n", memcmp(set, &defaults, sizeof *set) == 0 ? "# " : "");
+#define X(name, days)                                                                          \
+    put(w, "%s  " #name ": %" PRIu32 "\n", set->name == 0 ? "# " : "",                         \
+        set->name == 0 ? days : set->name);
+    PRESELECT_LIMITS(X)
+#undef X
+}
+
 enum status
 config_write(const struct config *c, char *out, size_t out_bytes, size_t *count)
 {
@@ -265,6 +281,7 @@ config_write(const struct config *c, char *out, size_t out_bytes, size_t *count)
         put(&w, "# store_bytes_max: 68719476736\n");
     }
     put_keep(&w, c);
+    put_preselect(&w, &c->preselect_days);
     put_http(&w, c);
     put_mllp(&w);
     put_alarm(&w);

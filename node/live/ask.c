@@ -46,7 +46,10 @@ static const struct ask asks[] = {
        "shown, "
        "whatever was asked for."},
       {"paper", "--paper", ASK_OBJECT, NULL, NULL,
-       "A report that the patient brought on paper: hospital, report_id, day."}}},
+       "A report that the patient brought on paper: hospital, report_id, day."},
+      {"compact", "--compact", ASK_FLAG, NULL, NULL,
+       "A smaller, faster answer: the rule texts stand once in `rules`, decisions have no "
+       "`input`, and results that are only history (`older`) have no decisions."}}},
     {"outcome",
      MAY(LIVE_DOCTOR) | MAY(LIVE_INTEGRATION),
      false,

@@ -151,6 +151,16 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Result *r)
 }
 
 static void
+add_withdrawal_time(struct caveat_list *list, const Hr__Answer__Recalled *c)
+{
+    char when[ALERT_TIME_CHARS];
+    if (c != NULL && c->withdrawn_at != 0) {
+        caveat_add(list, CAVEAT_KIND_withdrawn, "%s%s", _("taken back on "),
+                   time_of(c->withdrawn_at, when));
+    }
+}
+
+static void
 add_recall(struct caveat_list *list, const Hr__Answer__Result *r)
 {
     const Hr__Answer__Recalled *c = r->recalled;
@@ -305,6 +315,7 @@ caveats_of_result(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r,
     struct caveat_list list = {.memory = memory};
     char words[ALERT_CHARS];
     add_recall(&list, r);
+    add_withdrawal_time(&list, r->recalled);
     if (r->row != NULL) {
         add_opened(&list, a, r);
     } else if (!list.against && !is(r->status, "not opened")) {

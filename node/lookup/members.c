@@ -268,6 +268,8 @@ static const struct answer_member lookup[] = {
     {"at", "The moment for which it was decided.", ALWAYS, .form = ANSWER_TIME},
     {"items", "What became of each examination that was asked for, in that order.", ALWAYS},
     {"results", "Results, the most useful first.", ALWAYS, .made = "[Result]"},
+    {"rules", "In a compact answer: the rule texts of all decisions, by their `pack`.", IF_ANY,
+     .made = "RulesByPack"},
     {"as_of",
      "The logs that were searched; of those that are known by their digests, the five that are "
      "known least far.",

@@ -29,6 +29,7 @@ struct lookup_told {
     struct lookup_again *results; /* one for each */
     struct caveat_list *items;    /* one for each ordered item */
     struct caveat_list caveats;
+    struct pb_arena *memory;
 };
 
 /* Decide again about each result.  `out` borrows answer and packs, and lives in `memory`.
@@ -49,6 +50,15 @@ MUST_USE json_t *lookup_show_json(const struct lookup_told *t);
  * *out.  STATUS_OK, or STATUS_NO_MEMORY. */
 MUST_USE enum status lookup_show_text(const struct lookup_told *t, const json_t *json,
                                       char **out);
+
+/* The same for an order of many items: one line for each result that counts. */
+MUST_USE enum status lookup_show_table(const struct lookup_told *t, char **out);
+
+/* Move the rule texts of a decision into `rules` of a compact answer. */
+void lookup_move_rules(json_t *decision, json_t *rules);
+/* Give each decision of a compact answer `rules`, `duties` and the texts of `scopes` again, as
+ * shared references.  Another answer stays as it is. */
+void lookup_expand_rules(json_t *answer);
 
 /* A warning in one line. */
 enum { LOOKUP_WARNING_CHARS = 400 };

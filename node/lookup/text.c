@@ -5,14 +5,14 @@
 #include "node/lookup/alerts.h"
 #include "node/lookup/members.h"
 #include "node/lookup/show.h"
-#include "node/recall/told.h"
+#include "node/lookup/text.h"
 #include "node/rules/explain.h"
 #include "node/rules/page.h"
 #include "proto/imaging.h"
 #include "proto/json_read.h"
 #include "proto/words.h"
 
-enum { AGE_CHARS = 64, CALLED_CHARS = 600 };
+enum { AGE_CHARS = 64 };
 
 /* ---- words ------------------------------------------------------------------- */
 
@@ -48,9 +48,8 @@ __attribute__((unused)) static const char *const said[] = {
 
 /* ---- one result ---------------------------------------------------------------- */
 
-/* The name that the catalog has for a code. */
-static void
-put_item(struct page *p, const struct policy_set *policy, const char *code)
+void
+text_put_item(struct page *p, const struct policy_set *policy, const char *code)
 {
     const struct hr_item *item = policy_set_item(policy, code);
     if (item != NULL) {
@@ -100,7 +99,7 @@ put_value(struct page *p, const struct policy_set *policy, const json_t *o)
     if (json_text(o, "name")[0] != '\0') {
         page_put_foreign(p, json_text(o, "name"));
     } else {
-        put_item(p, policy, json_text(o, "item"));
+        text_put_item(p, policy, json_text(o, "item"));
     }
     if (json_text(o, "value")[0] != '\0') {
         page_put(p, " ");
@@ -156,44 +155,6 @@ put_list(struct page *p, const char *lead, const json_t *list)
     }
 }
 
-static const char *
-listed_text(const json_t *json, const char *list, size_t i)
-{
-    const char *text = json_string_value(json_array_get(json_object_get(json, list), i));
-    return text == NULL ? "" : text;
-}
-
-/* Name the hospitals that gave no answer.  Of those that left nobody expects one, and their
- * results say so. */
-static void
-put_silent(struct page *p, const json_t *json)
-{
-    const json_t *silent = json_object_get(json, "silent");
-    const json_t *results = json_object_get(json, "results");
-    bool any = false;
-    for (size_t i = 0; i < json_array_size(silent); i++) {
-        const json_t *code = json_array_get(silent, i);
-        const char *name = listed_text(json, "silent_names", i);
-        const char *telephone = listed_text(json, "silent_telephones", i);
-        bool left = false;
-        for (size_t k = 0; k < json_array_size(results); k++) {
-            const json_t *r = json_array_get(results, k);
-            left = left || (json_equal(json_object_get(r, "issuer"), code) &&
-                            json_object_get(r, "issuer_left") != NULL);
-        }
-        if (!left) {
-            page_put(p, "%s%s", any ? _(", ") : _("SILENT, gave no answer in time: "),
-                     json_string_value(code));
-            page_put(p, "%s", name[0] == '\0' ? "" : " ");
-            page_put_foreign(p, name);
-            page_put(p, "%s", telephone[0] == '\0' ? "" : _(", telephone "));
-            page_put_foreign(p, telephone);
-            any = true;
-        }
-    }
-    page_put(p, "%s", any ? "\n" : "");
-}
-
 static void
 put_report(struct page *p, const Hr__Answer__Result *r, const json_t *o)
 {
@@ -246,41 +207,22 @@ put_witnesses(struct page *p, const json_t *o)
     }
 }
 
-static void
-put_recall(struct page *p, const json_t *o)
+void
+text_put_caveat(struct page *p, const char *indent, const struct caveat_found *c)
 {
-    const char *used_at, *told = recall_told(o, &used_at);
-    if (told != NULL) {
-        page_put(p, "    %s", told);
-        put_time(p, used_at);
-        page_put(p, "\n");
-    }
-    const char *said_at = json_text(json_object_get(o, "recalled"), "withdrawn_at");
-    if (said_at[0] != '\0') {
-        page_put(p, "    %s", _("taken back on "));
-        put_time(p, said_at);
-        page_put(p, "\n");
-    }
+    static const char *const marks[] = {
+        [CAVEAT_INFO] = "", [CAVEAT_WARNING] = "! ", [CAVEAT_CRITICAL] = "!! "};
+    page_put(p, "%s%s", indent, marks[caveat_class(c->kind)->severity]);
+    page_put_foreign(p, c->text);
+    page_put(p, "\n");
 }
 
 static void
-put_warnings(struct page *p, bool clock_wrong, const json_t *o)
+put_caveats(struct page *p, const char *indent, const struct caveat_list *list)
 {
-    char words[ALERT_CHARS];
-    json_t *alerts = alerts_of(o);
-    if (json_text(o, "identity_in_doubt")[0] != '\0') {
-        page_put(p, "    %s%s\n", _("IDENTITY IN DOUBT: "),
-                 alerts_words(json_text(o, "identity_in_doubt"), words));
+    for (const struct caveat_found *c = list->first; c != NULL; c = c->next) {
+        text_put_caveat(p, indent, c);
     }
-    for (size_t i = 0; i < json_array_size(alerts); i++) {
-        page_put(p, "    ");
-        page_put_foreign(p, json_string_value(json_array_get(alerts, i)));
-        page_put(p, "\n");
-    }
-    if (clock_wrong) {
-        page_put(p, "    %s\n", _("CLOCK WRONG: what depends on time is doubtful"));
-    }
-    json_decref(alerts);
 }
 
 static void
@@ -307,15 +249,14 @@ put_result(struct page *p, const struct lookup_told *t, size_t at, const json_t 
     put_value(p, t->policy, o);
     if (answers[0] != '\0' && t->answer->results[at]->row != NULL) {
         page_put(p, "    %s", _("asked for: "));
-        put_item(p, t->policy, json_text(o, "asked"));
+        text_put_item(p, t->policy, json_text(o, "asked"));
         page_put(p, "%s", _("; this is "));
-        put_item(p, t->policy, json_text(o, "item"));
+        text_put_item(p, t->policy, json_text(o, "item"));
         page_put(p, _(", which %s\n"), answers);
     }
     put_origin(p, o);
     put_report(p, t->answer->results[at], o);
-    put_warnings(p, t->answer->clock_wrong, o);
-    put_recall(p, o);
+    put_caveats(p, "    ", &t->results[at].caveats);
     if (json_flag(o, "brought")) {
         page_put(
             p, "    %s\n",
@@ -331,7 +272,7 @@ put_result(struct page *p, const struct lookup_told *t, size_t at, const json_t 
 
 /* A report that was not opened: day, hospital, and the items that the index names. */
 static void
-put_listed(struct page *p, const struct lookup_told *t, const json_t *o)
+put_listed(struct page *p, const struct lookup_told *t, size_t at, const json_t *o)
 {
     char words[ALERT_CHARS];
     const char *day = json_text(o, "examined_at");
@@ -344,14 +285,13 @@ put_listed(struct page *p, const struct lookup_told *t, const json_t *o)
     page_put(p, "]\n    ");
     for (size_t i = 0; i < json_array_size(items); i++) {
         page_put(p, "%s", i == 0 ? "" : _(", "));
-        put_item(p, t->policy, json_string_value(json_array_get(items, i)));
+        text_put_item(p, t->policy, json_string_value(json_array_get(items, i)));
     }
     page_put(p, "%s\n",
              json_array_size(items) == 0 ? _("what it is about is not listed")
              : json_flag(o, "more")      ? _(" and others that are not listed")
                                          : "");
-    put_warnings(p, t->answer->clock_wrong, o);
-    put_recall(p, o);
+    put_caveats(p, "    ", &t->results[at].caveats);
 }
 
 /* ---- the whole ------------------------------------------------------------------- */
@@ -421,83 +361,27 @@ put_documents(struct page *p, const json_t *documents)
     }
 }
 
-/* The name of a member, with its telephone. */
-static const char *
-called(const json_t *o, char out[CALLED_CHARS])
+void
+text_put_closing(struct page *p, const struct lookup_told *t)
 {
-    snprintf(out, CALLED_CHARS, json_text(o, "telephone")[0] == '\0' ? "%s%s" : _("%s (%s)"),
-             json_text(o, "name"), json_text(o, "telephone"));
-    return out;
-}
-
-/* Name a member of which nothing, or nothing new, is here. */
-static void
-put_unheard(struct page *p, const json_t *o)
-{
-    char call[CALLED_CHARS];
-    const char *institution = json_text(o, "institution"), *name = called(o, call);
-    const char *heard = json_text(o, "heard");
-    if (strcmp(json_text(o, "why"), "not_heard") != 0) {
-        page_put(p,
-                 _("NOTHING RECEIVED from %s %s so far: what it holds is not known "
-                   "here\n"),
-                 institution, name);
-    } else if (heard[0] != '\0') {
-        page_put(p,
-                 _("CANNOT TELL what %s %s has published since %s, when it was last heard: ask "
-                   "there\n"),
-                 institution, name, heard);
-    } else {
-        page_put(p, _("CANNOT TELL what %s %s has published: only a part came; ask there\n"),
-                 institution, name);
-    }
-}
-
-/* The members that may hold results which the look-up cannot find.  Of those that were not
- * heard at most NAMED are named, the others counted. */
-static void
-put_unseen(struct page *p, const json_t *list)
-{
-    enum { NAMED = 10 };
-    size_t unheard = 0;
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *o = json_array_get(list, i);
-        char call[CALLED_CHARS];
-        const char *institution = json_text(o, "institution"), *name = called(o, call);
-        long long reports = json_number(o, "reports");
-        if (reports > 0) {
-            page_put(p,
-                     _("NOT SEARCHABLE at %s %s: %lld report(s) of this patient, the "
-                       "newest of %s, have results whose codes it has not mapped; ask "
-                       "there\n"),
-                     institution, name, reports, json_text(o, "newest"));
-        } else if (unheard++ < NAMED) {
-            put_unheard(p, o);
+    for (size_t i = 0; i < t->answer->n_items; i++) {
+        const Hr__Answer__Asked *one = t->answer->items[i];
+        const char *state;
+        (void)caveat_item_state(t->answer, one, &state);
+        if (state[0] == '\0' && t->items[i].first == NULL) {
+            continue;
         }
-    }
-    if (unheard > NAMED) {
-        page_put(p, _("%zu more were not heard, or not for long; --json names them all\n"),
-                 unheard - NAMED);
-    }
-}
-
-/* Name the items for which there is no result: nothing was found, or their code is unknown. */
-static void
-put_without(struct page *p, const struct policy_set *policy, const json_t *items)
-{
-    for (size_t i = 0; i < json_array_size(items); i++) {
-        const json_t *one = json_array_get(items, i);
-        const char *found = json_text(one, "found"), *item = json_text(one, "item");
-        if (strcmp(found, "unknown_code") == 0) {
-            page_put(p, "%s", _("NOT LOOKED UP: "));
-            page_put_foreign(p, json_text(one, "given"));
-            page_put(p, "%s\n", _(": the catalog of items does not have this code"));
-        } else if (strcmp(found, "none") == 0) {
-            page_put(p, "%s", _("no result found: "));
-            put_item(p, policy, item);
-            page_put(p, _(" (%s)\n"), item);
+        page_put(p, "%s%s", state, state[0] == '\0' ? "" : _(": "));
+        if (one->item[0] == '\0') {
+            page_put_foreign(p, one->given);
+            page_put(p, "\n");
+        } else {
+            text_put_item(p, t->policy, one->item);
+            page_put(p, _(" (%s)\n"), one->item);
         }
+        put_caveats(p, "    ", &t->items[i]);
     }
+    put_caveats(p, "", &t->caveats);
 }
 
 enum status
@@ -511,7 +395,7 @@ lookup_show_text(const struct lookup_told *t, const json_t *json, char **out)
     for (size_t i = 0; i < count; i++) {
         const json_t *o = json_array_get(results, i);
         if (listed) {
-            put_listed(&p, t, o);
+            put_listed(&p, t, i, o);
         } else {
             put_result(&p, t, i, o);
         }
@@ -520,8 +404,7 @@ lookup_show_text(const struct lookup_told *t, const json_t *json, char **out)
         page_put(&p, "%s\n",
                  _("nothing was opened, and nobody asked: look up again with --item"));
     }
-    put_without(&p, t->policy, json_object_get(json, "items"));
-    put_unseen(&p, unseen);
+    text_put_closing(&p, t);
     page_put(&p, "%s\n",
              count > 0 ? _("as of these heads:")
              : json_array_size(unseen) == 0
@@ -529,6 +412,5 @@ lookup_show_text(const struct lookup_told *t, const json_t *json, char **out)
                  : _("nothing found as of these heads, which do not show everything:"));
     put_heads(&p, json);
     put_documents(&p, json_object_get(json, "charter"));
-    put_silent(&p, json);
     return page_finish(&p, out);
 }
