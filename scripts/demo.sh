@@ -157,6 +157,27 @@ PY
 expect "verify an altered copy" 1 regulator verify altered.hre
 shows "NOT VERIFIED"
 
+step "10. A real order: blood count, liver, kidney and electrolytes of a patient with full panels at h1 and h2"
+for name in h1 h2 corrected; do "$here/scripts/demo/panels.py" $name >"panels-$name.hl7"; done
+expect "panels at h1" 0 h1 import panels-h1.hl7
+expect "panels at h2" 0 h2 import panels-h2.hl7
+wait_for h3 yx-county.hb.cn/h1/pub 4 2
+wait_for h3 yx-county.hb.cn/h2/pub 4 2
+order=(lookup --patient RI:110105196703120026 --person D017 --item 血常规 --item 肝功能 --item 肾功能 --item 电解质六项)
+expect "an order of four panels" 0 h3 "${order[@]}"
+shows "24 of 25 items"
+shows "建议复查"
+tell "the newest value of each item is ticked, but for the phosphate: its laboratory advises a repeat."
+expect "the doctor recognizes the potassium" 0 h3 outcome "$(awk '$1 == "[x]" && $2 == "K" {print $NF}' last)" recognized --person D017
+
+step "11. h1 corrects that potassium; the doctor's next look-up shows the old and the new value"
+expect "correction of a panel" 0 h1 import panels-corrected.hl7
+wait_for h3 yx-county.hb.cn/h1/pub 5 2
+expect "the order again" 0 h3 "${order[@]}"
+shows "4.7 mmol/L → 6.9"
+shows "CRITICAL"
+shows "23 of 25 items"
+
 step "Done: published, gossiped, looked up, verified and decided."
 if [ -n "$keep" ]; then
     url=$("$HUREN" --home "$keep/h3" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
