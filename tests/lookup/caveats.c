@@ -1,0 +1,152 @@
+/* Goal: each fact about a result gives its caveat, and prevents preselection if it should.
+ * Method: a typed answer with one fact changed at a time. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "proto/json_read.h"
+#include "tests/lookup/typed.h"
+#include "tests/rules/set.h"
+
+/* The first result has exactly one caveat, of this kind and with these words; or none. */
+static void
+check(struct typed *t, const char *kind, const char *words, bool preselected)
+{
+    struct caveat c;
+    typed_tell(t, set);
+    json_t *json = lookup_show_json(&t->told);
+    const json_t *r = json_array_get(json_object_get(json, "results"), 0);
+    (void)caveat_at(r, 0, &c);
+    assert_string_equal(c.kind, kind);
+    assert_int_equal(caveat_count(r), kind[0] != '\0');
+    assert_non_null(strstr(c.text, words));
+    assert_int_equal(json_flag(r, "preselected"), preselected);
+    assert_int_equal(caveat_any_against(r), !preselected);
+    json_decref(json);
+    typed_close(t);
+}
+
+#define CASE(change, kind, words, preselected)                                                 \
+    (typed_open(&t, set), (void)(change), check(&t, kind, words, preselected))
+
+static void
+test_each_fact_gives_its_caveat(void **state)
+{
+    (void)state;
+    struct typed t;
+    struct typed_result *o = &t.at[0];
+    CASE(0, "", "", true);
+    CASE(o->row.critical = true, "critical", "4.1 mmol/L", false);
+    CASE(o->r.status = T("preliminary"), "not_final", "preliminary", false);
+    CASE(o->r.status = T(""), "not_final", "not stated", false);
+    CASE(o->r.status = T("corrected"), "corrected", "", false);
+    CASE(o->item.specimen_state = T("溶血"), "specimen", "溶血", false);
+    CASE(o->item.specimen_state = T("合格"), "", "", true);
+    CASE(o->item.note = T("建议复查"), "note", "建议复查", false);
+    CASE(o->row.report_note = T("输液侧采血"), "report_note", "输液侧", false);
+    CASE(o->item.doubtful = true, "doubtful", "", false);
+    CASE(o->r.doubted = T("patient"), "doubted", "another patient", false);
+    CASE(o->r.identity_in_doubt = T("name differs"), "identity", "name differs", false);
+    CASE(o->r.contradicted = true, "contradicted", "", false);
+    CASE(o->r.paper = true, "paper", "R1", false);
+    CASE(o->r.disputed = true, "disputed", "", false);
+    CASE(o->r.newer = true, "newer_software", "", false);
+    CASE(o->r.old = true, "old_copy", "", false);
+    CASE(o->r.late = true, "late", "", true);
+    CASE(t.a.clock_wrong = true, "clock", "", false);
+    CASE(o->r.examined_ms += INT64_C(3) * 86400000, "future", "", false);
+    CASE((o->row.own_limit_days = 7, o->row.age_days = 7), "", "", true);
+    CASE((o->row.own_limit_days = 7, o->row.age_days = 8), "too_old", "own limit is 7", false);
+}
+
+static void
+test_a_newer_value_of_any_hospital_is_named(void **state)
+{
+    (void)state;
+    struct typed t;
+    struct typed_result *o = &t.at[1];
+#define NEWER(change) (typed_add(&t, set, "5.9"), change)
+    CASE(NEWER(o->r.status = T("preliminary")), "newer_value", "5.9 mmol/L [preliminary]",
+         false);
+    CASE(NEWER(o->r.own = true), "newer_value", "Hospital 2", false);
+    CASE(NEWER(o->row.critical = true), "newer_critical", "5.9", false);
+    CASE(NEWER((o->r.row = NULL, o->r.examined = TYPED_AT, o->r.status = T("issuer silent"))),
+         "newer_value", "could not be read", false);
+    CASE(NEWER((o->r.row = NULL, o->r.examined = TYPED_AT, o->r.status = T("withdrawn"))), "",
+         "", true);
+    CASE(NEWER(o->r.item = o->r.asked = T("LAB.NA")), "", "", true);
+    CASE(NEWER(o->r.examined_ms -= 7200000), "", "", true);
+}
+
+static void
+test_only_known_routine_remarks_are_harmless(void **state)
+{
+    (void)state;
+    static const char *const harmless[] = {
+        "",
+        "合格",
+        "正常",
+        "无",
+        "标本状态：合格",
+        "无溶血",
+        "Normal",
+        "已复核",
+        "本结果仅对该标本负责",
+        "※本报告仅对所检测的标本负责，如有疑问请与检验科联系。",
+        "此检验报告只对本次送检样本负责！"};
+    static const char *const others[] = {
+        "溶血",     "不合格",    "未合格",         "不正常",
+        "abnormal", "not ok",    "脂血",           "建议复查",
+        "HEM",      "CLOT",      "无溶血，有凝块", "本结果仅对该标本负责，建议复查",
+        "?",        "无合格标本"};
+    for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++) {
+        assert_string_equal(caveat_is_harmless(harmless[i]) ? "" : harmless[i], "");
+    }
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+        assert_string_equal(caveat_is_harmless(others[i]) ? others[i] : "", "");
+    }
+}
+
+/* The compact answer, expanded, has the decisions of the full one but for their inputs. */
+static void
+test_a_compact_answer_loses_no_rule(void **state)
+{
+    (void)state;
+    json_t *json[2], *decision[2];
+    struct typed t;
+    for (int compact = 0; compact < 2; compact++) {
+        typed_open(&t, set);
+        t.a.compact = compact;
+        typed_add(&t, set, "5.9")->r.older = true;
+        typed_tell(&t, set);
+        json[compact] = lookup_show_json(&t.told);
+        const json_t *results = json_object_get(json[compact], "results");
+        decision[compact] =
+            json_array_get(json_object_get(json_array_get(results, 0), "decisions"), 0);
+        assert_int_equal(
+            json_array_size(json_object_get(json_array_get(results, 1), "decisions")),
+            !compact);
+        assert_int_equal(json_object_get(decision[compact], "rules") == NULL, compact);
+        assert_int_equal(json_object_del(decision[compact], "input") != 0, compact);
+        lookup_expand_rules(json[compact]);
+        typed_close(&t);
+    }
+    assert_true(json_equal(decision[0], decision[1]));
+    json_decref(json[0]);
+    json_decref(json[1]);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_each_fact_gives_its_caveat),
+        cmocka_unit_test(test_a_newer_value_of_any_hospital_is_named),
+        cmocka_unit_test(test_only_known_routine_remarks_are_harmless),
+        cmocka_unit_test(test_a_compact_answer_loses_no_rule),
+    };
+    return cmocka_run_group_tests(tests, set_load, set_free);
+}
