@@ -136,6 +136,12 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Result *r)
         found = caveat_add(
             list, CAVEAT_KIND_withdrawn_after_use,
             _("WITHDRAWN by its issuer after it was used here, on %s: %s is void"), when, old);
+    } else if (r->row != NULL && c->used_value[0] == '\0' && !is(r->status, "corrected") &&
+               !is(r->status, "amended")) {
+        found = caveat_add(list, CAVEAT_KIND_corrected_after_use, "%s%s",
+                           _("Its report was corrected: compare this value with the one that "
+                             "was used here on "),
+                           when);
     } else if (r->row != NULL) {
         found = caveat_add(
             list, CAVEAT_KIND_corrected_after_use,
