@@ -38,14 +38,14 @@ has_line(const struct lookup_told *t, size_t at)
     return !r->older;
 }
 
-/* Fill the present line up to a column.  Characters from U+2000 on count as two. */
+/* Fill the present line up to a column.  Characters from U+3000 on count as two. */
 static void
 pad(struct page *p, size_t column)
 {
     size_t width = 0;
     for (size_t i = p->size; !p->failed && i > 0 && p->bytes[i - 1] != '\n'; i--) {
         unsigned char c = (unsigned char)p->bytes[i - 1];
-        width += c >= 0xE2 ? 2U : c >= 0xC0 || c < 0x80 ? 1U : 0U;
+        width += c >= 0xE3 ? 2U : c >= 0xC0 || c < 0x80 ? 1U : 0U;
     }
     page_put(p, "%*s", width < column ? (int)(column - width) : 1, "");
 }
