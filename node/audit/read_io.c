@@ -317,7 +317,8 @@ open_log(struct reader *r, size_t number, struct log **out)
                                 .others = all->sources};
     (void)audit_at(&r->work, STEP_LOGS, "log",
                    text_view(l->one.path == NULL ? l->one.origin : ""), number);
-    bool whole = all->work->threads < 2 || (all->options->by & TRAIL_FIND) != 0;
+    bool whole = all->work->threads < 2 ||
+                 (all->options->by & (TRAIL_FIND | TRAIL_FORM | TRAIL_NOTICE)) != 0;
     l->reading =
         audit_reading_open(&r->work, &l->one, whole ? 1 : PARTS_EACH * all->work->threads);
     l->part_count = l->reading == NULL ? 0 : audit_reading_parts(l->reading);

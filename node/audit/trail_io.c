@@ -181,8 +181,11 @@ join(struct trail_run *r)
     if (r->trouble == STATUS_OK) {
         r->trouble = trail_end(r->trail);
     }
-    if (r->trouble == STATUS_OK && (r->logs->by & TRAIL_FORM) != 0) {
+    if (r->trouble == STATUS_OK) {
         r->trouble = sorter_each(r->form, false, take_form_fact, r);
+    }
+    if (r->trouble == STATUS_OK) {
+        r->trouble = trail_form_end(r->trail);
     }
 }
 

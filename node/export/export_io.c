@@ -32,7 +32,7 @@ struct export_run {
     struct sources sources;
     struct export_heads heads;
     struct export_files files; /* those that are checked */
-    struct months *entries, *decisions;
+    struct months *entries, *decisions, *offers;
     struct decisions *decided;
     uint64_t logs, hashed; /* logs that were read; of which only leaf hashes were checked */
     uint64_t differences;
@@ -47,6 +47,7 @@ struct export_run {
     struct clock_runs clock;
     int64_t before_ms; /* the date of the entry before: for those that cannot be read */
     uint64_t unread;
+    struct offer_reader offer_reader;
     struct page row;
 };
 
@@ -132,8 +133,21 @@ begin(void *ctx, const char *origin)
     r->unread = 0;
     r->logs++;
     months_log(r->entries, origin, must);
+    months_log(r->offers, origin, r->files.has_offers ? must : MONTHS_NONE);
+    r->offer_reader.count = 0;
     r->trouble = decisions_log(r->decided, origin, must);
     return r->trouble == STATUS_OK;
+}
+
+static enum status
+put_offer(struct export_run *r, const struct rows_place *at, const Hr__Decided *d)
+{
+    const struct offer offer = offer_read(&r->offer_reader, d);
+    r->row.size = 0;
+    rows_offer(at, &offer, &r->row);
+    return r->row.failed ? STATUS_NO_MEMORY
+                         : months_row(r->offers, trail_month_of(at->at_ms), at->index,
+                                      r->row.bytes, r->error);
 }
 
 static enum status
@@ -150,7 +164,9 @@ put_decision(struct export_run *r, const struct rows_place *at, const Hr__ExchEn
     }
     r->row.size = 0;
     rows_decision(at, policy_set_catalog(r->policy), e->decided, &r->row);
-    return r->row.failed ? STATUS_NO_MEMORY : decisions_row(r->decided, at, r->row.bytes);
+    enum status st =
+        r->row.failed ? STATUS_NO_MEMORY : decisions_row(r->decided, at, r->row.bytes);
+    return st == STATUS_OK && e->decided->leaf != NULL ? put_offer(r, at, e->decided) : st;
 }
 
 static enum status
@@ -218,6 +234,7 @@ end_log(struct export_run *r)
 {
     int64_t first_ms, last_ms;
     enum status st = months_log_end(r->entries, r->error);
+    st = st == STATUS_OK ? months_log_end(r->offers, r->error) : st;
     enum status clock =
         clock_judge(&r->clock, trail_limits_default.skew_ms, &first_ms, &last_ms);
     clock_free(&r->clock);
@@ -329,6 +346,9 @@ open_run(struct export_run *r)
     options.table = "decisions";
     options.heading = ROWS_DECISIONS;
     st = st == STATUS_OK ? months_open(&options, &r->decisions) : st;
+    options.table = "offers";
+    options.heading = ROWS_OFFERS;
+    st = st == STATUS_OK ? months_open(&options, &r->offers) : st;
     st = st == STATUS_OK ? decisions_open(&r->decided) : st;
     if (st == STATUS_OK) {
         st = heads_read(&r->heads, t->folder, r->error);
@@ -356,6 +376,7 @@ close_run(struct export_run *r)
     clock_free(&r->clock);
     months_close(r->entries);
     months_close(r->decisions);
+    months_close(r->offers);
     decisions_close(r->decided);
     export_files_free(&r->files);
     heads_free(&r->heads);

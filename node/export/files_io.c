@@ -98,6 +98,9 @@ export_files_list(struct export_files *f)
 {
     enum status st = walk(f, "decisions", 2);
     st = st == STATUS_OK ? walk(f, "entries", 2) : st;
+    const size_t others = f->count;
+    st = st == STATUS_OK ? walk(f, "offers", 2) : st;
+    f->has_offers = f->count > others;
     if (f->count > 1) {
         qsort(f->at, f->count, sizeof *f->at, name_order);
     }

@@ -14,7 +14,7 @@
 struct export_file {
     char *name;                     /* "entries/network=yx/month=2026-11/h3-25347c31.csv.gz" */
     char log[ORIGIN_CHARS_MAX + 1]; /* "" if the name is none that huren gives */
-    bool entries;                   /* else decisions */
+    bool entries;                   /* else decisions or offers */
     bool seen;                      /* it belongs to the export */
     uint64_t first;                 /* index in its first row */
 };
@@ -23,6 +23,7 @@ struct export_files {
     const char *folder;
     size_t count, room;
     struct export_file *at; /* sorted by name */
+    bool has_offers;        /* exports of releases before 0.4.0 lack that table */
     /* Take what is wrong; `entry` may be NULL. */
     void (*differs)(void *ctx, const char *file, const uint64_t *entry, const char *what);
     /* Take what could not be checked, and why. */

@@ -244,3 +244,11 @@ rows_decision(const struct rows_place *at, const struct hr_catalog *catalog,
     page_put(out, ",%s,%s,%s", verdict_name(d->verdict), verdict_name(d->at_best),
              answer_of(at, d, issuer));
 }
+
+void
+rows_offer(const struct rows_place *at, const struct offer *o, struct page *out)
+{
+    page_put(out, "%s,%" PRIu64 ",%016" PRIx64 ",", at->log, at->index, o->visit);
+    put_text(out, o->ordered);
+    page_put(out, ",%s", o->offered ? "yes" : "no");
+}

@@ -7,6 +7,7 @@
 #define NODE_EXPORT_ROWS_H
 
 #include "crypto/tree.h"
+#include "node/audit/offer.h"
 #include "node/rules/page.h"
 #include "policy/policy.h"
 #include "proto/log.pb-c.h"
@@ -17,6 +18,7 @@
     "log,idx,leaf,at_ms,day,hospital,department,person,encounter,purpose,question,issuer,"     \
     "result_log,result_idx,item,kind,pack,"                                                    \
     "verdict,at_best,answer,outcome,outcome_at_ms,outcome_log,outcome_idx,reasons"
+#define ROWS_OFFERS "log,idx,visit,ordered,offered"
 
 enum { ROWS_LINE_BYTES_MAX = 256 * 1024 }; /* an entry in hex or with each byte escaped */
 
@@ -35,5 +37,8 @@ void rows_entry(const struct rows_place *at, const Hr__ExchEntry *e, struct page
 /* Add the row of a decision as far as the decision says it. */
 void rows_decision(const struct rows_place *at, const struct hr_catalog *catalog,
                    const Hr__Decided *d, struct page *out);
+
+/* Add the row that says for which visit and ordered item a result was decided on. */
+void rows_offer(const struct rows_place *at, const struct offer *o, struct page *out);
 
 #endif

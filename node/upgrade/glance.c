@@ -88,6 +88,8 @@ read_kind(struct view rest, struct glance *out)
             out->question = short_hash(f.bytes);
         } else if (f.number == (asked ? 5 : 20) && (asked || decided)) {
             out->encounter = f.bytes;
+        } else if (f.number == 26 && decided) {
+            out->visit = f.bytes;
         } else if (f.number == 3 && asked) {
             out->institution = f.bytes;
         } else if (f.number == 3 && decided) {

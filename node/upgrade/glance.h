@@ -16,9 +16,9 @@ struct glance {
     bool newer;    /* a later release wrote it, and this one cannot tell what it says */
     unsigned kind; /* as Hr__ExchEntry__WhatCase; 0: newer */
     uint64_t at_ms;
-    struct view question, encounter; /* of Asked and Decided */
-    struct view institution;         /* of Asked */
-    struct view leaf;                /* of Decided: the message, which has one encoding */
+    struct view question, encounter, visit; /* of Asked and Decided */
+    struct view institution;                /* of Asked */
+    struct view leaf; /* of Decided: the message, which has one encoding */
 };
 
 /* STATUS_OK, STATUS_MALFORMED.  What it does not read may still be malformed. */

@@ -223,6 +223,7 @@ examine(unsigned by)
     for (size_t i = 0; i < seen.form_count; i++) {
         OK(trail_form_fact(t, &seen.form[i]));
     }
+    OK(trail_form_end(t));
     seen.row_count = 0;
     OK(trail_form(t, take_row, &seen));
     seen.against_count = 0;

@@ -161,10 +161,11 @@ departments_without_end_are_counted_together(void **state)
     OK(trail_log_end(part));
     trail_take(t, log_number, part, true);
     for (unsigned i = 1; i <= 20000; i++) {
-        struct trail_fact f = {.topic = TRAIL_USES, .role = 1, .codes = 1, .part = i};
+        struct trail_fact f = {.topic = TRAIL_USES, .role = 1, .part = i};
         memcpy(f.key, &i, sizeof i);
         OK(trail_form_fact(t, &f));
     }
+    OK(trail_form_end(t));
     OK(trail_form(t, count_row, counts));
     trail_close(t);
     assert_true(counts[0] > 200 && counts[0] < 1000);

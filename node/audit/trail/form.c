@@ -13,7 +13,8 @@ enum {
     DAY_MS = 86400000,
     CHINA_MS = 8 * 3600000,
     DEPARTMENTS_MAX = 512, /* of a hospital: the national list has fewer */
-    PERSONS_MAX = 8192
+    PERSONS_MAX = 8192,
+    AGAINST_MAX = 4096
 };
 
 /* ---- hospitals and their departments ------------------------------------------------------
@@ -65,77 +66,222 @@ counts_of(struct trail *t, const struct trail_row *log, const struct trail_fact 
     return &new->counts;
 }
 
-/* ---- results and reports ---- */
+/* ---- ordered items and reports ----
+ *
+ * A fact of TRAIL_USES has the hospital's visit and the month as its key.  With ROLE_ITEM,
+ * `who` is the ordered item and `digest` begins with the report; with ROLE_REPORT it is the
+ * other way round.  The second half of `digest` is the item to price, or for a repeat the
+ * department that answers for it.  `entry` is the time of the decision, `at_ms` that of the
+ * outcome. */
+
+/* Count a repeat that the rules did not accept, for the hospital's own notice. */
+static enum status
+count_against(struct trail *t, const struct trail_fact *f)
+{
+    const struct trail_repeats r = {.hospital = t->rows[f->log].hospital,
+                                    .part = get_be64(f->digest + 8),
+                                    .codes = f->codes,
+                                    .note_missing = (f->flags & USE_NOTE_MISSING) != 0,
+                                    .count = 1};
+    if ((t->options.by & TRAIL_NOTICE) == 0 || (f->flags & USE_AGAINST) == 0 ||
+        trail_month_of((int64_t)f->entry) != t->options.month) {
+        return STATUS_OK;
+    }
+    for (size_t i = 0; i < t->against_count; i++) {
+        struct trail_repeats *a = &t->against[i];
+        if (a->part == r.part && a->codes == r.codes && a->note_missing == r.note_missing &&
+            strcmp(a->hospital, r.hospital) == 0) {
+            a->count++;
+            return STATUS_OK;
+        }
+    }
+    if (t->against_count == AGAINST_MAX) { /* no hospital has so many: they are made up */
+        t->against[AGAINST_MAX - 1].count++;
+        return STATUS_OK;
+    }
+    if (!list_grow(&t->against, &t->against_room, t->against_count + 1, sizeof *t->against)) {
+        return STATUS_NO_MEMORY;
+    }
+    t->against[t->against_count++] = r;
+    return STATUS_OK;
+}
+
+static struct trail_fact
+use_of(const struct trail *t, const struct trail_fact *d, const struct trail_fact *o)
+{
+    struct trail_fact f;
+    memset(&f, 0, sizeof f);
+    f.topic = TRAIL_USES;
+    f.role = ROLE_ITEM;
+    put_be64(f.key, d->who);
+    put_be64(f.key + 8, t->rows[d->log].who + (uint64_t)trail_month_of(d->at_ms));
+    f.who = get_be32(d->digest + 4);
+    memcpy(f.digest, d->digest, 4);
+    memcpy(f.digest + 8, d->digest + 8, 8);
+    f.item = d->item;
+    f.log = d->log;
+    f.entry = (uint64_t)d->at_ms;
+    f.flags = (d->flags & FACT_PROMPT) != 0 && (d->flags & FACT_OFFERED) != 0 ? USE_PROMPT : 0;
+    /* A reward is for who decided; a department may stand in the outcome alone. */
+    const bool by_outcome = d->part == 0 && o->topic != 0;
+    f.part = by_outcome ? o->part : d->part;
+    f.noted = (uint32_t)(by_outcome ? o->entry : d->entry);
+    if (o->topic != 0) {
+        f.at_ms = o->at_ms;
+        f.codes = o->codes;
+        f.flags |= (o->flags & FACT_RECOGNIZED) != 0 ? USE_RECOGNIZED : USE_REPEATED;
+        f.flags |= (o->codes & d->noted) != 0 ? USE_NOTE_MISSING : 0;
+    }
+    if ((f.flags & USE_REPEATED) != 0) {
+        put_be64(f.digest + 8, o->part != 0 ? o->part : d->part);
+    }
+    return f;
+}
+
+enum status
+trail_keep_use(struct trail *t, const struct trail_fact *d, const struct trail_fact *o,
+               bool against)
+{
+    const unsigned by = t->options.by;
+    const bool of_month =
+        (by & (TRAIL_FORM | TRAIL_NOTICE)) != 0 && trail_month_of(d->at_ms) == t->options.month;
+    if ((!of_month && (by & TRAIL_FIND) == 0) ||
+        (o->topic == 0 && (d->flags & FACT_OFFERED) == 0)) {
+        return STATUS_OK;
+    }
+    struct trail_fact f = use_of(t, d, o);
+    f.flags |= against ? USE_AGAINST : 0;
+    if ((d->flags & (FACT_FOUND | FACT_OWN)) != FACT_FOUND) { /* it is in no row of the form */
+        return count_against(t, &f);
+    }
+    enum status st = t->options.keep_form(t->options.ctx, &f);
+    f.role = ROLE_REPORT;
+    f.who = get_be32(d->digest);
+    memcpy(f.digest, d->digest + 4, 4);
+    return st == STATUS_OK && (by & TRAIL_FORM) != 0 && of_month
+               ? t->options.keep_form(t->options.ctx, &f)
+               : st;
+}
+
+/* The last outcome counts, and without any the last look-up.  form.sql breaks ties alike. */
+static uint64_t
+rank_of(const struct trail_fact *f)
+{
+    const unsigned outcome = f->flags & (USE_RECOGNIZED | USE_REPEATED);
+    return outcome == 0 ? f->entry
+                        : (UINT64_C(1) << 63) + (uint64_t)f->at_ms * 32 + outcome * 8 + f->item;
+}
 
 /* Count what the recognized result would have cost on the day of its decision. */
 static void
-add_price(const struct trail *t, size_t kind, struct trail_counts *c)
+add_price(const struct trail *t, const struct trail_fact *f, size_t kind,
+          struct trail_counts *c)
 {
-    const struct trail_fact *f = &t->use.last;
     if (t->options.prices != NULL) {
         int64_t day = ((int64_t)f->entry + CHINA_MS) / DAY_MS;
-        int64_t fen = price_of(t->options.prices, f->who, (int32_t)day);
+        int64_t fen = price_of(t->options.prices, get_be64(f->digest + 8), (int32_t)day);
         c->unpriced += fen < 0;
         c->fen[kind] += fen < 0 ? 0 : (uint64_t)fen;
     }
 }
 
-/* One result is over: all rules have decided on it, and the last outcome is known. */
+/* Count one ordered item of a visit. */
 static enum status
-end_result(struct trail *t)
+count_item(struct trail *t, const struct trail_fact *f, bool prompt)
 {
-    struct trail_use *u = &t->use;
-    const struct trail_row *log = &t->rows[u->last.log];
-    if (u->last.topic == 0) {
-        return STATUS_OK;
+    const struct trail_row *log = &t->rows[f->log];
+    const int64_t decided_ms = (int64_t)f->entry;
+    const bool due = prompt && decided_ms + DAY_MS <= trail_last_ms(t, log->who);
+    const bool open = due && (f->flags & (USE_RECOGNIZED | USE_REPEATED)) == 0;
+    struct trail_month *m = due ? trail_month_at(t, f->log, decided_ms) : NULL;
+    if (m != NULL) {
+        m->prompts++;
+        m->open += open;
     }
-    struct trail_counts *c = counts_of(t, log, &u->last);
+    if ((t->options.by & TRAIL_FORM) == 0 || trail_month_of(decided_ms) != t->options.month) {
+        return count_against(t, f);
+    }
+    struct trail_counts *c = counts_of(t, log, f);
     if (c == NULL) {
         return STATUS_NO_MEMORY;
     }
     c->retrievals++;
-    c->prompts += u->prompt;
-    c->repeated += u->last.codes == USE_REPEATED;
-    if (u->last.codes == USE_RECOGNIZED) {
-        size_t kind = u->last.item < TRAIL_KINDS ? u->last.item : TRAIL_OTHER_KIND;
+    c->prompts += prompt;
+    c->open += open;
+    c->repeated += (f->flags & USE_REPEATED) != 0;
+    if ((f->flags & USE_RECOGNIZED) != 0) {
+        size_t kind = f->item < TRAIL_KINDS ? f->item : TRAIL_OTHER_KIND;
         c->recognized[kind]++;
-        add_price(t, kind, c);
-        c->heeded += u->prompt;
-        u->recognized = true;
+        add_price(t, f, kind, c);
+        c->heeded += prompt;
     }
-    c->open += u->prompt && u->last.codes == USE_OPEN &&
-               (int64_t)u->last.entry + DAY_MS <= trail_last_ms(t, log->who);
-    u->prompt = false;
+    return count_against(t, f);
+}
+
+static enum status
+count_report(struct trail *t, const struct trail_fact *f)
+{
+    struct trail_counts *c = counts_of(t, &t->rows[f->log], f);
+    if (c == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    c->found++;
+    c->reports += (f->flags & USE_RECOGNIZED) != 0;
     return STATUS_OK;
 }
 
-/* One report of a visit is over. */
-static enum status
-end_report(struct trail *t)
+/* All decisions on one result were seen.  For a report any recognized result is enough. */
+static void
+end_result(struct trail_use *u)
 {
-    struct trail_use *u = &t->use;
-    enum status st = end_result(t);
-    if (st == STATUS_OK && u->last.topic != 0) {
-        struct trail_counts *c = counts_of(t, &t->rows[u->last.log], &u->last);
-        c->found++; /* it is there: the result has just been counted */
-        c->reports += u->recognized;
+    const bool is = (u->result.flags & USE_RECOGNIZED) != 0;
+    const bool was = (u->last.flags & USE_RECOGNIZED) != 0;
+    if (u->last.topic == 0 || (u->result.role == ROLE_REPORT && is != was
+                                   ? is
+                                   : rank_of(&u->result) > rank_of(&u->last))) {
+        u->last = u->result;
     }
-    *u = (struct trail_use){.prompt = false};
-    return st;
+    u->result.topic = 0;
+}
+
+/* All results of one ordered item, or of one report, were seen. */
+static enum status
+end_use(struct trail *t)
+{
+    if (t->use.result.topic == 0) {
+        return STATUS_OK;
+    }
+    end_result(&t->use);
+    const struct trail_use u = t->use;
+    t->use = (struct trail_use){.prompt = false};
+    return u.last.role == ROLE_ITEM ? count_item(t, &u.last, u.prompt)
+                                    : count_report(t, &u.last);
 }
 
 enum status
 trail_form_fact(struct trail *t, const struct trail_fact *f)
 {
     struct trail_use *u = &t->use;
+    const struct trail_fact *before = &u->result;
     enum status st = STATUS_OK;
-    if (u->last.topic != 0 && memcmp(u->last.key, f->key, sizeof f->key) != 0) {
-        st = end_report(t);
-    } else if (u->last.topic != 0 && u->last.who != f->who) {
-        st = end_result(t);
+    if (memcmp(before->key, f->key, sizeof f->key) != 0 || before->role != f->role ||
+        before->who != f->who) {
+        st = end_use(t);
+    } else if (memcmp(before->digest, f->digest, 4) != 0) {
+        end_result(u);
     }
-    u->prompt = u->prompt || (f->flags & FACT_PROMPT) != 0;
-    u->last = *f;
+    u->prompt = u->prompt || (f->flags & USE_PROMPT) != 0;
+    if (before->topic == 0 || rank_of(f) > rank_of(before)) {
+        u->result = *f;
+    }
+    return st;
+}
+
+enum status
+trail_form_end(struct trail *t)
+{
+    enum status st = end_use(t);
+    trail_judge_months(t);
     return st;
 }
 
@@ -180,7 +326,7 @@ enum status
 trail_form(struct trail *t, enum status (*row)(void *ctx, const struct trail_row_of *r),
            void *ctx)
 {
-    enum status st = end_report(t);
+    enum status st = STATUS_OK;
     for (size_t i = 0;
          st == STATUS_OK && t->options.apart == TRAIL_HOSPITALS && i < t->row_count; i++) {
         st = counts_of(t, &t->rows[i], NULL) == NULL ? STATUS_NO_MEMORY : st;

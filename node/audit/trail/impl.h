@@ -2,6 +2,7 @@
 #ifndef NODE_AUDIT_TRAIL_IMPL_H
 #define NODE_AUDIT_TRAIL_IMPL_H
 
+#include "node/audit/offer.h"
 #include "node/audit/trail/clock.h"
 #include "node/audit/trail/trail.h"
 #include "node/upgrade/glance.h"
@@ -15,6 +16,7 @@ enum { ROLE_ASKED = 1, ROLE_ANSWERED, ROLE_REFUSED, ROLE_USED }; /* TRAIL_ASKING
 enum { ROLE_QUESTION = 1, ROLE_DECISIONS };                      /* TRAIL_LOOKUP */
 enum { ROLE_DECIDED = 1, ROLE_OUTCOME, ROLE_REPEATED };          /* TRAIL_DECISION */
 enum { ROLE_RESULT = 1 };                                        /* TRAIL_RESULTS */
+enum { ROLE_ITEM = 1, ROLE_REPORT };                             /* TRAIL_USES */
 enum { ROLE_DATED = 1 };                                         /* TRAIL_DATED */
 enum {
     ROLE_REPLACED = 1,
@@ -25,13 +27,14 @@ enum {
 }; /* TRAIL_DOUBTS */
 
 enum {
-    FACT_SILENT = 1, /* USED: its issuer gave no answer to some question of this look-up */
-    FACT_OWN = 2,    /* DECIDED: on the hospital's own result */
-    FACT_FREE = 4,   /* DECIDED: a repeat needs no reason */
-    FACT_MOMENT = 8, /* DECIDED: as of another day */
-    FACT_OTHER = 8,  /* OUTCOME: NEG.OTHER is the only reason */
-    FACT_NOTED = 16, /* OUTCOME: with a note */
-    FACT_UNDONE = 4, /* OUTCOME: the one before it does not count any more */
+    FACT_SILENT = 1,  /* USED: its issuer gave no answer to some question of this look-up */
+    FACT_OFFERED = 1, /* DECIDED: on the result that was offered for an ordered item */
+    FACT_OWN = 2,     /* DECIDED: on the hospital's own result */
+    FACT_FREE = 4,    /* DECIDED: a repeat needs no reason */
+    FACT_MOMENT = 8,  /* DECIDED: as of another day */
+    FACT_OTHER = 8,   /* OUTCOME: NEG.OTHER is the only reason */
+    FACT_NOTED = 16,  /* OUTCOME: with a note */
+    FACT_UNDONE = 4,  /* OUTCOME: the one before it does not count any more */
     FACT_RECOGNIZED = 32,
     FACT_FOUND = 64,   /* DECIDED: on a result that was opened */
     FACT_PROMPT = 128, /* DECIDED: it should or must be recognized */
@@ -45,7 +48,7 @@ struct trail_month {
     uint64_t compared, altered; /* repeats with comparable results, and with another one */
     uint64_t remade, omitted;   /* repeats of whose patient there are results, and not named */
     uint64_t decided, moment;   /* on results; of these, as of another day */
-    uint64_t prompts, open;     /* decisions that the doctor was told of; without an outcome */
+    uint64_t prompts, open;     /* as in struct trail_counts */
     uint64_t browsing;          /* look-ups without an encounter that came too fast */
 };
 
@@ -92,9 +95,17 @@ struct trail_variant {
     struct trail_fact first;
 };
 
-enum { DOUBT_ANSWERED = 1 };                         /* flag of facts of TRAIL_DOUBTS */
-enum { REPEAT_SAME = 1, REPEAT_ALTERED = 2 };        /* codes of ROLE_REPEATED */
-enum { USE_OPEN = 1, USE_REPEATED, USE_RECOGNIZED }; /* flags of facts of TRAIL_USES */
+enum { DOUBT_ANSWERED = 1 };                  /* flag of facts of TRAIL_DOUBTS */
+enum { REPEAT_SAME = 1, REPEAT_ALTERED = 2 }; /* codes of ROLE_REPEATED */
+/* Flags of TRAIL_USES.  Such a fact is a decision with its last outcome; form.c describes it.
+ */
+enum {
+    USE_RECOGNIZED = 1,
+    USE_REPEATED = 2,
+    USE_PROMPT = 4,
+    USE_AGAINST = 8, /* the rules do not accept the reasons for the repeat */
+    USE_NOTE_MISSING = 16
+};
 
 /* What was seen of the facts with one key.  A fact with topic 0 is none. */
 struct trail_group {
@@ -143,6 +154,7 @@ struct trail {
         last_decided;                /* the first and last look-up; topic 0: none */
     int64_t seen_ms, seen_before_ms; /* when this log last named heads, and when before */
     struct trail_browsing *browsing; /* look-ups of the last day; NULL: none was counted */
+    struct offer_reader offers;
     size_t aside_count;
     struct trail_finding
         aside[TRAIL_ASIDE_MAX]; /* of which the same is said of several entries */
@@ -154,8 +166,10 @@ struct trail {
 
     /* the monthly form */
     struct trail_use {
-        struct trail_fact last; /* of the present result; topic 0: there is none */
-        bool prompt, recognized;
+        /* The fact that counts so far for the present item or report, and for its present
+         * result.  Topic 0: there is none. */
+        struct trail_fact last, result;
+        bool prompt;
     } use;
     size_t against_count, against_room;
     struct trail_repeats *against; /* in the order in which they were found */
@@ -172,8 +186,8 @@ MUST_USE enum status trail_digest_leaves(Hr__Leaf *const *a, size_t a_count, Hr_
 /* What others see of the same result: its status, its marks and when it was examined. */
 void trail_digest_result(const Hr__Decision__Result *r, uint8_t out[16]);
 
-/* The patient's visit, for which a result counts once however often it was looked up: the
- * encounter that was stated, else a day of the hospital. */
+/* The visit for which a report was looked up: `encounter` if it is not empty, else a day of the
+ * hospital. */
 uint64_t trail_visit(const struct trail *t, int64_t at_ms, struct view encounter);
 /* What is counted apart; 0: it was not stated.  The code of a department has at most 8
  * characters: as a number it sorts as it reads. */
@@ -215,6 +229,15 @@ int64_t trail_last_ms(const struct trail *t, uint64_t who);
 
 /* Judge the logs of one hospital, those between `from` and `to` in by_who. */
 void trail_judge(struct trail *t, size_t from, size_t to);
+
+/* The same for the patterns of each month, once the prompts are counted. */
+void trail_judge_months(struct trail *t);
+/* The month of its log that contains this time.  NULL: there is none. */
+struct trail_month *trail_month_at(const struct trail *t, uint32_t log, int64_t at_ms);
+/* Pass a decision and its last outcome (topic 0: none) on to the form.  `against`: the rules do
+ * not accept that outcome. */
+MUST_USE enum status trail_keep_use(struct trail *t, const struct trail_fact *decided,
+                                    const struct trail_fact *outcome, bool against);
 
 /* Report a finding, if its command is wanted. */
 void trail_report(struct trail *t, struct trail_finding *f);

@@ -11,7 +11,7 @@
 #include "proto/list.h"
 #include "proto/words.h"
 
-enum { DAY_MS = 86400000, VISITS_MAX = 10 /* on one day */, AGAINST_MAX = 4096 };
+enum { DAY_MS = 86400000, VISITS_MAX = 10 /* on one day */ };
 
 /* ---- whose logs are here ---- */
 
@@ -380,77 +380,18 @@ join_outcome(struct trail *t, struct trail_group *g, const struct trail_fact *f)
     g->last = *f;
 }
 
-/* The monthly form counts results, not decisions: several rules may decide on one result, and a
- * doctor may look it up again. */
-static void
-keep_use(struct trail *t, const struct trail_group *g)
+struct trail_month *
+trail_month_at(const struct trail *t, uint32_t log, int64_t at_ms)
 {
-    const struct trail_fact *d = &g->decided, *o = &g->when_due;
-    struct trail_fact f;
-    if ((t->options.by & TRAIL_FORM) == 0 || (d->flags & FACT_FOUND) == 0 ||
-        (d->flags & FACT_OWN) != 0 || trail_month_of(d->at_ms) != t->options.month ||
-        t->trouble != STATUS_OK) {
-        return;
-    }
-    memset(&f, 0, sizeof f);
-    f.topic = TRAIL_USES;
-    f.role = 1;
-    memcpy(f.key, &d->who, 8);
-    memcpy(f.key + 8, d->digest, 8);
-    memcpy(&f.who, d->digest + 8, 8);
-    f.item = d->item;
-    f.log = d->log;
-    f.at_ms = o->topic == 0 ? 0 : o->at_ms; /* the last outcome comes last */
-    f.entry = (uint64_t)d->at_ms;
-    f.codes = o->topic == 0                       ? USE_OPEN
-              : (o->flags & FACT_RECOGNIZED) != 0 ? USE_RECOGNIZED
-                                                  : USE_REPEATED;
-    f.flags = d->flags & FACT_PROMPT;
-    /* A reward is for who decided; a department may stand in the outcome alone. */
-    f.part = d->part != 0 ? d->part : o->part;
-    f.noted = (uint32_t)(d->part != 0 ? d->entry : o->entry);
-    t->trouble = t->options.keep_form(t->options.ctx, &f);
+    const struct trail_row *row = &t->rows[log];
+    int32_t month = trail_month_of(at_ms) - row->first_month;
+    return month < 0 || (size_t)month >= row->month_count ? NULL : &row->months[month];
 }
 
-/* The month of its log in which a fact lies, by the date of the fact.  NULL: there is none. */
 static struct trail_month *
 month_of(const struct trail *t, const struct trail_fact *f)
 {
-    const struct trail_row *log = &t->rows[f->log];
-    int32_t month = trail_month_of(f->at_ms) - log->first_month;
-    return month < 0 || (size_t)month >= log->month_count ? NULL : &log->months[month];
-}
-
-/* Count a repeat that the rules did not accept, for the hospital's own notice. */
-static void
-count_against(struct trail *t, const struct trail_fact *d, const struct trail_fact *o)
-{
-    const struct trail_repeats r = {.hospital = t->rows[d->log].hospital,
-                                    .part = o->part != 0 ? o->part : d->part,
-                                    .codes = o->codes,
-                                    .note_missing = (o->codes & d->noted) != 0,
-                                    .count = 1};
-    if ((t->options.by & TRAIL_NOTICE) == 0 || trail_month_of(d->at_ms) != t->options.month ||
-        is_accepted(d, o)) {
-        return;
-    }
-    for (size_t i = 0; i < t->against_count; i++) {
-        struct trail_repeats *a = &t->against[i];
-        if (a->part == r.part && a->codes == r.codes && a->note_missing == r.note_missing &&
-            strcmp(a->hospital, r.hospital) == 0) {
-            a->count++;
-            return;
-        }
-    }
-    if (t->against_count == AGAINST_MAX) { /* no hospital has so many: they are made up */
-        t->against[AGAINST_MAX - 1].count++;
-        return;
-    }
-    if (!list_grow(&t->against, &t->against_room, t->against_count + 1, sizeof *t->against)) {
-        t->trouble = STATUS_NO_MEMORY;
-        return;
-    }
-    t->against[t->against_count++] = r;
+    return trail_month_at(t, f->log, f->at_ms);
 }
 
 /* Whether the log goes on until the result of a repeat must have been published. */
@@ -485,23 +426,14 @@ end_decision(struct trail *t, const struct trail_group *g)
 {
     const struct trail_fact *d = &g->decided, *o = &g->when_due, *last = &g->last;
     struct trail_month *m = d->topic == 0 ? NULL : month_of(t, d);
-    if (d->topic != 0) {
-        keep_use(t, g);
+    if (d->topic != 0 && t->trouble == STATUS_OK) {
+        t->trouble = trail_keep_use(t, d, o, o->topic != 0 && !is_accepted(d, o));
     }
     if (m != NULL && (d->flags & FACT_FOUND) != 0) {
         m->decided++;
         m->moment += (d->flags & FACT_MOMENT) != 0;
     }
-    if (m != NULL && (d->flags & FACT_PROMPT) != 0 && (d->flags & FACT_OWN) == 0 &&
-        d->at_ms + DAY_MS <= trail_last_ms(t, author_of(t, d))) {
-        m->prompts++;
-        m->open += last->topic == 0;
-    }
-    if (d->topic == 0 || o->topic == 0) {
-        return;
-    }
-    count_against(t, d, o);
-    if (m == NULL) {
+    if (m == NULL || o->topic == 0) {
         return;
     }
     bool recognized = (o->flags & FACT_RECOGNIZED) != 0;

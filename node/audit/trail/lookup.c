@@ -157,7 +157,8 @@ static enum status
 take_visit(const struct trail_reading *r, const struct glance *g)
 {
     struct hash key;
-    const uint64_t visit = trail_visit(r->t, r->at_ms, g->encounter);
+    const uint64_t visit =
+        trail_visit(r->t, r->at_ms, g->visit.count > 0 ? g->visit : g->encounter);
     sha256_2(g->leaf, text_view(r->t->log->hospital), &key);
     struct trail_fact f = trail_fact_of(r, TRAIL_VISITS, 1, key.bytes);
     memcpy(f.digest, &visit, sizeof visit);

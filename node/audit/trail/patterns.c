@@ -187,5 +187,15 @@ trail_judge(struct trail *t, size_t from, size_t to)
 {
     check_linked(t, from, to);
     check_copied(t, from, to);
-    judge_months(t, from, to);
+}
+
+void
+trail_judge_months(struct trail *t)
+{
+    for (size_t from = 0, to = 0; t->by_who != NULL && from < t->row_count; from = to) {
+        while (to < t->row_count && t->by_who[to].who == t->by_who[from].who) {
+            to++;
+        }
+        judge_months(t, from, to);
+    }
 }

@@ -330,23 +330,22 @@ is_of_another_day(const Hr__Decided *d)
            (at_s > logged_s + DAY_S || at_s < logged_s - DAY_S);
 }
 
-/* What the monthly form asks of a decision: which result in which report, and whether the rules
- * ask to recognize it. */
+/* What the monthly form asks of a decision: the visit in `who`, and report, ordered item and
+ * the result's own item in `digest`.  The first two need only differ within one visit. */
 static void
 note_result(const struct trail_reading *r, const Hr__Decided *d, struct trail_fact *f)
 {
-    const uint64_t item = price_item(d->item);
-    struct hash report;
-    uint8_t index[8];
     if (d->leaf == NULL) {
         return;
     }
-    memcpy(index, &d->leaf->index, sizeof index);
-    sha256_2(text_view(d->leaf->origin), (struct view){index, sizeof index}, &report);
-    f->who = trail_visit(r->t, r->at_ms, (struct view){d->encounter.data, d->encounter.len});
+    const struct offer offer = offer_read(&r->t->offers, d);
+    const uint64_t ordered = price_item(offer.ordered);
+    f->who = offer.visit;
     f->part = trail_part_of(r->t, d->department, &d->person);
-    memcpy(f->digest, report.bytes, 8);
-    memcpy(f->digest + 8, &item, 8);
+    put_be32(f->digest, (uint32_t)offer.report);
+    put_be32(f->digest + 4, (uint32_t)(ordered ^ ordered >> 32));
+    put_be64(f->digest + 8, price_item(d->item));
+    f->flags |= offer.offered ? FACT_OFFERED : 0;
     f->item = (uint8_t)trail_kind_of(policy_set_catalog(r->t->options.replay.policy), d->item);
     f->flags |= FACT_FOUND;
     f->flags |= is_of_another_day(d) ? FACT_MOMENT : 0;

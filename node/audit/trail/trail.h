@@ -11,6 +11,7 @@
  *   for each fact, sorted by trail_fact_order: trail_fact     keeps those of the form
  *   trail_end
  *   for each fact of the form, sorted likewise: trail_form_fact
+ *   trail_form_end
  *   trail_form
  *
  * Pure. */
@@ -134,7 +135,8 @@ struct trail_log_part {
     struct replay_state state; /* with TRAIL_REPLAY: of the documents before `from` */
 };
 /* Begin a part.  It has a trail of its own, so that several threads can read logs, and parts of
- * one log; with TRAIL_FIND, which counts by the minute, a log has one part.  STATUS_NO_MEMORY.
+ * one log; with TRAIL_FIND, TRAIL_FORM and TRAIL_NOTICE, which
+ * read an entry in the light of those before it, a log has one part.  STATUS_NO_MEMORY.
  * *part has to be closed, unless it is NULL. */
 MUST_USE enum status trail_part(const struct trail_options *options,
                                 const struct trail_log_part *which, struct trail **part);
@@ -181,14 +183,15 @@ int64_t trail_due_ms(int32_t month);
 enum trail_kind { TRAIL_DR, TRAIL_MR, TRAIL_CT, TRAIL_LAB, TRAIL_OTHER_KIND, TRAIL_KINDS };
 enum trail_kind trail_kind_of(const struct hr_catalog *catalog, const char *item);
 
-/* What a hospital did in the month with results of others; its own never count.  A result
- * counts once for each visit of the patient, by its last outcome. */
+/* What a hospital did in the month with results of others; its own never count.  An ordered
+ * item counts once for each visit of the patient, by its last outcome.  Results that were not
+ * offered (audit/offer.h) count only if they have an outcome. */
 struct trail_counts {
     uint64_t recognized[TRAIL_KINDS];
     uint64_t fen[TRAIL_KINDS]; /* what these would have cost */
     uint64_t unpriced;         /* recognized, but the list has no price */
-    uint64_t retrievals;       /* results that others gave */
-    uint64_t prompts;          /* of these, should or must be recognized */
+    uint64_t retrievals;       /* ordered items with a result of others */
+    uint64_t prompts;          /* of these, the offer should or must be recognized */
     uint64_t heeded;           /* of the prompts, were recognized */
     uint64_t repeated;
     uint64_t open;    /* prompts without an outcome after 24 hours */
@@ -198,6 +201,8 @@ struct trail_counts {
 
 /* STATUS_OK, STATUS_NO_MEMORY. */
 MUST_USE enum status trail_form_fact(struct trail *t, const struct trail_fact *f);
+/* Count the last fact, and report the patterns of each month.  STATUS_OK, STATUS_NO_MEMORY. */
+MUST_USE enum status trail_form_end(struct trail *t);
 
 /* A row of the form: a hospital whose logs were read, or one of its departments. */
 struct trail_row_of {
@@ -208,7 +213,7 @@ struct trail_row_of {
     struct trail_counts counts;
 };
 /* Repeats that the rules did not accept, in the month of the form: those of one department with
- * the same reasons.  With TRAIL_NOTICE, after trail_end. */
+ * the same reasons.  With TRAIL_NOTICE, after trail_form_end. */
 struct trail_against {
     const char *hospital; /* "yx/h3" */
     char department[9];   /* as in trail_row_of */

@@ -13,3 +13,5 @@ CREATE TABLE decisions AS FROM read_csv('decisions/*/*/*.csv.gz', header = true,
     result_log: 'VARCHAR', result_idx: 'BIGINT', item: 'VARCHAR', kind: 'VARCHAR', pack: 'VARCHAR', verdict: 'VARCHAR',
     at_best: 'VARCHAR', answer: 'VARCHAR', outcome: 'VARCHAR', outcome_at_ms: 'BIGINT', outcome_log: 'VARCHAR', outcome_idx: 'BIGINT',
     reasons: 'VARCHAR'});
+CREATE TABLE offers AS FROM read_csv('offers/*/*/*.csv.gz', header = true, delim = ',', quote = '"', escape = '"', hive_partitioning = false, columns = {log: 'VARCHAR',
+    idx: 'BIGINT', visit: 'VARCHAR', ordered: 'VARCHAR', offered: 'VARCHAR'});

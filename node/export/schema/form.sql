@@ -1,44 +1,50 @@
--- The monthly form (huren audit report) as a query, in the words that all engines share, old ones too.  Read it from the inside out.
--- A result counts once for each visit of the patient, by its last outcome.  Own results never count.
-SELECT year, month, network, hospital, sum(n_dr) AS dr, sum(n_mr) AS mr, sum(n_ct) AS ct, sum(n_lab) AS lab, sum(n_retrievals) AS retrievals,
-    sum(n_recognized) AS recognized, sum(n_repeated) AS repeated, sum(n_open) AS open, sum(n_prompts) AS prompts, sum(n_heeded) AS heeded,
-    count(*) AS found, sum(CASE WHEN n_recognized > 0 THEN 1 ELSE 0 END) AS reports
+-- The monthly form (huren audit report) as a query, without WITH or window functions, which old engines lack.  Read it from the inside out.
+-- An ordered item counts once for each visit of the patient, by its last outcome.  Own results never count.
+SELECT year, month, network, hospital,
+    sum(CASE WHEN ended % 32 = 8 THEN is_item ELSE 0 END) AS dr,
+    sum(CASE WHEN ended % 32 = 9 THEN is_item ELSE 0 END) AS mr,
+    sum(CASE WHEN ended % 32 = 10 THEN is_item ELSE 0 END) AS ct,
+    sum(CASE WHEN ended % 32 = 11 THEN is_item ELSE 0 END) AS lab,
+    sum(is_item) AS retrievals,
+    sum(CASE WHEN ended % 32 BETWEEN 8 AND 15 THEN is_item ELSE 0 END) AS recognized,
+    sum(CASE WHEN ended % 32 >= 16 THEN is_item ELSE 0 END) AS repeated,
+    sum(CASE WHEN ended = 0 THEN is_item * prompt * waited ELSE 0 END) AS open,
+    sum(is_item * prompt) AS prompts,
+    sum(CASE WHEN ended % 32 BETWEEN 8 AND 15 THEN is_item * prompt ELSE 0 END) AS heeded,
+    sum(1 - is_item) AS found,
+    sum((1 - is_item) * used) AS reports
 FROM (
-    -- a row for each report and visit
-    SELECT year, month, network, hospital, encounter, visit, result_log, result_idx,
-        sum(CASE WHEN ended % 4 = 1 AND kind = 'dr' THEN 1 ELSE 0 END) AS n_dr,
-        sum(CASE WHEN ended % 4 = 1 AND kind = 'mr' THEN 1 ELSE 0 END) AS n_mr,
-        sum(CASE WHEN ended % 4 = 1 AND kind = 'ct' THEN 1 ELSE 0 END) AS n_ct,
-        sum(CASE WHEN ended % 4 = 1 AND kind = 'lab' THEN 1 ELSE 0 END) AS n_lab,
-        count(*) AS n_retrievals,
-        sum(CASE WHEN ended % 4 = 1 THEN 1 ELSE 0 END) AS n_recognized,
-        sum(CASE WHEN ended % 4 = 2 THEN 1 ELSE 0 END) AS n_repeated,
-        sum(CASE WHEN ended = 0 THEN prompt * waited ELSE 0 END) AS n_open,
-        sum(prompt) AS n_prompts,
-        sum(CASE WHEN ended % 4 = 1 THEN prompt ELSE 0 END) AS n_heeded
+    -- a row for each ordered item of a visit, and one for each report of a visit
+    SELECT year, month, network, hospital, is_item, max(its_prompt) AS prompt, min(its_waited) AS waited, max(its_ended) AS ended,
+        max(CASE WHEN its_ended % 32 BETWEEN 8 AND 15 THEN 1 ELSE 0 END) AS used
     FROM (
-        -- a row for each result of it, with its last outcome: time * 4, + 1 recognized, + 2 repeated
-        SELECT year, month, network, hospital, encounter, visit, result_log, result_idx, item, kind,
-            max(one_prompt) AS prompt, min(one_waited) AS waited, max(one_ended) AS ended
+        -- a row for each result
+        SELECT year, month, network, hospital, visit, ordered, result_log, result_idx,
+            max(one_prompt) AS its_prompt, min(one_waited) AS its_waited, max(one_ended) AS its_ended
         FROM (
-            -- a row for each decision on results of others
+            -- a row for each decision on a result of others that was offered or has an outcome
             SELECT extract(year FROM d.day) AS year, extract(month FROM d.day) AS month, l.network AS network, d.hospital AS hospital,
-                d.encounter AS encounter, CASE WHEN coalesce(d.encounter, '') = '' THEN d.day END AS visit,
-                d.result_log AS result_log, d.result_idx AS result_idx, d.item AS item, d.kind AS kind,
-                CASE WHEN d.verdict IN ('should', 'must') THEN 1 ELSE 0 END AS one_prompt,
-                CASE WHEN d.at_ms + 86400000 <= l.heard_ms THEN 1 ELSE 0 END AS one_waited,
-                CASE WHEN d.outcome = 'recognized' THEN d.outcome_at_ms * 4 + 1
-                    WHEN d.outcome = 'repeated' THEN d.outcome_at_ms * 4 + 2 ELSE 0 END AS one_ended
-            FROM decisions AS d JOIN (
-                -- a hospital may go on in a new log; old ClickHouse allows one JOIN in each SELECT
-                SELECT log, network, heard_ms FROM logs
-                JOIN (SELECT network, hospital, max(last_ms) AS heard_ms FROM logs GROUP BY network, hospital) AS heard USING (network, hospital)
-            ) AS l ON l.log = d.log
-            WHERE d.answer IN ('given', 'copy')
+                -- Months that a release before 0.4.0 exported have no offers, and are only approximate until they are exported again.
+                CASE WHEN coalesce(o.visit, '') <> '' THEN o.visit WHEN coalesce(d.encounter, '') <> '' THEN d.encounter ELSE d.question END AS visit,
+                CASE WHEN coalesce(o.visit, '') <> '' THEN o.ordered ELSE d.item END AS ordered,
+                d.result_log AS result_log, d.result_idx AS result_idx,
+                CASE WHEN d.verdict IN ('should', 'must') AND coalesce(o.offered, '') <> 'no' THEN 1 ELSE 0 END AS one_prompt,
+                CASE WHEN d.at_ms + 86400000 <= heard.last_ms THEN 1 ELSE 0 END AS one_waited,
+                -- the outcome as one number, so that max() finds the last: time * 32, + 8 recognized or 16 repeated, + the kind
+                CASE WHEN d.outcome IN ('recognized', 'repeated')
+                    THEN d.outcome_at_ms * 32 + CASE WHEN d.outcome = 'recognized' THEN 8 ELSE 16 END
+                        + CASE d.kind WHEN 'dr' THEN 0 WHEN 'mr' THEN 1 WHEN 'ct' THEN 2 WHEN 'lab' THEN 3 ELSE 4 END
+                    ELSE 0 END AS one_ended
+            FROM decisions AS d JOIN logs AS l ON l.log = d.log
+            -- a hospital may go on in a new log
+            JOIN (SELECT network, hospital, max(last_ms) AS last_ms FROM logs GROUP BY network, hospital) AS heard
+                ON heard.network = l.network AND heard.hospital = l.hospital
+            LEFT JOIN offers AS o ON o.log = d.log AND o.idx = d.idx
+            WHERE d.answer IN ('given', 'copy') AND (coalesce(o.offered, '') <> 'no' OR d.outcome IN ('recognized', 'repeated'))
         ) AS marked
-        GROUP BY year, month, network, hospital, encounter, visit, result_log, result_idx, item, kind
-    ) AS results
-    GROUP BY year, month, network, hospital, encounter, visit, result_log, result_idx
-) AS reports
+        GROUP BY year, month, network, hospital, visit, ordered, result_log, result_idx
+    ) AS results CROSS JOIN (SELECT 1 AS is_item UNION ALL SELECT 0 AS is_item) AS twice
+    GROUP BY year, month, network, hospital, visit, is_item, CASE WHEN is_item = 1 THEN ordered ELSE result_log END, (1 - is_item) * result_idx
+) AS counted
 GROUP BY year, month, network, hospital
 ORDER BY year, month, network, hospital;

@@ -1,0 +1,35 @@
+/* offer.h: tells which visit and ordered item a decision belongs to, and whether its result was
+ * the one offered for that item.  The monthly form and the export both count by this.
+ *
+ * Entries state visit and offer since 0.4.0.  Earlier releases logged all results of a look-up
+ * in the order of the answer, so the first report for an item is the one that was offered.
+ * Their visit is the encounter; without one, it is that report on that day.  Pure. */
+#ifndef NODE_AUDIT_OFFER_H
+#define NODE_AUDIT_OFFER_H
+
+#include "crypto/tree.h"
+#include "proto/limits.h"
+#include "proto/log.pb-c.h"
+
+struct offer {
+    uint64_t visit;      /* unique within a hospital */
+    uint64_t report;     /* a hash of the result's leaf */
+    const char *ordered; /* points into the entry */
+    bool offered;
+};
+
+enum { OFFER_ITEMS_MAX = 512 }; /* rows of an answer in earlier releases */
+
+/* The look-up that is being read; all zero at the start of a log. */
+struct offer_reader {
+    uint64_t look_up;
+    size_t count;
+    struct {
+        uint64_t ordered, report;
+    } first[OFFER_ITEMS_MAX];
+};
+
+/* Give it the decisions of a log that have a leaf, all of them and in order. */
+struct offer offer_read(struct offer_reader *r, const Hr__Decided *d);
+
+#endif
