@@ -82,7 +82,7 @@ echo "a decision takes up to $largest bytes"
 month=(--month "$(TZ=UTC-8 date +%Y-%m)")
 expect 0 "${r[@]}" --json audit report exch "${month[@]}"
 json "the form" "{r['institution']: (r['recognized'], r['lab'], r['repeated'], r['prompts'], r.get('by_prompt')) for r in o} ==
-    {'h1': (0, 0, 0, 0, None), 'h2': (0, 0, 4, 5, 0.0), 'h3': (4, 4, 0, 4, 100.0), 'all': (4, 4, 4, 9, 44.44)}" <"$work/out"
+    {'h1': (0, 0, 0, 0, None), 'h2': (0, 0, 4, 4, 0.0), 'h3': (4, 4, 0, 4, 100.0), 'all': (4, 4, 4, 8, 50.0)}" <"$work/out"
 expect 0 "${r[@]}" audit report "${month[@]}" --csv
 cp "$work/out" "$work/form.csv"
 expect 0 "${r[@]}" audit report "${month[@]}" --check "$work/form.csv"
@@ -107,7 +107,7 @@ sed 's/100\.00/99.00/' "$work/form.csv" >"$work/wrong.csv"
 expect 1 "${r[@]}" audit report "${month[@]}" --check "$work/wrong.csv"
 out_has 'reported "99.00", counted "100.00"'
 expect 0 "${r[@]}" --json audit report "${month[@]}" --by department
-json "departments" "[(r['institution'], r['retrievals']) for r in o] == [('h2/03.04', 5), ('h3/03.04', 4), ('all', 9)]" <"$work/out"
+json "departments" "[(r['institution'], r['retrievals']) for r in o] == [('h2/03.04', 4), ('h3/03.04', 4), ('all', 8)]" <"$work/out"
 # Its people are known to the hospital alone.
 expect 0 --home "$A/h3" --json audit report "${month[@]}" --by person
 json "persons" "[(r['name'], r['recognized']) for r in o] == [('dr-h3', 4), ('', 4)]" <"$work/out"

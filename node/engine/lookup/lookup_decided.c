@@ -19,11 +19,8 @@ asked_for(const struct lookup_run *run, const struct lookup_result *r)
     if (leaf->by_letter && leaf->given) {
         return (struct view){leaf->asked.bytes, HASH_BYTES};
     }
-    for (size_t i = 0; leaf->given && i < run->holder_count; i++) {
-        const struct lookup_holder *h = &run->holders[i];
-        if (strcmp(h->institution, leaf->c.institution) == 0 && h->state != ASK_TRAVELS) {
-            return (struct view){h->asked.bytes, HASH_BYTES};
-        }
+    if (leaf->given && run->holders[leaf->question].state != ASK_TRAVELS) {
+        return (struct view){run->holders[leaf->question].asked.bytes, HASH_BYTES};
     }
     return (struct view){NULL, 0};
 }

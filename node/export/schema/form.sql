@@ -1,4 +1,4 @@
--- The monthly form (huren audit report) as a query, without WITH or window functions, which old engines lack.  Read it from the inside out.
+-- The monthly form (huren audit report) as a query, without WITH, window functions or chained joins, which old engines lack.  Read it from the inside out.
 -- An ordered item counts once for each visit of the patient, by its last outcome.  Own results never count.
 SELECT year, month, network, hospital,
     sum(CASE WHEN ended % 32 = 8 THEN is_item ELSE 0 END) AS dr,
@@ -23,24 +23,29 @@ FROM (
             max(one_prompt) AS its_prompt, min(one_waited) AS its_waited, max(one_ended) AS its_ended
         FROM (
             -- a row for each decision on a result of others that was offered or has an outcome
-            SELECT extract(year FROM d.day) AS year, extract(month FROM d.day) AS month, l.network AS network, d.hospital AS hospital,
+            SELECT extract(year FROM day) AS year, extract(month FROM day) AS month, network, hospital, result_log, result_idx,
                 -- Months that a release before 0.4.0 exported have no offers, and are only approximate until they are exported again.
-                CASE WHEN coalesce(o.visit, '') <> '' THEN o.visit WHEN coalesce(d.encounter, '') <> '' THEN d.encounter ELSE d.question END AS visit,
-                CASE WHEN coalesce(o.visit, '') <> '' THEN o.ordered ELSE d.item END AS ordered,
-                d.result_log AS result_log, d.result_idx AS result_idx,
-                CASE WHEN d.verdict IN ('should', 'must') AND coalesce(o.offered, '') <> 'no' THEN 1 ELSE 0 END AS one_prompt,
-                CASE WHEN d.at_ms + 86400000 <= heard.last_ms THEN 1 ELSE 0 END AS one_waited,
+                CASE WHEN stated <> '' THEN stated WHEN coalesce(encounter, '') <> '' THEN encounter ELSE question END AS visit,
+                CASE WHEN stated <> '' THEN wanted ELSE item END AS ordered,
+                CASE WHEN verdict IN ('should', 'must') AND was_offered <> 'no' THEN 1 ELSE 0 END AS one_prompt,
+                CASE WHEN at_ms + 86400000 <= heard_ms THEN 1 ELSE 0 END AS one_waited,
                 -- the outcome as one number, so that max() finds the last: time * 32, + 8 recognized or 16 repeated, + the kind
-                CASE WHEN d.outcome IN ('recognized', 'repeated')
-                    THEN d.outcome_at_ms * 32 + CASE WHEN d.outcome = 'recognized' THEN 8 ELSE 16 END
-                        + CASE d.kind WHEN 'dr' THEN 0 WHEN 'mr' THEN 1 WHEN 'ct' THEN 2 WHEN 'lab' THEN 3 ELSE 4 END
+                CASE WHEN outcome IN ('recognized', 'repeated')
+                    THEN coalesce(outcome_at_ms, 0) * 32 + CASE WHEN outcome = 'recognized' THEN 8 ELSE 16 END
+                        + CASE WHEN kind = 'dr' THEN 0 WHEN kind = 'mr' THEN 1 WHEN kind = 'ct' THEN 2 WHEN kind = 'lab' THEN 3 ELSE 4 END
                     ELSE 0 END AS one_ended
-            FROM decisions AS d JOIN logs AS l ON l.log = d.log
-            -- a hospital may go on in a new log
-            JOIN (SELECT network, hospital, max(last_ms) AS last_ms FROM logs GROUP BY network, hospital) AS heard
-                ON heard.network = l.network AND heard.hospital = l.hospital
-            LEFT JOIN offers AS o ON o.log = d.log AND o.idx = d.idx
-            WHERE d.answer IN ('given', 'copy') AND (coalesce(o.offered, '') <> 'no' OR d.outcome IN ('recognized', 'repeated'))
+            FROM (
+                SELECT log, at_ms, day, encounter, question, result_log, coalesce(result_idx, 0) AS result_idx, item, kind, verdict, outcome,
+                    outcome_at_ms, coalesce(visit, '') AS stated, ordered AS wanted, coalesce(offered, '') AS was_offered
+                FROM decisions LEFT JOIN offers USING (log, idx)
+                WHERE answer IN ('given', 'copy')
+            ) AS offered_decisions JOIN (
+                -- a hospital may go on in a new log
+                SELECT log, network, hospital, heard_ms
+                FROM logs JOIN (SELECT network, hospital, max(last_ms) AS heard_ms FROM logs GROUP BY network, hospital) AS heard
+                    USING (network, hospital)
+            ) AS hospitals USING (log)
+            WHERE was_offered <> 'no' OR outcome IN ('recognized', 'repeated')
         ) AS marked
         GROUP BY year, month, network, hospital, visit, ordered, result_log, result_idx
     ) AS results CROSS JOIN (SELECT 1 AS is_item UNION ALL SELECT 0 AS is_item) AS twice
