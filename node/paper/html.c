@@ -535,7 +535,8 @@ put_row(struct page *p, const struct report_form *f, size_t at)
     put_flags(p, item);
     page_html(p, "</td><td>%s</td><td>%s</td><td>%s</td></tr>\n", item->unit, item->reference,
               item->method);
-    put_caveats(p, item, "<tr class=\"sub caveat\"><td></td><td colspan=\"6\">", "</td></tr>\n");
+    put_caveats(p, item, "<tr class=\"sub caveat\"><td></td><td colspan=\"6\">",
+                "</td></tr>\n");
     put_qualifiers(p, item, "<tr class=\"sub\"><td></td><td colspan=\"6\">", "</td></tr>\n");
 }
 

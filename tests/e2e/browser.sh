@@ -3,7 +3,8 @@
 # Goal: the pages of doctors, operators and auditors fit a desk's screen and a telephone in both
 # languages, say nothing to the console, are small, can be used by everybody (axe-core) and by
 # keyboard alone, and show what messages, codes and names hold as text, however long.
-# Method: a laboratory sends hostile texts, three results of one patient and thirty of another;
+# Method: a laboratory sends hostile texts, three results of one patient, thirty of another,
+# and the panels, culture and CT of a third (lib/patient.py);
 # Chromium opens each page (lib/browser.py).
 . tests/e2e/lib/common.sh
 command -v chromium >/dev/null || { echo "SKIPPED: no chromium: NO PAGE WAS OPENED"; exit 77; }
@@ -39,14 +40,20 @@ import sys
 rows = [row.replace("OBX|1", f"OBX|{n}").replace("2823-3^钾", "{1}^{0}".format(*line.split())) for n, line in enumerate(sys.argv[1].splitlines(), 1)]
 sys.stdout.write("\r".join(head + rows) + "\r")' "$many" >"$work/many.hl7"
 expect 0 --home "$A/h1" import "$work/many.hl7"
+for code in AMP CRO LVX SXT TZP MEM AMK NIT ESBL; do expect 0 --home "$A/h1" map "$code" LAB.BACT.AST --specimen 尿液; done
+expect 0 --home "$A/h1" map ORG LAB.BACT.ID --specimen 尿液
+expect 0 --home "$A/h1" map CT1 CT.CHEST.PLAIN
+for part in earlier recent; do python3 "$lib/patient.py" "$(card 9)" "$part"; done >"$work/panels.hl7"
+expect 0 --home "$A/h1" import "$work/panels.hl7"
 browse() { # HOME ROLE PATH...
     local url token
     url=$("$HUREN" --home "$A/$1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
     token=$("$HUREN" --home "$A/$1" token new --role "$2" 2>/dev/null)
     python3 "$lib/browser.py" "$work/profile-$1" "$url" "$token" "${@:3}" || fail "the pages of the $2"
 }
-wait_index "$A/h2" h1 8 1
+wait_index "$A/h2" h1 22 1
 browse h2 doctor / "?$(card 7) LAB.K,LAB.NA,LAB.CL" "?$(card 6) LAB.K" "?$(card 6) " "keys $(card 7) LAB.NA|LAB.CL" \
+    "repeat $(card 9) 电解质,血常规,肝功能,细菌培养,胸部CT平扫" \
     "paper $(card 8) $(cut -d' ' -f1 <<<"$many" | paste -sd,)"
 scripts/alliance.sh stop "$A/h2"
 browse h1 operator / /network /codes /quarantine /state

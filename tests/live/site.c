@@ -181,8 +181,7 @@ test_an_answer_cannot_become_markup(void **state)
     /* A value that is too long is none, not its beginning. */
     snprintf(form, sizeof form, "proof=%s&type=RIRIRIRIRIRIRI&number=1&items=K", proof);
     expect(ask("/lookup", cookie, "", form), 422, NULL, NULL);
-    assert_string_equal(said,
-                        "lookup|{\"patient\":\":1\",\"items\":[\"K\"]}|");
+    assert_string_equal(said, "lookup|{\"patient\":\":1\",\"items\":[\"K\"]}|");
 }
 
 /* The server hands paths over decoded, so any sign may stand in one. */
@@ -337,8 +336,7 @@ test_a_row_of_a_list_opens_and_the_number_stays_here(void **state)
     sign_in(LIVE_DOCTOR, cookie, proof);
     snprintf(form, sizeof form, "proof=%s&type=RI&number=11010519491231002X&items=", proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
-    assert_string_equal(
-        said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[]}|");
+    assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[]}|");
     expect(ask(a.location, cookie, "", NULL), 200, "2026-12-21", "11010519491231002X");
     expect(ask(a.location, cookie, "", NULL), 200, "held by the issuer", "<b>h1");
     answer = answer_json;

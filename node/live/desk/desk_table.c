@@ -199,13 +199,12 @@ put_quiet(const struct desk *d, const struct panel *g, size_t quiet)
     page_put(d->p, "</table></details>");
 }
 
-/* The title of a group, its shared caveats, and the fields for the reason of its repeats. */
+/* The title of a group, and the caveats that its lines share. */
 static void
 put_head(const struct desk *d, const struct panel *g)
 {
     const struct desk_line *lines = &g->plan->lines[g->group->first];
     const char *beyond = json_text(lines[0].item, "beyond");
-    const json_t *repeated = desk_needs_reason(g->plan, g->group, d->v->draft);
     size_t ticked = 0;
     for (size_t i = 0; i < g->group->count; i++) {
         ticked += desk_is_ticked(&lines[i], d->v->draft);
@@ -220,16 +219,13 @@ put_head(const struct desk *d, const struct panel *g)
                  g->group->number, _("Repeat all of these ..."));
     }
     desk_group_caveats(d, g->plan, g->group, g->shared);
-    if (repeated != NULL) {
-        page_put(d->p, "<tr class=reason><td class=tk><td colspan=7>");
-        desk_reason_fields(d, repeated, g->group);
-    }
 }
 
 static void
 put_group(const struct desk *d, const struct panel *g)
 {
     const struct desk_line *lines = &g->plan->lines[g->group->first];
+    const json_t *repeated = desk_needs_reason(g->plan, g->group, d->v->draft);
     size_t quiet = 0;
     put_head(d, g);
     for (size_t i = 0; i < g->group->count; i++) {
@@ -243,6 +239,10 @@ put_group(const struct desk *d, const struct panel *g)
     }
     if (folds) {
         put_quiet(d, g, quiet);
+    }
+    if (repeated != NULL) {
+        page_put(d->p, "<tr class=reason><td class=tk><td colspan=7>");
+        desk_reason_fields(d, repeated, g->group);
     }
 }
 

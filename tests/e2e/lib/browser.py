@@ -2,12 +2,13 @@
 """Opens pages in headless Chromium, in both languages, on a desk's screen and on a telephone, and
 prints what is wrong: a page that scrolls sideways, a message in the console, more than 20 KB over
 the wire, markup that came from outside, or a field that nobody can name; with AXE also what
-axe-core calls serious.
+axe-core finds.
 
 usage: browser.py PROFILE URL TOKEN PATH...
 A path "?NUMBER ITEMS" is the answer to a doctor's look-up; three results have to fit the first
 screen of the desk, with their buttons.  "keys NUMBER ITEM|ITEM": by keyboard alone a doctor looks up
-and recognizes, one in each language: what was recognized stays so.
+and recognizes, one in each language: what was recognized stays so.  "repeat NUMBER ITEMS": a doctor
+repeats one panel and recognizes the rest, in Chinese.
 AXE, in the environment: the file axe.min.js"""
 import json, os, subprocess, sys, time
 
@@ -26,7 +27,7 @@ LOOK = """document.querySelectorAll('details').forEach(e => e.open = true), [
 HIDDEN = """[...document.querySelectorAll('.sum button,.desk td.name')].slice(0, 4).filter(
     e => e.getBoundingClientRect().bottom > innerHeight).length"""
 AXE = os.environ.get("AXE") and open(os.environ["AXE"], encoding="utf-8").read() + """;
-axe.run({resultTypes: ['violations'], iframes: false}).then(r => r.violations.filter(v => ['serious', 'critical'].includes(v.impact))
+axe.run({resultTypes: ['violations'], iframes: false}).then(r => r.violations
     .map(v => `axe: ${v.id}: ${v.nodes[0].html.slice(0, 120)}`))"""
 
 
@@ -150,6 +151,31 @@ def look_up(browser, url, number, items):
         "document.querySelector('form.ask').requestSubmit()"))
 
 
+def repeat_a_panel(browser):
+    """What is wrong with the pages on the way from the answer of lib/patient.py to a recorded repeat."""
+    def click(script):
+        browser.loaded(lambda: browser.value(script + ".click()"))
+
+    def check(*texts):
+        page = browser.value("document.body.innerText")
+        yield from (f"the page lacks {text}" for text in texts if text not in page)
+        for width, height in SIZES:
+            yield from shown(browser, "zh", width, height, False)
+
+    answer = browser.value("location.href")
+    whole = "ESBL 阳性", "耐药 氨苄西林 >=32", "恶性不除外，建议增强检查", "危急值"
+    yield from check(*whole)
+    click("[...document.querySelectorAll('[name=untick]')].find(e => e.parentNode.innerText.includes('肝功能'))")
+    yield from check("尚未记录")
+    browser.value("document.querySelectorAll('.reason select[name^=code]').forEach(e => e.value = 'NEG.EMERGENCY')")
+    click("document.querySelector('.sum button')")
+    yield from check("10 项已登记复查")  # the liver panel, the critical potassium and the CT
+    click("document.querySelector('tr.crit a')")
+    yield from check("5.2 mmol/L", "4.3 mmol/L")
+    browser.open(answer + "/print")
+    yield from check(*whole)
+
+
 def fits_paper(browser):
     """Is an answer whose normal results are folded no wider than A4?"""
     browser.call("Emulation.setDeviceMetricsOverride", width=718, height=1000, deviceScaleFactor=1, mobile=False)
@@ -173,6 +199,13 @@ def main(profile, url, token, *paths):
                 if why := keyboard(browser, url, number, items.split("|")[language == "en"]):
                     print(f"by keyboard, {language}: {why}")
                     bad = 1
+                continue
+            if path.startswith("repeat "):
+                if language == "zh":
+                    look_up(browser, url, *path.split(" ")[1:])
+                    for trouble in repeat_a_panel(browser):
+                        print(f"repeating a panel: {trouble}")
+                        bad = 1
                 continue
             if path.startswith("paper "):
                 look_up(browser, url, *path.split(" ")[1:])
