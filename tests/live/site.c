@@ -164,7 +164,7 @@ test_an_answer_cannot_become_markup(void **state)
              proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
     assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"<b>"
-                              "，GLU\"]}|");
+                              "，GLU\"],\"compact\":true}|");
     assert_int_equal(a.status, 303);
     assert_null(strstr(a.location, "11010519491231002X"));
     a = ask(a.location, cookie, "", NULL);
@@ -181,7 +181,8 @@ test_an_answer_cannot_become_markup(void **state)
     /* A value that is too long is none, not its beginning. */
     snprintf(form, sizeof form, "proof=%s&type=RIRIRIRIRIRIRI&number=1&items=K", proof);
     expect(ask("/lookup", cookie, "", form), 422, NULL, NULL);
-    assert_string_equal(said, "lookup|{\"patient\":\":1\",\"items\":[\"K\"]}|");
+    assert_string_equal(said,
+                        "lookup|{\"patient\":\":1\",\"items\":[\"K\"],\"compact\":true}|");
 }
 
 /* The server hands paths over decoded, so any sign may stand in one. */
@@ -336,7 +337,8 @@ test_a_row_of_a_list_opens_and_the_number_stays_here(void **state)
     sign_in(LIVE_DOCTOR, cookie, proof);
     snprintf(form, sizeof form, "proof=%s&type=RI&number=11010519491231002X&items=", proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
-    assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[]}|");
+    assert_string_equal(
+        said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[],\"compact\":true}|");
     expect(ask(a.location, cookie, "", NULL), 200, "2026-12-21", "11010519491231002X");
     expect(ask(a.location, cookie, "", NULL), 200, "held by the issuer", "<b>h1");
     answer = answer_json;
@@ -351,7 +353,7 @@ test_a_row_of_a_list_opens_and_the_number_stays_here(void **state)
     struct live_answer opened = ask("/row", cookie, "", form);
     assert_string_equal(
         said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"LAB.K\",\"LAB.NA\"],"
-              "\"report\":\"yx/h1/pub/7\"}|");
+              "\"report\":\"yx/h1/pub/7\",\"compact\":true}|");
     expect(ask(opened.location, cookie, "", NULL), 200, a.location, "11010519491231002X");
     snprintf(form, sizeof form, "proof=%s&view=%.32s&row=0", proof,
              opened.location + strlen("/lookup/"));

@@ -52,6 +52,7 @@ category_of(const json_t *r)
 static void
 put_test(const struct desk *d, const json_t *r, size_t category)
 {
+    page_put(d->p, "<span>"); /* so that no line break parts a MIC from its antibiotic */
     desk_name(d, r);
     if (category == 0) {
         page_put(d->p, " ");
@@ -59,6 +60,7 @@ put_test(const struct desk *d, const json_t *r, size_t category)
     } else if (category_named(json_text(r, "value")) == 0) {
         page_html(d->p, " <small>%s %s</small>", json_text(r, "value"), json_text(r, "unit"));
     }
+    page_put(d->p, "</span>");
 }
 
 void

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "proto/json_read.h"
-#include "proto/words.h"
 
 /* ---- one result ------------------------------------------------------------------------ */
 
@@ -374,17 +373,4 @@ desk_draft_reason(const json_t *draft, const struct desk_group *g)
     char number[24];
     snprintf(number, sizeof number, "%zu", g->number);
     return json_object_get(json_object_get(draft, "reasons"), number);
-}
-
-const char *
-desk_unseen_words(const json_t *unseen)
-{
-    const char *why = json_text(unseen, "why");
-    return strcmp(why, "unmapped") == 0
-               ? _(" has reports of this patient that cannot be searched by examination: "
-                   "ask there.")
-           : strcmp(why, "not_heard") == 0
-               ? _(" was not heard for long, so what it published lately is not known: "
-                   "ask there.")
-               : _(" has not sent anything yet, so what it holds is not known.");
 }

@@ -90,7 +90,4 @@ enum hr_verdict desk_verdict(const json_t *decision);
 /* The decision of a result that counts: that of the strongest rules; NULL: there is none. */
 const json_t *desk_decision(const json_t *result);
 
-/* What follows the name of a hospital in `unseen`: why it may hold more than is shown. */
-const char *desk_unseen_words(const json_t *unseen);
-
 #endif

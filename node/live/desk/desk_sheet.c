@@ -63,9 +63,17 @@ desk_foot(const struct desk *d)
 /* ---- the sheet -----------------------------------------------------------------------------
  */
 
-/* What became of the result, as the chart has to say it. */
+static bool
+has_same_reason(const json_t *a, const json_t *b)
+{
+    return strcmp(json_text(a, "code"), json_text(b, "code")) == 0 &&
+           strcmp(json_text(a, "note"), json_text(b, "note")) == 0;
+}
+
+/* What became of the result, as the chart has to say it.  `above` is the result of the line
+ * before, or NULL. */
 static void
-put_done(const struct desk *d, const struct desk_line *l)
+put_done(const struct desk *d, const struct desk_line *l, const json_t *above)
 {
     const json_t *decision = desk_decision(l->result);
     const json_t *done = json_object_get(d->v->done, json_text(decision, "decided"));
@@ -76,6 +84,11 @@ put_done(const struct desk *d, const struct desk_line *l)
                                          : _("not used"));
     if (l->state == DESK_REPEATED && json_text(done, "code")[0] != '\0') {
         page_put(d->p, "%s", _("; reason: "));
+        if (has_same_reason(done, json_object_get(d->v->done, json_text(desk_decision(above),
+                                                                        "decided")))) {
+            page_put(d->p, "%s", _("as above"));
+            return;
+        }
         desk_reason(d, decision, json_text(done, "code"));
         page_html(d->p, " %s", json_text(done, "note"));
     }
@@ -104,7 +117,7 @@ put_row(const struct desk *d, const struct desk_plan *plan, const struct desk_li
     html_time(d->p, json_text(r, "examined_at"));
     page_html(d->p, "<td class=s>%s<td class=s>%s<td>", json_text(r, "issuer_name"),
               json_text(r, "report_id"));
-    put_done(d, l);
+    put_done(d, l, l == plan->lines ? NULL : l[-1].result);
 }
 
 void

@@ -8,6 +8,7 @@
 
 #include "node/live/desk/desk.h"
 #include "node/live/desk/film.h"
+#include "node/lookup/show.h"
 #include "proto/json_read.h"
 #include "proto/person.h"
 #include "proto/text.h"
@@ -122,6 +123,7 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, json_t *answe
             int64_t made_s)
 {
     char path[64];
+    lookup_expand_rules(answer);
     name_all(answer);
     struct live_view *v =
         live_view_add(t->session, t->q->chance + 32, json_incref(asked), json_incref(answer));
@@ -139,7 +141,10 @@ look_up(struct turn *t, const json_t *question, json_t *asked)
 {
     char *why;
     json_t *answers;
-    (void)turn_ask(t, "lookup", question, &answers, &why);
+    json_t *compact = json_deep_copy(question);
+    json_object_set_new(compact, "compact", json_true());
+    (void)turn_ask(t, "lookup", compact, &answers, &why);
+    json_decref(compact);
     json_t *answer = json_array_get(answers, 0);
     if (answer == NULL) {
         ask_again(t, 422, why, question, asked);
