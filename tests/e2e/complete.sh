@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# Tier: change
+# Goal: between real nodes no limit turns an existing result into "no result"; rows mapped to
+# "-" raise no warning; a restricted report takes no item's name.
+# Method: three hospitals publish seeded random histories, and lib/histories.py compares the
+# answers with its model.  HR_SEED chooses other histories.
+. tests/e2e/lib/common.sh
+up 3
+seed=${HR_SEED:-1}
+echo "seed $seed"
+histories() { python3 tests/e2e/lib/histories.py "$HUREN" "$A" "$seed" "$@"; }
+histories publish >"$work/sizes" || fail "publishing the histories"
+while read -r hospital size; do
+    wait_index "$A/h3" "$hospital" "$size" 1
+done <"$work/sizes"
+histories check || fail "an answer differs from the model"
