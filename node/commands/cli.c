@@ -407,7 +407,8 @@ find_option(const struct cli_option *options, const char *word)
 static bool
 take_option(struct cli *cli, const struct cli_option *o, const char *value)
 {
-    size_t most = o->values == NULL ? 1 : o->most == 0 ? CLI_VALUES_MAX : o->most;
+    size_t most = o->values == NULL ? 1 : o->most == 0 ? CLI_VALUES_DEFAULT : o->most;
+    assert(most <= CLI_VALUES_MAX);
     size_t count = o->values != NULL ? o->values->count : o->value != NULL && *o->value != NULL;
     if (o->flag != NULL) {
         *o->flag = true;

@@ -63,7 +63,7 @@ void cli_answer(struct cli *cli, const json_t *object);
 void cli_answer_new(struct cli *cli, json_t *object);
 
 /* The values of an option that may be given several times. */
-enum { CLI_VALUES_MAX = 64 };
+enum { CLI_VALUES_DEFAULT = 64, CLI_VALUES_MAX = 256 };
 struct cli_values {
     size_t count;
     const char *at[CLI_VALUES_MAX];
@@ -79,7 +79,7 @@ struct cli_option {
     bool *flag;                /* for an option without a value */
     const char **value;        /* for an option with one value */
     struct cli_values *values; /* for an option that may be given several times */
-    size_t most;               /* how many times; 0: CLI_VALUES_MAX */
+    size_t most;               /* how many times; 0: CLI_VALUES_DEFAULT */
 };
 
 /* Read the options in argv[1..]; the operands that remain are moved to argv[1..*argc - 1]

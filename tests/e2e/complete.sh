@@ -6,9 +6,7 @@
 # answers with its model.  HR_SEED chooses other histories.
 . tests/e2e/lib/common.sh
 up 3
-seed=${HR_SEED:-1}
-echo "seed $seed"
-histories() { python3 tests/e2e/lib/histories.py "$HUREN" "$A" "$seed" "$@"; }
+histories() { python3 tests/e2e/lib/histories.py "$HUREN" "$A" "$HR_SEED" "$@"; }
 histories publish >"$work/sizes" || fail "publishing the histories"
 while read -r hospital size; do
     wait_index "$A/h3" "$hospital" "$size" 1

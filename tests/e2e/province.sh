@@ -71,8 +71,8 @@ h 0 regulator audit verify # computes the digests again
 # -- the issuer is silent --------------------------------------------------------------
 stop "$A/h3"
 "$HUREN" --home "$A/h5" --json lookup --patient "$me" --item LAB.K >"$work/out" || true
-json "a witness names the entries" "o['silent'] == ['h3'] and len(o['results']) == 2 and
-    all(r['issuer'] == 'h3' and r.get('value') is None and r['item'] == 'LAB.K' for r in o['results'])" <"$work/out"
+json "a witness names the entries" "o['silent'] == ['h3'] and len(o['results']) == 1 and
+    o['items'][0]['older_left_out'] == 1 and all(r['issuer'] == 'h3' and r.get('value') is None and r['item'] == 'LAB.K' for r in o['results'])" <"$work/out"
 stop "$A/h1"
 stop "$A/regulator"
 sleep 1

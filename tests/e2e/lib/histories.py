@@ -20,7 +20,8 @@ HOLDERS = ("h1", "h2")
 HISTORY = 5
 BURIED, SEPARATE, RESTRICTED = 1, 2, 3  # patients whose history is not random
 with open("policy/catalog/catalog.csv", encoding="utf-8") as catalog:
-    ITEMS = [row["code"] for row in csv.DictReader(catalog)][:45]
+    LABORATORY = [row["code"] for row in csv.DictReader(catalog) if row["code"].startswith("LAB.")]
+ITEMS = LABORATORY[:45]
 LIVER, BLOOD = ITEMS[13:21], ITEMS[37:45]
 
 
@@ -101,6 +102,7 @@ def check(patients: dict[int, list[Report]]) -> None:
     answer = look_up(RESTRICTED, ["LAB.NA", "LAB.HIVAB"])
     assert [(r["item"], r["status"]) for r in answer["results"]] == [(None, "held by the issuer")], answer["results"]
     assert [(i["found"], i["state"]) for i in answer["items"]] == [("none", "not_asked")] * 2, answer["items"]
+    check_panel(BURIED, patients[BURIED], LABORATORY[:90])  # a large admission order
     for patient, reports in patients.items():
         panel = CHANCE.sample(ITEMS, CHANCE.randint(2, 30))
         for items in (ITEMS, panel, *([item] for item in panel[:4])):
