@@ -1,16 +1,8 @@
-/* lookup/alerts.h: whatever speaks against a result of `huren --json lookup`, in sentences of
- * the user's language: the same for text, pages and programs.  Pure. */
+/* lookup/alerts.h: times and status words of an answer, in the user's language.  Pure. */
 #ifndef NODE_LOOKUP_ALERTS_H
 #define NODE_LOOKUP_ALERTS_H
 
-#include <jansson.h>
-
 enum { ALERT_CHARS = 600, ALERT_TIME_CHARS = 26 };
-
-/* A list of texts, to be escaped where they are shown; NULL: memory is short.  That it was
- * recalled is told by recall/told.h, and why it may be another person's by the next function.
- */
-json_t *alerts_of(const json_t *result);
 
 /* The reasons in `identity_in_doubt`, or another text whose parts stand between "; ". */
 const char *alerts_words(const char *parts, char out[ALERT_CHARS]);

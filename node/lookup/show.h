@@ -19,7 +19,6 @@ struct lookup_again {
     const struct hr_pack **packs;
     struct hr_decision *decisions;
     struct caveat_list caveats;
-    bool preselected;
 };
 
 /* An answer with its decisions. */
@@ -41,6 +40,10 @@ struct lookup_told {
 MUST_USE enum status lookup_told_open(const Hr__Answer__Lookup *a,
                                       const struct policy_set *policy, struct pb_arena *memory,
                                       struct lookup_told *out);
+
+/* May the result be suggested?  The look-up names the candidate of each item, which the rules
+ * ask to recognize; it is preselected only if no caveat speaks against it. */
+bool lookup_preselected(const struct lookup_told *t, size_t result);
 
 /* The whole answer as `huren --json lookup` prints it.  A new reference; NULL if memory ran
  * out. */

@@ -24,7 +24,7 @@ has_line(const struct lookup_told *t, size_t at)
 {
     const Hr__Answer__Result *r = t->answer->results[at];
     const struct caveat_found *worst = t->results[at].caveats.first;
-    if (r->row == NULL || t->results[at].preselected ||
+    if (r->row == NULL || lookup_preselected(t, at) ||
         (worst != NULL && caveat_class(worst->kind)->severity == CAVEAT_CRITICAL)) {
         return true;
     }
@@ -83,7 +83,7 @@ put_line(struct page *p, const struct lookup_told *t, size_t at)
     const Hr__Answer__Result *r = t->answer->results[at];
     const struct lookup_again *again = &t->results[at];
     const char *answers = r->row == NULL ? "" : answer_words(r->answers);
-    page_put(p, "  [%c] ", again->preselected ? 'x' : ' ');
+    page_put(p, "  [%c] ", lookup_preselected(t, at) ? 'x' : ' ');
     if (r->row != NULL && r->row->report->items[0]->name[0] != '\0') {
         page_put_foreign(p, r->row->report->items[0]->name);
     } else {
@@ -167,7 +167,7 @@ count_preselected(const struct lookup_told *t)
     for (size_t i = 0; i < t->answer->n_items; i++) {
         bool any = false;
         for (size_t k = 0; !any && k < t->answer->n_results; k++) {
-            any = t->results[k].preselected &&
+            any = lookup_preselected(t, k) &&
                   strcmp(t->answer->results[k]->asked, t->answer->items[i]->item) == 0;
         }
         count += any;

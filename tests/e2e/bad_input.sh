@@ -115,8 +115,8 @@ code=0
 "$HUREN" --home "$A/h2" charter adopt "$A/authority/quality-2.charter" >"$work/out" 2>"$work/err" || code=$?
 if [ "$code" = 0 ]; then # expired: facts count as unknown, and it is said
     "$HUREN" --home "$A/h2" lookup --patient "RI:$(card 1)" --item LAB.K >"$work/out" 2>"$work/err" || true
-    grep -q ": to be recognized" "$work/out" && ! grep -q "stale_after" "$work/err" && fail "an expired quality document decides as if it were fresh" || true
-    err_has "stale_after"
+    grep -q ": to be recognized" "$work/out" && ! grep -q "stale_after" "$work/out" && fail "an expired quality document decides as if it were fresh" || true
+    out_has "stale_after"
 fi
 
 # -- a home in use, a full disk -------------------------------------------------------------------

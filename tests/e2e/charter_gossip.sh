@@ -141,7 +141,7 @@ json "unknown" "[(d['verdict'], d['at_best'], d['checks']['quality']) for d in o
 "$HUREN" --home "$A/h3" lookup --patient "RI:$(card 0)" --item LAB.K >"$work/out" 2>"$work/err" || true
 out_has "If what is unknown turns out well: to be recognized"
 out_has "quality 3, issued 2 days"
-err_has "the charter's quality document is past its stale_after"
+out_has "the charter's quality document is past its stale_after"
 
 # -- a clock that is behind --------------------------------------------------------------------------
 soon=$(date -u -d '+5 minutes' +%Y-%m-%dT%H:%M:%SZ)

@@ -19,7 +19,7 @@ publish() { # NUMBER: another report of h1
 
 # -- a hospital that no stick was heard of for a month ------------------------------------------------
 expect 2 --home "$A/h3" lookup --patient "RI:$(card 1)" --item LAB.K --at "$(day 32)T12:00:00+08:00"
-out_has "CANNOT TELL what h1 "
+out_has "CANNOT TELL what Hospital 1 "
 out_has ", heard 0 days ago"
 expect 1 --home "$A/h3" lookup --patient "RI:$(card 1)" --item LAB.K --at "$(day 30)T12:00:00+08:00"
 

@@ -41,7 +41,7 @@ planted=(planted "$key" "$(card 5)" 100000 8)
 attack logs h1 1 "${planted[@]}" 60000 1
 wait_status "$A/h1" 10 "(log['h4/pub']['known'], log['h4/pub']['size']) == (100000, 0)"
 expect 2 --home "$A/h1" lookup --patient "RI:$(card 905)" --item LAB.K
-out_has "CANNOT TELL what h4 "
+out_has "CANNOT TELL what Hospital 4 "
 wait_status "$A/h1" 1 "[m['heard'] != '' for m in n['members'] if m['institution'] == 'h4'] == [True]"
 attack logs h1 15 "${planted[@]}" 3900 1 &
 slow=$!

@@ -85,7 +85,7 @@ try() { # CODES ARGS...
         code=0
         "$HUREN" "$@" >"$work/out" 2>"$work/err" || code=$?
         [[ $accepted != *$code* && " $* " = *" lookup "* ]] &&
-            grep -qE 'issuer silent|"silent":\["|SILENT, gave no answer' "$work/out" || return 0
+            grep -qE 'issuer silent|"silent":\["|SILENT: ' "$work/out" || return 0
         echo "$scenario: a holder missed the deadline of a look-up ($i)" >&2
         sleep 0.5
     done

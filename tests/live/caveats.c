@@ -1,0 +1,251 @@
+/* Goal: every kind of caveat reaches every interface, and none recommends a result against one.
+ * Method: for each row of CAVEAT_KINDS and each shape of answer, one caveat with a text of its
+ * own is added, and each interface must print that text.  A new kind is tested without an edit
+ * here. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "node/paper/html.h"
+#include "proto/words.h"
+#include "tests/live/fixture.h"
+#include "tests/lookup/typed.h"
+
+#define CARD "11010519491231002X"
+
+static struct typed typed;
+static json_t *answer;
+
+static int
+answer_it(void *ctx, const struct ask *a, const json_t *question, bool text,
+          struct site_reply *reply)
+{
+    (void)ctx, (void)question;
+    reply->text = text ? json_dumps(answer, JSON_COMPACT) : NULL;
+    reply->answers = text ? NULL : json_array();
+    reply->why = strdup("");
+    if (!text && strcmp(a->name, "lookup") == 0) {
+        json_array_append_new(reply->answers, json_deep_copy(answer));
+    }
+    return 0;
+}
+
+static int
+begin(void **state)
+{
+    (void)state;
+    return site_begin((struct site_options){.ask = answer_it});
+}
+
+/* ---- the interfaces: each returns what it shows, malloced ---- */
+
+static char *
+call(const char *path, const char *body)
+{
+    char bearer[80];
+    snprintf(bearer, sizeof bearer, "Bearer %s", tokens_of[LIVE_INTEGRATION]);
+    struct live_answer a = ask(path, "", bearer, body);
+    assert_int_equal(a.status, 200);
+    return a.body;
+}
+
+static char *
+as_text(void)
+{
+    char *out;
+    assert_int_equal(lookup_show_text(&typed.told, answer, &out), STATUS_OK);
+    return out;
+}
+
+static char *
+as_table(void)
+{
+    char *out;
+    assert_int_equal(lookup_show_table(&typed.told, &out), STATUS_OK);
+    return out;
+}
+
+static char *
+as_json(void)
+{
+    return call("/api/v1/lookup", "{\"patient\":\"RI:" CARD "\",\"items\":[\"LAB.K\"]}");
+}
+
+static char *
+page(const char *part)
+{
+    static char cookie[100], proof[40];
+    char text[200];
+    if (cookie[0] == '\0') {
+        sign_in(LIVE_DOCTOR, cookie, proof);
+    }
+    snprintf(text, sizeof text, "proof=%s&type=RI&number=" CARD "&items=LAB.K", proof);
+    struct live_answer a = ask("/lookup", cookie, "", text);
+    assert_int_equal(a.status, 303);
+    snprintf(text, sizeof text, "%.*s%s", (int)strcspn(a.location, "#"), a.location, part);
+    free(a.body);
+    a = ask(text, cookie, "", NULL);
+    assert_int_equal(a.status, 200);
+    return a.body;
+}
+
+static char *
+as_page(void)
+{
+    return page("");
+}
+
+static char *
+as_sheet(void)
+{
+    return page("/print");
+}
+
+static char *
+as_cards(void)
+{
+    return call(
+        "/cds-services/huren-order-sign",
+        "{\"hook\":\"order-sign\",\"context\":{\"patientId\":\"p1\",\"userId\":\"Practitioner/"
+        "d7\",\"draftOrders\":{\"entry\":[{\"resource\":{\"resourceType\":\"ServiceRequest\","
+        "\"id\":\"o1\",\"code\":{\"text\":\"LAB.K\"}}}]}},\"prefetch\":{\"patient\":{"
+        "\"resourceType\":\"Patient\",\"id\":\"p1\",\"identifier\":[{\"system\":\"urn:oid:2.16."
+        "156.10011.1.3\",\"value\":\"" CARD "\"}]}}}");
+}
+
+static char *
+as_fhir(void)
+{
+    return call("/fhir/DiagnosticReport/_search",
+                "patient.identifier=urn:oid:2.16.156.10011.1.3|" CARD "&code=LAB.K");
+}
+
+static const struct interface {
+    const char *name;
+    char *(*show)(void);
+    const char *recommends; /* how it recommends a result, or NULL */
+} interfaces[] = {{"text", as_text, "suggested: recognize"},
+                  {"table", as_table, "  [x] "},
+                  {"JSON", as_json, "\"preselected\":true"},
+                  {"page", as_page, " checked"},
+                  {"sheet", as_sheet, NULL},
+                  {"cards", as_cards, "\"isRecommended\":true"},
+                  {"FHIR", as_fhir, NULL}};
+
+/* ---- the table ---- */
+
+enum shape { LABORATORY, IMAGING, UNOPENED, NO_RESULT, SHAPES };
+
+static void
+open_shape(enum shape shape)
+{
+    struct typed_result *o = &typed.at[0];
+    typed_open(&typed, policy);
+    if (shape == IMAGING) {
+        o->row.imaging = true;
+        o->report.kind = T("imaging");
+        o->report.impression = T("No finding.");
+        o->item.value = o->item.unit = T("");
+    } else if (shape != LABORATORY) {
+        o->r.row = NULL;
+        o->r.status = T("issuer silent");
+        o->r.n_decisions = typed.asked.results = 0;
+        typed.a.n_results = shape == UNOPENED;
+        typed.asked.found = shape == UNOPENED ? typed.asked.found : HR__ANSWER__FOUND__OF__none;
+    }
+    typed_tell(&typed, policy);
+}
+
+/* Count the interfaces that drop `text`, or whose recommendation is not as expected. */
+static unsigned
+count_faults(enum shape shape, const char *text, bool against)
+{
+    unsigned faults = 0;
+    answer = lookup_show_json(&typed.told);
+    json_object_set_new(json_array_get(json_object_get(answer, "items"), 0), "ordered",
+                        json_integer(0));
+    for (size_t i = 0; i < sizeof interfaces / sizeof *interfaces; i++) {
+        const struct interface *f = &interfaces[i];
+        (void)words_speak(true);
+        char *shown = f->show();
+        bool recommends = f->recommends != NULL && strstr(shown, f->recommends) != NULL;
+        bool plain = text[0] == '\0' && f->recommends != NULL;
+        const char *fault = strstr(shown, text) == NULL ? "drops"
+                            : against && recommends     ? "recommends despite"
+                            : plain && !recommends      ? "recommends nothing"
+                                                        : NULL;
+        if (fault != NULL) {
+            print_error("shape %d: %s %s %s\n", shape, f->name, fault, text);
+            faults++;
+        }
+        free(shown);
+    }
+    json_decref(answer);
+    typed_close(&typed);
+    return faults;
+}
+
+static void
+test_every_kind_reaches_every_interface(void **state)
+{
+    (void)state;
+    char text[40];
+    open_shape(LABORATORY);
+    unsigned faults = count_faults(LABORATORY, "", false);
+    for (enum caveat_kind kind = 0; kind < CAVEAT_KIND_COUNT; kind++) {
+        const struct caveat_class *k = caveat_class(kind);
+        for (enum shape shape = 0; shape < (k->scope == CAVEAT_OF_RESULT ? NO_RESULT : SHAPES);
+             shape++) {
+            open_shape(shape);
+            struct caveat_list *list = k->scope == CAVEAT_OF_RESULT
+                                           ? &typed.told.results[0].caveats
+                                       : k->scope == CAVEAT_OF_ITEM ? &typed.told.items[0]
+                                                                    : &typed.told.caveats;
+            snprintf(text, sizeof text, "Caveat number %d here", (int)kind);
+            (void)caveat_add(list, kind, "%s", text);
+            faults += count_faults(shape, text, k->against && k->scope == CAVEAT_OF_RESULT);
+        }
+    }
+    assert_int_equal(faults, 0);
+}
+
+/* A printed report is no answer to a look-up: it has the caveats that a value has by itself. */
+static void
+test_the_printed_report_has_the_caveats_of_its_values(void **state)
+{
+    (void)state;
+    struct page p = {0};
+    Hr__Patient patient = HR__PATIENT__INIT;
+    char *out;
+    typed_open(&typed, policy);
+    struct typed_result *o = &typed.at[0];
+    o->report.patient = &patient;
+    o->item.value = T("7.3");
+    o->item.doubtful = o->item.critical = true;
+    report_page_begin(&p, "");
+    report_page_form(&p, &(struct report_form){.report = &o->report,
+                                               .institution = "",
+                                               .printed_at = "",
+                                               .catalog = policy_set_catalog(policy)});
+    assert_int_equal(report_page_end(&p, &out), STATUS_OK);
+    const struct caveat_found *c = caveats_of_value(&o->item, &typed.box.arena).first;
+    assert_non_null(c);
+    for (; c != NULL; c = c->next) {
+        assert_non_null(strstr(out, c->text));
+    }
+    free(out);
+    typed_close(&typed);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_every_kind_reaches_every_interface),
+        cmocka_unit_test(test_the_printed_report_has_the_caveats_of_its_values),
+    };
+    return cmocka_run_group_tests(tests, begin, end);
+}
