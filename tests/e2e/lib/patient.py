@@ -19,7 +19,7 @@ ANTIBIOTICS = "AMP 氨苄西林 >=32 R;CRO 头孢曲松 >=64 R;LVX 左氧氟沙�
 IMPRESSION = "1. 右肺上叶磨玻璃结节，约 8 mm，建议 3 个月后复查。2. 双侧少量胸腔积液。3. 主动脉及冠状动脉钙化。4. 肝右叶低密度灶，恶性不除外，建议增强检查。"
 
 
-def report(number, hours, service, specimen, section, rows):
+def report(number: str, hours: int, service: str, specimen: str, section: str, rows: list[str]) -> None:
     at = f"{NOW - datetime.timedelta(hours=hours):%Y%m%d%H%M%S}"
     sys.stdout.write("\r".join([
         f"MSH|^~\\&|LIS|HOSP|HUREN|HUB|{at}||ORU^R01^ORU_R01|{number}|P|2.5.1||||||UNICODE UTF-8",
