@@ -176,7 +176,7 @@ put_more(struct page *p, const json_t *more)
         {"doNotPerform", N_("that it is not to be performed")},
         {"bodySite", N_("a body site")},
         {"quantityQuantity", N_("a quantity")},
-        {"note", N_("a note")},
+        {"note", N_("a remark")},
         {"reasonCode", N_("a reason")},
         {"code", N_("a name that says more than its code, or something else")}};
     page_put(p, "\n%s", _("Compare it yourself, because the order also states: "));

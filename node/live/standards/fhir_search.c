@@ -180,8 +180,8 @@ static void
 look_up(struct search *s, const char *used)
 {
     const struct site_options *o = &s->t->site->options;
-    json_t *answers,
-        *question = json_pack("{s:s,s:O}", "patient", s->patient, "items", s->items);
+    json_t *answers, *question = json_pack("{s:s,s:O,s:b}", "patient", s->patient, "items",
+                                           s->items, "compact", 1);
     char *why;
     (void)turn_ask(s->t, "lookup", question, &answers, &why);
     const struct fhir_found f = {.answer = json_array_get(answers, 0),

@@ -9,6 +9,7 @@
 #include "node/live/standards/caller.h"
 #include "node/live/standards/card.h"
 #include "node/live/standards/hook_call.h"
+#include "node/lookup/show.h"
 #include "proto/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -72,6 +73,7 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
     c.policy = o->policy(o->ctx);
     json_t *cards = cards_make(&c);
     if (c.answer != NULL && json_array_size(cards) > 0) {
+        lookup_expand_rules(json_array_get(r.answers, 0)); /* for the page */
         const char *id =
             live_launch_add(&t->site->sessions, token, t->q->chance, json_incref(h->question),
                             json_incref((json_t *)(uintptr_t)c.answer), t->q->now_s);

@@ -79,7 +79,7 @@ check('another one than the address says', (await call('/fhir/DiagnosticReport',
 check('no result in it', (await call('/fhir', patient)).status === 422);
 check('no JSON', (await call('/fhir', '{"resourceType":')).status === 400);
 check('no token', (await call('/fhir', patient, { Authorization: '' })).status === 401);
-const large = { ...report('F5', 'final'), subject: { identifier: patient.identifier[0] }, presentedForm: [{ contentType: 'application/pdf', data: 'A'.repeat(4e6) }] };
+const large = { ...report('F5', 'final'), contained: [{ ...potassium, subject: undefined }], subject: { identifier: patient.identifier[0] }, presentedForm: [{ contentType: 'application/pdf', data: 'A'.repeat(4e6) }] };
 check('a report with a PDF of 3 MB', (await call('/fhir', large)).status === 201);
 const put = await fetch(`${url}/fhir/Observation/1`, { method: 'PUT', body: '{}', headers: { Authorization: `Bearer ${token}` } });
 check('what the server itself refuses is an OperationOutcome, too', put.status === 405 && fhir.validate(await put.json()).valid, [...put.headers]);
