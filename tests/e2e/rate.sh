@@ -90,7 +90,7 @@ for what in verify replay reconcile; do
     out_has " 0 proofs, 0 to be looked at, 0 could not be told"
 done
 expect 1 "${r[@]}" --json audit find exch
-[ -z "$(grep '"code"' "$work/out" | grep -v '"code":"reason"')" ] || fail "findings besides the repeats without a reason: $(cat "$work/out")"
+json "the only findings are repeats without a reason" "{x['finding'] for x in o[:-1]} == {'reason'}" <"$work/out"
 expect 0 "${r[@]}" audit sample h4 -n 100 -o "$work/sample"
 expect 0 "${h4[@]}" audit open "$work/sample" -o "$work/answer"
 expect 0 "${r[@]}" audit sample --check "$work/answer"
