@@ -22,7 +22,7 @@ expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 2)" --item LAB.K
 out_has '"value":"4.70"'
 if programs_of_others standards; then
     (cd "$work/npm" && timeout 100 node fhir.mjs "$url" "$lis" "$number" "$(card 3)" "$(card 4)") >"$work/out" 2>&1 || { fail "the client"; tail -30 "$work/out" | cut -c1-1000; }
-    wait_index "$A/h2" h1 14 2
+    wait_index "$A/h2" h1 15 2
     expect 0 --home "$A/h2" --json lookup --patient "RI:$number" --item LAB.K
     out_has '"value":"4.50"'
     wait_status "$A/h2" 30 "s['listen']['http']"

@@ -74,6 +74,10 @@ const secret = { ...single('S1').resource, subject: { identifier: { value: third
 check('a confidential result is taken', (await call('/fhir/Observation', secret)).status === 201);
 const critical = { ...single('S2').resource, subject: secret.subject, code: { coding: [{ system: 'http://loinc.org', code: '2951-2' }] }, valueQuantity: { value: 172, unit: 'mmol/L' },
     referenceRange: [{ text: '137-147' }], note: [{ text: '已复核' }, { text: '标本严重溶血' }] };
+const ct = { resourceType: 'DiagnosticReport', status: 'preliminary', category: [{ coding: [{ code: 'RAD' }] }], code: { coding: [{ code: 'CT.CHEST.PLAIN' }], text: '胸部CT平扫' }, subject: secret.subject,
+    identifier: [{ value: 'S3' }], effectiveDateTime: day, conclusion: '未见异常', result: [{ reference: '#f' }],
+    contained: [{ resourceType: 'Observation', id: 'f', status: 'preliminary', code: { coding: [{ system: 'http://loinc.org', code: '59776-5' }] }, valueString: '双肺纹理清晰' }] };
+check('an imaging report is taken', (await call('/fhir/DiagnosticReport', ct)).status === 201);
 check('a critical result is taken', (await call('/fhir/Observation', critical)).status === 201);
 check('another one than the address says', (await call('/fhir/DiagnosticReport', alone)).status === 400);
 check('no result in it', (await call('/fhir', patient)).status === 422);

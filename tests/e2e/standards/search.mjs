@@ -54,5 +54,7 @@ const grave = await search({ 'patient.identifier': third, code: '钾,钠' }, tru
 const values = matches(grave).flatMap((e) => e.resource.contained ?? []).filter((o) => o.valueQuantity);
 check('a confidential result stays closed', values.length === 1 && matches(grave).length === 2, grave.bundle);
 check('a critical value says so, with every note', values[0].interpretation[0].coding[0].code === 'HH' && grave.text.includes('标本严重溶血') && !grave.text.includes('应当互认'), values);
+const [seen, findings] = matches(await search({ 'patient.identifier': third, code: '胸部CT' }, true)).find((e) => e.resource.conclusion)?.resource.contained ?? [];
+check('imaging has its caveats, its decision and its findings', seen?.note[0].extension && seen.identifier[0].value && findings.valueString === '双肺纹理清晰', [seen, findings]);
 check('only a search has a query', (await fetch(`${url}/?a=b`)).status === 400 && (await fetch(`${url}/cds-services?a=b`, { headers })).status === 400);
 process.exit(failed > 0 ? 1 : 0);
