@@ -69,7 +69,7 @@ def main():
         post = described.document["paths"]["/api/v1/" + name]["post"]
         sent = next(iter(post["requestBody"]["content"].values())).get("schema", {})
         got = post["responses"]["200"]["content"]["application/json"]["schema"] if status == 200 else "Problem"
-        wrong = described.wrong(got, answer) + (described.wrong(sent, body) if status == 200 and sent else [])
+        wrong = described.wrong(got, answer) + (described.wrong(sent, body) if status == 200 and isinstance(body, dict) else [])
         if status != wants or wrong:
             failed += 1
             print(f"FAILED: {name} {body}: {status} {wrong or answer}")
