@@ -105,7 +105,6 @@ wait_until "the value of patient 2" use_is "$k" "u.get('new_value') == '5.1 mmol
 expect 0 --home "$A/h3" erase --patient "RI:$(card 2)" --reason wish --yes
 use_is "$k" "not {'value', 'new_value', 'patient'} & set(u)" || fail "a value outlives its patient"
 for h in h1 h3; do expect 0 --home "$A/$h" audit verify; done
-[ -z "${CORRECTIONS_THEN:-}" ] || . "$CORRECTIONS_THEN"
 
 # -- by bundles: the request travels, and until it is answered the node says so ------------------------
 online=$A A=$work/county

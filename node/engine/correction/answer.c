@@ -181,6 +181,7 @@ correction_answer_result(const struct lookup_run *run, const struct lookup_resul
     }
     if (o->change == HR__ANSWER__RESULT__CHANGE__unchanged) {
         o->correction = false;
+        o->preselected = o->preselected || r->only_corrected;
     } else if (u.weight > 0 || leaf->recalled != 0) {
         o->recalled = pb_new(memory, &hr__answer__recalled__descriptor);
     }

@@ -47,21 +47,6 @@ correction_fetch_soon(struct network *n)
     }
 }
 
-void
-correction_fetch_first(struct network *n, const struct call *call, struct call_sink *sink,
-                       void (*then)(struct network *, const json_t *, struct call_sink *))
-{
-    struct correction_fetch *f = n->correction_fetch;
-    if (n->engine->daemon || f == NULL || f->then != NULL || n->charter == NULL) {
-        then(n, call->args, sink);
-        return;
-    }
-    f->then = then;
-    f->then_args = call->args;
-    f->then_sink = sink;
-    f->due_ms = 0;
-}
-
 /* ---- the look-up ---- */
 
 /* Note when the issuer was asked in vain, so that it is not asked again at once. */
@@ -244,6 +229,24 @@ go_on(struct correction_fetch *f, int64_t now_ms)
     } else if (st != STATUS_OK) {
         f->open = f->open || st != STATUS_NOT_FOUND;
         end_pass(f, now_ms);
+    }
+}
+
+void
+correction_fetch_first(struct network *n, const struct call *call, struct call_sink *sink,
+                       void (*then)(struct network *, const json_t *, struct call_sink *))
+{
+    struct correction_fetch *f = n->correction_fetch;
+    if (n->engine->daemon || f == NULL || f->then != NULL || n->charter == NULL) {
+        then(n, call->args, sink);
+        return;
+    }
+    f->then = then;
+    f->then_args = call->args;
+    f->then_sink = sink;
+    f->due_ms = 0;
+    while (f->then != NULL && f->args == NULL) { /* mostly there is nothing to wait for */
+        go_on(f, net_time_ms());
     }
 }
 
