@@ -24,7 +24,7 @@ TERM = re.compile(r"(`[^`]+`|\[[^\]]+\]\([^)]+\))(?:: |：)(.*)")
 
 def blocks(path):
     """Yield (kind, value): title, head and text are strings, usage and code lists of lines, items a
-    list of (term or None, text)."""
+    list of (term or None, text).  The rows of a table are items, too."""
     lines = path.read_text(encoding="utf-8").splitlines() + [""]
     n = 0
     while n < len(lines):
@@ -49,13 +49,25 @@ def blocks(path):
                     items[-1] = join(items[-1], lines[n].strip())
                 n += 1
             yield "items", [as_item(one) for one in items]
+        elif line.startswith("|"):
+            while lines[n].startswith("|"):
+                n += 1
+            yield "items", table_rows(lines[first:n], f"{path}:{first + 1}")
         elif line:
-            if re.match(r"[|<>*\s]", line):
+            if re.match(r"[<>*\s]", line):
                 sys.exit(f"{path}:{first + 1}: the manual does not know this kind of line")
-            while lines[n] and not ITEM.match(lines[n]) and not lines[n].startswith(("```", "#")):
+            while lines[n] and not ITEM.match(lines[n]) and not lines[n].startswith(("```", "#", "|")):
                 line = join(line, lines[n])
                 n += 1
             yield "text", line
+
+
+def table_rows(lines: list[str], place: str) -> list[tuple[str, str]]:
+    """(term, text) of each row of a two-column table.  A terminal shows the rows without the header."""
+    rows = [[cell.strip().replace(r"\|", "|") for cell in re.split(r"(?<!\\)\|", line)[1:-1]] for line in lines]
+    if len(rows) < 3 or rows[1] != ["---", "---"] or any(len(row) != 2 or not all(row) for row in rows):
+        sys.exit(f"{place}: a table needs a header, the line |---|---| and two filled cells in each row")
+    return [(term, text) for term, text in rows[2:]]
 
 
 def as_item(line):

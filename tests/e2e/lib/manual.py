@@ -50,8 +50,8 @@ def runnable(path):
 
 
 def options(path):
-    """What usage lines and lists name: {("charter", "build"): {"--network", "-o" ...}}.  An option of a
-    list belongs to each command of the usage lines above it."""
+    """What usage lines, lists and tables name: {("charter", "build"): {"--network", "-o" ...}}.  An option of a
+    list or table belongs to each command of the usage lines above it."""
     found, here, fence = {}, [], None
     for line in path.read_text(encoding="utf-8").splitlines():
         if line.startswith("```"):
@@ -60,7 +60,7 @@ def options(path):
         usage = re.match(r"huren((?: [a-z]+(?:-[a-z]+)*(?= |$))+)", line) if fence == "" else None
         if usage:
             here.append(tuple(usage[1].split()))
-        spans = [line] if fence == "" else re.findall("`(-[^`]+)`", line) if re.match("- |  ", line) else []
+        spans = [line] if fence == "" else re.findall("`(-[^`]+)`", line) if re.match(r"- |  |\| ", line) else []
         for command in here[-1:] if fence == "" else here if fence is None else ():
             found.setdefault(command, set()).update(re.findall(r"(?<![\w-])--?[a-z][a-z-]*", " ".join(spans)))
     return found
