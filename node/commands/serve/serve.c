@@ -8,7 +8,7 @@
 #include "node/commands/serve/console_child.h"
 #include "node/commands/serve/service.h"
 #include "node/engine/engine.h"
-#include "node/engine/images/images.h"
+#include "node/engine/parts.h"
 #include "node/home/home_io.h"
 #include "node/net/control.h"
 #include "proto/json_alloc.h"
@@ -133,7 +133,7 @@ work(struct engine *e, int64_t listen_ms, struct console_child children[5])
         if (e->config->alarm[0] != '\0' || children[3].pid > 0) {
             (void)console_child_keep(&children[3], net_time_ms(), &code);
         }
-        keep_child(&children[4], engine_images_work(e) ? "here" : "", none,
+        keep_child(&children[4], parts_have_work(e, "images") ? "here" : "", none,
                    _("the process that asks the archive of images ended; it is started again"));
         engine_turn(e, TURN_MS);
     }

@@ -35,10 +35,18 @@ struct correction_fetch {
     struct call_sink *then_sink;
 };
 
+extern const struct part engine_correction_part;
+
+static struct correction_fetch **
+fetch_in(const struct network *n)
+{
+    return network_state(n, &engine_correction_part);
+}
+
 void
 correction_fetch_soon(struct network *n)
 {
-    struct correction_fetch *f = n->correction_fetch;
+    struct correction_fetch *f = *fetch_in(n);
     if (f != NULL) {
         int64_t soon_ms = net_time_ms() + PAUSE_MIN_MS;
         f->again = true;
@@ -236,7 +244,7 @@ void
 correction_fetch_first(struct network *n, const struct call *call, struct call_sink *sink,
                        void (*then)(struct network *, const json_t *, struct call_sink *))
 {
-    struct correction_fetch *f = n->correction_fetch;
+    struct correction_fetch *f = *fetch_in(n);
     if (n->engine->daemon || f == NULL || f->then != NULL || n->charter == NULL) {
         then(n, call->args, sink);
         return;
@@ -255,7 +263,7 @@ correction_fetch_first(struct network *n, const struct call *call, struct call_s
 static int64_t
 due_ms(const struct network *n)
 {
-    const struct correction_fetch *f = n->correction_fetch;
+    const struct correction_fetch *f = *fetch_in(n);
     bool runs = f != NULL && f->args == NULL && n->charter != NULL &&
                 (n->engine->daemon || f->then != NULL);
     return runs ? f->due_ms : INT64_MAX;
@@ -264,7 +272,7 @@ due_ms(const struct network *n)
 static enum status
 on_open(struct network *n, struct store_txn *txn)
 {
-    struct correction_fetch *f = n->correction_fetch = malloc(sizeof *f);
+    struct correction_fetch *f = *fetch_in(n) = malloc(sizeof *f);
     (void)txn;
     if (f == NULL) {
         return STATUS_NO_MEMORY;
@@ -281,19 +289,18 @@ static void
 on_close(struct engine *e)
 {
     for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        if (n->correction_fetch != NULL && n->correction_fetch->then != NULL) {
-            engine_fail(n->correction_fetch->then_sink, CALL_ENDED, "{}");
+        if (*fetch_in(n) != NULL && (*fetch_in(n))->then != NULL) {
+            engine_fail((*fetch_in(n))->then_sink, CALL_ENDED, "{}");
         }
-        free(n->correction_fetch);
-        n->correction_fetch = NULL;
+        free(*fetch_in(n));
+        *fetch_in(n) = NULL;
     }
 }
 
 static void
 on_peer(struct network *n, const struct net_event *ev)
 {
-    if (ev->type == NET_UP && n->correction_fetch != NULL &&
-        n->correction_fetch->due_ms != INT64_MAX) {
+    if (ev->type == NET_UP && *fetch_in(n) != NULL && (*fetch_in(n))->due_ms != INT64_MAX) {
         correction_fetch_soon(n);
     }
 }
@@ -303,7 +310,7 @@ on_tick(struct engine *e, int64_t now_ms)
 {
     for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
         if (now_ms >= due_ms(n)) {
-            go_on(n->correction_fetch, now_ms);
+            go_on(*fetch_in(n), now_ms);
         }
     }
 }
@@ -319,6 +326,7 @@ deadline_ms(const struct engine *e)
 }
 
 const struct part engine_correction_part = {
+    .network_bytes = sizeof(struct correction_fetch *),
     .open = on_open,
     .close = on_close,
     .peer = on_peer,
