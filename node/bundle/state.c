@@ -1,4 +1,5 @@
 #include "node/bundle/state.h"
+#include "node/bundle/letter.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -259,4 +260,15 @@ bundle_state_shows_loss(struct store_txn *txn, const struct charter *c, const ch
         bundle_state_close(&s);
     }
     return loss;
+}
+
+bool
+bundle_has_courier(struct store_txn *txn, const char *network, const char *institution,
+                   int64_t now_ms)
+{
+    struct bundle_state s;
+    bool has = bundle_state_glance(txn, network, institution, &s) == STATUS_OK &&
+               s.m->at_ms + (uint64_t)LETTER_DAYS * 86400 * 1000 > (uint64_t)now_ms;
+    bundle_state_close(&s);
+    return has;
 }

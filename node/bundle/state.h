@@ -87,6 +87,10 @@ MUST_USE enum status bundle_state_newest(struct store_txn *txn, const char *netw
 MUST_USE enum status bundle_state_glance(struct store_txn *txn, const char *network,
                                          const char *institution, struct bundle_state *out);
 
+/* Whether bundles travel between this node and the member: a recent one had its state. */
+bool bundle_has_courier(struct store_txn *txn, const char *network, const char *institution,
+                        int64_t now_ms);
+
 /* Whether the newest state of some witness shows that our log `origin` had other entries than
  * are here, or more.  Then our store is an old one, and who signs with it forks the log.  True
  * also if a state cannot be read. */

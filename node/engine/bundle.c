@@ -34,21 +34,15 @@ struct bundle_run {
 
 /* ---- the key ---- */
 
-enum status
-engine_open_header(const struct network *n, struct view bytes, size_t *header_bytes,
-                   struct age_stream *stream)
+extern const struct part engine_bundle_part;
+
+static struct bundle_run **
+run_in(const struct network *n)
 {
-    struct dh_key keys[SEEDS_MAX];
-    size_t count = n->generation_count < SEEDS_MAX ? n->generation_count : SEEDS_MAX;
-    for (size_t i = 0; i < count; i++) {
-        keys[i] = n->generations[i].box;
-    }
-    enum status st = age_read_header(bytes, keys, count, header_bytes, stream);
-    sodium_memzero(keys, sizeof keys);
-    return st;
+    return network_state(n, &engine_bundle_part);
 }
 
-void
+static void
 engine_bundle_open_call(struct engine *e, const struct call *call, struct call_sink *sink)
 {
     struct view text;
@@ -102,8 +96,7 @@ hang_up(struct network *n)
 {
     unsigned refused = state_of(n).strikes;
     /* Each round asks for them again. */
-    n->bundle_run->refused =
-        refused > n->bundle_run->refused ? refused : n->bundle_run->refused;
+    (*run_in(n))->refused = refused > (*run_in(n))->refused ? refused : (*run_in(n))->refused;
     if (n->bundle.session != 0) {
         struct gossip_event down = {.type = GOSSIP_PEER_DOWN, .session = n->bundle.session};
         n->bundle.session = 0;
@@ -116,7 +109,7 @@ static void
 begin_round(struct network *n)
 {
     static uint32_t sessions;
-    struct bundle_run *r = n->bundle_run;
+    struct bundle_run *r = *run_in(n);
     hang_up(n);
     n->bundle = (struct bundle_peer){.session = BUNDLE_SESSION_FIRST + ++sessions,
                                      .asks.bytes_max = ASKS_BYTES_MAX};
@@ -168,7 +161,7 @@ records_json(const struct network *n)
 static void
 end_bundle(struct network *n, struct call_sink *sink)
 {
-    const struct bundle_run *r = n->bundle_run;
+    const struct bundle_run *r = *run_in(n);
     hang_up(n);
     if (n->stored.failed != r->before.failed) {
         char why[ENGINE_ROOM_CHARS];
@@ -198,7 +191,7 @@ end_bundle(struct network *n, struct call_sink *sink)
 static void
 go_on(struct network *n)
 {
-    struct bundle_run *r = n->bundle_run;
+    struct bundle_run *r = *run_in(n);
     struct call_sink *sink = r->sink;
     if (!n->bundle.closed && state_of(n).outstanding > 0) {
         r->sink = NULL;
@@ -247,20 +240,20 @@ take_answers(struct network *n, struct view bytes)
 static bool
 is_taken(const struct network *n)
 {
-    const struct bundle_run *r = n->bundle_run;
+    const struct bundle_run *r = *run_in(n);
     return r->sink != NULL ||
            (n->bundle.session != 0 && net_time_ms() - r->heard_ms < TAKE_OVER_MS);
 }
 
-void
+static void
 engine_bundle_talk_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     json_int_t number = json_number(call->args, "run");
     bool first = number == 0;
-    if (n->bundle_run == NULL) {
-        n->bundle_run = calloc(1, sizeof *n->bundle_run);
+    if (*run_in(n) == NULL) {
+        *run_in(n) = calloc(1, sizeof **run_in(n));
     }
-    struct bundle_run *r = n->bundle_run;
+    struct bundle_run *r = *run_in(n);
     if (r == NULL) {
         engine_fail(sink, CALL_NO_MEMORY, "{}");
     } else if (n->charter == NULL) {
@@ -294,10 +287,10 @@ on_after(struct engine *e, int64_t now_ms)
     (void)now_ms;
     for (size_t i = 0; i < e->network_count; i++) {
         struct network *n = &e->networks[i];
-        if (n->bundle_run != NULL && n->bundle_run->sink != NULL) {
+        if (*run_in(n) != NULL && (*run_in(n))->sink != NULL) {
             go_on(n);
         } else if (n->bundle.session != 0 &&
-                   net_time_ms() - n->bundle_run->heard_ms >= GIVE_UP_MS) {
+                   net_time_ms() - (*run_in(n))->heard_ms >= GIVE_UP_MS) {
             hang_up(n); /* else the machine would go on to ask a file that nobody reads */
         }
     }
@@ -307,7 +300,7 @@ static int64_t
 deadline_ms(const struct engine *e)
 {
     for (size_t i = 0; i < e->network_count; i++) {
-        if (e->networks[i].bundle_run != NULL && e->networks[i].bundle_run->sink != NULL) {
+        if (*run_in(&e->networks[i]) != NULL && (*run_in(&e->networks[i]))->sink != NULL) {
             return 0;
         }
     }
@@ -319,16 +312,23 @@ on_close(struct engine *e)
 {
     for (size_t i = 0; i < e->network_count; i++) {
         struct network *n = &e->networks[i];
-        if (n->bundle_run != NULL && n->bundle_run->sink != NULL) {
-            engine_fail(n->bundle_run->sink, CALL_ENDED, "{}");
+        if (*run_in(n) != NULL && (*run_in(n))->sink != NULL) {
+            engine_fail((*run_in(n))->sink, CALL_ENDED, "{}");
         }
         frame_queue_free(&n->bundle.asks);
-        free(n->bundle_run);
-        n->bundle_run = NULL;
+        free(*run_in(n));
+        *run_in(n) = NULL;
     }
 }
 
+static const struct part_call calls[] = {
+    {"bundle-open", .engine = engine_bundle_open_call, .only_reads = true},
+    {"bundle-talk", .network = engine_bundle_talk_call},
+    {0}};
+
 const struct part engine_bundle_part = {
+    .network_bytes = sizeof(struct bundle_run *),
+    .calls = calls,
     .close = on_close,
     .after = on_after,
     .deadline_ms = deadline_ms,

@@ -20,6 +20,14 @@ enum {
 
 /* ---- entries of the exchange log ---- */
 
+extern const struct part engine_bundle_state_part;
+
+static struct state_run **
+waiting_in(const struct network *n)
+{
+    return network_state(n, &engine_bundle_state_part);
+}
+
 /* Log that this state was sent, or applied. */
 static enum status
 log_state(struct network *n, struct store_txn *txn, struct view message, bool sent,
@@ -87,7 +95,7 @@ write_state(struct store_txn *txn, void *ctx)
 static void
 free_run(struct state_run *r)
 {
-    r->network->state_run = NULL;
+    *waiting_in(r->network) = NULL;
     bundle_holding_free(r->holding);
     free(r);
 }
@@ -148,7 +156,7 @@ make_state(struct state_run *r)
     engine_write(n->engine, &r->job, STORE_EXCHANGE, 256 * 1024, write_state, state_done, r);
 }
 
-void
+static void
 engine_bundle_state_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     const char *institution = json_string_value(json_object_get(call->args, "for"));
@@ -156,9 +164,9 @@ engine_bundle_state_call(struct network *n, const struct call *call, struct call
         engine_fail(sink, CALL_NO_CHARTER, "{}");
         return;
     }
-    struct state_run *r = n->state_run != NULL ? NULL : calloc(1, sizeof *r);
+    struct state_run *r = *waiting_in(n) != NULL ? NULL : calloc(1, sizeof *r);
     if (r == NULL) {
-        engine_fail(sink, n->state_run != NULL ? CALL_BUNDLE_BUSY : CALL_NO_MEMORY, "{}");
+        engine_fail(sink, *waiting_in(n) != NULL ? CALL_BUNDLE_BUSY : CALL_NO_MEMORY, "{}");
         return;
     }
     r->network = n;
@@ -167,7 +175,7 @@ engine_bundle_state_call(struct network *n, const struct call *call, struct call
     if (institution != NULL && strlen(institution) <= INSTITUTION_CHARS_MAX) {
         memcpy(r->institution, institution, strlen(institution) + 1);
     }
-    n->state_run = r;
+    *waiting_in(n) = r;
 }
 
 /* ---- the signing gate ---- */
@@ -308,7 +316,7 @@ knows_letters(const struct network *n, struct view frames)
     return known;
 }
 
-void
+static void
 engine_bundle_look_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     struct frontier f = {.count = 0};
@@ -440,7 +448,7 @@ cut_frames(struct heard_job *j, size_t count)
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
-void
+static void
 engine_bundle_heard_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     if (n->charter == NULL || call->blob_count != 1) {
@@ -481,7 +489,7 @@ on_after(struct engine *e, int64_t now_ms)
 {
     (void)now_ms;
     for (size_t i = 0; i < e->network_count; i++) {
-        struct state_run *r = e->networks[i].state_run;
+        struct state_run *r = *waiting_in(&e->networks[i]);
         if (r != NULL && !r->queued) {
             make_state(r);
         }
@@ -500,7 +508,7 @@ static void
 on_close(struct engine *e)
 {
     for (size_t i = 0; i < e->network_count; i++) {
-        struct state_run *r = e->networks[i].state_run;
+        struct state_run *r = *waiting_in(&e->networks[i]);
         if (r != NULL) {
             struct call_sink *sink = r->sink;
             free_run(r);
@@ -509,7 +517,15 @@ on_close(struct engine *e)
     }
 }
 
+static const struct part_call calls[] = {
+    {"bundle-look", .network = engine_bundle_look_call, .only_reads = true},
+    {"bundle-heard", .network = engine_bundle_heard_call},
+    {"bundle-state", .network = engine_bundle_state_call},
+    {0}};
+
 const struct part engine_bundle_state_part = {
+    .network_bytes = sizeof(struct state_run *),
+    .calls = calls,
     .close = on_close,
     .changed = on_changed,
     .after = on_after,

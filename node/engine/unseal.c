@@ -2,7 +2,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
-#include "node/engine/letters.h"
+#include "node/engine/engine.h"
 
 enum status
 engine_unseal(const struct network *n, struct view sealed, uint8_t **plain, size_t *plain_count)
@@ -28,4 +28,18 @@ engine_unseal(const struct network *n, struct view sealed, uint8_t **plain, size
         st = frame_next(&frames, &f);
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
+enum status
+engine_open_header(const struct network *n, struct view bytes, size_t *header_bytes,
+                   struct age_stream *stream)
+{
+    struct dh_key keys[SEEDS_MAX];
+    size_t count = n->generation_count < SEEDS_MAX ? n->generation_count : SEEDS_MAX;
+    for (size_t i = 0; i < count; i++) {
+        keys[i] = n->generations[i].box;
+    }
+    enum status st = age_read_header(bytes, keys, count, header_bytes, stream);
+    sodium_memzero(keys, sizeof keys);
+    return st;
 }

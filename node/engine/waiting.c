@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "node/bundle/state.h"
 #include "node/engine/letters.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/engine/recall.h"
@@ -106,16 +107,6 @@ engine_waiting_look(struct lookup_run *run, struct store_txn *txn)
 }
 
 /* ---- the look-up ends ---- */
-
-bool
-engine_has_courier(const struct network *n, struct store_txn *txn, const char *institution)
-{
-    struct bundle_state s;
-    bool has = bundle_state_glance(txn, n->name, institution, &s) == STATUS_OK &&
-               s.m->at_ms + LETTER_DAYS * DAY_MS > (uint64_t)engine_now_ms();
-    bundle_state_close(&s);
-    return has;
-}
 
 /* Let the question, which stands in our log, travel with the next letter. */
 static enum status
@@ -241,8 +232,9 @@ engine_waiting_write(struct lookup_run *run, struct store_txn *txn)
     }
     for (size_t i = 0; st == STATUS_OK && i < run->holder_count; i++) {
         struct lookup_holder *h = &run->holders[i];
-        h->posted = h->state == ASK_READY && run->exch == run->network->exch.id &&
-                    engine_has_courier(run->network, txn, h->institution);
+        h->posted =
+            h->state == ASK_READY && run->exch == run->network->exch.id &&
+            bundle_has_courier(txn, run->network->name, h->institution, engine_now_ms());
         st = h->posted ? post(run, txn, h) : STATUS_OK;
     }
     return st;

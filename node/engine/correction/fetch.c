@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "crypto/origin.h"
+#include "node/bundle/state.h"
 #include "node/engine/correction/correction.h"
 #include "node/engine/parts.h"
 #include "proto/text.h"
@@ -140,7 +141,7 @@ reach_of(struct network *n, struct store_txn *txn, const struct recall_row *hear
     }
     return settings.replication == CHARTER_FULL ||
                    strcmp(o.institution, n->engine->institution) == 0 ||
-                   engine_has_courier(n, txn, o.institution) ||
+                   bundle_has_courier(txn, n->name, o.institution, engine_now_ms()) ||
                    (n->engine->daemon && engine_session(n, o.institution) != 0)
                ? REACH_ASKING
                : REACH_NOT;
