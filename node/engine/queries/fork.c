@@ -3,11 +3,12 @@
 #include <stdlib.h>
 
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 #include "node/evidence/forkfile.h"
 #include "node/logs/forkproof.h"
 #include "proto/text.h"
 
-json_t *
+static json_t *
 engine_forks_json(const struct network *n)
 {
     json_t *list = json_array();
@@ -45,7 +46,7 @@ engine_forks_json(const struct network *n)
     return list;
 }
 
-void
+static void
 engine_fork_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     const char *origin = json_string_value(json_object_get(call->args, "origin"));
@@ -76,3 +77,14 @@ engine_fork_call(struct network *n, const struct call *call, struct call_sink *s
         engine_fail(sink, CALL_LOG, "{s:s,s:i}", "log", origin, "why", (int)st);
     }
 }
+
+static const struct part_call calls[] = {
+    {"fork", .network = engine_fork_call, .only_reads = true}, {0}};
+
+static void
+on_network_status(struct network *n, json_t *o)
+{
+    json_object_set_new(o, "forks", engine_forks_json(n));
+}
+
+const struct part engine_fork_part = {.network_status = on_network_status, .calls = calls};

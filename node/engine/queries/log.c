@@ -8,6 +8,7 @@
 #include "crypto/tile.h"
 #include "crypto/tlogproof.h"
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 #include "node/logs/receipted.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -348,7 +349,7 @@ refuse(const struct network *n, const struct asked_log *log, const char *name, e
     }
 }
 
-void
+static void
 engine_log_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     const char *what = json_string_value(json_object_get(call->args, "what"));
@@ -380,3 +381,8 @@ engine_log_call(struct network *n, const struct call *call, struct call_sink *si
     store_abort(txn);
     free(log);
 }
+
+static const struct part_call calls[] = {
+    {"log", .network = engine_log_call, .only_reads = true}, {0}};
+
+const struct part engine_log_part = {.calls = calls};

@@ -11,6 +11,7 @@
 #include "node/audit/audit.h"
 #include "node/audit/held.h"
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 #include "node/engine/queries/sample.h"
 #include "node/engine/stated.h"
 #include "node/logs/kept.h"
@@ -188,7 +189,7 @@ make_request(struct asking *a, struct view head, uint32_t count)
                         : NULL;
 }
 
-void
+static void
 engine_sample_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     struct engine *e = n->engine;
@@ -485,7 +486,7 @@ read_request(struct opening *o, const json_t *given)
                              : NULL;
 }
 
-void
+static void
 engine_sample_open_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     struct engine *e = n->engine;
@@ -506,3 +507,10 @@ engine_sample_open_call(struct network *n, const struct call *call, struct call_
     }
     engine_write(e, &o->job, STORE_EXCHANGE, 8192, write_answer, answer_done, o);
 }
+
+static const struct part_call calls[] = {
+    {"sample", .network = engine_sample_call, .only_reads = true},
+    {"sample-open", .network = engine_sample_open_call},
+    {0}};
+
+const struct part engine_sample_part = {.calls = calls};

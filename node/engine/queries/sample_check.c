@@ -6,6 +6,7 @@
 
 #include "crypto/origin.h"
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 #include "node/engine/queries/sample.h"
 #include "node/logs/candidates.h"
 #include "node/upgrade/entry.h"
@@ -331,7 +332,7 @@ check_all(struct checking *c, const Hr__OpenedSample *s)
     c->sink->done(c->sink->ctx, c->wrong > 0 ? 1 : 0);
 }
 
-void
+static void
 engine_sample_check_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     struct checking c = {.network = n, .sink = sink};
@@ -367,3 +368,8 @@ engine_sample_check_call(struct network *n, const struct call *call, struct call
     free(plain);
     json_decref(c.line);
 }
+
+static const struct part_call calls[] = {
+    {"sample-check", .network = engine_sample_check_call, .only_reads = true}, {0}};
+
+const struct part engine_sample_check_part = {.calls = calls};
