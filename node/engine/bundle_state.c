@@ -8,6 +8,7 @@
 #include "node/bundle/witness.h"
 #include "node/charter/rights.h"
 #include "node/engine/letters.h"
+#include "node/engine/packs.h"
 #include "node/engine/parts.h"
 #include "proto/log.pb-c.h"
 #include "proto/text.h"

@@ -1,4 +1,6 @@
 #include "node/engine/upgrade/upgrade.h"
+#include "node/engine/engine.h"
+#include "node/engine/parts.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -201,7 +203,18 @@ upgrade(struct engine *e, const struct store_form *form, char *error, size_t err
     return st;
 }
 
-enum status
+/* Convert the store of `e`, which has just been opened, if an earlier release wrote it.
+ *
+ * First a copy is made, with which one can go back to that release.  Then the store is
+ * converted in place, in steps that can be broken off anywhere: the next start goes on.  From
+ * the first step on earlier releases refuse the store.  What lasts is said to the log of the
+ * daemon, or on standard error.
+ *
+ * STATUS_OK        also if there was nothing to do.
+ * STATUS_NO_SPACE  `error` says how much is missing.  If it was missing from the beginning, the
+ *                  store is as it was.
+ * Any other        `error` may be empty. */
+static enum status
 upgrade_home(struct engine *e, char *error, size_t error_bytes)
 {
     const struct store_form form = store_form(e->store);
@@ -227,3 +240,16 @@ upgrade_copy(const struct engine *e, bool drop)
     }
     return is;
 }
+
+static enum status
+on_begin(struct engine *e, char *error, size_t error_bytes)
+{
+    char why[ENGINE_ROOM_CHARS];
+    enum status st = upgrade_home(e, error, error_bytes);
+    if (st != STATUS_OK && error[0] == '\0') {
+        snprintf(error, error_bytes, _("opening %s: %s"), e->path, engine_why(e, st, why));
+    }
+    return st;
+}
+
+const struct part engine_upgrade_part = {.begin = on_begin};

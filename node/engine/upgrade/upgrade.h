@@ -7,19 +7,6 @@
 /* The folder of a home with its store as it was before the last conversion. */
 #define UPGRADE_COPY "store-before-upgrade"
 
-/* Convert the store of `e`, which has just been opened, if an earlier release wrote it.
- *
- * First a copy is made, with which one can go back to that release.  Then the store is
- * converted in place, in steps that can be broken off anywhere: the next start goes on.  From
- * the first step on earlier releases refuse the store.  What lasts is said to the log of the
- * daemon, or on standard error.
- *
- * STATUS_OK        also if there was nothing to do.
- * STATUS_NO_SPACE  `error` says how much is missing.  If it was missing from the beginning, the
- *                  store is as it was.
- * Any other        `error` may be empty. */
-MUST_USE enum status upgrade_home(struct engine *e, char *error, size_t error_bytes);
-
 /* Is there such a copy?  `drop`: delete it, which ends the way back.  It holds what was deleted
  * since. */
 bool upgrade_copy(const struct engine *e, bool drop);
