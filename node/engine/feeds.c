@@ -2,24 +2,27 @@
 #include <string.h>
 
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
+#include "node/engine/publishing.h"
 
 enum status
 engine_feed_note(struct network *n, struct store_txn *txn, const char *sender)
 {
     const int64_t now_s = engine_now_ms() / 1000;
     const uint64_t step = (uint64_t)now_s / FEED_STEP_S;
-    if (n->fed.step == step && strncmp(n->fed.name, sender, FEED_NAME_BYTES) == 0) {
+    if (publishing_in(n)->fed.step == step &&
+        strncmp(publishing_in(n)->fed.name, sender, FEED_NAME_BYTES) == 0) {
         return STATUS_OK;
     }
     enum status st = feeds_note(txn, n->name, sender, now_s);
     if (st == STATUS_OK) {
-        n->fed.step = step;
-        strncpy(n->fed.name, sender, FEED_NAME_BYTES);
+        publishing_in(n)->fed.step = step;
+        strncpy(publishing_in(n)->fed.name, sender, FEED_NAME_BYTES);
     }
     return st;
 }
 
-json_t *
+static json_t *
 engine_feeds_json(struct network *n)
 {
     const int64_t now_s = engine_now_ms() / 1000, up_s = n->engine->up_s;
@@ -42,3 +45,11 @@ engine_feeds_json(struct network *n)
     store_abort(txn);
     return list;
 }
+
+static void
+on_network_status(struct network *n, json_t *o)
+{
+    json_object_set_new(o, "feeds", engine_feeds_json(n));
+}
+
+const struct part engine_feeds_part = {.network_status = on_network_status};

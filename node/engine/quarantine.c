@@ -9,7 +9,8 @@
 #include <string.h>
 
 #include "node/engine/engine.h"
-#include "node/engine/erase/erase.h"
+#include "node/engine/parts.h"
+#include "node/engine/publishing.h"
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -180,7 +181,7 @@ engine_quarantine_take_up(struct store_txn *txn, int64_t at_s)
                : st;
 }
 
-bool
+static bool
 engine_quarantine_due(const struct engine *e)
 {
     struct store_txn *txn;
@@ -371,7 +372,7 @@ queue(struct engine *e, const struct call *call, struct call_sink *sink,
     engine_write(e, &run->job, purpose, bytes, write, run_done, run);
 }
 
-void
+static void
 engine_quarantine_call(struct engine *e, const struct call *call, struct call_sink *sink)
 {
     if (is_clock_to_blame(e, call)) {
@@ -382,7 +383,7 @@ engine_quarantine_call(struct engine *e, const struct call *call, struct call_si
     queue(e, call, sink, STORE_PUBLISH, write_put);
 }
 
-void
+static void
 engine_quarantine_drop_call(struct engine *e, const struct call *call, struct call_sink *sink)
 {
     /* Dropping records frees room, so it may use the reserve. */
@@ -477,7 +478,7 @@ send_record(struct store_txn *txn, const uint8_t key[KEY_BYTES], struct view nam
 
 /* Send the records after the one that the argument "after" names.  Records that cannot be
  * read are reported and skipped. */
-void
+static void
 engine_quarantine_list_call(struct engine *e, const struct call *call, struct call_sink *sink)
 {
     struct store_txn *txn;
@@ -517,3 +518,12 @@ engine_quarantine_list_call(struct engine *e, const struct call *call, struct ca
     store_abort(txn);
     sink->done(sink->ctx, st == STATUS_OK || st == STATUS_NOT_FOUND ? 0 : 2);
 }
+
+static const struct part_call calls[] = {
+    {"quarantine", .engine = engine_quarantine_call, .only_reads = true},
+    {"quarantine-drop", .engine = engine_quarantine_drop_call, .only_reads = true},
+    {"quarantine-list", .engine = engine_quarantine_list_call, .only_reads = true},
+    {0}};
+
+const struct part engine_quarantine_part = {
+    .worker = "import", .has_work = engine_quarantine_due, .calls = calls};

@@ -1,4 +1,5 @@
 #include "node/engine/repeated.h"
+#include "node/engine/parts.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -205,9 +206,7 @@ look_back(struct network *n, struct store_txn *txn, const struct repeated_row *r
     uint16_t day;
     const struct hr_item *item = policy_set_item(n->engine->policy, row->item);
     enum status st = token_day_of_ms((int64_t)row->at_ms, &day);
-    if (st == STATUS_OK && n->gathered.publishing) { /* results of this transaction */
-        st = publisher_flush(&n->gathered.publisher);
-    }
+    st = st == STATUS_OK ? parts_flush(n, true) : st; /* results of this transaction */
     if (st == STATUS_OK &&
         (st = own_results_find(n, txn, row->type, row->value, token_quarter_of_day(day),
                                token_quarter_of_day(day + REPEATED_DAYS), keys, &found)) ==

@@ -7,6 +7,7 @@
 #define NODE_ENGINE_REPEATED_H
 
 #include "node/engine/core.h"
+#include "node/publish/publisher.h"
 
 enum { REPEATED_DAYS = 30 };
 

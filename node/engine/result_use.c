@@ -5,6 +5,7 @@
 #include "node/engine/lookup/lookup.h"
 #include "node/engine/recall.h"
 #include "node/logs/kept.h"
+#include "node/publish/publisher.h"
 #include "node/recall/proof.h"
 #include "node/upgrade/entry.h"
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 
 void
 engine_txn_drop(struct engine *e)
@@ -14,10 +15,7 @@ engine_txn_drop(struct engine *e)
             free(n->gathered.bytes[k]);
         }
         n->gathered.count = 0;
-        if (n->gathered.publishing) {
-            publisher_end(&n->gathered.publisher);
-        }
-        n->gathered.publishing = false;
+        (void)!parts_flush(n, false); /* discarding cannot fail */
     }
 }
 
@@ -43,9 +41,7 @@ engine_txn_flush(struct engine *e, struct store_txn *txn)
     for (size_t i = 0; st == STATUS_OK && i < e->network_count; i++) {
         struct network *n = &e->networks[i];
         st = write_gathered(n, txn);
-        if (st == STATUS_OK && n->gathered.publishing) {
-            st = publisher_flush(&n->gathered.publisher);
-        }
+        st = st == STATUS_OK ? parts_flush(n, true) : st;
     }
     engine_txn_drop(e);
     return st;
@@ -94,30 +90,9 @@ engine_exch_log(struct network *n, struct store_txn *txn, const Hr__ExchEntry *e
 enum status
 engine_pub_append(struct network *n, struct store_txn *txn, struct view entry, uint64_t *index)
 {
-    struct gathered *g = &n->gathered;
     struct store_log log;
-    enum status st = STATUS_OK;
-    if (g->publishing) { /* it counts the entries of the log: the next one begins behind ours */
-        st = publisher_flush(&g->publisher);
-        publisher_end(&g->publisher);
-        g->publishing = false;
-    }
+    enum status st = parts_flush(n, true); /* buffered results come first */
     st = st == STATUS_OK ? store_log_get(txn, n->pub.id, &log) : st;
     *index = st == STATUS_OK ? log.size : 0;
     return st == STATUS_OK ? store_log_append(txn, n->pub.id, &entry, 1, NULL, NULL) : st;
-}
-
-enum status
-engine_publisher(struct network *n, struct store_txn *txn, struct publisher **out)
-{
-    struct gathered *g = &n->gathered;
-    enum status st = STATUS_OK;
-    if (!g->publishing) {
-        n->publish.now_s = engine_now_ms() / 1000;
-        n->publish.oldest_s = engine_oldest_s(n);
-        st = publisher_begin(&g->publisher, &n->publish, txn, n->pub.id);
-        g->publishing = st == STATUS_OK;
-    }
-    *out = &g->publisher;
-    return st;
 }

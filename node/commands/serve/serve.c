@@ -50,7 +50,7 @@ static void
 take_up(const struct engine *e, struct console_child *import)
 {
     int code;
-    if (import->pid > 0 || engine_quarantine_due(e)) {
+    if (import->pid > 0 || parts_have_work(e, "import")) {
         (void)console_child_keep(import, net_time_ms(), &code);
     }
 }

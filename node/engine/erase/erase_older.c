@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "node/engine/erase/erase.h"
+#include "node/engine/publishing.h"
 #include "node/recall/rows.h"
 
 enum { DAY_S = 86400, SLICE_MS = 5, AT_ONCE = 16 /* a look-up may wait for their commit */ };

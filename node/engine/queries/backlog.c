@@ -2,10 +2,15 @@
 #include <string.h>
 
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
+#include "node/engine/publishing.h"
 #include "node/publish/recode.h"
+#include "node/publish/returned.h"
 #include "node/publish/uncoded.h"
 #include "proto/text.h"
 #include "store/kv.h"
+
+enum { ENGINE_BACKLOG_MAX = 1000 }; /* the status counts no further */
 
 /* {NAME: count, since} */
 static json_t *
@@ -32,7 +37,7 @@ use_row(struct view value, char oldest[CHARTER_TIME_CHARS], json_int_t *patient,
     json_decref(o);
 }
 
-json_t *
+static json_t *
 engine_quarantine_json(const struct engine *e)
 {
     struct store_txn *txn;
@@ -66,7 +71,7 @@ uncoded_since(struct network *n, struct store_txn *txn, char since[CHARTER_TIME_
 {
     struct publisher p;
     struct uncoded u;
-    enum status st = publisher_begin(&p, &n->publish, txn, n->pub.id);
+    enum status st = publisher_begin(&p, engine_publish_context(n), txn, n->pub.id);
     if (st != STATUS_OK) {
         return st;
     }
@@ -78,7 +83,7 @@ uncoded_since(struct network *n, struct store_txn *txn, char since[CHARTER_TIME_
     return st;
 }
 
-json_t *
+static json_t *
 engine_uncoded_json(struct network *n)
 {
     struct store_txn *txn;
@@ -94,7 +99,7 @@ engine_uncoded_json(struct network *n)
                STATUS_OK) {
         count++;
     }
-    if (count > 0 && n->publish.network_key != NULL &&
+    if (count > 0 && n->current_key != NULL &&
         uncoded_since(n, txn, since) == STATUS_NOT_FOUND) {
         count = 0; /* none of them stands any more */
     }
@@ -102,3 +107,33 @@ engine_uncoded_json(struct network *n)
     return st == STATUS_OK || st == STATUS_NOT_FOUND ? backlog_json("reports", count, since)
                                                      : json_null();
 }
+
+static void
+on_status(const struct engine *e, json_t *o)
+{
+    json_object_set_new(o, "quarantine", engine_quarantine_json(e));
+}
+
+/* How many results of ours came back after a restore and wait for their reports. */
+static json_t *
+without_report_json(const struct network *n)
+{
+    struct store_txn *txn;
+    uint64_t count = 0;
+    enum status st = store_begin_read(n->engine->store, &txn);
+    if (st == STATUS_OK) {
+        st = returned_waiting(txn, n->name, &count);
+        store_abort(txn);
+    }
+    return st == STATUS_OK ? json_integer((json_int_t)count) : json_null();
+}
+
+static void
+on_network_status(struct network *n, json_t *o)
+{
+    json_object_set_new(o, "without_report", without_report_json(n));
+    json_object_set_new(o, "uncoded", engine_uncoded_json(n));
+}
+
+const struct part engine_backlog_part = {.network_status = on_network_status,
+                                         .status = on_status};

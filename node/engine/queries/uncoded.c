@@ -10,6 +10,8 @@
 #include <stdlib.h>
 
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
+#include "node/engine/publishing.h"
 #include "node/publish/recode.h"
 
 enum { PAGE_REPORTS = 64 };
@@ -36,7 +38,7 @@ send_page(struct network *n, struct store_txn *txn, uint64_t from, struct call_s
 {
     struct publisher p;
     struct uncoded u;
-    enum status st = publisher_begin(&p, &n->publish, txn, n->pub.id);
+    enum status st = publisher_begin(&p, engine_publish_context(n), txn, n->pub.id);
     if (st != STATUS_OK) {
         return st;
     }
@@ -48,13 +50,13 @@ send_page(struct network *n, struct store_txn *txn, uint64_t from, struct call_s
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
-void
+static void
 engine_uncoded_call(struct engine *e, const struct call *call, struct call_sink *sink)
 {
     struct network *n =
         engine_network(e, json_string_value(json_object_get(call->args, "network")));
     struct store_txn *txn;
-    if (n == NULL || n->publish.network_key == NULL) {
+    if (n == NULL || n->current_key == NULL) {
         sink->done(sink->ctx, 0); /* nothing can be published, either */
         return;
     }
@@ -69,3 +71,8 @@ engine_uncoded_call(struct engine *e, const struct call *call, struct call_sink 
         engine_fail(sink, CALL_STORE, "{s:i}", "why", (int)st);
     }
 }
+
+static const struct part_call calls[] = {
+    {"uncoded", .engine = engine_uncoded_call, .only_reads = true}, {0}};
+
+const struct part engine_uncoded_part = {.calls = calls};

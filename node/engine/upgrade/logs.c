@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "crypto/origin.h"
+#include "node/engine/publishing.h"
 #include "node/engine/upgrade/rows.h"
 #include "node/engine/upgrade/upgrade.h"
 #include "node/logs/replaced.h"
@@ -163,7 +164,7 @@ static enum status
 step_held(struct store_txn *txn, struct converted *c, uint64_t from, uint64_t to)
 {
     static const struct network_key none = {0};
-    struct publish_context context = c->network->publish;
+    struct publish_context context = *engine_publish_context(c->network);
     struct publisher p;
     context.network_key = &none; /* the keys come with the charter, and are not needed here */
     context.earlier_count = 0;

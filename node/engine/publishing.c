@@ -1,0 +1,81 @@
+/* publishing.c: one publisher serves all jobs of a transaction. */
+#include "node/engine/publishing.h"
+
+#include "node/rules/rules.h"
+
+extern const struct part engine_publishing_part;
+
+struct publishing *
+publishing_in(const struct network *n)
+{
+    return network_state(n, &engine_publishing_part);
+}
+
+static bool
+is_sensitive(void *ctx, const char *code)
+{
+    const struct network *n = ctx;
+    const struct hr_item *item = policy_set_item(n->engine->policy, code);
+    return (item != NULL && item->sensitive) ||
+           (n->charter != NULL && charter_is_sensitive(n->charter, code));
+}
+
+static uint32_t
+number_of(void *ctx, const char *code)
+{
+    const struct network *n = ctx;
+    const struct hr_item *item = policy_set_item(n->engine->policy, code);
+    return item == NULL ? 0 : item->number;
+}
+
+const struct publish_context *
+engine_publish_context(const struct network *n)
+{
+    struct publish_context *c = &publishing_in(n)->context;
+    *c = (struct publish_context){.network = n->name,
+                                  .institution = n->engine->institution,
+                                  .origin = n->pub.origin,
+                                  .ledger_key = n->ledger_key,
+                                  .left = n->left,
+                                  .network_key = n->current_key,
+                                  /* Restored reports may be sealed under these keys. */
+                                  .earlier = n->epochs,
+                                  .earlier_count =
+                                      n->current_key == NULL ? 0 : n->epoch_count - 1,
+                                  .now_s = c->now_s,
+                                  .oldest_s = c->oldest_s,
+                                  .ctx = (void *)(uintptr_t)n,
+                                  .sensitive = is_sensitive,
+                                  .number = number_of};
+    return c;
+}
+
+enum status
+engine_publisher(struct network *n, struct store_txn *txn, struct publisher **out)
+{
+    struct publishing *p = publishing_in(n);
+    enum status st = STATUS_OK;
+    if (!p->begun) {
+        p->context.now_s = engine_now_ms() / 1000;
+        p->context.oldest_s = engine_oldest_s(n);
+        st = publisher_begin(&p->publisher, engine_publish_context(n), txn, n->pub.id);
+        p->begun = st == STATUS_OK;
+    }
+    *out = &p->publisher;
+    return st;
+}
+
+static enum status
+on_flush(struct network *n, bool keep)
+{
+    struct publishing *p = publishing_in(n);
+    enum status st = p->begun && keep ? publisher_flush(&p->publisher) : STATUS_OK;
+    if (p->begun) {
+        publisher_end(&p->publisher);
+    }
+    p->begun = false;
+    return st;
+}
+
+const struct part engine_publishing_part = {.network_bytes = sizeof(struct publishing),
+                                            .flush = on_flush};

@@ -1,0 +1,64 @@
+/* publishing.h: the daemon's state for publishing, and what other features may call. */
+#ifndef NODE_ENGINE_PUBLISHING_H
+#define NODE_ENGINE_PUBLISHING_H
+
+#include "node/engine/engine.h"
+#include "node/engine/parts.h"
+#include "node/publish/feeds.h"
+#include "node/publish/publisher.h"
+
+/* Whether this home got entries of its own back that it cannot find yet, since its charter is
+ * older.  It holds until the next commit. */
+struct behind {
+    uint64_t committed; /* engine's number of commits then, plus 1; 0: not looked for */
+    uint32_t epoch;     /* of the network key then */
+    bool is;
+};
+
+/* The sender whose results were noted last, and in which quarter of an hour (feeds.h). */
+struct fed {
+    uint64_t step;
+    char name[FEED_NAME_BYTES + 1];
+};
+
+struct publishing {
+    struct publish_context context;
+    struct publisher publisher; /* of the open transaction, if `begun` */
+    bool begun;
+    struct behind behind;
+    struct fed fed;
+};
+
+struct publishing *publishing_in(const struct network *n);
+
+/* The argument of publisher_begin, with the keys that are in force now. */
+const struct publish_context *engine_publish_context(const struct network *n);
+
+/* The publisher of this transaction; the engine flushes it before the commit. */
+MUST_USE enum status engine_publisher(struct network *n, struct store_txn *txn,
+                                      struct publisher **out);
+
+/* engine/publish.c: whether this hospital may publish in the network now; false: the call was
+ * ended. */
+MUST_USE bool engine_may_publish(struct network *n, struct call_sink *sink);
+
+/* Note that something in quarantine can be taken up again from this time on: a result was dated
+ * ahead, or it is known now whose a number is. */
+MUST_USE enum status engine_quarantine_take_up(struct store_txn *txn, int64_t at_s);
+/* The laboratory systems, as "mllp:ADDRESS", from which the quarantine takes no more. */
+MUST_USE json_t *engine_quarantine_full(const struct engine *e, struct store_txn *txn);
+
+/* Note in the transaction that a result came from this sender. */
+MUST_USE enum status engine_feed_note(struct network *n, struct store_txn *txn,
+                                      const char *sender);
+
+/* engine/quarantine.c: go through some messages, and drop those that `concerns` says, or that
+ * came before the time `older` (as charter_time_text; NULL: none); `look`: only count them.
+ * `after` is the name of the last one, of *after_bytes; 0: none yet. */
+MUST_USE enum status engine_quarantine_erase(struct engine *e, struct store_txn *txn,
+                                             bool (*concerns)(void *ctx, struct view message),
+                                             void *ctx, const char *older, bool look,
+                                             uint8_t after[HASH_BYTES], size_t *after_bytes,
+                                             uint64_t *count, bool *over);
+
+#endif
