@@ -6,6 +6,7 @@
 #include "node/charter/store.h"
 #include "node/engine/adopt.h"
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 #include "proto/words.h"
 
 enum { DOCUMENTS_MAX = 256 };
@@ -322,7 +323,7 @@ read_call(const struct call *call, struct call_sink *sink)
     return run;
 }
 
-void
+static void
 engine_charter_call(struct engine *e, const struct call *call, struct call_sink *sink)
 {
     struct adopt_run *run = read_call(call, sink);
@@ -353,3 +354,7 @@ engine_charter_call(struct engine *e, const struct call *call, struct call_sink 
                  engine_adopt_bytes(run->list, run->document_count), write_adopt, adopt_done,
                  run);
 }
+
+static const struct part_call calls[] = {{"charter-adopt", .engine = engine_charter_call}, {0}};
+
+const struct part engine_adopt_files_part = {.calls = calls};

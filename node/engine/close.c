@@ -4,6 +4,7 @@
 
 #include "node/charter/refused.h"
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 
 struct close_job {
     struct job job;
@@ -36,7 +37,7 @@ close_done(void *ctx, enum status st)
     free(j);
 }
 
-void
+static void
 engine_close_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     const char *why = json_string_value(json_object_get(call->args, "reason"));
@@ -53,3 +54,8 @@ engine_close_call(struct network *n, const struct call *call, struct call_sink *
     engine_write(n->engine, &j->job, STORE_EXCHANGE, CHARTER_REFUSED_WRITE_BYTES, write_close,
                  close_done, j);
 }
+
+static const struct part_call calls[] = {
+    {"refused-close", .network = engine_close_call, .only_reads = true}, {0}};
+
+const struct part engine_close_part = {.calls = calls};

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 #include "proto/timer.h"
 
 enum { LOOK_MS = 500, DAY_S = 86400 };
@@ -92,7 +93,7 @@ engine_look_at_config(struct engine *e, int64_t now_ms)
 }
 
 /* The processes that answer browsers and laboratory systems tell where they do. */
-void
+static void
 engine_listening_call(struct engine *e, const struct call *call, struct call_sink *sink)
 {
     const char *http = json_string_value(json_object_get(call->args, "http"));
@@ -105,3 +106,8 @@ engine_listening_call(struct engine *e, const struct call *call, struct call_sin
     }
     sink->done(sink->ctx, 0);
 }
+
+static const struct part_call calls[] = {
+    {"listening", .engine = engine_listening_call, .only_reads = true}, {0}};
+
+const struct part engine_configured_part = {.calls = calls};

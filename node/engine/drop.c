@@ -4,6 +4,7 @@
 
 #include "node/digest/held.h"
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 #include "node/logs/linked.h"
 #include "proto/text.h"
 
@@ -79,7 +80,7 @@ drop_done(void *ctx, enum status st)
     free(j);
 }
 
-void
+static void
 engine_drop_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     const char *origin = json_string_value(json_object_get(call->args, "origin"));
@@ -102,3 +103,8 @@ engine_drop_call(struct network *n, const struct call *call, struct call_sink *s
     /* It frees room, so it may use the reserve; pages of the index are copied first. */
     engine_write(n->engine, &j->job, STORE_EXCHANGE, 1 << 20, write_drop, drop_done, j);
 }
+
+static const struct part_call calls[] = {
+    {"log-drop", .network = engine_drop_call, .only_reads = true}, {0}};
+
+const struct part engine_drop_part = {.calls = calls};

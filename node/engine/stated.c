@@ -1,4 +1,5 @@
 #include "node/engine/stated.h"
+#include "node/engine/parts.h"
 
 #include <string.h>
 
@@ -142,7 +143,7 @@ send_person(const struct network *n, struct store_txn *txn, uint32_t log, uint64
     pb_close(&box);
 }
 
-void
+static void
 engine_persons_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     const char *name = json_string_value(json_object_get(call->args, "log"));
@@ -166,3 +167,8 @@ engine_persons_call(struct network *n, const struct call *call, struct call_sink
     }
     sink->done(sink->ctx, 0);
 }
+
+static const struct part_call calls[] = {
+    {"persons", .network = engine_persons_call, .only_reads = true}, {0}};
+
+const struct part engine_stated_part = {.calls = calls};

@@ -4,6 +4,7 @@
 
 #include "crypto/certificate.h"
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 #include "node/home/file_io.h"
 
 enum { PEM_BYTES_MAX = 256 * 1024 };
@@ -25,7 +26,7 @@ read_end(const char *base, const char *name, char out[CHARTER_TIME_CHARS])
     free(pem);
 }
 
-json_t *
+static json_t *
 engine_certificates_json(const struct engine *e)
 {
     const struct {
@@ -42,3 +43,11 @@ engine_certificates_json(const struct engine *e)
     }
     return out;
 }
+
+static void
+on_status(const struct engine *e, json_t *o)
+{
+    json_object_set_new(o, "certificates", engine_certificates_json(e));
+}
+
+const struct part engine_certificates_part = {.status = on_status};

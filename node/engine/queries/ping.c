@@ -21,6 +21,14 @@ struct ping_run {
     bool english, before;    /* before: there was a session already */
 };
 
+extern const struct part engine_ping_part;
+
+static struct ping_run **
+pings_of(const struct engine *e)
+{
+    return engine_state(e, &engine_ping_part);
+}
+
 /* Answer and forget; *at is the place in the list. */
 static void
 finish(struct ping_run **at, const char *step, bool ok, const char *text)
@@ -60,7 +68,7 @@ failed(struct ping_run **at, const struct net_event *ev)
 static void
 on_peer(struct network *n, const struct net_event *ev)
 {
-    for (struct ping_run **at = &n->engine->pings; *at != NULL; at = &(*at)->next) {
+    for (struct ping_run **at = pings_of(n->engine); *at != NULL; at = &(*at)->next) {
         if ((*at)->session != ev->session) {
             continue;
         }
@@ -110,7 +118,7 @@ static void
 on_tick(struct engine *e, int64_t now_ms)
 {
     (void)now_ms;
-    for (struct ping_run **at = &e->pings, *run; (run = *at) != NULL;
+    for (struct ping_run **at = pings_of(e), *run; (run = *at) != NULL;
          at = *at == run ? &run->next : at) {
         bool before = words_english();
         (void)words_speak(run->english);
@@ -124,9 +132,9 @@ on_tick(struct engine *e, int64_t now_ms)
 static void
 on_close(struct engine *e)
 {
-    while (e->pings != NULL) {
-        struct ping_run *run = e->pings;
-        e->pings = run->next;
+    while (*pings_of(e) != NULL) {
+        struct ping_run *run = *pings_of(e);
+        *pings_of(e) = run->next;
         engine_fail(run->sink, CALL_ENDED, "{}");
         free(run);
     }
@@ -143,7 +151,7 @@ has_address(const Hr__MemberRow *m, const char *address)
     return false;
 }
 
-void
+static void
 engine_ping_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     struct engine *e = n->engine;
@@ -169,18 +177,25 @@ engine_ping_call(struct network *n, const struct call *call, struct call_sink *s
     run->english = words_english();
     run->before = net_skew_ms(e->net, n->name, m->institution, &skew_ms);
     memcpy(run->institution, m->institution, strlen(m->institution) + 1);
-    run->next = e->pings;
-    e->pings = run;
+    run->next = *pings_of(e);
+    *pings_of(e) = run;
     enum status st =
         keys == NULL || keys->session.len != KEY_BYTES
             ? STATUS_NOT_FOUND
             : engine_net_dial(n, m->institution, address, keys->session.data, &run->session);
     if (st == STATUS_NOT_FOUND) {
-        finish(&e->pings, "charter", false,
+        finish(pings_of(e), "charter", false,
                _("the members document lists no keys that are in force, of it or of us"));
     } else if (st != STATUS_OK) {
-        finish(&e->pings, "handshake", false, status_text(st));
+        finish(pings_of(e), "handshake", false, status_text(st));
     }
 }
 
-const struct part engine_ping_part = {.peer = on_peer, .tick = on_tick, .close = on_close};
+static const struct part_call calls[] = {
+    {"ping", .network = engine_ping_call, .only_reads = true}, {0}};
+
+const struct part engine_ping_part = {.state_bytes = sizeof(struct ping_run *),
+                                      .calls = calls,
+                                      .peer = on_peer,
+                                      .tick = on_tick,
+                                      .close = on_close};
