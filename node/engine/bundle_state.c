@@ -7,7 +7,7 @@
 #include "node/bundle/lines.h"
 #include "node/bundle/witness.h"
 #include "node/charter/rights.h"
-#include "node/engine/letters.h"
+#include "node/engine/letters_write.h"
 #include "node/engine/packs.h"
 #include "node/engine/parts.h"
 #include "proto/log.pb-c.h"

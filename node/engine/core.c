@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "node/engine/parts.h"
 #include "proto/json_write.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -185,7 +186,7 @@ struct retired {
 void
 engine_free_retired(struct engine *e)
 {
-    while (e->lookups == NULL && e->retired != NULL) {
+    while (e->charter_users == 0 && e->retired != NULL) {
         struct retired *next = e->retired->next;
         charter_free(e->retired->charter);
         free(e->retired);
@@ -203,7 +204,7 @@ engine_retire_charter(struct network *n)
         e->retired = r;
     }
     n->charter = NULL;
-    memset(&n->counts, 0, sizeof n->counts);
-    n->heard.at_ms = n->unheard_at_s = 0;
+    n->heard.at_ms = 0;
+    parts_changed_now(n, CHANGED_RETIRED);
     engine_free_retired(e);
 }

@@ -1,10 +1,10 @@
 #include "node/engine/decision.h"
+#include "node/engine/recall.h"
 
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "node/engine/lookup/lookup.h"
 #include "node/rules/again.h"
 #include "node/rules/facts.h"
 #include "node/upgrade/entry.h"

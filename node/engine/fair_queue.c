@@ -7,8 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/lookup/lookup.h"
-#include "node/engine/lookup/places.h"
+#include "node/engine/engine.h"
 #include "node/engine/parts.h"
 
 enum {
@@ -60,12 +59,14 @@ take(struct network *n, struct fair_queue *q, uint32_t session, const struct fra
     bool large = f->kind == FRAME_RANGE || f->kind == FRAME_BLOB || f->kind == FRAME_CHARTER ||
                  f->kind == FRAME_FRONTIER || f->kind == FRAME_DIGEST;
     q->taken += f->message.count + (large ? RANGE_BYTES : QUESTION_BYTES);
-    if (f->kind == FRAME_RECEIPT) {
-        engine_receipt_frame(n, session, q->institution, f);
-    } else if (f->kind == FRAME_LOOKUP) {
-        engine_answer_frame(n, session, q->institution, f);
-    } else if (f->kind == FRAME_PLACES) {
-        engine_places_answer(n, session, q->institution, f);
+    const struct part_frame *taker = parts_frame(n->engine, f->kind);
+    if (taker != NULL) {
+        const struct net_event ev = {.type = NET_FRAME,
+                                     .session = session,
+                                     .network = n->name,
+                                     .institution = q->institution,
+                                     .frame = *f};
+        taker->session(n, &ev);
     } else {
         struct gossip_event event = {.type = GOSSIP_FRAME,
                                      .session = session,
@@ -160,7 +161,8 @@ on_peer(struct network *n, const struct net_event *ev)
     struct waiting_request **at = &q->first;
     while (*at != NULL) {
         struct waiting_request *w = *at;
-        if (w->session == ev->session && w->kind != FRAME_RECEIPT) {
+        const struct part_frame *taker = parts_frame(n->engine, w->kind);
+        if (w->session == ev->session && (taker == NULL || taker->pace != PACE_KEPT)) {
             *at = w->next; /* its session is gone, so nobody waits for the answer */
             q->waiting_bytes -= sizeof *w + w->count;
             free(w);

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/bundle/statement.h"
-#include "node/engine/letters.h"
+#include "node/engine/letters_write.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/engine/recall.h"
 #include "node/lookup/waiting.h"

@@ -1,4 +1,5 @@
 #include "node/engine/own_results.h"
+#include "proto/report.pb-c.h"
 
 #include <sodium.h>
 #include <stdlib.h>

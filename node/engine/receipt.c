@@ -14,48 +14,43 @@ _Static_assert((int)RECEIPT_HEAD_BYTES_MAX == (int)ENGINE_HEAD_BYTES_MAX, "one k
 static enum status
 on_open(struct network *n, struct store_txn *txn)
 {
-    n->receipts = receipts_new();
-    enum status st =
-        n->receipts == NULL ? STATUS_NO_MEMORY : receipts_load(n->receipts, txn, n->name);
-    return st == STATUS_OK ? receipts_open(n->receipts, txn, n->exch.id) : st;
+    lookups_in(n)->receipts = receipts_new();
+    enum status st = lookups_in(n)->receipts == NULL
+                         ? STATUS_NO_MEMORY
+                         : receipts_load(lookups_in(n)->receipts, txn, n->name);
+    return st == STATUS_OK ? receipts_open(lookups_in(n)->receipts, txn, n->exch.id) : st;
 }
 
 static void
 on_close(struct engine *e)
 {
     for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        receipts_free(n->receipts);
-        n->receipts = NULL;
-        patience_free(&n->patience);
-        asked_free(&n->asked);
+        receipts_free(lookups_in(n)->receipts);
+        lookups_in(n)->receipts = NULL;
+        patience_free(&lookups_in(n)->patience);
+        asked_free(&lookups_in(n)->asked);
     }
 }
 
 void
 engine_receipt_owe(struct network *n, const char *institution, uint64_t index)
 {
-    receipts_owe(n->receipts, institution, index);
+    receipts_owe(lookups_in(n)->receipts, institution, index);
 }
 
 bool
 engine_receipt_expect(struct network *n, const char *institution, const char *origin,
                       uint64_t index, const struct hash *leaf)
 {
-    return receipts_expect(n->receipts, institution, origin, index, leaf, net_time_ms());
-}
-
-void
-engine_receipt_forget(struct network *n)
-{
-    if (n->receipts != NULL) {
-        receipts_forget(n->receipts);
-    }
+    return receipts_expect(lookups_in(n)->receipts, institution, origin, index, leaf,
+                           net_time_ms());
 }
 
 void
 engine_receipt_log(struct network *n, const char *institution, const char *origin)
 {
-    size_t lost = receipts_log(n->receipts, institution, origin, engine_now_ms() / 1000);
+    size_t lost =
+        receipts_log(lookups_in(n)->receipts, institution, origin, engine_now_ms() / 1000);
     if (lost > 0 && engine_may_say(n, institution)) {
         engine_say(
             n->engine,
@@ -68,33 +63,36 @@ engine_receipt_log(struct network *n, const char *institution, const char *origi
 bool
 engine_receipt_overdue(struct network *n, const char *institution)
 {
-    return receipts_overdue(n->receipts, institution, net_time_ms());
+    return receipts_overdue(lookups_in(n)->receipts, institution, net_time_ms());
 }
 
 void
 engine_receipts_missing(const struct network *n, const char *institution,
                         struct receipts_missing *out)
 {
-    receipts_missing(n->receipts, institution, out);
+    receipts_missing(lookups_in(n)->receipts, institution, out);
 }
 
-size_t
+static size_t
 engine_receipts_due(const struct network *n, const char *institution)
 {
-    return n->receipts == NULL ? 0 : receipts_due(n->receipts, institution);
+    return lookups_in(n)->receipts == NULL ? 0
+                                           : receipts_due(lookups_in(n)->receipts, institution);
 }
 
-uint64_t
+static uint64_t
 engine_receipts_lost(const struct network *n, const char *institution)
 {
-    return n->receipts == NULL ? 0 : receipts_lost(n->receipts, institution);
+    return lookups_in(n)->receipts == NULL
+               ? 0
+               : receipts_lost(lookups_in(n)->receipts, institution);
 }
 
 static void
 on_peer(struct network *n, const struct net_event *ev)
 {
-    if (n->receipts != NULL) {
-        receipts_peer(n->receipts, ev->session, ev->institution,
+    if (lookups_in(n)->receipts != NULL) {
+        receipts_peer(lookups_in(n)->receipts, ev->session, ev->institution,
                       ev->type == NET_UP ? ev->instance : NULL, net_time_ms());
     }
 }
@@ -102,7 +100,9 @@ on_peer(struct network *n, const struct net_event *ev)
 uint32_t
 engine_session(struct network *n, const char *institution)
 {
-    return n->receipts == NULL ? 0 : receipts_session(n->receipts, institution);
+    return lookups_in(n)->receipts == NULL
+               ? 0
+               : receipts_session(lookups_in(n)->receipts, institution);
 }
 
 /* ---- sending our receipts ---- */
@@ -135,10 +135,10 @@ pay_all(struct network *n)
     struct receipts_payment p;
     const char *after = NULL;
     size_t sent = 0;
-    while (n->receipts != NULL && n->exch.has_head &&
-           receipts_next(n->receipts, after, n->exch.signed_size, &p)) {
+    while (lookups_in(n)->receipts != NULL && n->exch.has_head &&
+           receipts_next(lookups_in(n)->receipts, after, n->exch.signed_size, &p)) {
         if (pay(n, &p) == STATUS_OK) {
-            receipts_paid(n->receipts, &p);
+            receipts_paid(lookups_in(n)->receipts, &p);
             sent++;
         } else {
             after = p.institution; /* try again later or over another session */
@@ -157,7 +157,7 @@ engine_receipt_named(struct network *n, const char *institution, const Hr__Looku
     }
     enum status st = store_begin_read(n->engine->store, &txn);
     if (st == STATUS_OK) {
-        st = receipts_named(n->receipts, txn, n->exch.id, institution, tell);
+        st = receipts_named(lookups_in(n)->receipts, txn, n->exch.id, institution, tell);
         store_abort(txn);
     }
     if (st != STATUS_OK) {
@@ -166,13 +166,13 @@ engine_receipt_named(struct network *n, const char *institution, const Hr__Looku
     return pay_all(n) > 0;
 }
 
-bool
+static bool
 engine_receipts_open(const struct engine *e)
 {
     for (size_t i = 0; i < e->network_count; i++) {
         const struct network *n = &e->networks[i];
-        if (n->receipts != NULL && receipts_open_any(n->receipts) && n->gossip != NULL &&
-            gossip_may_sign(n->gossip, text_view(n->exch.origin))) {
+        if (lookups_in(n)->receipts != NULL && receipts_open_any(lookups_in(n)->receipts) &&
+            n->gossip != NULL && gossip_may_sign(n->gossip, text_view(n->exch.origin))) {
             return true;
         }
     }
@@ -188,7 +188,7 @@ write_due(struct store_txn *txn, void *ctx)
     enum status st = STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && i < e->network_count; i++) {
         const struct network *n = &e->networks[i];
-        st = receipts_save(n->receipts, txn, n->name, net_time_ms());
+        st = receipts_save(lookups_in(n)->receipts, txn, n->name, net_time_ms());
     }
     return st;
 }
@@ -198,9 +198,9 @@ due_written(void *ctx, enum status st)
 {
     struct engine *e = ctx;
     for (size_t i = 0; st == STATUS_OK && i < e->network_count; i++) {
-        receipts_saved(e->networks[i].receipts, net_time_ms());
+        receipts_saved(lookups_in(&e->networks[i])->receipts, net_time_ms());
     }
-    e->due_job.write = NULL; /* it can be queued again */
+    lookups_of(e)->due_job.write = NULL; /* it can be queued again */
 }
 
 /* Queue a write if members owe us receipts that the store does not know of.  A command without
@@ -211,11 +211,12 @@ save_due(struct engine *e, bool all)
     bool unsaved = false;
     for (size_t i = 0; i < e->network_count; i++) {
         const struct network *n = &e->networks[i];
-        unsaved = unsaved ||
-                  (n->receipts != NULL && receipts_unsaved(n->receipts, all, net_time_ms()));
+        unsaved = unsaved || (lookups_in(n)->receipts != NULL &&
+                              receipts_unsaved(lookups_in(n)->receipts, all, net_time_ms()));
     }
-    if (unsaved && e->daemon && e->due_job.write == NULL) {
-        engine_write(e, &e->due_job, STORE_EXCHANGE, 64 * 1024, write_due, due_written, e);
+    if (unsaved && e->daemon && lookups_of(e)->due_job.write == NULL) {
+        engine_write(e, &lookups_of(e)->due_job, STORE_EXCHANGE, 64 * 1024, write_due,
+                     due_written, e);
     }
 }
 
@@ -225,7 +226,7 @@ after_signing(struct engine *e, int64_t now_ms)
     for (size_t i = 0; i < e->network_count; i++) {
         (void)pay_all(&e->networks[i]);
     }
-    if (timer_every(&e->due_saved_ms, now_ms, RECEIPT_SAVE_MS)) {
+    if (timer_every(&lookups_of(e)->due_saved_ms, now_ms, RECEIPT_SAVE_MS)) {
         save_due(e, false);
     }
 }
@@ -273,39 +274,111 @@ say_lost(struct network *n, const char *institution, size_t lost)
     }
 }
 
-void
-engine_receipt_frame(struct network *n, uint32_t session, const char *institution,
-                     const struct frame *f)
+static void
+engine_receipt_frame(struct network *n, const struct net_event *ev)
 {
+    const struct frame *f = &ev->frame;
     struct receipts_head head;
     if (n->gossip != NULL &&
-        !gossip_spend(n->gossip, institution, GOSSIP_BUDGET_RECEIPTS, 1, net_time_ms())) {
-        if (gossip_overdrawn(n->gossip, institution)) {
-            net_close_session(n->engine->net, session);
+        !gossip_spend(n->gossip, ev->institution, GOSSIP_BUDGET_RECEIPTS, 1, net_time_ms())) {
+        if (gossip_overdrawn(n->gossip, ev->institution)) {
+            net_close_session(n->engine->net, ev->session);
         }
-        return; /* the member sends its receipts again in the next session */
+        return; /* the member sends its receipts again in the next ev->session */
     }
-    bool ok = n->charter != NULL && receipts_take(n->receipts, n->charter, institution,
-                                                  f->message, engine_now_ms() / 1000, &head);
+    bool ok = n->charter != NULL &&
+              receipts_take(lookups_in(n)->receipts, n->charter, ev->institution, f->message,
+                            engine_now_ms() / 1000, &head);
     if (ok) {
         keep_note(n, &head);
-        say_lost(n, institution, head.lost);
+        say_lost(n, ev->institution, head.lost);
     } else if (n->gossip != NULL) {
-        (void)gossip_spend(n->gossip, institution, GOSSIP_BUDGET_RECEIPTS,
+        (void)gossip_spend(n->gossip, ev->institution, GOSSIP_BUDGET_RECEIPTS,
                            GOSSIP_BAD_RECEIPT - 1, net_time_ms());
     }
-    if (!ok && engine_may_say(n, institution)) {
+    if (!ok && engine_may_say(n, ev->institution)) {
         engine_say(
             n->engine,
             head.key_unknown
                 ? "%s: a receipt of %s is not signed with a key that the members document "
                   "here has in force; it will come again (were keys exchanged?)"
                 : _("%s: a receipt of %s does not hold"),
-            n->name, institution);
+            n->name, ev->institution);
     }
 }
 
+/* List members whose receipts were written off because they lost their exchange log. */
+static json_t *
+lost_json(const struct network *n)
+{
+    json_t *list = json_array();
+    size_t count = n->charter == NULL ? 0 : charter_member_count(n->charter);
+    for (size_t i = 0; i < count; i++) {
+        const char *institution = charter_member_at(n->charter, i)->institution;
+        uint64_t lost = engine_receipts_lost(n, institution);
+        if (lost > 0) {
+            json_array_append_new(list, json_pack("{s:s,s:I}", "institution", institution,
+                                                  "receipts", (json_int_t)lost));
+        }
+    }
+    return list;
+}
+
+/* List members that were often asked for results, but whose results no decision used. */
+static json_t *
+asked_json(const struct network *n)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < lookups_in(n)->asked.count; i++) {
+        const struct asked_issuer *issuer = &lookups_in(n)->asked.issuers[i];
+        if (asked_in_vain(&lookups_in(n)->asked, issuer)) {
+            json_array_append_new(list,
+                                  json_pack("{s:s,s:I}", "institution", issuer->institution,
+                                            "lookups", (json_int_t)issuer->asked));
+        }
+    }
+    return list;
+}
+
+static void
+on_changed(struct network *n, unsigned what)
+{
+    struct lookups_network *s = lookups_in(n);
+    if ((what & CHANGED_RETIRED) != 0) {
+        memset(&s->counts, 0, sizeof s->counts);
+        s->unheard_at_s = 0;
+    }
+    if ((what & CHANGED_DIGESTS) != 0) {
+        s->counts.searched.changes = 0; /* no log has changed, but what look-ups search has */
+    }
+    if ((what & CHANGED_EXCH) != 0 && s->receipts != NULL) {
+        receipts_forget(s->receipts); /* the receipts that we owe can no longer be proved */
+    }
+}
+
+static void
+on_network_status(struct network *n, json_t *o)
+{
+    json_t *peers = json_object_get(o, "peers");
+    for (size_t i = 0; i < json_array_size(peers); i++) {
+        json_t *peer = json_array_get(peers, i);
+        size_t due = engine_receipts_due(n, json_text(peer, "institution"));
+        json_object_set_new(peer, "receipts_due", json_integer((json_int_t)due));
+    }
+    json_object_set_new(o, "asked_in_vain", asked_json(n));
+    json_object_set_new(o, "receipts_lost", lost_json(n));
+}
+
+static const struct part_frame frames[] = {
+    {FRAME_RECEIPT, PACE_KEPT, engine_receipt_frame, NULL}, {0}};
+
 const struct part engine_receipt_part = {
+    .frames = frames,
+    .network_status = on_network_status,
+    .changed = on_changed,
+    .state_bytes = sizeof(struct lookups),
+    .network_bytes = sizeof(struct lookups_network),
+    .owes = engine_receipts_open,
     .open = on_open,
     .close = on_close,
     .peer = on_peer,

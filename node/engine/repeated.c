@@ -1,5 +1,6 @@
 #include "node/engine/repeated.h"
 #include "node/engine/parts.h"
+#include "node/rules/rules.h"
 
 #include <sodium.h>
 #include <string.h>

@@ -2,7 +2,6 @@
  * corrected, its users can then be told, and a look-up can show it. */
 #include <string.h>
 
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/recall.h"
 #include "node/logs/kept.h"
 #include "node/publish/publisher.h"

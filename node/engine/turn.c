@@ -72,7 +72,7 @@ commit_all(struct engine *e, struct job *list, enum store_purpose purpose, struc
             j->written(j->ctx);
         }
     }
-    if (e->asks_wait) { /* the questions travel while the disk writes */
+    if (e->send_early) { /* the questions travel while the disk writes */
         parts_send(e);
         net_flush(e->net);
     }

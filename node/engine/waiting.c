@@ -6,6 +6,7 @@
 #include "node/bundle/state.h"
 #include "node/engine/letters.h"
 #include "node/engine/lookup/lookup.h"
+#include "node/engine/parts.h"
 #include "node/engine/recall.h"
 #include "node/logs/candidates.h"
 #include "node/logs/kept.h"
@@ -521,7 +522,7 @@ tell_question(struct network *n, struct store_txn *txn, const struct waiting_que
     pb_close(&box);
 }
 
-void
+static void
 engine_waiting_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     struct waiting_question q = {.institution = ""};
@@ -542,3 +543,8 @@ engine_waiting_call(struct network *n, const struct call *call, struct call_sink
         sink->done(sink->ctx, any ? 0 : 1);
     }
 }
+
+static const struct part_call calls[] = {
+    {"waiting", .network = engine_waiting_call, .only_reads = true}, {0}};
+
+const struct part engine_waiting_part = {.calls = calls};

@@ -31,9 +31,8 @@ struct correction_fetch {
     json_t *args; /* of the look-up that runs; NULL: none does */
     struct call_sink sink;
     /* A command that waits for the end of the pass. */
-    void (*then)(struct network *, const json_t *, struct call_sink *);
-    const json_t *then_args;
-    struct call_sink *then_sink;
+    const json_t *waiting_args;
+    struct call_sink *waiting;
 };
 
 extern const struct part engine_correction_part;
@@ -44,7 +43,8 @@ fetch_in(const struct network *n)
     return network_state(n, &engine_correction_part);
 }
 
-void
+/* Something happened that may bring a new value within reach. */
+static void
 correction_fetch_soon(struct network *n)
 {
     struct correction_fetch *f = *fetch_in(n);
@@ -209,10 +209,10 @@ end_pass(struct correction_fetch *f, int64_t now_ms)
     f->pause_ms = f->pause_ms < PAUSE_MAX_MS ? 2 * f->pause_ms : f->pause_ms;
     f->begun = f->open = f->again = false;
     f->heard = recall_row_of(RECALL_HEARD, "", "", 0);
-    if (f->then != NULL) {
-        void (*then)(struct network *, const json_t *, struct call_sink *) = f->then;
-        f->then = NULL;
-        then(f->network, f->then_args, f->then_sink);
+    if (f->waiting != NULL) {
+        struct call_sink *sink = f->waiting;
+        f->waiting = NULL;
+        engine_recall_list(f->network, f->waiting_args, sink);
     }
 }
 
@@ -241,21 +241,24 @@ go_on(struct correction_fetch *f, int64_t now_ms)
     }
 }
 
-void
-correction_fetch_first(struct network *n, const struct call *call, struct call_sink *sink,
-                       void (*then)(struct network *, const json_t *, struct call_sink *))
+/* The call `recall`.  Without a daemon nothing runs in the background, so it first fetches
+ * the new values that can be had without the network. */
+static void
+recall_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     struct correction_fetch *f = *fetch_in(n);
-    if (n->engine->daemon || f == NULL || f->then != NULL || n->charter == NULL) {
-        then(n, call->args, sink);
-        return;
-    }
-    f->then = then;
-    f->then_args = call->args;
-    f->then_sink = sink;
-    f->due_ms = 0;
-    while (f->then != NULL && f->args == NULL) { /* mostly there is nothing to wait for */
-        go_on(f, net_time_ms());
+    if (strcmp(json_text(call->args, "what"), "overdue") == 0) {
+        engine_recall_audit(n, call->args, sink);
+    } else if (n->engine->daemon || f == NULL || f->waiting != NULL || n->charter == NULL) {
+        engine_recall_list(n, call->args, sink);
+    } else {
+        f->waiting_args = call->args;
+        f->waiting = sink;
+        f->due_ms = 0;
+        while (f->waiting != NULL &&
+               f->args == NULL) { /* mostly there is nothing to wait for */
+            go_on(f, net_time_ms());
+        }
     }
 }
 
@@ -266,7 +269,7 @@ due_ms(const struct network *n)
 {
     const struct correction_fetch *f = *fetch_in(n);
     bool runs = f != NULL && f->args == NULL && n->charter != NULL &&
-                (n->engine->daemon || f->then != NULL);
+                (n->engine->daemon || f->waiting != NULL);
     return runs ? f->due_ms : INT64_MAX;
 }
 
@@ -290,8 +293,8 @@ static void
 on_close(struct engine *e)
 {
     for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        if (*fetch_in(n) != NULL && (*fetch_in(n))->then != NULL) {
-            engine_fail((*fetch_in(n))->then_sink, CALL_ENDED, "{}");
+        if (*fetch_in(n) != NULL && (*fetch_in(n))->waiting != NULL) {
+            engine_fail((*fetch_in(n))->waiting, CALL_ENDED, "{}");
         }
         free(*fetch_in(n));
         *fetch_in(n) = NULL;
@@ -326,7 +329,20 @@ deadline_ms(const struct engine *e)
     return next;
 }
 
+static void
+on_changed(struct network *n, unsigned what)
+{
+    if ((what & CHANGED_RECALLS) != 0) {
+        correction_fetch_soon(n);
+    }
+}
+
+static const struct part_call calls[] = {{"recall", .network = recall_call, .only_reads = true},
+                                         {0}};
+
 const struct part engine_correction_part = {
+    .calls = calls,
+    .changed = on_changed,
     .network_bytes = sizeof(struct correction_fetch *),
     .open = on_open,
     .close = on_close,

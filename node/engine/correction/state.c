@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "node/engine/correction/correction.h"
+#include "node/engine/correction/state.h"
 #include "node/engine/recall.h"
 #include "node/recall/proof.h"
 #include "proto/bigend.h"

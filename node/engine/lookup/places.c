@@ -32,8 +32,10 @@ struct places_here {
 static struct places_here *
 here(struct network *n)
 {
-    n->places = n->places == NULL ? calloc(1, sizeof *n->places) : n->places;
-    return n->places;
+    lookups_in(n)->places = lookups_in(n)->places == NULL
+                                ? calloc(1, sizeof *lookups_in(n)->places)
+                                : lookups_in(n)->places;
+    return lookups_in(n)->places;
 }
 
 /* A question, which goes to one holder after the other. */
@@ -102,7 +104,8 @@ send_question(struct lookup_run *run, size_t i)
         }
     }
     free(message);
-    patience_asked(&n->patience, institution, a->session, a->request, net_time_ms());
+    patience_asked(&lookups_in(n)->patience, institution, a->session, a->request,
+                   net_time_ms());
 }
 
 /* Choose the issuer first, then witnesses, those with a session before others.  NULL: there is
@@ -146,7 +149,7 @@ ask_next(struct lookup_run *run, size_t i)
     }
     memcpy(a->institution[a->tried], holder, strlen(holder) + 1);
     a->tried++;
-    int64_t wait_ms = patience_ms(&run->network->patience, holder);
+    int64_t wait_ms = patience_ms(&lookups_in(run->network)->patience, holder);
     a->until_ms = now_ms + (wait_ms < FIRST_MS ? wait_ms : FIRST_MS);
     send_question(run, i);
 }
@@ -317,21 +320,21 @@ take(struct lookup_run *run, size_t i, const char *institution, const struct fra
     }
 }
 
-void
-engine_places_frame(struct network *n, uint32_t session, const char *institution,
-                    const struct frame *f)
+static void
+engine_places_frame(struct network *n, const struct net_event *ev)
 {
-    patience_answered(&n->patience, institution, session, f->request, net_time_ms(),
-                      PATIENCE_GAVE);
-    for (struct lookup_run *run = n->engine->lookups; run != NULL; run = run->next) {
+    const struct frame *f = &ev->frame;
+    patience_answered(&lookups_in(n)->patience, ev->institution, ev->session, f->request,
+                      net_time_ms(), PATIENCE_GAVE);
+    for (struct lookup_run *run = lookups_of(n->engine)->runs; run != NULL; run = run->next) {
         size_t count = run->network == n && run->state == RUN_SEARCHING
                            ? run->places->places->question_count
                            : 0;
         for (size_t i = 0; i < count; i++) {
             const struct asking *a = &run->places->asking[i];
-            if (!a->over && a->session == session && a->request == f->request &&
+            if (!a->over && a->session == ev->session && a->request == f->request &&
                 a->request != 0) {
-                take(run, i, institution, f);
+                take(run, i, ev->institution, f);
                 (void)go_on(run);
                 return;
             }
@@ -343,7 +346,7 @@ static void
 on_tick(struct engine *e, int64_t now_ms)
 {
     struct lookup_run *next;
-    for (struct lookup_run *run = e->lookups; run != NULL; run = next) {
+    for (struct lookup_run *run = lookups_of(e)->runs; run != NULL; run = next) {
         next = run->next;
         size_t count = run->state == RUN_SEARCHING ? run->places->places->question_count : 0;
         for (size_t i = 0; i < count; i++) {
@@ -355,7 +358,7 @@ on_tick(struct engine *e, int64_t now_ms)
             }
         }
         if (count > 0 && go_on(run)) {
-            next = e->lookups; /* the list has changed */
+            next = lookups_of(e)->runs; /* the list has changed */
         }
     }
 }
@@ -364,7 +367,7 @@ static int64_t
 deadline_ms(const struct engine *e)
 {
     int64_t soonest = INT64_MAX;
-    for (const struct lookup_run *run = e->lookups; run != NULL; run = run->next) {
+    for (const struct lookup_run *run = lookups_of(e)->runs; run != NULL; run = run->next) {
         size_t count = run->state == RUN_SEARCHING ? run->places->places->question_count : 0;
         for (size_t i = 0; i < count; i++) {
             const struct asking *a = &run->places->asking[i];
@@ -380,7 +383,7 @@ deadline_ms(const struct engine *e)
 static void
 on_peer(struct network *n, const struct net_event *ev)
 {
-    for (struct lookup_run *run = n->engine->lookups; run != NULL; run = run->next) {
+    for (struct lookup_run *run = lookups_of(n->engine)->runs; run != NULL; run = run->next) {
         size_t count = run->network == n && run->state == RUN_SEARCHING
                            ? run->places->places->question_count
                            : 0;
@@ -402,8 +405,8 @@ on_peer(struct network *n, const struct net_event *ev)
 static void
 on_changed(struct network *n, unsigned what)
 {
-    if ((what & CHANGED_CHARTER) != 0 && n->places != NULL) {
-        memset(n->places->heads, 0, sizeof n->places->heads);
+    if ((what & CHANGED_CHARTER) != 0 && lookups_in(n)->places != NULL) {
+        memset(lookups_in(n)->places->heads, 0, sizeof lookups_in(n)->places->heads);
     }
 }
 
@@ -411,11 +414,11 @@ static void
 on_close(struct engine *e)
 {
     for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        if (n->places != NULL) {
-            places_cache_free(&n->places->cache);
+        if (lookups_in(n)->places != NULL) {
+            places_cache_free(&lookups_in(n)->places->cache);
         }
-        free(n->places);
-        n->places = NULL;
+        free(lookups_in(n)->places);
+        lookups_in(n)->places = NULL;
     }
 }
 
@@ -432,31 +435,38 @@ tell(struct network *n, uint32_t session, uint32_t request, const struct places_
     }
 }
 
-void
-engine_places_answer(struct network *n, uint32_t session, const char *institution,
-                     const struct frame *f)
+static void
+engine_places_answer(struct network *n, const struct net_event *ev)
 {
+    const struct frame *f = &ev->frame;
     enum { ENTRY_BYTES = 128 }; /* what reading one costs */
     struct places_told told = {.message = NULL};
     struct store_txn *txn;
     int64_t now_ms = net_time_ms();
     bool may = n->gossip != NULL && here(n) != NULL &&
-               gossip_spend(n->gossip, institution, GOSSIP_BUDGET_REQUESTS, 1, now_ms) &&
-               gossip_spend(n->gossip, institution, GOSSIP_BUDGET_BYTES, 0, now_ms);
+               gossip_spend(n->gossip, ev->institution, GOSSIP_BUDGET_REQUESTS, 1, now_ms) &&
+               gossip_spend(n->gossip, ev->institution, GOSSIP_BUDGET_BYTES, 0, now_ms);
     if (may && store_begin_read(n->engine->store, &txn) == STATUS_OK) {
-        enum status st = places_answer(txn, n->name, &n->places->cache, f->message, &told);
+        enum status st =
+            places_answer(txn, n->name, &lookups_in(n)->places->cache, f->message, &told);
         store_abort(txn);
-        (void)gossip_spend(n->gossip, institution, GOSSIP_BUDGET_BYTES,
+        (void)gossip_spend(n->gossip, ev->institution, GOSSIP_BUDGET_BYTES,
                            (int64_t)(told.raw_count + ENTRY_BYTES * told.entries), now_ms);
         if (st != STATUS_OK) {
             places_told_free(&told); /* an empty answer: another holder is asked */
         }
     }
-    tell(n, session, f->request, &told);
+    tell(n, ev->session, f->request, &told);
     places_told_free(&told);
 }
 
-const struct part engine_places_part = {.close = on_close,
+static const struct part_frame frames[] = {
+    {FRAME_PLACES, PACE_QUEUED, engine_places_answer, NULL},
+    {FRAME_PLACES | FRAME_ANSWER, PACE_AT_ONCE, engine_places_frame, NULL},
+    {0}};
+
+const struct part engine_places_part = {.frames = frames,
+                                        .close = on_close,
                                         .changed = on_changed,
                                         .peer = on_peer,
                                         .tick = on_tick,

@@ -17,10 +17,4 @@ void engine_places_over(struct places_run *r); /* frees; NULL is allowed */
 /* What was found.  NULL: nothing was asked. */
 const struct places *engine_places_found(const struct places_run *r);
 
-/* An answer to such a question; a question of another member. */
-void engine_places_frame(struct network *n, uint32_t session, const char *institution,
-                         const struct frame *f);
-void engine_places_answer(struct network *n, uint32_t session, const char *institution,
-                          const struct frame *f);
-
 #endif

@@ -9,6 +9,7 @@
 #include "node/engine/parts.h"
 #include "node/engine/queries/sample.h"
 #include "node/logs/candidates.h"
+#include "node/rules/rules.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
