@@ -30,6 +30,7 @@
 #include "node/digest/held.h"
 #include "node/digest/make.h"
 #include "node/engine/engine.h"
+#include "node/engine/parts.h"
 #include "node/publish/publisher.h"
 #include "proto/bigend.h"
 #include "proto/frame.h"
@@ -584,7 +585,7 @@ main(int argc, char **argv)
         }
     }
     /* Send the receipts that are due, or the other home refuses the next look-ups. */
-    for (double until = now_s() + RECEIPTS_S; engine_receipts_open(e) && now_s() < until;) {
+    for (double until = now_s() + RECEIPTS_S; parts_owe(e) && now_s() < until;) {
         engine_turn(e, TURN_MS);
     }
     engine_close(e);

@@ -16,7 +16,7 @@
 #include "node/bundle/file.h"
 #include "node/bundle/letter.h"
 #include "node/charter/store.h"
-#include "node/engine/letters.h"
+#include "node/engine/letters_write.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/lookup/released.h"
 #include "node/lookup/waiting.h"
