@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "node/bundle/make.h"
-#include "node/commands/images/stick.h"
 #include "node/home/config.h"
+#include "node/images/cli/stick.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -1,9 +1,9 @@
-/* commands/images/parcel_show.c: what came by stick answers as an archive does. */
+/* images/cli/parcel_show.c: what came by stick answers as an archive does. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/commands/images/parcel.h"
+#include "node/images/cli/parcel.h"
 #include "node/images/render_io.h"
 #include "proto/json_read.h"
 

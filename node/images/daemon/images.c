@@ -1,10 +1,10 @@
-/* engine/images/images.c: this home wants to see images of others, or its own: see images.h.
+/* images/daemon/images.c: this home wants to see images of others, or its own: see images.h.
  *
  * Call "images", args {do: "open", origin, leaf, person?}: {institution, name, door, series};
  * or {do: "slice", institution, door, series, slice, window}: a blob, the slice as JPEG. */
-#include "node/engine/images/images.h"
+#include "node/images/daemon/images.h"
 #include "node/bundle/state.h"
-#include "node/engine/images/images_parcel.h"
+#include "node/images/daemon/images_parcel.h"
 
 #include <sodium.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
-/* commands/images/keep.c: copies the images of a result into the archive of this hospital, in
+/* images/cli/keep.c: copies the images of a result into the archive of this hospital, in
  * the process that asks that archive.  After a break it goes on with the next image. */
-#include "node/commands/images/keep.h"
+#include "node/images/cli/keep.h"
 
 #include <pthread.h>
 #include <sodium.h>

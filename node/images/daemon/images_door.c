@@ -1,4 +1,4 @@
-/* engine/images/images_door.c: members see images of this hospital: see images.h.
+/* images/daemon/images_door.c: members see images of this hospital: see images.h.
  *
  * Call "images-next", args {worker}: {job, archive, question}, as soon as there is one; {}: no
  * archive is connected any more.  Call "images-done", args {job, reason, list?} and for a slice
@@ -9,11 +9,11 @@
 #include <string.h>
 
 #include "crypto/record.h"
-#include "node/engine/images/images.h"
-#include "node/engine/images/images_parcel.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
 #include "node/engine/stated.h"
+#include "node/images/daemon/images.h"
+#include "node/images/daemon/images_parcel.h"
 #include "node/logs/candidates.h"
 #include "node/publish/publisher.h"
 #include "proto/json_read.h"

@@ -1,11 +1,11 @@
-/* engine/images/images.h: the images of one result, through the nodes.
+/* images/daemon/images.h: the images of one result, through the nodes.
  *
  * A look-up notes which examinations it showed, with the keys of their records.  Whoever wants
  * to see one asks for it (images.c): that is logged, and the node of its hospital gets the key,
  * which shows that the result was looked up, and opens the record, which says the study.  That
  * node logs it, too, and opens a door (images_door.c): a random name by which this one member
  * gets slices of this one study, for some minutes.  A process of its own asks the archive
- * (commands/images/images.c), so that the daemon reads nothing that an archive sends. */
+ * (images/cli/images.c), so that the daemon reads nothing that an archive sends. */
 #ifndef NODE_ENGINE_IMAGES_H
 #define NODE_ENGINE_IMAGES_H
 
@@ -36,7 +36,7 @@ struct images_asker {
                 bool last);
 };
 
-/* ---- engine/images/images_keep.c: this home copies ---- */
+/* ---- images/daemon/images_keep.c: this home copies ---- */
 
 /* Begin to count the images that are copied; returns the number of the task, 0: no memory. */
 uint64_t engine_images_keep(struct network *n, const char *origin, uint64_t leaf,
@@ -50,7 +50,7 @@ MUST_USE enum status engine_images_log(struct network *n, struct store_txn *txn,
                                        const char *institution, const char *origin,
                                        uint64_t leaf, struct view what);
 
-/* ---- engine/images/images_door.c: this home shows ---- */
+/* ---- images/daemon/images_door.c: this home shows ---- */
 
 /* Find a result of ours by the key that its asker has of it, and the study that its report
  * names: *report is the question for the archive. */

@@ -1,4 +1,4 @@
-#include "node/commands/images/folder.h"
+#include "node/images/cli/folder.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -1,4 +1,4 @@
-/* commands/images/connect.h: the archive that config.yaml names, with what it takes to reach
+/* images/cli/connect.h: the archive that config.yaml names, with what it takes to reach
  * it.
  */
 #ifndef NODE_COMMANDS_IMAGES_CONNECT_H

@@ -1,4 +1,4 @@
-#include "node/commands/images/parcel.h"
+#include "node/images/cli/parcel.h"
 
 #include <errno.h>
 #include <sodium.h>

@@ -1,4 +1,4 @@
-/* commands/images/folder.h: images as files for any viewer, as on a CD: DICOM/00000001 and so
+/* images/cli/folder.h: images as files for any viewer, as on a CD: DICOM/00000001 and so
  * on, with a DICOMDIR (PS3.10, 8).  The way into archives that take no images by DICOMweb. */
 #ifndef NODE_COMMANDS_IMAGES_FOLDER_H
 #define NODE_COMMANDS_IMAGES_FOLDER_H

@@ -1,4 +1,4 @@
-/* commands/images/keep.h: what the process that asks the archive of images shares. */
+/* images/cli/keep.h: what the process that asks the archive of images shares. */
 #ifndef NODE_COMMANDS_IMAGES_KEEP_H
 #define NODE_COMMANDS_IMAGES_KEEP_H
 

@@ -1,4 +1,4 @@
-/* engine/images/images_pack.c: images of this hospital that others asked for by letter, and
+/* images/daemon/images_pack.c: images of this hospital that others asked for by letter, and
  * parcels of images that a stick brought: see images_parcel.h.
  *
  * Call "images-wanted", args {network}: {maker, list: [{to, leaf, id, secret, question or
@@ -12,9 +12,9 @@
 #include <string.h>
 
 #include "node/bundle/file.h"
-#include "node/engine/images/images.h"
-#include "node/engine/images/images_parcel.h"
 #include "node/engine/stated.h"
+#include "node/images/daemon/images.h"
+#include "node/images/daemon/images_parcel.h"
 #include "proto/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"

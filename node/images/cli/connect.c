@@ -1,4 +1,4 @@
-#include "node/commands/images/connect.h"
+#include "node/images/cli/connect.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 #define _DEFAULT_SOURCE /* statvfs, dirent types */
-#include "node/commands/images/stick.h"
+#include "node/images/cli/stick.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 #include "node/commands/bundle/bundle.h"
-#include "node/commands/images/connect.h"
-#include "node/commands/images/parcel.h"
+#include "node/images/cli/connect.h"
+#include "node/images/cli/parcel.h"
 #include "proto/frame.h"
 #include "proto/text.h"
 #include "proto/words.h"

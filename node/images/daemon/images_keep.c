@@ -1,5 +1,5 @@
-/* engine/images/images_keep.c: images of another hospital are copied into the archive of this
- * one. The process that asks the archive does it (commands/images/keep.c); here is how far it
+/* images/daemon/images_keep.c: images of another hospital are copied into the archive of this
+ * one. The process that asks the archive does it (images/cli/keep.c); here is how far it
  * is, and each instance that was stored is logged by its hash.
  *
  * Call "images-keep", args {origin, leaf, number, person?}: {task}.  Call "images-kept", args
@@ -10,9 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/images/images.h"
 #include "node/engine/parts.h"
 #include "node/engine/stated.h"
+#include "node/images/daemon/images.h"
 #include "proto/json_read.h"
 #include "proto/log.pb-c.h"
 

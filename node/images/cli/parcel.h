@@ -1,7 +1,7 @@
-/* commands/images/parcel.h: the images of a result travel as a folder of sealed files.
+/* images/cli/parcel.h: the images of a result travel as a folder of sealed files.
  *
  * Source: proto/FORMATS.md, Images on a stick.  LIST says what there is and has the secret that
- * opens the rest: it is a letter to the hospital that asked (engine/images/images_parcel.c).
+ * opens the rest: it is a letter to the hospital that asked (images/daemon/images_parcel.c).
  * Each image is a file of its own, so that a copy that broke off goes on with the next one. */
 #ifndef NODE_COMMANDS_IMAGES_PARCEL_H
 #define NODE_COMMANDS_IMAGES_PARCEL_H
@@ -40,7 +40,7 @@ MUST_USE enum status parcel_open(const struct parcel *p, uint32_t number, FILE *
 /* How many bytes the sealed image takes; 0: it is not there. */
 uint64_t parcel_bytes(const struct parcel *p, uint32_t number);
 
-/* ---- as the archive answers (commands/images/parcel_show.c) ---- */
+/* ---- as the archive answers (images/cli/parcel_show.c) ---- */
 
 /* Answer a question for a slice of a parcel: {parcel, secret, images: [{frames}], series,
  * slice, window}.  free() *picture. */

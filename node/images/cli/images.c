@@ -1,4 +1,4 @@
-/* commands/images/images.c: huren images shows the images of a result that was looked up.
+/* images/cli/images.c: huren images shows the images of a result that was looked up.
  *
  * With --archive it is the process that asks this hospital's archive for them: `huren serve`
  * starts it, so that nothing that an archive sends reaches the process with the keys. */
@@ -10,14 +10,14 @@
 #include <unistd.h>
 
 #include "node/commands/cli.h"
-#include "node/commands/images/connect.h"
-#include "node/commands/images/folder.h"
-#include "node/commands/images/keep.h"
-#include "node/commands/images/parcel.h"
 #include "node/home/config.h"
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
 #include "node/images/archive_io.h"
+#include "node/images/cli/connect.h"
+#include "node/images/cli/folder.h"
+#include "node/images/cli/keep.h"
+#include "node/images/cli/parcel.h"
 #include "node/images/copy_io.h"
 #include "node/net/control.h"
 #include "proto/json_read.h"

@@ -1,4 +1,4 @@
-#include "node/engine/images/images_parcel.h"
+#include "node/images/daemon/images_parcel.h"
 
 #include <inttypes.h>
 #include <sodium.h>

@@ -1,5 +1,5 @@
-/* commands/images/stick.h: images that travel beside the files of `huren bundle`, where there
- * is no network.  See engine/images/images_parcel.h. */
+/* images/cli/stick.h: images that travel beside the files of `huren bundle`, where there
+ * is no network.  See images/daemon/images_parcel.h. */
 #ifndef NODE_COMMANDS_IMAGES_STICK_H
 #define NODE_COMMANDS_IMAGES_STICK_H
 
