@@ -1,4 +1,4 @@
-/* commands/erase.c: huren erase: what this home holds of one patient. */
+/* erase/cli/erase.c: huren erase: what this home holds of one patient. */
 #include <string.h>
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-/* engine/erase/erase.c: what this home holds of a patient is erased (erase.h).
+/* erase/daemon/erase.c: what this home holds of a patient is erased (erase.h).
  *
  * Call "erase", args {network?, patients: [{type, value}], why, look?}: {results, copies,
  * messages, texts, left, others, old_store?, entry?}.  `look` only counts; `others` are
@@ -11,11 +11,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/erase/erase.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
 #include "node/engine/publishing.h"
 #include "node/engine/upgrade/upgrade.h"
+#include "node/erase/daemon/erase.h"
 #include "node/logs/candidates.h"
 #include "node/publish/numbers.h"
 #include "node/publish/returned.h"

@@ -1,4 +1,4 @@
-/* engine/erase/erase.h: what this home holds of one patient is erased; or what is older than
+/* erase/daemon/erase.h: what this home holds of one patient is erased; or what is older than
  * the hospital keeps.
  *
  * Source: 个人信息保护法 (2021), article 47.  First all of it is counted, then our exchange log
@@ -84,7 +84,7 @@ struct erase_search {
 MUST_USE enum status erase_some(const struct erase_search *s, struct store_txn *txn,
                                 struct erase_state *at);
 
-/* engine/erase/erase_older.c.  Is this result of ours in doubt, or the new version that
+/* erase/daemon/erase_older.c.  Is this result of ours in doubt, or the new version that
  * somebody is being told of?  Who waits for an answer has to find it. */
 MUST_USE enum status erase_is_needed(const struct network *n, struct store_txn *txn,
                                      uint64_t leaf, bool *needed);
@@ -92,10 +92,10 @@ MUST_USE enum status erase_is_needed(const struct network *n, struct store_txn *
 /* The place ERASE_RESULTS, if all of some age goes. */
 MUST_USE enum status erase_older_results(const struct erase_search *s, struct store_txn *txn,
                                          struct erase_state *at);
-/* engine/erase/erase.c: begin to erase what is older than is kept.  False: not now. */
+/* erase/daemon/erase.c: begin to erase what is older than is kept.  False: not now. */
 MUST_USE bool engine_erase_older(struct network *n);
 
-/* engine/erase/wipe.c: let what was noted (STORE_WIPE_NAME) leave the file now; a command does
+/* erase/daemon/wipe.c: let what was noted (STORE_WIPE_NAME) leave the file now; a command does
  * it when it ends. */
 void engine_wipe_soon(struct engine *e);
 
@@ -115,7 +115,7 @@ erase_of(const struct engine *e)
 }
 
 struct erase_network {
-    uint64_t returned_seen; /* entries of ours that engine/erase/erase.c has looked at */
+    uint64_t returned_seen; /* entries of ours that erase/daemon/erase.c has looked at */
 };
 
 static inline struct erase_network *

@@ -1,4 +1,4 @@
-/* engine/erase/wipe.c: what was deleted for somebody's sake leaves the file of the store
+/* erase/daemon/wipe.c: what was deleted for somebody's sake leaves the file of the store
  * (store_wipe).
  *
  * A deletion notes a number in the store (SPACE_HOME, "wipe").  The daemon wipes soon after,
@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "node/engine/erase/erase.h"
 #include "node/engine/parts.h"
+#include "node/erase/daemon/erase.h"
 #include "node/home/progress_io.h"
 #include "proto/text.h"
 #include "proto/words.h"

@@ -1,11 +1,11 @@
-/* engine/erase/erase_search.c: finds what this home holds of a patient, and erases it. */
+/* erase/daemon/erase_search.c: finds what this home holds of a patient, and erases it. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "node/engine/correction/state.h"
-#include "node/engine/erase/erase.h"
 #include "node/engine/publishing.h"
+#include "node/erase/daemon/erase.h"
 #include "node/logs/candidates.h"
 #include "node/logs/kept.h"
 #include "node/logs/walk.h"

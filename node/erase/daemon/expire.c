@@ -1,6 +1,7 @@
-/* engine/expire.c: what is older than the hospital keeps (keep_years) is erased, once a day. */
-#include "node/engine/erase/erase.h"
+/* erase/daemon/expire.c: what is older than the hospital keeps (keep_years) is erased, once a
+ * day. */
 #include "node/engine/parts.h"
+#include "node/erase/daemon/erase.h"
 
 enum { DAY_MS = 86400 * 1000, FIRST_MS = 1000, AGAIN_MS = 60 * 1000 };
 

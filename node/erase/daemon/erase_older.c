@@ -1,9 +1,9 @@
-/* engine/erase/erase_older.c: what is older than the hospital keeps (keep_years) is erased,
+/* erase/daemon/erase_older.c: what is older than the hospital keeps (keep_years) is erased,
  * once a day. */
 #include <sodium.h>
 
-#include "node/engine/erase/erase.h"
 #include "node/engine/publishing.h"
+#include "node/erase/daemon/erase.h"
 #include "node/recall/rows.h"
 
 enum { DAY_S = 86400, SLICE_MS = 5, AT_ONCE = 16 /* a look-up may wait for their commit */ };
