@@ -1,4 +1,4 @@
-/* engine/drop.c: an operator deletes the copy of a log that nobody needs. */
+/* digest/daemon/drop.c: an operator deletes the copy of a log that nobody needs. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* engine/digests.c: publishes the digests of our own log, in networks that have them
+/* digest/daemon/digests.c: publishes the digests of our own log, in networks that have them
  * (node/digest/due.h). */
 #include <stdlib.h>
 
