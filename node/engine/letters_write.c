@@ -6,8 +6,8 @@
 #include "node/bundle/statement.h"
 #include "node/engine/letters_write.h"
 #include "node/engine/lookup/lookup.h"
-#include "node/engine/recall.h"
 #include "node/lookup/waiting.h"
+#include "node/recall/daemon/recall.h"
 #include "node/recall/recall.h"
 
 enum {

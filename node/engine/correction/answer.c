@@ -4,8 +4,8 @@
 
 #include "crypto/origin.h"
 #include "node/engine/correction/correction.h"
-#include "node/engine/recall.h"
 #include "node/publish/publisher.h"
+#include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"
 #include "node/upgrade/entry.h"
 #include "proto/list.h"

@@ -8,9 +8,9 @@
 #ifndef NODE_ENGINE_CORRECTION_H
 #define NODE_ENGINE_CORRECTION_H
 
-#include "node/engine/correction/state.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/publish/fingerprint.h"
+#include "node/recall/daemon/correction/state.h"
 
 /* ---- follow.c ---- */
 

@@ -6,9 +6,9 @@
 
 #include "crypto/record.h"
 #include "node/engine/correction/correction.h"
-#include "node/engine/decision.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/publish/side.h"
+#include "node/recall/daemon/decision.h"
 
 /* The hash of the question that brought a result; empty: no answer did.  What was here already,
  * or came with the patient, refers to no question, whether its issuer was asked or not. */
@@ -51,7 +51,7 @@ keep_value(const struct lookup_run *run, const struct lookup_result *r, struct v
     }
 }
 
-/* ---- older values (engine/decision.h) ---- */
+/* ---- older values (recall/daemon/decision.h) ---- */
 
 /* With the items of the question and a Picked for each decision, this fits in a Kept. */
 enum { OLDER_BYTES_MAX = 5 * 1024, OLDER_ROWS_MAX = 64 };

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/correction/state.h"
 #include "node/engine/publishing.h"
 #include "node/erase/daemon/erase.h"
 #include "node/logs/candidates.h"
@@ -11,6 +10,7 @@
 #include "node/logs/walk.h"
 #include "node/lookup/waiting.h"
 #include "node/publish/numbers.h"
+#include "node/recall/daemon/correction/state.h"
 #include "node/recall/rows.h"
 #include "node/upgrade/entry.h"
 #include "node/upgrade/glance.h"

@@ -1,5 +1,5 @@
-/* engine/recall.c: passes events to the recall machine and carries out its actions. */
-#include "node/engine/recall.h"
+/* recall/daemon/recall.c: passes events to the recall machine and carries out its actions. */
+#include "node/recall/daemon/recall.h"
 #include "node/bundle/mail.h"
 
 #include <sodium.h>

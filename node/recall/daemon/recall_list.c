@@ -1,4 +1,4 @@
-/* engine/queries/recall_list.c: lists the recalls that this home sent for its own results and
+/* recall/daemon/recall_list.c: lists the recalls that this home sent for its own results and
  * received for those of others.  It names decisions, and the visits in which they were made, so
  * that the hospital finds whom to tell; of a patient's number only both ends. */
 #include <stdio.h>
@@ -6,11 +6,11 @@
 
 #include "crypto/origin.h"
 #include "node/bundle/state.h"
-#include "node/engine/correction/state.h"
 #include "node/engine/letters.h"
 #include "node/engine/parts.h"
-#include "node/engine/recall.h"
 #include "node/logs/kept.h"
+#include "node/recall/daemon/correction/state.h"
+#include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"

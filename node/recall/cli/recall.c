@@ -1,4 +1,4 @@
-/* commands/recall.c: huren recall: show corrections and withdrawals of results that others
+/* recall/cli/recall.c: huren recall: show corrections and withdrawals of results that others
  * rely on. */
 #include <string.h>
 

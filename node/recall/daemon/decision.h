@@ -1,4 +1,5 @@
-/* engine/decision.h: resolves a decision ID, LOG/NUMBER, to a Decided entry of our own log.
+/* recall/daemon/decision.h: resolves a decision ID, LOG/NUMBER, to a Decided entry of our own
+ * log.
  *
  * The number is usually the index of that entry.  An older value of an item has no entry until
  * a doctor picks it.  Its ID names the entry of a newer value from the same hospital, whose

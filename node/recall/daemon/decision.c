@@ -1,5 +1,5 @@
-#include "node/engine/decision.h"
-#include "node/engine/recall.h"
+#include "node/recall/daemon/decision.h"
+#include "node/recall/daemon/recall.h"
 
 #include <sodium.h>
 #include <stdio.h>

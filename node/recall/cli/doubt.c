@@ -1,5 +1,5 @@
-/* commands/doubt.c: huren doubt: say that a result of another hospital seems wrong, and answer
- * when others say so of ours. */
+/* recall/cli/doubt.c: huren doubt: say that a result of another hospital seems wrong, and
+ * answer when others say so of ours. */
 #include <string.h>
 
 #include "node/commands/answer.h"

@@ -1,5 +1,5 @@
-/* engine/doubt.c: results that seem wrong: this hospital doubts one of another, or answers a
- * doubt about its own (node/recall/doubt.h). */
+/* recall/daemon/doubt.c: results that seem wrong: this hospital doubts one of another, or
+ * answers a doubt about its own (node/recall/doubt.h). */
 #include "node/recall/doubt.h"
 
 #include <sodium.h>
@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "crypto/origin.h"
-#include "node/engine/decision.h"
 #include "node/engine/parts.h"
-#include "node/engine/recall.h"
 #include "node/logs/kept.h"
+#include "node/recall/daemon/decision.h"
+#include "node/recall/daemon/recall.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

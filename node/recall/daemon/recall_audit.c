@@ -1,11 +1,11 @@
-/* engine/queries/recall_audit.c: reads all exchange logs in this home for recalls, which gives
+/* recall/daemon/recall_audit.c: reads all exchange logs in this home for recalls, which gives
  * the regulator's list.  Each turn reads a part, so that the daemon keeps working. */
 #include <stdlib.h>
 
 #include "node/audit/asked.h"
 #include "node/audit/recalls.h"
 #include "node/engine/reading.h"
-#include "node/engine/recall.h"
+#include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"
 #include "proto/text.h"
 

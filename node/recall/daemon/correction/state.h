@@ -2,8 +2,8 @@
 #ifndef NODE_ENGINE_CORRECTION_STATE_H
 #define NODE_ENGINE_CORRECTION_STATE_H
 
-#include "node/engine/recall.h"
 #include "node/logs/kept.h"
+#include "node/recall/daemon/recall.h"
 
 /* Stored in Followed.state. */
 enum correction_state {

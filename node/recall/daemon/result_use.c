@@ -1,10 +1,10 @@
-/* engine/result_use.c: notes which leaves our decisions relied on.  When a result is
+/* recall/daemon/result_use.c: notes which leaves our decisions relied on.  When a result is
  * corrected, its users can then be told, and a look-up can show it. */
 #include <string.h>
 
-#include "node/engine/recall.h"
 #include "node/logs/kept.h"
 #include "node/publish/publisher.h"
+#include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"
 #include "node/upgrade/entry.h"
 

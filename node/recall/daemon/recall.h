@@ -1,4 +1,4 @@
-/* engine/recall.h: functions of the engine for recalls (recall.h describes how recalls
+/* recall/daemon/recall.h: functions of the engine for recalls (recall.h describes how recalls
  * work). */
 #ifndef NODE_ENGINE_RECALL_H
 #define NODE_ENGINE_RECALL_H
@@ -14,13 +14,13 @@ struct recall_place engine_recall_place(struct network *n);
 /* Hours after which a recall is overdue; `args` may override the configuration. */
 uint64_t engine_recall_hours(const struct network *n, const json_t *args);
 
-/* engine/queries/recall_list.c: answer with the open and the settled recalls. */
+/* recall/daemon/recall_list.c: answer with the open and the settled recalls. */
 void engine_recall_list(struct network *n, const json_t *args, struct call_sink *sink);
 
-/* engine/queries/recall_audit.c: read all exchange logs for recalls, a part in each turn. */
+/* recall/daemon/recall_audit.c: read all exchange logs for recalls, a part in each turn. */
 void engine_recall_audit(struct network *n, const json_t *args, struct call_sink *sink);
 
-/* engine/queries/recall_list.c: a time as JSON text; null for 0. */
+/* recall/daemon/recall_list.c: a time as JSON text; null for 0. */
 MUST_USE json_t *engine_recall_time(uint64_t at_ms);
 
 /* Collect what has waited for a member since this time, for its next offline letter. */
@@ -30,7 +30,7 @@ MUST_USE enum status engine_recall_waiting(struct network *n, struct store_txn *
                                            const char *to, uint64_t since_ms,
                                            struct recall_given *given, struct recall_update *u);
 
-/* engine/result_use.c: note that a decision of this home relied on this result.  The
+/* recall/daemon/result_use.c: note that a decision of this home relied on this result.  The
  * decisions are `count` entries of our exch log, starting at `exch`. */
 MUST_USE enum status engine_note_result_use(struct network *n, struct store_txn *txn,
                                             const struct lookup_leaf *leaf, const char *item,

@@ -1,10 +1,10 @@
-/* engine/correction/state.c: the state of a used value, and who has acknowledged it. */
+/* recall/daemon/correction/state.c: the state of a used value, and who has acknowledged it. */
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "node/engine/correction/state.h"
-#include "node/engine/recall.h"
+#include "node/recall/daemon/correction/state.h"
+#include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"
 #include "proto/bigend.h"
 #include "proto/text.h"
