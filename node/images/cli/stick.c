@@ -12,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "node/commands/bundle/bundle.h"
+#include "node/bundle/cli/bundle.h"
 #include "node/images/cli/connect.h"
 #include "node/images/cli/parcel.h"
 #include "proto/frame.h"

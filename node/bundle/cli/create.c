@@ -1,4 +1,4 @@
-/* commands/bundle/create.c: writes bundles for members.
+/* bundle/cli/create.c: writes bundles for members.
  *
  * The owner of the home signs a state; then this process reads the store beside it.  Members
  * may have different rights: hospitals get records, auditors exchange logs.  Each group of
@@ -10,12 +10,12 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "node/bundle/cli/bundle.h"
 #include "node/bundle/make.h"
 #include "node/bundle/output_io.h"
 #include "node/charter/rights.h"
 #include "node/charter/store.h"
 #include "node/commands/beside.h"
-#include "node/commands/bundle/bundle.h"
 #include "node/home/home_io.h"
 #include "node/logs/candidates.h"
 #include "proto/text.h"

@@ -1,4 +1,4 @@
-/* commands/bundle/root.c: a home that was never on line gets its charter from a bundle.
+/* bundle/cli/root.c: a home that was never on line gets its charter from a bundle.
  *
  * Anybody can make a root.  So the operator has to compare its hash with the authority, by
  * telephone for instance; then root and members are adopted as if they had come as files, and
@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/bundle/cli/bundle.h"
 #include "node/charter/document.h"
-#include "node/commands/bundle/bundle.h"
 #include "proto/pbcheck.h"
 #include "proto/wire.pb-c.h"
 

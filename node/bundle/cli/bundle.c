@@ -1,5 +1,5 @@
-/* commands/bundle/bundle.c: huren bundle: copies that travel as files. */
-#include "node/commands/bundle/bundle.h"
+/* bundle/cli/bundle.c: huren bundle: copies that travel as files. */
+#include "node/bundle/cli/bundle.h"
 
 #include <errno.h>
 #include <inttypes.h>

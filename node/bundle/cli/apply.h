@@ -1,8 +1,8 @@
-/* commands/bundle/apply.h: what apply.c knows of each file, and apply_tell.c tells. */
+/* bundle/cli/apply.h: what apply.c knows of each file, and apply_tell.c tells. */
 #ifndef NODE_COMMANDS_BUNDLE_APPLY_H
 #define NODE_COMMANDS_BUNDLE_APPLY_H
 
-#include "node/commands/bundle/bundle.h"
+#include "node/bundle/cli/bundle.h"
 #include "node/home/home_io.h"
 
 enum outcome { USED, NOTHING_NEW, PARKED, REFUSED, NOT_OURS };

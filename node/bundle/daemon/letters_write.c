@@ -1,10 +1,10 @@
-/* engine/letters_write.c: writes the letters that travel with the next bundle. */
+/* bundle/daemon/letters_write.c: writes the letters that travel with the next bundle. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/bundle/daemon/letters_write.h"
 #include "node/bundle/statement.h"
-#include "node/engine/letters_write.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/lookup/waiting.h"
 #include "node/recall/daemon/recall.h"

@@ -1,4 +1,5 @@
-/* engine/letters.c: takes the letters that a bundle brought, and lists what may stand in them.
+/* bundle/daemon/letters.c: takes the letters that a bundle brought, and lists what may stand in
+ * them.
  */
 #include "node/engine/letters.h"
 

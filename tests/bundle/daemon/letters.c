@@ -1,6 +1,6 @@
 /* Goal: a member that forges letters, repeats them, or answers what nobody asked gains nothing,
  * and is named; the rest of its letters counts.  Method: letters.h. */
-#include "tests/engine/letters.h"
+#include "tests/bundle/daemon/letters.h"
 
 static void
 test_only_an_honest_letter_is_opened(void **state)

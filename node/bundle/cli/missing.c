@@ -1,4 +1,4 @@
-/* commands/bundle/missing.c: finds what the bundles should have brought, and did not.
+/* bundle/cli/missing.c: finds what the bundles should have brought, and did not.
  *
  * Each file shows what its maker holds.  When all files were used, whatever is still not here
  * is missing: entries, or reports in networks where all hold them.  The parts of a bundle
@@ -8,11 +8,11 @@
 #include <string.h>
 
 #include "crypto/origin.h"
+#include "node/bundle/cli/apply.h"
 #include "node/bundle/lines.h"
 #include "node/bundle/state.h"
 #include "node/charter/store.h"
 #include "node/commands/beside.h"
-#include "node/commands/bundle/apply.h"
 #include "node/gossip/range.h"
 #include "node/logs/candidates.h"
 #include "proto/list.h"

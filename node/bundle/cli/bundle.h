@@ -1,11 +1,11 @@
-/* commands/bundle/bundle.h: what the parts of `huren bundle` share. */
+/* bundle/cli/bundle.h: what the parts of `huren bundle` share. */
 #ifndef NODE_COMMANDS_BUNDLE_H
 #define NODE_COMMANDS_BUNDLE_H
 
 #include "node/bundle/input_io.h"
 #include "node/commands/caller.h"
 
-/* ---- calls and folders (commands/bundle/call.c) ---- */
+/* ---- calls and folders (bundle/cli/call.c) ---- */
 
 /* Everything that a call of this command answers: one object, a reason, two blobs. */
 struct bundle_answer {
@@ -46,7 +46,7 @@ void bundle_progress_end(struct cli *cli, const int64_t *shown_s);
 /* Whether this folder is on the disk of the home or of the system, so that it is no stick. */
 bool bundle_is_on_disk(const struct cli *cli, const char *folder);
 
-/* ---- writing (commands/bundle/create.c) ---- */
+/* ---- writing (bundle/cli/create.c) ---- */
 
 struct bundle_order {
     const char *network;  /* NULL: the only one */
@@ -64,7 +64,7 @@ struct bundle_order {
 /* Write bundles, and say what is in them.  Returns the exit code. */
 int bundle_create(struct cli *cli, const struct bundle_order *order);
 
-/* ---- reading (commands/bundle/apply.c) ---- */
+/* ---- reading (bundle/cli/apply.c) ---- */
 
 /* Apply files and folders, and say what came of each.  `root` is a hash, a file, or NULL.
  * Returns the exit code.  *stop: nothing else can be tried, since the clock is wrong or this
@@ -73,7 +73,7 @@ int bundle_apply(struct cli *cli, char *const *paths, size_t count, const char *
                  bool *stop);
 
 /* Adopt the charter of a bundle in a home that has none, if its root has the hash that the
- * operator gives (commands/bundle/root.c).  Returns the exit code; CLI_YES: go on. */
+ * operator gives (bundle/cli/root.c).  Returns the exit code; CLI_YES: go on. */
 int bundle_adopt_root(struct cli *cli, struct caller *caller, struct bundle_input *in,
                       struct bundle_contents *contents, const char *root);
 

@@ -13,10 +13,10 @@
 #include <cmocka.h>
 
 #include "crypto/checkpoint.h"
+#include "node/bundle/daemon/letters_write.h"
 #include "node/bundle/file.h"
 #include "node/bundle/letter.h"
 #include "node/charter/store.h"
-#include "node/engine/letters_write.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/lookup/released.h"
 #include "node/lookup/waiting.h"

@@ -1,13 +1,14 @@
-/* engine/bundle_state.c: what members say in bundles of what they hold (node/bundle/state.h):
- * we sign ours, and keep theirs.  A home that waits for its witnesses hears them here, too. */
+/* bundle/daemon/bundle_state.c: what members say in bundles of what they hold
+ * (node/bundle/state.h): we sign ours, and keep theirs.  A home that waits for its witnesses
+ * hears them here, too. */
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/bundle/daemon/letters_write.h"
 #include "node/bundle/holding.h"
 #include "node/bundle/lines.h"
 #include "node/bundle/witness.h"
 #include "node/charter/rights.h"
-#include "node/engine/letters_write.h"
 #include "node/engine/packs.h"
 #include "node/engine/parts.h"
 #include "proto/log.pb-c.h"

@@ -1,7 +1,7 @@
 /* Goal: what this home has to say by letter survives a power failure, no frame keeps the others
  * from travelling, and who asks or recalls without end fills no store and hides nothing.
  * Method: letters.h. */
-#include "tests/engine/letters.h"
+#include "tests/bundle/daemon/letters.h"
 
 static void
 write_was_done(void *ctx, enum status st)

@@ -1,4 +1,4 @@
-/* engine/bundle.c: a bundle is applied by letting the gossip machine ask the file.
+/* bundle/daemon/bundle.c: a bundle is applied by letting the gossip machine ask the file.
  *
  * The command reads the file and plays the peer; it may lie as any peer may.  It calls
  * "bundle-talk" again and again: each call brings answers and takes new asks back.  When the

@@ -1,4 +1,4 @@
-/* commands/bundle/call.c: what all commands of `huren bundle` need: calls of the owner, and the
+/* bundle/cli/call.c: what all commands of `huren bundle` need: calls of the owner, and the
  * files of a folder. */
 #include <dirent.h>
 #include <errno.h>
@@ -9,8 +9,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "node/bundle/cli/bundle.h"
 #include "node/bundle/output_io.h"
-#include "node/commands/bundle/bundle.h"
 #include "node/commands/reasons.h"
 #include "proto/list.h"
 #include "proto/text.h"

@@ -1,9 +1,9 @@
-/* commands/bundle/apply_tell.c: tells what came of bundles that were applied. */
+/* bundle/cli/apply_tell.c: tells what came of bundles that were applied. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/commands/bundle/apply.h"
+#include "node/bundle/cli/apply.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

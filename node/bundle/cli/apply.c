@@ -1,4 +1,4 @@
-/* commands/bundle/apply.c: applies bundles: lets the owner of the home ask the files.
+/* bundle/cli/apply.c: applies bundles: lets the owner of the home ask the files.
  *
  * Files may come in any order, and again and again.  A file that begins behind what is here
  * waits in HOME/parked until another one has filled the gap. */
@@ -9,9 +9,9 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "node/bundle/cli/apply.h"
 #include "node/bundle/output_io.h"
 #include "node/bundle/state.h"
-#include "node/commands/bundle/apply.h"
 #include "node/commands/reasons.h"
 #include "node/home/home_io.h"
 #include "proto/list.h"
