@@ -1,4 +1,4 @@
-/* engine/impact.c: finds recognitions that relied on quality facts which no longer hold.
+/* audit/daemon/impact.c: finds recognitions that relied on quality facts which no longer hold.
  *
  * A newer quality document starts a walk through our own exchange logs, including those
  * from before a recovery.  Each turn reads one slice, so that look-ups do not wait.  Only

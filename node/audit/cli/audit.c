@@ -1,4 +1,4 @@
-/* commands/audit/audit.c: huren audit: check that a home is undamaged, and what exchange logs
+/* audit/cli/audit.c: huren audit: check that a home is undamaged, and what exchange logs
  * say. */
 #include <errno.h>
 #include <inttypes.h>
@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "node/audit/child_io.h"
-#include "node/commands/audit/logs.h"
+#include "node/audit/cli/logs.h"
 #include "node/commands/cli.h"
 #include "node/home/home_io.h"
 #include "proto/text.h"

@@ -1,13 +1,13 @@
-/* commands/audit/report.c: huren audit report: the monthly form, counted from exchange logs. */
+/* audit/cli/report.c: huren audit report: the monthly form, counted from exchange logs. */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "node/audit/child_io.h"
+#include "node/audit/cli/logs.h"
+#include "node/audit/cli/persons.h"
 #include "node/audit/marks_io.h"
 #include "node/charter/charter.h"
-#include "node/commands/audit/logs.h"
-#include "node/commands/audit/persons.h"
 #include "node/commands/files.h"
 #include "node/home/file_io.h"
 #include "node/paper/form.h"

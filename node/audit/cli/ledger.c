@@ -1,12 +1,12 @@
-/* commands/audit/ledger.c: huren audit ledger: what became of findings. */
+/* audit/cli/ledger.c: huren audit ledger: what became of findings. */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+#include "node/audit/cli/logs.h"
 #include "node/audit/finding.h"
 #include "node/audit/ledger_io.h"
 #include "node/charter/charter.h"
-#include "node/commands/audit/logs.h"
 #include "node/commands/files.h"
 #include "node/home/home_io.h"
 #include "node/rules/page.h"

@@ -1,4 +1,4 @@
-/* engine/queries/log.c: the call `log`: sends logs in published formats, as files. */
+/* audit/daemon/log.c: the call `log`: sends logs in published formats, as files. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

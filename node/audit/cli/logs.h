@@ -1,4 +1,4 @@
-/* commands/audit/logs.h: the commands of `huren audit` that read exchange logs, and the ledger
+/* audit/cli/logs.h: the commands of `huren audit` that read exchange logs, and the ledger
  * of what they found. */
 #ifndef NODE_COMMANDS_AUDIT_LOGS_H
 #define NODE_COMMANDS_AUDIT_LOGS_H

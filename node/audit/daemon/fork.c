@@ -1,4 +1,4 @@
-/* engine/queries/fork.c: shows the forks that this home knows in `status`, and writes their
+/* audit/daemon/fork.c: shows the forks that this home knows in `status`, and writes their
  * proofs as files. */
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-/* engine/queries/who.c: who looked at results of one patient: from our questions and decisions,
+/* audit/daemon/who.c: who looked at results of one patient: from our questions and decisions,
  * and from our answers to others.  That somebody asks this is logged first.  Then each turn
  * reads a part of our exchange logs, so that the daemon keeps working. */
 #include <sodium.h>

@@ -1,5 +1,5 @@
-/* commands/audit/logs.c: huren audit verify, replay, reconcile and find, for exchange logs. */
-#include "node/commands/audit/logs.h"
+/* audit/cli/logs.c: huren audit verify, replay, reconcile and find, for exchange logs. */
+#include "node/audit/cli/logs.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -10,9 +10,9 @@
 #include <unistd.h>
 
 #include "node/audit/child_io.h"
+#include "node/audit/cli/said.h"
 #include "node/audit/ledger_io.h"
 #include "node/audit/marks_io.h"
-#include "node/commands/audit/said.h"
 #include "node/home/home_io.h"
 #include "proto/json_read.h"
 #include "proto/text.h"

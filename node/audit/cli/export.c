@@ -1,9 +1,9 @@
-/* commands/audit/export.c: huren audit export: exchange logs as tables for any database. */
+/* audit/cli/export.c: huren audit export: exchange logs as tables for any database. */
 #include <errno.h>
 #include <string.h>
 #include <time.h>
 
-#include "node/commands/audit/logs.h"
+#include "node/audit/cli/logs.h"
 #include "node/export/export_io.h"
 #include "proto/text.h"
 #include "proto/words.h"

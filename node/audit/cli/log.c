@@ -1,4 +1,4 @@
-/* commands/log.c: huren log: export the signed logs of this home, so that anybody can check
+/* audit/cli/log.c: huren log: export the signed logs of this home, so that anybody can check
  * them. */
 #include <errno.h>
 #include <jansson.h>

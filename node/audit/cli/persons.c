@@ -1,4 +1,4 @@
-#include "node/commands/audit/persons.h"
+#include "node/audit/cli/persons.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* commands/audit/said.h: an audit that goes on after an interruption prints all of its
+/* audit/cli/said.h: an audit that goes on after an interruption prints all of its
  * findings, so that its output is whole.  Only if the output goes on in the same file (`>>`),
  * those that stand there already are left out. */
 #ifndef NODE_COMMANDS_AUDIT_SAID_H

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/commands/audit/said.h"
+#include "node/audit/cli/said.h"
 
 static char folder[] = "/tmp/huren-said.XXXXXX";
 

@@ -1,4 +1,4 @@
-#include "node/commands/audit/said.h"
+#include "node/audit/cli/said.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
-/* commands/audit/who.c: huren audit who: who looked at results of one patient, for the patient.
+/* audit/cli/who.c: huren audit who: who looked at results of one patient, for the patient.
  */
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/commands/audit/logs.h"
+#include "node/audit/cli/logs.h"
 #include "node/commands/files.h"
 #include "node/commands/patient.h"
 #include "node/import/catalog.h"

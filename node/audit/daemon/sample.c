@@ -1,4 +1,4 @@
-/* engine/queries/sample.c: an auditor draws entries of a hospital's exchange log, the hospital
+/* audit/daemon/sample.c: an auditor draws entries of a hospital's exchange log, the hospital
  * shows what they stand for, and the auditor checks it (audit/sample.h).
  *
  * Three calls: "sample" at the auditor gives the request, "sample-open" at the hospital the
@@ -9,10 +9,10 @@
 
 #include "crypto/age.h"
 #include "node/audit/audit.h"
+#include "node/audit/daemon/sample.h"
 #include "node/audit/held.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/engine/queries/sample.h"
 #include "node/engine/stated.h"
 #include "node/logs/kept.h"
 #include "node/logs/walk.h"

@@ -1,13 +1,13 @@
-/* engine/queries/sample_check.c: an auditor checks what a hospital showed of the entries that
+/* audit/daemon/sample_check.c: an auditor checks what a hospital showed of the entries that
  * were drawn: each hash, and in the publications whether the patient was examined again. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "crypto/origin.h"
+#include "node/audit/daemon/sample.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/engine/queries/sample.h"
 #include "node/logs/candidates.h"
 #include "node/rules/rules.h"
 #include "node/upgrade/entry.h"

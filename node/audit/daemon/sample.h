@@ -1,4 +1,4 @@
-/* engine/queries/sample.h: what drawing and checking a sample share (audit/sample.h). */
+/* audit/daemon/sample.h: what drawing and checking a sample share (audit/sample.h). */
 #ifndef NODE_ENGINE_QUERIES_SAMPLE_H
 #define NODE_ENGINE_QUERIES_SAMPLE_H
 

@@ -1,4 +1,4 @@
-/* commands/audit/sample.c: huren audit sample and huren audit open: entries that nobody chose,
+/* audit/cli/sample.c: huren audit sample and huren audit open: entries that nobody chose,
  * and what they stand for. */
 #include <errno.h>
 #include <sodium.h>
@@ -8,8 +8,8 @@
 
 #include "crypto/checkpoint.h"
 #include "crypto/origin.h"
+#include "node/audit/cli/logs.h"
 #include "node/audit/proof_io.h"
-#include "node/commands/audit/logs.h"
 #include "node/commands/files.h"
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"

@@ -1,4 +1,4 @@
-/* commands/audit/persons.h: the rows of the monthly form by person get their names. */
+/* audit/cli/persons.h: the rows of the monthly form by person get their names. */
 #ifndef NODE_COMMANDS_AUDIT_PERSONS_H
 #define NODE_COMMANDS_AUDIT_PERSONS_H
 
