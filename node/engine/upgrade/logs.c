@@ -9,11 +9,11 @@
 #include <string.h>
 
 #include "crypto/origin.h"
-#include "node/engine/publishing.h"
 #include "node/engine/upgrade/rows.h"
 #include "node/engine/upgrade/upgrade.h"
 #include "node/logs/replaced.h"
 #include "node/net/net.h"
+#include "node/publish/daemon/publishing.h"
 #include "node/publish/older.h"
 #include "proto/text.h"
 #include "proto/timer.h"

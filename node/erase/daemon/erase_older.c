@@ -2,8 +2,8 @@
  * once a day. */
 #include <sodium.h>
 
-#include "node/engine/publishing.h"
 #include "node/erase/daemon/erase.h"
+#include "node/publish/daemon/publishing.h"
 #include "node/recall/rows.h"
 
 enum { DAY_S = 86400, SLICE_MS = 5, AT_ONCE = 16 /* a look-up may wait for their commit */ };

@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/publishing.h"
 #include "node/erase/daemon/erase.h"
 #include "node/logs/candidates.h"
 #include "node/logs/kept.h"
 #include "node/logs/walk.h"
 #include "node/lookup/waiting.h"
+#include "node/publish/daemon/publishing.h"
 #include "node/publish/numbers.h"
 #include "node/recall/daemon/correction/state.h"
 #include "node/recall/rows.h"

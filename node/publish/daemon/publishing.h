@@ -38,8 +38,8 @@ const struct publish_context *engine_publish_context(const struct network *n);
 MUST_USE enum status engine_publisher(struct network *n, struct store_txn *txn,
                                       struct publisher **out);
 
-/* engine/publish.c: whether this hospital may publish in the network now; false: the call was
- * ended. */
+/* publish/daemon/publish.c: whether this hospital may publish in the network now; false: the
+ * call was ended. */
 MUST_USE bool engine_may_publish(struct network *n, struct call_sink *sink);
 
 /* Note that something in quarantine can be taken up again from this time on: a result was dated
@@ -52,9 +52,9 @@ MUST_USE json_t *engine_quarantine_full(const struct engine *e, struct store_txn
 MUST_USE enum status engine_feed_note(struct network *n, struct store_txn *txn,
                                       const char *sender);
 
-/* engine/quarantine.c: go through some messages, and drop those that `concerns` says, or that
- * came before the time `older` (as charter_time_text; NULL: none); `look`: only count them.
- * `after` is the name of the last one, of *after_bytes; 0: none yet. */
+/* publish/daemon/quarantine.c: go through some messages, and drop those that `concerns` says,
+ * or that came before the time `older` (as charter_time_text; NULL: none); `look`: only count
+ * them. `after` is the name of the last one, of *after_bytes; 0: none yet. */
 MUST_USE enum status engine_quarantine_erase(struct engine *e, struct store_txn *txn,
                                              bool (*concerns)(void *ctx, struct view message),
                                              void *ctx, const char *older, bool look,

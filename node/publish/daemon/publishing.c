@@ -1,5 +1,5 @@
 /* publishing.c: one publisher serves all jobs of a transaction. */
-#include "node/engine/publishing.h"
+#include "node/publish/daemon/publishing.h"
 
 #include "node/rules/rules.h"
 

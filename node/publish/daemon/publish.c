@@ -1,4 +1,4 @@
-/* engine/publish.c: publishes the reports that a command imported.
+/* publish/daemon/publish.c: publishes the reports that a command imported.
  *
  * Call "publish": a blob for each report (hr.Report, packed), args
  * {network?, reports: [{withdraw, whole, unsays?, sent, numbers?, uncoded?, again?}]}.
@@ -13,8 +13,8 @@
 #include "node/engine/engine.h"
 #include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
-#include "node/engine/publishing.h"
 #include "node/engine/repeated.h"
+#include "node/publish/daemon/publishing.h"
 #include "node/publish/known.h"
 #include "node/publish/merge.h"
 #include "node/publish/publisher.h"

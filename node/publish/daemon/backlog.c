@@ -1,9 +1,9 @@
-/* engine/queries/backlog.c: counts what waits for somebody at this hospital, for `status`. */
+/* publish/daemon/backlog.c: counts what waits for somebody at this hospital, for `status`. */
 #include <string.h>
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/engine/publishing.h"
+#include "node/publish/daemon/publishing.h"
 #include "node/publish/recode.h"
 #include "node/publish/returned.h"
 #include "node/publish/uncoded.h"

@@ -1,4 +1,4 @@
-/* engine/queries/uncoded.c: hands out published results whose code nothing explained, so that a
+/* publish/daemon/uncoded.c: hands out published results whose code nothing explained, so that a
  * command can look for them in the code map again.
  *
  * Call "uncoded", args {network?, from}: a blob for each report from leaf `from` on (hr.Report,
@@ -11,7 +11,7 @@
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/engine/publishing.h"
+#include "node/publish/daemon/publishing.h"
 #include "node/publish/recode.h"
 
 enum { PAGE_REPORTS = 64 };

@@ -1,4 +1,4 @@
-/* engine/quarantine.c: keeps records that could not be read until they can be.
+/* publish/daemon/quarantine.c: keeps records that could not be read until they can be.
  *
  * The records are messages about patients, so they are sealed under a key derived from the
  * seed: nonce || XChaCha20-Poly1305.  The nonce is the keyed BLAKE2b of the record, so that
@@ -10,7 +10,7 @@
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/engine/publishing.h"
+#include "node/publish/daemon/publishing.h"
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "proto/words.h"

@@ -1,9 +1,9 @@
-/* engine/feeds.c: the systems that send results, and which of them have stopped. */
+/* publish/daemon/feeds.c: the systems that send results, and which of them have stopped. */
 #include <string.h>
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/engine/publishing.h"
+#include "node/publish/daemon/publishing.h"
 
 enum status
 engine_feed_note(struct network *n, struct store_txn *txn, const char *sender)
