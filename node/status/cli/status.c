@@ -1,4 +1,4 @@
-/* commands/status.c: huren status: show the state of a home and what needs attention. */
+/* status/cli/status.c: huren status: show the state of a home and what needs attention. */
 #include <string.h>
 
 #include "node/charter/charter.h"

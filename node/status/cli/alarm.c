@@ -1,4 +1,4 @@
-/* commands/alarm.c: huren alarm sends what is urgent to whom config.yaml names. */
+/* status/cli/alarm.c: huren alarm sends what is urgent to whom config.yaml names. */
 #include "node/live/alarm.h"
 
 #include <fcntl.h>
@@ -12,12 +12,12 @@
 #include "crypto/base64.h"
 #include "node/commands/cli.h"
 #include "node/commands/files.h"
-#include "node/commands/program.h"
 #include "node/home/config.h"
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
 #include "node/live/todo.h"
 #include "node/net/call.h"
+#include "node/status/cli/program.h"
 #include "proto/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"

@@ -1,4 +1,4 @@
-/* commands/todo.c: huren todo: what needs a person, worst first. */
+/* status/cli/todo.c: huren todo: what needs a person, worst first. */
 #include "node/live/todo.h"
 
 #include <stdlib.h>

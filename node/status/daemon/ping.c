@@ -1,4 +1,4 @@
-/* engine/queries/ping.c: tries a session with one member and tells at which step it fails.
+/* status/daemon/ping.c: tries a session with one member and tells at which step it fails.
  *
  * Call "ping", args {network?, institution, address}: {step, ok, text}.  The address is one
  * that the charter gives; whether its name and port answer, the command has found out before.

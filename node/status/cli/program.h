@@ -1,4 +1,4 @@
-/* commands/program.h: runs a program of the system. */
+/* status/cli/program.h: runs a program of the system. */
 #ifndef NODE_COMMANDS_PROGRAM_H
 #define NODE_COMMANDS_PROGRAM_H
 

@@ -1,5 +1,5 @@
 #define _GNU_SOURCE /* memfd_create, closefrom */
-#include "node/commands/program.h"
+#include "node/status/cli/program.h"
 
 #include <signal.h>
 #include <stdint.h>

@@ -1,4 +1,4 @@
-/* engine/queries/status.c: answers the call `status`. */
+/* status/daemon/status.c: answers the call `status`. */
 #include <string.h>
 
 #include "node/engine/engine.h"

@@ -1,4 +1,4 @@
-/* engine/queries/certificates.c: until when the certificates that config.yaml names are valid.
+/* status/daemon/certificates.c: until when the certificates that config.yaml names are valid.
  */
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
-/* commands/ping.c: huren ping: test the connection to a member, step by step, and name the one
- * that fails. */
+/* status/cli/ping.c: huren ping: test the connection to a member, step by step, and name the
+ * one that fails. */
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>

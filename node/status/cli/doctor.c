@@ -1,4 +1,4 @@
-/* commands/doctor.c: huren doctor: what somebody asks first who helps by telephone. */
+/* status/cli/doctor.c: huren doctor: what somebody asks first who helps by telephone. */
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
