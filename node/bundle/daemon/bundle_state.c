@@ -9,8 +9,8 @@
 #include "node/bundle/lines.h"
 #include "node/bundle/witness.h"
 #include "node/charter/rights.h"
-#include "node/engine/packs.h"
 #include "node/engine/parts.h"
+#include "node/rules/daemon/packs.h"
 #include "proto/log.pb-c.h"
 #include "proto/text.h"
 

@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include "node/commands/packs.h"
-#include "node/commands/policy/policy.h"
 #include "node/home/file_io.h"
+#include "node/rules/cli/policy.h"
 #include "node/rules/explain.h"
 #include "node/rules/input.h"
 #include "node/rules/rules.h"

@@ -5,8 +5,8 @@
 #include "node/charter/store.h"
 #include "node/commands/own_reports.h"
 #include "node/commands/packs.h"
-#include "node/commands/policy/policy.h"
 #include "node/commands/question.h"
+#include "node/rules/cli/policy.h"
 #include "node/rules/facts.h"
 #include "node/rules/json.h"
 

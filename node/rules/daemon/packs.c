@@ -1,4 +1,4 @@
-/* engine/packs.c: packs and annexes that the charter names by hash, as data.
+/* rules/daemon/packs.c: packs and annexes that the charter names by hash, as data.
  *
  * The store keeps a pack as three blobs: its five lines (rules/file.h), whose SHA-256 the
  * charter's policy row names, then rules and vectors, which the lines name.  Gossip asks
@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "node/engine/engine.h"
-#include "node/engine/packs.h"
 #include "node/engine/parts.h"
+#include "node/rules/daemon/packs.h"
 #include "node/rules/facts.h"
 #include "node/rules/file.h"
 #include "node/rules/home.h"

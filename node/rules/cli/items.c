@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "node/commands/cli.h"
-#include "node/commands/policy/policy.h"
 #include "node/import/catalog.h"
+#include "node/rules/cli/policy.h"
 #include "node/rules/embedded.h"
 #include "node/table/fold.h"
 #include "proto/text.h"
