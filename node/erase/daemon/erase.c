@@ -13,12 +13,12 @@
 
 #include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
-#include "node/engine/upgrade/upgrade.h"
 #include "node/erase/daemon/erase.h"
 #include "node/logs/candidates.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/numbers.h"
 #include "node/publish/returned.h"
+#include "node/upgrade/daemon/upgrade.h"
 #include "proto/log.pb-c.h"
 #include "proto/text.h"
 #include "store/index.h"

@@ -1,4 +1,4 @@
-#include "node/engine/upgrade/rows.h"
+#include "node/upgrade/daemon/rows.h"
 
 #include <string.h>
 

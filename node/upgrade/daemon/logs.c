@@ -1,4 +1,4 @@
-/* engine/upgrade/logs.c: what a store keeps beside the entries of logs is made anew.
+/* upgrade/daemon/logs.c: what a store keeps beside the entries of logs is made anew.
  *
  * All of it follows from the entries and the home's own records.  Of our own publications these
  * are the rows of the ledger (publish/ledger.h, publish/older.h), of others' the list of what
@@ -9,12 +9,12 @@
 #include <string.h>
 
 #include "crypto/origin.h"
-#include "node/engine/upgrade/rows.h"
-#include "node/engine/upgrade/upgrade.h"
 #include "node/logs/replaced.h"
 #include "node/net/net.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/older.h"
+#include "node/upgrade/daemon/rows.h"
+#include "node/upgrade/daemon/upgrade.h"
 #include "proto/text.h"
 #include "proto/timer.h"
 #include "store/kv.h"

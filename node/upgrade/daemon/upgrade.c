@@ -1,4 +1,4 @@
-#include "node/engine/upgrade/upgrade.h"
+#include "node/upgrade/daemon/upgrade.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 

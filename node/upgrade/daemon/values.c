@@ -1,10 +1,10 @@
-/* engine/upgrade/values.c: named values that version 1 kept under other names. */
+/* upgrade/daemon/values.c: named values that version 1 kept under other names. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/upgrade/upgrade.h"
 #include "node/logs/receipted.h"
 #include "node/publish/ledger.h"
+#include "node/upgrade/daemon/upgrade.h"
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/kv.h"

@@ -1,4 +1,4 @@
-/* engine/upgrade/upgrade.h: the store of a home is converted to today's form. */
+/* upgrade/daemon/upgrade.h: the store of a home is converted to today's form. */
 #ifndef NODE_ENGINE_UPGRADE_UPGRADE_H
 #define NODE_ENGINE_UPGRADE_UPGRADE_H
 
@@ -20,12 +20,12 @@ struct upgrade_progress {
     int64_t said_ms;
 };
 
-/* engine/upgrade/logs.c: make anew what is kept beside the entries of all logs of a network. */
+/* upgrade/daemon/logs.c: make anew what is kept beside the entries of all logs of a network. */
 MUST_USE enum status upgrade_logs(struct network *n, struct upgrade_progress *p);
 /* How many entries that will read, over all networks; *own: of them those of our own logs. */
 MUST_USE enum status upgrade_count(struct engine *e, uint64_t *entries, uint64_t *own);
 
-/* engine/upgrade/values.c: named values whose names changed: releases and receipts. */
+/* upgrade/daemon/values.c: named values whose names changed: releases and receipts. */
 MUST_USE enum status upgrade_values(struct network *n, struct store_txn *txn);
 
 #endif

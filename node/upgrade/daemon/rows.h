@@ -1,4 +1,4 @@
-/* engine/upgrade/rows.h: rows of a home's store as earlier releases wrote them.
+/* upgrade/daemon/rows.h: rows of a home's store as earlier releases wrote them.
  *
  * Version 1 kept 34 bytes beside each entry of its own publications.  They say which entry took
  * the place of which, but name report, patient and content by hashes that later releases do not
