@@ -23,7 +23,7 @@ enum {
     LIVE_IDLE_S = 30 * 60,
     LIVE_SESSION_S = 12 * 3600,
     LIVE_LAUNCH_S = 60,
-    LIVE_UNDO_S = 60,      /* so long a click can be taken back (engine/outcome.c) */
+    LIVE_UNDO_S = 60,      /* so long a click can be taken back (lookup/daemon/outcome.c) */
     LIVE_FRESH_S = 10 * 60 /* afterwards a page asks to look up again */
 };
 

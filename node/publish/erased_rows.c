@@ -134,7 +134,7 @@ erased_rows_some(struct store_txn *txn, const char *network, const struct erased
     const struct erased_persons *who = wanted->who;
     enum status st = STATUS_OK;
     *over = false;
-    /* decisions about them, which an own result may follow (engine/repeated.h) */
+    /* decisions about them, which an own result may follow (lookup/daemon/repeated.h) */
     for (size_t i = 0; !look && at->table == 0 && at->after_count == 0 && i < who->count; i++) {
         st = st == STATUS_OK ? erased_under(txn, network, SPACE_REPEATED, who->at[i]) : st;
     }

@@ -170,7 +170,7 @@ only_what_its_issuer_gives_now_is_not_old(void **state)
     lookup_free(s->a.l);
     world_replicate(&s->w, 0, true);
     world_ask(s->w.asker, &s->a);
-    s->a.l->leaves[0].given = true; /* as engine/waiting.c says of an answer by letter */
+    s->a.l->leaves[0].given = true; /* as lookup/daemon/waiting.c says of an answer by letter */
     world_decide(s->w.asker, &s->a);
     assert_string_equal(shown(s->a.l), "4.1");
 }

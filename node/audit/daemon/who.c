@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "crypto/origin.h"
-#include "node/engine/lookup/lookup.h"
-#include "node/engine/own_results.h"
 #include "node/engine/parts.h"
 #include "node/engine/reading.h"
+#include "node/lookup/daemon/lookup.h"
+#include "node/lookup/daemon/own_results.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

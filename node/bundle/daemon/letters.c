@@ -1,7 +1,7 @@
 /* bundle/daemon/letters.c: takes the letters that a bundle brought, and lists what may stand in
  * them.
  */
-#include "node/engine/letters.h"
+#include "node/lookup/daemon/letters.h"
 
 #include <sodium.h>
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 
 #include "node/bundle/daemon/letters_write.h"
 #include "node/bundle/statement.h"
-#include "node/engine/lookup/lookup.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/lookup/waiting.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/recall.h"

@@ -2,7 +2,7 @@
 #ifndef NODE_ENGINE_LETTERS_WRITE_H
 #define NODE_ENGINE_LETTERS_WRITE_H
 
-#include "node/engine/letters.h"
+#include "node/lookup/daemon/letters.h"
 
 /* Write letters to all members for whom something waits; give up old ones.  For a new bundle.
  */

@@ -11,10 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
 #include "node/erase/daemon/erase.h"
 #include "node/logs/candidates.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/numbers.h"
 #include "node/publish/returned.h"

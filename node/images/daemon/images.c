@@ -14,7 +14,7 @@
 #include "crypto/origin.h"
 #include "node/charter/rights.h"
 #include "node/engine/parts.h"
-#include "node/engine/stated.h"
+#include "node/lookup/daemon/stated.h"
 #include "proto/json_read.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

@@ -10,9 +10,9 @@
 #define NODE_ENGINE_IMAGES_H
 
 #include "node/engine/engine.h"
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
 #include "node/images/images.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/lookup/lookup.h"
 #include "proto/answer.pb-c.h"
 #include "proto/wire.pb-c.h"

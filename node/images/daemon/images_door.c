@@ -9,12 +9,12 @@
 #include <string.h>
 
 #include "crypto/record.h"
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
-#include "node/engine/stated.h"
 #include "node/images/daemon/images.h"
 #include "node/images/daemon/images_parcel.h"
 #include "node/logs/candidates.h"
+#include "node/lookup/daemon/lookup.h"
+#include "node/lookup/daemon/stated.h"
 #include "node/publish/publisher.h"
 #include "proto/json_read.h"
 #include "proto/pbcheck.h"

@@ -11,8 +11,8 @@
 #include <string.h>
 
 #include "node/engine/parts.h"
-#include "node/engine/stated.h"
 #include "node/images/daemon/images.h"
+#include "node/lookup/daemon/stated.h"
 #include "proto/json_read.h"
 #include "proto/log.pb-c.h"
 

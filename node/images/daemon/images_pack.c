@@ -12,9 +12,9 @@
 #include <string.h>
 
 #include "node/bundle/file.h"
-#include "node/engine/stated.h"
 #include "node/images/daemon/images.h"
 #include "node/images/daemon/images_parcel.h"
+#include "node/lookup/daemon/stated.h"
 #include "proto/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"

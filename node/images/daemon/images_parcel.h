@@ -11,7 +11,7 @@
 
 #include <jansson.h>
 
-#include "node/engine/letters.h"
+#include "node/lookup/daemon/letters.h"
 
 /* Open the list of a parcel, which came from anywhere: {from, origin, leaf, secret, reason,
  * series: [{modality, text, frames}]}.  `check`: also who signed it, and when.

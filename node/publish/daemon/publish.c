@@ -11,9 +11,9 @@
 #include <stdlib.h>
 
 #include "node/engine/engine.h"
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
-#include "node/engine/repeated.h"
+#include "node/lookup/daemon/lookup.h"
+#include "node/lookup/daemon/repeated.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/known.h"
 #include "node/publish/merge.h"

@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "crypto/record.h"
-#include "node/engine/letters.h"
 #include "node/engine/parts.h"
 #include "node/logs/candidates.h"
 #include "node/logs/kept.h"
+#include "node/lookup/daemon/letters.h"
 #include "node/recall/doubt.h"
 #include "node/rules/facts.h"
 #include "proto/frame.h"

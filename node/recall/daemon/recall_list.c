@@ -6,9 +6,9 @@
 
 #include "crypto/origin.h"
 #include "node/bundle/state.h"
-#include "node/engine/letters.h"
 #include "node/engine/parts.h"
 #include "node/logs/kept.h"
+#include "node/lookup/daemon/letters.h"
 #include "node/recall/daemon/correction/state.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"

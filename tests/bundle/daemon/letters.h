@@ -1,5 +1,5 @@
-/* engine/letters.h: a real home, h1, and letters to it that the test writes with the keys of h2
- * and h3. */
+/* lookup/daemon/letters.h: a real home, h1, and letters to it that the test writes with the
+ * keys of h2 and h3. */
 #ifndef TESTS_ENGINE_LETTERS_H
 #define TESTS_ENGINE_LETTERS_H
 
@@ -17,7 +17,7 @@
 #include "node/bundle/file.h"
 #include "node/bundle/letter.h"
 #include "node/charter/store.h"
-#include "node/engine/lookup/lookup.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/lookup/released.h"
 #include "node/lookup/waiting.h"
 #include "node/recall/doubt_reason.h"

@@ -1,4 +1,4 @@
-/* engine/outcome.c: records what the doctor did after a decision. */
+/* lookup/daemon/outcome.c: records what the doctor did after a decision. */
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -6,11 +6,11 @@
 #include <string.h>
 
 #include "crypto/origin.h"
-#include "node/engine/correction/correction.h"
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
-#include "node/engine/repeated.h"
-#include "node/engine/stated.h"
+#include "node/lookup/daemon/correction/correction.h"
+#include "node/lookup/daemon/lookup.h"
+#include "node/lookup/daemon/repeated.h"
+#include "node/lookup/daemon/stated.h"
 #include "node/recall/daemon/decision.h"
 #include "node/recall/daemon/recall.h"
 #include "node/rules/again.h"

@@ -1,12 +1,12 @@
-/* engine/lookup/lookup.c: runs a look-up from the call to its decisions. */
+/* lookup/daemon/lookup.c: runs a look-up from the call to its decisions. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/letters.h"
-#include "node/engine/lookup/lookup.h"
-#include "node/engine/lookup/places.h"
 #include "node/engine/parts.h"
+#include "node/lookup/daemon/letters.h"
+#include "node/lookup/daemon/lookup.h"
+#include "node/lookup/daemon/places.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

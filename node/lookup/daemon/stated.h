@@ -1,5 +1,5 @@
-/* engine/stated.h: what a caller states of a look-up or an outcome besides the patient: the
- * encounter, the purpose, who asks.  An entry gets codes and salted hashes of it; the texts
+/* lookup/daemon/stated.h: what a caller states of a look-up or an outcome besides the patient:
+ * the encounter, the purpose, who asks.  An entry gets codes and salted hashes of it; the texts
  * stay in the home (node/logs/kept.h). */
 #ifndef NODE_ENGINE_STATED_H
 #define NODE_ENGINE_STATED_H

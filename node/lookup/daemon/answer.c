@@ -1,15 +1,15 @@
-/* engine/answer.c: answers look-ups of other members.  Each answer is logged before it is
- * sent. */
+/* lookup/daemon/answer.c: answers look-ups of other members.  Each answer is logged before it
+ * is sent. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "crypto/origin.h"
-#include "node/engine/letters.h"
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
 #include "node/logs/candidates.h"
 #include "node/lookup/addressed.h"
+#include "node/lookup/daemon/letters.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/lookup/receipts.h"
 #include "node/publish/publisher.h"
 #include "node/recall/daemon/recall.h"

@@ -1,10 +1,10 @@
-/* engine/letters_proof.c: what a letter asks or answers stands in the exchange log of who wrote
- * it, and the letter proves that: behind each LOOKUP follows its RECEIPT.  So a side that
- * never comes back owes nothing. */
+/* lookup/daemon/letters_proof.c: what a letter asks or answers stands in the exchange log of
+ * who wrote it, and the letter proves that: behind each LOOKUP follows its RECEIPT.  So a side
+ * that never comes back owes nothing. */
 #include <string.h>
 
-#include "node/engine/letters.h"
 #include "node/logs/receipted.h"
+#include "node/lookup/daemon/letters.h"
 #include "node/lookup/receipt_message.h"
 #include "node/lookup/receipts.h"
 #include "proto/text.h"

@@ -1,9 +1,10 @@
-/* engine/receipt.c: sends the receipts that we owe and takes those of others (receipts.h). */
+/* lookup/daemon/receipt.c: sends the receipts that we owe and takes those of others
+ * (receipts.h). */
 #include <stdlib.h>
 
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
 #include "node/logs/receipted.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/lookup/receipts.h"
 #include "proto/text.h"
 #include "proto/timer.h"

@@ -1,4 +1,4 @@
-#include "node/engine/repeated.h"
+#include "node/lookup/daemon/repeated.h"
 #include "node/engine/parts.h"
 #include "node/rules/rules.h"
 
@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "node/engine/engine.h"
-#include "node/engine/own_results.h"
+#include "node/lookup/daemon/own_results.h"
 #include "node/publish/identity.h"
 #include "node/publish/side.h"
 #include "proto/bigend.h"

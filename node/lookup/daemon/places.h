@@ -1,4 +1,4 @@
-/* engine/lookup/places.h: look-ups in logs that this home does not hold (lookup/places.h). */
+/* lookup/daemon/places.h: look-ups in logs that this home does not hold (lookup/places.h). */
 #ifndef NODE_ENGINE_PLACES_H
 #define NODE_ENGINE_PLACES_H
 

@@ -1,4 +1,4 @@
-/* engine/correction/fetch.c: gets the new version of a used report that was corrected.
+/* lookup/daemon/correction/fetch.c: gets the new version of a used report that was corrected.
  *
  * The node looks the patient up for the items that were used, one report at a time.  The
  * request is logged by both sides like any other, or travels with the next bundle; nothing is
@@ -9,8 +9,8 @@
 
 #include "crypto/origin.h"
 #include "node/bundle/state.h"
-#include "node/engine/correction/correction.h"
 #include "node/engine/parts.h"
+#include "node/lookup/daemon/correction/correction.h"
 #include "proto/text.h"
 
 enum {

@@ -1,14 +1,14 @@
-/* engine/lookup/places.c: asks the holders of logs that this home does not hold for the entries
+/* lookup/daemon/places.c: asks the holders of logs that this home does not hold for the entries
  * of one patient, before the look-up begins. */
-#include "node/engine/lookup/places.h"
+#include "node/lookup/daemon/places.h"
 
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "node/digest/shelf.h"
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
+#include "node/lookup/daemon/lookup.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -1,4 +1,4 @@
-/* engine/own_results.h: what this hospital published about one patient. */
+/* lookup/daemon/own_results.h: what this hospital published about one patient. */
 #ifndef NODE_ENGINE_OWN_RESULTS_H
 #define NODE_ENGINE_OWN_RESULTS_H
 

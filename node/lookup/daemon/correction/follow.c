@@ -1,11 +1,11 @@
-/* engine/correction/follow.c: finds a used value again in the versions that replaced its
+/* lookup/daemon/correction/follow.c: finds a used value again in the versions that replaced its
  * report.
  */
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/correction/correction.h"
 #include "node/logs/proven.h"
+#include "node/lookup/daemon/correction/correction.h"
 #include "node/publish/side.h"
 #include "node/upgrade/entry.h"
 #include "proto/bigend.h"

@@ -1,6 +1,6 @@
-/* engine/repeated.h: an examination was made although a result of it had been decided on.  The
- * first own result of that patient and item that was examined after the decision, and within
- * REPEATED_DAYS of it, becomes an entry `Repeated`.  If it is published before the first
+/* lookup/daemon/repeated.h: an examination was made although a result of it had been decided
+ * on.  The first own result of that patient and item that was examined after the decision, and
+ * within REPEATED_DAYS of it, becomes an entry `Repeated`.  If it is published before the first
  * outcome of the decision is entered, the outcome finds it; else the outcome leaves a row for
  * it. */
 #ifndef NODE_ENGINE_REPEATED_H

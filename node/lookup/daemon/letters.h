@@ -1,4 +1,4 @@
-/* engine/letters.h: letters to and from members that have no session with this home.
+/* lookup/daemon/letters.h: letters to and from members that have no session with this home.
  *
  * Source: proto/FORMATS.md, Bundles.  A letter holds the frames of a session.  Each kind that
  * may travel so registers a `letter` handler (engine/parts.h). */
@@ -16,20 +16,20 @@ engine_mail_place(const struct network *n)
     return (struct mail_place){n->name, n->engine->institution, engine_now_ms()};
 }
 
-/* engine/release.c: which held reports are released to a member now. */
+/* lookup/daemon/release.c: which held reports are released to a member now. */
 MUST_USE enum status engine_release_list(struct network *n, struct store_txn *txn,
                                          const char *institution,
                                          uint8_t message[MESSAGE_BYTES_MAX], size_t *count,
                                          bool *empty);
-/* engine/waiting.c: process the answers to our requests. */
+/* lookup/daemon/waiting.c: process the answers to our requests. */
 MUST_USE enum status engine_waiting_letter(struct letter_part *part);
 /* A question that was posted will never travel: it may be asked again. */
 MUST_USE enum status engine_waiting_lost(const struct network *n, struct store_txn *txn,
                                          const struct frame *f);
 
-/* engine/letters_proof.c: make the RECEIPT that must follow a LOOKUP of ours in a letter.
- * STATUS_NOT_YET: no signed head covers it.  STATUS_NOT_FOUND: none ever will, because it was
- * lost with the end of an earlier log. */
+/* lookup/daemon/letters_proof.c: make the RECEIPT that must follow a LOOKUP of ours in a
+ * letter. STATUS_NOT_YET: no signed head covers it.  STATUS_NOT_FOUND: none ever will, because
+ * it was lost with the end of an earlier log. */
 enum { LETTER_LOOKUPS_MAX = 48 }; /* entries in one frame */
 MUST_USE enum status engine_letter_prove(const struct network *n, struct store_txn *txn,
                                          const struct frame *f, uint8_t out[MESSAGE_BYTES_MAX],

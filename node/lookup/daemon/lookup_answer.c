@@ -1,4 +1,4 @@
-/* engine/lookup/lookup_answer.c: answers a look-up with data (proto/answer.proto). */
+/* lookup/daemon/lookup_answer.c: answers a look-up with data (proto/answer.proto). */
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "crypto/origin.h"
-#include "node/engine/correction/correction.h"
-#include "node/engine/lookup/lookup.h"
-#include "node/engine/lookup/places.h"
 #include "node/evidence/evidence.h"
 #include "node/images/daemon/images.h"
 #include "node/lookup/answer.h"
+#include "node/lookup/daemon/correction/correction.h"
+#include "node/lookup/daemon/lookup.h"
+#include "node/lookup/daemon/places.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -1,4 +1,4 @@
-#include "node/engine/own_results.h"
+#include "node/lookup/daemon/own_results.h"
 #include "proto/report.pb-c.h"
 
 #include <sodium.h>

@@ -8,7 +8,7 @@
 #ifndef NODE_ENGINE_CORRECTION_H
 #define NODE_ENGINE_CORRECTION_H
 
-#include "node/engine/lookup/lookup.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/publish/fingerprint.h"
 #include "node/recall/daemon/correction/state.h"
 

@@ -1,11 +1,11 @@
-/* engine/lookup/lookup.h: look-ups under way, inside of the engine. */
+/* lookup/daemon/lookup.h: look-ups under way, inside of the engine. */
 #ifndef NODE_ENGINE_LOOKUP_H
 #define NODE_ENGINE_LOOKUP_H
 
 #include "node/engine/engine.h"
-#include "node/engine/lookup/state.h"
-#include "node/engine/stated.h"
 #include "node/lookup/answer.h"
+#include "node/lookup/daemon/state.h"
+#include "node/lookup/daemon/stated.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/rows.h"
 #include "proto/log.pb-c.h"
@@ -101,7 +101,7 @@ struct lookup_run {
 void engine_lookup_start(struct network *n, const struct call *call, struct call_sink *sink,
                          enum status (*write)(struct store_txn *txn, void *run));
 
-/* engine/lookup/lookup_question.c: read run->question from run->args.  False: it cannot be
+/* lookup/daemon/lookup_question.c: read run->question from run->args.  False: it cannot be
  * asked; the sink was told why. */
 bool engine_lookup_question(struct lookup_run *run);
 /* Bring a patient's number into its normal form.  Returns NULL, or what is wrong with it. */
@@ -122,20 +122,20 @@ bool engine_told_record(struct view *raw, struct view *record);
 /* The key of a held report in an answer; NULL: it holds none for this leaf. */
 const uint8_t *engine_told_key(const Hr__LookupTell *tell, const Hr__Leaf *leaf);
 
-/* engine/waiting.c: a look-up begins: use what letters brought.  With the decisions: let
+/* lookup/daemon/waiting.c: a look-up begins: use what letters brought.  With the decisions: let
  * questions to silent holders travel with the next letter. */
 MUST_USE enum status engine_waiting_look(struct lookup_run *run, struct store_txn *txn);
 MUST_USE enum status engine_waiting_write(struct lookup_run *run, struct store_txn *txn);
 
-/* engine/lookup/lookup_decided.c: write the decisions of a look-up to the exchange log.  `run`
+/* lookup/daemon/lookup_decided.c: write the decisions of a look-up to the exchange log.  `run`
  * is its struct lookup_run. */
 MUST_USE enum status engine_lookup_write_decided(struct store_txn *txn, void *run);
 
-/* engine/lookup/lookup_answer.c: answer the call once the look-up is decided. */
+/* lookup/daemon/lookup_answer.c: answer the call once the look-up is decided. */
 void engine_lookup_answer(struct lookup_run *run);
 
-/* engine/receipt.c: note that we owe `institution` a proof of the exch entry at `index`; or
- * that it owes us one for the entry with this hash at this index of its log `origin` (false:
+/* lookup/daemon/receipt.c: note that we owe `institution` a proof of the exch entry at `index`;
+ * or that it owes us one for the entry with this hash at this index of its log `origin` (false:
  * that is not an exch log of it). */
 void engine_receipt_owe(struct network *n, const char *institution, uint64_t index);
 bool engine_receipt_expect(struct network *n, const char *institution, const char *origin,
@@ -157,7 +157,8 @@ bool engine_receipt_named(struct network *n, const char *institution,
 /* Return the session with this member, or 0 if there is none. */
 uint32_t engine_session(struct network *n, const char *institution);
 
-/* engine/release.c: tell whether this held report of ours is released to `institution`. */
+/* lookup/daemon/release.c: tell whether this held report of ours is released to `institution`.
+ */
 MUST_USE enum status engine_released(struct network *n, struct store_txn *txn, uint64_t leaf,
                                      const char *institution, int64_t now_s, bool *released);
 /* Held results were published. They may belong to orders that are released already: tell the

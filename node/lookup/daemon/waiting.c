@@ -1,14 +1,15 @@
-/* engine/waiting.c: a question whose holder is reached by sticks alone travels by letter.  Its
- * answer is kept (lookup/waiting.h), and the look-up, made again, decides on it. */
+/* lookup/daemon/waiting.c: a question whose holder is reached by sticks alone travels by
+ * letter.  Its answer is kept (lookup/waiting.h), and the look-up, made again, decides on it.
+ */
 #include <sodium.h>
 #include <string.h>
 
 #include "node/bundle/state.h"
-#include "node/engine/letters.h"
-#include "node/engine/lookup/lookup.h"
 #include "node/engine/parts.h"
 #include "node/logs/candidates.h"
 #include "node/logs/kept.h"
+#include "node/lookup/daemon/letters.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/lookup/waiting.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/doubt_reason.h"

@@ -1,4 +1,4 @@
-/* engine/release.c: decides who gets held reports, and until when.
+/* lookup/daemon/release.c: decides who gets held reports, and until when.
  *
  * Source: DESIGN 5 (held reports).  A held report is sealed under a key that leaves this
  * home only in a logged answer.  Nobody gets the key until the hospital releases the
@@ -15,10 +15,10 @@
 
 #include "crypto/origin.h"
 #include "node/charter/charter.h"
-#include "node/engine/letters.h"
-#include "node/engine/lookup/lookup.h"
-#include "node/engine/own_results.h"
 #include "node/engine/parts.h"
+#include "node/lookup/daemon/letters.h"
+#include "node/lookup/daemon/lookup.h"
+#include "node/lookup/daemon/own_results.h"
 #include "node/lookup/released.h"
 #include "node/publish/publisher.h"
 #include "proto/bigend.h"

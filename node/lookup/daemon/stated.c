@@ -1,4 +1,4 @@
-#include "node/engine/stated.h"
+#include "node/lookup/daemon/stated.h"
 #include "node/engine/parts.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* commands/release.c: huren release. */
+/* lookup/cli/release.c: huren release. */
 #include <jansson.h>
 #include <string.h>
 #include <time.h>

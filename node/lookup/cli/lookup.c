@@ -1,4 +1,4 @@
-/* commands/lookup.c: huren lookup. */
+/* lookup/cli/lookup.c: huren lookup. */
 #include <jansson.h>
 #include <sodium.h>
 #include <stdlib.h>

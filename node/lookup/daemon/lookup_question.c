@@ -1,11 +1,11 @@
-/* engine/lookup/lookup_question.c: reads what a look-up asks for from the arguments of its
+/* lookup/daemon/lookup_question.c: reads what a look-up asks for from the arguments of its
  * call. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/engine/lookup/lookup.h"
 #include "node/evidence/bring.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/rules/json.h"
 #include "proto/identifier.h"
 #include "proto/log.pb-c.h"

@@ -1,4 +1,4 @@
-/* commands/outcome.c: huren outcome: record what the doctor did after a decision. */
+/* lookup/cli/outcome.c: huren outcome: record what the doctor did after a decision. */
 #include <jansson.h>
 
 #include "node/commands/answer.h"

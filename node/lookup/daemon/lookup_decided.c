@@ -1,12 +1,12 @@
-/* engine/lookup/lookup_decided.c: the decisions of a look-up are written to the exchange log.
+/* lookup/daemon/lookup_decided.c: the decisions of a look-up are written to the exchange log.
  */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "crypto/record.h"
-#include "node/engine/correction/correction.h"
-#include "node/engine/lookup/lookup.h"
+#include "node/lookup/daemon/correction/correction.h"
+#include "node/lookup/daemon/lookup.h"
 #include "node/publish/side.h"
 #include "node/recall/daemon/decision.h"
 

@@ -1,9 +1,9 @@
-/* engine/correction/answer.c: what a look-up says of corrections and withdrawals. */
+/* lookup/daemon/correction/answer.c: what a look-up says of corrections and withdrawals. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "crypto/origin.h"
-#include "node/engine/correction/correction.h"
+#include "node/lookup/daemon/correction/correction.h"
 #include "node/publish/publisher.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"
