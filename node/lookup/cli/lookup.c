@@ -8,7 +8,7 @@
 #include "node/commands/files.h"
 #include "node/commands/packs.h"
 #include "node/commands/question.h"
-#include "node/commands/slips.h"
+#include "node/evidence/cli/slips.h"
 #include "node/lookup/show.h"
 #include "node/net/call.h"
 #include "proto/json_read.h"

@@ -1,0 +1,21 @@
+/* authority/cli/answers.h: people are asked what the names in a table from outside mean.
+ * Each is asked once; the answers stay in the map file (authority/names.h). */
+#ifndef NODE_COMMANDS_CHARTER_ANSWERS_H
+#define NODE_COMMANDS_CHARTER_ANSWERS_H
+
+#include "node/authority/rounds.h"
+#include "node/charter/charter.h"
+#include "node/commands/cli.h"
+
+/* Load the names of the catalog, of the charter's members, and those of the map file, which may
+ * be missing.  Free *out with names_free.  False: an error was written. */
+MUST_USE bool answers_load(struct cli *cli, const struct charter *c, const char *map,
+                           struct names **out);
+
+/* Ask for the names that a table has and nothing explains, if a person sits at a terminal.
+ * True: all were answered, so the table can be read again.  False: they were listed as rows of
+ * the map file, and an error was written; the exit code is CLI_NO. */
+MUST_USE bool answers_ask(struct cli *cli, struct names *names, const char *map,
+                          const struct rounds *rounds);
+
+#endif

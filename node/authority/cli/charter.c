@@ -1,0 +1,336 @@
+/* authority/cli/charter.c: huren charter new, keygen, build, sign, adopt, show. */
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "crypto/base64.h"
+#include "crypto/keys.h"
+#include "crypto/origin.h"
+#include "node/authority/cli/charter.h"
+#include "node/authority/examples.h"
+#include "node/authority/source_io.h"
+#include "node/charter/build.h"
+#include "node/charter/key.h"
+#include "node/commands/cli.h"
+#include "node/commands/files.h"
+#include "node/home/file_io.h"
+#include "node/home/home_io.h"
+#include "node/home/keyfile_io.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum { KEYS_PER_CALL_MAX = 16 };
+
+static int64_t
+now_s(void)
+{
+    return (int64_t)time(NULL);
+}
+
+static bool
+read_kind(struct cli *cli, const char *text, enum charter_kind *kind)
+{
+    if (charter_kind_parse(text_view(text), kind)) {
+        return true;
+    }
+    cli_error(cli, CLI_TROUBLE, "'%s' is not root, members, quality or policy", text);
+    return false;
+}
+
+/* ---- new ------------------------------------------------------------------ */
+
+static int
+charter_new(struct cli *cli, int argc, char **argv)
+{
+    static const char *const examples[CHARTER_KIND_COUNT] = {
+        CHARTER_EXAMPLE_ROOT, CHARTER_EXAMPLE_MEMBERS, CHARTER_EXAMPLE_QUALITY,
+        CHARTER_EXAMPLE_POLICY};
+    const char *out;
+    const struct cli_option options[] = {{"-o", .value = &out}, {0}};
+    enum charter_kind kind;
+    if (!cli_operands(cli, options, &argc, argv, 1, 1,
+                      "say which: root, members, quality or policy")) {
+        return CLI_TROUBLE;
+    }
+    if (!read_kind(cli, argv[1], &kind)) {
+        return CLI_TROUBLE;
+    }
+    if (out == NULL) {
+        fputs(_(examples[kind]), cli->out);
+        return CLI_YES;
+    }
+    return write_or_say(cli, out, text_view(_(examples[kind])), 0644, false);
+}
+
+/* ---- keygen --------------------------------------------------------------- */
+
+static int
+write_public(struct cli *cli, const char *name, const char *secret_path,
+             const uint8_t public_key[KEY_BYTES])
+{
+    struct charter_public_key key;
+    char path[FILE_PATH_CHARS_MAX], text[CHARTER_PUBLIC_KEY_BYTES_MAX];
+    uint8_t b64[BASE64_CHARS(KEY_BYTES) + 1] = "";
+    strcpy(key.name, name);
+    memcpy(key.public_key, public_key, KEY_BYTES);
+    base64_encode((struct view){public_key, KEY_BYTES}, b64);
+    size_t count = charter_public_key_encode(&key, text);
+    if (snprintf(path, sizeof path, "%s.pub", secret_path) >= (int)sizeof path) {
+        return cli_error(cli, CLI_TROUBLE, "the name of the file is too long");
+    }
+    if (write_or_say(cli, path, (struct view){(const uint8_t *)text, count}, 0644, false) !=
+        CLI_YES) {
+        return CLI_TROUBLE;
+    }
+    if (cli->json) {
+        fprintf(cli->out, "{\"name\":\"%s\",\"public_key\":\"%s\"}\n", name, (const char *)b64);
+    } else {
+        fprintf(cli->out,
+                _("secret key  %s (keep it off line)\n"
+                  "public key  %s; for root.yaml:\n"
+                  "  - name: %s\n"
+                  "    public_key: %s\n"
+                  "    roles: [root, members, quality, policy]\n"),
+                secret_path, path, name, (const char *)b64);
+    }
+    return CLI_YES;
+}
+
+static int
+charter_keygen(struct cli *cli, int argc, char **argv)
+{
+    const char *out, *passphrase_file;
+    const struct cli_option options[] = {
+        {"-o", .value = &out}, {"--passphrase-file", .value = &passphrase_file}, {0}};
+    char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
+    struct view passphrase;
+    if (!cli_options(cli, options, &argc, argv)) {
+        return CLI_TROUBLE;
+    }
+    if (argc != 2 || keys_vet_name(argv[1], INSTITUTION_CHARS_MAX) != STATUS_OK ||
+        strcmp(argv[1], "previous") == 0) {
+        return cli_error(cli, CLI_TROUBLE, "give the key one name of a-z 0-9 . _ -, as li");
+    }
+    if (snprintf(path, sizeof path, "%s%s", out != NULL ? out : argv[1],
+                 out != NULL ? "" : ".key") >= (int)sizeof path) {
+        return cli_error(cli, CLI_TROUBLE, "the name of the file is too long");
+    }
+    if (!passphrase_read(cli, passphrase_file, &passphrase)) {
+        return CLI_TROUBLE;
+    }
+    struct keyfile key = {.kind = KEYFILE_SIGNING};
+    struct keyfile_lock lock = {
+        .passphrase = passphrase, .passes = KEYFILE_PASSES, .memory_kib = KEYFILE_MEMORY_KIB};
+    struct sign_key pair;
+    strcpy(key.name, argv[1]);
+    randombytes_buf(key.secret, sizeof key.secret);
+    randombytes_buf(lock.salt, sizeof lock.salt);
+    randombytes_buf(lock.nonce, sizeof lock.nonce);
+    keys_sign_key(key.secret, &pair);
+    enum status st =
+        keyfile_io_write(path, &key, passphrase_file != NULL ? &lock : NULL, error);
+    int code = st != STATUS_OK ? cli_error(cli, CLI_TROUBLE, "%s", error)
+                               : write_public(cli, argv[1], path, pair.public_key);
+    keyfile_wipe(&key);
+    sodium_memzero(&pair, sizeof pair);
+    passphrase_free(passphrase);
+    return code;
+}
+
+/* ---- build ---------------------------------------------------------------- */
+
+struct here {
+    struct cli *cli;
+    struct charter_judge judge;
+};
+
+/* The document in force in the home, for charter_source_build. */
+static const struct charter_document *
+in_force(void *user, const char *network, enum charter_kind kind)
+{
+    struct here *here = user;
+    if (here->judge.home == NULL &&
+        !charter_judge_open(here->cli, NULL, network, &here->judge)) {
+        return NULL;
+    }
+    return here->judge.home != NULL ? charter_document(here->judge.home, kind) : NULL;
+}
+
+static int
+charter_build_command(struct cli *cli, int argc, char **argv)
+{
+    const char *out, *epochs, *removes;
+    struct here here = {.cli = cli};
+    struct charter_source_options o = {.home = cli->home,
+                                       .now_s = now_s(),
+                                       .look_back_epochs = 1,
+                                       .in_force = in_force,
+                                       .user = &here};
+    const struct cli_option options[] = {{"-o", .value = &out},
+                                         {"--previous", .value = &o.previous},
+                                         {"--network", .value = &o.network},
+                                         {"--version", .value = &o.version},
+                                         {"--valid-days", .value = &o.valid_days},
+                                         {"--network-keys", .value = &o.network_keys},
+                                         {"--look-back-epochs", .value = &epochs},
+                                         {"--new-epoch", .flag = &o.new_epoch},
+                                         {"--removes", .value = &removes},
+                                         {0}};
+    char error[CHARTER_SOURCE_ERROR_CHARS];
+    uint8_t *file;
+    size_t count;
+    if (!cli_options(cli, options, &argc, argv)) {
+        return CLI_TROUBLE;
+    }
+    if (argc != 3 || out == NULL) {
+        return cli_error(cli, CLI_TROUBLE, "usage: huren charter build KIND SOURCE -o FILE");
+    }
+    o.path = argv[2];
+    if (!read_kind(cli, argv[1], &o.kind)) {
+        return CLI_TROUBLE;
+    }
+    if (epochs != NULL && !text_to_u32(text_view(epochs), &o.look_back_epochs)) {
+        return cli_error(cli, CLI_TROUBLE, "--look-back-epochs is a number");
+    }
+    if (o.kind == CHARTER_MEMBERS && o.network_keys == NULL && !home_io_is_home(cli->home)) {
+        return cli_error(cli, CLI_TROUBLE,
+                         "this makes the keys of the network, which stay in the home of the "
+                         "authority: name it with --home (%s is none), or a file with "
+                         "--network-keys",
+                         cli->home);
+    }
+    enum status st = charter_source_build(&o, &file, &count, error);
+    charter_judge_close(&here.judge);
+    if (st != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    if (error[0] != '\0') {
+        cli_error(cli, CLI_YES, "%s", error);
+    }
+    int code = charter_check_removed(cli, (struct view){file, count}, removes);
+    if (code == CLI_YES) {
+        code = write_or_say(cli, out, (struct view){file, count}, 0644, true);
+    }
+    free(file);
+    return code == CLI_YES ? charter_tell_built(cli, out) : code;
+}
+
+/* ---- sign ----------------------------------------------------------------- */
+
+static int
+sign_with(struct cli *cli, struct charter_opened *doc, const char *path, const char *key_path,
+          struct view passphrase, bool again)
+{
+    struct keyfile key;
+    struct note_signer signer;
+    char error[FILE_ERROR_CHARS], reason[CHARTER_REASON_CHARS];
+    char name[KEY_NAME_CHARS_MAX + 1];
+    uint8_t *out;
+    size_t count;
+    if (keyfile_io_read(key_path, passphrase, &key, error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    if (key.kind != KEYFILE_SIGNING ||
+        keys_vet_name(key.name, INSTITUTION_CHARS_MAX) != STATUS_OK) {
+        keyfile_wipe(&key);
+        return cli_error(cli, CLI_TROUBLE, "%s is no key of `huren charter keygen`", key_path);
+    }
+    origin_charter_name(doc->doc.header.network, key.name, name);
+    enum status st = note_signer_make(text_view(name), NOTE_KEY_ED25519, key.secret, &signer);
+    keyfile_wipe(&key);
+    if (st == STATUS_OK) {
+        st = charter_sign((struct view){doc->bytes, doc->count}, &signer, &out, &count, reason);
+    } else {
+        snprintf(reason, sizeof reason, "%s", status_text(st));
+    }
+    note_signer_wipe(&signer);
+    if (st != STATUS_OK) {
+        return cli_error(cli, st == STATUS_EXISTS ? CLI_NO : CLI_TROUBLE, "%s: %s", path,
+                         reason);
+    }
+    int code = charter_sign_once(cli, key_path, &doc->doc.header, again);
+    if (code != CLI_YES) {
+        free(out);
+        return code;
+    }
+    charter_opened_free(doc);
+    doc->bytes = out;
+    doc->count = count;
+    st = charter_document_decode((struct view){out, count}, &doc->doc, reason);
+    return st == STATUS_OK ? CLI_YES : cli_error(cli, CLI_TROUBLE, "%s: %s", path, reason);
+}
+
+static int
+charter_sign_command(struct cli *cli, int argc, char **argv)
+{
+    const char *out, *passphrase_file, *root;
+    bool again;
+    struct cli_values keys;
+    const struct cli_option options[] = {{"--key", .values = &keys, .most = KEYS_PER_CALL_MAX},
+                                         {"-o", .value = &out},
+                                         {"--passphrase-file", .value = &passphrase_file},
+                                         {"--root", .value = &root},
+                                         {"--again", .flag = &again},
+                                         {0}};
+    struct charter_opened doc;
+    struct view passphrase;
+    int code = CLI_YES;
+    if (!cli_options(cli, options, &argc, argv)) {
+        return CLI_TROUBLE;
+    }
+    if (argc != 2 || keys.count == 0) {
+        return cli_error(cli, CLI_TROUBLE, "usage: huren charter sign FILE --key KEYFILE...");
+    }
+    if (!charter_open(cli, argv[1], &doc, &code)) {
+        return code;
+    }
+    if (!passphrase_read(cli, passphrase_file, &passphrase)) {
+        charter_opened_free(&doc);
+        return CLI_TROUBLE;
+    }
+    charter_tell_effects(cli, &doc.doc);
+    for (size_t i = 0; code == CLI_YES && i < keys.count; i++) {
+        code = sign_with(cli, &doc, argv[1], keys.at[i], passphrase, again);
+    }
+    if (code == CLI_YES) {
+        code = write_or_say(cli, out != NULL ? out : argv[1],
+                            (struct view){doc.bytes, doc.count}, 0644, true);
+    }
+    if (code == CLI_YES) {
+        struct charter_judge judge;
+        bool judged = charter_judge_open(cli, root, doc.doc.header.network, &judge);
+        code = !judged ? CLI_TROUBLE : charter_show_one(cli, &doc.doc, &judge);
+        charter_judge_close(&judge);
+    }
+    passphrase_free(passphrase);
+    charter_opened_free(&doc);
+    return code;
+}
+
+/* --------------------------------------------------------------------------- */
+
+int
+cmd_charter(struct cli *cli, int argc, char **argv)
+{
+    static const struct cli_command commands[] = {{"new", charter_new},
+                                                  {"keygen", charter_keygen},
+                                                  {"build", charter_build_command},
+                                                  {"quality", cmd_charter_quality},
+                                                  {"renew", cmd_charter_renew},
+                                                  {"sign", charter_sign_command},
+                                                  {"members", cmd_charter_members},
+                                                  {"merge", cmd_charter_merge},
+                                                  {"adopt", cmd_charter_adopt},
+                                                  {"show", cmd_charter_show},
+                                                  {"calendar", cmd_charter_calendar},
+                                                  {"diff", cmd_charter_diff},
+                                                  {"export", cmd_charter_export},
+                                                  {"notice", cmd_charter_notice},
+                                                  {"policy-file", cmd_charter_policy_file},
+                                                  {"refused", cmd_charter_refused},
+                                                  {"impact", cmd_charter_impact},
+                                                  {NULL, NULL}};
+    return cli_subcommand(cli, commands, argc, argv);
+}

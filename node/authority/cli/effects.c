@@ -1,0 +1,239 @@
+/* authority/cli/effects.c: what a document would do, said before anybody signs it. */
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "node/authority/cli/charter.h"
+#include "node/charter/diff.h"
+#include "node/charter/store.h"
+#include "node/commands/packs.h"
+#include "node/home/home_io.h"
+#include "node/rules/effects.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum { LINES_MAX = 20, LINE_BYTES = 1024 };
+
+struct telling {
+    struct cli *cli;
+    size_t lines, left_out;
+};
+
+/* One line, while there is room. */
+__attribute__((format(printf, 2, 3))) static void
+tell(struct telling *t, const char *format, ...)
+{
+    va_list args;
+    if (t->lines == LINES_MAX - 1) {
+        t->left_out++;
+        return;
+    }
+    t->lines++;
+    va_start(args, format);
+    vfprintf(t->cli->out, format, args);
+    va_end(args);
+}
+
+/* The names of items, as "potassium, sodium and 37 more". */
+static void
+item_names(const struct rules_effect *e, size_t of, char out[LINE_BYTES])
+{
+    bool english = words_english();
+    size_t used = 0, shown = of < EFFECT_ITEMS_MAX ? of : EFFECT_ITEMS_MAX;
+    out[0] = '\0';
+    for (size_t i = 0; i < shown; i++) {
+        struct hr_text name = english ? e->items[i]->name_en : e->items[i]->name_zh;
+        int n = snprintf(out + used, LINE_BYTES - used, "%s%.*s", i == 0 ? "" : _(", "),
+                         (int)(name.size < 120 ? name.size : 120), name.bytes);
+        used += n > 0 ? (size_t)n : 0;
+    }
+    if (of > shown) {
+        snprintf(out + used, LINE_BYTES - used, _(" and %zu more"), of - shown);
+    }
+}
+
+static void
+tell_effect(struct telling *t, const struct rules_effect *e)
+{
+    const char *name = e->member->name[0] != '\0' ? e->member->name : e->member->institution;
+    char items[LINE_BYTES];
+    item_names(e, e->lost > 0 ? e->lost : e->weaker > 0 ? e->weaker : e->gained, items);
+    if (e->lost > 0 && e->kept == 0) {
+        tell(t, _("! %s (%s): NOTHING of it will be recognized any longer: %s\n"), name,
+             e->member->institution, items);
+    } else if (e->lost > 0) {
+        tell(t, _("! %s (%s): %s will no longer be recognized\n"), name, e->member->institution,
+             items);
+    } else if (e->weaker > 0) {
+        tell(t, _("! %s (%s): the rules will ask less strongly to recognize %s\n"), name,
+             e->member->institution, items);
+    } else {
+        tell(t, _("  %s (%s): %s will be recognized\n"), name, e->member->institution, items);
+    }
+}
+
+static enum status
+tell_effects(struct telling *t, const struct charter *before,
+             const struct charter_document *draft, const struct policy_set *policy,
+             char *reason)
+{
+    struct charter *after = NULL;
+    struct rules_effect *effects = NULL;
+    size_t count = 0;
+    int64_t now_s = (int64_t)time(NULL), from_s = draft->header.valid_from_s;
+    enum status st = charter_with_draft(before, draft, &after, reason);
+    st = st == STATUS_OK ? rules_effects(before, after, policy, from_s > now_s ? from_s : now_s,
+                                         &effects, &count)
+                         : st;
+    for (size_t i = 0; i < count; i++) {
+        tell_effect(t, &effects[i]);
+    }
+    free(effects);
+    charter_free(after);
+    return st;
+}
+
+/* What changes for people and institutions, beside the recognition of results. */
+static enum status
+tell_alarms(struct telling *t, const struct charter_document *held,
+            const struct charter_document *draft, char *reason)
+{
+    json_t *diff = NULL;
+    enum status st = charter_diff(held, draft, &diff, reason);
+    const json_t *meaning = json_object_get(diff, "meaning");
+    for (size_t i = 0; i < json_array_size(meaning); i++) {
+        const json_t *m = json_array_get(meaning, i);
+        if (json_flag(m, "alarm")) {
+            tell(t, "! %s\n", json_text(m, "text"));
+        }
+    }
+    json_decref(diff);
+    return st;
+}
+
+/* Say so if nobody can adopt the draft, even if enough people sign it.  True: everybody can. It
+ * may be signed all the same, since this home may be behind the others. */
+static bool
+may_be_adopted(struct cli *cli, struct store_txn *txn, const struct charter *c,
+               const struct charter_document *draft, bool *known)
+{
+    char reason[CHARTER_REASON_CHARS];
+    int64_t now_s = (int64_t)time(NULL);
+    enum status st = charter_check_draft(c, draft, now_s, reason);
+    *known = st == STATUS_EXISTS;
+    st = st == STATUS_OK ? charter_store_notice(txn, c, draft, now_s, reason) : st;
+    if (st == STATUS_NOT_YET) { /* it is prepared for a later day */
+        cli_error(cli, CLI_YES, "%s", reason);
+    } else if (st != STATUS_OK && st != STATUS_EXISTS) {
+        cli_error(cli, CLI_YES, "nobody can adopt this: %s",
+                  reason[0] != '\0' ? reason : status_text(st));
+    }
+    return st == STATUS_OK || st == STATUS_EXISTS || st == STATUS_NOT_YET;
+}
+
+/* ---- what is taken away ---------------------------------------------------------- */
+
+/* The facts that `held` has and the draft lacks: quality assessments, and packs. */
+static size_t
+count_removed(const json_t *diff, const char **first)
+{
+    static const char *const taken[] = {"round_removed", "half_removed", "inspection_removed",
+                                        "removed", "pack_ends"};
+    enum { TAKEN = sizeof taken / sizeof taken[0] };
+    const json_t *meaning = json_object_get(diff, "meaning");
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(meaning); i++) {
+        const json_t *m = json_array_get(meaning, i);
+        for (size_t k = 0; k < TAKEN; k++) {
+            /* A pack may also end on a day that its row names; that is no alarm. */
+            if (strcmp(json_text(m, "what"), taken[k]) == 0 &&
+                (k < TAKEN - 1 || json_flag(m, "alarm")) && count++ == 0) {
+                *first = json_text(m, "text");
+            }
+        }
+    }
+    return count;
+}
+
+int
+charter_check_removed(struct cli *cli, struct view file, const char *removes)
+{
+    struct charter_document draft;
+    struct charter_judge judge;
+    char reason[CHARTER_REASON_CHARS] = "";
+    const char *first = "";
+    json_t *diff = NULL;
+    uint32_t said = 0;
+    int code = CLI_YES;
+    if (removes != NULL && !text_to_u32(text_view(removes), &said)) {
+        return cli_error(cli, CLI_TROUBLE, "--removes is a number");
+    }
+    if (charter_document_decode(file, &draft, reason) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", reason);
+    }
+    bool judged = charter_judge_open(cli, NULL, draft.header.network, &judge);
+    const struct charter_document *held =
+        judged && judge.home != NULL ? charter_document(judge.home, draft.header.kind) : NULL;
+    if (held != NULL && draft.header.kind != CHARTER_ROOT &&
+        draft.header.version > held->header.version) {
+        enum status st = charter_diff(held, &draft, &diff, reason);
+        size_t count = st == STATUS_OK ? count_removed(diff, &first) : 0;
+        if (st != STATUS_OK) {
+            code =
+                cli_error(cli, CLI_TROUBLE, "%s", reason[0] != '\0' ? reason : status_text(st));
+        } else if (count != said) {
+            code =
+                cli_error(cli, CLI_NO,
+                          "nothing was written: %zu facts of %s %llu are missing in the source "
+                          "(%s). If they are to go, say --removes %zu",
+                          count, charter_kind_text(held->header.kind),
+                          (unsigned long long)held->header.version, first, count);
+        }
+    }
+    json_decref(diff);
+    charter_judge_close(&judge);
+    charter_document_free(&draft);
+    return code;
+}
+
+/* ------------------------------------------------------------------------------------ */
+
+void
+charter_tell_effects(struct cli *cli, const struct charter_document *draft)
+{
+    struct beside b;
+    struct charter *c = NULL;
+    struct policy_set *policy = NULL;
+    struct telling t = {.cli = cli};
+    char reason[CHARTER_REASON_CHARS] = "";
+    bool known = false;
+    if (!home_io_is_home(cli->home) || !policy_home_load(cli, &policy)) {
+        return; /* whoever signs off line has no charter to compare with */
+    }
+    if (beside_open(cli, &b) != STATUS_OK) {
+        policy_set_free(policy);
+        return;
+    }
+    enum status st = charter_store_load(b.txn, draft->header.network, &c, reason);
+    bool good = st == STATUS_OK && may_be_adopted(cli, b.txn, c, draft, &known);
+    const struct charter_document *held =
+        st == STATUS_OK ? charter_document(c, draft->header.kind) : NULL;
+    if (good && !known && !cli->json) {
+        if (draft->header.kind != CHARTER_ROOT) {
+            st = tell_effects(&t, c, draft, policy, reason);
+        }
+        if (held != NULL && draft->header.kind != CHARTER_QUALITY && st == STATUS_OK) {
+            st = tell_alarms(&t, held, draft, reason);
+        }
+        if (t.left_out > 0) {
+            cli_print(cli, "and %zu more; huren charter diff shows all\n", t.left_out);
+        }
+        if (st != STATUS_OK) {
+            cli_error(cli, CLI_TROUBLE, "what this changes cannot be said: %s",
+                      reason[0] != '\0' ? reason : status_text(st));
+        }
+    }
+    charter_free(c);
+    beside_close(&b);
+    policy_set_free(policy);
+}

@@ -1,0 +1,232 @@
+/* huren charter quality add: the results of a laboratory centre join those that are known. */
+#include <stdlib.h>
+
+#include "node/authority/cli/answers.h"
+#include "node/authority/cli/charter.h"
+#include "node/authority/grow.h"
+#include "node/authority/headings.h"
+#include "node/charter/build.h"
+#include "node/home/file_io.h"
+#include "node/table/open_io.h"
+#include "proto/words.h"
+
+enum { LINES_MAX = 20 };
+
+struct adding {
+    struct cli *cli;
+    const char *table, *map;
+    struct rounds_fixed fixed;
+    bool corrects;
+    char map_path[FILE_PATH_CHARS_MAX]; /* where none was given */
+    struct charter_next next;
+    struct names *names;
+    struct rounds rounds;
+};
+
+static bool
+begin(struct adding *a)
+{
+    if (!charter_next_begin(a->cli, CHARTER_QUALITY, &a->next)) {
+        return false;
+    }
+    if (a->map == NULL) {
+        int n = snprintf(a->map_path, sizeof a->map_path, "%s/names.csv", a->cli->home);
+        a->map = n > 0 && (size_t)n < sizeof a->map_path ? a->map_path : "names.csv";
+    }
+    return answers_load(a->cli, a->next.charter, a->map, &a->names);
+}
+
+/* ---- the table --------------------------------------------------------------- */
+
+/* Read the table, and ask for names until all are known. */
+static int
+read_table(struct adding *a)
+{
+    char error[1024];
+    uint8_t *bytes;
+    size_t count;
+    struct sheet sheet;
+    if (table_open(a->table, SHEET_BYTES_MAX, headings_is_known, &bytes, &count, error) !=
+        STATUS_OK) {
+        return cli_error(a->cli, CLI_TROUBLE, "%s", error);
+    }
+    if (error[0] != '\0') {
+        (void)cli_error(a->cli, CLI_YES, "%s", error);
+    }
+    enum status st =
+        sheet_read((struct view){bytes, count}, a->table, &sheet, error, sizeof error);
+    int code = CLI_YES;
+    for (bool again = st == STATUS_OK; again && code == CLI_YES;) {
+        rounds_free(&a->rounds);
+        st = rounds_read(&sheet, a->table, a->names, &a->fixed, a->next.header.issued_at_s,
+                         &a->rounds, error, sizeof error);
+        again = st == STATUS_OK && a->rounds.unknown_count > 0;
+        code = again && !answers_ask(a->cli, a->names, a->map, &a->rounds) ? CLI_NO : CLI_YES;
+    }
+    sheet_free(&sheet);
+    free(bytes);
+    if (st == STATUS_OK && code == CLI_YES && a->rounds.said[0] != '\0') {
+        (void)cli_error(a->cli, CLI_YES, "%s: %s", a->table, a->rounds.said);
+    }
+    if (st == STATUS_OK && code == CLI_YES && a->rounds.count + a->rounds.others == 0) {
+        return cli_error(a->cli, CLI_TROUBLE, "%s: the table has no result", a->table);
+    }
+    return st != STATUS_OK ? cli_error(a->cli, CLI_TROUBLE, "%s", error) : code;
+}
+
+/* ---- what comes out ---------------------------------------------------------- */
+
+struct counts {
+    size_t passed, failed, corrected, known;
+};
+
+static struct counts
+count_news(const struct adding *a)
+{
+    struct counts n = {0};
+    for (size_t i = 0; i < a->rounds.count; i++) {
+        const struct quality_result *r = &a->rounds.results[i];
+        n.known += r->news == NEWS_NONE;
+        n.corrected += r->news == NEWS_CORRECTED;
+        n.passed += r->news != NEWS_NONE && r->passed;
+        n.failed += r->news != NEWS_NONE && !r->passed;
+    }
+    return n;
+}
+
+static void
+print_json(const struct adding *a, const struct counts *n, bool written)
+{
+    json_t *o =
+        json_pack("{s:s,s:I,s:o,s:I,s:I,s:I,s:I,s:I,s:I}", "network", a->next.header.network,
+                  "version", (json_int_t)a->next.header.version, "file",
+                  written ? json_string(a->next.out) : json_null(), "passed",
+                  (json_int_t)n->passed, "failed", (json_int_t)n->failed, "corrected",
+                  (json_int_t)n->corrected, "known", (json_int_t)n->known, "others",
+                  (json_int_t)a->rounds.others, "without", (json_int_t)a->rounds.without);
+    cli_answer_new(a->cli, o);
+}
+
+/* Name each new failure and correction, up to a screen of them. */
+static void
+print_failures(const struct adding *a)
+{
+    bool english = words_english();
+    size_t lines = 0;
+    for (size_t i = 0; i < a->rounds.count; i++) {
+        const struct quality_result *r = &a->rounds.results[i];
+        if (r->news == NEWS_NONE || (r->passed && r->news != NEWS_CORRECTED) ||
+            lines++ >= LINES_MAX) {
+            continue;
+        }
+        fprintf(a->cli->out, "  %s %s %s %s, %s %s: %s%s\n", r->institution,
+                names_text(a->names, NAME_INSTITUTION, r->institution, english), r->item,
+                names_text(a->names, NAME_ITEM, r->item, english), r->organiser, r->date,
+                r->passed ? _("passed") : _("FAILED"),
+                r->news == NEWS_CORRECTED ? _(" (corrected)") : "");
+    }
+    if (lines > LINES_MAX) {
+        cli_print(a->cli, "  and %zu more\n", lines - LINES_MAX);
+    }
+}
+
+static void
+print_text(const struct adding *a, const struct counts *n, bool written)
+{
+    struct cli *cli = a->cli;
+    cli_print(cli, "%zu new results: %zu passed, %zu failed; %zu were known already\n",
+              n->passed + n->failed, n->passed, n->failed, n->known);
+    print_failures(a);
+    if (a->rounds.others > 0) {
+        cli_print(cli, "%zu results are of other hospitals or items, and were left out\n",
+                  a->rounds.others);
+    }
+    if (a->rounds.without > 0) {
+        cli_print(cli, "%zu rows have no result, and were left out (the first is line %u)\n",
+                  a->rounds.without, (unsigned)a->rounds.without_at);
+    }
+    if (!written) {
+        cli_print(cli, "nothing is new; no document was written\n");
+    }
+}
+
+static int
+write_document(struct adding *a)
+{
+    static const struct charter_document nothing;
+    struct pb_arena arena;
+    uint8_t memory[PB_ARENA_BYTES], *file = NULL;
+    char error[1024] = "", reason[CHARTER_REASON_CHARS] = "";
+    ProtobufCMessage **rows;
+    size_t row_count, count;
+    pb_arena_init(&arena, memory, sizeof memory, 8 * (size_t)CHARTER_FILE_BYTES_MAX);
+    enum status st =
+        quality_grow(&arena, a->next.base == NULL ? &nothing : a->next.base, &a->rounds,
+                     a->table, a->corrects, &rows, &row_count, error, sizeof error);
+    struct counts n = count_news(a);
+    bool news = n.passed + n.failed > 0;
+    if (st == STATUS_OK && news) {
+        st = charter_build(&a->next.header, rows, row_count, &file, &count, reason);
+        snprintf(error, sizeof error, "%s", reason[0] != '\0' ? reason : status_text(st));
+        st = st == STATUS_OK
+                 ? file_write(a->next.out, (struct view){file, count}, 0644, true, error)
+                 : st;
+    }
+    free(rows);
+    free(file);
+    pb_free(&arena);
+    if (st != STATUS_OK) {
+        return cli_error(a->cli, st == STATUS_REFUSED ? CLI_NO : CLI_TROUBLE, "%s", error);
+    }
+    (a->cli->json ? print_json : print_text)(a, &n, news);
+    return news ? charter_tell_built(a->cli, a->next.out) : CLI_YES;
+}
+
+/* ------------------------------------------------------------------------------ */
+
+static int
+quality_add(struct cli *cli, int argc, char **argv)
+{
+    struct adding *a = calloc(1, sizeof *a);
+    if (a == NULL) {
+        return cli_error(cli, CLI_TROUBLE, "out of memory");
+    }
+    a->cli = cli;
+    const struct cli_option options[] = {{"--map", .value = &a->map},
+                                         {"-o", .value = &a->next.out},
+                                         {"--organiser", .value = &a->fixed.organiser},
+                                         {"--date", .value = &a->fixed.date},
+                                         {"--limit", .value = &a->fixed.limit},
+                                         {"--institution", .value = &a->fixed.institution},
+                                         {"--item", .value = &a->fixed.item},
+                                         {"--corrects", .flag = &a->corrects},
+                                         {"--valid-days", .value = &a->next.valid_days},
+                                         {"--network", .value = &a->next.network},
+                                         {0}};
+    int code = CLI_TROUBLE;
+    if (!cli_options(cli, options, &argc, argv)) {
+        goto cleanup;
+    }
+    if (argc != 2) {
+        cli_error(cli, CLI_TROUBLE, "usage: huren charter quality add TABLE");
+        goto cleanup;
+    }
+    a->table = argv[1];
+    if (begin(a)) {
+        code = read_table(a);
+        code = code == CLI_YES ? write_document(a) : code;
+    }
+cleanup:
+    rounds_free(&a->rounds);
+    names_free(a->names);
+    charter_next_end(&a->next);
+    free(a);
+    return code;
+}
+
+int
+cmd_charter_quality(struct cli *cli, int argc, char **argv)
+{
+    static const struct cli_command commands[] = {{"add", quality_add}, {NULL, NULL}};
+    return cli_subcommand(cli, commands, argc, argv);
+}

@@ -1,0 +1,89 @@
+/* backup/cli/restore.c: huren restore. */
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/backup/backup_io.h"
+#include "node/commands/files.h"
+#include "node/home/progress_io.h"
+#include "proto/words.h"
+
+/* Name the files of a backup whose list nothing protected. */
+static void
+warn_open_list(const struct cli *cli, const struct backup *b)
+{
+    fprintf(
+        cli->err,
+        _("huren: restore: this backup was made by the first release, which did not protect "
+          "the list of files: one may have been taken out. Each file that is there is whole. "
+          "Check that none is missing:"));
+    for (size_t i = 0; i < b->file_count; i++) {
+        fprintf(cli->err, " %s", b->files[i].name);
+    }
+    fprintf(cli->err, "\n");
+}
+
+/* The number of files in the home: what was added to the store is in the store now. */
+static size_t
+home_files(const struct backup *b)
+{
+    size_t count = 0;
+    unsigned number;
+    for (size_t i = 0; i < b->file_count; i++) {
+        count += strcmp(backup_home_name(b->files[i].name, &number), BACKUP_CHANGES) != 0;
+    }
+    return count;
+}
+
+int
+cmd_restore(struct cli *cli, int argc, char **argv)
+{
+    const char *passphrase_file;
+    bool partly;
+    const struct cli_option options[] = {
+        {"--passphrase-file", .value = &passphrase_file}, {"--partly", .flag = &partly}, {0}};
+    char error[BACKUP_ERROR_CHARS] = "";
+    struct view passphrase;
+    if (!cli_operands(cli, options, &argc, argv, 1, 1,
+                      "wants the folder of one backup; huren restore --help")) {
+        return CLI_TROUBLE;
+    }
+    if (!passphrase_read(cli, passphrase_file, &passphrase)) {
+        return CLI_TROUBLE;
+    }
+    struct backup *b = calloc(1, sizeof *b);
+    progress_begin();
+    enum status st = b == NULL
+                         ? STATUS_NO_MEMORY
+                         : backup_restore(argv[1], cli->home, passphrase, partly, b, error);
+    progress_end();
+    passphrase_free(passphrase);
+    if (st == STATUS_OK && b->open_list) {
+        warn_open_list(cli, b);
+    }
+    if (st == STATUS_OK && b->left_out > 0) {
+        fprintf(cli->err,
+                _("huren: restore: the last %zu additions to this backup were left out, since "
+                  "one is damaged\n"),
+                b->left_out);
+    }
+    if (st == STATUS_OK && cli->json) {
+        fprintf(cli->out, "{\"institution\":\"%s\",\"files\":%zu,\"logs\":%zu}\n",
+                b->institution, home_files(b), b->log_count);
+    } else if (st == STATUS_OK) {
+        fprintf(
+            cli->out,
+            _("%s: the home of %s is back, as of the backup.  Next: huren serve, where it can\n"
+              "reach the witnesses; then import again what came since from the LIS.\n"),
+            cli->home, b->institution);
+    }
+    free(b);
+    if (st == STATUS_OK) {
+        return CLI_YES;
+    }
+    return cli_error(cli,
+                     st == STATUS_CORRUPT || st == STATUS_MALFORMED || st == STATUS_BAD_KEY
+                         ? CLI_NO
+                         : CLI_TROUBLE,
+                     "%s", error[0] != '\0' ? error : status_text(st));
+}

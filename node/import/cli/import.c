@@ -1,0 +1,603 @@
+/* huren import: read results from files and publish them. */
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "node/commands/cli.h"
+#include "node/documents/open_io.h"
+#include "node/home/file_io.h"
+#include "node/home/progress_io.h"
+#include "node/import/cli/codemap.h"
+#include "node/import/cli/folder.h"
+#include "node/import/cli/importer.h"
+#include "node/import/cli/parts.h"
+#include "node/import/cli/reader.h"
+#include "node/import/cli/rest.h"
+#include "node/import/cli/unmapped.h"
+#include "node/import/import.h"
+#include "node/import/print.h"
+#include "node/import/sheets/csv.h"
+#include "node/table/open_io.h"
+#include "proto/civil.h"
+#include "proto/imaging.h"
+#include "proto/limits.h"
+#include "proto/pbcheck.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum { MAPS_MAX = 16 };
+
+struct import {
+    struct cli *cli;
+    struct importer *importer; /* NULL: --dry-run */
+    const struct import_options *options;
+    bool retrying, hold, due, patients;
+    bool atomic;  /* all of the file is stored or nothing */
+    bool answers; /* a program waits for what became of each record */
+    uint32_t reports, refused, ignored, results, unmapped;
+    struct rest *rest;              /* --retry: the parts of messages */
+    bool waits;                     /* a report of the current record waits for the code map */
+    struct unmapped_list *collects; /* --unmapped: nothing is stored, codes are listed */
+    const char *xlsx;               /* in this file, or NULL */
+    const char *done;               /* files of a folder go there afterwards; NULL: they stay */
+    bool folders;
+    bool unkept;   /* a record of the present file was refused, and is too large to be kept */
+    uint32_t open; /* imaging reports that lack facts which the rules ask for */
+};
+
+static void
+print_line(void *user, const char *text)
+{
+    fprintf(user, "%s\n", text);
+}
+
+static enum status
+print_report(void *user, const struct imported *n)
+{
+    struct import *im = user;
+    /* A merge leaves the quarantine once it is carried out; the importer sees to that. */
+    im->waits = im->waits || n->waits || n->lacking || n->unnamed || n->action == IMPORT_MERGE;
+    if (im->collects != NULL) {
+        return STATUS_OK;
+    }
+    n->report->held = n->report->held || im->hold;
+    im->open += n->action == IMPORT_PUBLISH && imaging_is_open(n->report);
+    if (im->importer != NULL) {
+        enum status st = n->waits || (n->lacking && im->retrying)
+                             ? importer_keep(im->importer, n)
+                             : STATUS_OK;
+        return st == STATUS_OK ? importer_report(im->importer, n) : st;
+    }
+    if (!im->cli->json) {
+        imported_lines(n, print_line, im->cli->out);
+        return ferror(im->cli->out) ? STATUS_IO : STATUS_OK;
+    }
+    char *text = imported_json(n);
+    if (text == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    bool written = fprintf(im->cli->out, "%s\n", text) >= 0;
+    free(text);
+    return written ? STATUS_OK : STATUS_IO;
+}
+
+static void
+collect_unmapped(void *user, const struct import_unmapped *u)
+{
+    const struct import *im = user;
+    unmapped_add(im->collects, u);
+}
+
+/* Say of a record that gave no report what the lines of reports say. */
+static void
+answer_refused(const struct import *im, const struct problem *p, const char *why)
+{
+    char source[40];
+    snprintf(source, sizeof source, "HTTP:%u", (unsigned)(p->record == 0 ? 1 : p->record));
+    json_t *o = json_pack("{s:s,s:s,s:s,s:s}", "source", source, "report_id", "", "outcome",
+                          p->kind == PROBLEM_REFUSED ? "refused" : "ignored", "reason", why);
+    if (o != NULL) {
+        cli_answer(im->cli, o);
+    }
+    json_decref(o);
+}
+
+static enum status
+print_problem(void *user, const struct problem *p)
+{
+    struct import *im = user;
+    if (im->collects != NULL && (im->retrying || p->kind != PROBLEM_REFUSED)) {
+        return STATUS_OK;
+    }
+    if (im->retrying && p->kind == PROBLEM_REFUSED && p->waits_for == IMPORT_WAIT_REST &&
+        !rest_add(im->rest, importer_retried(im->importer), p)) {
+        return STATUS_NO_MEMORY;
+    }
+    if (im->due) {
+        return STATUS_OK; /* nobody asked: `huren quarantine list` says it */
+    }
+    char line[1200], file[400];
+    static const char *const kinds[] = {"", "ignored: ", "warning: "};
+    problem_describe(p, line, sizeof line);
+    text_show(text_view(p->file), file, sizeof file);
+    (void)cli_error(im->cli, CLI_NO, "%s: %s%s", file, kinds[p->kind], line);
+    im->unkept =
+        im->unkept || (p->kind == PROBLEM_REFUSED && p->raw.count > HL7_MESSAGE_BYTES_MAX);
+    enum status st =
+        im->importer == NULL || im->retrying ? STATUS_OK : importer_problem(im->importer, p);
+    if (im->answers && p->kind != PROBLEM_WARNING && st == STATUS_OK) {
+        answer_refused(im, p, line);
+    }
+    return st;
+}
+
+/* Documents of other systems become messages.  *count is 0 if they gave none, which is told.
+ * False: the trouble lies here. */
+static bool
+read_documents(struct import *im, const char *name, uint8_t **bytes, size_t *count)
+{
+    size_t refused;
+    uint8_t *before = *bytes;
+    struct problem p = {.kind = PROBLEM_WARNING, .file = name, .raw = {before, *count}};
+    char said[DOCUMENTS_SAID_CHARS];
+    if (!documents_are(p.raw)) {
+        return true;
+    }
+    enum status st = documents_read(p.raw, bytes, count, &refused, said);
+    bool others = st == STATUS_UNSUPPORTED;
+    im->refused += (uint32_t)refused + (st != STATUS_OK && !others);
+    im->ignored += others;
+    if (st != STATUS_OK) {
+        p.kind = others ? PROBLEM_IGNORED : PROBLEM_REFUSED;
+        *count = 0;
+    }
+    if (im->atomic && refused > 0) {
+        p.kind = PROBLEM_REFUSED;
+    }
+    if (st != STATUS_OK || said[0] != '\0') {
+        p.reason = said[0] != '\0' ? said : status_text(st);
+        st = st == STATUS_NO_MEMORY || st == STATUS_IO ? st : print_problem(im, &p);
+    }
+    free(before);
+    if (st != STATUS_OK) {
+        (void)cli_error(im->cli, CLI_TROUBLE, "%s: %s", name, status_text(st));
+    }
+    return st == STATUS_OK;
+}
+
+static bool
+import_text(struct import *im, const struct import_options *o, const char *name,
+            struct view text, struct import_more *more)
+{
+    struct import_counts counts;
+    const struct import_handler handler = {im, print_report, print_problem,
+                                           im->collects == NULL ? NULL : collect_unmapped};
+    const enum status st =
+        more != NULL
+            ? import_more(o, name, text, more, &handler, &counts)
+            : (im->patients ? import_patients : import_bytes)(o, name, text, &handler, &counts);
+    im->reports += counts.reports;
+    im->refused += counts.refused;
+    im->ignored += counts.ignored;
+    im->results += counts.results;
+    im->unmapped += counts.unmapped;
+    if (st != STATUS_OK) {
+        (void)cli_error(im->cli, CLI_TROUBLE, "%s: %s", name, status_text(st));
+    }
+    return st == STATUS_OK;
+}
+
+struct large {
+    struct import *im;
+    const struct import_options *options;
+    const char *path;
+    struct import_more more;
+};
+
+static bool
+import_part(void *user, struct parts_one *part)
+{
+    struct large *l = user;
+    char name[FILE_PATH_CHARS_MAX + 80];
+    if (part->messages) {
+        snprintf(name, sizeof name, _("%s, part %u"), l->path, part->number);
+        progress_done(part->taken);
+        return import_text(l->im, l->options, name, part->bytes, NULL);
+    }
+    l->more.last = part->last;
+    if (!import_text(l->im, l->options, l->path, part->bytes, &l->more)) {
+        return false;
+    }
+    part->taken = l->more.taken;
+    progress_done(part->taken);
+    return part->last || part->taken > 0; /* else it was told why it cannot go on */
+}
+
+/* A file above the limit: messages and CSV files are read in parts, and for the rest `why` says
+ * what is wrong. */
+static bool
+import_large(struct import *im, const struct import_options *o, const char *path,
+             const char *why)
+{
+    struct large l = {.im = im, .options = o, .path = path};
+    char error[FILE_ERROR_CHARS];
+    struct stat sb;
+    if (isatty(STDOUT_FILENO) != 1) { /* there each report has a line */
+        progress_begin();
+    }
+    progress_step(_("reading"), stat(path, &sb) == 0 ? (uint64_t)sb.st_size : 0);
+    const enum status st =
+        im->patients ? STATUS_UNSUPPORTED : parts_read(path, import_part, &l, error);
+    progress_end();
+    free(l.more.head);
+    if (st == STATUS_UNSUPPORTED) {
+        (void)cli_error(im->cli, CLI_TROUBLE,
+                        "%s; save it as CSV UTF-8, or export shorter periods, a file each, and "
+                        "import their folder",
+                        why);
+    } else if (st != STATUS_OK && st != STATUS_REFUSED) { /* that was told */
+        (void)cli_error(im->cli, CLI_TROUBLE, "%s", error);
+    }
+    return st == STATUS_OK;
+}
+
+/* False when the file could not be read or the output not written. */
+static bool
+import_file(struct import *im, const struct import_options *o, const char *path)
+{
+    uint8_t *bytes = NULL;
+    size_t count = 0;
+    im->unkept = false;
+    im->answers = im->cli->json && strncmp(path, "/proc/self/fd/", 14) == 0; /* the console */
+    const char *name = strcmp(path, "-") == 0 ? _("standard input")
+                       : im->answers          ? "HTTP"
+                                              : path;
+    char why[FILE_ERROR_CHARS];
+    enum status st =
+        table_open(path, IMPORT_FILE_BYTES_MAX, csv_is_column, &bytes, &count, why);
+    if (st == STATUS_TOO_BIG) {
+        return import_large(im, o, path, why);
+    }
+    if (why[0] != '\0') {
+        (void)cli_error(im->cli, CLI_TROUBLE, "%s", why);
+    }
+    if (st != STATUS_OK || !read_documents(im, name, &bytes, &count)) {
+        return false;
+    }
+    if (bytes == NULL) { /* it was told that there is no report */
+        return true;
+    }
+    char sheet[FILE_PATH_CHARS_MAX + 300]; /* its name may say what was measured */
+    if (table_sheet()[0] != '\0') {
+        snprintf(sheet, sizeof sheet, "%s[%s]", name, table_sheet());
+        name = sheet;
+    }
+    const bool read = import_text(im, o, name, (struct view){bytes, count}, NULL);
+    free(bytes);
+    return read;
+}
+
+static bool
+take_file(void *user, const char *path)
+{
+    struct import *im = user;
+    return import_file(im, im->options, path);
+}
+
+/* A file of a folder is done, and may be moved, if all of it is stored or kept. */
+static bool
+take_from_folder(void *user, const char *path)
+{
+    struct import *im = user;
+    const bool taken = take_file(im, path);
+    if (im->unkept && im->done != NULL) {
+        (void)cli_error(im->cli, CLI_TROUBLE,
+                        "%s: stays where it is: what was refused in it is too large to be kept "
+                        "in quarantine",
+                        path);
+    }
+    return taken && !(im->unkept && im->done != NULL);
+}
+
+static bool
+store_files(void *user)
+{
+    const struct import *im = user;
+    return im->importer == NULL ||
+           (importer_flush(im->importer) && !importer_has_lost(im->importer));
+}
+
+/* A file, or all files of a folder. */
+static bool
+import_path(struct import *im, const char *path)
+{
+    char why[FILE_ERROR_CHARS];
+    if (!folder_is_one(path)) {
+        const bool taken = take_file(im, path);
+        return (taken || !im->atomic) && store_files(im) && taken;
+    }
+    im->folders = true;
+    size_t growing = 0;
+    const bool ok =
+        folder_import(path, im->done, take_from_folder, store_files, im, &growing, why);
+    if (growing > 0) {
+        (void)cli_error(im->cli, CLI_YES,
+                        "%s: %zu files are still being written, and stay for the next run",
+                        path, growing);
+    }
+    if (why[0] != '\0') {
+        (void)cli_error(im->cli, CLI_TROUBLE, "%s", why);
+    }
+    return ok;
+}
+
+/* Read a record from the quarantine again.  True when it now gives reports. */
+static bool
+retry_record(void *user, const char *file, struct view raw)
+{
+    struct import *im = user;
+    struct import_counts counts;
+    const struct import_handler handler = {im, print_report, print_problem,
+                                           im->collects == NULL ? NULL : collect_unmapped};
+    struct import_options options = *im->options;
+    options.sender = importer_named_sender(im->importer);
+    options.sender = options.sender != NULL ? options.sender : importer_sender(file);
+    im->waits = false;
+    uint8_t *text = NULL; /* a document that could not be read before */
+    char said[DOCUMENTS_SAID_CHARS];
+    size_t count, refused;
+    if (documents_are(raw)) {
+        if (documents_read(raw, &text, &count, &refused, said) != STATUS_OK) {
+            im->refused++;
+            return false;
+        }
+        raw = (struct view){text, count};
+    }
+    enum status st = reader_import(im->cli->home, &options, file, raw, &handler, &counts);
+    free(text);
+    im->reports += counts.reports;
+    im->refused += counts.refused;
+    im->ignored += counts.ignored;
+    im->results += counts.results;
+    im->unmapped += counts.unmapped;
+    return im->collects == NULL && st == STATUS_OK && counts.reports > 0 &&
+           counts.refused == 0 && !im->waits;
+}
+
+/* Look again for the items of a report that was published without them. */
+static bool
+code_again(void *user, uint64_t leaf, int64_t sent_s, struct view bytes)
+{
+    struct import *im = user;
+    struct pb_box box;
+    struct import_counts counts = {0};
+    const struct import_handler handler = {im, print_report, print_problem,
+                                           im->collects == NULL ? NULL : collect_unmapped};
+    bool found = false;
+    enum status st = pb_open(&box, &hr__report__descriptor, bytes, REPORT_BYTES_MAX);
+    st = st == STATUS_OK ? import_again(im->options, box.message, &handler, &counts, &found)
+                         : st;
+    im->results += counts.results;
+    im->unmapped += counts.unmapped;
+    /* If the code map now says that the catalog has no items for them, nothing is left to do.
+     */
+    if (st == STATUS_OK && im->collects == NULL && (found || counts.unmapped == 0)) {
+        struct imported n = {.report = box.message,
+                             .file = _("published before"),
+                             .raw = text_view(""),
+                             .action = IMPORT_PUBLISH,
+                             .again = leaf + 1,
+                             .uncoded = counts.unmapped > 0,
+                             .sent_s = sent_s};
+        for (size_t i = 0; i < REPORT_IDENTIFIERS_MAX; i++) {
+            n.usable[i] = true; /* it is published under them */
+        }
+        st = importer_report(im->importer, &n);
+    }
+    pb_close(&box);
+    if (st != STATUS_OK) {
+        (void)cli_error(im->cli, CLI_TROUBLE, "%s", status_text(st));
+    }
+    return st == STATUS_OK;
+}
+
+static void
+print_counts(struct cli *cli, const struct importer_counts *c)
+{
+    if (cli->json) {
+        return;
+    }
+    fprintf(
+        cli->out,
+        _("%u published, %u corrected, %u withdrawn, %u there already, %u not published, %u "
+          "records in quarantine\n"),
+        (unsigned)c->published, (unsigned)c->corrected, (unsigned)c->withdrawn,
+        (unsigned)c->repeats, (unsigned)c->kept_out, (unsigned)c->quarantined);
+    if (c->noted > 0) {
+        fprintf(cli->out,
+                _("%u patients: it is noted which numbers of the hospital are theirs\n"),
+                (unsigned)c->noted);
+    }
+    if (c->merged > 0) {
+        fprintf(cli->out, _("%u merges of patients carried out\n"), (unsigned)c->merged);
+    }
+    if (c->waiting > 0) {
+        fprintf(cli->out,
+                _("%u withdrawals of results that have not come yet; they are kept and applied "
+                  "later\n"),
+                (unsigned)c->waiting);
+    }
+    if (c->failed > 0) {
+        fprintf(cli->out, _("%u could NOT be stored: import the files again\n"),
+                (unsigned)c->failed);
+    }
+}
+
+/* Load what the hospital declares about its imaging.  A home is not required: a dry run
+ * works without one. */
+static bool
+load_declaration(struct cli *cli, struct config **config, struct import_options *o)
+{
+    char error[CONFIG_ERROR_CHARS] = "";
+    enum status st = config_read(cli->home, config, error, sizeof error);
+    if (st == STATUS_OK) {
+        o->hospital = (*config)->name;
+        o->imaging = (*config)->imaging;
+        o->imaging_count = (*config)->imaging_count;
+    } else if (st != STATUS_NOT_FOUND) {
+        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    return st == STATUS_OK || st == STATUS_NOT_FOUND;
+}
+
+/* Import the files or the records in quarantine, and print the counts. */
+static int
+run(struct import *im, const struct import_options *o, bool retry, int argc, char **argv)
+{
+    bool ok = true;
+    im->options = o;
+    im->retrying = retry;
+    if (im->importer != NULL) {
+        importer_name_sender(im->importer, o->sender);
+    }
+    if (im->atomic) {
+        if (im->importer == NULL || argc != 2 || folder_is_one(argv[1])) {
+            return cli_error(im->cli, CLI_TROUBLE, "--atomic wants one file to store");
+        }
+        importer_be_atomic(im->importer);
+    }
+    if (retry) {
+        im->rest = rest_new();
+        ok = im->rest != NULL && importer_retry(im->importer, im->due, retry_record, im) &&
+             rest_join(im->rest, im->importer, retry_record, im) &&
+             (im->due || importer_again(im->importer, code_again, im));
+    }
+    for (int i = 1; i < argc; i++) {
+        ok = import_path(im, argv[i]) && ok;
+    }
+    rest_free(im->rest);
+    im->rest = NULL;
+    bool kept_out = false;
+    if (im->collects != NULL) {
+        ok = (im->xlsx != NULL ? unmapped_write(im->cli, im->collects, im->xlsx)
+                               : unmapped_print(im->cli, im->collects)) &&
+             ok;
+        return ok && fflush(im->cli->out) == 0 ? CLI_YES : CLI_TROUBLE;
+    }
+    if (im->importer != NULL) {
+        const struct importer_counts *c = importer_counts(im->importer);
+        print_counts(im->cli, c);
+        kept_out = c->kept_out > 0;
+    }
+    if (im->unmapped > 0 && !im->cli->json) {
+        fprintf(im->cli->out,
+                _("%u of %u results have codes that neither code map nor catalog explains, so "
+                  "others do not find them: huren import --unmapped FILE lists them\n"),
+                (unsigned)im->unmapped, (unsigned)im->results);
+    }
+    if (im->open > 0 && !im->cli->json) {
+        fprintf(im->cli->out,
+                _("%u imaging reports do not say whether images, series and review are as the "
+                  "rules ask, so others may not recognize them: declare it in %s/config.yaml "
+                  "(huren help import)\n"),
+                (unsigned)im->open, im->cli->home);
+    }
+    ok = fflush(im->cli->out) == 0 && ok;
+    /* An empty folder is no mistake: it is looked into every night. */
+    if (!ok || (im->reports + im->ignored == 0 && !retry && !im->folders)) {
+        return CLI_TROUBLE;
+    }
+    return im->refused > 0 || im->unmapped > 0 || kept_out ? CLI_NO : CLI_YES;
+}
+
+/* Do these options make sense beside each other?  If not, the error is written. */
+static bool
+fit_together(struct cli *cli, bool retry, bool dry, bool unmapped, const char *xlsx,
+             const char *done)
+{
+    if (unmapped && (retry || dry)) {
+        (void)cli_error(cli, CLI_TROUBLE, "--unmapped goes without --retry and --dry-run");
+        return false;
+    }
+    if (xlsx != NULL && (!unmapped || cli->json)) {
+        (void)cli_error(cli, CLI_TROUBLE, "--xlsx goes with --unmapped, and not with --json");
+        return false;
+    }
+    if (done != NULL && (dry || unmapped || !folder_is_one(done))) {
+        (void)cli_error(cli, CLI_TROUBLE,
+                        "--done wants a folder that is there, and something to store");
+        return false;
+    }
+    return true;
+}
+
+int
+cmd_import(struct cli *cli, int argc, char **argv)
+{
+    const char *zone, *network, *xlsx;
+    bool dry, retry, unmapped;
+    struct cli_values maps;
+    struct import_options o = {.institution = "", .offset_min = importer_zone(cli->home)};
+    struct import im = {.cli = cli};
+    const struct cli_option options[] = {
+        {"--dry-run", .flag = &dry},       {"--map", .values = &maps, .most = MAPS_MAX},
+        {"--sender", .value = &o.sender},  {"--zone", .value = &zone},
+        {"--due", .flag = &im.due},        {"--patients", .flag = &im.patients},
+        {"--retry", .flag = &retry},       {"--network", .value = &network},
+        {"--hold", .flag = &im.hold},      {"--atomic", .flag = &im.atomic},
+        {"--unmapped", .flag = &unmapped}, {"--xlsx", .value = &xlsx},
+        {"--done", .value = &im.done},     {0}};
+    if (!cli_options(cli, options, &argc, argv)) {
+        return CLI_TROUBLE;
+    }
+    if (!fit_together(cli, retry, dry, unmapped, xlsx, im.done)) {
+        return CLI_TROUBLE;
+    }
+    retry = retry || im.due;
+    if (unmapped) { /* of the files, or of what is in quarantine */
+        retry = argc < 2;
+        dry = !retry;
+    }
+    if (retry ? argc > 1 || dry : argc < 2) {
+        return cli_error(cli, CLI_TROUBLE,
+                         retry ? N_("--retry takes neither files nor --dry-run")
+                               : N_("name at least one file, or - for standard input"));
+    }
+    if (zone != NULL && !civil_parse_offset(text_view(zone), &o.offset_min)) {
+        return cli_error(cli, CLI_TROUBLE, "--zone %s is no zone; write it as +08:00", zone);
+    }
+    o.now_s = (int64_t)time(NULL);
+    /* Tomorrow is allowed: the date may already have changed in another time zone. */
+    o.today = (int32_t)(o.now_s / 86400) + 1;
+    struct codemap *m = codemap_load(cli, maps.at, maps.count);
+    if (m == NULL) {
+        return CLI_TROUBLE;
+    }
+    o.map = m;
+    struct config *config = NULL;
+    if (!load_declaration(cli, &config, &o)) {
+        codemap_free(m);
+        return CLI_TROUBLE;
+    }
+    if (!dry && (im.importer = importer_open(cli, network)) == NULL) {
+        codemap_free(m);
+        config_free(config);
+        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
+    im.collects = unmapped ? unmapped_new() : NULL;
+    im.xlsx = xlsx;
+    int exit_code = im.importer == NULL || importer_add_sensitive(im.importer, m)
+                        ? run(&im, &o, retry, argc, argv)
+                    : cli->said
+                        ? CLI_TROUBLE /* the error was written */
+                        : cli_error(cli, CLI_TROUBLE,
+                                    "cannot read which items are sensitive from the home");
+    unmapped_free(im.collects);
+    importer_close(im.importer);
+    config_free(config);
+    codemap_free(m);
+    return exit_code;
+}

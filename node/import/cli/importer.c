@@ -1,0 +1,818 @@
+#include "node/import/cli/importer.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/home/config.h"
+#include "node/import/cli/outcome.h"
+#include "node/import/print.h"
+#include "proto/civil.h"
+#include "proto/limits.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum {
+    PART_REPORTS = 500,
+    ATOMIC_REPORTS = 4000, /* below the blobs that one call may have */
+    PART_BYTES = 8 * 1024 * 1024,
+    RETRY_AT_ONCE = 64,
+    KEPT_AT_ONCE = 64,
+    KEPT_BYTES = 4 * 1024 * 1024,
+    RETRY_BYTES = 64 * 1024 * 1024,
+    SENSITIVE_MAX = 8 * 2048 /* sensitive items of all networks */
+};
+
+struct waiting_report {
+    uint8_t *bytes;
+    size_t count;
+    char *source; /* file:record */
+    char *report_id;
+    char *json; /* with --json: the report as --dry-run prints it */
+    bool never; /* true: not to be published; `why` has the reason */
+    char *why;
+    /* of a merge of patients, or of a result of nobody known: the message, which is kept if a
+     * person has to carry it out, or until it is known whose the result is */
+    uint8_t *raw;
+    size_t raw_count;
+    char *file;
+    uint32_t record;
+    bool undecided, unnamed;
+    bool kept;           /* its message waits in the quarantine */
+    importer_told *told; /* NULL: the outcome is printed */
+    void *user;
+    char *kept_as; /* --retry: the hash by which the quarantine has the message */
+};
+
+struct importer {
+    struct cli *cli;
+    struct caller *caller;
+    const char *network;
+    struct waiting_report waiting[ATOMIC_REPORTS];
+    size_t count, bytes;
+    json_t *reports; /* the JSON arguments that go with the waiting reports */
+    struct importer_counts counts;
+    /* The answer to the current call: */
+    json_t *answers;    /* its objects */
+    struct view *blobs; /* records from quarantine, copied with malloc */
+    char *names[RETRY_AT_ONCE];
+    size_t blob_count, blob_bytes;
+    bool blobs_full;      /* the page is full; the next call continues */
+    bool atomic, spoiled; /* all or nothing; a record was refused, so nothing */
+    bool lost;            /* a part could not be stored */
+    /* records that wait for the code map, on their way to the quarantine; malloced copies */
+    struct view kept[KEPT_AT_ONCE];
+    size_t kept_count, kept_bytes;
+    char kept_file[400];
+    struct kept {
+        uint32_t record;
+        enum import_wait wait;
+        int64_t until_s;
+    } kept_as[KEPT_AT_ONCE];
+    const char *retried; /* --retry: the hash of the record that is being read again */
+    const char *sender;  /* as the command names it, or named it for that record; NULL: not */
+    json_t *settled;     /* hashes of messages that need not be kept any longer, and of those */
+    json_t *unsettled;   /* of which something has to be */
+    importer_told *told; /* of the reports that come next */
+    void *user;
+};
+
+const char *
+importer_sender(const char *file)
+{
+    size_t n = sizeof IMPORTER_LIVE - 1;
+    return strncmp(file, IMPORTER_LIVE, n) == 0 ? file + n : NULL;
+}
+
+int32_t
+importer_zone(const char *home)
+{
+    char error[CONFIG_ERROR_CHARS];
+    struct config *config;
+    int32_t zone_min = CIVIL_CHINA_MIN;
+    if (config_read(home, &config, error, sizeof error) == STATUS_OK) {
+        zone_min = config->zone_min;
+        config_free(config);
+    }
+    return zone_min;
+}
+
+struct importer *
+importer_open(struct cli *cli, const char *network)
+{
+    struct importer *im = calloc(1, sizeof *im);
+    if (im == NULL) {
+        return NULL;
+    }
+    im->cli = cli;
+    im->network = network;
+    im->caller = caller_open(cli);
+    im->reports = json_array();
+    im->settled = json_array();
+    im->unsettled = json_array();
+    im->answers = json_array();
+    if (im->caller == NULL || im->reports == NULL || im->settled == NULL ||
+        im->unsettled == NULL || im->answers == NULL) {
+        importer_close(im);
+        return NULL;
+    }
+    return im;
+}
+
+static void
+waiting_free(struct waiting_report *w)
+{
+    free(w->bytes);
+    free(w->source);
+    free(w->report_id);
+    free(w->json);
+    free(w->why);
+    free(w->raw);
+    free(w->file);
+    free(w->kept_as);
+}
+
+static void
+forget_part(struct importer *im)
+{
+    for (size_t i = 0; i < im->count; i++) {
+        waiting_free(&im->waiting[i]);
+    }
+    im->count = 0;
+    im->bytes = 0;
+    json_array_clear(im->reports);
+}
+
+void
+importer_close(struct importer *im)
+{
+    if (im == NULL) {
+        return;
+    }
+    forget_part(im);
+    for (size_t i = 0; i < im->kept_count; i++) {
+        free((void *)(uintptr_t)im->kept[i].bytes);
+    }
+    caller_close(im->caller);
+    json_decref(im->reports);
+    json_decref(im->settled);
+    json_decref(im->unsettled);
+    json_decref(im->answers);
+    free(im);
+}
+
+void
+importer_tell(struct importer *im, importer_told *told, void *user)
+{
+    im->told = told;
+    im->user = user;
+}
+
+void
+importer_be_atomic(struct importer *im)
+{
+    im->atomic = true;
+}
+
+bool
+importer_has_lost(const struct importer *im)
+{
+    return im->lost;
+}
+
+const struct importer_counts *
+importer_counts(const struct importer *im)
+{
+    return &im->counts;
+}
+
+/* Copy a text; NULL becomes the empty one. */
+static char *
+copy_text(const char *s)
+{
+    size_t n = s == NULL ? 0 : strlen(s);
+    char *copy = malloc(n + 1);
+    if (copy != NULL) {
+        memcpy(copy, s == NULL ? "" : s, n + 1);
+    }
+    return copy;
+}
+
+/* ---- receiving the answers of calls ---- */
+
+static void
+take_data(void *ctx, struct view json)
+{
+    struct importer *im = ctx;
+    json_array_append_new(im->answers,
+                          json_loadb((const char *)json.bytes, json.count, 0, NULL));
+}
+
+static void
+take_blob(void *ctx, const char *name, struct view bytes)
+{
+    struct importer *im = ctx;
+    if (im->blobs == NULL || im->blob_count == RETRY_AT_ONCE ||
+        (im->blob_count > 0 && bytes.count > RETRY_BYTES - im->blob_bytes)) {
+        im->blobs_full = true;
+    }
+    if (im->blobs_full) {
+        return;
+    }
+    uint8_t *copy = malloc(bytes.count + 1);
+    char *label = malloc(strlen(name) + 1);
+    if (copy == NULL || label == NULL) {
+        free(copy);
+        free(label);
+        im->blobs_full = true;
+        return;
+    }
+    if (bytes.count > 0) {
+        memcpy(copy, bytes.bytes, bytes.count);
+    }
+    memcpy(label, name, strlen(name) + 1);
+    im->blob_bytes =
+        bytes.count < RETRY_BYTES - im->blob_bytes ? im->blob_bytes + bytes.count : RETRY_BYTES;
+    im->names[im->blob_count] = label;
+    im->blobs[im->blob_count++] = (struct view){copy, bytes.count};
+}
+
+static int
+make_call(struct importer *im, const char *command, json_t *args, const struct view *blobs,
+          size_t count)
+{
+    struct call_sink sink = {.ctx = im, .data = take_data, .blob = take_blob};
+    if (im->network != NULL) {
+        json_object_set_new(args, "network", json_string(im->network));
+    }
+    struct call call = {.command = command, .args = args, .blobs = blobs, .blob_count = count};
+    json_array_clear(im->answers);
+    return caller_run(im->caller, &call, &sink);
+}
+
+bool
+importer_add_sensitive(struct importer *im, struct codemap *m)
+{
+    json_t *args = json_object();
+    const char *codes[SENSITIVE_MAX];
+    size_t count = 0;
+    bool ok = make_call(im, "sensitive", args, NULL, 0) == CLI_YES;
+    json_decref(args);
+    for (size_t i = 0; ok && i < json_array_size(im->answers); i++) {
+        ok = count < SENSITIVE_MAX;
+        if (ok) {
+            codes[count++] = json_text(json_array_get(im->answers, i), "item");
+        }
+    }
+    return ok && codemap_add_sensitive(m, codes, count) == STATUS_OK;
+}
+
+/* ---- reports ---- */
+
+/* What was erased, or is too old, comes again each night: nobody has to be called, unless it
+ * was wrong, which `reason` says then. */
+static bool
+is_settled(const char *outcome, const char *reason)
+{
+    return strcmp(outcome, "repeat") == 0 || strcmp(outcome, "past") == 0 ||
+           (reason[0] == '\0' &&
+            (strcmp(outcome, "erased") == 0 || strcmp(outcome, "too_old") == 0));
+}
+
+static void
+count_outcome(struct importer *im, const char *outcome, const char *reason)
+{
+    if (strcmp(outcome, "published") == 0) {
+        im->counts.published++;
+    } else if (strcmp(outcome, "corrected") == 0) {
+        im->counts.corrected++;
+    } else if (strcmp(outcome, "withdrawn") == 0) {
+        im->counts.withdrawn++;
+    } else if (is_settled(outcome, reason)) {
+        im->counts.repeats++;
+    } else if (strcmp(outcome, "moved") == 0) {
+        im->counts.merged++;
+    } else if (strcmp(outcome, "noted") == 0) {
+        im->counts.noted++;
+    } else if (strcmp(outcome, "waits") == 0) {
+        im->counts.waiting++;
+    } else {
+        im->counts.kept_out++;
+    }
+}
+
+static void
+print_outcome(struct importer *im, const struct waiting_report *w, const char *outcome,
+              const char *reason)
+{
+    char source[400], id[200], why[600] = "";
+    if (w->told != NULL) {
+        w->told(w->user, outcome, reason);
+        return;
+    }
+    if (strcmp(outcome, "noted") == 0 && !im->cli->json) {
+        return; /* they are counted: a table has thousands */
+    }
+    text_show(text_view(w->source), source, sizeof source);
+    text_show(text_view(w->report_id), id, sizeof id);
+    if (im->cli->json) {
+        json_t *o = w->json == NULL ? NULL : json_loads(w->json, 0, NULL);
+        o = o == NULL ? json_object() : o;
+        json_object_set_new(o, "outcome", json_string(outcome));
+        json_object_set_new(o, "reason", json_string(reason));
+        if (!im->atomic && (w->kept || w->undecided)) {
+            json_object_set_new(o, "quarantined", json_true());
+        }
+        cli_answer_new(im->cli, o);
+        return;
+    }
+    text_show(text_view(reason), why, sizeof why);
+    fprintf(im->cli->out, w->raw == NULL ? _("%s: report %s: %s%s%s\n") : "%s:%s %s%s%s\n",
+            source, id, outcome_words(outcome), why[0] == '\0' ? "" : ": ", why);
+}
+
+/* Read the answer, which has one object for each report that was sent.  Return the number of
+ * waiting reports whose outcome is known. */
+static size_t
+read_answer(struct importer *im)
+{
+    size_t next = 0;
+    for (size_t i = 0; i < im->count; i++) {
+        struct waiting_report *w = &im->waiting[i];
+        if (w->never) {
+            w->undecided = w->raw != NULL;
+            im->counts.kept_out++;
+            print_outcome(im, w, "not_published", w->why);
+            continue;
+        }
+        const json_t *o = im->spoiled ? NULL : json_array_get(im->answers, next++);
+        const char *outcome =
+            im->spoiled ? "rolled_back" : json_string_value(json_object_get(o, "outcome"));
+        const char *reason = json_text(o, "reason");
+        if (outcome == NULL) {
+            return i;
+        }
+        bool is_unnamed =
+            strcmp(outcome, "no_identifier") == 0 || strcmp(outcome, "merged") == 0;
+        if (w->why[0] != '\0' &&
+            (strcmp(outcome, "no_identifier") == 0 || strcmp(outcome, "unsaid") == 0)) {
+            outcome = "not_published"; /* the import knows more of the reason */
+            reason = w->why;
+        }
+        w->undecided = strcmp(outcome, "undecided") == 0 || (w->unnamed && is_unnamed);
+        count_outcome(im, outcome, reason);
+        print_outcome(im, w, outcome, reason);
+    }
+    return im->count;
+}
+
+static bool send_kept(struct importer *im);
+static enum status keep_record(struct importer *im, const char *file, const struct kept *as,
+                               struct view raw);
+
+/* Keep the merges that a person has to carry out, and results of nobody known.  With --retry
+ * they are kept already, and the others need not be any longer. */
+static bool
+keep_undecided(struct importer *im)
+{
+    bool ok = true;
+    for (size_t i = 0; i < im->count; i++) {
+        struct waiting_report *w = &im->waiting[i];
+        if (w->raw == NULL) {
+            continue;
+        }
+        const struct kept as = {w->record,
+                                w->unnamed ? IMPORT_WAIT_PATIENT : IMPORT_WAIT_MENDING, 0};
+        if (w->kept_as != NULL) {
+            ok = json_array_append_new(w->undecided ? im->unsettled : im->settled,
+                                       json_string(w->kept_as)) == 0 &&
+                 ok;
+        } else if (w->undecided) {
+            ok = keep_record(im, w->file, &as, (struct view){w->raw, w->raw_count}) ==
+                     STATUS_OK &&
+                 ok;
+        }
+    }
+    return ok;
+}
+
+bool
+importer_flush(struct importer *im)
+{
+    struct view blobs[ATOMIC_REPORTS];
+    size_t sent = 0;
+    bool ok = true;
+    for (size_t i = 0; i < im->count; i++) {
+        im->spoiled = im->spoiled || (im->atomic && im->waiting[i].never);
+        if (!im->waiting[i].never) {
+            blobs[sent++] = (struct view){im->waiting[i].bytes, im->waiting[i].count};
+        }
+    }
+    if (im->count > 0) {
+        json_t *args = json_object();
+        json_object_set(args, "reports", im->reports);
+        json_object_set_new(args, "atomic", json_boolean(im->atomic));
+        ok = sent == 0 || im->spoiled || make_call(im, "publish", args, blobs, sent) == CLI_YES;
+        json_decref(args);
+        size_t known = ok ? read_answer(im) : 0;
+        ok = known == im->count;
+        im->counts.failed += (uint32_t)(im->count - known);
+        ok = ok && (im->atomic || keep_undecided(im));
+        im->lost = im->lost || !ok;
+        fflush(im->cli->out);
+    }
+    forget_part(im);
+    return send_kept(im) && ok;
+}
+
+/* The hospital's own numbers of a patient; without those in `but`. */
+static json_t *
+own_numbers(const Hr__Patient *p, const bool *usable, const Hr__Patient *but)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < p->n_identifiers; i++) {
+        const Hr__Identifier *id = p->identifiers[i];
+        bool out = usable[i] || !import_is_own_number(id);
+        for (size_t k = 0; !out && but != NULL && k < but->n_identifiers; k++) {
+            out = strcmp(but->identifiers[k]->value, id->value) == 0;
+        }
+        if (!out) {
+            (void)json_array_append_new(list, json_string(id->value));
+        }
+    }
+    return list;
+}
+
+/* What a merge gives up, as the call "publish" wants it. */
+static json_t *
+old_patient(const struct import_old *old)
+{
+    json_t *identifiers = json_array();
+    for (size_t i = 0; i < old->patient->n_identifiers; i++) {
+        const Hr__Identifier *id = old->patient->identifiers[i];
+        if (old->usable[i]) {
+            (void)json_array_append_new(identifiers, json_pack("[s,s]", id->type, id->value));
+        }
+    }
+    return json_pack("{s:o,s:o,s:s,s:b,s:b}", "numbers",
+                     own_numbers(old->patient, old->usable, NULL), "identifiers", identifiers,
+                     "name", old->patient->name, "retired", old->retired, "sure", old->sure);
+}
+
+/* What the message says beside the report. */
+static json_t *
+beside(const struct imported *n)
+{
+    json_t *o = json_pack(
+        "{s:i,s:b,s:b,s:I,s:b,s:I,s:o}", "withdraw", (int)n->withdraw_reason, "whole", n->whole,
+        "unsays", n->unsays, "sent", (json_int_t)n->sent_s, "uncoded", n->uncoded, "again",
+        (json_int_t)n->again, "numbers",
+        own_numbers(n->report->patient, n->usable, n->old == NULL ? NULL : n->old->patient));
+    if (o != NULL && n->action == IMPORT_PATIENT) {
+        (void)json_object_set_new(o, "patient", json_true());
+    }
+    if (o != NULL && n->old != NULL &&
+        json_object_set_new(o, "merge", old_patient(n->old)) != 0) {
+        json_decref(o);
+        return NULL;
+    }
+    return o;
+}
+
+/* Keep a message until it is known what becomes of its merge, or whose its result is. */
+static bool
+copy_message(const struct importer *im, const struct imported *n, struct waiting_report *w)
+{
+    w->raw = malloc(n->raw.count + 1);
+    w->file = copy_text(n->file);
+    w->record = n->record;
+    w->kept_as = im->retried == NULL ? NULL : copy_text(im->retried);
+    if (w->raw == NULL || w->file == NULL || (im->retried != NULL && w->kept_as == NULL)) {
+        return false;
+    }
+    memcpy(w->raw, n->raw.bytes, n->raw.count);
+    w->raw_count = n->raw.count;
+    return true;
+}
+
+/* Why a report is not published; NULL: it is. */
+static const char *
+why_never(const struct imported *n, size_t count)
+{
+    if ((n->action == IMPORT_HOLD && !n->unnamed && !n->unsays) || n->action == IMPORT_IGNORE) {
+        return n->action_reason != NULL ? n->action_reason : import_action_text(n->action);
+    }
+    return n->action == IMPORT_MERGE && n->action_reason != NULL ? n->action_reason
+           : count > REPORT_BYTES_MAX ? _("larger than a sealed report may be")
+                                      : NULL;
+}
+
+/* Fill `w` from a report that has only usable identifiers. */
+static bool
+fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *report,
+             struct waiting_report *w)
+{
+    char source[512];
+    w->count = hr__report__get_packed_size(report);
+    const char *why = why_never(n, w->count);
+    snprintf(source, sizeof source, n->record == 0 ? "%s" : "%s:%u", n->file, n->record);
+    w->never = why != NULL;
+    w->told = im->told;
+    w->user = im->user;
+    w->unnamed = n->unnamed;
+    w->kept = n->waits;
+    w->why = copy_text(n->unnamed || n->unsays ? n->action_reason : why);
+    w->bytes = malloc(w->never ? 1 : w->count + 1);
+    w->source = copy_text(source);
+    w->report_id = copy_text(n->report->report_id);
+    w->json = im->cli->json ? imported_json(n) : NULL;
+    return w->why != NULL && w->bytes != NULL && w->source != NULL && w->report_id != NULL &&
+           (!im->cli->json || w->json != NULL) &&
+           ((n->action != IMPORT_MERGE && !n->unnamed) || copy_message(im, n, w)) &&
+           (w->never || json_array_append_new(im->reports, beside(n)) == 0);
+}
+
+enum status
+importer_report(struct importer *im, const struct imported *n)
+{
+    if (im->count == ATOMIC_REPORTS) {
+        im->spoiled = true;
+    }
+    if (im->atomic ? im->count == ATOMIC_REPORTS
+                   : im->count == PART_REPORTS || im->bytes > PART_BYTES) {
+        if (!importer_flush(im)) {
+            return STATUS_UNAVAILABLE;
+        }
+    }
+    /* A report is published only under identifiers that are valid in every hospital, so the
+     * others are left out. */
+    Hr__Report report = *n->report;
+    Hr__Patient patient = *n->report->patient;
+    Hr__Identifier *usable[REPORT_IDENTIFIERS_MAX];
+    patient.n_identifiers = 0;
+    patient.identifiers = usable;
+    report.patient = &patient;
+    for (size_t i = 0; i < n->report->patient->n_identifiers; i++) {
+        if (n->usable[i]) {
+            usable[patient.n_identifiers++] = n->report->patient->identifiers[i];
+        }
+    }
+    struct waiting_report w = {.count = 0};
+    if (!fill_waiting(im, n, &report, &w)) {
+        waiting_free(&w);
+        return STATUS_NO_MEMORY;
+    }
+    if (!w.never) {
+        hr__report__pack(&report, w.bytes);
+        im->bytes += w.count;
+    }
+    im->bytes += (w.json == NULL ? 0 : strlen(w.json)) + w.raw_count;
+    im->waiting[im->count++] = w;
+    return STATUS_OK;
+}
+
+/* ---- quarantine ---- */
+
+/* Put records of one file into the quarantine; `numbers` are their places in it. */
+static bool
+put_away(struct importer *im, const char *file, const struct kept *as,
+         const struct view *records, size_t count)
+{
+    json_t *numbers = json_array(), *waits = json_array(), *until = json_array();
+    for (size_t i = 0; i < count; i++) {
+        (void)json_array_append_new(numbers, json_integer(as[i].record));
+        (void)json_array_append_new(waits, json_string(import_wait_word(as[i].wait)));
+        (void)json_array_append_new(until, json_integer(as[i].until_s));
+    }
+    json_t *args = json_pack("{s:s,s:s*,s:o,s:o,s:o,s:b}", "file", file, "sender", im->sender,
+                             "records", numbers, "waits", waits, "until", until, "live",
+                             importer_sender(file) != NULL);
+    bool ok = args != NULL && make_call(im, "quarantine", args, records, count) == CLI_YES;
+    json_decref(args);
+    im->counts.quarantined += ok ? (uint32_t)count : 0;
+    return ok;
+}
+
+enum status
+importer_problem(struct importer *im, const struct problem *p)
+{
+    im->spoiled = im->spoiled || (im->atomic && p->kind != PROBLEM_WARNING);
+    if (im->atomic || p->kind != PROBLEM_REFUSED || p->raw.count == 0 ||
+        p->raw.count > HL7_MESSAGE_BYTES_MAX) { /* its file has it, and its reason says so */
+        return STATUS_OK;
+    }
+    const struct kept as = {p->record, p->waits_for, 0};
+    char file[400]; /* a printable copy: the name may hold any bytes */
+    text_show(text_view(p->file), file, sizeof file);
+    return put_away(im, file, &as, &p->raw, 1) ? STATUS_OK : STATUS_UNAVAILABLE;
+}
+
+/* Send the records that were kept since. */
+static bool
+send_kept(struct importer *im)
+{
+    bool ok = true;
+    if (im->kept_count > 0) {
+        ok = put_away(im, im->kept_file, im->kept_as, im->kept, im->kept_count);
+        im->lost = im->lost || !ok;
+    }
+    for (size_t i = 0; i < im->kept_count; i++) {
+        free((void *)(uintptr_t)im->kept[i].bytes);
+    }
+    im->kept_count = im->kept_bytes = 0;
+    return ok;
+}
+
+static enum status
+keep_record(struct importer *im, const char *name, const struct kept *as, struct view raw)
+{
+    char file[sizeof im->kept_file];
+    text_show(text_view(name), file, sizeof file);
+    const struct view *last = im->kept_count == 0 ? NULL : &im->kept[im->kept_count - 1];
+    if (last != NULL && last->count == raw.count &&
+        memcmp(last->bytes, raw.bytes, last->count) == 0) {
+        return STATUS_OK; /* another report of the same message */
+    }
+    bool other = strcmp(file, im->kept_file) != 0;
+    if ((other || im->kept_count == KEPT_AT_ONCE || im->kept_bytes > KEPT_BYTES) &&
+        !send_kept(im)) {
+        return STATUS_UNAVAILABLE;
+    }
+    uint8_t *copy = malloc(raw.count + 1);
+    if (copy == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    memcpy(copy, raw.bytes, raw.count);
+    if (im->kept_count == 0) {
+        memcpy(im->kept_file, file, sizeof file);
+    }
+    im->kept_as[im->kept_count] = *as;
+    im->kept[im->kept_count++] = (struct view){copy, raw.count};
+    im->kept_bytes += raw.count;
+    return STATUS_OK;
+}
+
+enum status
+importer_keep(struct importer *im, const struct imported *n)
+{
+    const struct kept as = {n->record,
+                            n->until_s > 0 ? IMPORT_WAIT_TIME
+                            : n->waits     ? IMPORT_WAIT_ROW
+                                           : IMPORT_WAIT_MENDING,
+                            n->until_s};
+    if (im->atomic) {
+        return STATUS_OK; /* the report is not published, which spoils the whole */
+    }
+    if (im->retried != NULL) { /* it is kept already, and has to be */
+        return json_array_append_new(im->unsettled, json_string(im->retried)) == 0
+                   ? STATUS_OK
+                   : STATUS_NO_MEMORY;
+    }
+    return keep_record(im, n->file, &as, n->raw);
+}
+
+static void
+forget_records(struct importer *im)
+{
+    for (size_t i = 0; i < im->blob_count; i++) {
+        free(im->names[i]);
+        free((void *)(uintptr_t)im->blobs[i].bytes);
+    }
+    im->blob_count = 0;
+    im->blob_bytes = 0;
+    im->blobs_full = false;
+}
+
+/* Remove the imported records from the quarantine, but for those of which something has to be
+ * kept. */
+static bool
+drop_records(struct importer *im, json_t *hashes)
+{
+    json_t *args = json_object(), *keep;
+    size_t i;
+    json_array_foreach(im->unsettled, i, keep)
+    {
+        for (size_t k = json_array_size(hashes); k > 0; k--) {
+            if (json_equal(json_array_get(hashes, k - 1), keep)) {
+                (void)json_array_remove(hashes, k - 1);
+            }
+        }
+    }
+    json_array_clear(im->unsettled);
+    json_object_set(args, "hashes", hashes);
+    bool ok = json_array_size(hashes) == 0 ||
+              make_call(im, "quarantine-drop", args, NULL, 0) == CLI_YES;
+    json_decref(args);
+    return ok;
+}
+
+void
+importer_name_sender(struct importer *im, const char *sender)
+{
+    im->sender = sender;
+}
+
+const char *
+importer_named_sender(const struct importer *im)
+{
+    return im->sender;
+}
+
+const char *
+importer_retried(const struct importer *im)
+{
+    return im->retried;
+}
+
+bool
+importer_drop(struct importer *im, json_t *hashes)
+{
+    return importer_flush(im) && !im->lost && drop_records(im, hashes);
+}
+
+/* Tell the home that what is due is taken up now. */
+static bool
+begin_due(struct importer *im)
+{
+    json_t *args = json_pack("{s:[],s:b}", "hashes", "due", true);
+    bool ok = args != NULL && make_call(im, "quarantine-drop", args, NULL, 0) == CLI_YES;
+    json_decref(args);
+    return ok;
+}
+
+bool
+importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user)
+{
+    struct view blobs[RETRY_AT_ONCE];
+    json_t *after = json_string("");
+    bool ok = importer_flush(im); /* send the reports that wait from before */
+    ok = (!due || begin_due(im)) && ok;
+    im->blobs = blobs;
+    im->lost = false;
+    /* Each turn reads one page of records, which starts after the last record of the page
+     * before. */
+    do {
+        json_t *args = json_object();
+        json_t *drop = json_array();
+        json_object_set(args, "after", after);
+        json_object_set_new(args, "due", json_boolean(due));
+        forget_records(im);
+        ok = ok && make_call(im, "quarantine-list", args, NULL, 0) == CLI_YES;
+        json_decref(args);
+        json_t *records = json_copy(im->answers); /* each() may make calls */
+        const char *sender = im->sender;
+        for (size_t i = 0; ok && i < im->blob_count; i++) {
+            /* The name is "<hash> <file>". */
+            size_t hash = strcspn(im->names[i], " ");
+            json_string_setn(after, im->names[i], hash);
+            im->retried = json_string_value(after);
+            const json_t *said = json_object_get(json_array_get(records, i), "sender");
+            im->sender = sender != NULL ? sender : json_string_value(said);
+            if (im->names[i][hash] == ' ' &&
+                each(user, im->names[i] + hash + 1, im->blobs[i])) {
+                json_array_append_new(drop, json_stringn(im->names[i], hash));
+            }
+        }
+        /* Drop records only if every part was stored: a part that failed may hold their
+         * reports. */
+        im->retried = NULL;
+        im->sender = sender;
+        json_decref(records);
+        ok = importer_flush(im) && ok && !im->lost &&
+             json_array_extend(drop, im->settled) == 0 && drop_records(im, drop);
+        json_array_clear(im->settled);
+        json_decref(drop);
+    } while (ok && im->blob_count > 0);
+    forget_records(im);
+    json_decref(after);
+    im->blobs = NULL;
+    return ok;
+}
+
+bool
+importer_again(struct importer *im, importer_again_fn each, void *user)
+{
+    struct view blobs[RETRY_AT_ONCE];
+    uint64_t from = 0;
+    bool ok = importer_flush(im);
+    im->blobs = blobs;
+    do {
+        json_t *args = json_pack("{s:I}", "from", (json_int_t)from);
+        forget_records(im);
+        ok = ok && args != NULL && make_call(im, "uncoded", args, NULL, 0) == CLI_YES;
+        json_decref(args);
+        for (size_t i = 0; ok && i < im->blob_count; i++) {
+            int64_t sent_s = 0;
+            uint64_t leaf = 0;
+            ok = sscanf(im->names[i], "%" SCNu64 " %" SCNd64, &leaf, &sent_s) == 2 &&
+                 each(user, leaf, sent_s, im->blobs[i]);
+            from = leaf + 1;
+        }
+        ok = importer_flush(im) && ok;
+    } while (ok && im->blob_count > 0);
+    forget_records(im);
+    im->blobs = NULL;
+    return ok;
+}

@@ -1,0 +1,97 @@
+/* huren move: say whose results a patient number of this hospital has. */
+#include <string.h>
+#include <time.h>
+
+#include "node/commands/patient.h"
+#include "node/import/cli/importer.h"
+#include "proto/identifier.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum { DAY_S = 86400 };
+
+/* Make an identifier that holds in every hospital from {type, value}, which has to stay. False:
+ * it is none; *why may say so. */
+static bool
+make_identifier(const json_t *given, Hr__Identifier *out, char value[IDENTIFIER_CHARS_MAX + 1],
+                const char **why)
+{
+    int32_t tomorrow = (int32_t)(time(NULL) / DAY_S) + 1;
+    hr__identifier__init(out);
+    out->type = (char *)(uintptr_t)json_text(given, "type");
+    out->value = value;
+    return identifier_is_person_wide(out->type) &&
+           identifier_normalise(out->type, text_view(json_text(given, "value")), text_view(""),
+                                tomorrow, value, why) == STATUS_OK;
+}
+
+/* Fill the merge that a person decided: `number` has the results of the patient in *n. */
+static int
+move(struct cli *cli, const char *network, const struct imported *n)
+{
+    struct importer *im = importer_open(cli, network);
+    if (im == NULL) {
+        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
+    bool ok = importer_report(im, n) == STATUS_OK;
+    ok = importer_flush(im) && ok;
+    int exit_code = !ok ? CLI_TROUBLE : importer_counts(im)->merged == 1 ? CLI_YES : CLI_NO;
+    importer_close(im);
+    return exit_code;
+}
+
+/* Move what `number` has to the patient `to`; both are {type, value}. */
+static int
+move_to(struct cli *cli, const char *network, const char *given, const json_t *to,
+        const json_t *number)
+{
+    char values[2][IDENTIFIER_CHARS_MAX + 1];
+    const char *why = NULL;
+    Hr__Identifier owner, old_number, *owners[] = {&owner}, *numbers[] = {&old_number};
+    Hr__Patient now = HR__PATIENT__INIT, was = HR__PATIENT__INIT;
+    Hr__Report report = HR__REPORT__INIT;
+    if (!make_identifier(to, &owner, values[0], &why)) {
+        return cli_error(cli, CLI_TROUBLE, "--to: the patient's number %s",
+                         why != NULL ? why : _("is of a type that only one hospital knows"));
+    }
+    struct import_old old = {.patient = &was, .sure = true};
+    old.usable[0] = make_identifier(number, &old_number, values[1], &why);
+    if (!old.usable[0]) { /* a number of this hospital */
+        old_number.type = (char *)(uintptr_t) "PI";
+        old_number.value = (char *)(uintptr_t)given;
+    }
+    now.identifiers = owners;
+    was.identifiers = numbers;
+    now.n_identifiers = was.n_identifiers = 1;
+    report.patient = &now;
+    struct imported n = {.report = &report,
+                         .file = "move",
+                         .raw = text_view(""),
+                         .action = IMPORT_MERGE,
+                         .usable = {true},
+                         .sent_s = (int64_t)time(NULL),
+                         .old = &old};
+    return move(cli, network, &n);
+}
+
+int
+cmd_move(struct cli *cli, int argc, char **argv)
+{
+    const char *to, *network;
+    const struct cli_option options[] = {
+        {"--to", .value = &to}, {"--network", .value = &network}, {0}};
+    if (!cli_options(cli, options, &argc, argv)) {
+        return CLI_TROUBLE;
+    }
+    if (argc != 2 || to == NULL) {
+        return cli_error(cli, CLI_TROUBLE, "wants NUMBER --to TYPE:VALUE; huren move --help");
+    }
+    json_t *owner = json_object(), *number = json_object();
+    (void)!patient_split(argv[1], number); /* else it is a number of this hospital */
+    int exit_code = patient_argument(cli, "--to", to, owner)
+                        ? move_to(cli, network, argv[1], owner, number)
+                        : CLI_TROUBLE;
+    json_decref(owner);
+    json_decref(number);
+    return exit_code;
+}

@@ -1,0 +1,8 @@
+/* import/cli/outcome.h: what became of a report, in words. */
+#ifndef NODE_COMMANDS_IMPORT_OUTCOME_H
+#define NODE_COMMANDS_IMPORT_OUTCOME_H
+
+/* The words for an outcome of `huren import --json`, in the language of the user. */
+const char *outcome_words(const char *outcome);
+
+#endif

@@ -1,0 +1,241 @@
+/* import/cli/quarantine.c: huren quarantine: look at the records that import could not
+ * take in, and drop those that never will be. */
+#include <jansson.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "node/commands/caller.h"
+#include "node/commands/cli.h"
+#include "node/import/cli/codemap.h"
+#include "node/import/cli/importer.h"
+#include "node/import/cli/reader.h"
+#include "node/import/import.h"
+#include "proto/json_read.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum { ID_CHARS = 64, REASON_CHARS = 600, DAY_S = 86400 };
+
+/* What is wanted of the records. */
+struct quarantine {
+    struct cli *cli;
+    char last[ID_CHARS + 1]; /* the page after this one comes next */
+    size_t seen;
+    struct codemap *map; /* to list records; NULL = do not */
+    int32_t zone_min;    /* of times without one */
+    json_t *listed;      /* what is known of the record that comes next */
+    const char *show;    /* beginning of the id of the record to print; NULL = do not */
+    bool found;
+    json_t *drop;            /* ids to drop; NULL = none */
+    char *const *beginnings; /* of them; none: all records */
+    size_t beginning_count;
+    const char *from; /* and only records of this file or sender; NULL: of all */
+};
+
+static bool
+begins(const char *id, const char *beginning)
+{
+    return strncmp(id, beginning, strlen(beginning)) == 0;
+}
+
+static enum status
+refused_reason(void *user, const struct problem *p)
+{
+    char *reason = user;
+    if (p->kind == PROBLEM_REFUSED && reason[0] == '\0') {
+        struct problem only = *p;
+        only.record = 0; /* it is alone here; the list has its place in the file */
+        problem_describe(&only, reason, REASON_CHARS);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+waiting_reason(void *user, const struct imported *n)
+{
+    char *reason = user;
+    const char *why = n->waits || n->lacking || n->unnamed || n->action == IMPORT_MERGE
+                          ? n->action_reason
+                          : "";
+    if (why == NULL) { /* the home found it, from what is published */
+        why = _("a merge of patients that a person has to decide: huren move");
+    }
+    if (reason[0] == '\0' && why[0] != '\0') { /* its sender finds it by the report's number */
+        char report[80], text[REASON_CHARS - 100];
+        text_show(text_view(n->report->report_id), report, sizeof report);
+        text_show(text_view(why), text, sizeof text);
+        (void)snprintf(reason, REASON_CHARS, report[0] == '\0' ? "%s%s" : _("report %s: %s"),
+                       report, text);
+    }
+    return STATUS_OK;
+}
+
+/* Read a record again to say what stands in its way now, in the language of who asks. */
+static void
+find_reason(const struct quarantine *q, const char *file, struct view raw,
+            char out[REASON_CHARS])
+{
+    int64_t now_s = (int64_t)time(NULL);
+    const struct import_options options = {.map = q->map,
+                                           .sender = importer_sender(file),
+                                           .institution = "",
+                                           .offset_min = q->zone_min,
+                                           .today = (int32_t)(now_s / DAY_S) + 1,
+                                           .now_s = now_s};
+    const struct import_handler handler = {
+        .user = out, .report = waiting_reason, .problem = refused_reason};
+    struct import_counts counts;
+    out[0] = '\0';
+    enum status st = reader_import(q->cli->home, &options, file, raw, &handler, &counts);
+    if (st != STATUS_OK || out[0] == '\0') {
+        (void)snprintf(out, REASON_CHARS, "%s",
+                       st != STATUS_OK ? status_text(st)
+                                       : _("it can be read now: huren import --retry"));
+    }
+}
+
+static void
+list_record(struct quarantine *q, json_t *o, struct view raw)
+{
+    char file[200], reason[REASON_CHARS];
+    find_reason(q, json_text(o, "file"), raw, reason);
+    if (q->cli->json) {
+        (void)json_object_set_new(o, "reason", json_string(reason));
+        cli_answer(q->cli, o);
+        return;
+    }
+    text_show(text_view(json_text(o, "file")), file, sizeof file);
+    cli_print(q->cli, "%.12s  %s, record %lld: %s\n", json_text(o, "id"), file,
+              json_number(o, "record"), reason);
+}
+
+/* One object of the answer describes one record. */
+static void
+take_data(void *ctx, struct view json)
+{
+    struct quarantine *q = ctx;
+    json_t *o = json_loadb((const char *)json.bytes, json.count, JSON_ALLOW_NUL, NULL);
+    const char *id = json_string_value(json_object_get(o, "id"));
+    if (id == NULL || strlen(id) != ID_CHARS) {
+        json_decref(o);
+        return;
+    }
+    memcpy(q->last, id, ID_CHARS + 1);
+    q->seen++;
+    if (q->drop != NULL) {
+        bool wanted = q->beginning_count == 0 &&
+                      (q->from == NULL || strcmp(json_text(o, "file"), q->from) == 0);
+        for (size_t i = 0; i < q->beginning_count; i++) {
+            wanted = wanted || begins(id, q->beginnings[i]);
+        }
+        if (wanted) {
+            (void)json_array_append_new(q->drop, json_string(id));
+        }
+    }
+    json_decref(q->listed);
+    q->listed = o;
+}
+
+/* The record itself follows its object. */
+static void
+take_blob(void *ctx, const char *name, struct view bytes)
+{
+    struct quarantine *q = ctx;
+    if (q->map != NULL && q->listed != NULL) {
+        list_record(q, q->listed, bytes);
+    }
+    if (q->show != NULL && !q->found && begins(name, q->show)) {
+        q->found = true;
+        if (!isatty(fileno(q->cli->bytes))) {
+            fwrite(bytes.bytes, 1, bytes.count, q->cli->bytes); /* to be mended, or sent on */
+            return;
+        }
+        for (size_t i = 0; i < bytes.count; i++) { /* segments of HL7 end with CR */
+            fputc(bytes.bytes[i] == '\r' ? '\n' : bytes.bytes[i], q->cli->out);
+        }
+    }
+}
+
+/* Go through all records, a page at a time. */
+static int
+read_all(struct quarantine *q, struct caller *caller)
+{
+    struct call_sink sink = {.ctx = q, .data = take_data, .blob = take_blob};
+    int exit_code = CLI_YES;
+    for (size_t before = SIZE_MAX; exit_code == CLI_YES && before != q->seen && !q->found;) {
+        before = q->seen;
+        json_t *args = json_pack("{s:s}", "after", q->last);
+        struct call call = {.command = "quarantine-list", .args = args};
+        exit_code = args == NULL ? CLI_TROUBLE : caller_run(caller, &call, &sink);
+        json_decref(args);
+    }
+    return exit_code;
+}
+
+static int
+drop(struct quarantine *q, struct caller *caller)
+{
+    size_t count = json_array_size(q->drop);
+    json_t *args = json_pack("{s:O}", "hashes", q->drop);
+    struct call call = {.command = "quarantine-drop", .args = args};
+    int exit_code = args == NULL ? CLI_TROUBLE
+                    : count == 0 ? CLI_NO
+                                 : caller_run(caller, &call, NULL);
+    json_decref(args);
+    if (exit_code != CLI_TROUBLE && !q->cli->json) {
+        cli_print(q->cli, "%zu records dropped\n", count);
+    }
+    return exit_code;
+}
+
+int
+cmd_quarantine(struct cli *cli, int argc, char **argv)
+{
+    bool all;
+    struct quarantine q = {.cli = cli};
+    const struct cli_option options[] = {
+        {"--all", .flag = &all}, {"--from", .value = &q.from}, {0}};
+    if (!cli_options(cli, options, &argc, argv)) {
+        return CLI_TROUBLE;
+    }
+    const char *what = argc < 2 ? "" : argv[1];
+    bool many = all != (q.from != NULL);
+    bool lists = strcmp(what, "list") == 0 && argc == 2 && !many;
+    bool shows = strcmp(what, "show") == 0 && argc == 3 && !many;
+    bool drops = strcmp(what, "drop") == 0 && (many ? argc == 2 : argc > 2 && !all);
+    if (!lists && !shows && !drops) {
+        return cli_error(cli, CLI_TROUBLE,
+                         "wants list, show ID, or drop ID... (drop --all for all records, drop "
+                         "--from NAME for those of one file or sender)");
+    }
+    for (int i = 2; i < argc; i++) {
+        if (strlen(argv[i]) < 4) { /* a slip must not drop half of them */
+            return cli_error(cli, CLI_TROUBLE, "%s is too short for an id", argv[i]);
+        }
+    }
+    if (lists && (q.map = codemap_load(cli, NULL, 0)) == NULL) {
+        return CLI_TROUBLE;
+    }
+    q.zone_min = lists ? importer_zone(cli->home) : 0;
+    struct caller *caller = caller_open(cli);
+    if (caller == NULL) {
+        codemap_free(q.map);
+        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
+    q.show = shows ? argv[2] : NULL;
+    q.drop = drops ? json_array() : NULL;
+    q.beginnings = argv + 2;
+    q.beginning_count = drops ? (size_t)argc - 2 : 0;
+    int exit_code = read_all(&q, caller);
+    if (exit_code == CLI_YES && drops) {
+        exit_code = drop(&q, caller);
+    } else if (exit_code == CLI_YES && shows && !q.found) {
+        exit_code = cli_error(cli, CLI_NO, "no record in quarantine has the id %s", q.show);
+    }
+    json_decref(q.drop);
+    json_decref(q.listed);
+    codemap_free(q.map);
+    caller_close(caller);
+    return exit_code;
+}
