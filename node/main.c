@@ -7,7 +7,7 @@
 
 #include "node/commands/cli.h"
 #include "node/commands/version.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 
 extern const char version_source[]; /* the build writes it */
 

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 
 const char *const store_db_names[DB_COUNT] = {
     "meta",    "origins", "logs",  "notes", "entries", "tiles", "records", "own",

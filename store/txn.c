@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "store/internal.h"
 
 enum { RESIZE_TRIES = 3 };

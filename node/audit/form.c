@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "proto/imaging.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 static const char *

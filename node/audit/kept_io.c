@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/audit/marks_io.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 
 enum { FINDINGS_MAX = 1000 /* a log with more of them is read again */ };
 

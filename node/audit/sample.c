@@ -9,7 +9,7 @@
 #include "node/upgrade/entry.h"
 #include "node/upgrade/glance.h"
 #include "proto/bigend.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
 #include "proto/text.h"

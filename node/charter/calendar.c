@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "node/charter/impl.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
 enum { DAY_S = 86400 };

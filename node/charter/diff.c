@@ -9,9 +9,9 @@
 
 #include "node/charter/diff_impl.h"
 #include "node/charter/show_io.h"
-#include "proto/json_alloc.h"
-#include "proto/json_read.h"
-#include "proto/pbjson.h"
+#include "proto/json/json_alloc.h"
+#include "proto/json/json_read.h"
+#include "proto/json/pbjson.h"
 #include "proto/words.h"
 
 /* ---- values in words -------------------------------------------------------- */

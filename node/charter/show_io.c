@@ -11,7 +11,7 @@
 #include "node/charter/impl.h"
 #include "node/charter/signed.h"
 #include "proto/charter.pb-c.h"
-#include "proto/pbjson.h"
+#include "proto/json/pbjson.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

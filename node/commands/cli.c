@@ -13,8 +13,8 @@
 #include "node/home/home_io.h"
 #include "node/home/owner_io.h"
 #include "node/table/open_io.h"
-#include "proto/json_alloc.h"
-#include "proto/json_write.h"
+#include "proto/json/json_alloc.h"
+#include "proto/json/json_write.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

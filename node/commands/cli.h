@@ -13,7 +13,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/status.h"
 
 enum { CLI_YES = 0, CLI_NO = 1, CLI_TROUBLE = 2 };

@@ -9,7 +9,7 @@
 #include "node/rules/embedded.h"
 #include "node/rules/json.h"
 #include "proto/civil.h"
-#include "proto/person.h"
+#include "proto/patient/person.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -5,8 +5,8 @@
 
 #include "node/documents/fhir_parts.h"
 #include "node/documents/fhir_range.h"
-#include "proto/identifier.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
+#include "proto/patient/identifier.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

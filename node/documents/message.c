@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "proto/hl7v2.h"
+#include "proto/hl7/hl7v2.h"
 #include "proto/list.h"
 #include "proto/text.h"
 

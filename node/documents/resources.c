@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 
 enum { NAME_CHARS = 80, ADDRESS_CHARS = 600 };
 

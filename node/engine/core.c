@@ -9,7 +9,7 @@
 #include <time.h>
 
 #include "node/engine/parts.h"
-#include "proto/json_write.h"
+#include "proto/json/json_write.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -9,7 +9,7 @@
 #include "node/charter/later.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/timer.h"
 #include "store/kv.h"
 

@@ -8,7 +8,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "node/logs/cosigned.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/text.h"
 #include "proto/timer.h"
 #include "store/kv.h"

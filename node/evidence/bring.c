@@ -6,7 +6,7 @@
 #include "node/evidence/impl.h"
 #include "node/evidence/slip.h"
 #include "node/lookup/brought.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

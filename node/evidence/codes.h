@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/base45.h"
+#include "proto/encoding/base45.h"
 #include "proto/status.h"
 #include "proto/view.h"
 

@@ -11,7 +11,7 @@
 #include "crypto/origin.h"
 #include "node/rules/page.h"
 #include "proto/civil.h"
-#include "proto/csv.h"
+#include "proto/encoding/csv.h"
 #include "proto/list.h"
 #include "proto/text.h"
 #include "proto/words.h"

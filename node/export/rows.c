@@ -8,7 +8,7 @@
 
 #include "crypto/origin.h"
 #include "node/audit/trail/trail.h"
-#include "proto/pbjson.h"
+#include "proto/json/pbjson.h"
 #include "proto/text.h"
 
 enum { TEXT_CHARS = 512 };

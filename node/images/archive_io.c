@@ -8,8 +8,8 @@
 
 #include "node/images/render_io.h"
 #include "node/images/study.h"
-#include "proto/charset.h"
-#include "proto/json_read.h"
+#include "proto/encoding/charset.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

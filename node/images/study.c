@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "proto/list.h"
-#include "proto/name.h"
+#include "proto/patient/name.h"
 #include "proto/text.h"
 
 /* ---- members of DICOM's JSON ------------------------------------------------------------- */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/import/specimen.h"
-#include "proto/csv.h"
+#include "proto/encoding/csv.h"
 #include "proto/list.h"
 #include "proto/report.h"
 #include "proto/text.h"

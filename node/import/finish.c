@@ -8,7 +8,7 @@
 #include "node/import/quantity.h"
 #include "node/import/specimen.h"
 #include "node/import/suggest.h"
-#include "proto/identifier.h"
+#include "proto/patient/identifier.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

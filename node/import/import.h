@@ -12,7 +12,7 @@
 #include <stdbool.h>
 
 #include "node/home/config.h"
-#include "proto/charset.h"
+#include "proto/encoding/charset.h"
 #include "proto/limits.h"
 #include "proto/report.pb-c.h"
 #include "proto/status.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/charset.h"
+#include "proto/encoding/charset.h"
 #include "proto/text.h"
 
 enum { NAME_CHARS_MAX = 40, ESCAPED_TWICE = 3 };

@@ -6,7 +6,7 @@
 #include "node/import/catalog.h"
 #include "node/import/suggest.h"
 #include "node/table/fold.h"
-#include "proto/csv.h"
+#include "proto/encoding/csv.h"
 #include "proto/report.h"
 #include "proto/text.h"
 

@@ -5,8 +5,8 @@
 
 #include "node/import/run.h"
 #include "proto/civil.h"
-#include "proto/identifier.h"
-#include "proto/name.h"
+#include "proto/patient/identifier.h"
+#include "proto/patient/name.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "node/import/hl7.h"
-#include "proto/identifier.h"
-#include "proto/person.h"
+#include "proto/patient/identifier.h"
+#include "proto/patient/person.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

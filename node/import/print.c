@@ -7,7 +7,7 @@
 
 #include "node/import/link.h"
 #include "proto/imaging.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

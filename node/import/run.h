@@ -5,7 +5,7 @@
 
 #include "node/import/codemap.h"
 #include "node/import/import.h"
-#include "proto/hl7v2.h"
+#include "proto/hl7/hl7v2.h"
 #include "proto/report.h"
 
 /* A name of a test, and the specimens that it says. */

@@ -9,7 +9,7 @@
 #include "node/live/meant.h"
 #include "node/live/openapi.h"
 #include "node/live/problem.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

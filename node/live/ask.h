@@ -29,7 +29,7 @@ enum ask_how {
     ASK_PATIENT_IF_ANY, /* the same, but it may be left out */
     ASK_ITEMS,          /* a list of texts: codes or names of examinations */
     ASK_TIME,           /* text: a time as in RFC 3339 */
-    ASK_SEX,            /* text: M or F, as any system writes them (proto/person.h) */
+    ASK_SEX,            /* text: M or F, as any system writes them (proto/patient/person.h) */
     ASK_BIRTH,          /* text: a birth date, likewise */
     ASK_ENCOUNTER,      /* text: outpatient, inpatient or emergency */
     ASK_ORDER,          /* object: the order of a decision's input (policy/DECIDE.md) */

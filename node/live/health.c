@@ -6,7 +6,7 @@
 
 #include "node/live/todo.h"
 #include "node/rules/page.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 static const char plain[] = "text/plain; charset=utf-8";

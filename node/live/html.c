@@ -4,7 +4,7 @@
 
 #include "node/lookup/alerts.h"
 #include "proto/civil.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -7,7 +7,7 @@
 #define NODE_LIVE_MLLP_H
 
 #include "node/live/secure.h"
-#include "proto/mllp.h"
+#include "proto/hl7/mllp.h"
 
 struct mllp_server; /* opaque */
 

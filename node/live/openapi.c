@@ -6,7 +6,7 @@
 #include "node/live/ask.h"
 #include "node/lookup/members.h"
 #include "node/rules/embedded.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 
 static const char about[] =
     "Calls of the hospital's system. Each is a POST with a JSON object. Send `Accept: "

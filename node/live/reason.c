@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 /* Reasons for regulations that list none. */

@@ -1,5 +1,5 @@
 #include "node/live/session.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 
 #include <sodium.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "proto/civil.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 
 const struct caveat_class *
 caveat_class(enum caveat_kind kind)

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/name.h"
+#include "proto/patient/name.h"
 
 static void
 doubt(struct lookup_leaf *leaf, const char *why)

@@ -9,7 +9,7 @@
 #include "node/rules/explain.h"
 #include "node/rules/page.h"
 #include "proto/imaging.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { AGE_CHARS = 64 };

@@ -15,7 +15,7 @@
 #include "node/net/control_input.h"
 #include "node/net/reason.h"
 #include "proto/formats.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/text.h"
 
 enum {

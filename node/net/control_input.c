@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "node/net/control.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/list.h"
 
 enum status

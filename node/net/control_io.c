@@ -14,7 +14,7 @@
 #include "node/net/net.h"
 #include "node/net/reason.h"
 #include "proto/formats.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

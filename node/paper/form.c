@@ -7,7 +7,7 @@
 #include "node/rules/page.h"
 #include "node/table/columns.h"
 #include "node/table/sheet.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

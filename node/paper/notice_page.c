@@ -3,7 +3,7 @@
 
 #include "node/paper/notice.h"
 #include "node/rules/page.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

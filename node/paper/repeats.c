@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/rules/page.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/identifier.h"
+#include "proto/patient/identifier.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

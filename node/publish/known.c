@@ -5,7 +5,7 @@
 
 #include "node/publish/numbers.h"
 #include "proto/bigend.h"
-#include "proto/name.h"
+#include "proto/patient/name.h"
 #include "proto/text.h"
 
 /* Has the holder of this resident card the date of birth that the message states? */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "proto/bigend.h"
-#include "proto/name.h"
+#include "proto/patient/name.h"
 #include "proto/text.h"
 #include "store/kv.h"
 

@@ -6,7 +6,7 @@
 #include "node/rules/input.h"
 #include "node/rules/json.h"
 #include "node/rules/rules.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
 /* ---- JSON text ---------------------------------------------------------------- */

@@ -5,7 +5,7 @@
 
 #include "node/rules/input.h"
 #include "proto/civil.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
 /* Fields with a role of their own (decision.proto): the elements of a list, and the numbers of

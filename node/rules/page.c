@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/text.h"
 
 /* Make room for more bytes and a zero byte. */

@@ -6,7 +6,7 @@
 
 #include "node/rules/facts.h"
 #include "node/rules/page.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 
 enum { NAMES_MAX = 8 }; /* names in the sentence; `items` lists all */
 

@@ -5,7 +5,7 @@
 #include "node/rules/input.h"
 #include "node/rules/json.h"
 #include "policy/text.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
 /* Whether the input has a readable time in the member `at`. */

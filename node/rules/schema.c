@@ -3,7 +3,7 @@
 #include <cyaml/cyaml.h>
 
 #include "policy/policy.h"
-#include "proto/yaml.h"
+#include "proto/encoding/yaml.h"
 
 enum { WORD_BYTES_MAX = 128, TEXT_BYTES_MAX = 2048, ENTRIES_MAX = 256 };
 

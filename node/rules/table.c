@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "policy/catalog.h"
-#include "proto/csv.h"
+#include "proto/encoding/csv.h"
 #include "proto/list.h"
 #include "proto/text.h"
 #include "proto/words.h"

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "node/table/spreadsheet.h"
-#include "proto/charset.h"
-#include "proto/csv.h"
+#include "proto/encoding/charset.h"
+#include "proto/encoding/csv.h"
 #include "proto/list.h"
 #include "proto/text.h"
 #include "proto/words.h"

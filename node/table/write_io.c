@@ -7,7 +7,7 @@
 #include <xlsxwriter.h>
 
 #include "node/table/spreadsheet.h"
-#include "proto/csv.h"
+#include "proto/encoding/csv.h"
 #include "proto/limits.h"
 #include "proto/text.h"
 #include "proto/words.h"

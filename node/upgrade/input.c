@@ -5,7 +5,7 @@
 #include "node/rules/input.h"
 #include "node/rules/json.h"
 #include "proto/civil.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/limits.h"
 
 bool

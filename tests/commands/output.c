@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "node/commands/output.h"
-#include "proto/json_printable.h"
+#include "proto/json/json_printable.h"
 
 static const struct {
     const char *given, *shown;

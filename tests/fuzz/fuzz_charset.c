@@ -2,9 +2,9 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "proto/charset.h"
 #include "proto/civil.h"
-#include "proto/identifier.h"
+#include "proto/encoding/charset.h"
+#include "proto/patient/identifier.h"
 #include "proto/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

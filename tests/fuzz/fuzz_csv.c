@@ -4,7 +4,7 @@
 
 #include "node/import/codemap.h"
 #include "node/rules/embedded.h"
-#include "proto/csv.h"
+#include "proto/encoding/csv.h"
 #include "proto/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

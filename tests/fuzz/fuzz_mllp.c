@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/hl7ack.h"
-#include "proto/hl7v2.h"
-#include "proto/mllp.h"
+#include "proto/hl7/hl7ack.h"
+#include "proto/hl7/hl7v2.h"
+#include "proto/hl7/mllp.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

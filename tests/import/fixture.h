@@ -18,7 +18,7 @@
 #include "node/import/import.h"
 #include "node/import/print.h"
 #include "node/rules/embedded.h"
-#include "proto/identifier.h"
+#include "proto/patient/identifier.h"
 #include "proto/text.h"
 
 struct outcome {

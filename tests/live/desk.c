@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "tests/live/fixture.h"
 
 static json_t *answer;

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "tests/lookup/typed.h"
 #include "tests/rules/set.h"
 

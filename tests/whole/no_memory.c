@@ -26,9 +26,9 @@
 #include "node/rules/annex.h"
 #include "node/rules/embedded.h"
 #include "node/rules/vectors.h"
-#include "proto/csv.h"
+#include "proto/encoding/csv.h"
 #include "proto/frame.h"
-#include "proto/identifier.h"
+#include "proto/patient/identifier.h"
 #include "tests/whole/no_memory.h"
 /* tests/charter/fixture.h has a function of the same name. */
 #define fixture_build fixture_build_pack

@@ -9,7 +9,7 @@
 #include <jansson.h>
 #include <limits.h>
 
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "tests/inject/fail_alloc.h"
 #include "tests/whole/world.h"
 

@@ -8,7 +8,7 @@
 #include "node/import/import.h"
 #include "node/lookup/together.h"
 #include "node/rules/embedded.h"
-#include "proto/identifier.h"
+#include "proto/patient/identifier.h"
 #include "tests/whole/world.h"
 
 enum { SENDER_VALUES_MAX = 64, SENDER_VALUE_CHARS = 96, CARD_CHARS = 19 };

@@ -12,7 +12,7 @@
 #include "node/rules/page.h"
 #include "node/table/columns.h"
 #include "node/table/open_io.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

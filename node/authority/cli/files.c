@@ -18,7 +18,7 @@
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
 #include "node/net/call.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

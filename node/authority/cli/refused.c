@@ -13,7 +13,7 @@
 #include "node/commands/answer.h"
 #include "node/home/file_io.h"
 #include "node/net/call.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

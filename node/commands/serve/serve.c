@@ -11,7 +11,7 @@
 #include "node/engine/parts.h"
 #include "node/home/home_io.h"
 #include "node/net/control.h"
-#include "proto/json_alloc.h"
+#include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
 enum { TURN_MS = 1000, LISTEN_AGAIN_MS = 5000 };

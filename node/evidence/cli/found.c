@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/home/file_io.h"
-#include "proto/json_printable.h"
+#include "proto/json/json_printable.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

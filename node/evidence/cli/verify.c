@@ -18,7 +18,7 @@
 #include "node/evidence/forkfile.h"
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
-#include "proto/identifier.h"
+#include "proto/patient/identifier.h"
 #include "proto/text.h"
 #include "proto/words.h"
 #include "store/charter.h"

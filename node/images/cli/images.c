@@ -20,7 +20,7 @@
 #include "node/images/cli/parcel.h"
 #include "node/images/copy_io.h"
 #include "node/net/control.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

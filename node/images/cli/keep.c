@@ -12,7 +12,7 @@
 #include "crypto/origin.h"
 #include "node/images/copy_io.h"
 #include "node/images/dcmtk_io.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 
 /* LANES: while images are on their way, those before them are changed and stored. */

@@ -5,7 +5,7 @@
 
 #include "node/images/cli/parcel.h"
 #include "node/images/render_io.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 
 /* Where a slice is, from 0 in its series: the image, and the frame in it from 1; 0: it has no
  * other.  False: there is none. */

@@ -15,7 +15,7 @@
 #include "node/charter/rights.h"
 #include "node/engine/parts.h"
 #include "node/lookup/daemon/stated.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
 #include "proto/text.h"

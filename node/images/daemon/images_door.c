@@ -16,7 +16,7 @@
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/stated.h"
 #include "node/publish/publisher.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/pbcheck.h"
 #include "proto/timer.h"
 #include "store/log.h"

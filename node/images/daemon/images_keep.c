@@ -13,7 +13,7 @@
 #include "node/engine/parts.h"
 #include "node/images/daemon/images.h"
 #include "node/lookup/daemon/stated.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/log.pb-c.h"
 
 enum { TASKS_MAX = 32, STATE_CHARS = 32 };

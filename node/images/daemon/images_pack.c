@@ -15,7 +15,7 @@
 #include "node/images/daemon/images.h"
 #include "node/images/daemon/images_parcel.h"
 #include "node/lookup/daemon/stated.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 #include "store/kv.h"

@@ -10,7 +10,7 @@
 #include "crypto/origin.h"
 #include "node/bundle/file.h"
 #include "node/images/images.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/wire.pb-c.h"
 #include "store/kv.h"

@@ -18,9 +18,9 @@
 #include "node/import/cli/reader.h"
 #include "node/import/cli/senders.h"
 #include "node/live/mllp.h"
-#include "proto/hl7ack.h"
-#include "proto/hl7v2.h"
-#include "proto/json_alloc.h"
+#include "proto/hl7/hl7ack.h"
+#include "proto/hl7/hl7v2.h"
+#include "proto/json/json_alloc.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -4,7 +4,7 @@
 
 #include "node/commands/patient.h"
 #include "node/import/cli/importer.h"
-#include "proto/identifier.h"
+#include "proto/patient/identifier.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "proto/hl7v2.h"
+#include "proto/hl7/hl7v2.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -11,7 +11,7 @@
 #include "node/import/cli/importer.h"
 #include "node/import/cli/reader.h"
 #include "node/import/import.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -15,9 +15,9 @@
 #include "node/import/specimen.h"
 #include "node/table/sheet.h"
 #include "node/table/spreadsheet.h"
-#include "proto/charset.h"
 #include "proto/civil.h"
-#include "proto/person.h"
+#include "proto/encoding/charset.h"
+#include "proto/patient/person.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

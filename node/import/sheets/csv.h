@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 #include "node/table/columns.h"
-#include "proto/csv.h"
+#include "proto/encoding/csv.h"
 #include "proto/view.h"
 
 enum csv_column {

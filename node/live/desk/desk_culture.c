@@ -3,7 +3,7 @@
 
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -4,7 +4,7 @@
 
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { FOLDED_SHOWN = 2 }; /* warnings of folded rows that are shown without a click */

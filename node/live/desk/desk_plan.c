@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 
 /* ---- one result ------------------------------------------------------------------------ */
 

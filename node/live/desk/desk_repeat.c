@@ -6,7 +6,7 @@
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
 #include "node/live/reason.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -6,7 +6,7 @@
 #include "node/live/desk/doctor.h"
 #include "node/live/html.h"
 #include "node/lookup/members.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 /* ---- facts ------------------------------------------------------------------------------- */

@@ -7,7 +7,7 @@
 #include "node/live/html.h"
 #include "node/publish/side.h"
 #include "proto/civil.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -9,8 +9,8 @@
 #include "node/live/desk/desk.h"
 #include "node/live/desk/film.h"
 #include "node/lookup/show.h"
-#include "proto/json_read.h"
-#include "proto/person.h"
+#include "proto/json/json_read.h"
+#include "proto/patient/person.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

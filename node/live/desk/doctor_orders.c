@@ -5,7 +5,7 @@
 
 #include "node/live/desk/desk_plan.h"
 #include "node/live/desk/doctor.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 
 static const char *
 decided(const json_t *result)

@@ -5,7 +5,7 @@
 
 #include "node/live/desk/desk_plan.h"
 #include "node/live/desk/doctor.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { FIELD_CHARS = 6200, TAKE_MAX = 1024, REFUSED = 1 };

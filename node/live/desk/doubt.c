@@ -7,7 +7,7 @@
 
 #include "node/live/desk/desk_plan.h"
 #include "node/recall/doubt_reason.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { NOTE_CHARS = 2000 };

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "node/live/html.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum {

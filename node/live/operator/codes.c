@@ -1,5 +1,5 @@
 #include "node/live/operator/operator.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 
 #include <stdio.h>
 #include <stdlib.h>

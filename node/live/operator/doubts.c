@@ -7,7 +7,7 @@
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
 #include "node/recall/doubt_reason.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { NAME_CHARS = 80, NOTE_CHARS = 2000 };

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/rules/facts.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { RECORDS_SHOWN = 200, ID_CHARS = 64 };

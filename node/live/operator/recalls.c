@@ -6,7 +6,7 @@
 
 #include "node/live/desk/desk_part.h"
 #include "node/recall/state_words.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 static bool

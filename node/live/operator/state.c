@@ -5,7 +5,7 @@
 
 #include "node/live/html.h"
 #include "node/rules/facts.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 static long long

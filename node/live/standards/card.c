@@ -9,8 +9,8 @@
 #include "node/live/standards/card_text.h"
 #include "node/live/standards/result.h"
 #include "node/lookup/caveat.h"
-#include "proto/json_alloc.h"
-#include "proto/json_read.h"
+#include "proto/json/json_alloc.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum {

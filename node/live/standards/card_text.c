@@ -5,7 +5,7 @@
 
 #include "node/live/standards/result.h"
 #include "node/lookup/caveat.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

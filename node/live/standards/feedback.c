@@ -10,7 +10,7 @@
 #include "node/live/standards/card.h"
 #include "node/live/standards/card_id.h"
 #include "node/rules/page.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 
 enum { NOTE_CHARS = 2000, FEEDBACK_MAX = 256 };

@@ -10,8 +10,8 @@
 #include "node/live/standards/order.h"
 #include "node/live/standards/result.h"
 #include "node/lookup/caveat.h"
-#include "proto/json_alloc.h"
-#include "proto/json_read.h"
+#include "proto/json/json_alloc.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 
 enum { NAME_CHARS = 200 };

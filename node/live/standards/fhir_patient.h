@@ -6,7 +6,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#include "proto/identifier.h"
+#include "proto/patient/identifier.h"
 
 enum { FHIR_PATIENT_CHARS = IDENTIFIER_CHARS_MAX + 8 };
 

@@ -8,7 +8,7 @@
 
 #include "crypto/sha256.h"
 #include "node/documents/fhir.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

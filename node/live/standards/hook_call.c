@@ -5,7 +5,7 @@
 
 #include "node/live/ask.h"
 #include "node/live/standards/fhir_patient.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { ENTRIES_MAX = 1000, PLACE_BYTES_MAX = 64 };

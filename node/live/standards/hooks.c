@@ -10,7 +10,7 @@
 #include "node/live/standards/card.h"
 #include "node/live/standards/hook_call.h"
 #include "node/lookup/show.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

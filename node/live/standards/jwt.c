@@ -4,7 +4,7 @@
 
 #include "crypto/jws.h"
 #include "crypto/sha256.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { KEYS_MAX = 16, NAME_CHARS_MAX = 512, PROBES = 64 };

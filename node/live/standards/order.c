@@ -7,7 +7,7 @@
 #include "node/import/ordered.h"
 #include "node/rules/embedded.h"
 #include "proto/civil.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 
 enum { SOON_S = 3600, NAME_BYTES_MAX = 1000 };

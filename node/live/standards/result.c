@@ -5,7 +5,7 @@
 #include "node/lookup/caveat.h"
 #include "node/lookup/members.h"
 #include "policy/policy.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 const json_t *

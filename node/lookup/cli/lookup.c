@@ -11,7 +11,7 @@
 #include "node/evidence/cli/slips.h"
 #include "node/lookup/show.h"
 #include "node/net/call.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/limits.h"
 #include "proto/words.h"
 

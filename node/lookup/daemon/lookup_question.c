@@ -7,8 +7,8 @@
 #include "node/evidence/bring.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/rules/json.h"
-#include "proto/identifier.h"
 #include "proto/log.pb-c.h"
+#include "proto/patient/identifier.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

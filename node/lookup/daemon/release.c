@@ -22,7 +22,7 @@
 #include "node/lookup/released.h"
 #include "node/publish/publisher.h"
 #include "proto/bigend.h"
-#include "proto/identifier.h"
+#include "proto/patient/identifier.h"
 #include "proto/text.h"
 #include "proto/words.h"
 #include "store/index.h"

@@ -20,7 +20,7 @@
 #include "node/rules/folder_io.h"
 #include "node/rules/page.h"
 #include "node/rules/vectors.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum {

@@ -18,7 +18,7 @@
 #include "node/live/todo.h"
 #include "node/net/call.h"
 #include "node/status/cli/program.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

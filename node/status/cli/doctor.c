@@ -12,7 +12,7 @@
 #include "node/home/home_io.h"
 #include "node/live/todo.h"
 #include "node/net/call.h"
-#include "proto/json_read.h"
+#include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -1,0 +1,166 @@
+#include "proto/patient/name.h"
+
+#include <stdint.h>
+#include <string.h>
+
+#include "proto/patient/traditional.h"
+#include "proto/text.h"
+
+enum { LONG_LETTERS = 5, LETTERS_BYTES = 400 };
+
+/* Does this character only part or join the words of a name? */
+static bool
+is_between(uint32_t p)
+{
+    static const uint32_t others[] = {
+        '^',    '*',    '-',    '.',    '\'',   '`',    '_',    ',',    0xA0,   0xAD,   0xB4,
+        0xB7,   0x387,  0x2BC,  0x2022, 0x2027, 0x2032, 0x2212, 0x2219, 0x22C5, 0x25CF, 0x25E6,
+        0x2E31, 0x2E33, 0x3000, 0x3001, 0x3002, 0x30FB, 0xFE52, 0xFEFF, 0xFF65, 0xFF61};
+    bool is = p <= ' ' || (p >= 0x2000 && p <= 0x201F);
+    for (size_t i = 0; !is && i < sizeof others / sizeof *others; i++) {
+        is = p == others[i];
+    }
+    return is;
+}
+
+/* A letter of Latin without its accent. */
+static uint32_t
+without_accent(uint32_t p)
+{
+    static const char base[] =
+        "aaaaaaaceeeeiiiidnooooo*ouuuuytsaaaaaaaceeeeiiiidnooooo*ouuuuyty"
+        "aaaaaaccccccccddddeeeeeeeeeegggggggghhhhiiiiiiiiiiiijjkkklllllll"
+        "lllnnnnnnnnnoooooooorrrrrrssssssssttttttuuuuuuuuuuuuwwyyyzzzzzzs";
+    return p >= 0xC0 && p < 0x180 ? (uint32_t)base[p - 0xC0] : p;
+}
+
+/* The next character that counts, as a narrow small letter; 0: there is none. */
+static uint32_t
+next_letter(struct view v, size_t *at)
+{
+    while (*at < v.count) {
+        uint32_t p = 0;
+        size_t n = text_next(v, *at, &p);
+        p = n == 0 ? v.bytes[*at] : p; /* not UTF-8: the byte itself */
+        *at += n == 0 ? 1 : n;
+        p = p >= 0xFF01 && p <= 0xFF5E ? p - 0xFF01 + '!' : p;
+        if (!is_between(p)) {
+            return p >= 'A' && p <= 'Z' ? p + 32 : without_accent(p);
+        }
+    }
+    return 0;
+}
+
+void
+name_letters(const char *name, char *out, size_t cap)
+{
+    struct view v = text_view(name);
+    uint8_t bytes[4];
+    size_t at = 0, n = 0;
+    for (uint32_t p = next_letter(v, &at); p != 0; p = next_letter(v, &at)) {
+        size_t count = text_put(p, bytes);
+        if (n + count + 1 > cap) {
+            break;
+        }
+        for (size_t i = 0; i < count; i++) {
+            out[n++] = (char)bytes[i];
+        }
+    }
+    out[n] = '\0';
+}
+
+/* Is `b` the same letters as `a`, with another part first? */
+static bool
+is_turned(const char *a, const char *b)
+{
+    size_t n = strlen(a);
+    for (size_t at = 1; n == strlen(b) && at < n; at++) {
+        if (memcmp(a, b + at, n - at) == 0 && memcmp(a + n - at, b, at) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Registration desks write behind a name who pays, or that it is urgent: 张三（自费）.  But
+ * 王芳(婴) is not 王芳, and unknown persons are told apart by what stands there. */
+static void
+drop_remark(const char *name, char *letters)
+{
+    static const char *const brackets[][2] = {
+        {"(", ")"}, {"[", "]"}, {"【", "】"}, {"〔", "〕"}};
+    size_t n = strlen(letters);
+    for (size_t i = 0; i < sizeof brackets / sizeof *brackets; i++) {
+        size_t end = strlen(brackets[i][1]);
+        char *open = strstr(letters, brackets[i][0]);
+        if (open != NULL && open != letters && strcmp(letters + n - end, brackets[i][1]) == 0 &&
+            !name_is_child(name) && !name_is_nobody(name)) {
+            *open = '\0';
+            return;
+        }
+    }
+}
+
+/* What is compared of a name. */
+static void
+take_letters(const char *name, char out[LETTERS_BYTES])
+{
+    name_letters(name, out, LETTERS_BYTES);
+    drop_remark(name, out);
+    traditional_simplify(out);
+}
+
+bool
+name_same(const char *a, const char *b)
+{
+    char x[LETTERS_BYTES], y[LETTERS_BYTES];
+    if (strcmp(a, b) == 0) { /* nearly always; a look-up compares all its reports */
+        return true;
+    }
+    take_letters(a, x);
+    take_letters(b, y);
+    size_t n = 0, letters = 0;
+    for (; x[n] != '\0' && x[n] == y[n]; n++) {
+        letters += (x[n] & 0xC0) != 0x80;
+    }
+    bool ends = x[n] == '\0' || y[n] == '\0';
+    return (ends && (x[n] == y[n] || letters > LONG_LETTERS)) ||
+           (strlen(x) > LONG_LETTERS * ((x[0] & 0x80) != 0 ? 3 : 1) && is_turned(x, y));
+}
+
+bool
+name_is_nobody(const char *name)
+{
+    return name[0] == '\0' ||
+           text_has_any(text_view(name),
+                        "无名|佚名|未知|不详|身份不明|无主|三无人员|姓名待查|unknown|"
+                        "no name|john doe|jane doe");
+}
+
+bool
+name_is_child(const char *name)
+{
+    enum { TWO_BYTES = 2 * 3, FOUR_BYTES = 4 * 3 }; /* characters */
+    static const char two_characters[] =
+        "欧阳|上官|诸葛|司马|皇甫|慕容|尉迟|夏侯|司徒|令狐|宇文|端木|公孙"; /* families */
+    struct view v = text_view(name), behind = {v.bytes, 0};
+    while (v.count > 0 && v.bytes[v.count - 1] >= '0' && v.bytes[v.count - 1] <= '9') {
+        v.count--; /* 赵敏婴1 */
+    }
+    if (v.count > 3) {
+        behind = view_from(v, 3);
+    }
+    return text_begins_any(v, "新生儿|早产儿|婴儿|女婴|男婴|胎儿") > 0 ||
+           text_has_any(
+               behind,
+               "之子|之女|之婴|之儿|之长|之次|之幼|之大|之小|之双|之一|之二|之三|婴儿|女婴|"
+               "男婴|新生儿|早产儿|胎儿|双胞胎|双胎|三胎|(婴)|（婴）|(nb)|（nb）") ||
+           ((uint8_t)name[0] >= 0x80 && ((v.count > TWO_BYTES && text_ends_any(v, "婴") > 0) ||
+                                         text_ends_any(v, "bb") > 0)) ||
+           (v.count >= FOUR_BYTES + (text_begins_any(v, two_characters) > 0 ? 3 : 0) &&
+            text_ends_any(
+                v,
+                "大双|小双|双大|双小|宝宝|毛毛|儿子|女儿|长子|长女|次子|次女|大宝|小宝|二宝") >
+                0) ||
+           text_has_any(v, "baby|newborn|infant of|b/o |twin a|twin b");
+}
