@@ -6,7 +6,7 @@
 
 #include "crypto/base64.h"
 #include "crypto/line.h"
-#include "crypto/note.h"
+#include "crypto/tlog/note.h"
 #include "proto/formats.h"
 #include "proto/text.h"
 

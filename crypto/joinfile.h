@@ -1,6 +1,6 @@
 /* joinfile.h: what a node hands to the authority to become a member.
  *
- * Source: DESIGN section 5, Keys.  A signed note (crypto/note.h), its text:
+ * Source: DESIGN section 5, Keys.  A signed note (crypto/tlog/note.h), its text:
  *   huren join v1
  *   institution <code, lower case>
  *   network <name>

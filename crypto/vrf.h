@@ -9,8 +9,8 @@
 #ifndef CRYPTO_VRF_H
 #define CRYPTO_VRF_H
 
-#include "crypto/notekey.h"
 #include "crypto/sha256.h"
+#include "crypto/tlog/notekey.h"
 
 enum { VRF_PROOF_BYTES = 80, VRF_NUMBER_BYTES = 64 };
 

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "node/rules/compile.h"
-#include "node/rules/table.h"
+#include "node/rules/pack/compile.h"
+#include "node/rules/pack/table.h"
 
 enum { PATH_CHARS = 1000, ERROR_CHARS = 1000 };
 

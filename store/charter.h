@@ -6,7 +6,7 @@
 #ifndef STORE_CHARTER_H
 #define STORE_CHARTER_H
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "store/store.h"
 
 enum store_charter {
@@ -72,7 +72,7 @@ MUST_USE enum status store_charter_row_by_hash(struct store_txn *t, const struct
 MUST_USE enum status store_charter_next_network(struct store_txn *t, struct view after,
                                                 struct view *network);
 
-/* Lines of rule packs that were refused (node/rules/file.h).  They are evidence that one
+/* Lines of rule packs that were refused (node/rules/pack/file.h).  They are evidence that one
  * version has two texts.  The newest STORE_REFUSED_MAX of each network are kept, the same
  * bytes only once.  Refused charter documents are kept by node/charter/refused.h. */
 enum { STORE_REFUSED_MAX = 64 };

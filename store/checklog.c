@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "crypto/tile.h"
+#include "crypto/tlog/tile.h"
 #include "proto/words.h"
 #include "store/tiles.h"
 

@@ -1,9 +1,9 @@
 /* The functions of log.h that read entries, tiles and proofs, and those for records. */
 #include <string.h>
 
-#include "crypto/tile.h"
-#include "crypto/tree.h"
-#include "crypto/treebuild.h"
+#include "crypto/tlog/tile.h"
+#include "crypto/tlog/tree.h"
+#include "crypto/tlog/treebuild.h"
 #include "store/internal.h"
 #include "store/log.h"
 #include "store/raw.h"

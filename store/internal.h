@@ -9,7 +9,7 @@
 
 #include <lmdb.h>
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "proto/bigend.h"
 #include "store/store.h"
 

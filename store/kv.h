@@ -3,7 +3,7 @@
 #ifndef STORE_KV_H
 #define STORE_KV_H
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "store/spaces.h"
 #include "store/store.h"
 

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/tree.h"
-#include "crypto/treebuild.h"
+#include "crypto/tlog/tree.h"
+#include "crypto/tlog/treebuild.h"
 #include "store/index.h"
 #include "store/internal.h"
 #include "store/tiles.h"

@@ -10,7 +10,7 @@
 #ifndef STORE_LOG_H
 #define STORE_LOG_H
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "store/store.h"
 
 enum {

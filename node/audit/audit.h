@@ -8,7 +8,7 @@
 #ifndef NODE_AUDIT_AUDIT_H
 #define NODE_AUDIT_AUDIT_H
 
-#include "crypto/note.h"
+#include "crypto/tlog/note.h"
 #include "node/charter/charter.h"
 #include "store/log.h"
 

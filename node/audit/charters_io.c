@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/charter/store.h"
 #include "proto/text.h"
 

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/tile.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/tile.h"
 #include "store/raw.h"
 
 enum { FORGET_BYTES = 8 * 1024 * 1024 /* so much is read until the pages are given back */ };

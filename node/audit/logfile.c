@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "crypto/base64.h"
-#include "crypto/origin.h"
-#include "crypto/tlogproof.h"
+#include "crypto/tlog/origin.h"
+#include "crypto/tlog/tlogproof.h"
 #include "node/rules/facts.h"
 #include "node/rules/json.h"
 #include "node/upgrade/entry.h"

@@ -7,7 +7,7 @@
 #ifndef NODE_AUDIT_OFFER_H
 #define NODE_AUDIT_OFFER_H
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "proto/limits.h"
 #include "proto/log.pb-c.h"
 

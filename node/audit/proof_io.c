@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "crypto/base64.h"
-#include "crypto/tilereader.h"
-#include "crypto/tlogproof.h"
+#include "crypto/tlog/tilereader.h"
+#include "crypto/tlog/tlogproof.h"
 #include "node/audit/held.h"
 #include "node/home/file_io.h"
 #include "proto/text.h"

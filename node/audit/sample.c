@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "crypto/base64.h"
-#include "crypto/tile.h"
+#include "crypto/tlog/tile.h"
 #include "node/logs/kept.h"
 #include "node/upgrade/entry.h"
 #include "node/upgrade/glance.h"

@@ -18,8 +18,8 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
 #include "crypto/vrf.h"
 #include "proto/kept.pb-c.h"
 #include "proto/status.h"

@@ -8,7 +8,7 @@
 #ifndef NODE_AUDIT_SIMULATE_H
 #define NODE_AUDIT_SIMULATE_H
 
-#include "crypto/treebuild.h"
+#include "crypto/tlog/treebuild.h"
 #include "node/rules/rules.h"
 
 enum { SIMULATE_ROWS_MAX = 4096, SIMULATE_WHY_CHARS = 512, SIMULATE_WORDS_CHARS = 1024 };

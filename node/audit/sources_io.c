@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "crypto/origin.h"
 #include "crypto/sha256.h"
+#include "crypto/tlog/origin.h"
 #include "node/audit/held.h"
 #include "node/charter/store.h"
 #include "node/home/home_io.h"

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/origin.h"
-#include "crypto/tile.h"
-#include "crypto/treebuild.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
+#include "crypto/tlog/tile.h"
+#include "crypto/tlog/treebuild.h"
 #include "node/audit/audit.h"
 #include "proto/list.h"
 #include "proto/words.h"

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/audit/charters_io.h"
 #include "node/audit/child_io.h"
 #include "node/audit/form.h"

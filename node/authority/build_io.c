@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/authority/headings.h"
 #include "node/authority/source_io.h"
 #include "node/charter/build.h"

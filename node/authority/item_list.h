@@ -1,5 +1,5 @@
 /* authority/item_list.h: a list of items as a health commission publishes it, as the annex of a
- * pack (rules/annex.h): titles, names and 30天 become codes and numbers.  Pure. */
+ * pack (rules/pack/annex.h): titles, names and 30天 become codes and numbers.  Pure. */
 #ifndef NODE_AUTHORITY_ITEM_LIST_H
 #define NODE_AUTHORITY_ITEM_LIST_H
 

@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
-#include "node/import/catalog.h"
+#include "crypto/tlog/origin.h"
+#include "node/import/codes/catalog.h"
+#include "node/import/codes/suggest.h"
 #include "node/import/specimen.h"
-#include "node/import/suggest.h"
 #include "node/table/columns.h"
 #include "node/table/fold.h"
 #include "node/table/sheet.h"

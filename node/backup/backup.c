@@ -9,7 +9,7 @@
 
 #include "crypto/base64.h"
 #include "crypto/line.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "proto/formats.h"
 #include "proto/text.h"
 

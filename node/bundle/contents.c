@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/tile.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/tile.h"
 #include "node/bundle/digests.h"
 #include "node/bundle/lines.h"
 #include "node/charter/document.h"

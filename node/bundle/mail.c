@@ -1,7 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/bundle/file.h"
 #include "node/bundle/mail_rows.h"
 #include "node/bundle/statement.h"

@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
 #include "node/bundle/digests.h"
 #include "node/bundle/lines.h"
 #include "node/gossip/sync.h"
-#include "node/rules/file.h"
+#include "node/rules/pack/file.h"
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "proto/wire.pb-c.h"

@@ -7,7 +7,7 @@
 #ifndef NODE_BUNDLE_MAKE_H
 #define NODE_BUNDLE_MAKE_H
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/bundle/base.h"
 #include "node/bundle/file.h"
 #include "node/bundle/mail.h"

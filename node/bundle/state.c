@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/bundle/lines.h"
 #include "node/bundle/pieces.h"
 #include "node/bundle/statement.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/bundle/lines.h"
 #include "store/log.h"
 

@@ -24,8 +24,8 @@
 
 #include <stdbool.h>
 
-#include "crypto/note.h"
-#include "crypto/tree.h"
+#include "crypto/tlog/note.h"
+#include "crypto/tlog/tree.h"
 #include "proto/limits.h"
 #include "proto/pbcheck.h"
 #include "proto/status.h"

@@ -5,7 +5,7 @@
 
 #include "node/commands/packs.h"
 #include "node/commands/patient.h"
-#include "node/import/ordered.h"
+#include "node/import/codes/ordered.h"
 #include "node/rules/embedded.h"
 #include "node/rules/json.h"
 #include "proto/civil.h"

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "proto/text.h"

@@ -8,7 +8,7 @@
 #include "node/charter/impl.h"
 #include "node/evidence/impl.h"
 #include "node/logs/forkproof.h"
-#include "node/rules/file.h"
+#include "node/rules/pack/file.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

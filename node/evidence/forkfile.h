@@ -6,7 +6,7 @@
  *    members document, the row of the log's member.
  *  - one version of a rule pack (or of an annex) has two texts, and the authority put
  *    both into policy documents.  `huren pack fork v1` LF || ForkFile: the lines of both
- *    texts (rules/file.h), every root, and the policy rows that name them.
+ *    texts (rules/pack/file.h), every root, and the policy rows that name them.
  * Both are checked like evidence: with nothing but a trusted root.  They name no patient.
  * Pure. */
 #ifndef NODE_EVIDENCE_FORKFILE_H

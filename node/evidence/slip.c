@@ -7,8 +7,8 @@
 
 #include "crypto/base64.h"
 #include "crypto/keys.h"
-#include "crypto/origin.h"
 #include "crypto/record.h"
+#include "crypto/tlog/origin.h"
 #include "node/logs/entry.h"
 #include "node/logs/proven.h"
 #include "proto/text.h"

@@ -8,7 +8,7 @@
 #ifndef NODE_EVIDENCE_SLIP_H
 #define NODE_EVIDENCE_SLIP_H
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/logs/candidates.h"
 #include "proto/evidence.pb-c.h"
 #include "proto/pbcheck.h"

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "crypto/base64.h"
-#include "crypto/checkpoint.h"
-#include "crypto/origin.h"
-#include "crypto/treebuild.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
+#include "crypto/tlog/treebuild.h"
 #include "node/audit/sources_io.h"
 #include "node/audit/trail/clock.h"
 #include "node/audit/trail/trail.h"

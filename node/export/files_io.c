@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/export/rows.h"
 #include "node/home/file_io.h"
 #include "proto/list.h"

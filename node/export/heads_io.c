@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "crypto/base64.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/rules/page.h"
 #include "proto/civil.h"
 #include "proto/encoding/csv.h"

@@ -3,7 +3,7 @@
 #ifndef NODE_EXPORT_HEADS_IO_H
 #define NODE_EXPORT_HEADS_IO_H
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "node/home/file_io.h"
 
 #define HEADS_COLUMNS "log,network,hospital,size,root,first_ms,last_ms,month,head"

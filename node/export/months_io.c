@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/audit/trail/trail.h"
 #include "proto/list.h"
 #include "proto/text.h"

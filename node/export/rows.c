@@ -6,7 +6,7 @@
 
 #include <jansson.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/audit/trail/trail.h"
 #include "proto/json/pbjson.h"
 #include "proto/text.h"

@@ -6,7 +6,7 @@
 #ifndef NODE_EXPORT_ROWS_H
 #define NODE_EXPORT_ROWS_H
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "node/audit/offer.h"
 #include "node/rules/page.h"
 #include "policy/policy.h"

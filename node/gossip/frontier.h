@@ -24,7 +24,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "proto/limits.h"
 #include "proto/status.h"
 #include "proto/view.h"

@@ -21,8 +21,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "crypto/note.h"
-#include "crypto/tree.h"
+#include "crypto/tlog/note.h"
+#include "crypto/tlog/tree.h"
 #include "node/gossip/signgate.h"
 #include "proto/limits.h"
 #include "proto/status.h"

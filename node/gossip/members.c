@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/charter/rights.h"
 #include "node/charter/signed.h"
 #include "proto/bigend.h"

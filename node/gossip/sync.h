@@ -15,8 +15,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "crypto/tile.h"
-#include "crypto/treebuild.h"
+#include "crypto/tlog/tile.h"
+#include "crypto/tlog/treebuild.h"
 #include "proto/limits.h"
 #include "proto/status.h"
 #include "proto/view.h"

@@ -8,8 +8,8 @@
 
 #include <stdbool.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/cosignature.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/cosignature.h"
 #include "node/gossip/gossip.h"
 
 enum { WITNESS_KEYS_MAX = GOSSIP_MEMBER_KEYS_MAX * (WITNESSES_MAX + 1) };

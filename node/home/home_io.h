@@ -16,7 +16,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "node/home/file_io.h"
 #include "proto/status.h"
 #include "proto/view.h"

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/import/codes/suggest.h"
 #include "node/import/hold.h"
 #include "node/import/imaging.h"
 #include "node/import/quantity.h"
 #include "node/import/specimen.h"
-#include "node/import/suggest.h"
 #include "proto/patient/identifier.h"
 #include "proto/text.h"
 #include "proto/words.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "node/import/sensitive.h"
+#include "node/import/codes/sensitive.h"
 #include "proto/text.h"
 #include "proto/words.h"
 

@@ -3,7 +3,7 @@
 #ifndef NODE_IMPORT_RUN_H
 #define NODE_IMPORT_RUN_H
 
-#include "node/import/codemap.h"
+#include "node/import/codes/codemap.h"
 #include "node/import/import.h"
 #include "proto/hl7/hl7v2.h"
 #include "proto/report.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "node/lookup/alerts.h"
+#include "node/lookup/answer/alerts.h"
 #include "proto/civil.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"

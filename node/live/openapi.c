@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/live/ask.h"
-#include "node/lookup/members.h"
+#include "node/lookup/answer/members.h"
 #include "node/rules/embedded.h"
 #include "proto/json/json_alloc.h"
 

@@ -1,7 +1,8 @@
 /* live/openapi.h: describes all calls of programs (OpenAPI 3.1).  Pure.
  *
  * What is sent comes from the table of questions (live/ask.h), what comes back from
- * live/answers.json, which has a schema by the name of each call, and in lookup/members.h. */
+ * live/answers.json, which has a schema by the name of each call, and in
+ * lookup/answer/members.h. */
 #ifndef NODE_LIVE_OPENAPI_H
 #define NODE_LIVE_OPENAPI_H
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/logs/proven.h"
 #include "node/upgrade/entry.h"
 #include "proto/list.h"

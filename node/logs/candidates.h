@@ -15,8 +15,8 @@
 #include <stdint.h>
 
 #include "crypto/brief.h"
+#include "crypto/tlog/tree.h"
 #include "crypto/token.h"
-#include "crypto/tree.h"
 #include "proto/limits.h"
 #include "proto/status.h"
 #include "store/store.h"

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/cosignature.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/cosignature.h"
 #include "proto/bigend.h"
 #include "store/log.h"
 

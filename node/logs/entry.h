@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "proto/status.h"
 #include "proto/view.h"
 

@@ -14,7 +14,7 @@
 #ifndef NODE_LOGS_FORKPROOF_H
 #define NODE_LOGS_FORKPROOF_H
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "proto/fork.pb-c.h"
 #include "proto/pbcheck.h"
 

@@ -3,7 +3,7 @@
 #ifndef NODE_LOGS_PROVEN_H
 #define NODE_LOGS_PROVEN_H
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "proto/limits.h"
 #include "proto/pbcheck.h"
 #include "store/log.h"

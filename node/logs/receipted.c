@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
 #include "proto/text.h"
 #include "store/kv.h"
 

@@ -3,7 +3,7 @@
 #ifndef NODE_LOGS_WALK_H
 #define NODE_LOGS_WALK_H
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "store/log.h"
 #include "store/store.h"
 

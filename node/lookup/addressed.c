@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "proto/text.h"
 #include "store/log.h"
 

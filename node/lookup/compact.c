@@ -1,5 +1,5 @@
 /* lookup/compact.c: the rule texts of a compact answer, which stand once in its `rules`. */
-#include "node/lookup/show.h"
+#include "node/lookup/answer/show.h"
 #include "proto/json/json_read.h"
 
 /* The member `name` of `o`; an empty object is added if it has none. */

@@ -11,7 +11,7 @@
 #ifndef NODE_LOOKUP_PLACES_H
 #define NODE_LOOKUP_PLACES_H
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/digest/held.h"
 #include "node/digest/make.h"
 #include "node/logs/candidates.h"

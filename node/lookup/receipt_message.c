@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/gossip/gossip.h"
 #include "node/lookup/receipts.h"
 #include "proto/pbcheck.h"

@@ -5,8 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/tree.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/tree.h"
 #include "node/charter/charter.h"
 #include "proto/view.h"
 #include "proto/wire.pb-c.h"

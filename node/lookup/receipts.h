@@ -26,7 +26,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "node/charter/charter.h"
 #include "node/gossip/signgate.h"
 #include "proto/limits.h"

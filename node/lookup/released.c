@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "proto/pbcheck.h"
 #include "proto/text.h"
 #include "proto/wire.pb-c.h"

@@ -3,10 +3,10 @@
  * Lines are grouped by report.  A caveat that all lines of a report share is printed once. */
 #include <string.h>
 
-#include "node/lookup/alerts.h"
-#include "node/lookup/members.h"
-#include "node/lookup/show.h"
-#include "node/lookup/text.h"
+#include "node/lookup/answer/alerts.h"
+#include "node/lookup/answer/members.h"
+#include "node/lookup/answer/show.h"
+#include "node/lookup/answer/text.h"
 #include "proto/words.h"
 
 enum { NAME_COLUMNS = 22, VALUE_COLUMNS = 46, REFERENCE_COLUMNS = 60 };

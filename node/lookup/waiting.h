@@ -8,7 +8,7 @@
 #ifndef NODE_LOOKUP_WAITING_H
 #define NODE_LOOKUP_WAITING_H
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "proto/limits.h"
 #include "store/store.h"
 

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "node/lookup/caveat_find.h"
+#include "node/lookup/answer/caveat_find.h"
 #include "node/paper/words.h"
 #include "node/publish/side.h"
 #include "node/rules/marks.h"

@@ -8,7 +8,7 @@
 #ifndef NODE_PUBLISH_LEDGER_H
 #define NODE_PUBLISH_LEDGER_H
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "node/publish/publish.h"
 #include "proto/pbcheck.h"
 #include "store/store.h"

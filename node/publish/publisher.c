@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/publish/erased_persons.h"
+#include "node/publish/erasure/erased_persons.h"
 #include "node/publish/known.h"
 #include "node/publish/numbers.h"
 #include "node/publish/older.h"

@@ -3,8 +3,8 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "crypto/origin.h"
 #include "crypto/record.h"
+#include "crypto/tlog/origin.h"
 #include "node/publish/part.h"
 #include "node/publish/steps.h"
 #include "node/publish/uncoded.h"

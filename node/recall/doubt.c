@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/recall/proof.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"

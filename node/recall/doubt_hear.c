@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "node/recall/doubt.h"
 #include "node/recall/state.h"
 #include "node/upgrade/entry.h"

@@ -5,7 +5,7 @@
 #ifndef NODE_RECALL_PROOF_H
 #define NODE_RECALL_PROOF_H
 
-#include "crypto/note.h"
+#include "crypto/tlog/note.h"
 #include "node/recall/rows.h"
 #include "proto/limits.h"
 #include "proto/status.h"

@@ -33,7 +33,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "crypto/note.h"
+#include "crypto/tlog/note.h"
 #include "node/recall/rows.h"
 #include "proto/status.h"
 #include "proto/view.h"

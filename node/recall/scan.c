@@ -1,7 +1,7 @@
 /* recall/scan.c: finds replaced results, in our own log and in our copies of others. */
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/recall/proof.h"
 #include "node/recall/state.h"
 #include "proto/text.h"

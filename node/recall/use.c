@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "crypto/origin.h"
 #include "crypto/sha256.h"
+#include "crypto/tlog/origin.h"
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/index.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/charter/store.h"
-#include "node/rules/file.h"
+#include "node/rules/pack/file.h"
 #include "proto/text.h"
 #include "store/kv.h"
 

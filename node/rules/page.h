@@ -1,5 +1,5 @@
 /* rules/page.h: text for people under construction, in the present language
- * (proto/words.h).  Pure.  Used by rules/explain.c and lookup/text.c. */
+ * (proto/words.h).  Pure.  Used by rules/explain.c and lookup/answer/text.c. */
 #ifndef NODE_RULES_PAGE_H
 #define NODE_RULES_PAGE_H
 

@@ -10,9 +10,9 @@
 
 #include <jansson.h>
 
-#include "crypto/note.h"
 #include "crypto/sha256.h"
-#include "node/rules/annex.h"
+#include "crypto/tlog/note.h"
+#include "node/rules/pack/annex.h"
 #include "policy/policy.h"
 #include "proto/decision.pb-c.h"
 #include "proto/limits.h"
@@ -36,7 +36,7 @@ MUST_USE enum status policy_set_add_embedded(struct policy_set *set,
                                              const uint8_t hash[HASH_BYTES]);
 void policy_set_free(struct policy_set *set);
 
-/* Add a built pack or annex (rules/file.h) to the set, before the set is shared.
+/* Add a built pack or annex (rules/pack/file.h) to the set, before the set is shared.
  * A pack's vectors are run.  With keys, one of them must have signed; without,
  * the caller knows the address from a signed charter.  *address is set whenever
  * the file can be read, so that an offender can be named and kept.
@@ -96,10 +96,10 @@ const struct hr_pack *policy_set_pack(const struct policy_set *set, size_t index
  * and they have no vectors.  Get the index of the n-th, and whether a charter named it to
  * policy_set_prefer; SIZE_MAX: there are no more. */
 size_t policy_set_older(const struct policy_set *set, size_t n, bool *named);
-/* The compiled text of a pack, its vectors, and its address (rules/file.h). */
+/* The compiled text of a pack, its vectors, and its address (rules/pack/file.h). */
 struct hr_text policy_set_text(const struct policy_set *set, size_t index);
 struct view policy_set_vectors(const struct policy_set *set, size_t index);
-/* The same as a file without signatures (rules/file.h); points into the set.
+/* The same as a file without signatures (rules/pack/file.h); points into the set.
  * STATUS_NOT_FOUND: no such index, or an older text; statuses of pack_file_header. */
 struct pack_file;
 MUST_USE enum status policy_set_file(const struct policy_set *set, size_t index,

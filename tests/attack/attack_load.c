@@ -20,7 +20,7 @@
 #include <unistd.h>
 
 #include "attack.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "proto/wire.pb-c.h"
 
 enum { IDLE = 200, DRIP = 50, FLOOD_WINDOW = 128 };

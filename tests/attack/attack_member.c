@@ -12,8 +12,8 @@
 #include <string.h>
 
 #include "attack.h"
-#include "crypto/checkpoint.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
 #include "proto/bigend.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

@@ -17,7 +17,7 @@
 #include <unistd.h>
 
 #include "attack.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 
 enum { PIPES_MAX = 64, CONNECTIONS_MAX = 256, BURST = 1200 };
 

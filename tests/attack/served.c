@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "crypto/brief.h"
-#include "crypto/checkpoint.h"
-#include "crypto/treebuild.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/treebuild.h"
 #include "proto/log.pb-c.h"
 #include "proto/wire.pb-c.h"
 

@@ -6,8 +6,8 @@
 #define TESTS_ATTACK_SERVED_H
 
 #include "attack.h"
-#include "crypto/origin.h"
-#include "crypto/tile.h"
+#include "crypto/tlog/origin.h"
+#include "crypto/tlog/tile.h"
 #include "crypto/token.h"
 
 enum { SERVED_LOGS_MAX = 32, SERVED_LEVELS = 3, SERVED_ENTRY_BYTES_MAX = 16 * 1024 };

@@ -14,9 +14,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/cosignature.h"
-#include "crypto/tile.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/cosignature.h"
+#include "crypto/tlog/tile.h"
 #include "node/audit/audit.h"
 #include "node/digest/make.h"
 #include "proto/log.pb-c.h"

@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/audit/marks_io.h"
 #include "node/audit/sorter_io.h"
 #include "node/audit/sources_io.h"

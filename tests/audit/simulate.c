@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "crypto/tile.h"
+#include "crypto/tlog/tile.h"
 #include "node/audit/simulate.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/cosignature.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/cosignature.h"
 #include "node/charter/keychoice.h"
 #include "node/gossip/members.h"
 #include "node/gossip/witness.h"

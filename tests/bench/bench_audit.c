@@ -19,7 +19,7 @@
 #include <pthread.h>
 #include <time.h>
 
-#include "crypto/tile.h"
+#include "crypto/tlog/tile.h"
 #include "node/home/file_io.h"
 #include "tests/export/home.h"
 

@@ -26,7 +26,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/digest/held.h"
 #include "node/digest/make.h"
 #include "node/engine/engine.h"

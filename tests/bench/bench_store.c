@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "store/index.h"
 #include "store/log.h"
 #include "store/store.h"

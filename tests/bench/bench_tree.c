@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "crypto/treebuild.h"
+#include "crypto/tlog/treebuild.h"
 
 enum { LEAVES = 1 << 20, ENTRY_BYTES = 110, RUNS = 7, CHECKS = 20000 };
 

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/bundle/contents.h"
 #include "proto/bigend.h"
 #include "proto/log.pb-c.h"

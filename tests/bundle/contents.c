@@ -4,7 +4,7 @@
  * logs asks them as it asks any peer. */
 #include "tests/store/util.h"
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/bundle/contents.h"
 #include "node/bundle/make.h"
 #include "node/gossip/sync.h"

@@ -3,7 +3,7 @@
  * store with a log of h0. */
 #include "tests/store/util.h"
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/bundle/make.h"
 #include "proto/log.pb-c.h"
 #include "tests/charter/fixture.h"

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "crypto/treebuild.h"
+#include "crypto/tlog/treebuild.h"
 #include "tests/charter/fixture.h"
 
 static char reason[CHARTER_REASON_CHARS];

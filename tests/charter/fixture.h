@@ -12,7 +12,7 @@
 
 #include "crypto/keys.h"
 #include "crypto/networkkey.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/charter/build.h"
 #include "node/charter/charter.h"
 #include "proto/text.h"

@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/cosignature.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/cosignature.h"
 #include "tests/charter/fixture.h"
 
 static char reason[CHARTER_REASON_CHARS];

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "crypto/note.h"
+#include "crypto/tlog/note.h"
 #include "tests/whole/vector.h"
 
 enum { MESSAGE_MAX = 4096 };

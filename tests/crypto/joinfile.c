@@ -13,7 +13,7 @@
 #include <sodium.h>
 
 #include "crypto/joinfile.h"
-#include "crypto/note.h"
+#include "crypto/tlog/note.h"
 #include "tests/whole/vector_file.h"
 
 static struct network_keys

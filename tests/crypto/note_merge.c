@@ -12,8 +12,8 @@
 #include <cmocka.h>
 #include <sodium.h>
 
-#include "crypto/cosignature.h"
-#include "crypto/note.h"
+#include "crypto/tlog/cosignature.h"
+#include "crypto/tlog/note.h"
 #include "proto/text.h"
 #include "tests/crypto/signer.h"
 

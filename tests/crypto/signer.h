@@ -3,7 +3,7 @@
 #ifndef TESTS_CRYPTO_SIGNER_H
 #define TESTS_CRYPTO_SIGNER_H
 
-#include "crypto/note.h"
+#include "crypto/tlog/note.h"
 #include "proto/text.h"
 
 static inline void

@@ -5,8 +5,8 @@
 
 #include <sodium.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/cosignature.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/cosignature.h"
 #include "proto/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

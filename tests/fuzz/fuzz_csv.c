@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "node/import/codemap.h"
+#include "node/import/codes/codemap.h"
 #include "node/rules/embedded.h"
 #include "proto/encoding/csv.h"
 #include "proto/text.h"

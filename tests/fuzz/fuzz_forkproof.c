@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "crypto/keys.h"
-#include "crypto/treebuild.h"
+#include "crypto/tlog/treebuild.h"
 #include "node/logs/forkproof.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

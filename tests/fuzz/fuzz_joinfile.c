@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "crypto/joinfile.h"
-#include "crypto/note.h"
+#include "crypto/tlog/note.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

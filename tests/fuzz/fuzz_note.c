@@ -6,7 +6,7 @@
 
 #include <sodium.h>
 
-#include "crypto/note.h"
+#include "crypto/tlog/note.h"
 #include "proto/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "crypto/tilereader.h"
+#include "crypto/tlog/tilereader.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -5,7 +5,7 @@
 
 #include <sodium.h>
 
-#include "crypto/tlogproof.h"
+#include "crypto/tlog/tlogproof.h"
 #include "proto/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -9,8 +9,8 @@
 
 #include <cmocka.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
 #include "node/digest/held.h"
 #include "node/digest/make.h"
 #include "node/gossip/range.h"

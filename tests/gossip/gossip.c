@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/gossip/frontier.h"
 #include "node/gossip/range.h"
 #include "proto/wire.pb-c.h"

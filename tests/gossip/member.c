@@ -7,9 +7,9 @@
 
 #include <cmocka.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/cosignature.h"
-#include "crypto/tile.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/cosignature.h"
+#include "crypto/tlog/tile.h"
 #include "proto/log.pb-c.h"
 #include "proto/wire.pb-c.h"
 #include "tests/gossip/fixture.h"

@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/cosignature.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/cosignature.h"
 #include "proto/wire.pb-c.h"
 #include "tests/gossip/fixture.h"
 

@@ -13,7 +13,7 @@
 #include <sodium.h>
 
 #include "crypto/keys.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/gossip/update.h"
 #include "node/gossip/witness.h"
 

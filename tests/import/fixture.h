@@ -14,7 +14,7 @@
 
 #include <cmocka.h>
 
-#include "node/import/codemap.h"
+#include "node/import/codes/codemap.h"
 #include "node/import/import.h"
 #include "node/import/print.h"
 #include "node/rules/embedded.h"

@@ -13,7 +13,7 @@
 #include <cmocka.h>
 
 #include "node/live/standards/fhir_found.h"
-#include "node/lookup/caveat.h"
+#include "node/lookup/answer/caveat.h"
 #include "tests/live/fixture.h"
 
 static const char *refusal;     /* of each outcome; NULL: it is recorded */

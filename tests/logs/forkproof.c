@@ -13,7 +13,7 @@
 #include <cmocka.h>
 
 #include "crypto/keys.h"
-#include "crypto/treebuild.h"
+#include "crypto/tlog/treebuild.h"
 #include "node/logs/forkproof.h"
 
 enum { TREES = 21, LEVELS = 6, NODES = 64 };

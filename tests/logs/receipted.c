@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/logs/receipted.h"
 #include "proto/text.h"
 #include "tests/store/util.h"

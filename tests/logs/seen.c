@@ -3,7 +3,7 @@
  * Method: more logs than fit one entry, some of which grow. */
 #include <sodium.h>
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/logs/seen.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

@@ -7,7 +7,7 @@
 
 #include "tests/charter/fixture.h"
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/lookup/receipts.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

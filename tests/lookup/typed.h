@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/lookup/show.h"
+#include "node/lookup/answer/show.h"
 #include "node/rules/json.h"
 
 enum { TYPED_AT = 1800000000, TYPED_RESULTS_MAX = 2 };

@@ -8,7 +8,7 @@
 
 #include <sodium.h>
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/logs/candidates.h"
 #include "node/recall/doubt.h"
 #include "node/recall/proof.h"

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "node/rules/compile.h"
+#include "node/rules/pack/compile.h"
 #include "node/rules/rules.h"
 
 static const char fixture_yaml[] =

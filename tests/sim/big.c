@@ -1,7 +1,7 @@
 /* big.c: big worlds of honest members. They measure how far and how fast entries spread, and
  * how much is sent when nothing happens. */
-#include "crypto/checkpoint.h"
 #include "crypto/noise.h"
+#include "crypto/tlog/checkpoint.h"
 #include "proto/frame.h"
 #include "store/log.h"
 #include "tests/sim/authority.h"

@@ -1,6 +1,6 @@
 #include "tests/sim/evil.h"
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "proto/frame.h"
 #include "proto/wire.pb-c.h"
 #include "tests/sim/authority.h"

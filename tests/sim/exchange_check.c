@@ -1,5 +1,5 @@
 /* exchange_check.c: compares the exchange logs with what was relied on. */
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/recall/proof.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

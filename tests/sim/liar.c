@@ -1,7 +1,7 @@
 #include "tests/sim/liar.h"
 
 #include "crypto/brief.h"
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "crypto/token.h"
 #include "node/gossip/frontier.h"
 #include "proto/bigend.h"

@@ -1,5 +1,5 @@
 /* publish.c: how a node publishes: it commits, acknowledges, signs, stores and shows. */
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/digest/due.h"
 #include "node/digest/held.h"
 #include "node/digest/make.h"

@@ -5,7 +5,7 @@
  * index was written, from old and new snapshots, and after a reopening. */
 #include <sys/wait.h>
 
-#include "crypto/tree.h"
+#include "crypto/tlog/tree.h"
 #include "store/check.h"
 #include "tests/store/util.h"
 

@@ -2,8 +2,8 @@
 #ifndef TESTS_WHOLE_ANSWER_H
 #define TESTS_WHOLE_ANSWER_H
 
-#include "node/lookup/answer.h"
-#include "node/lookup/show.h"
+#include "node/lookup/answer/answer.h"
+#include "node/lookup/answer/show.h"
 
 /* A result as `huren --json lookup` prints it; NULL without memory. */
 static inline json_t *

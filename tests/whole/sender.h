@@ -4,7 +4,7 @@
 #ifndef TESTS_WHOLE_SENDER_H
 #define TESTS_WHOLE_SENDER_H
 
-#include "node/import/codemap.h"
+#include "node/import/codes/codemap.h"
 #include "node/import/import.h"
 #include "node/lookup/together.h"
 #include "node/rules/embedded.h"

@@ -9,15 +9,15 @@
 #ifndef TESTS_WHOLE_WORLD_H
 #define TESTS_WHOLE_WORLD_H
 
-#include "crypto/checkpoint.h"
-#include "crypto/cosignature.h"
 #include "crypto/record.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/cosignature.h"
 #include "node/gossip/range.h"
 #include "node/logs/candidates.h"
 #include "node/lookup/lookup.h"
 #include "node/publish/publisher.h"
-#include "node/rules/file.h"
 #include "node/rules/marks.h"
+#include "node/rules/pack/file.h"
 #include "tests/charter/fixture.h"
 #include "tests/store/util.h"
 

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
 #include "node/audit/cli/logs.h"
 #include "node/audit/proof_io.h"
 #include "node/commands/files.h"

@@ -6,7 +6,7 @@
 #include "node/audit/cli/logs.h"
 #include "node/commands/files.h"
 #include "node/commands/patient.h"
-#include "node/import/catalog.h"
+#include "node/import/codes/catalog.h"
 #include "node/live/html.h"
 #include "node/net/call.h"
 #include "node/rules/embedded.h"

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "crypto/base64.h"
-#include "crypto/origin.h"
-#include "crypto/tile.h"
-#include "crypto/tlogproof.h"
+#include "crypto/tlog/origin.h"
+#include "crypto/tlog/tile.h"
+#include "crypto/tlog/tlogproof.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "node/logs/receipted.h"

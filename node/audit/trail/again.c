@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "crypto/token.h"
 #include "node/audit/trail/impl.h"
 #include "node/upgrade/entry.h"

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/rules/again.h"
 #include "node/rules/digest.h"
 #include "node/rules/facts.h"

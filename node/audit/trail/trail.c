@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/audit/trail/impl.h"
 #include "node/rules/again.h"
 #include "node/rules/facts.h"

@@ -7,7 +7,7 @@
 
 #include "crypto/base64.h"
 #include "crypto/keys.h"
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/authority/cli/charter.h"
 #include "node/authority/examples.h"
 #include "node/authority/source_io.h"

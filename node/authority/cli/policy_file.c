@@ -6,7 +6,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/authority/cli/charter.h"
 #include "node/commands/own_reports.h"
 #include "node/logs/witnessed.h"

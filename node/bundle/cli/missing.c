@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/bundle/cli/apply.h"
 #include "node/bundle/lines.h"
 #include "node/bundle/state.h"

@@ -8,16 +8,16 @@
  *
  *   results   of our publication log, by the patient's pseudonyms; copies that letters brought,
  *             and images that came by stick
- *   rows      of the hospital's own patient numbers, and of withdrawals (publish/erased.h)
- *   messages  in quarantine
- *   texts     beside entries of our exchange logs (logs/kept.h): questions, notes, doubts
+ *   rows      of the hospital's own patient numbers, and of withdrawals
+ * (publish/erasure/erased.h) messages  in quarantine texts     beside entries of our exchange
+ * logs (logs/kept.h): questions, notes, doubts
  */
 #ifndef NODE_ENGINE_ERASE_H
 #define NODE_ENGINE_ERASE_H
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/publish/erased.h"
+#include "node/publish/erasure/erased.h"
 
 enum erase_place {
     ERASE_RESULTS,

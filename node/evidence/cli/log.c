@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/commands/beside.h"
 #include "node/home/home_io.h"
 #include "proto/text.h"

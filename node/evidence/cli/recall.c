@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/commands/beside.h"
 #include "node/logs/candidates.h"
 #include "node/recall/recall.h"

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/images/copy_io.h"
 #include "node/images/dcmtk_io.h"
 #include "proto/json/json_read.h"

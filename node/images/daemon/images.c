@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/charter/rights.h"
 #include "node/engine/parts.h"
 #include "node/lookup/daemon/stated.h"

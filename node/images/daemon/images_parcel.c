@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/bundle/file.h"
 #include "node/images/images.h"
 #include "proto/json/json_read.h"

@@ -3,7 +3,7 @@
 #define NODE_COMMANDS_IMPORT_CODEMAP_H
 
 #include "node/commands/cli.h"
-#include "node/import/codemap.h"
+#include "node/import/codes/codemap.h"
 
 /* Load the built-in catalog, then HOME/codemap.csv if it exists, then these files, in this
  * order.  Free it with codemap_free.  NULL: an error was written. */

@@ -11,7 +11,7 @@
 
 #include "node/commands/caller.h"
 #include "node/commands/cli.h"
-#include "node/import/codemap.h"
+#include "node/import/codes/codemap.h"
 #include "node/import/import.h"
 
 /* The quarantine has messages that came by MLLP under this and the address of their sender,

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "node/import/suggest.h"
+#include "node/import/codes/suggest.h"
 #include "node/table/spreadsheet.h"
 #include "proto/text.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/live/html.h"
-#include "node/lookup/members.h"
+#include "node/lookup/answer/members.h"
 #include "proto/civil.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"

@@ -8,7 +8,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#include "node/lookup/caveat.h"
+#include "node/lookup/answer/caveat.h"
 #include "node/rules/rules.h"
 #include "proto/status.h"
 

@@ -5,7 +5,7 @@
 #include "node/live/desk/desk_part.h"
 #include "node/live/desk/doctor.h"
 #include "node/live/html.h"
-#include "node/lookup/members.h"
+#include "node/lookup/answer/members.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 

@@ -8,7 +8,7 @@
 
 #include "node/live/desk/desk.h"
 #include "node/live/desk/film.h"
-#include "node/lookup/show.h"
+#include "node/lookup/answer/show.h"
 #include "proto/json/json_read.h"
 #include "proto/patient/person.h"
 #include "proto/text.h"

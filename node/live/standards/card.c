@@ -8,7 +8,7 @@
 #include "node/live/standards/card_id.h"
 #include "node/live/standards/card_text.h"
 #include "node/live/standards/result.h"
-#include "node/lookup/caveat.h"
+#include "node/lookup/answer/caveat.h"
 #include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/live/standards/result.h"
-#include "node/lookup/caveat.h"
+#include "node/lookup/answer/caveat.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"

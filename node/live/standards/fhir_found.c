@@ -9,7 +9,7 @@
 #include "node/live/standards/fhir_patient.h"
 #include "node/live/standards/order.h"
 #include "node/live/standards/result.h"
-#include "node/lookup/caveat.h"
+#include "node/lookup/answer/caveat.h"
 #include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"

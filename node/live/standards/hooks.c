@@ -9,7 +9,7 @@
 #include "node/live/standards/caller.h"
 #include "node/live/standards/card.h"
 #include "node/live/standards/hook_call.h"
-#include "node/lookup/show.h"
+#include "node/lookup/answer/show.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"

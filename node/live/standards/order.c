@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/documents/resources.h"
-#include "node/import/ordered.h"
+#include "node/import/codes/ordered.h"
 #include "node/rules/embedded.h"
 #include "proto/civil.h"
 #include "proto/json/json_read.h"

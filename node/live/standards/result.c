@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "node/lookup/caveat.h"
-#include "node/lookup/members.h"
+#include "node/lookup/answer/caveat.h"
+#include "node/lookup/answer/members.h"
 #include "policy/policy.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"

@@ -9,7 +9,7 @@
 #include "node/commands/packs.h"
 #include "node/commands/question.h"
 #include "node/evidence/cli/slips.h"
-#include "node/lookup/show.h"
+#include "node/lookup/answer/show.h"
 #include "node/net/call.h"
 #include "proto/json/json_read.h"
 #include "proto/limits.h"

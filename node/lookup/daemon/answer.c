@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/engine/parts.h"
 #include "node/logs/candidates.h"
 #include "node/lookup/addressed.h"

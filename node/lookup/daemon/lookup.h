@@ -3,7 +3,7 @@
 #define NODE_ENGINE_LOOKUP_H
 
 #include "node/engine/engine.h"
-#include "node/lookup/answer.h"
+#include "node/lookup/answer/answer.h"
 #include "node/lookup/daemon/state.h"
 #include "node/lookup/daemon/stated.h"
 #include "node/recall/daemon/recall.h"

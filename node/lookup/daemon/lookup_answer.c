@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/evidence/evidence.h"
 #include "node/images/daemon/images.h"
-#include "node/lookup/answer.h"
+#include "node/lookup/answer/answer.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/places.h"

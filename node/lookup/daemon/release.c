@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/charter/charter.h"
 #include "node/engine/parts.h"
 #include "node/lookup/daemon/letters.h"

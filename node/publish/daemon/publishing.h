@@ -4,7 +4,7 @@
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/publish/feeds.h"
+#include "node/publish/feeds/feeds.h"
 #include "node/publish/publisher.h"
 
 /* Whether this home got entries of its own back that it cannot find yet, since its charter is

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/bundle/state.h"
 #include "node/engine/parts.h"
 #include "node/logs/kept.h"

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "node/commands/cli.h"
-#include "node/import/catalog.h"
+#include "node/import/codes/catalog.h"
 #include "node/rules/cli/policy.h"
 #include "node/rules/embedded.h"
 #include "node/table/fold.h"

@@ -8,18 +8,18 @@
 
 #include <sodium.h>
 
-#include "crypto/checkpoint.h"
-#include "crypto/origin.h"
-#include "crypto/tile.h"
+#include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
+#include "crypto/tlog/tile.h"
 #include "node/audit/simulate.h"
 #include "node/commands/packs.h"
 #include "node/home/file_io.h"
 #include "node/net/call.h"
 #include "node/rules/cli/policy.h"
-#include "node/rules/file.h"
-#include "node/rules/folder_io.h"
+#include "node/rules/pack/file.h"
+#include "node/rules/pack/folder_io.h"
+#include "node/rules/pack/vectors.h"
 #include "node/rules/page.h"
-#include "node/rules/vectors.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 

@@ -1,6 +1,6 @@
 /* rules/daemon/packs.c: packs and annexes that the charter names by hash, as data.
  *
- * The store keeps a pack as three blobs: its five lines (rules/file.h), whose SHA-256 the
+ * The store keeps a pack as three blobs: its five lines (rules/pack/file.h), whose SHA-256 the
  * charter's policy row names, then rules and vectors, which the lines name.  Gossip asks
  * the members for missing blobs.  A complete pack is compiled and tested with its own
  * vectors, and then used or refused; the daemon's log tells which. */
@@ -13,8 +13,8 @@
 #include "node/engine/parts.h"
 #include "node/rules/daemon/packs.h"
 #include "node/rules/facts.h"
-#include "node/rules/file.h"
 #include "node/rules/home.h"
+#include "node/rules/pack/file.h"
 #include "node/rules/reminders.h"
 #include "proto/timer.h"
 #include "proto/words.h"

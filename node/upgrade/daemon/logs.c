@@ -8,7 +8,7 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/logs/replaced.h"
 #include "node/net/net.h"
 #include "node/publish/daemon/publishing.h"

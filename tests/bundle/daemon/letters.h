@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "crypto/checkpoint.h"
+#include "crypto/tlog/checkpoint.h"
 #include "node/bundle/daemon/letters_write.h"
 #include "node/bundle/file.h"
 #include "node/bundle/letter.h"

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "node/rules/file.h"
+#include "node/rules/pack/file.h"
 #include "node/rules/rules.h"
 #include "tests/charter/fixture.h"
 #include "tests/rules/set.h"

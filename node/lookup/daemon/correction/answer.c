@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/origin.h"
+#include "crypto/tlog/origin.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/publish/publisher.h"
 #include "node/recall/daemon/recall.h"

@@ -1,0 +1,14 @@
+/* lookup/answer/alerts.h: times and status words of an answer, in the user's language.  Pure.
+ */
+#ifndef NODE_LOOKUP_ALERTS_H
+#define NODE_LOOKUP_ALERTS_H
+
+enum { ALERT_CHARS = 600, ALERT_TIME_CHARS = 26 };
+
+/* The reasons in `identity_in_doubt`, or another text whose parts stand between "; ". */
+const char *alerts_words(const char *parts, char out[ALERT_CHARS]);
+
+/* "2026-12-14T08:30:00+08:00" as "2026-12-14 08:30"; another text as it is. */
+const char *alerts_time(const char *time, char out[ALERT_TIME_CHARS]);
+
+#endif

@@ -1,0 +1,68 @@
+#include "node/lookup/answer/caveat.h"
+
+#include <string.h>
+
+#include "proto/json/json_read.h"
+
+const struct caveat_class *
+caveat_class(enum caveat_kind kind)
+{
+    static const struct caveat_class classes[] = {
+#define X(name, severity, against, scope)                                                      \
+    {#name, CAVEAT_##severity, against, CAVEAT_OF_##scope},
+        CAVEAT_KINDS(X)
+#undef X
+    };
+    return &classes[kind];
+}
+
+const char *
+caveat_severity_name(enum caveat_severity severity)
+{
+    static const char *const names[] = {"info", "warning", "critical"};
+    return names[severity];
+}
+
+bool
+caveat_at(const json_t *owner, size_t i, struct caveat *out)
+{
+    const json_t *o = json_array_get(json_object_get(owner, "caveats"), i);
+    const char *severity = json_text(o, "severity");
+    *out = (struct caveat){.kind = json_text(o, "kind"),
+                           .severity = strcmp(severity, "critical") == 0 ? CAVEAT_CRITICAL
+                                       : strcmp(severity, "info") == 0   ? CAVEAT_INFO
+                                                                         : CAVEAT_WARNING,
+                           .against = json_flag(o, "against"),
+                           .retry = json_flag(o, "retry"),
+                           .acknowledge = json_text(o, "acknowledge"),
+                           .text = json_text(o, "text")};
+    return o != NULL;
+}
+
+size_t
+caveat_count(const json_t *owner)
+{
+    return json_array_size(json_object_get(owner, "caveats"));
+}
+
+enum caveat_severity
+caveat_worst(const json_t *owner)
+{
+    enum caveat_severity worst = CAVEAT_INFO;
+    struct caveat c;
+    for (size_t i = 0; caveat_at(owner, i, &c); i++) {
+        worst = c.severity > worst ? c.severity : worst;
+    }
+    return worst;
+}
+
+bool
+caveat_any_against(const json_t *owner)
+{
+    bool against = false;
+    struct caveat c;
+    for (size_t i = 0; caveat_at(owner, i, &c); i++) {
+        against = against || c.against;
+    }
+    return against;
+}

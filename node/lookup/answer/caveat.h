@@ -1,0 +1,110 @@
+/* lookup/answer/caveat.h: what a doctor has to know about a result, an ordered item or a
+ * look-up.
+ *
+ * caveat_find.c computes the caveats once, from the typed answer.  The JSON answer carries them
+ * as `caveats` in each result, in each entry of `items` and in the look-up itself, the most
+ * severe first.  An interface prints each text according to its severity.  It never switches on
+ * the kind and derives no warning from other members, so a new kind needs no change to it. */
+#ifndef NODE_LOOKUP_CAVEAT_H
+#define NODE_LOOKUP_CAVEAT_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+enum caveat_severity { CAVEAT_INFO, CAVEAT_WARNING, CAVEAT_CRITICAL };
+enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
+
+/* Name, severity, whether it speaks against the result, and scope.  Caveats of one severity are
+ * listed in this order. */
+#define CAVEAT_KINDS(X)                                                                        \
+    X(critical, CRITICAL, true, RESULT)                                                        \
+    X(newer_critical, CRITICAL, true, RESULT)                                                  \
+    X(corrected_after_use, CRITICAL, true, RESULT)                                             \
+    X(withdrawn_after_use, CRITICAL, true, RESULT)                                             \
+    X(identity, CRITICAL, true, RESULT)                                                        \
+    X(withdrawn, WARNING, true, RESULT)                                                        \
+    X(replaced, WARNING, true, RESULT)                                                         \
+    X(corrected, WARNING, true, RESULT)                                                        \
+    X(not_final, WARNING, true, RESULT)                                                        \
+    X(not_opened, WARNING, true, RESULT)                                                       \
+    X(newer_value, WARNING, true, RESULT)                                                      \
+    X(doubted, WARNING, true, RESULT)                                                          \
+    X(doubtful, WARNING, true, RESULT)                                                         \
+    X(contradicted, WARNING, true, RESULT)                                                     \
+    X(specimen, WARNING, true, RESULT)                                                         \
+    X(note, WARNING, true, RESULT)                                                             \
+    X(report_note, WARNING, true, RESULT)                                                      \
+    X(too_old, WARNING, true, RESULT)                                                          \
+    X(future, WARNING, true, RESULT)                                                           \
+    X(paper, WARNING, true, RESULT)                                                            \
+    X(disputed, WARNING, true, RESULT)                                                         \
+    X(newer_software, WARNING, true, RESULT)                                                   \
+    X(old_copy, WARNING, true, RESULT)                                                         \
+    X(witnesses, WARNING, true, RESULT)                                                        \
+    X(clock, WARNING, true, RESULT)                                                            \
+    X(history, INFO, true, RESULT)                                                             \
+    X(same_measurement, INFO, false, RESULT)                                                   \
+    X(report_corrected, INFO, false, RESULT)                                                   \
+    X(late, INFO, false, RESULT)                                                               \
+    X(item_incomplete, WARNING, false, ITEM)                                                   \
+    X(item_unread, WARNING, false, ITEM)                                                       \
+    X(item_older, INFO, false, ITEM)                                                           \
+    X(correction, CRITICAL, false, LOOKUP)                                                     \
+    X(correction_seen, WARNING, false, LOOKUP)                                                 \
+    X(silent, WARNING, false, LOOKUP)                                                          \
+    X(refused, WARNING, false, LOOKUP)                                                         \
+    X(unseen, WARNING, false, LOOKUP)                                                          \
+    X(clock_wrong, WARNING, false, LOOKUP)                                                     \
+    X(no_policy, WARNING, false, LOOKUP)                                                       \
+    X(no_pack, WARNING, false, LOOKUP)                                                         \
+    X(no_annex, WARNING, false, LOOKUP)                                                        \
+    X(left_out, WARNING, false, LOOKUP)                                                        \
+    X(contradictions, WARNING, false, LOOKUP)                                                  \
+    X(unlinked, WARNING, false, LOOKUP)                                                        \
+    X(stale, WARNING, false, LOOKUP)                                                           \
+    X(posted, WARNING, false, LOOKUP)                                                          \
+    X(travels, WARNING, false, LOOKUP)                                                         \
+    X(uncovered, WARNING, false, LOOKUP)                                                       \
+    X(behind, INFO, false, LOOKUP)
+
+enum caveat_kind {
+#define X(name, severity, against, scope) CAVEAT_KIND_##name,
+    CAVEAT_KINDS(X)
+#undef X
+        CAVEAT_KIND_COUNT
+};
+
+struct caveat_class {
+    const char *name;
+    enum caveat_severity severity;
+    bool against;
+    enum caveat_scope scope;
+};
+
+const struct caveat_class *caveat_class(enum caveat_kind kind);
+/* "info", "warning" or "critical". */
+const char *caveat_severity_name(enum caveat_severity severity);
+
+/* ---- reading the JSON answer ---- */
+
+/* The texts are borrowed from the JSON answer. */
+struct caveat {
+    const char *kind; /* for codes in machine-readable output */
+    enum caveat_severity severity;
+    bool against;
+    bool retry;              /* looking up again may help */
+    const char *acknowledge; /* the decision for the outcome `read`, or "" */
+    const char *text;        /* complete by itself; it may quote a sender, so escape it */
+};
+
+/* Read caveat `i` of a result, an entry of `items` or a look-up.  False: there is no more.
+ *     struct caveat c;
+ *     for (size_t i = 0; caveat_at(result, i, &c); i++) ... */
+bool caveat_at(const json_t *owner, size_t i, struct caveat *out);
+size_t caveat_count(const json_t *owner);
+/* CAVEAT_INFO if there is none. */
+enum caveat_severity caveat_worst(const json_t *owner);
+bool caveat_any_against(const json_t *owner);
+
+#endif

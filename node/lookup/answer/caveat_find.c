@@ -1,0 +1,202 @@
+/* lookup/answer/caveat_find.c: the caveats of ordered items and of the look-up. */
+#include "node/lookup/answer/caveat_find.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "node/lookup/answer/show.h"
+#include "proto/words.h"
+
+enum { UNHEARD_NAMED_MAX = 10 };
+
+/* ---- the look-up ---- */
+
+/* Nobody expects an answer of a hospital that left the network, and its results say so. */
+static bool
+has_left(const Hr__Answer__Lookup *a, const char *institution)
+{
+    for (size_t i = 0; i < a->n_results; i++) {
+        if (a->results[i]->issuer_left[0] != '\0' &&
+            strcmp(a->results[i]->issuer, institution) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *
+silent_hospital(const Hr__Answer__Lookup *a, size_t i, struct pb_arena *memory)
+{
+    return caveat_hospital(memory, i < a->n_silent_names ? a->silent_names[i] : a->silent[i],
+                           i < a->n_silent_telephones ? a->silent_telephones[i] : "");
+}
+
+static void
+add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
+{
+    char day[11];
+    const char *name = caveat_hospital(list->memory, u->name, u->telephone);
+    charter_date(u->reports > 0 ? u->newest : u->heard, day);
+    if (u->reports > 0) {
+        caveat_add(list, CAVEAT_KIND_unseen,
+                   _("NOT SEARCHABLE at %s: %lld report(s) of this patient, the newest of %s, "
+                     "have results whose codes it has not mapped; ask there"),
+                   name, (long long)u->reports, day);
+    } else if (u->why != HR__ANSWER__UNSEEN__WHY__not_heard) {
+        caveat_add(list, CAVEAT_KIND_unseen,
+                   _("NOTHING RECEIVED from %s so far: what it holds is not known here"), name);
+    } else if (u->heard != 0) {
+        caveat_add(
+            list, CAVEAT_KIND_unseen,
+            _("CANNOT TELL what %s has published since %s, when it was last heard: ask there"),
+            name, day);
+    } else {
+        caveat_add(list, CAVEAT_KIND_unseen,
+                   _("CANNOT TELL what %s has published: only a part came; ask there"), name);
+    }
+}
+
+static enum caveat_kind
+kind_of_warning(const Hr__Answer__Warning *w)
+{
+#define SAME(name)                                                                             \
+    case HR__ANSWER__WARNING__WHAT__##name:                                                    \
+        return CAVEAT_KIND_##name
+    switch (w->what) {
+        SAME(clock_wrong);
+        SAME(no_policy);
+        SAME(no_pack);
+        SAME(no_annex);
+        SAME(left_out);
+        SAME(contradictions);
+        SAME(unlinked);
+        SAME(refused);
+        SAME(posted);
+        SAME(travels);
+        SAME(uncovered);
+    case HR__ANSWER__WARNING__WHAT__stale:
+    case _HR__ANSWER__WARNING__WHAT_IS_INT_SIZE:
+    default:
+        return CAVEAT_KIND_stale;
+    }
+#undef SAME
+}
+
+struct caveat_list
+caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
+{
+    struct caveat_list list = {.memory = memory};
+    char text[LOOKUP_WARNING_CHARS];
+    size_t unheard = 0, behind = 0;
+    for (size_t i = 0; i < a->n_corrections; i++) {
+        caveat_add_correction(&list, a->corrections[i]);
+    }
+    for (size_t i = 0; i < a->n_silent; i++) {
+        if (!has_left(a, a->silent[i])) {
+            caveat_add(&list, CAVEAT_KIND_silent,
+                       _("SILENT: %s gave no answer in time, so its results may be missing"),
+                       silent_hospital(a, i, memory))
+                ->retry = true;
+        }
+    }
+    for (size_t i = 0; i < a->n_unseen; i++) {
+        if (a->unseen[i]->reports > 0 || unheard++ < UNHEARD_NAMED_MAX) {
+            add_unseen(&list, a->unseen[i]);
+        }
+    }
+    if (unheard > UNHEARD_NAMED_MAX) {
+        caveat_add(&list, CAVEAT_KIND_unseen,
+                   _("%zu more were not heard, or not for long; --json names them all"),
+                   unheard - UNHEARD_NAMED_MAX);
+    }
+    for (size_t i = 0; i < a->n_warnings; i++) {
+        lookup_show_warning(a->warnings[i], text);
+        caveat_add(&list, kind_of_warning(a->warnings[i]), "%s", text);
+    }
+    for (size_t i = 0; i < a->n_as_of; i++) {
+        behind += a->as_of[i]->behind != 0;
+    }
+    if (behind > 0) {
+        caveat_add(&list, CAVEAT_KIND_behind,
+                   _("The newest entries of %zu log(s) are still on their way here; look up "
+                     "again in a moment"),
+                   behind)
+            ->retry = true;
+    }
+    return list;
+}
+
+/* ---- an ordered item ---- */
+
+static bool
+was_all_searched(const Hr__Answer__Lookup *a)
+{
+    bool all = a->n_silent == 0 && a->n_unseen == 0;
+    for (size_t i = 0; i < a->n_warnings; i++) {
+        enum caveat_kind kind = kind_of_warning(a->warnings[i]);
+        all = all && kind != CAVEAT_KIND_unlinked && kind != CAVEAT_KIND_uncovered &&
+              kind != CAVEAT_KIND_contradictions && kind != CAVEAT_KIND_left_out;
+    }
+    return all;
+}
+
+/* A restricted report that was not opened has no item, and may contain any. */
+static bool
+has_restricted(const Hr__Answer__Lookup *a)
+{
+    for (size_t i = 0; i < a->n_results; i++) {
+        if (a->results[i]->asked[0] == '\0' &&
+            strcmp(a->results[i]->status, "withdrawn") != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum item_state
+caveat_item_state(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item, const char **text)
+{
+    if (item->found == HR__ANSWER__FOUND__OF__unknown_code) {
+        *text = _("NOT LOOKED UP: the catalog of items does not have this code");
+        return ITEM_NOT_UNDERSTOOD;
+    }
+    if (item->found == HR__ANSWER__FOUND__OF__results) {
+        *text = item->results > 0 ? "" : _("a report exists, but it could not be opened");
+        return ITEM_RESULTS;
+    }
+    if (item->unread > 0 || !was_all_searched(a)) {
+        *text = _("no result so far, but the search was not complete");
+        return ITEM_NOT_ASKED;
+    }
+    if (has_restricted(a)) {
+        *text = _("no result so far, but a restricted report could not be searched");
+        return ITEM_NOT_ASKED;
+    }
+    *text = _("no result found");
+    return ITEM_NOTHING_FOUND;
+}
+
+struct caveat_list
+caveats_of_item(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item,
+                struct pb_arena *memory)
+{
+    struct caveat_list list = {.memory = memory};
+    for (size_t i = 0; item->found == HR__ANSWER__FOUND__OF__none && i < a->n_silent; i++) {
+        caveat_add(&list, CAVEAT_KIND_item_incomplete,
+                   _("%s gave no answer, and may have a result of this item"),
+                   silent_hospital(a, i, memory))
+            ->retry = true;
+    }
+    if (item->unread > 0) {
+        caveat_add(
+            &list, CAVEAT_KIND_item_unread,
+            _("NOT READ: %zu more result(s) of this item exceed the limits of a look-up, "
+              "and the newest may be among them"),
+            (size_t)item->unread);
+    }
+    if (item->older_left_out > 0) {
+        caveat_add(&list, CAVEAT_KIND_item_older, _("%zu older result(s) are not shown"),
+                   (size_t)item->older_left_out);
+    }
+    return list;
+}

@@ -1,0 +1,53 @@
+/* lookup/answer/caveat_find.h: computes the caveats of an answer (caveat.h), in the user's
+ * language. Pure but for memory: a failure is noted in `memory`. */
+#ifndef NODE_LOOKUP_CAVEAT_FIND_H
+#define NODE_LOOKUP_CAVEAT_FIND_H
+
+#include "node/lookup/answer/caveat.h"
+#include "proto/answer.pb-c.h"
+#include "proto/pbcheck.h"
+
+/* A list is sorted by severity, then by kind. */
+struct caveat_found {
+    struct caveat_found *next;
+    enum caveat_kind kind;
+    bool retry;
+    const char *acknowledge; /* or NULL */
+    char text[];
+};
+
+struct caveat_list {
+    struct pb_arena *memory;
+    struct caveat_found *first;
+    bool against;
+};
+
+/* What became of an ordered item. */
+enum item_state { ITEM_RESULTS, ITEM_NOTHING_FOUND, ITEM_NOT_ASKED, ITEM_NOT_UNDERSTOOD };
+
+struct caveat_list caveats_of_result(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r,
+                                     struct pb_arena *memory);
+struct caveat_list caveats_of_item(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item,
+                                   struct pb_arena *memory);
+struct caveat_list caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory);
+
+/* Those that a row of a report has by itself, outside of any look-up. */
+struct caveat_list caveats_of_value(const Hr__Item *item, struct pb_arena *memory);
+
+/* `text` receives the sentence for an item without a result, else "". */
+enum item_state caveat_item_state(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item,
+                                  const char **text);
+
+/* Add a caveat.  The result is never NULL. */
+__attribute__((format(printf, 3, 4))) struct caveat_found *
+caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, ...);
+
+void caveat_add_correction(struct caveat_list *list, const Hr__Answer__Correction *c);
+
+/* "Name (telephone)" of a hospital, in `memory`. */
+const char *caveat_hospital(struct pb_arena *memory, const char *name, const char *telephone);
+
+/* Is this specimen condition or laboratory note known to say nothing against the result? */
+bool caveat_is_harmless(const char *remark);
+
+#endif

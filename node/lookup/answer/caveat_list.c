@@ -1,0 +1,50 @@
+/* lookup/answer/caveat_list.c: adds caveats to a list, the most severe first. */
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "node/lookup/answer/caveat_find.h"
+#include "proto/words.h"
+
+static bool
+comes_before(enum caveat_kind a, enum caveat_kind b)
+{
+    enum caveat_severity x = caveat_class(a)->severity, y = caveat_class(b)->severity;
+    return x != y ? x > y : a < b;
+}
+
+struct caveat_found *
+caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, ...)
+{
+    static _Thread_local struct caveat_found lost; /* without memory the whole answer fails */
+    va_list arguments;
+    va_start(arguments, format);
+    int length = vsnprintf(NULL, 0, format, arguments);
+    va_end(arguments);
+    size_t bytes = length < 0 ? 1 : (size_t)length + 1;
+    struct caveat_found *c = pb_take(list->memory, sizeof *c + bytes), **at = &list->first;
+    list->against = list->against || caveat_class(kind)->against;
+    if (c == NULL) {
+        return &lost;
+    }
+    while (*at != NULL && !comes_before(kind, (*at)->kind)) {
+        at = &(*at)->next;
+    }
+    *c = (struct caveat_found){.next = *at, .kind = kind};
+    va_start(arguments, format);
+    vsnprintf(c->text, bytes, format, arguments);
+    va_end(arguments);
+    return *at = c;
+}
+
+const char *
+caveat_hospital(struct pb_arena *memory, const char *name, const char *telephone)
+{
+    size_t bytes = strlen(name) + strlen(telephone) + 32;
+    char *out = telephone[0] == '\0' ? NULL : pb_take(memory, bytes);
+    if (out == NULL) {
+        return name;
+    }
+    snprintf(out, bytes, _("%s (telephone %s)"), name, telephone);
+    return out;
+}

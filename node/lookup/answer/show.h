@@ -1,0 +1,70 @@
+/* lookup/answer/show.h: prints the answer to a look-up (proto/answer.proto), for programs and
+ * for people.
+ *
+ * The answer holds no texts of rules.  Whoever prints it has the packs, and makes the decisions
+ * again from their inputs, once.  Pure but for memory. */
+#ifndef NODE_LOOKUP_SHOW_H
+#define NODE_LOOKUP_SHOW_H
+
+#include <jansson.h>
+
+#include "node/lookup/answer/caveat_find.h"
+#include "node/lookup/lookup.h"
+#include "node/rules/rules.h"
+#include "proto/answer.pb-c.h"
+
+/* One result: its decisions, in the order of the answer, and its caveats. */
+struct lookup_again {
+    size_t count;
+    const struct hr_pack **packs;
+    struct hr_decision *decisions;
+    struct caveat_list caveats;
+};
+
+/* An answer with its decisions. */
+struct lookup_told {
+    const Hr__Answer__Lookup *answer;
+    const struct policy_set *policy;
+    struct lookup_again *results; /* one for each */
+    struct caveat_list *items;    /* one for each ordered item */
+    struct caveat_list caveats;
+    struct pb_arena *memory;
+};
+
+/* Decide again about each result.  `out` borrows answer and packs, and lives in `memory`.
+ *
+ * STATUS_OK
+ * STATUS_NOT_FOUND    a pack is not in the set.
+ * STATUS_UNSUPPORTED  a decision comes out differently: it was made by another release.
+ * STATUS_TOO_BIG, STATUS_NO_MEMORY */
+MUST_USE enum status lookup_told_open(const Hr__Answer__Lookup *a,
+                                      const struct policy_set *policy, struct pb_arena *memory,
+                                      struct lookup_told *out);
+
+/* May the result be suggested?  The look-up names the candidate of each item, which the rules
+ * ask to recognize; it is preselected only if no caveat speaks against it. */
+bool lookup_preselected(const struct lookup_told *t, size_t result);
+
+/* The whole answer as `huren --json lookup` prints it.  A new reference; NULL if memory ran
+ * out. */
+MUST_USE json_t *lookup_show_json(const struct lookup_told *t);
+
+/* The answer in words, for a physician.  `json` is that of lookup_show_json.  The caller frees
+ * *out.  STATUS_OK, or STATUS_NO_MEMORY. */
+MUST_USE enum status lookup_show_text(const struct lookup_told *t, const json_t *json,
+                                      char **out);
+
+/* The same for an order of many items: one line for each result that counts. */
+MUST_USE enum status lookup_show_table(const struct lookup_told *t, char **out);
+
+/* Move the rule texts of a decision into `rules` of a compact answer. */
+void lookup_move_rules(json_t *decision, json_t *rules);
+/* Give each decision of a compact answer `rules`, `duties` and the texts of `scopes` again, as
+ * shared references.  Another answer stays as it is. */
+void lookup_expand_rules(json_t *answer);
+
+/* A warning in one line. */
+enum { LOOKUP_WARNING_CHARS = 400 };
+void lookup_show_warning(const Hr__Answer__Warning *w, char out[LOOKUP_WARNING_CHARS]);
+
+#endif

@@ -1,0 +1,163 @@
+#include "node/publish/erasure/erased_persons.h"
+
+#include <string.h>
+
+#include "proto/text.h"
+#include "store/index.h"
+#include "store/kv.h"
+
+bool
+erased_has(const struct erased_persons *who, const uint8_t *person, size_t bytes)
+{
+    bool has = false;
+    for (size_t i = 0; !has && bytes == HANDLE_BYTES && i < who->count; i++) {
+        has = memcmp(who->at[i], person, HANDLE_BYTES) == 0;
+    }
+    return has;
+}
+
+enum status
+erased_put(struct store_txn *txn, const char *network, const uint8_t person[HANDLE_BYTES],
+           const Hr__ErasedPerson *said)
+{
+    uint8_t bytes[512];
+    size_t count;
+    enum status st = pb_pack(&said->base, bytes, sizeof bytes, &count);
+    return st == STATUS_OK
+               ? store_kv_put(txn, SPACE_ERASED, text_view(network),
+                              (struct view){person, HANDLE_BYTES}, (struct view){bytes, count})
+               : st;
+}
+
+static enum status
+open_person(struct view value, struct pb_arena *arena, Hr__ErasedPerson **out)
+{
+    ProtobufCMessage *m = NULL;
+    enum status st =
+        pb_unpack(&hr__erased_person__descriptor, value, STORE_KV_VALUE_BYTES_MAX, arena, &m);
+    *out = (Hr__ErasedPerson *)m;
+    return st == STATUS_MALFORMED || st == STATUS_TOO_BIG ? STATUS_CORRUPT : st;
+}
+
+enum status
+erased_get(struct store_txn *txn, const char *network, const uint8_t person[HANDLE_BYTES],
+           struct pb_arena *arena, Hr__ErasedPerson **out)
+{
+    struct view value;
+    enum status st = store_kv_get(txn, SPACE_ERASED, text_view(network),
+                                  (struct view){person, HANDLE_BYTES}, &value);
+    return st == STATUS_OK ? open_person(value, arena, out) : st;
+}
+
+enum status
+erased_next(struct store_txn *txn, const char *network, uint8_t person[HANDLE_BYTES],
+            struct pb_arena *arena, Hr__ErasedPerson **out)
+{
+    struct view name, value;
+    enum status st = store_kv_next(txn, SPACE_ERASED, text_view(network),
+                                   (struct view){person, HANDLE_BYTES}, &name, &value);
+    if (st == STATUS_OK && name.count != HANDLE_BYTES) {
+        return STATUS_CORRUPT;
+    }
+    if (st == STATUS_OK) {
+        memcpy(person, name.bytes, HANDLE_BYTES);
+        st = open_person(value, arena, out);
+    }
+    return st;
+}
+
+enum status
+erased_lift(struct store_txn *txn, const char *network, const uint8_t person[HANDLE_BYTES])
+{
+    return store_kv_drop(txn, SPACE_ERASED, text_view(network),
+                         (struct view){person, HANDLE_BYTES});
+}
+
+/* ---- after a restore ---- */
+
+/* Looks under one token for a withdrawal that erased results of a patient. */
+struct erasure {
+    struct publisher *p;
+    int64_t at_s; /* 0: there is none */
+    enum status status;
+};
+
+static bool
+take_erasure(void *ctx, uint32_t log, uint64_t leaf)
+{
+    struct erasure *x = ctx;
+    struct ledger_entry e;
+    if (log == x->p->log && leaf >= x->p->returned) {
+        x->status = ledger_entry(x->p->txn, log, leaf, &e);
+        if (x->status == STATUS_OK && e.what == PUBLISH_WITHDRAW && e.reason == REASON_ERASED) {
+            x->at_s = e.at_s > x->at_s ? e.at_s : x->at_s;
+        }
+    }
+    return x->status == STATUS_OK;
+}
+
+/* A backup of before does not know whom the home erased since, but its log has come back and
+ * says of which results.  Note it, so that all else goes again, too. */
+static enum status
+read_returned(struct publisher *p, const Hr__Report *report, const Hr__Identifier *id,
+              const uint8_t person[HANDLE_BYTES], int64_t *at_s)
+{
+    const struct publish_context *c = p->context;
+    struct erasure x = {.p = p, .status = STATUS_OK};
+    Hr__ErasedPerson said;
+    struct token token;
+    for (size_t e = 0; x.status == STATUS_OK && c->network_key != NULL && e <= c->earlier_count;
+         e++) {
+        const struct network_key *key = e == c->earlier_count ? c->network_key : &c->earlier[e];
+        if (publish_token(key, report, id, &token) == STATUS_OK) {
+            enum status st = store_index_find(p->txn, token.bytes, take_erasure, &x);
+            x.status = st == STATUS_OK ? x.status : st;
+        }
+    }
+    *at_s = x.at_s;
+    hr__erased_person__init(&said);
+    said.at = x.at_s;
+    said.why = ERASED_WHY_OTHER;
+    said.open = true;
+    return x.status == STATUS_OK && x.at_s != 0 ? erased_put(p->txn, c->network, person, &said)
+                                                : x.status;
+}
+
+/* ---- messages ---- */
+
+/* Until when results of this person were erased; 0: nobody did that. */
+static enum status
+erased_until(struct publisher *p, const Hr__Report *report, const Hr__Identifier *id,
+             int64_t *at_s)
+{
+    uint8_t person[HANDLE_BYTES];
+    Hr__ErasedPerson *said = NULL;
+    identity_person(p->context->ledger_key, id, person);
+    enum status st = erased_get(p->txn, p->context->network, person, &p->opened, &said);
+    *at_s = st == STATUS_OK ? said->at : 0;
+    return st == STATUS_NOT_FOUND && p->returned != NO_LEAF
+               ? read_returned(p, report, id, person, at_s)
+           : st == STATUS_NOT_FOUND ? STATUS_OK
+                                    : st;
+}
+
+enum status
+erased_before(struct publisher *p, const Hr__Report *report, int64_t sent_s,
+              const Hr__Identifier *const *ids, size_t count, bool *erased)
+{
+    int64_t first, last, at_s;
+    enum status st = STATUS_OK;
+    *erased = false;
+    if (!p->erased && p->returned == NO_LEAF) {
+        return STATUS_OK;
+    }
+    if (!identity_seconds(report->examined_at, &first, &last) &&
+        !identity_seconds(report->reported_at, &first, &last)) {
+        first = sent_s;
+    }
+    for (size_t i = 0; st == STATUS_OK && !*erased && i < count; i++) {
+        st = erased_until(p, report, ids[i], &at_s);
+        *erased = st == STATUS_OK && at_s != 0 && first <= at_s;
+    }
+    return st;
+}

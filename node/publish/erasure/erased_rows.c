@@ -1,0 +1,158 @@
+/* publish/erasure/erased_rows.c: takes persons out of what the home knows of the hospital's own
+ * patient numbers (numbers.h), and of withdrawals that it heard (ledger.h). */
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/publish/erasure/erased.h"
+#include "node/publish/numbers.h"
+#include "proto/bigend.h"
+#include "proto/text.h"
+#include "store/spaces.h"
+
+enum { ROWS_AT_ONCE = 500 };
+
+/* What becomes of a row. */
+enum row_fate { ROW_STAYS, ROW_CHANGES, ROW_GOES };
+
+/* Keep those of a list who are not erased; returns how many. */
+static size_t
+others(const struct erased_persons *who, Hr__KnownPerson **list, size_t count)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (!erased_has(who, list[i]->person.data, list[i]->person.len)) {
+            list[kept++] = list[i];
+        }
+    }
+    return kept;
+}
+
+static enum row_fate
+clean_number(const struct erased_wanted *w, ProtobufCMessage *m)
+{
+    Hr__PatientNumber *known = (Hr__PatientNumber *)m;
+    size_t persons = known->n_persons, owners = known->n_owner;
+    if (persons + owners == 0) {
+        return ROW_STAYS; /* messages wait for it */
+    }
+    if (w->older_s != 0) { /* earlier releases noted no time: it begins now */
+        enum row_fate fate = known->seen == 0           ? ROW_CHANGES
+                             : known->seen < w->older_s ? ROW_GOES
+                                                        : ROW_STAYS;
+        known->seen = known->seen == 0 ? w->now_s : known->seen;
+        return fate;
+    }
+    bool last = persons > 0 && erased_has(w->who, known->persons[persons - 1]->person.data,
+                                          known->persons[persons - 1]->person.len);
+    known->n_persons = others(w->who, known->persons, persons);
+    known->n_owner = others(w->who, known->owner, owners);
+    known->named = last ? 0 : known->named;
+    return known->n_persons + known->n_owner == 0                  ? ROW_GOES
+           : known->n_persons < persons || known->n_owner < owners ? ROW_CHANGES
+                                                                   : ROW_STAYS;
+}
+
+static bool
+is_old(const struct erased_wanted *w, const Hr__TakenBack *t)
+{
+    int64_t at = t->sent != 0          ? t->sent
+                 : t->reported_to != 0 ? t->reported_to
+                                       : t->collected_to;
+    return at < w->older_s;
+}
+
+static enum row_fate
+clean_withdrawals(const struct erased_wanted *w, ProtobufCMessage *m)
+{
+    Hr__TakenBackList *list = (Hr__TakenBackList *)m;
+    size_t before = list->n_items;
+    list->n_items = 0;
+    for (size_t i = 0; i < before; i++) {
+        Hr__TakenBack *t = list->items[i];
+        if (w->older_s != 0 ? !is_old(w, t)
+                            : !erased_has(w->who, t->person.data, t->person.len)) {
+            list->items[list->n_items++] = t;
+        }
+    }
+    return list->n_items == before ? ROW_STAYS : list->n_items == 0 ? ROW_GOES : ROW_CHANGES;
+}
+
+static const struct {
+    uint8_t space;
+    const ProtobufCMessageDescriptor *of;
+    enum row_fate (*clean)(const struct erased_wanted *w, ProtobufCMessage *m);
+} tables[] = {{SPACE_NUMBERS, &hr__patient_number__descriptor, clean_number},
+              {SPACE_TAKEN_BACK, &hr__taken_back_list__descriptor, clean_withdrawals}};
+
+static enum status
+write(struct store_txn *txn, const char *network, const struct erased_rows *at,
+      const ProtobufCMessage *m, bool empty)
+{
+    struct view name = {at->after, at->after_count};
+    if (empty) {
+        return store_kv_drop(txn, tables[at->table].space, text_view(network), name);
+    }
+    size_t count = protobuf_c_message_get_packed_size(m);
+    uint8_t *bytes = malloc(count + 1);
+    if (bytes == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    protobuf_c_message_pack(m, bytes);
+    enum status st = store_kv_put(txn, tables[at->table].space, text_view(network), name,
+                                  (struct view){bytes, count});
+    free(bytes);
+    return st;
+}
+
+/* Read the row that at->after names now. */
+static enum status
+take(struct store_txn *txn, const char *network, const struct erased_wanted *wanted, bool look,
+     struct erased_rows *at, struct view value)
+{
+    struct pb_box box;
+    enum status st = pb_open(&box, tables[at->table].of, value, STORE_KV_VALUE_BYTES_MAX);
+    enum row_fate fate =
+        st == STATUS_OK ? tables[at->table].clean(wanted, box.message) : ROW_STAYS;
+    if (fate != ROW_STAYS) {
+        at->count++;
+        if (tables[at->table].space == SPACE_NUMBERS && at->after_count == 8 &&
+            at->number_count < ERASED_NUMBERS_MAX) {
+            at->numbers[at->number_count++] = get_be64(at->after);
+        }
+        st = look ? STATUS_OK : write(txn, network, at, box.message, fate == ROW_GOES);
+    }
+    pb_close(&box);
+    return st == STATUS_NO_MEMORY || st == STATUS_OK || st == STATUS_IO || st == STATUS_NO_SPACE
+               ? st
+               : STATUS_CORRUPT;
+}
+
+enum status
+erased_rows_some(struct store_txn *txn, const char *network, const struct erased_wanted *wanted,
+                 bool look, struct erased_rows *at, bool *over)
+{
+    const struct erased_persons *who = wanted->who;
+    enum status st = STATUS_OK;
+    *over = false;
+    /* decisions about them, which an own result may follow (lookup/daemon/repeated.h) */
+    for (size_t i = 0; !look && at->table == 0 && at->after_count == 0 && i < who->count; i++) {
+        st = st == STATUS_OK ? erased_under(txn, network, SPACE_REPEATED, who->at[i]) : st;
+    }
+    for (int i = 0; st == STATUS_OK && i < ROWS_AT_ONCE && !*over; i++) {
+        struct view name, value;
+        st = store_kv_next(txn, tables[at->table].space, text_view(network),
+                           (struct view){at->after, at->after_count}, &name, &value);
+        if (st == STATUS_NOT_FOUND) {
+            st = STATUS_OK;
+            at->after_count = 0;
+            *over = ++at->table == sizeof tables / sizeof *tables;
+        } else if (st == STATUS_OK && name.count > sizeof at->after) {
+            st = STATUS_CORRUPT;
+        } else if (st == STATUS_OK) {
+            memcpy(at->after, name.bytes, name.count);
+            at->after_count = name.count;
+            st = take(txn, network, wanted, look, at, value);
+        }
+    }
+    return st;
+}

@@ -1,0 +1,261 @@
+/* Goal: no result of HIV, syphilis and the like, and no text that speaks of one, stands in a
+ * report that leaves the hospital unasked, whatever a laboratory calls it; and the other
+ * results of the panel do leave.
+ * Method: names as Chinese laboratories print them, in every place of a message; look-alikes
+ * that mean something else; the whole open report is searched for the words. */
+#include "tests/import/fixture.h"
+
+#include "node/import/codes/sensitive.h"
+
+#define MSH "MSH|^~\\&|LIS|县医院|||20240301120000||ORU^R01|7|P|2.5.1||||||UNICODE UTF-8\r"
+#define PID "PID|1||11010519491231002X^^^^NNCHN||张晋\r"
+#define POTASSIUM "OBX|9|NM|2823-3^钾^LN||4.1|mmol/L|||||F\r"
+
+static struct outcome
+run_order(const char *service, const char *results, const char *map)
+{
+    char text[4096];
+    snprintf(text, sizeof text,
+             MSH PID "OBR|1||B1|S^%s|||20240301080300||||||||血清|||||||20240301110000|||F\r%s",
+             service, results);
+    return import_view(text_view(text), map);
+}
+
+/* Is the result with this value held?  Every other report must be free of `word`. */
+static bool
+is_held(const struct outcome *o, const char *value)
+{
+    bool held = false, found = false;
+    for (size_t i = 0; i < json_array_size(o->reports); i++) {
+        const json_t *report = json_array_get(o->reports, i), *item;
+        const json_t *items = json_object_get(report, "items");
+        for (size_t k = 0; (item = json_array_get(items, k)) != NULL; k++) {
+            if (strcmp(json_string_value(json_object_get(item, "value")), value) == 0) {
+                held = json_is_true(json_object_get(report, "held"));
+                found = true;
+            }
+        }
+    }
+    assert_true(found);
+    return held;
+}
+
+static void
+test_sensitive_tests_are_known_by_every_name(void **state)
+{
+    (void)state;
+    static const char *const names[] = {
+        "抗-HIV",
+        "HIV抗体",
+        "HIV Ag/Ab",
+        "ＨＩＶ抗体（初筛）",
+        "HIV-1 RNA",
+        "KHIV",
+        "HIVELISA",
+        "人类免疫缺陷病毒抗体",
+        "人免疫缺陷病毒抗体",
+        "艾滋病毒抗体",
+        "P24抗原",
+        "梅毒螺旋体抗体",
+        "TPPA",
+        "TP-PA",
+        "TP-Ab",
+        "抗-TP",
+        "抗 TP",
+        "TP抗体",
+        "Anti-TP",
+        "TRUST",
+        "RPR",
+        "梅毒甲苯胺红不加热血清试验",
+        "快速血浆反应素试验",
+        "VDRL",
+        "Syphilis IgG",
+        "T.pallidum Ab",
+        "沙眼衣原体核酸",
+        "CT-DNA",
+        "NG-DNA",
+        "淋球菌培养",
+        "解脲脲原体DNA",
+        "UU",
+    };
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        char results[400];
+        snprintf(results, sizeof results, "OBX|1|ST|2004^%s^L||阴性||||||F\r" POTASSIUM,
+                 names[i]);
+        struct outcome o = run_order("生化", results, NULL);
+        if (!is_held(&o, "阴性") || is_held(&o, "4.1")) {
+            fail_msg("%s: %s", names[i],
+                     is_held(&o, "4.1") ? "the potassium is held, too" : "is not held");
+        }
+        outcome_free(&o);
+    }
+}
+
+static void
+test_what_only_looks_alike_is_given(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"总蛋白",         "肺炎衣原体抗体IgM",
+                                        "肺炎支原体抗体", "乙肝表面抗原",
+                                        "Archive no.",    "CT",
+                                        "抗TPO抗体",      "TPOAb",
+                                        "TPSA",           "钩端螺旋体抗体",
+                                        "Shivering",      "NGAL",
+                                        "RPROX",          "HBsAg",
+                                        "尿素",           "甲状腺过氧化物酶抗体(TPOAb)"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        char results[400];
+        snprintf(results, sizeof results, "OBX|1|ST|2004^%s^L||阴性||||||F\r", names[i]);
+        struct outcome o = run_order("生化", results, NULL);
+        if (is_held(&o, "阴性")) {
+            fail_msg("%s is held", names[i]);
+        }
+        outcome_free(&o);
+    }
+}
+
+/* The word in any place: nothing of it is left in what is open. */
+static void
+test_no_place_of_an_open_report_speaks_of_it(void **state)
+{
+    (void)state;
+    static const char *const results[] = {
+        "OBX|1|ST|2004^抗体^L^56888-1^x^LN||阳性||||||F\r",      /* alternate coding */
+        "OBX|1|ST|2004^抗体^L^77^HIV^L||阳性||||||F\r",          /* its name */
+        "OBX|1|ST|68961-2||阳性||||||F\r",                       /* LOINC alone */
+        "OBX|1|ST|LAB.HIVAB||阳性||||||F\r",                     /* canonical */
+        "OBX|1|ST|2004^初筛^L||HIV阳性||||||F\r",                /* value */
+        "OBX|1|ST|2004^初筛^L||阳性||||||F||||||^HIV ELISA\r",   /* method */
+        "OBX|1|ST|2004^初筛^L||阳性||||||F\rNTE|1||HIV待确证\r", /* note */
+        "OBX|1|NM|2951-2^钠^LN||140|mmol/L|||||F\rNTE|1||溶血\rNTE|2||病人HIV阳性\r",
+    };
+    for (size_t i = 0; i < sizeof results / sizeof *results; i++) {
+        char text[800];
+        snprintf(text, sizeof text, "%s" POTASSIUM, results[i]);
+        struct outcome o = run_order("电解质+HIV", text, NULL);
+        assert_false(is_held(&o, "4.1"));
+        for (size_t k = 0; k < json_array_size(o.reports); k++) {
+            json_t *report = json_array_get(o.reports, k);
+            json_object_del(report, "warnings");
+            char *all = json_dumps(report, 0);
+            bool speaks = strstr(all, "HIV") != NULL || strstr(all, "56888") != NULL ||
+                          strstr(all, "68961") != NULL || strstr(all, "阳性") != NULL;
+            if (speaks && !json_is_true(json_object_get(report, "held"))) {
+                fail_msg("%s: %s", results[i], all);
+            }
+            free(all);
+        }
+        outcome_free(&o);
+    }
+    struct outcome o = run_order("生化", results[7], NULL);
+    EXPECT(&o, "0.items.0.note", "溶血"); /* what matters for the sodium stays */
+    assert_true(warned(&o, 0, "a note speaks of a sensitive test"));
+    outcome_free(&o);
+}
+
+static void
+test_a_text_that_cannot_be_parted_is_held_whole(void **state)
+{
+    (void)state;
+    struct outcome o = run_order("胸部CT平扫",
+                                 "OBX|1|TX|1^检查所见||双肺散在斑片影，既往HIV感染||||||F\r"
+                                 "OBX|2|TX|2^检查结论||考虑感染||||||F\r",
+                                 NULL);
+    EXPECT(&o, "0.kind", "imaging");
+    EXPECT(&o, "0.held", "true");
+    assert_true(warned(&o, 0, "speaks of a sensitive test"));
+    outcome_free(&o);
+}
+
+static void
+test_a_doubt_is_held_said_and_settled_by_the_code_map(void **state)
+{
+    (void)state;
+    /* TP is total protein, too: then in g/L.  In a screening panel a nameless test may be it.
+     */
+    struct outcome o = run_order("生化", "OBX|1|NM|TP^TP^L||72|g/L|||||F\r" POTASSIUM, NULL);
+    assert_false(is_held(&o, "72"));
+    outcome_free(&o);
+    o = run_order("免疫", "OBX|1|NM|TP^TP^L||0.08|S/CO|||||F\r" POTASSIUM, NULL);
+    assert_true(is_held(&o, "0.08"));
+    assert_true(warned(&o, 0, "*,sensitive,TP,no"));
+    outcome_free(&o);
+    o = run_order("术前八项", "OBX|1|ST|P07^项目7^L||阴性||||||F\r" POTASSIUM, NULL);
+    assert_true(is_held(&o, "阴性"));
+    assert_false(is_held(&o, "4.1"));
+    outcome_free(&o);
+    o = run_order("术前八项", "OBX|1|ST|P01^乙肝表面抗原^L||阴性||||||F\r", NULL);
+    assert_false(is_held(&o, "阴性")); /* says what it is */
+    outcome_free(&o);
+    static const char map[] = "sender,system,local_code,item\nLIS,sensitive,P07,no\n"
+                              "*,sensitive,血清A,yes\nLIS,sensitive,2004,no\n";
+    o = run_order("术前八项", "OBX|1|ST|P07^项目7^L||阴性||||||F\r", map);
+    assert_false(is_held(&o, "阴性"));
+    outcome_free(&o);
+    o = run_order("生化", "OBX|1|ST|9^血清A^L||阴性||||||F\r", map);
+    assert_true(is_held(&o, "阴性"));
+    outcome_free(&o);
+    o = run_order("生化", "OBX|1|ST|2004^HIV抗体^L||阴性||||||F\r", map);
+    assert_true(is_held(&o, "阴性")); /* what is no doubt is not settled by a row */
+    outcome_free(&o);
+}
+
+static void
+test_what_the_charter_adds_is_known_by_name_too(void **state)
+{
+    (void)state;
+    static const char *const codes[] = {"LAB.HCG", "LAB.HBEAG"};
+    struct codemap *m;
+    Hr__Item item;
+    hr__item__init(&item);
+    assert_int_equal(codemap_new(embedded_find("policy/catalog/catalog.csv")->data,
+                                 embedded_find("policy/catalog/names.csv")->data, &m),
+                     STATUS_OK);
+    static char name[] = "血清人绒毛膜促性腺激素", e[] = "乙肝e抗原", loinc[] = "31844-4";
+    item.name = name;
+    assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_NO);
+    assert_int_equal(codemap_add_sensitive(m, codes, 2), STATUS_OK);
+    assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_YES);
+    item.name = e;
+    assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_YES);
+    assert_true(sensitive_code(codemap_sensitive(m), text_view(loinc)));
+    assert_true(sensitive_text(codemap_sensitive(m), text_view("HIV")));
+    codemap_free(m);
+}
+
+/* Words are found at any place of a long text, also where it is looked at in two goes. */
+static void
+test_words_are_found_at_every_place(void **state)
+{
+    (void)state;
+    struct codemap *m;
+    assert_int_equal(codemap_new(embedded_find("policy/catalog/catalog.csv")->data,
+                                 embedded_find("policy/catalog/names.csv")->data, &m),
+                     STATUS_OK);
+    char text[4000];
+    for (size_t at = 0; at + 9 < sizeof text; at += 7) {
+        memset(text, at % 2 == 0 ? ' ' : 'x', sizeof text);
+        memcpy(text + at, " 梅毒 ", 8);
+        assert_true(sensitive_text(codemap_sensitive(m),
+                                   (struct view){(const uint8_t *)text, sizeof text}));
+    }
+    memset(text, 'x', sizeof text);
+    assert_false(sensitive_text(codemap_sensitive(m),
+                                (struct view){(const uint8_t *)text, sizeof text}));
+    codemap_free(m);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_sensitive_tests_are_known_by_every_name),
+        cmocka_unit_test(test_what_only_looks_alike_is_given),
+        cmocka_unit_test(test_no_place_of_an_open_report_speaks_of_it),
+        cmocka_unit_test(test_a_text_that_cannot_be_parted_is_held_whole),
+        cmocka_unit_test(test_a_doubt_is_held_said_and_settled_by_the_code_map),
+        cmocka_unit_test(test_what_the_charter_adds_is_known_by_name_too),
+        cmocka_unit_test(test_words_are_found_at_every_place),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
