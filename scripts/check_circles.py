@@ -4,7 +4,8 @@
 Files that do can only be understood and tested all at once.  To open a circle, move what both
 need to a file that uses neither, or note what happened and let the caller of both look at it.
 Files that are halves of one thing stand below with the reason.  What a file uses is read from
-the symbols of its object.
+the symbols of its object.  The engine and all daemon/ folders form one graph, and so do commands/
+and all cli/ folders.
 
 usage: check_circles.py .../ROOM/FILE.c.o..."""
 import collections
@@ -15,7 +16,7 @@ import sys
 # Room, files that may use each other, and why.
 TOGETHER = [
     ("commands", "cli manual", "a mistake in a command line is answered with its help"),
-    ("crypto", "checkpoint cosignature note", "one format: notes whose lines sign a checkpoint"),
+    ("crypto", "tlog/checkpoint tlog/cosignature tlog/note", "one format: notes whose lines sign a checkpoint"),
     ("evidence", "check decisions", "one report about one file"),
     ("net", "loop_io stream_io", "streams are a part of the loop"),
     ("net", "connection_io net_io", "connections are a part of the net"),
@@ -32,6 +33,9 @@ def read(objects):
         path, _, symbol = line.rpartition(":")
         *_, kind, name = symbol.split()
         room, file = re.fullmatch(r".*\.dir/(?:\./)?(?:node/)?(?:(\w+)/)?([\w/]+)\..*", path).groups("")
+        side = re.match(r"(daemon|cli)/", file)
+        if side:
+            room, file = {"daemon": "engine", "cli": "commands"}[side[1]], f"{room}/{file}"
         if kind == "U":
             used[room, file].add(name)
         elif kind.isupper():

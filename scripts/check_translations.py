@@ -30,7 +30,7 @@ msgstr ""
 def folders(top):
     """Where sources with texts for people lie."""
     return [top / "proto", top / "policy", top / "crypto", top / "store",
-            *sorted(p for p in (top / "node").iterdir() if p.is_dir() and any(p.glob("*.c")))]
+            *sorted(p for p in (top / "node").iterdir() if p.is_dir() and any(p.rglob("*.c")))]
 
 
 def run(*words, text=None):
@@ -88,9 +88,7 @@ def complaints(top):
     for folder in folders(top):
         path = folder / "zh_CN.po"
         wanted = entries(texts(folder))
-        if not path.exists():
-            continue
-        where, have = path.relative_to(top), entries(path.read_text())
+        where, have = path.relative_to(top), entries(path.read_text() if path.exists() else "")
         for name, line, text in unmarked(folder):
             yield f"{folder.relative_to(top)}/{name}:{line}: {text} needs the mark _()"
         for text in wanted:

@@ -21,13 +21,16 @@ def faults(uses, together=()):
 with tempfile.TemporaryDirectory() as name:
     for file, text in {"r/a": "void b(void); void a(void); void a(void) { b(); }",
                        "r/b": "void a(void); void b(void); void c(void); void b(void) { a(); c(); }",
-                       "s/c": "void a(void); void c(void); void c(void) { a(); }"}.items():
+                       "s/c": "void a(void); void c(void); void c(void) { a(); }",
+                       "engine/e": "void d(void); void e(void); void e(void) { d(); }",
+                       "f/daemon/d": "void d(void); void e(void); void d(void) { e(); }"}.items():
         source = pathlib.Path(name) / "x.dir" / f"{file}.c"
         source.parent.mkdir(parents=True, exist_ok=True)
         source.write_text(text)
         subprocess.run(["cc", "-c", source, "-o", f"{source}.o"], check=True)
     rooms = check.read([str(path) for path in pathlib.Path(name).rglob("*.o")])
-    assert rooms == {"r": {"a": {"b": ["b"]}, "b": {"a": ["a"]}}, "s": {"c": {}}}
+    assert rooms == {"r": {"a": {"b": ["b"]}, "b": {"a": ["a"]}}, "s": {"c": {}},
+                     "engine": {"e": {"f/daemon/d": ["d"]}, "f/daemon/d": {"e": ["e"]}}}
 
 RING = {"a": "b", "b": "c", "c": "a", "d": "a"}
 assert faults({"a": "b c", "b": "c", "c": ""}) == []
