@@ -226,6 +226,8 @@ bool trail_has_again(const struct trail *t, const struct trail_fact *decided);
 
 /* Until when the logs of a hospital go, whichever of them goes furthest. */
 int64_t trail_last_ms(const struct trail *t, uint64_t who);
+/* The first place in `by_who` that has a log of this hospital, or `row_count`. */
+size_t trail_first_of(const struct trail *t, uint64_t who);
 
 /* Judge the logs of one hospital, those between `from` and `to` in by_who. */
 void trail_judge(struct trail *t, size_t from, size_t to);

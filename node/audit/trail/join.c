@@ -15,15 +15,6 @@ enum { DAY_MS = 86400000, VISITS_MAX = 10 /* on one day */ };
 
 /* ---- whose logs are here ---- */
 
-/* The first log of a hospital in by_who; row_count: there is none. */
-static size_t
-first_of(const struct trail *t, uint64_t who)
-{
-    size_t low;
-    LIST_PLACE(low, t->row_count, t->by_who[low].who < who);
-    return low < t->row_count && t->by_who[low].who == who ? low : t->row_count;
-}
-
 /* The log in which an entry of this hospital and time must stand, if it was written.  NULL:
  * none that is here goes from before that time until after it.  Then the entry may still come,
  * or was lost before a restore. */
@@ -31,7 +22,7 @@ static const struct trail_row *
 covering(const struct trail *t, uint64_t who, int64_t at_ms)
 {
     int64_t skew_ms = t->options.limits.skew_ms;
-    for (size_t i = first_of(t, who); i < t->row_count && t->by_who[i].who == who; i++) {
+    for (size_t i = trail_first_of(t, who); i < t->row_count && t->by_who[i].who == who; i++) {
         const struct trail_row *log = &t->rows[t->by_who[i].log];
         if (!log->holes && log->first_ms <= log->last_ms && log->first_ms + skew_ms <= at_ms &&
             at_ms + skew_ms <= log->last_ms) {
@@ -39,18 +30,6 @@ covering(const struct trail *t, uint64_t who, int64_t at_ms)
         }
     }
     return NULL;
-}
-
-int64_t
-trail_last_ms(const struct trail *t, uint64_t who)
-{
-    int64_t last_ms = INT64_MIN;
-    for (size_t i = first_of(t, who); i < t->row_count && t->by_who[i].who == who; i++) {
-        const struct trail_row *log = &t->rows[t->by_who[i].log];
-        bool later = log->first_ms <= log->last_ms && log->last_ms > last_ms;
-        last_ms = later ? log->last_ms : last_ms;
-    }
-    return last_ms;
 }
 
 /* What it proves that `log` lacks an entry: nothing, if this could be one that nobody here can
@@ -66,7 +45,7 @@ static bool
 may_lack(const struct trail *t, uint64_t who)
 {
     bool is = false;
-    for (size_t i = first_of(t, who); i < t->row_count && t->by_who[i].who == who; i++) {
+    for (size_t i = trail_first_of(t, who); i < t->row_count && t->by_who[i].who == who; i++) {
         is = is || t->rows[t->by_who[i].log].recovered || t->rows[t->by_who[i].log].holes;
     }
     return is;
@@ -380,14 +359,6 @@ join_outcome(struct trail *t, struct trail_group *g, const struct trail_fact *f)
     g->last = *f;
 }
 
-struct trail_month *
-trail_month_at(const struct trail *t, uint32_t log, int64_t at_ms)
-{
-    const struct trail_row *row = &t->rows[log];
-    int32_t month = trail_month_of(at_ms) - row->first_month;
-    return month < 0 || (size_t)month >= row->month_count ? NULL : &row->months[month];
-}
-
 static struct trail_month *
 month_of(const struct trail *t, const struct trail_fact *f)
 {
@@ -537,7 +508,7 @@ month_of_hospital(const struct trail *t, uint64_t who, int64_t at_ms)
 {
     struct trail_month *m = NULL;
     int64_t first_ms = INT64_MAX;
-    for (size_t i = first_of(t, who); i < t->row_count && t->by_who[i].who == who; i++) {
+    for (size_t i = trail_first_of(t, who); i < t->row_count && t->by_who[i].who == who; i++) {
         const struct trail_row *log = &t->rows[t->by_who[i].log];
         int32_t month = trail_month_of(at_ms) - log->first_month;
         bool has = log->month_count > 0;
