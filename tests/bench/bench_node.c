@@ -31,7 +31,7 @@
 #include "node/digest/make.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/publish/publisher.h"
+#include "node/publish/daemon/publishing.h"
 #include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/text.h"
@@ -399,7 +399,7 @@ publish(struct engine *e, uint64_t n, uint64_t batch)
     s.report.institution = e->institution;
     for (uint64_t at = 0; at < n;) {
         must(store_begin_write(e->store, STORE_PUBLISH, batch * 1500, &txn), "begin");
-        must(publisher_begin(&p, &net->publish, txn, net->pub.id), "begin");
+        must(publisher_begin(&p, engine_publish_context(net), txn, net->pub.id), "begin");
         for (uint64_t end = at + batch < n ? at + batch : n; at < end; at++) {
             sample_set(&s, run.first + at);
             randombytes_buf(random, sizeof random);

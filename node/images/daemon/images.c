@@ -538,7 +538,7 @@ engine_images_call(struct network *n, const struct call *call, struct call_sink 
     }
 }
 
-void
+static void
 engine_images_keep_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     struct engine *e = n->engine;

@@ -84,7 +84,6 @@ images_of(const struct engine *e)
 }
 
 /* The RPC handlers, which images.c registers. */
-void engine_images_keep_call(struct network *, const struct call *, struct call_sink *);
 void engine_images_kept_call(struct engine *, const struct call *, struct call_sink *);
 void engine_images_stored_call(struct engine *, const struct call *, struct call_sink *);
 void engine_images_next_call(struct engine *, const struct call *, struct call_sink *);

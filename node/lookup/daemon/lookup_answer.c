@@ -7,7 +7,6 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/evidence/evidence.h"
-#include "node/images/daemon/images.h"
 #include "node/lookup/answer/answer.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/daemon/lookup.h"

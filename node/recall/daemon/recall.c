@@ -11,7 +11,6 @@
 #include "node/engine/parts.h"
 #include "node/logs/candidates.h"
 #include "node/logs/kept.h"
-#include "node/lookup/daemon/letters.h"
 #include "node/recall/doubt.h"
 #include "node/rules/facts.h"
 #include "proto/frame.h"

@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "crypto/tlog/origin.h"
+#include "node/bundle/mail.h"
 #include "node/bundle/state.h"
 #include "node/engine/parts.h"
 #include "node/logs/kept.h"
-#include "node/lookup/daemon/letters.h"
 #include "node/recall/daemon/correction/state.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"
@@ -36,7 +36,7 @@ static bool
 is_overdue(struct network *n, struct store_txn *txn, const struct recall_row *row,
            uint64_t hours)
 {
-    const struct mail_place place = engine_mail_place(n);
+    const struct mail_place place = {n->name, n->engine->institution, engine_now_ms()};
     const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, row->who);
     uint64_t until = (uint64_t)place.now_ms, waits_since = 0;
     const int64_t *heard_s;
