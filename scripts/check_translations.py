@@ -43,12 +43,14 @@ def run(*words, text=None):
 
 def texts(folder):
     """The texts of a folder's sources, as a PO file."""
-    words = ["xgettext", "--output=-", "--from-code=UTF-8", "--language=C", "--omit-header",
+    words = ["xgettext", "--output=-", "--from-code=UTF-8", "--language=C",
              "--add-location=file", "--sort-output", "-k",
              *(f"--keyword={name}:{at}" for name, at in KEYWORDS.items()),
              *(f"--flag={name}:{KEYWORDS[name]}:c-format" for name in FORMATS)]
     sources = sorted(p.relative_to(folder).as_posix() for p in folder.rglob("*.[ch]"))
-    return run(*words, "--directory", str(folder), *sources) if sources else ""
+    # With --omit-header xgettext drops the characters of a text that are not ASCII.
+    found = run(*words, "--directory", str(folder), *sources).partition("\n\n")[2] if sources else ""
+    return HEADER + "\n" + found if found else ""
 
 
 def entries(text):
@@ -112,7 +114,7 @@ def update(top):
         if text.strip():
             old = path.read_text() if path.exists() else HEADER
             template = folder / "zh_CN.pot"
-            template.write_text(HEADER + "\n" + text)
+            template.write_text(text)
             path.write_text(old)
             merged = run("msgmerge", "--no-fuzzy-matching", "--quiet", "--width=100",
                          "--add-location=file", "--output-file=-", str(path), str(template))
