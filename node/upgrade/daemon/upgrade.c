@@ -16,6 +16,8 @@
 #include "store/index.h"
 
 enum {
+    /* Later formats only add rows and fields, which earlier releases would misread. */
+    ROWS_SINCE = 3,
     COPY_BYTES_S = 64 * 1024 * 1024, /* on a slow disk; and so many entries: */
     ENTRIES_S = 40000,
     ENTRY_BYTES = 400,             /* what the conversion adds to the store for an own entry */
@@ -132,7 +134,8 @@ put_form(struct engine *e, bool converting)
         return st;
     }
     for (size_t i = 0; st == STATUS_OK && !converting && i < e->network_count; i++) {
-        st = upgrade_values(&e->networks[i], txn);
+        st = store_form(e->store).number < ROWS_SINCE ? upgrade_values(&e->networks[i], txn)
+                                                      : st;
     }
     st = st == STATUS_OK ? store_form_put(txn, converting) : st;
     if (st != STATUS_OK) {
@@ -169,9 +172,10 @@ static enum status
 upgrade(struct engine *e, const struct store_form *form, char *error, size_t error_bytes)
 {
     char copy[HOME_IO_PATH_CHARS];
-    uint64_t entries, own;
+    uint64_t entries = 0, own = 0;
+    const bool converts = form->number < ROWS_SINCE;
     enum status st = home_io_path(e->path, UPGRADE_COPY, copy);
-    st = st == STATUS_OK ? upgrade_count(e, &entries, &own) : st;
+    st = st == STATUS_OK && converts ? upgrade_count(e, &entries, &own) : st;
     if (st != STATUS_OK) {
         return st;
     }
@@ -188,7 +192,7 @@ upgrade(struct engine *e, const struct store_form *form, char *error, size_t err
     if (st != STATUS_OK) {
         return st;
     }
-    st = convert_all(e, entries);
+    st = converts ? convert_all(e, entries) : put_form(e, false);
     if (st == STATUS_OK) {
         engine_say(
             e,
