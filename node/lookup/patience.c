@@ -48,6 +48,12 @@ find_or_add(struct patience *p, const char *institution)
     return m;
 }
 
+int64_t
+patience_scaled(const struct patience *p, int64_t default_ms)
+{
+    return p->timeout_ms == 0 ? default_ms : default_ms * p->timeout_ms / LOOKUP_SILENT_MS;
+}
+
 void
 patience_asked(struct patience *p, const char *institution, uint32_t session, uint32_t request,
                int64_t now_ms)
@@ -56,7 +62,7 @@ patience_asked(struct patience *p, const char *institution, uint32_t session, ui
     if (m == NULL) {
         return;
     }
-    if (m->open && now_ms - m->asked_ms <= LOOKUP_SILENT_MS) {
+    if (m->open && now_ms - m->asked_ms <= patience_scaled(p, LOOKUP_SILENT_MS)) {
         m->request = m->session == 0 ? request : m->request;
         m->session = m->session == 0 ? session : m->session;
         return;
@@ -70,9 +76,10 @@ patience_asked(struct patience *p, const char *institution, uint32_t session, ui
 
 /* Whether an answer that came in time shows that it is worth waiting for the next one. */
 static bool
-is_worth_it(struct patience_member *m, int64_t took_ms, enum patience_answer what)
+is_worth_it(const struct patience *p, struct patience_member *m, int64_t took_ms,
+            enum patience_answer what)
 {
-    if (took_ms <= LOOKUP_GRACE_MS) {
+    if (took_ms <= patience_scaled(p, LOOKUP_GRACE_MS)) {
         return true; /* whatever it was, nobody had to wait */
     }
     if (what == PATIENCE_NOTHING) {
@@ -94,8 +101,8 @@ patience_answered(struct patience *p, const char *institution, uint32_t session,
     }
     m->open = false;
     int64_t took_ms = now_ms - m->asked_ms;
-    if (took_ms <= LOOKUP_SILENT_MS) {
-        m->late = is_worth_it(m, took_ms, what) ? 0 : PATIENCE_TIMES;
+    if (took_ms <= patience_scaled(p, LOOKUP_SILENT_MS)) {
+        m->late = is_worth_it(p, m, took_ms, what) ? 0 : PATIENCE_TIMES;
     } else {
         m->late += m->late < PATIENCE_TIMES;
     }
@@ -121,15 +128,17 @@ int64_t
 patience_ms(const struct patience *p, const char *institution)
 {
     const struct patience_member *m = find(p, institution);
-    return m != NULL && (m->late == PATIENCE_TIMES || m->unreachable) ? LOOKUP_GRACE_MS
-                                                                      : LOOKUP_SILENT_MS;
+    return m != NULL && (m->late == PATIENCE_TIMES || m->unreachable)
+               ? patience_scaled(p, LOOKUP_GRACE_MS)
+               : patience_scaled(p, LOOKUP_SILENT_MS);
 }
 
 int64_t
 patience_person_ms(const struct patience *p, const char *institution, int64_t now_ms)
 {
     const struct patience_member *m = find(p, institution);
-    bool late = m != NULL && (m->late > 0 || m->unreachable ||
-                              (m->open && now_ms - m->asked_ms >= LOOKUP_PERSON_MS));
-    return late ? LOOKUP_GRACE_MS : LOOKUP_PERSON_MS;
+    bool late = m != NULL &&
+                (m->late > 0 || m->unreachable ||
+                 (m->open && now_ms - m->asked_ms >= patience_scaled(p, LOOKUP_PERSON_MS)));
+    return late ? patience_scaled(p, LOOKUP_GRACE_MS) : patience_scaled(p, LOOKUP_PERSON_MS);
 }

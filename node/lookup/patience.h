@@ -32,10 +32,15 @@ enum patience_answer {
 
 /* Zero it to begin. */
 struct patience {
+    int64_t
+        timeout_ms; /* replaces LOOKUP_SILENT_MS and scales the other times; 0: it does not */
     size_t count, room;
     struct patience_member *members;
 };
 void patience_free(struct patience *p);
+
+/* One of the default times, scaled to the configured timeout. */
+int64_t patience_scaled(const struct patience *p, int64_t default_ms);
 
 /* A question was sent, or waits for a session (session 0); only one question to a member is
  * measured at a time. */

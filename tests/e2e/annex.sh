@@ -31,7 +31,7 @@ root=$A/authority/root-1.charter
 
 lookup() { # PATIENT-NUMBER: look-up at h2 of what h1 published; JSON in $work/out
     local code
-    try "$2" --home "$A/h2" --json lookup --patient "RI:$(card "$1")" --item LAB.K \
+    try --home "$A/h2" --json lookup --patient "RI:$(card "$1")" --item LAB.K \
         --evidence "$work/evidence-$1"
     [ "$code" = "$2" ] || fail "look-up of patient $1: exit $code, expected $2: $(cat "$work/err")"
 }

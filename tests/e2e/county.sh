@@ -9,6 +9,7 @@
 if [ -z "${HR_SIDES:-}" ] && unshare -rn true 2>/dev/null; then
     HR_SIDES=yes exec unshare -rn bash "$0" "$@"
 fi
+export HUREN_LOOKUP_TIMEOUT_MS=400 # the default, which is a part of what is tested
 . tests/e2e/lib/common.sh
 if [ -n "${HR_SIDES:-}" ]; then
     unshare -n sleep infinity &

@@ -10,7 +10,7 @@ h1() { expect "$1" --home "$A/h1" "${@:2}"; }
 h2() { expect "$1" --home "$A/h2" "${@:2}"; }
 look() { # CARD ITEM, by h2, into $work/out: exit 0 or 1
     local code
-    try 01 --home "$A/h2" --json lookup --patient "RI:$(card "$1")" --item "$2"
+    try --home "$A/h2" --json lookup --patient "RI:$(card "$1")" --item "$2"
     [ "$code" -le 1 ] || { fail "look-up of $1: exit $code"; cat "$work/err"; }
 }
 messages 1 1 --tag P >"$work/plain.hl7"

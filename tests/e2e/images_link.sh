@@ -22,7 +22,7 @@ row() { # PATIENT LINK CODE UNTIL
 "$HUREN" --home "$A/h1" import "$work/r.csv" >"$work/out" 2>&1 || fail "import: exit $?"
 ! grep -q "$secret" "$work/out" || fail "import repeats the link"
 wait_index "$A/h2" h1 4 1
-look() { try 01 --home "$A/h2" --json lookup --patient "RI:$(card "$1")" --item CT.CHEST.PLAIN "${@:2}"; }
+look() { try --home "$A/h2" --json lookup --patient "RI:$(card "$1")" --item CT.CHEST.PLAIN "${@:2}"; }
 
 # -- who looks it up ------------------------------------------------------------------------------
 look 1 --evidence "$work/evidence"

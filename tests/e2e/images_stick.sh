@@ -13,7 +13,7 @@ uid=1.2.826.0.1.3680043.9.77.4713
 stick=$A/stick
 round() { for h in "$@"; do expect 0 --home "$A/$h" bundle exchange "$stick"; done; }
 look() { # PATIENT -> $log, $leaf, $here, $by_stick
-    try 01 --home "$A/h2" --json lookup --patient "RI:$(card "$1")" --item CT.CHEST.PLAIN
+    try --home "$A/h2" --json lookup --patient "RI:$(card "$1")" --item CT.CHEST.PLAIN
     read -r log leaf here by_stick < <(python3 -S -c 'import json, sys
 r = json.load(sys.stdin)["results"][0]
 print(r["origin"], r["leaf"], r.get("images_here"), r.get("images_by_stick"))' <"$work/out")

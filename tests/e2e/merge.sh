@@ -20,7 +20,7 @@ adt() {
 }
 count() { # h CARD N: so many results are found
     local code
-    try 01 --home "$A/$1" --json lookup --patient "RI:$2" --item LAB.K
+    try --home "$A/$1" --json lookup --patient "RI:$2" --item LAB.K
     json "$3 results of $1" "len([r for r in o['results'] if not r.get('recalled')]) == $3" <"$work/out"
 }
 wrong=$(card 1) right=$(card 2) other=$(card 3)

@@ -6,6 +6,7 @@
 # Method: SIGSTOP and SIGCONT in turn, work going on meanwhile; then every fsync, fdatasync and
 # msync of h1 delayed (tests/inject).  HR_FAULTS=all (scripts/faults.sh pause): 20 pauses of up to
 # 100 s (a session is given up after 90), and syncs of 2 to 30 s.
+export HUREN_LOOKUP_TIMEOUT_MS=400 # the default, which is a part of what is tested
 . tests/e2e/lib/common.sh
 inject=$(dirname "$HUREN")/inject
 if [ "${HR_FAULTS:-}" = all ]; then

@@ -96,5 +96,5 @@ expect 0 "${h4[@]}" audit open "$work/sample" -o "$work/answer"
 expect 0 "${r[@]}" audit sample --check "$work/answer"
 
 expect 0 "${h4[@]}" outcome "$(id R1-4)" repeated --code NEG.EMERGENCY
-try "0 1" "${h4[@]}" erase --patient "$me" --reason wish --yes
+try "${h4[@]}" erase --patient "$me" --reason wish --yes
 expect 1 "${h4[@]}" outcome "$(id R1-5)" repeated --code NEG.EMERGENCY

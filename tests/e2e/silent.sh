@@ -5,6 +5,7 @@
 # A hospital that hangs gets one connection at a time, however many look-ups want it.
 # Method: h3 gossips with h2 alone; h2 is stopped, then h1 too.  At last h1 gets SIGSTOP for so long
 # that h3 gives up its session.
+export HUREN_LOOKUP_TIMEOUT_MS=400 # the default, which is a part of what is tested
 . tests/e2e/lib/common.sh
 hangs=0
 trap '[ $hangs = 0 ] || kill -CONT $hangs; finish' EXIT

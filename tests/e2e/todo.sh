@@ -90,7 +90,7 @@ while True:
     c.close()' "$port" &
 started+=($!)
 for _ in $(seq 100); do
-    try 1 --home "$A/h1" ping h2
+    try --home "$A/h1" ping h2
     grep -q "ok  port" "$work/out" && break
     sleep 0.1
 done

@@ -19,7 +19,7 @@ adt() { # EVENT PID-3 NAME BIRTH
     printf 'EVN|%s|20261216090000\rPID|1||%s||%s||%s\r' "$1" "$2" "$3" "$4"
 }
 count() { # h CARD N
-    try 01 --home "$A/$1" --json lookup --patient "RI:$2" --item LAB.K
+    try --home "$A/$1" --json lookup --patient "RI:$2" --item LAB.K
     json "$3 results of $2" "len([r for r in o['results'] if not r.get('recalled')]) == $3" <"$work/out"
 }
 published() { # CARD N: by itself, without --retry

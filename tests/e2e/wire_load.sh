@@ -5,6 +5,7 @@
 # exchange log stay bounded.
 # Method: h3 looks up at h1 all the time; attack_wire attacks with nobody's and with h2's keys,
 # then HOME/control; then h1 runs with 64 descriptors.
+export HUREN_LOOKUP_TIMEOUT_MS=400 # the default, which is a part of what is tested
 . tests/e2e/lib/common.sh
 attack=$(dirname "$HUREN")/attack_wire
 sanitized=$(grep -c __sanitizer_ "$HUREN" || true)

@@ -4,6 +4,7 @@
 # logs, stops no replication, fills no disks, writes nothing into the signed logs of others.
 # Method: three honest hospitals, and attack_wire with the keys of h4 and h5, whose daemons are
 # stopped.  While it attacks, the others publish and look up, and must succeed.
+export HUREN_LOOKUP_TIMEOUT_MS=400 # the default, which is a part of what is tested
 . tests/e2e/lib/common.sh
 attack=$(dirname "$HUREN")/attack_wire
 budget=20000

@@ -70,7 +70,7 @@ END
 
 # -- the same reports ----------------------------------------------------------------------------
 results() { # FILE: its reports, without the name of the file
-    try 1 --home none --json import --dry-run "$1"
+    try --home none --json import --dry-run "$1"
     sed "s/\"source\":\"[^:]*/\"source\":\"t/" "$work/out"
 }
 results t.csv >want
@@ -92,8 +92,8 @@ fi
 results t.xlsx >/dev/null
 err_has "hidden rows were left out"
 err_has "sheet \"结果\" is read, one of 2"
-try 2 --home none --sheet 1 import --dry-run t.xlsx
-try 2 --home none import --dry-run lost.xlsx
+try --home none --sheet 1 import --dry-run t.xlsx
+try --home none import --dry-run lost.xlsx
 err_has "column 3: was shortened by Excel"
 
 # -- out, and back ---------------------------------------------------------------------------------

@@ -329,7 +329,8 @@ ask_holders(struct lookup_run *run)
         fail(run, N_("searching the index"), st);
         return;
     }
-    run->deadline_ms = net_time_ms() + LOOKUP_SILENT_MS;
+    run->deadline_ms =
+        net_time_ms() + patience_scaled(&lookups_in(run->network)->patience, LOOKUP_SILENT_MS);
     if (run->holder_count == 0) {
         decide(run);
         return;

@@ -150,7 +150,8 @@ ask_next(struct lookup_run *run, size_t i)
     memcpy(a->institution[a->tried], holder, strlen(holder) + 1);
     a->tried++;
     int64_t wait_ms = patience_ms(&lookups_in(run->network)->patience, holder);
-    a->until_ms = now_ms + (wait_ms < FIRST_MS ? wait_ms : FIRST_MS);
+    int64_t first_ms = patience_scaled(&lookups_in(run->network)->patience, FIRST_MS);
+    a->until_ms = now_ms + (wait_ms < first_ms ? wait_ms : first_ms);
     send_question(run, i);
 }
 
@@ -247,7 +248,7 @@ engine_places_begin(struct lookup_run *run, void (*then)(struct lookup_run *run)
         return STATUS_NO_MEMORY;
     }
     r->then = then;
-    r->until_ms = net_time_ms() + ALL_MS;
+    r->until_ms = net_time_ms() + patience_scaled(&lookups_in(run->network)->patience, ALL_MS);
     run->places = r;
     run->brought = r->brought;
     run->state = RUN_SEARCHING;

@@ -1,5 +1,6 @@
 /* lookup/daemon/receipt.c: sends the receipts that we owe and takes those of others
  * (receipts.h). */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "node/engine/parts.h"
@@ -373,7 +374,31 @@ on_network_status(struct network *n, json_t *o)
 static const struct part_frame frames[] = {
     {FRAME_RECEIPT, PACE_KEPT, engine_receipt_frame, NULL}, {0}};
 
+/* Slow lines and overloaded machines need a longer look-up timeout than the default. */
+static enum status
+read_timeout(struct engine *e, char *error, size_t error_bytes)
+{
+    enum { TIMEOUT_MAX_MS = 8000 }; /* a receipt is due after ten seconds */
+    const char *text = getenv("HUREN_LOOKUP_TIMEOUT_MS");
+    char *end = NULL;
+    if (text == NULL || text[0] == '\0') {
+        return STATUS_OK;
+    }
+    long timeout_ms = strtol(text, &end, 10);
+    if (*end != '\0' || timeout_ms < LOOKUP_SILENT_MS || timeout_ms > TIMEOUT_MAX_MS) {
+        snprintf(error, error_bytes,
+                 _("HUREN_LOOKUP_TIMEOUT_MS must be a number from %d to %d"), LOOKUP_SILENT_MS,
+                 TIMEOUT_MAX_MS);
+        return STATUS_MALFORMED;
+    }
+    for (size_t i = 0; i < e->network_count; i++) {
+        lookups_in(&e->networks[i])->patience.timeout_ms = timeout_ms;
+    }
+    return STATUS_OK;
+}
+
 const struct part engine_receipt_part = {
+    .begin = read_timeout,
     .frames = frames,
     .network_status = on_network_status,
     .changed = on_changed,

@@ -12,6 +12,8 @@ source_tree=$PWD
 lib=tests/e2e/lib
 export HR_HTTP=${HR_HTTP:-no} # few scenarios need the processes that answer browsers ...
 export HR_MLLP=${HR_MLLP:-no} # ... or laboratory systems
+# A loaded machine misses the default of 400 ms.  Scenarios about that timeout set it back.
+export HUREN_LOOKUP_TIMEOUT_MS=${HUREN_LOOKUP_TIMEOUT_MS:-4000}
 scenario=$(basename "$0" .sh)
 work=$(mktemp -d "${TMPDIR:-/tmp}/huren-e2e.XXXXXX")
 A=$work/a      # the alliance, when there is one
@@ -75,27 +77,17 @@ wait_until() { # WHAT COMMAND...
     done
 }
 
-# Run huren; its exit code is in $code, what it printed in $work/out and $work/err.  On an
-# overloaded machine a holder may miss the 400 ms that a look-up waits: then it is asked again,
-# unless the exit code is one of CODES.
-try() { # CODES ARGS...
-    local accepted=$1 i
-    shift
-    for i in {1..20}; do
-        code=0
-        "$HUREN" "$@" >"$work/out" 2>"$work/err" || code=$?
-        [[ $accepted != *$code* && " $* " = *" lookup "* ]] &&
-            grep -qE 'issuer silent|"silent":\["|SILENT: ' "$work/out" || return 0
-        echo "$scenario: a holder missed the deadline of a look-up ($i)" >&2
-        sleep 0.5
-    done
+# Run huren once; its exit code is in $code, what it printed in $work/out and $work/err.
+try() { # ARGS...
+    code=0
+    "$HUREN" "$@" >"$work/out" 2>"$work/err" || code=$?
 }
 # Run huren; check the exit code.
 # An expected refusal must come as one line on standard error, without a patient.
 expect() { # CODE ARGS...
     local want=$1 code
     shift
-    try "$want" "$@"
+    try "$@"
     if [ "$code" != "$want" ]; then
         fail "huren $*: exit $code, expected $want"
         head -c 2000 "$work/out" "$work/err"

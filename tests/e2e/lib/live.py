@@ -43,10 +43,7 @@ def steady(o):
 
 # -- the hospital's system --
 question = {"patient": "RI:" + card, "items": ["LAB.K"]}
-for _ in range(20):  # a busy holder may be silent
-    status, got = call(doctor, "lookup", question)
-    if status == 200 and not got["silent"]:
-        break
+status, got = call(doctor, "lookup", question)
 want = json.load(open(answer_file))
 check("the same answer as the command", status == 200 and steady(got) == steady(want), (steady(got), steady(want)))
 check("an operator looks up no patient", call(operator, "lookup", question)[0] == 403)

@@ -38,7 +38,7 @@ field() { # INSTITUTION LINE: a line more in its row
 }
 look() { # HOME CARD -> $work/out
     local code
-    try 01 --home "$A/$1" --json lookup --patient "RI:$(card "$2")" --item LAB.K "${@:3}"
+    try --home "$A/$1" --json lookup --patient "RI:$(card "$2")" --item LAB.K "${@:3}"
     [ "$code" -le 1 ] || { fail "look-up at $1: exit $code"; cat "$work/err"; }
 }
 verify() { # FILE: what anybody says of it, from the root alone

@@ -76,10 +76,7 @@ def main():
         answers[name] = answer
         return answer
 
-    for _ in range(20):  # a busy holder may be silent
-        found = call("lookup", question)
-        if found["results"]:
-            break
+    found = call("lookup", question)
     decision = found["results"][0]["decisions"][0]["decided"]
     call("lookup", {"patient": "RI:" + card})
     call("outcome", {"decision": decision, "what": "recognized", "order": "1"})

@@ -43,13 +43,8 @@ const { services } = await client.getCdsServices();
 check('three services', services.map((s) => s.hook).join() === 'patient-view,order-select,order-sign', services);
 check('both order hooks are one service', services[1].id === services[2].id, services);
 const context = { userId: 'Practitioner/d7', patientId: 'p1', encounterId: 'e1', draftOrders };
-// A busy holder may be silent, which a card tells: then it is asked again.
-async function awake(ask, times = 20) {
-    const answer = await ask();
-    return answer.cards?.some((c) => c.indicator === 'warning') && times > 0 ? awake(ask, times - 1) : answer;
-}
-const call = (hook, more, prefetch = { patient }) => awake(() => client.callCdsService(services.find((s) => s.hook === hook).id,
-    { hook, hookInstance: randomUUID(), context: { ...context, ...more }, prefetch }));
+const call = (hook, more, prefetch = { patient }) => client.callCdsService(services.find((s) => s.hook === hook).id,
+    { hook, hookInstance: randomUUID(), context: { ...context, ...more }, prefetch });
 
 const view = checkCards(await call('patient-view', { draftOrders: undefined }));
 check('patient-view tells of reports', view.length === 1 && view[0].detail.includes('钾'), view);
@@ -102,8 +97,8 @@ for (const alg of ['ES384', 'RS384']) {
 check('several addresses', (await with_(await sign('ES384', { aud: ['https://elsewhere.example', discovery] }))).status === 200);
 check('the address behind a proxy', (await with_(await sign('ES384', { aud: `${outside}/cds-services` }))).status === 200);
 const service = '/cds-services/huren-order-sign';
-const called = await awake(async () => JSON.parse((await with_(await sign('ES384', { aud: url + service }), service,
-    { hook: 'order-sign', hookInstance: randomUUID(), context, prefetch: { patient } })).text));
+const called = JSON.parse((await with_(await sign('ES384', { aud: url + service }), service,
+    { hook: 'order-sign', hookInstance: randomUUID(), context, prefetch: { patient } })).text);
 check('a call with a token of its own', called.cards?.length === 2, called);
 check('its link opens', (await fetch(linkOf(called.cards[0]))).ok);
 const now = Math.floor(Date.now() / 1000);

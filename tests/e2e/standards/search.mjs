@@ -12,11 +12,10 @@ const check = (what, good, seen) => {
     }
 };
 const headers = { Authorization: `Bearer ${token}`, Accept: 'application/fhir+json' };
-async function search(parameters, post, times = 20, more = {}) {
+async function search(parameters, post, more = {}) {
     const body = new URLSearchParams(parameters);
     const r = post ? await fetch(`${url}/fhir/DiagnosticReport/_search`, { method: 'POST', body, headers: { ...headers, ...more } }) : await fetch(`${url}/fhir/DiagnosticReport?${body}`, { headers });
     const text = await r.text();
-    if (text.includes('"timeout"') && times > 0) return search(parameters, post, times - 1, more); // a busy holder may be silent
     const { valid, messages } = fhir.validate(JSON.parse(text));
     check(`${r.status}: valid R4`, valid, messages);
     return { status: r.status, text, bundle: JSON.parse(text) };
@@ -43,7 +42,7 @@ const one = await search(of(['_count', '1'], ['date', 'ge2020']), true);
 check('_count', matches(one).length === 1 && one.bundle.total > 1 && matches(one)[0].fullUrl.startsWith('urn:uuid:'), one.bundle);
 check('the self link has what was used, and no patient', one.bundle.link[0].url === `${url}/fhir/DiagnosticReport?patient.identifier=REDACTED&_count=1`, one.bundle.link);
 check('a modifier', (await search(of(['code:not', '2823-3']), true)).status === 400);
-check('strict handling', (await search(of(['date', 'ge2020']), true, 20, { Prefer: 'handling=strict' })).status === 400);
+check('strict handling', (await search(of(['date', 'ge2020']), true, { Prefer: 'handling=strict' })).status === 400);
 check('two patients', (await search(of(['patient.identifier', third]), true)).status === 400);
 check('too many codes', (await search(of(['code', Array(300).fill('LAB.K').join()]), true)).status === 400);
 check('a code of another system', (await search(of(['code', 'http://snomed.info/sct|2823-3']), true)).status === 422);
