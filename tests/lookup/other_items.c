@@ -118,10 +118,10 @@ the_text_for_people_has_fees_and_readings_and_no_code(void **state)
 {
     static const char *const wanted[2][5] = {
         {"4.1", "应当互认。", "· 收费：只收诊查费，不另收检查检验费。",
-         "本系统的理解；也可以理解为：", "【未及时答复】h2 县医院，电话 0717-1234567"},
+         "本系统的理解；也可以理解为：", "【未及时答复】县医院（电话 0717-1234567）"},
         {"4.1", "to be recognized. ", "· fee: Only the consultation is charged.",
          "our reading; it can also be read as: ",
-         "SILENT, gave no answer in time: h2 县医院, telephone 0717-1234567"}};
+         "SILENT: 县医院 (telephone 0717-1234567) gave no answer"}};
     static const char *const codes[] = {"hubei-2023", "record_in", "listed_reason", "in_force",
                                         "HB23"};
     struct asked *s = *state;
@@ -137,13 +137,13 @@ the_text_for_people_has_fees_and_readings_and_no_code(void **state)
     a.silent_names = names;
     a.silent_telephones = telephones;
     a.n_silent_names = a.n_silent_telephones = 1;
-    struct lookup_told told;
-    OK(lookup_told_open(&a, s->w.policy, &l->memory, &told));
-    json_t *answer = lookup_show_json(&told);
-    assert_non_null(answer);
     for (int english = 0; english < 2; english++) {
         char *text;
         (void)words_speak(english != 0);
+        struct lookup_told told;
+        OK(lookup_told_open(&a, s->w.policy, &l->memory, &told));
+        json_t *answer = lookup_show_json(&told);
+        assert_non_null(answer);
         OK(lookup_show_text(&told, answer, &text));
         for (size_t i = 0; i < 5; i++) {
             if (strstr(text, wanted[english][i]) == NULL) {
@@ -152,8 +152,8 @@ the_text_for_people_has_fees_and_readings_and_no_code(void **state)
             assert_null(strstr(text, codes[i]));
         }
         free(text);
+        json_decref(answer);
     }
-    json_decref(answer);
 }
 
 static void

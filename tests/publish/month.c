@@ -499,11 +499,17 @@ look_up(struct sender *s, const struct month *m, struct patient *p, struct seen 
             judge(r, truth_of(p, r), m, seen);
         }
     }
+    size_t history[ITEMS]; /* older values that the look-up counts instead of showing them */
+    for (size_t i = 0; i < ITEMS; i++) {
+        history[i] = lookup_cut_of(a.l, items[i].code).older;
+    }
     for (size_t i = 0; i < p->count; i++) {
         seen->values += p->at[i].stands;
         seen->replaced += !p->at[i].stands;
-        if (p->at[i].stands && !p->seen[i] && seen->faults++ < TOLD_MAX) {
-            tell(m, &p->at[i], "stands, and is not seen");
+        if (p->at[i].stands && !p->seen[i] && history[p->at[i].item] > 0) {
+            history[p->at[i].item]--;
+        } else if (p->at[i].stands && !p->seen[i] && seen->faults++ < TOLD_MAX) {
+            tell(m, &p->at[i], "stands, and is neither shown nor counted");
         }
     }
     lookup_free(a.l);

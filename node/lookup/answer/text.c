@@ -98,6 +98,8 @@ put_value(struct page *p, const struct policy_set *policy, const json_t *o)
     const struct answer_member *m;
     if (json_text(o, "name")[0] != '\0') {
         page_put_foreign(p, json_text(o, "name"));
+    } else if (json_text(o, "item")[0] == '\0') {
+        page_put(p, "%s", _("Another report"));
     } else {
         text_put_item(p, policy, json_text(o, "item"));
     }
