@@ -6,11 +6,13 @@
 #define NODE_COMMANDS_ANSWER_H
 
 #include "node/commands/question.h"
+#include "node/live/services.h"
 
 /* Answer a question of this kind.  Returns the exit code. */
 question_answer answer;
 
-question_answer answer_lookup, answer_outcome, answer_doubt, answer_status, answer_todo,
-    answer_recall, answer_charter;
+#define ANSWER_PROTOTYPE(name) question_answer answer_##name;
+QUESTIONS(ANSWER_PROTOTYPE)
+#undef ANSWER_PROTOTYPE
 
 #endif

@@ -5,7 +5,7 @@
  * ["LAB.K"]} is `huren --json lookup --patient=RI:... --item=LAB.K`.  commands/answer.h has
  * what answers it.
  *
- * To add a question: a row in ask.c, and in commands/answer.c the function that answers it.
+ * To add a question: a row in ask.c, its name in services.h, and answer_NAME in the feature.
  * Pure.
  */
 #ifndef NODE_LIVE_ASK_H

@@ -10,17 +10,24 @@
 
 #include "node/live/ask.h"
 #include "node/live/message.h"
+#include "node/live/services.h"
 #include "node/live/token.h"
 #include "node/rules/rules.h"
 
 struct site; /* opaque */
 
-/* An answer; all is the caller's. */
+/* The result of a question, an RPC or a service.  The caller owns all members. */
 struct site_reply {
-    json_t *answers; /* for a page: an array of objects */
-    char *text;      /* for a program: the same, a line each */
-    char *why;       /* what was said of trouble, in lines; NULL when memory is short */
+    int code;        /* the exit code that the command would have */
+    json_t *answers; /* SITE_OBJECTS: an array of objects */
+    char *text;      /* a report for people, JSON lines for a program, or a file's bytes */
+    size_t size;     /* of `text` */
+    char *why;       /* the error messages, one per line; NULL when memory is short */
 };
+void site_reply_free(struct site_reply *r);
+
+/* The form in which a service delivers its result.  Pages show a text, and never parse it. */
+enum site_form { SITE_OBJECTS, SITE_TEXT };
 
 struct site_options {
     const char *institution; /* name of the hospital; borrowed, as all pointers here */
@@ -32,6 +39,11 @@ struct site_options {
      * code that its command has. */
     int (*ask)(void *ctx, const struct ask *a, const json_t *question, bool text,
                struct site_reply *reply);
+    const struct services *services;
+    /* Open the context that a service reports to.  NULL: the node cannot take more work. */
+    struct cli *(*begin)(void *ctx, enum site_form form);
+    /* Close that context, which may be NULL, and return what the service reported. */
+    struct site_reply (*end)(void *ctx, struct cli *cli, int code);
     /* Run a command that is no such question; words[0] is its name.  With `json` it answers in
      * JSON, without in text.  *out and *err are what it wrote, allocated.  Returns its exit
      * code.

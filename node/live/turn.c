@@ -156,6 +156,47 @@ turn_list(struct turn *t, const char *name, json_t *question, char **why)
     return list;
 }
 
+bool
+turn_service_begin(struct turn *t, enum site_form form)
+{
+    const struct site_options *o = &t->site->options;
+    t->cli = o->begin(o->ctx, form);
+    return t->cli != NULL;
+}
+
+struct site_reply
+turn_service_end(struct turn *t, int code)
+{
+    const struct site_options *o = &t->site->options;
+    struct site_reply r = o->end(o->ctx, t->cli, come_back(t, code));
+    t->cli = NULL;
+    return r;
+}
+
+struct site_reply
+turn_call(struct turn *t, const char *name, json_t *args)
+{
+    struct site_reply r = TURN_SERVICE(t, SITE_OBJECTS, service_rpc(t->cli, name, args));
+    json_decref(args);
+    return r;
+}
+
+const char *
+turn_why(struct site_reply *r)
+{
+    return r->code < TURN_TROUBLE ? NULL : turn_reason(r->why);
+}
+
+json_t *
+turn_rows(struct site_reply r, char **why)
+{
+    json_t *rows = json_incref(r.answers);
+    const char *reason = turn_why(&r);
+    *why = reason == NULL ? NULL : strdup(reason);
+    site_reply_free(&r);
+    return rows;
+}
+
 int
 turn_command(struct turn *t, const char *const *words, bool json, char **out, char **err)
 {

@@ -26,7 +26,8 @@ struct turn {
     const char *path;             /* of the page, without the base of its session */
     struct live_session *session; /* NULL: nobody is signed in */
     char session_id[LIVE_ID_CHARS];
-    char back[64]; /* the page from which it was asked; "": the first one */
+    char back[64];   /* the page from which it was asked; "": the first one */
+    struct cli *cli; /* valid only inside TURN_SERVICE */
 };
 
 /* ---- the answer ---- */
@@ -65,6 +66,21 @@ int turn_ask(struct turn *t, const char *name, const json_t *question, json_t **
 /* The same for a page that shows a list.  Takes the question.  *why is NULL if it could be
  * answered (exit codes 0 and 1). */
 json_t *turn_list(struct turn *t, const char *name, json_t *question, char **why);
+
+/* Send an RPC to the daemon; takes `args`.  The reply has its objects in `answers`, and its
+ * blobs in `text`. */
+struct site_reply turn_call(struct turn *t, const char *name, json_t *args);
+/* Call a function of live/services.h, and return its struct site_reply:
+ *     TURN_SERVICE(t, SITE_OBJECTS, images_copy(t->cli, origin, leaf, number)) */
+#define TURN_SERVICE(t, form, call)                                                            \
+    turn_service_end(t, turn_service_begin(t, form) ? (t)->site->options.services->call        \
+                                                    : TURN_TROUBLE)
+bool turn_service_begin(struct turn *t, enum site_form form);
+struct site_reply turn_service_end(struct turn *t, int code);
+/* Why there is no answer, valid as long as the reply.  NULL: there is one (codes 0 and 1). */
+const char *turn_why(struct site_reply *r);
+/* Reduce a reply to its objects, for a page that shows a list.  *why is as in turn_list. */
+json_t *turn_rows(struct site_reply r, char **why);
 /* Run a command that is no such question. */
 int turn_command(struct turn *t, const char *const *words, bool json, char **out, char **err);
 /* Run such a command with --json: its lines as an array.  *why is as in turn_list. */

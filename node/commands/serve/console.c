@@ -18,6 +18,7 @@
 #include "node/commands/caller.h"
 #include "node/commands/door.h"
 #include "node/commands/packs.h"
+#include "node/commands/services.h"
 #include "node/commands/tokens.h"
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
@@ -29,7 +30,6 @@
 enum { WORDS_MAX = 210 };
 
 struct console {
-    struct cli *cli;
     const char *home;
     struct site *site;
     struct live_tokens tokens; /* as the file had them last, and one for each of `clients` */
@@ -143,6 +143,47 @@ ask(void *ctx, const struct ask *a, const json_t *question, bool text, struct si
         return CLI_TROUBLE;
     }
     return end(ctx, &who, answer(&who.cli, a, question));
+}
+
+#define SERVICE_ADDRESS(name, ...) name,
+static const struct services services = {SERVICES(SERVICE_ADDRESS)};
+
+/* The context of one service, and the buffers that it reports to. */
+struct work {
+    struct asker who; /* first, so that its struct cli leads back here */
+    struct site_reply reply;
+};
+
+static struct cli *
+work_begin(void *ctx, enum site_form form)
+{
+    struct work *w = calloc(1, sizeof *w);
+    if (w == NULL) {
+        return NULL;
+    }
+    w->who.cli = (struct cli){.json = form == SITE_OBJECTS, .command = "console"};
+    w->reply.answers = w->who.cli.answers = form == SITE_OBJECTS ? json_array() : NULL;
+    if (begin(ctx, &w->who, &w->reply.text, &w->reply.size, &w->reply.why)) {
+        return &w->who.cli;
+    }
+    site_reply_free(&w->reply);
+    free(w);
+    return NULL;
+}
+
+static struct site_reply
+work_end(void *ctx, struct cli *cli, int code)
+{
+    struct work *w = (struct work *)cli;
+    if (w == NULL) {
+        return (struct site_reply){
+            .code = CLI_TROUBLE,
+            .why = strdup(_("This node does not answer now. Try again in a minute."))};
+    }
+    w->reply.code = end(ctx, &w->who, code);
+    struct site_reply reply = w->reply;
+    free(w);
+    return reply;
 }
 
 static int
@@ -343,7 +384,7 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
     static struct console c;
     static char clients_path[FILE_PATH_CHARS_MAX];
     char certificate[FILE_PATH_CHARS_MAX], key[FILE_PATH_CHARS_MAX], base[FILE_PATH_CHARS_MAX];
-    char error[LIVE_ERROR_CHARS];
+    char error[LIVE_ERROR_CHARS], public_url[LIVE_URL_CHARS];
     struct live_server *server;
     bool tls = config->http_certificate[0] != '\0';
     clients_path[0] = '\0';
@@ -361,7 +402,6 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
     (void)give_input((struct view){NULL, 0}); /* what is asked must not wait for a terminal */
-    c.cli = cli;
     c.home = cli->home;
     if (policy(&c) == NULL) {
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
@@ -379,7 +419,6 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
         pthread_mutex_unlock(&turn);
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    char public_url[LIVE_URL_CHARS];
     const struct site_options options = {.institution = config->name,
                                          .policy = policy,
                                          .url = live_server_url(server),
@@ -388,6 +427,9 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
                                          .english = words_english(),
                                          .ctx = &c,
                                          .ask = ask,
+                                         .services = &services,
+                                         .begin = work_begin,
+                                         .end = work_end,
                                          .run = run,
                                          .feed = feed,
                                          .tokens = tokens,

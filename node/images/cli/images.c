@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "node/commands/cli.h"
+#include "node/commands/services.h"
 #include "node/home/config.h"
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
@@ -298,14 +298,9 @@ show_task(struct cli *cli, const json_t *o, void *ctx)
     }
 }
 
-/* Copy the images of a result into this hospital's archive, or say how far that is. */
-static int
-keep_images(struct cli *cli, const char *const *log_entry, const char *number, const char *kept)
+int
+images_copy(struct cli *cli, const char *origin, int64_t leaf, const char *number)
 {
-    if (kept != NULL) {
-        return call_run_shown(cli, "images-kept", json_pack("{s:o}", "task", number_of(kept)),
-                              show_task, NULL);
-    }
     if (!copy_number_is_good(number)) {
         return cli_error(
             cli, CLI_TROUBLE,
@@ -315,9 +310,22 @@ keep_images(struct cli *cli, const char *const *log_entry, const char *number, c
         return cli_error(cli, CLI_TROUBLE, "copying needs the programs of dcmtk: install them");
     }
     return call_run_shown(cli, "images-keep",
-                          json_pack("{s:s,s:o,s:s}", "origin", log_entry[0], "leaf",
-                                    number_of(log_entry[1]), "number", number),
+                          json_pack("{s:s,s:I,s:s}", "origin", origin, "leaf", (json_int_t)leaf,
+                                    "number", number),
                           show_task, NULL);
+}
+
+/* Copy the images of a result into this hospital's archive, or say how far that is. */
+static int
+keep_images(struct cli *cli, const char *const *log_entry, const char *number, const char *kept)
+{
+    uint32_t leaf;
+    if (kept != NULL) {
+        return call_run_shown(cli, "images-kept", json_pack("{s:o}", "task", number_of(kept)),
+                              show_task, NULL);
+    }
+    bool is_number = text_to_u32(text_view(log_entry[1]), &leaf);
+    return images_copy(cli, log_entry[0], is_number ? (int64_t)leaf : -1, number);
 }
 
 /* Where the slice goes. */

@@ -29,7 +29,7 @@ find_result(struct turn *t, const char *view, size_t row)
 void
 film_post(struct turn *t, struct live_view *v)
 {
-    char row[NUMBER_CHARS], leaf[NUMBER_CHARS], path[100], *why;
+    char row[NUMBER_CHARS], path[100], *why;
     size_t at = strtoul(turn_field(t, "row", row, sizeof row), NULL, 10);
     json_t *r = find_result(t, v->id, at);
     if (r == NULL) {
@@ -37,19 +37,12 @@ film_post(struct turn *t, struct live_view *v)
     }
     const char *person = json_text(v->asked, "person");
     snprintf(path, sizeof path, "/images/%s/%zu", v->id, at);
-    snprintf(leaf, sizeof leaf, "%lld", json_number(r, "leaf"));
     bool by_stick = !json_flag(r, "images_here");
-    const char *words[8] = {"images", json_text(r, "origin"), leaf};
-    size_t n = 3;
-    if (by_stick) {
-        words[n++] = "--ask";
-    }
-    if (person[0] != '\0') {
-        words[n++] = "--person";
-        words[n++] = person;
-    }
+    json_t *args = json_pack("{s:s,s:s,s:I,s:s*}", "do", by_stick ? "ask" : "open", "origin",
+                             json_text(r, "origin"), "leaf", (json_int_t)json_number(r, "leaf"),
+                             "person_id", person[0] == '\0' ? NULL : person);
     json_incref(r); /* the session may end meanwhile */
-    json_t *lines = turn_lines(t, words, &why);
+    json_t *lines = turn_rows(turn_call(t, "images", args), &why);
     json_t *door = json_array_get(lines, 0);
     if (why != NULL || door == NULL) {
         turn_say(t, 502, why == NULL ? "" : why);
@@ -71,22 +64,19 @@ film_post(struct turn *t, struct live_view *v)
 void
 film_keep(struct turn *t, struct live_view *v)
 {
-    char row[NUMBER_CHARS], number[80], leaf[NUMBER_CHARS], *why;
+    char row[NUMBER_CHARS], number[80], *why;
     size_t at = strtoul(turn_field(t, "row", row, sizeof row), NULL, 10);
     json_t *r = find_result(t, v->id, at), *film = json_object_get(r, "film");
     if (r == NULL) {
         return;
     }
     snprintf(t->back, sizeof t->back, "/images/%s/%zu", v->id, at);
-    snprintf(leaf, sizeof leaf, "%lld", json_number(r, "leaf"));
-    const char *const words[] = {"images",
-                                 json_text(r, "origin"),
-                                 leaf,
-                                 "--keep",
-                                 turn_field(t, "number", number, sizeof number),
-                                 NULL};
+    turn_field(t, "number", number, sizeof number);
     json_incref(film);
-    json_t *lines = turn_lines(t, words, &why);
+    json_t *lines = turn_rows(TURN_SERVICE(t, SITE_OBJECTS,
+                                           images_copy(t->cli, json_text(r, "origin"),
+                                                       json_number(r, "leaf"), number)),
+                              &why);
     if (why != NULL) {
         turn_say(t, 422, why);
     } else {
@@ -112,8 +102,7 @@ static void
 get_slice(struct turn *t, const json_t *film, const char *rest)
 {
     static unsigned under_way; /* one thread at a time is here, but while it waits */
-    char series[NUMBER_CHARS] = "", slice[NUMBER_CHARS] = "", window[16] = "", *out, *err;
-    size_t size;
+    char series[NUMBER_CHARS] = "", slice[NUMBER_CHARS] = "", window[16] = "";
     if (sscanf(rest, "/%9[0-9]/%9[0-9]/%15[a-z]", series, slice, window) != 3) {
         say_plain(t, 404, _("There is no such page."));
         return;
@@ -122,27 +111,24 @@ get_slice(struct turn *t, const json_t *film, const char *rest)
         say_plain(t, 503, "");
         return;
     }
-    const struct site_options *o = &t->site->options;
-    char from[64], door[64];
-    snprintf(from, sizeof from, "%s", json_text(film, "institution"));
-    snprintf(door, sizeof door, "%s", json_text(film, "door"));
-    const char *const words[] = {"images", "--from",  from,  "--door",   door,   "--series",
-                                 series,   "--slice", slice, "--window", window, NULL};
+    json_t *args = json_pack("{s:s,s:s,s:s,s:I,s:I,s:s}", "do", "slice", "institution",
+                             json_text(film, "institution"), "door", json_text(film, "door"),
+                             "series", (json_int_t)strtol(series, NULL, 10), "slice",
+                             (json_int_t)strtol(slice, NULL, 10), "window", window);
     under_way++;
-    int code = o->feed(o->ctx, words, (struct view){NULL, 0}, &out, &size, &err);
+    struct site_reply r = turn_call(t, "images", args);
     under_way--;
-    if (code == 0 && size > 0) {
+    if (r.code == 0 && r.size > 0) {
         t->a->type = "image/jpeg";
-        t->a->body = out;
-        t->a->size = size;
-        out = NULL;
-    } else if (code == 1) { /* the hospital gives no more at a time */
+        t->a->body = r.text;
+        t->a->size = r.size;
+        r.text = NULL;
+    } else if (r.code == 1) { /* the hospital gives no more at a time */
         say_plain(t, 503, "");
     } else {
-        say_plain(t, 502, turn_reason(err));
+        say_plain(t, 502, turn_reason(r.why));
     }
-    free(out);
-    free(err);
+    site_reply_free(&r);
 }
 
 /* ---- the page ---------------------------------------------------------------------------- */
@@ -187,10 +173,9 @@ put_windows(struct page *p)
 static void
 get_kept(struct turn *t, const json_t *film)
 {
-    char task[NUMBER_CHARS], *why;
-    snprintf(task, sizeof task, "%lld", json_number(film, "task"));
-    const char *const words[] = {"images", "--kept", task, NULL};
-    json_t *lines = turn_lines(t, words, &why);
+    char *why;
+    json_t *args = json_pack("{s:I}", "task", (json_int_t)json_number(film, "task"));
+    json_t *lines = turn_rows(turn_call(t, "images-kept", args), &why);
     const json_t *o = json_array_get(lines, 0);
     const char *state = json_text(o, "state");
     struct page p = {0};
