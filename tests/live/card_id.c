@@ -25,7 +25,7 @@ test_a_name_gives_back_its_decisions(void **state)
         char text[CARD_ID_CHARS], decision[CARD_DECISION_CHARS];
         size_t given = 0, found = 0;
         for (; given < 4 && cases[i][given] != NULL; given++) {
-            assert_true(card_id_add(&id, cases[i][given]));
+            assert_true(card_id_add(&id, cases[i][given], 1));
         }
         card_id_write(&id, text_view("his"), false, text);
         assert_int_equal(strlen(text), CARD_ID_CHARS - 1);
@@ -58,16 +58,16 @@ test_no_decision_is_named_by_half(void **state)
     static const char *const wrong[] = {"9fda4000/47", "9fda4000/58",        "9fda4001/7", "",
                                         "x/1",         "9fda4000/4294967296"};
     struct card_id id = {.log = 0};
-    assert_true(card_id_add(&id, "9fda4000/6"));
-    assert_true(card_id_add(&id, "9fda4000/10"));
+    assert_true(card_id_add(&id, "9fda4000/6", 1));
+    assert_true(card_id_add(&id, "9fda4000/10", 1));
     for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++) {
-        assert_false(card_id_add(&id, wrong[i]));
+        assert_false(card_id_add(&id, wrong[i], 1));
     }
     struct card_id high = {.log = 0};
-    assert_true(card_id_add(&high, "9fda4000/100"));
-    assert_true(card_id_add(&high, "9fda4000/133"));
-    assert_false(card_id_add(&high, "9fda4000/92"));
-    assert_true(card_id_add(&high, "9fda4000/93"));
+    assert_true(card_id_add(&high, "9fda4000/100", 1));
+    assert_true(card_id_add(&high, "9fda4000/133", 1));
+    assert_false(card_id_add(&high, "9fda4000/92", 1));
+    assert_true(card_id_add(&high, "9fda4000/93", 1));
     static const char *const others[] = {"", "9368d37b-283f-44a0-93ea-547cebab93ed",
                                          "9fda4000-0000-8000-a060-000000000000",
                                          "9fda4000-0000-8000-a060-00000000000g"};
@@ -76,10 +76,37 @@ test_no_decision_is_named_by_half(void **state)
     }
 }
 
+static void
+test_a_panel_fits_under_several_rule_packs(void **state)
+{
+    (void)state;
+    for (unsigned packs = 1; packs <= CARD_STEP_MAX; packs++) {
+        struct card_id id = {.log = 0}, read;
+        char text[CARD_ID_CHARS], given[CARD_DECISION_CHARS], found[CARD_DECISION_CHARS];
+        size_t at = 0;
+        for (unsigned i = CARD_DECISIONS_MAX; i > 0; i--) {
+            snprintf(given, sizeof given, "9fda4000/%u", 5 + i * packs);
+            assert_true(card_id_add(&id, given, packs));
+        }
+        assert_false(card_id_add(&id, "9fda4000/5", packs));
+        assert_int_equal(card_id_add(&id, "9fda4000/30", packs), packs == 1);
+        card_id_write(&id, text_view("his"), false, text);
+        assert_int_equal(card_id_read(text, text_view("his"), &read), CARD_ID_OURS);
+        for (unsigned i = 1; i <= CARD_DECISIONS_MAX; i++) {
+            snprintf(given, sizeof given, "9fda4000/%u", 5 + i * packs);
+            assert_true(card_id_next(&read, &at, found));
+            assert_string_equal(found, given);
+        }
+        assert_false(card_id_next(&read, &at, found));
+    }
+}
+
 int
 main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_a_name_gives_back_its_decisions),
-                                       cmocka_unit_test(test_no_decision_is_named_by_half)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_name_gives_back_its_decisions),
+        cmocka_unit_test(test_a_panel_fits_under_several_rule_packs),
+        cmocka_unit_test(test_no_decision_is_named_by_half)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

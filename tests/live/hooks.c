@@ -60,7 +60,8 @@ begin(void **state)
     "\"title\":{\"zh\":\"应当互认\",\"en\":\"to be recognized\"},\"decided\":\"9fda4000/" n    \
     "\"}]"
 
-static const char *order_more = ""; /* further members of each order, each behind a comma */
+static const char *order_more = "";   /* further members of each order, each behind a comma */
+static const char *context_more = ""; /* further members of the context, each before a comma */
 
 /* Call a service with orders of these names, between bars. */
 static struct live_answer
@@ -83,9 +84,9 @@ call(const char *service, const char *orders, const char *patient)
     snprintf(hook, sizeof hook, "%.*s", (int)strcspn(service, "/"), service);
     snprintf(
         body, sizeof body,
-        "{\"hook\":\"%s\",\"context\":{\"patientId\":\"p1\",\"userId\":\"Practitioner/d7\","
+        "{\"hook\":\"%s\",\"context\":{%s\"patientId\":\"p1\",\"userId\":\"Practitioner/d7\","
         "\"draftOrders\":{\"entry\":[%s]}},\"prefetch\":{\"x\":null,\"patient\":%s}}",
-        hook, entries, patient);
+        hook, context_more, entries, patient);
     return ask(path, "", bearer, body);
 }
 
@@ -212,6 +213,72 @@ test_each_caveat_reaches_cards_and_fhir_whatever_its_kind(void **state)
         json_decref(issues);
         json_decref(o);
     }
+}
+
+/* Today's 4.1, and before it a value of another hospital with these caveats. */
+#define WITH_EARLIER(older, caveats)                                                           \
+    "{\"items\":[{\"item\":\"LAB.K\"}],\"results\":[" RESULT(                                  \
+        "LAB.K", "4.1",                                                                        \
+        DECIDED(                                                                               \
+            "6")) "," RESULT("LAB.K", "6.8",                                                   \
+                             "\"examined_at\":\"2026-12-20T08:00:00+08:00\",\"older\":" older  \
+                             ",\"caveats\":[" caveats                                          \
+                             "{\"severity\":\"warning\",\"only_earlier\":true,\"text\":"       \
+                             "\"有更新\"}]") "]}"
+
+static void
+test_an_earlier_result_warns_only_of_its_own_caveats(void **state)
+{
+    (void)state;
+    answer_text = WITH_EARLIER("true", "");
+    expect(call("order-sign", "钾", woman), 200, "\"indicator\":\"info\"", "6.8");
+    answer_text = WITH_EARLIER("false", "");
+    expect(call("order-sign", "钾", woman), 200, "\"indicator\":\"info\"", "有更新");
+    expect(call("order-sign", "钾", woman), 200, "6.8", NULL);
+    answer_text = WITH_EARLIER("true", "{\"severity\":\"critical\",\"text\":\"危急\"},");
+    expect(call("order-sign", "钾", woman), 200, "\"indicator\":\"critical\"",
+           "\"isRecommended\":true");
+    expect(call("order-sign", "钾", woman), 200, "既往结果：项目 6.8", NULL);
+}
+
+static void
+test_the_summary_of_a_panel_names_the_panel(void **state)
+{
+    (void)state;
+    answer_text = POTASSIUM;
+    order_more = ",\"priority\":\"stat\"";
+    struct live_answer a = call("order-sign", "钾 钠", woman);
+    order_more = "";
+    expect(a, 200, "\"summary\":\"钾 钠：", "uuid");
+}
+
+static void
+test_signing_looks_at_all_orders_whatever_is_selected(void **state)
+{
+    (void)state;
+    answer_text = POTASSIUM;
+    context_more = "\"selections\":[\"ServiceRequest/o1\"],";
+    struct live_answer selected = call("order-select", "钾|心电图", woman);
+    struct live_answer all = call("order-sign", "钾|心电图", woman);
+    context_more = "";
+    expect(selected, 200, "{\"cards\":[]}", NULL);
+    expect(all, 200, "4.1", NULL);
+}
+
+static void
+test_feedback_for_a_card_of_the_last_release_is_recorded(void **state)
+{
+    (void)state;
+    char bearer[80];
+    answer_text = POTASSIUM;
+    snprintf(bearer, sizeof bearer, "Bearer %s", tokens_of[LIVE_INTEGRATION]);
+    expect(ask("/cds-services/huren-order-select/feedback", "", bearer,
+               "{\"feedback\":[{\"card\":\"9fda4000-0000-8001-a061-800000000001\",\"outcome\":"
+               "\"accepted\",\"acceptedSuggestions\":[{\"id\":\"9fda4000-0000-8001-b061-"
+               "800000000001\"}]}]}"),
+           200, "\"recorded\":2", NULL);
+    assert_non_null(strstr(said, "\"9fda4000/262\""));
+    assert_non_null(strstr(said, "\"9fda4000/309\""));
 }
 
 static void
@@ -406,6 +473,14 @@ main(void)
             test_each_caveat_reaches_cards_and_fhir_whatever_its_kind, begin, end),
         cmocka_unit_test_setup_teardown(test_an_order_that_says_more_gets_information_only,
                                         begin, end),
+        cmocka_unit_test_setup_teardown(test_an_earlier_result_warns_only_of_its_own_caveats,
+                                        begin, end),
+        cmocka_unit_test_setup_teardown(test_the_summary_of_a_panel_names_the_panel, begin,
+                                        end),
+        cmocka_unit_test_setup_teardown(test_signing_looks_at_all_orders_whatever_is_selected,
+                                        begin, end),
+        cmocka_unit_test_setup_teardown(
+            test_feedback_for_a_card_of_the_last_release_is_recorded, begin, end),
         cmocka_unit_test_setup_teardown(test_a_link_outlasts_many_later_calls, begin, end),
         cmocka_unit_test_setup_teardown(
             test_feedback_records_only_what_the_doctor_did_with_this_card, begin, end),

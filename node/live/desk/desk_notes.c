@@ -54,26 +54,12 @@ desk_caveats(const struct desk *d, const json_t *owner, json_t *seen)
 
 /* ---- earlier results --------------------------------------------------------------------- */
 
-/* Does the caveat only say that its row is an earlier result?  Standing behind the newer result
- * shows that already.  Every other kind is printed. */
-static bool
-says_only_earlier(const struct caveat *c)
-{
-    static const enum caveat_kind kinds[] = {CAVEAT_KIND_history, CAVEAT_KIND_newer_value,
-                                             CAVEAT_KIND_newer_critical, CAVEAT_KIND_too_old};
-    bool found = false;
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        found = found || strcmp(c->kind, caveat_class(kinds[i])->name) == 0;
-    }
-    return found;
-}
-
 void
 desk_history_caveats(const struct desk *d, const json_t *r)
 {
     struct caveat c;
     for (size_t i = 0; caveat_at(r, i, &c); i++) {
-        if (!says_only_earlier(&c)) {
+        if (!c.only_earlier) {
             put_caveat(d, &c, NULL);
         }
     }
@@ -95,8 +81,8 @@ put_folded(const struct desk *d, const struct desk_plan *plan, const struct desk
              k++) {
             /* The rows of a culture are recognized with its line, so all their caveats count.
              */
-            bool counts = desk_same_germ(r, l->result) ||
-                          (severity != CAVEAT_INFO && !says_only_earlier(&c));
+            bool counts =
+                desk_same_germ(r, l->result) || (severity != CAVEAT_INFO && !c.only_earlier);
             if (c.severity != severity || !counts || !desk_first_time(seen, c.text)) {
                 continue;
             }

@@ -26,16 +26,9 @@ struct draft {
 };
 
 static void
-weigh(struct draft *d, const json_t *owner)
+weigh(struct draft *d, enum caveat_severity severity)
 {
-    d->worst = caveat_worst(owner) > d->worst ? caveat_worst(owner) : d->worst;
-}
-
-static void
-put_result(const struct cards *c, struct draft *d, const json_t *r)
-{
-    card_put_result(&d->detail, c->policy, r);
-    weigh(d, r);
+    d->worst = severity > d->worst ? severity : d->worst;
 }
 
 /* Takes the detail. */
@@ -61,11 +54,25 @@ discard(struct draft *d)
     return NULL;
 }
 
-/* History stays on the page, unless somebody has to be warned of it. */
+/* Is `newer` a later value of the same test? */
 static bool
-is_shown(const json_t *r)
+supersedes(const json_t *newer, const json_t *r)
 {
-    return !json_flag(r, "older") || caveat_worst(r) > CAVEAT_INFO;
+    return newer != NULL && json_text(r, "report_id")[0] != '\0' &&
+           strcmp(json_text(newer, "item"), json_text(r, "item")) == 0 &&
+           strcmp(json_text(newer, "examined_at"), json_text(r, "examined_at")) > 0;
+}
+
+/* The worst of the caveats that a card prints of a result. */
+static enum caveat_severity
+severity_of(const json_t *r, bool superseded)
+{
+    enum caveat_severity worst = CAVEAT_INFO;
+    struct caveat c;
+    for (size_t i = 0; caveat_at(r, i, &c); i++) {
+        worst = c.severity > worst && !(superseded && c.only_earlier) ? c.severity : worst;
+    }
+    return worst;
 }
 
 /* ---- an order ---- */
@@ -77,9 +84,12 @@ struct found {
     struct card_id id;
     bool unnamed;        /* one UUID cannot hold its decisions */
     size_t usable;       /* items with a result to recognize */
-    const json_t *first; /* of those results */
+    size_t reported;     /* items with any result */
+    const json_t *first; /* of the results to recognize */
     const json_t *lead;  /* of the others, the one with the worst caveat */
-    bool notable;        /* there is something to tell */
+    enum caveat_severity lead_severity;
+    bool lead_superseded;
+    bool notable; /* there is something to tell */
 };
 
 /* The entry of the answer's `items` for a code; NULL: there is none. */
@@ -100,25 +110,37 @@ static void
 look_for(const struct cards *c, const char *code, struct found *f)
 {
     const json_t *results = json_object_get(c->answer, "results"), *item = item_of(c, code);
+    const json_t *top = NULL; /* the item's first line */
     bool taken = false;
     char name[CARD_NAME_BYTES];
     for (size_t i = 0; i < json_array_size(results); i++) {
         const json_t *r = json_array_get(results, i);
-        if (strcmp(result_asked(r), code) != 0 || !is_shown(r)) {
+        if (strcmp(result_asked(r), code) != 0) {
             continue;
         }
-        put_result(c, &f->draft, r);
+        bool superseded = supersedes(top, r);
+        enum caveat_severity severity = severity_of(r, superseded);
+        if (json_flag(r, "older") && severity == CAVEAT_INFO) {
+            continue; /* history stays on the page, unless it has a warning of its own */
+        }
+        top = top == NULL ? r : top;
+        card_put_result(&f->draft.detail, c->policy, r, superseded);
+        weigh(&f->draft, severity);
         if (result_is_offered(r) && !caveat_any_against(item) &&
             order_fits(f->order, c->policy, r)) {
+            size_t packs = json_array_size(json_object_get(r, "decisions"));
             f->unnamed =
                 f->unnamed ||
-                (!taken && !card_id_add(&f->id, json_text(result_decision(r), "decided")));
+                (!taken &&
+                 !card_id_add(&f->id, json_text(result_decision(r), "decided"), packs));
             f->first = f->first == NULL ? r : f->first;
             taken = true;
-        } else if (f->lead == NULL || caveat_worst(r) > caveat_worst(f->lead)) {
+        } else if (f->lead == NULL || severity > f->lead_severity) {
             f->lead = r;
+            f->lead_severity = severity;
+            f->lead_superseded = superseded;
         }
-        f->notable = f->notable || caveat_worst(r) > CAVEAT_INFO ||
+        f->notable = f->notable || severity > CAVEAT_INFO ||
                      (!result_is_barred(r) && !json_flag(r, "own"));
     }
     if (json_text(item, "state_text")[0] != '\0' || caveat_count(item) > 0) {
@@ -128,10 +150,11 @@ look_for(const struct cards *c, const char *code, struct found *f)
         card_put(&f->draft.detail, json_text(item, "state_text"));
         page_put(&f->draft.detail, "\n");
         card_put_caveats(&f->draft.detail, item, "  ");
-        weigh(&f->draft, item);
+        weigh(&f->draft, caveat_worst(item));
     }
     f->notable = f->notable || caveat_count(item) > 0;
     f->usable += taken;
+    f->reported += top != NULL;
 }
 
 /* "Can be recognized: 钾 4.10 mmol/L (county hospital, 2026-12-22)", or how many of a panel. */
@@ -141,7 +164,7 @@ summarize(const struct cards *c, const struct found *f, bool take, char out[SUMM
     char name[CARD_NAME_BYTES], a[CARD_LINE_BYTES], b[CARD_LINE_BYTES], value[CARD_LINE_BYTES],
         unit[CARD_LINE_BYTES];
     size_t items = json_array_size(f->order->items);
-    bool alarming = f->lead != NULL && caveat_worst(f->lead) == CAVEAT_CRITICAL;
+    bool alarming = f->lead_severity == CAVEAT_CRITICAL;
     const json_t *r = f->first == NULL || alarming ? f->lead : f->first;
     if (r == NULL) {
         snprintf(out, SUMMARY_BYTES, _("%s: results of other hospitals may be missing"),
@@ -151,10 +174,17 @@ summarize(const struct cards *c, const struct found *f, bool take, char out[SUMM
                  _("%s: %u of %u examinations can be recognized from other hospitals"),
                  card_shorten(f->order->name, SHORT_CHARS, a), (unsigned)f->usable,
                  (unsigned)items);
+    } else if (!alarming && items > 1) {
+        snprintf(out, SUMMARY_BYTES,
+                 _("%s: for you to judge; %u of %u examinations have results"),
+                 card_shorten(f->order->name, SHORT_CHARS, a), (unsigned)f->reported,
+                 (unsigned)items);
     } else {
         snprintf(out, SUMMARY_BYTES,
                  take && !alarming ? _("Can be recognized: %s %s %s (%s, %.10s)")
-                                   : _("For you to judge: %s %s %s (%s, %.10s)"),
+                 : r == f->lead && f->lead_superseded
+                     ? _("Note this EARLIER result: %s %s %s (%s, %.10s)")
+                     : _("For you to judge: %s %s %s (%s, %.10s)"),
                  card_shorten(card_result_name(c->policy, r, name), SHORT_CHARS, a),
                  card_shorten(json_text(r, "value"), SHORT_CHARS / 2, value),
                  card_shorten(json_text(r, "unit"), SHORT_CHARS / 2, unit),
@@ -296,7 +326,8 @@ reports_card(const struct cards *c)
             continue;
         }
         if (++others <= LISTED_MAX || caveat_worst(r) > CAVEAT_INFO) {
-            put_result(c, &d, r);
+            card_put_result(&d.detail, c->policy, r, false);
+            weigh(&d, caveat_worst(r));
         } else {
             left++;
         }

@@ -64,17 +64,23 @@ card_put(struct page *p, const char *text)
     }
 }
 
+static void
+put_caveat(struct page *p, const struct caveat *c, const char *indent)
+{
+    page_put(p, "%s- %s", indent,
+             c->severity == CAVEAT_CRITICAL  ? "⚠⚠ "
+             : c->severity == CAVEAT_WARNING ? "⚠ "
+                                             : "");
+    card_put(p, c->text);
+    page_put(p, "\n");
+}
+
 void
 card_put_caveats(struct page *p, const json_t *owner, const char *indent)
 {
     struct caveat c;
     for (size_t i = 0; caveat_at(owner, i, &c); i++) {
-        page_put(p, "%s- %s", indent,
-                 c.severity == CAVEAT_CRITICAL  ? "⚠⚠ "
-                 : c.severity == CAVEAT_WARNING ? "⚠ "
-                                                : "");
-        card_put(p, c.text);
-        page_put(p, "\n");
+        put_caveat(p, &c, indent);
     }
 }
 
@@ -91,9 +97,11 @@ put_between(struct page *p, const char *before, const char *text, const char *af
 
 /* "- **钾** 4.10 mmol/L (3.5-5.3), county hospital, 2026-12-22 08:05: to be recognized" */
 void
-card_put_result(struct page *p, const struct policy_set *policy, const json_t *result)
+card_put_result(struct page *p, const struct policy_set *policy, const json_t *result,
+                bool superseded)
 {
     char name[CARD_NAME_BYTES], when[20];
+    struct caveat c;
     const json_t *items = json_object_get(result, "items");
     const char *side = json_text(result, "interval"), *time = json_text(result, "examined_at");
     const char *verdict = result_verdict(result), *label,
@@ -121,11 +129,15 @@ card_put_result(struct page *p, const struct policy_set *policy, const json_t *r
     snprintf(when, sizeof when, "%.10s%s%.5s", time, strlen(time) > 11 ? " " : "",
              strlen(time) > 11 ? time + 11 : "");
     put_between(p, ", ", when, "");
-    put_between(p, ": ", verdict, "");
+    put_between(p, ": ", superseded && verdict[0] == '\0' ? _("earlier result") : verdict, "");
     put_between(p, " (",
                 verdict[0] == '\0' ? "" : json_text(result_decision(result), "document"), ")");
     page_put(p, "\n");
-    card_put_caveats(p, result, "  ");
+    for (size_t i = 0; caveat_at(result, i, &c); i++) {
+        if (!superseded || !c.only_earlier) {
+            put_caveat(p, &c, "  ");
+        }
+    }
     for (size_t at = 0; result_fact(result, &at, &label, &text);) {
         page_put(p, "  - %s", label);
         put_between(p, "", text, "\n");

@@ -19,7 +19,9 @@ const char *card_result_name(const struct policy_set *policy, const json_t *resu
 void card_put(struct page *p, const char *text);
 /* Add a list element, behind `indent`, for each caveat of a result, an item or a look-up. */
 void card_put_caveats(struct page *p, const json_t *owner, const char *indent);
-/* Add a list element for a result, with its caveats below it. */
-void card_put_result(struct page *p, const struct policy_set *policy, const json_t *result);
+/* Add a list element for a result, with its caveats below it.  `superseded`: a newer result
+ * stands above it, so the caveats that only say so are left out. */
+void card_put_result(struct page *p, const struct policy_set *policy, const json_t *result,
+                     bool superseded);
 
 #endif

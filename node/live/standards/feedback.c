@@ -144,8 +144,8 @@ hooks_feedback(struct turn *t, struct view caller, const json_t *body)
         const json_t *entry = json_array_get(list, i);
         bool accepted = strcmp(json_text(entry, "outcome"), "accepted") == 0;
         struct card_id id;
-        bool counts = card_id_read(json_text(entry, "card"), caller, &id) == CARD_ID_OURS &&
-                      !is_dismissal(entry);
+        enum card_id_kind kind = card_id_read(json_text(entry, "card"), caller, &id);
+        bool counts = (kind == CARD_ID_OURS || kind == CARD_ID_EARLIER) && !is_dismissal(entry);
         ignored += !counts;
         for (size_t at = 0; counts && !tally.failed && card_id_next(&id, &at, decision);) {
             record(t, entry, accepted, decision, &tally);

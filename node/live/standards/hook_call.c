@@ -110,7 +110,7 @@ is_chosen(const json_t *selections, const char *reference)
 /* Keep the known examinations among the draft orders, and add them to the question.  If they
  * are too many, there is one more than it may have, so that it is refused in words. */
 static void
-read_orders(const json_t *context, const struct order_context *c, struct hook_call *out)
+read_orders(const json_t *selections, const struct order_context *c, struct hook_call *out)
 {
     const json_t *entries = json_object_get(c->bundle, "entry");
     json_t *items = json_array();
@@ -120,7 +120,7 @@ read_orders(const json_t *context, const struct order_context *c, struct hook_ca
         const json_t *request = json_object_get(json_array_get(entries, i), "resource");
         struct order *o = &out->orders[out->order_count];
         if ((!is_a(request, "ServiceRequest") && !is_a(request, "ProcedureRequest")) ||
-            !is_chosen(json_object_get(context, "selections"), json_text(request, "id"))) {
+            !is_chosen(selections, json_text(request, "id"))) {
             continue;
         }
         order_read(c, request, o);
@@ -187,7 +187,8 @@ hook_read(const struct hook *hook, const json_t *body, const struct policy_set *
         return 503;
     }
     if (hook->orders) {
-        read_orders(context, &c, out);
+        bool selects = strcmp(hook->name, "order-select") == 0; /* all orders are signed */
+        read_orders(selects ? json_object_get(context, "selections") : NULL, &c, out);
     }
     if (hook->orders && json_array_size(json_object_get(out->question, "items")) == 0) {
         json_decref(out->question); /* of medicines nobody needs to know the patient */

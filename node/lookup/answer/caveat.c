@@ -16,6 +16,13 @@ caveat_class(enum caveat_kind kind)
     return &classes[kind];
 }
 
+bool
+caveat_is_only_earlier(enum caveat_kind kind)
+{
+    return kind == CAVEAT_KIND_history || kind == CAVEAT_KIND_newer_value ||
+           kind == CAVEAT_KIND_newer_critical || kind == CAVEAT_KIND_too_old;
+}
+
 const char *
 caveat_severity_name(enum caveat_severity severity)
 {
@@ -33,6 +40,7 @@ caveat_at(const json_t *owner, size_t i, struct caveat *out)
                                        : strcmp(severity, "info") == 0   ? CAVEAT_INFO
                                                                          : CAVEAT_WARNING,
                            .against = json_flag(o, "against"),
+                           .only_earlier = json_flag(o, "only_earlier"),
                            .retry = json_flag(o, "retry"),
                            .acknowledge = json_text(o, "acknowledge"),
                            .text = json_text(o, "text")};

@@ -83,6 +83,9 @@ struct caveat_class {
 };
 
 const struct caveat_class *caveat_class(enum caveat_kind kind);
+/* Does the kind say no more than that its result is not the latest?  An interface that shows
+ * the result below a newer one may leave such a caveat out. */
+bool caveat_is_only_earlier(enum caveat_kind kind);
 /* "info", "warning" or "critical". */
 const char *caveat_severity_name(enum caveat_severity severity);
 
@@ -93,6 +96,7 @@ struct caveat {
     const char *kind; /* for codes in machine-readable output */
     enum caveat_severity severity;
     bool against;
+    bool only_earlier;       /* see caveat_is_only_earlier */
     bool retry;              /* looking up again may help */
     const char *acknowledge; /* the decision for the outcome `read`, or "" */
     const char *text;        /* complete by itself; it may quote a sender, so escape it */

@@ -211,6 +211,31 @@ write_row(struct writing *w, const struct lookup_result *r)
                : st;
 }
 
+/* Write the rows of each item's first report, in the order of the items.  The decisions of a
+ * panel are then adjacent, whichever hospitals they are of, so that a CDS card's UUID can name
+ * them. */
+static enum status
+write_leading(struct writing *w)
+{
+    const struct lookup *l = w->run->lookup;
+    enum status st = STATUS_OK;
+    for (size_t k = 0; k < l->question.item_count; k++) {
+        const struct lookup_result *first = NULL;
+        for (size_t i = 0; st == STATUS_OK && i < l->result_count; i++) {
+            const struct lookup_result *r = &l->results[i];
+            if (r->item == NULL || r->older || strcmp(r->asked, l->question.items[k]) != 0) {
+                continue;
+            }
+            first = first == NULL ? r : first;
+            if (r->leaf == first->leaf && !w->done[i]) {
+                w->done[i] = true;
+                st = write_row(w, r);
+            }
+        }
+    }
+    return st;
+}
+
 /* Write the opened rows that are, or are not, older values, unless they are listed already. */
 static enum status
 write_rows(struct writing *w, bool older)
@@ -242,7 +267,8 @@ engine_lookup_write_decided(struct store_txn *txn, void *ctx)
     kept_visit(run->network->ledger_key, q->type, q->value, run->stated.encounter, run->at_ms,
                visit);
     q->visit_hash = (struct view){visit, sizeof visit};
-    enum status st = write_rows(w, false);
+    enum status st = write_leading(w);
+    st = st == STATUS_OK ? write_rows(w, false) : st;
     st = st == STATUS_OK ? write_rows(w, true) : st;
     st = st == STATUS_OK && w->first == UINT64_MAX ? write_one_decided(w, NULL, NULL) : st;
     q->visit_hash = (struct view){NULL, 0};
