@@ -86,6 +86,8 @@ put_line(struct page *p, const struct lookup_told *t, size_t at)
     page_put(p, "  [%c] ", lookup_preselected(t, at) ? 'x' : ' ');
     if (r->row != NULL && r->row->report->items[0]->name[0] != '\0') {
         page_put_foreign(p, r->row->report->items[0]->name);
+    } else if (r->item[0] == '\0') {
+        page_put(p, "%s", _("a report"));
     } else {
         text_put_item(p, t->policy, r->item);
     }
@@ -95,7 +97,10 @@ put_line(struct page *p, const struct lookup_told *t, size_t at)
     }
     if (again->count > 0) {
         pad(p, REFERENCE_COLUMNS);
-        page_put(p, "%s  %s", hr_verdict_title(again->decisions[0].shown, words_english()),
+        page_put(p, "%s  %s",
+                 text_needs_judgment(again)
+                     ? _("for you to judge")
+                     : hr_verdict_title(again->decisions[0].shown, words_english()),
                  r->decisions[0]->entry);
     }
     page_put(p, "\n");

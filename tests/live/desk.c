@@ -201,6 +201,36 @@ test_a_caveat_of_any_kind_is_shown_once(void **state)
 }
 
 static void
+test_folded_normal_values_keep_their_time_and_hospital(void **state)
+{
+    (void)state;
+    for (int i = 0; i < 22; i++) {
+        char code[16];
+        snprintf(code, sizeof code, "LAB.%d", i);
+        item(code, "panel");
+        result(code, i < 20 ? "{'interval':'inside','issuer_name':'First'}"
+                            : "{'interval':'inside','issuer_name':'Second','examined_at':"
+                              "'2026-12-22T07:00:00+08:00'}");
+    }
+    launch();
+    shows("", "08:00 First)</span> · ", 1);
+    shows("", "07:00 Second)</span></summary>", 1);
+}
+
+static void
+test_a_folded_row_does_not_say_that_it_is_earlier(void **state)
+{
+    (void)state;
+    item("LAB.K", NULL);
+    result("LAB.K", "{}");
+    json_object_set_new(
+        caveat(result("LAB.K", "{" EARLIER("2026-01-02") "}"), "warning", "not the latest"),
+        "only_earlier", json_true());
+    launch();
+    shows("", "not the latest", 0);
+}
+
+static void
 test_an_item_without_a_result_says_why(void **state)
 {
     (void)state;
@@ -402,6 +432,8 @@ main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
         TEST(test_a_caveat_of_any_kind_is_shown_once),
+        TEST(test_folded_normal_values_keep_their_time_and_hospital),
+        TEST(test_a_folded_row_does_not_say_that_it_is_earlier),
         TEST(test_an_item_without_a_result_says_why),
         TEST(test_an_antibiogram_is_whole_and_decided_together),
         TEST(test_an_impression_is_not_cut),

@@ -174,22 +174,41 @@ is_quiet(const struct desk *d, const struct panel *g, const struct desk_line *l)
     return quiet;
 }
 
-/* Normal results in one line, with their values; it unfolds. */
+static bool
+is_same_source(const json_t *a, const json_t *b)
+{
+    return strcmp(json_text(a, "issuer_name"), json_text(b, "issuer_name")) == 0 &&
+           strcmp(json_text(a, "examined_at"), json_text(b, "examined_at")) == 0;
+}
+
+static void
+put_source(const struct desk *d, const json_t *r)
+{
+    page_put(d->p, " <span class=s>(");
+    desk_when(d, json_text(r, "examined_at"));
+    page_html(d->p, " %s)</span>", json_text(r, "issuer_name"));
+}
+
+/* Normal results in one line, with their values, times and hospitals; it unfolds. */
 static void
 put_quiet(const struct desk *d, const struct panel *g, size_t quiet)
 {
     const struct desk_line *lines = &g->plan->lines[g->group->first];
     page_put(d->p, "<tr><td class=tk><td colspan=7><details><summary>");
     page_put(d->p, _("%zu normal: "), quiet);
-    const char *between = "";
+    const json_t *last = NULL;
     for (size_t i = 0; i < g->group->count; i++) {
         if (is_quiet(d, g, &lines[i])) {
-            page_put(d->p, "%s", between);
+            if (last != NULL && !is_same_source(last, lines[i].result)) {
+                put_source(d, last);
+            }
+            page_put(d->p, "%s", last == NULL ? "" : " · ");
             desk_name(d, lines[i].result);
             page_html(d->p, " <b>%s</b>", json_text(lines[i].result, "value"));
-            between = " · ";
+            last = lines[i].result;
         }
     }
+    put_source(d, last);
     page_put(d->p, "</summary><table class=desk>");
     for (size_t i = 0; i < g->group->count; i++) {
         if (is_quiet(d, g, &lines[i])) {

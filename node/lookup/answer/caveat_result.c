@@ -5,6 +5,7 @@
 #include "node/charter/charter.h"
 #include "node/lookup/answer/alerts.h"
 #include "node/lookup/answer/caveat_find.h"
+#include "node/publish/fingerprint.h"
 #include "node/publish/side.h"
 #include "node/recall/doubt_reason.h"
 #include "proto/words.h"
@@ -142,6 +143,11 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Result *r)
                            _("Its report was corrected: compare this value with the one that "
                              "was used here on "),
                            when);
+    } else if (r->row != NULL && fingerprint_same_text(old, value_of(list, r))) {
+        found = caveat_add(list, CAVEAT_KIND_corrected_after_use,
+                           _("CORRECTED after it was used here on %s: the value is still %s, "
+                             "so read the rest of the report again"),
+                           when, old);
     } else if (r->row != NULL) {
         found = caveat_add(
             list, CAVEAT_KIND_corrected_after_use,

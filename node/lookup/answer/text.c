@@ -227,6 +227,14 @@ put_caveats(struct page *p, const char *indent, const struct caveat_list *list)
     }
 }
 
+bool
+text_needs_judgment(const struct lookup_again *result)
+{
+    const struct caveat_found *worst = result->caveats.first;
+    return result->count > 0 && result->decisions[0].shown > HR_MAY && worst != NULL &&
+           caveat_class(worst->kind)->severity == CAVEAT_CRITICAL;
+}
+
 static void
 put_decisions(struct page *p, const struct lookup_again *again, const json_t *o)
 {
@@ -267,6 +275,10 @@ put_result(struct page *p, const struct lookup_told *t, size_t at, const json_t 
     }
     if (json_flag(o, "preselected")) {
         page_put(p, "    %s\n", _("suggested: recognize"));
+    } else if (text_needs_judgment(&t->results[at])) {
+        page_put(p, "    %s\n",
+                 _("NOT SUGGESTED, for you to judge: the verdict below does not weigh these "
+                   "warnings"));
     }
     put_decisions(p, &t->results[at], o);
     put_witnesses(p, o);
@@ -363,6 +375,38 @@ put_documents(struct page *p, const json_t *documents)
     }
 }
 
+/* Do two items both have results, and the same caveats? */
+static bool
+share_caveats(const struct lookup_told *t, size_t i, size_t k)
+{
+    const struct caveat_found *a = t->items[i].first, *b = t->items[k].first;
+    while (a != NULL && b != NULL && strcmp(a->text, b->text) == 0) {
+        a = a->next;
+        b = b->next;
+    }
+    return a == NULL && b == NULL && t->answer->items[i]->results > 0 &&
+           t->answer->items[k]->results > 0;
+}
+
+/* The caveats of an item with results.  The first of the items that share them names them all.
+ */
+static void
+put_shared(struct page *p, const struct lookup_told *t, size_t at)
+{
+    for (size_t k = 0; k < t->answer->n_items; k++) {
+        if (k != at && !share_caveats(t, at, k)) {
+            continue;
+        }
+        if (k < at) {
+            return;
+        }
+        page_put(p, "%s", k == at ? "" : _(", "));
+        text_put_item(p, t->policy, t->answer->items[k]->item);
+    }
+    page_put(p, "\n");
+    put_caveats(p, "    ", &t->items[at]);
+}
+
 void
 text_put_closing(struct page *p, const struct lookup_told *t)
 {
@@ -370,10 +414,13 @@ text_put_closing(struct page *p, const struct lookup_told *t)
         const Hr__Answer__Asked *one = t->answer->items[i];
         const char *state;
         (void)caveat_item_state(t->answer, one, &state);
-        if (state[0] == '\0' && t->items[i].first == NULL) {
+        if (state[0] == '\0') {
+            if (t->items[i].first != NULL) {
+                put_shared(p, t, i);
+            }
             continue;
         }
-        page_put(p, "%s%s", state, state[0] == '\0' ? "" : _(": "));
+        page_put(p, "%s%s", state, _(": "));
         if (one->item[0] == '\0') {
             page_put_foreign(p, one->given);
             page_put(p, "\n");

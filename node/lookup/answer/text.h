@@ -10,6 +10,8 @@
 void text_put_item(struct page *p, const struct policy_set *policy, const char *code);
 /* One line, marked by severity. */
 void text_put_caveat(struct page *p, const char *indent, const struct caveat_found *c);
+/* Does a critical caveat speak against a result that the rules say to recognize? */
+bool text_needs_judgment(const struct lookup_again *result);
 /* The items without a result, and the caveats of the items and of the look-up. */
 void text_put_closing(struct page *p, const struct lookup_told *t);
 

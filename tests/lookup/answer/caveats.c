@@ -82,6 +82,67 @@ test_a_newer_value_of_any_hospital_is_named(void **state)
 }
 
 static void
+test_a_correction_that_keeps_the_value_says_so(void **state)
+{
+    (void)state;
+    struct typed t;
+    Hr__Answer__Recalled used = HR__ANSWER__RECALLED__INIT;
+    used.what = HR__ANSWER__RECALLED__WHAT__corrected;
+    used.used_at = TYPED_AT;
+    used.used_value = T("4.10 mmol/L");
+    CASE(t.at[0].r.recalled = &used, "corrected_after_use", "is still 4.10 mmol/L", false);
+    used.used_value = T("3.1 mmol/L");
+    CASE(t.at[0].r.recalled = &used, "corrected_after_use", "3.1 mmol/L → 4.1", false);
+}
+
+static void
+test_the_text_leaves_a_critical_value_to_the_physician(void **state)
+{
+    (void)state;
+    for (int critical = 0; critical < 2; critical++) {
+        struct typed t;
+        char *table, *text;
+        typed_open(&t, set);
+        t.at[0].row.critical = critical;
+        typed_tell(&t, set);
+        json_t *json = lookup_show_json(&t.told);
+        assert_int_equal(lookup_show_table(&t.told, &table), STATUS_OK);
+        assert_int_equal(lookup_show_text(&t.told, json, &text), STATUS_OK);
+        assert_int_equal(strstr(table, "to be recognized") == NULL, critical);
+        assert_int_equal(strstr(text, "for you to judge") != NULL, critical);
+        free(table);
+        free(text);
+        json_decref(json);
+        typed_close(&t);
+    }
+}
+
+static void
+test_items_with_the_same_caveats_share_a_line(void **state)
+{
+    (void)state;
+    static const char *const codes[] = {"LAB.K", "LAB.NA", "LAB.CL"};
+    struct typed t;
+    Hr__Answer__Asked items[3], *list[3];
+    char *table;
+    typed_open(&t, set);
+    for (size_t i = 0; i < 3; i++) {
+        *(list[i] = &items[i]) = t.asked;
+        items[i].item = T(codes[i]);
+        items[i].older_left_out = i == 1 ? 3 : 17;
+    }
+    t.a.items = list;
+    t.a.n_items = 3;
+    typed_tell(&t, set);
+    assert_int_equal(lookup_show_table(&t.told, &table), STATUS_OK);
+    assert_non_null(strstr(table,
+                           "\nPotassium, Chloride\n    17 older result(s) are not shown\n"
+                           "Sodium\n    3 older result(s) are not shown\n1 of 3"));
+    free(table);
+    typed_close(&t);
+}
+
+static void
 test_only_known_routine_remarks_are_harmless(void **state)
 {
     (void)state;
@@ -144,6 +205,9 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_fact_gives_its_caveat),
+        cmocka_unit_test(test_a_correction_that_keeps_the_value_says_so),
+        cmocka_unit_test(test_the_text_leaves_a_critical_value_to_the_physician),
+        cmocka_unit_test(test_items_with_the_same_caveats_share_a_line),
         cmocka_unit_test(test_a_newer_value_of_any_hospital_is_named),
         cmocka_unit_test(test_only_known_routine_remarks_are_harmless),
         cmocka_unit_test(test_a_compact_answer_loses_no_rule),
