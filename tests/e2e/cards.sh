@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# Tier: change
+# Goal: the card of a full panel has a suggestion, and its feedback reaches each result, also if
+# the results are of several hospitals and two rule packs are in force.
+# Method: h1 has 22 items of yesterday, and h2 all but one of them of today.
+. tests/e2e/lib/common.sh
+HR_HTTP=yes HR_PACK="hubei-2023 hunan-2025" up 3
+number=$(card 1)
+codes=(1751-7 1742-6 1920-8 6768-6 2324-2 14631-6 14629-0 2885-2 22664-7 14682-9 14933-6 2823-3 2951-2
+    2075-0 2000-8 14879-1 2601-3 14749-6 14647-2 14927-8 14646-4 22748-8)
+report() { # DAYS LOINC...
+    local at i=0 code
+    at=$(day "$1" | tr -d -)000000
+    printf 'MSH|^~\\&|LIS|H|||%s||ORU^R01^ORU_R01|M|P|2.5.1||||||UNICODE UTF-8\r' "$at"
+    printf 'PID|1||%s^^^^NI||测试\rOBR|1||R|X^检验|||%s|||||||||||||||%s||CH|F\r' "$number" "$at" "$at"
+    for code in "${@:2}"; do printf 'OBX|%s|ST|%s^%s^LN||正常||||||F|||%s\r' $((i += 1)) "$code" "$code" "$at"; done
+}
+report -1 "${codes[@]}" >"$work/h1.hl7"
+report 0 "${codes[@]:1}" >"$work/h2.hl7"
+for h in h1 h2; do expect 0 --home "$A/$h" import "$work/$h.hl7"; done
+for h in h1 h2; do wait_index "$A/h3" $h 1 2; done
+url=$("$HUREN" --home "$A/h3" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
+token=$("$HUREN" --home "$A/h3" token new --role integration 2>/dev/null)
+python3 - "$url" "$token" "$number" <<'PY' || fail "the cards of the panels"
+import json, sys, urllib.request
+url, token, number = sys.argv[1:]
+PANELS = {"肝功能": 8, "肾功能": 3, "电解质六项": 6, "血脂四项": 4}
+
+
+def post(path, body):
+    request = urllib.request.Request(url + path, json.dumps(body).encode(), {"Authorization": "Bearer " + token})
+    return json.load(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60))
+
+
+post("/api/v1/lookup", {"patient": "RI:" + number, "items": ["LAB.K"]})  # it waits for the sessions
+orders = [{"resource": {"resourceType": "ServiceRequest", "id": f"o{i}", "code": {"text": name}}} for i, name in enumerate(PANELS)]
+patient = {"resourceType": "Patient", "id": "p", "identifier": [{"system": "urn:oid:2.16.156.10011.1.3", "value": number}]}
+cards = post("/cds-services/huren-order-sign", {
+    "hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": patient},
+    "context": {"patientId": "p", "userId": "Practitioner/d", "draftOrders": {"entry": orders}}})["cards"]
+for card, count in zip(cards, PANELS.values(), strict=True):
+    assert card["indicator"] == "info" and card["suggestions"][0]["isRecommended"], card
+    said = post("/cds-services/huren-order-sign/feedback", {"feedback": [{"card": card["uuid"], "outcome": "accepted"}]})
+    assert said["recorded"] == count, said
+PY
+expect 0 --home "$A/h3" audit verify
