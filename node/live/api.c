@@ -127,42 +127,46 @@ is_json_string(struct view body)
     return is;
 }
 
+/* The answer to an upload. */
+struct results {
+    json_t *list;
+    const char *refusal; /* the reason of the first record that was refused; NULL: none was */
+};
+
+static void
+add_result(void *user, const struct record_result *r)
+{
+    struct results *all = user;
+    json_t *o =
+        json_pack("{s:I,s:s,s:s,s:s}", "record", (json_int_t)r->record, "report", r->report_id,
+                  "outcome", record_outcome_name(r->outcome), "reason", r->reason);
+    if (json_array_append_new(all->list, o) == 0 && all->refusal == NULL &&
+        r->outcome == RECORD_REFUSED) {
+        all->refusal = json_text(o, "reason");
+    }
+}
+
 /* Take in a file with results, whatever its form, and say what became of each report. */
 static void
 take_results(struct turn *t)
 {
-    const struct site_options *o = &t->site->options;
     if (is_json_string(t->q->body)) {
         refuse(t, 400, NULL,
                "the body is a JSON string: send the bytes of the file as they are");
         return;
     }
-    char *why = NULL;
-    size_t i;
-    const json_t *refused = NULL;
-    json_t *line, *lines = o->import(o->ctx, t->q->body, false, &why), *list = json_array();
-    json_array_foreach(lines, i, line)
-    {
-        refused = refused == NULL && strcmp(json_text(line, "outcome"), "refused") == 0
-                      ? line
-                      : refused;
-        const char *source = strrchr(json_text(line, "source"), ':');
-        json_array_append_new(
-            list, json_pack("{s:i,s:s,s:s,s:s}", "record",
-                            source == NULL ? 0 : (int)strtol(source + 1, NULL, 10), "report",
-                            json_text(line, "report_id"), "outcome", json_text(line, "outcome"),
-                            "reason", json_text(line, "reason")));
-    }
-    if (json_array_size(lines) == 0) { /* nothing was stored: the sender has to send again */
-        refuse(t, 503, NULL, turn_reason(why));
-    } else if (refused != NULL && live_prefers(t->q, "handling=strict")) {
-        refuse(t, 422, NULL, json_text(refused, "reason"));
+    struct results all = {.list = json_array()};
+    struct site_reply r =
+        TURN_SERVICE(t, SITE_TEXT, import_upload(t->cli, t->q->body, false, add_result, &all));
+    if (json_array_size(all.list) == 0) { /* nothing was stored: the sender has to send again */
+        refuse(t, 503, NULL, turn_reason(r.why));
+    } else if (all.refusal != NULL && live_prefers(t->q, "handling=strict")) {
+        refuse(t, 422, NULL, all.refusal);
     } else {
-        give(t, list);
+        give(t, all.list);
     }
-    json_decref(list);
-    json_decref(lines);
-    free(why);
+    json_decref(all.list);
+    site_reply_free(&r);
 }
 
 /* ---- questions --------------------------------------------------------------------------- */

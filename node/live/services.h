@@ -13,6 +13,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "node/import/codes/codemap.h"
+#include "node/publish/outcome.h"
 #include "proto/view.h"
 
 struct cli;
@@ -22,7 +24,29 @@ struct cli;
     /* Send an RPC to the daemon.  `args` is borrowed. */                                      \
     X(service_rpc, struct cli *cli, const char *name, json_t *args)                            \
     /* Start copying a result's images into the PACS, under this patient number. */            \
-    X(images_copy, struct cli *cli, const char *origin, int64_t leaf, const char *number)
+    X(images_copy, struct cli *cli, const char *origin, int64_t leaf, const char *number)      \
+    /* Import a file, and tell the outcome of each record.  `atomic`: all or nothing. */       \
+    X(import_upload, struct cli *cli, struct view file, bool atomic, outcome_told *told,       \
+      void *user)                                                                              \
+    /* Import the quarantined records again; list the codes that have no item. */              \
+    X(import_retry, struct cli *cli)                                                           \
+    X(import_list_unmapped, struct cli *cli)                                                   \
+    /* Add a row to the code map. */                                                           \
+    X(map_add, struct cli *cli, const char *const cells[CODEMAP_CELLS])                        \
+    /* List the quarantined records; delete those whose ids begin with one of `ids`. */        \
+    X(quarantine_list, struct cli *cli)                                                        \
+    X(quarantine_drop, struct cli *cli, const char *const *ids, size_t count)                  \
+    /* Count what is held of a patient (TYPE:VALUE), and erase it unless `dry_run`. */         \
+    X(erase_one_patient, struct cli *cli, const char *patient, const char *reason,             \
+      bool dry_run)                                                                            \
+    /* Test the connection to a member, step by step.  `network` may be NULL. */               \
+    X(ping_member, struct cli *cli, const char *network, const char *institution)              \
+    /* The state of this node. */                                                              \
+    X(status_report, struct cli *cli)                                                          \
+    /* Verify evidence or a proof against the roots and rule packs of this node. */            \
+    X(verify_upload, struct cli *cli, struct view file)                                        \
+    /* The signed text of a refused charter document. */                                       \
+    X(charter_refused_note, struct cli *cli, const char *network, const char *number)
 
 /* The rows of live/ask.c.  A feature defines answer_NAME for each (commands/answer.h). */
 #define QUESTIONS(X) X(lookup) X(outcome) X(doubt) X(status) X(todo) X(recall) X(charter)

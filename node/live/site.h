@@ -2,9 +2,8 @@
  *
  * Pages and calls ask what commands ask (live/ask.h), so whoever asks by HTTP gets what the
  * command line gives.  The site knows no network, clock or file: its owner gives it requests,
- * and functions that answer a question, run a command and list the tokens.  It is used by one
- * thread at a time, but while a question is answered or a command runs, other requests may be,
- * too. */
+ * and functions that answer a question, run a service and list the tokens.  One thread at a
+ * time uses it, but other requests are answered while one waits for the daemon. */
 #ifndef NODE_LIVE_SITE_H
 #define NODE_LIVE_SITE_H
 
@@ -44,18 +43,6 @@ struct site_options {
     struct cli *(*begin)(void *ctx, enum site_form form);
     /* Close that context, which may be NULL, and return what the service reported. */
     struct site_reply (*end)(void *ctx, struct cli *cli, int code);
-    /* Run a command that is no such question; words[0] is its name.  With `json` it answers in
-     * JSON, without in text.  *out and *err are what it wrote, allocated.  Returns its exit
-     * code.
-     */
-    int (*run)(void *ctx, const char *const *words, bool json, char **out, char **err);
-    /* The same for files: `in` is what the command reads from standard input (bytes NULL:
-     * nothing), and *out may hold any *size bytes. */
-    int (*feed)(void *ctx, const char *const *words, struct view in, char **out, size_t *size,
-                char **err);
-    /* Import HL7 v2 messages, as `huren import --json` does.  Returns its lines as an array;
-     * *err is what it said of trouble, allocated.  With `atomic` all are stored or none. */
-    json_t *(*import)(void *ctx, struct view messages, bool atomic, char **err);
     /* All tokens as they are now; valid until the next call of any function. */
     const struct live_tokens *(*tokens)(void *ctx);
     /* The systems that sign their own tokens (live/standards/jwt.h), as they are now; valid

@@ -103,9 +103,9 @@ turn_field(const struct turn *t, const char *name, char *out, size_t cap)
     return out;
 }
 
-/* ---- asking, and running commands ----------------------------------------------------- */
+/* ---- questions, RPCs and services ----------------------------------------------------- */
 
-/* Others may be answered while a command runs, so the session is looked for again. */
+/* Others may be answered while this request waits, so the session is looked for again. */
 static int
 come_back(struct turn *t, int code)
 {
@@ -195,31 +195,4 @@ turn_rows(struct site_reply r, char **why)
     *why = reason == NULL ? NULL : strdup(reason);
     site_reply_free(&r);
     return rows;
-}
-
-int
-turn_command(struct turn *t, const char *const *words, bool json, char **out, char **err)
-{
-    const struct site_options *o = &t->site->options;
-    return come_back(t, o->run(o->ctx, words, json, out, err));
-}
-
-json_t *
-turn_lines(struct turn *t, const char *const *words, char **why)
-{
-    char *out = NULL, *err = NULL;
-    json_t *list = json_array();
-    int code = turn_command(t, words, true, &out, &err);
-    for (const char *at = out == NULL ? "" : out; *at != '\0';) {
-        size_t count = strcspn(at, "\n");
-        json_t *one = json_loadb(at, count, 0, NULL);
-        if (one != NULL) {
-            json_array_append_new(list, one);
-        }
-        at += count + (at[count] != '\0');
-    }
-    *why = code < TURN_TROUBLE ? NULL : strdup(turn_reason(err));
-    free(out);
-    free(err);
-    return list;
 }

@@ -54,7 +54,7 @@ void turn_remember(struct turn *t);
 /* The value of a field of the form; "" if it has none. */
 const char *turn_field(const struct turn *t, const char *name, char *out, size_t cap);
 
-/* ---- asking, and running commands ---- */
+/* ---- questions, RPCs and services ---- */
 
 /* Others may be answered meanwhile, so the session may have ended afterwards.  Texts that come
  * back are the caller's. */
@@ -81,10 +81,6 @@ struct site_reply turn_service_end(struct turn *t, int code);
 const char *turn_why(struct site_reply *r);
 /* Reduce a reply to its objects, for a page that shows a list.  *why is as in turn_list. */
 json_t *turn_rows(struct site_reply r, char **why);
-/* Run a command that is no such question. */
-int turn_command(struct turn *t, const char *const *words, bool json, char **out, char **err);
-/* Run such a command with --json: its lines as an array.  *why is as in turn_list. */
-json_t *turn_lines(struct turn *t, const char *const *words, char **why);
 /* What a command said of trouble, without its line end; NULL is allowed. */
 const char *turn_reason(char *err);
 

@@ -26,18 +26,23 @@ enum status
 table_open(const char *path, size_t bytes_max, bool (*known)(struct view heading),
            uint8_t **out, size_t *count, char error[FILE_ERROR_CHARS])
 {
+    enum status st = file_read(path, bytes_max, out, count, error);
+    return st == STATUS_OK ? table_decode(path, known, out, count, error) : st;
+}
+
+enum status
+table_decode(const char *path, bool (*known)(struct view heading), uint8_t **out, size_t *count,
+             char error[FILE_ERROR_CHARS])
+{
     const struct workbook_wish wish = {wished_sheet, known};
     char said[WORKBOOK_SAID_CHARS];
-    enum status st = file_read(path, bytes_max, out, count, error);
-    if (st != STATUS_OK) {
-        return st;
-    }
     error[0] = read_sheet[0] = '\0';
     if (!workbook_is((struct view){*out, *count})) {
         return STATUS_OK;
     }
     uint8_t *text;
-    st = workbook_read((struct view){*out, *count}, &wish, &text, count, read_sheet, said);
+    enum status st =
+        workbook_read((struct view){*out, *count}, &wish, &text, count, read_sheet, said);
     free(*out);
     *out = text;
     if (st != STATUS_OK && said[0] == '\0') {

@@ -19,6 +19,11 @@ MUST_USE enum status table_open(const char *path, size_t bytes_max,
                                 bool (*known)(struct view heading), uint8_t **out,
                                 size_t *count, char error[FILE_ERROR_CHARS]);
 
+/* The same for bytes that are in memory.  *out is allocated; a workbook is freed and replaced
+ * by its text.  `path` names the file in messages. */
+MUST_USE enum status table_decode(const char *path, bool (*known)(struct view heading),
+                                  uint8_t **out, size_t *count, char error[FILE_ERROR_CHARS]);
+
 /* The name of the sheet that was read last; "" if it says nothing. */
 const char *table_sheet(void);
 

@@ -1,7 +1,7 @@
 /* Goal: an operator sees what needs a person and can act on it; an auditor sees it and cannot;
  * a doctor sees none of it.  What stands in a message or comes from a member cannot become
  * markup.  A command that fails is named on the page, and what it said before stands there.
- * Method: a site whose commands are answered by this test. */
+ * Method: a site whose questions, RPCs and services are answered by this test. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -33,14 +33,15 @@ answer_to(const char *const *words)
     return a->words == NULL ? &nothing : a;
 }
 
-static int
-run(void *ctx, const char *const *words, bool json, char **out, char **err)
+static json_t *
+objects_of(const char *lines)
 {
-    const struct answer *a = answer_to(words);
-    (void)ctx, (void)json;
-    *out = strdup(a->out);
-    *err = strdup(a->err);
-    return a->code;
+    json_t *list = json_array();
+    for (const char *at = lines; *at != '\0'; at += *at == '\n') {
+        json_array_append_new(list, json_loadb(at, strcspn(at, "\n"), 0, NULL));
+        at += strcspn(at, "\n");
+    }
+    return list;
 }
 
 /* A question is heard as the words of its command. */
@@ -51,31 +52,111 @@ answer_it(void *ctx, const struct ask *a, const json_t *question, bool text,
     const char *action = json_string_value(json_object_get(question, "action"));
     const struct answer *of = answer_to((const char *const[]){a->name, action, NULL});
     (void)ctx, (void)text;
-    reply->answers = json_array();
-    for (const char *at = of->out; *at != '\0'; at += strcspn(at, "\n") + 1) {
-        json_array_append_new(reply->answers, json_loadb(at, strcspn(at, "\n"), 0, NULL));
-    }
+    reply->answers = objects_of(of->out);
     reply->why = strdup(of->err);
     return of->code;
 }
 
-static int
-feed(void *ctx, const char *const *words, struct view in, char **out, size_t *size, char **err)
+/* ---- services: each is heard as its name and arguments ---- */
+
+static const struct answer *served;
+
+#define SERVE(...) (served = answer_to((const char *const[]){__VA_ARGS__, NULL}))->code
+
+static struct cli *
+work_begin(void *ctx, enum site_form form)
 {
-    int code = run(ctx, words, false, out, err);
-    *size = strlen(*out);
-    if (in.count > 0) {
-        strncat(said, (const char *)in.bytes, in.count);
-    }
-    return code;
+    static enum site_form context;
+    (void)ctx;
+    context = form;
+    return (struct cli *)&context;
 }
+
+static struct site_reply
+work_end(void *ctx, struct cli *cli, int code)
+{
+    (void)ctx;
+    bool objects = *(enum site_form *)cli == SITE_OBJECTS;
+    return (struct site_reply){code, objects ? objects_of(served->out) : NULL,
+                               strdup(served->out), strlen(served->out), strdup(served->err)};
+}
+
+static int
+rpc(struct cli *cli, const char *name, json_t *args)
+{
+    char text[400] = "";
+    (void)cli;
+    assert_true(json_dumpb(args, text, sizeof text - 1, JSON_COMPACT | JSON_SORT_KEYS) > 0);
+    return SERVE(name, text);
+}
+
+#define PLAIN(name)                                                                            \
+    static int name(struct cli *cli)                                                           \
+    {                                                                                          \
+        (void)cli;                                                                             \
+        return SERVE(#name);                                                                   \
+    }
+PLAIN(retry)
+PLAIN(unmapped)
+PLAIN(quarantined)
+PLAIN(status)
+
+static int
+map(struct cli *cli, const char *const c[CODEMAP_CELLS])
+{
+    (void)cli;
+    return SERVE("map", c[0], c[1], c[2], c[3], c[4], c[5]);
+}
+
+static int
+drop(struct cli *cli, const char *const *ids, size_t count)
+{
+    (void)cli;
+    assert_in_range(count, 1, 2);
+    return SERVE("drop", ids[0], count == 2 ? ids[1] : NULL);
+}
+
+static int
+ping(struct cli *cli, const char *network, const char *institution)
+{
+    (void)cli;
+    return SERVE("ping", network, institution);
+}
+
+static int
+verify(struct cli *cli, struct view file)
+{
+    char text[100];
+    (void)cli;
+    snprintf(text, sizeof text, "%.*s", (int)file.count, (const char *)file.bytes);
+    return SERVE("verify", text);
+}
+
+static int
+refused_note(struct cli *cli, const char *network, const char *number)
+{
+    (void)cli, (void)network;
+    return SERVE("note", number);
+}
+
+static const struct services services = {.service_rpc = rpc,
+                                         .import_retry = retry,
+                                         .import_list_unmapped = unmapped,
+                                         .map_add = map,
+                                         .quarantine_list = quarantined,
+                                         .quarantine_drop = drop,
+                                         .ping_member = ping,
+                                         .status_report = status,
+                                         .verify_upload = verify,
+                                         .charter_refused_note = refused_note};
 
 static int
 begin(void **state)
 {
     (void)state;
     memset(answers, 0, sizeof answers);
-    return site_begin((struct site_options){.ask = answer_it, .run = run, .feed = feed});
+    return site_begin((struct site_options){
+        .ask = answer_it, .services = &services, .begin = work_begin, .end = work_end});
 }
 
 static void
@@ -108,7 +189,7 @@ test_who_may_only_look_changes_nothing(void **state)
     static const char *const forms[] = {"/quarantine", "/network"};
     char cookie[100], proof[40], form[200];
     answers[0] = (struct answer){
-        "quarantine|list|", 0,
+        "quarantined|", 0,
         "{\"id\":\"ab12\",\"file\":\"<b>a.hl7\",\"record\":1,\"reason\":\"no \\\"OBR\\\"\"}\n",
         ""};
     sign_in(LIVE_AUDITOR, cookie, proof);
@@ -135,12 +216,12 @@ test_marked_messages_are_deleted_and_no_others(void **state)
     sign_in(LIVE_OPERATOR, cookie, proof);
     snprintf(form, sizeof form, "proof=%s&id=ab12&id=--all&do=drop", proof);
     expect(ask("/quarantine", cookie, "", form), 200, NULL, NULL);
-    assert_string_equal(said, "quarantine|drop|--|ab12|--all|");
+    assert_string_equal(said, "drop|ab12|--all|");
     snprintf(form, sizeof form, "proof=%s&do=drop", proof);
     expect(ask("/quarantine", cookie, "", form), 400, "Mark the messages", NULL);
     assert_string_equal(said, ""); /* without a name all of them would go */
     snprintf(form, sizeof form, "proof=%s&do=retry", proof);
-    answers[0] = (struct answer){"import|--retry|", 0, "1 published\n", ""};
+    answers[0] = (struct answer){"retry|", 0, "1 published\n", ""};
     expect(ask("/quarantine", cookie, "", form), 200, "1 published", NULL);
 }
 
@@ -151,7 +232,7 @@ test_a_doubt_is_answered_and_a_physician_told_by_a_button(void **state)
     (void)state;
     char cookie[100], proof[40], form[200];
     answers[0] = (struct answer){
-        "doubt|list|", 1,
+        "doubts|", 1,
         "{\"side\":\"received\",\"doubt\":\"5a6b/40\",\"name\":\"<b>h2\",\"item\":\"LAB.K\","
         "\"report\":\"R-7\",\"reason\":\"value\",\"note\":\"<i>x\",\"answer\":null}\n",
         ""};
@@ -169,7 +250,8 @@ test_a_doubt_is_answered_and_a_physician_told_by_a_button(void **state)
     expect(ask("/doubts", cookie, "", NULL), 200, "value=\"5a6b/40\"", "<i>x");
     snprintf(form, sizeof form, "proof=%s&doubt=5a6b/40&note=--all", proof);
     expect(ask("/doubts", cookie, "", form), 303, NULL, NULL);
-    assert_string_equal(said, "doubt|answer|--note=--all|--|5a6b/40|confirmed|");
+    assert_string_equal(
+        said, "doubt|{\"doubt\":\"5a6b/40\",\"note\":\"--all\",\"reason\":\"confirmed\"}|");
     expect(ask("/recalls", cookie, "", NULL), 200, "value=\"5a6b/7\"", NULL);
     expect(ask("/recalls", cookie, "", NULL), 200, "7 more are not shown", NULL);
     snprintf(form, sizeof form, "proof=%s&decision=5a6b/7", proof);
@@ -200,7 +282,7 @@ test_only_marked_codes_are_written(void **state)
     (void)state;
     char cookie[100], proof[40], form[600];
     answers[0] = (struct answer){
-        "import|--unmapped|", 0,
+        "unmapped|", 0,
         "{\"sender\":\"LIS\",\"system\":\"L\",\"local_code\":\"\\\"><b>1\",\"name\":"
         "\"<i>K\",\"unit\":\"mmol/L\",\"specimen\":\"\",\"suggestion\":\"LAB.K\","
         "\"results\":12}\n",
@@ -215,23 +297,23 @@ test_only_marked_codes_are_written(void **state)
              "x&item1="
              "LAB.NA&yes1=1&specimen1=urine",
              proof);
-    answers[1] = (struct answer){"import|--retry|", 0, "3 published\n", ""};
+    answers[1] = (struct answer){"retry|", 0, "3 published\n", ""};
     expect(ask("/codes", cookie, "", form), 200, "3 published", NULL);
-    assert_string_equal(said, "map|--specimen=urine|--|--x|LAB.NA|import|--retry|");
+    assert_string_equal(said, "map|||--x|LAB.NA||urine|retry|");
     /* One tick for all that the catalog does not have; what has an item is left alone. */
     snprintf(form, sizeof form,
              "proof=%s&rest=1&local_code0=1&item0=LAB.K&local_code1=AMK&item1=&local_code2=GEN&"
              "item2=",
              proof);
     expect(ask("/codes", cookie, "", form), 200, "2 rows written", NULL);
-    assert_string_equal(said, "map|--|AMK|-|map|--|GEN|-|import|--retry|");
+    assert_string_equal(said, "map|||AMK|-|||map|||GEN|-|||retry|");
     /* Antibiotics have a tick of their own, which keeps them in the antibiogram. */
     snprintf(form, sizeof form,
              "proof=%s&rest=1&antibiotics=1&local_code0=1&item0=LAB.K&local_code1=AMK&item1="
              "LAB.BACT.AST",
              proof);
     expect(ask("/codes", cookie, "", form), 200, "1 rows written", NULL);
-    assert_string_equal(said, "map|--|AMK|LAB.BACT.AST|import|--retry|");
+    assert_string_equal(said, "map|||AMK|LAB.BACT.AST|||retry|");
     snprintf(form, sizeof form, "proof=%s&local_code0=1&item0=LAB.K&yes0=1", proof);
     answers[2] = (struct answer){"map|", 2, "", "no item <x>\n"};
     expect(ask("/codes", cookie, "", form), 200, "no item &#60;x&#62;", "3 published");
@@ -251,16 +333,16 @@ test_one_failing_source_empties_no_page(void **state)
                                  "\"proven\":true}]}]}\n",
                                  ""};
     answers[3] = (struct answer){"verify|", 1, "NOT VERIFIED\n", ""};
-    answers[4] = (struct answer){"log|fork|", 0, "bytes", ""};
+    answers[4] = (struct answer){"fork|", 0, "bytes", ""};
     answers[5] = (struct answer){
-        "charter|impact|", 1,
+        "charter-impact|", 1,
         "{\"exch\":\"yx/<h3>/exch\",\"entry\":17,\"issuer\":\"h1\",\"item\":\"<K>\"}\n"
         "{\"logs\":1,\"missing\":[{}]}\n",
         ""};
     sign_in(LIVE_AUDITOR, cookie, proof);
     expect(ask("/oversight", cookie, "", NULL), 200, "the log &#60;x&#62;", "<b>");
     expect(ask("/oversight", cookie, "", NULL), 200, "name=number value=\"7\">", "<h2>/pub");
-    assert_non_null(strstr(said, "charter|impact|--all|"));
+    assert_non_null(strstr(said, "charter-impact|{\"all\":true}|"));
     expect(ask("/oversight", cookie, "", NULL), 200, "name=entry value=\"17\">", "<h3>");
     expect(ask("/oversight", cookie, "", NULL), 200, "Some logs are not whole here", "<K>");
     answers[0] = (struct answer){
@@ -276,20 +358,22 @@ test_one_failing_source_empties_no_page(void **state)
              "\r\n--xyz--",
              proof);
     expect(ask("/verify", cookie, "", form), 200, "it proves nothing", NULL);
-    assert_string_equal(said, "verify|-|EVIDENCE");
+    assert_string_equal(said, "verify|EVIDENCE|");
     form[strlen("--xyz\r\n; name=\"proof\"\r\n\r\n")] = 'x'; /* a form of another site */
     expect(ask("/verify", cookie, "", form), 403, NULL, NULL);
     snprintf(form, sizeof form, "proof=%s&origin=--all", proof);
     struct live_answer a = ask("/fork.proof", cookie, "", form);
     assert_string_equal(a.type, "application/octet-stream");
-    assert_string_equal(said, "log|fork|--|--all|-|");
+    assert_string_equal(said, "fork|{\"origin\":\"--all\"}|");
     free(a.body);
-    snprintf(form, sizeof form, "proof=%s&exch=--all&entry=17", proof);
+    snprintf(form, sizeof form, "proof=%s&exch=yx/h3/exch&entry=17", proof);
     free(ask("/entry.proof", cookie, "", form).body);
-    assert_string_equal(said, "log|prove|--|--all|17|");
+    assert_string_equal(
+        said,
+        "log|{\"index\":17,\"log\":\"yx/h3/exch\",\"network\":\"yx\",\"what\":\"prove\"}|");
     snprintf(form, sizeof form, "proof=%s&number=7", proof);
     free(ask("/refused.note", cookie, "", form).body);
-    assert_string_equal(said, "charter|refused|--print=7|");
+    assert_string_equal(said, "note|7|");
     sign_in(LIVE_OPERATOR, cookie, proof);
     expect(ask("/oversight", cookie, "", NULL), 404, NULL, NULL);
 }
@@ -322,7 +406,7 @@ test_the_network_shows_all_members(void **state)
     }
     snprintf(form, sizeof form, "proof=%s&network=yx&member=--all", proof);
     expect(ask("/network", cookie, "", form), 200, "Port: BROKEN</b> &#60;u&#62;closed", "<u>");
-    assert_string_equal(said, "ping|--network=yx|--|--all|");
+    assert_string_equal(said, "ping|yx|--all|");
 }
 
 /* Whoever used a value that changed since is named with the visit; who only saw it is counted.

@@ -11,6 +11,7 @@
 #include "node/charter/refused.h"
 #include "node/charter/store.h"
 #include "node/commands/answer.h"
+#include "node/commands/services.h"
 #include "node/home/file_io.h"
 #include "node/net/call.h"
 #include "proto/json/json_read.h"
@@ -191,6 +192,16 @@ answer_charter(struct cli *cli, const struct ask *a, const json_t *question)
 }
 
 int
+charter_refused_note(struct cli *cli, const char *network, const char *number)
+{
+    uint32_t only;
+    if (!text_to_u32(text_view(number), &only)) {
+        return cli_error(cli, CLI_TROUBLE, "--print takes the number of a refused document");
+    }
+    return show_refused(cli, network, NULL, number, only);
+}
+
+int
 cmd_charter_refused(struct cli *cli, int argc, char **argv)
 {
     const char *given, *folder, *number, *reason, *print;
@@ -198,7 +209,6 @@ cmd_charter_refused(struct cli *cli, int argc, char **argv)
         {"--network", .value = &given}, {"-o", .value = &folder},
         {"--close", .value = &number},  {"--print", .value = &print},
         {"--reason", .value = &reason}, {0}};
-    uint32_t only = 0;
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
@@ -209,11 +219,11 @@ cmd_charter_refused(struct cli *cli, int argc, char **argv)
     if (number != NULL) {
         return close_alarm(cli, given, number, reason);
     }
-    if (print != NULL && !text_to_u32(text_view(print), &only)) {
-        return cli_error(cli, CLI_TROUBLE, "--print takes the number of a refused document");
+    if (print != NULL) {
+        return charter_refused_note(cli, given, print);
     }
     if (folder != NULL && mkdir(folder, 0755) != 0 && errno != EEXIST) {
         return cli_error(cli, CLI_TROUBLE, "%s: %s", folder, _(strerror(errno)));
     }
-    return show_refused(cli, given, folder, print, only);
+    return show_refused(cli, given, folder, NULL, 0);
 }

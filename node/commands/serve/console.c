@@ -1,16 +1,12 @@
 /* commands/serve/console.c: huren console answers browsers and the hospital's system.
  *
  * It is a process of its own, which `huren serve` starts, so that nothing that a browser sends
- * reaches the process with the keys.  Questions and commands are answered in this process. They
- * share the language and the store's files, so they take turns (`turn`); while one
- * waits for the daemon, the next may run. */
-#define _GNU_SOURCE /* memfd_create */
-#include <fcntl.h>
+ * reaches the process with the keys.  Requests are answered on several threads.  They
+ * share the sessions, the language and the cached rule packs, so a request holds the lock
+ * `turn` except while it waits for the daemon or the network. */
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -27,8 +23,6 @@
 #include "node/live/standards/jwt.h"
 #include "proto/words.h"
 
-enum { WORDS_MAX = 210 };
-
 struct console {
     const char *home;
     struct site *site;
@@ -38,7 +32,7 @@ struct console {
     const char *clients_path; /* the keys of systems that sign their own tokens; "": none */
     json_t *clients;          /* as the file had them last */
     struct file_seen clients_seen;
-    unsigned running; /* commands */
+    unsigned running; /* questions and services in progress */
 };
 
 static pthread_mutex_t turn = PTHREAD_MUTEX_INITIALIZER;
@@ -61,37 +55,6 @@ enter(void)
 }
 
 /* ---- answering ---- */
-
-/* What pages run that is no question of live/ask.h. */
-static const struct cli_command commands[] = {{"status", cmd_status},
-                                              {"recall", cmd_recall},
-                                              {"charter", cmd_charter},
-                                              {"ping", cmd_ping},
-                                              {"images", cmd_images},
-                                              {"map", cmd_map},
-                                              {"verify", cmd_verify},
-                                              {"log", cmd_log},
-                                              {"doubt", cmd_doubt},
-                                              {"import", cmd_import},
-                                              {"quarantine", cmd_quarantine},
-                                              {"erase", cmd_erase},
-                                              {NULL, NULL}};
-
-/* Let the command read `in` as standard input.  Commands that read a file keep their turn, so
- * no other one reads it. */
-static bool
-give_input(struct view in)
-{
-    int fd = in.count == 0 ? file_open_nothing() : memfd_create("input", MFD_CLOEXEC);
-    bool ok =
-        fd >= 0 && (in.count == 0 || (write(fd, in.bytes, in.count) == (ssize_t)in.count &&
-                                      lseek(fd, 0, SEEK_SET) == 0));
-    ok = ok && dup2(fd, STDIN_FILENO) == STDIN_FILENO;
-    if (fd >= 0) {
-        (void)close(fd);
-    }
-    return ok;
-}
 
 /* One who is answered, and where the words for him go. */
 struct asker {
@@ -184,73 +147,6 @@ work_end(void *ctx, struct cli *cli, int code)
     struct site_reply reply = w->reply;
     free(w);
     return reply;
-}
-
-static int
-run_command(struct console *c, const char *const *words, bool json, char **out, size_t *size,
-            char **err)
-{
-    struct asker who = {.cli = {.json = json, .command = words[0]}};
-    const char *argv[WORDS_MAX + 1] = {NULL};
-    const struct cli_command *command = commands;
-    int argc = 0, code = CLI_TROUBLE;
-    while (words[argc] != NULL && argc < WORDS_MAX) { /* commands move their words */
-        argv[argc] = words[argc];
-        argc++;
-    }
-    while (command->name != NULL && strcmp(command->name, words[0]) != 0) {
-        command++;
-    }
-    if (command->name != NULL && begin(c, &who, out, size, err)) {
-        code = end(c, &who, command->run(&who.cli, argc, (char **)(uintptr_t)argv));
-    }
-    return code;
-}
-
-static int
-run(void *ctx, const char *const *words, bool json, char **out, char **err)
-{
-    size_t size;
-    return run_command(ctx, words, json, out, &size, err);
-}
-
-static int
-feed(void *ctx, const char *const *words, struct view in, char **out, size_t *size, char **err)
-{
-    if (in.count > 0 && !give_input(in)) {
-        return CLI_TROUBLE;
-    }
-    int code = run_command(ctx, words, false, out, size, err);
-    if (in.count > 0) {
-        (void)give_input((struct view){NULL, 0});
-    }
-    return code;
-}
-
-/* The messages go by a file that has no name: others may read standard input meanwhile. */
-static json_t *
-import(void *ctx, struct view messages, bool atomic, char **err)
-{
-    char path[40], *out = NULL, *rest = NULL;
-    size_t size;
-    json_t *lines = json_array();
-    int fd = memfd_create("messages", MFD_CLOEXEC);
-    *err = NULL;
-    snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
-    if (fd >= 0 && write(fd, messages.bytes, messages.count) == (ssize_t)messages.count) {
-        const char *const words[] = {"import", path, atomic ? "--atomic" : NULL, NULL};
-        (void)run_command(ctx, words, true, &out, &size, err);
-    }
-    for (char *line = out == NULL ? NULL : strtok_r(out, "\n", &rest); line != NULL;
-         line = strtok_r(NULL, "\n", &rest)) {
-        json_t *one = json_loads(line, 0, NULL);
-        if (one != NULL) {
-            json_array_append_new(lines, one);
-        }
-    }
-    (void)(fd >= 0 ? close(fd) : 0);
-    free(out);
-    return lines;
 }
 
 /* The systems that sign their own tokens, as the file has them now.  NULL: it cannot be read,
@@ -366,6 +262,17 @@ tell_daemon(struct cli *cli, const char *url)
     (void)call_run_shown(cli, "listening", json_pack("{s:s}", "http", url), NULL, NULL);
 }
 
+/* No request may wait for a terminal, as the patient "-" would. */
+static void
+close_input(void)
+{
+    int fd = file_open_nothing();
+    if (fd > STDIN_FILENO) {
+        (void)dup2(fd, STDIN_FILENO);
+        (void)close(fd);
+    }
+}
+
 /* The address that callers use, without a slash at its end. */
 static const char *
 public_url_of(const struct config *config, const struct live_server *server,
@@ -401,7 +308,7 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
     if (c.clients == NULL) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    (void)give_input((struct view){NULL, 0}); /* what is asked must not wait for a terminal */
+    close_input();
     c.home = cli->home;
     if (policy(&c) == NULL) {
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
@@ -430,10 +337,7 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
                                          .services = &services,
                                          .begin = work_begin,
                                          .end = work_end,
-                                         .run = run,
-                                         .feed = feed,
                                          .tokens = tokens,
-                                         .import = import,
                                          .clients = clients,
                                          .began_s = (int64_t)time(NULL),
                                          .tell = tell};

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "node/commands/patient.h"
+#include "node/commands/services.h"
 #include "node/net/call.h"
 #include "proto/words.h"
 
@@ -139,6 +140,44 @@ erase(struct cli *cli, const json_t *args, const struct cli_values *patients, bo
     return code;
 }
 
+/* Send one request for these patients.  Takes `args`, which has the options of the RPC. */
+static int
+request(struct cli *cli, json_t *args, const struct cli_values *patients, const char *reason,
+        bool dry, bool yes)
+{
+    int why = reason == NULL ? 0 : number_of(reason);
+    if (reason != NULL && why == 0) {
+        json_decref(args);
+        return cli_error(cli, CLI_TROUBLE,
+                         "--reason is wish, purpose, period, unlawful or other");
+    }
+    json_t *list = read_patients(cli, patients);
+    int code = CLI_TROUBLE;
+    if (args != NULL && list != NULL) {
+        json_object_set(args, "patients", list);
+        json_object_set_new(args, "why", json_integer(why));
+        if (json_flag(args, "again")) {
+            json_decref(ask(cli, args, NULL, &code));
+            if (code == CLI_YES) {
+                cli_print(cli, "results of this patient may be published again when the "
+                               "laboratory system sends them\n");
+            }
+        } else {
+            code = erase(cli, args, patients, dry, yes);
+        }
+    }
+    json_decref(args);
+    json_decref(list);
+    return code;
+}
+
+int
+erase_one_patient(struct cli *cli, const char *patient, const char *reason, bool dry_run)
+{
+    const struct cli_values patients = {1, {patient}};
+    return request(cli, json_object(), &patients, reason, dry_run, true);
+}
+
 int
 cmd_erase(struct cli *cli, int argc, char **argv)
 {
@@ -159,27 +198,5 @@ cmd_erase(struct cli *cli, int argc, char **argv)
         return cli_error(cli, CLI_TROUBLE,
                          "wants --patient TYPE:VALUE and --reason; huren erase --help");
     }
-    int why = reason == NULL ? 0 : number_of(reason);
-    if (reason != NULL && why == 0) {
-        return cli_error(cli, CLI_TROUBLE,
-                         "--reason is wish, purpose, period, unlawful or other");
-    }
-    json_t *args = cli_arguments(cli, options), *list = read_patients(cli, &patients);
-    int code = CLI_TROUBLE;
-    if (args != NULL && list != NULL) {
-        json_object_set(args, "patients", list);
-        json_object_set_new(args, "why", json_integer(why));
-        if (again) {
-            json_decref(ask(cli, args, NULL, &code));
-            if (code == CLI_YES) {
-                cli_print(cli, "results of this patient may be published again when the "
-                               "laboratory system sends them\n");
-            }
-        } else {
-            code = erase(cli, args, &patients, dry, yes);
-        }
-    }
-    json_decref(args);
-    json_decref(list);
-    return code;
+    return request(cli, cli_arguments(cli, options), &patients, reason, dry, yes);
 }

@@ -9,10 +9,10 @@
 #include "node/authority/cli/charter.h"
 #include "node/backup/backup_io.h"
 #include "node/charter/document.h"
-#include "node/commands/cli.h"
 #include "node/commands/files.h"
 #include "node/commands/packs.h"
 #include "node/commands/patient.h"
+#include "node/commands/services.h"
 #include "node/evidence/cli/verify.h"
 #include "node/evidence/evidence.h"
 #include "node/evidence/forkfile.h"
@@ -172,16 +172,9 @@ check_file(struct cli *cli, const char *path, struct view file, const char *root
 
 /* Check one file with the rule packs in `policy`; return the exit code. */
 static int
-verify_file(struct cli *cli, const char *path, const char *root,
-            const struct policy_set *policy, const struct demands *more)
+verify_bytes(struct cli *cli, const char *path, struct view file, const char *root,
+             const struct policy_set *policy, const struct demands *more)
 {
-    char error[FILE_ERROR_CHARS];
-    uint8_t *bytes;
-    size_t count;
-    if (file_read(path, EVIDENCE_BYTES_MAX + 1, &bytes, &count, error) != STATUS_OK) {
-        return cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
-    struct view file = {bytes, count};
     struct verified v = {.status = STATUS_NOT_FOUND};
     struct logfile log;
     int code = CLI_TROUBLE;
@@ -193,7 +186,33 @@ verify_file(struct cli *cli, const char *path, const char *root,
                                      : verify_report_found(cli, path, &v.found, more);
     }
     json_decref(v.found.json);
+    return code;
+}
+
+static int
+verify_file(struct cli *cli, const char *path, const char *root,
+            const struct policy_set *policy, const struct demands *more)
+{
+    char error[FILE_ERROR_CHARS];
+    uint8_t *bytes;
+    size_t count;
+    if (file_read(path, EVIDENCE_BYTES_MAX + 1, &bytes, &count, error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    int code = verify_bytes(cli, path, (struct view){bytes, count}, root, policy, more);
     free(bytes);
+    return code;
+}
+
+int
+verify_upload(struct cli *cli, struct view file)
+{
+    struct policy_set *policy;
+    if (!policy_home_load(cli, &policy)) {
+        return CLI_TROUBLE;
+    }
+    int code = verify_bytes(cli, "-", file, NULL, policy, &(struct demands){0});
+    policy_set_free(policy);
     return code;
 }
 

@@ -6,13 +6,13 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "node/commands/cli.h"
+#include "node/commands/services.h"
 #include "node/documents/open_io.h"
 #include "node/home/file_io.h"
 #include "node/home/progress_io.h"
 #include "node/import/cli/codemap.h"
 #include "node/import/cli/folder.h"
-#include "node/import/cli/importer.h"
+#include "node/import/cli/ingest.h"
 #include "node/import/cli/parts.h"
 #include "node/import/cli/reader.h"
 #include "node/import/cli/rest.h"
@@ -35,8 +35,10 @@ struct import {
     struct importer *importer; /* NULL: --dry-run */
     const struct import_options *options;
     bool retrying, hold, due, patients;
-    bool atomic;  /* all of the file is stored or nothing */
-    bool answers; /* a program waits for what became of each record */
+    bool atomic; /* all of the file is stored or nothing */
+    outcome_told
+        *told; /* gets the result of each record of an upload; NULL: they are printed */
+    void *user;
     uint32_t reports, refused, ignored, results, unmapped;
     struct rest *rest;              /* --retry: the parts of messages */
     bool waits;                     /* a report of the current record waits for the code map */
@@ -91,20 +93,6 @@ collect_unmapped(void *user, const struct import_unmapped *u)
     unmapped_add(im->collects, u);
 }
 
-/* Say of a record that gave no report what the lines of reports say. */
-static void
-answer_refused(const struct import *im, const struct problem *p, const char *why)
-{
-    char source[40];
-    snprintf(source, sizeof source, "HTTP:%u", (unsigned)(p->record == 0 ? 1 : p->record));
-    json_t *o = json_pack("{s:s,s:s,s:s,s:s}", "source", source, "report_id", "", "outcome",
-                          p->kind == PROBLEM_REFUSED ? "refused" : "ignored", "reason", why);
-    if (o != NULL) {
-        cli_answer(im->cli, o);
-    }
-    json_decref(o);
-}
-
 static enum status
 print_problem(void *user, const struct problem *p)
 {
@@ -128,8 +116,13 @@ print_problem(void *user, const struct problem *p)
         im->unkept || (p->kind == PROBLEM_REFUSED && p->raw.count > HL7_MESSAGE_BYTES_MAX);
     enum status st =
         im->importer == NULL || im->retrying ? STATUS_OK : importer_problem(im->importer, p);
-    if (im->answers && p->kind != PROBLEM_WARNING && st == STATUS_OK) {
-        answer_refused(im, p, line);
+    if (im->told != NULL && p->kind != PROBLEM_WARNING && st == STATUS_OK) {
+        im->told(im->user, &(struct record_result){.record = p->record == 0 ? 1 : p->record,
+                                                   .report_id = "",
+                                                   .reason = line,
+                                                   .outcome = p->kind == PROBLEM_REFUSED
+                                                                  ? RECORD_REFUSED
+                                                                  : RECORD_IGNORED});
     }
     return st;
 }
@@ -244,27 +237,12 @@ import_large(struct import *im, const struct import_options *o, const char *path
     return st == STATUS_OK;
 }
 
-/* False when the file could not be read or the output not written. */
+/* Import a file whose workbook, if it was one, is decoded.  Frees `bytes`. */
 static bool
-import_file(struct import *im, const struct import_options *o, const char *path)
+import_content(struct import *im, const struct import_options *o, const char *name,
+               uint8_t *bytes, size_t count)
 {
-    uint8_t *bytes = NULL;
-    size_t count = 0;
-    im->unkept = false;
-    im->answers = im->cli->json && strncmp(path, "/proc/self/fd/", 14) == 0; /* the console */
-    const char *name = strcmp(path, "-") == 0 ? _("standard input")
-                       : im->answers          ? "HTTP"
-                                              : path;
-    char why[FILE_ERROR_CHARS];
-    enum status st =
-        table_open(path, IMPORT_FILE_BYTES_MAX, csv_is_column, &bytes, &count, why);
-    if (st == STATUS_TOO_BIG) {
-        return import_large(im, o, path, why);
-    }
-    if (why[0] != '\0') {
-        (void)cli_error(im->cli, CLI_TROUBLE, "%s", why);
-    }
-    if (st != STATUS_OK || !read_documents(im, name, &bytes, &count)) {
+    if (!read_documents(im, name, &bytes, &count)) {
         return false;
     }
     if (bytes == NULL) { /* it was told that there is no report */
@@ -278,6 +256,26 @@ import_file(struct import *im, const struct import_options *o, const char *path)
     const bool read = import_text(im, o, name, (struct view){bytes, count}, NULL);
     free(bytes);
     return read;
+}
+
+/* False when the file could not be read or the output not written. */
+static bool
+import_file(struct import *im, const struct import_options *o, const char *path)
+{
+    uint8_t *bytes = NULL;
+    size_t count = 0;
+    im->unkept = false;
+    const char *name = strcmp(path, "-") == 0 ? _("standard input") : path;
+    char why[FILE_ERROR_CHARS];
+    enum status st =
+        table_open(path, IMPORT_FILE_BYTES_MAX, csv_is_column, &bytes, &count, why);
+    if (st == STATUS_TOO_BIG) {
+        return import_large(im, o, path, why);
+    }
+    if (why[0] != '\0') {
+        (void)cli_error(im->cli, CLI_TROUBLE, "%s", why);
+    }
+    return st == STATUS_OK && import_content(im, o, name, bytes, count);
 }
 
 static bool
@@ -512,6 +510,80 @@ run(struct import *im, const struct import_options *o, bool retry, int argc, cha
     }
     return im->refused > 0 || im->unmapped > 0 || kept_out ? CLI_NO : CLI_YES;
 }
+
+/* ---- for pages and HTTP calls ---- */
+
+static bool
+upload(struct import *im, const struct import_options *o, struct view file)
+{
+    static const char name[] = "HTTP";
+    char why[FILE_ERROR_CHARS] = "";
+    size_t count = file.count;
+    uint8_t *bytes = calloc(count + 1, 1);
+    if (bytes == NULL) {
+        (void)cli_error(im->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+        return false;
+    }
+    if (count > 0) {
+        memcpy(bytes, file.bytes, count);
+    }
+    enum status st = table_decode(name, csv_is_column, &bytes, &count, why);
+    if (why[0] != '\0') {
+        (void)cli_error(im->cli, CLI_TROUBLE, "%s", why);
+    }
+    const bool taken = st == STATUS_OK && import_content(im, o, name, bytes, count);
+    return (taken || !im->atomic) && store_files(im) && taken;
+}
+
+int
+import_upload(struct cli *cli, struct view file, bool atomic, outcome_told *told, void *user)
+{
+    struct ingest in;
+    bool ok = ingest_begin(&in, cli, INGEST_REQUEST);
+    if (ok) {
+        struct import im = {
+            .cli = cli, .importer = in.importer, .atomic = atomic, .told = told, .user = user};
+        importer_tell(in.importer, told, user);
+        if (atomic) {
+            importer_be_atomic(in.importer);
+        }
+        ok = upload(&im, &in.options, file);
+    }
+    ingest_end(&in);
+    return ok ? CLI_YES : CLI_TROUBLE;
+}
+
+/* Read the quarantined records again.  With `unmapped`, only collect their unknown codes. */
+static int
+run_quarantined(struct cli *cli, struct unmapped_list *unmapped)
+{
+    struct ingest in;
+    int code = CLI_TROUBLE;
+    if (ingest_begin(&in, cli, INGEST_REQUEST)) {
+        struct import im = {.cli = cli, .importer = in.importer, .collects = unmapped};
+        code = run(&im, &in.options, true, 0, NULL);
+    }
+    ingest_end(&in);
+    return code;
+}
+
+int
+import_retry(struct cli *cli)
+{
+    return run_quarantined(cli, NULL);
+}
+
+int
+import_list_unmapped(struct cli *cli)
+{
+    struct unmapped_list *list = unmapped_new();
+    int code = list == NULL ? cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY))
+                            : run_quarantined(cli, list);
+    unmapped_free(list);
+    return code;
+}
+
+/* ---- the command ---- */
 
 /* Do these options make sense beside each other?  If not, the error is written. */
 static bool

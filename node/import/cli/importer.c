@@ -40,8 +40,8 @@ struct waiting_report {
     char *file;
     uint32_t record;
     bool undecided, unnamed;
-    bool kept;           /* its message waits in the quarantine */
-    importer_told *told; /* NULL: the outcome is printed */
+    bool kept;          /* its message waits in the quarantine */
+    outcome_told *told; /* NULL: the outcome is printed */
     void *user;
     char *kept_as; /* --retry: the hash by which the quarantine has the message */
 };
@@ -75,7 +75,7 @@ struct importer {
     const char *sender;  /* as the command names it, or named it for that record; NULL: not */
     json_t *settled;     /* hashes of messages that need not be kept any longer, and of those */
     json_t *unsettled;   /* of which something has to be */
-    importer_told *told; /* of the reports that come next */
+    outcome_told *told;  /* of the reports that come next */
     void *user;
 };
 
@@ -164,7 +164,7 @@ importer_close(struct importer *im)
 }
 
 void
-importer_tell(struct importer *im, importer_told *told, void *user)
+importer_tell(struct importer *im, outcome_told *told, void *user)
 {
     im->told = told;
     im->user = user;
@@ -274,29 +274,28 @@ importer_add_sensitive(struct importer *im, struct codemap *m)
 /* What was erased, or is too old, comes again each night: nobody has to be called, unless it
  * was wrong, which `reason` says then. */
 static bool
-is_settled(const char *outcome, const char *reason)
+is_settled(enum record_outcome outcome, const char *reason)
 {
-    return strcmp(outcome, "repeat") == 0 || strcmp(outcome, "past") == 0 ||
-           (reason[0] == '\0' &&
-            (strcmp(outcome, "erased") == 0 || strcmp(outcome, "too_old") == 0));
+    return outcome == RECORD_REPEAT || outcome == RECORD_PAST ||
+           (reason[0] == '\0' && (outcome == RECORD_ERASED || outcome == RECORD_TOO_OLD));
 }
 
 static void
-count_outcome(struct importer *im, const char *outcome, const char *reason)
+count_outcome(struct importer *im, enum record_outcome outcome, const char *reason)
 {
-    if (strcmp(outcome, "published") == 0) {
+    if (outcome == RECORD_PUBLISHED) {
         im->counts.published++;
-    } else if (strcmp(outcome, "corrected") == 0) {
+    } else if (outcome == RECORD_CORRECTED) {
         im->counts.corrected++;
-    } else if (strcmp(outcome, "withdrawn") == 0) {
+    } else if (outcome == RECORD_WITHDRAWN) {
         im->counts.withdrawn++;
     } else if (is_settled(outcome, reason)) {
         im->counts.repeats++;
-    } else if (strcmp(outcome, "moved") == 0) {
+    } else if (outcome == RECORD_MOVED) {
         im->counts.merged++;
-    } else if (strcmp(outcome, "noted") == 0) {
+    } else if (outcome == RECORD_NOTED) {
         im->counts.noted++;
-    } else if (strcmp(outcome, "waits") == 0) {
+    } else if (outcome == RECORD_WAITS) {
         im->counts.waiting++;
     } else {
         im->counts.kept_out++;
@@ -304,15 +303,17 @@ count_outcome(struct importer *im, const char *outcome, const char *reason)
 }
 
 static void
-print_outcome(struct importer *im, const struct waiting_report *w, const char *outcome,
+print_outcome(struct importer *im, const struct waiting_report *w, enum record_outcome outcome,
               const char *reason)
 {
     char source[400], id[200], why[600] = "";
+    const bool quarantined = !im->atomic && (w->kept || w->undecided);
     if (w->told != NULL) {
-        w->told(w->user, outcome, reason);
+        w->told(w->user,
+                &(struct record_result){w->record, w->report_id, reason, outcome, quarantined});
         return;
     }
-    if (strcmp(outcome, "noted") == 0 && !im->cli->json) {
+    if (outcome == RECORD_NOTED && !im->cli->json) {
         return; /* they are counted: a table has thousands */
     }
     text_show(text_view(w->source), source, sizeof source);
@@ -320,9 +321,9 @@ print_outcome(struct importer *im, const struct waiting_report *w, const char *o
     if (im->cli->json) {
         json_t *o = w->json == NULL ? NULL : json_loads(w->json, 0, NULL);
         o = o == NULL ? json_object() : o;
-        json_object_set_new(o, "outcome", json_string(outcome));
+        json_object_set_new(o, "outcome", json_string(record_outcome_name(outcome)));
         json_object_set_new(o, "reason", json_string(reason));
-        if (!im->atomic && (w->kept || w->undecided)) {
+        if (quarantined) {
             json_object_set_new(o, "quarantined", json_true());
         }
         cli_answer_new(im->cli, o);
@@ -344,24 +345,23 @@ read_answer(struct importer *im)
         if (w->never) {
             w->undecided = w->raw != NULL;
             im->counts.kept_out++;
-            print_outcome(im, w, "not_published", w->why);
+            print_outcome(im, w, RECORD_NOT_PUBLISHED, w->why);
             continue;
         }
         const json_t *o = im->spoiled ? NULL : json_array_get(im->answers, next++);
-        const char *outcome =
-            im->spoiled ? "rolled_back" : json_string_value(json_object_get(o, "outcome"));
+        enum record_outcome outcome =
+            im->spoiled ? RECORD_ROLLED_BACK : record_outcome_find(json_text(o, "outcome"));
         const char *reason = json_text(o, "reason");
-        if (outcome == NULL) {
+        if (outcome == RECORD_OUTCOMES) {
             return i;
         }
-        bool is_unnamed =
-            strcmp(outcome, "no_identifier") == 0 || strcmp(outcome, "merged") == 0;
+        bool is_unnamed = outcome == RECORD_NO_IDENTIFIER || outcome == RECORD_MERGED;
         if (w->why[0] != '\0' &&
-            (strcmp(outcome, "no_identifier") == 0 || strcmp(outcome, "unsaid") == 0)) {
-            outcome = "not_published"; /* the import knows more of the reason */
+            (outcome == RECORD_NO_IDENTIFIER || outcome == RECORD_UNSAID)) {
+            outcome = RECORD_NOT_PUBLISHED; /* the import knows more of the reason */
             reason = w->why;
         }
-        w->undecided = strcmp(outcome, "undecided") == 0 || (w->unnamed && is_unnamed);
+        w->undecided = outcome == RECORD_UNDECIDED || (w->unnamed && is_unnamed);
         count_outcome(im, outcome, reason);
         print_outcome(im, w, outcome, reason);
     }
@@ -487,7 +487,6 @@ copy_message(const struct importer *im, const struct imported *n, struct waiting
 {
     w->raw = malloc(n->raw.count + 1);
     w->file = copy_text(n->file);
-    w->record = n->record;
     w->kept_as = im->retried == NULL ? NULL : copy_text(im->retried);
     if (w->raw == NULL || w->file == NULL || (im->retried != NULL && w->kept_as == NULL)) {
         return false;
@@ -519,6 +518,7 @@ fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *re
     const char *why = why_never(n, w->count);
     snprintf(source, sizeof source, n->record == 0 ? "%s" : "%s:%u", n->file, n->record);
     w->never = why != NULL;
+    w->record = n->record;
     w->told = im->told;
     w->user = im->user;
     w->unnamed = n->unnamed;
@@ -527,9 +527,10 @@ fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *re
     w->bytes = malloc(w->never ? 1 : w->count + 1);
     w->source = copy_text(source);
     w->report_id = copy_text(n->report->report_id);
-    w->json = im->cli->json ? imported_json(n) : NULL;
+    const bool prints_json = im->cli->json && im->told == NULL;
+    w->json = prints_json ? imported_json(n) : NULL;
     return w->why != NULL && w->bytes != NULL && w->source != NULL && w->report_id != NULL &&
-           (!im->cli->json || w->json != NULL) &&
+           (!prints_json || w->json != NULL) &&
            ((n->action != IMPORT_MERGE && !n->unnamed) || copy_message(im, n, w)) &&
            (w->never || json_array_append_new(im->reports, beside(n)) == 0);
 }

@@ -13,6 +13,7 @@
 #include "node/commands/cli.h"
 #include "node/import/codes/codemap.h"
 #include "node/import/import.h"
+#include "node/publish/outcome.h"
 
 /* The quarantine has messages that came by MLLP under this and the address of their sender,
  * which the code map may name. */
@@ -44,7 +45,7 @@ MUST_USE struct importer *importer_open(struct cli *cli, const char *network);
 
 /* Store all that is added before the next flush in one commit, or nothing of it: also nothing
  * goes to the quarantine.  Reports that fail only because another one did have the outcome
- * "rolled_back". */
+ * RECORD_ROLLED_BACK. */
 void importer_be_atomic(struct importer *im);
 
 /* Tell the code map which items the charter of the home calls sensitive.  False: the home
@@ -59,11 +60,9 @@ MUST_USE enum status importer_problem(struct importer *im, const struct problem 
 /* Keep the record of a report that waits (import.h), or that somebody has to mend. */
 MUST_USE enum status importer_keep(struct importer *im, const struct imported *n);
 
-/* Tell `told` what became of each report instead of printing it, for those added from now on:
- * "published" and the other outcomes of `huren import --json`.  A report of a part that could
- * not be stored is not told of. */
-typedef void importer_told(void *user, const char *outcome, const char *reason);
-void importer_tell(struct importer *im, importer_told *told, void *user);
+/* Tell `told` what became of each report instead of printing it, for those added from now on.
+ * A report of a part that could not be stored is not told of. */
+void importer_tell(struct importer *im, outcome_told *told, void *user);
 
 /* Tell whether something could not be stored since the importer was opened. */
 bool importer_has_lost(const struct importer *im);

@@ -1,15 +1,15 @@
 /* import/cli/map.c: huren map: say which item a code of the hospital's systems means. */
 #include <stdlib.h>
 
-#include "node/commands/cli.h"
 #include "node/commands/files.h"
+#include "node/commands/services.h"
 #include "node/home/file_io.h"
 #include "node/import/cli/codemap.h"
 #include "proto/limits.h"
 
 /* Add the row to HOME/codemap.csv, if the file is still a code map with it. */
-static int
-add(struct cli *cli, const char *const cells[CODEMAP_CELLS])
+int
+map_add(struct cli *cli, const char *const cells[CODEMAP_CELLS])
 {
     char path[FILE_PATH_CHARS_MAX], why[FILE_ERROR_CHARS], *text = NULL;
     uint8_t *old = NULL;
@@ -60,7 +60,7 @@ cmd_map(struct cli *cli, int argc, char **argv)
     const char *const cells[CODEMAP_CELLS] = {
         sender == NULL ? "" : sender, system == NULL ? "" : system,    argv[1], argv[2],
         unit == NULL ? "" : unit,     specimen == NULL ? "" : specimen};
-    int code = add(cli, cells);
+    int code = map_add(cli, cells);
     if (code == CLI_YES && !cli->json) {
         cli_print(cli, "%s now means %s; huren import --retry applies it to what came before\n",
                   argv[1], argv[2]);

@@ -13,8 +13,7 @@
 #include "node/commands/door.h"
 #include "node/commands/output.h"
 #include "node/home/file_io.h"
-#include "node/import/cli/codemap.h"
-#include "node/import/cli/importer.h"
+#include "node/import/cli/ingest.h"
 #include "node/import/cli/reader.h"
 #include "node/import/cli/senders.h"
 #include "node/live/mllp.h"
@@ -26,7 +25,6 @@
 
 enum {
     TURN_MS = 1000,
-    DAY_S = 86400,
     REASON_CHARS = 600,
     HEADER_BYTES_MAX = 4096,
     ERROR_MISSING = 101,
@@ -38,10 +36,8 @@ struct receiver {
     struct cli *cli;
     const struct config *config;
     struct mllp_server *server;
-    struct codemap *map;
-    struct file_seen map_file; /* HOME/codemap.csv when `map` was made of it */
+    struct ingest ingest; /* of the group of messages that is being answered */
     struct senders senders;
-    time_t asked_s; /* when the home was asked last what is sensitive */
     uint64_t answers;
 };
 
@@ -84,18 +80,18 @@ judge(struct taken *t, enum verdict verdict, uint32_t error, const char *reason)
 /* ---- what import says of a message ---------------------------------------------- */
 
 static void
-on_told(void *user, const char *outcome, const char *reason)
+on_told(void *user, const struct record_result *result)
 {
     struct taken *t = user;
     t->told++;
-    if (strcmp(outcome, "refused") == 0) {
-        judge(t, VERDICT_AE, ERROR_OTHER, reason);
+    if (result->outcome == RECORD_REFUSED) {
+        judge(t, VERDICT_AE, ERROR_OTHER, result->reason);
         t->to_keep = true;
-    } else if (strcmp(outcome, "merged") == 0) {
+    } else if (result->outcome == RECORD_MERGED) {
         judge(t, VERDICT_AA, 0, _("a person has to say whose this result is"));
         t->to_keep = true;
     } else {
-        judge(t, VERDICT_AA, 0, reason); /* a contradiction, for example */
+        judge(t, VERDICT_AA, 0, result->reason); /* a contradiction, for example */
     }
 }
 
@@ -189,16 +185,9 @@ read_header(const struct import_options *o, struct taken *t)
 static struct import_options
 options_of(const struct receiver *r, const struct mllp_message *m)
 {
-    int64_t now_s = (int64_t)time(NULL);
-    return (struct import_options){.map = r->map,
-                                   .sender = m->from,
-                                   .institution = "",
-                                   .hospital = r->config->name,
-                                   .offset_min = r->config->zone_min,
-                                   .today = (int32_t)(now_s / DAY_S) + 1,
-                                   .now_s = now_s,
-                                   .imaging = r->config->imaging,
-                                   .imaging_count = r->config->imaging_count};
+    struct import_options o = r->ingest.options;
+    o.sender = m->from;
+    return o;
 }
 
 /* Look at a message as far as its answer needs it, whatever becomes of it then. */
@@ -236,8 +225,9 @@ open_message(const struct receiver *r, const struct mllp_message *m, struct take
 static bool
 is_wanted(const struct receiver *r, const struct taken *t, uint32_t field)
 {
-    const char *meaning = codemap_field(r->map, &t->sender, field == 15 ? "MSH-15" : "MSH-16",
-                                        hl7_value(&t->d, &t->msh, field, 1));
+    const char *meaning =
+        codemap_field(r->ingest.options.map, &t->sender, field == 15 ? "MSH-15" : "MSH-16",
+                      hl7_value(&t->d, &t->msh, field, 1));
     struct view v = text_view(meaning == NULL ? (field == 15 ? "NE" : "AL") : meaning);
     return text_is_nocase(v, "ER")   ? t->verdict != VERDICT_AA
            : text_is_nocase(v, "SU") ? t->verdict == VERDICT_AA
@@ -312,33 +302,12 @@ say_of_sender(const char *line)
     output_log_once(line, strlen(line));
 }
 
-/* Read the code map again if its file changed, and ask the home now and then what is sensitive.
- * If the new file cannot be read, the one before stays in force, and the log says so. */
-static bool
-refresh(struct receiver *r, struct cli *cli, struct importer *im)
-{
-    char path[FILE_PATH_CHARS_MAX];
-    snprintf(path, sizeof path, "%s/codemap.csv", cli->home);
-    if (file_changed(path, &r->map_file)) {
-        struct codemap *map = codemap_load(r->cli, NULL, 0); /* once for each change */
-        if (map != NULL) {
-            codemap_free(r->map);
-            r->map = map;
-            r->asked_s = 0;
-        }
-    }
-    time_t now_s = time(NULL);
-    if (now_s != r->asked_s && importer_add_sensitive(im, r->map)) {
-        r->asked_s = now_s;
-    }
-    return now_s == r->asked_s;
-}
-
 static void
-import_group(struct receiver *r, struct cli *cli, struct importer *im,
-             const struct mllp_message *list, struct taken *taken, size_t count)
+import_group(struct receiver *r, const struct mllp_message *list, struct taken *taken,
+             size_t count)
 {
-    bool ok = im != NULL && refresh(r, cli, im);
+    struct importer *im = r->ingest.importer;
+    bool ok = im != NULL;
     for (size_t i = 0; i < count; i++) {
         struct taken *t = &taken[i];
         struct import_counts counts;
@@ -361,25 +330,24 @@ import_group(struct receiver *r, struct cli *cli, struct importer *im,
     (void)!(ok && importer_flush(im));
 }
 
-/* Read and store these messages in one commit, and note which are stored. */
+/* Read and store these messages in one commit, and note which are stored.  r->ingest stays open
+ * for their acknowledgements. */
 static void
-store_group(struct receiver *r, FILE *errors, const struct mllp_message *list,
+store_group(struct receiver *r, struct cli *cli, const struct mllp_message *list,
             struct taken *taken, size_t count)
 {
-    struct cli cli = *r->cli;
-    cli.err = errors;
-    cli.alloc_failures = json_alloc_failures();
-    struct importer *im = importer_open(&cli, NULL);
+    ingest_end(&r->ingest);
+    cli->alloc_failures = json_alloc_failures();
+    const bool ready = ingest_begin(&r->ingest, cli, INGEST_STREAM);
     for (size_t i = 0; i < count; i++) {
         open_message(r, &list[i], &taken[i]);
     }
-    import_group(r, &cli, im, list, taken, count);
+    import_group(r, list, taken, count);
     for (size_t i = 0; i < count; i++) {
         struct taken *t = &taken[i];
         t->stored = t->status == STATUS_OK && t->told == t->given &&
-                    !(t->kept && importer_has_lost(im));
+                    !(t->kept && (!ready || importer_has_lost(r->ingest.importer)));
     }
-    importer_close(im);
 }
 
 /* What is not stored comes again, and counts then. */
@@ -405,23 +373,26 @@ take_group(void *ctx, struct mllp_message *list, size_t count)
     size_t size = 0;
     struct taken *taken = calloc(count, sizeof *taken);
     FILE *errors = open_memstream(&text, &size);
+    struct cli cli = *r->cli;
+    cli.err = errors;
     if (taken == NULL || errors == NULL) {
         for (size_t i = 0; i < count; i++) {
             list[i].lost = true;
         }
         goto cleanup;
     }
-    store_group(r, errors, list, taken, count);
+    store_group(r, &cli, list, taken, count);
     for (size_t i = 0; i < count; i++) {
         /* One message that cannot be stored must not hold up those that came with it. */
         if (!taken[i].stored && count > 1) {
             free(taken[i].header);
-            store_group(r, errors, &list[i], &taken[i], 1);
+            store_group(r, &cli, &list[i], &taken[i], 1);
         }
         note_sender(r, &taken[i], &list[i]);
         answer(r, &taken[i], &list[i]);
     }
 cleanup:
+    ingest_end(&r->ingest);
     if (errors != NULL) {
         (void)fclose(errors);
         say_trouble(text == NULL ? "" : text);
@@ -467,12 +438,10 @@ listen_and_take(struct cli *cli, const struct config *config, const char *addres
             "this home is in several networks: mllp_network in config.yaml has to name that "
             "in which results are published");
     }
-    r.map = codemap_load(cli, NULL, 0);
-    if (r.map == NULL) {
+    if (!ingest_load(cli)) {
         return CLI_TROUBLE;
     }
     if (mllp_server_open(&options, &r.server, error) != STATUS_OK) {
-        codemap_free(r.map);
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
     (void)call_run_shown(cli, "listening",
@@ -484,7 +453,6 @@ listen_and_take(struct cli *cli, const struct config *config, const char *addres
         senders_turn(&r.senders, (int64_t)time(NULL));
     }
     mllp_server_close(r.server);
-    codemap_free(r.map);
     return CLI_YES;
 }
 

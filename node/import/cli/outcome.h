@@ -2,7 +2,9 @@
 #ifndef NODE_COMMANDS_IMPORT_OUTCOME_H
 #define NODE_COMMANDS_IMPORT_OUTCOME_H
 
+#include "node/publish/outcome.h"
+
 /* The words for an outcome of `huren import --json`, in the language of the user. */
-const char *outcome_words(const char *outcome);
+const char *outcome_words(enum record_outcome outcome);
 
 #endif

@@ -1,12 +1,13 @@
 /* import/cli/quarantine.c: huren quarantine: look at the records that import could not
  * take in, and drop those that never will be. */
+#include <assert.h>
 #include <jansson.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "node/commands/caller.h"
-#include "node/commands/cli.h"
+#include "node/commands/services.h"
 #include "node/import/cli/codemap.h"
 #include "node/import/cli/importer.h"
 #include "node/import/cli/reader.h"
@@ -27,8 +28,8 @@ struct quarantine {
     json_t *listed;      /* what is known of the record that comes next */
     const char *show;    /* beginning of the id of the record to print; NULL = do not */
     bool found;
-    json_t *drop;            /* ids to drop; NULL = none */
-    char *const *beginnings; /* of them; none: all records */
+    json_t *drop;                  /* ids to drop; NULL = none */
+    const char *const *beginnings; /* of them; none: all records */
     size_t beginning_count;
     const char *from; /* and only records of this file or sender; NULL: of all */
 };
@@ -189,6 +190,58 @@ drop(struct quarantine *q, struct caller *caller)
     return exit_code;
 }
 
+/* List, show or drop as `q` says, and release its members. */
+static int
+run(struct quarantine *q)
+{
+    struct caller *caller = caller_open(q->cli);
+    int exit_code = caller == NULL
+                        ? cli_error(q->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY))
+                        : read_all(q, caller);
+    if (exit_code == CLI_YES && q->drop != NULL) {
+        exit_code = drop(q, caller);
+    } else if (exit_code == CLI_YES && q->show != NULL && !q->found) {
+        exit_code = cli_error(q->cli, CLI_NO, "no record in quarantine has the id %s", q->show);
+    }
+    json_decref(q->drop);
+    json_decref(q->listed);
+    codemap_free(q->map);
+    caller_close(caller);
+    return exit_code;
+}
+
+static bool
+are_ids(struct cli *cli, const char *const *ids, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (strlen(ids[i]) < 4) { /* a slip must not drop half of them */
+            (void)cli_error(cli, CLI_TROUBLE, "%s is too short for an id", ids[i]);
+            return false;
+        }
+    }
+    return true;
+}
+
+int
+quarantine_list(struct cli *cli)
+{
+    struct quarantine q = {
+        .cli = cli, .map = codemap_load(cli, NULL, 0), .zone_min = importer_zone(cli->home)};
+    return q.map == NULL ? CLI_TROUBLE : run(&q);
+}
+
+int
+quarantine_drop(struct cli *cli, const char *const *ids, size_t count)
+{
+    struct quarantine q = {.cli = cli, .beginnings = ids, .beginning_count = count};
+    assert(count > 0); /* without any id, all records would match */
+    if (!are_ids(cli, ids, count)) {
+        return CLI_TROUBLE;
+    }
+    q.drop = json_array();
+    return run(&q);
+}
+
 int
 cmd_quarantine(struct cli *cli, int argc, char **argv)
 {
@@ -209,33 +262,14 @@ cmd_quarantine(struct cli *cli, int argc, char **argv)
                          "wants list, show ID, or drop ID... (drop --all for all records, drop "
                          "--from NAME for those of one file or sender)");
     }
-    for (int i = 2; i < argc; i++) {
-        if (strlen(argv[i]) < 4) { /* a slip must not drop half of them */
-            return cli_error(cli, CLI_TROUBLE, "%s is too short for an id", argv[i]);
-        }
+    const char *const *ids = (const char *const *)argv + 2;
+    if (lists) {
+        return quarantine_list(cli);
     }
-    if (lists && (q.map = codemap_load(cli, NULL, 0)) == NULL) {
-        return CLI_TROUBLE;
-    }
-    q.zone_min = lists ? importer_zone(cli->home) : 0;
-    struct caller *caller = caller_open(cli);
-    if (caller == NULL) {
-        codemap_free(q.map);
-        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    if (drops && !many) {
+        return quarantine_drop(cli, ids, (size_t)argc - 2);
     }
     q.show = shows ? argv[2] : NULL;
     q.drop = drops ? json_array() : NULL;
-    q.beginnings = argv + 2;
-    q.beginning_count = drops ? (size_t)argc - 2 : 0;
-    int exit_code = read_all(&q, caller);
-    if (exit_code == CLI_YES && drops) {
-        exit_code = drop(&q, caller);
-    } else if (exit_code == CLI_YES && shows && !q.found) {
-        exit_code = cli_error(cli, CLI_NO, "no record in quarantine has the id %s", q.show);
-    }
-    json_decref(q.drop);
-    json_decref(q.listed);
-    codemap_free(q.map);
-    caller_close(caller);
-    return exit_code;
+    return are_ids(cli, ids, shows) ? run(&q) : CLI_TROUBLE;
 }

@@ -7,16 +7,12 @@
 
 #include "proto/words.h"
 
-enum { ROWS_SHOWN = 40, CELL_CHARS = 300, PARTS = 6 };
+enum { ROWS_SHOWN = 40, CELL_CHARS = 300 };
 #define AST "LAB.BACT.AST"
 
-/* The cells of a row of the code map, as huren import --unmapped names them, and as huren map
- * wants them. */
-static const struct {
-    const char *member, *option;
-} parts[PARTS] = {{"sender", "--sender="}, {"system", "--system="},
-                  {"local_code", ""},      {"item", ""},
-                  {"unit", "--unit="},     {"specimen", "--specimen="}};
+/* The cells of a row of the code map, as huren import --unmapped names them. */
+static const char *const parts[CODEMAP_CELLS] = {"sender", "system", "local_code",
+                                                 "item",   "unit",   "specimen"};
 enum { CODE = 2, ITEM = 3, UNIT = 4, SPECIMEN = 5 };
 
 /* All items of the catalog, to choose from while typing. */
@@ -55,10 +51,10 @@ put_row(struct page *p, const struct policy_set *policy, const json_t *o, size_t
         json_text(o, "local_code"), json_text(o, "sender"), _("Printed as"),
         json_text(o, "name"), json_text(o, "unit"), json_text(o, "specimen"),
         _("Count of results"), json_number(o, "results"), _("Item"));
-    for (size_t k = 0; k < PARTS; k++) {
+    for (size_t k = 0; k < CODEMAP_CELLS; k++) {
         if (k != ITEM && k != UNIT) { /* a code means the same in all units */
-            page_html(p, "<input type=hidden name=%s%zu value=\"%s\">", parts[k].member, i,
-                      json_text(o, k == SPECIMEN ? "only_specimen" : parts[k].member));
+            page_html(p, "<input type=hidden name=%s%zu value=\"%s\">", parts[k], i,
+                      json_text(o, k == SPECIMEN ? "only_specimen" : parts[k]));
         }
     }
     page_html(p,
@@ -70,6 +66,12 @@ put_row(struct page *p, const struct policy_set *policy, const json_t *o, size_t
              "</td><td data-name=\"%s\"><input type=checkbox name=yes%zu value=1 "
              "aria-label=\"%s\">",
              _("Right"), i, _("Right"));
+}
+
+struct site_reply
+codes_load(struct turn *t)
+{
+    return TURN_SERVICE(t, SITE_OBJECTS, import_list_unmapped(t->cli));
 }
 
 void
@@ -124,17 +126,11 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 static bool
 write_row(struct turn *t, size_t i, bool rest, struct page *p, size_t *written)
 {
-    char name[32], cells[PARTS][CELL_CHARS], options[PARTS][CELL_CHARS + 16], *out = NULL,
-                                                                              *err = NULL;
-    const char *words[PARTS + 4] = {"map"};
-    size_t count = 1;
-    for (size_t k = 0; k < PARTS; k++) {
-        snprintf(name, sizeof name, "%s%zu", parts[k].member, i);
-        turn_field(t, name, cells[k], sizeof cells[k]);
-        if (parts[k].option[0] != '\0' && cells[k][0] != '\0') {
-            snprintf(options[k], sizeof options[k], "%s%.299s", parts[k].option, cells[k]);
-            words[count++] = options[k];
-        }
+    char name[32], cells[CODEMAP_CELLS][CELL_CHARS];
+    const char *row[CODEMAP_CELLS];
+    for (size_t k = 0; k < CODEMAP_CELLS; k++) {
+        snprintf(name, sizeof name, "%s%zu", parts[k], i);
+        row[k] = turn_field(t, name, cells[k], sizeof cells[k]);
     }
     snprintf(name, sizeof name, "yes%zu", i);
     char yes[4];
@@ -144,16 +140,14 @@ write_row(struct turn *t, size_t i, bool rest, struct page *p, size_t *written)
     if (turn_field(t, name, yes, sizeof yes)[0] == '\0' && !none && !antibiotic) {
         return cells[CODE][0] != '\0';
     }
-    words[count++] = "--";
-    words[count++] = cells[CODE];
-    words[count++] = none ? "-" : cells[ITEM];
-    if (turn_command(t, words, false, &out, &err) == 0) {
+    row[ITEM] = none ? "-" : cells[ITEM];
+    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, map_add(t->cli, row));
+    if (r.code == 0) {
         ++*written;
     } else {
-        page_html(p, "<p class=alert>%s%s%s</p>", cells[CODE], _(": "), turn_reason(err));
+        page_html(p, "<p class=alert>%s%s%s</p>", cells[CODE], _(": "), turn_reason(r.why));
     }
-    free(out);
-    free(err);
+    site_reply_free(&r);
     return true;
 }
 
@@ -161,16 +155,16 @@ write_row(struct turn *t, size_t i, bool rest, struct page *p, size_t *written)
 void
 codes_post(struct turn *t)
 {
-    static const char *const retry[] = {"import", "--retry", NULL};
     struct page errors = {0}, p = {0};
-    char *text = NULL, *out = NULL, *err = NULL;
+    struct site_reply r = {0};
+    char *text = NULL;
     size_t written = 0;
     char text_of_rest[4];
     bool rest = turn_field(t, "rest", text_of_rest, sizeof text_of_rest)[0] != '\0';
     for (size_t i = 0; i < ROWS_SHOWN && write_row(t, i, rest, &errors, &written); i++) {
     }
     if (written > 0) {
-        (void)turn_command(t, retry, false, &out, &err);
+        r = TURN_SERVICE(t, SITE_TEXT, import_retry(t->cli));
     }
     turn_begin(t, &p, _("Codes"));
     if (page_finish(&errors, &text) == STATUS_OK) {
@@ -178,10 +172,9 @@ codes_post(struct turn *t)
     }
     page_put(&p, "<p class=%s>", written > 0 ? "done" : "note");
     page_put(&p, _("%zu rows written to codemap.csv"), written);
-    page_html(&p, "</p><pre>%s</pre><p><a href=/codes>%s</a></p>", out == NULL ? "" : out,
+    page_html(&p, "</p><pre>%s</pre><p><a href=/codes>%s</a></p>", r.text == NULL ? "" : r.text,
               _("Back"));
     turn_page(t, &p);
     free(text);
-    free(out);
-    free(err);
+    site_reply_free(&r);
 }

@@ -84,6 +84,12 @@ put_side(const struct desk *d, const struct turn *t, const json_t *list, const c
     page_put(d->p, "%s", count > 0 ? "</table>" : "");
 }
 
+struct site_reply
+doubts_load(struct turn *t)
+{
+    return turn_call(t, "doubts", json_object());
+}
+
 void
 doubts_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 {
@@ -105,19 +111,17 @@ doubts_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 void
 doubts_post(struct turn *t)
 {
-    char doubt[NAME_CHARS], note[NOTE_CHARS], option[NOTE_CHARS + 8];
-    char *out = NULL, *err = NULL;
+    char doubt[NAME_CHARS], note[NOTE_CHARS];
     turn_field(t, "doubt", doubt, sizeof doubt);
     turn_field(t, "note", note, sizeof note);
-    snprintf(option, sizeof option, "--note=%s", note);
-    const char *const words[] = {"doubt", "answer", option, "--", doubt, "confirmed", NULL};
-    int code = turn_command(t, words, true, &out, &err);
+    struct site_reply r = turn_call(
+        t, "doubt",
+        json_pack("{s:s,s:s,s:s}", "doubt", doubt, "reason", "confirmed", "note", note));
     snprintf(t->back, sizeof t->back, "/doubts");
-    if (code == 0) {
+    if (r.code == 0) {
         turn_go(t, t->back);
     } else {
-        turn_say(t, 422, turn_reason(err));
+        turn_say(t, 422, turn_reason(r.why));
     }
-    free(out);
-    free(err);
+    site_reply_free(&r);
 }

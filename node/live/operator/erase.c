@@ -101,16 +101,16 @@ erase_post(struct turn *t)
 {
     struct whom w;
     struct page p = {0};
-    char patient[TYPE_CHARS + NUMBER_CHARS + 16], reason[REASON_CHARS + 16], what[8];
+    char patient[TYPE_CHARS + NUMBER_CHARS], what[8];
     char *why;
     turn_field(t, "type", w.type, sizeof w.type);
     turn_field(t, "number", w.number, sizeof w.number);
     turn_field(t, "reason", w.reason, sizeof w.reason);
     bool sure = strcmp(turn_field(t, "do", what, sizeof what), "erase") == 0;
-    snprintf(patient, sizeof patient, "--patient=%s:%s", w.type, w.number);
-    snprintf(reason, sizeof reason, "--reason=%s", w.reason);
-    const char *const words[] = {"erase", patient, reason, sure ? "--yes" : "--dry-run", NULL};
-    json_t *list = turn_lines(t, words, &why);
+    snprintf(patient, sizeof patient, "%s:%s", w.type, w.number);
+    json_t *list = turn_rows(
+        TURN_SERVICE(t, SITE_OBJECTS, erase_one_patient(t->cli, patient, w.reason, !sure)),
+        &why);
     const json_t *o = json_array_get(list, 0);
     bool any = json_number(o, "results") + json_number(o, "copies") +
                    json_number(o, "messages") + json_number(o, "texts") >

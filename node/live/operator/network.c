@@ -128,12 +128,11 @@ void
 network_post(struct turn *t)
 {
     struct page p = {0};
-    char member[CODE_CHARS], network[CODE_CHARS], option[CODE_CHARS + 16], *why;
+    char member[CODE_CHARS], network[CODE_CHARS], *why;
     turn_field(t, "member", member, sizeof member);
     turn_field(t, "network", network, sizeof network);
-    snprintf(option, sizeof option, "--network=%s", network);
-    const char *const words[] = {"ping", option, "--", member, NULL};
-    json_t *list = turn_lines(t, words, &why);
+    json_t *list =
+        turn_rows(TURN_SERVICE(t, SITE_OBJECTS, ping_member(t->cli, network, member)), &why);
     turn_begin(t, &p, _("Test the connection"));
     page_html(&p, "<h2>%s</h2><ol class=steps>", member);
     for (size_t i = 0; i < json_array_size(list); i++) {

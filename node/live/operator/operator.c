@@ -9,24 +9,21 @@
 
 enum { RECORDS_SHOWN = 200, ID_CHARS = 64 };
 
-/* What a command prints, as it prints it. */
+/* Show the report of a service, and release it. */
 static void
-show_text(struct turn *t, const char *title, const char *const *words)
+show_text(struct turn *t, const char *title, struct site_reply r)
 {
     struct page p = {0};
-    char *out = NULL, *err = NULL;
-    (void)turn_command(t, words, false, &out, &err);
     turn_begin(t, &p, title);
-    page_html(&p, "<pre>%s</pre>", out == NULL ? "" : out);
-    if (err != NULL && err[0] != '\0') {
-        html_why(&p, turn_reason(err));
+    page_html(&p, "<pre>%s</pre>", r.text == NULL ? "" : r.text);
+    if (r.why != NULL && r.why[0] != '\0') {
+        html_why(&p, turn_reason(r.why));
     }
     if (t->back[0] != '\0') {
         page_put(&p, "<p><a href=\"%s\">%s</a></p>", t->back, _("Back"));
     }
     turn_page(t, &p);
-    free(out);
-    free(err);
+    site_reply_free(&r);
 }
 
 /* ---- to do ---- */
@@ -164,27 +161,33 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
     }
 }
 
+static struct site_reply
+quarantine_load(struct turn *t)
+{
+    return TURN_SERVICE(t, SITE_OBJECTS, quarantine_list(t->cli));
+}
+
 static void
 post_quarantine(struct turn *t)
 {
-    static const char *const retry[] = {"import", "--retry", NULL};
     char what[8], ids[RECORDS_SHOWN][ID_CHARS + 1];
-    const char *words[RECORDS_SHOWN + 4] = {"quarantine", "drop", "--"};
+    const char *marked[RECORDS_SHOWN];
     size_t count = 0;
     memcpy(t->back, "/quarantine", sizeof "/quarantine");
     if (strcmp(turn_field(t, "do", what, sizeof what), "retry") == 0) {
-        show_text(t, _("Taken up again"), retry);
+        show_text(t, _("Taken up again"), TURN_SERVICE(t, SITE_TEXT, import_retry(t->cli)));
         return;
     }
     while (count < RECORDS_SHOWN &&
            live_form_value(t->q->body, "id", count, ids[count], sizeof ids[count]) != NULL) {
-        words[3 + count] = ids[count];
+        marked[count] = ids[count];
         count++;
     }
     if (count == 0) {
         turn_say(t, 400, _("Mark the messages that shall be deleted."));
     } else {
-        show_text(t, _("Deleted"), words);
+        show_text(t, _("Deleted"),
+                  TURN_SERVICE(t, SITE_TEXT, quarantine_drop(t->cli, marked, count)));
     }
 }
 
@@ -197,24 +200,18 @@ static const struct {
     enum who who;
     const char *title;
     const char *question, *action; /* a question of live/ask.h, and its member `action` */
-    const char *words[3];          /* or a command */
+    operator_load *load;           /* or another source of its list */
     operator_put *put;
-} shown[] = {
-    {"/", ALL, N_("To do"), "todo", NULL, {NULL}, todo_put},
-    {"/quarantine",
-     ALL,
-     N_("Messages that could not be taken in"),
-     NULL,
-     NULL,
-     {"quarantine", "list"},
-     quarantine_put},
-    {"/network", ALL, N_("Network"), "status", NULL, {NULL}, network_put},
-    {"/codes", OPERATORS, N_("Codes"), NULL, NULL, {"import", "--unmapped"}, codes_put},
-    {"/erase", OPERATORS, N_("Delete a patient's data"), NULL, NULL, {NULL}, erase_put},
-    {"/oversight", AUDITORS, N_("Oversight"), NULL, NULL, {NULL}, oversight_put},
-    {"/recalls", ALL, N_("Recalls"), "recall", "list", {NULL}, recalls_put},
-    {"/doubts", ALL, N_("Doubts"), NULL, NULL, {"doubt", "list"}, doubts_put},
-    {"/state", ALL, N_("State"), "status", NULL, {NULL}, state_put}};
+} shown[] = {{"/", ALL, N_("To do"), "todo", NULL, NULL, todo_put},
+             {"/quarantine", ALL, N_("Messages that could not be taken in"), NULL, NULL,
+              quarantine_load, quarantine_put},
+             {"/network", ALL, N_("Network"), "status", NULL, NULL, network_put},
+             {"/codes", OPERATORS, N_("Codes"), NULL, NULL, codes_load, codes_put},
+             {"/erase", OPERATORS, N_("Delete a patient's data"), NULL, NULL, NULL, erase_put},
+             {"/oversight", AUDITORS, N_("Oversight"), NULL, NULL, NULL, oversight_put},
+             {"/recalls", ALL, N_("Recalls"), "recall", "list", NULL, recalls_put},
+             {"/doubts", ALL, N_("Doubts"), NULL, NULL, doubts_load, doubts_put},
+             {"/state", ALL, N_("State"), "status", NULL, NULL, state_put}};
 
 static const struct {
     const char *path;
@@ -253,8 +250,8 @@ operator_get(struct turn *t, const char *path)
     json_t *list = shown[i].question != NULL
                        ? turn_list(t, shown[i].question,
                                    json_pack("{s:s*}", "action", shown[i].action), &why)
-                   : shown[i].words[0] != NULL ? turn_lines(t, shown[i].words, &why)
-                                               : NULL;
+                   : shown[i].load != NULL ? turn_rows(shown[i].load(t), &why)
+                                           : NULL;
     turn_begin(t, &p, _(shown[i].title));
     html_why(&p, why);
     shown[i].put(t, &p, list, why);

@@ -1,5 +1,5 @@
 /* live/operator/operator.h: the pages of operators and auditors: what needs a person, and what
- * is behind it.  Each runs commands of huren and shows their data; a command that fails costs
+ * is behind it.  Each shows the result of questions, RPCs or services; one that fails costs
  * its own part of a page and no other. */
 #ifndef NODE_LIVE_OPERATOR_H
 #define NODE_LIVE_OPERATOR_H
@@ -23,6 +23,11 @@ operator_put network_put;   /* whether each member can be reached, and what it l
 operator_put oversight_put; /* for auditors: what is wrong in the whole network, and proofs */
 operator_put recalls_put;   /* corrections: who has to be told of them */
 operator_put state_put; /* this node in a few lines; all of `huren status` folds behind them */
+
+/* Get the `list` of a page that no question of live/ask.h answers. */
+typedef struct site_reply operator_load(struct turn *t);
+
+operator_load codes_load, doubts_load;
 
 /* Their forms: write the marked codes; a doubted result stands; delete; test the connection to
  * a member and name the step which fails; a physician knows of a correction. */

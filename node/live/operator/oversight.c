@@ -5,13 +5,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "crypto/line.h"
+#include "proto/text.h"
 #include "proto/words.h"
 
 enum { ROWS_SHOWN = 200, TEXT_CHARS = 600 };
 
 /* ---- proofs to download ---- */
 
-/* Each form hands these fields of its row to a command that prints the proof. */
+/* Each form sends these fields of its row, which identify the proof. */
 static const struct proof {
     const char *path, *fields[2];
 } fork_proof = {"/fork.proof", {"origin", NULL}},
@@ -43,7 +45,7 @@ put_proof(struct page *p, const struct turn *t, const struct proof *proof, const
 
 typedef void put_row(struct page *p, const struct turn *t, const json_t *o);
 
-/* A part of its own: if its command fails, the others are there all the same. */
+/* A part of its own: if its source fails, the others are there all the same. */
 static void
 put_list(struct page *p, const struct turn *t, const char *title, const json_t *list,
          const char *why, put_row *row)
@@ -194,7 +196,6 @@ put_question(struct page *p, const struct turn *t)
 void
 oversight_put(struct turn *t, struct page *p, const json_t *none, const char *nothing)
 {
-    static const char *const impact[] = {"charter", "impact", "--all", NULL};
     char *why;
     (void)none, (void)nothing;
     put_question(p, t);
@@ -204,7 +205,7 @@ oversight_put(struct turn *t, struct page *p, const json_t *none, const char *no
     put_forks(p, t);
     list = turn_list(t, "charter", json_pack("{s:s}", "action", "refused"), &why);
     put_answer(p, t, _("Refused charter documents"), list, why, NULL, put_refused);
-    list = turn_lines(t, impact, &why);
+    list = turn_rows(turn_call(t, "charter-impact", json_pack("{s:b}", "all", true)), &why);
     put_answer(p, t, _("Decisions on quality results that no longer hold"), list, why, "logs",
                put_impact);
 }
@@ -212,74 +213,78 @@ oversight_put(struct turn *t, struct page *p, const json_t *none, const char *no
 void
 oversight_verify(struct turn *t)
 {
-    static const char *const words[] = {"verify", "-", NULL};
-    const struct site_options *o = &t->site->options;
     struct view file;
     struct page p = {0};
-    char *out = NULL, *err = NULL;
-    size_t size = 0;
     memcpy(t->back, "/oversight", sizeof "/oversight");
     if (!live_form_part(t->q->type, t->q->body, "file", &file) || file.count == 0) {
         turn_say(t, 400, _("Choose a file first."));
         return;
     }
-    int code = o->feed(o->ctx, words, file, &out, &size, &err);
+    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, verify_upload(t->cli, file));
     turn_begin(t, &p, _("Check evidence"));
     page_html(&p, "<p class=%s>%s</p><pre>%s%s</pre><p><a href=/oversight>%s</a></p>",
-              code == 0 ? "done" : "alert",
-              code == 0   ? _("Verified: it says what its hospital signed.")
-              : code == 1 ? _("NOT VERIFIED: it proves nothing.")
-                          : _("It could not be checked."),
-              out == NULL ? "" : out, err == NULL ? "" : err, _("Back"));
+              r.code == 0 ? "done" : "alert",
+              r.code == 0   ? _("Verified: it says what its hospital signed.")
+              : r.code == 1 ? _("NOT VERIFIED: it proves nothing.")
+                            : _("It could not be checked."),
+              r.text == NULL ? "" : r.text, r.why == NULL ? "" : r.why, _("Back"));
     turn_page(t, &p);
-    free(out);
-    free(err);
+    site_reply_free(&r);
 }
 
-/* Answer with the bytes that a command prints, as a file. */
+/* Answer with the bytes of a reply as a file, and release the reply. */
 static void
-give_file(struct turn *t, const char *const *words)
+give_file(struct turn *t, struct site_reply r)
 {
-    const struct site_options *o = &t->site->options;
-    char *out = NULL, *err = NULL;
-    size_t size = 0;
     memcpy(t->back, "/oversight", sizeof "/oversight");
-    int code = o->feed(o->ctx, words, (struct view){NULL, 0}, &out, &size, &err);
-    /* Others may have been answered meanwhile, so the session is looked for again. */
-    t->session = live_session_find(&t->site->sessions, t->session_id, t->q->now_s);
-    if (code != 0 || size == 0) {
-        turn_say(t, 422, turn_reason(err));
-        free(out);
+    if (r.code != 0 || r.size == 0) {
+        turn_say(t, 422, turn_reason(r.why));
     } else {
-        turn_body(t, "application/octet-stream", out);
-        t->a->size = size; /* it may hold zero bytes */
+        turn_body(t, "application/octet-stream", r.text);
+        t->a->size = r.size; /* it may hold zero bytes */
+        r.text = NULL;
     }
-    free(err);
+    site_reply_free(&r);
+}
+
+/* The network with which the name of a log begins; NULL: the name has none. */
+static json_t *
+network_of(const char *log)
+{
+    const char *slash = strchr(log, '/');
+    return slash == NULL ? NULL : json_stringn(log, (size_t)(slash - log));
 }
 
 void
 oversight_fork(struct turn *t)
 {
     char origin[300];
-    give_file(t,
-              (const char *const[]){"log", "fork", "--",
-                                    turn_field(t, "origin", origin, sizeof origin), "-", NULL});
+    turn_field(t, "origin", origin, sizeof origin);
+    give_file(
+        t, turn_call(t, "fork",
+                     json_pack("{s:s,s:o*}", "origin", origin, "network", network_of(origin))));
 }
 
 void
 oversight_entry(struct turn *t)
 {
     char exch[300], entry[24];
-    give_file(t, (const char *const[]){"log", "prove", "--",
-                                       turn_field(t, "exch", exch, sizeof exch),
-                                       turn_field(t, "entry", entry, sizeof entry), NULL});
+    uint64_t index;
+    turn_field(t, "exch", exch, sizeof exch);
+    turn_field(t, "entry", entry, sizeof entry);
+    if (line_decimal(text_view(entry), INT64_MAX, &index) != STATUS_OK) {
+        give_file(t, (struct site_reply){.code = TURN_TROUBLE});
+        return;
+    }
+    give_file(t, turn_call(t, "log",
+                           json_pack("{s:s,s:s,s:I,s:o*}", "what", "prove", "log", exch,
+                                     "index", (json_int_t)index, "network", network_of(exch))));
 }
 
 void
 oversight_refused(struct turn *t)
 {
-    char number[24], option[40];
-    snprintf(option, sizeof option, "--print=%s",
-             turn_field(t, "number", number, sizeof number));
-    give_file(t, (const char *const[]){"charter", "refused", option, NULL});
+    char number[24];
+    turn_field(t, "number", number, sizeof number);
+    give_file(t, TURN_SERVICE(t, SITE_TEXT, charter_refused_note(t->cli, NULL, number)));
 }

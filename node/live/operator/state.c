@@ -100,18 +100,16 @@ put_state(struct page *p, const json_t *o)
 void
 state_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 {
-    static const char *const words[] = {"status", NULL};
-    char *out = NULL, *err = NULL;
+    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, status_report(t->cli));
     (void)why;
-    (void)turn_command(t, words, false, &out, &err);
     if (json_array_size(list) > 0) {
         put_state(p, json_array_get(list, 0));
     }
     page_html(p, "<details><summary>%s</summary><pre>%s%s</pre></details>",
-              _("Everything, for engineers"), out == NULL ? "" : out, err == NULL ? "" : err);
+              _("Everything, for engineers"), r.text == NULL ? "" : r.text,
+              r.why == NULL ? "" : r.why);
     if (t->session != NULL && t->session->role == LIVE_OPERATOR) {
         page_put(p, "<p><a href=/erase>%s</a></p>", _("Delete a patient's data"));
     }
-    free(out);
-    free(err);
+    site_reply_free(&r);
 }

@@ -84,27 +84,34 @@ refuse_entry(struct intake *in, size_t i, const char *text)
     note(&in->entries[i], FATE_REFUSED, fhir_issue("error", "not-supported", place, text));
 }
 
-/* Note one line of `huren import --json`. */
+/* Note the importer's result for one message, at the entry that the message was made of. */
 static void
-note_line(struct intake *in, const json_t *line, const char *place)
+note_result(void *user, const struct record_result *r)
 {
+    struct intake *in = user;
+    const char *place =
+        json_string_value(json_array_get(in->reading.records, (size_t)r->record - 1));
+    if (place == NULL) {
+        return;
+    }
     struct entry *e = &in->entries[index_at(in, place)];
-    const char *outcome = json_text(line, "outcome"), *reason = json_text(line, "reason");
-    bool created = text_is_any(text_view(outcome), "published|corrected|withdrawn|waits");
-    if (created || text_is_any(text_view(outcome), "repeat|past")) {
+    const char *name = record_outcome_name(r->outcome), *reason = r->reason;
+    bool created = r->outcome == RECORD_PUBLISHED || r->outcome == RECORD_CORRECTED ||
+                   r->outcome == RECORD_WITHDRAWN || r->outcome == RECORD_WAITS;
+    if (created || r->outcome == RECORD_REPEAT || r->outcome == RECORD_PAST) {
         note(e, created ? FATE_CREATED : FATE_KNOWN,
-             fhir_issue("information", "informational", place, outcome));
+             fhir_issue("information", "informational", place, name));
         if (reason[0] != '\0') {
             note(e, FATE_KNOWN, fhir_issue("warning", "business-rule", place, reason));
         }
-    } else if (strcmp(outcome, "rolled_back") == 0) {
+    } else if (r->outcome == RECORD_ROLLED_BACK) {
         e->fate = e->fate == FATE_REFUSED ? e->fate : FATE_ROLLED_BACK;
-    } else if (json_flag(line, "quarantined")) {
+    } else if (r->quarantined) {
         note(e, FATE_QUARANTINED,
-             fhir_issue("warning", "incomplete", place, reason[0] != '\0' ? reason : outcome));
+             fhir_issue("warning", "incomplete", place, reason[0] != '\0' ? reason : name));
     } else {
         note(e, FATE_REFUSED,
-             fhir_issue("error", "processing", place, reason[0] != '\0' ? reason : outcome));
+             fhir_issue("error", "processing", place, reason[0] != '\0' ? reason : name));
     }
 }
 
@@ -113,32 +120,19 @@ note_line(struct intake *in, const json_t *line, const char *place)
 static bool
 import(struct intake *in, struct view messages)
 {
-    const struct site_options *o = &in->t->site->options;
+    struct turn *t = in->t;
     const json_t *records = in->reading.records;
-    char *why = NULL;
-    json_t *lines = o->import(o->ctx, messages, in->transaction, &why);
-    for (size_t i = 0; i < json_array_size(lines); i++) {
-        const json_t *line = json_array_get(lines, i);
-        const char *number =
-            strrchr(json_text(line, "source"), ':'); /* of its message, from 1 */
-        const char *place =
-            number == NULL
-                ? NULL
-                : json_string_value(json_array_get(records, strtoul(number + 1, NULL, 10) - 1));
-        if (place != NULL) {
-            note_line(in, line, place);
-        }
-    }
+    struct site_reply r = TURN_SERVICE(
+        t, SITE_TEXT, import_upload(t->cli, messages, in->transaction, note_result, in));
     bool answered = true;
     for (size_t i = 0; i < json_array_size(records); i++) {
         const char *place = json_string_value(json_array_get(records, i));
         answered = answered && in->entries[index_at(in, place)].fate > FATE_CONTEXT;
     }
     if (!answered) {
-        fhir_refuse(in->t, 503, "transient", NULL, turn_reason(why));
+        fhir_refuse(in->t, 503, "transient", NULL, turn_reason(r.why));
     }
-    json_decref(lines);
-    free(why);
+    site_reply_free(&r);
     return answered;
 }
 

@@ -17,6 +17,7 @@
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/known.h"
 #include "node/publish/merge.h"
+#include "node/publish/outcome.h"
 #include "node/publish/publisher.h"
 #include "node/publish/returned.h"
 #include "node/rules/marks.h"
@@ -61,36 +62,38 @@ static const char unheard[] = N_(
     "WARNING: this message takes back or corrects a result that was erased; if the value was "
     "wrong, tell whoever may have used it: Huren cannot any more");
 
-static const char *
-outcome_text(const struct publish_result *r)
+static enum record_outcome
+outcome_of(const struct publish_result *r)
 {
     switch (r->outcome) {
     case PUBLISH_STEPS:
-        return r->corrected > 0 ? "corrected" : r->published > 0 ? "published" : "withdrawn";
+        return r->corrected > 0   ? RECORD_CORRECTED
+               : r->published > 0 ? RECORD_PUBLISHED
+                                  : RECORD_WITHDRAWN;
     case PUBLISH_REPEAT:
-        return "repeat";
+        return RECORD_REPEAT;
     case PUBLISH_STALE:
-        return "stale";
+        return RECORD_STALE;
     case PUBLISH_PAST:
-        return "past";
+        return RECORD_PAST;
     case PUBLISH_NO_IDENTIFIER:
-        return "no_identifier";
+        return RECORD_NO_IDENTIFIER;
     case PUBLISH_NO_TIME:
-        return "no_time";
+        return RECORD_NO_TIME;
     case PUBLISH_MERGED:
-        return "merged";
+        return RECORD_MERGED;
     case PUBLISH_LEFT:
-        return "left";
+        return RECORD_LEFT;
     case PUBLISH_UNSAID:
-        return "unsaid";
+        return RECORD_UNSAID;
     case PUBLISH_ERASED:
-        return "erased";
+        return RECORD_ERASED;
     case PUBLISH_TOO_OLD:
-        return "too_old";
+        return RECORD_TOO_OLD;
     case PUBLISH_WAITS:
         break;
     }
-    return "waits";
+    return RECORD_WAITS;
 }
 
 /* Why a merge waits for a person. */
@@ -125,16 +128,17 @@ static void
 answer_one(struct call_sink *sink, const struct said_of *s)
 {
     char moved[160] = "";
-    const char *outcome = "refused", *reason = "";
+    enum record_outcome outcome = RECORD_REFUSED;
+    const char *reason = "";
     if (s->status != STATUS_OK) {
         reason = status_text(s->status);
     } else if (s->noted) {
-        outcome = "noted";
+        outcome = RECORD_NOTED;
     } else if (s->merged && s->merge > MERGE_OLD) {
-        outcome = "undecided";
+        outcome = RECORD_UNDECIDED;
         reason = merge_doubt(s->merge);
     } else if (s->merged) {
-        outcome = "moved";
+        outcome = RECORD_MOVED;
         snprintf(moved, sizeof moved, _("%zu reports moved to the patient whose they are"),
                  s->moved);
         reason = s->merge == MERGE_OLD
@@ -142,13 +146,14 @@ answer_one(struct call_sink *sink, const struct said_of *s)
                          "number is")
                      : moved;
     } else {
-        outcome = outcome_text(&s->result);
+        outcome = outcome_of(&s->result);
         reason = s->result.unheard                    ? _(unheard)
                  : !s->result.contradicts             ? ""
                  : s->result.outcome == PUBLISH_WAITS ? _(unclear_withdrawal)
                                                       : _(contradiction);
     }
-    engine_answer(sink, json_pack("{s:s,s:s}", "outcome", outcome, "reason", reason));
+    engine_answer(sink, json_pack("{s:s,s:s}", "outcome", record_outcome_name(outcome),
+                                  "reason", reason));
 }
 
 /* ---- one report ---- */
@@ -329,7 +334,9 @@ publish_done(void *ctx, enum status st)
     }
     for (size_t i = 0; answered && i < run->call.blob_count; i++) {
         if (run->rolled_back && is_taken(&run->said[i])) {
-            engine_answer(sink, json_pack("{s:s,s:s}", "outcome", "rolled_back", "reason", ""));
+            engine_answer(sink,
+                          json_pack("{s:s,s:s}", "outcome",
+                                    record_outcome_name(RECORD_ROLLED_BACK), "reason", ""));
         } else {
             answer_one(sink, &run->said[i]);
         }

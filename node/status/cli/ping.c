@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "node/commands/caller.h"
-#include "node/commands/cli.h"
+#include "node/commands/services.h"
 #include "proto/limits.h"
 #include "proto/words.h"
 
@@ -99,7 +99,7 @@ reach(struct ping *p, const char *address)
     if (!split(address, host, port)) {
         return tell(p, "name", false, address);
     }
-    caller_leave_turn(); /* others may run commands while this one waits */
+    caller_leave_turn(); /* other requests are answered while this one waits */
     int why = getaddrinfo(host, port, &hints, &found);
     int refused = why == 0 ? connect_any(found) : 0;
     caller_take_turn();
@@ -201,18 +201,24 @@ test(struct ping *p)
 }
 
 int
+ping_member(struct cli *cli, const char *network, const char *institution)
+{
+    struct ping p = {.cli = cli, .institution = institution, .network = network};
+    int code = call_run_read(cli, "status", json_object(), &p.status);
+    code = code == CLI_YES ? test(&p) : code;
+    json_decref(p.status);
+    return code;
+}
+
+int
 cmd_ping(struct cli *cli, int argc, char **argv)
 {
-    struct ping p = {.cli = cli};
-    const struct cli_option options[] = {{"--network", .value = &p.network}, {0}};
+    const char *network;
+    const struct cli_option options[] = {{"--network", .value = &network}, {0}};
     if (!cli_operands(cli, options, &argc, argv, 1, 1,
                       "wants the code of one institution, as huren status "
                       "shows it")) {
         return CLI_TROUBLE;
     }
-    p.institution = argv[1];
-    int code = call_run_read(cli, "status", json_object(), &p.status);
-    code = code == CLI_YES ? test(&p) : code;
-    json_decref(p.status);
-    return code;
+    return ping_member(cli, network, argv[1]);
 }

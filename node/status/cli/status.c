@@ -5,6 +5,7 @@
 #include "node/commands/answer.h"
 #include "node/commands/question.h"
 #include "node/commands/serve/reach.h"
+#include "node/commands/services.h"
 #include "node/net/call.h"
 #include "proto/words.h"
 
@@ -345,9 +346,16 @@ show(struct cli *cli, const json_t *o, void *ctx)
 }
 
 int
+status_report(struct cli *cli)
+{
+    return call_run_shown(cli, "status", json_object(), show, NULL);
+}
+
+int
 answer_status(struct cli *cli, const struct ask *a, const json_t *question)
 {
-    return call_run_shown(cli, "status", question_arguments(cli, a, question), show, NULL);
+    (void)a, (void)question; /* it has no members */
+    return status_report(cli);
 }
 
 int

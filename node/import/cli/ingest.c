@@ -1,0 +1,127 @@
+#include "node/import/cli/ingest.h"
+
+#include <stdlib.h>
+#include <time.h>
+
+#include "node/home/file_io.h"
+#include "node/home/home_io.h"
+#include "node/import/cli/codemap.h"
+
+enum { DAY_S = 86400 };
+
+struct ingest_tables {
+    struct codemap *map;
+    struct config *config;
+    time_t asked_s; /* when the daemon last said which items are sensitive */
+    unsigned references;
+};
+
+/* The HTTP process uses these only under its lock (commands/serve/console.c). */
+static struct ingest_tables *current;
+static struct file_seen map_seen, config_seen;
+static bool broken; /* the last attempt to load failed */
+
+static void
+release(struct ingest_tables *t)
+{
+    if (t != NULL && --t->references == 0) {
+        codemap_free(t->map);
+        config_free(t->config);
+        free(t);
+    }
+}
+
+static bool
+files_changed(const char *home)
+{
+    char path[HOME_IO_PATH_CHARS];
+    const bool map =
+        home_io_path(home, "codemap.csv", path) != STATUS_OK || file_changed(path, &map_seen);
+    return config_changed(home, &config_seen) || map;
+}
+
+/* Replace the current tables, unless a file is broken. */
+static void
+reload(struct cli *cli)
+{
+    char error[CONFIG_ERROR_CHARS];
+    struct ingest_tables *t = calloc(1, sizeof *t);
+    broken = true;
+    if (t == NULL) {
+        (void)cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+        return;
+    }
+    t->references = 1;
+    if (config_read(cli->home, &t->config, error, sizeof error) != STATUS_OK) {
+        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
+    } else {
+        t->map = codemap_load(cli, NULL, 0);
+    }
+    broken = t->map == NULL;
+    release(broken ? t : current);
+    current = broken ? current : t;
+}
+
+bool
+ingest_load(struct cli *cli)
+{
+    if (files_changed(cli->home) || broken || current == NULL) {
+        reload(cli);
+    }
+    return !broken;
+}
+
+static struct import_options
+options_of(const struct ingest_tables *t, int64_t now_s)
+{
+    /* Tomorrow is allowed: the date may already have changed in another time zone. */
+    return (struct import_options){.map = t->map,
+                                   .institution = "",
+                                   .hospital = t->config->name,
+                                   .offset_min = t->config->zone_min,
+                                   .today = (int32_t)(now_s / DAY_S) + 1,
+                                   .now_s = now_s,
+                                   .imaging = t->config->imaging,
+                                   .imaging_count = t->config->imaging_count};
+}
+
+bool
+ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
+{
+    const time_t now_s = time(NULL);
+    *in = (struct ingest){0};
+    if (mode == INGEST_STREAM && files_changed(cli->home)) {
+        reload(cli);
+    }
+    if ((mode == INGEST_REQUEST && !ingest_load(cli)) || current == NULL) {
+        return false;
+    }
+    struct ingest_tables *t = in->tables = current;
+    t->references++;
+    in->options = options_of(t, (int64_t)now_s);
+    struct importer *im = importer_open(cli, NULL);
+    if (im == NULL) {
+        (void)cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+        return false;
+    }
+    if ((mode == INGEST_REQUEST || t->asked_s != now_s) &&
+        !importer_add_sensitive(im, t->map)) {
+        importer_close(im);
+        if (!cli->said) {
+            (void)cli_error(cli, CLI_TROUBLE,
+                            "cannot read which items are sensitive from the home");
+        }
+        return false;
+    }
+    t->asked_s = now_s;
+    in->importer = im;
+    return true;
+}
+
+void
+ingest_end(struct ingest *in)
+{
+    importer_close(in->importer);
+    release(in->tables);
+    *in = (struct ingest){0};
+}
