@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/publish/spelling.h"
 #include "proto/text.h"
 
 enum { DAY_S = 86400, CHINA_S = 8 * 3600 };
@@ -11,6 +12,7 @@ enum { DAY_S = 86400, CHINA_S = 8 * 3600 };
 struct facts {
     int64_t first_s, last_s;         /* when it was collected */
     int64_t known_first, known_last; /* when it was reported; 0: not stated */
+    bool exported;                   /* that is only when its document was made */
     bool met;      /* another message has a row that was observed at the same time */
     bool founded;  /* another value of its time was reported before: a correction is of that */
     unsigned uses; /* what its message has several rows of this item for: enum together_word */
@@ -62,6 +64,8 @@ read_facts(const struct together_row *row)
         f.last_s = INT64_MIN;
     }
     widen(f.first_s, &f.last_s);
+    f.exported =
+        row->r.report->reported_at[0] == '\0' && identity_version(row->r.report, 0).exported;
     if (!identity_seconds(together_reported_at(row->r.report), &f.known_first, &f.known_last)) {
         f.known_first = f.known_last = 0;
     }
@@ -78,6 +82,8 @@ order_of(const struct together_row *a, const struct facts *fa, const struct toge
 {
     bool known = fa->known_first != 0 && fb->known_first != 0;
     int rank = (int)identity_rank(&a->r) - (int)identity_rank(&b->r);
+    /* The time at which a document was exported does not outrank a correction. */
+    known = known && (rank == 0 || !(fa->exported || fb->exported));
     return known && fa->known_first > fb->known_last   ? VERSION_NEWER
            : known && fb->known_first > fa->known_last ? VERSION_OLDER
            : rank > 0                                  ? VERSION_NEWER
@@ -241,8 +247,9 @@ may_correct(const struct together_row *a, const struct facts *fa, const struct t
 static bool
 has_other_value(const struct result *a, const struct result *b)
 {
-    return strcmp(a->item->value, b->item->value) != 0 ||
-           differ(a->item->unit, b->item->unit) ||
+    const Hr__Item *i = a->item, *j = b->item;
+    return !spelling_same_value(i->value, j->value) ||
+           (differ(i->unit, j->unit) && !spelling_same_unit(i->unit, j->unit)) ||
            strcmp(a->report->findings, b->report->findings) != 0 ||
            strcmp(a->report->impression, b->report->impression) != 0;
 }

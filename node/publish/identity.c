@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "node/publish/spelling.h"
 #include "proto/bigend.h"
 #include "proto/civil.h"
 #include "proto/text.h"
@@ -154,6 +155,51 @@ identity_content(const uint8_t key[KEY_BYTES], const Hr__Report *report,
     sodium_memzero(&state, sizeof state);
 }
 
+uint32_t
+identity_values(const uint8_t key[KEY_BYTES], const Hr__Report *report)
+{
+    enum { DAY_S = 86400 };
+    int64_t first, last;
+    uint32_t sums[2] = {0, 0}; /* of results without and with an item */
+    if (!identity_seconds(report->examined_at, &first, &last) || last - first >= DAY_S - 1) {
+        return 0;
+    }
+    for (size_t i = 0; i < report->n_items; i++) {
+        const Hr__Item *item = report->items[i];
+        char value[SPELLING_CHARS];
+        uint8_t hash[4];
+        if (item->code[0] == '\0' && sums[1] != 0) {
+            continue;
+        }
+        const char *texts[] = {item->code, spelling_value(item->value, value),
+                               report->impression};
+        identity_hash(key, texts, 3, hash, sizeof hash);
+        sums[item->code[0] != '\0'] += get_be32(hash);
+    }
+    return (sums[1] != 0 ? sums[1] : sums[0]) ^ (uint32_t)(first / 60);
+}
+
+/* ---- channels ---- */
+
+bool
+identity_same_program(const Hr__Report *a, const Hr__Report *b)
+{
+    return strcmp(a->sending_application, b->sending_application) == 0;
+}
+
+bool
+identity_is_replacement(const Hr__Report *report)
+{
+    return report->corrects[0] != '\0' && strcmp(report->sending_application, "WST500") == 0;
+}
+
+bool
+identity_is_lone(const Hr__Report *report)
+{
+    return report->service[0] == '\0' && report->n_items > 0 &&
+           strcmp(report->sending_application, "FHIR") == 0;
+}
+
 /* ---- times ---- */
 
 bool
@@ -258,11 +304,11 @@ identity_same_value(const struct result *x, const struct result *y)
     const Hr__Report *a = x->report, *b = y->report;
     const Hr__Item *i = x->item, *j = y->item;
     const char *const pairs[][2] = {
-        {i->value, j->value}, {i->unit, j->unit},           {i->reference, j->reference},
-        {i->note, j->note},   {a->findings, b->findings},   {a->impression, b->impression},
-        {a->side, b->side},   {a->body_site, b->body_site},
+        {i->reference, j->reference},   {i->note, j->note}, {a->findings, b->findings},
+        {a->impression, b->impression}, {a->side, b->side}, {a->body_site, b->body_site},
     };
-    bool same = same_flags(i, j);
+    bool same = same_flags(i, j) && spelling_same_value(i->value, j->value) &&
+                spelling_same_unit(i->unit, j->unit);
     for (size_t k = 0; same && k < sizeof pairs / sizeof *pairs; k++) {
         same = strcmp(pairs[k][0], pairs[k][1]) == 0;
     }
@@ -299,8 +345,10 @@ bool
 identity_may_mean(const struct result *said, const struct result *stands)
 {
     const Hr__Item *i = said->item, *j = stands->item;
-    if (i == NULL || !same_service(said, stands)) {
-        return i == NULL && same_service(said, stands);
+    bool service =
+        same_service(said, stands) || !identity_same_program(said->report, stands->report);
+    if (i == NULL || !service) {
+        return service;
     }
     bool same = (i->local_code[0] != '\0' && strcmp(i->local_code, j->local_code) == 0) ||
                 (i->code[0] != '\0' && strcmp(i->code, j->code) == 0) ||
@@ -336,6 +384,8 @@ identity_version(const Hr__Report *report, int64_t sent_s)
     struct version v = {.sent_s = sent_s};
     if (!identity_seconds(report->reported_at, &v.first_s, &v.last_s) || v.first_s <= 0) {
         v.first_s = v.last_s = 0;
+        v.exported = strcmp(report->sending_application, "FHIR") == 0 ||
+                     strcmp(report->sending_application, "WST500") == 0;
     }
     return v;
 }
@@ -361,7 +411,9 @@ identity_compare(const struct version *a, enum identity_rank rank_a, const struc
 {
     enum version_order rank = order_of(rank_a, rank_b);
     bool reported = a->first_s != 0 && b->first_s != 0;
-    if (rank != VERSION_SAME && (rank_a == RANK_PRELIMINARY || rank_b == RANK_PRELIMINARY) &&
+    if (rank != VERSION_SAME &&
+        (rank_a == RANK_PRELIMINARY || rank_b == RANK_PRELIMINARY || a->exported ||
+         b->exported) &&
         (!reported || by_reporting(a, b) == VERSION_SAME)) {
         return rank;
     }
@@ -383,7 +435,7 @@ identity_withdraws(const struct version *withdrawal, const struct version *b)
 {
     bool reported = withdrawal->first_s != 0 && b->first_s != 0;
     enum version_order order = reported ? by_reporting(b, withdrawal) : VERSION_SAME;
-    return order != VERSION_SAME
-               ? order == VERSION_OLDER
-               : withdrawal->sent_s == 0 || b->sent_s == 0 || b->sent_s <= withdrawal->sent_s;
+    return order != VERSION_SAME ? order == VERSION_OLDER
+                                 : withdrawal->sent_s == 0 || b->sent_s == 0 || b->exported ||
+                                       b->sent_s <= withdrawal->sent_s;
 }

@@ -71,6 +71,21 @@ void identity_tag(const uint8_t brief_key[KEY_BYTES], const Hr__Report *report, 
  * without a zone is UTC+8.  False: the text is no such time. */
 bool identity_seconds(const char *text, int64_t *first, int64_t *last);
 
+/* A hash of the catalog items, values and minute of collection of a report, which is the same
+ * in every format.  0: the report does not state the hour of collection. */
+uint32_t identity_values(const uint8_t key[KEY_BYTES], const Hr__Report *report);
+
+/* ---- channels ---- */
+
+/* Did both come from one program?  Only then do their names of orders and specimens compare. */
+bool identity_same_program(const Hr__Report *a, const Hr__Report *b);
+
+/* Does it replace a whole WS/T 500 document, the one named in `corrects`? */
+bool identity_is_replacement(const Hr__Report *report);
+
+/* Is it a FHIR Observation that is taken back without its report, whose number it lacks? */
+bool identity_is_lone(const Hr__Report *report);
+
 /* ---- the same order, the same result --------------------------------------------------- */
 
 /* Do both belong to one order?  Only for results whose sender, number and patient are the
@@ -123,6 +138,9 @@ bool identity_is_withdrawn(const Hr__Item *item);
 struct version {
     int64_t first_s, last_s; /* when it was reported: from, to; 0 = not stated */
     int64_t sent_s;          /* when the message was made; 0 = not stated */
+    /* A document without a time of reporting: `sent_s` is when it was exported, which may be
+     * long after a correction or withdrawal. */
+    bool exported;
 };
 struct version identity_version(const Hr__Report *report, int64_t sent_s);
 

@@ -21,6 +21,7 @@ ledger_describe(const struct publish_context *c, const Hr__Report *report,
     row->version = identity_version(report, sent_s);
     row->type = (uint8_t)id->type[0];
     row->day = publish_day(report, &row->day) ? row->day : 0;
+    row->values = identity_values(c->ledger_key, report);
     identity_person(c->ledger_key, id, row->person);
     identity_service(c->ledger_key, report, row->service);
     identity_content(c->ledger_key, report, row->content);
@@ -29,9 +30,10 @@ ledger_describe(const struct publish_context *c, const Hr__Report *report,
 /* The numbers of a row, in their order. */
 enum {
     NUMBERS = 7 + LEDGER_NUMBERS_MAX,
-    DOUBTED_BYTES = 8, /* both are left out if they are 0 */
+    DOUBTED_BYTES = 8, /* each is left out if it is 0; their sum tells which are there */
+    VALUES_BYTES = 4,
     DAY_BYTES = 2,
-    ROW_BYTES_MAX = LEDGER_ROW_BYTES + DOUBTED_BYTES + DAY_BYTES
+    ROW_BYTES_MAX = LEDGER_ROW_BYTES + DOUBTED_BYTES + VALUES_BYTES + DAY_BYTES
 };
 
 /* Pack what the store keeps as `rank` bytes. */
@@ -61,6 +63,10 @@ ledger_row_pack(const struct ledger_row *row, uint8_t bytes[ROW_BYTES_MAX])
         put_be64(out, (uint64_t)row->doubted_s);
         out += DOUBTED_BYTES;
     }
+    if (row->values != 0) {
+        put_be32(out, row->values);
+        out += VALUES_BYTES;
+    }
     if (row->day != 0) {
         put_be16(out, row->day);
         out += DAY_BYTES;
@@ -74,8 +80,7 @@ ledger_row_unpack(struct view rank, struct ledger_row *row)
     const uint8_t *at = rank.bytes;
     uint64_t numbers[NUMBERS];
     size_t more = rank.count - LEDGER_ROW_BYTES;
-    if (rank.count < LEDGER_ROW_BYTES || more > DOUBTED_BYTES + DAY_BYTES ||
-        (more != 0 && more != DAY_BYTES && more < DOUBTED_BYTES) || more == DOUBTED_BYTES + 1) {
+    if (rank.count < LEDGER_ROW_BYTES || rank.count > ROW_BYTES_MAX || more % 2 != 0) {
         return STATUS_CORRUPT;
     }
     memcpy(row->person, at, HANDLE_BYTES);
@@ -96,7 +101,8 @@ ledger_row_unpack(struct view rank, struct ledger_row *row)
     row->type = at[1];
     row->held = at[2] != 0;
     row->doubted_s = more >= DOUBTED_BYTES ? (int64_t)get_be64(at + 3) : 0;
-    row->day = more % DOUBTED_BYTES != 0 ? get_be16(rank.bytes + rank.count - DAY_BYTES) : 0;
+    row->values = (more & VALUES_BYTES) != 0 ? get_be32(at + 3 + (more & DOUBTED_BYTES)) : 0;
+    row->day = (more & DAY_BYTES) != 0 ? get_be16(rank.bytes + rank.count - DAY_BYTES) : 0;
     return at[0] < PUBLISH_NEW || at[0] > PUBLISH_WITHDRAW || at[2] > 1 ? STATUS_CORRUPT
                                                                         : STATUS_OK;
 }
@@ -232,19 +238,20 @@ ledger_entry(struct store_txn *txn, uint32_t log, uint64_t leaf, struct ledger_e
 
 /* ---- withdrawals ---- */
 
-/* Read the stored withdrawals of a report's number: those of this person; or, if NULL, those of
- * its program that name nobody, where earlier releases kept all. */
+/* Read the stored withdrawals of a number ("": of lone results, which name none): those of this
+ * person; or, if NULL, those of its program that name nobody, where earlier releases kept all.
+ */
 static enum status
 read_list(struct store_txn *txn, const struct publish_context *c, const Hr__Report *report,
-          const uint8_t *person, uint8_t name[HANDLE_BYTES], struct pb_arena *arena,
-          Hr__TakenBackList **list)
+          const char *number, const uint8_t *person, uint8_t name[HANDLE_BYTES],
+          struct pb_arena *arena, Hr__TakenBackList **list)
 {
     char hex[2 * HANDLE_BYTES + 1];
     const char *whose = person == NULL ? report->sending_application
                                        : sodium_bin2hex(hex, sizeof hex, person, HANDLE_BYTES);
     struct view value;
     ProtobufCMessage *m = NULL;
-    identity_number(c->ledger_key, whose, report->report_id, ANY_DAY, name);
+    identity_number(c->ledger_key, whose, number, ANY_DAY, name);
     enum status st = store_kv_get(txn, SPACE_TAKEN_BACK, text_view(c->network),
                                   (struct view){name, HANDLE_BYTES}, &value);
     if (st == STATUS_OK) {
@@ -286,6 +293,8 @@ describe(const struct publish_context *c, const struct publish_message *m, uint3
     out->reported_to = v.last_s;
     out->sent = v.sent_s;
     out->reason = reason;
+    out->program = withdrawal_program(c->ledger_key, m->report);
+    out->unsaid = m->unsays;
     out->specimen = withdrawal_text(c->ledger_key, identity_specimen(&first));
     out->container = withdrawal_text(c->ledger_key, identity_container(&first));
     out->tests = tests;
@@ -367,13 +376,17 @@ take_back(struct store_txn *txn, const struct publish_context *c,
         return STATUS_NO_MEMORY;
     }
     pb_box_init(&box);
-    enum status st = read_list(txn, c, m->report, person, name, &box.arena, &old);
+    enum status st =
+        read_list(txn, c, m->report,
+                  identity_is_lone(m->report) && person != NULL ? "" : m->report->report_id,
+                  person, name, &box.arena, &old);
     if (st == STATUS_OK || st == STATUS_NOT_FOUND) {
         if (person != NULL) {
             memcpy(whose, person, HANDLE_BYTES);
         }
         describe(c, m, reason, person == NULL ? NULL : whose, stood, service, tests, &one);
-        bool none = one.collected_from == 0 || (m->withdraw == 0 && one.n_tests == 0);
+        bool none = one.collected_from == 0 ||
+                    (!plan_is_whole(m) && m->withdraw == 0 && one.n_tests == 0);
         st = none ? STATUS_OK : add_to_list(txn, c, name, old, &one);
     }
     pb_close(&box);
@@ -390,7 +403,8 @@ ledger_take_back(struct store_txn *txn, const struct publish_context *c,
         return take_back(txn, c, m, m->withdraw, person, stood);
     }
     enum status st = take_back(txn, c, m, REASON_IN_ERROR, person, stood);
-    return st == STATUS_OK ? take_back(txn, c, m, REASON_CANCELLED, person, stood) : st;
+    return st == STATUS_OK && !m->unsays ? take_back(txn, c, m, REASON_CANCELLED, person, stood)
+                                         : st;
 }
 
 enum status
@@ -404,7 +418,7 @@ ledger_give_back(struct store_txn *txn, const struct publish_context *c,
         struct pb_box box;
         Hr__TakenBackList *list;
         pb_box_init(&box);
-        st = read_list(txn, c, report, lists[k], name, &box.arena, &list);
+        st = read_list(txn, c, report, report->report_id, lists[k], name, &box.arena, &list);
         size_t before = st == STATUS_OK ? list->n_items : 0, kept = 0;
         for (size_t i = 0; i < before; i++) {
             Hr__TakenBack *t = list->items[i];
@@ -440,7 +454,11 @@ take_list(const Hr__TakenBackList *list, const uint8_t person[HANDLE_BYTES],
         if (t->person.len != HANDLE_BYTES ||
             memcmp(t->person.data, person, HANDLE_BYTES) == 0) {
             w[(*count)++] = (struct withdrawal){
-                .version = {t->reported_from, t->reported_to, t->sent},
+                .version = {.first_s = t->reported_from,
+                            .last_s = t->reported_to,
+                            .sent_s = t->sent},
+                .program = t->program,
+                .unsaid = t->unsaid,
                 .reason = t->reason,
                 .service = t->service.len == SERVICE_BYTES ? get_be64(t->service.data) : 0,
                 .collected_first_s = t->collected_from,
@@ -463,14 +481,15 @@ ledger_taken_back(struct store_txn *txn, const struct publish_context *c,
                   struct withdrawal **out, size_t *count)
 {
     uint8_t name[HANDLE_BYTES], person[HANDLE_BYTES];
-    const uint8_t *const lists[] = {person, NULL};
+    const uint8_t *const lists[] = {person, NULL, person};
     enum status st = STATUS_OK;
     *out = NULL;
     *count = 0;
     identity_person(c->ledger_key, id, person);
-    for (size_t i = 0; i < 2 && st == STATUS_OK; i++) {
+    for (size_t i = 0; i < 3 && st == STATUS_OK; i++) {
         Hr__TakenBackList *list;
-        st = read_list(txn, c, report, lists[i], name, unpacked, &list);
+        st = read_list(txn, c, report, i < 2 ? report->report_id : "", lists[i], name, unpacked,
+                       &list);
         st = st == STATUS_OK ? take_list(list, person, arena, out, count) : st;
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }

@@ -40,6 +40,7 @@ struct ledger_row {
     struct version version;
     int64_t doubted_s; /* struct standing; earlier releases did not note it, */
     uint16_t day;      /* nor this: when it was examined, since 1970; 0: not known */
+    uint32_t values;   /* nor this: identity_values; 0: not known */
     /* numbers_own of the hospital's own numbers of the patient; 0: none */
     uint64_t numbers[LEDGER_NUMBERS_MAX];
     uint8_t what; /* enum publish_what */

@@ -75,9 +75,17 @@ plan_reason(const struct publish_message *m, const Hr__Item *item)
 }
 
 bool
+plan_is_whole(const struct publish_message *m)
+{
+    return m->withdraw != 0 ? m->whole || m->report->n_items == 0
+                            : m->unsays && m->report->n_items == 0 &&
+                                  strcmp(m->report->status, "corrected") != 0;
+}
+
+bool
 plan_withdraws(const struct publish_message *m)
 {
-    bool any = m->withdraw != 0;
+    bool any = m->withdraw != 0 || plan_is_whole(m);
     for (size_t i = 0; !any && i < m->report->n_items; i++) {
         any = plan_reason(m, m->report->items[i]) != 0;
     }
@@ -109,6 +117,16 @@ count(const struct leaf_plan *leaf, enum fate first, enum fate last)
 
 /* ---- earlier withdrawals ---- */
 
+/* Was this version certainly made before its order went into process again? */
+static bool
+is_before(const struct version *v, const struct version *unsaid)
+{
+    int64_t at = v->first_s != 0 ? v->last_s : v->sent_s;
+    return at != 0 && at < (unsaid->first_s != 0 ? unsaid->first_s : unsaid->sent_s) &&
+           (v->first_s != 0 || unsaid->sent_s == 0 || v->sent_s < unsaid->sent_s) &&
+           (unsaid->first_s != 0 || v->sent_s < unsaid->sent_s);
+}
+
 /* The earlier withdrawal that reaches this version and means the result, or NULL.  If not
  * `surely`, it may mean another draw; or the value was sent after an error was withdrawn, and
  * its time of reporting was left: is it the right one? */
@@ -121,7 +139,9 @@ taken_back(const struct planner *p, const struct result *r, const struct version
         const struct withdrawal *w = &p->in->withdrawals[i];
         bool left = w->reason != REASON_CANCELLED && w->version.first_s != 0 &&
                     w->version.first_s == version->first_s;
-        bool reaches = identity_withdraws(&w->version, version) || (!surely && left);
+        bool reaches = w->unsaid
+                           ? is_before(version, &w->version)
+                           : identity_withdraws(&w->version, version) || (!surely && left);
         by = reaches && withdrawal_means(w, p->in->ledger_key, r, surely) ? w : by;
     }
     return by;
@@ -184,7 +204,8 @@ is_known_withdrawn(const struct planner *p, const struct result *said)
 {
     bool found = false;
     for (size_t i = 0; !found && i < p->in->withdrawal_count; i++) {
-        found = withdrawal_means(&p->in->withdrawals[i], p->in->ledger_key, said, true);
+        const struct withdrawal *w = &p->in->withdrawals[i];
+        found = !w->unsaid && withdrawal_means(w, p->in->ledger_key, said, true);
     }
     return found;
 }
@@ -396,6 +417,22 @@ decide(struct planner *p, size_t i)
 
 /* ---- withdrawals ---- */
 
+/* Does the message replace the document of this result, and leave the result out?  The
+ * sensitive results of a document come in a held report of their own, which leaves out all
+ * others. */
+static bool
+is_left_out(const struct planner *p, const struct row *x)
+{
+    const Hr__Report *old = x->r.report;
+    return identity_is_replacement(p->report) && identity_same_program(p->report, old) &&
+           x->said_by == NOWHERE && (x->leaf->at->held || !p->in->held) &&
+           (strcmp(p->report->corrects, old->document) == 0 ||
+            count(x->leaf, SAME, OVERTAKEN) > 0) &&
+           (strcmp(p->report->document, old->document) != 0 ||
+            p->version.sent_s > x->leaf->version.sent_s) &&
+           identity_withdraws(&p->version, &x->leaf->version);
+}
+
 /* Is this result withdrawn, by this message with its whole order or by an earlier withdrawal?
  * What stood when that came was judged then; only what came back after a restore was not. */
 static bool
@@ -403,8 +440,10 @@ is_taken_back(struct planner *p, const struct row *x)
 {
     const struct publish_message *m = p->in->message;
     const struct result all = {p->report, NULL};
-    if (m->withdraw != 0 && (m->whole || p->report->n_items == 0) &&
-        identity_same_order(&all, &x->r)) {
+    if (is_left_out(p, x)) {
+        return true;
+    }
+    if (plan_is_whole(m) && identity_same_order(&all, &x->r)) {
         p->out->found = true;
         return identity_withdraws(&p->version, &x->leaf->version);
     }
@@ -423,6 +462,12 @@ apply_withdrawals(struct planner *p)
     for (size_t k = 0; k < p->meant; k++) {
         struct row *x = &p->rows[k];
         x->fate = x->fate <= NEWS && is_taken_back(p, x) ? GONE : x->fate;
+        /* Another program may have another name for the same order. */
+        if (x->fate == LEFT && plan_is_whole(m) &&
+            !identity_same_program(p->report, x->r.report) &&
+            identity_same_moment(&(struct result){p->report, NULL}, &x->r)) {
+            doubt(p, x);
+        }
     }
     for (size_t i = 0; i < p->report->n_items; i++) {
         const struct result said = said_by(p, i);

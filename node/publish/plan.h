@@ -59,6 +59,9 @@ struct standing {
 /* Why does the message withdraw this result?  0: it does not. */
 uint32_t plan_reason(const struct publish_message *m, const Hr__Item *item);
 
+/* Does it take back a whole order?  One that is in process again, and lists no result, does. */
+bool plan_is_whole(const struct publish_message *m);
+
 /* Does it withdraw any? */
 bool plan_withdraws(const struct publish_message *m);
 

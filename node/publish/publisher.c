@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/publish/channels.h"
 #include "node/publish/erasure/erased_persons.h"
 #include "node/publish/known.h"
 #include "node/publish/numbers.h"
@@ -247,8 +248,7 @@ keep_withdrawals(const struct adding *a)
 {
     const struct publish_message *m = a->m;
     enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && !m->unsays && plan_withdraws(m) && i < a->named.count;
-         i++) {
+    for (size_t i = 0; st == STATUS_OK && plan_withdraws(m) && i < a->named.count; i++) {
         const struct found *f = &a->found[i];
         uint8_t person[HANDLE_BYTES];
         identity_person(a->p->context->ledger_key, a->named.ids[i], person);
@@ -301,7 +301,12 @@ static enum status
 add(struct adding *a, const uint8_t random[KEY_BYTES])
 {
     struct publisher *p = a->p;
-    enum status st = STATUS_OK;
+    enum status st = plan_withdraws(a->m) || a->m->again != 0
+                         ? STATUS_OK
+                         : channels_is_replaced(p, a->m->report, &a->older);
+    if (st != STATUS_OK || a->older) {
+        return st;
+    }
     if (a->named.count == 0) {
         st = whose_unnamed(p, a->m, &a->any_found);
     }
@@ -316,7 +321,9 @@ add(struct adding *a, const uint8_t random[KEY_BYTES])
         st = add_under(a, i);
     }
     st = st == STATUS_OK ? look_elsewhere(a) : st;
+    st = st == STATUS_OK && a->named.count > 0 ? whose_replaced(p, a->m, &a->named) : st;
     st = st == STATUS_OK ? queue_steps(a, random) : st;
+    st = st == STATUS_OK && a->named.count > 0 ? channels_note(p, a->m, a->named.ids[0]) : st;
     return st == STATUS_OK ? keep_withdrawals(a) : st;
 }
 

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "node/publish/spelling.h"
 #include "proto/text.h"
 
 enum {
@@ -241,33 +242,35 @@ value_side_name(enum value_side side)
  * notification at US medical centers", JAMA 1990;263:704-707 (abstract).  A laboratory's own
  * limits reach us as its flags. */
 static const struct {
-    const char *code;
-    const char *units[3]; /* other units are not compared */
-    double low, high;     /* 0: no limit */
-} limits[] = {{"LAB.K", {"mmol/L", "mEq/L"}, 2.8, 6.2},
-              {"LAB.NA", {"mmol/L", "mEq/L"}, 120, 158},
-              {"LAB.CA", {"mmol/L"}, 1.65, 3.22},
-              {"LAB.GLU", {"mmol/L"}, 2.6, 26.9},
-              {"LAB.HGB", {"g/L"}, 66, 199},
-              {"LAB.PLT", {"10^9/L", "10*9/L", "10E9/L"}, 37, 910},
-              {"LAB.WBC", {"10^9/L", "10*9/L", "10E9/L"}, 2, 37},
-              {"LAB.PT", {"s", "sec", "秒"}, 0, 27}};
+    const char *code, *unit;
+    double low, high; /* 0: no limit */
+    /* Another kind of unit, and how many of `unit` one of it is; NULL: none. */
+    const char *others[2];
+    double factors[2];
+} limits[] = {{"LAB.K", "mmol/L", 2.8, 6.2, {"mEq/L"}, {1}},
+              {"LAB.NA", "mmol/L", 120, 158, {"mEq/L"}, {1}},
+              {"LAB.CA", "mmol/L", 1.65, 3.22, {"mEq/L", "mg/dL"}, {0.5, 0.2495}},
+              {"LAB.GLU", "mmol/L", 2.6, 26.9, {"mg/dL"}, {0.0555}},
+              {"LAB.HGB", "g/L", 66, 199, {"mmol/L"}, {16.11}},
+              {"LAB.PLT", "10^9/L", 37, 910, {"G/L"}, {1}},
+              {"LAB.WBC", "10^9/L", 2, 37, {"G/L"}, {1}},
+              {"LAB.PT", "s", 0, 27, {NULL}, {0}}};
 
-/* Does the unit fit?  A missing one does, since a false alarm costs a look at the report. */
-static bool
-is_unit(const char *given, const char *const units[3])
+/* What turns a number in `unit` into one in the unit of limit `i`; 0: nothing does.  A missing
+ * unit counts as the limit's, since a false alarm costs a look at the report. */
+static double
+factor_of(const char *unit, size_t i)
 {
-    static const char *const times[] = {"×", "x", "*", "X"};
-    struct view v = text_trim(text_view(given));
-    for (size_t i = 0; i < sizeof times / sizeof *times; i++) {
-        size_t n = strlen(times[i]);
-        v = text_begins(v, times[i]) ? view_from(v, n) : v;
+    int power = 0;
+    if (unit[0] == '\0' || spelling_converts(unit, limits[i].unit, &power)) {
+        return pow(10, power);
     }
-    bool fits = v.count == 0;
-    for (size_t i = 0; i < 3 && units[i] != NULL; i++) {
-        fits = fits || text_is_nocase(v, units[i]);
+    for (size_t k = 0; k < 2 && limits[i].others[k] != NULL; k++) {
+        if (spelling_converts(unit, limits[i].others[k], &power)) {
+            return pow(10, power) * limits[i].factors[k];
+        }
     }
-    return fits;
+    return 0;
 }
 
 bool
@@ -279,7 +282,9 @@ value_critical(const Hr__Item *item)
         return item->critical;
     }
     for (size_t i = 0; i < sizeof limits / sizeof *limits; i++) {
-        if (strcmp(item->code, limits[i].code) == 0 && is_unit(item->unit, limits[i].units)) {
+        double factor = strcmp(item->code, limits[i].code) == 0 ? factor_of(item->unit, i) : 0;
+        if (factor != 0) {
+            number = round(number * factor * 1e6) / 1e6;
             bool beyond =
                 number < limits[i].low || (limits[i].high > 0 && number > limits[i].high);
             return beyond && value_seen(item) != SIDE_INSIDE;

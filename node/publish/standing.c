@@ -14,8 +14,8 @@ enum { QUARTER_DAYS = 92 };
 
 /* ---- rows ---- */
 
-static enum status
-push_row(struct publisher *p, struct rows *rows, const struct ledger_row *row)
+enum status
+standing_push_row(struct publisher *p, struct rows *rows, const struct ledger_row *row)
 {
     rows->at = report_grow(p->arena, rows->at, rows->count, &rows->room, sizeof *rows->at);
     if (rows->at == NULL) {
@@ -41,7 +41,7 @@ take_row(void *ctx, uint32_t log, uint64_t leaf)
     }
     c->status = ledger_get(c->p->txn, log, leaf, &row);
     if (c->status == STATUS_OK) {
-        c->status = push_row(c->p, c->rows, &row);
+        c->status = standing_push_row(c->p, c->rows, &row);
     } else if (c->status == STATUS_NOT_FOUND) { /* an entry that came back without its row */
         c->status = STATUS_OK;
     }
@@ -56,7 +56,7 @@ standing_rows(struct publisher *p, const uint8_t handle[HANDLE_BYTES], struct ro
     st = st == STATUS_OK ? c.status : st;
     for (size_t i = 0; st == STATUS_OK && i < p->count; i++) {
         if (memcmp(p->handles[i], handle, HANDLE_BYTES) == 0) {
-            st = push_row(p, rows, &p->queue[i].row);
+            st = standing_push_row(p, rows, &p->queue[i].row);
         }
     }
     return st;
@@ -228,7 +228,9 @@ speaks_of(const struct publish_message *m, const Hr__Report *report, bool strict
     bool whole = m->report->n_items == 0 || (m->withdraw != 0 && m->whole), any = false;
     for (size_t j = 0; !any && j < report->n_items; j++) {
         const struct result stands = {report, report->items[j]};
-        any = whole && identity_same_order(&all, &stands);
+        any = whole && (identity_same_order(&all, &stands) ||
+                        (!strictly && !identity_same_program(m->report, report) &&
+                         identity_same_moment(&all, &stands)));
         for (size_t i = 0; !any && !whole && i < m->report->n_items; i++) {
             const struct result said = {m->report, m->report->items[i]};
             any = identity_same_moment(&said, &stands) &&
@@ -242,7 +244,7 @@ speaks_of(const struct publish_message *m, const Hr__Report *report, bool strict
 static bool
 is_marked(const struct publish_message *m)
 {
-    bool marked = m->withdraw != 0;
+    bool marked = m->withdraw != 0 || identity_is_replacement(m->report);
     for (size_t i = 0; !marked && i < m->report->n_items; i++) {
         marked = plan_is_marked(m, &(struct result){m->report, m->report->items[i]});
     }
@@ -356,9 +358,13 @@ search_all(struct publisher *p, const struct publish_message *m, const Hr__Ident
             st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
             continue;
         }
-        bool numbered = has_number_of(m->report, report), same = speaks_of(m, report, false);
+        bool numbered =
+            has_number_of(m->report, report) || (withdraws && identity_is_lone(m->report));
+        bool same = speaks_of(m, report, false) ||
+                    (identity_is_replacement(m->report) &&
+                     is_equal_and_stated(m->report->corrects, report->document));
         bool one_program =
-            strcmp(report->sending_application, m->report->sending_application) == 0;
+            identity_same_program(m->report, report) && !identity_is_lone(m->report);
         if (same && numbered) {
             f->other_time = false;
             st = push_standing(p, f, &row, report);

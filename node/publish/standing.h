@@ -33,6 +33,9 @@ struct found {
 MUST_USE enum status standing_find(struct publisher *p, const struct publish_message *m,
                                    const Hr__Identifier *id, struct found *out);
 
+MUST_USE enum status standing_push_row(struct publisher *p, struct rows *rows,
+                                       const struct ledger_row *row);
+
 /* All rows under a handle, those in the queue included. */
 MUST_USE enum status standing_rows(struct publisher *p, const uint8_t handle[HANDLE_BYTES],
                                    struct rows *rows);

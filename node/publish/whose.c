@@ -2,9 +2,11 @@
 
 #include <string.h>
 
+#include "node/publish/channels.h"
 #include "node/publish/older.h"
 #include "proto/bigend.h"
 
+enum { COUNTER_CHARS = 3 };
 enum { DAYS_BACK = 92 }; /* for a withdrawal that does not say when the specimen was taken */
 
 static bool
@@ -82,14 +84,23 @@ whose_before(struct publisher *p, const struct publish_message *m, const struct 
     const struct version now = identity_version(m->report, m->sent_s);
     bool corrected = all_corrected(m->report);
     enum status st = corrected ? doubt_older(p, m, doubt) : STATUS_OK;
-    if (st != STATUS_OK || of_number->count == 0) {
+    struct rows others = {.at = NULL};
+    /* Programs count their samples from 1 each day, so a short number and one value can agree
+     * by chance. */
+    bool telling = strlen(m->report->report_id) >= COUNTER_CHARS + 1 || m->report->n_items > 1;
+    st = st == STATUS_OK && telling ? channels_rows(p, m->report, &others) : st;
+    if (st != STATUS_OK || of_number->count + others.count == 0) {
         return st;
     }
     identity_content(p->context->ledger_key, m->report, content);
-    for (size_t i = 0; st == STATUS_OK && i < of_number->count; i++) {
-        const struct ledger_row *row = &of_number->at[i];
-        if (!ledger_is_live(row) || !has_type(named, row->type) ||
-            memcmp(row->content, content, sizeof content) != 0 || is_named(p, named, row)) {
+    uint32_t values = identity_values(p->context->ledger_key, m->report);
+    for (size_t i = 0; st == STATUS_OK && i < of_number->count + others.count; i++) {
+        const struct ledger_row *row =
+            i < of_number->count ? &of_number->at[i] : &others.at[i - of_number->count];
+        bool same = memcmp(row->content, content, sizeof content) == 0 ||
+                    (i >= of_number->count && values != 0 && row->values == values);
+        if (!ledger_is_live(row) || !has_type(named, row->type) || !same ||
+            is_named(p, named, row)) {
             continue;
         }
         enum version_order order =
@@ -99,7 +110,7 @@ whose_before(struct publisher *p, const struct publish_message *m, const struct 
             p->step_count = 0;
             break;
         }
-        if (!corrected && order != VERSION_NEWER) {
+        if (!corrected && (order != VERSION_NEWER || now.exported)) {
             *doubt = true;
             continue;
         }
@@ -107,6 +118,24 @@ whose_before(struct publisher *p, const struct publish_message *m, const struct 
         st = st == STATUS_OK ? whose_neighbours(p, named, row, REASON_WRONG_PATIENT) : st;
         st = st == STATUS_OK ? ledger_take_back(p->txn, p->context, &wrong, row->person, NULL)
                              : st;
+    }
+    return st;
+}
+
+enum status
+whose_replaced(struct publisher *p, const struct publish_message *m, const struct named *named)
+{
+    struct rows rows = {.at = NULL};
+    enum status st = channels_parent_rows(p, m->report, &rows);
+    for (size_t i = 0; st == STATUS_OK && i < rows.count; i++) {
+        bool planned = false;
+        for (size_t k = 0; k < p->step_count; k++) {
+            const struct plan_step *s = &p->steps[k].plan;
+            planned = planned || (s->what != PUBLISH_NEW && s->replaces == rows.at[i].leaf);
+        }
+        if (!planned && ledger_is_live(&rows.at[i]) && !is_named(p, named, &rows.at[i])) {
+            st = steps_withdraw(p, rows.at[i].leaf, REASON_WRONG_PATIENT);
+        }
     }
     return st;
 }

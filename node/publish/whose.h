@@ -20,12 +20,17 @@ MUST_USE enum status whose_neighbours(struct publisher *p, const struct named *n
                                       const struct ledger_row *row, uint32_t reason);
 
 /* For a message whose results are not yet published for its patient: look for the same values
- * under the same number for another patient.  The one that was sent last names the right
+ * under the same number, by any program, for another patient.
+ *  The one that was sent last names the right
  * patient: the old entries are withdrawn, or nothing is published and *older is set.  If that
  * cannot be told, both stand, and *doubt is set. */
 MUST_USE enum status whose_before(struct publisher *p, const struct publish_message *m,
                                   const struct named *named, const struct rows *of_number,
                                   bool *older, bool *doubt);
+
+/* Withdraw the document that the message replaces, if it stands under another patient. */
+MUST_USE enum status whose_replaced(struct publisher *p, const struct publish_message *m,
+                                    const struct named *named);
 
 /* A withdrawal without a valid identifier withdraws what stands under its number, if all of
  * that belongs to one patient.  *found: something was withdrawn. */

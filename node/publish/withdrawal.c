@@ -30,6 +30,12 @@ withdrawal_text(const uint8_t ledger_key[KEY_BYTES], const char *text)
     return hash_of(ledger_key, "huren specimen v1", text, "");
 }
 
+uint64_t
+withdrawal_program(const uint8_t ledger_key[KEY_BYTES], const Hr__Report *report)
+{
+    return hash_of(ledger_key, "huren program v1", "sender", report->sending_application);
+}
+
 /* Is one of them not stated, or do they agree? */
 static bool
 agrees(const uint8_t ledger_key[KEY_BYTES], uint64_t withdrawn, const char *text)
@@ -52,8 +58,12 @@ withdrawal_means(const struct withdrawal *w, const uint8_t ledger_key[KEY_BYTES]
 {
     uint64_t service = w->service == 0 ? 0 : identity_service_of(ledger_key, r);
     int64_t first, last;
-    if ((w->service != 0 && service != 0 && service != w->service) ||
-        !agrees(ledger_key, w->specimen, identity_specimen(r)) ||
+    /* Another program has other names for the order and the specimen.  Its tests identify the
+     * results; if it lists none, it may mean another order. */
+    bool other = w->program != 0 && w->program != withdrawal_program(ledger_key, r->report);
+    bool by_name = !other || (surely && w->test_count == 0);
+    if ((by_name && ((w->service != 0 && service != 0 && service != w->service) ||
+                     !agrees(ledger_key, w->specimen, identity_specimen(r)))) ||
         !agrees(ledger_key, w->container, identity_container(r)) ||
         !identity_collected(r, &first, &last) || first > w->collected_last_s ||
         last < w->collected_first_s) {

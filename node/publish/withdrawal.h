@@ -9,6 +9,8 @@
 struct withdrawal {
     struct version version;
     uint32_t reason;
+    uint64_t program; /* withdrawal_program; 0: not noted */
+    bool unsaid; /* the results were only in process again: it reaches older versions alone */
     uint64_t service; /* identity_service_of; 0: of any */
     int64_t collected_first_s, collected_last_s;
     uint64_t specimen, container; /* withdrawal_text of each; 0: of any */
@@ -22,6 +24,9 @@ struct withdrawal {
 uint64_t withdrawal_test(const uint8_t ledger_key[KEY_BYTES], const Hr__Item *item);
 uint64_t withdrawal_item(const uint8_t ledger_key[KEY_BYTES], const Hr__Item *item);
 uint64_t withdrawal_time(const Hr__Item *item);
+
+/* A keyed hash of the program that sent a report. */
+uint64_t withdrawal_program(const uint8_t ledger_key[KEY_BYTES], const Hr__Report *report);
 
 /* A keyed hash of a text that tells specimens apart; 0: it is empty. */
 uint64_t withdrawal_text(const uint8_t ledger_key[KEY_BYTES], const char *text);

@@ -1,0 +1,196 @@
+#include "node/publish/channels.h"
+
+#include <string.h>
+
+#include "proto/bigend.h"
+#include "proto/text.h"
+#include "store/kv.h"
+
+enum {
+    PROGRAMS_BYTES_MAX = 4096, /* names, each ended by a zero byte */
+    PERSON_BYTES = 4,
+    HANDLES_MAX = 8
+};
+
+/* The stored value for a document id. */
+struct document {
+    uint8_t replaced_s[8];        /* when its replacement was made; 0: none has arrived */
+    uint8_t person[PERSON_BYTES]; /* the beginning of identity_person */
+    uint8_t reused;               /* the id was seen with several patients */
+    uint8_t count;
+    uint8_t handles[HANDLES_MAX][HANDLE_BYTES]; /* only `count` of them are stored */
+};
+
+static enum status
+get(struct publisher *p, struct view name, struct view *value)
+{
+    enum status st =
+        store_kv_get(p->txn, SPACE_CHANNELS, text_view(p->context->network), name, value);
+    *value = st == STATUS_OK ? *value : text_view("");
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
+static enum status
+put(struct publisher *p, struct view name, const void *value, size_t count)
+{
+    return store_kv_put(p->txn, SPACE_CHANNELS, text_view(p->context->network), name,
+                        (struct view){value, count});
+}
+
+/* ---- programs ---- */
+
+static enum status
+read_programs(struct publisher *p, char names[PROGRAMS_BYTES_MAX], size_t *count)
+{
+    struct view value;
+    enum status st = get(p, text_view("programs"), &value);
+    if (value.count > PROGRAMS_BYTES_MAX ||
+        (value.count > 0 && value.bytes[value.count - 1] != 0)) {
+        return STATUS_CORRUPT;
+    }
+    memcpy(names, value.bytes, value.count);
+    *count = value.count;
+    return st;
+}
+
+static enum status
+note_program(struct publisher *p, const char *program)
+{
+    char names[PROGRAMS_BYTES_MAX];
+    size_t count = 0, bytes = strlen(program) + 1;
+    enum status st = read_programs(p, names, &count);
+    for (size_t at = 0; at < count; at += strlen(names + at) + 1) {
+        if (strcmp(names + at, program) == 0) {
+            return st;
+        }
+    }
+    if (st != STATUS_OK || bytes > sizeof names - count) {
+        return st;
+    }
+    memcpy(names + count, program, bytes);
+    return put(p, text_view("programs"), names, count + bytes);
+}
+
+enum status
+channels_rows(struct publisher *p, const Hr__Report *report, struct rows *rows)
+{
+    char names[PROGRAMS_BYTES_MAX];
+    uint8_t handle[HANDLE_BYTES];
+    size_t count = 0;
+    uint16_t day;
+    enum status st = publish_day(report, &day) ? read_programs(p, names, &count) : STATUS_OK;
+    for (size_t at = 0; st == STATUS_OK && at < count; at += strlen(names + at) + 1) {
+        if (strcmp(names + at, report->sending_application) != 0) {
+            identity_number(p->context->ledger_key, names + at, report->report_id, day, handle);
+            st = standing_rows(p, handle, rows);
+        }
+    }
+    return st;
+}
+
+/* ---- documents ---- */
+
+static enum status
+read_document(struct publisher *p, const char *id, uint8_t name[HANDLE_BYTES],
+              struct document *d)
+{
+    const char *texts[] = {"huren document v1", id};
+    struct view value;
+    identity_hash(p->context->ledger_key, texts, 2, name, HANDLE_BYTES);
+    enum status st = get(p, (struct view){name, HANDLE_BYTES}, &value);
+    memset(d, 0, sizeof *d);
+    memcpy(d, value.bytes, value.count < sizeof *d ? value.count : sizeof *d);
+    return d->count > HANDLES_MAX ? STATUS_CORRUPT : st;
+}
+
+static enum status
+write_document(struct publisher *p, const uint8_t name[HANDLE_BYTES], const struct document *d)
+{
+    return put(p, (struct view){name, HANDLE_BYTES}, d,
+               offsetof(struct document, handles) + (size_t)d->count * HANDLE_BYTES);
+}
+
+static bool
+replaces_another(const Hr__Report *report)
+{
+    return identity_is_replacement(report) && strcmp(report->corrects, report->document) != 0;
+}
+
+static enum status
+note_document(struct publisher *p, const Hr__Report *report, const Hr__Identifier *id)
+{
+    uint8_t name[HANDLE_BYTES], person[HANDLE_BYTES], handle[HANDLE_BYTES];
+    struct document d;
+    uint16_t day;
+    if (report->document[0] == '\0' || !publish_day(report, &day)) {
+        return STATUS_OK;
+    }
+    enum status st = read_document(p, report->document, name, &d);
+    identity_person(p->context->ledger_key, id, person);
+    identity_number(p->context->ledger_key, report->sending_application, report->report_id, day,
+                    handle);
+    d.reused = d.reused || (d.count > 0 && memcmp(d.person, person, PERSON_BYTES) != 0);
+    memcpy(d.person, person, PERSON_BYTES);
+    bool known = d.count == HANDLES_MAX;
+    for (size_t i = 0; !known && st == STATUS_OK && i < d.count; i++) {
+        known = memcmp(d.handles[i], handle, HANDLE_BYTES) == 0;
+    }
+    if (st == STATUS_OK && !known) {
+        memcpy(d.handles[d.count++], handle, HANDLE_BYTES);
+    }
+    return st == STATUS_OK ? write_document(p, name, &d) : st;
+}
+
+enum status
+channels_note(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id)
+{
+    enum status st = note_program(p, m->report->sending_application);
+    st = st == STATUS_OK ? note_document(p, m->report, id) : st;
+    if (st == STATUS_OK && replaces_another(m->report)) {
+        const struct version v = identity_version(m->report, m->sent_s);
+        uint8_t name[HANDLE_BYTES];
+        struct document d;
+        st = read_document(p, m->report->corrects, name, &d);
+        put_be64(d.replaced_s, (uint64_t)(v.last_s > v.sent_s ? v.last_s : v.sent_s));
+        st = st == STATUS_OK ? write_document(p, name, &d) : st;
+    }
+    return st;
+}
+
+enum status
+channels_parent_rows(struct publisher *p, const Hr__Report *report, struct rows *rows)
+{
+    uint8_t name[HANDLE_BYTES];
+    struct document d = {.count = 0};
+    enum status st =
+        replaces_another(report) ? read_document(p, report->corrects, name, &d) : STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && !d.reused && i < d.count; i++) {
+        struct rows all = {.at = NULL};
+        st = standing_rows(p, d.handles[i], &all);
+        for (size_t k = 0; st == STATUS_OK && k < all.count; k++) {
+            if (memcmp(all.at[k].person, d.person, PERSON_BYTES) == 0) {
+                st = standing_push_row(p, rows, &all.at[k]);
+            }
+        }
+    }
+    return st;
+}
+
+enum status
+channels_is_replaced(struct publisher *p, const Hr__Report *report, bool *replaced)
+{
+    uint8_t name[HANDLE_BYTES];
+    struct document d;
+    int64_t first, last;
+    *replaced = false;
+    if (report->document[0] == '\0' || strcmp(report->corrects, report->document) == 0) {
+        return STATUS_OK;
+    }
+    enum status st = read_document(p, report->document, name, &d);
+    /* A sender may use the id again, for a later report. */
+    *replaced = !d.reused &&
+                (identity_seconds(report->reported_at, &first, &last) ||
+                 identity_seconds(report->examined_at, &first, &last)) &&
+                first <= (int64_t)get_be64(d.replaced_s);
+    return st;
+}

@@ -1,0 +1,28 @@
+/* channels.h: finds a report that came by another program, or in another document, when the
+ * patient is not known and the record therefore cannot be opened.
+ *
+ * The handle of a ledger row includes the sending program, so SPACE_CHANNELS lists the programs
+ * that have published.  It also maps the keyed hash of each document's id to its handles. */
+#ifndef NODE_PUBLISH_CHANNELS_H
+#define NODE_PUBLISH_CHANNELS_H
+
+#include "node/publish/standing.h"
+
+/* Record the program and the document of a message, and which document it replaces. */
+MUST_USE enum status channels_note(struct publisher *p, const struct publish_message *m,
+                                   const Hr__Identifier *id);
+
+/* Add the rows that other programs published under the number and day of this report. */
+MUST_USE enum status channels_rows(struct publisher *p, const Hr__Report *report,
+                                   struct rows *rows);
+
+/* Add the rows of the document that this report replaces; none if its sender has used that id
+ * for several patients. */
+MUST_USE enum status channels_parent_rows(struct publisher *p, const Hr__Report *report,
+                                          struct rows *rows);
+
+/* Did the replacement of this report's document arrive before it? */
+MUST_USE enum status channels_is_replaced(struct publisher *p, const Hr__Report *report,
+                                          bool *replaced);
+
+#endif
