@@ -5,3 +5,4 @@ cd "$(dirname "$0")/.."
 scripts/setup.sh lint
 git ls-files '*.c' '*.h' | xargs clang-format --dry-run --Werror
 python3 scripts/check_functions.py
+python3 scripts/check_html.py

@@ -103,7 +103,7 @@ add_custom_target(threads)
 add_dependencies(threads ${threaded} huren attack_wire)
 set_property(TEST ${threaded} e2e_wire APPEND PROPERTY LABELS threads)
 
-foreach(name check_includes check_citations check_functions check_translations)
+foreach(name check_includes check_citations check_functions check_html check_translations)
     hr_add_test(${name} quick ${Python3_EXECUTABLE} scripts/${name}.py)
 endforeach()
 # tests/scripts/X.py plants violations for scripts/X.py to find.

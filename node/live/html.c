@@ -39,7 +39,7 @@ html_why(struct page *p, const char *why)
 void
 html_proof(struct page *p, const struct live_session *s)
 {
-    page_put(p, "<input type=hidden name=proof value=%s>", s->proof);
+    page_html(p, "<input type=hidden name=proof value=%s>", s->proof);
 }
 
 void

@@ -115,11 +115,20 @@ page_html(struct page *p, const char *format, ...)
             page_put(p, "%zu", va_arg(arguments, size_t));
         } else if (strncmp(at, "%lld", 4) == 0) {
             page_put(p, "%lld", va_arg(arguments, long long));
-        } else if (spec > 0) {
+        } else if (strncmp(at, "%%", 2) == 0) {
             page_put(p, "%%");
+        } else if (spec > 0) { /* the remaining arguments would be read as the wrong types */
+            p->failed = true;
+            break;
         }
     }
     va_end(arguments);
+}
+
+void
+page_markup(struct page *p, const char *html)
+{
+    page_put(p, "%s", html);
 }
 
 enum status

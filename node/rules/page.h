@@ -16,7 +16,8 @@ struct page {
     bool failed;
 };
 
-/* Add text.  Use page_put_foreign for text from outside. */
+/* Add text without escaping it.  Use page_put_foreign for text from outside.  In HTML it takes
+ * only literals (scripts/check_html.py): use page_html. */
 __attribute__((format(printf, 2, 3))) void page_put(struct page *p, const char *format, ...);
 /* Add text from outside in full.  Characters that must not be shown are written like <U+200E>.
  * Its second and later lines are indented by 8 blanks, so that none looks like a line of ours.
@@ -30,8 +31,12 @@ void page_put_csv(struct page *p, const char *cell);
 /* Add text from outside for an element or a quoted attribute of a page (text_html). */
 void page_put_html(struct page *p, struct view text);
 
-/* Add markup in which each text is escaped so.  Knows %s (NULL: ""), %d, %zu, %lld and %%. */
+/* Add markup in which each text is escaped so.  Knows %s (NULL: ""), %d, %zu, %lld and %%;
+ * any other conversion fails the page. */
 __attribute__((format(printf, 2, 3))) void page_html(struct page *p, const char *format, ...);
+
+/* Add finished HTML as it is.  The caller answers for its escaping. */
+void page_markup(struct page *p, const char *html);
 
 /* End the page; *out is the caller's, to be freed with free().
  *

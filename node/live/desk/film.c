@@ -163,8 +163,8 @@ put_windows(struct page *p)
                                              {"brain", N_("brain")}};
     page_put(p, "<p class=windows>%s", _("Window: "));
     for (size_t i = 0; i < sizeof windows / sizeof *windows; i++) {
-        page_put(p, "<button type=button class=small data-window=%s>%s</button> ",
-                 windows[i][0], _(windows[i][1]));
+        page_html(p, "<button type=button class=small data-window=%s>%s</button> ",
+                  windows[i][0], _(windows[i][1]));
     }
     page_put(p, "</p>");
 }
@@ -204,15 +204,15 @@ put_keep(struct turn *t, struct page *p, const char *view, size_t row, const jso
     if (json_object_get(film, "task") != NULL) {
         page_put(p, "<p class=kept role=status></p>");
     } else if (json_flag(film, "can_keep")) {
-        page_put(p, "<form class=\"ask keep\" method=post action=\"%s/keep\">",
-                 t->session->base);
+        page_html(p, "<form class=\"ask keep\" method=post action=\"%s/keep\">",
+                  t->session->base);
         html_proof(p, t->session);
-        page_put(p,
-                 "<input type=hidden name=view value=%s><input type=hidden name=row value=%zu>"
-                 "<label class=short>%s<input name=number required maxlength=64 "
-                 "autocomplete=off></label><button class=second>%s</button></form>",
-                 view, row, _("Number of the patient in our archive"),
-                 _("Copy the images into our archive"));
+        page_html(p,
+                  "<input type=hidden name=view value=%s><input type=hidden name=row value=%zu>"
+                  "<label class=short>%s<input name=number required maxlength=64 "
+                  "autocomplete=off></label><button class=second>%s</button></form>",
+                  view, row, _("Number of the patient in our archive"),
+                  _("Copy the images into our archive"));
     }
 }
 

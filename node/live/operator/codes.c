@@ -15,6 +15,12 @@ static const char *const parts[CODEMAP_CELLS] = {"sender", "system", "local_code
                                                  "item",   "unit",   "specimen"};
 enum { CODE = 2, ITEM = 3, UNIT = 4, SPECIMEN = 5 };
 
+static void
+put_text(struct page *p, struct hr_text text)
+{
+    page_put_html(p, (struct view){(const uint8_t *)text.bytes, text.size});
+}
+
 /* All items of the catalog, to choose from while typing. */
 static void
 put_items(struct page *p, const struct policy_set *policy)
@@ -24,8 +30,10 @@ put_items(struct page *p, const struct policy_set *policy)
     for (size_t i = 0; i < hr_catalog_count(catalog); i++) {
         const struct hr_item *item = hr_catalog_at(catalog, i);
         struct hr_text name = words_english() ? item->name_en : item->name_zh;
-        page_put(p, "<option value=%.*s>%.*s", (int)item->code.size, item->code.bytes,
-                 (int)name.size, name.bytes);
+        page_put(p, "<option value=\"");
+        put_text(p, item->code);
+        page_put(p, "\">");
+        put_text(p, name);
     }
     page_put(p, "<option value=->%s</datalist>", _("the catalog has none"));
 }
@@ -37,7 +45,9 @@ put_name(struct page *p, const struct policy_set *policy, const char *code)
     const struct hr_item *item = policy_set_item(policy, code);
     if (item != NULL) {
         struct hr_text name = words_english() ? item->name_en : item->name_zh;
-        page_put(p, " <small>%.*s</small>", (int)name.size, name.bytes);
+        page_put(p, " <small>");
+        put_text(p, name);
+        page_put(p, "</small>");
     }
 }
 
@@ -168,7 +178,7 @@ codes_post(struct turn *t)
     }
     turn_begin(t, &p, _("Codes"));
     if (page_finish(&errors, &text) == STATUS_OK) {
-        page_put(&p, "%s", text);
+        page_markup(&p, text);
     }
     page_put(&p, "<p class=%s>", written > 0 ? "done" : "note");
     page_put(&p, _("%zu rows written to codemap.csv"), written);

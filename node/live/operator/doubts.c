@@ -71,7 +71,7 @@ put_side(const struct desk *d, const struct turn *t, const json_t *list, const c
                 continue;
             }
             if (count++ == 0) {
-                page_put(
+                page_html(
                     d->p,
                     "<h2>%s</h2><table class=desk><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s"
                     "<th>%s</thead>",

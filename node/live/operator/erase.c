@@ -32,7 +32,7 @@ erase_put(struct turn *t, struct page *p, const json_t *list, const char *why)
     html_proof(p, t->session);
     page_put(p, "<label class=short>%s<select name=type>", _("Document"));
     for (size_t i = 0; html_card(i) != NULL; i++) {
-        page_put(p, "<option value=%s>%s", html_card(i), html_card_name(html_card(i)));
+        page_html(p, "<option value=%s>%s", html_card(i), html_card_name(html_card(i)));
     }
     page_put(p,
              "</select></label><label class=short>%s<input name=number required maxlength=64 "
@@ -40,7 +40,7 @@ erase_put(struct turn *t, struct page *p, const json_t *list, const char *why)
              "name=reason>",
              _("Its number"), _("Reason"));
     for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
-        page_put(p, "<option value=%s>%s", reasons[i][0], _(reasons[i][1]));
+        page_html(p, "<option value=%s>%s", reasons[i][0], _(reasons[i][1]));
     }
     page_put(p, "</select></label><button>%s</button></form>", _("Show what there is"));
 }
@@ -49,7 +49,7 @@ static void
 put_count(struct page *p, const json_t *o, const char *name, const char *words)
 {
     if (json_number(o, name) > 0) {
-        page_put(p, "<li>%s: %lld", words, (long long)json_number(o, name));
+        page_html(p, "<li>%s: %lld", words, (long long)json_number(o, name));
     }
 }
 
@@ -79,7 +79,7 @@ put_counts(struct page *p, const json_t *o)
 static void
 put_hidden(struct page *p, const char *name, const char *value)
 {
-    page_put(p, "<input type=hidden name=%s value=\"", name);
+    page_html(p, "<input type=hidden name=%s value=\"", name);
     html_text(p, value);
     page_put(p, "\">");
 }

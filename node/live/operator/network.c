@@ -13,7 +13,7 @@ enum { CODE_CHARS = 200, CLOCK_S = 60 };
 static void
 put_cell(struct page *p, const char *name)
 {
-    page_put(p, "<td data-name=\"%s\">", name);
+    page_html(p, "<td data-name=\"%s\">", name);
 }
 
 static void

@@ -20,7 +20,7 @@ show_text(struct turn *t, const char *title, struct site_reply r)
         html_why(&p, turn_reason(r.why));
     }
     if (t->back[0] != '\0') {
-        page_put(&p, "<p><a href=\"%s\">%s</a></p>", t->back, _("Back"));
+        page_html(&p, "<p><a href=\"%s\">%s</a></p>", t->back, _("Back"));
     }
     turn_page(t, &p);
     site_reply_free(&r);
@@ -86,8 +86,8 @@ put_task(struct page *p, const struct turn *t, const json_t *o)
     }
     page_put(p, "</p></div>");
     if (at < PAGES) {
-        page_put(p, "<div class=do><a class=button href=%s>%s</a></div>", pages[at].path,
-                 _(pages[at].title));
+        page_html(p, "<div class=do><a class=button href=%s>%s</a></div>", pages[at].path,
+                  _(pages[at].title));
     }
     page_put(p, "</article>");
 }

@@ -26,11 +26,11 @@ put_proof(struct page *p, const struct turn *t, const struct proof *proof, const
     if (t->session == NULL) {
         return;
     }
-    page_put(p, "<form method=post action=%s>", proof->path);
+    page_html(p, "<form method=post action=%s>", proof->path);
     html_proof(p, t->session);
     for (size_t i = 0; i < 2 && proof->fields[i] != NULL; i++) {
         const json_t *value = json_object_get(o, proof->fields[i]);
-        page_put(p, "<input type=hidden name=%s value=\"", proof->fields[i]);
+        page_html(p, "<input type=hidden name=%s value=\"", proof->fields[i]);
         if (json_is_integer(value)) {
             page_put(p, "%lld", (long long)json_integer_value(value));
         } else {
@@ -51,7 +51,7 @@ put_list(struct page *p, const struct turn *t, const char *title, const json_t *
          const char *why, put_row *row)
 {
     size_t count = json_array_size(list);
-    page_put(p, "<h2>%s</h2>", title);
+    page_html(p, "<h2>%s</h2>", title);
     html_why(p, why);
     page_put(p, "<ul class=records>");
     for (size_t i = 0; i < count && i < ROWS_SHOWN; i++) {

@@ -17,7 +17,7 @@ number(const json_t *o, const char *name)
 static void
 begin_row(struct page *p, const char *title)
 {
-    page_put(p, "<tr><th scope=row>%s</th><td>", title);
+    page_html(p, "<tr><th scope=row>%s</th><td>", title);
 }
 
 /* Does this hospital sign what it publishes? */
@@ -65,7 +65,7 @@ put_charter(struct page *p, const json_t *n)
     begin_row(p, _("Charter"));
     if (first > 0) {
         charter_date(first, day);
-        page_put(p, _("valid until %s"), day);
+        page_html(p, _("valid until %s"), day);
     } else {
         page_put(p, "%s", _("not yet"));
     }
