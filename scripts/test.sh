@@ -12,7 +12,7 @@
 #   demo         scripts/demo.sh                   unoptimized  the main job, built with gcc -O0
 #   share        a seventh of full, fuzz and unoptimized; HR_SHARE=0..6 chooses it, by default the number of commits does
 #
-# CTEST_ARGS is passed on to ctest.  HR_SEED replaces the fixed seed of the scenarios.
+# CTEST_ARGS is passed on to ctest.  HR_SEED replaces the fixed seed of the scenarios and unit tests.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 2
 # With these, ccache also finds what another checkout has compiled.

@@ -30,6 +30,8 @@ if(CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld=lld")
 elseif(GOLD AND NOT CMAKE_CROSSCOMPILING)
     target_link_options(hr_test INTERFACE -fuse-ld=gold)
 endif()
+add_library(seeded_random OBJECT tests/inject/seeded_random.c)
+target_link_libraries(seeded_random PRIVATE hr_flags)
 # tests/MODULE/FILE.c is the target test_MODULE_FILE, and tests/MODULE/daemon/FILE.c is test_MODULE_daemon_FILE.
 file(GLOB_RECURSE tests RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS tests/*.c)
 list(FILTER tests EXCLUDE REGEX "^tests/(attack|bench|e2e|fuzz|inject|vendor|sim)/")
@@ -37,11 +39,11 @@ foreach(source IN LISTS tests)
     string(REGEX REPLACE "^tests/(.*)\\.c$" "test_\\1" name ${source})
     string(REPLACE / _ name ${name})
     add_executable(${name} ${source})
-    target_link_libraries(${name} PRIVATE hr_test)
+    target_link_libraries(${name} PRIVATE hr_test seeded_random)
     target_compile_definitions(${name} PRIVATE HR_SOURCE_DIR=".") # an absolute path would defeat ccache
     if(HR_FUZZ) # no fuzzer follows the paths of a test
         set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -fno-sanitize=fuzzer-no-link)
-        if(name MATCHES "^test_(digest_set|digest_held|gossip_sync|publish_feeds)$") # these compute much themselves
+        if(name MATCHES "^test_(digest_set|digest_held|gossip_sync|publish_feeds_feeds)$") # these compute much themselves
             set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS -O1)
         endif()
     elseif(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT HR_SANITIZE) # a third of the time; gcc then knows no ranges of numbers

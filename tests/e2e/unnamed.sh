@@ -140,7 +140,7 @@ out_has "两肺未见明显异常，除右上叶 12 mm 实性结节"
 # What was dated ahead is published by itself.
 for _ in $(seq 60); do
     "$HUREN" --home "$A/h1" --json lookup --patient "RI:$one" --item LAB.K >"$work/out" 2>/dev/null || true
-    grep -q '"value": "4.7"' "$work/out" && break
+    grep -qE '"value": ?"4.7"' "$work/out" && break
     sleep 1
 done
 json "the result dated ahead is there" "'4.7' in [r['value'] for r in o['results']]" <"$work/out"
