@@ -13,7 +13,7 @@ code=0
 alone --lang zh report --html "$work/p.hl7" >"$work/out" 2>"$work/err" || code=$?
 [ "$code" = 0 ] || fail "without a home: exit $code"
 out_has '检验报告单</h1>'
-out_has '未加载联盟章程，无法核验，故不标注互认标识'
+out_has '未加载章程，无法核验，故不标注互认标识'
 out_has '<td>钾</td><td>K</td><td>4.10</td><td>mmol/L</td><td>3.5-5.3</td>'
 ! grep -q '★\|鄂HR' "$work/out" || fail "a mark without a charter"
 alone --lang zh report --html - -o "$work/p.html" --set bed_no='12<床' <"$work/p.hl7" || fail "standard input, -o"

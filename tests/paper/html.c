@@ -303,7 +303,7 @@ a_page_without_marks_or_charter_or_not_to_be_released_bears_none(void **state)
         lacks(text, "★");
         lacks(text, "鄂HR");
         lacks(text, "class=\"mark\"");
-        assert_int_equal(times(text, "未加载联盟章程，无法核验，故不标注互认标识"), i == 1);
+        assert_int_equal(times(text, "未加载章程，无法核验，故不标注互认标识"), i == 1);
         assert_int_equal(times(text, "there is no &#60;result&#62; yet"), i == 2);
         sheet_close(s);
     }
