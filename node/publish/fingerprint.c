@@ -103,6 +103,10 @@ fingerprint_of(const struct result *r)
     crypto_generichash_final(&h, hash, sizeof hash);
     memcpy(f.row, hash, sizeof f.row);
 
+    crypto_generichash(hash, sizeof hash, (const uint8_t *)report->note, strlen(report->note),
+                       NULL, 0);
+    memcpy(f.report_note, hash, sizeof f.report_note);
+
     crypto_generichash_init(&h, NULL, 0, sizeof f.content);
     for (size_t k = 0; k < sizeof content / sizeof *content; k++) {
         add_text(&h, content[k]);

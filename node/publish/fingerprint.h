@@ -13,6 +13,7 @@ struct fingerprint {
     /* All that a physician relies on: value, unit, flags, reference, note, specimen and its
      * condition, times, patient, and the texts of an imaging report.  Not its status. */
     uint8_t content[16];
+    uint8_t report_note[8]; /* apart, because it often tells of another row's correction */
 };
 
 struct fingerprint fingerprint_of(const struct result *r);

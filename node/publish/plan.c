@@ -370,9 +370,13 @@ judge(struct planner *p, size_t i, const struct row *x, bool *older, bool *contr
     }
     bool new_state = order == VERSION_NEWER && said.item->specimen_state[0] != '\0' &&
                      strcmp(said.item->specimen_state, x->r.item->specimen_state) != 0;
+    /* "Specimen hemolyzed" may come later, as a note on the whole report. */
+    bool new_note = order == VERSION_NEWER && identity_rank(&x->r) != RANK_PRELIMINARY &&
+                    said.report->note[0] != '\0' &&
+                    strcmp(said.report->note, x->r.report->note) != 0;
     if (says_nothing(&said) ||
         (identity_same_value(&(struct result){&whole, said.item}, &x->r) && !new_state &&
-         !was_misplaced(&said, &x->r))) {
+         !new_note && !was_misplaced(&said, &x->r))) {
         return order != VERSION_OLDER && has_news(p, &said, x->leaf, &x->r) ? NEWS : SAME;
     }
     if (order == VERSION_OLDER || (order == VERSION_UNKNOWN && p->in->seen_before)) {

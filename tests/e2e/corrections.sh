@@ -58,7 +58,7 @@ for h in h3 h2; do
 done
 told "nobody at h2 used it" ""
 expect 1 --home "$A/h3" outcome "$k" recognized
-err_has "6.9 mmol/L, a CRITICAL VALUE"
+err_has "Potassium was corrected by its issuer to 6.9 mmol/L, a CRITICAL VALUE"
 expect 0 --home "$A/h3" outcome "$cl" recognized
 
 # -- only his own acknowledgement clears it ---------------------------------------------------------
@@ -96,6 +96,18 @@ told "a withdrawal" "('LAB.CL', 'withdrawn', '101 mmol/L', None, False)"
 expect 1 --home "$A/h3" outcome "$cl" recognized
 err_has "withdrawn"
 expect 0 --home "$A/h3" outcome "$k" recognized
+
+# -- a new note on the report is a correction of all rows, unless it comes with a changed one ---------
+for n in 3 4; do issue $n 0; done
+wait_until "patient 4 has arrived" eval 'look h3 4 "${K[@]}" --person D017; grep -q decided "$work/out"'
+explained=$(decision LAB.K)
+look h3 3 "${K[@]}" --person D017
+k=$(decision LAB.K)
+issue 3 1 NOTE=标本溶血，结果不可靠
+issue 4 1 NOTE=钠已复查 NA=138
+wait_until "the note changes the potassium" use_is "$k" "u['state'] == 'changed'"
+wait_until "the note is about the sodium" use_is "$explained" "u['state'] == 'unchanged'"
+expect 1 --home "$A/h3" outcome "$k" recognized
 
 # -- erasing the patient erases both values -----------------------------------------------------------
 look h3 2 "${K[@]}"

@@ -20,6 +20,7 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
+enum { ITEM_NAME_BYTES = 256 };
 enum { CODES_MAX = 16, ENTRY_BYTES = 4096, UNDO_MS = 60 * 1000, DECISIONS_MAX = 1024 };
 /* The first two as in Outcome.what.  READ is no outcome: who decided has read that the result
  * was corrected or withdrawn since. */
@@ -55,7 +56,7 @@ struct outcome_run {
     struct stated stated;
     bool anyway;                            /* log reasons that the rules do not accept, too */
     char new_value[CORRECTION_VALUE_CHARS]; /* of a corrected value that was refused, */
-    char item[CODE_CHARS_MAX + 1];          /* and its item */
+    char item[ITEM_NAME_BYTES];             /* and the name of its item */
     char accepted[512];                     /* the codes that the rules accept */
     const char *type; /* of the patient whom all decisions must concern; NULL: any */
     char value[IDENTIFIER_CHARS_MAX + 1];
@@ -436,6 +437,16 @@ judge_undo(const struct recall_row *row, bool before)
                                                               : CALL_REASON_COUNT;
 }
 
+static void
+name_item(struct outcome_run *run, const char *code)
+{
+    const struct hr_item *item = policy_set_item(run->network->engine->policy, code);
+    const struct hr_text name = item == NULL      ? (struct hr_text){code, strlen(code)}
+                                : words_english() ? item->name_en
+                                                  : item->name_zh;
+    snprintf(run->item, sizeof run->item, "%.*s", (int)name.size, name.bytes);
+}
+
 /* Whether the outcome can be recorded for this decision, and which one was recorded before. */
 static enum call_reason
 check_decision(struct outcome_run *run, struct outcome_one *one, struct store_txn *txn,
@@ -461,7 +472,7 @@ check_decision(struct outcome_run *run, struct outcome_one *one, struct store_tx
         return CALL_OWN_RECOGNIZED;
     }
     if (run->what == RECOGNIZED && one->origin[0] != '\0') {
-        snprintf(run->item, sizeof run->item, "%s", d->decided->item);
+        name_item(run, d->decided->item);
         one->judged = correction_refusal(run->network, txn, one->origin, one->leaf, &one->row,
                                          run->new_value);
     }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes a chemistry panel as an HL7 message.
 
-usage: panel.py PATIENT VERSION [ITEM=VALUE[:FLAG[:STATUS]]...]
+usage: panel.py PATIENT VERSION [ITEM=VALUE[:FLAG[:STATUS]]...] [NOTE=TEXT]
 Version 0 is the first report.  Later versions mark every row as corrected, as many laboratory
 systems do."""
 import datetime
@@ -22,6 +22,7 @@ def main():
     lines = [f"MSH|^~\\&|LIS|HOSP|HUREN|HUB|{reported}||ORU^R01^ORU_R01|P{patient}V{version}|P|2.5.1||||||UNICODE UTF-8",
              f"PID|1||{number}^^^^NI||{NAME}||{number[6:14]}|{'M' if int(number[16]) % 2 else 'F'}",
              f"OBR|1|A{patient}|P-{patient}|24321-2^电解质^LN|||{examined}|||||||||||||||{reported}||CH|{status}"]
+    lines += [f"NTE|1||{given['NOTE']}"] if "NOTE" in given else []
     for i, (item, (code, usual, reference)) in enumerate(ROWS.items(), 1):
         value, flag, own = (given.get(item, usual) + "::").split(":")[:3]
         lines.append(f"OBX|{i}|NM|{code}^LN||{value}|mmol/L|{reference}|{flag}|||{own or status}|||{examined}")

@@ -176,6 +176,8 @@ correction_answer_result(const struct lookup_run *run, const struct lookup_resul
     }
     if (r->item != NULL && !leaf->c.confirms) {
         o->change = correction_stated(txn, leaf, r->item);
+    } else if (r->only_corrected) { /* marked as corrected, and no value differs */
+        o->change = HR__ANSWER__RESULT__CHANGE__unchanged;
     }
     if (find_use(run->network, txn, leaf, &used, &by, &at_ms)) {
         u = choose_use(run, txn, r, used, &o->change);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "node/logs/proven.h"
+#include "node/lookup/answer/caveat_find.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/publish/side.h"
 #include "node/upgrade/entry.h"
@@ -180,6 +181,21 @@ compare_text(const struct search *s, const char *value)
                                                                     : CORRECTION_UNCOMPARED;
 }
 
+/* A new note on the whole report, such as "specimen hemolyzed", concerns every row, unless the
+ * issuer's log names the rows that the correction is about. */
+static bool
+is_corrected_by_note(const struct search *s, const struct fingerprint *now)
+{
+    const Hr__Report *report = s->leaf->report;
+    bool is = memcmp(now->report_note, s->print->report_note, sizeof now->report_note) != 0 &&
+              !caveat_is_harmless(report->note);
+    for (size_t i = 0; is && i < report->n_items; i++) {
+        is = correction_stated(s->txn, s->leaf, report->items[i]) !=
+             HR__ANSWER__RESULT__CHANGE__changed;
+    }
+    return is;
+}
+
 static void
 conclude(const struct search *s, Hr__Followed *f, char value[CORRECTION_VALUE_CHARS])
 {
@@ -194,7 +210,8 @@ conclude(const struct search *s, Hr__Followed *f, char value[CORRECTION_VALUE_CH
         return;
     }
     f->leaf = s->leaf->c.leaf;
-    f->print = get_be64(fingerprint_of(&(struct result){s->leaf->report, s->item}).content);
+    const struct fingerprint now = fingerprint_of(&(struct result){s->leaf->report, s->item});
+    f->print = get_be64(now.content);
     if (s->fit == FIT_ITEM && s->rows > 1) {
         f->state = s->print == NULL ? CORRECTION_UNCOMPARED : CORRECTION_CHANGED;
         return; /* nobody can tell which row it became */
@@ -202,9 +219,9 @@ conclude(const struct search *s, Hr__Followed *f, char value[CORRECTION_VALUE_CH
     correction_value(s->item, value);
     f->value = value;
     f->critical = value_critical(s->item);
-    f->state = s->fit == FIT_CONTENT ? CORRECTION_UNCHANGED
-               : s->print != NULL    ? CORRECTION_CHANGED
-                                     : compare_text(s, value);
+    f->state = s->fit == FIT_CONTENT && !is_corrected_by_note(s, &now) ? CORRECTION_UNCHANGED
+               : s->print != NULL                                      ? CORRECTION_CHANGED
+                                                                       : compare_text(s, value);
 }
 
 enum status
