@@ -253,20 +253,35 @@ make_call(struct importer *im, const char *command, json_t *args, const struct v
 }
 
 bool
-importer_add_sensitive(struct importer *im, struct codemap *m)
+importer_update_sensitive(struct importer *im, struct codemap *m, json_t **known)
 {
     json_t *args = json_object();
     const char *codes[SENSITIVE_MAX];
     size_t count = 0;
     bool ok = make_call(im, "sensitive", args, NULL, 0) == CLI_YES;
     json_decref(args);
+    if (ok && json_equal(im->answers, *known)) {
+        return true;
+    }
     for (size_t i = 0; ok && i < json_array_size(im->answers); i++) {
         ok = count < SENSITIVE_MAX;
         if (ok) {
             codes[count++] = json_text(json_array_get(im->answers, i), "item");
         }
     }
-    return ok && codemap_add_sensitive(m, codes, count) == STATUS_OK;
+    ok = ok && codemap_add_sensitive(m, codes, count) == STATUS_OK;
+    json_decref(*known);
+    *known = ok ? json_copy(im->answers) : NULL;
+    return ok;
+}
+
+bool
+importer_add_sensitive(struct importer *im, struct codemap *m)
+{
+    json_t *known = NULL;
+    const bool ok = importer_update_sensitive(im, m, &known);
+    json_decref(known);
+    return ok;
 }
 
 /* ---- reports ---- */

@@ -51,6 +51,9 @@ void importer_be_atomic(struct importer *im);
 /* Tell the code map which items the charter of the home calls sensitive.  False: the home
  * did not answer, so nothing may be imported. */
 MUST_USE bool importer_add_sensitive(struct importer *im, struct codemap *m);
+/* The same for a map that is kept.  *known is the answer that it has now, or NULL, and is the
+ * caller's; an equal answer costs no pass over the catalog. */
+MUST_USE bool importer_update_sensitive(struct importer *im, struct codemap *m, json_t **known);
 
 /* Add a report, or an unreadable record for the quarantine.  When a part is full, it is
  * sent. */

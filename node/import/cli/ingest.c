@@ -12,7 +12,8 @@ enum { DAY_S = 86400 };
 struct ingest_tables {
     struct codemap *map;
     struct config *config;
-    time_t asked_s; /* when the daemon last said which items are sensitive */
+    json_t *sensitive; /* the items that the daemon last called sensitive */
+    time_t asked_s;    /* and when it did */
     unsigned references;
 };
 
@@ -27,6 +28,7 @@ release(struct ingest_tables *t)
     if (t != NULL && --t->references == 0) {
         codemap_free(t->map);
         config_free(t->config);
+        json_decref(t->sensitive);
         free(t);
     }
 }
@@ -105,7 +107,7 @@ ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
         return false;
     }
     if ((mode == INGEST_REQUEST || t->asked_s != now_s) &&
-        !importer_add_sensitive(im, t->map)) {
+        !importer_update_sensitive(im, t->map, &t->sensitive)) {
         importer_close(im);
         if (!cli->said) {
             (void)cli_error(cli, CLI_TROUBLE,
