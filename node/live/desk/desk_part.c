@@ -230,13 +230,12 @@ desk_images(const struct desk *d, const json_t *r)
         if (json_array_get(results, i) == r) {
             desk_form(d, "/images", "");
             if (asked) {
-                page_put(d->p, _("The images were asked for on %s; they come by stick. "),
-                         by_stick);
+                page_put(d->p, _("The images were requested by USB drive on %s. "), by_stick);
             }
             page_put(d->p, "<button class=small name=row value=%zu>%s</button></form>", i,
                      here    ? _("See the images")
                      : asked ? _("Ask again")
-                             : _("Let the images come by stick"));
+                             : _("Request the images by USB drive"));
         }
     }
 }

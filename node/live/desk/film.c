@@ -212,7 +212,7 @@ put_keep(struct turn *t, struct page *p, const char *view, size_t row, const jso
                   "<label class=short>%s<input name=number required maxlength=64 "
                   "autocomplete=off></label><button class=second>%s</button></form>",
                   view, row, _("Number of the patient in our archive"),
-                  _("Copy the images into our archive"));
+                  _("Copy the images to our PACS"));
     }
 }
 
