@@ -109,9 +109,11 @@ add_prices(struct charter_source *s, const char *name, Hr__NetworkSettings *n)
         return st;
     }
     st = policy_set_load_embedded(&set, error, sizeof error);
-    st = st == STATUS_OK ? price_list_read((struct view){bytes, count}, policy_set_catalog(set),
-                                           &prices, error, sizeof error)
-                         : st;
+    st = st == STATUS_OK
+             ? price_list_read((struct view){bytes, count},
+                               policy_set_catalog(s->o->policy != NULL ? s->o->policy : set),
+                               &prices, error, sizeof error)
+             : st;
     sha256(bytes, count, &hash);
     memcpy(n->prices.data, hash.bytes, HASH_BYTES);
     free(bytes);

@@ -16,6 +16,7 @@
 #include "node/export/check_io.h"
 #include "node/export/decisions_io.h"
 #include "node/rules/embedded.h"
+#include "node/rules/home.h"
 #include "node/rules/rules.h"
 #include "node/upgrade/entry.h"
 #include "proto/pbcheck.h"
@@ -342,6 +343,12 @@ open_run(struct export_run *r)
                                      .with = t->check ? &r->files : NULL};
     enum status st = policy_set_load_embedded(&r->policy, r->error, sizeof r->error);
     st = st == STATUS_OK ? sources_home(r->work->home, &r->store) : st;
+    struct store_txn *txn;
+    if (st == STATUS_OK && r->store != NULL &&
+        (st = store_begin_read(r->store, &txn)) == STATUS_OK) {
+        st = policy_home_add_items(txn, r->policy);
+        store_abort(txn);
+    }
     st = st == STATUS_OK ? months_open(&options, &r->entries) : st;
     options.table = "decisions";
     options.heading = ROWS_DECISIONS;

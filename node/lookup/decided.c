@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "node/lookup/lookup.h"
+#include "node/rules/again.h"
 #include "node/rules/digest.h"
 #include "node/rules/facts.h"
 #include "node/rules/input.h"
@@ -49,7 +50,6 @@ lookup_set_verdict(const struct hr_decision *decision, struct hash *whole, Hr__D
 {
     decision_digest(decision, whole);
     e->whole = (ProtobufCBinaryData){SHORT_HASH_BYTES, whole->bytes};
-    e->contract = HR_CONTRACT;
     e->release = (char *)(uintptr_t)HR_RELEASE;
     e->verdict = decision->verdict;
     e->at_best = decision->at_best;
@@ -71,6 +71,7 @@ set_decision(const struct lookup *l, const struct lookup_decision *d, uint8_t pa
     memcpy(pack, policy_set_hash(set, d->pack), HASH_BYTES);
     e->pack_hash = (ProtobufCBinaryData){HASH_BYTES, pack};
     e->input = (Hr__Decision__Input *)(uintptr_t)d->input;
+    again_set_contract(set, e);
     e->verdict = d->decision.verdict;
     e->at_best = d->decision.at_best;
     return STATUS_OK;

@@ -5,6 +5,7 @@
 
 #include "node/charter/store.h"
 #include "node/rules/pack/file.h"
+#include "proto/list.h"
 #include "proto/text.h"
 #include "store/kv.h"
 
@@ -18,6 +19,105 @@ policy_home_note(struct store_txn *txn, const struct hash *address)
     return store_kv_put(txn, SPACE_PACKS, no_network, (struct view){address->bytes, HASH_BYTES},
                         (struct view){NULL, 0});
 }
+
+/* ---- the items of networks: each field with a zero byte after it ---- */
+
+static bool
+decode_item(struct view value, struct network_item *out)
+{
+    for (size_t i = 0; i < NETWORK_ITEM_FIELDS; i++) {
+        const uint8_t *end = memchr(value.bytes, 0, value.count);
+        size_t n = end == NULL ? 0 : (size_t)(end - value.bytes);
+        if (end == NULL || !network_item_set(out, i, (struct view){value.bytes, n})) {
+            return false;
+        }
+        value = view_from(value, n + 1);
+    }
+    return network_item_is_sound(out);
+}
+
+/* The item as it has to be stored; true if it is stored so. */
+static bool
+merge_stored(struct store_txn *txn, const char *network, struct network_item *item)
+{
+    struct network_item stored;
+    struct view value;
+    if (store_kv_get(txn, SPACE_ITEMS, text_view(network), text_view(item->code), &value) !=
+            STATUS_OK ||
+        !decode_item(value, &stored)) {
+        return false;
+    }
+    if (stored.sensitive[0] != '\0') {
+        memcpy(item->sensitive, stored.sensitive, sizeof item->sensitive);
+    }
+    return memcmp(&stored, item, sizeof stored) == 0;
+}
+
+bool
+policy_home_has_item(struct store_txn *txn, const char *network,
+                     const struct network_item *item)
+{
+    struct network_item merged = *item;
+    return merge_stored(txn, network, &merged);
+}
+
+enum status
+policy_home_put_item(struct store_txn *txn, const char *network,
+                     const struct network_item *item)
+{
+    struct network_item merged = *item;
+    uint8_t value[sizeof merged];
+    size_t used = 0;
+    if (merge_stored(txn, network, &merged)) {
+        return STATUS_OK;
+    }
+    for (size_t i = 0; i < NETWORK_ITEM_FIELDS; i++) {
+        const char *text = network_item_get(&merged, i);
+        memcpy(value + used, text, strlen(text) + 1);
+        used += strlen(text) + 1;
+    }
+    return store_kv_put(txn, SPACE_ITEMS, text_view(network), text_view(item->code),
+                        (struct view){value, used});
+}
+
+static enum status
+add_items_of(struct store_txn *txn, struct policy_set *set, const char *network)
+{
+    struct network_item *items = NULL;
+    size_t count = 0, room = 0;
+    struct view name = text_view(""), value;
+    enum status st;
+    while ((st = store_kv_next(txn, SPACE_ITEMS, text_view(network), name, &name, &value)) ==
+           STATUS_OK) {
+        st = !list_grow(&items, &room, count + 1, sizeof *items) ? STATUS_NO_MEMORY
+             : decode_item(value, &items[count++])               ? STATUS_OK
+                                                                 : STATUS_CORRUPT;
+        if (st != STATUS_OK) {
+            break;
+        }
+    }
+    st = st == STATUS_NOT_FOUND ? policy_set_add_items(set, network, items, count) : st;
+    free(items);
+    return st;
+}
+
+enum status
+policy_home_add_items(struct store_txn *txn, struct policy_set *set)
+{
+    char after[NETWORK_CHARS_MAX + 1] = "";
+    struct view network;
+    enum status st = STATUS_OK;
+    while (st == STATUS_OK &&
+           (st = store_charter_next_network(txn, text_view(after), &network)) == STATUS_OK) {
+        memcpy(after, network.bytes, network.count);
+        after[network.count] = '\0';
+        st = add_items_of(txn, set, after);
+        st = st == STATUS_TOO_BIG ? STATUS_OK : st; /* their results stay unmapped */
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
+/* ---- packs and annexes ---- */
 
 enum status
 policy_home_add_one(struct store_txn *txn, struct policy_set *set,
@@ -84,7 +184,7 @@ policy_home_add(struct store_txn *txn, struct policy_set *set)
     char after[NETWORK_CHARS_MAX + 1] = "";
     struct view network, name, value, last = {NULL, 0};
     uint8_t at[HASH_BYTES];
-    enum status st = STATUS_OK;
+    enum status st = policy_home_add_items(txn, set);
     while (st == STATUS_OK &&
            (st = store_charter_next_network(txn, text_view(after), &network)) == STATUS_OK) {
         struct charter *c = NULL;

@@ -14,9 +14,19 @@
  * Returns a status of the store. */
 MUST_USE enum status policy_home_note(struct store_txn *txn, const struct hash *address);
 
-/* Add the home's packs and annexes to the set.  Incomplete packs, and packs that fail one
- * of their vectors here, are skipped; `huren status` names them.
- * STATUS_OK, STATUS_NO_MEMORY, or a status of the store. */
+/* A home keeps every item that a charter has defined, also after a later list has dropped it:
+ * log entries and the code map still name it.  Whether this item is stored as it is: */
+bool policy_home_has_item(struct store_txn *txn, const char *network,
+                          const struct network_item *item);
+/* Store it.  An item that was sensitive stays so.  Returns a status of the store. */
+MUST_USE enum status policy_home_put_item(struct store_txn *txn, const char *network,
+                                          const struct network_item *item);
+/* Add the stored items of all networks to the set's catalog.  Statuses as below. */
+MUST_USE enum status policy_home_add_items(struct store_txn *txn, struct policy_set *set);
+
+/* Add the home's items, packs and annexes to the set.  Incomplete packs, and packs that fail
+ * one of their vectors here, are skipped; `huren status` names them. STATUS_OK,
+ * STATUS_NO_MEMORY, or a status of the store. */
 MUST_USE enum status policy_home_add(struct store_txn *txn, struct policy_set *set);
 
 /* Add the home's pack with this address, which the set does not have.  If it is incomplete or

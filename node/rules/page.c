@@ -141,3 +141,17 @@ page_finish(struct page *p, char **out)
     }
     return p->failed ? STATUS_NO_MEMORY : STATUS_OK;
 }
+
+void
+page_put_cell(struct page *p, const char *cell)
+{
+    if (strpbrk(cell, ",\"\r\n") == NULL) {
+        page_put(p, "%s", cell);
+        return;
+    }
+    page_put(p, "\"");
+    for (; *cell != '\0'; cell++) {
+        page_put(p, *cell == '"' ? "\"%c" : "%c", *cell);
+    }
+    page_put(p, "\"");
+}

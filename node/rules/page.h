@@ -27,6 +27,8 @@ void page_put_foreign(struct page *p, const char *text);
 /* Add a cell of a table (RFC 4180).  One that begins like a formula gets a "'" in front, or a
  * spreadsheet would compute it. */
 void page_put_csv(struct page *p, const char *cell);
+/* Add a cell exactly as it is, for a table that only programs read. */
+void page_put_cell(struct page *p, const char *cell);
 
 /* Add text from outside for an element or a quoted attribute of a page (text_html). */
 void page_put_html(struct page *p, struct view text);

@@ -86,7 +86,24 @@ Hr__Decision__Annex *policy_set_annexed(const struct policy_set *set, const char
 const struct hr_catalog *policy_set_catalog(const struct policy_set *set);
 /* The item of the catalog that has this code, or NULL. */
 const struct hr_item *policy_set_item(const struct policy_set *set, const char *code);
+/* The same, but NULL for an item that only other networks have added. */
+const struct hr_item *policy_set_item_in(const struct policy_set *set, const char *network,
+                                         const char *code);
 struct hr_text policy_set_catalog_text(const struct policy_set *set); /* compiled */
+/* Its address changes whenever the catalog does; earlier texts live as long as the set. */
+const struct catalog_texts *policy_set_catalog_texts(const struct policy_set *set);
+
+/* Add the items that a network has signed to the catalog.  Statuses of extended_add. */
+MUST_USE enum status policy_set_add_items(struct policy_set *set, const char *network,
+                                          const struct network_item *items, size_t count);
+/* The items of all networks, and the built-in item that is the same, if any (`twin` may be
+ * NULL).  NULL: there is no such index. */
+const struct network_item *policy_set_network_item(const struct policy_set *set, size_t index,
+                                                   const struct hr_item **twin);
+/* Replace *set by a copy, before items are added to a set that running look-ups use.  The old
+ * set stays readable and unchanged until the copy is freed.  STATUS_NO_MEMORY. */
+MUST_USE enum status policy_set_renew(struct policy_set **set);
+
 /* For policy_decision_to_json; one thread at a time.  The set's; NULL: memory was short. */
 json_t *policy_set_texts(const struct policy_set *set);
 size_t policy_set_count(const struct policy_set *set);

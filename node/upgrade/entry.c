@@ -11,7 +11,7 @@
 bool
 exch_is_old(const Hr__Decided *d)
 {
-    return d->contract == 0;
+    return d->contract == 0 && d->later_contract == 0;
 }
 
 /* ---- format 1 ------------------------------------------------------------------------------

@@ -381,8 +381,8 @@ run_annex(void)
     struct policy_annex *annex;
     char error[256] = "";
     enum status st =
-        policy_annex_load(text("code,limit_days,citation\nLAB.K,14,x\nLAB.NA,,x\n"), "annex",
-                          policy_set_catalog(w->policy), &annex, error, 256);
+        policy_annex_load(text("code,limit_days,citation\nLAB.K,14,x\nLAB.NA,,x\n"), text(""),
+                          "annex", policy_set_catalog(w->policy), &annex, error, 256);
     assert_true((st == STATUS_OK) == (annex != NULL));
     if (st == STATUS_OK) {
         size_t count = policy_annex_count(annex);

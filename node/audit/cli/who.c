@@ -5,11 +5,11 @@
 
 #include "node/audit/cli/logs.h"
 #include "node/commands/files.h"
+#include "node/commands/packs.h"
 #include "node/commands/patient.h"
 #include "node/import/codes/catalog.h"
 #include "node/live/html.h"
 #include "node/net/call.h"
-#include "node/rules/embedded.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -235,8 +235,7 @@ audit_who(struct cli *cli, int argc, char **argv)
                                          {"--network", "network", .value = &network},
                                          {"--person", "person_id", .value = &person},
                                          {0}};
-    const struct embedded_file *items = embedded_find("policy/catalog/catalog.csv"),
-                               *names = embedded_find("policy/catalog/names.csv");
+    const struct catalog_texts *tables = packs_tables(cli);
     struct view_of_patient v = {.html = false};
     char number[8] = "";
     if (!cli_options(cli, options, &argc, argv)) {
@@ -255,7 +254,7 @@ audit_who(struct cli *cli, int argc, char **argv)
     snprintf(number, sizeof number, "%.4s", value + (count > 4 ? count - 4 : 0));
     v.html = html != NULL;
     cli->json = cli->json && !v.html;
-    if (catalog_new(items->data, names->data, &v.catalog) != STATUS_OK) {
+    if (tables == NULL || catalog_new(tables->items, tables->names, &v.catalog) != STATUS_OK) {
         v.catalog = NULL;
     }
     int code = call_run_shown(cli, "who", args, show, &v);

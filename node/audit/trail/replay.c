@@ -304,10 +304,16 @@ check_verdict(struct replaying *p)
               d->pack_hash.data[3]);
         return STATUS_OK;
     }
+    if (again_lacks_item(p->r->policy, p->input)) {
+        blame(p, TRAIL_VERDICT, TRAIL_UNKNOWN,
+              _("it names an item of the network that is not here: the charter and its item "
+                "list are needed"));
+        return STATUS_OK;
+    }
     enum status st =
         policy_input_decide(p->pack, policy_set_catalog(p->r->policy), p->input, &again);
     /* Whoever decides may also name a contract that there never was. */
-    bool differs = d->contract != HR_CONTRACT;
+    bool differs = (d->contract != 0 ? d->contract : d->later_contract) != HR_CONTRACT;
     enum trail_grade grade = differs ? TRAIL_DOUBT : TRAIL_PROOF;
     if (st == STATUS_OK && d->verdict == again.verdict && d->at_best == again.at_best) {
         if (!differs && !is_whole(d, &again)) {

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "node/commands/packs.h"
 #include "node/home/file_io.h"
-#include "node/rules/embedded.h"
 #include "node/table/open_io.h"
 #include "node/table/write_io.h"
 #include "proto/text.h"
@@ -16,15 +16,13 @@ enum { ANSWER_CHARS = 256 };
 bool
 answers_load(struct cli *cli, const struct charter *c, const char *map, struct names **out)
 {
-    const struct embedded_file *items = embedded_find("policy/catalog/catalog.csv"),
-                               *item_names = embedded_find("policy/catalog/names.csv");
+    const struct catalog_texts *tables = packs_tables(cli);
     char error[FILE_ERROR_CHARS + 512];
     uint8_t *bytes = NULL;
     size_t count;
     *out = NULL;
-    enum status st = items == NULL || item_names == NULL
-                         ? STATUS_NOT_FOUND
-                         : names_new(items->data, item_names->data, out);
+    enum status st =
+        tables == NULL ? STATUS_NO_MEMORY : names_new(tables->items, tables->names, out);
     for (size_t i = 0; st == STATUS_OK && i < charter_member_count(c); i++) {
         const Hr__MemberRow *m = charter_member_at(c, i);
         st = names_add_member(*out, m->institution, m->name);

@@ -15,6 +15,7 @@
 #include "node/charter/key.h"
 #include "node/commands/cli.h"
 #include "node/commands/files.h"
+#include "node/commands/packs.h"
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
 #include "node/home/keyfile_io.h"
@@ -164,6 +165,8 @@ charter_build_command(struct cli *cli, int argc, char **argv)
     const char *out, *epochs, *removes;
     struct here here = {.cli = cli};
     struct charter_source_options o = {.home = cli->home,
+                                       .policy =
+                                           packs_tables(cli) == NULL ? NULL : packs_kept(),
                                        .now_s = now_s(),
                                        .look_back_epochs = 1,
                                        .in_force = in_force,

@@ -26,6 +26,7 @@
 struct console {
     const char *home;
     struct site *site;
+    int64_t items_read_s;
     struct live_tokens tokens; /* as the file had them last, and one for each of `clients` */
     size_t own_tokens;         /* those of the file */
     struct file_seen tokens_seen;
@@ -249,6 +250,10 @@ answer_request(void *ctx, const struct live_request *q, struct live_answer *a)
 {
     struct console *c = ctx;
     pthread_mutex_lock(&turn);
+    if (q->now_s != c->items_read_s) { /* a charter may have added items */
+        c->items_read_s = q->now_s;
+        (void)packs_tables(&(struct cli){.home = c->home});
+    }
     site_answer(c->site, q, a);
     pthread_mutex_unlock(&turn);
 }

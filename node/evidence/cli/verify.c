@@ -113,6 +113,24 @@ check_with_home(struct cli *cli, struct view file, const struct policy_set *poli
     return st == STATUS_OK && c->status == STATUS_NOT_FOUND ? STATUS_NOT_FOUND : st;
 }
 
+/* An item's code proves its definition, so the items of any annex may be used to replay. */
+static bool
+add_items(struct cli *cli, struct policy_set *set)
+{
+    struct policy_annex_about about;
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && policy_set_annex_at(set, i, &about); i++) {
+        size_t count;
+        const struct network_item *items =
+            policy_annex_items(policy_set_annex(set, about.pack, about.hash), &count);
+        st = policy_set_add_items(set, "", items, count);
+    }
+    if (st != STATUS_OK) {
+        cli_error(cli, CLI_TROUBLE, "%s", status_text(st));
+    }
+    return st == STATUS_OK;
+}
+
 /* Add the packs that the user named.  The evidence names the packs that it needs by hash,
  * so others do no harm. */
 static bool
@@ -136,7 +154,7 @@ add_packs(struct cli *cli, struct policy_set *set, const char *const *paths, siz
             return false;
         }
     }
-    return true;
+    return add_items(cli, set);
 }
 
 /* Check `file` against the root in the file `root`, or, if that is NULL, against the roots

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "node/commands/packs.h"
 #include "node/home/file_io.h"
-#include "node/rules/embedded.h"
 #include "node/table/open_io.h"
 #include "proto/limits.h"
 
@@ -45,10 +45,8 @@ codemap_load(struct cli *cli, const char *const *paths, size_t count)
 {
     char path[4096];
     struct codemap *m = NULL;
-    const struct embedded_file *catalog = embedded_find("policy/catalog/catalog.csv");
-    const struct embedded_file *names = embedded_find("policy/catalog/names.csv");
-    if (catalog == NULL || names == NULL ||
-        codemap_new(catalog->data, names->data, &m) != STATUS_OK) {
+    const struct catalog_texts *tables = packs_tables(cli);
+    if (tables == NULL || codemap_new(tables->items, tables->names, &m) != STATUS_OK) {
         (void)cli_error(cli, CLI_TROUBLE, "the built-in catalog cannot be read");
         return NULL;
     }

@@ -13,6 +13,7 @@
 #include "node/net/call.h"
 #include "proto/json/json_read.h"
 #include "proto/limits.h"
+#include "proto/text.h"
 #include "proto/words.h"
 
 static const char usage[] = N_("wants --patient TYPE:VALUE; huren lookup --help");
@@ -91,6 +92,9 @@ print_answer(struct cli *cli, const json_t *args, struct view bytes, int exit_co
     pb_arena_init(&arena, memory, sizeof memory, ANSWER_HEAP_BYTES_MAX);
     const Hr__Answer__Lookup *a =
         hr__answer__lookup__unpack(&arena.allocator, bytes.count, bytes.bytes);
+    if (a != NULL && text_has(bytes, NETWORK_ITEM_PREFIX)) {
+        (void)packs_tables(cli);
+    }
     const struct policy_set *policy = a == NULL ? NULL : packs_of(cli, a);
     struct lookup_told told;
     enum status st =

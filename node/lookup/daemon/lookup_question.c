@@ -24,14 +24,16 @@ text_arg(const json_t *args, const char *name)
 static const char *
 canonical(struct lookup_run *run, const char *code)
 {
-    const struct hr_catalog *catalog = policy_set_catalog(run->network->engine->policy);
-    struct hr_text t = {code, strlen(code)};
-    if (hr_catalog_by_code(catalog, t) != NULL) {
+    const struct policy_set *set = run->network->engine->policy;
+    if (policy_set_item_in(set, run->network->name, code) != NULL) {
         return code;
     }
-    const struct hr_item *item = hr_catalog_by_loinc(catalog, t);
+    const struct hr_item *item =
+        hr_catalog_by_loinc(policy_set_catalog(set), (struct hr_text){code, strlen(code)});
     char *copy = item == NULL ? NULL : pb_take(&run->memory.arena, item->code.size + 1);
-    return copy == NULL ? NULL : memcpy(copy, item->code.bytes, item->code.size);
+    code = copy == NULL ? NULL : memcpy(copy, item->code.bytes, item->code.size);
+    return code != NULL && policy_set_item_in(set, run->network->name, code) != NULL ? code
+                                                                                     : NULL;
 }
 
 /* Read the items; none asks what others hold.  Those that the catalog does not have are left

@@ -24,7 +24,7 @@ static uint32_t
 number_of(void *ctx, const char *code)
 {
     const struct network *n = ctx;
-    const struct hr_item *item = policy_set_item(n->engine->policy, code);
+    const struct hr_item *item = policy_set_item_in(n->engine->policy, n->name, code);
     return item == NULL ? 0 : item->number;
 }
 

@@ -118,6 +118,7 @@ decide_older(const struct network *n, const Hr__Older *older, struct decision *d
     enum status st = again_decide(k.policy, e->pack_hash, e->input, &decision);
     if (st == STATUS_OK) {
         lookup_set_verdict(&decision, whole, e);
+        again_set_contract(k.policy, e);
         e->leaf->index = older->leaf;
         e->cosigned_by = older->cosigned_by;
         e->offered = false;

@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "node/commands/cli.h"
+#include "node/commands/packs.h"
 #include "node/import/codes/catalog.h"
 #include "node/rules/cli/policy.h"
-#include "node/rules/embedded.h"
 #include "node/table/fold.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -57,8 +57,7 @@ print_item(struct cli *cli, const struct catalog_item *item)
 int
 cmd_policy_items(struct cli *cli, int argc, char **argv)
 {
-    const struct embedded_file *items = embedded_find("policy/catalog/catalog.csv"),
-                               *names = embedded_find("policy/catalog/names.csv");
+    const struct catalog_texts *tables = packs_tables(cli);
     struct catalog *c;
     struct folded f = {.count = 0};
     char word[FOLD_BYTES_MAX + 1] = "";
@@ -66,8 +65,7 @@ cmd_policy_items(struct cli *cli, int argc, char **argv)
     if (!cli_operands(cli, NULL, &argc, argv, 0, 1, "takes one word at most")) {
         return CLI_TROUBLE;
     }
-    if (items == NULL || names == NULL ||
-        catalog_new(items->data, names->data, &c) != STATUS_OK) {
+    if (tables == NULL || catalog_new(tables->items, tables->names, &c) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "the built-in catalog cannot be read");
     }
     if (argc == 2) {

@@ -172,6 +172,7 @@ cmd_policy_export(struct cli *cli, int argc, char **argv)
     }
     enum status st = policy_set_load_embedded(&set, error, sizeof error);
     if (st == STATUS_OK) {
+        packs_add_items(cli, set);
         st = export_one(argv[1], (struct hr_text){"catalog", 7}, policy_set_catalog_text(set),
                         error);
     }
@@ -473,9 +474,10 @@ build_annex(struct cli *cli, const struct policy_set *set, const char *path, con
     file.version = (uint32_t)strtoul(version, NULL, 10);
     file.rules = (struct view){bytes, size};
     st = plain_list(cli, path, &file.rules, &text, error, error_bytes);
-    st = st != STATUS_OK ? st
-                         : policy_annex_load(file.rules, path, policy_set_catalog(set), &annex,
-                                             error, error_bytes);
+    st = st != STATUS_OK
+             ? st
+             : policy_annex_load(file.rules, file.vectors, path, policy_set_catalog(set),
+                                 &annex, error, error_bytes);
     if (st == STATUS_OK) {
         st = write_built(cli, &file, policy_annex_count(annex), out_path, signer, error);
     }

@@ -11,6 +11,7 @@
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/rules/daemon/items.h"
 #include "node/rules/daemon/packs.h"
 #include "node/rules/facts.h"
 #include "node/rules/home.h"
@@ -308,6 +309,7 @@ engine_packs_look(struct network *n)
         }
     }
     share(n, l.txn);
+    engine_items_look(n, l.txn);
     store_abort(l.txn);
     for (size_t i = 0; n->gossip != NULL && i < l.want_count; i++) {
         struct gossip_event event = {.type = GOSSIP_WANT_BLOB, .hash = l.wants[i]};

@@ -5,18 +5,20 @@
 #include <string.h>
 
 #include "node/rules/pack/table.h"
+#include "proto/text.h"
 #include "proto/words.h"
 
 struct entry {
-    uint32_t number; /* of the item in the catalog */
+    char code[CODE_CHARS_MAX + 1];
     size_t line;
     struct policy_annex_row row;
 };
 
 struct policy_annex {
-    const struct hr_catalog *catalog;
-    size_t count;
-    struct entry entries[]; /* by number, rising */
+    size_t count, listed_count, item_count;
+    struct entry *entries; /* sorted by code */
+    struct network_item *items;
+    bool later;
 };
 
 static int
@@ -24,7 +26,7 @@ compare(const void *a, const void *b)
 {
     const struct entry *x = a;
     const struct entry *y = b;
-    return (x->number > y->number) - (x->number < y->number);
+    return strcmp(x->code, y->code);
 }
 
 /* Read a time limit in days.  An empty text means no limit. */
@@ -44,33 +46,53 @@ read_limit(const char *text, struct policy_annex_row *row)
 }
 
 static const char *
-read_entry(const struct pack_csv *csv, const size_t columns[3], size_t row,
-           const struct hr_catalog *catalog, struct entry *out)
+read_item(const struct pack_csv *csv, size_t row, struct network_item *out)
 {
+    bool good = true;
+    for (size_t i = 0; i < NETWORK_ITEM_FIELDS; i++) {
+        size_t column = pack_csv_column(csv, network_item_column(i));
+        good = good && network_item_set(out, i, text_view(pack_csv_cell(csv, row, column)));
+    }
+    return good && network_item_is_sound(out)
+               ? NULL
+               : _("the code is not the one that this item's definition gives");
+}
+
+/* `second`: the row stands in the second part. */
+static const char *
+read_entry(const struct pack_csv *csv, const size_t columns[4], size_t row, bool second,
+           const struct hr_catalog *catalog, struct policy_annex *annex)
+{
+    struct entry *out = &annex->entries[annex->count++];
     const char *code = pack_csv_cell(csv, row, columns[0]);
-    const struct hr_item *item =
-        hr_catalog_by_code(catalog, (struct hr_text){code, strlen(code)});
-    if (item == NULL) {
+    if (strlen(code) > CODE_CHARS_MAX ||
+        (!second &&
+         hr_catalog_by_code(catalog, (struct hr_text){code, strlen(code)}) == NULL)) {
         return _("item is not in the catalog");
     }
     if (!read_limit(pack_csv_cell(csv, row, columns[1]), &out->row)) {
         return _("limit_days is not a plain number of days");
     }
-    if (pack_csv_cell(csv, row, columns[2])[0] == '\0') {
+    out->row.listed = !second || strcmp(pack_csv_cell(csv, row, columns[3]), "yes") == 0;
+    out->row.limited = out->row.limited && out->row.listed;
+    if (out->row.listed && pack_csv_cell(csv, row, columns[2])[0] == '\0') {
         return _("item has no citation");
     }
-    out->number = item->number;
+    memcpy(out->code, code, strlen(code));
     out->line = csv->lines[row];
-    out->row.listed = true;
-    return NULL;
+    annex->listed_count += out->row.listed;
+    annex->later = annex->later || second || !item_is_of_every_release(catalog, code);
+    return second && network_item_is_code(code)
+               ? read_item(csv, row, &annex->items[annex->item_count++])
+               : NULL;
 }
 
 static const char *
-read_entries(const struct pack_csv *csv, const struct hr_catalog *catalog,
+read_entries(const struct pack_csv *csv, bool second, const struct hr_catalog *catalog,
              struct policy_annex *annex, size_t *line)
 {
     static const char *const names[] = {"code", "limit_days", "citation"};
-    size_t columns[3];
+    size_t columns[4] = {[3] = pack_csv_column(csv, "listed")};
     *line = 1;
     for (size_t i = 0; i < 3; i++) {
         columns[i] = pack_csv_column(csv, names[i]);
@@ -80,15 +102,14 @@ read_entries(const struct pack_csv *csv, const struct hr_catalog *catalog,
     }
     for (size_t row = 1; row < csv->row_count; row++) {
         *line = csv->lines[row];
-        const char *bad = read_entry(csv, columns, row, catalog, &annex->entries[row - 1]);
+        const char *bad = read_entry(csv, columns, row, second, catalog, annex);
         if (bad != NULL) {
             return bad;
         }
-        annex->count++;
     }
     qsort(annex->entries, annex->count, sizeof *annex->entries, compare);
     for (size_t i = 1; i < annex->count; i++) {
-        if (annex->entries[i].number == annex->entries[i - 1].number) {
+        if (compare(&annex->entries[i], &annex->entries[i - 1]) == 0) {
             size_t a = annex->entries[i].line;
             size_t b = annex->entries[i - 1].line;
             *line = a > b ? a : b;
@@ -99,51 +120,80 @@ read_entries(const struct pack_csv *csv, const struct hr_catalog *catalog,
 }
 
 enum status
-policy_annex_load(struct view data, const char *name, const struct hr_catalog *catalog,
-                  struct policy_annex **out, char *error, size_t error_bytes)
+policy_annex_load(struct view data, struct view more, const char *name,
+                  const struct hr_catalog *catalog, struct policy_annex **out, char *error,
+                  size_t error_bytes)
 {
-    struct pack_csv csv;
+    struct pack_csv first = {0}, second = {0};
+    struct policy_annex *annex = NULL;
     size_t line = 0;
-    *out = NULL;
-    enum status st = pack_csv_read(data, name, &csv, error, error_bytes);
+    enum status st = pack_csv_read(data, name, &first, error, error_bytes);
+    if (st == STATUS_OK && more.count > 0) {
+        st = pack_csv_read(more, name, &second, error, error_bytes);
+    }
+    size_t rows = first.row_count + second.row_count + 1;
+    if (st == STATUS_OK &&
+        ((annex = calloc(1, sizeof *annex)) == NULL ||
+         (annex->entries = calloc(rows, sizeof *annex->entries)) == NULL ||
+         (annex->items = calloc(second.row_count + 1, sizeof *annex->items)) == NULL)) {
+        st = STATUS_NO_MEMORY;
+    }
+    if (st == STATUS_OK) {
+        const char *bad = read_entries(&first, false, catalog, annex, &line);
+        if (bad == NULL && more.count > 0) {
+            bad = read_entries(&second, true, catalog, annex, &line);
+        }
+        if (bad != NULL) {
+            snprintf(error, error_bytes, "%s:%zu: %s", name, line, bad);
+            st = STATUS_MALFORMED;
+        }
+    }
+    pack_csv_free(&first);
+    pack_csv_free(&second);
     if (st != STATUS_OK) {
-        return st;
-    }
-    struct policy_annex *annex =
-        calloc(1, sizeof *annex + csv.row_count * sizeof(struct entry));
-    if (annex == NULL) {
-        pack_csv_free(&csv);
-        return STATUS_NO_MEMORY;
-    }
-    annex->catalog = catalog;
-    const char *bad = read_entries(&csv, catalog, annex, &line);
-    pack_csv_free(&csv);
-    if (bad != NULL) {
-        snprintf(error, error_bytes, "%s:%zu: %s", name, line, bad);
         policy_annex_free(annex);
-        return STATUS_MALFORMED;
+        annex = NULL;
     }
     *out = annex;
-    return STATUS_OK;
+    return st;
 }
 
 void
 policy_annex_free(struct policy_annex *annex)
 {
-    free(annex);
+    if (annex != NULL) {
+        free(annex->entries);
+        free(annex->items);
+        free(annex);
+    }
 }
 
 size_t
 policy_annex_count(const struct policy_annex *annex)
 {
-    return annex->count;
+    return annex->listed_count;
+}
+
+bool
+policy_annex_has_later_items(const struct policy_annex *annex)
+{
+    return annex->later;
+}
+
+const struct network_item *
+policy_annex_items(const struct policy_annex *annex, size_t *count)
+{
+    *count = annex->item_count;
+    return annex->items;
 }
 
 struct policy_annex_row
 policy_annex_find(const struct policy_annex *annex, struct hr_text code)
 {
-    const struct hr_item *item = hr_catalog_by_code(annex->catalog, code);
-    struct entry wanted = {.number = item == NULL ? 0 : item->number};
+    struct entry wanted = {.line = 0};
+    if (code.size > 0 && code.size <= CODE_CHARS_MAX) {
+        memcpy(wanted.code, code.bytes, code.size);
+    }
     const struct entry *found =
         bsearch(&wanted, annex->entries, annex->count, sizeof *annex->entries, compare);
     return found == NULL ? (struct policy_annex_row){false, false, 0} : found->row;

@@ -4,7 +4,7 @@
  *     pack <id>
  *     version <decimal>
  *     rules <bytes> <base64 of SHA-256>            the compiled pack, or the annex's CSV
- *     vectors <bytes> <base64 of SHA-256>          JSON lines; 0 bytes for an annex
+ *     vectors <bytes> <base64 of SHA-256>          JSON lines, or the annex's second part
  *     LF
  *     signature lines of a C2SP signed note, any number, also none
  *     the rules, then the vectors, as they are

@@ -1,0 +1,66 @@
+/* rules/items.h: the items that a network adds to the catalog.
+ *
+ * An annex defines them (rules/pack/annex.h).  The code is derived from what the item means, so
+ * nobody can give a signed code another meaning, and two networks share a code only for the
+ * same item.  The number in the index is derived from the code.  Pure. */
+#ifndef NODE_RULES_ITEMS_H
+#define NODE_RULES_ITEMS_H
+
+#include "policy/policy.h"
+#include "proto/limits.h"
+#include "proto/status.h"
+#include "proto/view.h"
+
+#define NETWORK_ITEM_PREFIX "NET."
+
+enum {
+    NETWORK_ITEMS_MAX = 10000, /* in one data directory */
+    /* Releases up to 0.4.0 know the built-in items up to this number, and no others. */
+    ITEMS_OF_EVERY_RELEASE = 249
+};
+
+/* Unused bytes are zero, so that items can be compared with memcmp. */
+struct network_item {
+    char code[24]; /* NET.LAB.3FA2C19B07D4 */
+    /* The meaning, from which the code is derived. */
+    char kind[12]; /* lab, imaging or pathology */
+    char name_zh[244], specimen[64], unit[48], loinc[12];
+    /* A later list may change these, but a sensitive item stays sensitive. */
+    char name_en[160], abbreviation[48], region_code[48];
+    char sensitive[4]; /* "yes" or "" */
+};
+
+/* The members by their column names in an annex, in the order in which they are stored. */
+enum { NETWORK_ITEM_FIELDS = 10 };
+const char *network_item_column(size_t field);
+const char *network_item_get(const struct network_item *item, size_t field);
+/* False: the text is too long, or has a character that cannot be shown. */
+MUST_USE bool network_item_set(struct network_item *item, size_t field, struct view text);
+
+/* Derive item->code from the meaning.  False: the kind is unknown, or there is no name. */
+MUST_USE bool network_item_derive(struct network_item *item);
+/* Whether the item has the code that its meaning gives. */
+bool network_item_is_sound(const struct network_item *item);
+uint32_t network_item_number(const struct network_item *item);
+bool network_item_is_code(const char *code);
+
+/* Whether every release knows the item of this code. */
+bool item_is_of_every_release(const struct hr_catalog *catalog, const char *code);
+
+/* The catalog in the three forms that the program reads. */
+struct catalog_texts {
+    struct view compiled;     /* for hr_catalog_load */
+    struct view items, names; /* catalog.csv and names.csv */
+};
+
+/* Write the built-in catalog together with these items.  An item that the built-in catalog has
+ * gained since (the same LOINC code or Chinese name) is related to it, so that an order for one
+ * finds results of the other; twins[i] gets that built-in item, or NULL.  The three texts are
+ * allocated.  STATUS_NO_MEMORY. */
+MUST_USE enum status network_items_extend(const struct hr_catalog *catalog,
+                                          const struct catalog_texts *built_in,
+                                          const struct network_item *items, size_t count,
+                                          const struct hr_item **twins,
+                                          struct catalog_texts *out);
+
+#endif
