@@ -11,7 +11,9 @@
 
 #include <cmocka.h>
 
+#include "node/import/cli/codemap.h"
 #include "node/import/cli/importer.h"
+#include "node/import/codes/sensitive.h"
 #include "proto/report.h"
 #include "proto/text.h"
 
@@ -23,6 +25,7 @@ static struct {
     unsigned short_publish; /* this one answers one line too few */
     size_t reports, records, dropped, largest_part;
     size_t record_bytes;
+    const char *sensitive; /* the one object of its answer; NULL: none */
 } owner;
 
 struct caller {
@@ -97,6 +100,10 @@ caller_run(struct caller *c, const struct call *call, struct call_sink *sink)
     } else if (strcmp(call->command, "quarantine-drop") == 0) {
         owner.drops++;
         owner.dropped += json_array_size(json_object_get(call->args, "hashes"));
+    } else if (strcmp(call->command, "sensitive") == 0) {
+        if (owner.sensitive != NULL) {
+            sink->data(sink->ctx, text_view(owner.sensitive));
+        }
     } else {
         assert_string_equal(call->command, "quarantine");
     }
@@ -287,6 +294,24 @@ large_records_are_taken_a_few_at_a_time(void **state)
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
+static void
+a_kept_code_map_follows_the_sensitive_items_of_the_charter(void **state)
+{
+    static const char potassium[] = "{\"item\":\"LAB.K\"}", sodium[] = "{\"item\":\"LAB.NA\"}";
+    static const char *const answers[] = {NULL, potassium, potassium, sodium, potassium, NULL};
+    struct importing *s = *state;
+    struct codemap *m = codemap_load(&s->cli, NULL, 0);
+    json_t *known = NULL;
+    for (size_t i = 0; i < sizeof answers / sizeof *answers; i++) {
+        owner.sensitive = answers[i];
+        assert_true(importer_update_sensitive(s->im, m, &known));
+        assert_int_equal(sensitive_code(codemap_sensitive(m), text_view("2823-3")),
+                         answers[i] == potassium);
+    }
+    json_decref(known);
+    codemap_free(m);
+}
+
 int
 main(void)
 {
@@ -297,6 +322,7 @@ main(void)
         TEST(every_record_in_quarantine_gets_its_turn),
         TEST(records_are_dropped_only_when_all_parts_of_their_page_are_stored),
         TEST(large_records_are_taken_a_few_at_a_time),
+        TEST(a_kept_code_map_follows_the_sensitive_items_of_the_charter),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
