@@ -321,20 +321,25 @@ settles_doubts(const struct planner *p, const struct leaf_plan *leaf)
                           : sent_s > doubted_s || p->version.first_s > doubted_s;
 }
 
+static bool
+patient_differs(const Hr__Report *a, const Hr__Report *b)
+{
+    const Hr__Patient *x = a->patient, *y = b->patient;
+    return x != NULL && y != NULL &&
+           (strcmp(x->name, y->name) != 0 || strcmp(x->birth_date, y->birth_date) != 0 ||
+            strcmp(x->sex, y->sex) != 0);
+}
+
 /* The value is the same: does the message add anything else, such as a later status? */
 static bool
 has_news(const struct planner *p, const struct result *said, const struct leaf_plan *leaf,
          const struct result *stands)
 {
     const Hr__Report *a = said->report, *b = stands->report;
-    const Hr__Patient *x = a->patient, *y = b->patient;
     return (stands->item->doubtful && !said->item->doubtful && settles_doubts(p, leaf)) ||
            identity_rank(said) > identity_rank(stands) ||
            strcmp(said->item->code, stands->item->code) != 0 ||
-           (p->in->held && !leaf->at->held) ||
-           (x != NULL && y != NULL &&
-            (strcmp(x->name, y->name) != 0 || strcmp(x->birth_date, y->birth_date) != 0 ||
-             strcmp(x->sex, y->sex) != 0)) ||
+           (p->in->held && !leaf->at->held) || patient_differs(a, b) ||
            (a->link[0] != '\0' && strcmp(a->link, b->link) != 0) || a->images != b->images ||
            a->reviewed != b->reviewed || a->protocol_complete != b->protocol_complete ||
            a->detector_rows != b->detector_rows;
@@ -346,6 +351,19 @@ static bool
 was_misplaced(const struct result *said, const struct result *stands)
 {
     return stands->item->code[0] != '\0' && strcmp(said->item->code, stands->item->code) != 0;
+}
+
+/* Does a later version say something beside the value that its users have to hear?  "Specimen
+ * hemolyzed" may also come as a note on the whole report. */
+static bool
+corrects_context(const struct result *said, const struct result *stands)
+{
+    const char *state = said->item->specimen_state, *note = said->report->note;
+    return (state[0] != '\0' && strcmp(state, stands->item->specimen_state) != 0) ||
+           (identity_rank(stands) != RANK_PRELIMINARY && note[0] != '\0' &&
+            strcmp(note, stands->report->note) != 0) ||
+           (identity_rank(said) == RANK_CORRECTED &&
+            patient_differs(said->report, stands->report));
 }
 
 /* What happens to a result that stands because of result `i` of the message. */
@@ -368,15 +386,10 @@ judge(struct planner *p, size_t i, const struct row *x, bool *older, bool *contr
     if (says_nothing(&said) && !says_nothing(&x->r)) {
         return LEFT;
     }
-    bool new_state = order == VERSION_NEWER && said.item->specimen_state[0] != '\0' &&
-                     strcmp(said.item->specimen_state, x->r.item->specimen_state) != 0;
-    /* "Specimen hemolyzed" may come later, as a note on the whole report. */
-    bool new_note = order == VERSION_NEWER && identity_rank(&x->r) != RANK_PRELIMINARY &&
-                    said.report->note[0] != '\0' &&
-                    strcmp(said.report->note, x->r.report->note) != 0;
+    bool new_context = order == VERSION_NEWER && corrects_context(&said, &x->r);
     if (says_nothing(&said) ||
-        (identity_same_value(&(struct result){&whole, said.item}, &x->r) && !new_state &&
-         !new_note && !was_misplaced(&said, &x->r))) {
+        (identity_same_value(&(struct result){&whole, said.item}, &x->r) && !new_context &&
+         !was_misplaced(&said, &x->r))) {
         return order != VERSION_OLDER && has_news(p, &said, x->leaf, &x->r) ? NEWS : SAME;
     }
     if (order == VERSION_OLDER || (order == VERSION_UNKNOWN && p->in->seen_before)) {

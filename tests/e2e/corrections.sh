@@ -108,6 +108,8 @@ issue 4 1 NOTE=钠已复查 NA=138
 wait_until "the note changes the potassium" use_is "$k" "u['state'] == 'changed'"
 wait_until "the note is about the sodium" use_is "$explained" "u['state'] == 'unchanged'"
 expect 1 --home "$A/h3" outcome "$k" recognized
+issue 4 2 NOTE=钠已复查 NA=138 NAME=另一人
+wait_until "another name is a change" use_is "$explained" "u['state'] == 'changed'"
 
 # -- erasing the patient erases both values -----------------------------------------------------------
 look h3 2 "${K[@]}"

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes a chemistry panel as an HL7 message.
 
-usage: panel.py PATIENT VERSION [ITEM=VALUE[:FLAG[:STATUS]]...] [NOTE=TEXT]
+usage: panel.py PATIENT VERSION [ITEM=VALUE[:FLAG[:STATUS]]...] [NOTE=TEXT] [NAME=TEXT]
 Version 0 is the first report.  Later versions mark every row as corrected, as many laboratory
 systems do."""
 import datetime
@@ -20,7 +20,7 @@ def main():
     at = BEGUN - datetime.timedelta(hours=3)
     examined, reported = (t.strftime("%Y%m%d%H%M%S") for t in (at, at + datetime.timedelta(minutes=30 + version)))
     lines = [f"MSH|^~\\&|LIS|HOSP|HUREN|HUB|{reported}||ORU^R01^ORU_R01|P{patient}V{version}|P|2.5.1||||||UNICODE UTF-8",
-             f"PID|1||{number}^^^^NI||{NAME}||{number[6:14]}|{'M' if int(number[16]) % 2 else 'F'}",
+             f"PID|1||{number}^^^^NI||{given.get('NAME', NAME)}||{number[6:14]}|{'M' if int(number[16]) % 2 else 'F'}",
              f"OBR|1|A{patient}|P-{patient}|24321-2^电解质^LN|||{examined}|||||||||||||||{reported}||CH|{status}"]
     lines += [f"NTE|1||{given['NOTE']}"] if "NOTE" in given else []
     for i, (item, (code, usual, reference)) in enumerate(ROWS.items(), 1):
