@@ -70,7 +70,7 @@ def faults(function: str, format_: Tokens, arguments: list[Tokens]) -> Iterator[
     for text in formats or []:
         rest = iter(arguments)
         for conversion in CONVERSION.findall(text):
-            used = [next(rest, []) for _ in range(conversion.count("*") + (conversion != "%%"))]
+            used: list[Tokens] = [next(rest, []) for _ in range(conversion.count("*") + (conversion != "%%"))]
             if function == "page_html" and conversion not in ESCAPING:
                 yield f"page_html does not know {conversion}"
             elif function == "page_put" and conversion[-1] in "sc" and literals(used[-1]) is None:
