@@ -11,7 +11,7 @@ declare -A sets=(
     [build]="gcc libc6-dev cmake ninja-build pkg-config python3 ccache git gettext protobuf-c-compiler libprotobuf-c-dev
         libsodium-dev libssl-dev liblmdb-dev libnng-dev libyaml-dev libcyaml-dev libjansson-dev libcsv-dev libzstd-dev zlib1g-dev libcmocka-dev
         libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libjs-bootstrap5
-        libqrencode-dev libpng-dev libjpeg-dev libzbar0 libexpat1-dev libfreexl-dev libxlsxwriter-dev"
+        libqrencode-dev libpng-dev libjpeg-dev libzbar0 libexpat1-dev libzip-dev libgumbo-dev libxlsxwriter-dev"
     [test]="bash-builtins procps libfaketime python3-hl7 python3-jsonschema openssl curl xz-utils"
     [clang]="clang lld libclang-rt-14-dev"
     [tools]="g++ gdb iproute2 python3-openpyxl python3-xlwt xlsx2csv libreoffice-calc-nogui:soffice chromium:chromium npm:npm

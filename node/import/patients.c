@@ -1,10 +1,12 @@
 /* import/patients.c: who has which number of the hospital: a table, or messages of its patient
  * administration. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "node/import/hl7.h"
 #include "node/import/sheets/csv.h"
+#include "node/table/spreadsheet.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -57,38 +59,49 @@ message_identities(struct message *m, bool *any)
 
 struct table_run {
     struct import_run run;
+    struct sheet sheet;
     struct columns header;
-    bool read; /* it */
-    bool any;
+    bool whole[CSV_COLUMNS_MAX]; /* a long number of the column does not end in zeros */
 };
 
-static enum status
-take_row(void *user, const struct csv_row *row)
+/* What a spreadsheet did to a number of the row, and in which column; or NULL. */
+static const char *
+damage_of(const struct table_run *t, const struct csv_row *row, struct place *at)
 {
-    struct table_run *t = user;
+    static const enum csv_column numbers[] = {COLUMN_PATIENT_ID, COLUMN_RESIDENT_CARD,
+                                              COLUMN_IDENTIFIER};
+    const char *why = NULL;
+    for (size_t i = 0; why == NULL && i < sizeof numbers / sizeof *numbers; i++) {
+        const struct view number = csv_cell(&t->header, row, numbers[i]);
+        why = spreadsheet_number_error(number);
+        if (why == NULL && spreadsheet_is_rounded(number) &&
+            !t->whole[t->header.at[numbers[i]]]) {
+            why = spreadsheet_rounded();
+        }
+        at->field = why == NULL ? 0 : (uint32_t)t->header.at[numbers[i]] + 1;
+    }
+    return why;
+}
+
+static enum status
+take_row(struct table_run *t, const struct csv_row *row)
+{
     struct import_run *r = &t->run;
     const struct view none = text_view("");
-    if (!t->read) {
-        t->header = (struct columns){0};
-        (void)columns_read(&csv_wanted, row->cells, row->count, &t->header);
-        t->read = t->header.at[COLUMN_PATIENT_ID] != SIZE_MAX &&
-                  (t->header.at[COLUMN_RESIDENT_CARD] != SIZE_MAX ||
-                   t->header.at[COLUMN_IDENTIFIER] != SIZE_MAX);
-        return STATUS_OK;
-    }
-    if (columns_is_note(row->cells, row->count)) {
-        return STATUS_OK;
-    }
-    struct draft d = {.report = report_new(r->arena)};
-    if (d.report == NULL) {
-        return STATUS_NO_MEMORY;
-    }
     const struct columns *h = &t->header;
     struct view type = csv_cell(h, row, COLUMN_IDENTIFIER_TYPE);
     struct place at = {0};
     r->record = row->line;
     r->counts->records++;
     r->warning_count = 0;
+    const char *damage = damage_of(t, row, &at);
+    if (damage != NULL) {
+        return import_refuse(r, at, damage);
+    }
+    struct draft d = {.report = report_new(r->arena)};
+    if (d.report == NULL) {
+        return STATUS_NO_MEMORY;
+    }
     draft_identifier(r, &d, at, text_view("PI"), csv_cell(h, row, COLUMN_PATIENT_ID), none,
                      none);
     draft_identifier(r, &d, at, text_view("RI"), csv_cell(h, row, COLUMN_RESIDENT_CARD), none,
@@ -102,47 +115,100 @@ take_row(void *user, const struct csv_row *row)
     if (st == STATUS_OK && !any) {
         st = import_refuse(r, at, _("has no valid card beside the number of the hospital"));
     }
-    t->any = t->any || any;
     report_arena_reset(r->arena);
     return st;
+}
+
+/* Why the headings will not do, or NULL. */
+static const char *
+find_header(struct table_run *t, const struct sheet *s, char error[COLUMNS_SAID_CHARS])
+{
+    struct columns_wanted w = {
+        .names = csv_wanted.names,
+        .count = csv_wanted.count,
+        .needed = {COLUMNS_BIT(COLUMN_PATIENT_ID),
+                   COLUMNS_BIT(COLUMN_RESIDENT_CARD) | COLUMNS_BIT(COLUMN_IDENTIFIER)}};
+    const struct columns *h = &t->header;
+    if (!columns_find(s, &w, &t->header, error)) {
+        return _("no header with the columns patient_id and resident_card was found");
+    }
+    for (size_t i = 0; i < h->width; i++) {
+        const struct view remark = columns_remark(h->headings[i]);
+        if (h->headings[i].count > 0 && h->of[i] >= COLUMN_RESIDENT_CARD &&
+            h->of[i] <= COLUMN_NAME && !columns_is_plain(remark) &&
+            !columns_is(&w, h->of[i], remark)) {
+            snprintf(error, COLUMNS_SAID_CHARS,
+                     _("the brackets of the heading '%s' are not understood: delete them if "
+                       "they change nothing, or else rename the column"),
+                     (const char *)h->headings[i].bytes);
+            return error;
+        }
+    }
+    return columns_beside(s, h, error, COLUMNS_SAID_CHARS) ? error : NULL;
+}
+
+static enum status
+read_sheet(struct table_run *t, const struct sheet *s)
+{
+    char said[COLUMNS_SAID_CHARS];
+    struct view cells[CSV_COLUMNS_MAX];
+    struct import_run *r = &t->run;
+    const char *why = find_header(t, s, said);
+    enum status st = STATUS_OK;
+    for (size_t row = t->header.begin;
+         why == NULL && st == STATUS_OK && (row = columns_next(s, &t->header, row)) != SIZE_MAX;
+         row++) {
+        const struct csv_row one = {
+            .line = s->rows[row].line, .count = sheet_cells(s, row, cells), .cells = cells};
+        st = take_row(t, &one);
+    }
+    r->record = 0;
+    why =
+        why == NULL && t->header.rows == 0 ? _("no row below the header names a patient") : why;
+    if (st != STATUS_OK || why != NULL) {
+        return st == STATUS_OK ? import_refuse(r, (struct place){0}, why) : st;
+    }
+    columns_say(s, &t->header, said);
+    const struct problem p = {.kind = PROBLEM_WARNING, .file = r->file, .reason = said};
+    return t->header.left_count == 0 ? st : r->handler->problem(r->handler->user, &p);
 }
 
 enum status
 import_patients(const struct import_options *o, const char *name, struct view bytes,
                 const struct import_handler *handler, struct import_counts *counts)
 {
-    const struct charset_hints hints = {.usual = CHARSET_NONE};
-    struct charset_choice choice;
-    struct csv_error bad = {0};
+    char error[1024];
     struct table_run *t = calloc(1, sizeof *t);
-    uint8_t *text = malloc(bytes.count * 3 + 1);
-    size_t count = 0;
-    enum status st = STATUS_NO_MEMORY;
+    struct sheet part;
     *counts = (struct import_counts){0};
-    if (t == NULL || text == NULL ||
-        (t->run.arena = report_arena_new(IMPORT_RECORD_BYTES_MAX)) == NULL) {
-        goto cleanup;
+    if (t == NULL || (t->run.arena = report_arena_new(IMPORT_RECORD_BYTES_MAX)) == NULL) {
+        free(t);
+        return STATUS_NO_MEMORY;
     }
     t->run.o = o;
     t->run.file = name;
     t->run.handler = handler;
     t->run.counts = counts;
     t->run.sender.names[2] = text_view(o->sender == NULL ? "" : o->sender);
-    st = charset_decode(bytes, &hints, text, &count, &choice);
-    struct view utf8 = {text, count};
-    st = st == STATUS_OK ? csv_read(utf8, csv_delimiter(utf8), take_row, t, &bad) : st;
-    if (st == STATUS_MALFORMED || (st == STATUS_OK && !t->read)) {
-        st = import_refuse(
-            &t->run, (struct place){0},
-            bad.reason != NULL
-                ? bad.reason
-                : _("no header with the columns patient_id and resident_card was found"));
+    enum status st = sheet_read(bytes, _("the table"), &t->sheet, error, sizeof error);
+    if (st == STATUS_MALFORMED || st == STATUS_TOO_BIG) {
+        st = import_refuse(&t->run, (struct place){0}, error);
     }
-cleanup:
-    if (t != NULL) {
-        report_arena_free(t->run.arena);
+    for (size_t row = 0; row < t->sheet.row_count; row++) {
+        for (size_t i = 0; i < t->sheet.rows[row].count; i++) {
+            const struct view v = text_view(sheet_cell(&t->sheet, row, i));
+            t->whole[i] = t->whole[i] ||
+                          (v.count >= 16 && text_is_decimal(v) && !spreadsheet_is_rounded(v));
+        }
     }
+    for (size_t at = 0; st == STATUS_OK && sheet_part(&t->sheet, &at, &part);) {
+        snprintf(error, sizeof error, part.name[0] == '\0' ? "%.700s" : "%.700s[%s]", name,
+                 part.name);
+        t->run.file = error;
+        st = read_sheet(t, &part);
+    }
+    sheet_free(&t->sheet);
+    report_arena_free(t->run.arena);
     free(t);
-    free(text);
     return st;
 }

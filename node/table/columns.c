@@ -27,6 +27,28 @@ without_remark(struct view name)
     return name;
 }
 
+struct view
+columns_remark(struct view heading)
+{
+    struct view v = view_from(heading, without_remark(heading).count);
+    v = text_trim(view_from(v, text_begins_any(v, "(|（|[|【|〔")));
+    v.count -= text_ends_any(v, ")|）|]|】|〕");
+    return text_trim(v);
+}
+
+bool
+columns_is_plain(struct view remark)
+{
+    static const char words[] =
+        "必填项|必填|选填|可选|非必填|文本|格式|数值|数字|定量|定性|全称|全名|中文|本人|患者|"
+        "本次|"
+        "北京时间|年|月|日|时|分|秒|位|如|例|、|，|：|/|-|:|.|,|*| "
+        "|0|1|2|3|4|5|6|7|8|9|yyyy|YYYY|"
+        "mm|MM|dd|DD|hh|HH|ss|SS|required|optional|text|ID|id|No|Name|name|Result|result|Value|"
+        "Item|item|Test|Date|date|Time|time|Patient|patient|Status|number|Number|Card|card";
+    return remark.count == 0 || text_is_made_of(remark, words);
+}
+
 static bool
 is_letter(uint8_t c)
 {
@@ -209,6 +231,11 @@ columns_read(const struct columns_wanted *w, const struct view *cells, size_t co
         } else if (c->other[k] == SIZE_MAX) {
             c->other[k] = i;
         }
+    }
+    c->key = 0;
+    while (c->key + 1 < w->count &&
+           ((w->needed[0] & COLUMNS_BIT(c->key)) == 0 || c->at[c->key] == SIZE_MAX)) {
+        c->key++;
     }
     return known;
 }
@@ -423,6 +450,53 @@ columns_find(const struct sheet *s, const struct columns_wanted *w, struct colum
         (void)columns_lack(w, &none, missing);
     }
     return best > 0;
+}
+
+const char *
+columns_upper(const struct sheet *s, const struct columns *c, size_t column)
+{
+    if (c->begin < c->row + 2 || sheet_cell(s, c->row + 1, column)[0] == '\0') {
+        return "";
+    }
+    /* A CSV file has the text of a merged cell only in the first of its columns. */
+    size_t at = column;
+    while (at > 0 && sheet_cell(s, c->row, at)[0] == '\0') {
+        at--;
+    }
+    const char *upper = sheet_cell(s, c->row, at), *lower = sheet_cell(s, c->row + 1, at);
+    return lower[0] == '\0' || strcmp(upper, lower) == 0 ? "" : upper;
+}
+
+size_t
+columns_twice(const struct columns *c)
+{
+    size_t first = SIZE_MAX, twice = 0;
+    for (size_t k = 0; k < COLUMNS_MAX; k++) {
+        size_t a = c->at[k], b = c->other[k];
+        if (b != SIZE_MAX && c->rank[a] == c->rank[b]) {
+            first = b < first ? b : first;
+            twice++;
+        }
+    }
+    /* One heading may come twice in one list: 单位 of the hospital and of the result. */
+    bool same = twice == 1 && c->of[first] == c->key &&
+                view_equal(c->headings[first], c->headings[c->at[c->key]]);
+    return twice > 1 || same ? first : SIZE_MAX;
+}
+
+bool
+columns_beside(const struct sheet *s, const struct columns *c, char *error, size_t error_bytes)
+{
+    char shown[64];
+    const size_t second = columns_twice(c);
+    if (second != SIZE_MAX) {
+        text_show(c->headings[second], shown, sizeof shown);
+        snprintf(error, error_bytes,
+                 _("row %u has the heading '%s' twice (column %zu): if two lists stand side by "
+                   "side, move the right one below the left one"),
+                 (unsigned)s->rows[c->row].line, shown, second + 1);
+    }
+    return second != SIZE_MAX;
 }
 
 bool

@@ -46,6 +46,7 @@ struct columns {
     uint8_t of[CSV_COLUMNS_MAX];   /* which column each heading names, or COLUMNS_IGNORED ... */
     uint8_t rank[CSV_COLUMNS_MAX]; /* how good its name is, 0 the best */
     struct view headings[CSV_COLUMNS_MAX]; /* count 0: none */
+    size_t key;                            /* the first kind of the first set that is needed */
     bool open;                             /* as it was wanted */
     size_t rows;                           /* that were taken */
     size_t left_count;
@@ -63,6 +64,13 @@ bool columns_is_any(const struct columns_wanted *w, struct view heading);
 
 /* The name of a column of which the heading may be a slip: 医院等极, levle.  count 0: none. */
 struct view columns_meant(const struct columns_wanted *w, struct view heading);
+
+/* What a heading says in brackets: 小时 of 时限（小时）.  count 0: nothing. */
+struct view columns_remark(struct view heading);
+
+/* Is such a remark known to change nothing?  It says how to fill in the column (必填, 18位,
+ * yyyy-mm-dd), or repeats the heading in English. */
+bool columns_is_plain(struct view remark);
 
 /* ---- a row after the other ---- */
 
@@ -96,6 +104,15 @@ bool columns_are_again(const struct columns *c, const struct view *cells, size_t
  * that the best row lacks. */
 MUST_USE bool columns_find(const struct sheet *s, const struct columns_wanted *w,
                            struct columns *out, char missing[COLUMNS_SAID_CHARS]);
+
+/* Of headings in two rows, the upper one that stands over a column; "" if there is none. */
+const char *columns_upper(const struct sheet *s, const struct columns *c, size_t column);
+
+/* Do two lists stand side by side, so that a heading that is read comes twice?  Then `error`
+ * says so, and what to do.  columns_twice returns the second of these columns, or SIZE_MAX. */
+bool columns_beside(const struct sheet *s, const struct columns *c, char *error,
+                    size_t error_bytes);
+size_t columns_twice(const struct columns *c);
 
 /* The next row of the table from `row` on; SIZE_MAX: there is none. */
 size_t columns_next(const struct sheet *s, struct columns *c, size_t row);

@@ -1,5 +1,11 @@
 /* table/number.h: numbers of workbooks as a person sees them.  Source: ECMA-376 part 1, 18.8.30
- * (formats), with the built-in ones of Chinese versions; 18.17.4 (dates).  Pure. */
+ * and 18.8.31 (formats), with the built-in ones of Chinese versions; 18.17.4 (dates).  Pure.
+ *
+ * A number is rounded as its format rounds it, and keeps the format's texts: <20, 6.5%.
+ * Separators of thousands, currency signs and colours are left out.  A date is whole, however
+ * little of it is shown; where the year is not shown, it follows in brackets, 4月10日(2026),
+ * since Excel makes such a date of 4-10.  A number of more than 15 digits has lost some, and is
+ * written as 3.30123E+17, which no reader takes for a code. */
 #ifndef NODE_TABLE_NUMBER_H
 #define NODE_TABLE_NUMBER_H
 
@@ -7,32 +13,14 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/view.h"
+/* The code of a built-in format; "" is General. */
+const char *number_format_built_in(uint32_t id);
 
-/* How a number is shown. */
-enum number_form {
-    NUMBER_GENERAL,
-    NUMBER_FIXED, /* with `digits` after the point at least */
-    NUMBER_PERCENT,
-    NUMBER_CODE, /* 000123: `digits` in all */
-    NUMBER_DATE, /* and time, if the number has one */
-    NUMBER_MONTH,
-    NUMBER_MONTH_DAY, /* without a year: what Excel makes of 1-2 */
-    NUMBER_TIME,
-    NUMBER_HOURS /* more than 24 of them */
-};
-struct number_format {
-    enum number_form form;
-    int digits;
-};
-
-/* The format of a built-in number, or of a code like yyyy"年"m"月". */
-struct number_format number_format_built_in(uint32_t id);
-struct number_format number_format_read(struct view code);
+/* Is it a format of dates or times? */
+bool number_is_date(const char *format);
 
 /* Write a number; `days_from_1904`: the workbook counts its days from then on. */
-enum { NUMBER_CHARS = 64 };
-size_t number_write(double n, struct number_format f, bool days_from_1904,
-                    char out[NUMBER_CHARS]);
+enum { NUMBER_CHARS = 256 };
+size_t number_write(double n, const char *format, bool days_from_1904, char out[NUMBER_CHARS]);
 
 #endif

@@ -8,7 +8,7 @@
 #include "proto/text.h"
 
 static const char *wished_sheet;
-static char read_sheet[WORKBOOK_SHEET_BYTES];
+static bool has_more;
 
 void
 table_wish_sheet(const char *sheet)
@@ -16,42 +16,59 @@ table_wish_sheet(const char *sheet)
     wished_sheet = sheet;
 }
 
-const char *
-table_sheet(void)
+bool
+table_has_more(void)
 {
-    return read_sheet;
+    return has_more;
+}
+
+static enum status
+decode(const struct workbook_wish *wish, const char *path, uint8_t **out, size_t *count,
+       char error[FILE_ERROR_CHARS])
+{
+    struct workbook_report report;
+    has_more = false;
+    error[0] = '\0';
+    if (!workbook_is((struct view){*out, *count})) {
+        return STATUS_OK;
+    }
+    uint8_t *text;
+    const enum status st =
+        workbook_read((struct view){*out, *count}, wish, &text, count, &report);
+    free(*out);
+    *out = text;
+    has_more = report.more;
+    if (st != STATUS_OK || report.said[0] != '\0') {
+        snprintf(error, FILE_ERROR_CHARS, "%.200s: %.300s", path,
+                 report.said[0] != '\0' ? report.said : status_text(st));
+    }
+    /* To callers these two mean a file that is missing, or that may be read in parts. */
+    return st == STATUS_NOT_FOUND || st == STATUS_TOO_BIG ? STATUS_MALFORMED : st;
 }
 
 enum status
 table_open(const char *path, size_t bytes_max, bool (*known)(struct view heading),
            uint8_t **out, size_t *count, char error[FILE_ERROR_CHARS])
 {
-    enum status st = file_read(path, bytes_max, out, count, error);
+    const struct workbook_wish wish = {wished_sheet, known, false};
+    const enum status st = file_read(path, bytes_max, out, count, error);
+    return st == STATUS_OK ? decode(&wish, path, out, count, error) : st;
+}
+
+enum status
+table_open_all(const char *path, size_t bytes_max, bool (*known)(struct view heading),
+               uint8_t **out, size_t *count, char error[FILE_ERROR_CHARS])
+{
+    const enum status st = file_read(path, bytes_max, out, count, error);
     return st == STATUS_OK ? table_decode(path, known, out, count, error) : st;
 }
 
 enum status
-table_decode(const char *path, bool (*known)(struct view heading), uint8_t **out, size_t *count,
-             char error[FILE_ERROR_CHARS])
+table_decode(const char *name, bool (*known)(struct view heading), uint8_t **bytes,
+             size_t *count, char error[FILE_ERROR_CHARS])
 {
-    const struct workbook_wish wish = {wished_sheet, known};
-    char said[WORKBOOK_SAID_CHARS];
-    error[0] = read_sheet[0] = '\0';
-    if (!workbook_is((struct view){*out, *count})) {
-        return STATUS_OK;
-    }
-    uint8_t *text;
-    enum status st =
-        workbook_read((struct view){*out, *count}, &wish, &text, count, read_sheet, said);
-    free(*out);
-    *out = text;
-    if (st != STATUS_OK && said[0] == '\0') {
-        snprintf(said, sizeof said, "%s", status_text(st));
-    }
-    if (said[0] != '\0') {
-        snprintf(error, FILE_ERROR_CHARS, "%.200s: %.300s", path, said);
-    }
-    return st;
+    const struct workbook_wish wish = {wished_sheet, known, true};
+    return decode(&wish, name, bytes, count, error);
 }
 
 static bool

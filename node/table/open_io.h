@@ -13,19 +13,24 @@
 void table_wish_sheet(const char *sheet);
 
 /* Read a file as file_read does.  `known` tells whether a text is a heading that the reader
- * knows; of several sheets, that with most of them is taken.  On success `error` is empty, or
- * tells the user which sheet was taken.  STATUS_MALFORMED: the workbook cannot be read. */
+ * knows, which tells tables from sheets of instructions.  On success `error` is empty, or names
+ * the sheets that were not read.  STATUS_MALFORMED: the workbook cannot be read, or has tables
+ * in several sheets. */
 MUST_USE enum status table_open(const char *path, size_t bytes_max,
                                 bool (*known)(struct view heading), uint8_t **out,
                                 size_t *count, char error[FILE_ERROR_CHARS]);
 
-/* The same for bytes that are in memory.  *out is allocated; a workbook is freed and replaced
- * by its text.  `path` names the file in messages. */
-MUST_USE enum status table_decode(const char *path, bool (*known)(struct view heading),
-                                  uint8_t **out, size_t *count, char error[FILE_ERROR_CHARS]);
+/* The same for readers that take every sheet: each begins with CSV_SHEET and its name. */
+MUST_USE enum status table_open_all(const char *path, size_t bytes_max,
+                                    bool (*known)(struct view heading), uint8_t **out,
+                                    size_t *count, char error[FILE_ERROR_CHARS]);
 
-/* The name of the sheet that was read last; "" if it says nothing. */
-const char *table_sheet(void);
+/* The same for a file that is in memory; *bytes is freed and replaced if it is a workbook. */
+MUST_USE enum status table_decode(const char *name, bool (*known)(struct view heading),
+                                  uint8_t **bytes, size_t *count, char error[FILE_ERROR_CHARS]);
+
+/* Has the file that was opened last a table in a sheet that --sheet did not name? */
+bool table_has_more(void);
 
 /* May a file of this name hold a table?  Is it one that is written as a workbook? */
 bool table_is_name(const char *path);

@@ -119,20 +119,64 @@ sheet_narrow_commas(uint8_t *text, size_t count)
 
 /* ---- cells ------------------------------------------------------------------ */
 
+struct filling {
+    struct sheet *sheet;
+    const char *why; /* a row is refused */
+};
+
+static const char *
+keep(struct sheet *s, struct view v)
+{
+    if (v.count == 0) {
+        return "";
+    }
+    char *text = memcpy(s->texts + s->texts_used, v.bytes, v.count);
+    text[v.count] = '\0';
+    s->texts_used += v.count + 1;
+    return text;
+}
+
+const char *
+sheet_row_doubt(const struct csv_row *r)
+{
+    return r->struck   ? _("the row has text that is struck out: delete what does not count, "
+                             "or remove the line through it")
+           : r->hidden ? _("the row is hidden, by hand or by a filter: show it if it counts, "
+                           "or else delete it")
+                       : NULL;
+}
+
 static enum status
 take_row(void *user, const struct csv_row *r)
 {
-    struct sheet *s = user;
+    struct filling *f = user;
+    struct sheet *s = f->sheet;
     if (s->row_count == SHEET_ROWS_MAX) {
+        f->why = _("the table has more than 2,500,000 rows");
         return STATUS_TOO_BIG;
+    }
+    if ((f->why = sheet_row_doubt(r)) != NULL) {
+        return STATUS_MALFORMED;
     }
     if (!list_grow(&s->rows, &s->row_room, s->row_count + 1, sizeof *s->rows) ||
         !list_grow(&s->cells, &s->cell_room, s->cell_count + r->count, sizeof *s->cells)) {
         return STATUS_NO_MEMORY;
     }
-    s->rows[s->row_count++] =
-        (struct sheet_row){.line = r->line, .first = s->cell_count, .count = r->count};
+    const struct sheet_row *above = s->row_count == 0 ? NULL : &s->rows[s->row_count - 1];
+    const char *name =
+        above != NULL && above->sheet == r->sheet ? above->name : keep(s, r->sheet_name);
+    s->rows[s->row_count++] = (struct sheet_row){.line = r->line,
+                                                 .first = s->cell_count,
+                                                 .count = r->count,
+                                                 .sheet = r->sheet,
+                                                 .name = name,
+                                                 .remark = keep(s, r->remark)};
+    s->name = s->rows[0].name;
     for (size_t i = 0; i < r->count; i++) {
+        if (r->cells[i].bytes == csv_merged) {
+            s->cells[s->cell_count++] = (const char *)csv_merged;
+            continue;
+        }
         struct view v = spreadsheet_text(r->cells[i]);
         char *text = s->texts + s->texts_used;
         if (v.count > 0) {
@@ -167,8 +211,10 @@ sheet_read(struct view file, const char *name, struct sheet *out, char *error,
 {
     struct sheet s = {0};
     struct csv_error bad = {0};
+    struct filling f = {.sheet = &s};
     size_t count = 0;
-    const char *other = file.count > SHEET_BYTES_MAX ? _("is too long") : other_file(file);
+    const char *other =
+        file.count > SHEET_BYTES_MAX ? _("is larger than 128 MiB") : other_file(file);
     memset(out, 0, sizeof *out);
     if (other != NULL) {
         snprintf(error, error_bytes, "%.300s: %s", name, other);
@@ -188,8 +234,10 @@ sheet_read(struct view file, const char *name, struct sheet *out, char *error,
         st = STATUS_MALFORMED;
         bad.reason = _("the file has zero bytes, so it is no table");
     }
-    st = st == STATUS_OK ? csv_read(all, csv_delimiter(all), take_row, &s, &bad) : st;
-    if (st != STATUS_OK) {
+    st = st == STATUS_OK ? csv_read(all, csv_delimiter(all), take_row, &f, &bad) : st;
+    if (f.why != NULL) {
+        snprintf(error, error_bytes, "%.300s:%u: %s", name, (unsigned)bad.line, f.why);
+    } else if (st != STATUS_OK) {
         snprintf(error, error_bytes, _("%.300s:%u: %s (read as %s)"), name,
                  (unsigned)(bad.line == 0 ? 1 : bad.line),
                  bad.reason != NULL ? bad.reason : status_text(st),
@@ -214,6 +262,46 @@ sheet_free(struct sheet *s)
     free(s->cells);
     free(s->texts);
     memset(s, 0, sizeof *s);
+}
+
+bool
+sheet_part(const struct sheet *s, size_t *at, struct sheet *part)
+{
+    const size_t first = *at;
+    if (first >= s->row_count) {
+        return false;
+    }
+    while (*at < s->row_count && s->rows[*at].sheet == s->rows[first].sheet) {
+        ++*at;
+    }
+    *part = *s;
+    part->rows += first;
+    part->row_count = *at - first;
+    part->name = part->rows[0].name;
+    return true;
+}
+
+const char *
+sheet_lone(const struct sheet *s, size_t row)
+{
+    const char *lone = NULL;
+    for (size_t c = 0; c < s->rows[row].count; c++) {
+        const char *cell = sheet_cell(s, row, c);
+        if (cell[0] != '\0' && lone != NULL) {
+            return NULL;
+        }
+        lone = cell[0] != '\0' ? cell : lone;
+    }
+    return lone;
+}
+
+const char *
+sheet_merged(const struct sheet *s, size_t row, size_t column)
+{
+    while (column > 0 && sheet_cell(s, row, column) == (const char *)csv_merged) {
+        column--;
+    }
+    return sheet_cell(s, row, column);
 }
 
 const char *

@@ -5,9 +5,11 @@
 #ifndef NODE_TABLE_SHEET_H
 #define NODE_TABLE_SHEET_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
+#include "proto/encoding/csv.h"
 #include "proto/status.h"
 #include "proto/view.h"
 
@@ -17,11 +19,15 @@ enum { SHEET_BYTES_MAX = 128 * 1024 * 1024, SHEET_ROWS_MAX = 2500000 };
 struct sheet_row {
     uint32_t line;       /* in the file, from 1 */
     size_t first, count; /* its cells in struct sheet */
+    uint32_t sheet;      /* rises with each sheet of a workbook */
+    const char *name;    /* of that sheet; "" if it has none */
+    const char *remark;  /* the comments of its cells, or "" */
 };
 
 /* Rows without any text are left out.  Cells have no blanks at their ends. */
 struct sheet {
     const char *charset; /* "UTF-8", "GB 18030" or "UTF-16": what the file was read as */
+    const char *name;    /* of the first sheet; "" if it has none */
     struct sheet_row *rows;
     size_t row_count, row_room;
     const char **cells;
@@ -45,7 +51,8 @@ MUST_USE enum status sheet_decode(struct view file, const char *name, uint8_t **
 size_t sheet_narrow_commas(uint8_t *text, size_t count);
 
 /* Read a table.  `name` is the file name for messages.  Free it with sheet_free, which a zeroed
- * sheet allows, too.
+ * sheet allows, too.  A row that is hidden or struck out is refused: nobody can tell whether it
+ * counts.
  *
  * STATUS_MALFORMED  `error` is one line "name:line:column: reason", or "name: reason" where the
  *                   file is no text; it names the character set.
@@ -54,6 +61,18 @@ size_t sheet_narrow_commas(uint8_t *text, size_t count);
 MUST_USE enum status sheet_read(struct view file, const char *name, struct sheet *out,
                                 char *error, size_t error_bytes);
 void sheet_free(struct sheet *s);
+
+/* Why the row neither counts nor may be left out, with what to do; or NULL. */
+const char *sheet_row_doubt(const struct csv_row *r);
+
+/* Give the next sheet of a workbook that table_open_all read; *at is 0 for the first one.  The
+ * part borrows from `s` and is not freed.  False: there is no further sheet. */
+bool sheet_part(const struct sheet *s, size_t *at, struct sheet *part);
+
+/* The only text of a row, as titles, groups and notes have it; NULL if there are several. */
+const char *sheet_lone(const struct sheet *s, size_t row);
+/* The cell, or the text of the merged cell that covers it from the left. */
+const char *sheet_merged(const struct sheet *s, size_t row, size_t column);
 
 /* The cell of a row; "" where the row has none. */
 const char *sheet_cell(const struct sheet *s, size_t row, size_t column);

@@ -205,15 +205,15 @@ spreadsheet_value_error(struct view v)
     if (why != NULL) {
         return why;
     }
-    if (is_hours(text_trim(v))) {
+    if (is_hours(text_trim(v)) || (v.count == 5 && v.bytes[0] == '0' && v.bytes[2] == ':')) {
         return _("is a time that Excel made of a value like 1:80; "
                  "export it again and open the file in Excel by Data > From Text/CSV "
                  "with this column as text");
     }
     /* 1月2日, 2-Jan, Jan-02: a date without a year is no result.  Excel makes it of a value
      * like 1-2. */
-    bool chinese =
-        text_has(v, "月") && text_has(v, "日") && !text_has(v, "年") && v.count <= 10;
+    bool chinese = text_has(v, "月") && text_has(v, "日") && !text_has(v, "年") &&
+                   (v.count <= 10 || (v.count <= 16 && text_has(v, "日(")));
     while (digits < v.count && v.bytes[digits] >= '0' && v.bytes[digits] <= '9') {
         digits++;
     }
@@ -223,6 +223,28 @@ spreadsheet_value_error(struct view v)
     bool month_first = v.count == 6 && v.bytes[3] == '-' && month_of(v) > 0 &&
                        text_to_u32((struct view){v.bytes + 4, 2}, &number);
     return chinese || day_first || month_first ? spreadsheet_date() : NULL;
+}
+
+bool
+spreadsheet_was_range(struct view v)
+{
+    struct civil c;
+    const bool dated = v.count >= 7 && v.count <= 11 && text_begins_any(v, "19|20") > 0 &&
+                       civil_parse(v, &c) == STATUS_OK && c.precision > CIVIL_YEAR &&
+                       !text_is_decimal(v);
+    return dated || spreadsheet_value_error(v) != NULL;
+}
+
+/* 4月10日(2026), as table/number.h writes it, as 2026年4月10日. */
+static struct view
+year_first(struct view v, char room[32])
+{
+    if (v.count > 16 || v.count < 14 || !text_begins(view_from(v, v.count - 9), "日(")) {
+        return v;
+    }
+    snprintf(room, 32, "%.4s年%.*s", (const char *)v.bytes + v.count - 5, (int)v.count - 6,
+             (const char *)v.bytes);
+    return text_view(room);
 }
 
 const char *
@@ -480,8 +502,10 @@ add_clock(struct view clock, enum half half, struct civil *out)
 const char *
 spreadsheet_time(struct view cell, struct view date, struct civil *out)
 {
-    char text[64];
+    char text[64], rooms[2][32];
     struct view day, clock;
+    cell = year_first(cell, rooms[0]);
+    date = year_first(date, rooms[1]);
     const char *why = spreadsheet_error(cell);
     if (why != NULL || serial(cell, out)) {
         return why;

@@ -26,6 +26,9 @@ size_t spreadsheet_unfold(struct view cell, char out[24]);
 const char *spreadsheet_number_error(struct view cell);
 const char *spreadsheet_value_error(struct view cell);
 
+/* Is a reference range what Excel made of one: 4月10日 of 4-10, 1950-03 of 3-50? */
+bool spreadsheet_was_range(struct view cell);
+
 /* Has a number of 16 digits or more only zeros from the 16th on, as Excel writes it? */
 bool spreadsheet_is_rounded(struct view number);
 const char *spreadsheet_rounded(void); /* the error text for it */

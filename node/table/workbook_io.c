@@ -1,337 +1,401 @@
 #include "node/table/workbook_io.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "node/home/child_io.h"
 #include "node/table/book_io.h"
+#include "node/table/sheet.h"
 #include "node/table/spreadsheet.h"
-#include "proto/limits.h"
+#include "proto/encoding/charset.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { LOOK_ROWS = 30 };
+enum { LOOK_ROWS = 30, LOOK_BYTES = 8192 };
 
-static const char xlsx_begins[] = "PK\x03\x04", xls_begins[] = "\xD0\xCF\x11\xE0";
+/* ---- the format ---- */
 
-/* What the child tells besides the text. */
-struct report {
-    char said[WORKBOOK_SAID_CHARS], sheet[WORKBOOK_SHEET_BYTES];
-};
+enum format { NONE, XLSX, XLS, PAGE, XML_2003, PAGE_ARCHIVE };
+
+/* The text behind declarations and comments. */
+static struct view
+behind_prolog(struct view v)
+{
+    for (v = text_trim(v); text_begins_any(v, "<?|<!") > 0; v = text_trim(v)) {
+        const char *end = text_begins(v, "<!--") ? "-->" : ">";
+        while (v.count > 0 && !text_begins(v, end)) {
+            v = view_from(v, 1);
+        }
+        v = view_from(v, v.count > 0 ? strlen(end) : 0);
+    }
+    return v;
+}
+
+static enum format
+format_of(struct view file)
+{
+    if (text_begins(file, "PK\x03\x04")) {
+        return XLSX;
+    }
+    if (text_begins(file, "\xD0\xCF\x11\xE0") || xls_is_bare(file)) {
+        return XLS;
+    }
+    uint8_t head[LOOK_BYTES]; /* its ASCII, which is the same in all character sets */
+    const bool wide = charset_is_wide(file);
+    size_t n = 0;
+    for (size_t i = 0; i < file.count && n < sizeof head; i++) {
+        head[n] = file.bytes[i];
+        n += head[n] != 0 && head[n] < 0x80;
+    }
+    const struct view all = {head, n}, v = behind_prolog(all);
+    if (text_begins_any(v, "MIME-Version:|From:") > 0 && text_has_nocase(v, "multipart/")) {
+        return PAGE_ARCHIVE;
+    }
+    size_t at = 0, end;
+    while (at < v.count && strchr("<,;\t\"|{[", v.bytes[at]) == NULL) {
+        at++; /* a title may stand before the first tag, but no cell and no segment */
+    }
+    for (end = at + 1; end < v.count && strchr(" \t\r\n/>", v.bytes[end]) == NULL; end++) {
+    }
+    if (at == v.count || v.bytes[at] != '<' || text_has_any(all, "urn:hl7-org|hl7.org/fhir")) {
+        return NONE; /* reports in XML have tables, too */
+    }
+    const struct view name = {v.bytes + at + 1, end - at - 1};
+    if (text_ends_any(name, "Workbook") > 0 && text_has(v, "office:spreadsheet")) {
+        return XML_2003;
+    }
+    return page_is_element(name) &&
+                   (wide || text_has_nocase(file, "<td") || text_has_nocase(v, "<html"))
+               ? PAGE
+               : NONE;
+}
 
 bool
 workbook_is(struct view file)
 {
-    return text_begins(file, xlsx_begins) || text_begins(file, xls_begins) ||
-           markup_is_table(file);
+    return format_of(file) != NONE;
 }
 
-/* ---- in the child ------------------------------------------------------------------ */
-
-/* A cell that covers the rows below, too.  A person reads its text in each of them. */
-struct merged {
-    uint32_t row, last, column;
-};
-enum { MERGED_MAX = 65536 };
-
-struct writer {
-    FILE *out;
-    uint32_t row, column; /* where the next cell would be written */
-    uint32_t hidden_row;  /* UINT32_MAX: none */
-    uint32_t hidden;      /* cells in rows that were left out */
-    bool cut;             /* columns beyond CSV_COLUMNS_MAX have cells */
-    size_t bytes;
-    struct merged *merged; /* sorted by row once cells come */
-    size_t merged_count, merged_next;
-    bool sorted;
-    uint32_t filled_row, filled_to; /* the row of the last cell, and the column behind it */
-    struct {
-        uint32_t last; /* until this row ... */
-        uint8_t *text; /* ... a merged cell has this text; NULL: there is none */
-        size_t count;
-    } above[CSV_COLUMNS_MAX];
-};
-
-static bool
-hide_row(void *user, uint32_t row)
-{
-    struct writer *w = user;
-    w->hidden_row = row;
-    return true;
-}
-
-static bool
-note_merged(void *user, uint32_t row, uint32_t last, uint32_t column)
-{
-    struct writer *w = user;
-    if (w->merged == NULL) {
-        w->merged = calloc(MERGED_MAX, sizeof *w->merged);
-    }
-    if (w->merged != NULL && w->merged_count < MERGED_MAX && column < CSV_COLUMNS_MAX) {
-        w->merged[w->merged_count++] = (struct merged){row, last, column};
-    }
-    return true;
-}
-
-static int
-by_place(const void *left, const void *right)
-{
-    const struct merged *a = left, *b = right;
-    return a->row != b->row         ? (a->row < b->row ? -1 : 1)
-           : a->column != b->column ? (a->column < b->column ? -1 : 1)
-                                    : 0;
-}
-
-/* Write a text as a cell, after the rows and commas before it: line 17 is row 17, as far as no
- * cell has a line break. */
 static void
-put_cell(struct writer *w, uint32_t row, uint32_t column, struct view text)
+read_book(struct view file, struct book *b, void (*opened)(void))
 {
-    for (; w->row < row; w->row++, w->bytes++) {
-        fputc('\n', w->out);
-        w->column = 0;
+    const enum format format = format_of(file);
+    char error[512];
+    const char *charset;
+    uint8_t *text;
+    size_t count;
+    if (format == XLSX || format == XLS) {
+        (format == XLSX ? xlsx_read : xls_read)(file, b, opened);
+    } else if (format == PAGE_ARCHIVE) {
+        book_fail(b, STATUS_MALFORMED,
+                  _("is a web page in one file (MHTML): open it in Excel or WPS and save it as "
+                    ".xlsx"));
+    } else if (sheet_decode(file, "", &text, &count, &charset, error, sizeof error) !=
+               STATUS_OK) {
+        book_damaged(b);
+    } else {
+        opened();
+        (format == PAGE ? page_read : xml2003_read)((struct view){text, count}, b);
+        free(text);
     }
-    for (; w->column < column; w->column++, w->bytes++) {
-        fputc(',', w->out);
-    }
-    bool quoted = text.bytes[0] == ' ' || text.bytes[text.count - 1] == ' ';
+}
+
+/* ---- a sheet as text ---- */
+
+static struct view
+text_of(const struct book *b, const struct book_cell *c)
+{
+    return c->count == 0 ? text_view("") : (struct view){b->texts + c->at, c->count};
+}
+
+static void
+write_text(FILE *out, struct view text)
+{
+    bool quoted = false;
     for (size_t i = 0; i < text.count && !quoted; i++) {
-        quoted = strchr(",;\t\"\r\n", text.bytes[i]) != NULL;
+        const uint8_t c = text.bytes[i];
+        quoted = c == ',' || c == ';' || c == '"' || c < ' ';
     }
-    /* A text keeps its digits; the mark says that no spreadsheet rounded them. */
-    bool marked = spreadsheet_is_rounded(text);
-    if (quoted || marked) {
-        fputs(quoted ? "\"" : "'", w->out);
+    if (!quoted) {
+        /* A text keeps its digits; the mark says that no spreadsheet rounded them. */
+        fputs(spreadsheet_is_rounded(text) ? "'" : "", out);
+        fwrite(text.bytes, 1, text.count, out);
+        return;
     }
+    fputc('"', out);
     for (size_t i = 0; i < text.count; i++) {
-        if (text.bytes[i] == '"') {
-            fputc('"', w->out);
+        const uint8_t c = text.bytes[i];
+        if (c == '"') {
+            fputc('"', out);
         }
-        fputc(text.bytes[i], w->out);
+        if (c != '\r' || i + 1 == text.count || text.bytes[i + 1] != '\n') {
+            fputc(c == '\r' || c == '\n' ? CSV_BREAK : c, out);
+        }
     }
-    if (quoted) {
-        fputc('"', w->out);
-    }
-    w->bytes += text.count + 2;
+    fputc('"', out);
 }
 
-/* Write what merged cells of rows above show in the last row, up to a column. */
+/* Write the cells [c, end) of one row. */
 static void
-fill_row(struct writer *w, uint32_t to)
+write_row(const struct book *b, const struct book_cell *c, const struct book_cell *end,
+          FILE *out)
 {
-    for (uint32_t c = w->filled_to; w->merged_count > 0 && c < to && c < CSV_COLUMNS_MAX; c++) {
-        if (w->above[c].text != NULL && w->above[c].last >= w->filled_row) {
-            put_cell(w, w->filled_row, c, (struct view){w->above[c].text, w->above[c].count});
+    uint32_t column = 0;
+    const bool empty = end[-1].kind != BOOK_TEXT;
+    for (const struct book_cell *first = c; c < end; c++) {
+        const bool again = c > first && c[-1].kind == c->kind;
+        const struct view text = text_of(b, c);
+        if (c->kind == BOOK_REMARK && empty) { /* it is all that the row has: a note */
+            fputs(again ? "," : "", out);
+            write_text(out, text);
+        } else if (c->kind == BOOK_REMARK) {
+            fputc(again ? ' ' : CSV_REMARK, out);
+            for (size_t i = 0; i < text.count; i++) { /* csv_delimiter counts these signs */
+                fputc(strchr("\r\n\t,;\"", text.bytes[i]) != NULL ? ' ' : text.bytes[i], out);
+            }
+            if (c[1].kind != BOOK_REMARK) {
+                fputc(CSV_REMARK, out);
+            }
+        } else if (c->kind != BOOK_TEXT) {
+            if (!again && !empty) {
+                fputc(c->kind == BOOK_HIDDEN ? CSV_HIDDEN : CSV_STRUCK, out);
+            }
+        } else if (!again || c[-1].column != c->column) {
+            for (; column < c->column; column++) {
+                fputc(',', out);
+            }
+            if (text.count == 0) {
+                fputc(CSV_MERGED, out);
+            }
+            write_text(out, text);
         }
     }
 }
 
-/* Remember the text if this cell is merged with those below. */
-static void
-keep_merged(struct writer *w, uint32_t row, uint32_t column, struct view text)
-{
-    const struct merged here = {row, row, column};
-    while (w->merged_next < w->merged_count &&
-           by_place(&w->merged[w->merged_next], &here) < 0) {
-        w->merged_next++;
-    }
-    if (w->merged_next < w->merged_count && by_place(&w->merged[w->merged_next], &here) == 0) {
-        free(w->above[column].text);
-        w->above[column].text = malloc(text.count);
-        w->above[column].count = text.count;
-        w->above[column].last = w->merged[w->merged_next].last;
-        if (w->above[column].text != NULL) {
-            memcpy(w->above[column].text, text.bytes, text.count);
-        }
-    }
-}
-
+/* Sheet1 says nothing of its rows. */
 static bool
-write_cell(void *user, uint32_t row, uint32_t column, struct view text)
+is_usual(const char *name)
 {
-    struct writer *w = user;
-    if (!w->sorted && w->merged_count > 0) {
-        qsort(w->merged, w->merged_count, sizeof *w->merged, by_place);
-    }
-    w->sorted = true;
-    if (row == w->hidden_row) {
-        w->hidden++;
-        return true;
-    }
-    if (text_trim(text).count == 0) {
-        return true; /* a stray blank far away makes no column */
-    }
-    if (column >= CSV_COLUMNS_MAX) {
-        w->cut = true;
-        return true;
-    }
-    if (row != w->filled_row) {
-        fill_row(w, CSV_COLUMNS_MAX);
-        w->filled_row = row;
-        w->filled_to = 0;
-    }
-    fill_row(w, column);
-    put_cell(w, row, column, text);
-    w->filled_to = column + 1;
-    keep_merged(w, row, column, text);
-    return w->bytes < WORKBOOK_TEXT_BYTES_MAX;
+    const size_t n = text_begins_any(text_view(name), "Sheet|sheet|SHEET|工作表|表");
+    return name[n + strspn(name + n, "0123456789")] == '\0' && n > 0;
 }
 
-/* How many headings of a row are known, in the best of the first rows. */
+static void
+write_sheet(struct book *b, const struct book_sheet *s, size_t *bytes, FILE *out)
+{
+    uint32_t row = 0;
+    for (size_t i = 0, end; i < s->cell_count; i = end) {
+        for (end = i; end < s->cell_count && s->cells[end].row == s->cells[i].row; end++) {
+            *bytes += s->cells[end].count;
+        }
+        *bytes += s->cells[i].row - row + s->cells[end - 1].column;
+        if (*bytes > BOOK_BYTES_MAX) {
+            book_fail(b, STATUS_TOO_BIG, _("has more than 256 MiB of text"));
+            return;
+        }
+        for (; row < s->cells[i].row; row++) {
+            fputc('\n', out);
+        }
+        write_row(b, s->cells + i, s->cells + end, out);
+    }
+    fputc('\n', out);
+}
+
+/* ---- the fate of each sheet ---- */
+
+#define EXAMPLES "示例|样例|范例|example"
+
+enum fate { EMPTY, HIDDEN, NOTES, TABLE };
+
 struct look {
-    bool (*known)(struct view heading);
-    uint32_t row, count, best, cells;
+    enum fate fate;
+    uint32_t known; /* most headings in one of its first rows */
+    uint32_t wide;  /* rows of two texts or more */
 };
 
-static bool
-look_at(void *user, uint32_t row, uint32_t column, struct view text)
+static struct look
+look_at(const struct book *b, const struct book_sheet *s, bool (*known)(struct view heading))
 {
-    struct look *l = user;
-    (void)column;
-    l->count = row == l->row ? l->count : 0;
-    l->row = row;
-    l->cells++;
-    l->count += l->known != NULL && l->known(text_trim(text));
-    l->best = l->count > l->best ? l->count : l->best;
-    return row < LOOK_ROWS;
+    struct look l = {.fate = s->fault[0] != '\0' ? TABLE : EMPTY};
+    uint32_t row = UINT32_MAX, rows = 0, texts = 0, headings = 0;
+    for (const struct book_cell *c = s->cells; c < s->cells + s->cell_count; c++) {
+        if (c->count == 0) {
+            continue;
+        }
+        if (c->row != row) {
+            row = c->row;
+            rows++;
+            texts = headings = 0;
+        }
+        headings += rows <= LOOK_ROWS && known != NULL && known(text_of(b, c));
+        l.known = headings > l.known ? headings : l.known;
+        l.wide += ++texts == 2;
+        l.fate = TABLE;
+    }
+    l.fate = s->hidden && l.fate != EMPTY ? HIDDEN : l.fate;
+    return l;
 }
 
-static bool
-look_on(void *user, uint32_t row)
+/* The written list of sheets that hold no table, if another sheet does: one that has no heading
+ * and no two texts in a row; one with fewer headings that is named as instructions; examples.
+ */
+static void
+find_fates(const struct book *b, const struct workbook_wish *wish, struct look *looks)
 {
-    (void)user, (void)row;
-    return true;
-}
-
-/* The sheet that is wished for: by its name or number, or that with most known headings. */
-static size_t
-choose(struct book *b, const struct workbook_wish *wish, char said[WORKBOOK_SAID_CHARS])
-{
-    size_t best = SIZE_MAX, visible = 0;
-    uint32_t most = 0, number = 0;
-    const char *why;
-    char *end = said + snprintf(said, WORKBOOK_SAID_CHARS, "%s",
-                                _("there is no such sheet; there are"));
+    size_t best = SIZE_MAX;
+    uint32_t most = 0;
     for (size_t i = 0; i < b->sheet_count; i++) {
-        struct look l = {.known = wish->known};
-        const struct book_sink sink = {look_at, look_on, NULL, &l};
-        visible += !b->sheets[i].hidden;
-        if (wish->sheet != NULL) {
-            bool is = text_is(text_trim(text_view(b->sheets[i].name)), wish->sheet) ||
-                      (text_to_u32(text_view(wish->sheet), &number) && number == i + 1 &&
-                       best == SIZE_MAX);
-            best = is ? i : best;
-        } else if (!b->sheets[i].hidden &&
-                   /* what is wrong with it is said when it is written */
-                   (b->read(b, i, &sink, &why) != STATUS_OK || l.cells > 0) &&
-                   (best == SIZE_MAX || l.best > most)) {
+        looks[i] = look_at(b, &b->sheets[i], wish->known);
+        const uint32_t good = text_has_any(text_view(b->sheets[i].name), EXAMPLES)
+                                  ? 0
+                                  : 1 + 2 * looks[i].known + (looks[i].wide > 0);
+        if (looks[i].fate == TABLE && (best == SIZE_MAX || good > most)) {
             best = i;
-            most = l.best;
-        }
-        if (end - said < WORKBOOK_SAID_CHARS - 120) {
-            end += snprintf(end, 110, "%s %.90s", i == 0 ? "" : ",", b->sheets[i].name);
+            most = good;
         }
     }
-    if (best != SIZE_MAX) {
-        said[0] = '\0';
+    for (size_t i = 0; i < b->sheet_count; i++) {
+        const struct view name = text_view(b->sheets[i].name);
+        if (i != best && looks[i].fate == TABLE &&
+            (looks[i].known + looks[i].wide == 0 || text_has_any(name, EXAMPLES) ||
+             (text_has_any(name, "说明|须知|封面|字典|readme|instruction") &&
+              looks[i].known < looks[best].known))) {
+            looks[i].fate = NOTES;
+        }
     }
-    if (best != SIZE_MAX && visible > 1) {
-        snprintf(said, WORKBOOK_SAID_CHARS,
-                 _("sheet \"%.200s\" is read, one of %zu; --sheet names another"),
-                 b->sheets[best].name, visible);
+}
+
+/* Add the names of the sheets of a fate to what is said, behind `words`. */
+static void
+name_sheets(const struct book *b, const struct look *looks, enum fate fate, const char *words,
+            char said[WORKBOOK_SAID_CHARS])
+{
+    bool first = true;
+    for (size_t i = 0; i < b->sheet_count; i++) {
+        const size_t n = strlen(said);
+        if ((looks == NULL || looks[i].fate == fate) && n < WORKBOOK_SAID_CHARS / 2) {
+            snprintf(said + n, WORKBOOK_SAID_CHARS - n, "%s%s %.90s",
+                     first && n > 0 ? "; " : "", first ? words : ",", b->sheets[i].name);
+            first = false;
+        }
     }
-    return best;
+}
+
+/* The sheet of this name, else of this number; SIZE_MAX if there is none. */
+static size_t
+sheet_named(const struct book *b, const char *name)
+{
+    uint32_t number = 0;
+    for (size_t i = 0; i < b->sheet_count; i++) {
+        if (strcmp(b->sheets[i].name, name) == 0) {
+            return i;
+        }
+    }
+    return text_to_u32(text_view(name), &number) && number > 0 && number <= b->sheet_count
+               ? number - 1
+               : SIZE_MAX;
 }
 
 static enum status
-write_sheet(struct book *b, const struct workbook_wish *wish, FILE *out, struct report *t,
-            const char **why)
+write_book(struct book *b, const struct workbook_wish *wish, FILE *out,
+           struct workbook_report *r)
 {
-    static const char *const usual[] = {"sheet", "工作表", "表"};
-    char *said = t->said;
-    static struct writer w;
-    const struct book_sink sink = {write_cell, hide_row, note_merged, &w};
-    w = (struct writer){.out = out, .hidden_row = UINT32_MAX};
-    size_t sheet = choose(b, wish, said);
-    if (sheet == SIZE_MAX) {
-        if (wish->sheet == NULL) {
-            snprintf(said, WORKBOOK_SAID_CHARS, "%s", _("is an empty workbook"));
-        }
+    struct look looks[BOOK_SHEETS_MAX];
+    const size_t named = wish->sheet == NULL ? SIZE_MAX : sheet_named(b, wish->sheet);
+    size_t tables = 0, bytes = 0;
+    find_fates(b, wish, looks);
+    for (size_t i = 0; i < b->sheet_count; i++) {
+        tables += looks[i].fate == TABLE && i != named;
+    }
+    r->more = named != SIZE_MAX && tables > 0;
+    if (wish->sheet != NULL && named == SIZE_MAX) {
+        name_sheets(b, NULL, TABLE, _("there is no such sheet; there are"), r->said);
         return STATUS_NOT_FOUND;
     }
-    const char *name = b->sheets[sheet].name;
-    bool is_usual = false;
-    for (size_t i = 0; i < sizeof usual / sizeof *usual; i++) {
-        size_t length = strlen(usual[i]);
-        is_usual = is_usual || (strncasecmp(name, usual[i], length) == 0 &&
-                                strspn(name + length, "0123456789") == strlen(name + length));
+    if (wish->sheet == NULL && tables == 0) {
+        snprintf(r->said, sizeof r->said, "%s", _("is an empty workbook"));
+        return STATUS_NOT_FOUND;
     }
-    snprintf(t->sheet, sizeof t->sheet, "%s", is_usual ? "" : name);
-    enum status st = b->read(b, sheet, &sink, why);
-    fill_row(&w, CSV_COLUMNS_MAX);
-    fputc('\n', out);
-    if (w.bytes >= WORKBOOK_TEXT_BYTES_MAX) {
-        *why = _("unpacks to more than a workbook may");
-        st = STATUS_TOO_BIG;
-    } else if (st == STATUS_OK && w.cut) {
-        *why = _("has cells beyond column 512");
-        st = STATUS_TOO_BIG;
+    if (wish->sheet == NULL && tables > 1 && !wish->all) {
+        name_sheets(b, looks, TABLE,
+                    _("several sheets hold a table; name one at a time with --sheet:"),
+                    r->said);
+        return STATUS_MALFORMED;
     }
-    size_t n = strlen(said);
-    if (st == STATUS_OK && w.hidden > 0) {
-        snprintf(said + n, WORKBOOK_SAID_CHARS - n, "%s%s", n == 0 ? "" : "; ",
-                 _("hidden rows were left out: show them in Excel or WPS if they count"));
+    for (size_t i = 0; i < b->sheet_count && b->status == STATUS_OK; i++) {
+        const struct book_sheet *s = &b->sheets[i];
+        if (wish->sheet != NULL ? i != named : looks[i].fate != TABLE) {
+            continue;
+        }
+        if (s->fault[0] != '\0') {
+            snprintf(r->said, sizeof r->said, "%.90s%s%s", s->name,
+                     s->name[0] == '\0' ? "" : ": ", s->fault);
+            return STATUS_MALFORMED;
+        }
+        if (wish->all) {
+            const bool alone = wish->sheet != NULL || tables == 1;
+            fprintf(out, "%c%s\n", CSV_SHEET, alone && is_usual(s->name) ? "" : s->name);
+        }
+        write_sheet(b, s, &bytes, out);
+        looks[i].fate = EMPTY;
     }
+    name_sheets(b, looks, TABLE, _("sheets that --sheet leaves out:"), r->said);
+    name_sheets(b, looks, NOTES, _("sheets without a table are not read:"), r->said);
+    name_sheets(b, looks, HIDDEN, _("hidden sheets are not read:"), r->said);
+    return b->status;
+}
+
+enum status
+workbook_decode(struct view file, const struct workbook_wish *wish, void (*opened)(void),
+                FILE *out, struct workbook_report *report)
+{
+    struct book *b = calloc(1, sizeof *b);
+    *report = (struct workbook_report){.more = false};
+    if (b == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    read_book(file, b, opened);
+    for (size_t i = 0; i < b->sheet_count; i++) {
+        book_settle(b, &b->sheets[i]);
+    }
+    const enum status st =
+        b->status == STATUS_OK ? write_book(b, wish, out, report) : b->status;
+    if (b->why != NULL) {
+        snprintf(report->said, sizeof report->said, "%s", b->why);
+    }
+    book_free(b);
     return st;
 }
+
+/* ---- in the parent ---- */
 
 struct decoding {
     struct view file;
     const struct workbook_wish *wish;
-    struct report *report;
+    struct workbook_report *report;
 };
 
 static enum status
 decode(void *user, FILE *out)
 {
     const struct decoding *d = user;
-    struct report *r = d->report;
-    struct book *b = calloc(1, sizeof *b);
-    const char *why = NULL;
-    if (b == NULL) {
-        return STATUS_NO_MEMORY;
-    }
-    enum status st = text_begins(d->file, xlsx_begins)  ? xlsx_open(d->file, b, &why)
-                     : text_begins(d->file, xls_begins) ? xls_open(d->file, b, &why)
-                                                        : markup_open(d->file, b, &why);
-    child_shut();
-    st = st == STATUS_OK ? write_sheet(b, d->wish, out, r, &why) : st;
-    if (why != NULL && st != STATUS_OK) {
-        snprintf(r->said, sizeof r->said, "%s", why);
-    }
-    return st;
+    return workbook_decode(d->file, d->wish, child_shut, out, d->report);
 }
-
-/* ---- in the parent ----------------------------------------------------------------- */
 
 enum status
 workbook_read(struct view file, const struct workbook_wish *wish, uint8_t **text, size_t *count,
-              char sheet[WORKBOOK_SHEET_BYTES], char said[WORKBOOK_SAID_CHARS])
+              struct workbook_report *report)
 {
-    struct report r = {0};
-    struct decoding d = {file, wish, &r};
-    const struct child_work work = {decode, &d, &r, sizeof r};
+    struct decoding d = {file, wish, report};
+    const struct child_work work = {decode, &d, report, sizeof *report};
+    *report = (struct workbook_report){.more = false};
     enum status st = child_run(&work, text, count);
-    r.said[WORKBOOK_SAID_CHARS - 1] = r.sheet[WORKBOOK_SHEET_BYTES - 1] = '\0';
+    report->said[WORKBOOK_SAID_CHARS - 1] = '\0';
     if (st == STATUS_CORRUPT) {
-        snprintf(r.said, sizeof r.said, "%s",
+        snprintf(report->said, sizeof report->said, "%s",
                  _("the process that decodes it died, so nothing was read; try again, or save "
                    "it again in Excel or WPS"));
         st = STATUS_MALFORMED;
     }
-    memcpy(said, r.said, WORKBOOK_SAID_CHARS);
-    memcpy(sheet, st == STATUS_OK ? r.sheet : "", st == STATUS_OK ? sizeof r.sheet : 1);
     return st;
 }

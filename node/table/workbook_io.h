@@ -1,48 +1,52 @@
-/* table/workbook_io.h: a sheet of a workbook (.xlsx, .xls, .et) as comma-separated values.
+/* table/workbook_io.h: the sheets of a workbook (.xlsx, .xls, .et) as comma-separated values.
  *
  * Workbooks come from strangers, and their formats are large.  So a child process decodes them,
  * which has no other file, no network and 60 seconds.  What it gives is read as any other
  * table.
  *
- * Cells are as a person sees them: dates as dates, 4.10 with its zero, text as text.  Hidden
- * rows are left out, and said.  Only digits that the workbook holds are written: a number with
- * more than 15 of them is damaged, and is written as 3.30123E+17, which no reader takes for a
- * code. */
+ * Cells are as a person sees them (table/number.h).  Hidden and struck-out rows, comments and
+ * merged cells are marked (enum csv_mark), so that the reader decides what becomes of them. */
 #ifndef NODE_TABLE_WORKBOOK_IO_H
 #define NODE_TABLE_WORKBOOK_IO_H
 
 #include <stdbool.h>
+#include <stdio.h>
 
 #include "proto/status.h"
 #include "proto/view.h"
 
-enum {
-    WORKBOOK_SAID_CHARS = 600,
-    WORKBOOK_TEXT_BYTES_MAX = 256 * 1024 * 1024 /* of what is written */
-};
+enum { WORKBOOK_SAID_CHARS = 600 };
 
 /* Does the file begin like a workbook? */
 bool workbook_is(struct view file);
 
-/* Which sheet is meant, if there are several. */
+/* Which sheets are meant. */
 struct workbook_wish {
-    const char *sheet;                  /* its name or number, or NULL: */
-    bool (*known)(struct view heading); /* then that with most headings of this kind; or NULL */
+    const char *sheet;                  /* a name or number; NULL: those that hold a table */
+    bool (*known)(struct view heading); /* the headings of such a table; or NULL */
+    bool all;                           /* mark each sheet; else two of them are refused */
 };
 
-enum { WORKBOOK_SHEET_BYTES = 256 };
+struct workbook_report {
+    /* On success the sheets that were not read, or ""; else what is wrong and what to do. */
+    char said[WORKBOOK_SAID_CHARS];
+    bool more; /* a sheet that was not named holds a table, too */
+};
 
-/* Write the sheet as UTF-8 text; `sheet` gets its name, "" if that says nothing (Sheet1).  The
- * caller frees *text, which ends with a zero byte.  `said` gets one line: on success what a
- * person should know (which of several sheets, hidden rows; or
- * ""), else what is wrong and what to do.
+/* Write the sheets as UTF-8 text.  The caller frees *text, which ends with a zero byte.
  *
- * STATUS_MALFORMED   the file is damaged, locked by a password, has macros or formulas without
- * a stored value STATUS_NOT_FOUND   it has no such sheet, or none with a cell STATUS_TOO_BIG it
- * unpacks to more than a workbook may STATUS_NO_MEMORY, STATUS_IO */
+ * STATUS_MALFORMED  the file is damaged, has a password, macros, or formulas without a result
+ * STATUS_NOT_FOUND  it has no such sheet, or none with a cell
+ * STATUS_TOO_BIG    it passes a limit of table/book_io.h
+ * STATUS_NO_MEMORY, STATUS_IO */
 MUST_USE enum status workbook_read(struct view file, const struct workbook_wish *wish,
                                    uint8_t **text, size_t *count,
-                                   char sheet[WORKBOOK_SHEET_BYTES],
-                                   char said[WORKBOOK_SAID_CHARS]);
+                                   struct workbook_report *report);
+
+/* The same within this process, for the child and for the fuzzer.  `opened` is called before
+ * the first cell is read. */
+MUST_USE enum status workbook_decode(struct view file, const struct workbook_wish *wish,
+                                     void (*opened)(void), FILE *out,
+                                     struct workbook_report *report);
 
 #endif

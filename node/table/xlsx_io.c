@@ -1,624 +1,455 @@
-/* Workbooks of Excel 2007 and later (.xlsx).  Source: ECMA-376 part 1, 18 (SpreadsheetML); the
- * ZIP format as in APPNOTE 6.3, 4.3.  By expat and zlib. */
-#define _GNU_SOURCE /* memmem */
+/* Workbooks of Excel 2007 and later (.xlsx).  Source: ECMA-376 part 1, 18 (SpreadsheetML), and
+ * part 2 (relationships).  By libzip and expat. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <expat.h>
-#include <zlib.h>
+#include <zip.h>
 
-#include "node/table/book_io.h"
-#include "proto/bigend.h"
-#include "proto/list.h"
+#include "node/table/number.h"
+#include "node/table/xml_io.h"
+#include "proto/limits.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
 enum {
-    ENTRIES_MAX = 4096,
-    FORMATS_MAX = 65536,
-    STRINGS_MAX = 8 * 1024 * 1024,
-    STRING_BYTES_MAX = 128 * 1024 * 1024,
-    CELL_BYTES_MAX = 1024 * 1024, /* CSV_CELL_BYTES_MAX */
-    PART_BYTES_MAX = 1024 * 1024 * 1024,
     RATIO_MAX = 500, /* sheets of one repeated value reach 300 */
     CHUNK_BYTES = 64 * 1024,
-    PATH_BYTES = 2 * BOOK_NAME_BYTES + 16
+    PATH_BYTES = 512,
+    ID_BYTES = 64,
+    FORMATS_MAX = 65536
 };
+#define UNPACKED_BYTES_MAX (UINT64_C(2) << 30)
 
-/* ---- ZIP ------------------------------------------------------------------ */
-
-struct entry {
-    struct view name, data; /* as stored */
-    bool deflated;
+struct style {
+    uint32_t format, font;
 };
 
 struct xlsx {
-    struct entry entries[ENTRIES_MAX];
-    size_t entry_count;
-    char workbook[BOOK_NAME_BYTES];               /* path of the part that names the sheets */
-    char paths[BOOK_SHEETS_MAX][BOOK_NAME_BYTES]; /* of each sheet */
-    char ids[BOOK_SHEETS_MAX][64];                /* its relation, before the path is known */
+    struct book *book;
+    zip_t *zip;
+    zip_file_t *part;
+    uint64_t budget; /* bytes that may still be unpacked */
+    uint8_t chunk[CHUNK_BYTES];
+    const char *owner; /* the part whose relationships are being read */
+    char workbook[PATH_BYTES], strings_path[PATH_BYTES], styles_path[PATH_BYTES];
+    char comments_path[PATH_BYTES];
+    char ids[BOOK_SHEETS_MAX][ID_BYTES], paths[BOOK_SHEETS_MAX][PATH_BYTES];
     bool days_from_1904;
-    uint8_t *strings; /* shared texts, one after another */
-    size_t strings_used, strings_room;
-    size_t *starts;
-    size_t string_count, string_room;
-    struct number_format formats[FORMATS_MAX]; /* of each cell style */
-    size_t format_count;
-    struct {
-        uint32_t id;
-        struct number_format format;
-    } own[4096];
-    size_t own_count;
+    struct book_text *strings;
+    struct book_font *fonts;
+    struct style *styles;
+    size_t string_count, string_room, font_count, font_room, style_count, style_room;
+    char *formats[FORMATS_MAX];
+    enum { ELSEWHERE, IN_FORMATS, IN_FONTS, IN_STYLES } within;
+    /* the current cell or text */
+    uint8_t *text;
+    size_t text_count, text_room;
+    struct book_font font;
+    bool collects, phonetic, formula, valued, inline_text;
+    char type;
+    uint32_t row, column, style;
 };
 
-/* Read the table of contents, which is the last part of the file. */
 static bool
-read_entries(struct xlsx *x, struct view f)
+is(const char *name, const char *word)
 {
-    size_t end = f.count < 22 ? 0 : f.count - 22, least = end > 65535 ? end - 65535 : 0;
-    while (end > least && get_little(f.bytes + end, 4) != 0x06054b50) {
-        end--;
+    return strcmp(name, word) == 0;
+}
+
+/* ---- parts ---- */
+
+static zip_int64_t
+find_part(const struct xlsx *x, const char *path)
+{
+    char other[PATH_BYTES]; /* programs for Windows write xl\workbook.xml */
+    zip_int64_t i = zip_name_locate(x->zip, path, 0);
+    snprintf(other, sizeof other, "%s", path);
+    for (char *c = other; (c = strchr(c, '/')) != NULL;) {
+        *c = '\\';
     }
-    if (f.count < 22 || get_little(f.bytes + end, 4) != 0x06054b50) {
+    i = i < 0 ? zip_name_locate(x->zip, path, ZIP_FL_NOCASE) : i;
+    return i < 0 ? zip_name_locate(x->zip, other, ZIP_FL_NOCASE) : i;
+}
+
+static struct view
+next_chunk(void *user)
+{
+    struct xlsx *x = user;
+    const zip_int64_t n = zip_fread(x->part, x->chunk, sizeof x->chunk);
+    if (n < 0) {
+        book_damaged(x->book);
+    } else if ((uint64_t)n > x->budget) {
+        book_fail(x->book, STATUS_TOO_BIG,
+                  _("unpacks to more than 500 times its size, or to more than 2 GiB"));
+    } else {
+        x->budget -= (uint64_t)n;
+        return (struct view){x->chunk, (size_t)n};
+    }
+    return (struct view){x->chunk, 0};
+}
+
+/* False: the archive has no such part. */
+static bool
+read_part(struct xlsx *x, const char *path, struct xml_handler h)
+{
+    const zip_int64_t i = path[0] == '\0' ? -1 : find_part(x, path);
+    if (i < 0) {
         return false;
     }
-    size_t count = get_little(f.bytes + end + 10, 2), at = get_little(f.bytes + end + 16, 4);
-    for (size_t i = 0; i < count && i < ENTRIES_MAX; i++) {
-        if (at > f.count || f.count - at < 46 || get_little(f.bytes + at, 4) != 0x02014b50) {
-            return false;
-        }
-        const uint8_t *p = f.bytes + at;
-        size_t name = get_little(p + 28, 2), bytes = get_little(p + 20, 4),
-               from = get_little(p + 42, 4);
-        size_t method = get_little(p + 10, 2);
-        at += 46 + name + get_little(p + 30, 2) + get_little(p + 32, 2);
-        if (at > f.count || from > f.count || f.count - from < 30 ||
-            (method != 0 && method != 8)) {
-            return false;
-        }
-        size_t begin =
-            from + 30 + get_little(f.bytes + from + 26, 2) + get_little(f.bytes + from + 28, 2);
-        if (begin > f.count || bytes > f.count - begin) {
-            return false;
-        }
-        x->entries[x->entry_count++] =
-            (struct entry){{p + 46, name}, {f.bytes + begin, bytes}, method == 8};
+    if ((x->part = zip_fopen_index(x->zip, (zip_uint64_t)i, 0)) == NULL) {
+        book_damaged(x->book);
+        return true;
     }
-    return x->entry_count > 0;
+    xml_parse(x->book, NULL, next_chunk, &h, x);
+    (void)zip_fclose(x->part);
+    return true;
 }
 
-static const struct entry *
-find_entry(const struct xlsx *x, const char *name)
-{
-    for (size_t i = 0; i < x->entry_count; i++) {
-        char own[BOOK_NAME_BYTES];
-        struct view given = x->entries[i].name;
-        snprintf(own, sizeof own, "%.*s", (int)(given.count < sizeof own ? given.count : 0),
-                 (const char *)given.bytes);
-        for (char *c = own; *c != '\0'; c++) { /* programs for Windows write xl\workbook.xml */
-            *c = *c == '\\' ? '/' : *c;
-        }
-        if (text_is_nocase(text_view(own), name)) {
-            return &x->entries[i];
-        }
-    }
-    return NULL;
-}
-
-/* ---- XML ------------------------------------------------------------------ */
-
-/* A part that is being read. */
-struct part {
-    struct xlsx *x;
-    XML_Parser parser;
-    enum status status;
-    const char *why;
-    bool ended;    /* enough was read */
-    uint8_t *text; /* of the current element, if it is wanted */
-    size_t text_count, text_room;
-    bool collects;
-    /* of a sheet */
-    const struct book_sink *sink;
-    uint32_t row, column;
-    bool formula, valued, phonetic;
-    char type;
-    size_t style;
-    size_t sheets; /* of the workbook */
-    struct book *book;
-    bool in_formats;
-};
-
+/* The path of a target, as the part `owner` names it. */
 static void
-stop(struct part *p, enum status st, const char *why)
+resolve(const char *owner, const char *target, char out[PATH_BYTES])
 {
-    p->status = st;
-    p->why = why;
-    p->ended = true;
-    (void)XML_StopParser(p->parser, XML_FALSE);
-}
-
-/* The name without its prefix: x:row is row. */
-static const char *
-local(const XML_Char *name)
-{
-    const char *colon = strrchr(name, ':');
-    return colon == NULL ? name : colon + 1;
-}
-
-static const char *
-attribute(const XML_Char **attributes, const char *name)
-{
-    for (; *attributes != NULL; attributes += 2) {
-        if (strcmp(local(attributes[0]), name) == 0) {
-            return attributes[1];
+    char path[PATH_BYTES];
+    size_t n = target[0] == '/' ? 0 : strlen(owner);
+    for (bool up = true; up; target += up ? 3 : 0) {
+        while (n > 0 && owner[n - 1] != '/') {
+            n--;
         }
+        up = strncmp(target, "../", 3) == 0;
+        n -= up && n > 0;
     }
-    return NULL;
-}
-
-static void XMLCALL
-take_text(void *user, const XML_Char *text, int count)
-{
-    struct part *p = user;
-    size_t n = (size_t)count;
-    if (!p->collects || p->phonetic || p->ended) {
-        return;
-    }
-    if (p->text_count + n > CELL_BYTES_MAX) {
-        stop(p, STATUS_TOO_BIG, _("has a cell of more than 1 MiB"));
-        return;
-    }
-    if (!list_grow(&p->text, &p->text_room, p->text_count + n, 1)) {
-        stop(p, STATUS_NO_MEMORY, NULL);
-        return;
-    }
-    memcpy(p->text + p->text_count, text, n);
-    p->text_count += n;
-}
-
-/* A workbook has no DOCTYPE, and entities can grow without end. */
-static void XMLCALL
-refuse_doctype(void *user, const XML_Char *name, const XML_Char *system, const XML_Char *public,
-               int internal)
-{
-    (void)name, (void)system, (void)public, (void)internal;
-    stop(user, STATUS_MALFORMED, _("is damaged: open it in Excel or WPS and save it again"));
+    snprintf(path, sizeof path, "%.*s%s", (int)n, owner, target + (target[0] == '/'));
+    memcpy(out, path, sizeof path);
 }
 
 static void
-feed(struct part *p, const uint8_t *bytes, size_t count, bool last)
+begin_relation(void *user, const char *name, const char **a)
 {
-    if (!p->ended &&
-        XML_Parse(p->parser, (const char *)bytes, (int)count, last) == XML_STATUS_ERROR &&
-        !p->ended) {
-        stop(p, STATUS_MALFORMED, _("is damaged: open it in Excel or WPS and save it again"));
+    struct xlsx *x = user;
+    const char *type = strrchr(xml_text(a, "Type"), '/'), *target = xml_text(a, "Target");
+    if (!is(name, "Relationship") || type == NULL) {
+        return;
+    }
+    char *path = is(type, "/officeDocument") && x->owner[0] == '\0' ? x->workbook
+                 : is(type, "/sharedStrings")                       ? x->strings_path
+                 : is(type, "/styles")                              ? x->styles_path
+                 : is(type, "/comments")                            ? x->comments_path
+                                                                    : NULL;
+    for (size_t i = 0; x->owner == x->workbook && i < x->book->sheet_count; i++) {
+        path = is(x->ids[i], xml_text(a, "Id")) ? x->paths[i] : path;
+    }
+    if (path != NULL) {
+        resolve(x->owner, target, path);
+    }
+}
+
+static bool
+read_relations(struct xlsx *x, const char *owner)
+{
+    char name[PATH_BYTES], path[PATH_BYTES];
+    const char *slash = strrchr(owner, '/');
+    snprintf(name, sizeof name, "_rels/%.400s.rels", slash == NULL ? owner : slash + 1);
+    resolve(owner, name, path);
+    x->owner = owner;
+    return read_part(x, path, (struct xml_handler){begin_relation, NULL, NULL});
+}
+
+static void
+begin_workbook(void *user, const char *name, const char **a)
+{
+    struct xlsx *x = user;
+    if (is(name, "workbookPr")) { /* extensions have one of their own, without the attribute */
+        x->days_from_1904 = x->days_from_1904 || xml_is_set(a, "date1904");
+    } else if (is(name, "sheet")) {
+        book_sheet(x->book, text_view(xml_text(a, "name")),
+                   text_is_any(text_view(xml_text(a, "state")), "hidden|veryHidden"));
+        snprintf(x->ids[x->book->sheet_count - 1], ID_BYTES, "%s", xml_text(a, "id"));
+    }
+}
+
+/* ---- styles and texts ---- */
+
+static void
+read_font(struct book_font *font, const char *name, const char **a)
+{
+    if (is(name, "strike")) {
+        font->struck = xml_text(a, "val")[0] == '\0' || xml_is_set(a, "val");
+    } else if (is(name, "vertAlign")) {
+        font->raised = is(xml_text(a, "val"), "superscript");
     }
 }
 
 static void
-inflate_into(struct part *p, const struct entry *e)
+begin_style(void *user, const char *name, const char **a)
 {
-    static uint8_t room[CHUNK_BYTES];
-    z_stream z = {.next_in = (Bytef *)(uintptr_t)e->data.bytes,
-                  .avail_in = (uInt)e->data.count};
-    size_t most = e->data.count > PART_BYTES_MAX / RATIO_MAX
-                      ? PART_BYTES_MAX
-                      : e->data.count * RATIO_MAX + 1024 * 1024;
-    size_t all = 0;
-    int code = inflateInit2(&z, -MAX_WBITS);
-    while (code == Z_OK && !p->ended) {
-        z.next_out = room;
-        z.avail_out = sizeof room;
-        code = inflate(&z, Z_NO_FLUSH);
-        size_t n = sizeof room - z.avail_out;
-        all += n;
-        if (all > most) {
-            stop(p, STATUS_TOO_BIG, _("unpacks to more than a workbook may"));
-        } else if ((code == Z_OK || code == Z_STREAM_END) && (n > 0 || code == Z_STREAM_END)) {
-            feed(p, room, n, code == Z_STREAM_END);
+    struct xlsx *x = user;
+    const uint32_t id = xml_number(a, "numFmtId", 0);
+    x->within = is(name, "numFmts")   ? IN_FORMATS
+                : is(name, "fonts")   ? IN_FONTS
+                : is(name, "cellXfs") ? IN_STYLES
+                                      : x->within;
+    if (x->within == IN_FORMATS && is(name, "numFmt") && id < FORMATS_MAX) {
+        free(x->formats[id]);
+        if ((x->formats[id] = strdup(xml_text(a, "formatCode"))) == NULL) {
+            book_fail(x->book, STATUS_NO_MEMORY, NULL);
+        }
+    } else if (x->within == IN_FONTS && is(name, "font")) {
+        if (book_grow(x->book, &x->fonts, &x->font_room, x->font_count + 1, sizeof *x->fonts)) {
+            x->fonts[x->font_count++] = (struct book_font){0};
+        }
+    } else if (x->within == IN_FONTS && x->font_count > 0) {
+        read_font(&x->fonts[x->font_count - 1], name, a);
+    } else if (x->within == IN_STYLES && is(name, "xf") &&
+               book_grow(x->book, &x->styles, &x->style_room, x->style_count + 1,
+                         sizeof *x->styles)) {
+        x->styles[x->style_count++] = (struct style){id, xml_number(a, "fontId", 0)};
+    }
+}
+
+static void
+end_style(void *user, const char *name)
+{
+    struct xlsx *x = user;
+    x->within = text_is_any(text_view(name), "numFmts|fonts|cellXfs") ? ELSEWHERE : x->within;
+}
+
+static void
+take_text(void *user, struct view text)
+{
+    struct xlsx *x = user;
+    if (x->collects && x->text_count <= CSV_CELL_BYTES_MAX && /* book_put refuses more */
+        book_grow(x->book, &x->text, &x->text_room, x->text_count + text.count + 1, 1)) {
+        memcpy(x->text + x->text_count, text.bytes, text.count);
+        x->text_count += text.count;
+    }
+}
+
+/* Hand over what was collected, with _x000D_ as the character that it stands for. */
+static void
+give_text(struct xlsx *x)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < x->text_count;) {
+        char hex[5] = "";
+        if (x->text[i] == '_' && i + 7 <= x->text_count && x->text[i + 1] == 'x' &&
+            x->text[i + 6] == '_') {
+            memcpy(hex, x->text + i + 2, 4);
+        }
+        if (hex[0] != '\0' && strspn(hex, "0123456789abcdefABCDEF") == 4) {
+            const uint32_t point = (uint32_t)strtoul(hex, NULL, 16);
+            n += text_put(point >> 11 == 0x1B ? 0xFFFD : point, x->text + n);
+            i += 7;
         } else {
-            code = Z_DATA_ERROR;
+            x->text[n++] = x->text[i++];
         }
     }
-    (void)inflateEnd(&z);
-    if (!p->ended && code != Z_STREAM_END) {
-        stop(p, STATUS_MALFORMED, _("is damaged: open it in Excel or WPS and save it again"));
-    }
+    book_piece(x->book, (struct view){x->text, n}, x->font);
+    x->text_count = 0;
 }
 
-static enum status
-read_part(struct part *p, const struct entry *e, XML_StartElementHandler begin,
-          XML_EndElementHandler end)
-{
-    if ((p->parser = XML_ParserCreate(NULL)) == NULL) {
-        return STATUS_NO_MEMORY;
-    }
-    XML_SetUserData(p->parser, p);
-    XML_SetElementHandler(p->parser, begin, end);
-    XML_SetCharacterDataHandler(p->parser, take_text);
-    XML_SetStartDoctypeDeclHandler(p->parser, refuse_doctype);
-    if (e->deflated) {
-        inflate_into(p, e);
-    } else {
-        feed(p, e->data.bytes, e->data.count, true);
-    }
-    XML_ParserFree(p->parser);
-    free(p->text);
-    return p->status;
-}
-
-/* ---- the parts beside the sheets --------------------------------------------- */
-
-static void XMLCALL
-begin_workbook(void *user, const XML_Char *name, const XML_Char **a)
-{
-    struct part *p = user;
-    const char *what = local(name);
-    if (strcmp(what, "workbookPr") == 0) {
-        const char *date = attribute(a, "date1904");
-        p->x->days_from_1904 = date != NULL && (date[0] == '1' || date[0] == 't');
-    } else if (strcmp(what, "sheet") == 0 && p->book->sheet_count < BOOK_SHEETS_MAX) {
-        const char *title = attribute(a, "name"), *state = attribute(a, "state");
-        const char *id = NULL;
-        for (const XML_Char **one = a; *one != NULL; one += 2) { /* r:id, not sheetId */
-            id = strcmp(local(one[0]), "id") == 0 ? one[1] : id;
-        }
-        size_t i = p->book->sheet_count++;
-        snprintf(p->book->sheets[i].name, BOOK_NAME_BYTES, "%s", title == NULL ? "" : title);
-        p->book->sheets[i].hidden = state != NULL && strcmp(state, "visible") != 0;
-        snprintf(p->x->ids[i], sizeof p->x->ids[i], "%s", id == NULL ? "" : id);
-    }
-}
-
-/* Where the workbook stands: xl/workbook.xml, or elsewhere. */
-static void XMLCALL
-begin_root(void *user, const XML_Char *name, const XML_Char **a)
-{
-    struct part *p = user;
-    static const char end[] = "/officeDocument";
-    const char *type = attribute(a, "Type"), *target = attribute(a, "Target");
-    size_t n = type == NULL ? 0 : strlen(type);
-    if (strcmp(local(name), "Relationship") == 0 && target != NULL && n >= sizeof end &&
-        strcmp(type + n + 1 - sizeof end, end) == 0) {
-        snprintf(p->x->workbook, BOOK_NAME_BYTES, "%s", target + (target[0] == '/'));
-    }
-}
-
-static void XMLCALL
-begin_relation(void *user, const XML_Char *name, const XML_Char **a)
-{
-    struct part *p = user;
-    const char *id = attribute(a, "Id"), *target = attribute(a, "Target");
-    if (strcmp(local(name), "Relationship") != 0 || id == NULL || target == NULL) {
-        return;
-    }
-    for (size_t i = 0; i < p->book->sheet_count; i++) {
-        if (strcmp(p->x->ids[i], id) == 0) {
-            const char *folder = strrchr(p->x->workbook, '/');
-            int length =
-                folder == NULL || target[0] == '/' ? 0 : (int)(folder + 1 - p->x->workbook);
-            snprintf(p->x->paths[i], BOOK_NAME_BYTES, "%.*s%s", length, p->x->workbook,
-                     target + (target[0] == '/'));
-        }
-    }
-}
-
-static void XMLCALL
-begin_string(void *user, const XML_Char *name, const XML_Char **a)
-{
-    struct part *p = user;
-    const char *what = local(name);
-    (void)a;
-    p->phonetic = p->phonetic || strcmp(what, "rPh") == 0; /* how Japanese is read */
-    p->collects = strcmp(what, "t") == 0;
-}
-
-static void XMLCALL
-end_string(void *user, const XML_Char *name)
-{
-    struct part *p = user;
-    struct xlsx *x = p->x;
-    const char *what = local(name);
-    p->collects = false;
-    p->phonetic = p->phonetic && strcmp(what, "rPh") != 0;
-    if (strcmp(what, "si") != 0) {
-        return;
-    }
-    if (x->string_count == STRINGS_MAX || x->strings_used + p->text_count > STRING_BYTES_MAX) {
-        stop(p, STATUS_TOO_BIG, _("has more text than a workbook may"));
-        return;
-    }
-    if (!list_grow(&x->starts, &x->string_room, x->string_count + 2, sizeof *x->starts) ||
-        !list_grow(&x->strings, &x->strings_room, x->strings_used + p->text_count, 1)) {
-        stop(p, STATUS_NO_MEMORY, NULL);
-        return;
-    }
-    if (p->text_count > 0) {
-        memcpy(x->strings + x->strings_used, p->text, p->text_count);
-    }
-    x->starts[x->string_count++] = x->strings_used;
-    x->strings_used += p->text_count;
-    x->starts[x->string_count] = x->strings_used;
-    p->text_count = 0;
-}
-
-static void XMLCALL
-begin_style(void *user, const XML_Char *name, const XML_Char **a)
-{
-    struct part *p = user;
-    struct xlsx *x = p->x;
-    const char *what = local(name), *id = attribute(a, "numFmtId");
-    if (strcmp(what, "cellXfs") == 0) {
-        p->in_formats = true;
-    } else if (strcmp(what, "numFmt") == 0 && id != NULL && x->own_count < 4096) {
-        const char *code = attribute(a, "formatCode");
-        x->own[x->own_count].id = (uint32_t)strtoul(id, NULL, 10);
-        x->own[x->own_count++].format = number_format_read(text_view(code == NULL ? "" : code));
-    } else if (strcmp(what, "xf") == 0 && p->in_formats && x->format_count < FORMATS_MAX) {
-        uint32_t number = id == NULL ? 0 : (uint32_t)strtoul(id, NULL, 10);
-        struct number_format f = number_format_built_in(number);
-        for (size_t i = 0; i < x->own_count; i++) {
-            f = x->own[i].id == number ? x->own[i].format : f;
-        }
-        x->formats[x->format_count++] = f;
-    }
-}
-
-static void XMLCALL
-end_style(void *user, const XML_Char *name)
-{
-    struct part *p = user;
-    p->in_formats = p->in_formats && strcmp(local(name), "cellXfs") != 0;
-}
-
-static void XMLCALL
-end_nothing(void *user, const XML_Char *name)
-{
-    (void)user, (void)name;
-}
-
-/* ---- a sheet ------------------------------------------------------------------ */
-
-/* AB12: column 27, from 0.  Writers may leave it out: then it is the next one. */
-static uint32_t
-column_of(const char *place, uint32_t next)
+/* AB12 as row and column; what it lacks stays as it is. */
+static void
+read_place(const char *place, uint32_t *row, uint32_t *column)
 {
     uint32_t n = 0;
-    for (size_t i = 0; place != NULL && place[i] >= 'A' && place[i] <= 'Z' && i < 4; i++) {
-        n = n * 26 + (uint32_t)(place[i] - 'A' + 1);
+    for (size_t i = 0; i < 4 && (*place | 32) >= 'a' && (*place | 32) <= 'z'; i++) {
+        n = n * 26 + (uint32_t)((*place++ | 32) - 'a' + 1);
     }
-    return n == 0 ? next : n - 1;
+    *column = n == 0 ? *column : n - 1;
+    n = (uint32_t)strtoul(place, NULL, 10);
+    *row = n == 0 ? *row : n - 1;
 }
 
-static void XMLCALL
-begin_cell(void *user, const XML_Char *name, const XML_Char **a)
-{
-    struct part *p = user;
-    const char *what = local(name);
-    if (strcmp(what, "c") == 0) {
-        const char *type = attribute(a, "t"), *style = attribute(a, "s");
-        p->column = column_of(attribute(a, "r"), p->column + 1);
-        p->style = style == NULL ? 0 : strtoul(style, NULL, 10);
-        p->type = type == NULL                     ? 'n'
-                  : strcmp(type, "str") == 0       ? 't'
-                  : strcmp(type, "inlineStr") == 0 ? 't'
-                                                   : type[0]; /* s b e d n */
-        p->formula = p->valued = false;
-        p->text_count = 0;
-    } else if (strcmp(what, "v") == 0 || strcmp(what, "t") == 0) {
-        p->valued = p->collects = true;
-    } else if (strcmp(what, "f") == 0) {
-        p->formula = true;
-    } else if (strcmp(what, "rPh") == 0) {
-        p->phonetic = true;
-    } else if (strcmp(what, "row") == 0) {
-        const char *number = attribute(a, "r"), *hidden = attribute(a, "hidden");
-        p->row = number == NULL ? p->row + 1 : (uint32_t)strtoul(number, NULL, 10);
-        p->column = UINT32_MAX;
-        if (hidden != NULL && (hidden[0] == '1' || hidden[0] == 't') &&
-            !p->sink->hidden(p->sink->user, p->row - 1)) {
-            stop(p, STATUS_OK, NULL);
-        }
-    }
-}
-
-/* The cell's text; a number in `room`. */
-static struct view
-cell_text(struct part *p, char room[NUMBER_CHARS])
-{
-    struct xlsx *x = p->x;
-    struct view text = {p->text, p->text_count};
-    char number[64];
-    snprintf(number, sizeof number, "%.*s", (int)(text.count < 63 ? text.count : 63),
-             text.count == 0 ? "" : (const char *)text.bytes);
-    if (p->type == 's') {
-        size_t i = strtoul(number, NULL, 10);
-        return i < x->string_count
-                   ? (struct view){x->strings + x->starts[i], x->starts[i + 1] - x->starts[i]}
-                   : text_view("");
-    }
-    if (p->type == 'b') {
-        return text_view(number[0] == '1' ? "TRUE" : "FALSE");
-    }
-    if (p->type != 'n' || text.count == 0) {
-        return text;
-    }
-    char *end = number;
-    double n = strtod(number, &end);
-    struct number_format f =
-        p->style < x->format_count ? x->formats[p->style] : (struct number_format){0};
-    return *end != '\0' ? text
-                        : (struct view){(const uint8_t *)room,
-                                        number_write(n, f, x->days_from_1904, room)};
-}
-
-static void XMLCALL
-end_cell(void *user, const XML_Char *name)
-{
-    struct part *p = user;
-    const char *what = local(name);
-    char room[NUMBER_CHARS];
-    if (strcmp(what, "v") == 0 || strcmp(what, "t") == 0) {
-        p->collects = false;
-    } else if (strcmp(what, "rPh") == 0) {
-        p->phonetic = false;
-    } else if (strcmp(what, "c") == 0 && !p->ended) {
-        if (p->formula && (!p->valued || (p->type == 'n' && p->text_count == 0))) {
-            stop(p, STATUS_MALFORMED,
-                 _("has a formula without its result: open it in Excel or WPS and save it "
-                   "again"));
-            return;
-        }
-        struct view text = cell_text(p, room);
-        if (text.count > 0 && p->row > 0 &&
-            !p->sink->cell(p->sink->user, p->row - 1, p->column, text)) {
-            stop(p, STATUS_OK, NULL);
-        }
-    }
-}
-
-/* AB12:AC14, as numbers from 0.  False: it is one row. */
-static bool
-read_area(const char *area, uint32_t *row, uint32_t *last, uint32_t *column)
-{
-    const char *colon = strchr(area, ':');
-    *column = column_of(area, 0);
-    *row = (uint32_t)strtoul(area + strcspn(area, "0123456789"), NULL, 10);
-    *last = colon == NULL ? *row
-                          : (uint32_t)strtoul(colon + strcspn(colon, "0123456789"), NULL, 10);
-    --*row;
-    --*last;
-    return *row < *last && *last < UINT32_MAX;
-}
-
-/* Tell of the merged cells in a piece of a sheet.  Returns how much of it is done. */
-static size_t
-find_merged(struct view text, const struct book_sink *sink)
-{
-    static const char mark[] = "mergeCell ", of[] = "ref=\""; /* the name may have a prefix */
-    const uint8_t *at = text.bytes, *end = text.bytes + text.count, *done = at;
-    while ((at = memmem(at, (size_t)(end - at), mark, sizeof mark - 1)) != NULL) {
-        const uint8_t *ref = memmem(at, (size_t)(end - at), of, sizeof of - 1);
-        const uint8_t *close =
-            ref == NULL ? NULL
-                        : memchr(ref + sizeof of - 1, '"', (size_t)(end - ref) - sizeof of + 1);
-        char area[64];
-        uint32_t row, last, column;
-        if (close == NULL) {
-            break; /* the rest comes with the next piece */
-        }
-        ref += sizeof of - 1;
-        snprintf(area, sizeof area, "%.*s", close - ref < 60 ? (int)(close - ref) : 0,
-                 (const char *)ref);
-        if (read_area(area, &row, &last, &column)) {
-            (void)sink->merged(sink->user, row, last, column);
-        }
-        at = done = close;
-    }
-    return (size_t)(done - text.bytes);
-}
-
-/* Tell of merged cells, which stand behind all others.  So the part is unpacked twice, but only
- * searched here. */
+/* Rich text: of a shared string, of a comment, or within a cell. */
 static void
-read_merged(const struct entry *e, const struct book_sink *sink)
+begin_text(void *user, const char *name, const char **a)
 {
-    enum { KEEP = 128 };
-    static uint8_t room[KEEP + CHUNK_BYTES];
-    z_stream z = {.next_in = (Bytef *)(uintptr_t)e->data.bytes,
-                  .avail_in = (uInt)e->data.count};
-    size_t kept = 0;
-    if (!e->deflated) {
-        (void)find_merged(e->data, sink);
+    struct xlsx *x = user;
+    if (is(name, "t")) {
+        x->collects = !x->phonetic;
+        x->text_count = 0;
+    } else if (is(name, "rPh")) { /* how Japanese is read */
+        x->phonetic = true;
+    } else if (is(name, "comment")) {
+        read_place(xml_text(a, "ref"), &x->row, &x->column);
+    } else {
+        read_font(&x->font, name, a);
+    }
+}
+
+static void
+end_text(void *user, const char *name)
+{
+    struct xlsx *x = user;
+    x->collects = false;
+    if (is(name, "t")) {
+        give_text(x);
+    } else if (is(name, "r")) {
+        x->font = (struct book_font){0};
+    } else if (is(name, "rPh")) {
+        x->phonetic = false;
+    } else if (is(name, "comment")) {
+        book_put(x->book, x->row, x->column, BOOK_REMARK, book_end(x->book));
+    } else if (is(name, "si") && book_grow(x->book, &x->strings, &x->string_room,
+                                           x->string_count + 1, sizeof *x->strings)) {
+        x->strings[x->string_count++] = book_end(x->book);
+    }
+}
+
+/* ---- a sheet ---- */
+
+static void
+begin_cell(void *user, const char *name, const char **a)
+{
+    struct xlsx *x = user;
+    if (is(name, "c")) {
+        const char *type = xml_text(a, "t");
+        uint32_t row = x->row;
+        x->column++;
+        read_place(xml_text(a, "r"), &row, &x->column);
+        x->style = xml_number(a, "s", 0);
+        x->type = type[0] == '\0' ? 'n' : is(type, "str") ? 't' : type[0]; /* s b e d i n */
+        x->formula = x->valued = x->inline_text = false;
+        x->text_count = 0;
+    } else if (is(name, "v")) {
+        x->valued = true;
+        x->collects = !x->inline_text;
+    } else if (is(name, "is")) {
+        x->valued = x->inline_text = true;
+    } else if (is(name, "f")) {
+        x->formula = true;
+    } else if (is(name, "row")) {
+        x->row = xml_number(a, "r", x->row + 2) - 1;
+        x->column = UINT32_MAX;
+        if (xml_is_set(a, "hidden") || is(xml_text(a, "ht"), "0")) {
+            book_hide(x->book, x->row);
+        }
+    } else if (is(name, "mergeCell")) {
+        const char *area = xml_text(a, "ref"), *colon = strchr(area, ':');
+        struct book_area m = {0};
+        read_place(area, &m.row, &m.column);
+        read_place(colon == NULL ? area : colon + 1, &m.last_row, &m.last_column);
+        book_merge(x->book, m);
+    } else if (x->inline_text) {
+        begin_text(x, name, a);
+    }
+}
+
+/* The text of a cell whose value was collected. */
+static struct book_text
+read_value(struct xlsx *x, uint32_t format)
+{
+    if (x->text_count == 0) {
+        return book_end(x->book);
+    }
+    x->text[x->text_count] = '\0';
+    char *value = (char *)x->text, *end = value;
+    const double n = x->type == 'n' || x->type == 's' ? strtod(value, &end) : 0;
+    if (x->type == 's' && n >= 0 && n < (double)x->string_count && end > value) {
+        return x->strings[(size_t)n];
+    }
+    if (x->type == 's') {
+        book_fault(x->book, x->row, x->column, _("is damaged"));
+    } else if (x->type == 'b') {
+        book_piece(x->book, text_view(strchr("1tT", value[0]) != NULL ? "TRUE" : "FALSE"),
+                   x->font);
+    } else if (end > value && *end == '\0') {
+        const char *own = format < FORMATS_MAX ? x->formats[format] : NULL;
+        book_number(x->book, n, own != NULL ? own : number_format_built_in(format),
+                    x->days_from_1904);
+    } else {
+        give_text(x);
+    }
+    return book_end(x->book);
+}
+
+static void
+end_cell(void *user, const char *name)
+{
+    struct xlsx *x = user;
+    if (!is(name, "c")) {
+        x->collects = false;
+        if (x->inline_text) {
+            end_text(x, name);
+        }
         return;
     }
-    int code = inflateInit2(&z, -MAX_WBITS);
-    while (code == Z_OK) {
-        z.next_out = room + kept;
-        z.avail_out = CHUNK_BYTES;
-        code = inflate(&z, Z_NO_FLUSH);
-        size_t count = kept + CHUNK_BYTES - z.avail_out;
-        size_t left = count - find_merged((struct view){room, count}, sink);
-        kept = left < KEEP ? left : KEEP;
-        memmove(room, room + count - kept, kept);
+    if (x->formula && (!x->valued || (x->type == 'n' && x->text_count == 0))) {
+        book_fault(x->book, x->row, x->column,
+                   _("has a formula without its result: open it in Excel or WPS and save it "
+                     "again"));
     }
-    (void)inflateEnd(&z);
+    const struct style style =
+        x->style < x->style_count ? x->styles[x->style] : (struct style){0};
+    x->text_count = x->inline_text && x->book->used > x->book->begin ? 0 : x->text_count;
+    struct book_text text = read_value(x, style.format);
+    text.struck = text.struck || (style.font < x->font_count && x->fonts[style.font].struck);
+    book_put(x->book, x->row, x->column, BOOK_TEXT, text);
+    x->inline_text = false;
 }
 
-static enum status
-read_sheet(struct book *b, size_t sheet, const struct book_sink *sink, const char **why)
-{
-    struct xlsx *x = b->state;
-    struct part p = {.x = x, .sink = sink};
-    const struct entry *e = find_entry(x, x->paths[sheet]);
-    if (e != NULL && sink->merged != NULL) {
-        read_merged(e, sink);
-    }
-    enum status st = e == NULL ? STATUS_OK : read_part(&p, e, begin_cell, end_cell);
-    *why = p.why;
-    return st;
-}
+/* ---- all ---- */
 
-/* ---- all ------------------------------------------------------------------------ */
-
-/* Write the path of a part beside the workbook's. */
-static const char *
-beside(const struct xlsx *x, const char *folder, const char *name, char out[PATH_BYTES])
+static void
+read_all(struct xlsx *x)
 {
-    const char *end = strrchr(x->workbook, '/');
-    int length = end == NULL ? 0 : (int)(end + 1 - x->workbook);
-    snprintf(out, PATH_BYTES, "%.*s%s%s", length, x->workbook, folder, name);
-    return out;
-}
-
-enum status
-xlsx_open(struct view file, struct book *out, const char **why)
-{
-    static const struct {
-        const char *folder, *name;
-        XML_StartElementHandler begin;
-        XML_EndElementHandler end;
-        bool needed;
-    } parts[] = {{NULL, "_rels/.rels", begin_root, end_nothing, false},
-                 {"", "", begin_workbook, end_nothing, true},
-                 {"_rels/", ".rels", begin_relation, end_nothing, true},
-                 {"", "sharedStrings.xml", begin_string, end_string, false},
-                 {"", "styles.xml", begin_style, end_style, false}};
-    struct xlsx *x = calloc(1, sizeof *x);
-    char path[PATH_BYTES], name[BOOK_NAME_BYTES];
-    if (x == NULL) {
-        return STATUS_NO_MEMORY;
-    }
-    out->state = x;
-    out->read = read_sheet;
+    const struct xml_handler texts = {begin_text, end_text, take_text};
+    struct book *b = x->book;
+    char path[PATH_BYTES];
     strcpy(x->workbook, "xl/workbook.xml");
-    if (!read_entries(x, file)) {
-        *why = _("is damaged, or an archive that is no workbook");
-        return STATUS_MALFORMED;
+    (void)read_relations(x, "");
+    resolve(x->workbook, "sharedStrings.xml", x->strings_path);
+    resolve(x->workbook, "styles.xml", x->styles_path);
+    resolve(x->workbook, "vbaProject.bin", path);
+    if (find_part(x, path) >= 0) {
+        book_fail(b, STATUS_MALFORMED,
+                  _("has macros: save it in Excel or WPS as .xlsx, without them"));
     }
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
-        const char *own = strrchr(x->workbook, '/');
-        own = own == NULL ? x->workbook : own + 1;
-        snprintf(name, sizeof name, "%.200s%s", i == 1 || i == 2 ? own : "", parts[i].name);
-        struct part p = {.x = x, .book = out};
-        const struct entry *e =
-            find_entry(x, parts[i].folder == NULL ? parts[i].name
-                                                  : beside(x, parts[i].folder, name, path));
-        if (e == NULL && parts[i].needed) {
-            *why = _("is an archive, not a workbook of Excel or WPS");
-            return STATUS_MALFORMED;
+    if (text_ends_any(text_view(x->workbook), ".bin") > 0 ||
+        !read_part(x, x->workbook, (struct xml_handler){begin_workbook, NULL, NULL}) ||
+        !read_relations(x, x->workbook) || b->sheet_count == 0) {
+        book_fail(b, STATUS_MALFORMED, _("is an archive, not a workbook of Excel or WPS"));
+    }
+    (void)read_part(x, x->strings_path, texts);
+    (void)read_part(x, x->styles_path, (struct xml_handler){begin_style, end_style, NULL});
+    for (size_t i = 0; i < b->sheet_count && b->status == STATUS_OK; i++) {
+        b->sheet = &b->sheets[i];
+        x->row = UINT32_MAX;
+        x->comments_path[0] = '\0';
+        if (!read_part(x, x->paths[i], (struct xml_handler){begin_cell, end_cell, take_text})) {
+            book_fault(b, 0, 0, _("is damaged"));
+        } else if (read_relations(x, x->paths[i])) {
+            (void)read_part(x, x->comments_path, texts);
         }
-        enum status st = e == NULL ? STATUS_OK : read_part(&p, e, parts[i].begin, parts[i].end);
-        if (st != STATUS_OK) {
-            *why = p.why;
-            return st;
+    }
+}
+
+void
+xlsx_read(struct view file, struct book *b, void (*opened)(void))
+{
+    struct xlsx *x = calloc(1, sizeof *x);
+    zip_source_t *source = zip_source_buffer_create(file.bytes, file.count, 0, NULL);
+    opened();
+    if (x == NULL || source == NULL) {
+        book_fail(b, STATUS_NO_MEMORY, NULL);
+    } else if ((x->zip = zip_open_from_source(source, ZIP_RDONLY, NULL)) == NULL) {
+        book_fail(b, STATUS_MALFORMED, _("is damaged, or an archive that is no workbook"));
+    } else {
+        source = NULL; /* the archive owns it */
+        x->book = b;
+        x->budget = (uint64_t)file.count * RATIO_MAX + 1024 * 1024;
+        x->budget = x->budget > UNPACKED_BYTES_MAX ? UNPACKED_BYTES_MAX : x->budget;
+        read_all(x);
+        zip_discard(x->zip);
+        for (size_t i = 0; i < FORMATS_MAX; i++) {
+            free(x->formats[i]);
         }
+        free(x->strings);
+        free(x->fonts);
+        free(x->styles);
+        free(x->text);
     }
-    if (find_entry(x, beside(x, "", "vbaProject.bin", path)) != NULL) {
-        *why = _("has macros: save it in Excel or WPS as .xlsx, without them");
-        return STATUS_MALFORMED;
-    }
-    return STATUS_OK;
+    zip_source_free(source);
+    free(x);
 }

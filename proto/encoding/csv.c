@@ -15,8 +15,10 @@ enum {
 }; /* by default libcsv grows by 128 bytes at a time */
 
 static const char marks[] = {',', ';', '\t'};
+const uint8_t csv_merged[1];
 
 struct reader {
+    struct csv_row marked; /* what the marks say of the current row */
     enum status (*row)(void *user, const struct csv_row *r);
     void *user;
     enum status status;
@@ -48,6 +50,10 @@ take_cell(void *cell, size_t n, void *user)
     if (n > 0) {
         memcpy(r->bytes + r->used, cell, n);
     }
+    for (uint8_t *at = r->bytes + r->used, *end = at + n;
+         !r->strict && (at = memchr(at, CSV_BREAK, (size_t)(end - at))) != NULL;) {
+        *at = '\n';
+    }
     r->used += n;
     r->count++;
     r->starts[r->count] = r->used;
@@ -66,13 +72,17 @@ take_row(int end, void *user)
     for (size_t i = 0; i < r->count; i++) {
         struct view cell = {r->bytes + r->starts[i], r->starts[i + 1] - r->starts[i]};
         r->cells[i] = r->strict ? cell : text_trim(cell);
+        if (!r->strict && cell.count == 1 && cell.bytes[0] == CSV_MERGED) {
+            r->cells[i] = (struct view){csv_merged, 0};
+        }
         filled += r->cells[i].count;
     }
     if (filled > 0 || r->strict) {
-        struct csv_row row = {.line = r->row_line,
-                              .count = r->count,
-                              .cells = r->cells,
-                              .raw = {r->row_start, (size_t)(r->row_end - r->row_start)}};
+        struct csv_row row = r->marked;
+        row.line = r->row_line;
+        row.count = r->count;
+        row.cells = r->cells;
+        row.raw = (struct view){r->row_start, (size_t)(r->row_end - r->row_start)};
         r->status = r->row(r->user, &row);
     }
     r->used = 0;
@@ -92,6 +102,22 @@ line_length(struct view v)
         }
     }
     return v.count;
+}
+
+/* Take the marks off the first line of a row. */
+static struct view
+take_marks(struct csv_row *row, struct view line)
+{
+    row->hidden = line.count > 0 && line.bytes[0] == CSV_HIDDEN;
+    line = view_from(line, row->hidden);
+    row->struck = line.count > 0 && line.bytes[0] == CSV_STRUCK;
+    line = view_from(line, row->struck);
+    const uint8_t *end = line.count > 1 && line.bytes[0] == CSV_REMARK
+                             ? memchr(line.bytes + 1, CSV_REMARK, line.count - 1)
+                             : NULL;
+    size_t taken = end == NULL ? 0 : (size_t)(end + 1 - line.bytes);
+    row->remark = (struct view){line.bytes + (taken > 0), taken > 0 ? taken - 2 : 0};
+    return view_from(line, taken);
 }
 
 static enum status
@@ -118,10 +144,18 @@ read_rows(struct view text, char delimiter, bool strict,
     size_t open_bytes = 0; /* bytes of a row that continues on the next line, within quotes */
     while (text.count > 0 && r->status == STATUS_OK) {
         struct view one = {text.bytes, line_length(text)};
+        text = view_from(text, one.count);
         line++;
+        if (open_bytes == 0 && !strict && one.bytes[0] == CSV_SHEET) {
+            r->marked.sheet++;
+            r->marked.sheet_name = text_trim(view_from(one, 1));
+            line = 0;
+            continue;
+        }
         if (open_bytes == 0) {
             r->row_line = line;
             r->row_start = one.bytes;
+            one = strict ? one : take_marks(&r->marked, one);
         }
         r->row_end = one.bytes + one.count;
         r->row_done = false;
@@ -134,8 +168,6 @@ read_rows(struct view text, char delimiter, bool strict,
         if (open_bytes > (size_t)CSV_CELL_BYTES_MAX * 4 && r->status == STATUS_OK) {
             r->status = STATUS_TOO_BIG;
         }
-        text.bytes += one.count;
-        text.count -= one.count;
     }
     if (r->status == STATUS_OK &&
         open_bytes > 0) { /* the last line had no end, or a quote is open */
@@ -149,8 +181,9 @@ read_rows(struct view text, char delimiter, bool strict,
                     : r->status == STATUS_MALFORMED
                         ? _("a quoted cell is never closed; the rows "
                             "from here on were not read")
-                    : r->status == STATUS_TOO_BIG ? _("too many cells, or a cell is too long")
-                                                  : status_text(r->status);
+                    : r->status == STATUS_TOO_BIG
+                        ? _("a row has more than 512 cells, or a cell more than 1 MiB")
+                        : status_text(r->status);
     enum status st = r->status;
     csv_free(&parser);
     free(r->bytes);

@@ -4,14 +4,32 @@
 #ifndef PROTO_CSV_H
 #define PROTO_CSV_H
 
+#include <stdbool.h>
+
 #include "proto/status.h"
 #include "proto/view.h"
+
+/* What a workbook shows beyond the texts of its cells travels in control characters, which
+ * csv_read takes out.  The first four stand at the beginning of a row, in this order. */
+enum csv_mark {
+    CSV_SHEET = 0x10,  /* the rest of the line names a sheet, whose rows count from 1 again */
+    CSV_HIDDEN = 0x11, /* the row is hidden, by hand or by a filter */
+    CSV_STRUCK = 0x12, /* a text of the row is struck out */
+    CSV_REMARK = 0x14, /* two of them enclose the comments of the row's cells */
+    CSV_MERGED = 0x13, /* a whole cell: the cell to its left covers it */
+    CSV_BREAK = 0x0B   /* a line break within a cell, which does not count as a line */
+};
+/* The bytes of an empty cell that the cell to its left covers. */
+extern const uint8_t csv_merged[1];
 
 struct csv_row {
     uint32_t line;            /* line of the file where the row begins, from 1 */
     size_t count;             /* cells */
     const struct view *cells; /* blanks at their ends are gone; valid in the callback */
     struct view raw;          /* the row as it stands in the text */
+    uint32_t sheet;           /* how many sheets have begun */
+    struct view sheet_name, remark;
+    bool hidden, struck;
 };
 
 struct csv_error {

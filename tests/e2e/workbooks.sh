@@ -20,7 +20,7 @@ book.active.append(["请在第二个工作表填写"])
 sheet = book.create_sheet("结果")
 old = xlwt.Workbook()
 other = old.add_sheet("结果")
-for i, row in enumerate([*table, HIDDEN]):
+for i, row in enumerate(table):
     for k, cell in enumerate(row):
         form = formats.get(type(cell), "General")
         if i == 3 and k in (0, 1, 2, 7):  # one cell for both results of T1
@@ -31,10 +31,15 @@ for i, row in enumerate([*table, HIDDEN]):
             other.write_merge(2, 3, k, k, cell, xlwt.easyxf(num_format_str=form))
         else:
             other.write(i, k, cell, xlwt.easyxf(num_format_str=form))
-sheet.row_dimensions[len(table) + 1].hidden = other.row(len(table)).hidden = True
 book.save("t.xlsx")
 old.save("t.xls")
 old.save("t.et")
+sheet.append(HIDDEN)
+for k, cell in enumerate(HIDDEN):
+    other.write(len(table), k, cell, xlwt.easyxf(num_format_str=formats.get(type(cell), "General")))
+sheet.row_dimensions[len(table) + 1].hidden = other.row(len(table)).hidden = True
+book.save("hidden.xlsx")
+old.save("hidden.xls")
 text = "".join(",".join(c.strftime("%Y/%-m/%-d %-H:%M") if isinstance(c, datetime.datetime) else str(c) for c in r) + "\r\n"
                for r in table)
 for name, data in (("t.csv", text.encode()), ("t-gb.csv", text.encode("gb18030")),
@@ -90,8 +95,12 @@ else
     echo "SKIPPED: no LibreOffice (soffice): ITS FILES WERE NOT TRIED"
 fi
 results t.xlsx >/dev/null
-err_has "hidden rows were left out"
-err_has "sheet \"结果\" is read, one of 2"
+err_has "sheets without a table are not read: Sheet"
+for file in hidden.xlsx hidden.xls; do
+    expect 1 --home none --json import --dry-run "$file"
+    err_has "record 7: the row is hidden"
+    [ "$(grep -c '"report_id":"T[12]"' out)" = 2 ] || fail "$file: the other reports are lost"
+done
 try --home none --sheet 1 import --dry-run t.xlsx
 try --home none import --dry-run lost.xlsx
 err_has "column 3: was shortened by Excel"

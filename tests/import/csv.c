@@ -241,7 +241,7 @@ test_bad_code_maps_are_refused_with_row_and_reason(void **state)
         {"sender,system,local_code,item,specimen\n*,*,K,LAB.K,尿\n", 2,
          "not measured in this specimen"},
         {"sender,system,local_code,item,specimen\n*,*,K,LAB.K,?\n", 2, "unknown specimen"},
-        {"\xFF\xFF\xFF", 0, "neither UTF-8"}};
+        {"\xFF\xFF\xFF", 0, "not text in GB 18030"}};
     for (size_t i = 0; i < sizeof maps / sizeof maps[0]; i++) {
         struct codemap *m;
         struct codemap_error e;

@@ -43,9 +43,10 @@ text_of(const struct made *m, const struct workbook_wish *wish, char **text,
 {
     uint8_t *bytes = NULL;
     size_t count;
-    char sheet[WORKBOOK_SHEET_BYTES];
+    struct workbook_report report;
     enum status st = workbook_read((struct view){(const uint8_t *)m->bytes, m->count}, wish,
-                                   &bytes, &count, sheet, said);
+                                   &bytes, &count, &report);
+    memcpy(said, report.said, sizeof report.said);
     *text = (char *)bytes;
     return st;
 }
@@ -92,11 +93,11 @@ test_cells_are_as_a_person_sees_them(void **state)
     worksheet_write_formula_num(s, 7, 1, "=1+1", NULL, 2);
     finish(b, &m);
     assert_int_equal(text_of(&m, &wish, &text, said), STATUS_OK);
-    assert_string_equal(text,
-                        "结果,时间\n\n4.10,2026-12-20 08:05\n000123,4月4日\n"
-                        "85.5%,3.30123E+17\n'3301231990010110000,\"a, \"\"b\"\"\"\n\n,2\n");
-    assert_non_null(strstr(said, "\"结果表\" is read, one of 2"));
-    assert_non_null(strstr(said, "hidden rows were left out"));
+    assert_string_equal(
+        text,
+        "结果,时间\n\n4.10,2026-12-20 08:05\n000123,4月4日(2026)\n"
+        "85.5%,3.30123E+17\n'3301231990010110000,\"a, \"\"b\"\"\"\n\x11nobody sees this\n,2\n");
+    assert_string_equal(said, "sheets without a table are not read: 说明");
     free(text);
     wish.sheet = "1"; /* by its number, or name */
     assert_int_equal(text_of(&m, &wish, &text, said), STATUS_OK);
@@ -156,8 +157,8 @@ test_a_web_page_with_a_table_is_a_workbook(void **state)
     (void)state;
     assert_int_equal(text_of(&(struct made){page, sizeof page - 1}, &wish, &text, said),
                      STATUS_OK);
-    assert_string_equal(text, "标题\n医院,等级,性质\n一院,三甲 （2026）,<公立>\n\n二甲\n");
-    assert_non_null(strstr(said, "hidden rows were left out"));
+    assert_string_equal(
+        text, "标题\n医院,等级,性质\n一院,三甲 （2026）,<公立>\n\x11一院,hidden\n二甲\n");
     free(text);
     assert_false(workbook_is(text_view(report)));
 }

@@ -248,11 +248,6 @@ import_content(struct import *im, const struct import_options *o, const char *na
     if (bytes == NULL) { /* it was told that there is no report */
         return true;
     }
-    char sheet[FILE_PATH_CHARS_MAX + 300]; /* its name may say what was measured */
-    if (table_sheet()[0] != '\0') {
-        snprintf(sheet, sizeof sheet, "%s[%s]", name, table_sheet());
-        name = sheet;
-    }
     const bool read = import_text(im, o, name, (struct view){bytes, count}, NULL);
     free(bytes);
     return read;
@@ -268,7 +263,7 @@ import_file(struct import *im, const struct import_options *o, const char *path)
     const char *name = strcmp(path, "-") == 0 ? _("standard input") : path;
     char why[FILE_ERROR_CHARS];
     enum status st =
-        table_open(path, IMPORT_FILE_BYTES_MAX, csv_is_column, &bytes, &count, why);
+        table_open_all(path, IMPORT_FILE_BYTES_MAX, csv_is_column, &bytes, &count, why);
     if (st == STATUS_TOO_BIG) {
         return import_large(im, o, path, why);
     }
@@ -297,7 +292,11 @@ take_from_folder(void *user, const char *path)
                         "in quarantine",
                         path);
     }
-    return taken && !(im->unkept && im->done != NULL);
+    if (table_has_more() && im->done != NULL) {
+        (void)cli_error(im->cli, CLI_TROUBLE,
+                        "%s: stays where it is: --sheet left out a sheet with a table", path);
+    }
+    return taken && !((im->unkept || table_has_more()) && im->done != NULL);
 }
 
 static bool

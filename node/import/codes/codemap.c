@@ -8,6 +8,7 @@
 #include "node/import/codes/suggest.h"
 #include "node/import/specimen.h"
 #include "node/table/columns.h"
+#include "node/table/spreadsheet.h"
 #include "proto/encoding/charset.h"
 #include "proto/encoding/csv.h"
 #include "proto/limits.h"
@@ -17,7 +18,7 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { MAP_BYTES_MAX = 512 * 1024 * 1024, TITLES_MAX = 10 };
+enum { MAP_BYTES_MAX = 512 * 1024 * 1024 };
 
 struct map_row {
     const char *sender, *system, *code, *unit; /* "" = any */
@@ -145,8 +146,7 @@ struct map_reader {
     struct columns columns;
     struct map_row *rows;
     size_t count, room;
-    uint32_t titles; /* lines above the header */
-    bool header_read;
+    uint32_t specimens; /* that the title or the name of a group says */
     struct codemap_error *error;
 };
 
@@ -187,32 +187,12 @@ refuse(struct map_reader *r, uint32_t row, const char *reason, struct view about
 }
 
 static enum status
-take_map_header(struct map_reader *reader, const struct csv_row *r)
+take_map_row(struct map_reader *reader, const struct csv_row *r)
 {
-    char missing[COLUMNS_SAID_CHARS];
-    return columns_lack(&map_wanted, &reader->columns, missing)
-               ? refuse(reader, r->line, _("the header has no column"), text_view(missing))
-               : STATUS_OK;
-}
-
-static enum status
-take_map_row(void *user, const struct csv_row *r)
-{
-    struct map_reader *reader = user;
     const struct columns *c = &reader->columns;
-    if (r->cells[0].count > 0 && r->cells[0].bytes[0] == '#') {
-        return STATUS_OK;
-    }
-    if (!reader->header_read) {
-        if (columns_read(&map_wanted, r->cells, r->count, &reader->columns) == 0 &&
-            ++reader->titles < TITLES_MAX) {
-            reader->columns = (struct columns){0};
-            return STATUS_OK;
-        }
-        reader->header_read = true;
-        return take_map_header(reader, r);
-    }
     if (reader->m->map_count + reader->count >= CODEMAP_ROWS_MAX) {
+        snprintf(reader->error->reason, sizeof reader->error->reason,
+                 _("the code maps have more than %d rows"), CODEMAP_ROWS_MAX);
         return STATUS_TOO_BIG;
     }
     if (!list_grow(&reader->rows, &reader->room, reader->count + 1, sizeof *reader->rows)) {
@@ -231,6 +211,10 @@ take_map_row(void *user, const struct csv_row *r)
         if (row.item == NULL && !none) {
             return refuse(reader, r->line, _("the catalog has no item of this code"), item);
         }
+        const char *damage = spreadsheet_number_error(cell(r, c, LOCAL_CODE));
+        if (damage != NULL && text_has_any(cell(r, c, LOCAL_CODE), "E+|#")) {
+            return refuse(reader, r->line, damage, text_view(""));
+        }
         if (cell(r, c, LOCAL_CODE).count == 0) {
             return refuse(reader, r->line, _("no local code for this item"), item);
         }
@@ -240,6 +224,7 @@ take_map_row(void *user, const struct csv_row *r)
             return refuse(reader, r->line, _("an unknown specimen (blood, urine ...)"),
                           specimen);
         }
+        row.specimens = specimen.count == 0 ? reader->specimens : row.specimens;
         if (!none && !specimen_fits(row.specimens, row.item->specimens)) {
             return refuse(reader, r->line, _("the item is not measured in this specimen"),
                           specimen);
@@ -253,6 +238,44 @@ take_map_row(void *user, const struct csv_row *r)
     return STATUS_OK;
 }
 
+/* Read the rows of a sheet.  A row without an item may be a signature, a sum or the name of a
+ * group, whose specimen holds for the rows below it. */
+static enum status
+read_sheet(struct map_reader *reader, const struct sheet *s)
+{
+    struct view cells[CSV_COLUMNS_MAX];
+    struct columns *c = &reader->columns;
+    char said[COLUMNS_SAID_CHARS];
+    if (!columns_find(s, &map_wanted, c, said)) {
+        size_t row = 0;
+        while (row + 1 < s->row_count && sheet_cell(s, row, 0)[0] == '#') {
+            row++;
+        }
+        return refuse(reader, s->rows[row].line, _("the header has no column"),
+                      text_view(said));
+    }
+    if (columns_beside(s, c, said, sizeof said)) {
+        return refuse(reader, 0, said, text_view(""));
+    }
+    enum status st = STATUS_OK;
+    for (size_t row = c->begin; st == STATUS_OK && row < s->row_count; row++) {
+        const struct csv_row r = {
+            .line = s->rows[row].line, .count = sheet_cells(s, row, cells), .cells = cells};
+        const char *lone = sheet_lone(s, row);
+        const struct view item = cell(&r, c, ITEM);
+        if (text_begins(cells[0], "#") || columns_are_again(c, cells, r.count)) {
+            continue;
+        }
+        if (lone != NULL && (uint8_t)lone[0] >= 0x80) {
+            reader->specimens = specimen_of_name(text_view(lone)) & ~(uint32_t)SPECIMEN_BLOOD;
+        } else if (!columns_is_note(cells, r.count) || text_is(item, "-") ||
+                   catalog_by_code(reader->m->catalog, item) != NULL) {
+            st = take_map_row(reader, &r);
+        }
+    }
+    return st;
+}
+
 static int
 compare_map(const void *a, const void *b)
 {
@@ -264,39 +287,13 @@ compare_map(const void *a, const void *b)
 enum status
 codemap_add(struct codemap *m, struct view csv, struct codemap_error *error)
 {
-    struct csv_error bad = {0};
-    struct charset_choice choice;
-    const struct charset_hints hints = {.usual = CHARSET_NONE};
-    size_t count = 0;
+    struct sheet sheet;
+    struct map_reader reader = {.m = m, .error = error};
     *error = (struct codemap_error){0};
-    if (csv.count > IMPORT_FILE_BYTES_MAX) {
-        snprintf(error->reason, sizeof error->reason, _("is larger than a code map may be"));
-        return STATUS_TOO_BIG;
-    }
-    uint8_t *text = malloc(csv.count * 3 + 1);
-    if (text == NULL) {
-        return STATUS_NO_MEMORY;
-    }
-    struct map_reader reader = {
-        .m = m,
-        .error = error,
-    };
-    enum status st = charset_decode(csv, &hints, text, &count, &choice);
+    enum status st =
+        sheet_read(csv, _("the table"), &sheet, error->reason, sizeof error->reason);
+    st = st == STATUS_OK ? read_sheet(&reader, &sheet) : st;
     if (st != STATUS_OK) {
-        snprintf(error->reason, sizeof error->reason, _("is neither UTF-8 nor GB 18030"));
-        st = STATUS_MALFORMED;
-        goto cleanup;
-    }
-    struct view utf8 = {text, count};
-    st = csv_read(utf8, csv_delimiter(utf8), take_map_row, &reader, &bad);
-    if (st == STATUS_OK && !reader.header_read) {
-        st = refuse(&reader, 0, _("is empty: a code map begins with a header"), text_view(""));
-    }
-    if (st != STATUS_OK) {
-        if (error->reason[0] == '\0') {
-            error->row = bad.line;
-            snprintf(error->reason, sizeof error->reason, "%s", bad.reason);
-        }
         goto cleanup;
     }
     if (reader.count > 0) {
@@ -313,7 +310,7 @@ codemap_add(struct codemap *m, struct view csv, struct codemap_error *error)
     }
 cleanup:
     free(reader.rows);
-    free(text);
+    sheet_free(&sheet);
     return st;
 }
 

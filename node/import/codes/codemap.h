@@ -50,7 +50,7 @@ struct suggest;
 /* What is wrong with a file, and where. */
 struct codemap_error {
     uint32_t row;     /* from 1, the header is 1; 0 = whole file */
-    char reason[160]; /* one line */
+    char reason[512]; /* one line */
 };
 
 /* Make a map of the catalog alone (bytes of catalog.csv and names.csv); statuses of

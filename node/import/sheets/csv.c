@@ -55,6 +55,8 @@ get(const struct making *s, const struct csv_row *row, enum csv_column c)
                                  : text_view(c == COLUMN_UNIT ? s->test->unit : s->test->name);
     }
     struct view v = csv_cell(&s->table->part->header, row, c);
+    v = c == COLUMN_UNIT && v.count == 0 ? s->table->part->unit : v;
+    v = v.bytes == NULL ? text_view("") : v;
     return v.count == 0 && s->merged && !is_of_result(c) && s->above[c] != NULL
                ? text_view(s->above[c])
                : v;
@@ -88,14 +90,18 @@ narrow(struct making *s, struct view v)
     return report_text(a, v);
 }
 
-/* Refuse the report if a spreadsheet changed the card number, which may now be that of another
- * person. */
+/* Refuse the report if a spreadsheet changed a number, which may now be that of another person,
+ * specimen or test. */
 static void
-check_card(struct making *s, const struct csv_row *row, enum csv_column c)
+check_number(struct making *s, const struct csv_row *row, enum csv_column c)
 {
     struct view card = get(s, row, c);
     const char *why = spreadsheet_number_error(card);
-    if (why == NULL && spreadsheet_is_rounded(card) && table_cards_are_rounded(s->table) &&
+    if (c == COLUMN_LOCAL_CODE && !text_has(card, "E+")) {
+        return; /* codes have points between groups of digits */
+    }
+    if (why == NULL && c >= COLUMN_RESIDENT_CARD && c <= COLUMN_PATIENT_ID &&
+        spreadsheet_is_rounded(card) && table_is_rounded(s->table, c) &&
         !csv_is_marked_text(&s->table->part->header, row, c)) {
         why = spreadsheet_rounded();
     }
@@ -112,8 +118,6 @@ read_patient(struct making *s, const struct csv_row *row)
     struct view none = text_view(""), country = get(s, row, COLUMN_COUNTRY);
     Hr__Patient *p = s->draft.report->patient;
     struct view type = get(s, row, COLUMN_IDENTIFIER_TYPE);
-    check_card(s, row, COLUMN_RESIDENT_CARD);
-    check_card(s, row, COLUMN_IDENTIFIER);
     draft_identifier(r, &s->draft, at_column(s, COLUMN_RESIDENT_CARD), text_view("NNCHN"),
                      get(s, row, COLUMN_RESIDENT_CARD), none, none);
     type = text_view(type.count == 0             ? "NI" /* the national list CV02.01.101: */
@@ -172,7 +176,8 @@ read_beside(struct making *s, const struct csv_row *row)
             kinds = named;
         }
     }
-    s->said = said;
+    const char noted = beside_status(BESIDE_REMARK, row->remark);
+    s->said = noted != '\0' && said != 'D' ? noted : said;
     /* A title for blood and urine leaves open what a row is, unless the row says it. */
     bool open = (kinds & SPECIMEN_BLOOD) != 0 && (kinds & ~(uint32_t)SPECIMEN_BLOOD) != 0;
     s->beside = open && import_specimen(r, get(s, row, COLUMN_SPECIMEN)) != 0 ? 0
@@ -390,6 +395,39 @@ read_cells_beside(const struct making *s, Hr__Item *item)
         report_join(r->arena, item->note, "\n", report_text(r->arena, cells[BESIDE_NOTE]));
 }
 
+/* The comments of the row, and a second column of results that says something else. */
+static void
+read_notes(struct making *s, const struct csv_row *row, Hr__Item *item)
+{
+    struct import_run *r = s->table->run;
+    item->note = report_join(r->arena, item->note, "\n", report_text(r->arena, row->remark));
+    const struct view second = csv_other_cell(&s->table->part->header, row, COLUMN_VALUE);
+    if (s->test == NULL && second.count > 0 && !view_equal(second, get(s, row, COLUMN_VALUE))) {
+        const struct columns *h = &s->table->part->header;
+        char *named =
+            report_join(r->arena, report_text(r->arena, h->headings[h->other[COLUMN_VALUE]]),
+                        ": ", report_text(r->arena, second));
+        item->note = report_join(r->arena, item->note, "\n", named);
+    }
+}
+
+static void
+read_reference(struct making *s, const struct csv_row *row, Hr__Item *item)
+{
+    struct import_run *r = s->table->run;
+    item->reference = copy(s, row, COLUMN_REFERENCE);
+    if (item->reference[0] == '\0') {
+        item->reference = report_join(r->arena, copy(s, row, COLUMN_REFERENCE_LOW), "-",
+                                      copy(s, row, COLUMN_REFERENCE_HIGH));
+    }
+    if (spreadsheet_was_range(text_view(item->reference))) {
+        import_warn(r, at_column(s, COLUMN_REFERENCE),
+                    _("Excel made a date of this range, so it is left out"),
+                    text_view(item->reference));
+        item->reference = report_text(r->arena, text_view(""));
+    }
+}
+
 static void
 read_item(struct making *s, const struct csv_row *row, const struct catalog_item *found)
 {
@@ -397,7 +435,7 @@ read_item(struct making *s, const struct csv_row *row, const struct catalog_item
     Hr__Report *report = s->draft.report;
     Hr__Item *item = report_add_item(r->arena, report);
     if (item == NULL) {
-        s->why = _("the report has more rows than a report may have");
+        s->why = _("the report has more than 2,000 results");
         return;
     }
     item->local_code = copy(s, row, COLUMN_LOCAL_CODE);
@@ -419,11 +457,7 @@ read_item(struct making *s, const struct csv_row *row, const struct catalog_item
         item->code = report_text(r->arena, text_view(found->code));
     }
     item->unit = copy(s, row, COLUMN_UNIT);
-    item->reference = copy(s, row, COLUMN_REFERENCE);
-    if (item->reference[0] == '\0') {
-        item->reference = report_join(r->arena, copy(s, row, COLUMN_REFERENCE_LOW), "-",
-                                      copy(s, row, COLUMN_REFERENCE_HIGH));
-    }
+    read_reference(s, row, item);
     const char *why = spreadsheet_value_error(text_view(item->value));
     if (why == NULL && quantity_belongs(r, item) && quantity_is_date(item)) {
         why = spreadsheet_date();
@@ -445,6 +479,7 @@ read_item(struct making *s, const struct csv_row *row, const struct catalog_item
     item->device = copy(s, row, COLUMN_DEVICE);
     item->note = copy(s, row, COLUMN_NOTE);
     read_cells_beside(s, item);
+    read_notes(s, row, item);
     if (!text_is(text_view(report->report_id), copy(s, row, COLUMN_SPECIMEN_ID))) {
         item->specimen_id = copy(s, row, COLUMN_SPECIMEN_ID);
     }
@@ -484,6 +519,12 @@ take_row(void *user, const struct csv_row *row)
     r->sender = (struct codemap_sender){{get(s, row, COLUMN_SENDER),
                                          {row->raw.bytes, 0},
                                          text_view(r->o->sender == NULL ? "" : r->o->sender)}};
+    static const enum csv_column numbers[] = {
+        COLUMN_RESIDENT_CARD, COLUMN_IDENTIFIER, COLUMN_PATIENT_ID, COLUMN_SPECIMEN_ID,
+        COLUMN_PLACER_ID,     COLUMN_ACCESSION,  COLUMN_LOCAL_CODE};
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
+        check_number(s, row, numbers[i]);
+    }
     size_t tests = s->table->part->test_count;
     for (size_t i = 0; i < (tests == 0 ? 1 : tests); i++) {
         s->test = tests == 0 ? NULL : &s->table->part->tests[i];
@@ -536,6 +577,7 @@ make_report(struct table *t, const struct table_row *rows, size_t count)
     r->warning_count = 0;
     r->warnings_cut = 0;
     r->record = rows[0].line;
+    r->file = rows[0].file;
     r->raw = table_raw(t, rows, count);
     s->table = t;
     s->draft.report = report_new(r->arena);
@@ -554,6 +596,7 @@ make_report(struct table *t, const struct table_row *rows, size_t count)
         t->part = rows[i].part;
         st = s->why != NULL ? st : csv_read(rows[i].raw, t->delimiter, take_row, s, &error);
         r->record = s->why != NULL ? rows[i].line : r->record;
+        r->file = s->why != NULL ? rows[i].file : r->file;
     }
     if (st == STATUS_OK) {
         size_t before = r->warning_count;
@@ -570,7 +613,7 @@ static int
 compare_groups(const void *a, const void *b)
 {
     const struct table_row *const *x = a, *const *y = b;
-    return (*x)->line < (*y)->line ? -1 : (*x)->line > (*y)->line ? 1 : 0;
+    return (*x)->raw.bytes < (*y)->raw.bytes ? -1 : (*x)->raw.bytes > (*y)->raw.bytes ? 1 : 0;
 }
 
 /* One report for each number, day and patient, in the order of their first rows. */
@@ -604,6 +647,7 @@ import_csv(struct import_run *r, struct view file)
     const struct charset_hints hints = {
         .preferred = set == NULL ? CHARSET_NONE : charset_named(text_view(set))};
     struct table *t = calloc(1, sizeof *t);
+    const char *path = r->file;
     const struct view head = import_head(r);
     uint8_t *text = malloc(head.count + file.count * 3 + 1);
     enum status st = STATUS_NO_MEMORY;
@@ -612,6 +656,7 @@ import_csv(struct import_run *r, struct view file)
         goto cleanup;
     }
     t->run = r;
+    t->path = path;
     if (head.count > 0) {
         memcpy(text, head.bytes, head.count);
     }
@@ -630,6 +675,7 @@ import_csv(struct import_run *r, struct view file)
     st = st == STATUS_OK ? table_sort(t) : st;
     st = st == STATUS_OK ? make_reports(t) : st;
 cleanup:
+    r->file = path;
     if (t != NULL) {
         table_free(t);
     }

@@ -27,6 +27,7 @@ struct row {
 };
 
 struct single {
+    uint32_t sheet;
     struct report_arena *arena;
     struct view said[COLUMN_COUNT]; /* of the current report; count 0: nothing */
     struct view headings[CSV_COLUMNS_MAX];
@@ -282,10 +283,25 @@ add_row(struct single *s, const struct csv_row *row)
     return true;
 }
 
+static void
+add_title(struct single *s, struct view *title, struct view text)
+{
+    if (text.count > 0) {
+        *title = text_view(report_join(s->arena, report_text(s->arena, *title), " ",
+                                       report_text(s->arena, text)));
+    }
+}
+
 static enum status
 take_row(void *user, const struct csv_row *row)
 {
     struct single *s = user;
+    struct view *next = s->row_count > 0 ? &s->next_titles : &s->titles;
+    if (row->sheet != s->sheet) { /* its name is a title */
+        s->sheet = row->sheet;
+        add_title(s, next, row->sheet_name);
+    }
+    add_title(s, &s->titles, row->remark);
     bool known = false, good = read_labels(s, row, &known);
     size_t filled = 0;
     for (size_t i = 0; i < row->count; i++) {
@@ -299,10 +315,7 @@ take_row(void *user, const struct csv_row *row)
     }
     struct view *title = s->row_count > 0 ? &s->next_titles : &s->titles;
     for (size_t i = 0; i < row->count; i++) {
-        if (row->cells[i].count > 0) {
-            *title = text_view(report_join(s->arena, report_text(s->arena, *title), " ",
-                                           report_text(s->arena, row->cells[i])));
-        }
+        add_title(s, title, row->cells[i]);
     }
     return STATUS_OK;
 }

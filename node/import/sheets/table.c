@@ -7,6 +7,7 @@
 #include "node/import/sheets/single.h"
 #include "node/import/specimen.h"
 #include "node/table/columns.h"
+#include "node/table/sheet.h"
 #include "node/table/spreadsheet.h"
 #include "proto/civil.h"
 #include "proto/list.h"
@@ -118,14 +119,56 @@ tell_header(struct table *t)
     return st;
 }
 
+/* Brackets may turn the meaning of a heading: 身份证号（母亲）, 结果（上次）.  In the columns
+ * that say whose result it is, of when and what, they must be understood. */
+static void
+read_brackets(struct table *t, struct table_part *part)
+{
+    static const enum csv_column vital[] = {
+        COLUMN_RESIDENT_CARD, COLUMN_IDENTIFIER, COLUMN_PATIENT_ID, COLUMN_NAME,
+        COLUMN_ITEM_NAME,     COLUMN_VALUE,      COLUMN_FINDINGS,   COLUMN_IMPRESSION,
+        COLUMN_EXAMINED_AT,   COLUMN_STATUS};
+    const struct columns *c = &part->header;
+    char line[400], shown[100];
+    for (size_t k = 0; k < 2 * sizeof vital / sizeof *vital; k++) {
+        const size_t i = (k % 2 == 0 ? c->at : c->other)[vital[k / 2]];
+        const struct view remark =
+            i == SIZE_MAX ? text_view("") : columns_remark(c->headings[i]);
+        if (columns_is_plain(remark) || columns_is(&csv_wanted, vital[k / 2], remark)) {
+            continue;
+        }
+        const bool of_result = vital[k / 2] == COLUMN_VALUE || vital[k / 2] == COLUMN_ITEM_NAME;
+        if (of_result && specimen_of_text(remark) != 0) {
+            part->specimens = specimen_of_text(remark);
+        } else if (vital[k / 2] == COLUMN_VALUE && text_has_any(remark, "/|%")) {
+            part->unit = remark;
+        } else {
+            text_show(c->headings[i], shown, sizeof shown);
+            snprintf(line, sizeof line,
+                     _("the brackets of the heading '%s' are not understood: delete them if "
+                       "they change nothing, or else rename the column"),
+                     shown);
+            part->why = report_text(t->texts, text_view(line));
+            part->column = (uint32_t)i + 1;
+        }
+    }
+    if (columns_twice(c) != SIZE_MAX) {
+        part->why = _("the headings come twice: if two lists stand side by side, move the "
+                      "right one below the left one");
+        part->column = (uint32_t)columns_twice(c) + 1;
+    }
+}
+
 /* Take a header: for a new table, or instead of the row above, with which it is one. */
 static enum status
 begin_part(struct table *t, uint32_t line, const struct table_part *found, bool again)
 {
+    if (!again && t->part != NULL && view_equal(t->part->header_raw, found->header_raw)) {
+        return STATUS_OK; /* each page of a print repeats it */
+    }
     if (!again && t->part_count == TABLE_PARTS_MAX) {
-        t->part = NULL;
-        t->tried = HEADER_LINES_MAX;
-        return warn(t, line, _("more than 64 tables in one file: the rest is not read"));
+        t->limit = _("the file has more than 4,096 tables");
+        return STATUS_TOO_BIG;
     }
     struct table_part *part = again ? t->part : malloc(sizeof *part);
     if (part == NULL) {
@@ -133,6 +176,7 @@ begin_part(struct table *t, uint32_t line, const struct table_part *found, bool 
     }
     *part = *found;
     look_beside(part);
+    read_brackets(t, part);
     if (!again) {
         t->first_line = t->part_count == 0 ? line : t->first_line;
         t->part = t->parts[t->part_count++] = part;
@@ -215,8 +259,8 @@ static void
 read_title(struct table *t, const struct csv_row *row)
 {
     enum { TITLE_BYTES_MAX = 200 /* longer ones explain how to fill in the table */ };
-    for (size_t i = 0; i < row->count; i++) {
-        struct view text = row->cells[i];
+    for (size_t i = 0; i <= row->count; i++) {
+        struct view text = i < row->count ? row->cells[i] : row->remark;
         bool skip = text.count > TITLE_BYTES_MAX ||
                     text_begins_any(text, "注|说明|填表|填写|备注|合计|总计") > 0;
         uint32_t kinds = skip ? 0 : specimen_of_name(text);
@@ -321,7 +365,12 @@ add_row(struct table *t, const struct csv_row *row, struct table_row *one)
     }
     one->part = t->part;
     one->title = t->title;
-    one->title.specimens = t->title.specimens != 0 ? t->title.specimens : t->named;
+    one->title.specimens = t->part->specimens != 0   ? t->part->specimens
+                           : t->title.specimens != 0 ? t->title.specimens
+                                                     : t->named.specimens;
+    one->title.status = t->title.status != '\0' ? t->title.status : t->named.status;
+    one->file = t->run->file;
+    one->sheet = t->sheet;
     one->line = row->line;
     one->raw = row->raw;
     t->rows[t->count++] = *one;
@@ -346,8 +395,8 @@ table_raw(const struct table *t, const struct table_row *rows, size_t count)
     static const uint8_t none[1];
     size_t bytes = 0, n = 0;
     for (size_t i = 0; i < count; i++) {
-        bytes +=
-            rows[i].raw.count + rows[i].part->header_raw.count + rows[i].title.raw.count + 3;
+        bytes += rows[i].raw.count + rows[i].part->header_raw.count + rows[i].title.raw.count +
+                 5 + (i == 0 ? 0 : strlen(rows[i].sheet));
     }
     uint8_t *out = report_alloc(t->run->arena, bytes);
     if (out == NULL) {
@@ -355,6 +404,10 @@ table_raw(const struct table *t, const struct table_row *rows, size_t count)
     }
     for (size_t i = 0; i < count; i++) {
         struct view title = rows[i].title.raw;
+        if (i > 0 && rows[i].sheet != rows[i - 1].sheet) {
+            out[n++] = CSV_SHEET;
+            add_line(out, &n, text_view(rows[i].sheet));
+        }
         if (i == 0 || rows[i].part != rows[i - 1].part ||
             title.bytes != rows[i - 1].title.raw.bytes) {
             add_line(out, &n, title.count > 0 ? title : (struct view){none, 0});
@@ -429,12 +482,73 @@ place_row(struct table *t, const struct csv_row *row)
     return placed;
 }
 
+/* What a name says of all its rows: 尿液.csv, or a sheet 未审核. */
+static void
+read_name(struct table *t, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    const struct view name = text_view(slash == NULL ? path : slash + 1);
+    const uint32_t kinds = specimen_of_name(name);
+    t->named.specimens = (kinds & SPECIMEN_BLOOD) == 0 ? kinds : 0;
+    t->named.status = beside_title_status(name);
+}
+
+/* Remember a sheet that ends without a header. */
+static enum status
+end_sheet(struct table *t)
+{
+    if (t->part != NULL || t->sheet_raw.count == 0) {
+        return STATUS_OK;
+    }
+    if (!list_grow(&t->unread, &t->unread_room, t->unread_count + 1, sizeof *t->unread)) {
+        return STATUS_NO_MEMORY;
+    }
+    t->unread[t->unread_count++] = (struct table_unread){
+        t->run->file, report_text(t->texts, text_view(t->error)), t->sheet_raw};
+    return STATUS_OK;
+}
+
+/* Nothing of one sheet holds for the next. */
+static enum status
+begin_sheet(struct table *t, const struct csv_row *row)
+{
+    const enum status st = end_sheet(t);
+    char file[4500];
+    t->sheet_number = row->sheet;
+    t->sheet = report_text(t->texts, row->sheet_name);
+    snprintf(file, sizeof file, t->sheet[0] == '\0' ? "%s" : "%s[%s]", t->path, t->sheet);
+    t->run->file = report_text(t->texts, text_view(file));
+    read_name(t, file);
+    t->part = NULL;
+    t->sheet_raw.count = t->upper.width = t->known = t->tried = 0;
+    t->title = t->above = (struct table_title){0};
+    t->last = (struct who){0};
+    return st;
+}
+
+/* Follow sheets, and rows that may not count. */
+static enum status
+follow(struct table *t, const struct csv_row *row)
+{
+    const enum status st = row->sheet == t->sheet_number ? STATUS_OK : begin_sheet(t, row);
+    const uint8_t *first = t->sheet_raw.count == 0 ? row->raw.bytes : t->sheet_raw.bytes;
+    t->sheet_raw = (struct view){first, (size_t)(row->raw.bytes + row->raw.count - first)};
+    if (t->doubt == NULL) {
+        t->doubt = sheet_row_doubt(row);
+        t->doubt_line = row->line;
+    }
+    return st;
+}
+
 static enum status
 take_row(void *user, const struct csv_row *read)
 {
     struct table *t = user;
     const struct csv_row placed = place_row(t, read), *row = &placed;
     struct table_row one = {.day = TABLE_NO_DAY};
+    if (follow(t, row) != STATUS_OK) {
+        return STATUS_NO_MEMORY;
+    }
     if (t->part == NULL || t->upper.width > 0 || may_be_header(t, row)) {
         bool is_header = false;
         if (t->part == NULL && (t->tried++ >= HEADER_LINES_MAX ||
@@ -480,6 +594,12 @@ take_row(void *user, const struct csv_row *read)
         one.column = (uint32_t)t->part->cells + 1;
         one.why = too_long(t, filled, t->part->cells);
     }
+    if (t->part->why != NULL || sheet_row_doubt(row) != NULL) {
+        one.column = t->part->column;
+        one.why = t->part->why != NULL ? t->part->why : sheet_row_doubt(row);
+    }
+    count_rounded(csv_cell(&t->part->header, row, COLUMN_PATIENT_ID), &t->own_whole,
+                  &t->own_rounded);
     static const enum csv_column cards[] = {COLUMN_RESIDENT_CARD, COLUMN_IDENTIFIER};
     for (size_t i = 0; i < 2; i++) {
         if (!csv_is_marked_text(&t->part->header, row, cards[i])) {
@@ -521,18 +641,10 @@ refuse_moved(struct table *t)
 }
 
 bool
-table_cards_are_rounded(const struct table *t)
+table_is_rounded(const struct table *t, enum csv_column c)
 {
-    return t->cards_whole == 0 && t->cards_rounded > 0;
-}
-
-/* What the name of the file says of all its rows: 尿液.csv, or a sheet 尿液. */
-static uint32_t
-read_name(const char *path)
-{
-    const char *name = strrchr(path, '/');
-    uint32_t kinds = specimen_of_name(text_view(name == NULL ? path : name + 1));
-    return (kinds & SPECIMEN_BLOOD) == 0 ? kinds : 0;
+    return c == COLUMN_PATIENT_ID ? t->own_whole == 0 && t->own_rounded > 0
+                                  : t->cards_whole == 0 && t->cards_rounded > 0;
 }
 
 /* Say which rows were left out, in one line. */
@@ -551,10 +663,12 @@ enum status
 table_read(struct table *t, struct view text)
 {
     struct csv_error error = {0};
-    char line[200];
+    char line[400];
     t->delimiter = csv_delimiter(text);
-    t->named = read_name(t->run->file);
+    t->sheet = "";
+    read_name(t, t->run->file);
     enum status st = csv_read(text, t->delimiter, take_row, t, &error);
+    st = st == STATUS_OK ? end_sheet(t) : st;
     if (st == STATUS_MALFORMED &&
         import_goes_on(t->run)) { /* a cell goes on in the next part */
         st = STATUS_OK;
@@ -566,7 +680,7 @@ table_read(struct table *t, struct view text)
                 ? _("%s; nothing of this file was imported, since any of its reports could "
                     "continue after this place")
                 : _("%s; nothing from here on was imported"),
-            error.reason);
+            t->limit != NULL ? t->limit : error.reason);
         t->run->record = error.line + t->shift;
         t->run->raw = text;
         t->count = 0;
@@ -576,13 +690,22 @@ table_read(struct table *t, struct view text)
     if (st == STATUS_OK && t->part_count == 0 && !t->single && t->run->more == NULL) {
         st = single_table(text, t->delimiter, t->texts, &sheet);
     }
+    if (st == STATUS_OK && sheet.count > 0 && t->doubt != NULL) {
+        t->run->record = t->doubt_line;
+        t->run->raw = text;
+        return import_refuse(t->run, (struct place){0}, t->doubt);
+    }
     if (st == STATUS_OK && sheet.count > 0) {
-        *t = (struct table){.run = t->run, .texts = t->texts, .single = true};
+        t->run->file = t->sheet_number > 1 ? t->path : t->run->file;
+        free(t->unread);
+        *t = (struct table){.run = t->run, .texts = t->texts, .path = t->path, .single = true};
         return table_read(t, sheet);
     }
-    if (st == STATUS_OK && t->part_count == 0) {
-        t->run->raw = text;
-        return import_refuse(t->run, (struct place){0}, t->error);
+    for (size_t i = 0; st == STATUS_OK && i < t->unread_count; i++) {
+        t->run->file = t->unread[i].file;
+        t->run->record = 0;
+        t->run->raw = t->unread[i].raw;
+        st = import_refuse(t->run, (struct place){0}, t->unread[i].why);
     }
     return st;
 }
@@ -603,5 +726,6 @@ table_free(struct table *t)
         free(t->parts[i]);
     }
     free(t->rows);
+    free(t->unread);
     report_arena_free(t->texts);
 }

@@ -34,16 +34,21 @@ struct table_part {
     bool told;         /* that some are not read */
     size_t rows, over; /* below it; those that go on behind its last heading */
     struct view header_raw;
+    const char *why; /* why all its rows are refused, or NULL */
+    uint32_t column;
+    struct view unit;   /* that the heading of the results names: 结果(mmol/L) */
+    uint32_t specimens; /* the same: 结果(尿) */
     enum beside beside[CSV_COLUMNS_MAX];    /* what each column can say against a result */
     struct wide_test tests[WIDE_TESTS_MAX]; /* if each test has a column */
     size_t test_count;
 };
-enum { TABLE_PARTS_MAX = 64 };
+enum { TABLE_PARTS_MAX = 4096 };
 
 struct table_row {
     struct table_part *part;
     struct table_title title;
-    const char *key; /* report number */
+    const char *file, *sheet; /* "name[sheet]", and the sheet alone */
+    const char *key;          /* report number */
     int32_t day;     /* of the examination, since 1970-01-01; TABLE_NO_DAY = not said */
     uint32_t person; /* the patient: 0, 1 ... among those with this number on this day */
     uint32_t line, column;
@@ -51,6 +56,12 @@ struct table_row {
     struct view raw;
     bool merged; /* its cells were merged: empty ones repeat those above */
     bool over;   /* it goes on behind the last heading */
+};
+
+/* A sheet in which no header was found. */
+struct table_unread {
+    const char *file, *why;
+    struct view raw;
 };
 
 struct table {
@@ -62,10 +73,19 @@ struct table {
     struct columns upper; /* the row before, if it named columns; else width is 0 */
     struct view upper_raw;
     bool upper_is_header;
-    struct table_title title;        /* that holds here */
-    struct table_title above;        /* of the texts since the last row of results */
-    bool titled;                     /* there were any */
-    uint32_t named;                  /* specimens that the name of the file or sheet says */
+    struct table_title title; /* that holds here */
+    struct table_title above; /* of the texts since the last row of results */
+    bool titled;              /* there were any */
+    struct table_title named; /* what the name of the file or sheet says */
+    const char *path, *sheet; /* run->file is both of them */
+    uint32_t sheet_number;
+    struct view sheet_raw; /* its rows so far */
+    struct table_unread *unread;
+    size_t unread_count, unread_room;
+    const char
+        *doubt; /* of the first hidden or struck-out row without a header, and its line */
+    uint32_t doubt_line;
+    const char *limit;               /* that the file has passed */
     uint32_t left[COLUMNS_LEFT_MAX]; /* lines that hold no result */
     size_t left_count;
     char delimiter;
@@ -82,7 +102,7 @@ struct table {
     struct who last; /* of the row before */
     /* Counts of numbers with 16 digits or more.  Excel may have rounded those that end in zeros
      * (`rounded`), but not the others (`whole`). */
-    size_t keys_whole, keys_rounded, cards_whole, cards_rounded;
+    size_t keys_whole, keys_rounded, cards_whole, cards_rounded, own_whole, own_rounded;
 };
 
 /* Read all rows.  Rows that belong to no report are reported as problems.  A file that cannot
@@ -106,7 +126,7 @@ size_t table_group(const struct table *t, size_t from);
  */
 struct view table_raw(const struct table *t, const struct table_row *rows, size_t count);
 
-/* Are the cards of this file rounded by Excel? */
-bool table_cards_are_rounded(const struct table *t);
+/* Did Excel round the numbers of this column: cards, or the hospital's own numbers? */
+bool table_is_rounded(const struct table *t, enum csv_column c);
 
 #endif

@@ -39,7 +39,7 @@ static int
 by_line(const void *a, const void *b)
 {
     const struct table_row *x = a, *y = b;
-    return x->line < y->line ? -1 : x->line > y->line ? 1 : 0;
+    return x->raw.bytes < y->raw.bytes ? -1 : x->raw.bytes > y->raw.bytes ? 1 : 0;
 }
 
 static int
