@@ -40,14 +40,6 @@ site_close(struct site *s)
     free(s);
 }
 
-void
-site_reply_free(struct site_reply *r)
-{
-    json_decref(r->answers);
-    free(r->text);
-    free(r->why);
-}
-
 /* ---- who asks ---------------------------------------------------------------------- */
 
 static void

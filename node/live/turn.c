@@ -181,18 +181,19 @@ turn_call(struct turn *t, const char *name, json_t *args)
     return r;
 }
 
-const char *
-turn_why(struct site_reply *r)
+void
+site_reply_free(struct site_reply *r)
 {
-    return r->code < TURN_TROUBLE ? NULL : turn_reason(r->why);
+    json_decref(r->answers);
+    free(r->text);
+    free(r->why);
 }
 
 json_t *
 turn_rows(struct site_reply r, char **why)
 {
     json_t *rows = json_incref(r.answers);
-    const char *reason = turn_why(&r);
-    *why = reason == NULL ? NULL : strdup(reason);
+    *why = r.code < TURN_TROUBLE ? NULL : strdup(turn_reason(r.why));
     site_reply_free(&r);
     return rows;
 }

@@ -77,8 +77,6 @@ struct site_reply turn_call(struct turn *t, const char *name, json_t *args);
                                                     : TURN_TROUBLE)
 bool turn_service_begin(struct turn *t, enum site_form form);
 struct site_reply turn_service_end(struct turn *t, int code);
-/* Why there is no answer, valid as long as the reply.  NULL: there is one (codes 0 and 1). */
-const char *turn_why(struct site_reply *r);
 /* Reduce a reply to its objects, for a page that shows a list.  *why is as in turn_list. */
 json_t *turn_rows(struct site_reply r, char **why);
 /* What a command said of trouble, without its line end; NULL is allowed. */
