@@ -33,6 +33,8 @@ struct cli;
     X(import_list_unmapped, struct cli *cli)                                                   \
     /* Add a row to the code map. */                                                           \
     X(map_add, struct cli *cli, const char *const cells[CODEMAP_CELLS])                        \
+    /* Map every unmapped code whose name is exactly an item's, and publish its results. */    \
+    X(map_exact, struct cli *cli, bool dry_run)                                                \
     /* List the quarantined records; delete those whose ids begin with one of `ids`. */        \
     X(quarantine_list, struct cli *cli)                                                        \
     X(quarantine_drop, struct cli *cli, const char *const *ids, size_t count)                  \

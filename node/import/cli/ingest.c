@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "node/commands/packs.h"
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
 #include "node/import/cli/codemap.h"
@@ -33,13 +34,29 @@ release(struct ingest_tables *t)
     }
 }
 
+/* Whether a charter has added items.  The store is read at most once a second. */
 static bool
-files_changed(const char *home)
+catalog_changed(const struct cli *cli)
 {
+    static const struct catalog_texts *seen;
+    static time_t read_s;
+    const struct catalog_texts *before = seen;
+    if (read_s != time(NULL)) {
+        read_s = time(NULL);
+        seen = packs_tables(cli);
+    }
+    return seen != before;
+}
+
+static bool
+files_changed(const struct cli *cli)
+{
+    const char *home = cli->home;
+    const bool catalog = catalog_changed(cli);
     char path[HOME_IO_PATH_CHARS];
     const bool map =
         home_io_path(home, "codemap.csv", path) != STATUS_OK || file_changed(path, &map_seen);
-    return config_changed(home, &config_seen) || map;
+    return config_changed(home, &config_seen) || map || catalog;
 }
 
 /* Replace the current tables, unless a file is broken. */
@@ -67,7 +84,7 @@ reload(struct cli *cli)
 bool
 ingest_load(struct cli *cli)
 {
-    if (files_changed(cli->home) || broken || current == NULL) {
+    if (files_changed(cli) || broken || current == NULL) {
         reload(cli);
     }
     return !broken;
@@ -92,7 +109,7 @@ ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
 {
     const time_t now_s = time(NULL);
     *in = (struct ingest){0};
-    if (mode == INGEST_STREAM && files_changed(cli->home)) {
+    if (mode == INGEST_STREAM && files_changed(cli)) {
         reload(cli);
     }
     if ((mode == INGEST_REQUEST && !ingest_load(cli)) || current == NULL) {

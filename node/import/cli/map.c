@@ -1,15 +1,21 @@
 /* import/cli/map.c: huren map: say which item a code of the hospital's systems means. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "node/commands/files.h"
 #include "node/commands/services.h"
 #include "node/home/file_io.h"
 #include "node/import/cli/codemap.h"
+#include "node/import/codes/suggest.h"
+#include "node/import/specimen.h"
+#include "proto/json/json_read.h"
 #include "proto/limits.h"
+#include "proto/text.h"
+#include "proto/words.h"
 
-/* Add the row to HOME/codemap.csv, if the file is still a code map with it. */
-int
-map_add(struct cli *cli, const char *const cells[CODEMAP_CELLS])
+/* Add `rows` rows to HOME/codemap.csv, if the file is still a code map with them. */
+static int
+add_rows(struct cli *cli, const char *const *cells, size_t rows)
 {
     char path[FILE_PATH_CHARS_MAX], why[FILE_ERROR_CHARS], *text = NULL;
     uint8_t *old = NULL;
@@ -25,6 +31,13 @@ map_add(struct cli *cli, const char *const cells[CODEMAP_CELLS])
                          : file_read(path, IMPORT_FILE_BYTES_MAX, &old, &old_count, why);
     if (st == STATUS_OK || st == STATUS_NOT_FOUND) {
         st = codemap_with_row((struct view){old, old_count}, cells, &text, &count, &error);
+        for (size_t i = 1; st == STATUS_OK && i < rows; i++) {
+            char *before = text;
+            text = NULL;
+            st = codemap_with_row((struct view){(const uint8_t *)before, count},
+                                  cells + i * CODEMAP_CELLS, &text, &count, &error);
+            free(before);
+        }
         st = st == STATUS_OK
                  ? codemap_add(m, (struct view){(const uint8_t *)text, count}, &error)
                  : st;
@@ -45,17 +58,103 @@ map_add(struct cli *cli, const char *const cells[CODEMAP_CELLS])
 }
 
 int
+map_add(struct cli *cli, const char *const cells[CODEMAP_CELLS])
+{
+    return add_rows(cli, cells, 1);
+}
+
+/* The item that an unmapped code's name means beyond doubt: it is the suggestion, and the
+ * whole name is one of that item's and of no other. */
+static const struct catalog_item *
+exact_item(const struct codemap *m, const json_t *code)
+{
+    const struct view name = text_view(json_text(code, "name"));
+    const struct catalog_item *item =
+        suggest_named(codemap_names(m), name,
+                      specimen_join(specimen_of_text(text_view(json_text(code, "specimen"))),
+                                    specimen_of_name(name)));
+    return item != NULL && strcmp(item->code, json_text(code, "suggestion")) == 0 ? item : NULL;
+}
+
+/* Print the exact matches among the codes, and add their rows to `cells`.  Returns how many. */
+static size_t
+list_exact(struct cli *cli, const struct codemap *m, const json_t *codes, const char **cells)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(codes); i++) {
+        json_t *code = json_array_get(codes, i);
+        const struct catalog_item *item = exact_item(m, code);
+        if (item == NULL) {
+            continue;
+        }
+        const char *const row[CODEMAP_CELLS] = {json_text(code, "sender"),
+                                                json_text(code, "system"),
+                                                json_text(code, "local_code"),
+                                                item->code,
+                                                "",
+                                                json_text(code, "only_specimen")};
+        memcpy(cells + CODEMAP_CELLS * count++, row, sizeof row);
+        if (cli->json) {
+            cli_answer_new(cli, json_incref(code));
+        } else {
+            fprintf(cli->out, "%s %s %s %s = %s %s\n", row[0], row[2], json_text(code, "name"),
+                    json_text(code, "unit"), item->code,
+                    words_english() ? item->name_en : item->name);
+        }
+    }
+    return count;
+}
+
+int
+map_exact(struct cli *cli, bool dry_run)
+{
+    struct cli listing = *cli;
+    listing.json = true;
+    listing.answers = json_array();
+    int code = listing.answers == NULL ? CLI_TROUBLE : import_list_unmapped(&listing);
+    size_t all = json_array_size(listing.answers);
+    const char **cells = calloc(CODEMAP_CELLS * all + 1, sizeof *cells);
+    struct codemap *m = code == CLI_YES && cells != NULL ? codemap_load(cli, NULL, 0) : NULL;
+    cli->said = cli->said || listing.said;
+    size_t count = m == NULL ? 0 : list_exact(cli, m, listing.answers, cells);
+    code = m == NULL               ? CLI_TROUBLE
+           : dry_run || count == 0 ? CLI_YES
+                                   : add_rows(cli, cells, count);
+    if (code == CLI_YES && !cli->json) {
+        cli_print(cli, "%zu of %zu unmapped codes have exactly the name of an item\n", count,
+                  all);
+    }
+    codemap_free(m);
+    free(cells);
+    json_decref(listing.answers);
+    return code == CLI_YES && !dry_run ? import_retry(cli) : code;
+}
+
+int
 cmd_map(struct cli *cli, int argc, char **argv)
 {
     const char *sender, *system, *unit, *specimen;
+    bool exact, dry_run;
     const struct cli_option options[] = {{"--sender", .value = &sender},
                                          {"--system", .value = &system},
                                          {"--unit", .value = &unit},
                                          {"--specimen", .value = &specimen},
+                                         {"--exact", .flag = &exact},
+                                         {"--dry-run", .flag = &dry_run},
                                          {0}};
-    if (!cli_operands(cli, options, &argc, argv, 2, 2,
-                      "wants a local code and the item that it means, or - for none")) {
+    if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
+    }
+    if (exact && argc == 1 && sender == NULL && system == NULL && unit == NULL &&
+        specimen == NULL) {
+        return map_exact(cli, dry_run);
+    }
+    if (exact || dry_run) {
+        return cli_error(cli, CLI_TROUBLE, "--exact stands alone, or with --dry-run");
+    }
+    if (argc != 3) {
+        return cli_error(cli, CLI_TROUBLE,
+                         "wants a local code and the item that it means, or - for none");
     }
     const char *const cells[CODEMAP_CELLS] = {
         sender == NULL ? "" : sender, system == NULL ? "" : system,    argv[1], argv[2],

@@ -102,6 +102,11 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
             count);
         page_put(p, "</p><form method=post action=/codes>");
         html_proof(p, t->session);
+        page_html(p,
+                  "<p class=do><button name=exact value=1>%s</button></p></form>"
+                  "<form method=post action=/codes>",
+                  _("Confirm all exact name matches"));
+        html_proof(p, t->session);
         page_put(p,
                  "<table><thead><tr><th scope=col>%s<th scope=col>%s<th scope=col>%s<th "
                  "scope=col>%s<th scope=col>%s</tr></thead><tbody>",
@@ -173,16 +178,25 @@ codes_post(struct turn *t)
     bool rest = turn_field(t, "rest", text_of_rest, sizeof text_of_rest)[0] != '\0';
     for (size_t i = 0; i < ROWS_SHOWN && write_row(t, i, rest, &errors, &written); i++) {
     }
-    if (written > 0) {
+    bool exact = turn_field(t, "exact", text_of_rest, sizeof text_of_rest)[0] != '\0';
+    if (exact) {
+        r = TURN_SERVICE(t, SITE_TEXT, map_exact(t->cli, false));
+        if (r.code > 1) {
+            page_html(&errors, "<p class=alert>%s</p>", turn_reason(r.why));
+        }
+    } else if (written > 0) {
         r = TURN_SERVICE(t, SITE_TEXT, import_retry(t->cli));
     }
     turn_begin(t, &p, _("Codes"));
     if (page_finish(&errors, &text) == STATUS_OK) {
         page_markup(&p, text);
     }
-    page_put(&p, "<p class=%s>", written > 0 ? "done" : "note");
-    page_put(&p, _("%zu rows written to codemap.csv"), written);
-    page_html(&p, "</p><pre>%s</pre><p><a href=/codes>%s</a></p>", r.text == NULL ? "" : r.text,
+    if (!exact) {
+        page_html(&p, "<p class=%s>", written > 0 ? "done" : "note");
+        page_put(&p, _("%zu rows written to codemap.csv"), written);
+        page_put(&p, "</p>");
+    }
+    page_html(&p, "<pre>%s</pre><p><a href=/codes>%s</a></p>", r.text == NULL ? "" : r.text,
               _("Back"));
     turn_page(t, &p);
     free(text);
