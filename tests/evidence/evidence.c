@@ -2,6 +2,7 @@
  * and nothing that is not so can be made of it.
  * Method: one file is made, then changed: every byte, every part, and with the
  * knowledge of its format. */
+#include "proto/formats.h"
 #include "tests/evidence/fixture.h"
 
 static void
@@ -450,7 +451,7 @@ missing_and_swapped_parts_are_refused(void **state)
     e->origin = strdup("other.cn/h0/pub");
     assert_int_equal(check_message(m, e), STATUS_REFUSED);
     e = unpack(m);
-    e->format = 2;
+    e->format = FORMAT_EVIDENCE + 1;
     assert_int_equal(check_message(m, e), STATUS_NEWER);
     e = unpack(m);
     e->made_at_ms = UINT64_MAX;
