@@ -15,7 +15,6 @@
 #include <string.h>
 
 #include "node/authority/grow.h"
-#include "node/authority/item_list.h"
 #include "node/rules/embedded.h"
 #include "proto/text.h"
 
@@ -148,30 +147,6 @@ test_a_list_in_a_cell_does_not_divide_the_table(void **state)
     reads("单位名称,不合格项目\nh1,葡萄糖;钠;钾\nh2,无\n", MAY,
           "h1 LAB.GLU national 2026-05-20 no; h1 LAB.NA national 2026-05-20 no; "
           "h1 LAB.K national 2026-05-20 no");
-}
-
-static void
-test_a_published_list_of_items_becomes_an_annex(void **state)
-{
-    (void)state;
-    static const char list[] =
-        "code,limit_days,citation\nLAB.K,30,清单（附件1）\nLAB.NA,,清单（附件1）\n";
-    static const char *const same[] = {
-        "清单（附件1）,,\n序号,项目名称,互认时限\n1,钾,30天\n2,钠,不限\n合计,2,\n",
-        "\xEF\xBB\xBF"
-        "code;limit_days;citation\nLAB.K;０３０;清单（附件1）\nLAB.NA;;清单（附件1）\n"};
-    char *text;
-    for (size_t i = 0; i < sizeof same / sizeof *same; i++) {
-        assert_int_equal(
-            item_list_write(text_view(same[i]), "l", names, &text, error, sizeof error),
-            STATUS_OK);
-        assert_string_equal(text, list);
-        free(text);
-    }
-    assert_int_equal(item_list_write(text_view("标题\n项目,时限\n钾,三十\n"), "l", names, &text,
-                                     error, sizeof error),
-                     STATUS_MALFORMED);
-    assert_string_equal(error, "l:3: '三十' is no number of days, as 30");
 }
 
 static void
@@ -534,7 +509,6 @@ main(void)
         cmocka_unit_test(test_scores_are_never_read_upside_down),
         cmocka_unit_test(test_a_column_without_results_is_no_item),
         cmocka_unit_test(test_a_list_in_a_cell_does_not_divide_the_table),
-        cmocka_unit_test(test_a_published_list_of_items_becomes_an_annex),
         cmocka_unit_test(test_whose_round_it_is),
         cmocka_unit_test(test_a_column_for_each_item_or_hospital),
         cmocka_unit_test(test_lists_of_items),

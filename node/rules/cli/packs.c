@@ -4,13 +4,12 @@
 
 #include <sodium.h>
 
-#include "node/authority/item_list.h"
+#include "node/authority/cli/item_list.h"
 #include "node/commands/cli.h"
 #include "node/commands/files.h"
 #include "node/commands/packs.h"
 #include "node/home/keyfile_io.h"
 #include "node/rules/cli/policy.h"
-#include "node/rules/embedded.h"
 #include "node/rules/pack/file.h"
 #include "node/rules/pack/folder_io.h"
 #include "node/table/open_io.h"
@@ -406,19 +405,22 @@ build_pack(struct cli *cli, const struct policy_set *set, const char *path,
     return st;
 }
 
-/* The list as its signed form asks.  One with our own headings keeps its text, so that its
- * address stays, whatever character set and line ends a program gave it. */
+/* A table with our own headings keeps its text, so that its address stays, whatever character
+ * set and line ends a program gave it.  *text is NULL for any other table. */
 static enum status
-plain_list(struct cli *cli, const char *path, struct view *list, char **text, char *error,
-           size_t error_bytes)
+read_own_form(const char *path, char **text, char *error, size_t error_bytes)
 {
-    const struct embedded_file *items = embedded_find("policy/catalog/catalog.csv"),
-                               *item_names = embedded_find("policy/catalog/names.csv");
-    struct names *names = NULL;
     const char *charset;
-    uint8_t *decoded;
+    uint8_t *bytes = NULL, *decoded;
     size_t count, n = 0;
-    enum status st = sheet_decode(*list, path, &decoded, &count, &charset, error, error_bytes);
+    *text = NULL;
+    if (table_open(path, HR_PACK_TEXT_BYTES_MAX, item_list_is_heading, &bytes, &count, error) !=
+        STATUS_OK) {
+        return STATUS_OK; /* it has several sheets, or item_list_build says what is wrong */
+    }
+    enum status st = sheet_decode((struct view){bytes, count}, path, &decoded, &count, &charset,
+                                  error, error_bytes);
+    free(bytes);
     if (st != STATUS_OK) {
         return st;
     }
@@ -427,81 +429,102 @@ plain_list(struct cli *cli, const char *path, struct view *list, char **text, ch
         decoded[n] = decoded[i];
         n += decoded[i] != '\r' || decoded[i + 1] != '\n'; /* a zero byte ends the text */
     }
-    const struct view all = {decoded, n};
-    const uint8_t *end = memchr(decoded, '\n', n);
-    struct view head = {decoded, end == NULL ? n : (size_t)(end - decoded)};
+    decoded[n] = '\0';
+    struct view head = {decoded, strcspn((const char *)decoded, "\n")};
     if (text_has(head, ",") && text_has(head, "code") && text_has(head, "limit_days") &&
-        text_has(head, "citation")) {
+        text_has(head, "citation") && strlen((const char *)decoded) == n) {
         *text = (char *)decoded;
-        *list = all;
-        return STATUS_OK;
+    } else {
+        free(decoded);
     }
-    st = names_new(items->data, item_names->data, &names);
-    st = st == STATUS_OK ? item_list_write(all, path, names, text, error, error_bytes) : st;
-    names_free(names);
-    free(decoded);
-    if (st == STATUS_OK) {
-        *list = text_view(*text);
-        if (error[0] != '\0') {
-            cli_error(cli, CLI_YES, "%s: %s", path, error);
-        }
-    }
-    return st;
+    return STATUS_OK;
 }
 
-static enum status
-build_annex(struct cli *cli, const struct policy_set *set, const char *path, const char *id,
-            const char *version, const char *out_path, const struct note_signer *signer,
-            char *error, size_t error_bytes)
+struct annex_options {
+    struct item_list_options list;
+    const char *pack, *version, *new_items, *out;
+};
+
+/* Make the two parts of the annex, and load them as a node will.  Returns the exit code. */
+static int
+make_annex(struct cli *cli, const struct policy_set *set, const struct annex_options *o,
+           char *parts[2], struct policy_annex **annex)
+{
+    char error[ERROR_CHARS] = "";
+    const char *path = o->list.path;
+    const struct hr_catalog *catalog = policy_set_catalog(set);
+    enum status st = read_own_form(path, &parts[0], error, sizeof error);
+    if (st == STATUS_OK && parts[0] != NULL) {
+        st = policy_annex_load(text_view(parts[0]), text_view(""), path, catalog, annex, error,
+                               sizeof error);
+        if (st == STATUS_OK && !policy_annex_has_later_items(*annex) &&
+            policy_set_network_item(set, 0, NULL) == NULL) {
+            return CLI_YES;
+        }
+        policy_annex_free(*annex);
+        free(parts[0]);
+        *annex = NULL;
+        parts[0] = NULL;
+    }
+    if (st == STATUS_OK) {
+        int code = item_list_build(cli, &o->list, set, o->new_items, &parts[0], &parts[1]);
+        if (code != CLI_YES) {
+            return code;
+        }
+        st = policy_annex_load(text_view(parts[0]), text_view(parts[1]), path, catalog, annex,
+                               error, sizeof error);
+    }
+    return st == STATUS_OK ? CLI_YES : complain(cli, st, path, error);
+}
+
+static int
+build_annex(struct cli *cli, struct policy_set *set, const struct annex_options *o,
+            const struct note_signer *signer)
 {
     struct pack_file file = {.annex = true};
     struct policy_annex *annex = NULL;
-    char *text = NULL;
-    uint8_t *bytes = NULL;
-    size_t size = 0;
-    size_t digits = strlen(version);
-    if (strlen(id) > PACK_ID_CHARS_MAX || digits == 0 || digits > 9 || version[0] == '0' ||
-        strspn(version, "0123456789") != digits) {
-        snprintf(error, error_bytes, _("--pack is too long, or --version is no plain number"));
-        return STATUS_MALFORMED;
+    char error[ERROR_CHARS] = "", *parts[2] = {NULL, NULL};
+    if (strlen(o->pack) > PACK_ID_CHARS_MAX || o->version[0] == '0' ||
+        !text_to_u32(text_view(o->version), &file.version)) {
+        return cli_error(cli, CLI_NO, "--pack is too long, or --version is no plain number");
     }
-    enum status st =
-        table_open(path, HR_PACK_TEXT_BYTES_MAX, item_list_is_heading, &bytes, &size, error);
-    if (st != STATUS_OK) {
-        return st;
+    memcpy(file.id, o->pack, strlen(o->pack) + 1);
+    packs_add_items(cli, set);
+    int code = make_annex(cli, set, o, parts, &annex);
+    if (code == CLI_YES) {
+        file.rules = text_view(parts[0]);
+        file.vectors = text_view(parts[1] == NULL ? "" : parts[1]);
+        enum status st =
+            write_built(cli, &file, policy_annex_count(annex), o->out, signer, error);
+        code = st == STATUS_OK ? CLI_YES : complain(cli, st, o->list.path, error);
     }
-    memcpy(file.id, id, strlen(id) + 1);
-    file.version = (uint32_t)strtoul(version, NULL, 10);
-    file.rules = (struct view){bytes, size};
-    st = plain_list(cli, path, &file.rules, &text, error, error_bytes);
-    st = st != STATUS_OK
-             ? st
-             : policy_annex_load(file.rules, file.vectors, path, policy_set_catalog(set),
-                                 &annex, error, error_bytes);
-    if (st == STATUS_OK) {
-        st = write_built(cli, &file, policy_annex_count(annex), out_path, signer, error);
-    }
-    size_t at = policy_set_find(set, id, strlen(id));
-    if (st == STATUS_OK && at != SIZE_MAX && !hr_pack_reads_annex(policy_set_pack(set, at))) {
+    size_t at = policy_set_find(set, o->pack, strlen(o->pack));
+    if (code == CLI_YES && at != SIZE_MAX && !hr_pack_reads_annex(policy_set_pack(set, at))) {
         cli_error(cli, CLI_YES,
-                  "no rule of %s reads an item list: this one will have no effect", id);
+                  file.vectors.count > 0
+                      ? N_("no rule of %s reads an item list: this one can only add items")
+                      : N_("no rule of %s reads an item list: this one will have no effect"),
+                  o->pack);
     }
     policy_annex_free(annex);
-    free(text);
-    free(bytes);
-    return st;
+    free(parts[0]);
+    free(parts[1]);
+    return code;
 }
 
 int
 cmd_policy_build(struct cli *cli, int argc, char **argv)
 {
     const char *out, *key, *annex, *pack, *version, *passphrase_file;
+    struct annex_options list;
     const struct cli_option options[] = {{"-o", .value = &out},
                                          {"--key", .value = &key},
                                          {"--annex", .value = &annex},
                                          {"--pack", .value = &pack},
                                          {"--version", .value = &version},
                                          {"--passphrase-file", .value = &passphrase_file},
+                                         {"--new-items", .value = &list.new_items},
+                                         ITEM_LIST_OPTIONS(list.list),
                                          {0}};
     struct policy_set *set = NULL;
     struct note_signer signer;
@@ -531,15 +554,19 @@ cmd_policy_build(struct cli *cli, int argc, char **argv)
         used = &signer;
     }
     passphrase_free(passphrase);
-    if (st == STATUS_OK) {
-        st = annex != NULL
-                 ? build_annex(cli, set, annex, pack, version, out, used, error, sizeof error)
-                 : build_pack(cli, set, argv[1], out, used, error, sizeof error);
+    int code = CLI_YES;
+    if (st == STATUS_OK && annex != NULL) {
+        list.list.path = annex;
+        list.pack = pack;
+        list.version = version;
+        list.out = out;
+        code = build_annex(cli, set, &list, used);
+    } else if (st == STATUS_OK) {
+        st = build_pack(cli, set, argv[1], out, used, error, sizeof error);
     }
     if (used != NULL) {
         note_signer_wipe(&signer);
     }
     policy_set_free(set);
-    return st == STATUS_OK ? CLI_YES
-                           : complain(cli, st, annex != NULL ? annex : argv[1], error);
+    return st == STATUS_OK ? code : complain(cli, st, annex != NULL ? annex : argv[1], error);
 }

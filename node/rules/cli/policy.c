@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "node/authority/cli/item_list.h"
 #include "node/commands/packs.h"
 #include "node/home/file_io.h"
 #include "node/rules/cli/policy.h"
@@ -197,6 +198,7 @@ static const struct cli_command subcommands[] = {{"decide", run_decide},
                                                  {"facts", cmd_policy_facts},
                                                  {"list", cmd_policy_list},
                                                  {"check", cmd_policy_check},
+                                                 {"preview", cmd_policy_preview},
                                                  {"build", cmd_policy_build},
                                                  {"export", cmd_policy_export},
                                                  {"adopt", cmd_policy_adopt},

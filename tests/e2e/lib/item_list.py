@@ -1,0 +1,99 @@
+"""Gives item lists to `huren policy preview`.  usage: item_list.py HUREN FOLDER"""
+import csv
+import itertools
+import json
+import subprocess
+import sys
+
+HUREN, WORK = sys.argv[1:]
+
+
+def preview(rows, *options):
+    with open(f"{WORK}/list.csv", "w", encoding="utf-8", newline="") as f:
+        csv.writer(f).writerows(row.split(",") if isinstance(row, str) else row for row in rows)
+    run = subprocess.run([HUREN, "--home", f"{WORK}/none", "--json", "policy", "preview", f"{WORK}/list.csv", *options],
+                         capture_output=True, check=False)
+    o = json.loads(run.stdout)
+    assert run.returncode == int(o["to_confirm"] > 0 or o["understood"] + o["new"] == 0), run.stderr
+    assert {r["line"] for r in o["rows"]} == set(range(1, len(rows) + 1)), "a row has no fate"
+    return o["rows"]
+
+
+def listed(rows):
+    return {r["item"]: r["limit_days"] for r in rows if r["fate"] in ("understood", "new")}
+
+
+def doubts(rows):
+    return [(r["line"], q["doubt"]) for r in rows for q in r["questions"]]
+
+
+def same(got, wanted):
+    assert got == wanted, f"got {got}, wanted {wanted}"
+
+
+def regulation(pack):
+    with open(f"../shared/policy/items-{pack}.csv", encoding="utf-8") as f:
+        return list(csv.DictReader(f))
+
+
+def loads_as_printed(items, table, *options):
+    rows = preview(table, *options)
+    same([(r["text"], r["questions"]) for r in rows if r["fate"] in ("to_confirm", "new")], [])
+    same(set(listed(rows)) ^ {i["code"] for i in items}, set())
+
+
+def test_regulations():
+    for lab in True, False:
+        items = [i for i in regulation("chuanyu-2022") if i["code"].startswith("LAB") == lab]
+        table = ["附件 2", "互认项目清单", "序号,项目规范中英文名称,备注" if lab else "序号,类别,部位,项目名称,项目释义"]
+        for n, i in enumerate(items):
+            group = [] if lab else (i["group_in_document"].split(" / ") + [""])[:2]
+            table.append([n + 1, *group, i["name_in_document"], i["conditions"].partition(": ")[2]])
+        loads_as_printed(items, table)
+        items = [i for i in regulation("hubei-2023") if i["code"].startswith("LAB") == lab]
+        table = ["附件1,", "互认项目目录"] + ["类别,项目名称"] * lab
+        for n, (group, of) in enumerate(itertools.groupby(items, lambda i: i["group_in_document"])):
+            names = [i["name_in_document"] for i in of]
+            table += [[group, "、".join(names)]] if lab else [[f"{'一二三'[n]}、{group}"]] + [
+                [f"（{k + 1}）{name}", ""] for k, name in enumerate(names)]
+        loads_as_printed(items, table)
+
+
+def test_limits():
+    for heading, cell, days in [("互认时限", "1周", 7), ("互认时限", "72小时内", 3), ("互认时限（月）", "3", 90),
+                                ("互认时限（小时）", "2天", 2), ("参考时限", "三十天", 30), ("有效期", "半年", 180),
+                                ("时限", "当天", 0), ("时限", "长期", None), ("limit_days", "０３０", 30),
+                                ("时限（天）", "3.0", 3), ("limit_days", "", None)]:
+        same(listed(preview(["清单", f"项目,{heading}", f"钾,{cell}"])), {"LAB.K": days})
+    for cell in "3", "6小时", "3-7天", "视病情", "3天（住院1天）", "1.5天", "200年":
+        same(doubts(preview(["清单", "项目,时限", f"钾,{cell}"])), [(3, "limit")])
+    same(listed(preview(["清单", "项目,时限", "钾,48", "钠,"], "--means", "时限=小时", "--limit", "1周")),
+         {"LAB.K": 2, "LAB.NA": 7})
+
+
+def test_all_problems_at_once():
+    table = ["清单", "项目名称,时限,是否互认,备注,适用机构", "高密度脂蛋白固醇,3天,是,,三级", "钾,,是", "钠,3天,否", "氯,3天,待定",
+             "钙,3天,是,仅限门诊", "镁,3天,是", "镁,5天,是", "虚构项目,3天,是", ",7天,是", "注：住院患者时限为1天"]
+    rows = preview(table)
+    same(doubts(rows), [(2, "column"), (3, "name"), (4, "no_limit"), (6, "yes_no"), (7, "remark"), (8, "twice"),
+                        (9, "twice"), (10, "kind"), (11, "remark"), (11, "row"), (12, "remark")])
+    same([r["suggestion"] for r in rows if r["line"] == 3], ["LAB.HDLC"])
+    same([r["fate"] for r in rows if r["line"] == 5], ["excluded"])
+
+
+def test_specimens_and_sides():
+    rows = preview(["清单", "血液,,尿液", "项目,时限,项目,时限", "钾,3天,钾,1天", "钠,5天"], "--limit", "9天")
+    same([(r["item"] == "LAB.K", r["limit_days"]) for r in rows if r["text"] == "钾"], [(True, 3), (False, 1)])
+    rows = preview(["检验清单", "序号,项目", "一、脑脊液检验", "1,虚构因子", "二、血清检验", "2,虚构因子"])
+    same([r["definition"]["name_zh"] for r in rows if r["fate"] == "new"], ["虚构因子（脑脊液）", "虚构因子"])
+
+
+def test_a_code_follows_the_meaning():
+    def code(row):
+        return list(listed(preview(["检验清单", "项目,单位,英文名称", row])))
+    assert code("虚构因子,ng/L,A") == code("虚构因子,ng/L,B") != code("虚构因子,mg/L,A")
+
+
+for name, test in list(globals().items()):
+    if name.startswith("test_"):
+        test()
