@@ -342,6 +342,11 @@ open_home(struct trail_run *r)
         sha256_2((struct view){all->bytes, sizeof all->bytes},
                  (struct view){policy_set_hash(r->policy, i), HASH_BYTES}, all);
     }
+    if (st == STATUS_OK && policy_set_network_item(r->policy, 0, NULL) != NULL) {
+        struct hash *all = &r->sources.rules; /* with more items, more can be replayed */
+        sha256_2((struct view){all->bytes, sizeof all->bytes},
+                 policy_set_catalog_texts(r->policy)->compiled, all);
+    }
     return st;
 }
 
