@@ -2,13 +2,18 @@
 
 #include <string.h>
 
+#include "proto/patient/identifier.h"
+#include "proto/text.h"
+
 bool
 patient_split(const char *given, json_t *args)
 {
     const char *colon = strchr(given, ':');
+    if (strncmp(given, "RI:", 3) == 0) { /* it may be a residence permit, as in the import */
+        given = identifier_type_of("RI", text_view(colon + 1));
+    }
     return colon != NULL && colon != given && colon[1] != '\0' &&
-           json_object_set_new(args, "type", json_stringn(given, (size_t)(colon - given))) ==
-               0 &&
+           json_object_set_new(args, "type", json_stringn(given, strcspn(given, ":"))) == 0 &&
            json_object_set_new(args, "value", json_string(colon + 1)) == 0;
 }
 

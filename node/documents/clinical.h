@@ -16,7 +16,8 @@ enum { CLINICAL_NAME_CHARS = 80 };
 /* Is a document one of these reports?  `name` becomes what it is called otherwise. */
 bool clinical_is_report(const struct tree *document, char name[CLINICAL_NAME_CHARS]);
 
-/* Write the message of a report. */
-void clinical_write(const struct tree *document, struct message_writer *w);
+/* Write the message of a report.  Returns how many of its results were left out, or 1 if the
+ * whole document was; *why then gets a reason that is marked for translation. */
+size_t clinical_write(const struct tree *document, struct message_writer *w, const char **why);
 
 #endif

@@ -25,4 +25,8 @@ struct fhir_reading {
 MUST_USE enum status fhir_write(json_t *root, struct message_writer *w,
                                 const struct fhir_reading *reading);
 
+/* How many Observations of the categories exam and procedure `root` has, which are no results.
+ */
+size_t fhir_left_out(json_t *root);
+
 #endif

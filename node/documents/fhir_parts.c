@@ -16,8 +16,7 @@ struct walk {
 static const json_t *
 find(const struct walk *w, const json_t *owner, const json_t *reference)
 {
-    const json_t *found = resources_find(w->all, owner, reference);
-    return found != NULL ? found : resources_find(w->all, w->report, reference);
+    return resources_find_in(w->all, w->report, owner, reference);
 }
 
 static void
@@ -29,9 +28,8 @@ refuse(struct walk *w, const char *code, const char *text)
     }
 }
 
-/* Any label that is not known to be harmless holds the report back. */
-static bool
-is_confidential(const json_t *resource)
+bool
+fhir_is_confidential(const json_t *resource)
 {
     const json_t *labels = resource_get(resource, "meta/security");
     bool held = labels != NULL && !json_is_array(labels);
@@ -124,15 +122,17 @@ is_same_subject(const struct walk *w, const json_t *part)
 static void
 visit(struct walk *w, const json_t *part, int depth)
 {
-    static const char *const members[] = {"result",       "hasMember", "specimen",
-                                          "imagingStudy", "basedOn",   "subject"};
+    static const char *const members[] = {"result",  "hasMember", "specimen", "imagingStudy",
+                                          "basedOn", "subject",   "parent"};
     char key[24];
     snprintf(key, sizeof key, "%p", (const void *)part);
     if (json_object_get(w->seen, key) != NULL) {
         return;
     }
     json_object_set_new(w->seen, key, json_true());
-    w->found.confidential = w->found.confidential || is_confidential(part);
+    w->found.confidential =
+        w->found.confidential || (!resource_is(part, "Observation") &&
+                                  !resource_is(part, "Specimen") && fhir_is_confidential(part));
     if (has_modifier(part)) {
         refuse(w, "extension",
                N_("it has a modifierExtension or implicitRules, which may change its meaning "
@@ -175,7 +175,7 @@ struct fhir_parts
 fhir_parts_check(const struct resources *all, const json_t *entry, const json_t *report)
 {
     struct walk w = {.all = all, .report = report, .seen = json_object()};
-    w.found.confidential = is_confidential(all->root);
+    w.found.confidential = fhir_is_confidential(all->root);
     if (w.seen == NULL) { /* the caller counts failed allocations */
         return w.found;
     }

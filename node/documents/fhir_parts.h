@@ -9,11 +9,15 @@
 enum { FHIR_PARTS_DEPTH_MAX = 6 }; /* Observations that are members of Observations */
 
 struct fhir_parts {
-    bool confidential; /* a security label forbids showing it to other hospitals */
+    bool confidential; /* by the label of the report, its patient or its Bundle; results and
+                          specimens have their own */
     /* Why it cannot be taken: an IssueType, and a text marked for translation.  NULL: it can.
      */
     const char *code, *text;
 };
+
+/* Does a resource have a security label that is not known to be harmless? */
+bool fhir_is_confidential(const json_t *resource);
 
 /* Examine a report with its results, specimens, studies, orders and patient.  `entry` is its
  * entry in the Bundle, or NULL. */

@@ -13,11 +13,9 @@ enum fit { FIT_NO, FIT_UNKNOWN, FIT_YES };
 static bool
 day_of(const char *time, int32_t *out)
 {
-    enum { DATE_CHARS = 10 };
     struct civil t;
-    if (strlen(time) < DATE_CHARS ||
-        civil_parse_rfc3339((struct view){(const uint8_t *)time, DATE_CHARS}, &t) !=
-            STATUS_OK) {
+    if (time == NULL || civil_parse(text_view(time), &t) != STATUS_OK ||
+        t.precision < CIVIL_DAY) {
         return false;
     }
     *out = civil_days(t.year, t.month, t.day);
@@ -104,6 +102,14 @@ population_fits(const json_t *concept, const json_t *patient)
     return strcmp(sex, gender) == 0 ? FIT_YES : FIT_NO;
 }
 
+bool
+fhir_range_is_normal(const json_t *range)
+{
+    const json_t *type = json_object_get(range, "type");
+    return type == NULL ||
+           names_any(type, "normal|Normal Range|正常|正常范围|参考范围|参考区间");
+}
+
 const json_t *
 fhir_range_choose(const json_t *ranges, const json_t *patient, const char *time)
 {
@@ -111,16 +117,13 @@ fhir_range_choose(const json_t *ranges, const json_t *patient, const char *time)
     size_t possible_count = 0, specific_count = 0, unknown_count = 0;
     for (size_t i = 0; i < json_array_size(ranges); i++) {
         const json_t *range = json_array_get(ranges, i), *age = json_object_get(range, "age");
-        const json_t *type = json_object_get(range, "type");
         const json_t *populations = json_object_get(range, "appliesTo");
         enum fit fit = age_fits(age, patient, time);
         for (size_t k = 0; k < json_array_size(populations); k++) {
             fit = both(fit, population_fits(json_array_get(populations, k), patient));
         }
         /* Beside the normal range, a laboratory may print a therapeutic or a critical one. */
-        if (fit == FIT_NO ||
-            (json_array_size(ranges) > 1 && type != NULL &&
-             !names_any(type, "normal|Normal Range|正常|正常范围|参考范围|参考区间"))) {
+        if (fit == FIT_NO || (json_array_size(ranges) > 1 && !fhir_range_is_normal(range))) {
             continue;
         }
         possible = range;

@@ -44,7 +44,7 @@ struct reading {
     struct view file;
     struct heard *heard;
     FILE *out;
-    size_t documents, reports;
+    size_t documents, reports, written, left_out;
     char others[CLINICAL_NAME_CHARS]; /* what one that is no report is called */
 };
 
@@ -60,8 +60,15 @@ take(void *user, const struct tree *document)
         return true;
     }
     r->reports++;
-    clinical_write(document, &w);
-    bool good = !w.failed && fwrite(w.text, 1, w.count, r->out) == w.count;
+    const char *why;
+    size_t refused = clinical_write(document, &w, &why);
+    if (refused > 0 && r->heard->refused == 0) {
+        snprintf(r->heard->said, DOCUMENTS_SAID_CHARS, _("document %zu: %s"), r->documents,
+                 _(why));
+    }
+    r->heard->refused += refused;
+    r->written += w.count > 0;
+    bool good = !w.failed && (w.count == 0 || fwrite(w.text, 1, w.count, r->out) == w.count);
     free(w.text);
     return good;
 }
@@ -79,9 +86,10 @@ take_resource(struct reading *r, json_t *one)
         snprintf(r->heard->said, DOCUMENTS_SAID_CHARS, "%s: %s",
                  resource_text(first, "expression"), _(resource_text(first, "text")));
     }
+    r->left_out += fhir_left_out(one);
     r->reports += json_array_size(lists.records);
     r->heard->refused += json_array_size(lists.problems);
-    if (st == STATUS_OK && fwrite(w.text, 1, w.count, r->out) != w.count) {
+    if (st == STATUS_OK && w.count > 0 && fwrite(w.text, 1, w.count, r->out) != w.count) {
         st = STATUS_IO;
     }
     json_decref(lists.records);
@@ -115,6 +123,11 @@ read_resources(struct reading *r, struct view text)
             snprintf(said, DOCUMENTS_SAID_CHARS,
                      _("there is no DiagnosticReport, Observation or ImagingStudy in it"));
         }
+    } else if (st == STATUS_OK && said[0] == '\0' && r->left_out > 0) {
+        snprintf(said, DOCUMENTS_SAID_CHARS,
+                 _("%zu Observations of the category exam or procedure are no results, and "
+                   "were left out"),
+                 r->left_out);
     }
     return st;
 }
@@ -149,8 +162,13 @@ work(void *user, FILE *out)
             _("holds no report, but \"%s\"; import reads reports by WS/T 500 (C0006, C0007)"),
             r->others);
         st = STATUS_UNSUPPORTED;
+    } else if (r->written == 0) {
+        st = STATUS_MALFORMED;
     } else if (r->reports < r->documents) {
-        snprintf(said, DOCUMENTS_SAID_CHARS,
+        size_t n = strlen(said);
+        n += n > 0 ? (size_t)snprintf(said + n, DOCUMENTS_SAID_CHARS - n, "; ") : 0;
+        r->heard->refused += r->documents - r->reports;
+        snprintf(said + n, DOCUMENTS_SAID_CHARS - n,
                  _("%zu of %zu documents are no reports (\"%s\"), and were left out"),
                  r->documents - r->reports, r->documents, r->others);
     }
@@ -168,7 +186,12 @@ documents_read(struct view file, uint8_t **text, size_t *count, size_t *refused,
     const struct child_work w = {work, &r, &heard, sizeof heard};
     enum status st = child_run(&w, text, count);
     snprintf(said, DOCUMENTS_SAID_CHARS, "%.*s", DOCUMENTS_SAID_CHARS - 1, heard.said);
-    *refused = heard.refused;
+    *refused = st == STATUS_OK ? heard.refused : 0;
+    if (heard.refused > 1) {
+        size_t n = strlen(said);
+        snprintf(said + n, DOCUMENTS_SAID_CHARS - n, _(" (%zu are left out in all)"),
+                 heard.refused);
+    }
     if (st == STATUS_CORRUPT) {
         snprintf(said, DOCUMENTS_SAID_CHARS, "%s",
                  _("the process that decodes it died, so nothing was read; import it again"));

@@ -153,6 +153,44 @@ relative(const char *address, char out[ADDRESS_CHARS])
     return type == NULL ? out : type + 1;
 }
 
+/* Two copies of one Patient may differ in anything but their identifiers. */
+static bool
+is_copy(const json_t *a, const json_t *b)
+{
+    return json_equal(a, b) || resource_is(a, "Organization") ||
+           resource_is(a, "Practitioner") ||
+           (resource_is(a, "Patient") &&
+            json_equal(json_object_get(a, "identifier"), json_object_get(b, "identifier")));
+}
+
+static void
+add_address(struct resources *r, const char *address, const json_t *resource)
+{
+    const json_t *known = json_object_get(r->index, address);
+    if (known == NULL || !is_copy(known, resource)) {
+        json_object_set(r->index, address,
+                        known == NULL ? (json_t *)(uintptr_t)resource : json_null());
+    }
+}
+
+/* The index also has the server of each resource, under this key. */
+static const char *
+server_key(const json_t *resource, char out[NAME_CHARS])
+{
+    snprintf(out, NAME_CHARS, "\n%p", (const void *)resource);
+    return out;
+}
+
+/* The address of a resource's server, with its last slash; "": it has none. */
+static const char *
+server_of(const struct resources *r, const json_t *resource)
+{
+    char key[NAME_CHARS];
+    const char *server =
+        json_string_value(json_object_get(r->index, server_key(resource, key)));
+    return server == NULL ? "" : server;
+}
+
 enum status
 resources_open(json_t *root, struct resources *out)
 {
@@ -167,11 +205,18 @@ resources_open(json_t *root, struct resources *out)
                 : "";
         const char *id = resource_text(one, "id");
         snprintf(address, sizeof address, "%s/%s", resource_text(one, "resourceType"), id);
-        if (url[0] != '\0' && json_object_get(out->index, url) == NULL) {
-            json_object_set(out->index, url, (json_t *)(uintptr_t)one);
+        if (url[0] != '\0') {
+            add_address(out, url, one);
         }
-        if (id[0] != '\0' && json_object_get(out->index, address) == NULL) {
-            json_object_set(out->index, address, (json_t *)(uintptr_t)one);
+        if (id[0] != '\0') {
+            add_address(out, address, one);
+        }
+        const char *end = strncmp(url, "http", 4) == 0 ? relative(url, address) : NULL;
+        if (end != NULL &&
+            strncmp(end, resource_text(one, "resourceType"), strcspn(end, "/")) == 0) {
+            char key[NAME_CHARS];
+            json_object_set_new(out->index, server_key(one, key),
+                                json_stringn_nocheck(address, (size_t)(end - address)));
         }
     }
     if (json_alloc_failures() != failures) {
@@ -217,7 +262,31 @@ resources_find(const struct resources *r, const json_t *owner, const json_t *ref
         }
         return NULL;
     }
-    const json_t *found = text[0] == '\0' ? NULL : json_object_get(r->index, text);
-    const char *end = found != NULL ? NULL : relative(text, address);
-    return end == NULL ? found : json_object_get(r->index, end);
+    const char *end = relative(text, address);
+    if (end == NULL) {
+        const json_t *found = json_object_get(r->index, text);
+        return json_is_object(found) ? found : NULL;
+    }
+    char whole[2 * ADDRESS_CHARS];
+    snprintf(whole, sizeof whole, "%s%s", end == address ? server_of(r, owner) : "", address);
+    const json_t *found = json_object_get(r->index, whole);
+    if (found == NULL) { /* it must not be of another server */
+        found = json_object_get(r->index, end);
+        const char *server = server_of(r, found);
+        found = strcmp(whole, end) == 0 || strncmp(whole, server, strlen(server)) == 0 ? found
+                                                                                       : NULL;
+    }
+    return json_is_object(found) ? found : NULL;
+}
+
+const json_t *
+resources_find_in(const struct resources *r, const json_t *container, const json_t *owner,
+                  const json_t *reference)
+{
+    bool local = resource_text(reference, "reference")[0] == '#';
+    const json_t *found =
+        local || server_of(r, owner)[0] != '\0' ? resources_find(r, owner, reference) : NULL;
+    return found != NULL || (!local && server_of(r, owner)[0] != '\0')
+               ? found
+               : resources_find(r, container, reference);
 }

@@ -31,9 +31,15 @@ void resources_close(struct resources *r);
 const json_t *resources_at(const struct resources *r, size_t i,
                            char place[RESOURCES_PLACE_CHARS]);
 
-/* What a Reference in `owner` means: a contained resource, one of the Bundle, or NULL. */
+/* What a Reference in `owner` means: a contained resource, one of the Bundle, or NULL.  A
+ * relative reference means a resource of the owner's server; an address that two different
+ * resources have means neither. */
 const json_t *resources_find(const struct resources *r, const json_t *owner,
                              const json_t *reference);
+
+/* The same for a part of the resource `container`, which may be contained in it. */
+const json_t *resources_find_in(const struct resources *r, const json_t *container,
+                                const json_t *owner, const json_t *reference);
 
 /* A text of a resource, "" if there is none; several names go down, "code/text".  Of a list the
  * first element counts. */

@@ -46,18 +46,15 @@ keep(struct reading *r, const char *text)
     return report_text(r->arena, text_view(text));
 }
 
-/* The text since the last tag belongs to the open element. */
-static void
+/* The text since the last tag. */
+static const char *
 take_text(struct reading *r)
 {
     struct view text = {(const uint8_t *)r->text, r->count};
-    if (r->at != NULL && text_trim(text).count > 0) {
-        char *more = report_text(r->arena, text);
-        r->at->text = r->at->text[0] == '\0'
-                          ? more
-                          : report_join(r->arena, keep(r, r->at->text), "", more);
-    }
     r->count = 0;
+    return r->at != NULL && text.count > 0 && text_trim(text).count > 0
+               ? report_text(r->arena, text)
+               : "";
 }
 
 static void XMLCALL
@@ -65,7 +62,7 @@ on_start(void *user, const XML_Char *name, const XML_Char **attributes)
 {
     struct reading *r = user;
     size_t n = 0;
-    take_text(r);
+    const char *before = take_text(r);
     if (++r->depth > TREE_DEPTH_MAX) {
         stop(r, STATUS_TOO_BIG, _("has more elements within each other than a document may"));
         return;
@@ -83,11 +80,14 @@ on_start(void *user, const XML_Char *name, const XML_Char **attributes)
         return;
     }
     for (size_t i = 0; i < n; i++) {
-        list[i] = (struct tree_attribute){keep(r, local(attributes[2 * i])),
-                                          keep(r, attributes[2 * i + 1])};
+        list[i] = (struct tree_attribute){.name = keep(r, local(attributes[2 * i])),
+                                          .value = keep(r, attributes[2 * i + 1])};
     }
-    *t = (struct tree){
-        .name = keep(r, local(name)), .attributes = list, .parent = r->at, .text = ""};
+    *t = (struct tree){.name = keep(r, local(name)),
+                       .attributes = list,
+                       .parent = r->at,
+                       .before = before,
+                       .text = ""};
     if (r->at != NULL) {
         *(r->at->last == NULL ? &r->at->first : &r->at->last->next) = t;
         r->at->last = t;
@@ -123,7 +123,7 @@ on_end(void *user, const XML_Char *name)
         read_within(r);
         return;
     }
-    take_text(r);
+    r->at->text = take_text(r);
     const struct tree *t = r->at;
     r->at = t->parent;
     if (report_arena_failed(r->arena)) {
@@ -173,8 +173,13 @@ read_one(struct reading *r, struct view text, size_t *used, size_t *line)
     r->at = NULL;
     r->depth = 0;
     r->count = 0;
-    bool whole =
-        XML_Parse(r->parser, (const char *)text.bytes, (int)text.count, 1) == XML_STATUS_OK;
+    /* Expat copies what it is given, so it gets pieces that grow, not the rest of the file. */
+    bool whole = true;
+    for (size_t at = 0, piece = 4096; whole && at < text.count; at += piece, piece *= 2) {
+        piece = piece < text.count - at ? piece : text.count - at;
+        whole = XML_Parse(r->parser, (const char *)text.bytes + at, (int)piece,
+                          at + piece == text.count) == XML_STATUS_OK;
+    }
     enum XML_Error error = XML_GetErrorCode(r->parser);
     long at = XML_GetCurrentByteIndex(r->parser);
     *used = whole ? text.count : (size_t)(at > 0 ? at : 0);

@@ -18,13 +18,17 @@ enum {
 
 struct tree_attribute {
     const char *name, *value;
+    bool read; /* for the reader's bookkeeping */
 };
 
 struct tree {
     const char *name;
     const struct tree_attribute *attributes; /* ends with a name NULL */
     struct tree *parent, *first, *last, *next;
-    const char *text; /* its own, without that of its children */
+    const char *before; /* its parent's text since the element before it */
+    const char *text;   /* its own text after its last child */
+    bool read,
+        shown; /* for the reader's bookkeeping: all of it, or its text, is accounted for */
 };
 
 /* Who takes the documents: elements of the name that was asked for, wherever they stand. */

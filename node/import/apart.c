@@ -244,9 +244,12 @@ is_own(const struct import_run *r, struct view code, struct view name)
     if (said != NULL) {
         return text_is_nocase(text_view(said), "own");
     }
+    /* The facility of a FHIR report is its performer, so it does not show whose that is. */
+    bool fhir = text_is(r->sender.names[0], "FHIR");
     for (size_t i = 0; i < 3; i++) {
         struct view sender = r->sender.names[i];
-        if (sender.count > 0 && (view_equal(sender, code) || view_equal(sender, name))) {
+        if (sender.count > 0 && !(fhir && i == 1) &&
+            (view_equal(sender, code) || view_equal(sender, name))) {
             return true;
         }
     }
@@ -281,9 +284,14 @@ performer(struct message *m, const struct hl7_segment *obx)
                   *at = producer.bytes + producer.count;
     struct view organization = none;
     if (at >= obx->text.bytes && at + BETWEEN < end) { /* most have nothing behind it */
-        organization =
-            hl7_piece(hl7_piece((struct view){at, (size_t)(end - at)}, d->field, BETWEEN + 1),
-                      d->repetition, 1);
+        struct view rest =
+            hl7_piece((struct view){at, (size_t)(end - at)}, d->field, BETWEEN + 1);
+        bool started = false; /* of several, an outside laboratory counts */
+        while (rest.count > 0 &&
+               hl7_next_piece(&rest, d->repetition, &started, &organization) &&
+               is_own(m->run, text_trim(hl7_component(d, organization, 10)),
+                      text_trim(hl7_component(d, organization, 1)))) {
+        }
     }
     struct view name = text_trim(hl7_component(d, organization, 1));
     struct view code = text_trim(hl7_component(d, organization, 10));

@@ -187,7 +187,8 @@ decide_action(struct import_run *r, const struct draft *d, struct imported *n)
                     (!d->values_left && strcmp(status, "corrected") == 0);
     }
     n->whole = n->action == IMPORT_WITHDRAW &&
-               (d->order_status == 'X' || d->report->n_items == 0 || d->service_item != NULL);
+               (d->order_status == 'X' || d->order_status == 'W' || d->order_status == 'D' ||
+                d->report->n_items == 0 || d->service_item != NULL);
 }
 
 /* What the report as a whole says of its specimen: it is the same for all results. */
@@ -370,8 +371,9 @@ hand_over(struct import_run *r, struct draft *d)
     }
     size_t bytes = hr__report__get_packed_size(report);
     if (bytes > REPORT_BYTES_MAX) {
-        return import_refuse(r, (struct place){0},
-                             _("the report is larger than a report may be"));
+        return import_refuse(
+            r, (struct place){0},
+            _("a report has more than 2,000 results, or more than 160 KiB of text: split it"));
     }
     struct imported n = import_of(r, d, IMPORT_PUBLISH);
     n.uncoded = uncoded;
@@ -393,6 +395,11 @@ enum status
 import_finish(struct import_run *r, struct draft *d)
 {
     struct draft held;
+    if (d->too_many && !report_arena_failed(r->arena)) {
+        return import_refuse(
+            r, (struct place){0},
+            _("a report has more than 2,000 results, or more than 160 KiB of text: split it"));
+    }
     d->report->institution =
         report_text(r->arena, text_view(r->o->institution == NULL ? "" : r->o->institution));
     if (d->addendum != NULL) {

@@ -105,6 +105,17 @@ void add_performer(struct message *m, Hr__Item *item, const struct hl7_segment *
 void tell_apart(struct message *m, const struct order *o, Hr__Report *r, size_t first,
                 struct view service);
 
+/* ---- import/unread.c ---- */
+
+/* Add a remark for each field of an OBX, OBR or SPM that is neither read nor irrelevant. */
+void unread_fields(struct message *m, const struct hl7_segment *s, char **note);
+
+/* The same for an order, and for the segments around it that no other part reads. */
+void unread_order(struct message *m, struct draft *d, const struct order *o);
+
+/* Does the segment restrict who may see the results: PD1-12, PV2-22, ARV? */
+bool unread_restricts(struct message *m, const struct hl7_segment *s);
+
 /* ---- import/pid.c ---- */
 
 /* Add the identifiers, name, sex and birth date of `pid` (NULL: there is none). */

@@ -258,8 +258,7 @@ add_result(struct message *m, struct draft *d, const struct hl7_segment *obx,
     bool doubtful = false;
     Hr__Item *item = report_add_item(r->arena, d->report);
     if (item == NULL) {
-        import_warn(r, message_place(obx, 0),
-                    _("more results than a report may carry; left out"), text_view(""));
+        d->too_many = true;
         return;
     }
     item->local_code = message_text(m, o->code);

@@ -17,11 +17,16 @@ static const char card_oid[] = "2.16.156.10011.1.3";
 static const char *
 type_of(struct import_run *r, struct view type, struct view oid, bool *sure)
 {
-    static const char *const ours[][2] = {{"RI", "居民身份证|身份证|身份证号|二代身份证"},
-                                          {"PP", "护照"},
-                                          {"HM", "港澳通行证|港澳居民来往内地通行证"},
-                                          {"TW", "台湾通行证|台湾居民来往大陆通行证|台胞证"},
-                                          {"RP", "港澳台居民居住证|外国人永久居留证"}};
+    static const char *const ours[][2] = {
+        {"RI", "居民身份证|身份证|身份证号|二代身份证|身份证号码|公民身份号码|"
+               "中华人民共和国居民身份证|临时身份证|临时居民身份证|居民户口簿|户口簿|户口本"},
+        {"PP", "护照|普通护照|外国护照|中国护照|中华人民共和国护照"},
+        {"HM", "港澳通行证|港澳居民来往内地通行证|回乡证|港澳居民来往内地通行证（非中国籍）|"
+               "港澳居民来往内地通行证(非中国籍)"},
+        {"TW", "台湾通行证|台湾居民来往大陆通行证|台胞证"},
+        {"RP",
+         "港澳台居民居住证|外国人永久居留证|港澳居民居住证|台湾居民居住证|外国人永久居留身份证|"
+         "中华人民共和国外国人永久居留身份证|永久居留身份证|五星卡"}};
     const char *mapped = codemap_field(r->o->map, &r->sender, "PID-3", type);
     *sure = true;
     for (size_t i = 0; mapped == NULL && i < sizeof ours / sizeof *ours; i++) {
@@ -69,13 +74,8 @@ draft_identifier(struct import_run *r, struct draft *d, struct place at, struct 
     if (wide != NULL && !identifier_is_person_wide(wide)) {
         kept_type = text_view(wide); /* the code map names a local type */
     } else if (wide != NULL) {
+        wide = identifier_type_of(wide, value);
         enum status st = identifier_normalise(wide, value, country, r->o->today, normal, &why);
-        if (st != STATUS_OK && strcmp(wide, "RI") == 0 &&
-            identifier_normalise("RP", value, country, r->o->today, normal, NULL) ==
-                STATUS_OK) {
-            wide = "RP"; /* residence permits are sent under the type of cards */
-            st = STATUS_OK;
-        }
         usable = st == STATUS_OK;
         if (usable) {
             kept_type = text_view(wide);
@@ -259,6 +259,23 @@ tidy_name(struct import_run *r, struct view v)
     return name;
 }
 
+static void
+to_zone(struct civil *c, int32_t offset_min)
+{
+    enum { DAY_MIN = 24 * 60 };
+    int32_t minute = c->hour * 60 + c->minute + offset_min - c->offset_min + DAY_MIN;
+    struct civil day =
+        civil_from_days(civil_days(c->year, c->month, c->day) + minute / DAY_MIN - 1);
+    if (civil_is_date(day.year, day.month, day.day)) {
+        c->year = day.year;
+        c->month = day.month;
+        c->day = day.day;
+        c->hour = minute % DAY_MIN / 60;
+        c->minute = minute % 60;
+        c->offset_min = offset_min;
+    }
+}
+
 char *
 time_text(struct import_run *r, struct place at, struct view v, int32_t offset_min)
 {
@@ -275,6 +292,9 @@ time_text(struct import_run *r, struct place at, struct view v, int32_t offset_m
     if (c.precision >= CIVIL_HOUR && !c.has_offset) {
         c.has_offset = true;
         c.offset_min = offset_min;
+    }
+    if (c.precision >= CIVIL_HOUR && c.offset_min == 0) { /* people read the hospital's time */
+        to_zone(&c, r->o->offset_min);
     }
     civil_format(&c, text);
     return report_text(r->arena, text_view(text));

@@ -285,6 +285,20 @@ add_service_item(struct message *m, struct draft *d, const struct service *s,
     d->service_item = item;
 }
 
+/* Is `part` one of the texts that were joined to `whole`? */
+static bool
+has_part(const char *whole, const char *between, const char *part)
+{
+    size_t n = strlen(part), k = strlen(between);
+    for (const char *at = whole; n > 0 && (at = strstr(at, part)) != NULL; at++) {
+        if ((at == whole || ((size_t)(at - whole) >= k && memcmp(at - k, between, k) == 0)) &&
+            (at[n] == '\0' || strncmp(at + n, between, k) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 take_note(struct message *m, struct draft *d, const struct hl7_segment *nte, Hr__Item *item)
 {
@@ -293,11 +307,15 @@ take_note(struct message *m, struct draft *d, const struct hl7_segment *nte, Hr_
     char **to = item != NULL ? &item->note : &d->report->note;
     while (rest.count > 0 && hl7_next_piece(&rest, m->d.repetition, &started, &rep)) {
         bool cut = false;
-        add_text(m, to, message_sentences(m, rep, &cut));
+        char *text = message_sentences(m, rep, &cut);
+        if (item != NULL || !d->continued ||
+            !has_part(*to, "\n", text)) { /* orders repeat notes */
+            add_text(m, to, text);
+        }
     }
 }
 
-/* Notes that stand behind patient, specimen or ORC before any order of theirs. */
+/* Notes that stand behind header, patient, specimen or ORC before any order of theirs. */
 static void
 take_notes_behind(struct message *m, struct draft *d, uint32_t at)
 {
@@ -358,6 +376,7 @@ take_results(struct message *m, struct draft *d, const struct order *o, const st
             last = d->report->n_items > before ? d->report->items[before] : NULL;
             if (last != NULL) {
                 add_performer(m, last, seg);
+                unread_fields(m, seg, &last->note);
             }
             char *observer = person(m, seg, 16, false);
             if (d->report->author[0] == '\0' && !pictures) {
@@ -552,6 +571,7 @@ fill(struct message *m, struct draft *d, const struct order *o, const struct ser
     }
     take_results(m, d, o, s);
     take_own_segments(m, d, o);
+    unread_order(m, d, o);
     finish_texts(m, d, o);
     /* The service has the status of its order, or of its texts. */
     if (d->service_item != NULL) {
@@ -597,17 +617,18 @@ takes_back(char status)
 }
 
 /* Find the report that an earlier order of the message began for this number, patient, day and
- * time of reporting.  A cancelled order has a report of its own, because it withdraws only its
- * own results. */
+ * time of reporting.  A confidential order has a report of its own.  So has a cancelled one,
+ * because it withdraws only its own results. */
 static struct draft *
 find_draft(struct draft *drafts, const uint32_t *pids, size_t count, const char *id,
-           const struct order *o, const struct said *said)
+           const struct order *o, const struct said *said, bool confidential)
 {
     enum { DATE_CHARS = 10 };
     for (size_t i = 0; i < count; i++) {
         const Hr__Report *r = drafts[i].report;
-        if (pids[i] == o->pid && !has_own_texts(r, o) && strcmp(r->report_id, id) == 0 &&
-            !takes_back(said->status) && !takes_back(drafts[i].order_status) &&
+        if (pids[i] == o->pid && r->held == confidential && !has_own_texts(r, o) &&
+            strcmp(r->report_id, id) == 0 && !takes_back(said->status) &&
+            !takes_back(drafts[i].order_status) &&
             agree(r->examined_at, said->examined_at, DATE_CHARS) &&
             agree(r->reported_at, said->reported_at, CIVIL_CHARS_MAX)) {
             return &drafts[i];
@@ -642,7 +663,7 @@ keep_said(struct message *m, struct draft *d, const struct said *said, size_t fr
 }
 
 /* Is the order or its patient marked as confidential?  ORC-28 (table 0177 and the letters of
- * HL7 v3; U, N, L, M are the usual care), PD1-12 Y. */
+ * HL7 v3; U, N, L, M are the usual care), and the patient's segments. */
 static bool
 is_confidential(struct message *m, const struct order *o)
 {
@@ -655,8 +676,7 @@ is_confidential(struct message *m, const struct order *o)
     }
     for (uint32_t i = o->pid == NO_SEGMENT ? m->count : o->pid + 1;
          i < m->count && strcmp(m->segments[i].name, "PID") != 0; i++) {
-        held = held || (strcmp(m->segments[i].name, "PD1") == 0 &&
-                        text_is_nocase(hl7_value(&m->d, &m->segments[i], 12, 1), "Y"));
+        held = held || unread_restricts(m, &m->segments[i]);
     }
     return held;
 }
@@ -686,6 +706,7 @@ begin_draft(struct message *m, struct draft *d, const struct order *o, char *id,
     d->report->kind = report_text(m->run->arena, text_view(kind));
     read_header(m, d, o);
     message_patient(m, d, segment_at(m, o->pid));
+    take_notes_behind(m, d, 0);
     take_notes_behind(m, d, o->pid);
     return STATUS_OK;
 }
@@ -706,7 +727,7 @@ fill_header(struct message *m, struct draft *d, const struct said *said)
     fill_empty(&r->specimen, said->specimen);
     fill_empty(&r->examined_at, said->examined_at);
     fill_empty(&r->reported_at, said->reported_at);
-    if (strcmp(said->service, r->service) != 0) {
+    if (strcmp(said->service, r->service) != 0 && !has_part(r->service, "; ", said->service)) {
         r->service = report_join(m->run->arena, r->service, "; ", said->service);
     }
 }
@@ -722,7 +743,7 @@ build(struct message *m, struct draft *drafts, uint32_t *pids, size_t *count)
         m->specimens = order_specimens(m, o, &s);
         const struct catalog_item *item = service_item(m, segment_at(m, o->obr), &s);
         struct said said = read_order(m, o, &s);
-        struct draft *d = find_draft(drafts, pids, *count, id, o, &said);
+        struct draft *d = find_draft(drafts, pids, *count, id, o, &said, is_confidential(m, o));
         bool first = d == NULL;
         if (first) {
             d = &drafts[*count];
@@ -733,6 +754,7 @@ build(struct message *m, struct draft *drafts, uint32_t *pids, size_t *count)
         } else {
             m->run->warning_count = kept; /* these warnings were given for the earlier order */
             d->service_item = NULL;
+            d->continued = true;
         }
         fill_header(m, d, &said);
         char status = d->order_status;

@@ -90,6 +90,8 @@ struct draft {
     bool usable[REPORT_IDENTIFIERS_MAX];
     bool newborn;        /* the patient lies in the ward for newborns */
     bool of_relative;    /* a card was somebody else's: a child has the card of a parent */
+    bool continued;      /* a further order of the message adds to it */
+    bool too_many;       /* it has more than REPORT_ITEMS_MAX results, and is refused */
     bool of_several;     /* there were the cards of several people */
     char order_status;   /* OBR-25, 0 = not stated */
     char text_status;    /* OBX-11 of the last text of the report, 0 = none */

@@ -131,6 +131,11 @@ static const char *
 check_card(char out[IDENTIFIER_CHARS_MAX + 1], bool permit, int32_t today)
 {
     size_t n = strlen(out);
+    /* The permanent-residence card of 2017: nationality, then twelve digits. */
+    if (permit && n == 15 && strspn(out, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == 3 &&
+        all_digits(out + 3, 12)) {
+        return NULL;
+    }
     if (n == 15 && all_digits(out, 15) && !permit) {
         static const int weights[] = {7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2};
         int sum = 0;
@@ -219,8 +224,10 @@ check_permit(char out[IDENTIFIER_CHARS_MAX + 1], bool taiwan)
         return n == 8 && all_digits(out, 8) ? NULL
                                             : _("is not a travel permit number of 8 digits");
     }
+    size_t letters =
+        n > 1 && out[1] == 'A' ? 2 : 1; /* HA, MA: residents of other nationalities */
     if ((n != 9 && n != 11) || (out[0] != 'H' && out[0] != 'M') ||
-        !all_digits(out + 1, n - 1)) {
+        !all_digits(out + letters, n - letters)) {
         return _("is not a travel permit number of H or M and 8 digits");
     }
     out[9] = '\0'; /* the two digits after it count the issues of the card */
@@ -252,4 +259,14 @@ identifier_normalise(const char *type, struct view value, struct view country, i
     }
     *why = problem;
     return problem == NULL ? STATUS_OK : STATUS_MALFORMED;
+}
+
+const char *
+identifier_type_of(const char *type, struct view value)
+{
+    char out[IDENTIFIER_CHARS_MAX + 1];
+    return strcmp(type, "RI") == 0 && fold(value, out) &&
+                   check_card(out, true, IDENTIFIER_ANY_DAY) == NULL
+               ? "RP"
+               : type;
 }

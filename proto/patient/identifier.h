@@ -42,6 +42,10 @@ MUST_USE enum status identifier_normalise(const char *type, struct view value,
                                           struct view country, int32_t today,
                                           char out[IDENTIFIER_CHARS_MAX + 1], const char **why);
 
+/* The type under which `value` is published and looked up: RP for the number of a residence
+ * permit that is given as RI, as registration systems do; else `type`. */
+const char *identifier_type_of(const char *type, struct view value);
+
 /* Check the last character (0-9, X) of a card number against its 17 digits: only the sum of
  * GB 11643. */
 bool identifier_card_digit_is_right(const char card[18]);

@@ -14,8 +14,10 @@ take(void *user, const struct tree *document)
     char name[CLINICAL_NAME_CHARS];
     (void)user;
     (void)clinical_is_report(document, name);
-    clinical_write(document, &w);
-    if (w.failed || memchr(w.text, '\n', w.count) != NULL) { /* a text cannot begin a segment */
+    const char *why;
+    (void)clinical_write(document, &w, &why);
+    if (w.failed || (w.count > 0 && memchr(w.text, '\n', w.count) !=
+                                        NULL)) { /* a text cannot begin a segment */
         abort();
     }
     free(w.text);

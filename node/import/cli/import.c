@@ -345,7 +345,7 @@ retry_record(void *user, const char *file, struct view raw)
     im->waits = false;
     uint8_t *text = NULL; /* a document that could not be read before */
     char said[DOCUMENTS_SAID_CHARS];
-    size_t count, refused;
+    size_t count, refused = 0;
     if (documents_are(raw)) {
         if (documents_read(raw, &text, &count, &refused, said) != STATUS_OK) {
             im->refused++;
@@ -355,6 +355,7 @@ retry_record(void *user, const char *file, struct view raw)
     }
     enum status st = reader_import(im->cli->home, &options, file, raw, &handler, &counts);
     free(text);
+    counts.refused += (uint32_t)refused;
     im->reports += counts.reports;
     im->refused += counts.refused;
     im->ignored += counts.ignored;

@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# Tier: change
+# Goal: a report gives the same answer at another hospital, whether it came as HL7 v2, a table, FHIR or WS/T 500.
+# Method: random reports from an independent writer (lib/formats.py), whose results differ in specimen, time and note.
+. tests/e2e/lib/common.sh
+up 2
+mkdir "$work/cases"
+python3 "$lib/formats.py" "$work/cases" "$HR_SEED" "${HR_REPORTS:-8}"
+python3 ../shared/cases/senders/check.py "$HUREN" "$A/h1" "$A/h2" "$work/cases" >"$work/out" || fail "the formats differ"
+grep -v '^ok ' "$work/out"
