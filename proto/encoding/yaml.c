@@ -8,7 +8,10 @@
 #include <string.h>
 
 #include <cyaml/cyaml.h>
+#include <yaml.h>
 
+#include "proto/encoding/charset.h"
+#include "proto/text.h"
 #include "proto/words.h"
 
 /* libcyaml reports an error in several lines of its log: first what is wrong, then where,
@@ -104,19 +107,78 @@ line_of_trouble(struct view yaml, const struct log *log)
     return log->line == 0 ? 1 : log->line;
 }
 
-enum status
-yaml_source_load(struct view yaml, size_t bytes_max, const char *file,
-                 const struct cyaml_schema_value *schema, void **out, char *error,
-                 size_t error_bytes)
+/* libcyaml names the last value that it read; libyaml knows where the syntax fails.  0: it
+ * does not. */
+static size_t
+line_of_syntax(struct view yaml)
+{
+    yaml_parser_t parser;
+    yaml_event_t event;
+    size_t line = 0;
+    if (!yaml_parser_initialize(&parser)) {
+        return 0;
+    }
+    yaml_parser_set_input_string(&parser, yaml.bytes, yaml.count);
+    for (bool more = true; more && yaml_parser_parse(&parser, &event);) {
+        more = event.type != YAML_STREAM_END_EVENT;
+        yaml_event_delete(&event);
+    }
+    if (parser.error == YAML_SCANNER_ERROR || parser.error == YAML_PARSER_ERROR) {
+        /* A key, quote or bracket that is left open is noticed only later. */
+        const bool open = parser.context != NULL &&
+                          text_has_any(text_view(parser.context), "simple key|quoted|flow");
+        line = 1 + (open ? parser.context_mark.line : parser.problem_mark.line);
+    }
+    yaml_parser_delete(&parser);
+    return line;
+}
+
+/* Name what people type and YAML does not take, with line and column: a tab before the text,
+ * the colon of a Chinese keyboard, and in the line of the error a colon without a blank. */
+static void
+explain(struct view yaml, const char *name, size_t at_line, char *error, size_t error_bytes)
+{
+    static const char colon[] = "：";
+    size_t line = 1, begin = 0;
+    bool text = false, done = false; /* in this line: something was written; a colon, or # */
+    bool key = true;                 /* only what a key may have */
+    for (size_t i = 0; i < yaml.count; i++) {
+        uint8_t c = yaml.bytes[i];
+        bool wide = yaml.count - i >= sizeof colon - 1 &&
+                    memcmp(yaml.bytes + i, colon, sizeof colon - 1) == 0;
+        if ((c == '\t' && !text) || (wide && !done)) {
+            snprintf(error, error_bytes,
+                     wide
+                         ? _("%.100s:%zu:%zu: a Chinese colon stands here; write : and a blank")
+                         : _("%.100s:%zu:%zu: a tab stands here; write blanks"),
+                     name, line, i - begin + 1);
+            return;
+        }
+        if (c == ':' && !done && key && text && i + 1 < yaml.count && yaml.bytes[i + 1] > ' ' &&
+            line == at_line) {
+            snprintf(error, error_bytes, _("%.100s:%zu:%zu: a blank must follow the colon"),
+                     name, line, i - begin + 1);
+            return;
+        }
+        key =
+            c == '\n' || (key && (c == ' ' || c == '-' || c == '_' || (c >= 'a' && c <= 'z')));
+        text = text || (c != ' ' && c != '-');
+        done = done || c == ':' || c == '#';
+        if (c == '\n') {
+            line++;
+            begin = i + 1;
+            text = done = false;
+        }
+    }
+}
+
+static enum status
+load(struct view yaml, const char *file, const struct cyaml_schema_value *schema, void **out,
+     char *error, size_t error_bytes)
 {
     struct log log = {.line = 0};
     cyaml_config_t config = configuration(&log);
     cyaml_data_t *data = NULL;
-    *out = NULL;
-    if (yaml.count == 0 || yaml.count > bytes_max) {
-        snprintf(error, error_bytes, _("%.300s:1: the file is empty or too long"), file);
-        return STATUS_MALFORMED;
-    }
     cyaml_err_t rc = cyaml_load_data(yaml.bytes, yaml.count, &config, schema, &data, NULL);
     if (rc != CYAML_OK) {
         /* When libyaml runs out of memory it reports a malformed file, so try once more. */
@@ -124,12 +186,40 @@ yaml_source_load(struct view yaml, size_t bytes_max, const char *file,
         rc = cyaml_load_data(yaml.bytes, yaml.count, &config, schema, &data, NULL);
     }
     if (rc != CYAML_OK || data == NULL) {
-        snprintf(error, error_bytes, "%.300s:%zu: %s", file, line_of_trouble(yaml, &log),
+        size_t line = rc == CYAML_ERR_LIBYAML_PARSER ? line_of_syntax(yaml) : 0;
+        line = line == 0 ? line_of_trouble(yaml, &log) : line;
+        snprintf(error, error_bytes, "%.300s:%zu: %s", file, line,
                  log.said[0] != '\0' ? log.said : cyaml_strerror(rc));
+        if (rc != CYAML_ERR_OOM) {
+            explain(yaml, file, line, error, error_bytes);
+        }
         return rc == CYAML_ERR_OOM ? STATUS_NO_MEMORY : STATUS_MALFORMED;
     }
     *out = data;
     return STATUS_OK;
+}
+
+enum status
+yaml_source_load(struct view yaml, size_t bytes_max, const char *file,
+                 const struct cyaml_schema_value *schema, void **out, char *error,
+                 size_t error_bytes)
+{
+    size_t count = 0;
+    *out = NULL;
+    if (yaml.count == 0 || yaml.count > bytes_max) {
+        snprintf(error, error_bytes, _("%.300s:1: the file is empty, or has more than %zu KiB"),
+                 file, bytes_max / 1024);
+        return STATUS_MALFORMED;
+    }
+    /* Notepad's "ANSI" is GB 18030; libyaml reads UTF-8 and UTF-16. */
+    uint8_t *text =
+        text_is_utf8(yaml, &count) || charset_is_wide(yaml) ? NULL : malloc(3 * yaml.count + 1);
+    if (text != NULL && charset_decode_as(CHARSET_GB18030, yaml, text, &count)) {
+        yaml = (struct view){text, count};
+    }
+    const enum status st = load(yaml, file, schema, out, error, error_bytes);
+    free(text);
+    return st;
 }
 
 void
