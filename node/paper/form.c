@@ -140,7 +140,8 @@ write_cell(const json_t *row, const char *column, char out[CELL_CHARS])
             text = strcmp(text, classes[k].code) == 0 && text[0] != '\0' ? _(classes[k].words)
                                                                          : text;
         }
-        text_show(text_view(text), out, CELL_CHARS);
+        const bool sum = strcmp(column, "institution") == 0 && strcmp(text, "all") == 0;
+        text_show(text_view(sum && !words_english() ? "合计" : text), out, CELL_CHARS);
     } else if (json_is_integer(v) && is_hundredths(column)) {
         json_int_t n = json_integer_value(v);
         snprintf(out, CELL_CHARS, "%lld.%02lld", (long long)n / 100, (long long)n % 100);

@@ -22,6 +22,8 @@ MUST_USE json_t *notice_make(const struct charter *c, const struct policy_set *p
  * poster, and as a page for a screen, which turns by itself.  *out is malloced.
  * STATUS_OK, STATUS_NO_MEMORY. */
 MUST_USE enum status notice_csv(const json_t *notice, char **out);
+/* The same; `for_people`: with headings and parts in their language, as a workbook has them. */
+MUST_USE enum status notice_table(const json_t *notice, bool for_people, char **out);
 MUST_USE enum status notice_html(const json_t *notice, char **out);
 MUST_USE enum status notice_screen(const json_t *notice, char **out);
 

@@ -35,9 +35,27 @@ static const struct part {
 };
 enum { PARTS = sizeof parts / sizeof *parts };
 
-enum status
-notice_csv(const json_t *notice, char **out)
+static const char *
+part_title(const char *part)
 {
+    for (size_t i = 0; i < PARTS; i++) {
+        if (strcmp(parts[i].part, part) == 0) {
+            return _(parts[i].title);
+        }
+    }
+    return part;
+}
+
+enum status
+notice_table(const json_t *notice, bool for_people, char **out)
+{
+    static const char *const headings[] = {N_("kind of entry"),
+                                           N_("institution code"),
+                                           N_("hospital's name"),
+                                           N_("item"),
+                                           N_("what"),
+                                           N_("since"),
+                                           N_("why")};
     static const char *const columns[] = {"part", "institution", "name", "item",
                                           "what", "since",       "why"};
     const json_t *rows = json_object_get(notice, "rows");
@@ -46,15 +64,22 @@ notice_csv(const json_t *notice, char **out)
     for (size_t i = 0; i <= json_array_size(rows); i++) {
         for (size_t k = 0; k < sizeof columns / sizeof *columns; k++) {
             char shown[1024];
-            text_show(text_view(i == 0 ? columns[k]
-                                       : json_text(json_array_get(rows, i - 1), columns[k])),
-                      shown, sizeof shown);
+            const char *cell = i == 0 ? (for_people ? _(headings[k]) : columns[k])
+                                      : json_text(json_array_get(rows, i - 1), columns[k]);
+            cell = for_people && i > 0 && k == 0 ? part_title(cell) : cell;
+            text_show(text_view(cell), shown, sizeof shown);
             page_put(&p, "%s", k == 0 ? "" : ",");
             page_put_csv(&p, shown);
         }
         page_put(&p, "\r\n");
     }
     return page_finish(&p, out);
+}
+
+enum status
+notice_csv(const json_t *notice, char **out)
+{
+    return notice_table(notice, false, out);
 }
 
 /* ---- pages ----------------------------------------------------------------------------------

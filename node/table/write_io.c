@@ -1,7 +1,9 @@
 #include "node/table/write_io.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include <xlsxwriter.h>
@@ -14,20 +16,24 @@
 
 enum {
     WORKBOOK_MAX = 256 * 1024 * 1024,
+    DECIMALS = 10,
     WIDTH_LEAST = 6,
     WIDTH_EMPTY = 18,
     WIDTH_MOST = 40,
-    SIDEWAYS_FROM = 80
+    SIDEWAYS_FROM = 95,
+    PAGE_WIDTH = 180, /* digits on A4 sideways, if letters shrink from 10 to 8 points */
+    LINE_POINTS = 13
 };
 
 struct writer {
     lxw_worksheet *sheet;
-    lxw_format *title, *head, *text, *number, *plain;
+    lxw_format *title, *head, *text, *numbers[DECIMALS], *plain;
     uint32_t row;
     size_t columns;
     double widths[CSV_COLUMNS_MAX]; /* in digits */
     bool used[CSV_COLUMNS_MAX];     /* below the headings; the others are to be filled in */
-    bool failed;
+    bool codes[CSV_COLUMNS_MAX];    /* its digits are no numbers */
+    bool headed, failed;
 };
 
 /* A wide letter takes two places. */
@@ -44,40 +50,71 @@ width_of(struct view v)
     return width;
 }
 
-/* Is it a number that a spreadsheet keeps as it is? */
+/* Is it a number that a spreadsheet shows as it is?  It shows twelve digits as a power. */
 static bool
 is_number(struct view v)
 {
-    bool zero = v.count > 1 && v.bytes[0] == '0' && v.bytes[1] != '.';
-    return text_is_decimal(v) && v.count <= 15 && !zero && v.bytes[0] != '+';
+    const bool zero = text_begins_any(v, "0|-0|.|-.|+") > 0 &&
+                      text_begins_any(v, "0.|-0.") == 0 && !text_is(v, "0");
+    return text_is_decimal(v) && v.count <= 11 && !zero && v.bytes[v.count - 1] != '.';
+}
+
+static enum status
+measure_row(void *user, const struct csv_row *r)
+{
+    struct writer *w = user;
+    const bool head = w->columns == 0;
+    w->columns = head ? r->count : w->columns;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct view v = spreadsheet_text(r->cells[i]);
+        double width = width_of(v) + 2;
+        width = width > WIDTH_MOST ? WIDTH_MOST : width;
+        /* Long headings take several lines. */
+        const double most = r->count > 12 ? 8 : 14;
+        width = head && width > most ? most : width;
+        w->widths[i] = width > w->widths[i] ? width : w->widths[i];
+        w->used[i] = w->used[i] || (!head && v.count > 0);
+        w->codes[i] = w->codes[i] || (head && text_has_any(v, "code|代码|编码"));
+    }
+    return STATUS_OK;
+}
+
+/* A number keeps the zeros behind its point by its format. */
+static lxw_error
+write_number(struct writer *w, uint16_t column, const char *text)
+{
+    const char *point = strchr(text, '.');
+    const size_t decimals = point == NULL ? 0 : strlen(point + 1);
+    return worksheet_write_number(w->sheet, w->row, column, strtod(text, NULL),
+                                  w->numbers[decimals]);
 }
 
 static enum status
 write_row(void *user, const struct csv_row *r)
 {
     struct writer *w = user;
-    bool head = w->columns == 0;
-    w->columns = head ? r->count : w->columns;
-    for (size_t i = 0; i < r->count && i < CSV_COLUMNS_MAX; i++) {
-        struct view v = spreadsheet_text(r->cells[i]); /* the mark before = is for CSV */
-        char text[32768];                              /* more than a cell may hold */
-        uint16_t column = (uint16_t)i;
-        double width = width_of(v) + 2;
-        snprintf(text, sizeof text, "%.*s", (int)(v.count < 32000 ? v.count : 32000),
-                 v.count == 0 ? "" : (const char *)v.bytes);
-        lxw_error bad = !head && is_number(v)
-                            ? worksheet_write_number(w->sheet, w->row, column,
-                                                     strtod(text, NULL), w->number)
-                            : worksheet_write_string(w->sheet, w->row, column, text,
-                                                     head ? w->head : w->text);
-        w->failed = w->failed || bad != LXW_NO_ERROR;
-        width = width > WIDTH_MOST ? WIDTH_MOST : width;
-        width = head && width > 14 ? 14 : width; /* long headings take several lines */
-        w->widths[i] = width > w->widths[i] ? width : w->widths[i];
-        w->used[i] = w->used[i] || (!head && v.count > 0);
+    const bool head = !w->headed;
+    size_t lines = 1;
+    w->headed = true;
+    for (size_t i = 0; i < r->count && !w->failed; i++) {
+        const struct view v = spreadsheet_text(r->cells[i]); /* the mark before = is for CSV */
+        char *text = strndup(v.count == 0 ? "" : (const char *)v.bytes, v.count);
+        size_t needs = 0;
+        struct view rest = v, line;
+        while (text_next_line(&rest, &line)) {
+            needs += 1 + (size_t)(width_of(line) / (w->widths[i] - 1.5));
+        }
+        lines = needs > lines ? needs : lines;
+        w->failed = text == NULL ||
+                    (!head && !w->codes[i] && is_number(v)
+                         ? write_number(w, (uint16_t)i, text)
+                         : worksheet_write_string(w->sheet, w->row, (uint16_t)i, text,
+                                                  head ? w->head : w->text)) != LXW_NO_ERROR;
+        free(text);
     }
-    w->row++;
-    return w->failed ? STATUS_NO_MEMORY : STATUS_OK;
+    lines = lines > 30 ? 30 : lines; /* Excel has no higher row */
+    (void)worksheet_set_row(w->sheet, w->row++, (double)(lines * LINE_POINTS + 4), NULL);
+    return w->failed ? STATUS_TOO_BIG : STATUS_OK;
 }
 
 /* Write a text over the whole width of the table. */
@@ -92,22 +129,31 @@ write_line(struct writer *w, uint32_t row, const char *text, lxw_format *format)
     }
 }
 
-/* Widths, and what a printer needs: A4, all columns on a page, headings on each. */
+/* Widths, and what a printer needs: A4, headings on each page, and as many pages across as keep
+ * the letters legible, each with the first two columns. */
 static void
 lay_out(struct writer *w, uint32_t first)
 {
     double all = 0;
-    for (size_t i = 0; i < w->columns && i < CSV_COLUMNS_MAX; i++) {
-        double least = w->used[i] ? WIDTH_LEAST : WIDTH_EMPTY;
-        double width = w->widths[i] < least ? least : w->widths[i];
-        all += width;
-        (void)worksheet_set_column(w->sheet, (uint16_t)i, (uint16_t)i, width, NULL);
+    for (size_t i = 0; i < CSV_COLUMNS_MAX; i++) {
+        const double least = w->used[i] || w->columns > 12 ? WIDTH_LEAST : WIDTH_EMPTY;
+        w->widths[i] = w->widths[i] < least ? least : w->widths[i];
+        if (i < w->columns) {
+            all += w->widths[i];
+            (void)worksheet_set_column(w->sheet, (uint16_t)i, (uint16_t)i, w->widths[i], NULL);
+        }
+    }
+    const double repeated = w->widths[0] + w->widths[1];
+    const uint16_t pages =
+        all <= PAGE_WIDTH ? 1 : (uint16_t)ceil((all - repeated) / (PAGE_WIDTH - repeated));
+    if (pages > 1) {
+        (void)worksheet_repeat_columns(w->sheet, 0, 1);
     }
     worksheet_set_paper(w->sheet, 9); /* A4 */
     if (all > SIDEWAYS_FROM) {
         worksheet_set_landscape(w->sheet);
     }
-    worksheet_fit_to_pages(w->sheet, 1, 0);
+    worksheet_fit_to_pages(w->sheet, pages, 0);
     worksheet_set_margins(w->sheet, 0.5, 0.5, 0.6, 0.6);
     (void)worksheet_repeat_rows(w->sheet, 0, first);
     worksheet_freeze_panes(w->sheet, first + 1, 0);
@@ -144,10 +190,18 @@ fill(const char *path, const char *title, struct view csv, bool signs)
     w->title = format_of(book, false);
     w->head = format_of(book, true);
     w->text = format_of(book, true);
-    w->number = format_of(book, true);
+    for (int i = 0; i < DECIMALS; i++) {
+        char code[DECIMALS + 2];
+        snprintf(code, sizeof code, "%.*f", i, 0.0);
+        w->numbers[i] = format_of(book, true);
+        w->failed = w->failed || w->numbers[i] == NULL;
+        if (!w->failed) {
+            format_set_num_format(w->numbers[i], i == 0 ? "General" : code);
+        }
+    }
     w->plain = format_of(book, false);
     enum status st = w->sheet == NULL || w->title == NULL || w->head == NULL ||
-                             w->text == NULL || w->number == NULL || w->plain == NULL
+                             w->text == NULL || w->failed || w->plain == NULL
                          ? STATUS_NO_MEMORY
                          : STATUS_OK;
     if (st == STATUS_OK) {
@@ -160,9 +214,11 @@ fill(const char *path, const char *title, struct view csv, bool signs)
         uint32_t first = title[0] != '\0';
         w->row = first;
         csv = text_begins(csv, "\xEF\xBB\xBF") ? view_from(csv, 3) : csv;
-        st = csv_read(csv, ',', write_row, w, &error);
+        st = csv_read(csv, ',', measure_row, w, &error);
         lay_out(w, first);
+        st = st == STATUS_OK ? csv_read(csv, ',', write_row, w, &error) : st;
         if (first > 0) {
+            (void)worksheet_set_row(w->sheet, 0, 2 * LINE_POINTS, NULL);
             write_line(w, 0, title, w->title);
         }
         if (signs) { /* a reader takes this row for no result, as it begins so */

@@ -140,6 +140,9 @@ members_list(struct cli *cli, int argc, char **argv)
     if (st != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : status_text(st));
     }
+    if (xlsx == NULL && !words_english()) { /* without it Excel reads Chinese as GBK */
+        fputs("\xEF\xBB\xBF", cli->bytes);
+    }
     return xlsx != NULL ? book_or_say(cli, xlsx, _("Members"), st, text, false)
                         : text_or_say(cli, NULL, 0, st, text);
 }

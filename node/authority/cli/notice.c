@@ -118,7 +118,7 @@ cmd_charter_notice(struct cli *cli, int argc, char **argv)
     }
     if (a.xlsx != NULL && code == CLI_YES) {
         char *text = NULL;
-        enum status st = notice_csv(notice, &text);
+        enum status st = notice_table(notice, true, &text);
         code = book_or_say(cli, a.xlsx, _("Results that are recognized here"), st, text, false);
     }
     if (a.html == NULL && a.screen == NULL && !a.csv && a.xlsx == NULL) {

@@ -130,12 +130,13 @@ write_list(struct cli *cli, const json_t *list, const char *path)
              _("command"), _("who sees to it"), _("remark"));
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *o = json_array_get(list, i);
-        const char *cells[] = {level_title(json_text(o, "level")),
-                               json_text(o, "text"),
-                               json_text(o, "since"),
-                               json_text(o, "command"),
-                               earlier_cell(&e, o, WHO),
-                               earlier_cell(&e, o, REMARK)};
+        const char *cells[] = {
+            level_title(json_text(o, "level")),
+            json_text(o, "text"),
+            strncmp(json_text(o, "since"), "1970", 4) == 0 ? "" : json_text(o, "since"),
+            json_text(o, "command"),
+            earlier_cell(&e, o, WHO),
+            earlier_cell(&e, o, REMARK)};
         for (size_t k = 0; k < sizeof cells / sizeof *cells; k++) {
             page_put(&p, k == 0 ? "" : ",");
             page_put_csv(&p, cells[k]);
