@@ -12,7 +12,7 @@ declare -A sets=(
         libsodium-dev libssl-dev liblmdb-dev libnng-dev libyaml-dev libcyaml-dev libjansson-dev libcsv-dev libzstd-dev zlib1g-dev libcmocka-dev
         libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libjs-bootstrap5
         libqrencode-dev libpng-dev libjpeg-dev libzbar0 libexpat1-dev libzip-dev libgumbo-dev libxlsxwriter-dev"
-    [test]="bash-builtins procps libfaketime python3-hl7 python3-jsonschema openssl curl xz-utils"
+    [test]="bash-builtins procps libfaketime python3-hl7 python3-xlwt python3-jsonschema openssl curl xz-utils"
     [clang]="clang lld libclang-rt-14-dev"
     [tools]="g++ gdb iproute2 python3-openpyxl python3-xlwt xlsx2csv libreoffice-calc-nogui:soffice chromium:chromium npm:npm
         orthanc orthanc-dicomweb dcmtk libgdcm-tools libjpeg-turbo-progs postgresql:pg_lsclusters clickhouse-server clickhouse-client

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "node/authority/remark.h"
 #include "proto/text.h"
 
 /* As laboratory centres, health commissions and our own examples write them. */
@@ -16,6 +17,7 @@ static const char *const names[COLUMN_KINDS] = {
     [COLUMN_ITEM] = "ITEM ANALYTE TEST 项目 *项目名称 *检验项目 *检测项目 *质评项目 *分析项目 "
                     "*测定项目 *互认项目 *参评项目",
     [COLUMN_PLAN] = "专业 计划 类别 专业组 *质评计划 *计划名称 *质评专业 *项目类别",
+    [COLUMN_SPECIMEN] = "SPECIMEN 标本 样本 *标本类型 *样本类型 *标本种类 *样本种类 基质",
     [COLUMN_ORGANISER] =
         "ORGANISER 组织者 *组织单位 *组织机构 *主办单位 *质评机构 *质评中心 *质评级别",
     [COLUMN_DATE] = "DATE 日期 时间 *DATE *日期 *时间",
@@ -27,7 +29,8 @@ static const char *const names[COLUMN_KINDS] = {
     [COLUMN_SCORE] = "*SCORE *得分 *分数 *评分 *成绩 总分",
     [COLUMN_PASSED_ITEMS] = "合格项目 合格项目名称 合格的项目 通过项目 通过的项目 满意项目 "
                             "合格检测项目 合格检验项目 通过项目名称 满意项目名称",
-    [COLUMN_FAILED_ITEMS] = "不合格项目"};
+    [COLUMN_FAILED_ITEMS] = "不合格项目",
+    [COLUMN_REMARK] = "REMARK REMARKS NOTE *备注 *说明"};
 
 static bool
 ends_with(struct view v, const char *end)
@@ -41,13 +44,8 @@ ends_with(struct view v, const char *end)
 static size_t
 decide(const struct folded *heading)
 {
-    static const char *const failures[] = {"不合格", "未合格", "不及格", "未通过", "不通过",
-                                           "不满意", "未达标", "不达标", "失败"};
     const struct view v = {heading->upper, heading->count};
-    bool failed = false;
-    for (size_t i = 0; !failed && i < sizeof failures / sizeof *failures; i++) {
-        failed = text_has(v, failures[i]);
-    }
+    const bool failed = remark_names_failure(v);
     return scoring_of(v) != SCORING_HIGH                      ? COLUMN_SCORE
            : !failed                                          ? SIZE_MAX
            : ends_with(v, "数") || ends_with(v, "率")         ? COLUMNS_IGNORED
@@ -59,7 +57,7 @@ static const struct columns_wanted wanted = {
     .names = names,
     .count = COLUMN_KINDS,
     .needed = {1 << COLUMN_INSTITUTION | 1 << COLUMN_CODE | 1 << COLUMN_ITEM},
-    .ignored = "NO 序号 编号 备注 说明 联系人 *电话 地区 地市 市州 省份 城市 区县 级别 *等级 "
+    .ignored = "NO 序号 编号 联系人 *电话 地区 地市 市州 省份 城市 区县 级别 *等级 "
                "医院级别 *项目数 *合格率 排名 仪器 方法 试剂 靶值 *项目代码 *项目编码",
     .open = true,
     .decides = decide};
@@ -125,17 +123,6 @@ headings_find(const struct sheet *s, struct columns *out)
     return found;
 }
 
-/* Does the row hold one text only? */
-static const char *
-lone_text(const struct sheet *s, size_t row)
-{
-    const char *text = "";
-    for (size_t i = 0; i < s->rows[row].count && sheet_filled(s, row) == 1; i++) {
-        text = sheet_cell(s, row, i)[0] != '\0' ? sheet_cell(s, row, i) : text;
-    }
-    return text;
-}
-
 enum scoring
 headings_scoring(const struct sheet *s, const struct columns *c, const char **said)
 {
@@ -152,7 +139,7 @@ headings_scoring(const struct sheet *s, const struct columns *c, const char **sa
             how = scoring_of(text_view(*said));
         }
         if (row >= c->begin) {
-            *said = lone_text(s, row);
+            *said = sheet_lone(s, row) == NULL ? "" : sheet_lone(s, row);
             how = scoring_of(text_view(*said));
         }
     }

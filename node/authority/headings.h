@@ -13,6 +13,7 @@ enum column {
     COLUMN_CODE, /* of the institution */
     COLUMN_ITEM,
     COLUMN_PLAN, /* the programme, which may name a specimen */
+    COLUMN_SPECIMEN,
     COLUMN_ORGANISER,
     COLUMN_DATE,
     COLUMN_LIMIT,
@@ -20,6 +21,7 @@ enum column {
     COLUMN_SCORE, /* or a number */
     COLUMN_PASSED_ITEMS,
     COLUMN_FAILED_ITEMS,
+    COLUMN_REMARK,
     COLUMN_KINDS
 };
 

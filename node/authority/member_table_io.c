@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/authority/remark.h"
 #include "node/authority/source_io.h"
 #include "node/table/columns.h"
 #include "node/table/fold.h"
@@ -42,8 +43,8 @@ static const char *const headings[IGNORED] = {
         "name 名称 医院 医院名称 机构名称 单位名称 医疗机构名称 医疗机构 医院全称 机构全称 "
         "单位 全称",
     [LEVEL] = "level 等级 级别 医院等级 医院级别 机构等级 医疗机构等级 医疗机构级别 等级级别 "
-              "医院等次",
-    [GRADE] = "grade 等次",
+              "医院等次 机构级别 级别等次 等级等次",
+    [GRADE] = "grade 等次 机构等次 医疗机构等次 评审等次",
     [OWNERSHIP] = "ownership 性质 机构性质 医院性质 所有制 举办主体 办医性质 公立民营 "
                   "经营性质 办医主体 举办单位性质 经济类型 经济性质 所有制形式 所有制性质 "
                   "登记注册类型 公立或民营",
@@ -193,6 +194,7 @@ cut_level(const char *text, char level[16], char grade[16])
     static const char *const kinds[] = {"综合",     "专科",   "中西医结合", "中医",
                                         "妇幼保健", "民族医", "公立",       "民营"};
     static const char *const ends[] = {"医疗机构", "医院", "院", ""};
+    static const char *const ungraded[] = {"未定等次", "未定", "未评"};
     char plain[64];
     size_t n = 0;
     for (; *text != '\0' && n < sizeof plain - 1; text++) {
@@ -212,6 +214,9 @@ cut_level(const char *text, char level[16], char grade[16])
             if (step(&rest, grades[k], 2)) {
                 snprintf(grade, 16, "%s等", grades[k][0]);
             }
+        }
+        if (grade[0] == '\0' && step(&rest, ungraded, sizeof ungraded / sizeof *ungraded)) {
+            snprintf(grade, 16, "none");
         }
         (void)step(&rest, of_grade, 1);
         (void)step(&rest, kinds, sizeof kinds / sizeof *kinds);
@@ -289,6 +294,15 @@ read_alliances(struct charter_source *s, const char *cell, struct yaml_member *y
     for (uint32_t i = 0; i < count; i++) {
         char *two[2];
         cut(parts[i], two, 2);
+        if (two[1][0] == '\0') {
+            return source_fail(
+                s, STATUS_MALFORMED, NULL, NULL,
+                _("'%.100s' in the column of alliances lacks its kind: write a "
+                  "short name in Latin letters and the kind, as "
+                  "yx-yigongti:county_group (or city_group, other), or delete the "
+                  "column"),
+                two[0]);
+        }
         y->alliances[i] = (struct yaml_alliance){two[0], two[1]};
     }
     y->alliances_count = count;
@@ -323,7 +337,9 @@ struct table {
     struct charter_source *s;
     struct sheet sheet;
     struct columns columns;
-    size_t last;    /* the last row with more than one text: below it, somebody may sign */
+    size_t last; /* the last row with more than one text: below it, somebody may sign */
+    char level[16], grade[16]; /* that the title or the name of the group says, or "" */
+    const char *ownership;
     size_t damaged; /* line of the first telephone that a program shortened; 0: none */
 };
 
@@ -415,6 +431,12 @@ read_row(struct table *t, size_t row, struct yaml_member *y)
                : both && f == GRADE && cell[0] == '\0' ? grade
                : f == LEFT                             ? as_date(cell, date)
                                                        : cell;
+        const bool own_level = columns_cell(&t->sheet, &t->columns, row, LEVEL)[0] != '\0';
+        cell = cell[0] != '\0'            ? cell
+               : f == LEVEL               ? t->level
+               : f == GRADE && !own_level ? t->grade
+               : f == OWNERSHIP           ? t->ownership
+                                          : cell;
         cells[f] = f == ROLES ? source_text(t->s, cell) : NULL;
         st = f != ROLES         ? read_cell(t, (enum field)f, cell, &cells[f])
              : cells[f] == NULL ? source_no_memory(t->s)
@@ -451,6 +473,67 @@ read_row(struct table *t, size_t row, struct yaml_member *y)
 
 /* ---- all ---------------------------------------------------------------------- */
 
+static enum status
+fail_doubt(struct table *t, const char *text)
+{
+    char shown[100];
+    text_show(text_view(text), shown, sizeof shown);
+    return source_fail(t->s, STATUS_MALFORMED, NULL, NULL,
+                       _("'%s' may change who is a member, or as what: write that into the "
+                         "columns (left for a member that leaves), and delete this text"),
+                       shown);
+}
+
+/* Take what the name of a sheet or group says of the members below: 一、三级医院（1家）.
+ * False: it says nothing. */
+static bool
+read_group(struct table *t, const char *text)
+{
+    char name[64];
+    struct view v = text_view(text);
+    const struct view count = columns_remark(v);
+    if (text_begins_any(v, "(|（") > 0 || text_has(v, "、")) {
+        while (v.count > 0 && text_begins_any(v, "、|)|）") == 0) {
+            v = view_from(v, 1);
+        }
+        v = text_trim(view_from(v, text_begins_any(v, "、|)|）")));
+    }
+    if (count.count > 0 && count.bytes > v.bytes && text_ends_any(count, "家|所|个") > 0) {
+        v.count = (size_t)(count.bytes - v.bytes);
+        v.count -= text_ends_any(text_trim(v), "(|（");
+    }
+    v.count -= text_ends_any(v, "名单|：|:");
+    snprintf(name, sizeof name, "%.*s", (int)(v.count < sizeof name ? v.count : 0),
+             (const char *)v.bytes);
+    const char *offer, *ownership = our_word(OWNERSHIP, name, &offer);
+    ownership = ownership == name ? NULL : ownership;
+    const bool levelled = cut_level(name, t->level, t->grade) && text_has_any(v, "级|甲|乙|丙");
+    if (!levelled) {
+        t->level[0] = t->grade[0] = '\0';
+    }
+    t->ownership = ownership != NULL ? ownership : levelled ? t->ownership : "";
+    return levelled || (ownership != NULL && ownership[0] != '\0');
+}
+
+/* Look at a row that names no member: a title, a note, or the name of a group. */
+static enum status
+read_other_row(struct table *t, size_t row)
+{
+    const char *lone = sheet_lone(&t->sheet, row);
+    t->s->table_line = t->sheet.rows[row].line;
+    for (size_t c = 0; c < t->sheet.rows[row].count; c++) {
+        const char *cell = sheet_cell(&t->sheet, row, c);
+        if (t->columns.at[LEFT] == SIZE_MAX && cell[0] != '#' &&
+            remark_doubts_list(text_view(cell))) {
+            return fail_doubt(t, cell);
+        }
+    }
+    if (lone != NULL && row >= t->columns.begin) {
+        (void)read_group(t, lone);
+    }
+    return STATUS_OK;
+}
+
 /* Find the headings.  One that is misspelt must not be dropped; others that nobody reads are
  * only said. */
 static enum status
@@ -464,7 +547,16 @@ read_headings(struct table *t)
                            _("no line names the columns; missing: %s"), missing);
     }
     t->s->table_line = t->sheet.rows[c->row].line;
+    if (columns_beside(&t->sheet, c, missing, sizeof missing)) {
+        return source_fail(t->s, STATUS_MALFORMED, NULL, NULL, "%s", missing);
+    }
     for (size_t i = 0; i < c->width; i++) {
+        const struct view remark = columns_remark(c->headings[i]);
+        if (c->headings[i].count > 0 && c->of[i] >= LEVEL && c->of[i] <= ASSESSED &&
+            !columns_is_plain(remark) && !text_has_any(remark, "/|、|或") &&
+            !columns_is(&wanted, c->of[i], remark)) { /* 等级（拟申报） */
+            return fail_doubt(t, (const char *)c->headings[i].bytes);
+        }
         struct view meant = c->headings[i].count > 0 && c->of[i] == COLUMNS_UNKNOWN
                                 ? columns_meant(&wanted, c->headings[i])
                                 : (struct view){NULL, 0};
@@ -494,6 +586,15 @@ take_row(struct table *t, size_t row,
                                c + 1);
         }
     }
+    const bool leaves = columns_cell(&t->sheet, &t->columns, row, LEFT)[0] != '\0';
+    for (size_t c = 0; c <= t->columns.width && !leaves; c++) {
+        const bool unread = c == t->columns.width || t->columns.of[c] >= COLUMNS_IGNORED;
+        const char *text =
+            c == t->columns.width ? t->sheet.rows[row].remark : sheet_cell(&t->sheet, row, c);
+        if (unread && remark_doubts_row(text_view(text))) {
+            return fail_doubt(t, text);
+        }
+    }
     const char *code = columns_cell(&t->sheet, &t->columns, row, INSTITUTION);
     const char *damage = spreadsheet_number_error(text_view(code));
     damage = damage == NULL && spreadsheet_is_rounded(text_view(code)) ? spreadsheet_rounded()
@@ -511,33 +612,61 @@ take_row(struct table *t, size_t row,
     return st == STATUS_NOT_FOUND ? STATUS_MALFORMED : st;
 }
 
+static enum status
+read_sheet(struct table *t, enum status (*use)(void *user, const struct yaml_member *y),
+           void *user)
+{
+    enum status st = read_headings(t);
+    for (size_t i = 0; i < t->sheet.row_count; i++) {
+        t->last = sheet_filled(&t->sheet, i) > 1 ? i : t->last;
+    }
+    t->ownership = "";
+    (void)read_group(t, t->sheet.name);
+    if (st == STATUS_OK && remark_doubts_list(text_view(t->sheet.name)) &&
+        t->columns.at[LEFT] == SIZE_MAX) {
+        return fail_doubt(t, t->sheet.name);
+    }
+    size_t next = st == STATUS_OK ? columns_next(&t->sheet, &t->columns, t->columns.begin) : 0;
+    for (size_t row = 0; st == STATUS_OK && row < t->sheet.row_count; row++) {
+        if (row != next) {
+            st = row < t->columns.row || row >= t->columns.begin ? read_other_row(t, row) : st;
+            continue;
+        }
+        struct table other = *t; /* a name alone may be that of a group, too */
+        const char *lone = sheet_lone(&t->sheet, row);
+        if (lone != NULL && read_group(&other, lone)) {
+            *t = other;
+            t->columns.rows--;
+        } else {
+            st = take_row(t, row, use, user);
+        }
+        next = columns_next(&t->sheet, &t->columns, row + 1);
+    }
+    if (st == STATUS_OK && t->columns.rows == 0) {
+        st = source_fail(t->s, STATUS_MALFORMED, NULL, NULL, "%s",
+                         _("below the names of the columns no row names a member"));
+    }
+    return st;
+}
+
 enum status
 charter_source_member_table(struct charter_source *s, struct view text, const char *name,
                             enum status (*use)(void *user, const struct yaml_member *y),
                             void *user)
 {
+    struct sheet all, part;
     struct table t = {.s = s};
-    char said[COLUMNS_SAID_CHARS];
-    enum status st = sheet_read(text, name, &t.sheet, s->error, CHARTER_SOURCE_ERROR_CHARS);
-    if (st != STATUS_OK) {
-        return st;
-    }
-    s->table_name = name;
-    st = read_headings(&t);
-    for (size_t i = 0; i < t.sheet.row_count; i++) {
-        t.last = sheet_filled(&t.sheet, i) > 1 ? i : t.last;
-    }
-    size_t row = st == STATUS_OK ? t.columns.begin : 0;
-    for (; st == STATUS_OK && (row = columns_next(&t.sheet, &t.columns, row)) != SIZE_MAX;
-         row++) {
-        st = take_row(&t, row, use, user);
-    }
-    if (st == STATUS_OK && t.columns.rows == 0) {
-        st = source_fail(s, STATUS_MALFORMED, NULL, NULL, "%s",
-                         _("below the names of the columns no row names a member"));
+    char said[COLUMNS_SAID_CHARS] = "", one[COLUMNS_SAID_CHARS], place[SHEET_PLACE_CHARS];
+    enum status st = sheet_read(text, name, &all, s->error, CHARTER_SOURCE_ERROR_CHARS);
+    for (size_t at = 0; st == STATUS_OK && sheet_part(&all, &at, &part);) {
+        t = (struct table){.s = s, .sheet = part, .damaged = t.damaged};
+        s->table_name = sheet_place(name, part.name, place);
+        if ((st = read_sheet(&t, use, user)) == STATUS_OK) {
+            columns_say(&part, &t.columns, one);
+            columns_add_said(&part, one, said);
+        }
     }
     if (st == STATUS_OK) {
-        columns_say(&t.sheet, &t.columns, said);
         int n = snprintf(s->error, CHARTER_SOURCE_ERROR_CHARS, "%.300s%s%s",
                          said[0] == '\0' ? "" : name, said[0] == '\0' ? "" : ": ", said);
         if (t.damaged != 0) {
@@ -548,7 +677,7 @@ charter_source_member_table(struct charter_source *s, struct view text, const ch
         }
     }
     s->table_name = NULL;
-    sheet_free(&t.sheet);
+    sheet_free(&all);
     return st;
 }
 

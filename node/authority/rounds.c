@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "node/authority/headings.h"
+#include "node/authority/remark.h"
 #include "node/authority/score.h"
 #include "node/import/specimen.h"
 #include "node/table/columns.h"
@@ -33,7 +34,11 @@ struct reader {
     struct rounds *out;
     const char *above[COLUMN_KINDS]; /* last text of each kind, for merged cells */
     const char *title_organiser;     /* a text above the headings that names one, or NULL */
-    uint32_t title_specimens;
+    uint32_t title_specimens, group_specimens, column_specimens;
+    size_t upper;         /* the row whose texts stand over the columns of items, or SIZE_MAX */
+    const char *doubt;    /* a text that speaks against every pass of the sheet, or NULL */
+    const char *turned;   /* one by which a tick means a failure */
+    const char *group;    /* the name of the current group, or "" */
     int64_t limit;        /* in thousandths; -1: not known */
     enum scoring scoring; /* what numbers mean, as this text says: */
     const char *scored;
@@ -200,17 +205,30 @@ find_limit(struct reader *r)
     return STATUS_OK;
 }
 
-/* 合格, and 合格（100分）. */
+/* 合格, and 合格（100分）.  Other brackets behind a pass may take it back: 合格（钾除外）. */
 static bool
 find_word(const struct reader *r, const char *text, char out[NAME_CODE_BYTES])
 {
-    char before[64];
+    char before[64], inside[64], code[NAME_CODE_BYTES];
+    int64_t score;
+    struct view remark = columns_remark(text_view(text));
     const char *wide = strstr(text, "（");
     size_t length = strcspn(text, "(");
     length = wide != NULL && (size_t)(wide - text) < length ? (size_t)(wide - text) : length;
     snprintf(before, sizeof before, "%.*s", (int)(length < sizeof before ? length : 0), text);
-    return names_find(r->names, NAME_RESULT, text, 0, out) ||
-           (before[0] != '\0' && names_find(r->names, NAME_RESULT, before, 0, out));
+    remark = view_from(remark, text_begins_any(remark, "得分：|得分:|得分|PT"));
+    snprintf(inside, sizeof inside, "%.*s", (int)remark.count, (const char *)remark.bytes);
+    if (names_find(r->names, NAME_RESULT, text, 0, out)) {
+        return true;
+    }
+    if (before[0] != '\0' && names_find(r->names, NAME_RESULT, before, 0, out) &&
+        (strcmp(out, "no") == 0 || score_read(inside, &score) ||
+         (names_find(r->names, NAME_RESULT, inside, 0, code) && strcmp(code, out) == 0) ||
+         (strcmp(out, NAME_NONE) == 0 && !remark_names_failure(remark)))) {
+        return true;
+    }
+    out[0] = '\0';
+    return false;
 }
 
 /* Read a cell that says passed, failed, or nothing ("-"); "" in `out`: a name has to be
@@ -348,6 +366,26 @@ find_organiser(struct reader *r, char code[NAME_CODE_BYTES])
                : add_unknown(r, NAME_ORGANISER, text);
 }
 
+/* The text that speaks against a pass in this row, or NULL. */
+static const char *
+doubt_of(const struct reader *r, const char *result)
+{
+    const struct sheet_row *row = &r->sheet->rows[r->row];
+    for (size_t c = 0; c < row->count && c < r->h.width; c++) {
+        const char *cell = sheet_cell(r->sheet, r->row, c);
+        if ((r->h.of[c] == COLUMN_REMARK || r->h.of[c] == COLUMNS_DROPPED) &&
+            remark_doubts_row(text_view(cell))) {
+            return cell;
+        }
+    }
+    const bool tick =
+        text_is_any(text_view(result), "√|✓|✔|是") && r->h.at[COLUMN_WORD] == SIZE_MAX;
+    return remark_doubts_row(text_view(row->remark)) ? row->remark
+           : remark_doubts_row(text_view(r->group))  ? r->group
+           : tick && r->turned != NULL               ? r->turned
+                                                     : r->doubt;
+}
+
 static enum status add_items(struct reader *r, struct quality_result *one, const char *items);
 
 /* Take a result.  Names are looked up from the hospital on, so that nobody is asked what
@@ -383,6 +421,15 @@ take(struct reader *r, const char *institution, const char *items, const char *r
         return STATUS_OK;
     }
     one.passed = strcmp(passed, "yes") == 0;
+    const char *doubt = one.passed ? doubt_of(r, result) : NULL;
+    if (doubt != NULL) {
+        char text[100];
+        return fail(
+            r, STATUS_MALFORMED,
+            _("this row has a pass, but the table also says '%s': write passed or failed "
+              "into each cell that this concerns, and delete that text"),
+            shown(doubt, text));
+    }
     const char *date = r->fixed.date != NULL ? r->fixed.date : held(r, COLUMN_DATE);
     st = read_date(r, one.organiser, date, one.date);
     return st != STATUS_OK ? st : add_items(r, &one, items);
@@ -405,8 +452,14 @@ first_of(const char *list)
 static enum status
 add_items(struct reader *r, struct quality_result *one, const char *items)
 {
+    /* What stands nearer to the result goes before the title, which may name several plans. */
     uint32_t specimens =
-        specimen_join(r->title_specimens, specimen_of_name(text_view(held(r, COLUMN_PLAN))));
+        specimen_join(specimen_join(r->group_specimens, r->column_specimens),
+                      specimen_join(specimen_of_text(text_view(held(r, COLUMN_SPECIMEN))),
+                                    specimen_of_name(text_view(held(r, COLUMN_PLAN)))));
+    specimens = (specimens & r->title_specimens) != 0
+                    ? specimens
+                    : specimen_join(r->title_specimens, specimens);
     bool whole =
         strcmp(one->organiser, "half_year") == 0 || strcmp(one->organiser, "inspection") == 0;
     if (whole) { /* it concerns the institution, not an item */
@@ -490,9 +543,14 @@ static enum status
 read_wide(struct reader *r, const char *institution, const char *item)
 {
     enum status st = STATUS_OK;
+    r->column_specimens = 0;
     bool by_item = institution[0] != '\0' || held(r, COLUMN_CODE)[0] != '\0';
     for (size_t c = 0; st == STATUS_OK && c < r->h.width; c++) {
-        const char *cell = sheet_cell(r->sheet, r->row, c);
+        const char *cell = sheet_merged(r->sheet, r->row, c);
+        if (r->upper != SIZE_MAX && sheet_cell(r->sheet, r->upper, c)[0] != '\0') {
+            r->column_specimens =
+                specimen_of_name(text_view(sheet_cell(r->sheet, r->upper, c)));
+        }
         if (r->h.headings[c].count > 0 && r->h.of[c] == COLUMNS_UNKNOWN && cell[0] != '\0') {
             st = by_item ? take(r, institution, heading(r, c), cell)
                          : take(r, heading(r, c), item, cell);
@@ -602,22 +660,81 @@ drop_columns(struct reader *r)
     }
 }
 
-/* What the lines above the headings say of the whole table. */
+static bool
+is_group_name(const char *lone)
+{
+    return lone != NULL && lone[0] != '#' &&
+           !text_has_any(text_view(lone), "。|；|注|说明|合计|小计|总计|制表|审核|第 |页");
+}
+
 static void
-read_title(struct reader *r)
+read_text(struct reader *r, const char *text, bool is_title)
+{
+    r->doubt = r->doubt == NULL && remark_doubts_list(text_view(text)) ? text : r->doubt;
+    r->turned = remark_turns_ticks(text_view(text), is_title) ? text : r->turned;
+}
+
+static void
+read_title(struct reader *r, const char *text, bool of_all)
 {
     char code[NAME_CODE_BYTES];
-    for (size_t row = 0; row < r->h.row; row++) {
-        for (size_t c = 0; c < r->sheet->rows[row].count; c++) {
-            const char *text = sheet_cell(r->sheet, row, c);
-            r->title_specimens =
-                specimen_join(r->title_specimens, specimen_of_name(text_view(text)));
-            if (r->title_organiser == NULL &&
-                names_find(r->names, NAME_ORGANISER, text, 0, code)) {
-                r->title_organiser = text;
+    read_text(r, text, true);
+    if (of_all) {
+        r->title_specimens =
+            specimen_join(r->title_specimens, specimen_of_name(text_view(text)));
+    }
+    if (r->title_organiser == NULL && text[0] != '\0' &&
+        names_find(r->names, NAME_ORGANISER, text, 0, code)) {
+        r->title_organiser = text;
+    }
+}
+
+/* What the sheet's name, its titles, headings and notes say of the whole table. */
+static void
+read_texts(struct reader *r)
+{
+    const struct sheet *s = r->sheet;
+    struct view cells[CSV_COLUMNS_MAX];
+    const size_t over = r->h.begin < 2 ? SIZE_MAX : r->h.begin - 2;
+    const bool wide = r->h.at[COLUMN_ITEM] == SIZE_MAX && r->fixed.item == NULL &&
+                      r->h.at[COLUMN_PASSED_ITEMS] == SIZE_MAX &&
+                      r->h.at[COLUMN_FAILED_ITEMS] == SIZE_MAX;
+    r->upper = wide && over != SIZE_MAX &&
+                       (over == r->h.row || sheet_cell(s, over, 0)[0] == '\0' ||
+                        strcmp(sheet_cell(s, over, 0), sheet_cell(s, r->h.row, 0)) == 0)
+                   ? over
+                   : SIZE_MAX;
+    for (size_t row = 0; row < s->row_count; row++) {
+        const size_t count = sheet_cells(s, row, cells);
+        const bool note = row >= r->h.begin && columns_is_note(cells, count) &&
+                          !is_group_name(sheet_lone(s, row));
+        for (size_t c = 0; c < count && (row < r->h.begin || note); c++) {
+            if (row < r->h.row) {
+                read_title(r, sheet_cell(s, row, c), row != r->upper);
+            } else if (note || columns_remark(cells[c]).count > 0 || row == r->upper) {
+                read_text(r, sheet_cell(s, row, c), row == r->upper);
             }
         }
+        if (row < r->h.begin) {
+            read_text(r, s->rows[row].remark, false);
+        }
     }
+    read_title(r, s->name, true);
+}
+
+/* A row of one text that is no hospital and no item begins a group: 二、尿液定量生化. */
+static void
+read_group(struct reader *r, size_t row)
+{
+    char code[NAME_CODE_BYTES];
+    const char *lone = sheet_lone(r->sheet, row);
+    if (!is_group_name(lone) || names_find(r->names, NAME_INSTITUTION, lone, 0, code) ||
+        (lone == sheet_cell(r->sheet, row, r->h.at[COLUMN_ITEM]) &&
+         names_find(r->names, NAME_ITEM, lone, 0, code))) {
+        return;
+    }
+    r->group = lone;
+    r->group_specimens = specimen_of_name(text_view(lone));
 }
 
 /* Refuse two columns of which only one would be read. */
@@ -666,8 +783,37 @@ check_headings(struct reader *r)
             return fail_same(r, result, at[single[i]]);
         }
     }
+    char beside[400];
+    if (columns_beside(r->sheet, &r->h, beside, sizeof beside)) {
+        return fail(r, STATUS_MALFORMED, "%s", beside);
+    }
     r->scoring = headings_scoring(r->sheet, &r->h, &r->scored);
     return STATUS_OK;
+}
+
+static enum status
+read_sheet(struct reader *r)
+{
+    char said[COLUMNS_SAID_CHARS];
+    enum status st = check_headings(r);
+    if (st == STATUS_OK) {
+        drop_columns(r);
+        read_texts(r);
+        st = find_limit(r);
+    }
+    size_t row = r->h.begin, seen = row;
+    while (st == STATUS_OK && (row = columns_next(r->sheet, &r->h, row)) != SIZE_MAX) {
+        for (; seen <= row; seen++) {
+            read_group(r, seen);
+        }
+        r->row = row++;
+        st = read_row(r);
+    }
+    if (st == STATUS_OK) {
+        columns_say(r->sheet, &r->h, said);
+        columns_add_said(r->sheet, said, r->out->said);
+    }
+    return st;
 }
 
 enum status
@@ -676,32 +822,25 @@ rounds_read(const struct sheet *sheet, const char *name, const struct names *nam
             size_t error_bytes)
 {
     struct reader *r = calloc(1, sizeof *r);
+    struct sheet part;
+    char place[SHEET_PLACE_CHARS];
+    enum status st = STATUS_OK;
     memset(out, 0, sizeof *out);
     if (r == NULL) {
         snprintf(error, error_bytes, _("out of memory"));
         return STATUS_NO_MEMORY;
     }
-    *r = (struct reader){.sheet = sheet,
-                         .names = names,
-                         .fixed = *fixed,
-                         .out = out,
-                         .name = name,
-                         .today = (int32_t)((now_s + UTC8_S) / DAY_S),
-                         .error = error,
-                         .error_bytes = error_bytes};
-    enum status st = check_headings(r);
-    if (st == STATUS_OK) {
-        drop_columns(r);
-        read_title(r);
-        st = find_limit(r);
-    }
-    size_t row = r->h.begin;
-    while (st == STATUS_OK && (row = columns_next(sheet, &r->h, row)) != SIZE_MAX) {
-        r->row = row++;
-        st = read_row(r);
-    }
-    if (st == STATUS_OK) {
-        columns_say(sheet, &r->h, out->said);
+    for (size_t at = 0; st == STATUS_OK && sheet_part(sheet, &at, &part);) {
+        *r = (struct reader){.sheet = &part,
+                             .names = names,
+                             .fixed = *fixed,
+                             .out = out,
+                             .group = "",
+                             .name = sheet_place(name, part.name, place),
+                             .today = (int32_t)((now_s + UTC8_S) / DAY_S),
+                             .error = error,
+                             .error_bytes = error_bytes};
+        st = read_sheet(r);
     }
     free(r);
     return st;

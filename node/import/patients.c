@@ -177,7 +177,7 @@ enum status
 import_patients(const struct import_options *o, const char *name, struct view bytes,
                 const struct import_handler *handler, struct import_counts *counts)
 {
-    char error[1024];
+    char error[SHEET_PLACE_CHARS];
     struct table_run *t = calloc(1, sizeof *t);
     struct sheet part;
     *counts = (struct import_counts){0};
@@ -202,9 +202,7 @@ import_patients(const struct import_options *o, const char *name, struct view by
         }
     }
     for (size_t at = 0; st == STATUS_OK && sheet_part(&t->sheet, &at, &part);) {
-        snprintf(error, sizeof error, part.name[0] == '\0' ? "%.700s" : "%.700s[%s]", name,
-                 part.name);
-        t->run.file = error;
+        t->run.file = sheet_place(name, part.name, error);
         st = read_sheet(t, &part);
     }
     sheet_free(&t->sheet);

@@ -588,6 +588,18 @@ columns_tell(uint32_t line, size_t width, size_t rows, const uint32_t *left, siz
     }
 }
 
+void
+columns_add_said(const struct sheet *s, const char *said, char all[COLUMNS_SAID_CHARS])
+{
+    char line[2 * COLUMNS_SAID_CHARS];
+    const size_t n = strlen(all);
+    if (said[0] != '\0') {
+        snprintf(line, sizeof line, "%s%.100s%s%s", n == 0 ? "" : "; ", s->name,
+                 s->name[0] == '\0' ? "" : ": ", said);
+        text_show(text_view(line), all + n, COLUMNS_SAID_CHARS - n);
+    }
+}
+
 /* Name the headings that nobody reads. */
 static void
 say_unread(const struct columns *c, char *out, size_t cap)

@@ -128,6 +128,9 @@ const char *columns_cell(const struct sheet *s, const struct columns *c, size_t 
  * "" if all of the file was read. */
 void columns_say(const struct sheet *s, const struct columns *c, char out[COLUMNS_SAID_CHARS]);
 
+/* Add what was said of one sheet, with its name, to what is said of all. */
+void columns_add_said(const struct sheet *s, const char *said, char all[COLUMNS_SAID_CHARS]);
+
 void columns_tell(uint32_t line, size_t width, size_t rows, const uint32_t *left,
                   size_t left_count, char out[COLUMNS_SAID_CHARS]);
 

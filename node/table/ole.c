@@ -102,12 +102,12 @@ read_mini(const struct ole *o, uint32_t first, size_t size, struct view *out)
     return count < size ? STATUS_MALFORMED : STATUS_OK;
 }
 
-/* Is this entry of the directory called so?  Names are UTF-16. */
+/* Is this entry of the directory called so?  Names are UTF-16, in any case. */
 static bool
 is_named(const uint8_t *entry, const char *name)
 {
     size_t length = strlen(name), i = 0;
-    while (i < length && entry[2 * i] == (uint8_t)name[i] && entry[2 * i + 1] == 0) {
+    while (i < length && (entry[2 * i] | 32) == (name[i] | 32) && entry[2 * i + 1] == 0) {
         i++;
     }
     return i == length && get_little(entry + 64, 2) == 2 * length + 2;

@@ -368,7 +368,7 @@ page_read(struct view text, struct book *b)
     book_sheet(b, sheet_name(text), false);
     walk(p, tree->root, 0, 0);
     end_block(p);
-    if (b->status == STATUS_OK) { /* the library would recurse through any depth */
+    if (b->status == STATUS_OK || text.count < 65536) { /* it recurses through any depth */
         gumbo_destroy_output(&options, tree);
     }
     free(p);

@@ -122,6 +122,7 @@ sheet_narrow_commas(uint8_t *text, size_t count)
 struct filling {
     struct sheet *sheet;
     const char *why; /* a row is refused */
+    char name[256];  /* of its sheet */
 };
 
 static const char *
@@ -156,6 +157,7 @@ take_row(void *user, const struct csv_row *r)
         return STATUS_TOO_BIG;
     }
     if ((f->why = sheet_row_doubt(r)) != NULL) {
+        text_show(r->sheet_name, f->name, sizeof f->name);
         return STATUS_MALFORMED;
     }
     if (!list_grow(&s->rows, &s->row_room, s->row_count + 1, sizeof *s->rows) ||
@@ -236,7 +238,9 @@ sheet_read(struct view file, const char *name, struct sheet *out, char *error,
     }
     st = st == STATUS_OK ? csv_read(all, csv_delimiter(all), take_row, &f, &bad) : st;
     if (f.why != NULL) {
-        snprintf(error, error_bytes, "%.300s:%u: %s", name, (unsigned)bad.line, f.why);
+        char place[SHEET_PLACE_CHARS];
+        snprintf(error, error_bytes, "%.300s:%u: %s", sheet_place(name, f.name, place),
+                 (unsigned)bad.line, f.why);
     } else if (st != STATUS_OK) {
         snprintf(error, error_bytes, _("%.300s:%u: %s (read as %s)"), name,
                  (unsigned)(bad.line == 0 ? 1 : bad.line),
@@ -279,6 +283,13 @@ sheet_part(const struct sheet *s, size_t *at, struct sheet *part)
     part->row_count = *at - first;
     part->name = part->rows[0].name;
     return true;
+}
+
+const char *
+sheet_place(const char *file, const char *sheet, char out[SHEET_PLACE_CHARS])
+{
+    snprintf(out, SHEET_PLACE_CHARS, "%.700s[%s]", file, sheet);
+    return sheet[0] == '\0' ? file : out;
 }
 
 const char *

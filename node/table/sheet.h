@@ -69,6 +69,10 @@ const char *sheet_row_doubt(const struct csv_row *r);
  * part borrows from `s` and is not freed.  False: there is no further sheet. */
 bool sheet_part(const struct sheet *s, size_t *at, struct sheet *part);
 
+/* "file[sheet]" for messages; only the file if the sheet has no name. */
+enum { SHEET_PLACE_CHARS = 1024 };
+const char *sheet_place(const char *file, const char *sheet, char out[SHEET_PLACE_CHARS]);
+
 /* The only text of a row, as titles, groups and notes have it; NULL if there are several. */
 const char *sheet_lone(const struct sheet *s, size_t row);
 /* The cell, or the text of the merged cell that covers it from the left. */

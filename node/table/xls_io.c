@@ -55,6 +55,7 @@ struct cursor {
 struct xls {
     struct book *book;
     int version; /* of the format: 2, 3, 4, 5 or 8 */
+    bool oldest; /* the record has the form of Excel 2, which writers mix with others */
     uint32_t code_page;
     iconv_t chinese, declared;
     bool days_from_1904;
@@ -191,8 +192,8 @@ static void
 take_units(struct xls *x, struct cursor *c, size_t count, bool wide)
 {
     for (size_t i = 0; i < count; i++) {
-        if (c->at == c->end && x->version == 8 && !c->short_of && go_on(c)) {
-            wide = (take(c, 1) & 1) != 0;
+        while (c->at == c->end && x->version == 8 && !c->short_of && go_on(c)) {
+            wide = c->at < c->end ? (take(c, 1) & 1) != 0 : wide;
         }
         x->units[i] = (uint16_t)take(c, wide ? 2 : 1);
     }
@@ -217,7 +218,7 @@ font_of(const struct xls *x, uint32_t id)
 static struct book_text
 take_text(struct xls *x, struct cursor *c, bool runs_follow)
 {
-    const size_t count = take(c, x->version == 2 ? 1 : 2), width = x->version == 8 ? 2 : 1;
+    const size_t count = take(c, x->oldest ? 1 : 2), width = x->version == 8 ? 2 : 1;
     const uint32_t flags = x->version == 8 && (count > 0 || c->at < c->end) ? take(c, 1) : 0;
     size_t runs = (flags & 8) != 0 ? take(c, 2) : 0, from = 0;
     const size_t phonetic = (flags & 4) != 0 ? take(c, 4) : 0;
@@ -389,7 +390,7 @@ read_cells(struct xls *x, uint32_t kind, struct cursor *c)
     x->column = take(c, 2);
     do {
         x->style = take(c, 2);
-        if (x->version == 2) { /* the cell has its own format */
+        if (x->oldest) { /* the cell has its own format */
             x->styles[0].format = (uint16_t)(x->style >> 8 & 0x3F);
             x->style = 0;
             (void)take(c, 1);
@@ -427,7 +428,7 @@ read_record(struct xls *x, uint32_t kind, struct cursor *c)
 {
     if (kind == FORMULA || kind == NUMBER || kind == SMALL_NUMBER || kind == NUMBERS ||
         kind == TEXT || kind == SHARED_TEXT || kind == RICH_TEXT || kind == TRUTH ||
-        (kind == INTEGER && x->version == 2)) {
+        (kind == INTEGER && x->oldest)) {
         read_cells(x, kind, c);
     } else if (kind == FORMULA_TEXT && x->text_follows) {
         x->text_follows = false;
@@ -460,6 +461,7 @@ read_records(struct xls *x, struct view all, size_t at,
     uint32_t kind = 0;
     int depth = 0;
     while (x->book->status == STATUS_OK && next_record(&c, &kind)) {
+        x->oldest = x->version <= 4 && kind < 0x10;
         kind = modern(x, kind);
         depth += kind == BEGIN ? 1 : kind == END ? -1 : 0;
         if (depth <= 0) {

@@ -161,20 +161,26 @@ test_a_list_of_hospitals_is_read_as_it_is_typed(void **state)
     (void)state;
     static const struct {
         const char *table, *level, *grade, *ownership;
-    } good[] = {{"医院名称,医院等级\nA  Hospital,三甲\n合计：1家,\n", "tertiary", "A", ""},
-                {"序号,单位名称,医院等级,医院性质,电话\n1,A Hospital,二级甲等医院,公立医院,1\n",
-                 "secondary", "A", "public"},
-                {"某县医院名单\n医院名称（全称）,等级,等次,性质\nA "
-                 "Hospital,二级,乙等,民营\n注：以上,,,\n",
-                 "secondary", "B", "private"},
-                {"机构代码,医院名称,等级\nＨ１,A Hospital,未评级\n", "none", "", ""},
-                {"医院名称，医院等级\nA Hospital，一级\n", "primary", "", ""},
-                {"机构代码,角色\nh1,医院、见证机构\n", "", "", ""},
-                /* Headings in two rows, a group, a heading that nobody reads, who signed. */
-                {"序号,医院名称,基本情况,,分管领导\n,,等级,经济类型,\n一、市级,,,,\n"
-                 "1,A Hospital,III级甲等,国有,张\n,某县卫健局,,,\n,2026年3月5日,,,\n",
-                 "tertiary", "A", "public"},
-                {"机构代码,医院名称,等级\nh 1,A Hospital,2级B\n", "secondary", "B", ""}};
+    } good[] = {
+        {"医院名称,医院等级\nA  Hospital,三甲\n合计：1家,\n", "tertiary", "A", ""},
+        {"序号,单位名称,医院等级,医院性质,电话\n1,A Hospital,二级甲等医院,公立医院,1\n",
+         "secondary", "A", "public"},
+        {"某县医院名单\n医院名称（全称）,等级,等次,性质\nA "
+         "Hospital,二级,乙等,民营\n注：以上,,,\n",
+         "secondary", "B", "private"},
+        {"机构代码,医院名称,等级\nＨ１,A Hospital,未评级\n", "none", "", ""},
+        {"医院名称，医院等级\nA Hospital，一级\n", "primary", "", ""},
+        {"机构代码,角色\nh1,医院、见证机构\n", "", "", ""},
+        /* Headings in two rows, a group, a heading that nobody reads, who signed. */
+        {"序号,医院名称,基本情况,,分管领导\n,,等级,经济类型,\n一、市级,,,,\n"
+         "1,A Hospital,III级甲等,国有,张\n,某县卫健局,,,\n,2026年3月5日,,,\n",
+         "tertiary", "A", "public"},
+        {"序号,医院名称\n（二）三级乙等医院（1家）,\n1,A Hospital\n", "tertiary", "B", ""},
+        {"医院名称\n民营医院\n二级医院\nA Hospital\n", "secondary", "", "private"},
+        {"\x10一级\n医院名称\nB Hospital\n\x10三甲\n医院名称\nA Hospital\n", "tertiary", "A",
+         ""},
+        {"医院名称,等级\nA Hospital,三级未定等\n", "tertiary", "none", ""},
+        {"机构代码,医院名称,等级\nh 1,A Hospital,2级B\n", "secondary", "B", ""}};
     static const char *const bad[][2] = {
         {"医院名称,医院等级\nA Hospital,甲级\n",
          "add.csv:2: '甲级' in column '医院等级' is not"},
@@ -183,6 +189,11 @@ test_a_list_of_hospitals_is_read_as_it_is_typed(void **state)
         {"医院名称,医院等级\nC Hospital,\nA Hospital,三甲\n", "add.csv:2: no member is called"},
         {"医院名称,医院等极\nA Hospital,三甲\n", "'医院等极' (column 2); if you mean 医院等级"},
         {"医院名称,医院等级\nA Hospital,三甲\nA Hospital,二甲\n", "h1 is named a second time"},
+        {"医院名称,等级,备注\nA Hospital,三甲,已退出\n", "'已退出' may change who is a member"},
+        {"暂停互认医院名单\n医院名称,等级\nA Hospital,三甲\n",
+         "add.csv:1: '暂停互认医院名单' may"},
+        {"医院名称,等级（拟申报）\nA Hospital,三甲\n", "may change who is a member"},
+        {"医院名称,医院名称\nA Hospital,B Hospital\n", "side by side"},
         {"机构代码,等级\n4.20581E+08,三甲\n", "was shortened by Excel"},
         {"机构代码,等级\n420581001000000000,三甲\n", "ends in zeros, because Excel"}};
     unlink(in_folder("network-keys-yx.cn"));

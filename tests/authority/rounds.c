@@ -501,6 +501,41 @@ test_one_round_is_passed_or_failed(void **state)
         strstr(error, "t.csv:4: h1 LAB.K is passed and failed in one round (see line 2)"));
 }
 
+#define K_YES "h1 LAB.K national 2026-05-20 yes"
+
+static void
+test_what_speaks_against_a_pass_stops_it(void **state)
+{
+    static const char *const stopped[] = {
+        "单位名称,项目,结果,备注\nh1,钾,合格,成绩取消\n",
+        "单位名称,项目,结果,处理意见\nh1,钾,合格,暂停互认\n",
+        "单位名称,项目,结果\n\x14成绩作废\x14h1,钾,合格\n",
+        "单位名称,钾,钠\nh1,合格,合格\n注：h1的成绩已取消。\n",
+        "单位名称,钾,钠\nh1,√,\n注：√表示不合格\n",
+        "不合格项目一览表\n单位名称,钾,钠\nh1,√,\n",
+        "\x10未通过\n单位名称,钾,钠\nh1,是,\n",
+        "单位名称,项目,结果（钾除外）\nh1,钾,合格\n",
+        "单位名称,项目,结果\n二、成绩作废的单位,,\nh1,钾,合格\n"};
+    static const char *const passed[] = {
+        "单位名称,项目,结果,备注\nh1,钾,合格（100分）,新增\n",
+        "单位名称,钾,钠\nh1,√,\n注：√为合格，×为不合格；未回报者按不合格处理。\n",
+        "单位名称,项目,结果,标本类型\nh1,钾,合格,血清\nh2,钾,合格,尿液\n",
+        "单位名称,项目,结果\n尿液定量,,\nh2,钾,合格\n常规化学,,\nh1,钾,合格\n",
+        "\x10生化\n单位名称,钾\nh1,合格\n\x10尿液\n单位名称,钾\nh2,合格\n",
+        "单位名称,常规化学,,尿液定量,\n,钾,氯,钠,肌酐\nh1,合格,,合格,合格\n"};
+    (void)state;
+    for (size_t i = 0; i < sizeof stopped / sizeof *stopped; i++) {
+        refuses(stopped[i], MAY, "this row has a pass, but");
+    }
+    for (size_t i = 0; i < sizeof passed / sizeof *passed; i++) {
+        reads(passed[i], MAY, K_YES);
+    }
+    reads("单位名称,项目,结果\nh1,钾,通过(成绩已取消)\n", MAY, "? result 通过(成绩已取消)");
+    refuses("单位名称,钾,单位名称,钾\nh1,合格,h2,不合格\n", MAY, "side by side");
+    refuses("\x10一\n单位名称,钾\n\x12h1,合格\n", MAY,
+            "t.csv[一]:2: the row has text that is struck");
+}
+
 int
 main(void)
 {
@@ -510,6 +545,7 @@ main(void)
         cmocka_unit_test(test_a_column_without_results_is_no_item),
         cmocka_unit_test(test_a_list_in_a_cell_does_not_divide_the_table),
         cmocka_unit_test(test_whose_round_it_is),
+        cmocka_unit_test(test_what_speaks_against_a_pass_stops_it),
         cmocka_unit_test(test_a_column_for_each_item_or_hospital),
         cmocka_unit_test(test_lists_of_items),
         cmocka_unit_test(test_a_heading_of_failures_lists_no_passed_items),

@@ -14,6 +14,7 @@
 #include <xlsxwriter.h>
 
 #include "node/table/columns.h"
+#include "node/table/number.h"
 #include "node/table/workbook_io.h"
 #include "proto/text.h"
 
@@ -163,6 +164,41 @@ test_a_web_page_with_a_table_is_a_workbook(void **state)
     assert_false(workbook_is(text_view(report)));
 }
 
+static void
+test_numbers_are_shown_as_their_format_shows_them(void **state)
+{
+    static const struct {
+        double n;
+        const char *format, *shown;
+    } cases[] = {{4.09999990463257, "0.00", "4.10"},
+                 {2.675, "0.00_ ", "2.68"},
+                 {4.0999999999999996, "General", "4.1"},
+                 {1e-7, "", "0.0000001"},
+                 {20261215000123, "", "20261215000123"},
+                 {20, "\"<\"0", "<20"},
+                 {5, "[<20]\"<20\";0", "<20"},
+                 {25, "[<20]\"<20\";0", "25"},
+                 {1, "[=1]\"阳性\";[=0]\"阴性\"", "阳性"},
+                 {0, "0.0;-0.0;\"未检出\"", "未检出"},
+                 {-2.5, "0.00_);[Red]\\(0.00\\)", "-2.50"},
+                 {0, "_ * #,##0.00_ ;_ * \\-#,##0.00_ ;_ * \"-\"??_ ;_ @_ ", "0.00"},
+                 {1234.5, "\"¥\"#,##0.0#", "1234.5"},
+                 {80, "\"1:\"0", "1:80"},
+                 {24, "G/通用格式\"小时\"", "24小时"},
+                 {0.065, "0.0%", "6.5%"},
+                 {2500, "0.00E+00", "2500"},
+                 {12345, "000-0000", "001-2345"},
+                 {100.0 / 1440, "h:mm", "1:40"},
+                 {46042.5, "mm-dd hh:mm", "2026-01-20 12:00"},
+                 {46042, "[$-804]yyyy\"年\"m\"月\"", "2026-01-20"}};
+    char out[NUMBER_CHARS];
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        (void)number_write(cases[i].n, cases[i].format, false, out);
+        assert_string_equal(out, cases[i].shown);
+    }
+}
+
 /* ---- columns ---------------------------------------------------------------- */
 
 static void
@@ -225,6 +261,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_cells_are_as_a_person_sees_them),
+        cmocka_unit_test(test_numbers_are_shown_as_their_format_shows_them),
         cmocka_unit_test(test_damaged_workbooks_are_refused_in_words),
         cmocka_unit_test(test_a_web_page_with_a_table_is_a_workbook),
         cmocka_unit_test(test_a_table_is_found_below_titles_and_without_sums),

@@ -10,8 +10,6 @@
 #include "node/table/open_io.h"
 #include "proto/words.h"
 
-enum { LINES_MAX = 20 };
-
 struct adding {
     struct cli *cli;
     const char *table, *map;
@@ -46,7 +44,7 @@ read_table(struct adding *a)
     uint8_t *bytes;
     size_t count;
     struct sheet sheet;
-    if (table_open(a->table, SHEET_BYTES_MAX, headings_is_known, &bytes, &count, error) !=
+    if (table_open_all(a->table, SHEET_BYTES_MAX, headings_is_known, &bytes, &count, error) !=
         STATUS_OK) {
         return cli_error(a->cli, CLI_TROUBLE, "%s", error);
     }
@@ -107,16 +105,14 @@ print_json(const struct adding *a, const struct counts *n, bool written)
     cli_answer_new(a->cli, o);
 }
 
-/* Name each new failure and correction, up to a screen of them. */
+/* Name each new failure and correction. */
 static void
 print_failures(const struct adding *a)
 {
     bool english = words_english();
-    size_t lines = 0;
     for (size_t i = 0; i < a->rounds.count; i++) {
         const struct quality_result *r = &a->rounds.results[i];
-        if (r->news == NEWS_NONE || (r->passed && r->news != NEWS_CORRECTED) ||
-            lines++ >= LINES_MAX) {
+        if (r->news == NEWS_NONE || (r->passed && r->news != NEWS_CORRECTED)) {
             continue;
         }
         fprintf(a->cli->out, "  %s %s %s %s, %s %s: %s%s\n", r->institution,
@@ -124,9 +120,6 @@ print_failures(const struct adding *a)
                 names_text(a->names, NAME_ITEM, r->item, english), r->organiser, r->date,
                 r->passed ? _("passed") : _("FAILED"),
                 r->news == NEWS_CORRECTED ? _(" (corrected)") : "");
-    }
-    if (lines > LINES_MAX) {
-        cli_print(a->cli, "  and %zu more\n", lines - LINES_MAX);
     }
 }
 

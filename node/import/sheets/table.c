@@ -115,6 +115,11 @@ tell_header(struct table *t)
         snprintf(line, sizeof line, _("several columns have the same meaning: %s"), doubled);
         st = warn(t, 0, line);
     }
+    if (st == STATUS_OK && t->part->remark[0] != '\0') {
+        text_show(text_view(t->part->remark), unread, sizeof unread);
+        snprintf(line, sizeof line, _("the headings have a comment: %s"), unread);
+        st = warn(t, 0, line);
+    }
     t->part->told = true;
     return st;
 }
@@ -201,6 +206,8 @@ read_header(struct table *t, const struct csv_row *row, bool joins, struct table
         part->header_raw = (struct view){
             t->upper_raw.bytes, (size_t)(row->raw.bytes + row->raw.count - t->upper_raw.bytes)};
     }
+    part->why = row->struck ? sheet_row_doubt(row) : NULL;
+    part->remark = report_text(t->texts, row->remark);
     known = columns_read(&csv_wanted, cells, row->count, &part->header);
     part->cells = row->count > part->header.width ? row->count : part->header.width;
     if (!columns_lack(&csv_wanted, &part->header, missing) ||

@@ -36,6 +36,7 @@ struct table_part {
     struct view header_raw;
     const char *why; /* why all its rows are refused, or NULL */
     uint32_t column;
+    const char *remark; /* the comments of its headings */
     struct view unit;   /* that the heading of the results names: 结果(mmol/L) */
     uint32_t specimens; /* the same: 结果(尿) */
     enum beside beside[CSV_COLUMNS_MAX];    /* what each column can say against a result */
