@@ -154,7 +154,7 @@ node_value(struct clinical *c, const struct tree *v, const char **unit)
                    ? original
                    : outline_join(&c->o, text, " ", said[i]);
     }
-    if (v != NULL) {
+    if (v != NULL && v->text[0] != '\0') {
         mark(&v->shown);
     }
     if (unit != NULL) {
