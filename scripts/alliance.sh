@@ -153,7 +153,7 @@ today = str(datetime.datetime.now(datetime.timezone(datetime.timedelta(hours=8))
 year = int(today[:4])
 print("institution,item,organiser,date,passed")
 with open(sys.argv[2], encoding="utf-8") as f:
-    items = [row["code"] for row in csv.DictReader(f)]
+    items = [row["code"] for row in csv.DictReader(f) if "packs=" in row["notes"]]
 for i in range(1, int(sys.argv[1]) + 1):
     for item in items:
         for y in range(year - 3, year + 1):

@@ -29,7 +29,6 @@ KEPT = {
         "store_charter_leaf store_charter_row_by_hash",
     "measurements call it without the rest": "engine_sign",
     "the build compiles the rules with it": "catalog_compile",
-    "a process keeps these tables until it ends; tests give them back": "ordered_close",
 }
 
 

@@ -3,10 +3,9 @@
 #include <assert.h>
 #include <string.h>
 
+#include "node/commands/orders.h"
 #include "node/commands/packs.h"
 #include "node/commands/patient.h"
-#include "node/import/codes/ordered.h"
-#include "node/rules/embedded.h"
 #include "node/rules/json.h"
 #include "proto/civil.h"
 #include "proto/patient/person.h"
@@ -197,22 +196,15 @@ question_run(struct cli *cli, question_answer *answer, const char *usage, int ar
 
 /* ---- what the owner of the home is asked ------------------------------------------ */
 
-/* Read what a doctor orders (钾, 血常规, 胸部CT).  The tables are kept until the process ends,
- * and not needed for codes of the catalog. */
+/* Read what a doctor orders (钾, 血常规, 胸部CT).  A code of the catalog needs no names. */
 static void
-read_item(const char *given, json_t *list)
+read_item(struct cli *cli, const char *given, json_t *list)
 {
-    static struct ordered_book *book;
     const struct policy_set *set = packs_kept();
     const struct hr_text code = {given, strlen(given)};
     bool known = set != NULL && hr_catalog_by_code(policy_set_catalog(set), code) != NULL;
-    if (!known && book == NULL &&
-        ordered_open(embedded_find("policy/catalog/catalog.csv")->data,
-                     embedded_find("policy/catalog/names.csv")->data,
-                     embedded_find("policy/catalog/orders.csv")->data, &book) != STATUS_OK) {
-        book = NULL;
-    }
-    if (known || book == NULL) {
+    const struct ordered_book *book = known ? NULL : orders_kept(cli);
+    if (book == NULL) {
         json_array_append_new(list, json_pack("{s:s}", "item", given));
     } else {
         ordered_read(book, text_view(given), list);
@@ -223,12 +215,12 @@ read_item(const char *given, json_t *list)
  * others it does not know.  "ordered" keeps for the answer what each belongs to
  * (question_show_panels). */
 static bool
-add_items(const json_t *items, const char *name, json_t *args)
+add_items(struct cli *cli, const json_t *items, const char *name, json_t *args)
 {
     json_t *read = json_array(), *codes = json_array();
     for (size_t i = 0; i < json_array_size(items); i++) {
         size_t at = json_array_size(read);
-        read_item(json_string_value(json_array_get(items, i)), read);
+        read_item(cli, json_string_value(json_array_get(items, i)), read);
         for (; at < json_array_size(read); at++) {
             json_object_set_new(json_array_get(read, at), "ordered",
                                 json_integer((json_int_t)i));
@@ -277,7 +269,7 @@ add_argument(struct cli *cli, const struct ask_member *m, json_t *value, json_t 
     case ASK_PATIENT_IF_ANY:
         return patient_argument(cli, m->option, text, args);
     case ASK_ITEMS:
-        return add_items(value, name, args);
+        return add_items(cli, value, name, args);
     case ASK_TIME:
         return question_time(cli, text, &at_s) &&
                json_object_set_new(args, name, json_integer(at_s)) == 0;

@@ -25,6 +25,8 @@ COMMAND(import)
 
 COMMAND(map)
 
+COMMAND(catalog)
+
 COMMAND(move)
 
 COMMAND(release)

@@ -131,6 +131,7 @@ names_organism(const Hr__Item *item)
 {
     return item->value[0] != '\0' && !text_is_decimal(text_view(item->value)) &&
            (strcmp(item->code, "LAB.BACT.ID") == 0 ||
+            text_begins(text_view(item->code), "LAB.BACT.CULT.") ||
             text_has_any(text_view(item->name),
                          "鉴定|菌名|菌种|细菌名称|病原菌|培养结果|organism|isolate"));
 }

@@ -224,6 +224,25 @@ is_of_antibiogram(const Hr__Item *item)
                         "克林霉素诱导|诱导克林霉素|lactamase|carbapenemase");
 }
 
+static const struct catalog_item *
+suggestion(const struct codemap *map, const Hr__Report *report, const Hr__Item *item,
+           uint32_t specimens)
+{
+    const struct suggest *names = codemap_names(map);
+    struct view name = text_view(item->name);
+    if (strcmp(report->kind, "laboratory") != 0) {
+        const struct catalog_item *meant = suggest_item(names, name, 0);
+        return meant != NULL ? meant : suggest_imaging(codemap_catalog(map), name);
+    }
+    if (is_of_antibiogram(item)) {
+        return catalog_by_code(codemap_catalog(map), text_view("LAB.BACT.AST"));
+    }
+    /* The short name of a LOINC code leaves out the specimen: Potassium may be of urine. */
+    return strcmp(item->local_system, "LN") == 0
+               ? NULL
+               : suggest_result(names, name, text_view(item->unit), specimens);
+}
+
 /* Does this result have no item, though the code map does not say that there is none for its
  * code?  Then the `unmapped` callback gets it. */
 static bool
@@ -240,15 +259,7 @@ is_unmapped(struct import_run *r, const Hr__Report *report, const Hr__Item *item
     }
     if (r->handler->unmapped != NULL) {
         char words[80];
-        /* The short name of a LOINC code leaves out the specimen: Potassium may be of urine. */
-        const struct catalog_item *meant =
-            strcmp(report->kind, "laboratory") != 0
-                ? suggest_imaging(codemap_catalog(r->o->map), text_view(item->name))
-            : is_of_antibiogram(item)
-                ? catalog_by_code(codemap_catalog(r->o->map), text_view("LAB.BACT.AST"))
-            : strcmp(item->local_system, "LN") == 0
-                ? NULL
-                : suggest_item(codemap_names(r->o->map), text_view(item->name), key.specimens);
+        const struct catalog_item *meant = suggestion(r->o->map, report, item, key.specimens);
         const struct catalog_item *mapped = codemap_find(r->o->map, &r->sender, &key);
         struct import_unmapped u = {
             .sender = r->sender.names[r->sender.names[0].count > 0 ? 0 : 2],

@@ -19,7 +19,8 @@ static const struct words chinese[] = {
     {0, IN_TEXTS, "血性"},
     {0, IN_NAMES,
      "尿素|尿酸|尿毒|尿崩|尿嘧啶|尿苷|尿激酶|利尿|泌尿|糖尿病|输尿管|尿管|尿路|尿频|尿急|"
-     "尿痛|尿潴留|排尿|遗尿|唾液酸|脐血流|体液免疫|胆汁酸|胆汁淤积"},
+     "尿痛|尿潴留|排尿|遗尿|唾液酸|脐血流|体液免疫|胆汁酸|胆汁淤积|"
+     "钠尿肽|尿钠肽|血红蛋白尿"},
     {SPECIMEN_CORD, IN_BOTH, "脐带血|脐血"},
     {SPECIMEN_CORD, IN_TEXTS, "脐动脉血|脐静脉血|胎儿血|胎盘血"},
     {SPECIMEN_FLUID, IN_BOTH,

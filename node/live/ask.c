@@ -123,6 +123,14 @@ static const struct ask asks[] = {
      {{"action", NULL, ASK_WORD, NULL, " refused ", "refused."},
       {"network", "--network", ASK_TEXT, NULL, NULL,
        "The network to ask in, if this node is in several."}}},
+    {"catalog",
+     MAY(LIVE_DOCTOR) | MAY(LIVE_OPERATOR) | MAY(LIVE_AUDITOR) | MAY(LIVE_INTEGRATION),
+     true,
+     "The items of the catalog, or its panels. Names and groupings are model-written and not "
+     "clinically reviewed.",
+     {{"word", "--word", ASK_TEXT, NULL, NULL,
+       "Only those that have this word in a name, an abbreviation or a code."},
+      {"panels", "--panels", ASK_FLAG, NULL, NULL, "List the panels in place of the items."}}},
 };
 
 const struct ask *

@@ -51,7 +51,8 @@ struct cli;
     X(charter_refused_note, struct cli *cli, const char *network, const char *number)
 
 /* The rows of live/ask.c.  A feature defines answer_NAME for each (commands/answer.h). */
-#define QUESTIONS(X) X(lookup) X(outcome) X(doubt) X(status) X(todo) X(recall) X(charter)
+#define QUESTIONS(X)                                                                           \
+    X(lookup) X(outcome) X(doubt) X(status) X(todo) X(recall) X(charter) X(catalog)
 
 #define SERVICE_MEMBER(name, ...) int (*(name))(__VA_ARGS__);
 struct services {

@@ -14,6 +14,7 @@
 #include "node/rules/rules.h"
 
 struct site; /* opaque */
+struct ordered_book;
 
 /* The result of a question, an RPC or a service.  The caller owns all members. */
 struct site_reply {
@@ -53,6 +54,9 @@ struct site_options {
     void (*tell)(void *ctx, const char *line);
     /* The rules and items as they are now, for their texts; valid likewise. */
     const struct policy_set *(*policy)(void *ctx);
+    /* The names and codes of orders, as they are now; valid likewise.  NULL: memory is short.
+     */
+    const struct ordered_book *(*orders)(void *ctx);
 };
 
 /* STATUS_NO_MEMORY. */

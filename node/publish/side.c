@@ -254,7 +254,32 @@ static const struct {
               {"LAB.HGB", "g/L", 66, 199, {"mmol/L"}, {16.11}},
               {"LAB.PLT", "10^9/L", 37, 910, {"G/L"}, {1}},
               {"LAB.WBC", "10^9/L", 2, 37, {"G/L"}, {1}},
-              {"LAB.PT", "s", 0, 27, {NULL}, {0}}};
+              {"LAB.PT", "s", 0, 27, {NULL}, {0}},
+              {"LAB.BG.K", "mmol/L", 2.8, 6.2, {"mEq/L"}, {1}},
+              {"LAB.BG.NA", "mmol/L", 120, 158, {"mEq/L"}, {1}},
+              {"LAB.GLU.BLD", "mmol/L", 2.6, 26.9, {"mg/dL"}, {0.0555}},
+              {"LAB.GLU.PP1H", "mmol/L", 2.6, 26.9, {"mg/dL"}, {0.0555}},
+              {"LAB.GLU.PP2H", "mmol/L", 2.6, 26.9, {"mg/dL"}, {0.0555}},
+              {"LAB.BG.HGB", "g/L", 66, 199, {"mmol/L"}, {16.11}},
+              /* Not of the survey: usual limits of hospitals, model-written and not clinically
+                 reviewed. */
+              {"LAB.CA.ION", "mmol/L", 0.8, 1.6, {"mg/dL"}, {0.2495}},
+              {"LAB.BG.CA_ION", "mmol/L", 0.8, 1.6, {"mg/dL"}, {0.2495}},
+              {"LAB.BG.PH", "pH", 7.2, 7.6, {"[pH]"}, {1}},
+              {"LAB.ABG.PH", "pH", 7.2, 7.6, {"[pH]"}, {1}},
+              {"LAB.BG.PCO2", "mmHg", 20, 70, {"kPa", "mm[Hg]"}, {7.5, 1}},
+              {"LAB.ABG.PCO2", "mmHg", 20, 70, {"kPa", "mm[Hg]"}, {7.5, 1}},
+              {"LAB.BG.PO2", "mmHg", 45, 0, {"kPa", "mm[Hg]"}, {7.5, 1}},
+              {"LAB.ABG.PO2", "mmHg", 45, 0, {"kPa", "mm[Hg]"}, {7.5, 1}},
+              {"LAB.BG.HCO3", "mmol/L", 10, 40, {"mEq/L"}, {1}},
+              {"LAB.ABG.HCO3", "mmol/L", 10, 40, {"mEq/L"}, {1}},
+              {"LAB.LAC", "mmol/L", 0, 5, {"mg/dL"}, {0.111}},
+              {"LAB.BG.LAC", "mmol/L", 0, 5, {"mg/dL"}, {0.111}},
+              {"LAB.NEUT.ABS", "10^9/L", 0.5, 0, {"G/L"}, {1}},
+              {"LAB.TNI", "ng/mL", 0, 0.5, {NULL}, {0}},
+              {"LAB.TNI.HS", "ng/mL", 0, 0.5, {NULL}, {0}},
+              {"LAB.TNT", "ng/mL", 0, 0.1, {NULL}, {0}},
+              {"LAB.TNT.HS", "ng/mL", 0, 0.1, {NULL}, {0}}};
 
 /* What turns a number in `unit` into one in the unit of limit `i`; 0: nothing does.  A missing
  * unit counts as the limit's, since a false alarm costs a look at the report. */

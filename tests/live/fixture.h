@@ -7,8 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/import/codes/ordered.h"
 #include "node/live/session.h"
 #include "node/live/site.h"
+#include "node/rules/embedded.h"
 #include "proto/text.h"
 
 static struct site *site;
@@ -75,6 +77,20 @@ hear_refusal(void *ctx, const char *line)
     snprintf(told, sizeof told, "%s", line);
 }
 
+static inline const struct ordered_book *
+all_orders(void *ctx)
+{
+    static struct ordered_book *book;
+    (void)ctx;
+    if (book == NULL) {
+        assert_int_equal(ordered_open(embedded_find("policy/catalog/catalog.csv")->data,
+                                      embedded_find("policy/catalog/names.csv")->data,
+                                      embedded_find("policy/catalog/orders.csv")->data, &book),
+                         STATUS_OK);
+    }
+    return book;
+}
+
 /* Open the site with the functions in `o` that run commands. */
 static inline int
 site_begin(struct site_options o)
@@ -91,6 +107,7 @@ site_begin(struct site_options o)
     assert_int_equal(policy_set_load_embedded(&policy, error, sizeof error), STATUS_OK);
     o.institution = "县医院";
     o.policy = all_rules;
+    o.orders = all_orders;
     o.url = o.public_url = "http://127.0.0.1:8420";
     o.english = true;
     o.tokens = all_tokens;

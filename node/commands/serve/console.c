@@ -13,6 +13,7 @@
 #include "node/commands/answer.h"
 #include "node/commands/caller.h"
 #include "node/commands/door.h"
+#include "node/commands/orders.h"
 #include "node/commands/packs.h"
 #include "node/commands/services.h"
 #include "node/commands/tokens.h"
@@ -245,6 +246,13 @@ policy(void *ctx)
     return packs_kept();
 }
 
+static const struct ordered_book *
+orders(void *ctx)
+{
+    const struct console *c = ctx;
+    return orders_kept(&(struct cli){.home = c->home});
+}
+
 static void
 answer_request(void *ctx, const struct live_request *q, struct live_answer *a)
 {
@@ -333,6 +341,7 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
     }
     const struct site_options options = {.institution = config->name,
                                          .policy = policy,
+                                         .orders = orders,
                                          .url = live_server_url(server),
                                          .public_url =
                                              public_url_of(config, server, public_url),

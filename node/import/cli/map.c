@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "node/commands/files.h"
+#include "node/commands/orders.h"
 #include "node/commands/services.h"
 #include "node/home/file_io.h"
 #include "node/import/cli/codemap.h"
@@ -55,6 +56,27 @@ add_rows(struct cli *cli, const char *const *cells, size_t rows)
     free(old);
     codemap_free(m);
     return code;
+}
+
+/* Is every part of this order known?  False: an error was written. */
+static bool
+check_order(struct cli *cli, const char *order)
+{
+    const struct ordered_book *book = orders_kept(cli);
+    json_t *list = json_array();
+    if (book != NULL) {
+        ordered_read_names(book, text_view(order), list);
+    }
+    bool known = json_array_size(list) > 0;
+    for (size_t i = 0; known && i < json_array_size(list); i++) {
+        known = ordered_item(book, json_array_get(list, i)) != NULL;
+    }
+    json_decref(list);
+    if (!known) {
+        cli_error(cli, CLI_TROUBLE,
+                  "the catalog has no item or panel '%s'; huren catalog lists them", order);
+    }
+    return known;
 }
 
 int
@@ -159,8 +181,14 @@ cmd_map(struct cli *cli, int argc, char **argv)
     const char *const cells[CODEMAP_CELLS] = {
         sender == NULL ? "" : sender, system == NULL ? "" : system,    argv[1], argv[2],
         unit == NULL ? "" : unit,     specimen == NULL ? "" : specimen};
+    bool order = strcmp(cells[1], "order") == 0;
+    if (order && strcmp(argv[2], "-") != 0 && !check_order(cli, argv[2])) {
+        return CLI_TROUBLE;
+    }
     int code = map_add(cli, cells);
-    if (code == CLI_YES && !cli->json) {
+    if (code == CLI_YES && !cli->json && order) {
+        cli_print(cli, "%s now orders %s\n", argv[1], argv[2]);
+    } else if (code == CLI_YES && !cli->json) {
         cli_print(cli, "%s now means %s; huren import --retry applies it to what came before\n",
                   argv[1], argv[2]);
     }

@@ -4,145 +4,248 @@
 #include <string.h>
 
 #include "node/import/specimen.h"
-#include "proto/encoding/csv.h"
-#include "proto/list.h"
-#include "proto/report.h"
 #include "proto/text.h"
 
-enum { ITEMS_MAX = 20000, NAMES_MAX = 100000, TEXT_BYTES_MAX = 16 * 1024 * 1024 };
+enum { CELLS_MAX = 16, TEXT_BYTES_MAX = 16 * 1024 * 1024 };
+
+/* An entry of a hash table with linear probing.  Every command that reads a name builds the
+ * tables, so they must be cheaper than sorting. */
+struct slot {
+    const char *code;
+    const struct catalog_item *item;
+};
 
 struct catalog {
-    struct report_arena *arena; /* all texts */
+    char *item_texts, *name_texts; /* the copies of both tables */
     struct catalog_item *items;
-    size_t item_count, item_room;
-    const struct catalog_item **by_code, **by_loinc;
-    size_t loinc_count;
+    size_t item_count;
+    struct slot *by_code, *by_loinc;
+    size_t code_slots, loinc_slots;
     struct catalog_name *names;
-    size_t name_count, name_room;
+    size_t name_count;
 };
 
-/* A table and where its columns are. */
+/* ---- tables ---- */
+
+/* Every look-up by name reads both tables, so they are split in place, in one copy.  A general
+ * CSV reader takes several times as long. */
 struct reader {
-    struct catalog *c;
-    const char *const *columns;
-    int32_t at[12];
-    size_t column_count;
-    bool header_read;
+    char *at, *end;
+    char *cells[CELLS_MAX]; /* of the current row; the last one is always empty */
+    size_t columns[CELLS_MAX];
 };
 
-static enum status
-read_header(struct reader *r, const struct csv_row *row)
+/* End the cell at r->at with a zero byte, and return it.  *last: it ends its row. */
+static char *
+take_cell(struct reader *r, bool *last)
 {
-    r->header_read = true;
-    for (size_t k = 0; k < r->column_count; k++) {
-        r->at[k] = -1;
-        for (size_t i = 0; i < row->count; i++) {
-            r->at[k] = text_is(row->cells[i], r->columns[k]) ? (int32_t)i : r->at[k];
+    char *cell = r->at, *to = cell;
+    bool quoted = *r->at == '"';
+    for (r->at += quoted; quoted && r->at < r->end; r->at++) {
+        if (*r->at == '"' && *++r->at != '"') {
+            break;
         }
-        if (r->at[k] < 0) {
-            return STATUS_MALFORMED;
-        }
+        *to++ = *r->at;
     }
-    return STATUS_OK;
+    while (*r->at != ',' && *r->at != '\n' && *r->at != '\0') {
+        r->at++;
+    }
+    *last = *r->at != ',';
+    *(quoted ? to : r->at) = '\0';
+    r->at += r->at < r->end;
+    return cell;
 }
 
-static struct view
-cell(const struct reader *r, const struct csv_row *row, size_t k)
+/* Read the next row that is not empty.  False: there is none. */
+static bool
+next_row(struct reader *r)
 {
-    return (size_t)r->at[k] < row->count ? row->cells[r->at[k]] : text_view("");
+    size_t count = 0;
+    r->at += strspn(r->at, "\n");
+    if (r->at == r->end) {
+        return false;
+    }
+    for (bool last = false; !last;) {
+        char *cell = take_cell(r, &last);
+        if (count < CELLS_MAX - 1) {
+            r->cells[count++] = cell;
+        }
+    }
+    while (count < CELLS_MAX) {
+        r->cells[count++] = r->end;
+    }
+    return true;
 }
 
-/* ---- items ---- */
-
-static const char *const item_columns[] = {"number",    "code", "kind",  "name_zh",
-                                           "name_en",   "abbr", "loinc", "specimen",
-                                           "sensitive", "notes"};
-enum { NUMBER, CODE, KIND, NAME_ZH, NAME_EN, ABBREVIATION, LOINC, SPECIMEN, SENSITIVE, NOTES };
-
-static enum status
-take_item(void *user, const struct csv_row *row)
+static char *
+cell(const struct reader *r, size_t column)
 {
-    struct reader *r = user;
-    struct catalog *c = r->c;
-    if (!r->header_read) {
-        return read_header(r, row);
+    return r->cells[r->columns[column]];
+}
+
+/* Copy a table and read its header.  The first `required` of the columns must be there. */
+static enum status
+open_table(struct reader *r, struct view table, const char *const *columns, size_t required,
+           char **copy)
+{
+    if (table.count == 0 || table.count > TEXT_BYTES_MAX) {
+        return table.count == 0 ? STATUS_MALFORMED : STATUS_TOO_BIG;
     }
-    if (c->item_count == ITEMS_MAX) {
-        return STATUS_TOO_BIG;
-    }
-    if (!list_grow(&c->items, &c->item_room, c->item_count + 1, sizeof *c->items)) {
-        return STATUS_NO_MEMORY;
-    }
-    struct view kind = cell(r, row, KIND);
-    struct catalog_item item = {
-        .kind = text_is(kind, "lab")         ? "laboratory"
-                : text_is(kind, "imaging")   ? "imaging"
-                : text_is(kind, "pathology") ? "pathology"
-                                             : NULL,
-        .code = report_text(c->arena, cell(r, row, CODE)),
-        .name = report_text(c->arena, cell(r, row, NAME_ZH)),
-        .name_en = report_text(c->arena, cell(r, row, NAME_EN)),
-        .abbreviation = report_text(c->arena, cell(r, row, ABBREVIATION)),
-        .loinc = report_text(c->arena, cell(r, row, LOINC)),
-        .specimen = report_text(c->arena, cell(r, row, SPECIMEN)),
-        .specimens = specimen_of_text(cell(r, row, SPECIMEN)),
-        .sensitive = text_is(cell(r, row, SENSITIVE), "yes"),
-        .measured = text_has(cell(r, row, NOTES), "usual_unit="),
-    };
-    if (item.kind == NULL || !text_to_u32(cell(r, row, NUMBER), &item.number)) {
+    if (memchr(table.bytes, '\0', table.count) != NULL) {
         return STATUS_MALFORMED;
     }
-    c->items[c->item_count++] = item;
-    return STATUS_OK;
+    if ((*copy = malloc(table.count + 1)) == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    memcpy(*copy, table.bytes, table.count);
+    *r = (struct reader){.at = *copy, .end = *copy + table.count};
+    *r->end = '\0';
+    bool ok = next_row(r);
+    for (size_t k = 0; ok && columns[k] != NULL; k++) {
+        size_t i = 0;
+        while (i < CELLS_MAX - 1 && strcmp(r->cells[i], columns[k]) != 0) {
+            i++;
+        }
+        r->columns[k] = i;
+        ok = i < CELLS_MAX - 1 || k >= required;
+    }
+    return ok ? STATUS_OK : STATUS_MALFORMED;
 }
 
-static int
-compare_code(const void *a, const void *b)
+/* An upper bound of the parts that `separator` leaves in a table. */
+static size_t
+count_parts(const struct reader *r, char separator)
 {
-    const struct catalog_item *const *x = a, *const *y = b;
-    return strcmp((*x)->code, (*y)->code);
+    size_t count = 1;
+    for (const char *at = r->at; (at = memchr(at, separator, (size_t)(r->end - at))) != NULL;
+         at++) {
+        count++;
+    }
+    return count;
 }
 
-static int
-compare_loinc(const void *a, const void *b)
+/* ---- codes ---- */
+
+/* The slot that has this code, or the free one where it belongs. */
+static struct slot *
+slot_of(struct slot *table, size_t slots, struct view code)
 {
-    const struct catalog_item *const *x = a, *const *y = b;
-    return strcmp((*x)->loinc, (*y)->loinc);
+    size_t at = catalog_hash(code) % slots;
+    while (table[at].code != NULL && !text_is(code, table[at].code)) {
+        at = (at + 1) % slots;
+    }
+    return &table[at];
+}
+
+/* Add a code, unless it is empty.  The first item that has a code keeps it. */
+static void
+add_code(struct slot *table, size_t slots, const char *code, const struct catalog_item *item)
+{
+    struct slot *slot = code[0] == '\0' ? NULL : slot_of(table, slots, text_view(code));
+    if (slot != NULL && slot->code == NULL) {
+        *slot = (struct slot){code, item};
+    }
 }
 
 static enum status
-sort_items(struct catalog *c)
+index_codes(struct catalog *c)
 {
     if (c->item_count == 0) {
         return STATUS_MALFORMED;
     }
-    c->by_code = calloc(c->item_count, sizeof(struct catalog_item *));
-    c->by_loinc = calloc(c->item_count, sizeof(struct catalog_item *));
-    if (c->by_code == NULL || c->by_loinc == NULL) {
+    c->code_slots = 2 * c->item_count + 1;
+    c->by_code = calloc(c->code_slots, sizeof *c->by_code);
+    for (size_t i = 0; c->by_code != NULL && i < c->item_count; i++) {
+        add_code(c->by_code, c->code_slots, c->items[i].code, &c->items[i]);
+    }
+    return c->by_code == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+}
+
+static enum status
+index_loinc(struct catalog *c)
+{
+    c->loinc_slots = c->item_count + 1;
+    for (size_t i = 0; i < c->name_count; i++) {
+        c->loinc_slots += c->names[i].match == MATCH_CODE;
+    }
+    c->by_loinc = calloc(c->loinc_slots, sizeof *c->by_loinc);
+    if (c->by_loinc == NULL) {
         return STATUS_NO_MEMORY;
     }
     for (size_t i = 0; i < c->item_count; i++) {
-        c->by_code[i] = &c->items[i];
-        if (c->items[i].loinc[0] != '\0') {
-            c->by_loinc[c->loinc_count++] = &c->items[i];
+        add_code(c->by_loinc, c->loinc_slots, c->items[i].loinc, &c->items[i]);
+    }
+    for (size_t i = 0; i < c->name_count; i++) {
+        if (c->names[i].match == MATCH_CODE) {
+            add_code(c->by_loinc, c->loinc_slots, c->names[i].text, c->names[i].item);
         }
     }
-    qsort(c->by_code, c->item_count, sizeof(struct catalog_item *), compare_code);
-    qsort(c->by_loinc, c->loinc_count, sizeof(struct catalog_item *), compare_loinc);
+    return STATUS_OK;
+}
+
+/* ---- items ---- */
+
+static enum status
+read_items(struct catalog *c, struct view table)
+{
+    static const char *const columns[] = {"number",    "code",  "kind",     "name_zh",
+                                          "name_en",   "abbr",  "loinc",    "specimen",
+                                          "sensitive", "notes", "category", NULL};
+    enum {
+        NUMBER,
+        CODE,
+        KIND,
+        NAME_ZH,
+        NAME_EN,
+        ABBREVIATION,
+        LOINC,
+        SPECIMEN,
+        SENSITIVE,
+        NOTES,
+        CATEGORY
+    };
+    struct reader r;
+    enum status st = open_table(&r, table, columns, CATEGORY, &c->item_texts);
+    if (st != STATUS_OK ||
+        (c->items = calloc(count_parts(&r, '\n'), sizeof *c->items)) == NULL) {
+        return st != STATUS_OK ? st : STATUS_NO_MEMORY;
+    }
+    for (struct catalog_item item = {.specimen = ""}; next_row(&r);) {
+        const char *kind = cell(&r, KIND), *specimen = cell(&r, SPECIMEN);
+        item = (struct catalog_item){
+            .kind = strcmp(kind, "lab") == 0 ? "laboratory" : kind,
+            .code = cell(&r, CODE),
+            .category = cell(&r, CATEGORY),
+            .name = cell(&r, NAME_ZH),
+            .name_en = cell(&r, NAME_EN),
+            .abbreviation = cell(&r, ABBREVIATION),
+            .loinc = cell(&r, LOINC),
+            .specimen = specimen,
+            .specimens = strcmp(specimen, item.specimen) == 0
+                             ? item.specimens
+                             : specimen_of_text(text_view(specimen)),
+            .sensitive = strcmp(cell(&r, SENSITIVE), "yes") == 0,
+            .measured = strstr(cell(&r, NOTES), "usual_unit=") != NULL,
+        };
+        if ((strcmp(kind, "lab") != 0 && strcmp(kind, "imaging") != 0 &&
+             strcmp(kind, "pathology") != 0) ||
+            !text_to_u32(text_view(cell(&r, NUMBER)), &item.number)) {
+            return STATUS_MALFORMED;
+        }
+        c->items[c->item_count++] = item;
+    }
     return STATUS_OK;
 }
 
 /* ---- names ---- */
 
-static const char *const name_columns[] = {"item", "match", "text"};
-
 static bool
-read_match(struct view v, enum catalog_match *out)
+read_match(const char *text, enum catalog_match *out)
 {
-    static const char *const words[] = {"name",     "word",  "not",  "like",
-                                        "serology", "panel", "loinc"};
+    static const char *const words[] = {"name",  "word",  "not",  "like",  "serology",
+                                        "panel", "loinc", "code", "covers"};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        if (text_is(v, words[i])) {
+        if (strcmp(text, words[i]) == 0) {
             *out = (enum catalog_match)i;
             return true;
         }
@@ -152,31 +255,26 @@ read_match(struct view v, enum catalog_match *out)
 
 /* A row holds several texts, parted by "|". */
 static enum status
-take_names(void *user, const struct csv_row *row)
+read_names(struct catalog *c, struct view table)
 {
-    struct reader *r = user;
-    struct catalog *c = r->c;
-    if (!r->header_read) {
-        return read_header(r, row);
+    static const char *const columns[] = {"item", "match", "text", NULL};
+    enum { ITEM, MATCH, TEXT, COLUMNS };
+    struct reader r;
+    enum status st = open_table(&r, table, columns, COLUMNS, &c->name_texts);
+    if (st != STATUS_OK || (c->names = calloc(count_parts(&r, '\n') + count_parts(&r, '|'),
+                                              sizeof *c->names)) == NULL) {
+        return st != STATUS_OK ? st : STATUS_NO_MEMORY;
     }
-    struct catalog_name name = {.item = catalog_by_code(c, cell(r, row, 0))};
-    struct view rest = cell(r, row, 2);
-    if (name.item == NULL || !read_match(cell(r, row, 1), &name.match)) {
-        return STATUS_MALFORMED;
-    }
-    while (rest.count > 0) {
-        const uint8_t *end = memchr(rest.bytes, '|', rest.count);
-        size_t n = end == NULL ? rest.count : (size_t)(end - rest.bytes);
-        if (c->name_count == NAMES_MAX) {
-            return STATUS_TOO_BIG;
+    while (next_row(&r)) {
+        struct catalog_name name = {.item = catalog_by_code(c, text_view(cell(&r, ITEM)))};
+        char *rest;
+        if (name.item == NULL || !read_match(cell(&r, MATCH), &name.match)) {
+            return STATUS_MALFORMED;
         }
-        if (!list_grow(&c->names, &c->name_room, c->name_count + 1, sizeof *c->names)) {
-            return STATUS_NO_MEMORY;
+        for (name.text = strtok_r(cell(&r, TEXT), "|", &rest); name.text != NULL;
+             name.text = strtok_r(NULL, "|", &rest)) {
+            c->names[c->name_count++] = name;
         }
-        name.text = report_text(c->arena, (struct view){rest.bytes, n});
-        c->names[c->name_count++] = name;
-        n += end != NULL;
-        rest = view_from(rest, n);
     }
     return STATUS_OK;
 }
@@ -186,38 +284,25 @@ take_names(void *user, const struct csv_row *row)
 enum status
 catalog_new(struct view items, struct view names, struct catalog **out)
 {
-    struct csv_error error;
     struct catalog *c = calloc(1, sizeof *c);
-    *out = NULL;
-    if (c == NULL || (c->arena = report_arena_new(TEXT_BYTES_MAX)) == NULL) {
-        catalog_free(c);
-        return STATUS_NO_MEMORY;
-    }
-    struct reader first = {.c = c,
-                           .columns = item_columns,
-                           .column_count = sizeof item_columns / sizeof *item_columns};
-    struct reader second = {.c = c,
-                            .columns = name_columns,
-                            .column_count = sizeof name_columns / sizeof *name_columns};
-    enum status st = csv_read(items, ',', take_item, &first, &error);
-    st = st == STATUS_OK ? sort_items(c) : st;
-    st = st == STATUS_OK ? csv_read(names, ',', take_names, &second, &error) : st;
-    if (report_arena_failed(c->arena)) { /* a text that got no memory looks malformed, too */
-        st = STATUS_NO_MEMORY;
-    }
+    enum status st = c == NULL ? STATUS_NO_MEMORY : read_items(c, items);
+    st = st == STATUS_OK ? index_codes(c) : st;
+    st = st == STATUS_OK ? read_names(c, names) : st;
+    st = st == STATUS_OK ? index_loinc(c) : st;
     if (st != STATUS_OK) {
         catalog_free(c);
-        return st;
+        c = NULL;
     }
     *out = c;
-    return STATUS_OK;
+    return st;
 }
 
 void
 catalog_free(struct catalog *c)
 {
     if (c != NULL) {
-        report_arena_free(c->arena);
+        free(c->item_texts);
+        free(c->name_texts);
         free(c->items);
         free(c->by_code);
         free(c->by_loinc);
@@ -240,23 +325,37 @@ catalog_names(const struct catalog *c, size_t *count)
     return c->names;
 }
 
-static const struct catalog_item *
-search(const struct catalog_item *const *list, size_t count, bool by_loinc, struct view key)
-{
-    size_t at;
-    LIST_PLACE(at, count, text_compare(key, by_loinc ? list[at]->loinc : list[at]->code) > 0);
-    return at < count && text_is(key, by_loinc ? list[at]->loinc : list[at]->code) ? list[at]
-                                                                                   : NULL;
-}
-
 const struct catalog_item *
 catalog_by_code(const struct catalog *c, struct view code)
 {
-    return search(c->by_code, c->item_count, false, code);
+    return slot_of(c->by_code, c->code_slots, code)->item;
 }
 
 const struct catalog_item *
 catalog_by_loinc(const struct catalog *c, struct view loinc)
 {
-    return search(c->by_loinc, c->loinc_count, true, loinc);
+    return slot_of(c->by_loinc, c->loinc_slots, loinc)->item;
+}
+
+bool
+catalog_covers(const struct catalog *c, const struct catalog_item *wide,
+               const struct catalog_item *narrow)
+{
+    for (size_t i = 0; i < c->name_count; i++) {
+        const struct catalog_name *n = &c->names[i];
+        if (n->item == wide && n->match == MATCH_COVERS && strcmp(n->text, narrow->code) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint32_t
+catalog_hash(struct view text)
+{
+    uint32_t hash = 2166136261U; /* FNV-1a */
+    for (size_t i = 0; i < text.count; i++) {
+        hash = (hash ^ text.bytes[i]) * 16777619U;
+    }
+    return hash;
 }

@@ -17,8 +17,9 @@ struct catalog_item {
     uint32_t number;  /* catalog number */
     const char *code; /* canonical */
     const char *kind; /* laboratory, imaging or pathology */
+    const char *category;
     const char *name, *name_en, *abbreviation;
-    const char *loinc;
+    const char *loinc;    /* the main code, or ""; names.csv has the others (MATCH_CODE) */
     const char *specimen; /* in words; "" = any */
     uint32_t specimens;   /* the same as kinds (import/specimen.h) */
     bool sensitive;       /* its results must be held (HIV, syphilis and the like) */
@@ -35,7 +36,9 @@ enum catalog_match {
     MATCH_LIKE, /* the whole name may mean the item */
     MATCH_SEROLOGY, /* likewise, unless the result is a concentration in g/L */
     MATCH_PANEL,    /* an order that tests for the item among others */
-    MATCH_LOINC     /* LOINC codes that measure the same thing in other ways */
+    MATCH_LOINC,    /* LOINC codes that are sensitive if the item is; they map to nothing */
+    MATCH_CODE,     /* further LOINC codes that map to the item */
+    MATCH_COVERS    /* codes of items for which laboratories print this item's name, too */
 };
 
 struct catalog_name {
@@ -44,7 +47,7 @@ struct catalog_name {
     const char *text;
 };
 
-/* Read both tables (CSV, UTF-8).
+/* Read both tables (CSV, UTF-8, lines ended by LF).
  * STATUS_MALFORMED a column is missing, or a row names an item that is not there;
  * STATUS_TOO_BIG; STATUS_NO_MEMORY. */
 MUST_USE enum status catalog_new(struct view items, struct view names, struct catalog **out);
@@ -53,8 +56,15 @@ void catalog_free(struct catalog *c);
 const struct catalog_item *catalog_items(const struct catalog *c, size_t *count);
 const struct catalog_name *catalog_names(const struct catalog *c, size_t *count);
 
-/* The item of a canonical code, or of the LOINC code in its row; NULL = none. */
+/* The item of a canonical code, or of one of its LOINC codes; NULL = none. */
 const struct catalog_item *catalog_by_code(const struct catalog *c, struct view code);
 const struct catalog_item *catalog_by_loinc(const struct catalog *c, struct view loinc);
+
+/* Is the name of `wide` also printed for `narrow`, as CRP is for hs-CRP? */
+bool catalog_covers(const struct catalog *c, const struct catalog_item *wide,
+                    const struct catalog_item *narrow);
+
+/* The hash for tables of the catalog's own codes and names. */
+uint32_t catalog_hash(struct view text);
 
 #endif

@@ -158,9 +158,9 @@ is_field_name(struct view v)
     if (v.count > 4 && v.bytes[0] == 'Z' && v.bytes[3] == '-') {
         return true;
     }
-    static const char *const fields[] = {"PID-3",  "OBX-3", "OBX-11",   "OBX-15",
-                                         "OBR-24", "MSH-7", "MSH-15",   "MSH-16",
-                                         "MSH-18", "SPM-4", "sensitive"};
+    static const char *const fields[] = {"PID-3",  "OBX-3", "OBX-11",    "OBX-15",
+                                         "OBR-24", "MSH-7", "MSH-15",    "MSH-16",
+                                         "MSH-18", "SPM-4", "sensitive", "order"};
     for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
         if (text_is(v, fields[i])) {
             return true;
@@ -579,8 +579,11 @@ codemap_contradicted(const struct codemap *m, const struct codemap_sender *sende
             ? NULL
             : suggest_named(m->names, name, item->specimens);
     by_name.code = name;
-    return named == NULL || named == item || codemap_find(m, sender, &by_name) == item ? NULL
-                                                                                       : named;
+    return named == NULL || named == item || catalog_covers(m->catalog, item, named) ||
+                   catalog_covers(m->catalog, named, item) ||
+                   codemap_find(m, sender, &by_name) == item
+               ? NULL
+               : named;
 }
 
 const char *
@@ -591,4 +594,64 @@ codemap_field(const struct codemap *m, const struct codemap_sender *sender, cons
         .system = text_view(field), .code = value, .unit = text_view("")};
     const struct map_row *row = find_row(m, sender, &key, true);
     return row == NULL || strcmp(row->system, field) != 0 ? NULL : row->meaning;
+}
+
+/* Does a later row have the same conditions? */
+static bool
+is_replaced(const struct map_row *row, const struct map_row *end)
+{
+    for (const struct map_row *later = row + 1; later < end; later++) {
+        if (strcmp(later->sender, row->sender) == 0 &&
+            strcmp(later->system, row->system) == 0 && strcmp(later->unit, row->unit) == 0 &&
+            later->specimens == row->specimens) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The rows of a code are [*first, the result). */
+static const struct map_row *
+rows_of(const struct codemap *m, struct view code, const struct map_row **first)
+{
+    static const struct map_row none;
+    size_t low, high;
+    LIST_PLACE(low, m->map_count, text_compare(code, m->map[low].code) > 0);
+    LIST_PLACE(high, m->map_count, text_compare(code, m->map[high].code) >= 0);
+    *first = low == high ? &none : &m->map[low];
+    return *first + (high - low);
+}
+
+const char *
+codemap_order(const struct codemap *m, struct view code)
+{
+    const struct map_row *row, *end = rows_of(m, code, &row);
+    const char *meaning = NULL;
+    for (; row < end; row++) {
+        meaning = strcmp(row->system, "order") == 0 ? row->meaning : meaning;
+    }
+    return meaning;
+}
+
+const struct catalog_item *
+codemap_agreed(const struct codemap *m, struct view system, struct view code)
+{
+    const struct map_row *first, *end = rows_of(m, code, &first);
+    const struct catalog_item *item = NULL;
+    bool own = false; /* the system has rows of its own */
+    for (const struct map_row *row = first; system.count > 0 && row < end; row++) {
+        own = own || text_is_nocase(system, row->system);
+    }
+    for (const struct map_row *row = first; row < end; row++) {
+        bool applies = own ? text_is_nocase(system, row->system)
+                           : system.count == 0 || row->system[0] == '\0';
+        if (!applies || row->meaning != NULL || is_replaced(row, end)) {
+            continue;
+        }
+        if (row->item == NULL || row->specimens != 0 || (item != NULL && item != row->item)) {
+            return NULL;
+        }
+        item = row->item;
+    }
+    return item;
 }

@@ -26,6 +26,8 @@
  *                 SPM-4   local_code = specimen as sent, item = what it is: blood, urine ...
  *                 sensitive  local_code = code or name of a test, item = yes (held, always) or
  *                         no (a doubt is settled: import/codes/sensitive.h)
+ *                 order   local_code = an order or fee code of the hospital, item = what it
+ *                         orders, as a doctor would write it (import/codes/ordered.h)
  *   local_code  as sent
  *   item        canonical code of the catalog; "-": the catalog has no item for it
  *   unit        when given, the row holds only for results in this unit
@@ -124,5 +126,13 @@ bool codemap_is_none(const struct codemap *m, const struct codemap_sender *sende
 /* Return the meaning of `value` of the field `field` ("PID-3"), or NULL. */
 const char *codemap_field(const struct codemap *m, const struct codemap_sender *sender,
                           const char *field, struct view value);
+
+/* What the last `order` row of this code orders, or NULL. */
+const char *codemap_order(const struct codemap *m, struct view code);
+
+/* The item that a code of results means as an order, which has no sender, unit or specimen.
+ * NULL: no row has it, or its meaning depends on one of these.  `system` may be empty. */
+const struct catalog_item *codemap_agreed(const struct codemap *m, struct view system,
+                                          struct view code);
 
 #endif

@@ -140,7 +140,7 @@ sensitive_new(const struct catalog *c, const struct suggest *meant, const char *
         if (!is_listed(n->item, codes, count)) {
             continue;
         }
-        if (n->match == MATCH_LOINC) {
+        if (n->match == MATCH_LOINC || n->match == MATCH_CODE || n->match == MATCH_COVERS) {
             s->codes[s->code_count++] = n->text;
         } else {
             add_pattern(s, n->text, n->match);

@@ -5,85 +5,80 @@
 
 #include "node/import/specimen.h"
 #include "node/table/fold.h"
-#include "proto/list.h"
 #include "proto/text.h"
 
-enum { KEY_MAX = 64 };
+enum { KEY_MAX = 128 };
+
+/* The names of the catalog are numbered: three of each item, then those of names.csv. */
+enum { OWN_NAMES = 3 };
 
 struct entry {
-    const struct catalog_item *item;
-    size_t count;
-    uint8_t key[KEY_MAX]; /* a name, folded */
+    uint32_t hash, name; /* of the folded text; its number plus 1, or 0 in a free slot */
 };
 
 struct suggest {
-    struct entry *entries; /* sorted by key */
-    size_t count;
+    const struct catalog_item *items;
+    const struct catalog_name *names;
+    size_t item_count;
+    struct entry *slots; /* a hash table with linear probing; a name may have several items */
+    size_t slot_count;
 };
 
-static int
-key_order(const struct entry *x, const struct entry *y)
+static struct catalog_name
+name_at(const struct suggest *s, size_t number)
 {
-    int c = memcmp(x->key, y->key, x->count < y->count ? x->count : y->count);
-    return c != 0 ? c : (x->count > y->count) - (x->count < y->count);
-}
-
-static int
-compare(const void *a, const void *b)
-{
-    const struct entry *x = a, *y = b;
-    int c = key_order(x, y);
-    return c != 0 ? c
-                  : (x->item->number > y->item->number) - (x->item->number < y->item->number);
+    if (number >= OWN_NAMES * s->item_count) {
+        return s->names[number - OWN_NAMES * s->item_count];
+    }
+    const struct catalog_item *item = &s->items[number / OWN_NAMES];
+    const char *const texts[OWN_NAMES] = {item->name, item->name_en, item->abbreviation};
+    return (struct catalog_name){item, MATCH_NAME, texts[number % OWN_NAMES]};
 }
 
 static bool
-make_key(struct view name, struct entry *e)
+make_key(struct view name, struct folded *f)
 {
-    struct folded f;
     size_t at = 0;
-    fold(name, &at, &f);
-    if (f.count == 0 || f.count > KEY_MAX || at < name.count) {
-        return false;
-    }
-    memcpy(e->key, f.upper, f.count);
-    e->count = f.count;
-    return true;
+    fold(name, &at, f);
+    return f->count > 0 && f->count <= KEY_MAX && at == name.count;
 }
 
 static void
-add(struct suggest *s, const struct catalog_item *item, const char *name)
+add(struct suggest *s, size_t number)
 {
-    struct entry *e = &s->entries[s->count];
-    e->item = item;
-    s->count += make_key(text_view(name), e);
+    struct folded f;
+    struct catalog_name name = name_at(s, number);
+    if (name.match == MATCH_NAME && make_key(text_view(name.text), &f)) {
+        uint32_t hash = catalog_hash((struct view){f.upper, f.count});
+        size_t at = hash % s->slot_count;
+        while (s->slots[at].name != 0) {
+            at = (at + 1) % s->slot_count;
+        }
+        s->slots[at] = (struct entry){hash, (uint32_t)number + 1};
+    }
 }
 
 enum status
 suggest_new(const struct catalog *c, struct suggest **out)
 {
-    size_t item_count, name_count;
-    const struct catalog_item *items = catalog_items(c, &item_count);
-    const struct catalog_name *names = catalog_names(c, &name_count);
+    size_t name_count;
     struct suggest *s = calloc(1, sizeof *s);
-    *out = s;
-    if (s == NULL ||
-        (s->entries = calloc(3 * item_count + name_count + 1, sizeof *s->entries)) == NULL) {
-        suggest_free(s);
-        *out = NULL;
+    *out = NULL;
+    if (s == NULL) {
         return STATUS_NO_MEMORY;
     }
-    for (size_t i = 0; i < item_count; i++) {
-        add(s, &items[i], items[i].name);
-        add(s, &items[i], items[i].name_en);
-        add(s, &items[i], items[i].abbreviation);
+    s->items = catalog_items(c, &s->item_count);
+    s->names = catalog_names(c, &name_count);
+    size_t count = OWN_NAMES * s->item_count + name_count;
+    s->slot_count = count + count / 4 + 1;
+    if ((s->slots = calloc(s->slot_count, sizeof *s->slots)) == NULL) {
+        suggest_free(s);
+        return STATUS_NO_MEMORY;
     }
-    for (size_t i = 0; i < name_count; i++) {
-        if (names[i].match == MATCH_NAME) {
-            add(s, names[i].item, names[i].text);
-        }
+    for (size_t i = 0; i < count; i++) {
+        add(s, i);
     }
-    qsort(s->entries, s->count, sizeof *s->entries, compare);
+    *out = s;
     return STATUS_OK;
 }
 
@@ -91,7 +86,7 @@ void
 suggest_free(struct suggest *s)
 {
     if (s != NULL) {
-        free(s->entries);
+        free(s->slots);
         free(s);
     }
 }
@@ -99,23 +94,39 @@ suggest_free(struct suggest *s)
 static const struct catalog_item *
 find(const struct suggest *s, struct view name, uint32_t specimens)
 {
-    struct entry key;
+    struct folded f, other;
     const struct catalog_item *found = NULL;
-    if (!make_key(text_trim(name), &key)) {
+    if (!make_key(name, &f)) {
         return NULL;
     }
-    size_t low;
-    LIST_PLACE(low, s->count, key_order(&s->entries[low], &key) < 0);
-    for (; low < s->count && key_order(&s->entries[low], &key) == 0; low++) {
-        const struct catalog_item *item = s->entries[low].item;
-        if (specimen_fits(specimens, item->specimens)) {
-            if (found != NULL && found != item) {
+    const struct view key = {f.upper, f.count};
+    uint32_t hash = catalog_hash(key);
+    for (size_t at = hash % s->slot_count; s->slots[at].name != 0;
+         at = (at + 1) % s->slot_count) {
+        struct catalog_name n = name_at(s, s->slots[at].name - 1);
+        if (s->slots[at].hash == hash && make_key(text_view(n.text), &other) &&
+            view_equal(key, (struct view){other.upper, other.count}) &&
+            specimen_fits(specimens, n.item->specimens)) {
+            if (found != NULL && found != n.item) {
                 return NULL; /* it may be either */
             }
-            found = item;
+            found = n.item;
         }
     }
     return found;
+}
+
+/* The item whose name is these two texts together. */
+static const struct catalog_item *
+find_joined(const struct suggest *s, struct view first, struct view second, uint32_t specimens)
+{
+    uint8_t name[KEY_MAX];
+    if (first.count == 0 || second.count == 0 || first.count + second.count > sizeof name) {
+        return NULL;
+    }
+    memcpy(name, first.bytes, first.count);
+    memcpy(name + first.count, second.bytes, second.count);
+    return find(s, (struct view){name, first.count + second.count}, specimens);
 }
 
 /* The name without words that say how the test was done. */
@@ -127,7 +138,7 @@ without_words(struct view name)
     do {
         name = (struct view){name.bytes + before, name.count - before - behind};
         before = 0;
-        behind = text_ends_any(name, "测定|检测|定量|定性|浓度|含量|活性|试验|离子|计数");
+        behind = text_ends_any(name, "测定|检测|检查|定量|定性|浓度|含量|活性|试验|离子|计数");
     } while (behind > 0 && behind < name.count);
     return name;
 }
@@ -166,6 +177,19 @@ suggest_named(const struct suggest *s, struct view name, uint32_t specimens)
     return item;
 }
 
+/* 钾 in a report on urine is 尿钾.  Only quantities count: 白细胞 in urine may be the test
+ * strip's or the sediment's. */
+static const struct catalog_item *
+find_in_specimen(const struct suggest *s, struct view name, uint32_t specimens)
+{
+    const char *prefix = specimens == SPECIMEN_URINE   ? "尿"
+                         : specimens == SPECIMEN_CSF   ? "脑脊液"
+                         : specimens == SPECIMEN_FLUID ? "体液"
+                                                       : "";
+    const struct catalog_item *item = find_joined(s, text_view(prefix), name, specimens);
+    return item != NULL && item->measured ? item : NULL;
+}
+
 const struct catalog_item *
 suggest_item(const struct suggest *s, struct view name, uint32_t specimens)
 {
@@ -174,6 +198,8 @@ suggest_item(const struct suggest *s, struct view name, uint32_t specimens)
     specimens = said != 0 ? said : specimens;
     const struct catalog_item *item = find(s, name, specimens);
     split_bracket(name, &before, &inside);
+    item = item == NULL ? find_in_specimen(s, name, specimens) : item;
+    item = item == NULL ? suggest_examination(s, name) : item;
     item = item == NULL ? find(s, without_words(name), specimens) : item;
     if (item == NULL && inside.count > 0) {
         item = find(s, before, specimens);
@@ -181,4 +207,13 @@ suggest_item(const struct suggest *s, struct view name, uint32_t specimens)
         item = item == NULL ? find(s, inside, specimens) : item;
     }
     return item;
+}
+
+const struct catalog_item *
+suggest_result(const struct suggest *s, struct view name, struct view unit, uint32_t specimens)
+{
+    bool count = text_has(unit, "10") && text_ends_any(unit, "/L") > 0;
+    const struct catalog_item *item =
+        find_joined(s, name, count ? text_view("#") : unit, specimens);
+    return item != NULL ? item : suggest_item(s, name, specimens);
 }

@@ -16,10 +16,19 @@ void suggest_free(struct suggest *s);
 const struct catalog_item *suggest_item(const struct suggest *s, struct view name,
                                         uint32_t specimens);
 
+/* The same for a result whose unit may decide: 中性粒细胞 in % or in 10^9/L. */
+const struct catalog_item *suggest_result(const struct suggest *s, struct view name,
+                                          struct view unit, uint32_t specimens);
+
 /* The item that has exactly this name, apart from what table/fold.h leaves out, or two of its
  * names side by side: 丙氨酸氨基转移酶(ALT), 钠 Na.  NULL: none, or several. */
 const struct catalog_item *suggest_named(const struct suggest *s, struct view name,
                                          uint32_t specimens);
+
+/* The examination that `name` is, in any order of its words and with any usual word for the
+ * modality: CT胸部平扫, 胸部CT平扫(64排), 膝关节磁共振(左).  It does not guess: NULL if any
+ * word is not understood.  In examination.c. */
+const struct catalog_item *suggest_examination(const struct suggest *s, struct view name);
 
 /* The item that an imaging order of this name may mean, or NULL.  In suggest_imaging.c. */
 const struct catalog_item *suggest_imaging(const struct catalog *c, struct view name);

@@ -80,21 +80,23 @@ take_codes(struct search *s, const char *name, char *value)
 {
     const struct site_options *o = &s->t->site->options;
     json_t *group = json_array();
-    char *rest, shown[200], text[400];
+    const struct ordered_book *book = o->orders(o->ctx);
+    char *rest, shown[200], text[400], coded[ORDER_CODE_CHARS];
     note_used(s, name, value);
     json_array_append_new(s->groups, group);
     for (char *one = strtok_r(value, ",", &rest); one != NULL;
          one = strtok_r(NULL, ",", &rest)) {
         const char *system = "",
                    *code = strcmp(name, "code") == 0 ? split_token(one, &system) : one;
-        bool known = system[0] == '\0' || order_coded(o->policy(o->ctx), system, code) != NULL;
+        bool known = system[0] == '\0' || order_coded(book, system, code, coded);
         if (json_array_size(s->items) + json_array_size(s->issues) >= ASK_ITEMS_MAX) {
             snprintf(text, sizeof text, _("a search has at most %d codes"), ASK_ITEMS_MAX);
             return refuse(s, 400, "too-costly", text);
         }
         if (known) {
+            code = system[0] == '\0' ? code : coded;
             json_array_append_new(s->items, json_string(code));
-            (void)order_items(o->policy(o->ctx), code, group, NULL);
+            (void)order_items(book, code, group, NULL);
         } else {
             snprintf(text, sizeof text, "%.150s|%.150s", system, code);
             (void)text_show(text_view(text), shown, sizeof shown);

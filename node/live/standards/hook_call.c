@@ -155,7 +155,7 @@ add_kept(const json_t *context, const char *from, const char *to, json_t *questi
 }
 
 unsigned
-hook_read(const struct hook *hook, const json_t *body, const struct policy_set *policy,
+hook_read(const struct hook *hook, const json_t *body, const struct ordered_book *book,
           int64_t now_s, struct hook_call *out, const char **member, const char **why)
 {
     const json_t *context = json_object_get(body, "context");
@@ -171,7 +171,7 @@ hook_read(const struct hook *hook, const json_t *body, const struct policy_set *
         *why = "the context has no draftOrders: a Bundle of the orders";
         return 400;
     }
-    const struct order_context c = {policy, json_object_get(context, "draftOrders"), id_of(id),
+    const struct order_context c = {book, json_object_get(context, "draftOrders"), id_of(id),
                                     now_s};
     size_t entries = json_array_size(json_object_get(c.bundle, "entry"));
     if (entries > ENTRIES_MAX) {

@@ -28,7 +28,7 @@ struct hook_call {
 /* Read the body of a call.  0: *out is the caller's; orders that are no known examinations are
  * left out, and perhaps none is left.  Else the status for HTTP, and *member and *why say what
  * is wrong. */
-unsigned hook_read(const struct hook *hook, const json_t *body, const struct policy_set *policy,
+unsigned hook_read(const struct hook *hook, const json_t *body, const struct ordered_book *book,
                    int64_t now_s, struct hook_call *out, const char **member, const char **why);
 void hook_call_free(struct hook_call *c);
 

@@ -95,7 +95,7 @@ read_call(struct turn *t, const struct live_token *token, const char *id, const 
     struct hook_call h;
     unsigned status =
         hook == NULL ? 400
-                     : hook_read(hook, body, o->policy(o->ctx), t->q->now_s, &h, &member, &why);
+                     : hook_read(hook, body, o->orders(o->ctx), t->q->now_s, &h, &member, &why);
     if (status != 0) {
         live_problem(t->a, status, member, why);
         return;

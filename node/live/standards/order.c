@@ -4,8 +4,6 @@
 #include <string.h>
 
 #include "node/documents/resources.h"
-#include "node/import/codes/ordered.h"
-#include "node/rules/embedded.h"
 #include "proto/civil.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
@@ -40,41 +38,20 @@ text_of(const char *text)
     return (struct hr_text){text, strlen(text)};
 }
 
-const struct hr_item *
-order_coded(const struct policy_set *policy, const char *system, const char *code)
-{
-    const struct hr_catalog *catalog = policy_set_catalog(policy);
-    return code[0] == '\0' ? NULL
-           : strcmp(system, "http://loinc.org") == 0
-               ? hr_catalog_by_loinc(catalog, text_of(code))
-           : strcmp(system, "urn:huren:item") == 0 || system[0] == '\0'
-               ? hr_catalog_by_code(catalog, text_of(code))
-               : NULL;
-}
-
 bool
-order_items(const struct policy_set *policy, const char *text, json_t *codes, json_t *beyond)
+order_items(const struct ordered_book *book, const char *text, json_t *codes, json_t *beyond)
 {
-    static struct ordered_book *book; /* kept until the process ends */
-    if (book == NULL &&
-        ordered_open(embedded_find("policy/catalog/catalog.csv")->data,
-                     embedded_find("policy/catalog/names.csv")->data,
-                     embedded_find("policy/catalog/orders.csv")->data, &book) != STATUS_OK) {
-        return false;
-    }
     json_t *read = json_array();
-    if (text[0] != '\0' && strlen(text) <= NAME_BYTES_MAX) {
+    if (book != NULL && text[0] != '\0' && strlen(text) <= NAME_BYTES_MAX) {
         ordered_read(book, text_view(text), read);
     }
     bool known = json_array_size(read) > 0;
     for (size_t i = 0; i < json_array_size(read); i++) {
         const json_t *one = json_array_get(read, i);
-        const struct hr_item *item = order_coded(policy, "", json_text(one, "item"));
-        item = item != NULL ? item
-                            : order_coded(policy, "http://loinc.org", json_text(one, "item"));
+        const struct catalog_item *item = ordered_item(book, one);
         known = known && item != NULL;
         if (item != NULL) {
-            add_once(codes, item->code);
+            add_once(codes, text_of(item->code));
         }
         if (beyond != NULL && json_text(one, "beyond")[0] != '\0') {
             add_once(beyond, text_of(json_text(one, "beyond")));
@@ -82,6 +59,26 @@ order_items(const struct policy_set *policy, const char *text, json_t *codes, js
     }
     json_decref(read);
     return known;
+}
+
+bool
+order_coded(const struct ordered_book *book, const char *system, const char *code,
+            char text[ORDER_CODE_CHARS])
+{
+    if (book == NULL || code[0] == '\0') {
+        return false;
+    }
+    const struct catalog *catalog = codemap_catalog(ordered_map(book));
+    bool loinc = strcmp(system, "http://loinc.org") == 0;
+    bool ours = strcmp(system, "urn:huren:item") == 0;
+    if (loinc ? catalog_by_loinc(catalog, text_view(code)) != NULL
+              : (ours || system[0] == '\0') &&
+                    catalog_by_code(catalog, text_view(code)) != NULL) {
+        return snprintf(text, ORDER_CODE_CHARS, "%s", code) < ORDER_CODE_CHARS;
+    }
+    return !ours && ordered_is_local(book, text_view(system), text_view(code)) &&
+           strchr(system, '|') == NULL &&
+           snprintf(text, ORDER_CODE_CHARS, "%s|%s", system, code) < ORDER_CODE_CHARS;
 }
 
 /* Does an object have no members but these? */
@@ -98,6 +95,25 @@ has_only(const json_t *o, const char *names)
     return only;
 }
 
+/* Add the items of one coding.  False: it is not understood in full, or an earlier one means
+ * something else. */
+static bool
+add_coded(const struct order_context *c, const char *coded, struct order *o)
+{
+    json_t *items = json_array();
+    bool same = order_items(c->book, coded, items, o->more);
+    if (o->asked == NULL) {
+        o->asked = memcpy(o->code, coded, strlen(coded) + 1);
+    } else {
+        same = same && json_equal(items, o->items);
+    }
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        add_once(o->items, text_of(json_string_value(json_array_get(items, i))));
+    }
+    json_decref(items);
+    return same;
+}
+
 /* A code counts in its own system only.  Without one that is known, the name counts.  Beside
  * one, the name has to say the same. */
 static void
@@ -109,13 +125,11 @@ read_code(const struct order_context *c, const json_t *code, struct order *o)
     o->name = text;
     for (size_t i = 0; i < json_array_size(codings); i++) {
         const json_t *one = json_array_get(codings, i);
-        const struct hr_item *item =
-            order_coded(c->policy, json_text(one, "system"), json_text(one, "code"));
+        char coded[ORDER_CODE_CHARS];
         o->name = o->name[0] == '\0' ? json_text(one, "display") : o->name;
-        if (item != NULL) {
-            o->asked = o->asked == NULL ? json_text(one, "code") : o->asked;
+        if (order_coded(c->book, json_text(one, "system"), json_text(one, "code"), coded)) {
+            plain = add_coded(c, coded, o) && plain;
             repeats = repeats || strcmp(text, json_text(one, "display")) == 0;
-            add_once(o->items, item->code);
         } else if (display[0] == '\0') {
             display = json_text(one, "display");
         }
@@ -123,14 +137,13 @@ read_code(const struct order_context *c, const json_t *code, struct order *o)
     json_t *named = json_array();
     if (o->asked == NULL) {
         o->asked = o->name;
-        plain = order_items(c->policy, o->name, o->items, o->more) && plain;
+        plain = order_items(c->book, o->name, o->items, o->more) && plain;
     } else {
         const char *name = text[0] != '\0' ? text : display;
-        bool known = order_items(c->policy, name, named, o->more);
-        plain =
-            plain && json_array_size(o->items) == 1 &&
-            (json_array_size(named) > 0 ? known && json_equal(named, o->items)
-                                        : repeats && (text[0] != '\0' || display[0] == '\0'));
+        bool known = order_items(c->book, name, named, o->more);
+        plain = plain && (json_array_size(named) > 0
+                              ? known && json_equal(named, o->items)
+                              : repeats && (text[0] != '\0' || display[0] == '\0'));
         o->name = o->name[0] == '\0' ? o->asked : o->name;
     }
     json_decref(named);

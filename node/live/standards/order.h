@@ -1,8 +1,7 @@
 /* live/standards/order.h: what a ServiceRequest orders, and whether it says more than that.
  *
  * A result can only stand in for an order that is understood in full.  So the reader works from
- * a list of the elements that are known to be harmless, and names every other one.  Pure; one
- * thread at a time. */
+ * a list of the elements that are known to be harmless, and names every other one.  Pure. */
 #ifndef NODE_LIVE_ORDER_H
 #define NODE_LIVE_ORDER_H
 
@@ -10,14 +9,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "node/import/codes/ordered.h"
 #include "node/rules/rules.h"
 
-enum { ORDER_REFERENCE_CHARS = 200 };
+enum { ORDER_REFERENCE_CHARS = 200, ORDER_CODE_CHARS = 300 };
 
 /* Texts are borrowed from the call. */
 struct order {
     const char *name;                      /* as the doctor reads it */
     const char *asked;                     /* what a look-up is asked for */
+    char code[ORDER_CODE_CHARS];           /* holds `asked` if that is a code */
     char reference[ORDER_REFERENCE_CHARS]; /* "ServiceRequest/ID"; "": it has no id */
     json_t *items;    /* codes of the catalog; empty: the order is not known */
     json_t *more;     /* names of the elements that are not understood */
@@ -28,7 +29,7 @@ struct order {
 };
 
 struct order_context {
-    const struct policy_set *policy;
+    const struct ordered_book *book;
     const json_t *bundle; /* the draft orders, with what they refer to */
     const char *patient_id;
     int64_t now_s;
@@ -41,12 +42,13 @@ void order_free(struct order *o);
 /* Is this result of a look-up of the side and the specimen that the order names? */
 bool order_fits(const struct order *o, const struct policy_set *policy, const json_t *result);
 
-/* The item of a code of LOINC or of the catalog; NULL: there is none in this system. */
-const struct hr_item *order_coded(const struct policy_set *policy, const char *system,
-                                  const char *code);
+/* Is this a code of LOINC, of the catalog or of the hospital's code map?  Then `text` is what a
+ * look-up is asked for.  `book` may be NULL, here and below: then nothing is known. */
+bool order_coded(const struct ordered_book *book, const char *system, const char *code,
+                 char text[ORDER_CODE_CHARS]);
 /* Append the catalog codes that a name or code stands for (血常规, 2823-3).  False: a part of
  * it is not known.  `beyond`, unless NULL, gets what its panels have besides the catalog. */
-bool order_items(const struct policy_set *policy, const char *text, json_t *codes,
+bool order_items(const struct ordered_book *book, const char *text, json_t *codes,
                  json_t *beyond);
 /* Is this code in a list of codes? */
 bool order_lists(const json_t *codes, const char *code);
