@@ -68,7 +68,7 @@ test_pasted_rows_explain_all_codes(void **state)
         "OBR|1||B1|S^生化|||20240301080300||||||||血清\r"
         "OBX|1|NM|1001^血清钾测定^L||4.1|mmol/L|||||F\r"
         "OBX|2|NM|1002^谷丙转氨酶(ALT)^L||20|U/L|||||F\r"
-        "OBX|3|NM|1003^前白蛋白^L||200|mg/L|||||F\r"
+        "OBX|3|NM|1003^某院自建指数^L||200|mg/L|||||F\r"
         "OBX|4|NM|2823-3^钾^LN||4.1|mmol/L|||||F\r"
         "OBX|5|NM|1004^钠^L|||mmol/L|||||F\r" /* no value, so no result */
         "OBR|2||B2|U^尿生化|||20240301080300||||||||尿液\r"
@@ -80,7 +80,7 @@ test_pasted_rows_explain_all_codes(void **state)
     assert_int_equal(counts.unmapped, 4);
     assert_int_equal(seen.count, 4);
     assert_string_equal(seen.rows, "LIS,*,1001,LAB.K,,\nLIS,*,1002,LAB.ALT,,\n"
-                                   "LIS,*,1003,-,,\nLIS,*,1001,-,,尿液\n");
+                                   "LIS,*,1003,-,,\nLIS,*,1001,LAB.U.K,,尿液\n");
     snprintf(map, sizeof map, "sender,system,local_code,item,unit,specimen\n%s", seen.rows);
     counts = count_codes(text, map, &seen);
     assert_int_equal(counts.unmapped, 0);
@@ -88,7 +88,7 @@ test_pasted_rows_explain_all_codes(void **state)
     EXPECT(&o, "0.items.0.code", "LAB.K");
     EXPECT(&o, "0.items.1.code", "LAB.ALT");
     EXPECT(&o, "0.items.2.code", "");
-    EXPECT(&o, "1.items.0.code", ""); /* of urine */
+    EXPECT(&o, "1.items.0.code", "LAB.U.K"); /* of urine */
     outcome_free(&o);
 }
 

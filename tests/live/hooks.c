@@ -258,8 +258,8 @@ test_signing_looks_at_all_orders_whatever_is_selected(void **state)
     (void)state;
     answer_text = POTASSIUM;
     context_more = "\"selections\":[\"ServiceRequest/o1\"],";
-    struct live_answer selected = call("order-select", "钾|心电图", woman);
-    struct live_answer all = call("order-sign", "钾|心电图", woman);
+    struct live_answer selected = call("order-select", "钾|吸氧", woman);
+    struct live_answer all = call("order-sign", "钾|吸氧", woman);
     context_more = "";
     expect(selected, 200, "{\"cards\":[]}", NULL);
     expect(all, 200, "4.1", NULL);
@@ -325,7 +325,7 @@ test_an_order_that_says_more_gets_information_only(void **state)
     order_more = "";
     expect(call("order-sign", "钾 每六小时", woman), 200, "4.1", "uuid");
     expect(call("order-sign", "钾|钾", woman), 200, "ServiceRequest/o0", "ServiceRequest/o1");
-    expect(call("order-sign", "心电图|一级护理", woman), 200, "{\"cards\":[]}", NULL);
+    expect(call("order-sign", "吸氧|一级护理", woman), 200, "{\"cards\":[]}", NULL);
     assert_string_equal(said, "");
     /* The name closes its text, and adds codings. */
     expect(
@@ -339,6 +339,26 @@ test_an_order_that_says_more_gets_information_only(void **state)
                 "loinc.org\",\"code\":\"2823-3\"}],\"id\":\"c",
                 woman),
            200, "4.1", "uuid");
+}
+
+/* The name closes its text, and adds a coding of the hospital. */
+#define LOCAL(name, code)                                                                      \
+    name "\",\"coding\":[{\"system\":\"urn:his\",\"code\":\"" code "\"}],\"id\":\"c"
+
+static void
+test_an_order_may_have_a_fee_code_or_the_name_of_a_price_list(void **state)
+{
+    struct codemap_error error;
+    (void)state;
+    assert_int_equal(codemap_add(ordered_map(all_orders(NULL)),
+                                 text_view("system,local_code,item\norder,F2503,钾\n"), &error),
+                     STATUS_OK);
+    answer_text = POTASSIUM;
+    expect(call("order-sign", "血清钾测定", woman), 200, "\"isRecommended\":true", NULL);
+    expect(call("order-sign", LOCAL("", "F2503"), woman), 200, "\"isRecommended\":true", NULL);
+    assert_non_null(strstr(said, "\"urn:his|F2503\""));
+    expect(call("order-sign", LOCAL("尿钾", "F2503"), woman), 200, "4.1", "uuid");
+    expect(call("order-sign", LOCAL("", "F9999"), woman), 200, "{\"cards\":[]}", NULL);
 }
 
 static void
@@ -481,6 +501,8 @@ main(void)
                                         begin, end),
         cmocka_unit_test_setup_teardown(
             test_feedback_for_a_card_of_the_last_release_is_recorded, begin, end),
+        cmocka_unit_test_setup_teardown(
+            test_an_order_may_have_a_fee_code_or_the_name_of_a_price_list, begin, end),
         cmocka_unit_test_setup_teardown(test_a_link_outlasts_many_later_calls, begin, end),
         cmocka_unit_test_setup_teardown(
             test_feedback_records_only_what_the_doctor_did_with_this_card, begin, end),

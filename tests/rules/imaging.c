@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "proto/imaging.h"
+#include "proto/text.h"
 #include "proto/words.h"
 #include "tests/whole/input.h"
 #include "tests/whole/world.h"
@@ -130,7 +131,10 @@ each_item_has_its_modality(void **state)
         char code[CODE_CHARS_MAX + 1];
         snprintf(code, sizeof code, "%.*s", (int)item->code.size, item->code.bytes);
         imaging_modality(code, modality);
-        assert_int_equal(modality[0] != '\0', item->kind == HR_IMAGING);
+        /* The others are assessed item by item, not by modality. */
+        bool other = text_begins_any(text_view(code),
+                                     "US.|EP.|FUNC.|PFT|ENDO.|EYE.|ENT.|BMD|DSA.|DENTAL.") > 0;
+        assert_int_equal(modality[0] != '\0', item->kind == HR_IMAGING && !other);
     }
     policy_set_free(set);
 }

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "node/rules/items.h"
 #include "policy/policy.h"
 
 /* SplitMix64. */
@@ -215,10 +216,11 @@ inputs_make(uint64_t *state, const struct hr_pack *pack, const struct hr_catalog
     memset(out, 0, sizeof *out);
     in->at = inputs_time(state);
     in->in_force_from = inputs_date(state);
-    uint32_t item = inputs_below(state, (uint32_t)hr_catalog_count(catalog) + 2);
-    if (item < hr_catalog_count(catalog)) {
+    /* Only the released items, so that a digest shows that later ones change no decision. */
+    uint32_t item = inputs_below(state, ITEMS_OF_EVERY_RELEASE + 2);
+    if (item < ITEMS_OF_EVERY_RELEASE) {
         in->item = hr_catalog_at(catalog, item)->code;
-    } else if (item == hr_catalog_count(catalog)) {
+    } else if (item == ITEMS_OF_EVERY_RELEASE) {
         in->item = (struct hr_text){"LAB.NOT_THERE", 13};
     }
     inputs_institution(state, out, 0);
@@ -248,8 +250,7 @@ inputs_make(uint64_t *state, const struct hr_pack *pack, const struct hr_catalog
     in->order.site_asked = inputs_below(state, 2) != 0;
     in->order.body_site = inputs_text(state, sites, 3);
     in->order.item_asked = inputs_below(state, 8) == 0;
-    in->order.item =
-        hr_catalog_at(catalog, inputs_below(state, (uint32_t)hr_catalog_count(catalog)))->code;
+    in->order.item = hr_catalog_at(catalog, inputs_below(state, ITEMS_OF_EVERY_RELEASE))->code;
     in->encounter = (enum hr_encounter)inputs_below(state, 4);
     if (inputs_below(state, 2) != 0) {
         inputs_calm(state, pack, out);

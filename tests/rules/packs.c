@@ -139,7 +139,7 @@ test_catalog_is_found_by_number_code_and_loinc(void **state)
     (void)state;
     const struct hr_catalog *catalog = policy_set_catalog(set);
     size_t sensitive = 0;
-    assert_int_equal(hr_catalog_count(catalog), 249);
+    assert_true(hr_catalog_count(catalog) >= 1541);
     for (size_t i = 0; i < hr_catalog_count(catalog); i++) {
         const struct hr_item *item = hr_catalog_at(catalog, i);
         assert_int_equal(item->number, i + 1); /* permanent numbers */
@@ -150,9 +150,9 @@ test_catalog_is_found_by_number_code_and_loinc(void **state)
         }
         sensitive += item->sensitive;
     }
-    assert_int_equal(sensitive, 6);
+    assert_int_equal(sensitive, 34);
     assert_null(hr_catalog_by_number(catalog, 0));
-    assert_null(hr_catalog_by_number(catalog, 250));
+    assert_null(hr_catalog_by_number(catalog, (uint32_t)hr_catalog_count(catalog) + 1));
     assert_null(hr_catalog_by_code(catalog, (struct hr_text){"LAB.", 4}));
     assert_null(hr_catalog_by_code(catalog, (struct hr_text){NULL, 0}));
     assert_null(hr_catalog_by_loinc(catalog, (struct hr_text){"", 0}));

@@ -87,6 +87,8 @@ def main():
     call("orders", {"page": page}, 404)
     for name in "status", "todo", "charter":
         call(name, {})
+    call("catalog", {"word": "肌钙蛋白"})
+    call("catalog", {"panels": True})
     call("lookup", {"item": "LAB.K"}, 400)
     document = pathlib.Path(__file__).with_name("report.xml").read_bytes().replace(b"CARD", card.encode())
     for sent, outcome in (document, "published"), (document, "repeat"), (b"<ClinicalDocument><id", "refused"):
