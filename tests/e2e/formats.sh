@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tier: change
-# Goal: a report gives the same answer at another hospital, whether it came as HL7 v2, a table, FHIR or WS/T 500.
+# Goal: a report gives the same answer at another hospital, whether it came as HL7 v2, a table, FHIR or WS/T 500;
+# and what takes it back reaches it in every format, in either order of arrival.
 # Method: random reports from an independent writer (lib/formats.py), whose results differ in specimen, time and note.
 . tests/e2e/lib/common.sh
 up 2

@@ -1,7 +1,8 @@
 """Writes one report as HL7 v2, a table, FHIR R4 and WS/T 500.  It shares no code with the product.
 
 formats.py FOLDER SEED COUNT writes random reports as cases for ../shared/cases/senders/check.py: each in all four
-formats, for four patients, with the same expected answer."""
+formats, for four patients, with the same expected answer.  It adds stories in which a later message, in any format
+and in either order of arrival, takes a result back."""
 import datetime
 import json
 import random
@@ -104,12 +105,57 @@ def expected(r, x):
     return json.dumps(e, ensure_ascii=False) + "\n"
 
 
+WRITERS = {"hl7": hl7, "csv": table, "json": lambda r: json.dumps(bundle(r)), "xml": clinical}
+
+
+def lone_error(r):
+    b = bundle(r)
+    del b["entry"][1]
+    b["entry"][1]["resource"].update(status="entered-in-error", issued=r["reported"].isoformat())
+    return json.dumps(b)
+
+
+def replacement(r):
+    parent = f'<relatedDocument typeCode="RPLC"><parentDocument><id extension="D{r["number"]}"/></parentDocument></relatedDocument>'
+    other = dict(r, number=r["number"] + "B", results=[dict(r["results"][0], code="LAB.CL", name="氯")])
+    return clinical(other).replace("<component>", parent + "<component>", 1)
+
+
+# What takes a result back: the ending of its file, its writer, and the formats that it must reach.
+TAKERS = {"deleted": ("hl7", lambda r: hl7(r).replace("||||F\r", "||||D\r"), WRITERS),
+          "void": ("csv", lambda r: table(r).replace("已审核", "已作废"), WRITERS),
+          "in_error": ("json", lambda r: json.dumps(bundle(r)).replace("final", "entered-in-error"), WRITERS),
+          "nullified": ("xml", lambda r: clinical(r).replace("<organizer>", '<organizer><statusCode code="nullified"/>'), WRITERS),
+          "in_process": ("hl7", lambda r: hl7(r).split("|||F")[0] + "|||I\r", WRITERS),
+          "lone": ("json", lone_error, ["json"]),
+          "replaced": ("xml", replacement, ["xml"]),
+          "other_card": ("json", lambda r: json.dumps(bundle(dict(r, card=r["other"]))), WRITERS),
+          "replaced_for_other": ("xml", lambda r: replacement(dict(r, card=r["other"])), ["xml"])}
+
+
+def write_stories(folder, rng):
+    n = 400
+    for story, (ending, write, firsts) in TAKERS.items():
+        for first, late in [(first, late) for first in firsts for late in (0, 1)]:
+            n += 4
+            r = dict(invent(rng), card=card(n + 1), other=card(n + 3), number=f"S{n}")
+            x = dict(r["results"][0], specimen="血清", note="")
+            r["results"] = [x]
+            name = f"{folder}/{story}_{first}_{late}"
+            files = {f"{name}.{1 + late}.{first}": WRITERS[first](r),
+                     f"{name}.{2 - late}.{ending}": write(dict(r, reported=r["reported"] + datetime.timedelta(hours=1))),
+                     f"{name}.expect": json.dumps({"lookup": "RI:" + r["card"], "item": x["code"], "wary": [x["value"]]})}
+            for path, text in files.items():
+                with open(path, "w", encoding="utf-8", newline="") as f:
+                    f.write(text)
+
+
 def main(folder, seed, count):
     rng = random.Random(seed)
-    writers = {"hl7": hl7, "csv": table, "json": lambda r: json.dumps(bundle(r)), "xml": clinical}
+    write_stories(folder, rng)
     for i in range(count):
         report = invent(rng)
-        for k, (ending, write) in enumerate(writers.items()):
+        for k, (ending, write) in enumerate(WRITERS.items()):
             report.update(card=card(2 * (4 * i + k) + 1), number=f"R{i}{ending}")
             with open(f"{folder}/{i}_{ending}.{ending}", "w", encoding="utf-8", newline="") as f:
                 f.write(write(report))
