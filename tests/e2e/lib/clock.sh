@@ -20,6 +20,6 @@ END
     HUREN=$work/huren
 }
 clock() { # YYYY-MM-DD HH:MM, in China
-    echo "+$(($(date -d "$1 +08:00" +%s) - $(date +%s) + ${FAKETIME:-0}))" >"$work/clock.new"
+    printf "%+d\n" "$(($(date -d "$1 +08:00" +%s) - $(date +%s) + ${FAKETIME:-0}))" >"$work/clock.new"
     mv "$work/clock.new" "$work/clock"
 }
