@@ -136,8 +136,10 @@ join_answer(struct trail *t, struct trail_group *g, const struct trail_fact *f)
     if (f->role == ROLE_ANSWERED && memcmp(f->digest, g->asked.digest, sizeof f->digest) != 0) {
         tell(t, TRAIL_SIDES, TRAIL_PROOF, f, &asked,
              _("it gives or withholds other results than were asked for"));
-    } else if (f->role == ROLE_ANSWERED && g->decided.topic != 0 && g->decided.log == f->log) {
-        /* A question that comes again after a broken session may be answered again. */
+    } else if (f->role == ROLE_ANSWERED && g->decided.topic != 0 && g->decided.log == f->log &&
+               !may_lack(t, f->who)) {
+        /* A question that comes again after a broken session may be answered again.  A restored
+         * asker repeats those that waited in its backup, which is no fault of the issuer. */
         struct trail_place first = place_of(t, &g->decided);
         tell(t, TRAIL_TWICE, TRAIL_DOUBT, f, &first, _("one question was answered twice"));
     }
