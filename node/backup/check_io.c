@@ -8,6 +8,7 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "node/audit/audit.h"
@@ -15,9 +16,11 @@
 #include "node/home/file_io.h"
 #include "node/home/progress_io.h"
 #include "node/logs/candidates.h"
+#include "proto/text.h"
 #include "proto/words.h"
 #include "store/changes.h"
 #include "store/check.h"
+#include "store/kv.h"
 #include "store/log.h"
 
 /* What the child sends back through the pipe. */
@@ -138,6 +141,40 @@ on_step(void *context, unsigned number, const char *part, struct view origin, ui
     return true;
 }
 
+/* An increment that deletes rows leaves their bytes in the pages of the full backup. */
+static enum status
+wipe_deleted(struct store *store, const struct backup *added)
+{
+    const struct timespec pause = {0, 10 * 1000000L};
+    const struct view name = text_view(STORE_WIPE_NAME);
+    bool increments = false;
+    unsigned number;
+    for (size_t i = 0; i < added->file_count; i++) {
+        increments = increments || strcmp(backup_home_name(added->files[i].name, &number),
+                                          BACKUP_CHANGES) == 0;
+    }
+    enum status st = STATUS_OK;
+    /* Pages that a commit frees can be wiped only after the next one. */
+    for (int round = 0; st == STATUS_OK && increments && round < 2; round++) {
+        struct store_txn *txn;
+        st = store_begin_write(store, STORE_EXCHANGE, 4096, &txn);
+        if (st == STATUS_OK) {
+            enum status put = round == 0
+                                  ? store_kv_put_u64(txn, SPACE_HOME, text_view(""), name, 2)
+                                  : store_kv_drop(txn, SPACE_HOME, text_view(""), name);
+            st = store_commit(txn);
+            st = put == STATUS_OK ? st : put;
+        }
+        if (st == STATUS_OK) {
+            store_wipe(store);
+        }
+        while (st == STATUS_OK && !store_wiped(store)) {
+            (void)nanosleep(&pause, NULL);
+        }
+    }
+    return st;
+}
+
 static void
 look(const char *path, const struct backup *added, struct said *s)
 {
@@ -162,8 +199,8 @@ look(const char *path, const struct backup *added, struct said *s)
     if (s->status == STATUS_OK) {
         s->status = own_logs(store, s);
     }
-    if (s->status == STATUS_OK && added == NULL) {
-        s->status = write_marks(path, store);
+    if (s->status == STATUS_OK) {
+        s->status = added == NULL ? write_marks(path, store) : wipe_deleted(store, added);
     }
     store_close(store);
 }
