@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "crypto/tlog/checkpoint.h"
 #include "crypto/tlog/origin.h"
@@ -364,6 +365,13 @@ engine_judge_start(struct engine *e, struct store_txn *txn, struct signgate_opti
             e->networks[i].exch_fresh = true; /* it goes on: nobody knows more of it than we */
         }
         e->renewed = true;
+    }
+    char path[HOME_IO_PATH_CHARS];
+    bool unsigned_here =
+        home_io_path(e->path, "last-signed", path) == STATUS_OK && access(path, F_OK) != 0;
+    for (size_t i = 0; unsigned_here && i < e->network_count; i++) {
+        e->restored =
+            e->restored || e->networks[i].exch.has_head || e->networks[i].pub.has_head;
     }
     e->unclean = !gate->clean;
     if (st == STATUS_OK && !gate->clean) {

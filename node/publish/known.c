@@ -153,7 +153,7 @@ known_patient(struct publisher *p, const struct publish_message *m,
 {
     const Hr__Patient *patient = m->report->patient;
     enum status st = STATUS_OK;
-    if (*count > 0 || m->withdraw != 0 || patient == NULL) {
+    if (*count > 0 || patient == NULL) {
         return STATUS_OK;
     }
     for (size_t i = 0; st == STATUS_OK && *count == 0 && i < p->number_count; i++) {

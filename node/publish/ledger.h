@@ -1,9 +1,8 @@
-/* ledger.h: what a home stores about each entry of its own log, and about withdrawals.
+/* ledger.h: what a home stores about each entry of its own log.
  *
  * A row names the patient, service and version of the results in an entry, and the entry that
  * replaced it.  It is stored beside the entry (store/log.h, `own`) and found by the handle of
- * the sender's number (identity.h).  Withdrawals are kept under that number for ever, because
- * the withdrawn result may arrive later, or again.  All names are keyed hashes: the ledger
+ * the sender's number (identity.h).  All names are keyed hashes: the ledger
  * reveals no patient. */
 #ifndef NODE_PUBLISH_LEDGER_H
 #define NODE_PUBLISH_LEDGER_H
@@ -89,35 +88,11 @@ struct ledger_entry {
     bool untagged; /* of version 1, which had no such tags */
     bool held;
     uint64_t replaces; /* NO_LEAF: nothing */
+    uint64_t follows;  /* the leaf where its results stood before, or NO_LEAF */
     uint32_t reason;   /* of PUBLISH_WITHDRAW, */
     int64_t at_s;      /* and when its message was made; 0: not stated */
 };
 MUST_USE enum status ledger_entry(struct store_txn *txn, uint32_t log, uint64_t leaf,
                                   struct ledger_entry *out);
-
-/* ---- withdrawals ------------------------------------------------------------------------- */
-
-enum { TAKEN_BACK_MAX = 64 /* of one number: the newest */ };
-
-/* Store a withdrawal of results of `person` (identity_person; NULL: the message has no valid
- * identifier).  `stood` is a report that it withdraws, or NULL: service and time of collection
- * are taken from there if the message leaves them out.  Without a time of collection nothing is
- * stored, because the sender may use the number for another result tomorrow. */
-MUST_USE enum status ledger_take_back(struct store_txn *txn, const struct publish_context *c,
-                                      const struct publish_message *m, const uint8_t *person,
-                                      const Hr__Report *stood);
-
-/* Forget the withdrawals that took results with the number of this report from `person`,
- * because they were thought to be somebody else's. */
-MUST_USE enum status ledger_give_back(struct store_txn *txn, const struct publish_context *c,
-                                      const Hr__Report *report,
-                                      const uint8_t person[HANDLE_BYTES]);
-
-/* The stored withdrawals that may apply to results of this report under this identifier.  *out
- * and what it points to live in the two arenas. */
-MUST_USE enum status ledger_taken_back(struct store_txn *txn, const struct publish_context *c,
-                                       const Hr__Report *report, const Hr__Identifier *id,
-                                       struct report_arena *arena, struct pb_arena *unpacked,
-                                       struct withdrawal **out, size_t *count);
 
 #endif

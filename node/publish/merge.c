@@ -1,16 +1,15 @@
 #include "node/publish/merge.h"
 
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/publish/erasure/erased_persons.h"
+#include "node/publish/journal/journal.h"
 #include "node/publish/numbers.h"
 #include "node/publish/older.h"
 #include "node/publish/standing.h"
-#include "proto/bigend.h"
+
 #include "proto/list.h"
-#include "proto/text.h"
-#include "store/kv.h"
 
 enum { GIVEN_UP_MAX = 16, SEARCHED_MAX = GIVEN_UP_MAX * (NUMBERS_PERSONS_MAX + 1) };
 
@@ -251,25 +250,15 @@ take_leaf(struct merging *g, const struct candidate *c, size_t person)
 static enum status
 find_leaves(struct merging *g, size_t person)
 {
-    const struct publish_context *c = g->p->context;
-    const struct searched *s = &g->searched[person];
-    struct patient_keys keys[NETWORK_KEY_EPOCHS_MAX];
-    struct candidates list = {.at = NULL};
-    size_t count = 0;
-    enum status st = publisher_flush(g->p); /* queued entries are not in the index yet */
-    for (size_t e = 0; st == STATUS_OK && e <= c->earlier_count; e++) {
-        const struct network_key *key = e == c->earlier_count ? c->network_key : &c->earlier[e];
-        st = token_patient_keys(key, s->type, s->value, &keys[count++]);
-    }
-    st = st == STATUS_OK
-             ? candidates_find(g->p->txn, c->network, keys, count, token_quarter_of_day(0),
-                               token_quarter_of_day(UINT16_MAX), &list)
-             : st;
+    struct candidates list;
+    Hr__Identifier id;
+    identifier_of(&g->searched[person], &id);
+    enum status st = standing_all_candidates(g->p, &id, &list);
     for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
         st = take_leaf(g, &list.at[i], person);
     }
     candidates_free(&list);
-    sodium_memzero(keys, sizeof keys);
+
     return st;
 }
 
@@ -292,7 +281,7 @@ take_numbers(struct publisher *p, const struct merging *g, const struct ledger_r
 /* Move one report: the entries of its group, which are the same results under the patient's two
  * identifiers. */
 static enum status
-move_group(struct merging *g, size_t first, const uint8_t random[KEY_BYTES])
+move_group(struct merging *g, size_t first)
 {
     struct publisher *p = g->p;
     const struct old_leaf *old = &g->leaves[first];
@@ -322,9 +311,8 @@ move_group(struct merging *g, size_t first, const uint8_t random[KEY_BYTES])
     m.sent_s = row.version.sent_s;
     take_numbers(p, g, &row);
     st = numbers_note(p, p->numbers, p->number_count, ids, g->owner_count);
-    return st == STATUS_OK
-               ? publisher_move(p, &m, row.held, ids, g->owner_count, leaves, count, random)
-               : st;
+    return st == STATUS_OK ? publisher_move(p, &m, row.held, ids, g->owner_count, leaves, count)
+                           : st;
 }
 
 static bool
@@ -339,17 +327,14 @@ is_first_of_group(const struct merging *g, size_t at)
 }
 
 static enum status
-move_all(struct merging *g, const uint8_t random[KEY_BYTES], size_t *moved)
+move_all(struct merging *g, size_t *moved)
 {
     enum status st = STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && i < g->leaf_count; i++) {
-        uint8_t at[8], fresh[KEY_BYTES]; /* each message of the publisher has its own */
         if (!is_first_of_group(g, i)) {
             continue;
         }
-        put_be64(at, i);
-        crypto_generichash(fresh, sizeof fresh, at, sizeof at, random, KEY_BYTES);
-        st = move_group(g, i, fresh);
+        st = move_group(g, i);
         *moved += st == STATUS_OK;
     }
     return st;
@@ -357,9 +342,27 @@ move_all(struct merging *g, const uint8_t random[KEY_BYTES], size_t *moved)
 
 /* ---- what comes later ---- */
 
+/* Old results that move to an erased patient are not published, and must not come back if the
+ * number moves on. */
+static enum status
+note_erased_owner(struct publisher *p, const Hr__KnownPerson *owner, Hr__PatientNumber *known)
+{
+    Hr__ErasedHolder holder = HR__ERASED_HOLDER__INIT;
+    Hr__ErasedPerson *said = NULL;
+    enum status st =
+        erased_get(p->txn, p->context->network, owner->person.data, &p->opened, &said);
+    if (st != STATUS_OK || erased_is_lifted(said)) {
+        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    }
+    holder.person = owner->person;
+    holder.at = said->at;
+    holder.size = said->size;
+    return numbers_add_erased(p, known, &holder);
+}
+
 /* Note for one number or identifier that was given up whose its results are. */
 static enum status
-note_given_up(struct merging *g, uint64_t number)
+note_given_up(struct merging *g, uint64_t number, const Hr__Identifier *card)
 {
     Hr__PatientNumber *known;
     Hr__KnownPerson *owner[PUBLISH_IDENTIFIERS_MAX];
@@ -369,6 +372,7 @@ note_given_up(struct merging *g, uint64_t number)
         Hr__Identifier id;
         identifier_of(&g->owner[i], &id);
         st = numbers_seal(g->p, &id, &owner[i]);
+        st = st == STATUS_OK ? note_erased_owner(g->p, owner[i], known) : st;
     }
     if (st != STATUS_OK) {
         return st;
@@ -388,7 +392,7 @@ note_given_up(struct merging *g, uint64_t number)
             names[next.n_names++] = numbers_name(g->p->context, both[i]);
         }
     }
-    return numbers_write(g->p, number, &next);
+    return numbers_change(g->p, number, &next, card);
 }
 
 /* A number that remains is no longer given up, unless a newer message says so. */
@@ -403,7 +407,7 @@ note_kept(struct merging *g, uint64_t number)
     Hr__PatientNumber next = *known;
     next.changed = g->m->sent_s;
     next.n_owner = next.n_into = next.n_names = 0;
-    return numbers_write(g->p, number, &next);
+    return numbers_change(g->p, number, &next, NULL);
 }
 
 /* Note whom the numbers that remain stand for: a later merge may name them alone. */
@@ -422,17 +426,18 @@ note_remaining(struct merging *g)
 static enum status
 note_merge(struct merging *g)
 {
-    static const struct view any = {(const uint8_t *)"any", 3};
+
     struct publisher *p = g->p;
     publisher_forget(p);
     enum status st = note_remaining(g);
     for (size_t i = 0; st == STATUS_OK && i < g->given_up_count; i++) {
-        st = note_given_up(g, g->given_up[i]);
+        st = note_given_up(g, g->given_up[i], NULL);
     }
     /* A card alone was given up.  Named beside a number, it may still be somebody's. */
     for (size_t i = 0; st == STATUS_OK && g->given_up_count == 0 && i < g->m->identifier_count;
          i++) {
-        st = note_given_up(g, numbers_identifier(p->context, g->m->identifiers[i]));
+        st = note_given_up(g, numbers_identifier(p->context, g->m->identifiers[i]),
+                           g->m->identifiers[i]);
     }
     for (size_t i = 0; st == STATUS_OK && i < g->into_count; i++) {
         st = note_kept(g, g->into[i]);
@@ -442,11 +447,7 @@ note_merge(struct merging *g)
         identifier_of(&g->owner[i], &id);
         st = note_kept(g, numbers_identifier(p->context, &id));
     }
-    if (st == STATUS_OK && !p->merged) {
-        p->merged = true;
-        st = store_kv_put(p->txn, SPACE_NUMBERS, text_view(p->context->network), any,
-                          (struct view){NULL, 0});
-    }
+    journal_attach(p);
     return st;
 }
 
@@ -467,8 +468,8 @@ find_all(struct merging *g)
 }
 
 enum status
-merge_patients(struct publisher *p, const struct merge *merge, const uint8_t random[KEY_BYTES],
-               enum merge_outcome *outcome, size_t *moved, bool *fatal)
+merge_patients(struct publisher *p, const struct merge *merge, enum merge_outcome *outcome,
+               size_t *moved, bool *fatal)
 {
     struct merging *g = calloc(1, sizeof *g);
     *moved = 0;
@@ -489,7 +490,7 @@ merge_patients(struct publisher *p, const struct merge *merge, const uint8_t ran
     enum status st = find_all(g);
     *outcome = g->outcome;
     if (st == STATUS_OK && g->outcome == MERGE_DONE) {
-        st = move_all(g, random, moved);
+        st = move_all(g, moved);
         st = st == STATUS_OK ? note_merge(g) : st;
         *fatal = st != STATUS_OK; /* some results may have moved already */
     }

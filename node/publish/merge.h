@@ -39,10 +39,9 @@ enum merge_outcome {
     MERGE_CROWDED     /* the number stood for more people than a patient number can */
 };
 
-/* Carry out a merge.  `random`: 32 fresh bytes.  *moved: how many reports moved.  Statuses and
+/* Carry out a merge.   *moved: how many reports moved.  Statuses and
  * *fatal as publisher_add. */
 MUST_USE enum status merge_patients(struct publisher *p, const struct merge *merge,
-                                    const uint8_t random[KEY_BYTES],
                                     enum merge_outcome *outcome, size_t *moved, bool *fatal);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/publish/journal/journal.h"
 #include "proto/bigend.h"
 #include "proto/patient/name.h"
 #include "proto/text.h"
@@ -233,6 +234,140 @@ numbers_add(struct publisher *p, uint64_t number)
     }
     p->number_count -= p->number_count == LEDGER_NUMBERS_MAX;
     p->numbers[p->number_count++] = number;
+}
+
+/* ---- changes that the journal records ---- */
+
+enum status
+numbers_apply(struct publisher *p, const Hr__NumberChanged *item)
+{
+    static const struct view any = {(const uint8_t *)"any", 3};
+    const Hr__PatientNumber *now = item->now;
+    Hr__PatientNumber *known;
+    enum status st = now == NULL ? STATUS_CORRUPT : numbers_read(p, item->number, &known);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    Hr__PatientNumber next = *now;
+    next.persons = known->persons;
+    next.n_persons = known->n_persons;
+    next.crowded = known->crowded;
+    next.named = known->named;
+    next.awaited = known->awaited;
+    st = numbers_write(p, item->number, &next);
+    for (size_t i = 0; st == STATUS_OK && i < now->n_persons + now->n_owner; i++) {
+        const Hr__Identifier *id = NULL;
+        st = numbers_open(
+            p, i < now->n_persons ? now->persons[i] : now->owner[i - now->n_persons], &id);
+        st = st == STATUS_OK ? note_one(p, item->number, &id, 1) : st;
+    }
+    if (st == STATUS_OK && now->changed != 0 && !p->merged) {
+        p->merged = true;
+        st = store_kv_put(p->txn, SPACE_NUMBERS, text_view(p->context->network), any,
+                          (struct view){NULL, 0});
+    }
+    return st;
+}
+
+/* The part of a row that the journal holds.  The rest is learned again from messages. */
+static Hr__PatientNumber
+decided_part(const Hr__PatientNumber *known)
+{
+    Hr__PatientNumber part = *known;
+    part.n_persons = 0;
+    part.crowded = part.awaited = false;
+    part.named = 0;
+    part.seen = 0;
+    return part;
+}
+
+enum status
+numbers_change(struct publisher *p, uint64_t number, const Hr__PatientNumber *next,
+               const Hr__Identifier *was)
+{
+    Hr__NumberChanged item = HR__NUMBER_CHANGED__INIT;
+    Hr__KnownPerson *former[NUMBERS_PERSONS_MAX + 1];
+    Hr__PatientNumber *known;
+    enum status st = numbers_read(p, number, &known);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    Hr__PatientNumber before = decided_part(known), now = decided_part(next);
+    size_t count = hr__patient_number__get_packed_size(&now);
+    uint8_t *both =
+        report_alloc(p->arena, count + hr__patient_number__get_packed_size(&before) + 1);
+    if (both == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    hr__patient_number__pack(&now, both);
+    if (hr__patient_number__pack(&before, both + count) == count &&
+        memcmp(both, both + count, count) == 0) {
+        return STATUS_OK; /* the message came before */
+    }
+    /* A restored node finds the earlier versions of moved results under the former holders. */
+    bool moved = now.n_owner > 0 && now.changed != before.changed;
+    now.persons = former;
+    for (size_t i = 0; moved && i < known->n_persons && i < NUMBERS_PERSONS_MAX; i++) {
+        former[now.n_persons++] = known->persons[i];
+    }
+    st = was == NULL ? STATUS_OK : numbers_seal(p, was, &former[now.n_persons++]);
+    item.number = number;
+    item.now = &now;
+    st = st == STATUS_OK ? numbers_apply(p, &item) : st;
+    return st == STATUS_OK ? journal_add(p, HR__JOURNAL_ITEM__WHAT_NUMBER, &item) : st;
+}
+
+enum status
+numbers_add_erased(struct publisher *p, Hr__PatientNumber *known,
+                   const Hr__ErasedHolder *holder)
+{
+    Hr__ErasedHolder **all = report_alloc(p->arena, NUMBERS_PERSONS_MAX * sizeof *all);
+    Hr__ErasedHolder *copy = report_alloc(p->arena, sizeof *copy);
+    size_t count = 0, first = known->n_erased < NUMBERS_PERSONS_MAX
+                                  ? 0
+                                  : known->n_erased - NUMBERS_PERSONS_MAX + 1;
+    if (all == NULL || copy == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    for (size_t i = first; i < known->n_erased; i++) {
+        if (known->erased[i]->at == holder->at && known->erased[i]->size == holder->size) {
+            return STATUS_OK;
+        }
+        all[count++] = known->erased[i];
+    }
+    *copy = *holder;
+    all[count++] = copy;
+    known->erased = all;
+    known->n_erased = count;
+    return STATUS_OK;
+}
+
+void
+numbers_people_add(struct people *people, const Hr__Identifier *id)
+{
+    bool there = people->count == PEOPLE_MAX;
+    for (size_t i = 0; !there && i < people->count; i++) {
+        there = strcmp(people->ids[i]->type, id->type) == 0 &&
+                strcmp(people->ids[i]->value, id->value) == 0;
+    }
+    if (!there) {
+        people->ids[people->count++] = id;
+    }
+}
+
+enum status
+numbers_people(struct publisher *p, uint64_t number, struct people *people)
+{
+    Hr__PatientNumber *known;
+    enum status st = numbers_read(p, number, &known);
+    for (size_t i = 0; st == STATUS_OK && known->changed != 0 && i < known->n_persons; i++) {
+        const Hr__Identifier *id = NULL;
+        st = numbers_open(p, known->persons[i], &id);
+        if (st == STATUS_OK) {
+            numbers_people_add(people, id);
+        }
+    }
+    return st;
 }
 
 /* ---- whose results are they now? ---- */

@@ -58,4 +58,30 @@ MUST_USE enum status numbers_note(struct publisher *p, const uint64_t *numbers,
                                   size_t number_count, const Hr__Identifier *const *ids,
                                   size_t count);
 
+/* Store and journal that a move, a merge or an erasure changed a number.  `was`: NULL, or the
+ * identifier that the number is the hash of. */
+MUST_USE enum status numbers_change(struct publisher *p, uint64_t number,
+                                    const Hr__PatientNumber *next, const Hr__Identifier *was);
+
+/* Add an erased holder to a row in memory, unless it is there.  A full list drops its oldest.
+ */
+MUST_USE enum status numbers_add_erased(struct publisher *p, Hr__PatientNumber *known,
+                                        const Hr__ErasedHolder *holder);
+
+/* Apply an item of the journal. */
+MUST_USE enum status numbers_apply(struct publisher *p, const Hr__NumberChanged *item);
+
+/* Everybody under whom results of one patient may stand. */
+enum { PEOPLE_MAX = 32 };
+struct people {
+    const Hr__Identifier *ids[PEOPLE_MAX];
+    size_t count;
+    size_t current; /* the first so many are the patient's present identifiers */
+};
+
+/* Add an identifier unless it is there; or all that a moved number has stood for. */
+void numbers_people_add(struct people *people, const Hr__Identifier *id);
+MUST_USE enum status numbers_people(struct publisher *p, uint64_t number,
+                                    struct people *people);
+
 #endif

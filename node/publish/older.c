@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "node/publish/journal/taken_back.h"
 #include "node/publish/standing.h"
 #include "node/upgrade/report.h"
 #include "store/index.h"
@@ -84,7 +85,7 @@ keep_withdrawal(struct publisher *p, const struct ledger_row *row, const Hr__Rep
     m.withdraw = by.reason;
     return st == STATUS_OK && by.what == PUBLISH_WITHDRAW && by.reason != REASON_CORRECTED &&
                    !newer
-               ? ledger_take_back(p->txn, p->context, &m, row->person, NULL)
+               ? taken_back_deduce(p, &m, row->person)
                : st;
 }
 

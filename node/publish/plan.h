@@ -86,7 +86,7 @@ struct plan_step {
     enum publish_what what;
     uint64_t replaces; /* not of PUBLISH_NEW */
     uint32_t reason;   /* of PUBLISH_WITHDRAW */
-    bool confirms;     /* of PUBLISH_CORRECT: no value differs */
+    bool confirms;     /* not of PUBLISH_NEW: no value differs */
     bool doubts; /* of PUBLISH_CORRECT: some results are doubtful now, else all is equal */
     uint64_t continues; /* of PUBLISH_NEW: the replaced leaf that had these results, if nobody
                            is notified of its replacement; else NO_LEAF */

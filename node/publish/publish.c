@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -119,6 +120,16 @@ publish_is_held(const struct publish_context *c, const Hr__Report *report)
     return false;
 }
 
+void
+publish_held_key(const uint8_t ledger_key[KEY_BYTES], const char *origin, uint64_t leaf,
+                 uint8_t out[KEY_BYTES])
+{
+    char number[24];
+    const char *texts[] = {"huren held key v1", origin, number};
+    (void)snprintf(number, sizeof number, "%llu", (unsigned long long)leaf);
+    identity_hash(ledger_key, texts, 3, out, KEY_BYTES);
+}
+
 static uint8_t
 brief_status_of(const Hr__Report *report)
 {
@@ -215,6 +226,7 @@ make_withdraw(const struct publish_step *step, struct publication *out)
     w.epoch = step->epoch;
     w.replaces = step->plan.replaces;
     w.reason = step->plan.reason;
+    w.confirms = step->plan.confirms;
     w.at = step->plan.sent_s > 0 ? (uint64_t)step->plan.sent_s : 0;
     uint64_t before[PUBLISH_BEFORE_MAX];
     memcpy(before, step->before, sizeof before);

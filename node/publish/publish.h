@@ -1,8 +1,7 @@
 /* publish.h: results become entries and records of our own log.
  *
  * Source: DESIGN sections 5 (identifiers, records, briefs, held reports), 6
- * (Publish, Correct, Withdraw).  Pure: no clock, no store; random keys of held reports come
- * in as arguments.
+ * (Publish, Correct, Withdraw).  Pure: no clock, no store, no randomness.
  *
  * A report is published once under each identifier of its patient, two at most: the caller has
  * removed those that must not be used (import/import.h, `usable`). plan.h decides what is
@@ -26,7 +25,7 @@
 
 enum {
     PUBLISH_IDENTIFIERS_MAX = 2, /* DESIGN 5 */
-    PUBLISH_ENTRY_BYTES_MAX = 256,
+    PUBLISH_ENTRY_BYTES_MAX = 512,
     PUBLISH_BEFORE_MAX = 8 /* confirmations in a row; the next is published as a correction */
 };
 
@@ -89,8 +88,12 @@ struct publication {
     bool held;          /* record is sealed under held_key, which stays here */
 };
 
-/* Make entry and record of a step.  `held_key`: 32 random bytes, used if the
- * report is held.
+/* The record key of a restricted report at this leaf.  It derives from the seed, so a restored
+ * node encrypts the resent report to the same bytes. */
+void publish_held_key(const uint8_t ledger_key[KEY_BYTES], const char *origin, uint64_t leaf,
+                      uint8_t out[KEY_BYTES]);
+
+/* Make entry and record of a step.  `held_key` is used if the report is restricted.
  *
  * STATUS_OK, STATUS_TOO_BIG (the report is over REPORT_BYTES_MAX),
  * STATUS_MALFORMED (no usable day of examination), STATUS_NO_MEMORY. */

@@ -5,7 +5,9 @@
 #include <string.h>
 
 #include "node/publish/channels.h"
-#include "node/publish/erasure/erased_persons.h"
+
+#include "node/publish/admit.h"
+#include "node/publish/journal/taken_back.h"
 #include "node/publish/known.h"
 #include "node/publish/numbers.h"
 #include "node/publish/older.h"
@@ -85,7 +87,7 @@ publisher_forget(struct publisher *p)
     p->steps = NULL;
     p->step_count = p->step_room = 0;
     p->number_count = 0;
-    p->uncoded = p->explained = false;
+    p->uncoded = p->explained = p->by_number = false;
     memset(p->numbers, 0, sizeof p->numbers);
 }
 
@@ -103,6 +105,7 @@ publisher_end(struct publisher *p)
     report_arena_free(p->arena);
     free(p->memory);
     free(p->queue);
+    free(p->journal.bytes);
     memset(p, 0, sizeof *p);
 }
 
@@ -118,7 +121,10 @@ struct adding {
     struct named
         left; /* the identifiers in the message, if its results go to another patient */
     struct found found[PUBLISH_IDENTIFIERS_MAX]; /* of each identifier */
-    bool held, any_found, older, contradicts;
+    enum admission admission;
+    bool moving;   /* the report is that of an entry which is being moved */
+    bool replayed; /* it came before the restore, too */
+    bool any_found, older, contradicts;
 };
 
 /* The handle for the row of a step.  What comes from a replaced leaf, and what takes its place,
@@ -145,6 +151,9 @@ add_plan(struct adding *a, size_t at, const struct plan *plan)
     for (size_t i = 0; st == STATUS_OK && i < plan->count; i++) {
         const struct plan_step *step = &plan->steps[i];
         bool replaces = step->what != PUBLISH_NEW && !step->confirms && !step->doubts;
+        if (admit_bars(a->admission) && step->what == PUBLISH_NEW && step->follows == NO_LEAF) {
+            continue;
+        }
         st = steps_add(a->p, step, a->named.ids[at], handle_of(f, step));
         for (size_t k = 0; st == STATUS_OK && replaces && k < f->count; k++) {
             if (f->at[k].leaf == step->replaces) {
@@ -157,19 +166,27 @@ add_plan(struct adding *a, size_t at, const struct plan *plan)
     return st;
 }
 
-/* Find what stands of the message under this identifier, also what came back after a restore;
- * *unknown: some of that has no row yet. */
+/* After a restore, give the entries that came back their rows and records, under everybody whom
+ * the message names or whose its numbers have been. */
 static enum status
-find(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
-     struct found *f, bool *unknown)
+match_returned(struct adding *a)
 {
-    *unknown = false;
-    enum status st = standing_find(p, m, id, f);
-    if (st == STATUS_OK && p->returned != NO_LEAF) {
-        st = returned_any(p, m, id, unknown);
-        st = st == STATUS_OK && *unknown ? returned_match(p, m, id, f) : st;
+    struct publisher *p = a->p;
+    struct people people = {.current = a->named.count};
+    enum status st = STATUS_OK;
+    for (size_t i = 0; i < a->named.count + a->left.count; i++) {
+        numbers_people_add(&people, i < a->named.count ? a->named.ids[i]
+                                                       : a->left.ids[i - a->named.count]);
     }
-    return st;
+    for (size_t i = 0; st == STATUS_OK && p->merged && i < p->number_count; i++) {
+        st = numbers_people(p, p->numbers[i], &people);
+    }
+    for (size_t i = 0; st == STATUS_OK && p->merged && i < people.count; i++) {
+        st = numbers_people(p, numbers_identifier(p->context, people.ids[i]), &people);
+    }
+    return st == STATUS_OK
+               ? returned_match(p, a->said, &people, admit_bars(a->admission), &a->replayed)
+               : st;
 }
 
 static enum status
@@ -182,17 +199,18 @@ add_under(struct adding *a, size_t at)
     struct plan plan = {.count = 0};
     size_t withdrawal_count = 0;
     bool unknown = false;
-    enum status st = find(p, a->m, id, f, &unknown);
+    enum status st = standing_find(p, a->m, id, f);
+    st = st == STATUS_OK && p->returned != NO_LEAF ? returned_any(p, a->m, id, &unknown) : st;
     if (st == STATUS_OK) {
-        st = ledger_taken_back(p->txn, p->context, a->m->report, id, p->arena, &p->opened,
-                               &withdrawals, &withdrawal_count);
+        st =
+            taken_back_find(p, a->m->report, id, p->by_number, &withdrawals, &withdrawal_count);
     }
     if (st == STATUS_OK) {
         struct plan_input in = {.message = a->m,
                                 .ledger_key = p->context->ledger_key,
-                                .held = a->held,
+                                .held = a->admission == ADMIT_RESTRICTED,
                                 .seen_before = f->seen_before,
-                                .repeated = f->repeated,
+                                .repeated = (f->repeated || a->replayed) && !a->moving,
                                 .returned = unknown ? p->returned : NO_LEAF,
                                 .standing = f->at,
                                 .standing_count = f->count,
@@ -217,8 +235,7 @@ leave_old(struct adding *a)
     enum status st = STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && i < a->left.count; i++) {
         struct found f;
-        bool unknown = false;
-        st = find(p, a->said, a->left.ids[i], &f, &unknown);
+        st = standing_find(p, a->said, a->left.ids[i], &f);
         for (size_t k = 0; st == STATUS_OK && !f.other_time && k < f.count; k++) {
             st = steps_withdraw(p, f.at[k].leaf, REASON_WRONG_PATIENT);
         }
@@ -248,12 +265,18 @@ keep_withdrawals(const struct adding *a)
 {
     const struct publish_message *m = a->m;
     enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && plan_withdraws(m) && i < a->named.count; i++) {
+    if (!plan_withdraws(m)) {
+        return STATUS_OK;
+    }
+    if (a->named.count == 0 && !a->any_found) { /* its result may wait for its identity */
+        return taken_back_note(a->p, m, NULL, NULL);
+    }
+    for (size_t i = 0; st == STATUS_OK && i < a->named.count; i++) {
         const struct found *f = &a->found[i];
         uint8_t person[HANDLE_BYTES];
         identity_person(a->p->context->ledger_key, a->named.ids[i], person);
-        st = ledger_take_back(a->p->txn, a->p->context, m, person,
-                              f->count > 0 && !f->other_time ? f->at[0].report : NULL);
+        st = taken_back_note(a->p, m, person,
+                             f->count > 0 && !f->other_time ? f->at[0].report : NULL);
     }
     return st;
 }
@@ -286,19 +309,18 @@ summarize(const struct adding *a, struct publish_result *r)
 
 /* Make and queue the entries of a message. */
 static enum status
-queue_steps(struct adding *a, const uint8_t random[KEY_BYTES])
+queue_steps(struct adding *a)
 {
     struct publisher *p = a->p;
     enum status st = p->step_count > PUBLISHER_BATCH ? STATUS_TOO_BIG : STATUS_OK;
     if (st == STATUS_OK && p->count + p->step_count > PUBLISHER_BATCH) {
         st = publisher_flush(p);
     }
-    return st == STATUS_OK && p->step_count > 0 ? steps_queue(p, &a->found[0].of_number, random)
-                                                : st;
+    return st == STATUS_OK && p->step_count > 0 ? steps_queue(p, &a->found[0].of_number) : st;
 }
 
 static enum status
-add(struct adding *a, const uint8_t random[KEY_BYTES])
+add(struct adding *a)
 {
     struct publisher *p = a->p;
     enum status st = plan_withdraws(a->m) || a->m->again != 0
@@ -307,24 +329,27 @@ add(struct adding *a, const uint8_t random[KEY_BYTES])
     if (st != STATUS_OK || a->older) {
         return st;
     }
-    if (a->named.count == 0) {
-        st = whose_unnamed(p, a->m, &a->any_found);
-    }
+
     for (size_t i = 0; st == STATUS_OK && i < a->named.count; i++) {
         st = older_complete(p, a->m, a->named.ids[i]);
     }
     for (size_t i = 0; st == STATUS_OK && i < a->left.count; i++) {
         st = older_complete(p, a->said, a->left.ids[i]);
     }
+    st = st == STATUS_OK && p->returned != NO_LEAF ? match_returned(a) : st;
     st = st == STATUS_OK ? leave_old(a) : st;
     for (size_t i = 0; st == STATUS_OK && i < a->named.count; i++) {
         st = add_under(a, i);
     }
     st = st == STATUS_OK ? look_elsewhere(a) : st;
     st = st == STATUS_OK && a->named.count > 0 ? whose_replaced(p, a->m, &a->named) : st;
-    st = st == STATUS_OK ? queue_steps(a, random) : st;
-    st = st == STATUS_OK && a->named.count > 0 ? channels_note(p, a->m, a->named.ids[0]) : st;
-    return st == STATUS_OK ? keep_withdrawals(a) : st;
+    st = st == STATUS_OK ? queue_steps(a) : st;
+    if (st == STATUS_OK && a->named.count > 0 && !admit_bars(a->admission)) {
+        st = channels_note(p, a->m, a->named.ids[0]);
+    }
+    st = st == STATUS_OK ? keep_withdrawals(a) : st;
+    journal_attach(p);
+    return st;
 }
 
 /* Hash the hospital's own numbers of the patient.  Those above the limit are left out. */
@@ -336,44 +361,67 @@ take_numbers(struct publisher *p, const struct publish_message *m)
     }
 }
 
-/* Decide whose results these are: the patient of the message, or the one into whom that patient
- * was merged. */
+/* Was one of the message's numbers moved or merged since the message was made? */
+static enum status
+was_moved(struct publisher *p, int64_t sent_s, bool *moved)
+{
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && p->merged && !*moved && i < p->number_count; i++) {
+        Hr__PatientNumber *known;
+        st = numbers_read(p, p->numbers[i], &known);
+        *moved = st == STATUS_OK && known->changed != 0 && sent_s <= known->changed;
+    }
+    return st;
+}
+
+/* Decide whose results these are: the patient of the message, the one into whom that patient
+ * was merged, or the holder of its local number.  Nothing is stored about the patient yet. */
 static enum status
 find_patient(struct adding *a, bool *doubt)
 {
     struct publisher *p = a->p;
-    const Hr__Identifier *said[PUBLISH_IDENTIFIERS_MAX];
-    size_t count = publish_identifiers(a->m->report, said), own_count;
-    uint64_t own[LEDGER_NUMBERS_MAX]; /* the numbers in the message */
-    memcpy(a->named.ids, said, sizeof said);
-    a->named.count = count;
-    take_numbers(p, a->m);
-    p->uncoded = a->m->uncoded;
-    p->explained = a->m->explained;
-    own_count = p->number_count;
-    memcpy(own, p->numbers, sizeof own);
+    struct named said;
+    said.count = publish_identifiers(a->m->report, said.ids);
+    a->named = said;
     enum status st = numbers_owner(p, a->m, false, a->named.ids, &a->named.count, doubt);
-    if (st == STATUS_OK && !*doubt && a->m->withdraw == 0) {
-        st = numbers_note(p, own, own_count, said, count);
-        st = st == STATUS_OK && count > 0 && a->m->report->patient != NULL
-                 ? known_named(p, own, own_count, a->m->report->patient->name)
-                 : st;
+    if (st == STATUS_OK && !*doubt && a->named.count == 0 && a->m->withdraw != 0) {
+        st = whose_unnamed(p, a->m, &a->any_found);
     }
-    if (st == STATUS_OK && !*doubt) {
-        st = known_found(p, a->m, a->named.ids, a->named.count);
-        st = st == STATUS_OK ? known_patient(p, a->m, a->named.ids, &a->named.count) : st;
+    if (st == STATUS_OK && !*doubt && !a->any_found) {
+        st = known_patient(p, a->m, a->named.ids, &a->named.count);
     }
-    if (st == STATUS_OK && a->named.count > 0 && (count == 0 || a->named.ids[0] != said[0])) {
-        memcpy(a->left.ids, said, sizeof said);
-        a->left.count = count;
+    p->by_number = said.count == 0 || a->named.ids[0] != said.ids[0];
+    if (st == STATUS_OK && a->named.count > 0 && p->by_number) {
+        a->left = said;
         a->adopted = *a->m;
         a->m = &a->adopted;
-        st = numbers_note(p, p->numbers, p->number_count, a->named.ids, a->named.count);
-        st = st == STATUS_OK
-                 ? numbers_adopt(p, a->m->report, a->named.ids[0], &a->adopted.report)
+        st = numbers_adopt(p, a->m->report, a->named.ids[0], &a->adopted.report);
+    }
+    return st == STATUS_OK ? was_moved(p, a->m->sent_s, &p->by_number) : st;
+}
+
+/* Remember whose the numbers are; the first `own_count` of them were in the message. */
+static enum status
+note_patient(struct adding *a, size_t own_count)
+{
+    struct publisher *p = a->p;
+    const Hr__Patient *patient = a->said->report->patient;
+    const bool adopted = a->m != a->said;
+    const struct named *said = adopted ? &a->left : &a->named;
+    enum admission of_said = ADMIT_OPEN;
+    enum status st = adopted ? admit(p, a->said, said, false, &of_said) : STATUS_OK;
+    if (st == STATUS_OK && a->m->withdraw == 0 && !admit_bars(of_said)) {
+        st = numbers_note(p, p->numbers, own_count, said->ids, said->count);
+        st = st == STATUS_OK && said->count > 0 && patient != NULL
+                 ? known_named(p, p->numbers, own_count, patient->name)
                  : st;
     }
-    return st;
+    st = st == STATUS_OK && said->count > 0
+             ? known_found(p, a->said, a->named.ids, a->named.count)
+             : st;
+    return st == STATUS_OK && adopted
+               ? numbers_note(p, p->numbers, p->number_count, a->named.ids, a->named.count)
+               : st;
 }
 
 static bool
@@ -386,68 +434,54 @@ corrects(const struct publish_message *m)
     return any;
 }
 
-/* Must the message bring nothing back?  *outcome says so then. */
+/* Publish a message whose patient is certain, or known to be unknown. */
 static enum status
-keep_erased(struct publisher *p, const struct publish_message *m,
-            const Hr__Identifier *const *ids, size_t count, enum publish_outcome *outcome)
+add_admitted(struct adding *a, struct publish_result *result)
 {
-    int64_t first, last;
-    bool erased;
-    enum status st = erased_before(p, m->report, m->sent_s, ids, count, &erased);
-    *outcome = erased ? PUBLISH_ERASED
-               : p->context->oldest_s != 0 && m->withdraw == 0 &&
-                       identity_seconds(m->report->examined_at, &first, &last) &&
-                       last < p->context->oldest_s
-                   ? PUBLISH_TOO_OLD
-                   : PUBLISH_STEPS;
+    struct publisher *p = a->p;
+    const struct publish_message *m = a->said;
+    uint16_t day;
+    bool was_noted;
+    if (m->withdraw == 0 && a->named.count == 0) {
+        result->outcome = PUBLISH_NO_IDENTIFIER;
+        return admit_bars(a->admission) ? STATUS_OK : known_await(p, m);
+    }
+    if (m->withdraw == 0 && !publish_day(m->report, &day)) {
+        result->outcome = PUBLISH_NO_TIME;
+        return STATUS_OK;
+    }
+    enum status st = m->again == 0 ? STATUS_OK : uncoded_drop(p, m->again - 1, &was_noted);
+    st = st == STATUS_OK ? add(a) : st;
+    if (st == STATUS_OK) {
+        summarize(a, result);
+    }
     return st;
 }
 
 enum status
 publisher_add(struct publisher *p, const struct publish_message *message,
-              const uint8_t random[KEY_BYTES], struct publish_result *result, bool *fatal)
+              struct publish_result *result, bool *fatal)
 {
     struct adding a = {.p = p, .m = message, .said = message};
     bool doubt = false;
-    uint16_t day;
-    *result = (struct publish_result){.outcome = PUBLISH_REPEAT};
-    *fatal = false;
+    *result = (struct publish_result){.outcome = PUBLISH_MERGED};
     publisher_forget(p);
     p->kept_out = false;
     p->said_s = message->sent_s;
-    a.held = publish_is_held(p->context, message->report);
-    a.named.count = publish_identifiers(message->report, a.named.ids);
-    enum status st = keep_erased(p, message, a.named.ids, a.named.count, &result->outcome);
-    if (st == STATUS_OK && result->outcome == PUBLISH_STEPS) {
-        st = find_patient(&a, &doubt);
-        st = st == STATUS_OK && !doubt
-                 ? keep_erased(p, message, a.named.ids, a.named.count, &result->outcome)
-                 : st;
+    p->uncoded = message->uncoded;
+    p->explained = message->explained;
+    take_numbers(p, message);
+    const size_t own_count = p->number_count;
+    enum status st = find_patient(&a, &doubt);
+    st = st == STATUS_OK ? admit(p, message, &a.named, p->by_number, &a.admission) : st;
+    if (st == STATUS_OK && !doubt) {
+        st = admit_bars(a.admission) ? STATUS_OK : note_patient(&a, own_count);
+        st = st == STATUS_OK ? add_admitted(&a, result) : st;
     }
-    if (st == STATUS_OK && !doubt && result->outcome != PUBLISH_STEPS) {
-        result->unheard = corrects(message);
-        return STATUS_OK;
-    }
-    if (st != STATUS_OK || doubt) {
-        result->outcome = PUBLISH_MERGED;
-        *fatal = st != STATUS_OK && st != STATUS_NO_MEMORY;
-        return st;
-    }
-    if (message->withdraw == 0 && a.named.count == 0) {
-        result->outcome = PUBLISH_NO_IDENTIFIER;
-        st = known_await(p, message);
-        *fatal = st != STATUS_OK && st != STATUS_NO_MEMORY;
-        return st;
-    }
-    if (message->withdraw == 0 && !publish_day(message->report, &day)) {
-        result->outcome = PUBLISH_NO_TIME;
-        return STATUS_OK;
-    }
-    bool was_noted;
-    st = message->again == 0 ? STATUS_OK : uncoded_drop(p, message->again - 1, &was_noted);
-    st = st == STATUS_OK ? add(&a, random) : st;
-    if (st == STATUS_OK) {
-        summarize(&a, result);
+    if (st == STATUS_OK && admit_bars(a.admission) && p->step_count == 0) {
+        *result = (struct publish_result){
+            .outcome = a.admission == ADMIT_ERASED ? PUBLISH_ERASED : PUBLISH_TOO_OLD,
+            .unheard = corrects(message)};
     }
     *fatal = st != STATUS_OK && st != STATUS_TOO_BIG && st != STATUS_MALFORMED &&
              st != STATUS_NO_MEMORY;
@@ -457,24 +491,26 @@ publisher_add(struct publisher *p, const struct publish_message *message,
 enum status
 publisher_move(struct publisher *p, const struct publish_message *m, bool held,
                const Hr__Identifier *const *ids, size_t count, const uint64_t *leaves,
-               size_t leaf_count, const uint8_t random[KEY_BYTES])
+               size_t leaf_count)
 {
-    struct adding a = {.p = p, .m = m, .held = held, .named = {.count = count}};
-    enum status st = STATUS_OK;
+    struct adding a = {.p = p, .m = m, .said = m, .moving = true, .named = {.count = count}};
     p->said_s = 0; /* the message is that of the result, which says nothing of its withdrawal */
     for (size_t i = 0; i < count; i++) {
         a.named.ids[i] = ids[i];
     }
+    enum status st = admit(p, m, &a.named, false, &a.admission);
+    a.admission = held && a.admission == ADMIT_OPEN ? ADMIT_RESTRICTED : a.admission;
     for (size_t i = 0; st == STATUS_OK && i < leaf_count; i++) {
         st = steps_withdraw(p, leaves[i], REASON_WRONG_PATIENT);
     }
+
     for (size_t i = 0; st == STATUS_OK && i < count; i++) {
         uint8_t person[HANDLE_BYTES];
         identity_person(p->context->ledger_key, ids[i], person);
-        st = ledger_give_back(p->txn, p->context, m->report, person);
+        st = taken_back_void(p, m->report, person);
         st = st == STATUS_OK ? add_under(&a, i) : st;
     }
-    return st == STATUS_OK ? queue_steps(&a, random) : st;
+    return st == STATUS_OK ? queue_steps(&a) : st;
 }
 
 enum status

@@ -18,6 +18,7 @@ struct queued {
     struct publication made;
     struct ledger_row row;
     uint8_t held_key[KEY_BYTES];
+    bool journaled; /* the entry carries items of the journal */
 };
 
 struct publisher {
@@ -28,16 +29,21 @@ struct publisher {
     uint64_t returned; /* entries from here on may have come back (returned.h) */
     uint64_t older;    /* entries below may have incomplete rows (older.h) */
     bool merged;       /* some patient was merged into another one (numbers.h) */
-    bool erased;       /* results of some patient were erased (erased.h) */
+    bool erased;       /* some patient was erased (erasure/erased_persons.h) */
     size_t count;      /* queued */
     struct queued *queue;
     /* those of the queue, side by side, because each message searches them */
     uint8_t handles[PUBLISHER_BATCH][HANDLE_BYTES];
-    uint64_t appended; /* steps in all */
-    bool found_out;    /* it is known now whose a number is for which messages wait (known.h) */
+    uint64_t appended; /* entries in all */
+    struct {
+        uint8_t *bytes; /* a packed Journal; malloced */
+        size_t count, room;
+    } journal;      /* decisions that are not in an entry yet (journal/journal.h) */
+    bool found_out; /* it is known now whose a number is for which messages wait (known.h) */
     /* of the current message: */
     uint64_t numbers[LEDGER_NUMBERS_MAX]; /* the hospital's own numbers of the patient */
     size_t number_count;
+    bool by_number; /* they decide whose it is: it has no identifier, or was moved */
     bool explained; /* see struct publish_message */
     bool uncoded;   /* some result has no item (uncoded.h) */
     struct report_arena *arena;
@@ -79,14 +85,13 @@ struct publish_result {
 MUST_USE enum status publisher_begin(struct publisher *p, const struct publish_context *c,
                                      struct store_txn *txn, uint32_t log);
 
-/* Publish what one message says of one order.  `random`: 32 fresh bytes.
+/* Publish what one message says of one order.
  * A status that is not STATUS_OK concerns this report alone (*fatal false: nothing of it was
  * written, go on with the next), or is the store's (*fatal true: abort). */
 MUST_USE enum status publisher_add(struct publisher *p, const struct publish_message *message,
-                                   const uint8_t random[KEY_BYTES],
                                    struct publish_result *result, bool *fatal);
 
-/* Append the queued entries; call before the commit. */
+/* Append the queued entries and the journal; call before the commit. */
 MUST_USE enum status publisher_flush(struct publisher *p);
 void publisher_end(struct publisher *p); /* frees; does not commit */
 
@@ -105,7 +110,6 @@ void publisher_forget(struct publisher *p);
  * publisher_add. */
 MUST_USE enum status publisher_move(struct publisher *p, const struct publish_message *m,
                                     bool held, const Hr__Identifier *const *ids, size_t count,
-                                    const uint64_t *leaves, size_t leaf_count,
-                                    const uint8_t random[KEY_BYTES]);
+                                    const uint64_t *leaves, size_t leaf_count);
 
 #endif

@@ -5,6 +5,8 @@
 
 #include "crypto/record.h"
 #include "crypto/tlog/origin.h"
+#include "node/publish/journal/taken_back.h"
+#include "node/publish/older.h"
 #include "node/publish/part.h"
 #include "node/publish/steps.h"
 #include "node/publish/uncoded.h"
@@ -26,8 +28,37 @@ returned_from(struct store_txn *txn, const char *network, struct view origin, ui
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* Beside the origins in SPACE_RETURNED. */
+static const struct view name_pending = {(const uint8_t *)"pending", 7};
+static const struct view name_replayed = {(const uint8_t *)"replayed", 8};
+
 enum status
-returned_note(struct store_txn *txn, const char *network, struct view origin, uint64_t first)
+returned_pending(struct store_txn *txn, const char *network, uint64_t *first)
+{
+    return returned_from(txn, network, name_pending, first);
+}
+
+enum status
+returned_replayed(struct store_txn *txn, const char *network, int64_t now_s)
+{
+    enum status st = store_kv_drop(txn, SPACE_RETURNED, text_view(network), name_pending);
+    return st == STATUS_OK ? store_kv_put_u64(txn, SPACE_RETURNED, text_view(network),
+                                              name_replayed, (uint64_t)now_s)
+                           : st;
+}
+
+enum status
+returned_replayed_at(struct store_txn *txn, const char *network, int64_t *at_s)
+{
+    uint64_t at = 0;
+    enum status st =
+        store_kv_get_u64(txn, SPACE_RETURNED, text_view(network), name_replayed, &at);
+    *at_s = (int64_t)at;
+    return st;
+}
+
+static enum status
+lower(struct store_txn *txn, const char *network, struct view origin, uint64_t first)
 {
     uint64_t before;
     enum status st = returned_from(txn, network, origin, &before);
@@ -35,6 +66,13 @@ returned_note(struct store_txn *txn, const char *network, struct view origin, ui
         return st;
     }
     return store_kv_put_u64(txn, SPACE_RETURNED, text_view(network), origin, first);
+}
+
+enum status
+returned_note(struct store_txn *txn, const char *network, struct view origin, uint64_t first)
+{
+    enum status st = lower(txn, network, origin, first);
+    return st == STATUS_OK ? lower(txn, network, name_pending, first) : st;
 }
 
 enum status
@@ -259,7 +297,7 @@ part_named(struct publisher *p, const Hr__Report *report, const struct brief *br
 
 /* The entry that came back was withdrawn.  Keep the withdrawal, since its message may never
  * come again: else the results would be published once more.  Those that stand in `rest` were
- * not withdrawn. */
+ * not withdrawn.  A move is left to the journal, because it can be undone. */
 static enum status
 keep_withdrawal(struct publisher *p, const struct candidate *c, const struct candidate *rest,
                 const Hr__Report *report, int64_t sent_s, const Hr__Identifier *id)
@@ -274,166 +312,346 @@ keep_withdrawal(struct publisher *p, const struct candidate *c, const struct can
     enum status st = ledger_entry(p->txn, p->log, c->replaced_by, &by);
     m.withdraw = by.reason;
     identity_person(p->context->ledger_key, id, person);
-    return st == STATUS_OK && by.reason != REASON_CORRECTED
-               ? ledger_take_back(p->txn, p->context, &m, person, NULL)
+    return st == STATUS_OK && by.reason != REASON_CORRECTED &&
+                   (by.reason != REASON_WRONG_PATIENT || !p->merged)
+               ? taken_back_deduce(p, &m, person)
                : st;
 }
 
-/* By which version an entry was sealed. */
-enum sealed_by { SEALED_NOW, SEALED_2, SEALED_1 };
+/* A report that entries without a row may hold, whole or in part. */
+struct source {
+    const Hr__Report *report;
+    struct ledger_row
+        row; /* of a message, only the handle, numbers and version.sent_s are set */
+};
 
-/* Seal the report with the network key of the entry's epoch, without the fields that the
- * version `by` did not know.  *same: the entry holds this report; its row and record are then
- * stored. */
+struct sources {
+    struct source *at;
+    size_t count, room;
+};
+
+/* The search for the report of one entry. */
+struct matching {
+    struct publisher *p;
+    const struct candidates *list;
+    const struct candidate *c;
+    const Hr__Identifier *id;
+    bool untagged, done;
+};
+
+/* The entry holds this report: store its row and record. */
 static enum status
-try_one(struct publisher *p, const struct candidate *c, enum sealed_by by,
-        const struct candidate *rest, const Hr__Report *report, int64_t sent_s,
-        const Hr__Identifier *id, const struct found *found, bool *same)
+store_match(const struct matching *x, const struct source *from, const Hr__Report *report,
+            const struct publication *made, const uint8_t held_key[KEY_BYTES])
 {
-    static const uint8_t none[KEY_BYTES] = {0};
-    struct publish_context then = *p->context;
-    const Hr__Report *as_sealed = by == SEALED_1   ? report_version1(p->arena, report)
-                                  : by == SEALED_2 ? report_version2(p->arena, report)
-                                                   : report;
-    struct publish_step step = {.plan = {.what = PUBLISH_NEW, .report = as_sealed},
-                                .identifier = id};
+    struct publisher *p = x->p;
+    const struct candidate *c = x->c;
+    struct rows rows = {.at = NULL};
+    struct ledger_row row = {.leaf = c->leaf,
+                             .group = c->leaf,
+                             .what = c->correct ? PUBLISH_CORRECT : PUBLISH_NEW,
+                             .held = c->held,
+                             .replaces = c->correct ? c->replaces : NO_LEAF,
+                             .continues = c->confirms ? c->replaces : NO_LEAF,
+                             .replaced_by =
+                                 c->state == CANDIDATE_LIVE ? NO_LEAF : c->replaced_by};
+    memcpy(row.handle, from->row.handle, HANDLE_BYTES);
+    memcpy(row.numbers, from->row.numbers, sizeof row.numbers);
+    ledger_describe(p->context, report, x->id, from->row.version.sent_s, &row);
+    /* Join the group of the earlier version, or of these results under the other identifier. */
+    enum status st = standing_rows(p, row.handle, &rows);
+    for (size_t i = 0; i < rows.count; i++) {
+        const struct ledger_row *other = &rows.at[i];
+        if (other->leaf == row.replaces ||
+            (other->type != row.type && other->leaf >= p->returned &&
+             memcmp(other->content, row.content, HANDLE_BYTES) == 0)) {
+            row.group = other->group;
+        }
+    }
+    const struct candidate *rest =
+        c->rest == 0 ? NULL : candidates_at(x->list, c->log, c->rest);
+    st = st == STATUS_OK ? ledger_put(p->txn, p->log, &row) : st;
+    st = st == STATUS_OK ? steps_store_record(p, c->leaf, made, held_key) : st;
+    if (st == STATUS_OK && !c->held) { /* the journal has the withdrawals of restricted ones */
+        st = keep_withdrawal(p, c, rest, report, row.version.sent_s, x->id);
+    }
+    return st == STATUS_OK && p->uncoded && c->state == CANDIDATE_LIVE
+               ? uncoded_note(p, c->leaf, x->id)
+               : st;
+}
+
+/* Encrypt `as_sealed`, a form of the report, as the entry was, and compare the hashes. */
+static enum status
+try_form(struct matching *x, const struct source *from, const Hr__Report *report,
+         const Hr__Report *as_sealed)
+{
+    struct publish_context then = *x->p->context;
+    struct publish_step step = {
+        .plan = {.what = PUBLISH_NEW, .report = as_sealed, .held = x->c->held},
+        .identifier = x->id};
     struct publication made;
-    struct hash sealed;
-    *same = false;
-    then.network_key = standing_key(p->context, c->epoch);
-    if (as_sealed == NULL) {
-        return STATUS_NO_MEMORY;
+    uint8_t key[KEY_BYTES];
+    then.network_key = standing_key(&then, x->c->epoch);
+    if (as_sealed == NULL || then.network_key == NULL) {
+        return as_sealed == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     }
-    if (report->n_items == 0 || then.network_key == NULL) {
-        return STATUS_OK;
-    }
-    enum status st = publish_make(&then, &step, none, &made);
-    if (st != STATUS_OK) {
-        return st == STATUS_NO_MEMORY ? st : STATUS_OK;
-    }
-    struct view record = {made.record, made.record_count};
-    record_sealed(record, &sealed);
-    *same = hash_equal(&sealed, &c->sealed);
-    if (*same) {
-        struct ledger_row row = {.leaf = c->leaf,
-                                 .group = c->leaf,
-                                 .what = c->correct ? PUBLISH_CORRECT : PUBLISH_NEW,
-                                 .replaces = c->correct ? c->replaces : NO_LEAF,
-                                 .continues = c->confirms ? c->replaces : NO_LEAF,
-                                 .replaced_by =
-                                     c->state == CANDIDATE_LIVE ? NO_LEAF : c->replaced_by};
-        memcpy(row.handle, found->handle, HANDLE_BYTES);
-        ledger_describe(p->context, report, id, sent_s, &row);
-        memcpy(row.numbers, p->numbers, sizeof row.numbers);
-        /* Join the group of the same results under the other identifier. */
-        for (size_t i = 0; i < found->of_number.count; i++) {
-            const struct ledger_row *other = &found->of_number.at[i];
-            if (other->type != row.type && other->leaf >= p->returned &&
-                memcmp(other->content, row.content, HANDLE_BYTES) == 0) {
-                row.group = other->group;
-            }
-        }
-        st = ledger_put(p->txn, p->log, &row);
-        st = st == STATUS_OK ? store_record_put(p->txn, p->log, c->leaf, &sealed, record) : st;
-        st = st == STATUS_OK ? keep_withdrawal(p, c, rest, report, sent_s, id) : st;
-        if (st == STATUS_OK && p->uncoded && c->state == CANDIDATE_LIVE) {
-            st = uncoded_note(p, c->leaf, id);
-        }
-    }
+    publish_held_key(then.ledger_key, then.origin, x->c->leaf, key);
+    enum status st = publish_make(&then, &step, key, &made);
+    x->done = st == STATUS_OK && hash_equal(&made.sealed, &x->c->sealed);
+    st = x->done                  ? store_match(x, from, report, &made, key)
+         : st == STATUS_NO_MEMORY ? st
+                                  : STATUS_OK;
     publication_free(&made);
+    sodium_memzero(key, sizeof key);
     return st;
 }
 
-/* Does the entry hold one of these reports, or a part of one? */
+/* Try the report as it is; then without the fields that an earlier release did not know, or
+ * with the other restriction flag, because the operator may resend it without --hold. */
 static enum status
-match_one(struct publisher *p, const struct candidates *list, const struct candidate *c,
-          bool untagged, const struct standing *sources, size_t count, const Hr__Identifier *id,
-          const struct found *found, bool *any)
+try_report(struct matching *x, const struct source *from, const Hr__Report *report)
 {
-    const struct candidate *rest = c->rest == 0 ? NULL : candidates_at(list, c->log, c->rest);
-    for (size_t i = 0; i < count; i++) {
-        const Hr__Report *whole = sources[i].report;
-        const Hr__Report *part = part_named(p, whole, &c->brief, true);
-        struct brief with_uncoded = c->brief; /* a brief is silent on results mapped to "-" */
-        with_uncoded.unmapped = true;
-        const Hr__Report *wider = part_named(p, whole, &with_uncoded, true);
-        bool same = false;
-        if (part == NULL || wider == NULL) {
-            return STATUS_NO_MEMORY;
-        }
-        enum status st = STATUS_OK;
-        for (enum sealed_by by = untagged ? SEALED_1 : SEALED_NOW;
-             st == STATUS_OK && !same && by <= (untagged ? SEALED_1 : SEALED_2); by++) {
-            st = try_one(p, c, by, rest, whole, sources[i].sent_s, id, found, &same);
-            if (st == STATUS_OK && !same && part->n_items < whole->n_items) {
-                st = try_one(p, c, by, rest, part, sources[i].sent_s, id, found, &same);
-            }
-            if (st == STATUS_OK && !same && part->n_items < wider->n_items &&
-                wider->n_items < whole->n_items) {
-                st = try_one(p, c, by, rest, wider, sources[i].sent_s, id, found, &same);
-            }
-        }
-        *any = *any || same;
-        if (st != STATUS_OK || same) {
-            return st;
-        }
+    struct report_arena *arena = x->p->arena;
+    if (report == NULL || report->n_items == 0 || x->done) {
+        return report == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     }
+    enum status st =
+        try_form(x, from, report, x->untagged ? report_version1(arena, report) : report);
+    if (st != STATUS_OK || x->done || x->untagged) {
+        return st;
+    }
+    Hr__Report flipped = *report;
+    flipped.held = !report->held;
+    return try_form(x, from, report, x->c->held ? &flipped : report_version2(arena, report));
+}
+
+/* A restricted entry has no brief that names its items.  Try every part of a short report, and
+ * of a long one those that lack one result. */
+static enum status
+try_held_parts(struct matching *x, const struct source *from, const Hr__Report *whole)
+{
+    enum { SHORT_ITEMS = 6, LONG_ITEMS = 64 };
+    size_t n = whole->n_items;
+    size_t tries = n <= SHORT_ITEMS ? ((size_t)1 << n) - 1 : n <= LONG_ITEMS ? n : 0;
+    Hr__Item *items[LONG_ITEMS];
+    Hr__Report part = *whole;
+    enum status st = STATUS_OK;
+    part.items = items;
+    for (size_t t = 0; st == STATUS_OK && !x->done && t < tries; t++) {
+        part.n_items = 0;
+        for (size_t i = 0; i < n; i++) {
+            if (n <= SHORT_ITEMS ? (t >> i & 1) != 0 : i != t) {
+                items[part.n_items++] = whole->items[i];
+            }
+        }
+        st = try_report(x, from, &part);
+    }
+    return st;
+}
+
+static enum status
+try_parts(struct matching *x, const struct source *from, const Hr__Report *whole)
+{
+    enum status st = try_report(x, from, whole);
+    if (st != STATUS_OK || x->done || x->c->held) {
+        return st == STATUS_OK && !x->done ? try_held_parts(x, from, whole) : st;
+    }
+    struct brief with_uncoded = x->c->brief; /* a brief is silent on results mapped to "-" */
+    with_uncoded.unmapped = true;
+    const Hr__Report *part = part_named(x->p, whole, &x->c->brief, true);
+    const Hr__Report *wider = part_named(x->p, whole, &with_uncoded, true);
+    if (part == NULL || wider == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    st = part->n_items < whole->n_items ? try_report(x, from, part) : STATUS_OK;
+    return st == STATUS_OK && part->n_items < wider->n_items && wider->n_items < whole->n_items
+               ? try_report(x, from, wider)
+               : st;
+}
+
+static enum status
+match_one(struct matching *x, const struct sources *sources)
+{
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && !x->done && i < sources->count; i++) {
+        const struct source *from = &sources->at[i];
+        const Hr__Report *moved = NULL;
+        st = try_parts(x, from, from->report);
+        st =
+            st == STATUS_OK && !x->done ? numbers_adopt(x->p, from->report, x->id, &moved) : st;
+        st = st == STATUS_OK && !x->done ? try_parts(x, from, moved) : st;
+    }
+    return st;
+}
+
+/* Search the entries of one person whose tag fits the report. */
+static enum status
+match_person(struct publisher *p, const Hr__Report *report, int64_t sent_s,
+             const Hr__Identifier *id, const struct sources *sources)
+{
+    struct candidates list;
+    enum status st = standing_candidates(p, report, sent_s, id, &list);
+    for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
+        struct matching x = {.p = p, .list = &list, .c = &list.at[i], .id = id};
+        enum tag_fit fit = TAG_OTHER;
+        bool unknown;
+        st = is_unknown(p, x.c, &unknown);
+        if (st == STATUS_OK && unknown && x.c->state != CANDIDATE_ERASED) {
+            st = compare_tag(p, x.c, report, id, &fit);
+        }
+        x.untagged = fit == TAG_MISSING;
+        st = st == STATUS_OK && fit != TAG_OTHER ? match_one(&x, sources) : st;
+    }
+    candidates_free(&list);
+    return st;
+}
+
+static enum status
+push_source(struct publisher *p, struct sources *all, const struct source *one)
+{
+    all->at = report_grow(p->arena, all->at, all->count, &all->room, sizeof *all->at);
+    if (all->at == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    all->at[all->count++] = *one;
     return STATUS_OK;
 }
 
-/* Note which of the found leaves were replaced by an entry that came back. */
+/* Add the report of an entry of ours, if its row and record are here. */
 static enum status
-note_replaced(struct publisher *p, const struct candidates *list, const struct found *found,
-              bool *any)
+open_source(struct publisher *p, uint64_t leaf, const Hr__Identifier *id, struct sources *all)
 {
+    struct source one = {.report = NULL};
+    enum status st = ledger_get(p->txn, p->log, leaf, &one.row);
+    st = st == STATUS_OK ? older_complete_row(p, id, &one.row) : st;
+    st = st == STATUS_OK ? standing_open(p, &one.row, id, &one.report) : st;
+    return st == STATUS_OK          ? push_source(p, all, &one)
+           : st == STATUS_NOT_FOUND ? STATUS_OK
+                                    : st;
+}
+
+/* Add the versions of the message's order that we have under this identifier.  *stands: one of
+ * its entries is current. */
+static enum status
+add_versions(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
+             struct sources *all, bool *stands)
+{
+    struct candidates list;
+    enum status st = standing_candidates(p, m->report, m->sent_s, id, &list);
+    for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
+        enum tag_fit fit = TAG_OTHER;
+        st = list.at[i].log == p->log ? compare_tag(p, &list.at[i], m->report, id, &fit) : st;
+        *stands = *stands || (fit != TAG_OTHER && list.at[i].state == CANDIDATE_LIVE);
+        st =
+            st == STATUS_OK && fit != TAG_OTHER ? open_source(p, list.at[i].leaf, id, all) : st;
+    }
+    candidates_free(&list);
+    return st;
+}
+
+/* Does one of these entries hold this very result of this very message? */
+static bool
+holds_result(const struct sources *versions, const struct publish_message *m,
+             const Hr__Item *item)
+{
+    const struct result said = {m->report, item};
+    bool holds = false;
+    for (const struct source *v = versions->at; !holds && v < versions->at + versions->count;
+         v++) {
+        for (size_t i = 0;
+             !holds && v->row.version.sent_s == m->sent_s && i < v->report->n_items; i++) {
+            const struct result was = {v->report, v->report->items[i]};
+            holds = identity_same_result(&said, &was, true) && identity_same_value(&said, &was);
+        }
+    }
+    return holds;
+}
+
+/* The results of one message may have gone into several entries.  If it is not recognized, it
+ * would replace their later versions, whose messages have not come again yet. */
+static enum status
+is_replayed(struct publisher *p, const struct publish_message *m, const struct people *people,
+            bool *replayed)
+{
+    struct sources versions = {.at = NULL};
     enum status st = STATUS_OK;
-    for (size_t i = 0; i < list->count; i++) {
-        const struct candidate *c = &list->at[i];
-        for (size_t k = 0; st == STATUS_OK && k < found->count; k++) {
-            if (c->log == p->log && c->leaf == found->at[k].leaf &&
-                c->state != CANDIDATE_LIVE) {
-                st = ledger_replace(p->txn, p->log, c->leaf, c->replaced_by);
-                *any = true;
+    bool stands = false;
+    for (size_t i = 0; st == STATUS_OK && i < people->count; i++) {
+        size_t kept = versions.count, first = kept;
+        st = add_versions(p, m, people->ids[i], &versions, &stands);
+        for (size_t k = first; k < versions.count; k++) { /* others are about to be moved */
+            if (i < people->current || !ledger_is_live(&versions.at[k].row)) {
+                versions.at[kept++] = versions.at[k];
             }
         }
+        versions.count = kept;
+    }
+    *replayed = versions.count > 0;
+    for (size_t i = 0; *replayed && i < m->report->n_items; i++) {
+        *replayed = holds_result(&versions, m, m->report->items[i]);
     }
     return st;
 }
 
 enum status
-returned_match(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
-               struct found *found)
+returned_match(struct publisher *p, const struct publish_message *m,
+               const struct people *people, bool barred, bool *replayed)
 {
-    struct candidates list;
-    bool any = false;
-    size_t count = 0;
-    struct standing *sources = report_alloc(p->arena, (found->count + 1) * sizeof *sources);
-    enum status st = sources == NULL ? STATUS_NO_MEMORY
-                                     : standing_candidates(p, m->report, m->sent_s, id, &list);
-    if (st != STATUS_OK) {
+    struct sources sources = {.at = NULL};
+    struct source said = {.report = m->report, .row.version.sent_s = m->sent_s};
+    bool any = false, stands = false;
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && !any && i < people->count; i++) {
+        st = returned_any(p, m, people->ids[i], &any);
+    }
+    if (st != STATUS_OK || !any) {
         return st;
     }
-    if (m->withdraw == 0) {
-        sources[count++] = (struct standing){.report = m->report, .sent_s = m->sent_s};
+    standing_handle(p, m->report, said.row.handle);
+    memcpy(said.row.numbers, p->numbers, sizeof said.row.numbers);
+    st = m->withdraw == 0 ? push_source(p, &sources, &said) : STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < people->count; i++) {
+        st = add_versions(p, m, people->ids[i], &sources, &stands);
     }
-    for (size_t i = 0; i < found->count; i++) {
-        sources[count++] = found->at[i];
+    for (size_t i = 0; st == STATUS_OK && (stands || !barred) && i < people->count; i++) {
+        st = match_person(p, m->report, m->sent_s, people->ids[i], &sources);
     }
-    st = note_replaced(p, &list, found, &any);
+    return st == STATUS_OK && m->withdraw == 0 && m->sent_s != 0
+               ? is_replayed(p, m, people, replayed)
+               : st;
+}
+
+/* Search the entries of all people for each report of `id` that was replaced since the backup.
+ */
+static enum status
+match_moved_from(struct publisher *p, const Hr__Identifier *id, const struct people *people)
+{
+    struct candidates list;
+    enum status st = standing_all_candidates(p, id, &list);
     for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
-        enum tag_fit fit = TAG_OTHER;
-        bool unknown;
-        st = is_unknown(p, &list.at[i], &unknown);
-        if (st == STATUS_OK && unknown && !list.at[i].held) {
-            st = compare_tag(p, &list.at[i], m->report, id, &fit);
+        const struct candidate *c = &list.at[i];
+        struct sources one = {.at = NULL};
+        if (c->log == p->log && c->state != CANDIDATE_LIVE && c->replaced_by >= p->returned) {
+            st = open_source(p, c->leaf, id, &one);
         }
-        if (st == STATUS_OK && fit != TAG_OTHER) {
-            st = match_one(p, &list, &list.at[i], fit == TAG_MISSING, sources, count, id, found,
-                           &any);
+        for (size_t k = 0; st == STATUS_OK && one.count > 0 && k < people->count; k++) {
+            st = match_person(p, one.at->report, one.at->row.version.sent_s, people->ids[k],
+                              &one);
         }
     }
     candidates_free(&list);
-    return st == STATUS_OK && any ? standing_find(p, m, id, found) : st;
+    return st;
+}
+
+enum status
+returned_match_moved(struct publisher *p, uint64_t number)
+{
+    struct people people = {.count = 0};
+    enum status st = p->returned == NO_LEAF ? STATUS_OK : numbers_people(p, number, &people);
+    for (size_t i = 0; st == STATUS_OK && i < people.count; i++) {
+        st = match_moved_from(p, people.ids[i], &people);
+    }
+    return st;
 }
 
 /* ---- entries that still have no row ---- */
@@ -462,37 +680,68 @@ is_later(const Hr__Report *report, const struct candidate *c)
            !(status == BRIEF_FINAL && rank < RANK_FINAL);
 }
 
+static bool
+is_corrected(const Hr__Report *report)
+{
+    return identity_rank(&(struct result){report, NULL}) == RANK_CORRECTED;
+}
+
+/* May this entry without a row hold an earlier version of the step's results?  An order can
+ * have an open and a restricted entry, so the other kind counts only if `across`. */
+static bool
+may_hold(const struct publisher *p, const struct candidate *c, const struct plan_step *s,
+         bool across)
+{
+    if (s->what == PUBLISH_CORRECT) { /* the plan corrects another entry of the same results */
+        return !across && !c->held && !s->held && s->replaces >= p->returned &&
+               covers(p->context, s->report, &c->brief);
+    }
+    return s->what == PUBLISH_NEW && (c->held != s->held) == across &&
+           (c->held ? s->rest_of == NO_LEAF : covers(p->context, s->report, &c->brief));
+}
+
 /* The plan takes some results for new, but an entry without a row may hold them already.
  * Correct that entry instead, or drop the results if they are older. */
 static enum status
-settle_new(struct publisher *p, const struct candidate *c, struct plan *plan)
+settle_new(struct publisher *p, const struct candidate *c, bool across, struct plan *plan)
 {
-    size_t kept = 0;
-    bool taken = false;
-    enum status st = STATUS_OK;
     for (size_t i = 0; i < plan->count; i++) {
         struct plan_step *s = &plan->steps[i];
-        bool correct = s->what == PUBLISH_CORRECT && s->replaces >= p->returned;
-        bool concerns = !taken && st == STATUS_OK && (s->what == PUBLISH_NEW || correct) &&
-                        c->held == s->held &&
-                        (c->held || covers(p->context, s->report, &c->brief));
-        taken = taken || concerns;
-        if (concerns && !correct && !is_later(s->report, c)) {
-            plan->older = true;
+        if (!may_hold(p, c, s, across)) {
             continue;
         }
-        if (concerns && correct) { /* the plan corrects another entry of the same results */
-            st = steps_withdraw(p, c->leaf, REASON_CORRECTED);
-        } else if (concerns) {
+        if (s->what == PUBLISH_CORRECT) {
+            return steps_withdraw(p, c->leaf, REASON_CORRECTED);
+        }
+        if (!is_later(s->report, c)) {
+            plan->older = true;
+            memmove(s, s + 1, (--plan->count - i) * sizeof *s);
+            return STATUS_OK;
+        }
+        /* Nobody can tell what a restricted entry holds, so the rest of its order is restricted
+         * too. */
+        s->held = s->held || c->held;
+        if (!across || !c->held || is_corrected(s->report)) {
             s->what = PUBLISH_CORRECT;
             s->replaces = c->leaf;
-            /* The key of a held record is lost: publish the results anew, as unchanged. */
-            s->confirms = c->held;
+            /* Earlier releases drew keys at random, and the key is lost: no value changes. */
+            s->confirms = c->held && !is_corrected(s->report);
         }
-        plan->steps[kept++] = *s;
+        return STATUS_OK;
     }
-    plan->count = kept;
-    return st;
+    return STATUS_OK;
+}
+
+static bool
+is_replaced(const struct publisher *p, const struct plan *plan, uint64_t leaf)
+{
+    bool is = false;
+    for (size_t i = 0; i < plan->count + p->step_count; i++) {
+        const struct plan_step *s =
+            i < plan->count ? &plan->steps[i] : &p->steps[i - plan->count].plan;
+        is = is || (s->what != PUBLISH_NEW && s->replaces == leaf);
+    }
+    return is;
 }
 
 /* Did a withdrawal of this order come back, too?  Then the message only repeats it. */
@@ -535,17 +784,19 @@ returned_settle(struct publisher *p, const struct publish_message *m, const Hr__
     enum status st = standing_candidates(p, m->report, m->sent_s, id, &list);
     bool again = m->withdraw != 0 && was_withdrawn(p, &list, m->report, id);
     plan->found = plan->found || again;
-    for (size_t i = 0; st == STATUS_OK && !again && i < list.count; i++) {
-        const struct candidate *c = &list.at[i];
+    size_t passes = again ? 0 : m->withdraw != 0 ? 1 : 2;
+    for (size_t i = 0; st == STATUS_OK && i < passes * list.count; i++) {
+        const struct candidate *c = &list.at[i % list.count];
         enum tag_fit fit = TAG_OTHER;
         bool unknown;
         st = is_unknown(p, c, &unknown);
-        if (st == STATUS_OK && unknown && c->state == CANDIDATE_LIVE) {
+        if (st == STATUS_OK && unknown && c->state == CANDIDATE_LIVE &&
+            !is_replaced(p, plan, c->leaf)) {
             st = compare_tag(p, c, m->report, id, &fit);
         }
         if (st == STATUS_OK && fit != TAG_OTHER) {
-            st =
-                m->withdraw != 0 ? withdraw_unknown(p, m, id, c, plan) : settle_new(p, c, plan);
+            st = m->withdraw != 0 ? withdraw_unknown(p, m, id, c, plan)
+                                  : settle_new(p, c, i >= list.count, plan);
         }
     }
     candidates_free(&list);

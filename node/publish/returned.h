@@ -13,6 +13,7 @@
 #ifndef NODE_PUBLISH_RETURNED_H
 #define NODE_PUBLISH_RETURNED_H
 
+#include "node/publish/numbers.h"
 #include "node/publish/standing.h"
 
 /* Note that the entries from `first` on of our log `origin` came back from peers.  Call it in
@@ -20,7 +21,18 @@
 MUST_USE enum status returned_note(struct store_txn *txn, const char *network,
                                    struct view origin, uint64_t first);
 
-/* The lowest such leaf; NO_LEAF: none. */
+/* The first such entry that was not replayed yet (journal/rebuild.h); NO_LEAF: none.  And note
+ * that all were. */
+MUST_USE enum status returned_pending(struct store_txn *txn, const char *network,
+                                      uint64_t *first);
+MUST_USE enum status returned_replayed(struct store_txn *txn, const char *network,
+                                       int64_t now_s);
+
+/* When that last happened; 0: never. */
+MUST_USE enum status returned_replayed_at(struct store_txn *txn, const char *network,
+                                          int64_t *at_s);
+
+/* The lowest leaf that ever came back; NO_LEAF: none. */
 MUST_USE enum status returned_from(struct store_txn *txn, const char *network,
                                    struct view origin, uint64_t *first);
 
@@ -42,11 +54,15 @@ MUST_USE enum status returned_waiting(struct store_txn *txn, const char *network
 MUST_USE enum status returned_any(struct publisher *p, const struct publish_message *m,
                                   const Hr__Identifier *id, bool *any);
 
-/* Store rows and records for the entries that hold results of this message, or of the reports
- * in *found; *found is then searched anew.  STATUS_OK, STATUS_NO_MEMORY, or what the store
- * said. */
+/* Store rows and records for the entries of these people that hold the results of this message
+ * or of earlier versions of its order: whole or in part, as sent or as moved.  If the message
+ * is `barred` (admit.h), that happens only while an entry of its order still stands.
+ * *replayed: each of its results is in an entry already, so none of them is new. */
 MUST_USE enum status returned_match(struct publisher *p, const struct publish_message *m,
-                                    const Hr__Identifier *id, struct found *found);
+                                    const struct people *people, bool barred, bool *replayed);
+
+/* The same for the results that were moved with this number, whose old records are here. */
+MUST_USE enum status returned_match_moved(struct publisher *p, uint64_t number);
 
 /* Change the plan of a message so that it also corrects or withdraws entries of its order that
  * have no row yet. */

@@ -191,20 +191,14 @@ has_number_of(const Hr__Report *said, const Hr__Report *stands)
     return strcmp(said->report_id, stands->report_id) == 0 || standing_is_named(said, stands);
 }
 
-enum status
-standing_candidates(struct publisher *p, const Hr__Report *report, int64_t sent_s,
-                    const Hr__Identifier *id, struct candidates *out)
+static enum status
+candidates_between(struct publisher *p, const Hr__Identifier *id, uint16_t first, uint16_t last,
+                   struct candidates *out)
 {
     const struct publish_context *c = p->context;
     struct patient_keys keys[NETWORK_KEY_EPOCHS_MAX];
     size_t count = 0;
-    uint16_t day;
     *out = (struct candidates){.at = NULL};
-    bool stated = publish_day(report, &day);
-    if (!stated && token_day_of_ms(sent_s * 1000, &day) != STATUS_OK) {
-        return STATUS_OK;
-    }
-    uint16_t first = stated ? day : day < QUARTER_DAYS ? 0 : (uint16_t)(day - QUARTER_DAYS);
     enum status st = publisher_flush(p); /* queued entries are not in the index yet */
     for (size_t e = 0; st == STATUS_OK && e <= c->earlier_count; e++) {
         const struct network_key *key = e == c->earlier_count ? c->network_key : &c->earlier[e];
@@ -212,10 +206,30 @@ standing_candidates(struct publisher *p, const Hr__Report *report, int64_t sent_
     }
     st = st == STATUS_OK
              ? candidates_find(p->txn, c->network, keys, count, token_quarter_of_day(first),
-                               token_quarter_of_day(day), out)
+                               token_quarter_of_day(last), out)
              : st;
     sodium_memzero(keys, sizeof keys);
     return st;
+}
+
+enum status
+standing_all_candidates(struct publisher *p, const Hr__Identifier *id, struct candidates *out)
+{
+    return candidates_between(p, id, 0, UINT16_MAX, out);
+}
+
+enum status
+standing_candidates(struct publisher *p, const Hr__Report *report, int64_t sent_s,
+                    const Hr__Identifier *id, struct candidates *out)
+{
+    uint16_t day;
+    *out = (struct candidates){.at = NULL};
+    bool stated = publish_day(report, &day);
+    if (!stated && token_day_of_ms(sent_s * 1000, &day) != STATUS_OK) {
+        return STATUS_OK;
+    }
+    uint16_t first = stated ? day : day < QUARTER_DAYS ? 0 : (uint16_t)(day - QUARTER_DAYS);
+    return candidates_between(p, id, first, day, out);
 }
 
 /* Does the message concern any result of this report?  If not `strictly`, it may call it
@@ -256,7 +270,7 @@ is_marked(const struct publish_message *m)
  * stand. */
 static enum status
 is_repeated(struct publisher *p, const struct publish_message *m, const struct ledger_row *row,
-            bool *repeated)
+            bool same_person, bool *repeated)
 {
     struct ledger_entry by;
     const struct version now = identity_version(m->report, m->sent_s);
@@ -267,10 +281,23 @@ is_repeated(struct publisher *p, const struct publish_message *m, const struct l
     enum status st = publisher_flush(p);
     st = st == STATUS_OK ? ledger_entry(p->txn, p->log, row->replaced_by, &by) : st;
     /* A table states no time of sending: what it has holds now. */
-    *repeated = *repeated || (st == STATUS_OK &&
-                              (by.what == PUBLISH_CORRECT || by.reason == REASON_CORRECTED ||
-                               (by.reason != REASON_WRONG_PATIENT && m->sent_s != 0)));
+    *repeated =
+        *repeated || (st == STATUS_OK &&
+                      (by.what == PUBLISH_CORRECT || by.reason == REASON_CORRECTED ||
+                       ((by.reason != REASON_WRONG_PATIENT || same_person) && m->sent_s != 0)));
     return st;
+}
+
+/* Versions that were replaced before a move stay under the former patient. */
+static bool
+shares_number(const struct publisher *p, const struct ledger_row *row)
+{
+    bool shares = false;
+    for (size_t i = 0; i < p->number_count * LEDGER_NUMBERS_MAX; i++) {
+        shares = shares ||
+                 p->numbers[i / LEDGER_NUMBERS_MAX] == row->numbers[i % LEDGER_NUMBERS_MAX];
+    }
+    return shares;
 }
 
 /* Take the live results of this patient from `rows`, if they have the message's number, name
@@ -289,13 +316,14 @@ take_standing(struct publisher *p, const struct publish_message *m, const Hr__Id
     for (size_t i = 0; st == STATUS_OK && i < rows->count; i++) {
         const struct ledger_row *row = &rows->at[i];
         const Hr__Report *report = NULL;
-        if (memcmp(row->person, person, sizeof person) != 0) {
+        bool same_person = memcmp(row->person, person, sizeof person) == 0;
+        if (!same_person && (ledger_is_live(row) || !p->by_number || !shares_number(p, row))) {
             continue;
         }
         if (!ledger_is_live(row)) {
             if (memcmp(row->content, content, sizeof content) == 0) {
-                f->seen_before = true;
-                st = is_repeated(p, m, row, &f->repeated);
+                f->seen_before = f->seen_before || same_person;
+                st = is_repeated(p, m, row, same_person, &f->repeated);
             }
             continue;
         }
@@ -381,16 +409,22 @@ search_all(struct publisher *p, const struct publish_message *m, const Hr__Ident
     return st;
 }
 
+void
+standing_handle(const struct publisher *p, const Hr__Report *report, uint8_t out[HANDLE_BYTES])
+{
+    uint16_t day = ANY_DAY;
+    (void)publish_day(report, &day);
+    identity_number(p->context->ledger_key, report->sending_application, report->report_id, day,
+                    out);
+}
+
 enum status
 standing_find(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
               struct found *out)
 {
-    uint16_t day = ANY_DAY;
     bool any = false;
     *out = (struct found){.at = NULL};
-    (void)publish_day(m->report, &day);
-    identity_number(p->context->ledger_key, m->report->sending_application,
-                    m->report->report_id, day, out->handle);
+    standing_handle(p, m->report, out->handle);
     enum status st = standing_rows(p, out->handle, &out->of_number);
     st = st == STATUS_OK ? take_standing(p, m, id, &out->of_number, out) : st;
     for (size_t i = 0; !any && i < out->count; i++) {

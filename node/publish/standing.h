@@ -35,6 +35,9 @@ MUST_USE enum status standing_find(struct publisher *p, const struct publish_mes
 
 MUST_USE enum status standing_push_row(struct publisher *p, struct rows *rows,
                                        const struct ledger_row *row);
+/* The handle under which the rows of a report go. */
+void standing_handle(const struct publisher *p, const Hr__Report *report,
+                     uint8_t out[HANDLE_BYTES]);
 
 /* All rows under a handle, those in the queue included. */
 MUST_USE enum status standing_rows(struct publisher *p, const uint8_t handle[HANDLE_BYTES],
@@ -46,6 +49,10 @@ MUST_USE enum status standing_rows(struct publisher *p, const uint8_t handle[HAN
 MUST_USE enum status standing_candidates(struct publisher *p, const Hr__Report *report,
                                          int64_t sent_s, const Hr__Identifier *id,
                                          struct candidates *out);
+
+/* The same for all quarters. */
+MUST_USE enum status standing_all_candidates(struct publisher *p, const Hr__Identifier *id,
+                                             struct candidates *out);
 
 /* Open the report of a row of this patient; it lives until the publisher's next message.
  * STATUS_NOT_FOUND: its record or key is gone. */

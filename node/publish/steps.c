@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "crypto/record.h"
+#include "node/publish/journal/journal.h"
 #include "node/publish/uncoded.h"
 #include "proto/bigend.h"
 #include "store/kv.h"
@@ -66,6 +67,9 @@ steps_add(struct publisher *p, const struct plan_step *plan, const Hr__Identifie
             /* The day or the network key changed, so the token did.  A Correct must stand under
              * the token of the entry that it replaces: withdraw that and publish anew. */
             st = steps_withdraw(p, plan->replaces, REASON_CORRECTED);
+            if (st == STATUS_OK) {
+                p->steps[p->step_count - 1].plan.confirms = plan->confirms && !plan->doubts;
+            }
             step.what = PUBLISH_NEW;
             step.follows = plan->replaces;
         }
@@ -147,14 +151,6 @@ group_of(const struct queued *made, size_t count, const struct rows *of_number,
     return row->leaf;
 }
 
-/* A key for each held record, from the random bytes of the message. */
-static void
-held_key(const uint8_t random[KEY_BYTES], size_t at, uint8_t out[KEY_BYTES])
-{
-    uint8_t number[2] = {(uint8_t)(at >> 8), (uint8_t)at};
-    crypto_generichash(out, KEY_BYTES, number, sizeof number, random, KEY_BYTES);
-}
-
 /* A correction that confirms notifies nobody.  When a later one changes a value, it must also
  * name the leaves confirmed before, so that institutions that relied on those are notified. */
 static enum status
@@ -170,7 +166,8 @@ find_before(struct publisher *p, struct publish_step *s, const struct ledger_row
         st = old_row(p, row.continues, &row);
     }
     bool full = s->before_count == PUBLISH_BEFORE_MAX;
-    if (s->plan.confirms && !full) { /* nobody is notified yet */
+    if (s->plan.confirms && s->plan.what == PUBLISH_CORRECT &&
+        !full) { /* nobody is notified yet */
         s->before_count = 0;
     }
     s->plan.confirms = s->plan.confirms && !full;
@@ -178,8 +175,7 @@ find_before(struct publisher *p, struct publish_step *s, const struct ledger_row
 }
 
 static enum status
-make_one(struct publisher *p, size_t i, const struct rows *of_number,
-         const uint8_t random[KEY_BYTES], struct queued *made)
+make_one(struct publisher *p, size_t i, const struct rows *of_number, struct queued *made)
 {
     struct publish_step *s = &p->steps[i];
     struct queued *q = &made[i];
@@ -198,7 +194,7 @@ make_one(struct publisher *p, size_t i, const struct rows *of_number,
         q->row.group = group_of(made, i, of_number, &q->row);
     }
     if (s->plan.held) {
-        held_key(random, i, q->held_key);
+        publish_held_key(p->context->ledger_key, p->context->origin, q->row.leaf, q->held_key);
     }
     /* The entry may take over results from an earlier one. */
     uint64_t earlier = s->plan.what == PUBLISH_NEW ? s->plan.follows : s->plan.replaces;
@@ -237,13 +233,13 @@ queue_one(struct publisher *p, const struct queued *made, const struct publish_s
 
 /* Make all steps before any is queued, so that a message is published whole or not at all. */
 enum status
-steps_queue(struct publisher *p, const struct rows *of_number, const uint8_t random[KEY_BYTES])
+steps_queue(struct publisher *p, const struct rows *of_number)
 {
     size_t n = p->step_count;
     struct queued *made = calloc(n + 1, sizeof *made);
     enum status st = made == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && i < n; i++) {
-        st = make_one(p, i, of_number, random, made);
+        st = make_one(p, i, of_number, made);
         if (st != STATUS_OK) {
             while (i-- > 0) {
                 publication_free(&made[i].made);
@@ -262,6 +258,24 @@ steps_queue(struct publisher *p, const struct rows *of_number, const uint8_t ran
 
 /* ---- writing what is queued ---- */
 
+enum status
+steps_store_record(struct publisher *p, uint64_t leaf, const struct publication *made,
+                   const uint8_t held_key[KEY_BYTES])
+{
+    struct view record = {made->record, made->record_count};
+    enum status st = store_record_put_own(p->txn, p->log, leaf, record);
+    if (st == STATUS_OK && made->held) {
+        /* k of this record, so that it can be released alone (DESIGN 5). */
+        uint8_t k[KEY_BYTES];
+        st = record_k(record, held_key, k);
+        if (st == STATUS_OK) {
+            st = store_salt_put(p->txn, p->log, leaf, k, (struct view){NULL, 0});
+        }
+        sodium_memzero(k, sizeof k);
+    }
+    return st;
+}
+
 /* Store the row and record of an entry that was appended. */
 static enum status
 write_beside(struct publisher *p, struct queued *q)
@@ -270,26 +284,16 @@ write_beside(struct publisher *p, struct queued *q)
     if (st != STATUS_OK || q->made.record == NULL) {
         return st;
     }
-    struct view record = {q->made.record, q->made.record_count};
-    st = store_record_put_own(p->txn, p->log, q->row.leaf, record);
-    if (st == STATUS_OK && q->made.held) {
-        /* k of this record, so that it can be released alone (DESIGN 5). */
-        uint8_t k[KEY_BYTES];
-        st = record_k(record, q->held_key, k);
-        if (st == STATUS_OK) {
-            st = store_salt_put(p->txn, p->log, q->row.leaf, k, (struct view){NULL, 0});
-        }
-        sodium_memzero(k, sizeof k);
-    }
-    return st;
+    return steps_store_record(p, q->row.leaf, &q->made, q->held_key);
 }
 
 enum status
 publisher_flush(struct publisher *p)
 {
     struct view entries[PUBLISHER_BATCH];
+    journal_attach(p);
     if (p->count == 0) {
-        return STATUS_OK;
+        return journal_write(p);
     }
     for (size_t i = 0; i < p->count; i++) {
         entries[i] = (struct view){p->queue[i].made.entry, p->queue[i].made.entry_count};
@@ -301,5 +305,5 @@ publisher_flush(struct publisher *p)
         sodium_memzero(p->queue[i].held_key, KEY_BYTES);
     }
     p->count = 0;
-    return st;
+    return st == STATUS_OK ? journal_write(p) : st;
 }

@@ -18,7 +18,11 @@ MUST_USE enum status steps_withdraw(struct publisher *p, uint64_t leaf, uint32_t
 /* Make and queue all steps, or none.  `of_number`: the rows of the message's number.  The
  * entries of the same results under the patient's other identifier are looked for there.
  * STATUS_OK, a status of publish_make, or what the store said. */
-MUST_USE enum status steps_queue(struct publisher *p, const struct rows *of_number,
-                                 const uint8_t random[KEY_BYTES]);
+MUST_USE enum status steps_queue(struct publisher *p, const struct rows *of_number);
+
+/* Store the record of an entry of ours. */
+MUST_USE enum status steps_store_record(struct publisher *p, uint64_t leaf,
+                                        const struct publication *made,
+                                        const uint8_t held_key[KEY_BYTES]);
 
 #endif

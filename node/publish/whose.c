@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "node/publish/channels.h"
+#include "node/publish/journal/taken_back.h"
 #include "node/publish/older.h"
 #include "proto/bigend.h"
 
@@ -116,8 +117,7 @@ whose_before(struct publisher *p, const struct publish_message *m, const struct 
         }
         st = steps_withdraw(p, row->leaf, REASON_WRONG_PATIENT);
         st = st == STATUS_OK ? whose_neighbours(p, named, row, REASON_WRONG_PATIENT) : st;
-        st = st == STATUS_OK ? ledger_take_back(p->txn, p->context, &wrong, row->person, NULL)
-                             : st;
+        st = st == STATUS_OK ? taken_back_note(p, &wrong, row->person, NULL) : st;
     }
     return st;
 }
@@ -202,9 +202,7 @@ whose_unnamed(struct publisher *p, const struct publish_message *m, bool *found)
         if (may_mean(p, m, &rows.at[i])) {
             *found = true;
             st = steps_withdraw(p, rows.at[i].leaf, m->withdraw);
-            st = st == STATUS_OK
-                     ? ledger_take_back(p->txn, p->context, m, rows.at[i].person, NULL)
-                     : st;
+            st = st == STATUS_OK ? taken_back_note(p, m, rows.at[i].person, NULL) : st;
         }
     }
     return st;

@@ -54,6 +54,7 @@ recall_entry_read(struct view bytes, struct recall_entry *out)
     } else if (e != NULL && e->what_case == HR__PUB_ENTRY__WHAT_WITHDRAW) {
         token = e->withdraw->token;
         out->withdraw = true;
+        out->confirms = e->withdraw->confirms && e->withdraw->reason == WITHDRAW_CORRECTED;
         out->corrected = e->withdraw->reason == WITHDRAW_CORRECTED;
         if (!pub_erases(e)) { /* the value was right: nobody has to know */
             note_replaced(out, e->withdraw->replaces, e->withdraw->before,

@@ -21,6 +21,7 @@ struct recall_entry {
     uint8_t token[TOKEN_BYTES];
     bool withdraw;
     bool corrected; /* a Withdraw, because the corrected result stands under another token */
+    bool confirms;  /* such a Withdraw, and no value differs */
     uint64_t replaced[RECALL_REPLACED_MAX];
     size_t replaced_count;
     /* The leaf in which its results stood before: as they are, or as an older version.

@@ -37,7 +37,7 @@ recall_stored(struct recall_context *s)
     if (p == NULL) {
         return;
     }
-    if (st->type == RECALL_STORE_FOUND) {
+    if (st->type == RECALL_STORE_FOUND || st->type == RECALL_STORE_REMIND) {
         r->sweep_writes--;
     } else {
         p->writes -= p->writes > 0;
@@ -55,6 +55,7 @@ recall_stored(struct recall_context *s)
         recall_send_acknowledged(s, done.session, st->origin, st->leaf, st->by);
         break;
     case RECALL_STORE_FOUND:
+    case RECALL_STORE_REMIND:
         if (strcmp(p->institution, r->options.institution) != 0) {
             recall_peer_work(s, p);
         }

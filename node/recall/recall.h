@@ -122,7 +122,8 @@ enum recall_store_type {
     RECALL_STORE_HEARD,        /* `who` sent a notice that `by` replaced `leaf`; what */
     /* the same, found in our copy of the log; send RELY to the issuer again */
     RECALL_STORE_FOUND,
-    RECALL_STORE_KEPT, /* the issuer `who` confirmed our RELY for `leaf` */
+    RECALL_STORE_REMIND, /* send RELY to the issuer `who` again, which may have been restored */
+    RECALL_STORE_KEPT,   /* the issuer `who` confirmed our RELY for `leaf` */
     /* doubt.h: `who` doubts our leaf, or confirms its own (message); or has what we said */
     RECALL_STORE_DOUBTED,
     RECALL_STORE_CONFIRMED,
@@ -133,7 +134,8 @@ struct recall_store {
     char who[INSTITUTION_CHARS_MAX + 1];
     char origin[ORIGIN_CHARS_MAX + 1];
     uint64_t leaf, by, to;
-    uint8_t what; /* 1 corrected, 2 withdrawn */
+    uint8_t what;  /* 1 corrected, 2 withdrawn */
+    bool confirms; /* HEARD: as in struct recall_entry */
     /* DOUBTED, CONFIRMED: as it came, malloced.  recall_update_free frees it, unless who
      * carries out the action later takes it over (recall_store_take). */
     struct view message;
@@ -240,6 +242,10 @@ MUST_USE enum status recall_waiting(const struct recall_options *options,
 enum { RECALL_REMIND_MS = 14 * 86400000 };
 MUST_USE enum status recall_remind(struct store_txn *txn, const struct recall_place *place,
                                    const char *issuer);
+
+/* Search our log copies for replaced results that were used here, all at once.  A daemon does
+ * this every ten minutes; a node without one does it before it writes letters. */
+MUST_USE enum status recall_sweep_all(struct store_txn *txn, const struct recall_place *p);
 
 /* Handle a message inside of a write transaction, that of `event` (RECALL_FRAME, without a
  * session), and write what follows from it.  Its sender's budget is that of its sessions.  The

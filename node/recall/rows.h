@@ -92,6 +92,14 @@ enum recall_scope {
     RECALL_LEAF,    /* those that also have the same leaf */
 };
 
+/* A HEARD row has `then_ms` if the result only moved to another token with its values
+ * unchanged. Nobody is alarmed by it. */
+static inline bool
+recall_row_is_quiet(const struct recall_row *row)
+{
+    return row->kind == RECALL_HEARD && row->then_ms != 0;
+}
+
 /* Make the key of a row. */
 struct recall_row recall_row_of(enum recall_kind kind, const char *who, const char *origin,
                                 uint64_t leaf);

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "crypto/tlog/origin.h"
+#include "node/digest/held.h"
 #include "node/recall/proof.h"
 #include "node/recall/state.h"
 #include "proto/text.h"
@@ -154,14 +155,70 @@ remind_issuer(struct recall_context *s, const char *issuer, bool doubted)
     }
 }
 
+/* Without a current copy of its log, only the issuer can tell that a result was replaced, and a
+ * restore may have made it forget us.  So it is reminded at intervals that grow with the age of
+ * the reliance, about fifty times in all. */
+static bool
+needs_reminder(struct store_txn *txn, const char *network, const struct recall_row *use,
+               uint64_t now_ms)
+{
+    static const uint64_t oldest_ms = UINT64_C(90) * 86400000;
+    struct recall_row relied = recall_row_of(RECALL_RELIED, "", use->origin, use->leaf);
+    struct store_log copy;
+    struct digest_cover digests;
+    if (recall_row_get(txn, network, &relied) != STATUS_OK ||
+        relied.at_ms + oldest_ms < now_ms || relied.then_ms < relied.at_ms ||
+        now_ms < relied.then_ms + (relied.then_ms - relied.at_ms) / 4) {
+        return false;
+    }
+    uint64_t size =
+        store_log_find(txn, text_view(use->origin), &copy) == STATUS_OK ? copy.size : 0;
+    return digest_covered(txn, network, text_view(use->origin), &digests) == STATUS_OK &&
+           digests.to > size;
+}
+
+/* What to store about a used result of which we have heard no recall.  STATUS_NOT_FOUND:
+ * nothing. */
+static enum status
+find_news(struct store_txn *txn, const char *network, const struct recall_row *use,
+          const char *issuer, uint64_t now_ms, struct recall_store *out)
+{
+    uint64_t heard_ms;
+    *out = recall_store_of(RECALL_STORE_FOUND, issuer, use->origin, use->leaf, 0);
+    enum status st =
+        recall_known(txn, network, use->origin, use->leaf, &out->by, &out->what, &heard_ms);
+    if (st == STATUS_NOT_FOUND && needs_reminder(txn, network, use, now_ms)) {
+        out->type = RECALL_STORE_REMIND;
+        return STATUS_OK;
+    }
+    return st == STATUS_OK && heard_ms != 0 ? STATUS_NOT_FOUND : st;
+}
+
+enum status
+recall_sweep_all(struct store_txn *txn, const struct recall_place *p)
+{
+    struct recall_row use = recall_row_of(RECALL_USE, "", "", 0);
+    bool begun = false;
+    enum status st;
+    while ((st = recall_row_next(txn, p->network, RECALL_ALL, &use, &begun)) == STATUS_OK) {
+        struct recall_store store;
+        struct origin o;
+        st = origin_parse(text_view(use.origin), &o) == STATUS_OK
+                 ? find_news(txn, p->network, &use, o.institution, p->at_ms, &store)
+                 : STATUS_NOT_FOUND;
+        st = st == STATUS_OK ? recall_apply(txn, p, &store) : st;
+        if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
+            return st;
+        }
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 static void
 sweep_one(struct recall_context *s)
 {
     struct recall *r = s->r;
     struct origin o;
-    uint64_t by;
-    uint64_t heard_ms;
-    uint8_t what;
     struct recall_row row = recall_row_of(RECALL_HEARD, "", r->sweep.origin, r->sweep.leaf);
     struct recall_row doubt =
         recall_row_of(RECALL_DOUBTED, r->options.institution, r->sweep.origin, r->sweep.leaf);
@@ -176,16 +233,12 @@ sweep_one(struct recall_context *s)
     if (heard) {
         return;
     }
-    enum status st = recall_known(s->e->txn, r->options.network, r->sweep.origin, r->sweep.leaf,
-                                  &by, &what, &heard_ms);
+    struct recall_store store;
+    enum status st = find_news(s->e->txn, r->options.network, &r->sweep, o.institution,
+                               (uint64_t)s->e->now_s * 1000, &store);
     if (st != STATUS_OK) {
         s->status = st == STATUS_NOT_FOUND ? s->status : st;
-        return;
-    }
-    struct recall_store store =
-        recall_store_of(RECALL_STORE_FOUND, o.institution, r->sweep.origin, r->sweep.leaf, by);
-    store.what = what;
-    if (!recall_under_way(r, &store) && recall_write(s, NULL, 0, &store) != NULL) {
+    } else if (!recall_under_way(r, &store) && recall_write(s, NULL, 0, &store) != NULL) {
         r->sweep_writes++;
     }
 }

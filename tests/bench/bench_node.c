@@ -389,7 +389,6 @@ publish(struct engine *e, uint64_t n, uint64_t batch)
 {
     struct network *net = &e->networks[0];
     static struct sample s;
-    uint8_t random[KEY_BYTES];
     struct publish_message message = {.report = &s.report};
     struct publish_result result;
     struct publisher p;
@@ -402,8 +401,7 @@ publish(struct engine *e, uint64_t n, uint64_t batch)
         must(publisher_begin(&p, engine_publish_context(net), txn, net->pub.id), "begin");
         for (uint64_t end = at + batch < n ? at + batch : n; at < end; at++) {
             sample_set(&s, run.first + at);
-            randombytes_buf(random, sizeof random);
-            must(publisher_add(&p, &message, random, &result, &fatal), "publishing");
+            must(publisher_add(&p, &message, &result, &fatal), "publishing");
             if (result.outcome != PUBLISH_STEPS) {
                 must(STATUS_REFUSED, "a report was not published");
             }

@@ -91,7 +91,7 @@ h1 0 import "$work/corrected.hl7"
 out_has "1 corrected"
 h1 0 import "$work/corrected.hl7"
 out_has "1 there already"
-wait_index "$A/h2" h1 7 1
+wait_same "$A/h2" h1
 look 2 LAB.K
 json "the correction" "[r['value'] for r in o['results']] == ['5.60'] and o['results'][0]['correction']" <"$work/out"
 h1 0 release --patient "RI:$(card 2)" --to h2 --withdraw
@@ -100,7 +100,7 @@ n=$(refused)
 # What was open is held from now on: the old version is handed out no more.
 h1 0 import --hold "$work/plain.hl7"
 out_has "1 corrected"
-wait_index "$A/h2" h1 8 1
+wait_same "$A/h2" h1
 look 1 LAB.K
 json "held afterwards" "[r['status'] for r in o['results']] == ['held by the issuer']" <"$work/out"
 [ "$(refused)" = "$n" ] || fail "h1 was asked for what is released no more"
@@ -112,7 +112,7 @@ done
 messages 2 1 --tag H --status X >"$work/gone.hl7"
 h1 0 import "$work/gone.hl7"
 out_has "1 withdrawn"
-wait_index "$A/h2" h1 9 1
+wait_same "$A/h2" h1
 look 2 LAB.K
 json "withdrawn" "[r['status'] for r in o['results']] == ['withdrawn']" <"$work/out"
 # A panel with an HIV test under a code of the laboratory's own, without a code map: the potassium
@@ -128,7 +128,7 @@ h1 1 import "$work/panel.hl7"
 out_has "2 published"
 h1 1 import "$work/panel.hl7"
 out_has "2 there already"
-wait_index "$A/h2" h1 11 1
+wait_same "$A/h2" h1
 expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 7)" --item LAB.K --evidence "$work/panel.hre"
 json "the potassium is given, the rest is held" "sorted(r['status'] for r in o['results']) == ['final', 'held by the issuer'] and [r['value'] for r in o['results'] if r['value']] == ['4.10']" <"$work/out"
 "$HUREN" --json verify "$work/panel.hre" --root "$A/authority/root-1.charter" >"$work/verified" 2>&1 || true
@@ -139,7 +139,7 @@ done
 panel 5.20 C >"$work/panel2.hl7"
 h1 1 import "$work/panel2.hl7"
 out_has "1 corrected"
-wait_index "$A/h2" h1 12 1
+wait_same "$A/h2" h1
 look 7 LAB.K
 json "only the potassium was corrected" "[r['value'] for r in o['results'] if r['value']] == ['5.20'] and 'held by the issuer' in [r['status'] for r in o['results']]" <"$work/out"
 # Another result of a released order comes a day later: who may have the order has it, too.

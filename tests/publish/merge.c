@@ -56,7 +56,6 @@ merge(struct world *w, const struct old_and_new *said, size_t *moved)
     struct world_report now;
     Hr__Identifier old;
     const Hr__Identifier *olds[] = {&old};
-    uint8_t random[KEY_BYTES] = {7};
     struct publisher p;
     enum merge_outcome outcome;
     bool fatal;
@@ -76,10 +75,9 @@ merge(struct world *w, const struct old_and_new *said, size_t *moved)
                       .sent_s = said->sent_s == 0 ? MERGED : said->sent_s,
                       .retired = !said->sure,
                       .sure = said->sure};
-    random[1] = (uint8_t)++w->drawn;
     struct store_txn *t = begin_write(w->issuer);
     OK(publisher_begin(&p, &w->houses[0].publish, t, w->houses[0].log));
-    OK(merge_patients(&p, &m, random, &outcome, moved, &fatal));
+    OK(merge_patients(&p, &m, &outcome, moved, &fatal));
     assert_false(fatal);
     OK(publisher_flush(&p));
     publisher_end(&p);

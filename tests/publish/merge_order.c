@@ -73,7 +73,6 @@ merge(struct scene *s, int i)
     char old[16], now[16];
     const char *olds[] = {old}, *nows[] = {now};
     struct world_report r;
-    uint8_t random[KEY_BYTES] = {(uint8_t)++s->w.drawn, (uint8_t)(s->w.drawn >> 8), 1};
     struct publisher p;
     enum merge_outcome outcome;
     size_t moved;
@@ -94,7 +93,7 @@ merge(struct scene *s, int i)
                             .retired = true};
     struct store_txn *t = begin_write(s->w.issuer);
     OK(publisher_begin(&p, &s->w.houses[0].publish, t, s->w.houses[0].log));
-    OK(merge_patients(&p, &m, random, &outcome, &moved, &fatal));
+    OK(merge_patients(&p, &m, &outcome, &moved, &fatal));
     assert_int_equal(outcome, MERGE_DONE);
     OK(publisher_flush(&p));
     publisher_end(&p);

@@ -43,11 +43,10 @@ static enum status
 add(struct publisher *p, struct world_report *r, uint32_t withdraw,
     struct publish_result *result)
 {
-    static const uint8_t random[KEY_BYTES] = {1};
     struct publish_message m = {
         .report = &r->report, .withdraw = withdraw, .whole = withdraw != 0};
     bool fatal;
-    enum status st = publisher_add(p, &m, random, result, &fatal);
+    enum status st = publisher_add(p, &m, result, &fatal);
     assert_false(fatal);
     return st;
 }

@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "node/publish/journal/rebuild.h"
 #include "node/publish/returned.h"
 #include "proto/log.pb-c.h"
 #include "store/check.h"
@@ -25,7 +26,7 @@ setup(void **state)
     struct pair *p = calloc(1, sizeof *p);
     world_open(&p->before, NULL);
     world_open(&p->after, NULL);
-    p->after.drawn = 100; /* held reports get other keys */
+
     *state = p;
     return 0;
 }
@@ -54,6 +55,23 @@ take_back(struct pair *p)
     }
     OK(store_commit(t));
     store_abort(r);
+    struct publisher publisher;
+    bool erased;
+    t = begin_write(p->after.issuer);
+    OK(publisher_begin(&publisher, &p->after.houses[0].publish, t, p->after.houses[0].log));
+    OK(rebuild_from(&publisher, from, &erased));
+    publisher_end(&publisher);
+    OK(store_commit(t));
+}
+
+/* Publish a restricted report under a key that the restored node cannot derive, as earlier
+ * releases did. */
+static void
+publish_with_lost_key(struct world *w, struct world_report *r)
+{
+    w->houses[0].publish.origin = "another";
+    OK(world_publish(w, 0, r, 0));
+    w->houses[0].publish.origin = w->houses[0].origin;
 }
 
 static bool
@@ -321,8 +339,8 @@ a_held_report_takes_the_place_of_its_old_entry_once(void **state)
     world_report(&b, "B", WORLD_CARD);
     (void)world_item(&a, "LAB.HIVAB", "negative");
     (void)world_item(&b, "LAB.HIVAB", "negative");
-    OK(world_publish(&p->before, 0, &a, 0));
-    OK(world_publish(&p->before, 0, &b, 0));
+    publish_with_lost_key(&p->before, &a);
+    publish_with_lost_key(&p->before, &b);
     take_back(p);
     for (unsigned i = 0; i < 2; i++) {
         OK(world_publish(&p->after, 0, i == 0 ? &b : &a, 0));
@@ -354,7 +372,7 @@ what_was_published_under_an_earlier_key_is_found_again(void **state)
     a.items[0].value = text_of("5.0");
     a.report.status = text_of("corrected");
     OK(world_publish(&p->before, 0, &a, 0));
-    OK(world_publish(&p->before, 0, &held, 0));
+    publish_with_lost_key(&p->before, &held);
     take_back(p);
     c->network_key = &p->after.epochs[1];
     c->earlier = &p->after.epochs[0];

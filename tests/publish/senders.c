@@ -189,7 +189,7 @@ a_withdrawal_may_come_before_its_result_and_twice(void **state)
     sender_expect(s, A, "");
     sender_send(s, cancel);
     assert_int_equal(s->last.outcome, PUBLISH_WAITS);
-    assert_int_equal(world_size(&s->w, 0), 0);
+    assert_int_equal(world_size(&s->w, 0), 1); /* the journal has the withdrawal, once */
     /* done after all */
     sender_send(s, MSH("111400") PID(A) OBR("7", "SH", "110700", "111400", "F")
                        OBX("K", "4.5", "F"));

@@ -226,7 +226,6 @@ send_one(struct world *w, struct node *n, struct publisher *p, const struct lis_
 {
     struct lis *l = n->lis;
     const struct lis_report *r = &l->reports[m->report];
-    uint8_t random[KEY_BYTES];
     char id[32], card[LIS_CARD_CHARS], value[32], reported[40];
     struct publish_result result;
     bool fatal = false;
@@ -267,12 +266,9 @@ send_one(struct world *w, struct node *n, struct publisher *p, const struct lis_
     item.value = value;
     item.unit = text_of("mmol/L");
     item.status = text_of("final");
-    for (size_t i = 0; i < sizeof random; i++) {
-        random[i] = (uint8_t)sim_random(&w->rng);
-    }
     struct publish_message message = {
         .report = &report, .withdraw = m->version == 0 ? 1 : 0, .whole = m->version == 0};
-    enum status st = publisher_add(p, &message, random, &result, &fatal);
+    enum status st = publisher_add(p, &message, &result, &fatal);
     CHECK(w, "I1", st == STATUS_OK, "%s: report %s: %s", n->institution, id, status_text(st));
     sim_say(w, n, "is sent R%u %s%u: outcome %d, %zu steps, first of kind %d", m->report,
             m->version == 0 ? "withdrawn, " : "version ", version, (int)result.outcome,

@@ -217,7 +217,6 @@ static enum status
 run_publish(void)
 {
     struct world_house *h = &w->houses[2];
-    const uint8_t random[KEY_BYTES] = {1};
     char id[16];
     struct world_report r;
     struct publisher *p = calloc(1, sizeof *p);
@@ -236,7 +235,7 @@ run_publish(void)
     st = st == STATUS_OK ? publisher_begin(p, &h->publish, t, h->log) : st;
     begun = st == STATUS_OK;
     struct publish_message message = {.report = &r.report};
-    st = begun ? publisher_add(p, &message, random, &w->result, &fatal) : st;
+    st = begun ? publisher_add(p, &message, &w->result, &fatal) : st;
     st = st == STATUS_OK ? publisher_flush(p) : st;
     if (begun) {
         publisher_end(p);

@@ -46,7 +46,6 @@ static inline enum status
 sender_report(void *user, const struct imported *n)
 {
     struct sender *s = user;
-    uint8_t random[KEY_BYTES];
     struct publish_message m = {.report = n->report,
                                 .withdraw = n->withdraw_reason,
                                 .whole = n->whole,
@@ -69,8 +68,7 @@ sender_report(void *user, const struct imported *n)
     if (s->marks) {
         OK(marks_derive(s->w.charter, s->w.policy, "h0", FIXTURE_NOW, arena, n->report));
     }
-    memset(random, (int)(++s->w.drawn % 251), sizeof random);
-    OK(publisher_add(s->publisher, &m, random, &s->last, &fatal));
+    OK(publisher_add(s->publisher, &m, &s->last, &fatal));
     report_arena_free(arena);
     s->published += s->last.published;
     s->withdrawn += s->last.withdrawn;

@@ -63,7 +63,6 @@ struct world {
     struct publish_result result; /* of the last world_publish */
     struct plan_step steps[WORLD_STEPS_MAX];
     size_t step_count;
-    unsigned drawn;
 };
 
 static inline char *
@@ -403,17 +402,15 @@ world_message(struct world *w, unsigned house, struct world_report *r,
               struct publish_message *m)
 {
     struct world_house *h = &w->houses[house];
-    uint8_t random[KEY_BYTES];
     struct report_arena *arena = report_arena_new(1024 * 1024);
     struct publisher p;
     bool fatal = false;
-    memset(random, (int)(0x80 + ++w->drawn), sizeof random);
     r->report.institution = h->institution;
     OK(marks_derive(w->charter, w->policy, h->institution, FIXTURE_NOW, arena, &r->report));
     m->report = &r->report;
     struct store_txn *t = begin_write(w->issuer);
     OK(publisher_begin(&p, &h->publish, t, h->log));
-    enum status st = publisher_add(&p, m, random, &w->result, &fatal);
+    enum status st = publisher_add(&p, m, &w->result, &fatal);
     assert_false(fatal);
     assert_true(p.step_count <= WORLD_STEPS_MAX);
     w->step_count = p.step_count;

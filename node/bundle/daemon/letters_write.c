@@ -185,7 +185,9 @@ engine_letters_write(struct network *n, struct store_txn *txn)
                         .pen = {n->exch.origin, &n->keys.statement}};
     uint64_t oldest_ms;
     enum status st = mail_tidy(txn, &w.place, &oldest_ms);
+    const struct recall_place place = engine_recall_place(n);
     st = st == STATUS_OK ? waiting_tidy(txn, n->name, oldest_ms) : st;
+    st = st == STATUS_OK && !n->engine->daemon ? recall_sweep_all(txn, &place) : st;
     if (!statement_key_counts(charter_member(n->charter, w.place.institution),
                               n->keys.statement.public_key, w.place.now_ms / 1000)) {
         return st; /* nobody would take what we sign: it waits for our next key */

@@ -11,13 +11,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/digest/held.h"
 #include "node/engine/parts.h"
 #include "node/erase/daemon/erase.h"
 #include "node/logs/candidates.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/numbers.h"
-#include "node/publish/returned.h"
+
 #include "node/upgrade/daemon/upgrade.h"
 #include "proto/log.pb-c.h"
 #include "proto/text.h"
@@ -27,7 +28,7 @@ enum {
     WHY_PERIOD = 2, /* Erased.why of log.proto */
     WHY_LAST = 5,
     LOOK_AGAIN_MS = 3600 * 1000, /* for what could not go before, */
-    RETURNED_MS = 5000,          /* and for what came back after a restore */
+    SOON_MS = 5000,              /* or while nothing can be published */
     GENTLE_MS = 50,              /* between two steps of what nobody waits for */
     PASSED_MAX = 10
 };
@@ -39,7 +40,7 @@ struct erasing {
     struct call_sink *sink;
     struct erase_who who;
     uint32_t why;
-    int64_t at_s;                 /* when it was asked for */
+
     bool dry, look;               /* only count; count, before anything goes */
     bool resumed;                 /* the store has noted whom it concerns */
     bool busy;                    /* a write is under way */
@@ -94,6 +95,27 @@ fail(struct erasing *g, enum status st)
 
 /* ---- the answer ---- */
 
+/* Add the hospitals whose logs are known only by digests.  A digest names a patient but not the
+ * results, so each hit counts as one. */
+static void
+add_by_digest(const struct erasing *g, struct store_txn *txn, json_t *all)
+{
+    struct digest_hits hits = {.at = NULL};
+    enum status st =
+        digest_search(txn, g->network->name, g->who.tokens, g->who.token_count, 0, &hits);
+    for (size_t i = 0; st == STATUS_OK && i < hits.count; i++) {
+        const struct view origin = text_view(hits.at[i].origin);
+        struct store_log copy;
+        struct origin o;
+        if ((store_log_find(txn, origin, &copy) != STATUS_OK || copy.size <= hits.at[i].leaf) &&
+            origin_parse(origin, &o) == STATUS_OK) {
+            json_object_set_new(all, o.institution,
+                                json_integer(json_number(all, o.institution) + 1));
+        }
+    }
+    digest_hits_free(&hits);
+}
+
 /* Count the results of the patient that other hospitals publish: only they can erase them. */
 static json_t *
 others(const struct erasing *g, struct store_txn *txn)
@@ -126,6 +148,7 @@ others(const struct erasing *g, struct store_txn *txn)
         sodium_memzero(keys, sizeof keys);
         candidates_free(&found);
     }
+    add_by_digest(g, txn, all);
     json_object_foreach(all, name, count)
     {
         const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, name);
@@ -159,7 +182,7 @@ answer(struct erasing *g, struct store_txn *txn, const struct erase_counts *c)
 
 /* Note in the store how far this is with each person. */
 static enum status
-put_persons(const struct erasing *g, struct store_txn *txn, bool open)
+put_persons(struct erasing *g, struct store_txn *txn, bool open)
 {
     struct network *n = g->network;
     struct publisher *p;
@@ -169,10 +192,19 @@ put_persons(const struct erasing *g, struct store_txn *txn, bool open)
                                 (uint64_t)engine_now_ms())
              : st;
     for (size_t i = 0; st == STATUS_OK && i < g->who.persons.count; i++) {
-        Hr__ErasedPerson said = HR__ERASED_PERSON__INIT;
+        Hr__ErasedPerson said = HR__ERASED_PERSON__INIT, *before = NULL;
         Hr__Identifier id = HR__IDENTIFIER__INIT;
         Hr__KnownPerson *known = NULL;
-        said.at = g->at_s;
+        publisher_forget(p);
+        if (g->resumed &&
+            erased_get(txn, n->name, g->who.persons.at[i], &p->opened, &before) == STATUS_OK) {
+            if (before->at > g->who.at_s) {
+                continue; /* a newer erasure has taken over */
+            }
+            said = *before;
+            said.sealed.len = 0;
+        }
+        said.at = g->who.at_s;
         said.why = g->why;
         said.open = open;
         said.log = (char *)(uintptr_t)g->logged_in;
@@ -180,11 +212,13 @@ put_persons(const struct erasing *g, struct store_txn *txn, bool open)
         if (open && i < g->who.named_count) {
             id.type = (char *)(uintptr_t)g->who.named[i].type;
             id.value = (char *)(uintptr_t)g->who.named[i].value;
-            publisher_forget(p);
             st = numbers_seal(p, &id, &known);
             said.sealed = known == NULL ? said.sealed : known->sealed;
         }
-        st = st == STATUS_OK ? erased_put(txn, n->name, g->who.persons.at[i], &said) : st;
+        st = st != STATUS_OK ? st
+             : g->resumed    ? erased_put(txn, n->name, g->who.persons.at[i], &said)
+                             : erased_begin(p, g->who.persons.at[i], &said);
+        g->who.size = said.size;
     }
     return st;
 }
@@ -218,6 +252,7 @@ begun(void *ctx, enum status st)
         return;
     }
     g->look = false;
+    g->resumed = true;
     g->now = (struct erase_state){.place = ERASE_RESULTS};
 }
 
@@ -265,9 +300,6 @@ finish(struct erasing *g)
                    " texts beside the exchange log, which are older than keep_years",
                    g->network->name, g->found.results, g->found.texts);
     }
-    if (g->who.returned) { /* it is known now whom it concerns */
-        erase_of(e)->erase_resume_ms = 0;
-    }
     end(g, 0);
 }
 
@@ -293,9 +325,10 @@ static enum status
 write_lifted(struct store_txn *txn, void *ctx)
 {
     const struct erasing *g = ctx;
-    enum status st = STATUS_OK, one = STATUS_NOT_FOUND;
+    struct publisher *p;
+    enum status st = engine_publisher(g->network, txn, &p), one = STATUS_NOT_FOUND;
     for (size_t i = 0; st == STATUS_OK && i < g->who.persons.count; i++) {
-        st = erased_lift(txn, g->network->name, g->who.persons.at[i]);
+        st = erased_lift(p, g->who.persons.at[i]);
         one = st == STATUS_OK ? st : one;
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
@@ -448,7 +481,8 @@ engine_erase_call(struct network *n, const struct call *call, struct call_sink *
         return;
     }
     g->dry = dry;
-    g->at_s = engine_now_ms() / 1000;
+    g->who.at_s = engine_now_ms() / 1000;
+    g->who.size = UINT64_MAX; /* until write_begin: everything so far */
     g->why = why < 1 || why > WHY_LAST ? WHY_LAST : (uint32_t)why;
     const char *wrong = read_patients(g, json_object_get(call->args, "patients"));
     if (wrong != NULL) {
@@ -477,7 +511,9 @@ resume(struct network *n, struct store_txn *txn, uint8_t person[HANDLE_BYTES], b
         const Hr__KnownPerson known = {.sealed = said->sealed};
         const Hr__Identifier *id;
         g->why = said->why;
-        g->at_s = said->at;
+        g->who.at_s = said->at;
+        g->who.size = said->size;
+        g->who.lifted = erased_is_lifted(said);
         g->resumed = true;
         g->look = said->log[0] == '\0'; /* our log does not say it yet */
         g->logged = said->entry;
@@ -512,40 +548,15 @@ resume_all(struct network *n)
     store_abort(txn);
 }
 
-/* Entries of ours that erase results may have come back after a restore. */
-static void
-look_at_returned(struct network *n)
-{
-    struct store_txn *txn;
-    struct store_log log = {.size = 0};
-    uint64_t first = NO_LEAF;
-    if (store_begin_read(n->engine->store, &txn) != STATUS_OK) {
-        return;
-    }
-    bool any = store_log_get(txn, n->pub.id, &log) == STATUS_OK &&
-               returned_from(txn, n->name, log.origin, &first) == STATUS_OK &&
-               first != NO_LEAF && log.size > erase_in(n)->returned_seen;
-    struct erasing *g = any ? begin(n, &nobody) : NULL;
-    if (g != NULL) {
-        g->look = false;
-        g->who.returned = true;
-        g->now.entry = erase_in(n)->returned_seen > first ? erase_in(n)->returned_seen : first;
-        erase_in(n)->returned_seen = log.size;
-    }
-    store_abort(txn);
-}
-
 bool
 engine_erase_older(struct network *n)
 {
     struct erasing *g;
-    if (n->gossip == NULL || n->current_key == NULL || !engine_may_publish(n, &nobody) ||
-        (g = begin(n, &nobody)) == NULL) {
+    if (!engine_can_publish(n) || (g = begin(n, &nobody)) == NULL) {
         return n->gossip != NULL && n->current_key == NULL; /* no hospital */
     }
     g->who.older_s = engine_oldest_s(n);
     g->why = WHY_PERIOD;
-    g->at_s = engine_now_ms() / 1000;
     return true;
 }
 
@@ -559,11 +570,11 @@ look_at_all(struct engine *e, int64_t now_ms)
         again ? now_ms + LOOK_AGAIN_MS : erase_of(e)->erase_resume_ms;
     for (size_t i = 0; i < e->network_count; i++) {
         struct network *n = &e->networks[i];
-        if (n->gossip == NULL || (n->current_key != NULL && !engine_may_publish(n, &nobody))) {
+        if (n->gossip == NULL || (n->current_key != NULL && !engine_can_publish(n))) {
             erase_of(e)->erase_resume_ms = 0; /* soon */
             continue;
         }
-        look_at_returned(n);
+
         if (again) {
             resume_all(n);
         }
@@ -585,7 +596,7 @@ static void
 on_tick(struct engine *e, int64_t now_ms)
 {
     if (e->daemon && erase_of(e)->erasings == NULL && now_ms >= erase_of(e)->erase_look_ms) {
-        erase_of(e)->erase_look_ms = now_ms + RETURNED_MS;
+        erase_of(e)->erase_look_ms = now_ms + SOON_MS;
         look_at_all(e, now_ms);
     }
     for (struct erasing *g = erase_of(e)->erasings, *next; g != NULL; g = next) {
@@ -622,13 +633,23 @@ on_changed(struct network *n, unsigned what)
     if ((what & CHANGED_ROOM) != 0) {
         erase_of(n->engine)->erase_resume_ms = 0;
     }
+    if ((what & CHANGED_REBUILT) != 0 && publishing_in(n)->erased_again) {
+        engine_wipe_soon(n->engine);
+        resume_all(n); /* also without a daemon: an offline node may never run one */
+    }
+}
+
+static bool
+owes(const struct engine *e)
+{
+    return erase_of(e)->erasings != NULL;
 }
 
 static const struct part_call calls[] = {
     {"erase", .network = engine_erase_call, .only_reads = false}, {0}};
 
 const struct part engine_erase_part = {.state_bytes = sizeof(struct erase_home),
-                                       .network_bytes = sizeof(struct erase_network),
+                                       .owes = owes,
                                        .calls = calls,
                                        .changed = on_changed,
                                        .close = on_close,

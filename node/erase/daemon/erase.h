@@ -44,6 +44,7 @@ struct erase_state {
     size_t log; /* of who.logs */
     uint64_t entry;
     size_t decisions; /* of who.decisions */
+    bool later;       /* the patient has results of later examinations */
     struct erase_counts counts;
 };
 
@@ -51,10 +52,11 @@ struct erase_state {
 struct erase_who {
     /* Everybody: all that is older than this Unix time.  0: those below. */
     int64_t older_s;
-    /* Nobody yet: this home was restored from a backup, and entries of ours came back that
-     * erase results.  These go again; of those erased for a patient the store notes whose they
-     * were. */
-    bool returned;
+    /* When the erasure of the persons was requested, and the size of our publication log then.
+     * What came later stays. */
+    int64_t at_s;
+    uint64_t size;
+    bool lifted; /* their old results may be published again */
     struct erased_persons persons;
     /* Their identifiers; empty: after a restore only their hashes are known. */
     struct {
@@ -89,9 +91,14 @@ MUST_USE enum status erase_some(const struct erase_search *s, struct store_txn *
 MUST_USE enum status erase_is_needed(const struct network *n, struct store_txn *txn,
                                      uint64_t leaf, bool *needed);
 
-/* The place ERASE_RESULTS, if all of some age goes. */
+/* The place ERASE_RESULTS without tokens: all of some age goes, or only hashes of the persons
+ * are known. */
 MUST_USE enum status erase_older_results(const struct erase_search *s, struct store_txn *txn,
                                          struct erase_state *at);
+/* erase/daemon/erase_messages.c: the place ERASE_MESSAGES. */
+MUST_USE enum status erase_messages(const struct erase_search *s, struct store_txn *txn,
+                                    struct erase_state *at);
+
 /* erase/daemon/erase.c: begin to erase what is older than is kept.  False: not now. */
 MUST_USE bool engine_erase_older(struct network *n);
 
@@ -112,16 +119,6 @@ static inline struct erase_home *
 erase_of(const struct engine *e)
 {
     return engine_state(e, &engine_erase_part);
-}
-
-struct erase_network {
-    uint64_t returned_seen; /* entries of ours that erase/daemon/erase.c has looked at */
-};
-
-static inline struct erase_network *
-erase_in(const struct network *n)
-{
-    return network_state(n, &engine_erase_part);
 }
 
 #endif

@@ -1,9 +1,9 @@
-/* erase/daemon/erase_older.c: what is older than the hospital keeps (keep_years) is erased,
- * once a day. */
-#include <sodium.h>
+/* erase/daemon/erase_older.c: erases results by reading every row: those that are older than
+ * keep_years, or after a restore those of a patient whose identifier is not known. */
 
 #include "node/erase/daemon/erase.h"
 #include "node/publish/daemon/publishing.h"
+#include "node/publish/returned.h"
 #include "node/recall/rows.h"
 
 enum { DAY_S = 86400, SLICE_MS = 5, AT_ONCE = 16 /* a look-up may wait for their commit */ };
@@ -41,22 +41,46 @@ time_of(const struct ledger_row *row)
                                       : row->version.sent_s;
 }
 
-/* Is this leaf old, and not erased yet?  *stands: it counts. */
+/* Does the erasure concern this leaf? */
 static enum status
-is_old(const struct erase_search *s, struct store_txn *txn, uint64_t leaf, bool *old,
-       bool *stands)
+concerns(const struct erase_search *s, struct store_txn *txn, struct erase_state *at,
+         bool *does)
 {
+    const struct erase_who *who = s->who;
     struct ledger_row row;
-    bool gone, needed = false;
-    enum status st = ledger_get(txn, s->network->pub.id, leaf, &row);
-    *old = *stands = false;
-    if (st != STATUS_OK || row.what == PUBLISH_WITHDRAW || row.type == LEDGER_ERASED ||
-        time_of(&row) == 0 || time_of(&row) >= s->who->older_s) {
+    enum status st = ledger_get(txn, s->network->pub.id, at->entry, &row);
+    *does = false;
+    if (st != STATUS_OK || row.what == PUBLISH_WITHDRAW || row.type == LEDGER_ERASED) {
+        int64_t restored_s = 0; /* an entry without a row is older than the last restore */
+        if (st == STATUS_NOT_FOUND && who->older_s != 0) {
+            st = returned_replayed_at(txn, s->network->name, &restored_s);
+        }
+        *does = restored_s != 0 && restored_s < who->older_s;
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
-    st = erased_is(txn, s->network->pub.id, leaf, &gone, stands);
-    st = st == STATUS_OK && *stands ? erase_is_needed(s->network, txn, leaf, &needed) : st;
-    *old = !gone && !needed;
+    if (who->older_s != 0) {
+        *does = time_of(&row) != 0 && time_of(&row) < who->older_s;
+    } else if (erased_has(&who->persons, row.person, HANDLE_BYTES)) {
+        st = erased_takes(txn, s->network->pub.id, row.leaf, who->lifted ? 0 : who->at_s,
+                          who->size, does);
+        at->later = at->later || !*does;
+    }
+    return st;
+}
+
+/* Does the leaf at->entry go now?  *stands: it counts. */
+static enum status
+is_due(const struct erase_search *s, struct store_txn *txn, struct erase_state *at, bool *due,
+       bool *stands)
+{
+    bool gone = true, needed = false;
+    *stands = false;
+    enum status st = concerns(s, txn, at, due);
+    st = st == STATUS_OK && *due ? erased_is(txn, s->network->pub.id, at->entry, &gone, stands)
+                                 : st;
+    st = st == STATUS_OK && *stands ? erase_is_needed(s->network, txn, at->entry, &needed) : st;
+    at->counts.left += needed && s->who->older_s == 0;
+    *due = !gone && !needed;
     return st;
 }
 
@@ -66,14 +90,14 @@ erase_older_results(const struct erase_search *s, struct store_txn *txn, struct 
     int64_t until_ms = net_time_ms() + SLICE_MS;
     uint64_t leaves[AT_ONCE];
     size_t count = 0;
-    uint8_t random[KEY_BYTES];
+
     struct publisher *p;
     struct store_log log;
     enum status st = store_log_get(txn, s->network->pub.id, &log);
     while (st == STATUS_OK && at->entry < log.indexed_to && count < AT_ONCE &&
            net_time_ms() < until_ms) {
         bool old, stands;
-        st = is_old(s, txn, at->entry, &old, &stands);
+        st = is_due(s, txn, at, &old, &stands);
         at->counts.results += old && stands;
         if (old && !s->look) {
             leaves[count++] = at->entry;
@@ -81,11 +105,13 @@ erase_older_results(const struct erase_search *s, struct store_txn *txn, struct 
         at->entry++;
     }
     if (st == STATUS_OK && count > 0) {
-        randombytes_buf(random, sizeof random);
+
         st = engine_publisher(s->network, txn, &p);
-        st = st == STATUS_OK ? erased_results(p, leaves, count, REASON_TOO_OLD,
-                                              engine_now_ms() / 1000, random)
-                             : st;
+        st = st == STATUS_OK
+                 ? erased_results(p, leaves, count,
+                                  s->who->older_s != 0 ? REASON_TOO_OLD : REASON_ERASED,
+                                  engine_now_ms() / 1000)
+                 : st;
         s->network->pub.dirty = true;
     }
     at->place = at->entry >= log.indexed_to ? ERASE_ROWS : ERASE_RESULTS;

@@ -9,7 +9,7 @@
 #include "node/logs/walk.h"
 #include "node/lookup/waiting.h"
 #include "node/publish/daemon/publishing.h"
-#include "node/publish/numbers.h"
+
 #include "node/recall/daemon/correction/state.h"
 #include "node/recall/rows.h"
 #include "node/upgrade/entry.h"
@@ -111,6 +111,7 @@ struct under {
     const struct erase_search *s;
     struct store_txn *txn;
     struct erase_counts *counts;
+    bool *later;
     uint64_t own[ERASED_AT_ONCE];
     size_t own_count;
     struct {
@@ -128,6 +129,14 @@ take_own(struct under *u, uint64_t leaf)
     bool gone, stands, needed = false;
     enum status st = erased_is(u->txn, u->s->network->pub.id, leaf, &gone, &stands);
     if (st != STATUS_OK || gone) {
+        return st;
+    }
+    bool takes = false;
+    const struct erase_who *who = u->s->who;
+    st = erased_takes(u->txn, u->s->network->pub.id, leaf, who->lifted ? 0 : who->at_s,
+                      who->size, &takes);
+    if (st != STATUS_OK || !takes) {
+        *u->later = true;
         return st;
     }
     st = stands ? erase_is_needed(u->s->network, u->txn, leaf, &needed) : STATUS_OK;
@@ -152,8 +161,9 @@ drop_images(const struct network *n, struct store_txn *txn, uint32_t log, uint64
     }
 }
 
-/* In a `full` network everybody holds all records: they go when their issuer erases them.  In
- * others a letter brought this one. */
+/* In a `full` network every member holds all records, and they go when their issuer erases
+ * them. A hospital that has left no longer learns of that.  In other networks a letter brought
+ * this copy, or it remains from an earlier mode. */
 static enum status
 take_copy(struct under *u, uint32_t log, uint64_t leaf)
 {
@@ -165,8 +175,9 @@ take_copy(struct under *u, uint32_t log, uint64_t leaf)
     if (n->charter != NULL) {
         charter_settings(n->charter, &settings);
     }
-    enum status st = settings.replication == CHARTER_FULL ? STATUS_NOT_FOUND
-                                                          : store_record_has(u->txn, log, leaf);
+    enum status st = settings.replication == CHARTER_FULL && !n->left
+                         ? STATUS_NOT_FOUND
+                         : store_record_has(u->txn, log, leaf);
     if (st != STATUS_OK) {
         return none_is_fine(st);
     }
@@ -206,22 +217,25 @@ results_some(const struct erase_search *s, struct store_txn *txn, struct erase_s
 {
     int64_t until_ms = net_time_ms() + SLICE_MS;
     struct publisher *p;
-    uint8_t random[KEY_BYTES];
+
     struct store_log log = {.indexed_to = 0};
     enum status st = none_is_fine(store_log_get(txn, s->network->pub.id, &log));
     while (st == STATUS_OK && at->token < s->who->token_count && net_time_ms() < until_ms) {
-        struct under u = {
-            .s = s, .txn = txn, .counts = &at->counts, .indexed_to = log.indexed_to};
+        struct under u = {.s = s,
+                          .txn = txn,
+                          .counts = &at->counts,
+                          .later = &at->later,
+                          .indexed_to = log.indexed_to};
         st = store_index_find(txn, s->who->tokens[at->token].bytes, take_hit, &u);
         st = st == STATUS_OK ? u.status : st;
         for (size_t i = 0; st == STATUS_OK && i < u.copy_count; i++) {
             st = drop_copy(s->network, txn, u.copies[i].log, u.copies[i].leaf);
         }
         if (st == STATUS_OK && u.own_count > 0) {
-            randombytes_buf(random, sizeof random);
+
             st = engine_publisher(s->network, txn, &p);
             st = st == STATUS_OK ? erased_results(p, u.own, u.own_count, REASON_ERASED,
-                                                  engine_now_ms() / 1000, random)
+                                                  engine_now_ms() / 1000)
                                  : st;
             s->network->pub.dirty = true;
         }
@@ -230,115 +244,6 @@ results_some(const struct erase_search *s, struct store_txn *txn, struct erase_s
     }
     at->place = at->token == s->who->token_count ? ERASE_ROWS : ERASE_RESULTS;
     return st;
-}
-
-/* ---- after a restore ---- */
-
-/* An entry that came back erased an earlier leaf.  Whose that was says its row, from the
- * backup. */
-static enum status
-erase_again(const struct network *n, struct store_txn *txn, uint64_t by, uint64_t old,
-            const struct ledger_entry *e)
-{
-    uint8_t person[HANDLE_BYTES];
-    struct pb_box box;
-    Hr__ErasedPerson said, *before;
-    enum status st = erased_again(txn, n->name, n->pub.id, old, by, person);
-    if (st != STATUS_OK || e->reason != REASON_ERASED ||
-        sodium_is_zero(person, sizeof person)) {
-        return st;
-    }
-    pb_box_init(&box);
-    st = erased_get(txn, n->name, person, &box.arena, &before);
-    pb_close(&box);
-    hr__erased_person__init(&said);
-    said.at = e->at_s != 0 ? e->at_s : engine_now_ms() / 1000;
-    said.why = ERASED_WHY_OTHER;
-    said.open = true;
-    return st == STATUS_NOT_FOUND ? erased_put(txn, n->name, person, &said) : st;
-}
-
-static enum status
-returned_some(const struct erase_search *s, struct store_txn *txn, struct erase_state *at)
-{
-    const struct network *n = s->network;
-    int64_t until_ms = net_time_ms() + SLICE_MS;
-    struct store_log log;
-    enum status st = store_log_get(txn, n->pub.id, &log);
-    for (int i = 0; st == STATUS_OK && i < SLICE_ENTRIES && at->entry < log.size &&
-                    net_time_ms() < until_ms;
-         i++, at->entry++) {
-        struct ledger_entry e;
-        st = ledger_entry(txn, n->pub.id, at->entry, &e);
-        if (st == STATUS_OK && e.what == PUBLISH_WITHDRAW && e.replaces < at->entry &&
-            (e.reason == REASON_ERASED || e.reason == REASON_TOO_OLD)) {
-            st = erase_again(n, txn, at->entry, e.replaces, &e);
-        }
-    }
-    at->place = at->entry >= log.size ? ERASE_OVER : ERASE_RESULTS;
-    return st;
-}
-
-/* ---- messages in quarantine ---- */
-
-struct seeking {
-    const struct network *network;
-    const struct erase_who *who;
-    const struct erased_rows *rows;
-};
-
-/* The message without the zeros of UTF-16, and without blanks and hyphens. */
-static char *
-squeeze(struct view message, bool all)
-{
-    char *text = malloc(message.count + 1);
-    size_t n = 0;
-    for (size_t i = 0; text != NULL && i < message.count; i++) {
-        char c = (char)message.bytes[i];
-        if (c != '\0' && !(all && (c == ' ' || c == '-'))) {
-            text[n++] = (char)(all && c == 'x' ? 'X' : c);
-        }
-    }
-    if (text != NULL) {
-        text[n] = '\0';
-    }
-    return text;
-}
-
-/* Does a field of the message hold one of the hospital's own numbers of the patient?  Short
- * ones may be anything. */
-static bool
-has_own_number(const struct seeking *k, char *text)
-{
-    enum { SHORTEST = 6 };
-    static const char between[] = "|^~&\r\n\t,;\"'<>= ";
-    bool has = false;
-    char *rest = NULL;
-    for (char *one = strtok_r(text, between, &rest); !has && one != NULL;
-         one = strtok_r(NULL, between, &rest)) {
-        uint64_t number =
-            strlen(one) >= SHORTEST ? numbers_own(engine_publish_context(k->network), one) : 0;
-        for (size_t i = 0; !has && number != 0 && i < k->rows->number_count; i++) {
-            has = k->rows->numbers[i] == number;
-        }
-    }
-    return has;
-}
-
-static bool
-concerns(void *ctx, struct view message)
-{
-    const struct seeking *k = ctx;
-    bool does = false;
-    char *text = squeeze(message, true);
-    for (size_t i = 0; text != NULL && !does && i < k->who->named_count; i++) {
-        does = strstr(text, k->who->named[i].value) != NULL;
-    }
-    free(text);
-    text = does || k->rows->number_count == 0 ? NULL : squeeze(message, false);
-    does = does || (text != NULL && has_own_number(k, text));
-    free(text);
-    return does;
 }
 
 /* ---- texts of our exchange logs ---- */
@@ -465,16 +370,18 @@ take_text(const struct reading_text *r, const struct hash *leaf, struct erase_st
                                    r->s->logged_in, r->s->logged);
 }
 
-/* Is the entry too young to go?  Logs hold some entries without a time. */
+/* Is the entry too young to go, or later than the erasure of a patient?  Logs hold some entries
+ * without a time. */
 static bool
 is_young(const struct reading_text *r)
 {
     struct view entry;
     struct glance g;
-    return r->s->who->older_s != 0 &&
-           (store_entry_get(r->txn, r->log, r->entry, &entry) != STATUS_OK ||
-            glance_read(entry, &g) != STATUS_OK || g.newer ||
-            g.at_ms / 1000 >= (uint64_t)r->s->who->older_s);
+    const struct erase_who *who = r->s->who;
+    bool read = store_entry_get(r->txn, r->log, r->entry, &entry) == STATUS_OK &&
+                glance_read(entry, &g) == STATUS_OK && !g.newer;
+    return who->older_s != 0 ? !read || g.at_ms / 1000 >= (uint64_t)who->older_s
+                             : read && g.at_ms / 1000 > (uint64_t)who->at_s;
 }
 
 /* Look at one entry, if anything is kept beside it. */
@@ -539,28 +446,29 @@ enum status
 erase_some(const struct erase_search *s, struct store_txn *txn, struct erase_state *at)
 {
     struct network *n = s->network;
-    struct seeking seeking = {n, s->who, &at->rows};
-    const struct erased_wanted wanted = {&s->who->persons, s->who->older_s,
-                                         engine_now_ms() / 1000};
-    char older[CHARTER_TIME_CHARS];
+
+    const struct erased_wanted wanted = {.who = &s->who->persons,
+                                         .older_s = s->who->older_s,
+                                         .now_s = engine_now_ms() / 1000,
+                                         .at_s = s->who->at_s,
+                                         .size = s->who->size,
+                                         .later = at->later};
+    struct publisher *p = NULL;
+
     bool over = false;
     enum status st;
     switch (at->place) {
     case ERASE_RESULTS:
-        return s->who->returned       ? returned_some(s, txn, at)
-               : s->who->older_s != 0 ? erase_older_results(s, txn, at)
-                                      : results_some(s, txn, at);
+        return s->who->named_count == 0 ? erase_older_results(s, txn, at)
+                                        : results_some(s, txn, at);
     case ERASE_ROWS:
-        st = erased_rows_some(txn, n->name, &wanted, s->look, &at->rows, &over);
+        st = s->look ? STATUS_OK : engine_publisher(n, txn, &p);
+        st =
+            st == STATUS_OK ? erased_rows_some(txn, n->name, &wanted, p, &at->rows, &over) : st;
         at->place = over ? ERASE_MESSAGES : ERASE_ROWS;
         return st;
     case ERASE_MESSAGES:
-        charter_time_text(s->who->older_s, older);
-        st = engine_quarantine_erase(n->engine, txn, concerns, &seeking,
-                                     s->who->older_s != 0 ? older : NULL, s->look, at->message,
-                                     &at->message_bytes, &at->counts.messages, &over);
-        at->place = over ? ERASE_TEXTS : ERASE_MESSAGES;
-        return st;
+        return erase_messages(s, txn, at);
     case ERASE_TEXTS:
         return texts_some(s, txn, at);
     case ERASE_OVER:

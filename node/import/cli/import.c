@@ -65,7 +65,8 @@ print_report(void *user, const struct imported *n)
     if (im->collects != NULL) {
         return STATUS_OK;
     }
-    n->report->held = n->report->held || im->hold;
+    n->report->held =
+        n->report->held || im->hold || (im->importer != NULL && importer_holds(im->importer));
     im->open += n->action == IMPORT_PUBLISH && imaging_is_open(n->report);
     if (im->importer != NULL) {
         enum status st = n->waits || (n->lacking && im->retrying)
@@ -342,6 +343,10 @@ retry_record(void *user, const char *file, struct view raw)
     struct import_options options = *im->options;
     options.sender = importer_named_sender(im->importer);
     options.sender = options.sender != NULL ? options.sender : importer_sender(file);
+    const char *zone = importer_kept_zone(im->importer);
+    if (zone != NULL && !civil_parse_offset(text_view(zone), &options.offset_min)) {
+        return false;
+    }
     im->waits = false;
     uint8_t *text = NULL; /* a document that could not be read before */
     char said[DOCUMENTS_SAID_CHARS];
@@ -658,6 +663,9 @@ cmd_import(struct cli *cli, int argc, char **argv)
         codemap_free(m);
         config_free(config);
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
+    if (im.importer != NULL) {
+        importer_keep_options(im.importer, im.hold, zone);
     }
     im.collects = unmapped ? unmapped_new() : NULL;
     im.xlsx = xlsx;

@@ -73,9 +73,13 @@ struct importer {
     } kept_as[KEPT_AT_ONCE];
     const char *retried; /* --retry: the hash of the record that is being read again */
     const char *sender;  /* as the command names it, or named it for that record; NULL: not */
-    json_t *settled;     /* hashes of messages that need not be kept any longer, and of those */
-    json_t *unsettled;   /* of which something has to be */
-    outcome_told *told;  /* of the reports that come next */
+    bool hold;           /* likewise --hold, */
+    const char *zone;    /* and --zone */
+    char kept_network[NETWORK_CHARS_MAX +
+                      1]; /* --retry: `network` points here for a record that has one */
+    json_t *settled;    /* hashes of messages that need not be kept any longer, and of those */
+    json_t *unsettled;  /* of which something has to be */
+    outcome_told *told; /* of the reports that come next */
     void *user;
 };
 
@@ -605,7 +609,10 @@ put_away(struct importer *im, const char *file, const struct kept *as,
     json_t *args = json_pack("{s:s,s:s*,s:o,s:o,s:o,s:b}", "file", file, "sender", im->sender,
                              "records", numbers, "waits", waits, "until", until, "live",
                              importer_sender(file) != NULL);
-    bool ok = args != NULL && make_call(im, "quarantine", args, records, count) == CLI_YES;
+    bool ok =
+        args != NULL && (!im->hold || json_object_set_new(args, "hold", json_true()) == 0) &&
+        (im->zone == NULL || json_object_set_new(args, "zone", json_string(im->zone)) == 0) &&
+        make_call(im, "quarantine", args, records, count) == CLI_YES;
     json_decref(args);
     im->counts.quarantined += ok ? (uint32_t)count : 0;
     return ok;
@@ -736,6 +743,25 @@ importer_named_sender(const struct importer *im)
     return im->sender;
 }
 
+void
+importer_keep_options(struct importer *im, bool hold, const char *zone)
+{
+    im->hold = hold;
+    im->zone = zone;
+}
+
+bool
+importer_holds(const struct importer *im)
+{
+    return im->hold;
+}
+
+const char *
+importer_kept_zone(const struct importer *im)
+{
+    return im->zone;
+}
+
 const char *
 importer_retried(const struct importer *im)
 {
@@ -758,9 +784,41 @@ begin_due(struct importer *im)
     return ok;
 }
 
+/* Send what follows to the network for which a record was imported. */
+static bool
+enter_network(struct importer *im, const char *network)
+{
+    if (network[0] == '\0' || (im->network != NULL && strcmp(im->network, network) == 0)) {
+        return true;
+    }
+    bool ok = importer_flush(im);
+    (void)snprintf(im->kept_network, sizeof im->kept_network, "%s", network);
+    im->network = im->kept_network;
+    return ok;
+}
+
+/* Read record `i` of the page again, with the options of its first import.  True: it can go. */
+static bool
+retry_one(struct importer *im, const json_t *kept, const char *file, size_t i,
+          importer_retry_fn each, void *user)
+{
+    const char *sender = im->sender, *zone = im->zone;
+    const bool hold = im->hold;
+    im->sender = sender != NULL ? sender : json_string_value(json_object_get(kept, "sender"));
+    im->zone = zone != NULL ? zone : json_string_value(json_object_get(kept, "zone"));
+    im->hold = hold || json_flag(kept, "hold");
+    bool done = enter_network(im, json_text(kept, "network")) && each(user, file, im->blobs[i]);
+    im->sender = sender;
+    im->zone = zone;
+    im->hold = hold;
+    return done;
+}
+
 bool
 importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user)
 {
+    const char *only = im->network;
+    bool held_parts = false;
     struct view blobs[RETRY_AT_ONCE];
     json_t *after = json_string("");
     bool ok = importer_flush(im); /* send the reports that wait from before */
@@ -778,23 +836,25 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
         ok = ok && make_call(im, "quarantine-list", args, NULL, 0) == CLI_YES;
         json_decref(args);
         json_t *records = json_copy(im->answers); /* each() may make calls */
-        const char *sender = im->sender;
         for (size_t i = 0; ok && i < im->blob_count; i++) {
             /* The name is "<hash> <file>". */
             size_t hash = strcspn(im->names[i], " ");
             json_string_setn(after, im->names[i], hash);
             im->retried = json_string_value(after);
-            const json_t *said = json_object_get(json_array_get(records, i), "sender");
-            im->sender = sender != NULL ? sender : json_string_value(said);
+            const json_t *kept = json_array_get(records, i);
+            const char *network = json_text(kept, "network");
+            held_parts = held_parts || (json_flag(kept, "hold") &&
+                                        strcmp(json_text(kept, "waits"),
+                                               import_wait_word(IMPORT_WAIT_REST)) == 0);
             if (im->names[i][hash] == ' ' &&
-                each(user, im->names[i] + hash + 1, im->blobs[i])) {
+                (only == NULL || network[0] == '\0' || strcmp(only, network) == 0) &&
+                retry_one(im, kept, im->names[i] + hash + 1, i, each, user)) {
                 json_array_append_new(drop, json_stringn(im->names[i], hash));
             }
         }
         /* Drop records only if every part was stored: a part that failed may hold their
          * reports. */
         im->retried = NULL;
-        im->sender = sender;
         json_decref(records);
         ok = importer_flush(im) && ok && !im->lost &&
              json_array_extend(drop, im->settled) == 0 && drop_records(im, drop);
@@ -804,6 +864,7 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
     forget_records(im);
     json_decref(after);
     im->blobs = NULL;
+    im->hold = im->hold || held_parts; /* the parts are joined next */
     return ok;
 }
 

@@ -82,6 +82,11 @@ MUST_USE bool importer_flush(struct importer *im);
 void importer_name_sender(struct importer *im, const char *sender);
 const char *importer_named_sender(const struct importer *im);
 
+/* Likewise --hold and --zone (NULL: not given). */
+void importer_keep_options(struct importer *im, bool hold, const char *zone);
+bool importer_holds(const struct importer *im);
+const char *importer_kept_zone(const struct importer *im);
+
 /* The hash of the record that is being read again; NULL: none.  Records can also be dropped by
  * their hashes. */
 const char *importer_retried(const struct importer *im);

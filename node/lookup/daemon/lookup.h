@@ -161,9 +161,6 @@ uint32_t engine_session(struct network *n, const char *institution);
  */
 MUST_USE enum status engine_released(struct network *n, struct store_txn *txn, uint64_t leaf,
                                      const char *institution, int64_t now_s, bool *released);
-/* Held results were published. They may belong to orders that are released already: tell the
- * members concerned. */
-void engine_release_news(struct network *n);
 
 /* Other features follow a look-up without being known here.  node/parts.c lists them. */
 struct lookup_watcher {

@@ -20,7 +20,8 @@
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/own_results.h"
 #include "node/lookup/released.h"
-#include "node/publish/publisher.h"
+#include "node/publish/daemon/publishing.h"
+#include "node/publish/journal/grants.h"
 #include "proto/bigend.h"
 #include "proto/patient/identifier.h"
 #include "proto/text.h"
@@ -29,8 +30,6 @@
 #include "store/kv.h"
 
 enum {
-    NAME_BYTES_MAX = HANDLE_BYTES + INSTITUTION_CHARS_MAX,
-    VALUE_BYTES = 16, /* its end (Unix seconds) and the leaf current then; big-endian */
     DROPPED_AT_ONCE = 64,
     READERS_MAX = 64 /* members told of new results at once; others with the next session */
 };
@@ -46,33 +45,15 @@ struct release_run {
     json_t *lines; /* lines of the answer */
 };
 
-static struct view
-name_of(const uint8_t order[HANDLE_BYTES], const char *institution, uint8_t out[NAME_BYTES_MAX])
-{
-    size_t n = strlen(institution);
-    memcpy(out, order, HANDLE_BYTES);
-    memcpy(out + HANDLE_BYTES, institution, n);
-    return (struct view){out, HANDLE_BYTES + n};
-}
-
 enum status
 engine_released(struct network *n, struct store_txn *txn, uint64_t leaf,
                 const char *institution, int64_t now_s, bool *released)
 {
-    struct ledger_row row;
-    uint8_t order[HANDLE_BYTES], name[NAME_BYTES_MAX];
-    struct view value;
-    *released = false;
-    enum status st = ledger_get(txn, n->pub.id, leaf, &row);
-    if (st == STATUS_OK) {
-        ledger_order(&row, order);
-        st = store_kv_get(txn, SPACE_RELEASE, text_view(n->name),
-                          name_of(order, institution, name), &value);
-    }
-    if (st == STATUS_OK && value.count == VALUE_BYTES) {
-        *released = get_be64(value.bytes) > (uint64_t)now_s;
-    }
-    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    int64_t until_s;
+    enum status st = grants_until(txn, n->name, n->pub.id, leaf, institution, &until_s);
+    /* A grant in a backup may have been revoked since. */
+    *released = until_s > now_s && engine_is_rebuilt(n, txn);
+    return st;
 }
 
 static void
@@ -99,7 +80,7 @@ release_one(struct release_run *run, struct store_txn *txn, const struct candida
     struct ledger_row row;
     struct pb_box box;
     char report[256] = "";
-    uint8_t order[HANDLE_BYTES], name[NAME_BYTES_MAX], value[VALUE_BYTES];
+    struct publisher *p;
     enum status st = own_results_open(n, txn, c, keys, &box);
     if (st == STATUS_OK) {
         snprintf(report, sizeof report, "%s", ((const Hr__Report *)box.message)->report_id);
@@ -109,22 +90,17 @@ release_one(struct release_run *run, struct store_txn *txn, const struct candida
         return st == STATUS_NOT_FOUND ? STATUS_OK : st; /* the record or its key was deleted */
     }
     st = ledger_get(txn, c->log, c->leaf, &row);
+    st = st == STATUS_OK ? engine_publisher(n, txn, &p) : st;
     if (st != STATUS_OK) {
         return st;
     }
-    ledger_order(&row, order);
-    struct view key = name_of(order, run->to, name);
-    if (run->withdraw) {
-        st = store_kv_drop(txn, SPACE_RELEASE, text_view(n->name), key);
-        add_line(run, report, c->leaf, run->to, engine_now_ms() / 1000,
-                 st == STATUS_OK ? "taken back" : "was not released");
-        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
-    }
-    put_be64(value, (uint64_t)run->until_s);
-    put_be64(value + 8, c->leaf);
-    add_line(run, report, c->leaf, run->to, run->until_s, "released");
-    return store_kv_put(txn, SPACE_RELEASE, text_view(n->name), key,
-                        (struct view){value, sizeof value});
+    st = grants_change(p, &row, run->to, run->withdraw ? 0 : run->until_s);
+    add_line(run, report, c->leaf, run->to,
+             run->withdraw ? engine_now_ms() / 1000 : run->until_s,
+             !run->withdraw    ? "released"
+             : st == STATUS_OK ? "taken back"
+                               : "was not released");
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
 static enum status
@@ -154,7 +130,7 @@ release_all(struct release_run *run, struct store_txn *txn)
 
 /* One release.  `name` is where it stands in the store; zeros: before the first one. */
 struct release {
-    uint8_t name[NAME_BYTES_MAX]; /* the order, and to whom it is released */
+    uint8_t name[GRANT_NAME_BYTES_MAX]; /* the order, and to whom it is released */
     size_t name_bytes;
     char to[INSTITUTION_CHARS_MAX + 1];
     int64_t until_s;
@@ -171,8 +147,8 @@ next_release(const struct network *n, struct store_txn *txn, struct release *r)
     if (st != STATUS_OK) {
         return st;
     }
-    if (name.count > NAME_BYTES_MAX || name.count <= HANDLE_BYTES ||
-        value.count != VALUE_BYTES) {
+    if (name.count > GRANT_NAME_BYTES_MAX || name.count <= HANDLE_BYTES ||
+        value.count != GRANT_VALUE_BYTES) {
         return STATUS_CORRUPT;
     }
     *r = (struct release){.name_bytes = name.count,
@@ -330,8 +306,9 @@ readers(struct network *n, char out[READERS_MAX][INSTITUTION_CHARS_MAX + 1])
     return count;
 }
 
-void
-engine_release_news(struct network *n)
+/* New restricted results may belong to orders that are granted already. */
+static void
+tell_readers(struct network *n)
 {
     char names[READERS_MAX][INSTITUTION_CHARS_MAX + 1];
     size_t count = readers(n, names);
@@ -339,6 +316,22 @@ engine_release_news(struct network *n)
         uint32_t session = engine_session(n, names[i]);
         if (session != 0) {
             release_tell(n, session, names[i]);
+        }
+    }
+}
+
+static void
+on_changed(struct network *n, unsigned what)
+{
+    if ((what & CHANGED_RESTRICTED) != 0) {
+        tell_readers(n);
+    }
+    for (size_t i = 0; (what & CHANGED_REBUILT) != 0 && i < charter_member_count(n->charter);
+         i++) {
+        const char *to = charter_member_at(n->charter, i)->institution;
+        uint32_t session = engine_session(n, to);
+        if (session != 0) {
+            release_tell(n, session, to);
         }
     }
 }
@@ -550,6 +543,10 @@ engine_release_call(struct network *n, const struct call *call, struct call_sink
         engine_fail(sink, CALL_OUTSIDE, "{s:s}", "why", why);
         return;
     }
+    if (!json_flag(call->args, "list") && n->current_key != NULL &&
+        !engine_may_publish(n, sink)) {
+        return; /* a grant is recorded in the publication log */
+    }
     struct release_run *run = calloc(1, sizeof *run);
     if (run == NULL || n->charter == NULL || n->epoch_count == 0) {
         free(run);
@@ -578,4 +575,5 @@ const struct part engine_release_part = {
     .frames = frames,
     .calls = calls,
     .peer = on_peer,
+    .changed = on_changed,
 };

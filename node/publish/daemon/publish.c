@@ -7,13 +7,11 @@
  * [[type, value]], name, retired, sure} of the old patient.  The answer follows the commit and
  * has one object for each report, in order.  With the argument `atomic`, nothing is committed
  * unless every report is taken; the others then have the outcome "rolled_back". */
-#include <sodium.h>
+
 #include <stdlib.h>
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
-#include "node/lookup/daemon/lookup.h"
-#include "node/lookup/daemon/repeated.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/known.h"
 #include "node/publish/merge.h"
@@ -172,8 +170,7 @@ read_texts(const json_t *list, const char *out[NUMBERS_SAID_MAX])
 
 static enum status
 publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
-               Hr__Report *report, const uint8_t random[KEY_BYTES], struct said_of *said,
-               bool *fatal)
+               Hr__Report *report, struct said_of *said, bool *fatal)
 {
     struct network *n = run->network;
     const char *numbers[NUMBERS_SAID_MAX];
@@ -199,10 +196,10 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
         st = marks_derive(n->charter, n->engine->policy, n->engine->institution,
                           engine_now_ms() / 1000, marks, report);
     }
-    st = st == STATUS_OK ? publisher_add(p, &message, random, &said->result, fatal) : st;
+    st = st == STATUS_OK ? publisher_add(p, &message, &said->result, fatal) : st;
     for (size_t k = 0; st == STATUS_OK && k < p->step_count; k++) {
         run->held = run->held || p->steps[k].plan.held;
-        st = engine_repeated_look(n, p->txn, &p->steps[k], p->next - p->step_count + k);
+        st = publish_watcher(n, p->txn, &p->steps[k], p->next - p->step_count + k);
         *fatal = st != STATUS_OK;
     }
     report_arena_free(marks);
@@ -212,7 +209,7 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
 /* `meta` has what is given up, the report's patient is who has the results now. */
 static enum status
 merge_one(struct publisher *p, const json_t *meta, const Hr__Report *report,
-          const uint8_t random[KEY_BYTES], struct said_of *said, bool *fatal)
+          struct said_of *said, bool *fatal)
 {
     const json_t *old = json_object_get(meta, "merge");
     const json_t *list = json_object_get(old, "identifiers");
@@ -244,21 +241,20 @@ merge_one(struct publisher *p, const json_t *meta, const Hr__Report *report,
     said->merged = true;
     return report->patient == NULL
                ? STATUS_MALFORMED
-               : merge_patients(p, &merge, random, &said->merge, &said->moved, fatal);
+               : merge_patients(p, &merge, &said->merge, &said->moved, fatal);
 }
 
 static enum status
 publish_one(struct publish_run *run, struct publisher *p, size_t i, bool *fatal)
 {
     struct pb_box box;
-    uint8_t random[KEY_BYTES];
     const json_t *meta = json_array_get(json_object_get(run->call.args, "reports"), i);
     *fatal = false;
     enum status st =
         pb_open(&box, &hr__report__descriptor, run->call.blobs[i], REPORT_BYTES_MAX);
-    randombytes_buf(random, sizeof random);
+
     if (st == STATUS_OK && json_object_get(meta, "merge") != NULL) {
-        st = merge_one(p, meta, box.message, random, &run->said[i], fatal);
+        st = merge_one(p, meta, box.message, &run->said[i], fatal);
     } else if (st == STATUS_OK && json_flag(meta, "patient")) {
         const Hr__Report *report = box.message;
         const char *numbers[NUMBERS_SAID_MAX];
@@ -272,7 +268,7 @@ publish_one(struct publish_run *run, struct publisher *p, size_t i, bool *fatal)
     } else if (st == STATUS_OK) {
         Hr__Report *report = box.message;
         report->institution = run->network->engine->institution;
-        st = publish_report(run, p, meta, report, random, &run->said[i], fatal);
+        st = publish_report(run, p, meta, report, &run->said[i], fatal);
         if (json_number(meta, "again") == 0 && !*fatal && st != STATUS_NO_MEMORY) {
             const enum status noted =
                 engine_feed_note(run->network, p->txn, report->sending_application);
@@ -280,7 +276,7 @@ publish_one(struct publish_run *run, struct publisher *p, size_t i, bool *fatal)
             st = *fatal ? noted : st;
         }
     }
-    sodium_memzero(random, sizeof random);
+
     pb_close(&box);
     return st;
 }
@@ -344,7 +340,7 @@ publish_done(void *ctx, enum status st)
     if (st == STATUS_OK && run->appended > 0) {
         run->network->pub.dirty = true;
         if (run->held) {
-            engine_release_news(run->network);
+            parts_changed_now(run->network, CHANGED_RESTRICTED);
         }
     }
     free(run->said);
@@ -373,6 +369,20 @@ is_behind(struct network *n)
     return st == STATUS_OK && ahead;
 }
 
+/* Peers may still send back entries of ours that belong at the same places of the log. */
+static bool
+is_incomplete(const struct network *n)
+{
+    const struct signgate *gate = gossip_gate(n->gossip);
+    return signgate_state(gate, n->pub.origin) != SIGNGATE_OPEN && !gate->options.clean;
+}
+
+bool
+engine_can_publish(struct network *n)
+{
+    return n->gossip != NULL && n->current_key != NULL && !is_incomplete(n) && !is_behind(n);
+}
+
 bool
 engine_may_publish(struct network *n, struct call_sink *sink)
 {
@@ -386,11 +396,9 @@ engine_may_publish(struct network *n, struct call_sink *sink)
         engine_fail(sink, CALL_NO_NETWORK_KEY, "{s:s}", "network", n->name);
         return false;
     }
-    enum signgate_state gate = signgate_state(gossip_gate(n->gossip), n->pub.origin);
-    if (gate != SIGNGATE_OPEN && !gossip_gate(n->gossip)->options.clean) {
-        /* Peers may still send back entries of ours that belong at the same places of the
-         * log. */
-        engine_fail(sink, CALL_NOT_SIGNING, "{s:s}", "why", signgate_text(gate));
+    if (is_incomplete(n)) {
+        engine_fail(sink, CALL_NOT_SIGNING, "{s:s}", "why",
+                    signgate_text(signgate_state(gossip_gate(n->gossip), n->pub.origin)));
         return false;
     }
     if (is_behind(n)) {

@@ -55,6 +55,9 @@ engine_publisher(struct network *n, struct store_txn *txn, struct publisher **ou
 {
     struct publishing *p = publishing_in(n);
     enum status st = STATUS_OK;
+    if (!p->begun && p->rebuilt != STATUS_OK) {
+        return p->rebuilt; /* the tables lack decisions that are in the log */
+    }
     if (!p->begun) {
         p->context.now_s = engine_now_ms() / 1000;
         p->context.oldest_s = engine_oldest_s(n);
@@ -71,6 +74,7 @@ on_flush(struct network *n, bool keep)
     struct publishing *p = publishing_in(n);
     enum status st = p->begun && keep ? publisher_flush(&p->publisher) : STATUS_OK;
     if (p->begun) {
+        n->pub.dirty = n->pub.dirty || (keep && p->publisher.appended > 0);
         publisher_end(&p->publisher);
     }
     p->begun = false;

@@ -27,6 +27,8 @@ struct publishing {
     bool begun;
     struct behind behind;
     struct fed fed;
+    enum status rebuilt; /* why the entries that came back are not replayed yet (rebuild.c) */
+    bool erased_again;   /* the rebuild deleted records and opened erasures */
 };
 
 struct publishing *publishing_in(const struct network *n);
@@ -42,6 +44,17 @@ MUST_USE enum status engine_publisher(struct network *n, struct store_txn *txn,
  * call was ended. */
 MUST_USE bool engine_may_publish(struct network *n, struct call_sink *sink);
 
+/* The same for work that no call waits for. */
+bool engine_can_publish(struct network *n);
+
+/* publish/daemon/rebuild.c: do the tables hold every decision in our log?  They do not between
+ * a restore and the return of the log, and the node then takes the restrictive side. */
+bool engine_is_rebuilt(struct network *n, struct store_txn *txn);
+
+/* Called for each new entry of our log, in its transaction.  node/parts.c sets it. */
+extern enum status (*const publish_watcher)(struct network *n, struct store_txn *txn,
+                                            const struct publish_step *step, uint64_t leaf);
+
 /* Note that something in quarantine can be taken up again from this time on: a result was dated
  * ahead, or it is known now whose a number is. */
 MUST_USE enum status engine_quarantine_take_up(struct store_txn *txn, int64_t at_s);
@@ -52,12 +65,20 @@ MUST_USE json_t *engine_quarantine_full(const struct engine *e, struct store_txn
 MUST_USE enum status engine_feed_note(struct network *n, struct store_txn *txn,
                                       const char *sender);
 
-/* publish/daemon/quarantine.c: go through some messages, and drop those that `concerns` says,
- * or that came before the time `older` (as charter_time_text; NULL: none); `look`: only count
- * them. `after` is the name of the last one, of *after_bytes; 0: none yet. */
+/* What to erase from the quarantine. */
+struct quarantine_erasure {
+    int64_t before_s; /* only messages that came before this Unix time */
+    /* Cuts the patient out of a message in place and returns its new length.  NULL: whole
+     * messages go. */
+    size_t (*spare)(void *ctx, uint8_t *message, size_t bytes);
+    void *ctx;
+    bool look; /* only count */
+};
+
+/* publish/daemon/quarantine.c: go through some messages.  `after` is the name of the last one,
+ * of *after_bytes; 0: none yet. */
 MUST_USE enum status engine_quarantine_erase(struct engine *e, struct store_txn *txn,
-                                             bool (*concerns)(void *ctx, struct view message),
-                                             void *ctx, const char *older, bool look,
+                                             const struct quarantine_erasure *x,
                                              uint8_t after[HASH_BYTES], size_t *after_bytes,
                                              uint64_t *count, bool *over);
 

@@ -77,17 +77,22 @@ quarantine_key(const struct engine *e, uint8_t key[KEY_BYTES])
                        sizeof e->seed);
 }
 
-/* Seal and store one record; *hash becomes its name. */
+/* Seal and store one record; *hash becomes its name, which differs for each `scope`. */
 static enum status
-put_sealed(struct store_txn *txn, const uint8_t key[KEY_BYTES], struct view record,
-           struct hash *hash)
+put_sealed(struct store_txn *txn, const uint8_t key[KEY_BYTES], const char *scope,
+           struct view record, struct hash *hash)
 {
     uint8_t *sealed = malloc(record.count + SEAL_BYTES);
     unsigned long long count;
     if (sealed == NULL) {
         return STATUS_NO_MEMORY;
     }
-    crypto_generichash(sealed, NONCE_BYTES, record.bytes, record.count, key, KEY_BYTES);
+    crypto_generichash_state h;
+    crypto_generichash_init(&h, key, KEY_BYTES, NONCE_BYTES);
+    crypto_generichash_update(&h, (const uint8_t *)scope,
+                              scope[0] == '\0' ? 0 : strlen(scope) + 1);
+    crypto_generichash_update(&h, record.bytes, record.count);
+    crypto_generichash_final(&h, sealed, NONCE_BYTES);
     crypto_aead_xchacha20poly1305_ietf_encrypt(sealed + NONCE_BYTES, &count, record.bytes,
                                                record.count, NULL, 0, NULL, sealed, key);
     enum status st =
@@ -216,11 +221,13 @@ begin_again(struct store_txn *txn)
 
 /* Can this record be taken up again by itself now? */
 static bool
-is_due(struct view value)
+is_due(const struct engine *e, struct view value)
 {
     json_t *o = json_loadb((const char *)value.bytes, value.count, 0, NULL);
     bool due = waits_for(o, "patient") || waits_for(o, "rest") ||
                (waits_for(o, "time") && json_number(o, "until") <= engine_now_ms() / 1000);
+    /* Earlier releases did not note the network; among several only the operator knows it. */
+    due = due && (e->network_count == 1 || json_text(o, "network")[0] != '\0');
     json_decref(o);
     return due;
 }
@@ -243,16 +250,21 @@ is_clock_to_blame(struct engine *e, const struct call *call)
 
 /* ---- putting and dropping ---- */
 
-/* What is kept beside record `i` of a call: {file, record, at}, `sender` if the command named
- * it, `room` if it came from a laboratory system, `waits` and `until` if it waits for something
- * (import/import.h).  NULL: out of memory. */
+/* What is kept beside record `i` of a call: {file, record, at}, `sender`, `network`, `hold`
+ * and `zone` as the command gave them, `room` if it came from a laboratory system, `waits` and
+ * `until` if it waits for something (import/import.h).  NULL: out of memory. */
 static json_t *
-description(const struct call *call, size_t i)
+description(const struct engine *e, const struct call *call, size_t i)
 {
     char at[CHARTER_TIME_CHARS];
     charter_time_text(engine_now_ms() / 1000, at);
     bool live = json_flag(call->args, "live");
-    return json_pack("{s:O?,s:O*,s:O?,s:s,s:I,s:O?,s:O?}", "file",
+    const char *network = e->network_count == 1
+                              ? e->networks[0].name
+                              : json_string_value(json_object_get(call->args, "network"));
+    return json_pack("{s:s*,s:O*,s:O*,s:O?,s:O*,s:O?,s:s,s:I,s:O?,s:O?}", "network", network,
+                     "hold", json_object_get(call->args, "hold"), "zone",
+                     json_object_get(call->args, "zone"), "file",
                      json_object_get(call->args, "file"), "sender",
                      json_object_get(call->args, "sender"), "record",
                      json_array_get(json_object_get(call->args, "records"), i), "at", at,
@@ -262,22 +274,28 @@ description(const struct call *call, size_t i)
 }
 
 /* Describe a record.  One that came before keeps its description, and so the time when it first
- * came. */
+ * came, but becomes restricted if it is now. */
 static enum status
 describe(const struct engine *e, struct store_txn *txn, const struct hash *hash,
          const json_t *o)
 {
     struct view name = {hash->bytes, HASH_BYTES}, before;
+    json_t *old = NULL;
     enum status st = store_kv_get(txn, SPACE_QUARANTINE, home_network, name, &before);
-    if (st != STATUS_NOT_FOUND) {
+    if (st == STATUS_OK && json_flag(o, "hold")) {
+        o = old = json_loadb((const char *)before.bytes, before.count, 0, NULL);
+        st = json_object_set_new(old, "hold", json_true()) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
+    } else if (st == STATUS_NOT_FOUND) {
+        st = change_room(e, txn, o, true);
+    } else {
         return st;
     }
-    char *text = json_dumps(o, JSON_COMPACT);
-    st = text == NULL ? STATUS_NO_MEMORY : change_room(e, txn, o, true);
-    st = st == STATUS_OK
-             ? store_kv_put(txn, SPACE_QUARANTINE, home_network, name, text_view(text))
-             : st;
+    char *text = st == STATUS_OK ? json_dumps(o, JSON_COMPACT) : NULL;
+    st = text != NULL ? store_kv_put(txn, SPACE_QUARANTINE, home_network, name, text_view(text))
+         : st == STATUS_OK ? STATUS_NO_MEMORY
+                           : st;
     free(text);
+    json_decref(old);
     return st;
 }
 
@@ -306,8 +324,10 @@ write_put(struct store_txn *txn, void *ctx)
     enum status st = STATUS_OK;
     quarantine_key(run->engine, key);
     for (size_t i = 0; st == STATUS_OK && i < run->call.blob_count; i++) {
-        json_t *o = description(&run->call, i);
-        st = o == NULL ? STATUS_NO_MEMORY : put_sealed(txn, key, run->call.blobs[i], &hash);
+        json_t *o = description(run->engine, &run->call, i);
+        const char *scope = run->engine->network_count > 1 ? json_text(o, "network") : "";
+        st = o == NULL ? STATUS_NO_MEMORY
+                       : put_sealed(txn, key, scope, run->call.blobs[i], &hash);
         st = st == STATUS_OK ? describe(run->engine, txn, &hash, o) : st;
         st = st == STATUS_OK && waits_for(o, "rest")
                  ? engine_quarantine_take_up(txn, engine_now_ms() / 1000)
@@ -390,21 +410,39 @@ engine_quarantine_drop_call(struct engine *e, const struct call *call, struct ca
     queue(e, call, sink, STORE_EXCHANGE, write_drop);
 }
 
-/* Did a record come before this time?  Both are written as charter_time_text does. */
-static bool
-came_before(struct view value, const char *time)
+/* Erase one record if it came before the time, or the part of it that `spare` cuts out. */
+static enum status
+erase_one(const struct engine *e, struct store_txn *txn, const uint8_t key[KEY_BYTES],
+          const struct quarantine_erasure *x, const struct hash *hash, const json_t *o,
+          bool *does)
 {
-    json_t *o = json_loadb((const char *)value.bytes, value.count, 0, NULL);
-    const char *at = json_string_value(json_object_get(o, "at"));
-    bool before = at != NULL && strcmp(at, time) < 0;
-    json_decref(o);
-    return before;
+    char before[CHARTER_TIME_CHARS];
+    struct view sealed;
+    struct hash rest;
+    uint8_t *record = NULL;
+    size_t bytes = 0, left = 0;
+    charter_time_text(x->before_s, before);
+    *does = strcmp(json_text(o, "at"), before) < 0;
+    if (*does && x->spare != NULL) { /* nobody can read one that does not open */
+        *does = store_blob_get(txn, hash, &sealed) == STATUS_OK &&
+                open_sealed(key, sealed, &record, &bytes) == STATUS_OK &&
+                (left = x->spare(x->ctx, record, bytes)) < bytes;
+    }
+    enum status st = *does && !x->look ? drop(e, txn, hash) : STATUS_OK;
+    if (st == STATUS_OK && *does && !x->look && left > 0) {
+        st = put_sealed(txn, key, json_text(o, "network"), (struct view){record, left}, &rest);
+        st = st == STATUS_OK ? describe(e, txn, &rest, o) : st;
+    }
+    if (record != NULL) {
+        sodium_memzero(record, bytes);
+    }
+    free(record);
+    return st;
 }
 
 enum status
 engine_quarantine_erase(struct engine *e, struct store_txn *txn,
-                        bool (*concerns)(void *ctx, struct view message), void *ctx,
-                        const char *older, bool look, uint8_t after[HASH_BYTES],
+                        const struct quarantine_erasure *x, uint8_t after[HASH_BYTES],
                         size_t *after_bytes, uint64_t *count, bool *over)
 {
     enum { AT_ONCE = 32 };
@@ -412,11 +450,10 @@ engine_quarantine_erase(struct engine *e, struct store_txn *txn,
     enum status st = STATUS_OK;
     quarantine_key(e, key);
     *over = false;
-    for (int i = 0; st == STATUS_OK && !*over && i < AT_ONCE; i++) {
-        struct view name, value, sealed;
+    for (int i = 0; st == STATUS_OK && i < AT_ONCE; i++) {
+        struct view name, value;
         struct hash hash;
-        uint8_t *record;
-        size_t bytes;
+        bool does = false;
         st = store_kv_next(txn, SPACE_QUARANTINE, home_network,
                            (struct view){after, *after_bytes}, &name, &value);
         if (st != STATUS_OK || name.count != HASH_BYTES) {
@@ -426,18 +463,10 @@ engine_quarantine_erase(struct engine *e, struct store_txn *txn,
         memcpy(hash.bytes, name.bytes, HASH_BYTES);
         memcpy(after, hash.bytes, HASH_BYTES);
         *after_bytes = HASH_BYTES;
-        bool does = older != NULL && came_before(value, older);
-        if (older == NULL) {
-            if (store_blob_get(txn, &hash, &sealed) != STATUS_OK ||
-                open_sealed(key, sealed, &record, &bytes) != STATUS_OK) {
-                continue; /* nobody can read it any more */
-            }
-            does = concerns(ctx, (struct view){record, bytes});
-            sodium_memzero(record, bytes);
-            free(record);
-        }
+        json_t *o = json_loadb((const char *)value.bytes, value.count, 0, NULL);
+        st = o == NULL ? STATUS_NO_MEMORY : erase_one(e, txn, key, x, &hash, o, &does);
         *count += does;
-        st = does && !look ? drop(e, txn, &hash) : STATUS_OK;
+        json_decref(o);
     }
     sodium_memzero(key, sizeof key);
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
@@ -505,7 +534,7 @@ engine_quarantine_list_call(struct engine *e, const struct call *call, struct ca
         }
         memcpy(after, name.bytes, HASH_BYTES);
         after_count = HASH_BYTES;
-        if (json_flag(call->args, "due") && !is_due(value)) {
+        if (json_flag(call->args, "due") && !is_due(e, value)) {
             continue;
         }
         enum status one = send_record(txn, key, name, value, sink, &bytes);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "node/publish/journal/journal.h"
 #include "node/publish/returned.h"
 #include "node/publish/steps.h"
 #include "node/publish/uncoded.h"
@@ -46,11 +47,12 @@ none_is_fine(enum status st)
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
-/* Delete what the home has of a leaf that does not count any more.  What is left of its row
- * says what replaced it. */
-static enum status
-forget(struct store_txn *txn, const char *network, uint32_t log, uint64_t leaf, uint64_t by)
+enum status
+erased_forget(struct publisher *p, uint64_t leaf, uint64_t by)
 {
+    struct store_txn *txn = p->txn;
+    const char *network = p->context->network;
+    const uint32_t log = p->log;
     struct ledger_row row;
     struct ledger_entry entry;
     uint8_t name[8];
@@ -104,6 +106,25 @@ add(struct going *g, uint64_t leaf)
     }
 }
 
+/* If these results were moved here from the person of `from`, add the versions that stayed
+ * behind. */
+static enum status
+add_moved_from(struct publisher *p, const struct ledger_row *from, const struct rows *rows,
+               struct going *g)
+{
+    struct ledger_entry by;
+    enum status st = ledger_entry(p->txn, p->log, from->replaced_by, &by);
+    for (size_t i = 0; st == STATUS_OK && by.reason == REASON_WRONG_PATIENT && i < rows->count;
+         i++) {
+        const struct ledger_row *old = &rows->at[i];
+        if (!ledger_is_live(old) && old->leaf <= from->leaf &&
+            memcmp(old->person, from->person, HANDLE_BYTES) == 0) {
+            add(g, old->leaf);
+        }
+    }
+    return st;
+}
+
 static enum status
 add_group(struct publisher *p, uint64_t leaf, struct going *g)
 {
@@ -114,8 +135,12 @@ add_group(struct publisher *p, uint64_t leaf, struct going *g)
     st = st == STATUS_OK && row.type != LEDGER_ERASED ? standing_rows(p, row.handle, &rows)
                                                       : none_is_fine(st);
     for (size_t i = 0; st == STATUS_OK && i < rows.count; i++) {
-        if (rows.at[i].group == row.group) {
-            add(g, rows.at[i].leaf);
+        const struct ledger_row *other = &rows.at[i];
+        if (other->group == row.group) {
+            add(g, other->leaf);
+        } else if (other->replaced_by != NO_LEAF && other->leaf < leaf &&
+                   memcmp(other->content, row.content, HANDLE_BYTES) == 0) {
+            st = add_moved_from(p, other, &rows, g);
         }
     }
     return st;
@@ -141,7 +166,7 @@ erased_is(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *is, bool *st
 
 enum status
 erased_results(struct publisher *p, const uint64_t *leaves, size_t count,
-               enum withdraw_reason reason, int64_t now_s, const uint8_t random[KEY_BYTES])
+               enum withdraw_reason reason, int64_t now_s)
 {
     static const struct rows none = {.at = NULL};
     struct going g = {.count = 0};
@@ -160,30 +185,46 @@ erased_results(struct publisher *p, const uint64_t *leaves, size_t count,
         st = st == STATUS_OK && live ? steps_withdraw(p, g.at[i], reason) : st;
     }
     uint64_t first = p->next;
-    st = st == STATUS_OK && p->step_count > 0 ? steps_queue(p, &none, random) : st;
+    st = st == STATUS_OK && p->step_count > 0 ? steps_queue(p, &none) : st;
+    Hr__RecordsErased item = HR__RECORDS_ERASED__INIT;
+    item.leaves = g.at;
+    item.n_leaves = g.count;
+    st = st == STATUS_OK && g.count > 0 ? journal_add(p, HR__JOURNAL_ITEM__WHAT_RECORDS, &item)
+                                        : st;
     st = st == STATUS_OK ? publisher_flush(p) : st;
     for (size_t i = 0; st == STATUS_OK && i < g.count; i++) {
         uint64_t by = NO_LEAF;
         for (size_t k = 0; k < p->step_count; k++) {
             by = p->steps[k].plan.replaces == g.at[i] ? first + k : by;
         }
-        st = forget(p->txn, p->context->network, p->log, g.at[i], by);
+        st = erased_forget(p, g.at[i], by);
     }
     return st;
 }
 
 enum status
-erased_again(struct store_txn *txn, const char *network, uint32_t log, uint64_t leaf,
-             uint64_t by, uint8_t person[HANDLE_BYTES])
+erased_takes(struct store_txn *txn, uint32_t log, uint64_t leaf, int64_t at_s, uint64_t size,
+             bool *takes)
 {
+    struct ledger_entry entry;
     struct ledger_row row;
-    struct store_log of;
-    enum status st = store_log_get(txn, log, &of);
-    memset(person, 0, HANDLE_BYTES);
-    st = st == STATUS_OK ? ledger_get(txn, log, leaf, &row) : st;
-    if (st != STATUS_OK || row.type == LEDGER_ERASED || leaf >= of.indexed_to) {
+    uint16_t day = 0;
+    enum status st = STATUS_OK;
+    while (leaf >= size && (st = ledger_entry(txn, log, leaf, &entry)) == STATUS_OK &&
+           entry.follows < leaf) {
+        leaf = entry.follows;
+    }
+    *takes = leaf < size;
+    if (st != STATUS_OK || *takes || at_s == 0) {
+        return st;
+    }
+    st = ledger_get(txn, log, leaf, &row);
+    if (st != STATUS_OK) {
+        *takes = size == 0;
         return none_is_fine(st);
     }
-    memcpy(person, row.person, HANDLE_BYTES);
-    return forget(txn, network, log, leaf, by);
+    int64_t made_s = row.version.first_s != 0 ? row.version.first_s : row.version.sent_s;
+    *takes = (made_s != 0 && made_s <= at_s) ||
+             (token_day_of_ms(at_s * 1000, &day) == STATUS_OK && row.day < day);
+    return STATUS_OK;
 }

@@ -14,20 +14,23 @@
 enum { ERASED_AT_ONCE = 64, ERASED_NUMBERS_MAX = 64 };
 
 /* Erase these leaves of our log, at most ERASED_AT_ONCE, and the same results under the
- * patient's other identifier.  Those that are not in the index yet are left for another time.
- * `now_s`: Unix time.  `random`: 32 fresh bytes.  Statuses of the store, or STATUS_NO_MEMORY:
- * abort. */
+ * patient's other identifier or under a patient from whom they were moved.  Those that are not
+ * in the index yet are left for another time. `now_s`: Unix time.  Statuses of the store, or
+ * STATUS_NO_MEMORY: abort. */
 MUST_USE enum status erased_results(struct publisher *p, const uint64_t *leaves, size_t count,
-                                    enum withdraw_reason reason, int64_t now_s,
-                                    const uint8_t random[KEY_BYTES]);
+                                    enum withdraw_reason reason, int64_t now_s);
 /* Was this leaf of our log erased?  Its row says so.  *stands: it counts. */
 MUST_USE enum status erased_is(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *is,
                                bool *stands);
-/* An entry of ours that came back after a restore erases an earlier leaf, whose text the home
- * still has: erase that again.  *person gets whose it was, as far as that is known: else it is
- * all zero. */
-MUST_USE enum status erased_again(struct store_txn *txn, const char *network, uint32_t log,
-                                  uint64_t leaf, uint64_t by, uint8_t person[HANDLE_BYTES]);
+/* Delete the record, key and names of a leaf that no longer counts and is in the index.  `by`:
+ * the entry that replaced it, or NO_LEAF if its row says that. */
+MUST_USE enum status erased_forget(struct publisher *p, uint64_t leaf, uint64_t by);
+
+/* Does an erasure that was requested at `at_s`, when the log had `size` entries, take this leaf
+ * of its patient?  It spares later examinations, but no later version of an earlier one.
+ * `at_s` 0: only the size decides.  `size` 0: an earlier release did not note it. */
+MUST_USE enum status erased_takes(struct store_txn *txn, uint32_t log, uint64_t leaf,
+                                  int64_t at_s, uint64_t size, bool *takes);
 
 /* ---- what the home knows of patient numbers, and of withdrawals ---- */
 
@@ -48,10 +51,14 @@ struct erased_rows {
 struct erased_wanted {
     const struct erased_persons *who;
     int64_t older_s, now_s; /* older_s 0: of any time */
+    int64_t at_s;           /* when the erasure of the persons was requested, */
+    uint64_t size;          /* and the size of the log then */
+    bool later;             /* they have later results, so their numbers stay linked */
 };
-/* Read some rows, and take that out of them; `look`: only count.  *over: all was read. */
+/* Read some rows, and take that out of them; without a publisher only count.  *over: all was
+ * read. */
 MUST_USE enum status erased_rows_some(struct store_txn *txn, const char *network,
-                                      const struct erased_wanted *wanted, bool look,
+                                      const struct erased_wanted *wanted, struct publisher *p,
                                       struct erased_rows *at, bool *over);
 
 #endif

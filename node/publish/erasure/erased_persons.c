@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "node/publish/journal/journal.h"
 #include "proto/text.h"
 #include "store/index.h"
 #include "store/kv.h"
@@ -66,11 +67,45 @@ erased_next(struct store_txn *txn, const char *network, uint8_t person[HANDLE_BY
     return st;
 }
 
-enum status
-erased_lift(struct store_txn *txn, const char *network, const uint8_t person[HANDLE_BYTES])
+static enum status
+put_and_journal(struct publisher *p, const uint8_t person[HANDLE_BYTES],
+                const Hr__ErasedPerson *said)
 {
-    return store_kv_drop(txn, SPACE_ERASED, text_view(network),
-                         (struct view){person, HANDLE_BYTES});
+    Hr__ErasureChanged item = HR__ERASURE_CHANGED__INIT;
+    Hr__ErasedPerson now = HR__ERASED_PERSON__INIT;
+    now.at = said->at;
+    now.why = said->why;
+    now.size = said->size;
+    now.lifted = said->lifted;
+    now.journaled = said->journaled;
+    item.person = (ProtobufCBinaryData){HANDLE_BYTES, (uint8_t *)(uintptr_t)person};
+    item.now = &now;
+    p->erased = true;
+    enum status st = erased_put(p->txn, p->context->network, person, said);
+    return st == STATUS_OK ? journal_add(p, HR__JOURNAL_ITEM__WHAT_ERASURE, &item) : st;
+}
+
+enum status
+erased_begin(struct publisher *p, const uint8_t person[HANDLE_BYTES], Hr__ErasedPerson *said)
+{
+    Hr__ErasedPerson *before = NULL;
+    enum status st = erased_get(p->txn, p->context->network, person, &p->opened, &before);
+    said->size = p->next;
+    said->lifted = st != STATUS_OK ? 0 : before->lifted < p->next ? before->lifted : p->next;
+    said->journaled = true;
+    return st == STATUS_OK || st == STATUS_NOT_FOUND ? put_and_journal(p, person, said) : st;
+}
+
+enum status
+erased_lift(struct publisher *p, const uint8_t person[HANDLE_BYTES])
+{
+    Hr__ErasedPerson *said = NULL;
+    enum status st = erased_get(p->txn, p->context->network, person, &p->opened, &said);
+    if (st != STATUS_OK || erased_is_lifted(said)) {
+        return st == STATUS_OK ? STATUS_NOT_FOUND : st;
+    }
+    said->lifted = p->next + 1;
+    return put_and_journal(p, person, said);
 }
 
 /* ---- after a restore ---- */
@@ -96,8 +131,8 @@ take_erasure(void *ctx, uint32_t log, uint64_t leaf)
     return x->status == STATUS_OK;
 }
 
-/* A backup of before does not know whom the home erased since, but its log has come back and
- * says of which results.  Note it, so that all else goes again, too. */
+/* Earlier releases did not journal whom they erased, but the entries that came back after a
+ * restore say which results.  Note the person, so that the rest is erased again too. */
 static enum status
 read_returned(struct publisher *p, const Hr__Report *report, const Hr__Identifier *id,
               const uint8_t person[HANDLE_BYTES], int64_t *at_s)
@@ -125,8 +160,7 @@ read_returned(struct publisher *p, const Hr__Report *report, const Hr__Identifie
 
 /* ---- messages ---- */
 
-/* Until when results of this person were erased; 0: nobody did that. */
-static enum status
+enum status
 erased_until(struct publisher *p, const Hr__Report *report, const Hr__Identifier *id,
              int64_t *at_s)
 {
@@ -134,7 +168,7 @@ erased_until(struct publisher *p, const Hr__Report *report, const Hr__Identifier
     Hr__ErasedPerson *said = NULL;
     identity_person(p->context->ledger_key, id, person);
     enum status st = erased_get(p->txn, p->context->network, person, &p->opened, &said);
-    *at_s = st == STATUS_OK ? said->at : 0;
+    *at_s = st == STATUS_OK && !erased_is_lifted(said) ? said->at : 0;
     return st == STATUS_NOT_FOUND && p->returned != NO_LEAF
                ? read_returned(p, report, id, person, at_s)
            : st == STATUS_NOT_FOUND ? STATUS_OK
@@ -142,22 +176,13 @@ erased_until(struct publisher *p, const Hr__Report *report, const Hr__Identifier
 }
 
 enum status
-erased_before(struct publisher *p, const Hr__Report *report, int64_t sent_s,
-              const Hr__Identifier *const *ids, size_t count, bool *erased)
+erased_holder_until(struct publisher *p, const Hr__ErasedHolder *holder, int64_t *at_s)
 {
-    int64_t first, last, at_s;
-    enum status st = STATUS_OK;
-    *erased = false;
-    if (!p->erased && p->returned == NO_LEAF) {
-        return STATUS_OK;
-    }
-    if (!identity_seconds(report->examined_at, &first, &last) &&
-        !identity_seconds(report->reported_at, &first, &last)) {
-        first = sent_s;
-    }
-    for (size_t i = 0; st == STATUS_OK && !*erased && i < count; i++) {
-        st = erased_until(p, report, ids[i], &at_s);
-        *erased = st == STATUS_OK && at_s != 0 && first <= at_s;
-    }
-    return st;
+    Hr__ErasedPerson *said = NULL;
+    enum status st =
+        holder->person.len != HANDLE_BYTES
+            ? STATUS_CORRUPT
+            : erased_get(p->txn, p->context->network, holder->person.data, &p->opened, &said);
+    *at_s = st == STATUS_OK && said->lifted <= holder->size ? holder->at : 0;
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }

@@ -30,13 +30,26 @@ MUST_USE enum status erased_get(struct store_txn *txn, const char *network,
 MUST_USE enum status erased_next(struct store_txn *txn, const char *network,
                                  uint8_t person[HANDLE_BYTES], struct pb_arena *arena,
                                  Hr__ErasedPerson **out);
-/* The laboratory may publish old results of this person again.  STATUS_NOT_FOUND as above. */
-MUST_USE enum status erased_lift(struct store_txn *txn, const char *network,
-                                 const uint8_t person[HANDLE_BYTES]);
+/* Store and journal that a person is erased at `said->at`; this sets said->size. */
+MUST_USE enum status erased_begin(struct publisher *p, const uint8_t person[HANDLE_BYTES],
+                                  Hr__ErasedPerson *said);
 
-/* Was the patient of these identifiers erased after this report was made? */
-MUST_USE enum status erased_before(struct publisher *p, const Hr__Report *report,
-                                   int64_t sent_s, const Hr__Identifier *const *ids,
-                                   size_t count, bool *erased);
+/* Store and journal that old results of this person may be published again.
+ * STATUS_NOT_FOUND: no erasure of the person is in force. */
+MUST_USE enum status erased_lift(struct publisher *p, const uint8_t person[HANDLE_BYTES]);
+
+static inline bool
+erased_is_lifted(const Hr__ErasedPerson *said)
+{
+    return said->lifted > said->size;
+}
+
+/* Until when results of this person were erased; 0: no erasure is in force. */
+MUST_USE enum status erased_until(struct publisher *p, const Hr__Report *report,
+                                  const Hr__Identifier *id, int64_t *at_s);
+
+/* The same for the patient who had a local number when he or she was erased. */
+MUST_USE enum status erased_holder_until(struct publisher *p, const Hr__ErasedHolder *holder,
+                                         int64_t *at_s);
 
 #endif

@@ -32,7 +32,7 @@ clean_number(const struct erased_wanted *w, ProtobufCMessage *m)
 {
     Hr__PatientNumber *known = (Hr__PatientNumber *)m;
     size_t persons = known->n_persons, owners = known->n_owner;
-    if (persons + owners == 0) {
+    if (persons + owners + known->n_erased == 0) {
         return ROW_STAYS; /* messages wait for it */
     }
     if (w->older_s != 0) { /* earlier releases noted no time: it begins now */
@@ -42,14 +42,40 @@ clean_number(const struct erased_wanted *w, ProtobufCMessage *m)
         known->seen = known->seen == 0 ? w->now_s : known->seen;
         return fate;
     }
+    if (w->later) {
+        return ROW_STAYS;
+    }
     bool last = persons > 0 && erased_has(w->who, known->persons[persons - 1]->person.data,
                                           known->persons[persons - 1]->person.len);
     known->n_persons = others(w->who, known->persons, persons);
-    known->n_owner = others(w->who, known->owner, owners);
     known->named = last ? 0 : known->named;
-    return known->n_persons + known->n_owner == 0                  ? ROW_GOES
-           : known->n_persons < persons || known->n_owner < owners ? ROW_CHANGES
-                                                                   : ROW_STAYS;
+    return known->n_persons == persons                                      ? ROW_STAYS
+           : known->n_persons + known->n_erased == 0 && known->changed == 0 ? ROW_GOES
+                                                                            : ROW_CHANGES;
+}
+
+/* If the number belonged to an erased person, record that: its old results must stay out when
+ * they come without an identifier, or after the number has moved on. */
+static enum status
+mark_number(struct publisher *p, const struct erased_wanted *w, uint64_t number,
+            Hr__PatientNumber *known)
+{
+    Hr__ErasedHolder holder = HR__ERASED_HOLDER__INIT;
+    Hr__KnownPerson **list = known->n_owner > 0 ? known->owner : known->persons;
+    size_t count = known->n_owner > 0 ? known->n_owner : known->n_persons;
+    for (size_t i = 0; i < count; i++) {
+        if (erased_has(w->who, list[i]->person.data, list[i]->person.len)) {
+            holder.person = list[i]->person;
+        }
+    }
+    if (holder.person.len == 0 || known->changed > w->at_s) {
+        return STATUS_OK;
+    }
+    publisher_forget(p);
+    holder.at = w->at_s;
+    holder.size = w->size;
+    enum status st = numbers_add_erased(p, known, &holder);
+    return st == STATUS_OK ? numbers_change(p, number, known, NULL) : st;
 }
 
 static bool
@@ -61,6 +87,8 @@ is_old(const struct erased_wanted *w, const Hr__TakenBack *t)
     return at < w->older_s;
 }
 
+/* Withdrawals outlive an erasure: they hold only keyed hashes and times, and a withdrawn result
+ * must stay withdrawn if the erasure is lifted. */
 static enum row_fate
 clean_withdrawals(const struct erased_wanted *w, ProtobufCMessage *m)
 {
@@ -69,8 +97,7 @@ clean_withdrawals(const struct erased_wanted *w, ProtobufCMessage *m)
     list->n_items = 0;
     for (size_t i = 0; i < before; i++) {
         Hr__TakenBack *t = list->items[i];
-        if (w->older_s != 0 ? !is_old(w, t)
-                            : !erased_has(w->who, t->person.data, t->person.len)) {
+        if (w->older_s == 0 || !is_old(w, t)) {
             list->items[list->n_items++] = t;
         }
     }
@@ -104,6 +131,21 @@ write(struct store_txn *txn, const char *network, const struct erased_rows *at,
     return st;
 }
 
+/* Mark the number that at->after names.  *value is its row, before and after. */
+static enum status
+mark(struct publisher *p, const struct erased_wanted *wanted, const struct erased_rows *at,
+     struct view *value)
+{
+    struct pb_box box;
+    enum status st =
+        pb_open(&box, &hr__patient_number__descriptor, *value, STORE_KV_VALUE_BYTES_MAX);
+    st = st == STATUS_OK ? mark_number(p, wanted, get_be64(at->after), box.message) : st;
+    pb_close(&box);
+    return st == STATUS_OK ? store_kv_get(p->txn, SPACE_NUMBERS, text_view(p->context->network),
+                                          (struct view){at->after, at->after_count}, value)
+                           : st;
+}
+
 /* Read the row that at->after names now. */
 static enum status
 take(struct store_txn *txn, const char *network, const struct erased_wanted *wanted, bool look,
@@ -129,8 +171,9 @@ take(struct store_txn *txn, const char *network, const struct erased_wanted *wan
 
 enum status
 erased_rows_some(struct store_txn *txn, const char *network, const struct erased_wanted *wanted,
-                 bool look, struct erased_rows *at, bool *over)
+                 struct publisher *p, struct erased_rows *at, bool *over)
 {
+    const bool look = p == NULL;
     const struct erased_persons *who = wanted->who;
     enum status st = STATUS_OK;
     *over = false;
@@ -151,7 +194,11 @@ erased_rows_some(struct store_txn *txn, const char *network, const struct erased
         } else if (st == STATUS_OK) {
             memcpy(at->after, name.bytes, name.count);
             at->after_count = name.count;
-            st = take(txn, network, wanted, look, at, value);
+            if (!look && wanted->at_s != 0 && tables[at->table].space == SPACE_NUMBERS &&
+                name.count == 8) {
+                st = mark(p, wanted, at, &value);
+            }
+            st = st == STATUS_OK ? take(txn, network, wanted, look, at, value) : st;
         }
     }
     return st;

@@ -267,7 +267,7 @@ is_its_turn(const struct lister *l, const struct recall_row *row, bool *turn)
     bool used = l->used;
     enum status st =
         row->kind == RECALL_HEARD ? concerns_us(l->n, l->txn, row, &used) : STATUS_OK;
-    *turn = used == l->used;
+    *turn = used == l->used && !recall_row_is_quiet(row);
     return st;
 }
 
@@ -460,6 +460,9 @@ count_heard(const struct network *n, struct store_txn *txn, json_int_t *heard, j
     while (*heard < COUNT_MAX &&
            (st = recall_row_next(txn, n->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
         bool relied = false, waits = false, fresh = row.at_ms + FRESH_MS >= now_ms;
+        if (recall_row_is_quiet(&row)) {
+            continue;
+        }
         ++*heard;
         if (fresh) {
             st = concerns_us(n, txn, &row, &relied);

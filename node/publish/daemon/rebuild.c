@@ -1,0 +1,118 @@
+/* publish/daemon/rebuild.c: replays the entries that came back after a restore, before the
+ * first write that depends on them (journal/rebuild.h). */
+#include "node/publish/journal/rebuild.h"
+
+#include "node/publish/daemon/publishing.h"
+#include "node/publish/returned.h"
+#include "proto/text.h"
+#include "store/index.h"
+#include "store/kv.h"
+
+enum { INDEX_AT_ONCE = 100000, BYTES_PER_ENTRY = 2048, RETRY_MS = 10000 };
+
+extern const struct part engine_rebuild_part;
+
+struct rebuild_state {
+    uint64_t looked; /* 1 + the number of entries that gossip had stored at the last look */
+    uint64_t first;  /* the first entry to replay, as of that look; NO_LEAF: none */
+    int64_t retry_ms;
+};
+
+bool
+engine_is_rebuilt(struct network *n, struct store_txn *txn)
+{
+    uint64_t first;
+    return engine_can_publish(n) && returned_pending(txn, n->name, &first) == STATUS_OK &&
+           first == NO_LEAF;
+}
+
+static enum status
+replay(struct network *n, struct store_txn *txn, uint64_t first, bool *erased)
+{
+    struct publisher p;
+    publishing_in(n)->context.now_s = engine_now_ms() / 1000;
+    enum status st = publisher_begin(&p, engine_publish_context(n), txn, n->pub.id);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    st = rebuild_from(&p, first, erased);
+    if (st == STATUS_OK && p.found_out) {
+        st = engine_quarantine_take_up(txn, engine_now_ms() / 1000);
+    }
+    publisher_end(&p);
+    if (st == STATUS_OK && *erased) {
+        st = store_kv_put_u64(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME),
+                              (uint64_t)engine_now_ms());
+    }
+    return st == STATUS_OK ? returned_replayed(txn, n->name, engine_now_ms() / 1000) : st;
+}
+
+/* One transaction of its own, so that no job sees half of the decisions. */
+static enum status
+rebuild(struct network *n, uint64_t first)
+{
+    struct store *store = n->engine->store;
+    struct store_txn *txn;
+    bool erased = false;
+    enum status st;
+    while ((st = store_index_some(store, INDEX_AT_ONCE)) == STATUS_OK) {
+    }
+    if (st == STATUS_NOT_FOUND) {
+        st = store_begin_write(store, STORE_EXCHANGE,
+                               (n->stored.entries + 512) * BYTES_PER_ENTRY, &txn);
+    }
+    if (st != STATUS_OK) {
+        return st;
+    }
+    st = replay(n, txn, first, &erased);
+    if (st != STATUS_OK) {
+        store_abort(txn);
+        return st;
+    }
+    st = store_commit(txn);
+    publishing_in(n)->erased_again = st == STATUS_OK && erased;
+    return st;
+}
+
+static void
+look(struct network *n, int64_t now_ms)
+{
+    struct rebuild_state *s = network_state(n, &engine_rebuild_part);
+    struct store_txn *txn;
+    if (s->looked != n->stored.entries + 1 &&
+        store_begin_read(n->engine->store, &txn) == STATUS_OK) {
+        s->looked =
+            returned_pending(txn, n->name, &s->first) == STATUS_OK ? n->stored.entries + 1 : 0;
+        store_abort(txn);
+    }
+    if (s->looked == 0 || s->first == NO_LEAF) {
+        return;
+    }
+    enum status *rebuilt = &publishing_in(n)->rebuilt;
+    *rebuilt = *rebuilt == STATUS_OK ? STATUS_NOT_YET : *rebuilt;
+    if (now_ms < s->retry_ms || !engine_can_publish(n)) {
+        return;
+    }
+    *rebuilt = rebuild(n, s->first);
+    if (*rebuilt == STATUS_OK) {
+        s->first = NO_LEAF;
+        parts_changed_now(n, CHANGED_REBUILT);
+    } else {
+        s->retry_ms = now_ms + RETRY_MS;
+        engine_say(
+            n->engine,
+            "%s: nothing is published until the decisions in the restored log are applied: %s",
+            n->name, status_text(*rebuilt));
+    }
+}
+
+static void
+on_tick(struct engine *e, int64_t now_ms)
+{
+    for (size_t i = 0; i < e->network_count; i++) {
+        look(&e->networks[i], now_ms);
+    }
+}
+
+const struct part engine_rebuild_part = {.network_bytes = sizeof(struct rebuild_state),
+                                         .tick = on_tick};

@@ -1,0 +1,61 @@
+#include "node/publish/journal/grants.h"
+
+#include <string.h>
+
+#include "proto/bigend.h"
+#include "proto/text.h"
+#include "store/kv.h"
+
+static size_t
+name_of(const struct ledger_row *row, const char *institution,
+        uint8_t out[GRANT_NAME_BYTES_MAX])
+{
+    size_t n = strnlen(institution, INSTITUTION_CHARS_MAX);
+    ledger_order(row, out);
+    memcpy(out + HANDLE_BYTES, institution, n);
+    return HANDLE_BYTES + n;
+}
+
+enum status
+grants_apply(struct publisher *p, const Hr__GrantChanged *item)
+{
+    const struct view network = text_view(p->context->network);
+    const struct view name = {item->name.data, item->name.len};
+    uint8_t value[GRANT_VALUE_BYTES];
+    put_be64(value, (uint64_t)item->until);
+    put_be64(value + 8, item->leaf);
+    return item->until == 0 ? store_kv_drop(p->txn, SPACE_RELEASE, network, name)
+                            : store_kv_put(p->txn, SPACE_RELEASE, network, name,
+                                           (struct view){value, sizeof value});
+}
+
+enum status
+grants_change(struct publisher *p, const struct ledger_row *row, const char *institution,
+              int64_t until_s)
+{
+    uint8_t name[GRANT_NAME_BYTES_MAX];
+    Hr__GrantChanged item = HR__GRANT_CHANGED__INIT;
+    item.name = (ProtobufCBinaryData){name_of(row, institution, name), name};
+    item.until = until_s;
+    item.leaf = row->leaf;
+    enum status st = grants_apply(p, &item);
+    return st == STATUS_OK ? journal_add(p, HR__JOURNAL_ITEM__WHAT_GRANT, &item) : st;
+}
+
+enum status
+grants_until(struct store_txn *txn, const char *network, uint32_t log, uint64_t leaf,
+             const char *institution, int64_t *until_s)
+{
+    uint8_t name[GRANT_NAME_BYTES_MAX];
+    struct ledger_row row;
+    struct view value = {NULL, 0};
+    enum status st = ledger_get(txn, log, leaf, &row);
+    if (st == STATUS_OK) {
+        st = store_kv_get(txn, SPACE_RELEASE, text_view(network),
+                          (struct view){name, name_of(&row, institution, name)}, &value);
+    }
+    *until_s = st == STATUS_OK && value.count == GRANT_VALUE_BYTES
+                   ? (int64_t)get_be64(value.bytes)
+                   : 0;
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}

@@ -1,0 +1,182 @@
+#include "node/publish/journal/journal.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/logs/entry.h"
+#include "proto/bigend.h"
+#include "proto/list.h"
+#include "proto/log.pb-c.h"
+#include "store/log.h"
+
+enum {
+    NONCE_BYTES = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES,
+    SEAL_BYTES = NONCE_BYTES + crypto_aead_xchacha20poly1305_ietf_ABYTES,
+    FIELD_BYTES = 3,                        /* the tag and length of PubEntry.journal */
+    PIECE_BYTES = PUB_ENTRY_BYTES_MAX - 72, /* beside the Publish that carries it */
+    JOURNAL_BYTES_MAX = 64 * 1024 * 1024
+};
+
+static void
+journal_key(const struct publish_context *c, uint8_t key[KEY_BYTES])
+{
+    static const char *const label[] = {"huren journal v1"};
+    identity_hash(c->ledger_key, label, 1, key, KEY_BYTES);
+}
+
+enum status
+journal_add(struct publisher *p, Hr__JournalItem__WhatCase what, const void *body)
+{
+    Hr__JournalItem item = HR__JOURNAL_ITEM__INIT, *items = &item;
+    Hr__Journal one = HR__JOURNAL__INIT;
+    item.what_case = what;
+    item.withdrawal = (void *)(uintptr_t)body; /* all members of the union are pointers */
+    one.items = &items;
+    one.n_items = 1;
+    size_t count = p->journal.count + hr__journal__get_packed_size(&one);
+    if (!list_grow(&p->journal.bytes, &p->journal.room, count, 1)) {
+        return STATUS_NO_MEMORY;
+    }
+    hr__journal__pack(&one, p->journal.bytes + p->journal.count); /* packed lists concatenate */
+    p->journal.count = count;
+    return STATUS_OK;
+}
+
+/* Encrypt the pending items for their first entry.  `out` needs SEAL_BYTES more than they have.
+ * The nonce covers the leaf, so that equal decisions do not look equal. */
+static size_t
+seal(struct publisher *p, uint64_t leaf, uint8_t *out)
+{
+    uint8_t key[KEY_BYTES], place[8];
+    crypto_generichash_state h;
+    size_t count = p->journal.count;
+    journal_key(p->context, key);
+    put_be64(place, leaf);
+    crypto_generichash_init(&h, p->context->ledger_key, KEY_BYTES, NONCE_BYTES);
+    crypto_generichash_update(&h, place, sizeof place);
+    crypto_generichash_update(&h, p->journal.bytes, count);
+    crypto_generichash_final(&h, out, NONCE_BYTES);
+    crypto_aead_xchacha20poly1305_ietf_encrypt(out + NONCE_BYTES, NULL, p->journal.bytes, count,
+                                               place, sizeof place, NULL, out, key);
+    sodium_memzero(key, sizeof key);
+    p->journal.count = 0;
+    return count + SEAL_BYTES;
+}
+
+void
+journal_attach(struct publisher *p)
+{
+    /* Only entries behind the last one with items qualify, so that the items stay in order. */
+    for (size_t i = p->count; p->journal.count > 0 && i-- > 0 && !p->queue[i].journaled;) {
+        struct queued *q = &p->queue[i];
+        if (q->row.what == PUBLISH_WITHDRAW &&
+            q->made.entry_count + FIELD_BYTES + SEAL_BYTES + p->journal.count <=
+                PUB_ENTRY_BYTES_MAX) {
+            uint8_t sealed[PUB_ENTRY_BYTES_MAX];
+            Hr__PubEntry more = HR__PUB_ENTRY__INIT;
+            more.journal = (ProtobufCBinaryData){seal(p, q->row.leaf, sealed), sealed};
+            q->made.entry_count +=
+                hr__pub_entry__pack(&more, q->made.entry + q->made.entry_count);
+            q->journaled = true;
+        }
+    }
+}
+
+/* To other nodes the entry is a restricted report under a token that nobody looks up. */
+static enum status
+append_piece(struct publisher *p, ProtobufCBinaryData piece, bool continued)
+{
+    uint8_t bytes[PUB_ENTRY_BYTES_MAX], noise[TOKEN_BYTES + HASH_BYTES];
+    Hr__PubEntry e = HR__PUB_ENTRY__INIT;
+    Hr__Publish carrier = HR__PUBLISH__INIT;
+    crypto_generichash(noise, sizeof noise, piece.data, piece.len, NULL, 0);
+    carrier.token = (ProtobufCBinaryData){TOKEN_BYTES, noise};
+    carrier.sealed = (ProtobufCBinaryData){HASH_BYTES, noise + TOKEN_BYTES};
+    carrier.epoch = p->context->network_key->epoch;
+    e.what_case = HR__PUB_ENTRY__WHAT_PUBLISH;
+    e.publish = &carrier;
+    e.journal = piece;
+    e.continued = continued;
+    const struct view entry = {bytes, hr__pub_entry__pack(&e, bytes)};
+    p->next++;
+    p->appended++;
+    return store_log_append(p->txn, p->log, &entry, 1, NULL, NULL);
+}
+
+enum status
+journal_write(struct publisher *p)
+{
+    if (p->journal.count == 0 || p->context->network_key == NULL) {
+        p->journal.count = 0; /* a node that is no hospital has no publication log to restore */
+        return STATUS_OK;
+    }
+    uint8_t *sealed = malloc(p->journal.count + SEAL_BYTES);
+    enum status st = sealed == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+    size_t count = sealed == NULL ? 0 : seal(p, p->next, sealed);
+    for (size_t at = 0; st == STATUS_OK && at < count; at += PIECE_BYTES) {
+        bool continued = count - at > PIECE_BYTES;
+        st = append_piece(
+            p, (ProtobufCBinaryData){continued ? PIECE_BYTES : count - at, sealed + at},
+            continued);
+    }
+    free(sealed);
+    return st;
+}
+
+struct pieces {
+    uint8_t *bytes;
+    size_t count, room;
+    bool continued;
+};
+
+static enum status
+read_piece(struct publisher *p, uint64_t leaf, struct pieces *all)
+{
+    struct view entry;
+    struct pb_box box;
+    enum status st = store_entry_get(p->txn, p->log, leaf, &entry);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    st = pb_open(&box, &hr__pub_entry__descriptor, entry, ENTRY_BYTES_MAX);
+    const Hr__PubEntry *e = box.message;
+    all->continued = st == STATUS_OK && e->continued;
+    if (st == STATUS_OK && e->journal.len > 0) {
+        if (list_grow(&all->bytes, &all->room, all->count + e->journal.len, 1)) {
+            memcpy(all->bytes + all->count, e->journal.data, e->journal.len);
+            all->count += e->journal.len;
+        } else {
+            st = STATUS_NO_MEMORY;
+        }
+    }
+    pb_close(&box);
+    return st;
+}
+
+enum status
+journal_read(struct publisher *p, uint64_t *leaf, struct pb_box *box)
+{
+    struct pieces all = {.bytes = NULL};
+    uint8_t key[KEY_BYTES], place[8];
+    pb_box_init(box);
+    put_be64(place, *leaf);
+    enum status st = read_piece(p, *leaf, &all);
+    while (st == STATUS_OK && all.continued) {
+        st = read_piece(p, ++*leaf, &all);
+    }
+    if (st == STATUS_OK && all.count > 0) {
+        uint8_t *text = all.bytes + NONCE_BYTES;
+        journal_key(p->context, key);
+        bool opens =
+            all.count > SEAL_BYTES && crypto_aead_xchacha20poly1305_ietf_decrypt(
+                                          text, NULL, NULL, text, all.count - NONCE_BYTES,
+                                          place, sizeof place, all.bytes, key) == 0;
+        sodium_memzero(key, sizeof key);
+        st = opens ? pb_open(box, &hr__journal__descriptor,
+                             (struct view){text, all.count - SEAL_BYTES}, JOURNAL_BYTES_MAX)
+                   : STATUS_CORRUPT;
+    }
+    free(all.bytes);
+    return st;
+}
