@@ -70,6 +70,9 @@ else()
     # 300 worlds in all.
     hr_add_test(sim_change change sim --count 80 --seed 21)
     hr_add_test(sim_full full sim --count 200 --seed 101)
+    foreach(first 1 251 501 751) # 1,000 seeds
+        hr_add_test(publish_model_${first} full test_publish_model 250 ${first})
+    endforeach()
     # One planted bug, another at each commit; and all of them must still apply.
     hr_add_test(planted_apply quick bash scripts/planted.sh --check)
     hr_add_test(planted full bash scripts/planted.sh --some 1)

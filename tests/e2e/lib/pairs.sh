@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# Runs the shared scenarios in which two or three features meet.  Source it after common.sh.
+pairs=$(realpath -m "${HUREN_SHARED:-../shared}/cases/pairs")
+[ -f "$pairs/run.sh" ] || { echo "SKIPPED: no scenarios at $pairs"; exit 77; }
+
+# pairs [NAME...]: all of them by default.
+pairs() {
+    bash "$pairs/run.sh" "$HUREN" . "$@" >"$work/pairs" 2>&1 || fail "$(grep -v '^right' "$work/pairs")"
+}
