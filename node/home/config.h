@@ -58,6 +58,17 @@ struct config_imaging {
     uint32_t protocol_complete, reviewed;
 };
 
+enum { CONFIG_BACKUP_KEEP = 7, CONFIG_BACKUP_KEEP_MAX = 366 };
+
+/* The backups that the daemon makes. */
+struct config_backup {
+    const char *target;          /* an absolute path; "": the daemon makes none */
+    const char *passphrase_file; /* relative to the data directory; "": no encryption */
+    bool external;               /* `target: none`: the hospital backs up by other means */
+    uint32_t period_s, offset_s; /* due every period, counted from this time after midnight */
+    uint32_t keep;               /* full backups */
+};
+
 enum { PUBLIC_URL_CHARS_MAX = 150 };
 
 struct config {
@@ -76,6 +87,9 @@ struct config {
     /* Who is told of what is urgent: a command (/...), an address (http...) to which the JSON
      * of chat robots is posted, or a mail address; "": nobody. */
     const char *alarm;
+    const char *alarm_secret; /* signs messages to a DingTalk or Feishu bot; "": unsigned */
+    const char *alarm_smtp;   /* smtp://host:port of a mail relay; "": this host */
+    struct config_backup backup;
     /* The DICOMweb service of the hospital's archive of images; "": none. */
     const char *pacs;
     /* Files, taken relative to the home: the certificate of the archive, or of who signed it,

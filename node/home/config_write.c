@@ -211,6 +211,13 @@ put_alarm(struct writer *w)
 }
 
 static void
+put_backup(struct writer *w)
+{
+    put(w, _("\n# Scheduled backups, to another disk.  See huren help backup.\n"));
+    put(w, "# backup:\n#   target: /mnt/backup\n#   schedule: \"02:00\"\n#   keep: 7\n");
+}
+
+static void
 put_mllp(struct writer *w)
 {
     put(w, _("\n# Where the laboratory system sends results as HL7 v2 (MLLP).  Another address "
@@ -285,6 +292,7 @@ config_write(const struct config *c, char *out, size_t out_bytes, size_t *count)
     put_http(&w, c);
     put_mllp(&w);
     put_alarm(&w);
+    put_backup(&w);
     put_imaging_all(&w, c);
     put(&w,
         _("\n# Networks (alliances) of this institution; `huren init --network` adds one.\n"));
