@@ -61,6 +61,9 @@ wrong_form(struct view v)
     if (text_begins(v, "\xD0\xCF\x11\xE0")) {
         return _("is an Excel file (.xls); save the sheet as \"CSV UTF-8\" and import that");
     }
+    if (text_begins(v, "%PDF")) {
+        return _("is a PDF: ask for the table as a workbook or CSV file");
+    }
     if (zeros > look / 8 && !text_begins(v, "PK\x03\x04")) {
         return _("is no text; import reads HL7 v2 and CSV");
     }

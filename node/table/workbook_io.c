@@ -218,7 +218,8 @@ look_at(const struct book *b, const struct book_sheet *s, bool (*known)(struct v
 {
     struct look l = {.fate = s->fault[0] != '\0' ? TABLE : EMPTY};
     uint32_t row = UINT32_MAX, rows = 0, texts = 0, headings = 0;
-    for (const struct book_cell *c = s->cells; c < s->cells + s->cell_count; c++) {
+    for (size_t i = 0; i < s->cell_count; i++) {
+        const struct book_cell *c = &s->cells[i];
         if (c->count == 0) {
             continue;
         }

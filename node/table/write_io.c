@@ -147,6 +147,7 @@ lay_out(struct writer *w, uint32_t first)
     const uint16_t pages =
         all <= PAGE_WIDTH ? 1 : (uint16_t)ceil((all - repeated) / (PAGE_WIDTH - repeated));
     if (pages > 1) {
+        format_set_align(w->title, LXW_ALIGN_LEFT); /* its middle may lie between pages */
         (void)worksheet_repeat_columns(w->sheet, 0, 1);
     }
     worksheet_set_paper(w->sheet, 9); /* A4 */

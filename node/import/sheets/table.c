@@ -261,6 +261,16 @@ try_header(struct table *t, const struct csv_row *row, bool *is_header)
 
 /* ---- texts above and between tables ---- */
 
+/* Does a note say of the whole table what changes its results: 注：以上均为尿液标本? */
+static bool
+is_sweeping(struct view note)
+{
+    return text_has_any(note, "以上|上述|上表|本表|本页|均为|所有|全部") &&
+           !text_has_any(note, "不含|除外|不包括|如|若|请") &&
+           ((specimen_of_name(note) & ~(uint32_t)SPECIMEN_BLOOD) != 0 ||
+            text_has_any(note, "尿液|脑脊液") || beside_title_status(note) != '\0');
+}
+
 /* Remember what a line that is neither header nor result says of those below it. */
 static void
 read_title(struct table *t, const struct csv_row *row)
@@ -270,6 +280,9 @@ read_title(struct table *t, const struct csv_row *row)
         struct view text = i < row->count ? row->cells[i] : row->remark;
         bool skip = text.count > TITLE_BYTES_MAX ||
                     text_begins_any(text, "注|说明|填表|填写|备注|合计|总计") > 0;
+        if (is_sweeping(text) && (skip || (t->part != NULL && !text_has(text, "以下")))) {
+            t->sweeping = true;
+        }
         uint32_t kinds = skip ? 0 : specimen_of_name(text);
         char status = skip ? '\0' : beside_title_status(text);
         t->titled = t->titled || (!skip && text.count > 0);
@@ -500,10 +513,16 @@ read_name(struct table *t, const char *path)
     t->named.status = beside_title_status(name);
 }
 
-/* Remember a sheet that ends without a header. */
+/* Refuse the rows of a sheet that a note speaks against, and remember one without a header. */
 static enum status
 end_sheet(struct table *t)
 {
+    for (size_t i = t->count; t->sweeping && i > 0 && t->rows[i - 1].sheet == t->sheet; i--) {
+        t->rows[i - 1].column = 0;
+        t->rows[i - 1].why = _("a note of the table names another specimen or status: write "
+                               "that into a column, and delete the note");
+    }
+    t->sweeping = false;
     if (t->part != NULL || t->sheet_raw.count == 0) {
         return STATUS_OK;
     }
@@ -527,10 +546,27 @@ begin_sheet(struct table *t, const struct csv_row *row)
     t->run->file = report_text(t->texts, text_view(file));
     read_name(t, file);
     t->part = NULL;
-    t->sheet_raw.count = t->upper.width = t->known = t->tried = 0;
+    t->sheet_raw.count = t->upper.width = t->known = t->tried = t->stray.line = 0;
     t->title = t->above = (struct table_title){0};
     t->last = (struct who){0};
     return st;
+}
+
+/* Has the row five cells, one of them a card, and no label?  No title has. */
+static bool
+looks_like_result(const struct csv_row *row)
+{
+    size_t filled = 0;
+    bool card = false;
+    for (size_t i = 0; i < row->count; i++) {
+        const struct view v = spreadsheet_text(row->cells[i]);
+        if (csv_is_column(v)) {
+            return false;
+        }
+        filled += v.count > 0;
+        card = card || (v.count == 18 && text_is_decimal((struct view){v.bytes, 17}));
+    }
+    return card && filled >= 5;
 }
 
 /* Follow sheets, and rows that may not count. */
@@ -540,6 +576,16 @@ follow(struct table *t, const struct csv_row *row)
     const enum status st = row->sheet == t->sheet_number ? STATUS_OK : begin_sheet(t, row);
     const uint8_t *first = t->sheet_raw.count == 0 ? row->raw.bytes : t->sheet_raw.bytes;
     t->sheet_raw = (struct view){first, (size_t)(row->raw.bytes + row->raw.count - first)};
+    if (t->part == NULL && t->stray.line == 0 && looks_like_result(row)) {
+        t->stray = (struct csv_row){.line = row->line, .raw = row->raw};
+    } else if (t->part != NULL && t->stray.line > 0 && st == STATUS_OK) {
+        const uint8_t *above = t->stray.raw.bytes;
+        t->run->record = t->stray.line;
+        t->run->raw = (struct view){above, (size_t)(t->part->header_raw.bytes - above)};
+        t->stray.line = 0;
+        return import_refuse(t->run, (struct place){0},
+                             _("results stand above the header: move the header to the top"));
+    }
     if (t->doubt == NULL) {
         t->doubt = sheet_row_doubt(row);
         t->doubt_line = row->line;
@@ -553,8 +599,9 @@ take_row(void *user, const struct csv_row *read)
     struct table *t = user;
     const struct csv_row placed = place_row(t, read), *row = &placed;
     struct table_row one = {.day = TABLE_NO_DAY};
-    if (follow(t, row) != STATUS_OK) {
-        return STATUS_NO_MEMORY;
+    const enum status followed = follow(t, row);
+    if (followed != STATUS_OK) {
+        return followed;
     }
     if (t->part == NULL || t->upper.width > 0 || may_be_header(t, row)) {
         bool is_header = false;

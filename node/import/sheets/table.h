@@ -86,7 +86,9 @@ struct table {
     const char
         *doubt; /* of the first hidden or struck-out row without a header, and its line */
     uint32_t doubt_line;
-    const char *limit;               /* that the file has passed */
+    bool sweeping;        /* a note of this sheet speaks against all its rows */
+    struct csv_row stray; /* the first row above the header that looks like a result */
+    const char *limit;    /* that the file has passed */
     uint32_t left[COLUMNS_LEFT_MAX]; /* lines that hold no result */
     size_t left_count;
     char delimiter;

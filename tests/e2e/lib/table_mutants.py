@@ -102,6 +102,8 @@ def mutants(write):
     for r in range(len(base) + 1):
         for text in ("尿液", "未审核"):
             yield f"{r}: a row {text}", {"Sheet1": [*base[:r], [(text, "")], *base[r:]]}
+    yield "a result above the header", {"Sheet1": [[("T3", ""), *base[1][1:]], *base]}
+    yield "a note above", {"Sheet1": [[("注：本表均为尿液标本", "")], *base]}
     yield "a second list", {"Sheet1": [row + row for row in base]}
     if write != csv:
         yield "the sheet's name", {"尿液": base}
