@@ -370,7 +370,9 @@ take_ranges(struct body *b, struct line *l, const struct tree *observation)
         bool alone = tree_child(observation, "referenceRange", t) == NULL &&
                      t == tree_child(observation, "referenceRange", NULL);
         bool fits = male != female && strcmp(c->sex, male ? "男" : "女") == 0;
-        outline_list(b->o, &l->result.notes, ends[0] != '\0' && !fits && (alone || strcmp(kind, "N") == 0) ? unread : "");
+        outline_list(b->o, &l->result.notes,
+                     ends[0] != '\0' && !fits && (alone || strcmp(kind, "N") == 0) ? unread
+                                                                                   : "");
         ends = other_unit ? outline_join(b->o, ends, " ", unit) : ends;
         text = ends[0] == '\0' ? whose
                : alone || fits
@@ -588,15 +590,13 @@ take_narrative(struct body *b, const struct tree *section)
                    strcmp(tree_attribute(code, "code"), "29548-5") == 0;
     bool repeats = entries && (tree_child(text, "table", NULL) != NULL ||
                                tree_child(text, "list", NULL) != NULL);
-    const char *words = history || repeats ? "" : node_text(b->c, text);
+    const char *words = history || repeats ? ""
+                        : entries          ? node_unread(b->c, text)
+                                           : node_text(b->c, text);
     const char *read = outline_join(b->o, outline_join(b->o, b->findings, "\n", b->impression),
                                     "\n", b->whole);
     if (!b->o->examination || entries) {
-        outline_list(b->o, &b->o->notes,
-                     strstr(read, words) != NULL ||
-                             (text != NULL && text->first != NULL && text->first->read)
-                         ? ""
-                         : words);
+        outline_list(b->o, &b->o->notes, strstr(read, words) != NULL ? "" : words);
     } else {
         outline_list(b->o,
                      text_has_any(text_view(title), "结论|印象|提示|诊断|impression|conclusion")

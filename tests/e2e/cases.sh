@@ -9,7 +9,7 @@ cases=../shared/cases
 folders=("${@:2}")
 [ ${#folders[@]} -gt 0 ] || folders=(documents senders tables reports)
 moving_clock
-clock "2026-12-18 09:00"
+clock "2026-12-22 20:00"
 for folder in "${folders[@]}"; do # the folders share patients, so each gets a fresh alliance
     HR_MLLP=yes up 2
     wait_status "$A/h1" 30 "s['listen']['mllp']"
