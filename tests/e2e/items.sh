@@ -36,7 +36,7 @@ IFS=- read -r year month _ <<<"$(day)"
         [[ $half > ${year}H$((10#$month / 7)) ]] || echo "h1,,half_year,$half,yes"
     done
 } >"$work/quality.csv"
-export HR_PACK=hunan-2025=$annex HR_TERRITORY=430102 HR_QUALITY=$work/quality.csv HR_HTTP=yes
+export HR_PACK=hunan-2025=$annex HR_TERRITORY=430102 HR_QUALITY=$work/quality.csv HR_HTTP=yes HR_MLLP=yes
 up 3
 result() { # PATIENT-NUMBER TAG CODE^NAME: h1 imports it
     messages "$1" 1 --tag "$2" | sed "s/2823-3^钾^LN/$3^L/; s/mmol\/L/ng\/L/" >"$work/$2.hl7"
@@ -45,6 +45,14 @@ result() { # PATIENT-NUMBER TAG CODE^NAME: h1 imports it
 lookup() { # CODE HOSPITAL PATIENT-NUMBER ITEM [OPTION...]
     expect "$1" --home "$A/$2" --json lookup --patient "RI:$(card "$3")" --item "$4" "${@:5}"
 }
+listens() { "$HUREN" --home "$A/$1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"][sys.argv[1]])' "$2"; }
+send() { # PATIENT-NUMBER TAG: h1 gets a result by MLLP, under the code of the new item
+    messages "$1" 1 --tag "$2" | sed "s/2823-3^钾^LN/$item^虚构甲因子^L/" | python3 -c '
+import socket, sys
+with socket.create_connection(("127.0.0.1", int(sys.argv[1].split(":")[1]))) as s:
+    s.sendall(b"\x0b" + sys.stdin.buffer.read() + b"\x1c\r")
+    assert b"MSA|AA" in s.recv(4096)' "$(listens h1 mllp)"
+}
 knows() { "$HUREN" --home "$A/$1" policy items "$2" >/dev/null 2>&1; }
 
 # -- before the list is here, results have no item ----------------------------------------------
@@ -52,6 +60,8 @@ result 1 A "X1^虚构甲因子"
 result 2 B "X2^虚构乙抗体"
 result 3 C "X3^虚构甲因子测定(快速)"
 expect 2 --home "$A/h1" map X1 "$item"
+
+wait_status "$A/h1" 30 "s['listen']['mllp']"
 
 # -- it arrives, and every release takes it ------------------------------------------------------
 expect 0 --home "$A/authority" policy adopt "$work/list.hrpack"
@@ -64,6 +74,15 @@ expect 0 --home "$A/authority" charter quality add "$work/round.csv" -o "$work/q
 expect 0 --home "$A/authority" charter sign "$work/quality-2.charter" --key "$A/authority/li.key"
 expect 0 --home "$A/authority" charter adopt "$work/quality-2.charter"
 for h in h1 h2; do wait_status "$A/$h" 60 "n['charter']['quality']['version'] == 2"; done
+
+# -- processes that were running know the items ---------------------------------------------------
+sleep 1 # they read the store once a second
+send 6 F
+wait_same "$A/h2" h1
+token=$("$HUREN" --home "$A/h2" token new --role integration 2>/dev/null)
+curl -s -m 60 -H "Authorization: Bearer $token" -d "{\"patient\":\"RI:$(card 6)\",\"items\":[\"$item\"]}" \
+    "$(listens h2 http)/api/v1/lookup" >"$work/out"
+json "by MLLP and HTTP" "[(r['item'], r['decisions'][0]['verdict']) for r in o['results']] == [('$item', 'must')]" <"$work/out"
 
 # -- old results catch up with one action ---------------------------------------------------------
 expect 0 --home "$A/h1" map --exact --dry-run
@@ -119,3 +138,14 @@ expect 0 --home "$A/authority" "${build[@]}" --annex "$work/next.csv" --version 
 grep -q "^$item,,,," "$work/next.hrpack" || fail "the next list does not carry the item along"
 grep -q "^$secret,3,.*,yes$" "$work/next.hrpack" || fail "the sensitive item lost its code or its mark"
 expect 0 --home "$work/none" policy check "$work/next.hrpack"
+next=$(grep -oP 'address \K[0-9a-f]{64}' "$work/out")
+sed "s/$annex/$next/; s/^version: 1/version: 2/" "$A/authority/policy.yaml" >"$A/authority/policy-2.yaml"
+expect 0 --home "$A/h2" policy adopt "$work/next.hrpack"
+expect 0 --home "$A/authority" charter build policy "$A/authority/policy-2.yaml" -o "$work/policy-2.charter"
+expect 0 --home "$A/authority" charter sign "$work/policy-2.charter" --key "$A/authority/li.key"
+expect 0 --home "$A/h2" charter adopt --announced "$work/policy-2.charter"
+wait_status "$A/h2" 10 "[(p['hash'], p['state']) for p in n['packs'] if p['annex']] == [('$next', 'held')]"
+scripts/alliance.sh stop "$A/h2"
+expect 0 --home "$A/h2" audit replay
+lookup 1 h2 4 "$item"
+json "found, but no longer listed" "o['results'][0]['decisions'][0]['checks']['item_listed'] == 'false'" <"$work/out"
