@@ -109,6 +109,14 @@ map(struct cli *cli, const char *const c[CODEMAP_CELLS])
 }
 
 static int
+exact(struct cli *cli, bool dry_run)
+{
+    (void)cli;
+    assert_false(dry_run);
+    return SERVE("exact");
+}
+
+static int
 drop(struct cli *cli, const char *const *ids, size_t count)
 {
     (void)cli;
@@ -143,6 +151,7 @@ static const struct services services = {.service_rpc = rpc,
                                          .import_retry = retry,
                                          .import_list_unmapped = unmapped,
                                          .map_add = map,
+                                         .map_exact = exact,
                                          .quarantine_list = quarantined,
                                          .quarantine_drop = drop,
                                          .ping_member = ping,
@@ -317,6 +326,10 @@ test_only_marked_codes_are_written(void **state)
     snprintf(form, sizeof form, "proof=%s&local_code0=1&item0=LAB.K&yes0=1", proof);
     answers[2] = (struct answer){"map|", 2, "", "no item <x>\n"};
     expect(ask("/codes", cookie, "", form), 200, "no item &#60;x&#62;", "3 published");
+    snprintf(form, sizeof form, "proof=%s&exact=1", proof);
+    answers[2] = (struct answer){"exact|", 1, "2 of 3 <codes>\n", ""};
+    expect(ask("/codes", cookie, "", form), 200, "2 of 3 &#60;codes", "rows written");
+    assert_string_equal(said, "exact|");
 }
 
 static void
