@@ -1,6 +1,6 @@
 """Writes one report as HL7 v2, a table, FHIR R4 and WS/T 500.  It shares no code with the product.
 
-formats.py FOLDER SEED COUNT writes random reports as cases for ../shared/cases/senders/check.py: each in all four
+formats.py FOLDER SEED COUNT writes random reports as cases for the checker of the shared cases: each in all four
 formats, for four patients, with the same expected answer.  It adds stories in which a later message, in any format
 and in either order of arrival, takes a result back."""
 import datetime
