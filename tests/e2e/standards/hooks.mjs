@@ -57,7 +57,7 @@ check('only chosen orders count', selected.length === 0, selected);
 const only = async (more) => checkCards(await call('order-sign', { draftOrders: { ...draftOrders, entry: [{ resource: { ...draftOrders.entry[0].resource, ...more } }] } }));
 const urine = await only({ specimen: [{ display: '24小时尿' }] });
 check('an order that says more gets information only', urine.length === 1 && !urine[0].suggestions && urine[0].detail.includes('4.10'), urine);
-check('an unknown order is quiet', (await only({ code: { text: '心电图' } })).length === 0);
+check('an unknown order is quiet', (await only({ code: { text: '吸氧' } })).length === 0);
 const page = await fetch(linkOf(cards[0]));
 const text = await page.text();
 check('the link opens the doctor\'s page', page.ok && text.includes('4.10'), text);

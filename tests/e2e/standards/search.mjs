@@ -47,7 +47,7 @@ check('two patients', (await search(of(['patient.identifier', third]), true)).st
 check('too many codes', (await search(of(['code', Array(300).fill('LAB.K').join()]), true)).status === 400);
 check('a code of another system', (await search(of(['code', 'http://snomed.info/sct|2823-3']), true)).status === 422);
 check('a repeated parameter is AND', matches(await search(of(['code', '钾'], ['code', '钠']), true)).length === 0 && matches(await search(of(['code', '钾'], ['code', 'LAB.K']), true)).length > 0);
-const three = await search(of(['code', '钾,钠,心电图']), true);
+const three = await search(of(['code', '钾,钠,吸氧']), true);
 check('not understood is not nothing found', ['not-found', 'code-invalid'].every((code) => issues(three).some((i) => i.code === code)), three.bundle);
 const grave = await search({ 'patient.identifier': third, code: '钾,钠' }, true);
 const values = matches(grave).flatMap((e) => e.resource.contained ?? []).filter((o) => o.valueQuantity);
