@@ -161,6 +161,9 @@ static const char *const words[CALL_REASON_COUNT] = {
     [CALL_IMAGES_OTHER_PATIENT] =
         N_("NOT SHOWN: the archive of {who} has these images under another patient than the "
            "report. That hospital was told; call there before you rely on the report"),
+    [CALL_IMAGES_UNCONFIRMED] =
+        N_("NOT SHOWN: the PACS of {who} has these images, but no patient number, or name with "
+           "date of birth, proves that they are this patient's: call there"),
     [CALL_IMAGES_BUSY] = N_("too many images of {who} are under way: try again in a moment"),
     [CALL_IMAGES_CLOSED] =
         N_("these images were not used for 20 minutes: open them again from the result"),
