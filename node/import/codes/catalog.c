@@ -47,9 +47,7 @@ take_cell(struct reader *r, bool *last)
         }
         *to++ = *r->at;
     }
-    while (*r->at != ',' && *r->at != '\n' && *r->at != '\0') {
-        r->at++;
-    }
+    r->at += strcspn(r->at, ",\n");
     *last = *r->at != ',';
     *(quoted ? to : r->at) = '\0';
     r->at += r->at < r->end;

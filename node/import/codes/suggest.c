@@ -177,19 +177,6 @@ suggest_named(const struct suggest *s, struct view name, uint32_t specimens)
     return item;
 }
 
-/* 钾 in a report on urine is 尿钾.  Only quantities count: 白细胞 in urine may be the test
- * strip's or the sediment's. */
-static const struct catalog_item *
-find_in_specimen(const struct suggest *s, struct view name, uint32_t specimens)
-{
-    const char *prefix = specimens == SPECIMEN_URINE   ? "尿"
-                         : specimens == SPECIMEN_CSF   ? "脑脊液"
-                         : specimens == SPECIMEN_FLUID ? "体液"
-                                                       : "";
-    const struct catalog_item *item = find_joined(s, text_view(prefix), name, specimens);
-    return item != NULL && item->measured ? item : NULL;
-}
-
 const struct catalog_item *
 suggest_item(const struct suggest *s, struct view name, uint32_t specimens)
 {
@@ -198,7 +185,6 @@ suggest_item(const struct suggest *s, struct view name, uint32_t specimens)
     specimens = said != 0 ? said : specimens;
     const struct catalog_item *item = find(s, name, specimens);
     split_bracket(name, &before, &inside);
-    item = item == NULL ? find_in_specimen(s, name, specimens) : item;
     item = item == NULL ? suggest_examination(s, name) : item;
     item = item == NULL ? find(s, without_words(name), specimens) : item;
     if (item == NULL && inside.count > 0) {
