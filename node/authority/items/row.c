@@ -444,26 +444,14 @@ ask(struct item_row *row, enum item_doubt doubt, const struct catalog_item *sugg
              suggestion == NULL ? "" : suggestion->code);
 }
 
-static void
-identify_unanswered(const struct item_names *n, const struct item_cells *c,
-                    struct item_row *row)
+/* Ask about a name that the catalog lacks, unless it is plainly new.  Returns whether it did.
+ */
+static bool
+ask_about_unknown(const struct item_names *n, const struct item_cells *c, struct item_row *row)
 {
     const struct setting s = setting_of(c), anywhere = {0, ""};
-    const struct catalog_item *named = find(n, row->text, s), *other;
-    const struct catalog_item *coded =
-        catalog_by_code(n->catalog, text_view(c->cell[COLUMN_CODE]));
-    const struct catalog_item *by_loinc =
-        catalog_by_loinc(n->catalog, text_view(c->cell[COLUMN_LOINC]));
-    if (named != NULL && ((coded != NULL && coded != named) ||
-                          (by_loinc != NULL && by_loinc != named && coded == NULL))) {
-        ask(row, DOUBT_NAME, coded != NULL ? coded : by_loinc);
-    } else if (coded != NULL || named != NULL) {
-        take_known(n, c, coded != NULL ? coded : named, false, row);
-    } else if (by_loinc != NULL) {
-        ask(row, DOUBT_NAME, by_loinc);
-    } else if (item_is_yes(c->cell[COLUMN_IS_NEW])) {
-        make_new(n, c, "", row);
-    } else if ((other = find_similar(n, row->text, s)) != NULL && fits(other, s)) {
+    const struct catalog_item *other = find_similar(n, row->text, s);
+    if (other != NULL && fits(other, s)) {
         ask(row, DOUBT_NAME, other);
     } else if (other != NULL || find(n, row->text, anywhere) != NULL) {
         ask(row, DOUBT_SPECIMEN, NULL);
@@ -472,6 +460,26 @@ identify_unanswered(const struct item_names *n, const struct item_cells *c,
     } else if (c->cell[COLUMN_NAME][0] == '\0') {
         ask(row, DOUBT_NAME, NULL); /* a code alone defines no item */
     } else {
+        return false;
+    }
+    return true;
+}
+
+static void
+identify_unanswered(const struct item_names *n, const struct item_cells *c,
+                    struct item_row *row)
+{
+    const struct catalog_item *named = find(n, row->text, setting_of(c));
+    const struct catalog_item *coded =
+        catalog_by_code(n->catalog, text_view(c->cell[COLUMN_CODE]));
+    const struct catalog_item *by_loinc =
+        catalog_by_loinc(n->catalog, text_view(c->cell[COLUMN_LOINC]));
+    const struct catalog_item *said = coded != NULL ? coded : by_loinc;
+    if (said != NULL && said != named && (named != NULL || coded == NULL)) {
+        ask(row, DOUBT_NAME, said); /* a contradiction, or only the LOINC code is known */
+    } else if (coded != NULL || named != NULL) {
+        take_known(n, c, coded != NULL ? coded : named, false, row);
+    } else if (item_is_yes(c->cell[COLUMN_IS_NEW]) || !ask_about_unknown(n, c, row)) {
         make_new(n, c, "", row);
     }
 }
