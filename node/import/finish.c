@@ -231,7 +231,8 @@ suggestion(const struct codemap *map, const Hr__Report *report, const Hr__Item *
     const struct suggest *names = codemap_names(map);
     struct view name = text_view(item->name);
     if (strcmp(report->kind, "laboratory") != 0) {
-        const struct catalog_item *meant = suggest_item(names, name, 0);
+        const struct catalog_item *meant = suggest_examination(names, name);
+        meant = meant != NULL ? meant : suggest_item(names, name, 0);
         return meant != NULL ? meant : suggest_imaging(codemap_catalog(map), name);
     }
     if (is_of_antibiogram(item)) {

@@ -185,7 +185,6 @@ suggest_item(const struct suggest *s, struct view name, uint32_t specimens)
     specimens = said != 0 ? said : specimens;
     const struct catalog_item *item = find(s, name, specimens);
     split_bracket(name, &before, &inside);
-    item = item == NULL ? suggest_examination(s, name) : item;
     item = item == NULL ? find(s, without_words(name), specimens) : item;
     if (item == NULL && inside.count > 0) {
         item = find(s, before, specimens);
