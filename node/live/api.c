@@ -158,7 +158,10 @@ take_results(struct turn *t)
     struct results all = {.list = json_array()};
     struct site_reply r =
         TURN_SERVICE(t, SITE_TEXT, import_upload(t->cli, t->q->body, false, add_result, &all));
-    if (json_array_size(all.list) == 0) { /* nothing was stored: the sender has to send again */
+    if (r.code == 1) { /* the file cannot be read: sending it again would not help */
+        refuse(t, 422, NULL, turn_reason(r.why));
+    } else if (r.code != 0 ||
+               json_array_size(all.list) == 0) { /* the sender has to send again */
         refuse(t, 503, NULL, turn_reason(r.why));
     } else if (all.refusal != NULL && live_prefers(t->q, "handling=strict")) {
         refuse(t, 422, NULL, all.refusal);

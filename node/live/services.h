@@ -25,7 +25,8 @@ struct cli;
     X(service_rpc, struct cli *cli, const char *name, json_t *args)                            \
     /* Start copying a result's images into the PACS, under this patient number. */            \
     X(images_copy, struct cli *cli, const char *origin, int64_t leaf, const char *number)      \
-    /* Import a file, and tell the outcome of each record.  `atomic`: all or nothing. */       \
+    /* Import a file, and tell the outcome of each record.  `atomic`: all or nothing.          \
+     * Exit code 1: the file cannot be read; 2: not all of it was stored. */                   \
     X(import_upload, struct cli *cli, struct view file, bool atomic, outcome_told *told,       \
       void *user)                                                                              \
     /* Import the quarantined records again; list the codes that have no item. */              \

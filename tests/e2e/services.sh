@@ -31,6 +31,10 @@ potassium() { expect "$1" --home "$A/h1" --json lookup --patient "RI:$(card "$2"
 out_has '{"record":1,"report":"","outcome":"refused"'
 out_has '{"record":2,"report":"R1","outcome":"published"'
 
+# A file that cannot be read is the sender's fault, so it is not asked to send it again.
+printf 'PK\003\004 a torn workbook' | upload >"$work/out"
+out_has 'status 422'
+
 sign_in operator
 page "$url/codes"
 out_has 'name=local_code0 value="X1"'

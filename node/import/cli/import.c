@@ -518,7 +518,7 @@ run(struct import *im, const struct import_options *o, bool retry, int argc, cha
 
 /* ---- for pages and HTTP calls ---- */
 
-static bool
+static int
 upload(struct import *im, const struct import_options *o, struct view file)
 {
     static const char name[] = "HTTP";
@@ -527,7 +527,7 @@ upload(struct import *im, const struct import_options *o, struct view file)
     uint8_t *bytes = calloc(count + 1, 1);
     if (bytes == NULL) {
         (void)cli_error(im->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
-        return false;
+        return CLI_TROUBLE;
     }
     if (count > 0) {
         memcpy(bytes, file.bytes, count);
@@ -536,26 +536,30 @@ upload(struct import *im, const struct import_options *o, struct view file)
     if (why[0] != '\0') {
         (void)cli_error(im->cli, CLI_TROUBLE, "%s", why);
     }
-    const bool taken = st == STATUS_OK && import_content(im, o, name, bytes, count);
-    return (taken || !im->atomic) && store_files(im) && taken;
+    if (st != STATUS_OK) {
+        return st == STATUS_NO_MEMORY || st == STATUS_NO_SPACE || st == STATUS_IO ? CLI_TROUBLE
+                                                                                  : CLI_NO;
+    }
+    const bool taken = import_content(im, o, name, bytes, count);
+    return (taken || !im->atomic) && store_files(im) && taken ? CLI_YES : CLI_TROUBLE;
 }
 
 int
 import_upload(struct cli *cli, struct view file, bool atomic, outcome_told *told, void *user)
 {
     struct ingest in;
-    bool ok = ingest_begin(&in, cli, INGEST_REQUEST);
-    if (ok) {
+    int code = CLI_TROUBLE;
+    if (ingest_begin(&in, cli, INGEST_REQUEST)) {
         struct import im = {
             .cli = cli, .importer = in.importer, .atomic = atomic, .told = told, .user = user};
         importer_tell(in.importer, told, user);
         if (atomic) {
             importer_be_atomic(in.importer);
         }
-        ok = upload(&im, &in.options, file);
+        code = upload(&im, &in.options, file);
     }
     ingest_end(&in);
-    return ok ? CLI_YES : CLI_TROUBLE;
+    return code;
 }
 
 /* Read the quarantined records again.  With `unmapped`, only collect their unknown codes. */
