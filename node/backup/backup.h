@@ -33,6 +33,7 @@
 #include "proto/status.h"
 #include "proto/view.h"
 
+enum { BACKUP_ERROR_CHARS = 768 };
 enum {
     BACKUP_NUMBER_MAX = 999999,  /* of a backup into one folder */
     BACKUP_ADDED_MAX = 1000,     /* changes of the store; then it is copied whole */
@@ -46,6 +47,7 @@ enum {
 #define BACKUP_LIST "BACKUP"
 #define BACKUP_STORE "store/data.mdb"
 #define BACKUP_CHANGES "store/changes"
+#define BACKUP_BEGUN "BACKUP.begun" /* in a new folder, until its list is written */
 #define BACKUP_MARKS "BACKUP.marks"
 
 struct backup_file {

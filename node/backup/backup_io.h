@@ -10,8 +10,6 @@
 
 #include "node/backup/backup.h"
 
-enum { BACKUP_ERROR_CHARS = 768 };
-
 /* Back up HOME to the folder `to`; a daemon may run.  If that holds a backup of this hospital,
  * only what came since is added, and until that is whole and checked the one before holds. With
  * a `passphrase` of 0 bytes the files are not encrypted.  *b gets the list of the files.

@@ -285,3 +285,41 @@ backup_remove(const char *path)
     }
     remove_folder(path);
 }
+
+/* Remove the folders between `top` and the file `path`, if nothing is left in them. */
+static void
+remove_empty(const char *top, char *path)
+{
+    char *end = strrchr(path, '/');
+    while (end != NULL && (size_t)(end - path) > strlen(top)) {
+        *end = '\0';
+        end = rmdir(path) == 0 ? strrchr(path, '/') : NULL;
+    }
+}
+
+void
+backup_remove_listed(const char *folder, const struct backup *old, const struct backup *except)
+{
+    char path[HOME_IO_PATH_CHARS], part[HOME_IO_PATH_CHARS + 16], marks[BACKUP_NAME_CHARS + 1];
+    const unsigned newest = backup_newest(old);
+    snprintf(marks, sizeof marks, "%u/%s", newest, BACKUP_MARKS);
+    if (home_io_path(folder, newest > 1 ? marks : BACKUP_MARKS, path) == STATUS_OK) {
+        (void)unlink(path);
+    }
+    for (size_t i = 0; i < old->file_count; i++) {
+        const char *name = old->files[i].name;
+        bool kept = false;
+        for (size_t j = 0; except != NULL && j < except->file_count && !kept; j++) {
+            kept = strcmp(except->files[j].name, name) == 0;
+        }
+        if (kept || home_io_path(folder, name, path) != STATUS_OK) {
+            continue;
+        }
+        (void)unlink(path);
+        for (unsigned n = 2; snprintf(part, sizeof part, "%s.%u", path, n) > 0 &&
+                             strstr(name, "store/") != NULL && unlink(part) == 0;
+             n++) {
+        }
+        remove_empty(folder, path);
+    }
+}

@@ -35,4 +35,8 @@ MUST_USE enum status backup_sync_folder(const char *path, char *error);
  * only for what this process made, or an earlier one that was broken off. */
 void backup_remove(const char *path);
 
+/* Remove the marks of `old` and the files that it lists, unless `except` (or NULL) does too. */
+void backup_remove_listed(const char *folder, const struct backup *old,
+                          const struct backup *except);
+
 #endif

@@ -1,4 +1,5 @@
 /* backup/make_io.c: making a backup, in a new folder or added to one that is there. */
+#define _DEFAULT_SOURCE /* realpath */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -14,6 +15,7 @@
 #include "node/audit/audit.h"
 #include "node/backup/copy_io.h"
 #include "node/backup/list_io.h"
+#include "node/backup/outside_io.h"
 #include "node/home/config.h"
 #include "node/home/progress_io.h"
 #include "node/logs/candidates.h"
@@ -23,7 +25,6 @@
 #include "store/log.h"
 #include "store/store.h"
 
-#define BEGUN "BACKUP.begun" /* in a new folder, until its list is written */
 #define BEGUN_WORDS "This backup was not finished. The next one begins it anew.\n"
 enum { WHOLE_VERSION = 3, PARTED_VERSION = 4 };
 
@@ -31,6 +32,7 @@ struct making {
     const char *home, *to;           /* the folder of the backups */
     char folder[HOME_IO_PATH_CHARS]; /* where the files of this one are written */
     unsigned number;                 /* of this one */
+    const struct config *config;
     struct view passphrase;
     uint8_t master[KEY_BYTES];
     const struct backup *old; /* what the folder holds; NULL: it is new */
@@ -224,6 +226,37 @@ list_name(const struct making *m, const char *name)
     return STATUS_OK;
 }
 
+/* Is `name` the copy of a readable file outside the data directory? */
+static bool
+find_outside(const struct making *m, const char *name, struct backup_outside *out)
+{
+    struct stat sb;
+    for (size_t i = 0; i < BACKUP_OUTSIDE_FILES; i++) {
+        if (backup_outside_at(m->home, m->config, m->b->sealed, i, out) &&
+            strcmp(out->name, name) == 0) {
+            return access(out->path, R_OK) == 0 && stat(out->path, &sb) == 0 &&
+                   S_ISREG(sb.st_mode);
+        }
+    }
+    return false;
+}
+
+static enum status
+list_outside(const struct making *m, const struct stat *passphrase)
+{
+    struct backup_outside o;
+    struct stat sb;
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < BACKUP_OUTSIDE_FILES; i++) {
+        if (backup_outside_at(m->home, m->config, m->b->sealed, i, &o) &&
+            find_outside(m, o.name, &o) && stat(o.path, &sb) == 0 &&
+            (sb.st_dev != passphrase->st_dev || sb.st_ino != passphrase->st_ino)) {
+            st = list_name(m, o.name);
+        }
+    }
+    return st;
+}
+
 /* Add HOME/name to the list if it is a regular file and not the passphrase's. */
 static enum status
 list_file(const struct making *m, const char *name, const struct stat *passphrase)
@@ -260,7 +293,8 @@ list_files(const struct making *m)
         return backup_trouble(m->error, "read", m->home);
     }
     while (st == STATUS_OK && (errno = 0, entry = readdir(dir)) != NULL) {
-        if (backup_takes(entry->d_name)) {
+        struct backup_outside newer;
+        if (backup_takes(entry->d_name) && !find_outside(m, entry->d_name, &newer)) {
             st = list_file(m, entry->d_name, &passphrase);
         }
     }
@@ -268,6 +302,7 @@ list_files(const struct making *m)
         st = backup_trouble(m->error, "read", m->home);
     }
     (void)closedir(dir);
+    st = st == STATUS_OK ? list_outside(m, &passphrase) : st;
     qsort(m->b->files + first, m->b->file_count - first, sizeof m->b->files[0], by_name);
     return st;
 }
@@ -280,8 +315,12 @@ static enum status
 copy_in(const struct making *m, const char *folder, const char *name, const char *as,
         struct backup_file *f)
 {
-    char from[HOME_IO_PATH_CHARS], to[HOME_IO_PATH_CHARS];
+    char from[FILE_PATH_CHARS_MAX], to[HOME_IO_PATH_CHARS];
+    struct backup_outside o;
     enum status st = backup_path(folder, name, from, m->error);
+    if (find_outside(m, name, &o) && realpath(o.path, from) == NULL) {
+        st = backup_trouble(m->error, "read", o.path);
+    }
     st = st == STATUS_OK ? backup_path(m->folder, as, to, m->error) : st;
     return st == STATUS_OK
                ? backup_copy_file(from, strcmp(from, to) == 0 ? NULL : to,
@@ -405,44 +444,6 @@ make_files(const struct making *m)
 /* ---- the folder ----------------------------------------------------------------------------
  */
 
-/* Remove the folders between `top` and the file `path`, if nothing is left in them. */
-static void
-remove_empty(const char *top, char *path)
-{
-    char *end = strrchr(path, '/');
-    while (end != NULL && (size_t)(end - path) > strlen(top)) {
-        *end = '\0';
-        end = rmdir(path) == 0 ? strrchr(path, '/') : NULL;
-    }
-}
-
-/* Remove what the list before named and this one does not, and its marks. */
-static void
-remove_old(const struct making *m)
-{
-    char path[HOME_IO_PATH_CHARS], part[HOME_IO_PATH_CHARS + 16], marks[BACKUP_NAME_CHARS + 1];
-    numbered(backup_newest(m->old), BACKUP_MARKS, marks);
-    if (home_io_path(m->to, marks, path) == STATUS_OK) {
-        (void)unlink(path);
-    }
-    for (size_t i = 0; i < m->old->file_count; i++) {
-        const char *name = m->old->files[i].name;
-        bool kept = false;
-        for (size_t j = 0; j < m->b->file_count && !kept; j++) {
-            kept = strcmp(m->b->files[j].name, name) == 0;
-        }
-        if (kept || home_io_path(m->to, name, path) != STATUS_OK) {
-            continue;
-        }
-        (void)unlink(path);
-        for (unsigned n = 2; snprintf(part, sizeof part, "%s.%u", path, n) > 0 &&
-                             strstr(name, "store/") != NULL && unlink(part) == 0;
-             n++) {
-        }
-        remove_empty(m->to, path);
-    }
-}
-
 /* Prepare the folder that the next backup is written to, beside those that are there. */
 static enum status
 begin_added(struct making *m)
@@ -527,7 +528,7 @@ begin_first(struct making *m)
     char begun[HOME_IO_PATH_CHARS], store[HOME_IO_PATH_CHARS];
     m->number = 1;
     (void)snprintf(m->folder, sizeof m->folder, "%s", m->to);
-    enum status st = backup_path(m->to, BEGUN, begun, m->error);
+    enum status st = backup_path(m->to, BACKUP_BEGUN, begun, m->error);
     st = st == STATUS_OK ? backup_path(m->to, "store", store, m->error) : st;
     if (st != STATUS_OK) {
         return st;
@@ -542,8 +543,8 @@ begin_first(struct making *m)
                              _("%s is not empty, and holds no backup: choose another folder"),
                              m->to);
     } else {
-        (void)chmod(m->to, 0700);                    /* a stick may know no rights */
-        FILE *f = make_file(m->to, BEGUN, m->error); /* in one step: it may end here */
+        (void)chmod(m->to, 0700);                           /* a stick may know no rights */
+        FILE *f = make_file(m->to, BACKUP_BEGUN, m->error); /* in one step: it may end here */
         if (f == NULL || fputs(BEGUN_WORDS, f) < 0 || fclose(f) != 0) {
             return f == NULL ? STATUS_IO : backup_trouble(m->error, "write", begun);
         }
@@ -616,9 +617,9 @@ end(const struct making *m)
     st = st == STATUS_OK && b->sealed ? backup_list_mac(b, m->master, &b->mac, m->error) : st;
     st = st == STATUS_OK ? backup_write_list(b, m->to, m->error) : st;
     if (st == STATUS_OK && m->old != NULL) {
-        remove_old(m);
+        backup_remove_listed(m->to, m->old, b);
     }
-    if (st == STATUS_OK && home_io_path(m->to, BEGUN, path) == STATUS_OK) {
+    if (st == STATUS_OK && home_io_path(m->to, BACKUP_BEGUN, path) == STATUS_OK) {
         (void)unlink(path);
     }
     return st;
@@ -682,13 +683,14 @@ backup_make(const char *home, const char *to, struct view passphrase, struct bac
         return backup_refuse(st, error, "%s", why[0] != '\0' ? why : status_text(st));
     }
     strcpy(b->institution, config->institution);
-    config_free(config);
+    m.config = config;
     b->made_s = (int64_t)time(NULL);
     st = hold(home, "store", &homes, error);
     st = st == STATUS_OK ? hold(to, "", &folders, error) : st;
     st = st == STATUS_OK ? make(&m, old) : st;
     let_go(folders);
     let_go(homes);
+    config_free(config);
     sodium_memzero(m.master, sizeof m.master);
     free(old);
     return st;

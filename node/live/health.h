@@ -1,8 +1,4 @@
-/* live/health.h: what programs ask that watch a node: /healthz, /readyz and /metrics.
- *
- * Source: the OpenMetrics specification 1.0, "Text format"; every figure is a gauge, which
- * Prometheus' older format writes alike.  No figure names a patient, and the only label of what
- * others choose is the name of a network. */
+/* live/health.h: what programs ask that watch a node: /healthz, /readyz and /metrics. */
 #ifndef NODE_LIVE_HEALTH_H
 #define NODE_LIVE_HEALTH_H
 

@@ -16,6 +16,8 @@ enum {
     NEAR_S = 7 * DAY_S,    /* a certificate ends: until then somebody has to act, ... */
     SOON_S = 30 * DAY_S,   /* ... and from then on it is said */
     BUNDLE_S = 14 * DAY_S, /* who is reached by bundles alone may be silent for so long */
+    OUTAGE_S = 60,         /* a member is silent for longer than its restart takes */
+    WITNESS_S = 120,       /* witnesses that are online cosign within seconds */
     CLOCK_S = 60,          /* honest clocks differ by less */
     COUNTED_MAX = 1000,    /* ENGINE_BACKLOG_MAX */
     CALL_CHARS = 600       /* name and telephone of a member */
@@ -28,7 +30,8 @@ struct maker {
     json_t *list;
     int64_t now_s;
     const char *network;
-    const json_t *members;
+    const json_t *members, *backup;
+    bool online;   /* members are expected to answer at any time */
     bool by_stick; /* no member can call this node */
     bool failed;   /* memory is short: a line is missing */
 };
@@ -74,14 +77,19 @@ add_unread(struct maker *m, const char *what)
         _("The store of this node cannot be read: %s."), what);
 }
 
-/* Seconds since a time; a time that is not known is long ago. */
-static int64_t
-age_s(const struct maker *m, const char *time)
+int64_t
+todo_age_s(const char *time, int64_t now_s)
 {
     struct civil t;
     return civil_parse_rfc3339(text_view(time), &t) == STATUS_OK
-               ? m->now_s - civil_unix_ms(&t, CIVIL_CHINA_MIN) / 1000
+               ? now_s - civil_unix_ms(&t, CIVIL_CHINA_MIN) / 1000
                : INT64_MAX;
+}
+
+static int64_t
+age_s(const struct maker *m, const char *time)
+{
+    return todo_age_s(time, m->now_s);
 }
 
 /* The name of a member, or its code. */
@@ -190,6 +198,79 @@ add_images(struct maker *m, const json_t *images)
 }
 
 static void
+add_listeners(struct maker *m, const json_t *down)
+{
+    for (size_t i = 0; i < json_array_size(down); i++) {
+        const char *name = json_string_value(json_array_get(down, i));
+        const struct line l = {NOW, "listen", name, "", "journalctl -u huren"};
+        if (strcmp(name, "http") == 0) {
+            add(m, l, "%s", _("The doctors' pages and the HTTP API are down."));
+        } else if (strcmp(name, "mllp") == 0) {
+            add(m, l, "%s",
+                _("The MLLP listener is down, so the laboratory cannot send results."));
+        } else {
+            add(m, l, _("This node cannot listen on %s, so other members cannot connect."),
+                name);
+        }
+    }
+}
+
+/* Has this hospital published anything that a lost disk would take with it? */
+static bool
+has_results(const json_t *networks)
+{
+    bool any = false;
+    for (size_t i = 0; i < json_array_size(networks); i++) {
+        const json_t *n = json_array_get(networks, i), *logs = json_object_get(n, "logs");
+        for (size_t k = 0; k < json_array_size(logs); k++) {
+            const json_t *log = json_array_get(logs, k);
+            any = any || (strcmp(json_text(log, "origin"), json_text(n, "pub")) == 0 &&
+                          json_number(log, "size") > 0);
+        }
+    }
+    return any;
+}
+
+/* Without `backup:` in config.yaml the lines are advice: scripts that were written before
+ * scheduled backups existed rely on the exit codes. */
+static void
+add_backup(struct maker *m, const json_t *status)
+{
+    const char *made = json_text(m->backup, "made"), *error = json_text(m->backup, "error");
+    const bool manual = strcmp(json_text(m->backup, "mode"), "manual") == 0;
+    const int64_t age = age_s(m, made), period_s = json_number(m->backup, "period_s");
+    const size_t first = json_array_size(m->list);
+    if (manual ? !has_results(json_object_get(status, "networks"))
+               : strcmp(json_text(m->backup, "mode"), "scheduled") != 0) {
+        return;
+    }
+    struct line l = {SOON, "backup", "failed", "", "huren help backup"};
+    if (error[0] != '\0') {
+        add(m, l, _("The last backup failed: %s"), error);
+    }
+    if (made[0] == '\0') {
+        l.about = "missing";
+        add(m, l, "%s",
+            _("This node knows of no backup: a disk failure would lose its keys and reports."));
+    } else if (age > (manual ? 2 * period_s : period_s + 2LL * HOUR_S)) {
+        l.about = "old";
+        l.since = made;
+        add(m, l, _("The last good backup is %lld hours old."), (long long)(age / HOUR_S));
+    }
+    if (json_flag(m->backup, "own_disk")) {
+        l.about = "disk";
+        l.since = "";
+        add(m, l, "%s",
+            _("The last backup is on the data directory's own disk and would be lost with it. "
+              "Is the backup disk mounted?"));
+    }
+    for (size_t i = first; manual && i < json_array_size(m->list); i++) {
+        m->failed |=
+            json_object_set_new(json_array_get(m->list, i), "advice", json_true()) != 0;
+    }
+}
+
+static void
 add_node(struct maker *m, const json_t *status)
 {
     const json_t *certificates = json_object_get(status, "certificates");
@@ -213,6 +294,8 @@ add_node(struct maker *m, const json_t *status)
             "%s", json_text(space, "alarm"));
     }
     add_images(m, json_object_get(status, "images"));
+    add_listeners(m, json_object_get(json_object_get(status, "listen"), "down"));
+    add_backup(m, status);
     if (!json_is_object(quarantine)) {
         add_unread(m, _("the quarantine"));
         quarantine = NULL;
@@ -304,7 +387,16 @@ add_own_results(struct maker *m, const json_t *n)
               "do not find them by examination."),
             counted(uncoded, "reports", many));
     }
-    if (json_number(n, "without_report") > 0) {
+    const char *from = json_text(m->backup, "lost_from"),
+               *to = json_text(m->backup, "restored");
+    if (json_number(n, "without_report") > 0 && strlen(from) > 19 && strlen(to) > 19) {
+        add(m, (struct line){SOON, "reports", "", "", "huren import FILE"},
+            _("Results came back after a restore without their reports (%lld). The laboratory "
+              "must resend "
+              "every message that it sent from %.10s %.8s until the restore on %.10s %.8s "
+              "(Beijing time)."),
+            json_number(n, "without_report"), from, from + 11, to, to + 11);
+    } else if (json_number(n, "without_report") > 0) {
         add(m, (struct line){SOON, "reports", "", "", "huren import FILE"},
             _("Results came back after a restore without their reports (%lld): nobody can be "
               "given them until the reports are imported again."),
@@ -320,8 +412,11 @@ add_alarms(struct maker *m, const json_t *alarms)
     static const struct {
         const char *kind;
         enum level level;
-    } known[] = {{"outside", NOW},       {"store", NOW}, {"clock", NOW},
-                 {"contradiction", NOW}, {"due", WATCH}, {"quality", WATCH}};
+    } known[] = {{"outside", NOW},
+                 {"store", NOW},
+                 {"clock", NOW},
+                 {"contradiction", NOW},
+                 {"quality", WATCH}};
     for (size_t i = 0; i < json_array_size(alarms); i++) {
         const json_t *a = json_array_get(alarms, i);
         struct line l = {SOON, json_text(a, "kind"), "", json_text(a, "since"), ""};
@@ -465,7 +560,8 @@ add_log(struct maker *m, const json_t *log)
               "hospital."),
             name_of(m, author));
     }
-    if (since[0] != '\0' && age_s(m, since) > HOUR_S) {
+    if (since[0] != '\0' &&
+        age_s(m, since) > (m->online && json_flag(log, "own") ? WITNESS_S : HOUR_S)) {
         add(m, (struct line){SOON, "witnesses", author, since, "huren status"},
             _("Too few witnesses have signed the newest results of %s: after some days they "
               "are "
@@ -485,6 +581,7 @@ add_member(struct maker *m, const json_t *one)
         return;
     }
     if (!json_flag(one, "connected") && json_flag(one, "fails")) {
+        l.level = m->online && silent_s > OUTAGE_S ? SOON : l.level;
         snprintf(l.command, sizeof l.command, "huren ping %s", code);
         add(m, l,
             _("%s cannot be reached: its results are not given to physicians here, and it "
@@ -569,6 +666,17 @@ sorted(json_t *list)
     return out;
 }
 
+bool
+todo_needs_person(const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (!json_flag(json_array_get(list, i), "advice")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 json_t *
 todo_list(const json_t *status, int64_t now_s)
 {
@@ -576,6 +684,7 @@ todo_list(const json_t *status, int64_t now_s)
     struct maker m = {.list = json_array(),
                       .now_s = now_s,
                       .network = "",
+                      .backup = json_object_get(status, "backup"),
                       .by_stick = json_flag(json_object_get(status, "listen"), "sticks") ||
                                   is_offline(status)};
     add_node(&m, status);
@@ -583,6 +692,10 @@ todo_list(const json_t *status, int64_t now_s)
         const json_t *n = json_array_get(networks, i);
         m.network = json_text(n, "network");
         m.members = json_object_get(n, "members");
+        m.online = !m.by_stick;
+        for (size_t k = 0; k < json_array_size(m.members); k++) {
+            m.online = m.online || json_flag(json_array_get(m.members, k), "connected");
+        }
         add_alarms(&m, json_object_get(n, "alarms"));
         add_rules(&m, n);
         add_own_results(&m, n);

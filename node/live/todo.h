@@ -7,6 +7,7 @@
 #define NODE_LIVE_TODO_H
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 /* The list as [{level, kind, network, about, since, text, command}], for a status as
@@ -16,8 +17,15 @@
  *   about    the institution, log or pack concerned; "" for this node
  *   since    a time, "" if it is not known
  *   command  what mends it or shows more, ready to be typed but for words in capitals, or ""
+ *   advice   true, or absent: the line does not change the exit code of `todo` and `doctor`
  *
  * A new reference; NULL when memory is short. */
 json_t *todo_list(const json_t *status, int64_t now_s);
+
+/* Is any line of the list more than advice? */
+bool todo_needs_person(const json_t *list);
+
+/* Seconds since a time of the status; INT64_MAX if it is not known. */
+int64_t todo_age_s(const char *time, int64_t now_s);
 
 #endif

@@ -8,6 +8,7 @@
 . tests/e2e/lib/common.sh
 up 3
 a=$A/authority
+echo "backup: {target: none}" >>"$A/h1/config.yaml"
 todo() { "$HUREN" --home "$A/h1" --json todo >"$work/todo" 2>"$work/err" || [ $? = 1 ]; }
 wait_todo() { # EXPRESSION over `o`, the lines, and `k`, their kinds
     local i

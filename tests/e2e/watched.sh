@@ -22,6 +22,29 @@ if command -v promtool >/dev/null; then
 else
     echo "SKIPPED: no promtool: PROMETHEUS DID NOT CHECK THE METRICS"
 fi
+# Counters follow the work, in both formats.
+messages 0 2 >"$work/two.hl7"
+expect 0 --home "$A/h1" import "$work/two.hl7"
+printf 'MSH|^~\\&|LIS|H|||20260101||ORU^R01|BAD|P|2.5\r' >"$work/bad.hl7"
+try --home "$A/h1" import "$work/bad.hl7"
+messages 2 1 --tag X >"$work/other.hl7"
+expect 0 --home "$A/h2" import "$work/other.hl7"
+wait_index "$A/h1" h2 1 2
+expect 0 --home "$A/h1" lookup --patient "RI:$(card 2)" --item LAB.K
+decision=$(sed -n 's/.*decision \([0-9a-f]*\/[0-9]*\).*/\1/p' "$work/out" | tail -1)
+expect 0 --home "$A/h1" outcome "$decision" recognized
+expect 1 --home "$A/h1" lookup --patient "RI:$(card 9)" --item LAB.K
+asked 200 /metrics
+for line in 'messages_total{outcome="published"} 2' 'messages_total{outcome="quarantined"} 1' \
+    'lookups_total{result="found"} 1' 'lookups_total{result="none"} 1' 'outcomes_total{outcome="recognized"} 1' \
+    'lookup_duration_seconds_bucket{le="10.0"} 2' 'lookup_duration_seconds_count 2' 'backup_age_seconds +Inf' \
+    'feed_age_seconds{network="yx-county.hb.cn",sender="LIS' 'lookups_total counter'; do
+    out_has "huren_$line"
+done
+! command -v promtool >/dev/null || promtool check metrics <"$work/out" || fail "promtool refuses the counters"
+asked 200 /metrics -H 'Accept: application/openmetrics-text'
+out_has '# TYPE huren_lookups counter'
+expect 0 --home "$A/h1" quarantine drop --all
 expect 1 --home "$A/h1" doctor # the alliance of a test is on loopback
 out_has "which is this machine alone"
 
@@ -62,61 +85,3 @@ url=https://${ours:-127.0.0.1}:$port
 token=$("$HUREN" --home "$A/h1" token new --role operator 2>/dev/null)
 for _ in $(seq 100); do [ "$(curl -sk -o "$work/out" -w '%{http_code}' -H "Authorization: Bearer $token" "$url/readyz")" = 503 ] && break; sleep 0.3; done
 out_has "no other member is connected"
-
-# What is urgent goes out by each way, once; a robot that refuses says so with 200.
-cat >"$work/robot.py" <<'P'
-import http.server, json, sys
-class Robot(http.server.BaseHTTPRequestHandler):
-    def do_POST(self):
-        text = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["text"]["content"]
-        with open(sys.argv[1] + "/heard" + self.path.replace("/", "-"), "a") as f:
-            f.write(text)
-        answer = json.dumps({"errcode": 0 if self.path == "/good" else 310000, "errmsg": "keywords not in content"}).encode()
-        answer = b"<html>log in first</html>" if self.path == "/proxy" else answer
-        self.send_response(200)
-        self.send_header("Content-Length", str(len(answer)))
-        self.end_headers()
-        self.wfile.write(answer)
-    def log_message(self, *_): pass
-server = http.server.HTTPServer(("127.0.0.1", 0), Robot)
-print(server.server_port, flush=True)
-server.serve_forever()
-P
-python3 "$work/robot.py" "$work" >"$work/robot" &
-started+=($!)
-for _ in $(seq 100); do [ -s "$work/robot" ] && break; sleep 0.1; done
-home=$A/h2 # nobody runs it: that is urgent
-expect 2 --home "$home" alarm --test
-err_has "names nobody"
-printf '#!/bin/sh\ncat >>%s/heard-command\n' "$work" >"$work/tell"
-chmod +x "$work/tell"
-to() { sed -i '/^alarm: /d' "$home/config.yaml" && echo "alarm: $1" >>"$home/config.yaml"; }
-older() { sed -i -E 's/("first": )[0-9]+/\11000/' "$home/alarms"; } # it has lasted for long
-to "http://127.0.0.1:$(cat "$work/robot")/bad"
-expect 2 --home "$home" alarm --test
-err_has "keywords not in content"
-to "http://127.0.0.1:$(cat "$work/robot")/proxy"
-expect 2 --home "$home" alarm --test
-err_has "log in first"
-to "$work/tell"
-expect 0 --home "$home" alarm
-[ ! -e "$work/heard-command" ] || fail "it is sent before it has lasted"
-older
-for _ in 1 2 3; do expect 0 --home "$home" alarm; done
-[ "$(grep -c "This node does not run" "$work/heard-command")" = 1 ] || fail "not sent once: $(cat "$work/heard-command")"
-rm "$home/alarms"
-to "http://127.0.0.1:$(cat "$work/robot")/good"
-expect 0 --home "$home" alarm
-older
-expect 0 --home "$home" --lang zh alarm
-grep -q "^互认 " "$work/heard-good" && grep -q "^马上：" "$work/heard-good" || fail "the robot heard: $(cat "$work/heard-good")"
-for wrong in "nobody" "-x@y" "a@b c@d" "ftp://x"; do
-    to "$wrong"
-    expect 2 --home "$home" alarm --test
-    err_has "alarm: '$wrong' is no command"
-done
-# A running node looks by itself.
-home=$A/h1
-to "$work/tell"
-for _ in $(seq 150); do [ -s "$home/alarms" ] && break; sleep 0.2; done
-[ -s "$home/alarms" ] || fail "the daemon never looked for alarms"

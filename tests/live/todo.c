@@ -147,6 +147,28 @@ test_each_trouble_has_its_line(void **state)
          "{}", "soon", "silent", "Nothing has come from h2", "huren bundle exchange FOLDER"},
         {"{\"members\":[{\"institution\":\"h2\",\"connected\":true,\"clock_s\":-300}]}", "{}",
          "watch", "clocks", "300 seconds", "timedatectl"},
+        {"{\"members\":[{\"institution\":\"h2\",\"fails\":true,\"addresses\":[\"a\"],\"heard\":"
+         "\"2026-12-24T11:58:00+"
+         "08:00\"}]}",
+         "{}", "soon", "silent", "h2 cannot be reached", "huren ping h2"},
+        {"{\"members\":[{\"institution\":\"h2\",\"fails\":true,\"addresses\":[\"a\"],\"heard\":"
+         "\"2026-12-24T08:00:00+"
+         "08:00\"}]}",
+         "{\"listen\":{\"wanted\":true,\"sticks\":true}}", "watch", "silent",
+         "h2 cannot be reached", ""},
+        {"{\"logs\":[{\"origin\":\"yx/h1/"
+         "pub\",\"own\":true,\"too_few_since\":\"2026-12-24T11:57:00+08:00\"}]}",
+         "{}", "soon", "witnesses", "Too few", "huren status"},
+        {"{\"alarms\":[{\"kind\":\"due\",\"text\":\"in 20 days\"}]}", "{}", "soon", "due",
+         "20 days", ""},
+        {"{}", "{\"listen\":{\"down\":[\"http\"]}}", "now", "listen", "doctors' pages",
+         "journalctl"},
+        {"{}", "{\"backup\":{\"mode\":\"scheduled\"}}", "soon", "backup", "no backup",
+         "help backup"},
+        {"{}",
+         "{\"backup\":{\"mode\":\"scheduled\",\"period_s\":86400,\"made\":\"2026-12-23T09:00:"
+         "00+08:00\"}}",
+         "soon", "backup", "27 hours old", "help backup"},
     };
     json_t *none = list_with("{}", "{}");
     assert_int_equal(json_array_size(none), 0);
@@ -194,7 +216,7 @@ test_the_worst_comes_first_then_the_oldest(void **state)
 {
     (void)state;
     json_t *list =
-        list_with("{\"alarms\":[{\"kind\":\"due\",\"text\":\"a\",\"since\":\"2020-01-01\"},"
+        list_with("{\"alarms\":[{\"kind\":\"quality\",\"text\":\"a\",\"since\":\"2020-01-01\"},"
                   "{\"kind\":\"impact\",\"text\":\"b\",\"since\":\"\"},"
                   "{\"kind\":\"stale\",\"text\":\"c\",\"since\":\"2026-02-01\"},"
                   "{\"kind\":\"stale\",\"text\":\"d\",\"since\":\"2026-01-01\"},"

@@ -1,32 +1,98 @@
 /* backup/cli/backup.c: huren backup. */
+#define _DEFAULT_SOURCE /* initgroups */
+#include <grp.h>
 #include <inttypes.h>
+#include <pwd.h>
 #include <sodium.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
-#include "node/backup/backup_io.h"
+#include "node/backup/history_io.h"
+#include "node/backup/target_io.h"
 #include "node/commands/files.h"
 #include "node/home/progress_io.h"
 #include "proto/words.h"
 
-/* Make the backup; if another one of this home is being made, wait for its end. */
+/* One run: to the operand with a passphrase, or else as config.yaml says. */
+struct run {
+    struct config *config; /* NULL: it is manual */
+    const char *to;
+    struct view passphrase;
+    char folder[HOME_IO_PATH_CHARS], error[BACKUP_ERROR_CHARS];
+    struct backup b;
+};
+
 static enum status
-make(const struct cli *cli, const char *to, struct view passphrase, struct backup *b,
-     char error[BACKUP_ERROR_CHARS])
+make_once(const struct cli *cli, struct run *r)
 {
-    enum status st = backup_make(cli->home, to, passphrase, b, error);
-    if (st == STATUS_BUSY) {
-        fprintf(cli->err, _("huren: backup: %s: waiting for its end\n"), error);
+    struct backup_history h;
+    if (r->config != NULL) {
+        r->to = r->folder;
+        return backup_to_target(cli->home, r->config, r->folder, &r->b, r->error);
     }
-    while (st == STATUS_BUSY) {
-        (void)nanosleep(&(struct timespec){1, 0}, NULL);
-        st = backup_make(cli->home, to, passphrase, b, error);
+    const enum status st = backup_make(cli->home, r->to, r->passphrase, &r->b, r->error);
+    if (st == STATUS_OK) {
+        backup_history_read(cli->home, &h);
+        const bool own_disk = backup_shares_disk(cli->home, r->to);
+        if (!own_disk ||
+            h.scheduled_s == 0) { /* a quick local copy says nothing of the target */
+            h.made_s = r->b.made_s;
+            h.own_disk = own_disk;
+            backup_history_write(cli->home, &h);
+        }
     }
     return st;
 }
 
+/* Make the backup; if another one of this home is being made, wait for its end. */
+static enum status
+make(const struct cli *cli, struct run *r)
+{
+    enum status st = make_once(cli, r);
+    if (st == STATUS_BUSY) {
+        fprintf(cli->err, _("huren: backup: %s: waiting for its end\n"), r->error);
+    }
+    while (st == STATUS_BUSY) {
+        (void)nanosleep(&(struct timespec){1, 0}, NULL);
+        r->error[0] = '\0';
+        st = make_once(cli, r);
+    }
+    return st;
+}
+
+/* The service could neither extend nor prune what root wrote to its target. */
+static bool
+become_owner(const char *home)
+{
+    struct stat sb;
+    if (geteuid() != 0 || stat(home, &sb) != 0 || sb.st_uid == 0) {
+        return true;
+    }
+    const struct passwd *user = getpwuid(sb.st_uid);
+    return (user == NULL ? setgroups(0, NULL) : initgroups(user->pw_name, sb.st_gid)) == 0 &&
+           setgid(sb.st_gid) == 0 && setuid(sb.st_uid) == 0;
+}
+
+static bool
+read_schedule(struct cli *cli, struct run *r)
+{
+    if (config_read(cli->home, &r->config, r->error, sizeof r->error) != STATUS_OK) {
+        (void)cli_error(cli, CLI_TROUBLE, "%s", r->error);
+    } else if (r->config->backup.target[0] == '\0') {
+        (void)cli_error(cli, CLI_TROUBLE,
+                        "config.yaml names no backup target; huren help backup");
+    } else if (!become_owner(cli->home)) {
+        (void)cli_error(cli, CLI_TROUBLE, "run this as the owner of the data directory");
+    } else {
+        return true;
+    }
+    return false;
+}
+
 static void
-print_made(const struct cli *cli, const char *to, const struct backup *b)
+print_made(struct cli *cli, const char *to, const struct backup *b)
 {
     const unsigned newest = backup_newest(b);
     uint64_t bytes = 0, added = 0;
@@ -51,6 +117,9 @@ print_made(const struct cli *cli, const char *to, const struct backup *b)
     for (size_t i = 0; i < b->log_count; i++) {
         fprintf(cli->out, _("  %s up to %" PRIu64 "\n"), b->logs[i].origin, b->logs[i].size);
     }
+    if (backup_shares_disk(cli->home, to)) {
+        cli_print(cli, "WARNING: this backup is on the data directory's own disk\n");
+    }
     fprintf(cli->out, "%s\n",
             b->sealed ? _("encrypted: keep the passphrase elsewhere")
                       : _("SECRET: it holds this hospital's keys and results; keep it like the "
@@ -61,26 +130,41 @@ int
 cmd_backup(struct cli *cli, int argc, char **argv)
 {
     const char *passphrase_file;
-    const struct cli_option options[] = {{"--passphrase-file", .value = &passphrase_file}, {0}};
-    char error[BACKUP_ERROR_CHARS] = "";
-    struct view passphrase;
-    if (!cli_operands(cli, options, &argc, argv, 1, 1,
-                      "wants one folder; huren backup --help")) {
+    bool scheduled;
+    const struct cli_option options[] = {{"--passphrase-file", .value = &passphrase_file},
+                                         {"--scheduled", .flag = &scheduled},
+                                         {0}};
+    if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
-    if (!passphrase_read(cli, passphrase_file, &passphrase)) {
-        return CLI_TROUBLE;
+    if (scheduled && (argc != 1 || passphrase_file != NULL)) {
+        return cli_error(cli, CLI_TROUBLE,
+                         "--scheduled takes its target and passphrase from config.yaml");
     }
-    struct backup *b = calloc(1, sizeof *b);
-    progress_begin();
-    enum status st = b == NULL ? STATUS_NO_MEMORY : make(cli, argv[1], passphrase, b, error);
-    progress_end();
-    passphrase_free(passphrase);
-    if (st != STATUS_OK) {
-        free(b);
-        return cli_error(cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : status_text(st));
+    if (!scheduled && argc != 2) {
+        return cli_error(cli, CLI_TROUBLE, "wants one folder; huren backup --help");
     }
-    print_made(cli, argv[1], b);
-    free(b);
-    return CLI_YES;
+    struct run *r = calloc(1, sizeof *r);
+    if (r == NULL) {
+        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
+    int code = CLI_TROUBLE;
+    r->to = argv[1];
+    if (scheduled ? read_schedule(cli, r)
+                  : passphrase_read(cli, passphrase_file, &r->passphrase)) {
+        progress_begin();
+        const enum status st = make(cli, r);
+        progress_end();
+        passphrase_free(r->passphrase);
+        if (st == STATUS_OK) {
+            print_made(cli, r->to, &r->b);
+            code = CLI_YES;
+        } else {
+            (void)cli_error(cli, CLI_TROUBLE, "%s",
+                            r->error[0] != '\0' ? r->error : status_text(st));
+        }
+    }
+    config_free(r->config);
+    free(r);
+    return code;
 }

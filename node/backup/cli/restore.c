@@ -2,8 +2,12 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
-#include "node/backup/backup_io.h"
+#include "node/backup/history_io.h"
+#include "node/backup/outside_io.h"
+#include "node/backup/target_io.h"
+#include "node/charter/charter.h"
 #include "node/commands/files.h"
 #include "node/home/progress_io.h"
 #include "proto/words.h"
@@ -35,6 +39,46 @@ home_files(const struct backup *b)
     return count;
 }
 
+static void
+say(void *context, const char *line)
+{
+    const struct cli *cli = context;
+    fprintf(cli->err, "huren: restore: %s\n", line);
+}
+
+/* Restore the backup that `operand` stands for, with its certificates, and note the period
+ * whose messages are lost. */
+static enum status
+restore(struct cli *cli, const char *operand, struct view passphrase, bool partly,
+        struct backup *b, char error[BACKUP_ERROR_CHARS])
+{
+    char from[HOME_IO_PATH_CHARS];
+    enum status st = backup_in_target(operand, from, error);
+    st = st == STATUS_OK ? backup_restore(from, cli->home, passphrase, partly, b, error) : st;
+    if (st == STATUS_OK) {
+        if (backup_outside_adopt(cli->home, say, cli, error) != STATUS_OK) {
+            say(cli, error); /* the data directory is whole; `todo` names what does not start */
+        }
+        const struct backup_history h = {.lost_from_s = b->left_out > 0 ? 0 : b->made_s,
+                                         .restored_s = (int64_t)time(NULL)};
+        backup_history_write(cli->home, &h); /* also gives root's files to the owner */
+    }
+    return st;
+}
+
+static void
+print_lost(struct cli *cli, const struct backup *b)
+{
+    char from[CHARTER_TIME_CHARS];
+    if (b->left_out == 0) {
+        charter_time_text(b->made_s, from);
+        cli_print(cli,
+                  "The laboratory must resend every message that it sent since %.10s %.8s "
+                  "(Beijing time).\n",
+                  from, from + 11);
+    }
+}
+
 int
 cmd_restore(struct cli *cli, int argc, char **argv)
 {
@@ -53,9 +97,8 @@ cmd_restore(struct cli *cli, int argc, char **argv)
     }
     struct backup *b = calloc(1, sizeof *b);
     progress_begin();
-    enum status st = b == NULL
-                         ? STATUS_NO_MEMORY
-                         : backup_restore(argv[1], cli->home, passphrase, partly, b, error);
+    enum status st =
+        b == NULL ? STATUS_NO_MEMORY : restore(cli, argv[1], passphrase, partly, b, error);
     progress_end();
     passphrase_free(passphrase);
     if (st == STATUS_OK && b->open_list) {
@@ -76,6 +119,7 @@ cmd_restore(struct cli *cli, int argc, char **argv)
             _("%s: the home of %s is back, as of the backup.  Next: huren serve, where it can\n"
               "reach the witnesses; then import again what came since from the LIS.\n"),
             cli->home, b->institution);
+        print_lost(cli, b);
     }
     free(b);
     if (st == STATUS_OK) {

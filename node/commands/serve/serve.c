@@ -14,7 +14,7 @@
 #include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
-enum { TURN_MS = 1000, LISTEN_AGAIN_MS = 5000 };
+enum { TURN_MS = 1000, LISTEN_AGAIN_MS = 5000, HURRY_MS = 1000 };
 
 static volatile sig_atomic_t stopping;
 
@@ -45,14 +45,25 @@ say(const char *line)
     }
 }
 
-/* Take up what waited in quarantine, when its time has come. */
+/* Start a worker while it is wanted, and reap it when it has ended. */
 static void
-take_up(const struct engine *e, struct console_child *import)
+run_worker(struct console_child *c, bool wanted)
 {
     int code;
-    if (import->pid > 0 || parts_have_work(e, "import")) {
-        (void)console_child_keep(import, net_time_ms(), &code);
+    if (wanted || c->pid > 0) {
+        (void)console_child_keep(c, net_time_ms(), &code);
     }
+}
+
+/* The alarm worker runs once a minute, and at once for a test. */
+static void
+run_alarm(const struct engine *e, struct console_child *c)
+{
+    const bool work = parts_have_work(e, c->command);
+    if (work && c->next_ms > c->began_ms + HURRY_MS) {
+        c->next_ms = c->began_ms + HURRY_MS;
+    }
+    run_worker(c, work || e->config->alarm[0] != '\0');
 }
 
 /* Keep a process running while the configuration has an address for it.  Without one it ends by
@@ -110,12 +121,11 @@ listen_soon(struct engine *e, int64_t *again_ms, char *error, size_t error_bytes
 
 /* The work, until a signal or a failure ends it. */
 static void
-work(struct engine *e, int64_t listen_ms, struct console_child children[5])
+work(struct engine *e, int64_t listen_ms, struct console_child children[6])
 {
     char error[512];
     char none[1] = "";
     bool ready = false;
-    int code;
     while (!stopping && !e->stop) {
         if (listen_ms <= net_time_ms()) {
             (void)listen_soon(e, &listen_ms, error, sizeof error);
@@ -129,10 +139,9 @@ work(struct engine *e, int64_t listen_ms, struct console_child children[5])
                    _("the console for browsers ended; it is started again"));
         keep_child(&children[1], e->config->mllp, e->mllp,
                    _("the receiver of results (MLLP) ended; it is started again"));
-        take_up(e, &children[2]);
-        if (e->config->alarm[0] != '\0' || children[3].pid > 0) {
-            (void)console_child_keep(&children[3], net_time_ms(), &code);
-        }
+        run_worker(&children[2], parts_have_work(e, "import"));
+        run_alarm(e, &children[3]);
+        run_worker(&children[5], parts_have_work(e, "backup"));
         keep_child(&children[4], parts_have_work(e, "images") ? "here" : "", none,
                    _("the process that asks the archive of images ended; it is started again"));
         engine_turn(e, TURN_MS);
@@ -171,7 +180,8 @@ cmd_serve(struct cli *cli, int argc, char **argv)
         {.command = "mllp", .home = cli->home},
         {.command = "import", .option = "--due", .home = cli->home},
         {.command = "alarm", .home = cli->home},
-        {.command = "images", .option = "--archive", .home = cli->home}};
+        {.command = "images", .option = "--archive", .home = cli->home},
+        {.command = "backup", .option = "--scheduled", .home = cli->home}};
     work(e, listen_ms, children);
     bool failed = e->stop;
     if (!failed) {

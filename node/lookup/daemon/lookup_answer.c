@@ -11,6 +11,7 @@
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/places.h"
+#include "node/status/daemon/counters.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -486,5 +487,11 @@ engine_lookup_answer(struct lookup_run *run)
     run->sink->blob(run->sink->ctx, "answer", (struct view){bytes, count});
     sodium_memzero(bytes, count);
     free(bytes);
-    run->sink->done(run->sink->ctx, exit_code_of(&w));
+    const int code = exit_code_of(&w);
+    counters_lookup(run->network->engine,
+                    run->lookup->result_count > 0 ? "found"
+                    : code == 2                   ? "incomplete"
+                                                  : "none",
+                    engine_now_ms() - (int64_t)run->at_ms);
+    run->sink->done(run->sink->ctx, code);
 }

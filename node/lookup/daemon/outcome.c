@@ -14,6 +14,7 @@
 #include "node/recall/daemon/decision.h"
 #include "node/recall/daemon/recall.h"
 #include "node/rules/again.h"
+#include "node/status/daemon/counters.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
@@ -348,6 +349,8 @@ outcome_done(void *ctx, enum status st)
         for (size_t i = 0; i < run->count; i++) {
             const struct outcome_one *one = &run->all[i];
             run->network->exch.dirty = run->network->exch.dirty || !one->known;
+            counters_add(run->network->engine, COUNTER_OUTCOMES, what_text(run->what),
+                         !one->known);
             before = before != 0 || one->known ? before : one->before;
         }
         if (before != 0 && run->what != UNDONE) {

@@ -19,6 +19,7 @@
 #include "node/publish/publisher.h"
 #include "node/publish/returned.h"
 #include "node/rules/marks.h"
+#include "node/status/daemon/counters.h"
 #include "proto/pbcheck.h"
 #include "proto/report.h"
 #include "proto/words.h"
@@ -123,7 +124,7 @@ is_taken(const struct said_of *s)
 
 /* The object of the answer: outcome and reason. */
 static void
-answer_one(struct call_sink *sink, const struct said_of *s)
+answer_one(const struct engine *e, struct call_sink *sink, const struct said_of *s)
 {
     char moved[160] = "";
     enum record_outcome outcome = RECORD_REFUSED;
@@ -150,6 +151,7 @@ answer_one(struct call_sink *sink, const struct said_of *s)
                  : s->result.outcome == PUBLISH_WAITS ? _(unclear_withdrawal)
                                                       : _(contradiction);
     }
+    counters_add(e, COUNTER_MESSAGES, record_outcome_name(outcome), 1);
     engine_answer(sink, json_pack("{s:s,s:s}", "outcome", record_outcome_name(outcome),
                                   "reason", reason));
 }
@@ -334,7 +336,7 @@ publish_done(void *ctx, enum status st)
                           json_pack("{s:s,s:s}", "outcome",
                                     record_outcome_name(RECORD_ROLLED_BACK), "reason", ""));
         } else {
-            answer_one(sink, &run->said[i]);
+            answer_one(run->network->engine, sink, &run->said[i]);
         }
     }
     if (st == STATUS_OK && run->appended > 0) {

@@ -11,6 +11,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "node/publish/daemon/publishing.h"
+#include "node/status/daemon/counters.h"
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -363,6 +364,9 @@ run_done(void *ctx, enum status st)
     struct call_sink *sink = run->sink;
     char why[ENGINE_ROOM_CHARS];
     if (st == STATUS_OK) {
+        if (strcmp(run->call.command, "quarantine") == 0) {
+            counters_add(run->engine, COUNTER_MESSAGES, "quarantined", run->call.blob_count);
+        }
         sink->done(sink->ctx, 0);
     } else {
         engine_fail(sink, CALL_QUARANTINE, "{s:s}", "why",

@@ -162,7 +162,11 @@ look_at_todo(struct doctor *d, const json_t *status)
     json_t *list = todo_list(status, (int64_t)time(NULL));
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *one = json_array_get(list, i);
-        say(d, N_("to do"), json_text(one, "text"), json_text(one, "command"));
+        const bool ill = d->ill;
+        if (strcmp(json_text(one, "kind"), "listen") != 0) { /* look_at_doors said it */
+            say(d, N_("to do"), json_text(one, "text"), json_text(one, "command"));
+        }
+        d->ill = json_flag(one, "advice") ? ill : d->ill;
     }
     json_decref(list);
 }
@@ -189,6 +193,10 @@ cmd_doctor(struct cli *cli, int argc, char **argv)
     const json_t *networks = json_object_get(status, "networks");
     for (size_t i = 0; i < json_array_size(networks); i++) {
         look_at_network(&d, json_array_get(networks, i));
+    }
+    const char *made = json_text(json_object_get(status, "backup"), "made");
+    if (made[0] != '\0') {
+        say(&d, N_("last backup"), made, NULL);
     }
     look_at_todo(&d, status);
     json_decref(status);

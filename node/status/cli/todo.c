@@ -147,7 +147,7 @@ write_list(struct cli *cli, const json_t *list, const char *path)
     char *text;
     enum status st = page_finish(&p, &text);
     int code = book_or_say(cli, path, _("What needs a person"), st, text, false);
-    return code == CLI_YES && json_array_size(list) > 0 ? CLI_NO : code;
+    return code == CLI_YES && todo_needs_person(list) ? CLI_NO : code;
 }
 
 /* Print the list, or write it to a file. */
@@ -169,8 +169,8 @@ tell(struct cli *cli, const struct ask *a, const json_t *question, const char *x
                 show(cli, json_array_get(list, i));
             }
         }
-        exit_code = json_array_size(list) > 0 ? CLI_NO : CLI_YES;
-        if (exit_code == CLI_YES && !cli->json) {
+        exit_code = todo_needs_person(list) ? CLI_NO : CLI_YES;
+        if (json_array_size(list) == 0 && !cli->json) {
             cli_print(cli, "Nothing needs a person.\n");
         }
     }

@@ -193,21 +193,46 @@ wire_json(const struct engine *e)
                      "bytes_out", (json_int_t)s.bytes_out);
 }
 
+enum { LISTENERS = 2, START_MS = 10 * 1000 };
+
+/* When HTTP and MLLP were last seen listening, or not configured. */
+struct listeners {
+    int64_t fine_ms[LISTENERS];
+};
+
+extern const struct part engine_status_part;
+
+static void
+on_tick(struct engine *e, int64_t now_ms)
+{
+    struct listeners *l = engine_state(e, &engine_status_part);
+    const bool fine[LISTENERS] = {e->config->http[0] == '\0' || e->http[0] != '\0',
+                                  e->config->mllp[0] == '\0' || e->mllp[0] != '\0'};
+    for (size_t i = 0; i < LISTENERS; i++) {
+        l->fine_ms[i] = fine[i] || l->fine_ms[i] == 0 ? now_ms : l->fine_ms[i];
+    }
+}
+
 /* Where others than members reach this node; `failed` names what the configuration asks for and
- * does not run.  `wanted`: somebody, members included, is to reach it.  `sticks`: no member
- * can, so this hospital may live by sticks alone. */
+ * does not run, and `down` those of them that are not just starting.  `wanted`: somebody,
+ * members included, is to reach it.  `sticks`: no member can, so this hospital may live by
+ * sticks alone. */
 static json_t *
 listen_json(const struct engine *e)
 {
     const struct {
         const char *name, *wanted, *at;
     } doors[] = {{"http", e->config->http, e->http}, {"mllp", e->config->mllp, e->mllp}};
-    json_t *o = json_object(), *failed = json_array();
+    const struct listeners *l = engine_state(e, &engine_status_part);
+    json_t *o = json_object(), *failed = json_array(), *down = json_array();
     for (size_t i = 0; i < sizeof doors / sizeof *doors; i++) {
         bool open = doors[i].at[0] != '\0';
         json_object_set_new(o, doors[i].name, open ? json_string(doors[i].at) : json_null());
         if (!open && e->daemon && doors[i].wanted[0] != '\0') {
             json_array_append_new(failed, json_string(doors[i].name));
+            if (l->fine_ms[i] != 0 && net_time_ms() - l->fine_ms[i] > START_MS) {
+                json_array_append_new(down, json_string(doors[i].name));
+            }
         }
     }
     bool wanted = doors[0].wanted[0] != '\0' || doors[1].wanted[0] != '\0', reached = false;
@@ -216,11 +241,13 @@ listen_json(const struct engine *e)
         reached = reached || url[0] != '\0';
         if (url[0] != '\0' && e->daemon && !e->networks[i].listening) {
             json_array_append_new(failed, json_string(url));
+            json_array_append_new(down, json_string(url));
         }
     }
     json_object_set_new(o, "wanted", json_boolean(wanted || reached));
     json_object_set_new(o, "sticks", json_boolean(!reached));
     json_object_set_new(o, "failed", failed);
+    json_object_set_new(o, "down", down);
     return o;
 }
 
@@ -255,4 +282,5 @@ engine_status_call(struct engine *e, const struct call *call, struct call_sink *
 static const struct part_call calls[] = {
     {"status", .engine = engine_status_call, .only_reads = true}, {0}};
 
-const struct part engine_status_part = {.calls = calls};
+const struct part engine_status_part = {
+    .state_bytes = sizeof(struct listeners), .calls = calls, .tick = on_tick};

@@ -1,0 +1,20 @@
+/* backup/history_io.h: the file in which a data directory remembers its backups.
+ *
+ * It is JSON, and no backup contains it.  A missing or unreadable file means that no backup is
+ * known, so the daemon makes one. */
+#ifndef NODE_BACKUP_HISTORY_IO_H
+#define NODE_BACKUP_HISTORY_IO_H
+
+#include "node/backup/schedule.h"
+
+void backup_history_read(const char *home, struct backup_history *out);
+
+/* A failure is not reported: the last backup then looks older than it is, and `todo` says so.
+ */
+void backup_history_write(const char *home, const struct backup_history *h);
+
+/* Would the failure of one disk take both directories?  Partitions of a disk count as one;
+ * logical volumes and virtual disks are not traced to their hardware. */
+bool backup_shares_disk(const char *home, const char *folder);
+
+#endif
