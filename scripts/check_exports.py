@@ -25,6 +25,7 @@ KEPT = {
         "bundle_label_write gossip_member_of pb_scan space_fs_refused",
     "tests ask for a state that the product is only told of": "lookup_complete session_is_up",
     "the fuzz target compares what pb_unpack may skip": "pb_is_canonical",
+    "the fuzz target decodes without a child process": "workbook_decode",
     "tests look at what the store holds":
         "store_charter_leaf store_charter_row_by_hash",
     "measurements call it without the rest": "engine_sign",

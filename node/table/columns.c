@@ -452,21 +452,6 @@ columns_find(const struct sheet *s, const struct columns_wanted *w, struct colum
     return best > 0;
 }
 
-const char *
-columns_upper(const struct sheet *s, const struct columns *c, size_t column)
-{
-    if (c->begin < c->row + 2 || sheet_cell(s, c->row + 1, column)[0] == '\0') {
-        return "";
-    }
-    /* A CSV file has the text of a merged cell only in the first of its columns. */
-    size_t at = column;
-    while (at > 0 && sheet_cell(s, c->row, at)[0] == '\0') {
-        at--;
-    }
-    const char *upper = sheet_cell(s, c->row, at), *lower = sheet_cell(s, c->row + 1, at);
-    return lower[0] == '\0' || strcmp(upper, lower) == 0 ? "" : upper;
-}
-
 size_t
 columns_twice(const struct columns *c)
 {

@@ -105,9 +105,6 @@ bool columns_are_again(const struct columns *c, const struct view *cells, size_t
 MUST_USE bool columns_find(const struct sheet *s, const struct columns_wanted *w,
                            struct columns *out, char missing[COLUMNS_SAID_CHARS]);
 
-/* Of headings in two rows, the upper one that stands over a column; "" if there is none. */
-const char *columns_upper(const struct sheet *s, const struct columns *c, size_t column);
-
 /* Do two lists stand side by side, so that a heading that is read comes twice?  Then `error`
  * says so, and what to do.  columns_twice returns the second of these columns, or SIZE_MAX. */
 bool columns_beside(const struct sheet *s, const struct columns *c, char *error,

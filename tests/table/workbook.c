@@ -164,6 +164,42 @@ test_a_web_page_with_a_table_is_a_workbook(void **state)
     assert_false(workbook_is(text_view(report)));
 }
 
+static int opened_count;
+
+static void
+count_opened(void)
+{
+    opened_count++;
+}
+
+static void
+test_every_sheet_has_a_fate(void **state)
+{
+#define SHEET(name, cells) "<Worksheet Name='" name "'><Row>" cells "</Row></Worksheet>"
+#define TEXT(text) "<Cell><Data Type='String'>" text "</Data></Cell>"
+    const struct view file =
+        text_view("<Workbook xmlns='urn:schemas-microsoft-com:office:spreadsheet'>" SHEET(
+            "甲", TEXT("结果")) SHEET("乙", TEXT("1") TEXT("2"))
+                      SHEET("丙", TEXT("请填写")) "</Workbook>");
+    struct workbook_wish wish = {.known = is_result, .all = true};
+    struct workbook_report report;
+    char text[200] = "";
+    FILE *out = fmemopen(text, sizeof text, "w");
+    (void)state;
+    assert_int_equal(workbook_decode(file, &wish, count_opened, out, &report), STATUS_OK);
+    assert_int_equal(opened_count, 1);
+    assert_string_equal(report.said, "sheets without a table are not read: 丙");
+    wish.all = false;
+    assert_int_equal(workbook_decode(file, &wish, count_opened, out, &report),
+                     STATUS_MALFORMED);
+    assert_non_null(strstr(report.said, "--sheet: 甲, 乙"));
+    wish.sheet = "甲";
+    assert_int_equal(workbook_decode(file, &wish, count_opened, out, &report), STATUS_OK);
+    assert_true(report.more);
+    assert_int_equal(fclose(out), 0);
+    assert_string_equal(text, "\020甲\n结果\n\020乙\n1,2\n结果\n");
+}
+
 static void
 test_numbers_are_shown_as_their_format_shows_them(void **state)
 {
@@ -262,6 +298,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_cells_are_as_a_person_sees_them),
         cmocka_unit_test(test_numbers_are_shown_as_their_format_shows_them),
+        cmocka_unit_test(test_every_sheet_has_a_fate),
         cmocka_unit_test(test_damaged_workbooks_are_refused_in_words),
         cmocka_unit_test(test_a_web_page_with_a_table_is_a_workbook),
         cmocka_unit_test(test_a_table_is_found_below_titles_and_without_sums),
