@@ -9,6 +9,7 @@
 enum {
     BRIEF_LIST_AT = 3,
     BRIEF_LIST_BYTES = BRIEF_PLAIN_BYTES - BRIEF_LIST_AT,
+    BRIEF_CRITICAL = 0x20,
     BRIEF_UNMAPPED = 0x40,
     BRIEF_MORE = 0x80
 };
@@ -93,8 +94,9 @@ brief_encode(const struct brief *brief, uint8_t plain[BRIEF_PLAIN_BYTES])
     }
     plain[0] = (uint8_t)(brief->day >> 8);
     plain[1] = (uint8_t)brief->day;
-    plain[2] = (uint8_t)(brief->status | (brief->unmapped ? BRIEF_UNMAPPED : 0) |
-                         (brief->more ? BRIEF_MORE : 0));
+    plain[2] =
+        (uint8_t)(brief->status | (brief->critical ? BRIEF_CRITICAL : 0) |
+                  (brief->unmapped ? BRIEF_UNMAPPED : 0) | (brief->more ? BRIEF_MORE : 0));
     for (uint32_t i = 0; i < brief->count; i++) {
         uint32_t step = brief->numbers[i] - last;
         if (brief->numbers[i] <= last) {
@@ -141,6 +143,9 @@ brief_decode(const uint8_t plain[BRIEF_PLAIN_BYTES], struct brief *out)
     uint32_t last = 0, step = 0;
     size_t at = BRIEF_LIST_AT;
 
+    read.critical =
+        read.status >= BRIEF_CRITICAL && read.status <= BRIEF_CRITICAL + BRIEF_CANCELLED;
+    read.status = (uint8_t)(read.status - (read.critical ? BRIEF_CRITICAL : 0));
     while (at < BRIEF_PLAIN_BYTES && plain[at] != 0) {
         if (!read_varint(plain, &at, &step) || step > UINT32_MAX - last) {
             return STATUS_MALFORMED;

@@ -4,6 +4,7 @@
  *   0..1   examination day, big-endian: days since 1970-01-01, civil date in UTC+8
  *   2      bits 0 to 5 status; bit 6 (0x40) *unmapped*: there are results that the catalog
  *          has no number for; bit 7 (0x80) *more*: not all numbers fitted
+ *          A status of 32 to 36 is that of 0 to 4 with *critical*: a value is critical
  *   3..35  catalog numbers, ascending, each as its difference from the one
  *          before (the first from 0) in unsigned LEB128, shortest form; zero
  *          bytes to the end.  A difference is never 0, so a zero byte ends the list.
@@ -42,6 +43,9 @@ struct brief {
     uint8_t status; /* enum brief_status, at most BRIEF_STATUS_MAX */
     bool more;      /* the report has numbers that are not in the list */
     bool unmapped;  /* it has results without a number: nobody can look them up by item */
+    /* It has a critical value.  Release 0.4.0 takes such a status for an unknown one, which
+     * matters to it only for a corrected report in a Publish entry; so that has no mark. */
+    bool critical;
     uint32_t count;
     uint32_t numbers[BRIEF_NUMBERS_MAX]; /* of the catalog, strictly ascending, from 1 */
 };

@@ -47,6 +47,11 @@ static const struct ask asks[] = {
        "whatever was asked for."},
       {"paper", "--paper", ASK_OBJECT, NULL, NULL,
        "A report that the patient brought on paper: hospital, report_id, day."},
+      {"all", "--all", ASK_FLAG, NULL, NULL,
+       "Without items: open all recent reports of the patient, own and unmapped ones too. "
+       "Nothing is preselected, and results outside the rules have no decisions."},
+      {"critical", "--critical", ASK_FLAG, NULL, NULL,
+       "With items: also name the patient's other critical values of the last 7 days."},
       {"compact", "--compact", ASK_FLAG, NULL, NULL,
        "A smaller, faster answer: the rule texts stand once in `rules`, decisions have no "
        "`input`, and results that are only history (`older`) have no decisions."}}},

@@ -32,8 +32,8 @@ enum {
 struct live_view {
     char id[LIVE_ID_CHARS];
     int64_t made_s;
-    bool listed;  /* no examination was named: reports of the index, whose rows can be opened */
-    bool settled; /* the physician decided what is recognized; the rest is to be ordered */
+    bool unordered;   /* no examination was named: it has all reports, for the patient's page */
+    bool settled;     /* the physician decided what is recognized; the rest is to be ordered */
     json_t *asked;    /* what was asked, without the patient's number */
     json_t *answer;   /* as `huren --json lookup` prints it */
     json_t *question; /* with the number, to ask again */

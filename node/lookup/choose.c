@@ -103,6 +103,14 @@ choose_is_whole(const struct lookup *l, const struct candidate *c)
            strcmp(c->origin, q->whole_origin) == 0;
 }
 
+bool
+choose_is_recent(const struct lookup *l, const struct candidate *c)
+{
+    int64_t today = (l->question.at_s + 8 * 3600) / 86400;
+    return l->question.critical && l->question.item_count > 0 && c->state == CANDIDATE_LIVE &&
+           !c->held && !c->brief_bad && c->brief.day + LOOKUP_CRITICAL_DAYS >= today;
+}
+
 /* ---- selecting ---- */
 
 /* Why a report is selected, the most urgent first. */
@@ -203,7 +211,7 @@ list_reports(struct selection *s, const struct candidates *found)
         const struct candidate *c = &found->at[i];
         bool shown = c->state == CANDIDATE_LIVE || c->state == CANDIDATE_WITHDRAWN ||
                      c->state == CANDIDATE_ERASED;
-        if (!shown || (l->question.item_count == 0 && /* lists what others hold */
+        if (!shown || (l->question.item_count == 0 && !l->question.all && /* a list of others */
                        strcmp(c->institution, l->place.institution) == 0)) {
             continue;
         }
@@ -329,7 +337,8 @@ judge_report(struct selection *s, const struct candidates *found, uint32_t repor
     struct report *r = &s->reports[report];
     const struct candidate *c = r->choice.c;
     if (s->l->question.item_count == 0 || has_no_brief(c)) {
-        if (s->l->question.item_count == 0 || !stands_elsewhere(found, c, 0)) {
+        bool list = s->l->question.item_count == 0 && !(s->l->question.all && c->held);
+        if (list || !stands_elsewhere(found, c, 0)) {
             rank(r, NEED_NEWEST, r->hospital->progress.newest++);
             r->choice.use.every_item = true;
         }
@@ -340,6 +349,26 @@ judge_report(struct selection *s, const struct candidates *found, uint32_t repor
         r->choice.use.every_item = true;
     }
     return list_mentions(s, found, report);
+}
+
+/* Select the newest reports that the index marks as critical.  A correction of nothing cannot
+ * carry the mark (crypto/brief.h), so it is opened to see. */
+static void
+add_critical(struct selection *s)
+{
+    uint32_t added = 0;
+    for (struct report *r = s->reports; r < s->reports + s->report_count; r++) {
+        const struct candidate *c = r->choice.c;
+        if (r->choice.use.rank != unselected || !choose_is_recent(s->l, c) ||
+            !(c->brief.critical || (c->brief.status == BRIEF_CORRECTED && !c->correct))) {
+            continue;
+        }
+        if (added < LOOKUP_CRITICAL_MAX) {
+            rank(r, NEED_NOTICE, added++);
+        } else {
+            s->l->critical_unread += c->brief.critical;
+        }
+    }
 }
 
 /* Unselect what is beyond the limits on reports.  `order` has room for all of them. */
@@ -395,6 +424,7 @@ select_reports(struct selection *s, const struct candidates *found, struct repor
         }
         judge_series(s, &s->mentions[from], &s->mentions[to]);
     }
+    add_critical(s);
     keep_within_limits(s, order);
     count_cut(s);
     return s->l->memory.trouble == STATUS_OK;

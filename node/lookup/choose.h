@@ -10,7 +10,8 @@
  *   3. those of the final day before that, in case a record is worse than its index entry;
  *   4. older ones, until LOOKUP_HISTORY_MAX of all hospitals together are selected.
  *
- * Every other report is counted in lookup.cut. */
+ * Every other report is counted in lookup.cut.  A look-up of all reports selects the newest of
+ * each hospital, up to the limits. */
 #ifndef NODE_LOOKUP_CHOOSE_H
 #define NODE_LOOKUP_CHOOSE_H
 
@@ -36,6 +37,9 @@ void choose_named(struct lookup *l, const struct candidate *c,
 
 /* Is this the report that the question wants to see whole? */
 bool choose_is_whole(const struct lookup *l, const struct candidate *c);
+
+/* Is the report so recent that the question wants its critical values? */
+bool choose_is_recent(const struct lookup *l, const struct candidate *c);
 
 struct choice {
     const struct candidate *c;

@@ -80,7 +80,7 @@ set_decision(const struct lookup *l, const struct lookup_decision *d, uint8_t pa
 bool
 lookup_is_offered(const struct lookup *l, const struct lookup_result *r)
 {
-    if (l->question.whole_origin != NULL) { /* a report is being read; nothing is ordered */
+    if (l->question.whole_origin != NULL || l->question.all) { /* nothing is ordered */
         return false;
     }
     const struct lookup_result *first = l->results;
@@ -132,6 +132,7 @@ lookup_decided(const struct lookup *l, const struct lookup_result *r,
         e.cosigned_of = (uint32_t)from->cosigned_of;
         e.cosigned_wanted = (uint32_t)from->cosigned_wanted;
     } else {
+        e.all = l->question.all;
         e.item = l->question.item_count == 0 ? e.item : (char *)(uintptr_t)l->question.items[0];
     }
     enum status st = d == NULL ? STATUS_OK : set_decision(l, d, pack, &whole, &e);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "node/lookup/choose.h"
+#include "node/publish/side.h"
 #include "node/rules/facts.h"
 #include "proto/civil.h"
 #include "proto/list.h"
@@ -148,6 +149,49 @@ add_opened(struct rows *all, struct lookup_leaf *leaf)
     leaf->state = all->count > before ? LOOKUP_OPENED : LOOKUP_OTHER;
 }
 
+bool
+rows_may_show(const struct lookup *l, const struct lookup_leaf *leaf, const Hr__Item *item)
+{
+    return leaf->c.held || !l->place.is_sensitive(l->place.ctx, leaf->report, item);
+}
+
+/* A report that consists of its texts gets one result, named like its order. */
+static const Hr__Item *
+item_of_texts(struct lookup *l, const Hr__Report *report)
+{
+    Hr__Item *item = pb_new(&l->memory, &hr__item__descriptor);
+    if (item != NULL) {
+        item->name = report->service;
+        item->local_code = report->service_code;
+    }
+    return item;
+}
+
+/* Add a row for each result of an open report, except for sensitive ones. */
+static void
+add_every(struct rows *all, struct lookup_leaf *leaf)
+{
+    struct lookup *l = all->l;
+    const Hr__Report *report = leaf->report;
+    bool shown = rows_may_show(l, leaf, NULL);
+    leaf->withheld = !shown;
+    for (size_t i = 0; shown && (i == 0 || i < report->n_items); i++) {
+        const Hr__Item *item =
+            report->n_items == 0 ? item_of_texts(l, report) : report->items[i];
+        if (item == NULL || !rows_may_show(l, leaf, item)) {
+            leaf->withheld = true;
+            continue;
+        }
+        const struct hr_item *held = policy_set_item(l->place.policy, item->code);
+        const char *code = held == NULL ? "" : item->code;
+        add(all,
+            (struct row){
+                .r = {.item = item, .code = code, .asked = code, .answer = HR_ANSWERS_SAME},
+                .leaf = leaf,
+                .held = held});
+    }
+}
+
 /* A report that is not open gets a row for each ordered item that needs it.  One whose items
  * are secret, or one of a list, gets a single row without an item. */
 static void
@@ -187,9 +231,20 @@ compare(size_t a, size_t b)
 static int
 by_item(const struct row *a, const struct row *b)
 {
-    return a->asked != b->asked ? compare(a->asked, b->asked)
-                                : compare(a->held == NULL ? 0 : a->held->number,
-                                          b->held == NULL ? 0 : b->held->number);
+    if (a->asked != b->asked) {
+        return compare(a->asked, b->asked);
+    }
+    if (a->held != NULL || b->held != NULL) {
+        return compare(a->held == NULL ? 0 : a->held->number,
+                       b->held == NULL ? 0 : b->held->number);
+    }
+    const Hr__Item *x = a->r.item, *y = b->r.item;
+    if (x == NULL || y == NULL) {
+        return compare(x != NULL, y != NULL);
+    }
+    int order = strcmp(x->local_code, y->local_code);
+    order = order != 0 ? order : strcmp(x->name, y->name);
+    return order != 0 ? order : strcmp(x->unit, y->unit);
 }
 
 static int
@@ -255,6 +310,8 @@ remove_cut(struct rows *all)
         const struct row *row = &all->at[i];
         if (!row->cut) {
             all->at[kept++] = *row;
+        } else if (l->question.all) {
+            l->older_left_out++;
         } else if (row->asked == l->question.item_count) {
             l->left_out++;
         } else if (row->r.older) {
@@ -276,8 +333,10 @@ limit_series(const struct lookup *l, struct row *series, size_t count, size_t de
     for (struct row *row = series; row < series + count; row++) {
         bool unopened = row->r.item == NULL && depth > LOOKUP_UNOPENED_MAX;
         size_t newer = seen[row->r.usability]++;
-        row->cut = l->question.item_count > 0 &&
-                   newer >= (unopened ? (size_t)LOOKUP_UNOPENED_MAX : depth);
+        /* Without an order, a critical value and a report that was not read always stay. */
+        bool may_go = l->question.item_count > 0 ||
+                      (row->r.item != NULL && (newer < depth || !value_critical(row->r.item)));
+        row->cut = may_go && newer >= (unopened ? (size_t)LOOKUP_UNOPENED_MAX : depth);
         /* A cut row is harmless behind a usable one, or behind others that were not opened. */
         row->r.older = row->cut && (row->r.item == NULL || row->r.examined_ms < usable_ms);
         if (row->r.item != NULL && row->weak == 0 && usable_ms == INT64_MIN) {
@@ -293,7 +352,8 @@ static void
 limit_rows(struct rows *all)
 {
     size_t kept = SIZE_MAX;
-    for (size_t depth = LOOKUP_SERIES_MAX; depth > 0 && kept > LOOKUP_RESULTS_MAX; depth /= 2) {
+    size_t most = all->l->question.all ? LOOKUP_ALL_ROWS_MAX : LOOKUP_RESULTS_MAX;
+    for (size_t depth = LOOKUP_SERIES_MAX; depth > 0 && kept > most; depth /= 2) {
         kept = 0;
         for (size_t i = 0, count; i < all->count; i += count) {
             count = run_length(all, i, by_hospital);
@@ -310,7 +370,7 @@ static bool
 is_culture(const struct hr_item *item)
 {
     static const char category[] = "microbiology";
-    return item->category.size == sizeof category - 1 &&
+    return item != NULL && item->category.size == sizeof category - 1 &&
            memcmp(item->category.bytes, category, sizeof category - 1) == 0;
 }
 
@@ -392,7 +452,7 @@ static void
 judge_series(struct rows *all, struct row *series, size_t count)
 {
     size_t seen[LOOKUP_UNOPENED + 1] = {0};
-    if (series->held != NULL && count > 1) {
+    if (series->r.item != NULL && count > 1) {
         all->failed = all->failed || !judge_together(all->l, series, count);
         qsort(series, count, sizeof *series, in_series); /* some times are now more exact */
         mark_older(all, series, count);
@@ -432,7 +492,7 @@ select_rows(struct rows *all)
         judge_series(all, &all->at[i], count);
     }
     memset(all->kept_by, 0, all->l->leaf_count * sizeof *all->kept_by);
-    for (size_t i = 0, count; i < all->count; i += count) {
+    for (size_t i = 0, count; !all->l->question.all && i < all->count; i += count) {
         count = run_length(all, i, by_item);
         qsort(&all->at[i], count, sizeof *all->at, in_history);
         limit_history(all, &all->at[i], count);
@@ -447,10 +507,12 @@ rows_make(struct lookup *l)
     struct rows all = {.l = l, .kept_by = calloc(l->leaf_count + 1, sizeof *all.kept_by)};
     all.failed = all.kept_by == NULL;
     for (size_t i = 0; i < l->leaf_count; i++) {
-        if (l->leaves[i].report != NULL) {
-            add_opened(&all, &l->leaves[i]);
-        } else {
-            add_unopened(&all, &l->leaves[i]);
+        struct lookup_leaf *leaf = &l->leaves[i];
+        if (leaf->report != NULL) {
+            (l->question.all ? add_every : add_opened)(&all, leaf);
+        }
+        if (leaf->report == NULL || leaf->withheld) {
+            add_unopened(&all, leaf);
         }
     }
     if (!all.failed && all.count > 0) {

@@ -4,7 +4,8 @@
  * hospital form a series.  A row is `older` if its series has a later one that is at least as
  * reliable, so a preliminary or doubted value never hides a final one.  Of the older rows,
  * those of the LOOKUP_HISTORY_MAX reports examined last stay; the others are counted in
- * lookup.cut. */
+ * lookup.cut.  In a look-up of all reports every result is a row, a series without an item of
+ * the catalog is told by the sender's code and name, and history stays as long as it fits. */
 #ifndef NODE_LOOKUP_ROWS_H
 #define NODE_LOOKUP_ROWS_H
 
@@ -14,6 +15,11 @@
  * doubts known.  A leaf that answers nothing becomes LOOKUP_OTHER.
  * STATUS_OK or STATUS_NO_MEMORY. */
 MUST_USE enum status rows_make(struct lookup *l);
+
+/* May a result that nobody ordered be shown?  `item` is as in lookup_place.is_sensitive.  A
+ * restricted report that is open was released by its issuer. */
+bool rows_may_show(const struct lookup *l, const struct lookup_leaf *leaf,
+                   const Hr__Item *item);
 
 /* Is there a reason not to rely on an opened result, whatever the rules say of it? */
 bool rows_is_doubtful(const struct lookup_leaf *leaf, const struct lookup_result *r);

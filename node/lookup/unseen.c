@@ -114,7 +114,7 @@ unseen_drop_outdated(struct lookup *l)
     size_t kept = 0;
     for (size_t i = 0; i < l->unseen.count; i++) {
         const struct unseen *u = &l->unseen.at[i];
-        bool outdated = u->reports > 0 && l->question.item_count > 0;
+        bool outdated = u->reports > 0 && (l->question.item_count > 0 || l->question.all);
         for (size_t k = 0; outdated && k < l->question.item_count; k++) {
             outdated = shows_newer(l, u, l->question.items[k]);
         }

@@ -4,8 +4,8 @@
  * catalog, of members whose log is here, and fresh.  So a look-up names the members that have
  * results of the patient without such a code (the sealed brief says that there are some, not
  * which), those from which nothing was ever received, and those that were not heard for longer
- * than the charter allows (`copy_days`).  It does not ask for these records, because they hold
- * more than the question is about. */
+ * than the charter allows (`copy_days`).  Only a look-up of all reports asks for these records,
+ * because they hold more than an order is about. */
 #ifndef NODE_LOOKUP_UNSEEN_H
 #define NODE_LOOKUP_UNSEEN_H
 
@@ -47,7 +47,8 @@ MUST_USE enum status unseen_find(const struct copies *copies, const struct searc
 
 struct lookup;
 /* Once the rows are made: drop each hospital whose unmapped results are all older than what it
- * shows for every ordered item.  Releases before 0.4.0 also flagged results mapped to "-". */
+ * shows for every ordered item.  Releases before 0.4.0 also flagged results mapped to "-".
+ * A look-up of all reports has a row or a count for each, and drops them all. */
 void unseen_drop_outdated(struct lookup *l);
 
 #endif

@@ -9,6 +9,7 @@
 #include "crypto/brief.h"
 #include "crypto/record.h"
 #include "node/publish/link.h"
+#include "node/publish/side.h"
 #include "proto/log.pb-c.h"
 
 static bool
@@ -153,17 +154,20 @@ make_brief(const struct publish_context *c, const struct publish_step *step, uin
     /* The import checks the codes of these kinds only. */
     bool explained = step->explained && (strcmp(report->kind, "laboratory") == 0 ||
                                          strcmp(report->kind, "imaging") == 0);
-    uint32_t numbers[REPORT_ITEMS_MAX];
+    uint32_t numbers[REPORT_ITEMS_MAX] = {0};
     size_t count = 0;
-    bool unmapped = false;
+    bool unmapped = false, critical = false;
     for (size_t i = 0; i < report->n_items && count < REPORT_ITEMS_MAX; i++) {
         uint32_t n = c->number(c->ctx, report->items[i]->code);
         unmapped = unmapped || (n == 0 && !(explained && report->items[i]->code[0] == '\0'));
+        critical = critical || value_critical(report->items[i]);
         numbers[count] = n;
         count += n != 0;
     }
     enum status st = brief_make(day, brief_status_of(report), numbers, count, out);
     out->unmapped = st == STATUS_OK && unmapped;
+    out->critical = st == STATUS_OK && critical &&
+                    (out->status != BRIEF_CORRECTED || step->plan.what == PUBLISH_CORRECT);
     return st;
 }
 

@@ -164,7 +164,7 @@ test_an_answer_cannot_become_markup(void **state)
              proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
     assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"<b>"
-                              "，GLU\"],\"compact\":true}|");
+                              "，GLU\"],\"compact\":true,\"critical\":true}|");
     assert_int_equal(a.status, 303);
     assert_null(strstr(a.location, "11010519491231002X"));
     a = ask(a.location, cookie, "", NULL);
@@ -181,8 +181,9 @@ test_an_answer_cannot_become_markup(void **state)
     /* A value that is too long is none, not its beginning. */
     snprintf(form, sizeof form, "proof=%s&type=RIRIRIRIRIRIRI&number=1&items=K", proof);
     expect(ask("/lookup", cookie, "", form), 422, NULL, NULL);
-    assert_string_equal(said,
-                        "lookup|{\"patient\":\":1\",\"items\":[\"K\"],\"compact\":true}|");
+    assert_string_equal(
+        said,
+        "lookup|{\"patient\":\":1\",\"items\":[\"K\"],\"compact\":true,\"critical\":true}|");
 }
 
 /* The server hands paths over decoded, so any sign may stand in one. */
@@ -337,27 +338,23 @@ test_a_row_of_a_list_opens_and_the_number_stays_here(void **state)
     sign_in(LIVE_DOCTOR, cookie, proof);
     snprintf(form, sizeof form, "proof=%s&type=RI&number=11010519491231002X&items=", proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
-    assert_string_equal(
-        said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[],\"compact\":true}|");
+    assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[],"
+                              "\"compact\":true,\"all\":true}|");
     expect(ask(a.location, cookie, "", NULL), 200, "2026-12-21", "11010519491231002X");
-    expect(ask(a.location, cookie, "", NULL), 200, "held by the issuer", "<b>h1");
+    expect(ask(a.location, cookie, "", NULL), 200, "could be read so far", "<b>h1");
     answer = answer_json;
-    const char *view = a.location + strlen("/lookup/");
-    static const char *const nothing[] = {"1", "2", "-1", "99999999999999999999", "x&row=0"};
-    said[0] = '\0';
-    for (size_t i = 0; i < sizeof nothing / sizeof *nothing; i++) {
-        snprintf(form, sizeof form, "proof=%s&view=%.32s&row=%s", proof, view, nothing[i]);
-        expect(ask("/row", cookie, "", form), 404, NULL, NULL);
-    }
-    snprintf(form, sizeof form, "proof=%s&view=%.32s&row=0", proof, view);
-    struct live_answer opened = ask("/row", cookie, "", form);
+    snprintf(form, sizeof form, "proof=%s&view=%.32s&items=LAB.K", proof,
+             a.location + strlen("/lookup/"));
+    struct live_answer order = ask("/again", cookie, "", form);
+    assert_string_equal(said,
+                        "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"LAB.K\"],"
+                        "\"compact\":true,\"critical\":true}|");
+    expect(ask(order.location, cookie, "", NULL), 200, "form=all", "11010519491231002X");
+    snprintf(form, sizeof form, "proof=%s&view=%.32s", proof,
+             order.location + strlen("/lookup/"));
+    expect(ask("/all", cookie, "", form), 303, NULL, NULL);
     assert_string_equal(
-        said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"LAB.K\",\"LAB.NA\"],"
-              "\"report\":\"yx/h1/pub/7\",\"compact\":true}|");
-    expect(ask(opened.location, cookie, "", NULL), 200, a.location, "11010519491231002X");
-    snprintf(form, sizeof form, "proof=%s&view=%.32s&row=0", proof,
-             opened.location + strlen("/lookup/"));
-    expect(ask("/row", cookie, "", form), 404, NULL, NULL); /* it is no list */
+        said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"compact\":true,\"all\":true}|");
 }
 
 static void

@@ -110,7 +110,9 @@ put_results(struct page *p, const struct view_of_patient *v, const json_t *o)
     const char *item = json_text(o, "item"), *from = json_text(o, "from");
     page_put_foreign(p, item[0] == '\0' ? "" : item_name(v, item));
     if (item[0] == '\0' && from[0] == '\0' && strcmp(json_text(o, "what"), "looked_up") == 0) {
-        page_put(p, "%s", _("a list of what others hold"));
+        page_put(p, "%s",
+                 json_flag(o, "all") ? _("all recent reports")
+                                     : _("a list of what others hold"));
     }
     if (from[0] != '\0') {
         page_put(p, " (%s)", from);

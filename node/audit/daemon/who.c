@@ -192,6 +192,9 @@ tell_decided(struct who_run *r, const Hr__Decided *d)
             add_text(say, "person", kept->person);
             add_text(say, "encounter", kept->encounter);
             add_text(say, "item", d->item);
+            if (d->all) {
+                json_object_set_new(say, "all", json_true());
+            }
             add_text(say, "from", o.institution);
             tell(r, say);
         }

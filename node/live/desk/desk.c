@@ -1,7 +1,5 @@
 #include "node/live/desk/desk.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "node/live/desk/desk_part.h"
@@ -67,84 +65,10 @@ desk_ask(struct page *p, const struct live_session *s, const json_t *asked)
               "<label class=long>%s<input name=items maxlength=2000 autocomplete=off "
               "placeholder=\"%s\" value=\"%s\"></label><button>%s</button>",
               _("Examinations to be ordered"),
-              _("as in the order: CBC, potassium, chest CT; empty: a list of everything"),
+              _("as in the order: CBC, potassium, chest CT; empty: all reports"),
               json_text(asked, "items"), _("Look up"));
     put_paper_fields(p, json_object_get(asked, "paper"));
     page_put(p, "</form>");
-}
-
-/* ---- what others hold -------------------------------------------------------------------- */
-
-/* A report that the index lists, with a button that opens it. */
-static void
-put_listed(const struct desk *d, size_t row)
-{
-    const json_t *r = json_array_get(json_object_get(d->v->answer, "results"), row);
-    const json_t *items = json_object_get(r, "items");
-    bool open = strcmp(json_text(r, "status"), "not opened") == 0;
-    page_put(d->p, "<tr><td class=s>");
-    if (json_text(r, "examined_at")[0] == '\0') {
-        page_put(d->p, "%s", _("day not known"));
-    } else {
-        desk_when(d, json_text(r, "examined_at"));
-    }
-    page_html(d->p, "<td class=name>%s<td>", json_text(r, "issuer_name"));
-    for (size_t i = 0; i < json_array_size(items); i++) {
-        page_put(d->p, "%s", i == 0 ? "" : _(", "));
-        desk_item(d, json_string_value(json_array_get(items, i)));
-    }
-    page_put(d->p, "%s",
-             json_array_size(items) == 0
-                 ? _("The index does not say what it is about: ask there.")
-             : json_flag(r, "more") ? _(" and more")
-                                    : "");
-    desk_caveats(d, r, NULL);
-    page_html(d->p, "<td>%s", open ? "" : _(json_text(r, "status")));
-    if (open && json_array_size(items) > 0) {
-        desk_form(d, "/row", "");
-        page_put(d->p, "<button class=small name=row value=%zu>%s</button></form>", row,
-                 _("Open"));
-    }
-}
-
-struct dated {
-    const char *day;
-    size_t row;
-};
-
-static int
-newest_first(const void *a, const void *b)
-{
-    const struct dated *x = a, *y = b;
-    int order = strcmp(y->day, x->day);
-    return order != 0 ? order : (x->row > y->row) - (x->row < y->row);
-}
-
-static void
-put_list(const struct desk *d)
-{
-    const json_t *results = json_object_get(d->v->answer, "results");
-    size_t count = json_array_size(results);
-    struct dated *rows = calloc(count + 1, sizeof *rows);
-    if (rows == NULL) {
-        d->p->failed = true;
-        return;
-    }
-    for (size_t i = 0; i < count; i++) {
-        rows[i] = (struct dated){json_text(json_array_get(results, i), "examined_at"), i};
-    }
-    qsort(rows, count, sizeof *rows, newest_first);
-    page_put(d->p, "<div class=sum><h1>");
-    page_put(d->p, _("%zu reports of other hospitals"), count);
-    page_put(d->p, "</h1></div>");
-    desk_notes(d);
-    page_put(d->p, "<p class=s>%s</p><table class=desk>",
-             _("None was opened, and no hospital was asked yet."));
-    for (size_t i = 0; i < count; i++) {
-        put_listed(d, rows[i].row);
-    }
-    free(rows);
-    page_put(d->p, "</table>");
 }
 
 /* ---- what must still be ordered ---------------------------------------------------------- */
@@ -241,17 +165,9 @@ void
 desk_answer(const struct desk *d)
 {
     struct desk_plan plan;
-    if (d->v->listed) {
-        put_list(d);
-        return;
-    }
     if (desk_plan(d->v->answer, d->v->done, d->policy, &plan) != STATUS_OK) {
         d->p->failed = true;
         return;
-    }
-    if (json_text(d->v->asked, "list")[0] != '\0') {
-        page_put(d->p, "<p><a href=\"%s/lookup/%s\">← %s</a></p>", d->s->base,
-                 json_text(d->v->asked, "list"), _("Back to the list"));
     }
     put_sum(d, &plan);
     if (d->v->draft != NULL) {

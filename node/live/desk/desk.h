@@ -22,6 +22,9 @@ void desk_ask(struct page *p, const struct live_session *s, const json_t *asked)
  * result. */
 void desk_answer(const struct desk *d);
 
+/* The answer to a look-up of all reports: the patient's page. */
+void desk_patient(const struct desk *d);
+
 /* One result with all that is known of it, and what can be done with it. */
 void desk_result(const struct desk *d, size_t row);
 

@@ -16,6 +16,10 @@ put_buttons(const struct desk *d, const struct caveat *c)
     if (c->retry) {
         page_put(d->p, " <button class=small form=again>%s</button>", _("Look up again"));
     }
+    if (c->see_all) {
+        page_html(d->p, " <button class=small form=all>%s</button>",
+                  _("All reports of the patient"));
+    }
     if (json_object_get(d->v->acknowledged, c->acknowledge) != NULL) {
         page_put(d->p, " <small>✓ %s</small>", _("I have read it"));
     } else if (c->acknowledge[0] != '\0') {
@@ -39,6 +43,12 @@ put_caveat(const struct desk *d, const struct caveat *c, const json_t *of)
     html_text(d->p, c->text);
     put_buttons(d, c);
     page_put(d->p, "</p>");
+}
+
+void
+desk_caveat(const struct desk *d, const struct caveat *c)
+{
+    put_caveat(d, c, NULL);
 }
 
 void
@@ -171,6 +181,8 @@ void
 desk_forms(const struct desk *d)
 {
     desk_form(d, "/again", "again");
+    page_put(d->p, "</form>");
+    desk_form(d, "/all", "all");
     page_put(d->p, "</form>");
     desk_form(d, "/outcome", "read");
     page_put(d->p, "<input type=hidden name=what value=read></form>");

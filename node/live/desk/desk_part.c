@@ -7,6 +7,7 @@
 #include "node/lookup/answer/members.h"
 #include "proto/civil.h"
 #include "proto/json/json_read.h"
+#include "proto/text.h"
 #include "proto/words.h"
 
 static void
@@ -108,8 +109,8 @@ is_told(const char *flag)
     return false;
 }
 
-void
-desk_value(const struct desk *d, const json_t *r)
+static void
+put_value(const struct desk *d, const json_t *r, const char *unit)
 {
     const json_t *flags = json_object_get(r, "flags");
     const char *side = json_text(r, "interval");
@@ -134,13 +135,55 @@ desk_value(const struct desk *d, const json_t *r)
               critical && above   ? "↑"
               : critical && below ? "↓"
                                   : "",
-              json_text(r, "unit"));
+              unit);
     for (size_t i = 0; i < json_array_size(flags); i++) {
         const char *flag = json_string_value(json_array_get(flags, i));
         if (flag != NULL && !is_told(flag)) {
             page_html(d->p, " <b>%s</b>", flag);
         }
     }
+}
+
+void
+desk_value(const struct desk *d, const json_t *r)
+{
+    put_value(d, r, json_text(r, "unit"));
+}
+
+void
+desk_number(const struct desk *d, const json_t *r)
+{
+    put_value(d, r, "");
+}
+
+bool
+desk_is_opened(const json_t *r)
+{
+    return json_is_string(json_object_get(r, "value"));
+}
+
+bool
+desk_is_corrected(const json_t *r)
+{
+    const char *change = json_text(r, "change");
+    return strcmp(change, "changed") == 0 ||
+           (strcmp(change, "unchanged") != 0 &&
+            text_is_any(text_view(json_text(r, "status")), "corrected|amended"));
+}
+
+void
+desk_unordered_verdict(const struct desk *d, const json_t *r)
+{
+    const json_t *decision = desk_decision(r);
+    enum hr_verdict verdict = desk_verdict(decision);
+    bool judged = verdict > HR_MAY && caveat_any_against(r);
+    page_html(d->p, "<span class=\"rule %s\">%s</span>",
+              hr_verdict_name(judged ? HR_MAY : verdict),
+              json_flag(r, "own")     ? _("of this hospital")
+              : json_flag(r, "older") ? _("earlier result")
+              : decision == NULL      ? _("outside the rules")
+              : judged                ? _("for you to judge")
+                                      : hr_verdict_title(verdict, words_english()));
 }
 
 /* Days from the day of `time` to that of the answer; false: one of them is not known. */

@@ -16,6 +16,13 @@ void desk_item(const struct desk *d, const char *code);
 void desk_qualifiers(const struct desk *d, const json_t *r);
 /* Value, arrow and unit, coloured; or the text of an examination. */
 void desk_value(const struct desk *d, const json_t *r);
+/* Value, arrow and flags without the unit. */
+void desk_number(const struct desk *d, const json_t *r);
+/* What the rules say of a result while nothing is ordered. */
+void desk_unordered_verdict(const struct desk *d, const json_t *r);
+bool desk_is_opened(const json_t *r);
+/* Did this value take the place of another one? */
+bool desk_is_corrected(const json_t *r);
 /* When something was examined: "today 06:10", "12-21 08:05". */
 void desk_when(const struct desk *d, const char *time);
 
@@ -25,7 +32,9 @@ void desk_culture(const struct desk *d, const json_t *r);
 /* True the first time that a text is added to `seen`, and always if that is NULL. */
 bool desk_first_time(json_t *seen, const char *text);
 
-/* desk_notes.c: the caveats of a result or an item whose texts are not in `seen` yet. */
+/* desk_notes.c: one caveat, with its buttons. */
+void desk_caveat(const struct desk *d, const struct caveat *c);
+/* The caveats of a result or an item whose texts are not in `seen` yet. */
 void desk_caveats(const struct desk *d, const json_t *owner, json_t *seen);
 /* The caveats of a result in a list by date, without those that only say it is earlier. */
 void desk_history_caveats(const struct desk *d, const json_t *r);
@@ -62,10 +71,20 @@ struct desk_axis {
     const json_t *first; /* the result at its beginning; NULL: the answer has no numbers */
 };
 struct desk_axis desk_axis(const json_t *answer);
+/* Unix milliseconds; 0: not known. */
+int64_t desk_examined_ms(const json_t *r);
+/* Order results by their test, which for an unmapped one is its hospital, name and specimen. */
+int desk_compare_tests(const json_t *a, const json_t *b);
+/* Order results of one test by unit and moment; only equal ones share a scale. */
+int desk_compare_scales(const json_t *a, const json_t *b);
 /* The values of one test over time.  False: there is only one, and nothing was drawn. */
 bool desk_trend(const struct desk *d, const struct desk_axis *axis, const json_t *r);
 /* All results of the same test as a table, newest first; nothing if there is only one. */
 void desk_history(const struct desk *d, const json_t *r);
+
+/* desk_flow.c: the flowsheet of the patient's page. */
+struct flow;
+void desk_flow(const struct desk *d, const struct flow *f);
 
 /* The title of a group. */
 const char *desk_group_title(const struct desk_group *g);

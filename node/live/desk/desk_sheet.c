@@ -56,6 +56,8 @@ desk_foot(const struct desk *d)
                  "autocomplete=off></label> <button class=small form=again>%s</button></p>",
                  _("Other examinations of this patient"), _("Look up"));
     }
+    page_html(d->p, "<p><button class=link form=all>%s</button></p>",
+              _("All reports of the patient"));
     page_put(d->p, "<p><a href=\"%s/lookup/%s/print\">%s</a></p></footer>", d->s->base,
              d->v->id, _("Print for the chart"));
 }

@@ -19,8 +19,8 @@ struct point {
     const json_t *result;
 };
 
-static int64_t
-examined_ms(const json_t *r)
+int64_t
+desk_examined_ms(const json_t *r)
 {
     struct civil t;
     struct view text = text_view(json_text(r, "examined_at"));
@@ -33,6 +33,20 @@ static bool
 is_same(const json_t *a, const json_t *b, const char *member)
 {
     return strcmp(json_text(a, member), json_text(b, member)) == 0;
+}
+
+int
+desk_compare_tests(const json_t *a, const json_t *b)
+{
+    enum { MAPPED = 2 }; /* so many of them tell apart results with an item */
+    static const char *const members[] = {"item", "identity_in_doubt", "name", "specimen",
+                                          "issuer"};
+    size_t count = json_text(a, "item")[0] != '\0' ? MAPPED : sizeof members / sizeof *members;
+    int order = 0;
+    for (size_t i = 0; order == 0 && i < count; i++) {
+        order = strcmp(json_text(a, members[i]), json_text(b, members[i]));
+    }
+    return order;
 }
 
 static int
@@ -48,16 +62,17 @@ static size_t
 collect(const struct desk *d, const json_t *r, struct point **out)
 {
     const json_t *results = json_object_get(d->v->answer, "results");
+    bool named = json_text(r, "item")[0] != '\0' || json_text(r, "name")[0] != '\0';
     size_t count = 0;
     *out = calloc(json_array_size(results) + 1, sizeof **out);
     if (*out == NULL) {
         d->p->failed = true;
         return 0;
     }
-    for (size_t i = 0; json_text(r, "item")[0] != '\0' && i < json_array_size(results); i++) {
+    for (size_t i = 0; named && i < json_array_size(results); i++) {
         const json_t *one = json_array_get(results, i);
-        if (is_same(one, r, "item") && is_same(one, r, "identity_in_doubt")) {
-            (*out)[count++] = (struct point){examined_ms(one), i, one};
+        if (desk_compare_tests(one, r) == 0) {
+            (*out)[count++] = (struct point){desk_examined_ms(one), i, one};
         }
     }
     qsort(*out, count, sizeof **out, by_time);
@@ -84,6 +99,14 @@ plain_unit(const json_t *r, char out[UNIT_CHARS])
     return out;
 }
 
+int
+desk_compare_scales(const json_t *a, const json_t *b)
+{
+    char unit[UNIT_CHARS], other[UNIT_CHARS];
+    int order = strcmp(plain_unit(a, unit), plain_unit(b, other));
+    return order != 0 ? order : strcmp(json_text(a, "moment"), json_text(b, "moment"));
+}
+
 static double
 value_of(const json_t *r)
 {
@@ -103,12 +126,10 @@ is_number(const json_t *r)
 static size_t
 keep_comparable(struct point *points, size_t count, const json_t *r)
 {
-    char unit[UNIT_CHARS], other[UNIT_CHARS];
     size_t kept = 0;
     for (size_t i = 0; is_number(r) && i < count; i++) {
         const json_t *one = points[i].result;
-        if (points[i].at_ms != 0 && is_number(one) && is_same(one, r, "moment") &&
-            strcmp(plain_unit(one, other), plain_unit(r, unit)) == 0) {
+        if (points[i].at_ms != 0 && is_number(one) && desk_compare_scales(one, r) == 0) {
             points[kept++] = points[i];
         }
     }
@@ -133,7 +154,7 @@ desk_axis(const json_t *answer)
     struct desk_axis axis = {0};
     for (size_t i = 0; i < json_array_size(results); i++) {
         const json_t *r = json_array_get(results, i);
-        int64_t at_ms = is_number(r) ? examined_ms(r) : 0;
+        int64_t at_ms = is_number(r) ? desk_examined_ms(r) : 0;
         if (at_ms != 0 && (axis.first == NULL || at_ms < axis.from_ms)) {
             axis.from_ms = at_ms;
             axis.first = r;
@@ -195,7 +216,8 @@ draw(const struct desk *d, const struct desk_axis *axis, const json_t *r,
                  y_of(value_of(points[i].result), scale), joined ? "" : "h0");
     }
     page_put(d->p, "\"/><circle cx=%.1f cy=%.1f r=2.3 /></svg>",
-             x_of(&(struct point){.at_ms = examined_ms(r)}, axis), y_of(value_of(r), scale));
+             x_of(&(struct point){.at_ms = desk_examined_ms(r)}, axis),
+             y_of(value_of(r), scale));
 }
 
 bool
@@ -203,7 +225,7 @@ desk_trend(const struct desk *d, const struct desk_axis *axis, const json_t *r)
 {
     struct point *points;
     size_t count = collect(d, r, &points);
-    count = examined_ms(r) == 0 ? 0 : keep_comparable(points, count, r);
+    count = desk_examined_ms(r) == 0 ? 0 : keep_comparable(points, count, r);
     if (count > 1) {
         draw(d, axis, r, points, count);
     }

@@ -117,6 +117,13 @@ name_all(json_t *answer)
     }
 }
 
+/* Without an order, a page shows all reports of the patient. */
+static bool
+is_unordered(const json_t *question)
+{
+    return json_array_size(json_object_get(question, "items")) == 0;
+}
+
 /* Keep an answer in the session, and go to its page. */
 static void
 show_answer(struct turn *t, const json_t *question, json_t *asked, json_t *answer,
@@ -124,13 +131,15 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, json_t *answe
 {
     char path[64];
     lookup_expand_rules(answer);
-    name_all(answer);
+    if (!is_unordered(question)) {
+        name_all(answer);
+    }
     struct live_view *v =
         live_view_add(t->session, t->q->chance + 32, json_incref(asked), json_incref(answer));
     v->made_s = made_s;
     v->question = json_deep_copy(question);
+    v->unordered = is_unordered(question);
     doctor_carry_on(t->session, v);
-    v->listed = json_array_size(json_object_get(question, "items")) == 0;
     snprintf(path, sizeof path, "/lookup/%s", v->id);
     turn_go(t, path);
 }
@@ -143,6 +152,7 @@ look_up(struct turn *t, const json_t *question, json_t *asked)
     json_t *answers;
     json_t *compact = json_deep_copy(question);
     json_object_set_new(compact, "compact", json_true());
+    json_object_set_new(compact, is_unordered(question) ? "all" : "critical", json_true());
     (void)turn_ask(t, "lookup", compact, &answers, &why);
     json_decref(compact);
     json_t *answer = json_array_get(answers, 0);
@@ -230,27 +240,16 @@ find_view(struct turn *t)
     return v;
 }
 
-/* Open one row of a list: look up what the index says that it holds. */
+/* Go from an order to the patient's page. */
 static void
-post_row(struct turn *t, struct live_view *v)
+post_all(struct turn *t, struct live_view *v)
 {
-    char row[8], *end;
-    size_t at = strtoul(turn_field(t, "row", row, sizeof row), &end, 10);
-    const json_t *listed = json_array_get(json_object_get(v->answer, "results"), at);
-    json_t *items =
-        end == row || *end != '\0' || !v->listed ? NULL : json_object_get(listed, "items");
-    if (json_array_size(items) == 0) {
-        turn_say(t, 404, _("This answer is no longer kept. Look up again."));
-        return;
-    }
+    static const char *const of_order[] = {"items", "report", "paper", "order"};
     json_t *question = json_deep_copy(v->question);
-    json_t *asked = json_deep_copy(v->asked);
-    json_object_set(question, "items", items);
-    json_object_set_new(
-        question, "report",
-        json_sprintf("%s/%lld", json_text(listed, "origin"), json_number(listed, "leaf")));
-    json_object_set_new(asked, "list", json_string(v->id));
-    look_up(t, question, asked);
+    for (size_t i = 0; i < sizeof of_order / sizeof *of_order; i++) {
+        json_object_del(question, of_order[i]);
+    }
+    look_up(t, question, json_deep_copy(v->asked));
     json_decref(question);
 }
 
@@ -265,6 +264,7 @@ post_again(struct turn *t, struct live_view *v)
         json_object_set_new(question, "items", typed_items(items));
         json_object_set_new(asked, "items", json_string(items));
         json_object_del(question, "report");
+        json_object_del(question, "all");
     }
     look_up(t, question, asked);
     json_decref(question);
@@ -285,7 +285,7 @@ get_lookup(struct turn *t, const char *path)
     snprintf(id, sizeof id, "%.*s", (int)count, path);
     struct live_view *v = live_view_find(t->session, id);
     size_t row = part[0] == '\0' || print ? 0 : strtoul(part + 1, &end, 10);
-    bool one = end != NULL && end != part + 1 && *end == '\0' && v != NULL && !v->listed &&
+    bool one = end != NULL && end != part + 1 && *end == '\0' && v != NULL &&
                row < json_array_size(json_object_get(v->answer, "results"));
     if (v == NULL || (part[0] != '\0' && !print && !one)) {
         turn_say(t, 404, _("This answer is no longer kept. Look up again."));
@@ -293,7 +293,9 @@ get_lookup(struct turn *t, const char *path)
     }
     const struct desk d = {&p, t->session, v, o->policy(o->ctx), print};
     turn_begin_for(t, &p, _("Results of other hospitals"), v->asked);
-    if (print) {
+    if (v->unordered && !one) {
+        desk_patient(&d);
+    } else if (print) {
         desk_sheet(&d);
     } else if (one) {
         desk_result(&d, row);
@@ -355,7 +357,8 @@ doctor_open(struct turn *t, const char *id)
     live_session_launch(t->session, l);
     memcpy(t->session_id, t->session->id, sizeof t->session_id);
     json_t *asked = make_asked(question, "");
-    if (answer != NULL) { /* what a card told; its decisions keep their names */
+    if (answer != NULL &&
+        !is_unordered(question)) { /* what a card told; its decisions keep their names */
         show_answer(t, question, asked, answer, made_s);
         json_decref(asked);
     } else {
@@ -389,7 +392,7 @@ doctor_post(struct turn *t, const char *path)
     static const struct {
         const char *path;
         void (*post)(struct turn *t, struct live_view *v);
-    } forms[] = {{"/row", post_row},
+    } forms[] = {{"/all", post_all},
                  {"/again", post_again},
                  {"/take", doctor_post_take},
                  {"/undo", doctor_post_undo},

@@ -53,7 +53,7 @@ static const struct live_view *
 view_at(const struct live_session *s, size_t i)
 {
     const struct live_view *v = &s->views[(s->next + i) % LIVE_VIEWS_MAX];
-    return v->id[0] == '\0' || v->listed || v->question == NULL ? NULL : v;
+    return v->id[0] == '\0' || v->unordered || v->question == NULL ? NULL : v;
 }
 
 void

@@ -65,6 +65,9 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
     if (h->question != NULL) {
         json_t *question = json_copy(h->question);
         json_object_set_new(question, "hurried", json_true()); /* lookup/cli/lookup.c */
+        if (hook->orders) {
+            json_object_set_new(question, "critical", json_true());
+        }
         (void)o->ask(o->ctx, ask_find("lookup"), question, false, &r);
         json_decref(question);
         c.answer = json_array_get(r.answers, 0);

@@ -211,6 +211,9 @@ status_of(const struct lookup_leaf *leaf, const struct lookup_result *r, bool le
                : r->item->status[0] != '\0' ? r->item->status
                                             : leaf->report->status;
     }
+    if (leaf->withheld) {
+        return "withheld as sensitive";
+    }
     if (leaf->state == LOOKUP_WITHDRAWN && leaf->recalled == 1) {
         return leaf->newer_here ? "corrected, the new version counts"
                                 : "corrected, the new version is not here yet";
@@ -266,7 +269,7 @@ set_holds(struct lookup *l, const struct lookup_leaf *leaf, Hr__Answer__Result *
 {
     const struct hr_catalog *catalog = policy_set_catalog(l->place.policy);
     const struct brief *b = &leaf->c.brief;
-    if (l->question.item_count > 0 || leaf->c.held || leaf->c.brief_bad) {
+    if (!o->listed || leaf->withheld || leaf->c.held || leaf->c.brief_bad) {
         return true;
     }
     o->items = pb_take(&l->memory, (b->count + 1) * sizeof *o->items);
@@ -301,12 +304,13 @@ lookup_answer_result(struct lookup *l, const struct lookup_result *r)
         m == NULL || charter_is_member(m, l->question.at_s) ? o->issuer_left : m->left;
     o->item = (char *)(uintptr_t)r->code;
     o->asked = (char *)(uintptr_t)r->asked;
-    o->listed = l->question.item_count == 0;
+    o->listed = l->question.item_count == 0 && r->item == NULL;
     o->answers = (char *)(uintptr_t)hr_answer_name(r->answer);
     o->status = (char *)(uintptr_t)status_of(leaf, r, o->issuer_left[0] != '\0');
-    o->examined = leaf->c.held || leaf->c.brief_bad || leaf->hinted
-                      ? 0
-                      : (int64_t)leaf->c.brief.day * 86400;
+    o->examined =
+        leaf->c.held || (leaf->withheld && r->item == NULL) || leaf->c.brief_bad || leaf->hinted
+            ? 0
+            : (int64_t)leaf->c.brief.day * 86400;
     o->examined_ms = r->examined_ms;
     o->older = r->older;
     o->origin = leaf->c.origin;

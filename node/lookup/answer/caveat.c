@@ -42,6 +42,7 @@ caveat_at(const json_t *owner, size_t i, struct caveat *out)
                            .against = json_flag(o, "against"),
                            .only_earlier = json_flag(o, "only_earlier"),
                            .retry = json_flag(o, "retry"),
+                           .see_all = json_flag(o, "see_all"),
                            .acknowledge = json_text(o, "acknowledge"),
                            .text = json_text(o, "text")};
     return o != NULL;

@@ -51,6 +51,7 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(item_unread, WARNING, false, ITEM)                                                       \
     X(item_older, INFO, false, ITEM)                                                           \
     X(correction, CRITICAL, false, LOOKUP)                                                     \
+    X(unordered_critical, CRITICAL, false, LOOKUP)                                             \
     X(correction_seen, WARNING, false, LOOKUP)                                                 \
     X(silent, WARNING, false, LOOKUP)                                                          \
     X(refused, WARNING, false, LOOKUP)                                                         \
@@ -66,6 +67,7 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(posted, WARNING, false, LOOKUP)                                                          \
     X(travels, WARNING, false, LOOKUP)                                                         \
     X(uncovered, WARNING, false, LOOKUP)                                                       \
+    X(older, INFO, false, LOOKUP)                                                              \
     X(behind, INFO, false, LOOKUP)
 
 enum caveat_kind {
@@ -98,6 +100,7 @@ struct caveat {
     bool against;
     bool only_earlier;       /* see caveat_is_only_earlier */
     bool retry;              /* looking up again may help */
+    bool see_all;            /* a look-up of all reports shows more */
     const char *acknowledge; /* the decision for the outcome `read`, or "" */
     const char *text;        /* complete by itself; it may quote a sender, so escape it */
 };

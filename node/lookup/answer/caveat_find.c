@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/lookup/answer/alerts.h"
 #include "node/lookup/answer/show.h"
 #include "proto/words.h"
 
@@ -40,8 +41,10 @@ add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
     if (u->reports > 0) {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("NOT SEARCHABLE at %s: %lld report(s) of this patient, the newest of %s, "
-                     "have results whose codes it has not mapped; ask there"),
-                   name, (long long)u->reports, day);
+                     "have results whose codes it has not mapped; open all reports of the "
+                     "patient (--all) to read them"),
+                   name, (long long)u->reports, day)
+            ->see_all = true;
     } else if (u->why != HR__ANSWER__UNSEEN__WHY__not_heard) {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("NOTHING RECEIVED from %s so far: what it holds is not known here"), name);
@@ -53,6 +56,51 @@ add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
     } else {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("CANNOT TELL what %s has published: only a part came; ask there"), name);
+    }
+}
+
+static void
+add_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
+{
+    char when[ALERT_TIME_CHARS], words[ALERT_CHARS];
+    const char *hospital = caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone);
+    struct caveat_found *found;
+    if (c->opened) {
+        found = caveat_add(
+            list, CAVEAT_KIND_unordered_critical,
+            _("CRITICAL VALUE outside this order: %s %s %s [%s], examined %s at %s%s"), c->name,
+            c->value, c->unit, alerts_words(c->status, words),
+            alerts_time(c->examined_at, when), hospital,
+            c->in_doubt ? _("; its patient or value is in doubt") : "");
+    } else {
+        found =
+            caveat_add(list, CAVEAT_KIND_unordered_critical,
+                       _("A report of %s at %s has a CRITICAL VALUE, and could not be read; "
+                         "ask there"),
+                       c->examined_at, hospital);
+    }
+    found->see_all = true;
+}
+
+/* What the limits of a look-up left out, where no ordered item accounts for it. */
+static void
+add_cut(struct caveat_list *list, const Hr__Answer__Lookup *a)
+{
+    if (a->more_critical > 0) {
+        caveat_add(list, CAVEAT_KIND_unordered_critical,
+                   _("%zu more recent results or reports have CRITICAL VALUES"),
+                   (size_t)a->more_critical)
+            ->see_all = true;
+    }
+    if (a->unread > 0) {
+        caveat_add(list, CAVEAT_KIND_left_out,
+                   _("NOT READ: the %zu oldest report(s) exceed the limits of a look-up; look "
+                     "up by item to find them"),
+                   (size_t)a->unread);
+    }
+    if (a->older_left_out > 0) {
+        caveat_add(list, CAVEAT_KIND_older, _("%zu older result(s) are not shown"),
+                   (size_t)a->older_left_out);
     }
 }
 
@@ -91,6 +139,10 @@ caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
     for (size_t i = 0; i < a->n_corrections; i++) {
         caveat_add_correction(&list, a->corrections[i]);
     }
+    for (size_t i = 0; i < a->n_critical_values; i++) {
+        add_critical(&list, a->critical_values[i]);
+    }
+    add_cut(&list, a);
     for (size_t i = 0; i < a->n_silent; i++) {
         if (!has_left(a, a->silent[i])) {
             caveat_add(&list, CAVEAT_KIND_silent,

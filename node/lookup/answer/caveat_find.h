@@ -11,7 +11,7 @@
 struct caveat_found {
     struct caveat_found *next;
     enum caveat_kind kind;
-    bool retry;
+    bool retry, see_all;
     const char *acknowledge; /* or NULL */
     char text[];
 };

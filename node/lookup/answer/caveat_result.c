@@ -71,6 +71,29 @@ is_void(const Hr__Answer__Result *r)
            is(r->status, "corrected, the new version counts");
 }
 
+/* Without an order, an unmapped result is known only by its sender's words, and an unopened
+ * report by the index. */
+static bool
+is_same_test(const Hr__Answer__Result *o, const Hr__Answer__Result *r)
+{
+    if (o->listed) {
+        bool may = o->more && r->item[0] == '\0' && is(o->issuer, r->issuer);
+        for (size_t i = 0; !may && i < o->n_items; i++) {
+            may = is(o->items[i], r->item);
+        }
+        return may;
+    }
+    if (!is(o->asked, r->asked) || o->row == NULL) {
+        return is(o->asked, r->asked);
+    }
+    if (r->item[0] == '\0') {
+        return is(o->issuer, r->issuer) && is(item_of(o)->name, item_of(r)->name) &&
+               is(item_of(o)->local_code, item_of(r)->local_code) &&
+               is(item_of(o)->unit, item_of(r)->unit);
+    }
+    return is(o->item, r->item) || is(o->answers, "same");
+}
+
 /* Does `o` measure what `r` does, at a later time?  Of an unopened report only the day is
  * known, so one of the same day may be newer. */
 static bool
@@ -79,9 +102,8 @@ is_newer(const Hr__Answer__Result *o, const Hr__Answer__Result *r)
     bool later = o->row != NULL ? o->examined_ms > r->examined_ms
                                 : o->examined != 0 &&
                                       (o->examined + 86400 - 8 * 3600) * 1000 > r->examined_ms;
-    return later && is(o->asked, r->asked) &&
-           (o->row == NULL || is(o->item, r->item) || is(o->answers, "same")) &&
-           !(o->leaf == r->leaf && is(o->origin, r->origin)) && !is_void(o);
+    return later && is_same_test(o, r) && !(o->leaf == r->leaf && is(o->origin, r->origin)) &&
+           !is_void(o);
 }
 
 static void

@@ -260,10 +260,11 @@ add_caveats(const struct caveat_list *caveats, json_t *o)
         const struct caveat_class *k = caveat_class(c->kind);
         json_array_append_new(
             list,
-            json_pack("{s:s,s:s,s:b,s:s,s:o*,s:o*,s:s*}", "kind", k->name, "severity",
+            json_pack("{s:s,s:s,s:b,s:s,s:o*,s:o*,s:s*,s:o*}", "kind", k->name, "severity",
                       caveat_severity_name(k->severity), "against", k->against, "text", c->text,
                       "only_earlier", caveat_is_only_earlier(c->kind) ? json_true() : NULL,
-                      "retry", c->retry ? json_true() : NULL, "acknowledge", c->acknowledge));
+                      "retry", c->retry ? json_true() : NULL, "acknowledge", c->acknowledge,
+                      "see_all", c->see_all ? json_true() : NULL));
     }
     json_object_set_new(o, "caveats", list);
 }

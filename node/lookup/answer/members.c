@@ -193,6 +193,20 @@ static const struct answer_member correction[] = {
     {"used_at", "When.", ALWAYS, .form = ANSWER_TIME},
     {0}};
 
+static const struct answer_member critical[] = {
+    {"issuer", "The hospital that issued it.", ALWAYS},
+    {"issuer_name", "Its name.", ALWAYS},
+    {"issuer_telephone", "Its telephone, if the charter has one.", IF_ANY},
+    {"examined_at", "When it was examined: a time, or a day if it was not opened.", ALWAYS},
+    {"opened", "False: the index marks the report, but it could not be read.", ALWAYS},
+    {"item", "Its code in the catalog.", OR_NULL},
+    {"name", "Its name, as the issuer writes it.", OR_NULL},
+    {"value", "The value, or the impression of an examination.", OR_NULL},
+    {"unit", "Its unit.", OR_NULL},
+    {"status", "final, corrected, preliminary and others.", OR_NULL},
+    {"in_doubt", "Its patient, its value or its log is in doubt.", ALWAYS},
+    {0}};
+
 static const struct answer_member recalled[] = {
     {"what", "What happened.", ALWAYS},
     {"leaf", "The entry that was recalled.", ALWAYS},
@@ -278,6 +292,14 @@ static const struct answer_member lookup[] = {
      "Values of this patient that were used here and were corrected or withdrawn since, "
      "whatever was asked for, until the look-up's person acknowledges them.",
      ALWAYS},
+    {"all", "All reports were asked for, so nothing is preselected.", IF_ANY},
+    {"older_left_out", "With `all`: older results that are not shown.", IF_ANY},
+    {"unread", "With `all`: the oldest reports, which exceed the limits of a look-up.", IF_ANY},
+    {"critical_values",
+     "With `critical`: the newest critical values of the last 7 days that are not in "
+     "`results`.",
+     IF_ANY},
+    {"more_critical", "How many more such values or reports there are.", IF_ANY},
     {"more_covered", "How many more logs were searched by their digests.", IF_ANY},
     {"silent", "Members that did not answer in time: their results may be missing.", ALWAYS},
     {"silent_names", "Their names, in the same order.", ALWAYS},
@@ -321,6 +343,9 @@ static const struct answer_object objects[] = {
     {"Correction",
      "What became of a value that was used here.",
      {{&hr__answer__correction__descriptor, correction}}},
+    {"Critical",
+     "A critical value outside the order.",
+     {{&hr__answer__critical__descriptor, critical}}},
     {"Head", "A log that was searched.", {{&hr__answer__head__descriptor, head}}},
     {"Unseen", "A member that may hold more.", {{&hr__answer__unseen__descriptor, unseen}}},
     {"Charter", "Documents, by their kind.", {{&hr__answer__charter__descriptor, charter}}}};

@@ -31,6 +31,7 @@ __attribute__((unused)) static const char *const said[] = {
     N_("not given by the issuer"),
     N_("unreadable"),
     N_("not opened"),
+    N_("withheld as sensitive"),
     N_("erased by its hospital"),
     N_("birth date differs from the card number"),
     N_("sex differs from the card number"),
@@ -440,10 +441,10 @@ lookup_show_text(const struct lookup_told *t, const json_t *json, char **out)
     const json_t *results = json_object_get(json, "results");
     const json_t *unseen = json_object_get(json, "unseen");
     size_t count = json_array_size(results);
-    bool listed = count > 0 && t->answer->results[0]->listed;
+    bool listed = count > 0 && !t->answer->all && t->answer->results[0]->listed;
     for (size_t i = 0; i < count; i++) {
         const json_t *o = json_array_get(results, i);
-        if (listed) {
+        if (t->answer->results[i]->listed) {
             put_listed(&p, t, i, o);
         } else {
             put_result(&p, t, i, o);
@@ -451,7 +452,7 @@ lookup_show_text(const struct lookup_told *t, const json_t *json, char **out)
     }
     if (listed) {
         page_put(&p, "%s\n",
-                 _("nothing was opened, and nobody asked: look up again with --item"));
+                 _("nothing was opened, and nobody asked: look up again with --item or --all"));
     }
     text_put_closing(&p, t);
     page_put(&p, "%s\n",

@@ -191,6 +191,14 @@ ask_owner(struct cli *cli, const struct ask *a, const json_t *question, const ch
           const struct cli_values *from, bool full)
 {
     bool hurried = json_flag(question, "hurried"); /* live/standards/hooks.c */
+    if (json_flag(question, "all") &&
+        (json_array_size(json_object_get(question, "items")) > 0 || evidence != NULL ||
+         json_object_get(question, "paper") != NULL ||
+         json_object_get(question, "report") != NULL)) {
+        return cli_error(cli, CLI_TROUBLE,
+                         "--all opens every report: leave out the items, --report, --paper and "
+                         "--evidence");
+    }
     json_t *args = question_arguments(cli, a, question);
     if (args == NULL) {
         return CLI_TROUBLE;

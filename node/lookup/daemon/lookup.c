@@ -7,6 +7,7 @@
 #include "node/lookup/daemon/letters.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/places.h"
+#include "node/lookup/daemon/screen.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
@@ -62,7 +63,7 @@ write_asked(struct store_txn *txn, void *ctx)
 {
     struct lookup_run *run = ctx;
     enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && i < run->holder_count; i++) {
+    for (size_t i = run->round_first; st == STATUS_OK && i < run->holder_count; i++) {
         struct lookup_holder *h = &run->holders[i];
         if (h->state == ASK_TRAVELS) {
             continue;
@@ -200,7 +201,7 @@ asked_written(void *ctx)
     struct lookup_run *run = ctx;
     run->network->engine->send_early = true;
     run->exch = run->network->exch.id;
-    for (size_t i = 0; i < run->holder_count; i++) {
+    for (size_t i = run->round_first; i < run->holder_count; i++) {
         struct lookup_holder *h = &run->holders[i];
         h->state = h->state == ASK_TRAVELS ? h->state : ASK_READY;
         h->session = h->request = 0;
@@ -217,7 +218,7 @@ asked_done(void *ctx, enum status st)
     }
     run->network->exch.dirty = true;
     run->state = RUN_WAITING;
-    for (size_t i = 0; i < run->holder_count; i++) {
+    for (size_t i = run->round_first; i < run->holder_count; i++) {
         struct lookup_holder *h = &run->holders[i];
         if (h->state == ASK_TRAVELS) {
             continue;
@@ -246,11 +247,48 @@ add_questions(struct lookup_run *run, const char *institution)
         part = count - at;
         part = travels || part < LOOKUP_LEAVES_ASKED_MAX ? part : LOOKUP_LEAVES_ASKED_MAX;
         memcpy(h->institution, institution, strlen(institution) + 1);
-        h->continues = at > 0;
+        h->continues = at > 0 || run->rounds > 0;
         h->state = travels ? ASK_TRAVELS : ASK_WRITING;
         st = travels ? STATUS_OK : engine_lookup_asked(run, h, leaves + at, part);
     }
     return st;
+}
+
+/* Add the questions for all records that are wanted. */
+static enum status
+add_round(struct lookup_run *run)
+{
+    size_t room = run->holder_count + run->lookup->leaf_count / LOOKUP_LEAVES_ASKED_MAX + 1;
+    for (const char *h = NULL; (h = lookup_holder_next(run->lookup, h)) != NULL;) {
+        room++;
+    }
+    struct lookup_holder *holders = realloc(run->holders, room * sizeof *holders);
+    if (holders == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    memset(holders + run->holder_count, 0, (room - run->holder_count) * sizeof *holders);
+    run->holders = holders;
+    run->round_first = run->holder_count;
+    enum status st = STATUS_OK;
+    for (const char *h = NULL;
+         st == STATUS_OK && (h = lookup_holder_next(run->lookup, h)) != NULL;) {
+        st = add_questions(run, h);
+    }
+    return st;
+}
+
+/* Log the questions of the round; they are sent while that is committed. */
+static void
+ask_round(struct lookup_run *run)
+{
+    struct lookups_network *in = lookups_in(run->network);
+    run->deadline_ms = net_time_ms() + patience_scaled(&in->patience, LOOKUP_SILENT_MS);
+    run->round_bytes = in->bytes_given;
+    run->rounds++;
+    run->state = RUN_ASKING;
+    engine_write(run->network->engine, &run->job, STORE_EXCHANGE,
+                 1024 * (run->holder_count - run->round_first), write_asked, asked_done, run);
+    run->job.written = asked_written;
 }
 
 static enum status
@@ -265,7 +303,9 @@ begin(struct lookup_run *run)
                                  .epoch_count = n->epoch_count,
                                  .counts = &lookups_in(n)->counts,
                                  .found = engine_places_found(run->places),
-                                 .witnessed = &run->witnessed};
+                                 .witnessed = &run->witnessed,
+                                 .is_sensitive = screen_is_sensitive,
+                                 .ctx = n};
     struct store_txn *txn;
     enum status st = store_begin_read(n->engine->store, &txn);
     if (st != STATUS_OK) {
@@ -287,31 +327,13 @@ begin(struct lookup_run *run)
     st = st == STATUS_OK ? engine_lookup_brought(run, txn) : st;
     st = st == STATUS_OK ? engine_waiting_look(run, txn) : st;
     store_abort(txn);
-    size_t holders = 0;
-    for (const char *h = NULL;
-         st == STATUS_OK && (h = lookup_holder_next(run->lookup, h)) != NULL;) {
-        holders++;
-    }
-    if (st != STATUS_OK) {
-        return st;
-    }
-    run->holders = calloc(holders + run->lookup->leaf_count / LOOKUP_LEAVES_ASKED_MAX + 1,
-                          sizeof *run->holders);
-    if (run->holders == NULL) {
-        return STATUS_NO_MEMORY;
-    }
-    for (const char *h = NULL;
-         st == STATUS_OK && (h = lookup_holder_next(run->lookup, h)) != NULL;) {
-        st = add_questions(run, h);
-    }
-    return st;
+    return st == STATUS_OK ? add_round(run) : st;
 }
 
 /* Search what is here, and what others gave of logs that are not; ask for the records. */
 static void
 ask_holders(struct lookup_run *run)
 {
-    struct engine *e = run->network->engine;
     struct call_sink *sink = run->sink;
     char outside[ENGINE_OUTSIDE_CHARS];
     enum status st = begin(run);
@@ -329,8 +351,6 @@ ask_holders(struct lookup_run *run)
         fail(run, N_("searching the index"), st);
         return;
     }
-    run->deadline_ms =
-        net_time_ms() + patience_scaled(&lookups_in(run->network)->patience, LOOKUP_SILENT_MS);
     if (run->holder_count == 0) {
         decide(run);
         return;
@@ -340,10 +360,7 @@ ask_holders(struct lookup_run *run)
             lookup_watchers[k]->holder(run->network, run->holders[i].institution);
         }
     }
-    run->state = RUN_ASKING;
-    engine_write(e, &run->job, STORE_EXCHANGE, 1024 * run->holder_count, write_asked,
-                 asked_done, run);
-    run->job.written = asked_written;
+    ask_round(run);
 }
 
 static void
@@ -425,6 +442,8 @@ take_records(struct lookup_run *run, struct lookup_holder *h, const Hr__Answered
         enum status st = lookup_record(run->lookup, h->institution, a->leaves[i]->origin,
                                        a->leaves[i]->index, record, key);
         lookups_in(run->network)->records_given += st == STATUS_OK;
+        lookups_in(run->network)->bytes_given += record.count;
+        h->gave = h->gave || st == STATUS_OK;
         if (st == STATUS_BAD_PROOF && engine_may_say(run->network, h->institution)) {
             engine_say(run->network->engine, "%s: %s gave another record than it published",
                        run->network->name, h->institution);
@@ -438,9 +457,13 @@ take_records(struct lookup_run *run, struct lookup_holder *h, const Hr__Answered
         lookup_replaced(run->lookup, h->institution, a->withdrawn[i]->origin,
                         a->withdrawn[i]->index, false);
     }
-    for (size_t i = 0; i < a->n_missing; i++) {
-        lookup_without(run->lookup, h->institution, a->missing[i]->origin, a->missing[i]->index,
+    for (size_t i = 0; i < a->n_held; i++) {
+        lookup_without(run->lookup, h->institution, a->held[i]->origin, a->held[i]->index,
                        LOOKUP_MISSING);
+    }
+    for (size_t i = 0; i < a->n_missing; i++) {
+        lookup_overflowed(run->lookup, h->institution, a->missing[i]->origin,
+                          a->missing[i]->index);
     }
     return true;
 }
@@ -679,6 +702,61 @@ decide(struct lookup_run *run)
     (void)words_speak(before);
 }
 
+/* Did this institution give a record in the last round? */
+static bool
+gave_some(const struct lookup_run *run, const char *institution)
+{
+    for (size_t i = run->round_first; i < run->holder_count; i++) {
+        if (run->holders[i].gave && strcmp(run->holders[i].institution, institution) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An issuer lists what did not fit into its answer as missing, like what it does not have.  If
+ * so much arrived that an answer may have been full, want those records again. */
+static bool
+wants_rest(struct lookup_run *run)
+{
+    enum { FULL_BYTES = FRAME_BYTES_MAX / 2, ROUNDS_MAX = 16 };
+    bool wants = false;
+    if (run->rounds == ROUNDS_MAX ||
+        lookups_in(run->network)->bytes_given - run->round_bytes < FULL_BYTES) {
+        return false;
+    }
+    for (size_t i = 0; i < run->lookup->leaf_count; i++) {
+        struct lookup_leaf *leaf = &run->lookup->leaves[i];
+        if (leaf->overflowed && gave_some(run, leaf->c.institution)) {
+            leaf->state = LOOKUP_WANTED;
+            wants = true;
+        }
+        leaf->overflowed = false;
+    }
+    return wants;
+}
+
+/* All answers of a round are here, or late: ask for the rest, or decide. */
+static void
+end_round(struct lookup_run *run)
+{
+    for (size_t i = run->round_first; i < run->holder_count; i++) {
+        if (run->holders[i].state != ASK_OVER) {
+            lookup_silent(run->lookup, run->holders[i].institution);
+        }
+    }
+    if (!wants_rest(run)) {
+        decide(run);
+        return;
+    }
+    enum status st = add_round(run);
+    if (st == STATUS_OK) {
+        ask_round(run);
+    } else {
+        fail(run, N_("the question could not be written to the exchange log"), st);
+    }
+}
+
 /* The time until which a look-up waits for missing answers; 0: it waits for none. */
 static int64_t
 waits_until_ms(const struct lookup_run *run)
@@ -729,12 +807,7 @@ on_tick(struct engine *e, int64_t now_ms)
             left--;
             continue;
         }
-        for (size_t i = 0; i < run->holder_count; i++) {
-            if (run->holders[i].state != ASK_OVER) {
-                lookup_silent(run->lookup, run->holders[i].institution);
-            }
-        }
-        decide(run);
+        end_round(run);
     }
 }
 

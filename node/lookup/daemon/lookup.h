@@ -39,6 +39,7 @@ struct lookup_holder {
     uint8_t *entry;    /* malloced */
     size_t entry_count;
     bool refused;
+    bool gave;   /* its answer had a record */
     bool again;  /* it was asked again after it had missed receipts */
     bool posted; /* the question travels with the next letter */
     /* REASON_ code of a refusal, also of one that is not logged (then `state` is
@@ -91,6 +92,10 @@ struct lookup_run {
      * then nobody can get receipts for them, and what was not sent is not sent any more. */
     uint32_t exch;
     size_t holder_count;
+    /* An answer has room for about 1 MB of records.  The rest is asked for in further rounds,
+     * whose questions begin at `round_first`. */
+    size_t rounds, round_first;
+    uint64_t round_bytes; /* lookups_network.bytes_given when the round began */
     struct lookup_holder *holders;
     struct job job;
     enum status (*write)(struct store_txn *txn, void *run); /* stores what was found */

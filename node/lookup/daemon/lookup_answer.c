@@ -8,6 +8,7 @@
 #include "crypto/tlog/origin.h"
 #include "node/evidence/evidence.h"
 #include "node/lookup/answer/answer.h"
+#include "node/lookup/answer/critical.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/places.h"
@@ -349,7 +350,7 @@ add_warnings(struct answering *w)
                           [HR__ANSWER__WARNING__WHAT__no_policy] = charter_pack_count(c) == 0,
                           [HR__ANSWER__WARNING__WHAT__no_pack] = l->no_pack > 0,
                           [HR__ANSWER__WARNING__WHAT__no_annex] = l->no_annex > 0,
-                          [HR__ANSWER__WARNING__WHAT__left_out] = l->left_out > 0,
+                          [HR__ANSWER__WARNING__WHAT__left_out] = l->left_out > w->a.unread,
                           [HR__ANSWER__WARNING__WHAT__contradictions] = l->findings > 0};
     w->a.warnings = pb_take(w->memory, WARNINGS_MAX * sizeof *w->a.warnings);
     for (size_t i = 0; i < sizeof holds / sizeof *holds; i++) {
@@ -428,8 +429,9 @@ send_evidence(struct lookup_run *run)
  */
 
 /* 0: for each item there is a result that the rules ask to recognize; if none was named, others
- * hold something.  1: for one there is none.  2: for one it cannot be told, because its code is
- * unknown, nobody answered, or the log of a hospital never came or is too old. */
+ * hold something (with `all`: a result was opened).  1: for one there is none.  2: for one it
+ * cannot be told, because its code is unknown, nobody answered, or the log of a hospital never
+ * came or is too old. */
 static int
 exit_code_of(const struct answering *w)
 {
@@ -442,7 +444,8 @@ exit_code_of(const struct answering *w)
     for (size_t i = 0; i < l->unseen.count; i++) {
         unsure = unsure || l->unseen.at[i].reports == 0;
     }
-    int worst = w->a.n_items > 0 || l->result_count > 0 ? 0 : unsure ? 2 : 1;
+    bool any = l->result_count > 0 && (!l->question.all || l->results[0].item != NULL);
+    int worst = w->a.n_items > 0 || any ? 0 : unsure || l->result_count > 0 ? 2 : 1;
     for (size_t i = 0; i < w->a.n_items; i++) {
         const Hr__Answer__Asked *one = w->a.items[i];
         int code =
@@ -470,6 +473,10 @@ engine_lookup_answer(struct lookup_run *run)
     w.a.compact = run->question.compact;
     w.a.at = run->lookup->question.at_s;
     w.a.clock_wrong = run->lookup->clock_wrong;
+    w.a.all = run->question.all;
+    w.a.older_left_out = (uint32_t)run->lookup->older_left_out;
+    w.a.unread = run->question.all ? (uint32_t)run->lookup->left_out : 0;
+    critical_list(run->lookup, &w.a);
     add_results(&w);
     correction_answer_list(run, &w.a);
     add_items(&w);

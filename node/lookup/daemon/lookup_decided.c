@@ -267,7 +267,8 @@ engine_lookup_write_decided(struct store_txn *txn, void *ctx)
     kept_visit(run->network->ledger_key, q->type, q->value, run->stated.encounter, run->at_ms,
                visit);
     q->visit_hash = (struct view){visit, sizeof visit};
-    enum status st = write_leading(w);
+    /* This entry tells that all reports were opened, including those without a decision. */
+    enum status st = q->all ? write_one_decided(w, NULL, NULL) : write_leading(w);
     st = st == STATUS_OK ? write_rows(w, false) : st;
     st = st == STATUS_OK ? write_rows(w, true) : st;
     st = st == STATUS_OK && w->first == UINT64_MAX ? write_one_decided(w, NULL, NULL) : st;

@@ -41,7 +41,7 @@ canonical(struct lookup_run *run, const char *code)
 static bool
 read_items(struct lookup_run *run)
 {
-    const json_t *items = json_object_get(run->args, "items");
+    const json_t *items = run->question.all ? NULL : json_object_get(run->args, "items");
     size_t count = json_array_size(items);
     if (count > LOOKUP_ITEMS_MAX) {
         engine_note(run->sink, CALL_ITEM_COUNT, "{s:i}", "most", LOOKUP_ITEMS_MAX);
@@ -167,6 +167,8 @@ engine_lookup_question(struct lookup_run *run)
     }
     json_t *at = json_object_get(a, "at");
     q->at_s = json_is_integer(at) ? json_integer_value(at) : engine_now_ms() / 1000;
+    q->all = json_flag(a, "all");
+    q->critical = json_flag(a, "critical");
     return read_items(run) && read_whole(run) && read_paper(run);
 }
 

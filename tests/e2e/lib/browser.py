@@ -218,7 +218,7 @@ def main(profile, url, token, *paths):
                 number, items = path[1:].split(" ", 1)
                 look_up(browser, url, number, items)
                 path = browser.value("location.pathname")
-                if not browser.value("document.querySelector('.desk td') !== null"):
+                if not browser.value("document.querySelector('.desk td,.flow td') !== null"):
                     print(f"{items}: nothing was found")
                     bad = 1
             browser.open(url + path)

@@ -102,20 +102,10 @@ for t in threads:
 after = call(his, "status", {})[1]["networks"][0]["logs"]
 size = lambda logs: sum(l["size"] for l in logs if l["own"] and "/exch/" in l["origin"])
 check("twenty forms, one entry", size(after) == size(before) + 1, (size(before), size(after)))
-# -- without an examination: what others hold, from the index alone --
-before = call(his, "status", {})[1]["networks"][0]["logs"]
-status, _, r = post("/lookup", type="RI", number=card, items="")
-listed = r.headers["Location"]
-listing = ask("GET", listed, Cookie=cookie)[1]
-check("the report is listed, and closed", "name=row value=0" in listing and "4.10" not in listing, listing)
-after = call(his, "status", {})[1]["networks"][0]["logs"]
-check("a look at the index is one entry, and no question", size(after) == size(before) + 1, (size(before), size(after)))
-for _ in range(20):
-    r = post("/row", view=listed.split("/")[-1], row="0")[2]
-    page = ask("GET", r.headers["Location"], Cookie=cookie)[1]
-    if "4.10" in page:
-        break
-check("a row opens", "4.10" in page, page)
+# -- without an examination: the patient's page --
+r = post("/lookup", type="RI", number=card, items="")[2]
+page = ask("GET", r.headers["Location"], Cookie=cookie)[1]
+check("the patient's page has the value", "class=patient" in page and "4.10" in page, page)
 # -- a report on paper: decided beside the logs, recognized like any other --
 r = post("/lookup", type="RI", number=card, items="LAB.K", hospital="Hospital 1", day="2026-01-05", report="<b>L1")[2]
 paper = r.headers["Location"]

@@ -1,0 +1,46 @@
+/* live/desk/flow.h: arranges the answer of a look-up of all reports for the patient's page: a
+ * flowsheet of tests by day, and the reports that are read as text.  Pure. */
+#ifndef NODE_LIVE_FLOW_H
+#define NODE_LIVE_FLOW_H
+
+#include <jansson.h>
+
+#include "node/rules/rules.h"
+
+enum { FLOW_COLUMNS_MAX = 5 };
+
+struct flow_row {
+    const json_t *r;
+    size_t row;      /* in the answer */
+    int64_t at_ms;   /* 0: not known */
+    uint32_t number; /* of its item in the catalog; UINT32_MAX: none */
+    size_t group;    /* see flow_group_title */
+};
+
+/* The values of one test in one unit, or the rows of one report; the newest first. */
+struct flow_run {
+    const struct flow_row *at;
+    size_t count;
+};
+
+struct flow {
+    struct flow_run *lines; /* by group; a group with a critical latest value comes first */
+    struct flow_run *texts; /* examinations and cultures, the newest first */
+    size_t line_count, text_count;
+    /* The newest combinations of day and hospital, the oldest first: a result of each. */
+    const json_t *columns[FLOW_COLUMNS_MAX];
+    size_t column_count;
+    bool earlier;          /* some values are older than these */
+    struct flow_row *rows; /* the memory of the runs */
+};
+
+/* `answer` must live as long as the flow.  STATUS_OK or STATUS_NO_MEMORY. */
+MUST_USE enum status flow_make(const json_t *answer, const struct policy_set *policy,
+                               struct flow *out);
+void flow_free(struct flow *f);
+
+/* The column of a value; column_count: it is older than all. */
+size_t flow_column(const struct flow *f, const json_t *r);
+const char *flow_group_title(size_t group);
+
+#endif
