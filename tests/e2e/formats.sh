@@ -9,3 +9,11 @@ mkdir "$work/cases"
 python3 "$lib/formats.py" "$work/cases" "$HR_SEED" "${HR_REPORTS:-8}"
 python3 ../shared/cases/senders/check.py "$HUREN" "$A/h1" "$A/h2" "$work/cases" >"$work/out" || fail "the formats differ"
 grep -v '^ok ' "$work/out"
+
+# A file of which a part is refused is not done.
+mkdir "$work/in" "$work/done"
+{ cat "$work/cases/0_xml.xml"; sed 's/<observation>/<observation negationInd="true">/' "$work/cases/0_xml.xml"; } >"$work/in/two.xml"
+touch -d -1hour "$work/in/two.xml"
+if "$HUREN" --home "$A/h1" import --done "$work/done" "$work/in" >"$work/out" 2>"$work/err"; then fail "exit code 0"; fi
+err_has 'document 2: a result is negated'
+[ -f "$work/in/two.xml" ] || fail "the file was moved"

@@ -46,6 +46,7 @@ struct import {
     const char *xlsx;               /* in this file, or NULL */
     const char *done;               /* files of a folder go there afterwards; NULL: they stay */
     bool folders;
+    bool partly;   /* some of its documents or results were left out, and are not kept */
     bool unkept;   /* a record of the present file was refused, and is too large to be kept */
     uint32_t open; /* imaging reports that lack facts which the rules ask for */
 };
@@ -144,6 +145,7 @@ read_documents(struct import *im, const char *name, uint8_t **bytes, size_t *cou
     bool others = st == STATUS_UNSUPPORTED;
     im->refused += (uint32_t)refused + (st != STATUS_OK && !others);
     im->ignored += others;
+    im->partly = refused > 0;
     if (st != STATUS_OK) {
         p.kind = others ? PROBLEM_IGNORED : PROBLEM_REFUSED;
         *count = 0;
@@ -260,7 +262,7 @@ import_file(struct import *im, const struct import_options *o, const char *path)
 {
     uint8_t *bytes = NULL;
     size_t count = 0;
-    im->unkept = false;
+    im->unkept = im->partly = false;
     const char *name = strcmp(path, "-") == 0 ? _("standard input") : path;
     char why[FILE_ERROR_CHARS];
     enum status st =
@@ -293,11 +295,15 @@ take_from_folder(void *user, const char *path)
                         "in quarantine",
                         path);
     }
+    if (im->partly && im->done != NULL) {
+        (void)cli_error(im->cli, CLI_TROUBLE,
+                        "%s: stays where it is: only a part of it was read", path);
+    }
     if (table_has_more() && im->done != NULL) {
         (void)cli_error(im->cli, CLI_TROUBLE,
                         "%s: stays where it is: --sheet left out a sheet with a table", path);
     }
-    return taken && !((im->unkept || table_has_more()) && im->done != NULL);
+    return taken && !((im->unkept || im->partly || table_has_more()) && im->done != NULL);
 }
 
 static bool
