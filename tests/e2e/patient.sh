@@ -61,7 +61,6 @@ json "and leads to unmapped reports" "any(c['kind'] == 'unseen' and c['see_all']
 url=$("$HUREN" --home "$A/h3" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
 token=$("$HUREN" --home "$A/h3" token new --role integration 2>/dev/null)
 python3 "$lib/whole_patient.py" pages "$(card 1)" "${url:?}" "$token" || fail "the pages"
-[ -z "${HR_THEN:-}" ] || . "$HR_THEN"
 
 stop "$A/h1"
 try --home "$A/h3" --json lookup --patient "RI:$(card 1)" --item LAB.NA --critical

@@ -307,19 +307,49 @@ test_trends_share_an_axis_and_keep_proportion(void **state)
     shows("/0", ">322</span> <small>mg/dL", 1);
 }
 
-static void
-test_a_list_is_by_date_and_old_reports_keep_their_age(void **state)
+static char *
+patients_page(void)
 {
-    (void)state;
     char cookie[100], proof[40], form[200];
-    result("", "{'examined_at':'2026-01-17'}");
-    result("", "{'examined_at':'2026-12-20'}");
     sign_in(LIVE_DOCTOR, cookie, proof);
     snprintf(form, sizeof form, "proof=%s&type=RI&number=1&items=", proof);
-    struct live_answer a = ask(ask("/lookup", cookie, "", form).location, cookie, "", NULL);
-    assert_non_null(strstr(a.body, ">3 days ago"));
-    assert_non_null(strstr(strstr(a.body, ">3 days ago"), ">340 days ago"));
-    free(a.body);
+    return ask(ask("/lookup", cookie, "", form).location, cookie, "", NULL).body;
+}
+
+static void
+test_examinations_are_by_date_and_old_reports_keep_their_age(void **state)
+{
+    (void)state;
+    result("", "{'examined_at':'2026-01-17','leaf':1}");
+    result("", "{'examined_at':'2026-12-20','leaf':2}");
+    char *body = patients_page();
+    assert_non_null(strstr(body, ">3 days ago"));
+    assert_non_null(strstr(strstr(body, ">3 days ago"), ">340 days ago"));
+    free(body);
+}
+
+static void
+test_a_flowsheet_loses_no_old_test_and_no_warning(void **state)
+{
+    (void)state;
+    char more[100];
+    for (int day = 10; day < 18; day++) {
+        snprintf(more, sizeof more, "{'kind':'laboratory','examined_at':'2026-12-%d'}", day);
+        result("LAB.K", more);
+    }
+    caveat(result("LAB.NA", "{'kind':'laboratory','value':'141','examined_at':'2026-01-02'}"),
+           "warning", "<clotted>");
+    result("LAB.K",
+           "{'kind':'laboratory','value':'7.1','critical':true,'examined_at':'2026-01-01'}");
+    char *body = patients_page();
+    const char *sheet = strstr(body, "card flow");
+    assert_non_null(sheet);
+    assert_non_null(strstr(sheet, ">141</span>"));
+    assert_non_null(strstr(sheet, "&lt;clotted&gt;"));
+    assert_non_null(strstr(sheet, ">3 more<"));
+    assert_true(strstr(body, ">7.1</span>") != NULL && strstr(body, ">7.1</span>") < sheet);
+    assert_non_null(strstr(body, "Since then"));
+    free(body);
 }
 
 /* ---- what is recorded ---- */
@@ -438,7 +468,8 @@ main(void)
         TEST(test_an_antibiogram_is_whole_and_decided_together),
         TEST(test_an_impression_is_not_cut),
         TEST(test_trends_share_an_axis_and_keep_proportion),
-        TEST(test_a_list_is_by_date_and_old_reports_keep_their_age),
+        TEST(test_examinations_are_by_date_and_old_reports_keep_their_age),
+        TEST(test_a_flowsheet_loses_no_old_test_and_no_warning),
         TEST(test_unticked_results_need_one_reason_for_their_panel),
         TEST(test_one_button_unticks_a_panel),
         TEST(test_a_rejected_reason_keeps_the_form),
