@@ -39,7 +39,8 @@ fhir_status(const char *status)
     return statuses[i][1];
 }
 
-const char *
+/* The status of a part whose whole has the status `above`. */
+static const char *
 fhir_status_within(const char *above, const char *own)
 {
     bool overrules = text_is_any(text_view(above), "W|X") ||

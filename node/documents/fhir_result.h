@@ -35,9 +35,6 @@ const json_t *fhir_find(const struct fhir_report *r, const json_t *owner,
 /* The letter of HL7 table 0085 for a status; "" for "unknown", NULL for none of FHIR R4. */
 const char *fhir_status(const char *status);
 
-/* The status of a part whose whole has the status `above`. */
-const char *fhir_status_within(const char *above, const char *own);
-
 /* A time in the form of HL7 v2. */
 const char *fhir_time(struct outline *o, const char *time);
 const char *fhir_later(const char *a, const char *b);
