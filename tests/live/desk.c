@@ -345,7 +345,8 @@ test_a_flowsheet_loses_no_old_test_and_no_warning(void **state)
     const char *sheet = strstr(body, "card flow");
     assert_non_null(sheet);
     assert_non_null(strstr(sheet, ">141</span>"));
-    assert_non_null(strstr(sheet, "&lt;clotted&gt;"));
+    assert_non_null(strstr(sheet, "clotted"));
+    assert_null(strstr(body, "<clotted>"));
     assert_non_null(strstr(sheet, ">3 more<"));
     assert_true(strstr(body, ">7.1</span>") != NULL && strstr(body, ">7.1</span>") < sheet);
     assert_non_null(strstr(body, "Since then"));

@@ -7,7 +7,7 @@
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
-enum { CELL_VALUES_MAX = 3, DAY_CHARS = 10, FIXED_COLUMNS = 4 };
+enum { CELL_VALUES_MAX = 2, DAY_CHARS = 10, FIXED_COLUMNS = 4 };
 
 struct sheet {
     const struct desk *d;
@@ -105,43 +105,58 @@ put_notes(const struct sheet *s, size_t span)
 
 /* ---- one test ---- */
 
+/* What stands before a value.  A telephone has no columns, so the latest one has its day too.
+ */
+enum stamp { STAMP_NONE, STAMP_DAY, STAMP_TIME };
+
 static void
-put_value(const struct sheet *s, const struct flow_row *v, bool latest)
+put_value(const struct sheet *s, const struct flow_row *v, bool latest, enum stamp stamp)
 {
     const struct desk *d = s->d;
+    const char *at = json_text(v->r, "examined_at");
+    char time[sizeof "08:30"] = "";
     bool replaced = strcmp(json_text(v->r, "place"), "reported_earlier") == 0 ||
                     strcmp(json_text(v->r, "status"), "cancelled") == 0;
     page_html(d->p, "<a class=\"%s%s\" href=\"", latest ? "last" : "", replaced ? " void" : "");
     desk_link(d, v->row);
     page_put(d->p, "\">");
+    if (stamp == STAMP_DAY || latest) {
+        page_html(d->p, "<span class=\"when%s\">", stamp == STAMP_DAY ? "" : " narrow");
+        put_day(d, v->r);
+        page_put(d->p, "</span> ");
+    }
+    if (stamp == STAMP_TIME && strlen(at) > DAY_CHARS) {
+        page_html(d->p, "<span class=when>%s</span> ",
+                  strncat(time, at + DAY_CHARS + 1, sizeof time - 1));
+    }
     desk_number(d, v->r);
     page_html(d->p, "%s</a>", note(s, v, latest) ? "*" : "");
 }
 
 /* The values of a test in one column, the newest first.  Of the column "earlier" only one is
- * shown, with its day. */
+ * shown. */
 static void
 put_cell(const struct sheet *s, const struct flow_run *line, size_t column)
 {
     const struct desk *d = s->d;
-    const struct flow_row *first = NULL;
+    const struct flow_row *shown[CELL_VALUES_MAX];
     bool earlier = column == s->f->column_count;
     size_t count = 0, most = earlier ? 1 : CELL_VALUES_MAX;
-    page_put(d->p, "<td class=v>");
     for (const struct flow_row *v = line->at; v < line->at + line->count; v++) {
         if (flow_column(s->f, v->r) == column && count++ < most) {
-            first = first == NULL ? v : first;
-            put_value(s, v, v == line->at);
+            shown[count - 1] = v;
         }
     }
-    if (first != NULL && earlier) {
-        page_put(d->p, "<span class=when>");
-        put_day(d, first->r);
-        page_put(d->p, "</span>");
+    page_put(d->p, "<td class=v>");
+    for (size_t i = 0; i < count && i < most; i++) {
+        put_value(s, shown[i], shown[i] == line->at,
+                  earlier     ? STAMP_DAY
+                  : count > 1 ? STAMP_TIME
+                              : STAMP_NONE);
     }
-    if (first != NULL && count > most) {
+    if (count > most) {
         page_put(d->p, "<a class=rest href=\"");
-        desk_link(d, first->row);
+        desk_link(d, shown[0]->row);
         page_put(d->p, "\">");
         page_html(d->p, _("%zu more"), count - most);
         page_put(d->p, "</a>");

@@ -8,7 +8,7 @@
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
-enum { TEXTS_OPEN = 10, UNREAD_OPEN = 5 }; /* further reports fold on the screen */
+enum { TEXTS_OPEN = 10, UNREAD_OPEN = 2 }; /* further reports fold on the screen */
 
 static void
 put_source(const struct desk *d, const json_t *r)
@@ -23,7 +23,12 @@ put_source(const struct desk *d, const json_t *r)
 static bool
 is_urgent(const json_t *r)
 {
-    return caveat_worst(r) == CAVEAT_CRITICAL || desk_is_corrected(r);
+    bool urgent = json_flag(r, "critical") || desk_is_corrected(r);
+    struct caveat c;
+    for (size_t i = 0; caveat_at(r, i, &c); i++) { /* a newer critical value has its own line */
+        urgent = urgent || (c.severity == CAVEAT_CRITICAL && !c.only_earlier);
+    }
+    return urgent;
 }
 
 /* `latest` is the latest value of the same test, and `earlier` counts its other urgent ones. */

@@ -1,5 +1,6 @@
 #include "node/live/desk/flow.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,6 +10,7 @@
 #include "proto/words.h"
 
 enum { VALUE_BYTES_MAX = 24, DAY_CHARS = 10 }; /* a longer value does not fit into a cell */
+enum { REPORT_NAME_CHARS = ORIGIN_CHARS_MAX + 32 };
 
 /* Categories of the catalog.  The last two groups take all other items, and unmapped tests. */
 static const char *const groups[][2] = {
@@ -39,6 +41,13 @@ is_of(const struct hr_item *item, const char *categories)
                                        categories);
 }
 
+static const char *
+report_name(const json_t *r, char out[REPORT_NAME_CHARS])
+{
+    snprintf(out, REPORT_NAME_CHARS, "%s/%lld", json_text(r, "origin"), json_number(r, "leaf"));
+    return out;
+}
+
 static size_t
 group_of(const struct hr_item *item)
 {
@@ -49,13 +58,29 @@ group_of(const struct hr_item *item)
     return item == NULL ? GROUPS - 1 : group;
 }
 
-static bool
-is_text(const json_t *r, const struct hr_item *item)
+/* A report with a culture is read as a whole, also where its rows are unmapped. */
+static json_t *
+find_cultures(const json_t *results, const struct policy_set *policy)
 {
+    json_t *reports = json_object();
+    char name[REPORT_NAME_CHARS];
+    for (size_t i = 0; reports != NULL && i < json_array_size(results); i++) {
+        const json_t *r = json_array_get(results, i);
+        if (json_text(r, "organism")[0] != '\0' ||
+            is_of(policy_set_item(policy, json_text(r, "item")), "microbiology")) {
+            json_object_set_new(reports, report_name(r, name), json_true());
+        }
+    }
+    return reports;
+}
+
+static bool
+is_text(const json_t *r, const json_t *cultures)
+{
+    char name[REPORT_NAME_CHARS];
     size_t bytes = strlen(json_text(r, "value"));
     return strcmp(json_text(r, "kind"), "laboratory") != 0 || bytes == 0 ||
-           bytes > VALUE_BYTES_MAX || json_text(r, "organism")[0] != '\0' ||
-           is_of(item, "microbiology");
+           bytes > VALUE_BYTES_MAX || json_object_get(cultures, report_name(r, name)) != NULL;
 }
 
 /* ---- order ---- */
@@ -186,7 +211,9 @@ flow_make(const json_t *answer, const struct policy_set *policy, struct flow *ou
     *out = (struct flow){.rows = calloc(count + 1, sizeof *out->rows),
                          .lines = calloc(count + 1, sizeof *out->lines),
                          .texts = calloc(count + 1, sizeof *out->texts)};
-    if (out->rows == NULL || out->lines == NULL || out->texts == NULL) {
+    json_t *cultures = find_cultures(results, policy);
+    if (cultures == NULL || out->rows == NULL || out->lines == NULL || out->texts == NULL) {
+        json_decref(cultures);
         flow_free(out);
         return STATUS_NO_MEMORY;
     }
@@ -194,11 +221,12 @@ flow_make(const json_t *answer, const struct policy_set *policy, struct flow *ou
         const json_t *r = json_array_get(results, i);
         const struct hr_item *item = policy_set_item(policy, json_text(r, "item"));
         if (desk_is_opened(r)) {
-            out->rows[is_text(r, item) ? --texts : values++] =
+            out->rows[is_text(r, cultures) ? --texts : values++] =
                 (struct flow_row){r, i, desk_examined_ms(r),
                                   item == NULL ? UINT32_MAX : item->number, group_of(item)};
         }
     }
+    json_decref(cultures);
     choose_columns(out, values);
     qsort(out->rows, values, sizeof *out->rows, in_lines);
     out->line_count = make_runs(out->rows, values, by_test, out->lines);

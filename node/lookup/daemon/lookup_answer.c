@@ -47,7 +47,7 @@ name_entries(struct answering *w, const struct lookup_result *r, Hr__Answer__Res
     }
 }
 
-/* The hospital's own age limit for a result; 0 if the rules limit it. */
+/* The hospital's own age limit for a result; 0 if the rules limit it, or nothing is decided. */
 static uint32_t
 own_limit_days(const struct answering *w, const struct lookup_result *r)
 {
@@ -58,6 +58,9 @@ own_limit_days(const struct answering *w, const struct lookup_result *r)
                                              : within || over) {
             return 0;
         }
+    }
+    if (w->run->question.all && r->decision_count == 0) {
+        return 0;
     }
     const struct engine *e = w->run->network->engine;
     return preselect_limit(&e->config->preselect_days, policy_set_item(e->policy, r->code));
