@@ -151,7 +151,7 @@ write_cell(const json_t *row, const char *column, char out[CELL_CHARS])
 }
 
 enum status
-form_csv(const json_t *rows, char **out)
+form_csv(const json_t *rows, bool for_programs, char **out)
 {
     struct page p = {.size = 0};
     char cell[CELL_CHARS];
@@ -163,9 +163,10 @@ form_csv(const json_t *rows, char **out)
     page_put(&p, "\r\n");
     for (size_t i = 0; i < json_array_size(rows); i++) {
         for (size_t k = 0; k < COLUMNS; k++) {
+            const char *text = json_text(json_array_get(rows, i), columns[k].name);
             write_cell(json_array_get(rows, i), columns[k].name, cell);
             page_put(&p, "%s", k == 0 ? "" : ",");
-            page_put_csv(&p, cell);
+            page_put_csv(&p, for_programs && strcmp(text, "all") == 0 ? text : cell);
         }
         page_put(&p, "\r\n");
     }

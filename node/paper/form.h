@@ -49,8 +49,9 @@ MUST_USE enum status form_finish(json_t *rows);
 json_t *form_by_class(const json_t *rows);
 
 /* The form as a table (RFC 4180, with a byte-order mark for spreadsheets), or as a page to
- * print. *out is malloced.  STATUS_OK, STATUS_NO_MEMORY. */
-MUST_USE enum status form_csv(const json_t *rows, char **out);
+ * print.  `for_programs`: the row of sums is named "all" in every language.  *out is malloced.
+ * STATUS_OK, STATUS_NO_MEMORY. */
+MUST_USE enum status form_csv(const json_t *rows, bool for_programs, char **out);
 MUST_USE enum status form_html(const json_t *rows, const char *month, char **out);
 
 /* Compare a table that somebody reported with the rows, after form_finish.  It may have English

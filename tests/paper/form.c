@@ -71,7 +71,7 @@ a_reported_table_is_compared_cell_by_cell(void **state)
     (void)state;
     assert_int_equal(form_finish(rows), STATUS_OK);
     assert_int_equal(form_finish(wrong), STATUS_OK);
-    assert_int_equal(form_csv(rows, &table), STATUS_OK);
+    assert_int_equal(form_csv(rows, true, &table), STATUS_OK);
     assert_non_null(strstr(table, "\"'=县医院, \"\"东\"\"<b>\"")); /* no formula */
     assert_int_equal(form_check(rows, text_view(table), differs, &f, said), STATUS_OK);
     assert_int_equal(f.count, 0);
@@ -141,7 +141,7 @@ a_form_is_compared_as_offices_fill_it_in(void **state)
     static const char wrong[] = "机构名称,检验互认项目数\n合计,7\n";
     enum status st = form_check(rows, text_view(good), differs, &f, said);
     char *own, own_said[FORM_SAID_CHARS];
-    assert_int_equal(form_csv(rows, &own), STATUS_OK);
+    assert_int_equal(form_csv(rows, true, &own), STATUS_OK);
     assert_int_equal(form_check(rows, text_view(own), differs, &f, own_said), STATUS_OK);
     assert_string_equal(own_said, ""); /* no heading of ours is unknown */
     free(own);

@@ -270,8 +270,8 @@ write_form(struct cli *cli, json_t *rows, const struct report_arguments *a)
     bool table = a->html != NULL || a->xlsx != NULL || a->csv;
     trail_month_name(a->month, month);
     if (table) {
-        enum status st =
-            a->html != NULL ? form_html(rows, month, &text) : form_csv(rows, &text);
+        enum status st = a->html != NULL ? form_html(rows, month, &text)
+                                         : form_csv(rows, a->xlsx == NULL, &text);
         int code = write_table(cli, a, _("Recognition of results"), st, text);
         if (code != CLI_YES) {
             return code;
