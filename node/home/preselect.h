@@ -9,11 +9,14 @@
 
 /* Categories of the catalog, then kinds for all other items; each with its default in days. */
 #define PRESELECT_LIMITS(X)                                                                    \
-    X(clinical_chemistry, 7)                                                                   \
-    X(hematology, 7)                                                                           \
+    X(clinical_chemistry, 14)                                                                  \
+    X(hematology, 14)                                                                          \
+    X(blood_gas, 1)                                                                            \
+    X(cardiac_marker, 1)                                                                       \
+    X(drug_level, 1)                                                                           \
     X(coagulation, 7)                                                                          \
     X(urine_dipstick, 7)                                                                       \
-    X(specific_protein, 7)                                                                     \
+    X(specific_protein, 14)                                                                    \
     X(microbiology, 7)                                                                         \
     X(endocrine, 14)                                                                           \
     X(molecular, 14)                                                                           \
