@@ -6,8 +6,9 @@
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/members.sh
 HR_HTTP=yes up 3
+reports() { HR_BEGUN=$HR_BEGUN python3 "$lib/whole_patient.py" "$@"; }
 publish() { # HOME PART CARD
-    python3 "$lib/whole_patient.py" "$2" "$(card "$3")" >"$work/reports.hl7"
+    reports "$2" "$(card "$3")" >"$work/reports.hl7"
     try --home "$A/$1" import "$work/reports.hl7"
     [ "$code" -le 1 ] || fail "import of $2: $(head -c 500 "$work/err")"
 }
@@ -19,6 +20,7 @@ publish h2 earlier 1
 publish h3 own 1
 publish h1 large 2
 publish h1 long 3
+publish h2 corrected 1
 for x in h1 h2; do wait_same "$A/h3" $x; done
 
 all 0 1
@@ -29,7 +31,7 @@ json "a listed one has" "$(named 钠)[0]['decisions'] != []" <"$work/out"
 json "own results are there" "[r['value'] for r in o['results'] if r.get('own') and r['value']] == ['4.5']" <"$work/out"
 json "an unmapped examination is whole" "any(r.get('impression', '').endswith('建议立即转上级医院。') for r in o['results'])" <"$work/out"
 json "nothing is preselected or unseen" "o['all'] and not o['unseen'] and not any(r['preselected'] for r in o['results'])" <"$work/out"
-json "restricted and doubtful reports are counted" "sorted(r['status'] for r in o['results'] if r['value'] is None) == ['held by the issuer'] * 2 + ['withheld as sensitive']" <"$work/out"
+json "restricted and doubtful reports are counted" "sorted(r['status'] for r in o['results'] if r['value'] is None) == ['held by the issuer'] * 2 + ['withheld here as restricted']" <"$work/out"
 ! grep -qE 'HIV|SECRET' "$work/out" || fail "a sensitive result is shown"
 h 0 h3 lookup --patient "RI:$(card 1)" --all
 out_has "某院自建指数 7.5"
@@ -51,6 +53,8 @@ for x in h1 h2 h3; do wait_status "$A/regulator" 90 "log['$x/exch']['size'] >= $
 h 0 regulator --json audit report --month "$(day | cut -c1-7)"
 json "it is no prompt" "all(x.get('prompts', 0) == 0 for x in o) and any('prompts' in x for x in o)" <"$work/out"
 for step in verify replay reconcile; do h 0 regulator audit $step; done
+h 0 regulator audit export "$work/tables" exch
+h 0 regulator audit export "$work/tables" exch --check
 h 0 h3 audit who --patient "RI:$(card 1)"
 out_has "all recent reports"
 
@@ -60,7 +64,7 @@ json "and leads to unmapped reports" "any(c['kind'] == 'unseen' and c['see_all']
 
 url=$("$HUREN" --home "$A/h3" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
 token=$("$HUREN" --home "$A/h3" token new --role integration 2>/dev/null)
-python3 "$lib/whole_patient.py" pages "$(card 1)" "${url:?}" "$token" || fail "the pages"
+reports pages "$(card 1)" "${url:?}" "$token" || fail "the pages"
 
 stop "$A/h1"
 try --home "$A/h3" --json lookup --patient "RI:$(card 1)" --item LAB.NA --critical

@@ -31,6 +31,18 @@ is_urgent(const json_t *r)
     return urgent;
 }
 
+/* Does a caveat say that the value may not be current, in another unit or an unread report? */
+static bool
+may_be_outdated(const json_t *r)
+{
+    bool may = false;
+    struct caveat c;
+    for (size_t i = 0; caveat_at(r, i, &c); i++) {
+        may = may || c.only_earlier;
+    }
+    return may;
+}
+
 /* `latest` is the latest value of the same test, and `earlier` counts its other urgent ones. */
 static void
 put_urgent(const struct desk *d, const struct flow_row *v, const json_t *latest, size_t earlier)
@@ -57,7 +69,7 @@ put_urgent(const struct desk *d, const struct flow_row *v, const json_t *latest,
         desk_value(d, latest);
         page_put(d->p, " ");
         put_source(d, latest);
-    } else if (latest != NULL && json_flag(r, "critical")) {
+    } else if (latest != NULL && json_flag(r, "critical") && !may_be_outdated(r)) {
         page_html(d->p, " · %s", _("No later value was found."));
     }
     if (earlier > 0) {
@@ -66,7 +78,7 @@ put_urgent(const struct desk *d, const struct flow_row *v, const json_t *latest,
                   earlier);
     }
     for (size_t i = 0; caveat_at(r, i, &c); i++) { /* the line itself says "critical" */
-        if (!c.only_earlier && !(i == 0 && json_flag(r, "critical"))) {
+        if ((!c.only_earlier || latest == r) && !(i == 0 && json_flag(r, "critical"))) {
             desk_caveat(d, &c);
         }
     }

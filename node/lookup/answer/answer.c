@@ -212,7 +212,7 @@ status_of(const struct lookup_leaf *leaf, const struct lookup_result *r, bool le
                                             : leaf->report->status;
     }
     if (leaf->withheld) {
-        return "withheld as sensitive";
+        return "withheld here as restricted";
     }
     if (leaf->state == LOOKUP_WITHDRAWN && leaf->recalled == 1) {
         return leaf->newer_here ? "corrected, the new version counts"

@@ -31,7 +31,7 @@ __attribute__((unused)) static const char *const said[] = {
     N_("not given by the issuer"),
     N_("unreadable"),
     N_("not opened"),
-    N_("withheld as sensitive"),
+    N_("withheld here as restricted"),
     N_("erased by its hospital"),
     N_("birth date differs from the card number"),
     N_("sex differs from the card number"),

@@ -1,19 +1,21 @@
 """Made-up reports for patient.sh, and its checks of the pages.
 
-usage: whole_patient.py recent|earlier|own|large|long CARD
+usage: whole_patient.py recent|earlier|corrected|own|large|long CARD
        whole_patient.py pages CARD URL TOKEN"""
 import datetime
 import json
+import os
 import re
 import sys
 import urllib.request
 
 part, card = sys.argv[1:3]
-NOW = datetime.datetime.now(datetime.timezone(datetime.timedelta(hours=8)))
+NOW = datetime.datetime.fromtimestamp(int(os.environ["HR_BEGUN"]), datetime.timezone(datetime.timedelta(hours=8)))
 TESTS = [t.split() for t in (
     "2823-3 钾 mmol/L 3.5-5.3;2951-2 钠 mmol/L 137-147;2075-0 氯 mmol/L 99-110;14682-9 肌酐 umol/L 41-73;"
     "22664-7 尿素 mmol/L 2.6-7.5;14933-6 尿酸 umol/L 155-357;1742-6 丙氨酸氨基转移酶 U/L 7-40;1751-7 白蛋白 g/L 40-55;"
     "6690-2 白细胞计数 10*9/L 3.5-9.5;718-7 血红蛋白 g/L 115-150;777-3 血小板计数 10*9/L 125-350").split(";")]
+STATUS = "F"
 NORMAL = 4.2, 140, 103, 71, 5.8, 318, 22, 42.6, 6.1, 126, 218
 
 
@@ -22,8 +24,8 @@ def report(number, hours, service, rows, section="CH"):
     sys.stdout.write("\r".join([
         f"MSH|^~\\&|LIS|HOSP|HUREN|HUB|{at}||ORU^R01^ORU_R01|{part}{number}|P|2.5.1||||||UNICODE UTF-8",
         f"PID|1||{card}^^^^NI||王测试||{card[6:14]}|{'M' if int(card[16]) % 2 else 'F'}",
-        f"OBR|1|A{part}{number}|{part}{number}|{service}^{service}^L|||{at}|||||||||||||||{at}||{section}|F",
-        *(f"OBX|{i}|{row}|||F" for i, row in enumerate(rows, 1)), ""]))
+        f"OBR|1|A{part}{number}|{part}{number}|{service}^{service}^L|||{at}|||||||||||||||{at}||{section}|{STATUS}",
+        *(f"OBX|{i}|{row}|||{STATUS}" for i, row in enumerate(rows, 1)), ""]))
 
 
 def panel(number, hours, values):
@@ -43,6 +45,7 @@ def pages(url):
     def whole(page):
         top, flow = page.split('class="card flow"')
         assert "1860" in top and "6.9" in top, "critical values are on top"
+        assert "455" in top and "11.4" not in top, "so is the one value that was corrected"
         assert "某院自建指数" in flow and "建议立即转上级医院。" in flow and "ESBL" in flow, "all reports are shown"
         assert "SECRET" not in page and "HIV" not in page, "sensitive results are not"
         lines = [line for line in flow.split("<tr") if "scope=row>肌酐" in line]
@@ -83,6 +86,9 @@ elif part == "recent":
 elif part == "earlier":
     panel(1, 24 * 16, (5.1, 140, 104, 142, 11.4, 405, 28, 38.0, 13.6, 112, 262))
     panel(2, 24 * 93, NORMAL)
+elif part == "corrected":
+    part, STATUS = "earlier", "C"
+    panel(1, 24 * 16, (5.1, 140, 104, 142, 11.4, 455, 28, 38.0, 13.6, 112, 262))
 elif part == "own":
     panel(1, 24 * 51, (4.5,))
     report(2, 30, "免疫", ["ST|Y1^HIV抗体^L||SECRET|||"])
