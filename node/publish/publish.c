@@ -2,7 +2,7 @@
 
 #include <assert.h>
 #include <sodium.h>
-#include <stdio.h>
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -119,16 +119,6 @@ publish_is_held(const struct publish_context *c, const Hr__Report *report)
         }
     }
     return false;
-}
-
-void
-publish_held_key(const uint8_t ledger_key[KEY_BYTES], const char *origin, uint64_t leaf,
-                 uint8_t out[KEY_BYTES])
-{
-    char number[24];
-    const char *texts[] = {"huren held key v1", origin, number};
-    (void)snprintf(number, sizeof number, "%llu", (unsigned long long)leaf);
-    identity_hash(ledger_key, texts, 3, out, KEY_BYTES);
 }
 
 static uint8_t

@@ -88,11 +88,6 @@ struct publication {
     bool held;          /* record is sealed under held_key, which stays here */
 };
 
-/* The record key of a restricted report at this leaf.  It derives from the seed, so a restored
- * node encrypts the resent report to the same bytes. */
-void publish_held_key(const uint8_t ledger_key[KEY_BYTES], const char *origin, uint64_t leaf,
-                      uint8_t out[KEY_BYTES]);
-
 /* Make entry and record of a step.  `held_key` is used if the report is restricted.
  *
  * STATUS_OK, STATUS_TOO_BIG (the report is over REPORT_BYTES_MAX),

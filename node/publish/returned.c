@@ -5,6 +5,7 @@
 
 #include "crypto/record.h"
 #include "crypto/tlog/origin.h"
+#include "node/publish/held.h"
 #include "node/publish/journal/taken_back.h"
 #include "node/publish/older.h"
 #include "node/publish/part.h"
@@ -342,7 +343,7 @@ struct matching {
 /* The entry holds this report: store its row and record. */
 static enum status
 store_match(const struct matching *x, const struct source *from, const Hr__Report *report,
-            const struct publication *made, const uint8_t held_key[KEY_BYTES])
+            const struct publication *made)
 {
     struct publisher *p = x->p;
     const struct candidate *c = x->c;
@@ -371,7 +372,9 @@ store_match(const struct matching *x, const struct source *from, const Hr__Repor
     const struct candidate *rest =
         c->rest == 0 ? NULL : candidates_at(x->list, c->log, c->rest);
     st = st == STATUS_OK ? ledger_put(p->txn, p->log, &row) : st;
-    st = st == STATUS_OK ? steps_store_record(p, c->leaf, made, held_key) : st;
+    st = st == STATUS_OK ? store_record_put_own(p->txn, p->log, c->leaf,
+                                                (struct view){made->record, made->record_count})
+                         : st;
     if (st == STATUS_OK && !c->held) { /* the journal has the withdrawals of restricted ones */
         st = keep_withdrawal(p, c, rest, report, row.version.sent_s, x->id);
     }
@@ -395,10 +398,10 @@ try_form(struct matching *x, const struct source *from, const Hr__Report *report
     if (as_sealed == NULL || then.network_key == NULL) {
         return as_sealed == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     }
-    publish_held_key(then.ledger_key, then.origin, x->c->leaf, key);
+    held_record_key(then.ledger_key, text_view(then.origin), x->c->leaf, key);
     enum status st = publish_make(&then, &step, key, &made);
     x->done = st == STATUS_OK && hash_equal(&made.sealed, &x->c->sealed);
-    st = x->done                  ? store_match(x, from, report, &made, key)
+    st = x->done                  ? store_match(x, from, report, &made)
          : st == STATUS_NO_MEMORY ? st
                                   : STATUS_OK;
     publication_free(&made);

@@ -5,9 +5,10 @@
 #include <string.h>
 
 #include "crypto/record.h"
+#include "node/publish/held.h"
 #include "node/publish/link.h"
 #include "store/index.h"
-#include "store/kv.h"
+
 #include "store/log.h"
 
 enum { QUARTER_DAYS = 92 };
@@ -84,7 +85,7 @@ find_record(struct publisher *p, const struct ledger_row *row, struct view *reco
             uint32_t *epoch, uint8_t k[KEY_BYTES])
 {
     struct ledger_entry entry;
-    struct view text;
+
     uint64_t first = p->next - p->count;
     if (row->leaf >= first) {
         const struct queued *q = &p->queue[row->leaf - first];
@@ -95,7 +96,7 @@ find_record(struct publisher *p, const struct ledger_row *row, struct view *reco
     enum status st = ledger_entry(p->txn, p->log, row->leaf, &entry);
     *epoch = entry.epoch;
     if (st == STATUS_OK && row->held) {
-        st = store_salt_get(p->txn, p->log, row->leaf, k, &text);
+        st = held_k(p->txn, p->context->ledger_key, p->log, row->leaf, k);
     }
     return st == STATUS_OK ? store_record_get(p->txn, p->log, row->leaf, &entry.sealed, record)
                            : st;

@@ -4,11 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "crypto/record.h"
+#include "node/publish/held.h"
 #include "node/publish/journal/journal.h"
 #include "node/publish/uncoded.h"
 #include "proto/bigend.h"
-#include "store/kv.h"
+#include "proto/text.h"
+
 #include "store/log.h"
 
 static struct publish_step *
@@ -194,7 +195,8 @@ make_one(struct publisher *p, size_t i, const struct rows *of_number, struct que
         q->row.group = group_of(made, i, of_number, &q->row);
     }
     if (s->plan.held) {
-        publish_held_key(p->context->ledger_key, p->context->origin, q->row.leaf, q->held_key);
+        held_record_key(p->context->ledger_key, text_view(p->context->origin), q->row.leaf,
+                        q->held_key);
     }
     /* The entry may take over results from an earlier one. */
     uint64_t earlier = s->plan.what == PUBLISH_NEW ? s->plan.follows : s->plan.replaces;
@@ -258,24 +260,6 @@ steps_queue(struct publisher *p, const struct rows *of_number)
 
 /* ---- writing what is queued ---- */
 
-enum status
-steps_store_record(struct publisher *p, uint64_t leaf, const struct publication *made,
-                   const uint8_t held_key[KEY_BYTES])
-{
-    struct view record = {made->record, made->record_count};
-    enum status st = store_record_put_own(p->txn, p->log, leaf, record);
-    if (st == STATUS_OK && made->held) {
-        /* k of this record, so that it can be released alone (DESIGN 5). */
-        uint8_t k[KEY_BYTES];
-        st = record_k(record, held_key, k);
-        if (st == STATUS_OK) {
-            st = store_salt_put(p->txn, p->log, leaf, k, (struct view){NULL, 0});
-        }
-        sodium_memzero(k, sizeof k);
-    }
-    return st;
-}
-
 /* Store the row and record of an entry that was appended. */
 static enum status
 write_beside(struct publisher *p, struct queued *q)
@@ -284,7 +268,8 @@ write_beside(struct publisher *p, struct queued *q)
     if (st != STATUS_OK || q->made.record == NULL) {
         return st;
     }
-    return steps_store_record(p, q->row.leaf, &q->made, q->held_key);
+    return store_record_put_own(p->txn, p->log, q->row.leaf,
+                                (struct view){q->made.record, q->made.record_count});
 }
 
 enum status

@@ -20,9 +20,4 @@ MUST_USE enum status steps_withdraw(struct publisher *p, uint64_t leaf, uint32_t
  * STATUS_OK, a status of publish_make, or what the store said. */
 MUST_USE enum status steps_queue(struct publisher *p, const struct rows *of_number);
 
-/* Store the record of an entry of ours. */
-MUST_USE enum status steps_store_record(struct publisher *p, uint64_t leaf,
-                                        const struct publication *made,
-                                        const uint8_t held_key[KEY_BYTES]);
-
 #endif

@@ -277,7 +277,7 @@ a_held_report_opens_only_with_the_key_that_its_issuer_gives(void **state)
 {
     struct asked *s = *state;
     uint8_t k[KEY_BYTES], wrong[KEY_BYTES] = {1};
-    struct view text;
+
     (void)world_item(&s->r, "LAB.HIVAB", "negative");
     for (unsigned i = 0; i < 4; i++) {
         char id[8];
@@ -294,7 +294,7 @@ a_held_report_opens_only_with_the_key_that_its_issuer_gives(void **state)
         sealed[i] = s->a.l->leaves[i].c.sealed;
     }
     struct store_txn *t = begin_read(s->w.issuer);
-    OK(store_salt_get(t, s->w.houses[0].log, 0, k, &text));
+    OK(held_k(t, s->w.houses[0].ledger_key, s->w.houses[0].log, 0, k));
     store_abort(t);
     OK(give(s, 0, 0, &sealed[0], k, false));
     OK(give(s, 0, 1, &sealed[1], wrong, false));

@@ -14,6 +14,7 @@
 #include <cmocka.h>
 
 #include "node/publish/erasure/erased.h"
+#include "node/publish/held.h"
 #include "node/publish/journal/grants.h"
 #include "node/publish/journal/rebuild.h"
 #include "node/publish/known.h"
@@ -279,7 +280,7 @@ read_entry(struct run *r, struct store_txn *t, const struct candidate *c,
     if (store_record_get(t, c->log, c->leaf, &c->sealed, &record) != STATUS_OK) {
         return false;
     }
-    publish_held_key(h->ledger_key, h->origin, c->leaf, key);
+    held_record_key(h->ledger_key, text_view(h->origin), c->leaf, key);
     OK(record_open_with_patient(record, c->held ? key : keys[c->patient].record_key,
                                 FIXTURE_NETWORK, "h0", plain, sizeof plain, &bytes));
     OK(grants_until(t, FIXTURE_NETWORK, c->log, c->leaf, "h1", &until_s));

@@ -219,7 +219,10 @@ a_held_report_keeps_its_key_here_and_is_never_served(void **state)
         memcpy(sealed.bytes, e->publish->sealed.data, HASH_BYTES);
         hr__pub_entry__free_unpacked(e, NULL);
         OK(store_record_get(t, w->houses[0].log, leaf, &sealed, &record));
-        OK(store_salt_get(t, w->houses[0].log, leaf, k[leaf], &salt_text));
+        /* The store alone does not have the key. */
+        assert_int_equal(store_salt_get(t, w->houses[0].log, leaf, k[leaf], &salt_text),
+                         STATUS_NOT_FOUND);
+        OK(held_k(t, w->houses[0].ledger_key, w->houses[0].log, leaf, k[leaf]));
         OK(record_open_with_k(record, k[leaf], FIXTURE_NETWORK, "h0", plain, sizeof plain,
                               &count));
     }

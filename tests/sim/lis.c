@@ -208,14 +208,14 @@ lis_publisher(struct world *w, struct node *n, struct store_txn *t, uint32_t log
     struct lis *l = n->lis;
     (void)w;
     l->key = n->epochs[n->epoch_count - (n->stubborn ? 2 : 1)];
-    memset(l->ledger_key, 0x40 + n->member % 64, sizeof l->ledger_key);
+
     l->context = (struct publish_context){.network = SIM_NETWORK,
                                           .institution = n->institution,
                                           .origin = n->origin,
                                           .network_key = &l->key,
                                           .earlier = n->epochs,
                                           .earlier_count = n->epoch_count - 1,
-                                          .ledger_key = l->ledger_key,
+                                          .ledger_key = lis_ledger_key(n),
                                           .sensitive = sensitive,
                                           .number = number};
     return publisher_begin(p, &l->context, t, log);
@@ -284,4 +284,11 @@ lis_send(struct world *w, struct node *n, struct publisher *p)
     for (size_t i = 0; i < l->waiting_count; i++) {
         send_one(w, n, p, &l->waiting[i]);
     }
+}
+
+const uint8_t *
+lis_ledger_key(const struct node *n)
+{
+    static uint8_t keys[64][KEY_BYTES];
+    return memset(keys[n->member % 64], (int)(0x40 + n->member % 64), KEY_BYTES);
 }

@@ -87,4 +87,6 @@ void lis_release(struct world *w, struct node *n, const struct node *to);
 /* List what `n` has released to a member. */
 void lis_released(struct world *w, struct node *n, int member, struct released *out);
 
+const uint8_t *lis_ledger_key(const struct node *n);
+
 #endif

@@ -32,7 +32,6 @@ struct lis {
     } planted[PLANTED_MAX];
     struct publish_context context;
     struct network_key key;
-    uint8_t ledger_key[KEY_BYTES];
 };
 
 extern struct policy_set *lis_policy; /* of all nodes */

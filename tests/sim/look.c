@@ -2,6 +2,7 @@
 #include "crypto/token.h"
 #include "node/logs/candidates.h"
 #include "node/lookup/released.h"
+#include "node/publish/held.h"
 #include "store/kv.h"
 #include "store/log.h"
 #include "tests/sim/learn.h"
@@ -68,11 +69,11 @@ fetch_one(struct world *w, struct lookup *l, const struct node *author, struct s
           const struct candidate *c)
 {
     static uint8_t changed[RECORD_BYTES_MAX];
-    struct view record, text;
+    struct view record;
     uint8_t key[KEY_BYTES];
     enum status st = store_record_get(t, c->log, c->leaf, &c->sealed, &record);
     if (st == STATUS_OK && c->held) {
-        st = store_salt_get(t, c->log, c->leaf, key, &text);
+        st = held_k(t, lis_ledger_key(author), c->log, c->leaf, key);
     }
     if (st != STATUS_OK) {
         lookup_without(l, author->institution, c->origin, c->leaf, LOOKUP_MISSING);
@@ -124,6 +125,7 @@ ask_about(const struct world *w, const struct node *n, const struct lis *l, uint
                                              .at_s = node_now_s(w, n)};
     out->place = (struct lookup_place){.network = SIM_NETWORK,
                                        .institution = n->institution,
+                                       .ledger_key = lis_ledger_key(n),
                                        .charter = n->charter,
                                        .policy = lis_policy,
                                        .epochs = n->epochs,

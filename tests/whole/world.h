@@ -15,6 +15,7 @@
 #include "node/gossip/range.h"
 #include "node/logs/candidates.h"
 #include "node/lookup/lookup.h"
+#include "node/publish/held.h"
 #include "node/publish/publisher.h"
 #include "node/rules/marks.h"
 #include "node/rules/pack/file.h"
@@ -566,6 +567,7 @@ world_question(struct world *w, struct world_lookup *a, unsigned asker, const ch
         .type = "RI", .value = card, .items = a->items, .item_count = 1, .at_s = FIXTURE_NOW};
     a->place = (struct lookup_place){.network = FIXTURE_NETWORK,
                                      .institution = w->houses[asker].institution,
+                                     .ledger_key = w->houses[asker].ledger_key,
                                      .charter = w->charter,
                                      .policy = w->policy,
                                      .epochs = w->epochs,

@@ -11,6 +11,7 @@
 #include "node/lookup/daemon/letters.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/receipts.h"
+#include "node/publish/held.h"
 #include "node/publish/publisher.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/doubt.h"
@@ -110,7 +111,6 @@ static enum status
 take_key(struct answer *a, struct store_txn *txn, uint64_t leaf, struct reply *r, bool *held)
 {
     struct network *n = a->network;
-    struct view text;
     bool released;
     *held = true;
     enum status st =
@@ -118,7 +118,7 @@ take_key(struct answer *a, struct store_txn *txn, uint64_t leaf, struct reply *r
     if (st != STATUS_OK || !released || r->key_count == LOOKUP_LEAVES_ASKED_MAX) {
         return st;
     }
-    st = store_salt_get(txn, n->pub.id, leaf, r->keys[r->key_count], &text);
+    st = held_k(txn, n->ledger_key, n->pub.id, leaf, r->keys[r->key_count]);
     if (st == STATUS_OK) {
         r->key_leaves[r->key_count++] = leaf;
         *held = false;

@@ -297,6 +297,7 @@ begin(struct lookup_run *run)
     struct network *n = run->network;
     struct lookup_place place = {.network = n->name,
                                  .institution = n->engine->institution,
+                                 .ledger_key = n->ledger_key,
                                  .charter = n->charter,
                                  .policy = n->engine->policy,
                                  .epochs = n->epochs,

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "crypto/record.h"
+#include "node/publish/held.h"
 #include "store/kv.h"
 #include "store/log.h"
 
@@ -34,13 +35,13 @@ enum status
 own_results_open(const struct network *n, struct store_txn *txn, const struct candidate *c,
                  const struct patient_keys keys[NETWORK_KEY_EPOCHS_MAX], struct pb_box *box)
 {
-    struct view record, text;
+    struct view record;
     uint8_t k[KEY_BYTES];
     size_t count = 0;
     pb_box_init(box);
     enum status st = store_record_get(txn, c->log, c->leaf, &c->sealed, &record);
     if (st == STATUS_OK) {
-        st = c->held ? store_salt_get(txn, c->log, c->leaf, k, &text)
+        st = c->held ? held_k(txn, n->ledger_key, c->log, c->leaf, k)
                      : record_k(record, keys[c->patient].record_key, k);
     }
     uint8_t *plain = st == STATUS_OK ? malloc(record.count + 1) : NULL;

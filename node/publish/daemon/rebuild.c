@@ -85,7 +85,7 @@ look(struct network *n, int64_t now_ms)
             returned_pending(txn, n->name, &s->first) == STATUS_OK ? n->stored.entries + 1 : 0;
         store_abort(txn);
     }
-    if (s->looked == 0 || s->first == NO_LEAF) {
+    if (s->looked == 0 || s->first == NO_LEAF || n->current_key == NULL) {
         return;
     }
     enum status *rebuilt = &publishing_in(n)->rebuilt;
