@@ -112,6 +112,7 @@ recall_close(struct recall *r)
 {
     if (r != NULL) {
         free(r->peers);
+        free(r->watched);
         free(r);
     }
 }

@@ -3,8 +3,11 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/digest/held.h"
+#include "node/logs/walk.h"
 #include "node/recall/proof.h"
 #include "node/recall/state.h"
+#include "node/recall/watch.h"
+#include "proto/list.h"
 #include "proto/text.h"
 #include "store/log.h"
 
@@ -194,6 +197,60 @@ find_news(struct store_txn *txn, const char *network, const struct recall_row *u
     return st == STATUS_OK && heard_ms != 0 ? STATUS_NOT_FOUND : st;
 }
 
+/* Do these entries of a copy replace a result that was used here, without a notice? */
+static bool
+has_untold(struct store_txn *txn, const char *network, uint32_t log, const char *origin,
+           uint64_t from, uint64_t to)
+{
+    bool untold = false;
+    for (uint64_t i = from; !untold && i < to; i++) {
+        struct recall_entry e;
+        struct view entry;
+        if (store_entry_get(txn, log, i, &entry) != STATUS_OK || entry.count == 0 ||
+            entry.bytes[0] == PUBLISH_TAG || recall_entry_read(entry, &e) != STATUS_OK) {
+            continue;
+        }
+        for (size_t k = 0; !untold && k < e.replaced_count; k++) {
+            struct recall_row heard = recall_row_of(RECALL_HEARD, "", origin, e.replaced[k]);
+            bool used = false;
+            untold = recall_row_any(txn, network, RECALL_LEAF,
+                                    recall_row_of(RECALL_USE, "", origin, e.replaced[k]),
+                                    &used) == STATUS_OK &&
+                     used && recall_row_get(txn, network, &heard) == STATUS_NOT_FOUND;
+        }
+    }
+    return untold;
+}
+
+bool
+recall_watch_copies(struct recall *r, struct store_txn *txn, int64_t now_ms)
+{
+    char at[ORIGIN_CHARS_MAX + 1] = "";
+    struct store_log log;
+    struct origin o;
+    bool more = false;
+    while (logwalk_next(txn, r->options.network, ORIGIN_PUB, at, &log, &o) == STATUS_OK &&
+           list_grow(&r->watched, &r->watched_room, (size_t)log.id + 1, sizeof *r->watched)) {
+        while (r->watched_count <= log.id) {
+            r->watched[r->watched_count++] = (struct watched){.known = false};
+        }
+        struct watched *w = &r->watched[log.id];
+        /* Older entries and long backlogs are left to the regular sweep. */
+        if (!w->known || (log.flags & STORE_LOG_OWN) != 0 ||
+            w->seen - w->read > RECALL_SCAN_ENTRIES) {
+            *w = (struct watched){log.size, log.size, true};
+        }
+        if (has_untold(txn, r->options.network, log.id, at, w->read, w->seen)) {
+            r->sweep_again = r->sweep_on;
+            r->sweep_ms = r->sweep_on ? r->sweep_ms : now_ms;
+        }
+        w->read = w->seen;
+        w->seen = log.size;
+        more = more || w->read < w->seen;
+    }
+    return more;
+}
+
 enum status
 recall_sweep_all(struct store_txn *txn, const struct recall_place *p)
 {
@@ -274,7 +331,8 @@ recall_sweep_some(struct recall_context *s)
         if (st != STATUS_OK) {
             s->status = st == STATUS_NOT_FOUND ? s->status : st;
             r->sweep_on = false;
-            r->sweep_ms = s->e->now_ms + RECALL_SWEEP_MS;
+            r->sweep_ms = s->e->now_ms + (r->sweep_again ? 0 : RECALL_SWEEP_MS);
+            r->sweep_again = false;
             return;
         }
         bool again =

@@ -43,8 +43,15 @@ struct recall {
     bool scan_more;
     int64_t scan_ms; /* earliest time of the next scan, after a failed write */
     struct recall_row sweep;
-    bool sweep_begun, sweep_on;
+    bool sweep_begun, sweep_on, sweep_again;
     unsigned sweep_writes;
+    /* By the number of a log in the store: entries of our copy below `read` were checked by
+     * recall_watch_copies, and those below `seen` are checked next.  Malloced. */
+    struct watched {
+        uint64_t read, seen;
+        bool known;
+    } * watched;
+    size_t watched_count, watched_room;
     int64_t sweep_ms; /* time of the next step of the sweep */
     uint64_t tickets_drawn;
     struct ticket tickets[TICKETS_MAX];

@@ -307,6 +307,7 @@ a_held_report_opens_only_with_the_key_that_its_issuer_gives(void **state)
     /* the issuer itself opens its own */
     lookup_free(s->a.l);
     s->a.place.institution = "h0";
+    s->a.place.ledger_key = s->w.houses[0].ledger_key;
     world_ask(s->w.issuer, &s->a);
     assert_true(lookup_complete(s->a.l));
     world_decide(s->w.issuer, &s->a);

@@ -12,9 +12,11 @@
 #include "node/logs/candidates.h"
 #include "node/logs/kept.h"
 #include "node/recall/doubt.h"
+#include "node/recall/watch.h"
 #include "node/rules/facts.h"
 #include "proto/frame.h"
 #include "proto/text.h"
+#include "proto/timer.h"
 #include "store/log.h"
 
 extern const struct part engine_recall_part;
@@ -25,7 +27,9 @@ struct recall_state {
      * short.  The next tick reports them as failed: repeating such a write does no harm. */
     uint64_t untold[ENGINE_UNTOLD_MAX];
     size_t untold_count;
-    bool changed;         /* the recall machine must read its rows again */
+    bool changed;     /* the recall machine must read its rows again */
+    uint64_t watched; /* 1 + the entries that gossip had stored when all were checked */
+    int64_t watched_ms;
     uint64_t signed_size; /* size of our signed pub log that the recall machine knows */
 };
 
@@ -400,6 +404,19 @@ on_peer(struct network *n, const struct net_event *ev)
 }
 
 static void
+watch_copies(struct network *n, int64_t now_ms)
+{
+    struct recall_state *s = recall_in(n);
+    struct store_txn *txn;
+    if (n->engine->daemon && s->watched != n->stored.entries + 1 &&
+        timer_every(&s->watched_ms, now_ms, RECALL_WATCH_MS) &&
+        store_begin_read(n->engine->store, &txn) == STATUS_OK) {
+        s->watched = recall_watch_copies(s->machine, txn, now_ms) ? 0 : n->stored.entries + 1;
+        store_abort(txn);
+    }
+}
+
+static void
 on_tick(struct engine *e, int64_t now_ms)
 {
     for (size_t i = 0; i < e->network_count; i++) {
@@ -416,6 +433,7 @@ on_tick(struct engine *e, int64_t now_ms)
                     recall_in(n)->untold_count * sizeof *recall_in(n)->untold);
             step(n, &event);
         }
+        watch_copies(n, now_ms);
         bool changed = recall_in(n)->changed || recall_in(n)->signed_size != n->pub.signed_size;
         if (changed || now_ms >= recall_deadline_ms(recall_in(n)->machine)) {
             struct recall_event event = {.type = changed ? RECALL_CHANGED : RECALL_TICK};
@@ -435,6 +453,10 @@ deadline_ms(const struct engine *e)
         int64_t due = recall_in(n)->machine == NULL || n->charter == NULL
                           ? INT64_MAX
                           : recall_deadline_ms(recall_in(n)->machine);
+        if (due != INT64_MAX && e->daemon && recall_in(n)->watched != n->stored.entries + 1) {
+            int64_t watch = recall_in(n)->watched_ms + RECALL_WATCH_MS;
+            due = watch < due ? watch : due;
+        }
         next = due < next ? due : next;
     }
     return next;
