@@ -204,6 +204,13 @@ write_row(struct writing *w, const struct lookup_result *r)
             struct lookup_decision *d = &w->rows[i]->decisions[k];
             d->logged = engine_decision_number(entry, i * packs + decision_by(r, d->pack));
         }
+        /* An older value was shown too, so its recall must arrive even if the issuer does not
+         * know that: the record was replicated, or the issuer was restored. */
+        const struct lookup_leaf *shown = &w->run->lookup->leaves[w->rows[i]->leaf];
+        if (st == STATUS_OK && !shown->paper) {
+            st = engine_note_result_use(w->run->network, w->txn, shown, w->rows[i]->code,
+                                        UINT64_MAX, 0, w->run->at_ms);
+        }
     }
     return st == STATUS_OK && !leaf->paper && (packs > 0 || !r->older)
                ? engine_note_result_use(w->run->network, w->txn, leaf, r->code, entry, packs,
