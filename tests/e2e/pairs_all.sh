@@ -3,6 +3,7 @@
 # Goal: a restore, an erasure or a wait in quarantine undoes no decision, in any replication mode.
 # Method: all shared scenarios, and again those that do not choose a mode themselves.
 . tests/e2e/lib/common.sh
+# shellcheck source=tests/e2e/lib/pairs.sh
 . "$lib/pairs.sh"
 export JOBS=6
 # upgrade_x_restore uses the fixed ports of the frozen data directories, like frozen.sh.

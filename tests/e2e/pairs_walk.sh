@@ -3,6 +3,7 @@
 # Goal: after any sequence of features, another hospital sees exactly what stands, and is told of what changed.
 # Method: the shared random walk over real nodes, with 20 seeds; even ones replicate in full.
 . tests/e2e/lib/common.sh
+# shellcheck source=tests/e2e/lib/pairs.sh
 . "$lib/pairs.sh"
 for seed in $(seq 20); do
     echo "$seed --replication $([ $((seed % 2)) = 0 ] && echo full || echo index)"
