@@ -61,6 +61,24 @@ turn_back(json_t *known, int64_t now_s)
     }
 }
 
+/* Lines that differ only in their text, such as two documents that expire, are counted. */
+static void
+key_of(const json_t *todo, size_t at, char key[KEY_CHARS])
+{
+    const json_t *one = json_array_get(todo, at);
+    const char *network = json_text(one, "network"), *kind = json_text(one, "kind"),
+               *about = json_text(one, "about");
+    size_t earlier = 0;
+    for (size_t i = 0; i < at; i++) {
+        const json_t *other = json_array_get(todo, i);
+        earlier += strcmp(json_text(other, "about"), about) == 0 &&
+                   strcmp(json_text(other, "kind"), kind) == 0 &&
+                   strcmp(json_text(other, "network"), network) == 0;
+    }
+    snprintf(key, KEY_CHARS, earlier == 0 ? "%s|%s|%s" : "%s|%s|%s|%zu", network, kind, about,
+             earlier);
+}
+
 static void
 take_in(json_t *known, const json_t *todo, int64_t now_s)
 {
@@ -70,8 +88,7 @@ take_in(json_t *known, const json_t *todo, int64_t now_s)
         if (!is_urgent(one)) {
             continue;
         }
-        snprintf(key, sizeof key, "%s|%s|%s", json_text(one, "network"), json_text(one, "kind"),
-                 json_text(one, "about"));
+        key_of(todo, i, key);
         json_t *matter = json_object_get(known, key);
         if (matter == NULL) {
             matter = json_pack("{s:I,s:s}", "first", (json_int_t)now_s, "told", "");

@@ -125,3 +125,14 @@ form fork.proof "origin=$exch"
 out_has "class=alert"
 form refused.note "number=7"
 out_has "no refused document has the number 7"
+
+# A store that fills up during an upload: the sender must not take the first part for the whole.
+scripts/alliance.sh stop "$A/h1"
+echo "store_bytes_max: 3145728" >>"$A/h1/config.yaml"
+scripts/alliance.sh start "$A/h1"
+wait_status "$A/h1" 30 "s['listen']['http'] and n['signing']['pub']['state'] == 'open'"
+url=$("$HUREN" --home "$A/h1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
+: "${url:?}"
+messages 100 8000 --tag F | upload | tail -c 600 >"$work/out"
+out_has 'status 503'
+wait_status "$A/h1" 5 "log['h1/pub']['size'] > 100"

@@ -62,6 +62,7 @@ done
 expect 0 --home "$A/h1" backup "$work/backup"
 rm -r "$A/h1"
 expect 0 --home "$A/h1" restore "$work/backup"
+echo "backup: {target: none}" >>"$A/h1/config.yaml"
 expect 1 --home "$A/h1" --json todo
 json "the to-do list of a hospital that lives by stick" 'o["kind"] == "signing" and o["command"] == "huren help offline"' <"$work/out"
 ! grep -q resume "$work/out" || fail "a hospital that lives by stick is told to resume"

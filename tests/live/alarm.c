@@ -64,6 +64,21 @@ test_a_matter_is_sent_once_when_it_lasts_and_once_when_it_is_over(void **state)
 }
 
 static void
+test_a_second_matter_of_the_same_kind_is_sent_too(void **state)
+{
+    json_t *known = json_object(), *two = todo("soon", ""), *second = todo("soon", "");
+    (void)state;
+    json_object_set_new(json_array_get(second, 0), "text", json_string("quality 3"));
+    json_array_extend(two, second);
+    json_decref(second);
+    assert_null(look(known, todo("soon", ""), 0, false));
+    says(look(known, todo("soon", ""), 2, false), "SOON:");
+    assert_null(look(known, json_incref(two), 3, false));
+    says(look(known, two, 5, false), "SOON: quality 3");
+    json_decref(known);
+}
+
+static void
 test_what_becomes_worse_is_sent_again(void **state)
 {
     json_t *known = json_object();
@@ -153,6 +168,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_matter_is_sent_once_when_it_lasts_and_once_when_it_is_over),
+        cmocka_unit_test(test_a_second_matter_of_the_same_kind_is_sent_too),
         cmocka_unit_test(test_what_becomes_worse_is_sent_again),
         cmocka_unit_test(test_what_could_not_be_sent_is_sent_later),
         cmocka_unit_test(test_many_matters_are_one_short_text),
