@@ -251,7 +251,7 @@ put_preselect(struct writer *w, const struct preselect_days *set)
     put(w, "%spreselect_days:\n", memcmp(set, &defaults, sizeof *set) == 0 ? "# " : "");
 #define X(name, days)                                                                          \
     put(w, "%s  " #name ": %" PRIu32 "\n", set->name == 0 ? "# " : "",                         \
-        set->name == 0 ? days : set->name);
+        set->name == 0 ? (days) : set->name);
     PRESELECT_LIMITS(X)
 #undef X
 }

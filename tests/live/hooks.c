@@ -295,8 +295,8 @@ test_an_order_that_says_more_gets_information_only(void **state)
     static const char *const more[] = {
         ",\"specimen\":[{\"display\":\"24小时尿\"}]",
         ",\"specimen\":[{\"reference\":\"Specimen/1\"}]",
-        ",\"specimen\":[{\"reference\":\"#s\",\"display\":\"血清\"}],\"contained\":[{\"id\":"
-        "\"s\",\"type\":{\"text\":\"动脉血\"}}]",
+        (",\"specimen\":[{\"reference\":\"#s\",\"display\":\"血清\"}],\"contained\":[{\"id\":"
+         "\"s\",\"type\":{\"text\":\"动脉血\"}}]"),
         ",\"occurrenceTiming\":{\"repeat\":{\"period\":6}}",
         ",\"occurrenceDateTime\":\"2027-01-16\"",
         ",\"occurrenceDateTime\":\"soon\"",

@@ -16,6 +16,7 @@ outcome_words(enum record_outcome outcome)
             N_("not published: its patient number was merged into another patient's, and "
                "this message names somebody new; huren move says whose the number is"),
         [RECORD_STALE] = N_("older than what is published, or withdrawn since: not taken"),
+        /* NOLINTNEXTLINE(bugprone-suspicious-missing-comma): one sentence on two lines */
         [RECORD_NO_IDENTIFIER] = N_("not published: no valid number of the patient that other "
                                     "hospitals know"),
         [RECORD_LEFT] =
