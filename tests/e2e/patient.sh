@@ -50,7 +50,7 @@ json "30 reports of 90 kB arrive" "len([r for r in o['results'] if r['value']]) 
 size() { "$HUREN" --home "$A/$1" --json status | python3 -c 'import json, sys
 print(next(l["size"] for l in json.load(sys.stdin)["networks"][0]["logs"] if sys.argv[1] in l["origin"]))' "/$1/exch"; }
 for x in h1 h2 h3; do wait_status "$A/regulator" 90 "log['$x/exch']['size'] >= $(size $x)"; done
-h 0 regulator --json audit report --month "$(day | cut -c1-7)"
+h 0 regulator --json audit report --month "$(day 0 | cut -c1-7)"
 json "it is no prompt" "all(x.get('prompts', 0) == 0 for x in o) and any('prompts' in x for x in o)" <"$work/out"
 for step in verify replay reconcile; do h 0 regulator audit $step; done
 h 0 regulator audit export "$work/tables" exch
