@@ -17,7 +17,7 @@ enum {
     SOON_S = 30 * DAY_S,   /* ... and from then on it is said */
     BUNDLE_S = 14 * DAY_S, /* who is reached by bundles alone may be silent for so long */
     OUTAGE_S = 60,         /* a member is silent for longer than its restart takes */
-    WITNESS_S = 120,       /* witnesses that are online cosign within seconds */
+    WITNESS_S = 90,        /* witnesses that are online cosign within seconds */
     CLOCK_S = 60,          /* honest clocks differ by less */
     COUNTED_MAX = 1000,    /* ENGINE_BACKLOG_MAX */
     CALL_CHARS = 600       /* name and telephone of a member */
@@ -560,8 +560,8 @@ add_log(struct maker *m, const json_t *log)
               "hospital."),
             name_of(m, author));
     }
-    if (since[0] != '\0' &&
-        age_s(m, since) > (m->online && json_flag(log, "own") ? WITNESS_S : HOUR_S)) {
+    if (since[0] != '\0' && (m->online || !json_flag(log, "own")) &&
+        age_s(m, since) > (json_flag(log, "own") ? WITNESS_S : HOUR_S)) {
         add(m, (struct line){SOON, "witnesses", author, since, "huren status"},
             _("Too few witnesses have signed the newest results of %s: after some days they "
               "are "

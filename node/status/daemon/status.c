@@ -5,6 +5,68 @@
 #include "node/engine/parts.h"
 #include "node/logs/linked.h"
 #include "proto/text.h"
+#include "proto/timer.h"
+
+extern const struct part engine_status_part;
+
+enum { WITNESS_LOOK_MS = 10 * 1000, WITNESS_USUAL_S = 60 };
+
+/* Since when our own results have lacked witnesses.  The store notes that only of others. */
+struct own_wait {
+    struct witnessed_wait wait;
+    int64_t looked_ms;
+};
+
+/* Witnesses that are reached by USB drive take days, so their absence is not noted. */
+static void
+note_own_wait(const struct network *n, struct witnessed_wait *wait)
+{
+    struct charter_witness witnesses[WITNESSES_MAX];
+    const int64_t now_s = engine_now_ms() / 1000;
+    const size_t count =
+        charter_witnesses(n->charter, n->engine->institution, now_s, witnesses);
+    const size_t wanted = witnessed_wanted(&n->witnessed, count);
+    size_t online = 0;
+    for (size_t i = 0; i < count; i++) {
+        online += witnesses[i].member->n_addresses > 0;
+    }
+    for (size_t i = 0; i < gossip_log_count(n->gossip); i++) {
+        struct gossip_log_state s;
+        gossip_log_get(n->gossip, i, &s);
+        if (strcmp(s.origin, n->pub.origin) == 0) {
+            uint64_t enough = s.cosigned_by >= wanted ? s.cosigned_size : 0;
+            enough =
+                s.offered_by >= wanted && s.offered_size > enough ? s.offered_size : enough;
+            (void)witnessed_note(wait, wanted == 0 || online < wanted ? s.head_size : enough,
+                                 s.head_size, now_s);
+        }
+    }
+}
+
+static void
+watch_witnesses(const struct network *n, int64_t now_ms)
+{
+    struct own_wait *w = network_state(n, &engine_status_part);
+    w->wait.from = w->looked_ms == 0 ? UINT64_MAX : w->wait.from;
+    if (n->gossip != NULL && n->charter != NULL &&
+        timer_every(&w->looked_ms, now_ms, WITNESS_LOOK_MS)) {
+        note_own_wait(n, &w->wait);
+    }
+}
+
+/* False: no entry of this log waits for witnesses. */
+static bool
+find_wait(const struct network *n, struct store_txn *txn, const char *origin,
+          struct witnessed_wait *out)
+{
+    const struct own_wait *w = network_state(n, &engine_status_part);
+    if (strcmp(origin, n->pub.origin) != 0) {
+        return witnessed_get(txn, n->name, origin, out) == STATUS_OK && out->from != UINT64_MAX;
+    }
+    *out = w->wait;
+    return w->looked_ms != 0 && out->from != UINT64_MAX &&
+           engine_now_ms() / 1000 - out->since_s > WITNESS_USUAL_S;
+}
 
 static void
 charter_json(const struct network *n, json_t *o)
@@ -66,8 +128,7 @@ logs_json(const struct network *n)
             json_object_set_new(o, "stopped", json_string(s.misfit ? "misfit" : "day"));
         }
         struct witnessed_wait wait;
-        if (witnessed_get(txn, n->name, s.origin, &wait) == STATUS_OK &&
-            wait.from != UINT64_MAX) {
+        if (find_wait(n, txn, s.origin, &wait)) {
             char since[CHARTER_TIME_CHARS];
             charter_time_text(wait.since_s, since);
             json_object_set_new(o, "too_few_since", json_string(since));
@@ -200,8 +261,6 @@ struct listeners {
     int64_t fine_ms[LISTENERS];
 };
 
-extern const struct part engine_status_part;
-
 static void
 on_tick(struct engine *e, int64_t now_ms)
 {
@@ -210,6 +269,9 @@ on_tick(struct engine *e, int64_t now_ms)
                                   e->config->mllp[0] == '\0' || e->mllp[0] != '\0'};
     for (size_t i = 0; i < LISTENERS; i++) {
         l->fine_ms[i] = fine[i] || l->fine_ms[i] == 0 ? now_ms : l->fine_ms[i];
+    }
+    for (size_t i = 0; e->daemon && i < e->network_count; i++) {
+        watch_witnesses(&e->networks[i], now_ms);
     }
 }
 
@@ -282,5 +344,7 @@ engine_status_call(struct engine *e, const struct call *call, struct call_sink *
 static const struct part_call calls[] = {
     {"status", .engine = engine_status_call, .only_reads = true}, {0}};
 
-const struct part engine_status_part = {
-    .state_bytes = sizeof(struct listeners), .calls = calls, .tick = on_tick};
+const struct part engine_status_part = {.state_bytes = sizeof(struct listeners),
+                                        .network_bytes = sizeof(struct own_wait),
+                                        .calls = calls,
+                                        .tick = on_tick};
