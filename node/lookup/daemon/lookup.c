@@ -44,6 +44,9 @@ on_close(struct engine *e)
         engine_fail(lookups_of(e)->runs->sink, CALL_ENDED, "{}");
         run_over(lookups_of(e)->runs);
     }
+    for (size_t i = 0; i < e->network_count; i++) {
+        screen_free(lookups_in(&e->networks[i])->screen);
+    }
     engine_free_retired(e);
 }
 

@@ -6,7 +6,6 @@
 #include "node/engine/parts.h"
 #include "node/logs/receipted.h"
 #include "node/lookup/daemon/lookup.h"
-#include "node/lookup/daemon/screen.h"
 #include "node/lookup/receipts.h"
 #include "proto/text.h"
 #include "proto/timer.h"
@@ -32,8 +31,6 @@ on_close(struct engine *e)
         lookups_in(n)->receipts = NULL;
         patience_free(&lookups_in(n)->patience);
         asked_free(&lookups_in(n)->asked);
-        screen_free(lookups_in(n)->screen);
-        lookups_in(n)->screen = NULL;
     }
 }
 
