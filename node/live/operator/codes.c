@@ -21,15 +21,30 @@ put_text(struct page *p, struct hr_text text)
     page_put_html(p, (struct view){(const uint8_t *)text.bytes, text.size});
 }
 
-/* All items of the catalog, to choose from while typing. */
+/* Can one of these codes be an examination?  A laboratory result has a unit or a specimen. */
+static bool
+may_be_examination(const json_t *list)
+{
+    bool may = false;
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *o = json_array_get(list, i);
+        may = may || (json_text(o, "unit")[0] == '\0' && json_text(o, "specimen")[0] == '\0');
+    }
+    return may;
+}
+
+/* The items to choose from while typing.  The whole catalog makes a heavy page. */
 static void
-put_items(struct page *p, const struct policy_set *policy)
+put_items(struct page *p, const struct policy_set *policy, bool examinations)
 {
     const struct hr_catalog *catalog = policy_set_catalog(policy);
     page_put(p, "<datalist id=items>");
     for (size_t i = 0; i < hr_catalog_count(catalog); i++) {
         const struct hr_item *item = hr_catalog_at(catalog, i);
         struct hr_text name = words_english() ? item->name_en : item->name_zh;
+        if (item->kind != HR_LAB && !examinations) {
+            continue;
+        }
         page_put(p, "<option value=\"");
         put_text(p, item->code);
         page_put(p, "\">");
@@ -118,7 +133,7 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
             antibiotics += strcmp(json_text(json_array_get(list, i), "suggestion"), AST) == 0;
         }
         page_put(p, "</tbody></table>");
-        put_items(p, policy);
+        put_items(p, policy, may_be_examination(list));
         if (antibiotics > 1) { /* they come by the dozen */
             page_put(p, "<p><label><input type=checkbox name=antibiotics value=1> ");
             page_put(p, _("the %zu suggested as susceptibility tests are right"), antibiotics);
