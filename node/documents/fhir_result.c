@@ -204,7 +204,9 @@ read_specimen(struct fhir_report *r, const json_t *specimen, struct outline_resu
     s->collected = outline_or(take_time(o, rest, times), s->collected);
     unread_concepts(o, json_object_get(rest, "condition"), &s->states);
     json_t *fasting = json_object_get(collection, "fastingStatusCodeableConcept");
-    if (text_is_any(text_view(resource_text(fasting, "coding/code")), "F|NG")) {
+    if (text_is_any(text_view(resource_text(fasting, "coding/code")), "F|NG") ||
+        (json_object_get(fasting, "coding") == NULL &&
+         text_is_any(text_view(resource_text(fasting, "text")), "空腹|fasting|Fasting"))) {
         json_object_del(collection, "fastingStatusCodeableConcept"); /* fasting, or not asked */
     }
     json_object_del(collection, "fastingStatusDuration");
@@ -436,6 +438,26 @@ take_flags(struct outline *o, json_t *list, struct outline_result *to)
     }
 }
 
+/* Are the printed and the coded unit two different concentrations?  Other units have too many
+ * spellings to tell. */
+static bool
+is_printed_otherwise(const struct outline_code *unit)
+{
+    static const char *const equal[] = {
+        "mol/L",       "mmol/L",          "umol/L|μmol/L|µmol/L",
+        "nmol/L",      "pmol/L",          "g/dL",
+        "g/L|mg/mL",   "mg/dL",           "mg/L|ug/mL|μg/mL",
+        "ug/dL|μg/dL", "ug/L|μg/L|ng/mL", "ng/dL",
+        "ng/L|pg/mL"};
+    size_t printed = 0, coded = 0;
+    for (size_t i = 0; i < sizeof equal / sizeof *equal; i++) {
+        printed =
+            text_is_any(text_view(outline_or(unit->name, "")), equal[i]) ? i + 1 : printed;
+        coded = text_is_any(text_view(outline_or(unit->code, "")), equal[i]) ? i + 1 : coded;
+    }
+    return printed != 0 && coded != 0 && printed != coded;
+}
+
 /* Remove what an Observation and a component both have. */
 static void
 take_result(struct fhir_report *r, json_t *rest, struct outline_result *to)
@@ -452,6 +474,9 @@ take_result(struct fhir_report *r, json_t *rest, struct outline_result *to)
     }
     to->value = take_value(&r->o, rest, &unit);
     to->unit = unit.name;
+    if (is_printed_otherwise(&unit)) {
+        outline_list(&r->o, &to->notes, outline_join(&r->o, "另一单位", "：", unit.code));
+    }
     take_ranges(r, rest, &unit, to);
     take_flags(&r->o, json_object_get(rest, "interpretation"), to);
 }

@@ -1,8 +1,10 @@
 /* OBX -> item: fields put back where they belong, values by type, units, codes
  * (INTERFACES.md 1.5, 1.6, 1.10). */
+#include <stdio.h>
 #include <string.h>
 
 #include "node/import/hl7.h"
+#include "node/import/specimen.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -160,6 +162,27 @@ observation_item(struct message *m, const struct hl7_segment *obx, const struct 
     return item;
 }
 
+/* If the second code of a result means another test than the first one, say so in a note. */
+static void
+check_other_code(struct message *m, const struct hl7_segment *obx, const struct observation *o,
+                 const struct catalog_item *first, Hr__Item *item)
+{
+    struct import_run *r = m->run;
+    const struct catalog *catalog = codemap_catalog(r->o->map);
+    const struct codemap_key key = {o->other_system, o->other_code, text_view(item->unit),
+                                    m->specimens};
+    const struct catalog_item *other = codemap_find(r->o->map, &r->sender, &key);
+    if (other != NULL && other != first && specimen_fits(key.specimens, other->specimens) &&
+        !catalog_covers(catalog, first, other) && !catalog_covers(catalog, other, first)) {
+        char line[400];
+        snprintf(line, sizeof line, "另一代码所指项目：%s", other->name);
+        item->note =
+            report_join(r->arena, item->note, "\n", report_text(r->arena, text_view(line)));
+        import_warn(r, message_place(obx, 3), _("the second code means another item"),
+                    text_view(other->code));
+    }
+}
+
 /* ---- the item ---- */
 
 static void
@@ -282,6 +305,7 @@ add_result(struct message *m, struct draft *d, const struct hl7_segment *obx,
     const struct catalog_item *found = observation_item(m, obx, o, text_view(item->unit));
     if (found != NULL) {
         item->code = report_text(r->arena, text_view(found->code));
+        check_other_code(m, obx, o, found, item);
     }
     if (o->other_code.count > 0 || o->other_name.count > 0) {
         draft_mark_sensitive(r, d, item, o->other_code, o->other_name);

@@ -245,10 +245,41 @@ test_labels_notes_and_ranges_are_read_in_full(void **state)
     }
 }
 
+static void
+test_only_codes_and_units_that_disagree_are_noted(void **state)
+{
+    (void)state;
+    static const char *const cases[][5] = {
+        /* second code, printed and coded unit, fasting, note */
+        {"2823-3", "mmol/L", "mmol/L", "空腹", ""},
+        {"2823-3", "ng/mL", "ug/L", "空腹", ""},
+        {"2823-3", "mmol/L", "mg/dL", "空腹", "另一单位：mg/dL"},
+        {"2951-2", "mmol/L", "mmol/L", "空腹", "另一代码所指项目：钠"},
+        {"2823-3", "mmol/L", "mmol/L", "非空腹", "collection: 非空腹"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        char text[2000];
+        snprintf(
+            text, sizeof text,
+            "{\"resourceType\":\"Observation\",\"id\":\"o\",\"status\":\"final\",\"subject\":{"
+            "\"identifier\":{\"value\":\"" CARD "\"}},\"effectiveDateTime\":\"2026-12-03\","
+            "\"code\":{\"coding\":[{\"system\":\"http://loinc.org\",\"code\":\"2823-3\"},"
+            "{\"system\":\"http://loinc.org\",\"code\":\"%s\"}]},"
+            "\"valueQuantity\":{\"value\":4.1,\"unit\":\"%s\",\"code\":\"%s\"},"
+            "\"specimen\":{\"reference\":\"#s\"},\"contained\":[{\"resourceType\":\"Specimen\","
+            "\"id\":\"s\",\"collection\":{\"fastingStatusCodeableConcept\":{\"text\":\"%s\"}}}]"
+            "}",
+            cases[i][0], cases[i][1], cases[i][2], cases[i][3]);
+        struct outcome o = read_text(text, 0);
+        EXPECT(&o, "0.items.0.note", cases[i][4]);
+        outcome_free(&o);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_only_codes_and_units_that_disagree_are_noted),
         cmocka_unit_test(test_a_report_is_whole_however_it_refers_to_its_parts),
         cmocka_unit_test(test_a_result_that_may_mean_something_else_is_refused),
         cmocka_unit_test(test_labels_notes_and_ranges_are_read_in_full),

@@ -322,10 +322,38 @@ test_a_table_qualifies_its_results(void **state)
     outcome_free(&o);
 }
 
+static void
+test_a_column_about_the_value_reaches_the_result(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *heading, *cell, *value, *note, *state;
+    } cases[] = {{"结果符号", "<", "<4.1", "", ""},
+                 {"比较符", ">=", ">=4.1", "", ""},
+                 {"结果符号", "=", "4.1", "", ""},
+                 {"结果前缀", "约", "4.1", "结果前缀: 约", ""},
+                 {"复查结果", "6.5", "4.1", "复查结果: 6.5", ""},
+                 {"复查结果", "4.1", "4.1", "", ""},
+                 {"是否复检", "否", "4.1", "", ""},
+                 {"上次结果", "6.5", "4.1", "", ""},
+                 {"稀释倍数", "10", "4.1", "稀释倍数: 10", ""},
+                 {"稀释倍数", "1", "4.1", "", ""},
+                 {"结果类型", "数值", "4.1", "", ""},
+                 {"标本状态", "已拒收", "4.1", "", "已拒收"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct outcome o = potassium("", cases[i].heading, cases[i].cell, "4.1");
+        EXPECT(&o, "0.items.0.value", cases[i].value);
+        EXPECT(&o, "0.items.0.note", cases[i].note);
+        EXPECT(&o, "0.items.0.specimen_state", cases[i].state);
+        outcome_free(&o);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_column_about_the_value_reaches_the_result),
         cmocka_unit_test(test_another_specimen_anywhere_is_no_blood),
         cmocka_unit_test(test_a_result_that_is_not_reviewed_or_void_is_not_final),
         cmocka_unit_test(test_a_quantity_is_a_number_with_its_flag_or_no_result),

@@ -5,6 +5,22 @@
 #include "node/import/run.h"
 #include "proto/text.h"
 
+/* Is the column about this result's value, and not about an earlier one or about bookkeeping?
+ */
+static enum beside
+about_value(struct view h)
+{
+    if (text_has_any(
+            h, "上次|前次|上一次|前回|历史|时间|日期|人|者|编号|序号|ID|代码|编码|类型|来源|"
+               "次数|标志|标识|previous|prior|last|time|date|id|code|type|flag")) {
+        return BESIDE_REMARK;
+    }
+    return text_has_any(h, "符号|比较符|前缀|comparator|prefix") ? BESIDE_SIGN
+           : text_has_any(h, "结果|稀释|复查|复检|复测|重测|修正|更正|result|dilution|rerun")
+               ? BESIDE_QUALIFIER
+               : BESIDE_REMARK;
+}
+
 enum beside
 beside_of_heading(struct view h)
 {
@@ -51,7 +67,7 @@ beside_of_heading(struct view h)
                            "approved|released|published")
                ? BESIDE_REVIEWED
            : text_has_any(h, "状态|环节|流程|进度|status|state") ? BESIDE_STATUS
-                                                                 : BESIDE_REMARK;
+                                                                 : about_value(h);
 }
 
 /* Does the cell begin with one of these words, and does nothing but a remark follow:
@@ -117,6 +133,14 @@ beside_status(enum beside heading, struct view cell)
     return heading != BESIDE_VOID || is_no(cell) || text_is_any(cell, "正常|有效|normal|valid")
                ? '\0'
                : 'D';
+}
+
+bool
+beside_qualifies(struct view heading, struct view cell, struct view value)
+{
+    return !is_placeholder(cell) && !view_equal(cell, value) &&
+           !text_is_any(cell, "=|＝|否|无|N|no|正常|未稀释|原倍") &&
+           !(text_has_any(heading, "稀释|dilution") && text_is_any(cell, "0|1|1.0|1.00|1:1"));
 }
 
 char

@@ -6,6 +6,8 @@
 #ifndef NODE_IMPORT_BESIDE_H
 #define NODE_IMPORT_BESIDE_H
 
+#include <stdbool.h>
+
 #include "proto/view.h"
 
 /* What the heading of a column promises of its cells. */
@@ -19,6 +21,8 @@ enum beside {
     BESIDE_ORGANISM,  /* that a susceptibility is about */
     BESIDE_MOMENT,    /* 餐后2小时 */
     BESIDE_NOTE,      /* a remark on the result */
+    BESIDE_SIGN,      /* the comparator of the value: < */
+    BESIDE_QUALIFIER, /* may change how the value is read: a rerun, a dilution */
     BESIDE_STATUS,    /* any status; it may be one of the result */
     BESIDE_REVIEWED,  /* a "no": nobody has reviewed or released it */
     BESIDE_VALID,     /* a "no": it does not count */
@@ -30,6 +34,10 @@ enum beside beside_of_heading(struct view heading);
 /* The status (a letter of HL7 table 0085) that a cell gives to its row: R not reviewed, D void;
  * 0: it says nothing against the result. */
 char beside_status(enum beside heading, struct view cell);
+
+/* Does a cell of a BESIDE_SIGN or BESIDE_QUALIFIER column say anything about this value?  "=",
+ * "no", a dilution of 1 and a rerun with the same value do not. */
+bool beside_qualifies(struct view heading, struct view cell, struct view value);
 
 /* The same of a title or a remark above the table. */
 char beside_title_status(struct view text);

@@ -395,6 +395,33 @@ read_cells_beside(const struct making *s, Hr__Item *item)
         report_join(r->arena, item->note, "\n", report_text(r->arena, cells[BESIDE_NOTE]));
 }
 
+/* A comparator in a column of its own joins the number.  Other columns about the value become
+ * notes. */
+static void
+read_qualifiers(struct making *s, const struct csv_row *row, Hr__Item *item)
+{
+    struct report_arena *a = s->table->run->arena;
+    const struct table_part *part = s->table->part;
+    for (size_t i = 0; i < row->count && i < part->header.width; i++) {
+        const struct view cell = text_trim(spreadsheet_text(row->cells[i]));
+        const struct view value = text_view(item->value), heading = part->header.headings[i];
+        bool sign = part->beside[i] == BESIDE_SIGN;
+        if ((!sign && part->beside[i] != BESIDE_QUALIFIER) || cell.count == 0 ||
+            !beside_qualifies(heading, cell, value) ||
+            (sign &&
+             (text_begins(value, report_text(a, cell)) || text_is_any(cell, "↑|↓|H|L")))) {
+            continue;
+        }
+        if (sign && text_is_decimal(value) && text_is_any(cell, "<|>|<=|>=|＜|＞|≤|≥")) {
+            item->value = report_join(a, report_text(a, cell), "", item->value);
+        } else {
+            item->note = report_join(
+                a, item->note, "\n",
+                report_join(a, report_text(a, heading), ": ", report_text(a, cell)));
+        }
+    }
+}
+
 /* The comments of the row, and a second column of results that says something else. */
 static void
 read_notes(struct making *s, const struct csv_row *row, Hr__Item *item)
@@ -479,6 +506,7 @@ read_item(struct making *s, const struct csv_row *row, const struct catalog_item
     item->device = copy(s, row, COLUMN_DEVICE);
     item->note = copy(s, row, COLUMN_NOTE);
     read_cells_beside(s, item);
+    read_qualifiers(s, row, item);
     read_notes(s, row, item);
     if (!text_is(text_view(report->report_id), copy(s, row, COLUMN_SPECIMEN_ID))) {
         item->specimen_id = copy(s, row, COLUMN_SPECIMEN_ID);

@@ -92,7 +92,7 @@ tell_header(struct table *t)
     char line[900], unread[400] = "", doubled[400] = "";
     for (size_t i = 0; i < c->width; i++) {
         if (c->headings[i].count > 0 && c->of[i] == COLUMNS_UNKNOWN &&
-            t->part->test_count == 0) {
+            t->part->beside[i] <= BESIDE_REMARK && t->part->test_count == 0) {
             append(unread, sizeof unread, c->headings[i]);
         }
     }
