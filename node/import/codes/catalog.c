@@ -210,6 +210,8 @@ read_items(struct catalog *c, struct view table)
     }
     for (struct catalog_item item = {.specimen = ""}; next_row(&r);) {
         const char *kind = cell(&r, KIND), *specimen = cell(&r, SPECIMEN);
+        const char *noted = strstr(cell(&r, NOTES), "usual_unit=");
+        const char *unit = noted == NULL ? "" : strchr(noted, '=') + 1;
         item = (struct catalog_item){
             .kind = strcmp(kind, "lab") == 0 ? "laboratory" : kind,
             .code = cell(&r, CODE),
@@ -223,7 +225,8 @@ read_items(struct catalog *c, struct view table)
                              ? item.specimens
                              : specimen_of_text(text_view(specimen)),
             .sensitive = strcmp(cell(&r, SENSITIVE), "yes") == 0,
-            .measured = strstr(cell(&r, NOTES), "usual_unit=") != NULL,
+            .unit = {(const uint8_t *)unit, strcspn(unit, ";")},
+            .measured = noted != NULL,
         };
         if ((strcmp(kind, "lab") != 0 && strcmp(kind, "imaging") != 0 &&
              strcmp(kind, "pathology") != 0) ||

@@ -23,6 +23,7 @@ struct catalog_item {
     const char *specimen; /* in words; "" = any */
     uint32_t specimens;   /* the same as kinds (import/specimen.h) */
     bool sensitive;       /* its results must be held (HIV, syphilis and the like) */
+    struct view unit;     /* the usual one, which fits the main LOINC code; may be empty */
     bool measured;        /* its result is a quantity with a unit */
 };
 

@@ -10,6 +10,7 @@
 #include "node/live/standards/order.h"
 #include "node/live/standards/result.h"
 #include "node/lookup/answer/caveat.h"
+#include "node/publish/spelling.h"
 #include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
@@ -103,12 +104,29 @@ text_of(struct hr_text t)
     return json_stringn(t.bytes, t.size);
 }
 
+/* A LOINC code states the kind of quantity, such as mass or moles per volume.  Is a result in
+ * this unit of the kind that the item's main code states? */
+static bool
+fits_loinc(const struct fhir_found *f, const char *code, const char *unit)
+{
+    char usual[SPELLING_CHARS];
+    int power;
+    const struct catalog_item *item =
+        f->catalog == NULL ? NULL : catalog_by_code(f->catalog, text_view(code));
+    if (unit[0] == '\0' || item == NULL || !item->measured) {
+        return unit[0] == '\0';
+    }
+    snprintf(usual, sizeof usual, "%.*s", (int)item->unit.count,
+             (const char *)item->unit.bytes);
+    return spelling_converts(unit, usual, &power);
+}
+
 /* Add the codes of LOINC and of the catalog. */
 static void
-add_codes(const struct fhir_found *f, const char *code, json_t *codings)
+add_codes(const struct fhir_found *f, const char *code, const char *unit, json_t *codings)
 {
     const struct hr_item *item = policy_set_item(f->policy, code);
-    if (item != NULL && item->loinc.size > 0) {
+    if (item != NULL && item->loinc.size > 0 && fits_loinc(f, code, unit)) {
         json_array_append_new(codings, json_pack("{s:s,s:o}", "system", "http://loinc.org",
                                                  "code", text_of(item->loinc)));
     }
@@ -127,9 +145,10 @@ code_of(const struct fhir_found *f, const json_t *r)
 {
     const json_t *items = json_object_get(r, "items");
     json_t *codings = json_array(), *o = json_object();
-    add_codes(f, json_text(r, "item"), codings);
+    add_codes(f, json_text(r, "item"), json_text(r, "unit"), codings);
     for (size_t i = 0; i < json_array_size(items); i++) {
-        add_codes(f, json_string_value(json_array_get(items, i)), codings);
+        const char *code = json_string_value(json_array_get(items, i));
+        add_codes(f, code, json_text(r, "unit"), codings);
     }
     add(o, "text", json_text(r, "name"));
     if (json_array_size(codings) > 0) {

@@ -17,6 +17,7 @@ struct fhir_found {
     size_t count;   /* the most reports to give */
     json_t *issues; /* what else is to be told, borrowed; more are added */
     const struct policy_set *policy;
+    const struct catalog *catalog; /* for the units of items; may be NULL */
 };
 
 /* The Bundle as text, with each number as its issuer wrote it; the caller frees it.  NULL:

@@ -186,6 +186,7 @@ look_up(struct search *s, const char *used)
                                            s->items, "compact", 1);
     char *why;
     (void)turn_ask(s->t, "lookup", question, &answers, &why);
+    const struct ordered_book *book = o->orders(o->ctx);
     const struct fhir_found f = {.answer = json_array_get(answers, 0),
                                  .patient = s->patient,
                                  .url = o->public_url,
@@ -193,7 +194,9 @@ look_up(struct search *s, const char *used)
                                  .groups = s->groups,
                                  .count = s->count,
                                  .issues = s->issues,
-                                 .policy = o->policy(o->ctx)};
+                                 .policy = o->policy(o->ctx),
+                                 .catalog =
+                                     book == NULL ? NULL : codemap_catalog(ordered_map(book))};
     if (f.answer == NULL) {
         fhir_refuse(s->t, 422, "processing", NULL, turn_reason(why));
     } else {
