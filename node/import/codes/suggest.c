@@ -7,7 +7,7 @@
 #include "node/table/fold.h"
 #include "proto/text.h"
 
-enum { KEY_MAX = 128 };
+enum { KEY_MAX = 128, SCANS_MAX = 16 };
 
 /* The names of the catalog are numbered: three of each item, then those of names.csv. */
 enum { OWN_NAMES = 3 };
@@ -16,12 +16,18 @@ struct entry {
     uint32_t hash, name; /* of the folded text; its number plus 1, or 0 in a free slot */
 };
 
+/* A hash table with linear probing; a name may have several items.  Filling it costs as much as
+ * about SCANS_MAX scans of all names, so a command that reads one name never fills it. */
+struct index {
+    size_t scans, slot_count;
+    struct entry slots[];
+};
+
 struct suggest {
     const struct catalog_item *items;
     const struct catalog_name *names;
-    size_t item_count;
-    struct entry *slots; /* a hash table with linear probing; a name may have several items */
-    size_t slot_count;
+    size_t item_count, count; /* of items; of all names */
+    struct index *index;
 };
 
 static struct catalog_name
@@ -44,17 +50,18 @@ make_key(struct view name, struct folded *f)
 }
 
 static void
-add(struct suggest *s, size_t number)
+add(const struct suggest *s, size_t number)
 {
     struct folded f;
+    struct index *x = s->index;
     struct catalog_name name = name_at(s, number);
     if (name.match == MATCH_NAME && make_key(text_view(name.text), &f)) {
         uint32_t hash = catalog_hash((struct view){f.upper, f.count});
-        size_t at = hash % s->slot_count;
-        while (s->slots[at].name != 0) {
-            at = (at + 1) % s->slot_count;
+        size_t at = hash % x->slot_count;
+        while (x->slots[at].name != 0) {
+            at = (at + 1) % x->slot_count;
         }
-        s->slots[at] = (struct entry){hash, (uint32_t)number + 1};
+        x->slots[at] = (struct entry){hash, (uint32_t)number + 1};
     }
 }
 
@@ -69,15 +76,13 @@ suggest_new(const struct catalog *c, struct suggest **out)
     }
     s->items = catalog_items(c, &s->item_count);
     s->names = catalog_names(c, &name_count);
-    size_t count = OWN_NAMES * s->item_count + name_count;
-    s->slot_count = count + count / 4 + 1;
-    if ((s->slots = calloc(s->slot_count, sizeof *s->slots)) == NULL) {
+    s->count = OWN_NAMES * s->item_count + name_count;
+    size_t slots = s->count + s->count / 4 + 1;
+    if ((s->index = calloc(1, sizeof *s->index + slots * sizeof(struct entry))) == NULL) {
         suggest_free(s);
         return STATUS_NO_MEMORY;
     }
-    for (size_t i = 0; i < count; i++) {
-        add(s, i);
-    }
+    s->index->slot_count = slots;
     *out = s;
     return STATUS_OK;
 }
@@ -86,34 +91,73 @@ void
 suggest_free(struct suggest *s)
 {
     if (s != NULL) {
-        free(s->slots);
+        free(s->index);
         free(s);
     }
+}
+
+/* The items that a name may mean. */
+struct search {
+    struct view key;
+    uint32_t specimens;
+    const struct catalog_item *found;
+    bool several;
+};
+
+static void
+consider(struct search *q, struct catalog_name n)
+{
+    struct folded f;
+    if (n.match == MATCH_NAME && make_key(text_view(n.text), &f) &&
+        view_equal(q->key, (struct view){f.upper, f.count}) &&
+        specimen_fits(q->specimens, n.item->specimens)) {
+        q->several = q->several || (q->found != NULL && q->found != n.item);
+        q->found = n.item;
+    }
+}
+
+/* Can this text fold to the key?  Folding keeps a leading Chinese character, letter or digit.
+ */
+static bool
+may_begin(const char *text, struct view key)
+{
+    const uint8_t *b = (const uint8_t *)text;
+    if (b[0] >= 0xE4 && b[0] <= 0xE9) {
+        return key.count >= 3 && b[0] == key.bytes[0] && b[1] == key.bytes[1] &&
+               b[2] == key.bytes[2];
+    }
+    uint8_t upper = b[0] >= 'a' && b[0] <= 'z' ? (uint8_t)(b[0] - 'a' + 'A') : b[0];
+    return upper >= '0' && upper <= 'Z' ? upper == key.bytes[0] : upper != '\0';
 }
 
 static const struct catalog_item *
 find(const struct suggest *s, struct view name, uint32_t specimens)
 {
-    struct folded f, other;
-    const struct catalog_item *found = NULL;
+    struct folded f;
+    struct index *x = s->index;
     if (!make_key(name, &f)) {
         return NULL;
     }
-    const struct view key = {f.upper, f.count};
-    uint32_t hash = catalog_hash(key);
-    for (size_t at = hash % s->slot_count; s->slots[at].name != 0;
-         at = (at + 1) % s->slot_count) {
-        struct catalog_name n = name_at(s, s->slots[at].name - 1);
-        if (s->slots[at].hash == hash && make_key(text_view(n.text), &other) &&
-            view_equal(key, (struct view){other.upper, other.count}) &&
-            specimen_fits(specimens, n.item->specimens)) {
-            if (found != NULL && found != n.item) {
-                return NULL; /* it may be either */
-            }
-            found = n.item;
+    struct search q = {.key = {f.upper, f.count}, .specimens = specimens};
+    const size_t scans = x->scans;
+    x->scans += scans <= SCANS_MAX;
+    for (size_t i = 0; scans < SCANS_MAX && i < s->count; i++) {
+        const struct catalog_name n = name_at(s, i);
+        if (may_begin(n.text, q.key)) {
+            consider(&q, n);
         }
     }
-    return found;
+    for (size_t i = 0; scans == SCANS_MAX && i < s->count; i++) {
+        add(s, i);
+    }
+    const uint32_t hash = catalog_hash(q.key);
+    for (size_t at = hash % x->slot_count; x->slots[at].name != 0;
+         at = (at + 1) % x->slot_count) {
+        if (x->slots[at].hash == hash) {
+            consider(&q, name_at(s, x->slots[at].name - 1));
+        }
+    }
+    return q.several ? NULL : q.found;
 }
 
 /* The item whose name is these two texts together. */
