@@ -90,7 +90,8 @@ is_condition(struct view text)
 {
     return text_has_any(text,
                         "溶血|脂血|乳糜|黄疸|凝|混浊|浑浊|污染|稀释|不足|过少|不合格|超时|延迟|"
-                        "输液|hemoly|haemoly|lipemi|lipaemi|icter|clot|contaminat|insuffic");
+                        "输液|拒收|退回|退检|reject|"
+                        "hemoly|haemoly|lipemi|lipaemi|icter|clot|contaminat|insuffic");
 }
 
 /* A row that says something of the specimen, as some laboratories send it among the results. */

@@ -255,12 +255,15 @@ is_unmapped(struct import_run *r, const Hr__Report *report, const Hr__Item *item
     }
     const char *specimen = item->specimen[0] != '\0' ? item->specimen : report->specimen;
     struct codemap_key key = key_of(r, report, item, whole);
-    if (codemap_is_none(r->o->map, &r->sender, &key)) {
+    const struct catalog_item *gained =
+        codemap_gained(r->o->map, &r->sender, &key, text_view(item->name));
+    if (gained == NULL && codemap_is_none(r->o->map, &r->sender, &key)) {
         return false;
     }
     if (r->handler->unmapped != NULL) {
         char words[80];
-        const struct catalog_item *meant = suggestion(r->o->map, report, item, key.specimens);
+        const struct catalog_item *meant =
+            gained != NULL ? gained : suggestion(r->o->map, report, item, key.specimens);
         const struct catalog_item *mapped = codemap_find(r->o->map, &r->sender, &key);
         struct import_unmapped u = {
             .sender = r->sender.names[r->sender.names[0].count > 0 ? 0 : 2],
@@ -272,6 +275,7 @@ is_unmapped(struct import_run *r, const Hr__Report *report, const Hr__Item *item
                             ? specimen
                             : specimen_words(key.specimens, words),
             .suggestion = meant == NULL ? NULL : meant->code,
+            .gained = gained != NULL,
             .other_specimen =
                 (mapped != NULL && !specimen_fits(key.specimens, mapped->specimens)) ||
                 !specimen_fits(key.specimens, SPECIMEN_BLOOD)};

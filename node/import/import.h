@@ -122,6 +122,7 @@ struct import_unmapped {
     struct view sender;
     const char *system, *code, *name, *unit, *specimen;
     const char *suggestion; /* item that the name may mean, or NULL */
+    bool gained;            /* it is mapped to "-", but the catalog has the suggestion now */
     bool other_specimen;    /* not of blood, or its code is mapped to an item of another one: a
                                row for it must name the specimen */
 };

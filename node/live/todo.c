@@ -387,6 +387,11 @@ add_own_results(struct maker *m, const json_t *n)
               "do not find them by examination."),
             counted(uncoded, "reports", many));
     }
+    if (json_flag(uncoded, "catalog_grew")) {
+        add(m, (struct line){SOON, "codes", "-", "", "huren map --exact"},
+            _("The catalog has grown since results were published with codes mapped to \"-\". "
+              "Some may have an item now."));
+    }
     const char *from = json_text(m->backup, "lost_from"),
                *to = json_text(m->backup, "restored");
     if (json_number(n, "without_report") > 0 && strlen(from) > 19 && strlen(to) > 19) {

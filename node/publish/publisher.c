@@ -441,7 +441,6 @@ add_admitted(struct adding *a, struct publish_result *result)
     struct publisher *p = a->p;
     const struct publish_message *m = a->said;
     uint16_t day;
-    bool was_noted;
     if (m->withdraw == 0 && a->named.count == 0) {
         result->outcome = PUBLISH_NO_IDENTIFIER;
         return admit_bars(a->admission) ? STATUS_OK : known_await(p, m);
@@ -450,7 +449,7 @@ add_admitted(struct adding *a, struct publish_result *result)
         result->outcome = PUBLISH_NO_TIME;
         return STATUS_OK;
     }
-    enum status st = m->again == 0 ? STATUS_OK : uncoded_drop(p, m->again - 1, &was_noted);
+    enum status st = m->again == 0 ? STATUS_OK : uncoded_set_aside(p, m->again - 1);
     st = st == STATUS_OK ? add(a) : st;
     if (st == STATUS_OK) {
         summarize(a, result);

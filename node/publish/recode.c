@@ -36,8 +36,8 @@ uncoded_next(struct publisher *p, uint64_t from, struct uncoded *out)
     put_be64(after, from - 1);
     do {
         publisher_forget(p);
-        enum status found = store_kv_next(p->txn, SPACE_UNCODED, text_view(p->context->network),
-                                          last, &name, &sealed);
+        enum status found = store_kv_next(p->txn, out->aside ? SPACE_SET_ASIDE : SPACE_UNCODED,
+                                          text_view(p->context->network), last, &name, &sealed);
         if (found != STATUS_OK || name.count != sizeof after) {
             return found == STATUS_OK ? STATUS_CORRUPT : found;
         }

@@ -6,6 +6,7 @@
 #include "node/publish/publisher.h"
 
 struct uncoded {
+    bool aside; /* the caller's choice: list the entries that are set aside */
     uint64_t leaf;
     const Hr__Report *report; /* lives until the next call */
     int64_t sent_s;           /* when its message was made */

@@ -378,8 +378,8 @@ store_match(const struct matching *x, const struct source *from, const Hr__Repor
     if (st == STATUS_OK && !c->held) { /* the journal has the withdrawals of restricted ones */
         st = keep_withdrawal(p, c, rest, report, row.version.sent_s, x->id);
     }
-    return st == STATUS_OK && p->uncoded && c->state == CANDIDATE_LIVE
-               ? uncoded_note(p, c->leaf, x->id)
+    return st == STATUS_OK && c->state == CANDIDATE_LIVE
+               ? uncoded_note(p, c->leaf, x->id, report)
                : st;
 }
 

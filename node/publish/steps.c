@@ -223,8 +223,8 @@ queue_one(struct publisher *p, const struct queued *made, const struct publish_s
          * is looked at. */
         p->uncoded = p->uncoded || was_noted;
     }
-    if (st == STATUS_OK && p->uncoded && s->plan.what != PUBLISH_WITHDRAW) {
-        st = uncoded_note(p, made->row.leaf, s->identifier);
+    if (st == STATUS_OK && s->plan.what != PUBLISH_WITHDRAW) {
+        st = uncoded_note(p, made->row.leaf, s->identifier, s->plan.report);
     }
     memcpy(p->handles[p->count], made->row.handle, HANDLE_BYTES);
     p->queue[p->count++] = *made;

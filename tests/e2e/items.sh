@@ -60,6 +60,12 @@ result 1 A "X1^虚构甲因子"
 result 2 B "X2^虚构乙抗体"
 result 3 C "X3^虚构甲因子测定(快速)"
 expect 2 --home "$A/h1" map X1 "$item"
+for code in X4 X5 X6; do expect 0 --home "$A/h1" map "$code" -; done
+result 7 G "X4^虚构标志物1"
+result 8 H "X5^虚构标志物2"
+result 9 I "X6^某院自建指数"
+grown() { "$HUREN" --home "$A/h1" --json todo >"$work/todo" || true; grep -q 'huren map --exact' "$work/todo"; }
+! grown || fail "todo says that the catalog has grown before it has"
 
 wait_status "$A/h1" 30 "s['listen']['mllp']"
 
@@ -86,14 +92,29 @@ json "by MLLP and HTTP" "[(r['item'], r['decisions'][0]['verdict']) for r in o['
 
 # -- old results catch up with one action ---------------------------------------------------------
 expect 0 --home "$A/h1" map --exact --dry-run
-out_has "2 of 3 unmapped codes"
+out_has "4 of 5 unmapped codes"
+grown || fail "todo is silent on results mapped to -"
+expect 1 --home "$A/h1" import --retry
+grown || fail "a retry silences todo, although two codes have an item now"
+expect 0 --home "$A/h1" map X5 no
 ! grep -qs NET "$A/h1/codemap.csv" || fail "a dry run wrote the code map"
 expect 1 --home "$A/h1" map --exact # X3 is left for a person
 grep -q "X2.*$secret" "$A/h1/codemap.csv" || fail "the code map lacks the sensitive item"
+! grown || fail "todo still names results mapped to -"
+expect 0 --home "$A/h1" map X6 LAB.TNI # the code map grows
+expect 1 --home "$A/h1" import --retry
 result 4 D "X1^虚构甲因子"
 messages 5 1 --tag E >"$work/E.hl7"
 expect 0 --home "$A/h1" import "$work/E.hl7"
 wait_same "$A/h2" h1
+while read -r patient name found; do
+    lookup 1 h2 "$patient" "$name" # h1 has no quality round for it
+    json "$name was mapped to -" "[(r['status'], r['value']) for r in o['results']] == [('final', '4.10')] * $found" <"$work/out"
+done <<CASES
+7 虚构标志物1 1
+8 虚构标志物2 0
+9 LAB.TNI 1
+CASES
 lookup 0 h2 1 虚构甲因子
 json "found, and not as a correction" "[(r['item'], r['status'], r['value']) for r in o['results']] == [('$item', 'final', '4.10')]" <"$work/out"
 expect 0 --home "$A/h2" lookup --patient "RI:$(card 1)" --item "$item"

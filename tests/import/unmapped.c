@@ -92,10 +92,29 @@ test_pasted_rows_explain_all_codes(void **state)
     outcome_free(&o);
 }
 
+static void
+test_a_dash_lapses_when_the_catalog_gains_the_name(void **state)
+{
+    (void)state;
+    static const char text[] =
+        "MSH|^~\\&|LIS||||20240301120000||ORU^R01|7|P|2.5.1||||||UNICODE UTF-8\r"
+        "PID|1||11010519491231002X^^^^NNCHN||张晋\r"
+        "OBR|1||B1|S^生化|||20240301080300||||||||血清\r"
+        "OBX|1|NM|1^肌钙蛋白I^L||0.1|ng/mL|||||F\r"
+        "OBX|2|NM|2^肌钙蛋白I^L||0.1|ng/mL|||||F\r"
+        "OBX|3|NM|3^钾^L||4.1|mmol/L|||||F\r" /* the catalog had it when the row was written */
+        "OBX|4|NM|4^某院自建指数^L||2|mg/L|||||F\r"
+        "OBX|5|NM|10839-9^TnI^LN||0.1|ng/mL|||||F\r";
+    struct seen seen;
+    (void)count_codes(text, "local_code,item\n1,-\n2,no\n3,-\n4,-\n10839-9,-\n", &seen);
+    assert_string_equal(seen.rows, "LIS,*,1,LAB.TNI,,\nLIS,*,10839-9,LAB.TNI,,\n");
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_dash_lapses_when_the_catalog_gains_the_name),
         cmocka_unit_test(test_pasted_rows_explain_all_codes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -97,6 +97,47 @@ it_is_not_listed_when_withdrawn_or_explained(void **state)
     assert_int_equal(listed(w, &leaf), 0);
 }
 
+/* How many rows keep the sealed identifier of an entry that is set aside. */
+static size_t
+set_aside(struct world *w)
+{
+    struct view name = text_view(""), sealed;
+    size_t count = 0;
+    struct store_txn *t = begin_read(w->issuer);
+    while (store_kv_next(t, SPACE_SET_ASIDE, text_view(w->houses[0].publish.network), name,
+                         &name, &sealed) == STATUS_OK) {
+        count++;
+    }
+    store_abort(t);
+    return count;
+}
+
+static void
+it_is_set_aside_while_its_code_is_explained(void **state)
+{
+    struct world *w = *state;
+    struct world_report r;
+    struct publish_message m = {.uncoded = true};
+    world_report(&r, "R1", WORLD_CARD);
+    r.items[0].code = text_of("");
+    OK(world_message(w, 0, &r, &m));
+    assert_int_equal(set_aside(w), 0);
+    m = (struct publish_message){.again = 1};
+    OK(world_message(w, 0, &r, &m));
+    assert_int_equal(set_aside(w), 1);
+    r.items[0].code = text_of("LAB.K");
+    OK(world_message(w, 0, &r, &m));
+    assert_true(w->steps[0].confirms);
+    assert_int_equal(set_aside(w), 0);
+    world_report(&r, "R1", WORLD_OTHER_CARD);
+    r.items[0].code = text_of("");
+    m = (struct publish_message){.explained = true};
+    OK(world_message(w, 0, &r, &m));
+    assert_int_equal(set_aside(w), 1);
+    OK(world_publish(w, 0, &r, 1));
+    assert_int_equal(set_aside(w), 0);
+}
+
 /* A correction that sends one result publishes the others of the report again. */
 static void
 it_is_still_listed_when_another_result_is_corrected(void **state)
@@ -121,6 +162,8 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(it_is_set_aside_while_its_code_is_explained, setup,
+                                        teardown),
         cmocka_unit_test_setup_teardown(it_is_listed_until_it_has_an_item, setup, teardown),
         cmocka_unit_test_setup_teardown(it_is_not_listed_when_withdrawn_or_explained, setup,
                                         teardown),

@@ -46,6 +46,7 @@ struct import {
     const char *xlsx;               /* in this file, or NULL */
     const char *done;               /* files of a folder go there afterwards; NULL: they stay */
     bool folders;
+    bool aside;    /* the current published reports are those with codes mapped to "-" */
     bool partly;   /* some of its documents or results were left out, and are not kept */
     bool unkept;   /* a record of the present file was refused, and is too large to be kept */
     uint32_t open; /* imaging reports that lack facts which the rules ask for */
@@ -393,7 +394,8 @@ code_again(void *user, uint64_t leaf, int64_t sent_s, struct view bytes)
     im->unmapped += counts.unmapped;
     /* If the code map now says that the catalog has no items for them, nothing is left to do.
      */
-    if (st == STATUS_OK && im->collects == NULL && (found || counts.unmapped == 0)) {
+    if (st == STATUS_OK && im->collects == NULL &&
+        (found || (counts.unmapped == 0 && !im->aside))) {
         struct imported n = {.report = box.message,
                              .file = _("published before"),
                              .raw = text_view(""),
@@ -411,6 +413,21 @@ code_again(void *user, uint64_t leaf, int64_t sent_s, struct view bytes)
         (void)cli_error(im->cli, CLI_TROUBLE, "%s", status_text(st));
     }
     return st == STATUS_OK;
+}
+
+/* The same for all of them.  Those with codes mapped to "-" go first, because the others may
+ * join them. */
+static bool
+code_all_again(struct import *im)
+{
+    const uint32_t before = im->unmapped;
+    const bool lists = im->collects != NULL;
+    im->aside = true;
+    bool ok =
+        importer_again(im->importer, lists ? AGAIN_UNCHECKED : AGAIN_ASIDE, code_again, im) &&
+        (lists || importer_checked(im->importer, im->unmapped == before));
+    im->aside = false;
+    return ok && importer_again(im->importer, AGAIN_UNEXPLAINED, code_again, im);
 }
 
 static void
@@ -482,7 +499,7 @@ run(struct import *im, const struct import_options *o, bool retry, int argc, cha
         im->rest = rest_new();
         ok = im->rest != NULL && importer_retry(im->importer, im->due, retry_record, im) &&
              rest_join(im->rest, im->importer, retry_record, im) &&
-             (im->due || importer_again(im->importer, code_again, im));
+             (im->due || code_all_again(im));
     }
     for (int i = 1; i < argc; i++) {
         ok = import_path(im, argv[i]) && ok;

@@ -869,14 +869,26 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
 }
 
 bool
-importer_again(struct importer *im, importer_again_fn each, void *user)
+importer_checked(struct importer *im, bool settled)
+{
+    json_t *args = json_pack("{s:b}", "settled", settled);
+    bool ok = args != NULL && make_call(im, "uncoded-checked", args, NULL, 0) == CLI_YES;
+    json_decref(args);
+    return ok;
+}
+
+bool
+importer_again(struct importer *im, enum importer_which which, importer_again_fn each,
+               void *user)
 {
     struct view blobs[RETRY_AT_ONCE];
     uint64_t from = 0;
     bool ok = importer_flush(im);
     im->blobs = blobs;
     do {
-        json_t *args = json_pack("{s:I}", "from", (json_int_t)from);
+        json_t *args =
+            json_pack("{s:I,s:b,s:b}", "from", (json_int_t)from, "aside",
+                      which != AGAIN_UNEXPLAINED, "if_unchecked", which == AGAIN_UNCHECKED);
         forget_records(im);
         ok = ok && args != NULL && make_call(im, "uncoded", args, NULL, 0) == CLI_YES;
         json_decref(args);

@@ -95,6 +95,9 @@ exact_item(const struct codemap *m, const json_t *code)
         suggest_named(codemap_names(m), name,
                       specimen_join(specimen_of_text(text_view(json_text(code, "specimen"))),
                                     specimen_of_name(name)));
+    const struct catalog_item *coded =
+        catalog_by_loinc(codemap_catalog(m), text_view(json_text(code, "local_code")));
+    item = coded != NULL && strcmp(json_text(code, "system"), "LN") == 0 ? coded : item;
     return item != NULL && strcmp(item->code, json_text(code, "suggestion")) == 0 ? item : NULL;
 }
 

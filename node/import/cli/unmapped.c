@@ -15,7 +15,7 @@ enum part { SENDER, SYSTEM, CODE, NAME, UNIT, SPECIMEN, SUGGESTION };
 
 struct entry {
     char part[PARTS][PART_BYTES];
-    bool other_specimen;
+    bool other_specimen, gained;
     uint32_t count;
 };
 
@@ -58,7 +58,7 @@ compare(const struct entry *a, const struct entry *b)
 void
 unmapped_add(struct unmapped_list *l, const struct import_unmapped *u)
 {
-    struct entry e = {.other_specimen = u->other_specimen, .count = 1};
+    struct entry e = {.other_specimen = u->other_specimen, .gained = u->gained, .count = 1};
     const struct view parts[PARTS] = {u->sender,
                                       text_view(u->system),
                                       text_view(u->code),
@@ -125,7 +125,9 @@ print_row(struct cli *cli, const struct entry *e)
     fprintf(cli->out, _("# %u results: %s%s%s%s%s%s\n"), (unsigned)e->count, e->part[NAME],
             e->part[UNIT][0] != '\0' ? ", " : "", e->part[UNIT],
             e->part[SPECIMEN][0] != '\0' ? ", " : "", e->part[SPECIMEN],
-            item[0] != '\0' ? ""
+            e->gained ? _(" (mapped to \"-\", but the catalog has this name now; write no to "
+                          "keep it unmapped)")
+            : item[0] != '\0' ? ""
             : strcmp(e->part[SYSTEM], "LN") == 0
                 ? _(" (LOINC: look up in which specimen it is measured)")
                 : _(" (no item of the catalog has this name)"));

@@ -18,13 +18,18 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { MAP_BYTES_MAX = 512 * 1024 * 1024 };
+enum {
+    MAP_BYTES_MAX = 512 * 1024 * 1024,
+    CATALOG_FIRST_ITEMS =
+        249 /* every release has had these, so no row is older than they are */
+};
 
 struct map_row {
     const char *sender, *system, *code, *unit; /* "" = any */
     uint32_t specimens;                        /* kinds; 0 = any */
     const char *meaning;                       /* of a field row, else NULL */
     const struct catalog_item *item;
+    bool never; /* "no": it has no item, even if the catalog gains one of its name */
     size_t order;
 };
 
@@ -206,7 +211,8 @@ take_map_row(struct map_reader *reader, const struct csv_row *r)
         }
         row.meaning = report_text(reader->m->arena, item);
     } else {
-        bool none = text_is(item, "-");
+        row.never = text_is(item, "no");
+        bool none = row.never || text_is(item, "-");
         row.item = none ? NULL : catalog_by_code(reader->m->catalog, item);
         if (row.item == NULL && !none) {
             return refuse(reader, r->line, _("the catalog has no item of this code"), item);
@@ -268,7 +274,7 @@ read_sheet(struct map_reader *reader, const struct sheet *s)
         }
         if (lone != NULL && (uint8_t)lone[0] >= 0x80) {
             reader->specimens = specimen_of_name(text_view(lone)) & ~(uint32_t)SPECIMEN_BLOOD;
-        } else if (!columns_is_note(cells, r.count) || text_is(item, "-") ||
+        } else if (!columns_is_note(cells, r.count) || text_is_any(item, "-|no") ||
                    catalog_by_code(reader->m->catalog, item) != NULL) {
             st = take_map_row(reader, &r);
         }
@@ -548,6 +554,24 @@ codemap_is_none(const struct codemap *m, const struct codemap_sender *sender,
 {
     const struct map_row *row = key->code.count == 0 ? NULL : find_row(m, sender, key, false);
     return row != NULL && row->item == NULL;
+}
+
+const struct catalog_item *
+codemap_gained(const struct codemap *m, const struct codemap_sender *sender,
+               const struct codemap_key *key, struct view name)
+{
+    const struct map_row *row = key->code.count == 0 ? NULL : find_row(m, sender, key, false);
+    if (row == NULL || row->item != NULL || row->never) {
+        return NULL;
+    }
+    const struct catalog_item *item =
+        may_be_loinc(key->system) && identifier_loinc_is_right(key->code)
+            ? catalog_by_loinc(m->catalog, key->code)
+            : suggest_named(m->names, name, key->specimens);
+    return item != NULL && item->number > CATALOG_FIRST_ITEMS &&
+                   specimen_fits(key->specimens, item->specimens)
+               ? item
+               : NULL;
 }
 
 const struct catalog_item *

@@ -119,6 +119,12 @@ const struct catalog_item *codemap_contradicted(const struct codemap *m,
                                                 const struct codemap_key *key, struct view name,
                                                 const struct catalog_item *item);
 
+/* The item with exactly this name or LOINC code that the catalog may have gained since the code
+ * was mapped to "-".  NULL: none. */
+const struct catalog_item *codemap_gained(const struct codemap *m,
+                                          const struct codemap_sender *sender,
+                                          const struct codemap_key *key, struct view name);
+
 /* Does the map say that the catalog has no item for this code? */
 bool codemap_is_none(const struct codemap *m, const struct codemap_sender *sender,
                      const struct codemap_key *key);

@@ -50,7 +50,8 @@ put_items(struct page *p, const struct policy_set *policy, bool examinations)
         page_put(p, "\">");
         put_text(p, name);
     }
-    page_put(p, "<option value=->%s</datalist>", _("the catalog has none"));
+    page_html(p, "<option value=->%s<option value=no>%s</datalist>", _("the catalog has none"),
+              _("never map this code"));
 }
 
 /* The name that the catalog has for a code. */

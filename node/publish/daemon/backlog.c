@@ -70,7 +70,7 @@ static enum status
 uncoded_since(struct network *n, struct store_txn *txn, char since[CHARTER_TIME_CHARS])
 {
     struct publisher p;
-    struct uncoded u;
+    struct uncoded u = {.aside = false};
     enum status st = publisher_begin(&p, engine_publish_context(n), txn, n->pub.id);
     if (st != STATUS_OK) {
         return st;
@@ -103,9 +103,14 @@ engine_uncoded_json(struct network *n)
         uncoded_since(n, txn, since) == STATUS_NOT_FOUND) {
         count = 0; /* none of them stands any more */
     }
+    json_t *o = st == STATUS_OK || st == STATUS_NOT_FOUND
+                    ? backlog_json("reports", count, since)
+                    : json_null();
+    if (engine_aside_is_unchecked(n, txn)) {
+        (void)json_object_set_new(o, "catalog_grew", json_true());
+    }
     store_abort(txn);
-    return st == STATUS_OK || st == STATUS_NOT_FOUND ? backlog_json("reports", count, since)
-                                                     : json_null();
+    return o;
 }
 
 static void

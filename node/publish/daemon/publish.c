@@ -198,6 +198,7 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
         st = marks_derive(n->charter, n->engine->policy, n->engine->institution,
                           engine_now_ms() / 1000, marks, report);
     }
+    st = st == STATUS_OK ? engine_aside_begin(n, p->txn) : st;
     st = st == STATUS_OK ? publisher_add(p, &message, &said->result, fatal) : st;
     for (size_t k = 0; st == STATUS_OK && k < p->step_count; k++) {
         run->held = run->held || p->steps[k].plan.held;

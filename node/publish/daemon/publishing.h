@@ -82,4 +82,9 @@ MUST_USE enum status engine_quarantine_erase(struct engine *e, struct store_txn 
                                              uint8_t after[HASH_BYTES], size_t *after_bytes,
                                              uint64_t *count, bool *over);
 
+/* Are entries set aside (uncoded.h) that were not compared with today's catalog? */
+bool engine_aside_is_unchecked(const struct network *n, struct store_txn *txn);
+/* Call before publishing: the first entries that are set aside count as compared. */
+MUST_USE enum status engine_aside_begin(const struct network *n, struct store_txn *txn);
+
 #endif

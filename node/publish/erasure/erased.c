@@ -6,7 +6,6 @@
 #include "node/publish/returned.h"
 #include "node/publish/steps.h"
 #include "node/publish/uncoded.h"
-#include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/log.h"
 #include "store/spaces.h"
@@ -55,8 +54,7 @@ erased_forget(struct publisher *p, uint64_t leaf, uint64_t by)
     const uint32_t log = p->log;
     struct ledger_row row;
     struct ledger_entry entry;
-    uint8_t name[8];
-    put_be64(name, leaf);
+    bool was_noted;
     enum status st = ledger_get(txn, log, leaf, &row);
     bool has_row = st == STATUS_OK;
     if (st == STATUS_NOT_FOUND) { /* it came back after a restore */
@@ -70,9 +68,7 @@ erased_forget(struct publisher *p, uint64_t leaf, uint64_t by)
     }
     st = st == STATUS_OK ? none_is_fine(store_record_drop(txn, log, leaf)) : st;
     st = st == STATUS_OK ? none_is_fine(store_salt_drop(txn, log, leaf)) : st;
-    st = st == STATUS_OK ? none_is_fine(store_kv_drop(txn, SPACE_UNCODED, text_view(network),
-                                                      (struct view){name, sizeof name}))
-                         : st;
+    st = st == STATUS_OK ? uncoded_drop(p, leaf, &was_noted) : st;
     const struct ledger_row rest = {.leaf = leaf,
                                     .group = leaf,
                                     .what = row.what,
