@@ -2,585 +2,432 @@
 #include "node/images/archive_io.h"
 
 #include <pthread.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
+#include <unistd.h>
 
 #include "node/images/render_io.h"
-#include "node/images/study.h"
-#include "proto/encoding/charset.h"
 #include "proto/json/json_read.h"
-#include "proto/text.h"
-#include "proto/words.h"
 
 enum {
-    PAGE = 250,          /* instances in one answer: other questions have their turn between */
-    KEPT_MAX = 16,       /* reports whose studies are known */
-    KEPT_SLICES = 60000, /* of all of them */
-    FEW = 8,             /* instances of CT or MR, which may have many frames each */
-    FOUND_BYTES_MAX = 16 * 1024 * 1024
+    KEPT_MAX = 16, /* reports whose studies are known */
+    SLOW_S = 20    /* a listing that took longer answers the next try, too */
 };
 
-/* The slices of a series.  Those with one instance a slice are listed by one thread, when the
- * first is wanted. */
-enum listed { LISTED_NOT, LISTED_SOON, LISTED };
-/* Whether a large series is numbered from 1 without gaps.  Then each slice is found by its
- * number, before all are listed. */
-enum numbered { NUMBERED_UNKNOWN, NUMBERED_IN_ORDER, NUMBERED_OTHERWISE };
-
-/* What a report consists of.  Only its lists of slices change once others may see it. */
+/* What a report consists of.  It does not change once others may see it. */
 struct holding {
     unsigned users;
-    uint64_t used; /* when it was last asked for, counted in questions */
-    json_t *key;   /* what the report says */
-    size_t series_count, slice_count;
-    struct study_series series[SERIES_MAX];
-    struct study_slices slices[SERIES_MAX];
-    enum listed listed[SERIES_MAX]; /* with the lock held, as the next */
-    enum numbered numbered[SERIES_MAX];
+    int64_t used_s, fresh_until_s;
+    json_t *key;     /* what the report says */
+    json_t *patient; /* as the PACS has it, with the evidence */
+    struct study study;
+    json_t *listed; /* the studies, as found with their series and instances */
+    FILE *cache;    /* DIMSE: the files.  It has no name, so it ends with the process. */
+    uint64_t cache_bytes;
 };
 
 struct archive {
-    char *url;
-    pthread_mutex_t lock;
-    pthread_cond_t was_listed;
-    uint64_t clock;
+    struct pacs pacs;
+    pthread_mutex_t lock, retrieving;
     struct holding *kept[KEPT_MAX];
 };
+
+static int64_t
+now_s(void)
+{
+    struct timespec t;
+    (void)clock_gettime(CLOCK_MONOTONIC, &t);
+    return t.tv_sec;
+}
 
 struct archive *
 archive_open(const char *url)
 {
     struct archive *a = calloc(1, sizeof *a);
-    if (a != NULL && (a->url = strdup(url)) == NULL) {
+    if (a == NULL || !pacs_init(&a->pacs, url)) {
         free(a);
-        a = NULL;
+        return NULL;
     }
-    for (size_t n = a == NULL ? 0 : strlen(a->url); n > 0 && a->url[n - 1] == '/'; n--) {
-        a->url[n - 1] = '\0';
-    }
-    if (a != NULL) {
-        pthread_mutex_init(&a->lock, NULL);
-        pthread_cond_init(&a->was_listed, NULL);
-    }
+    pthread_mutex_init(&a->lock, NULL);
+    pthread_mutex_init(&a->retrieving, NULL);
     return a;
-}
-
-static void
-holding_free(struct holding *o)
-{
-    for (size_t i = 0; o != NULL && i < SERIES_MAX; i++) {
-        free(o->slices[i].at);
-    }
-    if (o != NULL) {
-        json_decref(o->key);
-    }
-    free(o);
 }
 
 void
 archive_close(struct archive *a)
 {
-    for (size_t i = 0; a != NULL && i < KEPT_MAX; i++) {
-        holding_free(a->kept[i]);
-    }
     if (a != NULL) {
+        archive_expire(a, 0);
         pthread_mutex_destroy(&a->lock);
-        pthread_cond_destroy(&a->was_listed);
-        free(a->url);
+        pthread_mutex_destroy(&a->retrieving);
     }
     free(a);
 }
 
-/* ---- asking the archive ------------------------------------------------------------------ */
+const struct pacs *
+archive_pacs(const struct archive *a)
+{
+    return &a->pacs;
+}
 
-/* Append a value to an address, so that it stays one. */
+/* ---- the cache --------------------------------------------------------------------------- */
+
+/* Give up one use of a holding, with the lock held. */
 static void
-add_escaped(char url[URL_CHARS], const char *value)
+drop(struct holding **at)
 {
-    static const char plain[] =
-        "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz.-_";
-    size_t used = strlen(url);
-    for (const char *c = value; *c != '\0' && used + 4 < URL_CHARS; c++) {
-        used += (size_t)snprintf(url + used, URL_CHARS - used,
-                                 strchr(plain, *c) != NULL ? "%c" : "%%%02X",
-                                 (unsigned)(unsigned char)*c);
+    struct holding *o = *at;
+    *at = NULL;
+    if (o == NULL || --o->users > 0) {
+        return;
     }
-}
-
-/* Read JSON.  Some archives copy names into it as their modalities wrote them, in GB 18030. */
-static json_t *
-read_json(const uint8_t *body, size_t count)
-{
-    const struct view raw = {body, count};
-    uint8_t *text = text_is_utf8(raw, NULL) ? NULL : malloc(3 * count);
-    size_t size = 0;
-    bool decoded = text != NULL && charset_decode_as(CHARSET_GB18030, raw, text, &size);
-    json_t *found = json_loadb(decoded ? (char *)text : (const char *)body,
-                               decoded ? size : count, 0, NULL);
-    free(text);
-    return found;
-}
-
-/* Get a list in DICOM's JSON.  No body is an empty list. */
-static enum images_reason
-find(struct http *h, const char *url, json_t **found)
-{
-    uint8_t *body;
-    size_t count;
-    enum images_reason why =
-        http_get(h, url, "application/dicom+json", FOUND_BYTES_MAX, &body, &count);
-    *found = NULL;
-    if (why == IMAGES_SHOWN) {
-        *found = count == 0 ? json_array() : read_json(body, count);
-        why = json_is_array(*found) ? why : IMAGES_BROKEN;
+    if (o->cache != NULL) {
+        (void)fclose(o->cache);
     }
-    free(body);
-    return why;
-}
-
-static enum images_reason
-find_studies(const struct archive *a, struct http *h, const json_t *q,
-             char uids[STUDIES_MAX][UID_CHARS_MAX + 1], size_t *count)
-{
-    const struct study_wanted w = {.study_uid = json_text(q, "study_uid"),
-                                   .accession = json_text(q, "accession"),
-                                   .name = json_text(q, "name"),
-                                   .sex = json_text(q, "sex"),
-                                   .birth_date = json_text(q, "birth_date"),
-                                   .number = json_text(q, "number")};
-    char url[URL_CHARS];
-    json_t *found;
-    bool by_uid = w.study_uid[0] != '\0';
-    *count = 0;
-    if (by_uid ? !study_uid_is_good(w.study_uid) : w.accession[0] == '\0') {
-        return IMAGES_NO_NUMBER;
-    }
-    snprintf(url, sizeof url, "%s/studies?%s=", a->url,
-             by_uid ? "StudyInstanceUID" : "AccessionNumber");
-    add_escaped(url, by_uid ? w.study_uid : w.accession);
-    enum images_reason why = find(h, url, &found);
-    why = why == IMAGES_SHOWN ? study_choose(found, &w, uids, count) : why;
-    json_decref(found);
-    return why;
-}
-
-static enum images_reason
-find_series(const struct archive *a, struct http *h, const char *study, struct holding *o)
-{
-    char url[URL_CHARS];
-    json_t *found;
-    snprintf(url, sizeof url, "%s/studies/%s/series", a->url, study);
-    enum images_reason why = find(h, url, &found);
-    if (why == IMAGES_SHOWN && !study_series_read(found, study, o->series, &o->series_count)) {
-        why = IMAGES_BROKEN;
-    }
-    json_decref(found);
-    return why;
-}
-
-/* What is asked of each instance: frames, and the window that was set when it was taken. */
-#define FIELDS "includefield=00280008&includefield=00281050&includefield=00281051"
-
-/* Find the slice that has this number alone.  *one: it is there.  False: the archive does not
- * find instances by their numbers, or several have this one. */
-static bool
-find_numbered(const struct archive *a, struct http *h, const struct study_series *s,
-              size_t number, struct study_slice *out, bool *one)
-{
-    char url[URL_CHARS];
-    json_t *found;
-    struct study_slices all = {0};
-    size_t got = 0;
-    snprintf(url, sizeof url,
-             "%s/studies/%s/series/%s/instances?InstanceNumber=%zu&" FIELDS "&limit=2", a->url,
-             s->study, s->uid, number);
-    bool good = find(h, url, &found) == IMAGES_SHOWN && study_slices_read(found, &all, &got);
-    *one = good && got == 1 && all.count == 1 && all.at[0].number == (int64_t)number;
-    if (*one) {
-        *out = all.at[0];
-    }
-    json_decref(found);
-    free(all.at);
-    return good && (*one || got == 0);
-}
-
-/* Find all instances of a series, a page at a time.  An archive that knows no pages gives the
- * same ones again; one that gives fewer than were wanted may have more. */
-static enum images_reason
-find_slices(const struct archive *a, struct http *h, const struct study_series *s,
-            struct study_slices *all)
-{
-    char url[URL_CHARS], first[UID_CHARS_MAX + 1] = "";
-    enum images_reason why = IMAGES_SHOWN;
-    size_t got = 1;
-    for (size_t at = 0; why == IMAGES_SHOWN && got > 0 && all->count < SLICES_MAX &&
-                        (at == 0 || s->instances == 0 || at < s->instances);
-         at += got) {
-        json_t *found;
-        size_t before = all->count;
-        snprintf(url, sizeof url,
-                 "%s/studies/%s/series/%s/instances?" FIELDS "&limit=%d&offset=%zu", a->url,
-                 s->study, s->uid, PAGE, at);
-        why = find(h, url, &found);
-        if (why == IMAGES_NO_STUDY && at > 0) { /* so some say that the list is at its end */
-            why = IMAGES_SHOWN;
-            found = json_array();
-        }
-        if (why == IMAGES_SHOWN && !study_slices_read(found, all, &got)) {
-            why = IMAGES_BROKEN;
-        }
-        json_decref(found);
-        if (all->count > before && strcmp(all->at[before].uid, first) == 0) {
-            all->count = before;
-            break;
-        }
-        snprintf(first, sizeof first, "%s", all->count > before ? all->at[before].uid : "");
-    }
-    study_slices_sort(all);
-    return why;
-}
-
-/* Whether each instance is one slice.  Elsewhere only the list of instances says how many
- * frames there are. */
-static bool
-is_by_slice(const struct study_series *s)
-{
-    static const char *const kinds[] = {"CT", "MR", "PT"};
-    bool is = false;
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        is = is || strcmp(s->modality, kinds[i]) == 0;
-    }
-    return is && s->instances > FEW;
-}
-
-/* Find out what there is of a report. */
-static enum images_reason
-look(const struct archive *a, struct http *h, const json_t *q, struct holding *o)
-{
-    char uids[STUDIES_MAX][UID_CHARS_MAX + 1];
-    size_t count;
-    enum images_reason why = find_studies(a, h, q, uids, &count);
-    for (size_t i = 0; why == IMAGES_SHOWN && i < count; i++) {
-        why = find_series(a, h, uids[i], o);
-    }
-    study_series_sort(o->series, o->series_count);
-    size_t kept = 0;
-    for (size_t i = 0; why == IMAGES_SHOWN && i < o->series_count; i++) {
-        struct study_slices all = {0};
-        bool whole = !is_by_slice(&o->series[i]);
-        if (whole) {
-            why = find_slices(a, h, &o->series[i], &all);
-            o->series[i].instances = all.count;
-        }
-        if (o->series[i].instances > 0) { /* else it has reports or notes alone */
-            o->slice_count += o->series[i].instances;
-            o->series[kept] = o->series[i];
-            o->listed[kept] = whole ? LISTED : LISTED_NOT;
-            o->slices[kept++] = all;
-        } else {
-            free(all.at);
-        }
-    }
-    o->series_count = kept;
-    return why == IMAGES_SHOWN && o->slice_count == 0 ? IMAGES_NO_STUDY : why;
-}
-
-/* ---- what is kept ------------------------------------------------------------------------ */
-
-/* The report's own part of a question. */
-static json_t *
-key_of(const json_t *q)
-{
-    static const char *const names[] = {"study_uid",  "accession", "name",
-                                        "birth_date", "sex",       "number"};
-    json_t *key = json_object();
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        json_object_set_new(key, names[i], json_string(json_text(q, names[i])));
-    }
-    return key;
+    study_free(&o->study);
+    json_decref(o->key);
+    json_decref(o->patient);
+    json_decref(o->listed);
+    free(o);
 }
 
 static void
 release(struct archive *a, struct holding *o)
 {
     pthread_mutex_lock(&a->lock);
-    bool last = o != NULL && --o->users == 0;
+    drop(&o);
     pthread_mutex_unlock(&a->lock);
-    if (last) {
-        holding_free(o);
-    }
 }
 
-/* Give up what was not used for longest, until there is a place and room; with the lock held.
- */
-static size_t
-make_room(struct archive *a, size_t slices)
+void
+archive_expire(struct archive *a, int64_t idle_s)
 {
-    for (;;) {
-        size_t oldest = KEPT_MAX, free_place = KEPT_MAX, total = slices;
-        for (size_t i = 0; i < KEPT_MAX; i++) {
-            const struct holding *o = a->kept[i];
-            free_place = o == NULL ? i : free_place;
-            total += o == NULL ? 0 : o->slice_count;
-            if (o != NULL && (oldest == KEPT_MAX || o->used < a->kept[oldest]->used)) {
-                oldest = i;
-            }
-        }
-        if (free_place < KEPT_MAX && (total <= KEPT_SLICES || oldest == KEPT_MAX)) {
-            return free_place;
-        }
-        struct holding *o = a->kept[oldest];
-        a->kept[oldest] = NULL;
-        if (--o->users == 0) {
-            holding_free(o);
+    pthread_mutex_lock(&a->lock);
+    for (size_t i = 0; i < KEPT_MAX; i++) {
+        if (a->kept[i] != NULL && now_s() - a->kept[i]->used_s >= idle_s) {
+            drop(&a->kept[i]);
         }
     }
+    pthread_mutex_unlock(&a->lock);
 }
 
-/* What the report consists of, for `release`; the archive is asked unless it is known. `fresh`:
- * it is asked again. */
+/* The holding of this report, for `release`; or NULL. */
+static struct holding *
+find_kept(struct archive *a, const json_t *key)
+{
+    struct holding *o = NULL;
+    pthread_mutex_lock(&a->lock);
+    for (size_t i = 0; o == NULL && i < KEPT_MAX; i++) {
+        if (a->kept[i] != NULL && json_equal(a->kept[i]->key, key)) {
+            o = a->kept[i];
+            o->users++;
+            o->used_s = now_s();
+        }
+    }
+    pthread_mutex_unlock(&a->lock);
+    return o;
+}
+
+/* Drop an earlier holding of this report, and the least recently used until `o` fits. `enters`:
+ * it then takes a place. */
+static void
+make_room(struct archive *a, struct holding *o, bool enters)
+{
+    pthread_mutex_lock(&a->lock);
+    for (;;) {
+        struct holding **oldest = NULL, **unused = NULL;
+        uint64_t bytes = o->cache_bytes;
+        size_t instances = o->study.instances;
+        for (struct holding **at = a->kept; at < a->kept + KEPT_MAX; at++) {
+            if (enters && *at != NULL && json_equal((*at)->key, o->key)) {
+                drop(at);
+            }
+            if (*at == NULL) {
+                unused = at;
+                continue;
+            }
+            bytes += (*at)->cache_bytes;
+            instances += (*at)->study.instances;
+            oldest = oldest == NULL || (*at)->used_s < (*oldest)->used_s ? at : oldest;
+        }
+        if (oldest == NULL || (unused != NULL && bytes <= ARCHIVE_CACHE_BYTES_MAX &&
+                               instances <= INSTANCES_MAX)) {
+            if (enters && unused != NULL) {
+                o->users++;
+                o->used_s = now_s();
+                *unused = o;
+            }
+            break;
+        }
+        drop(oldest);
+    }
+    pthread_mutex_unlock(&a->lock);
+}
+
+/* ---- asking the PACS --------------------------------------------------------------------- */
+
+/* Find the report's studies, and prove whose they are. */
+static enum images_reason
+find_studies(const struct archive *a, struct http *h, struct holding *o)
+{
+    const char *uid = json_text(o->key, "study_uid");
+    const struct pacs_query q = {.key = uid[0] != '\0' ? TAG_STUDY : TAG_ACCESSION,
+                                 .value =
+                                     uid[0] != '\0' ? uid : json_text(o->key, "accession")};
+    enum agreement evidence = AGREEMENT_UNKNOWN;
+    json_t *found = NULL;
+    enum images_reason why = uid[0] != '\0' && !dicom_uid_is_good(uid)
+                                 ? IMAGES_NO_NUMBER
+                                 : pacs_find(&a->pacs, h, q, &found);
+    for (size_t i = 0; i < json_array_size(found); i++) {
+        if (study_is_meant(json_array_get(found, i), o->key)) {
+            pacs_complete_name(&a->pacs, h, json_array_get(found, i));
+        }
+    }
+    why = why == IMAGES_SHOWN ? study_choose(found, o->key, o->listed, &evidence) : why;
+    o->patient = agreement_patient_of(json_array_get(o->listed, 0));
+    json_object_set_new(o->patient, "evidence", json_string(agreement_name(evidence)));
+    json_decref(found);
+    return why;
+}
+
+/* Give a study the member "series", and each of those "instances". */
+static enum images_reason
+list_study(const struct archive *a, struct http *h, json_t *study)
+{
+    struct pacs_query q = {.study = dicom_text(study, TAG_STUDY)};
+    json_t *all;
+    enum images_reason why = pacs_find(&a->pacs, h, q, &all);
+    json_object_del(study, "file");
+    json_object_set_new(study, "series", all);
+    why = json_array_size(all) > SERIES_MAX ? IMAGES_BROKEN : why;
+    for (size_t i = 0; why == IMAGES_SHOWN && i < json_array_size(all); i++) {
+        json_t *series = json_array_get(all, i), *instances;
+        q.series = dicom_text(series, TAG_SERIES);
+        why = pacs_find(&a->pacs, h, q, &instances);
+        for (size_t k = 0; k < json_array_size(instances); k++) {
+            json_object_del(json_array_get(instances, k), "file");
+        }
+        json_object_del(series, "file");
+        json_object_set_new(series, "instances", instances);
+    }
+    return why == IMAGES_NO_NUMBER ? IMAGES_BROKEN : why;
+}
+
+/* C-FIND tells neither frames nor positions, so the files themselves are read. */
+static enum images_reason
+retrieve_series(struct archive *a, struct http *h, struct holding *o, struct study_series *s,
+                const json_t *instances)
+{
+    json_t *wanted = json_object(), *file;
+    const char *uid;
+    for (size_t k = 0; k < json_array_size(instances); k++) {
+        json_object_set_new(wanted, dicom_text(json_array_get(instances, k), TAG_INSTANCE),
+                            json_null());
+    }
+    enum images_reason why =
+        dimse_retrieve(&a->pacs.peer, h, s->study, s->uid, NULL, wanted, fileno(o->cache));
+    json_object_foreach(wanted, uid, file)
+    {
+        struct study_instance *one = study_add_instance(&o->study, s, file);
+        if (one != NULL) {
+            one->offset = (uint64_t)json_number(file, "offset");
+            one->bytes = (uint64_t)json_number(file, "bytes");
+            o->cache_bytes += one->bytes;
+            dicom_repair(dicom_text(file, TAG_SERIES_TEXT), s->text, sizeof s->text);
+        }
+    }
+    json_decref(wanted);
+    if (o->cache_bytes > ARCHIVE_CACHE_BYTES_MAX) {
+        http_blame(h, "the study is larger than the cache of 4 GiB");
+        return IMAGES_BROKEN;
+    }
+    make_room(a, o, false);
+    return why;
+}
+
+static size_t
+larger(size_t count, int64_t stated)
+{
+    return stated > (int64_t)count ? (size_t)stated : count;
+}
+
+/* Read a listed study, and count what the PACS says it has beyond that. */
+static enum images_reason
+read_study(struct archive *a, struct http *h, struct holding *o, const json_t *study)
+{
+    const json_t *all = json_object_get(study, "series");
+    const size_t before = o->study.instances, count = json_array_size(all);
+    size_t stated = larger(count, dicom_number(study, TAG_STUDY_SERIES)) - count;
+    enum images_reason why = IMAGES_SHOWN;
+    for (size_t i = 0; why == IMAGES_SHOWN && i < count; i++) {
+        const json_t *series = json_array_get(all, i),
+                     *instances = json_object_get(series, "instances");
+        struct study_series *s =
+            study_add_series(&o->study, dicom_text(study, TAG_STUDY), series);
+        stated +=
+            larger(json_array_size(instances), dicom_number(series, TAG_SERIES_INSTANCES));
+        if (s != NULL && a->pacs.dimse) {
+            why = retrieve_series(a, h, o, s, instances);
+        }
+        for (size_t k = 0; s != NULL && !a->pacs.dimse && k < json_array_size(instances); k++) {
+            (void)study_add_instance(&o->study, s, json_array_get(instances, k));
+        }
+    }
+    o->study.missing += larger(stated, dicom_number(study, TAG_STUDY_INSTANCES)) -
+                        (o->study.instances - before);
+    return why;
+}
+
+/* Make a listed holding whole and keep it; or, where the cache has the same files, use that. */
+static enum images_reason
+complete(struct archive *a, struct http *h, struct holding **o, int64_t began_s)
+{
+    struct holding *old = a->pacs.dimse ? find_kept(a, (*o)->key) : NULL;
+    if (old != NULL && old->study.missing == 0 && json_equal(old->listed, (*o)->listed)) {
+        release(a, *o);
+        *o = old;
+        return IMAGES_SHOWN;
+    }
+    release(a, old);
+    struct holding *fresh = *o;
+    enum images_reason why =
+        a->pacs.dimse && (fresh->cache = tmpfile()) == NULL ? IMAGES_BUSY : IMAGES_SHOWN;
+    for (size_t i = 0; why == IMAGES_SHOWN && i < json_array_size(fresh->listed); i++) {
+        why = read_study(a, h, fresh, json_array_get(fresh->listed, i));
+    }
+    study_finish(&fresh->study);
+    if (why == IMAGES_SHOWN && fresh->study.instances == 0) {
+        why = fresh->study.missing > 0 ? IMAGES_BROKEN : IMAGES_NO_STUDY;
+    }
+    if (!a->pacs.dimse) {
+        json_array_clear(fresh->listed);
+    }
+    if (why == IMAGES_SHOWN) {
+        fresh->fresh_until_s = now_s() - began_s > SLOW_S ? now_s() + ARCHIVE_IDLE_S / 4 : 0;
+        make_room(a, fresh, true);
+    }
+    return why;
+}
+
+/* What the report consists of, for `release`, also after a failure. */
 static enum images_reason
 hold(struct archive *a, struct http *h, const json_t *q, bool fresh, struct holding **out)
 {
-    json_t *key = key_of(q);
-    size_t at = KEPT_MAX;
-    *out = NULL;
-    pthread_mutex_lock(&a->lock);
-    a->clock++;
-    for (size_t i = 0; i < KEPT_MAX; i++) {
-        at = a->kept[i] != NULL && json_equal(a->kept[i]->key, key) ? i : at;
+    static const char *const names[] = {"study_uid",  "accession", "name",
+                                        "birth_date", "sex",       "numbers"};
+    const int64_t began_s = now_s();
+    json_t *key = json_object();
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        json_object_set_new(key, names[i], json_deep_copy(json_object_get(q, names[i])));
     }
-    if (at < KEPT_MAX && !fresh) {
-        *out = a->kept[at];
-        (*out)->users++;
-        (*out)->used = a->clock;
-    }
-    pthread_mutex_unlock(&a->lock);
-    struct holding *o = *out != NULL ? NULL : calloc(1, sizeof *o);
-    if (o == NULL) {
+    *out = find_kept(a, key);
+    if (*out != NULL && (!fresh || began_s < (*out)->fresh_until_s)) {
         json_decref(key);
-        return *out != NULL ? IMAGES_SHOWN : IMAGES_BUSY;
+        return IMAGES_SHOWN;
     }
-    o->key = key;
-    enum images_reason why = look(a, h, q, o);
-    if (why != IMAGES_SHOWN) {
-        holding_free(o);
-        return why;
+    release(a, *out);
+    if ((*out = calloc(1, sizeof **out)) == NULL) {
+        json_decref(key);
+        return IMAGES_BUSY;
     }
-    pthread_mutex_lock(&a->lock);
-    for (size_t i = 0; i < KEPT_MAX; i++) { /* another thread may have found it, too */
-        if (a->kept[i] != NULL && json_equal(a->kept[i]->key, key) &&
-            --a->kept[i]->users == 0) {
-            holding_free(a->kept[i]);
-            a->kept[i] = NULL;
-        } else if (a->kept[i] != NULL && json_equal(a->kept[i]->key, key)) {
-            a->kept[i] = NULL; /* who uses it frees it */
-        }
+    **out = (struct holding){.users = 1, .key = key, .listed = json_array()};
+    enum images_reason why = find_studies(a, h, *out);
+    for (size_t i = 0; why == IMAGES_SHOWN && i < json_array_size((*out)->listed); i++) {
+        why = list_study(a, h, json_array_get((*out)->listed, i));
     }
-    o->users = 2; /* we, and the list */
-    o->used = a->clock;
-    a->kept[make_room(a, o->slice_count)] = o;
-    pthread_mutex_unlock(&a->lock);
-    *out = o;
-    return IMAGES_SHOWN;
+    if (why == IMAGES_SHOWN && a->pacs.dimse) { /* one at a time, so the cache stays bounded */
+        pthread_mutex_lock(&a->retrieving);
+        why = complete(a, h, out, began_s);
+        pthread_mutex_unlock(&a->retrieving);
+    } else if (why == IMAGES_SHOWN) {
+        why = complete(a, h, out, began_s);
+    }
+    return why;
 }
 
 /* ---- answering --------------------------------------------------------------------------- */
 
-static json_t *
-list_of(const struct holding *o)
+enum images_reason
+archive_list(struct archive *a, struct http *h, const json_t *q, bool fresh, json_t **list)
 {
-    json_t *all = json_array();
-    for (size_t i = 0; i < o->series_count; i++) {
-        const struct study_series *one = &o->series[i];
-        const struct study_slices *slices = &o->slices[i];
-        bool frames = o->listed[i] == LISTED && slices->count > 0 && slices->at[0].frame > 0;
-        json_array_append_new(all,
-                              images_series(one->modality, one->text, one->instances, frames));
-    }
-    return json_pack("{s:o}", "series", all);
-}
-
-/* List the slices of a series, unless that is done; others wait meanwhile. */
-static enum images_reason
-list_slices(struct archive *a, struct http *h, struct holding *o, size_t n)
-{
-    enum images_reason why = IMAGES_SHOWN;
-    pthread_mutex_lock(&a->lock);
-    while (o->listed[n] == LISTED_SOON) {
-        pthread_cond_wait(&a->was_listed, &a->lock);
-    }
-    if (o->listed[n] == LISTED_NOT) {
-        struct study_slices all = {0};
-        o->listed[n] = LISTED_SOON;
-        pthread_mutex_unlock(&a->lock);
-        why = find_slices(a, h, &o->series[n], &all);
-        pthread_mutex_lock(&a->lock);
-        o->listed[n] = why == IMAGES_SHOWN ? LISTED : LISTED_NOT;
-        o->slices[n] = why == IMAGES_SHOWN ? all : o->slices[n];
-        if (why != IMAGES_SHOWN) {
-            free(all.at);
-        }
-        pthread_cond_broadcast(&a->was_listed);
-    }
-    pthread_mutex_unlock(&a->lock);
-    return why;
-}
-
-/* Find one slice of a large series whose list is not there yet, by its number.  False: that is
- * not known to be its place in the list. */
-static bool
-find_early(struct archive *a, struct http *h, struct holding *o, size_t n, size_t k,
-           struct study_slice *out)
-{
-    const struct study_series *s = &o->series[n];
-    bool one = false, none = false;
-    pthread_mutex_lock(&a->lock);
-    enum numbered is = o->listed[n] == LISTED ? NUMBERED_OTHERWISE : o->numbered[n];
-    pthread_mutex_unlock(&a->lock);
-    if (is == NUMBERED_UNKNOWN) {
-        is = find_numbered(a, h, s, 0, out, &none) && !none &&
-                     find_numbered(a, h, s, s->instances, out, &one) && one
-                 ? NUMBERED_IN_ORDER
-                 : NUMBERED_OTHERWISE;
-        pthread_mutex_lock(&a->lock);
-        o->numbered[n] = is;
-        pthread_mutex_unlock(&a->lock);
-    }
-    return is == NUMBERED_IN_ORDER && k < s->instances &&
-           find_numbered(a, h, s, k + 1, out, &one) && one;
-}
-
-/* Find a slice by its place in the series. */
-static enum images_reason
-find_slice(struct archive *a, struct http *h, struct holding *o, size_t n, size_t k,
-           struct study_slice *out)
-{
-    if (find_early(a, h, o, n, k, out)) {
-        return IMAGES_SHOWN;
-    }
-    enum images_reason why = list_slices(a, h, o, n);
-    why = why == IMAGES_SHOWN && k >= o->slices[n].count ? IMAGES_NO_STUDY : why;
+    struct holding *o;
+    enum images_reason why = hold(a, h, q, fresh, &o);
+    *list = NULL;
     if (why == IMAGES_SHOWN) {
-        *out = o->slices[n].at[k];
+        const struct study *s = &o->study;
+        json_int_t others = 0;
+        for (size_t i = 0; i < s->count; i++) {
+            for (size_t k = 0; k < s->at[i].count; k++) {
+                others += s->at[i].at[k].frames == 0;
+            }
+        }
+        json_t *study = json_pack("{s:I,s:I,s:I,s:I}", "instances", (json_int_t)s->instances,
+                                  "others", others, "missing", (json_int_t)s->missing, "first",
+                                  (json_int_t)study_first_series(s));
+        json_object_update_new(study, json_deep_copy(o->patient));
+        *list = json_pack("{s:o,s:o}", "series", study_manifest(s), "study", study);
     }
+    release(a, o);
     return why;
 }
 
-/* The window as WADO-RS wants it: a preset, or the one that was set when it was taken, since
- * not all archives use that by themselves. */
-static void
-add_window(char url[URL_CHARS], const struct study_slice *s, const char *preset)
-{
-    size_t used = strlen(url);
-    if (preset[0] != '\0') {
-        snprintf(url + used, URL_CHARS - used, "&window=%s", preset);
-    } else if (s->width > 0) {
-        snprintf(url + used, URL_CHARS - used, "&window=%g,%g,linear", (double)s->centre,
-                 (double)s->width);
-    }
-}
-
-/* A large picture is reduced to `side` pixels; 0 if it need not be. */
-static void
-add_size(char url[URL_CHARS], const struct study_slice *s, unsigned side)
-{
-    unsigned larger = s->rows > s->columns ? s->rows : s->columns;
-    size_t used = strlen(url);
-    if (larger > side) {
-        snprintf(url + used, URL_CHARS - used, "&viewport=%u,%u", s->columns * side / larger,
-                 s->rows * side / larger);
-    }
-}
-
 static enum images_reason
-show(struct archive *a, struct http *h, struct holding *o, const json_t *q, uint8_t **picture,
-     size_t *count)
+fetch(const struct archive *a, struct http *h, const struct holding *o, size_t series,
+      const struct study_instance *one, int fd)
 {
-    const char *window = images_window(json_text(q, "window"));
-    json_int_t n = json_number(q, "series"), k = json_number(q, "slice");
-    if (n < 0 || (size_t)n >= o->series_count || k < 0 || window == NULL) {
+    const struct study_series *s = &o->study.at[series];
+    if (o->cache != NULL) {
+        return dimse_copy(fileno(o->cache), one->offset, one->bytes, fd) ? IMAGES_SHOWN
+                                                                         : IMAGES_BUSY;
+    }
+    return pacs_fetch(&a->pacs, h, s->study, s->uid, one->uid, fd);
+}
+
+/* dcmtk draws first, since a PACS may ignore overlays, lookup tables and functional groups. */
+static enum images_reason
+draw(const struct archive *a, struct http *h, const struct holding *o, const json_t *q,
+     uint8_t **picture, size_t *count)
+{
+    static _Thread_local struct render_source last; /* a loop's next frame needs it again */
+    const size_t n = (size_t)json_number(q, "series");
+    struct images_window window;
+    uint32_t frame;
+    const struct study_instance *one =
+        study_slice(&o->study, n, (size_t)json_number(q, "slice"), &frame);
+    enum images_reason why = IMAGES_SHOWN;
+    if (one == NULL || !images_window(json_text(q, "window"), &window)) {
         return IMAGES_NO_STUDY;
     }
-    struct study_slice s;
-    enum images_reason why = find_slice(a, h, o, (size_t)n, (size_t)k, &s);
-    if (why != IMAGES_SHOWN) {
-        return why;
+    if (strcmp(dicom_text(last.data_set, TAG_INSTANCE), one->uid) != 0 ||
+        strcmp(dicom_text(last.data_set, TAG_STUDY), o->study.at[n].study) != 0) {
+        FILE *file = tmpfile();
+        why = file == NULL ? IMAGES_BUSY : fetch(a, h, o, n, one, fileno(file));
+        render_open(&last, file);
     }
-    if (s.frame > 0) { /* its Hounsfield units stand where few archives look for them */
-        window = "";
+    why = why == IMAGES_SHOWN ? render_slice(&last, frame, window, picture, count) : why;
+    if (why != IMAGES_SHOWN || one->frames == 1) {
+        render_open(&last, NULL);
     }
-    const struct study_series *series = &o->series[n];
-    char url[URL_CHARS], instance[URL_CHARS - 200], frame[32] = "";
-    snprintf(instance, sizeof instance, "%.600s/studies/%s/series/%s/instances/%s", a->url,
-             series->study, series->uid, s.uid);
-    if (s.frame > 0) {
-        snprintf(frame, sizeof frame, "/frames/%u", (unsigned)s.frame);
+    if (why == IMAGES_BROKEN || why == IMAGES_NO_STUDY) {
+        why = pacs_rendered(&a->pacs, h, &o->study.at[n], one, frame, window, picture, count);
     }
-    for (unsigned side = IMAGES_SIDE_MAX; side >= IMAGES_SIDE_MAX / 4; side /= 2) {
-        snprintf(url, sizeof url, "%s%s/rendered?quality=85", instance, frame);
-        add_window(url, &s, window);
-        add_size(url, &s, side);
-        why = http_get(h, url, "image/jpeg", 8 * IMAGES_PICTURE_BYTES_MAX, picture, count);
-        if (why != IMAGES_SHOWN || *count <= IMAGES_PICTURE_BYTES_MAX) {
-            break;
-        }
-        free(*picture); /* it does not fit: a smaller one */
-        *picture = NULL;
-        why = IMAGES_BROKEN;
+    if (why == IMAGES_BROKEN) {
+        http_blame(h, "the PACS does not render this image, and no program here does: "
+                      "dcmtk and, for JPEG 2000, libgdcm-tools have to be installed");
     }
-    if (why == IMAGES_SHOWN && (*count < 4 || memcmp(*picture, "\xFF\xD8\xFF", 3) != 0)) {
-        free(*picture);
-        *picture = NULL;
-        why = IMAGES_BROKEN;
-    }
-    /* Some archives render nothing, or no JPEG 2000. */
-    return why == IMAGES_BROKEN || why == IMAGES_NO_STUDY
-               ? render_fetched(h, instance, s.frame > 0 ? s.frame : 1, window, picture, count)
-               : why;
-}
-
-enum images_reason
-archive_answer(struct archive *a, struct http *h, const json_t *question, json_t **list,
-               uint8_t **picture, size_t *count)
-{
-    bool slice = json_object_get(question, "slice") != NULL;
-    struct holding *o;
-    *list = NULL;
-    *picture = NULL;
-    *count = 0;
-    enum images_reason why = hold(a, h, question, !slice, &o);
-    if (why == IMAGES_SHOWN && slice) {
-        why = show(a, h, o, question, picture, count);
-    } else if (why == IMAGES_SHOWN) {
-        *list = list_of(o);
-    }
-    release(a, o);
     return why;
 }
 
 enum images_reason
-archive_instances(struct archive *a, struct http *h, const json_t *question, json_t **list)
+archive_slice(struct archive *a, struct http *h, const json_t *q, uint8_t **picture,
+              size_t *count)
 {
     struct holding *o;
-    json_t *all = json_array();
-    enum images_reason why = hold(a, h, question, true, &o);
-    for (size_t i = 0; why == IMAGES_SHOWN && i < o->series_count; i++) {
-        json_t *frames = json_array();
-        why = list_slices(a, h, o, i);
-        const struct study_slice *s = o->slices[i].at;
-        for (size_t k = 0, n; why == IMAGES_SHOWN && k < o->slices[i].count; k += n) {
-            for (n = 1; k + n < o->slices[i].count && strcmp(s[k].uid, s[k + n].uid) == 0;) {
-                n++;
-            }
-            json_array_append_new(frames, json_integer((json_int_t)n));
-        }
-        json_array_append_new(all, json_pack("{s:s,s:s,s:o}", "modality", o->series[i].modality,
-                                             "text", o->series[i].text, "frames", frames));
-    }
+    enum images_reason why = hold(a, h, q, false, &o);
+    why = why == IMAGES_SHOWN ? draw(a, h, o, q, picture, count) : why;
     release(a, o);
-    *list = json_pack("{s:o}", "series", all);
     return why;
 }
 
@@ -588,72 +435,15 @@ enum images_reason
 archive_original(struct archive *a, struct http *h, const json_t *q, int fd)
 {
     struct holding *o;
-    char url[URL_CHARS];
-    size_t n = (size_t)json_number(q, "series"), k = (size_t)json_number(q, "slice");
-    struct study_slice s;
+    size_t n = (size_t)json_number(q, "series"), place = (size_t)json_number(q, "instance");
+    uint32_t frame = 1;
     enum images_reason why = hold(a, h, q, false, &o);
-    why = why == IMAGES_SHOWN && n >= o->series_count ? IMAGES_NO_STUDY : why;
-    why = why == IMAGES_SHOWN ? find_slice(a, h, o, n, k, &s) : why;
-    if (why == IMAGES_SHOWN && s.frame <= 1) {
-        snprintf(url, sizeof url, "%s/studies/%s/series/%s/instances/%s", a->url,
-                 o->series[n].study, o->series[n].uid, s.uid);
-        why = http_save(h, url, HTTP_ORIGINAL_BYTES_MAX, fd);
+    if (why == IMAGES_SHOWN) {
+        const struct study_instance *one =
+            place > 0 ? study_instance(&o->study, place - 1, &n)
+                      : study_slice(&o->study, n, (size_t)json_number(q, "slice"), &frame);
+        why = one == NULL ? IMAGES_NO_STUDY : frame > 1 ? why : fetch(a, h, o, n, one, fd);
     }
     release(a, o);
     return why;
-}
-
-enum images_reason
-archive_store(const struct archive *a, struct http *h, int fd)
-{
-    char url[URL_CHARS];
-    snprintf(url, sizeof url, "%s/studies", a->url);
-    return http_store(h, url, fd);
-}
-
-void
-archive_look_ahead(struct archive *a, struct http *h, const json_t *question)
-{
-    struct holding *o;
-    if (hold(a, h, question, false, &o) == IMAGES_SHOWN && o->series_count > 0) {
-        (void)list_slices(a, h, o, 0);
-    }
-    release(a, o);
-}
-
-/* ---- setting it up ----------------------------------------------------------------------- */
-
-enum images_reason
-archive_check(struct archive *a, struct http *h, const char **step, const char **why)
-{
-    char url[URL_CHARS], uids[STUDIES_MAX][UID_CHARS_MAX + 1];
-    struct holding *o = calloc(1, sizeof *o);
-    struct study_wanted any = {"", "", "", "", "", ""};
-    json_t *found = NULL, *q = json_pack("{s:s}", "window", "auto");
-    uint8_t *picture = NULL;
-    size_t count = 0;
-    *step = N_("searching for studies (QIDO-RS)");
-    snprintf(url, sizeof url, "%s/studies?limit=1", a->url);
-    enum images_reason r = o == NULL ? IMAGES_BUSY : find(h, url, &found);
-    const char *uid = r == IMAGES_SHOWN ? study_first_uid(found) : "";
-    any.study_uid = uid;
-    if (r == IMAGES_SHOWN) {
-        *step = N_("finding the slices of a study (QIDO-RS)");
-        r = study_choose(found, &any, uids, &count);
-        r = r == IMAGES_SHOWN ? find_series(a, h, uids[0], o) : r;
-        r = r == IMAGES_SHOWN && o->series_count == 0 ? IMAGES_NO_STUDY : r;
-    }
-    if (r == IMAGES_SHOWN) {
-        r = list_slices(a, h, o, 0);
-    }
-    if (r == IMAGES_SHOWN) {
-        *step = N_("showing a slice as JPEG (WADO-RS, rendered)");
-        r = show(a, h, o, q, &picture, &count);
-    }
-    *why = r == IMAGES_SHOWN ? "" : http_trouble(h);
-    free(picture);
-    json_decref(found);
-    json_decref(q);
-    holding_free(o);
-    return r;
 }

@@ -1,147 +1,170 @@
 /* images/copy_io.c: see copy_io.h. */
 #include "node/images/copy_io.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <time.h>
 
-#include "node/images/dcmtk_io.h"
-#include "proto/text.h"
-
-enum { WORD_CHARS = 400, VALUE_CHARS = 200 };
-
-bool
-copy_number_is_good(const char *number)
-{
-    size_t n =
-        strspn(number, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-._/ ");
-    return n > 0 && n <= COPY_NUMBER_CHARS_MAX && number[n] == '\0' && number[0] != ' ';
-}
-
-/* Run a program of dcmtk without an answer, with these files behind its words. */
-static bool
-run(char *argv[], size_t words, const int files[], size_t count)
-{
-    char names[DCMTK_FILES_MAX][DCMTK_FILE_CHARS];
-    uint8_t *out;
-    size_t size;
-    for (size_t i = 0; i < count; i++) {
-        snprintf(names[i], sizeof names[i], "/proc/self/fd/%zu", DCMTK_FIRST + i);
-        argv[words + i] = names[i];
-    }
-    argv[words + count] = NULL;
-    bool good = dcmtk_run(argv, files, count, 0, &out, &size);
-    free(out);
-    return good;
-}
+#include "proto/json/json_read.h"
 
 bool
 copy_can(void)
 {
-    char *argv[] = {(char[]){"dcmodify"}, (char[]){"--version"}, NULL};
-    return run(argv, 2, NULL, 0);
+    struct dcmtk_command c = {0};
+    dcmtk_add_words(&c, "dcmodify --version");
+    return dcmtk_run(&c, NULL, 0, NULL) == 0;
 }
 
-/* Numbers that the other hospital gave: the patient's, and that of the order. */
-struct numbers {
-    char patient[VALUE_CHARS], accession[VALUE_CHARS];
-};
+/* ---- what the local PACS has ------------------------------------------------------------- */
 
-/* The value that a line of dcmdump shows: "(0010,0020) LO [L1]  # ...". */
-static void
-take_value(struct view lines, const char *tag, char out[VALUE_CHARS])
+enum images_reason
+copy_owner(const struct pacs *p, struct http *h, const char *number, const json_t *patient,
+           json_t **owner)
 {
-    struct view line;
-    out[0] = '\0';
-    while (text_next_line(&lines, &line)) {
-        const uint8_t *from =
-            text_begins(line, tag) ? memchr(line.bytes, '[', line.count) : NULL;
-        const uint8_t *to =
-            from == NULL ? NULL : memchr(from, ']', (size_t)(line.bytes + line.count - from));
-        if (to != NULL) {
-            snprintf(out, VALUE_CHARS, "%.*s", (int)(to - from - 1), (const char *)from + 1);
-            return;
+    enum { FILES_MAX = 3 }; /* that are read for a name */
+    json_t *found, *chosen = NULL;
+    enum agreement best = AGREEMENT_UNKNOWN;
+    size_t count = 0;
+    enum images_reason why =
+        pacs_find(p, h, (struct pacs_query){.key = TAG_PATIENT, .value = number}, &found);
+    for (size_t i = 0; best >= AGREEMENT_UNKNOWN && i < json_array_size(found); i++) {
+        json_t *o = json_array_get(found, i);
+        if (strcmp(dicom_text(o, TAG_PATIENT), number) != 0) {
+            continue;
+        }
+        if (count++ < FILES_MAX) {
+            pacs_complete_name(p, h, o);
+        }
+        enum agreement is = agreement_compare(o, patient);
+        if (chosen == NULL || is < AGREEMENT_UNKNOWN ||
+            is > best) { /* one contradiction decides */
+            chosen = o;
+            best = is;
         }
     }
-}
-
-/* Read them from all files: dcmdump writes "# dcmdump (1/2): NAME" above each. */
-static bool
-read_numbers(const int files[], size_t count, struct numbers out[])
-{
-    char names[DCMTK_FILES_MAX][DCMTK_FILE_CHARS], head[32];
-    char *argv[DCMTK_FILES_MAX + 8] = {
-        (char[]){"dcmdump"},   (char[]){"-q"}, (char[]){"+F"},       (char[]){"+P"},
-        (char[]){"0010,0020"}, (char[]){"+P"}, (char[]){"0008,0050"}};
-    uint8_t *text;
-    size_t size;
-    for (size_t i = 0; i < count; i++) {
-        snprintf(names[i], sizeof names[i], "/proc/self/fd/%zu", DCMTK_FIRST + i);
-        argv[7 + i] = names[i];
+    *owner = chosen == NULL ? json_object() : agreement_patient_of(chosen);
+    if (chosen != NULL) {
+        json_object_set_new(*owner, "evidence", json_string(agreement_name(best)));
     }
-    bool good = dcmtk_run(argv, files, count, count * 4 * VALUE_CHARS, &text, &size);
-    const char *at = (char *)text;
-    for (size_t i = 0; good && i < count; i++) {
-        snprintf(head, sizeof head, "# dcmdump (%zu/", i + 1);
-        at = strstr(at, head);
-        good = at != NULL;
-        const char *end = good ? strstr(at + 1, "# dcmdump (") : NULL;
-        struct view lines = text_view(good ? at : "");
-        lines.count = end == NULL ? lines.count : (size_t)(end - at);
-        take_value(lines, "(0010,0020)", out[i].patient);
-        take_value(lines, "(0008,0050)", out[i].accession);
-    }
-    free(text);
-    return good;
-}
-
-/* Change files that have the same numbers. */
-static bool
-rename_some(const int files[], size_t count, const struct numbers *old,
-            const struct copy_patient *p)
-{
-    enum { WORDS = 12 };
-    char words[WORDS][WORD_CHARS], now[32], insert[] = "-i";
-    char *argv[2 * WORDS + DCMTK_FILES_MAX + 4] = {(char[]){"dcmodify"}, (char[]){"-nb"},
-                                                   (char[]){"-q"}};
-    size_t n = 3;
-    const time_t t = time(NULL);
-    struct tm at;
-    strftime(now, sizeof now, "%Y%m%d%H%M%S", gmtime_r(&t, &at));
-    const struct {
-        const char *tag, *value;
-    } all[] = {{"(0010,1002)[0].(0010,0020)", old->patient},
-               {"(0010,1002)[0].(0010,0021)", p->issuer},
-               {"(0400,0561)[0].(0400,0550)[0].(0010,0020)", old->patient},
-               {"(0400,0561)[0].(0400,0550)[0].(0008,0050)", old->accession},
-               {"(0400,0561)[0].(0400,0562)", now},
-               {"(0400,0561)[0].(0400,0563)", "huren"},
-               {"(0400,0561)[0].(0400,0564)", p->issuer},
-               {"(0400,0561)[0].(0400,0565)", "COERCE"},
-               {"(0008,0050)", ""}, /* here it would be that of somebody else's order */
-               {"(0010,0021)", ""}, /* with their issuer, our number is somebody else's there */
-               {"(0010,0020)", p->number}};
-    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
-        snprintf(words[i], WORD_CHARS, "%s=%s", all[i].tag, all[i].value);
-        argv[n++] = insert;
-        argv[n++] = words[i];
-    }
-    return run(argv, n, files, count);
+    json_decref(found);
+    return why;
 }
 
 enum images_reason
-copy_rename(const int files[], size_t count, const struct copy_patient *p)
+copy_held(const struct pacs *p, struct http *h, const char *number, const char *study,
+          json_t *held)
 {
-    struct numbers old[DCMTK_FILES_MAX] = {0};
-    bool good = read_numbers(files, count, old);
+    json_t *studies, *all = NULL;
+    struct pacs_query q = {.study = study};
+    bool filed = false;
+    enum images_reason why =
+        pacs_find(p, h, (struct pacs_query){.key = TAG_STUDY, .value = study}, &studies);
+    for (size_t i = 0; i < json_array_size(studies); i++) {
+        const json_t *o = json_array_get(studies, i);
+        filed = filed || (strcmp(dicom_text(o, TAG_STUDY), study) == 0 &&
+                          strcmp(dicom_text(o, TAG_PATIENT), number) == 0);
+    }
+    why = filed ? pacs_find(p, h, q, &all) : why;
+    for (size_t i = 0; why == IMAGES_SHOWN && i < json_array_size(all); i++) {
+        json_t *instances;
+        q.series = dicom_text(json_array_get(all, i), TAG_SERIES);
+        why = pacs_find(p, h, q, &instances);
+        for (size_t k = 0; k < json_array_size(instances); k++) {
+            const json_t *o = json_array_get(instances, k);
+            const char *whose = dicom_text(o, TAG_PATIENT), *uid = dicom_text(o, TAG_INSTANCE);
+            if (uid[0] != '\0' && (whose[0] == '\0' || strcmp(whose, number) == 0)) {
+                json_object_set_new(held, uid, json_true());
+            }
+        }
+        json_decref(instances);
+    }
+    json_decref(studies);
+    json_decref(all);
+    return why == IMAGES_NO_STUDY ? IMAGES_SHOWN : why;
+}
+
+/* ---- changing the files ------------------------------------------------------------------ */
+
+static void
+set(struct dcmtk_command *c, const char *item, const char *tag, const char *value)
+{
+    dcmtk_add_words(c, "-i");
+    dcmtk_add(c, "%s%s=%s", item, tag, value);
+}
+
+/* The command that changes one file, without the file. */
+static void
+add_changes(struct dcmtk_command *c, const json_t *o, const struct copy_patient *p,
+            const char *now)
+{
+    const json_t *requests = dicom_values(o, TAG_REQUESTS);
+    const char *number = dicom_bytes(o, TAG_PATIENT), *issuer = dicom_bytes(o, TAG_ISSUER);
+    char other[40], history[40], before[80], request[40], old_request[120];
+    snprintf(other, sizeof other, "(0010,1002)[%zu].",
+             json_array_size(dicom_values(o, TAG_OTHER_PATIENTS)));
+    snprintf(history, sizeof history, "(0400,0561)[%zu].",
+             json_array_size(dicom_values(o, TAG_HISTORY)));
+    snprintf(before, sizeof before, "%s(0400,0550)[0].", history);
+    dcmtk_add_words(c, "dcmodify -nb -q");
+    if (number[0] != '\0') {
+        set(c, other, "(0010,0020)", number);
+        set(c, other, "(0010,0021)", issuer[0] != '\0' ? issuer : p->issuer);
+        set(c, other, "(0010,0022)", "TEXT");
+    }
+    set(c, before, "(0010,0020)", number);
+    set(c, before, "(0010,0021)", issuer);
+    set(c, before, "(0008,0050)", dicom_bytes(o, TAG_ACCESSION));
+    for (size_t i = 0; i < json_array_size(requests); i++) {
+        const char *accession = dicom_bytes(json_array_get(requests, i), TAG_ACCESSION);
+        snprintf(request, sizeof request, "(0040,0275)[%zu].", i);
+        snprintf(old_request, sizeof old_request, "%s%s", before, request);
+        if (accession[0] != '\0') {
+            set(c, old_request, "(0008,0050)", accession);
+            set(c, request, "(0008,0050)", "");
+        }
+    }
+    set(c, history, "(0400,0562)", now);
+    set(c, history, "(0400,0563)", "huren");
+    set(c, history, "(0400,0564)", p->issuer);
+    set(c, history, "(0400,0565)", "COERCE");
+    set(c, "", "(0008,0050)", ""); /* here it would be that of somebody else's order */
+    set(c, "", "(0010,0021)", ""); /* with their issuer, our number is somebody else's there */
+    set(c, "", "(0010,0020)", p->number);
+}
+
+static bool
+needs_the_same(const struct dcmtk_command *c, const json_t *o, const struct copy_patient *p,
+               const char *now)
+{
+    struct dcmtk_command d = {0};
+    add_changes(&d, o, p, now);
+    bool same = d.count == c->count;
+    for (size_t i = 0; same && i < d.count; i++) {
+        same = strcmp(d.argv[i], c->argv[i]) == 0;
+    }
+    dcmtk_free(&d);
+    return same;
+}
+
+enum images_reason
+copy_rename(const int files[], size_t count, const json_t *data_sets,
+            const struct copy_patient *p)
+{
+    const time_t t = time(NULL);
+    struct tm at;
+    char now[32];
+    bool good = true;
+    strftime(now, sizeof now, "%Y%m%d%H%M%S+0000", gmtime_r(&t, &at));
     for (size_t from = 0, n; good && from < count; from += n) {
-        for (n = 1; from + n < count && memcmp(&old[from], &old[from + n], sizeof *old) == 0;) {
+        struct dcmtk_command c = {0};
+        add_changes(&c, json_array_get(data_sets, from), p, now);
+        n = 1;
+        while (from + n < count &&
+               needs_the_same(&c, json_array_get(data_sets, from + n), p, now)) {
             n++;
         }
-        good = rename_some(files + from, n, &old[from], p);
+        good = dcmtk_run(&c, files + from, n, NULL) == 0;
     }
     return good ? IMAGES_SHOWN : IMAGES_BROKEN;
 }

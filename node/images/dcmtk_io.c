@@ -1,31 +1,42 @@
-#define _GNU_SOURCE /* pipe2 */
+#define _GNU_SOURCE /* pipe2, vasprintf */
 #include "node/images/dcmtk_io.h"
 
 #include <fcntl.h>
 #include <spawn.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { ABOVE = 100 }; /* the numbers that files get in a program */
+#include "node/images/dicom.h"
+#include "proto/list.h"
+
+enum { FIRST = 3, ABOVE = 100 }; /* the numbers that files get in a program */
 
 /* Start the program; what it writes comes out of `from`.  Files move above all numbers that
  * they get, so that none takes the place of another. */
 static bool
-start(char *const argv[], const int fds[], size_t fd_count, int *from, pid_t *pid)
+start(char *const argv[], const int fds[], size_t fd_count, bool log, int *from, pid_t *pid)
 {
     int ends[2], moved[DCMTK_FILES_MAX];
     posix_spawn_file_actions_t actions;
-    char *const environment[] = {(char[]){"PATH=/usr/bin:/bin"}, NULL};
+    char *const environment[] = {(char[]){"PATH=/usr/bin:/bin"}, (char[]){"TCP_NODELAY=1"},
+                                 NULL};
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return false;
     }
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-    posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+    if (log) {
+        posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO);
+    } else {
+        posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+    }
     for (size_t i = 0; i < fd_count; i++) {
         moved[i] = fcntl(fds[i], F_DUPFD_CLOEXEC, ABOVE);
-        posix_spawn_file_actions_adddup2(&actions, moved[i], DCMTK_FIRST + (int)i);
+        posix_spawn_file_actions_adddup2(&actions, moved[i], FIRST + (int)i);
     }
     bool began = posix_spawnp(pid, argv[0], &actions, NULL, argv, environment) == 0;
     posix_spawn_file_actions_destroy(&actions);
@@ -37,33 +48,98 @@ start(char *const argv[], const int fds[], size_t fd_count, int *from, pid_t *pi
     return began;
 }
 
-bool
-dcmtk_run(char *const argv[], const int fds[], size_t fd_count, size_t most, uint8_t **out,
-          size_t *count)
+void
+dcmtk_add(struct dcmtk_command *c, const char *format, ...)
 {
-    int from = -1, status = -1;
-    pid_t pid;
-    uint8_t rest[4096], *bytes = malloc(most + 1);
-    *out = NULL;
-    *count = 0;
-    bool began = bytes != NULL && start(argv, fds, fd_count, &from, &pid);
-    if (from < 0) {
-        free(bytes);
-        return false;
-    }
-    for (ssize_t n = 1; began && n > 0;) {
-        bool keeps = *count < most;
-        n = keeps ? read(from, bytes + *count, most - *count) : read(from, rest, sizeof rest);
-        *count += keeps && n > 0 ? (size_t)n : 0;
-    }
-    (void)close(from);
-    bytes[*count] = 0;
-    bool good = began && waitpid(pid, &status, 0) == pid && WIFEXITED(status) &&
-                WEXITSTATUS(status) == 0;
-    if (good) {
-        *out = bytes;
+    char *word = NULL;
+    va_list args;
+    va_start(args, format);
+    bool made = vasprintf(&word, format, args) >= 0;
+    va_end(args);
+    if (made && list_grow(&c->argv, &c->room, c->count + 2, sizeof *c->argv)) {
+        c->argv[c->count++] = word;
+        c->argv[c->count] = NULL;
     } else {
-        free(bytes);
+        free(made ? word : NULL);
+        c->failed = true;
     }
-    return good;
+}
+
+void
+dcmtk_add_words(struct dcmtk_command *c, const char *literal)
+{
+    for (size_t n; *literal != '\0'; literal += n + (literal[n] == ' ')) {
+        n = strcspn(literal, " ");
+        dcmtk_add(c, "%.*s", (int)n, literal);
+    }
+}
+
+void
+dcmtk_free(struct dcmtk_command *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        free(c->argv[i]);
+    }
+    free(c->argv);
+    *c = (struct dcmtk_command){0};
+}
+
+int
+dcmtk_run(struct dcmtk_command *c, const int fds[], size_t fd_count, struct dcmtk_output *out)
+{
+    struct dcmtk_output none = {0};
+    int from = -1, status = -1;
+    size_t room = 0;
+    uint8_t block[65536];
+    pid_t pid;
+    out = out == NULL ? &none : out;
+    for (size_t i = 0; i < fd_count; i++) {
+        dcmtk_add(c, "/proc/self/fd/%zu", FIRST + i);
+    }
+    bool kept = list_grow(&out->bytes, &room, 1, 1);
+    bool began = kept && !c->failed && start(c->argv, fds, fd_count, out->log, &from, &pid);
+    for (ssize_t n; began && (n = read(from, block, sizeof block)) > 0;) {
+        size_t wanted = out->most - out->count < (size_t)n ? out->most - out->count : (size_t)n;
+        kept = kept && list_grow(&out->bytes, &room, out->count + wanted + 1, 1);
+        if (kept) {
+            memcpy(out->bytes + out->count, block, wanted);
+            out->count += wanted;
+        }
+    }
+    if (from >= 0) {
+        (void)close(from);
+    }
+    if (out->bytes != NULL) {
+        out->bytes[out->count] = 0;
+    }
+    free(none.bytes);
+    dcmtk_free(c);
+    bool ended = began && waitpid(pid, &status, 0) == pid && WIFEXITED(status);
+    return !began ? DCMTK_ABSENT : ended && kept ? WEXITSTATUS(status) : 1;
+}
+
+json_t *
+dcmtk_read(const char *folder, const int fds[], size_t fd_count)
+{
+    struct dcmtk_command c = {0};
+    struct dcmtk_output out = {.most = (size_t)512 << 20};
+    dcmtk_add_words(&c, "dcmdump -q -M +F +L +Qn +uc -Un +sb 7fe0,0010");
+    if (folder != NULL) {
+        dcmtk_add_words(&c, "+sd");
+        dcmtk_add(&c, "%s", folder);
+    }
+    /* A damaged file fails the program, and leaves only its own data set empty. */
+    json_t *all = dcmtk_run(&c, fds, fd_count, &out) == DCMTK_ABSENT || out.count == out.most
+                      ? NULL
+                      : dicom_from_dump((struct view){out.bytes, out.count});
+    free(out.bytes);
+    return all;
+}
+
+json_t *
+dcmtk_read_one(int fd)
+{
+    json_t *all = dcmtk_read(NULL, &fd, 1), *one = json_incref(json_array_get(all, 0));
+    json_decref(all);
+    return one;
 }

@@ -2,19 +2,42 @@
 #ifndef NODE_IMAGES_DCMTK_IO_H
 #define NODE_IMAGES_DCMTK_IO_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-/* The files that a program gets from dcmtk_run: the first, the second, any. */
-#define DCMTK_FILE "/proc/self/fd/3"
-#define DCMTK_SECOND "/proc/self/fd/4"
-enum { DCMTK_FILES_MAX = 16, DCMTK_FIRST = 3, DCMTK_FILE_CHARS = 24 };
+enum { DCMTK_FILES_MAX = 16, DCMTK_ABSENT = -1 };
 
-/* Run `argv`, a program of this machine, with `fd_count` open files, which may have no name.
- * `*out` gets at most `most` bytes of what it prints, with a zero byte behind them; free() it.
- * NULL: it failed, or memory is short. */
-bool dcmtk_run(char *const argv[], const int fds[], size_t fd_count, size_t most, uint8_t **out,
-               size_t *count);
+/* A command line; it begins as {0}.  No shell reads it. */
+struct dcmtk_command {
+    char **argv;
+    size_t count, room;
+    bool failed;
+};
+
+/* Add one argument. */
+__attribute__((format(printf, 2, 3))) void dcmtk_add(struct dcmtk_command *c,
+                                                     const char *format, ...);
+/* Add each word of a literal. */
+void dcmtk_add_words(struct dcmtk_command *c, const char *literal);
+void dcmtk_free(struct dcmtk_command *c);
+
+struct dcmtk_output {
+    size_t most;    /* bytes to keep */
+    bool log;       /* keep standard error, too */
+    uint8_t *bytes; /* with a zero byte behind them, or NULL; free() it */
+    size_t count;
+};
+
+/* Run the command and free it.  The open files, which need no name, become its last arguments.
+ * `out` may be NULL.  Returns the exit code, or DCMTK_ABSENT if the program did not start. */
+int dcmtk_run(struct dcmtk_command *c, const int fds[], size_t fd_count,
+              struct dcmtk_output *out);
+
+/* The data sets of the files in `folder` (or NULL) and of the open files, as dicom_from_dump
+ * gives them.  NULL: dcmtk is not installed. */
+json_t *dcmtk_read(const char *folder, const int fds[], size_t fd_count);
+json_t *dcmtk_read_one(int fd);
 
 #endif

@@ -188,6 +188,24 @@ log_in(struct http *h)
     return true;
 }
 
+/* The packaged libcurl knows only Debian's path, so look where each distribution has it. */
+static const char *
+system_bundle(void)
+{
+    const char *const paths[] = {getenv("SSL_CERT_FILE"),
+                                 "/etc/ssl/certs/ca-certificates.crt",
+                                 "/etc/pki/tls/certs/ca-bundle.crt",
+                                 "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+                                 "/etc/ssl/certs/ca-bundle.crt",
+                                 "/etc/ssl/ca-bundle.pem"};
+    for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {
+        if (paths[i] != NULL && access(paths[i], R_OK) == 0) {
+            return paths[i];
+        }
+    }
+    return NULL;
+}
+
 /* Begin a request to the archive; the headers must outlive it. */
 static void
 begin(struct http *h, const char *url, struct curl_slist *headers)
@@ -209,8 +227,9 @@ begin(struct http *h, const char *url, struct curl_slist *headers)
      */
     (void)curl_easy_setopt(h->curl, CURLOPT_ACCEPT_ENCODING, "identity");
     h->server[0] = '\0';
-    if (certificate[0] != '\0') {
-        (void)curl_easy_setopt(h->curl, CURLOPT_CAINFO, certificate);
+    const char *trusted = certificate[0] != '\0' ? certificate : system_bundle();
+    if (trusted != NULL) {
+        (void)curl_easy_setopt(h->curl, CURLOPT_CAINFO, trusted);
     }
 }
 
@@ -369,18 +388,6 @@ give(char *out, size_t size, size_t n, void *ctx)
     return count < 0 ? CURL_READFUNC_ABORT : (size_t)count;
 }
 
-/* What the archive says of the instance (PS3.18, 10.5.3): has it refused it?  One that it has
- * already is stored. */
-static bool
-was_refused(const char *answer)
-{
-    enum { DUPLICATE = 0x0111 };
-    const char *failed = strstr(answer, "00081198"), *reason = NULL;
-    reason = failed == NULL ? NULL : strstr(failed, "00081197");
-    const char *value = reason == NULL ? NULL : strpbrk(reason, "[>");
-    return reason != NULL && (value == NULL || strtol(value + 1, NULL, 10) != DUPLICATE);
-}
-
 enum images_reason
 http_store(struct http *h, const char *url, int fd)
 {
@@ -410,9 +417,7 @@ http_store(struct http *h, const char *url, int fd)
     (void)curl_easy_setopt(h->curl, CURLOPT_WRITEDATA, &b);
     (void)curl_easy_setopt(h->curl, CURLOPT_TIMEOUT, (long)HTTP_WHOLE_S);
     enum images_reason why = perform(h, "");
-    const char *answer = b.bytes == NULL ? "" : (const char *)b.bytes;
-    bool named = strstr(answer, "00081198") != NULL, refused = was_refused(answer);
     curl_slist_free_all(headers);
     free(b.bytes);
-    return refused ? IMAGES_NO_STUDY : named ? IMAGES_SHOWN : why;
+    return why;
 }

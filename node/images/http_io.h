@@ -48,7 +48,7 @@ enum images_reason http_get(struct http *h, const char *url, const char *type, s
  * the parts of MIME around it.  Statuses as above. */
 enum images_reason http_save(struct http *h, const char *url, size_t most, int fd);
 
-/* Store the instance in the file `fd` (STOW-RS).  IMAGES_NO_STUDY: the archive refuses it. */
+/* Send the instance in the file `fd` (STOW-RS).  Only a query proves that it was stored. */
 enum images_reason http_store(struct http *h, const char *url, int fd);
 
 #endif

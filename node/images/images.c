@@ -1,7 +1,11 @@
 /* images/images.c: see images.h. */
 #include "node/images/images.h"
 
+#include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
+
+#include "proto/json/json_read.h"
 
 const char *
 images_reason_name(unsigned reason)
@@ -36,19 +40,61 @@ images_series(const char *modality, const char *text, size_t slices, bool frames
     return o;
 }
 
-/* Centre and width in Hounsfield units, as radiologists set them. */
-const char *
-images_window(const char *preset)
+json_t *
+images_list(const json_t *manifest)
 {
-    static const char *const presets[][2] = {{"auto", ""},
-                                             {"lung", "-600,1500,linear"},
-                                             {"soft", "40,400,linear"},
-                                             {"bone", "450,1500,linear"},
-                                             {"brain", "35,80,linear"}};
-    for (size_t i = 0; i < sizeof presets / sizeof *presets; i++) {
-        if (strcmp(presets[i][0], preset) == 0) {
-            return presets[i][1];
+    json_t *all = json_array();
+    for (size_t i = 0; i < json_array_size(manifest); i++) {
+        const json_t *one = json_array_get(manifest, i),
+                     *frames = json_object_get(one, "frames");
+        size_t slices = 0;
+        bool several = false;
+        for (size_t k = 0; k < json_array_size(frames); k++) {
+            json_int_t n = json_integer_value(json_array_get(frames, k));
+            slices += n > 0 && n < INT32_MAX ? (size_t)n : 0;
+            several = several || n > 1;
+        }
+        if (slices > 0) {
+            json_array_append_new(all, images_series(json_text(one, "modality"),
+                                                     json_text(one, "text"), slices, several));
         }
     }
-    return NULL;
+    return all;
+}
+
+bool
+images_window(const char *name, struct images_window *out)
+{
+    enum { VALUE_MAX = 1000000 };
+    /* Centre and width in Hounsfield units, as radiologists set them. */
+    static const struct {
+        const char *name;
+        struct images_window window;
+    } presets[] = {{"auto", {0, 0}},
+                   {"lung", {-600, 1500}},
+                   {"soft", {40, 400}},
+                   {"bone", {450, 1500}},
+                   {"brain", {35, 80}}};
+    char *end;
+    for (size_t i = 0; i < sizeof presets / sizeof *presets; i++) {
+        if (strcmp(presets[i].name, name) == 0) {
+            *out = presets[i].window;
+            return true;
+        }
+    }
+    long centre = strtol(name, &end, 10);
+    long width = end != name && *end == ',' ? strtol(end + 1, &end, 10) : 0;
+    *out = (struct images_window){(double)centre, (double)width};
+    return *end == '\0' && centre > -VALUE_MAX && centre < VALUE_MAX && width > 0 &&
+           width < VALUE_MAX;
+}
+
+bool
+images_number_is_good(const char *number)
+{
+    enum { CHARS_MAX = 64 };
+    size_t n =
+        strspn(number, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-._/ ");
+    return n > 0 && n <= CHARS_MAX && number[n] == '\0' && number[0] != ' ' &&
+           number[n - 1] != ' ';
 }

@@ -24,7 +24,8 @@
     X(IMAGES_NOT_LOOKED_UP, "not_looked_up") /* no look-up found it in the last minutes */     \
     X(IMAGES_UNREACHABLE, "unreachable")     /* the node of the hospital */                    \
     X(IMAGES_OLD, "old")                     /* its program does not know of images */         \
-    X(IMAGES_NOT_LOGGED, "not_logged")       /* a full disk: what is not logged is not shown */
+    X(IMAGES_NOT_LOGGED, "not_logged")   /* a full disk: what is not logged is not shown */    \
+    X(IMAGES_UNCONFIRMED, "unconfirmed") /* nothing proves whose study it is */
 #define IMAGES_REASON_ENUM(constant, name) constant,
 enum images_reason { IMAGES_REASONS(IMAGES_REASON_ENUM) IMAGES_REASON_COUNT };
 #undef IMAGES_REASON_ENUM
@@ -43,9 +44,11 @@ const char *images_reason_name(unsigned reason);
 /* The reason of this name, else IMAGES_BROKEN. */
 enum images_reason images_reason_find(const char *name);
 
-/* A series in the list of what a study consists of.  `frames`: its slices lie in one instance,
- * and have no window but their own. */
+/* A series in the list of what a study consists of.  `frames`: an instance has several. */
 json_t *images_series(const char *modality, const char *text, size_t slices, bool frames);
+/* That list, from series that have `frames` for each instance.  Series without images come
+ * last, and are left out. */
+json_t *images_list(const json_t *manifest);
 
 enum {
     IMAGES_PICTURE_BYTES_MAX = 960 * 1024, /* one slice, as JPEG: it fits a frame */
@@ -54,8 +57,22 @@ enum {
     IMAGES_WINDOW_CHARS = 32
 };
 
-/* The window of a preset as WADO-RS wants it, "-600,1500,linear"; "" for "auto"; NULL: there is
- * no such preset. */
-const char *images_window(const char *preset);
+struct images_window {
+    double centre, width; /* width 0: the image's own window */
+};
+
+/* Read a preset such as "lung", or "CENTRE,WIDTH".  False: it is neither. */
+bool images_window(const char *name, struct images_window *out);
+
+/* Whether a patient number may stand in an image and in a query: at most 64 letters, digits,
+ * blanks and - . _ / */
+bool images_number_is_good(const char *number);
+
+/* How far a copy goes after the local PACS was asked whose number it is. */
+enum images_step {
+    IMAGES_STEP_COPY,     /* unless its patient contradicts, or cannot be compared */
+    IMAGES_STEP_CHECK,    /* no further */
+    IMAGES_STEP_CONFIRMED /* unless its patient contradicts */
+};
 
 #endif

@@ -1,178 +1,128 @@
 #include "node/images/render_io.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "node/images/dcmtk_io.h"
+#include "node/images/geometry.h"
 
-enum { WORDS_MAX = 16, WORD_CHARS = 400, SYNTAX_CHARS = 200 };
+enum { FACTS_BYTES = 400, JPEG_BYTES_MAX = IMAGES_PICTURE_BYTES_MAX - FACTS_BYTES };
 
-/* A command under construction. */
-struct command {
-    char words[WORDS_MAX][WORD_CHARS], *argv[WORDS_MAX + 1];
-    size_t count;
-};
-
-static void
-add(struct command *c, const char *word)
-{
-    snprintf(c->words[c->count], WORD_CHARS, "%s", word);
-    c->argv[c->count] = c->words[c->count];
-    c->count++;
-}
-
-static void
-add_number(struct command *c, const char *option, int number)
-{
-    char text[24];
-    snprintf(text, sizeof text, "%d", number);
-    if (option != NULL) {
-        add(c, option);
-    }
-    add(c, text);
-}
-
-/* ---- compressed files -------------------------------------------------------------------- */
-
-/* The program that decodes the file, as "PROGRAM INPUT OUTPUT"; NULL: dcmj2pnm reads it itself.
- * Source: PS3.5, annex A.4; dcmdump writes "(0002,0010) UI [1.2.840.10008.1.2.4.90] #...". */
+/* The command that decodes the file; NULL: dcmj2pnm reads it itself.  Source: PS3.5, A.4. */
 static const char *
-decoder_of(int fd)
+decoder_of(const json_t *o)
 {
-    static const char *const decoders[][2] = {{"1.2.840.10008.1.2.4.80]", "dcmdjpls"},
-                                              {"1.2.840.10008.1.2.4.81]", "dcmdjpls"},
-                                              {"1.2.840.10008.1.2.4.90]", "gdcmconv"},
-                                              {"1.2.840.10008.1.2.4.91]", "gdcmconv"}};
-    char *const argv[] = {(char[]){"dcmdump"},
-                          (char[]){"-q"},
-                          (char[]){"-Un"},
-                          (char[]){"+P"},
-                          (char[]){"0002,0010"},
-                          (char[]){DCMTK_FILE},
-                          NULL};
-    uint8_t *line;
-    size_t count;
-    const char *found = NULL;
-    if (dcmtk_run(argv, &fd, 1, SYNTAX_CHARS, &line, &count)) {
-        for (size_t i = 0; i < sizeof decoders / sizeof *decoders; i++) {
-            found = strstr((char *)line, decoders[i][0]) != NULL ? decoders[i][1] : found;
+    static const char *const decoders[][2] = {{"1.2.840.10008.1.2.4.80", "dcmdjpls"},
+                                              {"1.2.840.10008.1.2.4.81", "dcmdjpls"},
+                                              {"1.2.840.10008.1.2.4.90", "gdcmconv --raw"},
+                                              {"1.2.840.10008.1.2.4.91", "gdcmconv --raw"}};
+    for (size_t i = 0; i < sizeof decoders / sizeof *decoders; i++) {
+        if (strcmp(dicom_text(o, TAG_SYNTAX), decoders[i][0]) == 0) {
+            return decoders[i][1];
         }
     }
-    free(line);
-    return found;
+    return NULL;
 }
 
 void
-render_ready(FILE **file)
+render_open(struct render_source *s, FILE *file)
 {
-    const char *program = decoder_of(fileno(*file));
-    FILE *plain = program == NULL ? NULL : tmpfile();
-    if (plain == NULL) {
-        return;
+    if (s->file != NULL) {
+        (void)fclose(s->file);
     }
-    struct command c = {.count = 0};
-    const int files[] = {fileno(*file), fileno(plain)};
-    uint8_t *said;
-    size_t count;
-    add(&c, program);
-    if (strcmp(program, "gdcmconv") == 0) {
-        add(&c, "--raw");
+    json_decref(s->data_set);
+    *s = (struct render_source){file, file == NULL ? NULL : dcmtk_read_one(fileno(file))};
+    const char *decoder = decoder_of(s->data_set);
+    FILE *plain = decoder == NULL || file == NULL ? NULL : tmpfile();
+    if (plain != NULL) {
+        struct dcmtk_command c = {0};
+        dcmtk_add_words(&c, decoder);
+        bool decoded = dcmtk_run(&c, (const int[]){fileno(file), fileno(plain)}, 2, NULL) == 0;
+        s->file = decoded ? plain : file;
+        (void)fclose(decoded ? file : plain);
     }
-    add(&c, DCMTK_FILE);
-    add(&c, DCMTK_SECOND);
-    if (dcmtk_run(c.argv, files, 2, 0, &said, &count)) {
-        (void)fclose(*file);
-        *file = plain;
-    } else {
-        (void)fclose(plain);
-    }
-    free(said);
 }
 
-/* ---- drawing ----------------------------------------------------------------------------- */
-
-/* How grey values are spread: by a preset, by the window that was set when the image was taken,
- * or from the darkest to the brightest. */
-enum spread { SPREAD_PRESET, SPREAD_TAKEN, SPREAD_ALL };
-
-static bool
-draw(int fd, uint32_t frame, enum spread spread, const int window[2], unsigned side,
-     uint8_t **picture, size_t *count)
+/* Choose how values become grey.  Returns the window in use; width 0: it is not one. */
+static struct images_window
+add_window(struct dcmtk_command *c, const json_t *o, uint32_t frame, struct images_window asked)
 {
-    struct command c = {.count = 0};
-    add(&c, "dcmj2pnm");
-    add(&c, "+oj");
-    add_number(&c, "+Jq", 85);
-    add_number(&c, "+F", (int)frame);
-    if (spread == SPREAD_PRESET) {
-        add_number(&c, "+Ww", window[0]);
-        add_number(&c, NULL, window[1]);
-    } else if (spread == SPREAD_TAKEN) {
-        add_number(&c, "+Wi", 1);
-    } else {
-        add(&c, "+Wm");
+    const struct geometry_grey g = geometry_grey(o, frame);
+    const struct images_window w = asked.width > 0 ? asked : g.window;
+    if (dicom_number(o, TAG_SAMPLES) > 1) {
+        return (struct images_window){0, 0};
     }
-    if (side > 0) {
-        add_number(&c, "+Sxv", (int)side);
+    if (w.width <= 0) {
+        dcmtk_add_words(c, json_array_size(dicom_values(o, TAG_VOI_LUT)) > 0 ? "+Wl 1" : "+Wm");
+    } else if (asked.width <= 0 && !g.window_in_groups && w.width >= 1) {
+        dcmtk_add_words(c, "+Wi 1");
+    } else { /* dcmtk knows no rescale per frame, so such a window is set in stored values */
+        double slope = g.rescale_in_groups ? g.slope : 1, width = (w.width - 1) / slope + 1;
+        double centre =
+            (w.centre - 0.5 - (g.rescale_in_groups ? g.intercept : 0)) / slope + 0.5;
+        dcmtk_add_words(c, g.rescale_in_groups ? "-M +Ww" : "+Ww");
+        dcmtk_add(c, "%f", centre);
+        dcmtk_add(c, "%f", width < 1 ? 1 : width);
     }
-    add(&c, DCMTK_FILE);
-    return dcmtk_run(c.argv, &fd, 1, IMAGES_PICTURE_BYTES_MAX + 1, picture, count) &&
-           *count > 0;
+    return w;
+}
+
+/* Put the facts into a comment segment behind the JFIF header, so that they cannot be shown
+ * with another picture.  Takes `facts`. */
+static bool
+add_facts(struct dcmtk_output *jpeg, json_t *facts)
+{
+    enum { HEAD = 4 };
+    uint8_t segment[FACTS_BYTES] = {0xFF, 0xFE};
+    size_t n = json_dumpb(facts, (char *)segment + HEAD, sizeof segment - HEAD,
+                          JSON_COMPACT | JSON_REAL_PRECISION(6));
+    size_t at = jpeg->count < 6 ? SIZE_MAX : HEAD + 256U * jpeg->bytes[4] + jpeg->bytes[5];
+    json_decref(facts);
+    uint8_t *bytes = at > jpeg->count || n > sizeof segment - HEAD
+                         ? NULL
+                         : realloc(jpeg->bytes, jpeg->count + HEAD + n);
+    if (bytes == NULL) {
+        return false;
+    }
+    segment[2] = (uint8_t)((n + 2) >> 8);
+    segment[3] = (uint8_t)(n + 2);
+    memmove(bytes + at + HEAD + n, bytes + at, jpeg->count - at);
+    memcpy(bytes + at, segment, HEAD + n);
+    jpeg->bytes = bytes;
+    jpeg->count += HEAD + n;
+    return true;
 }
 
 enum images_reason
-render_slice(int fd, uint32_t frame, const char *window, uint8_t **picture, size_t *count)
+render_slice(const struct render_source *s, uint32_t place, struct images_window window,
+             uint8_t **picture, size_t *count)
 {
-    int values[2] = {0, 0};
-    enum spread spread =
-        sscanf(window, "%d,%d", &values[0], &values[1]) == 2 ? SPREAD_PRESET : SPREAD_TAKEN;
-    unsigned side = 0; /* as it is */
-    while (spread <= SPREAD_ALL) {
-        bool drawn = draw(fd, frame, spread, values, side, picture, count);
-        if (drawn && *count <= IMAGES_PICTURE_BYTES_MAX) {
+    const uint32_t frame = geometry_frame(s->data_set, place);
+    bool drawn = s->data_set != NULL;
+    /* The first try has the image's own size; one that does not fit is made smaller. */
+    for (unsigned side = 2 * IMAGES_SIDE_MAX; drawn && side >= IMAGES_SIDE_MAX / 4; side /= 2) {
+        struct dcmtk_command c = {0};
+        struct dcmtk_output out = {.most = JPEG_BYTES_MAX};
+        dcmtk_add_words(&c, "dcmj2pnm +oj +Jq 85 +F");
+        dcmtk_add(&c, "%u", (unsigned)frame);
+        struct images_window used = add_window(&c, s->data_set, frame, window);
+        if (side <= IMAGES_SIDE_MAX) {
+            dcmtk_add_words(&c, "+Sxv");
+            dcmtk_add(&c, "%u", side);
+        }
+        drawn = dcmtk_run(&c, (const int[]){fileno(s->file)}, 1, &out) == 0;
+        json_t *facts = geometry_facts(s->data_set, frame);
+        if (used.width > 0) {
+            json_object_set_new(facts, "window", json_pack("[f,f]", used.centre, used.width));
+        }
+        bool fits = drawn && out.count < out.most && add_facts(&out, json_incref(facts));
+        json_decref(facts);
+        if (fits) {
+            *picture = out.bytes;
+            *count = out.count;
             return IMAGES_SHOWN;
         }
-        free(*picture);
-        *picture = NULL;
-        if (!drawn) {
-            spread++; /* it may have no window */
-        } else if (side == IMAGES_SIDE_MAX / 4) {
-            return IMAGES_BROKEN;
-        } else {
-            side = side == 0 ? IMAGES_SIDE_MAX : side / 2; /* it does not fit: a smaller one */
-        }
+        free(out.bytes);
     }
     return IMAGES_BROKEN;
-}
-
-enum images_reason
-render_fetched(struct http *h, const char *url, uint32_t frame, const char *window,
-               uint8_t **picture, size_t *count)
-{
-    static _Thread_local struct {
-        char url[URL_CHARS];
-        FILE *file;
-    } last;
-    if (last.file == NULL || strcmp(last.url, url) != 0) {
-        if (last.file != NULL) {
-            (void)fclose(last.file);
-        }
-        last.file = tmpfile();
-        enum images_reason why =
-            last.file == NULL ? IMAGES_BUSY
-                              : http_save(h, url, HTTP_ORIGINAL_BYTES_MAX, fileno(last.file));
-        if (why != IMAGES_SHOWN) {
-            last.url[0] = '\0';
-            return why;
-        }
-        snprintf(last.url, sizeof last.url, "%s", url);
-        render_ready(&last.file);
-    }
-    enum images_reason why = render_slice(fileno(last.file), frame, window, picture, count);
-    if (why != IMAGES_SHOWN) {
-        http_blame(h, "the archive does not render this image, and no program here does: "
-                      "dcmtk and, for JPEG 2000, libgdcm-tools have to be installed");
-    }
-    return why;
 }

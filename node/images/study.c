@@ -1,63 +1,155 @@
 /* images/study.c: see study.h. */
 #include "node/images/study.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/json/json_read.h"
 #include "proto/list.h"
-#include "proto/patient/name.h"
 #include "proto/text.h"
 
-/* ---- members of DICOM's JSON ------------------------------------------------------------- */
+#define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
 
-static const json_t *
-value_of(const json_t *o, const char *tag)
-{
-    return json_array_get(json_object_get(json_object_get(o, tag), "Value"), 0);
-}
-
-static const char *
-text_at(const json_t *o, const char *tag)
-{
-    const char *text = json_string_value(value_of(o, tag));
-    return text == NULL ? "" : text;
-}
-
-/* Archives write numbers as numbers or as texts. */
-static int64_t
-number_at(const json_t *o, const char *tag)
-{
-    const json_t *v = value_of(o, tag);
-    return json_is_string(v) ? strtoll(json_string_value(v), NULL, 10)
-           : json_is_real(v) ? (int64_t)json_real_value(v)
-                             : (int64_t)json_integer_value(v);
-}
-
-static float
-decimal_at(const json_t *o, const char *tag)
-{
-    const json_t *v = value_of(o, tag);
-    double d = json_is_string(v) ? strtod(json_string_value(v), NULL) : json_number_value(v);
-    return d > -1e5 && d < 1e5 ? (float)d : 0;
-}
+/* ---- whose study it is ------------------------------------------------------------------- */
 
 bool
-study_uid_is_good(const char *uid)
+study_is_meant(const json_t *o, const json_t *report)
 {
-    size_t n = strspn(uid, "0123456789.");
-    return n > 0 && n <= UID_CHARS_MAX && uid[n] == '\0' && strstr(uid, "..") == NULL &&
-           uid[0] != '.';
+    const char *uid = json_text(report, "study_uid");
+    return dicom_uid_is_good(dicom_text(o, TAG_STUDY)) &&
+           (uid[0] != '\0' ? strcmp(dicom_text(o, TAG_STUDY), uid) == 0
+                           : view_equal(text_trim(text_view(dicom_text(o, TAG_ACCESSION))),
+                                        text_trim(text_view(json_text(report, "accession")))));
 }
 
-static bool
-take_uid(const json_t *o, const char *tag, char out[UID_CHARS_MAX + 1])
+enum images_reason
+study_choose(const json_t *found, const json_t *report, json_t *chosen,
+             enum agreement *evidence)
 {
-    const char *uid = text_at(o, tag);
-    bool good = study_uid_is_good(uid);
-    snprintf(out, UID_CHARS_MAX + 1, "%s", good ? uid : "");
-    return good;
+    bool by_uid = json_text(report, "study_uid")[0] != '\0';
+    size_t count[AGREEMENT_COUNT] = {0};
+    *evidence = AGREEMENT_NUMBER;
+    for (size_t i = 0; i < json_array_size(found); i++) {
+        json_t *o = json_array_get(found, i);
+        if (!study_is_meant(o, report)) {
+            continue;
+        }
+        enum agreement is = agreement_compare(o, report);
+        count[is]++;
+        if (is > AGREEMENT_NAME && !(by_uid && json_array_size(chosen) > 0)) {
+            json_array_append(chosen, o);
+            *evidence = is < *evidence ? is : *evidence;
+        }
+    }
+    /* A query by one Study UID gives the series of every patient that has it. */
+    if (count[AGREEMENT_CONFLICT] > 0 || (by_uid && count[AGREEMENT_OTHER] > 0)) {
+        return IMAGES_OTHER_PATIENT;
+    }
+    return count[AGREEMENT_UNKNOWN] + count[AGREEMENT_NAME] > 0 ? IMAGES_UNCONFIRMED
+           : json_array_size(chosen) > 0                        ? IMAGES_SHOWN
+           : count[AGREEMENT_OTHER] > 0                         ? IMAGES_OTHER_PATIENT
+                                                                : IMAGES_NO_STUDY;
 }
+
+/* ---- reading ----------------------------------------------------------------------------- */
+
+struct study_series *
+study_add_series(struct study *s, const char *study_uid, const json_t *o)
+{
+    if (!dicom_uid_is_good(dicom_text(o, TAG_SERIES)) || s->count == SERIES_MAX ||
+        !list_grow(&s->at, &s->room, s->count + 1, sizeof *s->at)) {
+        return NULL;
+    }
+    struct study_series *one = &s->at[s->count++];
+    *one = (struct study_series){.number = dicom_number(o, TAG_SERIES_NUMBER)};
+    snprintf(one->study, sizeof one->study, "%s", study_uid);
+    snprintf(one->uid, sizeof one->uid, "%s", dicom_text(o, TAG_SERIES));
+    text_show(text_view(dicom_text(o, TAG_MODALITY)), one->modality, sizeof one->modality);
+    dicom_repair(dicom_text(o, TAG_SERIES_TEXT), one->text, sizeof one->text);
+    return one;
+}
+
+/* Whether an instance is a picture, by its SOP class (PS3.4, B.5): reports, PDF files, notes
+ * and curves lie in series of any modality.  An archive may not say it. */
+static bool
+has_picture(const json_t *o)
+{
+    static const char storage[] = "1.2.840.10008.5.1.4.1.1.";
+    static const char *const without[] = {
+        "9.",    "11.",   "66",    "66.1",  "66.2",  "66.3",  "66.5",  "66.6", "67",
+        "78.",   "79.",   "80.",   "88.",   "90.",   "104.",  "200.",  "201.", "481.3",
+        "481.4", "481.5", "481.6", "481.7", "481.8", "481.9", "481.10"};
+    const char *kind = dicom_text(o, TAG_CLASS);
+    for (size_t i = 0; i < sizeof without / sizeof *without; i++) {
+        size_t n = strlen(without[i]);
+        if (strncmp(kind, storage, sizeof storage - 1) == 0 &&
+            strncmp(kind + sizeof storage - 1, without[i], n) == 0 &&
+            (without[i][n - 1] == '.' || kind[sizeof storage - 1 + n] == '\0')) {
+            return false;
+        }
+    }
+    return true;
+}
+
+double
+study_depth(const double position[3], const double o[6], double normal[3])
+{
+    normal[0] = o[1] * o[5] - o[2] * o[4];
+    normal[1] = o[2] * o[3] - o[0] * o[5];
+    normal[2] = o[0] * o[4] - o[1] * o[3];
+    return position[0] * normal[0] + position[1] * normal[1] + position[2] * normal[2];
+}
+
+static uint16_t
+side_of(const json_t *o, enum dicom_tag tag)
+{
+    int64_t n = dicom_number(o, tag);
+    return (uint16_t)(n > 0 && n < UINT16_MAX ? n : 0);
+}
+
+struct study_instance *
+study_add_instance(struct study *s, struct study_series *series, const json_t *o)
+{
+    static const char without[] = "SR,PR,KO,SEG,REG,AU,DOC,RTSTRUCT,RTPLAN,RTDOSE";
+    const char *kind = json_string_value(json_array_get(dicom_values(o, TAG_IMAGE_TYPE), 2));
+    double position[3], orientation[6];
+    int64_t frames = dicom_number(o, TAG_FRAMES);
+    if (!dicom_uid_is_good(dicom_text(o, TAG_INSTANCE)) || s->instances == INSTANCES_MAX ||
+        !list_grow(&series->at, &series->room, series->count + 1, sizeof *series->at)) {
+        return NULL;
+    }
+    struct study_instance *one = &series->at[series->count++];
+    s->instances++;
+    *one = (struct study_instance){.number = dicom_number(o, TAG_NUMBER),
+                                   .localizer = kind != NULL && strcmp(kind, "LOCALIZER") == 0,
+                                   .rows = side_of(o, TAG_ROWS),
+                                   .columns = side_of(o, TAG_COLUMNS)};
+    snprintf(one->uid, sizeof one->uid, "%s", dicom_text(o, TAG_INSTANCE));
+    if (has_picture(o) && !text_lists(text_view(without), text_view(series->modality))) {
+        one->frames = frames > 1 && frames <= FRAMES_MAX ? (uint32_t)frames : 1;
+    }
+    if (dicom_decimals(o, TAG_CENTRE, &one->window.centre, 1)) {
+        (void)dicom_decimals(o, TAG_WIDTH, &one->window.width, 1);
+    }
+    one->placed = dicom_decimals(o, TAG_POSITION, position, 3) &&
+                  dicom_decimals(o, TAG_ORIENTATION, orientation, 6);
+    one->depth = one->placed ? study_depth(position, orientation, one->normal) : 0;
+    return one;
+}
+
+void
+study_free(struct study *s)
+{
+    for (size_t i = 0; i < s->count; i++) {
+        free(s->at[i].at);
+    }
+    free(s->at);
+    *s = (struct study){0};
+}
+
+/* ---- order ------------------------------------------------------------------------------- */
 
 /* Compare UIDs part by part, as numbers: 1.2.9 stands before 1.2.10. */
 static int
@@ -74,208 +166,150 @@ uid_order(const char *a, const char *b)
     }
 }
 
-/* ---- whose study it is ------------------------------------------------------------------- */
-
-static bool
-is_chinese(const char *name)
+static int
+by_number(const void *a, const void *b)
 {
-    struct view v = text_view(name);
-    uint32_t point;
-    for (size_t at = 0, n; at < v.count && (n = text_next(v, at, &point)) > 0; at += n) {
-        if (point >= 0x3400 && point <= 0x9FFF) {
-            return true;
-        }
-    }
-    return false;
+    const struct study_instance *x = a, *y = b;
+    int kind = ORDER(x->frames == 0, y->frames == 0), depth = ORDER(x->depth, y->depth);
+    return kind != 0                ? kind
+           : x->number != y->number ? ORDER(x->number, y->number)
+           : depth != 0             ? depth
+                                    : uid_order(x->uid, y->uid);
 }
 
-/* How the archive's patient compares with the report's: what agrees, and whether anything
- * contradicts.  Names are compared in Chinese only: many archives spell them in Latin letters.
- */
-static unsigned
-compare(const json_t *o, const struct study_wanted *w, bool *contradicts)
+static int
+by_depth(const void *a, const void *b)
 {
-    static const char *const forms[] = {"Ideographic", "Alphabetic", "Phonetic"};
-    const char *sex = text_at(o, "00100040"), *birth = text_at(o, "00100030");
-    char date[16];
-    unsigned same = 0;
-    for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
-        const char *name =
-            json_string_value(json_object_get(value_of(o, "00100010"), forms[i]));
-        if (name != NULL && is_chinese(name) && is_chinese(w->name)) {
-            bool is = name_same(name, w->name);
-            same += is;
-            *contradicts = *contradicts || !is;
-        }
-    }
-    if ((sex[0] == 'M' || sex[0] == 'F') && (w->sex[0] == 'M' || w->sex[0] == 'F')) {
-        *contradicts = *contradicts || sex[0] != w->sex[0];
-    }
-    if (strlen(birth) == 8 && strlen(w->birth_date) >= 4) {
-        snprintf(date, sizeof date, "%.4s-%.2s-%.2s", birth, birth + 4, birth + 6);
-        size_t n = strlen(w->birth_date) < 10 ? strlen(w->birth_date) : 10;
-        bool is = strncmp(date, w->birth_date, n) == 0;
-        same += is && n == 10;
-        *contradicts = *contradicts || !is;
-    }
-    return same + (w->number[0] != '\0' && strcmp(text_at(o, "00100020"), w->number) == 0);
+    const struct study_instance *x = a, *y = b;
+    return ORDER(x->depth, y->depth);
 }
 
-enum images_reason
-study_choose(const json_t *found, const struct study_wanted *w,
-             char uids[STUDIES_MAX][UID_CHARS_MAX + 1], size_t *count)
+/* One stack of parallel slices is ordered by position, in the direction of its numbers. Several
+ * phases or planes keep the order of their numbers. */
+static void
+sort_instances(struct study_series *s)
 {
-    const struct view accession = text_trim(text_view(w->accession));
-    bool by_uid = w->study_uid[0] != '\0', doubtful = false, other = false;
-    *count = 0;
-    for (size_t i = 0; i < json_array_size(found) && *count < STUDIES_MAX; i++) {
-        const json_t *o = json_array_get(found, i);
-        char uid[UID_CHARS_MAX + 1];
-        bool contradicts = false;
-        bool meant =
-            take_uid(o, "0020000D", uid) &&
-            (by_uid ? strcmp(uid, w->study_uid) == 0
-                    : view_equal(text_trim(text_view(text_at(o, "00080050"))), accession));
-        if (!meant) { /* an archive that knows no filter lists them all */
-            continue;
-        }
-        unsigned same = compare(o, w, &contradicts);
-        doubtful = doubtful || (contradicts && same > 0);
-        other = other || contradicts; /* of another year, if nothing agrees */
-        if (!contradicts && (by_uid || same > 0)) {
-            memcpy(uids[(*count)++], uid, sizeof uid);
-        }
+    static const double parallel = 0.999, apart_mm = 0.001;
+    struct study_instance *at = s->at;
+    size_t n = 0;
+    bool stack = true;
+    qsort(at, s->count, sizeof *at, by_number);
+    for (; n < s->count && at[n].frames > 0; n++) {
+        const double *u = at[0].normal, *v = at[n].normal;
+        stack = stack && at[n].placed && u[0] * v[0] + u[1] * v[1] + u[2] * v[2] > parallel;
     }
-    if (doubtful || (other && *count == 0)) {
-        *count = 0;
-        return IMAGES_OTHER_PATIENT;
+    if (!stack || n < 2) {
+        return;
     }
-    return *count > 0 ? IMAGES_SHOWN : IMAGES_NO_STUDY;
-}
-
-const char *
-study_first_uid(const json_t *found)
-{
-    const char *uid = text_at(json_array_get(found, 0), "0020000D");
-    return study_uid_is_good(uid) ? uid : "";
-}
-
-/* ---- series and slices ------------------------------------------------------------------- */
-
-bool
-study_series_read(const json_t *found, const char *study, struct study_series *all,
-                  size_t *count)
-{
-    static const char *const without[] = {"SR", "PR",  "KO",       "SEG",    "REG",
-                                          "AU", "DOC", "RTSTRUCT", "RTPLAN", "RTDOSE"};
-    for (size_t i = 0; i < json_array_size(found) && *count < SERIES_MAX; i++) {
-        const json_t *o = json_array_get(found, i);
-        struct study_series *s = &all[*count];
-        const char *modality = text_at(o, "00080060");
-        bool pictures = take_uid(o, "0020000E", s->uid);
-        for (size_t k = 0; k < sizeof without / sizeof *without; k++) {
-            pictures = pictures && strcmp(modality, without[k]) != 0;
-        }
-        if (pictures) {
-            snprintf(s->study, sizeof s->study, "%s", study);
-            text_show(text_view(modality), s->modality, sizeof s->modality);
-            text_show(text_view(text_at(o, "0008103E")), s->text, sizeof s->text);
-            s->number = number_at(o, "00200011");
-            int64_t instances = number_at(o, "00201209");
-            s->instances = instances > 0 && instances <= SLICES_MAX ? (size_t)instances : 0;
-            (*count)++;
-        }
+    double direction = at[0].depth > at[n - 1].depth ? -1 : 1;
+    for (size_t i = 0; i < n; i++) {
+        at[i].depth *= direction;
     }
-    return json_is_array(found);
+    qsort(at, n, sizeof *at, by_depth);
+    for (size_t i = 1; i < n; i++) {
+        stack = stack && at[i].depth - at[i - 1].depth > apart_mm;
+    }
+    if (!stack) {
+        qsort(at, n, sizeof *at, by_number);
+    }
 }
 
 static int
 series_order(const void *a, const void *b)
 {
     const struct study_series *x = a, *y = b;
-    int study = strcmp(x->study, y->study);
-    return study != 0               ? study
-           : x->number != y->number ? (x->number > y->number) - (x->number < y->number)
+    int kind = ORDER(x->slices == 0, y->slices == 0), study = strcmp(x->study, y->study);
+    return kind != 0                ? kind
+           : study != 0             ? study
+           : x->number != y->number ? ORDER(x->number, y->number)
                                     : uid_order(x->uid, y->uid);
 }
 
 void
-study_series_sort(struct study_series *all, size_t count)
+study_finish(struct study *s)
 {
-    qsort(all, count, sizeof *all, series_order);
-}
-
-static bool
-add_slice(struct study_slices *all, const struct study_slice *s)
-{
-    if (!list_grow(&all->at, &all->room, all->count + 1, sizeof *all->at)) {
-        return false;
-    }
-    all->at[all->count++] = *s;
-    return true;
-}
-
-/* Whether an instance is a picture, by its SOP class (PS3.4, B.5): reports, PDF files, notes
- * and curves lie in series of any modality.  An archive may not say it. */
-static bool
-has_picture(const json_t *o)
-{
-    static const char storage[] = "1.2.840.10008.5.1.4.1.1.";
-    static const char *const without[] = {
-        "9.",    "11.",   "66",    "66.1",  "66.2",  "66.3",  "66.5",  "66.6", "67",
-        "78.",   "79.",   "80.",   "88.",   "90.",   "104.",  "200.",  "201.", "481.3",
-        "481.4", "481.5", "481.6", "481.7", "481.8", "481.9", "481.10"};
-    const char *kind = text_at(o, "00080016");
-    for (size_t i = 0; i < sizeof without / sizeof *without; i++) {
-        size_t n = strlen(without[i]);
-        if (strncmp(kind, storage, sizeof storage - 1) == 0 &&
-            strncmp(kind + sizeof storage - 1, without[i], n) == 0 &&
-            (without[i][n - 1] == '.' || kind[sizeof storage - 1 + n] == '\0')) {
-            return false;
+    bool states_rows = false; /* then an instance without rows is no image */
+    for (size_t i = 0; i < s->count; i++) {
+        for (size_t k = 0; k < s->at[i].count; k++) {
+            states_rows = states_rows || s->at[i].at[k].rows > 0;
         }
     }
-    return true;
-}
-
-bool
-study_slices_read(const json_t *found, struct study_slices *all, size_t *instances)
-{
-    bool good = json_is_array(found);
-    *instances = json_array_size(found);
-    for (size_t i = 0; good && i < *instances; i++) {
-        const json_t *o = json_array_get(found, i);
-        int64_t frames = number_at(o, "00280008"), rows = number_at(o, "00280010"),
-                columns = number_at(o, "00280011");
-        struct study_slice s = {
-            .number = number_at(o, "00200013"),
-            .rows = (uint16_t)(rows > 0 && rows < UINT16_MAX ? rows : 0),
-            .columns = (uint16_t)(columns > 0 && columns < UINT16_MAX ? columns : 0)};
-        s.centre = decimal_at(o, "00281050");
-        s.width = decimal_at(o, "00281051");
-        bool named = take_uid(o, "00080018", s.uid) && has_picture(o);
-        for (int64_t f = 1;
-             named && good && f <= (frames > 1 ? frames : 1) && all->count < SLICES_MAX; f++) {
-            s.frame = frames > 1 ? (uint32_t)f : 0;
-            good = add_slice(all, &s);
+    for (struct study_series *one = s->at; s->count > 0 && one < s->at + s->count; one++) {
+        for (size_t k = 0; k < one->count; k++) {
+            one->at[k].frames = states_rows && one->at[k].rows == 0 ? 0 : one->at[k].frames;
+            one->slices += one->at[k].frames;
+        }
+        if (one->count > 0) {
+            sort_instances(one);
         }
     }
-    return good;
-}
-
-static int
-slice_order(const void *a, const void *b)
-{
-    const struct study_slice *x = a, *y = b;
-    int uid = uid_order(x->uid, y->uid);
-    return x->number != y->number ? (x->number > y->number) - (x->number < y->number)
-           : uid != 0             ? uid
-                                  : (x->frame > y->frame) - (x->frame < y->frame);
-}
-
-void
-study_slices_sort(struct study_slices *all)
-{
-    if (all->count > 0) {
-        qsort(all->at, all->count, sizeof *all->at, slice_order);
+    if (s->count > 0) {
+        qsort(s->at, s->count, sizeof *s->at, series_order);
     }
+}
+
+/* ---- finding ----------------------------------------------------------------------------- */
+
+const struct study_instance *
+study_slice(const struct study *s, size_t series, size_t slice, uint32_t *frame)
+{
+    for (size_t k = 0; series < s->count && k < s->at[series].count; k++) {
+        const struct study_instance *one = &s->at[series].at[k];
+        if (slice < one->frames) {
+            *frame = (uint32_t)slice + 1;
+            return one;
+        }
+        slice -= one->frames;
+    }
+    return NULL;
+}
+
+const struct study_instance *
+study_instance(const struct study *s, size_t place, size_t *series)
+{
+    for (*series = 0; *series < s->count; place -= s->at[(*series)++].count) {
+        if (place < s->at[*series].count) {
+            return &s->at[*series].at[place];
+        }
+    }
+    return NULL;
+}
+
+json_t *
+study_manifest(const struct study *s)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < s->count; i++) {
+        const struct study_series *one = &s->at[i];
+        json_t *frames = json_array(), *uids = json_array();
+        for (size_t k = 0; k < one->count; k++) {
+            json_array_append_new(frames, json_integer(one->at[k].frames));
+            json_array_append_new(uids, json_string(one->at[k].uid));
+        }
+        json_array_append_new(all, json_pack("{s:s,s:s,s:s,s:s,s:o,s:o}", "study", one->study,
+                                             "uid", one->uid, "modality", one->modality, "text",
+                                             one->text, "frames", frames, "instances", uids));
+    }
+    return all;
+}
+
+size_t
+study_first_series(const struct study *s)
+{
+    static const char *const words[] = {"ocaliz", "OCALIZ", "cout",  "COUT",
+                                        "urvey",  "URVEY",  "opogr", "定位"};
+    enum { FEW = 3 }; /* slices of a localizer or of dose pages in a CT or an MR */
+    for (size_t i = 0; i < s->count && s->at[i].slices > 0; i++) {
+        const struct study_series *one = &s->at[i];
+        bool aside =
+            one->at[0].localizer ||
+            (one->slices <= FEW && text_lists(text_view("CT,MR,PT"), text_view(one->modality)));
+        for (size_t k = 0; k < sizeof words / sizeof *words; k++) {
+            aside = aside || strstr(one->text, words[k]) != NULL;
+        }
+        if (!aside) {
+            return i;
+        }
+    }
+    return 0;
 }

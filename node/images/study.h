@@ -1,79 +1,81 @@
-/* images/study.h: which studies of an archive belong to a report, and their slices in order.
- * Source: DICOM PS3.18, 10.6 (QIDO-RS) and F.2 (JSON).  What an archive answers may be
- * anything. Pure. */
+/* images/study.h: the series and instances of a report's studies, counted and in order.
+ * Source: DICOM PS3.18, 10.6 (QIDO-RS); PS3.3, C.7.6.2 (Image Plane).  Pure. */
 #ifndef NODE_IMAGES_STUDY_H
 #define NODE_IMAGES_STUDY_H
 
-#include <jansson.h>
-#include <stdbool.h>
-#include <stdint.h>
-
+#include "node/images/agreement.h"
 #include "node/images/images.h"
-#include "proto/status.h"
 
 enum {
-    UID_CHARS_MAX = 64,
-    STUDIES_MAX = 8,    /* under one accession number */
-    SERIES_MAX = 256,   /* of one report: an MR of the heart has a hundred */
-    SLICES_MAX = 20000, /* of one series */
+    SERIES_MAX = 1000,     /* of one report: an MR of the heart has a hundred */
+    INSTANCES_MAX = 60000, /* of one report */
+    FRAMES_MAX = 100000,   /* of one instance */
     SERIES_TEXT_CHARS = 80
 };
 
-/* The report's own words about its study and patient; "" where it has none. */
-struct study_wanted {
-    const char *study_uid, *accession;
-    const char *name, *sex, *birth_date; /* M or F; YYYY[-MM[-DD]] */
-    const char *number;                  /* of the patient, as it was looked up */
+/* Whether a study has the report's Study UID, or without one its accession number.  A PACS that
+ * ignores a filter lists other studies, too. */
+bool study_is_meant(const json_t *study, const json_t *report);
+
+/* Choose the report's studies from what the PACS found, and append them to `chosen`.  Accession
+ * numbers that restart each year lead to other patients' studies, which are left out.
+ *
+ * IMAGES_SHOWN          `*evidence` is the weakest evidence among them.
+ * IMAGES_NO_STUDY       none has the report's number.
+ * IMAGES_OTHER_PATIENT  all are of other patients, or one agrees only in part.
+ * IMAGES_UNCONFIRMED    one may be the patient's, but nothing proves it. */
+enum images_reason study_choose(const json_t *found, const json_t *report, json_t *chosen,
+                                enum agreement *evidence);
+
+struct study_instance {
+    char uid[UID_CHARS_MAX + 1];
+    uint32_t frames; /* 0: it is no image, but an SR, a PDF or raw data */
+    int64_t number;
+    bool placed, localizer;
+    double depth, normal[3]; /* if placed: its position along the normal of its plane */
+    uint16_t rows, columns;  /* 0: not stated */
+    struct images_window window;
+    uint64_t offset, bytes; /* in the cache, if it was retrieved by DIMSE */
 };
 
-/* A UID, and nothing that could lead elsewhere in an address. */
-bool study_uid_is_good(const char *uid);
-
-/* Choose the studies that belong to the report from what the archive found: by the Study UID if
- * the report has one, else by accession number and patient, never by time.  A number that is
- * given out again each year leads to studies of others, too: they are left out.
- *
- * IMAGES_SHOWN          `uids` has `*count` of them.
- * IMAGES_NO_STUDY       none belongs to it.
- * IMAGES_OTHER_PATIENT  all that have its number are of others, or one agrees with its patient
- *                       in part alone. */
-enum images_reason study_choose(const json_t *found, const struct study_wanted *w,
-                                char uids[STUDIES_MAX][UID_CHARS_MAX + 1], size_t *count);
-
-/* The UID of the first study in a list; "" if there is none. */
-const char *study_first_uid(const json_t *found);
-
-/* A series that has pictures. */
 struct study_series {
     char study[UID_CHARS_MAX + 1], uid[UID_CHARS_MAX + 1];
     char modality[17], text[SERIES_TEXT_CHARS];
     int64_t number;
-    size_t instances; /* as the archive counts them; 0: it does not */
-};
-
-/* Read the series of a study; what holds no pictures (SR, PR, KO) is left out.  `*count` grows
- * up to SERIES_MAX.  False: this is no such list. */
-bool study_series_read(const json_t *found, const char *study, struct study_series *all,
-                       size_t *count);
-/* By their numbers. */
-void study_series_sort(struct study_series *all, size_t count);
-
-/* A picture: an instance, or one frame of it. */
-struct study_slice {
-    char uid[UID_CHARS_MAX + 1];
-    uint32_t frame; /* from 1; 0: it has no other */
-    int64_t number;
-    uint16_t rows, columns; /* 0: not stated */
-    float centre, width;    /* of the window that was set when it was taken; width 0: none */
-};
-struct study_slices {
-    struct study_slice *at; /* free() */
+    struct study_instance *at;
     size_t count, room;
+    size_t slices; /* frames of all instances, after study_finish */
 };
 
-/* Add the pictures of one answer.  `*instances` is how many instances there were.  False: this
- * is no such list, or memory is short. */
-bool study_slices_read(const json_t *found, struct study_slices *all, size_t *instances);
-void study_slices_sort(struct study_slices *all);
+struct study {
+    struct study_series *at;
+    size_t count, room;
+    size_t instances; /* of all series */
+    size_t missing;   /* instances that the PACS counts, but did not list or deliver */
+};
+
+/* Add a series or an instance from its data set.  NULL: it has no UID, a limit is reached, or
+ * memory is short. */
+struct study_series *study_add_series(struct study *s, const char *study_uid, const json_t *o);
+struct study_instance *study_add_instance(struct study *s, struct study_series *series,
+                                          const json_t *o);
+/* Put all in order: series with images first, and in each series its images by position. */
+void study_finish(struct study *s);
+void study_free(struct study *s);
+
+/* The instance that has this slice of this series, and its frame from 1; both count from 0. */
+const struct study_instance *study_slice(const struct study *s, size_t series, size_t slice,
+                                         uint32_t *frame);
+/* The instance at this place among all, from 0, and its series. */
+const struct study_instance *study_instance(const struct study *s, size_t place,
+                                            size_t *series);
+
+/* Each series as {study, uid, modality, text, frames: [...], instances: [UID...]}. */
+json_t *study_manifest(const struct study *s);
+/* The series to show first: the first that is not a localizer or a dose page. */
+size_t study_first_series(const struct study *s);
+
+/* The position of a plane along its normal, from Image Position and Orientation (Patient). */
+double study_depth(const double position[3], const double orientation[6], double normal[3]);
 
 #endif

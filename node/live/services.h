@@ -13,6 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "node/images/images.h"
 #include "node/import/codes/codemap.h"
 #include "node/publish/outcome.h"
 #include "proto/view.h"
@@ -24,7 +25,8 @@ struct cli;
     /* Send an RPC to the daemon.  `args` is borrowed. */                                      \
     X(service_rpc, struct cli *cli, const char *name, json_t *args)                            \
     /* Start copying a result's images into the PACS, under this patient number. */            \
-    X(images_copy, struct cli *cli, const char *origin, int64_t leaf, const char *number)      \
+    X(images_copy, struct cli *cli, const char *origin, int64_t leaf, const char *number,      \
+      enum images_step step)                                                                   \
     /* Import a file, and tell the outcome of each record.  `atomic`: all or nothing.          \
      * Exit code 1: the file cannot be read; 2: not all of it was stored. */                   \
     X(import_upload, struct cli *cli, struct view file, bool atomic, outcome_told *told,       \

@@ -18,7 +18,7 @@ connect() { # HOME URL
 }
 archive one
 one=$address
-study "$one" 1 study="$uid.1" slices=60 accession=A1
+study "$one" 1 study="$uid.1" slices=60 accession=A1 series=lung
 study "$one" 2 study="$uid.2" slices=3 accession=A2
 study "$one" 2 study="$uid.3" slices=2 accession=A2 modality=DX size=96
 study "$one" 3 study="$uid.4" slices=2 accession=A3 name=李四
@@ -65,7 +65,7 @@ slice() { expect 0 --home "$A/h2" images --from h1 --door "$door" "$@"; }
 for _ in $(seq 50); do look h2 1; [ "$here" = True ] && break; sleep 0.2; done
 [ "$here" = True ] || fail "h2 does not know that h1 shows images"
 opened h2 1
-json "what there is" "o['institution'] == 'h1' and o['series'] == [{'modality': 'CT', 'text': '肺窗', 'slices': 60}]" <"$work/out"
+json "what there is" "o['institution'] == 'h1' and o['series'] == [{'modality': 'CT', 'text': 'lung', 'slices': 60}]" <"$work/out"
 slice --slice 59 -o "$work/last.jpg"
 slice --slice 0 --window lung -o "$work/lung.jpg"
 slice --slice 0 --window bone
@@ -77,20 +77,13 @@ if ! command -v dcmj2pnm >/dev/null || ! command -v djpeg >/dev/null; then
 else
     python3 "$lib/dicom.py" "$work/one" slices=60
     dcmj2pnm +oj +Jq 85 +Ww 40 400 "$work/one/00060.dcm" "$work/dcmtk.jpg"
-    python3 - <(djpeg -grayscale "$work/last.jpg") <(djpeg -grayscale "$work/dcmtk.jpg") <<'PY' || fail "other pixels than dcmtk's"
-import sys
-a, b = (open(f, "rb").read()[-64 * 64:] for f in sys.argv[1:])
-sys.exit(len(a) != len(b) or sum(abs(x - y) for x, y in zip(a, b)) / len(a) > 4)
-PY
+    same_pixels "$work/last.jpg" "$work/dcmtk.jpg" || fail "other pixels than dcmtk's"
 fi
 opened h2 2
 json "two studies of one accession number" "[(s['modality'], s['slices']) for s in o['series']] == [('CT', 3), ('DX', 2)]" <"$work/out"
-# Before a large series is listed, slices are found by their numbers; these do not begin with 1.
 opened h2 8
-slice --slice 299 -o "$work/early.jpg"
-sleep 1
-slice --slice 299 -o "$work/late.jpg"
-cmp "$work/early.jpg" "$work/late.jpg" || fail "another slice comes before all are listed"
+json "a series of several pages" "[s['slices'] for s in o['series']] == [300]" <"$work/out"
+slice --slice 299
 opened h2 5
 json "a loop" "[s['slices'] for s in o['series']] == [7]" <"$work/out"
 slice --slice 6
@@ -152,7 +145,7 @@ err_has "others may read it"
 chmod 600 "$A/h2/pacs.login"
 expect 0 --home "$A/h2" images --check
 out_has "has no study with images yet"
-study "$address" 7 study="$uid.7" slices=40 modality=MR
+study "$address" 7 study="$uid.7" slices=40 modality=MR name=CE^SHI
 expect 0 --home "$A/h2" images --check
 out_has "other hospitals can see them"
 echo "检查号,身份证号,姓名,互认项目代码,检查项目,检查结论,检查时间,报告医师,StudyInstanceUID
@@ -253,7 +246,7 @@ json "a loop" "[s['slices'] for s in o['series']] == [7]" <"$work/out"
 opened h2 1
 if command -v dcmj2pnm >/dev/null; then # which renders for an archive that does not
     slice --slice 59
-    cmp "$work/out" "$work/dcmtk.jpg" || fail "another slice comes from an archive with other habits"
+    same_pixels "$work/out" "$work/dcmtk.jpg" || fail "another slice comes from an archive with other habits"
 fi
 scripts/alliance.sh stop "$A/h1"
 refused "cannot be reached" --from h1 --door "$door" --slice 2

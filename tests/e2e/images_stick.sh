@@ -24,8 +24,9 @@ opened() { expect 0 --home "$A/h2" --json images "$log" "$leaf"
 
 scripts/county.sh up "$A" >"$work/up.log" 2>&1 || { tail -60 "$work/up.log"; fail "county.sh up"; exit 1; }
 archive one
-study "$address" 1 study="$uid.1" slices=60
+study "$address" 1 study="$uid.1" slices=60 series=lung
 study "$address" 2 study="$uid.2" slices=1 frames=30 modality=US
+study "$address" 2 study="$uid.2" slices=1 in=2 kind=SR modality=SR
 study "$address" 3 study="$uid.3" slices=2 name=李四
 sed -i "s|^networks:|pacs: $address/dicom-web\\nnetworks:|" "$A/h1/config.yaml"
 {
@@ -122,14 +123,14 @@ round h2
 # -- opened -------------------------------------------------------------------------------------------------
 for _ in $(seq 50); do look 1; [ "$here" = True ] && break; sleep 0.1; done
 opened
-json "what came" "o['series'] == [{'modality': 'CT', 'text': '肺窗', 'slices': 60}]" <"$work/out"
+json "what came" "o['series'] == [{'modality': 'CT', 'text': 'lung', 'slices': 60}]" <"$work/out"
 # shellcheck disable=SC2086
 slice() { expect 0 --home "$A/h2" images $door "$@"; }
 slice --slice 59 -o "$work/last.jpg"
 slice --slice 59 --window lung -o "$work/lung.jpg"
 python3 "$lib/dicom.py" "$work/one" slices=60
 dcmj2pnm +oj +Jq 85 +Ww 40 400 "$work/one/00060.dcm" "$work/dcmtk.jpg"
-cmp "$work/last.jpg" "$work/dcmtk.jpg" || fail "another picture than dcmtk's"
+same_pixels "$work/last.jpg" "$work/dcmtk.jpg" || fail "another picture than dcmtk's"
 cmp -s "$work/last.jpg" "$work/lung.jpg" && fail "all windows look alike"
 # shellcheck disable=SC2086
 expect 2 --home "$A/h2" images $door --slice 60
@@ -138,12 +139,17 @@ expect 0 --home "$A/h2" images "$log" "$leaf" --folder "$work/cd"
 out_has "60 images, with a DICOMDIR"
 cmp <(tail -c 8192 "$work/cd/DICOM/00000060") <(tail -c 8192 "$work/one/00060.dcm") || fail "another image than the one that was taken"
 [ "$(dcmdump +P 0004,1500 "$work/cd/DICOMDIR" | grep -c 'DICOM.000000')" = 60 ] || fail "the DICOMDIR lists other images"
-expect 2 --home "$A/h2" images "$log" "$leaf" --folder "$work/cd"
-err_has "maybe of a copy that broke off"
+rm "$work/cd/DICOM/00000007" # a copy that broke off goes on
+expect 0 --home "$A/h2" images "$log" "$leaf" --folder "$work/cd"
+[ -f "$work/cd/DICOM/00000007" ] || fail "the folder was not completed"
 look 2
+expect 2 --home "$A/h2" images "$log" "$leaf" --folder "$work/cd"
+err_has "has other images"
 opened
-json "a loop" "[s['slices'] for s in o['series']] == [30]" <"$work/out"
+json "a loop and a report" "[s['slices'] for s in o['series']] == [30] and o['study']['instances'] == 2 and o['study']['name'] == '测试'" <"$work/out"
 slice --slice 29
+expect 0 --home "$A/h2" images "$log" "$leaf" --folder "$work/loop"
+[ "$(dcmdump +P 0008,0018 "$work"/loop/DICOM/* | grep -o '\[.*\]' | xargs)" = "[$uid.2.1.1] [$uid.2.2.1]" ] || fail "other instances came"
 look 3
 expect 2 --home "$A/h2" images "$log" "$leaf"
 err_has "under another patient than the report"

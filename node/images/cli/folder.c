@@ -1,6 +1,7 @@
 #include "node/images/cli/folder.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +14,9 @@
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
 #include "node/images/dcmtk_io.h"
+#include "node/images/tally.h"
+#include "node/images/wording.h"
+#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { TRIES = 40, AGAIN_MS = 250 };
@@ -23,6 +27,7 @@ struct part {
     struct file_draft file;
     json_t *data;
     bool empty;
+    bool passes; /* the failure concerns this instance only */
     enum status written;
     char error[FILE_ERROR_CHARS];
 };
@@ -38,7 +43,11 @@ take_data(void *ctx, struct view json)
 static void
 take_note(void *ctx, struct view json)
 {
-    const struct part *p = ctx;
+    struct part *p = ctx;
+    json_t *o = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    p->passes = strcmp(json_text(o, "reason"), "images_no_study") == 0 ||
+                strcmp(json_text(o, "reason"), "images_broken") == 0;
+    json_decref(o);
     reason_print(p->cli, json);
 }
 
@@ -52,9 +61,10 @@ take_blob(void *ctx, const char *name, struct view bytes)
         p->written == STATUS_OK ? file_draft_write(&p->file, bytes, p->error) : p->written;
 }
 
-/* Fetch one image to `path`.  Exit code 1: too many are under way. */
+/* Fetch one file to `path`; one that the source cannot give is only missing.  Exit code 1: too
+ * many are under way. */
 static int
-fetch(struct cli *cli, struct caller *caller, json_t *args, const char *path, bool *empty)
+fetch_once(struct cli *cli, struct caller *caller, json_t *args, const char *path, bool *empty)
 {
     struct part p = {.cli = cli, .empty = true};
     struct call_sink sink = {
@@ -67,10 +77,24 @@ fetch(struct cli *cli, struct caller *caller, json_t *args, const char *path, bo
     }
     file_draft_drop(&p.file);
     json_decref(p.data);
-    *empty = p.empty;
+    *empty = p.empty && code == CLI_YES;
+    code = p.passes ? CLI_YES : code;
     return code == CLI_YES && p.written != STATUS_OK
                ? cli_error(cli, CLI_TROUBLE, "%s", p.error)
                : code;
+}
+
+/* Takes `args`. */
+static int
+fetch(struct cli *cli, struct caller *caller, json_t *args, const char *path, bool *empty)
+{
+    int code = fetch_once(cli, caller, args, path, empty);
+    for (int tries = 0; code == CLI_NO && tries < TRIES; tries++) {
+        (void)nanosleep(&(struct timespec){0, AGAIN_MS * 1000000L}, NULL);
+        code = fetch_once(cli, caller, args, path, empty);
+    }
+    json_decref(args);
+    return code;
 }
 
 static void
@@ -84,104 +108,168 @@ say_progress(struct cli *cli, size_t done, size_t total)
     }
 }
 
-/* Write all images of what was opened; *count is how many files there are. */
 static int
-fetch_all(struct cli *cli, struct caller *caller, const json_t *film, const char *folder,
-          size_t *count)
+make_tally(struct cli *cli, struct caller *caller, const json_t *film, const char *folder,
+           struct tally *tally)
 {
-    const json_t *all = json_object_get(film, "series");
-    size_t total = 0, done = 0;
+    char path[HOME_IO_PATH_CHARS];
+    json_t *manifest = NULL;
+    bool empty;
     int code = CLI_YES;
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        total += (size_t)json_number(json_array_get(all, i), "slices");
+    if (json_object_get(film, "study") != NULL &&
+        home_io_path(folder, ".manifest", path) == STATUS_OK) {
+        code = fetch(cli, caller, tally_ask_manifest(film), path, &empty);
+        manifest = json_load_file(path, 0, NULL);
+        (void)unlink(path);
     }
-    for (size_t i = 0; code == CLI_YES && i < json_array_size(all); i++) {
-        size_t slices = (size_t)json_number(json_array_get(all, i), "slices");
-        for (size_t k = 0; code == CLI_YES && k < slices; k++) {
-            char name[32], path[HOME_IO_PATH_CHARS];
-            bool empty = false;
-            snprintf(name, sizeof name, "DICOM/%08zu", *count + 1);
-            if (home_io_path(folder, name, path) != STATUS_OK) {
-                return cli_error(cli, CLI_TROUBLE, "%.64s...: the path is too long", folder);
-            }
-            json_t *args = json_pack("{s:s,s:O,s:O,s:I,s:I}", "do", "original", "institution",
-                                     json_object_get(film, "institution"), "door",
-                                     json_object_get(film, "door"), "series", (json_int_t)i,
-                                     "slice", (json_int_t)k);
-            code = fetch(cli, caller, args, path, &empty);
-            for (int tries = 0; code == CLI_NO && tries < TRIES; tries++) {
-                (void)nanosleep(&(struct timespec){0, AGAIN_MS * 1000000L}, NULL);
-                code = fetch(cli, caller, args, path, &empty);
-            }
-            json_decref(args);
-            *count += !empty; /* a later frame of the same image has no file */
-            say_progress(cli, ++done, total);
-        }
+    if (!tally_make(tally, film, manifest) && code == CLI_YES) {
+        code = cli_error(cli, CLI_TROUBLE, "the study changed while it was listed: try again");
     }
+    json_decref(manifest);
     return code;
 }
 
-/* Write DICOMDIR for what is in the folder. */
-static bool
+/* Read the folder: an item is confirmed if its own file has its instance.  Returns the number
+ * of files that are no item's, or -1 without dcmtk. */
+static long
+count_files(struct tally *tally, const char *inside)
+{
+    json_t *all = dcmtk_read(inside, NULL, 0), *held = json_object();
+    long strangers = all == NULL ? -1 : 0;
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        const json_t *o = json_array_get(all, i);
+        const char *name = strrchr(json_text(o, "file"), '/');
+        size_t n = name == NULL ? 0 : strtoul(name + 1, NULL, 10);
+        if (n > 0 && n <= tally->count && tally_came(&tally->at[n - 1], o)) {
+            json_object_set_new(held, tally->at[n - 1].uid, json_true());
+        } else {
+            strangers += dicom_text(o, TAG_INSTANCE)[0] != '\0';
+        }
+    }
+    tally_confirm(tally, held);
+    json_decref(all);
+    json_decref(held);
+    return strangers;
+}
+
+/* Fetch what the folder lacks.  Files whose UIDs were not listed beforehand could be of another
+ * study, so they count only if the first instance, fetched anew, is the first of them. */
+static int
+fetch_all(struct cli *cli, struct caller *caller, const json_t *film, const char *inside,
+          struct tally *tally)
+{
+    char name[32], path[HOME_IO_PATH_CHARS];
+    int code = CLI_YES;
+    if (tally->at[0].uid[0] == '\0' && home_io_path(inside, "../.first", path) == STATUS_OK) {
+        code = fetch(cli, caller, tally_ask(tally, 0, film), path, &(bool){false});
+        int fd = open(path, O_RDONLY | O_CLOEXEC);
+        if (fd >= 0) {
+            json_t *first = dcmtk_read_one(fd);
+            (void)tally_came(&tally->at[0], first);
+            json_decref(first);
+            (void)close(fd);
+            (void)unlink(path);
+        }
+    }
+    long strangers = code == CLI_YES ? count_files(tally, inside) : 0;
+    if (strangers != 0) {
+        return strangers < 0 ? cli_error(cli, CLI_TROUBLE,
+                                         "copying needs the programs of dcmtk: install them")
+                             : cli_error(cli, CLI_TROUBLE,
+                                         "%s has other images: name another folder", inside);
+    }
+    for (size_t i = 0; code == CLI_YES && i < tally->count; i++) {
+        bool empty = false;
+        snprintf(name, sizeof name, "%08zu", i + 1);
+        if (home_io_path(inside, name, path) != STATUS_OK) {
+            return cli_error(cli, CLI_TROUBLE, "%.64s...: the path is too long", inside);
+        }
+        if (!tally->at[i].confirmed) {
+            code = fetch(cli, caller, tally_ask(tally, i, film), path, &empty);
+        }
+        tally->at[i].empty = empty && !tally->counted;
+        say_progress(cli, i + 1, tally->count);
+    }
+    (void)count_files(tally, inside);
+    return code;
+}
+
+/* Write the DICOMDIR, and return how many files it lists: dcmmkdir leaves out classes that it
+ * does not know. */
+static size_t
 list_files(const char *folder)
 {
-    char from[HOME_IO_PATH_CHARS], out[HOME_IO_PATH_CHARS];
-    uint8_t *said;
-    size_t count;
-    if (home_io_path(folder, "DICOMDIR", out) != STATUS_OK) {
-        return false;
+    struct dcmtk_command c = {0};
+    struct dcmtk_output out = {.most = (size_t)64 << 20};
+    size_t count = 0;
+    dcmtk_add_words(&c, "dcmmkdir +r +I -Nxc -Nec -Nrc -nb +D");
+    dcmtk_add(&c, "%s/DICOMDIR", folder);
+    dcmtk_add_words(&c, "+id");
+    dcmtk_add(&c, "%s", folder);
+    dcmtk_add_words(&c, "DICOM");
+    (void)dcmtk_run(&c, NULL, 0, NULL);
+    dcmtk_add_words(&c, "dcmdump -q +P 0004,1500");
+    dcmtk_add(&c, "%s/DICOMDIR", folder);
+    (void)dcmtk_run(&c, NULL, 0, &out);
+    for (size_t i = 0; i < out.count; i++) {
+        count += out.bytes[i] == '\n';
     }
-    snprintf(from, sizeof from, "%s", folder);
-    char *const argv[] = {(char[]){"dcmmkdir"},
-                          (char[]){"+r"},
-                          (char[]){"+I"},
-                          (char[]){"-Nxc"},
-                          (char[]){"-Nec"},
-                          (char[]){"-Nrc"},
-                          (char[]){"-nb"},
-                          (char[]){"+D"},
-                          out,
-                          (char[]){"+id"},
-                          from,
-                          NULL};
-    bool good = dcmtk_run(argv, NULL, 0, 0, &said, &count) && access(out, F_OK) == 0;
-    free(said);
-    return good;
+    free(out.bytes);
+    return count;
+}
+
+/* Say whether the folder is complete. */
+static int
+finish(struct cli *cli, const struct tally *tally, const char *folder)
+{
+    char text[WORDING_CHARS];
+    const size_t count = tally_confirmed(tally), total = tally_total(tally);
+    json_t *task = json_pack(
+        "{s:s,s:I,s:I,s:o}", "state", count < total ? "incomplete" : "uncounted", "done",
+        (json_int_t)count, "total", (json_int_t)total, "missing", tally_missing(tally));
+    wording_copy(task, true, text);
+    json_decref(task);
+    if (count < total) {
+        return cli_error(cli, CLI_TROUBLE, "%s: %s", folder, text);
+    }
+    size_t listed = list_files(folder);
+    if (listed < count) {
+        return cli_error(cli, CLI_NO,
+                         "%s has all %zu files, but its DICOMDIR lists only %zu: import the "
+                         "folder DICOM itself",
+                         folder, count, listed);
+    }
+    cli_print(cli, _("%s: %zu images, with a DICOMDIR, as on a CD\n"), folder, count);
+    if (!tally->counted) {
+        fprintf(cli->out, "%s\n", text);
+    }
+    return CLI_YES;
 }
 
 int
 images_folder(struct cli *cli, json_t *args, const char *folder)
 {
     struct caller *caller = caller_open(cli);
-    char inside[HOME_IO_PATH_CHARS] = "";
+    char inside[HOME_IO_PATH_CHARS] = "", base[HOME_IO_PATH_CHARS];
     struct part p = {.cli = cli};
     struct call_sink sink = {
         .ctx = &p, .data = take_data, .note = take_note, .blob = take_blob};
     const struct call call = {.command = "images", .args = args};
-    size_t count = 0;
-    int code = CLI_TROUBLE;
-    if (caller == NULL || home_io_path(folder, "DICOM", inside) != STATUS_OK ||
-        (mkdir(folder, 0700) != 0 && errno != EEXIST) || mkdir(inside, 0700) != 0) {
-        if (errno == EEXIST) {
-            cli_error(cli, CLI_TROUBLE,
-                      "%s is there already, maybe of a copy that broke off: remove it, or name "
-                      "another folder",
-                      inside);
-        } else {
-            cli_error(cli, CLI_TROUBLE, "make %s: %s", inside, strerror(errno));
-        }
-    } else {
-        code = caller_run(caller, &call, &sink);
+    struct tally tally = {0};
+    /* dcmtk would read a name that begins so as an option. */
+    snprintf(base, sizeof base, "%s%s", strchr("+-@", folder[0]) != NULL ? "./" : "", folder);
+    int code = caller == NULL || home_io_path(base, "DICOM", inside) != STATUS_OK ||
+                       (mkdir(folder, 0700) != 0 && errno != EEXIST) ||
+                       (mkdir(inside, 0700) != 0 && errno != EEXIST)
+                   ? cli_error(cli, CLI_TROUBLE, "make %s: %s", inside, strerror(errno))
+                   : caller_run(caller, &call, &sink);
+    code = code == CLI_YES ? make_tally(cli, caller, p.data, base, &tally) : code;
+    code = code == CLI_YES ? fetch_all(cli, caller, p.data, inside, &tally) : code;
+    if (code == CLI_YES || tally_confirmed(&tally) > 0) {
+        int ended = finish(cli, &tally, base);
+        code = code == CLI_YES ? ended : code;
     }
-    code = code == CLI_YES ? fetch_all(cli, caller, p.data, folder, &count) : code;
-    if (code == CLI_YES && !list_files(folder)) {
-        code = cli_error(cli, CLI_TROUBLE,
-                         "the images are there, but dcmmkdir wrote no DICOMDIR: is dcmtk "
-                         "installed?");
-    }
-    if (code == CLI_YES) {
-        cli_print(cli, _("%s: %zu images, with a DICOMDIR, as on a CD\n"), folder, count);
-    }
+    tally_free(&tally);
     json_decref(p.data);
     json_decref(args);
     caller_close(caller);

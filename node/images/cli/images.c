@@ -14,17 +14,24 @@
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
 #include "node/images/archive_io.h"
+#include "node/images/cli/check.h"
 #include "node/images/cli/connect.h"
 #include "node/images/cli/folder.h"
 #include "node/images/cli/keep.h"
 #include "node/images/cli/parcel.h"
 #include "node/images/copy_io.h"
+#include "node/images/wording.h"
 #include "node/net/control.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { THREADS = 4, PAUSE_S = 1, SILENT_MAX = 30 /* pauses until it gives up */ };
+enum {
+    THREADS = 4,
+    PAUSE_S = 1,
+    EXPIRE_S = 30,
+    SILENT_MAX = 30 /* pauses until it gives up */
+};
 
 /* ---- asking the archive ------------------------------------------------------------------ */
 
@@ -68,6 +75,19 @@ call_daemon(const struct worker *w, const char *name, json_t *args, struct view 
     return st;
 }
 
+/* Write the list of all instances. */
+static enum images_reason
+write_manifest(const struct worker *w, struct http *h, const json_t *question, FILE *f)
+{
+    json_t *list = NULL, *series = json_object_get(question, "images");
+    enum images_reason why =
+        series != NULL ? IMAGES_SHOWN : archive_list(w->archive, h, question, false, &list);
+    series = series != NULL ? series : json_object_get(list, "series");
+    why = why == IMAGES_SHOWN && json_dumpf(series, f, JSON_COMPACT) != 0 ? IMAGES_BUSY : why;
+    json_decref(list);
+    return why;
+}
+
 /* Send an image as it was taken, in parts; `again`: the line between the hospitals is full. */
 static enum images_reason
 give_original(const struct worker *w, struct http *h, const json_t *taken)
@@ -78,6 +98,8 @@ give_original(const struct worker *w, struct http *h, const json_t *taken)
     uint8_t *part = malloc(most);
     const json_t *question = json_object_get(taken, "question");
     enum images_reason why = f == NULL || part == NULL ? IMAGES_BUSY
+                             : json_flag(question, "manifest")
+                                 ? write_manifest(w, h, question, f)
                              : json_object_get(question, "parcel") != NULL
                                  ? parcel_original(question, f)
                                  : archive_original(w->archive, h, question, fileno(f));
@@ -143,21 +165,20 @@ answer_one(struct worker *w, struct http *h, const json_t *taken)
         images_keep(w, order);
     } else if (json_flag(question, "original")) {
         why = give_original(w, h, taken);
-    } else {
+    } else if (json_object_get(question, "slice") != NULL) {
         why = parcel ? parcel_slice(question, &picture, &count)
-                     : archive_answer(w->archive, h, question, &list, &picture, &count);
+                     : archive_slice(w->archive, h, question, &picture, &count);
+    } else {
+        why = archive_list(w->archive, h, question, true, &list);
+        json_object_set_new(list, "series", images_list(json_object_get(list, "series")));
     }
     json_t *args = json_pack("{s:O,s:s}", "job", json_object_get(taken, "job"), "reason",
                              images_reason_name(why));
-    bool listed = list != NULL;
-    if (listed) {
+    if (list != NULL) {
         json_object_set_new(args, "list", list);
     }
     (void)call_daemon(w, "images-done", args, (struct view){picture, count}, &nothing);
     json_decref(nothing);
-    if (listed) {
-        archive_look_ahead(w->archive, h, json_object_get(taken, "question"));
-    }
     free(picture);
     return same;
 }
@@ -209,49 +230,19 @@ ask_archive(struct cli *cli)
         return cli_error(cli, CLI_TROUBLE,
                          "no node runs here; huren serve starts this command by itself");
     }
-    for (int i = 1; i < THREADS; i++) {
-        if (pthread_create(&thread, NULL, work, &w) == 0) {
-            (void)pthread_detach(thread);
+    for (int i = 0; i < THREADS; i++) {
+        if (pthread_create(&thread, NULL, work, &w) != 0) {
+            _exit(CLI_TROUBLE);
         }
     }
-    (void)work(&w);
-    return CLI_TROUBLE;
-}
-
-/* Try the archive as other hospitals will need it, and say in words what fails. */
-static int
-check_archive(struct cli *cli)
-{
-    char error[CONFIG_ERROR_CHARS];
-    struct config *config;
-    if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
-        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    for (;;) { /* a worker ends the process */
+        sleep(EXPIRE_S);
+        pthread_mutex_lock(&w.lock);
+        if (w.archive != NULL) {
+            archive_expire(w.archive, ARCHIVE_IDLE_S);
+        }
+        pthread_mutex_unlock(&w.lock);
     }
-    if (config->pacs[0] == '\0') {
-        config_free(config);
-        return cli_error(cli, CLI_TROUBLE,
-                         "config.yaml of this home names no archive: add "
-                         "pacs: http://127.0.0.1:8042/dicom-web");
-    }
-    struct archive *a = images_connect(cli->home, config);
-    struct http *h = http_open();
-    const char *step = "", *why = "";
-    enum images_reason r =
-        a == NULL || h == NULL ? IMAGES_BUSY : archive_check(a, h, &step, &why);
-    int code = r == IMAGES_SHOWN ? CLI_YES : CLI_NO;
-    if (r == IMAGES_SHOWN) {
-        cli_print(cli,
-                  "the archive finds studies and shows slices: other hospitals can see them\n");
-    } else if (r == IMAGES_NO_STUDY && strstr(why, "HTTP 20") != NULL) {
-        code = CLI_YES;
-        cli_print(cli, "the archive answers, and has no study with images yet\n");
-    } else {
-        code = cli_error(cli, CLI_NO, "%s: %s", _(step), why);
-    }
-    http_close(h);
-    archive_close(a);
-    config_free(config);
-    return code;
 }
 
 /* ---- showing ----------------------------------------------------------------------------- */
@@ -260,6 +251,7 @@ static void
 show_series(struct cli *cli, const json_t *o, void *ctx)
 {
     const json_t *all = json_object_get(o, "series");
+    char text[WORDING_CHARS];
     (void)ctx;
     if (json_flag(o, "asked")) {
         cli_print(cli,
@@ -269,6 +261,10 @@ show_series(struct cli *cli, const json_t *o, void *ctx)
     }
     cli_print(cli, _("%s shows these images for 20 minutes, by --from %s --door %s\n"),
               json_text(o, "name"), json_text(o, "institution"), json_text(o, "door"));
+    fprintf(cli->out, "%s\n", wording_study(json_object_get(o, "study"), text));
+    if (wording_left_out(json_object_get(o, "study"), text)[0] != '\0') {
+        fprintf(cli->out, "%s\n", text);
+    }
     for (size_t i = 0; i < json_array_size(all); i++) {
         const json_t *s = json_array_get(all, i);
         cli_print(cli, _("series %zu: %s %s, %lld slices\n"), i, json_text(s, "modality"),
@@ -288,20 +284,28 @@ number_of(const char *text)
 static void
 show_task(struct cli *cli, const json_t *o, void *ctx)
 {
-    (void)ctx;
-    if (json_object_get(o, "state") == NULL) {
+    char text[WORDING_CHARS];
+    const bool began = ctx != NULL && strcmp(json_text(o, "state"), "copying") == 0;
+    if (ctx != NULL && json_object_get(o, "owner") != NULL) {
+        fprintf(cli->out, "%s\n", wording_owner(json_object_get(o, "owner"), text));
+    }
+    if (began) {
         cli_print(cli, _("copying began; huren images --kept %lld says how far it is\n"),
                   json_number(o, "task"));
-    } else {
+        return;
+    }
+    if (ctx == NULL) {
         cli_print(cli, _("%lld of %lld: %s\n"), json_number(o, "done"), json_number(o, "total"),
                   json_text(o, "state"));
     }
+    fprintf(cli->out, "%s\n", wording_copy(o, false, text));
 }
 
 int
-images_copy(struct cli *cli, const char *origin, int64_t leaf, const char *number)
+images_copy(struct cli *cli, const char *origin, int64_t leaf, const char *number,
+            enum images_step step)
 {
-    if (!copy_number_is_good(number)) {
+    if (!images_number_is_good(number)) {
         return cli_error(
             cli, CLI_TROUBLE,
             "--keep wants the patient's number in this hospital: letters and digits");
@@ -310,22 +314,9 @@ images_copy(struct cli *cli, const char *origin, int64_t leaf, const char *numbe
         return cli_error(cli, CLI_TROUBLE, "copying needs the programs of dcmtk: install them");
     }
     return call_run_shown(cli, "images-keep",
-                          json_pack("{s:s,s:I,s:s}", "origin", origin, "leaf", (json_int_t)leaf,
-                                    "number", number),
-                          show_task, NULL);
-}
-
-/* Copy the images of a result into this hospital's archive, or say how far that is. */
-static int
-keep_images(struct cli *cli, const char *const *log_entry, const char *number, const char *kept)
-{
-    uint32_t leaf;
-    if (kept != NULL) {
-        return call_run_shown(cli, "images-kept", json_pack("{s:o}", "task", number_of(kept)),
-                              show_task, NULL);
-    }
-    bool is_number = text_to_u32(text_view(log_entry[1]), &leaf);
-    return images_copy(cli, log_entry[0], is_number ? (int64_t)leaf : -1, number);
+                          json_pack("{s:s,s:I,s:s,s:i}", "origin", origin, "leaf",
+                                    (json_int_t)leaf, "number", number, "step", (int)step),
+                          show_task, &step);
 }
 
 /* Where the slice goes. */
@@ -353,24 +344,19 @@ take_slice(void *ctx, const char *name, struct view bytes)
 int
 cmd_images(struct cli *cli, int argc, char **argv)
 {
-    bool archive, check, by_stick;
+    bool archive, check, by_stick, yes;
+    uint32_t leaf;
     const char *from, *door, *series, *slice, *window, *file, *person, *network, *keep, *kept,
         *folder;
-    const struct cli_option options[] = {{"--archive", .flag = &archive},
-                                         {"--check", .flag = &check},
-                                         {"--ask", .flag = &by_stick},
-                                         {"--keep", .value = &keep},
-                                         {"--kept", .value = &kept},
-                                         {"--folder", .value = &folder},
-                                         {"--from", .value = &from},
-                                         {"--door", .value = &door},
-                                         {"--series", .value = &series},
-                                         {"--slice", .value = &slice},
-                                         {"--window", .value = &window},
-                                         {"--person", .value = &person},
-                                         {"--network", .value = &network},
-                                         {"-o", .value = &file},
-                                         {0}};
+    const struct cli_option options[] = {
+        {"--archive", .flag = &archive}, {"--check", .flag = &check},
+        {"--ask", .flag = &by_stick},    {"--keep", .value = &keep},
+        {"--yes", .flag = &yes},         {"--kept", .value = &kept},
+        {"--folder", .value = &folder},  {"--from", .value = &from},
+        {"--door", .value = &door},      {"--series", .value = &series},
+        {"--slice", .value = &slice},    {"--window", .value = &window},
+        {"--person", .value = &person},  {"--network", .value = &network},
+        {"-o", .value = &file},          {0}};
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
@@ -378,10 +364,16 @@ cmd_images(struct cli *cli, int argc, char **argv)
         return ask_archive(cli);
     }
     if (check && argc == 1) {
-        return check_archive(cli);
+        return images_check(cli);
     }
-    if ((keep != NULL && argc == 3) || (kept != NULL && argc == 1)) {
-        return keep_images(cli, (const char *const[]){argv[1], argv[2]}, keep, kept);
+    if (kept != NULL && argc == 1) {
+        return call_run_shown(cli, "images-kept", json_pack("{s:o}", "task", number_of(kept)),
+                              show_task, NULL);
+    }
+    if (keep != NULL && argc == 3) {
+        return images_copy(cli, argv[1],
+                           text_to_u32(text_view(argv[2]), &leaf) ? (int64_t)leaf : -1, keep,
+                           yes ? IMAGES_STEP_CONFIRMED : IMAGES_STEP_COPY);
     }
     if ((door == NULL) != (from == NULL) || argc != (door == NULL ? 3 : 1)) {
         return cli_error(

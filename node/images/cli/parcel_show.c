@@ -33,8 +33,8 @@ find(const json_t *series, size_t n, size_t slice, uint32_t *number, uint32_t *f
 struct opened {
     struct parcel parcel;
     uint32_t number;
-    FILE *file;
-    bool ready; /* to be shown */
+    FILE *file;                  /* until it is shown, */
+    struct render_source source; /* and then */
 };
 
 /* Open the image that a question names.  STATUS_NOT_FOUND: there is none. */
@@ -45,22 +45,22 @@ open_image(const json_t *q, struct opened *o, uint32_t *frame)
     struct parcel p;
     const char *hex = json_text(q, "secret");
     size_t bytes = 0;
-    uint32_t number;
+    uint32_t number = (uint32_t)json_number(q, "instance");
     json_int_t slice = json_number(q, "slice"), at = json_number(q, "series");
     snprintf(p.folder, sizeof p.folder, "%s", json_text(q, "parcel"));
     if (at < 0 || slice < 0 ||
-        !find(json_object_get(q, "images"), (size_t)at, (size_t)slice, &number, frame) ||
+        (number == 0 &&
+         !find(json_object_get(q, "images"), (size_t)at, (size_t)slice, &number, frame)) ||
         sodium_hex2bin(p.secret, KEY_BYTES, hex, strlen(hex), NULL, &bytes, NULL) != 0) {
         return STATUS_NOT_FOUND;
     }
-    if (o->file != NULL && o->number == number && strcmp(o->parcel.folder, p.folder) == 0 &&
+    if (o->source.file != NULL && o->number == number &&
+        strcmp(o->parcel.folder, p.folder) == 0 &&
         memcmp(o->parcel.secret, p.secret, KEY_BYTES) == 0) {
         return STATUS_OK;
     }
-    if (o->file != NULL) {
-        (void)fclose(o->file);
-    }
-    *o = (struct opened){p, number, tmpfile(), false};
+    render_open(&o->source, NULL);
+    *o = (struct opened){.parcel = p, .number = number, .file = tmpfile()};
     enum status st =
         o->file == NULL ? STATUS_NO_SPACE : parcel_open(&p, number, o->file, NULL, error);
     if (st != STATUS_OK && o->file != NULL) {
@@ -74,18 +74,18 @@ enum images_reason
 parcel_slice(const json_t *q, uint8_t **picture, size_t *count)
 {
     static _Thread_local struct opened last;
-    const char *window = images_window(json_text(q, "window"));
+    struct images_window window;
     uint32_t frame = 1;
     enum status st = open_image(q, &last, &frame);
-    if (st == STATUS_OK && !last.ready) {
-        render_ready(&last.file);
-        last.ready = true;
+    if (last.file != NULL) {
+        (void)fflush(last.file);
+        render_open(&last.source, last.file);
+        last.file = NULL;
     }
     return st == STATUS_NOT_FOUND ? IMAGES_NO_STUDY
-           : st != STATUS_OK || window == NULL
+           : st != STATUS_OK || !images_window(json_text(q, "window"), &window)
                ? IMAGES_BROKEN
-               : render_slice(fileno(last.file), frame > 0 ? frame : 1, frame > 0 ? "" : window,
-                              picture, count);
+               : render_slice(&last.source, frame > 0 ? frame : 1, window, picture, count);
 }
 
 enum images_reason

@@ -116,7 +116,7 @@ struct packing {
     struct archive *archive; /* NULL: this hospital connected none */
     struct http *http;
     const json_t *wanted; /* {to, leaf, id, secret, question or reason} */
-    json_t *list;         /* {series: [{modality, text, frames}]} */
+    json_t *list;         /* of archive_list */
     struct parcel parcel;
     size_t total;
     int64_t shown_s;
@@ -129,17 +129,39 @@ series_at(const struct packing *p, size_t n)
     return json_array_get(json_object_get(p->list, "series"), n);
 }
 
-/* Write one instance, which begins with this slice, unless it is there. */
-static enum images_reason
-pack_one(struct packing *p, size_t series, size_t slice, uint32_t number)
+/* Whether the file of an earlier try has this instance: the study may have changed since. */
+static bool
+is_instance(struct packing *p, uint32_t number)
 {
-    if (parcel_open(&p->parcel, number, NULL, NULL, p->error) == STATUS_OK) {
+    size_t place = number - 1, n = 0;
+    while (series_at(p, n) != NULL &&
+           place >= json_array_size(json_object_get(series_at(p, n), "instances"))) {
+        place -= json_array_size(json_object_get(series_at(p, n++), "instances"));
+    }
+    const json_t *uid = json_array_get(json_object_get(series_at(p, n), "instances"), place);
+    FILE *f = tmpfile();
+    json_t *o = f != NULL && parcel_open(&p->parcel, number, f, NULL, p->error) == STATUS_OK &&
+                        fflush(f) == 0
+                    ? dcmtk_read_one(fileno(f))
+                    : NULL;
+    bool is = json_equal(json_array_get(dicom_values(o, TAG_INSTANCE), 0), uid);
+    json_decref(o);
+    if (f != NULL) {
+        (void)fclose(f);
+    }
+    return is;
+}
+
+/* Write one instance, unless it is there. */
+static enum images_reason
+pack_one(struct packing *p, uint32_t number)
+{
+    if (parcel_bytes(&p->parcel, number) > 0 && is_instance(p, number)) {
         return IMAGES_SHOWN;
     }
     FILE *f = tmpfile();
     json_t *question = json_copy(json_object_get(p->wanted, "question"));
-    json_object_set_new(question, "series", json_integer((json_int_t)series));
-    json_object_set_new(question, "slice", json_integer((json_int_t)slice));
+    json_object_set_new(question, "instance", json_integer(number));
     enum images_reason why = f == NULL
                                  ? IMAGES_NOT_LOGGED
                                  : archive_original(p->archive, p->http, question, fileno(f));
@@ -164,7 +186,7 @@ pack_first(struct packing *p)
     enum images_reason why = IMAGES_SHOWN;
     for (size_t i = 0; why == IMAGES_SHOWN && series_at(p, i) != NULL; i++) {
         size_t count = json_array_size(json_object_get(series_at(p, i), "frames"));
-        why = count == 0 ? IMAGES_SHOWN : pack_one(p, i, 0, number);
+        why = count == 0 ? IMAGES_SHOWN : pack_one(p, number);
         wanted += count * (parcel_bytes(&p->parcel, number) + block / 2);
         for (size_t k = 0; k < count; k++) {
             there += parcel_bytes(&p->parcel, number++);
@@ -188,14 +210,9 @@ pack_all(struct packing *p)
 {
     uint32_t number = 1;
     enum images_reason why = pack_first(p);
-    for (size_t i = 0; why == IMAGES_SHOWN && series_at(p, i) != NULL; i++) {
-        const json_t *frames = json_object_get(series_at(p, i), "frames");
-        size_t slice = 0;
-        for (size_t k = 0; why == IMAGES_SHOWN && k < json_array_size(frames); k++) {
-            progress(p->cli, json_text(p->wanted, "to"), number, p->total, &p->shown_s);
-            why = pack_one(p, i, slice, number++);
-            slice += (size_t)json_integer_value(json_array_get(frames, k));
-        }
+    for (; why == IMAGES_SHOWN && number <= p->total; number++) {
+        progress(p->cli, json_text(p->wanted, "to"), number, p->total, &p->shown_s);
+        why = pack_one(p, number);
     }
     sync(); /* what the device has is read back, since sticks forget */
     for (number = 1; why == IMAGES_SHOWN && number <= p->total; number++) {
@@ -220,7 +237,11 @@ pack_list(struct packing *p, struct caller *caller, const char *network, enum im
         "{s:s,s:O,s:O,s:s}", "network", network, "to", json_object_get(p->wanted, "to"), "leaf",
         json_object_get(p->wanted, "leaf"), "reason", images_reason_name(why));
     if (why == IMAGES_SHOWN) {
+        for (size_t i = 0; i < json_array_size(series); i++) { /* LIST has no room for UIDs */
+            json_object_del(json_array_get(series, i), "instances");
+        }
         json_object_set(args, "series", series);
+        json_object_set(args, "study", json_object_get(p->list, "study"));
     }
     json_t *done = json_copy(args);
     json_object_set_new(done, "done", json_true());
@@ -284,7 +305,7 @@ pack_wanted(struct packing *p, struct caller *caller, const char *folder, const 
     }
     if (question != NULL) {
         why = p->archive == NULL ? IMAGES_NO_ARCHIVE
-                                 : archive_instances(p->archive, p->http, question, &p->list);
+                                 : archive_list(p->archive, p->http, question, true, &p->list);
         why = why == IMAGES_SHOWN ? pack_all(p) : why;
     }
     int code = CLI_YES;
@@ -295,6 +316,13 @@ pack_wanted(struct packing *p, struct caller *caller, const char *folder, const 
                          p->error[0] != '\0' ? p->error : http_trouble(p->http));
     } else if ((code = pack_list(p, caller, network, why)) == CLI_YES) {
         say_packed(p, why);
+        long long missing = json_number(json_object_get(p->list, "study"), "missing");
+        if (why == IMAGES_SHOWN && missing > 0) {
+            code = cli_error(
+                p->cli, CLI_NO,
+                "the images for %s are incomplete: the PACS did not deliver %lld files",
+                json_text(p->wanted, "to"), missing);
+        }
     }
     json_decref(p->list);
     p->list = NULL;

@@ -52,7 +52,8 @@ struct images_run {
     struct stated stated;
     char institution[INSTITUTION_CHARS_MAX + 1], window[IMAGES_WINDOW_CHARS];
     uint8_t door[IMAGES_DOOR_BYTES];
-    uint32_t series, slice;
+    uint32_t series, slice, instance;
+    bool manifest;
     struct hash asked; /* our entry */
     bool parcel;       /* they came by stick */
     struct job job;
@@ -233,7 +234,8 @@ fail(struct images_run *run, enum images_reason why)
         [IMAGES_NOT_LOOKED_UP] = CALL_IMAGES_NOT_LOOKED_UP,
         [IMAGES_UNREACHABLE] = CALL_IMAGES_UNREACHABLE,
         [IMAGES_OLD] = CALL_IMAGES_OLD,
-        [IMAGES_NOT_LOGGED] = CALL_IMAGES_NOT_LOGGED};
+        [IMAGES_NOT_LOGGED] = CALL_IMAGES_NOT_LOGGED,
+        [IMAGES_UNCONFIRMED] = CALL_IMAGES_UNCONFIRMED};
     char who[WHO_CHARS];
     bool before = words_speak(run->english);
     const Hr__MemberRow *m = member_of(run);
@@ -249,9 +251,28 @@ fail(struct images_run *run, enum images_reason why)
     forget(run);
 }
 
+/* The patient and the counts, as far as they are such.  NULL: an older node sent none. */
+static json_t *
+read_study(const json_t *o)
+{
+    static const char *const texts[] = {"name",   "sex",        "birth_date",
+                                        "number", "study_date", "evidence"};
+    static const char *const counts[] = {"instances", "others", "missing", "first"};
+    json_t *out = json_is_object(o) ? json_object() : NULL;
+    for (size_t i = 0; out != NULL && i < sizeof texts / sizeof *texts; i++) {
+        json_object_set_new(out, texts[i], json_string(json_text(o, texts[i])));
+    }
+    for (size_t i = 0; out != NULL && i < sizeof counts / sizeof *counts; i++) {
+        json_int_t n = json_number(o, counts[i]);
+        json_object_set_new(out, counts[i],
+                            json_integer(n < 0 || n > INT32_MAX ? INT32_MAX : n));
+    }
+    return out;
+}
+
 /* The list of series, as far as it is one: it comes from another hospital. */
 static json_t *
-read_series(struct view raw)
+read_series(struct view raw, json_t **study)
 {
     json_t *list = raw.count > IMAGES_LIST_BYTES_MAX
                        ? NULL
@@ -264,6 +285,7 @@ read_series(struct view raw)
                                                  slices < 0 ? 0 : (size_t)slices,
                                                  json_flag(s, "frames")));
     }
+    *study = read_study(json_object_get(list, "study"));
     json_decref(list);
     return out;
 }
@@ -312,11 +334,13 @@ told(struct images_run *run, const Hr__ImageTell *tell, struct view raw, bool la
         sodium_bin2hex(door, sizeof door, tell->door.data, IMAGES_DOOR_BYTES);
         bool own = strcmp(run->institution, run->network->engine->institution) == 0;
         bool keeps = !own && run->network->engine->config->pacs[0] != '\0';
+        json_t *study, *series = read_series(raw, &study);
         engine_answer(
-            sink, json_pack("{s:b,s:s,s:s,s:s,s:o}", "can_keep", keeps, "institution",
+            sink, json_pack("{s:b,s:b,s:s,s:s,s:s,s:o,s:o*}", "can_keep", keeps, "free_window",
+                            study != NULL || run->parcel, "institution",
                             run->parcel ? run->network->engine->institution : run->institution,
                             "name", m == NULL ? run->institution : m->name, "door", door,
-                            "series", read_series(raw)));
+                            "series", series, "study", study));
     }
     forget(run);
     sink->done(sink->ctx, 0);
@@ -370,6 +394,8 @@ ask(struct images_run *run)
         m.series = run->series;
         m.slice = run->slice;
         m.window = run->window;
+        m.instance = run->instance;
+        m.manifest = run->manifest;
     }
     struct images_asker who = {.network = n, .run = run->id, .own = own_told};
     memcpy(who.institution, n->engine->institution, sizeof who.institution);
@@ -494,6 +520,8 @@ slice_call(struct images_run *run, const json_t *args)
     snprintf(run->institution, sizeof run->institution, "%s", json_text(args, "institution"));
     run->series = small_number(args, "series");
     run->slice = small_number(args, "slice");
+    run->instance = small_number(args, "instance");
+    run->manifest = json_flag(args, "manifest");
     snprintf(run->window, sizeof run->window, "%s", window[0] == '\0' ? "auto" : window);
     if (sodium_hex2bin(run->door, sizeof run->door, door, strlen(door), NULL, &bytes, NULL) !=
             0 ||
@@ -552,15 +580,21 @@ engine_images_keep_call(struct network *n, const struct call *call, struct call_
                     "who", "");
         return;
     }
-    json_int_t task = (json_int_t)engine_images_keep(n, origin, (uint64_t)leaf, s->institution);
-    if (!engine_images_order(e, n,
-                             json_pack("{s:I,s:s,s:I,s:s,s:s}", "task", task, "origin", origin,
-                                       "leaf", leaf, "number", number, "network", n->name))) {
-        engine_fail(sink, CALL_NO_MEMORY, "{}");
+    json_int_t task =
+        images_number_is_good(number)
+            ? (json_int_t)engine_images_keep(n, origin, (uint64_t)leaf, s->institution, sink)
+            : 0;
+    if (task == 0) {
+        engine_fail(sink, CALL_IMAGES_BUSY, "{s:s}", "who", s->institution);
         return;
     }
-    engine_answer(sink, json_pack("{s:I}", "task", task));
-    sink->done(sink->ctx, 0);
+    /* Without memory for the order, the task ends when its time is over. */
+    (void)engine_images_order(e, n,
+                              json_pack("{s:I,s:s,s:I,s:s,s:s,s:I,s:s,s:s}", "task", task,
+                                        "origin", origin, "leaf", leaf, "number", number,
+                                        "network", n->name, "step",
+                                        (json_int_t)json_number(call->args, "step"), "type",
+                                        s->type, "value", s->value));
 }
 
 /* ---- members ----------------------------------------------------------------------------- */

@@ -38,9 +38,10 @@ struct images_asker {
 
 /* ---- images/daemon/images_keep.c: this home copies ---- */
 
-/* Begin to count the images that are copied; returns the number of the task, 0: no memory. */
+/* Begin to count the images that are copied.  `sink` is answered when the local PACS has said
+ * whose number it is.  Returns the number of the task, or 0 if too many run. */
 uint64_t engine_images_keep(struct network *n, const char *origin, uint64_t leaf,
-                            const char *institution);
+                            const char *institution, struct call_sink *sink);
 
 /* Whether images of a result are being copied: then they can be opened again after a break. */
 bool engine_images_copying(const struct network *n, const char *origin, uint64_t leaf);

@@ -10,6 +10,7 @@
 
 #include "crypto/record.h"
 #include "node/engine/parts.h"
+#include "node/images/agreement.h"
 #include "node/images/daemon/images.h"
 #include "node/images/daemon/images_parcel.h"
 #include "node/logs/candidates.h"
@@ -28,8 +29,7 @@ enum {
     TAKERS_MAX = 16,
     PARCELS_LOOK_MS = 1000,
     TAKEN_MS_MAX = 55 * 1000, /* then who took a question is believed dead */
-    CONTRADICTED_MAX = 16,
-    FRAMES_MAX = 100000 /* of one instance */
+    CONTRADICTED_MAX = 16
 };
 
 /* One study, open to one member. */
@@ -217,18 +217,14 @@ static json_t *
 question_of(const Hr__Report *r)
 {
     const Hr__Patient *p = r->patient;
-    const Hr__Identifier *id = p != NULL && p->n_identifiers > 0 ? p->identifiers[0] : NULL;
-    const char *number = id == NULL ? "" : id->value, *sex = p == NULL ? "" : p->sex;
-    const char *birth = p == NULL ? "" : p->birth_date;
-    char date[16];
-    if (id != NULL && strcmp(id->type, "RI") == 0 && strlen(number) == 18) {
-        snprintf(date, sizeof date, "%.4s-%.2s-%.2s", number + 6, number + 10, number + 12);
-        birth = date;
-        sex = (number[16] - '0') % 2 == 1 ? "M" : "F";
+    json_t *q =
+        json_pack("{s:s,s:s,s:s,s:s,s:s}", "study_uid", r->study_uid, "accession", r->accession,
+                  "name", p == NULL ? "" : p->name, "sex", p == NULL ? "" : p->sex,
+                  "birth_date", p == NULL ? "" : p->birth_date);
+    for (size_t i = 0; p != NULL && i < p->n_identifiers; i++) {
+        agreement_add_number(q, p->identifiers[i]->type, p->identifiers[i]->value);
     }
-    return json_pack("{s:s,s:s,s:s,s:s,s:s,s:s}", "study_uid", r->study_uid, "accession",
-                     r->accession, "name", p == NULL ? "" : p->name, "sex", sex, "birth_date",
-                     birth, "number", number);
+    return q;
 }
 
 /* Open the record with the key that the asker has of it. */
@@ -360,23 +356,9 @@ engine_images_parcel_door(const struct images_asker *who, uint64_t leaf, json_t 
 {
     struct images_doors *d = doors_of(who->network->engine);
     enum images_reason why = images_reason_find(json_text(parcel, "reason"));
-    const json_t *one;
-    json_t *series = json_array();
-    size_t i;
-    json_array_foreach(json_object_get(parcel, "series"), i, one)
-    {
-        size_t slices = 0;
-        bool frames = false;
-        for (size_t k = 0; k < json_array_size(json_object_get(one, "frames")); k++) {
-            json_int_t n =
-                json_integer_value(json_array_get(json_object_get(one, "frames"), k));
-            slices += n > 0 && n < FRAMES_MAX ? (size_t)n : 0;
-            frames = frames || n > 1;
-        }
-        json_array_append_new(series, images_series(json_text(one, "modality"),
-                                                    json_text(one, "text"), slices, frames));
-    }
-    json_t *list = json_pack("{s:o}", "series", series);
+    json_t *list =
+        json_pack("{s:o,s:O*}", "series", images_list(json_object_get(parcel, "series")),
+                  "study", json_object_get(parcel, "study"));
     char *text = json_dumps(list, JSON_COMPACT);
     if (d == NULL || text == NULL || why != IMAGES_SHOWN) {
         json_decref(parcel);
@@ -421,13 +403,17 @@ ask_slice(struct images_doors *d, const struct images_asker *who, const Hr__Imag
         refuse(who, IMAGES_CLOSED);
         return;
     }
+    struct images_window window;
     door->used_ms = net_time_ms();
     json_t *question = json_copy(door->report);
     json_object_set_new(question, "series", json_integer(ask->series));
     json_object_set_new(question, "slice", json_integer(ask->slice));
-    json_object_set_new(question, "window",
-                        json_string(images_window(ask->window) == NULL ? "auto" : ask->window));
+    json_object_set_new(
+        question, "window",
+        json_string(images_window(ask->window, &window) ? ask->window : "auto"));
     if (ask->what == IMAGES_ORIGINAL) {
+        json_object_set_new(question, "instance", json_integer(ask->instance));
+        json_object_set_new(question, "manifest", json_boolean(ask->manifest));
         ask_original(d, who, door, question);
     } else {
         queue(d, who, door, question);

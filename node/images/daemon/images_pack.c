@@ -191,7 +191,7 @@ struct packing {
     bool done;
     uint8_t secret[KEY_BYTES];
     struct hash asked; /* its entry at the asker */
-    json_t *series;
+    json_t *series, *study;
     struct job job;
 };
 
@@ -228,9 +228,10 @@ make_list(const struct packing *p, struct frame_queue *out)
     hr__image_tell__init(&tell);
     hr__letter__init(&m);
     tell.answer = 1 + p->why;
-    json_t *o = json_pack(
-        "{s:s,s:I,s:s,s:O}", "origin", n->pub.origin, "leaf", (json_int_t)p->leaf, "secret",
-        sodium_bin2hex(hex, sizeof hex, p->secret, KEY_BYTES), "series", p->series);
+    json_t *o = json_pack("{s:s,s:I,s:s,s:O,s:O*}", "origin", n->pub.origin, "leaf",
+                          (json_int_t)p->leaf, "secret",
+                          sodium_bin2hex(hex, sizeof hex, p->secret, KEY_BYTES), "series",
+                          p->series, "study", p->study);
     char *text = o == NULL ? NULL : json_dumps(o, JSON_COMPACT);
     enum status st = text == NULL
                          ? STATUS_NO_MEMORY
@@ -279,6 +280,7 @@ packed(void *ctx, enum status st)
     }
     frame_queue_free(&list);
     json_decref(p->series);
+    json_decref(p->study);
     sodium_memzero(p, sizeof *p);
     free(p);
 }
@@ -331,6 +333,7 @@ engine_images_pack_call(struct network *n, const struct call *call, struct call_
     }
     json_t *series = json_object_get(call->args, "series");
     p->series = series == NULL ? json_array() : json_incref(series);
+    p->study = json_incref(json_object_get(call->args, "study"));
     engine_write(n->engine, &p->job, STORE_EXCHANGE, 2048, write_packed, packed, p);
 }
 

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/images/images.h"
+#include "node/images/wording.h"
 #include "node/live/html.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
@@ -61,30 +63,81 @@ film_post(struct turn *t, struct live_view *v)
     free(why);
 }
 
+static void
+begin_keep(struct turn *t, struct page *p, const char *view, size_t row)
+{
+    page_html(p, "<form class=\"ask keep\" method=post action=\"%s/keep\">", t->session->base);
+    html_proof(p, t->session);
+    page_html(p, "<input type=hidden name=view value=%s><input type=hidden name=row value=%zu>",
+              view, row);
+}
+
+/* Show whose number it is in the local PACS, and offer the copy unless that contradicts. */
+static void
+put_owner(struct turn *t, const struct live_view *v, size_t row, const json_t *film,
+          const json_t *task, const char *number)
+{
+    char text[WORDING_CHARS];
+    const bool may = strcmp(json_text(task, "state"), "checked") == 0;
+    struct page p = {0};
+    turn_begin_for(t, &p, _("Copy the images to our PACS"), v->asked);
+    page_html(&p, "<h1>%s</h1>", _("Copy the images to our PACS"));
+    page_html(&p, "<p>%s</p>", wording_study(json_object_get(film, "study"), text));
+    if (json_object_get(task, "owner") != NULL) {
+        page_html(&p, "<p class=owner><b>%s</b></p>",
+                  wording_owner(json_object_get(task, "owner"), text));
+    }
+    if (may) {
+        begin_keep(t, &p, v->id, row);
+        page_html(
+            &p,
+            "<input type=hidden name=number value=\"%s\"><input type=hidden name=confirmed "
+            "value=1><button>%s%s</button></form>",
+            number, _("It is the same patient: copy under number "), number);
+    } else {
+        page_html(&p, "<p class=alert>%s</p>", wording_copy(task, false, text));
+    }
+    page_html(&p, "<p><a href=\"%s%s\">%s</a></p>", t->session->base, t->back,
+              _("Back to the images"));
+    turn_page(t, &p);
+}
+
 void
 film_keep(struct turn *t, struct live_view *v)
 {
-    char row[NUMBER_CHARS], number[80], *why;
+    char row[NUMBER_CHARS], view[LIVE_ID_CHARS], number[80], *why;
     size_t at = strtoul(turn_field(t, "row", row, sizeof row), NULL, 10);
     json_t *r = find_result(t, v->id, at), *film = json_object_get(r, "film");
     if (r == NULL) {
         return;
     }
-    snprintf(t->back, sizeof t->back, "/images/%s/%zu", v->id, at);
+    const enum images_step step = turn_field(t, "confirmed", row, sizeof row)[0] != '\0'
+                                      ? IMAGES_STEP_CONFIRMED
+                                      : IMAGES_STEP_CHECK;
+    snprintf(view, sizeof view, "%s", v->id);
+    snprintf(t->back, sizeof t->back, "/images/%s/%zu", view, at);
     turn_field(t, "number", number, sizeof number);
+    json_incref(r); /* the session may end meanwhile */
     json_incref(film);
     json_t *lines = turn_rows(TURN_SERVICE(t, SITE_OBJECTS,
                                            images_copy(t->cli, json_text(r, "origin"),
-                                                       json_number(r, "leaf"), number)),
+                                                       json_number(r, "leaf"), number, step)),
                               &why);
-    if (why != NULL) {
-        turn_say(t, 422, why);
-    } else {
-        json_object_set(film, "task", json_object_get(json_array_get(lines, 0), "task"));
+    const json_t *task = json_array_get(lines, 0);
+    v = t->session == NULL ? NULL : live_view_find(t->session, view);
+    if (why != NULL || task == NULL) {
+        turn_say(t, 422, why == NULL ? _("Copying could not begin. Try again.") : why);
+    } else if (v == NULL) {
+        turn_go(t, "/");
+    } else if (strcmp(json_text(task, "state"), "copying") == 0) {
+        json_object_set(film, "task", json_object_get(task, "task"));
         turn_go(t, t->back);
+    } else {
+        put_owner(t, v, at, film, task, number);
     }
     json_decref(lines);
     json_decref(film);
+    json_decref(r);
     free(why);
 }
 
@@ -103,7 +156,7 @@ get_slice(struct turn *t, const json_t *film, const char *rest)
 {
     static unsigned under_way; /* one thread at a time is here, but while it waits */
     char series[NUMBER_CHARS] = "", slice[NUMBER_CHARS] = "", window[16] = "";
-    if (sscanf(rest, "/%9[0-9]/%9[0-9]/%15[a-z]", series, slice, window) != 3) {
+    if (sscanf(rest, "/%9[0-9]/%9[0-9]/%15[a-z0-9,-]", series, slice, window) != 3) {
         say_plain(t, 404, _("There is no such page."));
         return;
     }
@@ -133,24 +186,34 @@ get_slice(struct turn *t, const json_t *film, const char *rest)
 
 /* ---- the page ---------------------------------------------------------------------------- */
 
-/* Windows are set in Hounsfield units, which CT alone has, by the slice. */
+/* Presets are in Hounsfield units, which CT alone has.  An older node applies them only to
+ * instances of one frame. */
 static void
-put_series(struct page *p, const json_t *all)
+put_series(struct page *p, const json_t *film)
 {
-    page_put(p, "<p class=series>");
+    const json_t *all = json_object_get(film, "series");
+    page_put(p, "<div class=series>");
     for (size_t i = 0; i < json_array_size(all); i++) {
         const json_t *s = json_array_get(all, i);
+        const char *modality = json_text(s, "modality");
         long long slices = json_number(s, "slices");
-        page_html(p, "<button type=button class=small data-series=%zu data-slices=%lld%s>%s %s",
+        page_html(p,
+                  "<button type=button data-series=%zu data-slices=%lld%s%s><img alt=\"\" "
+                  "hidden>%s %s",
                   i, slices,
-                  strcmp(json_text(s, "modality"), "CT") == 0 && !json_flag(s, "frames")
+                  strcmp(modality, "CT") == 0 &&
+                          (!json_flag(s, "frames") || json_flag(film, "free_window"))
                       ? " data-ct"
                       : "",
-                  json_text(s, "modality"), json_text(s, "text"));
+                  json_flag(s, "frames") &&
+                          (strcmp(modality, "US") == 0 || strcmp(modality, "XA") == 0)
+                      ? " data-loop"
+                      : "",
+                  modality, json_text(s, "text"));
         page_put(p, _(" (%lld)"), slices);
-        page_put(p, "</button> ");
+        page_put(p, "</button>");
     }
-    page_put(p, "</p>");
+    page_put(p, "</div>");
 }
 
 static void
@@ -166,7 +229,10 @@ put_windows(struct page *p)
         page_html(p, "<button type=button class=small data-window=%s>%s</button> ",
                   windows[i][0], _(windows[i][1]));
     }
-    page_put(p, "</p>");
+    page_html(p,
+              "</p><p class=free><label>%s <input type=number name=centre></label> "
+              "<label>%s <input type=number name=width min=1></label></p>",
+              _("Level"), _("Width"));
 }
 
 /* Say how far the copy is, for the page. */
@@ -178,21 +244,8 @@ get_kept(struct turn *t, const json_t *film)
     json_t *lines = turn_rows(turn_call(t, "images-kept", args), &why);
     const json_t *o = json_array_get(lines, 0);
     const char *state = json_text(o, "state");
-    struct page p = {0};
-    char *text = NULL;
-    page_put(&p, _("%lld of %lld images copied. "), json_number(o, "done"),
-             json_number(o, "total"));
-    page_put(&p, "%s",
-             strcmp(state, "done") == 0      ? _("All are in the archive of this hospital.")
-             : strcmp(state, "copying") == 0 ? ""
-             : strcmp(state, "no_archive") == 0
-                 ? _("Stopped: the archive of this hospital takes no more. Tell radiology.")
-                 : _("Stopped. Look up again, and copy once more."));
-    if (page_finish(&p, &text) != STATUS_OK) {
-        text = NULL;
-    }
-    t->a->status = strcmp(state, "copying") == 0 ? 202 : 200;
-    turn_body(t, "text/plain; charset=utf-8", text);
+    char text[WORDING_CHARS];
+    say_plain(t, strcmp(state, "copying") == 0 ? 202 : 200, wording_copy(o, false, text));
     json_decref(lines);
     free(why);
 }
@@ -203,49 +256,74 @@ put_keep(struct turn *t, struct page *p, const char *view, size_t row, const jso
 {
     if (json_object_get(film, "task") != NULL) {
         page_put(p, "<p class=kept role=status></p>");
-    } else if (json_flag(film, "can_keep")) {
-        page_html(p, "<form class=\"ask keep\" method=post action=\"%s/keep\">",
-                  t->session->base);
-        html_proof(p, t->session);
+    }
+    if (json_flag(film, "can_keep")) {
+        begin_keep(t, p, view, row);
         page_html(p,
-                  "<input type=hidden name=view value=%s><input type=hidden name=row value=%zu>"
                   "<label class=short>%s<input name=number required maxlength=64 "
                   "autocomplete=off></label><button class=second>%s</button></form>",
-                  view, row, _("Number of the patient in our archive"),
-                  _("Copy the images to our PACS"));
+                  _("Number of the patient in our archive"), _("Copy the images to our PACS"));
     }
+}
+
+static void
+put_light(struct page *p)
+{
+    page_html(p,
+              "<div class=light role=group tabindex=0 aria-label=\"%s\" data-wait=\"%s\" "
+              "data-lost=\"%s\" data-unmarked=\"%s\" data-thickness=\"%s\" "
+              "data-position=\"%s\"><img alt=\"\" draggable=false>"
+              "<b class=left></b><b class=right></b><b class=up></b><b class=down></b>"
+              "<span class=facts></span><p class=alert hidden></p></div>",
+              _("Slice"), _("This slice is on its way ..."),
+              _("You are signed out. Sign in again, and open the images from the result."),
+              _("Orientation not known"), _("Thickness"), _("Position"));
+}
+
+static void
+put_tools(struct page *p)
+{
+    page_html(p,
+              "<label class=place><output>1</output><input type=range min=0 value=0 max=0 "
+              "aria-label=\"%s\"></label><p><button type=button class=small "
+              "data-zoom=1.5>%s</button> "
+              "<button type=button class=small data-zoom=0.6667>%s</button> "
+              "<button type=button class=small data-zoom=0>%s</button> "
+              "<button type=button class=\"small play\" aria-pressed=false>%s</button></p>",
+              _("Slice"), _("Zoom in"), _("Zoom out"), _("Fit"), _("Play"));
+    put_windows(p);
+    page_html(p, "<p class=note>%s %s</p>",
+              _("Scroll by wheel, finger or arrow keys; Page Up and Page Down go ten slices."),
+              _("Drag to pan, Ctrl and wheel to zoom, right button to set the window."));
 }
 
 static void
 get_page(struct turn *t, const char *view, size_t row, const json_t *r)
 {
-    const json_t *film = json_object_get(r, "film");
+    const json_t *film = json_object_get(r, "film"), *study = json_object_get(film, "study");
     const char *base = t->session->base;
     const struct live_view *v = live_view_find(t->session, view);
+    char text[WORDING_CHARS];
     struct page p = {0};
     turn_begin_for(t, &p, _("Images"), v->asked);
-    page_html(
-        &p,
-        "<div class=film data-at=\"%s/images/%s/%zu\"><p class=sum><b>%s</b> <span class=s>",
-        base, view, row, json_text(r, "name"));
+    page_html(&p, "<div class=film data-at=\"%s/images/%s/%zu\" data-first=%lld%s>", base, view,
+              row, json_number(study, "first"),
+              json_flag(film, "free_window") ? " data-free" : "");
+    put_series(&p, film);
+    put_light(&p);
+    page_html(&p, "<div class=side><h1>%s</h1><p class=s>", json_text(r, "name"));
     html_time(&p, json_text(r, "examined_at"));
     page_html(&p,
-              " %s</span> <strong class=alert>%s</strong> <a href=\"%s/lookup/%s\">%s</a></p>",
+              " %s</p><p><strong class=alert>%s</strong> <a href=\"%s/lookup/%s\">%s</a></p>",
               json_text(film, "name"), _("For viewing, not for diagnosis"), base, view,
               _("Back to the results"));
-    put_series(&p, json_object_get(film, "series"));
-    put_windows(&p);
-    page_put(&p,
-             "<div class=light tabindex=0 aria-label=\"%s\" data-wait=\"%s\" data-lost=\"%s\">"
-             "<img alt=\"\"><p class=alert hidden></p></div>"
-             "<label class=place><output>1</output><input type=range min=0 value=0 max=0 "
-             "aria-label=\"%s\"></label><p class=note>%s</p>",
-             _("Slice"), _("This slice is on its way ..."),
-             _("You are signed out. Sign in again, and open the images from the result."),
-             _("Slice"),
-             _("Scroll by wheel, finger or arrow keys; Page Up and Page Down go ten slices."));
+    page_html(&p, "<p class=\"whose%s\">%s</p>", study == NULL ? " alert" : "",
+              wording_study(study, text));
+    page_html(&p, "<p class=%s>%s</p>", json_number(study, "missing") > 0 ? "alert" : "s",
+              wording_left_out(study, text));
+    put_tools(&p);
     put_keep(t, &p, view, row, film);
-    page_put(&p, "</div><script src=/film.js></script>");
+    page_put(&p, "</div></div><script src=/film.js></script>");
     t->a->scripts = true;
     turn_page(t, &p);
 }

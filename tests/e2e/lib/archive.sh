@@ -1,7 +1,14 @@
 # shellcheck shell=bash
 # Shared by the scenarios with images: archives (Orthanc), and synthetic studies in them.
+# Orthanc and dcmtk's servers cannot be told to listen on loopback only, so a scenario gets a network that has nothing else.
+if [ -z "${HR_OWN_NETWORK:-}" ] && unshare -rnm ip link set lo up 2>/dev/null; then
+    rm -rf "$work"
+    HR_OWN_NETWORK=1 exec unshare -rnm bash -c 'ip link set lo up && exec bash "$@"' - "$0" "$HUREN"
+fi
+free_port() { python3 -S -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'; }
+same_pixels() { cmp -s <(djpeg "$1") <(djpeg "$2"); } # JPEG JPEG
 ask=(curl -skf -u "archive:secretPASSWORD")
-archive() { # NAME [secure] -> $port, $address: an archive of its own; secure: with a certificate and a password
+archive() { # NAME [secure] -> $port, $address: an Orthanc with Debian's defaults, so in Latin-1; secure: with a certificate and a password
     local settings='"AuthenticationEnabled": false'
     if [ -n "${2:-}" ]; then
         openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=pacs -addext subjectAltName=IP:127.0.0.1 \
@@ -9,10 +16,10 @@ archive() { # NAME [secure] -> $port, $address: an archive of its own; secure: w
         cat "$work/$1.key" "$work/$1.crt" >"$work/$1.pem"
         settings="\"AuthenticationEnabled\": true, \"RegisteredUsers\": {\"archive\": \"secretPASSWORD\"}"
     fi
-    port=$(python3 -S -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
+    port=$(free_port)
     cat >"$work/$1.json" <<END
 {"StorageDirectory": "$work/$1", "IndexDirectory": "$work/$1", "HttpPort": $port, "RemoteAccessAllowed": false,
- $settings, "DicomServerEnabled": false, "DefaultEncoding": "Utf8",
+ $settings, "DicomServerEnabled": false,
  "Plugins": ["/usr/share/orthanc/plugins/libOrthancDicomWeb.so"]}
 END
     Orthanc "$work/$1.json" >"$work/$1.log" 2>&1 &
@@ -32,5 +39,6 @@ study() { # ADDRESS PATIENT KEY=VALUE...: a study of this patient; $as: how gdcm
     python3 "$lib/dicom.py" "$work/dicom" patient="L$2" birth="${number:6:8}" name=测试 \
         sex="$([ $((${number:16:1} % 2)) = 1 ] && echo M || echo F)" "${@:3}"
     [ -z "${as:-}" ] || for f in "$work"/dicom/*; do gdcmconv "$as" "$f" "$f"; done
-    for f in "$work"/dicom/*; do "${ask[@]}" --data-binary "@$f" "$1/instances" >/dev/null; done
+    (cd "$work/dicom" && python3 -m zipfile -c ../dicom.zip ./*)
+    "${ask[@]}" --data-binary "@$work/dicom.zip" "$1/instances" >/dev/null
 }

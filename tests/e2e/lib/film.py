@@ -53,6 +53,22 @@ def main():
     until(b, f"({SHOWN}).startsWith('blob:') && ({SHOWN}).endsWith(' {slices} / {slices}')", "the last slice does not come")
     b.value("document.querySelector('[data-window=lung]').click()")
     until(b, f"({SHOWN}).startsWith('blob:')", "the window does not change")
+    until(b, "document.querySelector('[name=width]').value == 1500", "the window is not shown")
+    b.value("var w = document.querySelector('[name=width]'); w.value = 777; w.dispatchEvent(new Event('change')); w.value = ''")
+    until(b, "document.querySelector('[name=width]').value == 777", "a free window is not drawn")
+    until(b, "!document.querySelector('.series img').hidden", "no thumbnail")
+    marks = b.value("['left', 'right', 'up', 'down'].map(c => document.querySelector('.light .' + c).textContent).join('')")
+    if marks != "RLAP":
+        print("the orientation marks are", marks)
+    height = "document.querySelector('.light img').clientHeight"
+    fitted = b.value(height)
+    b.value("document.querySelector('[data-zoom]').click()")
+    if fitted < 650 or abs(b.value(height) - 1.5 * fitted) > 2:
+        print("the picture is", fitted, "pixels high, and zoomed", b.value(height))
+    b.value("document.querySelector('[data-zoom=\"0\"]').click(); document.querySelector('.play').click()")
+    until(b, "parseInt(document.querySelector('output').textContent) < 30", "it does not play")
+    if "测试" not in b.value("document.querySelector('.whose').textContent"):
+        print("the PACS's patient is not shown")
     if b.value("document.documentElement.scrollWidth > innerWidth"):
         print("the page scrolls sideways")
     for event in b.events:

@@ -1,0 +1,121 @@
+#include "node/images/cli/check.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/commands/cli.h"
+#include "node/home/config.h"
+#include "node/images/cli/connect.h"
+#include "node/images/copy_io.h"
+#include "proto/json/json_read.h"
+#include "proto/words.h"
+
+enum { SAMPLE = 10 }; /* studies */
+
+/* Whether a file has a Chinese name that the answer to the query lacks. */
+static bool
+drops_names(const struct pacs *p, struct http *h, const json_t *found)
+{
+    bool drops = false, keeps = false;
+    for (size_t i = 0; !drops && !keeps && i < json_array_size(found) && i < SAMPLE; i++) {
+        const json_t *study = json_array_get(found, i);
+        json_t *stated = agreement_patient_of(study);
+        keeps = agreement_is_chinese(json_text(stated, "name"));
+        json_t *file = keeps ? NULL : pacs_first_file(p, h, dicom_text(study, TAG_STUDY));
+        json_t *written = agreement_patient_of(file);
+        drops = agreement_is_chinese(json_text(written, "name"));
+        json_decref(stated);
+        json_decref(written);
+        json_decref(file);
+    }
+    return drops;
+}
+
+/* Open a study as its own patient's, and draw its first slice. */
+static enum images_reason
+try_study(struct archive *a, struct http *h, const json_t *study, const char **step)
+{
+    json_t *question = json_pack("{s:s,s:s,s:[s]}", "study_uid", dicom_text(study, TAG_STUDY),
+                                 "window", "auto", "numbers", dicom_text(study, TAG_PATIENT));
+    json_t *list;
+    uint8_t *picture = NULL;
+    size_t count;
+    *step = archive_pacs(a)->dimse ? N_("retrieving a study (C-MOVE or C-GET)")
+                                   : N_("finding the slices of a study (QIDO-RS)");
+    enum images_reason why = archive_list(a, h, question, true, &list);
+    if (why == IMAGES_SHOWN) {
+        *step = N_("showing a slice as JPEG");
+        why = archive_slice(a, h, question, &picture, &count);
+    }
+    free(picture);
+    json_decref(list);
+    json_decref(question);
+    return why;
+}
+
+static int
+try_pacs(struct cli *cli, struct archive *a, struct http *h)
+{
+    const struct pacs *p = archive_pacs(a);
+    const char *step = N_("connecting (C-ECHO)");
+    json_t *found = NULL;
+    enum images_reason why = p->dimse ? dimse_echo(&p->peer, h) : IMAGES_SHOWN;
+    bool shown = false;
+    if (why == IMAGES_SHOWN) {
+        step = p->dimse ? N_("searching for studies (C-FIND)")
+                        : N_("searching for studies (QIDO-RS)");
+        why = pacs_find(p, h, (struct pacs_query){.most = SAMPLE}, &found);
+    }
+    for (size_t i = 0;
+         why == IMAGES_SHOWN && !shown && i < json_array_size(found) && i < SAMPLE; i++) {
+        why = try_study(a, h, json_array_get(found, i), &step);
+        shown = why == IMAGES_SHOWN;
+        /* A study may have no image, or no patient number. */
+        why = why == IMAGES_NO_STUDY || why == IMAGES_UNCONFIRMED ? IMAGES_SHOWN : why;
+    }
+    int code = CLI_YES;
+    if (why != IMAGES_SHOWN) {
+        code = cli_error(cli, CLI_NO, "%s: %s", _(step), http_trouble(h));
+    } else if (drops_names(p, h, found)) {
+        code =
+            cli_error(cli, CLI_NO,
+                      "the PACS drops Chinese names from its answers, so the node has to read "
+                      "them from the files: have it answer in UTF-8 (in Orthanc, "
+                      "\"DefaultEncoding\": \"Utf8\")");
+    } else if (shown) {
+        cli_print(cli,
+                  "the archive finds studies and shows slices: other hospitals can see them\n");
+    } else {
+        cli_print(cli, "the archive answers, and has no study with images yet\n");
+    }
+    if (!copy_can()) {
+        cli_print(cli, "dcmtk is not installed: copies and orientation marks need it\n");
+    }
+    json_decref(found);
+    return code;
+}
+
+int
+images_check(struct cli *cli)
+{
+    char error[CONFIG_ERROR_CHARS];
+    struct config *config;
+    if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    struct archive *a = images_connect(cli->home, config);
+    struct http *h = http_open();
+    int code =
+        config->pacs[0] == '\0' ? cli_error(cli, CLI_TROUBLE,
+                                            "config.yaml of this home names no archive: add "
+                                            "pacs: http://127.0.0.1:8042/dicom-web")
+        : a == NULL || h == NULL
+            ? cli_error(cli, CLI_TROUBLE,
+                        "pacs in config.yaml is no address like dicom://10.1.2.9:104/PACS "
+                        "or dicom://HUREN:11113@10.1.2.9:104/PACS")
+            : try_pacs(cli, a, h);
+    http_close(h);
+    archive_close(a);
+    config_free(config);
+    return code;
+}

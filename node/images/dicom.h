@@ -1,0 +1,71 @@
+/* images/dicom.h: data sets in the DICOM JSON model (PS3.18, F.2), as a PACS answers them or as
+ * read from the output of dcmdump.  Their content may be anything.  Pure. */
+#ifndef NODE_IMAGES_DICOM_H
+#define NODE_IMAGES_DICOM_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/view.h"
+
+enum { UID_CHARS_MAX = 64, DICOM_TEXT_CHARS = 200 };
+
+/* X(name, tag): the attributes that this module reads; dicom_from_dump skips all others. */
+/* clang-format off */
+#define DICOM_TAGS(X) \
+    X(TAG_SYNTAX, "00020010") X(TAG_CHARSET, "00080005") \
+    X(TAG_IMAGE_TYPE, "00080008") X(TAG_CLASS, "00080016") \
+    X(TAG_INSTANCE, "00080018") X(TAG_STUDY_DATE, "00080020") \
+    X(TAG_ACCESSION, "00080050") X(TAG_MODALITY, "00080060") \
+    X(TAG_SERIES_TEXT, "0008103E") X(TAG_NAME, "00100010") \
+    X(TAG_PATIENT, "00100020") X(TAG_ISSUER, "00100021") \
+    X(TAG_BIRTH, "00100030") X(TAG_SEX, "00100040") \
+    X(TAG_OTHER_IDS, "00101000") X(TAG_OTHER_PATIENTS, "00101002") \
+    X(TAG_THICKNESS, "00180050") X(TAG_FRAME_TIME, "00181063") \
+    X(TAG_IMAGER_SPACING, "00181164") X(TAG_STUDY, "0020000D") \
+    X(TAG_SERIES, "0020000E") X(TAG_SERIES_NUMBER, "00200011") \
+    X(TAG_NUMBER, "00200013") X(TAG_DIRECTIONS, "00200020") \
+    X(TAG_POSITION, "00200032") X(TAG_ORIENTATION, "00200037") \
+    X(TAG_STUDY_SERIES, "00201206") X(TAG_STUDY_INSTANCES, "00201208") \
+    X(TAG_SERIES_INSTANCES, "00201209") X(TAG_POSITION_GROUP, "00209113") \
+    X(TAG_ORIENTATION_GROUP, "00209116") X(TAG_SAMPLES, "00280002") \
+    X(TAG_FRAMES, "00280008") X(TAG_ROWS, "00280010") \
+    X(TAG_COLUMNS, "00280011") X(TAG_SPACING, "00280030") \
+    X(TAG_ASPECT, "00280034") X(TAG_CENTRE, "00281050") \
+    X(TAG_WIDTH, "00281051") X(TAG_INTERCEPT, "00281052") \
+    X(TAG_SLOPE, "00281053") X(TAG_VOI_LUT, "00283010") \
+    X(TAG_MEASURES_GROUP, "00289110") X(TAG_WINDOW_GROUP, "00289132") \
+    X(TAG_RESCALE_GROUP, "00289145") X(TAG_REQUESTS, "00400275") \
+    X(TAG_HISTORY, "04000561") X(TAG_SHARED_GROUPS, "52009229") \
+    X(TAG_FRAME_GROUPS, "52009230")
+/* clang-format on */
+#define DICOM_TAG_ENUM(name, tag) name,
+enum dicom_tag { DICOM_TAGS(DICOM_TAG_ENUM) TAG_COUNT };
+#undef DICOM_TAG_ENUM
+
+/* Eight hex digits. */
+const char *dicom_tag(enum dicom_tag tag);
+
+/* The values or items of an attribute, as an array; NULL: it has none. */
+json_t *dicom_values(const json_t *o, enum dicom_tag tag);
+/* The first value, or "". */
+const char *dicom_text(const json_t *o, enum dicom_tag tag);
+/* The same in the bytes of the file, for a data set of dicom_from_dump. */
+const char *dicom_bytes(const json_t *o, enum dicom_tag tag);
+/* The first value, or 0. */
+int64_t dicom_number(const json_t *o, enum dicom_tag tag);
+/* The first `count` values.  False: there are fewer, or one is no number. */
+bool dicom_decimals(const json_t *o, enum dicom_tag tag, double *out, size_t count);
+
+/* Whether this is a UID, which can stand in a URL or a query as it is. */
+bool dicom_uid_is_good(const char *uid);
+
+/* Copy a text for display.  Chinese that was wrongly declared as Latin-1 is restored. */
+void dicom_repair(const char *text, char *out, size_t cap);
+
+/* Read what `dcmdump +F +L +Qn -Un` printed: an array with a data set for each file, whose
+ * member "file" is its path. */
+json_t *dicom_from_dump(struct view dump);
+
+#endif
