@@ -305,7 +305,11 @@ walk(struct page *p, const GumboNode *n, unsigned look, int depth)
     }
     if (e->tag == GUMBO_TAG_STYLE) {
         for (unsigned i = 0; i < e->children.length; i++) {
-            read_rules(p, text_view(((const GumboNode *)e->children.data[i])->v.text.text));
+            const GumboNode *child =
+                e->children.data[i]; /* within <svg> it may be an element */
+            if (child->type == GUMBO_NODE_TEXT || child->type == GUMBO_NODE_CDATA) {
+                read_rules(p, text_view(child->v.text.text));
+            }
         }
         return;
     }
