@@ -208,8 +208,7 @@ ask_rows(struct turn *t, const struct ask *a, const json_t *question)
     } else {
         refuse_answer(t, a, code, r.why);
     }
-    json_decref(r.answers);
-    free(r.why);
+    site_reply_free(&r);
 }
 
 static void

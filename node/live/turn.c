@@ -140,6 +140,7 @@ turn_ask(struct turn *t, const char *name, const json_t *question, json_t **answ
     }
     *answers = r.answers == NULL ? json_array() : r.answers;
     *why = strdup(turn_reason(r.why));
+    free(r.text);
     free(r.why);
     return code;
 }

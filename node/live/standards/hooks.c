@@ -84,8 +84,7 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
         cards_link(cards, url);
     }
     give(t, cards == NULL ? NULL : json_pack("{s:o}", "cards", cards));
-    json_decref(r.answers);
-    free(r.why);
+    site_reply_free(&r);
 }
 
 static void
