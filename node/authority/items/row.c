@@ -390,7 +390,7 @@ make_new(const struct item_names *n, const struct item_cells *c, const char *ans
     }
     set_field(row, "kind", kind);
     set_field(row, "name_zh", name);
-    if (row->item.name_zh[0] == '\0') {
+    if (row->item.name_zh[0] == '\0' || row->doubts[DOUBT_FIELD] == name) {
         row->doubts[DOUBT_FIELD] = ""; /* `name` ends with this call */
     }
     set_field(row, "specimen", specimen[0] != '\0' ? specimen : specimen_text(s.specimens));
