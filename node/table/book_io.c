@@ -112,6 +112,7 @@ void
 book_number(struct book *b, double n, const char *format, bool days_from_1904)
 {
     char room[NUMBER_CHARS];
+    b->days_from_1904 = b->days_from_1904 || days_from_1904;
     const size_t count = number_write(n, format, days_from_1904, room);
     book_piece(b, (struct view){(const uint8_t *)room, count}, (struct book_font){0});
 }
@@ -240,10 +241,41 @@ spread(struct book *b, struct book_sheet *s, size_t count, const struct book_are
     }
 }
 
+/* Readers take a bare number in a column of dates for days from 1900.  In a workbook that
+ * counts from 1904 it may be either, four years apart. */
+static void
+refuse_bare_days(struct book *b, struct book_sheet *s)
+{
+    enum { DAY_DIGITS = 5 };
+    bool dates[CSV_COLUMNS_MAX] = {false};
+    b->sheet = s;
+    for (size_t i = 0; i < s->cell_count; i++) {
+        const struct book_cell *c = &s->cells[i];
+        if (c->kind != BOOK_TEXT || c->count == 0 || c->column >= CSV_COLUMNS_MAX) {
+            continue;
+        }
+        const struct view text = {b->texts + c->at, c->count};
+        size_t digits = 0;
+        while (digits < text.count && is_digit(text.bytes[digits])) {
+            digits++;
+        }
+        if (text_has_any(text, "时间|日期|年月|date|Date|DATE|time|Time|TIME|_at")) {
+            dates[c->column] = true;
+        } else if (dates[c->column] && digits == DAY_DIGITS && text_is_decimal(text)) {
+            book_fault(b, c->row, c->column,
+                       _("is a number of days, which may count from 1900 or 1904: give the "
+                         "column a date format, check the dates, and save again"));
+        }
+    }
+}
+
 void
 book_settle(struct book *b, struct book_sheet *s)
 {
     sort(s);
+    if (b->days_from_1904) {
+        refuse_bare_days(b, s);
+    }
     const size_t count = s->cell_count;
     for (size_t i = 0; i < s->merged_count && b->status == STATUS_OK; i++) {
         const struct book_area *a = &s->merged[i];

@@ -49,6 +49,7 @@ struct book {
     size_t used, room, cell_count;
     size_t begin;        /* of the text that is being put together */
     bool raised, struck; /* its last piece is raised; some piece is struck out */
+    bool days_from_1904;
     enum status status;
     const char *why;
 };
