@@ -85,7 +85,7 @@ for _ in 1 2; do
     expect 1 --home "$A/h1" todo
     out_has "messages of mllp:127.0.0.1 could not be taken in that no more are kept"
     expect 0 --home "$A/h1" quarantine list
-    out_has "larger than a report"
+    out_has "more than 2,000 results"
     expect 0 --home "$A/h1" quarantine drop --from mllp:127.0.0.1
     out_has "4 records dropped"
 done

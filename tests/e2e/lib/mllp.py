@@ -118,7 +118,7 @@ def cases(port):
     got = line.ask(query + b"x" * (most - len(query) + 1))
     check("one byte more is too much", msa(got) == ("AE", "M1") and b"larger" in got, got)
     got = line.ask(one + filler + b"x" * 2000000)
-    check("a report that is too large is kept", msa(got) == ("AE", "M1") and b"larger than a report" in got, got)
+    check("a report that is too large is kept", msa(got) == ("AE", "M1") and b"more than 2,000 results" in got, got)
     # Whoever does not speak MLLP, hangs up or sends no end does not disturb the others.
     for data in (b"GET / HTTP/1.1\r\n\r\n", b"\x16\x03\x01\x02\0\x01\0", b"\x0b" + one[:50]) * 100:
         other = Line(port)
