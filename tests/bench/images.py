@@ -162,13 +162,13 @@ def main() -> None:
         folder = pathlib.Path(name)
         archives = [archive(folder, "one"), archive(folder, "two")]
         try:
+            card = run(sys.executable, "tests/e2e/lib/messages.py", "--card", "1").strip()
             run(sys.executable, "tests/e2e/lib/dicom.py", str(folder / "ct"), f"study={STUDY}", f"slices={SLICES}", f"size={SIZE}", "noise=40",
-                "birth=", "sex=")
+                f"patient={card}", "birth=", "sex=")
             run("storescu", "+sd", "127.0.0.1", str(archives[0][2]), str(folder / "ct"))
             os.environ["HUREN"] = HUREN
             run("scripts/alliance.sh", "up", str(folder / "a"), "2")
             connect(folder, [a[1] for a in archives])
-            card = run(sys.executable, "tests/e2e/lib/messages.py", "--card", "1").strip()
             day = datetime.date.today() - datetime.timedelta(days=2)
             (folder / "r.csv").write_text("检查号,身份证号,互认项目代码,检查项目,检查结论,检查时间,StudyInstanceUID\n"
                                           f"E1,{card},CT.CHEST.PLAIN,胸部CT平扫,正常,{day} 10:00,{STUDY}\n", encoding="utf-8")
