@@ -57,7 +57,9 @@ brief_make(uint16_t day, uint8_t status, const uint32_t *numbers, size_t count,
     if (count > REPORT_ITEMS_MAX) {
         return STATUS_TOO_BIG;
     }
-    if (status > BRIEF_STATUS_MAX) {
+    /* These values would be read back as another status with a critical value. */
+    if (status > BRIEF_STATUS_MAX ||
+        (status >= BRIEF_CRITICAL && status <= BRIEF_CRITICAL + BRIEF_CANCELLED)) {
         return STATUS_MALFORMED;
     }
     for (size_t i = 0; i < count; i++) {
