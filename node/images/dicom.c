@@ -180,9 +180,9 @@ read_attribute(const char *line, const char *charset)
         unquote(from, to, bytes);
     }
     decode(bytes, charset, text);
-    for (char *one = text; next != NULL && text[0] != '\0'; one = next + (next != NULL)) {
+    for (char *one = text; next != NULL && text[0] != '\0'; one = next) {
         if ((next = strchr(one, '\\')) != NULL) {
-            *next = '\0';
+            *next++ = '\0';
         }
         json_array_append_new(values, json_string(one));
     }
