@@ -26,7 +26,9 @@ echo "$scenario: HR_SEED=$HR_SEED"
 started=()     # daemons beside the alliance: process ids
 # A binary built with a sanitizer says what it finds in a file of its own, whoever started it
 # and whatever became of its output; finish() looks for these.
-export ASAN_OPTIONS="log_path=$work/sanitizer:verify_asan_link_order=0" UBSAN_OPTIONS="log_path=$work/sanitizer:print_stacktrace=1"
+# ASan's timed release of memory reads the clock within malloc, which deadlocks with libfaketime.
+export ASAN_OPTIONS="log_path=$work/sanitizer:verify_asan_link_order=0:allocator_release_to_os_interval_ms=-1"
+export UBSAN_OPTIONS="log_path=$work/sanitizer:print_stacktrace=1"
 export TSAN_OPTIONS="log_path=$work/sanitizer:exitcode=0"
 
 finish() {
