@@ -194,3 +194,38 @@ channels_is_replaced(struct publisher *p, const Hr__Report *report, bool *replac
                 first <= (int64_t)get_be64(d.replaced_s);
     return st;
 }
+
+enum status
+channels_erase(struct publisher *p, struct view name, const struct erased_persons *persons,
+               int64_t older_s)
+{
+    struct document d = {.count = 0};
+    struct view value;
+    if (name.count != HANDLE_BYTES) {
+        return STATUS_OK; /* the list of programs */
+    }
+    enum status st = get(p, name, &value);
+    memcpy(&d, value.bytes, value.count < sizeof d ? value.count : sizeof d);
+    bool goes = persons == NULL;
+    for (size_t i = 0; !goes && d.count > 0 && i < persons->count; i++) {
+        goes = memcmp(persons->at[i], d.person, PERSON_BYTES) == 0;
+    }
+    st = d.count > HANDLES_MAX ? STATUS_CORRUPT : st;
+    for (size_t i = 0; st == STATUS_OK && goes && i < d.count; i++) {
+        struct rows rows = {.at = NULL};
+        st = standing_rows(p, d.handles[i], &rows);
+        for (size_t k = 0; k < rows.count; k++) {
+            goes = goes &&
+                   (rows.at[k].type == LEDGER_ERASED || rows.at[k].what == PUBLISH_WITHDRAW);
+        }
+    }
+    if (st != STATUS_OK || !goes) {
+        return st;
+    }
+    if ((int64_t)get_be64(d.replaced_s) <= older_s) {
+        return store_kv_drop(p->txn, SPACE_CHANNELS, text_view(p->context->network), name);
+    }
+    memset(d.person, 0, sizeof d.person);
+    d.count = 0;
+    return write_document(p, name.bytes, &d);
+}

@@ -6,6 +6,7 @@
 #ifndef NODE_PUBLISH_CHANNELS_H
 #define NODE_PUBLISH_CHANNELS_H
 
+#include "node/publish/erasure/erased_persons.h"
 #include "node/publish/standing.h"
 
 /* Record the program and the document of a message, and which document it replaces. */
@@ -24,5 +25,11 @@ MUST_USE enum status channels_parent_rows(struct publisher *p, const Hr__Report 
 /* Did the replacement of this report's document arrive before it? */
 MUST_USE enum status channels_is_replaced(struct publisher *p, const Hr__Report *report,
                                           bool *replaced);
+
+/* Erase the row of a document if none of its results is left; `name` is the row's name.  With
+ * `persons`, only documents of these persons go, and the time of a replacement stays, as
+ * withdrawals do.  Without, everything goes that was not replaced since `older_s`. */
+MUST_USE enum status channels_erase(struct publisher *p, struct view name,
+                                    const struct erased_persons *persons, int64_t older_s);
 
 #endif

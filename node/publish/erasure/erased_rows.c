@@ -1,8 +1,10 @@
 /* publish/erasure/erased_rows.c: takes persons out of what the home knows of the hospital's own
- * patient numbers (numbers.h), and of withdrawals that it heard (ledger.h). */
+ * patient numbers (numbers.h), of withdrawals that it heard (ledger.h), and of document ids
+ * (channels.h). */
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/publish/channels.h"
 #include "node/publish/erasure/erased.h"
 #include "node/publish/numbers.h"
 #include "proto/bigend.h"
@@ -109,7 +111,8 @@ static const struct {
     const ProtobufCMessageDescriptor *of;
     enum row_fate (*clean)(const struct erased_wanted *w, ProtobufCMessage *m);
 } tables[] = {{SPACE_NUMBERS, &hr__patient_number__descriptor, clean_number},
-              {SPACE_TAKEN_BACK, &hr__taken_back_list__descriptor, clean_withdrawals}};
+              {SPACE_TAKEN_BACK, &hr__taken_back_list__descriptor, clean_withdrawals},
+              {SPACE_CHANNELS, NULL, NULL}}; /* clean_document reads these rows */
 
 static enum status
 write(struct store_txn *txn, const char *network, const struct erased_rows *at,
@@ -169,6 +172,14 @@ take(struct store_txn *txn, const char *network, const struct erased_wanted *wan
                : STATUS_CORRUPT;
 }
 
+static enum status
+clean_document(struct publisher *p, const struct erased_wanted *w, const struct erased_rows *at)
+{
+    publisher_forget(p);
+    return channels_erase(p, (struct view){at->after, at->after_count},
+                          w->older_s == 0 ? w->who : NULL, w->older_s);
+}
+
 enum status
 erased_rows_some(struct store_txn *txn, const char *network, const struct erased_wanted *wanted,
                  struct publisher *p, struct erased_rows *at, bool *over)
@@ -194,6 +205,10 @@ erased_rows_some(struct store_txn *txn, const char *network, const struct erased
         } else if (st == STATUS_OK) {
             memcpy(at->after, name.bytes, name.count);
             at->after_count = name.count;
+            if (tables[at->table].space == SPACE_CHANNELS) {
+                st = look ? STATUS_OK : clean_document(p, wanted, at);
+                continue;
+            }
             if (!look && wanted->at_s != 0 && tables[at->table].space == SPACE_NUMBERS &&
                 name.count == 8) {
                 st = mark(p, wanted, at, &value);
