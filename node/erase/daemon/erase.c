@@ -1,10 +1,10 @@
 /* erase/daemon/erase.c: what this home holds of a patient is erased (erase.h).
  *
  * Call "erase", args {network?, patients: [{type, value}], why, look?}: {results, copies,
- * messages, texts, left, others, old_store?, entry?}.  `look` only counts; `others` are
- * hospitals that publish results of the patient, too; `entry` is where our log says what was
- * erased.  The call ends with 1 if nothing is held.  With `again` results of before may be
- * published once more.
+ * messages, texts, left, others, other_networks?, old_store?, entry?}.  `look` only counts;
+ * `others` are hospitals that publish results of the patient, too; `entry` is where our log
+ * says what was erased.  The call ends with 1 if nothing is held.  With `again` results of
+ * before may be published once more.
  */
 #include <inttypes.h>
 #include <sodium.h>
@@ -159,6 +159,18 @@ others(const struct erasing *g, struct store_txn *txn)
     return list;
 }
 
+static json_t *
+other_networks(const struct network *n)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < n->engine->network_count; i++) {
+        if (&n->engine->networks[i] != n) {
+            json_array_append_new(list, json_string(n->engine->networks[i].name));
+        }
+    }
+    return list;
+}
+
 static void
 answer(struct erasing *g, struct store_txn *txn, const struct erase_counts *c)
 {
@@ -169,6 +181,9 @@ answer(struct erasing *g, struct store_txn *txn, const struct erase_counts *c)
                   (json_int_t)c->texts, "left", (json_int_t)c->left, "others", others(g, txn));
     if (upgrade_copy(n->engine, !g->look)) {
         json_object_set_new(o, "old_store", json_true());
+    }
+    if (n->engine->network_count > 1) {
+        json_object_set_new(o, "other_networks", other_networks(n));
     }
     if (!g->dry && g->logged_in[0] != '\0') {
         char entry[ENGINE_ENTRY_CHARS];
