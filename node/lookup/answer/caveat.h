@@ -52,6 +52,7 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(item_older, INFO, false, ITEM)                                                           \
     X(correction, CRITICAL, false, LOOKUP)                                                     \
     X(unordered_critical, CRITICAL, false, LOOKUP)                                             \
+    X(own_behind, CRITICAL, false, LOOKUP)                                                     \
     X(correction_seen, WARNING, false, LOOKUP)                                                 \
     X(silent, WARNING, false, LOOKUP)                                                          \
     X(refused, WARNING, false, LOOKUP)                                                         \

@@ -122,6 +122,7 @@ kind_of_warning(const Hr__Answer__Warning *w)
         SAME(posted);
         SAME(travels);
         SAME(uncovered);
+        SAME(own_behind);
     case HR__ANSWER__WARNING__WHAT__stale:
     case _HR__ANSWER__WARNING__WHAT_IS_INT_SIZE:
     default:

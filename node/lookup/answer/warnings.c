@@ -40,6 +40,9 @@ static const char *const warnings[] = {
     [HR__ANSWER__WARNING__WHAT__contradictions] = N_(
         "entries that contradict each other were found and left out; huren audit verify names "
         "them"),
+    [HR__ANSWER__WARNING__WHAT__own_behind] =
+        N_("UNCONFIRMED: this node may have been restored from a backup and has not caught up "
+           "yet; this hospital's own results may have been corrected, withdrawn or erased"),
 };
 
 void

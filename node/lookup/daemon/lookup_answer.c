@@ -12,6 +12,7 @@
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/places.h"
+#include "node/publish/daemon/publishing.h"
 #include "node/status/daemon/counters.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -343,6 +344,23 @@ find_unlinked(struct network *n)
     return u;
 }
 
+/* Does the answer show results of our own log while that log may lack its newest entries? */
+static bool
+is_own_behind(const struct answering *w)
+{
+    struct network *n = w->run->network;
+    struct store_txn *txn;
+    bool own = false, rebuilt = false;
+    for (size_t i = 0; n->current_key != NULL && !own && i < w->a.n_results; i++) {
+        own = strcmp(w->a.results[i]->issuer, n->engine->institution) == 0;
+    }
+    if (own && store_begin_read(n->engine->store, &txn) == STATUS_OK) {
+        rebuilt = engine_is_rebuilt(n, txn);
+        store_abort(txn);
+    }
+    return own && !rebuilt;
+}
+
 static void
 add_warnings(struct answering *w)
 {
@@ -360,6 +378,9 @@ add_warnings(struct answering *w)
         if (holds[i]) {
             (void)warn(w, (Hr__Answer__Warning__What)i, NULL);
         }
+    }
+    if (is_own_behind(w)) {
+        (void)warn(w, HR__ANSWER__WARNING__WHAT__own_behind, NULL);
     }
     const struct unlinked *unlinked = find_unlinked(run->network);
     for (size_t i = 0; i < unlinked->count; i++) {
