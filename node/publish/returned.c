@@ -375,6 +375,7 @@ store_match(const struct matching *x, const struct source *from, const Hr__Repor
     st = st == STATUS_OK ? store_record_put_own(p->txn, p->log, c->leaf,
                                                 (struct view){made->record, made->record_count})
                          : st;
+    p->reopened = p->reopened || c->held;
     if (st == STATUS_OK && !c->held) { /* the journal has the withdrawals of restricted ones */
         st = keep_withdrawal(p, c, rest, report, row.version.sent_s, x->id);
     }
@@ -428,10 +429,10 @@ try_report(struct matching *x, const struct source *from, const Hr__Report *repo
     return try_form(x, from, report, x->c->held ? &flipped : report_version2(arena, report));
 }
 
-/* A restricted entry has no brief that names its items.  Try every part of a short report, and
- * of a long one those that lack one result. */
+/* A restricted entry has no brief that names its items, and no brief names unmapped ones.  Try
+ * every part of a short report, and of a long one those that lack one result. */
 static enum status
-try_held_parts(struct matching *x, const struct source *from, const Hr__Report *whole)
+try_all_parts(struct matching *x, const struct source *from, const Hr__Report *whole)
 {
     enum { SHORT_ITEMS = 6, LONG_ITEMS = 64 };
     size_t n = whole->n_items;
@@ -457,7 +458,7 @@ try_parts(struct matching *x, const struct source *from, const Hr__Report *whole
 {
     enum status st = try_report(x, from, whole);
     if (st != STATUS_OK || x->done || x->c->held) {
-        return st == STATUS_OK && !x->done ? try_held_parts(x, from, whole) : st;
+        return st == STATUS_OK && !x->done ? try_all_parts(x, from, whole) : st;
     }
     struct brief with_uncoded = x->c->brief; /* a brief is silent on results mapped to "-" */
     with_uncoded.unmapped = true;
@@ -467,9 +468,10 @@ try_parts(struct matching *x, const struct source *from, const Hr__Report *whole
         return STATUS_NO_MEMORY;
     }
     st = part->n_items < whole->n_items ? try_report(x, from, part) : STATUS_OK;
-    return st == STATUS_OK && part->n_items < wider->n_items && wider->n_items < whole->n_items
-               ? try_report(x, from, wider)
-               : st;
+    if (st == STATUS_OK && part->n_items < wider->n_items && wider->n_items < whole->n_items) {
+        st = try_report(x, from, wider);
+    }
+    return st == STATUS_OK && x->c->brief.unmapped ? try_all_parts(x, from, part) : st;
 }
 
 static enum status

@@ -103,6 +103,30 @@ release_one(struct release_run *run, struct store_txn *txn, const struct candida
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* Revoke a grant that release_one cannot reach: its report was withdrawn, or has not been
+ * resent since a restore.  Such a report has no known number, so `--report` does not spare it.
+ */
+static enum status
+revoke_rest(struct release_run *run, struct store_txn *txn, const struct candidate *c,
+            const struct patient_keys keys[NETWORK_KEY_EPOCHS_MAX])
+{
+    struct pb_box box;
+    struct publisher *p;
+    enum status st = own_results_open(run->network, txn, c, keys, &box);
+    bool spared = st == STATUS_OK && run->report[0] != '\0' &&
+                  strcmp(run->report, ((const Hr__Report *)box.message)->report_id) != 0;
+    pb_close(&box);
+    if (spared || (st != STATUS_OK && st != STATUS_NOT_FOUND)) {
+        return st;
+    }
+    st = engine_publisher(run->network, txn, &p);
+    st = st == STATUS_OK ? grants_revoke_at(p, c->leaf, run->to) : st;
+    if (st == STATUS_OK) {
+        add_line(run, NULL, c->leaf, run->to, engine_now_ms() / 1000, "taken back");
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 static enum status
 release_all(struct release_run *run, struct store_txn *txn)
 {
@@ -118,6 +142,12 @@ release_all(struct release_run *run, struct store_txn *txn)
             const struct candidate *c = &found.at[i];
             if (c->log == n->pub.id && c->held && c->state == CANDIDATE_LIVE) {
                 st = release_one(run, txn, c, keys);
+            }
+        }
+        for (size_t i = 0; st == STATUS_OK && run->withdraw && i < found.count; i++) {
+            const struct candidate *c = &found.at[i];
+            if (c->log == n->pub.id && c->held) {
+                st = revoke_rest(run, txn, c, keys);
             }
         }
         candidates_free(&found);
@@ -420,8 +450,7 @@ engine_release_frame(struct network *n, const struct net_event *ev)
     *j = (struct hear_job){.network = n, .count = f->message.count};
     memcpy(j->institution, ev->institution, strlen(ev->institution) + 1);
     memcpy(j->message, f->message.bytes, j->count);
-    /* If the disk was full, the next ev->session brings the list again. */
-    /* If the disk was full, the next ev->session brings the list again. */
+    /* If the disk was full, the next session brings the list again. */
     engine_write(n->engine, &j->job, STORE_EXCHANGE, 512 + j->count, write_heard,
                  engine_written, j);
 }

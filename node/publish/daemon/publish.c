@@ -312,6 +312,10 @@ write_reports(struct store_txn *txn, void *ctx)
         publishing_in(run->network)->fed = (struct fed){.step = 0};
     }
     run->appended = st == STATUS_OK ? p->appended - before : 0;
+    if (st == STATUS_OK && p->reopened) {
+        run->held = true;
+        p->reopened = false;
+    }
     if (st == STATUS_OK && p->found_out) {
         st = engine_quarantine_take_up(txn, engine_now_ms() / 1000);
         p->found_out = false;
@@ -342,9 +346,9 @@ publish_done(void *ctx, enum status st)
     }
     if (st == STATUS_OK && run->appended > 0) {
         run->network->pub.dirty = true;
-        if (run->held) {
-            parts_changed_now(run->network, CHANGED_RESTRICTED);
-        }
+    }
+    if (st == STATUS_OK && run->held) {
+        parts_changed_now(run->network, CHANGED_RESTRICTED);
     }
     free(run->said);
     free(run);

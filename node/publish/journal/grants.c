@@ -29,17 +29,45 @@ grants_apply(struct publisher *p, const Hr__GrantChanged *item)
                                            (struct view){value, sizeof value});
 }
 
+static enum status
+change(struct publisher *p, ProtobufCBinaryData name, uint64_t leaf, int64_t until_s)
+{
+    Hr__GrantChanged item = HR__GRANT_CHANGED__INIT;
+    item.name = name;
+    item.until = until_s;
+    item.leaf = leaf;
+    enum status st = grants_apply(p, &item);
+    return st == STATUS_OK ? journal_add(p, HR__JOURNAL_ITEM__WHAT_GRANT, &item) : st;
+}
+
 enum status
 grants_change(struct publisher *p, const struct ledger_row *row, const char *institution,
               int64_t until_s)
 {
     uint8_t name[GRANT_NAME_BYTES_MAX];
-    Hr__GrantChanged item = HR__GRANT_CHANGED__INIT;
-    item.name = (ProtobufCBinaryData){name_of(row, institution, name), name};
-    item.until = until_s;
-    item.leaf = row->leaf;
-    enum status st = grants_apply(p, &item);
-    return st == STATUS_OK ? journal_add(p, HR__JOURNAL_ITEM__WHAT_GRANT, &item) : st;
+    return change(p, (ProtobufCBinaryData){name_of(row, institution, name), name}, row->leaf,
+                  until_s);
+}
+
+enum status
+grants_revoke_at(struct publisher *p, uint64_t leaf, const char *institution)
+{
+    uint8_t name[GRANT_NAME_BYTES_MAX];
+    struct view at = text_view(""), value;
+    enum status st;
+    while ((st = store_kv_next(p->txn, SPACE_RELEASE, text_view(p->context->network), at, &at,
+                               &value)) == STATUS_OK) {
+        if (at.count <= HANDLE_BYTES || at.count > sizeof name ||
+            value.count != GRANT_VALUE_BYTES) {
+            return STATUS_CORRUPT;
+        }
+        const struct view to = {at.bytes + HANDLE_BYTES, at.count - HANDLE_BYTES};
+        if (get_be64(value.bytes + 8) == leaf && view_equal(to, text_view(institution))) {
+            memcpy(name, at.bytes, at.count); /* a write ends the view */
+            return change(p, (ProtobufCBinaryData){at.count, name}, leaf, 0);
+        }
+    }
+    return st;
 }
 
 enum status

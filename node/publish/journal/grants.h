@@ -9,6 +9,11 @@
 MUST_USE enum status grants_change(struct publisher *p, const struct ledger_row *row,
                                    const char *institution, int64_t until_s);
 
+/* Revoke the grant that was made while this leaf was current.  This needs no row, so it also
+ * works for an entry that came back after a restore.  STATUS_NOT_FOUND: there was none. */
+MUST_USE enum status grants_revoke_at(struct publisher *p, uint64_t leaf,
+                                      const char *institution);
+
 /* Apply such an item of the journal; statuses as above. */
 MUST_USE enum status grants_apply(struct publisher *p, const Hr__GrantChanged *item);
 
