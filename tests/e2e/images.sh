@@ -106,6 +106,12 @@ look h2 6
 "$HUREN" --home "$A/h1" --json todo >"$work/out" 2>/dev/null || true
 grep -q '"kind":"images"' "$work/out" || fail "h1 is not told that its archive contradicts a report"
 
+# -- an open study ends with its result ------------------------------------------------------------
+opened h2 8
+slice --slice 0
+expect 0 --home "$A/h1" erase --patient "RI:$(card 8)" --reason wish --yes
+refused "no longer" --from h1 --door "$door" --slice 0
+
 # -- who saw it ------------------------------------------------------------------------------------
 expect 0 --home "$A/h1" --json audit who --patient "RI:$(card 1)"
 json "at the hospital" "('h2', 'images') in [(l['institution'], l['what']) for l in (o if isinstance(o, list) else [o])]" <"$work/out"

@@ -39,6 +39,7 @@ struct door {
     uint8_t name[IMAGES_DOOR_BYTES];
     int64_t used_ms;
     uint64_t leaf;
+    bool own;       /* `leaf` is in our log; otherwise the images came offline */
     bool copied;    /* it is logged that this member copies the images */
     json_t *report; /* what the archive is asked for: images/archive_io.h */
 };
@@ -341,6 +342,7 @@ open_door(const struct images_asker *who, const Hr__ImageAsk *ask)
     o->why = OPENED_IMAGES_TO;
     o->door.network = who->network;
     o->door.leaf = ask->leaf->index;
+    o->door.own = true;
     memcpy(o->door.institution, who->institution, sizeof o->door.institution);
     randombytes_buf(o->door.name, sizeof o->door.name);
     memcpy(o->asked.bytes, ask->asked.data, ask->asked.len == HASH_BYTES ? HASH_BYTES : 0);
@@ -392,6 +394,25 @@ find_door(struct images_doors *d, const struct images_asker *who, struct view na
     return NULL;
 }
 
+/* Whether a result of ours is still offered: it is not withdrawn, corrected or erased. */
+static bool
+is_offered(const struct network *n, uint64_t leaf)
+{
+    struct store_txn *txn;
+    struct view entry, record;
+    struct hash sealed;
+    bool live = false, held = false;
+    if (store_begin_read(n->engine->store, &txn) != STATUS_OK) {
+        return false;
+    }
+    bool offered = store_entry_get(txn, n->pub.id, leaf, &entry) == STATUS_OK &&
+                   candidates_sealed(entry, &sealed, &held) &&
+                   publisher_is_live(txn, n->pub.id, leaf, &live) == STATUS_OK && live &&
+                   store_record_get(txn, n->pub.id, leaf, &sealed, &record) == STATUS_OK;
+    store_abort(txn);
+    return offered;
+}
+
 static void ask_original(struct images_doors *d, const struct images_asker *who,
                          struct door *door, json_t *question);
 
@@ -401,6 +422,10 @@ ask_slice(struct images_doors *d, const struct images_asker *who, const Hr__Imag
     struct door *door = find_door(d, who, (struct view){ask->door.data, ask->door.len});
     if (door == NULL) {
         refuse(who, IMAGES_CLOSED);
+        return;
+    }
+    if (door->own && !is_offered(door->network, door->leaf)) {
+        refuse(who, IMAGES_NO_RESULT);
         return;
     }
     struct images_window window;
