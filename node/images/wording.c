@@ -2,14 +2,20 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "node/images/agreement.h"
+#include "proto/civil.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { FIELD_CHARS = 100, SERIES_NAMED = 6 };
+enum {
+    FIELD_CHARS = 100,
+    SERIES_NAMED = 6,
+    DAYS_APART_MAX = 1 /* an examination may pass midnight */
+};
 
 __attribute__((format(printf, 2, 3))) static void
 put(char out[WORDING_CHARS], const char *format, ...)
@@ -69,6 +75,39 @@ wording_study(const json_t *study, char out[WORDING_CHARS])
     put(out, _("Study of %s in that PACS: "), field(study, "study_date", day));
     put_patient(out, study);
     put_evidence(out, study);
+    return out;
+}
+
+/* The day of a text that begins with YYYY-MM-DD. */
+static bool
+read_day(const char *text, int32_t *days)
+{
+    if (strlen(text) < sizeof "YYYY-MM-DD" - 1 || text[4] != '-' || text[7] != '-') {
+        return false;
+    }
+    const int32_t year = (int32_t)strtol(text, NULL, 10),
+                  month = (int32_t)strtol(text + 5, NULL, 10),
+                  day = (int32_t)strtol(text + 8, NULL, 10);
+    if (!civil_is_date(year, month, day)) {
+        return false;
+    }
+    *days = civil_days(year, month, day);
+    return true;
+}
+
+const char *
+wording_other_date(const json_t *study, const char *examined_at, char out[WORDING_CHARS])
+{
+    const char *taken_on = json_text(study, "study_date");
+    int32_t taken, reported;
+    out[0] = '\0';
+    if (read_day(taken_on, &taken) && read_day(examined_at, &reported) &&
+        abs(taken - reported) > DAYS_APART_MAX) {
+        put(out,
+            _("The images are of %.10s, but the report is of %.10s. They may belong to another "
+              "examination."),
+            taken_on, examined_at);
+    }
     return out;
 }
 
@@ -149,7 +188,9 @@ wording_copy(const json_t *task, bool folder, char out[WORDING_CHARS])
     if (i == count) {
         put(out, "%s",
             folder ? _("INCOMPLETE. Run the command again to fetch the rest.")
-                   : _("INCOMPLETE. Look up again and copy once more; that fetches the rest."));
+                   : _("INCOMPLETE. Look up again and copy once more; that fetches the rest. "
+                       "If the same files stay missing, our PACS may refuse their type or "
+                       "compression: tell radiology."));
     } else if (sentences[i][1] != NULL) {
         put(out, "%s", _(sentences[i][1]));
     }

@@ -12,6 +12,9 @@ enum { WORDING_CHARS = 2000 };
 
 /* The PACS's own patient and what agrees, from the "study" of an answer to "open", or NULL. */
 const char *wording_study(const json_t *study, char out[WORDING_CHARS]);
+/* A warning if that study was not taken when the report says. */
+const char *wording_other_date(const json_t *study, const char *examined_at,
+                               char out[WORDING_CHARS]);
 /* What the viewer leaves out of that study. */
 const char *wording_left_out(const json_t *study, char out[WORDING_CHARS]);
 /* Whose number it is in the local PACS (copy_owner). */

@@ -14,6 +14,7 @@
 #include "node/images/geometry.h"
 #include "node/images/pinyin.h"
 #include "node/images/study.h"
+#include "node/images/wording.h"
 #include "proto/text.h"
 
 #define CARD "11010519491231002X"
@@ -246,12 +247,36 @@ a_dump_gives_names_and_frames(void **state)
     json_decref(all);
 }
 
+static bool
+warns(const char *study_date, const char *examined_at)
+{
+    char text[WORDING_CHARS];
+    json_t *study = json_pack("{s:s}", "study_date", study_date);
+    (void)wording_other_date(study, examined_at, text);
+    json_decref(study);
+    return text[0] != '\0';
+}
+
+static void
+a_study_of_another_day_is_pointed_out(void **state)
+{
+    (void)state;
+    assert_true(warns("2015-02-06", "2026-12-23T10:00:00+08:00"));
+    assert_true(warns("2026-12-25", "2026-12-23T10:00:00+08:00"));
+    assert_true(warns("2026-12-21", "2026-12-23"));
+    assert_false(warns("2026-12-23", "2026-12-23T10:00:00+08:00"));
+    assert_false(warns("2026-12-31", "2027-01-01T00:10:00+08:00"));
+    assert_false(warns("", "2026-12-23T10:00:00+08:00"));
+    assert_false(warns("2026-13-40", "2026-12-23T10:00:00+08:00"));
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_study_needs_positive_evidence),
         cmocka_unit_test(an_accession_number_may_be_used_again),
+        cmocka_unit_test(a_study_of_another_day_is_pointed_out),
         cmocka_unit_test(pinyin_is_understood),
         cmocka_unit_test(a_uid_leads_nowhere_else),
         cmocka_unit_test(slices_come_in_their_order),

@@ -28,17 +28,39 @@ find_result(struct turn *t, const char *view, size_t row)
     return r;
 }
 
+/* Like turn_say, under the heading of the answer's patient, and by default with a link back to
+ * that answer. */
+static void
+say_for(struct turn *t, const char *view, unsigned status, const char *text)
+{
+    const struct live_view *v = t->session == NULL ? NULL : live_view_find(t->session, view);
+    struct page p = {0};
+    if (v == NULL) {
+        turn_say(t, status, text);
+        return;
+    }
+    if (t->back[0] == '\0') {
+        snprintf(t->back, sizeof t->back, "/lookup/%s", view);
+    }
+    t->a->status = status;
+    turn_begin_for(t, &p, _("Images"), v->asked);
+    page_html(&p, "<p class=alert>%s</p><p><a href=\"%s%s\">%s</a></p>", text, t->session->base,
+              t->back, _("Back"));
+    turn_page(t, &p);
+}
+
 void
 film_post(struct turn *t, struct live_view *v)
 {
-    char row[NUMBER_CHARS], path[100], *why;
+    char row[NUMBER_CHARS], view[LIVE_ID_CHARS], path[100], *why;
     size_t at = strtoul(turn_field(t, "row", row, sizeof row), NULL, 10);
     json_t *r = find_result(t, v->id, at);
     if (r == NULL) {
         return;
     }
     const char *person = json_text(v->asked, "person");
-    snprintf(path, sizeof path, "/images/%s/%zu", v->id, at);
+    snprintf(view, sizeof view, "%s", v->id);
+    snprintf(path, sizeof path, "/images/%s/%zu", view, at);
     bool by_stick = !json_flag(r, "images_here");
     json_t *args = json_pack("{s:s,s:s,s:I,s:s*}", "do", by_stick ? "ask" : "open", "origin",
                              json_text(r, "origin"), "leaf", (json_int_t)json_number(r, "leaf"),
@@ -47,13 +69,13 @@ film_post(struct turn *t, struct live_view *v)
     json_t *lines = turn_rows(turn_call(t, "images", args), &why);
     json_t *door = json_array_get(lines, 0);
     if (why != NULL || door == NULL) {
-        turn_say(t, 502, why == NULL ? "" : why);
+        say_for(t, view, 502, why == NULL ? "" : why);
     } else if (t->session == NULL) {
         turn_go(t, "/");
     } else if (by_stick) {
-        turn_say(t, 200,
-                 _("The question goes with the next stick, and the images come with one "
-                   "after that. Then they open from this result: look up again."));
+        say_for(t, view, 200,
+                _("The question goes with the next stick, and the images come with one "
+                  "after that. Then they open from this result: look up again."));
     } else {
         json_object_set(r, "film", door);
         turn_go(t, path);
@@ -126,7 +148,7 @@ film_keep(struct turn *t, struct live_view *v)
     const json_t *task = json_array_get(lines, 0);
     v = t->session == NULL ? NULL : live_view_find(t->session, view);
     if (why != NULL || task == NULL) {
-        turn_say(t, 422, why == NULL ? _("Copying could not begin. Try again.") : why);
+        say_for(t, view, 422, why == NULL ? _("Copying could not begin. Try again.") : why);
     } else if (v == NULL) {
         turn_go(t, "/");
     } else if (strcmp(json_text(task, "state"), "copying") == 0) {
@@ -319,6 +341,9 @@ get_page(struct turn *t, const char *view, size_t row, const json_t *r)
               _("Back to the results"));
     page_html(&p, "<p class=\"whose%s\">%s</p>", study == NULL ? " alert" : "",
               wording_study(study, text));
+    if (wording_other_date(study, json_text(r, "examined_at"), text)[0] != '\0') {
+        page_html(&p, "<p class=\"dated alert\">%s</p>", text);
+    }
     page_html(&p, "<p class=%s>%s</p>", json_number(study, "missing") > 0 ? "alert" : "s",
               wording_left_out(study, text));
     put_tools(&p);
@@ -341,7 +366,7 @@ film_get(struct turn *t, const char *path)
         return;
     }
     if (film == NULL || end == path + count + 1) {
-        turn_say(t, 404, _("These images were not opened. Open them from the result."));
+        say_for(t, view, 404, _("These images were not opened. Open them from the result."));
     } else if (*end == '\0') {
         get_page(t, view, row, r);
     } else if (strcmp(end, "/kept") == 0) {

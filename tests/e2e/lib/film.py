@@ -33,6 +33,12 @@ def main():
     b.loaded(lambda: b.value("document.querySelector('form.ask').submit()"))
     if not b.value("!!document.querySelector('form[action$=\"/images\"]')"):
         sys.exit("the result has no button for its images: " + b.value("document.body.innerText")[:600])
+    results = b.value("location.href")
+    b.open(results.replace("/lookup/", "/images/") + "/0")
+    if number[-4:] not in b.value("document.querySelector('header').innerText") or not b.value("!!document.querySelector('main .alert')"):
+        print("a refusal lacks the patient's heading:", b.value("document.body.innerText")[:300])
+    b.open(results)
+    b.events.clear()  # the browser logs that refusal's status
     began = time.monotonic()
     b.loaded(lambda: b.value("document.querySelector('form[action$=\"/images\"] button').click()"))
     until(b, f"({SHOWN}).startsWith('blob:')", "no first slice")
@@ -69,6 +75,8 @@ def main():
     until(b, "parseInt(document.querySelector('output').textContent) < 30", "it does not play")
     if "测试" not in b.value("document.querySelector('.whose').textContent"):
         print("the PACS's patient is not shown")
+    if "2026-01-01" not in b.value("(document.querySelector('.dated') || {textContent: ''}).textContent"):
+        print("nothing warns that the study is of another day than the report")
     if b.value("document.documentElement.scrollWidth > innerWidth"):
         print("the page scrolls sideways")
     for event in b.events:
