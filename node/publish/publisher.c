@@ -125,6 +125,7 @@ struct adding {
     bool moving;   /* the report is that of an entry which is being moved */
     bool replayed; /* it came before the restore, too */
     bool any_found, older, contradicts;
+    bool rowless; /* before this message, an entry of the patient had come back without a row */
 };
 
 /* The handle for the row of a step.  What comes from a replaced leaf, and what takes its place,
@@ -178,6 +179,9 @@ match_returned(struct adding *a)
         numbers_people_add(&people, i < a->named.count ? a->named.ids[i]
                                                        : a->left.ids[i - a->named.count]);
     }
+    for (size_t i = 0; st == STATUS_OK && !a->rowless && i < a->named.count; i++) {
+        st = returned_any(p, a->m, a->named.ids[i], &a->rowless);
+    }
     for (size_t i = 0; st == STATUS_OK && p->merged && i < p->number_count; i++) {
         st = numbers_people(p, p->numbers[i], &people);
     }
@@ -211,7 +215,7 @@ add_under(struct adding *a, size_t at)
                                 .held = a->admission == ADMIT_RESTRICTED,
                                 .seen_before = f->seen_before,
                                 .repeated = (f->repeated || a->replayed) && !a->moving,
-                                .returned = unknown ? p->returned : NO_LEAF,
+                                .returned = unknown || a->rowless ? p->returned : NO_LEAF,
                                 .standing = f->at,
                                 .standing_count = f->count,
                                 .beside_count = f->beside,

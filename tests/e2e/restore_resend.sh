@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Tier: change
 # Goal: between a restore and the laboratory's resend, own results carry a warning and grants can
-# be revoked; after the resend, the remaining grants work and nothing is published twice.
+# be revoked; after the resend, the remaining grants work, withdrawals hold, and nothing is
+# published twice.
 # Method: two nodes.  All decisions are made after the backup, so only the log has them.
 . tests/e2e/lib/common.sh
 up 2
@@ -14,12 +15,16 @@ messages 4 1 >"$work/open.hl7"
 # Two results that no code map explains; the first is withdrawn later.
 messages 5 1 | tr '\r' '\n' | sed -E '/^OBX/{s/^OBX\|1\|([^|]*)\|[^|]*/OBX|1|\1|X1^某院自建指数甲^L/; p; s/OBX\|1/OBX|2/; s/X1\^某院自建指数甲/X2^某院自建指数乙/}' >"$work/two.hl7"
 sed -E '/^OBX\|2/d; /^OBX/s/\|F(\||$)/|D\1/' "$work/two.hl7" >"$work/one_deleted.hl7"
+# The laboratory system withdraws this report later; another program sent it.
+messages 6 1 | sed '1s/^\(MSH|[^|]*\)|[^|]*/\1|PLATFORM/' >"$work/platform.hl7"
+messages 6 1 --status C | tr '\r' '\n' | sed -E '/^OBX/s/\|C(\||$)/|D\1/' >"$work/withdrawal.hl7"
 h1 0 import "$work/open.hl7"
 h1 0 backup "$work/backup"
 h1 0 import --hold "$work/restricted.hl7"
 for patient in 1 2; do h1 0 release --patient "RI:$(card $patient)" --to h2; done
 try --home "$A/h1" import "$work/two.hl7" "$work/one_deleted.hl7"
 out_has "1 withdrawn"
+h1 0 import "$work/platform.hl7"
 wait_same "$A/h2" h1
 wait_same "$A/regulator" h1
 
@@ -46,5 +51,10 @@ wait_until "the grant works again" opens 2
 
 try --home "$A/h1" import "$work/two.hl7" "$work/one_deleted.hl7"
 out_has "0 published, 0 corrected, 0 withdrawn"
+
+try --home "$A/h1" import "$work/withdrawal.hl7"
+try --home "$A/h1" import "$work/platform.hl7"
+look h1 6
+json "a withdrawal that overtakes the resend holds" "[r['status'] for r in o['results']] == ['withdrawn']" <"$work/out"
 h1 0 --json status
 json "every entry has its report again" "o['networks'][0]['without_report'] == 0" <"$work/out"
