@@ -43,7 +43,7 @@ struct brief {
     uint8_t status; /* enum brief_status, at most BRIEF_STATUS_MAX */
     bool more;      /* the report has numbers that are not in the list */
     bool unmapped;  /* it has results without a number: nobody can look them up by item */
-    /* It has a critical value.  Release 0.4.0 takes such a status for an unknown one, which
+    /* It has a critical value.  Release 0.3.0 takes such a status for an unknown one, which
      * matters to it only for a corrected report in a Publish entry; so that has no mark. */
     bool critical;
     uint32_t count;

@@ -14,7 +14,7 @@ enum {
     FORMAT_HOME = 4,     /* the store and the files beside it */
     FORMAT_ENTRY = 2,    /* entries of logs */
     FORMAT_CONTROL = 3,  /* calls over HOME/control */
-    FORMAT_EVIDENCE = 2, /* 1 unless a decision names an item that 0.4.0 does not know */
+    FORMAT_EVIDENCE = 2, /* 1 unless a decision names an item that 0.3.0 does not know */
     FORMAT_BACKUP = 5,
     FORMAT_BUNDLE = 2,
     FORMAT_CONFIG = 2

@@ -15,7 +15,7 @@
 
 enum {
     NETWORK_ITEMS_MAX = 10000, /* in one data directory */
-    /* Releases up to 0.4.0 know the built-in items up to this number, and no others. */
+    /* Releases up to 0.3.0 know the built-in items up to this number, and no others. */
     ITEMS_OF_EVERY_RELEASE = 249
 };
 

@@ -5,7 +5,7 @@
  * Rules of the pack with `source: annex` or `limit: annex` read it through the member
  * `annex` of the decision input.
  *
- * Releases up to 0.4.0 refuse a table with an item that they do not know, but they ignore the
+ * Releases up to 0.3.0 refuse a table with an item that they do not know, but they ignore the
  * second part of an annex's file.  So all other items stand there, in a table with the same
  * columns, the column `listed` (yes or empty), and those that define a network's own item
  * (rules/items.h).  Rows for built-in items of a later release have no effect.  Pure. */
