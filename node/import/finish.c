@@ -281,7 +281,8 @@ is_unmapped(struct import_run *r, const Hr__Report *report, const Hr__Item *item
                 !specimen_fits(key.specimens, SPECIMEN_BLOOD)};
         r->handler->unmapped(r->handler->user, &u);
     }
-    return true;
+    /* A "-" stays in force for new results, so a growing catalog fails no import. */
+    return gained == NULL || r->again;
 }
 
 /* Is this what look-ups search for: a result of a laboratory, or an examination? */
@@ -447,6 +448,7 @@ import_again(const struct import_options *o, Hr__Report *report,
         return STATUS_NO_MEMORY;
     }
     r->o = o;
+    r->again = true;
     r->file = "";
     r->handler = handler;
     r->counts = counts;

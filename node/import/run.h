@@ -19,6 +19,7 @@ struct said_name {
 struct import_run {
     const struct import_options *o;
     const char *file;
+    bool again; /* the report is published already, and only its items are looked for */
     const struct import_handler *handler;
     struct import_counts *counts;
     struct report_arena *arena; /* of the current record */

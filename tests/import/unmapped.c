@@ -93,7 +93,7 @@ test_pasted_rows_explain_all_codes(void **state)
 }
 
 static void
-test_a_dash_lapses_when_the_catalog_gains_the_name(void **state)
+test_a_dash_is_questioned_when_the_catalog_gains_the_name(void **state)
 {
     (void)state;
     static const char text[] =
@@ -114,7 +114,7 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_a_dash_lapses_when_the_catalog_gains_the_name),
+        cmocka_unit_test(test_a_dash_is_questioned_when_the_catalog_gains_the_name),
         cmocka_unit_test(test_pasted_rows_explain_all_codes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
