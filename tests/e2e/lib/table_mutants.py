@@ -16,6 +16,8 @@ TABLE = [["报告单号", "姓名", "身份证号", "项目名称", "结果", "�
          ["T2", "李测二", "420581195102024019", "钠", "140", "mmol/L", "137-147", "2026-01-21 09:10", "空腹"]]
 # The written list: brackets in these headings do not change whose result it is, of when, or what.
 PLAIN_HEADINGS = {"报告单号", "单位", "参考范围", "备注"}
+# Any heading that begins with this word heads remarks, and its cells are shown whatever follows the word.
+REMARKS = "备注"
 
 
 def csv(path, book):
@@ -92,11 +94,12 @@ def mutants(write):
     for r, row in enumerate(TABLE):
         for k, text in enumerate(row):
             for new in ("", text + "7", text + "<5；其他", text + "（上次）"):
-                if not (r == 0 and "（" in new and text in PLAIN_HEADINGS):
+                if not (r == 0 and ("（" in new and text in PLAIN_HEADINGS or new.startswith(REMARKS))):
                     yield f"{r},{k}: {new}", put(r, k, [(new, "")])
             yield f"{r},{k}: a further cell", put(r, k, [("其他", "")], 0)
             for look in LOOKS[write]:
-                yield f"{r},{k}: {look}", put(r, k, [(text, look)])
+                if (text, look) != (REMARKS, "raised"):
+                    yield f"{r},{k}: {look}", put(r, k, [(text, look)])
         if write != csv and r > 0:
             yield f"{r}: hidden", put(r, 0, [(row[0], "hidden")])
     for r in range(len(base) + 1):
