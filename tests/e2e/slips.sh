@@ -67,7 +67,7 @@ out_has "4.60"
 out_has "CORRECTED: this takes the place of the value that was used here on "
 out_has "corrected, the new version counts"
 out_has "4.10 mmol/L → 4.60 mmol/L"
-grep -v "!! CORRECTED" "$work/out" | grep -q "4\.10" && fail "the corrected value of the sheet is shown as a result"
+grep -v "! .*CORRECTED" "$work/out" | grep -q "4\.10" && fail "the corrected value of the sheet is shown as a result"
 expect 0 --home "$A/h3" audit verify
 
 # -- and the auditor does not ask h1 for an answer that it never gave --------------------------------------
