@@ -54,19 +54,32 @@ choose_answered(struct lookup *l, const struct hr_item *held)
     return *known != NULL ? *known : &none;
 }
 
+/* Find for each ordered item the highest number in the catalog that answers it. */
+static void
+find_highest(struct lookup *l)
+{
+    const struct hr_catalog *catalog = policy_set_catalog(l->place.policy);
+    for (size_t i = 0; i < hr_catalog_count(catalog); i++) {
+        const struct hr_item *item = hr_catalog_at(catalog, i);
+        const struct answered *a = choose_answered(l, item);
+        for (size_t k = 0; k < a->count; k++) {
+            uint32_t *highest = &l->highest[a->at[k].asked];
+            *highest = item->number > *highest ? item->number : *highest;
+        }
+    }
+    l->has_highest = true;
+}
+
 /* Mark the ordered items that a full brief may hide.  It lists the smallest numbers. */
 static void
 find_hidden(struct lookup *l, const struct brief *b, bool hidden[LOOKUP_ITEMS_MAX])
 {
-    const struct hr_catalog *catalog = policy_set_catalog(l->place.policy);
     uint32_t last = b->count == 0 ? 0 : b->numbers[b->count - 1];
-    memset(hidden, 0, l->question.item_count * sizeof *hidden);
-    for (size_t i = 0; b->more && i < hr_catalog_count(catalog); i++) {
-        const struct hr_item *item = hr_catalog_at(catalog, i);
-        const struct answered *a = choose_answered(l, item->number > last ? item : NULL);
-        for (size_t k = 0; k < a->count; k++) {
-            hidden[a->at[k].asked] = true;
-        }
+    if (b->more && !l->has_highest) {
+        find_highest(l);
+    }
+    for (size_t i = 0; i < l->question.item_count; i++) {
+        hidden[i] = b->more && l->highest[i] > last;
     }
 }
 
