@@ -65,8 +65,8 @@ ask_until_nothing_is_logged() {
         done
         "$HUREN" --home "$h2" lookup --patient "RI:$b" --item LAB.K >/dev/null 2>&1 || true
         wait "${asking[@]}" || true
-        "$HUREN" --home "$h1" lookup --patient "RI:$a" --item LAB.K >/dev/null 2>"$work/err" || true
-        grep -q "refuses: its store is full" "$work/err" && { echo "the reserve took $((5 * i)) look-ups"; return 0; }
+        "$HUREN" --home "$h1" lookup --patient "RI:$a" --item LAB.K >"$work/out" 2>&1 || true
+        grep -q "refuses: its store is full" "$work/out" && { echo "the reserve took $((5 * i)) look-ups"; return 0; }
     done
     fail "the reserve of $h2 has no end"
 }
