@@ -117,6 +117,9 @@ doubt=$(python3 -c 'import json, sys; print(json.loads(sys.stdin.readline())["do
 expect 0 --home "$A/h1" --json erase --patient "$you" --reason other --yes
 json "it stays" "(o['results'], o['left']) == (0, 1)" <"$work/out"
 expect 0 --home "$A/h2" --json lookup --patient "$you" --item LAB.K
+asked=$EPOCHSECONDS
+is_later() { [ "$EPOCHSECONDS" -gt "$asked" ]; }
+wait_until "the answer is later than the erasure" is_later
 expect 0 --home "$A/h1" doubt answer "$doubt" confirmed --note "measured again"
 scripts/alliance.sh stop "$A/h1"
 scripts/alliance.sh start "$A/h1"

@@ -257,6 +257,7 @@ struct reading_text {
     const Hr__ExchEntry *e;
     const Hr__Kept *kept;
     const uint8_t *salt;
+    bool later; /* the entry was written after the erasure was requested */
 };
 
 static bool
@@ -334,6 +335,14 @@ text_concerns(const struct reading_text *r, size_t decisions)
     if (r->s->who->older_s != 0) {
         return true; /* only old entries are opened */
     }
+    if (r->later) { /* only the dispute about a result that the erasure had to wait for */
+        const Hr__Leaf *leaf =
+            r->e->what_case == HR__EXCH_ENTRY__WHAT_CONFIRMED ? r->e->confirmed->leaf
+            : r->e->what_case == HR__EXCH_ENTRY__WHAT_DOUBTED ? r->e->doubted->leaf
+                                                              : NULL;
+        return is_result(r, leaf) && strcmp(leaf->origin, r->s->network->pub.origin) == 0 &&
+               leaf->index < r->s->who->size;
+    }
     switch ((int)r->e->what_case) {
     case HR__EXCH_ENTRY__WHAT_OUTCOME:
         return is_decided(r->s->who, decisions, r->e->outcome->decided);
@@ -388,7 +397,8 @@ is_young(const struct reading_text *r)
 static enum status
 text_at(struct reading_text *r, struct erase_state *at)
 {
-    if (is_young(r)) {
+    r->later = is_young(r);
+    if (r->later && r->s->who->older_s != 0) {
         return STATUS_OK;
     }
     uint8_t salt[STORE_SALT_BYTES];
