@@ -30,7 +30,7 @@ out_has "recognize"
 expect 2 --home "$A/h2" lookup --from "$work/a.hl7" # no image
 ! grep -q "shared librar" "$work/err" || fail "a library is missing: $(cat "$work/err")"
 expect 0 --home "$A/h1" --lang zh todo
-out_has "暂无待办事项"
+out_has "本节点没有备份记录"
 
 [ "$(id -u)" = 0 ] || { echo "SKIPPED HERE: only root can try an empty root"; exit 77; }
 root="$work/any where"
