@@ -178,16 +178,16 @@ format_of(lxw_workbook *book, bool bordered)
 }
 
 static enum status
-fill(const char *path, const char *title, struct view csv, bool signs)
+fill(lxw_workbook *book, const struct workbook_sheet *s)
 {
     struct csv_error error;
+    const char *title = s->title;
+    struct view csv = s->csv;
     struct writer *w = calloc(1, sizeof *w);
-    lxw_workbook *book = w == NULL ? NULL : workbook_new(path);
-    w = book == NULL ? (free(w), NULL) : w;
     if (w == NULL) {
         return STATUS_NO_MEMORY;
     }
-    w->sheet = workbook_add_worksheet(book, NULL);
+    w->sheet = workbook_add_worksheet(book, s->name);
     w->title = format_of(book, false);
     w->head = format_of(book, true);
     w->text = format_of(book, true);
@@ -222,7 +222,7 @@ fill(const char *path, const char *title, struct view csv, bool signs)
             (void)worksheet_set_row(w->sheet, 0, 2 * LINE_POINTS, NULL);
             write_line(w, 0, title, w->title);
         }
-        if (signs) { /* a reader takes this row for no result, as it begins so */
+        if (s->signs) { /* a reader takes this row for no result, as it begins so */
             write_line(w, w->row + 1,
                        _("Compiled by:                    Checked by:                    Date: "
                          "         "
@@ -230,27 +230,44 @@ fill(const char *path, const char *title, struct view csv, bool signs)
                        w->plain);
         }
     }
-    lxw_error bad = workbook_close(book);
     free(w);
-    return st != STATUS_OK ? st : bad == LXW_NO_ERROR ? STATUS_OK : STATUS_IO;
+    return st;
+}
+
+enum status
+workbook_make(const struct workbook_sheet *sheets, size_t sheet_count, uint8_t **out,
+              size_t *count)
+{
+    /* The library writes to a named file only. */
+    char draft[] = "/tmp/huren-XXXXXX", error[FILE_ERROR_CHARS];
+    int fd = mkstemp(draft);
+    *out = NULL;
+    if (fd < 0) {
+        return STATUS_IO;
+    }
+    lxw_workbook *book = workbook_new(draft);
+    enum status st = book == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < sheet_count; i++) {
+        st = fill(book, &sheets[i]);
+    }
+    if (book != NULL && workbook_close(book) != LXW_NO_ERROR && st == STATUS_OK) {
+        st = STATUS_IO;
+    }
+    st = st == STATUS_OK ? file_read(draft, WORKBOOK_MAX, out, count, error) : st;
+    (void)close(fd);
+    (void)unlink(draft);
+    return st;
 }
 
 enum status
 workbook_write(const char *path, const char *title, struct view csv, bool signs,
                char error[FILE_ERROR_CHARS])
 {
-    /* The library writes to a name only, and a crash must not leave half a file under ours. */
-    char draft[] = "/tmp/huren-XXXXXX";
+    const struct workbook_sheet sheet = {.title = title, .csv = csv, .signs = signs};
     uint8_t *bytes = NULL;
     size_t count = 0;
-    int fd = mkstemp(draft);
     snprintf(error, FILE_ERROR_CHARS, _("%.300s: the workbook cannot be written"), path);
-    enum status st = fd < 0 ? STATUS_IO : fill(draft, title, csv, signs);
-    st = st == STATUS_OK ? file_read(draft, WORKBOOK_MAX, &bytes, &count, error) : st;
-    if (fd >= 0) {
-        (void)close(fd);
-        (void)unlink(draft);
-    }
+    enum status st = workbook_make(&sheet, 1, &bytes, &count);
     st =
         st == STATUS_OK ? file_write(path, (struct view){bytes, count}, 0644, true, error) : st;
     free(bytes);

@@ -17,4 +17,15 @@
 MUST_USE enum status workbook_write(const char *path, const char *title, struct view csv,
                                     bool signs, char error[FILE_ERROR_CHARS]);
 
+/* The same with several sheets, in memory.  The caller frees *out.  STATUS_IO, STATUS_TOO_BIG,
+ * STATUS_NO_MEMORY. */
+struct workbook_sheet {
+    const char *name; /* of its tab, at most 31 characters; NULL: a default */
+    const char *title;
+    struct view csv;
+    bool signs;
+};
+MUST_USE enum status workbook_make(const struct workbook_sheet *sheets, size_t sheet_count,
+                                   uint8_t **out, size_t *count);
+
 #endif
