@@ -30,7 +30,14 @@ msgstr ""
 def folders(top):
     """Where sources with texts for people lie."""
     return [top / "proto", top / "policy", top / "crypto", top / "store",
-            *sorted(p for p in (top / "node").iterdir() if p.is_dir() and any(p.rglob("*.c")))]
+            *sorted(p for p in (top / "node").iterdir() if p.is_dir() and any(p.rglob("*.c"))),
+            *sorted(p.parent for p in top.glob("node/*/*/zh_CN.po"))]
+
+
+def own(folder: pathlib.Path, pattern: str) -> list[pathlib.Path]:
+    """The sources of a folder, without those of subfolders that have a zh_CN.po of their own."""
+    others = {p.parent for p in folder.glob("*/zh_CN.po")}
+    return sorted(p for p in folder.rglob(pattern) if others.isdisjoint(p.parents))
 
 
 def run(*words, text=None):
@@ -47,7 +54,7 @@ def texts(folder):
              "--add-location=file", "--sort-output", "-k",
              *(f"--keyword={name}:{at}" for name, at in KEYWORDS.items()),
              *(f"--flag={name}:{KEYWORDS[name]}:c-format" for name in FORMATS)]
-    sources = sorted(p.relative_to(folder).as_posix() for p in folder.rglob("*.[ch]"))
+    sources = sorted(p.relative_to(folder).as_posix() for p in own(folder, "*.[ch]"))
     # With --omit-header xgettext drops the characters of a text that are not ASCII.
     found = run(*words, "--directory", str(folder), *sources).partition("\n\n")[2] if sources else ""
     return HEADER + "\n" + found if found else ""
@@ -74,7 +81,7 @@ def has_words(text):
 
 def unmarked(folder):
     """Sentences that a call passes on to people without a mark: (file, line, text)."""
-    for path in sorted(folder.rglob("*.c")):
+    for path in own(folder, "*.c"):
         source = path.read_text()
         for call in SPOKEN.finditer(source):
             rest = re.sub(rf"\bN?_\((?:\s*{TEXT}|\s*PRI\w+)+\s*\)", "", call.group())

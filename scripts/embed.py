@@ -21,6 +21,7 @@ files.append(("live/icon.svg", pathlib.Path("node/live/icon.svg").read_bytes()))
 files.append(("live/film.js", pathlib.Path("node/live/film.js").read_bytes()))
 files.append(("live/answers.json", pathlib.Path("node/live/answers.json").read_bytes()))
 files.append(("live/style.css", (reset + pathlib.Path("node/live/style.css").read_text()).encode()))
+files += [(p.relative_to("node").as_posix(), p.read_bytes()) for p in sorted(pathlib.Path("node/live").glob("*/*.css"))]
 files += [(f"schema/{p.name}", p.read_bytes()) for p in sorted(pathlib.Path("node/export/schema").iterdir())]
 lines = ['#include "node/rules/embedded.h"', "#include <string.h>", LONG_STRINGS]
 for n, (_, data) in enumerate(files):
