@@ -304,8 +304,9 @@ match_all(struct planner *p)
         if (p->is_new[i] && plan_reason(p->in->message, said.item) != 0) {
             doubt_other_times(p, &said);
         }
-        p->out->older = p->out->older || (p->is_new[i] && p->in->repeated);
-        p->is_new[i] = p->is_new[i] && !p->in->repeated;
+        bool repeated = p->in->repeated || (p->in->replayed != NULL && p->in->replayed[i]);
+        p->out->older = p->out->older || (p->is_new[i] && repeated);
+        p->is_new[i] = p->is_new[i] && !repeated;
     }
 }
 

@@ -117,6 +117,8 @@ struct plan_input {
     bool repeated;     /* it is the very message whose results were corrected since */
     uint64_t returned; /* entries from here on may just have come back after a restore;
                           NO_LEAF: none has */
+    /* NULL, or for each result of the message: it was published before a restore */
+    const bool *replayed;
     const struct standing *standing;
     size_t standing_count;
     size_t beside_count; /* behind these: what stands under other numbers.  A withdrawal makes

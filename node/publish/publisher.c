@@ -122,8 +122,8 @@ struct adding {
         left; /* the identifiers in the message, if its results go to another patient */
     struct found found[PUBLISH_IDENTIFIERS_MAX]; /* of each identifier */
     enum admission admission;
-    bool moving;   /* the report is that of an entry which is being moved */
-    bool replayed; /* it came before the restore, too */
+    bool moving;          /* the report is that of an entry which is being moved */
+    const bool *replayed; /* see struct plan_input */
     bool any_found, older, contradicts;
     bool rowless; /* before this message, an entry of the patient had come back without a row */
 };
@@ -214,7 +214,8 @@ add_under(struct adding *a, size_t at)
                                 .ledger_key = p->context->ledger_key,
                                 .held = a->admission == ADMIT_RESTRICTED,
                                 .seen_before = f->seen_before,
-                                .repeated = (f->repeated || a->replayed) && !a->moving,
+                                .repeated = f->repeated && !a->moving,
+                                .replayed = a->replayed,
                                 .returned = unknown || a->rowless ? p->returned : NO_LEAF,
                                 .standing = f->at,
                                 .standing_count = f->count,

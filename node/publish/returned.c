@@ -572,11 +572,12 @@ holds_result(const struct sources *versions, const struct publish_message *m,
     return holds;
 }
 
-/* The results of one message may have gone into several entries.  If it is not recognized, it
- * would replace their later versions, whose messages have not come again yet. */
+/* The results of one message may have gone into several entries, and some into none because
+ * they were withdrawn or outdated when it came.  A result that is not recognized would replace
+ * its later versions, whose messages have not come again yet. */
 static enum status
-is_replayed(struct publisher *p, const struct publish_message *m, const struct people *people,
-            bool *replayed)
+find_replayed(struct publisher *p, const struct publish_message *m, const struct people *people,
+              const bool **replayed)
 {
     struct sources versions = {.at = NULL};
     enum status st = STATUS_OK;
@@ -591,16 +592,17 @@ is_replayed(struct publisher *p, const struct publish_message *m, const struct p
         }
         versions.count = kept;
     }
-    *replayed = versions.count > 0;
-    for (size_t i = 0; *replayed && i < m->report->n_items; i++) {
-        *replayed = holds_result(&versions, m, m->report->items[i]);
+    bool *each = report_alloc(p->arena, m->report->n_items + 1);
+    for (size_t i = 0; each != NULL && i < m->report->n_items; i++) {
+        each[i] = holds_result(&versions, m, m->report->items[i]);
     }
-    return st;
+    *replayed = each;
+    return each == NULL ? STATUS_NO_MEMORY : st;
 }
 
 enum status
 returned_match(struct publisher *p, const struct publish_message *m,
-               const struct people *people, bool barred, bool *replayed)
+               const struct people *people, bool barred, const bool **replayed)
 {
     struct sources sources = {.at = NULL};
     struct source said = {.report = m->report, .row.version.sent_s = m->sent_s};
@@ -622,7 +624,7 @@ returned_match(struct publisher *p, const struct publish_message *m,
         st = match_person(p, m->report, m->sent_s, people->ids[i], &sources);
     }
     return st == STATUS_OK && m->withdraw == 0 && m->sent_s != 0
-               ? is_replayed(p, m, people, replayed)
+               ? find_replayed(p, m, people, replayed)
                : st;
 }
 

@@ -57,9 +57,11 @@ MUST_USE enum status returned_any(struct publisher *p, const struct publish_mess
 /* Store rows and records for the entries of these people that hold the results of this message
  * or of earlier versions of its order: whole or in part, as sent or as moved.  If the message
  * is `barred` (admit.h), that happens only while an entry of its order still stands.
- * *replayed: each of its results is in an entry already, so none of them is new. */
+ * *replayed stays as it is, or says for each of its results whether that is in an entry
+ * already, and therefore not new.  It lives until the publisher's next message. */
 MUST_USE enum status returned_match(struct publisher *p, const struct publish_message *m,
-                                    const struct people *people, bool barred, bool *replayed);
+                                    const struct people *people, bool barred,
+                                    const bool **replayed);
 
 /* The same for the results that were moved with this number, whose old records are here. */
 MUST_USE enum status returned_match_moved(struct publisher *p, uint64_t number);

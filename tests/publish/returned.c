@@ -421,6 +421,36 @@ a_report_of_an_earlier_release_is_found_by_what_that_knew(void **state)
     assert_true(has_record(&p->after, 0));
 }
 
+/* No entry holds the withdrawn result, so no entry holds the whole message. */
+static void
+a_report_that_was_partly_withdrawn_beforehand_is_found_again(void **state)
+{
+    struct pair *p = *state;
+    struct world_report first, gone, later;
+    struct publish_message report = {.sent_s = FIXTURE_NOW - 300};
+    struct publish_message withdrawal = {.withdraw = REASON_IN_ERROR,
+                                         .sent_s = FIXTURE_NOW - 200};
+    struct publish_message correction = {.sent_s = FIXTURE_NOW - 100};
+    world_report(&first, "A", WORLD_CARD);
+    (void)world_item(&first, "LAB.NA", "140");
+    world_report(&gone, "A", WORLD_CARD);
+    world_report(&later, "A", WORLD_CARD);
+    later.report.n_items = 0;
+    later.report.held = true;
+    later.report.reported_at = text_of("2027-01-12T09:00:00+08:00");
+    world_item(&later, "LAB.NA", "150")->status = later.report.status = text_of("corrected");
+    OK(world_message(&p->before, 0, &gone, &withdrawal));
+    OK(world_message(&p->before, 0, &first, &report));
+    OK(world_message(&p->before, 0, &later, &correction));
+    const uint64_t size = world_size(&p->before, 0);
+    take_back(p);
+    OK(world_message(&p->after, 0, &first, &report));
+    assert_int_equal(p->after.step_count, 0);
+    OK(world_message(&p->after, 0, &later, &correction));
+    assert_int_equal(world_size(&p->after, 0), size);
+    assert_int_equal(waiting(&p->after), 0);
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int
@@ -439,6 +469,7 @@ main(void)
         TEST(a_correction_without_its_first_version_is_found_again),
         TEST(a_held_report_takes_the_place_of_its_old_entry_once),
         TEST(a_report_of_an_earlier_release_is_found_by_what_that_knew),
+        TEST(a_report_that_was_partly_withdrawn_beforehand_is_found_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
