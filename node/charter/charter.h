@@ -335,6 +335,9 @@ struct charter_settings {
     char *const *sensitive; /* item codes, sorted */
     size_t identifier_type_count;
     char *const *identifier_types; /* sorted; those of DESIGN 5 are not listed */
+    size_t basis_count;
+    char *const *bases; /* accepted legal bases of a look-up; none: all */
+    bool basis_required, user_required;
 };
 void charter_settings(const struct charter *c, struct charter_settings *out);
 bool charter_is_sensitive(const struct charter *c, const char *item);
