@@ -18,8 +18,7 @@ base_of(void *user, const char *network, enum charter_kind kind)
 {
     const struct charter_next *next = user;
     (void)network;
-    (void)kind;
-    return next->base;
+    return kind == next->header.kind ? next->base : charter_document(next->charter, kind);
 }
 
 /* Say what changes from the version in force, and write the file. */
