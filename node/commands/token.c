@@ -103,7 +103,8 @@ token_new(struct cli *cli, int argc, char **argv)
     enum live_role role = role_name == NULL ? LIVE_NOBODY : live_role_find(role_name);
     if (role == LIVE_NOBODY || argc > 1) {
         return cli_error(cli, CLI_TROUBLE,
-                         "wants --role doctor, operator, auditor or integration");
+                         "wants --role doctor, operator, auditor, integration, affairs, "
+                         "commission or official");
     }
     if (name != NULL && (strlen(name) >= LIVE_TOKEN_NAME_CHARS || strchr(name, '\n') != NULL ||
                          !text_is_utf8(text_view(name), NULL))) {

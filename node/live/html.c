@@ -138,15 +138,32 @@ put_link(struct page *p, const struct html_frame *f, const char *path, const cha
               strcmp(f->path, path) == 0 ? " aria-current=page" : "", name);
 }
 
+static void
+put_routes(struct page *p, const struct html_frame *f)
+{
+    const struct route *r;
+    if (f->s == NULL || f->s->launched || f->routes == NULL) {
+        return;
+    }
+    for (size_t i = 0; (r = route_at(f->routes, i)) != NULL; i++) {
+        if (r->title != NULL && (r->roles & ROUTE_FOR(f->s->role)) != 0) {
+            put_link(p, f, r->path, _(r->title));
+        }
+    }
+}
+
 void
 html_begin(struct page *p, const struct html_frame *f)
 {
     page_html(p,
               "<!doctype html><html lang=%s><meta charset=utf-8><meta name=viewport "
               "content=\"width=device-width,initial-scale=1\"><title>%s · %s</title><link "
-              "rel=stylesheet href=/style.css><link rel=icon href=/icon.svg><header><nav "
-              "aria-label=\"%s\"><ul>",
-              words_english() ? "en" : "zh-CN", f->title, _("Huren"), _("pages"));
+              "rel=stylesheet href=/style.css><link rel=icon href=/icon.svg>",
+              words_english() ? "en" : "zh-CN", f->title, _("Huren"));
+    if (f->style != NULL) {
+        page_html(p, "<link rel=stylesheet href=\"%s\">", f->style);
+    }
+    page_html(p, "<header><nav aria-label=\"%s\"><ul>", _("pages"));
     if (f->who != NULL) {
         put_who(p, f->who, f->now_s);
         page_put(p, "<li>");
@@ -158,7 +175,7 @@ html_begin(struct page *p, const struct html_frame *f)
         page_put(p, "<!-- the hospital's system opens the next patient -->");
     } else if (f->s != NULL && live_session_is_doctor(f->s)) {
         put_link(p, f, "/", _("Look up"));
-    } else if (f->s != NULL) {
+    } else if (f->s != NULL && live_session_is_operator(f->s)) {
         put_link(p, f, "/", _("To do"));
         put_link(p, f, "/network", _("Network"));
         if (f->s->role == LIVE_OPERATOR) {
@@ -169,6 +186,7 @@ html_begin(struct page *p, const struct html_frame *f)
         put_link(p, f, "/recalls", _("Recalls"));
         put_link(p, f, "/state", _("State"));
     }
+    put_routes(p, f);
     page_html(p, "<li><a href=\"%s%s", f->s == NULL ? "" : f->s->base,
               strcmp(f->path, "/") == 0 ? "" : f->path); /* anybody may have written it */
     page_put(p, "%s\" lang=%s>%s</a>", words_english() ? "/zh" : "/en",

@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+#include "node/live/route.h"
 #include "node/live/session.h"
 #include "node/rules/page.h"
 
@@ -26,10 +27,12 @@ void html_viewer(struct page *p, const json_t *result);
 
 struct html_frame {
     const char *title;
-    const char *institution;      /* name of the hospital */
-    const struct live_session *s; /* NULL: nobody is signed in */
-    const char *path;             /* of this page, for the link to the other language */
-    const json_t *who;            /* the patient of the page (live_view.asked), or NULL */
+    const char *institution;           /* name of the hospital */
+    const struct live_session *s;      /* NULL: nobody is signed in */
+    const struct route *const *routes; /* for the navigation */
+    const char *style;                 /* path of a second style sheet, or NULL */
+    const char *path;                  /* of this page, for the link to the other language */
+    const json_t *who;                 /* the patient of the page (live_view.asked), or NULL */
     int64_t now_s;
 };
 void html_begin(struct page *p, const struct html_frame *f);

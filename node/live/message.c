@@ -233,6 +233,23 @@ live_cookie_value(const char *cookies, const char *name, char *out, size_t cap)
 }
 
 void
+live_attachment(const char *name, char out[LIVE_DISPOSITION_CHARS])
+{
+    enum { NAME_BYTES_MAX = 180 };
+    char ascii[NAME_BYTES_MAX + 1] = "", encoded[3 * NAME_BYTES_MAX + 1] = "";
+    name = strlen(name) > NAME_BYTES_MAX ? "download" : name;
+    for (size_t i = 0, n = 0; name[i] != '\0'; i++) {
+        uint8_t c = (uint8_t)name[i];
+        bool plain = (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') ||
+                     strchr(".-_", c) != NULL;
+        ascii[i] = (char)(plain ? c : '_');
+        n += (size_t)snprintf(encoded + n, sizeof encoded - n, plain ? "%c" : "%%%02X", c);
+    }
+    snprintf(out, LIVE_DISPOSITION_CHARS, "attachment; filename=\"%s\"; filename*=UTF-8''%s",
+             ascii, encoded);
+}
+
+void
 live_pack(const struct live_request *q, struct live_answer *a)
 {
     enum { SMALL_BYTES = 1400, GZIP = 16 + MAX_WBITS, MEMORY = 8 };

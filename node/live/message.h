@@ -13,6 +13,7 @@ enum {
     LIVE_BUNDLE_BYTES_MAX = 16 * 1024 * 1024, /* of programs that speak a standard */
     LIVE_PATH_CHARS_MAX = 200,
     LIVE_LOCATION_CHARS = 256,
+    LIVE_DISPOSITION_CHARS = 800,
     LIVE_COOKIE_CHARS = 256,
     LIVE_CHANCE_BYTES = 64
 };
@@ -39,9 +40,10 @@ struct live_answer {
     const char *allow; /* the methods that would do, for 405; static; NULL: not said */
     char *body;        /* allocated; the server frees it; NULL: empty */
     size_t size;
-    bool packed;                        /* by gzip */
-    char location[LIVE_LOCATION_CHARS]; /* where a browser goes next; "": nowhere */
-    char cookie[LIVE_COOKIE_CHARS];     /* Set-Cookie; "": none */
+    bool packed;                              /* by gzip */
+    char location[LIVE_LOCATION_CHARS];       /* where a browser goes next; "": nowhere */
+    char cookie[LIVE_COOKIE_CHARS];           /* Set-Cookie; "": none */
+    char disposition[LIVE_DISPOSITION_CHARS]; /* Content-Disposition; "": none */
     bool trusted; /* asked by a program with a valid token, whose connection may stay open */
     bool scripts; /* the page has scripts of ours, which get pictures */
     unsigned fresh_s; /* how long a browser may keep the answer; 0: not at all */
@@ -77,6 +79,9 @@ bool live_form_part(const char *type, struct view body, const char *name, struct
 
 /* The value of a cookie, copied to out[0..cap); "" if there is none. */
 void live_cookie_value(const char *cookies, const char *name, char *out, size_t cap);
+
+/* The header Content-Disposition for a download with this UTF-8 file name (RFC 6266). */
+void live_attachment(const char *name, char out[LIVE_DISPOSITION_CHARS]);
 
 /* Pack a text for a browser that can unpack it, so that a page is there at once over a slow
  * line. Nobody can guess a secret from the size: only who is signed in chooses what stands

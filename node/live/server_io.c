@@ -250,6 +250,7 @@ send_answer(struct visit *v)
     header(r, "Allow", a->allow != NULL ? a->allow : "");
     header(r, "WWW-Authenticate", a->status == MHD_HTTP_UNAUTHORIZED ? "Bearer" : "");
     header(r, "Retry-After", a->status == MHD_HTTP_SERVICE_UNAVAILABLE ? "5" : "");
+    header(r, "Content-Disposition", a->disposition);
     header(r, "Location", a->location);
     header(r, "Set-Cookie", a->cookie);
     allow_origin(v, r, a->status == MHD_HTTP_NO_CONTENT);

@@ -119,6 +119,12 @@ live_session_is_doctor(const struct live_session *s)
     return s->role == LIVE_DOCTOR || s->role == LIVE_INTEGRATION;
 }
 
+bool
+live_session_is_operator(const struct live_session *s)
+{
+    return s->role == LIVE_OPERATOR || s->role == LIVE_AUDITOR;
+}
+
 struct live_view *
 live_view_add(struct live_session *s, const uint8_t chance[16], json_t *asked, json_t *answer)
 {

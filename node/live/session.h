@@ -87,6 +87,8 @@ struct live_session *live_session_find(struct live_sessions *all, const char *id
                                        int64_t now_s);
 /* Does it show the doctor's pages? */
 bool live_session_is_doctor(const struct live_session *s);
+/* Does it show the pages of operators and auditors? */
+bool live_session_is_operator(const struct live_session *s);
 /* End a session and forget its answers. */
 void live_session_end(struct live_session *s);
 /* End all of them. */

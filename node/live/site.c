@@ -8,16 +8,17 @@
 
 #include "node/live/api.h"
 #include "node/live/desk/doctor.h"
+#include "node/live/govern/routes.h"
 #include "node/live/health.h"
+#include "node/live/office/routes.h"
 #include "node/live/operator/operator.h"
 #include "node/live/standards/fhir.h"
 #include "node/live/standards/hooks.h"
 #include "node/live/turn.h"
-#include "node/rules/embedded.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { STYLE_FRESH_S = 3600 };
+static const struct route *const tables[] = {office_routes, govern_routes, NULL};
 
 enum status
 site_open(const struct site_options *options, struct site **out)
@@ -27,6 +28,7 @@ site_open(const struct site_options *options, struct site **out)
         return STATUS_NO_MEMORY;
     }
     (*out)->options = *options;
+    (*out)->routes = tables;
     (*out)->used.since_s = options->began_s;
     return STATUS_OK;
 }
@@ -144,20 +146,6 @@ post_login(struct turn *t)
     turn_go(t, "/");
 }
 
-/* The style, or the icon in the browser's tab. */
-static void
-get_file(struct turn *t, const char *name, const char *type)
-{
-    const struct embedded_file *f = embedded_find(name);
-    char *copy = f == NULL ? NULL : malloc(f->data.count + 1);
-    if (copy != NULL) {
-        memcpy(copy, f->data.bytes, f->data.count);
-        copy[f->data.count] = '\0';
-    }
-    turn_body(t, type, copy);
-    t->a->fresh_s = STYLE_FRESH_S;
-}
-
 /* ---- routes ---- */
 
 /* The rest of the path if it begins with `start`, or NULL. */
@@ -180,11 +168,47 @@ change_language(struct turn *t)
     char page[LIVE_PATH_CHARS_MAX + 1];
     snprintf(page, sizeof page, "%.*s", (int)(end - path), path);
     bool ours = page[0] == '/' && page[1] != '/' &&
-                page[strspn(page, "/abcdefghijklmnopqrstuvwxyz0123456789")] == '\0';
+                page[strspn(page, "/._-abcdefghijklmnopqrstuvwxyz0123456789"
+                                  "ABCDEFGHIJKLMNOPQRSTUVWXYZ")] == '\0';
     snprintf(t->a->cookie, sizeof t->a->cookie,
              "lang=%s; Path=/; Max-Age=31536000; SameSite=Lax", end + 1);
     turn_go(t, ours ? page : "/");
     return true;
+}
+
+/* The first page in the navigation of this role, or NULL. */
+static const struct route *
+landing(enum live_role role)
+{
+    const struct route *r;
+    for (size_t i = 0; (r = route_at(tables, i)) != NULL; i++) {
+        if (r->title != NULL && (r->roles & ROUTE_FOR(role)) != 0) {
+            break;
+        }
+    }
+    return r;
+}
+
+/* Answer a signed-in user.  A launched session stays with its one patient. */
+static void
+dispatch(struct turn *t)
+{
+    const struct live_session *s = t->session;
+    bool post = t->q->post;
+    const struct route *r = s->launched ? NULL : route_find(tables, post, t->path, s->role);
+    if (r != NULL) {
+        t->route = r;
+        t->rest = t->path + strlen(r->path);
+        r->answer(t);
+    } else if (live_session_is_doctor(s)) {
+        (post ? doctor_post : doctor_get)(t, t->path);
+    } else if (live_session_is_operator(s)) {
+        (post ? operator_post : operator_get)(t, t->path);
+    } else if (!post && strcmp(t->path, "/") == 0 && (r = landing(s->role)) != NULL) {
+        turn_go(t, r->path);
+    } else {
+        turn_say(t, 404, _("There is no such page."));
+    }
 }
 
 static void
@@ -197,10 +221,8 @@ post(struct turn *t)
         live_session_end(t->session);
         t->session = NULL;
         turn_go(t, "/");
-    } else if (live_session_is_doctor(t->session)) {
-        doctor_post(t, path);
     } else {
-        operator_post(t, path);
+        dispatch(t);
     }
 }
 
@@ -229,15 +251,15 @@ site_answer(struct site *s, const struct live_request *q, struct live_answer *a)
     }
     choose_language(&t);
     if (strcmp(q->path, "/style.css") == 0) {
-        get_file(&t, "live/style.css", "text/css; charset=utf-8");
+        turn_embedded(&t, "live/style.css", "text/css; charset=utf-8");
         return;
     }
     if (strcmp(q->path, "/film.js") == 0) {
-        get_file(&t, "live/film.js", "text/javascript; charset=utf-8");
+        turn_embedded(&t, "live/film.js", "text/javascript; charset=utf-8");
         return;
     }
     if (strcmp(q->path, "/icon.svg") == 0) {
-        get_file(&t, "live/icon.svg", "image/svg+xml");
+        turn_embedded(&t, "live/icon.svg", "image/svg+xml");
         return;
     }
     if (change_language(&t)) {
@@ -257,9 +279,7 @@ site_answer(struct site *s, const struct live_request *q, struct live_answer *a)
         get_login(&t, false);
     } else if (q->post) {
         post(&t);
-    } else if (live_session_is_doctor(t.session)) {
-        doctor_get(&t, t.path);
     } else {
-        operator_get(&t, t.path);
+        dispatch(&t);
     }
 }

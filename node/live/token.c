@@ -8,8 +8,8 @@
 
 enum { LINE_CHARS = 2 * HASH_BYTES + LIVE_TOKEN_NAME_CHARS + 80 };
 
-static const char *const role_names[LIVE_ROLES] = {"", "doctor", "operator", "auditor",
-                                                   "integration"};
+static const char *const role_names[LIVE_ROLES] = {
+    "", "doctor", "operator", "auditor", "integration", "affairs", "commission", "official"};
 
 const char *
 live_role_name(enum live_role role)

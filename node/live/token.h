@@ -19,6 +19,9 @@ enum live_role {
     LIVE_OPERATOR,    /* sees the state of the node, and no patient */
     LIVE_AUDITOR,     /* the same, and recalls and refused documents */
     LIVE_INTEGRATION, /* the hospital's system: like a doctor, and opens pages for one */
+    LIVE_AFFAIRS,     /* a hospital's medical affairs office (医务科) */
+    LIVE_COMMISSION,  /* the health commission (卫健委) */
+    LIVE_OFFICIAL,    /* an official who signs for the network's authority */
     LIVE_ROLES
 };
 

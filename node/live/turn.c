@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/rules/embedded.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -18,6 +19,29 @@ turn_body(struct turn *t, const char *type, char *body)
     a->body = body;
     a->size = body == NULL ? 0 : strlen(body);
     a->status = body == NULL ? 503 : a->status;
+}
+
+void
+turn_download(struct turn *t, const char *type, const char *name, void *bytes, size_t size)
+{
+    struct live_answer *a = t->a;
+    free(a->body);
+    a->type = type;
+    a->body = bytes;
+    a->size = bytes == NULL ? 0 : size;
+    a->status = bytes == NULL ? 503 : a->status;
+    if (bytes != NULL) {
+        live_attachment(name, a->disposition);
+    }
+}
+
+void
+turn_embedded(struct turn *t, const char *name, const char *type)
+{
+    enum { FRESH_S = 3600 };
+    const struct embedded_file *f = embedded_find(name);
+    turn_body(t, type, f == NULL ? NULL : strndup((const char *)f->data.bytes, f->data.count));
+    t->a->fresh_s = FRESH_S;
 }
 
 void
@@ -45,6 +69,8 @@ turn_begin_for(struct turn *t, struct page *p, const char *title, const json_t *
     html_begin(p, &(struct html_frame){.title = title,
                                        .institution = t->site->options.institution,
                                        .s = t->session,
+                                       .routes = t->site->routes,
+                                       .style = t->route == NULL ? NULL : t->route->style,
                                        .path = t->q->post || foreign ? "/" : t->path,
                                        .who = who,
                                        .now_s = t->q->now_s});
@@ -101,6 +127,12 @@ turn_field(const struct turn *t, const char *name, char *out, size_t cap)
         out[0] = '\0'; /* a value that is too long leaves its beginning there */
     }
     return out;
+}
+
+bool
+turn_file(const struct turn *t, const char *name, struct view *out)
+{
+    return live_form_part(t->q->type, t->q->body, name, out) && out->count > 0;
 }
 
 /* ---- questions, RPCs and services ----------------------------------------------------- */

@@ -17,6 +17,7 @@ struct site {
     struct site_options options;
     struct live_sessions sessions;
     struct jwt_used used;
+    const struct route *const *routes; /* the tables of live/route.h; NULL ends the list */
 };
 
 struct turn {
@@ -24,6 +25,8 @@ struct turn {
     const struct live_request *q;
     struct live_answer *a;
     const char *path;             /* of the page, without the base of its session */
+    const struct route *route;    /* the row that answers; NULL: it is in no table */
+    const char *rest;             /* what follows the path of its route */
     struct live_session *session; /* NULL: nobody is signed in */
     char session_id[LIVE_ID_CHARS];
     char back[64];   /* the page from which it was asked; "": the first one */
@@ -35,6 +38,13 @@ struct turn {
 /* Answer with `body`, which is allocated and then belongs to the answer; NULL: memory is short.
  * `type` is static. */
 void turn_body(struct turn *t, const char *type, char *body);
+/* Answer with a style sheet or script that is built into the program, such as "live/style.css".
+ */
+void turn_embedded(struct turn *t, const char *name, const char *type);
+/* Answer with a file that the browser saves as `name` (UTF-8).  Takes `bytes`, as turn_body
+ * does. */
+void turn_download(struct turn *t, const char *type, const char *name, void *bytes,
+                   size_t size);
 /* Begin a page with its head; end it and answer with it. */
 void turn_begin(struct turn *t, struct page *p, const char *title);
 /* The same for a page about one patient: live_view.asked. */
@@ -53,6 +63,9 @@ void turn_remember(struct turn *t);
 
 /* The value of a field of the form; "" if it has none. */
 const char *turn_field(const struct turn *t, const char *name, char *out, size_t cap);
+/* The file that a multipart form sent in this field; it lives as long as the request.  False:
+ * the user chose none, or it is empty. */
+bool turn_file(const struct turn *t, const char *name, struct view *out);
 
 /* ---- questions, RPCs and services ---- */
 

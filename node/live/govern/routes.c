@@ -1,0 +1,3 @@
+#include "node/live/govern/routes.h"
+
+const struct route govern_routes[] = {{.path = NULL}};

@@ -1,0 +1,3 @@
+#include "node/live/office/routes.h"
+
+const struct route office_routes[] = {{.path = NULL}};
