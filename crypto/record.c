@@ -204,6 +204,17 @@ record_open_with_patient(struct view record, const uint8_t record_key[KEY_BYTES]
     return st;
 }
 
+void
+record_toggle_cipher(uint8_t *record, size_t count, const uint8_t k[KEY_BYTES])
+{
+    uint8_t *const body = record + RECORD_HEAD_BYTES;
+
+    assert(count >= RECORD_OVERHEAD_BYTES);
+    /* Block 0 of the stream keys Poly1305. */
+    (void)crypto_stream_xchacha20_xor_ic(body, body, count - RECORD_OVERHEAD_BYTES,
+                                         RECORD_NONCE, 1, k);
+}
+
 const uint8_t *
 record_salt(struct view record)
 {

@@ -80,6 +80,10 @@ MUST_USE enum status record_open_with_k(struct view record, const uint8_t k[KEY_
 MUST_USE enum status record_k(struct view record, const uint8_t record_key[KEY_BYTES],
                               uint8_t k[KEY_BYTES]);
 
+/* Decrypt the padded report of a record in place, or encrypt it again.  Nothing is verified,
+ * and the head and the tag stay.  `count` is at least RECORD_OVERHEAD_BYTES. */
+void record_toggle_cipher(uint8_t *record, size_t count, const uint8_t k[KEY_BYTES]);
+
 /* The salt `r` of a record, or NULL if it is none.  Whoever has the record or evidence of it
  * knows these SALT_BYTES, and nobody can guess them. */
 const uint8_t *record_salt(struct view record);

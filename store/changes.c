@@ -52,7 +52,7 @@ record_sound(const struct run *r, struct view key)
     if (!r->c->sealed_of(NULL, log.origin, entry, sealed.bytes)) {
         return STATUS_CORRUPT;
     }
-    return store_record_get(r->t, id, leaf, &sealed, &entry);
+    return record_check(r->t, id, leaf, &sealed);
 }
 
 /* Whether a row is what it was when it was written. */

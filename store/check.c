@@ -369,7 +369,7 @@ row_records(struct check *c, struct store_txn *t, struct view key, struct view v
         check_report(c, "record", leaf, _("record of an entry that has none"));
         return STATUS_OK;
     }
-    st = store_record_get(t, id, leaf, &sealed, &entry);
+    st = record_check(t, id, leaf, &sealed);
     if (is_damage(st)) {
         check_report(c, "record", leaf, _("record differs from the hash in its entry"));
         st = STATUS_OK;

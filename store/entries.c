@@ -1,4 +1,4 @@
-/* The functions of log.h that read entries, tiles and proofs, and those for records. */
+/* The functions of log.h that read entries, tiles and proofs. */
 #include <string.h>
 
 #include "crypto/tlog/tile.h"
@@ -274,83 +274,4 @@ store_prove_consistency(struct store_txn *t, uint32_t id, uint64_t old_size,
     return tree_check_consistency(old_root, old_size, root, size, proof, *count) == STATUS_OK
                ? STATUS_OK
                : STATUS_CORRUPT;
-}
-
-/* ---- records ---- */
-
-enum status
-store_record_put_own(struct store_txn *t, uint32_t id, uint64_t leaf, struct view record)
-{
-    uint8_t key[STORE_LEAF_KEY_BYTES];
-    MDB_val v = mdb_val_of(record);
-    struct view there;
-    enum status st;
-
-    if (record.count == 0 || record.count > RECORD_BYTES_MAX) {
-        return STATUS_TOO_BIG;
-    }
-    leaf_key(key, id, leaf);
-    if ((st = raw_put_next(t, DB_RECORDS, view_of(key, sizeof key), &v)) != STATUS_EXISTS) {
-        return st;
-    }
-    /* A damaged record is replaced, because the new bytes have the right hash. */
-    st = raw_get(t, DB_RECORDS, view_of(key, sizeof key), &there);
-    if (st == STATUS_OK && !view_equal(there, record)) {
-        st = raw_put(t, DB_RECORDS, view_of(key, sizeof key), record, 0);
-    }
-    return st;
-}
-
-enum status
-store_record_put(struct store_txn *t, uint32_t id, uint64_t leaf, const struct hash *sealed,
-                 struct view record)
-{
-    struct hash hash;
-
-    if (record.count == 0 || record.count > RECORD_BYTES_MAX) {
-        return STATUS_TOO_BIG;
-    }
-    sha256(record.bytes, record.count, &hash);
-    return hash_equal(&hash, sealed) ? store_record_put_own(t, id, leaf, record)
-                                     : STATUS_BAD_PROOF;
-}
-
-enum status
-store_record_get(struct store_txn *t, uint32_t id, uint64_t leaf, const struct hash *sealed,
-                 struct view *out)
-{
-    uint8_t key[STORE_LEAF_KEY_BYTES];
-    struct hash hash;
-    struct view row;
-    enum status st;
-
-    leaf_key(key, id, leaf);
-    if ((st = raw_get(t, DB_RECORDS, view_of(key, sizeof key), &row)) != STATUS_OK) {
-        return st;
-    }
-    sha256(row.bytes, row.count, &hash);
-    if (!hash_equal(&hash, sealed)) {
-        return STATUS_CORRUPT;
-    }
-    *out = row;
-    return STATUS_OK;
-}
-
-enum status
-store_record_has(struct store_txn *t, uint32_t id, uint64_t leaf)
-{
-    uint8_t key[STORE_LEAF_KEY_BYTES];
-    struct view row;
-
-    leaf_key(key, id, leaf);
-    return raw_get(t, DB_RECORDS, view_of(key, sizeof key), &row);
-}
-
-enum status
-store_record_drop(struct store_txn *t, uint32_t id, uint64_t leaf)
-{
-    uint8_t key[STORE_LEAF_KEY_BYTES];
-
-    leaf_key(key, id, leaf);
-    return raw_drop(t, DB_RECORDS, view_of(key, sizeof key));
 }

@@ -24,7 +24,7 @@ enum store_db {
     DB_NOTES,   /* id BE32, kind u8 -> note */
     DB_ENTRIES, /* id BE32, index BE64 -> entry, as written (checked by its tile) */
     DB_TILES,   /* id BE32, level u8, index BE64 -> check[14], width BE16, nodes (tiles.h) */
-    DB_RECORDS, /* id BE32, leaf BE64 -> record, raw (checked by the entry's `sealed`) */
+    DB_RECORDS, /* id BE32, leaf BE64 -> record, or compact.h (checked by `sealed`) */
     DB_OWN,     /* id BE32, leaf BE64 -> report[16], content[16], rank */
     DB_HANDLES, /* handle[16], id BE32, leaf BE64 -> CRC-32 of the key, BE */
     DB_CHARTER, /* network 0 kind version BE64 -> rows BE32, note */
@@ -121,6 +121,7 @@ struct store {
     bool whole; /* no I/O error since the pages were checked, or since a clean end */
     struct tail tail;
     struct known *known;
+    struct compactor *compactor;
     struct grid *grids; /* scratch memory of the writer: one grid for each tile level */
 };
 
@@ -143,6 +144,7 @@ struct store_txn {
     bool not_last[DB_COUNT];      /* new rows do not go to the end of the database */
     struct txn_log *touched;      /* logs whose size or indexed_to changed */
     size_t touched_count, touched_capacity;
+    struct rebuilt *rebuilt; /* records.c */
 };
 
 struct txn_log {
@@ -224,6 +226,14 @@ struct known *known_new(void); /* free it; NULL: no memory */
 /* Did this very row pass its check lately?  Note one that did. */
 bool known_has(const struct known *k, enum store_db db, struct view key, struct view stored);
 void known_add(struct known *k, enum store_db db, struct view key, struct view stored);
+
+/* ---- records.c ---- */
+
+/* Check a record against the hash in its entry, or a compact one against its check value, which
+ * covers that hash.  It needs no key.  STATUS_OK, STATUS_NOT_FOUND, STATUS_CORRUPT. */
+MUST_USE enum status record_check(struct store_txn *t, uint32_t id, uint64_t leaf,
+                                  const struct hash *sealed);
+void records_release(struct store_txn *t);
 
 /* ---- room.c ---- */
 

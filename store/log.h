@@ -139,10 +139,15 @@ MUST_USE enum status store_prove_consistency(struct store_txn *t, uint32_t id,
  * `record` may be put before or after its entry. */
 MUST_USE enum status store_record_put(struct store_txn *t, uint32_t id, uint64_t leaf,
                                       const struct hash *sealed, struct view record);
-/* The same for a record that the caller has just sealed and hashed itself: it
- * is not hashed a second time (a tenth of what a publication costs). */
+/* The same for a record that the caller has just sealed under `k` and hashed itself.  It is not
+ * hashed again, and after store_unlock_records a long one is stored compressed (compact.h). */
 MUST_USE enum status store_record_put_own(struct store_txn *t, uint32_t id, uint64_t leaf,
-                                          struct view record);
+                                          const struct hash *sealed, struct view record,
+                                          const uint8_t k[KEY_BYTES]);
+/* Give the store the node's first seed, before other threads use it. */
+void store_unlock_records(struct store *s, const uint8_t seed[KEY_BYTES]);
+/* The sealed bytes.  A compressed record is rebuilt in memory that the transaction keeps until
+ * it ends.  STATUS_BAD_KEY: it is compressed, and the store lacks the seed. */
 MUST_USE enum status store_record_get(struct store_txn *t, uint32_t id, uint64_t leaf,
                                       const struct hash *sealed, struct view *out);
 /* Whether a record is held.  Its hash is not checked. */

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "proto/formats.h"
+#include "store/compact.h"
 #include "store/internal.h"
 #include "store/log.h"
 #include "store/pages.h"
@@ -427,7 +428,7 @@ store_open(const char *path, const struct store_options *options, struct store *
         s->options.map_bytes = s->options.map_bytes_max;
     }
     if ((s->path = strdup(path)) == NULL || (s->grids = grids_new()) == NULL ||
-        (s->known = known_new()) == NULL) {
+        (s->known = known_new()) == NULL || (s->compactor = compact_new()) == NULL) {
         st = STATUS_NO_MEMORY;
     } else if ((st = tail_init(&s->tail)) == STATUS_OK && (st = sync_init(s)) == STATUS_OK &&
                (st = space_check_fs(path)) == STATUS_OK &&
@@ -476,6 +477,7 @@ store_close(struct store *s)
     tail_free(&s->tail);
     free(s->grids);
     free(s->known);
+    compact_free(s->compactor);
     free(s->path);
     free(s);
 }

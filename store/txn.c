@@ -209,6 +209,7 @@ txn_free(struct store_txn *t)
         }
         pthread_mutex_unlock(&s->lock);
     }
+    records_release(t);
     free(t->pending);
     free(t->pending_heads);
     free(t->touched);

@@ -259,6 +259,9 @@ seal_report(const struct publish_context *c, const struct publish_step *step,
                          c->institution, record, room, &out->record_count);
         sodium_memzero(packed, packed_count);
     }
+    st = st == STATUS_OK
+             ? record_k((struct view){record, out->record_count}, record_key, out->k)
+             : st;
     if (st == STATUS_OK) {
         out->record = record;
         record = NULL;
@@ -343,5 +346,6 @@ publication_free(struct publication *p)
     if (p != NULL) {
         free(p->record);
         p->record = NULL;
+        sodium_memzero(p->k, sizeof p->k);
     }
 }

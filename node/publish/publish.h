@@ -84,8 +84,9 @@ struct publication {
     uint32_t epoch;
     uint8_t *record; /* NULL for PUBLISH_WITHDRAW */
     size_t record_count;
-    struct hash sealed; /* of the record, as the entry has it */
-    bool held;          /* record is sealed under held_key, which stays here */
+    struct hash sealed;   /* of the record, as the entry has it */
+    uint8_t k[KEY_BYTES]; /* opens the record */
+    bool held;            /* record is sealed under held_key, which stays here */
 };
 
 /* Make entry and record of a step.  `held_key` is used if the report is restricted.

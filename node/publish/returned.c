@@ -372,9 +372,10 @@ store_match(const struct matching *x, const struct source *from, const Hr__Repor
     const struct candidate *rest =
         c->rest == 0 ? NULL : candidates_at(x->list, c->log, c->rest);
     st = st == STATUS_OK ? ledger_put(p->txn, p->log, &row) : st;
-    st = st == STATUS_OK ? store_record_put_own(p->txn, p->log, c->leaf,
-                                                (struct view){made->record, made->record_count})
-                         : st;
+    st = st == STATUS_OK
+             ? store_record_put_own(p->txn, p->log, c->leaf, &made->sealed,
+                                    (struct view){made->record, made->record_count}, made->k)
+             : st;
     p->reopened = p->reopened || c->held;
     if (st == STATUS_OK && !c->held) { /* the journal has the withdrawals of restricted ones */
         st = keep_withdrawal(p, c, rest, report, row.version.sent_s, x->id);

@@ -268,8 +268,8 @@ write_beside(struct publisher *p, struct queued *q)
     if (st != STATUS_OK || q->made.record == NULL) {
         return st;
     }
-    return store_record_put_own(p->txn, p->log, q->row.leaf,
-                                (struct view){q->made.record, q->made.record_count});
+    return store_record_put_own(p->txn, p->log, q->row.leaf, &q->made.sealed,
+                                (struct view){q->made.record, q->made.record_count}, q->made.k);
 }
 
 enum status

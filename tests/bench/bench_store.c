@@ -93,7 +93,8 @@ batch_run(struct store *s, uint32_t id, uint64_t *size, size_t batch, bool own,
     at = next;
     for (size_t i = 0; own && i < batch; i++) {
         size_t r = (*size + i) % RECORDS_MADE;
-        must(store_record_put_own(t, id, *size + i, (struct view){records[r], RECORD}),
+        must(store_record_put_own(t, id, *size + i, NULL, (struct view){records[r], RECORD},
+                                  NULL),
              "record");
     }
     p->record += (next = now_s()) - at;

@@ -46,7 +46,7 @@ publish(struct life *l, size_t count)
         fill(record, size, l->next);
         OK(store_log_append(t, l->own, &entry, 1, NULL, NULL));
         OK(store_own_put(t, l->own, leaf, &own));
-        OK(store_record_put_own(t, l->own, leaf, (struct view){record, size}));
+        OK(store_record_put_own(t, l->own, leaf, NULL, (struct view){record, size}, NULL));
         put_be64(name, l->next);
         OK(store_kv_put(t, 90, text("net"), (struct view){name, 8}, text("waits")));
     }

@@ -56,7 +56,7 @@ put_some(struct store *s, uint32_t id, uint64_t first, uint64_t count, bool mark
         if (marked && i % 3 == 0) {
             memcpy(bytes + size - sizeof mark, mark, sizeof mark);
         }
-        OK(store_record_put_own(t, id, i, (struct view){bytes, size}));
+        OK(store_record_put_own(t, id, i, NULL, (struct view){bytes, size}, NULL));
     }
     OK(store_commit(t));
 }

@@ -16,7 +16,9 @@
 #include "node/charter/rights.h"
 #include "node/charter/store.h"
 #include "node/commands/beside.h"
+#include "node/home/config.h"
 #include "node/home/home_io.h"
+#include "node/home/seeds_io.h"
 #include "node/logs/candidates.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -95,6 +97,25 @@ open_store(struct maker *m)
                ? CLI_YES
                : cli_error(m->cli, CLI_TROUBLE, "reading the store of %s: %s", m->cli->home,
                            reason[0] != '\0' ? reason : status_text(st));
+}
+
+/* A bundle with records needs the seed, because the store holds our own ones compressed. */
+static int
+unlock_records(const struct maker *m)
+{
+    char error[FILE_ERROR_CHARS + CONFIG_ERROR_CHARS] = "";
+    struct config *config = NULL;
+    struct seeds seeds;
+    enum status st = config_load(m->cli->home, &config, error, sizeof error);
+    st = st == STATUS_OK ? seeds_io_read(m->cli->home, config_passphrase(config), &seeds, error)
+                         : st;
+    config_free(config);
+    if (st != STATUS_OK) {
+        return cli_error(m->cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : status_text(st));
+    }
+    store_unlock_records(m->store, seeds.at[0]);
+    seeds_io_wipe(&seeds);
+    return CLI_YES;
 }
 
 /* ---- for whom ---- */
@@ -355,7 +376,10 @@ write_group(const struct maker *m, struct group *g)
     struct bundle_label label = {.part = 0, .for_whom = text_view(g->names)};
     uint8_t set[BUNDLE_SET_CHARS / 2];
     bool done = false;
-    int code = CLI_YES;
+    int code = g->records ? unlock_records(m) : CLI_YES;
+    if (code != CLI_YES) {
+        return code;
+    }
     enum status st = make_base(m, g, &base);
     if (st != STATUS_OK) {
         bundle_base_free(base);
