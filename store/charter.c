@@ -133,9 +133,8 @@ store_charter_note_put(struct store_txn *t, const struct store_charter_key *key,
     return st == STATUS_OK ? note_write(t, key, note, rows) : st;
 }
 
-/* Store a row under its leaf hash.  If there is one already, it is the same row. */
-static enum status
-row_keep(struct store_txn *t, const struct hash *leaf, struct view row)
+enum status
+store_charter_row_put(struct store_txn *t, const struct hash *leaf, struct view row)
 {
     enum status st =
         raw_put(t, DB_ROWS, view_of(leaf->bytes, HASH_BYTES), row, MDB_NOOVERWRITE);
@@ -147,7 +146,7 @@ row_keep(struct store_txn *t, const struct hash *leaf, struct view row)
  * compare the lists. */
 static enum status
 rows_write(struct store_txn *t, const struct store_charter_key *key, const struct view *rows,
-           size_t count, bool compare)
+           const struct hash *written, size_t count, bool compare)
 {
     uint8_t k[CHARTER_KEY_BYTES_MAX];
     struct hash list[LIST_ROWS];
@@ -156,7 +155,11 @@ rows_write(struct store_txn *t, const struct store_charter_key *key, const struc
 
     for (size_t done = 0, some; done < count && st == STATUS_OK; done += some) {
         some = count - done < LIST_ROWS ? count - done : LIST_ROWS;
-        tree_leaf_hashes(rows + done, some, list);
+        if (written != NULL) {
+            memcpy(list, written + done, some * sizeof list[0]);
+        } else {
+            tree_leaf_hashes(rows + done, some, list);
+        }
         struct view name = list_key(k, key, (uint32_t)(done / LIST_ROWS));
         struct view value = view_of(list, some * sizeof list[0]);
         if (compare) {
@@ -166,8 +169,8 @@ rows_write(struct store_txn *t, const struct store_charter_key *key, const struc
             }
             continue;
         }
-        for (size_t i = 0; i < some && st == STATUS_OK; i++) {
-            st = row_keep(t, &list[i], rows[done + i]);
+        for (size_t i = 0; written == NULL && i < some && st == STATUS_OK; i++) {
+            st = store_charter_row_put(t, &list[i], rows[done + i]);
         }
         if (st == STATUS_OK) {
             st = row_put(t, DB_LISTS, name, value, view_of(NULL, 0));
@@ -179,6 +182,14 @@ rows_write(struct store_txn *t, const struct store_charter_key *key, const struc
 enum status
 store_charter_put(struct store_txn *t, const struct store_charter_key *key, struct view note,
                   const struct view *rows, size_t count)
+{
+    return store_charter_put_listed(t, key, note, rows, NULL, count);
+}
+
+enum status
+store_charter_put_listed(struct store_txn *t, const struct store_charter_key *key,
+                         struct view note, const struct view *rows, const struct hash *written,
+                         size_t count)
 {
     struct view old;
     uint32_t old_rows = 0;
@@ -203,7 +214,7 @@ store_charter_put(struct store_txn *t, const struct store_charter_key *key, stru
     if (st == STATUS_OK && old_rows != count) {
         return STATUS_FORK;
     }
-    if ((st = rows_write(t, key, rows, count, st == STATUS_OK)) != STATUS_OK) {
+    if ((st = rows_write(t, key, rows, written, count, st == STATUS_OK)) != STATUS_OK) {
         return st;
     }
     return note_write(t, key, note, (uint32_t)count);

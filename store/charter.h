@@ -30,6 +30,16 @@ struct store_charter_key {
 MUST_USE enum status store_charter_put(struct store_txn *t, const struct store_charter_key *key,
                                        struct view note, const struct view *rows, size_t count);
 
+/* Store one row under its leaf hash, ahead of its document. */
+MUST_USE enum status store_charter_row_put(struct store_txn *t, const struct hash *leaf,
+                                           struct view row);
+/* As store_charter_put.  If `written` is not NULL, it lists the leaf hashes under which
+ * store_charter_row_put has stored all the rows. */
+MUST_USE enum status store_charter_put_listed(struct store_txn *t,
+                                              const struct store_charter_key *key,
+                                              struct view note, const struct view *rows,
+                                              const struct hash *written, size_t count);
+
 /* Replace only the note of a version that is already stored. */
 MUST_USE enum status store_charter_note_put(struct store_txn *t,
                                             const struct store_charter_key *key,

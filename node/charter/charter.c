@@ -16,8 +16,8 @@ enum { UNPACKED_TIMES = 64 };
 
 /* ---- copies of documents -------------------------------------------------- */
 
-static void
-stored_free(struct charter_stored *s)
+void
+charter_stored_free(struct charter_stored *s)
 {
     if (s != NULL && atomic_fetch_sub(&s->users, 1) == 1) {
         charter_document_free(&s->doc);
@@ -27,17 +27,10 @@ stored_free(struct charter_stored *s)
     }
 }
 
-/* Copy a document with everything that it points to, and unpack its rows; or share the copy
- * that another charter has.  The caller frees *out, also after a failure. */
-static enum status
-stored_take(const struct charter_document *d, struct charter_stored **out, char *reason)
+enum status
+charter_stored_new(const struct charter_document *d, struct charter_stored **out)
 {
-    struct charter_stored *s = d->kept;
-    if (s != NULL && s->doc.rows == d->rows && view_equal(s->doc.note, d->note)) {
-        atomic_fetch_add(&s->users, 1);
-        *out = s;
-        return STATUS_OK;
-    }
+    struct charter_stored *s;
     size_t total = d->note.count;
     for (size_t i = 0; i < d->row_count; i++) {
         total += d->rows[i].count;
@@ -46,6 +39,7 @@ stored_take(const struct charter_document *d, struct charter_stored **out, char 
         return STATUS_NO_MEMORY;
     }
     atomic_init(&s->users, 1);
+    s->written_leaves = NULL;
     pb_arena_init(&s->arena, s->arena_memory, sizeof s->arena_memory,
                   (size_t)1024 * 1024 + UNPACKED_TIMES * (total + d->row_count));
     s->rows = calloc(d->row_count + 1, sizeof *s->rows);
@@ -60,19 +54,39 @@ stored_take(const struct charter_document *d, struct charter_stored **out, char 
     if (d->indexes != NULL) {
         memcpy(s->doc.indexes, d->indexes, d->row_count * sizeof *d->indexes);
     }
-    uint8_t *at = s->bytes;
-    memcpy(at, d->note.bytes, d->note.count);
-    s->doc.note.bytes = at;
-    at += d->note.count;
-    enum status st = STATUS_OK;
+    memcpy(s->bytes, d->note.bytes, d->note.count);
+    s->doc.note.bytes = s->bytes;
+    return STATUS_OK;
+}
+
+enum status
+charter_stored_add(struct charter_stored *s, size_t i, struct view row,
+                   char reason[CHARTER_REASON_CHARS])
+{
+    struct view last = i == 0 ? s->doc.note : s->doc.rows[i - 1];
+    uint8_t *at = s->bytes + (last.bytes - s->bytes) + last.count;
+    if (row.count > 0) {
+        memcpy(at, row.bytes, row.count);
+    }
+    s->doc.rows[i] = (struct view){at, row.count};
+    return charter_row_decode(s->doc.header.kind, s->doc.header.network, s->doc.rows[i],
+                              &s->arena, &s->rows[i], reason);
+}
+
+/* Copy a document with everything that it points to, and unpack its rows; or share the copy
+ * that another charter has.  The caller frees *out, also after a failure. */
+static enum status
+stored_take(const struct charter_document *d, struct charter_stored **out, char *reason)
+{
+    struct charter_stored *s = d->kept;
+    if (s != NULL && s->doc.rows == d->rows && view_equal(s->doc.note, d->note)) {
+        atomic_fetch_add(&s->users, 1);
+        *out = s;
+        return STATUS_OK;
+    }
+    enum status st = charter_stored_new(d, out);
     for (size_t i = 0; st == STATUS_OK && i < d->row_count; i++) {
-        if (d->rows[i].count > 0) {
-            memcpy(at, d->rows[i].bytes, d->rows[i].count);
-        }
-        s->doc.rows[i] = (struct view){at, d->rows[i].count};
-        at += d->rows[i].count;
-        st = charter_row_decode(d->header.kind, d->header.network, s->doc.rows[i], &s->arena,
-                                &s->rows[i], reason);
+        st = charter_stored_add(*out, i, d->rows[i], reason);
     }
     return st;
 }
@@ -84,10 +98,10 @@ charter_free(struct charter *c)
         return;
     }
     for (size_t i = 0; i < c->root_count; i++) {
-        stored_free(c->roots[i]);
+        charter_stored_free(c->roots[i]);
     }
     for (unsigned k = 0; k < CHARTER_KIND_COUNT; k++) {
-        stored_free(c->owned[k]);
+        charter_stored_free(c->owned[k]);
     }
     free(c->roots);
     free(c->sessions);

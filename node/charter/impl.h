@@ -12,10 +12,19 @@ struct charter_stored {
     struct charter_document doc;
     atomic_size_t users;
     ProtobufCMessage **rows;
+    const struct hash *written_leaves; /* not NULL: an intake has stored the rows already */
     struct pb_arena arena;
     uint8_t arena_memory[PB_ARENA_BYTES];
     uint8_t bytes[];
 };
+
+/* Make a copy of `d` that has no rows yet.  The caller frees *out, also after a failure. */
+MUST_USE enum status charter_stored_new(const struct charter_document *d,
+                                        struct charter_stored **out);
+/* Copy and unpack row `i`, which follows those that were added.  As charter_row_decode. */
+MUST_USE enum status charter_stored_add(struct charter_stored *s, size_t i, struct view row,
+                                        char reason[CHARTER_REASON_CHARS]);
+void charter_stored_free(struct charter_stored *s);
 
 struct charter_session {
     uint8_t key[KEY_BYTES];

@@ -1,5 +1,6 @@
 /* charter/store.c: see charter/store.h. */
 #include "node/charter/store.h"
+#include "node/charter/excerpt.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -22,22 +23,25 @@ charter_store_kind(enum charter_kind kind)
     return kinds[kind];
 }
 
-/* Documents that point into the store's snapshot, or belong to the charter `before`. */
+/* Documents that point into the store's snapshot, or that `how` lent. */
 struct document_list {
-    const struct charter *before;
+    struct charter_loading how;
     size_t count, room;
     struct charter_document *documents;
 };
 
-/* The document of `before` with this note; NULL: there is none. */
+/* The document with this note that is in memory already; NULL: there is none. */
 static const struct charter_document *
-unchanged(const struct charter *before, enum charter_kind kind, uint64_t version,
+unchanged(const struct charter_loading *how, enum charter_kind kind, uint64_t version,
           struct view note)
 {
-    const struct charter_document *d = before == NULL ? NULL
+    const struct charter_document *d = how->before == NULL ? NULL
                                        : kind == CHARTER_ROOT
-                                           ? charter_root_version(before, version)
-                                           : charter_document(before, kind);
+                                           ? charter_root_version(how->before, version)
+                                           : charter_document(how->before, kind);
+    if (how->adopted != NULL && view_equal(how->adopted->note, note)) {
+        d = how->adopted;
+    }
     return d != NULL && d->whole && view_equal(d->note, note) ? d : NULL;
 }
 
@@ -63,7 +67,7 @@ static void
 drop_last(struct document_list *list)
 {
     struct charter_document *d = &list->documents[--list->count];
-    if (unchanged(list->before, d->header.kind, d->header.version, d->note) == NULL) {
+    if (unchanged(&list->how, d->header.kind, d->header.version, d->note) == NULL) {
         charter_document_free(d);
     }
 }
@@ -88,9 +92,12 @@ add_newest(struct store_txn *txn, const char *network, enum charter_kind kind,
     if (!list_grow(&list->documents, &list->room, list->count + 1, sizeof *list->documents)) {
         return STATUS_NO_MEMORY;
     }
-    const struct charter_document *held = unchanged(list->before, kind, key.version, note);
+    const struct charter_document *held = unchanged(&list->how, kind, key.version, note);
     if (held != NULL) {
         list->documents[list->count] = *held;
+    } else if (kind == CHARTER_QUALITY && list->how.excerpt_for != NULL) {
+        st = charter_excerpt_read(txn, &key, note, rows, list->how.excerpt_for,
+                                  &list->documents[list->count]);
     } else {
         st = read_document(txn, &key, note, rows, &list->documents[list->count], reason);
     }
@@ -181,10 +188,10 @@ charter_store_load_one(struct store_txn *txn, const char *network, enum charter_
 }
 
 static enum status
-load(struct store_txn *txn, const char *network, int64_t until_s, const struct charter *before,
+load(struct store_txn *txn, const char *network, int64_t until_s, struct charter_loading how,
      bool rules_only, struct charter **out, char reason[CHARTER_REASON_CHARS])
 {
-    struct document_list list = {.before = before};
+    struct document_list list = {.how = how};
     uint64_t lowest[CHARTER_KIND_COUNT];
     *out = NULL;
     reason[0] = 0;
@@ -230,28 +237,29 @@ enum status
 charter_store_load(struct store_txn *txn, const char *network, struct charter **out,
                    char reason[CHARTER_REASON_CHARS])
 {
-    return load(txn, network, INT64_MAX, NULL, false, out, reason);
+    return load(txn, network, INT64_MAX, (struct charter_loading){0}, false, out, reason);
 }
 
 enum status
 charter_store_load_rules(struct store_txn *txn, const char *network, struct charter **out,
                          char reason[CHARTER_REASON_CHARS])
 {
-    return load(txn, network, INT64_MAX, NULL, true, out, reason);
+    return load(txn, network, INT64_MAX, (struct charter_loading){0}, true, out, reason);
 }
 
 enum status
 charter_store_load_at(struct store_txn *txn, const char *network, int64_t at_s,
                       struct charter **out, char reason[CHARTER_REASON_CHARS])
 {
-    return load(txn, network, at_s + CHARTER_SKEW_S_MAX, NULL, false, out, reason);
+    return load(txn, network, at_s + CHARTER_SKEW_S_MAX, (struct charter_loading){0}, false,
+                out, reason);
 }
 
 enum status
-charter_store_reload(struct store_txn *txn, const char *network, const struct charter *before,
+charter_store_reload(struct store_txn *txn, const char *network, struct charter_loading how,
                      struct charter **out, char reason[CHARTER_REASON_CHARS])
 {
-    return load(txn, network, INT64_MAX, before, false, out, reason);
+    return load(txn, network, INT64_MAX, how, false, out, reason);
 }
 
 enum status
@@ -295,7 +303,9 @@ charter_store_put(struct store_txn *txn, const struct charter_document *d)
     struct store_charter_key key = {.network = text_view(d->header.network),
                                     .kind = charter_store_kind(d->header.kind),
                                     .version = d->header.version};
-    return store_charter_put(txn, &key, d->note, d->rows, d->row_count);
+    const struct hash *written =
+        d->kept != NULL && d->kept->doc.rows == d->rows ? d->kept->written_leaves : NULL;
+    return store_charter_put_listed(txn, &key, d->note, d->rows, written, d->row_count);
 }
 
 enum status

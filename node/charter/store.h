@@ -40,10 +40,16 @@ MUST_USE enum status charter_store_load_one(struct store_txn *txn, const char *n
                                             struct charter **out,
                                             char reason[CHARTER_REASON_CHARS]);
 
-/* The same after something was adopted.  What is unchanged since `before` (may be NULL) is
- * taken from there: a document of quality results has thousands of rows to check. */
+/* How to spare the work of a large quality document.  Each member may be NULL. */
+struct charter_loading {
+    const struct charter *before;           /* what is unchanged is taken from it */
+    const struct charter_document *adopted; /* likewise */
+    const char *excerpt_for; /* load only the excerpt for this institution (excerpt.h) */
+};
+
+/* As charter_store_load. */
 MUST_USE enum status charter_store_reload(struct store_txn *txn, const char *network,
-                                          const struct charter *before, struct charter **out,
+                                          struct charter_loading how, struct charter **out,
                                           char reason[CHARTER_REASON_CHARS]);
 
 /* Read one stored version, in force or not, as a file (charter_file_encode).  *file is

@@ -123,15 +123,14 @@ engine_adopt_turn(struct store_txn *txn, const struct charter *before,
 /* Store a document with the signatures that verified; signature lines by unknown keys are
  * left out. */
 static enum status
-put_one(struct store_txn *txn, const struct charter *c, const struct store_charter_key *key,
-        const struct charter_document *d)
+put_one(struct store_txn *txn, const struct charter *c, const struct charter_document *d)
 {
-    size_t count;
+    struct charter_document cut = *d;
     uint8_t *note = malloc(NOTE_BYTES_MAX);
-    enum status st = note == NULL ? STATUS_NO_MEMORY : charter_cut_note(c, d, note, &count);
-    st = st == STATUS_OK
-             ? store_charter_put(txn, key, (struct view){note, count}, d->rows, d->row_count)
-             : st;
+    enum status st =
+        note == NULL ? STATUS_NO_MEMORY : charter_cut_note(c, d, note, &cut.note.count);
+    cut.note.bytes = note;
+    st = st == STATUS_OK ? charter_store_put(txn, &cut) : st;
     st = st == STATUS_OK ? charter_refused_forget(txn, d->header.network, &d->header.hash) : st;
     free(note);
     return st;
@@ -155,13 +154,16 @@ merge_one(struct store_txn *txn, const struct charter *c, const struct store_cha
 
 enum status
 engine_adopt_one(struct store_txn *txn, const char *network, const struct charter *c,
-                 const struct gossip_action *a, int64_t now_s, enum status *outcome,
-                 bool *adopted, char reason[CHARTER_REASON_CHARS])
+                 const struct gossip_action *a, const struct charter_document *prepared,
+                 int64_t now_s, enum status *outcome, bool *adopted,
+                 char reason[CHARTER_REASON_CHARS])
 {
-    struct charter_document d;
+    struct charter_document d = prepared == NULL ? (struct charter_document){0} : *prepared;
     struct store_charter_key key = {text_view(network), (enum store_charter)a->charter_kind,
                                     a->version};
-    enum status st = charter_document_make(a->note, a->entries, a->count, &d, reason);
+    enum status st = prepared != NULL
+                         ? STATUS_OK
+                         : charter_document_make(a->note, a->entries, a->count, &d, reason);
     enum status written = STATUS_OK;
     *adopted = false;
     if (st == STATUS_OK && c == NULL) {
@@ -182,7 +184,7 @@ engine_adopt_one(struct store_txn *txn, const char *network, const struct charte
     if (st == STATUS_OK && earlier) {
         written = charter_store_put(txn, &d);
     } else if (st == STATUS_OK) {
-        written = put_one(txn, c, &key, &d);
+        written = put_one(txn, c, &d);
         *adopted = written == STATUS_OK;
     } else if (st == STATUS_EXISTS) {
         written = merge_one(txn, c, &key, a->note, adopted);
@@ -192,6 +194,6 @@ engine_adopt_one(struct store_txn *txn, const char *network, const struct charte
                                       a->institution == NULL ? "" : a->institution, now_s);
     }
     *outcome = st;
-    charter_document_free(&d);
+    charter_document_free(prepared == NULL ? &d : NULL);
     return written;
 }

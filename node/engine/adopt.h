@@ -26,10 +26,12 @@ MUST_USE enum status engine_adopt_turn(struct store_txn *txn, const struct chart
  * signatures, or the evidence.  `c` is NULL when the home has no charter; the first root
  * must come from an operator.  *outcome is the status of charter_check_next, for
  * GOSSIP_STORED; *adopted tells whether the charter must be read again.  Returns STATUS_OK,
- * or a status of the store: abort then. */
+ * or a status of the store: abort then.  `prepared` is the same document from an intake, or
+ * NULL. */
 MUST_USE enum status engine_adopt_one(struct store_txn *txn, const char *network,
                                       const struct charter *c, const struct gossip_action *a,
-                                      int64_t now_s, enum status *outcome, bool *adopted,
+                                      const struct charter_document *prepared, int64_t now_s,
+                                      enum status *outcome, bool *adopted,
                                       char reason[CHARTER_REASON_CHARS]);
 
 /* Roughly how many bytes writing these documents takes. */

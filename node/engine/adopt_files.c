@@ -6,6 +6,7 @@
 #include "node/charter/store.h"
 #include "node/engine/adopt.h"
 #include "node/engine/engine.h"
+#include "node/engine/intake.h"
 #include "node/engine/parts.h"
 #include "proto/words.h"
 
@@ -13,12 +14,17 @@ enum { DOCUMENTS_MAX = 256 };
 
 struct adopt_run {
     struct job job;
+    struct engine *engine;
     struct network *network;
     struct call call;
     struct call_sink *sink;
     struct charter_document *documents; /* one for each blob */
     size_t document_count;
     const struct charter_document **list;
+    /* One large document among them is prepared in slices. */
+    size_t large;
+    struct view *large_rows;
+    struct charter_intake *intake;
     struct charter_step *steps;
     struct charter *base; /* the charter with the root that the operator named, or NULL */
     struct charter *after;
@@ -30,8 +36,12 @@ static void
 adopt_free(struct adopt_run *run)
 {
     for (size_t i = 0; run->documents != NULL && i < run->document_count; i++) {
-        charter_document_free(&run->documents[i]);
+        if (run->documents[i].kept == NULL) { /* otherwise the intake owns it */
+            charter_document_free(&run->documents[i]);
+        }
     }
+    charter_intake_free(run->intake);
+    free(run->large_rows);
     charter_free(run->base);
     charter_free(run->after);
     free(run->documents);
@@ -184,7 +194,8 @@ adopt_done(void *ctx, enum status st)
     struct store_txn *txn;
     st = store_begin_read(n->engine->store, &txn);
     if (st == STATUS_OK) {
-        st = engine_reload_charter(n, txn);
+        st = engine_reload_charter(
+            n, txn, run->after == NULL ? NULL : charter_document(run->after, CHARTER_QUALITY));
         store_abort(txn);
     }
     for (size_t i = 0; i < run->document_count; i++) {
@@ -285,53 +296,50 @@ plan(struct adopt_run *run, char *reason)
     return st == STATUS_OK ? vet_steps(run) : st;
 }
 
-/* Read the documents of the call.  NULL: the call was ended. */
-static struct adopt_run *
-read_call(const struct call *call, struct call_sink *sink)
+/* Read the documents of the call.  False: the call was ended. */
+static bool
+read_call(struct adopt_run *run)
 {
-    struct adopt_run *run = calloc(1, sizeof *run);
+    const struct call *call = &run->call;
+    struct call_sink *sink = run->sink;
     char reason[CHARTER_REASON_CHARS] = "";
-    if (run == NULL || call->blob_count == 0 || call->blob_count > DOCUMENTS_MAX) {
-        free(run);
-        engine_fail(sink, CALL_FILE_COUNT, "{s:i}", "most", DOCUMENTS_MAX);
-        return NULL;
-    }
-    run->call = *call;
-    run->sink = sink;
     run->documents = calloc(call->blob_count, sizeof *run->documents);
     run->steps = calloc(call->blob_count, sizeof *run->steps);
     run->list = calloc(call->blob_count, sizeof *run->list);
-    run->dry_run = json_flag(call->args, "dry_run");
-    run->announced = json_flag(call->args, "announced");
     enum status st = run->documents == NULL || run->steps == NULL || run->list == NULL
                          ? STATUS_NO_MEMORY
                          : STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && i < call->blob_count; i++) {
-        st = charter_document_decode(call->blobs[i], &run->documents[i], reason);
+        if (run->intake != NULL && i == run->large) {
+            run->documents[i] = *charter_intake_document(run->intake);
+        } else {
+            st = charter_document_decode(call->blobs[i], &run->documents[i], reason);
+        }
         run->list[i] = &run->documents[i];
         run->document_count += st == STATUS_OK;
     }
     if (st != STATUS_OK) {
         const char *file = json_string_value(
             json_array_get(json_object_get(call->args, "files"), run->document_count));
-        adopt_free(run);
         (st == STATUS_NO_MEMORY ? engine_fail : engine_refuse)(
             sink, CALL_FILE_REFUSED, "{s:s,s:s}", "file", file == NULL ? "?" : file, "why",
             reason[0] != '\0' ? reason : status_text(st));
-        return NULL;
     }
-    return run;
+    return st == STATUS_OK;
 }
 
 static void
-engine_charter_call(struct engine *e, const struct call *call, struct call_sink *sink)
+adopt_all(void *ctx, struct charter_intake *intake, bool closing)
 {
-    struct adopt_run *run = read_call(call, sink);
+    struct adopt_run *run = ctx;
+    struct engine *e = run->engine;
+    struct call_sink *sink = run->sink;
     char reason[CHARTER_REASON_CHARS] = "";
-    if (run == NULL) {
-        return;
+    run->intake = intake;
+    if (closing) {
+        engine_fail(sink, CALL_NOT_ADOPTED, "{s:s}", "why", status_text(STATUS_UNAVAILABLE));
     }
-    run->network = network_of(e, run, sink);
+    run->network = !closing && read_call(run) ? network_of(e, run, sink) : NULL;
     if (run->network == NULL) {
         adopt_free(run);
         return;
@@ -353,6 +361,35 @@ engine_charter_call(struct engine *e, const struct call *call, struct call_sink 
     engine_write(e, &run->job, urgent ? STORE_EXCHANGE : STORE_PUBLISH,
                  engine_adopt_bytes(run->list, run->document_count), write_adopt, adopt_done,
                  run);
+}
+
+static void
+engine_charter_call(struct engine *e, const struct call *call, struct call_sink *sink)
+{
+    struct adopt_run *run = calloc(1, sizeof *run);
+    if (run == NULL || call->blob_count == 0 || call->blob_count > DOCUMENTS_MAX) {
+        free(run);
+        engine_fail(sink, CALL_FILE_COUNT, "{s:i}", "most", DOCUMENTS_MAX);
+        return;
+    }
+    *run = (struct adopt_run){.engine = e,
+                              .call = *call,
+                              .sink = sink,
+                              .dry_run = json_flag(call->args, "dry_run"),
+                              .announced = json_flag(call->args, "announced")};
+    for (; !run->dry_run && run->large < call->blob_count; run->large++) {
+        struct view note;
+        size_t count;
+        if (charter_file_split(call->blobs[run->large], &note, &run->large_rows, &count) ==
+            STATUS_OK) {
+            if (engine_intake(e, note, run->large_rows, count, adopt_all, run)) {
+                return;
+            }
+            free(run->large_rows);
+        }
+        run->large_rows = NULL;
+    }
+    adopt_all(run, NULL, false);
 }
 
 static const struct part_call calls[] = {{"charter-adopt", .engine = engine_charter_call}, {0}};

@@ -10,6 +10,7 @@
 
 #include "node/bundle/file.h"
 #include "node/engine/engine.h"
+#include "node/engine/intake.h"
 #include "node/engine/parts.h"
 #include "proto/text.h"
 
@@ -285,6 +286,9 @@ static void
 on_after(struct engine *e, int64_t now_ms)
 {
     (void)now_ms;
+    if (engine_intake_is_running(e)) {
+        return; /* a document of the bundle may not be adopted yet */
+    }
     for (size_t i = 0; i < e->network_count; i++) {
         struct network *n = &e->networks[i];
         if (*run_in(n) != NULL && (*run_in(n))->sink != NULL) {
