@@ -2,6 +2,8 @@
 
 #include <sodium.h>
 #include <stdlib.h>
+#include <termios.h>
+#include <unistd.h>
 
 #include "node/home/file_io.h"
 #include "node/table/write_io.h"
@@ -18,6 +20,36 @@ passphrase_read(struct cli *cli, const char *path, struct view *out)
         return false;
     }
     *out = (struct view){bytes, count};
+    return true;
+}
+
+bool
+passphrase_ask(struct cli *cli, const char *prompt, struct view *out)
+{
+    enum { BYTES_MAX = 1024 };
+    struct termios before, quiet;
+    uint8_t *bytes = tcgetattr(STDIN_FILENO, &before) == 0 ? calloc(1, BYTES_MAX + 1) : NULL;
+    ssize_t count = 0;
+    *out = (struct view){NULL, 0};
+    if (bytes != NULL) {
+        quiet = before;
+        quiet.c_lflag = (quiet.c_lflag & ~(tcflag_t)ECHO) | ECHONL | ICANON;
+        (void)tcsetattr(STDIN_FILENO, TCSADRAIN, &quiet);
+        fflush(cli->out);
+        fflush(cli->bytes);
+        fputs(prompt, cli->progress);
+        fflush(cli->progress);
+        count = read(STDIN_FILENO, bytes, BYTES_MAX); /* a terminal gives one line */
+        (void)tcsetattr(STDIN_FILENO, count == BYTES_MAX ? TCSAFLUSH : TCSADRAIN, &before);
+    }
+    if (count < 2 || bytes[count - 1] != '\n') {
+        passphrase_free((struct view){bytes, BYTES_MAX});
+        cli_error(cli, CLI_TROUBLE,
+                  "no passphrase was typed; without a terminal, give --passphrase-file FILE");
+        return false;
+    }
+    bytes[count - 1] = '\0';
+    *out = (struct view){bytes, (size_t)count - 1};
     return true;
 }
 

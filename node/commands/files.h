@@ -9,6 +9,9 @@
  * is standard input.  `path` NULL: there is none, and *out is empty.  End it with
  * passphrase_free. */
 MUST_USE bool passphrase_read(struct cli *cli, const char *path, struct view *out);
+/* Ask for one at the terminal that is standard input, without echo.  An empty one is refused.
+ */
+MUST_USE bool passphrase_ask(struct cli *cli, const char *prompt, struct view *out);
 void passphrase_free(struct view passphrase);
 
 /* Write a whole file, as file_write does.  Returns the exit code. */

@@ -9,6 +9,10 @@
 /* clang-format off */
 /* setting up */
 
+COMMAND(network)
+
+COMMAND(join)
+
 COMMAND(init)
 
 COMMAND(charter)

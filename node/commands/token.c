@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "node/commands/cli.h"
 #include "node/commands/tokens.h"
@@ -41,18 +42,20 @@ tokens_load(const char *home, struct live_tokens *out, char error[FILE_ERROR_CHA
     return st == STATUS_OK;
 }
 
-/* Nobody else changes the tokens until this command ends: a token that is revoked while another
- * is made must stay revoked. */
-static bool
+/* Nobody else changes the tokens until the result is closed: a token that is revoked while
+ * another is made must stay revoked.  -1: an error was written. */
+static int
 lock(struct cli *cli)
 {
-    static int home; /* stays open: the end of the process unlocks */
-    home = open(cli->home, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    int home = open(cli->home, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (home >= 0 && flock(home, LOCK_EX) == 0) {
-        return true;
+        return home;
     }
     cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, _(strerror(errno)));
-    return false;
+    if (home >= 0) {
+        (void)close(home);
+    }
+    return -1;
 }
 
 static bool
@@ -88,14 +91,43 @@ save(struct cli *cli, const struct live_tokens *tokens)
     return st == STATUS_OK;
 }
 
+bool
+tokens_issue(struct cli *cli, enum live_role role, const char *name,
+             char text[LIVE_TOKEN_CHARS], struct live_token *out)
+{
+    static struct live_tokens tokens;
+    uint8_t chance[16];
+    int held = lock(cli);
+    if (held < 0) {
+        return false;
+    }
+    bool good = load(cli, &tokens);
+    if (good && tokens.count == LIVE_TOKENS_MAX) {
+        cli_error(cli, CLI_TROUBLE, "there are 512 tokens: remove old lines of %s/tokens",
+                  cli->home);
+        good = false;
+    }
+    if (good) {
+        *out = (struct live_token){0};
+        randombytes_buf(chance, sizeof chance);
+        live_token_make(chance, text, out);
+        out->role = role;
+        out->made_s = (int64_t)time(NULL);
+        snprintf(out->name, sizeof out->name, "%s", name == NULL ? "" : name);
+        tokens.at[tokens.count++] = *out;
+        good = save(cli, &tokens);
+    }
+    (void)close(held);
+    return good;
+}
+
 static int
 token_new(struct cli *cli, int argc, char **argv)
 {
-    static struct live_tokens tokens;
+    struct live_token made;
     const char *role_name, *name;
     const struct cli_option options[] = {
         {"--role", .value = &role_name}, {"--name", .value = &name}, {0}};
-    uint8_t chance[16];
     char text[LIVE_TOKEN_CHARS];
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
@@ -110,31 +142,18 @@ token_new(struct cli *cli, int argc, char **argv)
                          !text_is_utf8(text_view(name), NULL))) {
         return cli_error(cli, CLI_TROUBLE, "the name is one line of at most 63 bytes of UTF-8");
     }
-    if (!lock(cli) || !load(cli, &tokens)) {
-        return CLI_TROUBLE;
-    }
-    if (tokens.count == LIVE_TOKENS_MAX) {
-        return cli_error(cli, CLI_TROUBLE,
-                         "there are 512 tokens: remove old lines of %s/tokens", cli->home);
-    }
-    struct live_token *t = &tokens.at[tokens.count++];
-    randombytes_buf(chance, sizeof chance);
-    live_token_make(chance, text, t);
-    t->role = role;
-    t->made_s = (int64_t)time(NULL);
-    snprintf(t->name, sizeof t->name, "%s", name == NULL ? "" : name);
-    if (!save(cli, &tokens)) {
+    if (!tokens_issue(cli, role, name, text, &made)) {
         return CLI_TROUBLE;
     }
     if (cli->json) {
-        fprintf(cli->out, "{\"id\":\"%s\",\"role\":\"%s\",\"token\":\"%s\"}\n", t->id,
+        fprintf(cli->out, "{\"id\":\"%s\",\"role\":\"%s\",\"token\":\"%s\"}\n", made.id,
                 live_role_name(role), text);
     } else {
         fprintf(cli->out, "%s\n", text);
         fflush(cli->out);
         fprintf(cli->err,
                 _("This token is shown only now.  Revoke it with: huren token revoke %s\n"),
-                t->id);
+                made.id);
     }
     return CLI_YES;
 }
@@ -177,7 +196,7 @@ token_revoke(struct cli *cli, int argc, char **argv)
                       "name one token; huren token list shows them")) {
         return CLI_TROUBLE;
     }
-    if (!lock(cli) || !load(cli, &tokens)) {
+    if (lock(cli) < 0 || !load(cli, &tokens)) { /* the end of the process unlocks */
         return CLI_TROUBLE;
     }
     struct live_token *t = live_token_by_id(&tokens, argv[1]);

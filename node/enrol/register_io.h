@@ -12,6 +12,8 @@
 #include "node/home/file_io.h"
 
 enum { ENROL_ERROR_CHARS = 1024, ENROL_CELL_CHARS = 512, ENROL_WORD_CHARS = 32 };
+/* With four or more witnesses, results are still cosigned while one of them is down. */
+enum { ENROL_WITNESSES_WANTED = 5 };
 
 /* What the authority says of a hospital, in the words of a table of members (`huren charter
  * members add`).  Only the code and the name are required. */
@@ -41,8 +43,11 @@ struct enrol_record {
     char id[INVITATION_ID_CHARS + 1];
     enum enrol_state state;
     struct enrol_hospital hospital;
-    struct invitation invitation; /* has the secret and the time of expiry */
+    struct invitation invitation;              /* has the secret and the time of expiry */
     int64_t invited_s, requested_s, decided_s; /* 0: not yet */
+    bool returns;            /* the hospital had left the network when it was invited */
+    bool new_keys;           /* the members document does not list the keys of the request */
+    uint64_t approved_under; /* the version of that document at the approval */
     /* These three are "" until a request has arrived. */
     char fingerprint[FINGERPRINT_CHARS + 1]; /* "4821 0736 9154 2680 1177" */
     char address[ADDRESS_CHARS_MAX + 1];     /* of the hospital's node; "" also if offline */
@@ -67,10 +72,17 @@ MUST_USE enum status enrol_invite(const char *home, const struct charter *c,
                                   int64_t now_s, struct enrol_record *out,
                                   char error[ENROL_ERROR_CHARS]);
 
+/* The same for `count` hospitals.  If one of them cannot be invited, none is. */
+MUST_USE enum status enrol_invite_all(const char *home, const struct charter *c,
+                                      const char *authority,
+                                      const struct enrol_hospital *hospitals, size_t count,
+                                      int64_t now_s, struct enrol_record *out,
+                                      char error[ENROL_ERROR_CHARS]);
+
 /* Take a request, from a session or from a file that was carried here.  The same request may
  * come again.  *out is set whenever the invitation is known.
  * STATUS_NOT_FOUND: no such invitation.  STATUS_EXISTS: another request used it.
- * STATUS_REFUSED: it is expired or void, or the request is for another hospital. */
+ * STATUS_REFUSED: it is expired or void.  STATUS_MALFORMED: the request is not valid. */
 MUST_USE enum status enrol_receive(const char *home, const struct charter *c,
                                    struct view request, int64_t now_s, struct enrol_record *out,
                                    char error[ENROL_ERROR_CHARS]);

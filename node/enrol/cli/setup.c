@@ -1,0 +1,404 @@
+#define _DEFAULT_SOURCE /* getifaddrs, IFF_UP */
+#include "node/enrol/cli/setup.h"
+
+#include <errno.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netdb.h>
+#include <pwd.h>
+#include <spawn.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "node/commands/serve/reach.h"
+#include "node/commands/tokens.h"
+#include "node/live/listen.h"
+#include "node/net/call.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+extern char **environ;
+
+enum {
+    MEMBERS_PORT = 7411,
+    PAGES_PORT = 8420,
+    PORTS_TRIED = 100,
+    HOST_CHARS = 64,
+    UNIT_CHARS = 128
+};
+
+/* ---- addresses ------------------------------------------------------------- */
+
+/* A numeric host, in brackets if it is of IPv6. */
+static bool
+host_text(const struct sockaddr *a, char out[HOST_CHARS])
+{
+    char number[HOST_CHARS - 2];
+    bool six = a->sa_family == AF_INET6;
+    if (getnameinfo(a, six ? sizeof(struct sockaddr_in6) : sizeof(struct sockaddr_in), number,
+                    sizeof number, NULL, 0, NI_NUMERICHOST) != 0) {
+        return false;
+    }
+    snprintf(out, HOST_CHARS, six ? "[%s]" : "%s", number);
+    return true;
+}
+
+/* Ask the routing table for our address towards tcp://HOST:PORT.  Nothing is sent. */
+static bool
+host_towards(const char *url, char out[HOST_CHARS])
+{
+    const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM};
+    const char *from = strstr(url, "://"), *port = strrchr(url, ':');
+    struct addrinfo *list = NULL;
+    struct sockaddr_storage own;
+    socklen_t size = sizeof own;
+    char host[ADDRESS_CHARS_MAX + 1];
+    if (from == NULL || port <= from + 4) {
+        return false;
+    }
+    from += 3;
+    int brackets = from[0] == '[';
+    snprintf(host, sizeof host, "%.*s", (int)(port - from) - 2 * brackets, from + brackets);
+    if (getaddrinfo(host, port + 1, &hints, &list) != 0) {
+        return false;
+    }
+    int fd = socket(list->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    bool found = fd >= 0 && connect(fd, list->ai_addr, list->ai_addrlen) == 0 &&
+                 getsockname(fd, (struct sockaddr *)&own, &size) == 0 &&
+                 host_text((const struct sockaddr *)&own, out);
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    freeaddrinfo(list);
+    return found;
+}
+
+/* The IPv4 address of this machine, if it has exactly one besides loopback. */
+static bool
+only_host(char out[HOST_CHARS])
+{
+    struct ifaddrs *list;
+    size_t count = 0;
+    if (getifaddrs(&list) != 0) {
+        return false;
+    }
+    for (const struct ifaddrs *i = list; i != NULL; i = i->ifa_next) {
+        count += i->ifa_addr != NULL && i->ifa_addr->sa_family == AF_INET &&
+                 (i->ifa_flags & (IFF_UP | IFF_LOOPBACK)) == IFF_UP &&
+                 host_text(i->ifa_addr, out);
+    }
+    freeifaddrs(list);
+    return count == 1;
+}
+
+/* The first port from `first` on that no other node on this machine has taken. */
+static unsigned
+free_port(const char *host, unsigned first)
+{
+    for (unsigned port = first; port < first + PORTS_TRIED; port++) {
+        char address[HOST_CHARS + 8], error[LIVE_ERROR_CHARS];
+        enum live_reach reach;
+        unsigned got;
+        int fd;
+        snprintf(address, sizeof address, "%s:%u", host, port);
+        if (live_listen(address, LIVE_NETWORK, &reach, &fd, &got, error) == STATUS_OK) {
+            (void)close(fd);
+            return port;
+        }
+    }
+    return first;
+}
+
+bool
+setup_addresses(struct cli *cli, struct setup *s, bool online, const char *peer)
+{
+    char host[HOST_CHARS];
+    struct config *c = NULL;
+    char error[CONFIG_ERROR_CHARS];
+    /* Further networks share the port of the first. */
+    if (s->listen == NULL && online && home_io_is_home(cli->home) &&
+        config_read(cli->home, &c, error, sizeof error) == STATUS_OK && c->network_count > 0 &&
+        c->networks[0].listen[0] != '\0') {
+        snprintf(s->own_listen, sizeof s->own_listen, "%s", c->networks[0].listen);
+        s->listen = s->own_listen;
+    }
+    config_free(c);
+    if (s->listen == NULL && online) {
+        if (peer != NULL ? !host_towards(peer, host) : !only_host(host)) {
+            cli_error(cli, CLI_TROUBLE,
+                      "it is not clear at which address the other members reach this machine: "
+                      "give it, as in --listen tcp://10.1.0.5:7411");
+            return false;
+        }
+        snprintf(s->own_listen, sizeof s->own_listen, "tcp://%s:%u", host,
+                 free_port(host, MEMBERS_PORT));
+        s->listen = s->own_listen;
+    }
+    const struct config_network given = {.listen = s->listen != NULL ? s->listen : "",
+                                         .advertise = s->advertise != NULL ? s->advertise : ""};
+    if (online && reach_address(&given)[0] == '\0') {
+        cli_error(cli, CLI_TROUBLE,
+                  "other members cannot connect to %s: add --advertise tcp://ADDRESS:PORT",
+                  given.listen);
+        return false;
+    }
+    if (s->http == NULL) {
+        snprintf(s->own_http, sizeof s->own_http, "127.0.0.1:%u",
+                 free_port("127.0.0.1", PAGES_PORT));
+        s->http = s->own_http;
+    }
+    return true;
+}
+
+/* ---- the data directory ---------------------------------------------------- */
+
+/* The packaged unit that runs this data directory: huren for /var/lib/huren, and huren@NAME for
+ * /var/lib/huren-NAME.  False: there is none. */
+static bool
+unit_of(const char *home, char out[UNIT_CHARS])
+{
+    static const char base[] = "/var/lib/huren";
+    if (!text_begins(text_view(home), base)) {
+        return false;
+    }
+    const char *rest = home + strlen(base);
+    int n = (int)strspn(rest, "abcdefghijklmnopqrstuvwxyz0123456789._-");
+    if (rest[n + (int)strspn(rest + n, "/")] != '\0' ||
+        (n > 0 && (rest[0] != '-' || n == 1 || n > INSTITUTION_CHARS_MAX))) {
+        return false;
+    }
+    snprintf(out, UNIT_CHARS, "huren%s%.*s.service", n > 0 ? "@" : "", n > 0 ? n - 1 : 0,
+             rest + (n > 0));
+    return true;
+}
+
+/* What root creates for a service belongs to the service's user. */
+static bool
+make_service_folder(struct cli *cli)
+{
+    char unit[UNIT_CHARS];
+    const struct passwd *user =
+        geteuid() == 0 && unit_of(cli->home, unit) ? getpwnam("huren") : NULL;
+    if (user != NULL && mkdir(cli->home, 0700) == 0 &&
+        chown(cli->home, user->pw_uid, user->pw_gid) != 0) {
+        cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, _(strerror(errno)));
+        return false;
+    }
+    return true;
+}
+
+static bool
+run_init(struct cli *cli, const struct setup *s, const char *institution, const char *name,
+         const char *network)
+{
+    const char *const given[][2] = {{"--institution", institution}, {"--name", name},
+                                    {"--network", network},         {"--listen", s->listen},
+                                    {"--advertise", s->advertise},  {"--http", s->http}};
+    const char *argv[2 * (sizeof given / sizeof *given) + 2] = {"init"};
+    struct cli quiet = *cli;
+    int argc = 1;
+    for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
+        if (given[i][1] != NULL) {
+            argv[argc++] = given[i][0];
+            argv[argc++] = given[i][1];
+        }
+    }
+    quiet.json = true; /* then it prints only errors */
+    int code = cmd_init(&quiet, argc, (char **)(uintptr_t)argv);
+    cli->said = quiet.said;
+    return code == CLI_YES;
+}
+
+bool
+setup_home(struct cli *cli, struct setup *s, const char *institution, const char *name,
+           const char *network)
+{
+    char error[CONFIG_ERROR_CHARS];
+    struct config *c = NULL;
+    s->restart = home_io_is_home(cli->home) &&
+                 config_read(cli->home, &c, error, sizeof error) == STATUS_OK &&
+                 config_network(c, network) == NULL;
+    config_free(c);
+    if (!make_service_folder(cli) || !run_init(cli, s, institution, name, network)) {
+        return false;
+    }
+    if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+        cli_error(cli, CLI_TROUBLE, "%s", error);
+        return false;
+    }
+    const struct config_network *n = config_network(c, network);
+    snprintf(s->address, sizeof s->address, "%s", reach_address(n));
+    if (s->listen != NULL && s->listen != s->own_listen && strcmp(s->listen, n->listen) != 0) {
+        cli_error(cli, CLI_YES,
+                  "--listen was not used: %s/config.yaml sets the address already", cli->home);
+    }
+    config_free(c);
+    return setup_join_path(cli, network, s->join_path);
+}
+
+bool
+setup_join_path(struct cli *cli, const char *network, char out[HOME_IO_PATH_CHARS])
+{
+    char error[CONFIG_ERROR_CHARS];
+    struct config *c = NULL;
+    if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+        cli_error(cli, CLI_TROUBLE, "%s", error);
+        return false;
+    }
+    snprintf(out, HOME_IO_PATH_CHARS,
+             config_network(c, network) == c->networks ? "%s/join" : "%s/join.%s", cli->home,
+             network);
+    config_free(c);
+    return true;
+}
+
+static void
+show_refusal(struct cli *cli, const json_t *o, void *ctx)
+{
+    (void)ctx;
+    if (strcmp(json_text(o, "result"), "refused") == 0) {
+        cli_error(cli, CLI_NO, "refused: %s", json_text(o, "reason"));
+    }
+}
+
+int
+setup_adopt(struct cli *cli, const char *root, const struct view *files, size_t count)
+{
+    struct cli quiet = *cli;
+    quiet.json = false; /* the steps are not part of the answer */
+    int code = call_run_files(&quiet, "charter-adopt", json_pack("{s:s*}", "root", root), files,
+                              count, show_refusal, NULL);
+    cli->said = quiet.said;
+    return code;
+}
+
+bool
+setup_tokens(struct cli *cli, const enum live_role *roles, json_t *answer)
+{
+    static struct live_tokens had;
+    char error[CONFIG_ERROR_CHARS], pages[CONFIG_TEXT_CHARS_MAX] = "";
+    struct config *c = NULL;
+    if (!tokens_load(cli->home, &had, error) ||
+        config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+        cli_error(cli, CLI_TROUBLE, "%s", error);
+        return false;
+    }
+    if (c->http[0] != '\0') {
+        snprintf(pages, sizeof pages, "http%s://%s/", c->http_certificate[0] != '\0' ? "s" : "",
+                 c->http);
+    }
+    config_free(c);
+    json_t *tokens = json_object();
+    json_object_set_new(answer, "pages", json_string(pages));
+    json_object_set_new(answer, "tokens", tokens);
+    if (!cli->json && pages[0] != '\0') {
+        cli_print(cli, "\nPages: %s\n", pages);
+    }
+    if (!cli->json && had.count == 0) {
+        cli_print(cli, "Sign in with one of these tokens. They are shown only now.\n");
+    }
+    for (; had.count == 0 && *roles != LIVE_NOBODY; roles++) {
+        char text[LIVE_TOKEN_CHARS];
+        struct live_token made;
+        if (!tokens_issue(cli, *roles, NULL, text, &made)) {
+            return false;
+        }
+        json_object_set_new(tokens, live_role_name(*roles), json_string(text));
+        if (!cli->json) {
+            fprintf(cli->out, "  %-11s %s\n", live_role_name(*roles), text);
+        }
+    }
+    return true;
+}
+
+/* ---- the service ----------------------------------------------------------- */
+
+/* Run systemctl, whose answers are dropped.  With `quiet` its errors are, too. */
+static bool
+systemctl(const char *verb, const char *option, const char *unit, bool quiet)
+{
+    const char *const argv[] = {"systemctl", verb, option, unit, NULL};
+    posix_spawn_file_actions_t actions;
+    int status = -1, nothing = file_open_nothing();
+    pid_t pid;
+    if (nothing >= 0 && posix_spawn_file_actions_init(&actions) == 0) {
+        if (posix_spawn_file_actions_adddup2(&actions, nothing, STDOUT_FILENO) == 0 &&
+            (!quiet ||
+             posix_spawn_file_actions_adddup2(&actions, nothing, STDERR_FILENO) == 0) &&
+            posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv,
+                         environ) == 0) {
+            (void)waitpid(pid, &status, 0);
+        }
+        posix_spawn_file_actions_destroy(&actions);
+    }
+    if (nothing >= 0) {
+        (void)close(nothing);
+    }
+    return status == 0;
+}
+
+static bool
+agrees(struct cli *cli, const char *unit)
+{
+    char line[32];
+    if (cli->json || !isatty(STDIN_FILENO)) {
+        return false;
+    }
+    cli_print(cli, "\nStart the node now, and at every boot (%s)? [Y/n] ", unit);
+    fflush(cli->out);
+    fflush(cli->bytes);
+    if (fgets(line, sizeof line, stdin) == NULL) {
+        return false;
+    }
+    struct view said = text_trim(text_view(line));
+    return said.count == 0 || text_is_any(said, "y|yes|是|好");
+}
+
+bool
+setup_service(struct cli *cli, const struct setup *s)
+{
+    char unit[UNIT_CHARS];
+    bool installed =
+        !s->no_service && unit_of(cli->home, unit) && systemctl("cat", "--", unit, true);
+    bool enabled = installed && !s->restart && systemctl("is-enabled", "--", unit, true) &&
+                   systemctl("is-active", "--", unit, true);
+    if (installed && !enabled && (s->service || agrees(cli, unit))) {
+        fflush(cli->out);
+        if (!systemctl("enable", "--quiet", unit, false) ||
+            !systemctl("restart", "--", unit, false)) {
+            cli_error(cli, CLI_TROUBLE,
+                      "the node is set up, but its service did not start; as root, run: "
+                      "systemctl enable --now %s",
+                      unit);
+            return false;
+        }
+        enabled = true;
+    }
+    if (s->service && !installed) {
+        cli_error(
+            cli, CLI_TROUBLE,
+            "the node is set up, but no service is installed for %s; run: huren --home %s "
+            "serve",
+            cli->home, cli->home);
+        return false;
+    }
+    if (cli->json) {
+        return true;
+    }
+    if (enabled) {
+        cli_print(cli, "\nThe node runs as %s, and starts at every boot.\n", unit);
+    } else if (installed) {
+        cli_print(cli, "\nStart the node, now and at every boot: systemctl enable --now %s\n",
+                  unit);
+    } else {
+        cli_print(cli, "\nStart the node, and keep it running: huren --home %s serve\n",
+                  cli->home);
+    }
+    if (s->restart && !enabled) {
+        cli_print(cli, "If it runs already, restart it: it has a further network.\n");
+    }
+    return true;
+}

@@ -1,0 +1,40 @@
+/* enrol/cli/signers.h: the officials who found a network, and their keys. */
+#ifndef NODE_ENROL_CLI_SIGNERS_H
+#define NODE_ENROL_CLI_SIGNERS_H
+
+#include "crypto/keyfile.h"
+#include "node/charter/key.h"
+#include "node/commands/cli.h"
+#include "node/home/file_io.h"
+
+enum { SIGNERS_MAX = 16 };
+
+struct signer {
+    char path[FILE_PATH_CHARS_MAX]; /* of the secret key; that of the public key adds .pub */
+    struct charter_public_key public;
+    bool present; /* false: only the public key is here */
+    bool is_new;
+    struct keyfile key;
+    struct view passphrase; /* of a new key, until it is written */
+};
+
+struct signers {
+    /* Options. */
+    struct cli_values names, passphrase_files;
+    bool no_passphrase;
+    uint32_t threshold;
+    size_t count;
+    struct signer at[SIGNERS_MAX];
+};
+
+/* Read the keys NAME.key, or NAME.key.pub, that `folder` has, and draw the others.  This asks
+ * for passphrases, and writes nothing.  False here and below: an error was written. */
+MUST_USE bool signers_prepare(struct cli *cli, struct signers *all, const char *folder);
+/* Write the new keys. */
+MUST_USE bool signers_write(struct cli *cli, const struct signers *all);
+/* Replace *file by a copy that every present official has signed. */
+MUST_USE bool signers_sign(struct cli *cli, const struct signers *all, const char *network,
+                           uint8_t **file, size_t *count);
+void signers_wipe(struct signers *all);
+
+#endif

@@ -1,0 +1,72 @@
+#include "node/enrol/pending_io.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "node/home/home_io.h"
+#include "node/home/owner_io.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum status
+invitation_read(const char *path, struct invitation *out, char error[FILE_ERROR_CHARS])
+{
+    uint8_t *bytes;
+    size_t count;
+    enum status st = file_read(path, INVITATION_BYTES_MAX, &bytes, &count, error);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    st = invitation_decode((struct view){bytes, count}, out);
+    free(bytes);
+    snprintf(
+        error, FILE_ERROR_CHARS,
+        st == STATUS_NEWER ? _("%.200s is an invitation of a later release: upgrade huren")
+        : st == STATUS_UNSUPPORTED
+            ? _("%.200s is not an invitation; huren network invite writes one")
+            : _("%.200s was altered or damaged: ask the authority for the invitation again"),
+        path);
+    return st;
+}
+
+static enum status
+pending_path(const char *home, char path[HOME_IO_PATH_CHARS], char error[FILE_ERROR_CHARS])
+{
+    return home_io_path(home, "invitation", path) == STATUS_OK
+               ? STATUS_OK
+               : file_trouble(ENAMETOOLONG, _("open home"), home, error);
+}
+
+enum status
+pending_read(const char *home, struct invitation *out, char error[FILE_ERROR_CHARS])
+{
+    char path[HOME_IO_PATH_CHARS];
+    enum status st = pending_path(home, path, error);
+    return st == STATUS_OK ? invitation_read(path, out, error) : st;
+}
+
+enum status
+pending_write(const char *home, const struct invitation *v, char error[FILE_ERROR_CHARS])
+{
+    char path[HOME_IO_PATH_CHARS], text[INVITATION_BYTES_MAX];
+    invitation_encode(v, text);
+    enum status st = pending_path(home, path, error);
+    st = st == STATUS_OK ? file_write(path, text_view(text), 0600, true, error) : st;
+    (void)owner_io_keep(home);
+    return st;
+}
+
+void
+pending_end(const char *home, const struct invitation *v)
+{
+    char path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS];
+    struct invitation kept;
+    if (pending_path(home, path, error) == STATUS_OK &&
+        invitation_read(path, &kept, error) == STATUS_OK &&
+        memcmp(kept.secret, v->secret, sizeof kept.secret) == 0) {
+        (void)unlink(path);
+    }
+}

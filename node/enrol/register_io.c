@@ -1,0 +1,324 @@
+#include "node/enrol/register_io.h"
+
+#include <sodium.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "node/enrol/hospitals_io.h"
+#include "node/enrol/record_io.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+__attribute__((format(printf, 3, 4))) static enum status
+fail(enum status st, char error[ENROL_ERROR_CHARS], const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    vsnprintf(error, ENROL_ERROR_CHARS, format, args);
+    va_end(args);
+    return st;
+}
+
+static int
+by_code(const void *a, const void *b)
+{
+    const struct enrol_record *x = a, *y = b;
+    return strcmp(x->hospital.institution, y->hospital.institution);
+}
+
+enum status
+enrol_list(const char *home, const struct charter *c, int64_t now_s, struct enrol_record **out,
+           size_t *count, char error[ENROL_ERROR_CHARS])
+{
+    size_t all;
+    enum status st = record_read_all(home, c, now_s, out, &all, error);
+    *count = 0;
+    for (size_t i = 0; i < all; i++) {
+        if ((*out)[i].state != ENROL_REPLACED) {
+            (*out)[(*count)++] = (*out)[i];
+        }
+    }
+    if (*count > 1) {
+        qsort(*out, *count, sizeof **out, by_code);
+    }
+    return st;
+}
+
+enum status
+enrol_find(const char *home, const struct charter *c, const char *hospital, int64_t now_s,
+           struct enrol_record *out, char error[ENROL_ERROR_CHARS])
+{
+    struct enrol_record *all;
+    size_t count, found = 0;
+    enum status st = enrol_list(home, c, now_s, &all, &count, error);
+    for (size_t i = 0; i < count; i++) {
+        if (strcasecmp(all[i].hospital.institution, hospital) == 0 ||
+            strcmp(all[i].hospital.name, hospital) == 0) {
+            *out = all[i];
+            found++;
+        }
+    }
+    free(all);
+    if (st != STATUS_OK || found == 1) {
+        return st;
+    }
+    return found == 0
+               ? fail(STATUS_NOT_FOUND, error,
+                      _("'%.200s' was not invited; huren network list shows who was"), hospital)
+               : fail(STATUS_MALFORMED, error,
+                      _("several hospitals are called '%.200s': give the code"), hospital);
+}
+
+/* ---- inviting -------------------------------------------------------------- */
+
+static enum status
+draw(const struct charter *c, const char *authority, int64_t now_s, struct enrol_record *r,
+     char error[ENROL_ERROR_CHARS])
+{
+    struct invitation *v = &r->invitation;
+    const Hr__MemberRow *own = charter_member(c, authority);
+    const Hr__PublicKeys *keys = own == NULL ? NULL : charter_keys_at(own, now_s);
+    struct dh_key key;
+    enum status st = hospital_vet(&r->hospital, error);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    if (keys == NULL || !charter_has_role(own, "authority")) {
+        return fail(STATUS_REFUSED, error,
+                    _("%s is not the authority of %s, so it cannot invite"), authority,
+                    charter_network(c));
+    }
+    const Hr__MemberRow *before = charter_member(c, r->hospital.institution);
+    r->returns = before != NULL;
+    if (before != NULL && charter_is_member(before, now_s)) {
+        return fail(STATUS_EXISTS, error,
+                    _("%s is a member already; if it lost its keys, see huren help init"),
+                    r->hospital.institution);
+    }
+    strcpy(v->network, charter_network(c));
+    strcpy(v->institution, r->hospital.institution);
+    strcpy(v->name, r->hospital.name);
+    strcpy(v->authority, authority);
+    snprintf(v->address, sizeof v->address, "%s",
+             own->n_addresses > 0 ? own->addresses[0] : "");
+    memcpy(v->session, keys->session.data, KEY_BYTES);
+    v->root = charter_document(c, CHARTER_ROOT)->header.hash;
+    v->expires_s = now_s + INVITATION_VALID_S;
+    randombytes_buf(v->secret, sizeof v->secret);
+    invitation_key(v, &key);
+    invitation_id(key.public_key, r->id);
+    sodium_memzero(&key, sizeof key);
+    r->invited_s = now_s;
+    return STATUS_OK;
+}
+
+enum status
+enrol_invite_all(const char *home, const struct charter *c, const char *authority,
+                 const struct enrol_hospital *hospitals, size_t count, int64_t now_s,
+                 struct enrol_record *out, char error[ENROL_ERROR_CHARS])
+{
+    struct enrol_record *old = NULL;
+    size_t old_count = 0;
+    int lock = -1;
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < count; i++) {
+        out[i] = (struct enrol_record){.hospital = hospitals[i]};
+        st = draw(c, authority, now_s, &out[i], error);
+    }
+    st = st == STATUS_OK ? record_lock(home, &lock, error) : st;
+    st = st == STATUS_OK ? enrol_list(home, c, now_s, &old, &old_count, error) : st;
+    for (size_t i = 0; st == STATUS_OK && i < count; i++) {
+        struct enrol_record *before =
+            old_count == 0 ? NULL : bsearch(&out[i], old, old_count, sizeof *old, by_code);
+        if (before != NULL) { /* first, so that a crash never leaves two that are valid */
+            before->state = ENROL_REPLACED;
+            st = record_write(home, before, error);
+        }
+        st = st == STATUS_OK ? record_write(home, &out[i], error) : st;
+    }
+    record_unlock(home, lock);
+    free(old);
+    return st;
+}
+
+enum status
+enrol_invite(const char *home, const struct charter *c, const char *authority,
+             const struct enrol_hospital *hospital, int64_t now_s, struct enrol_record *out,
+             char error[ENROL_ERROR_CHARS])
+{
+    const struct enrol_hospital copy = *hospital; /* it may lie in *out */
+    return enrol_invite_all(home, c, authority, &copy, 1, now_s, out, error);
+}
+
+/* ---- requests -------------------------------------------------------------- */
+
+static enum status
+wrong_state(const struct enrol_record *r, char error[ENROL_ERROR_CHARS])
+{
+    return fail(STATUS_REFUSED, error, _("%s (%s) has no open request; its state is: %s"),
+                r->hospital.name, r->hospital.institution, enrol_state_text(r->state));
+}
+
+static enum status
+keep_request(const char *home, const struct request *q, int64_t now_s, struct enrol_record *r,
+             char error[ENROL_ERROR_CHARS])
+{
+    char path[FILE_PATH_CHARS_MAX], fingerprint[FINGERPRINT_CHARS + 1];
+    struct joinfile join;
+    if (!request_is_proved(q, &r->invitation) || joinfile_decode(q->join, &join) != STATUS_OK ||
+        strcmp(join.institution, r->invitation.institution) != 0 ||
+        strcmp(join.network, r->invitation.network) != 0) {
+        return fail(STATUS_MALFORMED, error,
+                    _("the request was altered, or is not that of the invited hospital %s"),
+                    r->hospital.institution);
+    }
+    fingerprint_make(&r->invitation, q->join, fingerprint);
+    if (r->state == ENROL_REQUESTED || r->state == ENROL_APPROVED ||
+        r->state == ENROL_ADMITTED) {
+        return strcmp(fingerprint, r->fingerprint) == 0
+                   ? STATUS_OK
+                   : fail(STATUS_EXISTS, error,
+                          _("another request has used the invitation of %s; if that is not the "
+                            "hospital's, invite it again"),
+                          r->hospital.institution);
+    }
+    if (r->state != ENROL_INVITED) {
+        return wrong_state(r, error);
+    }
+    r->state = ENROL_REQUESTED;
+    r->requested_s = now_s;
+    strcpy(r->fingerprint, fingerprint);
+    strcpy(r->address, join.address_count > 0 ? join.addresses[0] : "");
+    enum status st = record_path(home, r->id, ".join", path, error);
+    st = st == STATUS_OK ? file_write(path, q->join, 0600, true, error) : st;
+    st = st == STATUS_OK ? record_write(home, r, error) : st;
+    return st == STATUS_OK ? st : STATUS_IO;
+}
+
+enum status
+enrol_receive(const char *home, const struct charter *c, struct view request, int64_t now_s,
+              struct enrol_record *out, char error[ENROL_ERROR_CHARS])
+{
+    struct request q;
+    int lock;
+    *out = (struct enrol_record){0};
+    if (request_decode(request, &q) != STATUS_OK) {
+        return fail(STATUS_MALFORMED, error, _("this is not a request that huren join wrote"));
+    }
+    enum status st = record_lock(home, &lock, error);
+    st = st == STATUS_OK ? record_read(home, c, q.id, now_s, out, error) : st;
+    st = st == STATUS_OK ? keep_request(home, &q, now_s, out, error) : st;
+    record_unlock(home, lock);
+    return st;
+}
+
+/* Approve if `heard` is given, else refuse or withdraw. */
+static enum status
+decide(const char *home, const struct charter *c, const char *id, const char *heard,
+       const char *note, int64_t now_s, char error[ENROL_ERROR_CHARS])
+{
+    struct enrol_record r = {0};
+    int lock;
+    enum status st = record_lock(home, &lock, error);
+    st = st == STATUS_OK ? record_read(home, c, id, now_s, &r, error) : st;
+    bool open = r.state == ENROL_REQUESTED || r.state == ENROL_APPROVED;
+    bool unused = r.state == ENROL_INVITED || r.state == ENROL_EXPIRED;
+    if (st == STATUS_OK && !open && (heard != NULL || !unused)) {
+        st = wrong_state(&r, error);
+    }
+    if (st == STATUS_OK && heard != NULL && !fingerprint_matches(r.fingerprint, heard)) {
+        st =
+            fail(STATUS_BAD_KEY, error,
+                 _("that is not the fingerprint of the request of %s. Ask for it once more; if "
+                   "it still differs, somebody else used the invitation: invite the hospital "
+                   "again"),
+                 r.hospital.name);
+    }
+    if (st == STATUS_OK) {
+        r.state = heard != NULL ? ENROL_APPROVED : open ? ENROL_REFUSED : ENROL_WITHDRAWN;
+        r.decided_s = now_s;
+        r.approved_under = charter_document(c, CHARTER_MEMBERS)->header.version;
+        text_show(text_view(note == NULL ? "" : note), r.note, sizeof r.note);
+        st = record_write(home, &r, error);
+    }
+    record_unlock(home, lock);
+    return st;
+}
+
+enum status
+enrol_approve(const char *home, const struct charter *c, const char *id, const char *heard,
+              const char *note, int64_t now_s, char error[ENROL_ERROR_CHARS])
+{
+    return decide(home, c, id, heard == NULL ? "" : heard, note, now_s, error);
+}
+
+enum status
+enrol_refuse(const char *home, const struct charter *c, const char *id, const char *note,
+             int64_t now_s, char error[ENROL_ERROR_CHARS])
+{
+    return decide(home, c, id, NULL, note, now_s, error);
+}
+
+/* ---- the rows of approved hospitals ---------------------------------------- */
+
+static void
+write_approved(FILE *f, const struct charter *c, const Hr__MemberRow *own, int64_t now_s,
+               const struct enrol_record *all, size_t all_count, size_t *count)
+{
+    struct charter_witness list[WITNESSES_MAX];
+    size_t witnesses = charter_witnesses(c, NULL, now_s, list);
+    fputs("left,keys_lost,", f);
+    hospitals_write_headings(f);
+    for (const struct enrol_record *r = all; r < all + all_count; r++) {
+        struct enrol_hospital h = r->hospital;
+        char join[INVITATION_ID_CHARS + sizeof ".join"];
+        /* A hospital that was listed by other means keeps that row. */
+        const Hr__MemberRow *before = charter_member(c, h.institution);
+        if (r->state != ENROL_APPROVED ||
+            (before != NULL && (!r->returns || charter_is_member(before, now_s)))) {
+            continue;
+        }
+        /* Among connected nodes, a witness without an address would delay every result. */
+        bool reachable = r->address[0] != '\0' || own->n_addresses == 0;
+        for (size_t i = 0; r->hospital.listings[0] == '\0' && i < charter_pack_count(c); i++) {
+            hospital_list_under(&h, charter_pack_at(c, i)->pack,
+                                charter_pack_at(c, i)->in_force_from);
+        }
+        hospital_complete(&h, own->territory, reachable && witnesses < ENROL_WITNESSES_WANTED);
+        witnesses += strstr(h.roles, "witness") != NULL;
+        snprintf(join, sizeof join, "%s.join", r->id);
+        fprintf(f, "%s,%s,", r->returns ? "-" : "", r->returns && r->new_keys ? "yes" : "");
+        hospitals_write_row(f, &h, join);
+        ++*count;
+    }
+}
+
+enum status
+enrol_approved_table(const char *home, const struct charter *c, const char *authority,
+                     int64_t now_s, char path[FILE_PATH_CHARS_MAX], size_t *count,
+                     char error[ENROL_ERROR_CHARS])
+{
+    const Hr__MemberRow nobody = HR__MEMBER_ROW__INIT, *own = charter_member(c, authority);
+    struct enrol_record *all = NULL;
+    size_t all_count = 0, size = 0;
+    char *text = NULL;
+    int lock;
+    *count = 0;
+    enum status st = record_lock(home, &lock, error);
+    st = st == STATUS_OK ? enrol_list(home, c, now_s, &all, &all_count, error) : st;
+    st = st == STATUS_OK ? record_path(home, "approved", ".csv", path, error) : st;
+    FILE *f = st == STATUS_OK ? open_memstream(&text, &size) : NULL;
+    if (f != NULL) {
+        write_approved(f, c, own != NULL ? own : &nobody, now_s, all, all_count, count);
+    }
+    if (st == STATUS_OK) {
+        st = f == NULL || fclose(f) != 0 ? fail(STATUS_NO_MEMORY, error, _("out of memory"))
+                                         : file_write(path, text_view(text), 0600, true, error);
+    }
+    record_unlock(home, lock);
+    free(text);
+    free(all);
+    return st;
+}

@@ -1,0 +1,48 @@
+/* enrol/reply.h: what the authority answers the holder of an invitation.
+ *
+ * The format is in proto/FORMATS.md.  Pure. */
+#ifndef NODE_ENROL_REPLY_H
+#define NODE_ENROL_REPLY_H
+
+#include <stdio.h>
+
+#include "proto/status.h"
+#include "proto/view.h"
+
+enum {
+    REPLY_NOTE_CHARS = 512,
+    REPLY_DOCUMENTS_MAX = 64,
+    REPLY_BYTES_MAX = 15 * 1024 * 1024 /* fits the queue of a session */
+};
+
+enum reply_state {
+    REPLY_UNUSED,  /* the invitation awaits its request */
+    REPLY_WAITING, /* for the officials */
+    REPLY_ADMITTED,
+    /* The rest are final. */
+    REPLY_USED, /* by another request */
+    REPLY_EXPIRED,
+    REPLY_REFUSED,
+    REPLY_WITHDRAWN,
+    REPLY_REPLACED,
+    REPLY_INVALID,
+    REPLY_STATES
+};
+
+struct reply {
+    enum reply_state state;
+    char note[REPLY_NOTE_CHARS]; /* the official's reason for a refusal; printable */
+    /* REPLY_ADMITTED: the roots from the pinned one on, and the members document. */
+    size_t document_count;
+    struct view documents[REPLY_DOCUMENTS_MAX];
+};
+
+/* The state's word on the wire and in JSON. */
+const char *reply_word(enum reply_state state);
+
+void reply_write(const struct reply *r, FILE *out);
+/* The documents point into `bytes`, and are not checked.
+ * STATUS_UNSUPPORTED, STATUS_NEWER, STATUS_MALFORMED. */
+MUST_USE enum status reply_decode(struct view bytes, struct reply *out);
+
+#endif
