@@ -106,7 +106,13 @@ read_some(struct reading *r)
             r->log = 0;
             continue;
         }
-        st = read_entry(r, &r->logs[r->log]);
+        const struct reading_log *log = &r->logs[r->log];
+        const uint64_t next = r->kind->skip == NULL ? r->at : r->kind->skip(r, log);
+        if (next == r->at) {
+            st = read_entry(r, log);
+        } else {
+            r->at = next < log->size ? next : log->size;
+        }
     }
     return st;
 }

@@ -16,6 +16,8 @@ struct reading;
 struct reading_kind {
     bool oldest_first; /* else by the names of the logs */
     bool (*wants)(const struct reading *r, const struct store_log *log, const char *author);
+    /* An entry from r->at on before which none matters.  NULL: all entries matter. */
+    uint64_t (*skip)(struct reading *r, const struct reading_log *log);
     /* `e` is NULL if the entry cannot be read: `st` says why. */
     enum status (*take)(struct reading *r, const struct reading_log *log, struct view entry,
                         const Hr__ExchEntry *e, enum status st);

@@ -1,6 +1,7 @@
 /* audit/daemon/who.c: who looked at results of one patient: from our questions and decisions,
  * and from our answers to others.  That somebody asks this is logged first.  Then each turn
- * reads a part of our exchange logs, so that the daemon keeps working. */
+ * reads a part of our exchange logs, so that the daemon keeps working.  The patient index
+ * (erase/patients.h) skips other entries, so it must tag every kind that `take` reports. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,6 +9,7 @@
 #include "crypto/tlog/origin.h"
 #include "node/engine/parts.h"
 #include "node/engine/reading.h"
+#include "node/erase/patients.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/own_results.h"
 #include "node/upgrade/entry.h"
@@ -27,12 +29,14 @@ struct who_run {
     struct candidates found; /* the patient's results in logs of this hospital */
     struct hash last; /* of the decision that was told last: several rules may decide alike */
     size_t told;
+    struct patients_search search;
 };
 
 static void
 run_free(struct who_run *r)
 {
     candidates_free(&r->found);
+    patients_search_free(&r->search);
     sodium_memzero(r, sizeof *r);
     free(r);
 }
@@ -311,7 +315,16 @@ over(struct reading *reading, enum status st)
     sink->done(sink->ctx, st == STATUS_OK ? 0 : 2);
 }
 
-static const struct reading_kind kind = {.wants = wants, .take = take, .over = over};
+static uint64_t
+skip(struct reading *reading, const struct reading_log *log)
+{
+    struct who_run *r = (struct who_run *)reading;
+    return patients_skip(&r->search, reading->txn, r->network->ledger_key, log->id,
+                         reading->at);
+}
+
+static const struct reading_kind kind = {
+    .wants = wants, .skip = skip, .take = take, .over = over};
 
 /* ---- the call ---- */
 
@@ -327,6 +340,23 @@ find_results(struct who_run *r, struct store_txn *txn)
              : st;
     sodium_memzero(keys, sizeof keys);
     return st;
+}
+
+/* Tell the index whom and which results the search is for. */
+static enum status
+want_patient(struct who_run *r)
+{
+    uint8_t person[HANDLE_BYTES];
+    Hr__Identifier id = HR__IDENTIFIER__INIT;
+    id.type = r->type;
+    id.value = r->value;
+    identity_person(r->network->ledger_key, &id, person);
+    bool ok = patients_want(&r->search, patients_tag_of_person(person));
+    for (size_t i = 0; ok && i < r->found.count; i++) {
+        const struct candidate *c = &r->found.at[i];
+        ok = patients_want(&r->search, patients_tag_of_result(c->origin, c->leaf));
+    }
+    return ok ? STATUS_OK : STATUS_NO_MEMORY;
 }
 
 /* Log that this view was made. */
@@ -403,6 +433,7 @@ engine_who_call(struct network *n, const struct call *call, struct call_sink *si
         st = find_results(r, txn);
         store_abort(txn);
     }
+    st = st == STATUS_OK ? want_patient(r) : st;
     if (st != STATUS_OK) {
         engine_fail(sink, CALL_STORE, "{s:i}", "why", (int)st);
         run_free(r);

@@ -9,14 +9,16 @@
  *   results   of our publication log, by the patient's pseudonyms; copies that letters brought,
  *             and images that came by stick
  *   rows      of the hospital's own patient numbers, and of withdrawals
- * (publish/erasure/erased.h) messages  in quarantine texts     beside entries of our exchange
- * logs (logs/kept.h): questions, notes, doubts
+ *   messages  in quarantine
+ *   texts     beside entries of our exchange logs (logs/kept.h): questions, notes, doubts; the
+ *             patient index (erase/patients.h) finds them
  */
 #ifndef NODE_ENGINE_ERASE_H
 #define NODE_ENGINE_ERASE_H
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/erase/patients.h"
 #include "node/publish/erasure/erased.h"
 
 enum erase_place {
@@ -69,6 +71,7 @@ struct erase_who {
     size_t log_count;
     struct hash *decisions; /* leaf hashes of our decisions about them */
     size_t decision_room;
+    struct patients_search search; /* for the persons and those decisions */
 };
 /* Find tokens and logs.  STATUS_NO_MEMORY or a status of the store. */
 MUST_USE enum status erase_who_fill(const struct network *n, struct store_txn *txn,
@@ -101,6 +104,9 @@ MUST_USE enum status erase_messages(const struct erase_search *s, struct store_t
 
 /* erase/daemon/erase.c: begin to erase what is older than is kept.  False: not now. */
 MUST_USE bool engine_erase_older(struct network *n);
+
+/* erase/daemon/indexer.c: an erasure dropped rows of the patient index; build them again. */
+void erase_index_again(struct network *n);
 
 /* erase/daemon/wipe.c: let what was noted (STORE_WIPE_NAME) leave the file now; a command does
  * it when it ends. */

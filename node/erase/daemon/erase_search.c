@@ -76,6 +76,10 @@ erase_who_fill(const struct network *n, struct store_txn *txn, struct erase_who 
     for (size_t i = 0; st == STATUS_OK && i < who->named_count; i++) {
         st = add_tokens(n, who->named[i].type, who->named[i].value, who, &room);
     }
+    for (size_t i = 0; st == STATUS_OK && i < who->persons.count; i++) {
+        const uint32_t tag = patients_tag_of_person(who->persons.at[i]);
+        st = patients_want(&who->search, tag) ? STATUS_OK : STATUS_NO_MEMORY;
+    }
     while (st == STATUS_OK &&
            (st = logwalk_next(txn, n->name, ORIGIN_EXCH, at, &log, &o)) == STATUS_OK) {
         if ((log.flags & STORE_LOG_OWN) == 0) {
@@ -101,6 +105,7 @@ erase_who_free(struct erase_who *who)
     free(who->tokens);
     free(who->logs);
     free(who->decisions);
+    patients_search_free(&who->search);
     sodium_memzero(who, sizeof *who);
 }
 
@@ -364,7 +369,8 @@ take_text(const struct reading_text *r, const struct hash *leaf, struct erase_st
     }
     if (r->e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED && who->older_s == 0) {
         if (!list_grow(&who->decisions, &who->decision_room, at->decisions + 1,
-                       sizeof *who->decisions)) {
+                       sizeof *who->decisions) ||
+            !patients_want(&who->search, patients_tag_of_decision(leaf))) {
             return STATUS_NO_MEMORY;
         }
         who->decisions[at->decisions++] = *leaf;
@@ -374,9 +380,12 @@ take_text(const struct reading_text *r, const struct hash *leaf, struct erase_st
         return STATUS_OK;
     }
     at->counts.texts++;
-    return r->s->look ? STATUS_OK
-                      : kept_erase(r->txn, r->s->network->ledger_key, r->log, r->entry,
-                                   r->s->logged_in, r->s->logged);
+    if (r->s->look) {
+        return STATUS_OK;
+    }
+    enum status st = kept_erase(r->txn, r->s->network->ledger_key, r->log, r->entry,
+                                r->s->logged_in, r->s->logged);
+    return st == STATUS_OK ? patients_forget(r->txn, r->log, r->entry) : st;
 }
 
 /* Is the entry too young to go, or later than the erasure of a patient?  Logs hold some entries
@@ -412,9 +421,9 @@ text_at(struct reading_text *r, struct erase_state *at)
     if (st == STATUS_OK) {
         pb_box_init(&box);
         st = store_entry_get(r->txn, r->log, r->entry, &entry);
-        st = st == STATUS_OK ? store_leaf_get(r->txn, r->log, r->entry, &leaf) : st;
         st = st == STATUS_OK ? exch_open(&box, entry) : st;
         if (st == STATUS_OK) {
+            tree_leaf_hash(entry.bytes, entry.count, &leaf);
             r->e = box.message;
             r->kept = kept;
             r->salt = salt;
@@ -442,8 +451,13 @@ texts_some(const struct erase_search *s, struct store_txn *txn, struct erase_sta
             at->log++;
             at->entry = 0;
         } else if (st == STATUS_OK) {
-            struct reading_text r = {.s = s, .txn = txn, .log = log.id, .entry = at->entry++};
-            st = text_at(&r, at);
+            struct reading_text r = {.s = s, .txn = txn, .log = log.id, .entry = at->entry};
+            const uint64_t next = s->who->older_s != 0
+                                      ? r.entry
+                                      : patients_skip(&s->who->search, txn,
+                                                      s->network->ledger_key, log.id, r.entry);
+            at->entry = next == r.entry ? next + 1 : next;
+            st = next == r.entry ? text_at(&r, at) : STATUS_OK;
         }
     }
     at->place = at->log == s->who->log_count ? ERASE_OVER : ERASE_TEXTS;

@@ -14,7 +14,7 @@ PART = 24  # bytes that nothing else has
 
 
 def record_of(evidence):
-    for size in (FRONT + PAD * n + SEAL for n in range(1, 9)):
+    for size in (FRONT + PAD * n + SEAL for n in range(1, 13)):
         for at in range(len(evidence) - size):
             piece = evidence[at:at + size]
             if hashlib.sha256(piece).digest() in evidence:
