@@ -17,6 +17,7 @@
 #include "node/net/call.h"
 #include "node/net/control.h"
 #include "node/status/cli/deliver.h"
+#include "node/status/cli/probe.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
@@ -85,6 +86,7 @@ tell_news(struct cli *cli, const struct config *c)
         json_decref(status);
         return CLI_TROUBLE;
     }
+    probe_pages(status);
     json_t *todo = todo_list(status, now_s), *known = read_known(path);
     char *text = alarm_message(known, todo, c->name, now_s);
     if (text != NULL && deliver(c, text, reply)) {

@@ -12,6 +12,7 @@
 #include "node/home/home_io.h"
 #include "node/live/todo.h"
 #include "node/net/call.h"
+#include "node/status/cli/probe.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -189,6 +190,7 @@ cmd_doctor(struct cli *cli, int argc, char **argv)
         json_decref(status); /* why was said */
         return CLI_TROUBLE;
     }
+    probe_pages(status);
     look_at_doors(&d, json_object_get(status, "listen"));
     const json_t *networks = json_object_get(status, "networks");
     for (size_t i = 0; i < json_array_size(networks); i++) {

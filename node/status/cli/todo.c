@@ -10,6 +10,7 @@
 #include "node/commands/question.h"
 #include "node/net/call.h"
 #include "node/rules/page.h"
+#include "node/status/cli/probe.h"
 #include "node/table/columns.h"
 #include "node/table/open_io.h"
 #include "proto/text.h"
@@ -152,10 +153,13 @@ write_list(struct cli *cli, const json_t *list, const char *path)
 
 /* Print the list, or write it to a file. */
 static int
-tell(struct cli *cli, const struct ask *a, const json_t *question, const char *xlsx)
+tell(struct cli *cli, const struct ask *a, const json_t *question, const char *xlsx, bool probe)
 {
     json_t *status = NULL;
     int exit_code = call_run_read(cli, "status", question_arguments(cli, a, question), &status);
+    if (probe) {
+        probe_pages(status);
+    }
     json_t *list = exit_code == CLI_YES ? todo_list(status, (int64_t)time(NULL)) : NULL;
     if (exit_code == CLI_YES && (status == NULL || list == NULL)) {
         exit_code = cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
@@ -182,7 +186,7 @@ tell(struct cli *cli, const struct ask *a, const json_t *question, const char *x
 int
 answer_todo(struct cli *cli, const struct ask *a, const json_t *question)
 {
-    return tell(cli, a, question, NULL);
+    return tell(cli, a, question, NULL, false);
 }
 
 int
@@ -192,7 +196,7 @@ cmd_todo(struct cli *cli, int argc, char **argv)
     const struct cli_option more[] = {{"--xlsx", .value = &xlsx}, {0}};
     const struct ask *a = ask_find(argv[0]);
     json_t *question = question_read(cli, a, more, NULL, argc, argv);
-    int code = question == NULL ? CLI_TROUBLE : tell(cli, a, question, xlsx);
+    int code = question == NULL ? CLI_TROUBLE : tell(cli, a, question, xlsx, true);
     json_decref(question);
     return code;
 }
