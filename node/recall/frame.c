@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "node/recall/proof.h"
+#include "node/recall/restored.h"
 #include "node/recall/state.h"
 #include "proto/frame.h"
 #include "proto/pbcheck.h"
@@ -41,7 +42,12 @@ static int64_t
 cost_of_reliance(const struct recall_context *s)
 {
     const struct recall_options *o = &s->r->options;
-    return o->shared != NULL && o->shared(o->ctx, s->e->txn) ? 1 : RECALL_UNGIVEN_ROWS;
+    struct restored_gap gap;
+    return (o->shared != NULL && o->shared(o->ctx, s->e->txn)) ||
+                   restored_lately(s->e->txn, o->network, o->institution,
+                                   (uint64_t)s->e->now_s * 1000, &gap)
+               ? 1
+               : RECALL_UNGIVEN_ROWS;
 }
 
 static void
@@ -143,7 +149,13 @@ cost_of(struct recall_context *s, const char *origin, uint64_t leaf)
                           : recall_concerns_us(s->e->txn, s->r->options.network, origin, leaf,
                                                &followed, &used);
     s->status = st == STATUS_OK ? s->status : st;
-    return used ? 1 : RECALL_UNUSED_ROWS;
+    struct restored_gap gap;
+    const struct recall_options *o = &s->r->options;
+    return used ? 1
+           : restored_lately(s->e->txn, o->network, o->institution,
+                             (uint64_t)s->e->now_s * 1000, &gap)
+               ? RECALL_UNGIVEN_ROWS /* the decision that used it may be lost */
+               : RECALL_UNUSED_ROWS;
 }
 
 static void
@@ -196,6 +208,8 @@ take_rely_message(struct recall_context *s, struct peer *p, const Hr__Rely *m)
         recall_complain(s, p, _(UNREADABLE));
     } else if (!recall_is_log_of(s, m->leaf->origin, issuer)) {
         recall_complain(s, p, _(FOREIGN));
+    } else if (m->restored_ms != 0) {
+        restored_take(s, p, m);
     } else if (m->kept) {
         take_kept(s, p, m->leaf->origin, m->leaf->index);
     } else {

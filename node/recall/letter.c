@@ -78,6 +78,9 @@ recall_take(struct recall *budgets, const struct recall_event *event,
             e.type = RECALL_STORED;
             e.ticket = u->actions[i].ticket;
             s.status = recall_apply(e.txn, place, &store);
+            if (store.type == RECALL_STORE_RESTORED) {
+                recall_sweep_soon(budgets, e.now_ms);
+            }
             if (s.status == STATUS_OK) {
                 recall_stored(&s); /* which gives the reply */
             }

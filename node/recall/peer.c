@@ -116,7 +116,8 @@ static const struct {
     bool (*send)(struct recall_context *s, struct peer *p, const struct recall_row *row);
 } sent[RECALL_SENT_KINDS] = {{RECALL_TELLING, send_notice},
                              {RECALL_RELY_OPEN, send_rely},
-                             {RECALL_DOUBT_SEND, recall_send_doubt}};
+                             {RECALL_DOUBT_SEND, recall_send_doubt},
+                             {RECALL_GAP_OPEN, restored_send_request}};
 
 /* Find the peers for which there is work. `fresh`: some of the work is new. */
 void

@@ -7,6 +7,19 @@
 
 /* ---- after a commit ---- */
 
+static void
+scan_stored(struct recall_context *s, const struct recall_store *st, bool ok)
+{
+    struct recall *r = s->r;
+    struct recall_row row = recall_row_of(RECALL_SCANNED, "", st->origin, 0);
+    r->scan_ticket = 0;
+    r->scanned = ok && recall_has_row(s, &row) ? row.by : r->scanned;
+    r->scanned_stored = r->scanned;
+    r->scan_more = true;
+    r->scan_ms = ok ? 0 : s->e->now_ms + RECALL_BACKOFF_MS;
+    recall_find_work(s, true);
+}
+
 void
 recall_stored(struct recall_context *s)
 {
@@ -24,13 +37,7 @@ recall_stored(struct recall_context *s)
     r->ticket_count--;
     bool ok = s->e->status == STATUS_OK;
     if (st->type == RECALL_STORE_SCAN) {
-        struct recall_row row = recall_row_of(RECALL_SCANNED, "", st->origin, 0);
-        r->scan_ticket = 0;
-        r->scanned = ok && recall_has_row(s, &row) ? row.by : r->scanned;
-        r->scanned_stored = r->scanned;
-        r->scan_more = true;
-        r->scan_ms = ok ? 0 : s->e->now_ms + RECALL_BACKOFF_MS;
-        recall_find_work(s, true);
+        scan_stored(s, st, ok);
         return;
     }
     struct peer *p = recall_peer_find(s, st->who);
@@ -69,6 +76,12 @@ recall_stored(struct recall_context *s)
             s, done.session,
             recall_row_of(RECALL_CONFIRMED, r->options.institution, st->origin, st->leaf));
         break;
+    case RECALL_STORE_RESTORED:
+        restored_send_answer(s, done.session, st->to);
+        recall_peer_hurry(s, p);
+        recall_sweep_soon(r, s->e->now_ms);
+        break;
+    case RECALL_STORE_REPEATS:
     case RECALL_STORE_ACKNOWLEDGED:
     case RECALL_STORE_DOUBT_KEPT:
     case RECALL_STORE_KEPT:

@@ -24,7 +24,8 @@ static bool
 who_first(enum recall_kind kind)
 {
     return kind == RECALL_TELLING || kind == RECALL_RELY_OPEN || kind == RECALL_DOUBT_OPEN ||
-           kind == RECALL_DOUBT_SEND;
+           kind == RECALL_DOUBT_SEND || kind == RECALL_GAP || kind == RECALL_GAP_OPEN ||
+           kind == RECALL_RESTORED;
 }
 
 static bool

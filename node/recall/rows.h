@@ -29,6 +29,10 @@
  *   CONFIRMED  origin, leaf, who            the issuer looked again, and the leaf stands
  *   DOUBT_OPEN who, origin, leaf            between us and `who` a doubt is not answered yet
  *   DOUBT_SEND who, origin, leaf            `who` does not have our doubt or answer yet
+ *   GAP        who                          a restore lost our events from `by` to `then_ms`,
+ * and `who` was asked for them (restored.h) GAP_OPEN   who                          the same,
+ * and `who` has not answered yet RESTORED   who                          `who` lost that
+ * period, as we learned at `at_ms`
  */
 #ifndef NODE_RECALL_ROWS_H
 #define NODE_RECALL_ROWS_H
@@ -59,8 +63,14 @@ enum recall_kind {
     RECALL_CONFIRMED = 'C',
     RECALL_DOUBT_OPEN = 'I',
     RECALL_DOUBT_SEND = 'N',
+    RECALL_GAP = 'G',
+    RECALL_GAP_OPEN = 'L',
+    RECALL_RESTORED = 'E',
 };
 enum { RECALL_UNGIVEN = 1 }; /* `what` of RELYING: `who` says so, and was not given it by us */
+
+/* So long `status` asks to tell physicians of a recall whom nobody told. */
+static const uint64_t RECALL_UNREAD_MS = UINT64_C(60) * 24 * 3600 * 1000;
 
 /* One row. Fields that its kind does not have are zero. */
 struct recall_row {
@@ -126,8 +136,8 @@ MUST_USE enum status recall_row_any(struct store_txn *txn, const char *network,
                                     enum recall_scope scope, struct recall_row key, bool *any);
 
 /* Find the next institution after `who` for which there are rows of a kind whose names begin
- * with `who` (TELLING, RELY_OPEN, DOUBT_OPEN, DOUBT_SEND). Begin with "". STATUS_NOT_FOUND:
- * there are no more. */
+ * with `who` (TELLING, RELY_OPEN, DOUBT_OPEN, DOUBT_SEND, GAP_OPEN). Begin with "".
+ * STATUS_NOT_FOUND: there are no more. */
 MUST_USE enum status recall_row_next_who(struct store_txn *txn, const char *network,
                                          enum recall_kind kind,
                                          char who[INSTITUTION_CHARS_MAX + 1]);

@@ -5,6 +5,7 @@
 #include "node/digest/held.h"
 #include "node/logs/walk.h"
 #include "node/recall/proof.h"
+#include "node/recall/restored.h"
 #include "node/recall/state.h"
 #include "node/recall/watch.h"
 #include "proto/list.h"
@@ -180,8 +181,7 @@ needs_reminder(struct store_txn *txn, const char *network, const struct recall_r
            digests.to > size;
 }
 
-/* What to store about a used result of which we have heard no recall.  STATUS_NOT_FOUND:
- * nothing. */
+/* What to store about a used result.  STATUS_NOT_FOUND: nothing. */
 static enum status
 find_news(struct store_txn *txn, const char *network, const struct recall_row *use,
           const char *issuer, uint64_t now_ms, struct recall_store *out)
@@ -190,11 +190,13 @@ find_news(struct store_txn *txn, const char *network, const struct recall_row *u
     *out = recall_store_of(RECALL_STORE_FOUND, issuer, use->origin, use->leaf, 0);
     enum status st =
         recall_known(txn, network, use->origin, use->leaf, &out->by, &out->what, &heard_ms);
-    if (st == STATUS_NOT_FOUND && needs_reminder(txn, network, use, now_ms)) {
+    bool quiet = st == STATUS_NOT_FOUND || (st == STATUS_OK && heard_ms != 0);
+    if ((st == STATUS_NOT_FOUND && needs_reminder(txn, network, use, now_ms)) ||
+        (quiet && restored_forgot(txn, network, issuer, use, heard_ms))) {
         out->type = RECALL_STORE_REMIND;
         return STATUS_OK;
     }
-    return st == STATUS_OK && heard_ms != 0 ? STATUS_NOT_FOUND : st;
+    return quiet ? STATUS_NOT_FOUND : st;
 }
 
 /* Do these entries of a copy replace a result that was used here, without a notice? */
@@ -222,6 +224,13 @@ has_untold(struct store_txn *txn, const char *network, uint32_t log, const char 
     return untold;
 }
 
+void
+recall_sweep_soon(struct recall *r, int64_t now_ms)
+{
+    r->sweep_again = r->sweep_on;
+    r->sweep_ms = r->sweep_on ? r->sweep_ms : now_ms;
+}
+
 bool
 recall_watch_copies(struct recall *r, struct store_txn *txn, int64_t now_ms)
 {
@@ -241,8 +250,7 @@ recall_watch_copies(struct recall *r, struct store_txn *txn, int64_t now_ms)
             *w = (struct watched){log.size, log.size, true};
         }
         if (has_untold(txn, r->options.network, log.id, at, w->read, w->seen)) {
-            r->sweep_again = r->sweep_on;
-            r->sweep_ms = r->sweep_on ? r->sweep_ms : now_ms;
+            recall_sweep_soon(r, now_ms);
         }
         w->read = w->seen;
         w->seen = log.size;
@@ -286,9 +294,6 @@ sweep_one(struct recall_context *s)
     bool doubted = !heard && recall_has_row(s, &doubt) && doubt.what == 0;
     if (heard || doubted) {
         remind_issuer(s, o.institution, doubted);
-    }
-    if (heard) {
-        return;
     }
     struct recall_store store;
     enum status st = find_news(s->e->txn, r->options.network, &r->sweep, o.institution,

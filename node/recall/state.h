@@ -6,7 +6,7 @@
 #include "node/recall/recall.h"
 #include "proto/wire.pb-c.h"
 
-enum { TICKETS_MAX = 4096, RECALL_SENT_KINDS = 3 };
+enum { TICKETS_MAX = 4096, RECALL_SENT_KINDS = 4 };
 
 /* What this process knows about one other institution. */
 struct peer {
@@ -127,7 +127,15 @@ void recall_send_doubt_kept(struct recall_context *s, uint32_t session, struct r
 void recall_send_kept(struct recall_context *s, uint32_t session, const char *origin,
                       uint64_t leaf, const uint8_t hash[HASH_BYTES]);
 
+/* recall/restored.c */
+bool restored_send_request(struct recall_context *s, struct peer *p,
+                           const struct recall_row *row);
+void restored_send_answer(struct recall_context *s, uint32_t session, uint64_t restored_ms);
+void restored_take(struct recall_context *s, struct peer *p, const Hr__Rely *m);
+
 /* recall/scan.c */
+/* Begin a sweep now, or as soon as the present one ends. */
+void recall_sweep_soon(struct recall *r, int64_t now_ms);
 enum status recall_scan_begin(struct recall *r, struct store_txn *txn);
 void recall_scan_some(struct recall_context *s);
 void recall_sweep_some(struct recall_context *s);

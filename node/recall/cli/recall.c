@@ -65,7 +65,13 @@ show_heard(struct cli *cli, const json_t *o)
             show_values(cli, u);
         }
     }
-    if (json_array_size(uses) == 0) {
+    const char *lost = json_text(o, "decisions_lost_until");
+    if (lost[0] != '\0') {
+        cli_print(cli,
+                  "    COULD NOT TELL who used it: the restore of %.10s lost the decisions "
+                  "since its backup. Ask the issuer for the patient.\n",
+                  lost);
+    } else if (json_array_size(uses) == 0) {
         cli_print(cli, "    it was asked for, and no decision relied on it\n");
     }
 }

@@ -197,6 +197,12 @@ on_close(struct engine *e)
     }
 }
 
+void
+engine_recall_changed(struct network *n)
+{
+    recall_in(n)->changed = true;
+}
+
 static enum status
 append(void *ctx, struct store_txn *txn, struct view entry, uint64_t *index)
 {

@@ -44,4 +44,7 @@ bool engine_after_use(const struct network *n, struct store_txn *txn,
                       const struct recall_row *use, enum recall_kind kind,
                       struct recall_row *out);
 
+/* Make the machine read its rows again at the next tick. */
+void engine_recall_changed(struct network *n);
+
 #endif

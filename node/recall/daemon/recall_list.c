@@ -12,6 +12,7 @@
 #include "node/recall/daemon/correction/state.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"
+#include "node/recall/restored.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
@@ -25,9 +26,6 @@ enum {
     LETTER_ANSWER_MS = 14 * 24 * 3600 * 1000, /* so long a letter may go unanswered */
     FRESH_MS = 7 * 24 * 3600 * 1000 /* so long `status` counts a recall of what was used */
 };
-
-/* So long `status` asks to tell physicians of a recall whom nobody told. */
-static const uint64_t UNREAD_MS = UINT64_C(60) * 24 * 3600 * 1000;
 
 /* Whether a member did not acknowledge this for so long, though it could.  Who has no address
  * is told by letter: then the time counts that passed until it was last heard, and not while
@@ -225,6 +223,15 @@ uses_json(struct network *n, struct store_txn *txn, const struct recall_row *hea
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* Might a decision that a restore lost have used this recalled result? */
+static bool
+may_be_of_lost(const struct network *n, struct store_txn *txn, const struct recall_row *heard,
+               struct restored_gap *gap)
+{
+    return restored_lately(txn, n->name, n->engine->institution, heard->at_ms, gap) &&
+           heard->at_ms >= gap->until_ms;
+}
+
 static enum status
 heard_json(struct network *n, struct store_txn *txn, const struct recall_row *row, json_t **out)
 {
@@ -232,6 +239,7 @@ heard_json(struct network *n, struct store_txn *txn, const struct recall_row *ro
     json_t *uses = json_array();
     bool named = origin_parse(text_view(row->origin), &o) == STATUS_OK;
     enum status st = uses_json(n, txn, row, uses);
+    const bool unused = json_array_size(uses) == 0;
     struct store_log log;
     uint64_t rest;
     bool partly = store_log_find(txn, text_view(row->origin), &log) == STATUS_OK &&
@@ -243,6 +251,10 @@ heard_json(struct network *n, struct store_txn *txn, const struct recall_row *ro
         named ? o.institution : "", "name", m == NULL ? "" : m->name, "origin", row->origin,
         "leaf", (json_int_t)row->leaf, "by", (json_int_t)row->by, "what", word(row->what),
         "heard_at", engine_recall_time(row->at_ms), "uses", uses, "partly", partly);
+    struct restored_gap gap;
+    if (unused && may_be_of_lost(n, txn, row, &gap)) {
+        json_object_set_new(*out, "decisions_lost_until", engine_recall_time(gap.until_ms));
+    }
     return st;
 }
 
@@ -467,7 +479,7 @@ count_heard(const struct network *n, struct store_txn *txn, json_int_t *heard, j
         if (fresh) {
             st = concerns_us(n, txn, &row, &relied);
         }
-        if (st == STATUS_OK && row.at_ms + UNREAD_MS >= now_ms) {
+        if (st == STATUS_OK && row.at_ms + RECALL_UNREAD_MS >= now_ms) {
             st = is_unread(n, txn, &row, fresh, &waits);
         }
         if (st != STATUS_OK) {
@@ -493,6 +505,42 @@ count_relies(const struct network *n, struct store_txn *txn, json_int_t *count)
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* Add what a restore leaves open: the hospitals that have not answered our request, and the
+ * recent recalls that no remaining decision explains. */
+static enum status
+add_restored(const struct network *n, struct store_txn *txn, json_t *o)
+{
+    const uint64_t now_ms = (uint64_t)engine_now_ms();
+    struct recall_row row = recall_row_of(RECALL_HEARD, "", "", 0);
+    struct restored_gap gap;
+    char who[INSTITUTION_CHARS_MAX + 1] = "";
+    json_int_t unexplained = 0;
+    bool begun = false, used = false;
+    enum status st = STATUS_OK;
+    if (!restored_lately(txn, n->name, n->engine->institution, now_ms, &gap)) {
+        return STATUS_OK;
+    }
+    while (st == STATUS_OK &&
+           (st = recall_row_next(txn, n->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
+        if (row.at_ms >= gap.until_ms && row.at_ms + FRESH_MS >= now_ms &&
+            !recall_row_is_quiet(&row)) {
+            st = concerns_us(n, txn, &row, &used);
+            unexplained += !used;
+        }
+    }
+    json_t *silent = json_array();
+    while (st == STATUS_NOT_FOUND &&
+           recall_row_next_who(txn, n->name, RECALL_GAP_OPEN, who) == STATUS_OK) {
+        if (!has_left(n, who)) {
+            json_array_append_new(silent, json_string(who));
+        }
+    }
+    json_object_set_new(o, "restored",
+                        json_pack("{s:o,s:o,s:I}", "at", engine_recall_time(gap.until_ms),
+                                  "unanswered", silent, "unexplained", unexplained));
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 /* The sum of a member over all hospitals that have left, or have not. */
 static json_int_t
 sum(const json_t *list, const char *name, bool left)
@@ -510,23 +558,26 @@ engine_recall_json(struct network *n)
 {
     json_int_t heard = 0, used = 0, unread = 0, relies = 0;
     uint64_t used_ms = 0;
-    json_t *open = json_array();
+    json_t *open = json_array(), *more = json_object();
     struct store_txn *txn;
     enum status st = store_begin_read(n->engine->store, &txn);
     if (st == STATUS_OK) {
         st = open_json(n, txn, open);
         st = st == STATUS_OK ? count_heard(n, txn, &heard, &used, &unread, &used_ms) : st;
         st = st == STATUS_OK ? count_relies(n, txn, &relies) : st;
+        st = st == STATUS_OK ? add_restored(n, txn, more) : st;
         store_abort(txn);
     }
     if (st != STATUS_OK) {
         engine_say(n->engine, "%s: recalls: %s", n->name, status_text(st));
     }
-    return json_pack("{s:I,s:I,s:I,s:I,s:I,s:b,s:o,s:{s:I,s:I,s:o}}", "outstanding",
-                     sum(open, "results", false), "overdue", sum(open, "overdue", false),
-                     "left", sum(open, "results", true), "heard", heard, "relies_open", relies,
-                     "failed", st != STATUS_OK, "open", open, "used", "results", used, "unread",
-                     unread, "since", engine_recall_time(used_ms));
+    json_t *o = json_pack("{s:I,s:I,s:I,s:I,s:I,s:b,s:o,s:{s:I,s:I,s:o}}", "outstanding",
+                          sum(open, "results", false), "overdue", sum(open, "overdue", false),
+                          "left", sum(open, "results", true), "heard", heard, "relies_open",
+                          relies, "failed", st != STATUS_OK, "open", open, "used", "results",
+                          used, "unread", unread, "since", engine_recall_time(used_ms));
+    (void)json_object_update_new(o, more);
+    return o;
 }
 
 static void
