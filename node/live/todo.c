@@ -395,14 +395,14 @@ add_own_results(struct maker *m, const json_t *n)
     const char *from = json_text(m->backup, "lost_from"),
                *to = json_text(m->backup, "restored");
     if (json_number(n, "without_report") > 0 && strlen(from) > 19 && strlen(to) > 19) {
-        add(m, (struct line){SOON, "reports", "", "", "huren import FILE"},
+        add(m, (struct line){SOON, "reports", "", "", "huren restore --missing"},
             _("Results came back after a restore without their reports (%lld). The laboratory "
               "must resend "
               "every message that it sent from %.10s %.8s until the restore on %.10s %.8s "
               "(Beijing time)."),
             json_number(n, "without_report"), from, from + 11, to, to + 11);
     } else if (json_number(n, "without_report") > 0) {
-        add(m, (struct line){SOON, "reports", "", "", "huren import FILE"},
+        add(m, (struct line){SOON, "reports", "", "", "huren restore --missing"},
             _("Results came back after a restore without their reports (%lld): nobody can be "
               "given them until the reports are imported again."),
             json_number(n, "without_report"));
@@ -455,6 +455,26 @@ add_rules(struct maker *m, const json_t *n)
 /* ---- corrections ---- */
 
 static void
+add_restored(struct maker *m, const json_t *o)
+{
+    const size_t silent = json_array_size(json_object_get(o, "unanswered"));
+    if (json_number(o, "unexplained") > 0) {
+        add(m, (struct line){SOON, "used", "lost", json_text(o, "at"), "huren recall list"},
+            _("Results that this hospital had fetched were corrected or withdrawn (%lld), and "
+              "the restore lost who used them: ask their issuers for the patients."),
+            json_number(o, "unexplained"));
+    }
+    if (silent > 0) {
+        add(m,
+            (struct line){WATCH, "recall", "restored", json_text(o, "at"),
+                          "huren --json status"},
+            _("Hospitals have not yet repeated the corrections and the uses of our results "
+              "that the restore lost (%zu). Until they do, some may be missing here."),
+            silent);
+    }
+}
+
+static void
 add_recalls(struct maker *m, const json_t *recalls)
 {
     const json_t *open = json_object_get(recalls, "open");
@@ -469,6 +489,7 @@ add_recalls(struct maker *m, const json_t *recalls)
               "since (%lld), and they do not know yet: tell them."),
             json_number(used, "unread"));
     }
+    add_restored(m, json_object_get(recalls, "restored"));
     for (size_t i = 0; i < json_array_size(open); i++) {
         const json_t *o = json_array_get(open, i);
         const char *who = json_text(o, "institution");

@@ -36,13 +36,15 @@ static bool
 is_usual(struct view entry)
 {
     enum { TOKEN_AT = 2, EPOCH_AT = 20, SEALED_AT = 22, BRIEF_AT = 56, ORDER_AT = 110 };
-    enum { ORDER_BYTES = 6, ALL_BYTES = ORDER_AT + 2 + ORDER_BYTES };
+    enum { ORDER_BYTES = 6, ALL_BYTES = ORDER_AT + 2 + ORDER_BYTES, LABEL_BYTES = 16 };
     const uint8_t *b = entry.bytes; /* before each field stand its tag and its length */
-    return entry.count == ALL_BYTES && b[0] == 0x0a && b[1] == ALL_BYTES - TOKEN_AT &&
-           b[TOKEN_AT] == 0x0a && b[TOKEN_AT + 1] == TOKEN_BYTES && b[EPOCH_AT] == 0x10 &&
-           b[EPOCH_AT + 1] > 0 && b[EPOCH_AT + 1] < 0x80 && b[SEALED_AT] == 0x1a &&
-           b[SEALED_AT + 1] == HASH_BYTES && b[BRIEF_AT] == 0x22 &&
-           b[BRIEF_AT + 1] == BRIEF_BYTES && b[ORDER_AT] == 0x2a &&
+    const bool labelled = entry.count == ALL_BYTES + 2 + LABEL_BYTES && b[ALL_BYTES] == 0x42 &&
+                          b[ALL_BYTES + 1] == LABEL_BYTES;
+    return (entry.count == ALL_BYTES || labelled) && b[0] == 0x0a &&
+           b[1] == ALL_BYTES - TOKEN_AT && b[TOKEN_AT] == 0x0a &&
+           b[TOKEN_AT + 1] == TOKEN_BYTES && b[EPOCH_AT] == 0x10 && b[EPOCH_AT + 1] > 0 &&
+           b[EPOCH_AT + 1] < 0x80 && b[SEALED_AT] == 0x1a && b[SEALED_AT + 1] == HASH_BYTES &&
+           b[BRIEF_AT] == 0x22 && b[BRIEF_AT + 1] == BRIEF_BYTES && b[ORDER_AT] == 0x2a &&
            b[ORDER_AT + 1] == ORDER_BYTES;
 }
 

@@ -90,17 +90,29 @@ channels_rows(struct publisher *p, const Hr__Report *report, struct rows *rows)
 
 /* ---- documents ---- */
 
-static enum status
-read_document(struct publisher *p, const char *id, uint8_t name[HANDLE_BYTES],
-              struct document *d)
+static void
+name_document(const struct publisher *p, const char *id, uint8_t name[HANDLE_BYTES])
 {
     const char *texts[] = {"huren document v1", id};
-    struct view value;
     identity_hash(p->context->ledger_key, texts, 2, name, HANDLE_BYTES);
+}
+
+static enum status
+read_named(struct publisher *p, const uint8_t name[HANDLE_BYTES], struct document *d)
+{
+    struct view value;
     enum status st = get(p, (struct view){name, HANDLE_BYTES}, &value);
     memset(d, 0, sizeof *d);
     memcpy(d, value.bytes, value.count < sizeof *d ? value.count : sizeof *d);
     return d->count > HANDLES_MAX ? STATUS_CORRUPT : st;
+}
+
+static enum status
+read_document(struct publisher *p, const char *id, uint8_t name[HANDLE_BYTES],
+              struct document *d)
+{
+    name_document(p, id, name);
+    return read_named(p, name, d);
 }
 
 static enum status
@@ -142,6 +154,17 @@ note_document(struct publisher *p, const Hr__Report *report, const Hr__Identifie
 }
 
 enum status
+channels_apply(struct publisher *p, const Hr__DocumentReplaced *item, bool *changed)
+{
+    struct document d = {.count = 0};
+    enum status st =
+        item->name.len == HANDLE_BYTES ? read_named(p, item->name.data, &d) : STATUS_CORRUPT;
+    *changed = st == STATUS_OK && item->at > (int64_t)get_be64(d.replaced_s);
+    put_be64(d.replaced_s, (uint64_t)item->at);
+    return *changed ? write_document(p, item->name.data, &d) : st;
+}
+
+enum status
 channels_note(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id)
 {
     enum status st = note_program(p, m->report->sending_application);
@@ -149,10 +172,14 @@ channels_note(struct publisher *p, const struct publish_message *m, const Hr__Id
     if (st == STATUS_OK && replaces_another(m->report)) {
         const struct version v = identity_version(m->report, m->sent_s);
         uint8_t name[HANDLE_BYTES];
-        struct document d;
-        st = read_document(p, m->report->corrects, name, &d);
-        put_be64(d.replaced_s, (uint64_t)(v.last_s > v.sent_s ? v.last_s : v.sent_s));
-        st = st == STATUS_OK ? write_document(p, name, &d) : st;
+        Hr__DocumentReplaced item = HR__DOCUMENT_REPLACED__INIT;
+        bool changed;
+        name_document(p, m->report->corrects, name);
+        item.name = (ProtobufCBinaryData){HANDLE_BYTES, name};
+        item.at = v.last_s > v.sent_s ? v.last_s : v.sent_s;
+        st = channels_apply(p, &item, &changed);
+        st = st == STATUS_OK && changed ? journal_add(p, HR__JOURNAL_ITEM__WHAT_DOCUMENT, &item)
+                                        : st;
     }
     return st;
 }

@@ -7,11 +7,16 @@
 #define NODE_PUBLISH_CHANNELS_H
 
 #include "node/publish/erasure/erased_persons.h"
+#include "node/publish/journal/journal.h"
 #include "node/publish/standing.h"
 
 /* Record the program and the document of a message, and which document it replaces. */
 MUST_USE enum status channels_note(struct publisher *p, const struct publish_message *m,
                                    const Hr__Identifier *id);
+
+/* Apply an item of the journal.  *changed: the table did not have it yet. */
+MUST_USE enum status channels_apply(struct publisher *p, const Hr__DocumentReplaced *item,
+                                    bool *changed);
 
 /* Add the rows that other programs published under the number and day of this report. */
 MUST_USE enum status channels_rows(struct publisher *p, const Hr__Report *report,

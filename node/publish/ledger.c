@@ -185,6 +185,10 @@ static bool
 read_entry(const Hr__PubEntry *e, struct ledger_entry *out)
 {
     out->replaces = out->follows = NO_LEAF;
+    if (e->label.len > 0 && e->label.len <= LABEL_BYTES_MAX) {
+        out->label_count = e->label.len;
+        memcpy(out->label, e->label.data, e->label.len);
+    }
     if (e->what_case == HR__PUB_ENTRY__WHAT_PUBLISH && e->journal.len > 0) {
         out->what =
             PUBLISH_WITHDRAW; /* it only carries the journal: no result, like a digest */

@@ -8,6 +8,7 @@
 #define NODE_PUBLISH_LEDGER_H
 
 #include "crypto/tlog/tree.h"
+#include "node/publish/label.h"
 #include "node/publish/publish.h"
 #include "proto/pbcheck.h"
 #include "store/store.h"
@@ -85,7 +86,9 @@ struct ledger_entry {
     uint32_t epoch;
     struct hash sealed; /* not of PUBLISH_WITHDRAW */
     uint8_t order[ORDER_TAG_BYTES];
-    bool untagged; /* of version 1, which had no such tags */
+    uint8_t label[LABEL_BYTES_MAX];
+    size_t label_count; /* 0: it has none */
+    bool untagged;      /* of version 1, which had no such tags */
     bool held;
     uint64_t replaces; /* NO_LEAF: nothing */
     uint64_t follows;  /* the leaf where its results stood before, or NO_LEAF */

@@ -634,6 +634,19 @@ mark_changed(const struct planner *p, const struct leaf_plan *leaf, const Hr__Re
     }
 }
 
+/* Some results of a leaf are withdrawn, and the message repeats all the others with news, such
+ * as a later status or a restriction.  They go on in its version; else it would change them
+ * when it comes again. */
+static void
+renew_rest(struct planner *p, const struct leaf_plan *leaf, bool *said)
+{
+    struct plan_step *s = add_step(p, PUBLISH_NEW, leaf);
+    take_said(p, leaf, false, said);
+    const Hr__Report whole = part_with_texts(p->arena, p->report, leaf->at->report);
+    s->report = part_of(p->arena, &whole, said);
+    s->rest_of = s->follows = leaf->at->leaf;
+}
+
 static enum status
 emit_leaf(struct planner *p, const struct leaf_plan *leaf)
 {
@@ -674,7 +687,9 @@ emit_leaf(struct planner *p, const struct leaf_plan *leaf)
         add_step(p, PUBLISH_WITHDRAW, leaf)->reason =
             count(leaf, GONE, GONE) > 0 ? p->reason : REASON_CORRECTED;
     }
-    if (kept) {
+    if (!correct && count(leaf, NEWS, NEWS) > 0 && count(leaf, LEFT, LEFT) == 0) {
+        renew_rest(p, leaf, said);
+    } else if (kept) {
         struct plan_step *s =
             add_unchanged(p, PUBLISH_NEW, leaf, part_of(p->arena, stands, rest), doubts);
         s->continues = correct && changed == 0 ? leaf->at->leaf : NO_LEAF;

@@ -8,6 +8,7 @@
 
 #include "crypto/brief.h"
 #include "crypto/record.h"
+#include "node/publish/label.h"
 #include "node/publish/link.h"
 #include "node/publish/side.h"
 #include "proto/log.pb-c.h"
@@ -165,6 +166,8 @@ make_brief(const struct publish_context *c, const struct publish_step *step, uin
 struct entry_parts {
     uint8_t token[TOKEN_BYTES], sealed[HASH_BYTES], brief[BRIEF_BYTES], order[ORDER_TAG_BYTES];
     size_t brief_count; /* 0: held, or not sealed yet */
+    uint8_t label[LABEL_BYTES_MAX];
+    size_t label_count;
     uint32_t epoch;
 };
 
@@ -205,6 +208,7 @@ pack_entry(const struct publish_step *step, struct entry_parts *parts,
         e.what_case = HR__PUB_ENTRY__WHAT_PUBLISH;
         e.publish = &p;
     }
+    e.label = (ProtobufCBinaryData){parts->label_count, parts->label};
     assert(hr__pub_entry__get_packed_size(&e) <= PUBLISH_ENTRY_BYTES_MAX);
     return hr__pub_entry__pack(&e, out);
 }
@@ -283,6 +287,8 @@ make_entry(const struct publish_context *c, const struct publish_step *step, uin
     memcpy(parts.token, out->token, TOKEN_BYTES);
     memcpy(parts.sealed, out->sealed.bytes, HASH_BYTES);
     identity_tag(keys->brief_key, step->plan.report, day, parts.order);
+    parts.label_count =
+        label_seal(c->ledger_key, &out->sealed, day, step->plan.report->report_id, parts.label);
     out->entry_count = pack_entry(step, &parts, out->entry);
     if (out->held) {
         return STATUS_OK;

@@ -331,8 +331,8 @@ add(struct adding *a)
     enum status st = plan_withdraws(a->m) || a->m->again != 0
                          ? STATUS_OK
                          : channels_is_replaced(p, a->m->report, &a->older);
-    if (st != STATUS_OK || a->older) {
-        return st;
+    if (st != STATUS_OK || a->older) { /* entries that came back may still hold parts of it */
+        return st == STATUS_OK && p->returned != NO_LEAF ? match_returned(a) : st;
     }
 
     for (size_t i = 0; st == STATUS_OK && i < a->named.count; i++) {

@@ -31,6 +31,7 @@ returned_from(struct store_txn *txn, const char *network, struct view origin, ui
 
 /* Beside the origins in SPACE_RETURNED. */
 static const struct view name_pending = {(const uint8_t *)"pending", 7};
+static const struct view name_latest = {(const uint8_t *)"latest", 6};
 static const struct view name_replayed = {(const uint8_t *)"replayed", 8};
 
 enum status
@@ -42,7 +43,13 @@ returned_pending(struct store_txn *txn, const char *network, uint64_t *first)
 enum status
 returned_replayed(struct store_txn *txn, const char *network, int64_t now_s)
 {
-    enum status st = store_kv_drop(txn, SPACE_RETURNED, text_view(network), name_pending);
+    uint64_t first;
+    enum status st = returned_pending(txn, network, &first);
+    st = st == STATUS_OK
+             ? store_kv_put_u64(txn, SPACE_RETURNED, text_view(network), name_latest, first)
+             : st;
+    st = st == STATUS_OK ? store_kv_drop(txn, SPACE_RETURNED, text_view(network), name_pending)
+                         : st;
     return st == STATUS_OK ? store_kv_put_u64(txn, SPACE_RETURNED, text_view(network),
                                               name_replayed, (uint64_t)now_s)
                            : st;
@@ -141,48 +148,77 @@ returned_is_live(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *live)
 
 /* Does the entry at `leaf` hold a result that still counts, without a row? */
 static enum status
-waits(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *yes)
+waits(struct store_txn *txn, uint32_t log, uint64_t leaf, struct ledger_entry *entry, bool *yes)
 {
     struct ledger_row row;
-    struct ledger_entry entry;
     *yes = false;
     enum status st = ledger_get(txn, log, leaf, &row);
     if (st != STATUS_NOT_FOUND) {
         return st;
     }
-    st = ledger_entry(txn, log, leaf, &entry);
-    *yes = st == STATUS_OK && entry.what != PUBLISH_WITHDRAW;
+    st = ledger_entry(txn, log, leaf, entry);
+    *yes = st == STATUS_OK && entry->what != PUBLISH_WITHDRAW;
     return *yes ? returned_is_live(txn, log, leaf, yes) : st;
 }
 
+/* The entries of a log that may lack their rows.  If all since its first restore are too many,
+ * they begin with its latest one. */
+static enum status
+find_range(struct store_txn *txn, const char *network, const struct store_log *log,
+           uint64_t most, uint64_t *first)
+{
+    uint64_t latest = NO_LEAF;
+    enum status st = returned_from(txn, network, log->origin, first);
+    if (st == STATUS_OK && *first < log->size && log->size - *first > most) {
+        st = returned_from(txn, network, name_latest, &latest);
+    }
+    *first = latest > *first && latest < log->size ? latest : *first;
+    return st;
+}
+
 enum status
-returned_waiting(struct store_txn *txn, const char *network, uint64_t *count)
+returned_each_waiting(struct store_txn *txn, const char *network, uint64_t most,
+                      returned_each_fn *each, void *ctx, bool *cut)
 {
     struct view origin = text_view(""), value;
     struct store_log log;
-    uint64_t first, seen = 0;
     enum status st;
-    *count = 0;
+    *cut = false;
     while ((st = store_kv_next(txn, SPACE_RETURNED, text_view(network), origin, &origin,
                                &value)) == STATUS_OK) {
+        uint64_t leaf = 0;
         if (!origin_is_pub(origin)) { /* earlier releases noted exchange logs, too */
             continue;
         }
-        st = returned_from(txn, network, origin, &first);
-        st = st == STATUS_OK ? store_log_find(txn, origin, &log) : st;
-        for (uint64_t leaf = first;
-             st == STATUS_OK && leaf < log.size && *count < RETURNED_COUNTED_MAX &&
-             seen < RETURNED_LOOKED_AT_MAX;
-             leaf++, seen++) {
+        st = store_log_find(txn, origin, &log);
+        st = st == STATUS_OK ? find_range(txn, network, &log, most, &leaf) : st;
+        for (; st == STATUS_OK && leaf < log.size && !*cut; leaf++) {
+            struct ledger_entry entry;
             bool yes;
-            st = waits(txn, log.id, leaf, &yes);
-            *count += yes;
+            st = waits(txn, log.id, leaf, &entry, &yes);
+            *cut = (yes && !each(ctx, &entry)) || --most == 0;
         }
         if (st != STATUS_OK) {
             return st;
         }
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
+static bool
+count_one(void *ctx, const struct ledger_entry *entry)
+{
+    uint64_t *count = ctx;
+    (void)entry;
+    return ++*count < RETURNED_COUNTED_MAX;
+}
+
+enum status
+returned_waiting(struct store_txn *txn, const char *network, uint64_t *count)
+{
+    bool cut;
+    *count = 0;
+    return returned_each_waiting(txn, network, RETURNED_LOOKED_AT_MAX, count_one, count, &cut);
 }
 
 struct unknown_search {

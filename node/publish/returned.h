@@ -49,6 +49,13 @@ enum { RETURNED_COUNTED_MAX = 10000, RETURNED_LOOKED_AT_MAX = 200000 };
 MUST_USE enum status returned_waiting(struct store_txn *txn, const char *network,
                                       uint64_t *count);
 
+/* Call `each` for the entries that wait for their reports, in their order, until it returns
+ * false.  *cut: there may be more, because only `most` entries are read. */
+typedef bool returned_each_fn(void *ctx, const struct ledger_entry *entry);
+MUST_USE enum status returned_each_waiting(struct store_txn *txn, const char *network,
+                                           uint64_t most, returned_each_fn *each, void *ctx,
+                                           bool *cut);
+
 /* Is there any entry of this patient that came back and has no row yet?  This quick check keeps
  * a home from being slow for ever after a restore. */
 MUST_USE enum status returned_any(struct publisher *p, const struct publish_message *m,

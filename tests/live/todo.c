@@ -91,7 +91,7 @@ test_each_trouble_has_its_line(void **state)
          "huren import --unmapped"},
         {"{\"uncoded\":{\"reports\":7}}", "{}", "soon", "codes", "(7)",
          "huren import --unmapped"},
-        {"{\"without_report\":4}", "{}", "soon", "reports", "(4)", "huren import FILE"},
+        {"{\"without_report\":4}", "{}", "soon", "reports", "(4)", "huren restore --missing"},
         {"{\"signing\":{\"pub\":{\"state\":\"held\",\"text\":\"no "
          "witness\"},\"exch\":{\"state\":"
          "\"held\",\"text\":\"no witness\"}}}",

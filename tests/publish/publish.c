@@ -49,9 +49,9 @@ one_report_seals_to_the_same_bytes_and_its_entry_takes_two_blocks(void **state)
     step.identifier = &r.identifiers[0];
     OK(publish_make(&l->context, &step, held_key, &a));
     OK(publish_make(&l->context, &step, NULL, &b)); /* nothing random in it */
-    assert_int_equal(a.entry_count, 118);           /* 1 + 118 + 9 bytes of padding are 128 */
-    assert_int_equal(b.entry_count, 118);
-    assert_memory_equal(a.entry, b.entry, 118);
+    assert_int_equal(a.entry_count, 136);
+    assert_int_equal(b.entry_count, 136);
+    assert_memory_equal(a.entry, b.entry, 136);
     assert_int_equal(a.record_count, b.record_count);
     assert_memory_equal(a.record, b.record, a.record_count);
     assert_int_equal((a.record_count - RECORD_OVERHEAD_BYTES) % 256, 0);
@@ -79,7 +79,7 @@ a_report_with_a_sensitive_item_is_held(void **state)
     OK(publish_make(&l->context, &step, held_key, &a));
     OK(publish_make(&l->context, &step, other, &b));
     assert_true(a.held);
-    assert_int_equal(a.entry_count, 118 - 54); /* no brief */
+    assert_int_equal(a.entry_count, 136 - 54); /* no brief */
     assert_memory_not_equal(a.record, b.record, a.record_count);
     OK(token_patient_keys(l->context.network_key, "RI", WORLD_CARD, &keys));
     assert_int_equal(record_open_with_patient((struct view){a.record, a.record_count},

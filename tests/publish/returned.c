@@ -451,6 +451,107 @@ a_report_that_was_partly_withdrawn_beforehand_is_found_again(void **state)
     assert_int_equal(waiting(&p->after), 0);
 }
 
+static void
+document(struct world_report *r, const char *number, const char *id, const char *replaces)
+{
+    world_report(r, number, WORLD_CARD);
+    r->report.sending_application = text_of("WST500");
+    r->report.document = text_of(id);
+    r->report.corrects = text_of(replaces);
+    if (replaces[0] != '\0') {
+        r->report.status = r->items[0].status = text_of("corrected");
+        r->report.reported_at = text_of("2027-01-11T11:00:00+08:00");
+    }
+}
+
+static void
+a_document_stays_replaced_if_it_arrives_only_after_the_restore(void **state)
+{
+    struct pair *p = *state;
+    struct world_report first, second;
+    document(&first, "A", "D1", "");
+    document(&second, "B", "D2", "D1");
+    first.items[0].code = first.items[0].name = text_of("LAB.NA");
+    OK(world_publish(&p->before, 0, &second, 0));
+    take_back(p);
+    OK(world_publish(&p->after, 0, &first, 0));
+    assert_int_equal(p->after.step_count, 0);
+}
+
+static void
+a_replacement_that_omits_a_result_changes_nothing_the_second_time(void **state)
+{
+    struct pair *p = *state;
+    struct world_report first, second;
+    document(&first, "A", "D1", "");
+    (void)world_item(&first, "LAB.NA", "140");
+    document(&second, "A", "D2", "D1");
+    OK(world_publish(&p->before, 0, &first, 0));
+    OK(world_publish(&p->before, 0, &second, 0));
+    assert_int_equal(p->before.result.withdrawn, 1);
+    const uint64_t size = world_size(&p->before, 0);
+    take_back(p);
+    for (int i = 0; i < 4; i++) {
+        struct world *w = i < 2 ? &p->after : &p->before;
+        OK(world_publish(w, 0, i % 2 == 0 ? &first : &second, 0));
+        assert_int_equal(world_size(w, 0), size);
+    }
+    assert_int_equal(waiting(&p->after), 0);
+}
+
+struct named_reports {
+    const uint8_t *key;
+    char text[256];
+};
+
+static bool
+name_one(void *ctx, const struct ledger_entry *e)
+{
+    struct named_reports *n = ctx;
+    struct label label = {0, "?"}, opened;
+    if (label_open(n->key, &e->sealed, (struct view){e->label, e->label_count}, &opened)) {
+        label = opened;
+    }
+    const size_t at = strlen(n->text);
+    snprintf(n->text + at, sizeof n->text - at, "%u %s;", (unsigned)label.day, label.number);
+    return true;
+}
+
+static void
+assert_missing(struct world *w, unsigned reader, const char *expected)
+{
+    struct named_reports n = {.key = w->houses[reader].ledger_key};
+    struct store_txn *t = begin_read(w->issuer);
+    bool cut;
+    OK(returned_each_waiting(t, FIXTURE_NETWORK, 100, name_one, &n, &cut));
+    store_abort(t);
+    assert_false(cut);
+    assert_string_equal(n.text, expected);
+}
+
+#define TEN "检验报告单号码第一页"
+
+static void
+the_issuer_alone_can_name_the_reports_that_are_missing(void **state)
+{
+    struct pair *p = *state;
+    struct world_report open, held, gone;
+    world_report(&open, "2701110042", WORLD_CARD);
+    world_report(&held, TEN TEN TEN, WORLD_CARD);
+    world_report(&gone, "G", WORLD_OTHER_CARD);
+    held.report.held = true;
+    held.report.examined_at = text_of("2027-01-10T00:30:00+08:00");
+    OK(world_publish(&p->before, 0, &open, 0));
+    OK(world_publish(&p->before, 0, &held, 0));
+    OK(world_publish(&p->before, 0, &gone, 0));
+    OK(world_publish(&p->before, 0, &gone, REASON_IN_ERROR));
+    take_back(p);
+    assert_missing(&p->after, 0, "20829 2701110042;20828 " TEN TEN ";");
+    assert_missing(&p->after, 1, "0 ?;0 ?;");
+    OK(world_publish(&p->after, 0, &held, 0));
+    assert_missing(&p->after, 0, "20829 2701110042;");
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int
@@ -470,6 +571,9 @@ main(void)
         TEST(a_held_report_takes_the_place_of_its_old_entry_once),
         TEST(a_report_of_an_earlier_release_is_found_by_what_that_knew),
         TEST(a_report_that_was_partly_withdrawn_beforehand_is_found_again),
+        TEST(a_document_stays_replaced_if_it_arrives_only_after_the_restore),
+        TEST(a_replacement_that_omits_a_result_changes_nothing_the_second_time),
+        TEST(the_issuer_alone_can_name_the_reports_that_are_missing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -8,8 +8,11 @@
 #include "node/backup/outside_io.h"
 #include "node/backup/target_io.h"
 #include "node/charter/charter.h"
+#include "node/commands/answer.h"
 #include "node/commands/files.h"
 #include "node/home/progress_io.h"
+#include "node/net/call.h"
+#include "proto/text.h"
 #include "proto/words.h"
 
 /* Name the files of a backup whose list nothing protected. */
@@ -79,18 +82,59 @@ print_lost(struct cli *cli, const struct backup *b)
     }
 }
 
+/* ---- --missing ---- */
+
+static void
+show_missing(struct cli *cli, const json_t *o, void *ctx)
+{
+    char number[512];
+    (void)ctx;
+    if (json_object_get(o, "report") != NULL) {
+        text_show(text_view(json_text(o, "report")), number, sizeof number);
+        fprintf(cli->out, "%s  %s\n", json_text(o, "day"), number);
+        return;
+    }
+    cli_print(
+        cli,
+        "Reports that the laboratory must send again, by day of examination and number: %lld\n",
+        json_number(o, "reports"));
+    if (json_number(o, "unnamed") > 0) {
+        cli_print(cli,
+                  "Results that lack their reports and cannot be named, because an earlier "
+                  "release or a lost seed published them: %lld\n",
+                  json_number(o, "unnamed"));
+    }
+    if (!json_flag(o, "complete")) {
+        cli_print(cli, "THE LIST MAY BE INCOMPLETE: the node has not fetched its log back yet, "
+                       "or the list is too long. Ask again later.\n");
+    }
+    cli_print(cli, "No list can name messages that were in quarantine, or that no other member "
+                   "had copied when the machine failed.\n");
+}
+
 int
 cmd_restore(struct cli *cli, int argc, char **argv)
 {
     const char *passphrase_file;
-    bool partly;
-    const struct cli_option options[] = {
-        {"--passphrase-file", .value = &passphrase_file}, {"--partly", .flag = &partly}, {0}};
+    const char *network;
+    bool partly, missing;
+    const struct cli_option options[] = {{"--passphrase-file", .value = &passphrase_file},
+                                         {"--partly", .flag = &partly},
+                                         {"--missing", .flag = &missing},
+                                         {"--network", .value = &network},
+                                         {0}};
+    static const char usage[] = N_("wants the folder of one backup; huren restore --help");
     char error[BACKUP_ERROR_CHARS] = "";
     struct view passphrase;
-    if (!cli_operands(cli, options, &argc, argv, 1, 1,
-                      "wants the folder of one backup; huren restore --help")) {
+    if (!cli_operands(cli, options, &argc, argv, 0, 1, usage)) {
         return CLI_TROUBLE;
+    }
+    if (argc != (missing ? 1 : 2)) {
+        return cli_error(cli, CLI_TROUBLE, "%s", _(usage));
+    }
+    if (missing) {
+        return call_run_shown(cli, "missing", json_pack("{s:s*}", "network", network),
+                              show_missing, NULL);
     }
     if (!passphrase_read(cli, passphrase_file, &passphrase)) {
         return CLI_TROUBLE;

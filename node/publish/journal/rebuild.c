@@ -1,5 +1,6 @@
 #include "node/publish/journal/rebuild.h"
 
+#include "node/publish/channels.h"
 #include "node/publish/erasure/erased.h"
 #include "node/publish/journal/grants.h"
 #include "node/publish/journal/taken_back.h"
@@ -27,6 +28,8 @@ apply(struct publisher *p, const Hr__JournalItem *item, bool *erased)
         return taken_back_apply(p, item->withdrawal, &changed);
     case HR__JOURNAL_ITEM__WHAT_VOIDED:
         return taken_back_apply_void(p, item->voided, &changed);
+    case HR__JOURNAL_ITEM__WHAT_DOCUMENT:
+        return channels_apply(p, item->document, &changed);
     case HR__JOURNAL_ITEM__WHAT_NUMBER:
         st = numbers_apply(p, item->number);
         return st == STATUS_OK ? returned_match_moved(p, item->number->number) : st;
