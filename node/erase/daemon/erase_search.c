@@ -317,7 +317,7 @@ is_result(const struct reading_text *r, const Hr__Leaf *leaf)
 }
 
 /* A physician here recognized a result that was corrected since, and has not read of it: the
- * texts say whom it was about. */
+ * texts say whom it was about.  The retention period waits only as long as `todo` asks. */
 static bool
 is_unread(const struct reading_text *r)
 {
@@ -330,6 +330,8 @@ is_unread(const struct reading_text *r)
     struct recall_row heard = recall_row_of(RECALL_HEARD, "", d->leaf->origin, d->leaf->index);
     struct recall_row outcome = {.kind = RECALL_OUTCOME, .exch_log = r->log, .exch = r->entry};
     return recall_row_get(r->txn, n->name, &heard) == STATUS_OK &&
+           (r->s->who->older_s == 0 ||
+            heard.at_ms + RECALL_UNREAD_MS >= (uint64_t)engine_now_ms()) &&
            recall_row_get(r->txn, n->name, &outcome) == STATUS_OK && outcome.what == 1 &&
            correction_is_unread(n, r->txn, heard.origin, heard.leaf, &outcome);
 }

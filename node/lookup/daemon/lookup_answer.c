@@ -469,7 +469,12 @@ exit_code_of(const struct answering *w)
         unsure = unsure || l->unseen.at[i].reports == 0;
     }
     bool any = l->result_count > 0 && (!l->question.all || l->results[0].item != NULL);
-    int worst = w->a.n_items > 0 || any ? 0 : unsure || l->result_count > 0 ? 2 : 1;
+    bool unopened = false; /* of a withdrawn or erased result, nothing is left to open */
+    for (size_t i = 0; i < l->result_count; i++) {
+        const enum lookup_state state = l->leaves[l->results[i].leaf].state;
+        unopened = unopened || (state != LOOKUP_WITHDRAWN && state != LOOKUP_ERASED);
+    }
+    int worst = w->a.n_items > 0 || any ? 0 : unsure || unopened ? 2 : 1;
     for (size_t i = 0; i < w->a.n_items; i++) {
         const Hr__Answer__Asked *one = w->a.items[i];
         int code =

@@ -22,6 +22,7 @@
 #include "node/lookup/released.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/journal/grants.h"
+#include "node/publish/returned.h"
 #include "proto/bigend.h"
 #include "proto/patient/identifier.h"
 #include "proto/text.h"
@@ -189,30 +190,6 @@ next_release(const struct network *n, struct store_txn *txn, struct release *r)
     return STATUS_OK;
 }
 
-static enum status
-list_all(struct release_run *run, struct store_txn *txn)
-{
-    struct release over[DROPPED_AT_ONCE], r = {.name_bytes = 0};
-    size_t over_count = 0;
-    int64_t now_s = engine_now_ms() / 1000;
-    enum status st;
-    while ((st = next_release(run->network, txn, &r)) == STATUS_OK) {
-        if (r.until_s <= now_s && over_count < DROPPED_AT_ONCE) {
-            over[over_count++] = r;
-        } else if (r.until_s > now_s && run->list) {
-            add_line(run, NULL, r.leaf, r.to, r.until_s, "released");
-        }
-    }
-    st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
-    for (size_t i = 0; st == STATUS_OK && i < over_count; i++) {
-        st = store_kv_drop(txn, SPACE_RELEASE, text_view(run->network->name),
-                           (struct view){over[i].name, over[i].name_bytes});
-    }
-    return st;
-}
-
-/* ---- telling members what is released to them, and receiving the same ---------------- */
-
 /* Finds the leaves of one order.  The index finds them by the sender's number, which other
  * orders may share, so each leaf is checked. */
 struct of_order {
@@ -220,7 +197,8 @@ struct of_order {
     struct store_txn *txn;
     uint8_t order[HANDLE_BYTES];
     int64_t until_s;
-    struct released *out;
+    struct released *out; /* may be NULL */
+    bool any;
     enum status status;
 };
 
@@ -241,12 +219,59 @@ take_of_order(void *ctx, uint32_t log, uint64_t leaf)
                  ? publisher_is_live(o->txn, log, leaf, &live)
                  : st;
     }
-    if (live) {
+    o->any = o->any || live;
+    if (live && o->out != NULL) {
         released_add(o->out, leaf, o->until_s);
     }
     o->status = st == STATUS_NOT_FOUND ? STATUS_OK : st;
     return o->status == STATUS_OK;
 }
+
+/* Find the current leaves of a release.  STATUS_NOT_FOUND: its leaf has no row. */
+static enum status
+find_current(const struct release *r, struct of_order *o)
+{
+    struct ledger_row row;
+    memcpy(o->order, r->name, sizeof o->order);
+    enum status st = ledger_get(o->txn, o->network->pub.id, r->leaf, &row);
+    st = st == STATUS_OK ? store_index_find(o->txn, row.handle, take_of_order, o) : st;
+    return st == STATUS_OK ? o->status : st;
+}
+
+/* A release gives nothing if its report was withdrawn or moved to another patient.  While
+ * reports are missing after a restore, that cannot be told. */
+static bool
+is_void(struct network *n, struct store_txn *txn, const struct release *r, uint64_t missing)
+{
+    struct of_order o = {.network = n, .txn = txn};
+    return missing == 0 && find_current(r, &o) == STATUS_OK && !o.any;
+}
+
+static enum status
+list_all(struct release_run *run, struct store_txn *txn)
+{
+    struct release over[DROPPED_AT_ONCE], r = {.name_bytes = 0};
+    size_t over_count = 0;
+    int64_t now_s = engine_now_ms() / 1000;
+    uint64_t missing = 0;
+    enum status st =
+        run->list ? returned_waiting(txn, run->network->name, &missing) : STATUS_OK;
+    while (st == STATUS_OK && (st = next_release(run->network, txn, &r)) == STATUS_OK) {
+        if (r.until_s <= now_s && over_count < DROPPED_AT_ONCE) {
+            over[over_count++] = r;
+        } else if (r.until_s > now_s && run->list && !is_void(run->network, txn, &r, missing)) {
+            add_line(run, NULL, r.leaf, r.to, r.until_s, "released");
+        }
+    }
+    st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    for (size_t i = 0; st == STATUS_OK && i < over_count; i++) {
+        st = store_kv_drop(txn, SPACE_RELEASE, text_view(run->network->name),
+                           (struct view){over[i].name, over[i].name_bytes});
+    }
+    return st;
+}
+
+/* ---- telling members what is released to them, and receiving the same ---------------- */
 
 /* Collect the held reports that are released to `institution` now: the current leaf of each
  * order. */
@@ -258,14 +283,10 @@ gather(struct network *n, struct store_txn *txn, const char *institution, int64_
     enum status st;
     while ((st = next_release(n, txn, &r)) == STATUS_OK) {
         struct of_order o = {.network = n, .txn = txn, .until_s = r.until_s, .out = out};
-        struct ledger_row row;
         if (r.until_s <= now_s || strcmp(r.to, institution) != 0) {
             continue;
         }
-        memcpy(o.order, r.name, sizeof o.order);
-        st = ledger_get(txn, n->pub.id, r.leaf, &row);
-        st = st == STATUS_OK ? store_index_find(txn, row.handle, take_of_order, &o) : st;
-        st = st == STATUS_OK ? o.status : st;
+        st = find_current(&r, &o);
         if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
             return st;
         }
