@@ -23,7 +23,7 @@ trail_code_by(enum trail_code code)
 }
 
 const char *
-trail_code_words(const char *name)
+trail_code_title(enum trail_code code)
 {
     static const char *const words[TRAIL_CODE_COUNT] = {
         [TRAIL_HISTORY] = N_("the log was changed"),
@@ -55,12 +55,32 @@ trail_code_words(const char *name)
         [TRAIL_OPEN] = N_("outcomes are not registered"),
         [TRAIL_UNREAD] = N_("not understood"),
     };
-    for (size_t i = 0; i < TRAIL_CODE_COUNT; i++) {
-        if (strcmp(names[i], name) == 0) {
-            return _(words[i]);
-        }
+    return _(words[code]);
+}
+
+enum trail_code
+trail_code_of(const char *name)
+{
+    enum trail_code code = 0;
+    while (code < TRAIL_UNREAD && strcmp(names[code], name) != 0) {
+        code++;
     }
-    return name;
+    return code;
+}
+
+const char *
+trail_code_words(const char *name)
+{
+    const enum trail_code code = trail_code_of(name);
+    return strcmp(names[code], name) == 0 ? trail_code_title(code) : name;
+}
+
+enum trail_grade
+trail_grade_of(const char *name)
+{
+    return strcmp(name, grades[TRAIL_PROOF]) == 0   ? TRAIL_PROOF
+           : strcmp(name, grades[TRAIL_DOUBT]) == 0 ? TRAIL_DOUBT
+                                                    : TRAIL_UNKNOWN;
 }
 
 static int

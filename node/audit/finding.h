@@ -61,6 +61,9 @@ enum trail_code { TRAIL_CODES(TRAIL_CODE_ENUM) TRAIL_CODE_COUNT };
 
 /* What a code means in the user's language; static. */
 const char *trail_code_words(const char *name);
+const char *trail_code_title(enum trail_code code);
+/* The code of this name in JSON; TRAIL_UNREAD if there is none. */
+enum trail_code trail_code_of(const char *name);
 unsigned trail_code_by(enum trail_code code);
 
 enum trail_grade {
@@ -68,6 +71,8 @@ enum trail_grade {
     TRAIL_DOUBT,  /* a person must look */
     TRAIL_UNKNOWN /* it could not be checked */
 };
+enum trail_grade trail_grade_of(const char *name);
+
 /* An entry of a log, a whole log, or none (log NULL). */
 struct trail_place {
     const char *log; /* origin */

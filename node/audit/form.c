@@ -163,9 +163,8 @@ form_person(const struct trail_row_of *r, bool priced)
 
 /* ---- quality ---- */
 
-/* Whether the last round of this organiser (NULL: of any) by the date was passed. */
-static bool
-has_passed(const Hr__QualityRow *q, const char *organiser, const char *date)
+const Hr__Round *
+form_last_round(const Hr__QualityRow *q, const char *organiser, const char *date)
 {
     const Hr__Round *last = NULL;
     for (size_t i = 0; i < q->n_rounds; i++) {
@@ -175,6 +174,13 @@ has_passed(const Hr__QualityRow *q, const char *organiser, const char *date)
             last = r;
         }
     }
+    return last;
+}
+
+static bool
+has_passed(const Hr__QualityRow *q, const char *organiser, const char *date)
+{
+    const Hr__Round *last = form_last_round(q, organiser, date);
     return last != NULL && last->passed;
 }
 

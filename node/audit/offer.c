@@ -36,12 +36,18 @@ first_report(struct offer_reader *r, const Hr__Decided *d, const struct offer *o
     return o->report;
 }
 
+const char *
+offer_ordered(const Hr__Decided *d)
+{
+    const Hr__Decision__Order *order = d->input == NULL ? NULL : d->input->order;
+    return order != NULL && order->item != NULL ? order->item : d->item;
+}
+
 struct offer
 offer_read(struct offer_reader *r, const Hr__Decided *d)
 {
-    const Hr__Decision__Order *order = d->input == NULL ? NULL : d->input->order;
     struct offer o = {.report = number_of(text_view(d->leaf->origin), d->leaf->index),
-                      .ordered = order != NULL && order->item != NULL ? order->item : d->item};
+                      .ordered = offer_ordered(d)};
     if (d->visit.len == SHORT_HASH_BYTES) {
         o.visit = get_be64(d->visit.data);
         o.offered = d->offered;

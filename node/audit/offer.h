@@ -29,6 +29,9 @@ struct offer_reader {
     } first[OFFER_ITEMS_MAX];
 };
 
+/* The item that was ordered; it points into the entry. */
+const char *offer_ordered(const Hr__Decided *d);
+
 /* Give it the decisions of a log that have a leaf, all of them and in order. */
 struct offer offer_read(struct offer_reader *r, const Hr__Decided *d);
 

@@ -15,6 +15,7 @@
 #include "node/home/home_io.h"
 #include "node/logs/candidates.h"
 #include "node/logs/receipted.h"
+#include "node/rules/home.h"
 #include "proto/list.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -32,6 +33,27 @@ sources_home(const char *home, struct store **out)
     }
     enum status st = home_io_path(home, "store", path);
     return st == STATUS_OK ? store_open(path, &options, out) : st;
+}
+
+enum status
+sources_rules(struct store *store, struct policy_set **out, struct hash *hash)
+{
+    char error[256];
+    struct store_txn *txn;
+    const struct view all = {hash->bytes, sizeof hash->bytes};
+    *hash = (struct hash){{0}};
+    enum status st = policy_set_load_embedded(out, error, sizeof error);
+    if (st == STATUS_OK && store != NULL && (st = store_begin_read(store, &txn)) == STATUS_OK) {
+        st = policy_home_add(txn, *out);
+        store_abort(txn);
+    }
+    for (size_t i = 0; st == STATUS_OK && i < policy_set_count(*out); i++) {
+        sha256_2(all, (struct view){policy_set_hash(*out, i), HASH_BYTES}, hash);
+    }
+    if (st == STATUS_OK && policy_set_network_item(*out, 0, NULL) != NULL) {
+        sha256_2(all, policy_set_catalog_texts(*out)->compiled, hash);
+    }
+    return st;
 }
 
 static enum status

@@ -21,6 +21,11 @@ struct sources {
  * STATUS_OK, or a status of store_open. */
 MUST_USE enum status sources_home(const char *home, struct store **out);
 
+/* Load the built-in rule packs, and those of the store (may be NULL).  *hash changes with them
+ * and with the catalog.  Free *out whatever the status. */
+MUST_USE enum status sources_rules(struct store *store, struct policy_set **out,
+                                   struct hash *hash);
+
 /* List the logs that the work names.  What cannot be listed is told to `could_not`, and is no
  * failure.  `store` is that of the home, or NULL.  STATUS_OK, STATUS_NO_MEMORY, or a status of
  * the store. */

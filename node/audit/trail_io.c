@@ -16,7 +16,6 @@
 #include "node/audit/sources_io.h"
 #include "node/charter/store.h"
 #include "node/home/file_io.h"
-#include "node/rules/home.h"
 #include "node/table/open_io.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -324,32 +323,6 @@ repeats_of(struct trail_run *r)
 
 /* ---- the whole ---- */
 
-/* Open the home for what it knows: charter, packs and logs. */
-static enum status
-open_home(struct trail_run *r)
-{
-    char error[256];
-    struct store_txn *txn;
-    enum status st = policy_set_load_embedded(&r->policy, error, sizeof error);
-    st = st == STATUS_OK ? sources_home(r->work->home, &r->store) : st;
-    if (st == STATUS_OK && r->store != NULL &&
-        (st = store_begin_read(r->store, &txn)) == STATUS_OK) {
-        st = policy_home_add(txn, r->policy);
-        store_abort(txn);
-    }
-    for (size_t i = 0; st == STATUS_OK && i < policy_set_count(r->policy); i++) {
-        struct hash *all = &r->sources.rules;
-        sha256_2((struct view){all->bytes, sizeof all->bytes},
-                 (struct view){policy_set_hash(r->policy, i), HASH_BYTES}, all);
-    }
-    if (st == STATUS_OK && policy_set_network_item(r->policy, 0, NULL) != NULL) {
-        struct hash *all = &r->sources.rules; /* with more items, more can be replayed */
-        sha256_2((struct view){all->bytes, sizeof all->bytes},
-                 policy_set_catalog_texts(r->policy)->compiled, all);
-    }
-    return st;
-}
-
 static enum status
 read_prices(struct trail_run *r)
 {
@@ -426,7 +399,9 @@ audit_trail(const struct audit_work *w)
     r->work = w;
     r->logs = w->logs;
     r->each = json_array();
-    enum status st = open_home(r);
+    const enum status opened = sources_home(w->home, &r->store);
+    enum status st = sources_rules(r->store, &r->policy, &r->sources.rules);
+    st = opened == STATUS_OK ? st : opened;
     r->charters.store = r->store;
     st = st == STATUS_OK ? read_prices(r) : st;
     struct trail_options options = {
@@ -448,7 +423,7 @@ audit_trail(const struct audit_work *w)
     r->trouble = st == STATUS_OK ? sources_list(&r->sources, w, r->store, could_not, r) : st;
     if (r->trouble == STATUS_OK) {
         struct read_plan plan = {w, r->store, &r->sources, r->trail, &options, r->each, NULL};
-        r->trouble = read_all(&plan);
+        r->trouble = w->logs->read == NULL ? read_all(&plan) : w->logs->read(&plan);
         r->sorter = plan.facts;
     }
     if (r->trouble == STATUS_OK) {
@@ -467,6 +442,9 @@ audit_trail(const struct audit_work *w)
                     "read-only"));
     }
     counts = r->trail == NULL ? NULL : counts_of(r);
+    if (r->trouble != STATUS_OK) {
+        json_object_set_new(counts, "early", json_true());
+    }
     charters_free(&r->charters);
     sources_free(&r->sources);
     sorter_close(r->sorter);

@@ -55,6 +55,8 @@ COMMAND(verify)
 
 COMMAND(audit)
 
+COMMAND(figures)
+
 COMMAND(log)
 
 COMMAND(policy)

@@ -8,7 +8,6 @@
 
 /* The daemon updates the figures every minute while logs grow, and at least this often. */
 enum { OVERVIEW_PERIOD_S = 600, OVERVIEW_STALE_S = 3 * OVERVIEW_PERIOD_S };
-enum { OVERVIEW_UNREACHABLE_S = 86400, OVERVIEW_FEED_SILENT_S = 3 * 86400 };
 
 struct overview_hospital {
     const char *institution, *name, *level, *telephone; /* as in the members document */
@@ -17,12 +16,12 @@ struct overview_hospital {
     uint64_t entries;    /* that were counted */
     uint64_t unread;     /* of these, cannot be decoded */
     uint64_t misdated;   /* of these, have a wrong date and may be in the wrong month */
-    uint64_t missing;    /* signed by the hospital, but not here yet, damaged or forked */
+    uint64_t missing;    /* signed by the hospital, but not here yet or damaged */
     int64_t last_ms;     /* the date of its last counted entry; 0: there is none */
     int64_t heard_s;     /* its last sign of life; 0: never */
     int64_t published_s; /* when this node last saw its publication log grow; 0: never */
-    bool unreachable;    /* not heard for OVERVIEW_UNREACHABLE_S */
-    bool feed_silent;    /* reachable, and nothing published for OVERVIEW_FEED_SILENT_S */
+    bool unreachable;    /* not heard for a day */
+    bool feed_silent;    /* reachable, and nothing published for three days */
     /* Items (or modalities) whose last quality assessment was passed, and those that failed. */
     bool assessed; /* the quality document mentions the hospital */
     size_t passed, failed_count;

@@ -90,6 +90,9 @@ struct config {
     const char *alarm_secret; /* signs messages to a DingTalk or Feishu bot; "": unsigned */
     const char *alarm_smtp;   /* smtp://host:port of a mail relay; "": this host */
     struct config_backup backup;
+    struct {
+        uint32_t period_s, offset_s; /* as for backups; period_s 0: never */
+    } audit;                         /* when an auditor's node audits the exchange logs */
     /* The DICOMweb service of the hospital's archive of images; "": none. */
     const char *pacs;
     /* Files, taken relative to the home: the certificate of the archive, or of who signed it,

@@ -215,6 +215,9 @@ put_backup(struct writer *w)
 {
     put(w, _("\n# Scheduled backups, to another disk.  See huren help backup.\n"));
     put(w, "# backup:\n#   target: /mnt/backup\n#   schedule: \"02:00\"\n#   keep: 7\n");
+    put(w, _("\n# When an auditor's node audits the exchange logs, or none.  See huren help "
+             "audit.\n"));
+    put(w, "# audit: \"03:00\"\n");
 }
 
 static void

@@ -258,9 +258,7 @@ take_finding(void *context, json_t *f)
         json_decref(f);
         return;
     }
-    t->grades[strcmp(grade, "proof") == 0 ? TRAIL_PROOF
-              : unknown                   ? TRAIL_UNKNOWN
-                                          : TRAIL_DOUBT]++;
+    t->grades[trail_grade_of(grade)]++;
     tell(t, print_finding, f);
     if (t->ledger != NULL && state == NULL && !unknown &&
         ledger_add(t->ledger, f, t->now_s) != STATUS_OK) {

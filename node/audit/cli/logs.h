@@ -8,6 +8,8 @@
 #include "node/audit/trail/trail.h"
 #include "node/commands/cli.h"
 
+enum { AUDIT_NICENESS = 10 }; /* of the work that the daemon starts */
+
 struct audit_arguments {
     struct hash command; /* audit_name_command */
     const char *vkey, *evidence;
@@ -53,6 +55,8 @@ int audit_sample(struct cli *cli, int argc, char **argv);
 int audit_open(struct cli *cli, int argc, char **argv);
 /* huren audit who */
 int audit_who(struct cli *cli, int argc, char **argv);
+/* huren audit nightly */
+int audit_nightly(struct cli *cli, int argc, char **argv);
 /* huren audit report */
 int audit_report_form(struct cli *cli, int argc, char **argv);
 

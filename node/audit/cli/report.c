@@ -1,4 +1,6 @@
 /* audit/cli/report.c: huren audit report: the monthly form, counted from exchange logs. */
+#include "node/audit/cli/report.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -9,6 +11,7 @@
 #include "node/audit/marks_io.h"
 #include "node/charter/charter.h"
 #include "node/commands/files.h"
+#include "node/figures/update_io.h"
 #include "node/home/file_io.h"
 #include "node/paper/form.h"
 #include "node/paper/repeats.h"
@@ -93,11 +96,12 @@ count_rows(struct counting *c, const struct report_arguments *a, int argc, char 
                               .names = argv + 1,
                               .month = a->month,
                               .prices = a->prices,
-                              .apart = a->notice ? TRAIL_DEPARTMENTS : a->apart};
+                              .apart = a->notice ? TRAIL_DEPARTMENTS : a->apart,
+                              .read = held && a->vkey == NULL ? update_read : NULL};
     struct audit_work work = {
         .home = c->cli->home, .vkey = a->vkey, .threads = a->threads, .logs = &logs};
     struct audit_result result = {.found = take_finding, .context = c};
-    work.marks = marks_open(&a->command);
+    work.marks = logs.read == NULL ? marks_open(&a->command) : NULL; /* the cache resumes too */
     bool whole = audit_read(c->cli, &work, audit_trail, &result);
     marks_close(work.marks, whole);
     json_t *rows = NULL;
@@ -106,6 +110,22 @@ count_rows(struct counting *c, const struct report_arguments *a, int argc, char 
         rows = json_incref(json_object_get(result.counts, a->notice ? "repeats" : "form"));
     }
     audit_result_free(&result);
+    return rows;
+}
+
+json_t *
+figures_form(struct cli *cli, int32_t month, const char *prices)
+{
+    const struct report_arguments a = {
+        .prices = prices, .threads = 1, .month = month, .now_ms = (int64_t)time(NULL) * 1000};
+    char *no_logs[] = {NULL};
+    json_t *rows = count_rows(&(struct counting){.cli = cli}, &a, 1, no_logs);
+    const enum status st = rows == NULL ? STATUS_OK : form_finish(rows);
+    if (st != STATUS_OK) {
+        cli_error(cli, CLI_TROUBLE, "%s", _(status_text(st)));
+        json_decref(rows);
+        return NULL;
+    }
     return rows;
 }
 

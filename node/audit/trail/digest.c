@@ -132,17 +132,15 @@ trail_visit(const struct trail *t, int64_t at_ms, struct view encounter)
     return number;
 }
 
-uint64_t
-trail_part_of(const struct trail *t, const char *department, const ProtobufCBinaryData *person)
+void
+trail_note_who(struct trail_fact *f, const char *department, const ProtobufCBinaryData *person)
 {
     uint8_t code[8] = {0};
-    if (t->options.apart == TRAIL_PERSONS) {
-        return person->len == SHORT_HASH_BYTES ? get_be64(person->data) : 0;
-    }
     if (entry_department(department)) {
         memcpy(code, department, strlen(department));
     }
-    return get_be64(code);
+    f->part = get_be64(code);
+    f->person = person->len == SHORT_HASH_BYTES ? get_be64(person->data) : 0;
 }
 
 enum trail_kind

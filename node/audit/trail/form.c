@@ -8,6 +8,7 @@
 #include "node/audit/trail/trail.h"
 #include "proto/bigend.h"
 #include "proto/list.h"
+#include "proto/text.h"
 
 enum {
     DAY_MS = 86400000,
@@ -44,7 +45,9 @@ static struct trail_counts *
 counts_of(struct trail *t, const struct trail_row *log, const struct trail_fact *f)
 {
     const char *hospital = log->hospital;
-    uint64_t part = f == NULL || t->options.apart == TRAIL_HOSPITALS ? 0 : f->part;
+    uint64_t part = f == NULL || t->options.apart == TRAIL_HOSPITALS ? 0
+                    : t->options.apart == TRAIL_PERSONS              ? f->person
+                                                                     : f->part;
     size_t most = t->options.apart == TRAIL_PERSONS ? PERSONS_MAX : DEPARTMENTS_MAX;
     size_t low = place_of(t, hospital, part);
     if (!is_at(t, low, hospital, part) &&
@@ -70,16 +73,34 @@ counts_of(struct trail *t, const struct trail_row *log, const struct trail_fact 
  *
  * A fact of TRAIL_USES has the hospital's visit and the month as its key.  With ROLE_ITEM,
  * `who` is the ordered item and `digest` begins with the report; with ROLE_REPORT it is the
- * other way round.  The second half of `digest` is the item to price, or for a repeat the
- * department that answers for it.  `entry` is the time of the decision, `at_ms` that of the
- * outcome. */
+ * other way round.  Then follow the item to price, or for a repeat the department that answers
+ * for it, and the index of the decision.  `entry` is the time of the decision, `at_ms` that of
+ * the outcome, and `noted` the index of the entry that names the person. */
+
+enum { USE_ITEM_AT = 4, USE_INDEX_AT = 12 }; /* offsets in `digest` */
+
+bool
+trail_is_decision(const struct trail_fact *f)
+{
+    return f->topic == TRAIL_DECISION && f->role == ROLE_DECIDED;
+}
+
+bool
+trail_is_counted(const struct trail_fact *f)
+{
+    if (trail_is_decision(f)) {
+        return (f->flags & (FACT_FOUND | FACT_OWN)) == FACT_FOUND ||
+               (f->flags & FACT_FREE) == 0;
+    }
+    return f->topic == TRAIL_DECISION && f->role == ROLE_OUTCOME;
+}
 
 /* Count a repeat that the rules did not accept, for the hospital's own notice. */
 static enum status
 count_against(struct trail *t, const struct trail_fact *f)
 {
     const struct trail_repeats r = {.hospital = t->rows[f->log].hospital,
-                                    .part = get_be64(f->digest + 8),
+                                    .part = get_be64(f->digest + USE_ITEM_AT),
                                     .codes = f->codes,
                                     .note_missing = (f->flags & USE_NOTE_MISSING) != 0,
                                     .count = 1};
@@ -117,15 +138,17 @@ use_of(const struct trail *t, const struct trail_fact *d, const struct trail_fac
     put_be64(f.key + 8, t->rows[d->log].who + (uint64_t)trail_month_of(d->at_ms));
     f.who = get_be32(d->digest + 4);
     memcpy(f.digest, d->digest, 4);
-    memcpy(f.digest + 8, d->digest + 8, 8);
+    memcpy(f.digest + USE_ITEM_AT, d->digest + 8, 8);
+    put_be32(f.digest + USE_INDEX_AT, (uint32_t)d->entry);
     f.item = d->item;
     f.log = d->log;
     f.entry = (uint64_t)d->at_ms;
     f.flags = (d->flags & FACT_PROMPT) != 0 && (d->flags & FACT_OFFERED) != 0 ? USE_PROMPT : 0;
     /* A reward is for who decided; a department may stand in the outcome alone. */
-    const bool by_outcome = d->part == 0 && o->topic != 0;
-    f.part = by_outcome ? o->part : d->part;
-    f.noted = (uint32_t)(by_outcome ? o->entry : d->entry);
+    const struct trail_fact *names = d->person == 0 && o->topic != 0 ? o : d;
+    f.part = d->part == 0 && o->topic != 0 ? o->part : d->part;
+    f.person = names->person;
+    f.noted = (uint32_t)names->entry;
     if (o->topic != 0) {
         f.at_ms = o->at_ms;
         f.codes = o->codes;
@@ -133,7 +156,11 @@ use_of(const struct trail *t, const struct trail_fact *d, const struct trail_fac
         f.flags |= (o->codes & d->noted) != 0 ? USE_NOTE_MISSING : 0;
     }
     if ((f.flags & USE_REPEATED) != 0) {
-        put_be64(f.digest + 8, o->part != 0 ? o->part : d->part);
+        const uint32_t accepted =
+            o->codes & ((o->flags & FACT_NOTED) != 0 ? d->noted : d->codes);
+        put_be64(f.digest + USE_ITEM_AT, o->part != 0 ? o->part : d->part);
+        f.codes = accepted != 0 ? accepted : f.codes;
+        f.flags |= (d->flags & FACT_UNJUDGED) != 0 ? USE_UNJUDGED : 0;
     }
     return f;
 }
@@ -167,9 +194,16 @@ trail_keep_use(struct trail *t, const struct trail_fact *d, const struct trail_f
 static uint64_t
 rank_of(const struct trail_fact *f)
 {
-    const unsigned outcome = f->flags & (USE_RECOGNIZED | USE_REPEATED);
+    const unsigned outcome =
+        (f->flags & USE_AGAINST) != 0 ? 3 : f->flags & (USE_RECOGNIZED | USE_REPEATED);
     return outcome == 0 ? f->entry
                         : (UINT64_C(1) << 63) + (uint64_t)f->at_ms * 32 + outcome * 8 + f->item;
+}
+
+int64_t
+trail_price(const struct price_list *prices, uint64_t item, int64_t at_ms)
+{
+    return price_of(prices, item, (int32_t)((at_ms + CHINA_MS) / DAY_MS));
 }
 
 /* Count what the recognized result would have cost on the day of its decision. */
@@ -178,11 +212,58 @@ add_price(const struct trail *t, const struct trail_fact *f, size_t kind,
           struct trail_counts *c)
 {
     if (t->options.prices != NULL) {
-        int64_t day = ((int64_t)f->entry + CHINA_MS) / DAY_MS;
-        int64_t fen = price_of(t->options.prices, get_be64(f->digest + 8), (int32_t)day);
+        const int64_t fen = trail_price(t->options.prices, get_be64(f->digest + USE_ITEM_AT),
+                                        (int64_t)f->entry);
         c->unpriced += fen < 0;
         c->fen[kind] += fen < 0 ? 0 : (uint64_t)fen;
     }
+}
+
+static bool
+is_before(struct hr_text a, struct hr_text b)
+{
+    const bool a_other = text_is((struct view){(const uint8_t *)a.bytes, a.size}, "NEG.OTHER");
+    const bool b_other = text_is((struct view){(const uint8_t *)b.bytes, b.size}, "NEG.OTHER");
+    const int d = memcmp(a.bytes, b.bytes, a.size < b.size ? a.size : b.size);
+    return a_other != b_other ? b_other : d != 0 ? d < 0 : a.size < b.size;
+}
+
+/* The first of these reasons in alphabetical order, with NEG.OTHER last. */
+static struct hr_text
+first_reason(const struct trail *t, uint32_t codes)
+{
+    struct hr_text first = {"", 0};
+    for (size_t i = 0; i < t->reason_count; i++) {
+        const struct hr_text code = t->reasons[i];
+        if ((codes >> i & 1) != 0 && (first.size == 0 || is_before(code, first))) {
+            first = code;
+        }
+    }
+    return first;
+}
+
+static enum status
+tell_case(const struct trail *t, const struct trail_fact *f, bool prompt)
+{
+    const bool recognized = (f->flags & USE_RECOGNIZED) != 0;
+    const struct trail_case c = {.prompt = prompt,
+                                 .recognized = recognized,
+                                 .repeated = (f->flags & USE_REPEATED) != 0,
+                                 .against = (f->flags & USE_AGAINST) != 0,
+                                 .note_missing = (f->flags & USE_NOTE_MISSING) != 0,
+                                 .unjudged = (f->flags & USE_UNJUDGED) != 0,
+                                 .reason = first_reason(t, f->codes),
+                                 .kind = f->item < TRAIL_KINDS ? (enum trail_kind)f->item
+                                                               : TRAIL_OTHER_KIND,
+                                 .log = t->rows[f->log].origin,
+                                 .entry = get_be32(f->digest + USE_INDEX_AT),
+                                 .person_entry = f->noted,
+                                 .at_ms = (int64_t)f->entry,
+                                 .department = f->part,
+                                 .person = f->person,
+                                 .ordered = (uint32_t)f->who,
+                                 .priced = recognized ? get_be64(f->digest + USE_ITEM_AT) : 0};
+    return t->options.counted(t->options.ctx, &c);
 }
 
 /* Count one ordered item of a visit. */
@@ -215,7 +296,8 @@ count_item(struct trail *t, const struct trail_fact *f, bool prompt)
         add_price(t, f, kind, c);
         c->heeded += prompt;
     }
-    return count_against(t, f);
+    const enum status st = t->options.counted == NULL ? STATUS_OK : tell_case(t, f, prompt);
+    return st == STATUS_OK ? count_against(t, f) : st;
 }
 
 static enum status

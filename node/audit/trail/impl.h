@@ -27,14 +27,15 @@ enum {
 }; /* TRAIL_DOUBTS */
 
 enum {
-    FACT_SILENT = 1,  /* USED: its issuer gave no answer to some question of this look-up */
-    FACT_OFFERED = 1, /* DECIDED: on the result that was offered for an ordered item */
-    FACT_OWN = 2,     /* DECIDED: on the hospital's own result */
-    FACT_FREE = 4,    /* DECIDED: a repeat needs no reason */
-    FACT_MOMENT = 8,  /* DECIDED: as of another day */
-    FACT_OTHER = 8,   /* OUTCOME: NEG.OTHER is the only reason */
-    FACT_NOTED = 16,  /* OUTCOME: with a note */
-    FACT_UNDONE = 4,  /* OUTCOME: the one before it does not count any more */
+    FACT_SILENT = 1,    /* USED: its issuer gave no answer to some question of this look-up */
+    FACT_OFFERED = 1,   /* DECIDED: on the result that was offered for an ordered item */
+    FACT_OWN = 2,       /* DECIDED: on the hospital's own result */
+    FACT_FREE = 4,      /* DECIDED: a repeat needs no reason */
+    FACT_MOMENT = 8,    /* DECIDED: as of another day */
+    FACT_UNJUDGED = 16, /* DECIDED: its rules are not here, so it counts as FACT_FREE */
+    FACT_OTHER = 8,     /* OUTCOME: NEG.OTHER is the only reason */
+    FACT_NOTED = 16,    /* OUTCOME: with a note */
+    FACT_UNDONE = 4,    /* OUTCOME: the one before it does not count any more */
     FACT_RECOGNIZED = 32,
     FACT_FOUND = 64,   /* DECIDED: on a result that was opened */
     FACT_PROMPT = 128, /* DECIDED: it should or must be recognized */
@@ -104,7 +105,8 @@ enum {
     USE_REPEATED = 2,
     USE_PROMPT = 4,
     USE_AGAINST = 8, /* the rules do not accept the reasons for the repeat */
-    USE_NOTE_MISSING = 16
+    USE_NOTE_MISSING = 16,
+    USE_UNJUDGED = 32
 };
 
 /* What was seen of the facts with one key.  A fact with topic 0 is none. */
@@ -155,6 +157,7 @@ struct trail {
     int64_t seen_ms, seen_before_ms; /* when this log last named heads, and when before */
     struct trail_browsing *browsing; /* look-ups of the last day; NULL: none was counted */
     struct offer_reader offers;
+    struct trail_unread unread[2]; /* as in struct trail_saved */
     size_t aside_count;
     struct trail_finding
         aside[TRAIL_ASIDE_MAX]; /* of which the same is said of several entries */
@@ -189,10 +192,12 @@ void trail_digest_result(const Hr__Decision__Result *r, uint8_t out[16]);
 /* The visit for which a report was looked up: `encounter` if it is not empty, else a day of the
  * hospital. */
 uint64_t trail_visit(const struct trail *t, int64_t at_ms, struct view encounter);
-/* What is counted apart; 0: it was not stated.  The code of a department has at most 8
- * characters: as a number it sorts as it reads. */
-uint64_t trail_part_of(const struct trail *t, const char *department,
-                       const ProtobufCBinaryData *person);
+/* Note who decided or recorded.  The code of a department has at most 8 characters: as a number
+ * it sorts as it reads. */
+void trail_note_who(struct trail_fact *f, const char *department,
+                    const ProtobufCBinaryData *person);
+/* Note entries that cannot be read; `kind` is the index in struct trail_saved. */
+void trail_note_unread(struct trail *t, size_t kind, struct trail_unread entries);
 
 /* An entry while it is read. */
 struct trail_reading {

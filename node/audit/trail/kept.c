@@ -1,7 +1,9 @@
-/* audit/trail/kept.c: what is known of a log once all its entries were read, as JSON. */
+/* audit/trail/kept.c: what is known of a log besides its facts, for a later process. */
+#include <string.h>
 
 #include "node/audit/trail/impl.h"
 #include "node/audit/trail/trail.h"
+#include "proto/list.h"
 
 json_t *
 trail_log_keep(const struct trail *part)
@@ -44,4 +46,42 @@ trail_log_kept(const struct trail_options *options, const struct trail_log_part 
     log->unread = unread > 0;
     log->recovered = recovered != 0;
     return trail_row_months(log);
+}
+
+const struct clock_runs *
+trail_part_save(const struct trail *part, struct trail_saved *out)
+{
+    out->entries = part->log->entries;
+    out->recovered = part->log->recovered;
+    memcpy(out->unread, part->unread, sizeof out->unread);
+    return &part->clock;
+}
+
+enum status
+trail_part_restore(struct trail *part, const struct trail_saved *saved,
+                   const struct clock_run *dates, size_t date_count)
+{
+    struct clock_runs *c = &part->clock;
+    if (!list_grow(&c->at, &c->room, date_count + 1, sizeof *c->at)) {
+        return STATUS_NO_MEMORY;
+    }
+    for (c->count = 0; c->count < date_count; c->count++) {
+        struct clock_run *run = &c->at[c->count];
+        *run = dates[c->count];
+        run->ahead = run->last_ms > part->options.now_ms + part->options.limits.skew_ms;
+    }
+    part->totals.entries = part->log->entries = part->log->next = saved->entries;
+    part->log->recovered = saved->recovered;
+    for (size_t kind = 0; kind < 2; kind++) {
+        if (saved->unread[kind].count > 0) {
+            trail_note_unread(part, kind, saved->unread[kind]);
+        }
+    }
+    return STATUS_OK;
+}
+
+int64_t
+trail_part_last_ms(const struct trail *part)
+{
+    return part->log->first_ms <= part->log->last_ms ? part->log->last_ms : 0;
 }

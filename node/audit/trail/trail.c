@@ -273,6 +273,7 @@ judge_reasons(const struct trail *t, const Hr__Decided *d, struct trail_fact *f)
     struct hr_decision decision;
     f->flags |= FACT_FREE; /* unless the rules say something else */
     enum status st = again_decide(set, d->pack_hash, d->input, &decision);
+    f->flags |= st == STATUS_NOT_FOUND ? FACT_UNJUDGED : 0;
     if (st != STATUS_OK || decision.repeat == HR_FREE) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
@@ -341,7 +342,7 @@ note_result(const struct trail_reading *r, const Hr__Decided *d, struct trail_fa
     const struct offer offer = offer_read(&r->t->offers, d);
     const uint64_t ordered = price_item(offer.ordered);
     f->who = offer.visit;
-    f->part = trail_part_of(r->t, d->department, &d->person);
+    trail_note_who(f, d->department, &d->person);
     put_be32(f->digest, (uint32_t)offer.report);
     put_be32(f->digest + 4, (uint32_t)(ordered ^ ordered >> 32));
     put_be64(f->digest + 8, price_item(d->item));
@@ -448,7 +449,7 @@ take_outcome(struct trail_reading *r, const Hr__Outcome *o)
     f.flags = o->what == 1 ? FACT_RECOGNIZED : 0;
     f.flags |= o->note.len > 0 ? FACT_NOTED : 0;
     f.flags |= o->n_codes > 0 ? FACT_OTHER : 0;
-    f.part = trail_part_of(t, o->department, &o->person);
+    trail_note_who(&f, o->department, &o->person);
     for (size_t i = 0; i < o->n_codes; i++) {
         f.flags &= strcmp(o->codes[i], "NEG.OTHER") == 0 ? 0xff : (uint8_t)~FACT_OTHER;
         for (size_t k = 0; k < t->reason_count; k++) {
@@ -581,19 +582,28 @@ take_whole(struct trail_reading *r, struct view entry)
     return st;
 }
 
-/* What names this entry by its hash is right as far as anybody here can tell. */
-static enum status
-take_unread(const struct trail_reading *r, const char *what)
+void
+trail_note_unread(struct trail *t, size_t kind, struct trail_unread entries)
 {
-    struct trail *t = r->t;
     struct trail_finding f = {.code = TRAIL_UNREAD,
                               .grade = TRAIL_UNKNOWN,
-                              .count = 1,
-                              .at = {t->log->origin, true, r->index}};
-    snprintf(f.what, sizeof f.what, "%s", what);
+                              .count = entries.count,
+                              .at = {t->log->origin, true, entries.first}};
+    snprintf(f.what, sizeof f.what, "%s",
+             kind == 0 ? _("an entry of a later release, which this one cannot read")
+                       : _("this is no entry of an exchange log"));
     set_aside(t, &f);
-    t->totals.unread++;
+    t->unread[kind].first = t->unread[kind].count == 0 ? entries.first : t->unread[kind].first;
+    t->unread[kind].count += entries.count;
+    t->totals.unread += entries.count;
     t->log->unread = true;
+}
+
+/* What names this entry by its hash is right as far as anybody here can tell. */
+static enum status
+take_unread(const struct trail_reading *r, bool malformed)
+{
+    trail_note_unread(r->t, malformed, (struct trail_unread){r->index, 1});
     const struct trail_fact asked = trail_fact_of(r, TRAIL_ASKING, ROLE_UNREAD, r->leaf.bytes);
     const struct trail_fact decided =
         trail_fact_of(r, TRAIL_DECISION, ROLE_UNREAD, r->leaf.bytes);
@@ -622,12 +632,12 @@ trail_entry(struct trail *t, uint64_t index, struct view entry, const struct has
     t->log->entries++;
     t->totals.entries++;
     if (st == STATUS_OK && g.newer) {
-        return take_unread(&r, _("an entry of a later release, which this one cannot read"));
+        return take_unread(&r, false);
     }
     r.at_ms = g.at_ms > YEAR_9999_MS ? YEAR_9999_MS : (int64_t)g.at_ms;
     st = st == STATUS_OK && is_whole_wanted(t, &g) ? take_whole(&r, entry) : st;
     if (st == STATUS_MALFORMED) {
-        return take_unread(&r, _("this is no entry of an exchange log"));
+        return take_unread(&r, true);
     }
     t->log->recovered =
         t->log->recovered || (index == 0 && g.kind == HR__EXCH_ENTRY__WHAT_RECOVERED);

@@ -18,6 +18,7 @@
 #ifndef NODE_AUDIT_TRAIL_TRAIL_H
 #define NODE_AUDIT_TRAIL_TRAIL_H
 
+#include "node/audit/trail/clock.h"
 #include "node/audit/trail/replay.h"
 #include "node/rules/prices.h"
 
@@ -48,7 +49,7 @@ struct trail_fact {
     int64_t at_ms;
     uint64_t entry;
     uint32_t codes, noted; /* bits: reasons for a repeat */
-    uint64_t part;         /* of the hospital: its department or a person (trail_part) */
+    uint64_t part, person; /* the department's code and the start of a person's hash; 0: none */
 };
 int trail_fact_order(const void *a, const void *b);
 
@@ -83,6 +84,8 @@ extern const struct trail_limits trail_limits_default;
 /* What has a row of its own in the monthly form. */
 enum trail_apart { TRAIL_HOSPITALS, TRAIL_DEPARTMENTS, TRAIL_PERSONS };
 
+struct trail_case;
+
 struct trail_options {
     unsigned by; /* enum trail_by: which findings are wanted */
     struct trail_limits limits;
@@ -96,6 +99,8 @@ struct trail_options {
     enum trail_apart apart;
     const struct price_list *prices; /* NULL: money is not counted */
     enum status (*keep_form)(void *ctx, const struct trail_fact *f);
+    /* Takes each item that the form counts.  May be NULL. */
+    enum status (*counted)(void *ctx, const struct trail_case *c);
     /* Whether the members document names this log as one that continues another.  May be NULL.
      */
     bool (*linked)(void *ctx, const char *origin);
@@ -160,6 +165,29 @@ MUST_USE enum status trail_log_kept(const struct trail_options *options,
                                     const struct trail_log_part *which, const json_t *kept,
                                     struct trail **part);
 
+/* What a part knows besides its facts, so that a later process can read the log's next entries.
+ * It serves TRAIL_FORM and TRAIL_NOTICE only. */
+struct trail_saved {
+    uint64_t entries;
+    bool recovered;
+    struct trail_unread {
+        uint64_t first, count;
+    } unread[2]; /* entries of a later release, and malformed ones */
+};
+/* Call it before trail_log_end.  The dates are valid until then. */
+const struct clock_runs *trail_part_save(const struct trail *part, struct trail_saved *out);
+/* Restore a part that has no entries yet.  STATUS_NO_MEMORY. */
+MUST_USE enum status trail_part_restore(struct trail *part, const struct trail_saved *saved,
+                                        const struct clock_run *dates, size_t date_count);
+/* After trail_log_end: the last date that is right; 0: there is none. */
+int64_t trail_part_last_ms(const struct trail *part);
+
+/* Whether the form or the notice needs this fact. */
+bool trail_is_counted(const struct trail_fact *f);
+/* Whether such a fact is a decision; else it is an outcome, which counts for the decisions of
+ * each month that is not due yet. */
+bool trail_is_decision(const struct trail_fact *f);
+
 /* Take the next fact in order, and after the last one end the comparison. */
 void trail_fact(struct trail *t, const struct trail_fact *f);
 /* STATUS_NO_MEMORY: some patterns were not counted. */
@@ -199,7 +227,23 @@ struct trail_counts {
     uint64_t reports; /* of these, with a result that was recognized */
 };
 
-/* STATUS_OK, STATUS_NO_MEMORY. */
+/* One ordered item of a visit, with its last outcome.  Repeats are judged with TRAIL_NOTICE. */
+struct trail_case {
+    bool prompt, recognized, repeated;
+    bool against, note_missing, unjudged; /* of a repeat; `unjudged`: its rules are not here */
+    struct hr_text reason; /* of a repeat: the first code that counts; empty: none was given */
+    enum trail_kind kind;
+    const char *log;
+    uint32_t entry, person_entry; /* the decision, and the entry that names the person */
+    int64_t at_ms;
+    uint64_t department, person; /* as in struct trail_fact */
+    uint32_t ordered;            /* a hash of the ordered item */
+    uint64_t priced;             /* if recognized: price_item of the result's item */
+};
+/* The price of an item on the day of a decision, in fen; -1: it has none. */
+int64_t trail_price(const struct price_list *prices, uint64_t item, int64_t at_ms);
+
+/* STATUS_OK, STATUS_NO_MEMORY, or a status of `counted`. */
 MUST_USE enum status trail_form_fact(struct trail *t, const struct trail_fact *f);
 /* Count the last fact, and report the patterns of each month.  STATUS_OK, STATUS_NO_MEMORY. */
 MUST_USE enum status trail_form_end(struct trail *t);

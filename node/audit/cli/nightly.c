@@ -1,0 +1,132 @@
+/* audit/cli/nightly.c: huren audit nightly runs all four audits of the stored exchange logs in
+ * one pass, enters the findings in the ledger, and records how the run ended. */
+#include <inttypes.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <time.h>
+
+#include "node/audit/cli/logs.h"
+#include "node/audit/ledger_io.h"
+#include "node/audit/nightly_io.h"
+#include "node/home/home_io.h"
+#include "proto/words.h"
+
+enum { UNKNOWN_MAX = 1000 };
+
+struct night {
+    struct nightly_run run;
+    struct ledger *ledger;
+    json_t *unknown; /* the ledger has no findings of this level: they end with their cause */
+    char month[8];   /* the present one */
+    uint64_t added;
+    enum status trouble;
+};
+
+/* Whether an open pattern has other numbers by now, because outcomes or logs arrived late. */
+static bool
+has_changed(const struct night *n, const json_t *f)
+{
+    json_t *known = ledger_finding(n->ledger, json_text(f, "id"));
+    const bool has = strcmp(json_text(known, "state"), "new") == 0 &&
+                     json_text(known, "note")[0] == '\0' &&
+                     (json_number(known, "count") != json_number(f, "count") ||
+                      json_number(known, "base") != json_number(f, "base"));
+    json_decref(known);
+    return has;
+}
+
+static void
+take_finding(void *context, json_t *f)
+{
+    struct night *n = context;
+    const bool is_new = ledger_state(n->ledger, json_text(f, "id")) == NULL;
+    /* A share is judged only for a whole month: its first days prove little. */
+    const bool early =
+        json_number(f, "limit") > 0 && strcmp(json_text(f, "month"), n->month) >= 0;
+    if (trail_grade_of(json_text(f, "grade")) == TRAIL_UNKNOWN) {
+        json_object_set_new(f, "seen", json_integer(n->run.began_s));
+        if (json_array_size(n->unknown) < UNKNOWN_MAX &&
+            json_array_append(n->unknown, f) != 0) {
+            n->trouble = STATUS_NO_MEMORY;
+        }
+    } else if (!early && n->trouble == STATUS_OK && (is_new || has_changed(n, f))) {
+        n->trouble = ledger_add(n->ledger, f, n->run.began_s);
+        n->added += is_new;
+    }
+    json_decref(f);
+}
+
+/* Sets run.error if the audit fails. */
+static void
+audit(struct cli *cli, struct night *n)
+{
+    char evidence[FILE_PATH_CHARS_MAX];
+    struct audit_logs logs = {.by = TRAIL_VERIFY | TRAIL_REPLAY | TRAIL_RECONCILE | TRAIL_FIND,
+                              .limits = trail_limits_default,
+                              .now_ms = n->run.began_s * 1000,
+                              .evidence = evidence};
+    struct audit_work work = {.home = cli->home, .threads = 1, .logs = &logs};
+    struct audit_result result = {.found = take_finding, .context = n};
+    char *error = n->run.error;
+    nightly_path(cli->home, "", evidence);
+    trail_month_name(trail_month_of(logs.now_ms), n->month);
+    if (ledger_open(cli->home, &n->ledger, error) != STATUS_OK) {
+        return;
+    }
+    const bool whole =
+        audit_run(cli->progress, &work, audit_trail, &result) && result.counts != NULL &&
+        json_object_get(result.counts, "early") == NULL && n->trouble == STATUS_OK;
+    if (ledger_save(n->ledger, error) == STATUS_OK) {
+        snprintf(error, FILE_ERROR_CHARS, "%s",
+                 !whole ? _("the logs could not be read to the end; huren audit verify checks "
+                            "this home")
+                 : json_number(result.counts, "hospitals") == 0
+                     ? _("this node has no hospital's exchange log")
+                     : "");
+    }
+    if (error[0] == '\0') {
+        n->run.finished_s = (int64_t)time(NULL);
+        n->run.logs = json_array_size(json_object_get(result.counts, "logs"));
+        n->run.entries = (uint64_t)json_number(result.counts, "entries");
+    }
+    audit_result_free(&result);
+    ledger_close(n->ledger);
+}
+
+int
+audit_nightly(struct cli *cli, int argc, char **argv)
+{
+    char error[FILE_ERROR_CHARS];
+    struct night n = {0};
+    if (!cli_operands(cli, NULL, &argc, argv, 0, 0, NULL)) {
+        return CLI_TROUBLE;
+    }
+    if (!home_io_is_home(cli->home)) {
+        return cli_error(cli, CLI_TROUBLE, "%.300s is not a data directory", cli->home);
+    }
+    (void)setpriority(PRIO_PROCESS, 0, AUDIT_NICENESS);
+    nightly_run_read(cli->home, &n.run);
+    n.run.began_s = (int64_t)time(NULL);
+    if (nightly_run_write(cli->home, &n.run, NULL, error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    n.unknown = json_array();
+    audit(cli, &n);
+    const size_t unknown = json_array_size(n.unknown);
+    const enum status st = nightly_run_write(cli->home, &n.run, n.unknown, error);
+    json_decref(n.unknown);
+    if (st != STATUS_OK || n.run.error[0] != '\0') {
+        return cli_error(cli, CLI_TROUBLE, "%s", st != STATUS_OK ? error : n.run.error);
+    }
+    if (cli->json) {
+        cli_answer_new(cli, json_pack("{s:I,s:I,s:I,s:I}", "logs", (json_int_t)n.run.logs,
+                                      "entries", (json_int_t)n.run.entries, "new",
+                                      (json_int_t)n.added, "unknowns", (json_int_t)unknown));
+    } else {
+        cli_print(cli,
+                  "audited %" PRIu64 " logs with %" PRIu64 " entries: %" PRIu64
+                  " new findings in the ledger, %zu undetermined\n",
+                  n.run.logs, n.run.entries, n.added, unknown);
+    }
+    return n.added > 0 ? CLI_NO : unknown > 0 ? CLI_TROUBLE : CLI_YES;
+}

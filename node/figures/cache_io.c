@@ -1,0 +1,150 @@
+#include "node/figures/cache_io.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <zlib.h>
+
+#include "proto/words.h"
+
+struct header {
+    uint32_t version, sum;
+    uint64_t stamp, item_bytes, rest_bytes;
+};
+
+size_t
+cache_slot(int32_t month)
+{
+    return month >= CACHE_FIRST_MONTH && month < CACHE_FIRST_MONTH + CACHE_MONTHS
+               ? (size_t)(month - CACHE_FIRST_MONTH)
+               : CACHE_MONTHS;
+}
+
+void
+cache_path(char out[FILE_PATH_CHARS_MAX], const char *home, const char *format, ...)
+{
+    char name[FILE_PATH_CHARS_MAX];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(name, sizeof name, format, args);
+    va_end(args);
+    if (snprintf(out, FILE_PATH_CHARS_MAX, "%s/figures/%s", home, name) >=
+        FILE_PATH_CHARS_MAX) {
+        out[0] = '\0';
+    }
+}
+
+void
+cache_month_path(char out[FILE_PATH_CHARS_MAX], const char *home, const char *network,
+                 int32_t month, const char *institution, bool sums)
+{
+    char name[8];
+    trail_month_name(month, name);
+    cache_path(out, home, "months/%s/%s/%s.%s", network, name, institution,
+               sums ? "sums" : "cases");
+}
+
+static uint32_t
+sum_of(const struct cache_file *f)
+{
+    uLong sum = crc32_z(0, (const Bytef *)&f->stamp, sizeof f->stamp);
+    sum = f->item_bytes == 0 ? sum : crc32_z(sum, f->items, f->item_bytes);
+    return (uint32_t)(f->rest_bytes == 0 ? sum : crc32_z(sum, f->rest, f->rest_bytes));
+}
+
+enum status
+cache_write(char *path, const struct cache_file *f, char error[FILE_ERROR_CHARS])
+{
+    const struct header h = {CACHE_VERSION, sum_of(f), f->stamp, f->item_bytes, f->rest_bytes};
+    char draft[FILE_PATH_CHARS_MAX + 4];
+    snprintf(draft, sizeof draft, "%s.new", path);
+    const int fd =
+        file_make_folders(path)
+            ? open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)
+            : -1;
+    bool ok = fd >= 0 && file_put(fd, (struct view){(const uint8_t *)&h, sizeof h}) &&
+              file_put(fd, (struct view){f->items, f->item_bytes}) &&
+              file_put(fd, (struct view){f->rest, f->rest_bytes});
+    ok = (fd < 0 || close(fd) == 0) && ok && rename(draft, path) == 0;
+    if (ok) {
+        return STATUS_OK;
+    }
+    const enum status st = file_trouble(errno, "writing", path, error);
+    (void)unlink(draft);
+    return st;
+}
+
+enum status
+cache_read(const char *path, struct cache_file *out, char error[FILE_ERROR_CHARS])
+{
+    uint8_t *bytes;
+    size_t count;
+    struct header h = {0};
+    *out = (struct cache_file){0};
+    const enum status st = file_read_own(path, SIZE_MAX / 2, &bytes, &count, error);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    memcpy(&h, bytes, count < sizeof h ? count : sizeof h);
+    if (count >= sizeof h && h.version == CACHE_VERSION && h.item_bytes <= count - sizeof h &&
+        h.rest_bytes == count - sizeof h - h.item_bytes) {
+        *out = (struct cache_file){h.stamp,      bytes + sizeof h,
+                                   h.item_bytes, bytes + sizeof h + h.item_bytes,
+                                   h.rest_bytes, bytes};
+        if (sum_of(out) == h.sum) {
+            return STATUS_OK;
+        }
+    }
+    *out = (struct cache_file){0};
+    free(bytes);
+    (void)unlink(path);
+    snprintf(error, FILE_ERROR_CHARS, _("%.300s was damaged; the next update rebuilds it"),
+             path);
+    return STATUS_CORRUPT;
+}
+
+bool
+cache_is_current(const char *path, uint64_t stamp)
+{
+    struct header h;
+    struct stat s;
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    const bool is = fd >= 0 && read(fd, &h, sizeof h) == sizeof h && fstat(fd, &s) == 0 &&
+                    h.version == CACHE_VERSION && h.stamp == stamp &&
+                    (uint64_t)s.st_size == sizeof h + h.item_bytes + h.rest_bytes;
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    return is;
+}
+
+enum status
+cache_lock(const char *home, int *fd, char error[FILE_ERROR_CHARS])
+{
+    char path[FILE_PATH_CHARS_MAX];
+    struct stat s;
+    *fd = -1;
+    if (stat(home, &s) == 0 && s.st_uid != geteuid()) {
+        snprintf(error, FILE_ERROR_CHARS, _("run this as the owner of %.300s"), home);
+        return STATUS_REFUSED;
+    }
+    cache_path(path, home, "lock");
+    if (file_make_folders(path)) {
+        *fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+    }
+    if (*fd >= 0 && flock(*fd, LOCK_EX) == 0) {
+        return STATUS_OK;
+    }
+    const enum status st = file_trouble(errno, "locking", path, error);
+    if (*fd >= 0) {
+        (void)close(*fd);
+    }
+    *fd = -1;
+    return st;
+}

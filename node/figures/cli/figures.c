@@ -1,0 +1,179 @@
+/* figures/cli/figures.c: huren figures updates the cache, and prints a month's figures. */
+#include <inttypes.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <time.h>
+
+#include "node/audit/cli/logs.h"
+#include "node/figures/cli/describe.h"
+#include "node/figures/overview_io.h"
+#include "node/figures/update_io.h"
+#include "proto/words.h"
+
+static const char *const key_names[FIGURES_KEYS] = {"hospital", "department", "person",
+                                                    "item",     "kind",       "reason"};
+
+static void
+print_json(struct cli *cli, const struct figures_row *row, unsigned by)
+{
+    static const char *const states[FIGURES_STATES] = {"recognized", "justified", "violations",
+                                                       "unrecorded", "unprompted"};
+    json_t *o = by == 0 ? json_pack("{s:b}", "total", true) : json_object();
+    for (size_t key = 0; key < FIGURES_KEYS; key++) {
+        if ((by >> key & 1) != 0) {
+            const bool named = key == FIGURES_PERSON && row->person[0] != '\0';
+            json_object_set_new(o, key_names[key],
+                                json_string(named ? row->person : row->key[key]));
+        }
+    }
+    json_object_set_new(o, "prompts", json_integer((json_int_t)row->prompts));
+    for (size_t i = 0; i < FIGURES_STATES; i++) {
+        json_object_set_new(o, states[i], json_integer((json_int_t)row->count[i]));
+    }
+    cli_answer_new(cli, o);
+}
+
+/* With `by` 0 it is the total. */
+static void
+print_row(struct cli *cli, const struct figures_row *row, unsigned by)
+{
+    const char *gap = "";
+    if (cli->json) {
+        print_json(cli, row, by);
+        return;
+    }
+    for (size_t key = 0; key < FIGURES_KEYS; key++) {
+        const char *text =
+            key == FIGURES_PERSON && row->person[0] != '\0' ? row->person : row->key[key];
+        if ((by >> key & 1) != 0) {
+            fprintf(cli->out, "%s%s", gap, text[0] == '\0' ? "-" : text);
+            gap = " ";
+        }
+    }
+    cli_print(cli,
+              "%s: %" PRIu64 " prompts = %" PRIu64 " recognized + %" PRIu64
+              " repeated with a reason + %" PRIu64 " against the rules + %" PRIu64
+              " without an outcome\n",
+              by == 0 ? _("total") : "", row->prompts, row->count[FIGURES_RECOGNIZED],
+              row->count[FIGURES_JUSTIFIED], row->count[FIGURES_VIOLATION],
+              row->count[FIGURES_UNRECORDED]);
+}
+
+/* Say what the figures lack.  A node with only its own log is not expected to have others. */
+static int
+say_gaps(struct cli *cli, const struct overview *o)
+{
+    bool others = false, any = false;
+    int code = CLI_YES;
+    for (size_t i = 0; i < o->count; i++) {
+        others = others || (o->hospitals[i].has_log && !o->hospitals[i].own);
+        any = any || o->hospitals[i].has_log;
+    }
+    for (size_t i = 0; i < o->count; i++) {
+        const struct overview_hospital *h = &o->hospitals[i];
+        if (!h->has_log && !h->left && (others || !any)) {
+            code = cli_error(cli, CLI_NO, "%s: no exchange log of this hospital is here",
+                             h->institution);
+        } else if (h->missing + h->unread + h->misdated > 0) {
+            code = cli_error(cli, CLI_NO,
+                             "%s: %" PRIu64 " entries are missing, %" PRIu64
+                             " cannot be decoded, and %" PRIu64 " have a wrong date",
+                             h->institution, h->missing, h->unread, h->misdated);
+        }
+    }
+    return code;
+}
+
+static int
+print_month(struct cli *cli, struct figures_query *q, unsigned by)
+{
+    char error[FILE_ERROR_CHARS];
+    struct overview o;
+    struct figures_table t = {0};
+    enum status st = overview_read(q->home, q->network, &o, error);
+    q->network = o.network;
+    st = st == STATUS_OK ? figures_table(q, by, &t, error) : st;
+    int code = st == STATUS_OK ? figures_name_persons(cli, &t)
+                               : cli_error(cli, CLI_TROUBLE, "%s", error);
+    for (size_t i = 0; code == CLI_YES && i < t.count; i++) {
+        print_row(cli, &t.rows[i], by);
+    }
+    if (code == CLI_YES) {
+        print_row(cli, &t.total, 0);
+        code = say_gaps(cli, &o);
+    }
+    figures_table_free(&t);
+    overview_free(&o);
+    return code;
+}
+
+static bool
+read_keys(struct cli *cli, const struct cli_values *names, unsigned *by)
+{
+    *by = names->count == 0 ? 1U << FIGURES_HOSPITAL : 0;
+    for (size_t i = 0; i < names->count; i++) {
+        size_t key = 0;
+        while (key < FIGURES_KEYS && strcmp(key_names[key], names->at[i]) != 0) {
+            key++;
+        }
+        if (key == FIGURES_KEYS) {
+            cli_error(cli, CLI_TROUBLE,
+                      "--by wants hospital, department, person, item, kind or reason");
+            return false;
+        }
+        *by |= 1U << key;
+    }
+    return true;
+}
+
+static void
+print_update(struct cli *cli, const struct update_result *r)
+{
+    if (cli->json) {
+        cli_answer_new(cli, json_pack("{s:I,s:I,s:I,s:I}", "logs", (json_int_t)r->logs,
+                                      "entries", (json_int_t)r->entries, "months",
+                                      (json_int_t)r->months, "failed", (json_int_t)r->failed));
+    } else {
+        cli_print(cli,
+                  "read %" PRIu64 " new entries of %" PRIu64 " logs, and counted %" PRIu64
+                  " hospital months\n",
+                  r->entries, r->logs, r->months);
+    }
+}
+
+int
+cmd_figures(struct cli *cli, int argc, char **argv)
+{
+    const int64_t now_ms = (int64_t)time(NULL) * 1000;
+    struct figures_query q = {.home = cli->home, .month = trail_month_of(now_ms)};
+    struct update_result r;
+    struct cli_values keys;
+    const char *month;
+    bool update, rebuild;
+    unsigned by;
+    const struct cli_option options[] = {
+        {"--month", .value = &month},       {"--by", .values = &keys},
+        {"--network", .value = &q.network}, {"--update", .flag = &update},
+        {"--rebuild", .flag = &rebuild},    {0}};
+    if (!cli_operands(cli, options, &argc, argv, 0, 0, NULL) || !read_keys(cli, &keys, &by)) {
+        return CLI_TROUBLE;
+    }
+    if (month != NULL && !audit_month(month, &q.month)) {
+        return cli_error(cli, CLI_TROUBLE, "--month wants a month like 2026-11");
+    }
+    if (update) {
+        (void)setpriority(PRIO_PROCESS, 0, AUDIT_NICENESS);
+    }
+    if ((rebuild && update_drop(cli->home, r.error) != STATUS_OK) ||
+        update_figures(cli->home, now_ms, &r) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", r.error);
+    }
+    if (r.failed > 0) {
+        cli_error(cli, CLI_NO, "%s; huren audit verify exch checks the logs", r.error);
+    }
+    if (!update && !rebuild) {
+        return print_month(cli, &q, by);
+    }
+    print_update(cli, &r);
+    return r.failed > 0 ? CLI_NO : CLI_YES;
+}

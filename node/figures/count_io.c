@@ -1,0 +1,320 @@
+#include "node/figures/count_io.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/audit/offer.h"
+#include "node/upgrade/entry.h"
+#include "proto/list.h"
+#include "proto/text.h"
+
+enum {
+    FACTS_IN_MEMORY = 256 * 1024,
+    ITEMS_MAX = 8192, /* no catalog has so many; the others are counted as not stated */
+    DAY_MS = 86400000
+};
+
+struct counting {
+    struct facts_source *from;
+    struct trail *trail;
+    struct sorter *facts, *uses;
+    struct cache_record *records;
+    size_t count, room;
+    char *texts; /* each ends with a zero byte, and the first is "" */
+    size_t text_bytes, text_room;
+    size_t item_count, item_room;
+    struct item {
+        uint32_t hash, text;
+    } * items; /* sorted by hash */
+    size_t word_count, word_room;
+    uint32_t *words; /* the texts of logs and reasons */
+};
+
+/* ---- texts ---- */
+
+static enum status
+add_text(struct counting *c, const char *text, uint32_t *at)
+{
+    const size_t bytes = strlen(text) + 1;
+    if (!list_grow(&c->texts, &c->text_room, c->text_bytes + bytes, 1)) {
+        return STATUS_NO_MEMORY;
+    }
+    memcpy(c->texts + c->text_bytes, text, bytes);
+    *at = (uint32_t)c->text_bytes;
+    c->text_bytes += bytes;
+    return STATUS_OK;
+}
+
+static enum status
+find_word(struct counting *c, const char *text, uint32_t *at)
+{
+    size_t i;
+    LIST_PLACE(i, c->word_count, strcmp(c->texts + c->words[i], text) < 0);
+    if (i < c->word_count && strcmp(c->texts + c->words[i], text) == 0) {
+        *at = c->words[i];
+        return STATUS_OK;
+    }
+    if (add_text(c, text, at) != STATUS_OK ||
+        !list_insert(&c->words, &c->word_count, &c->word_room, i, sizeof *c->words)) {
+        return STATUS_NO_MEMORY;
+    }
+    c->words[i] = *at;
+    return STATUS_OK;
+}
+
+/* A code of another hospital's log is untrusted, and becomes part of a URL. */
+static bool
+is_key(const char *text)
+{
+    static const char allowed[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
+    const size_t count = strspn(text, allowed);
+    return text[0] != '.' && text[count] == '\0' && count > 0 && count < FIGURES_KEY_CHARS;
+}
+
+/* A fact has only a hash of the ordered item, so its first decision is read again. */
+static enum status
+read_item(struct counting *c, const struct trail_case *one, uint32_t *at)
+{
+    struct store_txn *txn;
+    struct store_log log;
+    struct view bytes;
+    struct pb_box box;
+    enum status st = store_begin_read(c->from->store, &txn);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    st = store_log_find(txn, text_view(one->log), &log);
+    st = st == STATUS_OK ? store_entry_get(txn, log.id, one->entry, &bytes) : st;
+    if (st == STATUS_OK) {
+        st = exch_open(&box, bytes);
+        const Hr__ExchEntry *e = box.message;
+        if (st == STATUS_OK && e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED &&
+            is_key(offer_ordered(e->decided))) {
+            st = add_text(c, offer_ordered(e->decided), at);
+        }
+        pb_close(&box);
+    }
+    store_abort(txn);
+    return st;
+}
+
+static enum status
+find_item(struct counting *c, const struct trail_case *one, uint32_t *at)
+{
+    size_t i;
+    LIST_PLACE(i, c->item_count, c->items[i].hash < one->ordered);
+    const bool known = i < c->item_count && c->items[i].hash == one->ordered;
+    *at = known ? c->items[i].text : 0;
+    if (known || c->item_count == ITEMS_MAX) {
+        return STATUS_OK;
+    }
+    if (!list_insert(&c->items, &c->item_count, &c->item_room, i, sizeof *c->items)) {
+        return STATUS_NO_MEMORY;
+    }
+    const enum status st = read_item(c, one, at);
+    c->items[i] = (struct item){one->ordered, *at};
+    return st;
+}
+
+/* ---- cases ---- */
+
+static const char *
+reason_of(const struct trail_case *one, char code[FIGURES_KEY_CHARS])
+{
+    snprintf(code, FIGURES_KEY_CHARS, "%.*s", (int)one->reason.size, one->reason.bytes);
+    if (!one->repeated) {
+        return "";
+    }
+    if (one->against) {
+        return one->note_missing ? FIGURES_NO_NOTE
+               : code[0] == '\0' ? FIGURES_NO_REASON
+                                 : FIGURES_NOT_ACCEPTED;
+    }
+    return one->unjudged ? FIGURES_NOT_JUDGED : is_key(code) ? code : FIGURES_NOT_NEEDED;
+}
+
+static enum status
+take_case(void *ctx, const struct trail_case *one)
+{
+    struct counting *c = ctx;
+    char code[FIGURES_KEY_CHARS];
+    if (!one->prompt && !one->recognized) {
+        return STATUS_OK;
+    }
+    if (!list_grow(&c->records, &c->room, c->count + 1, sizeof *c->records)) {
+        return STATUS_NO_MEMORY;
+    }
+    struct cache_record *r = &c->records[c->count++];
+    *r = (struct cache_record){.at_ms = one->at_ms,
+                               .department = one->department,
+                               .person = one->person,
+                               .priced = one->priced,
+                               .entry = one->entry,
+                               .person_entry = one->person_entry,
+                               .count = 1,
+                               .state = !one->prompt      ? FIGURES_UNPROMPTED
+                                        : one->recognized ? FIGURES_RECOGNIZED
+                                        : one->against    ? FIGURES_VIOLATION
+                                        : one->repeated   ? FIGURES_JUSTIFIED
+                                                          : FIGURES_UNRECORDED,
+                               .kind = one->kind};
+    enum status st = find_word(c, one->log, &r->log);
+    st = st == STATUS_OK ? find_word(c, reason_of(one, code), &r->reason) : st;
+    return st == STATUS_OK ? find_item(c, one, &r->item) : st;
+}
+
+static void
+ignore_finding(void *ctx, const struct trail_finding *f)
+{
+    (void)ctx; /* the overview and the nightly audit report these */
+    (void)f;
+}
+
+static enum status
+keep_use(void *ctx, const struct trail_fact *f)
+{
+    const struct counting *c = ctx;
+    return sorter_add(c->uses, f);
+}
+
+static enum status
+take_fact(void *ctx, const struct trail_fact *f)
+{
+    trail_fact(ctx, f);
+    return STATUS_OK;
+}
+
+static enum status
+take_use(void *ctx, const struct trail_fact *f)
+{
+    return trail_form_fact(ctx, f);
+}
+
+static enum status
+find_cases(struct counting *c, const struct count_hospital *h, int32_t month)
+{
+    const struct trail_options options = {.by = TRAIL_FORM,
+                                          .limits = trail_limits_default,
+                                          .now_ms = c->from->now_ms,
+                                          .replay = {.policy = c->from->policy},
+                                          .found = ignore_finding,
+                                          .month = month,
+                                          .keep_form = keep_use,
+                                          .counted = take_case,
+                                          .ctx = c};
+    uint32_t empty;
+    enum status st = find_word(c, "", &empty);
+    st = st == STATUS_OK ? trail_open(&options, &c->trail) : st;
+    st = st == STATUS_OK ? sorter_open(FACTS_IN_MEMORY, NULL, &c->facts) : st;
+    st = st == STATUS_OK ? sorter_open(FACTS_IN_MEMORY, NULL, &c->uses) : st;
+    for (size_t i = 0; st == STATUS_OK && i < h->log_count; i++) {
+        st = facts_load(c->from, &h->logs[i], &options, c->trail, c->facts);
+    }
+    st = st == STATUS_OK ? sorter_each(c->facts, false, take_fact, c->trail) : st;
+    st = st == STATUS_OK ? trail_end(c->trail) : st;
+    st = st == STATUS_OK ? sorter_each(c->uses, false, take_use, c->trail) : st;
+    return st == STATUS_OK ? trail_form_end(c->trail) : st;
+}
+
+/* ---- files ---- */
+
+static int
+time_order(const void *left, const void *right)
+{
+    const struct cache_record *a = left, *b = right;
+    return a->at_ms != b->at_ms ? (a->at_ms < b->at_ms ? -1 : 1)
+           : a->log != b->log   ? (a->log < b->log ? -1 : 1)
+                                : (a->entry > b->entry) - (a->entry < b->entry);
+}
+
+static int
+byte_order(const void *left, const void *right)
+{
+    return memcmp(left, right, sizeof(struct cache_record));
+}
+
+/* Sum the cases in place.  Only those that have a price keep their day. */
+static void
+sum_up(struct counting *c, int32_t month)
+{
+    const int64_t begin_ms = trail_month_ms(month);
+    size_t kept = 0;
+    for (size_t i = 0; i < c->count; i++) {
+        struct cache_record *r = &c->records[i];
+        const int64_t day = r->priced == 0 ? 0 : (r->at_ms - begin_ms) / DAY_MS;
+        r->at_ms = begin_ms + day * DAY_MS;
+        r->department = r->person = r->entry = r->person_entry = r->log = 0;
+    }
+    if (c->count > 1) {
+        qsort(c->records, c->count, sizeof *c->records, byte_order);
+    }
+    for (size_t from = 0, to = 0; from < c->count; from = to) {
+        while (to < c->count && byte_order(&c->records[from], &c->records[to]) == 0) {
+            to++;
+        }
+        c->records[kept] = c->records[from];
+        c->records[kept++].count = (uint32_t)(to - from);
+    }
+    c->count = kept;
+}
+
+static enum status
+write_records(const struct counting *c, char *path, uint64_t stamp)
+{
+    const struct cache_file f = {.stamp = stamp,
+                                 .items = c->records,
+                                 .item_bytes = c->count * sizeof *c->records,
+                                 .rest = c->texts,
+                                 .rest_bytes = c->text_bytes};
+    return cache_write(path, &f, c->from->error);
+}
+
+static uint64_t
+stamp_of(const struct facts_source *from, const struct count_hospital *h, int32_t month)
+{
+    uint64_t stamp = 0;
+    for (size_t i = 0; i < h->log_count; i++) {
+        stamp += facts_stamp(from, &h->logs[i], month);
+    }
+    return stamp;
+}
+
+enum status
+count_month(struct facts_source *from, const struct count_hospital *h, int32_t month,
+            bool *counted)
+{
+    char cases[FILE_PATH_CHARS_MAX], sums[FILE_PATH_CHARS_MAX];
+    struct counting c = {.from = from};
+    const char *network = charter_network(h->charter);
+    uint64_t stamp = stamp_of(from, h, month);
+    enum status st = STATUS_OK;
+    cache_month_path(cases, from->home, network, month, h->institution, false);
+    cache_month_path(sums, from->home, network, month, h->institution, true);
+    *counted = !cache_is_current(cases, stamp) || !cache_is_current(sums, stamp);
+    if (!*counted) {
+        return STATUS_OK;
+    }
+    for (size_t i = 0; st == STATUS_OK && i < h->log_count; i++) {
+        st = facts_check(from, h->charter, &h->logs[i], month);
+    }
+    stamp = stamp_of(from, h, month);
+    st = st == STATUS_OK ? find_cases(&c, h, month) : st;
+    if (st == STATUS_OK && c.count > 1) {
+        qsort(c.records, c.count, sizeof *c.records, time_order);
+    }
+    st = st == STATUS_OK ? write_records(&c, cases, stamp) : st;
+    if (st == STATUS_OK) {
+        sum_up(&c, month);
+        st = write_records(&c, sums, stamp);
+    }
+    trail_close(c.trail);
+    sorter_close(c.facts);
+    sorter_close(c.uses);
+    free(c.records);
+    free(c.texts);
+    free(c.items);
+    free(c.words);
+    return st;
+}

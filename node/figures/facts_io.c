@@ -1,0 +1,480 @@
+#include "node/figures/facts_io.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <zlib.h>
+
+#include "crypto/tlog/checkpoint.h"
+#include "node/audit/audit.h"
+#include "node/audit/held.h"
+#include "proto/bigend.h"
+#include "proto/list.h"
+#include "proto/text.h"
+#include "store/raw.h"
+
+enum {
+    BATCH = 256,            /* entries per snapshot, and facts per read */
+    WAITING_MAX = 16384,    /* facts in memory */
+    FORGET_ENTRIES = 16384, /* after so many, the store's pages are released */
+    LATER_MONTHS_MAX = 12,
+    DATES_KEPT = 1024
+};
+
+static void
+log_path(char out[FILE_PATH_CHARS_MAX], const struct facts_source *from, const char *origin,
+         const char *name)
+{
+    struct hash hash;
+    sha256((const uint8_t *)origin, strlen(origin), &hash);
+    cache_path(out, from->home, "logs/%016" PRIx64 "%016" PRIx64 "/%s", get_be64(hash.bytes),
+               get_be64(hash.bytes + 8), name);
+}
+
+static void
+month_path(char out[FILE_PATH_CHARS_MAX], const struct facts_source *from, const char *origin,
+           size_t slot)
+{
+    char name[8];
+    trail_month_name(CACHE_FIRST_MONTH + (int32_t)slot, name);
+    log_path(out, from, origin, name);
+}
+
+/* ---- the state of a log ---- */
+
+void
+facts_free(struct facts_log *log)
+{
+    clock_free(&log->dates);
+}
+
+static void
+forget(struct facts_log *log)
+{
+    memset(&log->state, 0, sizeof log->state);
+    log->dates.count = 0;
+}
+
+static enum status
+set_dates(struct facts_log *log, const void *runs, size_t count)
+{
+    struct clock_runs *d = &log->dates;
+    if (!list_grow(&d->at, &d->room, count + 1, sizeof *d->at)) {
+        return STATUS_NO_MEMORY;
+    }
+    d->count = count;
+    if (count > 0) {
+        memcpy(d->at, runs, count * sizeof *d->at);
+    }
+    return STATUS_OK;
+}
+
+/* Whether the stored log begins with the entries that were read. */
+static enum status
+check_prefix(const struct facts_source *from, struct facts_log *log, bool *same)
+{
+    struct store_txn *txn;
+    struct store_log row;
+    struct view note;
+    struct hash ours, stored;
+    const uint64_t size = log->state.edge.size;
+    *same = false;
+    enum status st = store_begin_read(from->store, &txn);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    st = store_log_find(txn, text_view(log->origin), &row);
+    if (st == STATUS_OK) {
+        const uint64_t announced =
+            store_note_get(txn, row.id, STORE_NOTE_HEAD, &note) == STATUS_OK
+                ? held_size_of(note)
+                : 0;
+        log->known = announced > row.size ? announced : row.size;
+        tree_edge_root(&log->state.edge, &ours);
+        *same = size > 0 && size <= row.size &&
+                store_root_at(txn, row.id, size, &stored) == STATUS_OK &&
+                hash_equal(&ours, &stored);
+    }
+    store_abort(txn);
+    return st;
+}
+
+static enum status
+load_state(struct facts_source *from, struct facts_log *log)
+{
+    char path[FILE_PATH_CHARS_MAX];
+    struct cache_file f;
+    bool same = false;
+    forget(log);
+    log_path(path, from, log->origin, "state");
+    enum status st = cache_read(path, &f, from->error);
+    st = st == STATUS_NOT_FOUND || st == STATUS_CORRUPT ? STATUS_OK : st;
+    if (f.stamp == get_be64(from->rules.bytes) && f.item_bytes == sizeof log->state) {
+        memcpy(&log->state, f.items, sizeof log->state);
+        st = set_dates(log, f.rest, f.rest_bytes / sizeof *log->dates.at);
+    }
+    free(f.memory);
+    st = st == STATUS_OK ? check_prefix(from, log, &same) : st;
+    if (!same) {
+        forget(log);
+    }
+    return st;
+}
+
+/* Old dates that are all in order become one run, so that judging them stays cheap. */
+static void
+compact_dates(struct clock_runs *d)
+{
+    const size_t merged = d->count > DATES_KEPT ? d->count - DATES_KEPT : 0;
+    for (size_t i = 1; i <= merged; i++) {
+        d->at[0].count += d->at[i].count;
+        d->at[0].last_ms =
+            d->at[i].last_ms > d->at[0].last_ms ? d->at[i].last_ms : d->at[0].last_ms;
+    }
+    if (merged > 0) {
+        d->count -= merged;
+        memmove(d->at + 1, d->at + 1 + merged, (d->count - 1) * sizeof *d->at);
+    }
+}
+
+static enum status
+save_state(struct facts_source *from, struct facts_log *log)
+{
+    char path[FILE_PATH_CHARS_MAX];
+    if (log->state.misdated == 0) {
+        compact_dates(&log->dates);
+    }
+    const struct cache_file f = {.stamp = get_be64(from->rules.bytes),
+                                 .items = &log->state,
+                                 .item_bytes = sizeof log->state,
+                                 .rest = log->dates.at,
+                                 .rest_bytes = log->dates.count * sizeof *log->dates.at};
+    log_path(path, from, log->origin, "state");
+    return cache_write(path, &f, from->error);
+}
+
+/* ---- filing facts ---- */
+
+struct filing {
+    struct facts_source *from;
+    struct facts_log *log;
+    size_t last_slot; /* the latest month with decisions */
+    size_t waiting;
+    struct {
+        struct trail_fact *at;
+        size_t count, room;
+    } months[CACHE_MONTHS];
+};
+
+static enum status
+write_month(struct filing *f, size_t slot)
+{
+    char path[FILE_PATH_CHARS_MAX];
+    struct facts_month *m = &f->log->state.months[slot];
+    const struct view bytes = {(const uint8_t *)f->months[slot].at,
+                               f->months[slot].count * sizeof(struct trail_fact)};
+    month_path(path, f->from, f->log->origin, slot);
+    const int fd =
+        file_make_folders(path)
+            ? open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0600)
+            : -1;
+    bool ok = fd >= 0 && ftruncate(fd, (off_t)(m->count * sizeof(struct trail_fact))) == 0 &&
+              file_put(fd, bytes);
+    ok = (fd < 0 || close(fd) == 0) && ok;
+    m->count += f->months[slot].count;
+    m->sum = (uint32_t)crc32_z(m->sum, bytes.bytes, bytes.count);
+    return ok ? STATUS_OK : file_trouble(errno, "writing", path, f->from->error);
+}
+
+/* Empty the memory, and write it unless `st` is a failure. */
+static enum status
+flush(struct filing *f, enum status st)
+{
+    for (size_t slot = 0; slot < CACHE_MONTHS; slot++) {
+        st = st == STATUS_OK && f->months[slot].count > 0 ? write_month(f, slot) : st;
+        free(f->months[slot].at);
+    }
+    memset(f->months, 0, sizeof f->months);
+    f->waiting = 0;
+    return st;
+}
+
+static enum status
+file_under(struct filing *f, size_t slot, const struct trail_fact *fact)
+{
+    if (slot == CACHE_MONTHS) {
+        return STATUS_OK;
+    }
+    if (!list_grow(&f->months[slot].at, &f->months[slot].room, f->months[slot].count + 1,
+                   sizeof *fact)) {
+        return STATUS_NO_MEMORY;
+    }
+    f->months[slot].at[f->months[slot].count++] = *fact;
+    return ++f->waiting == WAITING_MAX ? flush(f, STATUS_OK) : STATUS_OK;
+}
+
+/* An outcome names its decision only by a hash, so it goes to each month that it can count in:
+ * its own, the one before until that is due, and later ones if the clock was set back. */
+static enum status
+file_outcome(struct filing *f, int32_t month, const struct trail_fact *fact)
+{
+    enum status st = file_under(f, cache_slot(month), fact);
+    if (st == STATUS_OK && fact->at_ms < trail_due_ms(month - 1)) {
+        st = file_under(f, cache_slot(month - 1), fact);
+    }
+    size_t slot = month < CACHE_FIRST_MONTH ? 0 : cache_slot(month) + 1;
+    for (size_t n = 0; st == STATUS_OK && slot <= f->last_slot && n < LATER_MONTHS_MAX;
+         slot++) {
+        if (f->log->state.months[slot].has_decisions) {
+            st = file_under(f, slot, fact);
+            n++;
+        }
+    }
+    return st;
+}
+
+static enum status
+keep(void *ctx, const struct trail_fact *fact)
+{
+    struct filing *f = ctx;
+    const int32_t month = trail_month_of(fact->at_ms);
+    const size_t slot = cache_slot(month);
+    if (!trail_is_counted(fact)) {
+        return STATUS_OK;
+    }
+    if (!trail_is_decision(fact)) {
+        return file_outcome(f, month, fact);
+    }
+    if (slot < CACHE_MONTHS) {
+        f->log->state.months[slot].has_decisions = true;
+        f->last_slot = slot > f->last_slot ? slot : f->last_slot;
+    }
+    return file_under(f, slot, fact);
+}
+
+static void
+count_misdated(void *ctx, const struct trail_finding *finding)
+{
+    const struct filing *f = ctx;
+    f->log->state.misdated += finding->code == TRAIL_TIME ? finding->count : 0;
+}
+
+/* ---- reading entries ---- */
+
+static enum status
+read_batch(struct filing *f, const struct held *held, struct trail *part)
+{
+    struct tree_edge *edge = &f->log->state.edge;
+    struct view entries[BATCH];
+    struct store_txn *txn;
+    const size_t wanted = held->size - edge->size < BATCH ? held->size - edge->size : BATCH;
+    size_t got = 0;
+    enum status st = store_begin_read(held->store, &txn);
+    if (st != STATUS_OK) {
+        return st;
+    }
+    st = store_raw_entries(txn, held->log, edge->size, wanted, entries, &got);
+    st = st == STATUS_OK && got != wanted ? STATUS_CORRUPT : st;
+    for (size_t i = 0; st == STATUS_OK && i < got; i++) {
+        struct hash leaf;
+        tree_leaf_hash(entries[i].bytes, entries[i].count, &leaf);
+        st = trail_entry(part, edge->size, entries[i], &leaf);
+        st = st == STATUS_OK ? tree_edge_append(edge, &leaf, NULL, NULL) : st;
+    }
+    store_abort(txn);
+    if ((f->from->read += got) % FORGET_ENTRIES < got) {
+        store_raw_forget(held->store);
+    }
+    return st;
+}
+
+static enum status
+signed_root(const struct held *held, const struct charter *charter, const char *origin,
+            struct hash *root)
+{
+    struct audit_keys keys = {0};
+    struct note note;
+    struct checkpoint head;
+    if (charter != NULL) {
+        audit_keys_of(charter, text_view(origin), NULL, &keys);
+    }
+    if (note_parse((struct view){held->note, held->note_count}, &note) != STATUS_OK ||
+        checkpoint_parse(note.text, &head) != STATUS_OK || !text_is(head.origin, origin) ||
+        !audit_by_author(&keys, &note)) {
+        return STATUS_BAD_SIGNATURE;
+    }
+    *root = head.root;
+    return STATUS_OK;
+}
+
+static enum status
+restore(const struct facts_log *log, const struct trail_options *options, uint32_t number,
+        struct trail **part)
+{
+    const struct trail_log_part which = {
+        .origin = log->origin, .number = number, .vouched = true};
+    const enum status st = trail_part(options, &which, part);
+    return st == STATUS_OK
+               ? trail_part_restore(*part, &log->state.saved, log->dates.at, log->dates.count)
+               : st;
+}
+
+static enum status
+read_entries(struct filing *f, const struct held *held, const struct hash *root)
+{
+    struct facts_state *s = &f->log->state;
+    const struct trail_options options = {.by = TRAIL_FORM | TRAIL_NOTICE,
+                                          .limits = trail_limits_default,
+                                          .now_ms = f->from->now_ms,
+                                          .replay = {.policy = f->from->policy},
+                                          .found = count_misdated,
+                                          .keep = keep,
+                                          .ctx = f};
+    struct trail *part = NULL;
+    struct hash ours;
+    for (size_t slot = 0; slot < CACHE_MONTHS; slot++) {
+        f->last_slot = s->months[slot].has_decisions ? slot : f->last_slot;
+    }
+    enum status st = restore(f->log, &options, 0, &part);
+    while (st == STATUS_OK && s->edge.size < held->size) {
+        st = read_batch(f, held, part);
+    }
+    tree_edge_root(&s->edge, &ours);
+    st = flush(f, st == STATUS_OK && !hash_equal(&ours, root) ? STATUS_BAD_PROOF : st);
+    if (st == STATUS_OK) {
+        const struct clock_runs *dates = trail_part_save(part, &s->saved);
+        st = set_dates(f->log, dates->at, dates->count);
+    }
+    s->misdated = 0;
+    st = st == STATUS_OK ? trail_log_end(part) : st;
+    s->last_ms = st == STATUS_OK ? trail_part_last_ms(part) : 0;
+    trail_close(part);
+    return st;
+}
+
+/* A log with dates that seemed wrong is judged again, since they may have been in the future.
+ */
+static enum status
+read_new(struct facts_source *from, const struct charter *charter, struct facts_log *log)
+{
+    struct held held;
+    struct hash root;
+    enum status st = held_open(from->store, text_view(log->origin), &held);
+    const uint64_t size = log->state.edge.size, misdated = log->state.misdated;
+    if (st == STATUS_OK && (held.size > size || (held.size == size && misdated > 0))) {
+        struct filing *f = calloc(1, sizeof *f);
+        st = f == NULL ? STATUS_NO_MEMORY : signed_root(&held, charter, log->origin, &root);
+        if (st == STATUS_OK) {
+            f->from = from;
+            f->log = log;
+            st = read_entries(f, &held, &root);
+        }
+        free(f);
+        if (st == STATUS_OK && (held.size > size || log->state.misdated != misdated)) {
+            st = save_state(from, log);
+        }
+    }
+    held_close(&held);
+    return st;
+}
+
+enum status
+facts_update(struct facts_source *from, const struct charter *charter, const char *origin,
+             struct facts_log *out)
+{
+    char error[FILE_ERROR_CHARS];
+    snprintf(out->origin, sizeof out->origin, "%s", origin);
+    out->dates = (struct clock_runs){0};
+    out->known = 0;
+    enum status st = load_state(from, out);
+    from->error[0] = st == STATUS_OK ? '\0' : from->error[0];
+    st = st == STATUS_OK ? read_new(from, charter, out) : st;
+    if (st != STATUS_OK) {
+        memcpy(error, from->error, sizeof error);
+        (void)load_state(from, out);
+        snprintf(from->error, sizeof from->error, "%.150s: %.300s", origin,
+                 error[0] != '\0' ? error : status_text(st));
+    }
+    return st;
+}
+
+/* ---- reading facts ---- */
+
+/* Add them to `facts` under this number of their log; with NULL only check them. */
+static enum status
+read_month(const struct facts_source *from, const struct facts_log *log, int32_t month,
+           uint32_t number, struct sorter *facts)
+{
+    char path[FILE_PATH_CHARS_MAX];
+    struct trail_fact batch[BATCH];
+    const size_t slot = cache_slot(month);
+    uLong sum = 0;
+    if (slot == CACHE_MONTHS || log->state.months[slot].count == 0) {
+        return STATUS_OK;
+    }
+    month_path(path, from, log->origin, slot);
+    FILE *file = fopen(path, "rbe");
+    enum status st = file == NULL ? STATUS_CORRUPT : STATUS_OK;
+    for (uint64_t left = log->state.months[slot].count; st == STATUS_OK && left > 0;) {
+        const size_t count = fread(batch, sizeof *batch, left < BATCH ? left : BATCH, file);
+        sum = crc32_z(sum, (const Bytef *)batch, count * sizeof *batch);
+        st = count == 0 ? STATUS_CORRUPT : STATUS_OK;
+        for (size_t i = 0; st == STATUS_OK && facts != NULL && i < count; i++) {
+            batch[i].log = number;
+            st = sorter_add(facts, &batch[i]);
+        }
+        left -= count;
+    }
+    if (file != NULL) {
+        (void)fclose(file);
+    }
+    return st == STATUS_OK && sum != log->state.months[slot].sum ? STATUS_CORRUPT : st;
+}
+
+enum status
+facts_check(struct facts_source *from, const struct charter *charter, struct facts_log *log,
+            int32_t month)
+{
+    char path[FILE_PATH_CHARS_MAX], origin[ORIGIN_CHARS_MAX + 1];
+    if (read_month(from, log, month, 0, NULL) == STATUS_OK) {
+        return STATUS_OK;
+    }
+    memcpy(origin, log->origin, sizeof origin);
+    log_path(path, from, origin, "state");
+    if (unlink(path) != 0) {
+        return file_trouble(errno, "removing", path, from->error);
+    }
+    facts_free(log);
+    return facts_update(from, charter, origin, log);
+}
+
+enum status
+facts_load(struct facts_source *from, const struct facts_log *log,
+           const struct trail_options *options, struct trail *trail, struct sorter *facts)
+{
+    struct trail *part = NULL;
+    uint32_t number;
+    enum status st = trail_log(trail, log->origin, &number);
+    st = st == STATUS_OK ? restore(log, options, number, &part) : st;
+    st = st == STATUS_OK ? trail_log_end(part) : st;
+    if (st != STATUS_OK) {
+        trail_close(part);
+        return st;
+    }
+    trail_take(trail, number, part, true);
+    return read_month(from, log, options->month, number, facts);
+}
+
+uint64_t
+facts_stamp(const struct facts_source *from, const struct facts_log *log, int32_t month)
+{
+    const struct facts_month *m = &log->state.months[cache_slot(month)];
+    struct hash hash;
+    sha256_3((struct view){from->rules.bytes, HASH_BYTES}, text_view(log->origin),
+             (struct view){(const uint8_t *)m, sizeof *m}, &hash);
+    return m->count == 0 ? 0 : get_be64(hash.bytes);
+}
