@@ -66,6 +66,7 @@ tree() { # ROOT: everything below /usr, the same in all packages
 
 service() { # ROOT: what runs the node by systemd
     install -Dm644 scripts/package/huren.service "$1/usr/lib/systemd/system/huren.service"
+    sed -f scripts/package/template.sed scripts/package/huren.service >"$1/usr/lib/systemd/system/huren@.service"
     install -Dm644 scripts/package/huren.env "$1/etc/huren/huren.env"
 }
 
@@ -101,6 +102,7 @@ as_tar() {
     local name=huren-$version-$machine
     cp -a "$work/tree/usr" "$work/$name"
     install -m644 scripts/package/huren.service "$work/$name/share/doc/huren/huren.service"
+    sed -f scripts/package/template.sed scripts/package/huren.service >"$work/$name/share/doc/huren/huren@.service"
     tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" -C "$work" -c "$name" | xz -T1 >"$out/$name.tar.xz"
 }
 

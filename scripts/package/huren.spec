@@ -37,18 +37,21 @@ fi
 %preun
 if [ $1 = 0 ] && [ -d /run/systemd/system ]; then
     systemctl disable --now huren.service
+    systemctl stop 'huren@*.service'
+    systemctl disable huren@.service
 fi
 
 %postun
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload
-    [ $1 = 0 ] || systemctl try-restart huren.service
+    [ $1 = 0 ] || systemctl try-restart huren.service 'huren@*.service'
 fi
 
 %files
 /usr/bin/huren
 /usr/lib/huren
 /usr/lib/systemd/system/huren.service
+/usr/lib/systemd/system/huren@.service
 /usr/share/bash-completion/completions/huren
 /usr/share/doc/huren
 /usr/share/man/man1/*
