@@ -1,14 +1,15 @@
 /* bundle/cli/root.c: a home that was never on line gets its charter from a bundle.
  *
- * Anybody can make a root.  So the operator has to compare its hash with the authority, by
- * telephone for instance; then root and members are adopted as if they had come as files, and
- * all the rest as from any member. */
+ * Anybody can make a root.  So its hash must be that of the hospital's invitation, or the
+ * operator compares it with the authority by telephone.  Then root and members are adopted as
+ * if they had come as files, and all the rest as from any member. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "node/bundle/cli/bundle.h"
 #include "node/charter/document.h"
+#include "node/enrol/pending_io.h"
 #include "proto/pbcheck.h"
 #include "proto/wire.pb-c.h"
 
@@ -226,6 +227,12 @@ bundle_adopt_root(struct cli *cli, struct caller *caller, struct bundle_input *i
                          "%s: this home has no charter yet, and this bundle has none: ask the "
                          "authority for one (huren bundle create --since start)",
                          in->label.maker);
+    }
+    char pinned[HASH_CHARS], error[FILE_ERROR_CHARS];
+    struct invitation invited;
+    if (root == NULL && pending_read(cli->home, &invited, error) == STATUS_OK &&
+        strcmp(invited.network, in->label.network) == 0) {
+        root = sodium_bin2hex(pinned, sizeof pinned, invited.root.bytes, HASH_BYTES);
     }
     if (root != NULL && !read_trusted(cli, root, trusted)) {
         return CLI_TROUBLE;
