@@ -27,6 +27,7 @@
 #   HR_OFFLINE    1: make homes and charter, but give no home an address and start nothing
 #   HR_HTTP       yes: hospitals and regulator answer browsers, at free ports   default yes
 #   HR_MLLP       yes: the hospitals take results by MLLP, at free ports   default yes
+#   HR_BEFORE_START a command that gets DIR once the homes have their charter, before any daemon starts
 #   HR_QUALITY    a quality.csv to use instead of the default (all hospitals passed all rounds)
 set -euo pipefail
 export PATH=/usr/bin:/bin:$PATH # a version manager's python3 takes ten times as long to start
@@ -35,7 +36,7 @@ here=$(cd "$(dirname "$0")/.." && pwd)
 HUREN=${HUREN:-$here/build/huren}
 NETWORK=${HR_NETWORK:-yx-county.hb.cn}
 say() { printf '%s\n' "$*" >&2; }
-usage() { sed -n '2,30p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2; }
+usage() { sed -n '2,31p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2; }
 
 free_ports() { # COUNT -> that many loopback ports nobody listens on
     python3 - "$1" <<'PY'
@@ -248,6 +249,7 @@ up() {
     for h in "${names[@]}"; do
         [ "$h" = authority ] || quiet --home "$dir/$h" charter adopt "$a/root-1.charter" "$a/members-1.charter"
     done
+    [ -z "${HR_BEFORE_START:-}" ] || "$HR_BEFORE_START" "$dir"
     for h in "${names[@]}"; do start "$dir/$h"; done
     wait_ready "$dir" "${names[@]}"
     say "$n hospitals, an authority and a regulator run in $dir (network $NETWORK); stop them with"

@@ -178,3 +178,7 @@ hr_add_test(second_reader quick /usr/bin/python3 tests/import/second_reader.py $
 hr_add_test(catalog_reader quick ${Python3_EXECUTABLE} tests/catalog_reader.py $<TARGET_FILE:huren>)
 hr_add_test(policy_schema quick /usr/bin/python3 tests/policy_schema.py $<TARGET_FILE:huren>)
 hr_add_test(policy_reference quick ${Python3_EXECUTABLE} tests/policy_reference.py check $<TARGET_FILE:huren> 3000)
+
+# Gives new nodes a year of activity, for tests/e2e/figures*.sh.
+add_executable(history tests/e2e/lib/history.c)
+target_link_libraries(history PRIVATE hr_node)

@@ -260,6 +260,10 @@ add_row(void *ctx, const struct trail_row_of *r)
     if (strcmp(f->network, r->network) != 0) {
         st = end_network(f);
         f->charter = charter_at(f->run, r->network, f->at_s);
+        if (f->charter == NULL || charter_member_count(f->charter) == 0) { /* it came later */
+            charter_free(f->charter);
+            f->charter = charter_at(f->run, r->network, f->run->logs->now_ms / 1000);
+        }
         snprintf(f->network, sizeof f->network, "%s", r->network);
         f->priced = is_priced(f);
     }
