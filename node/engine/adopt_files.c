@@ -28,6 +28,7 @@ struct adopt_run {
     struct charter_step *steps;
     struct charter *base; /* the charter with the root that the operator named, or NULL */
     struct charter *after;
+    int64_t now_s; /* when the call came */
     bool dry_run;
     bool announced; /* a person says that others had the new rules 48 hours ahead */
 };
@@ -60,14 +61,14 @@ came_into_force(const struct adopt_run *run, const struct charter_step *s)
     return h->kind == CHARTER_ROOT || (d != NULL && hash_equal(&d->header.hash, &h->hash));
 }
 
-/* Whether the document is good but for its day, which is still to come.  Rules have days of
- * their own (in_force_from), from which their notice is counted. */
+/* Whether the document is good but for its day, which is still to come.  A policy document
+ * waits only if that day gives its rules their notice. */
 static bool
 is_later(const struct adopt_run *run, const struct charter_step *s)
 {
     const struct charter_header *h = &run->documents[s->document].header;
-    return s->status == STATUS_NOT_YET && h->kind != CHARTER_POLICY &&
-           h->issued_at_s <= engine_now_ms() / 1000 + CHARTER_SKEW_S_MAX;
+    return s->status == STATUS_NOT_YET && h->issued_at_s <= run->now_s + CHARTER_SKEW_S_MAX &&
+           (h->kind != CHARTER_POLICY || h->valid_from_s >= run->now_s + CHARTER_NOTICE_S);
 }
 
 /* Keep the documents whose day is to come, and forget those that had been kept. */
@@ -375,6 +376,7 @@ engine_charter_call(struct engine *e, const struct call *call, struct call_sink 
     *run = (struct adopt_run){.engine = e,
                               .call = *call,
                               .sink = sink,
+                              .now_s = engine_now_ms() / 1000,
                               .dry_run = json_flag(call->args, "dry_run"),
                               .announced = json_flag(call->args, "announced")};
     for (; !run->dry_run && run->large < call->blob_count; run->large++) {

@@ -94,8 +94,8 @@ static void
 adopt(struct network *n, struct view file)
 {
     struct later_run *run = calloc(1, sizeof *run);
-    json_t *args = json_pack("{s:b}", "dry_run", 0);
-    if (run == NULL || args == NULL) { /* the next look tries again */
+    json_t *args = json_pack("{s:b}", "announced", 1); /* its waiting was the notice */
+    if (run == NULL || args == NULL) {                 /* the next look tries again */
         json_decref(args);
         free(run);
         free((void *)(uintptr_t)file.bytes);

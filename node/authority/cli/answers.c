@@ -183,3 +183,57 @@ answers_ask(struct cli *cli, struct names *names, const char *map, const struct 
               rounds->unknown_count, map);
     return false;
 }
+
+/* ---- on a page -------------------------------------------------------------- */
+
+int
+answers_review(struct cli *cli, const struct names *names, const struct rounds *rounds,
+               struct review *review)
+{
+    static const char *const questions[NAME_KINDS] = {
+        [NAME_INSTITUTION] = N_("Which hospital is this?"),
+        [NAME_ITEM] = N_("Which item is this?"),
+        [NAME_ORGANISER] = N_("Who organised this round?"),
+        [NAME_RESULT] = N_("Does this mean passed?")};
+    for (size_t i = 0; i < rounds->unknown_count; i++) {
+        const struct unknown_name *u = &rounds->unknown[i];
+        const char *proposal = names_suggest(names, u->kind, u->text);
+        struct review_question *q =
+            review_ask(review, u->line, names_kind(u->kind), u->text, _(questions[u->kind]));
+        if (q == NULL) {
+            return cli_error(cli, CLI_TROUBLE, "out of memory");
+        }
+        if (u->kind == NAME_ORGANISER) {
+            review_offer(q, "national", _("The national centre"));
+            review_offer(q, "provincial", _("The provincial centre"));
+        } else if (u->kind == NAME_RESULT) {
+            review_offer(q, "yes", _("passed"));
+            review_offer(q, "no", _("FAILED"));
+        } else if (proposal[0] != '\0') {
+            const char *name = names_text(names, u->kind, proposal, words_english());
+            review_offer(q, proposal, name[0] != '\0' ? name : proposal);
+        }
+        review_offer(q, NAME_NONE, _("It does not count here"));
+    }
+    return CLI_NO;
+}
+
+bool
+answers_take(struct cli *cli, struct names *names, const char *map,
+             const struct review_answer *answers, size_t count)
+{
+    char code[NAME_CODE_BYTES];
+    for (size_t i = 0; i < count; i++) {
+        enum name_kind kind = NAME_INSTITUTION;
+        while (kind < NAME_KINDS && strcmp(names_kind(kind), answers[i].subject) != 0) {
+            kind++;
+        }
+        if (kind == NAME_KINDS || !names_find(names, kind, answers[i].means, 0, code) ||
+            names_answer(names, kind, answers[i].text, code) != STATUS_OK) {
+            cli_error(cli, CLI_YES,
+                      "the answer \"%s\" is not a name or code that is known here",
+                      answers[i].means); /* its question comes again */
+        }
+    }
+    return count == 0 || keep(cli, names, map);
+}

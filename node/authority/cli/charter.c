@@ -7,11 +7,9 @@
 
 #include "crypto/base64.h"
 #include "crypto/keys.h"
-#include "crypto/tlog/origin.h"
 #include "node/authority/cli/charter.h"
 #include "node/authority/examples.h"
 #include "node/authority/source_io.h"
-#include "node/charter/build.h"
 #include "node/charter/key.h"
 #include "node/commands/cli.h"
 #include "node/commands/files.h"
@@ -21,8 +19,6 @@
 #include "node/home/keyfile_io.h"
 #include "proto/text.h"
 #include "proto/words.h"
-
-enum { KEYS_PER_CALL_MAX = 16 };
 
 static int64_t
 now_s(void)
@@ -162,7 +158,9 @@ in_force(void *user, const char *network, enum charter_kind kind)
 static int
 charter_build_command(struct cli *cli, int argc, char **argv)
 {
-    const char *out, *epochs, *removes;
+    const char *out, *epochs, *removes, *undoes;
+    struct signing_options signing;
+    struct signing_keys keys = {0};
     struct here here = {.cli = cli};
     struct charter_source_options o = {.home = cli->home,
                                        .policy =
@@ -180,6 +178,8 @@ charter_build_command(struct cli *cli, int argc, char **argv)
                                          {"--look-back-epochs", .value = &epochs},
                                          {"--new-epoch", .flag = &o.new_epoch},
                                          {"--removes", .value = &removes},
+                                         {"--undoes", .value = &undoes},
+                                         SIGNING_OPTIONS(signing),
                                          {0}};
     char error[CHARTER_SOURCE_ERROR_CHARS];
     uint8_t *file;
@@ -204,7 +204,14 @@ charter_build_command(struct cli *cli, int argc, char **argv)
                          "--network-keys",
                          cli->home);
     }
+    if (signing_keys_read(cli, &signing, &keys) != CLI_YES) {
+        sodium_memzero(&keys, sizeof keys);
+        return CLI_TROUBLE;
+    }
+    o.officials = keys.at;
+    o.official_count = keys.count;
     enum status st = charter_source_build(&o, &file, &count, error);
+    sodium_memzero(&keys, sizeof keys);
     charter_judge_close(&here.judge);
     if (st != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
@@ -213,6 +220,9 @@ charter_build_command(struct cli *cli, int argc, char **argv)
         cli_error(cli, CLI_YES, "%s", error);
     }
     int code = charter_check_removed(cli, (struct view){file, count}, removes);
+    if (code == CLI_YES) {
+        code = charter_check_undone(cli, (struct view){file, count}, undoes);
+    }
     if (code == CLI_YES) {
         code = write_or_say(cli, out, (struct view){file, count}, 0644, true);
     }
@@ -223,80 +233,33 @@ charter_build_command(struct cli *cli, int argc, char **argv)
 /* ---- sign ----------------------------------------------------------------- */
 
 static int
-sign_with(struct cli *cli, struct charter_opened *doc, const char *path, const char *key_path,
-          struct view passphrase, bool again)
-{
-    struct keyfile key;
-    struct note_signer signer;
-    char error[FILE_ERROR_CHARS], reason[CHARTER_REASON_CHARS];
-    char name[KEY_NAME_CHARS_MAX + 1];
-    uint8_t *out;
-    size_t count;
-    if (keyfile_io_read(key_path, passphrase, &key, error) != STATUS_OK) {
-        return cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
-    if (key.kind != KEYFILE_SIGNING ||
-        keys_vet_name(key.name, INSTITUTION_CHARS_MAX) != STATUS_OK) {
-        keyfile_wipe(&key);
-        return cli_error(cli, CLI_TROUBLE, "%s is no key of `huren charter keygen`", key_path);
-    }
-    origin_charter_name(doc->doc.header.network, key.name, name);
-    enum status st = note_signer_make(text_view(name), NOTE_KEY_ED25519, key.secret, &signer);
-    keyfile_wipe(&key);
-    if (st == STATUS_OK) {
-        st = charter_sign((struct view){doc->bytes, doc->count}, &signer, &out, &count, reason);
-    } else {
-        snprintf(reason, sizeof reason, "%s", status_text(st));
-    }
-    note_signer_wipe(&signer);
-    if (st != STATUS_OK) {
-        return cli_error(cli, st == STATUS_EXISTS ? CLI_NO : CLI_TROUBLE, "%s: %s", path,
-                         reason);
-    }
-    int code = charter_sign_once(cli, key_path, &doc->doc.header, again);
-    if (code != CLI_YES) {
-        free(out);
-        return code;
-    }
-    charter_opened_free(doc);
-    doc->bytes = out;
-    doc->count = count;
-    st = charter_document_decode((struct view){out, count}, &doc->doc, reason);
-    return st == STATUS_OK ? CLI_YES : cli_error(cli, CLI_TROUBLE, "%s: %s", path, reason);
-}
-
-static int
 charter_sign_command(struct cli *cli, int argc, char **argv)
 {
-    const char *out, *passphrase_file, *root;
-    bool again;
-    struct cli_values keys;
-    const struct cli_option options[] = {{"--key", .values = &keys, .most = KEYS_PER_CALL_MAX},
+    const char *out, *root;
+    struct signing_options signing;
+    struct signing_keys keys = {0};
+    const struct cli_option options[] = {SIGNING_OPTIONS(signing),
                                          {"-o", .value = &out},
-                                         {"--passphrase-file", .value = &passphrase_file},
                                          {"--root", .value = &root},
-                                         {"--again", .flag = &again},
+                                         {"--again", .flag = &keys.again},
                                          {0}};
     struct charter_opened doc;
-    struct view passphrase;
     int code = CLI_YES;
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
-    if (argc != 2 || keys.count == 0) {
+    if (argc != 2 || signing.files.count == 0) {
         return cli_error(cli, CLI_TROUBLE, "usage: huren charter sign FILE --key KEYFILE...");
     }
     if (!charter_open(cli, argv[1], &doc, &code)) {
         return code;
     }
-    if (!passphrase_read(cli, passphrase_file, &passphrase)) {
-        charter_opened_free(&doc);
-        return CLI_TROUBLE;
-    }
     charter_tell_effects(cli, &doc.doc);
+    code = signing_keys_read(cli, &signing, &keys);
     for (size_t i = 0; code == CLI_YES && i < keys.count; i++) {
-        code = sign_with(cli, &doc, argv[1], keys.at[i], passphrase, again);
+        code = charter_sign_opened(cli, &doc, argv[1], &keys, i, keys.at[i].name);
     }
+    sodium_memzero(&keys, sizeof keys);
     if (code == CLI_YES) {
         code = write_or_say(cli, out != NULL ? out : argv[1],
                             (struct view){doc.bytes, doc.count}, 0644, true);
@@ -307,7 +270,6 @@ charter_sign_command(struct cli *cli, int argc, char **argv)
         code = !judged ? CLI_TROUBLE : charter_show_one(cli, &doc.doc, &judge);
         charter_judge_close(&judge);
     }
-    passphrase_free(passphrase);
     charter_opened_free(&doc);
     return code;
 }

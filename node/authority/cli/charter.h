@@ -2,6 +2,7 @@
 #ifndef NODE_COMMANDS_CHARTER_H
 #define NODE_COMMANDS_CHARTER_H
 
+#include "node/authority/cli/signing.h"
 #include "node/commands/beside.h"
 
 /* A file and the document in it. */
@@ -48,7 +49,9 @@ void charter_judge_close(struct charter_judge *j);
 struct charter_next {
     const char *network, *valid_days;
     const char *out; /* where it is written; KIND-VERSION.charter where NULL was given */
-    struct charter *charter;             /* of the home */
+    const struct signing_keys *keys;     /* decrypt the network keys; may be NULL */
+    const struct charter *charter;       /* of the home */
+    struct charter *loaded;              /* the same, if it is ours to free */
     const struct charter_document *base; /* what is added to; NULL: there is no version yet */
     struct charter_header header;        /* of the next version, without rows */
     struct charter_opened draft;
@@ -57,7 +60,26 @@ struct charter_next {
 /* False: an error was written.  End it in any case. */
 MUST_USE bool charter_next_begin(struct cli *cli, enum charter_kind kind,
                                  struct charter_next *next);
+/* The same on a charter that the caller keeps, and without a draft in the file `out`. */
+MUST_USE bool charter_next_of(struct cli *cli, const struct charter *charter,
+                              enum charter_kind kind, struct charter_next *next);
 void charter_next_end(struct charter_next *next);
+
+/* Load the charter of `network`, or of the only network if that is NULL.  False: an error was
+ * written. */
+MUST_USE bool charter_load_home(struct cli *cli, const char *network, struct charter **out);
+
+/* Make the next version with the rows of next->base, which is no members document.
+ * `edit`, if it is not NULL, may change each row first.  *file is allocated.  False: an error
+ * was written. */
+MUST_USE bool charter_next_copy(struct cli *cli, struct charter_next *next,
+                                void (*edit)(ProtobufCMessage *row, void *user), void *user,
+                                uint8_t **file, size_t *count);
+
+/* Add the signature of keys->at[i], under the name that the root gives it, to a document.
+ * `what` names the document in messages.  Returns the exit code. */
+MUST_USE int charter_sign_opened(struct cli *cli, struct charter_opened *doc, const char *what,
+                                 const struct signing_keys *keys, size_t i, const char *name);
 
 /* Make the next members document: `table` changes the one in force.  Without a table (NULL) all
  * stays as it is.  In both cases a new network key begins if one is due, because somebody left
@@ -70,11 +92,6 @@ MUST_USE bool charter_members_next(struct cli *cli, struct charter_next *next,
  * even if nobody could adopt it today.  Returns the exit code. */
 int charter_tell_built(struct cli *cli, const char *path);
 
-/* Note beside the key that it signs this text, and refuse if it signed another text of the same
- * version; with `again` it may.  CLI_YES, or an error was written. */
-int charter_sign_once(struct cli *cli, const char *key_path,
-                      const struct charter_header *header, bool again);
-
 /* Say what a draft would do once it is adopted, worst first, compared with the charter of the
  * home; or that nobody can adopt it. */
 void charter_tell_effects(struct cli *cli, const struct charter_document *draft);
@@ -82,6 +99,11 @@ void charter_tell_effects(struct cli *cli, const struct charter_document *draft)
 /* Refuse a new document file that lacks facts of the one in force, unless `removes` (may be
  * NULL) says how many.  CLI_YES, or an error was written. */
 int charter_check_removed(struct cli *cli, struct view file, const char *removes);
+
+/* Refuse a document, built from a complete source, that reverts changes which did not come from
+ * such a source, unless `undoes` (may be NULL) says how many.  CLI_YES, or an error was
+ * written. */
+int charter_check_undone(struct cli *cli, struct view file, const char *undoes);
 
 /* Show a document; returns the exit code. */
 int charter_show_one(struct cli *cli, const struct charter_document *d,

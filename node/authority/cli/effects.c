@@ -3,16 +3,16 @@
 #include <string.h>
 #include <time.h>
 
+#include "node/authority/changes.h"
 #include "node/authority/cli/charter.h"
 #include "node/charter/diff.h"
 #include "node/charter/store.h"
 #include "node/commands/packs.h"
 #include "node/home/home_io.h"
-#include "node/rules/effects.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { LINES_MAX = 20, LINE_BYTES = 1024 };
+enum { LINES_MAX = 20 };
 
 struct telling {
     struct cli *cli;
@@ -34,62 +34,18 @@ tell(struct telling *t, const char *format, ...)
     va_end(args);
 }
 
-/* The names of items, as "potassium, sodium and 37 more". */
-static void
-item_names(const struct rules_effect *e, size_t of, char out[LINE_BYTES])
-{
-    bool english = words_english();
-    size_t used = 0, shown = of < EFFECT_ITEMS_MAX ? of : EFFECT_ITEMS_MAX;
-    out[0] = '\0';
-    for (size_t i = 0; i < shown; i++) {
-        struct hr_text name = english ? e->items[i]->name_en : e->items[i]->name_zh;
-        int n = snprintf(out + used, LINE_BYTES - used, "%s%.*s", i == 0 ? "" : _(", "),
-                         (int)(name.size < 120 ? name.size : 120), name.bytes);
-        used += n > 0 ? (size_t)n : 0;
-    }
-    if (of > shown) {
-        snprintf(out + used, LINE_BYTES - used, _(" and %zu more"), of - shown);
-    }
-}
-
-static void
-tell_effect(struct telling *t, const struct rules_effect *e)
-{
-    const char *name = e->member->name[0] != '\0' ? e->member->name : e->member->institution;
-    char items[LINE_BYTES];
-    item_names(e, e->lost > 0 ? e->lost : e->weaker > 0 ? e->weaker : e->gained, items);
-    if (e->lost > 0 && e->kept == 0) {
-        tell(t, _("! %s (%s): NOTHING of it will be recognized any longer: %s\n"), name,
-             e->member->institution, items);
-    } else if (e->lost > 0) {
-        tell(t, _("! %s (%s): %s will no longer be recognized\n"), name, e->member->institution,
-             items);
-    } else if (e->weaker > 0) {
-        tell(t, _("! %s (%s): the rules will ask less strongly to recognize %s\n"), name,
-             e->member->institution, items);
-    } else {
-        tell(t, _("  %s (%s): %s will be recognized\n"), name, e->member->institution, items);
-    }
-}
-
 static enum status
 tell_effects(struct telling *t, const struct charter *before,
              const struct charter_document *draft, const struct policy_set *policy,
              char *reason)
 {
-    struct charter *after = NULL;
-    struct rules_effect *effects = NULL;
-    size_t count = 0;
-    int64_t now_s = (int64_t)time(NULL), from_s = draft->header.valid_from_s;
-    enum status st = charter_with_draft(before, draft, &after, reason);
-    st = st == STATUS_OK ? rules_effects(before, after, policy, from_s > now_s ? from_s : now_s,
-                                         &effects, &count)
-                         : st;
-    for (size_t i = 0; i < count; i++) {
-        tell_effect(t, &effects[i]);
+    struct changes c;
+    enum status st =
+        changes_of_recognition(before, draft, policy, (int64_t)time(NULL), &c, reason);
+    for (size_t i = 0; i < c.count; i++) {
+        tell(t, "%c %s\n", c.at[i].kind == CHANGE_WARNING ? '!' : ' ', c.at[i].text);
     }
-    free(effects);
-    charter_free(after);
+    changes_free(&c);
     return st;
 }
 

@@ -7,6 +7,7 @@
 #include "node/commands/packs.h"
 #include "node/rules/page.h"
 #include "node/table/open_io.h"
+#include "proto/list.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -52,20 +53,24 @@ struct opened {
     struct item_answer *answers;
     char *texts[CLI_VALUES_MAX]; /* copies of --means */
     struct item_preview preview;
+    const struct review_answer *given; /* by a page */
+    size_t given_count;
+    const char *name; /* of an upload in messages */
 };
 
 static bool
-read_book(struct cli *cli, const char *path, struct sheet *out)
+read_book(struct cli *cli, const char *path, const char *name, struct sheet *out)
 {
     char error[FILE_ERROR_CHARS];
     uint8_t *bytes = NULL;
     size_t count;
-    enum status st = table_open_all(path, HR_PACK_TEXT_BYTES_MAX, NULL, &bytes, &count, error);
+    enum status st = file_read(path, HR_PACK_TEXT_BYTES_MAX, &bytes, &count, error);
+    st = st == STATUS_OK ? table_decode(name, NULL, &bytes, &count, error) : st;
     if (st == STATUS_OK && error[0] != '\0') {
         cli_error(cli, CLI_YES, "%s", error);
     }
     st = st == STATUS_OK
-             ? sheet_read((struct view){bytes, count}, path, out, error, sizeof error)
+             ? sheet_read((struct view){bytes, count}, name, out, error, sizeof error)
              : st;
     free(bytes);
     if (st != STATUS_OK) {
@@ -79,17 +84,22 @@ read_answers(struct cli *cli, const struct item_list_options *o, struct opened *
              struct item_list *list)
 {
     const struct sheet *table = &in->answer_table;
-    if (o->answers_path != NULL && !read_book(cli, o->answers_path, &in->answer_table)) {
+    if (o->answers_path != NULL &&
+        !read_book(cli, o->answers_path, o->answers_path, &in->answer_table)) {
         return false;
     }
     list->answers = in->answers =
-        calloc(table->row_count + o->means.count + 1, sizeof *in->answers);
+        calloc(table->row_count + o->means.count + in->given_count + 1, sizeof *in->answers);
     bool ok = in->answers != NULL;
     for (size_t i = 0; ok && i < table->row_count; i++) {
         if (sheet_cell(table, i, 1)[0] != '\0') {
             in->answers[list->answer_count++] =
                 (struct item_answer){sheet_cell(table, i, 0), sheet_cell(table, i, 1)};
         }
+    }
+    for (size_t i = 0; ok && i < in->given_count; i++) {
+        in->answers[list->answer_count++] =
+            (struct item_answer){in->given[i].text, in->given[i].means};
     }
     for (size_t i = 0; ok && i < o->means.count; i++) {
         ok = (in->texts[i] = strdup(o->means.at[i])) != NULL;
@@ -109,21 +119,22 @@ read_answers(struct cli *cli, const struct item_list_options *o, struct opened *
     return ok;
 }
 
-/* False: an error was written.  Call close_list in either case. */
+/* *in is zero but for `given` and `name`.  False: an error was written.  Call close_list in
+ * either case. */
 static bool
 open_list(struct cli *cli, const struct item_list_options *o, const struct policy_set *set,
           struct opened *in)
 {
     struct item_list list = {.book = &in->book, .limit = o->limit, .citation = o->citation};
-    *in = (struct opened){.answers = NULL};
-    if (!read_answers(cli, o, in, &list) || !read_book(cli, o->path, &in->book)) {
+    const char *name = in->name != NULL ? in->name : o->path;
+    if (!read_answers(cli, o, in, &list) || !read_book(cli, o->path, name, &in->book)) {
         return false;
     }
     enum status st = item_list_preview(&list, set, &in->preview);
     if (st == STATUS_TOO_BIG) {
-        cli_error(cli, CLI_TROUBLE, "%s has more than %d rows", o->path, ITEM_ROWS_MAX);
+        cli_error(cli, CLI_TROUBLE, "%s has more than %d rows", name, ITEM_ROWS_MAX);
     } else if (st != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s: %s", o->path, status_text(st));
+        cli_error(cli, CLI_TROUBLE, "%s: %s", name, status_text(st));
     }
     return st == STATUS_OK;
 }
@@ -282,13 +293,127 @@ is_settled(struct cli *cli, const char *path, const struct item_preview *p)
     return p->of[ITEM_TO_CONFIRM] == 0 && p->of[ITEM_UNDERSTOOD] + p->of[ITEM_NEW] > 0;
 }
 
+/* ---- on a page ---- */
+
+/* A page offers choices, so its questions do not explain how to type an answer. */
+static const char *const page_questions[ITEM_DOUBTS] = {
+    [DOUBT_NAME] = N_("Which item is this?"),
+    [DOUBT_SPECIMEN] = N_("The catalog has this name only for another specimen or modality."),
+    [DOUBT_SEVERAL] = N_("Is this one item? If it is several, give each its own row."),
+    [DOUBT_KIND] = N_("What kind of new item is this?"),
+    [DOUBT_FIELD] =
+        N_("This cell is not valid, or contradicts the catalog. Correct the table."),
+    [DOUBT_LIMIT] = N_("This time limit is not understood. Type it in days, such as 3d."),
+    [DOUBT_NO_LIMIT] = N_("The time limit is empty. Correct the table, or give a default."),
+    [DOUBT_TWICE] = N_("Another row says something else of this item. Correct the table."),
+    [DOUBT_YES_NO] = N_("Is this item recognized?"),
+    [DOUBT_REMARK] = N_("This text may state a limit or a restriction, which the rows lack."),
+    [DOUBT_COLUMN] = N_("This column is not known."),
+    [DOUBT_ROW] = N_("This text belongs to no item."),
+    [DOUBT_SHEET] = N_("This sheet has no headings."),
+    [DOUBT_CITATION] = N_("The table has no title. Name the document that it comes from.")};
+
+static void
+name_item(const struct policy_set *set, const char *code, char out[REVIEW_TEXT_BYTES])
+{
+    const struct hr_item *item = policy_set_item(set, code);
+    struct hr_text name = item == NULL                                ? (struct hr_text){"", 0}
+                          : words_english() && item->name_en.size > 0 ? item->name_en
+                                                                      : item->name_zh;
+    snprintf(out, REVIEW_TEXT_BYTES, "%.*s", (int)name.size, name.bytes);
+}
+
+static void
+offer_choices(struct review_question *q, const struct policy_set *set,
+              const struct item_row *row, size_t doubt)
+{
+    char name[REVIEW_TEXT_BYTES];
+    bool of_name = doubt == DOUBT_NAME || doubt == DOUBT_SPECIMEN || doubt == DOUBT_SEVERAL;
+    if (of_name && row->suggestion[0] != '\0') {
+        name_item(set, row->suggestion, name);
+        review_offer(q, row->suggestion, name);
+    }
+    if (of_name) {
+        review_offer(q, "new", _("A new item"));
+    } else if (doubt == DOUBT_KIND) {
+        review_offer(q, "lab", _("Laboratory test"));
+        review_offer(q, "imaging", _("Imaging examination"));
+        review_offer(q, "pathology", _("Pathology"));
+    } else if (doubt == DOUBT_YES_NO) {
+        review_offer(q, "yes", _("It is"));
+        review_offer(q, "no", _("It is not"));
+    }
+    if (of_name || doubt == DOUBT_KIND || (doubt >= DOUBT_REMARK && doubt <= DOUBT_SHEET)) {
+        review_offer(q, "-", _("It does not count here"));
+    }
+}
+
+static bool
+review_row(struct review *r, const struct policy_set *set, const struct item_row *row)
+{
+    for (size_t k = 0; k < ITEM_DOUBTS; k++) {
+        if (row->doubts[k] == NULL) {
+            continue;
+        }
+        struct review_question *q = review_ask(r, row->line, doubts[k].name,
+                                               text_in_question(row, k), _(page_questions[k]));
+        if (q == NULL) {
+            return false;
+        }
+        offer_choices(q, set, row, k);
+    }
+    if (row->fate == ITEM_TO_CONFIRM) {
+        r->unsettled++;
+        return true;
+    }
+    if (!list_grow(&r->rows, &r->row_room, r->row_count + 1, sizeof *r->rows)) {
+        return false;
+    }
+    struct review_row *out = &r->rows[r->row_count++];
+    *out = (struct review_row){.line = row->line,
+                               .limit_days = row->limit_days,
+                               .fate = row->fate == ITEM_UNDERSTOOD ? REVIEW_UNDERSTOOD
+                                       : row->fate == ITEM_NEW      ? REVIEW_NEW
+                                       : row->fate == ITEM_EXCLUDED ? REVIEW_EXCLUDED
+                                                                    : REVIEW_OTHER};
+    snprintf(out->text, sizeof out->text, "%s", row->text);
+    name_item(set, row->code, out->item);
+    r->of[out->fate]++;
+    return true;
+}
+
+int
+item_list_review(struct cli *cli, const struct item_list_options *o,
+                 const struct policy_set *set, const struct review_answer *answers,
+                 size_t answer_count, const char *new_items, struct review *review,
+                 char **first, char **more)
+{
+    struct opened in = {.name = _("The table"), .given = answers, .given_count = answer_count};
+    const struct item_preview *p = &in.preview;
+    uint32_t agreed;
+    int code = open_list(cli, o, set, &in) ? CLI_YES : CLI_TROUBLE;
+    for (size_t i = 0; code == CLI_YES && i < p->count; i++) {
+        if (!review_row(review, set, &p->rows[i])) {
+            code = cli_error(cli, CLI_TROUBLE, "out of memory");
+        }
+    }
+    if (code == CLI_YES &&
+        (p->of[ITEM_TO_CONFIRM] > 0 || !is_settled(cli, in.name, p) || new_items == NULL ||
+         !text_to_u32(text_view(new_items), &agreed) || agreed != p->of[ITEM_NEW])) {
+        code = CLI_NO;
+    }
+    enum status st = code == CLI_YES ? item_list_write(p, set, first, more) : STATUS_OK;
+    close_list(&in);
+    return st == STATUS_OK ? code : cli_error(cli, CLI_TROUBLE, "%s", status_text(st));
+}
+
 /* ---- the commands ---- */
 
 int
 item_list_build(struct cli *cli, const struct item_list_options *o,
                 const struct policy_set *set, const char *new_items, char **first, char **more)
 {
-    struct opened in;
+    struct opened in = {.answers = NULL};
     const struct item_preview *p = &in.preview;
     uint32_t agreed = 0;
     int code = CLI_TROUBLE;
@@ -324,7 +449,7 @@ cmd_policy_preview(struct cli *cli, int argc, char **argv)
 {
     struct item_list_options o;
     const struct cli_option options[] = {ITEM_LIST_OPTIONS(o), {0}};
-    struct opened in;
+    struct opened in = {.answers = NULL};
     int code = CLI_TROUBLE;
     if (!cli_operands(cli, options, &argc, argv, 1, 1, "name the table with the item list")) {
         return CLI_TROUBLE;

@@ -2,6 +2,7 @@
 #ifndef NODE_AUTHORITY_CLI_ITEM_LIST_H
 #define NODE_AUTHORITY_CLI_ITEM_LIST_H
 
+#include "node/authority/govern.h"
 #include "node/authority/items/list.h"
 #include "node/commands/cli.h"
 
@@ -24,6 +25,13 @@ struct item_list_options {
 int item_list_build(struct cli *cli, const struct item_list_options *o,
                     const struct policy_set *set, const char *new_items, char **first,
                     char **more);
+
+/* The same for a page: `answers` are added to those of `o`, and the preview goes into `review`.
+ * The parts are written only if `new_items` is right; otherwise the exit code is CLI_NO. */
+int item_list_review(struct cli *cli, const struct item_list_options *o,
+                     const struct policy_set *set, const struct review_answer *answers,
+                     size_t answer_count, const char *new_items, struct review *review,
+                     char **first, char **more);
 
 int cmd_policy_preview(struct cli *cli, int argc, char **argv);
 

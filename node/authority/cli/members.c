@@ -1,5 +1,6 @@
 /* huren charter members add: a table of members changes the version in force. */
 #include <inttypes.h>
+#include <sodium.h>
 #include <stdlib.h>
 
 #include "node/authority/cli/charter.h"
@@ -61,22 +62,27 @@ charter_members_next(struct cli *cli, struct charter_next *next, const char *tab
 {
     char error[CHARTER_SOURCE_ERROR_CHARS], version[24], days[24];
     const struct charter_header *h = &next->header;
+    struct charter_settings settings;
+    charter_settings(next->charter, &settings);
     snprintf(version, sizeof version, "%" PRIu64, h->version);
     snprintf(days, sizeof days, "%" PRId64, (h->stale_after_s - h->valid_from_s) / DAY_S);
-    const struct charter_source_options o = {.kind = CHARTER_MEMBERS,
-                                             .path = table != NULL ? table : next->out,
-                                             .table = true,
-                                             .network = h->network,
-                                             .version = version,
-                                             .valid_days = days,
-                                             .in_force = base_of,
-                                             .user = next,
-                                             .now_s = h->issued_at_s,
-                                             .adds = next->base != NULL,
-                                             .renews = table == NULL,
-                                             .network_keys = network_keys,
-                                             .home = cli->home,
-                                             .look_back_epochs = 1};
+    const struct charter_source_options o = {
+        .kind = CHARTER_MEMBERS,
+        .path = table != NULL ? table : next->out,
+        .table = true,
+        .network = h->network,
+        .version = version,
+        .valid_days = days,
+        .in_force = base_of,
+        .user = next,
+        .now_s = h->issued_at_s,
+        .adds = next->base != NULL,
+        .renews = table == NULL,
+        .network_keys = network_keys,
+        .home = cli->home,
+        .officials = next->keys != NULL ? next->keys->at : NULL,
+        .official_count = next->keys != NULL ? next->keys->count : 0,
+        .look_back_epochs = settings.look_back_epochs};
     if (charter_source_build(&o, file, count, error) != STATUS_OK) {
         cli_error(cli, CLI_TROUBLE, "%s", error);
         return false;
@@ -90,12 +96,15 @@ charter_members_next(struct cli *cli, struct charter_next *next, const char *tab
 static int
 members_add(struct cli *cli, int argc, char **argv)
 {
-    struct charter_next next = {0};
+    struct signing_options signing;
+    struct signing_keys keys = {0};
+    struct charter_next next = {.keys = &keys};
     const char *network_keys;
     const struct cli_option options[] = {{"-o", .value = &next.out},
                                          {"--valid-days", .value = &next.valid_days},
                                          {"--network", .value = &next.network},
                                          {"--network-keys", .value = &network_keys},
+                                         SIGNING_OPTIONS(signing),
                                          {0}};
     uint8_t *file = NULL;
     size_t count;
@@ -104,10 +113,12 @@ members_add(struct cli *cli, int argc, char **argv)
                       "usage: huren charter members add TABLE")) {
         return CLI_TROUBLE;
     }
-    if (charter_next_begin(cli, CHARTER_MEMBERS, &next) &&
+    if (signing_keys_read(cli, &signing, &keys) == CLI_YES &&
+        charter_next_begin(cli, CHARTER_MEMBERS, &next) &&
         charter_members_next(cli, &next, argv[1], network_keys, &file, &count)) {
         code = finish(cli, &next, (struct view){file, count});
     }
+    sodium_memzero(&keys, sizeof keys);
     free(file);
     charter_next_end(&next);
     return code;

@@ -11,14 +11,14 @@
 
 enum { QUALITY_DAYS = 190, DAYS = 365, DAYS_MAX = 36500, DAY_S = 86400 };
 
-static bool
-load_charter(struct cli *cli, struct charter_next *n)
+bool
+charter_load_home(struct cli *cli, const char *given, struct charter **out)
 {
     struct beside b;
     char network[NETWORK_CHARS_MAX + 1], reason[CHARTER_REASON_CHARS] = "";
-    bool good = charter_beside(cli, n->network, &b, network);
+    bool good = charter_beside(cli, given, &b, network);
     if (good) {
-        enum status st = charter_store_load(b.txn, network, &n->charter, reason);
+        enum status st = charter_store_load(b.txn, network, out, reason);
         good = st == STATUS_OK;
         if (!good) {
             cli_error(cli, CLI_TROUBLE, "charter of %s: %s", network,
@@ -61,7 +61,8 @@ open_draft(struct cli *cli, struct charter_next *n)
 }
 
 bool
-charter_next_begin(struct cli *cli, enum charter_kind kind, struct charter_next *n)
+charter_next_of(struct cli *cli, const struct charter *charter, enum charter_kind kind,
+                struct charter_next *n)
 {
     uint32_t days = kind == CHARTER_QUALITY ? QUALITY_DAYS : DAYS;
     struct charter_header *h = &n->header;
@@ -70,9 +71,7 @@ charter_next_begin(struct cli *cli, enum charter_kind kind, struct charter_next 
         cli_error(cli, CLI_TROUBLE, "--valid-days is a number from 1 to %d", DAYS_MAX);
         return false;
     }
-    if (!load_charter(cli, n)) {
-        return false;
-    }
+    n->charter = charter;
     int64_t now = (int64_t)time(NULL), lasts = (int64_t)days * DAY_S;
     n->base = charter_document(n->charter, kind);
     if (n->base != NULL && n->valid_days == NULL) {
@@ -84,9 +83,19 @@ charter_next_begin(struct cli *cli, enum charter_kind kind, struct charter_next 
                                  .valid_from_s = now,
                                  .stale_after_s = now + lasts};
     snprintf(h->network, sizeof h->network, "%s", charter_network(n->charter));
+    return true;
+}
+
+bool
+charter_next_begin(struct cli *cli, enum charter_kind kind, struct charter_next *n)
+{
+    if (!charter_load_home(cli, n->network, &n->loaded) ||
+        !charter_next_of(cli, n->loaded, kind, n)) {
+        return false;
+    }
     if (n->out == NULL) {
         snprintf(n->path, sizeof n->path, "%s-%" PRIu64 ".charter", charter_kind_text(kind),
-                 h->version);
+                 n->header.version);
         n->out = n->path;
     }
     return open_draft(cli, n);
@@ -96,7 +105,7 @@ void
 charter_next_end(struct charter_next *n)
 {
     charter_opened_free(&n->draft);
-    charter_free(n->charter);
+    charter_free(n->loaded);
 }
 
 int

@@ -8,10 +8,13 @@
 #include <string.h>
 #include <time.h>
 
+#include "crypto/tlog/origin.h"
 #include "node/authority/cli/charter.h"
+#include "node/charter/build.h"
 #include "node/charter/impl.h"
 #include "node/commands/files.h"
 #include "node/home/file_io.h"
+#include "proto/text.h"
 
 enum { LIST_BYTES_MAX = 4 * 1024 * 1024, LINE_CHARS = 400, HEX_CHARS = 2 * HASH_BYTES + 1 };
 
@@ -35,9 +38,11 @@ find_signed(const char *list, const char *what, const char *hex, bool *same)
     return other;
 }
 
-int
-charter_sign_once(struct cli *cli, const char *key_path, const struct charter_header *header,
-                  bool again)
+/* Note beside the key that it signs this text, and refuse if it signed another text of the same
+ * version; with `again` it may. */
+static int
+sign_once(struct cli *cli, const char *key_path, const struct charter_header *header,
+          bool again)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS], what[CHARTER_WHAT_CHARS];
     char hex[HEX_CHARS], at[CHARTER_TIME_CHARS], line[LINE_CHARS];
@@ -79,4 +84,39 @@ charter_sign_once(struct cli *cli, const char *key_path, const struct charter_he
     }
     free(list);
     return code;
+}
+
+int
+charter_sign_opened(struct cli *cli, struct charter_opened *doc, const char *what,
+                    const struct signing_keys *keys, size_t i, const char *name)
+{
+    struct note_signer signer;
+    char reason[CHARTER_REASON_CHARS], full_name[KEY_NAME_CHARS_MAX + 1];
+    uint8_t *out;
+    size_t count;
+    origin_charter_name(doc->doc.header.network, name, full_name);
+    enum status st =
+        note_signer_make(text_view(full_name), NOTE_KEY_ED25519, keys->at[i].secret, &signer);
+    if (st == STATUS_OK) {
+        st = charter_sign((struct view){doc->bytes, doc->count}, &signer, &out, &count, reason);
+    } else {
+        snprintf(reason, sizeof reason, "%s", status_text(st));
+    }
+    note_signer_wipe(&signer);
+    if (st != STATUS_OK) {
+        return cli_error(cli, st == STATUS_EXISTS ? CLI_NO : CLI_TROUBLE, "%s: %s", what,
+                         reason);
+    }
+    int code = keys->paths[i] == NULL
+                   ? CLI_YES
+                   : sign_once(cli, keys->paths[i], &doc->doc.header, keys->again);
+    if (code != CLI_YES) {
+        free(out);
+        return code;
+    }
+    charter_opened_free(doc);
+    doc->bytes = out;
+    doc->count = count;
+    st = charter_document_decode((struct view){out, count}, &doc->doc, reason);
+    return st == STATUS_OK ? CLI_YES : cli_error(cli, CLI_TROUBLE, "%s: %s", what, reason);
 }

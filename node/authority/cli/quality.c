@@ -1,8 +1,9 @@
 /* huren charter quality add: the results of a laboratory centre join those that are known. */
+#include "node/authority/cli/quality.h"
+
 #include <stdlib.h>
 
 #include "node/authority/cli/answers.h"
-#include "node/authority/cli/charter.h"
 #include "node/authority/grow.h"
 #include "node/authority/headings.h"
 #include "node/charter/build.h"
@@ -12,11 +13,10 @@
 
 struct adding {
     struct cli *cli;
+    const struct quality_table *o;
     const char *table, *map;
-    struct rounds_fixed fixed;
-    bool corrects;
     char map_path[FILE_PATH_CHARS_MAX]; /* where none was given */
-    struct charter_next next;
+    struct charter_next *next;
     struct names *names;
     struct rounds rounds;
 };
@@ -24,14 +24,12 @@ struct adding {
 static bool
 begin(struct adding *a)
 {
-    if (!charter_next_begin(a->cli, CHARTER_QUALITY, &a->next)) {
-        return false;
-    }
     if (a->map == NULL) {
         int n = snprintf(a->map_path, sizeof a->map_path, "%s/names.csv", a->cli->home);
         a->map = n > 0 && (size_t)n < sizeof a->map_path ? a->map_path : "names.csv";
     }
-    return answers_load(a->cli, a->next.charter, a->map, &a->names);
+    return answers_load(a->cli, a->next->charter, a->map, &a->names) &&
+           answers_take(a->cli, a->names, a->map, a->o->answers, a->o->answer_count);
 }
 
 /* ---- the table --------------------------------------------------------------- */
@@ -44,8 +42,9 @@ read_table(struct adding *a)
     uint8_t *bytes;
     size_t count;
     struct sheet sheet;
-    if (table_open_all(a->table, SHEET_BYTES_MAX, headings_is_known, &bytes, &count, error) !=
-        STATUS_OK) {
+    if (file_read(a->o->path, SHEET_BYTES_MAX, &bytes, &count, error) != STATUS_OK ||
+        table_decode(a->table, headings_is_known, &bytes, &count, error) != STATUS_OK) {
+        free(bytes);
         return cli_error(a->cli, CLI_TROUBLE, "%s", error);
     }
     if (error[0] != '\0') {
@@ -56,10 +55,14 @@ read_table(struct adding *a)
     int code = CLI_YES;
     for (bool again = st == STATUS_OK; again && code == CLI_YES;) {
         rounds_free(&a->rounds);
-        st = rounds_read(&sheet, a->table, a->names, &a->fixed, a->next.header.issued_at_s,
+        st = rounds_read(&sheet, a->table, a->names, &a->o->fixed, a->next->header.issued_at_s,
                          &a->rounds, error, sizeof error);
         again = st == STATUS_OK && a->rounds.unknown_count > 0;
-        code = again && !answers_ask(a->cli, a->names, a->map, &a->rounds) ? CLI_NO : CLI_YES;
+        if (again && a->o->review != NULL) {
+            code = answers_review(a->cli, a->names, &a->rounds, a->o->review);
+        } else if (again && !answers_ask(a->cli, a->names, a->map, &a->rounds)) {
+            code = CLI_NO;
+        }
     }
     sheet_free(&sheet);
     free(bytes);
@@ -96,9 +99,9 @@ static void
 print_json(const struct adding *a, const struct counts *n, bool written)
 {
     json_t *o =
-        json_pack("{s:s,s:I,s:o,s:I,s:I,s:I,s:I,s:I,s:I}", "network", a->next.header.network,
-                  "version", (json_int_t)a->next.header.version, "file",
-                  written ? json_string(a->next.out) : json_null(), "passed",
+        json_pack("{s:s,s:I,s:o,s:I,s:I,s:I,s:I,s:I,s:I}", "network", a->next->header.network,
+                  "version", (json_int_t)a->next->header.version, "file",
+                  written && a->o->to_file ? json_string(a->next->out) : json_null(), "passed",
                   (json_int_t)n->passed, "failed", (json_int_t)n->failed, "corrected",
                   (json_int_t)n->corrected, "known", (json_int_t)n->known, "others",
                   (json_int_t)a->rounds.others, "without", (json_int_t)a->rounds.without);
@@ -129,7 +132,9 @@ print_text(const struct adding *a, const struct counts *n, bool written)
     struct cli *cli = a->cli;
     cli_print(cli, "%zu new results: %zu passed, %zu failed; %zu were known already\n",
               n->passed + n->failed, n->passed, n->failed, n->known);
-    print_failures(a);
+    if (a->o->to_file) { /* a draft names them among its changes */
+        print_failures(a);
+    }
     if (a->rounds.others > 0) {
         cli_print(cli, "%zu results are of other hospitals or items, and were left out\n",
                   a->rounds.others);
@@ -144,35 +149,51 @@ print_text(const struct adding *a, const struct counts *n, bool written)
 }
 
 static int
-write_document(struct adding *a)
+make_document(struct adding *a, uint8_t **file, size_t *count)
 {
     static const struct charter_document nothing;
     struct pb_arena arena;
-    uint8_t memory[PB_ARENA_BYTES], *file = NULL;
+    uint8_t memory[PB_ARENA_BYTES];
     char error[1024] = "", reason[CHARTER_REASON_CHARS] = "";
     ProtobufCMessage **rows;
-    size_t row_count, count;
+    size_t row_count;
     pb_arena_init(&arena, memory, sizeof memory, 8 * (size_t)CHARTER_FILE_BYTES_MAX);
     enum status st =
-        quality_grow(&arena, a->next.base == NULL ? &nothing : a->next.base, &a->rounds,
-                     a->table, a->corrects, &rows, &row_count, error, sizeof error);
+        quality_grow(&arena, a->next->base == NULL ? &nothing : a->next->base, &a->rounds,
+                     a->table, a->o->corrects, &rows, &row_count, error, sizeof error);
     struct counts n = count_news(a);
     bool news = n.passed + n.failed > 0;
     if (st == STATUS_OK && news) {
-        st = charter_build(&a->next.header, rows, row_count, &file, &count, reason);
+        st = charter_build(&a->next->header, rows, row_count, file, count, reason);
         snprintf(error, sizeof error, "%s", reason[0] != '\0' ? reason : status_text(st));
-        st = st == STATUS_OK
-                 ? file_write(a->next.out, (struct view){file, count}, 0644, true, error)
+        st = st == STATUS_OK && a->o->to_file
+                 ? file_write(a->next->out, (struct view){*file, *count}, 0644, true, error)
                  : st;
     }
     free(rows);
-    free(file);
     pb_free(&arena);
     if (st != STATUS_OK) {
         return cli_error(a->cli, st == STATUS_REFUSED ? CLI_NO : CLI_TROUBLE, "%s", error);
     }
     (a->cli->json ? print_json : print_text)(a, &n, news);
-    return news ? charter_tell_built(a->cli, a->next.out) : CLI_YES;
+    return CLI_YES;
+}
+
+int
+quality_next(struct cli *cli, const struct quality_table *o, struct charter_next *next,
+             uint8_t **file, size_t *count)
+{
+    struct adding a = {.cli = cli,
+                       .o = o,
+                       .table = o->name != NULL ? o->name : o->path,
+                       .map = o->map,
+                       .next = next};
+    *file = NULL;
+    int code = begin(&a) ? read_table(&a) : CLI_TROUBLE;
+    code = code == CLI_YES ? make_document(&a, file, count) : code;
+    rounds_free(&a.rounds);
+    names_free(a.names);
+    return code;
 }
 
 /* ------------------------------------------------------------------------------ */
@@ -180,40 +201,28 @@ write_document(struct adding *a)
 static int
 quality_add(struct cli *cli, int argc, char **argv)
 {
-    struct adding *a = calloc(1, sizeof *a);
-    if (a == NULL) {
-        return cli_error(cli, CLI_TROUBLE, "out of memory");
-    }
-    a->cli = cli;
-    const struct cli_option options[] = {{"--map", .value = &a->map},
-                                         {"-o", .value = &a->next.out},
-                                         {"--organiser", .value = &a->fixed.organiser},
-                                         {"--date", .value = &a->fixed.date},
-                                         {"--limit", .value = &a->fixed.limit},
-                                         {"--institution", .value = &a->fixed.institution},
-                                         {"--item", .value = &a->fixed.item},
-                                         {"--corrects", .flag = &a->corrects},
-                                         {"--valid-days", .value = &a->next.valid_days},
-                                         {"--network", .value = &a->next.network},
+    struct quality_table table = {.to_file = true};
+    struct charter_next next = {0};
+    const struct cli_option options[] = {QUALITY_OPTIONS(table),
+                                         {"-o", .value = &next.out},
+                                         {"--valid-days", .value = &next.valid_days},
+                                         {"--network", .value = &next.network},
                                          {0}};
-    int code = CLI_TROUBLE;
-    if (!cli_options(cli, options, &argc, argv)) {
-        goto cleanup;
+    uint8_t *file = NULL;
+    size_t count;
+    if (!cli_operands(cli, options, &argc, argv, 1, 1,
+                      "usage: huren charter quality add TABLE")) {
+        return CLI_TROUBLE;
     }
-    if (argc != 2) {
-        cli_error(cli, CLI_TROUBLE, "usage: huren charter quality add TABLE");
-        goto cleanup;
+    table.path = argv[1];
+    int code = charter_next_begin(cli, CHARTER_QUALITY, &next)
+                   ? quality_next(cli, &table, &next, &file, &count)
+                   : CLI_TROUBLE;
+    if (code == CLI_YES && file != NULL) {
+        code = charter_tell_built(cli, next.out);
     }
-    a->table = argv[1];
-    if (begin(a)) {
-        code = read_table(a);
-        code = code == CLI_YES ? write_document(a) : code;
-    }
-cleanup:
-    rounds_free(&a->rounds);
-    names_free(a->names);
-    charter_next_end(&a->next);
-    free(a);
+    free(file);
+    charter_next_end(&next);
     return code;
 }
 

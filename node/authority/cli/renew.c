@@ -1,4 +1,5 @@
 /* huren charter renew, calendar: documents run out, and their next version says the same. */
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -55,14 +56,18 @@ copy_rows(const struct charter_next *n, struct renewed *r, char *reason)
     return st;
 }
 
-/* Make the next version with the same rows.  False: an error was written. */
-static bool
-make_next(struct cli *cli, struct charter_next *n, uint8_t **file, size_t *count)
+bool
+charter_next_copy(struct cli *cli, struct charter_next *n,
+                  void (*edit)(ProtobufCMessage *row, void *user), void *user, uint8_t **file,
+                  size_t *count)
 {
     struct renewed r = {.count = 0};
     char reason[CHARTER_REASON_CHARS] = "";
     pb_arena_init(&r.arena, r.memory, sizeof r.memory, 8 * (size_t)CHARTER_FILE_BYTES_MAX);
     enum status st = copy_rows(n, &r, reason);
+    for (size_t i = 0; st == STATUS_OK && edit != NULL && i < r.count; i++) {
+        edit(r.rows[i], user);
+    }
     st = st == STATUS_OK ? charter_build(&n->header, r.rows, r.count, file, count, reason) : st;
     if (st != STATUS_OK) {
         cli_error(cli, CLI_TROUBLE, "%s", reason[0] != '\0' ? reason : status_text(st));
@@ -80,7 +85,7 @@ write_next(struct cli *cli, struct charter_next *n, const char *network_keys)
     int code = CLI_TROUBLE;
     if (n->header.kind == CHARTER_MEMBERS
             ? !charter_members_next(cli, n, NULL, network_keys, &file, &count)
-            : !make_next(cli, n, &file, &count)) {
+            : !charter_next_copy(cli, n, NULL, NULL, &file, &count)) {
         return code;
     }
     code = write_or_say(cli, n->out, (struct view){file, count}, 0644, true);
@@ -95,12 +100,15 @@ write_next(struct cli *cli, struct charter_next *n, const char *network_keys)
 int
 cmd_charter_renew(struct cli *cli, int argc, char **argv)
 {
-    struct charter_next next = {.network = NULL};
+    struct signing_options signing;
+    struct signing_keys keys = {0};
+    struct charter_next next = {.keys = &keys};
     const char *network_keys;
     const struct cli_option options[] = {{"-o", .value = &next.out},
                                          {"--network-keys", .value = &network_keys},
                                          {"--network", .value = &next.network},
                                          {"--valid-days", .value = &next.valid_days},
+                                         SIGNING_OPTIONS(signing),
                                          {0}};
     enum charter_kind kind;
     int code = CLI_TROUBLE;
@@ -110,7 +118,8 @@ cmd_charter_renew(struct cli *cli, int argc, char **argv)
     if (argc != 2 || !charter_kind_parse(text_view(argv[1]), &kind)) {
         return cli_error(cli, CLI_TROUBLE, "say which: root, members, quality or policy");
     }
-    if (charter_next_begin(cli, kind, &next)) {
+    if (signing_keys_read(cli, &signing, &keys) == CLI_YES &&
+        charter_next_begin(cli, kind, &next)) {
         code = next.base == NULL
                    ? cli_error(cli, CLI_NO,
                                "no %s document was adopted yet: huren charter build "
@@ -118,6 +127,7 @@ cmd_charter_renew(struct cli *cli, int argc, char **argv)
                                charter_kind_text(kind))
                    : write_next(cli, &next, network_keys);
     }
+    sodium_memzero(&keys, sizeof keys);
     charter_next_end(&next);
     return code;
 }

@@ -1,6 +1,8 @@
 /* enrol/cli/network.c: the subcommands of huren network. */
 #include "node/enrol/cli/network.h"
 
+#include "node/authority/cli/network.h"
+
 int
 cmd_network(struct cli *cli, int argc, char **argv)
 {
@@ -8,6 +10,16 @@ cmd_network(struct cli *cli, int argc, char **argv)
                                                   {"invite", cmd_network_invite},
                                                   {"list", cmd_network_list},
                                                   {"refuse", cmd_network_refuse},
+                                                  {"approve", cmd_network_approve},
+                                                  {"remove", cmd_network_remove},
+                                                  {"quality", cmd_network_quality},
+                                                  {"items", cmd_network_items},
+                                                  {"renew", cmd_network_renew},
+                                                  {"draft", cmd_network_draft},
+                                                  {"sign", cmd_network_sign},
+                                                  {"publish", cmd_network_publish},
+                                                  {"discard", cmd_network_discard},
+                                                  {"keys", cmd_network_keys},
                                                   {NULL, NULL}};
     return cli_subcommand(cli, commands, argc, argv);
 }

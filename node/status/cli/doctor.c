@@ -6,6 +6,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "node/authority/network_keys_io.h"
+#include "node/commands/beside.h"
 #include "node/commands/cli.h"
 #include "node/commands/serve/reach.h"
 #include "node/commands/version.h"
@@ -156,6 +158,35 @@ look_at_network(struct doctor *d, const json_t *n)
     say(d, N_("network"), how, NULL); /* huren todo names members that are missing */
 }
 
+/* The authority's copy of the network keys.  Encrypting it is advice, and no fault. */
+static void
+look_at_network_keys(struct doctor *d, const char *network)
+{
+    char error[FILE_ERROR_CHARS];
+    struct network_keys_file *f;
+    struct charter *c = NULL;
+    struct officials all;
+    const bool ill = d->ill;
+    const char *remedy = "huren network keys --encrypt --key KEYFILE";
+    if (network_keys_read(d->cli->home, NULL, network, &f, error) != STATUS_OK) {
+        say(d, N_("network keys"), error, _("restore this file from a backup"));
+        return;
+    }
+    if (f->exists && beside_charter(d->cli, network, &c) == STATUS_OK &&
+        officials_read(charter_document(c, CHARTER_ROOT), &all) == STATUS_OK) {
+        bool good = network_keys_follow(f, &all);
+        say(d, N_("network keys"),
+            good           ? _("encrypted under the keys of the officials")
+            : f->encrypted ? _("encrypted, but not for exactly the present officials")
+                           : _("not encrypted: this disk, or a backup of it, is enough to test "
+                               "resident numbers against the index"),
+            good ? NULL : remedy);
+    }
+    d->ill = ill;
+    charter_free(c);
+    network_keys_free(f);
+}
+
 /* What needs a person, with its command: that comes from the status, as all of this. */
 static void
 look_at_todo(struct doctor *d, const json_t *status)
@@ -195,6 +226,7 @@ cmd_doctor(struct cli *cli, int argc, char **argv)
     const json_t *networks = json_object_get(status, "networks");
     for (size_t i = 0; i < json_array_size(networks); i++) {
         look_at_network(&d, json_array_get(networks, i));
+        look_at_network_keys(&d, json_text(json_array_get(networks, i), "network"));
     }
     const char *made = json_text(json_object_get(status, "backup"), "made");
     if (made[0] != '\0') {

@@ -1,0 +1,500 @@
+/* authority/changes.c: see authority/changes.h. */
+#include "node/authority/changes.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/charter/diff.h"
+#include "node/rules/effects.h"
+#include "proto/json/json_read.h"
+#include "proto/list.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum {
+    NAMES_BYTES = 1024,
+    NAMES_SHOWN = 6,
+    WITNESSES_SAFE = 4 /* a witness's own log then still has a majority with one absent */
+};
+
+static const struct {
+    const char *name, *label;
+} kinds[CHANGE_KINDS] = {[CHANGE_ADDED] = {"added", N_("Added")},
+                         [CHANGE_REMOVED] = {"removed", N_("Removed")},
+                         [CHANGE_WARNING] = {"warning", N_("Caution")},
+                         [CHANGE_RECOGNIZED] = {"recognized", N_("Recognition")},
+                         [CHANGE_OTHER] = {"changed", N_("Changed")},
+                         [CHANGE_RENEWED] = {"renewed", N_("Validity")},
+                         [CHANGE_UNCHANGED] = {"unchanged", N_("Unchanged")}};
+
+const char *
+change_name(enum change_kind kind)
+{
+    return kinds[kind].name;
+}
+
+const char *
+change_label(enum change_kind kind)
+{
+    return _(kinds[kind].label);
+}
+
+const char *
+document_title(enum charter_kind kind)
+{
+    static const char *const titles[CHARTER_KIND_COUNT] = {
+        N_("List of officials"), N_("Member list"), N_("Quality record"),
+        N_("Rules and item list")};
+    return _(titles[kind]);
+}
+
+void
+changes_free(struct changes *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        free(c->at[i].text);
+    }
+    free(c->at);
+    memset(c, 0, sizeof *c);
+}
+
+/* Add a line after the last one of its kind. */
+__attribute__((format(printf, 3, 4))) static void
+say(struct changes *c, enum change_kind kind, const char *format, ...)
+{
+    char text[2 * NAMES_BYTES];
+    va_list args;
+    size_t place;
+    va_start(args, format);
+    vsnprintf(text, sizeof text, format, args);
+    va_end(args);
+    char *copy = strdup(text);
+    LIST_PLACE(place, c->count, c->at[place].kind <= kind);
+    if (copy == NULL || !list_insert(&c->at, &c->count, &c->room, place, sizeof *c->at)) {
+        free(copy);
+        c->failed = true;
+        return;
+    }
+    c->at[place] = (struct change){kind, copy};
+}
+
+/* Names of items, as "potassium, sodium and 37 more". */
+struct item_names {
+    size_t count, shown;
+    char text[NAMES_BYTES];
+};
+
+static void
+names_add(struct item_names *n, const struct hr_item *item)
+{
+    struct hr_text name =
+        words_english() && item->name_en.size > 0 ? item->name_en : item->name_zh;
+    size_t used = strlen(n->text);
+    n->count++;
+    if (n->shown < NAMES_SHOWN && used + name.size + 64 < sizeof n->text) {
+        snprintf(n->text + used, sizeof n->text - used, "%s%.*s",
+                 n->shown++ == 0 ? "" : _(", "), (int)name.size, name.bytes);
+    }
+}
+
+static const char *
+names_end(struct item_names *n)
+{
+    size_t used = strlen(n->text);
+    if (n->count > n->shown) {
+        snprintf(n->text + used, sizeof n->text - used, _(" and %zu more"),
+                 n->count - n->shown);
+    }
+    return n->text;
+}
+
+static const char *
+member_name(const Hr__MemberRow *m)
+{
+    return m->name[0] != '\0' ? m->name : m->institution;
+}
+
+struct comparing {
+    const struct charter *before;
+    struct charter *after;
+    const struct policy_set *policy;
+    int64_t at_s; /* when the draft takes effect */
+    struct changes *out;
+};
+
+/* ---- recognition ---- */
+
+static void
+say_effect(struct changes *c, const struct rules_effect *e)
+{
+    const char *name = member_name(e->member), *code = e->member->institution;
+    size_t of = e->lost > 0 ? e->lost : e->weaker > 0 ? e->weaker : e->gained;
+    struct item_names names = {0};
+    for (size_t i = 0; i < of && i < EFFECT_ITEMS_MAX; i++) {
+        names_add(&names, e->items[i]);
+    }
+    names.count = of;
+    const char *items = names_end(&names);
+    if (e->lost > 0 && e->kept == 0) {
+        say(c, CHANGE_WARNING, _("%s (%s): NOTHING of it will be recognized any longer: %s"),
+            name, code, items);
+    } else if (e->lost > 0) {
+        say(c, CHANGE_WARNING, _("%s (%s): %s will no longer be recognized"), name, code,
+            items);
+    } else if (e->weaker > 0) {
+        say(c, CHANGE_WARNING, _("%s (%s): the rules will ask less strongly to recognize %s"),
+            name, code, items);
+    } else {
+        say(c, CHANGE_RECOGNIZED, _("%s (%s): %s will be recognized"), name, code, items);
+    }
+}
+
+static enum status
+compare_recognition(struct comparing *c)
+{
+    struct rules_effect *effects = NULL;
+    size_t count = 0;
+    enum status st = rules_effects(c->before, c->after, c->policy, c->at_s, &effects, &count);
+    for (size_t i = 0; i < count; i++) {
+        say_effect(c->out, &effects[i]);
+    }
+    free(effects);
+    return st;
+}
+
+/* ---- members ---- */
+
+static size_t
+count_role(const struct charter *c, const char *role, int64_t at_s)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < charter_member_count(c); i++) {
+        const Hr__MemberRow *m = charter_member_at(c, i);
+        count += charter_is_member(m, at_s) && charter_has_role(m, role);
+    }
+    return count;
+}
+
+static bool
+is_member(const struct comparing *c, const Hr__MemberRow *m)
+{
+    return m != NULL && charter_is_member(m, c->at_s);
+}
+
+static void
+compare_member(struct comparing *c, const Hr__MemberRow *was, const Hr__MemberRow *m)
+{
+    const char *name = member_name(m);
+    if (!is_member(c, was) && is_member(c, m)) {
+        say(c->out, CHANGE_ADDED,
+            charter_has_role(m, "hospital")
+                ? _("%s (%s) joins. Its doctors can read the results of the other hospitals, "
+                    "and they can read its results.")
+                : _("%s (%s) joins, but not as a hospital: it cannot read results."),
+            name, m->institution);
+        if (charter_lacks_quality(c->before, m, c->at_s)) {
+            say(c->out, CHANGE_WARNING,
+                _("%s has no quality record yet. Where the rules require one, its results are "
+                  "shown for reference only."),
+                name);
+        }
+    } else if (is_member(c, was) && !is_member(c, m)) {
+        say(c->out, CHANGE_REMOVED,
+            _("%s (%s) leaves on %s. It can no longer look up or publish results."), name,
+            m->institution, m->left);
+    }
+    if (is_member(c, m) && charter_has_role(m, "witness") &&
+        !(is_member(c, was) && charter_has_role(was, "witness"))) {
+        say(c->out, CHANGE_OTHER,
+            _("%s becomes a witness: its node countersigns the logs of the others."), name);
+    }
+}
+
+static void
+compare_members(struct comparing *c)
+{
+    const Hr__NetworkEpoch *const *old, *const *new;
+    for (size_t i = 0; i < charter_member_count(c->after); i++) {
+        const Hr__MemberRow *m = charter_member_at(c->after, i);
+        compare_member(c, charter_member(c->before, m->institution), m);
+    }
+    size_t from = count_role(c->before, "hospital", c->at_s);
+    size_t to = count_role(c->after, "hospital", c->at_s);
+    if (from != to) {
+        say(c->out, to > from ? CHANGE_ADDED : CHANGE_REMOVED,
+            _("The number of hospitals goes from %zu to %zu."), from, to);
+    }
+    size_t witnesses = count_role(c->after, "witness", c->at_s);
+    if (witnesses < WITNESSES_SAFE) {
+        say(c->out, CHANGE_WARNING,
+            _("The network has only %zu witnesses. While one of them is offline, new results "
+              "may not be suggested for recognition."),
+            witnesses);
+    }
+    size_t had = charter_epochs(c->before, &old), has = charter_epochs(c->after, &new);
+    if (had > 0 && has > 0 && new[has - 1]->epoch != old[had - 1]->epoch) {
+        say(c->out, CHANGE_OTHER, "%s",
+            _("A new network key begins. Only the hospitals in this version receive it."));
+    }
+}
+
+/* Name the changed fields that compare_member does not explain, so that nothing is left out. */
+static void
+say_fields(struct comparing *c, const Hr__MemberRow *m, const json_t *fields)
+{
+    for (size_t i = 0; i < json_array_size(fields); i++) {
+        const json_t *f = json_array_get(fields, i);
+        const char *field = json_text(f, "field");
+        bool gains_witness =
+            strcmp(field, "roles") == 0 &&
+            json_array_size(json_object_get(f, "removed")) == 0 &&
+            json_array_size(json_object_get(f, "added")) == 1 &&
+            charter_has_role(m, "witness") &&
+            !charter_has_role(charter_member(c->before, m->institution), "witness");
+        if (gains_witness || strcmp(field, "network_keys") == 0 || strcmp(field, "left") == 0) {
+            continue;
+        }
+        if (json_is_string(json_object_get(f, "to"))) {
+            say(c->out, CHANGE_OTHER, _("%s: %s changes from \"%s\" to \"%s\"."),
+                member_name(m), field, json_text(f, "from"), json_text(f, "to"));
+        } else {
+            say(c->out, CHANGE_OTHER, _("%s: its entry \"%s\" changes."), member_name(m),
+                field);
+        }
+    }
+}
+
+/* ---- quality ---- */
+
+static bool
+has_round(const Hr__QualityRow *q, const Hr__Round *r)
+{
+    for (size_t i = 0; q != NULL && i < q->n_rounds; i++) {
+        if (strcmp(q->rounds[i]->organiser, r->organiser) == 0 &&
+            strcmp(q->rounds[i]->date, r->date) == 0 && q->rounds[i]->passed == r->passed) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+say_failure(struct comparing *c, const Hr__QualityRow *q, const Hr__Round *r)
+{
+    const Hr__MemberRow *m = charter_member(c->before, q->institution);
+    const struct hr_item *item = policy_set_item(c->policy, q->item);
+    struct item_names names = {0};
+    if (item != NULL) {
+        names_add(&names, item);
+    }
+    say(c->out, CHANGE_WARNING,
+        strcmp(r->organiser, "national") == 0
+            ? _("%s failed %s in the national round of %s.")
+            : _("%s failed %s in the provincial round of %s."),
+        m != NULL ? member_name(m) : q->institution, item != NULL ? names.text : q->item,
+        r->date);
+}
+
+static enum status
+compare_quality(struct comparing *c, const struct charter_document *draft, char *reason)
+{
+    size_t passed = 0, failed = 0;
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < draft->row_count; i++) {
+        struct pb_box box;
+        st = charter_row_open(&draft->header, draft->rows[i], &box, reason);
+        const Hr__QualityRow *q = st == STATUS_OK ? (const Hr__QualityRow *)box.message : NULL;
+        for (size_t k = 0; q != NULL && k < q->n_rounds; k++) {
+            if (!has_round(charter_quality(c->before, q->institution, q->item), q->rounds[k])) {
+                ++*(q->rounds[k]->passed ? &passed : &failed);
+                if (!q->rounds[k]->passed) {
+                    say_failure(c, q, q->rounds[k]);
+                }
+            }
+        }
+        pb_close(&box);
+    }
+    if (passed + failed > 0) {
+        say(c->out, CHANGE_ADDED, _("%zu results of quality rounds: %zu passed, %zu failed."),
+            passed + failed, passed, failed);
+    }
+    return st;
+}
+
+/* ---- item lists ---- */
+
+static struct policy_annex_row
+listed_in(const struct policy_set *policy, const Hr__PolicyRow *row, struct hr_text code)
+{
+    struct policy_annex_row all = {0};
+    for (size_t i = 0; row != NULL && i < row->n_annexes; i++) {
+        const struct policy_annex *annex =
+            policy_set_annex(policy, row->pack, row->annexes[i]->hash.data);
+        if (annex != NULL) {
+            policy_annex_add(&all, policy_annex_find(annex, code));
+        }
+    }
+    return all;
+}
+
+static void
+compare_list(struct comparing *c, const Hr__PolicyRow *was, const Hr__PolicyRow *row)
+{
+    const struct hr_catalog *catalog = policy_set_catalog(c->policy);
+    struct item_names added = {0}, dropped = {0}, limits = {0};
+    size_t from = 0, to = 0;
+    for (size_t i = 0; i < hr_catalog_count(catalog); i++) {
+        const struct hr_item *item = hr_catalog_at(catalog, i);
+        struct policy_annex_row a = listed_in(c->policy, was, item->code);
+        struct policy_annex_row b = listed_in(c->policy, row, item->code);
+        from += a.listed;
+        to += b.listed;
+        if (a.listed != b.listed) {
+            names_add(b.listed ? &added : &dropped, item);
+        } else if (a.listed &&
+                   (a.limited != b.limited || (a.limited && a.limit_days != b.limit_days))) {
+            names_add(&limits, item);
+        }
+    }
+    if (added.count > 0) {
+        say(c->out, CHANGE_ADDED, _("%zu items enter the list: %s."), added.count,
+            names_end(&added));
+    }
+    if (dropped.count > 0) {
+        say(c->out, CHANGE_REMOVED, _("%zu items leave the list: %s."), dropped.count,
+            names_end(&dropped));
+    }
+    if (limits.count > 0) {
+        say(c->out, CHANGE_OTHER, _("%zu items get another time limit: %s."), limits.count,
+            names_end(&limits));
+    }
+    if (added.count + dropped.count + limits.count == 0) {
+        return;
+    }
+    say(c->out, CHANGE_OTHER, _("The item list of %s goes from %zu to %zu items."), row->pack,
+        from, to);
+    const struct charter_header *h = &charter_document(c->after, CHARTER_POLICY)->header;
+    if (h->valid_from_s == h->issued_at_s) {
+        say(c->out, CHANGE_WARNING, "%s",
+            _("The list takes effect at once. Sign only if the hospitals have had it for 48 "
+              "hours."));
+    }
+    size_t at = policy_set_find(c->policy, row->pack, strlen(row->pack));
+    if (at != SIZE_MAX && !hr_pack_reads_annex(policy_set_pack(c->policy, at))) {
+        say(c->out, CHANGE_WARNING,
+            _("The rules %s have their own fixed list. This list changes no verdict; it can "
+              "only add items to the catalog."),
+            row->pack);
+    }
+}
+
+/* ---- all ---- */
+
+/* Add what only the comparison of rows shows. */
+static enum status
+compare_rows(struct comparing *c, const struct charter_document *held,
+             const struct charter_document *draft, char *reason)
+{
+    enum charter_kind kind = draft->header.kind;
+    json_t *diff = NULL;
+    enum status st = charter_diff(held, draft, &diff, reason);
+    const json_t *rows = json_object_get(diff, "rows");
+    const json_t *meaning = json_object_get(diff, "meaning");
+    for (size_t i = 0; kind == CHARTER_MEMBERS && i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        const Hr__MemberRow *m = charter_member(c->after, json_text(row, "row"));
+        if (m != NULL && strcmp(json_text(row, "change"), "changed") == 0) {
+            say_fields(c, m, json_object_get(row, "fields"));
+        }
+    }
+    for (size_t i = 0; kind != CHARTER_MEMBERS && i < json_array_size(meaning); i++) {
+        const json_t *m = json_array_get(meaning, i);
+        struct view what = text_view(json_text(m, "what"));
+        if (!text_is(what, "stale") && !text_is(what, "round_passed") &&
+            !text_is(what, "round_failed") && !text_is(what, "retroactive")) {
+            say(c->out, json_flag(m, "alarm") ? CHANGE_WARNING : CHANGE_OTHER, "%s",
+                json_text(m, "text"));
+        }
+    }
+    if (st == STATUS_OK && (hash_equal(&held->header.tree, &draft->header.tree) ||
+                            (kind == CHARTER_ROOT && c->out->count == 0))) {
+        say(c->out, CHANGE_UNCHANGED, "%s", _("The content stays the same."));
+    }
+    json_decref(diff);
+    return st;
+}
+
+static void
+compare_dates(struct comparing *c, const struct charter_document *held,
+              const struct charter_header *h)
+{
+    char from[CHARTER_DATE_CHARS], to[CHARTER_DATE_CHARS];
+    if (h->valid_from_s > h->issued_at_s) {
+        charter_date(h->valid_from_s, from);
+        say(c->out, CHANGE_RENEWED,
+            _("It takes effect on %s. Until then the present version stays in force."), from);
+    }
+    charter_date(held != NULL ? held->header.stale_after_s : 0, from);
+    charter_date(h->stale_after_s, to);
+    if (held != NULL && strcmp(from, to) != 0) {
+        say(c->out, CHANGE_RENEWED, _("It is valid until %s instead of %s."), to, from);
+    } else {
+        say(c->out, CHANGE_RENEWED, _("It is valid until %s."), to);
+    }
+}
+
+static enum status
+begin(struct comparing *c, const struct charter_document *draft, char *reason)
+{
+    c->at_s = draft->header.valid_from_s > c->at_s ? draft->header.valid_from_s : c->at_s;
+    memset(c->out, 0, sizeof *c->out);
+    if (draft->header.kind == CHARTER_ROOT) {
+        return STATUS_OK;
+    }
+    enum status st = charter_with_draft(c->before, draft, &c->after, reason);
+    return st == STATUS_OK ? compare_recognition(c) : st;
+}
+
+static enum status
+end(struct comparing *c, enum status st)
+{
+    charter_free(c->after);
+    return st == STATUS_OK && c->out->failed ? STATUS_NO_MEMORY : st;
+}
+
+enum status
+changes_of_recognition(const struct charter *before, const struct charter_document *draft,
+                       const struct policy_set *policy, int64_t now_s, struct changes *out,
+                       char reason[CHARTER_REASON_CHARS])
+{
+    struct comparing c = {.before = before, .policy = policy, .at_s = now_s, .out = out};
+    return end(&c, begin(&c, draft, reason));
+}
+
+enum status
+changes_describe(const struct charter *before, const struct charter_document *draft,
+                 const struct policy_set *policy, int64_t now_s, struct changes *out,
+                 char reason[CHARTER_REASON_CHARS])
+{
+    struct comparing c = {.before = before, .policy = policy, .at_s = now_s, .out = out};
+    enum charter_kind kind = draft->header.kind;
+    const struct charter_document *held = charter_document(before, kind);
+    enum status st = begin(&c, draft, reason);
+    if (st == STATUS_OK && kind == CHARTER_MEMBERS) {
+        compare_members(&c);
+    }
+    if (st == STATUS_OK && kind == CHARTER_QUALITY) {
+        st = compare_quality(&c, draft, reason);
+    }
+    for (size_t i = 0;
+         st == STATUS_OK && kind == CHARTER_POLICY && i < charter_pack_count(c.after); i++) {
+        const Hr__PolicyRow *row = charter_pack_at(c.after, i);
+        compare_list(&c, charter_pack(before, row->pack), row);
+    }
+    if (st == STATUS_OK && held != NULL) {
+        st = compare_rows(&c, held, draft, reason);
+    }
+    compare_dates(&c, held, &draft->header);
+    return end(&c, st);
+}

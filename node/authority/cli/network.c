@@ -1,0 +1,523 @@
+/* authority/cli/network.c: each command makes a draft, shows it, signs it with the keys at
+ * hand, and publishes it if those are enough. */
+#include "node/authority/cli/network.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "node/authority/cli/propose.h"
+#include "node/commands/files.h"
+#include "node/enrol/register_io.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+struct command {
+    const char *network;
+    struct signing_options signing;
+    bool draft_only, again;
+    char key_here[FILE_PATH_CHARS_MAX];
+    struct drafts drafts;
+};
+
+#define NETWORK_OPTION(c)                                                                      \
+    {                                                                                          \
+        "--network", .value = &(c).network                                                     \
+    }
+#define CHANGE_OPTIONS(c)                                                                      \
+    NETWORK_OPTION(c), SIGNING_OPTIONS((c).signing), {"--again", .flag = &(c).again},          \
+    {                                                                                          \
+        "--draft", .flag = &(c).draft_only                                                     \
+    }
+
+/* Open the drafts, and read the keys.  Call drafts_close in any case. */
+static int
+begin(struct cli *cli, struct command *c)
+{
+    struct charter *charter = NULL;
+    struct signing_keys *keys = &c->drafts.keys;
+    c->drafts = (struct drafts){.lock = -1};
+    if (!charter_load_home(cli, c->network, &charter)) {
+        return CLI_TROUBLE;
+    }
+    if (c->signing.files.count == 0 && signing_key_here(charter_document(charter, CHARTER_ROOT),
+                                                        c->key_here, sizeof c->key_here)) {
+        c->signing.files.at[c->signing.files.count++] = c->key_here;
+    }
+    charter_free(charter);
+    keys->again = c->again;
+    int code =
+        signing_keys_read(cli, &c->signing, keys); /* may wait for a person: no lock yet */
+    return code == CLI_YES ? drafts_open(cli, c->network, &c->drafts) : code;
+}
+
+static int
+end(struct command *c, int code)
+{
+    drafts_close(&c->drafts);
+    return code;
+}
+
+/* ---- showing ---- */
+
+static void
+answer(struct drafts *d, const struct document_state *s, const char *state)
+{
+    json_t *changes = json_array(), *by = json_array(), *may = json_array();
+    for (size_t i = 0; i < s->changes.count; i++) {
+        json_array_append_new(changes, json_pack("{s:s,s:s}", "change",
+                                                 change_name(s->changes.at[i].kind), "text",
+                                                 s->changes.at[i].text));
+    }
+    for (size_t i = 0; i < s->signer_count; i++) {
+        json_array_append_new(s->signers[i].has_signed ? by : may,
+                              json_string(s->signers[i].name));
+    }
+    cli_answer_new(d->cli,
+                   json_pack("{s:s,s:s,s:s,s:I,s:I,s:s,s:o,s:I,s:o,s:o}", "network",
+                             charter_network(d->charter), "kind", charter_kind_text(s->kind),
+                             "state", state, "version", (json_int_t)s->draft_version, "base",
+                             (json_int_t)s->base_version, "hash", s->hash, "changes", changes,
+                             "threshold", (json_int_t)s->threshold, "signed_by", by, "may_sign",
+                             may));
+}
+
+static void
+print_changes(struct cli *cli, const struct document_state *s)
+{
+    cli_print(cli, "%s, version %" PRIu64 " to %" PRIu64 ":\n", document_title(s->kind),
+              s->base_version, s->draft_version);
+    for (size_t i = 0; i < s->changes.count; i++) {
+        fprintf(cli->out, "  [%s] %s\n", change_label(s->changes.at[i].kind),
+                s->changes.at[i].text);
+    }
+}
+
+static void
+print_signers(struct cli *cli, const struct document_state *s)
+{
+    const char *kind = charter_kind_text(s->kind);
+    cli_print(cli, "Signatures: %zu of %zu.", s->signed_count, s->threshold);
+    for (size_t i = 0; i < s->signer_count; i++) {
+        cli_print(cli, s->signers[i].has_signed ? N_(" %s has signed.") : N_(" %s has not."),
+                  s->signers[i].name);
+    }
+    cli_print(cli,
+              s->signed_count < s->threshold
+                  ? N_("\nNOT PUBLISHED yet. Next: huren network sign %s --key KEYFILE\n")
+                  : N_("\nNOT PUBLISHED yet. Next: huren network publish %s\n"),
+              kind);
+}
+
+static void
+show_draft(struct drafts *d, const struct document_state *s)
+{
+    if (d->cli->json) {
+        answer(d, s, s->outdated ? "outdated" : "draft");
+    } else if (s->outdated) {
+        cli_print(d->cli,
+                  "The draft is OUTDATED: version %" PRIu64 " is in force now. Next: huren "
+                  "network discard %s\n",
+                  s->version, charter_kind_text(s->kind));
+    } else {
+        print_signers(d->cli, s);
+    }
+}
+
+static int
+publish(struct drafts *d, const struct document_state *s)
+{
+    struct document_state now;
+    char day[CHARTER_DATE_CHARS];
+    int code = draft_publish(d, s->kind, s->hash);
+    code = code == CLI_YES ? draft_state(d, s->kind, false, &now) : code;
+    if (code != CLI_YES) {
+        return code;
+    }
+    bool waits = now.waiting_version == s->draft_version;
+    charter_date(now.waiting_from_s, day);
+    if (d->cli->json) {
+        answer(d, s, waits ? "waiting" : "published");
+    } else if (waits) {
+        cli_print(d->cli,
+                  "Version %" PRIu64 " is published. The members receive it on %s, when it "
+                  "takes effect.\n",
+                  s->draft_version, day);
+    } else {
+        cli_print(d->cli,
+                  "Version %" PRIu64 " is published. The members fetch it from this node.\n",
+                  s->draft_version);
+    }
+    if (s->kind == CHARTER_QUALITY && !d->cli->json) {
+        charter_impact_after(d->cli, charter_network(d->charter));
+    }
+    return CLI_YES;
+}
+
+/* Show the draft, sign it if `signs`, and publish it if `publishes` and it has enough
+ * signatures. */
+static int
+conclude(struct drafts *d, enum charter_kind kind, bool signs, bool publishes)
+{
+    struct document_state s, after;
+    int code = draft_state(d, kind, true, &s);
+    if (code == CLI_YES && s.draft_version == 0) {
+        code = cli_error(d->cli, CLI_NO, "%s: there is no draft", document_title(kind));
+    }
+    if (code == CLI_YES && !d->cli->json) {
+        print_changes(d->cli, &s);
+    }
+    if (code == CLI_YES && signs && d->keys.count > 0) {
+        code = draft_sign(d, kind, s.hash);
+        code = code == CLI_YES ? draft_state(d, kind, false, &after) : code;
+        if (code == CLI_YES) {
+            after.changes = s.changes;
+            s = after;
+        }
+    }
+    if (code == CLI_YES && publishes && !s.outdated && s.signed_count >= s.threshold) {
+        code = publish(d, &s);
+    } else if (code == CLI_YES) {
+        show_draft(d, &s);
+    }
+    changes_free(&s.changes);
+    return code;
+}
+
+/* End a command whose proposal ended with `code`. */
+static int
+end_change(struct command *c, enum charter_kind kind, int code)
+{
+    return end(c, code == CLI_YES ? conclude(&c->drafts, kind, !c->draft_only, !c->draft_only)
+                                  : code);
+}
+
+static bool
+read_kind(struct cli *cli, const char *text, enum charter_kind *out)
+{
+    if (!charter_kind_parse(text_view(text), out)) {
+        cli_error(cli, CLI_TROUBLE, "'%s' is not root, members, quality or policy", text);
+        return false;
+    }
+    return true;
+}
+
+/* ---- members ---- */
+
+/* Find the request of a hospital, or take it from the file of this name. */
+static enum status
+find_request(struct drafts *d, const char *name, struct enrol_record *out, char *error)
+{
+    struct stat sb;
+    uint8_t *bytes;
+    size_t count;
+    int64_t now_s = (int64_t)time(NULL);
+    if (stat(name, &sb) != 0 || !S_ISREG(sb.st_mode)) {
+        return enrol_find(d->cli->home, d->charter, name, now_s, out, error);
+    }
+    enum status st = file_read(name, REQUEST_BYTES_MAX, &bytes, &count, error);
+    st = st == STATUS_OK ? enrol_receive(d->cli->home, d->charter, (struct view){bytes, count},
+                                         now_s, out, error)
+                         : st;
+    free(bytes);
+    return st;
+}
+
+static int
+approve_one(struct drafts *d, const char *name, const char *heard)
+{
+    struct enrol_record request;
+    char error[ENROL_ERROR_CHARS];
+    enum status st = find_request(d, name, &request, error);
+    st = st == STATUS_OK ? enrol_approve(d->cli->home, d->charter, request.id, heard, NULL,
+                                         (int64_t)time(NULL), error)
+                         : st;
+    return enrol_code(d->cli, st, error);
+}
+
+int
+cmd_network_approve(struct cli *cli, int argc, char **argv)
+{
+    struct command c;
+    struct cli_values heard;
+    const struct cli_option options[] = {
+        CHANGE_OPTIONS(c), {"--fingerprint", .values = &heard, .most = CLI_VALUES_MAX}, {0}};
+    size_t used = 0, plain = 0;
+    if (!cli_options(cli, options, &argc, argv)) {
+        return CLI_TROUBLE;
+    }
+    for (int i = 1; i < argc; i++) {
+        plain += strchr(argv[i], '=') == NULL;
+    }
+    if (plain != heard.count) {
+        return cli_error(cli, CLI_TROUBLE,
+                         "telephone each hospital, and give the fingerprint that it reads out: "
+                         "huren network approve HOSPITAL=FINGERPRINT...");
+    }
+    int code = begin(cli, &c);
+    for (int i = 1; code == CLI_YES && i < argc; i++) {
+        char *sign = strrchr(argv[i], '=');
+        if (sign != NULL) {
+            *sign = '\0';
+        }
+        code = approve_one(&c.drafts, argv[i], sign != NULL ? sign + 1 : heard.at[used++]);
+    }
+    return end_change(&c, CHARTER_MEMBERS,
+                      code == CLI_YES ? propose_admission(&c.drafts) : code);
+}
+
+int
+cmd_network_remove(struct cli *cli, int argc, char **argv)
+{
+    struct command c;
+    const struct cli_option options[] = {CHANGE_OPTIONS(c), {0}};
+    if (!cli_operands(cli, options, &argc, argv, 1, INT_MAX,
+                      "name the hospitals that leave, by code or name")) {
+        return CLI_TROUBLE;
+    }
+    int code = begin(cli, &c);
+    if (code == CLI_YES) {
+        code = propose_removal(&c.drafts, (const char *const *)argv + 1, (size_t)argc - 1);
+    }
+    return end_change(&c, CHARTER_MEMBERS, code);
+}
+
+/* ---- tables ---- */
+
+int
+cmd_network_quality(struct cli *cli, int argc, char **argv)
+{
+    struct command c;
+    struct quality_table table = {.to_file = false};
+    const struct cli_option options[] = {CHANGE_OPTIONS(c), QUALITY_OPTIONS(table), {0}};
+    bool drafted = false;
+    if (!cli_operands(cli, options, &argc, argv, 1, 1, "name the table of the quality round")) {
+        return CLI_TROUBLE;
+    }
+    table.path = argv[1];
+    int code = begin(cli, &c);
+    code = code == CLI_YES ? propose_quality(&c.drafts, &table, &drafted) : code;
+    struct document_state s = {.draft_version = 0};
+    code = code == CLI_YES ? draft_state(&c.drafts, CHARTER_QUALITY, false, &s) : code;
+    /* The table may be in the draft already, from a call without a key. */
+    return s.draft_version != 0 ? end_change(&c, CHARTER_QUALITY, code) : end(&c, code);
+}
+
+int
+cmd_network_items(struct cli *cli, int argc, char **argv)
+{
+    struct command c;
+    struct item_proposal p = {.review = NULL};
+    const struct cli_option options[] = {CHANGE_OPTIONS(c),
+                                         ITEM_LIST_OPTIONS(p.list),
+                                         {"--pack", .value = &p.pack},
+                                         {"--from", .value = &p.from},
+                                         {"--announced", .flag = &p.announced},
+                                         {"--new-items", .value = &p.new_items},
+                                         {0}};
+    if (!cli_operands(cli, options, &argc, argv, 1, 1, "name the table with the item list")) {
+        return CLI_TROUBLE;
+    }
+    p.list.path = argv[1];
+    int code = begin(cli, &c);
+    return end_change(&c, CHARTER_POLICY,
+                      code == CLI_YES ? propose_items(&c.drafts, &p) : code);
+}
+
+/* ---- renewal ---- */
+
+int
+cmd_network_renew(struct cli *cli, int argc, char **argv)
+{
+    struct command c;
+    const char *days;
+    const struct cli_option options[] = {
+        CHANGE_OPTIONS(c), {"--valid-days", .value = &days}, {0}};
+    bool named[CHARTER_KIND_COUNT] = {false};
+    enum charter_kind kind;
+    if (!cli_options(cli, options, &argc, argv)) {
+        return CLI_TROUBLE;
+    }
+    for (int i = 1; i < argc; i++) {
+        if (!read_kind(cli, argv[i], &kind)) {
+            return CLI_TROUBLE;
+        }
+        named[kind] = true;
+    }
+    int worst = begin(cli, &c);
+    bool begun = worst == CLI_YES;
+    for (kind = 0; begun && kind < CHARTER_KIND_COUNT; kind++) {
+        struct document_state s;
+        int code = draft_state(&c.drafts, kind, false, &s);
+        if (code != CLI_YES || named[kind] ||
+            (argc == 1 && s.version != 0 && s.waiting_version == 0)) {
+            code = code == CLI_YES ? propose_renewal(&c.drafts, kind, days) : code;
+            code = code == CLI_YES ? conclude(&c.drafts, kind, !c.draft_only, !c.draft_only)
+                                   : code;
+            worst = code > worst ? code : worst;
+        }
+    }
+    return end(&c, worst);
+}
+
+/* ---- drafts ---- */
+
+/* The kind that the operand names, or else that of the only draft. */
+static int
+choose_draft(struct drafts *d, const char *operand, enum charter_kind *out)
+{
+    size_t found = 0;
+    if (operand != NULL) {
+        return read_kind(d->cli, operand, out) ? CLI_YES : CLI_TROUBLE;
+    }
+    for (enum charter_kind kind = 0; kind < CHARTER_KIND_COUNT; kind++) {
+        struct document_state s;
+        int code = draft_state(d, kind, false, &s);
+        if (code != CLI_YES) {
+            return code;
+        }
+        if (s.draft_version != 0) {
+            *out = kind;
+            found++;
+        }
+    }
+    return found == 1   ? CLI_YES
+           : found == 0 ? cli_error(d->cli, CLI_NO, "there is no draft")
+                        : cli_error(d->cli, CLI_TROUBLE,
+                                    "there are several drafts; say which: root, members, "
+                                    "quality or policy");
+}
+
+/* Begin a command that takes a kind and no key.  Call drafts_close in any case. */
+static int
+begin_draft(struct cli *cli, int argc, char **argv, struct command *c, enum charter_kind *kind)
+{
+    const struct cli_option options[] = {NETWORK_OPTION(*c), {0}};
+    c->drafts = (struct drafts){.lock = -1};
+    int code = cli_operands(cli, options, &argc, argv, 0, 1, NULL)
+                   ? drafts_open(cli, c->network, &c->drafts)
+                   : CLI_TROUBLE;
+    return code == CLI_YES ? choose_draft(&c->drafts, argv[1], kind) : code;
+}
+
+static int
+export_draft(struct drafts *d, const char *operand, const char *path)
+{
+    struct charter_opened o = {0};
+    enum charter_kind kind = CHARTER_ROOT;
+    int code = choose_draft(d, operand, &kind);
+    code = code == CLI_YES ? draft_read(d, kind, &o) : code;
+    code = code == CLI_YES
+               ? write_or_say(d->cli, path, (struct view){o.bytes, o.count}, 0644, true)
+               : code;
+    charter_opened_free(&o);
+    if (code == CLI_YES && !d->cli->json) {
+        cli_print(d->cli,
+                  "%s is written. Sign it with huren charter sign, and bring it back with "
+                  "huren network sign --file\n",
+                  path);
+    }
+    return code;
+}
+
+static int
+show_drafts(struct drafts *d, const char *operand)
+{
+    enum charter_kind only = CHARTER_KIND_COUNT;
+    size_t shown = 0;
+    int code = operand == NULL || read_kind(d->cli, operand, &only) ? CLI_YES : CLI_TROUBLE;
+    for (enum charter_kind kind = 0; code == CLI_YES && kind < CHARTER_KIND_COUNT; kind++) {
+        struct document_state s;
+        code = draft_state(d, kind, false, &s);
+        if (code == CLI_YES && s.draft_version != 0 && (operand == NULL || kind == only)) {
+            code = conclude(d, kind, false, false);
+            shown++;
+        }
+    }
+    return code == CLI_YES && shown == 0 ? cli_error(d->cli, CLI_NO, "there is no draft")
+                                         : code;
+}
+
+int
+cmd_network_draft(struct cli *cli, int argc, char **argv)
+{
+    struct command c = {.network = NULL};
+    const char *out;
+    const struct cli_option options[] = {NETWORK_OPTION(c), {"-o", .value = &out}, {0}};
+    if (!cli_operands(cli, options, &argc, argv, 0, 1, NULL)) {
+        return CLI_TROUBLE;
+    }
+    int code = drafts_open(cli, c.network, &c.drafts);
+    if (code == CLI_YES) {
+        code = out != NULL ? export_draft(&c.drafts, argv[1], out)
+                           : show_drafts(&c.drafts, argv[1]);
+    }
+    return end(&c, code);
+}
+
+static int
+merge_file(struct cli *cli, struct command *c, const char *path)
+{
+    struct charter_opened copy;
+    enum charter_kind kind = CHARTER_ROOT;
+    int code = drafts_open(cli, c->network, &c->drafts);
+    if (code == CLI_YES && charter_open(cli, path, &copy, &code)) {
+        code = draft_merge(&c->drafts, (struct view){copy.bytes, copy.count}, &kind);
+        charter_opened_free(&copy);
+    }
+    return end(c, code == CLI_YES ? conclude(&c->drafts, kind, false, !c->draft_only) : code);
+}
+
+int
+cmd_network_sign(struct cli *cli, int argc, char **argv)
+{
+    struct command c = {.network = NULL};
+    const char *file;
+    const struct cli_option options[] = {CHANGE_OPTIONS(c), {"--file", .value = &file}, {0}};
+    enum charter_kind kind = CHARTER_ROOT;
+    if (!cli_operands(cli, options, &argc, argv, 0, 1, NULL)) {
+        return CLI_TROUBLE;
+    }
+    if (file != NULL) {
+        return argc > 1 || c.signing.files.count > 0
+                   ? cli_error(cli, CLI_TROUBLE, "--file takes neither a kind nor a key")
+                   : merge_file(cli, &c, file);
+    }
+    int code = begin(cli, &c);
+    if (code == CLI_YES && c.drafts.keys.count == 0) {
+        code = cli_error(cli, CLI_TROUBLE, "name your key file with --key");
+    }
+    code = code == CLI_YES ? choose_draft(&c.drafts, argv[1], &kind) : code;
+    return end(&c, code == CLI_YES ? conclude(&c.drafts, kind, true, !c.draft_only) : code);
+}
+
+int
+cmd_network_publish(struct cli *cli, int argc, char **argv)
+{
+    struct command c;
+    struct document_state s = {.draft_version = 0};
+    enum charter_kind kind = CHARTER_ROOT;
+    int code = begin_draft(cli, argc, argv, &c, &kind);
+    code = code == CLI_YES ? draft_state(&c.drafts, kind, true, &s) : code;
+    if (code == CLI_YES && s.changes.count > 0 && !cli->json) {
+        print_changes(cli, &s);
+    }
+    code = code == CLI_YES ? publish(&c.drafts, &s) : code;
+    changes_free(&s.changes);
+    return end(&c, code);
+}
+
+int
+cmd_network_discard(struct cli *cli, int argc, char **argv)
+{
+    struct command c;
+    enum charter_kind kind = CHARTER_ROOT;
+    int code = begin_draft(cli, argc, argv, &c, &kind);
+    code = code == CLI_YES ? draft_discard(&c.drafts, kind, NULL) : code;
+    if (code == CLI_YES && !cli->json) {
+        cli_print(cli, "%s: the draft is discarded\n", document_title(kind));
+    }
+    return end(&c, code);
+}

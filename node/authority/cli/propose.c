@@ -1,0 +1,386 @@
+/* authority/cli/propose.c: see authority/cli/propose.h. */
+#include "node/authority/cli/propose.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
+#include "node/commands/files.h"
+#include "node/commands/packs.h"
+#include "node/enrol/register_io.h"
+#include "node/home/config.h"
+#include "node/rules/pack/file.h"
+#include "node/rules/page.h"
+#include "proto/civil.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum { ERROR_CHARS = 1024, DAY_S = 86400, UTC8_MIN = 480, LIST_LEAD_DAYS = 7 };
+
+int
+own_institution(struct cli *cli, char out[INSTITUTION_CHARS_MAX + 1])
+{
+    char error[ERROR_CHARS];
+    struct config *config;
+    if (config_load(cli->home, &config, error, sizeof error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    snprintf(out, INSTITUTION_CHARS_MAX + 1, "%s", config->institution);
+    config_free(config);
+    return CLI_YES;
+}
+
+int
+enrol_code(struct cli *cli, enum status st, const char *error)
+{
+    bool trouble = st == STATUS_IO || st == STATUS_NO_SPACE || st == STATUS_NO_MEMORY;
+    return st == STATUS_OK ? CLI_YES
+                           : cli_error(cli, trouble ? CLI_TROUBLE : CLI_NO, "%s", error);
+}
+
+/* Store `file` as the draft, and free it. */
+static int
+save(struct drafts *d, const struct charter_next *next, uint8_t *file, size_t count)
+{
+    int code = draft_save(d, next, (struct view){file, count});
+    free(file);
+    return code;
+}
+
+/* ---- members ---- */
+
+static int
+change_members(struct drafts *d, struct charter_next *next, const char *table)
+{
+    uint8_t *file;
+    size_t count;
+    return charter_members_next(d->cli, next, table, NULL, &file, &count)
+               ? save(d, next, file, count)
+               : CLI_TROUBLE;
+}
+
+int
+propose_admission(struct drafts *d)
+{
+    struct charter_next next = {0};
+    char own[INSTITUTION_CHARS_MAX + 1], table[FILE_PATH_CHARS_MAX], error[ENROL_ERROR_CHARS];
+    size_t count = 0;
+    int code = own_institution(d->cli, own);
+    code = code == CLI_YES ? draft_begin(d, CHARTER_MEMBERS, &next) : code;
+    if (code == CLI_YES &&
+        enrol_approved_table(d->cli->home, d->charter, own, next.header.issued_at_s, table,
+                             &count, error) != STATUS_OK) {
+        code = cli_error(d->cli, CLI_TROUBLE, "%s", error);
+    }
+    if (code == CLI_YES) {
+        code = count > 0 ? change_members(d, &next, table)
+                         : cli_error(d->cli, CLI_NO,
+                                     "no approved request is waiting; huren network list shows "
+                                     "the requests");
+    }
+    charter_next_end(&next);
+    return code;
+}
+
+static int
+mark_leaving(struct drafts *d, const struct charter *c, const char *given, int64_t now_s,
+             bool *leaves)
+{
+    char own[INSTITUTION_CHARS_MAX + 1];
+    size_t found = 0, place = 0;
+    for (size_t i = 0; i < charter_member_count(c); i++) {
+        const Hr__MemberRow *m = charter_member_at(c, i);
+        if (charter_is_member(m, now_s) &&
+            (strcasecmp(m->institution, given) == 0 || strcmp(m->name, given) == 0)) {
+            place = i;
+            found++;
+        }
+    }
+    if (found != 1) {
+        return cli_error(d->cli, CLI_NO,
+                         found == 0 ? N_("%s is not a member, or leaves already; huren charter "
+                                         "members list shows the codes")
+                                    : N_("several members are called %s: give the code"),
+                         given);
+    }
+    leaves[place] = true;
+    int code = own_institution(d->cli, own);
+    return code == CLI_YES && strcmp(charter_member_at(c, place)->institution, own) == 0
+               ? cli_error(d->cli, CLI_NO, "%s is this node, which cannot remove itself", given)
+               : code;
+}
+
+/* The table that lets the marked members leave, and fills their places as witnesses. */
+static void
+put_removal(struct page *p, const struct charter *c, const bool *leaves, int64_t now_s)
+{
+    char today[CHARTER_DATE_CHARS];
+    size_t vacant = 0;
+    charter_date(now_s, today);
+    page_put(p, "institution,left,roles\n");
+    for (size_t i = 0; i < charter_member_count(c); i++) {
+        if (leaves[i]) {
+            page_put(p, "%s,%s,\n", charter_member_at(c, i)->institution, today);
+            vacant += charter_has_role(charter_member_at(c, i), "witness");
+        }
+    }
+    for (size_t i = 0; vacant > 0 && i < charter_member_count(c); i++) {
+        const Hr__MemberRow *m = charter_member_at(c, i);
+        if (leaves[i] || m->left[0] != '\0' || !charter_has_role(m, "hospital") ||
+            charter_has_role(m, "witness") || m->n_addresses == 0 ||
+            charter_keys_at(m, now_s) == NULL) {
+            continue;
+        }
+        page_put(p, "%s,,witness", m->institution);
+        for (size_t k = 0; k < m->n_roles; k++) {
+            page_put(p, ";%s", m->roles[k]);
+        }
+        page_put(p, "\n");
+        vacant--;
+    }
+}
+
+static int
+remove_from(struct drafts *d, struct charter_next *next, const struct charter *c,
+            const char *const *members, size_t count)
+{
+    char table[FILE_PATH_CHARS_MAX], *text;
+    struct page p = {.size = 0};
+    bool *leaves = calloc(charter_member_count(c) + 1, sizeof *leaves);
+    if (leaves == NULL) {
+        return cli_error(d->cli, CLI_TROUBLE, "out of memory");
+    }
+    int code = CLI_YES;
+    for (size_t i = 0; code == CLI_YES && i < count; i++) {
+        code = mark_leaving(d, c, members[i], next->header.issued_at_s, leaves);
+    }
+    if (code == CLI_YES) {
+        put_removal(&p, c, leaves, next->header.issued_at_s);
+        drafts_path(d, "leaving.csv", table);
+        enum status st = page_finish(&p, &text);
+        code = text_or_say(d->cli, table, 0600, st, text);
+        code = code == CLI_YES ? change_members(d, next, table) : code;
+        (void)unlink(table);
+    }
+    free(leaves);
+    return code;
+}
+
+int
+propose_removal(struct drafts *d, const char *const *members, size_t count)
+{
+    struct charter_next next = {0};
+    struct charter *drafted = NULL;
+    int code = draft_begin(d, CHARTER_MEMBERS, &next);
+    code = code == CLI_YES ? draft_charter(d, &drafted) : code;
+    if (code == CLI_YES) {
+        code = remove_from(d, &next, drafted != NULL ? drafted : d->charter, members, count);
+    }
+    charter_free(drafted);
+    charter_next_end(&next);
+    return code;
+}
+
+/* ---- quality ---- */
+
+int
+propose_quality(struct drafts *d, const struct quality_table *table, bool *drafted)
+{
+    struct charter_next next = {0};
+    uint8_t *file = NULL;
+    size_t count = 0;
+    int code = draft_begin(d, CHARTER_QUALITY, &next);
+    code = code == CLI_YES ? quality_next(d->cli, table, &next, &file, &count) : code;
+    if (code == CLI_YES && file != NULL) {
+        code = draft_save(d, &next, (struct view){file, count});
+    }
+    *drafted = code == CLI_YES && file != NULL;
+    free(file);
+    charter_next_end(&next);
+    return code;
+}
+
+/* ---- item lists ---- */
+
+/* Let the document take effect at the start of a day.  The pack's own dates stay, so that its
+ * rules do not lapse between today and that day. */
+static int
+set_start(struct drafts *d, const char *from, struct charter_header *h)
+{
+    char day[CHARTER_DATE_CHARS];
+    struct civil c;
+    charter_date(h->issued_at_s + LIST_LEAD_DAYS * DAY_S, day);
+    if (civil_parse_rfc3339(text_view(from != NULL ? from : day), &c) != STATUS_OK ||
+        c.precision != CIVIL_DAY) {
+        return cli_error(d->cli, CLI_TROUBLE, "'%s' is not a date like 2027-01-01", from);
+    }
+    int64_t from_s = civil_unix_ms(&c, UTC8_MIN) / 1000;
+    if (from_s < h->issued_at_s + CHARTER_NOTICE_S) {
+        charter_date(h->issued_at_s + CHARTER_NOTICE_S + DAY_S - 1, day);
+        return cli_error(d->cli, CLI_NO,
+                         "an item list takes effect 48 hours after it is published at the "
+                         "earliest: choose %s or a later day",
+                         day);
+    }
+    const struct charter_document *held = charter_document(d->charter, CHARTER_POLICY);
+    if (from_s > held->header.stale_after_s) {
+        charter_date(held->header.stale_after_s, day);
+        return cli_error(d->cli, CLI_NO,
+                         "the rules in force expire on %s, before this list would take effect: "
+                         "renew them first (huren network renew policy)",
+                         day);
+    }
+    h->stale_after_s += from_s - h->valid_from_s;
+    h->valid_from_s = from_s;
+    return CLI_YES;
+}
+
+static int
+choose_pack(struct drafts *d, const char *given, int64_t now_s, const Hr__PolicyRow **out)
+{
+    char today[CHARTER_DATE_CHARS], ids[ERROR_CHARS] = "";
+    size_t found = 0;
+    charter_date(now_s, today);
+    for (size_t i = 0; i < charter_pack_count(d->charter); i++) {
+        const Hr__PolicyRow *row = charter_pack_at(d->charter, i);
+        if (row->in_force_to[0] != '\0' && strcmp(row->in_force_to, today) < 0) {
+            continue;
+        }
+        snprintf(ids + strlen(ids), sizeof ids - strlen(ids), " %s", row->pack);
+        if (given == NULL || strcmp(given, row->pack) == 0) {
+            *out = row;
+            found++;
+        }
+    }
+    return found == 1
+               ? CLI_YES
+               : cli_error(d->cli, CLI_TROUBLE,
+                           "say to which rule pack the list belongs (--pack), one of:%s", ids);
+}
+
+/* Build the annex, load it as a node will, and store it beside the draft. */
+static int
+write_annex(struct drafts *d, struct policy_set *set, struct pack_file *annex)
+{
+    char path[FILE_PATH_CHARS_MAX], error[ERROR_CHARS] = "";
+    struct policy_annex_about about;
+    struct hash address;
+    uint8_t *bytes = NULL;
+    size_t count;
+    for (size_t i = 0; policy_set_annex_at(set, i, &about); i++) {
+        if (strcmp(about.pack, annex->id) == 0 && about.version >= annex->version) {
+            annex->version = about.version + 1;
+        }
+    }
+    enum status st = pack_file_encode(annex, NULL, &bytes, &count);
+    st = st == STATUS_OK ? policy_set_add_file(set, (struct view){bytes, count}, NULL, 0,
+                                               &address, error, sizeof error)
+                         : st;
+    drafts_path(d, "hrpack", path);
+    int code =
+        st == STATUS_OK
+            ? write_or_say(d->cli, path, (struct view){bytes, count}, 0600, true)
+            : cli_error(d->cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : status_text(st));
+    free(bytes);
+    return code;
+}
+
+struct new_list {
+    struct pack_file annex;
+    Hr__AnnexRef reference, *references[1];
+};
+
+static void
+name_annex(ProtobufCMessage *message, void *user)
+{
+    Hr__PolicyRow *row = (Hr__PolicyRow *)message;
+    struct new_list *list = user;
+    if (strcmp(row->pack, list->annex.id) == 0) {
+        hr__annex_ref__init(&list->reference);
+        list->reference.hash = (ProtobufCBinaryData){HASH_BYTES, list->annex.address.bytes};
+        list->references[0] = &list->reference;
+        row->annexes = list->references;
+        row->n_annexes = 1;
+    }
+}
+
+static int
+replace_list(struct drafts *d, const struct item_proposal *p, struct charter_next *next,
+             const char *pack, struct policy_set *set)
+{
+    struct new_list list = {.annex = {.annex = true, .version = 1}};
+    char *first = NULL, *more = NULL;
+    uint8_t *file;
+    size_t count;
+    int code = p->review != NULL
+                   ? item_list_review(d->cli, &p->list, set, p->answers, p->answer_count,
+                                      p->new_items, p->review, &first, &more)
+                   : item_list_build(d->cli, &p->list, set, p->new_items, &first, &more);
+    if (code == CLI_YES && p->announced && p->from != NULL) {
+        code =
+            cli_error(d->cli, CLI_TROUBLE, "a list that takes effect at once has no later day");
+    }
+    code = code == CLI_YES && !p->announced ? set_start(d, p->from, &next->header) : code;
+    if (code == CLI_YES) {
+        snprintf(list.annex.id, sizeof list.annex.id, "%s", pack);
+        list.annex.rules = text_view(first);
+        list.annex.vectors = text_view(more != NULL ? more : "");
+        code = write_annex(d, set, &list.annex);
+    }
+    if (code == CLI_YES) {
+        next->base = charter_document(d->charter, CHARTER_POLICY); /* one new list at a time */
+        code = charter_next_copy(d->cli, next, name_annex, &list, &file, &count)
+                   ? save(d, next, file, count)
+                   : CLI_TROUBLE;
+    }
+    free(first);
+    free(more);
+    return code;
+}
+
+int
+propose_items(struct drafts *d, const struct item_proposal *p)
+{
+    struct charter_next next = {0};
+    struct policy_set *set = NULL;
+    const Hr__PolicyRow *row = NULL;
+    int code = draft_begin(d, CHARTER_POLICY, &next);
+    code = code == CLI_YES ? choose_pack(d, p->pack, next.header.issued_at_s, &row) : code;
+    if (code == CLI_YES && row != NULL) {
+        code = policy_home_load(d->cli, &set) ? replace_list(d, p, &next, row->pack, set)
+                                              : CLI_TROUBLE;
+    }
+    policy_set_free(set);
+    charter_next_end(&next);
+    return code;
+}
+
+/* ---- renewal ---- */
+
+int
+propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days)
+{
+    struct charter_next next = {.valid_days = valid_days};
+    uint8_t *file;
+    size_t count;
+    int code = draft_begin(d, kind, &next);
+    if (code != CLI_YES) {
+        /* the error was written */
+    } else if (next.base == NULL) {
+        code = cli_error(d->cli, CLI_NO, "%s: no version is in force", document_title(kind));
+    } else if (next.base == &next.draft.doc) {
+        code = cli_error(d->cli, CLI_NO,
+                         "%s: there is a draft already, which also renews it. Publish or "
+                         "discard that",
+                         document_title(kind));
+    } else if (kind == CHARTER_MEMBERS) {
+        code = change_members(d, &next, NULL);
+    } else {
+        code = charter_next_copy(d->cli, &next, NULL, NULL, &file, &count)
+                   ? save(d, &next, file, count)
+                   : CLI_TROUBLE;
+    }
+    charter_next_end(&next);
+    return code;
+}

@@ -1,0 +1,45 @@
+/* authority/cli/propose.h: the changes that become a draft (authority/cli/draft.h).
+ *
+ * Each function returns an exit code, and reports errors by cli_error. */
+#ifndef NODE_AUTHORITY_CLI_PROPOSE_H
+#define NODE_AUTHORITY_CLI_PROPOSE_H
+
+#include "node/authority/cli/draft.h"
+#include "node/authority/cli/item_list.h"
+#include "node/authority/cli/quality.h"
+
+/* Admit every hospital whose request is approved (enrol/register_io.h). */
+MUST_USE int propose_admission(struct drafts *d);
+
+/* Let members, named by code or name, leave today.  Other hospitals replace them as
+ * witnesses. */
+MUST_USE int propose_removal(struct drafts *d, const char *const *members, size_t count);
+
+/* *drafted is false if the table held nothing new. */
+MUST_USE int propose_quality(struct drafts *d, const struct quality_table *table,
+                             bool *drafted);
+
+struct item_proposal {
+    struct item_list_options list;
+    const char *pack; /* NULL: the only one in force */
+    const char *from; /* the day on which it takes effect; NULL: in a week */
+    bool announced; /* the hospitals have had the list for 48 hours: it takes effect at once */
+    const char *new_items; /* their number, which the official has confirmed */
+    /* For a page: its answers so far, and where the preview goes. */
+    const struct review_answer *answers;
+    size_t answer_count;
+    struct review *review;
+};
+/* Replace the item list of a rule pack. */
+MUST_USE int propose_items(struct drafts *d, const struct item_proposal *p);
+
+/* The same content with a new validity.  `valid_days` NULL: as long as before. */
+MUST_USE int propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days);
+
+/* The institution of this data directory. */
+MUST_USE int own_institution(struct cli *cli, char out[INSTITUTION_CHARS_MAX + 1]);
+
+/* The exit code for a status of enrol/register_io.h, whose `error` is reported. */
+MUST_USE int enrol_code(struct cli *cli, enum status st, const char *error);
+
+#endif
