@@ -1,4 +1,4 @@
-#include "node/figures/daemon/invent.h"
+#include "node/figures/invent_io.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* Gives a new node an invented history (node/figures/daemon/invent.h), and prints its entries.
+/* Gives a new node an invented history (node/figures/invent_io.h), and prints its entries.
  *
  *   history HOME AUTHORITY UNTIL_S MONTHS VISITS RECOGNIZED UNRECORDED OTHER [SEED] */
 #include <inttypes.h>
@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "node/figures/daemon/invent.h"
+#include "node/figures/invent_io.h"
 
 static unsigned
 number(const char *text)

@@ -1,7 +1,7 @@
-/* figures/daemon/invent.h: gives a new hospital's node an invented history (figures/history.h).
- * It is for the demo and for tests; no command offers it. */
-#ifndef NODE_FIGURES_DAEMON_INVENT_H
-#define NODE_FIGURES_DAEMON_INVENT_H
+/* figures/invent_io.h: gives a new hospital's node an invented history (figures/history.h).
+ * It is for the demo and for tests.  It opens the engine, so its code is in daemon/invent.c. */
+#ifndef NODE_FIGURES_INVENT_IO_H
+#define NODE_FIGURES_INVENT_IO_H
 
 #include "node/figures/history.h"
 #include "node/home/file_io.h"
