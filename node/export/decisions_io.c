@@ -13,9 +13,11 @@
 #include "proto/list.h"
 #include "proto/text.h"
 
-enum { FACTS_IN_MEMORY = 512 * 1024, REASONS_MAX = 4096, REASONS_CHARS = 400 };
+enum { FACTS_IN_MEMORY = 512 * 1024, TEXTS_MAX = 4096, REASONS_CHARS = 400 };
 enum { ROLE_DECIDED = 1, ROLE_OUTCOME };
 enum { RECOGNIZED = 1, UNDONE = 3 }; /* flags of outcomes */
+enum { FREE = 1, UNJUDGED = 2 };     /* flags of decisions */
+enum { ACCEPTED, AGAINST, UNKNOWN }; /* `item` of a last outcome; before that: has a note */
 
 struct decisions_of {
     char origin[ORIGIN_CHARS_MAX + 1];
@@ -25,15 +27,16 @@ struct decisions_of {
 struct decisions {
     struct decisions_of *logs;
     size_t log_count, log_room;
-    FILE *spool;         /* the rows: "log index month row" */
+    FILE *spool;         /* the rows: "log index month row", and on the next line the offer */
     gzFile rows;         /* into and out of it */
     struct sorter *all;  /* decisions and outcomes, by the hash of the decision */
     struct sorter *last; /* last outcomes, in the order of the rows */
     struct trail_fact next;
+    struct reasons known;
     /* The reasons that stand in outcomes: there are few different ones.  Of a log that makes up
      * thousands, the rest is written as "?". */
     size_t reason_count;
-    char *reasons[REASONS_MAX];
+    char *reasons[TEXTS_MAX];
 };
 
 static enum status
@@ -55,13 +58,14 @@ open_rows(struct decisions *d, const char *mode)
 }
 
 enum status
-decisions_open(struct decisions **out)
+decisions_open(const struct policy_set *policy, struct decisions **out)
 {
     struct decisions *d = calloc(1, sizeof *d);
     *out = d;
     enum status st = d == NULL ? STATUS_NO_MEMORY : sorter_open(FACTS_IN_MEMORY, NULL, &d->all);
     st = st == STATUS_OK ? sorter_open(FACTS_IN_MEMORY, NULL, &d->last) : st;
     if (st == STATUS_OK) {
+        reasons_list(policy, &d->known);
         d->spool = tmpfile();
         st = d->spool == NULL ? trouble() : open_rows(d, "wb1");
     }
@@ -124,14 +128,24 @@ keep(struct decisions *d, const struct rows_place *at, int role, const uint8_t *
 }
 
 enum status
-decisions_row(struct decisions *d, const struct rows_place *at, const char *row)
+decisions_row(struct decisions *d, const struct rows_place *at, const Hr__Decided *decided,
+              const char *row, const char *offer)
 {
     struct trail_fact f;
+    struct reasons_accepted accepted;
+    const enum status st = reasons_judge(&d->known, decided, &accepted);
+    if (st == STATUS_NO_MEMORY) {
+        return st;
+    }
     memset(&f, 0, sizeof f);
+    f.flags = st != STATUS_OK || accepted.unjudged ? UNJUDGED : accepted.free ? FREE : 0;
+    f.codes = accepted.plain;
+    f.noted = accepted.noted;
     errno = 0;
     if (gzprintf(d->rows, "%zu %" PRIu64 " %" PRId32 " ", d->log_count - 1, at->index,
                  trail_month_of(at->at_ms)) <= 0 ||
-        gzputs(d->rows, row) < 0 || gzputc(d->rows, '\n') != '\n') {
+        gzputs(d->rows, row) < 0 || gzputc(d->rows, '\n') != '\n' ||
+        gzputs(d->rows, offer) < 0 || gzputc(d->rows, '\n') != '\n') {
         return trouble();
     }
     return keep(d, at, ROLE_DECIDED, at->leaf.bytes, &f);
@@ -150,7 +164,7 @@ number_of(struct decisions *d, const Hr__Outcome *o)
     while (i < d->reason_count && strcmp(d->reasons[i], text) != 0) {
         i++;
     }
-    if (i == d->reason_count && i < REASONS_MAX) {
+    if (i == d->reason_count && i < TEXTS_MAX) {
         d->reasons[i] = strdup(text);
         d->reason_count += d->reasons[i] != NULL;
     }
@@ -167,6 +181,8 @@ decisions_outcome(struct decisions *d, const struct rows_place *at, const Hr__Ou
     }
     f.flags = (uint8_t)o->what;
     f.codes = number_of(d, o);
+    f.noted = reasons_given(&d->known, o);
+    f.item = o->note.len > 0;
     return keep(d, at, ROLE_OUTCOME, o->decided.data, &f);
 }
 
@@ -196,6 +212,10 @@ keep_last(struct decisions *d, const struct trail_fact *decided, struct trail_fa
     if (last->topic == 0) {
         return STATUS_OK;
     }
+    const uint32_t accepted = last->item ? decided->noted : decided->codes;
+    last->item = decided->flags == UNJUDGED                                ? UNKNOWN
+                 : decided->flags == FREE || (last->noted & accepted) != 0 ? ACCEPTED
+                                                                           : AGAINST;
     place_key(decided->log, decided->entry, last->key);
     return sorter_add(d->last, last);
 }
@@ -224,10 +244,13 @@ join(struct decisions *d)
     return st == STATUS_NOT_FOUND ? keep_last(d, &decided, &last) : st;
 }
 
-/* Add the last outcome of the decision at this place to its row. */
+/* Add the last outcome of the decision at this place to its row, and set the last cell of its
+ * offer. */
 static enum status
-put_outcome(struct decisions *d, uint64_t log, uint64_t entry, struct page *row)
+put_outcome(struct decisions *d, uint64_t log, uint64_t entry, struct page *row,
+            const char **accepted)
 {
+    static const char *const words[] = {"yes", "no", "unknown"};
     uint8_t key[16];
     enum status st = STATUS_OK;
     place_key(log, entry, key);
@@ -246,53 +269,89 @@ put_outcome(struct decisions *d, uint64_t log, uint64_t entry, struct page *row)
                  o->flags == RECOGNIZED ? "recognized" : "repeated", o->at_ms,
                  d->logs[o->log].origin, o->entry);
         page_put_csv(row, o->codes == 0 ? "?" : d->reasons[o->codes - 1]);
+        *accepted = o->flags == RECOGNIZED ? "" : words[o->item];
         d->next.topic = 0;
     }
     return st;
 }
 
-/* Give the rows of the spool to `to`. */
+struct giving {
+    struct months *decisions, *offers;
+    char *line, *error;
+    struct page row;
+};
+
+/* Give a decision, whose row begins at `begin` of the line, and its offer. */
 static enum status
-give_rows(struct decisions *d, struct months *to, char *line, char error[FILE_ERROR_CHARS])
+give_row(struct decisions *d, struct giving *g, size_t log, uint64_t index, int32_t month,
+         int begin)
 {
-    struct page row = {.size = 0};
+    const char *accepted = "";
+    g->row.size = 0;
+    page_put(&g->row, "%s", g->line + begin);
+    enum status st = put_outcome(d, log, index, &g->row, &accepted);
+    st = st == STATUS_OK && g->row.failed ? STATUS_NO_MEMORY : st;
+    st = st == STATUS_OK ? months_row(g->decisions, month, index, g->row.bytes, g->error) : st;
+    st = st == STATUS_OK && gzgets(d->rows, g->line, ROWS_LINE_BYTES_MAX) == NULL
+             ? STATUS_CORRUPT
+             : st;
+    if (st != STATUS_OK || g->line[0] == '\n') {
+        return st;
+    }
+    g->row.size = 0;
+    page_put(&g->row, "%.*s,%s", (int)strcspn(g->line, "\n"), g->line, accepted);
+    return g->row.failed ? STATUS_NO_MEMORY
+                         : months_row(g->offers, month, index, g->row.bytes, g->error);
+}
+
+static enum status
+end_log(const struct giving *g)
+{
+    const enum status st = months_log_end(g->decisions, g->error);
+    return st == STATUS_OK ? months_log_end(g->offers, g->error) : st;
+}
+
+/* Give the rows of the spool to the tables. */
+static enum status
+give_rows(struct decisions *d, struct giving *g, bool old)
+{
     size_t now = SIZE_MAX;
     enum status st = STATUS_OK;
-    while (st == STATUS_OK && gzgets(d->rows, line, ROWS_LINE_BYTES_MAX) != NULL) {
+    while (st == STATUS_OK && gzgets(d->rows, g->line, ROWS_LINE_BYTES_MAX) != NULL) {
         size_t log;
         uint64_t index;
         int32_t month;
         int begin = 0;
-        line[strcspn(line, "\n")] = '\0';
-        if (sscanf(line, "%zu %" SCNu64 " %" SCNd32 " %n", &log, &index, &month, &begin) != 3) {
+        g->line[strcspn(g->line, "\n")] = '\0';
+        if (sscanf(g->line, "%zu %" SCNu64 " %" SCNd32 " %n", &log, &index, &month, &begin) !=
+            3) {
             return STATUS_CORRUPT;
         }
         if (log != now) {
-            st = now == SIZE_MAX ? STATUS_OK : months_log_end(to, error);
-            months_log(to, d->logs[log].origin, d->logs[log].must);
+            st = now == SIZE_MAX ? STATUS_OK : end_log(g);
+            months_log(g->decisions, d->logs[log].origin, d->logs[log].must);
+            months_log(g->offers, d->logs[log].origin, old ? MONTHS_NONE : d->logs[log].must);
             now = log;
         }
-        row.size = 0;
-        page_put(&row, "%s", line + begin);
-        st = st == STATUS_OK ? put_outcome(d, log, index, &row) : st;
-        st = st == STATUS_OK && row.failed ? STATUS_NO_MEMORY : st;
-        st = st == STATUS_OK ? months_row(to, month, index, row.bytes, error) : st;
+        st = st == STATUS_OK ? give_row(d, g, log, index, month, begin) : st;
     }
-    free(row.bytes);
-    return st == STATUS_OK && now != SIZE_MAX ? months_log_end(to, error) : st;
+    return st == STATUS_OK && now != SIZE_MAX ? end_log(g) : st;
 }
 
 enum status
-decisions_write(struct decisions *d, struct months *to, char error[FILE_ERROR_CHARS])
+decisions_write(struct decisions *d, struct months *decisions, struct months *offers, bool old,
+                char error[FILE_ERROR_CHARS])
 {
     char *line = malloc(ROWS_LINE_BYTES_MAX);
+    struct giving g = {.decisions = decisions, .offers = offers, .line = line, .error = error};
     errno = 0;
     int ended = gzclose(d->rows);
     d->rows = NULL;
     enum status st = line == NULL ? STATUS_NO_MEMORY : ended != Z_OK ? trouble() : STATUS_OK;
     st = st == STATUS_OK ? join(d) : st;
     st = st == STATUS_OK ? open_rows(d, "rb") : st;
-    st = st == STATUS_OK ? give_rows(d, to, line, error) : st;
+    st = st == STATUS_OK ? give_rows(d, &g, old) : st;
+    free(g.row.bytes);
     free(line);
     return st;
 }

@@ -1,4 +1,5 @@
-/* export/decisions_io.h: the rows of decisions, each with the last outcome of its decision.
+/* export/decisions_io.h: the rows of decisions and offers, each with the last outcome of its
+ * decision.
  *
  * An outcome may stand far behind its decision, after a restore even in another log.  So rows
  * wait in a temporary file until all logs were read, and memory stays bounded.  As in the
@@ -7,29 +8,34 @@
 #ifndef NODE_EXPORT_DECISIONS_IO_H
 #define NODE_EXPORT_DECISIONS_IO_H
 
+#include "node/audit/reasons.h"
 #include "node/export/months_io.h"
 #include "node/export/rows.h"
 
 struct decisions; /* opaque */
 
-/* STATUS_OK, STATUS_NO_MEMORY, or STATUS_IO: there is no room for temporary files. */
-MUST_USE enum status decisions_open(struct decisions **out);
+/* `policy` judges repeats, and must stay.
+ * STATUS_OK, STATUS_NO_MEMORY, or STATUS_IO: there is no room for temporary files. */
+MUST_USE enum status decisions_open(const struct policy_set *policy, struct decisions **out);
 void decisions_close(struct decisions *d); /* NULL is allowed. */
 
 /* Begin a log.  `must` as for months_log.  STATUS_NO_MEMORY. */
 MUST_USE enum status decisions_log(struct decisions *d, const char *origin, int32_t must);
-/* Take a decision and its row, and an outcome.  STATUS_OK, STATUS_NO_MEMORY, STATUS_NO_SPACE,
- * STATUS_IO. */
+/* Take a decision with its row and that of its offer ("": none), and an outcome.  STATUS_OK,
+ * STATUS_NO_MEMORY, STATUS_NO_SPACE, STATUS_IO. */
 MUST_USE enum status decisions_row(struct decisions *d, const struct rows_place *at,
-                                   const char *row);
+                                   const Hr__Decided *decided, const char *row,
+                                   const char *offer);
 MUST_USE enum status decisions_outcome(struct decisions *d, const struct rows_place *at,
                                        const Hr__Outcome *o);
 /* The outcome before it does not count any more. */
 MUST_USE enum status decisions_undone(struct decisions *d, const struct rows_place *at,
                                       const Hr__Undone *u);
 
-/* After the last log: give all rows to `to`.  Statuses as months_row. */
-MUST_USE enum status decisions_write(struct decisions *d, struct months *to,
+/* After the last log: give all rows to the two tables.  `old`: an export is checked that has no
+ * offers.  Statuses as months_row. */
+MUST_USE enum status decisions_write(struct decisions *d, struct months *decisions,
+                                     struct months *offers, bool old,
                                      char error[FILE_ERROR_CHARS]);
 
 #endif

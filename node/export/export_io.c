@@ -28,8 +28,9 @@ enum { STEP_LOGS = 1, STEP_DECISIONS, STEP_CHECK };
 struct export_run {
     const struct audit_work *work;
     const struct export_task *task;
-    struct store *store; /* NULL: there is no home */
-    struct policy_set *policy;
+    struct store *store;       /* NULL: there is no home */
+    struct policy_set *policy; /* built in, so that every node names packs alike */
+    struct policy_set *judges; /* with the packs of this node */
     struct sources sources;
     struct export_heads heads;
     struct export_files files; /* those that are checked */
@@ -49,7 +50,7 @@ struct export_run {
     int64_t before_ms; /* the date of the entry before: for those that cannot be read */
     uint64_t unread;
     struct offer_reader offer_reader;
-    struct page row;
+    struct page row, offer;
 };
 
 /* ---- what is told ---------------------------------------------------------------------------
@@ -134,21 +135,9 @@ begin(void *ctx, const char *origin)
     r->unread = 0;
     r->logs++;
     months_log(r->entries, origin, must);
-    months_log(r->offers, origin, r->files.has_offers ? must : MONTHS_NONE);
     r->offer_reader.count = 0;
     r->trouble = decisions_log(r->decided, origin, must);
     return r->trouble == STATUS_OK;
-}
-
-static enum status
-put_offer(struct export_run *r, const struct rows_place *at, const Hr__Decided *d)
-{
-    const struct offer offer = offer_read(&r->offer_reader, d);
-    r->row.size = 0;
-    rows_offer(at, &offer, &r->row);
-    return r->row.failed ? STATUS_NO_MEMORY
-                         : months_row(r->offers, trail_month_of(at->at_ms), at->index,
-                                      r->row.bytes, r->error);
 }
 
 static enum status
@@ -165,9 +154,15 @@ put_decision(struct export_run *r, const struct rows_place *at, const Hr__ExchEn
     }
     r->row.size = 0;
     rows_decision(at, policy_set_catalog(r->policy), e->decided, &r->row);
-    enum status st =
-        r->row.failed ? STATUS_NO_MEMORY : decisions_row(r->decided, at, r->row.bytes);
-    return st == STATUS_OK && e->decided->leaf != NULL ? put_offer(r, at, e->decided) : st;
+    r->offer.size = 0;
+    if (e->decided->leaf != NULL) {
+        const struct offer offer = offer_read(&r->offer_reader, e->decided);
+        rows_offer(at, &offer, &r->offer);
+    }
+    return r->row.failed || r->offer.failed
+               ? STATUS_NO_MEMORY
+               : decisions_row(r->decided, at, e->decided, r->row.bytes,
+                               r->offer.size == 0 ? "" : r->offer.bytes);
 }
 
 static enum status
@@ -235,7 +230,6 @@ end_log(struct export_run *r)
 {
     int64_t first_ms, last_ms;
     enum status st = months_log_end(r->entries, r->error);
-    st = st == STATUS_OK ? months_log_end(r->offers, r->error) : st;
     enum status clock =
         clock_judge(&r->clock, trail_limits_default.skew_ms, &first_ms, &last_ms);
     clock_free(&r->clock);
@@ -344,6 +338,7 @@ open_run(struct export_run *r)
     enum status st = policy_set_load_embedded(&r->policy, r->error, sizeof r->error);
     st = st == STATUS_OK ? sources_home(r->work->home, &r->store) : st;
     struct store_txn *txn;
+    struct hash rules;
     if (st == STATUS_OK && r->store != NULL &&
         (st = store_begin_read(r->store, &txn)) == STATUS_OK) {
         st = policy_home_add_items(txn, r->policy);
@@ -356,7 +351,8 @@ open_run(struct export_run *r)
     options.table = "offers";
     options.heading = ROWS_OFFERS;
     st = st == STATUS_OK ? months_open(&options, &r->offers) : st;
-    st = st == STATUS_OK ? decisions_open(&r->decided) : st;
+    st = st == STATUS_OK ? sources_rules(r->store, &r->judges, &rules) : st;
+    st = st == STATUS_OK ? decisions_open(r->judges, &r->decided) : st;
     if (st == STATUS_OK) {
         st = heads_read(&r->heads, t->folder, r->error);
         if (st == STATUS_NOT_FOUND && !t->check) {
@@ -379,6 +375,7 @@ static void
 close_run(struct export_run *r)
 {
     free(r->row.bytes);
+    free(r->offer.bytes);
     free(r->head.note);
     clock_free(&r->clock);
     months_close(r->entries);
@@ -389,6 +386,7 @@ close_run(struct export_run *r)
     heads_free(&r->heads);
     sources_free(&r->sources);
     policy_set_free(r->policy);
+    policy_set_free(r->judges);
     store_close(r->store);
     free(r);
 }
@@ -407,7 +405,8 @@ export_run(const struct audit_work *w)
     read_logs(r);
     if (r->trouble == STATUS_OK) {
         (void)audit_at(w, STEP_DECISIONS, "decisions", text_view(""), 0);
-        r->trouble = decisions_write(r->decided, r->decisions, r->error);
+        r->trouble = decisions_write(r->decided, r->decisions, r->offers, !r->files.has_offers,
+                                     r->error);
     }
     if (r->trouble == STATUS_OK && r->task->check) {
         r->trouble = check_rest(r);

@@ -18,7 +18,8 @@
     "log,idx,leaf,at_ms,day,hospital,department,person,encounter,purpose,question,issuer,"     \
     "result_log,result_idx,item,kind,pack,"                                                    \
     "verdict,at_best,answer,outcome,outcome_at_ms,outcome_log,outcome_idx,reasons"
-#define ROWS_OFFERS "log,idx,visit,ordered,offered"
+/* The last one says whether the rules accept a repeat: yes, no or unknown. */
+#define ROWS_OFFERS "log,idx,visit,ordered,offered,accepted"
 
 enum { ROWS_LINE_BYTES_MAX = 256 * 1024 }; /* an entry in hex or with each byte escaped */
 

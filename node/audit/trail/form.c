@@ -8,7 +8,6 @@
 #include "node/audit/trail/trail.h"
 #include "proto/bigend.h"
 #include "proto/list.h"
-#include "proto/text.h"
 
 enum {
     DAY_MS = 86400000,
@@ -219,29 +218,6 @@ add_price(const struct trail *t, const struct trail_fact *f, size_t kind,
     }
 }
 
-static bool
-is_before(struct hr_text a, struct hr_text b)
-{
-    const bool a_other = text_is((struct view){(const uint8_t *)a.bytes, a.size}, "NEG.OTHER");
-    const bool b_other = text_is((struct view){(const uint8_t *)b.bytes, b.size}, "NEG.OTHER");
-    const int d = memcmp(a.bytes, b.bytes, a.size < b.size ? a.size : b.size);
-    return a_other != b_other ? b_other : d != 0 ? d < 0 : a.size < b.size;
-}
-
-/* The first of these reasons in alphabetical order, with NEG.OTHER last. */
-static struct hr_text
-first_reason(const struct trail *t, uint32_t codes)
-{
-    struct hr_text first = {"", 0};
-    for (size_t i = 0; i < t->reason_count; i++) {
-        const struct hr_text code = t->reasons[i];
-        if ((codes >> i & 1) != 0 && (first.size == 0 || is_before(code, first))) {
-            first = code;
-        }
-    }
-    return first;
-}
-
 static enum status
 tell_case(const struct trail *t, const struct trail_fact *f, bool prompt)
 {
@@ -252,7 +228,7 @@ tell_case(const struct trail *t, const struct trail_fact *f, bool prompt)
                                  .against = (f->flags & USE_AGAINST) != 0,
                                  .note_missing = (f->flags & USE_NOTE_MISSING) != 0,
                                  .unjudged = (f->flags & USE_UNJUDGED) != 0,
-                                 .reason = first_reason(t, f->codes),
+                                 .reason = reasons_first(&t->reasons, f->codes),
                                  .kind = f->item < TRAIL_KINDS ? (enum trail_kind)f->item
                                                                : TRAIL_OTHER_KIND,
                                  .log = t->rows[f->log].origin,
@@ -394,11 +370,12 @@ trail_against(struct trail *t, size_t i, struct trail_against *out)
     *out = (struct trail_against){
         .hospital = a->hospital, .note_missing = a->note_missing, .count = a->count};
     put_be64((uint8_t *)out->department, a->part);
-    for (size_t k = 0; k < t->reason_count; k++) {
-        if ((a->codes >> k & 1) != 0 && size + t->reasons[k].size + 2 < sizeof out->reasons) {
+    for (size_t k = 0; k < t->reasons.count; k++) {
+        if ((a->codes >> k & 1) != 0 &&
+            size + t->reasons.codes[k].size + 2 < sizeof out->reasons) {
             size += (size_t)snprintf(out->reasons + size, sizeof out->reasons - size, "%s%.*s",
-                                     size == 0 ? "" : " ", (int)t->reasons[k].size,
-                                     t->reasons[k].bytes);
+                                     size == 0 ? "" : " ", (int)t->reasons.codes[k].size,
+                                     t->reasons.codes[k].bytes);
         }
     }
     return true;

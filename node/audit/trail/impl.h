@@ -3,11 +3,12 @@
 #define NODE_AUDIT_TRAIL_IMPL_H
 
 #include "node/audit/offer.h"
+#include "node/audit/reasons.h"
 #include "node/audit/trail/clock.h"
 #include "node/audit/trail/trail.h"
 #include "node/upgrade/glance.h"
 
-enum { TRAIL_REASONS_MAX = 32, TRAIL_MONTHS_MAX = 1200, TRAIL_ASIDE_MAX = 32 };
+enum { TRAIL_MONTHS_MAX = 1200, TRAIL_ASIDE_MAX = 32 };
 
 /* Roles of facts; in each topic they are compared in this order.  An entry that nobody here can
  * read may be what others name by its hash: a question or a decision. */
@@ -139,8 +140,7 @@ struct trail_ref {
 struct trail {
     struct trail_options options;
     struct trail_totals totals;
-    size_t reason_count;
-    struct hr_text reasons[TRAIL_REASONS_MAX]; /* all codes of all packs; their bits in facts */
+    struct reasons reasons;
 
     struct trail_row *rows;
     size_t row_count, row_room;

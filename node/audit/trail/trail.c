@@ -7,7 +7,6 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/audit/trail/impl.h"
-#include "node/rules/again.h"
 #include "node/rules/facts.h"
 #include "node/upgrade/entry.h"
 #include "proto/bigend.h"
@@ -95,28 +94,6 @@ trail_report(struct trail *t, struct trail_finding *f)
 
 /* ---- opening ---- */
 
-/* List the codes of all packs, so that reasons are bits. */
-static void
-list_reasons(struct trail *t)
-{
-    const struct policy_set *set = t->options.replay.policy;
-    for (size_t i = 0; i < policy_set_count(set); i++) {
-        const struct hr_pack *pack = policy_set_pack(set, i);
-        for (size_t k = 0; k < hr_pack_exception_count(pack); k++) {
-            struct hr_text code = hr_pack_exception(pack, k)->code;
-            size_t at = 0;
-            while (at < t->reason_count &&
-                   !(t->reasons[at].size == code.size &&
-                     memcmp(t->reasons[at].bytes, code.bytes, code.size) == 0)) {
-                at++;
-            }
-            if (at == t->reason_count && at < TRAIL_REASONS_MAX) {
-                t->reasons[t->reason_count++] = code;
-            }
-        }
-    }
-}
-
 enum status
 trail_open(const struct trail_options *options, struct trail **out)
 {
@@ -126,7 +103,7 @@ trail_open(const struct trail_options *options, struct trail **out)
         return STATUS_NO_MEMORY;
     }
     t->options = *options;
-    list_reasons(t);
+    reasons_list(options->replay.policy, &t->reasons);
     return STATUS_OK;
 }
 
@@ -268,23 +245,13 @@ replay(const struct trail_reading *r, const Hr__Decided *d)
 static enum status
 judge_reasons(const struct trail *t, const Hr__Decided *d, struct trail_fact *f)
 {
-    const struct policy_set *set = t->options.replay.policy;
-    const struct hr_pack *pack = again_rules(set, d->pack_hash);
-    struct hr_decision decision;
-    f->flags |= FACT_FREE; /* unless the rules say something else */
-    enum status st = again_decide(set, d->pack_hash, d->input, &decision);
-    f->flags |= st == STATUS_NOT_FOUND ? FACT_UNJUDGED : 0;
-    if (st != STATUS_OK || decision.repeat == HR_FREE) {
-        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
-    }
-    f->flags &= (uint8_t)~FACT_FREE;
-    for (size_t i = 0; i < t->reason_count; i++) {
-        struct hr_circumstance c = {.code = t->reasons[i]};
-        enum hr_value counts = hr_circumstance_counts(pack, &decision, &c);
-        f->codes |= counts == HR_TRUE ? UINT32_C(1) << i : 0;
-        f->noted |= counts != HR_FALSE ? UINT32_C(1) << i : 0;
-    }
-    return STATUS_OK;
+    struct reasons_accepted accepted;
+    const enum status st = reasons_judge(&t->reasons, d, &accepted);
+    f->flags |= accepted.free ? FACT_FREE : 0;
+    f->flags |= accepted.unjudged ? FACT_UNJUDGED : 0;
+    f->codes = accepted.plain;
+    f->noted = accepted.noted;
+    return st;
 }
 
 static enum status
@@ -452,13 +419,8 @@ take_outcome(struct trail_reading *r, const Hr__Outcome *o)
     trail_note_who(&f, o->department, &o->person);
     for (size_t i = 0; i < o->n_codes; i++) {
         f.flags &= strcmp(o->codes[i], "NEG.OTHER") == 0 ? 0xff : (uint8_t)~FACT_OTHER;
-        for (size_t k = 0; k < t->reason_count; k++) {
-            if (text_is((struct view){(const uint8_t *)t->reasons[k].bytes, t->reasons[k].size},
-                        o->codes[i])) {
-                f.codes |= UINT32_C(1) << k;
-            }
-        }
     }
+    f.codes = reasons_given(&t->reasons, o);
     return trail_keep(r, &f);
 }
 

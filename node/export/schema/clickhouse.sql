@@ -14,4 +14,4 @@ CREATE TABLE decisions (log String, idx Int64, leaf String, at_ms Int64, day Dat
     result_log String, result_idx Nullable(Int64), item String, kind String, pack String, verdict String, at_best String, answer String,
     outcome String, outcome_at_ms Nullable(Int64), outcome_log String, outcome_idx Nullable(Int64), reasons String)
     ENGINE = MergeTree ORDER BY (log, idx);
-CREATE TABLE offers (log String, idx Int64, visit String, ordered String, offered String) ENGINE = MergeTree ORDER BY (log, idx);
+CREATE TABLE offers (log String, idx Int64, visit String, ordered String, offered String, accepted String) ENGINE = MergeTree ORDER BY (log, idx);

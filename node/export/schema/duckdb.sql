@@ -14,4 +14,4 @@ CREATE TABLE decisions AS FROM read_csv('decisions/*/*/*.csv.gz', header = true,
     at_best: 'VARCHAR', answer: 'VARCHAR', outcome: 'VARCHAR', outcome_at_ms: 'BIGINT', outcome_log: 'VARCHAR', outcome_idx: 'BIGINT',
     reasons: 'VARCHAR'});
 CREATE TABLE offers AS FROM read_csv('offers/*/*/*.csv.gz', header = true, delim = ',', quote = '"', escape = '"', hive_partitioning = false, columns = {log: 'VARCHAR',
-    idx: 'BIGINT', visit: 'VARCHAR', ordered: 'VARCHAR', offered: 'VARCHAR'});
+    idx: 'BIGINT', visit: 'VARCHAR', ordered: 'VARCHAR', offered: 'VARCHAR', accepted: 'VARCHAR'});

@@ -12,7 +12,11 @@ SELECT year, month, network, hospital,
     sum(is_item * prompt) AS prompts,
     sum(CASE WHEN ended % 32 BETWEEN 8 AND 15 THEN is_item * prompt ELSE 0 END) AS heeded,
     sum(1 - is_item) AS found,
-    sum((1 - is_item) * used) AS reports
+    sum((1 - is_item) * used) AS reports,
+    -- prompts = heeded + justified + violations + unrecorded, as on the pages and in huren figures
+    sum(CASE WHEN ended % 32 BETWEEN 16 AND 23 THEN is_item * prompt ELSE 0 END) AS justified,
+    sum(CASE WHEN ended % 32 >= 24 THEN is_item * prompt ELSE 0 END) AS violations,
+    sum(CASE WHEN ended = 0 THEN is_item * prompt ELSE 0 END) AS unrecorded
 FROM (
     -- a row for each ordered item of a visit, and one for each report of a visit
     SELECT year, month, network, hospital, is_item, max(its_prompt) AS prompt, min(its_waited) AS waited, max(its_ended) AS ended,
@@ -29,14 +33,15 @@ FROM (
                 CASE WHEN stated <> '' THEN wanted ELSE item END AS ordered,
                 CASE WHEN verdict IN ('should', 'must') AND was_offered <> 'no' THEN 1 ELSE 0 END AS one_prompt,
                 CASE WHEN at_ms + 86400000 <= heard_ms THEN 1 ELSE 0 END AS one_waited,
-                -- the outcome as one number, so that max() finds the last: time * 32, + 8 recognized or 16 repeated, + the kind
+                -- the outcome as one number, so that max() finds the last: time * 32, + 8 recognized, 16 repeated or 24 against the rules, + the kind
                 CASE WHEN outcome IN ('recognized', 'repeated')
-                    THEN coalesce(outcome_at_ms, 0) * 32 + CASE WHEN outcome = 'recognized' THEN 8 ELSE 16 END
+                    THEN coalesce(outcome_at_ms, 0) * 32 + CASE WHEN outcome = 'recognized' THEN 8 WHEN was_accepted = 'no' THEN 24 ELSE 16 END
                         + CASE WHEN kind = 'dr' THEN 0 WHEN kind = 'mr' THEN 1 WHEN kind = 'ct' THEN 2 WHEN kind = 'lab' THEN 3 ELSE 4 END
                     ELSE 0 END AS one_ended
             FROM (
                 SELECT log, at_ms, day, encounter, question, result_log, coalesce(result_idx, 0) AS result_idx, item, kind, verdict, outcome,
-                    outcome_at_ms, coalesce(visit, '') AS stated, ordered AS wanted, coalesce(offered, '') AS was_offered
+                    outcome_at_ms, coalesce(visit, '') AS stated, ordered AS wanted, coalesce(offered, '') AS was_offered,
+                    coalesce(accepted, '') AS was_accepted
                 FROM decisions LEFT JOIN offers USING (log, idx)
                 WHERE answer IN ('given', 'copy')
             ) AS offered_decisions JOIN (

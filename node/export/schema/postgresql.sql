@@ -9,7 +9,7 @@ CREATE TABLE decisions (log text, idx bigint, leaf text, at_ms bigint, day date,
     person text, encounter text, purpose text, question text, issuer text,
     result_log text, result_idx bigint, item text, kind text, pack text, verdict text, at_best text, answer text, outcome text,
     outcome_at_ms bigint, outcome_log text, outcome_idx bigint, reasons text);
-CREATE TABLE offers (log text, idx bigint, visit text, ordered text, offered text);
+CREATE TABLE offers (log text, idx bigint, visit text, ordered text, offered text, accepted text);
 \copy logs FROM 'logs.csv' (FORMAT csv, HEADER)
 \copy entries FROM PROGRAM 'find entries -name "*.csv.gz" -exec gzip -dc {} + | grep -v "^log,idx,"' (FORMAT csv)
 \copy decisions FROM PROGRAM 'find decisions -name "*.csv.gz" -exec gzip -dc {} + | grep -v "^log,idx,"' (FORMAT csv)

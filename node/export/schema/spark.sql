@@ -9,5 +9,5 @@ CREATE OR REPLACE TEMPORARY VIEW decisions (log STRING, idx BIGINT, leaf STRING,
     person STRING, encounter STRING, purpose STRING, question STRING, issuer STRING, result_log STRING, result_idx BIGINT, item STRING, kind STRING, pack STRING, verdict STRING,
     at_best STRING, answer STRING, outcome STRING, outcome_at_ms BIGINT, outcome_log STRING, outcome_idx BIGINT, reasons STRING)
     USING csv OPTIONS (path 'decisions/*/*', header 'true', escape '"');
-CREATE OR REPLACE TEMPORARY VIEW offers (log STRING, idx BIGINT, visit STRING, ordered STRING, offered STRING)
+CREATE OR REPLACE TEMPORARY VIEW offers (log STRING, idx BIGINT, visit STRING, ordered STRING, offered STRING, accepted STRING)
     USING csv OPTIONS (path 'offers/*/*', header 'true', escape '"');
