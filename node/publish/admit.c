@@ -1,6 +1,7 @@
 #include "node/publish/admit.h"
 
 #include "node/publish/erasure/erased_persons.h"
+#include "node/publish/journal/opt_out.h"
 #include "node/publish/numbers.h"
 
 /* Until when results of this patient were erased; 0: no erasure is in force. */
@@ -42,9 +43,10 @@ admit(struct publisher *p, const struct publish_message *m, const struct named *
             first = m->sent_s;
         }
     }
+    st = st == STATUS_OK ? opt_out_applies(p, named, &p->opted_out) : st;
     *out = erased_s != 0 && first <= erased_s                   ? ADMIT_ERASED
            : examined && m->withdraw == 0 && last < c->oldest_s ? ADMIT_TOO_OLD
-           : publish_is_held(c, m->report)                      ? ADMIT_RESTRICTED
+           : p->opted_out || publish_is_held(c, m->report)      ? ADMIT_RESTRICTED
                                                                 : ADMIT_OPEN;
     return st;
 }

@@ -9,6 +9,7 @@
 #include "node/publish/older.h"
 #include "node/publish/standing.h"
 
+#include "node/publish/journal/opt_out.h"
 #include "proto/list.h"
 
 enum { GIVEN_UP_MAX = 16, SEARCHED_MAX = GIVEN_UP_MAX * (NUMBERS_PERSONS_MAX + 1) };
@@ -326,6 +327,24 @@ is_first_of_group(const struct merging *g, size_t at)
     return true;
 }
 
+/* An opt-out follows the results, and a card that was given up. */
+static enum status
+carry_opt_out(struct merging *g)
+{
+    Hr__Identifier from, owner[PUBLISH_IDENTIFIERS_MAX];
+    struct named to = {.count = g->owner_count};
+    enum status st = STATUS_OK;
+    for (size_t i = 0; i < g->owner_count; i++) {
+        identifier_of(&g->owner[i], &owner[i]);
+        to.ids[i] = &owner[i];
+    }
+    for (size_t i = 0; st == STATUS_OK && i < g->searched_count; i++) {
+        identifier_of(&g->searched[i], &from);
+        st = opt_out_carry(g->p, &from, &to);
+    }
+    return st;
+}
+
 static enum status
 move_all(struct merging *g, size_t *moved)
 {
@@ -490,7 +509,8 @@ merge_patients(struct publisher *p, const struct merge *merge, enum merge_outcom
     enum status st = find_all(g);
     *outcome = g->outcome;
     if (st == STATUS_OK && g->outcome == MERGE_DONE) {
-        st = move_all(g, moved);
+        st = carry_opt_out(g);
+        st = st == STATUS_OK ? move_all(g, moved) : st;
         st = st == STATUS_OK ? note_merge(g) : st;
         *fatal = st != STATUS_OK; /* some results may have moved already */
     }

@@ -340,10 +340,13 @@ has_news(const struct planner *p, const struct result *said, const struct leaf_p
     return (stands->item->doubtful && !said->item->doubtful && settles_doubts(p, leaf)) ||
            identity_rank(said) > identity_rank(stands) ||
            strcmp(said->item->code, stands->item->code) != 0 ||
-           (p->in->held && !leaf->at->held) || patient_differs(a, b) ||
-           (a->link[0] != '\0' && strcmp(a->link, b->link) != 0) || a->images != b->images ||
-           a->reviewed != b->reviewed || a->protocol_complete != b->protocol_complete ||
-           a->detector_rows != b->detector_rows;
+           (p->in->held && !leaf->at->held) ||
+           /* It must stay restricted when an opt-out ends. */
+           (p->in->opted_out && a->held && !b->held &&
+            identity_rank(said) >= identity_rank(stands)) ||
+           patient_differs(a, b) || (a->link[0] != '\0' && strcmp(a->link, b->link) != 0) ||
+           a->images != b->images || a->reviewed != b->reviewed ||
+           a->protocol_complete != b->protocol_complete || a->detector_rows != b->detector_rows;
 }
 
 /* Was it found under the wrong item?  Urine is no blood, though the value is the same.

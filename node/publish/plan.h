@@ -113,6 +113,7 @@ struct plan_input {
     const struct publish_message *message;
     const uint8_t *ledger_key;
     bool held;         /* the message's results must be held */
+    bool opted_out;    /* because its patient opted out, if for no other reason */
     bool seen_before;  /* the same content was published once, and replaced */
     bool repeated;     /* it is the very message whose results were corrected since */
     uint64_t returned; /* entries from here on may just have come back after a restore;

@@ -213,6 +213,7 @@ add_under(struct adding *a, size_t at)
         struct plan_input in = {.message = a->m,
                                 .ledger_key = p->context->ledger_key,
                                 .held = a->admission == ADMIT_RESTRICTED,
+                                .opted_out = p->opted_out,
                                 .seen_before = f->seen_before,
                                 .repeated = f->repeated && !a->moving,
                                 .replayed = a->replayed,

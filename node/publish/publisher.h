@@ -47,6 +47,7 @@ struct publisher {
     bool by_number; /* they decide whose it is: it has no identifier, or was moved */
     bool explained; /* see struct publish_message */
     bool uncoded;   /* some result has no item (uncoded.h) */
+    bool opted_out; /* its patient has opted out; admit() sets it */
     struct report_arena *arena;
     struct pb_arena opened; /* reports that stand */
     uint8_t *memory;        /* first block of `opened` */

@@ -3,6 +3,7 @@
 #include "node/publish/channels.h"
 #include "node/publish/erasure/erased.h"
 #include "node/publish/journal/grants.h"
+#include "node/publish/journal/opt_out.h"
 #include "node/publish/journal/taken_back.h"
 #include "node/publish/returned.h"
 
@@ -36,6 +37,8 @@ apply(struct publisher *p, const Hr__JournalItem *item, bool *erased)
     case HR__JOURNAL_ITEM__WHAT_GRANT:
         st = grants_apply(p, item->grant);
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    case HR__JOURNAL_ITEM__WHAT_OPT_OUT:
+        return opted_out_apply(p, item->opt_out);
     case HR__JOURNAL_ITEM__WHAT_ERASURE:
         *erased = true;
         return apply_erasure(p, item->erasure);
