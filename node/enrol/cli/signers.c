@@ -153,7 +153,7 @@ signers_write(struct cli *cli, const struct signers *all)
         }
         randombytes_buf(lock.salt, sizeof lock.salt);
         randombytes_buf(lock.nonce, sizeof lock.nonce);
-        snprintf(path, sizeof path, "%s.pub", s->path);
+        snprintf(path, sizeof path, "%.*s.pub", (int)sizeof s->path - 1, s->path);
         struct view public = {(const uint8_t *)text,
                               charter_public_key_encode(&s->public, text)};
         if (keyfile_io_write(s->path, &s->key, s->passphrase.count > 0 ? &lock : NULL, error) !=
