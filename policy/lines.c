@@ -76,6 +76,11 @@ hr_lines_next(struct lines *l)
     l->field_count = 0;
     size_t start = l->at;
     for (;; l->at++) {
+        size_t at = l->at; /* a local variable stays in a register */
+        while (at < l->size && (unsigned char)l->text[at] >= 0x20 && l->text[at] != 0x7f) {
+            at++;
+        }
+        l->at = at;
         if (l->at >= l->size) {
             return hr_lines_refuse(l, "last line is not ended");
         }
@@ -86,7 +91,7 @@ hr_lines_next(struct lines *l)
             }
             l->fields[l->field_count++] = (struct hr_text){l->text + start, l->at - start};
             start = l->at + 1;
-        } else if ((unsigned char)c < 0x20 || c == 0x7f) {
+        } else {
             return hr_lines_refuse(l, "control character");
         }
         if (c == '\n') {

@@ -150,6 +150,10 @@ report_text(struct report_arena *a, struct view v)
         return empty;
     }
     for (size_t at = 0; at < v.count;) {
+        if (v.bytes[at] >= ' ' && v.bytes[at] < 0x7F) {
+            out[n++] = (char)v.bytes[at++];
+            continue;
+        }
         uint32_t point = 0;
         size_t length = text_next(v, at, &point);
         if (length == 0) {

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+enum { CASE_BIT = 'a' - 'A' };
+
 struct view
 text_view(const char *s)
 {
@@ -80,7 +82,7 @@ text_is_utf8(struct view v, size_t *bad_at)
     size_t at = 0;
     uint32_t point;
     while (at < v.count) {
-        size_t n = text_next(v, at, &point);
+        size_t n = v.bytes[at] < 0x80 ? 1 : text_next(v, at, &point);
         if (n == 0) {
             break;
         }
@@ -188,8 +190,15 @@ is_blank(uint32_t p)
            p == 0x205F || p == 0x3000 || p == 0xFEFF;
 }
 
-struct view
-text_trim(struct view v)
+static bool
+is_visible_ascii(uint8_t c)
+{
+    return c > ' ' && c < 0x80;
+}
+
+/* It is not inlined, so that text_trim needs no stack frame for the usual text. */
+__attribute__((noinline)) static struct view
+trim_slowly(struct view v)
 {
     uint32_t point;
     while (v.count > 0) {
@@ -214,11 +223,24 @@ text_trim(struct view v)
     return v;
 }
 
+struct view
+text_trim(struct view v)
+{
+    return v.count == 0 ||
+                   (is_visible_ascii(v.bytes[0]) && is_visible_ascii(v.bytes[v.count - 1]))
+               ? v
+               : trim_slowly(v);
+}
+
 size_t
 text_narrow(struct view v, uint8_t *out)
 {
     size_t used = 0;
     for (size_t at = 0; at < v.count;) {
+        if (v.bytes[at] < 0x80) {
+            out[used++] = v.bytes[at++];
+            continue;
+        }
         uint32_t point = 0;
         size_t n = text_next(v, at, &point);
         if (n == 3 && point >= 0xFF01 && point <= 0xFF5E) {
@@ -348,16 +370,51 @@ stands_at(struct view v, size_t at, struct view word)
            same(v.bytes + at, (const char *)word.bytes, word.count, true);
 }
 
+/* The longest word of a list that stands at the beginning of `v`, given that the byte at
+ * `offset` of such a word is `c`.  strchr skips the other words faster than a loop does. */
+static size_t
+longest_first(struct view v, const char *words, uint8_t c, size_t offset)
+{
+    size_t longest = 0;
+    for (const char *p = strchr(words, c); p != NULL; p = strchr(p + 1, c)) {
+        const size_t at = (size_t)(p - words);
+        struct view word;
+        if (at == offset || (at > offset && words[at - offset - 1] == '|')) {
+            const char *rest = p - offset;
+            if (next_word(&rest, &word) && word.count > longest && stands_at(v, 0, word)) {
+                longest = word.count;
+            }
+        }
+    }
+    return longest;
+}
+
+/* The same for a word whose last byte is `c`, at the end of `v`. */
+static size_t
+longest_last(struct view v, const char *words, uint8_t c)
+{
+    size_t longest = 0;
+    for (const char *p = strchr(words, c); p != NULL; p = strchr(p + 1, c)) {
+        const char *first = p;
+        if (p[1] != '|' && p[1] != '\0') {
+            continue;
+        }
+        while (first > words && first[-1] != '|') {
+            first--;
+        }
+        const struct view word = {(const uint8_t *)first, (size_t)(p + 1 - first)};
+        if (word.count > longest && word.count <= v.count &&
+            stands_at(v, v.count - word.count, word)) {
+            longest = word.count;
+        }
+    }
+    return longest;
+}
+
 bool
 text_is_any(struct view v, const char *words)
 {
-    struct view word;
-    while (v.count > 0 && next_word(&words, &word)) {
-        if (word.count == v.count && stands_at(v, 0, word)) {
-            return true;
-        }
-    }
-    return false;
+    return v.count > 0 && text_begins_any(v, words) == v.count;
 }
 
 bool
@@ -377,24 +434,27 @@ text_has_any(struct view v, const char *words)
 size_t
 text_begins_any(struct view v, const char *words)
 {
-    struct view word;
-    size_t longest = 0;
-    while (v.count > 0 && next_word(&words, &word)) {
-        longest = word.count > longest && stands_at(v, 0, word) ? word.count : longest;
+    /* Chinese characters share their first bytes, and differ in the third. */
+    const size_t offset = v.count >= 3 && v.bytes[0] >= 0xE0 ? 2 : 0;
+    const uint8_t c = v.count == 0 ? 0 : v.bytes[offset];
+    if (c == 0) {
+        return 0;
     }
-    return longest;
+    const size_t n = longest_first(v, words, c, offset);
+    const size_t other = text_is_letter(c) ? longest_first(v, words, c ^ CASE_BIT, offset) : 0;
+    return n > other ? n : other;
 }
 
 size_t
 text_ends_any(struct view v, const char *words)
 {
-    struct view word;
-    size_t longest = 0;
-    while (v.count > 0 && next_word(&words, &word)) {
-        bool ends = word.count <= v.count && stands_at(v, v.count - word.count, word);
-        longest = ends && word.count > longest ? word.count : longest;
+    const uint8_t c = v.count == 0 ? 0 : v.bytes[v.count - 1];
+    if (c == 0 || c == '|') {
+        return 0;
     }
-    return longest;
+    const size_t n = longest_last(v, words, c);
+    const size_t other = text_is_letter(c) ? longest_last(v, words, c ^ CASE_BIT) : 0;
+    return n > other ? n : other;
 }
 
 bool

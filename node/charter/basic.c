@@ -15,7 +15,8 @@ charter_date(int64_t at_s, char out[CHARTER_DATE_CHARS])
     struct civil c = civil_from_days((int32_t)days);
     char text[CIVIL_CHARS_MAX];
     civil_format(&c, text);
-    snprintf(out, CHARTER_DATE_CHARS, "%.10s", text);
+    memcpy(out, text, CHARTER_DATE_CHARS - 1);
+    out[CHARTER_DATE_CHARS - 1] = '\0';
 }
 
 void

@@ -21,7 +21,7 @@ quote_numbers(struct view text, size_t *count)
     bool string = false, number = false;
     for (size_t i = 0; out != NULL && i < text.count; i++) {
         char c = (char)text.bytes[i];
-        bool part = !string && c != '\0' && strchr("0123456789+-.eE", c) != NULL;
+        bool part = number && c != '\0' && strchr("0123456789+-.eE", c) != NULL;
         bool begins = !string && !number && (c == '-' || (c >= '0' && c <= '9'));
         if (begins || (number && !part)) {
             out[n++] = '"';
@@ -108,11 +108,12 @@ const json_t *
 resource_get(const json_t *o, const char *path)
 {
     while (o != NULL && path[0] != '\0') {
-        char name[NAME_CHARS];
-        size_t count = strcspn(path, "/");
-        snprintf(name, sizeof name, "%.*s", (int)count, path);
+        size_t count = 0;
+        while (path[count] != '\0' && path[count] != '/') {
+            count++;
+        }
         o = json_is_array(o) ? json_array_get(o, 0) : o;
-        o = json_object_get(o, name);
+        o = json_object_getn(o, path, count);
         path += count + (path[count] == '/');
     }
     return o;

@@ -196,7 +196,7 @@ static uint32_t
 specimens_of(struct import_run *r, const Hr__Report *report)
 {
     return specimen_join(import_specimen(r, text_view(report->specimen)),
-                         import_name_specimen(r, text_view(report->service)));
+                         specimen_of_name(text_view(report->service)));
 }
 
 static struct codemap_key
@@ -205,12 +205,12 @@ key_of(struct import_run *r, const Hr__Report *report, const Hr__Item *item, uin
     uint32_t kinds = item->specimen[0] == '\0'
                          ? whole
                          : specimen_join(import_specimen(r, text_view(item->specimen)),
-                                         import_name_specimen(r, text_view(report->service)));
+                                         specimen_of_name(text_view(report->service)));
     return (struct codemap_key){
         .system = text_view(item->local_system),
         .code = text_view(item->local_code[0] != '\0' ? item->local_code : item->name),
         .unit = text_view(item->unit),
-        .specimens = specimen_join(kinds, import_name_specimen(r, text_view(item->name)))};
+        .specimens = specimen_join(kinds, specimen_of_name(text_view(item->name)))};
 }
 
 /* Is it the susceptibility of an organism to one antibiotic, or a test for a resistance

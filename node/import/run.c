@@ -109,32 +109,13 @@ import_specimen(struct import_run *r, struct view specimen)
     return specimen_of_text(said != NULL ? text_view(said) : specimen);
 }
 
-uint32_t
-import_name_specimen(struct import_run *r, struct view name)
-{
-    uint32_t place = (uint32_t)name.count;
-    for (size_t i = 0; i < name.count; i++) {
-        place = place * 31 + name.bytes[i];
-    }
-    struct said_name *said = &r->names[place % (sizeof r->names / sizeof *r->names)];
-    if (name.count > sizeof said->text) {
-        return specimen_of_name(name);
-    }
-    if (name.count != said->count || memcmp(said->text, name.bytes, name.count) != 0) {
-        memcpy(said->text, name.bytes, name.count);
-        said->count = name.count;
-        said->kinds = specimen_of_name(name);
-    }
-    return said->kinds;
-}
-
 const struct catalog_item *
 import_find_item(struct import_run *r, struct place at, const struct codemap_key *key,
                  struct view name)
 {
     struct codemap_key whole = *key;
     char line[300], words[80];
-    whole.specimens = specimen_join(key->specimens, import_name_specimen(r, name));
+    whole.specimens = specimen_join(key->specimens, specimen_of_name(name));
     const struct catalog_item *item = codemap_find(r->o->map, &r->sender, &whole);
     if (item == NULL) {
         return NULL;

@@ -8,13 +8,6 @@
 #include "proto/hl7/hl7v2.h"
 #include "proto/report.h"
 
-/* A name of a test, and the specimens that it says. */
-struct said_name {
-    uint8_t text[48];
-    size_t count;
-    uint32_t kinds;
-};
-
 /* One run over one file. */
 struct import_run {
     const struct import_options *o;
@@ -35,10 +28,9 @@ struct import_run {
     struct view raw;
     struct problem warnings[REPORT_WARNINGS_MAX];
     size_t warning_count;
-    uint32_t ignored_record;    /* the last one that was reported as ignored */
-    uint32_t warnings_cut;      /* above REPORT_WARNINGS_MAX */
-    struct said_name names[64]; /* that came before: most files repeat a few dozen */
-    struct import_more *more;   /* the file is a part of a table; NULL: it is whole */
+    uint32_t ignored_record;  /* the last one that was reported as ignored */
+    uint32_t warnings_cut;    /* above REPORT_WARNINGS_MAX */
+    struct import_more *more; /* the file is a part of a table; NULL: it is whole */
 };
 
 /* Of a table that is read in parts: title and header, which stand before these bytes; and
@@ -134,8 +126,6 @@ const struct catalog_item *import_find_item(struct import_run *r, struct place a
 /* The kinds of specimen that this text names.  The sender's rows of the code map are applied
  * first. */
 uint32_t import_specimen(struct import_run *r, struct view specimen);
-/* specimen_of_name, quickly. */
-uint32_t import_name_specimen(struct import_run *r, struct view name);
 
 /* Remember that an item of the draft is sensitive; `code` and `name` are an alternate coding.
  */

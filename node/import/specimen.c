@@ -6,6 +6,7 @@
 #include "proto/text.h"
 
 enum { IN_TEXTS = 1, IN_NAMES = 2, IN_BOTH = IN_TEXTS | IN_NAMES };
+enum { NAME_BYTES_MAX = 43, KNOWN_NAMES = 509 };
 
 struct words {
     uint32_t kinds; /* 0: names no specimen, although it contains a word below */
@@ -76,26 +77,6 @@ static const struct words english[] = {
     {SPECIMEN_URINE, IN_TEXTS, "ur|urn|urc|urt|urns"},
     {SPECIMEN_BLOOD, IN_TEXTS, "blood|serum|plasma|bld|blda|bldv|bldc|wb|ser|plas|ppp|prp"}};
 
-/* Bytes of the longest word of a list that stands here.  All are of characters of three bytes.
- */
-static size_t
-chinese_word(struct view v, const char *list)
-{
-    size_t longest = 0;
-    while (*list != '\0') {
-        size_t n = 3;
-        while (list[n] != '\0' && list[n] != '|') {
-            n += 3;
-        }
-        if ((uint8_t)list[1] == v.bytes[1] && n > longest && n <= v.count &&
-            memcmp(v.bytes, list, n) == 0) {
-            longest = n;
-        }
-        list += n + (list[n] == '|');
-    }
-    return longest;
-}
-
 /* Bytes of the longest English word of a list that stands here whole. */
 static size_t
 english_word(struct view v, const char *list)
@@ -121,7 +102,7 @@ kinds_of(struct view v, uint32_t in)
         n = 0;
         for (size_t i = 0; i < rows; i++) {
             size_t length = (list[i].in & in) == 0 ? 0
-                            : wide                 ? chinese_word(rest, list[i].words)
+                            : wide                 ? text_begins_any(rest, list[i].words)
                                                    : english_word(rest, list[i].words);
             hit = length > n ? list[i].kinds : hit;
             n = length > n ? length : n;
@@ -148,12 +129,36 @@ specimen_of_text(struct view specimen)
     return others != 0 && others != kinds && !is_list(specimen) ? others : kinds; /* 血性胸水 */
 }
 
-uint32_t
-specimen_of_name(struct view name)
+static uint32_t
+kinds_of_name(struct view name)
 {
     uint32_t kinds = kinds_of(name, IN_NAMES);
     return kinds == 0 && text_begins_any(text_trim(name), "u-") > 0 ? (uint32_t)SPECIMEN_URINE
                                                                     : kinds; /* U-K, U-GLU */
+}
+
+/* A laboratory repeats a few hundred names, so each thread remembers the recent ones. */
+uint32_t
+specimen_of_name(struct view name)
+{
+    static _Thread_local struct known_name {
+        uint8_t text[NAME_BYTES_MAX], count;
+        uint32_t kinds;
+    } known[KNOWN_NAMES];
+    uint32_t place = (uint32_t)name.count;
+    if (name.count == 0 || name.count > NAME_BYTES_MAX) {
+        return kinds_of_name(name);
+    }
+    for (size_t i = 0; i < name.count; i++) {
+        place = place * 31 + name.bytes[i];
+    }
+    struct known_name *k = &known[place % KNOWN_NAMES];
+    if (k->count != name.count || memcmp(k->text, name.bytes, name.count) != 0) {
+        memcpy(k->text, name.bytes, name.count);
+        k->count = (uint8_t)name.count;
+        k->kinds = kinds_of_name(name);
+    }
+    return k->kinds;
 }
 
 uint32_t

@@ -303,12 +303,12 @@ value_critical(const Hr__Item *item)
 {
     double number;
     int bound;
-    if (item->critical || !read_value(item, &number, &bound)) {
-        return item->critical;
+    if (item->critical) {
+        return true;
     }
     for (size_t i = 0; i < sizeof limits / sizeof *limits; i++) {
         double factor = strcmp(item->code, limits[i].code) == 0 ? factor_of(item->unit, i) : 0;
-        if (factor != 0) {
+        if (factor != 0 && read_value(item, &number, &bound)) {
             number = round(number * factor * 1e6) / 1e6;
             bool beyond =
                 number < limits[i].low || (limits[i].high > 0 && number > limits[i].high);

@@ -27,7 +27,7 @@ to_plain(const char *text, char out[SPELLING_CHARS])
     }
     v = (struct view){narrow, text_narrow(v, narrow)};
     while (v.count > 0) { /* no replacement is longer than what it replaces */
-        size_t k = 0;
+        size_t k = v.bytes[0] > ' ' && v.bytes[0] < 0x80 ? sizeof signs / sizeof *signs : 0;
         while (k < sizeof signs / sizeof *signs && !text_begins(v, signs[k][0])) {
             k++;
         }
@@ -174,7 +174,7 @@ spelling_converts(const char *a, const char *b, int *power)
     char x[SPELLING_CHARS], y[SPELLING_CHARS];
     struct term s[2], t[2];
     *power = 0;
-    if (!read_unit(a, x, s) || !read_unit(b, y, t)) {
+    if (strcmp(a, b) == 0 || !read_unit(a, x, s) || !read_unit(b, y, t)) {
         return strcmp(a, b) == 0;
     }
     *power = (s[0].power - s[1].power) - (t[0].power - t[1].power);

@@ -214,8 +214,8 @@ rounds(const struct facts_source *g, const Hr__QualityRow *q)
 {
     enum { ORGANISERS = HR__DECISION__ORGANISER__OF__provincial + 1 }; /* 0: unknown */
     const Hr__Round *keep[2 * ORGANISERS + 1] = {NULL};
-    char year[11]; /* not a day, but before all days of that year */
-    snprintf(year, sizeof year, "%.4s", g->examined);
+    char year[5] = ""; /* not a day, but before all days of that year */
+    memcpy(year, g->examined, 4);
     for (size_t i = 0; i < q->n_rounds; i++) {
         const Hr__Round *r = q->rounds[i];
         int organiser = choice(&hr__decision__organiser__of__descriptor, r->organiser);
@@ -252,10 +252,10 @@ rounds(const struct facts_source *g, const Hr__QualityRow *q)
 static Hr__Decision__HalfYears *
 halves(const struct facts_source *g, const Hr__QualityRow *q)
 {
-    char now[7];
+    char now[] = "YYYYH2";
     const Hr__HalfYear *last = NULL;
-    snprintf(now, sizeof now, "%.4sH%d", g->decided,
-             g->decided[5] == '0' && g->decided[6] < '7' ? 1 : 2);
+    memcpy(now, g->decided, 4);
+    now[5] = g->decided[5] == '0' && g->decided[6] < '7' ? '1' : '2';
     for (size_t i = 0; i < q->n_institution_halves; i++) {
         const Hr__HalfYear *h = q->institution_halves[i];
         bool later = last == NULL || strcmp(h->half, last->half) >= 0;

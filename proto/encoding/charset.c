@@ -303,6 +303,9 @@ look(struct view b)
             s.ascii = s.ascii && b.bytes[at] != 0x1B;
             before = 0;
             at++;
+            while (!s.ascii && at < b.count && b.bytes[at] < 0x80) {
+                at++;
+            }
             continue;
         }
         size_t n = text_next(b, at, &point);

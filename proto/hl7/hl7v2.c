@@ -256,22 +256,37 @@ hl7_next_segment(struct hl7_cursor *c, struct hl7_segment *s)
     return true;
 }
 
+/* Count the separators in the next eight bytes. */
+static uint32_t
+separators_in_word(const uint8_t *bytes, char separator)
+{
+    const uint64_t ones = UINT64_MAX / 255, low_bits = 0x7F * ones;
+    uint64_t word;
+    memcpy(&word, bytes, sizeof word);
+    word ^= (uint8_t)separator * ones;
+    const uint64_t zero_bytes = ~(((word & low_bits) + low_bits) | word | low_bits);
+    return (uint32_t)((zero_bytes >> 7) * ones >> 56);
+}
+
+/* Most pieces have a few bytes, so a call of memchr for each would cost more than it saves. */
 struct view
 hl7_piece(struct view v, char separator, uint32_t n)
 {
-    for (; n > 0; n--) {
-        const uint8_t *end =
-            v.count == 0 || separator == '\0' ? NULL : memchr(v.bytes, separator, v.count);
-        size_t count = end == NULL ? v.count : (size_t)(end - v.bytes);
-        if (n == 1) {
-            return (struct view){v.bytes, count};
-        }
-        if (end == NULL) {
-            break;
-        }
-        v = view_from(v, count + 1);
+    size_t at = 0;
+    if (n == 0 || v.count == 0 || separator == '\0') {
+        return (struct view){v.bytes, n == 1 ? v.count : 0};
     }
-    return (struct view){v.bytes, 0};
+    for (uint32_t here; n > 1 && v.count - at >= 8 &&
+                        (here = separators_in_word(v.bytes + at, separator)) < n - 1;
+         at += 8) {
+        n -= here;
+    }
+    for (; n > 1 && at < v.count; at++) {
+        n -= v.bytes[at] == (uint8_t)separator;
+    }
+    const uint8_t *end = at == v.count ? NULL : memchr(v.bytes + at, separator, v.count - at);
+    return (struct view){v.bytes + at,
+                         end == NULL ? v.count - at : (size_t)(end - v.bytes) - at};
 }
 
 bool
@@ -292,8 +307,8 @@ hl7_next_piece(struct view *rest, char separator, bool *started, struct view *pi
 struct view
 hl7_field(const struct hl7_delimiters *d, const struct hl7_segment *s, uint32_t n)
 {
-    bool header = strcmp(s->name, "MSH") == 0 || strcmp(s->name, "BHS") == 0 ||
-                  strcmp(s->name, "FHS") == 0;
+    bool header = memcmp(s->name, "MSH", 4) == 0 || memcmp(s->name, "BHS", 4) == 0 ||
+                  memcmp(s->name, "FHS", 4) == 0;
     assert(n > 0);
     if (header && n == 1) {
         return (struct view){s->text.bytes + 3, s->text.count > 3 ? 1 : 0};

@@ -50,7 +50,7 @@ struct importer {
     struct cli *cli;
     struct caller *caller;
     const char *network;
-    struct waiting_report waiting[ATOMIC_REPORTS];
+    struct waiting_report *waiting; /* room for ATOMIC_REPORTS, which is not zeroed */
     size_t count, bytes;
     json_t *reports; /* the JSON arguments that go with the waiting reports */
     struct importer_counts counts;
@@ -112,13 +112,14 @@ importer_open(struct cli *cli, const char *network)
     }
     im->cli = cli;
     im->network = network;
+    im->waiting = malloc(ATOMIC_REPORTS * sizeof *im->waiting);
     im->caller = caller_open(cli);
     im->reports = json_array();
     im->settled = json_array();
     im->unsettled = json_array();
     im->answers = json_array();
-    if (im->caller == NULL || im->reports == NULL || im->settled == NULL ||
-        im->unsettled == NULL || im->answers == NULL) {
+    if (im->waiting == NULL || im->caller == NULL || im->reports == NULL ||
+        im->settled == NULL || im->unsettled == NULL || im->answers == NULL) {
         importer_close(im);
         return NULL;
     }
@@ -159,6 +160,7 @@ importer_close(struct importer *im)
     for (size_t i = 0; i < im->kept_count; i++) {
         free((void *)(uintptr_t)im->kept[i].bytes);
     }
+    free(im->waiting);
     caller_close(im->caller);
     json_decref(im->reports);
     json_decref(im->settled);

@@ -9,7 +9,8 @@
 
 enum {
     PATTERN_BYTES = 64, /* longest word of names.csv, folded */
-    FILTER_BITS = 1 << 13
+    FILTER_BITS = 1 << 13,
+    BUCKETS = 1 << 10
 };
 
 struct pattern { /* a text of names.csv, folded */
@@ -19,6 +20,7 @@ struct pattern { /* a text of names.csv, folded */
     enum catalog_match match;
     bool open_left, open_right; /* letters may stand there */
     bool capitals;              /* matches capitals only */
+    const struct pattern *next; /* in its bucket */
 };
 
 struct sensitive {
@@ -29,6 +31,7 @@ struct sensitive {
     size_t code_count;
     uint8_t filter[FILTER_BITS / 8]; /* a bit for the first three bytes of each word */
     uint8_t whole[FILTER_BITS / 8];  /* a bit for each pattern, by length, begin and end */
+    const struct pattern *buckets[BUCKETS]; /* by their first two bytes */
 };
 
 static bool
@@ -44,6 +47,12 @@ filter_bit(const uint8_t *bytes)
 {
     return ((size_t)bytes[0] * 31 + (size_t)bytes[1] * 257 + (size_t)bytes[2] * 5) %
            FILTER_BITS;
+}
+
+static size_t
+bucket_of(const uint8_t *bytes)
+{
+    return ((size_t)bytes[0] * 67 + bytes[1]) % BUCKETS;
 }
 
 static size_t
@@ -78,6 +87,8 @@ add_pattern(struct sensitive *s, const char *text, enum catalog_match match)
     }
     size_t whole = whole_bit(f.upper, f.count);
     s->whole[whole / 8] |= (uint8_t)(1u << whole % 8);
+    p.next = s->buckets[bucket_of(f.upper)];
+    s->buckets[bucket_of(f.upper)] = &s->patterns[s->count];
     s->patterns[s->count++] = p;
 }
 
@@ -210,8 +221,8 @@ has_word(const struct sensitive *s, const struct folded *f, enum catalog_match m
         if (match == MATCH_WORD && (s->filter[bit / 8] >> bit % 8 & 1) == 0) {
             continue;
         }
-        for (size_t i = 0; i < s->count; i++) {
-            const struct pattern *p = &s->patterns[i];
+        for (const struct pattern *p = s->buckets[bucket_of(f->upper + at)]; p != NULL;
+             p = p->next) {
             if (p->match == match && stands_at(p, f, at, false) &&
                 !is_excepted(s, f, at, at + p->count)) {
                 return true;

@@ -167,8 +167,8 @@ read_beside(struct making *s, const struct csv_row *row)
                                       : _("says that nobody has reviewed the result"),
                         cell.count < 40 ? cell : text_view(""));
         }
-        uint32_t named = what[i] == BESIDE_SPECIMEN ? import_specimen(r, cell)
-                                                    : import_name_specimen(r, cell);
+        uint32_t named =
+            what[i] == BESIDE_SPECIMEN ? import_specimen(r, cell) : specimen_of_name(cell);
         if ((named & SPECIMEN_BLOOD) == 0 && named != 0) {
             snprintf(line, sizeof line, _("says that the specimen is %s"),
                      words_english() ? specimen_words(named, words) : specimen_text(named));
@@ -196,7 +196,7 @@ find_item(struct making *s, const struct csv_row *row)
         .unit = get(s, row, COLUMN_UNIT),
         .specimens =
             specimen_join(specimen_join(import_specimen(r, get(s, row, COLUMN_SPECIMEN)),
-                                        import_name_specimen(r, get(s, row, COLUMN_SERVICE))),
+                                        specimen_of_name(get(s, row, COLUMN_SERVICE))),
                           s->beside)};
     const struct catalog_item *item = NULL;
     if (catalog_by_code(codemap_catalog(r->o->map), key.code) != NULL) {
