@@ -202,13 +202,17 @@ enrol_receive(const char *home, const struct charter *c, struct view request, in
               struct enrol_record *out, char error[ENROL_ERROR_CHARS])
 {
     struct request q;
-    int lock;
+    int lock = -1;
     *out = (struct enrol_record){0};
     if (request_decode(request, &q) != STATUS_OK) {
         return fail(STATUS_MALFORMED, error, _("this is not a request that huren join wrote"));
     }
-    enum status st = record_lock(home, &lock, error);
-    st = st == STATUS_OK ? record_read(home, c, q.id, now_s, out, error) : st;
+    /* Only the first request writes, so the daemon answers the others without waiting. */
+    enum status st = record_read(home, c, q.id, now_s, out, error);
+    if (st == STATUS_OK && out->state == ENROL_INVITED) {
+        st = record_lock(home, &lock, error);
+        st = st == STATUS_OK ? record_read(home, c, q.id, now_s, out, error) : st;
+    }
     st = st == STATUS_OK ? keep_request(home, &q, now_s, out, error) : st;
     record_unlock(home, lock);
     return st;

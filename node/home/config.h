@@ -107,6 +107,8 @@ struct config {
     const char *mllp_certificate, *mllp_key, *mllp_clients;
     size_t mllp_sender_count;
     const char *const *mllp_senders;
+    bool
+        map_exact; /* `map: exact`: huren import maps the names that are those of the catalog */
     /* Results and texts that are older are erased; 0: all are kept. */
     uint32_t keep_years;
     struct preselect_days preselect_days;

@@ -294,6 +294,10 @@ config_write(const struct config *c, char *out, size_t out_bytes, size_t *count)
     put_preselect(&w, &c->preselect_days);
     put_http(&w, c);
     put_mllp(&w);
+    put(&w, _("\n# Let huren import map the tests that have exactly the name of a catalog "
+              "item.  See "
+              "huren help map.\n"));
+    put(&w, "%smap: exact\n", c->map_exact ? "" : "# ");
     put_alarm(&w);
     put_backup(&w);
     put_imaging_all(&w, c);

@@ -22,7 +22,11 @@ up 3
 # -- files that the pages name ----------------------------------------------------------------
 files=$work/files
 mkdir -p "$work/bin" "$files/scripts" "$files/drafts" "$files/stick"
-printf '#!/bin/bash\nexec "%s" "$@"\n' "$HUREN" >"$work/bin/huren"
+cat >"$work/bin/huren" <<END
+#!/bin/bash
+[[ "\$1" != network || \$page != county && \$page != offline ]] || exec python3 -S "$top/$lib/guide.py" type "$HUREN" "\$@"
+exec "$HUREN" "\$@"
+END
 printf '#!/bin/bash\n[ $# = 0 ]\n' | tee "$files/scripts/test.sh" >"$files/scripts/demo.sh" # CI runs both
 # This run is a part of building and testing: of those commands the words alone are checked.
 cat >"$files/scripts/build.sh" <<END
@@ -84,16 +88,33 @@ list_hospital() { # [FOLDER]: the authority lists the hospital that just made it
     ) >"$work/list.log" 2>&1 || fail "the authority cannot list the hospital: $(cat "$work/list.log")"
     cp "$a/members-2.charter" .
 }
-list_by_stick() { # the same in a county without a network; its authority reads out the hash of its root
-    HR_OFFLINE=1 HR_REPLICATION=full "$top/scripts/alliance.sh" up county 3
-    (a=$desk/county/authority && list_hospital && "$HUREN" --home "$a" bundle exchange stick) >/dev/null
-    root=$("$HUREN" --home "$desk/county/authority" --json charter show root:1 |
-        python3 -c 'import json, sys; print(json.loads(sys.stdin.readline())["hash"])')
+port() { python3 -S -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'; }
+start_node() { systemctl enable --now huren; started+=("$(cat node.pid)"); }
+joins() { # INVITATION: the last group of the fingerprint that its hospital reads out
+    "$HUREN" --home "$(basename "$1" .invitation)" join "$1" --listen "tcp://127.0.0.1:$(port)" --http 127.0.0.1:0 |
+        sed -n 's/^ *[0-9 ]\{20\}//p'
 }
 before() { # COMMAND
     case "$page: $1" in
-        "offline: huren bundle apply"*) [ -d county ] || list_by_stick ;;
-        "hospital: huren charter show"*) list_hospital "$files" ;;
+        "county: huren network create"* | "offline: huren network create"*)
+            rm -f ./*.{charter,yaml,csv,key,pub} # a network begins in an empty folder
+            python3 "$top/$lib/guide.py" workbooks en . ;;
+        "county: huren network approve"*)
+            start_node
+            first=$(joins invitations/420581001.invitation) second=$(joins invitations/420581002.invitation) ;;
+        "offline: huren join"*) export HUREN_HOME=$desk/420581001 ;;
+        "offline: huren network approve"*)
+            export HUREN_HOME=$desk/home
+            first=$(joins stick/420581001.invitation) second=$(joins stick/420581002.invitation) ;;
+        "offline: huren bundle"*) [ -z "$(find stick -name '*.hrb')" ] || export HUREN_HOME=$desk/420581001 ;;
+        "hospital: huren join"*)
+            "$HUREN" --home "$a" network invite 420581001 --name 某县人民医院 >/dev/null 2>&1
+            mv invitations/* . ;;
+        "hospital: huren import results"*) # an authority that keeps its sources by hand can invite, too
+            start_node
+            list_hospital "$files"
+            wait_status home 60 "n['member']"
+            python3 "$top/$lib/guide.py" workbooks en . ;;
         "hospital: huren import --dry-run"*) wait_status home 60 "all(g['state'] == 'open' for g in n['signing'].values())" ;;
         "hospital: huren lookup"*) wait_index home h1 2 2 ;;
         "outcome: "*recognized | "doubt: "*value*) ask_h3 && learn "$work/out" ;;
@@ -111,7 +132,7 @@ before() { # COMMAND
         "charter: huren charter keygen"*) rm wang.key* ;;
         "charter: huren charter merge"*) "$HUREN" charter sign members-2.charter --key wang.key -o wang.charter \
             --passphrase-file wang.pass >/dev/null ;;
-        "county: huren init"*)
+        "founding: huren init"*)
             rm -f ./*.{charter,yaml,csv,key,pub} # a network begins in an empty folder
             for h in h1 h2; do
                 "$HUREN" --home $h init --institution $h --name $h --network $NET >/dev/null && cp $h/join joins/$h.join
@@ -134,19 +155,20 @@ after() { # CODE PROMISED PLACE COMMAND
     fail "$3: exit code $1, the page promises $2: $4"
     head -c 1500 "$said"
 }
-write() { cat >"$1"; } # FILE: as the page shows it
+write() { [[ $1 == *.xlsx ]] || cat >"$1"; } # FILE: as the page shows it; `before` makes the workbooks
 
 # -- the pages ------------------------------------------------------------------------------------
 run_page() { # PAGE HOME
-    local page=$1 desk=$work/desk/$1 port
+    local -x page=$1
+    local desk=$work/desk/$1 port
     mkdir -p "$work/desk"
     cp -a "$files" "$desk"
     cd "$desk"
-    port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
+    port=$(port)
     python3 "$top/$lib/manual.py" script "$top/${3:-node/manual/en/$page.md}" |
         sed "s#/var/lib/huren#$desk/home#g; s#/mnt/stick#$desk/stick#g; s#/usr/local#$desk/usr#g
              s#/tmp/alliance#$desk/alliance#g; s#build/dev/#build/#g
-             s#10\.1\.0\.[0-9]*:7411#127.0.0.1:$port#g; s#1f2e3d4c/17#\$decision#g; s#5a6b7c8d/40#\$doubt#g; s#[0-9a-f]\{64\}#\$root#g" >page.sh
+             s#10\.1\.0\.[0-9]*:7411#127.0.0.1:$port#g; s#1f2e3d4c/17#\$decision#g; s#5a6b7c8d/40#\$doubt#g; s#=1177#=\$first#; s#=2680#=\$second#" >page.sh
     export HUREN_HOME=${2:-$desk/home} PATH=$work/bin:$PATH
     started=()
     failed=0
@@ -166,6 +188,7 @@ wanted=$*
 page readme "" README.md
 page hospital ""
 page county ""
+page founding ""
 page offline ""
 page regulator "$A/regulator"
 page vendor ""

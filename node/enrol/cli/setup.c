@@ -197,9 +197,9 @@ run_init(struct cli *cli, const struct setup *s, const char *institution, const 
     const char *const given[][2] = {{"--institution", institution}, {"--name", name},
                                     {"--network", network},         {"--listen", s->listen},
                                     {"--advertise", s->advertise},  {"--http", s->http}};
-    const char *argv[2 * (sizeof given / sizeof *given) + 2] = {"init"};
+    const char *argv[2 * (sizeof given / sizeof *given) + 3] = {"init", "--map-exact"};
     struct cli quiet = *cli;
-    int argc = 1;
+    int argc = 2;
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
         if (given[i][1] != NULL) {
             argv[argc++] = given[i][0];

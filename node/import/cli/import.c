@@ -702,9 +702,18 @@ cmd_import(struct cli *cli, int argc, char **argv)
                         ? CLI_TROUBLE /* the error was written */
                         : cli_error(cli, CLI_TROUBLE,
                                     "cannot read which items are sensitive from the home");
+    const bool maps_itself = exit_code == CLI_NO && im.unmapped > 0 && im.importer != NULL &&
+                             !retry && maps.count == 0 && config != NULL && config->map_exact &&
+                             (network == NULL || config->network_count == 1);
+    const bool whole =
+        maps_itself && im.refused == 0 && importer_counts(im.importer)->kept_out == 0;
     unmapped_free(im.collects);
     importer_close(im.importer);
     config_free(config);
     codemap_free(m);
+    if (maps_itself) {
+        int mapped = map_after_import(cli);
+        exit_code = whole || mapped > exit_code ? mapped : exit_code;
+    }
     return exit_code;
 }

@@ -130,8 +130,9 @@ list_exact(struct cli *cli, const struct codemap *m, const json_t *codes, const 
     return count;
 }
 
-int
-map_exact(struct cli *cli, bool dry_run)
+/* Add the rows of the exact matches.  *matched gets their number. */
+static int
+add_exact(struct cli *cli, bool dry_run, size_t *matched)
 {
     struct cli listing = *cli;
     listing.json = true;
@@ -152,7 +153,28 @@ map_exact(struct cli *cli, bool dry_run)
     codemap_free(m);
     free(cells);
     json_decref(listing.answers);
+    *matched = count;
+    return code;
+}
+
+int
+map_exact(struct cli *cli, bool dry_run)
+{
+    size_t matched;
+    int code = add_exact(cli, dry_run, &matched);
     return code == CLI_YES && !dry_run ? import_retry(cli) : code;
+}
+
+int
+map_after_import(struct cli *cli)
+{
+    size_t matched;
+    if (!cli->json) {
+        cli_print(cli,
+                  "config.yaml has `map: exact`, so exact names are mapped now; check them:\n");
+    }
+    int code = add_exact(cli, false, &matched);
+    return code != CLI_YES ? code : matched > 0 ? import_retry(cli) : CLI_NO;
 }
 
 int

@@ -10,22 +10,26 @@ if [ -z "${INSTALLED_INSIDE:-}" ]; then
     INSTALLED_INSIDE=1 exec unshare -m --propagation private bash "$0" "$@"
 fi
 . tests/e2e/lib/common.sh
-top=/mnt system=/mnt/system # seen by this scenario alone
+top=/mnt # seen by this scenario alone
 mount -t tmpfs none "$top"
-mkdir "$top/upper" "$top/work" "$system"
 mount -t cgroup2 none /sys/fs/cgroup
-mount -t overlay none -o "lowerdir=/,upperdir=$top/upper,workdir=$top/work" "$system"
-rm -rf "$system"/etc/systemd/system/*.wants
-: >"$system/etc/fstab"
-: >"$system/etc/machine-id"
-mkdir "$system/made"
+new_system() { # NAME: it becomes $system
+    system=$top/$1
+    mkdir "$system" "$system.upper" "$system.work"
+    mount -t overlay none -o "lowerdir=/,upperdir=$system.upper,workdir=$system.work" "$system"
+    rm -rf "$system"/etc/systemd/system/*.wants
+    : >"$system/etc/fstab"
+    : >"$system/etc/machine-id"
+    mkdir "$system/made"
+}
+new_system system
 
 inside() { nsenter -t "$first" -a env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive "$@"; }
 boot() { # until systemd has started everything
     group=$(mktemp -d /sys/fs/cgroup/huren.XXXXXX) # its control groups are made in this one
     (
         echo "$BASHPID" >"$group/cgroup.procs"
-        exec systemd-nspawn -D "$system" --private-network --register=no --keep-unit --machine="huren-$$" --console=pipe --boot
+        exec systemd-nspawn -D "$system" --private-network --register=no --keep-unit --machine="huren-$$-${system##*/}" --console=pipe --boot
     ) </dev/null >>"$work/boot.log" 2>&1 &
     nspawn=$!
     for _ in $(seq 300); do
