@@ -1,13 +1,9 @@
-/* commands/tokens.h: the tokens of a home (live/token.h). */
+/* commands/tokens.h: the tokens of a home (tokens/token.h). */
 #ifndef NODE_COMMANDS_TOKENS_H
 #define NODE_COMMANDS_TOKENS_H
 
 #include "node/commands/cli.h"
-#include "node/home/file_io.h"
-#include "node/live/token.h"
-
-/* Read HOME/tokens; a home without this file has none.  False: `error` has one line. */
-bool tokens_load(const char *home, struct live_tokens *out, char error[FILE_ERROR_CHARS]);
+#include "node/tokens/token_io.h"
 
 /* Make a token and store its hash.  `name` may be NULL.  False: an error was written. */
 MUST_USE bool tokens_issue(struct cli *cli, enum live_role role, const char *name,

@@ -3,12 +3,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
+#include "node/live/api_input.h"
 #include "node/live/desk/doctor.h"
 #include "node/live/meant.h"
 #include "node/live/openapi.h"
 #include "node/live/problem.h"
+#include "node/live/ticket.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -69,6 +70,17 @@ give(struct turn *t, const json_t *o)
     turn_body(t, value_type, o == NULL ? NULL : json_dumps(o, JSON_COMPACT));
 }
 
+/* False: the request has been refused. */
+static bool
+is_within_limit(struct turn *t, const struct ask *a, const json_t *question)
+{
+    bool within = gate_question(t, a, question);
+    if (!within) {
+        refuse(t, 429, NULL, gate_limit_text());
+    }
+    return within;
+}
+
 /* A link that opens the doctor's page of one patient: the question is kept here, so that no
  * identifier stands in an address. */
 static void
@@ -82,13 +94,13 @@ launch(struct turn *t, const struct live_token *token, json_t *args)
         refuse(t, 400, wrong.member, wrong.text);
         return;
     }
+    if (!is_within_limit(t, ask_find("lookup"), args)) {
+        return;
+    }
+    char url[TICKET_URL_CHARS];
     const char *id = live_launch_add(&t->site->sessions, token, t->q->chance, json_incref(args),
                                      NULL, t->q->now_s);
-    json_t *o = id == NULL
-                    ? NULL
-                    : json_pack("{s:o,s:s}", "url",
-                                json_sprintf("%s/open/%s", t->site->options.public_url, id),
-                                "page", id);
+    json_t *o = json_pack("{s:s,s:s}", "url", ticket_url(t, id, url), "page", id);
     give(t, o);
     json_decref(o);
 }
@@ -233,75 +245,24 @@ ask(struct turn *t, const struct ask *a, const json_t *question)
 /* ---- the call ------------------------------------------------------------------------------
  */
 
-/* The token that the request shows; NULL: it was refused. */
-static const struct live_token *
-find_token(struct turn *t)
-{
-    static const char bearer[] = "Bearer";
-    const struct site_options *o = &t->site->options;
-    const char *text = t->q->authorization;
-    size_t scheme = strcspn(text, " \t");
-    bool shown = scheme == strlen(bearer) && strncasecmp(text, bearer, scheme) == 0;
-    text += scheme + strspn(text + scheme, " \t");
-    const struct live_token *found = shown ? live_token_find(o->tokens(o->ctx), text) : NULL;
-    if (found == NULL) {
-        refuse(t, 401, NULL, shown ? "this token is not valid, or was revoked" : NULL);
-    }
-    return found;
-}
-
-/* What stands in the body is not repeated: it names a patient. */
-json_t *
-api_body(struct turn *t)
-{
-    static const uint8_t mark[] = {0xef, 0xbb, 0xbf}; /* .NET writes it (RFC 8259, 8.1) */
-    struct view v = t->q->body;
-    char text[DETAIL_CHARS];
-    json_error_t wrong;
-    if (v.count >= sizeof mark && memcmp(v.bytes, mark, sizeof mark) == 0) {
-        v = view_from(v, sizeof mark);
-    }
-    if (v.count == 0) {
-        return json_object();
-    }
-    if (!text_is_utf8(v, NULL)) {
-        refuse(t, 400, NULL, "the body is not in UTF-8: JSON is sent in no other encoding");
-        return NULL;
-    }
-    json_t *o = json_loadb((const char *)v.bytes, v.count, JSON_REJECT_DUPLICATES, &wrong);
-    if (json_is_object(o)) {
-        return o;
-    }
-    if (o != NULL) {
-        snprintf(text, sizeof text, "the body has to be a JSON object, such as {\"a\": 1}");
-    } else {
-        snprintf(text, sizeof text, "%s in line %d, column %d of the body",
-                 json_error_code(&wrong) == json_error_duplicate_key
-                     ? "a member stands twice"
-                     : "this is no JSON: there is a mistake",
-                 wrong.line, wrong.column);
-    }
-    json_decref(o);
-    refuse(t, 400, NULL, text);
-    return NULL;
-}
-
 static void
 answer(struct turn *t, const struct live_token *token, const char *name, json_t *args)
 {
     const struct ask *a = ask_find(name);
     struct ask_wrong wrong = {.member = ""};
-    if (a == NULL && token->role != LIVE_INTEGRATION) {
-        refuse_role(t, 1U << LIVE_INTEGRATION);
-    } else if (strcmp(name, "launch") == 0) {
+    bool launches = strcmp(name, "launch") == 0;
+    if (a == NULL ? token->role != LIVE_INTEGRATION : !ask_may(a, token->role)) {
+        refuse_role(t, a == NULL ? 1U << LIVE_INTEGRATION : a->roles);
+        return;
+    }
+    api_normalize(t, launches ? ask_find("lookup") : a, args);
+    if (launches) {
         launch(t, token, args);
     } else if (a == NULL) {
         orders(t, token, args);
-    } else if (!ask_may(a, token->role)) {
-        refuse_role(t, a->roles);
     } else if (!ask_check(a, args, &wrong)) {
         refuse(t, 400, wrong.member, wrong.text);
-    } else {
+    } else if (is_within_limit(t, a, args)) {
         (a->rows && wants_value(t->q->accept) ? ask_rows : ask)(t, a, args);
     }
 }
@@ -311,16 +272,21 @@ api_answer(struct turn *t, const char *name)
 {
     (void)words_speak(true);                                /* whatever the last page spoke */
     if (!t->q->post && strcmp(name, "openapi.json") == 0) { /* it tells nothing of this node */
-        json_t *o = openapi(t->site->options.public_url);
+        const struct policy_set *packs = t->site->options.all_packs(t->site->options.ctx);
+        json_t *o = packs == NULL ? NULL : openapi(t->site->options.public_url, packs);
         give(t, o);
         json_decref(o);
         return;
     }
-    const struct live_token *found = find_token(t);
-    if (found == NULL) {
+    const struct live_token token = t->token;
+    if (token.role == LIVE_NOBODY) {
+        refuse(t, 401, NULL,
+               t->expired ? "this token has expired"
+               : t->q->authorization[0] != '\0'
+                   ? "this token is not valid, or was revoked: send Authorization: Bearer TOKEN"
+                   : NULL);
         return;
     }
-    struct live_token token = *found; /* the list may be read again meanwhile */
     t->a->trusted = true;
     if (strcmp(name, "launch") != 0 && strcmp(name, "orders") != 0 &&
         strcmp(name, "results") != 0 && ask_find(name) == NULL) {

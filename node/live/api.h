@@ -7,7 +7,4 @@
 /* Answer a request for /api/v1/NAME. */
 void api_answer(struct turn *t, const char *name);
 
-/* The object in the body; no body is an empty one.  NULL: it was refused. */
-json_t *api_body(struct turn *t);
-
 #endif

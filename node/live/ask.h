@@ -13,7 +13,7 @@
 
 #include <jansson.h>
 
-#include "node/live/token.h"
+#include "node/tokens/token.h"
 
 enum { ASK_MEMBERS_MAX = 20, ASK_TEXTS_MAX = 64, ASK_ITEMS_MAX = 256, ASK_ERROR_CHARS = 500 };
 

@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "node/live/metrics.h"
 #include "node/rules/page.h"
@@ -53,16 +52,6 @@ health_is(const char *path)
            strcmp(path, "/metrics") == 0;
 }
 
-static bool
-may_ask(const struct turn *t)
-{
-    static const char bearer[] = "Bearer ";
-    const struct site_options *o = &t->site->options;
-    const char *shown = t->q->authorization;
-    return t->q->near || (strncasecmp(shown, bearer, strlen(bearer)) == 0 &&
-                          live_token_find(o->tokens(o->ctx), shown + strlen(bearer)) != NULL);
-}
-
 static void
 give(struct turn *t, unsigned status, const char *type, struct page *p)
 {
@@ -96,7 +85,7 @@ health_answer(struct turn *t)
     json_t *answers = NULL, *question = json_object();
     char *why = NULL;
     (void)words_speak(true);
-    if (!may_ask(t)) {
+    if (!t->q->near && t->token.role == LIVE_NOBODY) {
         page_put(&p, "ask from this machine, or show a token (huren token new)\n");
         give(t, 403, plain, &p);
         json_decref(question);

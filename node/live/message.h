@@ -12,9 +12,10 @@ enum {
     LIVE_BODY_BYTES_MAX = 128 * 1024,
     LIVE_BUNDLE_BYTES_MAX = 16 * 1024 * 1024, /* of programs that speak a standard */
     LIVE_PATH_CHARS_MAX = 200,
-    LIVE_LOCATION_CHARS = 256,
+    LIVE_LOCATION_CHARS = 512,
     LIVE_DISPOSITION_CHARS = 800,
-    LIVE_COOKIE_CHARS = 256,
+    LIVE_COOKIE_CHARS = 384,
+    LIVE_CALLER_CHARS = 16,
     LIVE_CHANCE_BYTES = 64
 };
 
@@ -28,7 +29,8 @@ struct live_request {
     struct view query;
     const char *prefer; /* the header Prefer (RFC 7240); NULL is allowed */
     const char *host, *origin, *authorization, *cookie, *type, *accept, *languages, *encodings;
-    bool near; /* it comes from this machine */
+    bool near;                        /* it comes from this machine, and not through a proxy */
+    char admitted[LIVE_CALLER_CHARS]; /* live_answer.admitted of its head; "": none */
     struct view body;
     int64_t now_s;                     /* Unix time */
     uint8_t chance[LIVE_CHANCE_BYTES]; /* random bytes, new for each request */
@@ -44,6 +46,13 @@ struct live_answer {
     char location[LIVE_LOCATION_CHARS];       /* where a browser goes next; "": nowhere */
     char cookie[LIVE_COOKIE_CHARS];           /* Set-Cookie; "": none */
     char disposition[LIVE_DISPOSITION_CHARS]; /* Content-Disposition; "": none */
+    const char *warning;                      /* the header Huren-Warning; static; NULL: none */
+    unsigned retry_s;                         /* Retry-After; 0: none */
+    bool delayed; /* a failed sign-in, which the server answers slowly */
+    /* Set by a check of the head alone: the largest body to read (0: this is the final answer),
+     * and the id of the token that was accepted. */
+    size_t body_max;
+    char admitted[LIVE_CALLER_CHARS];
     bool trusted; /* asked by a program with a valid token, whose connection may stay open */
     bool scripts; /* the page has scripts of ours, which get pictures */
     unsigned fresh_s; /* how long a browser may keep the answer; 0: not at all */

@@ -10,7 +10,8 @@
 
 static const char about[] =
     "Calls of the hospital's system. Each is a POST with a JSON object. Send `Accept: "
-    "application/json`: without it, calls that answer with a list give one object a line.";
+    "application/json`: without it, calls that answer with a list give one object a line. A "
+    "body may be UTF-8 or GBK, and members that are null count as absent.";
 
 static json_t *
 ref(const char *schema)
@@ -38,7 +39,9 @@ member_schema(const struct ask_member *m)
     switch (m->how) {
     case ASK_TEXTS:
     case ASK_ITEMS:
-        return json_pack("{s:s,s:{s:s},s:i}", "type", "array", "items", "type", "string",
+        return json_pack("{s:s,s:o,s:i}", "type", "array", "items",
+                         strcmp(m->name, "codes") == 0 ? ref("ReasonCode")
+                                                       : json_pack("{s:s}", "type", "string"),
                          "maxItems", m->how == ASK_TEXTS ? ASK_TEXTS_MAX : ASK_ITEMS_MAX);
     case ASK_FLAG:
         return json_pack("{s:s}", "type", "boolean");
@@ -55,10 +58,11 @@ member_schema(const struct ask_member *m)
         return ref("Doctor");
     case ASK_OBJECT:
         return json_pack("{s:s}", "type", "object");
+    case ASK_SEX:
+        return json_pack("{s:[s,s]}", "type", "string", "integer");
     case ASK_TEXT:
     case ASK_PATIENT:
     case ASK_PATIENT_IF_ANY:
-    case ASK_SEX:
     case ASK_BIRTH:
     case ASK_ENCOUNTER:
         break;
@@ -98,6 +102,29 @@ question_schema(const struct ask *a)
     }
     return json_pack("{s:s,s:b,s:o,s:o}", "type", "object", "additionalProperties", 0,
                      "required", required, "properties", properties);
+}
+
+/* The reasons for a repeat that any of the rule packs accepts. */
+static json_t *
+reason_code_schema(const struct policy_set *packs)
+{
+    json_t *seen = json_object(), *list = json_array();
+    for (size_t i = 0; i < policy_set_count(packs); i++) {
+        const struct hr_pack *pack = policy_set_pack(packs, i);
+        for (size_t k = 0; k < hr_pack_exception_count(pack); k++) {
+            struct hr_text code = hr_pack_exception(pack, k)->code;
+            if (json_object_getn(seen, code.bytes, code.size) == NULL) {
+                json_object_setn_new(seen, code.bytes, code.size, json_true());
+                json_array_append_new(list, json_stringn(code.bytes, code.size));
+            }
+        }
+    }
+    json_decref(seen);
+    return json_pack(
+        "{s:s,s:s,s:o}", "type", "string", "description",
+        "A reason for a repeat, from all rule packs of this node. A decision's own "
+        "pack accepts only some of them.",
+        "enum", list);
 }
 
 /* ---- what is answered ------------------------------------------------------------------ */
@@ -142,6 +169,35 @@ field_schema(const ProtobufCFieldDescriptor *f, enum answer_form form)
                : json_pack("{s:s,s:o}", "type", "array", "items", one);
 }
 
+/* What the issuer says of a result, or why it was not opened (lookup/answer/answer.c). */
+static json_t *
+result_status_schema(void)
+{
+    static const char *const all[] = {"final",
+                                      "corrected",
+                                      "preliminary",
+                                      "cancelled",
+                                      "registered",
+                                      "unknown",
+                                      "withdrawn",
+                                      "corrected, the new version counts",
+                                      "corrected, the new version is not here yet",
+                                      "held by the issuer",
+                                      "withheld here as restricted",
+                                      "issuer silent",
+                                      "issuer left the network",
+                                      "not given by the issuer",
+                                      "unreadable",
+                                      "not opened",
+                                      "erased by its hospital"};
+    json_t *list = json_array();
+    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+        json_array_append_new(list, json_string(all[i]));
+    }
+    return json_pack("{s:s,s:s,s:o}", "type", "string", "description",
+                     "Later releases may add values.", "enum", list);
+}
+
 /* Let a member be null, too. */
 static json_t *
 or_null(json_t *schema)
@@ -160,7 +216,9 @@ object_schema(const struct answer_object *o)
     json_t *properties = json_object(), *required = json_array();
     for (size_t i = 0; i < ANSWER_PARTS_MAX && o->parts[i].message != NULL; i++) {
         for (const struct answer_member *m = o->parts[i].members; m->name != NULL; m++) {
-            json_t *one = m->made != NULL
+            json_t *one = strcmp(o->name, "Result") == 0 && strcmp(m->name, "status") == 0
+                              ? ref("ResultStatus")
+                          : m->made != NULL
                               ? named_schema(m->made)
                               : field_schema(protobuf_c_message_descriptor_get_field_by_name(
                                                  o->parts[i].message, m->name),
@@ -213,6 +271,12 @@ add_call(json_t *paths, const struct call *c, json_t *sent)
     json_t *responses = json_pack("{s:{s:s,s:{s:{s:o}}},s:{s:s}}", "200", "description",
                                   "The answer.", "content", "application/json", "schema", given,
                                   "default", "$ref", "#/components/responses/Problem");
+    for (const char *const *status = (const char *const[]){"400", "401", "403", NULL};
+         *status != NULL; status++) {
+        json_object_set(responses, *status, json_object_get(responses, "default"));
+    }
+    json_object_set_new(responses, "429",
+                        json_pack("{s:s}", "$ref", "#/components/responses/Limited"));
     json_object_set_new(paths, path,
                         json_pack("{s:{s:s,s:o,s:s,s:o,s:o}}", "post", "operationId", c->name,
                                   "summary", json_stringn(c->about, strcspn(c->about, ".:")),
@@ -257,7 +321,7 @@ paths_json(void)
 }
 
 json_t *
-openapi(const char *url)
+openapi(const char *url, const struct policy_set *packs)
 {
     unsigned long failures = json_alloc_failures();
     const struct embedded_file *f = embedded_find("live/answers.json");
@@ -267,15 +331,24 @@ openapi(const char *url)
     for (size_t i = 0; (o = answer_object_at(i)) != NULL; i++) {
         json_object_set_new(schemas, o->name, object_schema(o));
     }
+    json_object_set_new(schemas, "ReasonCode", reason_code_schema(packs));
+    json_object_set_new(schemas, "ResultStatus", result_status_schema());
     json_t *problem =
         json_pack("{s:s,s:{s:{s:o}}}", "description", "Why there is no answer.", "content",
                   "application/problem+json", "schema", ref("Problem"));
-    json_t *components =
-        json_pack("{s:{s:{s:s,s:s}},s:{s:o},s:o}", "securitySchemes", "token", "type", "http",
-                  "scheme", "bearer", "responses", "Problem", problem, "schemas", schemas);
-    json_t *all = json_pack("{s:s,s:{s:s,s:s,s:s},s:[{s:s}],s:[{s:[]}],s:o,s:o}", "openapi",
-                            "3.1.0", "info", "title", "Huren", "version", "1", "description",
-                            about, "servers", "url", url, "security", "token", "paths",
-                            paths_json(), "components", components);
+    json_t *limited =
+        json_pack("{s:s,s:{s:{s:s,s:o}},s:O}", "description",
+                  "The token has reached its limit of different patients per hour, or too many "
+                  "sign-ins are failing.",
+                  "headers", "Retry-After", "description", "Seconds to wait.", "schema",
+                  named_schema("integer"), "content", json_object_get(problem, "content"));
+    json_t *components = json_pack("{s:{s:{s:s,s:s}},s:{s:o,s:o},s:o}", "securitySchemes",
+                                   "token", "type", "http", "scheme", "bearer", "responses",
+                                   "Problem", problem, "Limited", limited, "schemas", schemas);
+    json_t *all = json_pack("{s:s,s:{s:s,s:s,s:{s:s,s:s},s:s},s:[{s:s}],s:[{s:[]}],s:o,s:o}",
+                            "openapi", "3.1.0", "info", "title", "Huren", "version", "1",
+                            "license", "name", "Apache-2.0", "identifier", "Apache-2.0",
+                            "description", about, "servers", "url", url, "security", "token",
+                            "paths", paths_json(), "components", components);
     return json_alloc_checked(all, failures);
 }

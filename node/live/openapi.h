@@ -8,7 +8,10 @@
 
 #include <jansson.h>
 
-/* The description of the node at `url`; NULL: memory is short. */
-json_t *openapi(const char *url);
+#include "node/rules/rules.h"
+
+/* The description of the node at `url`.  `packs` supply the reason codes.  NULL: memory is
+ * short. */
+json_t *openapi(const char *url, const struct policy_set *packs);
 
 #endif

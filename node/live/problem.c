@@ -20,8 +20,10 @@ static const struct {
     {413, "Content Too Large", "the body has more than 128 KiB"},
     {414, "URI Too Long", "the address has more than 200 bytes"},
     {421, "Misdirected Request",
-     "the header Host is not the address that this node listens at (http in config.yaml)"},
+     "the header Host is not the address that this node listens at (http in config.yaml); "
+     "behind a proxy, set public_url there"},
     {422, "Unprocessable Content", "it could not be done"},
+    {429, "Too Many Requests", "too many sign-ins have failed: try again in a second"},
     {501, "Not Implemented", "the only Transfer-Encoding that is read is chunked"},
     {503, "Service Unavailable", "too much is asked at once, or memory is short: try again"},
 };

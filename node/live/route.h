@@ -6,7 +6,7 @@
 #ifndef NODE_LIVE_ROUTE_H
 #define NODE_LIVE_ROUTE_H
 
-#include "node/live/token.h"
+#include "node/tokens/token.h"
 
 struct turn;
 

@@ -1,7 +1,8 @@
 /* live/server.h: an HTTP server for few people and much trouble.
  *
  * libmicrohttpd reads the requests (RELIABILITY 3 lists what it lets pass).  Each request is
- * complete and within its limits before `answer` sees it.  One thread reads and writes all
+ * complete and within its limits before `answer` sees it, and its body is read only after
+ * `admit` has accepted its head.  One thread reads and writes all
  * connections; `answer` runs on a few others, because it may wait for members.  An answer
  * ends its connection, so that nothing can be smuggled in behind a request, unless a program
  * with a valid token asked (live_answer.trusted). */
@@ -22,9 +23,12 @@ struct live_server_options {
     const char
         *frames; /* origins whose pages may show ours in a frame, between blanks; "": none */
     const char *origins;    /* origins whose programs may call live_is_standard, likewise */
-    const char *public_url; /* its host is accepted in the header Host, too; NULL: none */
+    const char *public_url; /* its host and its path prefix are accepted too; NULL: none */
     /* Write the answer to a request.  Called by several threads at a time. */
     void (*answer)(void *ctx, const struct live_request *q, struct live_answer *a);
+    /* Check the head of a request that has a body, likewise: set a->body_max, or refuse it.
+     * NULL: every body up to LIVE_BODY_BYTES_MAX is read. */
+    void (*admit)(void *ctx, const struct live_request *q, struct live_answer *a);
     void *ctx;
 };
 

@@ -3,8 +3,10 @@
 
 #include <errno.h>
 #include <microhttpd.h>
+#include <poll.h>
 #include <pthread.h>
 #include <sodium.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +16,9 @@
 #include <unistd.h>
 
 #include "node/home/file_io.h"
+#include "node/live/linger.h"
 #include "node/live/listen.h"
+#include "node/live/prefix.h"
 #include "node/live/problem.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -27,10 +31,10 @@ enum {
     HEADER_BYTES_MAX = 16 * 1024,
     PEM_BYTES_MAX = 256 * 1024,
     POLICY_CHARS = 2048,
-    BUNDLES_MAX = 8,                    /* bodies above LIVE_BODY_BYTES_MAX at a time */
-    LIST_CHARS = 512,                   /* all lines of one header that may stand in several */
-    DROPPED_BYTES_MAX = 8 * 1024 * 1024 /* of a body that is refused: who still sends it reads
-                                           no answer */
+    BUNDLES_MAX = 8,  /* bodies above LIVE_BODY_BYTES_MAX at a time */
+    LIST_CHARS = 512, /* all lines of one header that may stand in several */
+    DELAYED_MAX = 16, /* workers that hold back the answer to a failed sign-in */
+    DELAY_MS = 1000
 };
 
 #define KEEP_ALIVE "timeout=8"
@@ -49,7 +53,7 @@ struct visit {
     struct MHD_Connection *connection;
     int fd;
     int64_t until_ms; /* when it is cut; INT64_MAX while the answer is being made */
-    enum { VISIT_READS, VISIT_WAITS, VISIT_ANSWERED } state;
+    enum { VISIT_READS, VISIT_WAITS, VISIT_ADMITTED, VISIT_ANSWERED } state;
     struct live_request request;
     struct live_answer answer;
     char path[LIVE_PATH_CHARS_MAX + 1];
@@ -57,12 +61,14 @@ struct visit {
     bool plain;          /* each line of the head is as all programs write it */
     bool standard, fhir; /* live_is_standard; and it speaks FHIR */
     bool cross;          /* a page of an origin that may call here sent it */
+    bool unread;         /* it has a body, which has not been admitted */
     bool bundle;         /* its body is one of BUNDLES_MAX */
     char accept[LIST_CHARS], languages[LIST_CHARS], encodings[LIST_CHARS], prefer[LIST_CHARS];
     char *query;            /* allocated; NULL: the address has none */
     struct refusal refusal; /* when all of the body has come; status 0: none */
     uint8_t *body;
-    size_t body_size, body_room;
+    size_t body_size, body_room, body_max;
+    unsigned long long length; /* Content-Length; 0: the body comes in chunks */
 };
 
 struct live_server {
@@ -70,7 +76,10 @@ struct live_server {
     char url[LIVE_URL_CHARS];
     const char *own; /* HOST:PORT within url */
     char *certificate, *key;
+    char prefix[LIVE_URL_CHARS]; /* of the public URL */
     struct MHD_Daemon *daemon;
+    struct lingering *linger;
+    atomic_uint delayed;  /* of DELAYED_MAX */
     size_t bundles;       /* of BUNDLES_MAX; only the thread that reads uses it */
     pthread_mutex_t lock; /* of everything below */
     pthread_cond_t work;
@@ -105,7 +114,7 @@ forget_request(struct visit *v)
     free(v->body);
     free(v->answer.body);
     v->server->bundles -= v->bundle;
-    v->bundle = false;
+    v->bundle = v->unread = false;
     v->body = NULL;
     v->body_size = v->body_room = 0;
     v->refusal = (struct refusal){0};
@@ -164,6 +173,9 @@ on_completed(void *ctx, struct MHD_Connection *connection, void **own,
     struct visit *v = *own;
     (void)ctx, (void)connection, (void)code;
     if (v != NULL) {
+        if (v->unread && v->state == VISIT_ANSWERED) {
+            linger_add(v->server->linger, v->fd);
+        }
         forget_request(v);
         pthread_mutex_lock(&v->server->lock);
         v->state = VISIT_READS;
@@ -209,7 +221,7 @@ allow_origin(const struct visit *v, struct MHD_Response *r, bool asks)
         header(r, "Access-Control-Allow-Headers",
                asks ? "Authorization, Content-Type, Accept, Origin, X-Requested-With, Prefer"
                     : "");
-        header(r, "Access-Control-Expose-Headers", asks ? "" : "Location");
+        header(r, "Access-Control-Expose-Headers", asks ? "" : "Location, Retry-After");
         header(r, "Access-Control-Max-Age", asks ? "3600" : "");
     }
 }
@@ -229,7 +241,8 @@ send_answer(struct visit *v)
     bool tls = v->server->key != NULL;
     const char *frames = v->server->options.frames;
     char policy[POLICY_CHARS];
-    char fresh[64] = "no-store";
+    char fresh[64] = "no-store", retry[16] = "";
+    bool keep = a->trusted && v->plain && !v->unread;
     static char empty[1];
     bool own = a->body != NULL;
     struct MHD_Response *r =
@@ -242,14 +255,17 @@ send_answer(struct visit *v)
     if (a->fresh_s > 0) {
         snprintf(fresh, sizeof fresh, "private, max-age=%u", a->fresh_s);
     }
-    header(r, a->trusted && v->plain ? "Keep-Alive" : "Connection",
-           a->trusted && v->plain ? KEEP_ALIVE : "close");
+    if (a->retry_s > 0) {
+        snprintf(retry, sizeof retry, "%u", a->retry_s);
+    }
+    header(r, keep ? "Keep-Alive" : "Connection", keep ? KEEP_ALIVE : "close");
     header(r, "Cache-Control", fresh);
     header(r, "Content-Type", own && a->type != NULL ? a->type : "");
     header(r, "Content-Encoding", a->packed ? "gzip" : "");
     header(r, "Allow", a->allow != NULL ? a->allow : "");
     header(r, "WWW-Authenticate", a->status == MHD_HTTP_UNAUTHORIZED ? "Bearer" : "");
-    header(r, "Retry-After", a->status == MHD_HTTP_SERVICE_UNAVAILABLE ? "5" : "");
+    header(r, "Retry-After", a->status == MHD_HTTP_SERVICE_UNAVAILABLE ? "5" : retry);
+    header(r, "Huren-Warning", a->warning != NULL ? a->warning : "");
     header(r, "Content-Disposition", a->disposition);
     header(r, "Location", a->location);
     header(r, "Set-Cookie", a->cookie);
@@ -289,16 +305,40 @@ refuse(struct visit *v, struct refusal why)
 
 /* ---- the threads that answer ---------------------------------------------------- */
 
+/* Hold back the answer to a failed sign-in.  Most workers stay free for valid tokens. */
+static void
+delay(struct visit *v)
+{
+    if (atomic_fetch_add(&v->server->delayed, 1) < DELAYED_MAX) {
+        (void)poll(NULL, 0, DELAY_MS);
+    } else {
+        live_problem(&v->answer, MHD_HTTP_TOO_MANY_REQUESTS, NULL, NULL);
+        v->answer.retry_s = DELAY_MS / 1000;
+    }
+    atomic_fetch_sub(&v->server->delayed, 1);
+}
+
+/* Answer the request, or only check its head. */
 static void
 answer(struct visit *v)
 {
+    const struct live_server_options *o = &v->server->options;
     v->answer = (struct live_answer){.status = MHD_HTTP_OK, .type = "text/html; charset=utf-8"};
     const union MHD_ConnectionInfo *from =
         MHD_get_connection_info(v->connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
-    v->request.near = from != NULL && live_is_near(from->client_addr);
+    v->request.near = v->request.near && from != NULL && live_is_near(from->client_addr);
     v->request.now_s = (int64_t)time(NULL);
     randombytes_buf(v->request.chance, sizeof v->request.chance);
-    v->server->options.answer(v->server->options.ctx, &v->request, &v->answer);
+    if (!v->unread) {
+        o->answer(o->ctx, &v->request, &v->answer);
+    } else if (o->admit != NULL) {
+        o->admit(o->ctx, &v->request, &v->answer);
+    } else {
+        v->answer.body_max = LIVE_BODY_BYTES_MAX;
+    }
+    if (v->answer.delayed) {
+        delay(v);
+    }
     live_pack(&v->request, &v->answer);
 }
 
@@ -336,7 +376,7 @@ worker(void *ctx)
             answer(v);
         }
         pthread_mutex_lock(&s->lock);
-        v->state = VISIT_ANSWERED;
+        v->state = v->answer.body_max > 0 ? VISIT_ADMITTED : VISIT_ANSWERED;
         v->until_ms = now_ms() + LIFE_MS;
         MHD_resume_connection(v->connection);
     }
@@ -375,7 +415,7 @@ struct headers {
     struct visit *visit;
     size_t lengths, codings; /* how many Content-Length and Transfer-Encoding */
     const char *length, *coding;
-    bool zero, twice, query, expects;
+    bool zero, twice, query, forwarded;
     size_t size; /* of all lines */
 };
 
@@ -442,7 +482,9 @@ on_header(void *ctx, enum MHD_ValueKind kind, const char *name, size_t name_size
                value_size + strlen("\r\n");
     value = value == NULL ? "" : value;
     h->zero = h->zero || strlen(name) != name_size || strlen(value) != value_size;
-    h->expects = h->expects || strcasecmp(name, MHD_HTTP_HEADER_EXPECT) == 0;
+    h->forwarded = h->forwarded || strcasecmp(name, "Forwarded") == 0 ||
+                   strcasecmp(name, "X-Forwarded-For") == 0 ||
+                   strcasecmp(name, "X-Real-IP") == 0;
     if (strcasecmp(name, MHD_HTTP_HEADER_CONTENT_LENGTH) == 0) {
         h->lengths++;
         h->length = value;
@@ -495,14 +537,22 @@ check_framing(const struct headers *h, bool post, const char *version)
                : fine;
 }
 
-/* A proxy may hand on the host that its caller named. */
+/* The length of the name in HOST:PORT or [IPV6]:PORT. */
+static size_t
+host_size(const char *host)
+{
+    return host[0] == '[' ? strcspn(host, "]") : strcspn(host, ":/");
+}
+
+/* A proxy passes on the host that its caller named, with or without the port. */
 static bool
 is_public_host(const struct live_server *s, const char *host)
 {
-    const char *name =
-        s->options.public_url == NULL ? NULL : strstr(s->options.public_url, "://");
-    size_t count = name == NULL ? 0 : strcspn(name + 3, "/");
-    return count > 0 && strlen(host) == count && strncasecmp(host, name + 3, count) == 0;
+    if (s->options.public_url == NULL) {
+        return false;
+    }
+    const char *name = strstr(s->options.public_url, "://") + strlen("://");
+    return host_size(host) == host_size(name) && strncasecmp(host, name, host_size(name)) == 0;
 }
 
 /* Check the head of a request. */
@@ -531,23 +581,21 @@ check_head(struct visit *v, const struct headers *h, const char *url, const char
         return r;
     }
     v->plain = v->plain && h->codings == 0;
-    if (!live_is_own_host(q->host, v->server->own) && !is_public_host(v->server, q->host)) {
+    bool own = live_is_own_host(q->host, v->server->own);
+    q->near = own && !h->forwarded; /* if the peer's address agrees */
+    if (!own && !is_public_host(v->server, q->host)) {
         return (struct refusal){MHD_HTTP_MISDIRECTED_REQUEST, NULL};
     }
     return r;
-}
-
-static size_t
-most_bytes(const struct visit *v)
-{
-    return v->standard ? LIVE_BUNDLE_BYTES_MAX : LIVE_BODY_BYTES_MAX;
 }
 
 static struct refusal
 too_large(const struct visit *v)
 {
     return (struct refusal){MHD_HTTP_CONTENT_TOO_LARGE,
-                            v->standard ? "the body has more than 16 MiB" : NULL};
+                            v->body_max > LIVE_BODY_BYTES_MAX ? "the body has more than 16 MiB"
+                            : v->body_max < LIVE_BODY_BYTES_MAX ? "the body is too large"
+                                                                : NULL};
 }
 
 /* Read the head.  Returns why the request is refused at once. */
@@ -556,6 +604,7 @@ begin(struct visit *v, const char *url, const char *method, const char *version)
 {
     struct live_request *q = &v->request;
     struct headers h = {.visit = v};
+    url = prefix_strip(v->server->prefix, url);
     v->prefer[0] = v->accept[0] = v->languages[0] = v->encodings[0] = '\0';
     q->host = q->origin = q->authorization = q->cookie = q->type = "";
     q->accept = v->accept;
@@ -570,6 +619,8 @@ begin(struct visit *v, const char *url, const char *method, const char *version)
     v->standard = live_is_standard(url);
     v->fhir = v->standard && strncmp(url, "/fhir", 5) == 0;
     v->cross = v->standard && live_is_listed(v->server->options.origins, q->origin);
+    v->length = h.length == NULL ? 0 : strtoull(h.length, NULL, 10);
+    v->unread = v->length > 0 || h.codings > 0;
     bool known = q->post || q->head || strcmp(method, MHD_HTTP_METHOD_GET) == 0;
     struct refusal r = check_head(v, &h, url, method, version);
     if (r.status != 0) {
@@ -577,35 +628,34 @@ begin(struct visit *v, const char *url, const char *method, const char *version)
     }
     snprintf(v->path, sizeof v->path, "%s", url);
     q->path = v->path;
-    unsigned long long length = h.length == NULL ? 0 : strtoull(h.length, NULL, 10);
     bool asks = v->cross && strcmp(method, MHD_HTTP_METHOD_OPTIONS) == 0;
-    r = asks                     ? (struct refusal){MHD_HTTP_NO_CONTENT, NULL}
-        : !known                 ? (struct refusal){MHD_HTTP_METHOD_NOT_ALLOWED, NULL}
-        : length > most_bytes(v) ? too_large(v)
-                                 : r;
-    if (r.status != 0 && length > 0 && length <= DROPPED_BYTES_MAX && !h.expects) {
-        v->refusal = r;
-        return (struct refusal){0};
+    return asks     ? (struct refusal){MHD_HTTP_NO_CONTENT, NULL}
+           : !known ? (struct refusal){MHD_HTTP_METHOD_NOT_ALLOWED, NULL}
+                    : r;
+}
+
+/* The head has been admitted: make room for the body. */
+static struct refusal
+begin_body(struct visit *v)
+{
+    v->state = VISIT_READS;
+    v->body_max = v->answer.body_max;
+    memcpy(v->request.admitted, v->answer.admitted, sizeof v->request.admitted);
+    if (v->length > v->body_max) {
+        return too_large(v);
     }
-    v->body_room = r.status != 0                                   ? 0
-                   : h.codings > 0 || length > LIVE_BODY_BYTES_MAX ? LIVE_BODY_BYTES_MAX
-                                                                   : (size_t)length;
-    if (v->body_room > 0) {
-        free(v->body);
-        v->body = malloc(v->body_room);
-        v->body_size = 0;
-    }
-    if (v->body_room > 0 && v->body == NULL) {
-        r.status = MHD_HTTP_SERVICE_UNAVAILABLE;
-    }
-    return r;
+    size_t room = v->length > 0 ? (size_t)v->length : v->body_max;
+    v->body_room = room > LIVE_BODY_BYTES_MAX ? LIVE_BODY_BYTES_MAX : room;
+    v->body = malloc(v->body_room);
+    v->unread = v->body == NULL;
+    return (struct refusal){v->body == NULL ? MHD_HTTP_SERVICE_UNAVAILABLE : 0, NULL};
 }
 
 /* Make room for a large body, of which only a few are read at a time. */
 static struct refusal
 grow(struct visit *v)
 {
-    if (!v->standard || v->bundle) {
+    if (v->body_room >= v->body_max) {
         return too_large(v);
     }
     uint8_t *body = v->server->bundles < BUNDLES_MAX ? malloc(LIVE_BUNDLE_BYTES_MAX) : NULL;
@@ -636,6 +686,13 @@ take(struct visit *v, const char *bytes, size_t count)
 }
 
 static enum MHD_Result
+hand_over(struct visit *v)
+{
+    return enqueue(v) ? MHD_YES
+                      : refuse(v, (struct refusal){MHD_HTTP_SERVICE_UNAVAILABLE, NULL});
+}
+
+static enum MHD_Result
 on_request(void *ctx, struct MHD_Connection *connection, const char *url, const char *method,
            const char *version, const char *bytes, size_t *count, void **own)
 {
@@ -649,7 +706,16 @@ on_request(void *ctx, struct MHD_Connection *connection, const char *url, const 
     if (*own == NULL) { /* the headers are complete */
         *own = v;
         struct refusal why = begin(v, url, method, version);
-        return why.status == 0 ? MHD_YES : refuse(v, why);
+        return why.status != 0 ? refuse(v, why) : v->unread ? hand_over(v) : MHD_YES;
+    }
+    if (v->state == VISIT_ADMITTED) {
+        struct refusal why = begin_body(v);
+        if (why.status != 0) {
+            return refuse(v, why);
+        }
+        if (*count == 0) {
+            return MHD_YES;
+        }
     }
     if (v->state == VISIT_ANSWERED) {
         *count = 0;
@@ -664,8 +730,7 @@ on_request(void *ctx, struct MHD_Connection *connection, const char *url, const 
         return refuse(v, v->refusal);
     }
     v->request.body = (struct view){v->body, v->body_size};
-    return enqueue(v) ? MHD_YES
-                      : refuse(v, (struct refusal){MHD_HTTP_SERVICE_UNAVAILABLE, NULL});
+    return hand_over(v);
 }
 
 /* ---- opening -------------------------------------------------------------------- */
@@ -759,6 +824,9 @@ live_server_open(const struct live_server_options *options, struct live_server *
         return STATUS_NO_MEMORY;
     }
     s->options = *options;
+    if (options->public_url != NULL) {
+        snprintf(s->prefix, sizeof s->prefix, "%s", prefix_of(options->public_url));
+    }
     pthread_mutex_init(&s->lock, NULL);
     pthread_cond_init(&s->work, NULL);
     enum status st = read_pem(options->certificate, false, &s->certificate, error);
@@ -771,7 +839,8 @@ live_server_open(const struct live_server_options *options, struct live_server *
         snprintf(s->url + scheme, sizeof s->url - (size_t)scheme, "%.*s:%u", name,
                  options->address, port);
         s->own = s->url + scheme;
-        s->daemon = start_workers(s) ? start(s, fd) : NULL;
+        s->linger = linger_open();
+        s->daemon = s->linger != NULL && start_workers(s) ? start(s, fd) : NULL;
         if (s->daemon == NULL) {
             snprintf(error, LIVE_ERROR_CHARS,
                      tls ? _("the web server does not start: are http_certificate and http_key "
@@ -811,6 +880,7 @@ live_server_close(struct live_server *s)
     if (s->daemon != NULL) {
         MHD_stop_daemon(s->daemon);
     }
+    linger_close(s->linger);
     pthread_cond_destroy(&s->work);
     pthread_mutex_destroy(&s->lock);
     if (s->key != NULL) {

@@ -16,6 +16,7 @@
 #include "node/images/images.h"
 #include "node/import/codes/codemap.h"
 #include "node/publish/outcome.h"
+#include "node/tokens/token.h"
 #include "proto/view.h"
 
 struct cli;
@@ -46,6 +47,10 @@ struct cli;
       bool dry_run)                                                                            \
     /* Test the connection to a member, step by step.  `network` may be NULL. */               \
     X(ping_member, struct cli *cli, const char *network, const char *institution)              \
+    /* Create a token (0 days: it never expires), list all tokens, and revoke one. */          \
+    X(token_create, struct cli *cli, enum live_role role, const char *name, uint32_t days)     \
+    X(token_list_all, struct cli *cli)                                                         \
+    X(token_revoke_id, struct cli *cli, const char *id)                                        \
     /* The state of this node. */                                                              \
     X(status_report, struct cli *cli)                                                          \
     /* Verify evidence or a proof against the roots and rule packs of this node. */            \

@@ -101,16 +101,36 @@ live_session_begin(struct live_sessions *all, const struct live_token *t,
 }
 
 struct live_session *
-live_session_find(struct live_sessions *all, const char *id, int64_t now_s)
+live_session_peek(struct live_sessions *all, const char *id, int64_t now_s)
 {
     sweep(all, now_s);
     for (size_t i = 0; i < LIVE_SESSIONS_MAX; i++) {
         if (is_same(all->at[i].id, id)) {
-            all->at[i].used_s = now_s;
             return &all->at[i];
         }
     }
     return NULL;
+}
+
+struct live_session *
+live_session_find(struct live_sessions *all, const char *id, int64_t now_s)
+{
+    struct live_session *s = live_session_peek(all, id, now_s);
+    if (s != NULL) {
+        s->used_s = now_s;
+    }
+    return s;
+}
+
+bool
+live_session_has_ended(struct live_sessions *all, const char *id)
+{
+    for (size_t i = 0; i < LIVE_LAUNCHES_MAX; i++) {
+        if (is_same(all->launched[i], id)) {
+            return live_session_peek(all, id, all->swept_s) == NULL;
+        }
+    }
+    return false;
 }
 
 bool
@@ -213,8 +233,9 @@ live_launch_find(struct live_sessions *all, const char *id, int64_t now_s)
 }
 
 void
-live_session_launch(struct live_session *s, struct live_launch *l)
+live_session_launch(struct live_sessions *all, struct live_session *s, struct live_launch *l)
 {
+    memcpy(all->launched[all->next_launched++ % LIVE_LAUNCHES_MAX], s->id, LIVE_ID_CHARS);
     s->launched = true;
     snprintf(s->base, sizeof s->base, "/at/%s", s->id);
     memcpy(s->page, l->id, sizeof s->page);

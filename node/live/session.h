@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "node/live/token.h"
+#include "node/tokens/token.h"
 
 enum {
     LIVE_SESSIONS_MAX = 1024,
@@ -74,8 +74,10 @@ struct live_sessions {
     struct live_session at[LIVE_SESSIONS_MAX];
     struct live_launch launches[LIVE_LAUNCHES_MAX];
     struct live_launch *answered[LIVE_ANSWERED_MAX]; /* a ring of the links with an answer */
-    size_t next_answered;
-    int64_t swept_s; /* when those were ended whose time is over */
+    size_t next_answered, next_launched;
+    char launched[LIVE_LAUNCHES_MAX]
+                 [LIVE_ID_CHARS]; /* a ring of the latest launched sessions */
+    int64_t swept_s;              /* when those were ended whose time is over */
 };
 
 /* Begin a session; `chance` are 32 random bytes.  The session that was unused for longest makes
@@ -85,6 +87,11 @@ struct live_session *live_session_begin(struct live_sessions *all, const struct 
 /* The session with this id, or NULL; it counts as used now. */
 struct live_session *live_session_find(struct live_sessions *all, const char *id,
                                        int64_t now_s);
+/* The same, but it does not count as used. */
+struct live_session *live_session_peek(struct live_sessions *all, const char *id,
+                                       int64_t now_s);
+/* Is this the id of a recently launched session that is over? */
+bool live_session_has_ended(struct live_sessions *all, const char *id);
 /* Does it show the doctor's pages? */
 bool live_session_is_doctor(const struct live_session *s);
 /* Does it show the pages of operators and auditors? */
@@ -112,7 +119,8 @@ const char *live_launch_add(struct live_sessions *all, const struct live_token *
 /* The link with this id, or NULL: there is none, or its time is over. */
 struct live_launch *live_launch_find(struct live_sessions *all, const char *id, int64_t now_s);
 /* Let the session show what the link asked for. */
-void live_session_launch(struct live_session *s, struct live_launch *l);
+void live_session_launch(struct live_sessions *all, struct live_session *s,
+                         struct live_launch *l);
 /* The session that a link opened, for the system that asked for it; NULL: it is over. */
 struct live_session *live_session_of_page(struct live_sessions *all, const char *page,
                                           int64_t now_s);

@@ -12,8 +12,10 @@
 #include "node/live/health.h"
 #include "node/live/office/routes.h"
 #include "node/live/operator/operator.h"
+#include "node/live/prefix.h"
 #include "node/live/standards/fhir.h"
 #include "node/live/standards/hooks.h"
+#include "node/live/ticket.h"
 #include "node/live/turn.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -29,7 +31,7 @@ site_open(const struct site_options *options, struct site **out)
     }
     (*out)->options = *options;
     (*out)->routes = tables;
-    (*out)->used.since_s = options->began_s;
+    (*out)->gate.jwts.since_s = options->began_s;
     return STATUS_OK;
 }
 
@@ -38,8 +40,15 @@ site_close(struct site *s)
 {
     if (s != NULL) {
         live_sessions_clear(&s->sessions);
+        gate_clear(&s->gate);
     }
     free(s);
+}
+
+struct usage *
+site_usage(struct site *s)
+{
+    return &s->gate.usage;
 }
 
 /* ---- who asks ---------------------------------------------------------------------- */
@@ -77,18 +86,15 @@ find_session(struct turn *t)
         turn_cookie(t, name);
         live_cookie_value(t->q->cookie, name, t->session_id, sizeof t->session_id);
     }
-    t->session = live_session_find(&s->sessions, t->session_id, t->q->now_s);
-    if (t->session != NULL && t->session->launched != launched) {
-        t->session = NULL;
+    struct live_session *found = live_session_peek(&s->sessions, t->session_id, t->q->now_s);
+    if (found == NULL || found->launched != launched ||
+        (launched && !ticket_is_bound(t, found))) {
+        return;
     }
-    if (t->session != NULL) {
-        const struct live_tokens *tokens = s->options.tokens(s->options.ctx);
-        const struct live_token *token =
-            live_token_by_id((struct live_tokens *)(uintptr_t)tokens, t->session->token);
-        if (token == NULL || token->revoked_s != 0) {
-            live_session_end(t->session);
-            t->session = NULL;
-        }
+    if (gate_id(t, found->token)) {
+        t->session = live_session_find(&s->sessions, t->session_id, t->q->now_s);
+    } else {
+        live_session_end(found);
     }
 }
 
@@ -117,7 +123,9 @@ get_login(struct turn *t, bool wrong)
              "</form>",
              _("Token"), _("Sign in"));
     if (wrong) {
-        page_put(&p, "<p class=alert>%s</p>", _("This token is not valid, or was revoked."));
+        page_put(&p, "<p class=alert>%s</p>",
+                 t->expired ? _("This token has expired. Ask the IT department for a new one.")
+                            : _("This token is not valid, or was revoked."));
     }
     page_put(
         &p, "<p class=note>%s</p>",
@@ -130,12 +138,11 @@ static void
 post_login(struct turn *t)
 {
     char text[LIVE_TOKEN_CHARS + 8];
-    const struct site_options *o = &t->site->options;
     turn_field(t, "token", text, sizeof text);
     struct view trimmed = text_trim(text_view(text));
     memmove(text, trimmed.bytes, trimmed.count);
     text[trimmed.count] = '\0';
-    const struct live_token *token = live_token_find(o->tokens(o->ctx), text);
+    const struct live_token *token = gate_text(t, text) ? &t->token : NULL;
     sodium_memzero(text, sizeof text);
     if (token == NULL) {
         get_login(t, true);
@@ -170,8 +177,7 @@ change_language(struct turn *t)
     bool ours = page[0] == '/' && page[1] != '/' &&
                 page[strspn(page, "/._-abcdefghijklmnopqrstuvwxyz0123456789"
                                   "ABCDEFGHIJKLMNOPQRSTUVWXYZ")] == '\0';
-    snprintf(t->a->cookie, sizeof t->a->cookie,
-             "lang=%s; Path=/; Max-Age=31536000; SameSite=Lax", end + 1);
+    turn_set_cookie(t, "lang", end + 1, "", "Max-Age=31536000; SameSite=Lax");
     turn_go(t, ours ? page : "/");
     return true;
 }
@@ -226,60 +232,157 @@ post(struct turn *t)
     }
 }
 
+/* The rest of the path if it is `root` or lies below it, or NULL. */
+static const char *
+below(const char *path, const char *root)
+{
+    const char *rest = behind(path, root);
+    return rest != NULL && (rest[0] == '\0' || rest[0] == '/') ? rest : NULL;
+}
+
+/* Files that pages need, also before the sign-in. */
+static bool
+get_file(struct turn *t)
+{
+    static const char *const files[][3] = {
+        {"/style.css", "live/style.css", "text/css; charset=utf-8"},
+        {"/film.js", "live/film.js", "text/javascript; charset=utf-8"},
+        {"/icon.svg", "live/icon.svg", "image/svg+xml"}};
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+        if (strcmp(t->q->path, files[i][0]) == 0) {
+            turn_embedded(t, files[i][1], files[i][2]);
+            return true;
+        }
+    }
+    if (strcmp(t->q->path, "/open.js") == 0) {
+        ticket_script(t);
+        return true;
+    }
+    return false;
+}
+
+/* A link of live/ticket.h. */
+static void
+open_link(struct turn *t, const char *rest)
+{
+    char ticket[LIVE_ID_CHARS];
+    t->session = NULL;
+    if (t->q->head) {
+        t->a->status = 204; /* the link opens for a GET only */
+    } else if (!t->site->options.proxied) {
+        doctor_open(t, t->q->post ? "" : rest + (rest[0] == '/'));
+    } else if (!t->q->post) {
+        ticket_page(t);
+    } else {
+        doctor_open(t, turn_field(t, "ticket", ticket, sizeof ticket));
+        if (t->session != NULL) {
+            ticket_bind(t);
+        }
+    }
+}
+
+static void
+answer_browser(struct turn *t)
+{
+    const struct live_request *q = t->q;
+    choose_language(t);
+    if (get_file(t) || change_language(t)) {
+        return;
+    }
+    if (q->post && strcmp(q->path, "/login") == 0) {
+        post_login(t);
+    } else if (below(q->path, "/open") != NULL) {
+        open_link(t, below(q->path, "/open"));
+    } else if (t->session == NULL && behind(q->path, "/at/") != NULL) {
+        doctor_ended(t);
+    } else if (t->session == NULL) {
+        get_login(t, false);
+    } else if (q->post) {
+        post(t);
+    } else {
+        dispatch(t);
+    }
+}
+
+static bool
+is_for_programs(const struct live_request *q)
+{
+    return behind(q->path, "/api/v1/") != NULL || live_is_standard(q->path) ||
+           (health_is(q->path) && !q->post);
+}
+
+static void
+authenticate(struct turn *t)
+{
+    if (is_for_programs(t->q)) {
+        (void)gate_bearer(t);
+    } else if (strcmp(t->q->path, "/login") != 0 || !t->q->post) {
+        find_session(t);
+    }
+}
+
+static void
+answer(struct turn *t)
+{
+    const char *path = t->q->path;
+    if (!is_for_programs(t->q)) {
+        answer_browser(t);
+    } else if (health_is(path)) {
+        health_answer(t);
+    } else if (below(path, "/cds-services") != NULL) {
+        hooks_answer(t, below(path, "/cds-services"));
+    } else if (below(path, "/fhir") != NULL) {
+        fhir_answer(t, below(path, "/fhir"));
+    } else {
+        api_answer(t, behind(path, "/api/v1/"));
+    }
+    gate_finish(t);
+    prefix_add(prefix_of(t->site->options.public_url), t->a);
+}
+
+/* The largest body that this caller may send here.  0: the answer does not need it. */
+static size_t
+body_max(const struct turn *t)
+{
+    enum { CREDENTIAL_BYTES = 1024, NOTE_BYTES = 32 * 1024 };
+    const struct live_request *q = t->q;
+    if (live_is_standard(q->path)) {
+        return t->token.role == LIVE_INTEGRATION ? LIVE_BUNDLE_BYTES_MAX : 0;
+    }
+    if (is_for_programs(q)) {
+        return t->token.role != LIVE_NOBODY ? LIVE_BODY_BYTES_MAX : 0;
+    }
+    if (strcmp(q->path, "/login") == 0 || below(q->path, "/open") != NULL) {
+        return CREDENTIAL_BYTES;
+    }
+    if (t->session == NULL) { /* a page that has ended hands back the note that was typed */
+        return behind(q->path, "/at/") != NULL &&
+                       live_session_has_ended(&t->site->sessions, t->session_id)
+                   ? NOTE_BYTES
+                   : 0;
+    }
+    const struct route *r =
+        t->session->launched ? NULL : route_find(tables, q->post, t->path, t->session->role);
+    return r != NULL && r->method == ROUTE_UPLOAD ? LIVE_BUNDLE_BYTES_MAX : LIVE_BODY_BYTES_MAX;
+}
+
+void
+site_admit(struct site *s, const struct live_request *q, struct live_answer *a)
+{
+    struct turn t = {.site = s, .q = q, .a = a, .path = q->path};
+    authenticate(&t);
+    a->body_max = body_max(&t);
+    if (a->body_max > 0) {
+        memcpy(a->admitted, t.token.id, sizeof t.token.id);
+    } else {
+        answer(&t);
+    }
+}
+
 void
 site_answer(struct site *s, const struct live_request *q, struct live_answer *a)
 {
     struct turn t = {.site = s, .q = q, .a = a, .path = q->path};
-    const char *rest = behind(q->path, "/api/v1/");
-    if (rest != NULL) {
-        api_answer(&t, rest);
-        return;
-    }
-    rest = behind(q->path, "/cds-services");
-    if (rest != NULL && (rest[0] == '\0' || rest[0] == '/')) {
-        hooks_answer(&t, rest);
-        return;
-    }
-    rest = behind(q->path, "/fhir");
-    if (rest != NULL && (rest[0] == '\0' || rest[0] == '/')) {
-        fhir_answer(&t, rest);
-        return;
-    }
-    if (health_is(q->path) && !q->post) {
-        health_answer(&t);
-        return;
-    }
-    choose_language(&t);
-    if (strcmp(q->path, "/style.css") == 0) {
-        turn_embedded(&t, "live/style.css", "text/css; charset=utf-8");
-        return;
-    }
-    if (strcmp(q->path, "/film.js") == 0) {
-        turn_embedded(&t, "live/film.js", "text/javascript; charset=utf-8");
-        return;
-    }
-    if (strcmp(q->path, "/icon.svg") == 0) {
-        turn_embedded(&t, "live/icon.svg", "image/svg+xml");
-        return;
-    }
-    if (change_language(&t)) {
-        return;
-    }
-    find_session(&t);
-    rest = behind(q->path, "/open/");
-    if (q->post && strcmp(q->path, "/login") == 0) {
-        post_login(&t);
-    } else if (q->head && rest != NULL) {
-        a->status = 204; /* the link opens for a GET only */
-    } else if (!q->post && rest != NULL) {
-        doctor_open(&t, rest);
-    } else if (t.session == NULL && behind(q->path, "/at/") != NULL) {
-        doctor_ended(&t);
-    } else if (t.session == NULL) {
-        get_login(&t, false);
-    } else if (q->post) {
-        post(&t);
-    } else {
-        dispatch(&t);
-    }
+    authenticate(&t);
+    answer(&t);
 }

@@ -10,11 +10,12 @@
 #include "node/live/ask.h"
 #include "node/live/message.h"
 #include "node/live/services.h"
-#include "node/live/token.h"
 #include "node/rules/rules.h"
+#include "node/tokens/token.h"
 
 struct site; /* opaque */
 struct ordered_book;
+struct usage;
 
 /* The result of a question, an RPC or a service.  The caller owns all members. */
 struct site_reply {
@@ -33,6 +34,8 @@ struct site_options {
     const char *institution; /* name of the hospital; borrowed, as all pointers here */
     const char *url;         /* where the site is, without a slash at its end */
     const char *public_url;  /* the same as callers see it: it differs behind a proxy */
+    bool proxied;            /* config.yaml has a public URL, so a proxy may log every URL */
+    bool framed;             /* other sites may show the pages in a frame */
     bool english;            /* the language for whom neither browser nor cookie has one */
     void *ctx;
     /* Answer a question, with ->text if `text` is set, else with ->answers.  Returns the exit
@@ -49,11 +52,16 @@ struct site_options {
     /* The systems that sign their own tokens (live/standards/jwt.h), as they are now; valid
      * likewise. NULL: there are none. */
     const json_t *(*clients)(void *ctx);
+    /* The map of live/departments.h, as it is now; valid likewise.  NULL: there is none. */
+    const json_t *(*departments)(void *ctx);
     int64_t began_s; /* when this process began, in Unix time */
     /* Tell who runs this node of a caller that was refused. */
     void (*tell)(void *ctx, const char *line);
     /* The rules and items as they are now, for their texts; valid likewise. */
     const struct policy_set *(*policy)(void *ctx);
+    /* Every rule pack of the program and the data directory; valid likewise.  NULL: no memory.
+     */
+    const struct policy_set *(*all_packs)(void *ctx);
     /* The names and codes of orders, as they are now; valid likewise.  NULL: memory is short.
      */
     const struct ordered_book *(*orders)(void *ctx);
@@ -63,6 +71,11 @@ struct site_options {
 MUST_USE enum status site_open(const struct site_options *options, struct site **out);
 void site_close(struct site *s); /* NULL is allowed */
 
+/* What the site has seen of its callers (tokens/usage.h); its owner loads and saves it. */
+struct usage *site_usage(struct site *s);
+
+/* Authenticate a request by its head.  Sets a->body_max, or answers with the refusal. */
+void site_admit(struct site *s, const struct live_request *q, struct live_answer *a);
 void site_answer(struct site *s, const struct live_request *q, struct live_answer *a);
 
 #endif

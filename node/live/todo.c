@@ -172,6 +172,59 @@ add_certificate(struct maker *m, const json_t *c)
     }
 }
 
+/* A hospital system whose token stops working stops every look-up of the hospital. */
+static void
+add_token(struct maker *m, const json_t *t)
+{
+    const char *state = json_text(t, "state"), *id = json_text(t, "id"),
+               *at = json_text(t, "at");
+    const char *name = json_text(t, json_text(t, "name")[0] != '\0' ? "name" : "role");
+    bool urgent = strcmp(json_text(t, "role"), "integration") == 0 && -age_s(m, at) < 3 * DAY_S;
+    struct line l = {urgent ? NOW : SOON, "token_expiry", id, "", ""};
+    snprintf(l.command, sizeof l.command, "huren token set %s --expires DATE", id);
+    if (strcmp(state, "limited") == 0) {
+        l = (struct line){age_s(m, at) < HOUR_S ? NOW : SOON, "token_limit", id, at, ""};
+        snprintf(l.command, sizeof l.command, "huren token set %s --patients N", id);
+        add(m, l,
+            _("The token %s (%s) asked for more different patients in an hour than it may, and "
+              "was refused. "
+              "Revoke it if it is misused; otherwise raise its limit."),
+            id, name);
+    } else if (strcmp(state, "expiring") == 0) {
+        add(m, l, _("The token %s (%s) expires on %.10s. Extend it, or replace and revoke it."),
+            id, name, at);
+    } else if (strcmp(state, "expired") == 0) {
+        add(m, l,
+            _("The token %s (%s) expired on %.10s and is refused. Extend it, or revoke it."),
+            id, name, at);
+    } else {
+        add(m, (struct line){NOW, "tokens", "", "", "huren token list"}, "%s",
+            _("The file of access tokens cannot be read, so nobody can sign in."));
+    }
+}
+
+static void
+add_callers(struct maker *m, const json_t *status)
+{
+    const json_t *tokens = json_object_get(status, "tokens"),
+                 *departments = json_object_get(status, "unmapped_departments");
+    char codes[TEXT_CHARS / 2] = "";
+    for (size_t i = 0; i < json_array_size(tokens); i++) {
+        add_token(m, json_array_get(tokens, i));
+    }
+    for (size_t i = 0; i < json_array_size(departments); i++) {
+        size_t used = strlen(codes);
+        snprintf(codes + used, sizeof codes - used, "%s%s", i == 0 ? "" : ", ",
+                 json_string_value(json_array_get(departments, i)));
+    }
+    if (json_array_size(departments) > 0) {
+        add(m, (struct line){SOON, "departments", "", "", "huren help connect"},
+            _("Calls were logged without a department, because departments.csv lacks these "
+              "codes or cannot be read: %s"),
+            codes);
+    }
+}
+
 /* The archive of images, if one is connected. */
 static void
 add_images(struct maker *m, const json_t *images)
@@ -293,6 +346,7 @@ add_node(struct maker *m, const json_t *status)
                           json_text(space, "since"), "df -h"},
             "%s", json_text(space, "alarm"));
     }
+    add_callers(m, status);
     add_images(m, json_object_get(status, "images"));
     add_listeners(m, json_object_get(json_object_get(status, "listen"), "down"));
     add_backup(m, status);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/live/prefix.h"
 #include "node/rules/embedded.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -105,14 +106,22 @@ turn_cookie(const struct turn *t, char name[TURN_COOKIE_CHARS])
 }
 
 void
+turn_set_cookie(struct turn *t, const char *name, const char *value, const char *path,
+                const char *attributes)
+{
+    const char *url = t->site->options.public_url, *prefix = prefix_of(url);
+    snprintf(t->a->cookie, sizeof t->a->cookie, "%s=%s; Path=%s%s; %s%s", name, value, prefix,
+             prefix[0] == '\0' && path[0] == '\0' ? "/" : path, attributes,
+             strncmp(url, "https:", 6) == 0 ? "; Secure" : "");
+}
+
+void
 turn_remember(struct turn *t)
 {
     char name[TURN_COOKIE_CHARS];
     turn_cookie(t, name);
-    bool tls = strncmp(t->site->options.url, "https:", 6) == 0;
     memcpy(t->session_id, t->session->id, sizeof t->session_id);
-    snprintf(t->a->cookie, sizeof t->a->cookie, "%s=%s; Path=/; HttpOnly; SameSite=Lax%s", name,
-             t->session->id, tls ? "; Secure" : "");
+    turn_set_cookie(t, name, t->session->id, "", "HttpOnly; SameSite=Lax");
 }
 
 const char *
@@ -165,10 +174,12 @@ turn_ask(struct turn *t, const char *name, const json_t *question, json_t **answ
     struct site_reply r = {.why = NULL};
     struct ask_wrong wrong = {.member = ""};
     int code = TURN_TROUBLE;
-    if (ask_check(a, question, &wrong)) {
-        code = come_back(t, o->ask(o->ctx, a, question, false, &r));
-    } else {
+    if (!ask_check(a, question, &wrong)) {
         r.why = strdup(wrong.text);
+    } else if (!gate_question(t, a, question)) {
+        r.why = strdup(gate_limit_text());
+    } else {
+        code = come_back(t, o->ask(o->ctx, a, question, false, &r));
     }
     *answers = r.answers == NULL ? json_array() : r.answers;
     *why = strdup(turn_reason(r.why));

@@ -3,10 +3,10 @@
 #ifndef NODE_LIVE_TURN_H
 #define NODE_LIVE_TURN_H
 
+#include "node/live/gate.h"
 #include "node/live/html.h"
 #include "node/live/session.h"
 #include "node/live/site.h"
-#include "node/live/standards/jwt.h"
 
 enum {
     TURN_COOKIE_CHARS = 16,
@@ -16,7 +16,7 @@ enum {
 struct site {
     struct site_options options;
     struct live_sessions sessions;
-    struct jwt_used used;
+    struct gate gate;
     const struct route *const *routes; /* the tables of live/route.h; NULL ends the list */
 };
 
@@ -28,6 +28,9 @@ struct turn {
     const struct route *route;    /* the row that answers; NULL: it is in no table */
     const char *rest;             /* what follows the path of its route */
     struct live_session *session; /* NULL: nobody is signed in */
+    struct live_token token; /* of the caller or the session; role LIVE_NOBODY: none is valid */
+    const char *refusal;     /* why not, for the log; static */
+    bool expired, guessed;   /* the token that was shown has expired, or is unknown */
     char session_id[LIVE_ID_CHARS];
     char back[64];   /* the page from which it was asked; "": the first one */
     struct cli *cli; /* valid only inside TURN_SERVICE */
@@ -56,6 +59,9 @@ void turn_go(struct turn *t, const char *path);
 void turn_say(struct turn *t, unsigned status, const char *text);
 /* The name of the cookie: browsers do not tell the ports of a machine apart. */
 void turn_cookie(const struct turn *t, char name[TURN_COOKIE_CHARS]);
+/* Set a cookie for the pages below `path`, under the public URL's prefix and scheme. */
+void turn_set_cookie(struct turn *t, const char *name, const char *value, const char *path,
+                     const char *attributes);
 /* Let the browser keep the session that has just begun. */
 void turn_remember(struct turn *t);
 

@@ -111,7 +111,7 @@ test_an_error_names_the_member_and_what_is_right(void **state)
         {"{\"patient\":\"RI:1\",\"patient\":\"RI:2\"}", "a member stands twice"},
         {"{\"patient\":\"110105\"", "in line 1, column"},
         {"[]", "has to be a JSON object"},
-        {"{\"patient\":\"\xd6\xd0\"}", "not in UTF-8"}};
+        {"{\"patient\":\"\xff\xff\"}", "not in UTF-8, and not in GBK"}};
     for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++) {
         struct live_answer a = call(LIVE_DOCTOR, "lookup", wrong[i][0]);
         assert_string_equal(a.type, "application/problem+json");

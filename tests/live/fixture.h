@@ -106,7 +106,7 @@ site_begin(struct site_options o)
     now_s = 1800000000;
     assert_int_equal(policy_set_load_embedded(&policy, error, sizeof error), STATUS_OK);
     o.institution = "县医院";
-    o.policy = all_rules;
+    o.policy = o.all_packs = all_rules;
     o.orders = all_orders;
     o.url = o.public_url = "http://127.0.0.1:8420";
     o.english = true;

@@ -16,12 +16,13 @@
 #include "node/commands/orders.h"
 #include "node/commands/packs.h"
 #include "node/commands/services.h"
-#include "node/commands/tokens.h"
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
+#include "node/live/departments.h"
 #include "node/live/server.h"
 #include "node/live/site.h"
 #include "node/live/standards/jwt.h"
+#include "node/tokens/token_io.h"
 #include "proto/words.h"
 
 struct console {
@@ -34,6 +35,8 @@ struct console {
     const char *clients_path; /* the keys of systems that sign their own tokens; "": none */
     json_t *clients;          /* as the file had them last */
     struct file_seen clients_seen;
+    json_t *departments; /* as departments.csv had them last; NULL: none */
+    struct file_seen departments_seen;
     unsigned running; /* questions and services in progress */
 };
 
@@ -198,17 +201,22 @@ clients(void *ctx)
     return c->clients;
 }
 
-/* Tell of callers that were refused, but not of each: anybody can call. */
+/* Tell of callers that were refused, but not of each: anybody can call.  "(+N)" counts the
+ * refusals since the previous line. */
 static void
 tell(void *ctx, const char *line)
 {
     enum { PAUSE_S = 2 };
     static time_t last;
+    static unsigned skipped;
     time_t now = time(NULL);
     (void)ctx;
     if (now - last >= PAUSE_S || now < last) {
-        fprintf(stderr, "%s\n", line);
+        fprintf(stderr, skipped == 0 ? "%s\n" : "%s (+%u)\n", line, skipped);
         last = now;
+        skipped = 0;
+    } else {
+        skipped++;
     }
 }
 
@@ -238,12 +246,81 @@ tokens(void *ctx)
     return &c->tokens;
 }
 
+/* The department map as the file has it now.  Codes that it maps leave the to-do list. */
+static const json_t *
+departments(void *ctx)
+{
+    struct console *c = ctx;
+    char error[FILE_ERROR_CHARS], path[HOME_IO_PATH_CHARS];
+    uint8_t *bytes;
+    size_t count;
+    if (home_io_path(c->home, "departments.csv", path) != STATUS_OK ||
+        !file_changed(path, &c->departments_seen)) {
+        return c->departments;
+    }
+    json_decref(c->departments);
+    enum status st = file_read(path, DEPARTMENTS_BYTES_MAX, &bytes, &count, error);
+    c->departments =
+        st == STATUS_OK ? departments_read((struct view){bytes, count}, error) : NULL;
+    free(bytes);
+    if (c->departments == NULL && st != STATUS_NOT_FOUND) {
+        fprintf(stderr, "%s\n", error);
+    }
+    struct usage *u = site_usage(c->site);
+    for (size_t i = u->department_count; i-- > 0;) {
+        if (departments_find(c->departments, u->departments[i]) != NULL) {
+            memmove(u->departments[i], u->departments[--u->department_count], USAGE_CODE_CHARS);
+            u->changed = true;
+        }
+    }
+    return c->departments;
+}
+
+/* Save what has changed, without keeping requests waiting for the disk. */
+static void
+save_usage(struct console *c)
+{
+    static struct usage copy;
+    static bool failed;
+    char error[FILE_ERROR_CHARS];
+    pthread_mutex_lock(&turn);
+    (void)departments(c);
+    struct usage *u = site_usage(c->site);
+    bool due = u->changed || failed;
+    if (due) {
+        copy = *u;
+        u->changed = false;
+    }
+    pthread_mutex_unlock(&turn);
+    bool fails = due && usage_save(c->home, &copy, error) != STATUS_OK;
+    if (fails && !failed) {
+        fprintf(stderr, "%s\n", error);
+    }
+    failed = fails;
+}
+
 /* The packs that decided what is shown were needed for the answer. */
 static const struct policy_set *
 policy(void *ctx)
 {
     (void)ctx;
     return packs_kept();
+}
+
+/* Anybody may ask for the OpenAPI description, so the packs are read at most once a minute. */
+static const struct policy_set *
+all_packs(void *ctx)
+{
+    static struct policy_set *set;
+    static time_t minute;
+    const struct console *c = ctx;
+    if (set == NULL || minute != time(NULL) / 60) {
+        struct cli cli = {.home = c->home, .command = "console", .err = stderr};
+        minute = time(NULL) / 60;
+        policy_set_free(set);
+        set = policy_home_load(&cli, &set) ? set : NULL;
+    }
+    return set;
 }
 
 static const struct ordered_book *
@@ -263,6 +340,15 @@ answer_request(void *ctx, const struct live_request *q, struct live_answer *a)
         (void)packs_tables(&(struct cli){.home = c->home});
     }
     site_answer(c->site, q, a);
+    pthread_mutex_unlock(&turn);
+}
+
+static void
+admit_request(void *ctx, const struct live_request *q, struct live_answer *a)
+{
+    struct console *c = ctx;
+    pthread_mutex_lock(&turn);
+    site_admit(c->site, q, a);
     pthread_mutex_unlock(&turn);
 }
 
@@ -286,16 +372,49 @@ close_input(void)
     }
 }
 
-/* The address that callers use, without a slash at its end. */
-static const char *
-public_url_of(const struct config *config, const struct live_server *server,
-              char out[LIVE_URL_CHARS])
+/* The public URL without slashes at its end.  False: there is none. */
+static bool
+public_url_of(const struct config *config, char out[LIVE_URL_CHARS])
 {
-    const char *url =
-        config->public_url[0] != '\0' ? config->public_url : live_server_url(server);
-    size_t count = strlen(url);
-    snprintf(out, LIVE_URL_CHARS, "%.*s", (int)(count - (url[count - 1] == '/')), url);
-    return out;
+    size_t count = strlen(config->public_url);
+    while (count > 0 && config->public_url[count - 1] == '/') {
+        count--;
+    }
+    snprintf(out, LIVE_URL_CHARS, "%.*s", (int)count, config->public_url);
+    return count > 0;
+}
+
+static enum status
+open_site(struct cli *cli, struct console *c, const struct config *config, const char *url,
+          const char *public_url)
+{
+    const struct site_options options = {.institution = config->name,
+                                         .policy = policy,
+                                         .all_packs = all_packs,
+                                         .orders = orders,
+                                         .url = url,
+                                         .public_url = public_url != NULL ? public_url : url,
+                                         .proxied = public_url != NULL,
+                                         .framed = config->http_frames[0] != '\0',
+                                         .departments = departments,
+                                         .english = words_english(),
+                                         .ctx = c,
+                                         .ask = ask,
+                                         .services = &services,
+                                         .begin = work_begin,
+                                         .end = work_end,
+                                         .tokens = tokens,
+                                         .clients = clients,
+                                         .began_s = (int64_t)time(NULL),
+                                         .tell = tell};
+    enum status st = site_open(&options, &c->site);
+    if (st == STATUS_OK) {
+        usage_load(c->home, site_usage(c->site));
+        tell_daemon(cli, options.url);
+        cli_print(cli, "%s\n", options.url);
+        fflush(cli->out);
+    }
+    return st;
 }
 
 static int
@@ -307,6 +426,7 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
     char error[LIVE_ERROR_CHARS], public_url[LIVE_URL_CHARS];
     struct live_server *server;
     bool tls = config->http_certificate[0] != '\0';
+    bool proxied = public_url_of(config, public_url);
     clients_path[0] = '\0';
     snprintf(base, sizeof base, "%s/config.yaml", cli->home);
     if ((tls && (!file_beside(base, config->http_certificate, certificate) ||
@@ -327,46 +447,32 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     }
     pthread_mutex_lock(&turn); /* until there is a site to answer */
-    if (live_server_open(&(struct live_server_options){.address = address,
-                                                       .certificate = tls ? certificate : NULL,
-                                                       .key = tls ? key : NULL,
-                                                       .frames = config->http_frames,
-                                                       .origins = config->http_origins,
-                                                       .public_url = config->public_url,
-                                                       .answer = answer_request,
-                                                       .ctx = &c},
-                         &server, error) != STATUS_OK) {
+    if (live_server_open(
+            &(struct live_server_options){.address = address,
+                                          .certificate = tls ? certificate : NULL,
+                                          .key = tls ? key : NULL,
+                                          .frames = config->http_frames,
+                                          .origins = config->http_origins,
+                                          .public_url = proxied ? public_url : NULL,
+                                          .answer = answer_request,
+                                          .admit = admit_request,
+                                          .ctx = &c},
+            &server, error) != STATUS_OK) {
         pthread_mutex_unlock(&turn);
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    const struct site_options options = {.institution = config->name,
-                                         .policy = policy,
-                                         .orders = orders,
-                                         .url = live_server_url(server),
-                                         .public_url =
-                                             public_url_of(config, server, public_url),
-                                         .english = words_english(),
-                                         .ctx = &c,
-                                         .ask = ask,
-                                         .services = &services,
-                                         .begin = work_begin,
-                                         .end = work_end,
-                                         .tokens = tokens,
-                                         .clients = clients,
-                                         .began_s = (int64_t)time(NULL),
-                                         .tell = tell};
-    enum status st = site_open(&options, &c.site);
-    if (st == STATUS_OK) {
-        tell_daemon(cli, options.url);
-        cli_print(cli, "%s\n", options.url);
-        fflush(cli->out);
-    }
+    enum status st =
+        open_site(cli, &c, config, live_server_url(server), proxied ? public_url : NULL);
     pthread_mutex_unlock(&turn);
     while (st == STATUS_OK && door_is_open()) {
         sleep(1);
         live_server_sweep(server);
+        save_usage(&c);
     }
     live_server_close(server);
+    if (st == STATUS_OK) {
+        save_usage(&c);
+    }
     site_close(c.site);
     return st == STATUS_OK ? CLI_YES : cli_error(cli, CLI_TROUBLE, "%s", status_text(st));
 }

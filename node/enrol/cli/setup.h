@@ -4,7 +4,7 @@
 
 #include "node/commands/cli.h"
 #include "node/home/home_io.h"
-#include "node/live/token.h"
+#include "node/tokens/token.h"
 
 struct setup {
     /* Options; setup_addresses fills in the first and the third. */

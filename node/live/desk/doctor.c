@@ -327,17 +327,12 @@ get_last_answer(struct turn *t)
 void
 doctor_open(struct turn *t, const char *id)
 {
-    const struct site_options *o = &t->site->options;
     struct live_launch *l = live_launch_find(&t->site->sessions, id, t->q->now_s);
-    const struct live_token *token =
-        l == NULL
-            ? NULL
-            : live_token_by_id((struct live_tokens *)(uintptr_t)o->tokens(o->ctx), l->token);
     struct live_session *opened =
         l == NULL || l->question != NULL
             ? NULL
             : live_session_find(&t->site->sessions, l->session, t->q->now_s);
-    if (token == NULL || token->revoked_s != 0 || (l->question == NULL && opened == NULL)) {
+    if (l == NULL || !gate_id(t, l->token) || (l->question == NULL && opened == NULL)) {
         turn_say(
             t, 404,
             _("This page has ended. Open it again from the order in the hospital's system."));
@@ -348,13 +343,13 @@ doctor_open(struct turn *t, const char *id)
         get_last_answer(t);
         return;
     }
-    struct live_token doctor = *token;
+    struct live_token doctor = t->token;
     json_t *question = l->question, *answer = l->answer;
     int64_t made_s = l->made_s;
     doctor.role = LIVE_DOCTOR;
     l->question = l->answer = NULL;
     t->session = live_session_begin(&t->site->sessions, &doctor, t->q->chance, t->q->now_s);
-    live_session_launch(t->session, l);
+    live_session_launch(&t->site->sessions, t->session, l);
     memcpy(t->session_id, t->session->id, sizeof t->session_id);
     json_t *asked = make_asked(question, "");
     if (answer != NULL &&

@@ -198,7 +198,8 @@ look_up(struct search *s, const char *used)
                                  .catalog =
                                      book == NULL ? NULL : codemap_catalog(ordered_map(book))};
     if (f.answer == NULL) {
-        fhir_refuse(s->t, 422, "processing", NULL, turn_reason(why));
+        fhir_refuse(s->t, 422, s->t->a->retry_s > 0 ? "throttled" : "processing", NULL,
+                    turn_reason(why));
     } else {
         turn_body(s->t, FHIR_TYPE, fhir_found(&f));
     }

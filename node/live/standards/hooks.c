@@ -4,11 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/live/api.h"
+#include "node/live/api_input.h"
 #include "node/live/problem.h"
 #include "node/live/standards/caller.h"
 #include "node/live/standards/card.h"
 #include "node/live/standards/hook_call.h"
+#include "node/live/ticket.h"
 #include "node/lookup/answer/show.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
@@ -56,7 +57,7 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
 {
     const struct site_options *o = &t->site->options;
     struct site_reply r = {.why = NULL};
-    char url[LIVE_LOCATION_CHARS + 64];
+    char url[TICKET_URL_CHARS];
     struct cards c = {.of_patient = !hook->orders,
                       .orders = h->orders,
                       .order_count = h->order_count,
@@ -80,8 +81,7 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
         const char *id =
             live_launch_add(&t->site->sessions, token, t->q->chance, json_incref(h->question),
                             json_incref((json_t *)(uintptr_t)c.answer), t->q->now_s);
-        snprintf(url, sizeof url, "%s/open/%s", o->public_url, id);
-        cards_link(cards, url);
+        cards_link(cards, ticket_url(t, id, url));
     }
     give(t, cards == NULL ? NULL : json_pack("{s:o}", "cards", cards));
     site_reply_free(&r);
@@ -102,7 +102,11 @@ read_call(struct turn *t, const struct live_token *token, const char *id, const 
         live_problem(t->a, status, member, why);
         return;
     }
-    call(t, token, hook, &h);
+    if (h.question == NULL || gate_patient(t, json_text(h.question, "patient"))) {
+        call(t, token, hook, &h);
+    } else {
+        live_problem(t->a, 429, NULL, gate_limit_text());
+    }
     hook_call_free(&h);
 }
 

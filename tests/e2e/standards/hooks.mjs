@@ -7,7 +7,12 @@ import * as jose from 'jose';
 
 const [url, token, card, keys] = process.argv.slice(2);
 const outside = 'https://huren.example'; // public_url
-const linkOf = (c) => c.links[0].url.startsWith(outside) && c.links[0].url.replace(outside, url);
+// Behind a proxy, a browser posts the ticket of a link and keeps the page's cookie.
+async function openLink(card) {
+    const link = new URL(card.links[0].url);
+    const opened = await fetch(`${link.origin === outside && url}/open`, { method: 'POST', body: `ticket=${link.hash.slice(1)}`, redirect: 'manual' });
+    return fetch(url + opened.headers.get('location'), { headers: { cookie: opened.headers.get('set-cookie').split(';')[0] } });
+}
 let failed = 0;
 const check = (what, good, seen) => {
     if (!good) {
@@ -58,7 +63,7 @@ const only = async (more) => checkCards(await call('order-sign', { draftOrders: 
 const urine = await only({ specimen: [{ display: '24小时尿' }] });
 check('an order that says more gets information only', urine.length === 1 && !urine[0].suggestions && urine[0].detail.includes('4.10'), urine);
 check('an unknown order is quiet', (await only({ code: { text: '吸氧' } })).length === 0);
-const page = await fetch(linkOf(cards[0]));
+const page = await openLink(cards[0]);
 const text = await page.text();
 check('the link opens the doctor\'s page', page.ok && text.includes('4.10'), text);
 for (const wrong of [{}, { patient: { ...patient, id: 'p2' } }, { patient: { ...patient, identifier: [{ system: 'urn:his', value: '17' }] } }]) {
@@ -100,7 +105,7 @@ const service = '/cds-services/huren-order-sign';
 const called = JSON.parse((await with_(await sign('ES384', { aud: url + service }), service,
     { hook: 'order-sign', hookInstance: randomUUID(), context, prefetch: { patient } })).text);
 check('a call with a token of its own', called.cards?.length === 2, called);
-check('its link opens', (await fetch(linkOf(called.cards[0]))).ok);
+check('its link opens', (await openLink(called.cards[0])).ok);
 const now = Math.floor(Date.now() / 1000);
 const b64 = (o) => Buffer.from(JSON.stringify(o)).toString('base64url');
 const refused = {

@@ -1,9 +1,9 @@
-/* live/token.h: who may use the pages and the HTTP interface.
+/* tokens/token.h: who may use the pages and the HTTP interface.
  *
  * A token is 32 random hex digits behind "hr_".  Whoever shows it has its role.  HOME/tokens
  * keeps only its SHA-256, which is enough because nobody can guess 128 random bits.  Pure. */
-#ifndef NODE_LIVE_TOKEN_H
-#define NODE_LIVE_TOKEN_H
+#ifndef NODE_TOKENS_TOKEN_H
+#define NODE_TOKENS_TOKEN_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -30,13 +30,21 @@ enum {
     LIVE_TOKEN_CHARS = 36,   /* "hr_", 32 digits, the zero byte */
     LIVE_TOKEN_ID_CHARS = 9, /* 8 digits of the hash, and the zero byte */
     LIVE_TOKEN_NAME_CHARS = 64,
-    LIVE_TOKENS_BYTES_MAX = 128 * 1024
+    LIVE_TOKENS_BYTES_MAX = 192 * 1024,
+    /* Different patients per hour: several times what a busy physician or hospital sees. */
+    LIVE_PERSON_PATIENTS = 300,
+    LIVE_SYSTEM_PATIENTS = 20000,
+    LIVE_PATIENTS_MAX = 1000000
 };
+
+enum live_token_state { LIVE_TOKEN_VALID, LIVE_TOKEN_EXPIRED, LIVE_TOKEN_REVOKED };
 
 struct live_token {
     char id[LIVE_TOKEN_ID_CHARS];
     enum live_role role;
     int64_t made_s, revoked_s; /* Unix time; 0: it is valid */
+    int64_t expires_s;         /* Unix time; 0: never */
+    uint32_t patients;         /* different patients per hour; 0: the role's default */
     char name[LIVE_TOKEN_NAME_CHARS];
     struct hash hash;
 };
@@ -59,15 +67,21 @@ void live_token_make(const uint8_t chance[16], char text[LIVE_TOKEN_CHARS],
  * role LIVE_INTEGRATION like any other, but no text that somebody could show. */
 void live_token_of_client(const char *issuer, struct live_token *out);
 
-/* Read HOME/tokens: a line each, "HASH ROLE MADE REVOKED NAME".  STATUS_MALFORMED: *line is
+/* Read HOME/tokens: a line each, "HASH ROLE MADE REVOKED NAME".  ROLE may go on with
+ * ",expires=TIME" and ",patients=N", so a release that cannot enforce them refuses the file.
+ * STATUS_MALFORMED: *line is
  * the number of the wrong one. */
 MUST_USE enum status live_tokens_read(struct view file, struct live_tokens *out, size_t *line);
 /* Write the same; the caller frees *out.  STATUS_NO_MEMORY. */
 MUST_USE enum status live_tokens_write(const struct live_tokens *tokens, char **out,
                                        size_t *size);
 
-/* The valid token with this text, or NULL. */
-const struct live_token *live_token_find(const struct live_tokens *tokens, const char *text);
+enum live_token_state live_token_state(const struct live_token *t, int64_t now_s);
+/* Its limit of different patients per hour. */
+uint32_t live_token_patients(const struct live_token *t);
+
+/* The token with this text, valid or not, or NULL. */
+const struct live_token *live_token_by_text(const struct live_tokens *tokens, const char *text);
 /* The token with this id, valid or not, or NULL. */
 struct live_token *live_token_by_id(struct live_tokens *tokens, const char *id);
 

@@ -1,4 +1,4 @@
-#include "node/live/token.h"
+#include "node/tokens/token.h"
 
 #include <inttypes.h>
 #include <sodium.h>
@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LINE_CHARS = 2 * HASH_BYTES + LIVE_TOKEN_NAME_CHARS + 80 };
+enum { LINE_CHARS = 2 * HASH_BYTES + LIVE_TOKEN_NAME_CHARS + 140 };
 
 static const char *const role_names[LIVE_ROLES] = {
     "", "doctor", "operator", "auditor", "integration", "affairs", "commission", "official"};
@@ -55,18 +55,39 @@ live_token_of_client(const char *issuer, struct live_token *out)
     sodium_bin2hex(out->id, sizeof out->id, out->hash.bytes, 4);
 }
 
+/* Read "doctor,expires=1800000000,patients=500". */
+static bool
+read_role(char *text, struct live_token *t)
+{
+    char *rest;
+    const char *role = strtok_r(text, ",", &rest);
+    t->role = role == NULL ? LIVE_NOBODY : live_role_find(role);
+    for (const char *one; role != NULL && (one = strtok_r(NULL, ",", &rest)) != NULL;) {
+        int end = 0;
+        bool expires = sscanf(one, "expires=%12" SCNd64 "%n", &t->expires_s, &end) == 1;
+        if (!expires && sscanf(one, "patients=%7" SCNu32 "%n", &t->patients, &end) != 1) {
+            return false;
+        }
+        if (one[end] != '\0' || (expires ? t->expires_s <= 0 : t->patients == 0) ||
+            t->patients > LIVE_PATIENTS_MAX) {
+            return false;
+        }
+    }
+    return t->role != LIVE_NOBODY;
+}
+
 /* Read one line, without its end. */
 static bool
 read_line(const char *line, struct live_token *t)
 {
-    char hash[2 * HASH_BYTES + 1], role[16];
+    char hash[2 * HASH_BYTES + 1], role[64];
     int name = 0;
     memset(t, 0, sizeof *t);
-    if (sscanf(line, "%64s %15s %" SCNd64 " %" SCNd64 " %n", hash, role, &t->made_s,
+    if (sscanf(line, "%64s %63s %" SCNd64 " %" SCNd64 " %n", hash, role, &t->made_s,
                &t->revoked_s, &name) != 4 ||
         name == 0 || strlen(line + name) >= sizeof t->name ||
         sodium_hex2bin(t->hash.bytes, HASH_BYTES, hash, strlen(hash), NULL, NULL, NULL) != 0 ||
-        strlen(hash) != 2 * HASH_BYTES || (t->role = live_role_find(role)) == LIVE_NOBODY) {
+        strlen(hash) != 2 * HASH_BYTES || !read_role(role, t)) {
         return false;
     }
     snprintf(t->name, sizeof t->name, "%s", line + name);
@@ -110,23 +131,46 @@ live_tokens_write(const struct live_tokens *tokens, char **out, size_t *size)
     }
     for (size_t i = 0; i < tokens->count; i++) {
         const struct live_token *t = &tokens->at[i];
-        char hash[2 * HASH_BYTES + 1];
+        char hash[2 * HASH_BYTES + 1], expires[32] = "", patients[24] = "";
         sodium_bin2hex(hash, sizeof hash, t->hash.bytes, HASH_BYTES);
-        int n = snprintf(text + *size, room - *size, "%s %s %" PRId64 " %" PRId64 " %s\n", hash,
-                         live_role_name(t->role), t->made_s, t->revoked_s, t->name);
+        if (t->expires_s != 0) {
+            snprintf(expires, sizeof expires, ",expires=%" PRId64, t->expires_s);
+        }
+        if (t->patients != 0) {
+            snprintf(patients, sizeof patients, ",patients=%" PRIu32, t->patients);
+        }
+        int n = snprintf(text + *size, room - *size, "%s %s%s%s %" PRId64 " %" PRId64 " %s\n",
+                         hash, live_role_name(t->role), expires, patients, t->made_s,
+                         t->revoked_s, t->name);
         *size += (size_t)n;
     }
     return STATUS_OK;
 }
 
+enum live_token_state
+live_token_state(const struct live_token *t, int64_t now_s)
+{
+    return t->revoked_s != 0                            ? LIVE_TOKEN_REVOKED
+           : t->expires_s != 0 && now_s >= t->expires_s ? LIVE_TOKEN_EXPIRED
+                                                        : LIVE_TOKEN_VALID;
+}
+
+uint32_t
+live_token_patients(const struct live_token *t)
+{
+    return t->patients != 0              ? t->patients
+           : t->role == LIVE_INTEGRATION ? LIVE_SYSTEM_PATIENTS
+                                         : LIVE_PERSON_PATIENTS;
+}
+
 const struct live_token *
-live_token_find(const struct live_tokens *tokens, const char *text)
+live_token_by_text(const struct live_tokens *tokens, const char *text)
 {
     struct live_token wanted;
     keep(text, &wanted);
     for (size_t i = 0; i < tokens->count; i++) {
         const struct live_token *t = &tokens->at[i];
-        if (t->revoked_s == 0 && sodium_memcmp(&t->hash, &wanted.hash, sizeof t->hash) == 0) {
+        if (sodium_memcmp(&t->hash, &wanted.hash, sizeof t->hash) == 0) {
             return t;
         }
     }

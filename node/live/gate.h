@@ -1,0 +1,48 @@
+/* live/gate.h: authenticates a request's token, and applies its limits.
+ *
+ * Pages, the JSON API, FHIR and CDS Hooks all pass through these functions.  Pure. */
+#ifndef NODE_LIVE_GATE_H
+#define NODE_LIVE_GATE_H
+
+#include <sodium.h>
+
+#include "node/live/ask.h"
+#include "node/live/quota.h"
+#include "node/live/standards/jwt.h"
+#include "node/tokens/usage.h"
+
+struct turn;
+
+enum { GATE_FREE_FAILURES = 5 }; /* failed sign-ins per minute that are not delayed */
+
+struct gate {
+    struct usage usage;
+    struct quota quotas[LIVE_TOKENS_MAX];   /* by the rows of usage.tokens */
+    uint8_t key[crypto_shorthash_KEYBYTES]; /* hashes patients; drawn at the first look-up */
+    bool keyed;
+    struct jwt_used jwts;
+    int64_t failure_minute;
+    unsigned failures; /* in that minute */
+};
+
+void gate_clear(struct gate *g);
+
+/* Each of these sets turn.token and returns true if the token is valid now.  They find it by
+ * the header Authorization (a token or a JWT), by its text, and by its id. */
+bool gate_bearer(struct turn *t);
+bool gate_text(struct turn *t, const char *text);
+bool gate_id(struct turn *t, const char *id);
+
+/* Count a patient (TYPE:VALUE) against the limit of turn.token.  Call it before any request
+ * that shows something about a patient whom the caller names.  False: the limit is reached; the
+ * caller answers with gate_limit_text, and gate_finish sets the status 429. */
+bool gate_patient(struct turn *t, const char *patient);
+/* The same for a question of live/ask.h; one that names no patient always passes. */
+bool gate_question(struct turn *t, const struct ask *a, const json_t *question);
+const char *gate_limit_text(void);
+
+/* Complete the answer: the status 429, the delay of a failed sign-in, and its line in the log.
+ */
+void gate_finish(struct turn *t);
+
+#endif

@@ -1,0 +1,66 @@
+#!/usr/bin/env bash
+# Tier: full
+# Goal: the Java and C# clients of the manual's page "Connect in a day" launch a page, read the orders and deliver a recall,
+# with physician, purpose and basis; the OpenAPI description passes Redocly's linter.
+# Method: the clients and their build commands are taken from the page, and run against two nodes.
+. tests/e2e/lib/common.sh
+HR_HTTP=yes up 2
+messages 1 2 --tag A --days 1 >"$work/a.hl7"
+expect 0 --home "$A/h1" import "$work/a.hl7"
+wait_index "$A/h2" h1 2 2
+wait_status "$A/h2" 30 "s['listen']['http']"
+HUREN_URL=$("$HUREN" --home "$A/h2" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
+HUREN_TOKEN=$("$HUREN" --home "$A/h2" token new --role integration --name HIS --expires 365d 2>/dev/null)
+export HUREN_URL HUREN_TOKEN
+[[ $HUREN_URL == http://127.0.0.1:* ]]
+page=node/manual/en/connect.md
+mkdir "$work/clients"
+for file in Huren.java Huren.cs; do sed -n "/^\`\`\`.* $file\$/,/^\`\`\`\$/p" $page | sed '1d;$d' >"$work/clients/$file"; done
+
+client() { (cd "$work/clients" && "${program[@]}" "$@") >"$work/out" 2>"$work/err"; }
+must() { client "$@" || { fail "${program[0]} $1"; head -c 1500 "$work/err"; }; }
+is_recalled() { client recall && grep -q '^tell .* changed ' "$work/out"; }
+journey() { # PATIENT COMPILER PROGRAM...
+    local url id view proof decision
+    program=("${@:3}")
+    command -v "$2" >/dev/null || { echo "SKIPPED: no $2: ITS CLIENT WAS NOT TRIED"; return; }
+    (cd "$work/clients" && eval "$(grep "^$2 " "$source_tree/$page")")
+    must launch "RI:$(card "$1")" 钾 '未知"项目\'
+    read -r _ url id <"$work/out"
+    ! client orders "$id" || fail "a page that was not opened has orders"
+    err_has 'HTTP 404.*not opened'
+    view=$(curl -sL -o "$work/page" -w '%{url_effective}' "$url")
+    proof=$(grep -o 'name=proof value=[0-9a-f]*' "$work/page" | head -1)
+    decision=$(grep -o 'name=take value="[^"]*' "$work/page" | head -1)
+    curl -sf -o /dev/null "${view%/lookup/*}/take" -d "proof=${proof##*=}&view=${view##*/}&take=${decision##*\"}"
+    must orders "$id"
+    grep -qx 'settled true' "$work/out" || fail "the page is not settled: $(cat "$work/out")"
+    out_has 'recognized LAB.K'
+    out_has 'order 未知"项目\'
+    messages "$1" 1 --tag A --days 1 --status C --value 5.90 >"$work/c.hl7"
+    expect 0 --home "$A/h1" import "$work/c.hl7"
+    wait_until "the correction is recalled" is_recalled
+    out_has 'tell D1024 V77 LAB.K changed'
+    must read "$(awk '{print $NF}' "$work/out")"
+    must recall
+    [ ! -s "$work/out" ] || fail "a recall that was read is still listed: $(cat "$work/out")"
+    ! HUREN_TOKEN=hr_wrong client recall || fail "a wrong token passes"
+    err_has 'HTTP 401'
+    expect 0 --home "$A/h2" --json audit who --patient "RI:$(card "$1")"
+    for word in D1024 order consent; do out_has "\"$word\""; done
+}
+journey 1 javac java Huren
+journey 2 mcs mono Huren.exe
+
+curl -sf "$HUREN_URL/api/v1/openapi.json" >"$work/openapi.json"
+json "the description has enums and summaries" '
+    {"NEG.EMERGENCY", "HB23.OTHER"} <= set(o["components"]["schemas"]["ReasonCode"]["enum"]) and
+    set(__import__("re").findall(r"\"([a-z ,]+)\"", open("node/lookup/answer/answer.c").read().split("\nstatus_of(")[1].split("\n}")[0]))
+        <= set(o["components"]["schemas"]["ResultStatus"]["enum"]) and
+    all(0 < len(p["post"]["summary"]) <= 120 for p in o["paths"].values())' <"$work/openapi.json"
+if programs_of_others redocly; then
+    (cd "$work/npm" && REDOCLY_TELEMETRY=off REDOCLY_SUPPRESS_UPDATE_NOTICE=true node_modules/.bin/redocly lint --extends=recommended-strict \
+        ../openapi.json) >"$work/out" 2>&1 || { fail "Redocly's linter"; head -80 "$work/out"; }
+else
+    echo "SKIPPED: no npm, or no packages: THE DESCRIPTION WAS NOT LINTED"
+fi

@@ -1,0 +1,140 @@
+"""The patient limit, expiry, last use, failed sign-ins, unread bodies, and what hospital systems send.
+
+usage: gate.py HOME     (the node finds a potassium of patient 1, named as in messages.py)"""
+import concurrent.futures
+import json
+import pathlib
+import socket
+import sys
+import time
+
+from http_node import Node, check, failures, wait_for
+from messages import NAME, card
+
+node = Node(sys.argv[1])
+home = pathlib.Path(node.home)
+CARD_SYSTEM = "urn:oid:2.16.156.10011.1.3"
+
+
+def todo(kind):
+    return [line for line in node.run("todo") if line["kind"] == kind]
+
+
+def api(call, token):
+    return lambda n: node.send("POST", "/api/v1/" + call, {"patient": "RI:" + card(n), "items": ["LAB.K"]}, token)
+
+
+def patient_limit():
+    made = node.token("integration", "--patients", "5", "--name", "HIS")
+    his = made["token"]
+    cookie, proof = node.sign_in(his)
+    hook = next(s for s in json.loads(node.send("GET", "/cds-services", token=his).text)["services"] if s["hook"] == "patient-view")
+    interfaces = {
+        "lookup": api("lookup", his),
+        "launch": api("launch", his),
+        "FHIR": lambda n: node.send("GET", f"/fhir/DiagnosticReport?patient.identifier={CARD_SYSTEM}%7C{card(n)}", token=his),
+        "CDS Hooks": lambda n: node.send("POST", "/cds-services/" + hook["id"], {
+            "hook": "patient-view", "hookInstance": "d1577c69-dfbe-44ad-ba6d-3e05e953b2ea", "context": {"userId": "Practitioner/1", "patientId": "p"},
+            "prefetch": {"patient": {"resourceType": "Patient", "id": "p", "identifier": [{"system": CARD_SYSTEM, "value": card(n)}]}}}, his),
+        "page": lambda n: node.send("POST", "/lookup", f"proof={proof}&type=RI&number={card(n)}&items=LAB.K", Cookie=cookie)}
+    for n, (name, ask) in enumerate(interfaces.items()):
+        check(f"{name} answers within the limit", (r := ask(n)).status in (200, 303), r)
+    for name, ask in interfaces.items():
+        r = ask(5)
+        check(f"{name} refuses the sixth patient", r.status == 429 and 3400 < int(r.headers["Retry-After"]) <= 3600 and "limit" in r.text, r)
+        check(f"{name} still answers for an earlier patient", (r := ask(0)).status in (200, 303), r)
+    check("another spelling is the same patient", node.send("POST", "/api/v1/lookup", {"patient": "RI:" + card(0).lower()}, his).status == 200)
+    check("another token has its own count", api("lookup", node.token("doctor")["token"])(5).status == 200)
+    line = wait_for("the limit is in todo", lambda: todo("token_limit"))[0]
+    check("the alarm is urgent and names the token", line["level"] == "now" and line["about"] == made["id"] and "HIS" in line["text"], line)
+    check("no patient is stored", card(5) not in (home / "http-usage").read_text())
+    node.run("token", "set", made["id"], "--patients", "6", codes=(0,))
+    check("a higher limit counts at once", [api("lookup", his)(n).status for n in (5, 6)] == [200, 429])
+    node.run("token", "revoke", made["id"], codes=(0,))
+    check("revoking ends the alarm", not todo("token_limit"))
+
+
+def expiry_and_use():
+    used, unused = node.token("doctor", "--expires", "90d"), node.token("integration")
+    began = int(time.time())
+    api("lookup", used["token"])(1)
+    listed = wait_for("the use is listed", lambda: (rows := {t["id"]: t for t in node.run("token", "list")})[used["id"]]["used"] and rows)
+    one, other = listed[used["id"]], listed[unused["id"]]
+    check("the list shows use, expiry and limit", one["used"] >= began and abs(one["expires"] - one["made"] - 90 * 86400) < 60 and one["patients"] == 300, one)
+    check("an unused token has the defaults", (other["used"], other["expires"], other["patients"]) == (None, None, 20000), other)
+    check("a far expiry is no task", all(line["about"] != used["id"] for line in todo("token_expiry")))
+    tokens = home / "tokens"  # as 80 days later
+    tokens.write_text(tokens.read_text().replace(f"expires={one['expires']} {one['made']}", f"expires={one['expires'] - 80 * 86400} {one['made'] - 80 * 86400}"))
+    check("a near expiry is a task", any(line["about"] == used["id"] and "expires on" in line["text"] for line in todo("token_expiry")))
+    for wrong in ("--expires", "2001-01-01"), ("--expires", "soon"), ("--expires", "0d"), ("--patients", "0"), ("--patients", "1e3"):
+        node.run("token", "new", "--role", "doctor", *wrong, codes=(2,))
+
+
+def unread_bodies():
+    doctor, his = node.token("doctor")["token"], node.token("integration")["token"]
+    for path, token, status in (("/api/v1/results", None, 401), ("/api/v1/results", doctor, 403), ("/api/v1/lookup", None, 401), ("/fhir", None, 401),
+                                ("/cds-services/x", doctor, 403), ("/verify", None, 401), ("/at/" + "0" * 32 + "/take", None, 404)):
+        for framing in "Content-Length: 100", "Content-Length: 15000000\r\nExpect: 100-continue", "Transfer-Encoding: chunked":
+            with socket.create_connection((node.address.hostname, node.address.port), timeout=8) as s:
+                shown = f"Authorization: Bearer {token}\r\n" if token else ""
+                s.sendall(f"POST {path} HTTP/1.1\r\nHost: {node.address.netloc}\r\n{shown}{framing}\r\n\r\n".encode())
+                check(f"{path} is refused before its body is sent", (line := s.makefile("rb").readline()).split()[1:2] == [b"%d" % status], line)
+    for size, token, status in (15 << 20, None, 401), (17 << 20, his, 413):
+        check("a client that sends the whole body reads the refusal", node.send("POST", "/api/v1/results", b" " * size, token).status == status)
+    check("a sign-in is small", node.send("POST", "/login", "token=" + "x" * 2000).status == 413)
+
+
+def failed_sign_ins():
+    good = node.token("doctor")["token"]
+
+    def guess(n):
+        began = time.monotonic()
+        wrong = "hr_%032x" % n
+        r = node.send("POST", "/login", "token=" + wrong) if n % 2 else api("lookup", wrong)(1)
+        return r, time.monotonic() - began
+
+    with concurrent.futures.ThreadPoolExecutor(40) as pool:
+        guesses = pool.map(guess, range(40))
+        check("a valid token passes meanwhile", node.send("POST", "/login", "token=" + good).status == 303 and api("lookup", good)(1).status == 200)
+        guesses = list(guesses)
+    check("a guess is refused", all(r.status == 401 or (r.status == 429 and r.headers["Retry-After"]) for r, _ in guesses))
+    prompt = sum(r.status == 401 and seconds < 0.99 for r, seconds in guesses)
+    check("five failures a minute are not delayed, and a minute may end meanwhile", prompt <= 10, prompt)
+
+
+def inputs():
+    his = node.token("integration")["token"]
+    question = {"patient": "RI:" + card(1), "items": ["钾"], "name": NAME, "sex": 2, "birth_date": 19500101, "person": 1024, "network": "",
+              "encounter_id": None, "order": {"side": None}, "their_own_field": None}
+
+    def ask(body, kind="application/json"):
+        return node.send("POST", "/api/v1/lookup", body, his, Content_Type=kind)
+
+    def summary(r):
+        return r.status == 200 and [(x["value"], x["caveats"]) for x in json.loads(r.text)["results"]]
+
+    plain = summary(ask({"patient": "RI:" + card(1), "items": ["LAB.K"], "name": NAME, "sex": "F", "birth_date": "1950-01-01"}))
+    check("the plain look-up finds the result", plain and plain[0][0] == "4.10", plain)
+    text = json.dumps(question, ensure_ascii=False)
+    for charset, kind in ("gbk", "application/json"), ("gbk", "application/json; charset=GBK"), ("gbk", "text/plain;charset=utf-8"), ("utf-8", "text/json"):
+        check(f"{charset} sent as {kind}", summary(r := ask(text.encode(charset), kind)) == plain, r)
+    check("numeric sex counts", summary(ask({**question, "sex": 1})) not in (False, plain))
+    # 誠 ends with a backslash in GBK, and 谢强 is valid UTF-8 too.
+    for name, charset, kind in (("王誠", "gbk", ""), ("谢强", "gbk", "application/json;charset=\"gb2312\""), ("José", "utf-8", ""), ("Иван", "utf-8", ""),
+                                ("阿依古丽·买买提", "utf-8", ""), ("刘䶮", "gb18030", "")):
+        body = json.dumps({"patient": "RI:" + card(1), "name": name}, ensure_ascii=False).encode(charset)
+        page = json.loads(node.send("POST", "/api/v1/launch", body, his, Content_Type=kind).text)["url"].removeprefix(node.url)
+        check(f"the name {name} in {charset}", name in node.send("GET", node.send("GET", page).headers["Location"]).text)
+    check("other bytes are refused", ask(b'{"patient":"\xff\xff"}').status == 400)
+    r = ask({**question, "department": "呼吸1021"})
+    check("an unmapped department is answered, with a warning", summary(r) == plain and r.headers["Huren-Warning"], r)
+    check("and is a task", "呼吸1021" in wait_for("the code is in todo", lambda: todo("departments"))[0]["text"])
+    (home / "departments.csv").write_bytes("科室代码,科室名称,诊疗科目代码\r\n呼吸1021,呼吸内科,3.01\r\n7,体检,-\r\n".encode("gbk"))
+    for code in "呼吸1021", 7, "04":
+        check(f"the department {code}", summary(r := ask({**question, "department": code})) == plain and not r.headers["Huren-Warning"], r)
+    wait_for("the task is gone", lambda: not todo("departments"))
+
+
+for part in patient_limit, expiry_and_use, unread_bodies, inputs, failed_sign_ins:
+    part()
+sys.exit(bool(failures))
