@@ -323,6 +323,21 @@ add_backup(struct maker *m, const json_t *status)
     }
 }
 
+/* Only an auditor's node has `audit`. */
+static void
+add_audit(struct maker *m, const json_t *audit)
+{
+    if (json_text(audit, "error")[0] != '\0') {
+        add(m, (struct line){SOON, "audit", "failed", "", "huren audit nightly"},
+            _("The last nightly audit failed: %s"), json_text(audit, "error"));
+    } else if (json_flag(audit, "overdue")) {
+        add(m,
+            (struct line){SOON, "audit", "overdue", json_text(audit, "finished"),
+                          "huren audit nightly"},
+            "%s", _("No audit of the exchange logs has finished for two days."));
+    }
+}
+
 static void
 add_node(struct maker *m, const json_t *status)
 {
@@ -350,6 +365,7 @@ add_node(struct maker *m, const json_t *status)
     add_images(m, json_object_get(status, "images"));
     add_listeners(m, json_object_get(json_object_get(status, "listen"), "down"));
     add_backup(m, status);
+    add_audit(m, json_object_get(status, "audit"));
     if (!json_is_object(quarantine)) {
         add_unread(m, _("the quarantine"));
         quarantine = NULL;

@@ -72,7 +72,9 @@ trail_part_restore(struct trail *part, const struct trail_saved *saved,
     }
     part->totals.entries = part->log->entries = part->log->next = saved->entries;
     part->log->recovered = saved->recovered;
-    for (size_t kind = 0; kind < 2; kind++) {
+    for (size_t i = 0; i < 2; i++) {
+        const size_t kind =
+            i ^ (saved->unread[1].first < saved->unread[0].first); /* in order */
         if (saved->unread[kind].count > 0) {
             trail_note_unread(part, kind, saved->unread[kind]);
         }
