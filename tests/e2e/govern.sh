@@ -160,17 +160,22 @@ expect 0 network approve --key zhao.key --key chen.key
 try doctor
 out_has 'encrypted under the keys of the officials'
 
-# Without any key that decrypts, a new epoch still admits a hospital.
-expect 0 --home h8 init --name 第8医院 --institution h8 --network "$NET"
-members
-{ sed '1s/$/,join/; 2,$s/$/,/' out; echo h8,,,,,,,hospital,,,h8/join; } >all.csv
-lost=(charter build members all.csv --network "$NET" --version 20 --valid-days 365 -o lost.charter --network-keys lost-keys)
-cp "$keys" lost-keys
-expect 2 "${lost[@]}"
-try "${lost[@]}" --new-epoch --look-back-epochs 0
-cp "$keys" lost-keys
-expect 0 "${lost[@]}" --new-epoch --look-back-epochs 0 --undoes "$(grep -oP -- '--undoes \K[0-9]+' err || echo 0)"
-[ "$(head -1 lost-keys)" = 'huren network keys v2' ] || fail "the keys are in the clear again"
+# Without any key that decrypts, new epochs still admit a hospital.
+expect 0 network invite h8 --name 第8医院
+expect 0 --home h8 --json join invitations/h8.invitation --no-service --listen tcp://127.0.0.1:18
+heard[h8]=invitations/h8.request=$(grep -oP '"fingerprint":"[0-9 ]{20}\K[0-9]{4}' out)
+expect 0 charter keygen sun
+sed -i 's/^version: 3/version: 4/; $a\  - {file: sun.key.pub, roles: [members]}' root.yaml
+expect 0 charter build root root.yaml -o root.charter
+expect 0 charter sign root.charter --key wang.key --key chen.key
+expect 0 charter adopt root.charter
+for _ in 1 2; do
+    expect 2 network approve "${heard[h8]}" --key sun.key --draft
+    expect 0 network renew members --new-epoch --draft
+    expect 0 network sign --key zhao.key --key chen.key
+done
+expect 0 network approve --key sun.key --draft
+opens sun '[4, 5]'
 
 # -- keys in the clear, as earlier releases wrote them, are converted -------------------------------
 printf '%s\n' 'huren network keys v1' "network $NET" "epoch 9 $(head -c 32 /dev/zero | tr '\0' k | base64) 5 0" >"$keys"

@@ -129,6 +129,13 @@ before() { # COMMAND
         "regulator: huren audit"*) "$HUREN" --home "$A/h3" log tiles exch exchange-log >/dev/null ;;
         "log: huren log tiles"*) rm -r exchange-log ;; # that of another hospital
         "serve: "*) "$top/scripts/alliance.sh" stop "$A/h2" ;;
+        "official: huren network approve"*) # a network of two officials, and a hospital that has applied
+            rm ./*.key ./*.pub
+            "$HUREN" network create --name a --region 420581 --offline --no-service --no-passphrase --official li --official wang
+            "$HUREN" network invite 420581002 --name b
+            heard=$("$HUREN" --home applicant --json join invitations/420581002.invitation --no-service --listen tcp://127.0.0.1:9 |
+                grep -oP '"fingerprint":"[0-9 ]{20}\K[0-9]{4}')
+            "$HUREN" network approve "invitations/420581002.request=$heard" 2>/dev/null ;; # takes the request in; it lacks a key
         "charter: huren charter keygen"*) rm wang.key* ;;
         "charter: huren charter merge"*) "$HUREN" charter sign members-2.charter --key wang.key -o wang.charter \
             --passphrase-file wang.pass >/dev/null ;;
@@ -166,7 +173,7 @@ run_page() { # PAGE HOME
     cd "$desk"
     port=$(port)
     python3 "$top/$lib/manual.py" script "$top/${3:-node/manual/en/$page.md}" |
-        sed "s#/var/lib/huren#$desk/home#g; s#/mnt/stick#$desk/stick#g; s#/usr/local#$desk/usr#g
+        sed "s#=2680#=\$heard#; s#/var/lib/huren#$desk/home#g; s#/mnt/stick#$desk/stick#g; s#/usr/local#$desk/usr#g
              s#/tmp/alliance#$desk/alliance#g; s#build/dev/#build/#g
              s#10\.1\.0\.[0-9]*:7411#127.0.0.1:$port#g; s#1f2e3d4c/17#\$decision#g; s#5a6b7c8d/40#\$doubt#g; s#=1177#=\$first#; s#=2680#=\$second#" >page.sh
     export HUREN_HOME=${2:-$desk/home} PATH=$work/bin:$PATH
@@ -189,6 +196,7 @@ page readme "" README.md
 page hospital ""
 page county ""
 page founding ""
+page official ""
 page offline ""
 page regulator "$A/regulator"
 page vendor ""

@@ -49,6 +49,7 @@ void charter_judge_close(struct charter_judge *j);
 struct charter_next {
     const char *network, *valid_days;
     const char *out; /* where it is written; KIND-VERSION.charter where NULL was given */
+    bool new_epoch;  /* begin a new network key even if none is due */
     const struct signing_keys *keys;     /* decrypt the network keys; may be NULL */
     const struct charter *charter;       /* of the home */
     struct charter *loaded;              /* the same, if it is ours to free */

@@ -80,6 +80,7 @@ charter_members_next(struct cli *cli, struct charter_next *next, const char *tab
         .renews = table == NULL,
         .network_keys = network_keys,
         .home = cli->home,
+        .new_epoch = next->new_epoch,
         .officials = next->keys != NULL ? next->keys->at : NULL,
         .official_count = next->keys != NULL ? next->keys->count : 0,
         .look_back_epochs = settings.look_back_epochs};

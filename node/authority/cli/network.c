@@ -333,8 +333,11 @@ cmd_network_renew(struct cli *cli, int argc, char **argv)
 {
     struct command c;
     const char *days;
-    const struct cli_option options[] = {
-        CHANGE_OPTIONS(c), {"--valid-days", .value = &days}, {0}};
+    bool new_epoch;
+    const struct cli_option options[] = {CHANGE_OPTIONS(c),
+                                         {"--valid-days", .value = &days},
+                                         {"--new-epoch", .flag = &new_epoch},
+                                         {0}};
     bool named[CHARTER_KIND_COUNT] = {false};
     enum charter_kind kind;
     if (!cli_options(cli, options, &argc, argv)) {
@@ -353,7 +356,7 @@ cmd_network_renew(struct cli *cli, int argc, char **argv)
         int code = draft_state(&c.drafts, kind, false, &s);
         if (code != CLI_YES || named[kind] ||
             (argc == 1 && s.version != 0 && s.waiting_version == 0)) {
-            code = code == CLI_YES ? propose_renewal(&c.drafts, kind, days) : code;
+            code = code == CLI_YES ? propose_renewal(&c.drafts, kind, days, new_epoch) : code;
             code = code == CLI_YES ? conclude(&c.drafts, kind, !c.draft_only, !c.draft_only)
                                    : code;
             worst = code > worst ? code : worst;

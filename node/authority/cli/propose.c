@@ -359,9 +359,10 @@ propose_items(struct drafts *d, const struct item_proposal *p)
 /* ---- renewal ---- */
 
 int
-propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days)
+propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days,
+                bool new_epoch)
 {
-    struct charter_next next = {.valid_days = valid_days};
+    struct charter_next next = {.valid_days = valid_days, .new_epoch = new_epoch};
     uint8_t *file;
     size_t count;
     int code = draft_begin(d, kind, &next);

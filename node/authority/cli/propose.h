@@ -33,8 +33,10 @@ struct item_proposal {
 /* Replace the item list of a rule pack. */
 MUST_USE int propose_items(struct drafts *d, const struct item_proposal *p);
 
-/* The same content with a new validity.  `valid_days` NULL: as long as before. */
-MUST_USE int propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days);
+/* The same content with a new validity.  `valid_days` NULL: as long as before.  `new_epoch`
+ * replaces the network key along with the members. */
+MUST_USE int propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days,
+                             bool new_epoch);
 
 /* The institution of this data directory. */
 MUST_USE int own_institution(struct cli *cli, char out[INSTITUTION_CHARS_MAX + 1]);
