@@ -526,15 +526,43 @@ match_one(struct matching *x, const struct sources *sources)
     return st;
 }
 
+/* The entries of each of some people.  Matching appends none, so they are read once. */
+struct entries {
+    const struct people *people;
+    struct candidates of[PEOPLE_MAX];
+};
+
+/* Read those near the day of a message; with NULL, all.  End with entries_free. */
+static enum status
+entries_read(struct publisher *p, const struct people *people, const struct publish_message *m,
+             struct entries *out)
+{
+    enum status st = STATUS_OK;
+    *out = (struct entries){.people = people};
+    for (size_t i = 0; st == STATUS_OK && i < people->count; i++) {
+        st = m == NULL
+                 ? standing_all_candidates(p, people->ids[i], &out->of[i])
+                 : standing_candidates(p, m->report, m->sent_s, people->ids[i], &out->of[i]);
+    }
+    return st;
+}
+
+static void
+entries_free(struct entries *e)
+{
+    for (size_t i = 0; i < e->people->count; i++) {
+        candidates_free(&e->of[i]);
+    }
+}
+
 /* Search the entries of one person whose tag fits the report. */
 static enum status
-match_person(struct publisher *p, const Hr__Report *report, int64_t sent_s,
-             const Hr__Identifier *id, const struct sources *sources)
+match_person(struct publisher *p, const Hr__Report *report, const Hr__Identifier *id,
+             const struct candidates *list, const struct sources *sources)
 {
-    struct candidates list;
-    enum status st = standing_candidates(p, report, sent_s, id, &list);
-    for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
-        struct matching x = {.p = p, .list = &list, .c = &list.at[i], .id = id};
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < list->count; i++) {
+        struct matching x = {.p = p, .list = list, .c = &list->at[i], .id = id};
         enum tag_fit fit = TAG_OTHER;
         bool unknown;
         st = is_unknown(p, x.c, &unknown);
@@ -544,7 +572,6 @@ match_person(struct publisher *p, const Hr__Report *report, int64_t sent_s,
         x.untagged = fit == TAG_MISSING;
         st = st == STATUS_OK && fit != TAG_OTHER ? match_one(&x, sources) : st;
     }
-    candidates_free(&list);
     return st;
 }
 
@@ -576,18 +603,16 @@ open_source(struct publisher *p, uint64_t leaf, const Hr__Identifier *id, struct
  * its entries is current. */
 static enum status
 add_versions(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
-             struct sources *all, bool *stands)
+             const struct candidates *list, struct sources *all, bool *stands)
 {
-    struct candidates list;
-    enum status st = standing_candidates(p, m->report, m->sent_s, id, &list);
-    for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < list->count; i++) {
         enum tag_fit fit = TAG_OTHER;
-        st = list.at[i].log == p->log ? compare_tag(p, &list.at[i], m->report, id, &fit) : st;
-        *stands = *stands || (fit != TAG_OTHER && list.at[i].state == CANDIDATE_LIVE);
-        st =
-            st == STATUS_OK && fit != TAG_OTHER ? open_source(p, list.at[i].leaf, id, all) : st;
+        st = list->at[i].log == p->log ? compare_tag(p, &list->at[i], m->report, id, &fit) : st;
+        *stands = *stands || (fit != TAG_OTHER && list->at[i].state == CANDIDATE_LIVE);
+        st = st == STATUS_OK && fit != TAG_OTHER ? open_source(p, list->at[i].leaf, id, all)
+                                                 : st;
     }
-    candidates_free(&list);
     return st;
 }
 
@@ -613,15 +638,16 @@ holds_result(const struct sources *versions, const struct publish_message *m,
  * they were withdrawn or outdated when it came.  A result that is not recognized would replace
  * its later versions, whose messages have not come again yet. */
 static enum status
-find_replayed(struct publisher *p, const struct publish_message *m, const struct people *people,
+find_replayed(struct publisher *p, const struct publish_message *m, const struct entries *e,
               const bool **replayed)
 {
+    const struct people *people = e->people;
     struct sources versions = {.at = NULL};
     enum status st = STATUS_OK;
     bool stands = false;
     for (size_t i = 0; st == STATUS_OK && i < people->count; i++) {
         size_t kept = versions.count, first = kept;
-        st = add_versions(p, m, people->ids[i], &versions, &stands);
+        st = add_versions(p, m, people->ids[i], &e->of[i], &versions, &stands);
         for (size_t k = first; k < versions.count; k++) { /* others are about to be moved */
             if (i < people->current || !ledger_is_live(&versions.at[k].row)) {
                 versions.at[kept++] = versions.at[k];
@@ -653,48 +679,64 @@ returned_match(struct publisher *p, const struct publish_message *m,
     }
     standing_handle(p, m->report, said.row.handle);
     memcpy(said.row.numbers, p->numbers, sizeof said.row.numbers);
-    st = m->withdraw == 0 ? push_source(p, &sources, &said) : STATUS_OK;
+    struct entries e;
+    st = entries_read(p, people, m, &e);
+    st = st == STATUS_OK && m->withdraw == 0 ? push_source(p, &sources, &said) : st;
     for (size_t i = 0; st == STATUS_OK && i < people->count; i++) {
-        st = add_versions(p, m, people->ids[i], &sources, &stands);
+        st = add_versions(p, m, people->ids[i], &e.of[i], &sources, &stands);
     }
     for (size_t i = 0; st == STATUS_OK && (stands || !barred) && i < people->count; i++) {
-        st = match_person(p, m->report, m->sent_s, people->ids[i], &sources);
+        st = match_person(p, m->report, people->ids[i], &e.of[i], &sources);
     }
-    return st == STATUS_OK && m->withdraw == 0 && m->sent_s != 0
-               ? find_replayed(p, m, people, replayed)
-               : st;
-}
-
-/* Search the entries of all people for each report of `id` that was replaced since the backup.
- */
-static enum status
-match_moved_from(struct publisher *p, const Hr__Identifier *id, const struct people *people)
-{
-    struct candidates list;
-    enum status st = standing_all_candidates(p, id, &list);
-    for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
-        const struct candidate *c = &list.at[i];
-        struct sources one = {.at = NULL};
-        if (c->log == p->log && c->state != CANDIDATE_LIVE && c->replaced_by >= p->returned) {
-            st = open_source(p, c->leaf, id, &one);
-        }
-        for (size_t k = 0; st == STATUS_OK && one.count > 0 && k < people->count; k++) {
-            st = match_person(p, one.at->report, one.at->row.version.sent_s, people->ids[k],
-                              &one);
-        }
-    }
-    candidates_free(&list);
+    st = st == STATUS_OK && m->withdraw == 0 && m->sent_s != 0
+             ? find_replayed(p, m, &e, replayed)
+             : st;
+    entries_free(&e);
     return st;
 }
 
+/* Find the people who have an entry without a row. */
+static enum status
+find_unknown(struct publisher *p, const struct entries *e, bool lacks[PEOPLE_MAX], bool *any)
+{
+    enum status st = STATUS_OK;
+    for (size_t k = 0; k < e->people->count; k++) {
+        const struct candidates *list = &e->of[k];
+        for (size_t i = 0; st == STATUS_OK && !lacks[k] && i < list->count; i++) {
+            st = list->at[i].state == CANDIDATE_ERASED ? STATUS_OK
+                                                       : is_unknown(p, &list->at[i], &lacks[k]);
+        }
+        *any = *any || lacks[k];
+    }
+    return st;
+}
+
+/* Search the entries of all people for each of their reports that was replaced since the
+ * backup. */
 enum status
 returned_match_moved(struct publisher *p, uint64_t number)
 {
     struct people people = {.count = 0};
+    struct entries e = {.people = &people};
+    bool lacks[PEOPLE_MAX] = {false}, any = false;
     enum status st = p->returned == NO_LEAF ? STATUS_OK : numbers_people(p, number, &people);
-    for (size_t i = 0; st == STATUS_OK && i < people.count; i++) {
-        st = match_moved_from(p, people.ids[i], &people);
+    st = st == STATUS_OK ? entries_read(p, &people, NULL, &e) : st;
+    st = st == STATUS_OK ? find_unknown(p, &e, lacks, &any) : st;
+    for (size_t from = 0; any && from < people.count; from++) {
+        for (size_t i = 0; st == STATUS_OK && i < e.of[from].count; i++) {
+            const struct candidate *c = &e.of[from].at[i];
+            struct sources one = {.at = NULL};
+            if (c->log == p->log && c->state != CANDIDATE_LIVE &&
+                c->replaced_by >= p->returned) {
+                st = open_source(p, c->leaf, people.ids[from], &one);
+            }
+            for (size_t k = 0; st == STATUS_OK && one.count > 0 && k < people.count; k++) {
+                st = lacks[k] ? match_person(p, one.at->report, people.ids[k], &e.of[k], &one)
+                              : st;
+            }
+        }
     }
+    entries_free(&e);
     return st;
 }
 

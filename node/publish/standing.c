@@ -11,7 +11,7 @@
 
 #include "store/log.h"
 
-enum { QUARTER_DAYS = 92 };
+enum { QUARTER_DAYS = 92, FUTURE_DAYS = 10 * 366 };
 
 /* ---- rows ---- */
 
@@ -216,7 +216,11 @@ candidates_between(struct publisher *p, const Hr__Identifier *id, uint16_t first
 enum status
 standing_all_candidates(struct publisher *p, const Hr__Identifier *id, struct candidates *out)
 {
-    return candidates_between(p, id, 0, UINT16_MAX, out);
+    /* Each quarter costs a search, and the importer holds back results of the future. */
+    const int64_t last = p->context->now_s / 86400 + FUTURE_DAYS;
+    return candidates_between(
+        p, id, 0, p->context->now_s <= 0 || last > UINT16_MAX ? UINT16_MAX : (uint16_t)last,
+        out);
 }
 
 enum status

@@ -95,15 +95,19 @@ enum status
 restored_ask(struct store_txn *txn, const struct recall_place *p, const char *who,
              struct restored_gap gap)
 {
-    struct recall_row open;
+    struct recall_row row;
     if (!restored_is_due(txn, p, who, gap)) {
         return STATUS_OK;
     }
-    const bool pending = get_row(txn, p->network, RECALL_GAP_OPEN, who, &open) == STATUS_OK;
     if (has_expired(p, gap)) {
-        return recall_row_drop(txn, p->network, &open);
+        row = recall_row_of(RECALL_GAP_OPEN, who, "", 0);
+        return recall_row_drop(txn, p->network, &row);
     }
-    gap.since_ms = pending && open.by < gap.since_ms ? open.by : gap.since_ms;
+    /* The request includes a recent earlier gap, whose request may be unanswered or lost. */
+    if (get_row(txn, p->network, RECALL_GAP, who, &row) == STATUS_OK &&
+        row.then_ms + RESTORED_MS_MAX >= p->at_ms && row.by < gap.since_ms) {
+        gap.since_ms = row.by;
+    }
     enum status st = put_row(txn, p, RECALL_GAP, who, gap);
     return st == STATUS_OK && strcmp(who, p->institution) != 0
                ? put_row(txn, p, RECALL_GAP_OPEN, who, gap)
@@ -146,6 +150,18 @@ tell_again(struct store_txn *txn, const struct recall_place *p, const char *who,
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* The restore of `who` may have lost our own request, after it was answered. */
+static enum status
+ask_again(struct store_txn *txn, const struct recall_place *p, const char *who)
+{
+    struct recall_row asked;
+    enum status st = get_row(txn, p->network, RECALL_GAP, who, &asked);
+    const struct restored_gap gap = {asked.by, asked.then_ms};
+    st = st == STATUS_OK && !has_expired(p, gap) ? put_row(txn, p, RECALL_GAP_OPEN, who, gap)
+                                                 : st;
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 /* The sweep sends the RELY messages, because a node has far more uses than recalls. */
 static enum status
 store_request(struct store_txn *txn, const struct recall_place *p, const struct recall_store *s)
@@ -156,6 +172,7 @@ store_request(struct store_txn *txn, const struct recall_place *p, const struct 
         p->at_ms > 2 * RESTORED_MS_MAX ? p->at_ms - 2 * RESTORED_MS_MAX : 0;
     gap.since_ms = gap.since_ms < oldest_ms ? oldest_ms : gap.since_ms;
     enum status st = tell_again(txn, p, s->who, gap.since_ms);
+    st = st == STATUS_OK ? ask_again(txn, p, s->who) : st;
     if (get_row(txn, p->network, RECALL_RESTORED, s->who, &before) == STATUS_OK &&
         before.at_ms + DAY_MS > p->at_ms && before.by < gap.since_ms) {
         gap.since_ms = before.by; /* the sweep may not have finished with that request */

@@ -38,6 +38,7 @@ static const struct step {
              {"erase", step_erase, 2, true},
              {"backup", step_backup, 2, false},
              {"restore", step_restore, 2, true},
+             {"opt", step_opt, 2, true},
              {"kill", step_kill, 1, true},
              {"epoch", step_epoch, 1, false},
              {"drop caches", step_drop_caches, 1, true},
@@ -61,6 +62,9 @@ take_step(struct run *r)
     } while (draw(r, WEIGHT_MAX) >= s->weight || !s->take(r));
     if (r->verbose) {
         printf("%d was %s\n", r->clock, s->name);
+    }
+    for (struct model_report *m = r->report; m < r->report + r->reports; m++) {
+        m->opted = m->opted || (r->known[m->number] && r->opted_out[r->owner[m->number]]);
     }
     if (s->at_issuer) {
         note_ended(r, before, log_of(r->issuer.store, r->issuer.pub).size,

@@ -5,6 +5,7 @@
 
 #include "node/publish/held.h"
 #include "node/publish/journal/grants.h"
+#include "node/publish/journal/opt_out.h"
 #include "node/publish/returned.h"
 #include "tests/publish/model/run.h"
 
@@ -57,8 +58,10 @@ read_entry(struct run *r, struct store_txn *t, const struct candidate *c, int pa
     if (c->held) {
         OK(grants_until(t, FIXTURE_NETWORK, c->log, c->leaf, "h1", &until_s));
     }
+    bool refused = c->held;
+    OK(refused ? STATUS_OK : opt_out_covers(t, FIXTURE_NETWORK, c->log, c->leaf, &refused));
     for (int i = 0; i < leaf->count; i++) {
-        shown[(*count)++] = shown_as(leaf->results[i].value, c->held, until_s != 0);
+        shown[(*count)++] = shown_as(leaf->results[i].value, refused, until_s != 0);
     }
     return true;
 }
@@ -69,12 +72,13 @@ compare(struct run *r, int patient, int *shown, size_t count, bool complete)
 {
     for (int i = 0; i < r->reports * ITEMS; i++) {
         const struct model_report *m = &r->report[i / ITEMS];
-        int want = shown_as(m->values[i % ITEMS], m->held, m->granted);
+        int want = shown_as(m->values[i % ITEMS], m->held || r->opted_out[patient], m->granted);
+        int also = m->opted ? shown_as(m->values[i % ITEMS], true, m->granted) : want;
         size_t at = 0;
         if (!model_stands(r, patient, i / ITEMS, i % ITEMS)) {
             continue;
         }
-        while (at < count && shown[at] != want) {
+        while (at < count && shown[at] != want && shown[at] != also) {
             at++;
         }
         if (at < count) {
@@ -131,32 +135,36 @@ check(struct run *r, bool complete)
 
 /* ---- reports that a restore lost ---- */
 
+struct missing {
+    const struct run *r;
+    bool report[STEPS];
+};
+
 static bool
-check_label(void *ctx, const struct ledger_entry *e)
+read_label(void *ctx, const struct ledger_entry *e)
 {
-    const struct run *r = ctx;
+    struct missing *m = ctx;
     struct label label;
-    assert_true(label_open(r->publish.ledger_key, &e->sealed,
+    assert_true(label_open(m->r->publish.ledger_key, &e->sealed,
                            (struct view){e->label, e->label_count}, &label));
     const int report = atoi(label.number + 1);
-    bool resent = false;
-    for (int i = r->sent_at_backup; i < r->sent; i++) {
-        resent = resent || r->message[i].number == r->report[report].number;
+    if (report >= m->r->reports || m->r->report[report].stands == 0) {
+        fail_msg("step %d: the node asks for %s in vain", m->r->clock, label.number);
     }
-    if (report >= r->reports || r->report[report].stands == 0 || !resent) {
-        fail_msg("step %d: the node asks for %s in vain", r->clock, label.number);
-    }
+    m->report[report] = true;
     return true;
 }
 
-/* Each missing report is named, still stands, and comes with the messages since the backup. */
-static void
-check_missing(struct run *r)
+/* The reports that the node asks for.  Each must still stand. */
+static struct missing
+find_missing(struct run *r)
 {
+    struct missing m = {.r = r};
     struct store_txn *t = begin_read(r->issuer.store);
     bool cut;
-    OK(returned_each_waiting(t, FIXTURE_NETWORK, LEAVES_MAX, check_label, r, &cut));
+    OK(returned_each_waiting(t, FIXTURE_NETWORK, LEAVES_MAX, read_label, &m, &cut));
     store_abort(t);
+    return m;
 }
 
 /* ---- recalls ---- */

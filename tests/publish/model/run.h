@@ -24,6 +24,7 @@ struct model_report {
     int values[ITEMS];
     unsigned stands; /* a bit for each item */
     bool held, granted;
+    bool opted; /* its patient was opted out at some time, which may leave it restricted */
 };
 
 enum kind { RESULT, CORRECTION, WITHDRAWAL, IDENTITY };
@@ -87,6 +88,7 @@ struct run {
     int owner[NUMBERS];
     bool known[NUMBERS]; /* the hospital has said whose the number is */
     int erased_at[PATIENTS];
+    bool opted_out[PATIENTS];
     int doubted, doubted_patient; /* the report that an erasure spares for now, or NONE */
     bool verbose;
 };

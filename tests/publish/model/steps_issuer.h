@@ -4,6 +4,7 @@
 #define TESTS_PUBLISH_MODEL_STEPS_ISSUER_H
 
 #include "node/publish/merge.h"
+#include "node/publish/opt_out_act.h"
 #include "tests/publish/model/check.h"
 #include "tests/publish/model/copy.h"
 #include "tests/publish/model/issuer.h"
@@ -125,6 +126,52 @@ step_grant(struct run *r)
     return at != NONE && r->report[at].held;
 }
 
+/* Returns whether the patient is opted out afterwards. */
+static bool
+opt(struct run *r, int patient, enum opt_out_action action)
+{
+    struct world_report w;
+    struct opt_out_state state;
+    world_report(&w, "", cards[patient]);
+    begin(r);
+    OK(opt_out_act(&r->p, w.identifiers, action, r->replication == COPY_FULL, &state));
+    commit(r);
+    assert_true(action != OPT_OUT || state.copied == 0);
+    return state.since_s != 0;
+}
+
+/* Most patients are in, most of the time. */
+static bool
+step_opt(struct run *r)
+{
+    const int patient = draw(r, PATIENTS);
+    const bool out = !r->opted_out[patient];
+    if (out && draw(r, 3) != 0) {
+        return false;
+    }
+    r->opted_out[patient] = out;
+    assert_true(opt(r, patient, out ? OPT_OUT : OPT_IN) == out);
+    if (r->verbose) {
+        printf("    patient %d: %s\n", patient, out ? "out" : "in");
+    }
+    return true;
+}
+
+/* A move carries the opt-out of the number's owner, and may carry that of an earlier one. */
+static void
+carry_opt_out(struct run *r, int number, int to)
+{
+    bool any = false;
+    for (int i = 0; i < PATIENTS; i++) {
+        any = any || r->opted_out[i];
+    }
+    r->opted_out[to] = r->opted_out[to] || (any && opt(r, to, OPT_OUT_STATUS));
+    for (int i = 0; r->opted_out[r->owner[number]] && i < r->reports; i++) {
+        const struct model_report *m = &r->report[i];
+        assert_true(r->opted_out[to] || m->stands == 0 || m->number != number);
+    }
+}
+
 static bool
 step_move(struct run *r)
 {
@@ -162,6 +209,7 @@ step_move(struct run *r)
     if (r->verbose) {
         printf("    number %d from %d to %d\n", number, r->owner[number], to);
     }
+    carry_opt_out(r, number, to);
     r->owner[number] = to;
     return true;
 }
@@ -227,9 +275,16 @@ step_restore(struct run *r)
     rebuild(r, first);
     node_start(r, &r->issuer);
     check(r, false);
-    check_missing(r);
+    (void)find_missing(r);
     for (int i = r->sent_at_backup; i < r->sent; i++) {
         send_one(r, &r->message[i]);
+    }
+    /* An opt-out republishes older reports, which the node then asks for by their numbers. */
+    const struct missing missing = find_missing(r);
+    for (const struct message *m = r->message; m < r->message + r->sent; m++) {
+        if (m->kind != IDENTITY && missing.report[m->report] && r->report[m->report].opted) {
+            send_one(r, m);
+        }
     }
     return true;
 }
@@ -267,7 +322,8 @@ step_epoch(struct run *r)
 static bool
 step_drop_caches(struct run *r)
 {
-    static const uint8_t spaces[] = {SPACE_TAKEN_BACK, SPACE_RELEASE, SPACE_ERASED};
+    static const uint8_t spaces[] = {SPACE_TAKEN_BACK, SPACE_RELEASE, SPACE_ERASED,
+                                     SPACE_OPT_OUT};
     const struct view network = text_view(FIXTURE_NETWORK);
     begin(r);
     for (size_t i = 0; i < sizeof spaces; i++) {
