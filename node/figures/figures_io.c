@@ -183,8 +183,11 @@ add_group(struct grouping *g, const struct selection *s, size_t from, size_t to)
         snprintf(row->log, sizeof row->log, "%s", s->texts + last->log);
         row->entry = last->person_entry;
     }
-    for (size_t i = from; i < to; i++) {
-        add_record(row, &s->records[i], g->prices);
+    for (size_t i = to; i-- > from;) {
+        const struct cache_record *r = &s->records[i];
+        row->oldest_entry =
+            r->person != 0 && r->log == last->log ? r->person_entry : row->oldest_entry;
+        add_record(row, r, g->prices);
     }
     add_row(&t->total, row);
     return STATUS_OK;

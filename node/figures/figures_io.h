@@ -54,10 +54,10 @@ struct figures_row {
     uint64_t prompts, count[FIGURES_STATES];
     /* Savings of FIGURES_RECOGNIZED and of FIGURES_UNPROMPTED, and how many have no price. */
     uint64_t fen, unprompted_fen, unpriced, unprompted_unpriced;
-    /* With FIGURES_PERSON: the newest entry that names the person, and the staff number that
-     * figures_name_persons found ("": none). */
+    /* With FIGURES_PERSON: the newest and oldest entry of a log that name the person, and the
+     * staff number that figures_name_persons found ("": none). */
     char log[ORIGIN_CHARS_MAX + 1], person[FIGURES_KEY_CHARS];
-    uint64_t entry;
+    uint64_t entry, oldest_entry;
 };
 
 struct figures_table {

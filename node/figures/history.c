@@ -22,12 +22,12 @@ const char *const history_departments[HISTORY_DEPARTMENTS] = {
     "03.07", "04.03", "03.01", "03.02", "03.04", "03.03", "04.01", "20"};
 static const unsigned department_lag[HISTORY_DEPARTMENTS] = {22, 18, 2, 0, 0, 0, 5, 35};
 
-/* The frequent ones come first.  No pack lists the last one, so it is never a prompt. */
+/* The frequent ones come first.  Hubei does not list procalcitonin, so it is never a prompt. */
 static const char *const items[] = {
-    "LAB.K",          "LAB.CREA",      "LAB.HBA1C",        "CT.CHEST.PLAIN", "LAB.TC",
-    "LAB.ALT",        "CT.HEAD.PLAIN", "DR.CHEST",         "LAB.GLU",        "MR.BRAIN.PLAIN",
-    "MR.NECK.PLAIN", "LAB.HGB",       "LAB.PLT",          "LAB.HBSAG",      "DR.LSPINE",
-    "LAB.UA",         "LAB.CEA",       "LAB.PROCALCITONIN"};
+    "LAB.K",         "LAB.CREA",      "LAB.HBA1C", "CT.CHEST.PLAIN",    "LAB.TC",
+    "LAB.ALT",       "CT.HEAD.PLAIN", "DR.CHEST",  "LAB.PROCALCITONIN", "MR.BRAIN.PLAIN",
+    "MR.NECK.PLAIN", "LAB.HGB",       "LAB.PLT",   "LAB.HBSAG",         "DR.LSPINE",
+    "LAB.UA",        "LAB.CEA",       "LAB.GLU"};
 static const char *const reasons[] = {"NEG.RAPID_CHANGE",     "NEG.SERIAL_COMPARISON",
                                       "NEG.MAJOR_DECISION",   "NEG.CONDITION_CHANGED",
                                       "NEG.IMAGE_INADEQUATE", "NEG.FORENSIC"};

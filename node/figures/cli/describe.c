@@ -64,13 +64,17 @@ figures_name_persons(struct cli *cli, struct figures_table *t)
     for (size_t i = 0; i < t->count; i++) {
         if (t->rows[i].log[0] != '\0') {
             add_entry(entries, t->rows[i].log, t->rows[i].entry);
-            count++;
+            add_entry(entries, t->rows[i].log, t->rows[i].oldest_entry);
+            count += 2;
         }
     }
     const int code = check_count(cli, ask(cli, entries, true, answers), answers, count);
     for (size_t i = 0, k = 0; code == CLI_YES && i < t->count; i++) {
         if (t->rows[i].log[0] != '\0') {
-            copy_text(json_array_get(answers, k++), "person", t->rows[i].person);
+            /* Erasing a patient erases the name beside that patient's entries. */
+            const bool erased = json_text(json_array_get(answers, k), "person")[0] == '\0';
+            copy_text(json_array_get(answers, k + erased), "person", t->rows[i].person);
+            k += 2;
         }
     }
     json_decref(entries);
