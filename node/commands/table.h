@@ -87,6 +87,8 @@ COMMAND(alarm)
 
 COMMAND(ping)
 
+COMMAND(demo)
+
 COMMAND(help)
 
 /* clang-format on */

@@ -1,10 +1,10 @@
 #define _DEFAULT_SOURCE /* closefrom */
 #include "node/commands/serve/console_child.h"
+#include "node/commands/self.h"
 
 #include <fcntl.h>
 #include <signal.h>
-#include <stdlib.h>
-#include <sys/auxv.h>
+#include <stdint.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -27,18 +27,6 @@ go_first(void)
     }
 }
 
-/* The file of this program.  A package starts it by a loader, and names it so.  /proc has the
- * present one even after an upgrade has put another in its place; an empty root has no /proc.
- */
-static const char *
-program_file(void)
-{
-    const char *packaged = getenv("HUREN_PROGRAM");
-    return packaged != NULL                      ? packaged
-           : access("/proc/self/exe", X_OK) == 0 ? "/proc/self/exe"
-                                                 : (const char *)getauxval(AT_EXECFN);
-}
-
 /* Become `huren COMMAND`.  The daemon's files stay closed to it, and it ends with the daemon.
  */
 static void
@@ -54,7 +42,7 @@ become(const struct console_child *c, pid_t parent)
     }
     go_first();
     closefrom(STDERR_FILENO + 1);
-    execv(program_file(), (char *const *)(uintptr_t)argv);
+    execv(self_program(), (char *const *)(uintptr_t)argv);
     _exit(2);
 }
 

@@ -96,7 +96,7 @@ verify_recall_print(struct cli *cli, const json_t *found)
         fprintf(cli->out,
                 _("  RECALLED: %s by its issuer in entry %lld: do not rely on it, look it up "
                   "again%s%s\n"),
-                json_string_value(json_object_get(r, "what")), json_number(r, "by"),
+                _(json_text(r, "what")), json_number(r, "by"),
                 at == NULL ? "" : _("; this home was told at "), at == NULL ? "" : at);
     } else if (json_is_false(r)) {
         fprintf(

@@ -1,0 +1,278 @@
+/* demo/cli/tour.c: see demo/cli/tour.h. */
+#include "node/demo/cli/tour.h"
+#include "node/figures/invent_io.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "node/live/listen.h"
+#include "proto/words.h"
+
+#define NETWORK "demo.example"
+#define PATIENT "--patient", patient
+#define ORDER                                                                                  \
+    "lookup", PATIENT, "--person", "D017", "--item", "血常规", "--item", "肝功能", "--item",   \
+        "肾功能", "--item", "电解质六项"
+
+static const char patient[] = "RI:" DEMO_PATIENT;
+
+enum { WORD_CHARS = 96 };
+
+/* ---- what to wait for ---- */
+
+static const json_t *
+network_of(const json_t *status)
+{
+    return json_array_get(json_object_get(status, "networks"), 0);
+}
+
+static bool
+has_quality(const json_t *status, const void *version)
+{
+    const json_t *charter = json_object_get(network_of(status), "charter");
+    return json_number(json_object_get(charter, "quality"), "version") >= *(const int *)version;
+}
+
+static bool
+is_signing(const json_t *status, const void *ctx)
+{
+    const json_t *signing = json_object_get(network_of(status), "signing");
+    (void)ctx;
+    return strcmp(json_text(json_object_get(signing, "pub"), "state"), "open") == 0 &&
+           strcmp(json_text(json_object_get(signing, "exch"), "state"), "open") == 0;
+}
+
+static const json_t *
+log_of(const json_t *status, const char *origin)
+{
+    const json_t *logs = json_object_get(network_of(status), "logs"), *log;
+    size_t i;
+    json_array_foreach(logs, i, log)
+    {
+        if (strcmp(json_text(log, "origin"), origin) == 0) {
+            return log;
+        }
+    }
+    return NULL;
+}
+
+static bool
+has_witnessed(const json_t *status, const void *own)
+{
+    const json_t *log = log_of(status, json_text(own, "origin"));
+    return json_number(log, "size") >= json_number(own, "size") &&
+           json_number(log, "cosigned_size") >= json_number(own, "size") &&
+           json_number(log, "cosigned_by") >= STAGE_NODES - 1;
+}
+
+/* Wait until `reader` has all that `issuer` published, cosigned by all other members. */
+static void
+await_log(struct stage *s, enum stage_node issuer, enum stage_node reader)
+{
+    char origin[WORD_CHARS];
+    snprintf(origin, sizeof origin, NETWORK "/%s/pub", stage_names[issuer]);
+    json_t *status = stage_ask(s, issuer, ARGS("status"));
+    stage_wait(s, reader, ARGS("status"), has_witnessed, log_of(status, origin));
+    json_decref(status);
+}
+
+/* ---- founding ---- */
+
+struct addresses {
+    char listen[WORD_CHARS], http[WORD_CHARS];
+};
+
+/* Find free ports.  All are held until the last is found, so that they differ. */
+static void
+find_addresses(struct addresses out[STAGE_NODES])
+{
+    int sockets[2 * STAGE_NODES];
+    for (unsigned i = 0; i < 2 * STAGE_NODES; i++) {
+        char error[LIVE_ERROR_CHARS];
+        enum live_reach reach;
+        unsigned port = 0;
+        if (live_listen("127.0.0.1:0", LIVE_NETWORK, &reach, &sockets[i], &port, error) !=
+            STATUS_OK) {
+            sockets[i] = -1; /* the command that gets port 0 reports it */
+        }
+        snprintf(i % 2 == 0 ? out[i / 2].listen : out[i / 2].http, WORD_CHARS, "%s127.0.0.1:%u",
+                 i % 2 == 0 ? "tcp://" : "", port);
+    }
+    for (unsigned i = 0; i < 2 * STAGE_NODES; i++) {
+        (void)(sockets[i] < 0 ? 0 : close(sockets[i]));
+    }
+}
+
+/* Give a hospital a made-up year of look-ups, for the pages of the offices.  h2 lags behind. */
+static void
+invent_year(struct stage *s, enum stage_node h)
+{
+    const struct history_plan plan = {.seed = h + 1,
+                                      .until_ms = (s->now_s - 60) * 1000,
+                                      .months = 12,
+                                      .visits = h == H3 ? 400 : 150,
+                                      .recognized = h == H2 ? 55 : 86,
+                                      .unrecorded = 3,
+                                      .other = 6};
+    char error[FILE_ERROR_CHARS];
+    uint64_t entries;
+    if (stage_is_well(s) && invent_history(stage_names[h], stage_names[AUTHORITY], &plan,
+                                           &entries, error) != STATUS_OK) {
+        stage_fail(s, stage_names[h], error);
+    }
+}
+
+void
+tour_found(struct stage *s)
+{
+    struct addresses at[STAGE_NODES];
+    char heard[DEMO_HOSPITALS][WORD_CHARS];
+    find_addresses(at);
+    stage_heading(s,
+                  _("1. The health commission founds a network, and invites three hospitals"));
+    stage_write(s, "hospitals.csv", demo_hospitals);
+    json_decref(
+        stage_ask(s, AUTHORITY,
+                  ARGS("network", "create", "--name", _("Demo Health Commission"), "--region",
+                       "420581", "--hospitals", "hospitals.csv", "--network", NETWORK,
+                       "--institution", "authority", "--alliance", "county_group", "--since",
+                       "2024-01-01", "--listen", at[AUTHORITY].listen, "--http",
+                       at[AUTHORITY].http, "--no-passphrase", "--no-service")));
+    stage_start(s, AUTHORITY);
+    stage_tell(s, _("huren network create made the keys, the signed documents and the "
+                    "invitations.\nEach hospital answers with huren join, which shows a "
+                    "fingerprint."));
+    for (enum stage_node h = H1; h <= H3; h++) {
+        char invitation[WORD_CHARS];
+        snprintf(invitation, sizeof invitation, "invitations/%s.invitation", stage_names[h]);
+        json_t *joined = stage_ask(s, h,
+                                   ARGS("join", invitation, "--listen", at[h].listen, "--http",
+                                        at[h].http, "--no-service"));
+        snprintf(heard[h], WORD_CHARS, "%s=%s", stage_names[h],
+                 json_text(joined, "fingerprint"));
+        json_decref(joined);
+    }
+    stage_heading(s, _("2. The official compares the fingerprints by telephone, and approves"));
+    stage_show(s, AUTHORITY, CLI_YES,
+               ARGS("network", "approve", heard[H1], heard[H2], heard[H3]));
+    stage_write(s, "quality.csv", demo_quality_passed);
+    json_decref(stage_ask(s, AUTHORITY, ARGS("network", "quality", "quality.csv")));
+    stage_tell(s, _("huren network quality published the quality rounds that they passed."));
+    for (enum stage_node h = H1; h <= H3; h++) {
+        invent_year(s, h);
+        stage_start(s, h);
+    }
+    for (enum stage_node h = H1; h <= H3; h++) {
+        stage_wait(s, h, ARGS("status"), has_quality, &(int){2});
+        stage_wait(s, h, ARGS("status"), is_signing, NULL);
+    }
+}
+
+/* ---- the main job ---- */
+
+static void
+publish(struct stage *s, enum stage_node node, const char *file, demo_sample *sample)
+{
+    stage_write(s, file, sample);
+    stage_show(s, node, CLI_YES, ARGS("import", file));
+}
+
+static void
+recognize_potassium(struct stage *s)
+{
+    json_t *answer = stage_ask(s, H3,
+                               ARGS("lookup", PATIENT, "--person", "D017", "--item", "LAB.K",
+                                    "--evidence", "potassium.hre"));
+    const json_t *result = json_array_get(json_object_get(answer, "results"), 0);
+    const json_t *decision = json_array_get(json_object_get(result, "decisions"), 0);
+    stage_show(
+        s, H3, CLI_YES,
+        ARGS("outcome", json_text(decision, "decided"), "recognized", "--person", "D017"));
+    json_decref(answer);
+}
+
+void
+tour_work(struct stage *s)
+{
+    stage_heading(s, _("3. Two hospitals publish what their laboratory systems send"));
+    publish(s, H1, "h1.hl7", demo_results_h1);
+    publish(s, H2, "h2.hl7", demo_results_h2);
+    stage_tell(s, _("The others receive an index of pseudonyms, and cosign it. The reports "
+                    "stay where they were made."));
+    await_log(s, H1, H3);
+    await_log(s, H2, H3);
+
+    stage_heading(s, _("4. A physician at the third hospital is about to order four panels"));
+    stage_show(s, H3, CLI_YES, ARGS(ORDER));
+    stage_expect(s, "4.7");
+    stage_expect(s, "建议复查");
+    stage_tell(s, _("The newest values are preselected, but not the phosphate: its laboratory "
+                    "advises a repeat."));
+    recognize_potassium(s);
+
+    stage_heading(s,
+                  _("5. h1 corrects that potassium, and the next look-up shows both values"));
+    publish(s, H1, "corrected.hl7", demo_correction);
+    await_log(s, H1, H3);
+    stage_show(s, H3, CLI_YES,
+               ARGS("lookup", PATIENT, "--person", "D017", "--item", "电解质六项"));
+    stage_expect(s, "4.7 mmol/L → 6.9");
+
+    stage_heading(s, _("6. The commission verifies the physician's evidence, one signed file"));
+    await_log(s, H1, AUTHORITY);
+    stage_show(s, AUTHORITY, CLI_YES, ARGS("verify", "potassium.hre"));
+
+    stage_heading(s,
+                  _("7. h2 fails a quality round, so its haemoglobin is no longer recognized"));
+    stage_write(s, "failed.csv", demo_quality_failed);
+    stage_show(s, AUTHORITY, CLI_YES, ARGS("network", "quality", "failed.csv"));
+    stage_wait(s, H3, ARGS("status"), has_quality, &(int){3});
+    stage_show(s, H3, CLI_YES, ARGS("lookup", PATIENT, "--person", "D017", "--item", "血常规"));
+    stage_expect(s, words_english() ? "[ ] HGB" : "[ ] 血红蛋白");
+
+    stage_heading(s, _("8. While h2 is down, a look-up says so instead of \"none\""));
+    stage_stop(s, H2);
+    stage_show(s, H3, CLI_TROUBLE,
+               ARGS("lookup", PATIENT, "--person", "D017", "--item", "胸部CT平扫"));
+    stage_start(s, H2);
+}
+
+/* ---- pages ---- */
+
+static bool
+has_pages(const json_t *status, const void *ctx)
+{
+    (void)ctx;
+    return json_text(json_object_get(status, "listen"), "http")[0] != '\0';
+}
+
+void
+tour_pages(struct stage *s)
+{
+    static const struct {
+        enum stage_node node;
+        const char *role, *title;
+    } pages[] = {{H3, "doctor", N_("The physician")},
+                 {H3, "affairs", N_("Medical affairs of the hospital")},
+                 {H3, "operator", N_("The operator of its node")},
+                 {AUTHORITY, "commission", N_("The health commission")},
+                 {AUTHORITY, "official", N_("The official who signs, with official.key")}};
+    stage_heading(s, _("Open the pages, and sign in with the token"));
+    for (size_t i = 0; i < sizeof pages / sizeof *pages; i++) {
+        stage_wait(s, pages[i].node, ARGS("status"), has_pages, NULL);
+        json_t *status = stage_ask(s, pages[i].node, ARGS("status"));
+        json_t *token = stage_ask(
+            s, pages[i].node, ARGS("token", "new", "--role", pages[i].role, "--name", "D017"));
+        if (stage_is_well(s)) {
+            fprintf(s->cli->out, "  %s\n    %s  %s\n", _(pages[i].title),
+                    json_text(json_object_get(status, "listen"), "http"),
+                    json_text(token, "token"));
+        }
+        json_decref(token);
+        json_decref(status);
+    }
+    if (stage_is_well(s)) {
+        cli_print(s->cli, "  The patient's ID number is %s. The files are in %s.\n",
+                  DEMO_PATIENT, s->directory);
+    }
+}

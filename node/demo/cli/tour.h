@@ -1,0 +1,14 @@
+/* demo/cli/tour.h: the script of the demo. */
+#ifndef NODE_DEMO_CLI_TOUR_H
+#define NODE_DEMO_CLI_TOUR_H
+
+#include "node/demo/cli/stage.h"
+
+/* Found the network, and start its nodes. */
+void tour_found(struct stage *s);
+/* Publish, look up, recognize, correct and verify. */
+void tour_work(struct stage *s);
+/* Print the address and a token of each role's page. */
+void tour_pages(struct stage *s);
+
+#endif

@@ -1,0 +1,25 @@
+/* demo/samples.h: the input files of the demo.  All hospitals, people and values are made up.
+ */
+#ifndef NODE_DEMO_SAMPLES_H
+#define NODE_DEMO_SAMPLES_H
+
+#include <stdint.h>
+#include <stdio.h>
+
+#define DEMO_PATIENT "110105196703120026"
+
+enum { DEMO_HOSPITALS = 3 };
+
+/* Writes one file.  Its dates are relative to `now_s`. */
+typedef void demo_sample(FILE *out, int64_t now_s);
+
+demo_sample demo_hospitals;      /* the list for `huren network create` */
+demo_sample demo_quality_passed; /* four years of rounds that every hospital passed */
+demo_sample demo_quality_failed; /* h2 fails the latest round for haemoglobin */
+demo_sample demo_prices;         /* the tables of medical affairs */
+demo_sample demo_physicians;
+demo_sample demo_results_h1; /* a blood count and a chemistry panel */
+demo_sample demo_results_h2; /* a newer blood count, an older chemistry panel and a CT */
+demo_sample demo_correction; /* h1 corrects its potassium from 4.7 to 6.9 */
+
+#endif
