@@ -1,0 +1,262 @@
+/* office/cli/load.c: gathers what a page of medical affairs or of the commission shows. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/audit/ledger_io.h"
+#include "node/audit/nightly_io.h"
+#include "node/commands/packs.h"
+#include "node/commands/services.h"
+#include "node/home/config.h"
+#include "node/office/cli/figures.h"
+#include "node/office/cli/files.h"
+#include "node/office/sheets.h"
+#include "node/rules/prices.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+static int
+no_memory(struct cli *cli)
+{
+    return cli_error(cli, CLI_TROUBLE, "%s", _(status_text(STATUS_NO_MEMORY)));
+}
+
+static void
+take_member(const struct office_names *names, const struct overview_hospital *h,
+            struct office_member *m)
+{
+    struct page failed = {0};
+    struct office_row r;
+    *m = (struct office_member){.level = office_level(h->level),
+                                .left = h->left,
+                                .has_log = h->has_log,
+                                .unreachable = h->unreachable,
+                                .feed_silent = h->feed_silent,
+                                .assessed = h->assessed,
+                                .unread = h->unread,
+                                .missing = h->missing,
+                                .misdated = h->misdated,
+                                .heard_s = h->heard_s,
+                                .published_s = h->published_s,
+                                .passed = h->passed,
+                                .failed_count = h->failed_count};
+    snprintf(m->code, sizeof m->code, "%s", h->institution);
+    text_show(text_view(h->name[0] != '\0' ? h->name : m->code), m->name, sizeof m->name);
+    text_show(text_view(h->telephone), m->telephone, sizeof m->telephone);
+    for (size_t i = 0; i < h->failed_count; i++) {
+        office_name(names, OFFICE_ITEM, h->failed[i], "", &r);
+        page_put(&failed, "%s%s", i == 0 ? "" : words_english() ? ", " : "、", r.name);
+    }
+    if (page_finish(&failed, &m->failed) != STATUS_OK) {
+        m->failed = NULL; /* the page still shows how many they are */
+    }
+}
+
+/* Without figures the view says why, so that the uploads and the ledger stay usable. */
+static int
+load_overview(struct cli *cli, const struct office_query *q, const struct office_names *names,
+              struct overview *o, struct office_view *v)
+{
+    char error[FILE_ERROR_CHARS] = "";
+    struct config *config;
+    if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    const enum status st = overview_read(cli->home, config_main_network(config), o, error);
+    config_free(config);
+    if (st != STATUS_OK) {
+        snprintf(v->trouble, sizeof v->trouble, "%s",
+                 st != STATUS_NOT_FOUND
+                     ? error
+                     : _("There are no figures yet. The node counts them within minutes of "
+                         "joining a network."));
+        return CLI_YES;
+    }
+    v->members = calloc(o->count + 1, sizeof *v->members);
+    if (v->members == NULL) {
+        return no_memory(cli);
+    }
+    for (size_t i = 0; i < o->count; i++) {
+        if (q->commission || o->hospitals[i].own) {
+            take_member(names, &o->hospitals[i], &v->members[v->member_count++]);
+        }
+    }
+    for (size_t k = 0; k < CHARTER_KIND_COUNT; k++) {
+        v->expires_s[k] = o->documents[k].version == 0 ? -1 : o->documents[k].expires_s;
+    }
+    if (!q->commission && v->member_count == 0) {
+        snprintf(v->trouble, sizeof v->trouble, "%s",
+                 _("There are no figures, because the network does not list this node as a "
+                   "hospital."));
+        return CLI_YES;
+    }
+    v->updated_s = o->updated_s;
+    v->stale = q->now_s - o->updated_s > OVERVIEW_STALE_S;
+    return CLI_YES;
+}
+
+static int
+load_prices(struct cli *cli, const struct policy_set *policy, struct office_view *v)
+{
+    const json_t *rows = json_object_get(v->lists[OFFICE_PRICES], "rows");
+    char error[FILE_ERROR_CHARS] = "";
+    struct page p = {0};
+    size_t count = 0;
+    OFFICE_CSV_ROW(&p, "item", "yuan", "from");
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        const char *item = office_list_cell(row, OFFICE_KEY);
+        const char *from = office_list_cell(row, OFFICE_EXTRA);
+        if (policy_set_item(policy, item) != NULL) { /* else its cases count as unpriced */
+            OFFICE_CSV_ROW(&p, item, office_list_cell(row, OFFICE_VALUE),
+                           from[0] == '\0' ? "1970-01-01" : from);
+            count++;
+        }
+    }
+    const enum status st =
+        p.failed ? STATUS_NO_MEMORY
+        : count == 0
+            ? STATUS_OK
+            : price_list_read((struct view){(const uint8_t *)p.bytes, p.size},
+                              policy_set_catalog(policy), &v->prices, error, sizeof error);
+    free(p.bytes);
+    if (st == STATUS_MALFORMED) {
+        snprintf(v->trouble, sizeof v->trouble, _("The prices cannot be used: %s"), error);
+    }
+    return st == STATUS_NO_MEMORY ? no_memory(cli) : CLI_YES;
+}
+
+static int
+load_files(struct cli *cli, const struct office_query *q, struct office_view *v)
+{
+    int code = office_file_read(cli, q->commission, v->month, OFFICE_DOCUMENTS, &v->documents);
+    if (code == CLI_YES) {
+        code = office_file_read(cli, q->commission, v->month, OFFICE_PROBLEMS, &v->problems);
+    }
+    for (unsigned list = q->commission ? OFFICE_PRICES : 0;
+         code == CLI_YES && list < OFFICE_LISTS; list++) {
+        code = office_file_read(cli, q->commission, v->month, list, &v->lists[list]);
+    }
+    v->problems = v->problems == NULL ? json_object() : v->problems;
+    return code;
+}
+
+static unsigned
+files_of(const struct cli *cli, const char *id)
+{
+    unsigned files = 0;
+    for (unsigned n = 1; n <= 2; n++) {
+        uint8_t *bytes = NULL;
+        size_t count;
+        char name[64];
+        if (nightly_evidence(cli->home, id, n, &bytes, &count, name) == STATUS_OK) {
+            files |= n;
+            free(bytes);
+        }
+    }
+    return files;
+}
+
+static int
+load_findings(struct cli *cli, struct office_view *v)
+{
+    struct nightly_findings *all = malloc(sizeof *all);
+    struct nightly_run run;
+    char error[FILE_ERROR_CHARS] = "";
+    v->findings = calloc(NIGHTLY_GROUPS_MAX, sizeof *v->findings);
+    if (all == NULL || v->findings == NULL) {
+        free(all);
+        return no_memory(cli);
+    }
+    nightly_run_read(cli->home, &run);
+    v->audited_s = run.finished_s;
+    const bool read = nightly_findings(cli->home, all, error) == STATUS_OK;
+    snprintf(v->audit_error, sizeof v->audit_error, "%s", read ? run.error : error);
+    for (; read && v->finding_count < all->count; v->finding_count++) {
+        const struct nightly_group *g = &all->groups[v->finding_count];
+        struct office_finding *f = &v->findings[v->finding_count];
+        *f =
+            (struct office_finding){.grade = g->grade,
+                                    .files = g->grade == TRAIL_PROOF ? files_of(cli, g->id) : 0,
+                                    .has_entry = g->has_entry,
+                                    .entry = g->entry};
+        if (!office_month_read(g->month, &f->month)) {
+            f->month = -1;
+        }
+        f->title = nightly_words(g, f->words);
+        snprintf(f->hospital, sizeof f->hospital, "%s", g->hospital);
+        memcpy(f->id, g->id, sizeof f->id);
+        memcpy(f->log, g->log, sizeof f->log);
+    }
+    v->findings_open = read ? all->open : 0;
+    v->findings_more = read ? all->more : 0;
+    free(all);
+    return CLI_YES;
+}
+
+/* Add a finding of the audit's ledger to the problems, if this office may see it. */
+static void
+add_finding(const struct office_query *q, const json_t *f, struct office_view *v)
+{
+    char code[OFFICE_KEY_CHARS] = "";
+    const char *place = json_text(f, json_text(f, "hospital")[0] != '\0' ? "hospital" : "log");
+    const char *slash = strchr(place, '/'); /* NETWORK/INSTITUTION[/...] */
+    if (slash != NULL) {
+        snprintf(code, sizeof code, "%.*s", (int)strcspn(slash + 1, "/"), slash + 1);
+    }
+    if (!q->commission && office_member(v, code) == NULL) {
+        return;
+    }
+    json_object_set_new(
+        v->problems, json_text(f, "id"),
+        json_pack("{s:s,s:s,s:s,s:s,s:o,s:s,s:I,s:I}", "finding", json_text(f, "finding"),
+                  "key", code, "state", json_text(f, "state"), "who",
+                  office_member_name(v, code), "text",
+                  json_sprintf("%s: %s", trail_code_words(json_text(f, "finding")),
+                               json_text(f, "what")),
+                  "measure", json_text(f, "note"), "seen", json_number(f, "seen"), "revision",
+                  json_number(f, "changed")));
+}
+
+static int
+load_ledger(struct cli *cli, const struct office_query *q, struct office_view *v)
+{
+    char error[FILE_ERROR_CHARS];
+    struct ledger *l;
+    if (ledger_open(cli->home, &l, error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    for (size_t i = 0; i < ledger_count(l); i++) {
+        json_t *f = ledger_at(l, i);
+        add_finding(q, f, v);
+        json_decref(f);
+    }
+    ledger_close(l);
+    return CLI_YES;
+}
+
+int
+office_load(struct cli *cli, const struct office_query *q, struct office_view *v)
+{
+    struct overview o = {.count = 0};
+    if (q->commission &&
+        (q->filter.is[OFFICE_PERSON] != NULL || (q->parts & OFFICE_BIT(OFFICE_PERSON)) != 0)) {
+        return cli_error(cli, CLI_NO, "The commission sees no figures of single physicians.");
+    }
+    if (packs_tables(cli) == NULL) {
+        return no_memory(cli);
+    }
+    const struct office_names names = {v, &o, packs_kept()};
+    int code = load_overview(cli, q, &names, &o, v);
+    v->month = q->filter.month >= 0 ? q->filter.month
+               : v->updated_s == 0
+                   ? office_month_of(q->now_s) - 1
+                   : office_default_month(cli->home, o.network,
+                                          q->commission ? NULL : v->members[0].code, q->now_s);
+    code = code == CLI_YES ? load_files(cli, q, v) : code;
+    code = code == CLI_YES ? load_prices(cli, names.policy, v) : code;
+    code = code == CLI_YES && v->updated_s != 0 ? office_figures(cli, q, &names, v) : code;
+    code = code == CLI_YES && (q->parts & OFFICE_FINDINGS) != 0 ? load_findings(cli, v) : code;
+    code = code == CLI_YES && (q->parts & OFFICE_LEDGER) != 0 ? load_ledger(cli, q, v) : code;
+    overview_free(&o);
+    return code;
+}
