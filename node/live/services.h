@@ -20,6 +20,9 @@
 #include "proto/view.h"
 
 struct cli;
+struct office_query;
+struct office_sheet;
+struct office_view;
 
 /* X(name, parameters...) */
 #define SERVICES(X)                                                                            \
@@ -51,6 +54,16 @@ struct cli;
     X(token_create, struct cli *cli, enum live_role role, const char *name, uint32_t days)     \
     X(token_list_all, struct cli *cli)                                                         \
     X(token_revoke_id, struct cli *cli, const char *id)                                        \
+    /* Gather what a page of medical affairs or the commission shows (office/view.h). */       \
+    X(office_load, struct cli *cli, const struct office_query *q, struct office_view *v)       \
+    /* Replace an uploaded table, or the named records of an enum office_file, all or none.    \
+     * Exit code 1: a record's "revision" is no longer the stored one. */                      \
+    X(office_keep, struct cli *cli, const struct office_query *q, unsigned file,               \
+      json_t *changes)                                                                         \
+    /* Deliver as bytes: an uploaded table as text, a workbook, proof 1 or 2 of a finding. */  \
+    X(office_decode, struct cli *cli, struct view file, bool (*known)(struct view heading))    \
+    X(office_workbook, struct cli *cli, const struct office_sheet *sheets, size_t count)       \
+    X(office_evidence, struct cli *cli, const char *id, unsigned number, char name[64])        \
     /* The state of this node. */                                                              \
     X(status_report, struct cli *cli)                                                          \
     /* Verify evidence or a proof against the roots and rule packs of this node. */            \

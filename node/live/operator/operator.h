@@ -36,6 +36,8 @@ void doubts_post(struct turn *t);
 void erase_post(struct turn *t);
 void network_post(struct turn *t);
 void recalls_post(struct turn *t);
+/* The auditor's page, for the commission. */
+void oversight_get(struct turn *t);
 /* Check a file of evidence.  Hand out the proof of a fork, that of an entry, and the signed
  * text of a refused document. */
 void oversight_verify(struct turn *t);

@@ -211,6 +211,15 @@ oversight_put(struct turn *t, struct page *p, const json_t *none, const char *no
 }
 
 void
+oversight_get(struct turn *t)
+{
+    struct page p = {0};
+    turn_begin(t, &p, _("Oversight"));
+    oversight_put(t, &p, NULL, NULL);
+    turn_page(t, &p);
+}
+
+void
 oversight_verify(struct turn *t)
 {
     struct view file;

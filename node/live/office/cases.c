@@ -1,0 +1,183 @@
+/* live/office/cases.c: the cases behind a number, a row for each. */
+#include <stdio.h>
+#include <string.h>
+
+#include "node/live/office/pages.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum { WORKBOOK_CASES_MAX = 20000 };
+
+struct markup
+cases_path(struct office *o)
+{
+    struct markup path = NOTHING;
+    for (size_t k = 0; k < OFFICE_MONTH; k++) {
+        if (o->q.filter.is[k] != NULL) {
+            path = MARKUP(o, "{1}{2} › ", path, TEXT(o->v.names[k]));
+        }
+    }
+    return path;
+}
+
+void
+cases_sheet(struct office *o, struct office_sheet *s, const char *what)
+{
+    char title[2000];
+    size_t n = (size_t)snprintf(title, sizeof title, "%.200s %s ",
+                                o->t->site->options.institution, office_month(o->v.month).text);
+    for (size_t k = 0; k < OFFICE_MONTH; k++) {
+        if (o->q.filter.is[k] != NULL) {
+            n += (size_t)snprintf(title + n, sizeof title - n, "%s ", o->v.names[k]);
+        }
+    }
+    snprintf(title + n, sizeof title - n, _("%s (as of %s)"), what,
+             office_time(o->v.updated_s).text);
+    text_show(text_view(title), s->title, sizeof s->title);
+    s->name = what;
+}
+
+static const char *
+states_name(unsigned states)
+{
+    for (enum office_state s = 0; s < OFFICE_STATES; s++) {
+        if (states == OFFICE_BIT(s)) {
+            return office_state_name(s);
+        }
+    }
+    return states == OFFICE_PROMPTS   ? _("Prompts")
+           : states == OFFICE_REPEATS ? _("Repeated items")
+           : states == OFFICE_SAVINGS ? _("Recognized items")
+                                      : _("Cases");
+}
+
+static void
+put_case(struct office *o, const struct office_case *c, bool named)
+{
+    static const char *const looks[OFFICE_STATES] = {"green", "", "red", "amber", "green"};
+    SAY(o, "<tr><td>{1}", TEXT(office_date(c->at_s).text));
+    if (o->q.commission || named) {
+        SAY(o, "<td class=w>{1}",
+            TEXT(o->q.commission ? c->names[OFFICE_HOSPITAL] : c->encounter));
+    }
+    SAY(o, "<td class=w>{1} <span class=s>{2}</span><td class=w>{3}<td class=w>{4}",
+        TEXT(c->names[OFFICE_PERSON]), TEXT(c->names[OFFICE_DEPARTMENT]),
+        TEXT(c->names[OFFICE_ITEM]), TEXT(c->issuer));
+    if (c->examined_s != 0 && c->examined_s <= c->at_s) {
+        const int64_t days = office_days(c->examined_s, c->at_s);
+        SAY(o, days == 0 ? _(", same day") : _(", {1} d before"), NUMBER((uint64_t)days));
+    }
+    SAY(o, "<td class=w><span class=\"badge {1}\">{2}</span> {3}", TEXT(looks[c->state]),
+        TEXT(office_state_name(c->state)), TEXT(c->names[OFFICE_REASON]));
+    if (o->v.prices != NULL) {
+        SAY(o, "<td class=r>{1}",
+            TEXT(c->fen < 0 ? _("no price") : office_yuan((uint64_t)c->fen, true).text));
+    }
+    SAY(o, "<td class=\"s w\">{1}", TEXT(c->decision));
+}
+
+void
+cases_table(struct office *o)
+{
+    /* A document shows visit numbers only to the physician whose visits they are. */
+    const bool named = !o->standalone || o->q.filter.is[OFFICE_PERSON] != NULL;
+    OFFICE_TABLE(o, _("Cases"), _("Ordered on"));
+    if (o->q.commission || named) {
+        office_heading(o, o->q.commission ? office_key_name(OFFICE_HOSPITAL) : _("Visit code"),
+                       false);
+    }
+    office_heading(o, office_key_name(o->q.commission ? OFFICE_DEPARTMENT : OFFICE_PERSON),
+                   false);
+    office_heading(o, office_key_name(OFFICE_ITEM), false);
+    office_heading(o, _("Result from"), false);
+    office_heading(o, _("What happened"), false);
+    if (o->v.prices != NULL) {
+        office_heading(o, _("Price, yuan"), true);
+    }
+    office_heading(o, _("Decision ID"), false);
+    page_put(&o->p, "<tbody>");
+    for (size_t i = 0; i < o->v.case_count; i++) {
+        put_case(o, &o->v.cases[i], named);
+    }
+    office_table_end(o);
+}
+
+/* Links to the tables that break these cases down further. */
+static struct markup
+breakdowns(struct office *o)
+{
+    const struct office_filter f = office_here(o);
+    struct markup all = TEXT(_("Break down by:"));
+    for (enum office_key key = 0; key < OFFICE_KEYS; key++) {
+        if (f.is[key] == NULL && key != (o->q.commission ? OFFICE_PERSON : OFFICE_HOSPITAL)) {
+            all = MARKUP(o, "{1} {2}", all,
+                         office_link(o, office_url(o, "by", &f, office_key_word(key)),
+                                     office_key_name(key)));
+        }
+    }
+    return all;
+}
+
+static void
+give_workbook(struct office *o)
+{
+    struct office_sheet sheet = {.name = NULL};
+    o->q.room = 0; /* count first, so that a refusal is quick */
+    if (!office_fetch_figures(o, 0, _("Cases"))) {
+        return;
+    }
+    if (office_count(&o->v.total, o->q.filter.states) > WORKBOOK_CASES_MAX) {
+        office_refuse(
+            o, 422,
+            _("A workbook takes at most 20,000 cases. Choose one hospital, department "
+              "or item, or ask the IT department for huren audit export."));
+        return;
+    }
+    office_view_free(&o->v);
+    o->q.room = WORKBOOK_CASES_MAX;
+    if (office_fetch_figures(o, OFFICE_CASES, _("Cases"))) {
+        cases_sheet(o, &sheet, states_name(o->q.filter.states));
+        office_csv_cases(&sheet.csv, &o->v, o->q.commission);
+        office_give_workbook(o, sheet.title, &sheet, 1);
+    }
+}
+
+void
+cases_get(struct office *o)
+{
+    if (office_word_is(o, "xlsx")) {
+        give_workbook(o);
+        return;
+    }
+    o->q.from = o->page * OFFICE_PAGE_ROWS;
+    o->q.room = OFFICE_PAGE_ROWS;
+    if (!office_fetch_figures(o, OFFICE_CASES, _("Cases"))) {
+        return;
+    }
+    office_begin(o, _("Cases"));
+    office_headline(
+        o,
+        MARKUP(o, "{1} › {2}{3}", TEXT(office_month(o->v.month).text), cases_path(o),
+               MARKUP(o, _("{1}: <span id=total>{2}</span>"),
+                      TEXT(states_name(o->q.filter.states)), NUMBER(o->v.case_total))),
+        "cases",
+        office_button(o, office_url(o, "cases", &o->q.filter, "xlsx"), _("Download workbook"),
+                      false));
+    office_card(o, "", _("Cases"),
+                TEXT(o->q.commission ? _("they name no patient and no physician")
+                                     : _("one row for each item ordered in a visit")),
+                breakdowns(o));
+    if (o->v.case_total == 0) {
+        SAY(o, "<p class=empty>{1}</p>", TEXT(_("There is no such case in this month.")));
+    } else {
+        cases_table(o);
+    }
+    if (o->q.filter.states == OFFICE_SAVINGS && o->v.prices != NULL) {
+        SAY(o, "<p class=in>{1}</p>",
+            MARKUP(o, _("Saved in all: {1} yuan. Items without a price: {2}."),
+                   TEXT(office_yuan(o->v.total.fen, true).text), NUMBER(o->v.total.unpriced)));
+    }
+    office_pager(o, "cases", "", o->v.case_total);
+    page_put(&o->p, "</section>");
+    office_end(o);
+}

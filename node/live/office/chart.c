@@ -1,0 +1,235 @@
+/* live/office/chart.c: the month's rate and savings, and the chart of twelve months. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "node/live/office/pages.h"
+#include "proto/words.h"
+
+enum { WAN_FEN = 1000000, THOUSAND_FEN = 100000 };
+
+/* Large amounts count in 10,000 yuan in Chinese, and in 1,000 yuan in English. */
+static uint64_t
+unit_for(uint64_t fen)
+{
+    return fen < WAN_FEN ? 100 : words_english() ? THOUSAND_FEN : WAN_FEN;
+}
+
+static struct markup
+amount(struct office *o, uint64_t fen, uint64_t unit)
+{
+    const uint64_t tenths = (fen * 10 + unit / 2) / unit;
+    return unit == 100 ? NUMBER((fen + 50) / 100)
+                       : MARKUP(o, "{1}.{2}", NUMBER(tenths / 10), NUMBER(tenths % 10));
+}
+
+static struct markup
+unit_name(struct office *o, uint64_t unit)
+{
+    return TEXT(words_english() ? (unit == 100 ? "yuan" : "k yuan")
+                : unit == 100   ? "元"
+                                : "万元");
+}
+
+static struct markup
+change(struct office *o)
+{
+    const int now = office_rate(&o->v.total);
+    const int before = office_rate(&o->v.tables[OFFICE_MONTH].rows[OFFICE_MONTHS - 2]);
+    if (now < 0 || before < 0) {
+        return NOTHING;
+    }
+    return MARKUP(o,
+                  now > before   ? _("up {1} points")
+                  : now < before ? _("down {1} points")
+                                 : _("as the month before"),
+                  TEXT(office_tenths(abs(now - before)).text));
+}
+
+static void
+put_savings(struct office *o)
+{
+    const struct office_filter all = office_all(o);
+    const struct office_row *r = &o->v.total, *year = &o->v.tables[OFFICE_MONTH].total;
+    const struct markup prices = office_url(o, "tables", NULL, NULL);
+    SAY(o, "<div><h3>{1}</h3>", TEXT(_("Money saved")));
+    if (o->v.prices == NULL) {
+        SAY(o, "<p class=s>{1}</p><p>{2}</p></div>",
+            TEXT(_("No money is shown without prices.")),
+            office_link(o, prices, _("Upload a price list")));
+        return;
+    }
+    SAY(o, "<p class=big>{1}<small>{2}</small></p><p class=s>{3}</p>",
+        office_cases(o, all, OFFICE_SAVINGS, amount(o, r->fen, unit_for(r->fen))),
+        unit_name(o, unit_for(r->fen)),
+        MARKUP(o, _("{1} {2} in 12 months"),
+               MARKUP(o, "<a class=n href=\"{1}\">{2}</a>",
+                      office_url(o, "by", &all, office_key_word(OFFICE_MONTH)),
+                      amount(o, year->fen, unit_for(year->fen))),
+               unit_name(o, unit_for(year->fen))));
+    if (r->unpriced > 0) {
+        SAY(o, "<p class=\"s warn\"><a href=\"{1}\">{2}</a></p>",
+            office_url(o, "by", &all, office_key_word(OFFICE_ITEM)),
+            MARKUP(o, _("Not included: {1} items without a price"), NUMBER(r->unpriced)));
+    }
+    page_put(&o->p, "</div>");
+}
+
+void
+headline_card(struct office *o)
+{
+    const struct office_filter all = office_all(o);
+    const struct office_row *r = &o->v.total;
+    SAY(o,
+        "<section class=\"box figures\"><div class=kpi><div><h3>{1}</h3><p><span class=\"big "
+        "good\">{2}</span> <span class=s>{3}</span></p><p class=s>{4}</p></div>",
+        TEXT(_("Recognition rate")), office_rated(o, all, r), change(o),
+        MARKUP(o, _("{1} heeded ÷ {2} prompts"),
+               office_counted(o, all, r, OFFICE_BIT(OFFICE_RECOGNIZED)),
+               office_counted(o, all, r, OFFICE_PROMPTS)));
+    put_savings(o);
+    page_put(&o->p, "</div><svg class=stack viewBox=\"0 0 1000 12\" preserveAspectRatio=none "
+                    "aria-hidden=true><rect class=track width=1000 height=12 />");
+    uint64_t sum = 0;
+    for (int s = 0; r->prompts > 0 && s < OFFICE_UNPROMPTED; s++) {
+        const uint64_t from = sum * 1000 / r->prompts;
+        sum += r->count[s];
+        page_put(&o->p, "<rect class=s%d x=%d width=%d height=12 />", s, (int)from,
+                 (int)(sum * 1000 / r->prompts - from));
+    }
+    page_put(&o->p, "</svg><p class=keys>");
+    for (enum office_state s = 0; s < OFFICE_UNPROMPTED; s++) {
+        SAY(o, "<span><i class=s{1}></i>{2} <b>{3}</b></span>", NUMBER(s),
+            TEXT(office_state_name(s)), office_counted(o, all, r, OFFICE_BIT(s)));
+    }
+    SAY(o, "</p><p class=\"s in\">{1}",
+        MARKUP(
+            o,
+            _("A <b>prompt</b> is an ordered item for which another hospital has a result that "
+              "should be recognized. An item counts once a visit. Older results, own results "
+              "and viewing images do not count."),
+            NOTHING));
+    if (r->count[OFFICE_UNPROMPTED] > 0) {
+        SAY(o,
+            _(" Another {1} items were recognized without a prompt; they count in the savings "
+              "and not in the rate."),
+            office_counted(o, all, r, OFFICE_BIT(OFFICE_UNPROMPTED)));
+    }
+    page_put(&o->p, "</p></section>");
+}
+
+/* ---- twelve months ---- */
+
+enum {
+    LEFT = 100,
+    STEP = 56,
+    TOP = 22,
+    HEIGHT = 76,
+    BASE = 150,
+    BAR = 24,
+    AXIS = 58,
+    RIGHT = 744
+};
+
+struct scale {
+    int low, high, bottom; /* rates in tenths, and where the lower one is drawn */
+    uint64_t most_fen, unit;
+};
+
+static int
+height_of(const struct scale *s, int rate)
+{
+    return s->bottom - (rate - s->low) * (s->bottom - TOP) / (s->high - s->low);
+}
+
+static struct scale
+scale_of(const struct office_view *v)
+{
+    const struct office_table *t = &v->tables[OFFICE_MONTH];
+    struct scale s = {.low = 1000, .bottom = v->prices != NULL ? TOP + HEIGHT : BASE - 8};
+    for (size_t i = 0; i < t->count; i++) {
+        const int rate = office_rate(&t->rows[i]);
+        s.low = rate >= 0 && rate < s.low ? rate : s.low;
+        s.high = rate > s.high ? rate : s.high;
+        s.most_fen = t->rows[i].fen > s.most_fen ? t->rows[i].fen : s.most_fen;
+    }
+    /* The axis spans at least 20 points, so that a small change does not look like a leap. */
+    s.low = s.low > 800 ? 800 : s.low / 100 * 100;
+    s.high = s.high < s.low + 200 ? s.low + 200 : (s.high + 99) / 100 * 100;
+    s.unit = unit_for(s.most_fen);
+    return s;
+}
+
+static void
+put_month(struct office *o, const struct scale *s, int i)
+{
+    const struct office_row *r = &o->v.tables[OFFICE_MONTH].rows[i];
+    const int x = LEFT + i * STEP, rate = office_rate(r), last = i == OFFICE_MONTHS - 1;
+    struct office_filter f = office_all(o);
+    f.month += i - (OFFICE_MONTHS - 1);
+    const struct markup saved = amount(o, r->fen, s->unit);
+    SAY(o, "<a href=\"{1}\"{2}><title>{3}{4}</title>", office_url(o, "cases", &f, NULL),
+        (struct markup){last ? " class=now" : ""},
+        MARKUP(o, _("{1}: rate {2}"), TEXT(r->name), TEXT(office_percent(rate).text)),
+        o->v.prices == NULL ? NOTHING
+                            : MARKUP(o, _(", {1} {2} saved"), saved, unit_name(o, s->unit)));
+    if (rate >= 0) {
+        page_html(&o->p, "<circle cx=%d cy=%d r=%d /><text x=%d y=%d>%s</text>", x,
+                  height_of(s, rate), last ? 4 : 3, x, height_of(s, rate) - 9,
+                  office_tenths(rate).text);
+    }
+    if (r->fen > 0) {
+        const int high = (int)(1 + r->fen * BAR / s->most_fen);
+        page_put(&o->p, "<rect x=%d y=%d width=26 height=%d /><text x=%d y=%d>", x - 13,
+                 BASE - high, high, x, BASE - high - 4);
+        SAY(o, "{1}</text>", saved);
+    }
+    page_html(&o->p, "<text class=month x=%d y=%d>%s</text></a>", x, BASE + 17,
+              i == 0 || f.month % 12 == 0 ? office_month_code(f.month).text
+                                          : office_month_short(f.month).text);
+}
+
+void
+chart_card(struct office *o)
+{
+    const struct office_table *t = &o->v.tables[OFFICE_MONTH];
+    const struct office_filter all = office_all(o);
+    const struct scale s = scale_of(&o->v);
+    office_card(o, "trend", _("Last 12 months"), TEXT(_("recognition rate, %")),
+                office_link(o, office_url(o, "by", &all, office_key_word(OFFICE_MONTH)),
+                            _("As a table")));
+    if (t->total.prompts == 0) {
+        SAY(o, "<p class=empty>{1}</p></section>",
+            TEXT(_("Figures appear here once physicians order items that another hospital has "
+                   "examined already.")));
+        return;
+    }
+    page_html(&o->p,
+              "<div class=scroll><svg class=months viewBox=\"0 0 752 174\" role=group "
+              "aria-label=\"%s\">",
+              _("Last 12 months"));
+    for (int i = 0; i <= 2; i++) {
+        const int rate = s.low + (s.high - s.low) * i / 2, y = height_of(&s, rate);
+        page_put(&o->p,
+                 "<path class=grid d=\"M%d %dH%d\"/><text class=axis x=%d y=%d>%d%%</text>",
+                 AXIS + 6, y, RIGHT, AXIS, y + 4, rate / 10);
+    }
+    page_put(&o->p, "<path class=base d=\"M%d %dH%d\"/><path class=line d=\"", AXIS + 6, BASE,
+             RIGHT);
+    for (int i = 0; i < OFFICE_MONTHS; i++) { /* a month without a rate breaks the line */
+        if (t->rows[i].prompts > 0) {
+            page_put(&o->p, "%s%d %d", i > 0 && t->rows[i - 1].prompts > 0 ? "L" : "M",
+                     LEFT + i * STEP, height_of(&s, office_rate(&t->rows[i])));
+        }
+    }
+    page_put(&o->p, "\"/>");
+    if (o->v.prices != NULL) {
+        page_put(&o->p, "<text class=unit x=10 y=%d>", BASE - 4);
+        SAY(o, _("Saved, {1}"), unit_name(o, s.unit));
+        page_put(&o->p, "</text>");
+    }
+    for (int i = 0; i < OFFICE_MONTHS; i++) {
+        put_month(o, &s, i);
+    }
+    page_put(&o->p, "</svg></div></section>");
+}

@@ -1,0 +1,247 @@
+/* live/office/forms.c: which hospitals have handed in their monthly form, and whether it agrees
+ * with their logs.  What a hospital reports never enters a figure. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/live/office/pages.h"
+#include "node/office/form.h"
+#include "node/paper/form.h"
+#include "proto/json/json_read.h"
+#include "proto/words.h"
+
+enum { DIFFERENCES_MAX = 60 };
+
+static const json_t *
+receipt_of(const struct office *o, const char *hospital)
+{
+    char name[OFFICE_RECORD_CHARS];
+    return office_document(&o->v, "received", hospital, name);
+}
+
+bool
+forms_has(const struct office *o, const char *hospital)
+{
+    return json_number(receipt_of(o, hospital), "received") != 0;
+}
+
+struct tally {
+    size_t received, awaited, differing;
+};
+
+static struct tally
+tally_of(const struct office *o)
+{
+    struct tally n = {0};
+    for (size_t i = 0; i < o->v.member_count; i++) {
+        const struct office_member *m = &o->v.members[i];
+        n.received += forms_has(o, m->code);
+        n.awaited += !forms_has(o, m->code) && !m->left;
+        n.differing +=
+            json_array_size(json_object_get(receipt_of(o, m->code), "differences")) > 0;
+    }
+    return n;
+}
+
+static struct markup
+summary(struct office *o, struct tally n)
+{
+    return MARKUP(o, _("{1} received, {2} awaited"), NUMBER(n.received), NUMBER(n.awaited));
+}
+
+void
+forms_task(struct office *o)
+{
+    const struct office_filter all = office_all(o);
+    const struct tally n = tally_of(o);
+    office_task(o, n.awaited == 0 ? "done" : "act",
+                MARKUP(o, "<b>{1}</b> {2}",
+                       office_link(o, office_url(o, "form", &all, NULL), _("Monthly form")),
+                       summary(o, n)),
+                MARKUP(o, n.differing == 0 ? "{1}" : _("{1}; {2} differ from the logs"),
+                       form_deadline(o), NUMBER(n.differing)),
+                n.awaited == 0 ? NOTHING
+                               : office_button(o, office_url(o, "reminder", &all, NULL),
+                                               _("Reminder"), false));
+}
+
+static void
+put_check(struct office *o, const json_t *receipt)
+{
+    const json_t *differences = json_object_get(receipt, "differences");
+    if (differences == NULL) {
+        SAY(o, "<span class=s>{1}</span>", TEXT(_("no file was compared")));
+    } else if (json_array_size(differences) == 0) {
+        SAY(o, "<span class=good>{1}</span>", TEXT(_("agrees with the log")));
+    }
+    for (size_t i = 0; i < json_array_size(differences); i++) {
+        const json_t *d = json_array_get(differences, i);
+        const char *heading = json_text(d, "column");
+        struct office_column c;
+        for (size_t k = 0; office_column(k, &c); k++) {
+            heading = strcmp(c.name, heading) == 0 ? c.heading : heading;
+        }
+        SAY(o, "<div class=warn>{1}</div>",
+            MARKUP(o, _("{1}: reported {2}, counted {3}"), TEXT(heading),
+                   TEXT(json_text(d, "reported")),
+                   TEXT(json_text(d, "counted")[0] == '\0' ? "–" : json_text(d, "counted"))));
+    }
+}
+
+static void
+put_hospitals(struct office *o)
+{
+    size_t n = 0;
+    OFFICE_TABLE(o, _("Monthly form"), office_key_name(OFFICE_HOSPITAL), _("Contact telephone"),
+                 _("Form"), _("Comparison with the log"));
+    page_put(&o->p, "<tbody>");
+    for (size_t i = 0; i < 2 * o->v.member_count; i++) { /* those who have reported come last */
+        const struct office_member *m = &o->v.members[i % o->v.member_count];
+        const bool has = forms_has(o, m->code);
+        if (has != (i >= o->v.member_count) || (m->left && !has) ||
+            n++ / OFFICE_PAGE_ROWS != o->page) {
+            continue;
+        }
+        SAY(o,
+            "<tr><th scope=row>{1}<td>{2}<td><span class=\"badge {3}\">{4}</span> {5}<td "
+            "class=w>",
+            TEXT(m->name), TEXT(m->telephone), TEXT(has ? "green" : "amber"),
+            TEXT(has ? _("handed in") : _("awaited")),
+            has ? TEXT(office_date(json_number(receipt_of(o, m->code), "received")).text)
+                : NOTHING);
+        if (has) {
+            put_check(o, receipt_of(o, m->code));
+        }
+    }
+    office_table_end(o);
+    office_pager(o, "form", "", n);
+}
+
+static void
+put_entry(struct office *o)
+{
+    const struct office_filter all = office_all(o);
+    office_card(o, "screen", _("Enter a form that was received"),
+                TEXT(_("a file is compared with the log, and never enters the figures")),
+                NOTHING);
+    office_form_begin(o, office_url(o, "form", &all, NULL), true, NULL);
+    SAY(o,
+        "<div class=fields><label class=field>{1}<select name=hospital required><option "
+        "value=\"\">{2}",
+        TEXT(office_key_name(OFFICE_HOSPITAL)), TEXT(_("Choose one")));
+    for (size_t i = 0; i < o->v.member_count; i++) {
+        page_html(&o->p, "<option value=\"%s\">%s", o->v.members[i].code, o->v.members[i].name);
+    }
+    SAY(o,
+        "</select></label><label class=field>{1}<input type=file name=file></label><p "
+        "class=acts><button name=do value=received>{2}</button><button class=second name=do "
+        "value=undo>{3}</button></p></div></form></section>",
+        TEXT(_("Its workbook or CSV file (optional)")), TEXT(_("Mark as received")),
+        TEXT(_("Mark as awaited")));
+}
+
+static void
+give_workbook(struct office *o)
+{
+    struct office_sheet sheet = {.signs = true};
+    char *csv = NULL;
+    cases_sheet(o, &sheet, _("Statistics of mutual recognition"));
+    sheet.name = _("Monthly form");
+    sheet.csv.failed =
+        form_finish(o->v.form) != STATUS_OK || form_csv(o->v.form, false, &csv) != STATUS_OK;
+    sheet.csv.bytes = csv;
+    sheet.csv.size = csv == NULL ? 0 : strlen(csv);
+    office_give_workbook(o, sheet.title, &sheet, 1);
+}
+
+void
+forms_get(struct office *o)
+{
+    const bool workbook = office_word_is(o, "xlsx");
+    if (!office_fetch_figures(o, workbook ? OFFICE_FORM : 0, _("Monthly form"))) {
+        return;
+    }
+    if (workbook) {
+        give_workbook(o);
+        return;
+    }
+    const struct office_filter all = office_all(o);
+    const struct tally n = tally_of(o);
+    office_begin(o, _("Monthly form"));
+    office_headline(o,
+                    MARKUP(o, _("The form for {1}: {2}"), TEXT(office_month(o->v.month).text),
+                           summary(o, n)),
+                    "form",
+                    MARKUP(o, "{1}{2}",
+                           n.awaited == 0
+                               ? NOTHING
+                               : office_button(o, office_url(o, "reminder", &all, NULL),
+                                               _("Reminder"), false),
+                           office_button(o, office_url(o, "form", &all, "xlsx"),
+                                         _("Download the form of all hospitals"), true)));
+    put_entry(o);
+    office_card(o, "", _("By hospital"), form_deadline(o), NOTHING);
+    put_hospitals(o);
+    page_put(&o->p, "</section>");
+    office_end(o);
+}
+
+static void
+note_difference(void *ctx, const struct form_difference *d)
+{
+    json_t *all = ctx;
+    if (json_array_size(all) < DIFFERENCES_MAX && strcmp(d->institution, "all") != 0) {
+        json_array_append_new(all, json_pack("{s:s,s:s,s:s}", "column", d->column, "reported",
+                                             d->reported, "counted", d->computed));
+    }
+}
+
+/* Compare the uploaded form with the hospital's log.  False: the request has been answered. */
+static bool
+compare(struct office *o, json_t *record)
+{
+    char said[FORM_SAID_CHARS] = "";
+    struct site_reply file;
+    if (!office_uploaded(o, form_is_heading, &file)) {
+        return false;
+    }
+    json_t *differences = json_array();
+    json_object_set_new(record, "differences", differences);
+    enum status st = form_finish(o->v.form);
+    if (st == STATUS_OK) {
+        st = form_check(o->v.form, (struct view){(const uint8_t *)file.text, file.size},
+                        note_difference, differences, said);
+    }
+    site_reply_free(&file);
+    if (st != STATUS_OK) {
+        office_refuse(o, 422, said[0] != '\0' ? said : _(status_text(st)));
+    }
+    return st == STATUS_OK;
+}
+
+void
+forms_post(struct office *o)
+{
+    char name[OFFICE_RECORD_CHARS], action[16];
+    struct view file;
+    const bool undo = strcmp(turn_field(o->t, "do", action, sizeof action), "undo") == 0;
+    const bool compared = !undo && turn_file(o->t, "file", &file);
+    const char *hospital =
+        turn_field(o->t, "hospital", o->values[OFFICE_HOSPITAL], OFFICE_KEY_CHARS);
+    o->q.filter = (struct office_filter){o->q.filter.month, {hospital}, OFFICE_PROMPTS};
+    if (!office_fetch_figures(o, compared ? OFFICE_FORM : 0, _("Monthly form"))) {
+        return;
+    }
+    if (office_member(&o->v, hospital) == NULL) {
+        office_refuse(o, 400, _("Choose a hospital first."));
+        return;
+    }
+    const json_t *old = office_document(&o->v, "received", hospital, name);
+    json_t *record = json_pack("{s:I,s:I}", "received", (json_int_t)(undo ? 0 : o->q.now_s),
+                               "revision", json_number(old, "revision"));
+    if (compared && !compare(o, record)) {
+        json_decref(record);
+    } else if (office_save(o, OFFICE_DOCUMENTS, json_pack("{s:o}", name, record))) {
+        office_go(o, "form");
+    }
+}

@@ -1,0 +1,189 @@
+/* live/office/frame.c: the parts that every page has: first line, cards, tables and footer. */
+#include <stdio.h>
+
+#include "node/live/office/office.h"
+#include "proto/json/json_read.h"
+#include "proto/words.h"
+
+void
+office_begin(struct office *o, const char *title)
+{
+    turn_begin(o->t, &o->p, title);
+    page_put(&o->p, "<div class=office>");
+}
+
+/* Say what makes the figures less than current and complete. */
+static void
+put_doubts(struct office *o)
+{
+    const struct office_view *v = &o->v;
+    uint64_t absent = 0, uncounted = 0, misdated = 0;
+    for (size_t i = 0; i < v->member_count; i++) {
+        absent += !v->members[i].has_log && !v->members[i].left;
+        uncounted += v->members[i].unread + v->members[i].missing;
+        misdated += v->members[i].misdated;
+    }
+    const struct {
+        bool applies;
+        const char *words;
+        struct markup value;
+    } doubts[] = {
+        {v->trouble[0] != '\0', "{1}", TEXT(v->trouble)},
+        {v->stale, _("The figures have not been updated since {1}. Tell the IT department."),
+         TEXT(office_time(v->updated_s).text)},
+        {absent > 0 && o->q.commission,
+         _("Hospitals whose log is not on this node, and which are in no figure: {1}."),
+         NUMBER(absent)},
+        {uncounted > 0,
+         _("Log entries that are missing or unreadable, and are in no figure: {1}."),
+         NUMBER(uncounted)},
+        {misdated > 0,
+         _("Log entries with a wrong date, which may count in another month: {1}."),
+         NUMBER(misdated)}};
+    for (size_t i = 0; i < sizeof doubts / sizeof *doubts; i++) {
+        if (doubts[i].applies) {
+            SAY(o, "<p class=\"strip warn\">{1}</p>",
+                MARKUP(o, doubts[i].words, doubts[i].value));
+        }
+    }
+}
+
+static void
+put_months(struct office *o, const char *page)
+{
+    const int32_t now = office_month_of(o->q.now_s);
+    const char *by = o->by == OFFICE_KEYS ? NULL : office_key_word(o->by);
+    struct office_filter f = o->q.filter;
+    f.month--;
+    SAY(o, "<span class=months><a href=\"{1}\">‹ {2}</a>", office_url(o, page, &f, by),
+        TEXT(office_month_short(f.month).text));
+    f.month += 2;
+    if (f.month <= now) {
+        SAY(o, "<a href=\"{1}\">{2} ›</a>", office_url(o, page, &f, by),
+            TEXT(f.month == now ? _("This month so far") : office_month_short(f.month).text));
+    }
+    page_put(&o->p, "</span>");
+}
+
+void
+office_headline(struct office *o, struct markup line, const char *page, struct markup actions)
+{
+    SAY(o, "<div class=first><h2>{1}</h2>", line);
+    if (page != NULL) {
+        put_months(o, page);
+    }
+    SAY(o, "{1}</div>", actions);
+    put_doubts(o);
+}
+
+struct markup
+office_button(struct office *o, struct markup url, const char *text, bool main)
+{
+    return MARKUP(o,
+                  main ? "<a class=\"btn main\" href=\"{1}\">{2}</a>"
+                       : "<a class=btn href=\"{1}\">{2}</a>",
+                  url, TEXT(text));
+}
+
+void
+office_card(struct office *o, const char *look, const char *title, struct markup note,
+            struct markup more)
+{
+    SAY(o,
+        "<section class=\"box {1}\"><div class=hd><h3>{2}</h3><span class=s>{3}</span><span "
+        "class=further>{4}</span></div>",
+        TEXT(look), TEXT(title), note, more);
+}
+
+void
+office_heading(struct office *o, const char *heading, bool right)
+{
+    page_html(&o->p, right ? "<th scope=col class=r>%s" : "<th scope=col>%s", heading);
+}
+
+void
+office_table_begin(struct office *o, const char *label, const char *const *headings)
+{
+    page_html(&o->p, "<div class=scroll role=group tabindex=0 aria-label=\"%s\"><table>",
+              label);
+    for (size_t i = 0; headings[i] != NULL; i++) {
+        const bool right = headings[i][0] == '>';
+        page_markup(&o->p, i == 0 ? "<thead><tr>" : "");
+        office_heading(o, headings[i] + right, right);
+    }
+}
+
+void
+office_table_end(struct office *o)
+{
+    page_put(&o->p, "</table></div>");
+}
+
+void
+office_form_begin(struct office *o, struct markup url, bool upload, const json_t *record)
+{
+    SAY(o,
+        upload ? "<form method=post enctype=\"multipart/form-data\" action=\"{1}\">"
+               : "<form method=post action=\"{1}\">",
+        url);
+    html_proof(&o->p, o->t->session);
+    page_html(&o->p, "<input type=hidden name=revision value=%lld>",
+              json_number(record, "revision"));
+}
+
+void
+office_pager(struct office *o, const char *page, const char *word, size_t count)
+{
+    const size_t pages = (count + OFFICE_PAGE_ROWS - 1) / OFFICE_PAGE_ROWS;
+    char last[2 * OFFICE_KEY_CHARS];
+    if (pages < 2 && o->page == 0) {
+        return;
+    }
+    SAY(o, "<p class=pager><span>{1}</span>",
+        MARKUP(o, _("{1} rows, {2} on a page:"), NUMBER(count), NUMBER(OFFICE_PAGE_ROWS)));
+    for (size_t i = 0; i < pages; i++) {
+        const size_t away = i > o->page ? i - o->page : o->page - i;
+        snprintf(last, sizeof last, "%s%sn.%zu", word, word[0] == '\0' ? "" : "/", i + 1);
+        if (away == 0) {
+            SAY(o, "<b aria-current=page>{1}</b>", NUMBER(i + 1));
+        } else if (away <= 5 || i == 0 || i + 1 == pages) {
+            SAY(o, "<a href=\"{1}\">{2}</a>", office_url(o, page, &o->q.filter, last),
+                NUMBER(i + 1));
+        } else if (away == 6) {
+            page_put(&o->p, "<span>…</span>");
+        }
+    }
+    page_put(&o->p, "</p>");
+}
+
+struct markup
+office_currency(struct office *o)
+{
+    const int64_t due_s = office_due_s(o->v.month);
+    const struct markup until = TEXT(office_time(o->v.updated_s).text);
+    const struct markup counted = MARKUP(
+        o,
+        o->q.commission
+            ? _("Counted up to {1} from the hospitals' signed logs, not from their reports.")
+            : _("Counted up to {1} from this hospital's signed log."),
+        until);
+    return o->v.updated_s > due_s
+               ? counted
+               : MARKUP(o, _("{1} The month's figures may change until {2}."), counted,
+                        TEXT(office_date(due_s).text));
+}
+
+void
+office_end(struct office *o)
+{
+    if (o->v.updated_s != 0) {
+        SAY(o, "<footer><p>{1}</p><p>{2}</p></footer>", office_currency(o),
+            TEXT(_(
+                "Prompts = heeded + justified + improper + unrecorded. Rows with fewer than 20 "
+                "prompts are not ranked, nor is the emergency department, most of whose "
+                "repeats the rules allow.")));
+    }
+    page_put(&o->p, "</div>");
+    turn_page(o->t, &o->p);
+    o->p = (struct page){0};
+}

@@ -1,0 +1,355 @@
+/* live/office/ledger.c: the ledger of problems: its list, the form of one problem, its
+ * workbook. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/live/office/pages.h"
+#include "node/office/drafts.h"
+#include "node/office/problems.h"
+#include "proto/json/json_read.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum { SHOWN = 6, SUGGESTED_SHOWN = 30 };
+
+struct tally {
+    size_t open, overdue, closed;
+    const json_t *worst; /* the one that is most overdue */
+};
+
+static struct tally
+tally_of(const struct office *o)
+{
+    struct tally n = {0};
+    const char *id;
+    json_t *r;
+    json_object_foreach(o->v.problems, id, r)
+    {
+        const int64_t days = problem_overdue(r, o->q.now_s);
+        n.open += problem_is_open(r);
+        n.closed += !problem_is_open(r);
+        n.overdue += days > 0;
+        n.worst = days > problem_overdue(n.worst, o->q.now_s) ? r : n.worst;
+    }
+    return n;
+}
+
+static struct markup
+summary(struct office *o, struct tally n)
+{
+    return MARKUP(o,
+                  n.open + n.closed == 0 ? _("no problem entered")
+                  : n.overdue > 0        ? _("{1} open, <b class=bad>{2} overdue</b>")
+                                         : _("{1} open, {3} closed"),
+                  NUMBER(n.open), NUMBER(n.overdue), NUMBER(n.closed));
+}
+
+static struct markup
+problem_url(struct office *o, const char *id)
+{
+    const struct office_filter all = office_all(o);
+    return MARKUP(o, "{1}/x.{2}", office_url(o, "ledger", &all, NULL), TEXT(id));
+}
+
+void
+ledger_task(struct office *o)
+{
+    const struct office_filter all = office_all(o);
+    const struct tally n = tally_of(o);
+    json_t *suggested = problems_suggested(&o->v, o->q.commission, o->q.now_s);
+    const size_t waiting = json_object_size(suggested);
+    json_decref(suggested);
+    office_task(o,
+                n.overdue > 0          ? "stop"
+                : n.open + waiting > 0 ? "warn"
+                                       : "done",
+                MARKUP(o, "<b>{1}</b> {2}", TEXT(_("Ledger of problems")), summary(o, n)),
+                n.worst != NULL
+                    ? MARKUP(o, _("{1}: was due by {2}"), TEXT(json_text(n.worst, "who")),
+                             TEXT(json_text(n.worst, "due")))
+                    : MARKUP(o, _("Suggested by this month's figures: {1}"), NUMBER(waiting)),
+                office_button(o, office_url(o, "ledger", &all, NULL), _("Work on it"), false));
+}
+
+/* The problem's text, which opens its cases if the figures suggested it. */
+static struct markup
+described(struct office *o, const json_t *r)
+{
+    struct office_filter f = {.month = (int32_t)json_number(r, "month")};
+    const struct markup text = TEXT(json_text(r, "text"));
+    f.is[office_unit(o->q.commission)] = json_text(r, "key");
+    return json_number(r, "cases") == 0
+               ? text
+               : office_cases(o, f, (unsigned)json_number(r, "cases"), text);
+}
+
+static void
+put_problem(struct office *o, const char *id, const json_t *r)
+{
+    static const char *const looks[PROBLEM_STATES] = {"amber", "", "green", ""};
+    const int64_t days = problem_overdue(r, o->q.now_s);
+    const char *measure = json_text(r, "measure");
+    SAY(o,
+        "<tr><th scope=row>{1}<td><span class=\"badge {2}\">{3}</span><td class=w>{4}<td "
+        "class=w>{5}<td class=\"w typed\">{6}<td>",
+        office_link(o, problem_url(o, id), id), TEXT(looks[problem_state(r)]),
+        TEXT(problem_state_name(problem_state(r))), TEXT(json_text(r, "who")), described(o, r),
+        measure[0] != '\0' ? TEXT(measure)
+                           : office_link(o, problem_url(o, id), _("Enter measures")));
+    SAY(o, days > 0 ? _("<b class=bad>{1}, {2} d overdue</b>") : "{1}",
+        TEXT(json_text(r, "due")), NUMBER((uint64_t)days));
+}
+
+static void
+put_problems(struct office *o, size_t from, size_t most)
+{
+    struct problem *all = problems_sorted(o->v.problems);
+    const size_t count = json_object_size(o->v.problems);
+    o->p.failed = o->p.failed || all == NULL;
+    if (count == 0) {
+        SAY(o, "<p class=empty>{1}</p>", TEXT(_("No problem has been entered.")));
+    } else if (all != NULL) {
+        OFFICE_TABLE(o, _("Ledger of problems"), _("Problem ID"), _("Progress"),
+                     _("Responsible"), _("Problem"), _("Explanation and measures"),
+                     _("Deadline"));
+        page_put(&o->p, "<tbody>");
+        for (size_t i = from; i < count && i < from + most; i++) {
+            if (json_object_get(all[i].record, "finding") != NULL &&
+                (i == from || json_object_get(all[i - 1].record, "finding") == NULL)) {
+                SAY(o, "<tr class=part><td colspan=6>{1}", TEXT(_("Audit findings")));
+            }
+            put_problem(o, all[i].id, all[i].record);
+        }
+        office_table_end(o);
+    }
+    free(all);
+}
+
+void
+ledger_card(struct office *o)
+{
+    const struct office_filter all = office_all(o);
+    office_card(o, "", _("Ledger of problems"), summary(o, tally_of(o)),
+                office_link(o, office_url(o, "ledger", &all, NULL), _("Open the ledger")));
+    put_problems(o, 0, SHOWN);
+    page_put(&o->p, "</section>");
+}
+
+static void
+put_suggested(struct office *o)
+{
+    const struct office_filter all = office_all(o);
+    json_t *suggested = problems_suggested(&o->v, o->q.commission, o->q.now_s), *r;
+    const char *id;
+    size_t n = 0;
+    if (json_object_size(suggested) > 0) {
+        office_card(o, "screen", _("Suggested by the figures"),
+                    TEXT(office_month(o->v.month).text), NOTHING);
+        office_form_begin(o, office_url(o, "ledger", &all, "suggested"), false, NULL);
+        page_put(&o->p, "<ul class=lines>");
+        json_object_foreach(suggested, id, r)
+        {
+            if (n++ < SUGGESTED_SHOWN) {
+                SAY(o,
+                    "<li><label class=tick><input type=checkbox name=take value=\"{1}.{2}\" "
+                    "checked> <b>{3}</b></label> {4}",
+                    NUMBER((uint64_t)json_number(r, "cases")), TEXT(json_text(r, "key")),
+                    TEXT(json_text(r, "who")), described(o, r));
+            }
+        }
+        SAY(o,
+            "</ul><p class=acts><span "
+            "class=s>{1}</span><button>{2}</button></p></form></section>",
+            n <= SUGGESTED_SHOWN ? NOTHING
+                                 : MARKUP(o, _("{1} more follow once these are entered."),
+                                          NUMBER(n - SUGGESTED_SHOWN)),
+            TEXT(_("Enter the ticked ones")));
+    }
+    json_decref(suggested);
+}
+
+static void
+put_editor(struct office *o, const json_t *r)
+{
+    const bool finding = json_object_get(r, "finding") != NULL;
+    office_begin(o, _("Ledger of problems"));
+    office_headline(
+        o, r == NULL ? TEXT(_("New problem")) : MARKUP(o, _("Problem {1}"), TEXT(o->id)), NULL,
+        NOTHING);
+    page_put(&o->p, "<section class=\"box narrow\">");
+    office_form_begin(o, problem_url(o, o->id), false, r);
+    SAY(o,
+        finding ? "<p class=in><b>{2}</b> {4}</p><div class=fields>"
+                : "<div class=fields><label class=field>{1}<input name=who maxlength=200 "
+                  "value=\"{2}\"></label>"
+                  "<label class=field>{5}<input type=date name=due value=\"{6}\"></label>"
+                  "<label class=\"field whole\">{3}<textarea name=text rows=3 required "
+                  "maxlength=1000>{4}</textarea></label>",
+        TEXT(_("Responsible")), TEXT(json_text(r, "who")), TEXT(_("Problem")),
+        TEXT(json_text(r, "text")), TEXT(_("Deadline")), TEXT(json_text(r, "due")));
+    SAY(o,
+        "<label class=\"field whole\">{1}<textarea name=measure rows=5 "
+        "maxlength=1000>{2}</textarea></label><label class=field>{3}<select name=state>",
+        TEXT(_("Explanation and measures")), TEXT(json_text(r, "measure")),
+        TEXT(_("Progress")));
+    for (enum problem_state s = 0; s < PROBLEM_STATES; s++) {
+        page_html(&o->p, "<option value=%s%s>%s", problem_state_code(s),
+                  s == problem_state(r) ? " selected" : "", problem_state_name(s));
+    }
+    SAY(o, "</select></label></div><p class=acts>{1}<button>{2}</button></p></form></section>",
+        office_button(o, office_url(o, "ledger", NULL, NULL), _("Back"), false),
+        TEXT(_("Save changes")));
+    office_end(o);
+}
+
+/* `said` tells what an upload did, or is NOTHING. */
+static void
+put_page(struct office *o, struct markup said)
+{
+    const struct office_filter all = office_all(o);
+    office_begin(o, _("Ledger of problems"));
+    office_headline(o, MARKUP(o, _("Ledger of problems: {1}"), summary(o, tally_of(o))),
+                    "ledger",
+                    MARKUP(o, "{1}{2}",
+                           office_button(o, office_url(o, "ledger", &all, "xlsx"),
+                                         _("Download workbook"), false),
+                           office_button(o, problem_url(o, "new"), _("New problem"), true)));
+    SAY(o, said.html[0] == '\0' ? "" : "<p class=\"strip done\" role=status>{1}</p>", said);
+    office_card(o, "", _("Ledger of problems"), TEXT(_("of all months, the open ones first")),
+                NOTHING);
+    put_problems(o, o->page * OFFICE_PAGE_ROWS, OFFICE_PAGE_ROWS);
+    office_pager(o, "ledger", "", json_object_size(o->v.problems));
+    page_put(&o->p, "</section>");
+    put_suggested(o);
+    office_card(
+        o, "screen", _("Upload a filled-in workbook"),
+        TEXT(_("a row without an ID becomes a new problem; missing rows stay as they are")),
+        NOTHING);
+    office_form_begin(o, office_url(o, "ledger", &all, "upload"), true, NULL);
+    SAY(o,
+        "<div class=fields><label class=field>{1}<input type=file name=file "
+        "required></label><p "
+        "class=acts><button>{2}</button></p></div></form></section>",
+        TEXT(_("Workbook or CSV file")), TEXT(_("Upload it")));
+    office_end(o);
+}
+
+static bool
+fetch(struct office *o)
+{
+    o->q.filter = (struct office_filter){.month = o->q.filter.month, .states = OFFICE_PROMPTS};
+    return office_fetch(o, OFFICE_LEDGER | OFFICE_BIT(office_unit(o->q.commission)));
+}
+
+void
+problems_get(struct office *o)
+{
+    if (!fetch(o)) {
+        return;
+    }
+    const json_t *problem = json_object_get(o->v.problems, o->id);
+    if (office_word_is(o, "xlsx")) {
+        struct office_sheet sheet = {.name = _("Ledger of problems"), .signs = true};
+        snprintf(sheet.title, sizeof sheet.title, "%.200s %s %s",
+                 o->t->site->options.institution, sheet.name, office_date(o->q.now_s).text);
+        problems_csv(&sheet.csv, o->v.problems);
+        office_give_workbook(o, sheet.title, &sheet, 1);
+    } else if (o->id[0] == '\0') {
+        put_page(o, NOTHING);
+    } else if (problem != NULL || strcmp(o->id, "new") == 0) {
+        put_editor(o, problem);
+    } else {
+        office_not_found(o);
+    }
+}
+
+/* ---- changes ---- */
+
+static void
+post_suggested(struct office *o)
+{
+    json_t *suggested = problems_suggested(&o->v, o->q.commission, o->q.now_s), *r;
+    json_t *changes = json_object();
+    char name[OFFICE_RECORD_CHARS], ticked[OFFICE_RECORD_CHARS];
+    const char *id;
+    json_object_foreach(suggested, id, r)
+    {
+        snprintf(name, sizeof name, "%lld.%s", json_number(r, "cases"), json_text(r, "key"));
+        for (size_t i = 0;
+             i < SUGGESTED_SHOWN &&
+             live_form_value(o->t->q->body, "take", i, ticked, sizeof ticked) != NULL;
+             i++) {
+            if (strcmp(name, ticked) == 0) {
+                problems_add(o->v.problems, json_incref(r), o->q.now_s, changes);
+                break;
+            }
+        }
+    }
+    json_decref(suggested);
+    if (office_save(o, OFFICE_PROBLEMS, changes)) {
+        office_go(o, "ledger");
+    }
+}
+
+static void
+post_workbook(struct office *o)
+{
+    char said[OFFICE_ERROR_CHARS] = "";
+    struct site_reply file;
+    struct sheet s = {.charset = NULL};
+    size_t rows = 0;
+    if (!office_uploaded(o, problems_is_heading, &file)) {
+        return;
+    }
+    json_t *changes = json_object();
+    if (sheet_read((struct view){(const uint8_t *)file.text, file.size}, _("The file"), &s,
+                   said, sizeof said) != STATUS_OK ||
+        !problems_read(o->v.problems, &s, o->q.now_s, changes, &rows, said)) {
+        office_refuse(o, 422, said);
+    } else if (office_save(o, OFFICE_PROBLEMS, json_incref(changes))) {
+        json_object_update(o->v.problems, changes);
+        put_page(o, MARKUP(o, "{1} {2} {3}",
+                           MARKUP(o, _("Rows read: {1}. New or changed: {2}."), NUMBER(rows),
+                                  NUMBER(json_object_size(changes))),
+                           TEXT(said), TEXT(file.why)));
+    }
+    json_decref(changes);
+    sheet_free(&s);
+    site_reply_free(&file);
+}
+
+static void
+post_problem(struct office *o)
+{
+    char revision[24], state[16];
+    const char *id = strcmp(o->id, "new") == 0 ? "" : o->id;
+    struct problem_edit e = {.state = turn_field(o->t, "state", state, sizeof state)};
+    e.who = office_field(o, "who");
+    e.text = office_field(o, "text");
+    e.measure = office_field(o, "measure");
+    e.due = office_field(o, "due");
+    json_t *changes = json_object();
+    const char *wrong = problems_edit(o->v.problems, id, &e, o->q.now_s, changes);
+    if (wrong != NULL) {
+        json_decref(changes);
+        office_refuse(o, 400, wrong);
+        return;
+    }
+    turn_field(o->t, "revision", revision, sizeof revision);
+    json_object_set_new(json_object_get(changes, id), "revision",
+                        json_integer(strtoll(revision, NULL, 10)));
+    if (office_save(o, OFFICE_PROBLEMS, changes)) {
+        office_go(o, "ledger");
+    }
+}
+
+void
+problems_post(struct office *o)
+{
+    if (fetch(o)) {
+        (office_word_is(o, "suggested") ? post_suggested
+         : office_word_is(o, "upload")  ? post_workbook
+                                        : post_problem)(o);
+    }
+}

@@ -1,0 +1,265 @@
+/* live/office/members.c: silent hospitals and feeds, quality status, and expiring documents. */
+#include "node/live/office/pages.h"
+#include "proto/words.h"
+
+enum { SOON_DAYS = 30 };
+
+static bool
+is_silent(const struct office_member *m)
+{
+    return !m->left &&
+           (m->unreachable || m->feed_silent || !m->has_log || m->missing + m->unread > 0);
+}
+
+static struct markup
+silence(struct office *o, const struct office_member *m)
+{
+    const int64_t since_s = m->unreachable ? m->heard_s : m->published_s;
+    const char *words =
+        m->unreachable
+            ? (since_s == 0
+                   ? _("It has never been reached.")
+                   : _("It has not been heard since {1}, so others cannot fetch its results."))
+        : m->feed_silent
+            ? (since_s == 0 ? _("It is online, but has never published a result.")
+                            : _("It is online, but has published no result since {1}."))
+        : !m->has_log ? _("Its log is not on this node, so it is in no figure.")
+                      : _("{2} entries of its log are missing or unreadable.");
+    return MARKUP(o, words, TEXT(office_time(since_s).text), NUMBER(m->missing + m->unread));
+}
+
+/* Count the members and the silent ones among them; returns the first silent one, or NULL. */
+static const struct office_member *
+count_silent(const struct office_view *v, size_t *members, size_t *silent)
+{
+    const struct office_member *first = NULL;
+    *members = *silent = 0;
+    for (size_t i = 0; i < v->member_count; i++) {
+        *members += !v->members[i].left;
+        *silent += is_silent(&v->members[i]);
+        first = first == NULL && is_silent(&v->members[i]) ? &v->members[i] : first;
+    }
+    return first;
+}
+
+static struct markup
+silent_summary(struct office *o)
+{
+    size_t members, silent;
+    (void)count_silent(&o->v, &members, &silent);
+    return MARKUP(o,
+                  silent == 0 ? _("All {2} hospitals are sending data")
+                              : _("Data interrupted at {1} of {2} hospitals"),
+                  NUMBER(silent), NUMBER(members));
+}
+
+void
+silent_task(struct office *o)
+{
+    size_t members, silent;
+    const struct office_member *m = count_silent(&o->v, &members, &silent);
+    office_task(
+        o, m == NULL ? "done" : "stop", MARKUP(o, "<b>{1}</b>", silent_summary(o)),
+        m == NULL ? TEXT(_("Each is reachable and publishes results"))
+                  : MARKUP(o, _("{1}: {2}"), TEXT(m->name), silence(o, m)),
+        office_button(o, office_url(o, "members", NULL, NULL), _("See details"), false));
+}
+
+static void
+put_more(struct office *o, size_t count, size_t most)
+{
+    if (count > most) {
+        SAY(o, "<p class=in><a href=\"{1}\">{2}</a></p>", office_url(o, "members", NULL, NULL),
+            MARKUP(o, _("{1} others"), NUMBER(count - most)));
+    }
+}
+
+void
+silent_card(struct office *o, size_t most)
+{
+    size_t n = 0;
+    office_card(o, "", _("Silent hospitals and feeds"), NOTHING, NOTHING);
+    for (size_t i = 0; i < o->v.member_count; i++) {
+        const struct office_member *m = &o->v.members[i];
+        const int64_t since_s = m->unreachable   ? m->heard_s
+                                : m->feed_silent ? m->published_s
+                                                 : 0;
+        if (is_silent(m) && n++ < most) {
+            SAY(o,
+                "{1}<li><b class=\"end {2}\">{3}</b><b>{4}</b> <span "
+                "class=s>{5}</span><div>{6}</div>",
+                (struct markup){n == 1 ? "<ul class=lines>" : ""},
+                TEXT(m->unreachable ? "bad" : "warn"),
+                since_s == 0 || since_s > o->q.now_s
+                    ? NOTHING
+                    : MARKUP(o, _("for {1} d"),
+                             NUMBER((uint64_t)(o->q.now_s - since_s) / OFFICE_DAY_S)),
+                TEXT(m->name), TEXT(m->telephone), silence(o, m));
+        }
+    }
+    SAY(o, n > 0 ? "</ul>" : "<p class=empty>{1}</p>", silent_summary(o));
+    put_more(o, n, most);
+    page_put(&o->p, "</section>");
+}
+
+/* ---- quality ---- */
+
+static void
+put_quality(struct office *o, const struct office_member *m)
+{
+    SAY(o, "<tr><th scope=row>{1}<td class=r>{2}<td class=r>{3}<td class=w>{4}", TEXT(m->name),
+        NUMBER(m->passed), NUMBER(m->failed_count),
+        !m->assessed ? MARKUP(o, "<span class=warn>{1}</span>",
+                              TEXT(_("The quality document does not mention it.")))
+                     : MARKUP(o, "<span class=bad>{1}</span>", TEXT(m->failed)));
+}
+
+void
+quality_card(struct office *o, size_t most)
+{
+    const struct office_view *v = &o->v;
+    size_t kinds[3] = {0}, n = 0; /* with failed items, not assessed, all passed */
+    for (size_t i = 0; i < v->member_count; i++) {
+        kinds[v->members[i].failed_count > 0 ? 0
+              : !v->members[i].assessed      ? 1
+                                             : 2] += !v->members[i].left;
+    }
+    office_card(
+        o, "", _("Quality assessment"),
+        MARKUP(o, _("hospitals without a failed item: {3}; with one: {1}; not assessed: {2}"),
+               NUMBER(kinds[0]), NUMBER(kinds[1]), NUMBER(kinds[2])),
+        most == SIZE_MAX
+            ? NOTHING
+            : office_link(o, office_url(o, "members", NULL, NULL), _("Every hospital")));
+    for (size_t kind = 0; kind < (most == SIZE_MAX ? 3U : 2U); kind++) {
+        for (size_t i = 0; i < v->member_count; i++) {
+            const struct office_member *m = &v->members[i];
+            if (m->left ||
+                (m->failed_count > 0 ? 0U
+                 : !m->assessed      ? 1U
+                                     : 2U) != kind ||
+                n++ >= most) {
+                continue;
+            }
+            if (n == 1) {
+                OFFICE_TABLE(o, _("Quality assessment"), office_key_name(OFFICE_HOSPITAL));
+                office_heading(o, _("Items passed"), true);
+                office_heading(o, _("Items failed"), true);
+                office_heading(o, _("Failed in the last assessment"), false);
+                page_put(&o->p, "<tbody>");
+            }
+            put_quality(o, m);
+        }
+    }
+    if (n > 0) {
+        office_table_end(o);
+    }
+    put_more(o, n, most);
+    page_put(&o->p, "</section>");
+}
+
+/* ---- documents ---- */
+
+static const struct {
+    const char *name, *effect;
+} documents[CHARTER_KIND_COUNT] = {
+    [CHARTER_ROOT] = {N_("List of signers"), N_("After that, no hospital can join.")},
+    [CHARTER_MEMBERS] = {N_("List of members"),
+                         N_("After that, each hospital's level and listing count as unknown.")},
+    [CHARTER_QUALITY] = {N_("Quality document"),
+                         N_("After that, quality counts as unknown, not as passed.")},
+    [CHARTER_POLICY] = {N_("Rules document"),
+                        N_("After that, it is unknown which rules are in force.")}};
+
+static bool
+is_urgent(const struct office *o, size_t kind)
+{
+    const int64_t at_s = o->v.expires_s[kind];
+    return at_s != 0 && office_days(o->q.now_s, at_s) <= SOON_DAYS;
+}
+
+static struct markup
+remaining(struct office *o, size_t kind)
+{
+    const int64_t at_s = o->v.expires_s[kind];
+    return MARKUP(o,
+                  at_s < 0            ? _("not published")
+                  : at_s == 0         ? _("does not expire")
+                  : at_s < o->q.now_s ? _("has expired")
+                                      : _("expires in {1} d"),
+                  NUMBER((uint64_t)office_days(o->q.now_s, at_s)));
+}
+
+/* The kinds of documents, the most urgent first. */
+static void
+sort_documents(const struct office_view *v, size_t order[CHARTER_KIND_COUNT])
+{
+    for (size_t k = 0; k < CHARTER_KIND_COUNT; k++) {
+        size_t at = k;
+        for (; at > 0 && v->expires_s[k] != 0 &&
+               (v->expires_s[order[at - 1]] == 0 ||
+                v->expires_s[order[at - 1]] > v->expires_s[k]);
+             at--) {
+            order[at] = order[at - 1];
+        }
+        order[at] = k;
+    }
+}
+
+void
+documents_task(struct office *o)
+{
+    size_t order[CHARTER_KIND_COUNT];
+    sort_documents(&o->v, order);
+    const bool urgent = is_urgent(o, order[0]);
+    office_task(
+        o,
+        !urgent                                 ? "done"
+        : o->v.expires_s[order[0]] < o->q.now_s ? "stop"
+                                                : "warn",
+        MARKUP(o, urgent ? "<b>{1}</b> <b class=warn>{2}</b>" : "<b>{1}</b> {2}",
+               TEXT(_(documents[order[0]].name)), remaining(o, order[0])),
+        TEXT(urgent ? _("Ask the officials who sign to renew it")
+                    : _("No document expires within 30 days")),
+        office_button(o, office_url(o, "members", NULL, NULL), _("See details"), false));
+}
+
+void
+documents_card(struct office *o)
+{
+    size_t order[CHARTER_KIND_COUNT];
+    sort_documents(&o->v, order);
+    office_card(o, "", _("Expiry of documents"), TEXT(_("the officials who sign renew them")),
+                NOTHING);
+    page_put(&o->p, "<table>");
+    for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
+        const size_t k = order[i];
+        const int64_t at_s = o->v.expires_s[k];
+        SAY(o,
+            is_urgent(o, k)
+                ? "<tr class=low><th scope=row>{1}<td class=s>{2}<td class=\"r warn\">{3}"
+                : "<tr><th scope=row>{1}<td class=s>{2}<td class=r>{3}",
+            TEXT(_(documents[k].name)), at_s > 0 ? TEXT(office_date(at_s).text) : NOTHING,
+            remaining(o, k));
+        if (is_urgent(o, k) && at_s > 0) {
+            SAY(o, "<tr class=\"low remark\"><td colspan=3>{1}", TEXT(_(documents[k].effect)));
+        }
+    }
+    page_put(&o->p, "</table></section>");
+}
+
+void
+members_get(struct office *o)
+{
+    if (!office_fetch_figures(o, 0, _("Feeds and quality"))) {
+        return;
+    }
+    office_begin(o, _("Feeds and quality"));
+    office_headline(o, silent_summary(o), NULL, NOTHING);
+    page_put(&o->p, "<div class=band>");
+    silent_card(o, SIZE_MAX);
+    documents_card(o);
+    page_put(&o->p, "</div>");
+    quality_card(o, SIZE_MAX);
+    office_end(o);
+}

@@ -1,0 +1,302 @@
+#include "node/live/office/office.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "proto/json/json_read.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+enum { NAME_CHARS = 240 };
+
+static bool
+read_option(struct office *o, char letter, const char *value)
+{
+    const char *key = strchr(office_key_letters, letter);
+    uint32_t n = 0;
+    if (key != NULL) {
+        const size_t k = (size_t)(key - office_key_letters);
+        snprintf(o->values[k], sizeof o->values[k], "%s", value);
+        o->q.filter.is[k] = o->values[k];
+        return k != (o->q.commission ? OFFICE_PERSON : OFFICE_HOSPITAL);
+    }
+    if (letter == 'x') {
+        snprintf(o->id, sizeof o->id, "%s", value);
+        return true;
+    }
+    if (!text_to_u32(text_view(value), &n) || n == 0) {
+        return false;
+    }
+    o->page = letter == 'n' ? n - 1 : o->page;
+    o->q.filter.states = letter == 's' ? n : o->q.filter.states;
+    return letter == 'n' || (letter == 's' && n < OFFICE_BIT(OFFICE_STATES));
+}
+
+static bool
+read_segment(struct office *o, const char *s)
+{
+    if (s[strspn(s, "._-0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")] !=
+        '\0') {
+        return false;
+    }
+    if (s[0] == '\0' || office_month_read(s, &o->q.filter.month)) {
+        return true;
+    }
+    if (s[1] == '.') {
+        return read_option(o, s[0], s + 2);
+    }
+    for (enum office_key key = 0; key < OFFICE_KEYS; key++) {
+        if (strcmp(s, office_key_word(key)) == 0) {
+            o->by = key;
+            return key != (o->q.commission ? OFFICE_PERSON : OFFICE_HOSPITAL);
+        }
+    }
+    const bool first = o->word[0] == '\0';
+    snprintf(o->word, sizeof o->word, "%.64s", s);
+    return first;
+}
+
+static bool
+read_url(struct office *o, const char *rest)
+{
+    char segment[OFFICE_KEY_CHARS + 2];
+    bool good = true;
+    while (good && *rest != '\0') {
+        const size_t count = strcspn(rest, "/");
+        snprintf(segment, sizeof segment, "%.*s", (int)count, rest);
+        good = count < sizeof segment && read_segment(o, segment);
+        rest += count + (rest[count] == '/');
+    }
+    return good;
+}
+
+void
+office_run(struct turn *t, void (*answer)(struct office *o))
+{
+    struct office *o = calloc(1, sizeof *o);
+    if (o == NULL) {
+        turn_body(t, "", NULL);
+        return;
+    }
+    o->t = t;
+    o->q = (struct office_query){.commission = t->session->role == LIVE_COMMISSION,
+                                 .filter = {.month = -1, .states = OFFICE_PROMPTS},
+                                 .now_s = t->q->now_s};
+    o->by = OFFICE_KEYS;
+    o->kept = json_array();
+    o->typed = json_array();
+    if (read_url(o, t->rest)) {
+        answer(o);
+    } else {
+        office_not_found(o);
+    }
+    office_view_free(&o->v);
+    json_decref(o->kept);
+    json_decref(o->typed);
+    free(o->p.bytes);
+    free(o);
+}
+
+void
+office_not_found(struct office *o)
+{
+    turn_say(o->t, 404, _("There is no such page."));
+}
+
+bool
+office_word_is(const struct office *o, const char *word)
+{
+    return strcmp(o->word, word) == 0;
+}
+
+/* Did the service succeed?  If not, answer the request, and release the reply. */
+static bool
+succeeded(struct office *o, struct site_reply *r, unsigned refused)
+{
+    const bool good = r->code == 0 && o->t->session != NULL;
+    if (o->t->session == NULL) { /* it ended meanwhile */
+        turn_go(o->t, "/");
+    } else if (!good) {
+        office_refuse(o, r->code == 1 ? refused : 503, turn_reason(r->why));
+    }
+    if (!good) {
+        site_reply_free(r);
+    }
+    return good;
+}
+
+bool
+office_fetch(struct office *o, unsigned parts)
+{
+    struct turn *t = o->t;
+    o->q.parts = parts;
+    struct site_reply r = TURN_SERVICE(t, SITE_OBJECTS, office_load(t->cli, &o->q, &o->v));
+    if (!succeeded(o, &r, 403)) {
+        return false;
+    }
+    o->q.filter.month = o->v.month;
+    if (o->v.trouble[0] == '\0' && r.why != NULL && r.why[0] != '\0') { /* a warning */
+        text_show(text_view(turn_reason(r.why)), o->v.trouble, sizeof o->v.trouble);
+    }
+    site_reply_free(&r);
+    return true;
+}
+
+bool
+office_fetch_figures(struct office *o, unsigned parts, const char *title)
+{
+    if (!office_fetch(o, parts)) {
+        return false;
+    }
+    if (o->v.updated_s == 0 && o->t->q->post) {
+        office_refuse(o, 409, o->v.trouble);
+    } else if (o->v.updated_s == 0) {
+        office_begin(o, title);
+        office_headline(o, TEXT(title), NULL, NOTHING);
+        office_end(o);
+    }
+    return o->v.updated_s != 0;
+}
+
+/* ---- forms ---- */
+
+const char *
+office_field(struct office *o, const char *name)
+{
+    const size_t room = o->t->q->body.count + 1;
+    char *text = malloc(room);
+    size_t count = 0;
+    json_t *kept = NULL;
+    if (text != NULL) {
+        for (const char *at = turn_field(o->t, name, text, room); *at != '\0'; at++) {
+            text[count] = *at;
+            count += *at != '\r'; /* browsers end the lines of a text area with CR LF */
+        }
+        const struct view v = text_trim((struct view){(const uint8_t *)text, count});
+        kept = json_stringn(v.count == 0 ? "" : (const char *)v.bytes, v.count);
+    }
+    free(text);
+    if (json_array_append_new(o->typed, kept) != 0) {
+        o->p.failed = true;
+        return "";
+    }
+    return json_string_value(kept);
+}
+
+void
+office_refuse(struct office *o, unsigned status, const char *why)
+{
+    struct page typed = {0};
+    for (size_t i = 0; i < json_array_size(o->typed); i++) {
+        const char *text = json_string_value(json_array_get(o->typed, i));
+        if (text[0] != '\0') {
+            page_html(&typed, "%s\n", text);
+        }
+    }
+    o->t->a->status = status;
+    turn_begin(o->t, &o->p, _("Not done"));
+    SAY(o, "<div class=office><p class=\"strip stop\" role=alert>{1}</p>", TEXT(why));
+    if (typed.size > 0 && !typed.failed) {
+        SAY(o, "<label class=field>{1}<textarea readonly rows=10>{2}</textarea></label>",
+            TEXT(_("What you entered")), (struct markup){typed.bytes});
+    }
+    SAY(o, "<p>{1}</p></div>",
+        office_link(o, TEXT(o->t->back[0] != '\0' ? o->t->back : "/"), _("Back")));
+    turn_page(o->t, &o->p);
+    o->p = (struct page){0};
+    free(typed.bytes);
+}
+
+bool
+office_save(struct office *o, unsigned file, json_t *changes)
+{
+    struct turn *t = o->t;
+    if (o->p.failed) { /* a field may be missing */
+        json_decref(changes);
+        turn_body(t, "", NULL);
+        return false;
+    }
+    struct site_reply r =
+        TURN_SERVICE(t, SITE_OBJECTS, office_keep(t->cli, &o->q, file, changes));
+    json_decref(changes);
+    if (!succeeded(o, &r, 409)) {
+        return false;
+    }
+    site_reply_free(&r);
+    return true;
+}
+
+bool
+office_save_document(struct office *o, const char *name, json_t *record)
+{
+    char revision[24];
+    turn_field(o->t, "revision", revision, sizeof revision);
+    json_object_set_new(record, "revision", json_integer(strtoll(revision, NULL, 10)));
+    return office_save(o, OFFICE_DOCUMENTS, json_pack("{s:o}", name, record));
+}
+
+void
+office_go(struct office *o, const char *page)
+{
+    const struct office_filter f = office_all(o);
+    turn_go(o->t, office_url(o, page, &f, NULL).html);
+}
+
+bool
+office_uploaded(struct office *o, bool (*known)(struct view heading), struct site_reply *out)
+{
+    struct turn *t = o->t;
+    struct view file;
+    if (!turn_file(t, "file", &file)) {
+        office_refuse(o, 400, _("Choose a file first."));
+        return false;
+    }
+    *out = TURN_SERVICE(t, SITE_TEXT, office_decode(t->cli, file, known));
+    return succeeded(o, out, 422);
+}
+
+/* ---- downloads ---- */
+
+static void
+give(struct office *o, const char *type, const char *name, const char *extension, char *bytes,
+     size_t size)
+{
+    char shown[NAME_CHARS], whole[NAME_CHARS + 16];
+    text_show(text_view(name), shown, sizeof shown);
+    for (char *at = shown; (at = strpbrk(at, "/\\:*?\"<>|")) != NULL;) {
+        *at = '_';
+    }
+    snprintf(whole, sizeof whole, "%s.%s", shown, extension);
+    turn_download(o->t, type, whole, bytes, size);
+}
+
+void
+office_give(struct office *o, struct page *p, const char *type, const char *name,
+            const char *extension)
+{
+    char *text = NULL;
+    const size_t size = p->size;
+    if (page_finish(p, &text) != STATUS_OK) {
+        text = NULL; /* the answer says that memory is short */
+    }
+    *p = (struct page){0};
+    give(o, type, name, extension, text, size);
+}
+
+void
+office_give_workbook(struct office *o, const char *name, struct office_sheet *sheets,
+                     size_t count)
+{
+    struct turn *t = o->t;
+    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, office_workbook(t->cli, sheets, count));
+    if (succeeded(o, &r, 422)) {
+        give(o, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", name,
+             "xlsx", r.text, r.size);
+        r.text = NULL;
+        site_reply_free(&r);
+    }
+    for (size_t i = 0; i < count; i++) {
+        free(sheets[i].csv.bytes);
+    }
+}

@@ -1,0 +1,156 @@
+/* live/office/overview.c: the first page of either office. */
+#include <stdlib.h>
+
+#include "node/live/office/pages.h"
+#include "node/office/drafts.h"
+#include "proto/words.h"
+
+enum { NAMED = 3, FINDINGS_SHOWN = 5, MEMBERS_SHOWN = 4, QUALITY_SHOWN = 6 };
+
+/* What the first line says of the departments or hospitals. */
+static struct markup
+verdict(struct office *o)
+{
+    const struct office_table *t = &o->v.tables[office_unit(o->q.commission)];
+    struct page names = {0};
+    const size_t low = office_list_low(&names, t, NAMED);
+    const struct markup named = low == 0 || names.failed ? NOTHING : TEXT(names.bytes);
+    free(names.bytes);
+    if (t->count == 0 || !t->rows[0].ranked) {
+        return TEXT(_("there are too few cases for a ranking"));
+    }
+    if (o->q.commission) {
+        return low == 0 ? MARKUP(o, _("none of {1} hospitals is clearly below the average"),
+                                 NUMBER(t->count))
+                        : MARKUP(o,
+                                 _("<span class=warn>clearly below the average: {1}</span> of "
+                                   "{2} hospitals"),
+                                 NUMBER(low), NUMBER(t->count));
+    }
+    return low == 0
+               ? TEXT(_("no department is clearly below the average"))
+               : MARKUP(o, _("<span class=warn>clearly below the average: {1}</span>"), named);
+}
+
+static void
+put_answer(struct office *o)
+{
+    const struct office_filter all = office_all(o);
+    const struct markup month =
+        MARKUP(o, o->v.month == office_month_of(o->q.now_s) ? _("{1} so far") : "{1}",
+               TEXT(office_month(o->v.month).text));
+    const struct markup line =
+        o->v.total.prompts == 0
+            ? MARKUP(o, _("{1}: no order had a result to recognize, so there is no rate"),
+                     month)
+            : MARKUP(o,
+                     o->q.commission ? _("{1}: the region's recognition rate is {2}; {3}")
+                                     : _("{1}: the recognition rate is {2}; {3}"),
+                     month,
+                     MARKUP(o, "<span class=good>{1}</span>",
+                            TEXT(office_percent(office_rate(&o->v.total)).text)),
+                     verdict(o));
+    office_headline(o, line, "month",
+                    MARKUP(o, "{1}{2}",
+                           office_button(o, office_url(o, "month", &all, "xlsx"),
+                                         _("Download workbook"), false),
+                           !o->q.commission
+                               ? NOTHING
+                               : office_button(o, office_url(o, "notice", &all, NULL),
+                                               _("Draft the notice"), true)));
+}
+
+void
+office_task(struct office *o, const char *look, struct markup first, struct markup second,
+            struct markup button)
+{
+    SAY(o, "<p class=\"strip {1}\"><span>{2}<span class=s>{3}</span></span>{4}</p>", TEXT(look),
+        first, second, button);
+}
+
+static void
+put_affairs(struct office *o)
+{
+    page_put(&o->p, "<div class=band>");
+    rates_card(o, OFFICE_DEPARTMENT, "");
+    rates_card(o, OFFICE_PERSON, "");
+    page_put(&o->p, "</div><div class=band>");
+    rates_card(o, OFFICE_ITEM, "wide");
+    reasons_card(o);
+    page_put(&o->p, "</div>");
+}
+
+static void
+put_commission(struct office *o)
+{
+    page_put(&o->p, "<div class=band>");
+    rates_card(o, OFFICE_HOSPITAL, "wide");
+    page_put(&o->p, "<div class=pile>");
+    audit_card(o, FINDINGS_SHOWN, NULL);
+    silent_card(o, MEMBERS_SHOWN);
+    documents_card(o);
+    page_put(&o->p, "</div></div>");
+    quality_card(o, QUALITY_SHOWN);
+    if (o->v.total.prompts > 0) {
+        page_put(&o->p, "<div class=band>");
+        rates_card(o, OFFICE_ITEM, "wide");
+        reasons_card(o);
+        page_put(&o->p, "</div>");
+    }
+}
+
+static void
+give_workbook(struct office *o)
+{
+    struct office_sheet sheets[OFFICE_KEYS] = {{.name = NULL}}, name = {.name = NULL};
+    size_t count = 0;
+    for (enum office_key key = 0; key < OFFICE_KEYS; key++) {
+        if ((o->q.parts & OFFICE_BIT(key)) != 0) {
+            cases_sheet(o, &sheets[count], office_key_name(key));
+            office_csv_table(&sheets[count++].csv, &o->v, key);
+        }
+    }
+    cases_sheet(o, &name, _("Recognition figures"));
+    office_give_workbook(o, name.title, sheets, count);
+}
+
+void
+overview_get(struct office *o)
+{
+    const unsigned parts =
+        OFFICE_BIT(OFFICE_ITEM) | OFFICE_BIT(OFFICE_KIND) | OFFICE_BIT(OFFICE_REASON) |
+        OFFICE_BIT(OFFICE_MONTH) |
+        (o->q.commission ? OFFICE_BIT(OFFICE_HOSPITAL) | OFFICE_FINDINGS
+                         : OFFICE_BIT(OFFICE_DEPARTMENT) | OFFICE_BIT(OFFICE_PERSON));
+    o->q.filter = (struct office_filter){.month = o->q.filter.month, .states = OFFICE_PROMPTS};
+    if (!office_fetch_figures(o, parts, _("Overview"))) {
+        return;
+    }
+    if (office_word_is(o, "xlsx")) {
+        give_workbook(o);
+        return;
+    }
+    office_begin(o, _("Overview"));
+    put_answer(o);
+    page_put(&o->p, "<div class=\"band tasks\">");
+    (o->q.commission ? silent_task : form_task)(o);
+    (o->q.commission ? documents_task : notice_task)(o);
+    (o->q.commission ? forms_task : ledger_task)(o);
+    page_put(&o->p, "</div><div class=band>");
+    headline_card(o);
+    chart_card(o);
+    page_put(&o->p, "</div>");
+    if (o->q.commission) {
+        put_commission(o);
+    } else {
+        if (o->v.total.prompts > 0) {
+            put_affairs(o);
+        }
+        page_put(&o->p, "<div class=band>");
+        form_card(o);
+        notice_card(o);
+        page_put(&o->p, "</div>");
+        ledger_card(o);
+    }
+    office_end(o);
+}
