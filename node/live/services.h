@@ -20,6 +20,10 @@
 #include "proto/view.h"
 
 struct cli;
+struct govern_request;
+struct govern_table;
+struct govern_view;
+struct review;
 struct office_query;
 struct office_sheet;
 struct office_view;
@@ -68,6 +72,10 @@ struct office_view;
     X(status_report, struct cli *cli)                                                          \
     /* Verify evidence or a proof against the roots and rule packs of this node. */            \
     X(verify_upload, struct cli *cli, struct view file)                                        \
+    /* The official's pages (authority/govern.h); `described` has a bit for each kind. */      \
+    X(govern_show, struct cli *cli, unsigned described, struct govern_view **out)              \
+    X(govern_act, struct cli *cli, const struct govern_request *request)                       \
+    X(govern_review, struct cli *cli, const struct govern_table *table, struct review *out)    \
     /* The signed text of a refused charter document. */                                       \
     X(charter_refused_note, struct cli *cli, const char *network, const char *number)
 

@@ -1,3 +1,191 @@
+/* live/govern/routes.c: the URLs of the official's pages, and the forms that change something.
+ */
 #include "node/live/govern/routes.h"
 
-const struct route govern_routes[] = {{.path = NULL}};
+#include <stdio.h>
+#include <string.h>
+
+#include "node/live/govern/parts.h"
+#include "proto/text.h"
+#include "proto/words.h"
+
+static const struct {
+    const char *name;
+    enum govern_action action;
+    const char *done;
+} actions[] = {
+    {"invite", GOVERN_INVITE,
+     N_("The invitation is ready. Download it, and send it to the hospital.")},
+    {"receive", GOVERN_RECEIVE, N_("The request has arrived. Check it by telephone.")},
+    {"approve", GOVERN_APPROVE, N_("The fingerprint matches, and the request is approved.")},
+    {"refuse", GOVERN_REFUSE,
+     N_("The invitation is void. The hospital needs a new one to join.")},
+    {"admit", GOVERN_ADMIT, N_("The draft is ready. Read what will change, then sign it.")},
+    {"remove", GOVERN_REMOVE, N_("The draft is ready. Read what will change, then sign it.")},
+    {"renew", GOVERN_RENEW, N_("The draft is ready. Read what will change, then sign it.")},
+    {"sign", GOVERN_SIGN, N_("The signature was added. The draft is not published yet.")},
+    {"merge", GOVERN_MERGE, N_("The signature was added. The draft is not published yet.")},
+    {"publish", GOVERN_PUBLISH,
+     N_("It is published. The members fetch it by themselves when it takes effect.")},
+    {"discard", GOVERN_DISCARD, N_("The draft is discarded.")}};
+enum { ACTIONS = sizeof actions / sizeof *actions };
+
+static size_t
+find_action(const char *name)
+{
+    size_t i = 0;
+    while (i < ACTIONS && strcmp(actions[i].name, name) != 0) {
+        i++;
+    }
+    return i;
+}
+
+/* The page whose name begins the text, up to a slash; the first page if there is none. */
+static enum govern_page
+find_page(const char *text)
+{
+    struct view name = {(const uint8_t *)text, strcspn(text, "/")};
+    enum govern_page page = GOVERN_PAGES - 1;
+    while (page > PAGE_ADMISSION && !text_is(name, govern_page_name(page))) {
+        page--;
+    }
+    return page;
+}
+
+static void
+show(struct turn *t, enum govern_page page, struct govern_notice notice)
+{
+    static void (*const pages[GOVERN_PAGES])(struct screen *) = {
+        admission_show, members_show, table_show, table_show, documents_show};
+    pages[page](&(struct screen){.t = t, .page = page, .notice = notice});
+}
+
+static void
+get_page(struct turn *t)
+{
+    show(t, find_page(strrchr(t->route->path, '/') + 1), (struct govern_notice){0});
+}
+
+/* /govern/done/PAGE/ACTION, where a form leads, so that a reload does not send a key again. */
+static void
+get_done(struct turn *t)
+{
+    const char *slash = strchr(t->rest, '/');
+    size_t i = find_action(slash != NULL ? slash + 1 : "");
+    show(t, find_page(t->rest),
+         (struct govern_notice){.done = i < ACTIONS ? _(actions[i].done) : NULL});
+}
+
+static void
+read_hospital(const struct turn *t, struct govern_hospital *h)
+{
+    turn_field(t, "name", h->name, sizeof h->name);
+    turn_field(t, "institution", h->institution, sizeof h->institution);
+    turn_field(t, "level", h->level, sizeof h->level);
+    turn_field(t, "ownership", h->ownership, sizeof h->ownership);
+    turn_field(t, "alliances", h->alliances, sizeof h->alliances);
+    turn_field(t, "telephone", h->telephone, sizeof h->telephone);
+}
+
+static void
+post_action(struct turn *t)
+{
+    char name[GOVERN_WORD_BYTES], hash[GOVERN_HASH_CHARS], heard[GOVERN_WORD_BYTES];
+    char subject[GOVERN_CELL_BYTES], note[GOVERN_CELL_BYTES], next[64];
+    struct govern_hospital hospital = {.name = ""};
+    enum govern_page page = find_page(turn_field(t, "page", name, sizeof name));
+    size_t i = find_action(turn_field(t, "do", name, sizeof name));
+    struct govern_request q = {.hash = turn_field(t, "hash", hash, sizeof hash),
+                               .subject = turn_field(t, "subject", subject, sizeof subject),
+                               .heard = turn_field(t, "heard", heard, sizeof heard),
+                               .note = turn_field(t, "note", note, sizeof note),
+                               .hospital = &hospital};
+    turn_field(t, "kind", name, sizeof name);
+    if (i == ACTIONS ||
+        (!charter_kind_parse(text_view(name), &q.kind) && actions[i].action >= GOVERN_RENEW)) {
+        turn_say(t, 400, _("This form is incomplete. Open the page again."));
+        return;
+    }
+    q.action = actions[i].action;
+    read_hospital(t, &hospital);
+    /* The secrets are not copied: they stay in the request's body, which the server wipes. */
+    (void)turn_file(t, "key", &q.key);
+    (void)turn_file(t, "passphrase", &q.passphrase);
+    (void)turn_file(t, "file", &q.file);
+    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, govern_act(t->cli, &q));
+    if (r.code == 0) {
+        snprintf(next, sizeof next, "/govern/done/%s/%s", govern_page_name(page),
+                 actions[i].name);
+        turn_go(t, next);
+    } else {
+        t->a->status = 422;
+        show(t, page, (struct govern_notice){.trouble = turn_reason(r.why)});
+    }
+    site_reply_free(&r);
+}
+
+static void
+post_table(struct turn *t)
+{
+    char name[GOVERN_WORD_BYTES];
+    bool quality = find_page(turn_field(t, "page", name, sizeof name)) == PAGE_QUALITY;
+    table_post(&(struct screen){.t = t, .page = quality ? PAGE_QUALITY : PAGE_ITEMS});
+}
+
+static void
+download(struct turn *t, const struct govern_request *q, const char *ending)
+{
+    char name[LIVE_PATH_CHARS_MAX + 16];
+    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, govern_act(t->cli, q));
+    if (r.code == 0) {
+        snprintf(name, sizeof name, "%s%s", t->rest, ending);
+        turn_download(t, "application/octet-stream", name, r.text, r.size);
+        r.text = NULL;
+    } else {
+        turn_say(t, 404, turn_reason(r.why));
+    }
+    site_reply_free(&r);
+}
+
+static void
+get_invitation(struct turn *t)
+{
+    download(t, &(struct govern_request){.action = GOVERN_INVITATION, .subject = t->rest},
+             ".invitation");
+}
+
+static void
+get_draft(struct turn *t)
+{
+    struct govern_request q = {.action = GOVERN_DOWNLOAD};
+    if (charter_kind_parse(text_view(t->rest), &q.kind)) {
+        download(t, &q, "-draft.charter");
+    } else {
+        turn_say(t, 404, _("There is no such draft."));
+    }
+}
+
+static void
+get_style(struct turn *t)
+{
+    turn_embedded(t, "live/govern/govern.css", "text/css; charset=utf-8");
+}
+
+#define ROW(method, path, answer, title)                                                       \
+    {                                                                                          \
+        method, path, ROUTE_FOR(LIVE_OFFICIAL), answer, title, "/govern.css"                   \
+    }
+
+const struct route govern_routes[] = {
+    ROW(ROUTE_GET, "/govern", get_page, N_("Admission")),
+    ROW(ROUTE_GET, "/govern/members", get_page, N_("Member list")),
+    ROW(ROUTE_GET, "/govern/items", get_page, N_("Item list")),
+    ROW(ROUTE_GET, "/govern/quality", get_page, N_("Quality rounds")),
+    ROW(ROUTE_GET, "/govern/documents", get_page, N_("Renewal")),
+    ROW(ROUTE_GET, "/govern/done/", get_done, NULL),
+    ROW(ROUTE_GET, "/govern/invitation/", get_invitation, NULL),
+    ROW(ROUTE_GET, "/govern/draft/", get_draft, NULL),
+    ROW(ROUTE_GET, "/govern.css", get_style, NULL),
+    ROW(ROUTE_UPLOAD, "/govern/do", post_action, NULL),
+    ROW(ROUTE_UPLOAD, "/govern/table", post_table, NULL),
+    {.path = NULL}};

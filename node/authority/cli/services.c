@@ -1,0 +1,357 @@
+/* authority/cli/services.c: what the official's pages call (live/services.h). */
+#include "node/commands/services.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "crypto/sha256.h"
+#include "node/authority/cli/propose.h"
+#include "node/authority/network_keys_io.h"
+#include "node/commands/caller.h"
+#include "node/commands/files.h"
+#include "node/enrol/register_io.h"
+#include "proto/words.h"
+
+#define COPY(to, from) snprintf(to, sizeof(to), "%.*s", (int)sizeof(to) - 1, from)
+
+/* ---- the view ---- */
+
+static int
+list_members(struct drafts *d, struct govern_view *v)
+{
+    char own[INSTITUTION_CHARS_MAX + 1];
+    int code = own_institution(d->cli, own);
+    v->members = calloc(charter_member_count(d->charter) + 1, sizeof *v->members);
+    if (v->members == NULL) {
+        return cli_error(d->cli, CLI_TROUBLE, "out of memory");
+    }
+    for (size_t i = 0; code == CLI_YES && i < charter_member_count(d->charter); i++) {
+        const Hr__MemberRow *m = charter_member_at(d->charter, i);
+        struct govern_hospital *h = &v->members[v->member_count++];
+        COPY(h->institution, m->institution);
+        COPY(h->name, m->name[0] != '\0' ? m->name : m->institution);
+        COPY(h->level, m->level);
+        COPY(h->grade, m->grade);
+        COPY(h->ownership, m->ownership);
+        COPY(h->telephone, m->telephone);
+        COPY(h->left, m->left);
+        if (m->n_alliances > 0) {
+            snprintf(h->alliances, sizeof h->alliances, "%s:%s", m->alliances[0]->id,
+                     m->alliances[0]->kind);
+        }
+        h->is_hospital = charter_has_role(m, "hospital");
+        h->is_witness = charter_has_role(m, "witness");
+        h->is_own = strcmp(m->institution, own) == 0;
+    }
+    return code;
+}
+
+static void
+add_applicant(struct govern_view *v, const struct enrol_record *r, enum applicant_state state)
+{
+    struct govern_hospital *h = &v->applicants[v->applicant_count++];
+    const char *last_group = strrchr(r->fingerprint, ' ');
+    *h = (struct govern_hospital){.state = state,
+                                  .invited_s = r->invited_s,
+                                  .expires_s = r->invitation.expires_s,
+                                  .requested_s = r->requested_s};
+    COPY(h->id, r->id);
+    COPY(h->institution, r->hospital.institution);
+    COPY(h->name, r->hospital.name);
+    COPY(h->level, r->hospital.level);
+    COPY(h->grade, r->hospital.grade);
+    COPY(h->ownership, r->hospital.ownership);
+    COPY(h->telephone, r->hospital.telephone);
+    COPY(h->note, r->note);
+    snprintf(h->fingerprint, sizeof h->fingerprint, "%.*s",
+             last_group == NULL ? 0 : (int)(last_group - r->fingerprint), r->fingerprint);
+}
+
+static int
+list_applicants(struct drafts *d, struct govern_view *v)
+{
+    char error[ENROL_ERROR_CHARS];
+    struct enrol_record *all;
+    struct charter *drafted = NULL;
+    size_t count;
+    int64_t now_s = (int64_t)time(NULL);
+    if (enrol_list(d->cli->home, d->charter, now_s, &all, &count, error) != STATUS_OK) {
+        return cli_error(d->cli, CLI_TROUBLE, "%s", error);
+    }
+    v->applicants = calloc(count + 1, sizeof *v->applicants);
+    int code = v->applicants != NULL ? draft_charter(d, &drafted)
+                                     : cli_error(d->cli, CLI_TROUBLE, "out of memory");
+    for (size_t i = 0; code == CLI_YES && i < count; i++) {
+        enum enrol_state state = all[i].state;
+        if (state == ENROL_APPROVED) {
+            const Hr__MemberRow *m =
+                drafted == NULL ? NULL : charter_member(drafted, all[i].hospital.institution);
+            add_applicant(v, &all[i],
+                          m != NULL && charter_is_member(m, now_s) ? APPLICANT_DRAFTED
+                                                                   : APPLICANT_APPROVED);
+        } else if (state == ENROL_REQUESTED) {
+            add_applicant(v, &all[i], APPLICANT_REQUESTED);
+        } else if (state == ENROL_INVITED || state == ENROL_EXPIRED) {
+            add_applicant(v, &all[i],
+                          state == ENROL_INVITED ? APPLICANT_INVITED : APPLICANT_EXPIRED);
+        }
+    }
+    charter_free(drafted);
+    free(all);
+    return code;
+}
+
+static int
+keys_are_encrypted(struct drafts *d, bool *out)
+{
+    char error[FILE_ERROR_CHARS];
+    struct network_keys_file *f;
+    if (network_keys_read(d->cli->home, NULL, charter_network(d->charter), &f, error) !=
+        STATUS_OK) {
+        return cli_error(d->cli, CLI_TROUBLE, "%s", error);
+    }
+    *out = f->encrypted;
+    network_keys_free(f);
+    return CLI_YES;
+}
+
+static int
+fill_view(struct drafts *d, unsigned described, struct govern_view *v)
+{
+    char today[CHARTER_DATE_CHARS];
+    int code = CLI_YES;
+    charter_date((int64_t)time(NULL), today);
+    for (enum charter_kind k = 0; code == CLI_YES && k < CHARTER_KIND_COUNT; k++) {
+        code = draft_state(d, k, (described >> k & 1U) != 0, &v->documents[k]);
+    }
+    for (size_t i = 0; i < charter_pack_count(d->charter) && v->pack_count < GOVERN_PACKS_MAX;
+         i++) {
+        const Hr__PolicyRow *row = charter_pack_at(d->charter, i);
+        if (row->in_force_to[0] == '\0' || strcmp(row->in_force_to, today) >= 0) {
+            COPY(v->packs[v->pack_count], row->pack);
+            v->pack_count++;
+        }
+    }
+    code = code == CLI_YES ? list_members(d, v) : code;
+    code = code == CLI_YES ? list_applicants(d, v) : code;
+    return code == CLI_YES ? keys_are_encrypted(d, &v->keys_encrypted) : code;
+}
+
+int
+govern_show(struct cli *cli, unsigned described, struct govern_view **out)
+{
+    struct drafts d = {.lock = -1};
+    struct govern_view *v = calloc(1, sizeof *v);
+    int code = v == NULL ? cli_error(cli, CLI_TROUBLE, "out of memory")
+                         : drafts_open(cli, caller_network(), &d);
+    code = code == CLI_YES ? fill_view(&d, described, v) : code;
+    drafts_close(&d);
+    if (code != CLI_YES) {
+        govern_view_free(v);
+    }
+    *out = code == CLI_YES ? v : NULL;
+    return code;
+}
+
+/* ---- invitations and requests ---- */
+
+static int
+invite(struct drafts *d, const struct govern_hospital *given)
+{
+    char own[INSTITUTION_CHARS_MAX + 1], error[ENROL_ERROR_CHARS];
+    struct enrol_hospital h = {.institution = ""};
+    struct enrol_record record;
+    COPY(h.institution, given->institution);
+    COPY(h.name, given->name);
+    COPY(h.level, given->level);
+    COPY(h.grade, given->grade);
+    COPY(h.ownership, given->ownership);
+    COPY(h.telephone, given->telephone);
+    COPY(h.alliances, given->alliances);
+    int code = own_institution(d->cli, own);
+    return code != CLI_YES ? code
+                           : enrol_code(d->cli,
+                                        enrol_invite(d->cli->home, d->charter, own, &h,
+                                                     (int64_t)time(NULL), &record, error),
+                                        error);
+}
+
+static int
+write_invitation(struct drafts *d, const char *hospital)
+{
+    char error[ENROL_ERROR_CHARS], text[INVITATION_BYTES_MAX];
+    struct enrol_record r;
+    int code = enrol_code(
+        d->cli, enrol_find(d->cli->home, d->charter, hospital, (int64_t)time(NULL), &r, error),
+        error);
+    if (code == CLI_YES && r.state != ENROL_INVITED) {
+        return cli_error(d->cli, CLI_NO, "%s: %s", r.hospital.name, enrol_state_text(r.state));
+    }
+    if (code == CLI_YES) {
+        fwrite(text, 1, invitation_encode(&r.invitation, text), d->cli->bytes);
+    }
+    return code;
+}
+
+/* Where the keys are in the clear and nobody has signed yet, the draft follows at once. */
+static int
+approve(struct drafts *d, const struct govern_request *r)
+{
+    char error[ENROL_ERROR_CHARS];
+    struct document_state s;
+    bool encrypted = true;
+    int code = enrol_code(d->cli,
+                          enrol_approve(d->cli->home, d->charter, r->subject, r->heard, r->note,
+                                        (int64_t)time(NULL), error),
+                          error);
+    code = code == CLI_YES ? keys_are_encrypted(d, &encrypted) : code;
+    code = code == CLI_YES ? draft_state(d, CHARTER_MEMBERS, false, &s) : code;
+    return code == CLI_YES && !encrypted && !s.outdated && s.signed_count == 0
+               ? propose_admission(d)
+               : code;
+}
+
+static int
+write_draft(struct drafts *d, enum charter_kind kind)
+{
+    struct charter_opened o;
+    int code = draft_read(d, kind, &o);
+    if (code == CLI_YES) {
+        fwrite(o.bytes, 1, o.count, d->cli->bytes);
+    }
+    charter_opened_free(&o);
+    return code;
+}
+
+static int
+act(struct drafts *d, const struct govern_request *r)
+{
+    char error[ENROL_ERROR_CHARS];
+    struct enrol_record record;
+    enum charter_kind kind;
+    const char *home = d->cli->home;
+    int64_t now_s = (int64_t)time(NULL);
+    switch (r->action) {
+    case GOVERN_INVITE:
+        return invite(d, r->hospital);
+    case GOVERN_INVITATION:
+        return write_invitation(d, r->subject);
+    case GOVERN_RECEIVE:
+        return enrol_code(
+            d->cli, enrol_receive(home, d->charter, r->file, now_s, &record, error), error);
+    case GOVERN_APPROVE:
+        return approve(d, r);
+    case GOVERN_REFUSE:
+        return enrol_code(
+            d->cli, enrol_refuse(home, d->charter, r->subject, NULL, now_s, error), error);
+    case GOVERN_ADMIT:
+        return propose_admission(d);
+    case GOVERN_REMOVE:
+        return propose_removal(d, &r->subject, 1);
+    case GOVERN_RENEW:
+        return propose_renewal(d, r->kind, NULL, false);
+    case GOVERN_SIGN:
+        return d->keys.count > 0 ? draft_sign(d, r->kind, r->hash)
+                                 : cli_error(d->cli, CLI_NO, "choose your key file");
+    case GOVERN_DOWNLOAD:
+        return write_draft(d, r->kind);
+    case GOVERN_MERGE:
+        return draft_merge(d, r->file, &kind);
+    case GOVERN_PUBLISH:
+        return draft_publish(d, r->kind, r->hash);
+    case GOVERN_DISCARD:
+        return draft_discard(d, r->kind, r->hash);
+    }
+    return CLI_TROUBLE;
+}
+
+int
+govern_act(struct cli *cli, const struct govern_request *r)
+{
+    struct drafts d = {.lock = -1};
+    int code =
+        r->key.count > 0 ? signing_keys_add(cli, r->key, r->passphrase, &d.keys) : CLI_YES;
+    code = code == CLI_YES ? drafts_open(cli, caller_network(), &d) : code;
+    code = code == CLI_YES ? act(&d, r) : code;
+    drafts_close(&d);
+    sodium_stackzero(64 * 1024); /* what the functions above left of a key */
+    return code;
+}
+
+/* ---- tables ---- */
+
+/* Keep a new upload while its questions are answered, or check that the stored one is meant. */
+static int
+keep_upload(struct drafts *d, const struct govern_table *t, const char *path,
+            struct review *out)
+{
+    char error[FILE_ERROR_CHARS];
+    struct view file = t->file;
+    struct hash hash;
+    uint8_t *stored = NULL;
+    if (file.count == 0 && t->upload == NULL) {
+        return cli_error(d->cli, CLI_TROUBLE, "choose a file that is not empty");
+    }
+    if (file.count == 0 &&
+        file_read_own(path, SHEET_BYTES_MAX, &stored, &file.count, error) == STATUS_OK) {
+        file.bytes = stored;
+    }
+    sha256(file.bytes, file.count, &hash);
+    free(stored);
+    sodium_bin2hex(out->upload, sizeof out->upload, hash.bytes, HASH_BYTES);
+    return t->file.count > 0 ? write_or_say(d->cli, path, t->file, 0600, true)
+           : strcmp(out->upload, t->upload) == 0
+               ? CLI_YES
+               : cli_error(d->cli, CLI_TROUBLE,
+                           "another file was uploaded meanwhile: upload yours again");
+}
+
+static int
+review_table(struct drafts *d, const struct govern_table *t, const char *path,
+             struct review *out)
+{
+    if (t->kind == CHARTER_QUALITY) {
+        const struct quality_table table = {
+            .path = path,
+            .name = _("The table"),
+            .fixed = {.organiser = t->organiser, .date = t->date, .limit = t->limit},
+            .corrects = t->corrects,
+            .answers = t->answers,
+            .answer_count = t->answer_count,
+            .review = out};
+        return propose_quality(d, &table, &out->drafted);
+    }
+    const struct item_proposal p = {
+        .list = {.path = path, .limit = t->limit, .citation = t->citation},
+        .pack = t->pack,
+        .from = t->from,
+        .announced = t->announced,
+        .new_items = t->new_items,
+        .answers = t->answers,
+        .answer_count = t->answer_count,
+        .review = out};
+    int code = propose_items(d, &p);
+    out->drafted = code == CLI_YES;
+    return code;
+}
+
+int
+govern_review(struct cli *cli, const struct govern_table *t, struct review *out)
+{
+    char path[FILE_PATH_CHARS_MAX];
+    struct drafts d = {.lock = -1};
+    int code = drafts_open(cli, caller_network(), &d);
+    if (code == CLI_YES) {
+        drafts_path(&d, t->kind == CHARTER_QUALITY ? "quality-upload" : "items-upload", path);
+        code = keep_upload(&d, t, path, out);
+        code = code == CLI_YES ? review_table(&d, t, path, out) : code;
+        if (code == CLI_YES) {
+            (void)unlink(path);
+        }
+    }
+    drafts_close(&d);
+    return code;
+}

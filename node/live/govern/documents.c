@@ -1,0 +1,139 @@
+/* live/govern/documents.c: the pages of the members and of the documents in force, from which
+ * an official removes a hospital or renews a document. */
+#include "node/live/govern/parts.h"
+#include "proto/words.h"
+
+enum { DAY_S = 86400, DUE_DAYS = 45 };
+
+/* ---- members ---- */
+
+static void
+put_member(struct screen *s, const struct govern_hospital *h)
+{
+    struct page *p = &s->p;
+    page_html(p, "<tr><th scope=row>%s<td>%s<td>", h->name, h->institution);
+    screen_facts(s, h);
+    page_html(p, "<td>%s<td>%s<td>", h->telephone,
+              h->is_witness && h->left[0] == '\0' ? _("Witness") : "");
+    if (h->left[0] != '\0') {
+        page_html(p, _("left on %s"), h->left);
+    } else if (h->is_own) {
+        page_html(p, "%s", _("This node"));
+    } else {
+        screen_form(s, "/govern/do");
+        screen_hidden(s, "subject", h->institution);
+        page_html(p,
+                  "<button class=small name=do value=remove>%s<span class=heard> "
+                  "%s</span></button></form>",
+                  _("Prepare its removal"), h->name);
+    }
+}
+
+void
+members_show(struct screen *s)
+{
+    struct page *p = &s->p;
+    size_t left = 0;
+    if (!screen_begin(s, 1U << CHARTER_MEMBERS)) {
+        return;
+    }
+    const struct govern_view *v = s->view;
+    for (size_t i = 0; i < v->member_count; i++) {
+        left += v->members[i].left[0] != '\0';
+    }
+    page_put(p, "<div class=top><p class=lead>");
+    page_html(p, _("Member list: %zu members, and %zu that left"), v->member_count - left,
+              left);
+    page_put(p, "</p></div>");
+    screen_notice(s);
+    screen_draft_card(s, &v->documents[CHARTER_MEMBERS]);
+    page_html(p,
+              "<section class=stage><h2>%s</h2><table><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s"
+              "<th>%s<tbody>",
+              _("The version in force"), _("Member"), _("Institution code"),
+              _("Hospital level"), _("Telephone"), _("Role"), _("Action"));
+    for (size_t i = 0; i < v->member_count; i++) {
+        put_member(s, &v->members[i]);
+    }
+    page_put(p, "</table></section>");
+    screen_end(s);
+}
+
+/* ---- renewal ---- */
+
+static bool
+is_due(const struct screen *s, const struct document_state *d)
+{
+    return d->version != 0 && d->waiting_version == 0 &&
+           d->stale_after_s < s->t->q->now_s + DUE_DAYS * DAY_S;
+}
+
+static void
+put_document(struct screen *s, const struct document_state *d)
+{
+    struct page *p = &s->p;
+    char day[CHARTER_DATE_CHARS];
+    page_html(p, "<tr><th scope=row>%s<td>", document_title(d->kind));
+    if (d->version == 0) {
+        page_html(p, "%s<td><td>", _("none yet"));
+        return;
+    }
+    charter_date(d->stale_after_s, day);
+    page_html(p, "%lld<td>%s ", (long long)d->version, day);
+    if (is_due(s, d)) {
+        page_html(p, "<span class=\"tag amber\">%s</span>",
+                  d->stale_after_s < s->t->q->now_s ? _("is overdue") : _("expires soon"));
+    }
+    page_put(p, "<td>");
+    if (d->waiting_version != 0) {
+        charter_date(d->waiting_from_s, day);
+        page_html(p, _("Version %lld is published, and takes effect on %s."),
+                  (long long)d->waiting_version, day);
+    } else if (d->draft_version != 0) {
+        page_html(p, "<a href=\"#%s\">%s</a>", charter_kind_text(d->kind), _("See its draft"));
+    } else {
+        screen_form(s, "/govern/do");
+        screen_hidden(s, "kind", charter_kind_text(d->kind));
+        page_html(p,
+                  "<button class=small name=do value=renew>%s<span class=heard> "
+                  "%s</span></button></form>",
+                  _("Prepare its renewal"), document_title(d->kind));
+    }
+}
+
+void
+documents_show(struct screen *s)
+{
+    struct page *p = &s->p;
+    size_t due = 0;
+    if (!screen_begin(s, ~0U)) {
+        return;
+    }
+    const struct document_state *all = s->view->documents;
+    for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
+        due += is_due(s, &all[i]);
+    }
+    page_html(p, "<div class=top><p class=lead>%s<span class=%s>", _("Renewal: "),
+              due > 0 ? "amber" : "green");
+    if (due > 0) {
+        page_html(p, _("documents to renew: %zu"), due);
+    } else {
+        page_html(p, _("no document expires within %d days"), DUE_DAYS);
+    }
+    page_put(p, "</span></p></div>");
+    screen_notice(s);
+    page_html(
+        p, "<section class=stage><h2>%s</h2><table><thead><tr><th>%s<th>%s<th>%s<th>%s<tbody>",
+        _("The signed documents"), _("Signed document"), _("Version"), _("Valid until"),
+        _("Action"));
+    for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
+        put_document(s, &all[i]);
+    }
+    page_html(p, "</table><p class=\"in s\">%s</p></section>",
+              _("The facts of an expired document count as unknown, so results are no longer "
+                "suggested for recognition. A renewal keeps the content."));
+    for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
+        screen_draft_card(s, &all[i]);
+    }
+    screen_end(s);
+}
