@@ -200,7 +200,7 @@ page official ""
 page offline ""
 page regulator "$A/regulator"
 page vendor ""
-for one in huren help import move quarantine report recall release log audit status resume backup bundle; do page $one "$A/h1"; done
+for one in huren help token connect console import move quarantine report recall release log audit status resume backup bundle; do page $one "$A/h1"; done
 for one in lookup outcome doubt verify policy; do page $one "$A/h3"; done
 for one in keys serve; do page $one "$A/h2"; done
 for one in init restore; do page $one ""; done

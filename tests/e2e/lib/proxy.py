@@ -130,7 +130,9 @@ def programs():
 
 def physician(b):
     def click(selector):
-        b.loaded(lambda: b.value(f"document.querySelector({json.dumps(selector)}).click()"))
+        element = f"document.querySelector({json.dumps(selector)})"
+        assert b.value("!!" + element), (selector, b.value("document.body.innerHTML"))
+        b.loaded(lambda: b.value(element + ".click()"))
         look()
 
     def look():
@@ -167,13 +169,13 @@ def physician(b):
     click("a[lang=en]")
     check("the language changes in place", b.value("[location.href, document.documentElement.lang]") == [answer, "en"])
     click("a[lang=zh-CN]")
-    click("td.name a")
+    click("a[href$='/0']")
     shows("4.10")
     b.open(answer + "/print")
     look()
     shows("4.10")
     b.open(answer)
-    click("form[action$='/all'] button")
+    click("button[form=all]")
     shows("4.10")
 
     one, two = launch(first + 1), launch(first + 2)
@@ -211,7 +213,9 @@ def reader_of_the_log(b, tickets):
     check("the log has the pages", sum("/at/" in path for path in paths) >= 4 and sum("/open/" in path for path in paths) >= 4, paths)
     for path in paths:
         r = send("GET", path)
-        check(f"{path} opens nothing", "4.10" not in r.text and "/lookup/" not in r.headers.get("Location", "") and "huren" not in r.headers.get("Set-Cookie", "").split("=")[0], r)
+        if r.status == 303 and r.headers["Set-Cookie"].startswith("lang="):
+            r = send("GET", r.headers["Location"])
+        check(f"{path} opens nothing", "4.10" not in r.text and not r.headers["Location"] and not r.headers["Set-Cookie"], r)
     for word in set(re.findall(r"/([0-9a-f]{12,})", text)):
         check("no part of a URL is a ticket", send("POST", prefix + "/open", "ticket=" + word).status == 404)
     check("the unused link still works for its owner", send("POST", prefix + "/open", "ticket=" + unused["page"]).status == 303)
