@@ -32,7 +32,12 @@ hr_text_equal(struct hr_text a, struct hr_text b)
 bool
 hr_text_is(struct hr_text a, const char *b)
 {
-    return hr_text_equal(a, (struct hr_text){b, strlen(b)});
+    const size_t size = size_of(a);
+    size_t same = 0;
+    while (same < size && b[same] != '\0' && a.bytes[same] == b[same]) {
+        same++;
+    }
+    return same == size && b[same] == '\0';
 }
 
 bool

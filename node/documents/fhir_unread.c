@@ -132,7 +132,9 @@ words_of(struct outline *o, const char *path, const char *name, json_t *value)
     for (size_t i = 0; i < json_array_size(value); i++) {
         words = outline_join(o, words, " ", words_of(o, path, name, json_array_get(value, i)));
     }
-    snprintf(below, sizeof below, "%.150s.%.40s", path, name);
+    if (json_object_size(value) > 0) {
+        snprintf(below, sizeof below, "%.150s.%.40s", path, name);
+    }
     json_object_foreach(value, key, member)
     {
         words = outline_join(o, words, " ", words_of(o, below, key, member));

@@ -177,6 +177,8 @@ add_decisions(struct writing *w, size_t row, json_t *o)
 /* ---- members ------------------------------------------------------------------------------
  */
 
+enum { KNOWN_FIELDS = 509 };
+
 static void add_members(const ProtobufCMessage *m, const struct answer_member *all, json_t *o);
 
 /* A message inside of the answer, with the members of its own table. */
@@ -193,11 +195,37 @@ object_json(const ProtobufCFieldDescriptor *f, const void *value)
     return o;
 }
 
+/* Find a field by a name from the tables of members.  An answer asks for each one once for
+ * every result, so each thread remembers them by the name's address. */
+static const ProtobufCFieldDescriptor *
+field_named(const ProtobufCMessage *m, const char *name)
+{
+    static _Thread_local struct known_field {
+        const ProtobufCMessageDescriptor *message;
+        const char *name;
+        const ProtobufCFieldDescriptor *field;
+    } known[KNOWN_FIELDS];
+    struct known_field *k = &known[(uintptr_t)name % KNOWN_FIELDS];
+    if (k->name != name || k->message != m->descriptor) {
+        *k = (struct known_field){
+            m->descriptor, name,
+            protobuf_c_message_descriptor_get_field_by_name(m->descriptor, name)};
+    }
+    return k->field;
+}
+
+static bool
+is_empty_text(const ProtobufCMessage *m, const char *name)
+{
+    const ProtobufCFieldDescriptor *f = field_named(m, name);
+    return f->type == PROTOBUF_C_TYPE_STRING && f->label != PROTOBUF_C_LABEL_REPEATED &&
+           (*(const char *const *)(const void *)((const char *)m + f->offset))[0] == '\0';
+}
+
 static json_t *
 field_json(const ProtobufCMessage *m, const char *name, enum answer_form form)
 {
-    const ProtobufCFieldDescriptor *f =
-        protobuf_c_message_descriptor_get_field_by_name(m->descriptor, name);
+    const ProtobufCFieldDescriptor *f = field_named(m, name);
     if (form == ANSWER_PLAIN) {
         return pb_json_field(m, f, object_json);
     }
@@ -234,6 +262,10 @@ static void
 add_members(const ProtobufCMessage *m, const struct answer_member *all, json_t *o)
 {
     for (const struct answer_member *a = all; a->name != NULL; a++) {
+        if (a->made == NULL && m != NULL && a->when == ANSWER_IF_ANY &&
+            is_empty_text(m, a->name)) {
+            continue; /* as below, without making a value first */
+        }
         json_t *value = a->made != NULL || m == NULL ? NULL : field_json(m, a->name, a->form);
         bool empty = is_empty(value) || (a->when == ANSWER_IF_ANY && json_is_integer(value) &&
                                          json_integer_value(value) == 0);
@@ -242,9 +274,9 @@ add_members(const ProtobufCMessage *m, const struct answer_member *all, json_t *
             json_decref(value);
         } else if (m == NULL || (empty && a->when == ANSWER_OR_NULL)) {
             json_decref(value);
-            json_object_set_new(o, a->name, json_null());
+            json_object_set_new_nocheck(o, a->name, json_null());
         } else {
-            json_object_set_new(o, a->name, value);
+            json_object_set_new_nocheck(o, a->name, value);
         }
     }
 }
