@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
-# How fast Huren is beside PostgreSQL and Redis, on this machine, in one run.
+# Measures Huren beside PostgreSQL, on this machine, in one run.
 #
 #   scripts/bench.sh [--quick] [--write]
 #
-# Builds, installs PostgreSQL and Redis if they are missing (scripts/setup.sh bench), starts both on
-# loopback with TLS in a temporary folder, makes an alliance of hospitals beside them, and measures
-# row by row, ours and theirs in turn.  While one is measured the others sleep.  Prints the
-# table of node/docs/PERFORMANCE.md: the median of the ratios of all rounds, and their range, since
-# only ratios mean anything on a machine that does other work as well.  Nothing here passes or fails.
+# The script builds Huren, installs PostgreSQL if it is missing (scripts/setup.sh bench), and starts
+# it on loopback with TLS in a temporary folder.  It then measures each row, Huren and PostgreSQL in
+# turn: first real work (tests/bench/real_work.py), then reports and look-ups of one item.  It prints
+# the table of node/docs/PERFORMANCE.md, with the median and range of each ratio over the rounds.
+# Nothing here passes or fails.  A run takes about seven minutes on two idle cores.
 #
-#   --quick       a tenth of the size or less, three rounds
-#   --write       put the table into node/docs/PERFORMANCE.md, in place of the one before
-#   HR_ROUNDS     rounds (default 5, quick 3)
-#   HR_ROWS       which rows, of: door publish insert lookup entries audit (default all)
-#   HR_BENCH_DIR  where to put data (default: a temporary folder; some 10 GB for the whole size)
+#   --quick       a fifth of the size and one round, to try the script
+#   --write       replace the table in node/docs/PERFORMANCE.md
+#   HR_ROUNDS     rounds (default 3)
+#   HR_ROWS       which rows, of: reports orders charter door lookup insert publish entries audit (default all)
+#   HR_BENCH_DIR  where to put data (default: a temporary folder; about 3 GB)
 set -euo pipefail
 cd "$(dirname "$0")/.."
 here=$PWD
@@ -22,52 +22,43 @@ for option; do
     case $option in
         --quick) quick=1 ;;
         --write) write=node/docs/PERFORMANCE.md ;;
-        *) sed -n '2,18p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2 ;;
+        *) sed -n '2,16p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2 ;;
     esac
 done
-ROUNDS=${HR_ROUNDS:-${quick:+3}}; ROUNDS=${ROUNDS:-5}
-ROWS=" ${HR_ROWS:-door publish insert lookup entries audit} "
-if [ -n "$quick" ]; then
-    RESULTS=50000 INSERTS_8=1500 INSERTS_64=6000 LOOKUPS_1=300 LOOKUPS_8=1500 LOOKUPS_64=5000 PATIENTS=5000 ENTRIES=200000 EXCHANGES=100000
-else
-    RESULTS=1000000 INSERTS_8=10000 INSERTS_64=50000 LOOKUPS_1=3000 LOOKUPS_8=20000 LOOKUPS_64=60000 PATIENTS=50000 ENTRIES=1000000 EXCHANGES=2435000
-fi
+ROUNDS=${HR_ROUNDS:-${quick:+1}}; ROUNDS=${ROUNDS:-3}
+ROWS=" ${HR_ROWS:-reports orders charter door lookup insert publish entries audit} "
+PERCENT=${quick:+20}; PERCENT=${PERCENT:-100}
+RESULTS=$((500 * PERCENT)) INSERTS_8=$((15 * PERCENT)) INSERTS_64=$((60 * PERCENT)) ENTRIES=$((2000 * PERCENT)) EXCHANGES=$((500 * PERCENT))
+LOOKUPS_1=$((3 * PERCENT)) LOOKUPS_8=$((15 * PERCENT)) LOOKUPS_64=$((50 * PERCENT)) PATIENTS=$((50 * PERCENT))
 load=$(cut -d' ' -f1 /proc/loadavg)
 scripts/setup.sh build
 scripts/setup.sh bench
 [ -n "${HR_NO_BUILD:-}" ] || scripts/build.sh release huren bench_node bench_gossip bench_audit >/dev/null
 
+SECONDS=0
 own_dir=
 if [ -n "${HR_BENCH_DIR:-}" ]; then dir=$HR_BENCH_DIR; mkdir -p "$dir"; else dir=$(mktemp -d "${TMPDIR:-/tmp}/huren-bench.XXXXXX"); own_dir=1; fi
 dir=$(cd "$dir" && pwd)
 chmod 755 "$dir"
-pg_pid= redis_pid=
+pg_pid=
 say() { printf '%s\n' "$*" >&2; }
 clean() {
     thaw
     local one
     for one in "$dir"/*/authority; do [ ! -d "$one" ] || scripts/alliance.sh down "$(dirname "$one")"; done
     [ -n "$pg_pid" ] && kill -INT "$pg_pid" 2>/dev/null && wait "$pg_pid" 2>/dev/null
-    [ -n "$redis_pid" ] && kill "$redis_pid" 2>/dev/null && wait "$redis_pid" 2>/dev/null
     [ -n "$own_dir" ] && rm -rf "$dir"
     return 0
 }
 trap clean EXIT
 trap 'exit 130' INT TERM
 
-# ---- the peers ----
+# ---- PostgreSQL ----
 
 pg_bin=$(ls -d /usr/lib/postgresql/*/bin | sort -V | tail -1)
 as_postgres=()
 [ "$(id -u)" = 0 ] && as_postgres=(setpriv --reuid=postgres --regid=postgres --clear-groups env HOME="$dir/pg")
-read -r PG_PORT REDIS_PORT < <(python3 - <<'PY'
-import socket
-held = [socket.socket() for _ in range(2)]
-for s in held:
-    s.bind(("127.0.0.1", 0))
-print(*[s.getsockname()[1] for s in held])
-PY
-)
+PG_PORT=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
 
 start_postgres() {
     mkdir -p "$dir/pg"
@@ -89,18 +80,6 @@ start_postgres() {
     exit 2
 }
 sql() { PGOPTIONS="-c client_min_messages=warning" "$pg_bin/psql" -q -X -A -t -v ON_ERROR_STOP=1 -h "$dir/pg" -p "$PG_PORT" -U bench -d postgres "$@"; }
-
-start_redis() {
-    redis-server --port 0 --bind 127.0.0.1 --tls-port "$REDIS_PORT" --tls-cert-file "$dir/tls.crt" --tls-key-file "$dir/tls.key" \
-        --tls-auth-clients no --save "" --appendonly no --dir "$dir" >"$dir/redis.log" 2>&1 </dev/null &
-    redis_pid=$!
-    for _ in $(seq 100); do
-        redis-cli --tls --insecure -p "$REDIS_PORT" ping >/dev/null 2>&1 && return 0
-        sleep 0.1
-    done
-    say "bench.sh: Redis did not start:"; tail -5 "$dir/redis.log" >&2
-    exit 2
-}
 
 # pgbench SCRIPT CLIENTS TRANSACTIONS HOST -> transactions per second
 pg_run() {
@@ -189,7 +168,7 @@ SQL
 
 lookup_row() {
     local r flight n net theirs
-    say "look-ups between two nodes, in networks of 4 and of 15 witnesses, against SELECT over TLS and an INSERT at each end, and Redis GET over TLS"
+    say "look-ups between two nodes, in networks of 4 and of 15 witnesses, against SELECT over TLS and an INSERT at each end"
     for net in main wide; do
         scripts/alliance.sh stop "$dir/$net/h1"
         build/bench_node load "$dir/$net/h1" "$PATIENTS" 2>>"$dir/load.log"
@@ -206,22 +185,11 @@ SQL
         CREATE TABLE asked (id bigserial PRIMARY KEY, at timestamptz DEFAULT now(), leaf bigint);
         CREATE TABLE answered (id bigserial PRIMARY KEY, at timestamptz DEFAULT now(), leaf bigint)'
     sql -c "COPY held FROM STDIN (FORMAT binary)" <"$dir/held.bin"
-    python3 - "$PATIENTS" <<'PY' | redis-cli --tls --insecure -p "$REDIS_PORT" --pipe >/dev/null
-import sys
-body = b"\xa5" * 330
-for i in range(int(sys.argv[1])):
-    key = b"key:%012d" % i
-    sys.stdout.buffer.write(b"*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%d\r\n%s\r\n" % (len(key), key, len(body), body))
-PY
     for r in $(seq "$ROUNDS"); do
-        for flight in 1 8 64 256; do
+        for flight in 1 8 64; do
             n=$LOOKUPS_64; [ $flight = 1 ] && n=$LOOKUPS_1; [ $flight = 8 ] && n=$LOOKUPS_8
-            if [ $flight != 256 ]; then
-                theirs=$(PGSSLMODE=require pg_run "$dir/lookup.sql" $flight "$n" 127.0.0.1)
-                keep "lookup_$flight" PostgreSQL "$theirs"
-            fi
-            [ $flight = 1 ] || keep "lookup_$flight" Redis "$(redis-benchmark --tls --insecure -p "$REDIS_PORT" -r "$PATIENTS" \
-                -c $((flight == 256 ? 8 : flight)) -n $((n * 10)) --csv GET key:__rand_int__ 2>/dev/null | tail -1 | cut -d'"' -f4)"
+            theirs=$(PGSSLMODE=require pg_run "$dir/lookup.sql" $flight "$n" 127.0.0.1)
+            keep "lookup_$flight" PostgreSQL "$theirs"
             keep "lookup_$flight" ours "$(ours "$dir/main/h2" "$dir/main/h1" lookup "$n" $flight "$PATIENTS")"
             [ $flight = 64 ] || continue
             keep wide_64 PostgreSQL "$theirs"
@@ -252,16 +220,29 @@ audit_row() {
     rm -rf "$dir/audit"
 }
 
-door_row() { # before the servers start: it measures all that runs for it
+real_rows() { # ROW
+    say "real work: $1"
+    PGHOST=$dir/pg PGPORT=$PG_PORT PGUSER=bench PGDATABASE=postgres PG_BIN=$pg_bin PG_PID=$pg_pid PGOPTIONS="-c client_min_messages=warning" \
+        python3 -B tests/bench/real_work.py "$dir" "$ROUNDS" "$PERCENT" "$1" | while read -r line; do keep "$line"; done
+}
+
+charter_row() { # one round, because building the document takes long
+    say "a charter of $((10 * PERCENT)) members"
+    python3 -B tests/bench/charter.py build/huren $((10 * PERCENT)) | tail -1 | tee "$dir/charter.json" >&2
+}
+
+door_row() {
     say "look-ups by HTTP, as a page and by the command line"
-    python3 tests/bench/door.py build/huren "${quick:+3}" | tee "$dir/door"
+    python3 tests/bench/door.py build/huren 2 | tee "$dir/door"
 }
 
 has() { [[ $ROWS == *" $1 "* ]]; }
 say "ready in a moment: servers and an alliance in $dir"
-if has door; then door_row >&2; fi
 start_postgres
-start_redis
+if has reports; then real_rows reports; fi
+if has orders; then real_rows orders; fi
+if has charter; then charter_row; fi
+if has door; then door_row >&2; fi
 if has lookup || has insert; then alliance main 3; fi
 if has lookup; then
     alliance wide 14
@@ -281,4 +262,5 @@ freeze
 if has entries; then entries_row; fi
 if has audit; then audit_row; fi
 
+say "measured in $SECONDS s"
 python3 scripts/bench_table.py "scripts/bench.sh${quick:+ --quick}" "$dir" "$load" $write

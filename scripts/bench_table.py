@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """The table of scripts/bench.sh, as it stands in node/docs/PERFORMANCE.md: medians of all rounds, and their range.
 
-usage: bench_table.py COMMAND FOLDER LOAD [PAGE]   PAGE: put it there in place of the one before; in FOLDER, `figures` has lines "ROW WHO RATE [MEDIAN_US P99_US CPU_US]" in the order
-measured, and `door` what tests/bench/door.py said"""
+usage: bench_table.py COMMAND FOLDER LOAD [PAGE]   PAGE: put it there in place of the one before; in FOLDER, `figures` has lines "ROW WHO FIGURE [MEDIAN_US P99_US CPU_US]" in the order
+measured; `door` and `charter.json` have the output of door.py and charter.py in tests/bench"""
 import collections
+import json
 import os
 import pathlib
 import platform
@@ -12,26 +13,39 @@ import statistics
 import subprocess
 import sys
 
-POSTGRES, REDIS = "PostgreSQL", "Redis"
-ROWS = {  # what it is, and the ratio that is wanted
-    ("lookup_1", POSTGRES): ("look-ups between nodes, 1 in flight, against SELECT over TLS and two INSERTs", 0.35),
-    ("lookup_8", POSTGRES): ("the same, 8 in flight", 0.7),
-    ("lookup_64", POSTGRES): ("the same, 64 in flight", 1.7),
-    ("wide_64", POSTGRES): ("the same, 64 in flight, 15 witnesses", 1.7),
-    ("lookup_256", REDIS): ("256 in flight, against Redis GET over TLS with 8 clients", 0.2),
-    ("insert_8", POSTGRES): ("publishing singly, 8 clients, against INSERT", 0.9),
-    ("insert_64", POSTGRES): ("the same, 64 clients", 2.3),
-    ("publish", POSTGRES): ("publishing and indexing batches of 10,000, against COPY", 0.8),
+# Costs, so lower is better: the row, what it is compared with, its description, how both are printed, and the goal.
+MS = "{:.2f} ms against {:.2f} ms"
+COSTS = (
+    ("file", "PostgreSQL", "CPU per report of a file, against COPY", MS, "2.5 or less"),
+    ("mllp", "PostgreSQL", "CPU per report by MLLP, against one INSERT", MS, "1.5 or less"),
+    ("fhir", "PostgreSQL", "CPU per report by FHIR, against one INSERT", MS, "3 or less"),
+    ("disk", "HL7", "disk per report, against its HL7 text", "{:,.0f} against {:,.0f} bytes", "1.3 or less"),
+    ("disk_postgres", "HL7", "the same for PostgreSQL", "{:,.0f} bytes", ""),
+    ("who", "small", "CPU of `audit who` with ten times the log", MS, "2 or less"),
+    ("erase", "small", "CPU of `erase` with ten times the log", MS, "2 or less"),
+)
+CHARTER = {  # the members of what tests/bench/charter.py prints
+    "adopt_stall_file": ("share of adopting a large quality document from a file that stalls the event loop", "0.1 or less"),
+    "adopt_stall_gossip": ("the same by gossip", "0.1 or less"),
+    "status_members": ("CPU of `status` without a daemon with that charter, against one of 3 members", "10 or less"),
+}
+# Rates against PostgreSQL's, so higher is better.
+ORDER = {"order": ("30-item orders by HTTP, 64 in flight, against SELECT and INSERTs", 1.0)}
+RATES = {
+    "lookup_1": ("look-ups between nodes, 1 in flight, against SELECT over TLS and two INSERTs", 0.35),
+    "lookup_8": ("the same, 8 in flight", 0.7),
+    "lookup_64": ("the same, 64 in flight", 1.7),
+    "wide_64": ("the same, 64 in flight, 15 witnesses", 1.7),
+    "insert_8": ("publishing singly, 8 clients, against INSERT", 0.9),
+    "insert_64": ("the same, 64 clients", 2.3),
+    "publish": ("publishing and indexing batches of 10,000, against COPY", 0.8),
 }
 # What bench_audit measures, in its order.
 AUDIT = (
     ("`audit verify` of a data directory, against one signature check per entry", 100),
     ("the same, of exported logs", 100),
-    ("`audit verify` of a data directory, speed-up on two threads", 1.7),
-    ("the same, of exported logs", 1.7),
-    ("`audit replay`, decisions per second and core", 30000),
-    ("the same, speed-up on two threads", 1.7),
-    ("peak memory of an audit, including mapped files, MiB", 256),
+    ("`audit replay`, decisions per second and core", "30,000"),
+    ("peak memory of an audit, including mapped files, MiB", "256 or less"),
 )
 DOOR = {  # the row of door.py: its name in the table, and its goal
     "HTTP, 1 at once": ("HTTP look-up, 1 client", "3 ms"),
@@ -44,6 +58,7 @@ HEADING = ["| measurement | result | goal |", "|---|---|---|"]
 
 
 table: list[str] = []
+rounds: dict[tuple[str, str], list[list[float]]] = collections.defaultdict(list)
 
 
 def row(what: str, reached: str, goal: object = "") -> None:
@@ -52,7 +67,7 @@ def row(what: str, reached: str, goal: object = "") -> None:
 
 def spread(values: list[float]) -> str:
     middle, least, most = (f"{v:,.0f}" if v >= 20 else f"{v:.2f}" for v in (statistics.median(values), min(values), max(values)))
-    return f"{middle} ({least}-{most})"
+    return f"{middle} ({least}-{most})" if len(values) > 1 else middle
 
 
 def machine() -> str:
@@ -70,23 +85,41 @@ def write(page: pathlib.Path) -> None:
     page.write_text("\n".join(lines) + "\n", encoding="utf-8")
 
 
+def cost_rows() -> None:
+    for name, other, what, form, goal in COSTS:
+        mine, theirs = ([r[0] * (1000 if form == MS else 1) for r in rounds[name, who]] for who in ("ours", other))
+        if mine:
+            row(f"{what}: {form.format(statistics.median(mine), statistics.median(theirs))}", spread([a / b for a, b in zip(mine, theirs)]), goal)
+
+
+def rate_rows(rates: dict[str, tuple[str, float]]) -> None:
+    for name, (what, goal) in rates.items():
+        mine, theirs = rounds[name, "ours"], rounds[name, "PostgreSQL"]
+        if mine and theirs:
+            rate, _, _, cpu = (statistics.median(column) for column in zip(*mine))
+            row(f"{what}: {rate:,.0f}/s against {statistics.median(t[0] for t in theirs):,.0f}/s, CPU {cpu:,.0f} us each",
+                spread([a[0] / b[0] for a, b in zip(mine, theirs)]), goal)
+
+
 def main() -> None:
     folder = pathlib.Path(sys.argv[2])
-    rounds = collections.defaultdict(list)
     for line in (folder / "figures").read_text(encoding="ascii").splitlines() if (folder / "figures").exists() else []:
         name, who, *figures = line.split()
         rounds[name, who].append([float(f) for f in figures])
     row(f"**`{sys.argv[1]}`**, {machine()}", "")
+    row("**Full panels and orders**", "")
+    rate_rows(ORDER)
+    cost_rows()
+    if (folder / "charter.json").exists():
+        for name, figure in json.loads((folder / "charter.json").read_text(encoding="ascii")).items():
+            row(CHARTER[name][0], spread([figure]), CHARTER[name][1])
+    row("**One item**", "")
     # "HTTP, 1 at once   300/s  median 3.0 ms, CPU 1.20 ms each"
     for line in (folder / "door").read_text(encoding="utf-8").splitlines() if (folder / "door").exists() else []:
         what, reached = re.split(r"\s{2,}", line, maxsplit=1)
         what, wanted = DOOR.get(what, (what, ""))
         row(what, re.sub(r"\s+", " ", reached), wanted)
-    for key, (what, goal) in ROWS.items():
-        mine, theirs = rounds[key[0], "ours"], rounds[key]
-        if mine and theirs:
-            rate, _, _, cpu = (statistics.median(column) for column in zip(*mine)) if len(mine[0]) > 1 else (statistics.median(m[0] for m in mine), 0, 0, 0)
-            row(f"{what}: {rate:,.0f}/s" + (f", CPU {cpu:.0f} us each" if cpu else ""), spread([a[0] / b[0] for a, b in zip(mine, theirs)]), goal)
+    rate_rows(RATES)
     if took := rounds["entries", "both"]:
         row(f"ingesting, verifying and indexing a peer's entries ({statistics.median(t[0] for t in took):.2f} s), against one signature check each",
             spread([t[1] for t in took]), 55)

@@ -22,7 +22,7 @@ declare -A sets=(
     [package]="binutils xz-utils libzbar0"
     [rpm]="rpm"
     [arm64]="gcc-aarch64-linux-gnu mmdebstrap"
-    [bench]="postgresql:pg_lsclusters postgresql-client redis-server redis-tools openssl wrk"
+    [bench]="postgresql:pg_lsclusters postgresql-client openssl wrk"
 )
 sets[tools]+=" ${sets[clang]} ${sets[package]}"
 

@@ -227,7 +227,6 @@ signature_s(void)
 
 struct measured {
     double wall_s, cpu_s, entries;
-    double busier_s; /* processor time of the one of two threads that had more to do */
     double
         ratio; /* how many signatures could be checked in the time of one entry or decision */
     long own_mb, mapped_mb;
@@ -252,12 +251,9 @@ audit(const struct exported *x, unsigned by, unsigned threads, bool files)
     double signature = signature_s();
     assert_int_equal(pthread_create(&memory.thread, NULL, watch, &memory), 0);
     double wall = clock_s(CLOCK_MONOTONIC), cpu = clock_s(CLOCK_PROCESS_CPUTIME_ID);
-    double here = clock_s(CLOCK_THREAD_CPUTIME_ID);
     json_t *counts = audit_trail(&work);
     struct measured m = {.wall_s = clock_s(CLOCK_MONOTONIC) - wall,
                          .cpu_s = clock_s(CLOCK_PROCESS_CPUTIME_ID) - cpu};
-    here = clock_s(CLOCK_THREAD_CPUTIME_ID) - here;
-    m.busier_s = here > m.cpu_s - here ? here : m.cpu_s - here;
     memory.stop = true;
     (void)pthread_join(memory.thread, NULL);
     signature = (signature + signature_s()) / 2;
@@ -266,42 +262,34 @@ audit(const struct exported *x, unsigned by, unsigned threads, bool files)
     m.own_mb = memory.own_kb / 1024;
     m.mapped_mb = memory.mapped_kb / 1024;
     json_decref(counts);
-    printf("%s, %s, %u threads: %.2f s (%.2f s of processor, %.2f s of one thread), %.2f us an "
+    printf("%s, %s, %u threads: %.2f s (%.2f s of processor), %.2f us an "
            "entry, %.0f times "
            "faster than signatures; at most %ld MiB, and %ld MiB of files\n",
            by == TRAIL_VERIFY   ? "verify"
            : by == TRAIL_REPLAY ? "replay"
                                 : "find",
-           files ? "files" : "home", threads, m.wall_s, m.cpu_s, m.busier_s,
-           m.cpu_s / m.entries * 1e6, m.ratio, m.own_mb, m.mapped_mb);
+           files ? "files" : "home", threads, m.wall_s, m.cpu_s, m.cpu_s / m.entries * 1e6,
+           m.ratio, m.own_mb, m.mapped_mb);
     fflush(stdout);
     return m;
 }
 
-/* Measure all with one thread and with several, and print what has a goal.  What two threads
- * bring is told from their work, because other programs may keep the cores busy. */
+/* Speeds are those of one thread.  `find` runs on several, for its memory. */
 static void
 measure(const struct exported *x, unsigned exchanges, unsigned threads)
 {
-    static const struct {
-        unsigned by;
-        bool files;
-    } rows[] = {{TRAIL_VERIFY, false},
-                {TRAIL_VERIFY, true},
-                {TRAIL_REPLAY, false},
-                {TRAIL_FIND, false}}; /* which also looks for single entries */
-    struct measured m[4][2];
+    struct measured m[4];
     long most_mb = 0;
+    m[0] = audit(x, TRAIL_VERIFY, 1, false);
+    m[1] = audit(x, TRAIL_VERIFY, 1, true);
+    m[2] = audit(x, TRAIL_REPLAY, 1, false);
+    m[3] = audit(x, TRAIL_FIND, threads, false);
     for (int i = 0; i < 4; i++) {
-        for (int k = 0; k < 2; k++) {
-            m[i][k] = audit(x, rows[i].by, k == 0 ? 1 : threads, rows[i].files);
-            long mb = m[i][k].own_mb + m[i][k].mapped_mb;
-            most_mb = mb > most_mb ? mb : most_mb;
-        }
+        long mb = m[i].own_mb + m[i].mapped_mb;
+        most_mb = mb > most_mb ? mb : most_mb;
     }
-    printf("figures: %.0f %.0f %.2f %.2f %.0f %.2f %ld\n", m[0][0].ratio, m[1][0].ratio,
-           m[0][1].cpu_s / m[0][1].busier_s, m[1][1].cpu_s / m[1][1].busier_s,
-           exchanges / m[2][0].cpu_s, m[2][1].cpu_s / m[2][1].busier_s, most_mb);
+    printf("figures: %.0f %.0f %.0f %ld\n", m[0].ratio, m[1].ratio, exchanges / m[2].cpu_s,
+           most_mb);
 }
 
 int
