@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+"""What the offices' pages and the monthly form cost with one year of history, and with ten.
+
+Prints JSON: processor milliseconds for each, and their ratio.  Run it at the top of the tree; `history` must be built.
+usage: figures.py HUREN [VISITS PER MONTH AND HOSPITAL]"""
+import datetime
+import http.cookiejar
+import json
+import os
+import pathlib
+import resource
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.parse
+import urllib.request
+from typing import Any, Callable
+
+HUREN = os.path.abspath(sys.argv[1])
+VISITS = sys.argv[2] if len(sys.argv) > 2 else "300"
+HOSPITALS, ROUNDS = 3, 40
+MONTH = (datetime.date.today().replace(day=1) - datetime.timedelta(1)).strftime("%Y-%m")
+
+
+def huren(home: pathlib.Path, *words: str) -> str:
+    return subprocess.run([HUREN, "--home", home, *words], capture_output=True, text=True, check=True).stdout
+
+
+def exchange_logs(home: pathlib.Path) -> dict[str, int]:
+    logs = json.loads(huren(home, "--json", "status"))["networks"][0]["logs"]
+    return {log["origin"]: log["size"] for log in logs if "/exch/" in log["origin"] and log["origin"].split("/")[1][0] == "h"}
+
+
+def children_ms() -> float:
+    used = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return (used.ru_utime + used.ru_stime) * 1000
+
+
+def node_ms(home: pathlib.Path) -> float:
+    """The daemon and its HTTP process, with the children of that."""
+    pid = (home / "serve.pid").read_text().strip()
+    children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
+    console = next(p for p in children if b"console" in pathlib.Path(f"/proc/{p}/cmdline").read_bytes())
+    ticks = [pathlib.Path(f"/proc/{p}/stat").read_text().split()[13:end] for p, end in ((pid, 15), (console, 17))]
+    return sum(int(n) for part in ticks for n in part) * 1000 / os.sysconf("SC_CLK_TCK")
+
+
+def cost(work: Callable[[], Any], clock: Callable[[], float], rounds: int = ROUNDS) -> float:
+    work()
+    before = clock()
+    for _ in range(rounds):
+        work()
+    return (clock() - before) / rounds
+
+
+def page_cost(home: pathlib.Path, role: str) -> float:
+    url = json.loads(huren(home, "--json", "status"))["listen"]["http"]
+    browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar()))
+    browser.open(url + "/login", urllib.parse.urlencode({"token": huren(home, "token", "new", "--role", role).strip()}).encode())
+    return cost(lambda: browser.open(f"{url}/{role}/month/{MONTH}").read(), lambda: node_ms(home))
+
+
+def measure(top: pathlib.Path, months: int) -> dict[str, float]:
+    settings = dict(os.environ, HUREN=HUREN, HR_MLLP="no", HR_MONTHS=str(months), HR_VISITS=VISITS, HR_BEFORE_START="tests/e2e/lib/year.sh")
+    regulator = top / "regulator"
+    try:
+        subprocess.run(["scripts/alliance.sh", "up", top, str(HOSPITALS)], env=settings, check=True, stderr=subprocess.DEVNULL)
+        logs = {k: v for n in range(HOSPITALS) for k, v in exchange_logs(top / f"h{n + 1}").items()}
+        while any(exchange_logs(regulator).get(origin, 0) < size for origin, size in logs.items()):
+            time.sleep(0.5)
+        huren(top / "h1", "figures", "--update")
+        huren(regulator, "figures", "--update")
+        subprocess.run([HUREN, "--home", regulator, "audit", "nightly"], stdout=subprocess.DEVNULL)
+        form = ["audit", "report", "--month", MONTH, "--csv"]
+        return {"entries": sum(logs.values()),
+                "hospital_page": page_cost(top / "h1", "affairs"),
+                "commission_page": page_cost(regulator, "commission"),
+                "form": cost(lambda: huren(regulator, *form), children_ms),
+                "form_without_cache": cost(lambda: huren(regulator, *form, *logs), children_ms, 1)}
+    finally:
+        subprocess.run(["scripts/alliance.sh", "down", top], check=True)
+
+
+with tempfile.TemporaryDirectory() as folder:
+    one, ten = (measure(pathlib.Path(folder, str(months)), months) for months in (12, 129))
+print(json.dumps({name: {"one": round(one[name], 1), "ten": round(ten[name], 1), "ratio": round(ten[name] / one[name], 2)} for name in one}))

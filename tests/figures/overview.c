@@ -1,0 +1,182 @@
+/* Goal: the overview tells unreachable hospitals from silent feeds, and names failed quality
+ * items; the summary of findings follows the ledger, and leads to their proofs.
+ * Method: the logs of tests/audit/hospitals.h, at h2 as their auditor. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "node/audit/ledger_io.h"
+#include "node/audit/nightly_io.h"
+#include "node/figures/overview_io.h"
+#include "node/figures/update_io.h"
+#include "proto/json/json_read.h"
+#include "tests/export/home.h"
+
+#define END_MS (BEGIN_MS + (int64_t)EXCHANGES * HOUR_MS)
+enum { LAST_SEEN = 96 /* the last exchange at which h0's publications grow */ };
+
+static struct exported x;
+static char error[FILE_ERROR_CHARS];
+
+static void
+make_auditor(void)
+{
+    struct fixture_member m[HOUSES];
+    ProtobufCMessage *rows[HOUSES];
+    for (unsigned i = 0; i < HOUSES; i++) {
+        fixture_member(&m[i], i, false);
+        rows[i] = &m[i].row.base;
+    }
+    m[2].roles[m[2].row.n_roles++] = text_of("auditor");
+    struct fixture_doc d = fixture_build(fixture_head(CHARTER_MEMBERS, 2), rows, HOUSES, 1);
+    struct store_options options = {.map_bytes = UINT64_C(1) << 32,
+                                    .handle_of = candidates_handle_of};
+    char path[80];
+    struct store *store;
+    struct store_log log;
+    snprintf(path, sizeof path, "%s/store", x.home);
+    OK(store_open(path, &options, &store));
+    struct store_txn *t = begin_write(store);
+    OK(charter_store_put(t, &d.doc));
+    OK(store_log_find(t, text_view(x.hospitals.now[2]->origin), &log));
+    OK(store_log_set(t, log.id, STORE_LOG_OWN, 0));
+    OK(store_commit(t));
+    store_close(store);
+    fixture_doc_free(&d);
+}
+
+static void
+h0_stops_publishing(struct hospitals *h, Hr__ExchEntry *e)
+{
+    if ((int)e->what_case == HR__EXCH_ENTRY__WHAT_SEEN && h->exchange > LAST_SEEN) {
+        e->seen->heads++;
+        e->seen->n_heads--;
+    }
+}
+
+static struct overview
+overview_at(int64_t now_ms)
+{
+    struct update_result r;
+    struct overview o;
+    OK(update_figures(x.home, now_ms, &r));
+    OK(overview_read(x.home, FIXTURE_NETWORK, &o, error));
+    assert_int_equal(o.updated_s, now_ms / 1000);
+    assert_int_equal(o.count, HOUSES);
+    return o;
+}
+
+static void
+silence_and_quality_show(void **state)
+{
+    (void)state;
+    hospitals_run(&x.hospitals, h0_stops_publishing, 0);
+    exported_home(&x, 0);
+    make_auditor();
+    struct overview o = overview_at(END_MS);
+    const struct overview_hospital *h = o.hospitals;
+    assert_true(h[0].feed_silent && !h[1].feed_silent && !h[2].feed_silent);
+    assert_true(!h[0].unreachable && !h[1].unreachable && h[2].own && h[0].has_log);
+    assert_int_equal(h[0].published_s, (BEGIN_MS + LAST_SEEN * HOUR_MS) / 1000);
+    assert_int_equal(h[0].failed_count, 1);
+    assert_string_equal(h[0].failed[0], "LAB.GLU");
+    assert_true(h[1].assessed && h[1].passed > 0 && h[1].failed_count == 0);
+    assert_int_equal(o.documents[CHARTER_MEMBERS].version, 2);
+    assert_int_equal(o.documents[CHARTER_MEMBERS].expires_s,
+                     fixture_head(CHARTER_MEMBERS, 2).stale_after_s);
+    overview_free(&o);
+    o = overview_at(END_MS + 25 * HOUR_MS);
+    h = o.hospitals;
+    assert_true(h[0].unreachable && !h[0].feed_silent && h[1].unreachable && !h[2].unreachable);
+    overview_free(&o);
+    assert_int_equal(overview_read(x.home, "other.cn", &o, error), STATUS_NOT_FOUND);
+    overview_free(&o);
+    hospitals_clear(&x.hospitals);
+}
+
+/* h0 records two wrong verdicts, and leaves a request out of its log. */
+static void
+h0_lies(struct hospitals *h, Hr__ExchEntry *e)
+{
+    if ((int)e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED &&
+        (h->exchange == 63 || h->exchange == 183)) {
+        e->decided->verdict = HR_MAY;
+    }
+    h->drop = (int)e->what_case == HR__EXCH_ENTRY__WHAT_ASKED && h->exchange == 333;
+}
+
+static void
+enter(void *ctx, json_t *finding)
+{
+    OK(ledger_add(ctx, finding, 1));
+    json_decref(finding);
+}
+
+static const struct nightly_group *
+group_of(const struct nightly_findings *f, enum trail_code code)
+{
+    size_t i = 0;
+    while (i < f->count && f->groups[i].code != code) {
+        i++;
+    }
+    assert_true(i < f->count);
+    return &f->groups[i];
+}
+
+static void
+findings_are_grouped_and_have_proofs(void **state)
+{
+    static struct nightly_findings f;
+    char folder[FILE_PATH_CHARS_MAX], words[NIGHTLY_WORDS_CHARS], name[64];
+    struct ledger *ledger;
+    uint8_t *bytes;
+    size_t count;
+    (void)state;
+    hospitals_run(&x.hospitals, h0_lies, 0);
+    exported_home(&x, 0);
+    OK(nightly_findings(x.home, &f, error));
+    assert_int_equal(f.open + f.count, 0);
+    nightly_path(x.home, "", folder);
+    OK(ledger_open(x.home, &ledger, error));
+    const struct audit_logs logs = {.by = TRAIL_REPLAY | TRAIL_RECONCILE, .evidence = folder};
+    json_decref(exported_run(&x, audit_trail, logs, NULL, enter, ledger));
+    OK(ledger_save(ledger, error));
+    OK(nightly_findings(x.home, &f, error));
+    const uint64_t open = f.open;
+    const struct nightly_group verdicts = *group_of(&f, TRAIL_VERDICT);
+    assert_int_equal(open, ledger_count(ledger));
+    assert_true(f.groups[0].grade == TRAIL_PROOF && verdicts.findings == 2);
+    assert_string_equal(verdicts.hospital, "h0");
+    assert_string_equal(group_of(&f, TRAIL_UNASKED)->hospital, "h0"); /* not who answered */
+    (void)nightly_words(&verdicts, words);
+    assert_non_null(strstr(words, " 2"));
+    OK(nightly_evidence(x.home, verdicts.id, 1, &bytes, &count, name));
+    assert_non_null(strstr((const char *)bytes, verdicts.log));
+    free(bytes);
+    assert_int_equal(nightly_evidence(x.home, "../findings/abcd", 1, &bytes, &count, name),
+                     STATUS_NOT_FOUND);
+    OK(ledger_set(ledger, verdicts.id, "explained", NULL, 2));
+    OK(ledger_save(ledger, error));
+    OK(nightly_findings(x.home, &f, error));
+    assert_true(f.open == open - 1 && f.handled == 1 &&
+                group_of(&f, TRAIL_VERDICT)->findings == 1);
+    ledger_close(ledger);
+    for (enum trail_code code = 0; code < TRAIL_CODE_COUNT; code++) {
+        assert_true(nightly_words(&(struct nightly_group){.code = code}, words)[0] != '\0');
+        assert_true(strlen(words) > 30);
+    }
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(silence_and_quality_show),
+                                       cmocka_unit_test(findings_are_grouped_and_have_proofs)};
+    exported_open(&x);
+    const int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    exported_close(&x);
+    return failed;
+}
