@@ -372,6 +372,18 @@ numbers_people(struct publisher *p, uint64_t number, struct people *people)
 
 /* ---- whose results are they now? ---- */
 
+enum status
+numbers_moved_since(struct publisher *p, int64_t sent_s, bool *moved)
+{
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && p->merged && !*moved && i < p->number_count; i++) {
+        Hr__PatientNumber *known;
+        st = numbers_read(p, p->numbers[i], &known);
+        *moved = st == STATUS_OK && known->changed != 0 && sent_s <= known->changed;
+    }
+    return st;
+}
+
 /* A resident card has the birth date (11010519491231002X: 1949-12-31), and its 17th digit is
  * odd for men. */
 static bool

@@ -43,6 +43,9 @@ MUST_USE enum status numbers_owner(struct publisher *p, const struct publish_mes
                                    const Hr__Identifier *ids[PUBLISH_IDENTIFIERS_MAX],
                                    size_t *count, bool *doubt);
 
+/* Set *moved if one of the current message's numbers was moved or merged since `sent_s`. */
+MUST_USE enum status numbers_moved_since(struct publisher *p, int64_t sent_s, bool *moved);
+
 /* The report as it is published for another patient than it names.  Birth date and sex were
  * those of the wrong record: they are taken from the resident card `id`, or left out.  *out
  * lives until the publisher's next message. */

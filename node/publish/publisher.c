@@ -367,19 +367,6 @@ take_numbers(struct publisher *p, const struct publish_message *m)
     }
 }
 
-/* Was one of the message's numbers moved or merged since the message was made? */
-static enum status
-was_moved(struct publisher *p, int64_t sent_s, bool *moved)
-{
-    enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && p->merged && !*moved && i < p->number_count; i++) {
-        Hr__PatientNumber *known;
-        st = numbers_read(p, p->numbers[i], &known);
-        *moved = st == STATUS_OK && known->changed != 0 && sent_s <= known->changed;
-    }
-    return st;
-}
-
 /* Decide whose results these are: the patient of the message, the one into whom that patient
  * was merged, or the holder of its local number.  Nothing is stored about the patient yet. */
 static enum status
@@ -403,7 +390,7 @@ find_patient(struct adding *a, bool *doubt)
         a->m = &a->adopted;
         st = numbers_adopt(p, a->m->report, a->named.ids[0], &a->adopted.report);
     }
-    return st == STATUS_OK ? was_moved(p, a->m->sent_s, &p->by_number) : st;
+    return st == STATUS_OK ? numbers_moved_since(p, a->m->sent_s, &p->by_number) : st;
 }
 
 /* Remember whose the numbers are; the first `own_count` of them were in the message. */

@@ -365,6 +365,7 @@ struct source {
 struct sources {
     struct source *at;
     size_t count, room;
+    bool lacking; /* a current entry of the order is not among them */
 };
 
 /* The search for the report of one entry. */
@@ -375,6 +376,22 @@ struct matching {
     const Hr__Identifier *id;
     bool untagged, done;
 };
+
+/* The leaf whose results an entry carries on without a recall, as its confirmation or as the
+ * rest beside one; NO_LEAF: none.  A later recall has to name that leaf, too. */
+static uint64_t
+continued_leaf(const struct candidates *list, const struct candidate *c)
+{
+    if (c->correct) {
+        return c->confirms ? c->replaces : NO_LEAF;
+    }
+    const struct candidate *old =
+        c->follows == 0 ? NULL : candidates_at(list, c->log, c->follows - 1);
+    const struct candidate *by = old == NULL || old->state != CANDIDATE_REPLACED
+                                     ? NULL
+                                     : candidates_at(list, c->log, old->replaced_by);
+    return by != NULL && by->confirms ? old->leaf : NO_LEAF;
+}
 
 /* The entry holds this report: store its row and record. */
 static enum status
@@ -389,7 +406,7 @@ store_match(const struct matching *x, const struct source *from, const Hr__Repor
                              .what = c->correct ? PUBLISH_CORRECT : PUBLISH_NEW,
                              .held = c->held,
                              .replaces = c->correct ? c->replaces : NO_LEAF,
-                             .continues = c->confirms ? c->replaces : NO_LEAF,
+                             .continues = continued_leaf(x->list, c),
                              .replaced_by =
                                  c->state == CANDIDATE_LIVE ? NO_LEAF : c->replaced_by};
     memcpy(row.handle, from->row.handle, HANDLE_BYTES);
@@ -610,23 +627,31 @@ add_versions(struct publisher *p, const struct publish_message *m, const Hr__Ide
         enum tag_fit fit = TAG_OTHER;
         st = list->at[i].log == p->log ? compare_tag(p, &list->at[i], m->report, id, &fit) : st;
         *stands = *stands || (fit != TAG_OTHER && list->at[i].state == CANDIDATE_LIVE);
+        const size_t before = all->count;
         st = st == STATUS_OK && fit != TAG_OTHER ? open_source(p, list->at[i].leaf, id, all)
                                                  : st;
+        all->lacking =
+            all->lacking ||
+            (fit != TAG_OTHER && list->at[i].state == CANDIDATE_LIVE && all->count == before);
     }
     return st;
 }
 
-/* Does one of these entries hold this very result of this very message? */
+/* Does one of these entries hold this very result of this very message?  A `resent` message may
+ * also have repeated the value of an earlier one, which left no entry. */
 static bool
 holds_result(const struct sources *versions, const struct publish_message *m,
-             const Hr__Item *item)
+             const Hr__Item *item, bool resent)
 {
     const struct result said = {m->report, item};
     bool holds = false;
     for (const struct source *v = versions->at; !holds && v < versions->at + versions->count;
          v++) {
-        for (size_t i = 0;
-             !holds && v->row.version.sent_s == m->sent_s && i < v->report->n_items; i++) {
+        for (size_t i = 0; !holds &&
+                           (v->row.version.sent_s == m->sent_s ||
+                            (resent && v->row.version.sent_s < m->sent_s)) &&
+                           i < v->report->n_items;
+             i++) {
             const struct result was = {v->report, v->report->items[i]};
             holds = identity_same_result(&said, &was, true) && identity_same_value(&said, &was);
         }
@@ -655,9 +680,13 @@ find_replayed(struct publisher *p, const struct publish_message *m, const struct
         }
         versions.count = kept;
     }
+    int64_t restored_s = 0;
+    st = st == STATUS_OK && versions.lacking
+             ? returned_replayed_at(p->txn, p->context->network, &restored_s)
+             : st;
     bool *each = report_alloc(p->arena, m->report->n_items + 1);
     for (size_t i = 0; each != NULL && i < m->report->n_items; i++) {
-        each[i] = holds_result(&versions, m, m->report->items[i]);
+        each[i] = holds_result(&versions, m, m->report->items[i], m->sent_s < restored_s);
     }
     *replayed = each;
     return each == NULL ? STATUS_NO_MEMORY : st;
@@ -787,9 +816,11 @@ may_hold(const struct publisher *p, const struct candidate *c, const struct plan
 }
 
 /* The plan takes some results for new, but an entry without a row may hold them already.
- * Correct that entry instead, or drop the results if they are older. */
+ * Correct that entry instead, or drop the results if they are older.  A restricted entry
+ * does not show its status, but it is the newer one if the results were `moved` since. */
 static enum status
-settle_new(struct publisher *p, const struct candidate *c, bool across, struct plan *plan)
+settle_new(struct publisher *p, const struct candidate *c, bool across, bool moved,
+           struct plan *plan)
 {
     for (size_t i = 0; i < plan->count; i++) {
         struct plan_step *s = &plan->steps[i];
@@ -799,7 +830,7 @@ settle_new(struct publisher *p, const struct candidate *c, bool across, struct p
         if (s->what == PUBLISH_CORRECT) {
             return steps_withdraw(p, c->leaf, REASON_CORRECTED);
         }
-        if (!is_later(s->report, c)) {
+        if (!is_later(s->report, c) || (c->held && moved)) {
             plan->older = true;
             memmove(s, s + 1, (--plan->count - i) * sizeof *s);
             return STATUS_OK;
@@ -869,6 +900,8 @@ returned_settle(struct publisher *p, const struct publish_message *m, const Hr__
     struct candidates list;
     enum status st = standing_candidates(p, m->report, m->sent_s, id, &list);
     bool again = m->withdraw != 0 && was_withdrawn(p, &list, m->report, id);
+    bool moved = false;
+    st = st == STATUS_OK && m->sent_s != 0 ? numbers_moved_since(p, m->sent_s, &moved) : st;
     plan->found = plan->found || again;
     size_t passes = again ? 0 : m->withdraw != 0 ? 1 : 2;
     for (size_t i = 0; st == STATUS_OK && i < passes * list.count; i++) {
@@ -882,7 +915,7 @@ returned_settle(struct publisher *p, const struct publish_message *m, const Hr__
         }
         if (st == STATUS_OK && fit != TAG_OTHER) {
             st = m->withdraw != 0 ? withdraw_unknown(p, m, id, c, plan)
-                                  : settle_new(p, c, i >= list.count, plan);
+                                  : settle_new(p, c, i >= list.count, moved, plan);
         }
     }
     candidates_free(&list);

@@ -1,5 +1,6 @@
 #include "node/recall/proof.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "crypto/tlog/checkpoint.h"
@@ -48,6 +49,7 @@ recall_entry_read(struct view bytes, struct recall_entry *out)
     } else if (e != NULL && e->what_case == HR__PUB_ENTRY__WHAT_CORRECT) {
         token = e->correct->token;
         out->follows = e->correct->replaces;
+        out->restates = e->correct->confirms;
         if (!e->correct->confirms) {
             note_replaced(out, e->correct->replaces, e->correct->before, e->correct->n_before);
         }
@@ -125,21 +127,99 @@ recall_replaced(struct store_txn *txn, uint32_t log, uint64_t leaf, uint64_t *by
     return st == STATUS_OK && !s.found ? STATUS_NOT_FOUND : st;
 }
 
+/* Add the entries in which results of `leaf` were published again behind `by`, up to `max`. */
+static enum status
+add_followers(struct store_txn *txn, uint32_t log, uint64_t leaf, uint64_t by, uint64_t *out,
+              size_t max, size_t *found)
+{
+    struct view entries[RECALL_REST_WITHIN];
+    struct recall_entry e;
+    size_t count = 0;
+    enum status st = store_entries_get(txn, log, by, RECALL_REST_WITHIN, entries, &count);
+    /* If `leaf` was confirmed, they follow the last confirmation. */
+    if (st == STATUS_OK && count > 0 && recall_entry_read(entries[0], &e) == STATUS_OK &&
+        recall_entry_replaces(&e, leaf)) {
+        leaf = e.replaced[0];
+    }
+    for (size_t i = 1; st == STATUS_OK && i < count && *found < max; i++) {
+        if (recall_entry_read(entries[i], &e) == STATUS_OK && e.replaced_count == 0 &&
+            e.follows == leaf) {
+            out[(*found)++] = by + i;
+        }
+    }
+    return st;
+}
+
 enum status
 recall_rest(struct store_txn *txn, uint32_t log, uint64_t leaf, uint64_t by, uint64_t *rest)
 {
-    struct view entries[RECALL_REST_WITHIN];
-    size_t count = 0;
-    enum status st = store_entries_get(txn, log, by + 1, RECALL_REST_WITHIN, entries, &count);
-    for (size_t i = 0; st == STATUS_OK && i < count; i++) {
-        struct recall_entry e;
-        if (recall_entry_read(entries[i], &e) == STATUS_OK && e.replaced_count == 0 &&
-            e.follows == leaf) {
-            *rest = by + 1 + i;
-            return STATUS_OK;
+    size_t found = 0;
+    enum status st = add_followers(txn, log, leaf, by, rest, 1, &found);
+    return st == STATUS_OK && found == 0 ? STATUS_NOT_FOUND : st;
+}
+
+/* The entries of a token between two leaves, */
+struct between {
+    uint32_t log;
+    uint64_t from, to;
+    uint64_t leaves[RECALL_SEARCHED_MAX];
+    size_t count;
+};
+
+static bool
+take_between(void *context, uint32_t log, uint64_t leaf)
+{
+    struct between *b = context;
+    if (log == b->log && leaf > b->from && leaf < b->to && b->count < RECALL_SEARCHED_MAX) {
+        b->leaves[b->count++] = leaf;
+    }
+    return true;
+}
+
+static int
+by_leaf(const void *a, const void *b)
+{
+    const uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
+    return (x > y) - (x < y);
+}
+
+enum status
+recall_parts(struct store_txn *txn, uint32_t log, uint64_t leaf, uint64_t by,
+             uint64_t parts[RECALL_VERSIONS_MAX], size_t *count)
+{
+    struct between b = {.log = log, .from = leaf, .to = by};
+    struct recall_entry replacing, e;
+    struct view bytes;
+    uint64_t heirs[RECALL_VERSIONS_MAX] = {leaf};
+    bool restated[RECALL_VERSIONS_MAX] = {false}, more;
+    size_t n = 1;
+    *count = 0;
+    enum status st = add_followers(txn, log, leaf, by, parts, RECALL_VERSIONS_MAX, count);
+    st = st == STATUS_OK ? store_entry_get(txn, log, by, &bytes) : st;
+    if (st != STATUS_OK || recall_entry_read(bytes, &replacing) != STATUS_OK ||
+        replacing.replaced_count < 2) {
+        return st;
+    }
+    st = store_index_newest(txn, replacing.token, RECALL_SEARCHED_MAX, take_between, &b, &more);
+    qsort(b.leaves, b.count, sizeof *b.leaves, by_leaf);
+    for (size_t i = 0; st == STATUS_OK && i < b.count && n < RECALL_VERSIONS_MAX; i++) {
+        st = store_entry_get(txn, log, b.leaves[i], &bytes);
+        bool quiet = st == STATUS_OK && recall_entry_read(bytes, &e) == STATUS_OK &&
+                     e.replaced_count == 0;
+        for (size_t k = 0; quiet && k < n; k++) {
+            if (heirs[k] == e.follows) {
+                restated[k] = restated[k] || e.restates;
+                heirs[n++] = b.leaves[i];
+                quiet = false;
+            }
         }
     }
-    return st == STATUS_OK ? STATUS_NOT_FOUND : st;
+    for (size_t k = 1; k < n && *count < RECALL_VERSIONS_MAX; k++) {
+        if (!restated[k] && !recall_entry_replaces(&replacing, heirs[k])) {
+            parts[(*count)++] = heirs[k];
+        }
+    }
+    return st;
 }
 
 enum status

@@ -22,6 +22,7 @@ struct recall_entry {
     bool withdraw;
     bool corrected; /* a Withdraw, because the corrected result stands under another token */
     bool confirms;  /* such a Withdraw, and no value differs */
+    bool restates;  /* a Correct that only confirms */
     uint64_t replaced[RECALL_REPLACED_MAX];
     size_t replaced_count;
     /* The leaf in which its results stood before: as they are, or as an older version.
@@ -55,6 +56,12 @@ MUST_USE enum status recall_replaced(struct store_txn *txn, uint32_t log, uint64
  * STATUS_NOT_FOUND  there is none. */
 MUST_USE enum status recall_rest(struct store_txn *txn, uint32_t log, uint64_t leaf,
                                  uint64_t by, uint64_t *rest);
+
+/* Find all entries that keep results of `leaf` when `by` replaces it: those published again
+ * behind `by`, and those into which earlier confirmations had split it. */
+MUST_USE enum status recall_parts(struct store_txn *txn, uint32_t log, uint64_t leaf,
+                                  uint64_t by, uint64_t parts[RECALL_VERSIONS_MAX],
+                                  size_t *count);
 
 /* Go back to the leaf in which these results stood before.  *changed: with another value.
  * STATUS_NOT_FOUND  there is none, or this home has no copy of the entry. */

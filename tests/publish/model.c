@@ -39,6 +39,7 @@ static const struct step {
              {"backup", step_backup, 2, false},
              {"restore", step_restore, 2, true},
              {"opt", step_opt, 2, true},
+             {"confirm", step_confirm, 4, true},
              {"kill", step_kill, 1, true},
              {"epoch", step_epoch, 1, false},
              {"drop caches", step_drop_caches, 1, true},

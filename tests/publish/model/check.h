@@ -212,11 +212,31 @@ has_heard(struct run *r, struct store_txn *t, int value, uint64_t from, uint64_t
     return heard;
 }
 
+static void
+print_rows(const struct node *n)
+{
+    struct store_txn *t = begin_read(n->store);
+    for (const char *kind = "RTAKPHGLE"; *kind != '\0'; kind++) {
+        struct recall_row row = recall_row_of((enum recall_kind) * kind, "", "", 0);
+        for (bool begun = false;
+             recall_row_next(t, FIXTURE_NETWORK, RECALL_ALL, &row, &begun) == STATUS_OK;) {
+            printf("    %s: row %c of entry %d: by %llu, at %llu, then %llu\n", n->name, *kind,
+                   (int)row.leaf, (unsigned long long)row.by, (unsigned long long)row.at_ms,
+                   (unsigned long long)row.then_ms);
+        }
+    }
+    store_abort(t);
+}
+
 /* When all messages have arrived, the user knows of every used result that has ended, unless it
  * was erased or restores have lost the use on both sides. */
 static void
 check_told(struct run *r)
 {
+    if (r->verbose) {
+        print_rows(&r->issuer);
+        print_rows(&r->user);
+    }
     struct store_txn *t = begin_read(r->user.store);
     for (const struct model_leaf *l = r->leaf; l < r->leaf + LEAVES_MAX; l++) {
         for (int i = 0; (l->issuer_knows || l->user_knows) && i < l->count; i++) {

@@ -7,6 +7,7 @@
 #include "node/publish/journal/grants.h"
 #include "node/publish/journal/rebuild.h"
 #include "node/publish/known.h"
+#include "node/publish/returned.h"
 #include "store/index.h"
 #include "tests/publish/model/run.h"
 
@@ -159,6 +160,8 @@ rebuild(struct run *r, uint64_t first)
     index_all(r);
     begin(r);
     OK(rebuild_from(&r->p, first, &erased));
+    enum status st = returned_replayed(r->txn, FIXTURE_NETWORK, unix_time(r->clock));
+    assert_true(st == STATUS_OK || st == STATUS_NOT_FOUND);
     commit(r);
     for (int i = 0; i < PATIENTS; i++) {
         if (erased && r->erased_at[i] != 0) {

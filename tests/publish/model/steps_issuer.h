@@ -62,6 +62,18 @@ step_correct(struct run *r)
     return items != 0;
 }
 
+/* Some results come again with a later status and the same values. */
+static bool
+step_confirm(struct run *r)
+{
+    int at = some_standing(r);
+    unsigned items = at == NONE ? 0 : r->report[at].stands & (unsigned)(1 + draw(r, ALL));
+    if (items != 0) {
+        send_one(r, new_message(r, CORRECTION, at, items));
+    }
+    return items != 0;
+}
+
 static bool
 step_withdraw(struct run *r)
 {
