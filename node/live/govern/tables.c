@@ -201,7 +201,7 @@ put_questions(struct screen *s, const struct govern_table *t, const struct revie
     }
     page_put(p, "<section class=stage><h2>");
     page_html(p, _("Questions: %zu"), r->question_count);
-    page_html(p, "</h2><table><thead><tr><th>%s<th>%s<th>%s<th>%s<tbody>", _("Row"),
+    page_html(p, "</h2><table><thead><tr><th>%s<th>%s<th>%s<th>%s<tbody>", _("Row no."),
               _("The table says"), _("Question"), _("You mean"));
     for (size_t i = 0; i < r->question_count && i < QUESTIONS_SHOWN; i++) {
         put_question(s, &r->questions[i], number++);
@@ -226,7 +226,7 @@ put_rows(struct screen *s, const struct review *r, enum review_fate fate)
     page_html(p,
               "<details class=stage%s><summary>%s (%zu)</summary><table><thead><tr><th>%s<th>%s"
               "<th>%s<th>%s<tbody>",
-              fate == REVIEW_OTHER ? "" : " open", _(titles[fate]), r->of[fate], _("Row"),
+              fate == REVIEW_OTHER ? "" : " open", _(titles[fate]), r->of[fate], _("Row no."),
               _("The table says"), _("Understood as"), _("Time limit"));
     for (size_t i = 0; i < r->row_count; i++) {
         const struct review_row *row = &r->rows[i];
