@@ -43,6 +43,7 @@ trail_code_title(enum trail_code code)
         [TRAIL_REASON] = N_("reason not accepted"),
         [TRAIL_OTHER] = N_("too many other reasons"),
         [TRAIL_OWN] = N_("own results recognized"),
+        [TRAIL_EMERGENCY] = N_("emergency accesses"),
         [TRAIL_MOMENT] = N_("decided as of another day"),
         [TRAIL_LATE] = N_("outcomes filled in late"),
         [TRAIL_CHANGED] = N_("outcomes changed afterwards"),

@@ -53,6 +53,7 @@ enum trail_by {
     X(TRAIL_ALTERED, "altered", TRAIL_FIND)     /* repeats are said to have another result */  \
     X(TRAIL_OMITTED, "omitted", TRAIL_FIND)     /* results of repeats are not named */         \
     X(TRAIL_OPEN, "open", TRAIL_FIND)           /* outcomes are not registered */              \
+    X(TRAIL_EMERGENCY, "emergency", TRAIL_FIND) /* look-ups without consent */                 \
     X(TRAIL_UNREAD, "unread", 63)               /* entries of a later release */
 
 #define TRAIL_CODE_ENUM(code, name, by) code,

@@ -33,6 +33,8 @@ static const char *const sentences[TRAIL_CODE_COUNT] = {
     [TRAIL_MOMENT] = N_("Results were judged as of another day than that of the look-up."),
     [TRAIL_LATE] = N_("Outcomes were entered more than three days after the decision."),
     [TRAIL_CHANGED] = N_("Outcomes were changed after the monthly form was due."),
+    [TRAIL_EMERGENCY] = N_("Results were looked up in an emergency, without consent. The "
+                           "hospital has to review each access."),
     [TRAIL_BROWSING] = N_("Many patients were looked up in a short time without an encounter."),
     [TRAIL_REORDERED] = N_("Items were registered as recognized and then examined anyway, so "
                            "the rate may be too high."),

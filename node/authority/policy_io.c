@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/access/basis.h"
 #include "node/authority/source_io.h"
 #include "node/rules/prices.h"
 #include "node/rules/rules.h"
@@ -126,6 +127,38 @@ add_prices(struct charter_source *s, const char *name, Hr__NetworkSettings *n)
 }
 
 static enum status
+read_switch(struct charter_source *s, const char *name, const char *value,
+            protobuf_c_boolean *out)
+{
+    *out = value != NULL && strcmp(value, "true") == 0;
+    return *out || value == NULL || strcmp(value, "false") == 0
+               ? STATUS_OK
+               : source_fail(s, STATUS_MALFORMED, "settings", value, _("%s is true or false"),
+                             name);
+}
+
+/* Who may look: the accepted legal bases, and what a look-up must state. */
+static enum status
+add_access(struct charter_source *s, const struct yaml_settings *y, Hr__NetworkSettings *n)
+{
+    n->bases = y->bases.at;
+    n->n_bases = y->bases.at_count;
+    for (size_t i = 0; i < n->n_bases; i++) {
+        if (basis_kind_named(n->bases[i]) == BASIS_NONE) {
+            return source_fail(s, STATUS_MALFORMED, "settings", n->bases[i],
+                               _("bases may list consent, treatment and emergency"));
+        }
+    }
+    if (n->n_bases > 1) {
+        qsort(n->bases, n->n_bases, sizeof *n->bases, text_order);
+    }
+    enum status st = read_switch(s, "basis_required", y->basis_required, &n->basis_required);
+    return st == STATUS_OK
+               ? read_switch(s, "user_required", y->user_required, &n->user_required)
+               : st;
+}
+
+static enum status
 add_settings(struct charter_source *s, const struct yaml_settings *y)
 {
     const struct {
@@ -181,7 +214,8 @@ add_settings(struct charter_source *s, const struct yaml_settings *y)
               text_order);
     }
     row->settings = n;
-    return source_add(s, &row->base, "settings");
+    enum status st = add_access(s, y, n);
+    return st == STATUS_OK ? source_add(s, &row->base, "settings") : st;
 }
 
 enum status

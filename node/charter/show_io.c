@@ -240,6 +240,15 @@ show_policy(FILE *out, const Hr__PolicyRow *p)
     for (size_t i = 0; i < s->n_identifier_types; i++) {
         fprintf(out, _("  %-16s identifier type %s\n"), "", s->identifier_types[i]);
     }
+    for (size_t i = 0; i < s->n_bases; i++) {
+        char name[32];
+        text_show(text_view(s->bases[i]), name, sizeof name);
+        fprintf(out, "  %-16s bases %s\n", "", name);
+    }
+    if (s->basis_required || s->user_required) {
+        fprintf(out, "  %-16s basis_required %s, user_required %s\n", "",
+                s->basis_required ? "true" : "false", s->user_required ? "true" : "false");
+    }
 }
 
 static void

@@ -12,16 +12,22 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-bool
-question_time(struct cli *cli, const char *text, int64_t *at_s)
+static bool
+read_time(struct cli *cli, const char *option, const char *text, int64_t *at_s)
 {
     struct civil t;
     if (civil_parse_rfc3339(text_view(text), &t) != STATUS_OK || t.precision < CIVIL_DAY) {
-        cli_error(cli, CLI_TROUBLE, "--at wants a time like 2026-11-22T09:30:00+08:00");
+        cli_error(cli, CLI_TROUBLE, "%s wants a time like 2026-11-22T09:30:00+08:00", option);
         return false;
     }
     *at_s = civil_unix_ms(&t, 480) / 1000;
     return true;
+}
+
+bool
+question_time(struct cli *cli, const char *text, int64_t *at_s)
+{
+    return read_time(cli, "--at", text, at_s);
 }
 
 /* Check a part of the decision's input. */
@@ -271,7 +277,7 @@ add_argument(struct cli *cli, const struct ask_member *m, json_t *value, json_t 
     case ASK_ITEMS:
         return add_items(cli, value, name, args);
     case ASK_TIME:
-        return question_time(cli, text, &at_s) &&
+        return read_time(cli, m->option, text, &at_s) &&
                json_object_set_new(args, name, json_integer(at_s)) == 0;
     case ASK_SEX:
         return json_object_set_new(args, name, json_string(person_sex(text_view(text)))) == 0;

@@ -164,6 +164,9 @@ static const char *const words[CALL_REASON_COUNT] = {
     [CALL_IMAGES_UNCONFIRMED] =
         N_("NOT SHOWN: the PACS of {who} has these images, but no patient number, or name with "
            "date of birth, proves that they are this patient's: call there"),
+    [CALL_IMAGES_FORBIDDEN] = N_(
+        "{who} refuses the images: the network's policy requires an accepted legal basis or a "
+        "named user; look up again with them"),
     [CALL_IMAGES_BUSY] = N_("too many images of {who} are under way: try again in a moment"),
     [CALL_IMAGES_CLOSED] =
         N_("these images were not used for 20 minutes: open them again from the result"),

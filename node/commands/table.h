@@ -45,6 +45,10 @@ COMMAND(quarantine)
 
 COMMAND(erase)
 
+COMMAND(optout)
+
+COMMAND(emergency)
+
 COMMAND(recall)
 
 COMMAND(report)

@@ -25,7 +25,8 @@
     X(IMAGES_UNREACHABLE, "unreachable")     /* the node of the hospital */                    \
     X(IMAGES_OLD, "old")                     /* its program does not know of images */         \
     X(IMAGES_NOT_LOGGED, "not_logged")   /* a full disk: what is not logged is not shown */    \
-    X(IMAGES_UNCONFIRMED, "unconfirmed") /* nothing proves whose study it is */
+    X(IMAGES_UNCONFIRMED, "unconfirmed") /* nothing proves whose study it is */                \
+    X(IMAGES_FORBIDDEN, "forbidden")     /* the policy wants another basis, or a user */
 #define IMAGES_REASON_ENUM(constant, name) constant,
 enum images_reason { IMAGES_REASONS(IMAGES_REASON_ENUM) IMAGES_REASON_COUNT };
 #undef IMAGES_REASON_ENUM

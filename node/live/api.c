@@ -88,6 +88,10 @@ launch(struct turn *t, const struct live_token *token, json_t *args)
 {
     struct ask_wrong wrong = {.member = ""};
     if (json_is_string(json_object_get(args, "doctor"))) { /* who will read the page */
+        if (json_object_get(args, "person") == NULL &&
+            json_string_length(json_object_get(args, "doctor")) < LIVE_USER_CHARS) {
+            json_object_set(args, "person", json_object_get(args, "doctor"));
+        }
         json_object_del(args, "doctor");
     }
     if (!ask_check(ask_find("lookup"), args, &wrong)) {
@@ -245,6 +249,18 @@ ask(struct turn *t, const struct ask *a, const json_t *question)
 /* ---- the call ------------------------------------------------------------------------------
  */
 
+/* A person's token names the user of a call that names none.  A system's token does not. */
+static void
+name_user(const struct live_token *token, const struct ask *a, json_t *args)
+{
+    for (const struct ask_member *m = a->members; m->name != NULL; m++) {
+        if (strcmp(m->name, "person") == 0 && token->role != LIVE_INTEGRATION &&
+            token->name[0] != '\0' && json_text(args, "person")[0] == '\0') {
+            json_object_set_new(args, "person", json_string(token->name));
+        }
+    }
+}
+
 static void
 answer(struct turn *t, const struct live_token *token, const char *name, json_t *args)
 {
@@ -263,6 +279,7 @@ answer(struct turn *t, const struct live_token *token, const char *name, json_t 
     } else if (!ask_check(a, args, &wrong)) {
         refuse(t, 400, wrong.member, wrong.text);
     } else if (is_within_limit(t, a, args)) {
+        name_user(token, a, args);
         (a->rows && wants_value(t->q->accept) ? ask_rows : ask)(t, a, args);
     }
 }

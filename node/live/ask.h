@@ -15,7 +15,7 @@
 
 #include "node/tokens/token.h"
 
-enum { ASK_MEMBERS_MAX = 20, ASK_TEXTS_MAX = 64, ASK_ITEMS_MAX = 256, ASK_ERROR_CHARS = 500 };
+enum { ASK_MEMBERS_MAX = 26, ASK_TEXTS_MAX = 64, ASK_ITEMS_MAX = 256, ASK_ERROR_CHARS = 500 };
 
 /* What a member is in JSON, and what commands/answer.c makes of it for the owner of the home.
  */

@@ -77,6 +77,8 @@ words_of(const struct ask_member *m)
     static const char *const known[][2] = {{"what", "recognized repeated undone read"},
                                            {"reason", "patient value images other"},
                                            {"purpose", "order treatment wish quality"},
+                                           {"basis", "consent treatment emergency"},
+                                           {"consent_how", "written electronic oral guardian"},
                                            {"encounter", "outpatient inpatient emergency"},
                                            {"title", "junior intermediate associate chief"},
                                            {"informed", "patient family nobody"}};

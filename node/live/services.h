@@ -52,6 +52,8 @@ struct office_view;
     /* Count what is held of a patient (TYPE:VALUE), and erase it unless `dry_run`. */         \
     X(erase_one_patient, struct cli *cli, const char *patient, const char *reason,             \
       bool dry_run)                                                                            \
+    /* Who looked at results of a patient (TYPE:VALUE), as an HTML table. */                   \
+    X(audit_who_table, struct cli *cli, const char *patient, const char *person)               \
     /* Test the connection to a member, step by step.  `network` may be NULL. */               \
     X(ping_member, struct cli *cli, const char *network, const char *institution)              \
     /* Create a token (0 days: it never expires), list all tokens, and revoke one. */          \
@@ -81,7 +83,8 @@ struct office_view;
 
 /* The rows of live/ask.c.  A feature defines answer_NAME for each (commands/answer.h). */
 #define QUESTIONS(X)                                                                           \
-    X(lookup) X(outcome) X(doubt) X(status) X(todo) X(recall) X(charter) X(catalog)
+    X(lookup)                                                                                  \
+    X(outcome) X(doubt) X(status) X(todo) X(recall) X(charter) X(catalog) X(optout) X(emergency)
 
 #define SERVICE_MEMBER(name, ...) int (*(name))(__VA_ARGS__);
 struct services {

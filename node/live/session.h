@@ -20,6 +20,7 @@ enum {
         1024, /* the newest of them keep their answer; the others look up again */
     LIVE_ID_CHARS = 33,
     LIVE_BASE_CHARS = 40,
+    LIVE_USER_CHARS = 65,
     LIVE_IDLE_S = 30 * 60,
     LIVE_SESSION_S = 12 * 3600,
     LIVE_LAUNCH_S = 60,
@@ -49,6 +50,7 @@ struct live_session {
     char proof[LIVE_ID_CHARS]; /* in each form, so that other sites cannot send one */
     char token[LIVE_TOKEN_ID_CHARS];
     enum live_role role;
+    char user[LIVE_USER_CHARS]; /* given at sign-in, or else the token's name; "": nobody */
     /* Opened by the hospital's system: it shows one patient for good and looks up no other. Its
      * id stands in the address, so that each window, tab and frame keeps its own patient. */
     bool launched;

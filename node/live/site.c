@@ -6,6 +6,7 @@
 
 #include <sodium.h>
 
+#include "node/live/access/routes.h"
 #include "node/live/api.h"
 #include "node/live/desk/doctor.h"
 #include "node/live/govern/routes.h"
@@ -20,7 +21,7 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-static const struct route *const tables[] = {office_routes, govern_routes, NULL};
+static const struct route *const tables[] = {office_routes, govern_routes, access_routes, NULL};
 
 enum status
 site_open(const struct site_options *options, struct site **out)
@@ -119,9 +120,9 @@ get_login(struct turn *t, bool wrong)
     turn_begin(t, &p, _("Sign in"));
     page_put(&p,
              "<form class=ask method=post action=/login><label>%s<input name=token "
-             "type=password required autofocus autocomplete=off></label><button>%s</button>"
-             "</form>",
-             _("Token"), _("Sign in"));
+             "type=password required autofocus autocomplete=off></label><label>%s<input "
+             "name=user maxlength=21 autocomplete=off></label><button>%s</button></form>",
+             _("Token"), _("Staff number, if the token is shared"), _("Sign in"));
     if (wrong) {
         page_put(&p, "<p class=alert>%s</p>",
                  t->expired ? _("This token has expired. Ask the IT department for a new one.")
@@ -149,6 +150,12 @@ post_login(struct turn *t)
         return;
     }
     t->session = live_session_begin(&t->site->sessions, token, t->q->chance, t->q->now_s);
+    char user[LIVE_USER_CHARS];
+    trimmed = text_trim(text_view(turn_field(t, "user", user, sizeof user)));
+    trimmed = trimmed.count > 0 ? trimmed
+                                : text_view(token->role == LIVE_INTEGRATION ? "" : token->name);
+    snprintf(t->session->user, sizeof t->session->user, "%.*s", (int)trimmed.count,
+             (const char *)trimmed.bytes);
     turn_remember(t);
     turn_go(t, "/");
 }

@@ -598,6 +598,18 @@ add_doubts(struct maker *m, const json_t *doubts)
 
 /* ---- others ---- */
 
+static void
+add_emergencies(struct maker *m, const json_t *o)
+{
+    if (json_number(o, "open") > 0) {
+        add(m,
+            (struct line){SOON, "emergency", "", json_text(o, "since"), "huren emergency list"},
+            _("Results were looked up in an emergency, without consent (%lld): the medical "
+              "affairs office has to review each access."),
+            json_number(o, "open"));
+    }
+}
+
 /* A laboratory system that usually sends by now. */
 static void
 add_feed(struct maker *m, const json_t *f)
@@ -798,6 +810,7 @@ todo_list(const json_t *status, int64_t now_s)
         add_each(&m, json_object_get(n, "feeds"), add_feed);
         add_recalls(&m, json_object_get(n, "recalls"));
         add_doubts(&m, json_object_get(n, "doubts"));
+        add_emergencies(&m, json_object_get(n, "emergencies"));
         add_each(&m, json_object_get(n, "forks"), add_fork);
         add_each(&m, json_object_get(n, "logs"), add_log);
         if (json_flag(status, "running")) { /* else nobody is connected */

@@ -3,6 +3,7 @@
 #ifndef NODE_LIVE_TURN_H
 #define NODE_LIVE_TURN_H
 
+#include "node/live/access/visits.h"
 #include "node/live/gate.h"
 #include "node/live/html.h"
 #include "node/live/session.h"
@@ -17,6 +18,7 @@ struct site {
     struct site_options options;
     struct live_sessions sessions;
     struct gate gate;
+    struct visits visits;
     const struct route *const *routes; /* the tables of live/route.h; NULL ends the list */
 };
 

@@ -13,7 +13,7 @@
  * ENTRY_BYTES_MAX. */
 enum { SILENT_NAMES_MAX = 40 };
 _Static_assert(DECISION_INPUT_BYTES_MAX + SILENT_NAMES_MAX * (INSTITUTION_CHARS_MAX + 2) +
-                       ORIGIN_CHARS_MAX + 2 * CODE_CHARS_MAX + 544 <
+                       ORIGIN_CHARS_MAX + 2 * CODE_CHARS_MAX + 592 <
                    ENTRY_BYTES_MAX,
                "a Decided entry fits");
 
@@ -108,6 +108,7 @@ lookup_decided(const struct lookup *l, const struct lookup_result *r,
     e.encounter = bytes_of(l->question.encounter_hash);
     e.person = bytes_of(l->question.person_hash);
     e.purpose = l->question.purpose;
+    e.basis = l->question.basis;
     if (l->question.department != NULL) {
         e.department = (char *)(uintptr_t)l->question.department;
     }

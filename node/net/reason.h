@@ -107,6 +107,7 @@
     X(CALL_IMAGES_OLD, "images_old")                     /* who */                             \
     X(CALL_IMAGES_NO_OWN, "images_no_own")               /* who */                             \
     X(CALL_IMAGES_UNCONFIRMED, "images_unconfirmed")     /* who */                             \
+    X(CALL_IMAGES_FORBIDDEN, "images_forbidden")         /* who */                             \
     X(CALL_IMAGES_NOT_LOGGED, "images_not_logged")       /* who */                             \
     X(CALL_BUNDLE_STORE, "bundle_not_stored")            /* why */
 

@@ -90,6 +90,11 @@ read_kind(struct view rest, struct glance *out)
             out->encounter = f.bytes;
         } else if (f.number == 26 && decided) {
             out->visit = f.bytes;
+        } else if (f.number == 32 && decided) {
+            enum { EMERGENCY = 3 };
+            struct field kind = {.number = 0};
+            out->emergency =
+                take_field(&f.bytes, &kind) && kind.number == 1 && kind.value == EMERGENCY;
         } else if (f.number == 3 && asked) {
             out->institution = f.bytes;
         } else if (f.number == 3 && decided) {

@@ -109,6 +109,11 @@ grep -q '"kind":"images"' "$work/out" || fail "h1 is not told that its archive c
 # -- an open study ends with its result ------------------------------------------------------------
 opened h2 8
 slice --slice 0
+expect 0 --home "$A/h1" optout out --patient "RI:$(card 8)"
+refused "no longer" --from h1 --door "$door" --slice 0
+refused "no longer" "$log" "$leaf"
+expect 0 --home "$A/h1" optout in --patient "RI:$(card 8)"
+slice --slice 0
 expect 0 --home "$A/h1" erase --patient "RI:$(card 8)" --reason wish --yes
 refused "no longer" --from h1 --door "$door" --slice 0
 
@@ -259,6 +264,22 @@ refused "cannot be reached" --from h1 --door "$door" --slice 2
 scripts/alliance.sh start "$A/h1"
 wait_status "$A/h2" 60 "n['peers']"
 refused "open them again" --from h1 --door "$door" --slice 2
+
+# -- the policy requires a basis: images have that of their look-up --------------------------------------
+look h2 1
+a=$A/authority
+sed -i 's/^version: 1/version: 2/; s/^settings:/&\n  basis_required: true/' "$a/policy.yaml"
+expect 0 --home "$a" charter build policy "$a/policy.yaml" -o "$a/policy-2.charter"
+expect 0 --home "$a" charter sign "$a/policy-2.charter" --key "$a/li.key"
+expect 0 --home "$A/h1" charter adopt "$a/policy-2.charter"
+refused "requires an accepted legal basis" "$log" "$leaf"
+stated() { try --home "$A/h2" --json lookup --patient "RI:$(card 1)" --item CT.CHEST.PLAIN --basis treatment && grep -q '"images_here":true' "$work/out"; }
+wait_until "the look-up offers the images" stated
+expect 0 --home "$A/h2" images "$log" "$leaf"
+for h in h1 h2; do
+    expect 0 --home "$A/$h" --json audit who --patient "RI:$(card 1)"
+    json "$h logs the basis" "[l.get('basis') for l in o if l['what'] == 'images'][-1] == 'treatment'" <"$work/out"
+done
 
 # -- no file names the study, or the archive's password -------------------------------------------------
 for text in "$uid" secretPASSWORD; do

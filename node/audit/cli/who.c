@@ -3,10 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/access/basis.h"
 #include "node/audit/cli/logs.h"
 #include "node/commands/files.h"
 #include "node/commands/packs.h"
 #include "node/commands/patient.h"
+#include "node/commands/services.h"
 #include "node/import/codes/catalog.h"
 #include "node/live/html.h"
 #include "node/net/call.h"
@@ -29,12 +31,15 @@ struct view_of_patient {
 static const char *
 what_words(const char *what)
 {
-    static const char *const words[][2] = {{"looked_up", N_("looked for")},
-                                           {"given", N_("was given")},
-                                           {"relied", N_("used")},
-                                           {"sampled", N_("was shown an entry, as an auditor")},
-                                           {"images", N_("saw the images of")},
-                                           {"viewed", N_("made this list")}};
+    static const char *const words[][2] = {
+        {"looked_up", N_("looked for")},
+        {"given", N_("was given")},
+        {"relied", N_("used")},
+        {"sampled", N_("was shown an entry, as an auditor")},
+        {"images", N_("saw the images of")},
+        {"opted_out", N_("recorded that the patient refuses sharing")},
+        {"opted_in", N_("recorded that the patient allows sharing again")},
+        {"viewed", N_("made this list")}};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         if (strcmp(words[i][0], what) == 0) {
             return _(words[i][1]);
@@ -128,12 +133,21 @@ put_results(struct page *p, const struct view_of_patient *v, const json_t *o)
 static void
 put_reasons(struct page *p, const json_t *o)
 {
-    static const char *const names[][2] = {{"department", N_("department")},
+    static const char *const names[][2] = {{"emergency_reason", N_("because:")},
+                                           {"department", N_("department")},
                                            {"person", N_("staff")},
                                            {"encounter", N_("encounter")}};
     const char *purpose = json_text(o, "purpose");
     const char *gap = purpose[0] == '\0' ? "" : _(", ");
     page_put(p, "%s", purpose[0] == '\0' ? "" : purpose_words(purpose));
+    for (uint32_t kind = BASIS_CONSENT; kind <= BASIS_CORRECTION; kind++) {
+        const char *how = basis_how_words(basis_how_named(json_text(o, "consent_how")));
+        if (strcmp(json_text(o, "basis"), basis_kind_name(kind)) == 0) {
+            page_put(p, how[0] == '\0' ? "%s%s%s" : _("%s%s (%s)"), gap, basis_kind_words(kind),
+                     how);
+            gap = _(", ");
+        }
+    }
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         const char *text = json_text(o, names[i][0]);
         if (text[0] != '\0') {
@@ -203,6 +217,60 @@ show(struct cli *cli, const json_t *o, void *ctx)
     free(reasons.bytes);
 }
 
+/* `rows` is finished HTML, or NULL. */
+static void
+put_table(struct page *p, const char *rows)
+{
+    if (rows == NULL || rows[0] == '\0') {
+        page_put(p, "<p>%s", _("nobody looked at results of this patient here\n"));
+    } else {
+        page_put(p, "<table><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s</thead>\n%s</table>\n",
+                 _("Time"), _("Hospital"), _("What it did"), _("Results"), _("Why"), rows);
+    }
+    page_put(p, "<p>%s\n",
+             _("From the signed log of this hospital. What other hospitals looked up elsewhere "
+               "stands in their logs."));
+}
+
+/* Ask the daemon, and show each line.  Takes `args`. */
+static int
+read_lines(struct cli *cli, json_t *args, struct view_of_patient *v)
+{
+    const struct catalog_texts *tables = packs_tables(cli);
+    if (tables == NULL || catalog_new(tables->items, tables->names, &v->catalog) != STATUS_OK) {
+        v->catalog = NULL;
+    }
+    cli->json = cli->json && !v->html;
+    int code = call_run_shown(cli, "who", args, show, v);
+    free(v->said.bytes);
+    catalog_free(v->catalog);
+    return code;
+}
+
+int
+audit_who_table(struct cli *cli, const char *patient, const char *person)
+{
+    struct view_of_patient v = {.html = true};
+    struct page p = {0};
+    char *rows = NULL, *text = NULL;
+    json_t *args = json_pack("{s:s}", "person_id", person);
+    if (args == NULL || !patient_argument(cli, "--patient", patient, args)) {
+        json_decref(args);
+        return CLI_TROUBLE;
+    }
+    int code = read_lines(cli, args, &v);
+    enum status st = page_finish(&v.page, &rows);
+    put_table(&p, rows);
+    if (page_finish(&p, &text) != STATUS_OK || st != STATUS_OK) {
+        code = cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    } else if (code == CLI_YES) {
+        fputs(text, cli->out);
+    }
+    free(rows);
+    free(text);
+    return code;
+}
+
 static int
 write_page(struct cli *cli, const char *path, const char *patient, struct view_of_patient *v)
 {
@@ -219,10 +287,7 @@ write_page(struct cli *cli, const char *path, const char *patient, struct view_o
              words_english() ? "en" : "zh-CN", _("Who looked at my results"),
              _("Who looked at my results"), _("Number ending in "));
     html_text(&p, patient + (count > 4 ? count - 4 : 0));
-    page_put(&p, "<table><tr><th>%s<th>%s<th>%s<th>%s<th>%s\n%s</table>\n<p>%s\n", _("Time"),
-             _("Hospital"), _("What it did"), _("Results"), _("Why"), rows == NULL ? "" : rows,
-             _("From the signed log of this hospital. What other hospitals looked up elsewhere "
-               "stands in their logs."));
+    put_table(&p, rows);
     st = st == STATUS_OK ? page_finish(&p, &text) : st;
     free(rows);
     return text_or_say(cli, path, 0600, st, text);
@@ -237,7 +302,6 @@ audit_who(struct cli *cli, int argc, char **argv)
                                          {"--network", "network", .value = &network},
                                          {"--person", "person_id", .value = &person},
                                          {0}};
-    const struct catalog_texts *tables = packs_tables(cli);
     struct view_of_patient v = {.html = false};
     char number[8] = "";
     if (!cli_options(cli, options, &argc, argv)) {
@@ -255,11 +319,7 @@ audit_who(struct cli *cli, int argc, char **argv)
     size_t count = strlen(value);
     snprintf(number, sizeof number, "%.4s", value + (count > 4 ? count - 4 : 0));
     v.html = html != NULL;
-    cli->json = cli->json && !v.html;
-    if (tables == NULL || catalog_new(tables->items, tables->names, &v.catalog) != STATUS_OK) {
-        v.catalog = NULL;
-    }
-    int code = call_run_shown(cli, "who", args, show, &v);
+    int code = read_lines(cli, args, &v);
     if (code == CLI_YES && v.html) {
         code = write_page(cli, html, number, &v);
     } else {
@@ -268,7 +328,5 @@ audit_who(struct cli *cli, int argc, char **argv)
     if (code == CLI_YES && v.count == 0 && !cli->json) {
         cli_print(cli, "nobody looked at results of this patient here\n");
     }
-    free(v.said.bytes);
-    catalog_free(v.catalog);
     return code;
 }

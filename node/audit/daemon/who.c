@@ -69,6 +69,15 @@ add_purpose(json_t *o, uint32_t purpose)
 }
 
 static void
+add_basis(json_t *o, const Hr__Basis *basis)
+{
+    if (basis != NULL) {
+        add_text(o, "basis", basis_kind_name(basis->kind));
+        add_text(o, "consent_how", basis_how_name(basis->how));
+    }
+}
+
+static void
 tell(struct who_run *r, json_t *o)
 {
     r->told++;
@@ -122,6 +131,7 @@ tell_given(struct who_run *r, const Hr__Answered *a)
     if (json_array_size(results) > 0) {
         json_t *o = line_of(r, a->at_ms, a->institution, "given");
         add_purpose(o, a->purpose);
+        add_basis(o, a->basis);
         json_object_set(o, "results", results);
         tell(r, o);
     }
@@ -135,6 +145,7 @@ tell_images(struct who_run *r, const Hr__Opened *m)
     const struct candidate *c = m->leaf != NULL ? result_at(r, m->leaf) : NULL;
     if (c != NULL) {
         json_t *o = line_of(r, m->at_ms, m->institution, "images"), *results = json_array();
+        add_basis(o, m->basis);
         add_result(r, c, results);
         json_object_set_new(o, "results", results);
         tell(r, o);
@@ -192,6 +203,8 @@ tell_decided(struct who_run *r, const Hr__Decided *d)
         if (!hash_equal(&same, &r->last)) {
             json_t *say = line_of(r, d->at_ms, r->network->engine->institution, "looked_up");
             add_purpose(say, d->purpose);
+            add_basis(say, d->basis);
+            add_text(say, "emergency_reason", kept->emergency_reason);
             add_text(say, "department", d->department);
             add_text(say, "person", kept->person);
             add_text(say, "encounter", kept->encounter);
@@ -249,14 +262,25 @@ tell_sampled(struct who_run *r, const Hr__Opened *m)
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
-/* This view was made before, or images were opened here. */
+/* What an entry says that our own staff did about a patient; NULL: it is of another kind. */
+static const char *
+own_act(uint32_t why)
+{
+    return why == OPENED_PATIENT     ? "viewed"
+           : why == OPENED_IMAGES    ? "images"
+           : why == OPENED_OPTED_OUT ? "opted_out"
+           : why == OPENED_OPTED_IN  ? "opted_in"
+                                     : NULL;
+}
+
+/* This view was made before, images were opened here, or the patient opted out or in. */
 static enum status
 tell_opened(struct who_run *r, const Hr__Opened *m)
 {
     uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept;
-    if ((m->why != OPENED_PATIENT && m->why != OPENED_IMAGES) ||
+    if (own_act(m->why) == NULL ||
         (r->r.logs[r->r.log].id == r->network->exch.id && r->r.at == r->act)) {
         return STATUS_OK;
     }
@@ -265,8 +289,8 @@ tell_opened(struct who_run *r, const Hr__Opened *m)
                               &box.arena, salt, &kept);
     if (st == STATUS_OK && strcmp(kept->type, r->type) == 0 &&
         strcmp(kept->value, r->value) == 0) {
-        json_t *o = line_of(r, m->at_ms, r->network->engine->institution,
-                            m->why == OPENED_IMAGES ? "images" : "viewed");
+        json_t *o = line_of(r, m->at_ms, r->network->engine->institution, own_act(m->why));
+        add_basis(o, m->basis);
         add_text(o, "person", kept->person);
         tell(r, o);
     }

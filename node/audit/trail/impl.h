@@ -27,6 +27,8 @@ enum {
     ROLE_HEARD
 }; /* TRAIL_DOUBTS */
 
+enum { ROLE_BROWSING = 1, ROLE_EMERGENCY }; /* of TRAIL_MINUTES */
+
 enum {
     FACT_SILENT = 1,    /* USED: its issuer gave no answer to some question of this look-up */
     FACT_OFFERED = 1,   /* DECIDED: on the result that was offered for an ordered item */
@@ -52,6 +54,7 @@ struct trail_month {
     uint64_t decided, moment;   /* on results; of these, as of another day */
     uint64_t prompts, open;     /* as in struct trail_counts */
     uint64_t browsing;          /* look-ups without an encounter that came too fast */
+    uint64_t emergencies;       /* look-ups with that basis */
 };
 
 struct trail_row {

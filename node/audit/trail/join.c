@@ -615,7 +615,8 @@ trail_fact(struct trail *t, const struct trail_fact *f)
     } else if (f->topic == TRAIL_MINUTES) {
         struct trail_month *m = month_of(t, f);
         if (m != NULL) {
-            m->browsing += f->codes;
+            m->browsing += f->role == ROLE_BROWSING ? f->codes : 0;
+            m->emergencies += f->role == ROLE_EMERGENCY;
         }
     } else if (f->role == ROLE_UNREAD) {
         g->unread = true;

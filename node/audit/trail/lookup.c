@@ -37,7 +37,7 @@ keep_waiting(const struct trail_reading *r)
 {
     struct trail_browsing *b = r->t->browsing;
     uint8_t key[16] = {0};
-    struct trail_fact f = trail_fact_of(r, TRAIL_MINUTES, 1, key);
+    struct trail_fact f = trail_fact_of(r, TRAIL_MINUTES, ROLE_BROWSING, key);
     if (b->waiting == 0) {
         return STATUS_OK;
     }
@@ -147,6 +147,11 @@ take_decisions(const struct trail_reading *r, const struct glance *g)
         t->first_decided = f;
     } else {
         st = trail_keep(r, &f);
+    }
+    if (st == STATUS_OK && g->emergency && (t->options.by & TRAIL_FIND) != 0) {
+        static const uint8_t key[16];
+        const struct trail_fact one = trail_fact_of(r, TRAIL_MINUTES, ROLE_EMERGENCY, key);
+        st = trail_keep(r, &one);
     }
     bool browses = !is_same_question(&last, &f) && g->encounter.count == 0;
     return st == STATUS_OK && browses ? count_browsing(r) : st;

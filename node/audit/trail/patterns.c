@@ -116,6 +116,8 @@ judge_month(struct trail *t, const struct trail_row *log, int32_t month,
          _("outcomes were turned after the form of this month was due")},
         {TRAIL_BROWSING, m->browsing, m->browsing, 0,
          _("very many look-ups in a short time, and none of them names an encounter")},
+        {TRAIL_EMERGENCY, m->emergencies, m->emergencies, 0,
+         _("look-ups were made in an emergency, without consent")},
         {TRAIL_BACKDATED, m->backdated, m->dated, l->backdated,
          _("results were published long after the examination, just before they were used")},
         {TRAIL_ALTERED, m->altered, m->compared, l->altered,
@@ -152,6 +154,7 @@ add_month(struct trail_month *to, const struct trail_month *m)
     to->remade += m->remade;
     to->omitted += m->omitted;
     to->browsing += m->browsing;
+    to->emergencies += m->emergencies;
     to->dated += m->dated;
     to->backdated += m->backdated;
 }

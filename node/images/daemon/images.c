@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "crypto/tlog/origin.h"
+#include "node/access/basis.h"
 #include "node/charter/rights.h"
 #include "node/engine/parts.h"
 #include "node/lookup/daemon/stated.h"
@@ -38,6 +39,7 @@ struct shown {
     uint64_t leaf;
     uint8_t k[KEY_BYTES];
     char type[IDENTIFIER_CHARS_MAX + 1], value[IDENTIFIER_CHARS_MAX + 1];
+    struct basis_logged basis; /* of the last look-up that showed it */
 };
 
 /* A call on its way. */
@@ -129,6 +131,7 @@ note_shown(struct network *n, const struct lookup *l, const struct lookup_leaf *
     snprintf(s->type, sizeof s->type, "%s", l->question.type);
     snprintf(s->value, sizeof s->value, "%s", l->question.value);
     memcpy(s->k, leaf->k, sizeof s->k);
+    s->basis = basis_copy(l->question.basis);
 }
 
 /* How the images of an examination can be seen: at once, or by stick: "ask", or the day when
@@ -176,7 +179,8 @@ engine_images_shown(struct network *n, const struct lookup *l, const struct look
     if (way != NULL) {
         row->images_by_stick = memcpy(way, by_stick, sizeof by_stick);
     }
-    if (row->images_here || way != NULL) {
+    bool automatic = l->question.basis != NULL && l->question.basis->kind == BASIS_CORRECTION;
+    if ((row->images_here || way != NULL) && !automatic) {
         note_shown(n, l, leaf);
     }
 }
@@ -234,6 +238,7 @@ fail(struct images_run *run, enum images_reason why)
         [IMAGES_NOT_LOOKED_UP] = CALL_IMAGES_NOT_LOOKED_UP,
         [IMAGES_UNREACHABLE] = CALL_IMAGES_UNREACHABLE,
         [IMAGES_OLD] = CALL_IMAGES_OLD,
+        [IMAGES_FORBIDDEN] = CALL_IMAGES_FORBIDDEN,
         [IMAGES_NOT_LOGGED] = CALL_IMAGES_NOT_LOGGED,
         [IMAGES_UNCONFIRMED] = CALL_IMAGES_UNCONFIRMED};
     char who[WHO_CHARS];
@@ -387,6 +392,7 @@ ask(struct images_run *run)
         leaf.origin = run->result.origin;
         leaf.index = run->result.leaf;
         m.leaf = &leaf;
+        m.basis = basis_field(&run->result.basis);
         m.key = (ProtobufCBinaryData){KEY_BYTES, run->result.k};
         m.asked = (ProtobufCBinaryData){HASH_BYTES, run->asked.bytes};
     } else {
@@ -442,6 +448,7 @@ write_opened(struct store_txn *txn, void *ctx)
     m.at_ms = (uint64_t)engine_now_ms();
     m.institution = run->institution;
     m.why = OPENED_IMAGES;
+    m.basis = basis_field(&run->result.basis);
     m.leaf = &leaf;
     e.what_case = HR__EXCH_ENTRY__WHAT_OPENED;
     e.opened = &m;
@@ -456,7 +463,7 @@ write_opened(struct store_txn *txn, void *ctx)
     st = st == STATUS_OK ? kept_put(txn, n->ledger_key, n->exch.id, index, salt, &kept) : st;
     return st == STATUS_OK && run->what == IMAGES_TRAVEL
                ? engine_parcel_ask(n, txn, run->institution, run->result.origin,
-                                   run->result.leaf, run->result.k, &run->asked)
+                                   run->result.leaf, run->result.k, &run->asked, m.basis)
                : st;
 }
 
@@ -506,6 +513,7 @@ open_call(struct images_run *run, const json_t *args)
         return;
     }
     run->result = *s;
+    run->result.basis.message.named = s->basis.message.named || run->stated.person[0] != '\0';
     memcpy(run->institution, s->institution, sizeof run->institution);
     run->writing = true;
     engine_write(run->network->engine, &run->job, STORE_EXCHANGE, 4096, write_opened,
@@ -748,7 +756,7 @@ on_status(const struct engine *e, json_t *o)
     json_object_set_new(o, "images", engine_images_json(e));
 }
 
-const struct lookup_watcher images_watcher = {on_holder, engine_images_shown};
+const struct lookup_watcher images_watcher = {.holder = on_holder, .row = engine_images_shown};
 
 static const struct part_call calls[] = {
     {"images", .network = engine_images_call, .only_reads = false},

@@ -49,7 +49,7 @@ bool engine_images_copying(const struct network *n, const char *origin, uint64_t
 /* In a job's `write`: log that images of a result were seen or copied, as Opened says it. */
 MUST_USE enum status engine_images_log(struct network *n, struct store_txn *txn, uint32_t why,
                                        const char *institution, const char *origin,
-                                       uint64_t leaf, struct view what);
+                                       uint64_t leaf, struct view what, Hr__Basis *basis);
 
 /* ---- images/daemon/images_door.c: this home shows ---- */
 

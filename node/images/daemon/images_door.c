@@ -60,6 +60,7 @@ struct opening {
     struct images_asker who;
     struct door door;
     struct hash asked;
+    struct basis_logged basis;
     uint32_t why;
     json_t *question; /* of who copies: what it asks first */
     struct job job;
@@ -256,6 +257,25 @@ read_report(struct network *n, struct view record, const uint8_t key[KEY_BYTES],
     return why;
 }
 
+static bool
+is_allowed(const struct network *n, const Hr__Basis *basis)
+{
+    struct charter_settings policy;
+    charter_settings(n->charter, &policy);
+    return basis_judge(&policy, basis) == BASIS_ALLOWED &&
+           !basis_only_corrections(&policy, basis);
+}
+
+/* Does the patient's opt-out keep the result from this asker?  In doubt it does. */
+static bool
+is_withheld(const struct images_asker *who, struct store_txn *txn, uint64_t leaf)
+{
+    bool withheld = false;
+    return who->run == 0 && (engine_opted_out(who->network, txn, leaf, who->institution,
+                                              &withheld) != STATUS_OK ||
+                             withheld);
+}
+
 /* Find the result in our log.  It must count, and a held one must be released to the asker. */
 enum images_reason
 engine_images_find(const struct images_asker *who, const Hr__ImageAsk *ask, json_t **report)
@@ -266,6 +286,9 @@ engine_images_find(const struct images_asker *who, const Hr__ImageAsk *ask, json
     struct hash sealed;
     bool live = false, held = false, released = true;
     enum images_reason why = IMAGES_NO_RESULT;
+    if (who->run == 0 && n->charter != NULL && !is_allowed(n, ask->basis)) {
+        return IMAGES_FORBIDDEN;
+    }
     if (ask->leaf == NULL || ask->key.len != KEY_BYTES ||
         strcmp(ask->leaf->origin, n->pub.origin) != 0 ||
         store_begin_read(n->engine->store, &txn) != STATUS_OK) {
@@ -275,6 +298,7 @@ engine_images_find(const struct images_asker *who, const Hr__ImageAsk *ask, json
     if (store_entry_get(txn, n->pub.id, leaf, &entry) == STATUS_OK &&
         candidates_sealed(entry, &sealed, &held) &&
         publisher_is_live(txn, n->pub.id, leaf, &live) == STATUS_OK && live &&
+        !is_withheld(who, txn, leaf) &&
         (!held || who->run != 0 ||
          (engine_released(n, txn, leaf, who->institution, engine_now_ms() / 1000, &released) ==
               STATUS_OK &&
@@ -289,11 +313,11 @@ engine_images_find(const struct images_asker *who, const Hr__ImageAsk *ask, json
 static enum status
 write_opened(struct store_txn *txn, void *ctx)
 {
-    const struct opening *o = ctx;
+    struct opening *o = ctx;
     struct network *n = o->who.network;
     size_t count = o->why == OPENED_IMAGES_TO ? HASH_BYTES : 0;
     return engine_images_log(n, txn, o->why, o->who.institution, n->pub.origin, o->door.leaf,
-                             (struct view){o->asked.bytes, count});
+                             (struct view){o->asked.bytes, count}, basis_field(&o->basis));
 }
 
 /* Keep a door in a free place, else in that of the one unused for longest. */
@@ -340,6 +364,7 @@ open_door(const struct images_asker *who, const Hr__ImageAsk *ask)
     }
     o->who = *who;
     o->why = OPENED_IMAGES_TO;
+    o->basis = basis_copy(ask->basis);
     o->door.network = who->network;
     o->door.leaf = ask->leaf->index;
     o->door.own = true;
@@ -394,10 +419,12 @@ find_door(struct images_doors *d, const struct images_asker *who, struct view na
     return NULL;
 }
 
-/* Whether a result of ours is still offered: it is not withdrawn, corrected or erased. */
+/* Whether a result of ours is still offered: it is not withdrawn, corrected or erased, and its
+ * patient has not opted out. */
 static bool
-is_offered(const struct network *n, uint64_t leaf)
+is_offered(const struct images_asker *who, uint64_t leaf)
 {
+    const struct network *n = who->network;
     struct store_txn *txn;
     struct view entry, record;
     struct hash sealed;
@@ -408,6 +435,7 @@ is_offered(const struct network *n, uint64_t leaf)
     bool offered = store_entry_get(txn, n->pub.id, leaf, &entry) == STATUS_OK &&
                    candidates_sealed(entry, &sealed, &held) &&
                    publisher_is_live(txn, n->pub.id, leaf, &live) == STATUS_OK && live &&
+                   !is_withheld(who, txn, leaf) &&
                    store_record_get(txn, n->pub.id, leaf, &sealed, &record) == STATUS_OK;
     store_abort(txn);
     return offered;
@@ -424,7 +452,7 @@ ask_slice(struct images_doors *d, const struct images_asker *who, const Hr__Imag
         refuse(who, IMAGES_CLOSED);
         return;
     }
-    if (door->own && !is_offered(door->network, door->leaf)) {
+    if (door->own && !is_offered(who, door->leaf)) {
         refuse(who, IMAGES_NO_RESULT);
         return;
     }

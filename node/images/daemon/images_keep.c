@@ -147,7 +147,8 @@ engine_images_kept_call(struct engine *e, const struct call *call, struct call_s
 
 enum status
 engine_images_log(struct network *n, struct store_txn *txn, uint32_t why,
-                  const char *institution, const char *origin, uint64_t leaf, struct view what)
+                  const char *institution, const char *origin, uint64_t leaf, struct view what,
+                  Hr__Basis *basis)
 {
     uint64_t index;
     Hr__Opened m = HR__OPENED__INIT;
@@ -160,6 +161,7 @@ engine_images_log(struct network *n, struct store_txn *txn, uint32_t why,
     m.why = why;
     m.what = (ProtobufCBinaryData){what.count, (uint8_t *)(uintptr_t)what.bytes};
     m.leaf = &result;
+    m.basis = basis;
     e.what_case = HR__EXCH_ENTRY__WHAT_OPENED;
     e.opened = &m;
     return engine_exch_log(n, txn, &e, &index);
@@ -171,7 +173,7 @@ write_stored(struct store_txn *txn, void *ctx)
     const struct storing *s = ctx;
     return engine_images_log(s->task.network, txn, OPENED_IMAGE_KEPT, s->task.institution,
                              s->task.origin, s->task.leaf,
-                             (struct view){s->hash.bytes, HASH_BYTES});
+                             (struct view){s->hash.bytes, HASH_BYTES}, NULL);
 }
 
 static void

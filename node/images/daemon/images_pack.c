@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/access/basis.h"
 #include "node/bundle/file.h"
 #include "node/images/daemon/images.h"
 #include "node/images/daemon/images_parcel.h"
@@ -191,6 +192,7 @@ struct packing {
     bool done;
     uint8_t secret[KEY_BYTES];
     struct hash asked; /* its entry at the asker */
+    struct basis_logged basis;
     json_t *series, *study;
     struct job job;
 };
@@ -198,7 +200,7 @@ struct packing {
 static enum status
 write_packed(struct store_txn *txn, void *ctx)
 {
-    const struct packing *p = ctx;
+    struct packing *p = ctx;
     struct network *n = p->network;
     char name[ROW_CHARS];
     enum status st = STATUS_OK;
@@ -210,7 +212,8 @@ write_packed(struct store_txn *txn, void *ctx)
     return p->why != IMAGES_SHOWN
                ? STATUS_OK
                : engine_images_log(n, txn, OPENED_IMAGES_TO, p->to, n->pub.origin, p->leaf,
-                                   (struct view){p->asked.bytes, HASH_BYTES});
+                                   (struct view){p->asked.bytes, HASH_BYTES},
+                                   basis_field(&p->basis));
 }
 
 /* Seal the list to its reader, and sign it: a letter that lies beside the images. */
@@ -305,6 +308,7 @@ find_wanted(const struct network *n, struct packing *p)
     if (found) {
         const Hr__ImageAsk *ask = box.message;
         memcpy(p->asked.bytes, ask->asked.data, HASH_BYTES); /* its length was checked */
+        p->basis = basis_copy(ask->basis);
         secret_of(n, row, p->to, p->secret);
     }
     pb_close(&box);

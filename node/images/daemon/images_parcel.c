@@ -170,7 +170,7 @@ engine_parcel_asked(const struct network *n, struct store_txn *txn, const char *
 enum status
 engine_parcel_ask(const struct network *n, struct store_txn *txn, const char *institution,
                   const char *origin, uint64_t leaf, const uint8_t k[KEY_BYTES],
-                  const struct hash *asked)
+                  const struct hash *asked, Hr__Basis *basis)
 {
     const struct mail_place mail = engine_mail_place(n);
     const Hr__MemberRow *row =
@@ -190,6 +190,7 @@ engine_parcel_ask(const struct network *n, struct store_txn *txn, const char *in
     which.index = leaf;
     ask.what = IMAGES_TRAVEL;
     ask.leaf = &which;
+    ask.basis = basis;
     ask.key = (ProtobufCBinaryData){sizeof sealed, sealed};
     ask.asked = (ProtobufCBinaryData){HASH_BYTES, (uint8_t *)(uintptr_t)asked->bytes};
     struct frame f = {.kind = FRAME_IMAGE, .last = true, .message = {message, 0}};

@@ -12,6 +12,7 @@
 #include <jansson.h>
 
 #include "node/lookup/daemon/letters.h"
+#include "proto/log.pb-c.h"
 
 /* Open the list of a parcel, which came from anywhere: {from, origin, leaf, secret, reason,
  * series: [{modality, text, frames}]}.  `check`: also who signed it, and when.
@@ -37,6 +38,6 @@ uint64_t engine_parcel_asked(const struct network *n, struct store_txn *txn, con
 MUST_USE enum status engine_parcel_ask(const struct network *n, struct store_txn *txn,
                                        const char *institution, const char *origin,
                                        uint64_t leaf, const uint8_t k[KEY_BYTES],
-                                       const struct hash *asked);
+                                       const struct hash *asked, Hr__Basis *basis);
 
 #endif

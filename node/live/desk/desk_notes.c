@@ -2,6 +2,7 @@
  * severity decides how a caveat looks, so a new kind needs no change here. */
 #include <string.h>
 
+#include "node/live/access/basis_form.h"
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
 #include "proto/json/json_read.h"
@@ -207,6 +208,7 @@ desk_notes(const struct desk *d)
         put_buttons(d, &c);
         page_put(d->p, "</div>");
     }
+    basis_line_put(d->p, d->v->answer);
     if (name[0] != '\0' && !d->printed) { /* a mistyped number shows only in the name */
         page_put(d->p, "<div class=\"tell info\">");
         page_html(d->p, _("The reports are of %s. Is this your patient?"), name);

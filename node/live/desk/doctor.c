@@ -6,6 +6,7 @@
 
 #include <sodium.h>
 
+#include "node/live/access/basis_form.h"
 #include "node/live/desk/desk.h"
 #include "node/live/desk/film.h"
 #include "node/lookup/answer/show.h"
@@ -131,7 +132,7 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, json_t *answe
 {
     char path[64];
     lookup_expand_rules(answer);
-    if (!is_unordered(question)) {
+    if (!is_unordered(question) && !basis_form_is(answer)) {
         name_all(answer);
     }
     struct live_view *v =
@@ -144,18 +145,30 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, json_t *answe
     turn_go(t, path);
 }
 
-/* Look up and show the answer.  Takes `asked`. */
-static void
-look_up(struct turn *t, const json_t *question, json_t *asked)
+/* Return the answer, or NULL and *why. */
+static json_t *
+find_results(struct turn *t, const json_t *question, char **why)
 {
-    char *why;
     json_t *answers;
     json_t *compact = json_deep_copy(question);
     json_object_set_new(compact, "compact", json_true());
     json_object_set_new(compact, is_unordered(question) ? "all" : "critical", json_true());
-    (void)turn_ask(t, "lookup", compact, &answers, &why);
+    (void)turn_ask(t, "lookup", compact, &answers, why);
+    json_t *answer = json_incref(json_array_get(answers, 0));
     json_decref(compact);
-    json_t *answer = json_array_get(answers, 0);
+    json_decref(answers);
+    return answer;
+}
+
+/* Look up and show the answer, or ask for what the policy requires.  Takes `asked`. */
+static void
+look_up(struct turn *t, const json_t *given, json_t *asked)
+{
+    char *why;
+    json_t *question = json_deep_copy(given);
+    visit_recall(&t->site->visits, question, t->q->now_s);
+    json_t *answer = find_results(t, question, &why);
+    answer = answer == NULL ? basis_form_for(t, question, why) : answer;
     if (answer == NULL) {
         ask_again(t, 422, why, question, asked);
     } else if (t->session == NULL) {
@@ -164,7 +177,41 @@ look_up(struct turn *t, const json_t *question, json_t *asked)
         show_answer(t, question, asked, answer, t->q->now_s);
     }
     json_decref(asked);
-    json_decref(answers);
+    json_decref(answer);
+    json_decref(question);
+    free(why);
+}
+
+/* The doctor stated a basis or a name.  If that is refused, the form says why. */
+static void
+post_basis(struct turn *t, struct live_view *v)
+{
+    char *why;
+    json_t *question = basis_form_read(t, v), *form = json_incref(v->answer);
+    json_t *asked = json_deep_copy(v->asked);
+    const bool stated = !json_equal(json_object_get(question, "basis"),
+                                    json_object_get(v->question, "basis")) &&
+                        json_object_get(question, "basis") != NULL;
+    json_t *answer = find_results(t, question, &why);
+    if (t->session == NULL) {
+        turn_go(t, "/");
+    } else if (answer == NULL) {
+        bool bare = strcmp(json_text(question, "basis"), "emergency") == 0 &&
+                    text_trim(text_view(json_text(question, "emergency_reason"))).count == 0;
+        json_object_set_new(form, "why",
+                            json_string(bare ? _("Say why the patient cannot consent.") : why));
+        turn_go(t, t->back);
+    } else {
+        if (stated) {
+            visit_remember(&t->site->visits, question, t->q->now_s);
+        }
+        json_object_set(asked, "person", json_object_get(question, "person"));
+        show_answer(t, question, asked, answer, t->q->now_s);
+    }
+    json_decref(form);
+    json_decref(asked);
+    json_decref(answer);
+    json_decref(question);
     free(why);
 }
 
@@ -217,6 +264,9 @@ post_lookup(struct turn *t)
                                  "items", typed_items(items));
     if (turn_field(t, "name", name, sizeof name)[0] != '\0') {
         json_object_set_new(question, "name", json_string(name));
+    }
+    if (t->session->user[0] != '\0') {
+        json_object_set_new(question, "person", json_string(t->session->user));
     }
     json_t *paper = typed_paper(t);
     if (paper != NULL) {
@@ -293,7 +343,9 @@ get_lookup(struct turn *t, const char *path)
     }
     const struct desk d = {&p, t->session, v, o->policy(o->ctx), print};
     turn_begin_for(t, &p, _("Results of other hospitals"), v->asked);
-    if (v->unordered && !one) {
+    if (basis_form_is(v->answer)) {
+        basis_form_put(&p, t->session, v);
+    } else if (v->unordered && !one) {
         desk_patient(&d);
     } else if (print) {
         desk_sheet(&d);
@@ -387,13 +439,10 @@ doctor_post(struct turn *t, const char *path)
     static const struct {
         const char *path;
         void (*post)(struct turn *t, struct live_view *v);
-    } forms[] = {{"/all", post_all},
-                 {"/again", post_again},
-                 {"/take", doctor_post_take},
-                 {"/undo", doctor_post_undo},
-                 {"/outcome", doctor_post_outcome},
-                 {"/doubt", doubt_post},
-                 {"/images", film_post},
+    } forms[] = {{"/all", post_all},          {"/again", post_again},
+                 {"/basis", post_basis},      {"/take", doctor_post_take},
+                 {"/undo", doctor_post_undo}, {"/outcome", doctor_post_outcome},
+                 {"/doubt", doubt_post},      {"/images", film_post},
                  {"/keep", film_keep}};
     const size_t count = sizeof forms / sizeof *forms;
     size_t i = 0;
@@ -407,6 +456,8 @@ doctor_post(struct turn *t, const char *path)
     struct live_view *v = i < count ? find_view(t) : NULL;
     if (i == count) {
         turn_say(t, 404, _("There is no such page."));
+    } else if (v != NULL && basis_form_is(v->answer) != (forms[i].post == post_basis)) {
+        turn_go(t, t->back); /* the form has no results, and an answer has its basis */
     } else if (v != NULL) {
         forms[i].post(t, v);
     }

@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "node/live/access/basis_form.h"
 #include "node/live/desk/desk_plan.h"
 #include "node/live/desk/doctor.h"
 #include "proto/json/json_read.h"
@@ -150,7 +151,7 @@ doctor_orders(const struct live_session *s, const struct policy_set *policy)
     for (int rest = 0; rest < 2; rest++) {
         for (size_t i = 0; i < LIVE_VIEWS_MAX; i++) {
             const struct live_view *v = view_at(s, i);
-            if (v == NULL) {
+            if (v == NULL || basis_form_is(v->answer)) {
                 continue;
             }
             any = true;

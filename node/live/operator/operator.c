@@ -42,6 +42,7 @@ static const struct {
              {"recall", "/recalls", N_("Show which")},
              {"used", "/recalls", N_("Show which")},
              {"doubt", "/doubts", N_("Show which")},
+             {"emergency", "/access/emergencies", N_("Show which")},
              {"silent", "/network", N_("Test the connection")},
              {"clocks", "/network", N_("Show the network")}};
 
@@ -58,8 +59,9 @@ static size_t
 page_of(const struct turn *t, const char *kind)
 {
     size_t at = 0;
-    while (at < PAGES && (strcmp(kind, pages[at].kind) != 0 ||
-                          (strcmp(pages[at].path, "/codes") == 0 && !may_act(t)))) {
+    while (at < PAGES &&
+           (strcmp(kind, pages[at].kind) != 0 ||
+            ((strcmp(kind, "codes") == 0 || strcmp(kind, "emergency") == 0) && !may_act(t)))) {
         at++;
     }
     return at;

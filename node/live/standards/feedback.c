@@ -62,6 +62,7 @@ record(struct turn *t, const json_t *entry, bool accepted, const char *decision,
         json_t *answers, *q = accepted ? json_pack("{s:s}", "what", "recognized")
                                        : reason_question(entry, coded == 1);
         free(why);
+        json_object_set_new(q, "same_person", json_true()); /* feedback names no user */
         json_object_set_new(q, "decision", json_string(decision));
         code = turn_ask(t, "outcome", q, &answers, &why);
         json_decref(answers);

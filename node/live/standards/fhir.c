@@ -41,6 +41,16 @@ post(struct turn *t, const char *type)
 
 /* ---- what this node can do ---- */
 
+/* These parameters filter nothing: they are logged with the search. */
+static const char *const stated[][2] = {
+    {"user", "who searches"},
+    {"visit", "the number of the visit"},
+    {"purpose", "order, treatment, wish or quality"},
+    {"basis", "the legal basis: consent, treatment or emergency"},
+    {"consent-how", "written, electronic, oral or guardian"},
+    {"consent-at", "when the consent was given"},
+    {"emergency-reason", "why the patient cannot consent; send it by POST"}};
+
 static void
 metadata(struct turn *t)
 {
@@ -59,6 +69,11 @@ metadata(struct turn *t)
                                   "type", "reference", "documentation", "as patient.identifier",
                                   "name", "code", "type", "token", "name", "_count", "type",
                                   "number"));
+    for (size_t i = 0; i < sizeof stated / sizeof *stated; i++) {
+        json_array_append_new(json_object_get(reports, "searchParam"),
+                              json_pack("{s:s,s:s,s:s}", "name", stated[i][0], "type", "string",
+                                        "documentation", stated[i][1]));
+    }
     json_t *rest =
         json_pack("{s:s,s:s,s:o,s:[{s:s},{s:s}]}", "mode", "server", "documentation", no_read,
                   "resource", resources, "interaction", "code", "transaction", "code", "batch");

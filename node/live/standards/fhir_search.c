@@ -20,6 +20,7 @@ struct search {
     json_t *items;  /* of the look-up */
     json_t *groups; /* as in struct fhir_found */
     json_t *issues;
+    json_t *stated; /* members of the look-up that say who asks, and by what right */
     size_t count;
     struct page used; /* the query of the self link */
 };
@@ -109,6 +110,25 @@ take_codes(struct search *s, const char *name, char *value)
     return true;
 }
 
+/* The member of a look-up that a parameter states; NULL: it is no such parameter. */
+static const char *
+stated_member(const char *name)
+{
+    static const char *const members[][2] = {{"user", "person"},
+                                             {"visit", "encounter_id"},
+                                             {"purpose", "purpose"},
+                                             {"basis", "basis"},
+                                             {"consent-how", "consent_how"},
+                                             {"consent-at", "consent_at"},
+                                             {"emergency-reason", "emergency_reason"}};
+    for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
+        if (strcmp(members[i][0], name) == 0) {
+            return members[i][1];
+        }
+    }
+    return NULL;
+}
+
 /* Read one parameter.  False: the search was refused. */
 static bool
 take(struct search *s, const char *name, char *value)
@@ -125,6 +145,10 @@ take(struct search *s, const char *name, char *value)
     }
     if (text_is_any(text_view(name), "code|code:text")) {
         return take_codes(s, name, value);
+    }
+    if (stated_member(name) != NULL) { /* it filters nothing, so the self link leaves it out */
+        json_object_set_new(s->stated, stated_member(name), json_string(value));
+        return true;
     }
     if (strcmp(name, "_count") == 0) {
         if (!text_to_u32(text_view(value), &count)) {
@@ -178,6 +202,17 @@ read_form(struct search *s, struct view form)
     return ok;
 }
 
+/* The daemon names the option of a command at the start of its message. */
+static char *
+name_parameter(char *why)
+{
+    static const char person[] = "--person", user[] = "user";
+    if (why != NULL && strncmp(why, person, sizeof person - 1) == 0) {
+        return memcpy(why + sizeof person - sizeof user, user, sizeof user - 1);
+    }
+    return why != NULL && strncmp(why, "--", 2) == 0 ? why + 2 : why;
+}
+
 static void
 look_up(struct search *s, const char *used)
 {
@@ -185,6 +220,7 @@ look_up(struct search *s, const char *used)
     json_t *answers, *question = json_pack("{s:s,s:O,s:b}", "patient", s->patient, "items",
                                            s->items, "compact", 1);
     char *why;
+    json_object_update(question, s->stated);
     (void)turn_ask(s->t, "lookup", question, &answers, &why);
     const struct ordered_book *book = o->orders(o->ctx);
     const struct fhir_found f = {.answer = json_array_get(answers, 0),
@@ -199,7 +235,7 @@ look_up(struct search *s, const char *used)
                                      book == NULL ? NULL : codemap_catalog(ordered_map(book))};
     if (f.answer == NULL) {
         fhir_refuse(s->t, 422, s->t->a->retry_s > 0 ? "throttled" : "processing", NULL,
-                    turn_reason(why));
+                    turn_reason(name_parameter(why)));
     } else {
         turn_body(s->t, FHIR_TYPE, fhir_found(&f));
     }
@@ -215,6 +251,7 @@ fhir_search(struct turn *t)
                        .items = json_array(),
                        .groups = json_array(),
                        .issues = json_array(),
+                       .stated = json_object(),
                        .count = SIZE_MAX};
     char *used = NULL, nobody[] = "";
     bool ok = read_form(&s, t->q->query) && (!t->q->post || read_form(&s, t->q->body)) &&
@@ -233,4 +270,5 @@ fhir_search(struct turn *t)
     json_decref(s.items);
     json_decref(s.groups);
     json_decref(s.issues);
+    json_decref(s.stated);
 }

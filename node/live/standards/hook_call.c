@@ -154,6 +154,24 @@ add_kept(const json_t *context, const char *from, const char *to, json_t *questi
     }
 }
 
+/* CDS Hooks has no member for a legal basis, so it comes in the call's extension `huren`. */
+static bool
+add_basis(const json_t *body, json_t *question)
+{
+    static const char *const names[] = {"basis", "consent_how", "consent_at",
+                                        "emergency_reason"};
+    const json_t *ours = json_object_get(json_object_get(body, "extension"), "huren");
+    size_t taken = 0;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        json_t *value = json_object_get(ours, names[i]);
+        if (json_is_string(value)) {
+            json_object_set(question, names[i], value);
+        }
+        taken += json_is_string(value) || json_is_null(value);
+    }
+    return ours == NULL || (json_is_object(ours) && taken == json_object_size(ours));
+}
+
 unsigned
 hook_read(const struct hook *hook, const json_t *body, const struct ordered_book *book,
           int64_t now_s, struct hook_call *out, const char **member, const char **why)
@@ -206,6 +224,15 @@ hook_read(const struct hook *hook, const json_t *body, const struct ordered_book
                   "card, with the system urn:oid:2.16.156.10011.1.3";
         return 412;
     }
+    if (!add_basis(body, out->question)) {
+        hook_call_free(out);
+        *member = "extension";
+        *why = "extension.huren is an object with the texts basis, consent_how, consent_at and "
+               "emergency_reason";
+        return 400;
+    }
+    json_object_set_new(out->question, "purpose",
+                        json_string(hook->orders ? "order" : "treatment"));
     add_kept(context, "userId", "person", out->question);
     add_kept(context, "encounterId", "encounter_id", out->question);
     return 0;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/live/access/basis_form.h"
 #include "node/live/api_input.h"
 #include "node/live/problem.h"
 #include "node/live/standards/caller.h"
@@ -63,7 +64,9 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
                       .order_count = h->order_count,
                       .source = o->institution,
                       .caller = caller_of(token)};
+    json_t *form = NULL;
     if (h->question != NULL) {
+        visit_recall(&t->site->visits, h->question, t->q->now_s);
         json_t *question = json_copy(h->question);
         json_object_set_new(question, "hurried", json_true()); /* lookup/cli/lookup.c */
         if (hook->orders) {
@@ -73,17 +76,24 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
         json_decref(question);
         c.answer = json_array_get(r.answers, 0);
         c.trouble = c.answer == NULL ? turn_reason(r.why) : NULL;
+        form = c.answer == NULL ? basis_form_for(t, h->question, r.why) : NULL;
+    }
+    if (form != NULL) {
+        c.trouble = _("The network's policy requires a legal basis or a named user. Open the "
+                      "link and state it, once for this visit.");
     }
     c.policy = o->policy(o->ctx);
     json_t *cards = cards_make(&c);
-    if (c.answer != NULL && json_array_size(cards) > 0) {
-        lookup_expand_rules(json_array_get(r.answers, 0)); /* for the page */
+    json_t *shown = form != NULL ? form : json_array_get(r.answers, 0);
+    if (shown != NULL && json_array_size(cards) > 0) {
+        lookup_expand_rules(shown); /* for the page */
         const char *id =
             live_launch_add(&t->site->sessions, token, t->q->chance, json_incref(h->question),
-                            json_incref((json_t *)(uintptr_t)c.answer), t->q->now_s);
+                            json_incref(shown), t->q->now_s);
         cards_link(cards, ticket_url(t, id, url));
     }
     give(t, cards == NULL ? NULL : json_pack("{s:o}", "cards", cards));
+    json_decref(form);
     site_reply_free(&r);
 }
 

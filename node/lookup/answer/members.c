@@ -278,6 +278,13 @@ static const struct answer_member charter[] = {
     {"policy", "The rules in force.", OR_NULL},
     {0}};
 
+static const struct answer_member basis[] = {
+    {"kind", "consent, treatment or emergency.", ALWAYS},
+    {"how", "How the consent was given: written, electronic, oral or guardian.", IF_ANY},
+    {"at", "When it was given.", IF_ANY, .form = ANSWER_TIME},
+    {"reason", "Why the patient could not consent in an emergency.", IF_ANY},
+    {0}};
+
 static const struct answer_member lookup[] = {
     {"at", "The moment for which it was decided.", ALWAYS, .form = ANSWER_TIME},
     {"items", "What became of each examination that was asked for, in that order.", ALWAYS},
@@ -299,6 +306,7 @@ static const struct answer_member lookup[] = {
      "With `critical`: the newest critical values of the last 7 days that are not in "
      "`results`.",
      IF_ANY},
+    {"basis", "The legal basis that was stated and logged.", IF_ANY},
     {"more_critical", "How many more such values or reports there are.", IF_ANY},
     {"more_covered", "How many more logs were searched by their digests.", IF_ANY},
     {"silent", "Members that did not answer in time: their results may be missing.", ALWAYS},
@@ -326,6 +334,7 @@ static const struct answer_object objects[] = {
       {&hr__item__descriptor, item},
       {&hr__report__descriptor, report},
       {&hr__answer__row__descriptor, row}}},
+    {"Basis", "The legal basis of a look-up.", {{&hr__answer__basis__descriptor, basis}}},
     {"Images", "Whose images they are.", {{&hr__answer__images__descriptor, images}}},
     {"Person",
      "A patient, as a report names him.",

@@ -1,6 +1,7 @@
 /* lookup/answer/warnings.c: the warnings of a look-up in words. */
 #include <stdio.h>
 
+#include "node/access/basis.h"
 #include "node/lookup/answer/show.h"
 #include "node/lookup/lookup.h"
 #include "proto/words.h"
@@ -18,6 +19,12 @@ static const char *const refusals[] = {
     [REASON_FULL] =
         N_("its store is full, and it cannot log what it would give; tell it, and ask "
            "again later"),
+    [REASON_DENIED + BASIS_MISSING] =
+        N_("its copy of the network's policy requires a legal basis; state one, and ask again"),
+    [REASON_DENIED + BASIS_NOT_ACCEPTED] =
+        N_("its copy of the network's policy does not accept this legal basis"),
+    [REASON_DENIED + BASIS_NO_USER] =
+        N_("its copy of the network's policy requires a named user; name one, and ask again"),
 };
 
 /* Warnings about the state of this home, by their number. */

@@ -28,7 +28,9 @@
 struct reply {
     struct hash asked;
     uint64_t asked_index;
-    uint8_t *entry; /* malloced */
+    struct basis_logged basis; /* as the question states it */
+    bool only_corrections;     /* see basis_only_corrections */
+    uint8_t *entry;            /* malloced */
     size_t entry_count;
     uint64_t index;
     uint8_t *raw; /* the records that are sent, each after its length (u32) */
@@ -126,6 +128,24 @@ take_key(struct answer *a, struct store_txn *txn, uint64_t leaf, struct reply *r
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* Whether the policy and the patient let the asker have a live result.  If not, *given says
+ * what the asker is told. */
+static enum status
+may_have(struct answer *a, struct store_txn *txn, uint64_t leaf, const struct reply *r,
+         bool *may, enum given *given)
+{
+    struct ledger_entry e;
+    bool withheld = false;
+    enum status st = engine_opted_out(a->network, txn, leaf, a->institution, &withheld);
+    *given = withheld ? GIVEN_HELD : GIVEN_NOT;
+    *may = st == STATUS_OK && !withheld;
+    if (*may && r->only_corrections) {
+        st = ledger_entry(txn, a->network->pub.id, leaf, &e);
+        *may = st == STATUS_OK && (e.replaces != NO_LEAF || e.follows != NO_LEAF);
+    }
+    return st == STATUS_NOT_YET ? STATUS_OK : st;
+}
+
 /* Append the record of a leaf, and its key if the report is held.  *given tells whether it
  * was appended. */
 static enum status
@@ -151,7 +171,12 @@ give(struct answer *a, struct store_txn *txn, const Hr__Leaf *leaf, struct reply
     if (st == STATUS_OK && !live) {
         return what_became(n, txn, leaf->index, given);
     }
-    if (st == STATUS_OK && held) {
+    bool may = false;
+    st = st == STATUS_OK ? may_have(a, txn, leaf->index, r, &may, given) : st;
+    if (!may) {
+        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    }
+    if (held) {
         st = take_key(a, txn, leaf->index, r, &held);
         if (st != STATUS_OK || held) {
             *given = GIVEN_HELD;
@@ -202,7 +227,9 @@ pack_refused(struct answer *a, struct reply *r, uint32_t reason)
     m.at_ms = (uint64_t)engine_now_ms();
     m.asked = (ProtobufCBinaryData){HASH_BYTES, r->asked.bytes};
     m.institution = a->institution;
-    m.reason = reason;
+    m.reason = reason < REASON_DENIED ? reason : REASON_FORBIDDEN;
+    m.denied = reason < REASON_DENIED ? 0 : reason - REASON_DENIED;
+    m.basis = basis_field(&r->basis);
     e.what_case = HR__EXCH_ENTRY__WHAT_REFUSED;
     e.refused = &m;
     return pack_entry(&e, r);
@@ -229,6 +256,7 @@ pack_answered(struct answer *a, struct store_txn *txn, const Hr__Asked *asked, s
     m.corrected = corrected;
     m.withdrawn = withdrawn;
     m.purpose = asked->purpose;
+    m.basis = basis_field(&r->basis);
     enum status st = STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && i < asked->n_leaves && i < LOOKUP_LEAVES_ASKED_MAX;
          i++) {
@@ -261,6 +289,19 @@ pack_answered(struct answer *a, struct store_txn *txn, const Hr__Asked *asked, s
     return st == STATUS_OK ? pack_entry(&e, r) : st;
 }
 
+/* Answer a member's question if the network's policy allows it. */
+static enum status
+pack_judged(struct answer *a, struct store_txn *txn, const Hr__Asked *asked, struct reply *r)
+{
+    struct charter_settings policy;
+    charter_settings(a->network->charter, &policy);
+    enum basis_denial denial = basis_judge(&policy, asked->basis);
+    r->basis = basis_copy(asked->basis);
+    r->only_corrections = basis_only_corrections(&policy, asked->basis);
+    return denial == BASIS_ALLOWED ? pack_answered(a, txn, asked, r)
+                                   : pack_refused(a, r, REASON_DENIED + denial);
+}
+
 /* Read one question and prepare its entry.  There is no entry if a->refused is set. */
 static enum status
 read_asked(struct answer *a, struct store_txn *txn, ProtobufCBinaryData bytes, struct reply *r)
@@ -289,7 +330,7 @@ read_asked(struct answer *a, struct store_txn *txn, ProtobufCBinaryData bytes, s
         } else if (a->full) {
             st = pack_refused(a, r, REASON_BUSY);
         } else {
-            st = pack_answered(a, txn, e->asked, r);
+            st = pack_judged(a, txn, e->asked, r);
         }
     }
     pb_close(&box);

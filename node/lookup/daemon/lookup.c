@@ -361,7 +361,9 @@ ask_holders(struct lookup_run *run)
     }
     for (size_t i = 0; i < run->holder_count; i++) {
         for (size_t k = 0; lookup_watchers[k] != NULL; k++) {
-            lookup_watchers[k]->holder(run->network, run->holders[i].institution);
+            if (lookup_watchers[k]->holder != NULL) {
+                lookup_watchers[k]->holder(run->network, run->holders[i].institution);
+            }
         }
     }
     ask_round(run);
@@ -385,6 +387,7 @@ engine_lookup_start(struct network *n, const struct call *call, struct call_sink
     }
     run->sink = sink;
     run->write = write;
+    run->automatic = write != engine_lookup_write_decided;
     run->english = words_english();
     pb_box_init(&run->memory);
     run->args = call->args;
@@ -462,8 +465,7 @@ take_records(struct lookup_run *run, struct lookup_holder *h, const Hr__Answered
                         a->withdrawn[i]->index, false);
     }
     for (size_t i = 0; i < a->n_held; i++) {
-        lookup_without(run->lookup, h->institution, a->held[i]->origin, a->held[i]->index,
-                       LOOKUP_MISSING);
+        lookup_restricted(run->lookup, h->institution, a->held[i]->origin, a->held[i]->index);
     }
     for (size_t i = 0; i < a->n_missing; i++) {
         lookup_overflowed(run->lookup, h->institution, a->missing[i]->origin,
@@ -505,7 +507,12 @@ was_refused(struct lookup_run *run, struct lookup_holder *h, uint32_t reason, bo
     h->reason = reason;
     for (size_t i = 0; i < run->lookup->leaf_count; i++) {
         const struct candidate *c = &run->lookup->leaves[i].c;
-        if (&run->holders[run->lookup->leaves[i].question] == h) {
+        if (&run->holders[run->lookup->leaves[i].question] != h) {
+            continue;
+        }
+        if (reason == REASON_HELD) {
+            lookup_restricted(run->lookup, h->institution, c->origin, c->leaf);
+        } else {
             lookup_without(run->lookup, h->institution, c->origin, c->leaf, LOOKUP_MISSING);
         }
     }
@@ -538,7 +545,11 @@ take_entry(struct network *n, uint32_t session, uint32_t request, const Hr__Look
         ok = take_records(run, h, e->answered, tell, raw);
         h->state = ok ? ASK_OVER : h->state;
     } else if (ok) {
-        was_refused(run, h, e->refused->reason, paid);
+        const Hr__Refused *r = e->refused;
+        was_refused(run, h,
+                    r->denied != 0 && r->denied <= BASIS_NO_USER ? REASON_DENIED + r->denied
+                                                                 : r->reason,
+                    paid);
     }
     pb_close(&box);
     return ok;

@@ -2,6 +2,7 @@
 #ifndef NODE_ENGINE_LOOKUP_H
 #define NODE_ENGINE_LOOKUP_H
 
+#include "node/access/basis.h"
 #include "node/engine/engine.h"
 #include "node/lookup/answer/answer.h"
 #include "node/lookup/daemon/state.h"
@@ -78,7 +79,10 @@ struct lookup_run {
     struct lookup_question question;
     struct lookup_paper paper; /* if question.paper points here */
     struct stated stated;
-    Hr__Kept kept; /* the texts of what entries name by hash */
+    bool automatic; /* the node asks by itself, for a corrected version */
+    struct basis basis;
+    struct basis_logged basis_logged; /* question.basis points here */
+    Hr__Kept kept;                    /* the texts of what entries name by hash */
     const char *items[LOOKUP_ITEMS_MAX];
     char value[IDENTIFIER_CHARS_MAX + 1];
     struct places_run *places;         /* NULL: nothing was asked there */
@@ -167,11 +171,19 @@ uint32_t engine_session(struct network *n, const char *institution);
 MUST_USE enum status engine_released(struct network *n, struct store_txn *txn, uint64_t leaf,
                                      const char *institution, int64_t now_s, bool *released);
 
-/* Other features follow a look-up without being known here.  node/parts.c lists them. */
+/* Whether the patient's opt-out keeps this result of ours from `institution`.  A release
+ * overrides it.  STATUS_NOT_YET: a restored node has not replayed its log, and cannot know. */
+MUST_USE enum status engine_opted_out(struct network *n, struct store_txn *txn, uint64_t leaf,
+                                      const char *institution, bool *withheld);
+
+/* Other features follow a look-up without being known here.  node/parts.c lists them.  Each
+ * hook may be NULL. */
 struct lookup_watcher {
     void (*holder)(struct network *n, const char *institution); /* it is about to be asked */
     void (*row)(struct network *n, const struct lookup *l, const struct lookup_leaf *leaf,
                 struct pb_arena *memory, Hr__Answer__Row *row);
+    /* Its decisions are being written; `entry` is the first of them. */
+    enum status (*decided)(const struct lookup_run *run, struct store_txn *txn, uint64_t entry);
 };
 extern const struct lookup_watcher *const lookup_watchers[];
 

@@ -81,8 +81,10 @@ add_results(struct answering *w)
                 o->row->own_limit_days = own_limit_days(w, r);
             }
             for (size_t k = 0; o->row != NULL && lookup_watchers[k] != NULL; k++) {
-                lookup_watchers[k]->row(w->run->network, l, &l->leaves[r->leaf], w->memory,
-                                        o->row);
+                if (lookup_watchers[k]->row != NULL) {
+                    lookup_watchers[k]->row(w->run->network, l, &l->leaves[r->leaf], w->memory,
+                                            o->row);
+                }
             }
             correction_answer_result(w->run, r, o);
             w->a.results[w->a.n_results++] = o;
@@ -505,6 +507,12 @@ engine_lookup_answer(struct lookup_run *run)
     w.a.all = run->question.all;
     w.a.older_left_out = (uint32_t)run->lookup->older_left_out;
     w.a.unread = run->question.all ? (uint32_t)run->lookup->left_out : 0;
+    Hr__Answer__Basis basis = HR__ANSWER__BASIS__INIT;
+    basis.kind = (char *)(uintptr_t)basis_kind_name(run->basis.kind);
+    basis.how = (char *)(uintptr_t)basis_how_name(run->basis.how);
+    basis.at = run->basis.consent_s;
+    basis.reason = (char *)(uintptr_t)run->basis.reason;
+    w.a.basis = run->basis.kind == BASIS_NONE ? NULL : &basis;
     critical_list(run->lookup, &w.a);
     add_results(&w);
     correction_answer_list(run, &w.a);

@@ -279,6 +279,11 @@ engine_lookup_write_decided(struct store_txn *txn, void *ctx)
     st = st == STATUS_OK ? write_rows(w, false) : st;
     st = st == STATUS_OK ? write_rows(w, true) : st;
     st = st == STATUS_OK && w->first == UINT64_MAX ? write_one_decided(w, NULL, NULL) : st;
+    for (size_t i = 0; st == STATUS_OK && lookup_watchers[i] != NULL; i++) {
+        if (lookup_watchers[i]->decided != NULL) {
+            st = lookup_watchers[i]->decided(run, txn, w->first);
+        }
+    }
     q->visit_hash = (struct view){NULL, 0};
     sodium_memzero(w, sizeof *w);
     free(w);

@@ -132,6 +132,31 @@ engine_identifier(const struct network *n, const char *type, const char *value,
                                            : _("is of no type that is looked up by");
 }
 
+/* Read the legal basis, and judge it as the issuers will. */
+static bool
+read_basis(struct lookup_run *run)
+{
+    static const uint8_t no_hash[SHORT_HASH_BYTES];
+    struct charter_settings policy;
+    struct basis_fault fault;
+    bool ok = basis_read(run->args, (int64_t)(run->at_ms / 1000), &run->basis, &fault);
+    if (ok) {
+        run->basis.kind = run->automatic ? BASIS_CORRECTION : run->basis.kind;
+        struct basis_logged b = basis_log(&run->basis, no_hash, run->stated.person[0] != '\0');
+        charter_settings(run->network->charter, &policy);
+        enum basis_denial denial = basis_judge(&policy, basis_field(&b));
+        ok = denial == BASIS_ALLOWED;
+        if (!ok) {
+            basis_explain(&policy, denial, &fault);
+        }
+    }
+    if (!ok) {
+        engine_note(run->sink, CALL_OPTION, "{s:s,s:s}", "option", fault.option, "why",
+                    fault.why);
+    }
+    return ok;
+}
+
 bool
 engine_lookup_question(struct lookup_run *run)
 {
@@ -162,7 +187,7 @@ engine_lookup_question(struct lookup_run *run)
     q->encounter = e == NULL ? 0 : e->value;
     q->order = read_part(run, "order", &hr__decision__order__descriptor);
     q->doctor = read_part(run, "doctor", &hr__decision__doctor__descriptor);
-    if (!engine_stated(run->network, a, &run->stated, run->sink)) {
+    if (!engine_stated(run->network, a, &run->stated, run->sink) || !read_basis(run)) {
         return false;
     }
     json_t *at = json_object_get(a, "at");
@@ -209,7 +234,13 @@ engine_lookup_hash(struct lookup_run *run)
     if (q->paper != NULL) {
         kept_hash(run->salt, run->paper.words, run->paper.hash);
     }
+    uint8_t reason[SHORT_HASH_BYTES];
+    kept_hash(run->salt, run->basis.reason, reason);
+    run->basis_logged = basis_log(&run->basis, reason, s->person[0] != '\0');
+    q->basis = basis_field(&run->basis_logged);
     hr__kept__init(&run->kept);
+    run->kept.consent_at = run->basis.consent_s;
+    run->kept.emergency_reason = (char *)(uintptr_t)run->basis.reason;
     run->kept.type = (char *)(uintptr_t)q->type;
     run->kept.value = (char *)(uintptr_t)q->value;
     run->kept.items = (char **)(uintptr_t)q->items;
@@ -241,6 +272,7 @@ engine_lookup_asked(struct lookup_run *run, struct lookup_holder *h,
     a.n_leaves = count;
     a.encounter = stated_hash(&run->stated, KEPT_ENCOUNTER);
     a.purpose = run->stated.purpose;
+    a.basis = run->question.basis;
     e.what_case = HR__EXCH_ENTRY__WHAT_ASKED;
     e.asked = &a;
     uint8_t bytes[ENTRY_BYTES_MAX];

@@ -59,6 +59,8 @@ struct outcome_run {
     char new_value[CORRECTION_VALUE_CHARS]; /* of a corrected value that was refused, */
     char item[ITEM_NAME_BYTES];             /* and the name of its item */
     char accepted[512];                     /* the codes that the rules accept */
+    bool same_person;                       /* who made the look-up records the outcome */
+    char person[KEPT_NAME_CHARS_MAX + 1];
     const char *type; /* of the patient whom all decisions must concern; NULL: any */
     char value[IDENTIFIER_CHARS_MAX + 1];
     size_t count;
@@ -164,6 +166,10 @@ read_decided(struct outcome_run *run, struct outcome_one *one, const struct deci
     }
     note_entry(one, d);
     note_whose(one, e, d->kept);
+    if (run->same_person && run->stated.person[0] == '\0' && d->kept != NULL) {
+        snprintf(run->person, sizeof run->person, "%s", d->kept->person);
+        stated_set_person(run->network, &run->stated, run->person);
+    }
     return judge_reasons(run, one, e);
 }
 
@@ -552,6 +558,7 @@ engine_outcome_call(struct network *n, const struct call *call, struct call_sink
         return;
     }
     run->anyway = json_flag(call->args, "anyway");
+    run->same_person = json_flag(call->args, "same_person");
     enum call_reason wrong = read_what(run, call->args);
     const bool well_formed = wrong == CALL_REASON_COUNT;
     wrong = well_formed ? check_decisions(run, call->args) : wrong;

@@ -22,6 +22,7 @@
 #include "node/lookup/released.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/journal/grants.h"
+#include "node/publish/journal/opt_out.h"
 #include "node/publish/returned.h"
 #include "proto/bigend.h"
 #include "proto/patient/identifier.h"
@@ -55,6 +56,22 @@ engine_released(struct network *n, struct store_txn *txn, uint64_t leaf,
     /* A grant in a backup may have been revoked since. */
     *released = until_s > now_s && engine_is_rebuilt(n, txn);
     return st;
+}
+
+enum status
+engine_opted_out(struct network *n, struct store_txn *txn, uint64_t leaf,
+                 const char *institution, bool *withheld)
+{
+    uint64_t pending;
+    bool released = false;
+    enum status st = opt_out_covers(txn, n->name, n->pub.id, leaf, withheld);
+    if (st == STATUS_OK && *withheld) {
+        st = engine_released(n, txn, leaf, institution, engine_now_ms() / 1000, &released);
+        *withheld = !released;
+        return st;
+    }
+    st = st == STATUS_OK ? returned_pending(txn, n->name, &pending) : st;
+    return st == STATUS_OK && pending != NO_LEAF ? STATUS_NOT_YET : st;
 }
 
 static void
@@ -141,8 +158,10 @@ release_all(struct release_run *run, struct store_txn *txn)
                                token_quarter_of_day(today) + 1, keys, &found)) == STATUS_OK) {
         for (size_t i = 0; st == STATUS_OK && i < found.count; i++) {
             const struct candidate *c = &found.at[i];
-            if (c->log == n->pub.id && c->held && c->state == CANDIDATE_LIVE) {
-                st = release_one(run, txn, c, keys);
+            bool held = c->held;
+            if (c->log == n->pub.id && c->state == CANDIDATE_LIVE) {
+                st = held ? STATUS_OK : opt_out_covers(txn, n->name, c->log, c->leaf, &held);
+                st = st == STATUS_OK && held ? release_one(run, txn, c, keys) : st;
             }
         }
         for (size_t i = 0; st == STATUS_OK && run->withdraw && i < found.count; i++) {

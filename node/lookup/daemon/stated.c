@@ -70,6 +70,13 @@ hash_texts(struct network *n, struct stated *s)
     }
 }
 
+void
+stated_set_person(struct network *n, struct stated *s, const char *person)
+{
+    s->person = person;
+    hash_texts(n, s);
+}
+
 bool
 engine_stated(struct network *n, const json_t *args, struct stated *out, struct call_sink *sink)
 {
@@ -98,6 +105,7 @@ engine_stated(struct network *n, const json_t *args, struct stated *out, struct 
     if (!read_id(args, "person_id", &out->person)) {
         return complain(sink, "--person", too_long);
     }
+    out->person = text_trim(text_view(out->person)).count == 0 ? "" : out->person;
     hash_texts(n, out);
     return true;
 }

@@ -19,6 +19,9 @@ struct stated {
 bool engine_stated(struct network *n, const json_t *args, struct stated *out,
                    struct call_sink *sink);
 
+/* Name the person afterwards.  `person` must live as long as `s`. */
+void stated_set_person(struct network *n, struct stated *s, const char *person);
+
 /* Opened.why of log.proto. */
 enum {
     OPENED_SAMPLE = 1,
@@ -26,7 +29,10 @@ enum {
     OPENED_IMAGES = 3,    /* of others */
     OPENED_IMAGES_TO = 4, /* ours, to others */
     OPENED_IMAGE_KEPT = 5,
-    OPENED_IMAGES_COPIED = 6 /* ours, by others */
+    OPENED_IMAGES_COPIED = 6, /* ours, by others */
+    OPENED_REVIEWED = 7,      /* an emergency access */
+    OPENED_OPTED_OUT = 8,     /* a patient, whom only the kept texts name */
+    OPENED_OPTED_IN = 9
 };
 
 /* The name of a purpose; NULL: it has none. */

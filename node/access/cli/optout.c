@@ -1,0 +1,51 @@
+/* access/cli/optout.c: huren optout. */
+#include "node/commands/answer.h"
+#include "node/net/call.h"
+#include "proto/json/json_read.h"
+#include "proto/words.h"
+
+static const char usage[] =
+    N_("wants out, in or status, and --patient TYPE:VALUE; huren optout --help");
+
+static void
+show(struct cli *cli, const json_t *o, void *ctx)
+{
+    (void)ctx;
+    if (json_flag(o, "opted_out")) {
+        cli_print(
+            cli, "opted out since %s: this hospital restricts all present and future results\n",
+            json_text(o, "since"));
+    } else {
+        cli_print(cli, "not opted out: this hospital shares the patient's results\n");
+    }
+    cli_print(cli, "  identifiers: %lld; current reports: %lld, of which restricted: %lld\n",
+              (long long)json_number(o, "identifiers"), (long long)json_number(o, "reports"),
+              (long long)json_number(o, "restricted"));
+    if (json_number(o, "copied") > 0) {
+        cli_print(cli,
+                  "  NOT RESTRICTED: %lld reports that others may still read; repeat huren "
+                  "optout out\n",
+                  (long long)json_number(o, "copied"));
+    }
+    if (json_number(o, "unknown") > 0) {
+        cli_print(cli,
+                  "  not counted: %lld reports that the laboratory has not resent since the "
+                  "restore\n",
+                  (long long)json_number(o, "unknown"));
+    }
+}
+
+int
+answer_optout(struct cli *cli, const struct ask *a, const json_t *question)
+{
+    if (json_object_get(question, "patient") == NULL) {
+        return cli_error(cli, CLI_TROUBLE, "%s", _(usage));
+    }
+    return call_run_shown(cli, "optout", question_arguments(cli, a, question), show, NULL);
+}
+
+int
+cmd_optout(struct cli *cli, int argc, char **argv)
+{
+    return question_run(cli, answer_optout, usage, argc, argv);
+}

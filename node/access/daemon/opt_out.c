@@ -1,0 +1,131 @@
+/* access/daemon/opt_out.c: takes a patient's opt-out or opt-in (publish/opt_out_act.h).
+ *
+ * Call "optout", args {network?, action: status|out|in, type, value, person_id?}: the state
+ * afterwards. */
+#include "node/publish/opt_out_act.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/lookup/daemon/lookup.h"
+#include "node/publish/daemon/publishing.h"
+
+struct opting {
+    struct job job;
+    struct network *network;
+    struct call_sink *sink;
+    enum opt_out_action action;
+    char type[IDENTIFIER_CHARS_MAX + 1], value[IDENTIFIER_CHARS_MAX + 1];
+    struct stated stated;
+    struct opt_out_state state;
+};
+
+/* Log who changed it, so that the patient's list of accesses shows it. */
+static enum status
+log_change(struct opting *o, struct store_txn *txn)
+{
+    struct network *n = o->network;
+    uint8_t salt[STORE_SALT_BYTES];
+    uint64_t index;
+    Hr__Opened m = HR__OPENED__INIT;
+    Hr__ExchEntry e = HR__EXCH_ENTRY__INIT;
+    Hr__Kept kept = HR__KEPT__INIT;
+    m.at_ms = (uint64_t)engine_now_ms();
+    m.institution = n->engine->institution;
+    m.why = o->action == OPT_OUT ? OPENED_OPTED_OUT : OPENED_OPTED_IN;
+    e.what_case = HR__EXCH_ENTRY__WHAT_OPENED;
+    e.opened = &m;
+    kept.type = o->type;
+    kept.value = o->value;
+    kept.person = (char *)(uintptr_t)o->stated.person;
+    randombytes_buf(salt, sizeof salt);
+    enum status st = engine_exch_log(n, txn, &e, &index);
+    return st == STATUS_OK ? kept_put(txn, n->ledger_key, n->exch.id, index, salt, &kept) : st;
+}
+
+static enum status
+write_opting(struct store_txn *txn, void *ctx)
+{
+    struct opting *o = ctx;
+    struct publisher *p;
+    struct charter_settings settings;
+    Hr__Identifier id = HR__IDENTIFIER__INIT;
+    id.type = o->type;
+    id.value = o->value;
+    charter_settings(o->network->charter, &settings);
+    enum status st = engine_publisher(o->network, txn, &p);
+    if (st == STATUS_OK) {
+        st = opt_out_act(p, &id, o->action, settings.replication == CHARTER_FULL, &o->state);
+    }
+    return st == STATUS_OK && o->state.changed ? log_change(o, txn) : st;
+}
+
+static void
+opting_free(struct opting *o)
+{
+    sodium_memzero(o, sizeof *o);
+    free(o);
+}
+
+static void
+opting_done(void *ctx, enum status st)
+{
+    struct opting *o = ctx;
+    const struct opt_out_state *s = &o->state;
+    char why[ENGINE_ROOM_CHARS];
+    if (st != STATUS_OK) {
+        engine_fail(o->sink, CALL_NOT_CHANGED, "{s:s}", "why",
+                    engine_why(o->network->engine, st, why));
+        opting_free(o);
+        return;
+    }
+    o->network->exch.dirty = o->network->exch.dirty || s->changed;
+    engine_answer(o->sink, json_pack("{s:s,s:b,s:o,s:b,s:I,s:I,s:I,s:I,s:I}", "network",
+                                     o->network->name, "opted_out", s->since_s != 0, "since",
+                                     engine_recall_time((uint64_t)s->since_s * 1000), "changed",
+                                     s->changed, "identifiers", (json_int_t)s->identifiers,
+                                     "reports", (json_int_t)s->reports, "restricted",
+                                     (json_int_t)s->restricted, "copied", (json_int_t)s->copied,
+                                     "unknown", (json_int_t)s->unknown));
+    o->sink->done(o->sink->ctx, 0);
+    opting_free(o);
+}
+
+static void
+opt_out_call(struct network *n, const struct call *call, struct call_sink *sink)
+{
+    const char *type = json_text(call->args, "type"), *action = json_text(call->args, "action");
+    if (!engine_may_publish(n, sink)) {
+        return; /* the opt-out is recorded in the publication log */
+    }
+    struct opting *o = calloc(1, sizeof *o);
+    if (o == NULL) {
+        engine_fail(sink, CALL_NO_MEMORY, "{}");
+        return;
+    }
+    o->network = n;
+    o->sink = sink;
+    o->action = strcmp(action, "out") == 0  ? OPT_OUT
+                : strcmp(action, "in") == 0 ? OPT_IN
+                                            : OPT_OUT_STATUS;
+    const char *why =
+        strlen(type) >= sizeof o->type
+            ? ""
+            : engine_identifier(n, type, json_text(call->args, "value"), o->value);
+    if (why != NULL) {
+        engine_fail(sink, CALL_PATIENT_NUMBER, "{s:s}", "why", why);
+        opting_free(o);
+    } else if (!engine_stated(n, call->args, &o->stated, sink)) {
+        sink->done(sink->ctx, 2);
+        opting_free(o);
+    } else {
+        memcpy(o->type, type, strlen(type) + 1);
+        engine_write(n->engine, &o->job, STORE_EXCHANGE, 1024 * 1024, write_opting, opting_done,
+                     o);
+    }
+}
+
+static const struct part_call calls[] = {{"optout", .network = opt_out_call}, {0}};
+
+const struct part engine_opt_out_part = {.calls = calls};

@@ -1,0 +1,151 @@
+/* live/access/clerk.c: a clerk records a patient's opt-out, and prints who looked at the
+ * results. The patient's number travels in forms only, never in a URL. */
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/live/access/routes.h"
+#include "node/live/turn.h"
+#include "proto/json/json_read.h"
+#include "proto/words.h"
+
+enum { TYPE_CHARS = 8, NUMBER_CHARS = 72, NUMBER_SHOWN = 4 };
+
+struct whom {
+    char type[TYPE_CHARS], number[NUMBER_CHARS];
+    char patient[TYPE_CHARS + NUMBER_CHARS];
+    char user[LIVE_USER_CHARS];
+};
+
+static void
+put_search(struct page *p, const struct live_session *s)
+{
+    page_html(p,
+              "<div class=screen><h2>%s</h2><p class=note>%s</p><form class=ask method=post "
+              "action=/access/patient>",
+              _("Patient's rights"),
+              _("Check the patient's document first. You can then print who looked at the "
+                "results, or record that the patient refuses sharing."));
+    html_proof(p, s);
+    page_html(p, "<label class=short>%s<select name=type>", _("Document"));
+    for (size_t i = 0; html_card(i) != NULL; i++) {
+        page_html(p, "<option value=%s>%s", html_card(i), html_card_name(html_card(i)));
+    }
+    page_html(p,
+              "</select></label><label>%s<input name=number required maxlength=64 "
+              "autocomplete=off spellcheck=false></label><button>%s</button></form></div>",
+              _("Its number"), _("Show"));
+}
+
+void
+clerk_get(struct turn *t)
+{
+    struct page p = {0};
+    turn_begin(t, &p, _("Patient's rights"));
+    put_search(&p, t->session);
+    turn_page(t, &p);
+}
+
+static void
+put_state(struct page *p, const json_t *state)
+{
+    if (json_flag(state, "opted_out")) {
+        page_html(p, "%s", _("The patient refuses that this hospital shares results, since "));
+        html_time(p, json_text(state, "since"));
+    } else {
+        page_html(p, "%s", _("This hospital shares the patient's results within the network."));
+    }
+}
+
+static void
+put_choice(struct page *p, const struct live_session *s, const struct whom *w,
+           const json_t *state)
+{
+    const bool out = json_flag(state, "opted_out");
+    page_html(p, "<article class=\"screen %s\"><p class=verdict role=status>",
+              out ? "barred" : "should");
+    put_state(p, state);
+    page_put(p, "</p><p class=note>");
+    page_html(p, _("Current reports: %lld, of which restricted: %lld."),
+              (long long)json_number(state, "reports"),
+              (long long)json_number(state, "restricted"));
+    page_html(p, " %s</p>", _("This holds for this hospital only."));
+    if (json_number(state, "copied") > 0) {
+        page_html(p, "<p class=alert>%s</p>",
+                  _("Others may still read some reports. Ask the IT department to run huren "
+                    "optout out."));
+    }
+    page_put(p, "<form method=post action=/access/patient>");
+    html_proof(p, s);
+    page_html(p,
+              "<input type=hidden name=type value=\"%s\"><input type=hidden name=number "
+              "value=\"%s\"><p class=do><button class=second name=do value=%s>%s</button></p>"
+              "</form></article>",
+              w->type, w->number, out ? "in" : "out",
+              out ? _("The patient allows sharing again") : _("The patient refuses sharing"));
+}
+
+/* The sheet for the patient.  `table` is finished HTML. */
+static void
+put_sheet(struct page *p, const struct turn *t, const struct whom *w, const json_t *state,
+          const char *table)
+{
+    char now[CHARTER_TIME_CHARS];
+    size_t count = strlen(w->number);
+    charter_time_text(t->q->now_s, now);
+    page_html(
+        p, "<p class=\"note screen\">%s</p><section class=sheet><h2>%s</h2><p>%s · %s %s%s · ",
+        _("Press Ctrl+P to print this sheet for the patient (A4)."),
+        _("Who looked at my results"), t->site->options.institution, html_card_name(w->type),
+        _("Number ending in "), w->number + (count > NUMBER_SHOWN ? count - NUMBER_SHOWN : 0));
+    html_time(p, now);
+    page_put(p, "</p><p>");
+    if (state != NULL) {
+        put_state(p, state);
+    }
+    page_put(p, "</p>");
+    page_markup(p, table);
+    page_html(p, "<p class=signed><span>%s%s</span><span>%s</span></p></section>",
+              _("Issued by: "), w->user, _("Seal:"));
+}
+
+void
+clerk_post(struct turn *t)
+{
+    struct whom w;
+    struct page p = {0};
+    char action[8], *why;
+    turn_field(t, "type", w.type, sizeof w.type);
+    turn_field(t, "number", w.number, sizeof w.number);
+    turn_field(t, "do", action, sizeof action);
+    snprintf(w.patient, sizeof w.patient, "%s:%s", w.type, w.number);
+    snprintf(w.user, sizeof w.user, "%s", t->session->user);
+    json_t *states =
+        turn_list(t, "optout",
+                  json_pack("{s:s,s:s,s:s}", "action", action[0] == '\0' ? "status" : action,
+                            "patient", w.patient, "person", w.user),
+                  &why);
+    const json_t *state = json_array_get(states, 0);
+    struct site_reply who =
+        TURN_SERVICE(t, SITE_TEXT, audit_who_table(t->cli, w.patient, w.user));
+    if (t->session == NULL) {
+        turn_go(t, "/");
+    } else {
+        t->a->status = why == NULL && who.code == 0 ? 200 : 422;
+        turn_begin(t, &p, _("Patient's rights"));
+        put_search(&p, t->session);
+        html_why(&p, why != NULL || who.code == 0 ? why : turn_reason(who.why));
+        if (state != NULL) {
+            put_choice(&p, t->session, &w, state);
+        }
+        if (who.code == 0 && who.text != NULL) {
+            put_sheet(&p, t, &w, state, who.text);
+        }
+        turn_page(t, &p);
+    }
+    site_reply_free(&who);
+    json_decref(states);
+    free(why);
+    sodium_memzero(&w, sizeof w);
+}

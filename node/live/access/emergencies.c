@@ -1,0 +1,129 @@
+/* live/access/emergencies.c: the review list of emergency accesses. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "node/live/access/routes.h"
+#include "node/live/turn.h"
+#include "proto/json/json_read.h"
+#include "proto/words.h"
+
+enum { ID_CHARS = 48, FIELD_CHARS = 2048, REVIEWED_SHOWN = 100 };
+
+static void
+put_head(struct page *p)
+{
+    page_html(
+        p, "<table class=accesses><thead><tr><td><th>%s<th>%s<th>%s<th>%s<th>%s<th>%s</thead>",
+        _("Time"), _("User"), _("Patient"), _("Visit"), _("Reason"), _("Review"));
+}
+
+static void
+put_row(struct page *p, const json_t *o, bool open)
+{
+    page_put(p, "<tr><td>");
+    if (open) {
+        page_html(p, "<input type=checkbox name=id value=\"%s\" aria-label=\"%s\">",
+                  json_text(o, "id"), json_text(o, "at"));
+    }
+    page_put(p, "<td>");
+    html_time(p, json_text(o, "at"));
+    page_html(p, "<td>%s<td>%s<td>%s<td>%s<td>", json_text(o, "person"),
+              json_text(o, "patient"), json_text(o, "encounter_id"),
+              json_flag(o, "erased") ? _("The patient's data were erased.")
+                                     : json_text(o, "reason"));
+    if (open) {
+        page_html(p, "<span class=open>%s</span>", _("TO BE REVIEWED"));
+    } else {
+        html_time(p, json_text(o, "reviewed_at"));
+        page_html(p, " %s<br><small>%s</small>", json_text(o, "reviewed_by"),
+                  json_text(o, "review_note"));
+    }
+}
+
+/* The first `count` rows of the list are open. */
+static void
+put_open(struct page *p, const struct live_session *s, const json_t *list, size_t count)
+{
+    size_t all = count + (size_t)json_number(json_array_get(list, count - 1), "not_listed");
+    page_put(p, "<p class=note>");
+    page_html(p, _("Waiting for review: %zu. The oldest come first."), all);
+    page_put(p, "</p><form method=post action=/access/emergencies>");
+    html_proof(p, s);
+    put_head(p);
+    for (size_t i = 0; i < count && i < ASK_TEXTS_MAX; i++) {
+        put_row(p, json_array_get(list, i), true);
+    }
+    page_put(p, "</table><div class=ask>");
+    if (s->user[0] == '\0') {
+        page_html(p, "<label class=short>%s<input name=person required maxlength=21></label>",
+                  _("Your staff number"));
+    }
+    page_html(p,
+              "<label class=long>%s<input name=note maxlength=160></label><button>%s</button>"
+              "</div></form>",
+              _("Review note"), _("Mark the ticked ones as reviewed"));
+}
+
+void
+emergencies_get(struct turn *t)
+{
+    struct page p = {0};
+    char *why;
+    size_t open = 0;
+    json_t *list = turn_list(t, "emergency", json_pack("{s:b}", "all", 1), &why);
+    const size_t count = json_array_size(list);
+    while (open < count && json_text(json_array_get(list, open), "reviewed_at")[0] == '\0') {
+        open++;
+    }
+    turn_begin(t, &p, _("Emergency accesses"));
+    page_html(&p, "<h2>%s</h2>", _("Emergency accesses"));
+    html_why(&p, why);
+    if (open > 0 && t->session != NULL) {
+        put_open(&p, t->session, list, open);
+    } else if (why == NULL) {
+        page_html(&p, "<p class=done role=status>%s</p>",
+                  _("No emergency access waits for review."));
+    }
+    if (count > open) {
+        page_html(&p, "<h2>%s</h2>", _("The newest that were reviewed"));
+        put_head(&p);
+        for (size_t i = count; i > open && count - i < REVIEWED_SHOWN; i--) {
+            put_row(&p, json_array_get(list, i - 1), false);
+        }
+        page_put(&p, "</table>");
+    }
+    turn_page(t, &p);
+    json_decref(list);
+    free(why);
+}
+
+void
+emergencies_post(struct turn *t)
+{
+    char id[ID_CHARS], note[FIELD_CHARS], person[FIELD_CHARS], *why;
+    json_t *ids = json_array();
+    snprintf(t->back, sizeof t->back, "/access/emergencies");
+    while (json_array_size(ids) <= ASK_TEXTS_MAX &&
+           live_form_value(t->q->body, "id", json_array_size(ids), id, sizeof id) != NULL &&
+           json_array_append_new(ids, json_string(id)) == 0) {
+    }
+    if (json_array_size(ids) == 0) {
+        json_decref(ids);
+        turn_say(t, 400, _("Tick the accesses that you have reviewed."));
+        return;
+    }
+    const char *user = t->session->user[0] != '\0'
+                           ? t->session->user
+                           : turn_field(t, "person", person, sizeof person);
+    json_decref(
+        turn_list(t, "emergency",
+                  json_pack("{s:s,s:o,s:s,s:s}", "action", "review", "ids", ids, "person", user,
+                            "note", turn_field(t, "note", note, sizeof note)),
+                  &why));
+    if (why != NULL) {
+        turn_say(t, 422, why);
+    } else {
+        turn_go(t, "/access/emergencies");
+    }
+    free(why);
+}

@@ -1,0 +1,83 @@
+#include "node/live/access/visits.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "proto/json/json_read.h"
+#include "proto/text.h"
+
+static void
+key_of(const json_t *question, int64_t now_s, struct hash *out)
+{
+    char day[CHARTER_DATE_CHARS];
+    struct hash whose, which;
+    const char *visit = json_text(question, "encounter_id");
+    charter_date(now_s, day);
+    sha256_3(text_view(json_text(question, "patient")), text_view("\n"),
+             text_view(json_text(question, "person")), &whose);
+    sha256_3(text_view(json_text(question, "network")), text_view("\n"),
+             text_view(visit[0] == '\0' ? day : visit), &which);
+    sha256_3((struct view){whose.bytes, HASH_BYTES}, (struct view){which.bytes, HASH_BYTES},
+             text_view(""), out);
+}
+
+static size_t
+find(const struct visits *all, const struct hash *key)
+{
+    size_t i = 0;
+    while (i < all->count && !hash_equal(&all->at[i].key, key)) {
+        i++;
+    }
+    return i;
+}
+
+void
+visit_state(json_t *question, enum basis_kind kind, enum basis_how how, const char *reason,
+            int64_t stated_s)
+{
+    char at[CHARTER_TIME_CHARS];
+    json_object_del(question, "consent_how");
+    json_object_del(question, "consent_at");
+    json_object_del(question, "emergency_reason");
+    json_object_set_new(question, "basis", json_string(basis_kind_name(kind)));
+    if (kind == BASIS_CONSENT) {
+        charter_time_text(stated_s, at);
+        json_object_set_new(question, "consent_how", json_string(basis_how_name(how)));
+        json_object_set_new(question, "consent_at", json_string(at));
+    } else if (kind == BASIS_EMERGENCY) {
+        json_object_set_new(question, "emergency_reason", json_string(reason));
+    }
+}
+
+void
+visit_remember(struct visits *all, const json_t *question, int64_t now_s)
+{
+    struct visit v = {.stated_s = now_s,
+                      .kind = basis_kind_named(json_text(question, "basis")),
+                      .how = basis_how_named(json_text(question, "consent_how"))};
+    snprintf(v.reason, sizeof v.reason, "%s", json_text(question, "emergency_reason"));
+    key_of(question, now_s, &v.key);
+    size_t i = find(all, &v.key);
+    if (i == all->count) {
+        i = all->next;
+        all->next = (all->next + 1) % VISITS_MAX;
+        all->count += all->count < VISITS_MAX;
+    }
+    all->at[i] = v;
+}
+
+void
+visit_recall(const struct visits *all, json_t *question, int64_t now_s)
+{
+    struct hash key;
+    if (all->count == 0 || json_text(question, "basis")[0] != '\0') {
+        return;
+    }
+    key_of(question, now_s, &key);
+    size_t i = find(all, &key);
+    const struct visit *v = &all->at[i];
+    if (i < all->count &&
+        now_s - v->stated_s < (v->kind == BASIS_EMERGENCY ? VISIT_EMERGENCY_S : VISIT_S)) {
+        visit_state(question, v->kind, v->how, v->reason, v->stated_s);
+    }
+}

@@ -1,0 +1,447 @@
+"""The checks of consent.sh and consent_all.sh: basis, policy, opt-out and interface on real nodes.
+
+usage: consent.py ALLIANCE WORK [mixed]     mixed: h3 and the regulator run an earlier release
+"""
+import csv
+import datetime
+import glob
+import gzip
+import html
+import http.client
+import itertools
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import time
+import urllib.parse
+
+import messages
+
+A, WORK = sys.argv[1:3]
+OLD = sys.argv[3:] == ["mixed"]
+HUREN = os.environ["HUREN"]
+REASON = "意识不清<b>无家属</b>"
+WHEN = (messages.BEGUN - datetime.timedelta(minutes=5)).isoformat(timespec="seconds")
+STATED = {None: {}, "treatment": {"basis": "treatment"},
+          "consent": {"basis": "consent", "consent_how": "written", "consent_at": WHEN},
+          "emergency": {"basis": "emergency", "emergency_reason": REASON}}
+ALLOWED = {**STATED["consent"], "person": "D1"}
+failed = 0
+visits = itertools.count()
+
+
+def check(what, good, seen=""):
+    global failed
+    if not good:
+        failed += 1
+        print(f"FAILED: {what}: {str(seen)[:1500]}", flush=True)
+
+
+def until(what, probe, want):
+    end = time.monotonic() + 60
+    while (got := probe()) != want and time.monotonic() < end:
+        time.sleep(0.1)
+    check(what, got == want, f"{got}, expected {want}")
+
+
+def run(home, *args):
+    return subprocess.run([HUREN, "--home", f"{A}/{home}", *args], capture_output=True, text=True, cwd=f"{A}/authority")
+
+
+def must(home, *args):
+    r = run(home, *args)
+    check(f"{home}: {args[:2]}", r.returncode == 0, r.stdout + r.stderr)
+    return r.stdout
+
+
+def rows(home, *args):
+    return [json.loads(line) for line in must(home, "--json", *args).splitlines()]
+
+
+def daemon(verb, home):
+    subprocess.run(["scripts/alliance.sh", verb, f"{A}/{home}"], check=True)
+
+
+def network(home):
+    return rows(home, "status")[0]["networks"][0]
+
+
+def spread(issuer="h1", readers=("h2",)):
+    def size(home):
+        return [log["size"] for log in network(home)["logs"] if log["origin"].endswith(issuer + "/pub")]
+    for home in readers:
+        until(f"{home} has the log of {issuer}", lambda: size(home), size(issuer))
+
+
+def patient(n):
+    return "RI:" + messages.card(n)
+
+
+def publish(n, tag, value="4.10", *, home="h1", pid=None, status="F", hold=False, days=2):
+    class Options:
+        charset = "utf-8"
+    o = Options()
+    o.tag, o.value, o.status, o.days = tag, value, status, days
+    text = messages.message(n, o)
+    if pid:
+        text = text.replace(f"{messages.card(n)}^^^^NI", pid)
+    with open(f"{WORK}/message.hl7", "w", encoding="utf-8", newline="") as f:
+        f.write(text)
+    must(home, "import", *["--hold"] * hold, f"{WORK}/message.hl7")
+
+
+def options(stated):
+    return [f"--{name.replace('_', '-')}={value}" for name, value in stated.items()]
+
+
+def look(who, stated=ALLOWED, home="h2"):
+    return run(home, "--json", "lookup", "--patient", who, "--item", "LAB.K", *options(stated))
+
+
+def sees(what, who, want, home="h2", stated=ALLOWED):
+    def probe():
+        r = look(who, stated, home)
+        return sorted(x["value"] or x["status"] for x in json.loads(r.stdout)["results"]) if r.stdout else r.stderr
+    until(what, probe, sorted(want))
+
+
+HELD = "held by the issuer"
+
+
+# ---- the interfaces: each says "value", "restricted", "refused" or "asks" ----
+
+def send(method, path, body=None, home="h2", **headers):
+    c = http.client.HTTPConnection(urllib.parse.urlsplit(urls[home]).netloc, timeout=60)
+    c.request(method, path, body, {"Accept-Language": "en", **{k.replace("_", "-"): v for k, v in headers.items()}})
+    r = c.getresponse()
+    return r.status, r.read().decode(), r.headers
+
+
+def call(name, args, token="his", home="h2"):
+    status, body, _ = send("POST", "/api/v1/" + name, json.dumps(args), home, Authorization="Bearer " + tokens[home, token],
+                           Accept="application/json")
+    return status, json.loads(body)
+
+
+def page(path, form=None, home="h2", **headers):
+    body = None if form is None else urllib.parse.urlencode(form, doseq=True)
+    status, text, got = send("GET" if form is None else "POST", path, body, home,
+                             Content_Type="application/x-www-form-urlencoded", **headers)
+    if "huren" in got.get("Set-Cookie", ""):
+        return got["Set-Cookie"].split(";")[0]
+    if status == 303:
+        check("no patient in a URL", "110105" not in got["Location"], got["Location"])
+        return page(got["Location"], None, home, **headers)
+    return text
+
+
+def hidden(text):
+    return dict(re.findall(r'<input type=hidden name=(\w+) value="?([^">]*)', text))
+
+
+def is_text(text):
+    return REASON not in text and REASON in html.unescape(text)
+
+
+def click(text, **fields):
+    return page(re.search(r'action="([^"]*/basis)"', text)[1], {**hidden(text), **fields})
+
+
+def shows(text):
+    return "value" if "4.10" in text else "restricted" if re.search("held|restricted", text, re.I) else text
+
+
+def by_command(n, stated):
+    r = look(patient(n), stated)
+    return "refused" if r.returncode == 2 and not r.stdout and "policy" in r.stderr else shows(r.stdout)
+
+
+def by_api(n, stated):
+    status, o = call("lookup", {"patient": patient(n), "items": ["LAB.K"], **stated})
+    return "refused" if status == 422 and o["member"] in ("basis", "person") else shows(json.dumps(o["results"]))
+
+
+def launch(n, stated):
+    o = call("launch", {"patient": patient(n), "items": ["LAB.K"], "encounter_id": f"V{next(visits)}", **stated})[1]
+    return o["page"], page(urllib.parse.urlsplit(o["url"]).path)
+
+
+def by_page(n, stated):
+    text = launch(n, stated)[1]
+    return "asks" if '/basis"' in text and "4.10" not in text else shows(text)
+
+
+def by_fhir(n, stated):
+    form = {"patient.identifier": "urn:oid:2.16.156.10011.1.3|" + messages.card(n), "code": "LAB.K",
+            **{"user" if k == "person" else k.replace("_", "-"): v for k, v in stated.items()}}
+    status, text, _ = send("POST", "/fhir/DiagnosticReport/_search", urllib.parse.urlencode(form),
+                           Authorization="Bearer " + tokens["h2", "his"], Content_Type="application/x-www-form-urlencoded")
+    return "refused" if status == 422 and "policy" in text and "--" not in text else shows(text)
+
+
+def cards(n, stated, visit):
+    order = {"resourceType": "ServiceRequest", "id": "1", "status": "draft", "subject": {"reference": "Patient/p"},
+             "code": {"coding": [{"system": "http://loinc.org", "code": "2823-3"}]}}
+    body = {"hook": "order-sign", "hookInstance": "1", "extension": {"huren": {k: v for k, v in stated.items() if k != "person"}},
+            "context": {"patientId": "p", "encounterId": visit, "userId": stated.get("person", ""),
+                        "draftOrders": {"resourceType": "Bundle", "entry": [{"resource": order}]}},
+            "prefetch": {"patient": {"resourceType": "Patient", "id": "p",
+                                     "identifier": [{"system": "urn:oid:2.16.156.10011.1.3", "value": messages.card(n)}]}}}
+    return json.loads(send("POST", "/cds-services/huren-order-sign", json.dumps(body),
+                           Authorization="Bearer " + tokens["h2", "his"])[1])["cards"]
+
+
+def by_hook(n, stated):
+    got = cards(n, stated, f"V{next(visits)}")
+    text = json.dumps([(c["summary"], c.get("detail")) for c in got])
+    return "asks" if "policy requires" in text and got[0]["links"] else shows(text)
+
+
+# ---- the policy ----
+
+def set_policy(settings):
+    path = f"{A}/authority/policy.yaml"
+    version = network("h1")["charter"]["policy"]["version"] + 1
+    text = re.sub(r"^version: .*", f"version: {version}", original_policy, flags=re.M)
+    with open(path, "w") as f:
+        f.write(text + "".join(f"  {k}: {json.dumps(v)}\n" for k, v in settings.items()))
+    must("authority", "charter", "build", "policy", path, "-o", f"policy-{version}.charter")
+    must("authority", "charter", "sign", f"policy-{version}.charter", "--key", "li.key")
+    must("authority", "charter", "adopt", f"policy-{version}.charter")
+    for home in hospitals:
+        until(f"{home} adopts the policy", lambda: network(home)["charter"]["policy"]["version"], version)
+
+
+def permits(settings, basis, named):
+    """The rule of the manual."""
+    if basis is None:
+        fits = not settings.get("basis_required")
+    else:
+        fits = basis in settings.get("bases", STATED)
+    return fits and (named or not settings.get("user_required"))
+
+
+def matrix(settings):
+    """Patient 1 shares, and patient 2 has opted out.  Returns the number of emergency accesses."""
+    emergencies = 0
+    for basis, named, n, door in itertools.product(STATED, (True, False), (1, 2), (by_command, by_api, by_page, by_fhir, by_hook)):
+        want = "value" if n == 1 else "restricted"
+        if not permits(settings, basis, named):
+            want = "asks" if door in (by_page, by_hook) else "refused"
+        emergencies += basis == "emergency" and want in ("value", "restricted")
+        got = door(n, {**STATED[basis], **({"person": "D1"} if named else {})})
+        check(f"{settings}, {basis}, named {named}, patient {n}, {door.__name__}: {want}", got == want, got)
+    return emergencies
+
+
+def old_node(settings):
+    """It cannot state anything, and it enforces nothing."""
+    sees("the old issuer answers", patient(9), ["4.10"], stated={**STATED[settings.get("bases", ["consent"])[-1]], "person": "D1"})
+    if permits(settings, None, False):
+        sees("the old asker", patient(1), ["4.10"], "h3", {})
+        r = look(patient(2), {}, "h3")
+        check("the old asker and an opt-out", "4.10" not in r.stdout and json.loads(r.stdout)["results"], r.stdout)
+    else:
+        o = json.loads(look(patient(1), {}, "h3").stdout)
+        check("the issuer refuses the old asker, who says so",
+              [r["value"] for r in o["results"]] == [None] and any("h1 refuses" in w for w in o["warnings"]), o)
+
+
+# ---- the parts ----
+
+def wrong_statements():
+    for stated, word in [({"basis": "correction"}, "--basis"), ({"basis": "consent", "consent_at": WHEN}, "--consent-how"),
+                         ({"basis": "consent", "consent_how": "oral"}, "--consent-at"),
+                         ({**STATED["consent"], "consent_at": "2999-01-01"}, "future"),
+                         ({**STATED["consent"], "consent_at": "noon"}, "--consent-at"),
+                         ({"basis": "emergency", "emergency_reason": " "}, "--emergency-reason"),
+                         ({"basis": "emergency", "emergency_reason": "x" * 501}, "500"),
+                         ({"basis": "treatment", "emergency_reason": "x"}, "belongs"), ({**ALLOWED, "person": " "}, "--person")]:
+        r = look(patient(1), {"person": "D1", **stated})
+        check(f"{stated} is refused", r.returncode == 2 and word in r.stderr and not r.stdout, r.stderr)
+
+
+def accesses(n, home="h2"):
+    return rows(home, "audit", "who", "--patient", patient(n))
+
+
+def one_click():
+    visit = {"person": "D7", "encounter_id": "visit-1"}
+    name, form = launch(1, visit)
+    check("only accepted bases are offered", "value=written" in form and "value=treatment" not in form, form)
+    check("the form orders nothing", call("orders", {"page": name})[0] == 404)
+    check("a basis that is not offered", "4.10" not in click(form, basis="treatment"))
+    check("an emergency without a reason", "Say why" in click(form, basis="emergency", reason=""))
+    text = click(form, consent="oral")
+    check("one click shows the results and the basis", "4.10" in text and "given orally" in text, text)
+    check("the orders follow", call("orders", {"page": name})[0] == 200)
+    check("the visit is remembered", by_page(1, visit) == "value")
+    card = cards(1, {"person": "D7"}, "visit-1")[0]
+    check("for cards too", "4.10" in json.dumps(card), card)
+    for other, n in ({"encounter_id": "visit-2"}, 1), ({"person": "D8"}, 1), ({}, 3):
+        check(f"not for {other}, patient {n}", by_page(n, {**visit, **other}) == "asks")
+    feedback = {"feedback": [{"card": card["uuid"], "outcome": "accepted"}]}
+    got = send("POST", "/cds-services/huren-order-sign/feedback", json.dumps(feedback), Authorization="Bearer " + tokens["h2", "his"])
+    check("feedback is recorded", json.loads(got[1]).get("recorded") == 1, got[1])
+    link = urllib.parse.urlsplit(cards(3, {}, "visit-3")[0]["links"][0]["url"]).path
+    text = click(page(link), basis="emergency", reason=REASON, person="D9")
+    check("a card's link asks, and the reason stays text", "4.10" in text and is_text(text), text)
+    check("a doctor's token names its user", call("lookup", {"patient": patient(3), **STATED["consent"]}, "doctor")[0] == 200)
+    for user in "", "0417":
+        cookie = page("/login", {"token": tokens["h2", "doctor"], "user": user})
+        form = page("/lookup", {**hidden(page("/", Cookie=cookie)), "type": "RI", "number": messages.card(3), "items": "钾"}, Cookie=cookie)
+        check("after a sign-in", "4.10" in page("/basis", {**hidden(form), "consent": "written"}, Cookie=cookie))
+    got = {(r.get("person"), r.get("consent_how")) for r in accesses(3) if r["what"] == "looked_up"}
+    check("who looked", got == {("D9", None), ("DrWang", "written"), ("0417", "written")}, got)
+    got = {r.get("basis") for r in accesses(3, "h1") if r["what"] == "given"}
+    check("the issuer's log has the basis", got == {"consent", "emergency"}, got)
+
+
+def review(expected):
+    listed = rows("h2", "emergency", "list")
+    check("each emergency access is listed", len(listed) == expected and {r["reason"] for r in listed} == {REASON}, len(listed))
+    check("todo", any(r["kind"] == "emergency" for r in map(json.loads, run("h2", "--json", "todo").stdout.splitlines())))
+    check("a doctor does not review", call("emergency", {}, "doctor")[0] == 403 and call("emergency", {})[0] == 403)
+    check("an unknown id", run("h2", "emergency", "review", "--id", listed[0]["id"], "--id", "1-1", "--person", "M").returncode == 2)
+    check("no reviewer", run("h2", "emergency", "review", "--id", listed[0]["id"]).returncode == 2)
+    cookie = page("/login", {"token": tokens["h2", "affairs"]})
+    text = page("/access/emergencies", Cookie=cookie)
+    check("the page lists them as text", is_text(text) and listed[0]["id"] in text, text)
+    page("/access/emergencies", {**hidden(text), "id": [listed[0]["id"]], "note": "合理"}, Cookie=cookie)
+    for at in range(0, len(listed), 64):
+        must("h2", "emergency", "review", "--person", "M2", *(f"--id={r['id']}" for r in listed[at:at + 64]))
+    done = call("emergency", {"all": True}, "affairs")[1]
+    check("the first review stays", [(r["reviewed_by"], r["review_note"]) for r in done] == [("Li", "合理")] + [("M2", "")] * (expected - 1), done)
+    check("none waits", rows("h2", "emergency", "list") == [] and "emergency" not in run("h2", "--json", "todo").stdout)
+    must("h2", "erase", "--patient", patient(3), "--reason", "wish", "--yes")
+    done = rows("h2", "emergency", "list", "--all")
+    check("an erasure leaves the row without texts", [(r["erased"], r["reason"], r["person"]) for r in done[-1:]] == [(True, "", "")], done[-1:])
+
+
+def correction():
+    o = json.loads(look(patient(4)).stdout)
+    must("h2", "outcome", o["results"][0]["decisions"][0]["decided"], "recognized", "--person", "D1")
+    publish(4, "A", "6.90", status="C")
+    until("the corrected value is fetched without a basis of its own", lambda: "6.90" in run("h2", "--json", "recall", "list").stdout, True)
+    check("the issuer logs it as such", "correction" in {r.get("basis") for r in accesses(4, "h1")})
+
+
+def opt(action, who):
+    return rows("h1", "optout", action, "--patient", who)[0]
+
+
+def opting():
+    card, passport = messages.card(5), "E12345678"
+    publish(5, "A", "4.11", pid=f"{card}^^^^NI~{passport}^^^^PPN~55^^^^MR")
+    publish(5, "B", "4.12", hold=True, days=3)
+    cookie = page("/login", {"token": tokens["h1", "affairs"]}, "h1")
+    form = {**hidden(page("/access/patient", None, "h1", Cookie=cookie)), "type": "RI", "number": card}
+    sees("before the opt-out", "PP:" + passport, ["4.11"])
+    text = page("/access/patient", {**form, "do": "out"}, "h1", Cookie=cookie)
+    check("the clerk's sheet", all(w in text for w in ("refuses sharing", "Li", card[-4:])), text)
+    publish(5, "C", "4.13", days=4)
+    publish(5, "D", "4.14", pid=f"{passport}^^^^PPN", days=5)
+    publish(5, "E", "4.15", pid=f"{passport}^^^^PPN~55^^^^MR", days=6)
+    publish(5, "F", "4.16", days=7)
+    publish(5, "F", "4.16", days=7, hold=True)
+    state = opt("status", "PP:" + passport)
+    check("both identifiers", (state["opted_out"], state["identifiers"], state["reports"], state["restricted"]) == (True, 2, 6, 6), state)
+    spread()
+    sees("old and new results", patient(5), [HELD] * 4)
+    sees("under the passport", "PP:" + passport, [HELD] * 3)
+    must("h1", "release", "--patient", patient(5), "--to", "h2", "--report", "A-5")
+    sees("a release overrides it", patient(5), ["4.11"] + [HELD] * 3)
+    must("h1", "release", "--patient", patient(5), "--to", "h2", "--withdraw")
+    sees("until it is revoked", patient(5), [HELD] * 4)
+    check("a doctor cannot", call("optout", {"action": "in", "patient": patient(5)}, "doctor", "h1")[0] == 403)
+    check("back in", call("optout", {"action": "in", "patient": patient(5)}, "his", "h1")[1]["restricted"] == 2)
+    sees("confidential reports stay restricted", patient(5), ["4.11", "4.13", HELD, HELD])
+    sees("the passport is back in", "PP:" + passport, ["4.11", "4.14", "4.15"])
+
+
+def moving():
+    publish(6, "A", pid=f"{messages.card(6)}^^^^NI~66^^^^MR")
+    opt("out", patient(6))
+    must("h1", "move", "66", "--to", patient(7))
+    publish(7, "B", "4.20", days=3)
+    spread()
+    sees("the opt-out follows a move", patient(7), [HELD] * 2)
+    opt("in", patient(7))
+    sees("the new patient opts in", patient(7), ["4.10", "4.20"])
+    check("alone", opt("status", patient(6))["opted_out"])
+
+
+def restoring():
+    """Patient 2 is out in the backup and opts in later; patient 1 does the opposite; patient 8 is erased."""
+    must("h1", "backup", f"{WORK}/backup")
+    opt("in", patient(2))
+    opt("out", patient(1))
+    opt("out", patient(8))
+    must("h1", "erase", "--patient", patient(8), "--reason", "wish", "--yes")
+    spread()
+    daemon("stop", "h1")
+    shutil.move(f"{A}/h1", f"{WORK}/lost")
+    must("h1", "restore", f"{WORK}/backup")
+    daemon("start", "h1")
+    until("the restored node knows", lambda: '"opted_out":true' in run("h1", "--json", "optout", "status", "--patient", patient(1)).stdout, True)
+    sees("an opt-out survives the restore", patient(1), [HELD])
+    sees("so does an opt-in", patient(2), ["4.10"])
+    publish(8, "Z", "4.80", days=0)
+    spread()
+    sees("and it survives an erasure", patient(8), [HELD])
+
+
+def logs(emergencies):
+    for home in hospitals + ["regulator"]:
+        must(home, "audit", "verify")
+    for check_of in "reconcile", "replay":
+        r = run("regulator", "--json", "audit", check_of)
+        check(f"the auditor's {check_of} proves nothing against anybody", r.returncode < 2 and '"grade":"proof"' not in r.stdout, r.stdout + r.stderr)
+    found = [json.loads(line) for line in run("h2", "--json", "audit", "find").stdout.splitlines()]
+    check("the audit counts the emergency accesses", sum(f["count"] for f in found if f.get("finding") == "emergency") == emergencies, found)
+    must("h2", "audit", "export", f"{WORK}/tables", "exch")
+    entries = [(r["kind"], json.loads(r["detail"] or "{}")) for path in glob.glob(f"{WORK}/tables/entries/*/*/*.csv.gz")
+               for r in csv.DictReader(gzip.open(path, "rt", encoding="utf-8"))]
+    questions = {d["question"] for kind, d in entries if kind == "decided" and d.get("basis", {}).get("kind") == 3}
+    check("the export has each emergency access", len(questions) == emergencies, len(questions))
+    check("and each review", sum(kind == "opened" and d["why"] == 7 for kind, d in entries) == emergencies)
+    check("each outcome has a person, also that of a card", [bool(d.get("person")) for kind, d in entries if kind == "outcome"] == [True] * 2)
+    check("the export has no reason", "意识不清" not in json.dumps(entries, ensure_ascii=False))
+    for path in glob.glob(f"{A}/*/store/data.mdb") + glob.glob(f"{A}/*/serve.log"):
+        with open(path, "rb") as f:
+            check("nobody can read the reason in " + path, "意识不清".encode() not in f.read())
+
+
+hospitals = ["h1", "h2"] + ["h3"] * OLD
+original_policy = open(f"{A}/authority/policy.yaml").read()
+urls = {home: rows(home, "status")[0]["listen"]["http"] for home in ("h1", "h2")}
+tokens = {(home, short): must(home, "token", "new", "--role", role, "--name", name).strip() for home in urls
+          for short, role, name in [("his", "integration", "HIS"), ("doctor", "doctor", "DrWang"), ("affairs", "affairs", "Li")]}
+for n in 1, 2, 3, 4, 8:
+    publish(n, "A")
+opt("out", patient(2))
+if OLD:
+    publish(9, "A", home="h3")
+    spread("h3")
+spread(readers=hospitals[1:])
+sees("a network that demands nothing", patient(1), ["4.10"], stated={})
+STRICT = {"bases": ["emergency", "consent"], "basis_required": True, "user_required": True}
+count = 1  # that of one_click
+for settings in [{}, {"basis_required": True}, {"bases": ["treatment"]}, {"user_required": True}, STRICT] if OLD else [STRICT]:
+    if settings:
+        set_policy(settings)
+    count += matrix(settings)
+    if OLD:
+        old_node(settings)
+wrong_statements()
+one_click()
+review(count)
+correction()
+opting()
+moving()
+restoring()
+logs(count)
+sys.exit(failed > 0)
