@@ -1,0 +1,101 @@
+/* Goal: a peer's basis brings no text into our log, an automatic request gets only corrections
+ * where the policy demands anything, and a page forgets a basis when its time is over. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "node/access/basis.h"
+#include "node/live/access/visits.h"
+#include "proto/json/json_read.h"
+
+static void
+test_a_copy_has_only_the_known_fields(void **state)
+{
+    uint8_t text[] = "a peer's free text, longer than a hash";
+    ProtobufCMessageUnknownField unknown = {9, PROTOBUF_C_WIRE_TYPE_VARINT, 1, text};
+    Hr__Basis stated = HR__BASIS__INIT;
+    (void)state;
+    stated.kind = BASIS_EMERGENCY;
+    stated.reason = (ProtobufCBinaryData){sizeof text, text};
+    stated.base.n_unknown_fields = 1;
+    stated.base.unknown_fields = &unknown;
+    struct basis_logged copy = basis_copy(&stated);
+    assert_int_equal(hr__basis__get_packed_size(basis_field(&copy)), 2);
+    copy = basis_copy(NULL);
+    assert_null(basis_field(&copy));
+}
+
+static void
+test_automatic_and_unknown_bases(void **state)
+{
+    const struct charter_settings none = {.basis_count = 0}, strict = {.user_required = true};
+    Hr__Basis stated = HR__BASIS__INIT;
+    (void)state;
+    stated.kind = BASIS_CORRECTION;
+    assert_int_equal(basis_judge(&strict, &stated), BASIS_ALLOWED);
+    assert_true(basis_only_corrections(&strict, &stated));
+    assert_false(basis_only_corrections(&none, &stated));
+    stated.kind = 99;
+    stated.named = true;
+    assert_int_equal(basis_judge(&strict, &stated), BASIS_NOT_ACCEPTED);
+    assert_int_equal(basis_judge(&none, &stated), BASIS_ALLOWED);
+}
+
+static json_t *
+question_of(int visit)
+{
+    return json_pack("{s:s,s:o}", "patient", "RI:1", "encounter_id", json_sprintf("%d", visit));
+}
+
+static void
+remember(struct visits *all, int visit, enum basis_kind kind, int64_t now_s)
+{
+    json_t *question = question_of(visit);
+    visit_state(question, kind, BASIS_ORAL, "unconscious", now_s);
+    visit_remember(all, question, now_s);
+    json_decref(question);
+}
+
+static enum basis_kind
+recalled(const struct visits *all, int visit, int64_t now_s)
+{
+    json_t *question = question_of(visit);
+    visit_recall(all, question, now_s);
+    enum basis_kind kind = basis_kind_named(json_text(question, "basis"));
+    json_decref(question);
+    return kind;
+}
+
+static void
+test_a_visit_is_forgotten_in_time_and_when_the_table_is_full(void **state)
+{
+    const int64_t now_s = 1800000000, hour_s = 3600;
+    struct visits *all = calloc(1, sizeof *all);
+    (void)state;
+    remember(all, 0, BASIS_CONSENT, now_s);
+    remember(all, 1, BASIS_EMERGENCY, now_s);
+    assert_int_equal(recalled(all, 0, now_s + 24 * hour_s - 1), BASIS_CONSENT);
+    assert_int_equal(recalled(all, 0, now_s + 24 * hour_s), BASIS_NONE);
+    assert_int_equal(recalled(all, 1, now_s + 6 * hour_s - 1), BASIS_EMERGENCY);
+    assert_int_equal(recalled(all, 1, now_s + 6 * hour_s), BASIS_NONE);
+    for (int visit = 2; visit <= VISITS_MAX; visit++) {
+        remember(all, visit, BASIS_TREATMENT, now_s);
+    }
+    assert_int_equal(recalled(all, 0, now_s), BASIS_NONE);
+    assert_int_equal(recalled(all, 1, now_s), BASIS_EMERGENCY);
+    assert_int_equal(recalled(all, VISITS_MAX, now_s), BASIS_TREATMENT);
+    free(all);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_copy_has_only_the_known_fields),
+        cmocka_unit_test(test_automatic_and_unknown_bases),
+        cmocka_unit_test(test_a_visit_is_forgotten_in_time_and_when_the_table_is_full)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
