@@ -31,7 +31,7 @@ journey() { # PATIENT COMPILER PROGRAM...
     err_has 'HTTP 404.*not opened'
     view=$(curl -sL -o "$work/page" -w '%{url_effective}' "$url")
     proof=$(grep -o 'name=proof value=[0-9a-f]*' "$work/page" | head -1)
-    decision=$(grep -o 'name=take value="[^"]*' "$work/page" | head -1)
+    decision=$(grep -o 'name=take checked value="[^"]*' "$work/page" | head -1)
     curl -sf -o /dev/null "${view%/lookup/*}/take" -d "proof=${proof##*=}&view=${view##*/}&take=${decision##*\"}"
     must orders "$id"
     grep -qx 'settled true' "$work/out" || fail "the page is not settled: $(cat "$work/out")"
