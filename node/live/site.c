@@ -300,6 +300,11 @@ answer_browser(struct turn *t)
         post_login(t);
     } else if (below(q->path, "/open") != NULL) {
         open_link(t, below(q->path, "/open"));
+    } else if (t->session == NULL && behind(q->path, "/at/") != NULL &&
+               live_session_peek(&t->site->sessions, t->session_id, q->now_s) != NULL) {
+        turn_say(t, 404,
+                 _("This page opens only in the browser that followed its link, and needs "
+                   "cookies. Open it again from the order in the hospital's system."));
     } else if (t->session == NULL && behind(q->path, "/at/") != NULL) {
         doctor_ended(t);
     } else if (t->session == NULL) {

@@ -108,6 +108,10 @@ erase_post(struct turn *t)
     turn_field(t, "reason", w.reason, sizeof w.reason);
     bool sure = strcmp(turn_field(t, "do", what, sizeof what), "erase") == 0;
     snprintf(patient, sizeof patient, "%s:%s", w.type, w.number);
+    if (!gate_patient(t, patient)) {
+        turn_say(t, 429, gate_limit_text());
+        return;
+    }
     json_t *list = turn_rows(
         TURN_SERVICE(t, SITE_OBJECTS, erase_one_patient(t->cli, patient, w.reason, !sure)),
         &why);
