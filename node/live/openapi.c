@@ -191,6 +191,7 @@ result_status_schema(void)
                                       "not given by the issuer",
                                       "unreadable",
                                       "not opened",
+                                      "open",
                                       "erased by its hospital"};
     json_t *list = json_array();
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
