@@ -4,12 +4,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "node/home/home_io.h"
 #include "node/home/owner_io.h"
 #include "proto/text.h"
 #include "proto/words.h"
+
+static const char pending[] = "invitation", ended[] = "invitation.ended";
 
 enum status
 invitation_read(const char *path, struct invitation *out, char error[FILE_ERROR_CHARS])
@@ -33,9 +34,10 @@ invitation_read(const char *path, struct invitation *out, char error[FILE_ERROR_
 }
 
 static enum status
-pending_path(const char *home, char path[HOME_IO_PATH_CHARS], char error[FILE_ERROR_CHARS])
+pending_path(const char *home, const char *name, char path[HOME_IO_PATH_CHARS],
+             char error[FILE_ERROR_CHARS])
 {
-    return home_io_path(home, "invitation", path) == STATUS_OK
+    return home_io_path(home, name, path) == STATUS_OK
                ? STATUS_OK
                : file_trouble(ENAMETOOLONG, _("open home"), home, error);
 }
@@ -44,7 +46,7 @@ enum status
 pending_read(const char *home, struct invitation *out, char error[FILE_ERROR_CHARS])
 {
     char path[HOME_IO_PATH_CHARS];
-    enum status st = pending_path(home, path, error);
+    enum status st = pending_path(home, pending, path, error);
     return st == STATUS_OK ? invitation_read(path, out, error) : st;
 }
 
@@ -53,7 +55,7 @@ pending_write(const char *home, const struct invitation *v, char error[FILE_ERRO
 {
     char path[HOME_IO_PATH_CHARS], text[INVITATION_BYTES_MAX];
     invitation_encode(v, text);
-    enum status st = pending_path(home, path, error);
+    enum status st = pending_path(home, pending, path, error);
     st = st == STATUS_OK ? file_write(path, text_view(text), 0600, true, error) : st;
     (void)owner_io_keep(home);
     return st;
@@ -62,11 +64,22 @@ pending_write(const char *home, const struct invitation *v, char error[FILE_ERRO
 void
 pending_end(const char *home, const struct invitation *v)
 {
-    char path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS];
+    char path[HOME_IO_PATH_CHARS], to[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS];
     struct invitation kept;
-    if (pending_path(home, path, error) == STATUS_OK &&
+    if (pending_path(home, ended, to, error) == STATUS_OK &&
+        pending_path(home, pending, path, error) == STATUS_OK &&
         invitation_read(path, &kept, error) == STATUS_OK &&
         memcmp(kept.secret, v->secret, sizeof kept.secret) == 0) {
-        (void)unlink(path);
+        (void)rename(path, to);
     }
+}
+
+enum status
+pending_read_last(const char *home, struct invitation *out, char error[FILE_ERROR_CHARS])
+{
+    char path[HOME_IO_PATH_CHARS];
+    enum status st = pending_read(home, out, error);
+    return st == STATUS_NOT_FOUND && pending_path(home, ended, path, error) == STATUS_OK
+               ? invitation_read(path, out, error)
+               : st;
 }

@@ -15,7 +15,10 @@ MUST_USE enum status pending_read(const char *home, struct invitation *out,
                                   char error[FILE_ERROR_CHARS]);
 MUST_USE enum status pending_write(const char *home, const struct invitation *v,
                                    char error[FILE_ERROR_CHARS]);
-/* Forget the invitation, unless a newer one has taken its place. */
+/* The authority has decided: rename the file to HOME/invitation.ended, unless a newer
+ * invitation has taken its place.  pending_read_last reads that file if none is pending. */
 void pending_end(const char *home, const struct invitation *v);
+MUST_USE enum status pending_read_last(const char *home, struct invitation *out,
+                                       char error[FILE_ERROR_CHARS]);
 
 #endif

@@ -32,7 +32,7 @@ enum reply_state {
 struct reply {
     enum reply_state state;
     char note[REPLY_NOTE_CHARS]; /* the official's reason for a refusal; printable */
-    /* REPLY_ADMITTED: the roots from the pinned one on, and the members document. */
+    /* REPLY_ADMITTED: the documents in force, and the earlier roots. */
     size_t document_count;
     struct view documents[REPLY_DOCUMENTS_MAX];
 };

@@ -34,6 +34,8 @@ faulty "faulty.csv:2: '特级'" 'h1,甲医院,特级,'
 faulty "faulty.csv:2: .*4205" 'h1,甲医院,二级,4205'
 expect 2 --home a "${create[@]}" "${listen[@]}" --hospitals hospitals.xlsx </dev/null
 err_has "give --passphrase-file"
+expect 2 --home a "${create[@]}" --listen 10.1.0.2 --no-passphrase
+err_has "10.1.0.2"
 printf '某县名单\n序号,医院名称,等级,分管领导\n1,甲医院,三甲,x\n2,乙卫生院,一级,y\n某县卫生健康局\n' >loose.csv
 expect 0 --home a "${create[@]}" "${listen[@]}" --hospitals loose.csv --dry-run
 out_has "420581002  乙卫生院  primary care, ?"
@@ -80,8 +82,10 @@ err_has "newer invitation"
 expect 1 --home a network approve "420581002=$stolen"
 join 0 h2 $two
 expect 0 --home a network refuse 420581002 --reason 名称有误
-expect 1 --home h2 join
-err_has "refused the request.*名称有误"
+for _ in first again; do
+    expect 1 --home h2 join
+    err_has "refused the request.*名称有误"
+done
 expect 0 --home a network invite --hospitals hospitals.xlsx
 err_has "left unchanged: 1 of 2 rows"
 join 0 h2 $two
@@ -98,6 +102,8 @@ expect 0 --home a network quality quality.xlsx
 start h1
 start h2
 for h in h1 h2; do wait_until "$h has the quality round" "$HUREN" --home $h charter show quality:2 >/dev/null 2>&1; done
+expect 0 --home h2 join
+out_has "is a member"
 expect 0 --home h2 import results.xlsx
 wait_index h1 420581002 1 2
 expect 0 --home h1 --json status
@@ -111,6 +117,7 @@ expect 0 --home a network invite 420581003
 join 0 h3 invitations/420581003.invitation
 expect 0 --home a network approve "420581003=$(member "['fingerprint']")"
 expect 0 --home h3 join --wait
+for document in policy:1 quality:2; do expect 0 --home h3 charter show $document; done # no daemon has run there
 expect 0 --home a charter members list
 grep -q "^420581002,.*,20[0-9-]\{8\}" out || fail "420581002 has not left: $(cat out)"
 expect 0 --home a network invite 420581002
@@ -141,6 +148,7 @@ err_has "another request has used"
 expect 0 --home a network quality ../quality.xlsx "${keys[@]}"
 expect 0 --home a import ../results.xlsx
 expect 0 --home x "${create[@]}" --hospitals ../hospitals.xlsx --offline --no-passphrase --out other # has another root
+cp -a h2 y # so it lists the true keys
 expect 0 --home y --json join other/invitations/420581002.invitation
 expect 0 --home x network approve "other/invitations/420581002.request=$(member "['fingerprint']")" --key other/official.key
 expect 0 --home x bundle exchange other

@@ -6,7 +6,7 @@
 # commands are typed at a terminal.  Only the second hospital's code and the fingerprints that were heard are filled in.
 . tests/e2e/lib/system.sh
 guide() { python3 -S "$lib/guide.py" "$@"; }
-unshare -n sleep infinity &
+unshare -n sleep infinity >/dev/null 2>&1 &
 hub=$!
 started+=("$hub")
 has_own_network() { [ "$(readlink "/proc/$hub/ns/net")" != "$(readlink /proc/self/ns/net)" ]; }
@@ -26,22 +26,23 @@ power_on() { # the address comes after the boot, as by DHCP
     inside ip addr add "${address[$machine]}/24" dev eth0
     inside ip link set eth0 up
 }
-power_off() { cut_power; running[$machine]=''; }
-all_off() {
+power_off() { cut_power || true; running[$machine]=''; }
+all_off() { # keeps $? for `finish`
     local status=$? one
     for one in "${!running[@]}"; do at "$one" && power_off; done
     return "$status"
 }
-trap 'all_off; finish' EXIT
+trap 'all_off && :; finish' EXIT
 types() { # COMMAND
     TYPED=$work/answers guide type nsenter -t "$first" -a env -i PATH=/usr/sbin:/usr/bin "LANG=$locale" bash -ec "cd /made; $1" >"$work/out" ||
         { fail "at $machine: $1"; cat "$work/out"; }
 }
+fingerprint() { sed -n 's/ //g; /^[0-9]\{20\}$/p' "$work/out"; }
 step() { # NUMBER COMMAND
     local one typed
     for one in $([[ $1 == [25] ]] && echo one two || echo authority); do
         at "$one"
-        typed=${2//=1177/=${heard[one]:-}} typed=${typed//=2680/=${heard[two]:-}}
+        typed=${2//=4821-0736-9154-2680-1177/=${heard[one]:-}} typed=${typed//=3305-8142-6079-5513-9024/=${heard[two]:-}}
         if [ "$1" = 2 ]; then
             typed=${typed//420581001/${code[$one]}}
             cp "$top/$language-authority/made/invitations/${code[$one]}.invitation" "$system/made"
@@ -51,7 +52,7 @@ step() { # NUMBER COMMAND
         types "$typed"
         [[ $1 != [12] ]] || is enabled enabled "after step $1"
         if [ "$1" = 2 ]; then
-            heard[$one]=$(sed -n 's/^ *[0-9 ]\{20\}//p' "$work/out") token[$one]=$(sed -n 's/^ *doctor *//p' "$work/out")
+            heard[$one]=$(fingerprint) token[$one]=$(sed -n 's/^ *doctor *//p' "$work/out")
             [ "$one" = one ] || { power_off && power_on; } # before the approval
         fi
     done
@@ -62,8 +63,13 @@ step() { # NUMBER COMMAND
     done
 }
 recognizes() { # CARD HOSPITAL: the page says so of a result of that hospital
-    nsenter -t "$first" -n python3 -S "$lib/guide.py" page http://127.0.0.1:8420/ "${token[$machine]}" "$1" 钾 2>/dev/null | tr -d '\n' >"$work/page" &&
+    nsenter -t "$first" -n python3 -S "$lib/guide.py" page http://127.0.0.1:8420/ "${token[$machine]}" "$1" 钾 2>&1 | tr -d '\n' >"$work/page" &&
         grep -q 应当互认 "$work/page" && grep -q "$2" "$work/page"
+}
+will_recognize() { # CARD HOSPITAL
+    local before=$failed
+    wait_until "$machine recognizes the result of $2" recognizes "$@"
+    [ "$failed" = "$before" ] || { tr -s ' ' <"$work/page"; inside huren todo; exit 1; }
 }
 signs() { inside huren --json status | python3 -S -c '
 import json, sys
@@ -85,9 +91,9 @@ for language in zh en; do
     mapfile -t steps < <({ guide steps $language county && guide steps $language hospital; } | sort -sn)
     for line in "${steps[@]}"; do step "${line%% *}" "${line#* }"; done
     at one
-    wait_until "the first hospital recognizes" recognizes "$(card 0)" 某县中医医院
+    will_recognize "$(card 0)" 某县中医医院
     at two
-    wait_until "the second hospital recognizes" recognizes "$(card 0)" 某县人民医院
+    will_recognize "$(card 0)" 某县人民医院
     echo "commands: $(wc -l <"$work/commands"); answers typed: $(wc -l <"$work/answers"); files carried: $(wc -l <"$work/carried")"
     [ "$(wc -l <"$work/commands")" -le 8 ] && ! grep -i yaml "$work/commands" || fail "more than 8 commands, or YAML"
 
@@ -97,13 +103,13 @@ for language in zh en; do
     must huren import /made/next.csv
     at one
     wait_until "both witnesses cosign after the power cut" signs
-    wait_until "a result from after the power cut is recognized" recognizes "$(card 1)" 某县中医医院
+    will_recognize "$(card 1)" 某县中医医院
 
     types "$(sed -n '/^openssl req/,/^```/{/^```/!p}' "node/manual/$language/hospital.md")"
     cp "$system/etc/huren/console.pem" "$top/$language-two/made"
     at two
     wait_until "a workstation trusts the certificate" inside curl -fs --cacert /made/console.pem -o /dev/null https://10.1.0.5:8443/style.css
-    [ $language = en ] || all_off
+    if [ $language = zh ]; then all_off; fi
 done
 
 echo "== a clinic's node on the second hospital's machine"
@@ -116,7 +122,7 @@ at two
 types "huren join 420581003.invitation --home /var/lib/huren-420581003"
 out_has "tcp://10.1.0.6:7412"
 out_has "http://127.0.0.1:8421/"
-clinic=$(sed -n 's/^ *[0-9 ]\{20\}//p' "$work/out")
+clinic=$(fingerprint)
 power_off
 at authority
 types "huren network approve 420581003=$clinic"

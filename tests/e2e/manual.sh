@@ -90,9 +90,9 @@ list_hospital() { # [FOLDER]: the authority lists the hospital that just made it
 }
 port() { python3 -S -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'; }
 start_node() { systemctl enable --now huren; started+=("$(cat node.pid)"); }
-joins() { # INVITATION: the last group of the fingerprint that its hospital reads out
+joins() { # INVITATION: the fingerprint that its hospital reads out
     "$HUREN" --home "$(basename "$1" .invitation)" join "$1" --listen "tcp://127.0.0.1:$(port)" --http 127.0.0.1:0 |
-        sed -n 's/^ *[0-9 ]\{20\}//p'
+        sed -n 's/ //g; /^[0-9]\{20\}$/p'
 }
 before() { # COMMAND
     case "$page: $1" in
@@ -175,7 +175,7 @@ run_page() { # PAGE HOME
     python3 "$top/$lib/manual.py" script "$top/${3:-node/manual/en/$page.md}" |
         sed "s#=2680#=\$heard#; s#/var/lib/huren#$desk/home#g; s#/mnt/stick#$desk/stick#g; s#/usr/local#$desk/usr#g
              s#/tmp/alliance#$desk/alliance#g; s#build/dev/#build/#g
-             s#10\.1\.0\.[0-9]*:7411#127.0.0.1:$port#g; s#1f2e3d4c/17#\$decision#g; s#5a6b7c8d/40#\$doubt#g; s#=1177#=\$first#; s#=2680#=\$second#" >page.sh
+             s#10\.1\.0\.[0-9]*:7411#127.0.0.1:$port#g; s#1f2e3d4c/17#\$decision#g; s#5a6b7c8d/40#\$doubt#g; s#=4821[-0-9]*#=\$first#; s#=3305[-0-9]*#=\$second#" >page.sh
     export HUREN_HOME=${2:-$desk/home} PATH=$work/bin:$PATH
     started=()
     failed=0

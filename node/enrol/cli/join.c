@@ -103,14 +103,14 @@ adopt(struct cli *cli, const struct invitation *v, const struct reply *r)
     char root[2 * HASH_BYTES + 1];
     sodium_bin2hex(root, sizeof root, v->root.bytes, HASH_BYTES);
     int code = setup_adopt(cli, root, r->documents, r->document_count);
-    if (code == CLI_YES && !is_admitted(cli, v)) {
-        return cli_error(cli, CLI_NO, "the authority's documents do not list %s",
-                         v->institution);
+    if (!is_admitted(cli, v)) {
+        return code != CLI_YES
+                   ? code
+                   : cli_error(cli, CLI_NO, "the authority's documents do not list %s",
+                               v->institution);
     }
-    if (code == CLI_YES) {
-        pending_end(cli->home, v);
-    }
-    return code;
+    pending_end(cli->home, v);
+    return CLI_YES;
 }
 
 /* Send the request once.  CLI_YES: j->state says how it stands. */
@@ -169,22 +169,21 @@ say_state(struct cli *cli, const struct join *j, json_t *answer)
                        "drive.\n"));
 }
 
-/* Take up the invitation that the data directory keeps.  STATUS_NOT_FOUND: there is none, and
- * no error was written. */
-static enum status
+/* Take up the invitation that the data directory answered last.  False: an error was written.
+ */
+static bool
 resume(struct cli *cli, struct join *j)
 {
-    char error[CONFIG_ERROR_CHARS], path[HOME_IO_PATH_CHARS];
-    enum status st = pending_read(cli->home, &j->invitation, error);
-    if (st == STATUS_OK) {
-        return setup_join_path(cli, j->invitation.network, path) && make_request(cli, j, path)
-                   ? STATUS_OK
-                   : STATUS_IO;
-    }
-    if (st != STATUS_NOT_FOUND) {
+    char error[FILE_ERROR_CHARS], path[HOME_IO_PATH_CHARS];
+    enum status st = pending_read_last(cli->home, &j->invitation, error);
+    if (st == STATUS_NOT_FOUND) {
+        cli_error(cli, CLI_TROUBLE, "%s awaits no admission; usage: huren join INVITATION",
+                  cli->home);
+    } else if (st != STATUS_OK) {
         cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    return st;
+    return st == STATUS_OK && setup_join_path(cli, j->invitation.network, path) &&
+           make_request(cli, j, path);
 }
 
 /* Ask until the authority has decided.  The invitation is read each time, because the hospital
@@ -196,12 +195,9 @@ wait_for_decision(struct cli *cli, struct join *j)
     enum status st = STATUS_OK, said = STATUS_OK;
     int code = CLI_YES;
     while (code == CLI_YES && !is_done(j)) {
-        struct join now = {.state = "unsent"};
-        enum status kept = resume(cli, &now);
-        if (kept != STATUS_OK && kept != STATUS_NOT_FOUND) {
+        if (!resume(cli, j)) {
             return CLI_TROUBLE;
         }
-        *j = kept == STATUS_OK ? now : *j;
         if (is_admitted(cli, &j->invitation)) {
             pending_end(cli->home, &j->invitation);
             j->state = reply_word(REPLY_ADMITTED);
@@ -351,13 +347,12 @@ answer_invitation(struct cli *cli, struct join *j, struct setup *s, const char *
 static int
 follow_up(struct cli *cli, struct join *j, bool wait, json_t *answer)
 {
-    enum status st = resume(cli, j);
-    if (st == STATUS_NOT_FOUND) {
-        return cli_error(cli, CLI_TROUBLE,
-                         "%s awaits no admission; usage: huren join INVITATION", cli->home);
+    enum status st = STATUS_OK;
+    if (!resume(cli, j)) {
+        return CLI_TROUBLE;
     }
-    if (st != STATUS_OK || wait) {
-        return st == STATUS_OK ? CLI_YES : CLI_TROUBLE;
+    if (wait) {
+        return CLI_YES;
     }
     int code = CLI_YES;
     if (is_admitted(cli, &j->invitation)) {

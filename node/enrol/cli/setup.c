@@ -112,6 +112,32 @@ free_port(const char *host, unsigned first)
     return first;
 }
 
+/* Parse a configuration with these addresses, before anything is created. */
+static bool
+vet_addresses(struct cli *cli, const struct setup *s, struct config_network n)
+{
+    static char text[CONFIG_BYTES_MAX];
+    char error[CONFIG_ERROR_CHARS];
+    struct config *parsed = NULL;
+    size_t count;
+    n.name = "n";
+    const struct config c = {.institution = "i",
+                             .name = "i",
+                             .passphrase_file = "",
+                             .http = s->http,
+                             .network_count = 1,
+                             .networks = &n};
+    snprintf(error, sizeof error, "%s", _(status_text(STATUS_TOO_BIG)));
+    bool good = config_write(&c, text, sizeof text, &count) == STATUS_OK &&
+                config_parse(text_view(text), "", &parsed, error, sizeof error) == STATUS_OK;
+    const char *reason = strstr(error, ": "); /* after the line of a file that nobody sees */
+    config_free(parsed);
+    if (!good) {
+        cli_error(cli, CLI_TROUBLE, "%s", reason != NULL ? reason + 2 : error);
+    }
+    return good;
+}
+
 bool
 setup_addresses(struct cli *cli, struct setup *s, bool online, const char *peer)
 {
@@ -150,7 +176,7 @@ setup_addresses(struct cli *cli, struct setup *s, bool online, const char *peer)
                  free_port("127.0.0.1", PAGES_PORT));
         s->http = s->own_http;
     }
-    return true;
+    return vet_addresses(cli, s, given);
 }
 
 /* ---- the data directory ---------------------------------------------------- */
@@ -269,7 +295,9 @@ setup_adopt(struct cli *cli, const char *root, const struct view *files, size_t 
 {
     struct cli quiet = *cli;
     quiet.json = false; /* the steps are not part of the answer */
-    int code = call_run_files(&quiet, "charter-adopt", json_pack("{s:s*}", "root", root), files,
+    /* The rules are the first, or are in force at the authority: they need no notice. */
+    int code = call_run_files(&quiet, "charter-adopt",
+                              json_pack("{s:s*,s:b}", "root", root, "announced", true), files,
                               count, show_refusal, NULL);
     cli->said = quiet.said;
     return code;

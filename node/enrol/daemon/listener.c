@@ -74,7 +74,7 @@ static bool
 add_document(struct reply *reply, const struct charter_document *d)
 {
     size_t count = charter_file_bytes(d->note, d->rows, d->row_count);
-    uint8_t *file = reply->document_count < REPLY_DOCUMENTS_MAX ? malloc(count) : NULL;
+    uint8_t *file = malloc(count);
     if (file != NULL) {
         charter_file_encode(d->note, d->rows, d->row_count, file);
         reply->documents[reply->document_count++] = (struct view){file, count};
@@ -82,15 +82,24 @@ add_document(struct reply *reply, const struct charter_document *d)
     return file != NULL;
 }
 
-/* The members document, and the roots back to the pinned one.  Gossip brings the rest. */
+/* The documents in force, so that the hospital's first import has the rules.  A quality
+ * document that is too large for a reply comes by gossip. */
 static bool
-add_documents(struct reply *reply, const struct charter *c, const struct hash *pinned)
+add_documents(struct reply *reply, const struct charter *c)
 {
-    const struct charter_document *root = charter_document(c, CHARTER_ROOT);
-    bool good = add_document(reply, charter_document(c, CHARTER_MEMBERS));
-    while (good && root != NULL && (good = add_document(reply, root)) &&
-           !hash_equal(&root->header.hash, pinned)) {
-        root = charter_root_version(c, root->header.version - 1);
+    const struct charter_document *policy = charter_document(c, CHARTER_POLICY),
+                                  *quality = charter_document(c, CHARTER_QUALITY),
+                                  *root = charter_document(c, CHARTER_ROOT);
+    bool good = add_document(reply, charter_document(c, CHARTER_MEMBERS)) &&
+                (policy == NULL || add_document(reply, policy));
+    if (good && quality != NULL &&
+        charter_file_bytes(quality->note, quality->rows, quality->row_count) <
+            REPLY_BYTES_MAX / 4) {
+        good = add_document(reply, quality);
+    }
+    for (; good && root != NULL && reply->document_count < REPLY_DOCUMENTS_MAX;
+         root = charter_root_version(c, root->header.version - 1)) {
+        good = add_document(reply, root);
     }
     return good;
 }
@@ -132,8 +141,7 @@ decide(struct network *n, const char *id, struct view request, struct reply *rep
         engine_say(n->engine, "%s: %s asks to join; see huren network list", n->name,
                    r.hospital.institution);
     }
-    return reply->state != REPLY_ADMITTED ||
-           add_documents(reply, n->charter, &r.invitation.root);
+    return reply->state != REPLY_ADMITTED || add_documents(reply, n->charter);
 }
 
 static bool
