@@ -121,6 +121,11 @@ clerk_post(struct turn *t)
     turn_field(t, "do", action, sizeof action);
     snprintf(w.patient, sizeof w.patient, "%s:%s", w.type, w.number);
     snprintf(w.user, sizeof w.user, "%s", t->session->user);
+    if (!gate_patient(t, w.patient)) { /* the list of accesses is no question of ask.h */
+        sodium_memzero(&w, sizeof w);
+        turn_say(t, 429, gate_limit_text());
+        return;
+    }
     json_t *states =
         turn_list(t, "optout",
                   json_pack("{s:s,s:s,s:s}", "action", action[0] == '\0' ? "status" : action,

@@ -54,6 +54,13 @@ def patient_limit():
     check("revoking ends the alarm", not todo("token_limit"))
 
 
+def clerks_pages():
+    for path in "/erase", "/access/patient":
+        cookie, proof = node.sign_in(node.token("operator", "--patients", "1", "--name", "C1")["token"])
+        first, second = (node.send("POST", path, f"proof={proof}&type=RI&number={card(n)}&reason=asked", Cookie=cookie) for n in (2, 1))
+        check(f"{path} counts its patients", (first.status, second.status) == (200, 429) and "<table" not in second.text, (first.status, second))
+
+
 def expiry_and_use():
     used, unused = node.token("doctor", "--expires", "90d"), node.token("integration")
     began = int(time.time())
@@ -135,6 +142,6 @@ def inputs():
     wait_for("the task is gone", lambda: not todo("departments"))
 
 
-for part in patient_limit, expiry_and_use, unread_bodies, inputs, failed_sign_ins:
+for part in patient_limit, clerks_pages, expiry_and_use, unread_bodies, inputs, failed_sign_ins:
     part()
 sys.exit(bool(failures))
