@@ -58,7 +58,8 @@ def passes(method, path, token, cookie, proof):
         r = node.send(method, path, {} if method == "POST" else None, token, X_Forwarded_For="127.0.0.1")
         return r.status not in (401, 403, 405) and "no call " not in r.text
     r = node.send(method, path, "proof=" + proof if method == "POST" else None, Cookie=cookie)
-    return r.status not in (401, 403) and "There is no such page." not in r.text and "action=/login" not in r.text
+    unrouted = "There is no such page." in r.text and r.text.count("rel=stylesheet") == 1  # a handler's own 404 has its route's style sheet
+    return r.status not in (401, 403) and not unrouted and "action=/login" not in r.text
 
 
 tried = 0
