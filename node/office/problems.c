@@ -12,7 +12,7 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { SUGGESTED_FROM = 5, UNRECORDED_PERCENT = 10, ID_CHARS = 32 };
+enum { UNRECORDED_PERCENT = 10, ID_CHARS = 32 };
 
 static const struct {
     const char *code, *name, *words; /* `words` are accepted in workbooks */
@@ -196,7 +196,7 @@ complaint(const struct office_view *v, const struct office_row *r, unsigned case
                                   month.text, office_percent(office_rate(r)).text,
                                   office_percent(office_rate(&v->total)).text);
     }
-    if (n < SUGGESTED_FROM) {
+    if (n < OFFICE_SEVERAL) {
         return NULL;
     }
     if (cases == OFFICE_BIT(OFFICE_VIOLATION)) {

@@ -297,9 +297,10 @@ account(const struct reading *r, const struct sheet *s, const struct columns *c)
         if (e->why == NULL || refused++ >= OFFICE_REFUSED_KEPT) {
             continue;
         }
-        snprintf(line, sizeof line, "%.190s %.190s %.190s",
-                 columns_cell(s, c, e->row, OFFICE_KEY),
-                 r->list == OFFICE_PRICES ? columns_cell(s, c, e->row, ITEM_NAME) : "",
+        const char *name =
+            r->list == OFFICE_PRICES ? columns_cell(s, c, e->row, ITEM_NAME) : "";
+        snprintf(line, sizeof line, "%.190s%s%.190s %.190s",
+                 columns_cell(s, c, e->row, OFFICE_KEY), name[0] == '\0' ? "" : " ", name,
                  columns_cell(s, c, e->row, OFFICE_VALUE));
         text_show(text_trim(text_view(line)), text, sizeof text);
         json_array_append_new(refusals, json_pack("{s:I,s:s,s:s}", "line",

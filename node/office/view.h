@@ -41,6 +41,7 @@ enum {
     OFFICE_KEY_CHARS = 65,
     OFFICE_RANKED_FROM = 20, /* prompts */
     OFFICE_LOW_POINTS = 15,  /* percentage points below the average that are "clearly below" */
+    OFFICE_SEVERAL = 5,      /* cases that are worth pointing out */
     OFFICE_MONTHS = 12,
     OFFICE_DAY_S = 86400
 };

@@ -129,7 +129,7 @@ evidence_get(struct office *o)
     char name[64] = "";
     if (strlen(o->id) != TRAIL_ID_CHARS - 1 ||
         o->id[strspn(o->id, "0123456789abcdef")] != '\0' || o->page > 1) {
-        office_not_found(o);
+        turn_say(t, 404, _("The audit has kept no such evidence of this finding."));
         return;
     }
     struct site_reply r =

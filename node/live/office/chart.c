@@ -185,8 +185,8 @@ put_month(struct office *o, const struct scale *s, int i)
         SAY(o, "{1}</text>", saved);
     }
     page_html(&o->p, "<text class=month x=%d y=%d>%s</text></a>", x, BASE + 17,
-              i == 0 || f.month % 12 == 0 ? office_month_code(f.month).text
-                                          : office_month_short(f.month).text);
+              i == 0 || (i > 1 && f.month % 12 == 0) ? office_month_code(f.month).text
+                                                     : office_month_short(f.month).text);
 }
 
 void

@@ -26,7 +26,7 @@ form_deadline(struct office *o)
 {
     const int64_t due_s = office_due_s(o->v.month), days = office_days(o->q.now_s, due_s);
     return MARKUP(o,
-                  days < 0    ? _("was due by {1}")
+                  days < 0    ? _("was due by {1}, <b class=bad>{2} d ago</b>")
                   : days == 0 ? _("due by {1}, <b class=warn>today</b>")
                   : days < 15 ? _("due by {1}, <b class=warn>{2} d left</b>")
                               : _("due by {1}"),
@@ -119,27 +119,56 @@ form_card(struct office *o)
 
 /* ---- the page ---- */
 
-/* A counted value, which opens its cases if the figures have exactly these. */
+/* The cases of a column; no states if the figures do not list them. */
+static struct office_filter
+cases_of(const struct office *o, const char *column)
+{
+    static const struct {
+        const char *column;
+        unsigned states;
+    } all[] = {{"prompts", OFFICE_PROMPTS},
+               {"by_prompt", OFFICE_PROMPTS},
+               {"heeded", OFFICE_BIT(OFFICE_RECOGNIZED)},
+               {"recognized", OFFICE_SAVINGS},
+               {"yuan", OFFICE_SAVINGS},
+               {"repeated", OFFICE_REPEATS},
+               {"open", OFFICE_BIT(OFFICE_UNRECORDED)}};
+    const size_t n = strcspn(column, "_"); /* "ct" and "ct_yuan" are of one kind */
+    struct office_filter f = {.month = o->v.month};
+    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+        f.states = strcmp(column, all[i].column) == 0 ? all[i].states : f.states;
+    }
+    for (size_t k = 0; k < KINDS; k++) {
+        if (strlen(kinds[k]) == n && strncmp(column, kinds[k], n) == 0) {
+            f.is[OFFICE_KIND] = kinds[k];
+            f.states = OFFICE_SAVINGS;
+        }
+    }
+    return f;
+}
+
+/* A counted value, which opens its cases.  The form also counts repeats without a prompt, and
+ * open prompts only after a day, so these two may differ from their lists and then say so. */
 static struct markup
 counted(struct office *o, const struct office_column *c, const json_t *value)
 {
     const struct markup text = TEXT(office_column_text(c, value).text);
-    struct office_filter f = office_all(o);
-    unsigned states = strcmp(c->name, "prompts") == 0 || strcmp(c->name, "by_prompt") == 0
-                          ? OFFICE_PROMPTS
-                      : strcmp(c->name, "heeded") == 0 ? OFFICE_BIT(OFFICE_RECOGNIZED)
-                      : strcmp(c->name, "recognized") == 0 || c->money ? OFFICE_SAVINGS
-                                                                       : 0;
-    for (size_t k = 0; k < KINDS; k++) {
-        const size_t n = strcspn(c->name, "_");
-        if (strlen(kinds[k]) == n && strncmp(c->name, kinds[k], n) == 0) {
-            f.is[OFFICE_KIND] = kinds[k];
-            states = OFFICE_SAVINGS;
-        }
+    const struct office_filter f = cases_of(o, c->name);
+    const uint64_t n = (uint64_t)json_integer_value(value),
+                   listed = office_count(&o->v.total, f.states);
+    if (value == NULL) {
+        return (struct markup){"<span class=zero>–</span>"};
     }
-    return value == NULL ? (struct markup){"<span class=zero>–</span>"}
-           : states == 0 || json_integer_value(value) == 0 ? text
-                                                           : office_cases(o, f, states, text);
+    if ((f.states == OFFICE_REPEATS || f.states == OFFICE_BIT(OFFICE_UNRECORDED)) &&
+        n != listed) {
+        return MARKUP(o, "<span class=s>{1}</span> {2}",
+                      MARKUP(o,
+                             f.states == OFFICE_REPEATS ? _("({1} after a prompt)")
+                                                        : _("({1} with the last day's)"),
+                             office_counted(o, f, &o->v.total, f.states)),
+                      text);
+    }
+    return f.states == 0 || n == 0 ? text : office_cases(o, f, f.states, text);
 }
 
 static void

@@ -49,6 +49,12 @@ summary(struct office *o, struct tally n)
     return MARKUP(o, _("{1} received, {2} awaited"), NUMBER(n.received), NUMBER(n.awaited));
 }
 
+static struct markup
+deadline(struct office *o, struct tally n)
+{
+    return n.awaited > 0 ? form_deadline(o) : TEXT(_("every hospital has reported"));
+}
+
 void
 forms_task(struct office *o)
 {
@@ -59,7 +65,7 @@ forms_task(struct office *o)
                        office_link(o, office_url(o, "form", &all, NULL), _("Monthly form")),
                        summary(o, n)),
                 MARKUP(o, n.differing == 0 ? "{1}" : _("{1}; {2} differ from the logs"),
-                       form_deadline(o), NUMBER(n.differing)),
+                       deadline(o, n), NUMBER(n.differing)),
                 n.awaited == 0 ? NOTHING
                                : office_button(o, office_url(o, "reminder", &all, NULL),
                                                _("Reminder"), false));
@@ -180,7 +186,7 @@ forms_get(struct office *o)
                            office_button(o, office_url(o, "form", &all, "xlsx"),
                                          _("Download the form of all hospitals"), true)));
     put_entry(o);
-    office_card(o, "", _("By hospital"), form_deadline(o), NOTHING);
+    office_card(o, "", _("By hospital"), deadline(o, n), NOTHING);
     put_hospitals(o);
     page_put(&o->p, "</section>");
     office_end(o);

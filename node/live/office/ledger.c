@@ -68,7 +68,10 @@ ledger_task(struct office *o)
                 n.worst != NULL
                     ? MARKUP(o, _("{1}: was due by {2}"), TEXT(json_text(n.worst, "who")),
                              TEXT(json_text(n.worst, "due")))
-                    : MARKUP(o, _("Suggested by this month's figures: {1}"), NUMBER(waiting)),
+                    : MARKUP(o,
+                             waiting > 0 ? _("Suggested by this month's figures: {1}")
+                                         : _("Nothing is overdue"),
+                             NUMBER(waiting)),
                 office_button(o, office_url(o, "ledger", &all, NULL), _("Work on it"), false));
 }
 

@@ -70,7 +70,7 @@ put_more(struct office *o, size_t count, size_t most)
 {
     if (count > most) {
         SAY(o, "<p class=in><a href=\"{1}\">{2}</a></p>", office_url(o, "members", NULL, NULL),
-            MARKUP(o, _("{1} others"), NUMBER(count - most)));
+            MARKUP(o, _("{1} other hospitals"), NUMBER(count - most)));
     }
 }
 

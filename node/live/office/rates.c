@@ -7,7 +7,7 @@
 #include "node/office/drafts.h"
 #include "proto/words.h"
 
-enum { SHOWN = 8, HOSPITALS_SHOWN = 25, WORST_SHOWN = 4, BEST_SHOWN = 2 };
+enum { SHOWN = 8, ITEMS_SHOWN = 10, HOSPITALS_SHOWN = 25, WORST_SHOWN = 4, BEST_SHOWN = 2 };
 
 /* One table while it is written. */
 struct grid {
@@ -102,6 +102,15 @@ opening(const struct grid *g, const struct office_filter *f, const struct office
                : MARKUP(o, "<a class=n href=\"{1}\">{2}</a>", full_table(g), TEXT(text));
 }
 
+/* Are its improper repeats more than a few, and twice as frequent as on average? */
+static bool
+stands_out(const struct office_row *r, const struct office_row *total)
+{
+    const uint64_t n = r->count[OFFICE_VIOLATION];
+    return n >= OFFICE_SEVERAL &&
+           n * total->prompts >= 2 * total->count[OFFICE_VIOLATION] * r->prompts;
+}
+
 static void
 put_numbers(const struct grid *g, const struct office_filter *f, const struct office_row *r,
             const char *look)
@@ -110,7 +119,9 @@ put_numbers(const struct grid *g, const struct office_filter *f, const struct of
     put_rate(g, r, opening(g, f, r, OFFICE_PROMPTS, office_percent(office_rate(r)).text), look);
     SAY(o, "<td class=r>{1}", opening(g, f, r, OFFICE_PROMPTS, office_number(r->prompts).text));
     for (enum office_state s = 0; s < OFFICE_UNPROMPTED; s++) {
-        SAY(o, s == OFFICE_VIOLATION && r->low ? "<td class=\"r bad\">{1}" : "<td class=r>{1}",
+        SAY(o,
+            s == OFFICE_VIOLATION && stands_out(r, &g->t->total) ? "<td class=\"r bad\">{1}"
+                                                                 : "<td class=r>{1}",
             opening(g, f, r, OFFICE_BIT(s), office_number(r->count[s]).text));
     }
     if (g->money) {
@@ -196,7 +207,11 @@ grid_end(struct grid *g)
     }
     if (others > 0) {
         SAY(o, "<tr><th scope=row><a href=\"{1}\">{2}</a>", full_table(g),
-            MARKUP(o, _("{1} others"), NUMBER(others)));
+            MARKUP(o,
+                   g->key == OFFICE_HOSPITAL ? _("{1} other hospitals")
+                   : g->key == OFFICE_PERSON ? _("{1} other physicians")
+                                             : _("{1} others"),
+                   NUMBER(others)));
         put_numbers(g, NULL, &rest, "fine");
         page_markup(&o->p, g->forms ? "<td>" : "");
     }
@@ -324,7 +339,8 @@ rates_card(struct office *o, enum office_key key, const char *look)
         const size_t n = put_chosen(&g, _("Most improper repeats"), by_violations, WORST_SHOWN);
         (void)put_chosen(&g, _("Highest rates"), by_rate, WORST_SHOWN + BEST_SHOWN - n);
     } else if (g.shown != NULL) {
-        for (size_t n = 0; n < SHOWN + (g.t->count == SHOWN + 1); n++) {
+        const size_t most = key == OFFICE_ITEM ? ITEMS_SHOWN : SHOWN;
+        for (size_t n = 0; n < most + (g.t->count == most + 1); n++) {
             (void)choose(&g, by_need);
         }
         for (size_t i = 0; i < g.t->count; i++) {
@@ -377,10 +393,7 @@ reasons_card(struct office *o)
 void
 rates_get(struct office *o)
 {
-    if (o->by == OFFICE_KEYS) {
-        office_not_found(o);
-        return;
-    }
+    o->by = o->by == OFFICE_KEYS ? office_unit(o->q.commission) : o->by;
     o->q.filter.states = OFFICE_PROMPTS;
     if (!office_fetch_figures(o, OFFICE_BIT(o->by), title_of(o->by))) {
         return;

@@ -156,7 +156,7 @@ uploads_post(struct office *o)
     struct sheet s = {.charset = NULL};
     json_t *table = NULL;
     if (list == OFFICE_LISTS) {
-        office_not_found(o);
+        office_refuse(o, 400, _("Choose a file first."));
         return;
     }
     if (!office_uploaded(o, office_list_is_heading, &file)) {
