@@ -208,7 +208,7 @@ compare(struct office *o, json_t *record)
 {
     char said[FORM_SAID_CHARS] = "";
     struct site_reply file;
-    if (!office_uploaded(o, form_is_heading, &file)) {
+    if (!office_uploaded(o, NULL, &file)) { /* a second sheet lists the corrections */
         return false;
     }
     json_t *differences = json_array();

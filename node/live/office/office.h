@@ -48,7 +48,8 @@ MUST_USE bool office_save(struct office *o, unsigned file, json_t *changes);
 MUST_USE bool office_save_document(struct office *o, const char *name, json_t *record);
 /* Redirect to a page of the same month. */
 void office_go(struct office *o, const char *page);
-/* The uploaded table as text, with what was not read in ->why.  False: it was refused. */
+/* The uploaded table as text, with what was not read in ->why.  It is the sheet with `known`
+ * headings, or the first if that is NULL.  False: it was refused. */
 MUST_USE bool office_uploaded(struct office *o, bool (*known)(struct view heading),
                               struct site_reply *out);
 
