@@ -46,10 +46,10 @@ put_finding(struct office *o, const struct office_finding *f)
         }
         page_put(&o->p, "</div>");
     }
-    SAY(o, "<span class=\"badge {1}\">{2}</span> <b>{3}</b><div>{4}</div>",
+    SAY(o, "<span class=\"badge {1}\">{2}</span> <b>{3}</b><div><b>{4}</b>{5}{6}</div>",
         TEXT(looks[f->grade]), TEXT(_(grades[f->grade])),
         TEXT(f->hospital[0] == '\0' ? _("This node") : office_member_name(&o->v, f->hospital)),
-        MARKUP(o, _("{1}: {2}"), TEXT(f->title), TEXT(f->words)));
+        TEXT(f->title), TEXT(words_english() ? ". " : "："), TEXT(f->words));
 }
 
 static struct markup
@@ -66,6 +66,20 @@ summary(struct office *o)
                   NUMBER(o->v.findings_open), TEXT(office_time(o->v.audited_s).text));
 }
 
+/* Does an earlier group say the same of the same hospital, about another month? */
+static bool
+repeats(const struct office_view *v, size_t at)
+{
+    const struct office_finding *f = &v->findings[at];
+    for (const struct office_finding *e = v->findings; e < f; e++) {
+        if (e->grade == f->grade && strcmp(e->title, f->title) == 0 &&
+            strcmp(e->hospital, f->hospital) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 audit_card(struct office *o, size_t most, const char *hospital)
 {
@@ -75,8 +89,9 @@ audit_card(struct office *o, size_t most, const char *hospital)
         office_card(o, "", _("Audit findings"), summary(o), NOTHING);
     }
     for (size_t i = 0; i < v->finding_count; i++) {
-        if ((hospital == NULL || strcmp(v->findings[i].hospital, hospital) == 0) &&
-            n++ < most) {
+        if ((hospital == NULL || strcmp(v->findings[i].hospital, hospital) == 0) && n < most &&
+            (most == SIZE_MAX || !repeats(v, i))) {
+            n++;
             SAY(o,
                 n > 1           ? ""
                 : o->standalone ? "<h2>{1}</h2><ul>"
@@ -97,11 +112,11 @@ audit_card(struct office *o, size_t most, const char *hospital)
             TEXT(v->audited_s == 0 ? _("The audit runs every night on an auditor's node.")
                                    : _("The audit has left nothing open.")));
     }
-    if (n > most || v->findings_more > 0) {
+    if (n < v->finding_count || v->findings_more > 0) {
         SAY(o, "<p class=in><a href=\"{1}\">{2}</a></p>",
-            office_url(o, n > most ? "audit" : "ledger", NULL, NULL),
+            office_url(o, n < v->finding_count ? "audit" : "ledger", NULL, NULL),
             MARKUP(o, _("{1} more groups of findings"),
-                   NUMBER((n > most ? n - most : 0) + v->findings_more)));
+                   NUMBER(v->finding_count - n + v->findings_more)));
     }
     SAY(o, n == 0 ? "</section>" : "<p class=\"s in\">{1}</p></section>",
         TEXT(

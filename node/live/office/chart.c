@@ -224,7 +224,7 @@ chart_card(struct office *o)
     }
     page_put(&o->p, "\"/>");
     if (o->v.prices != NULL) {
-        page_put(&o->p, "<text class=unit x=10 y=%d>", BASE - 4);
+        page_put(&o->p, "<text class=unit x=4 y=%d>", BASE - 4);
         SAY(o, _("Saved, {1}"), unit_name(o, s.unit));
         page_put(&o->p, "</text>");
     }

@@ -5,7 +5,13 @@
 #include "node/office/drafts.h"
 #include "proto/words.h"
 
-enum { NAMED = 3, FINDINGS_SHOWN = 5, MEMBERS_SHOWN = 4, QUALITY_SHOWN = 6 };
+enum {
+    NAMED = 3,
+    MANY_HOSPITALS = 12,
+    FINDINGS_SHOWN = 6,
+    MEMBERS_SHOWN = 4,
+    QUALITY_SHOWN = 6
+};
 
 /* What the first line says of the departments or hospitals. */
 static struct markup
@@ -83,14 +89,17 @@ put_affairs(struct office *o)
 static void
 put_commission(struct office *o)
 {
-    page_put(&o->p, "<div class=band>");
+    /* The short table of a county has less room beside it than that of a city. */
+    const bool few = o->v.tables[OFFICE_HOSPITAL].count < MANY_HOSPITALS;
+    page_put(&o->p, "<div class=band><div class=\"pile wide\">");
     rates_card(o, OFFICE_HOSPITAL, "wide");
-    page_put(&o->p, "<div class=pile>");
-    audit_card(o, FINDINGS_SHOWN, NULL);
+    quality_card(o, QUALITY_SHOWN);
+    page_put(&o->p, "</div><div class=pile>");
+    audit_card(o, few ? FINDINGS_SHOWN / 2 : FINDINGS_SHOWN, NULL);
+    page_markup(&o->p, few ? "</div></div><div class=band>" : "");
     silent_card(o, MEMBERS_SHOWN);
     documents_card(o);
-    page_put(&o->p, "</div></div>");
-    quality_card(o, QUALITY_SHOWN);
+    page_markup(&o->p, few ? "</div>" : "</div></div>");
     if (o->v.total.prompts > 0) {
         page_put(&o->p, "<div class=band>");
         rates_card(o, OFFICE_ITEM, "wide");

@@ -258,7 +258,7 @@ def region(commission, month, form):
         own = counted["h" + row["Hospital"].split()[1]]
         assert (number(row["Prompts"]), number(row["Heeded"])) == (own["prompts"], own["heeded"])
         assert ("clearly below" in row["Hospital"]) == (own["by_prompt"] <= counted["all"]["by_prompt"] - 15), (row, own)
-    assert "clearly below the average: " in page.text and "To be checked" in page.text
+    assert "of 4 hospitals clearly below" in page.text and "To be checked" in page.text
     commission.upload(f"form/{month}", form, hospital="h4", do="received")
     assert f"CT recognized: reported 7777, counted {counted['h4']['ct']}" in commission.get("form").text
     reminder = commission.get(f"reminder/{month}").text
