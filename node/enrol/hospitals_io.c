@@ -106,7 +106,7 @@ known(char *word)
 static enum status
 vet_row(struct charter_source *s, const struct yaml_member *y, struct enrol_hospital *h)
 {
-    static char any_code[] = "any";
+    static char new_code[] = "new"; /* a code is given later */
     Hr__MemberRow row = HR__MEMBER_ROW__INIT;
     Hr__Alliance *a = source_alloc(s, y->alliances_count * sizeof *a);
     Hr__Listing *l = source_alloc(s, y->listings_count * sizeof *l);
@@ -131,7 +131,7 @@ vet_row(struct charter_source *s, const struct yaml_member *y, struct enrol_hosp
         row.listings[row.n_listings++] = &l[i];
     }
     row.alliances_known = row.listings_known = true;
-    row.institution = any_code;
+    row.institution = h->institution[0] != '\0' ? h->institution : new_code;
     row.name = h->name;
     row.telephone = h->telephone;
     row.level = known(h->level);

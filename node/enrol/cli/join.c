@@ -37,8 +37,8 @@ say_refusal(struct cli *cli, const struct invitation *v, enum reply_state state,
             const char *note)
 {
     static const char *const reasons[REPLY_STATES] = {
-        [REPLY_USED] = N_("the invitation has been used already, by another machine; tell the "
-                          "authority by telephone, and ask for a new one"),
+        [REPLY_USED] = (N_("the invitation has been used already, by another machine; tell the "
+                           "authority by telephone, and ask for a new one")),
         [REPLY_EXPIRED] = N_("the invitation has expired; ask the authority for a new one"),
         [REPLY_REFUSED] = N_("the authority refused the request; it can send a new invitation"),
         [REPLY_WITHDRAWN] = N_("the authority withdrew the invitation"),
