@@ -185,6 +185,9 @@ read_entry(enum office_list list, const struct sheet *s, const struct columns *c
                 "The spreadsheet has damaged a cell. Format it as text and type it again.");
         }
         snprintf(e->cells[k], OFFICE_TEXT_CHARS, "%.*s", (int)v.count, (const char *)v.bytes);
+        for (char *at = e->cells[k]; (at = strpbrk(at, "\r\n\t")) != NULL;) {
+            *at = ' ';
+        }
     }
     if (list == OFFICE_PRICES) {
         return read_price(e, columns_cell(s, c, e->row, ITEM_NAME), orders);

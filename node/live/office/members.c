@@ -48,9 +48,23 @@ silent_summary(struct office *o)
     size_t members, silent;
     (void)count_silent(&o->v, &members, &silent);
     return MARKUP(o,
-                  silent == 0 ? _("All {2} hospitals are sending data")
+                  silent == 0 ? _("All {2} hospitals are reachable")
                               : _("Data interrupted at {1} of {2} hospitals"),
                   NUMBER(silent), NUMBER(members));
+}
+
+/* A new member is not silent yet, but it does not publish either. */
+static struct markup
+publishing(struct office *o)
+{
+    size_t never = 0;
+    for (size_t i = 0; i < o->v.member_count; i++) {
+        never += !o->v.members[i].left && o->v.members[i].published_s == 0;
+    }
+    return MARKUP(o,
+                  never == 0 ? _("No feed of results has stopped")
+                             : _("Hospitals that have not published a result yet: {1}"),
+                  NUMBER(never));
 }
 
 void
@@ -60,8 +74,7 @@ silent_task(struct office *o)
     const struct office_member *m = count_silent(&o->v, &members, &silent);
     office_task(
         o, m == NULL ? "done" : "stop", MARKUP(o, "<b>{1}</b>", silent_summary(o)),
-        m == NULL ? TEXT(_("Each is reachable and publishes results"))
-                  : MARKUP(o, _("{1}: {2}"), TEXT(m->name), silence(o, m)),
+        m == NULL ? publishing(o) : MARKUP(o, _("{1}: {2}"), TEXT(m->name), silence(o, m)),
         office_button(o, office_url(o, "members", NULL, NULL), _("See details"), false));
 }
 
@@ -97,7 +110,7 @@ silent_card(struct office *o, size_t most)
                 TEXT(m->name), TEXT(m->telephone), silence(o, m));
         }
     }
-    SAY(o, n > 0 ? "</ul>" : "<p class=empty>{1}</p>", silent_summary(o));
+    SAY(o, n > 0 ? "</ul>" : "<p class=empty>{1}<br>{2}</p>", silent_summary(o), publishing(o));
     put_more(o, n, most);
     page_put(&o->p, "</section>");
 }

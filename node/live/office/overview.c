@@ -29,8 +29,8 @@ verdict(struct office *o)
         return low == 0 ? MARKUP(o, _("none of {1} hospitals is clearly below the average"),
                                  NUMBER(t->count))
                         : MARKUP(o,
-                                 _("<span class=warn>clearly below the average: {1}</span> of "
-                                   "{2} hospitals"),
+                                 _("<span class=warn>{1} of {2} hospitals clearly below the "
+                                   "average</span>"),
                                  NUMBER(low), NUMBER(t->count));
     }
     return low == 0

@@ -10,7 +10,8 @@
     X(cases_get)                                                                               \
     X(form_get)                                                                                \
     X(form_post)                                                                               \
-    X(forms_get) X(forms_post) X(notice_get) X(notice_post) X(reminder_get) X(problems_get)    \
+    X(forms_get)                                                                               \
+    X(forms_post) X(notice_get) X(notice_post) X(reminder_get) X(problems_get)                 \
         X(problems_post) X(uploads_get) X(uploads_post) X(audit_get) X(evidence_get)           \
             X(members_get)
 #define HANDLER(page)                                                                          \
