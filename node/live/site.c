@@ -1,4 +1,5 @@
 #include "node/live/site.h"
+#include "node/live/operator/setup.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,7 +22,8 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-static const struct route *const tables[] = {office_routes, govern_routes, access_routes, NULL};
+static const struct route *const tables[] = {setup_routes, office_routes, govern_routes,
+                                             access_routes, NULL};
 
 enum status
 site_open(const struct site_options *options, struct site **out)

@@ -56,5 +56,5 @@ browse h2 doctor / "?$(card 7) LAB.K,LAB.NA,LAB.CL" "?$(card 6) LAB.K" "?$(card 
     "repeat $(card 9) 电解质,血常规,肝功能,细菌培养,胸部CT平扫" \
     "paper $(card 8) $(cut -d' ' -f1 <<<"$many" | paste -sd,)"
 scripts/alliance.sh stop "$A/h2"
-browse h1 operator / /network /codes /quarantine /state
+browse h1 operator / /network /codes /quarantine /state /setup /tokens
 browse regulator auditor / /oversight

@@ -1,4 +1,7 @@
 #include "node/images/cli/check.h"
+#include "node/commands/caller.h"
+#include "node/commands/self.h"
+#include "node/commands/services.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -118,4 +121,26 @@ images_check(struct cli *cli)
     archive_close(a);
     config_free(config);
     return code;
+}
+
+/* The check waits for the PACS and parses its answers, so a child process runs it for a page.
+ */
+int
+images_check_apart(struct cli *cli)
+{
+    static const char *const args[] = {"images", "--check", NULL};
+    const bool english = words_english();
+    char *out, *err;
+    caller_leave_turn();
+    const int code = self_run(cli->home, english, args, &out, &err);
+    caller_take_turn();
+    if (code >= 0) {
+        fputs(out, cli->out);
+        fputs(err, cli->err);
+    }
+    free(out);
+    free(err);
+    return code >= 0
+               ? code
+               : cli_error(cli, CLI_TROUBLE, "the test of the PACS did not run to its end");
 }

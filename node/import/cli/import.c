@@ -479,6 +479,37 @@ load_declaration(struct cli *cli, struct config **config, struct import_options 
     return st == STATUS_OK || st == STATUS_NOT_FOUND;
 }
 
+/* Print the counts, and return the exit code.  `ok`: all input was read and stored. */
+static int
+conclude(const struct import *im, bool ok)
+{
+    bool kept_out = false;
+    if (im->importer != NULL) {
+        const struct importer_counts *c = importer_counts(im->importer);
+        print_counts(im->cli, c);
+        kept_out = c->kept_out > 0;
+    }
+    if (im->unmapped > 0 && !im->cli->json) {
+        fprintf(im->cli->out,
+                _("%u of %u results have codes that neither code map nor catalog explains, so "
+                  "others do not find them: huren import --unmapped FILE lists them\n"),
+                (unsigned)im->unmapped, (unsigned)im->results);
+    }
+    if (im->open > 0 && !im->cli->json) {
+        fprintf(im->cli->out,
+                _("%u imaging reports do not say whether images, series and review are as the "
+                  "rules ask, so others may not recognize them: declare it in %s/config.yaml "
+                  "(huren help import)\n"),
+                (unsigned)im->open, im->cli->home);
+    }
+    ok = fflush(im->cli->out) == 0 && ok;
+    /* An empty folder is no mistake: it is looked into every night. */
+    if (!ok || (im->reports + im->ignored == 0 && !im->retrying && !im->folders)) {
+        return CLI_TROUBLE;
+    }
+    return im->refused > 0 || im->unmapped > 0 || kept_out ? CLI_NO : CLI_YES;
+}
+
 /* Import the files or the records in quarantine, and print the counts. */
 static int
 run(struct import *im, const struct import_options *o, bool retry, int argc, char **argv)
@@ -506,37 +537,13 @@ run(struct import *im, const struct import_options *o, bool retry, int argc, cha
     }
     rest_free(im->rest);
     im->rest = NULL;
-    bool kept_out = false;
     if (im->collects != NULL) {
         ok = (im->xlsx != NULL ? unmapped_write(im->cli, im->collects, im->xlsx)
                                : unmapped_print(im->cli, im->collects)) &&
              ok;
         return ok && fflush(im->cli->out) == 0 ? CLI_YES : CLI_TROUBLE;
     }
-    if (im->importer != NULL) {
-        const struct importer_counts *c = importer_counts(im->importer);
-        print_counts(im->cli, c);
-        kept_out = c->kept_out > 0;
-    }
-    if (im->unmapped > 0 && !im->cli->json) {
-        fprintf(im->cli->out,
-                _("%u of %u results have codes that neither code map nor catalog explains, so "
-                  "others do not find them: huren import --unmapped FILE lists them\n"),
-                (unsigned)im->unmapped, (unsigned)im->results);
-    }
-    if (im->open > 0 && !im->cli->json) {
-        fprintf(im->cli->out,
-                _("%u imaging reports do not say whether images, series and review are as the "
-                  "rules ask, so others may not recognize them: declare it in %s/config.yaml "
-                  "(huren help import)\n"),
-                (unsigned)im->open, im->cli->home);
-    }
-    ok = fflush(im->cli->out) == 0 && ok;
-    /* An empty folder is no mistake: it is looked into every night. */
-    if (!ok || (im->reports + im->ignored == 0 && !retry && !im->folders)) {
-        return CLI_TROUBLE;
-    }
-    return im->refused > 0 || im->unmapped > 0 || kept_out ? CLI_NO : CLI_YES;
+    return conclude(im, ok);
 }
 
 /* ---- for pages and HTTP calls ---- */
@@ -580,6 +587,21 @@ import_upload(struct cli *cli, struct view file, bool atomic, outcome_told *told
             importer_be_atomic(in.importer);
         }
         code = upload(&im, &in.options, file);
+    }
+    ingest_end(&in);
+    return code;
+}
+
+int
+import_by_hand(struct cli *cli, struct view file, bool patients, bool hold)
+{
+    struct ingest in;
+    int code = CLI_TROUBLE;
+    if (ingest_begin(&in, cli, INGEST_REQUEST)) {
+        struct import im = {
+            .cli = cli, .importer = in.importer, .patients = patients, .hold = hold};
+        importer_keep_options(in.importer, hold, NULL);
+        code = conclude(&im, upload(&im, &in.options, file) == CLI_YES);
     }
     ingest_end(&in);
     return code;

@@ -1,5 +1,6 @@
 /* status/cli/alarm.c: huren alarm sends what is urgent to whom config.yaml names. */
 #include "node/live/alarm.h"
+#include "node/commands/services.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -160,16 +161,11 @@ work(struct cli *cli, const struct config *c)
     return tell_news(cli, c);
 }
 
-int
-cmd_alarm(struct cli *cli, int argc, char **argv)
+static int
+with_receiver(struct cli *cli, int (*then)(struct cli *, const struct config *))
 {
-    bool tries = false;
-    const struct cli_option options[] = {{"--test", .flag = &tries}, {0}};
     char error[CONFIG_ERROR_CHARS];
     struct config *c;
-    if (!cli_operands(cli, options, &argc, argv, 0, 0, NULL)) {
-        return CLI_TROUBLE;
-    }
     if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
@@ -178,8 +174,24 @@ cmd_alarm(struct cli *cli, int argc, char **argv)
             ? cli_error(cli, CLI_TROUBLE,
                         "config.yaml of this home names nobody: add alarm: and a command, the "
                         "address of a robot, or a mail address")
-        : tries ? test(cli, c)
-                : work(cli, c);
+            : then(cli, c);
     config_free(c);
     return code;
+}
+
+int
+alarm_test(struct cli *cli)
+{
+    return with_receiver(cli, test);
+}
+
+int
+cmd_alarm(struct cli *cli, int argc, char **argv)
+{
+    bool tries = false;
+    const struct cli_option options[] = {{"--test", .flag = &tries}, {0}};
+    if (!cli_operands(cli, options, &argc, argv, 0, 0, NULL)) {
+        return CLI_TROUBLE;
+    }
+    return with_receiver(cli, tries ? test : work);
 }

@@ -1,0 +1,13 @@
+/* live/operator/setup.h: the operator's daily set-up: uploads, tests of the PACS and the alarm,
+ * and access tokens. */
+#ifndef NODE_LIVE_OPERATOR_SETUP_H
+#define NODE_LIVE_OPERATOR_SETUP_H
+
+#include "node/live/route.h"
+
+extern const struct route setup_routes[];
+
+void tokens_get(struct turn *t);
+void tokens_post(struct turn *t);
+
+#endif

@@ -1,0 +1,129 @@
+/* live/operator/tokens.c: the page that creates, lists and revokes access tokens. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/charter/charter.h"
+#include "node/live/operator/setup.h"
+#include "node/live/turn.h"
+#include "proto/json/json_read.h"
+#include "proto/words.h"
+
+static const char *const role_titles[LIVE_ROLES] = {
+    [LIVE_DOCTOR] = N_("Physician"),         [LIVE_OPERATOR] = N_("Operator"),
+    [LIVE_AUDITOR] = N_("Auditor"),          [LIVE_INTEGRATION] = N_("Hospital system"),
+    [LIVE_AFFAIRS] = N_("Medical affairs"),  [LIVE_COMMISSION] = N_("Health commission"),
+    [LIVE_OFFICIAL] = N_("Signing official")};
+
+static void
+put_time(struct page *p, const char *heading, long long at_s, const char *without)
+{
+    char text[CHARTER_TIME_CHARS];
+    page_html(p, "<td data-name=\"%s\">%s", heading, at_s == 0 ? without : "");
+    if (at_s != 0) {
+        charter_time_text(at_s, text);
+        html_time(p, text);
+    }
+}
+
+static void
+put_token(struct page *p, const struct turn *t, const json_t *o)
+{
+    const enum live_role role = live_role_find(json_text(o, "role"));
+    const long long expires_s = json_number(o, "expires");
+    const char *id = json_text(o, "id");
+    page_html(p, "<tr><th scope=row>%s <small>%s</small><td data-name=\"%s\">%s",
+              json_text(o, "name"), id, _("Role"),
+              role == LIVE_NOBODY ? "" : _(role_titles[role]));
+    put_time(p, _("Last use"), json_number(o, "used"), _("not yet"));
+    put_time(p, _("Expires"), expires_s, _("never"));
+    if (json_number(o, "revoked") != 0) {
+        page_html(p, "<td>%s", _("revoked"));
+    } else if (expires_s != 0 && expires_s <= t->q->now_s) {
+        page_html(p, "<td class=no>%s", _("expired"));
+    } else if (strcmp(id, t->session->token) == 0) {
+        page_html(p, "<td>%s", _("you are signed in with it"));
+    } else {
+        page_html(p, "<td><button class=small name=revoke value=\"%s\">%s</button>", id,
+                  _("Revoke"));
+    }
+}
+
+static void
+put_new_form(struct page *p, const struct turn *t)
+{
+    page_html(p, "<h2>%s</h2><form class=ask method=post action=/tokens>", _("New token"));
+    html_proof(p, t->session);
+    page_html(p,
+              "<label>%s<input name=name required maxlength=%d autocomplete=off></label>"
+              "<label>%s<select name=role>",
+              _("Holder: a staff number or a system"), LIVE_TOKEN_NAME_CHARS - 1, _("Role"));
+    for (unsigned role = LIVE_DOCTOR; role < LIVE_ROLES; role++) {
+        page_html(p, "<option value=%s>%s", live_role_name((enum live_role)role),
+                  _(role_titles[role]));
+    }
+    page_html(p,
+              "</select></label><label>%s<input name=days type=number min=1 max=3650 "
+              "value=365></label><button>%s</button></form>",
+              _("Valid for days (empty: no limit)"), _("Create"));
+}
+
+/* `made` is the answer that has a new token, or NULL. */
+static void
+show(struct turn *t, const json_t *made, const char *refusal)
+{
+    struct page p = {0};
+    char *why;
+    json_t *list = turn_rows(TURN_SERVICE(t, SITE_OBJECTS, token_list_all(t->cli)), &why);
+    turn_begin(t, &p, _("Tokens"));
+    html_why(&p, refusal);
+    html_why(&p, why);
+    if (made != NULL) {
+        page_html(&p, "<p class=done role=status>%s</p><p class=chart><code>%s</code></p>",
+                  _("Copy the new token now. It is not shown again."),
+                  json_text(made, "token"));
+    }
+    if (t->session != NULL) {
+        put_new_form(&p, t);
+        page_html(&p, "<h2>%s</h2><form method=post action=/tokens>", _("Tokens"));
+        html_proof(&p, t->session);
+        page_html(&p,
+                  "<table><thead><tr><th scope=col>%s<th scope=col>%s<th scope=col>%s"
+                  "<th scope=col>%s<th scope=col>%s</thead><tbody>",
+                  _("Holder"), _("Role"), _("Last use"), _("Expires"), _("State"));
+        for (size_t i = json_array_size(list); i-- > 0;) {
+            put_token(&p, t, json_array_get(list, i));
+        }
+        page_put(&p, "</tbody></table></form>");
+    }
+    turn_page(t, &p);
+    json_decref(list);
+    free(why);
+}
+
+void
+tokens_get(struct turn *t)
+{
+    show(t, NULL, NULL);
+}
+
+void
+tokens_post(struct turn *t)
+{
+    char id[LIVE_TOKEN_ID_CHARS], name[4 * LIVE_TOKEN_NAME_CHARS], role[16], days[8], *end;
+    const bool revokes = turn_field(t, "revoke", id, sizeof id)[0] != '\0';
+    const enum live_role chosen = live_role_find(turn_field(t, "role", role, sizeof role));
+    const unsigned long count = strtoul(turn_field(t, "days", days, sizeof days), &end, 10);
+    if (!revokes &&
+        (turn_field(t, "name", name, sizeof name)[0] == '\0' || chosen == LIVE_NOBODY ||
+         *end != '\0' || count > 3650 || (count == 0 && days[0] != '\0'))) {
+        show(t, NULL, _("Give the holder, a role, and 1 to 3650 days or none."));
+        return;
+    }
+    struct site_reply r =
+        revokes ? TURN_SERVICE(t, SITE_OBJECTS, token_revoke_id(t->cli, id))
+                : TURN_SERVICE(t, SITE_OBJECTS,
+                               token_create(t->cli, chosen, name, (uint32_t)count));
+    show(t, revokes ? NULL : json_array_get(r.answers, 0),
+         r.code == 0 ? NULL : turn_reason(r.why));
+    site_reply_free(&r);
+}
