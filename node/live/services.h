@@ -70,8 +70,7 @@ struct office_view;
     X(office_decode, struct cli *cli, struct view file, bool (*known)(struct view heading))    \
     X(office_workbook, struct cli *cli, const struct office_sheet *sheets, size_t count)       \
     X(office_evidence, struct cli *cli, const char *id, unsigned number, char name[64])        \
-    /* Import an operator's file, results or a table of patients, and report as `import` does. \
-     */                                                                                        \
+    /* Import an operator's file, results or a table of patients, as `import` does. */         \
     X(import_by_hand, struct cli *cli, struct view file, bool patients, bool hold)             \
     /* As `huren images --check` and `huren alarm --test`. */                                  \
     X(images_check_apart, struct cli *cli)                                                     \

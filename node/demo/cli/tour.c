@@ -1,7 +1,12 @@
 /* demo/cli/tour.c: see demo/cli/tour.h. */
 #include "node/demo/cli/tour.h"
+#include "node/commands/orders.h"
+#include "node/commands/services.h"
 #include "node/figures/invent_io.h"
+#include "node/office/tables.h"
+#include "node/office/view.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -16,7 +21,7 @@
 
 static const char patient[] = "RI:" DEMO_PATIENT;
 
-enum { WORD_CHARS = 96 };
+enum { WORD_CHARS = 96, TABLE_BYTES_MAX = 65536 };
 
 /* ---- what to wait for ---- */
 
@@ -246,6 +251,43 @@ has_pages(const json_t *status, const void *ctx)
     return json_text(json_object_get(status, "listen"), "http")[0] != '\0';
 }
 
+/* Keep a table as if an office had uploaded it. */
+static void
+upload(struct stage *s, enum stage_node node, enum office_list list, demo_sample *sample)
+{
+    char name[WORD_CHARS], error[FILE_ERROR_CHARS + OFFICE_ERROR_CHARS] = "";
+    struct cli cli = *s->cli;
+    struct sheet sheet = {.charset = NULL};
+    const struct office_query q = {.commission = node == AUTHORITY, .now_s = s->now_s};
+    json_t *table = NULL;
+    uint8_t *bytes = NULL;
+    size_t count;
+    cli.home = stage_names[node];
+    snprintf(name, sizeof name, "%s.csv", office_list_name(list));
+    stage_write(s, name, sample);
+    const struct ordered_book *orders = stage_is_well(s) ? orders_kept(&cli) : NULL;
+    if (orders == NULL ||
+        file_read(name, TABLE_BYTES_MAX, &bytes, &count, error) != STATUS_OK ||
+        sheet_read((struct view){bytes, count}, name, &sheet, error, sizeof error) !=
+            STATUS_OK ||
+        office_list_read(list, &sheet, orders, &table, error) != STATUS_OK ||
+        json_object_set_new(table, "uploaded", json_integer(s->now_s)) != 0 ||
+        office_keep(&cli, &q, list, table) != CLI_YES) {
+        stage_fail(s, name, error);
+    }
+    json_decref(table);
+    sheet_free(&sheet);
+    free(bytes);
+}
+
+static bool
+has_ended(const json_t *answer, const void *ctx)
+{
+    (void)answer;
+    (void)ctx;
+    return true;
+}
+
 void
 tour_pages(struct stage *s)
 {
@@ -257,6 +299,10 @@ tour_pages(struct stage *s)
                  {H3, "operator", N_("The operator of its node")},
                  {AUTHORITY, "commission", N_("The health commission")},
                  {AUTHORITY, "official", N_("The official who signs, with official.key")}};
+    upload(s, H3, OFFICE_PHYSICIANS, demo_physicians);
+    upload(s, H3, OFFICE_PRICES, demo_prices);
+    upload(s, AUTHORITY, OFFICE_PRICES, demo_prices);
+    stage_wait(s, AUTHORITY, ARGS("audit", "nightly"), has_ended, NULL);
     stage_heading(s, _("Open the pages, and sign in with the token"));
     for (size_t i = 0; i < sizeof pages / sizeof *pages; i++) {
         stage_wait(s, pages[i].node, ARGS("status"), has_pages, NULL);

@@ -546,6 +546,28 @@ run(struct import *im, const struct import_options *o, bool retry, int argc, cha
     return conclude(im, ok);
 }
 
+/* What follows an import that left codes unmapped, if config.yaml has `map: exact`. */
+enum sequel { NO_SEQUEL, MAPPING, MAPPING_SETTLES };
+
+static enum sequel
+sequel_of(const struct import *im, int code, const struct config *config)
+{
+    if (code != CLI_NO || im->unmapped == 0 || im->importer == NULL || config == NULL ||
+        !config->map_exact) {
+        return NO_SEQUEL;
+    }
+    return im->refused == 0 && importer_counts(im->importer)->kept_out == 0 ? MAPPING_SETTLES
+                                                                            : MAPPING;
+}
+
+/* Call this after the importer is closed.  Returns the final exit code. */
+static int
+run_sequel(struct cli *cli, enum sequel sequel, int code)
+{
+    const int mapped = sequel == NO_SEQUEL ? code : map_after_import(cli);
+    return sequel == MAPPING_SETTLES || mapped > code ? mapped : code;
+}
+
 /* ---- for pages and HTTP calls ---- */
 
 static int
@@ -595,6 +617,7 @@ import_upload(struct cli *cli, struct view file, bool atomic, outcome_told *told
 int
 import_by_hand(struct cli *cli, struct view file, bool patients, bool hold)
 {
+    enum sequel sequel = NO_SEQUEL;
     struct ingest in;
     int code = CLI_TROUBLE;
     if (ingest_begin(&in, cli, INGEST_REQUEST)) {
@@ -602,9 +625,10 @@ import_by_hand(struct cli *cli, struct view file, bool patients, bool hold)
             .cli = cli, .importer = in.importer, .patients = patients, .hold = hold};
         importer_keep_options(in.importer, hold, NULL);
         code = conclude(&im, upload(&im, &in.options, file) == CLI_YES);
+        sequel = sequel_of(&im, code, ingest_config(&in));
     }
     ingest_end(&in);
-    return code;
+    return run_sequel(cli, sequel, code);
 }
 
 /* Read the quarantined records again.  With `unmapped`, only collect their unknown codes. */
@@ -676,10 +700,8 @@ cmd_import(struct cli *cli, int argc, char **argv)
         {"--hold", .flag = &im.hold},      {"--atomic", .flag = &im.atomic},
         {"--unmapped", .flag = &unmapped}, {"--xlsx", .value = &xlsx},
         {"--done", .value = &im.done},     {0}};
-    if (!cli_options(cli, options, &argc, argv)) {
-        return CLI_TROUBLE;
-    }
-    if (!fit_together(cli, retry, dry, unmapped, xlsx, im.done)) {
+    if (!cli_options(cli, options, &argc, argv) ||
+        !fit_together(cli, retry, dry, unmapped, xlsx, im.done)) {
         return CLI_TROUBLE;
     }
     retry = retry || im.due;
@@ -724,18 +746,12 @@ cmd_import(struct cli *cli, int argc, char **argv)
                         ? CLI_TROUBLE /* the error was written */
                         : cli_error(cli, CLI_TROUBLE,
                                     "cannot read which items are sensitive from the home");
-    const bool maps_itself = exit_code == CLI_NO && im.unmapped > 0 && im.importer != NULL &&
-                             !retry && maps.count == 0 && config != NULL && config->map_exact &&
-                             (network == NULL || config->network_count == 1);
-    const bool whole =
-        maps_itself && im.refused == 0 && importer_counts(im.importer)->kept_out == 0;
+    const bool plain = !retry && maps.count == 0 &&
+                       (network == NULL || (config != NULL && config->network_count == 1));
+    const enum sequel sequel = plain ? sequel_of(&im, exit_code, config) : NO_SEQUEL;
     unmapped_free(im.collects);
     importer_close(im.importer);
     config_free(config);
     codemap_free(m);
-    if (maps_itself) {
-        int mapped = map_after_import(cli);
-        exit_code = whole || mapped > exit_code ? mapped : exit_code;
-    }
-    return exit_code;
+    return run_sequel(cli, sequel, exit_code);
 }

@@ -6,6 +6,7 @@
 #ifndef NODE_IMPORT_CLI_INGEST_H
 #define NODE_IMPORT_CLI_INGEST_H
 
+#include "node/home/config.h"
 #include "node/import/cli/importer.h"
 
 enum ingest_mode {
@@ -28,6 +29,7 @@ MUST_USE bool ingest_load(struct cli *cli);
 
 /* False: the error was written.  Call ingest_end in either case. */
 MUST_USE bool ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode);
+const struct config *ingest_config(const struct ingest *in);
 void ingest_end(struct ingest *in);
 
 #endif

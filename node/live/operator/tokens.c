@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/charter/charter.h"
 #include "node/live/operator/setup.h"
 #include "node/live/turn.h"
+#include "node/rules/facts.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 

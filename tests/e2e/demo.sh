@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+# Tier: full
+# Goal: `huren demo` needs no checkout, other program or root; its addresses and tokens open filled
+# pages; a signal ends its nodes and deletes its files; --keep leaves them running until --stop.
+# Method: a copy of the binary runs as nobody, in Chinese, with an empty PATH.  scripts/demo.sh runs --once.
+. tests/e2e/lib/common.sh
+chmod 755 "$work"
+mkdir -m 777 "$work/tmp"
+cp "$HUREN" "$work/huren"
+as=()
+[ "$(id -u)" != 0 ] || as=(setpriv --reuid 65534 --regid 65534 --clear-groups)
+(cd / && exec "${as[@]}" env -i PATH=/nonexistent TMPDIR="$work/tmp" "$work/huren" --lang zh demo) >"$work/said" 2>&1 &
+demo=$!
+started+=("$demo")
+waits() { grep -q Ctrl-C "$work/said" || ! kill -0 "$demo" 2>/dev/null; }
+wait_until "the demo waits" waits
+grep -q Ctrl-C "$work/said" || { cat "$work/said"; exit 1; }
+python3 "$lib/demo_pages.py" <"$work/said" || fail "the demo's pages"
+daemons=$(cat "$work"/tmp/*/*/serve.pid)
+[ "$(wc -w <<<"$daemons")" = 4 ] || fail "these daemons run: $daemons"
+kill -TERM "$demo"
+wait "$demo" || fail "the demo ended with $?"
+for pid in $daemons; do [ ! -d "/proc/$pid" ] || fail "daemon $pid still runs"; done
+[ -z "$(ls -A "$work/tmp")" ] || fail "the demo left files: $(ls -R "$work/tmp")"
+
+expect 2 demo --keep "$work"
+err_has "not an empty directory"
+expect 2 demo --stop "$work/tmp"
+expect 0 demo --keep "$A"
+expect 0 --home "$A/h3" lookup --patient RI:110105196703120026 --item LAB.NA
+expect 0 demo --stop "$A"
+out_has "Nodes stopped: 4"
+"$HUREN" --home "$A/h3" --json status | json "no daemon" "not o['running']"
