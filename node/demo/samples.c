@@ -99,6 +99,20 @@ demo_prices(FILE *out, int64_t now_s)
 }
 
 void
+demo_departments(FILE *out, int64_t now_s)
+{
+    static const char *const names[HISTORY_DEPARTMENTS] = {
+        N_("Endocrinology"),    N_("Orthopaedics"),        N_("Respiratory medicine"),
+        N_("Gastroenterology"), N_("Cardiology"),          N_("Neurology"),
+        N_("General surgery"),  N_("Emergency department")};
+    (void)now_s;
+    fputs("科室代码,科室名称\n", out);
+    for (size_t i = 0; i < HISTORY_DEPARTMENTS; i++) {
+        fprintf(out, "%s,%s\n", history_departments[i], _(names[i]));
+    }
+}
+
+void
 demo_physicians(FILE *out, int64_t now_s)
 {
     (void)now_s;

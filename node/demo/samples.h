@@ -17,6 +17,7 @@ demo_sample demo_hospitals;      /* the list for `huren network create` */
 demo_sample demo_quality_passed; /* four years of rounds that every hospital passed */
 demo_sample demo_quality_failed; /* h2 fails the latest round for haemoglobin */
 demo_sample demo_prices;         /* the tables of medical affairs */
+demo_sample demo_departments;
 demo_sample demo_physicians;
 demo_sample demo_results_h1; /* a blood count and a chemistry panel */
 demo_sample demo_results_h2; /* a newer blood count, an older chemistry panel and a CT */

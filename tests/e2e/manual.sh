@@ -25,6 +25,7 @@ mkdir -p "$work/bin" "$files/scripts" "$files/drafts" "$files/stick"
 cat >"$work/bin/huren" <<END
 #!/bin/bash
 [[ "\$1" != network || \$page != county && \$page != offline ]] || exec python3 -S "$top/$lib/guide.py" type "$HUREN" "\$@"
+[ "\$*" != demo ] || exit 0 # it waits for a signal; tests/e2e/demo.sh runs it
 exec "$HUREN" "\$@"
 END
 printf '#!/bin/bash\n[ $# = 0 ]\n' | tee "$files/scripts/test.sh" >"$files/scripts/demo.sh" # CI runs both

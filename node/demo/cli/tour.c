@@ -299,6 +299,7 @@ tour_pages(struct stage *s)
                  {H3, "operator", N_("The operator of its node")},
                  {AUTHORITY, "commission", N_("The health commission")},
                  {AUTHORITY, "official", N_("The official who signs, with official.key")}};
+    upload(s, H3, OFFICE_DEPARTMENTS, demo_departments);
     upload(s, H3, OFFICE_PHYSICIANS, demo_physicians);
     upload(s, H3, OFFICE_PRICES, demo_prices);
     upload(s, AUTHORITY, OFFICE_PRICES, demo_prices);
