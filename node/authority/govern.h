@@ -66,7 +66,6 @@ struct govern_view {
     size_t member_count, applicant_count;
     size_t pack_count; /* rule packs that have not ended */
     char packs[GOVERN_PACKS_MAX][CODE_CHARS_MAX + 1];
-    bool keys_encrypted;
 };
 void govern_view_free(struct govern_view *v); /* allocated; NULL is allowed */
 
@@ -112,7 +111,8 @@ struct review_question {
     uint32_t line;
     const char *subject, *question; /* static; the question is in the present language */
     char text[REVIEW_TEXT_BYTES];
-    size_t choice_count; /* any other answer may be typed */
+    char row[REVIEW_TEXT_BYTES]; /* the item, if the text is another cell of its row; or "" */
+    size_t choice_count;         /* any other answer may be typed */
     struct {
         char means[REVIEW_CODE_BYTES], label[REVIEW_TEXT_BYTES];
     } choices[REVIEW_CHOICES_MAX];

@@ -203,25 +203,18 @@ network_keys_add(struct network_keys_file *f, uint32_t epoch, int64_t now_s)
 
 /* ---- writing ---- */
 
-/* Those who sign roots are included, because they replace a lost key of the others. */
-static bool
-is_custodian(const struct official *o)
-{
-    return o != NULL && (o->signs[CHARTER_ROOT] || o->signs[CHARTER_MEMBERS]);
-}
-
 bool
 network_keys_follow(const struct network_keys_file *f, const struct officials *all)
 {
     size_t wanted = 0;
     bool same = f->encrypted;
     for (size_t i = 0; i < all->count; i++) {
-        wanted += is_custodian(&all->at[i]);
+        wanted += official_keeps_keys(&all->at[i]);
     }
     for (size_t i = 0; same && i < f->keys.count; i++) {
         same = f->epochs[i].count == wanted;
         for (size_t k = 0; same && k < f->epochs[i].count; k++) {
-            same = is_custodian(officials_find(all, f->epochs[i].copies[k].official));
+            same = official_keeps_keys(officials_find(all, f->epochs[i].copies[k].official));
         }
     }
     return same;
@@ -254,7 +247,7 @@ encrypt_epoch(struct network_keys_file *f, size_t i, const struct officials *all
     e->count = 0;
     for (size_t k = 0; st == STATUS_OK && k < all->count; k++) {
         uint8_t box[KEY_BYTES], ephemeral[KEY_BYTES];
-        if (!is_custodian(&all->at[k])) {
+        if (!official_keeps_keys(&all->at[k])) {
             continue;
         }
         memcpy(e->copies[e->count].official, all->at[k].public_key, KEY_BYTES);

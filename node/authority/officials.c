@@ -1,9 +1,11 @@
 /* authority/officials.c: see authority/officials.h. */
 #include "node/authority/officials.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "crypto/keys.h"
 #include "proto/charter.pb-c.h"
 #include "proto/text.h"
 
@@ -52,4 +54,20 @@ officials_find(const struct officials *all, const uint8_t public_key[KEY_BYTES])
         }
     }
     return NULL;
+}
+
+const struct official *
+officials_find_key(const struct officials *all, const struct keyfile *key)
+{
+    struct sign_key pair;
+    keys_sign_key(key->secret, &pair);
+    const struct official *o = officials_find(all, pair.public_key);
+    sodium_memzero(&pair, sizeof pair);
+    return o;
+}
+
+bool
+official_keeps_keys(const struct official *o)
+{
+    return o != NULL && (o->signs[CHARTER_ROOT] || o->signs[CHARTER_MEMBERS]);
 }

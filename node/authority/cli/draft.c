@@ -471,10 +471,7 @@ static int
 sign_one(struct drafts *d, struct draft *draft, const struct officials *all, size_t i)
 {
     const struct keyfile *key = &d->keys.at[i];
-    struct sign_key pair;
-    keys_sign_key(key->secret, &pair);
-    const struct official *o = officials_find(all, pair.public_key);
-    sodium_memzero(&pair, sizeof pair);
+    const struct official *o = officials_find_key(all, key);
     if (o == NULL || !o->signs[draft->kind]) {
         return cli_error(d->cli, CLI_NO,
                          "%s: the key of %s is not among those that may sign this document",

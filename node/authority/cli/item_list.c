@@ -360,6 +360,9 @@ review_row(struct review *r, const struct policy_set *set, const struct item_row
         if (q == NULL) {
             return false;
         }
+        if (q->line == row->line && strcmp(q->text, row->text) != 0) {
+            snprintf(q->row, sizeof q->row, "%s", row->text);
+        }
         offer_choices(q, set, row, k);
     }
     if (row->fate == ITEM_TO_CONFIRM) {

@@ -1,7 +1,6 @@
 /* huren network keys: who can decrypt the authority's copy of the network keys, and its
  * encryption for the present officials. */
 #include <inttypes.h>
-#include <sodium.h>
 
 #include "node/authority/cli/network.h"
 #include "node/authority/cli/propose.h"
@@ -50,11 +49,7 @@ encrypt_for_officials(struct drafts *d, struct network_keys_file *f,
     bool was_clear = !f->encrypted, proven = false;
     size_t locked = f->encrypted ? f->keys.count : 0;
     for (size_t i = 0; i < d->keys.count; i++) {
-        struct sign_key pair;
-        keys_sign_key(d->keys.at[i].secret, &pair);
-        const struct official *o = officials_find(all, pair.public_key);
-        sodium_memzero(&pair, sizeof pair);
-        proven = proven || (o != NULL && (o->signs[CHARTER_ROOT] || o->signs[CHARTER_MEMBERS]));
+        proven = proven || official_keeps_keys(officials_find_key(all, &d->keys.at[i]));
         locked = network_keys_unlock(f, &d->keys.at[i]);
     }
     /* The clear copy goes only if somebody has shown a key that opens the encrypted one. */

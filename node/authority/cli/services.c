@@ -9,7 +9,7 @@
 
 #include "crypto/sha256.h"
 #include "node/authority/cli/propose.h"
-#include "node/authority/network_keys_io.h"
+#include "node/authority/officials.h"
 #include "node/commands/caller.h"
 #include "node/commands/files.h"
 #include "node/enrol/register_io.h"
@@ -105,20 +105,6 @@ list_applicants(struct drafts *d, struct govern_view *v)
 }
 
 static int
-keys_are_encrypted(struct drafts *d, bool *out)
-{
-    char error[FILE_ERROR_CHARS];
-    struct network_keys_file *f;
-    if (network_keys_read(d->cli->home, NULL, charter_network(d->charter), &f, error) !=
-        STATUS_OK) {
-        return cli_error(d->cli, CLI_TROUBLE, "%s", error);
-    }
-    *out = f->encrypted;
-    network_keys_free(f);
-    return CLI_YES;
-}
-
-static int
 fill_view(struct drafts *d, unsigned described, struct govern_view *v)
 {
     char today[CHARTER_DATE_CHARS];
@@ -136,8 +122,7 @@ fill_view(struct drafts *d, unsigned described, struct govern_view *v)
         }
     }
     code = code == CLI_YES ? list_members(d, v) : code;
-    code = code == CLI_YES ? list_applicants(d, v) : code;
-    return code == CLI_YES ? keys_are_encrypted(d, &v->keys_encrypted) : code;
+    return code == CLI_YES ? list_applicants(d, v) : code;
 }
 
 int
@@ -196,22 +181,20 @@ write_invitation(struct drafts *d, const char *hospital)
     return code;
 }
 
-/* Where the keys are in the clear and nobody has signed yet, the draft follows at once. */
+/* The draft holds the network key for the new hospital, and can be downloaded.  So a token
+ * alone must not make it, even where the keys are stored in the clear. */
 static int
-approve(struct drafts *d, const struct govern_request *r)
+admit(struct drafts *d)
 {
-    char error[ENROL_ERROR_CHARS];
-    struct document_state s;
-    bool encrypted = true;
-    int code = enrol_code(d->cli,
-                          enrol_approve(d->cli->home, d->charter, r->subject, r->heard, r->note,
-                                        (int64_t)time(NULL), error),
-                          error);
-    code = code == CLI_YES ? keys_are_encrypted(d, &encrypted) : code;
-    code = code == CLI_YES ? draft_state(d, CHARTER_MEMBERS, false, &s) : code;
-    return code == CLI_YES && !encrypted && !s.outdated && s.signed_count == 0
+    struct officials all;
+    enum status st = officials_read(charter_document(d->charter, CHARTER_ROOT), &all);
+    if (st != STATUS_OK) {
+        return cli_error(d->cli, CLI_TROUBLE, "%s", status_text(st));
+    }
+    return d->keys.count > 0 && official_keeps_keys(officials_find_key(&all, &d->keys.at[0]))
                ? propose_admission(d)
-               : code;
+               : cli_error(d->cli, CLI_NO,
+                           "choose the key file of an official who signs the member list");
 }
 
 static int
@@ -243,12 +226,15 @@ act(struct drafts *d, const struct govern_request *r)
         return enrol_code(
             d->cli, enrol_receive(home, d->charter, r->file, now_s, &record, error), error);
     case GOVERN_APPROVE:
-        return approve(d, r);
+        return enrol_code(
+            d->cli,
+            enrol_approve(home, d->charter, r->subject, r->heard, r->note, now_s, error),
+            error);
     case GOVERN_REFUSE:
         return enrol_code(
             d->cli, enrol_refuse(home, d->charter, r->subject, NULL, now_s, error), error);
     case GOVERN_ADMIT:
-        return propose_admission(d);
+        return admit(d);
     case GOVERN_REMOVE:
         return propose_removal(d, &r->subject, 1);
     case GOVERN_RENEW:

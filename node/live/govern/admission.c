@@ -243,15 +243,11 @@ put_approved(struct screen *s, const struct document_state *d)
     }
     screen_form(s, "/govern/do");
     page_put(p, "<div class=in><div class=fields>");
-    if (s->view->keys_encrypted) {
-        screen_key_fields(s);
-    }
+    screen_key_fields(s);
     page_html(p, "<button name=do value=admit>%s</button></div><p class=s>%s</p></div></form>",
               _("Prepare the admission"),
-              s->view->keys_encrypted
-                  ? _("A new hospital gets the network key, which only an official's key can "
-                      "decrypt. This step signs nothing.")
-                  : "");
+              _("A new hospital gets the network key, so this step needs an official's key. It "
+                "signs nothing."));
 }
 
 static void

@@ -171,8 +171,8 @@ static void
 put_question(struct screen *s, const struct review_question *q, size_t number)
 {
     struct page *p = &s->p;
-    page_html(p, "<tr class=open><td class=s>%lld<th scope=row>%s<td>%s<td>",
-              (long long)q->line, q->text[0] != '\0' ? q->text : "-", q->question);
+    page_html(p, "<tr class=open><td class=s>%lld<th scope=row>%s <small>%s</small><td>%s<td>",
+              (long long)q->line, q->text[0] != '\0' ? q->text : "-", q->row, q->question);
     put_numbered(s, "subject", number, q->subject);
     put_numbered(s, "text", number, q->text);
     page_html(p, "<div role=group aria-label=\"%s\">",
