@@ -4,7 +4,11 @@ crypto_box_seal_open, and looks for them in every file of a directory.
 
 usage: network_keys.py KEYS KEYFILE DIRECTORY
 Prints {"opened": [epochs], "found": [files that hold one of these keys in the clear]}."""
-import base64, ctypes, json, pathlib, sys
+import base64
+import ctypes
+import json
+import pathlib
+import sys
 
 sodium = ctypes.CDLL("libsodium.so.23")
 keys, keyfile, directory = map(pathlib.Path, sys.argv[1:])

@@ -3,7 +3,13 @@
 
 usage: official.py URL TOKEN     in the folder of tests/e2e/govern_pages.sh
 SHOTS, in the environment: a folder that gets a picture of each page."""
-import base64, json, os, pathlib, subprocess, sys, time
+import base64
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import time
 
 from browser import SIZES, Browser, shown
 
