@@ -112,7 +112,7 @@ def failed_sign_ins():
 def inputs():
     his = node.token("integration")["token"]
     question = {"patient": "RI:" + card(1), "items": ["钾"], "name": NAME, "sex": 2, "birth_date": 19500101, "person": 1024, "network": "",
-              "encounter_id": None, "order": {"side": None}, "their_own_field": None}
+                "encounter_id": None, "order": {"side": None}, "their_own_field": None}
 
     def ask(body, kind="application/json"):
         return node.send("POST", "/api/v1/lookup", body, his, Content_Type=kind)
