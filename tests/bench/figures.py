@@ -54,11 +54,13 @@ def cost(work: Callable[[], Any], clock: Callable[[], float], rounds: int = ROUN
     return (clock() - before) / rounds
 
 
-def page_cost(home: pathlib.Path, role: str) -> float:
+def page_cost(home: pathlib.Path, role: str, page: str = "month") -> float:
     url = json.loads(huren(home, "--json", "status"))["listen"]["http"]
     browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar()))
     browser.open(url + "/login", urllib.parse.urlencode({"token": huren(home, "token", "new", "--role", role).strip()}).encode())
-    return cost(lambda: browser.open(f"{url}/{role}/month/{MONTH}").read(), lambda: node_ms(home))
+    url += f"/{role}/{page}/{MONTH}"
+    assert f"/cases/{MONTH}".encode() in browser.open(url).read(), "the page has no figures"
+    return cost(lambda: browser.open(url).read(), lambda: node_ms(home))
 
 
 def measure(top: pathlib.Path, months: int) -> dict[str, float]:
@@ -75,6 +77,7 @@ def measure(top: pathlib.Path, months: int) -> dict[str, float]:
         form = ["audit", "report", "--month", MONTH, "--csv"]
         return {"entries": sum(logs.values()),
                 "hospital_page": page_cost(top / "h1", "affairs"),
+                "form_page": page_cost(top / "h1", "affairs", "form"),
                 "commission_page": page_cost(regulator, "commission"),
                 "form": cost(lambda: huren(regulator, *form), children_ms),
                 "form_without_cache": cost(lambda: huren(regulator, *form, *logs), children_ms, 1)}

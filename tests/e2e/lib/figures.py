@@ -2,8 +2,22 @@
 
 It decodes the logs itself and knows Hubei's reasons from the regulation, so it shares no code with the product.
 usage: figures.py HUREN ALLIANCE WORK"""
-import collections, csv, datetime, decimal, hashlib, html, http.cookiejar, io, json, pathlib, random, re, subprocess, sys
-import urllib.parse, urllib.request
+import collections
+import csv
+import datetime
+import decimal
+import hashlib
+import html
+import http.cookiejar
+import io
+import json
+import pathlib
+import random
+import re
+import subprocess
+import sys
+import urllib.parse
+import urllib.request
 
 import openpyxl
 
