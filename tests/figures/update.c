@@ -272,7 +272,7 @@ a_damaged_cache_is_rebuilt(void **state)
 {
     static const char *const harms[] = {
         "rm \"$f\"", "truncate -s -1 \"$f\"",
-        "printf '\\377\\1' | dd of=\"$f\" bs=1 seek=44 conv=notrunc status=none"};
+        "printf '\\377\\1' | dd of=\"$f\" bs=1 seek=72 conv=notrunc status=none"};
     static const char *const files[] = {"state", "2027-01", "*.cases", "*.sums", "index"};
     const struct figures_query q = {
         .home = x.home, .network = FIXTURE_NETWORK, .month = JANUARY};
