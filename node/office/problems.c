@@ -82,6 +82,7 @@ by_urgency(const void *left, const void *right)
     const long long a_s = json_number(a->record, "seen"), b_s = json_number(b->record, "seen");
     int d = is_finding(a->record) - is_finding(b->record);
     d = d != 0 ? d : problem_is_open(b->record) - problem_is_open(a->record);
+    d = d != 0 ? d : json_flag(a->record, "minor") - json_flag(b->record, "minor");
     d = d != 0 ? d : (a_s < b_s) - (a_s > b_s);
     return d != 0 ? d : strcmp(a->id, b->id);
 }

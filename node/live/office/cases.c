@@ -73,7 +73,7 @@ put_case(struct office *o, const struct office_case *c, bool named)
         SAY(o, "<td class=r>{1}",
             TEXT(c->fen < 0 ? _("no price") : office_yuan((uint64_t)c->fen, true).text));
     }
-    SAY(o, "<td class=\"s w\">{1}", TEXT(c->decision));
+    SAY(o, o->standalone ? "" : "<td class=\"s w\">{1}", TEXT(c->decision));
 }
 
 void
@@ -94,7 +94,9 @@ cases_table(struct office *o)
     if (o->v.prices != NULL) {
         office_heading(o, _("Price, yuan"), true);
     }
-    office_heading(o, _("Decision ID"), false);
+    if (!o->standalone) {
+        office_heading(o, _("Decision ID"), false);
+    }
     page_put(&o->p, "<tbody>");
     for (size_t i = 0; i < o->v.case_count; i++) {
         put_case(o, &o->v.cases[i], named);

@@ -11,7 +11,7 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { SHOWN = 6, SUGGESTED_SHOWN = 30 };
+enum { SHOWN = 6, SHORT_LIST = 20, SUGGESTED_SHOWN = 30 };
 
 struct tally {
     size_t open, overdue, closed;
@@ -206,6 +206,16 @@ put_editor(struct office *o, const json_t *r)
     office_end(o);
 }
 
+static void
+put_list(struct office *o)
+{
+    office_card(o, "", _("Ledger of problems"), TEXT(_("of all months, the open ones first")),
+                NOTHING);
+    put_problems(o, o->page * OFFICE_PAGE_ROWS, OFFICE_PAGE_ROWS);
+    office_pager(o, "ledger", "", json_object_size(o->v.problems));
+    page_put(&o->p, "</section>");
+}
+
 /* `said` tells what an upload did, or is NOTHING. */
 static void
 put_page(struct office *o, struct markup said)
@@ -219,11 +229,9 @@ put_page(struct office *o, struct markup said)
                                          _("Download workbook"), false),
                            office_button(o, problem_url(o, "new"), _("New problem"), true)));
     SAY(o, said.html[0] == '\0' ? "" : "<p class=\"strip done\" role=status>{1}</p>", said);
-    office_card(o, "", _("Ledger of problems"), TEXT(_("of all months, the open ones first")),
-                NOTHING);
-    put_problems(o, o->page * OFFICE_PAGE_ROWS, OFFICE_PAGE_ROWS);
-    office_pager(o, "ledger", "", json_object_size(o->v.problems));
-    page_put(&o->p, "</section>");
+    if (json_object_size(o->v.problems) <= SHORT_LIST) {
+        put_list(o);
+    }
     put_suggested(o);
     office_card(
         o, "screen", _("Upload a filled-in workbook"),
@@ -235,6 +243,9 @@ put_page(struct office *o, struct markup said)
         "required></label><p "
         "class=acts><button>{2}</button></p></div></form></section>",
         TEXT(_("Workbook or CSV file")), TEXT(_("Upload it")));
+    if (json_object_size(o->v.problems) > SHORT_LIST) { /* it would hide the forms */
+        put_list(o);
+    }
     office_end(o);
 }
 

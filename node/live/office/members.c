@@ -182,7 +182,7 @@ static const struct {
     [CHARTER_QUALITY] = {N_("Quality document"),
                          N_("After that, quality counts as unknown, not as passed.")},
     [CHARTER_POLICY] = {N_("Rules document"),
-                        N_("After that, it is unknown which rules are in force.")}};
+                        N_("After that, no rules count as being in force.")}};
 
 static bool
 is_urgent(const struct office *o, size_t kind)

@@ -11,9 +11,9 @@
     X(form_get)                                                                                \
     X(form_post)                                                                               \
     X(forms_get)                                                                               \
-    X(forms_post) X(notice_get) X(notice_post) X(reminder_get) X(problems_get)                 \
-        X(problems_post) X(uploads_get) X(uploads_post) X(audit_get) X(evidence_get)           \
-            X(members_get)
+    X(forms_post)                                                                              \
+    X(notice_get) X(notice_post) X(reminder_get) X(problems_get) X(problems_post)              \
+        X(uploads_get) X(uploads_post) X(audit_get) X(evidence_get) X(members_get)
 #define HANDLER(page)                                                                          \
     static void run_##page(struct turn *t)                                                     \
     {                                                                                          \

@@ -193,6 +193,20 @@ load_findings(struct cli *cli, struct office_view *v)
     return CLI_YES;
 }
 
+/* The audit wrote `what` in the language of its run; a fixed English text is still translated.
+ */
+static json_t *
+describe(const json_t *f)
+{
+    char place[64];
+    const bool entry = json_text(f, "month")[0] == '\0' && json_object_get(f, "entry") != NULL;
+    snprintf(place, sizeof place, _("log entry %lld"), json_number(f, "entry"));
+    return json_sprintf(
+        _("%s (%s): %s"), trail_code_words(json_text(f, "finding")),
+        entry ? place : json_text(f, json_text(f, "month")[0] != '\0' ? "month" : "log"),
+        words_text(json_text(f, "what")));
+}
+
 /* Add a finding of the audit's ledger to the problems, if this office may see it. */
 static void
 add_finding(const struct office_query *q, const json_t *f, struct office_view *v)
@@ -206,15 +220,17 @@ add_finding(const struct office_query *q, const json_t *f, struct office_view *v
     if (!q->commission && office_member(v, code) == NULL) {
         return;
     }
-    json_object_set_new(
-        v->problems, json_text(f, "id"),
-        json_pack("{s:s,s:s,s:s,s:s,s:o,s:s,s:I,s:I}", "finding", json_text(f, "finding"),
-                  "key", code, "state", json_text(f, "state"), "who",
-                  office_member_name(v, code), "text",
-                  json_sprintf("%s: %s", trail_code_words(json_text(f, "finding")),
-                               json_text(f, "what")),
-                  "measure", json_text(f, "note"), "seen", json_number(f, "seen"), "revision",
-                  json_number(f, "changed")));
+    json_t *problem =
+        json_pack("{s:s,s:s,s:s,s:o,s:s}", "finding", json_text(f, "finding"), "state",
+                  json_text(f, "state"), "who", office_member_name(v, code), "text",
+                  describe(f), "measure", json_text(f, "note"));
+    json_object_set_new(problem, "seen", json_integer(json_number(f, "seen")));
+    json_object_set_new(problem, "revision", json_integer(json_number(f, "changed")));
+    /* Proofs and patterns go before the many doubts about single entries. */
+    json_object_set_new(problem, "minor",
+                        json_boolean(strcmp(json_text(f, "grade"), "proof") != 0 &&
+                                     json_text(f, "month")[0] == '\0'));
+    json_object_set_new(v->problems, json_text(f, "id"), problem);
 }
 
 static int
