@@ -18,11 +18,9 @@
 enum { MINUTE_MS = 60000, HOUR_MS = 60 * MINUTE_MS, DAY_MS = 24 * HOUR_MS, EMERGENCY = 7 };
 enum { RECOGNIZED = 1, REPEATED = 2 }; /* Outcome.what */
 
-/* Physician i has the staff number 1001 + i, and works in department i % DEPARTMENTS. */
-enum { DEPARTMENTS = 8, PHYSICIANS = 32 };
-static const char *const departments[DEPARTMENTS] = {"03.07", "04.03", "03.01", "03.02",
-                                                     "03.04", "03.03", "04.01", "20"};
-static const unsigned department_lag[DEPARTMENTS] = {22, 18, 2, 0, 0, 0, 5, 35};
+const char *const history_departments[HISTORY_DEPARTMENTS] = {
+    "03.07", "04.03", "03.01", "03.02", "03.04", "03.03", "04.01", "20"};
+static const unsigned department_lag[HISTORY_DEPARTMENTS] = {22, 18, 2, 0, 0, 0, 5, 35};
 
 /* The frequent ones come first.  Hubei does not list procalcitonin, so it is never a prompt. */
 static const char *const items[] = {
@@ -122,7 +120,7 @@ add_decision(struct inventor *v, struct decision d)
 static void
 add_outcome(struct inventor *v, const struct decision *d, size_t decision, int64_t at_ms)
 {
-    const unsigned department = d->physician % DEPARTMENTS;
+    const unsigned department = d->physician % HISTORY_DEPARTMENTS;
     const int64_t earlier = (v->plan->until_ms - d->at_ms) / DAY_MS * 15 / 365;
     const int64_t rate = (int64_t)v->plan->recognized + 10 - department_lag[department] -
                          (earlier > 15 ? 15 : earlier);
@@ -196,7 +194,7 @@ add_visit(struct inventor *v, int32_t month, uint64_t visit)
     const int64_t day = draw(v, (uint64_t)((trail_month_ms(month + 1) - begin_ms) / DAY_MS));
     struct decision d = {.visit = visit, .offered = true};
     d.at_ms = begin_ms + day * DAY_MS + 8 * HOUR_MS + draw(v, 9 * HOUR_MS);
-    d.physician = draw(v, PHYSICIANS);
+    d.physician = draw(v, HISTORY_PHYSICIANS);
     d.examined_ms = d.at_ms - HOUR_MS - draw(v, 5 * DAY_MS);
     d.issuer = happens(v, 3) ? v->node->institution : draw_issuer(v);
     for (unsigned n = 1 + draw(v, 3), item = draw_skewed(v, ITEMS); n > 0; n--) {
@@ -312,7 +310,7 @@ write_decision(const struct inventor *v, struct decision *d)
     e.item = text_of(d->item);
     e.offered = d->offered;
     e.purpose = 1;
-    e.department = text_of(departments[d->physician % DEPARTMENTS]);
+    e.department = text_of(history_departments[d->physician % HISTORY_DEPARTMENTS]);
     e.question = (ProtobufCBinaryData){SHORT_HASH_BYTES, hashes[0]};
     e.visit = (ProtobufCBinaryData){SHORT_HASH_BYTES, hashes[1]};
     e.encounter = hashed(v, KEPT_ENCOUNTER, encounter, hashes[2]);

@@ -1,13 +1,17 @@
 /* figures/history.h: invents months of look-ups and outcomes for one hospital, for the demo and
  * for tests.  The verdicts are those that the charter and its rule packs give, so the entries
- * pass the audit, but the results that they cite were never published.
- * Physicians have the staff numbers 1001 to 1032.  Pure. */
+ * pass the audit, but the results that they cite were never published.  Pure. */
 #ifndef NODE_FIGURES_HISTORY_H
 #define NODE_FIGURES_HISTORY_H
 
 #include "node/charter/charter.h"
 #include "node/logs/kept.h"
 #include "node/rules/rules.h"
+
+/* Physician i has the staff number 1001 + i, and works in department i % HISTORY_DEPARTMENTS.
+ */
+enum { HISTORY_DEPARTMENTS = 8, HISTORY_PHYSICIANS = 32 };
+extern const char *const history_departments[HISTORY_DEPARTMENTS];
 
 struct history_plan {
     uint64_t seed;
