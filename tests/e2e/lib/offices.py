@@ -1,7 +1,17 @@
 """The pages of medical affairs and the commission, used as a browser would.  For offices.sh.
 
 usage: offices.py edit|kept HUREN ALLIANCE"""
-import csv, html, http.cookiejar, io, json, re, subprocess, sys, urllib.error, urllib.parse, urllib.request
+import csv
+import html
+import http.cookiejar
+import io
+import json
+import re
+import subprocess
+import sys
+import urllib.error
+import urllib.parse
+import urllib.request
 from decimal import Decimal
 from html.parser import HTMLParser
 

@@ -1,7 +1,9 @@
 """Follows the first page's rate to its cases by keyboard, and prints each page: on A4, with nothing cut off.
 
 usage: offices_paper.py PROFILE URL TOKEN PATH..."""
-import base64, re, sys
+import base64
+import re
+import sys
 
 from browser import Browser
 
