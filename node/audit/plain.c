@@ -6,6 +6,7 @@
 #include "proto/words.h"
 
 /* For a pattern it says what was counted; else what is wrong and why it matters. */
+/* NOLINTBEGIN(bugprone-suspicious-missing-comma): long sentences are split */
 static const char *const sentences[TRAIL_CODE_COUNT] = {
     [TRAIL_HISTORY] = N_("The log differs from what the hospital signed earlier, or this copy "
                          "of it is damaged."),
@@ -49,6 +50,7 @@ static const char *const sentences[TRAIL_CODE_COUNT] = {
         N_("Prompts have no outcome; the hospital's system may not be reporting them."),
     [TRAIL_UNREAD] = N_("This node could not read part of the logs."),
 };
+/* NOLINTEND(bugprone-suspicious-missing-comma) */
 
 const char *
 nightly_words(const struct nightly_group *g, char out[NIGHTLY_WORDS_CHARS])
