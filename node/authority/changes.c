@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/access/basis.h"
 #include "node/charter/diff.h"
 #include "node/rules/effects.h"
 #include "proto/json/json_read.h"
@@ -426,6 +427,33 @@ compare_rows(struct comparing *c, const struct charter_document *held,
 }
 
 static void
+compare_access(struct comparing *c)
+{
+    struct charter_settings a, b;
+    charter_settings(c->before, &a);
+    charter_settings(c->after, &b);
+    for (uint32_t kind = BASIS_CONSENT; kind <= BASIS_EMERGENCY; kind++) {
+        bool accepted = basis_is_accepted(&b, kind);
+        if (accepted != basis_is_accepted(&a, kind)) {
+            say(c->out, accepted ? CHANGE_ADDED : CHANGE_REMOVED,
+                _("Legal basis of a look-up: %s"), basis_kind_words(kind));
+        }
+    }
+    if (a.basis_required != b.basis_required) {
+        say(c->out, b.basis_required ? CHANGE_ADDED : CHANGE_REMOVED, "%s",
+            _("Every look-up must state a legal basis."));
+    }
+    if (a.user_required != b.user_required) {
+        say(c->out, b.user_required ? CHANGE_ADDED : CHANGE_REMOVED, "%s",
+            _("Every look-up must name its user."));
+    }
+    if ((b.basis_required || b.user_required) && !a.basis_required && !a.user_required) {
+        say(c->out, CHANGE_WARNING, "%s",
+            _("Hospitals that run release 0.3 cannot state this, and will be refused."));
+    }
+}
+
+static void
 compare_dates(struct comparing *c, const struct charter_document *held,
               const struct charter_header *h)
 {
@@ -491,6 +519,9 @@ changes_describe(const struct charter *before, const struct charter_document *dr
          st == STATUS_OK && kind == CHARTER_POLICY && i < charter_pack_count(c.after); i++) {
         const Hr__PolicyRow *row = charter_pack_at(c.after, i);
         compare_list(&c, charter_pack(before, row->pack), row);
+    }
+    if (st == STATUS_OK && kind == CHARTER_POLICY) {
+        compare_access(&c);
     }
     if (st == STATUS_OK && held != NULL) {
         st = compare_rows(&c, held, draft, reason);

@@ -327,6 +327,18 @@ draft_save(struct drafts *d, const struct charter_next *next, struct view file)
 
 /* ---- its state ---- */
 
+/* Do only the settings differ, if anything?  Their row is the first. */
+static bool
+has_same_packs(const struct charter *c, const struct charter_document *held,
+               const struct charter_document *draft)
+{
+    bool same = held->row_count == draft->row_count;
+    for (size_t i = charter_pack_count(c) < held->row_count; same && i < held->row_count; i++) {
+        same = view_equal(held->rows[i], draft->rows[i]);
+    }
+    return same;
+}
+
 /* Read the item list that the draft of the policy names for the first time, if there is one. */
 static int
 read_new_annex(struct drafts *d, const struct charter_document *draft, uint8_t **bytes,
@@ -336,7 +348,7 @@ read_new_annex(struct drafts *d, const struct charter_document *draft, uint8_t *
     const struct charter_document *held = charter_document(d->charter, CHARTER_POLICY);
     *bytes = NULL;
     if (draft->header.kind != CHARTER_POLICY ||
-        (held != NULL && hash_equal(&held->header.tree, &draft->header.tree))) {
+        (held != NULL && has_same_packs(d->charter, held, draft))) {
         return CLI_YES;
     }
     drafts_path(d, "hrpack", path);

@@ -326,6 +326,32 @@ cmd_network_items(struct cli *cli, int argc, char **argv)
                       code == CLI_YES ? propose_items(&c.drafts, &p) : code);
 }
 
+int
+cmd_network_access(struct cli *cli, int argc, char **argv)
+{
+    struct command c;
+    struct access_proposal p;
+    bool nothing;
+    const struct cli_option options[] = {CHANGE_OPTIONS(c),
+                                         {"--basis", .values = &p.bases},
+                                         {"--require-basis", .flag = &p.basis_required},
+                                         {"--require-user", .flag = &p.user_required},
+                                         {"--require-nothing", .flag = &nothing},
+                                         {0}};
+    if (!cli_options(cli, options, &argc, argv)) {
+        return CLI_TROUBLE;
+    }
+    if (argc > 1 || nothing == (p.basis_required || p.user_required)) {
+        return cli_error(
+            cli, CLI_TROUBLE,
+            "say what a look-up must state: --require-basis, --require-user, both, "
+            "or --require-nothing");
+    }
+    int code = begin(cli, &c);
+    return end_change(&c, CHARTER_POLICY,
+                      code == CLI_YES ? propose_access(&c.drafts, &p) : code);
+}
+
 /* ---- renewal ---- */
 
 int

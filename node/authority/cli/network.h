@@ -8,6 +8,7 @@ int cmd_network_approve(struct cli *cli, int argc, char **argv);
 int cmd_network_remove(struct cli *cli, int argc, char **argv);
 int cmd_network_quality(struct cli *cli, int argc, char **argv);
 int cmd_network_items(struct cli *cli, int argc, char **argv);
+int cmd_network_access(struct cli *cli, int argc, char **argv);
 int cmd_network_renew(struct cli *cli, int argc, char **argv);
 int cmd_network_draft(struct cli *cli, int argc, char **argv);
 int cmd_network_sign(struct cli *cli, int argc, char **argv);

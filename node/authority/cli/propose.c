@@ -6,6 +6,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "node/access/basis.h"
 #include "node/commands/files.h"
 #include "node/commands/packs.h"
 #include "node/enrol/register_io.h"
@@ -352,6 +353,65 @@ propose_items(struct drafts *d, const struct item_proposal *p)
                                               : CLI_TROUBLE;
     }
     policy_set_free(set);
+    charter_next_end(&next);
+    return code;
+}
+
+/* ---- who may look ---- */
+
+struct access_edit {
+    const struct access_proposal *proposal;
+    char *bases[BASIS_EMERGENCY];
+    size_t count;
+    bool done;
+};
+
+static void
+set_access(ProtobufCMessage *row, void *user)
+{
+    struct access_edit *e = user;
+    Hr__NetworkSettings *s = ((Hr__PolicyRow *)row)->settings;
+    if (s != NULL) {
+        s->bases = e->bases;
+        s->n_bases = e->count;
+        s->basis_required = e->proposal->basis_required;
+        s->user_required = e->proposal->user_required;
+        e->done = true;
+    }
+}
+
+int
+propose_access(struct drafts *d, const struct access_proposal *p)
+{
+    struct access_edit e = {.proposal = p};
+    struct charter_next next = {0};
+    bool named[BASIS_EMERGENCY + 1] = {false};
+    uint8_t *file = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < p->bases.count; i++) {
+        named[basis_kind_named(p->bases.at[i])] = true;
+    }
+    if (named[BASIS_NONE]) {
+        return cli_error(d->cli, CLI_TROUBLE, "--basis is consent, treatment or emergency");
+    }
+    for (uint32_t kind = BASIS_CONSENT; kind <= BASIS_EMERGENCY; kind++) {
+        if (named[kind]) {
+            e.bases[e.count++] = (char *)(uintptr_t)basis_kind_name(kind);
+        }
+    }
+    qsort(e.bases, e.count, sizeof *e.bases, text_order);
+    int code = draft_begin(d, CHARTER_POLICY, &next);
+    if (code == CLI_YES && next.base != NULL &&
+        !charter_next_copy(d->cli, &next, set_access, &e, &file, &count)) {
+        code = CLI_TROUBLE;
+    }
+    if (code == CLI_YES && !e.done) {
+        code = cli_error(
+            d->cli, CLI_NO,
+            "the policy has no settings yet: add them to its source; huren help consent");
+    }
+    code = code == CLI_YES ? draft_save(d, &next, (struct view){file, count}) : code;
+    free(file);
     charter_next_end(&next);
     return code;
 }

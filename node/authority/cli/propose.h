@@ -33,6 +33,13 @@ struct item_proposal {
 /* Replace the item list of a rule pack. */
 MUST_USE int propose_items(struct drafts *d, const struct item_proposal *p);
 
+/* Who may look (access/basis.h).  It replaces all three settings. */
+struct access_proposal {
+    struct cli_values bases; /* none: all are accepted */
+    bool basis_required, user_required;
+};
+MUST_USE int propose_access(struct drafts *d, const struct access_proposal *p);
+
 /* The same content with a new validity.  `valid_days` NULL: as long as before.  `new_epoch`
  * replaces the network key along with the members. */
 MUST_USE int propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days,

@@ -203,14 +203,13 @@ def by_hook(n, stated):
 # ---- the policy ----
 
 def set_policy(settings):
-    path = f"{A}/authority/policy.yaml"
     version = network("h1")["charter"]["policy"]["version"] + 1
-    text = re.sub(r"^version: .*", f"version: {version}", original_policy, flags=re.M)
-    with open(path, "w") as f:
-        f.write(text + "".join(f"  {k}: {json.dumps(v)}\n" for k, v in settings.items()))
-    must("authority", "charter", "build", "policy", path, "-o", f"policy-{version}.charter")
-    must("authority", "charter", "sign", f"policy-{version}.charter", "--key", "li.key")
-    must("authority", "charter", "adopt", f"policy-{version}.charter")
+    required = [f"--require-{what}" for what in ("basis", "user") if settings.get(what + "_required")]
+    said = must("authority", "network", "access", "--key", "li.key", *(f"--basis={b}" for b in settings.get("bases", [])),
+                *(required or ["--require-nothing"]))
+    check("the official reads what changes", "Legal basis" in said or "Every look-up" in said, said)
+    if failed:
+        sys.exit(1)
     for home in hospitals:
         until(f"{home} adopts the policy", lambda: network(home)["charter"]["policy"]["version"], version)
 
@@ -416,7 +415,6 @@ def logs(emergencies):
 
 
 hospitals = ["h1", "h2"] + ["h3"] * OLD
-original_policy = open(f"{A}/authority/policy.yaml").read()
 urls = {home: rows(home, "status")[0]["listen"]["http"] for home in ("h1", "h2")}
 tokens = {(home, short): must(home, "token", "new", "--role", role, "--name", name).strip() for home in urls
           for short, role, name in [("his", "integration", "HIS"), ("doctor", "doctor", "DrWang"), ("affairs", "affairs", "Li")]}
