@@ -23,6 +23,7 @@ COSTS = (
     ("disk_postgres", "HL7", "the same for PostgreSQL", "{:,.0f} bytes", ""),
     ("who", "small", "CPU of `audit who` with ten times the log", MS, "2 or less"),
     ("erase", "small", "CPU of `erase` with ten times the log", MS, "2 or less"),
+    ("wipe", "small", "the same for the background wipe after an erasure", MS, ""),
 )
 CHARTER = {  # the members of what tests/bench/charter.py prints
     "adopt_stall_file": ("share of adopting a large quality document from a file that stalls the event loop", "0.1 or less"),

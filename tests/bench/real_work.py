@@ -22,6 +22,7 @@ import panels
 
 HUREN = pathlib.Path(os.environ.get("HUREN", "build/huren")).resolve()
 HOLDERS, VISITS, IN_FLIGHT = 2, 4, 64  # an ordered patient has eight reports at two hospitals: 120 values of the 30 items
+WIPE_POLL_S = 1.2  # the daemon notices the end of a wipe within this time
 INDEX_DELAY_S = 2.0  # the daemon writes its index after so much idle time
 
 
@@ -183,8 +184,8 @@ def reports_rows(folder: pathlib.Path, rounds: int, percent: int) -> None:
     with alliance(folder / "reports", 1) as (node,):
         for i in range(rounds):
             first = 100000 * i
-            file_round(node, list(panels.many(f"F{i}-", first, 100 * percent)))
-            single_round(node, list(panels.many(f"M{i}-", first + 50000, 10 * percent)), list(panels.many(f"R{i}-", first + 60000, 5 * percent)))
+            file_round(node, list(panels.many(f"F{i}-", first, 60 * percent)))
+            single_round(node, list(panels.many(f"M{i}-", first + 50000, 6 * percent)), list(panels.many(f"R{i}-", first + 60000, 4 * percent)))
 
 
 # ---- orders, and searches for one patient in the log that they leave ----
@@ -238,15 +239,26 @@ def order_round(folder: pathlib.Path, nodes: list[Node], patients: int, seconds:
     say("order", "PostgreSQL", float(said.split("tps = ")[1].split()[0]))
 
 
-def search_cpu_s(node: Node, patient: int) -> tuple[float, float]:
-    """The CPU time of `audit who` and of `erase`, with the daemon's, until the command ends."""
-    def until_end(*words: str) -> float:
-        node.settle()
-        before = tree_cpu_s(node.pid()) + commands_cpu_s()
-        node.huren(*words, "--patient", f"RI:{panels.card(patient)}")
-        return tree_cpu_s(node.pid()) + commands_cpu_s() - before
+def search_cpu_s(node: Node, patient: int) -> tuple[float, float, float]:
+    """The CPU time of `audit who` and of `erase`, each with the daemon's event loop, and that of the wipe that follows."""
+    def loop_s() -> float:
+        return int(pathlib.Path(f"/proc/{node.pid()}/task/{node.pid()}/schedstat").read_text(encoding="ascii").split()[0]) / 1e9
 
-    return until_end("audit", "who"), until_end("erase", "--reason", "wish", "--yes")
+    def command_s(*words: str) -> float:
+        node.settle()
+        before = loop_s() + commands_cpu_s()
+        node.huren(*words, "--patient", f"RI:{panels.card(patient)}")
+        return loop_s() + commands_cpu_s() - before
+
+    who = command_s("audit", "who")
+    threads, others = len(os.listdir(f"/proc/{node.pid()}/task")), time.clock_gettime(~node.pid() << 3 | 2) - loop_s()
+    erase = command_s("erase", "--reason", "wish", "--yes")
+    time.sleep(0.2)
+    while len(os.listdir(f"/proc/{node.pid()}/task")) > threads:
+        time.sleep(0.1)
+    wipe = time.clock_gettime(~node.pid() << 3 | 2) - loop_s() - others
+    time.sleep(WIPE_POLL_S)
+    return who, erase, wipe
 
 
 def orders_rows(folder: pathlib.Path, rounds: int, percent: int) -> None:
@@ -268,11 +280,11 @@ def orders_rows(folder: pathlib.Path, rounds: int, percent: int) -> None:
         small = max(asker.log_sizes("exch").values())
         short = [search_cpu_s(asker, patients + i) for i in range(rounds)]
         for _ in range(rounds):
-            order_round(folder, nodes, patients, max(4, percent // 12))
+            order_round(folder, nodes, patients, max(4, percent // 16))
         while (missing := 10 * small - max(asker.log_sizes("exch").values())) > 0:
             order_singly(asker, 1, missing // 64 + 1)
         for i, before in enumerate(short):
-            for row, a, b in zip(("who", "erase"), search_cpu_s(asker, patients + rounds + i), before):
+            for row, a, b in zip(("who", "erase", "wipe"), search_cpu_s(asker, patients + rounds + i), before):
                 say(row, "ours", a)
                 say(row, "small", b)
 
