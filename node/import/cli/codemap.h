@@ -9,8 +9,4 @@
  * order.  Free it with codemap_free.  NULL: an error was written. */
 MUST_USE struct codemap *codemap_load(struct cli *cli, const char *const *paths, size_t count);
 
-/* Do what `huren map --exact` does, after an import left codes unmapped.  Returns the exit
- * code, CLI_NO if some are still unmapped. */
-int map_after_import(struct cli *cli);
-
 #endif

@@ -11,6 +11,7 @@
 #include "node/home/file_io.h"
 #include "node/home/progress_io.h"
 #include "node/import/cli/codemap.h"
+#include "node/import/cli/command.h"
 #include "node/import/cli/folder.h"
 #include "node/import/cli/ingest.h"
 #include "node/import/cli/parts.h"
@@ -546,9 +547,6 @@ run(struct import *im, const struct import_options *o, bool retry, int argc, cha
     return conclude(im, ok);
 }
 
-/* What follows an import that left codes unmapped, if config.yaml has `map: exact`. */
-enum sequel { NO_SEQUEL, MAPPING, MAPPING_SETTLES };
-
 static enum sequel
 sequel_of(const struct import *im, int code, const struct config *config)
 {
@@ -558,14 +556,6 @@ sequel_of(const struct import *im, int code, const struct config *config)
     }
     return im->refused == 0 && importer_counts(im->importer)->kept_out == 0 ? MAPPING_SETTLES
                                                                             : MAPPING;
-}
-
-/* Call this after the importer is closed.  Returns the final exit code. */
-static int
-run_sequel(struct cli *cli, enum sequel sequel, int code)
-{
-    const int mapped = sequel == NO_SEQUEL ? code : map_after_import(cli);
-    return sequel == MAPPING_SETTLES || mapped > code ? mapped : code;
 }
 
 /* ---- for pages and HTTP calls ---- */
@@ -615,9 +605,9 @@ import_upload(struct cli *cli, struct view file, bool atomic, outcome_told *told
 }
 
 int
-import_by_hand(struct cli *cli, struct view file, bool patients, bool hold)
+import_from_page(struct cli *cli, struct view file, bool patients, bool hold,
+                 enum sequel *sequel)
 {
-    enum sequel sequel = NO_SEQUEL;
     struct ingest in;
     int code = CLI_TROUBLE;
     if (ingest_begin(&in, cli, INGEST_REQUEST)) {
@@ -625,10 +615,10 @@ import_by_hand(struct cli *cli, struct view file, bool patients, bool hold)
             .cli = cli, .importer = in.importer, .patients = patients, .hold = hold};
         importer_keep_options(in.importer, hold, NULL);
         code = conclude(&im, upload(&im, &in.options, file) == CLI_YES);
-        sequel = sequel_of(&im, code, ingest_config(&in));
+        *sequel = sequel_of(&im, code, ingest_config(&in));
     }
     ingest_end(&in);
-    return run_sequel(cli, sequel, code);
+    return code;
 }
 
 /* Read the quarantined records again.  With `unmapped`, only collect their unknown codes. */
@@ -685,7 +675,7 @@ fit_together(struct cli *cli, bool retry, bool dry, bool unmapped, const char *x
 }
 
 int
-cmd_import(struct cli *cli, int argc, char **argv)
+import_command(struct cli *cli, int argc, char **argv, enum sequel *sequel)
 {
     const char *zone, *network, *xlsx;
     bool dry, retry, unmapped;
@@ -748,10 +738,10 @@ cmd_import(struct cli *cli, int argc, char **argv)
                                     "cannot read which items are sensitive from the home");
     const bool plain = !retry && maps.count == 0 &&
                        (network == NULL || (config != NULL && config->network_count == 1));
-    const enum sequel sequel = plain ? sequel_of(&im, exit_code, config) : NO_SEQUEL;
+    *sequel = plain ? sequel_of(&im, exit_code, config) : NO_SEQUEL;
     unmapped_free(im.collects);
     importer_close(im.importer);
     config_free(config);
     codemap_free(m);
-    return run_sequel(cli, sequel, exit_code);
+    return exit_code;
 }

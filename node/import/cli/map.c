@@ -7,6 +7,7 @@
 #include "node/commands/services.h"
 #include "node/home/file_io.h"
 #include "node/import/cli/codemap.h"
+#include "node/import/cli/command.h"
 #include "node/import/codes/suggest.h"
 #include "node/import/specimen.h"
 #include "proto/json/json_read.h"

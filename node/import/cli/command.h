@@ -1,0 +1,21 @@
+/* import/cli/command.h: the two parts of huren import. */
+#ifndef NODE_IMPORT_CLI_COMMAND_H
+#define NODE_IMPORT_CLI_COMMAND_H
+
+#include "node/commands/cli.h"
+#include "proto/view.h"
+
+/* What follows an import that left codes unmapped, if config.yaml has `map: exact`. */
+enum sequel { NO_SEQUEL, MAPPING, MAPPING_SETTLES };
+
+/* Import what the arguments name.  *sequel is left alone after a usage error. */
+int import_command(struct cli *cli, int argc, char **argv, enum sequel *sequel);
+/* The same for a file that the operator uploaded. */
+int import_from_page(struct cli *cli, struct view file, bool patients, bool hold,
+                     enum sequel *sequel);
+
+/* Do what `huren map --exact` does, after an import left codes unmapped.  Returns the exit
+ * code, CLI_NO if some are still unmapped. */
+int map_after_import(struct cli *cli);
+
+#endif
