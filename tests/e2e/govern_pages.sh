@@ -44,7 +44,7 @@ python3 "$lib/official.py" "http://127.0.0.1:$http" "$token"
 
 "$HUREN" --home h1 serve >h1.log 2>&1 &
 started+=($!)
-wait_status h1 60 "n['network_keys'] == 2"
+wait_status h1 60 "n['network_keys'] == 3"
 
 python3 - "$daemon" <<'END' || fail "the node kept a secret"
 import pathlib, sys

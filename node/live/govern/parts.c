@@ -67,6 +67,15 @@ void
 screen_notice(struct screen *s)
 {
     put_lines(&s->p, "notice stop", "alert", s->notice.trouble);
+    if (s->notice.retry != NULL) {
+        screen_form(s, "/govern/do");
+        screen_hidden(s, "kind", charter_kind_text(CHARTER_MEMBERS));
+        screen_hidden(s, "subject", s->notice.subject);
+        page_put(&s->p, "<div class=\"notice fields\">");
+        screen_key_fields(s);
+        page_html(&s->p, "<button name=do value=%s>%s</button></div></form>", s->notice.retry,
+                  _("Prepare it with my key"));
+    }
     put_lines(&s->p, "notice", "status", s->notice.done);
     put_lines(&s->p, "notice mind", "status", s->notice.remarks);
 }

@@ -17,7 +17,8 @@ enum govern_page {
 /* What the request before this page came to.  Texts may be NULL, and may have several lines. */
 struct govern_notice {
     const char *done, *trouble;
-    const char *remarks; /* such as the sheets of a workbook that were not read */
+    const char *retry, *subject; /* an action on the members that a key may let succeed */
+    const char *remarks;         /* such as the sheets of a workbook that were not read */
 };
 
 /* A page under construction. */

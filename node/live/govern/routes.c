@@ -118,8 +118,15 @@ post_action(struct turn *t)
                  actions[i].name);
         turn_go(t, next);
     } else {
+        /* A discarded draft may have begun a network key, which is encrypted by now. */
+        bool retry =
+            r.code == TURN_TROUBLE && (q.action == GOVERN_REMOVE ||
+                                       (q.action == GOVERN_RENEW && q.kind == CHARTER_MEMBERS));
         t->a->status = 422;
-        show(t, page, (struct govern_notice){.trouble = turn_reason(r.why)});
+        show(t, page,
+             (struct govern_notice){.trouble = turn_reason(r.why),
+                                    .retry = retry ? actions[i].name : NULL,
+                                    .subject = subject});
     }
     site_reply_free(&r);
 }

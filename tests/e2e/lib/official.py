@@ -213,8 +213,15 @@ def remove_and_renew():
     press("nav a[href$=members]")
     do("remove", "tbody tr:last-child")
     says("（h2）于", "启用新的网络密钥")
+    do("discard")
+    do("remove", "tbody tr:last-child")
+    says("该密钥已加密")
+    look("retry")
+    use_key("li", "remove", ".notice")
+    says("（h2）于")
     look("removal")
-    huren("--home", "authority", "charter", "renew", "members", "-o", "other.charter")
+    huren("--home", "authority", "charter", "renew", "members", "-o", "other.charter",
+          "--key", "li.key", "--passphrase-file", "li.pass")
     for official in "li", "chen":
         huren("--home", "authority", "charter", "sign", "other.charter", "--key", official + ".key",
               "--passphrase-file", official + ".pass")
@@ -232,7 +239,7 @@ def remove_and_renew():
     look("renewal")
     for kind in "root", "quality":
         sign_and_publish(kind, "#" + kind)
-    assert (version("root"), version("members"), version("quality")) == (2, 4, 3)
+    assert (version("root"), version("members"), version("quality")) == (2, 5, 3)
 
 
 try:
