@@ -86,6 +86,14 @@ office_button(struct office *o, struct markup url, const char *text, bool main)
 }
 
 void
+office_task(struct office *o, const char *look, struct markup first, struct markup second,
+            struct markup button)
+{
+    SAY(o, "<p class=\"strip {1}\"><span>{2}<span class=s>{3}</span></span>{4}</p>", TEXT(look),
+        first, second, button);
+}
+
+void
 office_card(struct office *o, const char *look, const char *title, struct markup note,
             struct markup more)
 {

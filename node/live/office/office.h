@@ -107,6 +107,9 @@ void office_begin(struct office *o, const char *title);
 void office_headline(struct office *o, struct markup line, const char *page,
                      struct markup actions);
 struct markup office_button(struct office *o, struct markup url, const char *text, bool main);
+/* One of the lines that say what is due. */
+void office_task(struct office *o, const char *look, struct markup first, struct markup second,
+                 struct markup button);
 /* Begin a card; `look` is a list of classes.  "</section>" ends it. */
 void office_card(struct office *o, const char *look, const char *title, struct markup note,
                  struct markup more);

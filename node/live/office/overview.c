@@ -66,14 +66,6 @@ put_answer(struct office *o)
                                                _("Draft the notice"), true)));
 }
 
-void
-office_task(struct office *o, const char *look, struct markup first, struct markup second,
-            struct markup button)
-{
-    SAY(o, "<p class=\"strip {1}\"><span>{2}<span class=s>{3}</span></span>{4}</p>", TEXT(look),
-        first, second, button);
-}
-
 static void
 put_affairs(struct office *o)
 {

@@ -27,8 +27,6 @@ office_page documents_card;
 
 /* The overview's lines of what is due. */
 office_page form_task, forms_task, notice_task, ledger_task, silent_task, documents_task;
-void office_task(struct office *o, const char *look, struct markup first, struct markup second,
-                 struct markup button);
 /* "due by 2026-12-15, 5 days left" */
 struct markup form_deadline(struct office *o);
 /* Has this hospital handed in the month's form? */

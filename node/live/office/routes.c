@@ -4,22 +4,28 @@
 #include "node/live/operator/operator.h"
 #include "proto/words.h"
 
-#define PAGES(X)                                                                               \
-    X(overview_get)                                                                            \
-    X(rates_get)                                                                               \
-    X(cases_get)                                                                               \
-    X(form_get)                                                                                \
-    X(form_post)                                                                               \
-    X(forms_get)                                                                               \
-    X(forms_post)                                                                              \
-    X(notice_get) X(notice_post) X(reminder_get) X(problems_get) X(problems_post)              \
-        X(uploads_get) X(uploads_post) X(audit_get) X(evidence_get) X(members_get)
 #define HANDLER(page)                                                                          \
     static void run_##page(struct turn *t)                                                     \
     {                                                                                          \
         office_run(t, page);                                                                   \
     }
-PAGES(HANDLER)
+HANDLER(overview_get)
+HANDLER(rates_get)
+HANDLER(cases_get)
+HANDLER(form_get)
+HANDLER(form_post)
+HANDLER(forms_get)
+HANDLER(forms_post)
+HANDLER(notice_get)
+HANDLER(notice_post)
+HANDLER(reminder_get)
+HANDLER(problems_get)
+HANDLER(problems_post)
+HANDLER(uploads_get)
+HANDLER(uploads_post)
+HANDLER(audit_get)
+HANDLER(evidence_get)
+HANDLER(members_get)
 
 static void
 get_style(struct turn *t)
