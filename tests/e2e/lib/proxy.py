@@ -197,7 +197,7 @@ def physician(b):
     before = len(log.read_text())
     His.link = launch(first)["url"]
     b.open(his_url)
-    wait_for("the page opens in a frame of another site", lambda: re.search(r'GET \S+/at/\w+/lookup/\w+ HTTP/1.1" 200', log.read_text()[before:]))
+    wait_for("the page opens in a frame of another site", lambda: re.search(r'GET \S*/at/\w+/lookup/\w+ HTTP/1.1" 200', log.read_text()[before:]))
     shot("framed")
     return one["page"], two["page"]
 
