@@ -47,7 +47,8 @@ in_days 3 scripts/alliance.sh start "$A/regulator"
 wait_status "$A/regulator" 60 "s['audit']['finished'] and not s['audit']['overdue']"
 scripts/alliance.sh stop "$A/regulator"
 try "${r[@]}" --json audit ledger
-json "it finds what was planted, and nothing else" "{x['finding'] for x in o} - {'other'} == {'reason', 'open'} and
+# The history also has own results and the reason "other", whose shares exceed their thresholds in some months.
+json "it finds what was planted, and nothing else" "{x['finding'] for x in o} - {'other', 'own'} == {'reason', 'open'} and
     {x['hospital'][-3:] for x in o if x['finding'] == 'open'} == {'/h4'}" <"$work/out"
 in_days 3 expect 0 "${r[@]}" audit nightly
 out_has " 0 new findings in the ledger, 0 undetermined"
