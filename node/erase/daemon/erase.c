@@ -77,7 +77,7 @@ end(struct erasing *g, int exit_code)
         at = &(*at)->next;
     }
     *at = g->next;
-    erase_index_again(g->network);
+    erase_of(g->network->engine)->ended++;
     erase_who_free(&g->who);
     free(g);
     sink->done(sink->ctx, exit_code);

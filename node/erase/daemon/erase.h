@@ -105,9 +105,6 @@ MUST_USE enum status erase_messages(const struct erase_search *s, struct store_t
 /* erase/daemon/erase.c: begin to erase what is older than is kept.  False: not now. */
 MUST_USE bool engine_erase_older(struct network *n);
 
-/* erase/daemon/indexer.c: an erasure dropped rows of the patient index; build them again. */
-void erase_index_again(struct network *n);
-
 /* erase/daemon/wipe.c: let what was noted (STORE_WIPE_NAME) leave the file now; a command does
  * it when it ends. */
 void engine_wipe_soon(struct engine *e);
@@ -115,7 +112,8 @@ void engine_wipe_soon(struct engine *e);
 extern const struct part engine_erase_part;
 
 struct erase_home {
-    struct erasing *erasings;               /* those that are under way */
+    struct erasing *erasings; /* those that are under way */
+    uint64_t ended;           /* erasures so far; indexer.c rebuilds what they drop */
     int64_t erase_look_ms, erase_resume_ms; /* when erase.c looks for unfinished work again */
     int64_t expire_ms;                      /* when expire.c erases old results next */
     uint32_t keep_years;                    /* the setting that expire_ms was computed from */

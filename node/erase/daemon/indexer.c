@@ -13,10 +13,11 @@ extern const struct part engine_indexer_part;
 struct indexer {
     struct job job;
     struct network *network;
-    bool busy;        /* the job is queued */
-    bool complete;    /* nothing was missing when the log in use had */
-    uint64_t reached; /* this many full segments */
-    uint32_t log;     /* the log that the job indexes */
+    bool busy;         /* the job is queued */
+    bool complete;     /* nothing was missing when the log in use had */
+    uint64_t reached;  /* this many full segments, */
+    uint64_t erasures; /* and this many erasures had ended */
+    uint32_t log;      /* the log that the job indexes */
     int64_t next_ms;
 };
 
@@ -24,12 +25,6 @@ static struct indexer *
 indexer_of(const struct network *n)
 {
     return network_state(n, &engine_indexer_part);
-}
-
-void
-erase_index_again(struct network *n)
-{
-    indexer_of(n)->complete = false;
 }
 
 static enum status
@@ -77,7 +72,8 @@ due_ms(const struct network *n)
     const struct indexer *x = indexer_of(n);
     const struct engine *e = n->engine;
     const bool runs = e->daemon || e->readings != NULL || erase_of(e)->erasings != NULL;
-    const bool lags = !x->complete || x->reached != n->exch.signed_size / PATIENTS_SEGMENT;
+    const bool lags = !x->complete || x->erasures != erase_of(e)->ended ||
+                      x->reached != n->exch.signed_size / PATIENTS_SEGMENT;
     return runs && lags && !x->busy ? x->next_ms : INT64_MAX;
 }
 
@@ -93,6 +89,7 @@ on_tick(struct engine *e, int64_t now_ms)
         x->network = n;
         x->log = lagging_log(n);
         x->reached = n->exch.signed_size / PATIENTS_SEGMENT;
+        x->erasures = erase_of(e)->ended;
         x->complete = x->log == 0;
         x->busy = !x->complete;
         if (x->busy) {
