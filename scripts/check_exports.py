@@ -20,14 +20,14 @@ KEPT = {
         "noise_write_2_payload identifier_card_digit_is_right",
     "tests begin with a tree of any size, up to 2^63 leaves": "tree_edge_load",
     "a step of its own, tested without what stands around it":
-        "charter_file_split epochs_may_note epochs_note epochs_put frontier_bucket "
+        "epochs_may_note epochs_note epochs_put frontier_bucket "
         "policy_answer simulate_entry "
         "bundle_label_write gossip_member_of pb_scan space_fs_refused",
     "tests ask for a state that the product is only told of": "lookup_complete session_is_up",
     "the fuzz target compares what pb_unpack may skip": "pb_is_canonical",
     "the fuzz target decodes without a child process": "workbook_decode",
     "tests look at what the store holds":
-        "store_charter_leaf store_charter_row_by_hash",
+        "store_charter_leaf",
     "measurements call it without the rest": "engine_sign",
     "the build compiles the rules with it": "catalog_compile",
 }

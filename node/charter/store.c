@@ -303,9 +303,11 @@ charter_store_put(struct store_txn *txn, const struct charter_document *d)
     struct store_charter_key key = {.network = text_view(d->header.network),
                                     .kind = charter_store_kind(d->header.kind),
                                     .version = d->header.version};
-    const struct hash *written =
-        d->kept != NULL && d->kept->doc.rows == d->rows ? d->kept->written_leaves : NULL;
-    return store_charter_put_listed(txn, &key, d->note, d->rows, written, d->row_count);
+    if (d->kept != NULL && d->kept->doc.rows == d->rows && d->kept->written_leaves != NULL) {
+        return store_charter_put_listed(txn, &key, d->note, d->rows, d->kept->written_leaves,
+                                        d->row_count);
+    }
+    return store_charter_put(txn, &key, d->note, d->rows, d->row_count);
 }
 
 enum status

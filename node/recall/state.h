@@ -98,11 +98,13 @@ void recall_peer_work(struct recall_context *s, struct peer *p);
 bool recall_peer_budget(struct recall_context *s, struct peer *p, int64_t rows);
 void recall_peer_answered(struct recall_context *s, struct peer *p);
 void recall_complain(struct recall_context *s, struct peer *p, const char *what);
+
+/* recall/telling.c */
 /* Find the peers for which there is work. `fresh`: some of the work is new. */
 void recall_find_work(struct recall_context *s, bool fresh);
 void recall_try_peers(struct recall_context *s);
 
-/* recall/peer.c: append what waits for the institution of the event since then */
+/* recall/telling.c: append what waits for the institution of the event since then */
 void recall_send_waiting(struct recall_context *s, uint64_t since_ms,
                          struct recall_given *given);
 

@@ -61,6 +61,7 @@ finish() {
     exit "$status"
 }
 trap finish EXIT
+trap 'exit 143' TERM # or a scenario that a timeout ends would say "ok"
 trap 'echo "$scenario: line $LINENO: $BASH_COMMAND" >&2' ERR
 
 fail() { echo "FAILED: $*"; failed=$((failed + 1)); echo >>"$work/.failures"; }
