@@ -19,6 +19,7 @@ extern const struct part engine_wipe_part;
 struct wipe_state {
     int64_t wipe_look_ms; /* when to look for data to wipe again */
     uint64_t wiping;      /* what is being wiped, 0: nothing */
+    bool asked;           /* for a wipe, since the last one began */
     bool wiped;           /* something was deleted and wiped since the start */
     bool wipe_at_end;     /* a command deleted something */
 };
@@ -59,6 +60,7 @@ void
 engine_wipe_soon(struct engine *e)
 {
     wipe_of(e)->wipe_look_ms = 0;
+    wipe_of(e)->asked = true;
     wipe_of(e)->wipe_at_end = !e->daemon;
 }
 
@@ -136,9 +138,10 @@ on_tick(struct engine *e, int64_t now_ms)
         }
         wipe_of(e)->wiping = 0;
         wipe_of(e)->wiped = true;
-        wipe_of(e)->wipe_look_ms = now_ms + LOOK_MS;
+        wipe_of(e)->wipe_look_ms = now_ms + (wipe_of(e)->asked ? POLL_MS : LOOK_MS);
     } else if (wipe_of(e)->wiping == 0) {
         uint64_t number = noted(e);
+        wipe_of(e)->asked = false;
         if (number > ONCE_MORE || (number == ONCE_MORE && !wipe_of(e)->wiped)) {
             wipe_of(e)->wiping = number;
             store_wipe(e->store);

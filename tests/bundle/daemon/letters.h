@@ -50,7 +50,7 @@ use_documents(void *ctx, enum status st)
     struct store_txn *txn;
     assert_int_equal(st, STATUS_OK);
     assert_int_equal(store_begin_read(n->engine->store, &txn), STATUS_OK);
-    assert_int_equal(engine_reload_charter(n, txn), STATUS_OK);
+    assert_int_equal(engine_reload_charter(n, txn, NULL), STATUS_OK);
     store_abort(txn);
 }
 
