@@ -684,9 +684,14 @@ find_replayed(struct publisher *p, const struct publish_message *m, const struct
     st = st == STATUS_OK && versions.lacking
              ? returned_replayed_at(p->txn, p->context->network, &restored_s)
              : st;
+    /* A message that is older than a move is in the moved entries, even if the versions that
+     * would prove it were erased with the former patient. */
+    bool moved = false;
+    st = st == STATUS_OK && versions.lacking ? numbers_moved_since(p, m->sent_s, &moved) : st;
     bool *each = report_alloc(p->arena, m->report->n_items + 1);
     for (size_t i = 0; each != NULL && i < m->report->n_items; i++) {
-        each[i] = holds_result(&versions, m, m->report->items[i], m->sent_s < restored_s);
+        each[i] =
+            moved || holds_result(&versions, m, m->report->items[i], m->sent_s < restored_s);
     }
     *replayed = each;
     return each == NULL ? STATUS_NO_MEMORY : st;
@@ -816,11 +821,9 @@ may_hold(const struct publisher *p, const struct candidate *c, const struct plan
 }
 
 /* The plan takes some results for new, but an entry without a row may hold them already.
- * Correct that entry instead, or drop the results if they are older.  A restricted entry
- * does not show its status, but it is the newer one if the results were `moved` since. */
+ * Correct that entry instead, or drop the results if they are older. */
 static enum status
-settle_new(struct publisher *p, const struct candidate *c, bool across, bool moved,
-           struct plan *plan)
+settle_new(struct publisher *p, const struct candidate *c, bool across, struct plan *plan)
 {
     for (size_t i = 0; i < plan->count; i++) {
         struct plan_step *s = &plan->steps[i];
@@ -830,7 +833,7 @@ settle_new(struct publisher *p, const struct candidate *c, bool across, bool mov
         if (s->what == PUBLISH_CORRECT) {
             return steps_withdraw(p, c->leaf, REASON_CORRECTED);
         }
-        if (!is_later(s->report, c) || (c->held && moved)) {
+        if (!is_later(s->report, c)) {
             plan->older = true;
             memmove(s, s + 1, (--plan->count - i) * sizeof *s);
             return STATUS_OK;
@@ -900,8 +903,6 @@ returned_settle(struct publisher *p, const struct publish_message *m, const Hr__
     struct candidates list;
     enum status st = standing_candidates(p, m->report, m->sent_s, id, &list);
     bool again = m->withdraw != 0 && was_withdrawn(p, &list, m->report, id);
-    bool moved = false;
-    st = st == STATUS_OK && m->sent_s != 0 ? numbers_moved_since(p, m->sent_s, &moved) : st;
     plan->found = plan->found || again;
     size_t passes = again ? 0 : m->withdraw != 0 ? 1 : 2;
     for (size_t i = 0; st == STATUS_OK && i < passes * list.count; i++) {
@@ -915,7 +916,7 @@ returned_settle(struct publisher *p, const struct publish_message *m, const Hr__
         }
         if (st == STATUS_OK && fit != TAG_OTHER) {
             st = m->withdraw != 0 ? withdraw_unknown(p, m, id, c, plan)
-                                  : settle_new(p, c, i >= list.count, moved, plan);
+                                  : settle_new(p, c, i >= list.count, plan);
         }
     }
     candidates_free(&list);
