@@ -1,5 +1,6 @@
 #include "proto/json/json_write.h"
 
+#include <assert.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,14 +10,8 @@
 
 enum { FIRST_BYTES = 16 * 1024 };
 
-struct writer {
-    json_malloc_t take;
-    char *text; /* NULL after a failure */
-    size_t count, room;
-};
-
 static void
-grow(struct writer *w, size_t count)
+grow(struct json_out *w, size_t count)
 {
     size_t room = 2 * (w->room + count);
     char *more = w->text == NULL ? NULL : w->take(room);
@@ -29,7 +24,7 @@ grow(struct writer *w, size_t count)
 }
 
 static inline void
-put(struct writer *w, const void *bytes, size_t count)
+put(struct json_out *w, const void *bytes, size_t count)
 {
     if (count >= w->room - w->count) {
         grow(w, count);
@@ -51,7 +46,7 @@ is_plain(uint8_t byte)
 }
 
 static void
-put_escaped(struct writer *w, uint32_t point)
+put_escaped(struct json_out *w, uint32_t point)
 {
     static const char plain[] = "\"\\\b\f\n\r\t", letters[] = "\"\\bfnrt";
     const char *at = point < 0x7F && point > 0 ? strchr(plain, (int)point) : NULL;
@@ -66,7 +61,7 @@ put_escaped(struct writer *w, uint32_t point)
 }
 
 static void
-put_string(struct writer *w, const char *text, size_t count)
+put_string(struct json_out *w, const char *text, size_t count)
 {
     const struct view v = {(const uint8_t *)text, count};
     size_t written = 0, size;
@@ -96,33 +91,53 @@ put_string(struct writer *w, const char *text, size_t count)
 }
 
 static void
-put_number(struct writer *w, const json_t *value)
+put_integer(struct json_out *w, json_int_t value)
 {
-    char text[64];
-    size_t count = json_is_integer(value)
-                       ? (size_t)snprintf(text, sizeof text, "%" JSON_INTEGER_FORMAT,
-                                          json_integer_value(value))
-                       : json_dumpb(value, text, sizeof text, JSON_ENCODE_ANY);
-    put(w, text, count);
+    char text[24], *end = text + sizeof text, *at = end;
+    unsigned long long left =
+        value < 0 ? 0 - (unsigned long long)value : (unsigned long long)value;
+    do {
+        *--at = (char)('0' + left % 10);
+    } while ((left /= 10) > 0);
+    if (value < 0) {
+        *--at = '-';
+    }
+    put(w, at, (size_t)(end - at));
 }
 
 static void
-put_value(struct writer *w, json_t *value)
+put_real(struct json_out *w, const json_t *value)
+{
+    char text[64];
+    put(w, text, json_dumpb(value, text, sizeof text, JSON_ENCODE_ANY));
+}
+
+static void put_value(struct json_out *w, json_t *value);
+
+static void
+put_members(struct json_out *w, json_t *object)
+{
+    bool first = true;
+    for (void *i = json_object_iter(object); i != NULL;
+         i = json_object_iter_next(object, i), first = false) {
+        const char *name = json_object_iter_key(i);
+        if (!first) {
+            put(w, ",", 1);
+        }
+        put_string(w, name, strlen(name));
+        put(w, ":", 1);
+        put_value(w, json_object_iter_value(i));
+    }
+}
+
+static void
+put_value(struct json_out *w, json_t *value)
 {
     bool first = true;
     switch (json_typeof(value)) {
     case JSON_OBJECT:
         put(w, "{", 1);
-        for (void *i = json_object_iter(value); i != NULL;
-             i = json_object_iter_next(value, i), first = false) {
-            const char *name = json_object_iter_key(i);
-            if (!first) {
-                put(w, ",", 1);
-            }
-            put_string(w, name, strlen(name));
-            put(w, ":", 1);
-            put_value(w, json_object_iter_value(i));
-        }
+        put_members(w, value);
         put(w, "}", 1);
         break;
     case JSON_ARRAY:
@@ -139,8 +154,10 @@ put_value(struct writer *w, json_t *value)
         put_string(w, json_string_value(value), json_string_length(value));
         break;
     case JSON_INTEGER:
+        put_integer(w, json_integer_value(value));
+        break;
     case JSON_REAL:
-        put_number(w, value);
+        put_real(w, value);
         break;
     case JSON_TRUE:
         put(w, "true", 4);
@@ -154,17 +171,173 @@ put_value(struct writer *w, json_t *value)
     }
 }
 
+static void
+begin_text(struct json_out *w, size_t bytes)
+{
+    json_free_t give;
+    *w = (struct json_out){.room = bytes};
+    json_get_alloc_funcs(&w->take, &give);
+    w->text = w->take(w->room);
+}
+
+static char *
+end_text(struct json_out *w, size_t *count)
+{
+    put(w, "", 1);
+    *count = w->count - 1;
+    return w->text;
+}
+
 char *
 json_write(const json_t *value, size_t *count)
 {
-    json_free_t give;
-    struct writer w = {.room = FIRST_BYTES};
-    json_get_alloc_funcs(&w.take, &give);
-    w.text = value == NULL ? NULL : w.take(w.room);
-    if (w.text != NULL) {
-        put_value(&w, (json_t *)(uintptr_t)value); /* jansson's readers take no const */
+    struct json_out w;
+    if (value == NULL) {
+        return NULL;
     }
-    put(&w, "", 1);
-    *count = w.count - 1;
-    return w.text;
+    begin_text(&w, FIRST_BYTES);
+    put_value(&w, (json_t *)(uintptr_t)value); /* jansson's readers take no const */
+    return end_text(&w, count);
+}
+
+/* ---- piece by piece ---- */
+
+void
+json_out_begin_text(struct json_out *w, size_t bytes)
+{
+    begin_text(w, FIRST_BYTES + bytes);
+    put(w, "{", 1);
+}
+
+char *
+json_out_finish(struct json_out *w, size_t *count)
+{
+    assert(w->take != NULL && w->depth == 0);
+    put(w, "}", 1);
+    return end_text(w, count);
+}
+
+void
+json_out_begin_tree(struct json_out *w, json_t *object)
+{
+    *w = (struct json_out){.open = {object}};
+}
+
+/* Write what precedes a value: a comma unless it is the first, and its name. */
+static void
+put_name(struct json_out *w, const char *name)
+{
+    if (w->text != NULL && w->text[w->count - 1] != '{' && w->text[w->count - 1] != '[') {
+        put(w, ",", 1);
+    }
+    if (name != NULL) {
+        put(w, "\"", 1);
+        put(w, name, strlen(name));
+        put(w, "\":", 2);
+    }
+}
+
+/* Add a value to the tree.  NULL: that failed, and the value is freed. */
+static json_t *
+attach(struct json_out *w, const char *name, json_t *value)
+{
+    json_t *to = w->open[w->depth];
+    int failed = name == NULL ? json_array_append_new(to, value)
+                              : json_object_set_new_nocheck(to, name, value);
+    return failed == 0 ? value : NULL;
+}
+
+static void
+open_container(struct json_out *w, const char *name, bool object)
+{
+    assert(w->depth + 1 < JSON_OUT_DEPTH_MAX);
+    if (w->take == NULL) {
+        w->open[w->depth + 1] = attach(w, name, object ? json_object() : json_array());
+    } else {
+        put_name(w, name);
+        put(w, object ? "{" : "[", 1);
+    }
+    w->closing[++w->depth] = object ? '}' : ']';
+}
+
+void
+json_out_object(struct json_out *w, const char *name)
+{
+    open_container(w, name, true);
+}
+
+void
+json_out_array(struct json_out *w, const char *name)
+{
+    open_container(w, name, false);
+}
+
+void
+json_out_close(struct json_out *w)
+{
+    assert(w->depth > 0);
+    if (w->take != NULL) {
+        put(w, &w->closing[w->depth], 1);
+    }
+    w->depth--;
+}
+
+void
+json_out_stringn(struct json_out *w, const char *name, const char *text, size_t count)
+{
+    if (w->take == NULL) {
+        (void)attach(w, name, json_stringn(text, count));
+    } else if (text != NULL &&
+               text_is_utf8((struct view){(const uint8_t *)text, count}, NULL)) {
+        put_name(w, name);
+        put_string(w, text, count);
+    }
+}
+
+void
+json_out_string(struct json_out *w, const char *name, const char *text)
+{
+    json_out_stringn(w, name, text, text == NULL ? 0 : strlen(text));
+}
+
+void
+json_out_integer(struct json_out *w, const char *name, json_int_t value)
+{
+    if (w->take == NULL) {
+        (void)attach(w, name, json_integer(value));
+    } else {
+        put_name(w, name);
+        put_integer(w, value);
+    }
+}
+
+void
+json_out_new(struct json_out *w, const char *name, json_t *value)
+{
+    if (w->take == NULL) {
+        (void)attach(w, name, value);
+    } else if (value != NULL) {
+        put_name(w, name);
+        put_value(w, value);
+        json_decref(value);
+    }
+}
+
+void
+json_out_members(struct json_out *w, json_t *object, struct json_span *span)
+{
+    if (w->take == NULL) {
+        (void)json_object_update(w->open[w->depth], object);
+    } else if (span->count == 0) {
+        span->at = w->count;
+        put_members(w, object);
+        span->count = w->count - span->at;
+    } else {
+        if (span->count >= w->room - w->count) { /* first, because it moves the source */
+            grow(w, span->count);
+        }
+        if (w->text != NULL) {
+            put(w, w->text + span->at, span->count);
+        }
+    }
 }

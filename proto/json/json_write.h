@@ -7,11 +7,48 @@
 #define PROTO_JSON_WRITE_H
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 /* The text of json_dumps with JSON_COMPACT, in which signs that cannot be printed are escaped
  * as well; a zero follows it.  The caller frees it with free().  NULL: `value` is NULL, or
  * memory ran out, which json_alloc_failures() counts. */
 char *json_write(const json_t *value, size_t *count);
+
+/* A writer that takes a document piece by piece.  It makes either the text of json_write,
+ * without a tree in between, or a jansson tree, so one function can describe both. */
+enum { JSON_OUT_DEPTH_MAX = 12 };
+struct json_out {       /* private */
+    json_malloc_t take; /* NULL: a tree is built */
+    char *text;         /* NULL after a failure */
+    size_t count, room, depth;
+    json_t *open[JSON_OUT_DEPTH_MAX];
+    char closing[JSON_OUT_DEPTH_MAX];
+};
+
+/* Begin the text of an object of about so many bytes.  json_out_finish closes the object and
+ * returns what json_write would. */
+void json_out_begin_text(struct json_out *w, size_t bytes);
+char *json_out_finish(struct json_out *w, size_t *count);
+/* Begin to add members to an object.  Such a writer needs no finishing. */
+void json_out_begin_tree(struct json_out *w, json_t *object);
+
+/* Each call adds one value.  `name` is NULL in an array; in an object it is new there and needs
+ * no escaping.  A NULL value, or text that is not UTF-8, adds nothing, as in jansson. */
+void json_out_object(struct json_out *w, const char *name);
+void json_out_array(struct json_out *w, const char *name);
+void json_out_close(struct json_out *w);
+void json_out_string(struct json_out *w, const char *name, const char *text);
+void json_out_stringn(struct json_out *w, const char *name, const char *text, size_t count);
+void json_out_integer(struct json_out *w, const char *name, json_int_t value);
+/* This takes over the reference. */
+void json_out_new(struct json_out *w, const char *name, json_t *value);
+
+/* Add the members of `object` to the object that was just opened.  `span` begins as zeros and
+ * remembers where their text is, so that a later call with the same object only copies it. */
+struct json_span {
+    size_t at, count;
+};
+void json_out_members(struct json_out *w, json_t *object, struct json_span *span);
 
 #endif

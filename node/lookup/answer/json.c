@@ -1,4 +1,5 @@
 /* lookup/answer/json.c: the answer to a look-up as JSON, for programs and pages. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "node/lookup/answer/members.h"
@@ -8,6 +9,7 @@
 #include "node/rules/json.h"
 #include "proto/imaging.h"
 #include "proto/json/json_alloc.h"
+#include "proto/json/json_write.h"
 #include "proto/json/pbjson.h"
 
 /* ---- decisions ----------------------------------------------------------------------------
@@ -84,24 +86,27 @@ lookup_preselected(const struct lookup_told *t, size_t result)
 enum { DISTINCT_MAX = 16 };
 struct writing {
     const struct lookup_told *told;
+    struct json_out *out;
     json_t *rules; /* of a compact answer, else NULL */
     size_t count;
     struct distinct {
         const struct hr_pack *pack;
         const struct hr_decision *decision;
         json_t *json;
+        struct json_span span;
     } distinct[DISTINCT_MAX];
 };
 
-/* A decision as `policy decide` prints it, with what does not depend on the result. */
-static json_t *
-verdict_json(struct writing *w, const Hr__Answer__Decision *d, const struct hr_pack *pack,
-             const struct hr_decision *decision)
+/* Add a decision as `policy decide` prints it, with what does not depend on the result. */
+static void
+add_verdict(struct writing *w, const Hr__Answer__Decision *d, const struct hr_pack *pack,
+            const struct hr_decision *decision)
 {
     for (size_t i = 0; i < w->count; i++) {
         const unsigned char *kept = (const void *)w->distinct[i].decision;
         if (w->distinct[i].pack == pack && memcmp(kept, decision, sizeof *decision) == 0) {
-            return json_copy(w->distinct[i].json);
+            json_out_members(w->out, w->distinct[i].json, &w->distinct[i].span);
+            return;
         }
     }
     json_t *o = policy_decision_to_json(pack, d->input->doctor, decision,
@@ -117,166 +122,212 @@ verdict_json(struct writing *w, const Hr__Answer__Decision *d, const struct hr_p
     if (w->rules != NULL) {
         lookup_move_rules(o, w->rules);
     }
+    struct json_span span = {0};
+    json_out_members(w->out, o, &span);
     if (w->count < DISTINCT_MAX) {
-        w->distinct[w->count++] = (struct distinct){pack, decision, json_copy(o)};
+        w->distinct[w->count++] = (struct distinct){pack, decision, o, span};
+    } else {
+        json_decref(o);
     }
-    return o;
 }
 
-static json_t *
-decision_json(struct writing *w, const Hr__Answer__Decision *d, const struct hr_pack *pack,
-              const struct hr_decision *decision)
+static void
+add_decision(struct writing *w, const Hr__Answer__Decision *d, const struct hr_pack *pack,
+             const struct hr_decision *decision)
 {
-    json_t *o = verdict_json(w, d, pack, decision);
-    json_object_set_new(o, "decided", json_string(d->entry));
+    json_out_object(w->out, NULL);
+    add_verdict(w, d, pack, decision);
+    json_out_string(w->out, "decided", d->entry);
     if (w->rules == NULL) { /* with a doctor's reasons added, `policy decide` takes it again */
         json_t *input = policy_message_to_json(&d->input->base);
         json_object_set_new(input, "pack",
                             json_stringn(hr_pack_id(pack).bytes, hr_pack_id(pack).size));
-        json_object_set_new(o, "input", input);
+        json_out_new(w->out, "input", input);
     }
-    return o;
+    json_out_close(w->out);
 }
 
 /* The duties that all packs together demand (policy contract, several packs): each once, those
  * of the strongest pack first.  `duties` of each decision shows which pack demands what. */
-static json_t *
-united_json(const struct hr_decision *const *decisions, size_t decision_count,
-            bool if_recognized)
+static void
+add_united(struct json_out *out, const struct hr_decision *const *decisions,
+           size_t decision_count, bool if_recognized)
 {
     const struct hr_duty *duties[LOOKUP_PACKS_MAX * HR_DUTIES_MAX];
-    json_t *list = json_array();
     size_t count = hr_unite(decisions, decision_count, if_recognized, duties,
                             sizeof duties / sizeof *duties);
+    json_out_array(out, if_recognized ? "if_recognized" : "if_repeated");
     for (size_t i = 0; i < count; i++) {
-        json_array_append_new(list, json_stringn(duties[i]->name.bytes, duties[i]->name.size));
+        json_out_stringn(out, NULL, duties[i]->name.bytes, duties[i]->name.size);
     }
-    return list;
+    json_out_close(out);
 }
 
 /* Add the decisions, and what they demand together. */
 static void
-add_decisions(struct writing *w, size_t row, json_t *o)
+add_decisions(struct writing *w, size_t row)
 {
     const struct lookup_told *t = w->told;
     const struct lookup_again *again = &t->results[row];
     const struct hr_decision *all[LOOKUP_PACKS_MAX];
-    json_t *list = json_array();
+    json_out_array(w->out, "decisions");
     for (size_t i = 0; i < again->count; i++) {
         all[i] = &again->decisions[i];
-        json_array_append_new(list, decision_json(w, t->answer->results[row]->decisions[i],
-                                                  again->packs[i], all[i]));
+        add_decision(w, t->answer->results[row]->decisions[i], again->packs[i], all[i]);
     }
-    json_object_set_new(o, "decisions", list);
-    json_object_set_new(o, "obligations",
-                        json_pack("{s:o,s:o}", "if_recognized",
-                                  united_json(all, again->count, true), "if_repeated",
-                                  united_json(all, again->count, false)));
+    json_out_close(w->out);
+    json_out_object(w->out, "obligations");
+    add_united(w->out, all, again->count, true);
+    add_united(w->out, all, again->count, false);
+    json_out_close(w->out);
 }
 
 /* ---- members ------------------------------------------------------------------------------
  */
 
-enum { KNOWN_FIELDS = 509 };
+enum { KNOWN_MEMBERS = 509 };
 
-static void add_members(const ProtobufCMessage *m, const struct answer_member *all, json_t *o);
+/* The fields that a member names. */
+struct member_fields {
+    const struct answer_member *member;
+    const ProtobufCFieldDescriptor *value, *with;
+};
 
-/* A message inside of the answer, with the members of its own table. */
-static json_t *
-object_json(const ProtobufCFieldDescriptor *f, const void *value)
+/* An answer needs each member's fields once for every result, so each thread remembers them. */
+static struct member_fields
+fields_of(const ProtobufCMessage *m, const struct answer_member *a)
 {
-    const ProtobufCMessage *m =
-        f->type != PROTOBUF_C_TYPE_MESSAGE ? NULL : *(const ProtobufCMessage *const *)value;
-    const struct answer_object *object = m == NULL ? NULL : answer_object_of(m->descriptor);
-    json_t *o = object == NULL ? NULL : json_object();
-    if (o != NULL) {
-        add_members(m, object->parts[0].members, o);
+    static _Thread_local struct member_fields known[KNOWN_MEMBERS];
+    struct member_fields *k = &known[(uintptr_t)a / sizeof *a % KNOWN_MEMBERS];
+    if (k->member != a) {
+        k->member = a;
+        k->value = protobuf_c_message_descriptor_get_field_by_name(m->descriptor, a->name);
+        k->with = a->with == NULL
+                      ? NULL
+                      : protobuf_c_message_descriptor_get_field_by_name(m->descriptor, a->with);
     }
-    return o;
+    return *k;
 }
 
-/* Find a field by a name from the tables of members.  An answer asks for each one once for
- * every result, so each thread remembers them by the name's address. */
-static const ProtobufCFieldDescriptor *
-field_named(const ProtobufCMessage *m, const char *name)
+static const void *
+field_at(const ProtobufCMessage *m, unsigned offset)
 {
-    static _Thread_local struct known_field {
-        const ProtobufCMessageDescriptor *message;
-        const char *name;
-        const ProtobufCFieldDescriptor *field;
-    } known[KNOWN_FIELDS];
-    struct known_field *k = &known[(uintptr_t)name % KNOWN_FIELDS];
-    if (k->name != name || k->message != m->descriptor) {
-        *k = (struct known_field){
-            m->descriptor, name,
-            protobuf_c_message_descriptor_get_field_by_name(m->descriptor, name)};
-    }
-    return k->field;
+    return (const char *)m + offset;
 }
 
+/* Whether JSON would show the field as null, false, "" or [], or, if `or_zero`, as 0. */
 static bool
-is_empty_text(const ProtobufCMessage *m, const char *name)
+is_empty(const ProtobufCMessage *m, const ProtobufCFieldDescriptor *f, enum answer_form form,
+         bool or_zero)
 {
-    const ProtobufCFieldDescriptor *f = field_named(m, name);
-    return f->type == PROTOBUF_C_TYPE_STRING && f->label != PROTOBUF_C_LABEL_REPEATED &&
-           (*(const char *const *)(const void *)((const char *)m + f->offset))[0] == '\0';
+    const void *value = field_at(m, f->offset);
+    if (f->label == PROTOBUF_C_LABEL_REPEATED) {
+        return *(const size_t *)field_at(m, f->quantifier_offset) == 0;
+    }
+    if (form != ANSWER_PLAIN) {
+        const int64_t number = *(const int64_t *)value;
+        return form == ANSWER_COUNT ? number < 0 || (or_zero && number == 0) : number == 0;
+    }
+    switch ((int)f->type) {
+    case PROTOBUF_C_TYPE_STRING:
+        return *(const char *const *)value != NULL && **(const char *const *)value == '\0';
+    case PROTOBUF_C_TYPE_MESSAGE:
+        return *(const ProtobufCMessage *const *)value == NULL;
+    case PROTOBUF_C_TYPE_BOOL:
+        return !*(const protobuf_c_boolean *)value;
+    case PROTOBUF_C_TYPE_INT32:
+    case PROTOBUF_C_TYPE_UINT32:
+        return or_zero && *(const uint32_t *)value == 0;
+    case PROTOBUF_C_TYPE_INT64:
+    case PROTOBUF_C_TYPE_UINT64:
+        return or_zero && *(const uint64_t *)value == 0;
+    default:
+        return false;
+    }
 }
 
-static json_t *
-field_json(const ProtobufCMessage *m, const char *name, enum answer_form form)
+static void
+add_formed(struct json_out *out, const char *name, int64_t value, enum answer_form form)
 {
-    const ProtobufCFieldDescriptor *f = field_named(m, name);
-    if (form == ANSWER_PLAIN) {
-        return pb_json_field(m, f, object_json);
-    }
-    int64_t value = *(const int64_t *)(const void *)((const char *)m + f->offset);
     char text[26] = "";
     if (form == ANSWER_COUNT) {
-        return value < 0 ? json_null() : json_integer(value);
+        json_out_new(out, name, value < 0 ? json_null() : json_integer(value));
+        return;
     }
     if (value != 0) {
         (form == ANSWER_DAY ? charter_date : charter_time_text)(value, text);
     }
-    return json_string(text);
+    json_out_string(out, name, text);
 }
 
-static bool
-is_empty(const json_t *value)
+static void add_members(struct json_out *out, const ProtobufCMessage *m,
+                        const struct answer_member *all);
+
+/* Add a message inside of the answer, with the members of its own table if it has one. */
+static void
+add_message(struct json_out *out, const char *name, const ProtobufCMessage *m)
 {
-    return json_is_null(value) || json_is_false(value) ||
-           (json_is_string(value) && json_string_length(value) == 0) ||
-           (json_is_array(value) && json_array_size(value) == 0);
+    const struct answer_object *object = m == NULL ? NULL : answer_object_of(m->descriptor);
+    if (object == NULL) {
+        json_out_new(out, name, m == NULL ? json_null() : pb_json(m, NULL));
+        return;
+    }
+    json_out_object(out, name);
+    add_members(out, m, object->parts[0].members);
+    json_out_close(out);
 }
 
-static bool
-is_set(const ProtobufCMessage *m, const char *name)
+static void
+add_field(struct json_out *out, const ProtobufCMessage *m, const ProtobufCFieldDescriptor *f,
+          const struct answer_member *a)
 {
-    json_t *value = field_json(m, name, ANSWER_PLAIN);
-    bool set = !is_empty(value);
-    json_decref(value);
-    return set;
+    const void *value = field_at(m, f->offset);
+    const bool is_text = f->type == PROTOBUF_C_TYPE_STRING;
+    if (a->form != ANSWER_PLAIN) {
+        add_formed(out, a->name, *(const int64_t *)value, a->form);
+    } else if (f->type == PROTOBUF_C_TYPE_UINT32 && f->label != PROTOBUF_C_LABEL_REPEATED) {
+        json_out_integer(out, a->name, *(const uint32_t *)value);
+    } else if (!is_text && f->type != PROTOBUF_C_TYPE_MESSAGE) {
+        json_out_new(out, a->name, pb_json_field(m, f, NULL));
+    } else if (f->label == PROTOBUF_C_LABEL_REPEATED) {
+        json_out_array(out, a->name);
+        for (size_t i = 0; i < *(const size_t *)field_at(m, f->quantifier_offset); i++) {
+            if (is_text) {
+                json_out_string(out, NULL, (*(char *const *const *)value)[i]);
+            } else {
+                add_message(out, NULL, (*(ProtobufCMessage *const *const *)value)[i]);
+            }
+        }
+        json_out_close(out);
+    } else if (is_text) {
+        json_out_string(out, a->name, *(const char *const *)value);
+    } else {
+        add_message(out, a->name, *(const ProtobufCMessage *const *)value);
+    }
 }
 
 /* Add the members that come from this message.  NULL: the report was not opened. */
 static void
-add_members(const ProtobufCMessage *m, const struct answer_member *all, json_t *o)
+add_members(struct json_out *out, const ProtobufCMessage *m, const struct answer_member *all)
 {
     for (const struct answer_member *a = all; a->name != NULL; a++) {
-        if (a->made == NULL && m != NULL && a->when == ANSWER_IF_ANY &&
-            is_empty_text(m, a->name)) {
-            continue; /* as below, without making a value first */
+        if (a->made != NULL || (m == NULL && a->when != ANSWER_OPENED)) {
+            continue;
         }
-        json_t *value = a->made != NULL || m == NULL ? NULL : field_json(m, a->name, a->form);
-        bool empty = is_empty(value) || (a->when == ANSWER_IF_ANY && json_is_integer(value) &&
-                                         json_integer_value(value) == 0);
-        if (a->made != NULL || (m == NULL && a->when != ANSWER_OPENED) ||
-            (empty && (a->when == ANSWER_IF_ANY || (a->with != NULL && !is_set(m, a->with))))) {
-            json_decref(value);
-        } else if (m == NULL || (empty && a->when == ANSWER_OR_NULL)) {
-            json_decref(value);
-            json_object_set_new_nocheck(o, a->name, json_null());
+        if (m == NULL) {
+            json_out_new(out, a->name, json_null());
+            continue;
+        }
+        const struct member_fields f = fields_of(m, a);
+        const bool empty = is_empty(m, f.value, a->form, a->when == ANSWER_IF_ANY);
+        if (empty && (a->when == ANSWER_IF_ANY ||
+                      (f.with != NULL && is_empty(m, f.with, ANSWER_PLAIN, false)))) {
+            continue;
+        }
+        if (empty && a->when == ANSWER_OR_NULL) {
+            json_out_new(out, a->name, json_null());
         } else {
-            json_object_set_new_nocheck(o, a->name, value);
+            add_field(out, m, f.value, a);
         }
     }
 }
@@ -285,20 +336,20 @@ add_members(const ProtobufCMessage *m, const struct answer_member *all, json_t *
  */
 
 static void
-add_caveats(const struct caveat_list *caveats, json_t *o)
+add_caveats(struct json_out *out, const struct caveat_list *caveats)
 {
-    json_t *list = json_array();
+    json_out_array(out, "caveats");
     for (const struct caveat_found *c = caveats->first; c != NULL; c = c->next) {
         const struct caveat_class *k = caveat_class(c->kind);
-        json_array_append_new(
-            list,
-            json_pack("{s:s,s:s,s:b,s:s,s:o*,s:o*,s:s*,s:o*}", "kind", k->name, "severity",
-                      caveat_severity_name(k->severity), "against", k->against, "text", c->text,
-                      "only_earlier", caveat_is_only_earlier(c->kind) ? json_true() : NULL,
-                      "retry", c->retry ? json_true() : NULL, "acknowledge", c->acknowledge,
-                      "see_all", c->see_all ? json_true() : NULL));
+        json_out_new(out, NULL,
+                     json_pack("{s:s,s:s,s:b,s:s,s:o*,s:o*,s:s*,s:o*}", "kind", k->name,
+                               "severity", caveat_severity_name(k->severity), "against",
+                               k->against, "text", c->text, "only_earlier",
+                               caveat_is_only_earlier(c->kind) ? json_true() : NULL, "retry",
+                               c->retry ? json_true() : NULL, "acknowledge", c->acknowledge,
+                               "see_all", c->see_all ? json_true() : NULL));
     }
-    json_object_set_new(o, "caveats", list);
+    json_out_close(out);
 }
 
 static void
@@ -310,13 +361,15 @@ add_item_state(const struct lookup_told *t, size_t at, json_t *o)
                                         [ITEM_NOT_UNDERSTOOD] = "not_understood"};
     const char *text;
     enum item_state state = caveat_item_state(t->answer, t->answer->items[at], &text);
-    json_object_set_new(o, "state", json_string(names[state]));
-    json_object_set_new(o, "state_text", json_string(text));
-    add_caveats(&t->items[at], o);
+    struct json_out out;
+    json_out_begin_tree(&out, o);
+    json_out_string(&out, "state", names[state]);
+    json_out_string(&out, "state_text", text);
+    add_caveats(&out, &t->items[at]);
 }
 
-static json_t *
-result_json(struct writing *w, size_t row)
+static void
+add_result(struct writing *w, size_t row)
 {
     const struct lookup_told *t = w->told;
     const Hr__Answer__Result *r = t->answer->results[row];
@@ -325,49 +378,88 @@ result_json(struct writing *w, size_t row)
     const ProtobufCMessage *const from[ANSWER_PARTS_MAX] = {
         &r->base, report == NULL ? NULL : &report->items[0]->base,
         report == NULL ? NULL : &report->base, report == NULL ? NULL : &r->row->base};
-    json_t *o = json_object();
+    json_out_object(w->out, NULL);
     for (size_t i = 0; i < ANSWER_PARTS_MAX; i++) {
-        add_members(from[i], object->parts[i].members, o);
-    }
-    if (report == NULL && r->examined != 0) {
-        json_object_set_new(o, "examined_at", field_json(&r->base, "examined", ANSWER_DAY));
+        if (object->parts[i].message == &hr__report__descriptor && report == NULL &&
+            r->examined != 0) { /* the index has only the day */
+            add_formed(w->out, "examined_at", r->examined, ANSWER_DAY);
+        } else {
+            add_members(w->out, from[i], object->parts[i].members);
+        }
     }
     if (report != NULL && r->row->imaging) {
-        json_object_set_new(o, "imaging", imaging_json(report, r->row->refuted));
+        json_out_new(w->out, "imaging", imaging_json(report, r->row->refuted));
     }
-    json_object_set_new(o, "preselected", json_boolean(lookup_preselected(t, row)));
-    add_caveats(&t->results[row].caveats, o);
-    add_decisions(w, row, o);
-    return o;
+    json_out_new(w->out, "preselected", json_boolean(lookup_preselected(t, row)));
+    add_caveats(w->out, &t->results[row].caveats);
+    add_decisions(w, row);
+    json_out_close(w->out);
+}
+
+/* Add what follows the head: results, warnings and rules. */
+static void
+add_body(struct json_out *out, const struct lookup_told *t)
+{
+    char text[LOOKUP_WARNING_CHARS];
+    struct writing w = {
+        .told = t, .out = out, .rules = t->answer->compact ? json_object() : NULL};
+    json_out_array(out, "results");
+    for (size_t i = 0; i < t->answer->n_results; i++) {
+        add_result(&w, i);
+    }
+    json_out_close(out);
+    json_out_array(out, "warnings");
+    for (size_t i = 0; i < t->answer->n_warnings; i++) {
+        lookup_show_warning(t->answer->warnings[i], text);
+        json_out_string(out, NULL, text);
+    }
+    json_out_close(out);
+    json_out_new(out, "rules", w.rules);
+    for (size_t i = 0; i < w.count; i++) {
+        json_decref(w.distinct[i].json);
+    }
+}
+
+json_t *
+lookup_show_head(const struct lookup_told *t)
+{
+    unsigned long failures = json_alloc_failures();
+    struct json_out out;
+    json_t *o = json_object();
+    json_out_begin_tree(&out, o);
+    add_members(&out, &t->answer->base,
+                answer_object_of(t->answer->base.descriptor)->parts[0].members);
+    for (size_t i = 0; i < t->answer->n_items; i++) {
+        add_item_state(t, i, json_array_get(json_object_get(o, "items"), i));
+    }
+    add_caveats(&out, &t->caveats);
+    return json_alloc_checked(o, failures);
 }
 
 json_t *
 lookup_show_json(const struct lookup_told *t)
 {
     unsigned long failures = json_alloc_failures();
-    char text[LOOKUP_WARNING_CHARS];
-    struct writing w = {.told = t, .rules = t->answer->compact ? json_object() : NULL};
-    json_t *o = json_object(), *results = json_array(), *warnings = json_array();
-    add_members(&t->answer->base,
-                answer_object_of(t->answer->base.descriptor)->parts[0].members, o);
-    for (size_t i = 0; i < t->answer->n_results; i++) {
-        json_array_append_new(results, result_json(&w, i));
-    }
-    for (size_t i = 0; i < t->answer->n_warnings; i++) {
-        lookup_show_warning(t->answer->warnings[i], text);
-        json_array_append_new(warnings, json_string(text));
-    }
-    for (size_t i = 0; i < t->answer->n_items; i++) {
-        add_item_state(t, i, json_array_get(json_object_get(o, "items"), i));
-    }
-    add_caveats(&t->caveats, o);
-    json_object_set_new(o, "results", results);
-    json_object_set_new(o, "warnings", warnings);
-    if (w.rules != NULL) {
-        json_object_set_new(o, "rules", w.rules);
-    }
-    for (size_t i = 0; i < w.count; i++) {
-        json_decref(w.distinct[i].json);
-    }
+    struct json_out out;
+    json_t *o = lookup_show_head(t);
+    json_out_begin_tree(&out, o);
+    add_body(&out, t);
     return json_alloc_checked(o, failures);
+}
+
+char *
+lookup_show_line(const struct lookup_told *t, json_t *head, size_t *count)
+{
+    enum { RESULT_BYTES = 2048 }; /* the usual size in a compact answer */
+    unsigned long failures = json_alloc_failures();
+    struct json_out out;
+    json_out_begin_text(&out, t->answer->n_results * RESULT_BYTES);
+    json_out_members(&out, head, &(struct json_span){0});
+    add_body(&out, t);
+    char *line = json_out_finish(&out, count);
+    if (json_alloc_failures() != failures) {
+        free(line);
+        return NULL;
+    }
+    return line;
 }

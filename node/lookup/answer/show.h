@@ -49,6 +49,12 @@ bool lookup_preselected(const struct lookup_told *t, size_t result);
  * out. */
 MUST_USE json_t *lookup_show_json(const struct lookup_told *t);
 
+/* The same as text, made without a tree of the results.  lookup_show_head gives the members
+ * that precede `results`, to which the caller may add; lookup_show_line writes them and the
+ * rest as json_write would.  The caller frees both.  NULL: memory ran out. */
+MUST_USE json_t *lookup_show_head(const struct lookup_told *t);
+MUST_USE char *lookup_show_line(const struct lookup_told *t, json_t *head, size_t *count);
+
 /* The answer in words, for a physician.  `json` is that of lookup_show_json.  The caller frees
  * *out.  STATUS_OK, or STATUS_NO_MEMORY. */
 MUST_USE enum status lookup_show_text(const struct lookup_told *t, const json_t *json,

@@ -64,6 +64,21 @@ print_text(struct cli *cli, const struct lookup_told *t, const json_t *json)
     return st;
 }
 
+static enum status
+print_line(struct cli *cli, const struct lookup_told *t, json_t *head)
+{
+    size_t count;
+    char *line = lookup_show_line(t, head, &count);
+    if (line == NULL) { /* cli_close says that memory is short */
+        return STATUS_NO_MEMORY;
+    }
+    line[count] = '\n';
+    fflush(cli->out);
+    fwrite(line, 1, count + 1, cli->bytes);
+    free(line);
+    return STATUS_OK;
+}
+
 /* The catalog, and the packs by which an answer was decided; NULL: memory is short. */
 static const struct policy_set *
 packs_of(struct cli *cli, const Hr__Answer__Lookup *a)
@@ -99,13 +114,19 @@ print_answer(struct cli *cli, const json_t *args, struct view bytes, int exit_co
     struct lookup_told told;
     enum status st =
         policy == NULL ? STATUS_NO_MEMORY : lookup_told_open(a, policy, &arena, &told);
-    json_t *json = st == STATUS_OK ? lookup_show_json(&told) : NULL;
+    const bool as_line = cli->json && cli->answers == NULL; /* nobody needs the whole tree */
+    json_t *json = st != STATUS_OK ? NULL
+                   : as_line       ? lookup_show_head(&told)
+                                   : lookup_show_json(&told);
     if (st == STATUS_NOT_FOUND || st == STATUS_UNSUPPORTED) {
         cli_error(cli, CLI_TROUBLE,
                   "the daemon decided by rules that this program does not have; it is of "
                   "another release: restart it");
     } else if (json == NULL) {
         cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    } else if (as_line) {
+        question_show_panels(args, json);
+        st = print_line(cli, &told, json);
     } else if (cli->json) {
         question_show_panels(args, json);
         cli_answer(cli, json);

@@ -4,12 +4,27 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 
 #include "proto/json/json_read.h"
+#include "proto/json/json_write.h"
 #include "tests/lookup/typed.h"
 #include "tests/rules/set.h"
+
+/* The text that is written without a tree is that of the tree. */
+static void
+check_line(const struct lookup_told *told, const json_t *json)
+{
+    size_t count;
+    json_t *head = lookup_show_head(told);
+    char *line = lookup_show_line(told, head, &count), *expected = json_write(json, &count);
+    assert_string_equal(line, expected);
+    free(line);
+    free(expected);
+    json_decref(head);
+}
 
 /* The first result has exactly one caveat, of this kind and with these words; or none. */
 static void
@@ -19,6 +34,7 @@ check(struct typed *t, const char *kind, const char *words, bool preselected)
     typed_tell(t, set);
     json_t *json = lookup_show_json(&t->told);
     const json_t *r = json_array_get(json_object_get(json, "results"), 0);
+    check_line(&t->told, json);
     (void)caveat_at(r, 0, &c);
     assert_string_equal(c.kind, kind);
     assert_int_equal(caveat_count(r), kind[0] != '\0');
@@ -184,6 +200,7 @@ test_a_compact_answer_loses_no_rule(void **state)
         typed_add(&t, set, "5.9")->r.older = true;
         typed_tell(&t, set);
         json[compact] = lookup_show_json(&t.told);
+        check_line(&t.told, json[compact]);
         const json_t *results = json_object_get(json[compact], "results");
         decision[compact] =
             json_array_get(json_object_get(json_array_get(results, 0), "decisions"), 0);
