@@ -61,7 +61,7 @@ test_of_a_oneof_only_what_is_set_is_shown(void **state)
     Hr__Withdraw w;
     hr__pub_entry__init(&e);
     hr__withdraw__init(&w);
-    expect(&e.base, "{\"needs\":0,\"journal\":0,\"continued\":false}");
+    expect(&e.base, "{\"needs\":0,\"journal\":0,\"continued\":false,\"label\":0}");
     e.what_case = HR__PUB_ENTRY__WHAT_WITHDRAW;
     e.withdraw = &w;
     w.replaces = UINT64_MAX; /* more than readers of JSON keep */
