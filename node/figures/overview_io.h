@@ -12,16 +12,17 @@ enum { OVERVIEW_PERIOD_S = 600, OVERVIEW_STALE_S = 3 * OVERVIEW_PERIOD_S };
 struct overview_hospital {
     const char *institution, *name, *level, *telephone; /* as in the members document */
     bool own, left;
-    bool has_log;        /* false: no exchange log of it is here, so it is in no figure */
-    uint64_t entries;    /* that were counted */
-    uint64_t unread;     /* of these, cannot be decoded */
-    uint64_t misdated;   /* of these, have a wrong date and may be in the wrong month */
-    uint64_t missing;    /* signed by the hospital, but not here yet or damaged */
-    int64_t last_ms;     /* the date of its last counted entry; 0: there is none */
-    int64_t heard_s;     /* its last sign of life; 0: never */
-    int64_t published_s; /* when this node last saw its publication log grow; 0: never */
-    bool unreachable;    /* not heard for a day */
-    bool feed_silent;    /* reachable, and nothing published for three days */
+    bool has_log;      /* false: no exchange log of it is here, so it is in no figure */
+    uint64_t entries;  /* that were counted */
+    uint64_t unread;   /* of these, cannot be decoded */
+    uint64_t misdated; /* of these, have a wrong date and may be in the wrong month */
+    uint64_t missing;  /* signed by the hospital, but not here yet or damaged */
+    int64_t last_ms;   /* the date of its last counted entry; 0: there is none */
+    int64_t heard_s;   /* its last sign of life; 0: never */
+    /* When this node last saw its publication log grow; 0: the log is empty; -1: unknown. */
+    int64_t published_s;
+    bool unreachable; /* not heard for a day */
+    bool feed_silent; /* reachable, and nothing published for three days */
     /* Items (or modalities) whose last quality assessment was passed, and those that failed. */
     bool assessed; /* the quality document mentions the hospital */
     size_t passed, failed_count;

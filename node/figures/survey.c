@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "crypto/tlog/checkpoint.h"
 #include "node/audit/form.h"
 #include "node/logs/walk.h"
 #include "node/upgrade/entry.h"
@@ -111,6 +112,45 @@ read_own_log(struct survey *s, const struct store_log *log)
     return st;
 }
 
+/* Has the log, as far as its author has signed it, any entry? */
+static bool
+has_entries(const struct survey *s, const struct store_log *log)
+{
+    struct view bytes;
+    struct note note;
+    struct checkpoint c;
+    return log->size > 0 ||
+           (store_note_get(s->txn, log->id, STORE_NOTE_HEAD, &bytes) == STATUS_OK &&
+            note_parse(bytes, &note) == STATUS_OK &&
+            checkpoint_parse(note.text, &c) == STATUS_OK && c.size > 0);
+}
+
+/* Mark the hospitals that have published although the entries that were read do not say so:
+ * their first result is less than an hour old, or their last one is older than these entries.
+ */
+static enum status
+find_undated(struct survey *s)
+{
+    const char *network = charter_network(s->charter);
+    char at[ORIGIN_CHARS_MAX + 1] = "";
+    struct store_log log;
+    struct origin o;
+    enum status st;
+    while ((st = logwalk_next(s->txn, network, ORIGIN_PUB, at, &log, &o)) == STATUS_OK) {
+        struct member *m = member_of(s, o.institution);
+        uint64_t named = 0;
+        if (m->published_s != 0 || !has_entries(s, &log)) {
+            continue;
+        }
+        st = store_kv_get_u64(s->txn, SPACE_SEEN, text_view(network), log.origin, &named);
+        if (st != STATUS_OK) {
+            return st;
+        }
+        m->published_s = s->watched_s != 0 && named == 0 ? s->now_s : -1;
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 static enum status
 find_publications(struct survey *s)
 {
@@ -207,6 +247,7 @@ survey_network(struct store_txn *txn, const struct charter *c, const struct surv
     }
     enum status st = find_quality(&s);
     st = st == STATUS_OK ? find_publications(&s) : st;
+    st = st == STATUS_OK ? find_undated(&s) : st;
     *out = st == STATUS_OK ? network_json(&s, logs) : NULL;
     for (size_t i = 0; i < count; i++) {
         json_decref(s.members[i].failed);

@@ -13,6 +13,8 @@
 #include "node/figures/overview_io.h"
 #include "node/figures/update_io.h"
 #include "proto/json/json_read.h"
+#include "store/kv.h"
+#include "store/spaces.h"
 #include "tests/export/home.h"
 
 #define END_MS (BEGIN_MS + (int64_t)EXCHANGES * HOUR_MS)
@@ -97,6 +99,53 @@ silence_and_quality_show(void **state)
     hospitals_clear(&x.hospitals);
 }
 
+static void
+names_no_heads(struct hospitals *h, Hr__ExchEntry *e)
+{
+    (void)h;
+    if ((int)e->what_case == HR__EXCH_ENTRY__WHAT_SEEN) {
+        e->seen->n_heads = 0;
+    }
+}
+
+/* Give a hospital a publication log of one entry, of which the auditor has logged `named`. */
+static void
+publish(const char *origin, uint64_t named)
+{
+    struct store_options options = {.map_bytes = UINT64_C(1) << 32};
+    const struct view entry = text_view("result");
+    char path[80];
+    struct store *store;
+    uint32_t id;
+    snprintf(path, sizeof path, "%s/store", x.home);
+    options.handle_of = candidates_handle_of;
+    OK(store_open(path, &options, &store));
+    struct store_txn *t = begin_write(store);
+    OK(store_log_create(t, text_view(origin), 0, 0, &id));
+    OK(store_log_append(t, id, &entry, 1, NULL, NULL));
+    OK(store_kv_put_u64(t, SPACE_SEEN, text_view(FIXTURE_NETWORK), text_view(origin), named));
+    OK(store_commit(t));
+    store_close(store);
+}
+
+static void
+only_an_empty_log_has_never_published(void **state)
+{
+    (void)state;
+    hospitals_run(&x.hospitals, names_no_heads, 0);
+    exported_home(&x, 0);
+    make_auditor();
+    publish(FIXTURE_NETWORK "/h0/pub", 0); /* within the last hour */
+    publish(FIXTURE_NETWORK "/h1/pub", 1); /* before the entries that the survey reads */
+    struct overview o = overview_at(END_MS);
+    const struct overview_hospital *h = o.hospitals;
+    assert_true(h[0].published_s == END_MS / 1000 && !h[0].feed_silent);
+    assert_true(h[1].published_s == -1 && h[1].feed_silent);
+    assert_int_equal(h[2].published_s, 0);
+    overview_free(&o);
+    hospitals_clear(&x.hospitals);
+}
+
 /* h0 records two wrong verdicts, and leaves a request out of its log. */
 static void
 h0_lies(struct hospitals *h, Hr__ExchEntry *e)
@@ -174,6 +223,7 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(silence_and_quality_show),
+                                       cmocka_unit_test(only_an_empty_log_has_never_published),
                                        cmocka_unit_test(findings_are_grouped_and_have_proofs)};
     exported_open(&x);
     const int failed = cmocka_run_group_tests(tests, NULL, NULL);

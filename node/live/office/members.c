@@ -22,7 +22,9 @@ silence(struct office *o, const struct office_member *m)
                    : _("It has not been heard since {1}, so others cannot fetch its results."))
         : m->feed_silent
             ? (since_s == 0 ? _("It is online, but has never published a result.")
-                            : _("It is online, but has published no result since {1}."))
+               : since_s < 0
+                   ? _("It is online, but has published no result for over three days.")
+                   : _("It is online, but has published no result since {1}."))
         : !m->has_log ? _("Its log is not on this node, so it is in no figure.")
                       : _("{2} entries of its log are missing or unreadable.");
     return MARKUP(o, words, TEXT(office_time(since_s).text), NUMBER(m->missing + m->unread));
@@ -103,7 +105,7 @@ silent_card(struct office *o, size_t most)
                 "class=s>{5}</span><div>{6}</div>",
                 (struct markup){n == 1 ? "<ul class=lines>" : ""},
                 TEXT(m->unreachable ? "bad" : "warn"),
-                since_s == 0 || since_s > o->q.now_s
+                since_s <= 0 || since_s > o->q.now_s
                     ? NOTHING
                     : MARKUP(o, _("for {1} d"),
                              NUMBER((uint64_t)(o->q.now_s - since_s) / OFFICE_DAY_S)),
