@@ -250,8 +250,8 @@ problems_suggested(const struct office_view *v, bool commission, int64_t now_s)
 
 enum { ID, STATE, WHO, TEXT, MEASURE, DUE, VERSION, COLUMNS };
 static const char *const headings[COLUMNS] = {
-    "id problemid 编号 问题编号",
-    "state progress 状态 处理情况 处理状态 整改状态",
+    "id 问题编号 problemid 编号",
+    "state 整改状态 progress 状态 处理情况 处理状态",
     "responsible 责任单位 责任科室",
     "problem finding 问题",
     "measures note explanationandmeasures 说明和整改措施 整改措施 说明 处理说明",

@@ -15,17 +15,17 @@
 enum { ITEM_NAME = OFFICE_CELLS, COLUMNS, YUAN_MAX = 1000000 };
 
 static const char *const headings[OFFICE_LISTS][COLUMNS] = {
-    {"code departmentcode 科室代码 诊疗科目代码 科目代码 国家代码 标准代码 科室编码 代码 编码",
-     "name department departmentname 科室名称 科室 诊疗科目 名称",
+    {"code 科室代码 departmentcode 诊疗科目代码 科目代码 国家代码 标准代码 科室编码 代码 编码",
+     "name 科室名称 department departmentname 科室 诊疗科目 名称",
      "ranked 参加排名 是否排名 排名"},
-    {"staffnumber number code 工号 医师工号 医生工号 职工号 员工号 员工编号 职工编号 医师代码 "
+    {"staffnumber 工号 number code 医师工号 医生工号 职工号 员工号 员工编号 职工编号 医师代码 "
      "医生代码 医师编码 医生编码 人员代码 人员编码",
-     "name physician 姓名 医师姓名 医生姓名 职工姓名 医师 医生",
+     "name 姓名 physician 医师姓名 医生姓名 职工姓名 员工姓名 人员姓名 医师 医生",
      "department 科室 所在科室 所属科室 科室名称 部门"},
-    {"item code itemcode 互认代码 规范代码 项目代码 项目编码 收费编码 收费代码 编码 代码",
-     "yuan price 价格 单价 收费标准 收费金额 金额 元",
+    {"item 互认代码 code itemcode 规范代码 项目代码 项目编码 收费编码 收费代码 编码 代码",
+     "yuan 价格 price 单价 收费标准 收费金额 金额 元",
      "from 起始日期 执行日期 生效日期 开始日期 执行时间 日期",
-     "name itemname 项目名称 收费项目 收费项目名称 检查项目 检验项目 名称 项目"}};
+     "name 项目名称 itemname 收费项目 收费项目名称 检查项目 检验项目 名称 项目"}};
 
 static struct columns_wanted
 wanted_of(enum office_list list)
