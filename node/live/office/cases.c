@@ -20,9 +20,46 @@ cases_path(struct office *o)
     return path;
 }
 
+/* The doubts of the figures.  The form has no column for items without a price, so they are
+ * one. */
+static size_t
+caveats(struct office *o, const char *out[OFFICE_DOUBTS_MAX + 1])
+{
+    size_t count = office_doubts(o, out);
+    if ((o->q.parts & OFFICE_FORM) != 0 && o->v.prices != NULL && o->v.total.unpriced > 0) {
+        out[count++] =
+            MARKUP(
+                o,
+                _("Recognized items without a price, which add nothing to the savings: {1}."),
+                NUMBER(o->v.total.unpriced))
+                .html;
+    }
+    return count;
+}
+
+void
+cases_give(struct office *o, const char *name, const struct office_sheet *sheets, size_t count)
+{
+    struct office_sheet all[OFFICE_KEYS + 1];
+    const char *lines[OFFICE_DOUBTS_MAX + 1];
+    const size_t line_count = caveats(o, lines);
+    memcpy(all, sheets, count * sizeof *all);
+    if (line_count > 0) {
+        struct office_sheet *last = &all[count++];
+        *last = (struct office_sheet){.name = _("What is missing")};
+        snprintf(last->title, sizeof last->title, "%s", last->name);
+        OFFICE_CSV_ROW(&last->csv, _("Note"));
+        for (size_t i = 0; i < line_count; i++) {
+            OFFICE_CSV_ROW(&last->csv, lines[i]);
+        }
+    }
+    office_give_workbook(o, name, all, count);
+}
+
 void
 cases_sheet(struct office *o, struct office_sheet *s, const char *what)
 {
+    const char *lines[OFFICE_DOUBTS_MAX + 1];
     char title[2000];
     size_t n = (size_t)snprintf(title, sizeof title, "%.200s %s ",
                                 o->t->site->options.institution, office_month(o->v.month).text);
@@ -31,8 +68,10 @@ cases_sheet(struct office *o, struct office_sheet *s, const char *what)
             n += (size_t)snprintf(title + n, sizeof title - n, "%s ", o->v.names[k]);
         }
     }
-    snprintf(title + n, sizeof title - n, _("%s (as of %s)"), what,
-             office_time(o->v.updated_s).text);
+    snprintf(title + n, sizeof title - n,
+             caveats(o, lines) == 0 ? _("%s (as of %s)")
+                                    : _("%s (as of %s; incomplete, see the last sheet)"),
+             what, office_time(o->v.updated_s).text);
     text_show(text_view(title), s->title, sizeof s->title);
     s->name = what;
 }
@@ -140,7 +179,7 @@ give_workbook(struct office *o)
     if (office_fetch_figures(o, OFFICE_CASES, _("Cases"))) {
         cases_sheet(o, &sheet, states_name(o->q.filter.states));
         office_csv_cases(&sheet.csv, &o->v, o->q.commission);
-        office_give_workbook(o, sheet.title, &sheet, 1);
+        cases_give(o, sheet.title, &sheet, 1);
     }
 }
 

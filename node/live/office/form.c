@@ -258,7 +258,7 @@ give_workbook(struct office *o, const json_t *row, const json_t *rows)
     sheets[0].csv.size = csv == NULL ? 0 : strlen(csv);
     snprintf(sheets[1].title, sizeof sheets[1].title, "%s", sheets[1].name);
     office_csv_corrections(&sheets[1].csv, row, record_of(o));
-    office_give_workbook(o, sheets[0].title, sheets, 2);
+    cases_give(o, sheets[0].title, sheets, 2);
 }
 
 /* The hospital's row of the form; NULL: the request has been answered. */

@@ -157,7 +157,7 @@ give_workbook(struct office *o)
         form_finish(o->v.form) != STATUS_OK || form_csv(o->v.form, false, &csv) != STATUS_OK;
     sheet.csv.bytes = csv;
     sheet.csv.size = csv == NULL ? 0 : strlen(csv);
-    office_give_workbook(o, sheet.title, &sheet, 1);
+    cases_give(o, sheet.title, &sheet, 1);
 }
 
 void
@@ -192,14 +192,21 @@ forms_get(struct office *o)
     office_end(o);
 }
 
+/* The row of sums repeats the hospital's own, so a difference is listed once. */
 static void
 note_difference(void *ctx, const struct form_difference *d)
 {
     json_t *all = ctx;
-    if (json_array_size(all) < DIFFERENCES_MAX && strcmp(d->institution, "all") != 0) {
-        json_array_append_new(all, json_pack("{s:s,s:s,s:s}", "column", d->column, "reported",
-                                             d->reported, "counted", d->computed));
+    json_t *one = json_pack("{s:s,s:s,s:s}", "column", d->column, "reported", d->reported,
+                            "counted", d->computed);
+    bool listed = json_array_size(all) >= DIFFERENCES_MAX;
+    for (size_t i = 0; !listed && i < json_array_size(all); i++) {
+        listed = json_equal(one, json_array_get(all, i));
     }
+    if (!listed) {
+        json_array_append(all, one);
+    }
+    json_decref(one);
 }
 
 /* Compare the uploaded form with the hospital's log.  False: the request has been answered. */

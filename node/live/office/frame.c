@@ -1,5 +1,6 @@
 /* live/office/frame.c: the parts that every page has: first line, cards, tables and footer. */
 #include <stdio.h>
+#include <string.h>
 
 #include "node/live/office/office.h"
 #include "proto/json/json_read.h"
@@ -12,27 +13,31 @@ office_begin(struct office *o, const char *title)
     page_put(&o->p, "<div class=office>");
 }
 
-/* Say what makes the figures less than current and complete. */
-static void
-put_doubts(struct office *o)
+size_t
+office_doubts(struct office *o, const char *out[OFFICE_DOUBTS_MAX])
 {
     const struct office_view *v = &o->v;
+    const char *only = o->q.filter.is[OFFICE_HOSPITAL];
     uint64_t absent = 0, uncounted = 0, misdated = 0;
+    size_t count = 0;
     for (size_t i = 0; i < v->member_count; i++) {
-        absent += !v->members[i].has_log && !v->members[i].left;
-        uncounted += v->members[i].unread + v->members[i].missing;
-        misdated += v->members[i].misdated;
+        const struct office_member *m = &v->members[i];
+        if (only == NULL || !o->q.commission || strcmp(only, m->code) == 0) {
+            absent += !m->has_log && !m->left;
+            uncounted += m->unread + m->missing;
+            misdated += m->misdated;
+        }
     }
     const struct {
         bool applies;
         const char *words;
-        struct markup value;
-    } doubts[] = {
-        {v->trouble[0] != '\0', "{1}", TEXT(v->trouble)},
+        struct markup value; /* digits and punctuation, so the sentence is plain text */
+    } doubts[OFFICE_DOUBTS_MAX - 1] = {
         {v->stale, _("The figures have not been updated since {1}. Tell the IT department."),
          TEXT(office_time(v->updated_s).text)},
         {absent > 0 && o->q.commission,
-         _("Hospitals whose log is not on this node, and which are in no figure: {1}."),
+         _("Hospitals whose log is not on this node, and which are in no figure: {1}. Only a "
+           "node with the role auditor receives the logs of other hospitals."),
          NUMBER(absent)},
         {uncounted > 0,
          _("Log entries that are missing or unreadable, and are in no figure: {1}."),
@@ -40,11 +45,23 @@ put_doubts(struct office *o)
         {misdated > 0,
          _("Log entries with a wrong date, which may count in another month: {1}."),
          NUMBER(misdated)}};
+    if (v->trouble[0] != '\0') {
+        out[count++] = v->trouble;
+    }
     for (size_t i = 0; i < sizeof doubts / sizeof *doubts; i++) {
         if (doubts[i].applies) {
-            SAY(o, "<p class=\"strip warn\">{1}</p>",
-                MARKUP(o, doubts[i].words, doubts[i].value));
+            out[count++] = MARKUP(o, doubts[i].words, doubts[i].value).html;
         }
+    }
+    return count;
+}
+
+void
+office_put_doubts(struct office *o)
+{
+    const char *doubts[OFFICE_DOUBTS_MAX];
+    for (size_t i = 0, count = office_doubts(o, doubts); i < count; i++) {
+        SAY(o, "<p class=\"strip warn\">{1}</p>", TEXT(doubts[i]));
     }
 }
 
@@ -73,7 +90,7 @@ office_headline(struct office *o, struct markup line, const char *page, struct m
         put_months(o, page);
     }
     SAY(o, "{1}</div>", actions);
-    put_doubts(o);
+    office_put_doubts(o);
 }
 
 struct markup

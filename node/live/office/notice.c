@@ -191,7 +191,7 @@ document_begin(struct office *o, const char *title)
         "#777;padding:1mm 1.5mm;text-align:left;font-weight:400}thead th{background:#eee}"
         "tr{break-inside:avoid}.r{text-align:right}.s{font-size:9pt}.from{text-align:right;"
         "margin:8mm "
-        "0}</style><main>",
+        "0}.warn{font-weight:700}</style><main>",
         TEXT(words_english() ? "en" : "zh-CN"), TEXT(title));
 }
 
@@ -222,6 +222,7 @@ give_notice(struct office *o)
     name_notice(o, title);
     document_begin(o, title);
     put_text(o);
+    office_put_doubts(o);
     if (o->q.commission && addressee(o) != NULL) {
         audit_card(o, SIZE_MAX, o->q.filter.is[OFFICE_HOSPITAL]);
     }
@@ -287,6 +288,7 @@ reminder_get(struct office *o)
         office_table_end(o);
     } else {
         (void)put_list(o, OFFICE_DEPARTMENT, OFFICE_UNRECORDED);
+        office_put_doubts(o);
     }
     document_sign(o, 0);
     document_end(o, title);

@@ -25,6 +25,16 @@ verdict(struct office *o)
     if (t->count == 0 || !t->rows[0].ranked) {
         return TEXT(_("there are too few cases for a ranking"));
     }
+    size_t ranked = 0;
+    for (size_t i = 0; i < t->count; i++) {
+        ranked += t->rows[i].ranked;
+    }
+    if (o->q.commission && low == 0 && ranked < t->count) {
+        return MARKUP(o,
+                      _("{1} of {2} hospitals have too few cases to be ranked, and no other is "
+                        "clearly below the average"),
+                      NUMBER(t->count - ranked), NUMBER(t->count));
+    }
     if (o->q.commission) {
         return low == 0 ? MARKUP(o, _("none of {1} hospitals is clearly below the average"),
                                  NUMBER(t->count))
@@ -112,7 +122,7 @@ give_workbook(struct office *o)
         }
     }
     cases_sheet(o, &name, _("Recognition figures"));
-    office_give_workbook(o, name.title, sheets, count);
+    cases_give(o, name.title, sheets, count);
 }
 
 void

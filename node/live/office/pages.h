@@ -38,5 +38,9 @@ struct markup cases_path(struct office *o);
 void cases_table(struct office *o);
 /* The title of a sheet: the institution, the month, the filter and `what`. */
 void cases_sheet(struct office *o, struct office_sheet *s, const char *what);
+/* Answer with at most OFFICE_KEYS such sheets and release them.  If the figures are incomplete,
+ * a last sheet says why. */
+void cases_give(struct office *o, const char *name, const struct office_sheet *sheets,
+                size_t count);
 
 #endif

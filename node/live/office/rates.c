@@ -404,7 +404,7 @@ rates_get(struct office *o)
         struct office_sheet sheet = {.name = NULL};
         cases_sheet(o, &sheet, title_of(o->by));
         office_csv_table(&sheet.csv, &o->v, o->by);
-        office_give_workbook(o, sheet.title, &sheet, 1);
+        cases_give(o, sheet.title, &sheet, 1);
         return;
     }
     office_begin(o, title_of(o->by));

@@ -188,6 +188,7 @@ def uploads(affairs):
     assert "Of 8 rows, 4 were taken, 0 were merged with another row, and 4 were refused" in affairs.upload("tables/x.prices", xls(prices)).text
     for bad in b"\x00\x01\x02\xff", xlsx(prices)[:900], "a,b\n1,2\n".encode(), "项目名称,单价（万元）\n钾,1\n".encode(), "项目名称,单价\n床位费,1\n".encode():
         affairs.upload("tables/x.prices", bad, 422)
+    assert "价格" in affairs.upload("tables/x.prices", "项目名称,三级医院\n钾,1\n".encode(), 422).text
     for language in "zh", "en":  # what was downloaded can be uploaded again, and is the same then
         affairs.language = language
         for name in "departments", "physicians", "prices":
@@ -225,7 +226,9 @@ def documents(affairs, month, counted, money):
     assert "typed by hand" in affairs.post(form, 400, revision=0, ct="7.5", why_ct="x", remark="typed by hand").text
     affairs.post(form, revision=0, ct="7777", why_ct=FORMULA, compiled_by=MARKUP, submitted="yes")
     assert "Somebody else" in affairs.post(form, 409, revision=0, ct="1", why_ct="late").text
-    first, second = affairs.book(f"{form}/xlsx").values()
+    first, second, last = affairs.book(f"{form}/xlsx").values()
+    unpriced = re.search(r"Not included: ([\d,]+) items", affairs.get("").text)[1]
+    assert "incomplete" in first[0][0] and last[2][0].endswith(f"add nothing to the savings: {unpriced}."), (first[0], last)
     row = dict(zip(first[1], first[2]))
     assert "1 corrections" in first[0][0] and (row["ct"], row["heeded"], row["yuan"]) == (7777, counted["heeded"], money), row
     assert second[2] == ["CT recognized", counted["ct"], 7777, FORMULA], second
@@ -271,6 +274,10 @@ def region(commission, month, form):
     assert "of 4 hospitals clearly below" in page.text and "To be checked" in page.text
     commission.upload(f"form/{month}", form, hospital="h4", do="received")
     assert f"CT recognized: reported 7777, counted {counted['h4']['ct']}" in commission.get("form").text
+    commission.language = "zh"  # the row of sums has another name
+    commission.upload(f"form/{month}", form, hospital="h4", do="received")
+    assert commission.get("form").text.count("上报 7777") == 1
+    commission.language = "en"
     reminder = commission.get(f"reminder/{month}").text
     assert "Hospital 2" in reminder and "Hospital 4" not in reminder
     finding = re.search(r"/ledger/x\.([0-9a-f]{16})", commission.get("audit").html)[1]
@@ -280,10 +287,24 @@ def region(commission, month, form):
     pages = [page, *opens_cases(commission, page), *map(commission.get, ("audit", "members", "form", "notice", "ledger", f"notice/{month}/h.h4"))]
     assert all("Counted up to" in one.text for one in pages)
     books = [commission.book(f"{path}/{month}/xlsx") for path in ("month", "cases", "form", "ledger")]
+    assert "incomplete" not in str(books)
     names = re.compile(r"Ordering physician|Visit code|/p\.|医师\d")
     assert not any(names.search(html.unescape(one.html)) for one in pages) and not names.search(str(books))
     for path in f"by/{month}/physician", f"cases/{month}/p.0123456789abcdef", "/affairs", f"/affairs/cases/{month}":
         commission.get(path, 404)
+
+
+def incomplete(month):
+    """A node that is no auditor has one log of four, and its downloads say so."""
+    commission, said = Office("h4", "commission"), "which are in no figure: 3."
+    for path in "", f"notice/{month}/html":
+        assert said in commission.get(path).text, path
+    assert "3 of 4 hospitals have too few cases to be ranked" in commission.get("").text
+    assert "in no figure: 1." in commission.get(f"notice/{month}/h.h2/html").text
+    assert "in no figure" not in commission.get(f"notice/{month}/h.h4/html").text
+    for path in f"month/{month}", f"form/{month}", f"cases/{month}", f"by/{month}/item":
+        first, *_, last = commission.book(f"{path}/xlsx").values()
+        assert "incomplete" in first[0][0] and said in last[2][0], path
 
 
 def main():
@@ -298,6 +319,7 @@ def main():
         uploads(affairs)
         documents(affairs, month, *figures(affairs, month))
         region(Office("regulator", "commission"), month, affairs.ask(f"form/{month}/xlsx"))
+        incomplete(month)
     kept(affairs)
 
 
