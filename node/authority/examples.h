@@ -112,6 +112,10 @@
        "  # prices: prices.csv          # what examinations cost, for the monthly form: a "    \
        "table\n"                                                                               \
        "                                # item,yuan,from; the document names it by its hash\n" \
+       "  # bases: [consent, emergency] # legal bases accepted; default: these and "           \
+       "treatment\n"                                                                           \
+       "  # basis_required: true        # every look-up must state its legal basis\n"          \
+       "  # user_required: true         # every look-up must name its user\n"                  \
        "  sensitive: []                 # item codes held in addition to the catalog's\n"      \
        "  identifier_types: []          # person-wide types in addition to RI PP HM TW RP\n")
 
