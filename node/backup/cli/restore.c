@@ -80,6 +80,9 @@ print_lost(struct cli *cli, const struct backup *b)
                   "(Beijing time).\n",
                   from, from + 11);
     }
+    cli_print(
+        cli,
+        "Access tokens are as in the backup: repeat later revocations (huren token list).\n");
 }
 
 /* ---- --missing ---- */
