@@ -39,6 +39,8 @@ what_words(const char *what)
         {"images", N_("saw the images of")},
         {"opted_out", N_("recorded that the patient refuses sharing")},
         {"opted_in", N_("recorded that the patient allows sharing again")},
+        {"gap", N_("began a new log after a restore or a failure; earlier accesses may be "
+                   "missing from this list")},
         {"viewed", N_("made this list")}};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         if (strcmp(words[i][0], what) == 0) {
@@ -230,6 +232,8 @@ put_table(struct page *p, const char *rows)
     page_put(p, "<p>%s\n",
              _("From the signed log of this hospital. What other hospitals looked up elsewhere "
                "stands in their logs."));
+    page_put(p, "<p>%s\n",
+             _("A patient with several identity documents should ask for a list for each."));
 }
 
 /* Ask the daemon, and show each line.  Takes `args`. */

@@ -12,10 +12,14 @@
 #include "node/erase/patients.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/own_results.h"
+#include "node/publish/ledger.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
 #include "proto/text.h"
+#include "store/index.h"
+
+enum { PERSONS_MAX = 32 };
 
 struct who_run {
     struct reading r;
@@ -27,6 +31,9 @@ struct who_run {
     uint8_t salt[STORE_SALT_BYTES];
     struct stated stated;
     struct candidates found; /* the patient's results in logs of this hospital */
+    /* identity_person of that identifier, and of those that share a current report with it */
+    uint8_t persons[PERSONS_MAX][HANDLE_BYTES];
+    size_t person_count;
     struct hash last; /* of the decision that was told last: several rules may decide alike */
     size_t told;
     struct patients_search search;
@@ -39,6 +46,34 @@ run_free(struct who_run *r)
     patients_search_free(&r->search);
     sodium_memzero(r, sizeof *r);
     free(r);
+}
+
+static bool
+has_person(const struct who_run *r, const uint8_t person[HANDLE_BYTES])
+{
+    for (size_t i = 0; i < r->person_count; i++) {
+        if (memcmp(r->persons[i], person, HANDLE_BYTES) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+person_of(const struct who_run *r, char *type, char *value, uint8_t person[HANDLE_BYTES])
+{
+    Hr__Identifier id = HR__IDENTIFIER__INIT;
+    id.type = type;
+    id.value = value;
+    identity_person(r->network->ledger_key, &id, person);
+}
+
+static bool
+names_patient(const struct who_run *r, const Hr__Kept *kept)
+{
+    uint8_t person[HANDLE_BYTES];
+    person_of(r, kept->type, kept->value, person);
+    return has_person(r, person);
 }
 
 /* ---- what is told ---- */
@@ -174,7 +209,7 @@ is_about(const struct who_run *r, const Hr__Decided *d, const Hr__Kept *kept,
     uint8_t question[SHORT_HASH_BYTES];
     const char *const items[] = {d->item};
     if (kept->value[0] != '\0' || !exch_is_old(d)) {
-        return strcmp(kept->type, r->type) == 0 && strcmp(kept->value, r->value) == 0;
+        return names_patient(r, kept);
     }
     kept_question(salt, r->type, r->value, items, 1, question);
     return d->question.len == SHORT_HASH_BYTES &&
@@ -235,8 +270,7 @@ was_shown(const struct who_run *r, const Hr__Kept *sample, bool *is)
         pb_box_init(&box);
         st = kept_get(r->r.txn, r->network->ledger_key, log.id, sample->shown[i], &box.arena,
                       salt, &kept);
-        *is = st == STATUS_OK && strcmp(kept->type, r->type) == 0 &&
-              strcmp(kept->value, r->value) == 0;
+        *is = st == STATUS_OK && names_patient(r, kept);
         pb_close(&box);
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
@@ -287,8 +321,7 @@ tell_opened(struct who_run *r, const Hr__Opened *m)
     pb_box_init(&box);
     enum status st = kept_get(r->r.txn, r->network->ledger_key, r->r.logs[r->r.log].id, r->r.at,
                               &box.arena, salt, &kept);
-    if (st == STATUS_OK && strcmp(kept->type, r->type) == 0 &&
-        strcmp(kept->value, r->value) == 0) {
+    if (st == STATUS_OK && names_patient(r, kept)) {
         json_t *o = line_of(r, m->at_ms, r->network->engine->institution, own_act(m->why));
         add_basis(o, m->basis);
         add_text(o, "person", kept->person);
@@ -310,6 +343,9 @@ take(struct reading *reading, const struct reading_log *log, struct view entry,
         tell_given(r, e->answered);
     } else if (e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_RELIED) {
         tell_relied(r, e->relied);
+    } else if (e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_RECOVERED &&
+               reading->at == 0 && e->recovered->previous[0] != '\0') {
+        tell(r, line_of(r, e->recovered->at_ms, r->network->engine->institution, "gap"));
     } else if (e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_OPENED &&
                e->opened->why == OPENED_IMAGES_TO) {
         tell_images(r, e->opened);
@@ -343,12 +379,84 @@ static uint64_t
 skip(struct reading *reading, const struct reading_log *log)
 {
     struct who_run *r = (struct who_run *)reading;
+    if (reading->at == 0) {
+        return 0; /* it says whether the log before may have lost its end */
+    }
     return patients_skip(&r->search, reading->txn, r->network->ledger_key, log->id,
                          reading->at);
 }
 
 static const struct reading_kind kind = {
     .wants = wants, .skip = skip, .take = take, .over = over};
+
+/* ---- the patient's other identifiers ----
+ *
+ * A report with two identifiers has an entry for each.  Only a pair of current entries links
+ * the identifiers: a moved report and a reused local number would show another person's
+ * accesses. */
+
+struct twins {
+    struct who_run *r;
+    struct store_txn *txn;
+    size_t of; /* index in r->found */
+    struct ledger_row row;
+    bool linking; /* the first pass collects the persons, the second their entries */
+    enum status status;
+};
+
+static enum status
+add_twin(struct candidates *found, size_t of, uint64_t leaf)
+{
+    struct candidate *more = realloc(found->at, (found->count + 1) * sizeof *more);
+    if (more == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    found->at = more;
+    more[found->count] = more[of];
+    more[found->count++].leaf = leaf;
+    return STATUS_OK;
+}
+
+static bool
+take_twin(void *ctx, uint32_t log, uint64_t leaf)
+{
+    struct twins *t = ctx;
+    struct who_run *r = t->r;
+    struct ledger_row other;
+    enum status st = log == r->found.at[t->of].log ? ledger_get(t->txn, log, leaf, &other)
+                                                   : STATUS_NOT_FOUND;
+    if (st != STATUS_OK || other.type <= LEDGER_ERASED || other.type == t->row.type ||
+        other.group != t->row.group) {
+        t->status = st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    } else if (has_person(r, other.person)) {
+        t->status = t->linking ? STATUS_OK : add_twin(&r->found, t->of, leaf);
+    } else if (t->linking && ledger_is_live(&t->row) && ledger_is_live(&other)) {
+        if (r->person_count == PERSONS_MAX) {
+            t->status = STATUS_TOO_BIG;
+        } else {
+            memcpy(r->persons[r->person_count++], other.person, HANDLE_BYTES);
+        }
+    }
+    return t->status == STATUS_OK;
+}
+
+static enum status
+find_twins(struct who_run *r, struct store_txn *txn, bool linking)
+{
+    struct twins t = {.r = r, .txn = txn, .linking = linking, .status = STATUS_OK};
+    const size_t count = r->found.count;
+    enum status st = STATUS_OK;
+    /* Newest first, so that an entry is described by the current version of its report. */
+    for (size_t i = count; st == STATUS_OK && i > 0; i--) {
+        t.of = i - 1;
+        st = ledger_get(txn, r->found.at[t.of].log, r->found.at[t.of].leaf, &t.row);
+        if (st == STATUS_OK && t.row.type > LEDGER_ERASED) {
+            st = store_index_find(txn, t.row.handle, take_twin, &t);
+        }
+        st = st == STATUS_OK || st == STATUS_NOT_FOUND ? t.status : st;
+    }
+    return st;
+}
 
 /* ---- the call ---- */
 
@@ -363,19 +471,19 @@ find_results(struct who_run *r, struct store_txn *txn)
                                 token_quarter_of_day(today) + 1, keys, &r->found)
              : st;
     sodium_memzero(keys, sizeof keys);
-    return st;
+    person_of(r, r->type, r->value, r->persons[r->person_count++]);
+    st = st == STATUS_OK ? find_twins(r, txn, true) : st;
+    return st == STATUS_OK ? find_twins(r, txn, false) : st;
 }
 
 /* Tell the index whom and which results the search is for. */
 static enum status
 want_patient(struct who_run *r)
 {
-    uint8_t person[HANDLE_BYTES];
-    Hr__Identifier id = HR__IDENTIFIER__INIT;
-    id.type = r->type;
-    id.value = r->value;
-    identity_person(r->network->ledger_key, &id, person);
-    bool ok = patients_want(&r->search, patients_tag_of_person(person));
+    bool ok = true;
+    for (size_t i = 0; ok && i < r->person_count; i++) {
+        ok = patients_want(&r->search, patients_tag_of_person(r->persons[i]));
+    }
     for (size_t i = 0; ok && i < r->found.count; i++) {
         const struct candidate *c = &r->found.at[i];
         ok = patients_want(&r->search, patients_tag_of_result(c->origin, c->leaf));
