@@ -224,6 +224,7 @@ own_heads(struct engine *e, struct store_txn *txn, struct home_head *heads, bool
  * waits. */
 
 static const struct view name_waits = {(const uint8_t *)"waits", 5};
+enum { WAITS_UNCLEAN = 1, WAITS_RESTORED = 2 }; /* its values */
 static const struct view name_challenge = {(const uint8_t *)"challenge", 9};
 
 enum status
@@ -244,7 +245,8 @@ enum status
 engine_waits_put(struct network *n, struct store_txn *txn)
 {
     uint8_t challenge[CHALLENGE_BYTES];
-    enum status st = store_kv_put_u64(txn, SPACE_HOME, text_view(n->name), name_waits, 1);
+    enum status st = store_kv_put_u64(txn, SPACE_HOME, text_view(n->name), name_waits,
+                                      n->engine->restored ? WAITS_RESTORED : WAITS_UNCLEAN);
     if (st != STATUS_OK ||
         (n->exch_fresh && engine_challenge(n, txn, challenge) == STATUS_OK)) {
         return st; /* it still waits for the answers to the challenge that it has sent */
@@ -292,18 +294,19 @@ heard_all(const struct engine *e)
     return true;
 }
 
-/* Did this home wait for its witnesses when it last ran? */
-static bool
+/* Why this node waited for its witnesses when it last ran; 0: it did not. */
+static uint64_t
 waited(struct engine *e, struct store_txn *txn)
 {
-    uint64_t waits = 0;
-    bool any = false;
+    uint64_t waits = 0, most = 0;
     for (size_t i = 0; i < e->network_count; i++) {
-        any = any || (store_kv_get_u64(txn, SPACE_HOME, text_view(e->networks[i].name),
-                                       name_waits, &waits) == STATUS_OK &&
-                      waits != 0);
+        if (store_kv_get_u64(txn, SPACE_HOME, text_view(e->networks[i].name), name_waits,
+                             &waits) == STATUS_OK &&
+            waits > most) {
+            most = waits;
+        }
     }
-    return any;
+    return most;
 }
 
 static size_t
@@ -357,7 +360,9 @@ engine_judge_start(struct engine *e, struct store_txn *txn, struct signgate_opti
     struct home_head heads[ENGINE_NETWORKS_MAX * 2];
     size_t count = own_heads(e, txn, heads, false);
     enum status st = home_io_is_clean(e->path, heads, count, root_at, txn, &gate->clean, why);
-    if (st == STATUS_OK && gate->clean && waited(e, txn)) {
+    const uint64_t waits = waited(e, txn);
+    e->restored = waits == WAITS_RESTORED;
+    if (st == STATUS_OK && gate->clean && waits != 0) {
         gate->clean = false;
         snprintf(why, HOME_IO_ERROR_CHARS,
                  _("too few witnesses have answered since the last one that was not"));

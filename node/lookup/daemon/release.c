@@ -58,6 +58,16 @@ engine_released(struct network *n, struct store_txn *txn, uint64_t leaf,
     return st;
 }
 
+/* May our log have opt-outs that we have not got back?  A crash loses none, so a node that only
+ * waits for its witnesses after one keeps answering. */
+static bool
+may_lack_entries(struct network *n)
+{
+    return !engine_can_publish(n) && n->gossip != NULL &&
+           ((n->engine->restored && n->engine->unclean) ||
+            signgate_state(gossip_gate(n->gossip), n->pub.origin) == SIGNGATE_ROLLBACK);
+}
+
 enum status
 engine_opted_out(struct network *n, struct store_txn *txn, uint64_t leaf,
                  const char *institution, bool *withheld)
@@ -71,7 +81,7 @@ engine_opted_out(struct network *n, struct store_txn *txn, uint64_t leaf,
         return st;
     }
     st = st == STATUS_OK ? returned_pending(txn, n->name, &pending) : st;
-    return st == STATUS_OK && pending != NO_LEAF ? STATUS_NOT_YET : st;
+    return st == STATUS_OK && (pending != NO_LEAF || may_lack_entries(n)) ? STATUS_NOT_YET : st;
 }
 
 static void
