@@ -365,6 +365,7 @@ test_one_failing_source_empties_no_page(void **state)
         ""};
     expect(ask("/oversight", cookie, "", NULL), 200, "h1 told &#60;i&#62;2 of a correction",
            "<i>2");
+    expect(ask("/oversight", cookie, "", NULL), 200, "Exchange logs read: 2.", NULL);
     expect(ask("/oversight", cookie, "", NULL), 200, "name=entry value=\"5\">", "counts");
     snprintf(form, sizeof form,
              "--xyz\r\n; name=\"proof\"\r\n\r\n%s\r\n--xyz\r\n; name=\"file\"\r\n\r\nEVIDENCE"

@@ -78,8 +78,15 @@ put_answer(struct page *p, struct turn *t, const char *title, json_t *list, char
     const json_t *last = count == 0 ? NULL : json_array_get(list, count - 1);
     if (totals != NULL && json_object_get(last, totals) != NULL) {
         bool gaps = json_array_size(json_object_get(last, "missing")) > 0;
+        const long long logs = json_number(last, totals);
         (void)json_array_remove(list, count - 1);
         put_list(p, t, title, list, why, row);
+        page_put(p, "<p class=note>");
+        page_put(
+            p,
+            _("Exchange logs read: %lld. Only an auditor's node has those of other hospitals."),
+            logs);
+        page_put(p, "</p>");
         if (gaps) {
             page_put(p, "<p class=note>%s</p>",
                      _("Some logs are not whole here, so there may be more."));
