@@ -14,6 +14,7 @@
 #define EVIL "<img src=x>{1}\"'"
 
 static size_t scale; /* 0: a new node without cases */
+static bool no_logs; /* the node is no auditor */
 
 static void
 fill_table(struct office_table *t, size_t count, bool ranked)
@@ -62,7 +63,7 @@ load(struct cli *cli, const struct office_query *q, struct office_view *v)
         v->members[i] =
             (struct office_member){.name = EVIL,
                                    .telephone = EVIL,
-                                   .has_log = true,
+                                   .has_log = !no_logs,
                                    .unreachable = i % 10 == 1,
                                    .feed_silent = i % 10 == 2,
                                    .published_s = q->now_s - 9 * (int64_t)OFFICE_DAY_S,
@@ -99,6 +100,7 @@ begin(void **state)
     static const struct services services = {.office_load = load};
     (void)state;
     scale = 1;
+    no_logs = false;
     return site_begin(
         (struct site_options){.services = &services, .begin = work_begin, .end = work_end});
 }
@@ -135,6 +137,8 @@ test_large_pages_stay_small_and_names_stay_text(void **state)
                  {"/commission/members", "has published no result since", 250},
                  {"/commission/form/n.5", "0 received, 1,000 awaited", 120},
                  {"/commission/notice/h.h0001", "Audit findings", 10},
+                 {"/commission/notice/h.h0001", "may be in no figure: 1.", 10},
+                 {"/commission/notice/html", "may be in no figure: 100.", 300},
                  {"/commission/reminder/", "<h1>Reminder", 100},
                  {"/commission/audit", "Proven", 10}};
     (void)state;
@@ -154,6 +158,8 @@ test_a_month_without_cases_has_no_rate(void **state)
     scale = 0;
     expect(get("/affairs"), 200, "so there is no rate", "0.0%");
     expect(get("/commission"), 200, "no audit has finished yet", "0.0%");
+    no_logs = true;
+    expect(get("/commission"), 200, "this node has no hospital", "no order had");
 }
 
 static void

@@ -18,12 +18,13 @@ office_doubts(struct office *o, const char *out[OFFICE_DOUBTS_MAX])
 {
     const struct office_view *v = &o->v;
     const char *only = o->q.filter.is[OFFICE_HOSPITAL];
-    uint64_t absent = 0, uncounted = 0, misdated = 0;
+    uint64_t absent = 0, behind = 0, uncounted = 0, misdated = 0;
     size_t count = 0;
     for (size_t i = 0; i < v->member_count; i++) {
         const struct office_member *m = &v->members[i];
         if (only == NULL || !o->q.commission || strcmp(only, m->code) == 0) {
             absent += !m->has_log && !m->left;
+            behind += m->has_log && m->unreachable && m->heard_s <= office_due_s(v->month);
             uncounted += m->unread + m->missing;
             misdated += m->misdated;
         }
@@ -39,6 +40,10 @@ office_doubts(struct office *o, const char *out[OFFICE_DOUBTS_MAX])
          _("Hospitals whose log is not on this node, and which are in no figure: {1}. Only a "
            "node with the role auditor receives the logs of other hospitals."),
          NUMBER(absent)},
+        {behind > 0,
+         _("Hospitals that have not been heard for over a day, so that their latest entries "
+           "may be in no figure: {1}."),
+         NUMBER(behind)},
         {uncounted > 0,
          _("Log entries that are missing or unreadable, and are in no figure: {1}."),
          NUMBER(uncounted)},

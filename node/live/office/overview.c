@@ -55,8 +55,14 @@ put_answer(struct office *o)
     const struct markup month =
         MARKUP(o, o->v.month == office_month_of(o->q.now_s) ? _("{1} so far") : "{1}",
                TEXT(office_month(o->v.month).text));
+    bool no_log = o->q.commission;
+    for (size_t i = 0; i < o->v.member_count; i++) {
+        no_log = no_log && !o->v.members[i].has_log;
+    }
     const struct markup line =
-        o->v.total.prompts == 0
+        no_log
+            ? MARKUP(o, _("{1}: this node has no hospital's log, so there is no rate"), month)
+        : o->v.total.prompts == 0
             ? MARKUP(o, _("{1}: no order had a result to recognize, so there is no rate"),
                      month)
             : MARKUP(o,
