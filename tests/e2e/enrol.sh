@@ -104,12 +104,28 @@ start h2
 for h in h1 h2; do wait_until "$h has the quality round" "$HUREN" --home $h charter show quality:2 >/dev/null 2>&1; done
 expect 0 --home h2 join
 out_has "is a member"
+expect 0 --home h2 backup before-import
 expect 0 --home h2 import results.xlsx
-wait_index h1 420581002 1 2
+out_has "= LAB.K"
+out_has "1 published, 0 corrected"
+! grep -q "others do not find them" out || fail "a mapped result is called unmapped"
+wait_index h1 420581002 1 1
 expect 0 --home h1 --json status
 guide page "$(member "['listen']['http']" | sed 's|/*$|/|')" "$doctor" "$(card 0)" 钾 >out
 out_has 应当互认
 out_has 某县中医医院
+
+echo "== after a restore without the code map, the same file brings the report back"
+stop h2
+rm -r h2
+expect 0 --home h2 restore before-import
+start h2
+lacks_report() { try --home h2 restore --missing; grep -q R001 out; }
+wait_until "h2 has fetched its log back" lacks_report
+signs() { try --home h2 status; ! grep -q "not signing" out; }
+wait_until "h2 signs again" signs
+expect 0 --home h2 import results.xlsx
+! lacks_report || fail "the report is still missing"
 
 echo "== a hospital that left is not readmitted by its old approval, but by a new one"
 expect 0 --home a network remove 420581002

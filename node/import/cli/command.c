@@ -1,8 +1,44 @@
-/* import/cli/command.c: an import by the command or the operator's page is followed by the
- * mapping of exact names, if config.yaml asks for it. */
+/* import/cli/command.c: an import by the command or the operator's page maps exact names, if
+ * config.yaml asks for it.
+ *
+ * It maps them first, so that a file gives the same reports every time.  Otherwise a file that
+ * is sent again after a restore would match only the superseded, unmapped versions.  What a
+ * survey cannot see, such as standard input, is mapped afterwards. */
 #include "node/import/cli/command.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "node/commands/services.h"
+#include "node/home/config.h"
+
+/* Prepare *survey to collect codes in silence: the import itself reports every fault.
+ * False: no survey is wanted, or possible. */
+static bool
+survey_begin(const struct cli *cli, struct cli *survey)
+{
+    char error[CONFIG_ERROR_CHARS];
+    struct config *config = NULL;
+    const bool wanted =
+        config_read(cli->home, &config, error, sizeof error) == STATUS_OK && config->map_exact;
+    config_free(config);
+    FILE *nowhere = wanted ? fopen("/dev/null", "we") : NULL;
+    *survey = *cli;
+    survey->out = survey->err = survey->bytes = survey->progress = nowhere;
+    survey->json = true;
+    survey->answers = nowhere == NULL ? NULL : json_array();
+    return nowhere != NULL;
+}
+
+/* Map what the survey found.  False: an error was written. */
+static bool
+survey_end(struct cli *cli, struct cli *survey)
+{
+    (void)fclose(survey->out);
+    const bool good = map_before_import(cli, survey->answers);
+    json_decref(survey->answers);
+    return good;
+}
 
 /* Returns the final exit code. */
 static int
@@ -16,6 +52,18 @@ int
 cmd_import(struct cli *cli, int argc, char **argv)
 {
     enum sequel sequel = NO_SEQUEL;
+    struct cli survey;
+    if (survey_begin(cli, &survey)) {
+        char **copy = calloc((size_t)argc + 1, sizeof *copy); /* parsing reorders arguments */
+        if (copy != NULL) {
+            memcpy(copy, argv, (size_t)argc * sizeof *copy);
+            (void)import_command(&survey, argc, copy, NULL);
+        }
+        free(copy);
+        if (!survey_end(cli, &survey)) {
+            return CLI_TROUBLE;
+        }
+    }
     const int code = import_command(cli, argc, argv, &sequel);
     return run_sequel(cli, sequel, code);
 }
@@ -24,6 +72,13 @@ int
 import_by_hand(struct cli *cli, struct view file, bool patients, bool hold)
 {
     enum sequel sequel = NO_SEQUEL;
+    struct cli survey;
+    if (!patients && survey_begin(cli, &survey)) {
+        (void)import_survey_upload(&survey, file);
+        if (!survey_end(cli, &survey)) {
+            return CLI_TROUBLE;
+        }
+    }
     const int code = import_from_page(cli, file, patients, hold, &sequel);
     return run_sequel(cli, sequel, code);
 }

@@ -8,12 +8,18 @@
 /* What follows an import that left codes unmapped, if config.yaml has `map: exact`. */
 enum sequel { NO_SEQUEL, MAPPING, MAPPING_SETTLES };
 
-/* Import what the arguments name.  *sequel is left alone after a usage error. */
+/* Import what the arguments name.  *sequel is left alone after a usage error.
+ * Without `sequel` it is a survey: nothing is stored, and the unmapped codes of the files that
+ * would be imported are listed. */
 int import_command(struct cli *cli, int argc, char **argv, enum sequel *sequel);
 /* The same for a file that the operator uploaded. */
 int import_from_page(struct cli *cli, struct view file, bool patients, bool hold,
                      enum sequel *sequel);
+/* Survey such a file.  False: it cannot be read, and nothing was listed. */
+bool import_survey_upload(struct cli *cli, struct view file);
 
+/* Map the exact names among the codes that a survey listed.  False: an error was written. */
+bool map_before_import(struct cli *cli, const json_t *codes);
 /* Do what `huren map --exact` does, after an import left codes unmapped.  Returns the exit
  * code, CLI_NO if some are still unmapped. */
 int map_after_import(struct cli *cli);

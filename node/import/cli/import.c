@@ -621,6 +621,19 @@ import_from_page(struct cli *cli, struct view file, bool patients, bool hold,
     return code;
 }
 
+bool
+import_survey_upload(struct cli *cli, struct view file)
+{
+    struct ingest in;
+    struct import im = {.cli = cli, .collects = unmapped_new()};
+    const bool listed = ingest_begin(&in, cli, INGEST_REQUEST) && im.collects != NULL &&
+                        upload(&im, &in.options, file) == CLI_YES &&
+                        unmapped_print(cli, im.collects);
+    ingest_end(&in);
+    unmapped_free(im.collects);
+    return listed;
+}
+
 /* Read the quarantined records again.  With `unmapped`, only collect their unknown codes. */
 static int
 run_quarantined(struct cli *cli, struct unmapped_list *unmapped)
@@ -674,74 +687,112 @@ fit_together(struct cli *cli, bool retry, bool dry, bool unmapped, const char *x
     return true;
 }
 
-int
-import_command(struct cli *cli, int argc, char **argv, enum sequel *sequel)
+/* Keep the operands that can be read twice, unlike a pipe.  Returns the new argc. */
+static int
+keep_rereadable(int argc, char **argv)
 {
-    const char *zone, *network, *xlsx;
+    int kept = 1;
+    for (int i = 1; i < argc; i++) {
+        struct stat sb;
+        if (strcmp(argv[i], "-") != 0 && stat(argv[i], &sb) == 0 &&
+            (S_ISREG(sb.st_mode) || S_ISDIR(sb.st_mode))) {
+            argv[kept++] = argv[i];
+        }
+    }
+    return kept;
+}
+
+/* The options of the command that struct import does not keep. */
+struct choices {
+    const char *zone, *network;
     bool dry, retry, unmapped;
     struct cli_values maps;
-    struct import_options o = {.institution = "", .offset_min = importer_zone(cli->home)};
-    struct import im = {.cli = cli};
-    const struct cli_option options[] = {
-        {"--dry-run", .flag = &dry},       {"--map", .values = &maps, .most = MAPS_MAX},
-        {"--sender", .value = &o.sender},  {"--zone", .value = &zone},
-        {"--due", .flag = &im.due},        {"--patients", .flag = &im.patients},
-        {"--retry", .flag = &retry},       {"--network", .value = &network},
-        {"--hold", .flag = &im.hold},      {"--atomic", .flag = &im.atomic},
-        {"--unmapped", .flag = &unmapped}, {"--xlsx", .value = &xlsx},
-        {"--done", .value = &im.done},     {0}};
-    if (!cli_options(cli, options, &argc, argv) ||
-        !fit_together(cli, retry, dry, unmapped, xlsx, im.done)) {
-        return CLI_TROUBLE;
-    }
-    retry = retry || im.due;
-    if (unmapped) { /* of the files, or of what is in quarantine */
-        retry = argc < 2;
-        dry = !retry;
-    }
-    if (retry ? argc > 1 || dry : argc < 2) {
-        return cli_error(cli, CLI_TROUBLE,
-                         retry ? N_("--retry takes neither files nor --dry-run")
-                               : N_("name at least one file, or - for standard input"));
-    }
-    if (zone != NULL && !civil_parse_offset(text_view(zone), &o.offset_min)) {
-        return cli_error(cli, CLI_TROUBLE, "--zone %s is no zone; write it as +08:00", zone);
-    }
-    o.now_s = (int64_t)time(NULL);
+};
+
+/* Load the code map and config.yaml, and import. */
+static int
+load_and_run(struct import *im, struct import_options *o, const struct choices *c, int argc,
+             char **argv, enum sequel *sequel)
+{
+    struct cli *cli = im->cli;
+    o->now_s = (int64_t)time(NULL);
     /* Tomorrow is allowed: the date may already have changed in another time zone. */
-    o.today = (int32_t)(o.now_s / 86400) + 1;
-    struct codemap *m = codemap_load(cli, maps.at, maps.count);
+    o->today = (int32_t)(o->now_s / 86400) + 1;
+    struct codemap *m = codemap_load(cli, c->maps.at, c->maps.count);
     if (m == NULL) {
         return CLI_TROUBLE;
     }
-    o.map = m;
+    o->map = m;
     struct config *config = NULL;
-    if (!load_declaration(cli, &config, &o)) {
+    if (!load_declaration(cli, &config, o)) {
         codemap_free(m);
         return CLI_TROUBLE;
     }
-    if (!dry && (im.importer = importer_open(cli, network)) == NULL) {
+    if (!c->dry && (im->importer = importer_open(cli, c->network)) == NULL) {
         codemap_free(m);
         config_free(config);
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     }
-    if (im.importer != NULL) {
-        importer_keep_options(im.importer, im.hold, zone);
+    if (im->importer != NULL) {
+        importer_keep_options(im->importer, im->hold, c->zone);
     }
-    im.collects = unmapped ? unmapped_new() : NULL;
-    im.xlsx = xlsx;
-    int exit_code = im.importer == NULL || importer_add_sensitive(im.importer, m)
-                        ? run(&im, &o, retry, argc, argv)
+    im->collects = c->unmapped ? unmapped_new() : NULL;
+    int exit_code = im->importer == NULL || importer_add_sensitive(im->importer, m)
+                        ? run(im, o, c->retry, argc, argv)
                     : cli->said
                         ? CLI_TROUBLE /* the error was written */
                         : cli_error(cli, CLI_TROUBLE,
                                     "cannot read which items are sensitive from the home");
-    const bool plain = !retry && maps.count == 0 &&
-                       (network == NULL || (config != NULL && config->network_count == 1));
-    *sequel = plain ? sequel_of(&im, exit_code, config) : NO_SEQUEL;
-    unmapped_free(im.collects);
-    importer_close(im.importer);
+    const bool plain = !c->retry && c->maps.count == 0 &&
+                       (c->network == NULL || (config != NULL && config->network_count == 1));
+    if (sequel != NULL) {
+        *sequel = plain ? sequel_of(im, exit_code, config) : NO_SEQUEL;
+    }
+    unmapped_free(im->collects);
+    importer_close(im->importer);
     config_free(config);
     codemap_free(m);
     return exit_code;
+}
+
+int
+import_command(struct cli *cli, int argc, char **argv, enum sequel *sequel)
+{
+    struct choices c;
+    struct import_options o = {.institution = "", .offset_min = importer_zone(cli->home)};
+    struct import im = {.cli = cli};
+    const struct cli_option options[] = {
+        {"--dry-run", .flag = &c.dry},       {"--map", .values = &c.maps, .most = MAPS_MAX},
+        {"--sender", .value = &o.sender},    {"--zone", .value = &c.zone},
+        {"--due", .flag = &im.due},          {"--patients", .flag = &im.patients},
+        {"--retry", .flag = &c.retry},       {"--network", .value = &c.network},
+        {"--hold", .flag = &im.hold},        {"--atomic", .flag = &im.atomic},
+        {"--unmapped", .flag = &c.unmapped}, {"--xlsx", .value = &im.xlsx},
+        {"--done", .value = &im.done},       {0}};
+    if (!cli_options(cli, options, &argc, argv) ||
+        !fit_together(cli, c.retry, c.dry, c.unmapped, im.xlsx, im.done)) {
+        return CLI_TROUBLE;
+    }
+    c.retry = c.retry || im.due;
+    if (sequel == NULL) {
+        argc = keep_rereadable(argc, argv);
+        if (c.retry || c.dry || c.unmapped || im.patients || c.maps.count > 0 || argc < 2) {
+            return CLI_YES;
+        }
+        im = (struct import){.cli = cli};
+        c.unmapped = true;
+    }
+    if (c.unmapped) { /* of the files, or of what is in quarantine */
+        c.retry = argc < 2;
+        c.dry = !c.retry;
+    }
+    if (c.retry ? argc > 1 || c.dry : argc < 2) {
+        return cli_error(cli, CLI_TROUBLE,
+                         c.retry ? N_("--retry takes neither files nor --dry-run")
+                                 : N_("name at least one file, or - for standard input"));
+    }
+    if (c.zone != NULL && !civil_parse_offset(text_view(c.zone), &o.offset_min)) {
+        return cli_error(cli, CLI_TROUBLE, "--zone %s is no zone; write it as +08:00", c.zone);
+    }
+    return load_and_run(&im, &o, &c, argc, argv, sequel);
 }

@@ -131,30 +131,48 @@ list_exact(struct cli *cli, const struct codemap *m, const json_t *codes, const 
     return count;
 }
 
-/* Add the rows of the exact matches.  *matched gets their number. */
-static int
-add_exact(struct cli *cli, bool dry_run, size_t *matched)
+/* The unmapped codes of what is stored, as an array; NULL: an error was written. */
+static json_t *
+stored_codes(struct cli *cli)
 {
     struct cli listing = *cli;
     listing.json = true;
     listing.answers = json_array();
-    int code = listing.answers == NULL ? CLI_TROUBLE : import_list_unmapped(&listing);
-    size_t all = json_array_size(listing.answers);
-    const char **cells = calloc(CODEMAP_CELLS * all + 1, sizeof *cells);
-    struct codemap *m = code == CLI_YES && cells != NULL ? codemap_load(cli, NULL, 0) : NULL;
+    if (listing.answers != NULL && import_list_unmapped(&listing) != CLI_YES) {
+        json_decref(listing.answers);
+        listing.answers = NULL;
+    }
     cli->said = cli->said || listing.said;
-    size_t count = m == NULL ? 0 : list_exact(cli, m, listing.answers, cells);
-    code = m == NULL               ? CLI_TROUBLE
-           : dry_run || count == 0 ? CLI_YES
-                                   : add_rows(cli, cells, count);
+    return listing.answers;
+}
+
+/* Add the rows of the exact matches among `codes`.  *matched gets their number. */
+static int
+add_exact_of(struct cli *cli, const json_t *codes, bool dry_run, size_t *matched)
+{
+    size_t all = json_array_size(codes);
+    const char **cells = calloc(CODEMAP_CELLS * all + 1, sizeof *cells);
+    struct codemap *m = codes != NULL && cells != NULL ? codemap_load(cli, NULL, 0) : NULL;
+    size_t count = m == NULL ? 0 : list_exact(cli, m, codes, cells);
+    int code = m == NULL               ? CLI_TROUBLE
+               : dry_run || count == 0 ? CLI_YES
+                                       : add_rows(cli, cells, count);
     if (code == CLI_YES && !cli->json) {
         cli_print(cli, "%zu of %zu unmapped codes have exactly the name of an item\n", count,
                   all);
     }
     codemap_free(m);
     free(cells);
-    json_decref(listing.answers);
     *matched = count;
+    return code;
+}
+
+static int
+add_exact(struct cli *cli, bool dry_run, size_t *matched)
+{
+    json_t *codes = stored_codes(cli);
+    int code = add_exact_of(cli, codes, dry_run, matched);
+    json_decref(codes);
     return code;
 }
 
@@ -166,14 +184,45 @@ map_exact(struct cli *cli, bool dry_run)
     return code == CLI_YES && !dry_run ? import_retry(cli) : code;
 }
 
-int
-map_after_import(struct cli *cli)
+static void
+announce(struct cli *cli)
 {
-    size_t matched;
     if (!cli->json) {
         cli_print(cli,
                   "config.yaml has `map: exact`, so exact names are mapped now; check them:\n");
     }
+}
+
+bool
+map_before_import(struct cli *cli, const json_t *codes)
+{
+    if (json_array_size(codes) == 0) {
+        return true;
+    }
+    size_t matched = 0;
+    struct codemap *m = codemap_load(cli, NULL, 0);
+    bool good = m != NULL;
+    for (size_t i = 0; good && i < json_array_size(codes); i++) {
+        matched += exact_item(m, json_array_get(codes, i)) != NULL;
+    }
+    codemap_free(m);
+    if (matched > 0) {
+        json_t *stored = stored_codes(cli); /* earlier results may wait for the same codes */
+        announce(cli);
+        good = add_exact_of(cli, codes, false, &matched) == CLI_YES;
+        if (good && json_array_size(stored) > 0) {
+            (void)import_retry(cli); /* it reports its own failures */
+        }
+        json_decref(stored);
+    }
+    return good;
+}
+
+int
+map_after_import(struct cli *cli)
+{
+    size_t matched;
+    announce(cli);
     int code = add_exact(cli, false, &matched);
     return code != CLI_YES ? code : matched > 0 ? import_retry(cli) : CLI_NO;
 }
