@@ -19,7 +19,10 @@ enum waiting_state {
     WAITING_NOT_GIVEN,
     WAITING_HELD,
     WAITING_CORRECTED,
-    WAITING_WITHDRAWN
+    WAITING_WITHDRAWN,
+    WAITING_NO_BASIS, /* these three: the issuer's policy refused it (enum basis_denial) */
+    WAITING_OTHER_BASIS,
+    WAITING_NO_USER
 };
 
 struct waiting_leaf {

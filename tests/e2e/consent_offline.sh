@@ -33,6 +33,7 @@ ask 1
 [ "$code" = 2 ] || fail "the asker does not enforce the policy that the bundle brought"
 ask 1 --basis treatment
 json "the issuer refused the first request, and the answer says so" "[(r['value'], r['caveats'][0]['kind']) for r in o['results']] == [(None, 'not_opened')]" <"$work/out"
+json "and says why" "['requires a legal basis' in w for w in o['warnings'] if 'refuses' in w] == [True]" <"$work/out"
 expect 0 --home "$net/h1" optout out --patient "RI:$(card 2)"
 for n in 1 2; do ask "$n" --basis emergency --emergency-reason unconscious; done
 round h2 h1 h2

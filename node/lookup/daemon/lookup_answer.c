@@ -363,6 +363,26 @@ is_own_behind(const struct answering *w)
     return own && !rebuilt;
 }
 
+/* Say once for each issuer why its policy refused a request that went by letter. */
+static void
+warn_refused_letters(struct answering *w)
+{
+    const struct lookup *l = w->run->lookup;
+    for (size_t i = 0; i < l->leaf_count; i++) {
+        const struct lookup_leaf *leaf = &l->leaves[i];
+        bool is_new = leaf->refused != 0;
+        for (size_t k = 0; is_new && k < w->a.n_warnings; k++) {
+            const Hr__Answer__Warning *said = w->a.warnings[k];
+            is_new = said->what != HR__ANSWER__WARNING__WHAT__refused ||
+                     strcmp(said->institution, leaf->c.institution) != 0;
+        }
+        if (is_new) {
+            warn(w, HR__ANSWER__WARNING__WHAT__refused, leaf->c.institution)->reason =
+                leaf->refused;
+        }
+    }
+}
+
 static void
 add_warnings(struct answering *w)
 {
@@ -410,6 +430,7 @@ add_warnings(struct answering *w)
                 reason;
         }
     }
+    warn_refused_letters(w);
     for (enum charter_kind k = CHARTER_MEMBERS; k < CHARTER_KIND_COUNT; k++) {
         if (charter_document(c, k) != NULL && charter_is_stale(c, k, l->question.at_s)) {
             warn(w, HR__ANSWER__WARNING__WHAT__stale, NULL)->document = k;

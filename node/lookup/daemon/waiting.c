@@ -84,6 +84,10 @@ take_row(struct lookup_run *run, struct store_txn *txn, struct lookup_leaf *leaf
     } else if (row->state == WAITING_CORRECTED || row->state == WAITING_WITHDRAWN) {
         lookup_replaced(l, c->institution, c->origin, c->leaf, row->state == WAITING_CORRECTED);
     } else {
+        leaf->refused = row->state == WAITING_NO_BASIS      ? REASON_DENIED + BASIS_MISSING
+                        : row->state == WAITING_OTHER_BASIS ? REASON_DENIED + BASIS_NOT_ACCEPTED
+                        : row->state == WAITING_NO_USER     ? REASON_DENIED + BASIS_NO_USER
+                                                            : 0;
         lookup_without(l, c->institution, c->origin, c->leaf,
                        row->state == WAITING_HELD ? LOOKUP_HELD : LOOKUP_MISSING);
     }
@@ -320,7 +324,8 @@ set_state(struct answering *a, const Hr__Leaf *leaf, enum waiting_state state)
     struct waiting_leaf row = {.doubted = 0};
     enum status st =
         waiting_leaf_get(a->part->txn, a->part->network->name, leaf->origin, leaf->index, &row);
-    bool stays = st == STATUS_OK && row.doubted != 0 && state == WAITING_NOT_GIVEN;
+    bool stays = st == STATUS_OK && row.doubted != 0 &&
+                 (state == WAITING_NOT_GIVEN || state >= WAITING_NO_BASIS);
     state = stays ? WAITING_GIVEN : state;
     row = (struct waiting_leaf){a->q.asked, state, a->q.asked_ms,
                                 stays                    ? row.doubted
@@ -392,6 +397,16 @@ take_answered(struct answering *a, const Hr__Answered *m, struct view *raw)
                            : st;
 }
 
+static enum waiting_state
+refused_state(const Hr__Refused *m)
+{
+    return m->reason == REASON_HELD          ? WAITING_HELD
+           : m->denied == BASIS_MISSING      ? WAITING_NO_BASIS
+           : m->denied == BASIS_NOT_ACCEPTED ? WAITING_OTHER_BASIS
+           : m->denied == BASIS_NO_USER      ? WAITING_NO_USER
+                                             : WAITING_NOT_GIVEN;
+}
+
 /* Take the answer `e` to a question that waits for it. */
 static enum status
 take_answer(struct answering *a, const Hr__ExchEntry *e, struct view *raw)
@@ -413,8 +428,7 @@ take_answer(struct answering *a, const Hr__ExchEntry *e, struct view *raw)
         st = e->what_case == HR__EXCH_ENTRY__WHAT_ANSWERED
                  ? take_answered(a, e->answered, raw)
                  : set_states(a, a->asked->leaves, a->asked->n_leaves,
-                              e->refused->reason == REASON_HELD ? WAITING_HELD
-                                                                : WAITING_NOT_GIVEN);
+                              refused_state(e->refused));
     }
     if (st == STATUS_OK) {
         a->q.answered_ms = (uint64_t)engine_now_ms();
