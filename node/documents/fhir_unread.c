@@ -1,6 +1,5 @@
 #include "node/documents/fhir_unread.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "node/documents/resources.h"
@@ -41,12 +40,23 @@ unread_copy(const json_t *resource)
     return copy;
 }
 
+/* Append at most `max` bytes of `text`, and return the new end. */
+static char *
+append(char *to, const char *text, size_t max)
+{
+    size_t count = strnlen(text, max);
+    memcpy(to, text, count);
+    to[count] = '\0';
+    return to + count;
+}
+
 const char *
 unread_take(struct outline *o, json_t *at, const char *path)
 {
     char parent[PATH_CHARS];
     const char *stroke = strrchr(path, '/'), *name = stroke == NULL ? path : stroke + 1;
-    snprintf(parent, sizeof parent, "%.*s", stroke == NULL ? 0 : (int)(stroke - path), path);
+    size_t count = stroke == NULL ? 0 : (size_t)(stroke - path);
+    (void)append(parent, path, count < PATH_CHARS ? count : PATH_CHARS - 1);
     json_t *owner = (json_t *)(uintptr_t)resource_get(at, parent);
     const char *text = json_string_value(json_object_get(owner, name));
     if (text == NULL) { /* a value of another type stays, and becomes a remark */
@@ -133,7 +143,7 @@ words_of(struct outline *o, const char *path, const char *name, json_t *value)
         words = outline_join(o, words, " ", words_of(o, path, name, json_array_get(value, i)));
     }
     if (json_object_size(value) > 0) {
-        snprintf(below, sizeof below, "%.150s.%.40s", path, name);
+        (void)append(append(append(below, path, 150), ".", 1), name, 40);
     }
     json_object_foreach(value, key, member)
     {

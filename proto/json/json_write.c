@@ -75,6 +75,9 @@ put_string(struct json_out *w, const char *text, size_t count)
         }
         uint32_t point = v.bytes[at];
         size = 1;
+        if (point >= 0x7F && w->sorted) {
+            continue;
+        }
         if (point >= 0x80) {
             size = text_next(v, at, &point);
             if (size == 0 || text_is_printable(point)) { /* jansson holds nothing but UTF-8 */
@@ -115,19 +118,51 @@ put_real(struct json_out *w, const json_t *value)
 static void put_value(struct json_out *w, json_t *value);
 
 static void
+put_member(struct json_out *w, void *member, bool first)
+{
+    const char *name = json_object_iter_key(member);
+    if (!first) {
+        put(w, ",", 1);
+    }
+    put_string(w, name, strlen(name));
+    put(w, ":", 1);
+    put_value(w, json_object_iter_value(member));
+}
+
+static void
 put_members(struct json_out *w, json_t *object)
 {
-    bool first = true;
-    for (void *i = json_object_iter(object); i != NULL;
-         i = json_object_iter_next(object, i), first = false) {
-        const char *name = json_object_iter_key(i);
-        if (!first) {
-            put(w, ",", 1);
-        }
-        put_string(w, name, strlen(name));
-        put(w, ":", 1);
-        put_value(w, json_object_iter_value(i));
+    void *first = json_object_iter(object);
+    for (void *i = first; i != NULL; i = json_object_iter_next(object, i)) {
+        put_member(w, i, i == first);
     }
+}
+
+static int
+compare_members(const void *a, const void *b)
+{
+    return strcmp(json_object_iter_key(*(void *const *)a),
+                  json_object_iter_key(*(void *const *)b));
+}
+
+static void
+put_sorted_members(struct json_out *w, json_t *object)
+{
+    size_t count = 0;
+    void **members = w->take((json_object_size(object) + 1) * sizeof *members);
+    if (members == NULL) {
+        free(w->text);
+        w->text = NULL;
+        return;
+    }
+    for (void *i = json_object_iter(object); i != NULL; i = json_object_iter_next(object, i)) {
+        members[count++] = i;
+    }
+    qsort(members, count, sizeof *members, compare_members);
+    for (size_t i = 0; i < count; i++) {
+        put_member(w, members[i], i == 0);
+    }
+    free(members);
 }
 
 static void
@@ -137,7 +172,7 @@ put_value(struct json_out *w, json_t *value)
     switch (json_typeof(value)) {
     case JSON_OBJECT:
         put(w, "{", 1);
-        put_members(w, value);
+        (w->sorted ? put_sorted_members : put_members)(w, value);
         put(w, "}", 1);
         break;
     case JSON_ARRAY:
@@ -188,16 +223,29 @@ end_text(struct json_out *w, size_t *count)
     return w->text;
 }
 
-char *
-json_write(const json_t *value, size_t *count)
+static char *
+write_whole(const json_t *value, bool sorted, size_t *count)
 {
     struct json_out w;
     if (value == NULL) {
         return NULL;
     }
     begin_text(&w, FIRST_BYTES);
+    w.sorted = sorted;
     put_value(&w, (json_t *)(uintptr_t)value); /* jansson's readers take no const */
     return end_text(&w, count);
+}
+
+char *
+json_write(const json_t *value, size_t *count)
+{
+    return write_whole(value, false, count);
+}
+
+char *
+json_write_sorted(const json_t *value, size_t *count)
+{
+    return write_whole(value, true, count);
 }
 
 /* ---- piece by piece ---- */

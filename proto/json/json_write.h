@@ -15,12 +15,17 @@
  * memory ran out, which json_alloc_failures() counts. */
 char *json_write(const json_t *value, size_t *count);
 
+/* The same, but exactly the text of json_dumps with JSON_COMPACT | JSON_SORT_KEYS, for hashing.
+ * No key may contain NUL. */
+char *json_write_sorted(const json_t *value, size_t *count);
+
 /* A writer that takes a document piece by piece.  It makes either the text of json_write,
  * without a tree in between, or a jansson tree, so one function can describe both. */
 enum { JSON_OUT_DEPTH_MAX = 12 };
 struct json_out {       /* private */
     json_malloc_t take; /* NULL: a tree is built */
     char *text;         /* NULL after a failure */
+    bool sorted;
     size_t count, room, depth;
     json_t *open[JSON_OUT_DEPTH_MAX];
     char closing[JSON_OUT_DEPTH_MAX];

@@ -9,6 +9,7 @@
 #include "crypto/sha256.h"
 #include "node/documents/fhir.h"
 #include "proto/json/json_read.h"
+#include "proto/json/json_write.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -205,7 +206,8 @@ static void
 id_of(const json_t *resource, char out[ID_CHARS])
 {
     struct hash h;
-    char *text = json_dumps(resource, JSON_COMPACT | JSON_SORT_KEYS);
+    size_t count;
+    char *text = json_write_sorted(resource, &count);
     sha256_2(text_view("huren fhir id "), text_view(text == NULL ? "" : text), &h);
     sodium_bin2hex(out, ID_CHARS, h.bytes, ID_BYTES);
     free(text);

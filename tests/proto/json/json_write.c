@@ -123,6 +123,24 @@ test_any_value_is_written_as_jansson_writes_it(void **state)
     }
 }
 
+static void
+test_sorted_text_is_that_of_jansson(void **state)
+{
+    (void)state;
+    static const char odd[] = "a\x7f\xc2\x9b\xe2\x80\xae\xf4\x8f\xbf\xbf\x1f/";
+    for (int i = 0; i < 1000; i++) {
+        size_t count;
+        json_t *value =
+            json_pack("{s:s,s:o,s:i,s:i}", odd, odd, "钾", any_value(5), "a", 1, "", 2);
+        char *expected = json_dumps(value, JSON_COMPACT | JSON_SORT_KEYS);
+        char *got = json_write_sorted(value, &count);
+        assert_string_equal(got, expected);
+        free(got);
+        free(expected);
+        json_decref(value);
+    }
+}
+
 /* Describe `value` to the writer, piece by piece. */
 static void
 describe(struct json_out *w, const char *name, json_t *value)
@@ -190,6 +208,7 @@ main(void)
         cmocka_unit_test(test_what_cannot_be_printed_is_escaped),
         cmocka_unit_test(test_each_character_is_escaped_just_if_it_cannot_be_printed),
         cmocka_unit_test(test_any_value_is_written_as_jansson_writes_it),
+        cmocka_unit_test(test_sorted_text_is_that_of_jansson),
         cmocka_unit_test(test_pieces_give_the_same_text_and_tree),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
