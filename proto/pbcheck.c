@@ -304,11 +304,12 @@ field_is_sure(const ProtobufCFieldDescriptor *f, bool again, uint64_t value)
     if (f->label == PROTOBUF_C_LABEL_REPEATED) {
         return wire_of(f->type) == WIRE_BYTES;
     }
-    if (again || f->label == PROTOBUF_C_LABEL_REQUIRED) {
+    if (again) {
         return false;
     }
-    /* Others are left out if they are empty or 0. */
-    bool packed = value != 0 || oneof || f->label == PROTOBUF_C_LABEL_OPTIONAL;
+    /* Others are left out if they are empty or 0.  Unpacking fails without a required field. */
+    bool packed = value != 0 || oneof || f->label == PROTOBUF_C_LABEL_OPTIONAL ||
+                  f->label == PROTOBUF_C_LABEL_REQUIRED;
     switch ((int)f->type) {
     case PROTOBUF_C_TYPE_MESSAGE:
         return true;
@@ -321,6 +322,7 @@ field_is_sure(const ProtobufCFieldDescriptor *f, bool again, uint64_t value)
     case PROTOBUF_C_TYPE_SINT32:
         return packed && value <= UINT32_MAX;
     case PROTOBUF_C_TYPE_ENUM:
+    case PROTOBUF_C_TYPE_INT32:
         return packed && value <= INT32_MAX;
     case PROTOBUF_C_TYPE_BOOL:
         return packed && value <= 1;

@@ -456,6 +456,25 @@ test_the_corpus_of_another_fuzzer_breaks_nothing(void **state)
     assert_true(tried > 400);
 }
 
+static void
+test_required_fields_have_one_encoding(void **state)
+{
+    (void)state;
+    const ProtobufCMessageDescriptor *d = &hr__decision__half_year__descriptor;
+#define TRY(bytes) try_it(d, bytes, sizeof(bytes) - 1)
+    assert_int_equal(TRY("\x08\x05\x10\x01"), STATUS_OK);
+    assert_int_equal(TRY("\x08\x00\x10\x00"), STATUS_OK);
+    assert_int_equal(TRY("\x08\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01\x10\x00"), STATUS_OK);
+    assert_int_equal(TRY(""), STATUS_MALFORMED);
+    assert_int_equal(TRY("\x08\x05"), STATUS_MALFORMED);
+    assert_int_equal(TRY("\x08\x05\x08\x05\x10\x01"), STATUS_MALFORMED);
+    assert_int_equal(TRY("\x08\x05\x10\x02"), STATUS_MALFORMED);
+    assert_int_equal(TRY("\x08\xff\xff\xff\xff\x0f\x10\x00"),
+                     STATUS_MALFORMED); /* a short -1 */
+    assert_int_equal(TRY("\x08\x85\x80\x80\x80\x10\x10\x00"), STATUS_MALFORMED); /* 33 bits */
+#undef TRY
+}
+
 /* P1: nothing may contain itself. */
 static bool
 contains(const ProtobufCMessageDescriptor *d, const ProtobufCMessageDescriptor *what, int depth)
@@ -492,6 +511,7 @@ main(void)
         cmocka_unit_test(test_every_flipped_bit_passes_only_as_another_canonical_message),
         cmocka_unit_test(test_flipped_bits_of_a_decision_pass_only_as_another_one),
         cmocka_unit_test(test_second_encodings_of_a_value_are_refused),
+        cmocka_unit_test(test_required_fields_have_one_encoding),
         cmocka_unit_test(test_bytes_and_fields_are_counted),
         cmocka_unit_test(test_nesting_is_counted),
         cmocka_unit_test(test_memory_stays_within_the_budget),
