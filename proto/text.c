@@ -324,6 +324,13 @@ has(struct view v, const char *s, bool nocase)
 {
     size_t n = strlen(s);
     for (size_t at = 0; at + n <= v.count; at++) {
+        if (!nocase && n > 0) { /* skip to the next place where it can begin */
+            const uint8_t *next = memchr(v.bytes + at, s[0], v.count - n + 1 - at);
+            if (next == NULL) {
+                return false;
+            }
+            at = (size_t)(next - v.bytes);
+        }
         if (same(v.bytes + at, s, n, nocase)) {
             return true;
         }

@@ -61,9 +61,11 @@ set_decision(const struct lookup *l, const struct lookup_decision *d, uint8_t pa
              struct hash *whole, Hr__Decided *e)
 {
     const struct policy_set *set = l->place.policy;
-    struct hr_decision alone; /* d->decision may have been weakened by another pack */
-    enum status st = policy_input_decide(policy_set_pack(set, d->pack), policy_set_catalog(set),
-                                         d->input, &alone);
+    struct hr_decision alone = d->decision;
+    enum status st = alone.shown == alone.verdict /* else another pack has weakened it */
+                         ? STATUS_OK
+                         : policy_input_decide(policy_set_pack(set, d->pack),
+                                               policy_set_catalog(set), d->input, &alone);
     if (st != STATUS_OK) {
         return st;
     }

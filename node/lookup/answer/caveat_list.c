@@ -17,9 +17,10 @@ struct caveat_found *
 caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, ...)
 {
     static _Thread_local struct caveat_found lost; /* without memory the whole answer fails */
+    char usual[512] = ""; /* most texts fit, and are formatted only once */
     va_list arguments;
     va_start(arguments, format);
-    int length = vsnprintf(NULL, 0, format, arguments);
+    int length = vsnprintf(usual, sizeof usual, format, arguments);
     va_end(arguments);
     size_t bytes = length < 0 ? 1 : (size_t)length + 1;
     struct caveat_found *c = pb_take(list->memory, sizeof *c + bytes), **at = &list->first;
@@ -31,9 +32,13 @@ caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, 
         at = &(*at)->next;
     }
     *c = (struct caveat_found){.next = *at, .kind = kind};
-    va_start(arguments, format);
-    vsnprintf(c->text, bytes, format, arguments);
-    va_end(arguments);
+    if (bytes <= sizeof usual) {
+        memcpy(c->text, usual, bytes - 1); /* pb_take has zeroed the end */
+    } else {
+        va_start(arguments, format);
+        vsnprintf(c->text, bytes, format, arguments);
+        va_end(arguments);
+    }
     return *at = c;
 }
 

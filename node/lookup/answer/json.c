@@ -341,13 +341,16 @@ add_caveats(struct json_out *out, const struct caveat_list *caveats)
     json_out_array(out, "caveats");
     for (const struct caveat_found *c = caveats->first; c != NULL; c = c->next) {
         const struct caveat_class *k = caveat_class(c->kind);
-        json_out_new(out, NULL,
-                     json_pack("{s:s,s:s,s:b,s:s,s:o*,s:o*,s:s*,s:o*}", "kind", k->name,
-                               "severity", caveat_severity_name(k->severity), "against",
-                               k->against, "text", c->text, "only_earlier",
-                               caveat_is_only_earlier(c->kind) ? json_true() : NULL, "retry",
-                               c->retry ? json_true() : NULL, "acknowledge", c->acknowledge,
-                               "see_all", c->see_all ? json_true() : NULL));
+        json_out_object(out, NULL);
+        json_out_string(out, "kind", k->name);
+        json_out_string(out, "severity", caveat_severity_name(k->severity));
+        json_out_new(out, "against", json_boolean(k->against));
+        json_out_string(out, "text", c->text);
+        json_out_new(out, "only_earlier", caveat_is_only_earlier(c->kind) ? json_true() : NULL);
+        json_out_new(out, "retry", c->retry ? json_true() : NULL);
+        json_out_string(out, "acknowledge", c->acknowledge);
+        json_out_new(out, "see_all", c->see_all ? json_true() : NULL);
+        json_out_close(out);
     }
     json_out_close(out);
 }
