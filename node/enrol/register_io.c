@@ -8,6 +8,7 @@
 
 #include "node/enrol/hospitals_io.h"
 #include "node/enrol/record_io.h"
+#include "node/home/progress_io.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -129,6 +130,7 @@ enrol_invite_all(const char *home, const struct charter *c, const char *authorit
     }
     st = st == STATUS_OK ? record_lock(home, &lock, error) : st;
     st = st == STATUS_OK ? enrol_list(home, c, now_s, &old, &old_count, error) : st;
+    progress_step(_("recording the invitations"), count);
     for (size_t i = 0; st == STATUS_OK && i < count; i++) {
         struct enrol_record *before =
             old_count == 0 ? NULL : bsearch(&out[i], old, old_count, sizeof *old, by_code);
@@ -137,6 +139,7 @@ enrol_invite_all(const char *home, const struct charter *c, const char *authorit
             st = record_write(home, before, error);
         }
         st = st == STATUS_OK ? record_write(home, &out[i], error) : st;
+        progress_done(1);
     }
     record_unlock(home, lock);
     free(old);

@@ -610,6 +610,17 @@ add_emergencies(struct maker *m, const json_t *o)
     }
 }
 
+static void
+add_join_requests(struct maker *m, long long count)
+{
+    if (count > 0) {
+        add(m, (struct line){SOON, "join_requests", "", "", "huren network list"},
+            _("Hospitals wait for admission (%lld): compare their fingerprints by telephone, "
+              "then sign and publish."),
+            count);
+    }
+}
+
 /* A laboratory system that usually sends by now. */
 static void
 add_feed(struct maker *m, const json_t *f)
@@ -810,6 +821,7 @@ todo_list(const json_t *status, int64_t now_s)
         add_each(&m, json_object_get(n, "feeds"), add_feed);
         add_recalls(&m, json_object_get(n, "recalls"));
         add_doubts(&m, json_object_get(n, "doubts"));
+        add_join_requests(&m, json_number(n, "join_requests"));
         add_emergencies(&m, json_object_get(n, "emergencies"));
         add_each(&m, json_object_get(n, "forks"), add_fork);
         add_each(&m, json_object_get(n, "logs"), add_log);

@@ -58,6 +58,8 @@ wait_until "the node has sent its request" requested
 expect 0 --home a network list
 out_has "0717-5550101; the fingerprint begins with ${first% *}"
 ! grep -qF "$first" out || fail "the list shows the last group"
+expect 1 --home a todo
+out_has "Hospitals wait for admission (1)"
 ! is_member h1 1 || fail "an invitation alone gives the members document"
 
 echo "== refusals"
@@ -98,6 +100,8 @@ echo "== steps 3 to 5"
 stop h1
 expect 0 --home a network approve "420581001=${first##* }" "420581002=$second"
 refused $one "used already"
+try --home a todo
+! grep -q "wait for admission" out || fail "todo counts admitted hospitals"
 expect 0 --home a network quality quality.xlsx
 start h1
 start h2
@@ -129,6 +133,9 @@ expect 0 --home h2 import results.xlsx
 
 echo "== a hospital that left is not readmitted by its old approval, but by a new one"
 expect 0 --home a network remove 420581002
+expect 0 --home a network list
+out_has "某县中医医院  has left the network"
+out_has "admitted: 1;"
 expect 0 --home a network invite 420581003
 join 0 h3 invitations/420581003.invitation
 expect 0 --home a network approve "420581003=$(member "['fingerprint']")"
@@ -142,6 +149,24 @@ expect 0 --home a network approve "420581002=$(member "['fingerprint']")"
 expect 0 --home back join --wait
 out_has "is a member"
 
+echo "== a restored authority has no invitations, says so, and still admits a hospital"
+expect 0 --home a network invite 420581004 --name 某村卫生室
+join 0 h4 invitations/420581004.invitation
+expect 0 --home a backup authority
+stop a
+rm -r a
+expect 0 --home a restore authority
+out_has "invite again"
+start a
+try --home h4 join
+err_has "restored from a backup; .*ask for a new one"
+expect 2 --home a network invite 420581001
+err_has "is a member already"
+expect 0 --home a network invite 420581004 --name 某村卫生室
+expect 0 --home h4 --json join invitations/420581004.invitation
+expect 0 --home a network approve "420581004=$(member "['fingerprint']")"
+expect 0 --home h4 join --wait
+
 echo "== by files, with two of three officials, and the leading hospital as the authority"
 mkdir offline offline/stick
 cd offline
@@ -154,6 +179,8 @@ err_has "has expired"
 expect 0 --home thief join stick/420581002.invitation --request stolen.request
 expect 0 --home h2 --json join stick/420581002.invitation
 second=$(member "['fingerprint']")
+expect 0 --home h2 join
+out_has "exchanges only files"
 keys=(--key li.key --key chen.key)
 sed 's/^name .*/name x/' stick/420581002.request >altered.request
 try --home a network approve "altered.request=$second" "${keys[@]}"

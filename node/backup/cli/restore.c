@@ -85,6 +85,22 @@ print_lost(struct cli *cli, const struct backup *b)
         "Access tokens are as in the backup: repeat later revocations (huren token list).\n");
 }
 
+/* Only an authority keeps a copy of the network keys. */
+static void
+print_authority(struct cli *cli, const struct backup *b)
+{
+    for (size_t i = 0; i < b->file_count; i++) {
+        if (text_begins(text_view(b->files[i].name), "network-keys-")) {
+            cli_print(
+                cli,
+                "This node is a network's authority. Before you sign any change, take the "
+                "documents that were published since the backup from a hospital, and invite "
+                "again the hospitals that are not admitted yet: see huren help disaster.\n");
+            return;
+        }
+    }
+}
+
 /* ---- --missing ---- */
 
 static void
@@ -167,6 +183,7 @@ cmd_restore(struct cli *cli, int argc, char **argv)
               "reach the witnesses; then import again what came since from the LIS.\n"),
             cli->home, b->institution);
         print_lost(cli, b);
+        print_authority(cli, b);
     }
     free(b);
     if (st == STATUS_OK) {

@@ -11,6 +11,7 @@
 #include "node/enrol/cli/network.h"
 #include "node/enrol/record_io.h"
 #include "node/home/config.h"
+#include "node/home/progress_io.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -181,13 +182,18 @@ invite_write(struct cli *cli, const struct charter *c, const char *authority,
     const int64_t now_s = time(NULL);
     json_t *all = json_array();
     snprintf(error, sizeof error, _("out of memory"));
+    progress_begin();
     bool good = made != NULL && enrol_invite_all(cli->home, c, authority, list->at, list->count,
                                                  now_s, made, error) == STATUS_OK;
-    if (!good) {
-        cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
+    const bool recorded = good;
+    progress_step(_("writing the invitations"), list->count);
     for (size_t i = 0; good && i < list->count; i++) {
         good = write_one(cli, &made[i], folder, all);
+        progress_done(1);
+    }
+    progress_end();
+    if (!recorded) {
+        cli_error(cli, CLI_TROUBLE, "%s", error);
     }
     free(made);
     json_object_set_new(answer, "invitations", all);
@@ -268,6 +274,13 @@ one_hospital(struct cli *cli, const struct authority *a, const char *named,
         text_show(text_view(named), h->name, sizeof h->name);
     }
     const struct enrol_record *before = find_record(a, h);
+    const Hr__MemberRow *member = charter_member(a->charter, h->institution);
+    if (member != NULL && charter_is_member(member, time(NULL))) {
+        cli_error(cli, CLI_TROUBLE,
+                  "%s is a member already; if it lost its keys, see huren help init",
+                  h->institution);
+        return false;
+    }
     *h = before != NULL ? before->hospital : *h;
     for (size_t i = 0; i < HOSPITAL_FIELDS; i++) {
         const struct hospital_field *f = &hospital_fields[i];
@@ -344,23 +357,33 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
 
 /* ---- list and refuse ------------------------------------------------------- */
 
+/* The record of a hospital stays admitted after it has left. */
+static bool
+has_left(const struct charter *c, const struct enrol_record *r)
+{
+    const Hr__MemberRow *m = charter_member(c, r->hospital.institution);
+    return r->state == ENROL_ADMITTED && m != NULL && !charter_is_member(m, time(NULL));
+}
+
 /* The last group of a fingerprint is not shown: the official has to hear it. */
 static void
-list_one(struct cli *cli, const struct enrol_record *r)
+list_one(struct cli *cli, const struct enrol_record *r, bool left)
 {
     const struct enrol_hospital *h = &r->hospital;
     char until[CHARTER_DATE_CHARS], begins[FINGERPRINT_CHARS + 1];
     snprintf(begins, sizeof begins, "%.*s", FINGERPRINT_CHARS - 5, r->fingerprint);
     charter_date(r->invitation.expires_s, until);
     if (cli->json) {
-        cli_answer_new(
-            cli, json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:I,s:s}", "institution", h->institution,
-                           "name", h->name, "state", record_state_word(r->state), "telephone",
-                           h->telephone, "fingerprint_begins", begins, "address", r->address,
-                           "expires", (json_int_t)r->invitation.expires_s, "note", r->note));
+        cli_answer_new(cli, json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:I,s:s}", "institution",
+                                      h->institution, "name", h->name, "state",
+                                      left ? "left" : record_state_word(r->state), "telephone",
+                                      h->telephone, "fingerprint_begins", begins, "address",
+                                      r->address, "expires",
+                                      (json_int_t)r->invitation.expires_s, "note", r->note));
         return;
     }
-    fprintf(cli->out, "%s  %s  %s\n", h->institution, h->name, enrol_state_text(r->state));
+    fprintf(cli->out, "%s  %s  %s\n", h->institution, h->name,
+            left ? _("has left the network") : enrol_state_text(r->state));
     if (r->state == ENROL_INVITED) {
         cli_print(cli, "    valid until %s\n", until);
     } else if (r->state == ENROL_REQUESTED) {
@@ -379,9 +402,10 @@ cmd_network_list(struct cli *cli, int argc, char **argv)
     bool good =
         cli_operands(cli, options, &argc, argv, 0, 0, NULL) && authority_open(cli, network, &a);
     for (size_t i = 0; good && i < a.count; i++) {
-        list_one(cli, &a.records[i]);
+        const bool left = has_left(a.charter, &a.records[i]);
+        list_one(cli, &a.records[i], left);
         waiting += a.records[i].state == ENROL_REQUESTED;
-        admitted += a.records[i].state == ENROL_ADMITTED;
+        admitted += a.records[i].state == ENROL_ADMITTED && !left;
     }
     if (good && !cli->json) {
         cli_print(cli,
@@ -417,6 +441,6 @@ cmd_network_refuse(struct cli *cli, int argc, char **argv)
                          st == STATUS_NOT_FOUND || st == STATUS_REFUSED ? CLI_NO : CLI_TROUBLE,
                          "%s", error);
     }
-    list_one(cli, &r);
+    list_one(cli, &r, false);
     return CLI_YES;
 }

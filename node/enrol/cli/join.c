@@ -59,10 +59,12 @@ static int
 say_unanswered(struct cli *cli, const struct invitation *v, enum status st)
 {
     if (st == STATUS_REFUSED) {
-        return cli_error(cli, CLI_NO,
-                         "the node at %s does not know this invitation: it was altered, is of "
-                         "another authority, or was tried too often in the last seconds",
-                         v->address);
+        return cli_error(
+            cli, CLI_NO,
+            "the node at %s does not know this invitation: it was altered, is of "
+            "another authority, was tried too often in the last seconds, or the authority was "
+            "restored from a backup; if this persists, ask for a new one",
+            v->address);
     }
     return cli_error(cli, CLI_TROUBLE, "the authority at %s did not answer: %s", v->address,
                      _(status_text(st)));
@@ -155,6 +157,9 @@ say_state(struct cli *cli, const struct join *j, json_t *answer)
     }
     if (j->request_path[0] != '\0') {
         cli_print(cli, "Take this request to the authority: %s\n", j->request_path);
+    } else if (v->address[0] == '\0') {
+        cli_print(cli, "The authority exchanges only files, so this node cannot tell whether "
+                       "the request has arrived.\n");
     } else if (strcmp(j->state, "unsent") == 0) {
         cli_print(cli, "The request is not sent yet. The running node keeps trying.\n");
     } else {

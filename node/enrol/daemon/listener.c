@@ -5,6 +5,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "node/engine/parts.h"
 #include "node/enrol/record_io.h"
@@ -18,6 +19,8 @@ enum {
     RATES = 256,   /* invitations share a rate limit if the low byte of a key is equal */
     RATE_MS = 250, /* between two sessions, on average */
     RATE_BURST = 20,
+    RECOUNT_MS =
+        60 * 1000, /* a change within one tick of the file system's clock is seen then */
     CHUNK_BYTES = 256 * 1024,
     KNOWN_S =
         90 * 86400 /* after its expiry an invitation is still told its state for so long */
@@ -30,6 +33,15 @@ struct listener {
         int64_t until_ms;
     } guests[GUESTS_MAX];
     int64_t due_ms[RATES]; /* generic cell rate algorithm: when the next session is due */
+};
+
+/* The requests of one network that wait for the officials.  Counting reads every invitation, so
+ * the count is kept until the directory or the members document changes. */
+struct waiting {
+    size_t count;
+    struct timespec changed;
+    uint64_t version;
+    int64_t until_ms;
 };
 
 extern const struct part engine_enrol_listener_part;
@@ -202,7 +214,42 @@ on_tick(struct engine *e, int64_t now_ms)
     }
 }
 
+static void
+on_network_status(struct network *n, json_t *o)
+{
+    struct waiting *w = network_state(n, &engine_enrol_listener_part);
+    const struct charter_document *members =
+        n->charter == NULL ? NULL : charter_document(n->charter, CHARTER_MEMBERS);
+    char path[FILE_PATH_CHARS_MAX], error[ENROL_ERROR_CHARS];
+    struct stat sb;
+    if (members == NULL || record_path(n->engine->path, "", "", path, error) != STATUS_OK ||
+        stat(path, &sb) != 0) {
+        return;
+    }
+    if (net_time_ms() >= w->until_ms || w->version != members->header.version ||
+        w->changed.tv_sec != sb.st_mtim.tv_sec || w->changed.tv_nsec != sb.st_mtim.tv_nsec) {
+        struct enrol_record *all;
+        size_t count;
+        *w = (struct waiting){.changed = sb.st_mtim,
+                              .version = members->header.version,
+                              .until_ms = net_time_ms() + RECOUNT_MS};
+        if (enrol_list(n->engine->path, n->charter, engine_now_ms() / 1000, &all, &count,
+                       error) != STATUS_OK) {
+            engine_say(n->engine, "%s: %s", n->name, error);
+        }
+        for (size_t i = 0; i < count; i++) {
+            w->count += all[i].state == ENROL_REQUESTED || all[i].state == ENROL_APPROVED;
+        }
+        free(all);
+    }
+    if (w->count > 0) {
+        json_object_set_new(o, "join_requests", json_integer((json_int_t)w->count));
+    }
+}
+
 const struct part engine_enrol_listener_part = {.state_bytes = sizeof(struct listener),
+                                                .network_bytes = sizeof(struct waiting),
+                                                .network_status = on_network_status,
                                                 .is_guest = is_guest,
                                                 .guest = on_guest,
                                                 .tick = on_tick};
