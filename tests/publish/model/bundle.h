@@ -138,8 +138,8 @@ write_bundle(struct run *r, struct node *n, const char *path)
     strcpy(label.maker, n->name);
     randombytes_buf(random, sizeof random);
     OK(bundle_base_add(base, NULL));
-    OK(bundle_writer_open(&label, (const uint8_t(*)[KEY_BYTES])(uintptr_t)box, 1, random, put_bytes, file,
-                          &w));
+    OK(bundle_writer_open(&label, (const uint8_t(*)[KEY_BYTES])(uintptr_t)box, 1, random,
+                          put_bytes, file, &w));
     OK(bundle_make(&making, w, &done));
     OK(bundle_writer_close(w, false));
     assert_true(done && making.damaged == 0 && fclose(file) == 0);
