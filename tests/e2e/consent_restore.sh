@@ -43,6 +43,8 @@ round h1 h2 regulator h1
 rm -r "${A:?}/h1" "$work"/stick/*
 expect 0 --home "$A/h1" restore "$work/backup"
 out_has "repeat later revocations"
+expect 2 --home "$A/h1" optout out --patient "RI:$(card 2)"
+err_has "cannot read or record an opt-out"
 expect 0 --home "$A/h1" bundle create --all -o "$work/stick" # the request arrives after a restart
 rm "$work"/stick/*
 for _ in 1 2 3; do
@@ -61,3 +63,5 @@ json "the opt-out is back" "[r['status'] for r in o['results']] == ['held by the
 ask "RI:$(card 2)"
 values "other patients' results are given again" "['4.10']"
 lists "the lost accesses" "RI:$(card 1)" gap
+lists "accesses before and after the restore" "RI:$(card 3)" "gap given looked_up"
+tail -n 1 "$work/out" | has '"gap"' || fail "the list is not in the order of time"

@@ -10,6 +10,7 @@
 
 #include "node/lookup/daemon/lookup.h"
 #include "node/publish/daemon/publishing.h"
+#include "proto/words.h"
 
 struct opting {
     struct job job;
@@ -96,6 +97,13 @@ static void
 opt_out_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     const char *type = json_text(call->args, "type"), *action = json_text(call->args, "action");
+    if (n->current_key != NULL && !engine_can_publish(n)) {
+        engine_fail(
+            sink, CALL_NOT_CHANGED, "{s:s}", "why",
+            _("this node is waiting for its witnesses after a restore or a crash, and cannot "
+              "read or record an opt-out; try again when huren status says signing"));
+        return;
+    }
     if (!engine_may_publish(n, sink)) {
         return; /* the opt-out is recorded in the publication log */
     }

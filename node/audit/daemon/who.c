@@ -387,7 +387,7 @@ skip(struct reading *reading, const struct reading_log *log)
 }
 
 static const struct reading_kind kind = {
-    .wants = wants, .skip = skip, .take = take, .over = over};
+    .oldest_first = true, .wants = wants, .skip = skip, .take = take, .over = over};
 
 /* ---- the patient's other identifiers ----
  *
