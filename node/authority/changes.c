@@ -240,6 +240,22 @@ compare_members(struct comparing *c)
     }
 }
 
+/* Name the texts that a list has gained or lost.  Returns how many that are. */
+static size_t
+say_elements(struct comparing *c, const Hr__MemberRow *m, const json_t *field)
+{
+    size_t said = 0;
+    for (unsigned lost = 0; lost < 2; lost++) {
+        const json_t *list = json_object_get(field, lost ? "removed" : "added");
+        for (size_t i = 0; json_is_string(json_array_get(list, i)); i++, said++) {
+            say(c->out, CHANGE_OTHER,
+                lost ? _("%s: \"%s\" loses %s.") : _("%s: \"%s\" gains %s."), member_name(m),
+                json_text(field, "field"), json_string_value(json_array_get(list, i)));
+        }
+    }
+    return said;
+}
+
 /* Name the changed fields that compare_member does not explain, so that nothing is left out. */
 static void
 say_fields(struct comparing *c, const Hr__MemberRow *m, const json_t *fields)
@@ -259,7 +275,7 @@ say_fields(struct comparing *c, const Hr__MemberRow *m, const json_t *fields)
         if (json_is_string(json_object_get(f, "to"))) {
             say(c->out, CHANGE_OTHER, _("%s: %s changes from \"%s\" to \"%s\"."),
                 member_name(m), field, json_text(f, "from"), json_text(f, "to"));
-        } else {
+        } else if (say_elements(c, m, f) == 0) {
             say(c->out, CHANGE_OTHER, _("%s: its entry \"%s\" changes."), member_name(m),
                 field);
         }

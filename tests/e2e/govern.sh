@@ -104,6 +104,15 @@ err_has 'h1, left: this undoes a change of version 5'
 [ ! -e stale.charter ] || fail "the stale document was written"
 expect 0 "${stale[@]}" --undoes "$(grep -oP -- '--undoes \K[0-9]+' err)"
 
+# -- the logs that a member began after two restores -------------------------------------------------
+expect 1 network link "$NET/h9/exch/0000aaaa"
+for log in 0000aaaa 0000bbbb; do
+    expect 0 network link "$NET/h3/exch/$log" --key li.key --key wang.key
+    out_has "$NET/h3/exch/$log"
+done
+expect 1 network link "$NET/h3/exch/0000aaaa"
+err_has 'linked already'
+
 # -- an item list waits for its day, and the rules do not lapse meanwhile --------------------------
 printf '%s\n' 互认项目清单 项目名称,互认时限 钾,3天 钠,7天 >items.csv
 expect 1 network items items.csv --from "$(day 1)"

@@ -284,6 +284,19 @@ cmd_network_remove(struct cli *cli, int argc, char **argv)
     return end_change(&c, CHARTER_MEMBERS, code);
 }
 
+int
+cmd_network_link(struct cli *cli, int argc, char **argv)
+{
+    struct command c;
+    const struct cli_option options[] = {CHANGE_OPTIONS(c), {0}};
+    if (!cli_operands(cli, options, &argc, argv, 1, 1, "name the member's new log")) {
+        return CLI_TROUBLE;
+    }
+    int code = begin(cli, &c);
+    return end_change(&c, CHARTER_MEMBERS,
+                      code == CLI_YES ? propose_link(&c.drafts, argv[1]) : code);
+}
+
 /* ---- tables ---- */
 
 int

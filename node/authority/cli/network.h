@@ -5,6 +5,7 @@
 #include "node/commands/cli.h"
 
 int cmd_network_approve(struct cli *cli, int argc, char **argv);
+int cmd_network_link(struct cli *cli, int argc, char **argv);
 int cmd_network_remove(struct cli *cli, int argc, char **argv);
 int cmd_network_quality(struct cli *cli, int argc, char **argv);
 int cmd_network_items(struct cli *cli, int argc, char **argv);

@@ -1,5 +1,6 @@
 /* authority/cli/propose.c: see authority/cli/propose.h. */
 #include "node/authority/cli/propose.h"
+#include "crypto/tlog/origin.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -84,6 +85,19 @@ propose_admission(struct drafts *d)
     return code;
 }
 
+/* Change the members by a table, which is kept in a file of this name meanwhile. */
+static int
+change_by_table(struct drafts *d, struct charter_next *next, const char *name, struct page *p)
+{
+    char table[FILE_PATH_CHARS_MAX], *text;
+    drafts_path(d, name, table);
+    enum status st = page_finish(p, &text);
+    int code = text_or_say(d->cli, table, 0600, st, text);
+    code = code == CLI_YES ? change_members(d, next, table) : code;
+    (void)unlink(table);
+    return code;
+}
+
 static int
 mark_leaving(struct drafts *d, const struct charter *c, const char *given, int64_t now_s,
              bool *leaves)
@@ -146,7 +160,6 @@ static int
 remove_from(struct drafts *d, struct charter_next *next, const struct charter *c,
             const char *const *members, size_t count)
 {
-    char table[FILE_PATH_CHARS_MAX], *text;
     struct page p = {.size = 0};
     bool *leaves = calloc(charter_member_count(c) + 1, sizeof *leaves);
     if (leaves == NULL) {
@@ -158,11 +171,7 @@ remove_from(struct drafts *d, struct charter_next *next, const struct charter *c
     }
     if (code == CLI_YES) {
         put_removal(&p, c, leaves, next->header.issued_at_s);
-        drafts_path(d, "leaving.csv", table);
-        enum status st = page_finish(&p, &text);
-        code = text_or_say(d->cli, table, 0600, st, text);
-        code = code == CLI_YES ? change_members(d, next, table) : code;
-        (void)unlink(table);
+        code = change_by_table(d, next, "leaving.csv", &p);
     }
     free(leaves);
     return code;
@@ -178,6 +187,47 @@ propose_removal(struct drafts *d, const char *const *members, size_t count)
     if (code == CLI_YES) {
         code = remove_from(d, &next, drafted != NULL ? drafted : d->charter, members, count);
     }
+    charter_free(drafted);
+    charter_next_end(&next);
+    return code;
+}
+
+static int
+link_in(struct drafts *d, struct charter_next *next, const struct charter *c, const char *log)
+{
+    struct origin o;
+    struct page p = {.size = 0};
+    const Hr__MemberRow *m = origin_parse(text_view(log), &o) == STATUS_OK && o.numbered &&
+                                     strcmp(o.network, charter_network(c)) == 0
+                                 ? charter_member(c, o.institution)
+                                 : NULL;
+    if (m == NULL) {
+        return cli_error(
+            d->cli, CLI_NO,
+            "%s is not a new log of a member; huren todo at that member shows the name", log);
+    }
+    for (size_t i = 0; i < m->n_linked; i++) {
+        if (strcmp(m->linked[i], log) == 0) {
+            return cli_error(d->cli, CLI_NO, "%s is linked already", log);
+        }
+    }
+    page_put(&p, "institution,linked\n%s,", m->institution);
+    for (size_t i = 0; i < m->n_linked; i++) {
+        page_put(&p, "%s;", m->linked[i]);
+    }
+    page_put(&p, "%s\n", log);
+    return change_by_table(d, next, "linking.csv", &p);
+}
+
+int
+propose_link(struct drafts *d, const char *log)
+{
+    struct charter_next next = {0};
+    struct charter *drafted = NULL;
+    int code = draft_begin(d, CHARTER_MEMBERS, &next);
+    code = code == CLI_YES ? draft_charter(d, &drafted) : code;
+    code =
+        code == CLI_YES ? link_in(d, &next, drafted != NULL ? drafted : d->charter, log) : code;
     charter_free(drafted);
     charter_next_end(&next);
     return code;

@@ -14,6 +14,8 @@ MUST_USE int propose_admission(struct drafts *d);
 /* Let members, named by code or name, leave today.  Other hospitals replace them as
  * witnesses. */
 MUST_USE int propose_removal(struct drafts *d, const char *const *members, size_t count);
+/* Name the log that a member began after a restore or a fork. */
+MUST_USE int propose_link(struct drafts *d, const char *log);
 
 /* *drafted is false if the table held nothing new. */
 MUST_USE int propose_quality(struct drafts *d, const struct quality_table *table,
