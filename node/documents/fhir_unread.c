@@ -30,14 +30,31 @@ static const char *const irrelevant[][2] = {
 
 enum { PATH_CHARS = 200 };
 
+/* Copy objects and arrays, and share the other values, which no reader changes.  json_deep_copy
+ * would take most of its time to look for cycles.  The parser limits the depth. */
+static json_t *
+copy_containers(json_t *value, const char *left_out)
+{
+    const char *name;
+    json_t *member, *copy = json_is_object(value)  ? json_object()
+                            : json_is_array(value) ? json_array()
+                                                   : json_incref(value);
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        json_array_append_new(copy, copy_containers(json_array_get(value, i), NULL));
+    }
+    json_object_foreach(value, name, member)
+    {
+        if (left_out == NULL || strcmp(name, left_out) != 0) {
+            json_object_set_new_nocheck(copy, name, copy_containers(member, NULL));
+        }
+    }
+    return copy;
+}
+
 json_t *
 unread_copy(const json_t *resource)
 {
-    json_t *shallow = json_copy((json_t *)(uintptr_t)resource);
-    json_object_del(shallow, "contained");
-    json_t *copy = json_deep_copy(shallow);
-    json_decref(shallow);
-    return copy;
+    return copy_containers((json_t *)(uintptr_t)resource, "contained");
 }
 
 /* Append at most `max` bytes of `text`, and return the new end. */
