@@ -98,7 +98,8 @@ def rate_rows(rates: dict[str, tuple[str, float]]) -> None:
         mine, theirs = rounds[name, "ours"], rounds[name, "PostgreSQL"]
         if mine and theirs:
             rate, _, _, cpu = (statistics.median(column) for column in zip(*mine))
-            row(f"{what}: {rate:,.0f}/s against {statistics.median(t[0] for t in theirs):,.0f}/s, CPU {cpu:,.0f} us each",
+            against = f" against {statistics.median(t[3] for t in theirs):,.0f} us" if len(theirs[0]) > 3 else ""
+            row(f"{what}: {rate:,.0f}/s against {statistics.median(t[0] for t in theirs):,.0f}/s, CPU {cpu:,.0f} us{against} each",
                 spread([a[0] / b[0] for a, b in zip(mine, theirs)]), goal)
 
 

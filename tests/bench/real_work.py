@@ -197,14 +197,16 @@ WITH found AS (SELECT * FROM history WHERE patient = :k AND code = ANY ('{{{",".
              SELECT DISTINCT ON (code, hospital) patient, 'D1', code, hospital, report, value FROM found ORDER BY code, hospital, collected DESC)
 SELECT * FROM found;
 """
-ORDER_LUA = """local cards, sent, whole = {%s}, 0, 0
+ORDER_LUA = """local cards, sent = {%s}, 0
 wrk.method, wrk.headers["Authorization"] = "POST", "Bearer %s"
 function request()
   sent = sent + 1
   return wrk.format(nil, nil, nil, string.format([[%s]], cards[sent * 7919 %% #cards + 1], sent))
 end
 function response(status, headers, body)
-  if select(2, body:gsub('"found":"results"', "")) == 30 and body:find('"silent":[]', 1, true) then print("whole") end
+  local found, at = 0, body:find('"found":"results"', 1, true) -- plain searches: a pattern takes the servers' CPU time
+  while at do found, at = found + 1, body:find('"found":"results"', at + 1, true) end
+  if found == 30 and body:find('"silent":[]', 1, true) then print("whole") end
 end
 """
 
@@ -231,12 +233,16 @@ def order_round(folder: pathlib.Path, nodes: list[Node], patients: int, seconds:
     whole = run("wrk", "-t1", f"-c{IN_FLIGHT}", f"-d{seconds}s", "--timeout", "30s", "-s", script, f"http://{asker.host}/api/v1/lookup").count("whole\n")
     if whole == 0:
         sys.exit("real_work.py: no order got all its results")
+    for node in nodes:  # deferred work counts, as PostgreSQL's checkpoint does
+        node.settle()
     say("order", "ours", whole / seconds, 0, 0, 1e6 * (sum(tree_cpu_s(n.pid()) for n in nodes) - before) / whole)
-    asker.settle()
     (folder / "order.sql").write_text(ORDER_SQL, encoding="utf-8")
-    said = run(f"{os.environ['PG_BIN']}/pgbench", "-n", "-M", "prepared", "-f", folder / "order.sql", "-c", IN_FLIGHT, "-t", 8 * seconds,
-               "-D", f"patients={patients}", "-h", "127.0.0.1", env={"PGSSLMODE": "require"})
-    say("order", "PostgreSQL", float(said.split("tps = ")[1].split()[0]))
+    each = 25 * seconds  # orders of one client: enough that its new connection weighs little
+    said: list[str] = []
+    cpu_s = postgres_cpu_s(lambda: said.append(run(
+        f"{os.environ['PG_BIN']}/pgbench", "-n", "-M", "prepared", "-f", folder / "order.sql", "-c", IN_FLIGHT, "-t", each,
+        "-D", f"patients={patients}", "-h", "127.0.0.1", env={"PGSSLMODE": "require"})))
+    say("order", "PostgreSQL", float(said[0].split("tps = ")[1].split()[0]), 0, 0, 1e6 * cpu_s / (each * IN_FLIGHT))
 
 
 def search_cpu_s(node: Node, patient: int) -> tuple[float, float, float]:
