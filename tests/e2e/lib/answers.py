@@ -126,6 +126,7 @@ class Alliance:
             size = {log["origin"]: log["size"] for log in logs if log["own"]}
             if len(networks) == len(HOMES) and all(
                     log["size"] == size.get(log["origin"], log["size"]) and ("/pub" not in log["origin"] or log["cosigned_size"] == log["size"])
+                    and ("/pub" not in log["origin"] or log["size"] == 0 or log["cosigned_by"] >= 2)  # both witnesses
                     for log in logs) and not any(n["recalls"]["outstanding"] or any(p["receipts_due"] for p in n["peers"]) for n in networks):
                 return
             time.sleep(0.1)
