@@ -46,7 +46,7 @@ class Description:
 
 def main():
     url, his, operator, card = sys.argv[1:]
-    tokens = {"charter": operator}
+    tokens = {"charter": operator, "emergency": operator}
     failed = 0
 
     def ask(path, body=None, token=None):
@@ -83,6 +83,12 @@ def main():
     call("doubt", {"decision": decision, "reason": "value"})
     call("recall", {"action": "list"})
     call("recall", {"action": "overdue"})
+    call("lookup", dict(question, basis="emergency", emergency_reason="昏迷", person="D1"))
+    accesses = call("emergency", {"action": "list"})
+    call("emergency", {"action": "review", "ids": [row["id"] for row in accesses if "id" in row], "person": "D2"})
+    call("emergency", {"action": "list", "all": True})
+    for action in "out", "status", "in":
+        call("optout", {"action": action, "patient": "RI:" + card, "person": "D2"})
     page = call("launch", question)["page"]
     call("orders", {"page": page}, 404)
     for name in "status", "todo", "charter":
