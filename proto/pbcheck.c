@@ -295,14 +295,17 @@ struct found {
  * `value` is the varint or length of the field.  A wrong "no" only costs time, because the
  * bytes are then compared.
  *
- * Singular fields in order with non-default values, and repeated strings, bytes and
- * messages, always pack to the same bytes.  Any other message is packed again and compared. */
+ * Singular fields in order with non-default values, and repeated strings, bytes, messages and
+ * unpacked uint32, always pack to the same bytes.  Any other message is packed again and
+ * compared. */
 static bool
-field_is_sure(const ProtobufCFieldDescriptor *f, bool again, uint64_t value)
+field_is_sure(const ProtobufCFieldDescriptor *f, bool again, unsigned wire, uint64_t value)
 {
     bool oneof = (f->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0;
     if (f->label == PROTOBUF_C_LABEL_REPEATED) {
-        return wire_of(f->type) == WIRE_BYTES;
+        return wire_of(f->type) == WIRE_BYTES ||
+               (f->type == PROTOBUF_C_TYPE_UINT32 && wire == WIRE_VARINT &&
+                value <= UINT32_MAX && (f->flags & PROTOBUF_C_FIELD_FLAG_PACKED) == 0);
     }
     if (again) {
         return false;
@@ -417,7 +420,7 @@ scan_message(const ProtobufCMessageDescriptor *d, struct scan s, unsigned depth,
         if (st != STATUS_OK) {
             return st;
         }
-        if (f == NULL || !field_is_sure(f, number == before, value)) {
+        if (f == NULL || !field_is_sure(f, number == before, wire, value)) {
             found->sure = false;
         } else if ((f->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0) {
             found->sure = found->sure && !oneof;

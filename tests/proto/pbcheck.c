@@ -457,7 +457,7 @@ test_the_corpus_of_another_fuzzer_breaks_nothing(void **state)
 }
 
 static void
-test_required_fields_have_one_encoding(void **state)
+test_required_and_repeated_fields_have_one_encoding(void **state)
 {
     (void)state;
     const ProtobufCMessageDescriptor *d = &hr__decision__half_year__descriptor;
@@ -472,6 +472,11 @@ test_required_fields_have_one_encoding(void **state)
     assert_int_equal(TRY("\x08\xff\xff\xff\xff\x0f\x10\x00"),
                      STATUS_MALFORMED); /* a short -1 */
     assert_int_equal(TRY("\x08\x85\x80\x80\x80\x10\x10\x00"), STATUS_MALFORMED); /* 33 bits */
+    d = &hr__decision__quality__descriptor;
+    assert_int_equal(TRY("\x20\x03\x20\x00\x20\x03"), STATUS_OK);
+    assert_int_equal(TRY("\x22\x01\x03"), STATUS_MALFORMED); /* packed */
+    assert_int_equal(TRY("\x20\x03\x22\x00"), STATUS_MALFORMED);
+    assert_int_equal(TRY("\x20\x85\x80\x80\x80\x10"), STATUS_MALFORMED);
 #undef TRY
 }
 
@@ -511,7 +516,7 @@ main(void)
         cmocka_unit_test(test_every_flipped_bit_passes_only_as_another_canonical_message),
         cmocka_unit_test(test_flipped_bits_of_a_decision_pass_only_as_another_one),
         cmocka_unit_test(test_second_encodings_of_a_value_are_refused),
-        cmocka_unit_test(test_required_fields_have_one_encoding),
+        cmocka_unit_test(test_required_and_repeated_fields_have_one_encoding),
         cmocka_unit_test(test_bytes_and_fields_are_counted),
         cmocka_unit_test(test_nesting_is_counted),
         cmocka_unit_test(test_memory_stays_within_the_budget),
