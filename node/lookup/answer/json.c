@@ -102,9 +102,10 @@ static void
 add_verdict(struct writing *w, const Hr__Answer__Decision *d, const struct hr_pack *pack,
             const struct hr_decision *decision)
 {
+    const unsigned char *bytes = (const void *)decision; /* other padding only costs time */
     for (size_t i = 0; i < w->count; i++) {
         const unsigned char *kept = (const void *)w->distinct[i].decision;
-        if (w->distinct[i].pack == pack && memcmp(kept, decision, sizeof *decision) == 0) {
+        if (w->distinct[i].pack == pack && memcmp(kept, bytes, sizeof *decision) == 0) {
             json_out_members(w->out, w->distinct[i].json, &w->distinct[i].span);
             return;
         }
