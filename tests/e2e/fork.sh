@@ -24,6 +24,8 @@ wait_status "$A/regulator" 60 "log['h1/pub']['size'] == 15 and log['h1/pub']['co
 scripts/alliance.sh stop "$A/h1"
 
 # -- the copy, cut off, is let go by its operator -----------------------------------------
+# A restored node calls every hospital for its recalls, whatever `peers` says, so they must be away.
+for h in h2 regulator; do scripts/alliance.sh stop "$A/$h"; done
 cp "$work/copy/config.yaml" "$work/config.yaml"
 port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
 sed -i "s#^\( *listen: *\"\{0,1\}tcp://127.0.0.1:\)[0-9]*#\1$port#; s/^\( *\)# peers: .*/\1peers: [nobody]/; s/^\( *\)# tick_ms: .*/&\n\1start_wait_ms: 1500/" "$work/copy/config.yaml"
@@ -41,6 +43,7 @@ scripts/alliance.sh stop "$work/copy"
 mv "$A/h1" "$work/first"
 cp "$work/config.yaml" "$work/copy/config.yaml"
 mv "$work/copy" "$A/h1"
+for h in h2 regulator; do scripts/alliance.sh start "$A/$h"; done
 scripts/alliance.sh start "$A/h1"
 frozen="any(f['origin'] == '$pub' and f['proven'] and f['serves'] == 15 and f['sizes'] == [15, 17] for f in n['forks'])"
 wait_status "$A/h2" 60 "$frozen"
@@ -55,6 +58,7 @@ json "its head is the one that counts" "[(l['head'], l['cosigned_size'], l['froz
 scripts/alliance.sh start "$A/authority"
 wait_status "$A/authority" 60 "$frozen" # with what it had missed of the undisputed part
 # It stands in the audit trails, with both heads.
+wait_status "$A/h2" 60 "log['h2/exch']['head'] == log['h2/exch']['size']" # only what is signed is exported
 expect 0 --home "$A/h2" log tiles exch "$work/exch"
 grep -rqa "$pub" "$work/exch" || fail "no Fork entry in the exchange log of h2"
 
