@@ -533,12 +533,13 @@ begin_first(struct making *m)
     if (st != STATUS_OK) {
         return st;
     }
-    if (mkdir(m->to, 0700) != 0 && errno != EEXIST) {
+    const bool made = mkdir(m->to, 0700) == 0;
+    if (!made && errno != EEXIST) {
         return backup_trouble(m->error, "make", m->to);
     }
     if (access(begun, F_OK) == 0) {
         st = clear_begun(m);
-    } else if (!is_empty(m->to)) {
+    } else if (!made && !is_empty(m->to)) {
         return backup_refuse(STATUS_EXISTS, m->error,
                              _("%s is not empty, and holds no backup: choose another folder"),
                              m->to);
@@ -546,13 +547,16 @@ begin_first(struct making *m)
         (void)chmod(m->to, 0700);                           /* a stick may know no rights */
         FILE *f = make_file(m->to, BACKUP_BEGUN, m->error); /* in one step: it may end here */
         if (f == NULL || fputs(BEGUN_WORDS, f) < 0 || fclose(f) != 0) {
-            return f == NULL ? STATUS_IO : backup_trouble(m->error, "write", begun);
+            st = f == NULL ? STATUS_IO : backup_trouble(m->error, "write", begun);
         }
     }
-    if (st != STATUS_OK) {
-        return st;
+    if (st == STATUS_OK && mkdir(store, 0700) != 0) {
+        st = backup_trouble(m->error, "make", store);
     }
-    return mkdir(store, 0700) == 0 ? st : backup_trouble(m->error, "make", store);
+    if (st != STATUS_OK && made) {
+        backup_remove(m->to);
+    }
+    return st;
 }
 
 /* Read what the folder holds, if it is a backup of this hospital. */

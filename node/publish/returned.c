@@ -645,8 +645,8 @@ holds_result(const struct sources *versions, const struct publish_message *m,
 {
     const struct result said = {m->report, item};
     bool holds = false;
-    for (const struct source *v = versions->at; !holds && v < versions->at + versions->count;
-         v++) {
+    for (size_t k = 0; !holds && k < versions->count; k++) {
+        const struct source *v = &versions->at[k];
         for (size_t i = 0; !holds &&
                            (v->row.version.sent_s == m->sent_s ||
                             (resent && v->row.version.sent_s < m->sent_s)) &&

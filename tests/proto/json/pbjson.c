@@ -68,7 +68,7 @@ test_of_a_oneof_only_what_is_set_is_shown(void **state)
     w.epoch = 2;
     json_t *j = pb_json(&e.base, count_bytes);
     json_t *inner = json_object_get(j, "withdraw");
-    assert_int_equal(json_object_size(j), 4); /* the three plain fields, and what is set */
+    assert_int_equal(json_object_size(j), 5); /* the four plain fields, and what is set */
     assert_string_equal(json_string_value(json_object_get(inner, "replaces")),
                         "18446744073709551615");
     assert_int_equal(json_integer_value(json_object_get(inner, "epoch")), 2);

@@ -171,7 +171,8 @@ take_frames(const struct applying *a, struct view frames)
                                            .message = f.message};
         struct recall_update u = {0};
         OK(recall_take(a->n->machine, &event, &place, &u));
-        for (const struct recall_action *one = u.actions; one < u.actions + u.count; one++) {
+        for (size_t k = 0; k < u.count; k++) {
+            const struct recall_action *one = &u.actions[k];
             f = (struct frame){.kind = one->kind, .last = true, .message = one->message};
             OK(one->type == RECALL_SEND ? mail_post(a->txn, &mail, event.institution, &f)
                                         : STATUS_OK);

@@ -109,7 +109,8 @@ check_patient(struct run *r, struct store_txn *t, int patient, bool complete)
     int shown[SHOWN_MAX];
     size_t count = 0;
     find_patient(r, t, patient, &list);
-    for (const struct candidate *c = list.at; c < list.at + list.count; c++) {
+    for (size_t k = 0; k < list.count; k++) {
+        const struct candidate *c = &list.at[k];
         if (c->state == CANDIDATE_LIVE && !read_entry(r, t, c, patient, shown, &count) &&
             complete) {
             fail_msg("step %d: entry %d of patient %d has no record", r->clock, (int)c->leaf,

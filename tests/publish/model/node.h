@@ -167,7 +167,8 @@ node_event(struct run *r, struct node *n, struct recall_event e)
     for (size_t done = 0; done < u.count;) {
         const size_t end = u.count;
         struct store_txn *t = NULL;
-        for (const struct recall_action *a = u.actions + done; a < u.actions + end; a++) {
+        for (size_t k = done; k < end; k++) {
+            const struct recall_action *a = &u.actions[k];
             const struct frame f = {.kind = a->kind, .last = true, .message = a->message};
             if (a->type == RECALL_STORE) {
                 t = t == NULL ? begin_write(n->store) : t;

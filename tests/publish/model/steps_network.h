@@ -121,7 +121,8 @@ step_look_up(struct run *r)
     struct store_txn *issuer = begin_write(r->issuer.store), *user = begin_write(r->user.store);
     struct candidates list;
     find_patient(r, answered ? issuer : user, draw(r, PATIENTS), &list);
-    for (const struct candidate *c = list.at; c < list.at + list.count; c++) {
+    for (size_t k = 0; k < list.count; k++) {
+        const struct candidate *c = &list.at[k];
         const struct model_leaf *l = &r->leaf[c->leaf];
         if (c->state == CANDIDATE_LIVE && !c->held && !l->user_knows && draw(r, 2) == 0) {
             OK(answered
