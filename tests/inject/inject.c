@@ -10,6 +10,9 @@
  * thread for itself, so that its N-th call is one in several threads, or none.  LOG says what
  * was hit ("fired CALL N").  Exit: as the command; 128 + signal if one killed it.
  *
+ * On SIGUSR1, inject sends SIGTERM to the command.  A list then has the line "SIGTERM", and +N
+ * counts from there: how many calls a daemon made before depends on how long it ran.
+ *
  * seccomp stops the command at these calls alone; all others run at full speed. */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -98,9 +101,21 @@ struct plan {
     long delay_ms;
     const char *names; /* of calls, with commas; NULL: all */
     unsigned long at, seen;
+    bool late;    /* `at` counts from the SIGTERM */
+    bool stopped; /* a call came after the SIGTERM */
     FILE *log;
     pid_t command;
 };
+
+static volatile sig_atomic_t command_pid, stopping;
+
+static void
+stop_command(int signal_number)
+{
+    (void)signal_number;
+    stopping = 1;
+    kill(command_pid, SIGTERM);
+}
 
 static void
 die(const char *what)
@@ -257,6 +272,11 @@ at_call(struct plan *p, pid_t tid)
     if (call == NULL || !counts(tid, call, &r)) {
         return PTRACE_CONT;
     }
+    if (stopping && !p->stopped) {
+        p->stopped = true;
+        p->seen = p->late ? 0 : p->seen;
+        fputs(p->fault == LIST ? "SIGTERM\n" : "", p->log);
+    }
     p->seen++;
     if (p->fault == LIST) {
         if (call->path != 0) {
@@ -266,9 +286,10 @@ at_call(struct plan *p, pid_t tid)
     } else if (p->fault == DELAY) {
         fprintf(p->log, "fired %s %lu\n", call->name, p->seen);
         wait_ms(p->delay_ms);
-    } else if (p->seen == p->at) {
+    } else if (p->seen == p->at && (p->stopped || !p->late)) {
         if ((p->fault == SHORT || p->fault == TORN) && !halve(&r, call)) {
             fprintf(p->log, "nothing to cut at %s %lu\n", call->name, p->seen);
+            fflush(p->log);
             return PTRACE_CONT;
         }
         fprintf(p->log, "fired %s %lu\n", call->name, p->seen);
@@ -339,6 +360,7 @@ parse(struct plan *p, const char *fault, const char *call, const char *at)
         known = known || wanted(call, &calls[i]);
     }
     p->names = call;
+    p->late = at[0] == '+';
     p->at = strtoul(at, NULL, 10);
     errno = EINVAL;
     if (!known || (p->fault == ERROR && p->error == 0)) {
@@ -364,7 +386,8 @@ main(int argc, char **argv)
     if ((p.log = fopen(argv[used], "w")) == NULL) {
         die(argv[used]);
     }
-    p.command = start(&p, argv + used + 1);
+    command_pid = p.command = start(&p, argv + used + 1);
+    signal(SIGUSR1, stop_command);
     int status = follow(&p);
     fclose(p.log);
     return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);

@@ -68,6 +68,23 @@ trial.setup(o)
 # ---- one run ------------------------------------------------------------------------------
 
 
+def serve(scenario, home, p, log, fault):
+    """Wait until a daemon has done its work and has met the fault.  Each poll makes it do more
+    calls, so one that finished sooner than the counted run still reaches the N-th."""
+    began, done = time.time(), False
+    awaited = fault != ["list"] and not fault[2].startswith("+")
+    while p.poll() is None and time.time() < began + LIMIT_S:
+        try:
+            done = scenario.until(home) or done
+        except (Wrong, subprocess.TimeoutExpired):
+            pass
+        if not awaited and done:
+            return
+        if awaited and os.path.exists(log) and os.path.getsize(log) > 0 and (done or time.time() > began + 15):
+            return  # after a fault, the work may be left to the next daemon
+        time.sleep(0.15)
+
+
 def traced(scenario, home, fault):
     """Run the command under inject; returns exit code (128 + signal), output and inject's log."""
     log = home + ".calls"
@@ -75,20 +92,11 @@ def traced(scenario, home, fault):
     out = open(home + ".out", "w+b")
     err = open(home + ".err", "w+b")
     p = subprocess.Popen(args, stdout=out, stderr=err, stdin=subprocess.DEVNULL)
-    end = time.time() + LIMIT_S
     if hasattr(scenario, "until"):
-        started = time.time()
-        while p.poll() is None and time.time() < started + 15:
-            try:
-                if scenario.until(home):
-                    break
-            except (Wrong, subprocess.TimeoutExpired):
-                pass
-            time.sleep(0.15)
-        for pid in children(p.pid):
-            os.kill(pid, signal.SIGTERM)
+        serve(scenario, home, p, log, fault)
+        p.send_signal(signal.SIGUSR1)
     try:
-        p.wait(max(1, end - time.time()))
+        p.wait(LIMIT_S)
     except subprocess.TimeoutExpired:
         for pid in children(p.pid):
             os.kill(pid, signal.SIGKILL)
@@ -114,7 +122,8 @@ def children(pid):
 
 
 def count_calls(scenario, name):
-    """Of each call: its first number after the home was touched, and the last."""
+    """Of each call: its first number after the home was touched, and the last.  The key is the
+    call and "", or "+" for a daemon's calls after SIGTERM."""
     home = f"{o.work}/{name}-count"
     shutil.rmtree(home, ignore_errors=True)
     scenario.prepare(home)
@@ -123,13 +132,16 @@ def count_calls(scenario, name):
         raise Wrong(f"{name}: without a fault: exit {code}: {out[-300:]} {err[-300:]}")
     scenario.whole, scenario.killed, scenario.err = True, False, err
     scenario.done(home, out)
-    total, first, opened = {}, {}, False
+    total, first, opened, phase = {}, {}, False, ""
     for line in log:
+        if line == "SIGTERM":
+            phase = "+"
+            continue
         call, _, path = line.split(" ")[:3]
         if not opened and any(path.startswith(x) for x in (home, *scenario.touches())):
             opened = True
             first = dict(total)
-        total[call] = total.get(call, 0) + 1
+        total[call, phase] = total.get((call, phase), 0) + 1
     return {c: (first.get(c, 0) + 1, n) for c, n in total.items() if n > first.get(c, 0)}
 
 
@@ -140,7 +152,7 @@ def one(name, call, how, n, number):
     hit = "missed"
     try:
         scenario.prepare(home)
-        code, out, err, log = traced(scenario, home, [how, call, str(n)])
+        code, out, err, log = traced(scenario, home, [how, call, n])
         hit = log[0].split(" ")[0] if log else hit
         scenario.killed = hit == "fired" and how in ("kill", "torn")
         scenario.whole, scenario.err = code in scenario.good, err
@@ -170,11 +182,11 @@ def sweep(name):
     for _ in range(scenario.counts - 1):  # what comes each time
         counted = count_calls(scenario, name)
         calls = {c: (max(f, counted[c][0]), min(l, counted[c][1])) for c, (f, l) in calls.items() if c in counted}
-    plan = [(call, how, n) for call, (first, last) in calls.items() if call not in scenario.left_alone
+    plan = [(call, how, f"{phase}{n}") for (call, phase), (first, last) in calls.items() if call not in scenario.left_alone
             for n in range(first, last + 1) for how in faults_of(call)]
     chosen = [p for i, p in enumerate(plan) if i % o.every == o.offset % o.every]
     if o.only:
-        chosen = [(call, how, int(n)) for how, call, n in o.only]
+        chosen = [(call, how, n) for how, call, n in o.only]
     ends, hits = {}, {"fired": 0, "missed": 0, "nothing": 0}
     # daemons listen at the port of their join file: one at a time
     with concurrent.futures.ThreadPoolExecutor(1 if name == "receive" else o.jobs) as pool:
@@ -187,7 +199,7 @@ def sweep(name):
                 wrong += 1
                 if wrong <= 40:
                     print("FAILED:", trouble, flush=True)
-            elif o.verbose:
+            elif o.verbose or hit == "missed":
                 print(p, code, hit, flush=True)
     print(f"{name}: {hits['fired']} faults hit of {len(chosen)} tried ({len(plan)} at "
           f"{sum(b - a + 1 for a, b in calls.values())} calls; {hits['nothing']} writes of one byte are not to be cut, "
