@@ -35,6 +35,19 @@ add_stranger(struct world *w, struct message *m)
     }
 }
 
+/* Set an unused bit in the base64 of a cosignature.  It decodes to the same bytes, but other
+ * readers refuse the note. */
+static void
+respell(struct message *m)
+{
+    for (size_t end = m->message_count; end >= 4; end--) {
+        if (memcmp(m->bytes + end - 3, "==\n", 3) == 0) {
+            m->bytes[end - 4]++;
+            return;
+        }
+    }
+}
+
 /* Change a bit of a tile, an entry or a record; or of the message itself, such as a head or a
  * frontier line. */
 static void
@@ -45,6 +58,10 @@ forge(struct world *w, struct message *m)
         m->kind == (FRAME_HEAD | FRAME_ANSWER) || (m->kind == FRAME_HEAD && m->request == 0);
     if (tells && sim_percent(&w->rng, 60)) {
         add_stranger(w, m);
+        return;
+    }
+    if (tells && sim_percent(&w->rng, 50)) {
+        respell(m);
         return;
     }
     if (m->raw_count > 0 && sim_percent(&w->rng, 80)) {

@@ -32,6 +32,7 @@
     X(HAPPENED_WITNESSES_OFF, "times all witnesses were off, for hours")                       \
     X(HAPPENED_AUTHOR_OFF, "times a liar alone had the newest entries of who was off")         \
     X(HAPPENED_RESTORE, "homes put back to an old copy")                                       \
+    X(HAPPENED_ROLLBACK, "restores that lost signed entries")                                  \
     X(HAPPENED_BUNDLE, "bundles written")                                                      \
     X(HAPPENED_BUNDLE_READ, "bundles read to their end")                                       \
     X(HAPPENED_BUNDLE_AGAIN, "bundles read again")                                             \

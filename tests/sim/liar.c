@@ -340,7 +340,12 @@ static size_t
 make_entry(struct world *w, const struct node *n, const struct patient_keys *patient, bool held,
            uint8_t out[ENTRY_BYTES])
 {
-    const struct brief says = {.day = LIS_DAY, .status = BRIEF_FINAL, .more = true};
+    /* Most liars name the item, so that their entries rank as high as true ones. */
+    const struct brief says = {.day = LIS_DAY,
+                               .status = BRIEF_FINAL,
+                               .more = true,
+                               .count = n->lies >> 30 & 1,
+                               .numbers = {lis_item_number("LAB.K")}};
     uint8_t sealed[HASH_BYTES] = {0}, brief[BRIEF_BYTES];
     uint64_t some = sim_random(&w->rng);
     struct token token;

@@ -177,13 +177,19 @@ sensitive(void *ctx, const char *code)
     return strcmp(code, "LAB.HIVAB") == 0;
 }
 
+uint32_t
+lis_item_number(const char *code)
+{
+    const struct hr_item *item = hr_catalog_by_code(policy_set_catalog(lis_policy),
+                                                    (struct hr_text){code, strlen(code)});
+    return item == NULL ? 0 : item->number;
+}
+
 static uint32_t
 number(void *ctx, const char *code)
 {
     (void)ctx;
-    const struct hr_item *item = hr_catalog_by_code(policy_set_catalog(lis_policy),
-                                                    (struct hr_text){code, strlen(code)});
-    return item == NULL ? 0 : item->number;
+    return lis_item_number(code);
 }
 
 void

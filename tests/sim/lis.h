@@ -87,6 +87,9 @@ void lis_release(struct world *w, struct node *n, const struct node *to);
 /* List what `n` has released to a member. */
 void lis_released(struct world *w, struct node *n, int member, struct released *out);
 
+/* The catalog's number of an item; 0: none. */
+uint32_t lis_item_number(const char *code);
+
 const uint8_t *lis_ledger_key(const struct node *n);
 
 #endif

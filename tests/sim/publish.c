@@ -3,6 +3,7 @@
 #include "node/digest/due.h"
 #include "node/digest/held.h"
 #include "node/digest/make.h"
+#include "node/publish/journal/rebuild.h"
 #include "node/publish/returned.h"
 #include "proto/log.pb-c.h"
 #include "store/log.h"
@@ -110,6 +111,20 @@ is_behind(struct world *w, struct node *n)
     return ahead;
 }
 
+/* Replay the entries that came back after a restore, as the daemon does before it publishes. */
+static enum status
+rebuild(struct publisher *p, int64_t now_s)
+{
+    uint64_t first;
+    bool erased;
+    enum status st = returned_pending(p->txn, SIM_NETWORK, &first);
+    if (st != STATUS_OK || first == NO_LEAF) {
+        return st;
+    }
+    st = rebuild_from(p, first, &erased);
+    return st == STATUS_OK ? returned_replayed(p->txn, SIM_NETWORK, now_s) : st;
+}
+
 void
 node_publish(struct world *w, struct node *n, unsigned count)
 {
@@ -139,6 +154,7 @@ node_publish(struct world *w, struct node *n, unsigned count)
           "%s goes on from %llu entries, but had acknowledged %zu", n->institution,
           (unsigned long long)log.size, n->history->count);
     st = lis_publisher(w, n, t, log.id, &p);
+    st = st == STATUS_OK ? rebuild(&p, node_now_s(w, n)) : st;
     CHECK(w, "I1", st == STATUS_OK, "%s: publisher: %s", n->institution, status_text(st));
     lis_send(w, n, &p);
     st = publisher_flush(&p);

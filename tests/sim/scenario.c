@@ -9,6 +9,7 @@
 #include "tests/sim/liar.h"
 #include "tests/sim/lis.h"
 #include "tests/sim/node.h"
+#include "tests/sim/restore.h"
 #include "tests/sim/stick.h"
 
 enum {
@@ -171,51 +172,56 @@ draw_charter(struct world *w)
     }
 }
 
-/* ---- restores (F13) ---- */
-
-/* May `n` be restored from its backup? Only if most witnesses hold what it has shown:
- * otherwise nobody could give it back (DESIGN 10). */
-static bool
-may_restore(struct world *w, const struct node *n)
+/* Publish until there is a new entry: what a laboratory sends may all be known already. */
+static void
+publish_new(struct world *w, struct node *n)
 {
-    size_t have = 0, of = 0;
-    if (!n->has_backup || !node_honest(n) || n->restored || w->members[n->member].left) {
-        return false;
+    size_t before = n->history->count;
+    for (int i = 0; i < 100 && n->up && n->history->count == before; i++) {
+        node_publish(w, n, 1 + (unsigned)sim_below(&w->rng, 4));
     }
-    for (int i = 0; i < w->count; i++) {
-        const struct node *o = &w->nodes[i];
-        if (o != n && w->members[o->member].witness) {
-            of++;
-            have += node_honest(o) && o->largest[n->member] >= n->history->signed_size &&
-                    !o->restored;
-        }
-    }
-    return have > of / 2;
 }
 
-/* A restored witness signs only heads above those that others had cosigned. What it alone had
- * cosigned is lost with its disk, so the checks must forget it. */
 static void
-forget_cosigned(struct world *w, struct node *n)
+cut_off(struct world *w, int node)
 {
-    for (int m = 0; m < w->member_count; m++) {
-        uint64_t most = 0;
-        for (int i = 0; i < w->count; i++) {
-            if (i != n->number && w->nodes[i].cosigned[m] > most) {
-                most = w->nodes[i].cosigned[m];
-            }
-        }
-        n->cosigned[m] = n->cosigned[m] < most ? n->cosigned[m] : most;
-        n->cosigned_time_s[m] = 0;
+    for (int i = 0; i < w->count; i++) {
+        cut_both(w, node, i);
     }
+}
+
+/* Back up one node, and let it sign more before the faults begin.  In a storm the witnesses
+ * seldom hold a node's newest entries, so restore_try would otherwise allow almost only
+ * restores that lose nothing.  In half of the worlds a witness misses these entries, and the
+ * node is restored at once and reaches only that witness. */
+static struct node *
+back_up_and_go_on(struct world *w)
+{
+    struct node *n = some_honest(w), *stale = &w->nodes[sim_below(&w->rng, 3)];
+    bool misled = stale != n && chance(w, 50);
+    node_backup(w, n);
+    if (misled) {
+        cut_off(w, stale->number);
+    }
+    world_run(w, w->now_ms + 3000);
+    publish_new(w, n);
+    world_run(w, w->now_ms + 1000);
+    if (misled && restore_try(w, n)) {
+        cut_off(w, n->number);
+        w->cut[n->number * w->count + stale->number] = false;
+        w->cut[stale->number * w->count + n->number] = false;
+        sim_say(w, n, "reaches only %s, which lacks its newest entries", stale->institution);
+        world_run(w, w->now_ms + 5000);
+    }
+    return n;
 }
 
 /* ---- the storm ---- */
 
+/* `victim` is the node that may be restored, or NULL. */
 static void
-phases(struct world *w, int count, bool clocks, bool charters, bool restores)
+phases(struct world *w, int count, bool clocks, bool charters, struct node *victim)
 {
-    struct node *victim = restores ? some_honest(w) : NULL;
     for (int phase = 0; phase < count; phase++) {
         int64_t until = w->now_ms + 2000 + (int64_t)sim_below(&w->rng, 5000);
         bool flapping = chance(w, 15);
@@ -229,11 +235,8 @@ phases(struct world *w, int count, bool clocks, bool charters, bool restores)
         if (charters && chance(w, 50)) {
             draw_charter(w);
         }
-        if (victim != NULL && phase == 0) {
-            node_backup(w, victim);
-        } else if (victim != NULL && chance(w, 50) && may_restore(w, victim)) {
-            node_restore(w, victim);
-            forget_cosigned(w, victim);
+        if (victim != NULL && chance(w, 50)) {
+            (void)restore_try(w, victim);
         }
         draw_cuts(w);
         while (flapping && w->now_ms < until) {
@@ -260,16 +263,6 @@ look_for_all(struct world *w)
                 }
             }
         }
-    }
-}
-
-/* Publish until there is a new entry: what a laboratory sends may all be known already. */
-static void
-publish_new(struct world *w, struct node *n)
-{
-    size_t before = n->history->count;
-    for (int i = 0; i < 100 && n->up && n->history->count == before; i++) {
-        node_publish(w, n, 1 + (unsigned)sim_below(&w->rng, 4));
     }
 }
 
@@ -542,9 +535,7 @@ by_stick(struct world *w, struct node *n)
         (void)world_settle(w, SETTLE_MS_MAX, false);
         publish_new(w, n);
         (void)world_settle(w, SETTLE_MS_MAX, false);
-        if (may_restore(w, n)) {
-            node_restore(w, n);
-            forget_cosigned(w, n);
+        if (restore_try(w, n)) {
             (void)world_settle(w, SETTLE_MS_MAX, false);
         }
     }
@@ -552,7 +543,7 @@ by_stick(struct world *w, struct node *n)
 }
 
 static int64_t
-calm(struct world *w)
+calm(struct world *w, struct node *victim)
 {
     world_heal(w);
     mend_clocks(w);
@@ -567,6 +558,9 @@ calm(struct world *w)
         by_stick(w, stick_alone(w));
     }
     int64_t took = world_settle(w, SETTLE_MS_MAX, false);
+    if (restore_try(w, victim)) { /* the storm gave no occasion for it */
+        (void)world_settle(w, SETTLE_MS_MAX, false);
+    }
     /* A restored witness asks the others before it cosigns: wait for that. */
     for (int64_t limit = w->now_ms + SETTLE_MS_MAX; !all_listened(w);) {
         CHECK(w, "I7", w->now_ms < limit, "a restored witness listens for ever");
@@ -619,9 +613,10 @@ storm(struct world *w, const struct sim_options *o, enum evil evil, bool restore
     }
     w->publish_ms = 2000;
     world_run(w, w->now_ms + 3000);
+    struct node *victim = restores ? back_up_and_go_on(w) : NULL;
     draw_faults(w);
-    phases(w, 4 + (int)sim_below(&w->rng, 2), chance(w, 50), chance(w, 50), restores);
-    return calm(w);
+    phases(w, 4 + (int)sim_below(&w->rng, 2), chance(w, 50), chance(w, 50), victim);
+    return calm(w, victim);
 }
 
 void
