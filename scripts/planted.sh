@@ -5,21 +5,18 @@
 #   scripts/planted.sh               every patch, in a scratch copy of the tree
 #   scripts/planted.sh NAME...       these
 #   scripts/planted.sh --check       only: does each patch still apply?
-#   scripts/planted.sh --some N      --check, and N of them, others at each commit, of
-#                                    those that 100 seeds are enough for
+#   scripts/planted.sh --part K N    the K-th of every N patches
 #
-# Exit 1 if a bug is not found or a patch no longer applies.
+# Exit 1 if a bug is not found, if the seed that found it also fails without the bug,
+# or if a patch no longer applies.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 tree=$PWD
-mode=all
+mode=all part=1 parts=1
 names=()
 case ${1:-} in
 --check) mode=check ;;
---some)
-    mode=some
-    some=${2:?planted.sh: --some N}
-    ;;
+--part) part=${2:?planted.sh: --part K N} parts=${3:?planted.sh: --part K N} ;;
 -*)
     sed -n '2,11s/^# \{0,1\}//p' "$0" >&2
     exit 2
@@ -27,8 +24,9 @@ case ${1:-} in
 *) names=("$@") ;;
 esac
 if [ ${#names[@]} -eq 0 ]; then
-    for patch in tests/planted/*.patch; do
-        names+=("$(basename "$patch" .patch)")
+    patches=(tests/planted/*.patch)
+    for ((i = part - 1; i < ${#patches[@]}; i += parts)); do
+        names+=("$(basename "${patches[i]}" .patch)")
     done
 fi
 
@@ -62,20 +60,17 @@ if [ "$mode" = check ] || [ "$broken" -gt 0 ]; then
     echo "planted: ${#names[@]} patches, $broken do not apply"
     exit $((broken > 0))
 fi
-if [ "$mode" = some ]; then
-    turn=$(git -C "$tree" rev-list --count HEAD 2>/dev/null || echo 0)
-    easy=()
-    for name in "${names[@]}"; do
-        if [ "$(sed -n 's/^seeds: //p' "$tree/tests/planted/$name.patch")" -le 100 ]; then
-            easy+=("$name")
-        fi
-    done
-    picked=()
-    for ((i = 0; i < some; i++)); do
-        picked+=("${easy[$(((turn * some + i) % ${#easy[@]}))]}")
-    done
-    names=("${picked[@]}")
-fi
+
+build() { # WHAT
+    scripts/build.sh release sim >"$scratch/build.log" 2>&1 || {
+        tail -20 "$scratch/build.log"
+        echo "planted: $1 does not build"
+        exit 1
+    }
+}
+build "the simulator"
+cp build/sim build/sim-without-bug
+export SIM_TRACE_DIR=$scratch
 
 lost=0
 started=$SECONDS
@@ -86,16 +81,15 @@ for name in "${names[@]}"; do
     why=$(sed -n 's/^why: //p' "$patch")
     echo "planting $name"
     git apply -C1 "$patch"
-    scripts/build.sh release sim >"$scratch/build.log" 2>&1 || {
-        tail -20 "$scratch/build.log"
-        echo "planted: $name does not build"
-        exit 1
-    }
-    if SIM_TRACE_DIR=$scratch build/sim --scenario "${scenario:-mixed}" --count "$seeds" --until-bad --jobs "$(nproc)" >"$scratch/out" 2>"$scratch/err"; then
+    build "$name"
+    if build/sim --scenario "${scenario:-mixed}" --count "$seeds" --until-bad --jobs "$(nproc)" >"$scratch/out" 2>"$scratch/err"; then
         echo "NOT FOUND in $seeds seeds: $name: $why"
         lost=$((lost + 1))
+    elif seed=$(sed -n 's/^bad seed: //p' "$scratch/out" | head -1) &&
+        ! build/sim-without-bug --scenario "${scenario:-mixed}" --seed "${seed:?the simulator named no seed}"; then
+        echo "NOT FOUND: $name: seed $seed also fails without this bug"
+        lost=$((lost + 1))
     else
-        seed=$(sed -n 's/^bad seed: //p' "$scratch/out" | head -1)
         said=$(grep -m1 -h -o 'is broken: .*\|took too long\|.* is broken: .*' "$scratch/err" || true)
         which=$(sed -n 's/^seed [0-9]*, [a-z]*, at [0-9.]* s: \(.*\) is broken: .*/\1/p' "$scratch/err" | head -1)
         echo "found by seed $seed of $seeds: $name: $why (${which:-ended}${said:+: ${said#*is broken: }})"

@@ -73,9 +73,11 @@ else()
     foreach(first 1 251 501 751) # 1,000 seeds
         hr_add_test(publish_model_${first} full test_publish_model 250 ${first})
     endforeach()
-    # One planted bug, another at each commit; and all of them must still apply.
+    # Every planted bug must still apply, and must be found.
     hr_add_test(planted_apply quick bash scripts/planted.sh --check)
-    hr_add_test(planted full bash scripts/planted.sh --some 1)
+    foreach(part 1 2 3 4)
+        hr_add_test(planted_${part} full bash scripts/planted.sh --part ${part} 4)
+    endforeach()
     # Figures of gossip at size, in simulated time: the same on any machine.
     hr_add_test(sim_idle change sim --scenario idle --nodes 30)
     hr_add_test(sim_spread full sim --scenario spread --nodes 300)
