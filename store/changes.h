@@ -40,7 +40,8 @@ MUST_USE enum status store_changes_write(struct store *s, const struct store_cha
  * else writes.  It is open as the owner, with its handle_of, and no snapshot of it is open.
  * After a failure it is worth nothing.
  *
- * STATUS_CORRUPT  the file is no such list of changes, or damaged. */
+ * STATUS_CORRUPT  the file is no such list of changes, or damaged.
+ * STATUS_IO       it could not be read. */
 MUST_USE enum status store_changes_add(struct store *s, FILE *changes);
 
 #endif

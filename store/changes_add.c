@@ -255,5 +255,5 @@ cleanup:
         free(a->value);
     }
     free(a);
-    return st;
+    return st == STATUS_CORRUPT && ferror(changes) ? STATUS_IO : st;
 }

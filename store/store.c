@@ -174,7 +174,9 @@ env_open(struct store *s)
         }
         mdb_env_close(s->env); /* Required after a failed open, too. */
         s->env = NULL;
-        if (rc == MDB_INVALID || rc == MDB_VERSION_MISMATCH || rc == ENOMEM || rc == ENOSPC) {
+        /* MDB_INVALID gets another try: LMDB also says it of a new lock file that it could not
+         * lock exclusively, and then the data is sound. */
+        if (rc == MDB_VERSION_MISMATCH || rc == ENOMEM || rc == ENOSPC) {
             return rc;
         }
         (void)nanosleep(&(struct timespec){0, OPEN_PAUSE_MS * 1000000L}, NULL);

@@ -331,6 +331,20 @@ test_damaged_changes_are_refused_and_never_crash(void **state)
 }
 
 static void
+test_changes_that_cannot_be_read_are_not_called_damaged(void **state)
+{
+    struct test_dir dir = dir_make();
+    struct store *to = open_store(dir.path);
+    FILE *unreadable = fopen(dir.path, "rb"); /* each read of a directory fails */
+    (void)state;
+    assert_non_null(unreadable);
+    assert_int_equal(store_changes_add(to, unreadable), STATUS_IO);
+    (void)fclose(unreadable);
+    store_close(to);
+    dir_remove(&dir);
+}
+
+static void
 test_marks_of_something_else_are_refused(void **state)
 {
     struct test_dir dir = dir_make();
@@ -361,6 +375,7 @@ main(void)
         cmocka_unit_test(test_rows_that_go_one_by_one_go_in_the_copy),
         cmocka_unit_test(test_changes_are_as_large_as_what_is_new),
         cmocka_unit_test(test_damaged_changes_are_refused_and_never_crash),
+        cmocka_unit_test(test_changes_that_cannot_be_read_are_not_called_damaged),
         cmocka_unit_test(test_marks_of_something_else_are_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
