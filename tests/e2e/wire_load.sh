@@ -87,10 +87,9 @@ PY
 }
 
 # -- load ---------------------------------------------------------------------------------------
-sleep 3
-read -r n good p50 quiet < <(during 0 "$EPOCHREALTIME")
+has_baseline() { read -r n good p50 quiet < <(during 0 "$EPOCHREALTIME") && [ "$good" -ge 20 ]; }
+wait_until "20 look-ups are answered before the attack" has_baseline
 echo "before: $n look-ups, $good answered, p50 $p50 ms, p99 $quiet ms; h1 has $(rss_kib) KiB"
-[ "$good" -gt 0 ] || fail "no look-up was answered before the attack"
 phase 3 abort idle drip
 phase 3 deaf sessions knocks strangers
 phase 3 heads ranges
