@@ -18,6 +18,11 @@ grep -q Ctrl-C "$work/said" || { cat "$work/said"; exit 1; }
 python3 "$lib/demo_pages.py" <"$work/said" || fail "the demo's pages"
 daemons=$(cat "$work"/tmp/*/*/serve.pid)
 [ "$(wc -w <<<"$daemons")" = 4 ] || fail "these daemons run: $daemons"
+# This needs another user than root, who may write to /proc in any case.
+consoles=$(pgrep -P "$(paste -sd, <<<"$daemons")" -f ' console$') || fail "no daemon has an HTTP process"
+for pid in $consoles; do
+    [ "$(cat "/proc/$pid/oom_score_adj")" = 1000 ] || fail "a daemon may be killed for the memory of its HTTP process"
+done
 kill -TERM "$demo"
 wait "$demo" || fail "the demo ended with $?"
 for pid in $daemons; do [ ! -d "/proc/$pid" ] || fail "daemon $pid still runs"; done

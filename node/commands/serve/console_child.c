@@ -20,7 +20,10 @@ enum { PAUSE_MS = 1000, PAUSE_MS_MAX = 60 * 1000, END_MS = 5000, LOOK_MS = 20 };
 static void
 go_first(void)
 {
+    /* The files in /proc of a process that forbids core dumps belong to root. */
+    (void)prctl(PR_SET_DUMPABLE, 1, 0, 0, 0);
     int fd = open("/proc/self/oom_score_adj", O_WRONLY);
+    (void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
     if (fd >= 0) {
         (void)!write(fd, "1000", 4);
         (void)close(fd);
