@@ -12,6 +12,7 @@ A test counts as skipped if it exits with 77 or prints a line about a skipped pa
 """
 import os
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -75,4 +76,9 @@ def main(build: str, counts_file: str, *arguments: str) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]) if len(sys.argv) > 2 else __doc__)
+    try:
+        sys.exit(main(*sys.argv[1:]) if len(sys.argv) > 2 else __doc__)
+    except KeyboardInterrupt:
+        print("interrupted: nothing is counted; the running tests stop their processes", flush=True)
+        signal.signal(signal.SIGINT, signal.SIG_DFL)
+        signal.raise_signal(signal.SIGINT)  # so that the calling script stops, too

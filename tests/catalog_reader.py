@@ -7,10 +7,12 @@ import collections
 import csv
 import hashlib
 import json
+import os
 import re
 import subprocess
 import sys
 
+LOINC_NAMES = os.path.join(os.environ.get("HUREN_SHARED", "../shared"), "catalog/loinc-top2000-si.csv")
 RELEASED_ITEMS, RELEASED_RELATIONS = 249, 202
 RELEASED_DIGEST = "5d52e40b6105ff79ab7bcd084f91e617f178fc038450e55d4054889978896323"
 # New laboratory items that a pack lists as `narrower`.  The listed item had their names or specimens before.
@@ -88,7 +90,7 @@ def problems_of(item: dict[str, str], loinc: str, name: str) -> list[str]:
 
 
 def check_loinc(items: dict[str, dict[str, str]]) -> list[str]:
-    known = {row["LOINC #"]: row["Long Common Name"] for row in table("../shared/catalog/loinc-top2000-si.csv")}
+    known = {row["LOINC #"]: row["Long Common Name"] for row in table(LOINC_NAMES)}
     codes = [(item["loinc"], code) for code, item in items.items() if item["loinc"]]
     codes += [(loinc, row["item"]) for row in table("policy/catalog/names.csv") if row["match"] == "code"
               for loinc in row["text"].split("|")]
@@ -123,7 +125,11 @@ def check_released(rows: list[dict[str, str]]) -> list[str]:
 
 def main() -> int:
     rows = table("policy/catalog/catalog.csv")
-    found = check_loinc({row["code"]: row for row in rows}) + check_released(rows)
+    found = check_released(rows)
+    if os.path.exists(LOINC_NAMES):
+        found += check_loinc({row["code"]: row for row in rows})
+    else:
+        print(f"SKIPPED: no LOINC names at {LOINC_NAMES} (set HUREN_SHARED)")
     print("\n".join(found))
     return 1 if found else 0
 

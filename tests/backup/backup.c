@@ -191,7 +191,9 @@ make_place(void)
 static void
 free_place(struct place *p)
 {
-    dir_remove(&p->dir);
+    char command[64];
+    (void)snprintf(command, sizeof command, "rm -r %s", p->dir.path);
+    assert_int_equal(system(command), 0);
     free(p);
 }
 

@@ -5,7 +5,8 @@
 # Arguments after the binary name the folders; by default all four.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/clock.sh
-cases=../shared/cases
+cases=$shared/cases
+needs_shared cases
 folders=("${@:2}")
 [ ${#folders[@]} -gt 0 ] || folders=(documents senders tables reports)
 moving_clock

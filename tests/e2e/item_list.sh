@@ -3,4 +3,5 @@
 # Goal: the preview accounts for every row of a published item list, and nothing doubtful is built.
 # Method: tests/e2e/lib/item_list.py, with the regulations' own lists of ../shared as the oracle.
 . tests/e2e/lib/common.sh
-python3 "$lib/item_list.py" "$HUREN" "$work" || fail "see above"
+needs_shared policy
+python3 "$lib/item_list.py" "$HUREN" "$work" "$shared" || fail "see above"

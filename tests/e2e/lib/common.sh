@@ -10,6 +10,7 @@ HUREN=$(realpath "${1:?usage: bash tests/e2e/x.sh BINARY}")
 export HUREN
 source_tree=$PWD
 lib=tests/e2e/lib
+shared=${HUREN_SHARED:-$source_tree/../shared}
 export HR_HTTP=${HR_HTTP:-no} # few scenarios need the processes that answer browsers ...
 export HR_MLLP=${HR_MLLP:-no} # ... or laboratory systems
 # A loaded machine misses the default of 400 ms.  Scenarios about that timeout set it back.
@@ -34,6 +35,7 @@ export TSAN_OPTIONS="log_path=$work/sanitizer:exitcode=0"
 finish() {
     local status=$? pid small
     set +e
+    trap '' INT PIPE # after Ctrl-C nobody reads the output any more, and cleaning up must go on
     # The id of one that has ended may belong to somebody else by now.
     for pid in $(jobs -pr); do [[ " ${started[*]} " != *" $pid "* ]] || kill "$pid" 2>/dev/null; done
     for pid in "${started[@]}"; do wait "$pid" 2>/dev/null; done
@@ -50,7 +52,8 @@ finish() {
         for log in "$A"/*/serve.log; do
             [ -f "$log" ] && { echo "--- $log"; tail -5 "$log"; }
         done
-        echo "$scenario: FAILED (exit $status, $failed failures)"
+        [ "$status" = 0 ] || echo "$scenario: ended early, with exit code $status"
+        echo "$scenario: FAILED ($failed failed checks)"
         [[ $status != 0 && $status != 77 ]] || status=1
     else
         echo "$scenario: ok"
@@ -61,10 +64,13 @@ finish() {
     exit "$status"
 }
 trap finish EXIT
+trap 'exit 130' INT
+trap 'exit 141' PIPE
 trap 'exit 143' TERM # or a scenario that a timeout ends would say "ok"
 trap 'echo "$scenario: line $LINENO: $BASH_COMMAND" >&2' ERR
 
 fail() { echo "FAILED: $*"; failed=$((failed + 1)); echo >>"$work/.failures"; }
+needs_shared() { [ -e "$shared/$1" ] || { echo "SKIPPED: no $shared/$1 (set HUREN_SHARED)"; exit 77; }; }
 # Scenarios that try only a sample of all faults take another at each commit.  HR_SAMPLE repeats one.
 sample_number() {
     local number=${HR_SAMPLE:-$(git -C "$source_tree" rev-list --count HEAD 2>/dev/null || echo 1)}
