@@ -106,8 +106,10 @@ as_tar() {
     tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" -C "$work" -c "$name" | xz -T1 >"$out/$name.tar.xz"
 }
 
+echo "collecting the program, its libraries and the manual" >&2
 tree "$work/tree"
 for one in "${want[@]}"; do
+    echo "compressing the $one package" >&2
     "as_$one"
 done
 find "$out" -maxdepth 1 -name "*$build*" \( -name "*$arch*" -o -name "*$machine*" \) | sort

@@ -42,6 +42,18 @@ restore_machine() { # disable what the installation enabled, and nothing else; p
     rm -f "$policy" "$log"
     [ ! -e "$policy.huren" ] && [ ! -L "$policy.huren" ] || mv "$policy.huren" "$policy"
 }
+show_progress() { # apt's totals, and every five seconds the package that it works on
+    local line shown=$SECONDS
+    while IFS= read -r line; do
+        case $line in
+            [0-9]*' upgraded'* | 'Need to get'* | 'After this operation'* | Fetched*) ;;
+            Get:* | Unpacking* | 'Setting up'*) [ $((SECONDS - shown)) -ge 5 ] || continue ;;
+            *) continue ;;
+        esac
+        shown=$SECONDS
+        printf '%s\n' "$line"
+    done
+}
 install_without_services() { # PACKAGE..., as root
     exec 9<"$0" && flock 9
     export DEBIAN_FRONTEND=noninteractive HUREN_SETUP=1
@@ -53,7 +65,7 @@ install_without_services() { # PACKAGE..., as root
     chmod 755 "$policy"
     local apt=(apt-get -o DPkg::Lock::Timeout=600)
     { "${apt[@]}" update && "${apt[@]}" install -y --no-install-recommends "$@"; } 2>&1 9<&- | tee "$log" |
-        { grep --line-buffered -E '^([0-9]+ upgraded|Need to get|After this operation|Fetched)' || true; } || {
+        show_progress || {
         cat "$log" >&2
         echo "setup.sh: could not install the packages above" >&2
         exit 2

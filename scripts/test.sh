@@ -13,6 +13,7 @@
 #   share        a seventh of full, fuzz and unoptimized; HR_SHARE=0..6 chooses it, by default the number of commits does
 #
 # CTEST_ARGS is passed on to ctest.  HR_SEED replaces the fixed seed of the scenarios and unit tests.
+# HR_KEEP=1 keeps the folders of scenarios.  HUREN_SHARED names the folder of vectors and samples (default ../shared).
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 2
 # With these, ccache also finds what another checkout has compiled.
@@ -20,6 +21,7 @@ export CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1
 all=(quick change full demo lint asan tsan fuzz unoptimized)
 counts=$(mktemp)
 trap 'rm -f "$counts"' EXIT
+[[ ${HR_SEED:-1} =~ ^[0-9]+$ ]] || { echo "test.sh: HR_SEED is a number" >&2; exit 2; }
 read -ra ctest_args <<<"${CTEST_ARGS:-}"
 
 count() { # COMMAND...: one check that is no test of ctest
@@ -94,6 +96,8 @@ elif [ "$1" = --all ]; then
     for part; do timed "$part" "part_$part"; done
 else
     for preset; do
+        [[ " ${all[*]} share " != *" $preset "* || -f scripts/presets/$preset.cmake ]] ||
+            { echo "test.sh: '$preset' is a part; run scripts/test.sh --all $preset" >&2; exit 2; }
         [ -f "scripts/presets/$preset.cmake" ] || { sed -n '2,/^set /s/^# \{0,1\}//p' scripts/test.sh; [ "$preset" = --help ] && exit 0 || exit 2; }
     done
     for preset; do timed "$preset" part_preset "$preset"; done
