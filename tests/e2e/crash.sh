@@ -14,6 +14,7 @@ if [ ! -x "$inject" ] || ! "$inject" kill close 60000 /dev/null true 2>"$work/er
     echo "SKIPPED: no inject, or it may not trace here: NO CRASH OR I/O FAULT WAS TRIED: $(head -1 "$work/err")"
     exit 77
 fi
+[ "$(id -u)" = 0 ] || { echo "SKIPPED HERE: only root can read the paths that huren opens"; exit 77; }
 small_network "$work/net" || exit 1
 messages 1 3 --tag A >"$work/m.hl7"
 mkdir "$work/runs"

@@ -5,6 +5,7 @@
 # Method: the library is built on its own, and installed into an empty folder; each program of
 # tests/vendor holds the same dialogue.
 set -euo pipefail
+export LC_ALL=C.UTF-8 # Java reads its source in the encoding of the locale
 huren=$(realpath "$1")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

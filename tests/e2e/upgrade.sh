@@ -84,7 +84,9 @@ done
 
 # -- killed anywhere, and errors of the disk -------------------------------------------------
 inject=$(dirname "$HUREN")/inject
-if [ -x "$inject" ] && "$inject" kill close 60000 /dev/null true 2>"$work/err"; then
+if [ "$(id -u)" != 0 ]; then
+    echo "SKIPPED HERE: only root can read the paths that huren opens: NO FAULT WAS TRIED"
+elif [ -x "$inject" ] && "$inject" kill close 60000 /dev/null true 2>"$work/err"; then
     fresh
     "$inject" list "$work/calls" "$HUREN" --home "$work/h" recall list >/dev/null 2>&1
     # Calls of the conversion: from the copy on.

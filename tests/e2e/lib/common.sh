@@ -3,7 +3,7 @@
 # as the scenario's first argument.  Gives $HUREN, an own folder $work, and ends
 # the daemons that the scenario started, by their process ids, when it ends.
 set -euo pipefail
-export PATH=/usr/bin:/bin:$PATH # a version manager's python3 takes ten times as long to start
+export PATH=/usr/bin:/bin:$PATH:/usr/sbin # a version manager's python3 takes ten times as long to start
 enable -f /usr/lib/bash/sleep sleep 2>/dev/null || true # who waits in a loop starts no program for it
 export LC_ALL=C.UTF-8 # the scenarios read English text
 HUREN=$(realpath "${1:?usage: bash tests/e2e/x.sh BINARY}")
