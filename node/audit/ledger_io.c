@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "node/home/home_io.h"
+#include "proto/json/json_alloc.h"
 #include "proto/list.h"
 #include "proto/words.h"
 
@@ -111,7 +112,7 @@ read_file(struct ledger *l, char error[FILE_ERROR_CHARS])
     }
     for (char *at = (char *)bytes, *end; st == STATUS_OK && *at != '\0'; at = end) {
         end = at + strcspn(at, "\n");
-        json_t *o = json_loadb(at, (size_t)(end - at), JSON_REJECT_DUPLICATES, NULL);
+        json_t *o = json_alloc_loadb(at, (size_t)(end - at), JSON_REJECT_DUPLICATES, NULL);
         const char *id = json_string_value(json_object_get(o, "id"));
         if (id == NULL && end > at) { /* writing the ledger would lose what somebody noted */
             snprintf(error, FILE_ERROR_CHARS,
@@ -180,7 +181,7 @@ ledger_count(const struct ledger *l)
 json_t *
 ledger_at(const struct ledger *l, size_t i)
 {
-    return json_loads(l->lines[i].text, 0, NULL);
+    return json_alloc_loadb(l->lines[i].text, strlen(l->lines[i].text), 0, NULL);
 }
 
 enum status

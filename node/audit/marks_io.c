@@ -10,6 +10,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "proto/json/json_alloc.h"
+
 enum { DAY_S = 86400, PAUSE_MS = 50, TRIES = 20, NAME_CHARS = 64, FOLDER_CHARS = 2048 };
 
 struct marks {
@@ -160,7 +162,7 @@ marks_each(struct marks *m, void (*take)(void *ctx, const json_t *mark), void *c
     int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     m->file = fd < 0 ? NULL : fdopen(fd, "r+");
     while (m->file != NULL && (count = getline(&line, &room, m->file)) > 0) {
-        json_t *mark = json_loadb(line, (size_t)count, JSON_REJECT_DUPLICATES, NULL);
+        json_t *mark = json_alloc_loadb(line, (size_t)count, JSON_REJECT_DUPLICATES, NULL);
         if (mark == NULL || line[count - 1] != '\n') {
             json_decref(mark);
             break;

@@ -28,7 +28,7 @@ read_json(const char *home, const char *name)
     if (file_read_own(path, FILE_BYTES_MAX, &bytes, &count, error) != STATUS_OK) {
         return NULL;
     }
-    json_t *o = json_loadb((const char *)bytes, count, 0, NULL);
+    json_t *o = json_alloc_loadb((const char *)bytes, count, 0, NULL);
     free(bytes);
     return o;
 }

@@ -9,6 +9,7 @@
 #include "node/upgrade/entry.h"
 #include "node/upgrade/glance.h"
 #include "proto/bigend.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
@@ -131,7 +132,8 @@ sample_front(struct view answer, json_t **request, struct hash *seed, size_t *se
     uint8_t proof[VRF_PROOF_BYTES];
     const uint8_t *end = answer.count == 0 ? NULL : memchr(answer.bytes, '\n', answer.count);
     *sealed = end == NULL ? 0 : (size_t)(end - answer.bytes) + 1;
-    *request = json_loadb((const char *)answer.bytes, *sealed, JSON_REJECT_DUPLICATES, NULL);
+    *request =
+        json_alloc_loadb((const char *)answer.bytes, *sealed, JSON_REJECT_DUPLICATES, NULL);
     bool is = read_base64(*request, "proof", proof, sizeof proof) && seed_of(proof, seed);
     if (!is) {
         json_decref(*request);

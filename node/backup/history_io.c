@@ -10,6 +10,7 @@
 
 #include "node/home/home_io.h"
 #include "node/home/owner_io.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 
@@ -25,7 +26,7 @@ backup_history_read(const char *home, struct backup_history *out)
     json_t *o =
         home_io_path(home, HISTORY, path) == STATUS_OK &&
                 file_read_own(path, HISTORY_BYTES_MAX, &bytes, &count, error) == STATUS_OK
-            ? json_loadb((const char *)bytes, count, 0, NULL)
+            ? json_alloc_loadb((const char *)bytes, count, 0, NULL)
             : NULL;
     *out = (struct backup_history){.made_s = json_number(o, "made"),
                                    .own_disk = json_flag(o, "own_disk"),
@@ -50,7 +51,7 @@ backup_history_write(const char *home, const struct backup_history *h)
                           (json_int_t)h->scheduled_s, "target", h->target, "name", h->name,
                           "tried", (json_int_t)h->tried_s, "error", shown, "lost_from",
                           (json_int_t)h->lost_from_s, "restored", (json_int_t)h->restored_s);
-    char *text = json_dumps(o, JSON_INDENT(1));
+    char *text = json_alloc_dumps(o, JSON_INDENT(1), json_alloc_failures());
     if (text != NULL && home_io_path(home, HISTORY, path) == STATUS_OK &&
         file_write_own(path, text_view(text), 0600, 0, error) == STATUS_OK) {
         (void)owner_io_keep(home);

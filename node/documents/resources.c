@@ -89,7 +89,7 @@ resources_parse(struct view text, size_t *at, json_t **out, size_t *line)
     if (quoted == NULL) {
         return STATUS_NO_MEMORY;
     }
-    *out = json_loadb(quoted, count, JSON_REJECT_DUPLICATES, &wrong);
+    *out = json_alloc_loadb(quoted, count, JSON_REJECT_DUPLICATES, &wrong);
     free(quoted);
     if (*out != NULL) {
         return STATUS_OK;

@@ -9,6 +9,7 @@
 #include "node/charter/later.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/timer.h"
 #include "store/kv.h"
@@ -27,7 +28,7 @@ static void
 on_data(void *ctx, struct view json)
 {
     const struct later_run *run = ctx;
-    json_t *o = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    json_t *o = json_alloc_loadb((const char *)json.bytes, json.count, 0, NULL);
     const char *kind = json_string_value(json_object_get(o, "kind"));
     const char *result = json_string_value(json_object_get(o, "result"));
     const char *reason = json_string_value(json_object_get(o, "reason"));

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "node/figures/cache_io.h"
+#include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
 /* The layout is that of survey.c. */
@@ -78,7 +79,7 @@ overview_read(const char *home, const char *network, struct overview *out,
         return st;
     }
     if (st == STATUS_OK) {
-        out->memory = all = json_loadb(f.rest, f.rest_bytes, 0, NULL);
+        out->memory = all = json_alloc_loadb(f.rest, f.rest_bytes, 0, NULL);
         free(f.memory);
     }
     for (size_t i = 0; one == NULL && i < json_array_size(all); i++) {

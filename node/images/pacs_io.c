@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "proto/encoding/charset.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 
@@ -68,8 +69,8 @@ read_json(const uint8_t *body, size_t count)
     uint8_t *text = text_is_utf8(raw, NULL) ? NULL : malloc(3 * count);
     size_t size = 0;
     bool decoded = text != NULL && charset_decode_as(CHARSET_GB18030, raw, text, &size);
-    json_t *found = json_loadb(decoded ? (char *)text : (const char *)body,
-                               decoded ? size : count, 0, NULL);
+    json_t *found = json_alloc_loadb(decoded ? (char *)text : (const char *)body,
+                                     decoded ? size : count, 0, NULL);
     free(text);
     return found;
 }

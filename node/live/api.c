@@ -10,6 +10,7 @@
 #include "node/live/openapi.h"
 #include "node/live/problem.h"
 #include "node/live/ticket.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -135,9 +136,9 @@ orders(struct turn *t, const struct live_token *token, const json_t *args)
 static bool
 is_json_string(struct view body)
 {
-    json_t *o = text_begins(body, "\"")
-                    ? json_loadb((const char *)body.bytes, body.count, JSON_DECODE_ANY, NULL)
-                    : NULL;
+    json_t *o = text_begins(body, "\"") ? json_alloc_loadb((const char *)body.bytes, body.count,
+                                                           JSON_DECODE_ANY, NULL)
+                                        : NULL;
     bool is = o != NULL;
     json_decref(o);
     return is;

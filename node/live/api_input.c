@@ -8,6 +8,7 @@
 #include "node/live/departments.h"
 #include "node/live/problem.h"
 #include "proto/encoding/charset.h"
+#include "proto/json/json_alloc.h"
 #include "proto/text.h"
 
 /* ---- the body ---- */
@@ -32,7 +33,8 @@ parse(struct turn *t, struct view v)
 {
     char text[200];
     json_error_t wrong;
-    json_t *o = json_loadb((const char *)v.bytes, v.count, JSON_REJECT_DUPLICATES, &wrong);
+    json_t *o =
+        json_alloc_loadb((const char *)v.bytes, v.count, JSON_REJECT_DUPLICATES, &wrong);
     if (json_is_object(o)) {
         return o;
     }

@@ -80,8 +80,8 @@ static enum status
 take_run(struct control_input *in)
 {
     unsigned long failures = json_alloc_failures();
-    json_t *args =
-        json_loadb((const char *)in->args.bytes, in->args.count, JSON_REJECT_DUPLICATES, NULL);
+    json_t *args = json_alloc_loadb((const char *)in->args.bytes, in->args.count,
+                                    JSON_REJECT_DUPLICATES, NULL);
     if (!json_is_object(args)) {
         json_decref(args);
         return json_alloc_failures() != failures ? STATUS_NO_MEMORY : STATUS_MALFORMED;

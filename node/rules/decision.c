@@ -55,7 +55,7 @@ policy_json_parse(const char *json, size_t bytes, json_t **out, char *error, siz
         *out = NULL;
         return STATUS_MALFORMED;
     }
-    json_t *value = json_loadb(json, bytes, flags, &bad);
+    json_t *value = json_alloc_loadb(json, bytes, flags, &bad);
     bool no_copy = false;
     if (value == NULL && json_error_code(&bad) == json_error_numeric_overflow) {
         char *copy = malloc(bytes + 1);
@@ -63,7 +63,7 @@ policy_json_parse(const char *json, size_t bytes, json_t **out, char *error, siz
         if (copy != NULL) {
             memcpy(copy, json, bytes);
             blank_huge_numbers(copy, bytes);
-            value = json_loadb(copy, bytes, flags, &bad);
+            value = json_alloc_loadb(copy, bytes, flags, &bad);
             free(copy);
         }
     }

@@ -5,12 +5,14 @@
 #include <stdlib.h>
 
 static _Thread_local unsigned long failed;
+static _Thread_local enum { NOT_PARSING, PARSING, PARSE_FAILED } parse;
 
 static void *
 take(size_t size)
 {
-    void *p = malloc(size);
+    void *p = parse == PARSE_FAILED ? NULL : malloc(size);
     failed += p == NULL;
+    parse = parse == PARSING && p == NULL ? PARSE_FAILED : parse;
     return p;
 }
 
@@ -54,4 +56,14 @@ json_alloc_dumps(const json_t *value, size_t flags, unsigned long failures)
         text = NULL;
     }
     return text;
+}
+
+json_t *
+json_alloc_loadb(const char *text, size_t count, size_t flags, json_error_t *error)
+{
+    (void)json_alloc_failures();
+    parse = PARSING;
+    json_t *value = json_loadb(text, count, flags, error);
+    parse = NOT_PARSING;
+    return value;
 }

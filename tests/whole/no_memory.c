@@ -28,6 +28,7 @@
 #include "node/rules/pack/vectors.h"
 #include "proto/encoding/csv.h"
 #include "proto/frame.h"
+#include "proto/json/json_alloc.h"
 #include "proto/patient/identifier.h"
 #include "tests/whole/no_memory.h"
 /* tests/charter/fixture.h has a function of the same name. */
@@ -580,11 +581,29 @@ run_session(void)
     return st;
 }
 
+/* The text is longer than the buffer that jansson begins with. */
+static enum status
+run_json(void)
+{
+    static const char json[] =
+        "[1234567890123, \"a text that needs a second, larger buffer\"]";
+    json_t *o = json_alloc_loadb(json, sizeof json - 1, 0, NULL);
+    if (o == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    const json_int_t number = json_integer_value(json_array_get(o, 0));
+    give(&number, sizeof number);
+    give_text(json_string_value(json_array_get(o, 1)));
+    json_decref(o);
+    return STATUS_OK;
+}
+
 static void
 bytes_of_others_are_taken_whole_or_not_at_all(void **state)
 {
     (void)state;
     try_each("protobuf", run_report, STATUS_NO_MEMORY);
+    try_each("JSON", run_json, STATUS_NO_MEMORY);
     try_each("frames", run_frames, STATUS_NO_MEMORY);
     try_each("a call", run_control, STATUS_NO_MEMORY);
     try_each("session", run_session, STATUS_NO_MEMORY);

@@ -23,6 +23,7 @@
 #include "node/live/site.h"
 #include "node/live/standards/jwt.h"
 #include "node/tokens/token_io.h"
+#include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
 struct console {
@@ -170,7 +171,7 @@ read_clients(const char *path, char error[FILE_ERROR_CHARS])
     if (file_read(path, CLIENTS_BYTES_MAX, &bytes, &count, error) != STATUS_OK) {
         return NULL;
     }
-    json_t *o = json_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, &wrong);
+    json_t *o = json_alloc_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, &wrong);
     free(bytes);
     if (!jwt_clients_check(o, &issuer)) {
         snprintf(error, FILE_ERROR_CHARS,

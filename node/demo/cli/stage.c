@@ -13,6 +13,7 @@
 
 #include "node/commands/self.h"
 #include "node/net/control.h"
+#include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
 enum { WAIT_S = 180, PAUSE_NS = 100 * 1000 * 1000, ARGS_MAX = 48 };
@@ -162,7 +163,9 @@ stage_expect(struct stage *s, const char *text)
 static json_t *
 first_object(const struct stage *s)
 {
-    return s->said == NULL ? NULL : json_loads(s->said, JSON_DISABLE_EOF_CHECK, NULL);
+    return s->said == NULL
+               ? NULL
+               : json_alloc_loadb(s->said, strlen(s->said), JSON_DISABLE_EOF_CHECK, NULL);
 }
 
 json_t *

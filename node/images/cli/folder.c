@@ -16,6 +16,7 @@
 #include "node/images/dcmtk_io.h"
 #include "node/images/tally.h"
 #include "node/images/wording.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
@@ -37,14 +38,14 @@ take_data(void *ctx, struct view json)
 {
     struct part *p = ctx;
     json_decref(p->data);
-    p->data = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    p->data = json_alloc_loadb((const char *)json.bytes, json.count, 0, NULL);
 }
 
 static void
 take_note(void *ctx, struct view json)
 {
     struct part *p = ctx;
-    json_t *o = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    json_t *o = json_alloc_loadb((const char *)json.bytes, json.count, 0, NULL);
     p->passes = strcmp(json_text(o, "reason"), "images_no_study") == 0 ||
                 strcmp(json_text(o, "reason"), "images_broken") == 0;
     json_decref(o);

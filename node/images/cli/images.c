@@ -22,6 +22,7 @@
 #include "node/images/copy_io.h"
 #include "node/images/wording.h"
 #include "node/net/control.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -40,7 +41,7 @@ keep_object(void *ctx, struct view json)
 {
     json_t **out = ctx;
     json_decref(*out);
-    *out = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    *out = json_alloc_loadb((const char *)json.bytes, json.count, 0, NULL);
 }
 
 static void

@@ -13,6 +13,7 @@
 #include "crypto/tlog/origin.h"
 #include "node/images/copy_io.h"
 #include "node/images/tally.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 
@@ -58,7 +59,7 @@ take_object(void *ctx, struct view json)
 {
     struct answer *a = ctx;
     json_decref(a->object);
-    a->object = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    a->object = json_alloc_loadb((const char *)json.bytes, json.count, 0, NULL);
 }
 
 static void
@@ -66,7 +67,7 @@ take_note(void *ctx, struct view json)
 {
     static const char mark[] = "images_";
     struct answer *a = ctx;
-    json_t *o = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    json_t *o = json_alloc_loadb((const char *)json.bytes, json.count, 0, NULL);
     const char *reason = json_string_value(json_object_get(o, "reason"));
     if (reason != NULL && strncmp(reason, mark, sizeof mark - 1) == 0) {
         a->why = images_reason_find(reason + sizeof mark - 1);

@@ -16,6 +16,7 @@
 #include "node/charter/rights.h"
 #include "node/engine/parts.h"
 #include "node/lookup/daemon/stated.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
@@ -281,7 +282,7 @@ read_series(struct view raw, json_t **study)
 {
     json_t *list = raw.count > IMAGES_LIST_BYTES_MAX
                        ? NULL
-                       : json_loadb((const char *)raw.bytes, raw.count, 0, NULL);
+                       : json_alloc_loadb((const char *)raw.bytes, raw.count, 0, NULL);
     json_t *out = json_array(), *all = json_object_get(list, "series");
     for (size_t i = 0; i < json_array_size(all); i++) {
         const json_t *s = json_array_get(all, i);

@@ -10,6 +10,7 @@
 #include "node/import/cli/outcome.h"
 #include "node/import/print.h"
 #include "proto/civil.h"
+#include "proto/json/json_alloc.h"
 #include "proto/limits.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -213,7 +214,7 @@ take_data(void *ctx, struct view json)
 {
     struct importer *im = ctx;
     json_array_append_new(im->answers,
-                          json_loadb((const char *)json.bytes, json.count, 0, NULL));
+                          json_alloc_loadb((const char *)json.bytes, json.count, 0, NULL));
 }
 
 static void
@@ -340,7 +341,8 @@ print_outcome(struct importer *im, const struct waiting_report *w, enum record_o
     text_show(text_view(w->source), source, sizeof source);
     text_show(text_view(w->report_id), id, sizeof id);
     if (im->cli->json) {
-        json_t *o = w->json == NULL ? NULL : json_loads(w->json, 0, NULL);
+        json_t *o =
+            w->json == NULL ? NULL : json_alloc_loadb(w->json, strlen(w->json), 0, NULL);
         o = o == NULL ? json_object() : o;
         json_object_set_new(o, "outcome", json_string(record_outcome_name(outcome)));
         json_object_set_new(o, "reason", json_string(reason));

@@ -4,6 +4,7 @@
 
 #include "crypto/jws.h"
 #include "crypto/sha256.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
@@ -162,7 +163,7 @@ read_part(struct view part)
     uint8_t bytes[JWT_BYTES_MAX];
     size_t count;
     json_t *o = jws_decode(part, bytes, sizeof bytes, &count) == STATUS_OK
-                    ? json_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, NULL)
+                    ? json_alloc_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, NULL)
                     : NULL;
     if (!json_is_object(o)) {
         json_decref(o);

@@ -10,6 +10,7 @@
 #include "node/office/sheets.h"
 #include "node/table/workbook_io.h"
 #include "node/table/write_io.h"
+#include "proto/json/json_alloc.h"
 #include "proto/words.h"
 
 enum { FORMAT = 1, FILE_BYTES_MAX = 32 * 1024 * 1024 };
@@ -39,7 +40,7 @@ office_file_read(struct cli *cli, bool commission, int32_t month, unsigned file,
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? CLI_YES : cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    json_t *all = json_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, NULL);
+    json_t *all = json_alloc_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, NULL);
     free(bytes);
     if (json_number(all, "format") == FORMAT && json_is_object(json_object_get(all, "data"))) {
         *out = json_incref(json_object_get(all, "data"));

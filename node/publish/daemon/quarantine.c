@@ -13,6 +13,7 @@
 #include "node/publish/daemon/publishing.h"
 #include "node/status/daemon/counters.h"
 #include "proto/bigend.h"
+#include "proto/json/json_alloc.h"
 #include "proto/text.h"
 #include "proto/words.h"
 #include "store/kv.h"
@@ -211,7 +212,7 @@ begin_again(struct store_txn *txn)
     int64_t now_s = engine_now_ms() / 1000, next = 0;
     while (store_kv_next(txn, SPACE_QUARANTINE, home_network, name, &name, &value) ==
            STATUS_OK) {
-        json_t *o = json_loadb((const char *)value.bytes, value.count, 0, NULL);
+        json_t *o = json_alloc_loadb((const char *)value.bytes, value.count, 0, NULL);
         int64_t until = json_number(o, "until");
         until = until > now_s ? until : now_s + AGAIN_S;
         next = waits_for(o, "time") && (next == 0 || until < next) ? until : next;
@@ -224,7 +225,7 @@ begin_again(struct store_txn *txn)
 static bool
 is_due(const struct engine *e, struct view value)
 {
-    json_t *o = json_loadb((const char *)value.bytes, value.count, 0, NULL);
+    json_t *o = json_alloc_loadb((const char *)value.bytes, value.count, 0, NULL);
     bool due = waits_for(o, "patient") || waits_for(o, "rest") ||
                (waits_for(o, "time") && json_number(o, "until") <= engine_now_ms() / 1000);
     /* Earlier releases did not note the network; among several only the operator knows it. */
@@ -284,7 +285,7 @@ describe(const struct engine *e, struct store_txn *txn, const struct hash *hash,
     json_t *old = NULL;
     enum status st = store_kv_get(txn, SPACE_QUARANTINE, home_network, name, &before);
     if (st == STATUS_OK && json_flag(o, "hold")) {
-        o = old = json_loadb((const char *)before.bytes, before.count, 0, NULL);
+        o = old = json_alloc_loadb((const char *)before.bytes, before.count, 0, NULL);
         st = json_object_set_new(old, "hold", json_true()) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
     } else if (st == STATUS_NOT_FOUND) {
         st = change_room(e, txn, o, true);
@@ -307,7 +308,7 @@ drop(const struct engine *e, struct store_txn *txn, const struct hash *hash)
     struct view name = {hash->bytes, HASH_BYTES}, value;
     enum status st = store_kv_get(txn, SPACE_QUARANTINE, home_network, name, &value);
     if (st == STATUS_OK) {
-        json_t *o = json_loadb((const char *)value.bytes, value.count, 0, NULL);
+        json_t *o = json_alloc_loadb((const char *)value.bytes, value.count, 0, NULL);
         st = change_room(e, txn, o, false);
         json_decref(o);
     }
@@ -467,7 +468,7 @@ engine_quarantine_erase(struct engine *e, struct store_txn *txn,
         memcpy(hash.bytes, name.bytes, HASH_BYTES);
         memcpy(after, hash.bytes, HASH_BYTES);
         *after_bytes = HASH_BYTES;
-        json_t *o = json_loadb((const char *)value.bytes, value.count, 0, NULL);
+        json_t *o = json_alloc_loadb((const char *)value.bytes, value.count, 0, NULL);
         st = o == NULL ? STATUS_NO_MEMORY : erase_one(e, txn, key, x, &hash, o, &does);
         *count += does;
         json_decref(o);
@@ -493,7 +494,7 @@ send_record(struct store_txn *txn, const uint8_t key[KEY_BYTES], struct view nam
     if (st != STATUS_OK) {
         return st;
     }
-    json_t *o = json_loadb((const char *)value.bytes, value.count, 0, NULL);
+    json_t *o = json_alloc_loadb((const char *)value.bytes, value.count, 0, NULL);
     const char *file = json_string_value(json_object_get(o, "file"));
     to_hex(hash.bytes, label);
     (void)json_object_set_new(o, "id", json_string(label));

@@ -19,6 +19,7 @@
 #include "node/net/control.h"
 #include "node/status/cli/deliver.h"
 #include "node/status/cli/probe.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
@@ -34,7 +35,7 @@ read_known(const char *path)
     size_t count = 0;
     json_t *known = NULL;
     if (file_read(path, KNOWN_BYTES_MAX, &bytes, &count, error) == STATUS_OK) {
-        known = json_loadb((const char *)bytes, count, 0, NULL);
+        known = json_alloc_loadb((const char *)bytes, count, 0, NULL);
     }
     free(bytes);
     return json_is_object(known) ? known : json_object(); /* at worst it is sent again */
