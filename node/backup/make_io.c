@@ -81,10 +81,10 @@ copy_store(const char *home, const char *to, char *error)
         return st;
     }
     struct store_room room = {.used_bytes = 0};
-    (void)!store_room(store, &room);
+    st = store_room(store, &room); /* for the progress only */
     progress_step(_("copying the store"), room.used_bytes);
     progress_file(data);
-    st = store_copy(store, to);
+    st = st == STATUS_NO_MEMORY ? st : store_copy(store, to);
     store_close(store);
     if (st != STATUS_OK) {
         return backup_refuse(st, error, _("copy the store to %s: %s"), to, status_text(st));

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <zstd.h>
+#include <zstd_errors.h>
 
 #include "crypto/keys.h"
 #include "proto/bigend.h"
@@ -315,7 +316,8 @@ read_packed(struct bundle_reader *r, struct view raw, bundle_read_fn *each, void
     }
     size_t n = ZSTD_decompress(r->frames_of_packed, BUNDLE_PACKED_BYTES, raw.bytes, raw.count);
     if (ZSTD_isError(n)) {
-        return STATUS_MALFORMED;
+        return ZSTD_getErrorCode(n) == ZSTD_error_memory_allocation ? STATUS_NO_MEMORY
+                                                                    : STATUS_MALFORMED;
     }
     for (size_t at = 0; at < n;) {
         struct frame f;

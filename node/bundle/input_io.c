@@ -249,5 +249,6 @@ bundle_input_load(void *ctx, struct bundle_place place, struct frame *out)
     for (uint64_t i = place.chunk; st == STATUS_OK && i < in->chunks; i++) {
         st = read_chunk(in, i, take_frame, in);
     }
+    in->trouble = st == STATUS_NO_MEMORY ? ENOMEM : in->trouble; /* the file is not at fault */
     return st == STATUS_EXISTS ? STATUS_OK : STATUS_NOT_FOUND;
 }

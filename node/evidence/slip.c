@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <zstd.h>
+#include <zstd_errors.h>
 
 #include "crypto/base64.h"
 #include "crypto/keys.h"
@@ -213,10 +214,12 @@ make_record(const Hr__Slip *s, const struct origin *o, struct pb_arena *arena,
     st = plain == NULL ? STATUS_NO_MEMORY : st;
     if (st == STATUS_OK) {
         size_t n = ZSTD_decompress(plain, (size_t)size, s->report.data, s->report.len);
-        st = ZSTD_isError(n) ? STATUS_MALFORMED
-                             : record_seal_again((struct view){plain, n}, s->r.data, s->k.data,
-                                                 o->network, o->institution, record,
-                                                 record_bytes((size_t)size), &out->len);
+        st = ZSTD_getErrorCode(n) == ZSTD_error_memory_allocation ? STATUS_NO_MEMORY
+             : ZSTD_isError(n)
+                 ? STATUS_MALFORMED
+                 : record_seal_again((struct view){plain, n}, s->r.data, s->k.data, o->network,
+                                     o->institution, record, record_bytes((size_t)size),
+                                     &out->len);
         out->data = record;
         sodium_memzero(plain, (size_t)size);
     }

@@ -25,6 +25,8 @@ else
 fi
 python3 "$lib/memory.py" "$HUREN" "$library" "$work/net" "$work/runs" "$work/m.hl7" "${sample[@]}" ||
     fail "some failed allocation crashed, lost or halved something"
-# What `status` leaves out or takes for damage, nobody sees: it gets a larger sample.
-[ ${#sample[@]} = 0 ] || python3 "$lib/memory.py" "$HUREN" "$library" "$work/net" "$work/runs" "$work/m.hl7" \
-    --scenario status --every 7 --offset "${sample[3]}" || fail "status does not say that memory was short"
+# These get a larger sample: they once took want of memory for damage or for the end, or failed without a word.
+for larger in status:7 decide:1 exchange:13; do
+    [ ${#sample[@]} = 0 ] || python3 "$lib/memory.py" "$HUREN" "$library" "$work/net" "$work/runs" "$work/m.hl7" \
+        --scenario "${larger%:*}" --every "${larger#*:}" --offset "${sample[3]}" || fail "${larger%:*} does not say that memory was short"
+done

@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 enum { FRAMES_MAX = 64, BOOT_BYTES = 16384 };
@@ -27,7 +28,7 @@ static void (*next_free)(void *);
 
 static atomic_long armed; /* number of the allocation that fails; 0: none */
 static atomic_bool for_ever;
-static atomic_long made; /* allocations since it was armed */
+static atomic_long own_made, *made = &own_made; /* allocations since it was armed */
 static atomic_long failed;
 static atomic_long live;
 static char trace_path[512];
@@ -106,7 +107,7 @@ fails(void)
     if (at == 0 || spared) {
         return false;
     }
-    long n = atomic_fetch_add(&made, 1) + 1;
+    long n = atomic_fetch_add(made, 1) + 1;
     if (ways_fd >= 0) {
         spared = true;
         note_way();
@@ -258,7 +259,7 @@ nng_stream_dialer_dial(void *dialer, void *aio)
 void
 fail_alloc_arm(long n, bool forever)
 {
-    atomic_store(&made, 0);
+    atomic_store(made, 0);
     atomic_store(&failed, 0);
     atomic_store(&for_ever, forever);
     atomic_store(&armed, n);
@@ -298,6 +299,12 @@ begin(void)
         ways_fd = open(ways, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     }
     if (n != NULL || ways != NULL) {
+        /* A forked child counts on, or its N-th allocation would fail besides the parent's. */
+        made =
+            mmap(NULL, sizeof *made, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        if (made == MAP_FAILED) {
+            abort();
+        }
         fail_alloc_arm(n == NULL ? INT32_MAX : atol(n), n != NULL && strchr(n, '+') != NULL);
     }
 }

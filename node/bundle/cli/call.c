@@ -12,6 +12,7 @@
 #include "node/bundle/cli/bundle.h"
 #include "node/bundle/output_io.h"
 #include "node/commands/reasons.h"
+#include "proto/json/json_alloc.h"
 #include "proto/list.h"
 #include "proto/text.h"
 
@@ -24,7 +25,7 @@ take_data(void *ctx, struct view json)
 {
     struct bundle_answer *a = ctx;
     json_decref(a->data);
-    a->data = json_loadb((const char *)json.bytes, json.count, JSON_ALLOW_NUL, NULL);
+    a->data = json_alloc_loadb((const char *)json.bytes, json.count, JSON_ALLOW_NUL, NULL);
 }
 
 static void
@@ -32,7 +33,7 @@ take_note(void *ctx, struct view json)
 {
     struct bundle_answer *a = ctx;
     json_decref(a->note);
-    a->note = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    a->note = json_alloc_loadb((const char *)json.bytes, json.count, 0, NULL);
     snprintf(a->reason, sizeof a->reason, "%s", json_text(a->note, "reason"));
 }
 
@@ -46,6 +47,7 @@ take_blob(void *ctx, const char *name, struct view bytes)
         memcpy(b->bytes, bytes.count == 0 ? (const uint8_t *)"" : bytes.bytes, bytes.count);
         b->count = bytes.count;
     }
+    (void)json_alloc_lacks(b->bytes == NULL ? STATUS_NO_MEMORY : STATUS_OK);
 }
 
 int

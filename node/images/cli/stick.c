@@ -332,19 +332,23 @@ pack_wanted(struct packing *p, struct caller *caller, const char *folder, const 
 int
 images_pack(struct cli *cli, const char *folder, const char *network, const char *for_whom)
 {
-    char error[CONFIG_ERROR_CHARS];
+    char error[CONFIG_ERROR_CHARS] = "";
     struct config *config = NULL;
     struct bundle_answer t;
     struct caller *caller = caller_open(cli);
     if (caller == NULL || config_load(cli->home, &config, error, sizeof error) != STATUS_OK) {
         caller_close(caller);
-        return CLI_TROUBLE; /* the bundles told why */
+        return cli_error(cli, CLI_TROUBLE, "%s",
+                         error[0] != '\0' ? error : status_text(STATUS_NO_MEMORY));
     }
     int worst = ask(cli, caller, "images-wanted",
                     json_pack("{s:s}", "network", network == NULL ? "" : network),
                     (struct view){NULL, 0}, &t);
     const json_t *list = json_object_get(t.data, "list");
     struct packing p = {.cli = cli, .http = json_array_size(list) > 0 ? http_open() : NULL};
+    if (p.http == NULL && json_array_size(list) > 0) {
+        worst = cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
     p.archive = p.http == NULL ? NULL : images_connect(cli->home, config);
     for (size_t i = 0; p.http != NULL && i < json_array_size(list); i++) {
         p.wanted = json_array_get(list, i);

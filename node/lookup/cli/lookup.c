@@ -11,6 +11,7 @@
 #include "node/evidence/cli/slips.h"
 #include "node/lookup/answer/show.h"
 #include "node/net/call.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/limits.h"
 #include "proto/text.h"
@@ -37,6 +38,8 @@ sink_blob(void *ctx, const char *name, struct view bytes)
         s->answer_bytes = bytes.count;
         if (s->answer != NULL) {
             memcpy(s->answer, bytes.bytes, bytes.count);
+        } else { /* the exit code alone would say that there is no result */
+            (void)json_alloc_lacks(STATUS_NO_MEMORY);
         }
     } else if (strcmp(name, "evidence") == 0 && s->evidence != NULL) {
         s->written = write_or_say(s->cli, s->evidence, bytes, 0600, true) == CLI_YES;

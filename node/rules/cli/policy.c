@@ -72,10 +72,11 @@ answer_lines(struct cli *cli, FILE *in, const char *name, answer_line *answer,
         number++;
         bad += !answer(cli, set, line, bytes, number, context);
     }
+    const int why = errno;
     free(line);
     policy_set_free(set);
-    if (ferror(in)) {
-        return cli_error(cli, CLI_TROUBLE, "%s: %s", name, _(strerror(errno)));
+    if (!feof(in)) { /* getline sets no error flag if it lacks memory */
+        return cli_error(cli, CLI_TROUBLE, "%s: %s", name, _(strerror(why)));
     }
     if (ferror(cli->out)) {
         return cli_error(cli, CLI_TROUBLE, "answers could not be written");

@@ -238,7 +238,8 @@ class Backup(Scenario):
 
     def done(self, home, out):
         target = home + ".backup"
-        made = self.whole or "cannot write the output" in self.err  # that it was made could not be said
+        # It may be made, though that could not be said, or not be noted in the data directory.
+        made = self.whole or "cannot write the output" in self.err or "bytes, checked" in out
         code, again, err = run(home, "audit", "verify", *([target] if made else []))
         if code != 0:
             raise Wrong(f"after a backup that said it was done: {again} {err}")
