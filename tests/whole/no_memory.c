@@ -585,8 +585,7 @@ run_session(void)
 static enum status
 run_json(void)
 {
-    static const char json[] =
-        "[1234567890123, \"a text that needs a second, larger buffer\"]";
+    static const char json[] = "[1234567890123, \"a text that needs a second, larger buffer\"]";
     json_t *o = json_alloc_loadb(json, sizeof json - 1, 0, NULL);
     if (o == NULL) {
         return STATUS_NO_MEMORY;
