@@ -183,6 +183,10 @@ run_page() { # PAGE HOME
     said=$desk/said
     set +euE
     . ./page.sh </dev/null
+    if [ "$page" = hospital ]; then # the regulator's page counts from this log, and its node stops now
+        size=$("$HUREN" log checkpoint exch | sed -n 2p)
+        wait_status "$A/regulator" 60 "log['420581001/exch']['size'] >= $size"
+    fi
     for pid in "${started[@]}"; do kill "$pid" && wait "$pid"; done 2>/dev/null
     [ ! -d alliance ] || "$top/scripts/alliance.sh" down alliance
     exit $((failed > 0))
