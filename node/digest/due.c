@@ -62,7 +62,8 @@ digest_due_find(struct store_txn *txn, const char *network, const struct store_l
     if (st != STATUS_OK && !first) {
         return st;
     }
-    bool news = log->size > c.leaf + 1;
+    /* Results may stand between the end of the last digest and its own entry. */
+    bool news = log->size > c.to + 1;
     bool behind = log->size > c.to + DIGEST_TOKENS_MAX; /* the first ones of a large log */
     if (!first && !behind && (!news || clock->now_s < c.until_s + clock->every_s) &&
         hour_of(clock, clock->now_s) <= hour_of(clock, c.until_s)) {

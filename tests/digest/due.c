@@ -17,6 +17,7 @@ struct hospital {
     struct store *store;
     uint32_t log;
     int64_t oldest_s; /* of what no digest has yet; 0: there is nothing */
+    bool overtakes;   /* a result is written between finding a digest due and writing it */
 };
 
 static void
@@ -68,6 +69,10 @@ publish_digest(struct hospital *h, struct store_txn *t, int64_t now_s)
     OK(digest_due_find(t, network, &log, &clock, &due, &found));
     if (!found) {
         return false;
+    }
+    if (h->overtakes) {
+        publish_result(h, t, now_s);
+        OK(store_log_get(t, h->log, &log));
     }
     OK(digest_make(t, h->log, due.from, due.to, due.since_s, due.until_s, &made));
     const struct view entry = {made.entry, made.entry_count};
@@ -164,6 +169,26 @@ a_clock_that_goes_back_publishes_nothing_twice(void **state)
     close_hospital(&h);
 }
 
+static void
+a_result_that_overtakes_a_digest_is_in_the_next_one(void **state)
+{
+    struct hospital h;
+    struct store_txn *t;
+    struct digest_cover c;
+    (void)state;
+    open_hospital(&h);
+    OK(store_begin_write(h.store, STORE_PUBLISH, 4 << 20, &t));
+    h.overtakes = true;
+    assert_true(publish_digest(&h, t, BEGAN_S));
+    h.overtakes = false;
+    assert_true(publish_digest(&h, t, BEGAN_S + DIGEST_EVERY_S));
+    OK(digest_covered(t, network, text(origin), &c));
+    assert_int_equal(c.to, 2);
+    assert_false(publish_digest(&h, t, BEGAN_S + 2 * DIGEST_EVERY_S));
+    store_abort(t);
+    close_hospital(&h);
+}
+
 int
 main(void)
 {
@@ -171,6 +196,7 @@ main(void)
         cmocka_unit_test(a_result_is_in_a_digest_within_five_minutes_and_digests_stay_few),
         cmocka_unit_test(a_quiet_hospital_says_each_hour_that_there_is_nothing),
         cmocka_unit_test(a_clock_that_goes_back_publishes_nothing_twice),
+        cmocka_unit_test(a_result_that_overtakes_a_digest_is_in_the_next_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
