@@ -120,7 +120,8 @@ make_tally(struct cli *cli, struct caller *caller, const json_t *film, const cha
     if (json_object_get(film, "study") != NULL &&
         home_io_path(folder, ".manifest", path) == STATUS_OK) {
         code = fetch(cli, caller, tally_ask_manifest(film), path, &empty);
-        manifest = json_load_file(path, 0, NULL);
+        const unsigned long failures = json_alloc_failures();
+        manifest = json_alloc_checked(json_load_file(path, 0, NULL), failures);
         (void)unlink(path);
     }
     if (!tally_make(tally, film, manifest) && code == CLI_YES) {

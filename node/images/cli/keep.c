@@ -207,7 +207,8 @@ make_tally(struct keeping *k)
         json_object_get(k->film, "study") == NULL ? IMAGES_SHOWN : fetch(k, SIZE_MAX, &file);
     if (file != NULL) {
         rewind(file);
-        manifest = json_loadf(file, 0, NULL);
+        const unsigned long failures = json_alloc_failures();
+        manifest = json_alloc_checked(json_loadf(file, 0, NULL), failures);
         (void)fclose(file);
     }
     why =
