@@ -19,6 +19,9 @@ python3 "$lib/live.py" "$url" "$doctor" "$operator" "$his" "$(card 1)" "$work/ou
 # What was recognized on paper stands in the tables of an auditor.
 expect 0 --home "$A/h2" audit export "$work/tables" exch
 find "$work/tables/decisions" -name '*.gz' -exec zcat {} + | has ',paper,recognized,' || fail "no table has the report on paper"
+# In the order of the log: the calls gave one decision four outcomes, the twenty forms one, and the paper one.
+outcomes=$(find "$work/tables/entries" -name '*.gz' -exec zcat {} + | awk -F, '$6 == "outcome" { print $8 }' | uniq -c | awk '{ printf $1 }')
+[ "$outcomes" = 411 ] || fail "twenty forms, one entry: the decisions have these numbers of outcomes: $outcomes"
 # An operator sees what is held of a patient, and deletes it.
 page() { curl -s -b "$work/jar" -c "$work/jar" -H 'Accept-Language: en' "$@" >"$work/out"; }
 page -d "token=$operator" "$url/login"

@@ -91,17 +91,13 @@ c.request("GET", view + "/0", headers={"Cookie": cookie, "Accept-Language": "zh-
 packed = c.getresponse().read()
 check("a page is packed", len(packed) < len(page.encode()) / 2 and gzip.decompress(packed).decode() == page, (len(packed), len(page.encode())))
 decision = re.search('name=decision value="([^"]+)"', page)[1]
-time.sleep(2)  # what the look-up itself logs is there
-before = call(his, "status", {})[1]["networks"][0]["logs"]
+# live.sh counts the entries that these twenty forms leave in the log.
 threads = [threading.Thread(target=post, args=("/outcome",), kwargs=dict(
     view=view.split("/")[-1], decision=decision, what="repeated", code="NEG.EMERGENCY")) for _ in range(20)]
 for t in threads:
     t.start()
 for t in threads:
     t.join()
-after = call(his, "status", {})[1]["networks"][0]["logs"]
-size = lambda logs: sum(l["size"] for l in logs if l["own"] and "/exch/" in l["origin"])
-check("twenty forms, one entry", size(after) == size(before) + 1, (size(before), size(after)))
 # -- without an examination: the patient's page --
 r = post("/lookup", type="RI", number=card, items="")[2]
 page = ask("GET", r.headers["Location"], Cookie=cookie)[1]
