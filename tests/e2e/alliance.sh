@@ -23,7 +23,7 @@ expect 0 --home "$A/h1" import "$work/a.hl7"
 out_has "20 there already"
 # Public samples: foreign patients have no number that is known here, and what is
 # read is accounted for: nothing disappears.
-samples=${HUREN_SHARED:-../shared}/samples/hl7v2
+samples=$shared/samples/hl7v2
 if [ -d "$samples" ]; then
     for f in lab__cosyte__oru-r01-lab batch__cosyte__malformed-mid-batch oul28__ms__OUL-R24-01; do
         code=0

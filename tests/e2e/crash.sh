@@ -22,6 +22,6 @@ sample=(${HR_SCENARIO:+--scenario "$HR_SCENARIO"})
 [ "${HR_FAULTS:-}" = all ] || sample+=(--every "${HR_EVERY:-60}" --offset "$(sample_number)")
 python3 "$lib/faults.py" "$HUREN" "$work/net" "$work/runs" "$work/m.hl7" "${sample[@]}" ||
     fail "some fault lost, doubled or halved something"
-# A fault that once found a bug is tried at every commit.  Here LMDB does not get its exclusive lock.
+# Every sample has this fault: LMDB does not get its exclusive lock, which says nothing about the backup.
 python3 "$lib/faults.py" "$HUREN" "$work/net" "$work/runs" "$work/m.hl7" --scenario restore --only error=EIO fcntl 1 ||
     fail "a failed lock is taken for damage"

@@ -4,7 +4,7 @@
 # Method: their frozen data directories, which the shared folder has, run with the new program, and each value is compared.
 # Their ports are fixed (27481 to 27484), so each runs in a network namespace or, where none can be made, under a lock.
 . tests/e2e/lib/common.sh
-frozen=$(realpath -m "${HUREN_SHARED:-../shared}/compat")
+frozen=$(realpath -m "$shared/compat")
 [ -f "$frozen/check.sh" ] || { echo "SKIPPED: no frozen homes at $frozen: NOTHING THAT AN OLDER RELEASE STORED WAS OPENED"; exit 77; }
 apart=(unshare -rn sh -c 'ip link set lo up && exec "$@"' sh)
 "${apart[@]}" true 2>/dev/null || apart=(flock "$frozen/check.sh")

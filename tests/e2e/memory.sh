@@ -25,7 +25,7 @@ else
 fi
 python3 "$lib/memory.py" "$HUREN" "$library" "$work/net" "$work/runs" "$work/m.hl7" "${sample[@]}" ||
     fail "some failed allocation crashed, lost or halved something"
-# These get a larger sample: they once took want of memory for damage or for the end, or failed without a word.
+# These commands get a larger sample, because they could take a failed allocation for damage or for the end of input.
 for larger in status:7 decide:1 exchange:13; do
     [ ${#sample[@]} = 0 ] || python3 "$lib/memory.py" "$HUREN" "$library" "$work/net" "$work/runs" "$work/m.hl7" \
         --scenario "${larger%:*}" --every "${larger#*:}" --offset "${sample[3]}" || fail "${larger%:*} does not say that memory was short"

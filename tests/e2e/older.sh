@@ -4,7 +4,7 @@
 # find in --json what these releases gave.
 # Method: frozen homes and files of both releases, which the shared folder has.  No daemon runs.
 . tests/e2e/lib/common.sh
-frozen=$(realpath -m "${HUREN_SHARED:-../shared}/compat")
+frozen=$(realpath -m "$shared/compat")
 [ -d "$frozen" ] || { echo "SKIPPED: no frozen homes at $frozen: NOTHING OF AN OLDER RELEASE WAS READ"; exit 77; }
 for release in 84ed75c 6e2e3b35; do
     w=$work/$release

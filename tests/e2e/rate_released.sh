@@ -3,7 +3,7 @@
 # Goal: the form and form.sql count the logs of earlier releases by ordered item and visit, and agree.
 # Method: the frozen data directories; a third count from the exported decisions alone, without `offers`.
 . tests/e2e/lib/common.sh
-frozen=${HUREN_SHARED:-../shared}/compat
+frozen=$shared/compat
 [ -d "$frozen" ] || { echo "SKIPPED: no frozen releases at $frozen"; exit 77; }
 for release in 84ed75c 6e2e3b35 a1bb9545; do
     at=$work/$release
