@@ -273,9 +273,16 @@ killed() { # N ARGS...: at the N-th write, half of which is done if $how is torn
     TMPDIR=$work/tmp "$inject" "$fault" write "$1" "$work/hit" "$HUREN" "${@:2}" >>"$work/all" 2>>"$work/said" || true
     grep -q fired "$work/hit"
 }
+lines_in() { cat "$@" 2>/dev/null | wc -l || true; }
+# A line that one run prints is a write less in the next.  So the kill moves on only after a run that printed
+# nothing; otherwise it could pass the last write.
 leave_marks() { # COUNT ARGS...
-    local n=1
-    while [ "$(cat "$work"/tmp/*/marks 2>/dev/null | wc -l)" -lt "$1" ] && killed $n "${@:2}"; do n=$((n + 1)); done
+    local n=1 printed
+    while [ "$(lines_in "$work"/tmp/*/marks)" -lt "$1" ]; do
+        printed=$(lines_in "$work/all")
+        killed $n "${@:2}" || { fail "the audit ended before write $n, and left no marks"; return; }
+        [ "$(lines_in "$work/all")" -gt "$printed" ] || n=$((n + 1))
+    done
 }
 goes_on() { # LOGS STEP ARGS...: killed one write later each time, and then at random up to STEP writes later
     local n how
