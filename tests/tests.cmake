@@ -6,10 +6,11 @@ add_custom_target(quick)
 add_dependencies(quick huren sim large_pages)
 
 # hr_add_test(NAME quick|change|full COMMAND...): every test has one tier as its label, runs at the top of the tree, and
-# skips by exit code 77.
+# skips by exit code 77.  The developer's language and data directory do not reach it.
 function(hr_add_test name tier)
     add_test(NAME ${name} COMMAND ${ARGN} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} COMMAND_EXPAND_LISTS)
-    set_tests_properties(${name} PROPERTIES LABELS ${tier} TIMEOUT 900 SKIP_RETURN_CODE 77)
+    set_tests_properties(${name} PROPERTIES LABELS ${tier} TIMEOUT 900 SKIP_RETURN_CODE 77
+                         ENVIRONMENT_MODIFICATION "LC_ALL=set:C.UTF-8;HUREN_HOME=unset:")
 endfunction()
 
 # Allocations that fail on purpose: for test_whole_no_memory, and for the binary by LD_PRELOAD.

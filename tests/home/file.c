@@ -245,5 +245,6 @@ main(void)
         cmocka_unit_test(test_a_draft_has_its_name_only_when_it_is_kept),
         cmocka_unit_test(test_a_passphrase_is_one_line_that_others_cannot_read),
     };
+    (void)umask(022); /* the tests compare modes */
     return cmocka_run_group_tests(tests, setup, teardown);
 }
