@@ -7,6 +7,9 @@
 # Method: Debian's mllp_send, and plain sockets (lib/mllp.py).  HR_FAULTS=all (scripts/faults.sh
 # kill): 200 kills, else 10; HR_KILLS says otherwise.
 . tests/e2e/lib/common.sh
+# The node listens on all addresses below.  npm fills its cache first, while it can reach its registry.
+[ -n "${HR_OWN_NETWORK:-}" ] || programs_of_others || true
+. "$lib/own_network.sh"
 kills=10
 [ "${HR_FAULTS:-}" = all ] && kills=200
 HR_MLLP=yes up 2

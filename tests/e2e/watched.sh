@@ -4,6 +4,7 @@
 # and who helps by telephone reads what is wrong beside what mends it.
 # Method: a real node with pages and TLS, asked by curl; Prometheus' own promtool reads the figures, if it is there.
 . tests/e2e/lib/common.sh
+. "$lib/own_network.sh"
 HR_HTTP=yes up 2
 wait_status "$A/h1" 30 "s['listen']['http']"
 url=$("$HUREN" --home "$A/h1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
@@ -49,7 +50,7 @@ expect 1 --home "$A/h1" doctor # the alliance of a test is on loopback
 out_has "which is this machine alone"
 
 # From elsewhere a token is needed, which needs a certificate here; a renewed one is read at once.
-ours=$(ip -4 -o addr show scope global 2>/dev/null | awk '{sub("/.*", "", $4); print $4; exit}')
+ours=${HR_OWN_NETWORK:+192.0.2.1}
 certificate() { # DAYS
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days "$1" -subj "/CN=$1" \
         -keyout "$work/key.new" -out "$work/pem.new" 2>/dev/null
@@ -72,11 +73,14 @@ for _ in $(seq 100); do [[ $(shown) == *"= 400" ]] && break; sleep 0.2; done
 [[ $(shown) == *"= 400" ]] || fail "a renewed certificate is not read: $(shown)"
 expect 0 --home "$A/h1" todo
 if [ -n "$ours" ]; then
+    ip addr add "$ours/32" dev lo
     sed -i "s|^http: .*|http: $ours:$port|" "$A/h1/config.yaml"
     url=https://$ours:$port
     for _ in $(seq 100); do curl -sk -o /dev/null "$url/healthz" && break; sleep 0.2; done
     asked 403 /metrics
     asked 200 /metrics -H "Authorization: Bearer $("$HUREN" --home "$A/h1" token new --role operator 2>/dev/null)"
+else
+    echo "SKIPPED: no network namespace: NO REQUEST CAME FROM ANOTHER ADDRESS"
 fi
 
 # A node that cannot work says so, and what is missing.

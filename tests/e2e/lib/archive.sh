@@ -1,10 +1,7 @@
 # shellcheck shell=bash
 # Shared by the scenarios with images: archives (Orthanc), and synthetic studies in them.
 # Orthanc and dcmtk's servers cannot be told to listen on loopback only, so a scenario gets a network that has nothing else.
-if [ -z "${HR_OWN_NETWORK:-}" ] && unshare -rnm ip link set lo up 2>/dev/null; then
-    rm -rf "$work"
-    HR_OWN_NETWORK=1 exec unshare -rnm bash -c 'ip link set lo up && exec bash "$@"' - "$0" "$HUREN"
-fi
+. "$lib/own_network.sh"
 free_port() { python3 -S -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'; }
 same_pixels() { cmp -s <(djpeg "$1") <(djpeg "$2"); } # JPEG JPEG
 ask=(curl -skf -u "archive:secretPASSWORD")

@@ -15,8 +15,9 @@ import json, os, subprocess, sys, time
 SIZES = (1366, 768), (375, 812)
 LIMIT_BYTES = 20 * 1024
 PATIENCE_S = 120
-# It calls nobody but the node.
-QUIET = "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic"
+# Chromium calls its maker's services in spite of the switches that disable them, so only loopback resolves.
+QUIET = ("--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic",
+         "--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost")
 # What a page must not have, with all that can be unfolded, as JavaScript: a list of complaints.
 LOOK = """document.querySelectorAll('details').forEach(e => e.open = true), [
  ...(document.documentElement.scrollWidth > innerWidth ? ['scrolls sideways'] : []),
