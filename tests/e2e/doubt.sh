@@ -96,7 +96,9 @@ expect 1 --home "$A/h1" doubt "$(decision h1 2)" value
 err_has "a result of this hospital itself"
 
 # -- nobody else learns it ------------------------------------------------------------------------------
-for h in h1 h3; do
+for h in h1 h3; do wait_signed $h; done
+for h in h1 h3; do # a running node could give the other a receipt for more than it has handed over
+    "$PWD/scripts/alliance.sh" stop "$A/$h"
     expect 0 --home "$A/$h" log tiles exch "$work/$h"
 done
 expect 0 --home "$A/regulator" audit reconcile "$work/h1" "$work/h3" # both logs say the same

@@ -58,7 +58,7 @@ json "its head is the one that counts" "[(l['head'], l['cosigned_size'], l['froz
 scripts/alliance.sh start "$A/authority"
 wait_status "$A/authority" 60 "$frozen" # with what it had missed of the undisputed part
 # It stands in the audit trails, with both heads.
-wait_status "$A/h2" 60 "log['h2/exch']['head'] == log['h2/exch']['size']" # only what is signed is exported
+wait_signed h2
 expect 0 --home "$A/h2" log tiles exch "$work/exch"
 grep -rqa "$pub" "$work/exch" || fail "no Fork entry in the exchange log of h2"
 

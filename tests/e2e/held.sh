@@ -37,6 +37,7 @@ for n in "2 LAB.K" "3 LAB.K" "4 LAB.HIVAB" "5 LAB.K" "2 CT.CHEST.PLAIN"; do
 done
 # Nothing of it lies at h2: neither records nor keys are replicated.
 refused() { # how many entries of h1's exch log are refusals with reason 6
+    wait_signed h1
     expect 0 --home "$A/h1" log tiles exch "$work/tiles"
     python3 - "$work/tiles" <<'PY'
 import os, sys

@@ -70,6 +70,7 @@ expect 0 --home "$A/h2" log vkey exch
 exch=$(cat "$work/out")
 case $exch in "$NET/h2/exch/"????????+*) ;; *) fail "the exch vkey: $exch" ;; esac
 mapfile -t witnesses < <(keys witness 4 h1 regulator)
+wait_signed h2
 expect 0 --home "$A/h2" log tiles exch "$work/exch"
 mkdir "$work/asked"
 ENTRIES=$work/asked holds tiles "$work/exch" "$exch" "${witnesses[@]}"

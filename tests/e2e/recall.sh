@@ -205,5 +205,6 @@ stop h3
 expect 0 --home "$A/h3" recall overdue # without a daemon, and of its own log alone
 out_has "exchange logs: 1"
 # The note, and every patient, stay out of the log and of what is printed.
+wait_signed h3
 expect 0 --home "$A/h3" log tiles exch "$work/tiles"
 ! grep -rqF -e "the doctor's words" -e -4711 -e "$(card 0)" -e "$(card 3)" "$work/tiles" "$A"/h*/serve.log || fail "a log shows a note or a patient"

@@ -71,7 +71,7 @@ grep -v "! .*CORRECTED" "$work/out" | grep -q "4\.10" && fail "the corrected val
 expect 0 --home "$A/h3" audit verify
 
 # -- and the auditor does not ask h1 for an answer that it never gave --------------------------------------
-for h in h1 h3; do expect 0 --home "$A/$h" log tiles exch "$work/logs/$h"; done
+for h in h1 h3; do wait_signed $h; expect 0 --home "$A/$h" log tiles exch "$work/logs/$h"; done
 "$HUREN" --home "$A/regulator" --json audit reconcile "$work/logs" --skew 0 >"$work/out" 2>"$work/err" || true
 grep -q '"summary"' "$work/out" || fail "the logs were not compared: $(head -c 500 "$work/err")"
 ! grep -q '"unanswered"' "$work/out" || fail "an honest hospital is blamed: $(head -c 500 "$work/out")"

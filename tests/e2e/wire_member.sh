@@ -114,6 +114,7 @@ attack leaves h1 "$NET/h2/pub" 20
 [ "$(entries "$A/h1")" = "$before" ] || fail "questions about leaves that are not ours are logged"
 attack leaves h1 "$NET/h1/pub" 3
 [ "$(entries "$A/h1")" = $((before + 3)) ] || fail "questions about our own leaves are not logged"
+wait_signed h1
 expect 0 --home "$A/h1" log tiles exch "$work/exch"
 ! grep -rqaF "$words" "$work/exch" || fail "the exchange log of h1 says: $words"
 
