@@ -63,7 +63,7 @@ def clerks_pages():
 
 def expiry_and_use():
     used, unused = node.token("doctor", "--expires", "90d"), node.token("integration")
-    began = int(time.time())
+    began = int(time.clock_gettime(5))  # CLOCK_REALTIME_COARSE, as time(2) in the node: it lags time.time() by a tick
     api("lookup", used["token"])(1)
     listed = wait_for("the use is listed", lambda: (rows := {t["id"]: t for t in node.run("token", "list")})[used["id"]]["used"] and rows)
     one, other = listed[used["id"]], listed[unused["id"]]
