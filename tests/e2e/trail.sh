@@ -128,7 +128,7 @@ now=$(TZ=UTC-8 date +%Y%m%d%H%M%S)
 messages 3 1 --tag B --days 1 >>"$work/b.hl7" # was taken before the decision
 expect 0 --home "$A/h2" import "$work/b.hl7"
 expect 0 --home "$A/h2" outcome "$late" repeated --code NEG.EMERGENCY
-wait_signed h2
+wait_signed h2 30
 expect 0 --home "$A/h2" log tiles exch "$work/again"
 repeated=$(python3 - "$work/again" <<'END'
 import glob, sys

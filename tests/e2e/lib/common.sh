@@ -166,8 +166,8 @@ sys.exit(1)' "$@" && return 0
 wait_index() { # HOME h SIZE BY
     wait_status "$1" 90 "log['$2/pub']['size'] >= $3 and log['$2/pub']['cosigned_size'] >= $3 and log['$2/pub']['cosigned_by'] >= $4"
 }
-wait_signed() { # h: until its exchange log is signed to the end; `log tiles` exports no more than that
-    wait_status "$A/$1" 60 "any(l['origin'] == n['exch'] and l['head'] == l['size'] for l in n['logs'])"
+wait_signed() { # h [SECONDS]: until its exchange log is signed to the end; `log tiles` exports no more than that
+    wait_status "$A/$1" "${2:-60}" "any(l['origin'] == n['exch'] and l['head'] == l['size'] for l in n['logs'])"
 }
 wait_same() { # HOME h: until a home has all that h has published, cosigned
     wait_index "$1" "$2" "$("$HUREN" --home "$A/$2" --json status | python3 -S -c '
