@@ -20,8 +20,12 @@ python3 "$lib/live.py" "$url" "$doctor" "$operator" "$his" "$(card 1)" "$work/ou
 expect 0 --home "$A/h2" audit export "$work/tables" exch
 find "$work/tables/decisions" -name '*.gz' -exec zcat {} + | has ',paper,recognized,' || fail "no table has the report on paper"
 # In the order of the log: the calls gave one decision four outcomes, the twenty forms one, and the paper one.
-outcomes=$(find "$work/tables/entries" -name '*.gz' -exec zcat {} + | awk -F, '$6 == "outcome" { print $8 }' | uniq -c | awk '{ printf $1 }')
+find "$work/tables/entries" -name '*.gz' -exec zcat {} + >"$work/entries.csv"
+outcomes=$(awk -F, '$6 == "outcome" { print $8 }' "$work/entries.csv" | uniq -c | awk '{ printf $1 }')
 [ "$outcomes" = 411 ] || fail "twenty forms, one entry: the decisions have these numbers of outcomes: $outcomes"
+# The forms logged nothing else: their outcome, the fifth, stands between its decision and the next look-up.
+around=$(awk -F, 'n == 5 { print before, $6; exit } $6 == "outcome" && ++n == 5 { next } { before = $6 }' "$work/entries.csv")
+[ "$around" = "decided asked" ] || fail "twenty forms, one entry: its neighbours in the log are: $around"
 # An operator sees what is held of a patient, and deletes it.
 page() { curl -s -b "$work/jar" -c "$work/jar" -H 'Accept-Language: en' "$@" >"$work/out"; }
 page -d "token=$operator" "$url/login"
