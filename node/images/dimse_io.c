@@ -108,12 +108,18 @@ dimse_echo(const struct dimse_peer *p, struct http *h)
     return run(h, &c, NULL, 0, "Echo Response (Success");
 }
 
+/* dcmqrscp 3.6.7 can give the instances of two concurrent associations the same file name.  It
+ * then loses one of them, or corrupts its index. */
 enum images_reason
 dimse_store(const struct dimse_peer *p, struct http *h, const int files[], size_t count)
 {
+    static pthread_mutex_t association = PTHREAD_MUTEX_INITIALIZER;
     struct dcmtk_command c = {0};
     begin(&c, "dcmsend -nh -nuc", p);
-    return run(h, &c, files, count, "");
+    pthread_mutex_lock(&association);
+    enum images_reason why = run(h, &c, files, count, "");
+    pthread_mutex_unlock(&association);
+    return why;
 }
 
 static void

@@ -33,7 +33,7 @@ enum images_reason dimse_retrieve(const struct dimse_peer *p, struct http *h, co
                                   const char *series, const char *instance, json_t *wanted,
                                   int cache);
 
-/* Send files.  Only a query proves that they were stored. */
+/* Send files, in one association at a time.  Only a query proves that they were stored. */
 enum images_reason dimse_store(const struct dimse_peer *p, struct http *h, const int files[],
                                size_t count);
 
