@@ -1,6 +1,7 @@
 #define _GNU_SOURCE /* pipe2, vasprintf */
 #include "node/images/dcmtk_io.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <spawn.h>
 #include <stdarg.h>
@@ -11,6 +12,7 @@
 #include <unistd.h>
 
 #include "node/images/dicom.h"
+#include "proto/json/json_alloc.h"
 #include "proto/list.h"
 
 enum { FIRST = 3, ABOVE = 100 }; /* the numbers that files get in a program */
@@ -28,24 +30,28 @@ start(char *const argv[], const int fds[], size_t fd_count, bool log, int *from,
         return false;
     }
     posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-    if (log) {
-        posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO);
-    } else {
-        posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+    int error = posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
+    if (error == 0) {
+        error = log ? posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO)
+                    : posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null",
+                                                       O_WRONLY, 0);
     }
     for (size_t i = 0; i < fd_count; i++) {
         moved[i] = fcntl(fds[i], F_DUPFD_CLOEXEC, ABOVE);
-        posix_spawn_file_actions_adddup2(&actions, moved[i], FIRST + (int)i);
+        error = error != 0
+                    ? error
+                    : posix_spawn_file_actions_adddup2(&actions, moved[i], FIRST + (int)i);
     }
-    bool began = posix_spawnp(pid, argv[0], &actions, NULL, argv, environment) == 0;
+    /* Without an action the program would write patient data to this process's own output. */
+    error = error != 0 ? error : posix_spawnp(pid, argv[0], &actions, NULL, argv, environment);
+    (void)json_alloc_lacks(error == ENOMEM ? STATUS_NO_MEMORY : STATUS_OK);
     posix_spawn_file_actions_destroy(&actions);
     for (size_t i = 0; i < fd_count; i++) {
         (void)close(moved[i]);
     }
     (void)close(ends[1]);
     *from = ends[0];
-    return began;
+    return error == 0;
 }
 
 void
@@ -61,7 +67,7 @@ dcmtk_add(struct dcmtk_command *c, const char *format, ...)
         c->argv[c->count] = NULL;
     } else {
         free(made ? word : NULL);
-        c->failed = true;
+        c->failed = json_alloc_lacks(STATUS_NO_MEMORY);
     }
 }
 
@@ -112,6 +118,7 @@ dcmtk_run(struct dcmtk_command *c, const int fds[], size_t fd_count, struct dcmt
     if (out->bytes != NULL) {
         out->bytes[out->count] = 0;
     }
+    (void)json_alloc_lacks(kept ? STATUS_OK : STATUS_NO_MEMORY);
     free(none.bytes);
     dcmtk_free(c);
     bool ended = began && waitpid(pid, &status, 0) == pid && WIFEXITED(status);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 
 enum { ITEMS_MAX = 500000 };
@@ -35,8 +36,11 @@ tally_make(struct tally *p, const json_t *film, json_t *manifest)
         total += items_of(p, json_array_get(p->series, i));
     }
     if (total == 0 || total > ITEMS_MAX ||
-        (p->counted && total != (size_t)json_number(study, "instances")) ||
-        (p->at = calloc(total, sizeof *p->at)) == NULL) {
+        (p->counted && total != (size_t)json_number(study, "instances"))) {
+        return false;
+    }
+    if ((p->at = calloc(total, sizeof *p->at)) == NULL) {
+        (void)json_alloc_lacks(STATUS_NO_MEMORY);
         return false;
     }
     for (size_t i = 0; i < json_array_size(p->series); i++) {

@@ -233,9 +233,11 @@ line_open(struct line *l, const char *path)
         return st;
     }
     snprintf(text, sizeof text, "%d", FORMAT_CONTROL);
-    if (put(l, CONTROL_VERSION, text_view(text)) == STATUS_OK) {
-        (void)flush(l); /* read_first tells if it fails */
+    st = put(l, CONTROL_VERSION, text_view(text));
+    if (st != STATUS_OK) {
+        return st;
     }
+    (void)flush(l); /* read_first tells if it fails */
     st = read_first(l, &kind, text);
     if (st != STATUS_IO) {
         int version = kind == CONTROL_VERSION ? atoi(text) : 0;
@@ -248,8 +250,8 @@ line_open(struct line *l, const char *path)
     frame_queue_free(&l->queue);
     st = control_dial(path, &l->fd);
     if (st == STATUS_OK) {
-        (void)put_call(l, &none, text_view("{\"lang\":\"en\"}"));
-        st = read_first(l, &kind, text);
+        st = put_call(l, &none, text_view("{\"lang\":\"en\"}"));
+        st = st == STATUS_NO_MEMORY ? st : read_first(l, &kind, text);
         hang_up(l);
     }
     if (st != STATUS_OK) {

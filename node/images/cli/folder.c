@@ -18,6 +18,7 @@
 #include "node/images/wording.h"
 #include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
+#include "proto/limits.h"
 #include "proto/words.h"
 
 enum { TRIES = 40, AGAIN_MS = 250 };
@@ -109,6 +110,30 @@ say_progress(struct cli *cli, size_t done, size_t total)
     }
 }
 
+/* After a failed allocation, a list or a count proves nothing about the study or the folder.
+ * The command then only returns CLI_TROUBLE, and commands/cli.c reports the cause. */
+static bool
+lacked_memory(const struct cli *cli)
+{
+    return json_alloc_failures() != cli->alloc_failures;
+}
+
+static json_t *
+read_manifest(const char *path)
+{
+    char error[FILE_ERROR_CHARS];
+    uint8_t *bytes;
+    size_t count;
+    enum status st = file_read(path, IMPORT_FILE_BYTES_MAX, &bytes, &count, error);
+    if (st != STATUS_OK) {
+        (void)json_alloc_lacks(st);
+        return NULL;
+    }
+    json_t *manifest = json_alloc_loadb((const char *)bytes, count, 0, NULL);
+    free(bytes);
+    return manifest;
+}
+
 static int
 make_tally(struct cli *cli, struct caller *caller, const json_t *film, const char *folder,
            struct tally *tally)
@@ -120,12 +145,14 @@ make_tally(struct cli *cli, struct caller *caller, const json_t *film, const cha
     if (json_object_get(film, "study") != NULL &&
         home_io_path(folder, ".manifest", path) == STATUS_OK) {
         code = fetch(cli, caller, tally_ask_manifest(film), path, &empty);
-        const unsigned long failures = json_alloc_failures();
-        manifest = json_alloc_checked(json_load_file(path, 0, NULL), failures);
+        manifest = read_manifest(path);
         (void)unlink(path);
     }
     if (!tally_make(tally, film, manifest) && code == CLI_YES) {
-        code = cli_error(cli, CLI_TROUBLE, "the study changed while it was listed: try again");
+        code = lacked_memory(cli)
+                   ? CLI_TROUBLE
+                   : cli_error(cli, CLI_TROUBLE,
+                               "the study changed while it was listed: try again");
     }
     json_decref(manifest);
     return code;
@@ -174,6 +201,9 @@ fetch_all(struct cli *cli, struct caller *caller, const json_t *film, const char
         }
     }
     long strangers = code == CLI_YES ? count_files(tally, inside) : 0;
+    if (lacked_memory(cli)) {
+        return CLI_TROUBLE;
+    }
     if (strangers != 0) {
         return strangers < 0 ? cli_error(cli, CLI_TROUBLE,
                                          "copying needs the programs of dcmtk: install them")
@@ -235,6 +265,9 @@ finish(struct cli *cli, const struct tally *tally, const char *folder)
         return cli_error(cli, CLI_TROUBLE, "%s: %s", folder, text);
     }
     size_t listed = list_files(folder);
+    if (lacked_memory(cli)) {
+        return CLI_TROUBLE;
+    }
     if (listed < count) {
         return cli_error(cli, CLI_NO,
                          "%s has all %zu files, but its DICOMDIR lists only %zu: import the "
@@ -258,16 +291,20 @@ images_folder(struct cli *cli, json_t *args, const char *folder)
         .ctx = &p, .data = take_data, .note = take_note, .blob = take_blob};
     const struct call call = {.command = "images", .args = args};
     struct tally tally = {0};
+    if (caller == NULL) {
+        json_decref(args);
+        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
     /* dcmtk would read a name that begins so as an option. */
     snprintf(base, sizeof base, "%s%s", strchr("+-@", folder[0]) != NULL ? "./" : "", folder);
-    int code = caller == NULL || home_io_path(base, "DICOM", inside) != STATUS_OK ||
+    int code = home_io_path(base, "DICOM", inside) != STATUS_OK ||
                        (mkdir(folder, 0700) != 0 && errno != EEXIST) ||
                        (mkdir(inside, 0700) != 0 && errno != EEXIST)
                    ? cli_error(cli, CLI_TROUBLE, "make %s: %s", inside, strerror(errno))
                    : caller_run(caller, &call, &sink);
     code = code == CLI_YES ? make_tally(cli, caller, p.data, base, &tally) : code;
     code = code == CLI_YES ? fetch_all(cli, caller, p.data, inside, &tally) : code;
-    if (code == CLI_YES || tally_confirmed(&tally) > 0) {
+    if (!lacked_memory(cli) && (code == CLI_YES || tally_confirmed(&tally) > 0)) {
         int ended = finish(cli, &tally, base);
         code = code == CLI_YES ? ended : code;
     }
