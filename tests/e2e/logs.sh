@@ -135,10 +135,20 @@ messages 600 1 --tag M >"$work/m.hl7"
 expect 0 --home "$A/h1" import "$work/m.hl7"
 wait_status "$A/h1" 20 "log['h1/pub']['head'] == 518"
 expect 0 --home "$A/h1" log tiles pub "$work/tiles"
+err_lines 0
 OTHERS=1 holds tiles "$work/tiles" "$vkey"
 cp "$work/tiles/checkpoint.cosigned" "$work/tiles/checkpoint"
 OTHERS=1 holds tiles "$work/tiles" "$vkey" "${of_h1[@]}"
 [ "$(cut -d' ' -f1,2 "$work/out")" = "517 2" ] || fail "the cosigned head: $(cat "$work/out")"
+# Without its daemon, h2 hears no witness and cannot sign.  The export counts the entries that it leaves out.
+try --home "$A/h2" lookup --patient "RI:$(card 1)" --item LAB.K
+expect 0 --home "$A/h2" --json status
+later=$(python3 -S -c '
+import json, sys
+n = json.load(sys.stdin)["networks"][0]
+print(*[l["size"] - l["head"] for l in n["logs"] if l["origin"] == n["exch"]])' <"$work/out")
+expect 0 --home "$A/h2" log tiles exch "$work/cut"
+err_has "lacks $later newer entries"
 
 # Nothing of the patient stands in either log.
 for secret in "$(card 516)" "$(card 0)" 欧阳; do

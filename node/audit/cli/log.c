@@ -12,6 +12,7 @@
 #include "node/home/file_io.h"
 #include "node/home/home_io.h"
 #include "node/net/call.h"
+#include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
@@ -19,6 +20,7 @@ struct tiles_sink {
     struct cli *cli;
     const char *folder;
     uint64_t files;
+    long long left_out; /* entries after the newest checkpoint */
     int exit_code;
 };
 
@@ -80,6 +82,18 @@ tiles_blob(void *ctx, const char *name, struct view bytes)
         s->exit_code = cli_error(s->cli, CLI_TROUBLE, "%s", error);
     }
     s->files++;
+}
+
+static void
+tiles_data(void *ctx, struct view json)
+{
+    struct tiles_sink *s = ctx;
+    json_t *o = json_alloc_loadb((const char *)json.bytes, json.count, 0, NULL);
+    if (o == NULL) {
+        s->exit_code = cli_error(s->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
+    s->left_out = json_number(o, "unsigned");
+    json_decref(o);
 }
 
 /* ---- log fork ---- */
@@ -162,11 +176,17 @@ write_tiles(struct cli *cli, const char *folder, const struct call *call)
     if (home_io_is_home(folder)) {
         return cli_error(cli, CLI_TROUBLE, "%s is a home: choose an empty folder", folder);
     }
-    struct call_sink sink = {.ctx = &s, .blob = tiles_blob};
+    struct call_sink sink = {.ctx = &s, .data = tiles_data, .blob = tiles_blob};
     int exit_code = call_run_sink(cli, call, &sink);
     exit_code = s.exit_code != 0 ? s.exit_code : exit_code;
     if (exit_code == CLI_YES) {
         cli_print(cli, "%lld files in %s\n", (long long)s.files, folder);
+    }
+    if (exit_code == CLI_YES && s.left_out > 0) {
+        cli_error(cli, CLI_YES,
+                  "the export lacks %lld newer entries that are not signed yet: export again "
+                  "later, or see huren status",
+                  s.left_out);
     }
     return exit_code;
 }

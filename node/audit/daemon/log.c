@@ -324,6 +324,10 @@ answer(const struct network *n, struct store_txn *txn, const char *what, uint64_
     if (origin_parse(log->row.origin, &o) == STATUS_OK && o.log == ORIGIN_EXCH) {
         send_receipts(n, txn, sink);
     }
+    if (log->row.size > log->newest.size) {
+        engine_answer(sink, json_pack("{s:I}", "unsigned",
+                                      (json_int_t)(log->row.size - log->newest.size)));
+    }
     st = send_tiles(&log->row, txn, &log->newest, false, "checkpoint", sink);
     return st == STATUS_OK && apart
                ? send_tiles(&log->row, txn, &log->cosigned, true, "checkpoint.cosigned", sink)

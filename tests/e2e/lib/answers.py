@@ -127,6 +127,7 @@ class Alliance:
             if len(networks) == len(HOMES) and all(
                     log["size"] == size.get(log["origin"], log["size"]) and ("/pub" not in log["origin"] or log["cosigned_size"] == log["size"])
                     and ("/pub" not in log["origin"] or log["size"] == 0 or log["cosigned_by"] >= 2)  # both witnesses
+                    and (not log["own"] or log["head"] == log["size"])  # an export ends at the signed head
                     for log in logs) and not any(n["recalls"]["outstanding"] or any(p["receipts_due"] for p in n["peers"]) for n in networks):
                 return
             time.sleep(0.1)
