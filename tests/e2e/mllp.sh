@@ -59,7 +59,11 @@ sign() { # NAME SIGNED-BY
 }
 scripts/alliance.sh stop "$A/h1"
 cp "$A/h1/config.yaml" "$work/config.yaml"
-sed -i 's/^mllp: .*/mllp: 0.0.0.0:0/' "$A/h1/config.yaml"
+if [ -n "${HR_OWN_NETWORK:-}" ]; then
+    sed -i 's/^mllp: .*/mllp: 0.0.0.0:0/' "$A/h1/config.yaml"
+else
+    echo "SKIPPED HERE: no network namespace: MLLP WAS TRIED ON LOOPBACK ONLY"
+fi
 printf '%s\n' "mllp_certificate: $work/node.pem" "mllp_key: $work/node.key" "mllp_clients: $work/ca.pem" \
     "store_bytes_max: 1048576" >>"$A/h1/config.yaml"
 sign ca && sign node ca && sign lis ca && sign stranger || fail "no certificates"

@@ -27,7 +27,8 @@ signed_here() {
 import hashlib, os, sys, time
 path, data = sys.argv[1] + "/last-signed", os.stat(sys.argv[1] + "/store/data.mdb")
 logs = [line for line in open(path) if line.startswith("log ")]
-machine = open("/etc/machine-id").read().strip()
+ids = (open(p).read().strip() for p in ("/etc/machine-id", "/proc/sys/kernel/random/boot_id") if os.path.exists(p))
+machine = next(filter(None, ids)).replace("-", "")
 text = f"huren last-signed v1\nmachine {machine}\ndata {data.st_dev} {data.st_ino}\nwritten {int(time.time() * 1000)}\n" + "".join(logs)
 os.unlink(path)
 open(path, "w").write(text + f"sum {hashlib.sha256(text.encode()).hexdigest()}\n")

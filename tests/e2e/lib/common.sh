@@ -6,6 +6,7 @@ set -euo pipefail
 export PATH=/usr/bin:/bin:$PATH:/usr/sbin # a version manager's python3 takes ten times as long to start
 enable -f /usr/lib/bash/sleep sleep 2>/dev/null || true # who waits in a loop starts no program for it
 export LC_ALL=C.UTF-8 # the scenarios read English text
+no_proxy=${no_proxy:-${NO_PROXY:-}}
 export no_proxy=127.0.0.1,localhost,::1${no_proxy:+,$no_proxy}
 unset HUREN_HOME INVOCATION_ID NOTIFY_SOCKET # a desktop's terminal may be a systemd service; a node in it is none
 HUREN=$(realpath "${1:?usage: bash tests/e2e/x.sh BINARY}")
