@@ -148,6 +148,11 @@ round h1 h2 h3
 cp -r "$stick" "$work/before"
 rm -r "$A/h1"
 expect 0 --home "$A/h1" restore "$work/backup"
+messages 900 1 >"$work/early.hl7"
+for _ in 1 2 3; do expect 2 --home "$A/h1" import "$work/early.hl7"; done
+expect 0 --home "$A/h1" --json status
+json "refused imports begin one exchange log, and sign it" \
+    "[l['head'] == l['size'] for l in o['networks'][0]['logs'] if l['own'] and not l['linked']] == [True]" <"$work/out"
 expect 0 --home "$A/h1" bundle apply "$work/before"
 [ "$(signs h1)" = held ] || fail "an old stick lets a restored home sign: $(signs h1)"
 expect 0 --home "$A/h1" bundle apply "$work/before"
