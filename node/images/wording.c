@@ -177,6 +177,12 @@ wording_copy(const json_t *task, bool folder, char out[WORDING_CHARS])
     const size_t count = sizeof sentences / sizeof *sentences;
     size_t i = 0;
     out[0] = '\0';
+    if (strcmp(json_text(task, "state"), "closed") == 0 && json_number(task, "task") == 0) {
+        put(out, "%s",
+            _("The node does not know this copy; it forgets copies when it restarts. Copy "
+              "again: the node counts what our PACS has, and fetches the rest."));
+        return out;
+    }
     while (i < count && strcmp(sentences[i][0], json_text(task, "state")) != 0) {
         i++;
     }

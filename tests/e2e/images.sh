@@ -187,6 +187,8 @@ for _ in $(seq 300); do
     sleep 0.2
 done
 json "all were copied" "(o['done'], o['total'], o['state']) == (60, 60, 'done')" <"$work/out"
+expect 1 --home "$A/h2" images --kept $((task + 1))
+out_has "does not know this copy"
 "${ask[@]}" "$address/dicom-web/studies/$uid.1/series/$uid.1.1/metadata" >"$work/copied"
 json "under the number of here" "len(o) == 60 and {i['00100020']['Value'][0] for i in o} == {'H2-77'} and
     {i['00101002']['Value'][0]['00100020']['Value'][0] for i in o} == {'L1'} and
