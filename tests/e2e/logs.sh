@@ -148,7 +148,7 @@ import json, sys
 n = json.load(sys.stdin)["networks"][0]
 print(*[l["size"] - l["head"] for l in n["logs"] if l["origin"] == n["exch"]])' <"$work/out")
 expect 0 --home "$A/h2" log tiles exch "$work/cut"
-err_has "lacks $later newer entries"
+err_has "unsigned entries that were left out: $later;"
 
 # Nothing of the patient stands in either log.
 for secret in "$(card 516)" "$(card 0)" 欧阳; do

@@ -184,8 +184,8 @@ write_tiles(struct cli *cli, const char *folder, const struct call *call)
     }
     if (exit_code == CLI_YES && s.left_out > 0) {
         cli_error(cli, CLI_YES,
-                  "the export lacks %lld newer entries that are not signed yet: export again "
-                  "later, or see huren status",
+                  "unsigned entries that were left out: %lld; huren help log says when they "
+                  "are signed",
                   s.left_out);
     }
     return exit_code;
