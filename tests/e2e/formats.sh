@@ -13,7 +13,8 @@ grep -v '^ok ' "$work/out"
 
 # A file of which a part is refused is not done.
 mkdir "$work/in" "$work/done"
-{ cat "$work/cases/0_xml.xml"; sed 's/<observation>/<observation negationInd="true">/' "$work/cases/0_xml.xml"; } >"$work/in/two.xml"
+negate='s/<observation>\(<code code="DE04.30.015.00"\)/<observation negationInd="true">\1/' # the first quantitative result
+{ cat "$work/cases/0_xml.xml"; sed "$negate" "$work/cases/0_xml.xml"; } >"$work/in/two.xml"
 touch -d -1hour "$work/in/two.xml"
 if "$HUREN" --home "$A/h1" import --done "$work/done" "$work/in" >"$work/out" 2>"$work/err"; then fail "exit code 0"; fi
 err_has 'document 2: a result is negated'
