@@ -162,7 +162,7 @@ round h3 h1
 [ "$(signs h1)" = open ] || fail "the witnesses were heard, and h1 is $(signs h1)"
 publish 5
 # A home of two networks may use one stick for both.
-LC_ALL=C sed '0,/yx-county.hb.cn/s//yx-county.sx.cn/' "$(ls "$stick"/*.h1.* | head -1)" >"$stick/other.hrb"
+LC_ALL=C sed '0,/yx-county.hb.cn/s//yx-county.sx.cn/' "$(ls "$stick"/*.h1.*.hrb | head -1)" >"$stick/other.hrb"
 round h1 h2 h3
 [ -e "$stick/other.hrb" ] || fail "h1 removed its file for another network"
 rm -f "$stick/other.hrb"
