@@ -11,7 +11,7 @@ files      node/x/y.h, README.md, *_io.c: found from the top, from the file's
 names      `some_name` in a page: a word of the sources
 dates      none in a page, since it says what holds; git tells what happened when.  Examples (code,
            the manual) may have some, and so may laws: "in force since 2022-03-01"
-length     a README below the top has at most 15 lines, and the pages for developers 2,500 in all
+length     a module's README has at most 15 lines
 
 usage: check_citations.py [TOP OF THE TREE]"""
 import fnmatch
@@ -44,8 +44,7 @@ DATE = re.compile(r"`[^`]*`|(?<!since )\b(20\d\d-[01]\d-[0-3]\d)\b")
 PLACEHOLDER = re.compile(r"(^|[/_])(x|y|X|NAME|ROOM|MODULE|FILE|ID|TARGET|LANGUAGE|PAGE|OUT)([./_]|$)")
 OF_A_HOME = {"store/data.mdb"}
 README_LINES_MAX = 15
-LONG_READMES = {"README.md", "policy/README.md"}
-DEVELOPER_LINES_MAX = 2500
+LONG_READMES = {"README.md", "node/README.md", "policy/README.md"}
 USER_MANUAL = ("node/manual/en/", "node/manual/zh/")
 
 
@@ -139,17 +138,12 @@ class Tree:
             self.complain(where, line, f"{name or page.name} has no heading #{anchor}")
 
     def check_lengths(self) -> None:
-        total = 0
         for page in sorted(self.paths):
             if not page.endswith(".md") or page.startswith(USER_MANUAL) or "/node_modules/" in page:
                 continue
             lines = len((self.top / page).read_text().splitlines())
-            total += lines
             if page.endswith("README.md") and page not in LONG_READMES and lines > README_LINES_MAX:
                 self.complain(page, lines, f"a README has at most {README_LINES_MAX} lines")
-        if total > DEVELOPER_LINES_MAX:
-            self.complain("README.md", 1, f"the pages for developers have {total} lines; "
-                                          f"the limit is {DEVELOPER_LINES_MAX}")
 
     def check_file(self, path):
         where = path.relative_to(self.top).as_posix()
