@@ -3,6 +3,7 @@
 # usage: scripts/setup.sh [--list] [SET...]   (default: build test)
 #   build    the program                      tools    all other tests: browser, PACS, databases, clang, ...
 #   test     the quick tier of tests          demo, lint, package, arm64, bench: the scripts of these names
+#   released what earlier releases need besides `build`; `tools` and `bench` include it
 # It names the packages before it installs them, and it neither starts nor enables a service: tests start their own servers.
 # It does nothing, and needs no rights, when everything is there.  --list only prints the packages of the sets.
 set -euo pipefail
@@ -18,14 +19,16 @@ declare -A sets=(
     [tools]="g++ gdb iproute2 python3-openpyxl python3-xlwt xlsx2csv libreoffice-calc-nogui:soffice chromium:chromium npm:npm
         orthanc orthanc-dicomweb dcmtk libgdcm-tools libjpeg-turbo-progs postgresql:pg_lsclusters clickhouse-server clickhouse-client
         prometheus:promtool default-jdk-headless:javac mono-mcs libmono-system-runtime-serialization4.0-cil libmono-system-xml-linq4.0-cil
-        systemd-container qemu-user nginx libfreexl-dev odbc-postgresql mariadb-server odbc-mariadb"
+        systemd-container qemu-user nginx odbc-postgresql mariadb-server odbc-mariadb"
+    [released]="libjs-bootstrap5 libfreexl-dev"
     [lint]="clang-format clang-tidy shellcheck flake8 mypy"
     [package]="gpg gpg-agent binutils xz-utils libzbar0"
     [rpm]="rpm"
     [arm64]="gcc-aarch64-linux-gnu mmdebstrap"
     [bench]="postgresql:pg_lsclusters postgresql-client odbc-postgresql openssl wrk"
 )
-sets[tools]+=" ${sets[clang]} ${sets[package]}"
+sets[tools]+=" ${sets[clang]} ${sets[package]} ${sets[released]}"
+sets[bench]+=" ${sets[released]}"
 
 boot_links() { # what is enabled at boot, by systemd or by SysV init
     find /etc/systemd/system /etc/rc[2-5S].d -type l \( -path '*.wants/*' -o -path '/etc/rc*/S*' \) 2>/dev/null | sort || true

@@ -4,10 +4,7 @@
 # Method: the matrix of basis, user, opt-out and interface under five policies.  h3 and the regulator are made by that release.
 . tests/e2e/lib/common.sh
 . "$lib/released.sh"
-old=$(released a1bb9545) || {
-    echo "SKIPPED: the release before is not in the history of this clone (git fetch --unshallow): NOTHING WAS TRIED BESIDE IT"
-    exit 77
-}
+old=$(released a1bb9545) || exit
 cat >"$work/huren" <<END
 #!/bin/bash
 case " \$* " in *" $A/h3 "* | *" $A/regulator "*) exec "$old" "\$@" ;; esac

@@ -38,7 +38,7 @@ expect 0 --home "$home" token new --role doctor --name ward
 expect 2 --home "$home" rollback --to 0.2.0 --yes
 [ "$(store store)" = "$new" ] || fail "the store was changed without a confirmation"
 . tests/e2e/lib/released.sh
-previous=$(released fb0068fe) || { echo "SKIPPED: this clone lacks fb0068fe"; exit 77; }
+previous=$(released fb0068fe) || exit
 HUREN=$previous expect 2 --home "$home" audit verify
 expect 0 --home "$home" --json rollback --to 0.4.0 --yes
 lists "tokens sources"

@@ -4,7 +4,7 @@
 # Method: h2 and the regulator run that release.  h1 hosts h4 and h5, and h3 is an ordinary hospital of this release.
 . tests/e2e/lib/common.sh
 . "$lib/released.sh"
-old=$(released fb0068fe) || { echo "SKIPPED: release 0.4.0 is not in the history of this clone"; exit 77; }
+old=$(released fb0068fe) || exit
 cat >"$work/huren" <<END
 #!/bin/bash
 case " \$* " in *"/h2 "* | *"/regulator "*) exec "$old" "\$@" ;; esac

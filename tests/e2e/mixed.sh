@@ -7,10 +7,7 @@
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/released.sh
 shift
-old=$(released "${HR_OLD:-6e2e3b35}") || {
-    echo "SKIPPED: the release before is not in the history of this clone (git fetch --unshallow): NOTHING WAS TRIED BESIDE IT"
-    exit 77
-}
+old=$(released "${HR_OLD:-6e2e3b35}") || exit
 mkdir "$work/bin"
 ln -s "$(dirname "$HUREN")"/* "$work/bin/" # scenarios look for helpers beside the program
 rm "$work/bin/huren"

@@ -4,7 +4,7 @@
 # Method: h2 recognizes a panel, of which h1 then corrects one value.  Both releases count and list the same.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/released.sh
-previous=$(released fb0068fe) || { echo "SKIPPED: this clone lacks fb0068fe"; exit 77; }
+previous=$(released fb0068fe) || exit
 HR_FORMAT=4 up 2
 issue() { # PATIENT VERSION VALUES...
     HR_BEGUN=$HR_BEGUN python3 -B "$lib/panel.py" "$@" >"$work/panel.hl7"

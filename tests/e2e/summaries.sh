@@ -5,7 +5,7 @@
 # Method: h1 issues and h2 asks; h3 and the auditor run fb0068fe.  Patient 1 has open summaries, and shows that each probe works.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/released.sh
-old=$(released fb0068fe) || { echo "SKIPPED: release fb0068fe is not in the history of this clone"; exit 77; }
+old=$(released fb0068fe) || exit
 new=$HUREN HUREN=$work/huren
 cat >"$HUREN" <<END
 #!/bin/sh
