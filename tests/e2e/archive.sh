@@ -68,7 +68,7 @@ expect 0 --home "$h" archive --repair "$work/target"
 same_log "$h"
 
 # ---- a rollback needs no archive afterwards
-expect 0 --home "$h" rollback --yes
+expect 0 --home "$h" rollback --to 0.4.0 --yes
 rm -rf "$work/disk"
 same_log "$h"
 

@@ -37,7 +37,7 @@ history_of 3
 messages 4 1 >"$work/held.hl7"
 h 0 h1 import --hold "$work/held.hl7"
 for node in h2 h3 regulator; do wait_same "$A/$node" h1; done
-h 2 h1 rollback --dry-run
+h 2 h1 rollback --to 0.4.0 --dry-run
 err_has "has private summaries"
 
 # -- a curious member reads the log, and then a restored copy with a bundle ---------------------------

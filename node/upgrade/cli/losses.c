@@ -150,7 +150,7 @@ find_settings(const struct loss_search *s)
     TRY(file_read(path, SETTINGS_BYTES_MAX, &bytes, &count, s->error));
     enum status st = STATUS_OK;
     for (size_t i = 0; i < sizeof added / sizeof *added; i++) {
-        if (added[i].in_0_4 && s->to_0_4) {
+        if (added[i].in_0_4 && s->format == 4) {
             continue;
         }
         snprintf(line, sizeof line, "\n%s:", added[i].name);
@@ -159,7 +159,7 @@ find_settings(const struct loss_search *s)
         THEN(st, add_loss(s, "setting", added[i].name, set, refused));
     }
     const bool mail_over_tls = text_begins(text_view(s->config->alarm_smtp), "smtps:");
-    THEN(st, add_loss(s, "setting", "alarm_smtp", s->to_0_4 && mail_over_tls, refused));
+    THEN(st, add_loss(s, "setting", "alarm_smtp", s->format == 4 && mail_over_tls, refused));
     free(bytes);
     return st;
 }
@@ -188,7 +188,9 @@ find_tokens(const struct loss_search *s)
     for (size_t i = 0; i < all; i++) {
         const struct live_token t = tokens->at[i];
         const bool in_0_3 = t.role <= LIVE_INTEGRATION && t.expires_s == 0 && t.patients == 0;
-        if (!t.bound && t.more_roles == 0 && (s->to_0_4 ? t.role <= LIVE_OFFICIAL : in_0_3)) {
+        const bool plain = !t.bound && t.more_roles == 0;
+        const bool known_role = s->format == 4 ? t.role <= LIVE_OFFICIAL : in_0_3;
+        if (s->format >= 5 || (plain && known_role)) {
             tokens->at[tokens->count++] = t;
         }
     }
@@ -258,10 +260,11 @@ find_policy(const struct loss_search *s, const char *network)
     charter_settings(charter, &policy);
     if (policy.private_summaries || has_private_summaries(s, network)) {
         charter_free(charter);
-        snprintf(s->error, FILE_ERROR_CHARS,
-                 _("the network %s has private summaries, which no earlier release can read or "
-                   "serve"),
-                 network);
+        snprintf(
+            s->error, FILE_ERROR_CHARS,
+            _("the network %s has private summaries, which no release before 0.5.0 can read or "
+              "serve"),
+            network);
         return STATUS_REFUSED;
     }
     if (charter_next_hosted(charter, s->config->institution, &(size_t){0}) != NULL) {
@@ -284,7 +287,7 @@ find_policy(const struct loss_search *s, const char *network)
     const bool restricts_access =
         policy.basis_required || policy.user_required || policy.basis_count > 0;
     st = add_loss(
-        s, "access_policy", network, !s->to_0_4 && restricts_access,
+        s, "access_policy", network, s->format < 4 && restricts_access,
         _("The network's rules on legal basis and named users are neither met nor enforced."));
     THEN(st, add_loss(s, "clinical_table", network, charter_clinical_rows(charter).count > 0,
                       _("The network's clinical table is ignored: the earlier release uses its "
@@ -296,6 +299,9 @@ find_policy(const struct loss_search *s, const char *network)
 enum status
 losses_find(const struct loss_search *s)
 {
+    if (s->format >= 5) {
+        return find_tokens(s);
+    }
     for (size_t i = 0; i < s->config->network_count; i++) {
         const char *network = s->config->networks[i].name;
         bool unreadable;

@@ -16,7 +16,7 @@ struct loss_search {
     /* The copy that would replace the store.  It is NULL if the store stays.
      */
     struct store_txn *before;
-    bool to_0_4; /* Otherwise the release is an earlier one. */
+    uint32_t format; /* The earlier release writes this format of the data directory. */
     /* This receives the access tokens that the earlier release can read. */
     struct live_tokens *kept_tokens;
     json_t *losses; /* An array, which receives {kind, subject, count, text}. */

@@ -19,7 +19,10 @@
 static const struct release {
     const char *version;
     uint32_t form;
-} releases[] = {{"0.4.0", 4}, {"0.3.0", 3}, {"0.2.0", 1}, {"0.1.0", 1}};
+} releases[] = {{"0.5.0", 5}, {"0.4.0", 4}, {"0.3.0", 3}, {"0.2.0", 1}, {"0.1.0", 1}};
+
+/* From this format on, lower_format can hand the present store to an earlier release. */
+enum { KEEPS_STORE_SINCE = 4 };
 
 struct rollback {
     const char *home;
@@ -53,9 +56,9 @@ reader_of(const struct rollback *r, const struct store *store)
     for (size_t i = 0; store != NULL && i < sizeof releases / sizeof *releases; i++) {
         const struct store_form form = store_form(store);
         const bool wanted = r->to == NULL || strcmp(r->to, releases[i].version) == 0;
-        /* lower_format turns format 5 into 4. */
-        const bool readable =
-            form.number == releases[i].form || (form.number == 5 && releases[i].form == 4);
+        const bool can_be_lowered =
+            releases[i].form >= KEEPS_STORE_SINCE && form.number > releases[i].form;
+        const bool readable = form.number == releases[i].form || can_be_lowered;
         if (wanted && !form.converting && readable) {
             return &releases[i];
         }
@@ -67,14 +70,15 @@ static enum status
 choose_release(struct rollback *r, struct store *now, struct store **copy)
 {
     r->release = reader_of(r, now);
-    if (r->release != NULL && (r->to != NULL || r->release != &releases[0])) {
+    if (r->release != NULL && (r->to != NULL || r->release->form < KEEPS_STORE_SINCE)) {
         return STATUS_OK;
     }
     const enum status st = open_store(r, UPGRADE_COPY, copy);
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
-    r->replaces_store = reader_of(r, *copy) != NULL && reader_of(r, *copy) != r->release;
-    if (r->replaces_store) {
-        r->release = reader_of(r, *copy);
+    const struct release *before = reader_of(r, *copy);
+    if (before != NULL && (r->release == NULL || before->form < r->release->form)) {
+        r->release = before;
+        r->replaces_store = before->form < KEEPS_STORE_SINCE;
     }
     if (r->release == NULL) {
         snprintf(r->error, sizeof r->error,
@@ -102,7 +106,7 @@ plan(struct rollback *r)
     if (r->replaces_store) {
         THEN(st, store_begin_read(copy, &search.before));
     }
-    search.to_0_4 = r->release == &releases[0];
+    search.format = r->release != NULL ? r->release->form : 0;
     THEN(st, losses_find(&search));
     store_abort(search.before);
     store_abort(search.now);
@@ -144,14 +148,17 @@ lower_format(struct rollback *r)
     struct store_txn *txn = NULL;
     TRY(home_io_path(r->home, "store", path));
     TRY(store_open(path, &(struct store_options){.handle_of = candidates_handle_of}, &store));
-    enum status st = store_archive_undo(store);
+    const bool to_0_4 = r->release->form == 4;
+    enum status st = to_0_4 ? store_archive_undo(store) : STATUS_OK;
     if (st != STATUS_OK) {
         snprintf(r->error, sizeof r->error,
                  _("the archived entries cannot be moved back into the store (%s). Run huren "
                    "archive --verify, make room on the disk, and try again"),
                  status_text(st));
     }
-    THEN(st, shared_rows_split(r->home, store, r->error));
+    if (to_0_4) {
+        THEN(st, shared_rows_split(r->home, store, r->error));
+    }
     THEN(st, store_begin_write(store, STORE_EXCHANGE, 65536, &txn));
     THEN(st, store_form_lower(txn, r->release->form));
     if (st == STATUS_OK) {
@@ -254,7 +261,8 @@ cmd_rollback(struct cli *cli, int argc, char **argv)
     if (proceeds && !harmless) {
         THEN(st, write_tokens(&r));
     }
-    if (proceeds && !r.replaces_store && r.release == &releases[0]) {
+    if (proceeds && !r.replaces_store && r.release != NULL &&
+        r.release->form >= KEEPS_STORE_SINCE) {
         THEN(st, lower_format(&r));
     }
     tidy_copy(cli->home);
