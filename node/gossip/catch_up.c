@@ -56,6 +56,15 @@ gossip_says_incomplete(const struct gossip *g, const char *institution)
     return d != NULL && d->incomplete_s != 0 && llabs(d->heard_s - d->incomplete_s) < NOTICE_S;
 }
 
+const struct gaps *
+gossip_gaps(const struct gossip *g, const char *institution)
+{
+    const struct gossip_member *m = member_find(g, institution);
+    const struct gdial *d = m == NULL ? NULL : &g->dials[m - g->members];
+    const bool holds = d != NULL && d->gaps_s != 0 && llabs(d->heard_s - d->gaps_s) < NOTICE_S;
+    return holds ? &d->gaps : NULL;
+}
+
 const char *
 gossip_overdue_author(const struct gossip *g, size_t number, int64_t now_ms)
 {

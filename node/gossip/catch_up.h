@@ -3,6 +3,7 @@
 #define NODE_GOSSIP_CATCH_UP_H
 
 #include "node/gossip/gossip.h"
+#include "node/logs/gaps.h"
 
 /* Does the signing gate of this log wait, while a majority of the witnesses may be reachable?
  */
@@ -17,6 +18,9 @@ bool gossip_is_stranded(struct gossip *g, const char *origin, int64_t now_ms);
 
 /* When this member was last heard, did it say that its log lacks some of its results? */
 bool gossip_says_incomplete(const struct gossip *g, const char *institution);
+
+/* The gaps that this member reported when it was last heard, or NULL. */
+const struct gaps *gossip_gaps(const struct gossip *g, const char *institution);
 
 /* The author of log `number` (gossip_log_get) if it has signed results that should have arrived
  * by now; else NULL. */

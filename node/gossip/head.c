@@ -530,11 +530,13 @@ head_told(struct step *s, struct gpeer *p, struct view message, const char *aske
     } else if (st != STATUS_OK || (asked != NULL && tell->status == STATUS_OK &&
                                    strcmp(tell->origin, asked) != 0)) {
         peer_strike(s, p->session, _("a head message that is malformed"));
-    } else if (asked == NULL && tell->status == STATUS_NOT_YET) {
+    } else if (asked == NULL && tell->status != STATUS_OK) {
         /* A member can say this only of itself, whichever log it names. */
         struct gdial *d = member_dial(s->g, p->institution);
         if (d != NULL) {
-            d->incomplete_s = s->e->now_s;
+            d->incomplete_s = tell->status == STATUS_NOT_YET ? s->e->now_s : 0;
+            d->gaps = gaps_decode(tell->gaps, tell->n_gaps);
+            d->gaps_s = s->e->now_s;
         }
     } else if (tell->status == STATUS_OK) {
         struct glog *log = log_find(s->g, text_view(tell->origin));

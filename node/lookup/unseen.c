@@ -46,6 +46,22 @@ copies_is_old(const struct copies *c, const char *institution)
            charter_is_member(charter_member_at(c->charter, at), c->at_s);
 }
 
+static struct gap
+gap_of(const struct copies *c, size_t member)
+{
+    const bool has_gap = c->gaps != NULL && member < charter_member_count(c->charter) &&
+                         c->gaps[member].since_s != 0 &&
+                         charter_is_member(charter_member_at(c->charter, member), c->at_s);
+    return has_gap ? c->gaps[member] : (struct gap){0};
+}
+
+bool
+copies_lost_source(const struct copies *c, const struct candidate *entry)
+{
+    return gap_of(c, charter_member_place(c->charter, entry->node)).unreadable ||
+           gap_of(c, charter_member_place(c->charter, entry->institution)).unreadable;
+}
+
 /* May this hospital have published something that is not here? */
 static bool
 is_missing(const struct copies *c, const struct searched *s, size_t member)
@@ -66,7 +82,7 @@ unseen_find(const struct copies *copies, const struct searched *searched,
     size_t missing = 0;
     *out = (struct unseen_list){.at = NULL};
     for (size_t i = 0; i < count; i++) {
-        missing += is_missing(copies, searched, i);
+        missing += is_missing(copies, searched, i) || gap_of(copies, i).since_s != 0;
     }
     if (missing == 0 && note_unmapped(charter, found, NULL) == 0) {
         return STATUS_OK; /* the usual case */
@@ -84,6 +100,7 @@ unseen_find(const struct copies *copies, const struct searched *searched,
         if (all[i].reports > 0) {
             list[out->count++] = all[i];
         }
+        const struct gap gap = gap_of(copies, i);
         if (is_missing(copies, searched, i)) {
             bool received = searched_received(searched, i);
             list[out->count++] =
@@ -91,7 +108,14 @@ unseen_find(const struct copies *copies, const struct searched *searched,
                                 .received = received,
                                 .cut_off = received && is_cut_off(copies, i) &&
                                            copies->heard_s[i] >= copies->since_s,
-                                .heard_s = received ? copies->heard_s[i] : 0};
+                                .heard_s = received ? copies->heard_s[i] : 0,
+                                .gap = gap};
+        } else if (gap.since_s != 0) {
+            list[out->count++] = (struct unseen){.member = all[i].member,
+                                                 .received = true,
+                                                 .cut_off = gap.unreadable,
+                                                 .heard_s = copies->heard_s[i],
+                                                 .gap = gap};
         }
     }
     free(all);

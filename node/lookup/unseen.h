@@ -12,6 +12,7 @@
 
 #include "node/charter/charter.h"
 #include "node/logs/candidates.h"
+#include "node/logs/gaps.h"
 #include "node/lookup/searched.h"
 #include "proto/report.pb-c.h"
 
@@ -23,6 +24,7 @@ struct unseen {
     bool received;       /* its log is here, but old; ... */
     int64_t heard_s;     /* ... when its author was last heard, 0: not known */
     bool cut_off;        /* it should be online, and is not heard (contact.h) */
+    struct gap gap;      /* what it says itself */
 };
 
 /* What the unmapped results of all hospitals mean for one ordered item. */
@@ -44,13 +46,16 @@ struct copies {
     const struct charter *charter;
     const char *own; /* our institution */
     const int64_t *heard_s;
-    const bool *cut_off; /* likewise */
-    int64_t at_s;        /* moment of the question */
-    int64_t since_s;     /* who was not heard since then is not relied on */
+    const bool *cut_off;    /* likewise */
+    const struct gap *gaps; /* likewise */
+    int64_t at_s;           /* moment of the question */
+    int64_t since_s;        /* who was not heard since then is not relied on */
 };
 /* Whether the copy of this member's logs is too old.  What a former member published cannot
  * change any more. */
 bool copies_is_old(const struct copies *c, const char *institution);
+/* Whether the issuer of this entry, or its host, says that it cannot read a source. */
+bool copies_lost_source(const struct copies *c, const struct candidate *entry);
 
 /* Find the members that may hold results which the index does not show.  Our own institution
  * is not listed for having sent nothing.  `found` are the leaves of the patient.

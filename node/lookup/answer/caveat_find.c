@@ -43,6 +43,19 @@ add_cut_off(struct caveat_list *list, const char *hospital, int64_t heard_s)
 }
 
 static void
+add_gap(struct caveat_list *list, const char *hospital, const Hr__Answer__Unseen *u)
+{
+    char time[CHARTER_TIME_CHARS], minute[ALERT_TIME_CHARS];
+    charter_time_text(u->incomplete_since, time);
+    caveat_add(list, CAVEAT_KIND_unseen,
+               u->source_unreadable
+                   ? _("INCOMPLETE: new results and corrections of %s may be missing since %s, "
+                       "because its source cannot be read; ask there")
+                   : _("INCOMPLETE: some results of %s may be missing since %s; ask there"),
+               hospital, alerts_time(time, minute));
+}
+
+static void
 add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
 {
     char day[11];
@@ -58,6 +71,8 @@ add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
     } else if (u->why != HR__ANSWER__UNSEEN__WHY__not_heard) {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("NOTHING RECEIVED from %s so far: what it holds is not known here"), name);
+    } else if (u->incomplete_since != 0) {
+        add_gap(list, name, u);
     } else if (u->incomplete) {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("NOT UP TO DATE with %s: its newest results and corrections have not all "

@@ -317,7 +317,11 @@ add_value(struct caveat_list *list, const Hr__Item *item, const char *report_not
                    _("CRITICAL VALUE: %s; assess the patient before you rely on it"),
                    item_value(list, item, item->name));
     }
-    if (item->doubtful) {
+    if (item->being_corrected) {
+        caveat_add(list, CAVEAT_KIND_doubtful, "%s",
+                   _("BEING CORRECTED: the issuer has a changed version that is not published "
+                     "yet; ask there"));
+    } else if (item->doubtful) {
         caveat_add(list, CAVEAT_KIND_doubtful, "%s",
                    _("DOUBTFUL: the issuer is not certain that this row is right; ask there"));
     }

@@ -75,6 +75,8 @@ static const struct answer_member item[] = {
     {"unit", "Its unit.", OPENED, IN_ROW},
     {"flags", "Flags that the issuer set, such as H or LL.", ALWAYS},
     {"doubtful", "The message was damaged, so the value may be, too.", ALWAYS},
+    {"being_corrected", "It is doubtful because a differing version waits at its issuer.",
+     IF_ANY},
     {"moment", "The moment in a series, such as 2 hours after a meal.", IF_ANY,
      .beside = N_("moment: ")},
     {"organism", "The germ whose susceptibility it is.", IF_ANY, .beside = N_("organism: ")},
@@ -296,6 +298,10 @@ static const struct answer_member unseen[] = {
     {"newest", "The day of the newest of them.", IF_ANY, .form = ANSWER_DAY},
     {"heard", "The day on which it was last heard.", OR_NULL, .form = ANSWER_DAY,
      .with = "received"},
+    {"incomplete_since", "It says that its results may be incomplete since this time.", IF_ANY,
+     .form = ANSWER_TIME},
+    {"source_unreadable", "It cannot read a source, so its results are not preselected.",
+     IF_ANY},
     {0}};
 
 static const struct answer_member charter[] = {

@@ -3,6 +3,7 @@
 #include "node/bundle/state.h"
 #include "node/charter/hosts.h"
 #include "node/engine/alarms.h"
+#include "node/gossip/catch_up.h"
 #include "node/lookup/contact.h"
 #include "node/lookup/daemon/probes.h"
 #include "node/publish/daemon/publishing.h"
@@ -13,6 +14,9 @@ extern const struct part engine_blind_spots_part;
 struct member_spots {
     int64_t copy_s[MEMBER_ROWS_MAX];
     bool cut_off[MEMBER_ROWS_MAX];
+    struct gap gaps[MEMBER_ROWS_MAX];
+    struct gap bundled[MEMBER_ROWS_MAX]; /* the gaps that came in bundles */
+    int64_t bundled_ms;                  /* heard.at_ms when these were read */
 };
 
 static bool
@@ -72,6 +76,63 @@ judge_members(struct network *n, struct store_txn *txn, struct member_spots *out
     }
 }
 
+/* Enter a node's gaps at the places of their members.  A node speaks only for its own. */
+static void
+place_gaps(const struct network *n, const char *node, const struct gaps *gaps, struct gap *out)
+{
+    for (size_t i = 0; gaps != NULL && i < GAPS_MAX; i++) {
+        const char *member = i == 0 ? node : gaps->clinics[i];
+        struct gap gap = gaps->at[i];
+        if (gap.since_s == 0 || !charter_ever_hosts(n->charter, node, member)) {
+            continue;
+        }
+        const int64_t now_s = engine_now_ms() / 1000;
+        const size_t place = charter_member_place(n->charter, member);
+        gap.since_s = gap.since_s < now_s ? gap.since_s : now_s;
+        if (place < n->heard.count) {
+            gap_join(&out[place], gap);
+        }
+    }
+}
+
+/* A bundle's statement holds until a session with its maker is newer. */
+static enum status
+read_bundled_gaps(const struct network *n, struct store_txn *txn, struct gap *out)
+{
+    memset(out, 0, n->heard.count * sizeof *out);
+    for (size_t i = 0; i < n->heard.count; i++) {
+        const char *node = charter_member_at(n->charter, i)->institution;
+        struct bundle_state state;
+        const enum status st = bundle_state_glance(txn, n->name, node, &state);
+        const int64_t made_s = st == STATUS_OK ? (int64_t)(state.m->at_ms / 1000) : 0;
+        if (st == STATUS_OK && made_s >= n->heard.stored_s[i] &&
+            made_s >= gossip_heard_s(n->gossip, node)) {
+            const struct gaps gaps = gaps_decode(state.m->gaps, state.m->n_gaps);
+            place_gaps(n, node, &gaps, out);
+        }
+        bundle_state_close(&state);
+        if (st == STATUS_NO_MEMORY) {
+            return st;
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+find_gaps(struct network *n, struct store_txn *txn, struct member_spots *out)
+{
+    if (out->bundled_ms != n->heard.at_ms) {
+        TRY(read_bundled_gaps(n, txn, out->bundled));
+        out->bundled_ms = n->heard.at_ms;
+    }
+    memcpy(out->gaps, out->bundled, n->heard.count * sizeof *out->gaps);
+    for (size_t i = 0; i < n->heard.count; i++) {
+        const char *node = charter_member_at(n->charter, i)->institution;
+        place_gaps(n, node, gossip_gaps(n->gossip, node), out->gaps);
+    }
+    return STATUS_OK;
+}
+
 enum status
 blind_spots_find(struct network *n, struct store_txn *txn, int64_t at_s,
                  struct blind_spots *out)
@@ -82,13 +143,15 @@ blind_spots_find(struct network *n, struct store_txn *txn, int64_t at_s,
     TRY(engine_heard(n, txn, &heard_s));
     TRY(rebuild_is_incomplete(txn, n->name, &journal_lost));
     judge_members(n, txn, members);
+    TRY(find_gaps(n, txn, members));
     *out =
         (struct blind_spots){.removed = n->left,
                              .no_key = missing_epoch(n, at_s) != 0,
                              .own_behind = n->current_key != NULL && !engine_is_rebuilt(n, txn),
                              .journal_lost = journal_lost,
                              .copy_s = members->copy_s,
-                             .cut_off = members->cut_off};
+                             .cut_off = members->cut_off,
+                             .gaps = members->gaps};
     return STATUS_OK;
 }
 

@@ -6,16 +6,18 @@
 #define NODE_LOOKUP_BLIND_SPOTS_H
 
 #include "node/engine/core.h"
+#include "node/logs/gaps.h"
 
 struct blind_spots {
     bool removed;      /* This hospital is no member, so no entries or corrections reach it. */
     bool no_key;       /* It lacks a network key of the look-back period. */
     bool own_behind;   /* Its own log may lack entries, as after a restore. */
     bool journal_lost; /* Its own log has decisions that it cannot read. */
-    /* These two are indexed by a member's place in the charter, and valid until the next call.
+    /* These are indexed by a member's place in the charter, and valid until the next call.
      */
-    const int64_t *copy_s; /* The time up to which its log is known here; 0: not known. */
-    const bool *cut_off;   /* See lookup/contact.h and probes_miss_results. */
+    const int64_t *copy_s;  /* The time up to which its log is known here; 0: not known. */
+    const bool *cut_off;    /* See lookup/contact.h and probes_miss_results. */
+    const struct gap *gaps; /* What it says of its own results. */
 };
 
 /* `at_s` is the moment that the look-up asks about.  The network must have a charter.

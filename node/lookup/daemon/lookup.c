@@ -403,6 +403,7 @@ begin(struct lookup_run *run)
         run->witnessed.wait_s += lookups_in(n)->unheard_s;
         place.heard_s = run->blind.copy_s;
         place.cut_off = run->blind.cut_off;
+        place.gaps = run->blind.gaps;
         place.removed = run->blind.removed;
     }
     THEN(st, plan_round(run, &place, txn));

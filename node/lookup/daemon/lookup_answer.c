@@ -280,6 +280,8 @@ add_unseen(struct answering *w)
         o->newest = (int64_t)u->newest_day * 86400;
         o->received = u->reports == 0 && u->received;
         o->cut_off = u->cut_off;
+        o->incomplete_since = u->gap.since_s;
+        o->source_unreadable = u->gap.unreadable;
         o->incomplete =
             u->cut_off &&
             probes_miss_results(run->network,
@@ -529,7 +531,7 @@ exit_code_of(const struct answering *w)
         /* A restart of some hospital is a caveat, but it does not fail the callers' scripts. */
         const struct unseen *u = &l->unseen.at[i];
         const bool briefly = u->cut_off && u->heard_s >= w->now_s - CONTACT_RECENT_S;
-        unsure = unsure || (u->reports == 0 && !briefly);
+        unsure = unsure || (u->reports == 0 && !briefly) || u->gap.since_s != 0;
     }
     unsure =
         unsure || w->run->blind.removed || w->run->blind.no_key || w->run->blind.journal_lost;
