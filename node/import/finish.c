@@ -254,9 +254,10 @@ hand_over(struct import_run *r, struct draft *d)
     }
     size_t bytes = hr__report__get_packed_size(report);
     if (bytes > REPORT_BYTES_MAX) {
-        return import_refuse(
-            r, (struct place){0},
-            _("a report has more than 2,000 results, or more than 160 KiB of text: split it"));
+        return import_refuse_draft(
+            r, d, (struct place){0},
+            _("a report has more than 2,000 results, or more than 160 KiB of text: split it"),
+            IMPORT_WAIT_MENDING);
     }
     struct imported n = import_of(r, d, IMPORT_PUBLISH);
     n.uncoded = uncoded;
@@ -280,9 +281,10 @@ import_finish(struct import_run *r, struct draft *d)
 {
     struct draft held;
     if (d->too_many && !report_arena_failed(r->arena)) {
-        return import_refuse(
-            r, (struct place){0},
-            _("a report has more than 2,000 results, or more than 160 KiB of text: split it"));
+        return import_refuse_draft(
+            r, d, (struct place){0},
+            _("a report has more than 2,000 results, or more than 160 KiB of text: split it"),
+            IMPORT_WAIT_MENDING);
     }
     d->report->institution =
         report_text(r->arena, text_view(r->o->institution == NULL ? "" : r->o->institution));

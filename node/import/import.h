@@ -51,6 +51,9 @@ struct problem {
     struct view raw;         /* REFUSED: the record as it stood in the file */
     const char *clinic;      /* the hosted clinic whose record it is; NULL: the node's own */
     enum import_wait waits_for; /* REFUSED: as if in quarantine */
+    /* REFUSED: what could be read of the report, or NULL.  It only serves to find a published
+     * version, which is then marked as being corrected. */
+    const struct imported *legible;
 };
 
 enum import_action {

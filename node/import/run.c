@@ -76,12 +76,14 @@ import_ignore(struct import_run *r, struct place at, const char *reason)
 }
 
 static enum status
-refuse(struct import_run *r, struct place at, const char *reason, enum import_wait waits_for)
+refuse(struct import_run *r, struct place at, const char *reason, enum import_wait waits_for,
+       const struct imported *legible)
 {
     struct problem p = import_problem(r, PROBLEM_REFUSED, at, reason);
     p.raw = r->raw;
     p.clinic = r->issuer.clinic != NULL ? r->issuer.clinic : issuer_acting_clinic(r->o);
     p.waits_for = waits_for;
+    p.legible = legible;
     r->counts->refused++;
     return r->handler->problem(r->handler->user, &p);
 }
@@ -89,7 +91,7 @@ refuse(struct import_run *r, struct place at, const char *reason, enum import_wa
 enum status
 import_refuse(struct import_run *r, struct place at, const char *reason)
 {
-    return refuse(r, at, reason, IMPORT_WAIT_MENDING);
+    return refuse(r, at, reason, IMPORT_WAIT_MENDING, NULL);
 }
 
 enum status
@@ -97,13 +99,13 @@ import_refuse_part(struct import_run *r)
 {
     return refuse(r, (struct place){0},
                   _("is one part of a message, and waits for the others (DSC, MSH-14)"),
-                  IMPORT_WAIT_REST);
+                  IMPORT_WAIT_REST, NULL);
 }
 
 enum status
 import_refuse_uncovered(struct import_run *r, struct place at, const char *reason)
 {
-    return refuse(r, at, reason, IMPORT_WAIT_ROW);
+    return refuse(r, at, reason, IMPORT_WAIT_ROW, NULL);
 }
 
 struct imported
@@ -167,6 +169,15 @@ name_issuer(const struct issuer *issuer, struct imported *n)
         n->until_s = 0;
         n->old = NULL;
     }
+}
+
+enum status
+import_refuse_draft(struct import_run *r, const struct draft *d, struct place at,
+                    const char *reason, enum import_wait waits_for)
+{
+    struct imported n = import_of(r, d, IMPORT_HOLD);
+    name_issuer(&r->issuer, &n);
+    return refuse(r, at, reason, waits_for, report_arena_failed(r->arena) ? NULL : &n);
 }
 
 enum status

@@ -132,6 +132,10 @@ enum status import_finish(struct import_run *r, struct draft *d);
 struct imported import_of(const struct import_run *r, const struct draft *d,
                           enum import_action action);
 enum status import_give(struct import_run *r, struct imported *n);
+/* Refuse a report, and tell the handler what could be read of it (problem.legible). */
+MUST_USE enum status import_refuse_draft(struct import_run *r, const struct draft *d,
+                                         struct place at, const char *reason,
+                                         enum import_wait waits_for);
 
 /* Newborns and children are often registered with the card of a parent, old people with that of
  * a child, and some messages have both.  Results must not go out as those of the relative: such

@@ -651,6 +651,33 @@ finish_items(struct import_run *r, Hr__Report *report)
                   report_text(r->arena, text_view("")));
 }
 
+/* Refuse a report, but read all its rows first, because they may correct a published one. */
+static enum status
+refuse_report(struct making *s, const struct table_row *rows, size_t count)
+{
+    struct table *t = s->table;
+    const struct place bad = s->bad;
+    const char *why = s->why;
+    const size_t warnings = t->run->warning_count;
+    struct csv_error error;
+    s->draft = (struct draft){.report = report_new(t->run->arena)};
+    if (s->draft.report == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    s->draft.report->report_id = report_text(t->run->arena, text_view(rows[0].key));
+    for (size_t i = 0; i < count && i < REPORT_ITEMS_MAX; i++) {
+        s->merged = rows[i].merged;
+        s->title = &rows[i].title;
+        t->part = rows[i].part;
+        if (csv_read(table_text(&rows[i]), t->delimiter, take_row, s, &error) != STATUS_OK) {
+            break;
+        }
+    }
+    t->run->warning_count = warnings;
+    return import_refuse_draft(t->run, &s->draft, bad, why,
+                               s->uncovered ? IMPORT_WAIT_ROW : IMPORT_WAIT_MENDING);
+}
+
 static enum status
 make_report(struct table *t, const struct table_row *rows, size_t count)
 {
@@ -696,7 +723,7 @@ make_report(struct table *t, const struct table_row *rows, size_t count)
         if (s->why == NULL) {
             st = import_finish(r, &s->draft);
         } else {
-            st = (s->uncovered ? import_refuse_uncovered : import_refuse)(r, s->bad, s->why);
+            st = refuse_report(s, rows, count);
         }
         r->counts->warnings +=
             (uint32_t)(r->warning_count > before ? r->warning_count : before);
