@@ -5,6 +5,7 @@
 #include "node/attachments/attachment.h"
 #include "node/documents/clinical_body.h"
 #include "node/documents/clinical_result.h"
+#include "node/documents/clinical_terms.h"
 
 /* Roots of the numbers in these documents. */
 #define ROOT "2.16.156.10011.1."
@@ -117,10 +118,11 @@ sex_of(struct view stated)
 static const char *
 status_letter(struct view status, bool corrects)
 {
-    if (text_is_any(status, "nullified|obsolete|cancelled|aborted")) {
+    const char *said = term_status_of_letter(status_of_field(status));
+    if (text_is_any(status, "nullified|obsolete|aborted") || strchr("DX", said[0]) != NULL) {
         return "D";
     }
-    if (text_is_any(status, "active|new|held")) {
+    if (text_is_any(status, "active|new|held|suspended") || said[0] != 'F') {
         return "R";
     }
     return corrects ? "C" : "F";

@@ -42,7 +42,7 @@ read_status(struct clinical *c, struct outline_result *r, const struct tree *ele
     const char *code = node_attribute(c, element, "statusCode", "code");
     const char *status = term_status_of_code(code);
     if (status == NULL) {
-        status = term_status_of_words(code);
+        status = term_status_of_letter(status_of_field(text_view(code)));
         outline_list(&c->o, &r->notes, outline_join(&c->o, "statusCode", ": ", code));
     }
     r->status = term_worse_status(r->status, status);

@@ -89,22 +89,21 @@ term_status_of_code(const char *code)
 }
 
 const char *
-term_status_of_words(const char *words)
+term_status_of_letter(char letter)
 {
-    /* The order matters: 取消审核 cancels only the review, although it contains 取消. */
-    static const char *const statuses[][2] = {
-        {"R",
-         "未审|待审|未发布|待发布|未签发|反审|撤审|取消审|撤销审|审核中|初审|草稿|驳回|未复核"},
-        {"D", "作废|撤销|撤回|召回|收回|删除|无效|废弃"},
-        {"X", "取消|拒收|退检|退回"},
-        {"I", "检验中|检测中|复查中|复检中|未完成|待检"},
-        {"P", "初步|临时"}};
-    for (size_t i = 0; words != NULL && i < sizeof statuses / sizeof *statuses; i++) {
-        if (text_has_any(text_view(words), statuses[i][1])) {
-            return statuses[i][0];
+    static const char *const against[] = {"D", "X", "R", "I", "P"};
+    for (size_t i = 0; i < sizeof against / sizeof *against; i++) {
+        if (against[i][0] == letter) {
+            return against[i];
         }
     }
     return "F";
+}
+
+const char *
+term_status_of_words(const char *words)
+{
+    return term_status_of_letter(status_of_specimen(text_view(words == NULL ? "" : words)));
 }
 
 const char *

@@ -3,6 +3,7 @@
 #define NODE_DOCUMENTS_CLINICAL_TERMS_H
 
 #include "node/documents/tree.h"
+#include "node/vocabulary/vocabulary.h"
 
 /* WS/T 500 spreads one result over several observations.  Each holds one of these parts. */
 enum clinical_part {
@@ -33,7 +34,9 @@ enum clinical_part term_part(const struct tree *observation);
 
 /* The status that a `statusCode` stands for, or NULL if the code is unknown. */
 const char *term_status_of_code(const char *code);
-/* The status that free text implies.  It is F unless the text says otherwise. */
+/* The status for a letter of the vocabulary, and for the state of a specimen.  It is F unless
+ * they say something against the result. */
+const char *term_status_of_letter(char letter);
 const char *term_status_of_words(const char *words);
 /* The one of two statuses that says more against the result. */
 const char *term_worse_status(const char *a, const char *b);

@@ -8,9 +8,6 @@
 enum { CONDITION_CHARS = 120 };
 
 #define AROUND_NAMES "标本|样本|血清|血浆|sample|specimen|serum| |-|_|*|(|)|（|）|"
-#define INTERFERENCES                                                                             \
-    "溶血|脂血|脂浊|乳糜|黄疸|hemolysis|haemolysis|hemolytic|lipemia|lipaemia|lipemic|" \
-    "icterus|icteric"
 #define ERRORS "错误|报警|故障|error|alarm"
 
 /* 溶血指数 is an index, but 抗链球菌溶血素 and 乳糜试验 are tests. */
@@ -23,10 +20,19 @@ is_serum_index(const Hr__Item *row)
                   "H指数|L指数|I指数|血清指数|血清指数H|血清指数L|血清指数I|SI-H|SI-L|SI-I")) {
         return true;
     }
-    return text_is_made_of(name, AROUND_NAMES INTERFERENCES
-                           "|指数|指标|程度|等级|状态|情况|标志|测定|检测|是否|度|血|index|"
-                           "level|HEM|LIP|ICT|H|L|I") &&
-           text_has_any(name, INTERFERENCES);
+    bool names_index = false;
+    for (struct view rest = name; rest.count > 0;) {
+        const size_t index = condition_index_bytes(rest);
+        const size_t other =
+            text_begins_any(rest, AROUND_NAMES "指数|指标|程度|等级|状态|情况|标志|测定|检测|"
+                                               "是否|度|血|index|level|HEM|LIP|ICT|H|L|I");
+        if (index + other == 0) {
+            return false;
+        }
+        names_index = names_index || index > 0;
+        rest = view_from(rest, index > 0 ? index : other);
+    }
+    return names_index;
 }
 
 static bool
@@ -96,12 +102,15 @@ states_condition(const Hr__Item *row)
     if (is_serum_index(row)) {
         return is_raised(row);
     }
-    if (value.count == 0 || says_none(value)) {
-        return false;
-    }
     bool describes_specimen =
         text_begins_any(text_view(row->name), "标本|样本|血清外观|血清性状") > 0 &&
         text_ends_any(text_view(row->name), "状态|情况|质量|性状|外观") > 0;
+    if (describes_specimen && !is_condition(value) && status_of_specimen(value) != '\0') {
+        return true;
+    }
+    if (value.count == 0 || says_none(value)) {
+        return false;
+    }
     if (describes_specimen) {
         return is_condition(value) && strstr(row->specimen_state, row->value) == NULL;
     }

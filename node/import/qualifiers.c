@@ -43,20 +43,15 @@ static char *
 specimen_state(struct message *m, const struct hl7_segment *spm)
 {
     static const uint32_t fields[] = {24, 21, 14};
-    static const char *const known[][2] = {
-        {"HEM", "溶血"}, {"CLOT", "凝固"},  {"CON", "污染"},    {"LIP", "脂血"},
-        {"EX", "过期"},  {"QS", "量不足"},  {"RB", "容器破损"}, {"RC", "凝固"},
-        {"RH", "溶血"},  {"RI", "标识不符"}};
     char *text = message_text(m, text_view(""));
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         struct view rest = hl7_field(&m->d, spm, fields[i]), rep;
         bool started = false;
         while (rest.count > 0 && hl7_next_piece(&rest, m->d.repetition, &started, &rep)) {
             char *one = words_of(m, rep, m->d.component);
-            for (size_t k = 0; k < sizeof known / sizeof *known; k++) {
-                if (text_is_nocase(text_view(one), known[k][0])) {
-                    one = report_text(m->run->arena, text_view(known[k][1]));
-                }
+            const char *name = condition_of_code(text_view(one));
+            if (name != NULL) {
+                one = report_text(m->run->arena, text_view(name));
             }
             if (strstr(text, one) == NULL) {
                 text = report_join(m->run->arena, text, "; ", one);
@@ -82,15 +77,6 @@ specimen_site(struct message *m, const struct hl7_segment *obr, const struct hl7
                            words_of(m, hl7_component(&m->d, source, 5), m->d.subcomponent));
     }
     return site;
-}
-
-bool
-is_condition(struct view text)
-{
-    return text_has_any(text,
-                        "溶血|脂血|乳糜|黄疸|凝|混浊|浑浊|污染|稀释|不足|过少|不合格|超时|延迟|"
-                        "输液|拒收|退回|退检|reject|"
-                        "hemoly|haemoly|lipemi|lipaemi|icter|clot|contaminat|insuffic");
 }
 
 /* Some laboratories send the specimen's condition or site as a row among the results.  If this

@@ -6,6 +6,7 @@
 #include "node/import/codes/codemap.h"
 #include "node/import/import.h"
 #include "node/import/profile.h"
+#include "node/vocabulary/vocabulary.h"
 #include "proto/hl7/hl7v2.h"
 #include "proto/report.h"
 
@@ -196,9 +197,6 @@ void qualify_items(struct import_run *r, Hr__Report *report, size_t first, struc
 
 /* The laboratory that did the work; "" if it is the hospital's own. */
 char *performer_named(const struct import_run *r, struct view code, struct view name);
-
-/* Does the text say what is wrong with a specimen: 中度溶血? */
-bool is_condition(struct view text);
 
 /* ---- people ---- */
 

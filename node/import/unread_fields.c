@@ -103,8 +103,8 @@ unread_order(struct message *m, struct draft *d, const struct order *o)
             remark(m, s, 3, hl7_field(&m->d, s, 3), note); /* it describes the specimen */
             remark(m, s, 5, hl7_field(&m->d, s, 5), note);
         } else if (s->name[0] == 'Z'
-                       ? laboratory &&
-                             text_has_any(rest, "溶血|脂血|凝块|不合格|污染|危急|作废")
+                       ? laboratory && (condition_is_mentioned(rest) ||
+                                        text_has(rest, "危急") || status_of_title(rest) != '\0')
                        : !text_is_any(name, known_segments)) {
             remark(m, s, 0, rest, note);
         }

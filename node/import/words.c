@@ -29,29 +29,6 @@ letter_of_order(char order)
     return at == NULL ? '\0' : letters[at - orders];
 }
 
-/* Words in a status; the first row that fits counts, for 取消审核 is no 取消. */
-static const struct {
-    char letter;
-    const char *words;
-} status_words[] = {
-    {'R',
-     "取消审|撤销审|撤消审|撤回审|审核撤|审核取消|反审|撤审|弃审|消审|重审|取消发布|撤销发布|"
-     "取消签|回退|未审|未发|未签|未复核|未确认|未终审|未通过|不通过|待审|待发|待签|待复|待确认|"
-     "待二|待终|审核中|复核中|失败|驳回|初审|一审|初检|已检验|已检测|草稿|unverif|unreview|"
-     "unrelea|unpubli|unapprov|not re|not ver|not pub|not app|not final|draft"},
-    {'D', "作废|无效|撤|召回|收回|回收|删除|废弃|注销|void|invalid|withdrawn|deleted|"
-          "entered-in-error|entered in error"},
-    {'X', "取消|退检|退回|已退|拒收|cancel"},
-    {'P', "初步|临时|preliminary|partial"},
-    {'I',
-     "检验中|检测中|处理中|进行中|复查中|复检中|接收|签收|采样|采集|登记|待检|待测|未检|未测|"
-     "未完成|未出|未报|无报告|registered|incomplete|in process|in progress|received|pending"},
-    {'C', "更正|修改|修正|修订|corrected|revised"},
-    {'A', "amended"},
-    {'F', "审|发布|签|完成|最终|正式|上传|已领|已取|打印|归档|确认|已报告|已出|已发|通过|final|"
-          "review|releas|verif|"
-          "approv|complet|publish|reported"}};
-
 const char *
 item_status_word(struct view sent, char *letter)
 {
@@ -61,9 +38,8 @@ item_status_word(struct view sent, char *letter)
         char c = (char)sent.bytes[0];
         c = c >= 'a' && c <= 'z' ? (char)(c - 32) : c;
         *letter = item_status(c) == NULL ? '\0' : c;
-    }
-    for (size_t i = 0; *letter == '\0' && i < sizeof status_words / sizeof *status_words; i++) {
-        *letter = text_has_any(sent, status_words[i].words) ? status_words[i].letter : '\0';
+    } else {
+        *letter = status_of_field(sent);
     }
     return *letter == '\0' ? NULL : item_status(*letter);
 }
@@ -133,16 +109,15 @@ said_value(struct view v, bool quantity)
             v, "见备注|见附|见报告|见说明|见纸|见下|见图|详见|另附|另见|参见|see ") > 0) {
         return SAID_ELSEWHERE;
     }
+    const char status = status_if_certain(v);
     bool specimen = text_begins_any(v, "标本|样本|血样|specimen|sample") > 0;
-    if (text_is_any(
-            v, "拒检|拒查|拒绝检查|患者拒检|漏检|溶血|凝血|拒收|退检|已退检|退单|取消|已取消|"
-               "作废|QNS|TNP|cancelled|canceled|hemolyzed|haemolysed|clotted") ||
+    if (text_is_any(v, "拒检|拒查|拒绝检查|患者拒检|漏检|溶血|凝血|退单|QNS|TNP|hemolyzed|"
+                       "haemolysed|clotted") ||
+        status == 'D' || status == 'X' ||
         text_begins_any(
             v, "未送检|无标本|严重溶血|无法检|不能检|重抽|请重|quantity not sufficient|"
                "insufficient s|not done|not performed|test not|no sample|no specimen") > 0 ||
-        (specimen &&
-         text_has_any(v, "不足|少|溶血|凝|不合格|拒收|丢失|遗失|错误|坏|hemoly|haemoly|"
-                         "clot|insuff"))) {
+        (specimen && condition_is_fatal(v))) {
         return SAID_NOT_OBTAINED;
     }
     return quantity && v.count > 0 && !says_how_much(v) ? SAID_NOT_OBTAINED : SAID_VALUE;

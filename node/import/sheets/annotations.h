@@ -37,7 +37,4 @@ char beside_status(enum beside heading, struct view cell);
  * "no", a dilution of 1 and a rerun with the same value do not. */
 bool beside_qualifies(struct view heading, struct view cell, struct view value);
 
-/* The same of a title or a remark above the table. */
-char beside_title_status(struct view text);
-
 #endif

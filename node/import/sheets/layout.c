@@ -216,26 +216,22 @@ read_field(struct layout *l, size_t field)
 static const char *
 common_status(struct view text)
 {
-    char letter;
-    if (text_is_any(text, "F|final|verified|reviewed|audited|approved|released|published|审核|"
-                          "已审|已审核|审核通过|审核完成|"
-                          "已复核|已终审|已签发|已发布|已打印|已归档|最终报告|正式报告")) {
+    switch (text_is_nocase(text, "F") ? 'F' : status_if_certain(text)) {
+    case 'F':
         return "final";
-    }
-    if (text_is_any(text, "corrected|已更正|更正")) {
+    case 'C':
         return "corrected";
-    }
-    if (text_is_any(text,
-                    "withdrawn|cancelled|canceled|作废|已作废|已撤回|已撤销|已取消|已删除")) {
+    case 'P':
+        return "preliminary";
+    case 'R':
+    case 'I':
+        return "unreviewed";
+    case 'D':
+    case 'X':
         return "withdrawn";
-    }
-    if (text.count < 2 || item_status_word(text, &letter) == NULL) {
+    default:
         return NULL;
     }
-    if (letter == 'P') {
-        return "preliminary";
-    }
-    return letter == 'R' || letter == 'I' ? "unreviewed" : NULL;
 }
 
 /* The meaning of a code that needs no confirmation, or NULL. */

@@ -27,7 +27,7 @@ is_sweeping(struct view note)
     return text_has_any(note, "以上|上述|上表|本表|本页|均为|所有|全部") &&
            !text_has_any(note, "不含|除外|不包括|如|若|请") &&
            ((specimen_of_name(note) & ~(uint32_t)SPECIMEN_BLOOD) != 0 ||
-            text_has_any(note, "尿液|脑脊液") || beside_title_status(note) != '\0');
+            text_has_any(note, "尿液|脑脊液") || status_of_title(note) != '\0');
 }
 
 /* Remember what a line that is neither header nor result says of those below it. */
@@ -43,7 +43,7 @@ read_title(struct table *t, const struct csv_row *row)
             t->sweeping = true;
         }
         uint32_t kinds = skip ? 0 : specimen_of_name(text);
-        char status = skip ? '\0' : beside_title_status(text);
+        char status = skip ? '\0' : status_of_title(text);
         t->titled = t->titled || (!skip && text.count > 0);
         if ((kinds & ~(uint32_t)SPECIMEN_BLOOD) == 0 && status == '\0') {
             continue;
@@ -259,7 +259,7 @@ read_name(struct table *t, const char *path)
     const struct view name = text_view(slash == NULL ? path : slash + 1);
     const uint32_t kinds = specimen_of_name(name);
     t->named.specimens = (kinds & SPECIMEN_BLOOD) == 0 ? kinds : 0;
-    t->named.status = beside_title_status(name);
+    t->named.status = status_of_title(name);
 }
 
 /* Refuse the rows of a sheet that a note speaks against, and remember one without a header. */

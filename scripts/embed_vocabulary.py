@@ -1,0 +1,33 @@
+#!/usr/bin/env python3
+"""Write the tables of node/vocabulary as the C arrays that its header declares.
+
+usage: embed_vocabulary.py OUT.c"""
+import csv
+import json
+import pathlib
+import sys
+
+
+def rows(name: str) -> list[dict[str, str]]:
+    with open(f"node/vocabulary/{name}.csv", encoding="utf-8", newline="") as file:
+        return list(csv.DictReader(file))
+
+
+def text(value: str) -> str:
+    return json.dumps(value, ensure_ascii=False)
+
+
+FLAGS = {"yes": "true", "no": "false"}
+lines = [f'#include "node/{name}.h"' for name in ("vocabulary/vocabulary", "import/sheets/annotations", "import/sheets/csv", "import/sheets/heading_words")]
+lines.append("const struct status_row vocabulary_statuses[] = {")
+for row in rows("statuses"):
+    lines.append(f"{{{ord(row['status'] or chr(0))}, SCOPE_{row['scope'].upper()}, {FLAGS[row['confirm']]}, {text(row['words'])}}},")
+lines.append("{0}};\nconst struct condition_row vocabulary_conditions[] = {")
+for row in rows("conditions"):
+    lines.append(f"{{{text(row['name'])}, {text(row['codes'])}, {FLAGS[row['index']]}, {FLAGS[row['fatal']]}, {text(row['words'])}, {text(row['stems'])}}},")
+lines.append("{0}};")
+for kind, count, separator in (("column", "COLUMN_COUNT", " "), ("idea", "IDEA_UNKNOWN", " "), ("initials", "IDEA_UNKNOWN", " "), ("beside", "BESIDE_COUNT", "|")):
+    lines.append(f"const char *const vocabulary_{kind}[{count}] = {{")
+    lines += [f"[{count.split('_')[0]}_{row['meaning'].upper()}] = {text(row['words'].replace('|', separator))}," for row in rows("headings") if row["kind"] == kind]
+    lines.append("};")
+pathlib.Path(sys.argv[1]).write_text("\n".join(lines) + "\n", encoding="utf-8")
