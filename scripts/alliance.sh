@@ -31,6 +31,7 @@
 #   HR_HTTP       yes: hospitals and regulator answer browsers, at free ports   default yes
 #   HR_MLLP       yes: the hospitals take results by MLLP, at free ports   default yes
 #   HR_BEFORE_START a command that gets DIR once the homes have their charter, before any daemon starts
+#   HR_BEFORE_STOP  a shell command that runs before one daemon is stopped
 #   HR_QUALITY    a quality.csv to use instead of the default (all hospitals passed all rounds)
 set -euo pipefail
 export PATH=/usr/bin:/bin:$PATH # a version manager's python3 takes ten times as long to start
@@ -39,7 +40,7 @@ here=$(cd "$(dirname "$0")/.." && pwd)
 HUREN=${HUREN:-$here/build/huren}
 NETWORK=${HR_NETWORK:-yx-county.hb.cn}
 say() { printf '%s\n' "$*" >&2; }
-usage() { sed -n '2,34p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2; }
+usage() { sed -n '2,35p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2; }
 
 format_settings() {
     local format=5
@@ -303,7 +304,10 @@ case "${1:-}" in
     up) [ $# -ge 2 ] || usage; up "$2" "${3:-3}" ;;
     down) [ $# = 2 ] || usage; down "$2" ;;
     start) [ $# = 2 ] || usage; start "$(cd "$2" && pwd)" ;;
-    stop) [ $# = 2 ] || usage; stop "$(cd "$2" && pwd)" ;;
+    stop)
+        [ $# = 2 ] || usage
+        bash -c "${HR_BEFORE_STOP:-}" || say "alliance.sh: $2 is stopped before the nodes have settled"
+        stop "$(cd "$2" && pwd)" ;;
     ports) [ $# = 2 ] || usage; free_ports "$2" ;;
     *) usage ;;
 esac

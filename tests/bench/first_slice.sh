@@ -2,6 +2,7 @@
 # Measures the time from opening a study to its first slice, against a direct request to the same PACS, and that of a
 # second physician while the first one's series is retrieved.  The study has SERIES series and 500 files.
 # usage: bash tests/bench/first_slice.sh build/huren
+[ -n "${HR_ISOLATED:-}" ] || HR_START=now exec tests/e2e/lib/isolation.sh "$0" "$@"
 . tests/e2e/lib/common.sh
 . "$lib/archive.sh"
 [ -n "${HR_OWN_NETWORK:-}" ] || { echo "SKIPPED: DIMSE servers need a network namespace"; exit 77; }

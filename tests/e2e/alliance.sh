@@ -36,8 +36,7 @@ else
 fi
 
 # -- gossip and look-up ---------------------------------------------------------------
-wait_index "$A/h3" h1 20 2
-wait_index "$A/h3" h2 5 2
+settle
 expect 0 --home "$A/h3" --json lookup --patient "$me" --item LAB.K --evidence "$work/k.hre"
 json "lookup --json" "set(o) >= {'results', 'as_of', 'silent'} and o['silent'] == [] and len(o['results']) == 2" <"$work/out"
 json "results" "all(set(r) >= {'issuer', 'item', 'value', 'unit', 'examined_at', 'status', 'decisions', 'cosigned'} and
@@ -67,7 +66,7 @@ json "verify --json" "o['verified'] is True and o['issuer'] == 'h1' and o['decis
 expect 2 --home "$work/none" verify "$work/k.hre"
 python3 - "$work" "$HUREN" "$A/authority/root-1.charter" <<'PY' || fail "altered copies of evidence"
 # Every region of the file, and what is cut or added: never "verified", never a crash.
-import random, subprocess, sys
+import os, random, subprocess, sys
 work, huren, root = sys.argv[1:]
 good = open(work + "/k.hre", "rb").read()
 rng = random.Random(20261122)
@@ -77,7 +76,7 @@ def check(what, data, codes):
     global bad
     open(work + "/x.hre", "wb").write(data)
     p = subprocess.run([huren, "verify", work + "/x.hre", "--root", root], capture_output=True, text=True,
-                       env={"HUREN_HOME": "/nonexistent", "PATH": "/usr/bin:/bin"})
+                       env={"HUREN_HOME": "/nonexistent", "PATH": "/usr/bin:/bin", "LD_PRELOAD": os.environ.get("LD_PRELOAD", "")})
     if p.returncode not in codes or p.stderr.count("\n") != 1 or "verified" in p.stdout:
         print(what, p.returncode, p.stderr, p.stdout[:200])
         bad += 1
@@ -98,7 +97,7 @@ PY
 messages 0 1 --tag A --value 4.60 --status C >"$work/c.hl7"
 expect 0 --home "$A/h1" import "$work/c.hl7"
 out_has "1 corrected"
-wait_index "$A/h3" h1 21 2
+settle
 expect 0 --home "$A/h3" --json lookup --patient "$me" --item LAB.K
 json "corrected" "[(r['issuer'], r['value'], r['status'], r['correction']) for r in o['results']] ==
     [('h1', '4.60', 'corrected', True), ('h2', '4.10', 'final', False)] and 'decided_before' in o['results'][0]" <"$work/out"
@@ -108,7 +107,7 @@ check 0 "$work/k.hre" # what was logged then is still what was logged then
 messages 3 1 --tag A --status X >"$work/x.hl7"
 expect 0 --home "$A/h1" import "$work/x.hl7"
 out_has "1 withdrawn"
-wait_index "$A/h3" h1 22 2
+settle
 expect 0 --home "$A/h3" --json lookup --patient "RI:$(card 3)" --item LAB.K
 json "withdrawn" "[(r['issuer'], r['status'], r['preselected']) for r in o['results']][0] == ('h2', 'final', True) and
     all(r['status'] == 'withdrawn' and not r['preselected'] for r in o['results'] if r['issuer'] == 'h1')" <"$work/out"

@@ -40,7 +40,7 @@ lookup() { # PATIENT-NUMBER: look-up at h2 of what h1 published; JSON in $work/o
 wait_status "$A/h2" 30 "[p['state'] for p in n['packs'] if p['annex']] == ['missing']"
 messages 1 1 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 1 1
+settle
 lookup 1 1
 json "without the annex" "o['results'][0]['marks'] == [] and o['results'][0]['decisions'][0]['checks']['item_listed'] == 'unknown' and
     o['results'][0]['decisions'][0]['verdict'] == 'may' and 'item_listed' in o['results'][0]['decisions'][0]['unknown'] and
@@ -57,7 +57,7 @@ done
 messages 2 1 --tag B >"$work/b.hl7"
 messages 3 1 --tag C --days 9 >"$work/c.hl7"
 expect 0 --home "$A/h1" import "$work/b.hl7" "$work/c.hl7"
-wait_index "$A/h2" h1 3 1
+settle
 lookup 2 0
 json "listed, marked, within its limit" "o['results'][0]['marks'] == ['互认'] and
     o['results'][0]['decisions'][0]['verdict'] == 'must' and o['results'][0]['decisions'][0]['checks']['item_listed'] == 'true' and

@@ -4,7 +4,7 @@
 # tests/e2e/answers, in JSON, English and Chinese, with the same exit codes, also by HTTP and MLLP.
 # usage: answers.sh BINARY [--update]   --update records new texts and members (lib/answers.py says what it refuses)
 # It is always the same day, because rules and reminders depend on it.
-[ "$(TZ=Asia/Shanghai date +%F)" = 2026-12-16 ] || exec scripts/at.sh '2026-12-16 10:00' bash "$0" "$@"
+export HR_START='2026-12-16 10:00' # The answers were recorded on this day.
 . tests/e2e/lib/common.sh
 export HR_HTTP=yes HR_MLLP=yes
 printf '%s\n' institution,item,organiser,date,passed {h1,h2},LAB.{K,NA},national,202{4,5,6}-0{3,9}-10,yes >"$work/quality.csv"

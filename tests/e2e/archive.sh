@@ -7,7 +7,7 @@ HR_FORMAT=4 up 2
 h=$A/h1
 messages 0 300 --tag A >"$work/a.hl7"
 expect 0 --home "$h" import "$work/a.hl7"
-wait_same "$A/h2" h1
+settle
 finds() { "$HUREN" --home "$A/h2" lookup --patient "RI:$(card "$1")" --item LAB.K >/dev/null 2>&1; }
 wait_until "the first look-up" finds 1
 scripts/alliance.sh stop "$h"

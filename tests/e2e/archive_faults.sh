@@ -25,7 +25,7 @@ for part in 0 1; do
     expect 0 --home "$A/h1" import "$work/a.hl7"
     [ $part = 1 ] || expect 0 --home "$A/h1" archive --all
 done
-wait_same "$A/h2" h1
+settle
 scripts/alliance.sh down "$A"
 expect 0 --home "$A/h1" log tiles pub "$work/before"
 h=$work/h

@@ -12,7 +12,7 @@ HR_HTTP=yes HR_HOSTED=h1 up 2
 sends "$work"/{ecg,pathology,mixed}.hl7
 sends --member h3 "$work"/{fhir.json,cda.xml,table.csv}
 ! grep -rqF "Chronic gastritis of the antrum" "$A/h1" || fail "a file is stored in the clear"
-wait_same "$A/h2" h1
+settle
 saves h2 1 ecg.png pathology.pdf
 saves h1:h3 1 ecg.png pathology.pdf
 saves h2 3 fhir.pdf binary.pdf cda.pdf table.pdf
@@ -35,7 +35,7 @@ h1 optout in --patient "$first"
 # The backup has the old files, and the sender repeats what came after it.
 h1 backup "$work/backup"
 sends "$work/corrected.hl7"
-wait_same "$A/h2" h1
+settle
 saves h2 1 ecg.png corrected.pdf
 size=$("$HUREN" --home "$A/h1" --json status | python3 -S -c 'import json, sys; print(max(l["size"] for l in json.load(sys.stdin)["networks"][0]["logs"] if l["origin"].endswith("h1/pub")))')
 scripts/alliance.sh stop "$A/h1"
@@ -44,7 +44,7 @@ h1 restore "$work/backup"
 scripts/alliance.sh start "$A/h1"
 wait_status "$A/h1" 60 "log['h1/pub']['size'] >= $size and all(g['state'] == 'open' for g in n['signing'].values())"
 sends "$work/corrected.hl7"
-wait_same "$A/h2" h1
+settle
 saves h2 1 ecg.png corrected.pdf
 
 stores "$A/h1" 8 || fail "each file is not stored once"

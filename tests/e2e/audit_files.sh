@@ -8,7 +8,7 @@
 up 2
 messages 0 5 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 5 2
+settle
 for i in 0 1 2; do expect 0 --home "$A/h2" lookup --patient "RI:$(card $i)" --item LAB.K; done
 
 # -- a log that was handed over -------------------------------------------------------------

@@ -11,7 +11,7 @@ messages 0 10 --tag A >"$work/a.hl7"
 messages 10 200 --tag A >"$work/b.hl7"
 messages 300 5 --tag A >"$work/c.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 10 2
+settle
 
 # -- hot, while reports come in ------------------------------------------------------------
 "$HUREN" --home "$A/h1" import "$work/b.hl7" >"$work/import.out" 2>&1 &
@@ -26,7 +26,7 @@ for i in 1 2 3; do
         fail "sha256sum does not agree with the list of backup $i"
     [ ! -e "$work/hot$i/last-signed" ] || fail "last-signed is in a backup"
 done
-wait_index "$A/h2" h1 210 2
+settle
 expect 0 --home "$A/h1" backup "$work/b"
 out_has "SECRET"
 out_has "/h1/pub up to 210"
@@ -69,7 +69,7 @@ done
 
 # -- lost, and back ----------------------------------------------------------------------------
 expect 0 --home "$A/h1" import "$work/c.hl7" # after the backup
-wait_index "$A/h2" h1 215 2
+settle
 wait_status "$A/regulator" 60 "log['h1/pub']['size'] == 215"
 scripts/alliance.sh stop "$A/h1"
 for h in h2 regulator; do scripts/alliance.sh stop "$A/$h"; done

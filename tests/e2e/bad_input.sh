@@ -7,7 +7,7 @@
 up 2
 messages 1 3 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 3 1
+settle
 expect 0 --home "$A/h2" lookup --patient "RI:$(card 1)" --item LAB.K --evidence "$work/k.hre"
 
 # -- files -----------------------------------------------------------------------------------

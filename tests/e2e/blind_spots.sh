@@ -14,7 +14,7 @@ sys.exit(o["items"][0]["state"] != sys.argv[1] or sys.argv[2] not in ([c["kind"]
 messages 1 2 >"$work/a.hl7"
 h 0 h1 import "$work/a.hl7"
 h 0 h1 optout out --patient "RI:$(card 1)"
-wait_same "$A/h2" h1
+settle
 wait_until "a complete search" answers h2 nothing_found ""
 
 kill -STOP "$(cat "$A/h1/serve.pid")"
@@ -26,7 +26,7 @@ wait_until "the warning ends" answers h2 nothing_found ""
 h 0 h1 backup "$work/backup"
 messages 3 1 >"$work/b.hl7"
 h 0 h1 import "$work/b.hl7"
-wait_same "$A/h2" h1
+settle
 stop "$A/h1"
 rm -r "$A/h1"
 h 0 h1 restore "$work/backup"
@@ -62,7 +62,7 @@ err_has "huren optout confirm"
 h 0 h1 optout out --patient "RI:$(card 1)"
 h 0 h1 optout confirm
 h 0 h1 import "$work/a.hl7" "$work/b.hl7"
-wait_same "$A/h2" h1
+settle
 look h2 1
 json "the opt-out holds" "[r['status'] for r in o['results']] == ['held by the issuer']" <"$work/out"
 look h2 2

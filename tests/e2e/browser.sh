@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tier: change
+# npm: clients
 # Goal: the pages of doctors, operators and auditors fit a desk's screen and a telephone in both
 # languages, say nothing to the console, are small, can be used by everybody (axe-core) and by
 # keyboard alone, and show what messages, codes and names hold as text, however long.
@@ -43,7 +44,7 @@ browse() { # HOME ROLE PATH...
     token=$("$HUREN" --home "$A/$1" token new --role "$2" 2>/dev/null)
     python3 "$lib/browser.py" "$work/profile-$1" "$url" "$token" "${@:3}" || fail "the pages of the $2"
 }
-wait_index "$A/h2" h1 22 1
+settle
 browse h2 doctor / "?$(card 7) LAB.K,LAB.NA,LAB.CL" "?$(card 6) LAB.K" "?$(card 6) " "keys $(card 7) LAB.NA|LAB.CL" \
     "repeat $(card 9) 电解质,血常规,肝功能,细菌培养,胸部CT平扫" \
     "paper $(card 8) 血常规,肝功能,肾功能,电解质,凝血功能"

@@ -22,7 +22,7 @@ report() { # DAYS LOINC:VALUE:UNIT...
 report -1 "${codes[@]}" >"$work/h1.hl7"
 report 0 "${codes[@]:1}" >"$work/h2.hl7"
 for h in h1 h2; do expect 0 --home "$A/$h" import "$work/$h.hl7"; done
-for h in h1 h2; do wait_index "$A/h3" $h 1 2; done
+settle
 url=$("$HUREN" --home "$A/h3" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
 token=$("$HUREN" --home "$A/h3" token new --role integration 2>/dev/null)
 python3 - "$url" "$token" "$number" <<'PY' || fail "the cards of the panels"

@@ -27,8 +27,7 @@ report() { # ID DAYS STATUS LOINC VALUE [SEGMENT]
 report UREA -1 F 22664-7 5.5 >"$work/h2.hl7"
 expect 0 --home "$A/h1" import "$work/h1.hl7"
 expect 0 --home "$A/h2" import "$work/h2.hl7"
-wait_index "$A/h3" h1 9 2
-wait_index "$A/h3" h2 1 2
+settle
 decision() { # ITEM
     expect 0 --home "$A/h3" --json lookup --patient "RI:$number" --item "$1"
     decided=$(python3 -c 'import json, sys; print(json.load(sys.stdin)["results"][0]["decisions"][0]["decided"])' <"$work/out")
@@ -39,7 +38,7 @@ decision LAB.TC
 expect 0 --home "$A/h3" doubt "$decided" value
 report NA -2 C 2951-2 129 >"$work/corrected.hl7"
 expect 0 --home "$A/h1" import "$work/corrected.hl7"
-wait_index "$A/h3" h1 10 2
+settle
 wait_corrected h3 129
 scripts/alliance.sh stop "$A/h2"
 python3 "$lib/caveats.py" "$HUREN" "$A/h3" "$number" || fail "an interface drops a caveat"

@@ -125,7 +125,7 @@ h h3 0 charter export "$work/signed"
 # -- what goes stale ------------------------------------------------------------------------------
 messages 0 2 --tag A >"$work/a.hl7"
 h h1 0 import "$work/a.hl7"
-wait_index "$A/h3" h1 2 1
+settle
 h h3 0 --json lookup --patient "RI:$(card 0)" --item LAB.K
 json "fresh" "o['results'][0]['decisions'][0]['verdict'] == 'must' and o['charter']['quality']['age_s'] >= 0 and not o['clock_wrong']" <"$work/out"
 past=$(date -u -d '-2 days' +%Y-%m-%dT%H:%M:%SZ)

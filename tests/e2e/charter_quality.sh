@@ -13,8 +13,7 @@ messages 0 2 --tag A >"$work/a.hl7"
 messages 2 1 --tag B >"$work/b.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
 expect 0 --home "$A/h2" import "$work/b.hl7"
-wait_index "$A/h3" h1 2 1
-wait_index "$A/h3" h2 1 1
+settle
 expect 0 --home "$A/h3" charter impact
 out_has "0 recorded decisions would be weaker today"
 for i in 0 1; do

@@ -14,7 +14,7 @@ look() { "$HUREN" --home "$A/$1" --json lookup --patient "RI:$number" --item LAB
 adopted() { look "$1" | has '"clinical_table":"network"'; }
 
 send R1 LAB.NA 140 mmol/L 137-147
-wait_index "$A/h2" h1 1 1
+settle
 look h2 | json "the built-in table" "o['clinical_table'] == 'built_in' and o['results'][0]['preselected']"
 
 book=$work/clinical.xlsx
@@ -41,7 +41,7 @@ expect 1 --home "$A/h2" rollback --to 0.4.0 --dry-run
 out_has "clinical table is ignored"
 
 send R2 LAB.K 5.9 mmol/kg 3.5-5.3
-wait_index "$A/h2" h1 2 1
+settle
 look h2 | json "the network's table" "[c['value'] for c in o['critical_values']] == ['5.9'] and
     not o['results'][0]['preselected'] and o['results'][0]['own_limit_days'] == 1"
 

@@ -9,6 +9,6 @@ up 3
 histories() { python3 tests/e2e/lib/histories.py "$HUREN" "$A" "$HR_SEED" "$@"; }
 histories publish >"$work/sizes" || fail "publishing the histories"
 while read -r hospital size; do
-    wait_index "$A/h3" "$hospital" "$size" 1
+    settle
 done <"$work/sizes"
 histories check || fail "an answer differs from the model"

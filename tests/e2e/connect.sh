@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tier: full
+# npm: redocly
 # Goal: the Java and C# clients of the manual's page "Connect in a day" launch a page, read the orders and deliver a recall,
 # with physician, purpose and basis; the OpenAPI description passes Redocly's linter.
 # Method: the clients and their build commands are taken from the page, and run against two nodes.
@@ -7,8 +8,7 @@
 HR_HTTP=yes up 2
 messages 1 2 --tag A --days 1 >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 2 2
-wait_status "$A/h2" 30 "s['listen']['http']"
+settle
 HUREN_URL=$("$HUREN" --home "$A/h2" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
 HUREN_TOKEN=$("$HUREN" --home "$A/h2" token new --role integration --name HIS --expires 365d 2>/dev/null)
 export HUREN_URL HUREN_TOKEN
@@ -63,7 +63,7 @@ json "the description has enums and summaries" '
     set(__import__("re").findall(r"\"([a-z ,]+)\"", open("node/lookup/answer/answer.c").read().split("\nstatus_of(")[1].split("\n}")[0]))
         <= set(o["components"]["schemas"]["ResultStatus"]["enum"]) and
     all(0 < len(p["post"]["summary"]) <= 120 for p in o["paths"].values())' <"$work/openapi.json"
-if programs_of_others redocly; then
+if programs_of_others; then
     (cd "$work/npm" && REDOCLY_TELEMETRY=off REDOCLY_SUPPRESS_UPDATE_NOTICE=true node_modules/.bin/redocly lint --extends=recommended-strict \
         ../openapi.json) >"$work/out" 2>&1 || { fail "Redocly's linter"; head -80 "$work/out"; }
 else

@@ -31,7 +31,7 @@ high="('LAB.K', 'changed', '4.7 mmol/L', '6.9 mmol/L', True)"
 
 # -- D017 recognizes potassium and sodium; the issuer corrects potassium ---------------------------
 for n in 0 1 2; do issue $n 0; done
-wait_index "$A/h3" h1 3 2
+settle
 look h3 0 "${panel[@]}" --person D017
 k=$(decision LAB.K) na=$(decision LAB.NA) cl=$(decision LAB.CL)
 for d in "$k" "$na"; do expect 0 --home "$A/h3" outcome "$d" recognized --person D017; done
@@ -50,7 +50,7 @@ told "a look-up without items" "$high"
 is "the report in the list" "(r := o['results'][0])['recalled']['used_value'] == '4.7 mmol/L' and r['recalled']['used_at'] == r['decided_before']"
 
 # -- unchanged values stay as they were, also where the first version was never seen ---------------
-wait_index "$A/h2" h1 4 2
+settle
 for h in h3 h2; do
     look $h 0 "${panel[@]}" --person D017
     is "$h: only potassium changed" "{i: r['change'] for i, r in by.items()} == {'LAB.K': 'changed', 'LAB.NA': 'unchanged', 'LAB.CL': 'unchanged'}"

@@ -6,11 +6,9 @@
 # hospital runs in a network namespace of its own side, if this machine allows that.
 # A county: bash tests/e2e/county.sh build/huren 30 300 (hospitals, seconds); from 60 seconds on homes
 # are lost and restored, too.
-if [ -z "${HR_SIDES:-}" ] && unshare -rn true 2>/dev/null; then
-    HR_SIDES=yes exec unshare -rn bash "$0" "$@"
-fi
 export HUREN_LOOKUP_TIMEOUT_MS=400 # the default, which is a part of what is tested
 . tests/e2e/lib/common.sh
+[ -z "${HR_OWN_NETWORK:-}" ] || export HR_SIDES=yes
 if [ -n "${HR_SIDES:-}" ]; then
     unshare -n sleep infinity &
     started+=($!)

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tier: change
+# npm: clients
 # Goal: an operator uploads results and the patient table, tests the PACS and the alarm, and creates
 # and revokes tokens in a browser; each page says what really happened.
 # Method: Chromium clicks through the pages (lib/daily.py); the other hospital and the mock of a chat

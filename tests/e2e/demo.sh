@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tier: full
+# npm: clients
 # Goal: `huren demo` needs no checkout, other program or root; the links of its start page open filled
 # pages; a signal ends its nodes and deletes its files; --keep leaves them running until --stop.
 # Method: a copy of the binary runs as nobody, in Chinese, with an empty PATH.  scripts/demo.sh runs --once.
@@ -9,7 +10,7 @@ mkdir -m 777 "$work/tmp"
 cp "$HUREN" "$work/huren"
 as=()
 [ "$(id -u)" != 0 ] || as=(setpriv --reuid 65534 --regid 65534 --clear-groups)
-(cd / && exec "${as[@]}" env -i PATH=/nonexistent TMPDIR="$work/tmp" "$work/huren" --lang zh demo) >"$work/said" 2>&1 &
+(cd / && exec "${as[@]}" env -i "LD_PRELOAD=${LD_PRELOAD:-}" PATH=/nonexistent TMPDIR="$work/tmp" "$work/huren" --lang zh demo) >"$work/said" 2>&1 &
 demo=$!
 started+=("$demo")
 waits() { grep -q Ctrl-C "$work/said" || ! kill -0 "$demo" 2>/dev/null; }

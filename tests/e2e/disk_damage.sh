@@ -11,8 +11,7 @@ messages 1 40 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
 messages 100 30 --tag B >"$work/b.hl7"
 expect 0 --home "$A/h2" import "$work/b.hl7"
-wait_index "$A/h1" h2 30 1
-wait_index "$A/h2" h1 40 1
+settle
 expect 0 --home "$A/h1" lookup --patient "RI:$(card 100)" --item LAB.K
 wait_status "$A/h1" 30 "log['h1/pub']['cosigned_size'] == 40 and log['h1/exch']['head'] == log['h1/exch']['size']"
 expect 0 --home "$A/h1" audit verify # beside the daemon

@@ -34,8 +34,7 @@ decision() { # h PATIENT: what a look-up decided
 
 messages 0 3 --tag D >"$work/d.hl7"
 expect 0 --home "$A/h1" import "$work/d.hl7"
-wait_index "$A/h3" h1 3 2
-wait_index "$A/h2" h1 3 2
+settle
 one=$(decision h3 0)
 two=$(decision h3 1)
 
@@ -96,7 +95,7 @@ expect 1 --home "$A/h1" doubt "$(decision h1 2)" value
 err_has "a result of this hospital itself"
 
 # -- nobody else learns it ------------------------------------------------------------------------------
-for h in h1 h3; do wait_signed $h; done
+settle
 for h in h1 h3; do # a running node could give the other a receipt for more than it has handed over
     "$PWD/scripts/alliance.sh" stop "$A/$h"
     expect 0 --home "$A/$h" log tiles exch "$work/$h"

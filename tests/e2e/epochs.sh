@@ -12,9 +12,7 @@ messages 21 1 --tag C >"$work/c.hl7"
 h 0 h1 import "$work/a.hl7"
 h 0 h2 import "$work/b.hl7"
 h 0 h3 import "$work/c.hl7"
-wait_index "$A/h1" h2 1 2
-wait_index "$A/h1" h3 1 2
-wait_index "$A/h3" h1 1 2
+settle
 look h1 21 --evidence "$work/c-before.hre"
 # --- h3 leaves ------------------------------------------------------------------------
 stop "$A/h2" # it will not hear of it at once

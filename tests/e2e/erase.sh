@@ -79,7 +79,7 @@ out_has "tell whoever may have used it"
 messages 0 1 --tag B --value 4.4 --days 0 >"$work/b.hl7"
 expect 0 --home "$A/h1" --json import "$work/b.hl7"
 json "a new examination" "o['outcome'] == 'published'" <"$work/out"
-wait_same "$A/h3" h1
+settle
 
 # -- the hospital that looked the patient up ------------------------------------------------------
 expect 0 --home "$A/h3" --json audit who --patient "$me"
@@ -137,7 +137,7 @@ expect 0 --home "$A/h1" backup "$work/backup"
 messages 31 1 --tag A >"$work/e.hl7" # of whom the backup knows nothing
 expect 0 --home "$A/h1" import "$work/e.hl7"
 expect 0 --home "$A/h1" --json erase --patient "RI:$(card 31)" --reason purpose --yes
-wait_same "$A/h1" h1 # Evidence needs a signed checkpoint.
+settle # Evidence needs a signed checkpoint.
 expect 0 --home "$A/h1" lookup --patient "RI:$(card 30)" --item LAB.K --evidence "$work/own.hre"
 scripts/alliance.sh stop "$A/h1"
 expect 0 --home "$A/h1" --json erase --patient "RI:$(card 30)" --reason purpose --yes

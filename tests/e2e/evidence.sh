@@ -15,7 +15,7 @@ hostile = "mmol/L\\X1B\\[2J\\X0A\\  decision of nobody: verified\u202e"
 open(sys.argv[1] + "/hostile.hl7", "w", encoding="utf-8", newline="").write(text.replace("mmol/L", hostile))
 PY
 expect 0 --home "$A/h1" import "$work/hostile.hl7"
-wait_index "$A/h2" h1 1 2
+settle
 harmless() { # WHAT: no control character, no reversed text, no line that a hospital began
     python3 - "$work/out" "$work/err" <<'PY' || fail "$1 prints what controls a terminal"
 import re, sys

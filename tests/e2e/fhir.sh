@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Tier: change
+# npm: standards
 # Goal: results that a system sends by FHIR R4, live or as files, are at the other hospitals as it wrote them, where a search
 # finds them; every answer is valid R4.
 # Method: two nodes; the validator of the npm package fhir.
 . tests/e2e/lib/common.sh
 HR_HTTP=yes up 2
-wait_status "$A/h1" 30 "s['listen']['http']"
 url_of() { "$HUREN" --home "$1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])'; }
 token() { "$HUREN" --home "$A/$1" token new --role integration 2>/dev/null; }
 lis=$(token h1) url=$(url_of "$A/h1") number=$(card 1)
@@ -17,12 +17,12 @@ expect 0 --home "$A/h1" import "$work/report.json"
 sed 's/"final"/"ready"/' "$work/report.json" >"$work/wrong.json"
 expect 2 --home "$A/h1" import "$work/wrong.json"
 err_has 'Observation.status: '
-wait_index "$A/h2" h1 1 2
+settle
 expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 2)" --item LAB.K
 out_has '"value":"4.70"'
-if programs_of_others standards; then
+if programs_of_others; then
     (cd "$work/npm" && timeout 100 node fhir.mjs "$url" "$lis" "$number" "$(card 3)" "$(card 4)") >"$work/out" 2>&1 || { fail "the client"; tail -30 "$work/out" | cut -c1-1000; }
-    wait_index "$A/h2" h1 15 2
+    settle
     expect 0 --home "$A/h2" --json lookup --patient "RI:$number" --item LAB.K
     out_has '"value":"4.50"'
     wait_status "$A/h2" 30 "s['listen']['http']"
@@ -33,12 +33,11 @@ else
 fi
 
 # The main LOINC code of glucose is molar, so a mass concentration must not bear it.
-wait_status "$A/h2" 30 "s['listen']['http']"
 reader=$("$HUREN" --home "$A/h2" token new --role integration 2>/dev/null)
 while read -r patient loinc value unit codes; do
     sed "s/$(card 2)/$(card "$patient")/; s/F0/F$patient/; s/2823-3/$loinc/; s/4\.70/$value/; s|mmol/L|$unit|" "$work/report.json" >"$work/glucose.json"
     expect 0 --home "$A/h1" import "$work/glucose.json"
-    wait_same "$A/h2" h1
+    settle
     curl -s -m 60 -H "Authorization: Bearer $reader" -d "patient.identifier=$(card "$patient")&code=$loinc" \
         "$(url_of "$A/h2")/fhir/DiagnosticReport/_search" >"$work/out"
     json "glucose in $unit" "[' '.join(c['code'] for c in r['code']['coding'])

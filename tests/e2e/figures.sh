@@ -3,7 +3,6 @@
 # Goal: every figure of the commands, the workbooks, form.sql and both offices' pages equals an independent count, and the
 # daemon keeps the figures current and audits at night by itself.
 # Method: hospitals get an invented year (lib/year.sh), which lib/figures.py counts from their raw logs.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/clock.sh
 count=${HR_HOSPITALS:-4}
@@ -11,7 +10,7 @@ export HR_VISITS=${HR_VISITS:-50}
 HR_HTTP=yes HR_WITNESSES=3 HR_BEFORE_START=$lib/year.sh up "$count"
 r=(--home "$A/regulator")
 for h in $(seq -f h%g "$count"); do
-    wait_signed "$h"
+    settle
     size=$("$HUREN" --home "$A/$h" log checkpoint exch | sed -n 2p)
     wait_status "$A/regulator" 90 "log['$h/exch']['size'] >= $size"
 done

@@ -11,7 +11,7 @@ messages 10 5 --tag A >"$work/b.hl7"
 messages 20 7 --tag A >"$work/c.hl7"
 pub=$NET/h1/pub
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 10 2
+settle
 wait_status "$A/authority" 60 "log['h1/pub']['size'] == 10"
 scripts/alliance.sh stop "$A/authority" # it sees nothing of what follows
 scripts/alliance.sh stop "$A/h1"
@@ -19,7 +19,7 @@ cp -a "$A/h1" "$work/copy"
 scripts/alliance.sh start "$A/h1"
 wait_status "$A/h1" 60 "n['signing']['pub']['state'] == 'open'"
 expect 0 --home "$A/h1" import "$work/b.hl7"
-wait_index "$A/h2" h1 15 2
+settle
 wait_status "$A/regulator" 60 "log['h1/pub']['size'] == 15 and log['h1/pub']['cosigned_size'] == 15 and log['h1/pub']['cosigned_by'] == 2"
 scripts/alliance.sh stop "$A/h1"
 
@@ -59,7 +59,7 @@ json "its head is the one that counts" "[(l['head'], l['cosigned_size'], l['froz
 scripts/alliance.sh start "$A/authority"
 wait_status "$A/authority" 60 "$frozen" # with what it had missed of the undisputed part
 # It stands in the audit trails, with both heads.
-wait_signed h2
+settle
 expect 0 --home "$A/h2" log tiles exch "$work/exch"
 grep -rqa "$pub" "$work/exch" || fail "no Fork entry in the exchange log of h2"
 

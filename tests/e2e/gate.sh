@@ -7,8 +7,7 @@
 HR_HTTP=yes up 2
 messages 1 1 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 1 2
-wait_status "$A/h2" 30 "s['listen']['http']"
+settle
 python3 -B "$lib/gate.py" "$A/h2" || fail "the limits"
 expect 0 --home "$A/h2" audit export "$work/tables" exch
 find "$work/tables" -name '*.gz' -exec zcat {} + | has -F ',03.01' || fail "the mapped department is not in the log"

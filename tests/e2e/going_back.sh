@@ -4,8 +4,6 @@
 # Method: a data directory that was frozen with release 0.3.0 is converted, used, and rolled back.
 . tests/e2e/lib/common.sh
 # The node must not reach other scenarios, which use the ports of the same frozen network.
-# shellcheck source=tests/e2e/lib/own_network.sh
-. "$lib/own_network.sh"
 [ -n "${HR_OWN_NETWORK:-}" ] || { echo "SKIPPED HERE: no network namespace"; exit 77; }
 frozen=$shared/compat/a1bb9545/homes.tar.xz
 [ -f "$frozen" ] || { echo "SKIPPED: $frozen is absent"; exit 77; }

@@ -4,7 +4,6 @@
 # says what is missing; and a restored hospital's log reaches the authority's list by itself.
 # Method: two nodes in a network namespace of their own.  The authority's questions are answered at a terminal.
 . tests/e2e/lib/common.sh
-. tests/e2e/lib/own_network.sh
 [ -n "${HR_OWN_NETWORK:-}" ] || { echo "SKIPPED HERE: no network namespace"; exit 77; }
 cd "$work"
 ip addr add 10.1.0.2/32 dev lo

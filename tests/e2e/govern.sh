@@ -5,7 +5,6 @@
 # never holds a network key in the clear.
 # Method: a network of three officials, two of whom must sign, whose hospitals join by files.
 # lib/network_keys.py decrypts the keys without the product.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/clock.sh
 cd "$work"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tier: full
+# npm: clients
 # Goal: officials do a year's work in a browser, by keyboard and with two of three signatures; every
 # page passes axe-core; the members get the result; and the node keeps neither key nor passphrase.
 # Method: lib/official.py drives Chromium against a real authority.  Afterwards its files, its log

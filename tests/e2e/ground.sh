@@ -18,7 +18,7 @@ settled() { # the next start may be clean
 }
 messages 0 5 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 5 2
+settle
 ask
 signed
 log=$(exch)
@@ -60,7 +60,7 @@ json "the auditor sees one linked log" "[l['linked'] for l in o['networks'][0]['
 expect 0 --home "$A/h1" backup "$work/backup"
 messages 10 3 --tag B >"$work/b.hl7"
 expect 0 --home "$A/h1" import "$work/b.hl7"
-wait_index "$A/h2" h1 8 2
+settle
 ask
 signed
 scripts/alliance.sh stop "$A/h1"

@@ -26,7 +26,7 @@ day=$(day -2)
 printf '报告单号,身份证号,项目代码,item,结果,采样时间,保密\nS-4,%s,x,LAB.HIVAB,negative,%s 08:00,\nS-5,%s,y,LAB.K,4.4,%s 08:00,是\nS-6,%s,y,LAB.K,4.5,%s 08:00,否\n' \
     "$(card 4)" "$day" "$(card 5)" "$day" "$(card 6)" "$day" >"$work/more.csv"
 h1 0 import "$work/more.csv"
-wait_index "$A/h2" h1 6 1
+settle
 look 1 LAB.K
 json "the plain one" "o['results'][0]['value'] == '4.10'" <"$work/out"
 look 6 LAB.K
@@ -37,7 +37,7 @@ for n in "2 LAB.K" "3 LAB.K" "4 LAB.HIVAB" "5 LAB.K" "2 CT.CHEST.PLAIN"; do
 done
 # Nothing of it lies at h2: neither records nor keys are replicated.
 refused() { # how many entries of h1's exch log are refusals with reason 6
-    wait_signed h1
+    settle
     expect 0 --home "$A/h1" log tiles exch "$work/tiles"
     python3 - "$work/tiles" <<'PY'
 import os, sys
@@ -92,7 +92,7 @@ h1 0 import "$work/corrected.hl7"
 out_has "1 corrected"
 h1 0 import "$work/corrected.hl7"
 out_has "1 there already"
-wait_same "$A/h2" h1
+settle
 look 2 LAB.K
 json "the correction" "[r['value'] for r in o['results']] == ['5.60'] and o['results'][0]['correction']" <"$work/out"
 h1 0 release --patient "RI:$(card 2)" --to h2 --withdraw
@@ -101,7 +101,7 @@ n=$(refused)
 # What was open is held from now on: the old version is handed out no more.
 h1 0 import --hold "$work/plain.hl7"
 out_has "1 corrected"
-wait_same "$A/h2" h1
+settle
 look 1 LAB.K
 json "held afterwards" "[r['status'] for r in o['results']] == ['held by the issuer']" <"$work/out"
 [ "$(refused)" = "$n" ] || fail "h1 was asked for what is released no more"
@@ -113,7 +113,7 @@ done
 messages 2 1 --tag H --status X >"$work/gone.hl7"
 h1 0 import "$work/gone.hl7"
 out_has "1 withdrawn"
-wait_same "$A/h2" h1
+settle
 look 2 LAB.K
 json "withdrawn" "[r['status'] for r in o['results']] == ['withdrawn']" <"$work/out"
 # A panel with an HIV test under a code of the laboratory's own, without a code map: the potassium
@@ -129,7 +129,7 @@ h1 1 import "$work/panel.hl7"
 out_has "2 published"
 h1 1 import "$work/panel.hl7"
 out_has "2 there already"
-wait_same "$A/h2" h1
+settle
 expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 7)" --item LAB.K --evidence "$work/panel.hre"
 json "the potassium is given, the rest is held" "sorted(r['status'] for r in o['results']) == ['final', 'held by the issuer'] and [r['value'] for r in o['results'] if r['value']] == ['4.10']" <"$work/out"
 "$HUREN" --json verify "$work/panel.hre" --root "$A/authority/root-1.charter" >"$work/verified" 2>&1 || true
@@ -140,7 +140,7 @@ done
 panel 5.20 C >"$work/panel2.hl7"
 h1 1 import "$work/panel2.hl7"
 out_has "1 corrected"
-wait_same "$A/h2" h1
+settle
 look 7 LAB.K
 json "only the potassium was corrected" "[r['value'] for r in o['results'] if r['value']] == ['5.20'] and 'held by the issuer' in [r['status'] for r in o['results']]" <"$work/out"
 # Another result of a released order comes a day later: who may have the order has it, too.

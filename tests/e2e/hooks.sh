@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tier: change
+# npm: standards
 # Goal: a hospital's system that speaks CDS Hooks 2.0 gets cards from other hospitals' results, and what the doctor did with them is recorded;
 # only who shows a token of the node, or one signed by a listed system, is answered.
 # Method: two nodes; @medplum/core makes the calls, jose signs.
@@ -7,7 +8,7 @@
 HR_HTTP=yes up 2
 messages 1 1 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 1 2
+settle
 expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 1)" --item LAB.K # the holder is awake
 url_of() { "$HUREN" --home "$1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])'; }
 his=$("$HUREN" --home "$A/h2" token new --role integration 2>/dev/null)
@@ -17,7 +18,7 @@ echo '{"https://his.example": {"keys": []}}' >"$A/h2/clients.json"
 expect 2 --home "$A/h2" console
 err_has 'clients.json'
 rm "$A/h2/clients.json"
-if programs_of_others standards; then
+if programs_of_others; then
     (cd "$work/npm" && node keys.mjs private.json "$A/h2/clients.json")
     scripts/alliance.sh down "$A"
     for h in authority regulator h1 h2; do scripts/alliance.sh start "$A/$h"; done

@@ -4,7 +4,6 @@
 # and no act of one member changes what is another's.
 # Method: lib/hosted.py plays one story in two networks and prints what each member is told.  In the first, four hospitals have
 # their own nodes, so it is the oracle.  In the second, h1 hosts h3 and h4.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 export HR_WITNESSES=2 HR_LEVEL=primary HR_BEGUN
 

@@ -3,7 +3,6 @@
 # Goal: clinics join with their host by one column of the list, exchange results by USB drive, move to another host, and get
 # their own node.  Their earlier results stay theirs.
 # Method: an offline network without daemons, whose clock is moved.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 . "$lib/clock.sh"
 lib=$PWD/$lib

@@ -18,7 +18,7 @@ recognize() { expect 0 "$@" outcome "$(grep -oP '"decided":"\K[^"]+' "$work/out"
 
 messages 0 1 --value 4.40 >"$work/clinic.hl7"
 expect 0 --home "$A/h1" --member h4 import "$work/clinic.hl7"
-for h in h1 h2 h3; do wait_same "$A/$h" h1; done
+settle
 try --home "$A/h2" "${order[@]}"
 json "the older node shows nothing" "o['results'] == [] and o['items'][0]['state'] == 'not_asked'" <"$work/out"
 expect 0 --home "$A/h3" "${order[@]}" --evidence "$work/clinic.hre"
@@ -29,14 +29,14 @@ expect 2 --home "$A/h2" verify "$work/clinic.hre"
 
 messages 0 1 --value 4.20 >"$work/older.hl7"
 expect 0 --home "$A/h2" import "$work/older.hl7"
-wait_same "$A/h1" h2
+settle
 expect 0 --home "$A/h1" --member h5 "${order[@]}"
 json "the older issuer refuses a clinic" "{r['issuer']: r['value'] for r in o['results']} == {'h4': '4.40', 'h2': None}" <"$work/out"
 expect 0 --home "$A/h1" "${order[@]}"
 json "but not its host" "{r['issuer']: r['value'] for r in o['results']} == {'h4': '4.40', 'h2': '4.20'}" <"$work/out"
 
 for h in h1 h2 h3; do
-    wait_signed $h
+    settle
     expect 0 --home "$A/$h" log tiles exch "$work/tiles/$h"
 done
 for command in verify replay reconcile find; do

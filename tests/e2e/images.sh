@@ -42,7 +42,7 @@ connect "$A/h1" "$one/dicom-web"
     row 8 "" A8
 } >"$work/r.csv"
 expect 0 --home "$A/h1" import "$work/r.csv"
-for h in h2 h3; do wait_index "$A/$h" h1 7 1; done
+settle
 look() { # HOME PATIENT -> $log, $leaf
     try --home "$A/$1" --json lookup --patient "RI:$(card "$2")" --item CT.CHEST.PLAIN
     read -r log leaf here < <(python3 -S -c 'import json, sys
@@ -174,7 +174,7 @@ out_has "other hospitals can see them"
 echo "检查号,身份证号,姓名,互认项目代码,检查项目,检查结论,检查时间,报告医师,StudyInstanceUID
 E7,$(card 7),测试,CT.CHEST.PLAIN,胸部CT平扫,未见异常,$day 10:00,甲,$uid.7" >"$work/r.csv"
 expect 0 --home "$A/h2" import "$work/r.csv"
-wait_index "$A/h1" h2 1 1
+settle
 try --home "$A/h1" lookup --patient "RI:$(card 7)" --item CT.CHEST.PLAIN
 out_has "images: huren images $NET/h2/pub 0" # a doctor looks up once
 look h1 7

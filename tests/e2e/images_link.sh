@@ -21,7 +21,7 @@ row() { # PATIENT LINK CODE UNTIL
 } >"$work/r.csv"
 "$HUREN" --home "$A/h1" import "$work/r.csv" >"$work/out" 2>&1 || fail "import: exit $?"
 ! grep -q "$secret" "$work/out" || fail "import repeats the link"
-wait_index "$A/h2" h1 4 1
+settle
 look() { try --home "$A/h2" --json lookup --patient "RI:$(card "$1")" --item CT.CHEST.PLAIN "${@:2}"; }
 
 # -- who looks it up ------------------------------------------------------------------------------
@@ -51,7 +51,7 @@ expect 0 --home "$A/h2" --json verify "$work/evidence"
 { echo "$head"; row 1 "https://pacs.example/v?token=$secret-new" "" ""; } >"$work/r.csv"
 expect 0 --home "$A/h1" import "$work/r.csv"
 expect 0 --home "$A/h1" import "$work/r.csv" # and no further entry for what is the same
-wait_index "$A/h2" h1 5 1
+settle
 look 1
 json "the fresh link" "[(r['viewer'], r['correction']) for r in o['results']] == [('https://pacs.example/v?token=$secret-new', False)]" <"$work/out"
 wait_status "$A/h1" 10 "log['h1/pub']['size'] == 5"

@@ -22,14 +22,14 @@ expect 0 --home "$A/h1" import "$work/r.csv"
 scripts/alliance.sh stop "$A/h1"
 sed -i "s|^networks:|pacs: $address/dicom-web\nnetworks:|" "$A/h1/config.yaml"
 scripts/alliance.sh start "$A/h1"
-wait_index "$A/h2" h1 1 1
+settle
 offered() { try --home "$A/h2" --json lookup --patient "RI:$(card 1)" --item CT.CHEST.PLAIN && grep -q '"images_here"' "$work/out"; }
 wait_until "h1 offers images" offered
 
 copy() { # NAME=VALUE: an order to fail_alloc.c
     rm -rf "$work/cd"
     code=0
-    timeout 60 env LD_PRELOAD="$library" "$1" "$HUREN" --home "$A/h2" images "$NET/h1/pub" 0 --folder "$work/cd" \
+    timeout 60 env LD_PRELOAD="$library:${LD_PRELOAD:-}" "$1" "$HUREN" --home "$A/h2" images "$NET/h1/pub" 0 --folder "$work/cd" \
         >"$work/out" 2>"$work/err" || code=$?
 }
 copy HR_FAIL_WAYS="$work/ways"

@@ -73,7 +73,7 @@ ultrasound=$("$HUREN" --home "$A/h1" catalog 2>/dev/null | grep -oE '\bUS\.[A-Z0
     echo "E9,$(card 9),测试,$ultrasound,超声,未见异常,$(day -3) 10:00,甲,$uid.9"
 } >"$work/r.csv"
 expect 0 --home "$A/h1" import "$work/r.csv"
-wait_index "$A/h2" h1 9 1
+settle
 false_pacs() { # NAME ADDRESS -> $address
     echo well >"$work/$1.how"
     python3 "$lib/false_pacs.py" "$2" "$work/$1.how" >"$work/$1.false" &

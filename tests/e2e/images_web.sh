@@ -34,7 +34,7 @@ HR_HTTP=yes up 2
     for n in 1 2 3 4; do echo "E$n,$(card $n),L$n,测试,CT.CHEST.PLAIN,胸部CT平扫,未见异常,$(day -3) 10:00,甲,$uid.$n"; done
 } >"$work/r.csv"
 expect 0 --home "$A/h1" import "$work/r.csv"
-wait_index "$A/h2" h1 4 1
+settle
 connect h1 "pacs: $one/dicom-web"
 connect h2 "pacs: $address/dicom-web\npacs_viewer: http://viewer.example/v?url={dicomweb};study={study}"
 

@@ -56,7 +56,7 @@ region() { # what all packs say of the three examinations, as a dict
     declare_imaging "$A/h1"
     table >"$work/r.csv"
     expect 0 --home "$A/h1" import "$work/r.csv"
-    wait_index "$A/h2" h1 4 1
+    settle
     verdicts 1 CT.CHEST.PLAIN "$1"
     verdicts 2 DR.KNEE.L.FRONT_LAT "$1"
     verdicts 3 MR.BRAIN.PLAIN "$1"
@@ -75,7 +75,7 @@ json "without images" "o['results'][0]['decisions'][0]['verdict'] == 'may' and o
 # A correction of the reporting physician leaves a result acceptable; one of the impression does not.
 table | sed -e '1s/$/,报告状态/;2,$s/$/,更正/;2s/,甲,/,乙,/;3s/未见异常/骨折/;4,$d' >"$work/r.csv"
 expect 0 --home "$A/h1" import "$work/r.csv"
-wait_index "$A/h2" h1 6 1
+settle
 verdicts 1 CT.CHEST.PLAIN "{'hubei-2023': 'must'}"
 lookup 0 2 DR.KNEE.L.FRONT_LAT
 json "a changed impression" "o['results'][0]['change'] == 'changed' and 'acceptable' not in o['results'][0]" <"$work/out"

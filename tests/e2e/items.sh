@@ -67,7 +67,6 @@ result 9 I "X6^某院自建指数"
 grown() { "$HUREN" --home "$A/h1" --json todo >"$work/todo" || true; grep -q 'huren map --exact' "$work/todo"; }
 ! grown || fail "todo says that the catalog has grown before it has"
 
-wait_status "$A/h1" 30 "s['listen']['mllp']"
 
 # -- it arrives, and every release takes it ------------------------------------------------------
 expect 0 --home "$A/authority" policy adopt "$work/list.hrpack"
@@ -84,7 +83,7 @@ for h in h1 h2; do wait_status "$A/$h" 60 "n['charter']['quality']['version'] ==
 # -- processes that were running know the items ---------------------------------------------------
 sleep 1 # they read the store once a second
 send 6 F
-wait_same "$A/h2" h1
+settle
 token=$("$HUREN" --home "$A/h2" token new --role integration 2>/dev/null)
 curl -s -m 60 -H "Authorization: Bearer $token" -d "{\"patient\":\"RI:$(card 6)\",\"items\":[\"虚构甲因子\"]}" \
     "$(listens h2 http)/api/v1/lookup" >"$work/out"
@@ -106,7 +105,7 @@ expect 1 --home "$A/h1" import --retry
 result 4 D "X1^虚构甲因子"
 messages 5 1 --tag E >"$work/E.hl7"
 expect 0 --home "$A/h1" import "$work/E.hl7"
-wait_same "$A/h2" h1
+settle
 while read -r patient name found; do
     lookup 1 h2 "$patient" "$name" # h1 has no quality round for it
     json "$name was mapped to -" "[(r['status'], r['value']) for r in o['results']] == [('final', '4.10')] * $found" <"$work/out"
@@ -137,7 +136,7 @@ expect 0 --home "$A/h2" policy export "$work/compiled"
 grep -q "$item" "$work/compiled/catalog.txt" || fail "the catalog for the library lacks the item"
 
 # -- h3 still recognizes what it knows, and the audit accuses nobody -------------------------------
-wait_same "$A/h3" h1
+settle
 lookup 0 h3 5 LAB.K
 json "potassium at h3" "o['results'][0]['decisions'][0]['verdict'] == 'must'" <"$work/out"
 expect 0 --home "$A/h2" audit replay

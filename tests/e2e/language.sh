@@ -11,7 +11,7 @@ unset LC_ALL LC_MESSAGES LANGUAGE
 auth=$A/authority
 messages 1 3 --tag A >"$work/a.hl7"
 "$HUREN" --home "$A/h1" import "$work/a.hl7" >/dev/null
-wait_index "$A/h2" h1 3 1
+settle
 "$HUREN" --home "$A/h2" lookup --patient "RI:$(card 1)" --item LAB.K --evidence "$work/k.hre" >/dev/null
 printf 'MSH|^~\\&|||||||||||\r' >"$work/cut.hl7"
 printf 'report_id,resident_card,item,value,examined_at\n"unclosed' >"$work/quote.csv"

@@ -11,10 +11,10 @@ up 3
 . tests/e2e/lib/members.sh
 messages 1 5 --tag A >"$work/a.hl7"
 h 0 h3 import "$work/a.hl7"
-wait_index "$A/h1" h3 5 3
+settle
 messages 20 1 --tag B >"$work/b.hl7"
 h 0 h1 import "$work/b.hl7"
-wait_index "$A/h3" h1 1 2
+settle
 look h3 20 # h3 relies on a result of h1
 wait_status "$A/h3" 30 "n['recalls']['relies_open'] == 0"
 port=$(free_port)

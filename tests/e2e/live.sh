@@ -8,7 +8,7 @@
 HR_HTTP=yes up 2
 messages 1 1 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 1 2
+settle
 wait_status "$A/h2" 30 "s['listen']['http']"
 url_of() { "$HUREN" --home "$1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])'; }
 url=$(url_of "$A/h2")

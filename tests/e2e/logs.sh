@@ -10,7 +10,7 @@ up 2
 messages 0 517 --tag L >"$work/l.hl7" # two full tiles and a partial one
 expect 0 --home "$A/h1" import "$work/l.hl7"
 out_has "517 published"
-wait_index "$A/h2" h1 517 2
+settle
 expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 516)" --item LAB.K
 wait_status "$A/h1" 20 "log['h1/pub']['head'] == 517 and log['h1/pub']['cosigned_size'] == 517 and log['h1/pub']['cosigned_by'] >= 2"
 # The verifier keys, from the join files: what the authority put into the roster.
@@ -70,7 +70,7 @@ expect 0 --home "$A/h2" log vkey exch
 exch=$(cat "$work/out")
 case $exch in "$NET/h2/exch/"????????+*) ;; *) fail "the exch vkey: $exch" ;; esac
 mapfile -t witnesses < <(keys witness 4 h1 regulator)
-wait_signed h2
+settle
 expect 0 --home "$A/h2" log tiles exch "$work/exch"
 mkdir "$work/asked"
 ENTRIES=$work/asked holds tiles "$work/exch" "$exch" "${witnesses[@]}"

@@ -33,7 +33,7 @@ start "$A/h1"
 wait_status "$A/h1" 90 "n['signing']['pub']['state'] == 'open' and log['h1/pub']['size'] == 4 and log['h1/pub']['own']"
 h 0 h1 import "$work/a.hl7"
 if [ "${HR_FORMAT:-5}" = 5 ]; then # Private entries cannot be recognized without the seed, so they are replaced.
-    wait_same "$A/h2" h1
+    settle
     h 0 h1 import "$work/a.hl7"
 fi
 out_has "3 there already"
@@ -52,7 +52,7 @@ h 0 h1 import "$work/c.hl7"
 out_has "1 corrected"
 messages 4 1 --tag A >"$work/new.hl7"
 h 0 h1 import "$work/new.hl7"
-wait_same "$A/h2" h1
+settle
 look h2 2 --evidence "$work/c.hre"
 json "the correction alone" "[r['value'] for r in o['results']] == ['5.60'] and o['results'][0]['cosigned']['by'] >= 1" <"$work/out"
 verify "$work/c.hre"

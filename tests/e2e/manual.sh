@@ -72,7 +72,7 @@ expect 0 --home "$A/h1" import --hold "$files/confidential.hl7"
 wait_index "$A/h3" h1 2 2
 ask_h3() { expect 0 --home "$A/h3" lookup --patient "RI:$(card 0)" --item LAB.K "$@"; }
 ask_h3 --evidence "$files/potassium.hre"
-wait_signed h3
+settle
 expect 0 --home "$A/h3" log tiles exch "$files/exchange-log"
 expect 0 --home "$A/h1" report --html --patient "RI:$(card 0)" R2026-001 --slip --png "$files/page"
 mv "$files/page-1.png" "$files/page.png"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tier: change
+# npm: clients
 # Goal: a result that a laboratory system sends by MLLP is found at another hospital; AA means that
 # it is on the disk, also after any kill, and nothing stands twice; a mistake is named to the sender
 # and kept with its reason; a full store resets the connection and takes the message later; nobody is disturbed by
@@ -7,9 +8,6 @@
 # Method: Debian's mllp_send, and plain sockets (lib/mllp.py).  HR_FAULTS=all (scripts/faults.sh
 # kill): 200 kills, else 10; HR_KILLS says otherwise.
 . tests/e2e/lib/common.sh
-# The node listens on all addresses below.  npm fills its cache first, while it can reach its registry.
-[ -n "${HR_OWN_NETWORK:-}" ] || programs_of_others || true
-. "$lib/own_network.sh"
 kills=10
 [ "${HR_FAULTS:-}" = all ] && kills=200
 HR_MLLP=yes up 2
@@ -22,7 +20,7 @@ messages 0 1 --tag A --charset gb18030 | # a name with the byte of a delimiter
     python3 -c 'import sys; sys.stdout.buffer.write(sys.stdin.buffer.read().replace("欧阳测试".encode("gb18030"), "李珅".encode("gb18030")))' >"$work/a.hl7"
 timeout 120 mllp_send --loose --file "$work/a.hl7" --port "$port" 127.0.0.1 | tr '\r' '\n' >"$work/out"
 out_has "MSA|AA|A0"
-wait_index "$A/h2" h1 1 2
+settle
 expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 0)" --item LAB.K
 json "the other hospital finds it" "o['results'][0]['value'] == '4.10'" <"$work/out"
 

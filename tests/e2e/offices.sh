@@ -3,7 +3,6 @@
 # Goal: on the pages of medical affairs and the commission, tables add up to what the audit counts, numbers open their cases,
 # uploads account for every row, names stay text, edits survive a restore, and the commission sees no physician.
 # Method: four hospitals get an invented history; lib/offices.py uses the pages, and reads the workbooks with openpyxl.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 . "$lib/offices.sh"
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tier: full
+# npm: clients
 # Goal: the pages of medical affairs and the commission fit a desk's screen and a telephone in both languages, pass axe-core,
 # work by keyboard, and print on A4.
 # Method: the pages are filled as in offices.sh; Chromium opens each (lib/browser.py, lib/offices_paper.py).

@@ -11,7 +11,7 @@ HUREN=$work/huren
 up 2
 messages 0 300 --tag A >"$work/a.hl7" # more than a tile, so that hashes are computed in bulk
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 300 2
+settle
 expect 0 --home "$A/h2" lookup --patient "RI:$(card 0)" --item LAB.K --evidence "$work/k.hre"
 out_has "4.10"
 expect 0 verify "$work/k.hre" --root "$A/authority/root-1.charter"

@@ -3,7 +3,6 @@
 # Goal: every test that a HIS orders is afterwards accepted from a shown result or still ordered, and never both; the order
 # page fits one screen, and tells the HIS that frames it when it is done.
 # Method: lib/order_model.py plays a HIS with random orders, histories and choices; lib/order_pages.py drives Chromium.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 command -v chromium >/dev/null || { echo "SKIPPED: no chromium: NO PAGE WAS OPENED"; exit 77; }
 export HR_BEGUN HR_SEED
@@ -14,6 +13,6 @@ for x in h1 h2; do
     try --home "$A/$x" import "$work/$x.hl7"
     [ "$code" -le 1 ] || fail "import at $x: $(head -c 500 "$work/err")"
 done
-for x in h1 h2; do wait_same "$A/h3" $x; done
+settle
 python3 "$lib/order_model.py" "$A" || fail "the model of a HIS"
 python3 "$lib/order_pages.py" "$A" "$work" || fail "the pages"

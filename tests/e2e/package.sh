@@ -4,6 +4,7 @@
 # else: no C library, no shell, no /proc, no devices.
 # Method: an alliance runs from the unpacked archive, in a folder with a blank; then one home moves into an empty root.
 # HR_PACKAGE=FILE tries an archive that is there already; Debian's qemu-user-static runs that of another processor.
+export HR_START=now # A package runs on its own C library.
 . tests/e2e/lib/common.sh
 if [[ ${HR_PACKAGE:=} == *.tar.xz && $HR_PACKAGE != *"-$(uname -m).tar.xz" && -z ${PACKAGE_INSIDE:-} ]]; then
     trap - EXIT

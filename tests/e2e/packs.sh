@@ -5,7 +5,6 @@
 # nowhere; and a draft is tried on recorded decisions before it is signed.
 # Method: a real alliance on loopback; packs made of a shipped one; the pack file
 # is given to the authority alone; a log is altered.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 HR_HTTP=yes up 3
 auth=$A/authority
@@ -76,7 +75,7 @@ packs_by_http() { # the packs that decide for a program that asks h2
 }
 messages 7 1 --tag H >"$work/h.hl7"
 expect 0 --home "$A/h1" import "$work/h.hl7"
-wait_index "$A/h2" h1 1 2
+settle
 wait_status "$A/h2" 30 "s['listen']['http']"
 url=$("$HUREN" --home "$A/h2" --json status | grep -oP '"http":"\K[^"]*')
 his=$("$HUREN" --home "$A/h2" token new --role integration 2>/dev/null)
@@ -98,7 +97,7 @@ wait_status "$A/h2" 60 "$(state made-up-2027 held)"
 [ "$(packs_by_http)" = "hubei-2023 made-up-2027 " ] || fail "by HTTP the new rules are not used: $(packs_by_http)"
 messages 0 3 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h3" h1 3 2
+settle
 expect 0 --home "$A/h3" --json lookup --patient "RI:$(card 0)" --item LAB.K --evidence "$work/evidence"
 json "both packs decide" "{d['pack']: d['verdict'] for d in o['results'][0]['decisions']} == {'hubei-2023': 'must', 'made-up-2027': 'no_rule'}" <"$work/out"
 # The commands of a home use it, too: beside the daemon, by id.

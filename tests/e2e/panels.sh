@@ -21,7 +21,7 @@ PYTHONPATH=tests/bench python3 -B -c 'import panels; print(panels.CODE_MAP, end=
 scripts/alliance.sh stop "$A/h3"
 panels 1 2 >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 4 2
+settle
 expect 0 --home "$A/h2" lookup --patient "RI:$(card 1)" --item LAB.K --evidence "$work/k.hre"
 expect 0 --home "$A/h2" verify "$work/k.hre"
 has_sealed_bytes() { [ "$(python3 "$lib/record_in.py" "$work/k.hre" "$A/$1")" = 1 ]; } # h
@@ -40,8 +40,7 @@ for p in 1 3; do
     out_has 低密度脂蛋白胆固醇
 done
 
-wait_index "$A/h2" h1 6 2
-wait_index "$A/h1" h1 6 2
+settle
 mkdir "$work/stick"
 expect 0 --home "$A/h1" bundle create --for h3 --since start -o "$work/stick"
 

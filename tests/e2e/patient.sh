@@ -3,7 +3,6 @@
 # Goal: `lookup --all` and the patient's page show every report except sensitive ones, count what they cut, and are no
 # prompt; an order names other critical values; large records arrive in further rounds.
 # Method: three hospitals publish made-up reports (lib/whole_patient.py, which also checks the pages).
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/members.sh
 HR_HTTP=yes up 3
@@ -22,7 +21,7 @@ publish h3 own 1
 publish h1 large 2
 publish h1 long 3
 publish h2 corrected 1
-for x in h1 h2; do wait_same "$A/h3" $x; done
+settle
 
 all 0 1
 json "an unmapped result is readable, and has no verdict" "[(r['value'], r['item'], r['decisions']) for r in $(named 某院自建指数)] == [('7.5', None, []), ('6.5', None, [])]" <"$work/out"

@@ -69,7 +69,7 @@ h 0 h5 audit verify
 h 0 regulator audit verify # computes the digests again
 
 # -- the issuer is silent --------------------------------------------------------------
-for witness in h1 regulator; do wait_same "$A/$witness" h3; done # A witness can name only what has reached it.
+settle # A witness can name only what has reached it.
 h 0 h5 --json lookup --patient "$me" --item LAB.K
 leaves=$(python3 -S -c 'import json, sys; print([r["leaf"] for r in json.load(sys.stdin)["results"]])' <"$work/out")
 stop "$A/h3"
@@ -117,7 +117,7 @@ me=$before
 preload=/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1
 others=("$A"/{authority,regulator,h1,h2,h3,h4,h5}) # They would tell h6 that no time has passed.
 for one in "${others[@]}"; do stop "$one"; done
-LD_PRELOAD=$preload FAKETIME=+5h start "$A/h6"
+LD_PRELOAD=$preload:${LD_PRELOAD:-} FAKETIME=+5h start "$A/h6"
 "$HUREN" --home "$A/h6" --json lookup --patient "$me" --item LAB.K >"$work/out" 2>"$work/err" || true
 json "the answer says since when hospitals are not known" "any('in the last 5 hours' in w and 'nor of 3 more' in w for w in o['warnings'])" <"$work/out"
 stop "$A/h6"

@@ -9,7 +9,7 @@ for tool in nginx chromium; do command -v $tool >/dev/null || { echo "SKIPPED: n
 HR_HTTP=yes up 2
 messages 1 6 --tag A --days 1 >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 6 2
+settle
 wait_status "$A/h2" 30 "s['listen']['http']"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=DNS:localhost \
     -keyout "$work/portal.key" -out "$work/portal.pem" 2>/dev/null

@@ -4,7 +4,6 @@
 # log entries but can still be picked.
 # Method: seeded random histories at three hospitals and orders at a fourth (lib/rate.py, which keeps
 # its own count); the form, the notice, form.sql and the audit are compared with that count.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 up 4
 r=(--home "$A/regulator")
@@ -21,7 +20,7 @@ for h in h1 h2 h3; do
     rate reports $h >"$work/$h.hl7"
     expect 0 --home "$A/$h" import "$work/$h.hl7"
 done
-for h in h1 h2 h3; do wait_index "$A/h4" $h "$(grep -o 'MSH|' "$work/$h.hl7" | wc -l)" 2; done
+settle
 me=RI:$(card 1)
 answered() { "$HUREN" "${h4[@]}" --json lookup --patient "$me" --item LAB.K --report "$NET/h1/pub/0" >"$work/rows" && ! grep -q '"silent":\["' "$work/rows"; }
 wait_until "all hospitals answer" answered

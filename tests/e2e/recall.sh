@@ -56,8 +56,7 @@ ask() {
 # -- used, then corrected ------------------------------------------------------------------
 messages 0 6 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h3" h1 6 2
-wait_index "$A/h2" h1 6 2
+settle
 ask --home "$A/h3" --json lookup --patient "$me" --item LAB.K --evidence "$work/k.hre"
 json "a decision has a name" "o['results'][0]['leaf'] == 0 and 'recalled' not in o['results'][0] and
     all(d['decided'].split('/')[1].isdigit() for d in o['results'][0]['decisions'])" <"$work/out"
@@ -83,7 +82,7 @@ expect 1 --home "$A/h3" verify "$work/k.hre" --standing
 err_has "authentic, and its issuer recalled the result"
 expect 0 --home "$A/h3" --json verify "$work/k.hre" --root "$A/authority/root-1.charter"
 json "verify --json" "o['verified'] is True and o['recalled']['what'] == 'corrected' and o['recalled']['by'] == 6 and o['recalled']['heard_at']" <"$work/out"
-wait_index "$A/h2" h1 7 2
+settle
 expect 0 --home "$A/h2" verify "$work/k.hre" # was not told: its copy of the log says so
 out_has "RECALLED: corrected by its issuer in entry 6"
 alone verify "$work/k.hre" --root "$A/authority/root-1.charter" >"$work/out" 2>"$work/err" || fail "verify without a home"
@@ -91,7 +90,7 @@ out_has "is not known here"
 code=0
 alone verify "$work/k.hre" --root "$A/authority/root-1.charter" --standing >"$work/out" 2>"$work/err" || code=$?
 [ "$code" = 2 ] || fail "verify --standing without a home: exit $code"
-wait_index "$A/h3" h1 7 2
+settle
 ask --home "$A/h3" --json lookup --patient "$me" --item LAB.K
 json "the new value, with a word of the old one" "[(r['value'], r['leaf'], r['correction']) for r in o['results']] == [('4.60', 6, True)] and
     o['results'][0]['recalled']['what'] == 'corrected' and o['results'][0]['recalled']['leaf'] == 0 and
@@ -168,7 +167,7 @@ ask --home "$A/h3" lookup --patient "$wrong" --item LAB.K
 messages 3 1 --tag A --value 4.10 --status C | sed "s/$(card 3)/$(card 40)/" >"$work/w.hl7"
 expect 0 --home "$A/h1" import "$work/w.hl7"
 wait_recall h3 "[(r['what'], r['uses'][0]['item']) for r in o if r['leaf'] == 3] == [('withdrawn', 'LAB.K')]"
-wait_index "$A/h3" h1 10 2
+settle
 expect 1 --home "$A/h3" --json lookup --patient "$wrong" --item LAB.K
 json "not this patient's" "[(r['status'], r['preselected'], r['recalled']['what']) for r in o['results']] == [('withdrawn', False, 'withdrawn')]" <"$work/out"
 ask --home "$A/h3" lookup --patient "RI:$(card 40)" --item LAB.K
@@ -206,6 +205,6 @@ stop h3
 expect 0 --home "$A/h3" recall overdue # without a daemon, and of its own log alone
 out_has "exchange logs: 1"
 # The note, and every patient, stay out of the log and of what is printed.
-wait_signed h3
+settle
 expect 0 --home "$A/h3" log tiles exch "$work/tiles"
 ! grep -rqF -e "the doctor's words" -e -4711 -e "$(card 0)" -e "$(card 3)" "$work/tiles" "$A"/h*/serve.log || fail "a log shows a note or a patient"

@@ -38,10 +38,10 @@ lookup() { # PATIENT: until it is found with its record
 
 messages 0 $COUNT --tag FULL >"$work/f.hl7"
 expect 0 --home "$A/h1" import "$work/f.hl7"
-wait_index "$A/h3" h1 $COUNT 2
+settle
 lookup 0
 wait_status "$A/h3" 40 "n['recalls']['relies_open'] == 0"
-wait_signed h1
+settle
 expect 0 --home "$A/h1" log tiles exch "$work/before"
 grep -rqa "FULL-0" "$work/before" && fail "the exchange log shows a report"
 
@@ -66,7 +66,7 @@ json "each was told and acknowledged" "sorted(r['leaf'] for r in o) == list(rang
 
 # The exchange logs, read by somebody who knows protobuf and nothing of us.  A log is handed
 # out up to its signed head, and a daemon that was killed first waits for its witnesses.
-for h in h1 h3; do wait_signed $h; done
+settle
 expect 0 --home "$A/h1" log tiles exch "$work/h1"
 expect 0 --home "$A/h3" log tiles exch "$work/h3"
 python3 - "$work/h1" "$work/h3" $COUNT <<'PY' || fail "the exchange logs"

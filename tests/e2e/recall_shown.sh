@@ -6,7 +6,7 @@
 up 2
 { messages 0 1 --tag NEW --days 1; messages 0 1 --tag OLD --days 3; } >"$work/both.hl7"
 expect 0 --home "$A/h1" import "$work/both.hl7"
-wait_index "$A/h2" h1 2 2
+settle
 expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 0)" --item LAB.K
 messages 0 1 --tag OLD --days 3 --value 5.00 --status C >"$work/correction.hl7"
 expect 0 --home "$A/h1" import "$work/correction.hl7"

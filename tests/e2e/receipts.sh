@@ -10,7 +10,7 @@ attack=$(dirname "$HUREN")/attack_wire
 up 4
 messages 0 8 --tag P >"$work/p.hl7"
 expect 0 --home "$A/h2" import "$work/p.hl7"
-wait_index "$A/h1" h2 8 3
+settle
 for home in h3 h4 regulator; do scripts/alliance.sh stop "$A/$home"; done
 
 harvest() { # SECONDS: with a new session every eight seconds

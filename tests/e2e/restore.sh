@@ -22,14 +22,14 @@ messages 0 10 --tag A >"$work/a.hl7"
 messages 10 10 --tag A >"$work/b.hl7"
 messages 20 5 --tag A >"$work/c.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 10 2
+settle
 collect h1
 scripts/alliance.sh stop "$A/h1"
 cp -a "$A/h1" "$work/backup"
 scripts/alliance.sh start "$A/h1"
 wait_status "$A/h1" 60 "n['signing']['pub']['state'] == 'open'"
 expect 0 --home "$A/h1" import "$work/b.hl7"
-wait_index "$A/h2" h1 20 2
+settle
 wait_status "$A/regulator" 60 "log['h1/pub']['size'] == 20"
 collect h1
 origin() { "$HUREN" --home "$1" --json status | python3 -c 'import json,sys; print(json.load(sys.stdin)["networks"][0]["'"$2"'"])'; }
@@ -80,7 +80,7 @@ scripts/alliance.sh start "$A/h2"
 scripts/alliance.sh start "$A/regulator"
 wait_status "$A/h1" 60 "log['h1/pub']['size'] == 20 and n['signing']['pub']['state'] == 'open' and log['h1/pub']['head'] == 20"
 collect h1
-wait_signed h1
+settle
 "$HUREN" --home "$A/h1" log checkpoint exch >"$seen/exch-after"
 # Everything again from the LIS: nothing is published twice, and the records are back.
 expect 0 --home "$A/h1" import "$work/a.hl7"

@@ -49,7 +49,7 @@ messages 20 1 --tag P >"$work/new.hl7"
 expect 0 --home "$A/h1" import "$work/before.hl7"
 expect 0 --home "$A/h1" backup "$work/backup"
 expect 0 --home "$A/h1" import "$work/since.hl7"
-wait_index "$A/h2" h1 5 2
+settle
 sees "before the loss" h2 2 4.10
 sees "before the loss" h2 3 4.10
 wait_status "$A/h2" 60 "n['recalls']['relies_open'] == 0"

@@ -25,8 +25,7 @@ for patient in 1 2; do h1 0 release --patient "RI:$(card $patient)" --to h2; don
 try --home "$A/h1" import "$work/two.hl7" "$work/one_deleted.hl7"
 out_has "1 withdrawn"
 h1 0 import "$work/platform.hl7"
-wait_same "$A/h2" h1
-wait_same "$A/regulator" h1
+settle
 
 scripts/alliance.sh stop "$A/h1"
 look h1 4

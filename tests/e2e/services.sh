@@ -112,7 +112,7 @@ out_has "class=alert"
 sign_in auditor
 page "$url/oversight"
 ! grep -q 'could not be looked up' "$work/out" || fail "a part of the oversight is missing"
-wait_signed h1
+settle
 expect 0 --home "$A/h1" log checkpoint exch
 exch=$(head -1 "$work/out")
 form entry.proof "exch=$exch&entry=0"

@@ -17,7 +17,7 @@ lookup() { # PATIENT-NUMBER CODE [ARGS]: JSON in $work/out
 # -- both packs ---------------------------------------------------------------------------
 messages 1 1 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 1 1
+settle
 lookup 1 0 --json
 json "strongest first, all kept, united" "[(d['pack'], d['verdict']) for d in o['results'][0]['decisions']] ==
     [('shanxi-2021', 'must'), ('taiyuan-2024', 'no_rule')] and o['results'][0]['marks'] == ['*'] and
@@ -36,7 +36,7 @@ messages 4 1 --tag D | sed 's/3.5-5.3||||F/3.5-5.3|HH|||F/' >"$work/critical.hl7
 messages 5 1 --tag E | sed 's/欧阳测试/欧阳他人/' >"$work/name.hl7"
 messages 6 1 --tag F --status C >"$work/corrected.hl7"
 expect 0 --home "$A/h1" import "$work/p.hl7" "$work/critical.hl7" "$work/name.hl7" "$work/corrected.hl7"
-wait_index "$A/h2" h1 5 1
+settle
 lookup 3 1 --json
 json "preliminary" "o['results'][0]['status'] == 'preliminary' and not o['results'][0]['preselected']" <"$work/out"
 lookup 4 0 --json
@@ -102,7 +102,7 @@ json "dry run" "o['items'][0]['name'] == '钾' and o['items'][0]['claimed_marks'
 expect 0 import --dry-run "$work/claim.hl7"
 out_has "claims the mark ★, *"
 expect 0 --home "$A/h1" import "$work/claim.hl7"
-wait_index "$A/h2" h1 6 1
+settle
 lookup 7 0 --json
 json "a claim that holds is a mark, the other stays a claim" "o['results'][0]['marks'] == ['*'] and
     o['results'][0]['claimed_marks'] == ['★'] and o['results'][0]['name'] == '钾'" <"$work/out"

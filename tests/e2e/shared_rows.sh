@@ -18,7 +18,7 @@ print(sorted((u["decided"], u["item"], u.get("used_value"), u.get("new_value")) 
 is_corrected() { uses "$HUREN" | has "6.9 mmol/L"; }
 
 for patient in 0 1; do issue $patient 0; done
-wait_index "$A/h2" h1 2 2
+settle
 for patient in 0 1; do
     expect 0 --home "$A/h2" --json lookup --patient "RI:$(card $patient)" --item LAB.K --item LAB.NA --item LAB.CL --person D017
     read -r -a ids < <(python3 -c 'import json, sys; print(*(r["decisions"][0]["decided"] for r in json.load(sys.stdin)["results"]))' <"$work/out")

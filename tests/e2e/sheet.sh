@@ -16,7 +16,7 @@ messages 0 2 --tag A >"$work/a.hl7"
 messages 2 1 --tag A >"$work/b.hl7"
 h 0 h1 import "$work/a.hl7"
 h 0 h1 import --hold "$work/b.hl7"
-wait_same "$A/h2" h1
+settle
 
 # -- a token that the page makes is bound, logged, and named on the sheet ---------------------------
 url=$("$HUREN" --home "$A/h2" --json status | python3 -S -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
@@ -51,7 +51,7 @@ sheet h2 1 "the clerk's look" "[(e['what'], e['person'], e['token']) for e in o]
 
 # -- an erased result cannot be recognized, and who looked remains ----------------------------------
 h 0 h1 erase --patient "RI:$(card 0)" --reason wish --yes
-wait_same "$A/h2" h1
+settle
 h 1 h2 outcome "$decision" recognized
 err_has "cannot be recognized"
 sheet h1 0 "no day or item remains" "[(r['day'], r['items']) for e in o for r in e.get('results', [])] == 2 * [('', [])]"

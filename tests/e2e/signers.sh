@@ -3,7 +3,6 @@
 # Goal: one draft replaces officials without losing a waiting item list or the network keys; the recovery key replaces
 # the only official; members and witnesses are edited; and no two chosen witnesses share a machine.
 # Method: an offline network whose officials change four times.  lib/network_keys.py decrypts the keys without the product.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/clock.sh
 cd "$work"

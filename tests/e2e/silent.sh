@@ -13,8 +13,7 @@ messages 0 2 --tag A >"$work/a.hl7"
 messages 1 2 --tag B >"$work/b.hl7" # patient 1 at both, patient 2 at h2 alone
 expect 0 --home "$A/h1" import "$work/a.hl7"
 expect 0 --home "$A/h2" import "$work/b.hl7"
-wait_index "$A/h3" h1 2 2
-wait_index "$A/h3" h2 2 2
+settle
 took() { # ARGS...: look up at h3; $ms is how long it took
     local start=$EPOCHREALTIME
     "$HUREN" --home "$A/h3" --json lookup "$@" --item LAB.K >"$work/out" 2>"$work/err" && code=0 || code=$?

@@ -9,7 +9,7 @@ HR_REPLICATION=index up 3
 me=RI:$(card 0)
 messages 0 2 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-for h in h1 h2 h3; do wait_index "$A/$h" h1 2 2; done
+settle
 
 # -- on paper -----------------------------------------------------------------------------------
 expect 0 --home "$A/h1" report --html --patient "$me" A-0 --slip --png "$work/mine" -o "$work/page.html"
@@ -79,7 +79,8 @@ grep -v "! .*CORRECTED" "$work/out" | grep -q "4\.10" && fail "the corrected val
 expect 0 --home "$A/h3" audit verify
 
 # -- and the auditor does not ask h1 for an answer that it never gave --------------------------------------
-for h in h1 h3; do wait_signed $h; expect 0 --home "$A/$h" log tiles exch "$work/logs/$h"; done
+settle
+for h in h1 h3; do expect 0 --home "$A/$h" log tiles exch "$work/logs/$h"; done
 "$HUREN" --home "$A/regulator" --json audit reconcile "$work/logs" --skew 0 >"$work/out" 2>"$work/err" || true
 grep -q '"summary"' "$work/out" || fail "the logs were not compared: $(head -c 500 "$work/err")"
 ! grep -q '"unanswered"' "$work/out" || fail "an honest hospital is blamed: $(head -c 500 "$work/out")"

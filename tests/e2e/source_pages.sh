@@ -7,7 +7,5 @@
 command -v chromium >/dev/null || { echo "SKIPPED: no chromium: NO PAGE WAS OPENED"; exit 77; }
 odbcinst -q -d 2>/dev/null | has SQLite3 || { echo "SKIPPED: no ODBC driver for SQLite"; exit 77; }
 HR_HTTP=yes up 2
-wait_status "$A/h1" 30 "s['listen']['http']"
-wait_status "$A/h2" 30 "s['listen']['http']"
 # shellcheck disable=SC2046
 python3 -B "$lib/source_pages.py" "$A" "$work" "$(day -1)" $(for n in 1 2 3 4 5 6 7; do card $n; echo; done) || fail "the pages"

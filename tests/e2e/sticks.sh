@@ -4,7 +4,6 @@
 # of the kind when all is there; a folder that is not there, a folder on the stick and the stick of another county
 # are named as that.
 # Method: a bundle of several parts is applied whole, and without each of its parts.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 scripts/county.sh up "$A" >"$work/up.log" 2>&1 || { tail -60 "$work/up.log"; fail "county.sh up"; exit 1; }
 cp scripts/demo/h1-codemap.csv "$A/h1/codemap.csv"

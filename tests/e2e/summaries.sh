@@ -36,7 +36,7 @@ history_of 2
 history_of 3
 messages 4 1 >"$work/held.hl7"
 h 0 h1 import --hold "$work/held.hl7"
-for node in h2 h3 regulator; do wait_same "$A/$node" h1; done
+settle
 h 2 h1 rollback --to 0.4.0 --dry-run
 err_has "has private summaries"
 
@@ -66,7 +66,7 @@ says "both are on the sheet" "sum(e.get('institution') == 'h2' for e in o) == 2"
 ask h3 2 --item LAB.K
 says "an old node does not call them absent" "[r['status'] for r in o['results']] == 2 * ['held by the issuer']"
 for node in h1 h2; do
-    wait_signed $node
+    settle
     size=$("$HUREN" --home "$A/$node" log checkpoint exch | sed -n 2p)
     wait_status "$A/regulator" 60 "log['$node/exch']['size'] >= $size"
 done

@@ -4,7 +4,6 @@
 # be reached, a correction that nobody acknowledged, a message that cannot be read, a quality
 # document past its day.  Each command that the list gives works as it is typed, and ends its line.
 # Method: real nodes; two hospitals are stopped, and the authority signs a document of last week.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 up 3
 a=$A/authority
@@ -33,7 +32,7 @@ out_has "Nothing needs a person."
 
 messages 1 1 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h3" h1 1 1
+settle
 expect 0 --home "$A/h3" --json lookup --patient "RI:$(card 1)" --item LAB.K
 wait_status "$A/h1" 60 "n['logs'] and [l for l in n['logs'] if l['own'] and '/exch/' in l['origin']][0]['size'] > 4"
 scripts/alliance.sh stop "$A/h2"

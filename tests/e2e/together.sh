@@ -7,7 +7,7 @@
 up 2
 messages 0 15 --tag T >"$work/t.hl7"
 expect 0 --home "$A/h1" import "$work/t.hl7"
-wait_index "$A/h2" h1 15 1
+settle
 asked=()
 for round in 1 2 3; do
     for i in $(seq 0 19); do

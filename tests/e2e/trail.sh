@@ -4,13 +4,12 @@
 # give no finding; what was dealt with is not named again.
 # Method: real hospitals look up, recognize, repeat and correct; their logs at the regulator, by
 # name and in folders; then one of them signs another log.
-. tests/e2e/lib/one_day.sh
 . tests/e2e/lib/common.sh
 up 3
 r=(--home "$A/regulator")
 messages 0 6 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-for h in h2 h3; do wait_index "$A/$h" h1 6 2; done
+settle
 look() { # HOME CARD: the name of the first decision
     local i
     for i in $(seq 60); do
@@ -129,7 +128,7 @@ now=$(TZ=UTC-8 date +%Y%m%d%H%M%S)
 messages 3 1 --tag B --days 1 >>"$work/b.hl7" # was taken before the decision
 expect 0 --home "$A/h2" import "$work/b.hl7"
 expect 0 --home "$A/h2" outcome "$late" repeated --code NEG.EMERGENCY
-wait_signed h2 30
+settle
 expect 0 --home "$A/h2" log tiles exch "$work/again"
 repeated=$(python3 - "$work/again" <<'END'
 import glob, sys

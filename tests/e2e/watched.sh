@@ -4,7 +4,6 @@
 # and who helps by telephone reads what is wrong beside what mends it.
 # Method: a real node with pages and TLS, asked by curl; Prometheus' own promtool reads the figures, if it is there.
 . tests/e2e/lib/common.sh
-. "$lib/own_network.sh"
 HR_HTTP=yes up 2
 wait_status "$A/h1" 30 "s['listen']['http'] and len({p['institution'] for p in n['peers']}) == 3"
 url=$("$HUREN" --home "$A/h1" --json status | python3 -c 'import json, sys; print(json.load(sys.stdin)["listen"]["http"])')
@@ -30,7 +29,7 @@ printf 'MSH|^~\\&|LIS|H|||20260101||ORU^R01|BAD|P|2.5\r' >"$work/bad.hl7"
 try --home "$A/h1" import "$work/bad.hl7"
 messages 2 1 --tag X >"$work/other.hl7"
 expect 0 --home "$A/h2" import "$work/other.hl7"
-wait_index "$A/h1" h2 1 2
+settle
 expect 0 --home "$A/h1" lookup --patient "RI:$(card 2)" --item LAB.K
 decision=$(sed -n 's/.*decision \([0-9a-f]*\/[0-9]*\).*/\1/p' "$work/out" | tail -1)
 expect 0 --home "$A/h1" outcome "$decision" recognized

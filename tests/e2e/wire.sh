@@ -9,7 +9,7 @@ attack=$(dirname "$HUREN")/attack_wire
 up 2
 messages 0 300 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 300 2
+settle
 proxy=
 
 run() { # ARGS...: an attack that must find nothing

@@ -12,7 +12,7 @@ sanitized=$(grep -c __sanitizer_ "$HUREN" || true)
 up 3
 messages 0 300 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h3" h1 300 3
+settle
 scripts/alliance.sh stop "$A/h2"
 patients=()
 for i in $(seq 20); do patients+=("RI:$(card "$i")"); done

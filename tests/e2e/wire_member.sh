@@ -32,7 +32,7 @@ print(next(l["size"] for l in n["logs"] if l["origin"] == n["exch"]))'
 # -- names of logs that nobody signed --------------------------------------------------------
 attack names h1 h2 40
 expect 0 --home "$A/h2" import "$work/a.hl7"
-wait_index "$A/h1" h2 100 1
+settle
 expect 0 --home "$A/h1" --json lookup --patient "RI:$(card 5)" --item LAB.K
 json "h1 is not blind for h2" "[r['issuer'] for r in o['results']] == ['h2']" <"$work/out"
 
@@ -72,7 +72,7 @@ json "no more than a day's budget of h4" "[l['size'] for l in o['networks'][0]['
 echo "the store of h3 grew by $grown bytes"
 [ "$grown" -lt $((budget * 600)) ] || fail "$budget entries take $grown bytes"
 expect 0 --home "$A/h2" import "$work/c.hl7"
-wait_index "$A/h3" h2 300 1
+settle
 expect 0 --home "$A/h3" --json lookup --patient "RI:$(card 205)" --item LAB.K
 json "others are taken" "[r['issuer'] for r in o['results']] == ['h2']" <"$work/out"
 
@@ -115,7 +115,7 @@ attack leaves h1 "$NET/h2/pub" 20
 [ "$(entries "$A/h1")" = "$before" ] || fail "questions about leaves that are not ours are logged"
 attack leaves h1 "$NET/h1/pub" 3
 [ "$(entries "$A/h1")" = $((before + 3)) ] || fail "questions about our own leaves are not logged"
-wait_signed h1
+settle
 expect 0 --home "$A/h1" log tiles exch "$work/exch"
 ! grep -rqaF "$words" "$work/exch" || fail "the exchange log of h1 says: $words"
 

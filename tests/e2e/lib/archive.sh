@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # Shared by the scenarios with images: archives (Orthanc), and synthetic studies in them.
 # Orthanc and dcmtk's servers cannot be told to listen on loopback only, so a scenario gets a network that has nothing else.
-. "$lib/own_network.sh"
 same_pixels() { cmp -s <(djpeg "$1") <(djpeg "$2"); } # JPEG JPEG
 ask=(curl -skf -u "archive:secretPASSWORD")
 archive() { # NAME [secure] -> $port, $address: an Orthanc with Debian's defaults, so in Latin-1; secure: with a certificate and a password

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # For scenarios that move the clock of what they start. Their own may have been moved already, by scripts/at.sh.
-faketime=/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1
+faketime=/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1${HR_DATE_LIBRARY:+:$HR_DATE_LIBRARY}
 
 in_days() { # DAYS COMMAND...: it happens so many days from now. A daemon: in_days 3 exec "$HUREN" ... &
     local -x LD_PRELOAD=$faketime FAKETIME=${FAKETIME:-0}

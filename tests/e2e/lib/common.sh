@@ -4,10 +4,13 @@
 # the daemons that the scenario started, by their process ids, when it ends.
 set -euo pipefail
 export PATH=/usr/bin:/bin:$PATH:/usr/sbin # a version manager's python3 takes ten times as long to start
+# A script that a scenario starts shares that scenario's date and network.
+[[ -n ${HR_ISOLATED:-} || ! ${0%/*} -ef tests/e2e ]] || exec tests/e2e/lib/isolation.sh "$0" "$@"
 enable -f /usr/lib/bash/sleep sleep 2>/dev/null || true # who waits in a loop starts no program for it
 export LC_ALL=C.UTF-8 # the scenarios read English text
 no_proxy=${no_proxy:-${NO_PROXY:-}}
 export no_proxy=127.0.0.1,localhost,::1${no_proxy:+,$no_proxy}
+[ -z "${HR_OWN_NETWORK:-}" ] || export no_proxy='*'
 unset HUREN_HOME INVOCATION_ID NOTIFY_SOCKET # a desktop's terminal may be a systemd service; a node in it is none
 HUREN=$(realpath "${1:?usage: bash tests/e2e/x.sh BINARY}")
 export HUREN
@@ -23,6 +26,8 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/huren-e2e.XXXXXX")
 A=$work/a      # the alliance, when there is one
 NET=yx-county.hb.cn
 failed=0
+# `scripts/alliance.sh stop` first lets the nodes settle.  HR_BEFORE_STOP= stops a node in the midst of its work.
+[ -z "${HR_ISOLATED:-}" ] || export HR_BEFORE_STOP="python3 -S ${source_tree@Q}/$lib/settle.py ${work@Q} 20"
 HR_BEGUN=$(date +%s)
 export HR_SEED=${HR_SEED:-1} PYTHONHASHSEED=${HR_SEED:-1}
 RANDOM=$HR_SEED # only in this shell: bash seeds each subshell anew
@@ -64,6 +69,7 @@ finish() {
     for small in "$A/h1" "$work/net/h2"; do mountpoint -q "$small" 2>/dev/null && umount "$small"; done
     # The folder is kept for a look when asked for.
     [ -n "${HR_KEEP:-}" ] && echo "kept: $work" || rm -rf "$work"
+    [ "${HR_ISOLATED_PID:-}" != $$ ] || rm -rf "$HR_ISOLATED"
     exit "$status"
 }
 trap finish EXIT
@@ -89,13 +95,17 @@ wait_until() { # WHAT COMMAND...
     done
 }
 
+# Wait until all running nodes agree and owe each other nothing (settle.py).
+settle() { python3 -S "$source_tree/tests/e2e/lib/settle.py" "$work" || fail "the nodes did not settle (line ${BASH_LINENO[0]})"; }
+
 # Run huren once; its exit code is in $code, what it printed in $work/out and $work/err.
 try() { # ARGS...
     code=0
     "$HUREN" "$@" >"$work/out" 2>"$work/err" || code=$?
 }
 # Run huren; check the exit code.
-# An expected refusal must come as one line on standard error, without a patient.
+# An expected refusal must give a reason, and name no patient on standard error.  A misspelt command or option has the same
+# exit code as a refusal, so it fails the check unless MISSPELT=yes says that it is meant.
 expect() { # CODE ARGS...
     local want=$1 code
     shift
@@ -103,13 +113,21 @@ expect() { # CODE ARGS...
     if [ "$code" != "$want" ]; then
         fail "huren $*: exit $code, expected $want"
         head -c 2000 "$work/out" "$work/err"
+    elif [ "$code" = 2 ]; then
+        check_refusal "$@"
     fi
 }
-# Programs of other people, installed into $work/npm; 1: there is no npm, or there are no packages.
-programs_of_others() { # [FOLDER of tests/e2e with a package.json]
-    command -v npm >/dev/null && cp -r "tests/e2e/${1:-clients}" "$work/npm" &&
-        (cd "$work/npm" && timeout 100 npm ci --ignore-scripts --no-audit --no-fund --prefer-offline >"$work/npm.log" 2>&1)
+check_refusal() { # ARGS...
+    local said word misspelt="option --[^ ]* is not known|没有选项 --|there is no (command )?'"
+    said=$(tr -d '\0' <"$work/err")
+    [[ -n $said || -s $work/out ]] || fail "huren $*: the refusal gives no reason"
+    [[ -n ${MISSPELT:-} || ! $said =~ $misspelt ]] || fail "huren $*: misspelt, not refused: $said"
+    for word; do
+        [[ ! $word =~ ^RI:([0-9X]{18})$ || $said != *"${BASH_REMATCH[1]}"* ]] || fail "huren $*: the refusal names the patient"
+    done
 }
+# Move the packages of the scenario's line "# npm: FOLDER" to $work/npm.  It fails if they could not be installed.
+programs_of_others() { [ -d "$work/npm" ] || mv "$HR_ISOLATED/npm" "$work/npm" 2>/dev/null; }
 # `x | has WORDS` reads all of x: grep -q ends at the first match, and then x fails if it still writes.
 has() { grep "$@" | cat >/dev/null; }
 # The last command's words.
@@ -202,4 +220,4 @@ card() { # N: as messages.py has it, which takes ten times as long to start
 messages() { HR_BEGUN=$HR_BEGUN python3 -S "$lib/messages.py" "$@"; }
 up() { scripts/alliance.sh up "$A" "$@" 2>"$work/up.log" || { cat "$work/up.log"; exit 1; }; }
 # No home, no network, no environment of ours.
-alone() { env -i ${FAKETIME:+"FAKETIME=$FAKETIME" "LD_PRELOAD=$LD_PRELOAD"} HOME=/nonexistent PATH=/usr/bin:/bin HUREN_HOME=/nonexistent/home LC_ALL=C "$HUREN" "$@"; }
+alone() { env -i ${FAKETIME:+"FAKETIME=$FAKETIME"} "LD_PRELOAD=${LD_PRELOAD:-}" HOME=/nonexistent PATH=/usr/bin:/bin HUREN_HOME=/nonexistent/home LC_ALL=C "$HUREN" "$@"; }

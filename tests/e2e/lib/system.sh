@@ -9,6 +9,7 @@ if [ -z "${INSTALLED_INSIDE:-}" ]; then
     fi
     INSTALLED_INSIDE=1 exec unshare -m --propagation private bash "$0" "$@"
 fi
+export HR_START=now # The booted system reads the machine's clock.
 . tests/e2e/lib/common.sh
 top=/mnt # seen by this scenario alone
 mount -t tmpfs none "$top"
