@@ -8,6 +8,8 @@ A test counts as skipped if it exits with 77 or prints a line about a skipped pa
     SKIPPED: why         a tool or input is missing; with HR_STRICT=1 the test has failed
     SKIPPED HERE: why    nothing that setup.sh installs would help: missing rights, or a sanitizer's own malloc
 
+A reason that names HUREN_SHARED fails the test only where that folder of other people's files exists.
+
 "PASSED FAILED SKIPPED" is appended to COUNTS_FILE.  The exit code is 1 if anything failed.
 """
 import os
@@ -51,7 +53,9 @@ def judge(case: ElementTree.Element, strict: bool) -> tuple[str, list[str]]:
         return "failed", reasons
     if not reasons and (exit_77 or "[  SKIPPED ]" in output):
         reasons = ["SKIPPED: it gave no reason"]
-    if strict and any(reason.startswith("SKIPPED:") for reason in reasons):
+    has_public_files = os.path.isdir(os.environ.get("HUREN_SHARED", "../shared"))
+    avoidable = [reason for reason in reasons if reason.startswith("SKIPPED:") and (has_public_files or "HUREN_SHARED" not in reason)]
+    if strict and avoidable:
         return "failed", reasons
     return "skipped" if reasons else "passed", reasons
 

@@ -123,6 +123,7 @@ set_property(TEST ${threaded} e2e_wire APPEND PROPERTY LABELS threads)
 foreach(name check_includes check_citations check_functions check_html check_translations)
     hr_add_test(${name} quick ${Python3_EXECUTABLE} scripts/${name}.py)
 endforeach()
+hr_add_test(check_lmdb_flags quick bash scripts/check_lmdb_flags.sh)
 # tests/scripts/X.py plants violations for scripts/X.py to find.
 file(GLOB script_tests CONFIGURE_DEPENDS tests/scripts/*.py)
 foreach(source IN LISTS script_tests)

@@ -32,7 +32,7 @@ if [ -d "$samples" ]; then
         [ -s "$work/out" ] || [ -s "$work/err" ] || fail "$f: nothing was said of it"
     done
 else
-    echo "SKIPPED: no public samples at $samples"
+    echo "SKIPPED: no public samples at $samples (set HUREN_SHARED)"
 fi
 
 # -- gossip and look-up ---------------------------------------------------------------

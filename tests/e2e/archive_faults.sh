@@ -4,11 +4,10 @@
 # earlier release stored can be archived.
 # Method: tests/inject strikes each writing system call in turn, on a fresh copy of a hospital.
 . tests/e2e/lib/common.sh
-needs_shared compat/fb0068fe
 inject=$(dirname "$HUREN")/inject
 [ -x "$inject" ] || { echo "SKIPPED: no inject"; exit 77; }
 
-for frozen in "$shared"/compat/*/homes.tar.xz; do
+for frozen in "$source_tree"/tests/compat/*/homes.tar.xz; do
     rm -rf "$work/old" && mkdir "$work/old"
     tar -C "$work/old" -xJf "$frozen"
     for home in h1 h2 authority regulator; do

@@ -4,11 +4,10 @@
 # and what takes it back reaches it in every format, in either order of arrival.
 # Method: random reports from an independent writer (lib/formats.py), whose results differ in specimen, time and note.
 . tests/e2e/lib/common.sh
-needs_shared cases
 up 2
 mkdir "$work/cases"
 python3 "$lib/formats.py" "$work/cases" "$HR_SEED" "${HR_REPORTS:-8}"
-python3 "$shared"/cases/senders/check.py "$HUREN" "$A/h1" "$A/h2" "$work/cases" >"$work/out" || fail "the formats differ"
+python3 "$source_tree"/tests/cases/senders/check.py "$HUREN" "$A/h1" "$A/h2" "$work/cases" >"$work/out" || fail "the formats differ"
 grep -v '^ok ' "$work/out"
 
 # A file of which a part is refused is not done.

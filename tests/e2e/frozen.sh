@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
 # Tier: change
 # Goal: what every release stored opens whole: results, corrections, decisions, backups, evidence and charter.
-# Method: their frozen data directories, which the shared folder has, run with the new program, and each value is compared.
+# Method: their frozen data directories in tests/compat, run with the new program, and each value is compared.
 # Their ports are fixed (27481 to 27484), so each runs in a network namespace or, where none can be made, under a lock.
 . tests/e2e/lib/common.sh
-frozen=$(realpath -m "$shared/compat")
-[ -f "$frozen/check.sh" ] || { echo "SKIPPED: no frozen homes at $frozen: NOTHING THAT AN OLDER RELEASE STORED WAS OPENED"; exit 77; }
-apart=(unshare -rn sh -c 'ip link set lo up && exec "$@"' sh)
-"${apart[@]}" true 2>/dev/null || apart=(flock "$frozen/check.sh")
+frozen=$source_tree/tests/compat
+apart=()
+[ -n "${HR_OWN_NETWORK:-}" ] || apart=(flock "$frozen/check.sh")
 opened=0
 for folder in "$frozen"/*/; do
-    [ -d "$folder" ] || continue
+    [ -f "$folder/homes.tar.xz" ] || continue
     release=$(basename "$folder")
     # The last line is "N of N" checks.
     if "${apart[@]}" bash "$frozen/check.sh" "$HUREN" "$folder" >"$work/said" 2>&1 && tail -1 "$work/said" | has -xE '([1-9][0-9]*) of \1'; then

@@ -5,8 +5,7 @@
 . tests/e2e/lib/common.sh
 # The node must not reach other scenarios, which use the ports of the same frozen network.
 [ -n "${HR_OWN_NETWORK:-}" ] || { echo "SKIPPED HERE: no network namespace"; exit 77; }
-frozen=$shared/compat/a1bb9545/homes.tar.xz
-[ -f "$frozen" ] || { echo "SKIPPED: $frozen is absent"; exit 77; }
+frozen=$source_tree/tests/compat/a1bb9545/homes.tar.xz
 tar --no-same-owner -C "$work" -xJf "$frozen" ./a/h1
 home=$work/a/h1
 store() { sha256sum <"$home/$1/data.mdb"; }

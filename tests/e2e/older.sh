@@ -2,10 +2,9 @@
 # Tier: change
 # Goal: logs, decisions and evidence that older releases wrote are read for good, and programs
 # find in --json what these releases gave.
-# Method: frozen homes and files of both releases, which the shared folder has.  No daemon runs.
+# Method: frozen homes and files of both releases in tests/compat.  No daemon runs.
 . tests/e2e/lib/common.sh
-frozen=$(realpath -m "$shared/compat")
-[ -d "$frozen" ] || { echo "SKIPPED: no frozen homes at $frozen: NOTHING OF AN OLDER RELEASE WAS READ"; exit 77; }
+frozen=$source_tree/tests/compat
 for release in 84ed75c 6e2e3b35; do
     w=$work/$release
     mkdir "$w"

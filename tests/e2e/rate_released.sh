@@ -3,8 +3,7 @@
 # Goal: the form and form.sql count the logs of earlier releases by ordered item and visit, and agree.
 # Method: the frozen data directories; a third count from the exported decisions alone, without `offers`.
 . tests/e2e/lib/common.sh
-frozen=$shared/compat
-[ -d "$frozen" ] || { echo "SKIPPED: no frozen releases at $frozen"; exit 77; }
+frozen=$source_tree/tests/compat
 for release in 84ed75c 6e2e3b35 a1bb9545; do
     at=$work/$release
     mkdir "$at"

@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
 # Tier: change
-# Goal: the real layouts of ../shared/cases/sources are proposed rightly and arrive whole, waiting rows are
+# Goal: the real layouts of tests/cases/sources are proposed rightly and arrive whole, waiting rows are
 # published once they are covered but never replace a later value, and a restored node has its profiles.
 # Method: two nodes, the checker of the cases, and then one small source.
 . tests/e2e/lib/common.sh
-needs_shared cases/sources
 up 2
-python3 "$shared/cases/sources/check.py" "$HUREN" "$A/h1" "$A/h2" >"$work/out" || fail "the cases"
+python3 "$source_tree/tests/cases/sources/check.py" "$HUREN" "$A/h1" "$A/h2" >"$work/out" || fail "the cases"
 grep -v '^ok ' "$work/out"
 
 h1=(--home "$A/h1")

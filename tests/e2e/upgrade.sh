@@ -8,11 +8,7 @@
 # It runs once for each release; HR_RELEASE takes one alone.
 [ -n "${HR_RELEASE:-}" ] || HR_RELEASE=6e2e3b35 bash "$0" "$HUREN" || fail "homes of 6e2e3b35"
 release=${HR_RELEASE:-84ed75c}
-frozen=$shared/compat/$release/homes.tar.xz
-if [ ! -f "$frozen" ]; then
-    echo "SKIPPED: $frozen is absent: NO HOME OF AN EARLIER RELEASE WAS CONVERTED"
-    exit 77
-fi
+frozen=$source_tree/tests/compat/$release/homes.tar.xz
 mkdir "$work/f"
 tar -C "$work/f" -xJf "$frozen"
 files=$work/f/files

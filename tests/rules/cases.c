@@ -1,7 +1,7 @@
 /* Goal: decisions and marks are those of the contract.
  * Method: every input of the published cases is answered; each member that the
  * case names must be equal, the order of the checks included.  The cases are
- * not part of this repository: HUREN_SHARED, else ../shared. */
+ * in tests/policy/contract. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -18,14 +18,9 @@ static FILE *
 open_cases(const char *name)
 {
     char path[1024];
-    const char *shared = getenv("HUREN_SHARED");
-    snprintf(path, sizeof path, "%s/policy/%s",
-             shared != NULL ? shared : HR_SOURCE_DIR "/../shared", name);
+    snprintf(path, sizeof path, HR_SOURCE_DIR "/tests/policy/contract/%s", name);
     FILE *in = fopen(path, "r");
-    if (in == NULL) {
-        printf("SKIPPED: %s is not there\n", path);
-        skip();
-    }
+    assert_non_null(in);
     return in;
 }
 

@@ -169,35 +169,6 @@ test_a_store_cannot_be_used_after_fork(void **state)
     dir_remove(&dir);
 }
 
-static void
-test_no_weakening_flag_stands_in_the_source(void **state)
-{
-    static const char *const flags[] = {"MDB_NOSYNC",   "MDB_NOMETASYNC", "MDB_MAPASYNC",
-                                        "MDB_WRITEMAP", "MDB_NOLOCK",     "MDB_DUPSORT",
-                                        "MDB_CURRENT",  "MDB_NOMEMINIT",  "MDB_DUPFIXED"};
-    static const char *const files[] = {"store",   "row",   "room",  "log",
-                                        "entries", "tiles", "tail",  "index",
-                                        "charter", "kv",    "check", "checklog"};
-    static char source[200000];
-    size_t seen = 0;
-    (void)state;
-
-    for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
-        char path[512];
-        (void)snprintf(path, sizeof path, "%s/store/%s.c", HR_SOURCE_DIR, files[i]);
-        FILE *f = fopen(path, "r");
-        assert_non_null(f);
-        size_t n = fread(source, 1, sizeof source - 1, f);
-        assert_int_equal(fclose(f), 0);
-        source[n] = 0;
-        for (size_t k = 0; k < sizeof flags / sizeof flags[0]; k++) {
-            assert_null(strstr(source, flags[k]));
-        }
-        seen += strstr(source, "MDB_NOTLS") != NULL;
-    }
-    assert_int_equal(seen, 1); /* store.c: that what is looked for would be found */
-}
-
 /* ---- round trips ---- */
 
 static bool
@@ -427,7 +398,6 @@ main(void)
         cmocka_unit_test(test_a_store_of_a_later_release_is_refused),
         cmocka_unit_test(test_remote_file_systems_are_refused_and_local_ones_are_not),
         cmocka_unit_test(test_a_store_cannot_be_used_after_fork),
-        cmocka_unit_test(test_no_weakening_flag_stands_in_the_source),
         cmocka_unit_test(test_charter_versions_are_kept_and_share_rows),
         cmocka_unit_test(test_the_sum_of_a_key_is_crc32_whatever_its_length),
         cmocka_unit_test(test_values_blobs_and_salts_come_back),

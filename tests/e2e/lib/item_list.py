@@ -1,11 +1,11 @@
-"""Gives item lists to `huren policy preview`.  usage: item_list.py HUREN FOLDER SHARED"""
+"""Gives item lists to `huren policy preview`.  usage: item_list.py HUREN FOLDER"""
 import csv
 import itertools
 import json
 import subprocess
 import sys
 
-HUREN, WORK, SHARED = sys.argv[1:]
+HUREN, WORK = sys.argv[1:]
 
 
 def preview(rows, *options):
@@ -32,7 +32,7 @@ def same(got, wanted):
 
 
 def regulation(pack):
-    with open(f"{SHARED}/policy/items-{pack}.csv", encoding="utf-8") as f:
+    with open(f"tests/policy/contract/items-{pack}.csv", encoding="utf-8") as f:
         return list(csv.DictReader(f))
 
 
