@@ -114,7 +114,7 @@ test_published_files_open_as_they_should(void **state)
     vector_path("age", folder);
     DIR *d = opendir(folder);
     if (d == NULL) {
-        print_message("SKIPPED: no vectors at %s\n", folder);
+        print_message("SKIPPED: no vectors at %s (set HUREN_SHARED)\n", folder);
         skip();
     }
     for (struct dirent *e = readdir(d); e != NULL; e = readdir(d)) {

@@ -25,12 +25,13 @@ out_has "20 there already"
 # read is accounted for: nothing disappears.
 samples=$shared/samples/hl7v2
 if [ -d "$samples" ]; then
-    for f in lab__cosyte__oru-r01-lab batch__cosyte__malformed-mid-batch oul28__ms__OUL-R24-01; do
-        code=0
-        "$HUREN" --home "$A/h2" import "$samples/$f.hl7" >"$work/out" 2>"$work/err" || code=$?
-        [ "$code" -le 1 ] || { [ "$code" = 2 ] && [ -s "$work/err" ]; } || fail "$f: exit $code"
-        [ -s "$work/out" ] || [ -s "$work/err" ] || fail "$f: nothing was said of it"
+    for f in lab__cosyte__oru-r01-lab oul28__ms__OUL-R24-01; do
+        expect 1 --home "$A/h2" import "$samples/$f.hl7"
+        out_has "0 published, 0 corrected, 0 withdrawn, 0 there already, 1 not published, 1 records in quarantine"
     done
+    expect 1 --home "$A/h2" import "$samples/batch__cosyte__malformed-mid-batch.hl7"
+    out_has "1 records in quarantine"
+    for record in 'ignored: record 1' 'record 2: MSH' 'ignored: record 3'; do err_has "$record"; done
 else
     echo "SKIPPED: no public samples at $samples (set HUREN_SHARED)"
 fi

@@ -80,7 +80,7 @@ mkdir "$work/crash"
     exec "$HUREN" --home "$work/lone" serve </dev/null >"$work/lone.log" 2>&1
 ) &
 pid=$!
-for _ in $(seq 300); do grep -q ' ready$' "$work/lone.log" 2>/dev/null && break; sleep 0.1; done
+wait_ready "$work/lone.log"
 grep -q "Max core file size *0 *0" "/proc/$pid/limits" || fail "a core file of the daemon is allowed"
 kill -ABRT "$pid"
 wait "$pid" && fail "the daemon did not crash" || true

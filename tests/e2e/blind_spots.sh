@@ -62,7 +62,7 @@ err_has "huren optout confirm"
 h 0 h1 optout out --patient "RI:$(card 1)"
 h 0 h1 optout confirm
 h 0 h1 import "$work/a.hl7" "$work/b.hl7"
-settle
+wait_same "$A/h2" h1 # h1 does not cosign the old heads of others under its new key, so the nodes never settle.
 look h2 1
 json "the opt-out holds" "[r['status'] for r in o['results']] == ['held by the issuer']" <"$work/out"
 look h2 2

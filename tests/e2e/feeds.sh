@@ -38,7 +38,7 @@ echo "alarm: $work/tell" >>"$home/config.yaml"
 clock "$(day 20) 12:00" # a Sunday
 "$HUREN" --home "$home" serve </dev/null >"$work/serve.log" 2>&1 &
 started+=($!)
-for _ in $(seq 100); do grep -q ' ready$' "$work/serve.log" && break; sleep 0.1; done
+wait_ready "$work/serve.log"
 sleep 2
 stands no "on a Sunday"
 clock "$(day 21) 08:10"

@@ -75,7 +75,7 @@ with open(sys.argv[2], "wb", buffering=0) as f:
 PY
 writer=$!
 started+=("$writer")
-for _ in $(seq 600); do [ -s "$inbox/030.hl7" ] && break; sleep 0.05; done
+wait_until "the file is written" test -s "$inbox/030.hl7"
 expect 0 --home "$home" import "$inbox" --done "$done"
 err_has "still being written"
 [ -e "$inbox/030.hl7" ] && [ -L "$inbox/link" ] || fail "it was moved: $(ls "$done")"

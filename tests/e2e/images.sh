@@ -239,7 +239,7 @@ PY
 echo 401 >"$work/how"
 python3 "$work/false.py" "$work/how" >"$work/false.port" &
 started+=($!)
-for _ in $(seq 50); do [ -s "$work/false.port" ] && break; sleep 0.1; done
+wait_until "the file is written" test -s "$work/false.port"
 connect "$A/h1" "http://name:secretPASSWORD@127.0.0.1:$(cat "$work/false.port")/web"
 for _ in $(seq 100); do look h2 1; [ "$here" = True ] && break; sleep 0.2; done
 fails() { echo "$1" >"$work/how"; refused "$2" "$log" "$leaf"; }
@@ -263,7 +263,7 @@ grep -q "does not answer" "$work/slow" || fail "a slow archive: $(cat "$work/slo
 # -- an archive with other habits; the hospital stops in the middle of a study ---------------------------
 python3 "$lib/odd.py" "$one" >"$work/odd.port" &
 started+=($!)
-for _ in $(seq 50); do [ -s "$work/odd.port" ] && break; sleep 0.1; done
+wait_until "the file is written" test -s "$work/odd.port"
 connect "$A/h1" "http://127.0.0.1:$(cat "$work/odd.port")/pacs/rs/"
 for _ in $(seq 100); do look h2 1; [ "$here" = True ] && break; sleep 0.2; done
 opened h2 5

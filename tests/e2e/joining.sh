@@ -19,7 +19,7 @@ told() { # WORDS: status, import, look-up and the node's own log say them, and w
     : >"$work/serve.log" # It still has the "ready" of the last start.
     "$HUREN" --home "$new" serve 2>"$work/serve.log" &
     started+=($!)
-    for _ in $(seq 200); do grep -q ' ready$' "$work/serve.log" && break; sleep 0.05; done
+    wait_ready "$work/serve.log"
     kill "${started[-1]}" && wait "${started[-1]}" || true
     grep -q "$1" "$work/serve.log" || { fail "serve does not say: $1"; cat "$work/serve.log"; }
 }

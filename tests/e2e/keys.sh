@@ -106,7 +106,7 @@ rm -f "$A/thief/control" "$A/thief/lock" "$A/thief/serve.pid" "$A/thief/serve.lo
 port=$(free_port)
 sed -i "s/^\( *\)listen: .*/\1listen: tcp:\/\/127.0.0.1:$port/" "$A/thief/config.yaml"
 start "$A/thief"
-for _ in $(seq 300); do grep -q ' ready$' "$A/thief/serve.log" && break; sleep 0.1; done
+wait_ready "$A/thief/serve.log"
 code=0
 timeout 60 "$HUREN" --home "$A/thief" --json lookup --patient "RI:$(card 1)" --item LAB.K >"$work/out" 2>"$work/err" || code=$?
 [ "$code" != 0 ] || fail "the thief got an answer"

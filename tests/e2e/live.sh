@@ -58,7 +58,7 @@ curl -s -D - -o /dev/null "$url/" | has 'frame-ancestors.*https://his.example' |
 sed -i 's/^http: /#&/' "$A/h2/config.yaml"
 wait_status "$A/h2" 30 "not s['listen']['http']"
 sed -i 's/^#http: /http: /; s/^    listen: .*/    listen: tcp:\/\/127.0.0.1:1/' "$A/h2/config.yaml"
-for _ in $(seq 100); do grep -q 'restart huren serve' "$A/h2/serve.log" && break; sleep 0.1; done
+wait_until "the line is printed" grep -q 'restart huren serve' "$A/h2/serve.log"
 grep -q 'restart huren serve' "$A/h2/serve.log" || fail "nobody is told that another address needs a restart"
 cp "$work/config.yaml" "$A/h2/config.yaml"
 wait_status "$A/h2" 30 "s['listen']['http']"
@@ -125,7 +125,7 @@ wait || true
 mkfifo "$work/terminal"
 "$HUREN" --home "$A/h1" console --http 127.0.0.1:0 <>"$work/terminal" >"$work/url" 2>/dev/null &
 started+=($!)
-for _ in $(seq 600); do grep -q http "$work/url" && break; sleep 0.1; done
+wait_until "the line is printed" grep -q http "$work/url"
 [ "$(curl -s -o /dev/null -m 60 -w '%{http_code}' -H "Authorization: Bearer $his" -d '{"patient":"-"}' \
     "$(cat "$work/url")/api/v1/lookup")" = 422 ] || fail "a call waits for a terminal"
 grep -rl "$(card 1)" "$A/h2/serve.log" "$A/h2/tokens" && fail "a patient's number stands in a log"

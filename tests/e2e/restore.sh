@@ -160,7 +160,7 @@ for round in $(seq "$times"); do
     "$HUREN" --home "$work/twin" serve </dev/null >"$work/twin.log" 2>&1 &
     twin=$!
     started+=("$twin")
-    for _ in $(seq 300); do grep -q ready "$work/twin.log" && break; sleep 0.1; done
+    wait_ready "$work/twin.log"
     grep -q ready "$work/twin.log" || { fail "the twin did not start:"; cat "$work/twin.log"; }
     messages $((30 + 20 * round)) 3 --tag T >"$work/t1.hl7"
     messages $((40 + 20 * round)) 3 --tag T >"$work/t2.hl7"

@@ -52,7 +52,7 @@ says "STATUS=ready"
 expect 0 --home "$work/named" init --institution h2 --name 某院 --network "$NET" --listen tcp://two.hospital:7412
 "$HUREN" --home "$work/named" serve 2>"$work/named.log" &
 started+=($!)
-for _ in $(seq 300); do grep -q " ready$" "$work/named.log" && break; sleep 0.1; done
+wait_ready "$work/named.log"
 for address in 127.0.0.1 ::1; do
     python3 -S -c 'import socket, sys; socket.create_connection((sys.argv[1], 7412), 5)' "$address" || fail "nothing listens at $address"
 done

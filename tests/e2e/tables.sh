@@ -138,7 +138,7 @@ serve() { # DAYS LINE: a daemon whose clock is so many days ahead runs until it 
     : >"$work/serve.log"
     in_days "$1" exec "$HUREN" --home "$work/net/authority" serve 2>"$work/serve.log" &
     started+=($!)
-    for _ in $(seq 600); do grep -q "$2" "$work/serve.log" && break; sleep 0.1; done
+    wait_until "the line is printed" grep -q "$2" "$work/serve.log"
     grep -q "$2" "$work/serve.log" || { fail "the daemon does not say: $2"; cat "$work/serve.log"; }
     kill "${started[-1]}" && wait "${started[-1]}" || true
 }

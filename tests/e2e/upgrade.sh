@@ -133,7 +133,7 @@ if [ -x "$inject" ]; then
     fresh
     "$inject" delay=5000 fdatasync,fsync 0 "$work/hit" "$HUREN" --home "$work/h" recall list >/dev/null 2>&1 </dev/null &
     converting=$!
-    for _ in $(seq 100); do grep -q converts "$work/h/lock" 2>/dev/null && break; sleep 0.05; done
+    wait_until "the line is printed" grep -q converts "$work/h/lock" 2>/dev/null
     expect 2 --home "$work/h" recall list
     err_has "is converting its store"
     kill "$converting" 2>/dev/null || true

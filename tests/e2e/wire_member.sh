@@ -127,7 +127,7 @@ wait_status "$A/h1" 60 "log['h3/pub']['size'] == 1"
 before=$(entries "$A/h3")
 expect 0 --home "$A/h1" --json lookup --patient "RI:$(card 50)" --item LAB.K
 json "both are shown" "sorted(r['issuer'] for r in o['results']) == ['h2', 'h3'] and o['silent'] == []" <"$work/out"
-sleep 1
+settle
 [ "$(entries "$A/h3")" = "$before" ] || fail "h3 was asked, and knows who treats its patient"
 # Asked all the same, it refuses, and says so in its log.
 attack leaves h3 "$NET/h3/pub" 1

@@ -10,12 +10,14 @@
  *          after    EIO, and it was committed
  * HR_FAIL_STORE_COUNT=FILE   append "put commit mapsize failed" of this process at its end
  * HR_HOLD_COMMIT=FILE        while FILE exists, a commit waits, each for a minute at most
+ * HR_KILL_COMMIT=FILE        while FILE exists, SIGKILL follows a commit of 40 writes or more
  *
  * For MDB_MAP_FULL, LMDB is asked for more pages than any map here has.  So it fails by
  * itself, and leaves its transaction in the state that a full map causes. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,7 +39,7 @@ static enum call fail_call = CALL_COUNT;
 static enum how fail_how;
 static unsigned long fail_at;
 static bool fail_on; /* all later calls fail too */
-static unsigned long made[CALL_COUNT], failed;
+static unsigned long made[CALL_COUNT], failed, puts_at_begin;
 static MDB_txn *writer;               /* of the only environment that is written */
 static _Thread_local unsigned inside; /* LMDB calls its own public functions */
 
@@ -142,6 +144,7 @@ mdb_txn_begin(MDB_env *env, MDB_txn *parent, unsigned flags, MDB_txn **out)
     int rc = real_begin(env, parent, flags, out);
     if (rc == 0 && (flags & MDB_RDONLY) == 0) {
         writer = *out;
+        puts_at_begin = made[CALL_PUT];
     }
     return rc;
 }
@@ -193,6 +196,12 @@ mdb_txn_commit(MDB_txn *txn)
 {
     if (inside == 0 && txn == writer) {
         hold();
+    }
+    const char *kill_file = getenv("HR_KILL_COMMIT");
+    const bool is_large = txn == writer && made[CALL_PUT] - puts_at_begin >= 40;
+    if (is_large && kill_file != NULL && access(kill_file, F_OK) == 0) {
+        (void)real_commit(txn);
+        (void)raise(SIGKILL);
     }
     bool fail = inside == 0 && txn == writer && fails(CALL_COMMIT);
     inside++;

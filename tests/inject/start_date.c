@@ -1,7 +1,8 @@
 /* start_date.c: an LD_PRELOAD library that moves the machine's date by OFFSET_S seconds.
  *
- * tests/e2e/lib/isolation.sh compiles it for each scenario.  Unlike libfaketime, it also moves the times of files, which a node compares with
- * its clock, and it neither locks nor allocates, so browsers and database servers run under it.  A scenario that travels in time puts
+ * tests/e2e/lib/isolation.sh compiles it for each scenario.  Unlike libfaketime, it also moves
+ * the times of files, which a node compares with its clock, and it neither locks nor allocates,
+ * so browsers and database servers run under it.  A scenario that travels in time puts
  * libfaketime in front of it. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -22,10 +23,10 @@
 enum { DATES_FROM_S = 1000000000 };
 
 /* Declare `next`, the function that NAME replaces. */
-#define NEXT(name) \
-    static __typeof__(name) *next; \
-    if (next == NULL) { \
-        *(void **)&next = dlsym(RTLD_NEXT, #name); \
+#define NEXT(name)                                                                             \
+    static __typeof__(name) *next;                                                             \
+    if (next == NULL) {                                                                        \
+        *(void **)&next = dlsym(RTLD_NEXT, #name);                                             \
     }
 
 static time_t
@@ -55,7 +56,8 @@ find_clock(void)
 static int
 read_clock(clockid_t id, struct timespec *t)
 {
-    const int rc = next_clock != NULL ? next_clock(id, t) : (int)syscall(SYS_clock_gettime, id, t);
+    const int rc =
+        next_clock != NULL ? next_clock(id, t) : (int)syscall(SYS_clock_gettime, id, t);
     if (rc == 0) {
         t->tv_sec = moved(t->tv_sec);
     }
@@ -64,7 +66,8 @@ read_clock(clockid_t id, struct timespec *t)
 
 int clock_gettime(clockid_t, struct timespec *) __attribute__((alias("read_clock")));
 /* libfaketime looks for glibc's internal name first. */
-int internal_clock(clockid_t, struct timespec *) __asm__("__clock_gettime") __attribute__((alias("read_clock")));
+int internal_clock(clockid_t, struct timespec *) __asm__("__clock_gettime")
+    __attribute__((alias("read_clock")));
 
 int
 gettimeofday(struct timeval *out, void *zone)
@@ -95,42 +98,47 @@ timespec_get(struct timespec *t, int base)
 
 /* ---- deadlines ---- */
 
-#define WITH_DEADLINE(name, parameters, ...) \
-    int name parameters \
-    { \
-        NEXT(name) \
-        const struct timespec deadline = real(*t); \
-        return next(__VA_ARGS__, &deadline); \
+#define WITH_DEADLINE(name, parameters, ...)                                                   \
+    int name parameters                                                                        \
+    {                                                                                          \
+        NEXT(name)                                                                             \
+        const struct timespec deadline = real(*t);                                             \
+        return next(__VA_ARGS__, &deadline);                                                   \
     }
 
-WITH_DEADLINE(pthread_cond_timedwait, (pthread_cond_t *c, pthread_mutex_t *m, const struct timespec *t), c, m)
-WITH_DEADLINE(pthread_cond_clockwait, (pthread_cond_t *c, pthread_mutex_t *m, clockid_t id, const struct timespec *t), c, m, id)
-WITH_DEADLINE(pthread_mutex_timedlock, (pthread_mutex_t *m, const struct timespec *t), m)
-WITH_DEADLINE(sem_timedwait, (sem_t *s, const struct timespec *t), s)
+WITH_DEADLINE(pthread_cond_timedwait,
+              (pthread_cond_t * c, pthread_mutex_t *m, const struct timespec *t), c, m)
+WITH_DEADLINE(pthread_cond_clockwait,
+              (pthread_cond_t * c, pthread_mutex_t *m, clockid_t id, const struct timespec *t),
+              c, m, id)
+WITH_DEADLINE(pthread_mutex_timedlock, (pthread_mutex_t * m, const struct timespec *t), m)
+WITH_DEADLINE(sem_timedwait, (sem_t * s, const struct timespec *t), s)
 
 /* ---- times of files ---- */
 
-#define WITH_FILE_TIMES(name, parameters, ...) \
-    int name parameters \
-    { \
-        NEXT(name) \
-        const int rc = next(__VA_ARGS__); \
-        if (rc == 0) { \
-            s->st_atime = moved(s->st_atime); \
-            s->st_mtime = moved(s->st_mtime); \
-            s->st_ctime = moved(s->st_ctime); \
-        } \
-        return rc; \
+#define WITH_FILE_TIMES(name, parameters, ...)                                                 \
+    int name parameters                                                                        \
+    {                                                                                          \
+        NEXT(name)                                                                             \
+        const int rc = next(__VA_ARGS__);                                                      \
+        if (rc == 0) {                                                                         \
+            s->st_atime = moved(s->st_atime);                                                  \
+            s->st_mtime = moved(s->st_mtime);                                                  \
+            s->st_ctime = moved(s->st_ctime);                                                  \
+        }                                                                                      \
+        return rc;                                                                             \
     }
 
 WITH_FILE_TIMES(stat, (const char *path, struct stat *s), path, s)
 WITH_FILE_TIMES(lstat, (const char *path, struct stat *s), path, s)
 WITH_FILE_TIMES(fstat, (int fd, struct stat *s), fd, s)
-WITH_FILE_TIMES(fstatat, (int fd, const char *path, struct stat *s, int flags), fd, path, s, flags)
+WITH_FILE_TIMES(fstatat, (int fd, const char *path, struct stat *s, int flags), fd, path, s,
+                flags)
 WITH_FILE_TIMES(stat64, (const char *path, struct stat64 *s), path, s)
 WITH_FILE_TIMES(lstat64, (const char *path, struct stat64 *s), path, s)
 WITH_FILE_TIMES(fstat64, (int fd, struct stat64 *s), fd, s)
-WITH_FILE_TIMES(fstatat64, (int fd, const char *path, struct stat64 *s, int flags), fd, path, s, flags)
+WITH_FILE_TIMES(fstatat64, (int fd, const char *path, struct stat64 *s, int flags), fd, path, s,
+                flags)
 
 int
 statx(int fd, const char *path, int flags, unsigned mask, struct statx *s)

@@ -39,3 +39,5 @@ for command, *counts in CASES:
     for strict, want in zip("01", counts):
         check(tests, strict, want, 0.2 if command == "sleep 60" else 60)
 check("", "0", FAILED)
+for os.environ["HUREN_SHARED"], want in (("/nonexistent", SKIPPED), ("/", FAILED)):
+    check('add_test(t echo "SKIPPED: no vectors (set HUREN_SHARED)")', "1", want)

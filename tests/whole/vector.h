@@ -41,7 +41,7 @@ vector_file(const char *name, size_t *count)
     f = fopen(path, "rb");
     if (f == NULL) {
         free(bytes);
-        print_message("SKIPPED: no vectors at %s\n", path);
+        print_message("SKIPPED: no vectors at %s (set HUREN_SHARED)\n", path);
         skip();
         abort(); /* skip() does not return */
     }

@@ -50,7 +50,7 @@ vector_shared(const char *name)
                    folder != NULL ? folder : HR_SOURCE_DIR "/../shared", name);
     root = json_load_file(path, JSON_REJECT_DUPLICATES, &error);
     if (root == NULL) {
-        (void)fprintf(stderr, "SKIPPED: %s: %s\n", path, error.text);
+        (void)fprintf(stderr, "SKIPPED: %s: %s (set HUREN_SHARED)\n", path, error.text);
         skip();
     }
     return root;

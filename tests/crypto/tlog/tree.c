@@ -351,7 +351,7 @@ run_folder(const char *name, bool (*probe)(const json_t *))
     vector_path(name, path);
     dir = opendir(path);
     if (dir == NULL) {
-        print_message("SKIPPED: no vectors at %s\n", path);
+        print_message("SKIPPED: no vectors at %s (set HUREN_SHARED)\n", path);
         skip();
     }
     while ((entry = readdir(dir)) != NULL) {

@@ -95,6 +95,7 @@ wait_until() { # WHAT COMMAND...
     done
 }
 
+wait_ready() { wait_until "the daemon is ready" grep -qs ' ready$' "$1"; } # LOG of a daemon that the scenario started itself
 # Wait until all running nodes agree and owe each other nothing (settle.py).
 settle() { python3 -S "$source_tree/tests/e2e/lib/settle.py" "$work" || fail "the nodes did not settle (line ${BASH_LINENO[0]})"; }
 

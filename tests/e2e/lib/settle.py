@@ -32,10 +32,17 @@ def running_homes(folder):
     return [home for home in map(os.path.dirname, sockets) if answers(home)]
 
 
+def witnesses(node, nodes):
+    """How many witnesses of a node run, and how many make a majority."""
+    named = {member["institution"] for member in node["members"] if member["witness"] and not member["left"]}
+    return len(named & nodes.keys()), len(named) // 2 + 1
+
+
 def own_work(node, nodes):
+    running, majority = witnesses(node, nodes)
     for kind, gate in node["signing"].items():
         log = node["log"].get(node[kind])
-        if gate["state"] == "waiting":
+        if gate["state"] == "waiting" and running >= majority:
             yield f"waits for its witnesses before it signs {kind}"
         if gate["state"] == "open" and log and log["head"] < log["size"]:
             yield f"has not signed all of {kind}"
@@ -64,7 +71,6 @@ def follows(log):
 
 def missing_entries(name, node, nodes):
     """The authority holds no entries, and only the regulator holds the exchange logs of others."""
-    witnesses = {m["institution"] for n in nodes.values() for m in n["members"] if m["witness"]} & nodes.keys()
     for issuer, other in nodes.items():
         for kind in ("pub", "exch") if name == "regulator" else ("pub",):
             signed = other["log"].get(other[kind])
@@ -77,7 +83,7 @@ def missing_entries(name, node, nodes):
                 yield f"lacks entries of {other[kind]}"
                 continue
             cosigners = max(copy.get(f"{head}_by", 0) * (copy.get(f"{head}_size") == signed["head"]) for head in ("cosigned", "offered"))
-            if kind == "pub" and cosigners < len(witnesses - {issuer}):
+            if kind == "pub" and cosigners < min(witnesses(other, nodes)):
                 yield f"lacks cosignatures of {other[kind]}"
 
 
@@ -99,10 +105,12 @@ def pending(homes):
 
 def settle(folder, seconds=120):
     """Return what is still pending after so many seconds.  The nodes are asked in turn, so only two quiet rounds prove rest."""
-    deadline, homes = time.monotonic() + seconds, running_homes(folder)
-    while (left := pending(homes) or pending(homes)) and time.monotonic() < deadline:
+    began, homes, last = time.monotonic(), running_homes(folder), None
+    while (left := pending(homes) or pending(homes)) and time.monotonic() < began + seconds:
         time.sleep(0.25)
-        homes = [home for home in homes if answers(home)]
+        homes, last = [home for home in homes if answers(home)], left
+    if last and not left and time.monotonic() > began + 10:
+        print(f"settled after {time.monotonic() - began:.0f} s; the last wait:", "; ".join(sorted(last)), file=sys.stderr)
     return sorted(left)
 
 
