@@ -7,6 +7,7 @@
 #include "node/charter/hosts.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/engine/replication_warnings.h"
 #include "node/logs/cosigned.h"
 #include "proto/json/json_alloc.h"
 #include "proto/text.h"
@@ -329,8 +330,24 @@ member_json(const struct network *n, struct store_txn *txn, const Hr__MemberRow 
     return o;
 }
 
+static void
+check_contact(const struct network *n, const Hr__MemberRow *m, int64_t heard_s, json_t *status)
+{
+    int64_t skew_ms;
+    if (!n->engine->daemon) {
+        return; /* Nobody is connected to a stopped node. */
+    }
+    const bool has_skew = net_skew_ms(n->engine->net, n->name, m->institution, &skew_ms);
+    const struct member_contact c = {.member = m,
+                                     .connected = is_connected(n, m->institution),
+                                     .dial_fails = gossip_fails(n->gossip, m->institution),
+                                     .heard_s = heard_s,
+                                     .skew_s = has_skew ? skew_ms / 1000 : 0};
+    warn_of_member(status, &c, network_is_online(n), engine_now_ms() / 1000);
+}
+
 json_t *
-engine_members_json(struct network *n)
+engine_members_json(struct network *n, json_t *status)
 {
     json_t *list = json_array();
     struct store_txn *txn;
@@ -353,6 +370,7 @@ engine_members_json(struct network *n)
         const Hr__MemberRow *m = charter_member_at(n->charter, i);
         if (!charter_is_hosted(m) && strcmp(m->institution, n->engine->institution) != 0) {
             json_array_append_new(list, member_json(n, txn, m, &held[i], heard_s[i]));
+            check_contact(n, m, heard_s[i], status);
         }
     }
     store_abort(txn);

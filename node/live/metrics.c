@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "node/live/todo.h"
+#include "proto/civil.h"
 
 static double
 number(const json_t *o, const char *name)
@@ -127,8 +128,12 @@ put_todo(struct page *p, const json_t *todo)
 static double
 age_s(const char *time, int64_t now_s)
 {
-    const int64_t age = todo_age_s(time, now_s);
-    return age == INT64_MAX ? (double)INFINITY : (double)age;
+    struct civil t;
+    if (civil_parse_rfc3339(text_view(time), &t) != STATUS_OK) {
+        return (double)INFINITY;
+    }
+    const int64_t at_s = civil_unix_ms(&t, CIVIL_CHINA_MIN) / 1000;
+    return (double)(now_s - at_s);
 }
 
 static void
@@ -229,7 +234,7 @@ metrics_put(struct page *p, const json_t *status, const json_t *counters, bool o
 {
     const json_t *networks = json_object_get(status, "networks"),
                  *space = json_object_get(status, "space");
-    json_t *todo = todo_list(status, now_s);
+    json_t *todo = todo_list(status);
     put_one(p, "running", "Is the daemon running?", json_flag(status, "running"));
     put_todo(p, todo);
     put_one(p, "store_used_bytes", "Bytes of the store in use.", number(space, "used_bytes"));

@@ -12,6 +12,7 @@
 
 #include "node/access/daemon/emergencies.h"
 #include "node/engine/acting.h"
+#include "node/engine/warnings.h"
 #include "node/logs/member.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/recall/daemon/decision.h"
@@ -235,6 +236,13 @@ on_status(struct network *n, json_t *o)
         json_object_set_new(o, "emergencies",
                             json_pack("{s:I,s:o}", "open", (json_int_t)count, "since",
                                       engine_recall_time(first_ms)));
+        warning_raise(o,
+                      (struct warning){WARNING_SOON, "emergency",
+                                       .since_s = (int64_t)(first_ms / 1000),
+                                       .command = "huren emergency list"},
+                      _("Results were looked up in an emergency, without consent (%lld): the "
+                        "medical affairs office has to review each access."),
+                      (long long)count);
     }
 }
 

@@ -9,7 +9,7 @@
 #include "proto/base.h"
 #include <sodium.h>
 
-#include "node/engine/alarms.h"
+#include "node/engine/warnings.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/journal/rebuild.h"
@@ -221,13 +221,15 @@ confirm_call(struct network *n, const struct call *call, struct call_sink *sink)
 
 static void
 warn_of_move(const struct network *n, struct store_txn *txn, const Hr__MemberRow *row,
-             json_t *alarms)
+             json_t *o)
 {
     bool is_open = false;
     if (relocation_is_open(txn, engine_publish_context(n), row, &is_open) == STATUS_OK &&
         is_open) {
-        alarm_say(alarms, alarm_of("journal", 0, "huren help hosting"), "%s: %s",
-                  row->institution, obstacle_text(OBSTACLE_NEW_HOST));
+        warning_raise(o,
+                      (struct warning){WARNING_NOW, "journal", .command = "huren help hosting",
+                                       .in_alarms = true},
+                      "%s: %s", row->institution, obstacle_text(OBSTACLE_NEW_HOST));
     }
 }
 
@@ -240,13 +242,15 @@ on_network_status(struct network *n, json_t *o)
         return;
     }
     if (rebuild_is_incomplete(txn, n->name, &lost) == STATUS_OK && lost) {
-        alarm_say(json_object_get(o, "alarms"), alarm_of("journal", 0, "huren help init"), "%s",
-                  engine_journal_lost_text());
+        warning_raise(o,
+                      (struct warning){WARNING_NOW, "journal", .command = "huren help init",
+                                       .in_alarms = true},
+                      "%s", engine_journal_lost_text());
     }
     const Hr__MemberRow *row =
         n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
     for (size_t place = 0; row != NULL; row = acting_next_clinic(n, &place)) {
-        warn_of_move(n, txn, row, json_object_get(o, "alarms"));
+        warn_of_move(n, txn, row, o);
     }
     store_abort(txn);
 }

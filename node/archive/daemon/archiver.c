@@ -8,6 +8,7 @@
 #include "node/archive/due.h"
 #include "node/archive/forecast.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "store/index.h"
 
 enum {
@@ -230,10 +231,17 @@ on_status(const struct engine *e, json_t *o)
         }
     }
     json_object_set_new(o, "disks", disks);
-    json_object_set_new(
-        o, "archive",
-        json_pack("{s:s,s:I,s:I,s:s}", "folder", folder, "entries", (json_int_t)s.entries,
-                  "bytes", (json_int_t)s.use.archive_bytes, "alarm", alarm_text(e, text)));
+    const char *alarm = alarm_text(e, text);
+    if (alarm[0] != '\0') {
+        warning_raise(o,
+                      (struct warning){WARNING_NOW, "space", .about = "archive",
+                                       .command = "huren archive --verify"},
+                      "%s", alarm);
+    }
+    json_object_set_new(o, "archive",
+                        json_pack("{s:s,s:I,s:I,s:s}", "folder", folder, "entries",
+                                  (json_int_t)s.entries, "bytes",
+                                  (json_int_t)s.use.archive_bytes, "alarm", alarm));
 }
 
 /* ---- the daemon's passes ---- */

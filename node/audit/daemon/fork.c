@@ -2,15 +2,36 @@
  * proofs as files. */
 #include <stdlib.h>
 
+#include "crypto/tlog/origin.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/evidence/forkfile.h"
 #include "node/logs/forkproof.h"
 #include "node/logs/linked.h"
 #include "proto/text.h"
 
+static void
+warn_of_fork(const struct network *n, const struct gossip_log_state *s, bool proven,
+             uint64_t valid_entries, json_t *status)
+{
+    char command[WARNING_COMMAND_CHARS] = "huren status";
+    struct origin origin;
+    const bool parsed = origin_parse(text_view(s->origin), &origin) == STATUS_OK;
+    if (proven) {
+        snprintf(command, sizeof command, "huren log fork %s FILE", s->origin);
+    }
+    warning_raise(status,
+                  (struct warning){WARNING_NOW, "fork", .about = s->origin,
+                                   .since_s = s->changed_s, .command = command},
+                  _("%s signed two versions of one log that contradict each other; only its "
+                    "first %lld entries count. Give the proof to the authority."),
+                  parsed ? warning_member_name(n->charter, origin.institution) : s->origin,
+                  (long long)valid_entries);
+}
+
 static json_t *
-engine_forks_json(const struct network *n)
+engine_forks_json(const struct network *n, json_t *status)
 {
     json_t *list = json_array();
     struct store_txn *txn;
@@ -38,6 +59,9 @@ engine_forks_json(const struct network *n)
         const bool closed = linked_log(n->charter, txn, text_view(s.origin)) &&
                             linked_has_successor(n->charter, s.origin);
         json_object_set_new(o, "closed", json_boolean(closed));
+        if (!closed) {
+            warn_of_fork(n, &s, shown, log.serve_to, status);
+        }
         if (shown && forkproof_read(proof, p) == STATUS_OK) {
             json_object_set_new(
                 o, "sizes", json_pack("[I,I]", (json_int_t)p->a.size, (json_int_t)p->b.size));
@@ -88,7 +112,7 @@ static const struct part_call calls[] = {
 static void
 on_network_status(struct network *n, json_t *o)
 {
-    json_object_set_new(o, "forks", engine_forks_json(n));
+    json_object_set_new(o, "forks", engine_forks_json(n, o));
 }
 
 const struct part engine_fork_part = {.network_status = on_network_status, .calls = calls};

@@ -9,10 +9,10 @@
 #include <string.h>
 
 #include "node/audit/impact.h"
-#include "node/engine/alarms.h"
 #include "node/engine/engine.h"
 #include "node/engine/log_scan.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "proto/bigend.h"
 #include "proto/text.h"
 #include "store/kv.h"
@@ -380,12 +380,15 @@ on_network_status(struct network *n, json_t *o)
     const struct impact_state *s = impact_in(n);
     if (s->known && s->count > 0) {
         const struct charter_document *d = charter_document(n->charter, CHARTER_QUALITY);
-        alarm_say(
-            json_object_get(o, "alarms"),
-            alarm_of("impact", d == NULL ? 0 : d->header.issued_at_s, "huren charter impact"),
-            "%" PRIu64 " recorded decisions relied on quality results that are no longer valid "
-            "(quality %" PRIu64 "), %" PRIu64
-            " of them recognized; huren charter impact lists them",
+        warning_raise(
+            o,
+            (struct warning){WARNING_SOON, "impact",
+                             .since_s = d == NULL ? 0 : d->header.issued_at_s,
+                             .command = "huren charter impact", .in_alarms = true},
+            _("%" PRIu64
+              " recorded decisions relied on quality results that are no longer valid "
+              "(quality %" PRIu64 "), %" PRIu64
+              " of them recognized; huren charter impact lists them"),
             s->count, s->version, s->recognized);
     }
     json_object_set_new(o, "impact", engine_impact_json(n));

@@ -3,6 +3,7 @@
 #include "node/audit/nightly_io.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "proto/timer.h"
 
 enum { LOOK_MS = 1000, RETRY_S = 3600 };
@@ -87,6 +88,15 @@ on_status(const struct engine *e, json_t *o)
     json_object_set_new(o, "audit",
                         json_pack("{s:s,s:s,s:b}", "finished", finished, "error", run.error,
                                   "overdue", age_s > NIGHTLY_OVERDUE_S));
+    struct warning w = {WARNING_SOON, "audit", .about = "failed",
+                        .command = "huren audit nightly"};
+    if (run.error[0] != '\0') {
+        warning_raise(o, w, _("The last nightly audit failed: %s"), run.error);
+    } else if (age_s > NIGHTLY_OVERDUE_S) {
+        w.about = "overdue";
+        w.since_s = run.finished_s;
+        warning_raise(o, w, _("No audit of the exchange logs has finished for two days."));
+    }
 }
 
 const struct part engine_nightly_part = {.state_bytes = sizeof(struct nightly),

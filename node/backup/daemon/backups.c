@@ -6,9 +6,10 @@
 #include "node/engine/clock.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "proto/timer.h"
 
-enum { LOOK_MS = 1000 };
+enum { LOOK_MS = 1000, HOUR_S = 3600, GRACE_S = 2 * HOUR_S };
 
 struct backups {
     int64_t looked_ms;
@@ -45,6 +46,60 @@ set_time(json_t *o, const char *name, int64_t at_s)
     json_set_text(o, name, text);
 }
 
+/* Has this hospital published anything that a lost disk would take with it? */
+static bool
+has_results(const struct engine *e)
+{
+    struct store_txn *txn;
+    struct store_log log;
+    bool any = false;
+    if (store_begin_read(e->store, &txn) != STATUS_OK) {
+        return true;
+    }
+    for (size_t i = 0; i < e->network_count && !any; i++) {
+        any = store_log_find(txn, text_view(e->networks[i].pub.origin), &log) == STATUS_OK &&
+              log.size > 0;
+    }
+    store_abort(txn);
+    return any;
+}
+
+/* Without `backup:` in config.yaml the warnings are advice, because scripts that are older than
+ * scheduled backups rely on the exit codes. */
+static void
+warn_of_backups(const struct engine *e, const struct backup_history *h, json_t *status)
+{
+    const struct config_backup *c = &e->config->backup;
+    const bool manual = c->target[0] == '\0';
+    if (manual && (c->external || !has_results(e))) {
+        return;
+    }
+    const int64_t age_s = engine_system_ms() / 1000 - h->made_s, period_s = c->period_s;
+    struct warning w = {WARNING_SOON, "backup", .command = "huren help backup",
+                        .advice = manual};
+    if (!manual && h->error[0] != '\0') {
+        w.about = "failed";
+        warning_raise(status, w, _("The last backup failed: %s"), h->error);
+    }
+    if (h->own_disk) {
+        w.about = "disk";
+        warning_raise(status, w,
+                      _("The last backup is on the data directory's own disk and would be lost "
+                        "with it. Is the backup disk mounted?"));
+    }
+    if (h->made_s == 0) {
+        w.about = "missing";
+        warning_raise(
+            status, w,
+            _("This node knows of no backup: a disk failure would lose its keys and reports."));
+    } else if (age_s > period_s + (manual ? period_s : GRACE_S)) {
+        w.about = "old";
+        w.since_s = h->made_s;
+        warning_raise(status, w, _("The last good backup is %lld hours old."),
+                      (long long)(age_s / HOUR_S));
+    }
+}
+
 static void
 on_status(const struct engine *e, json_t *o)
 {
@@ -62,6 +117,7 @@ on_status(const struct engine *e, json_t *o)
     set_time(b, "lost_from", h.lost_from_s);
     set_time(b, "restored", h.restored_s);
     json_object_set_new(o, "backup", b);
+    warn_of_backups(e, &h, o);
 }
 
 const struct part engine_backups_part = {.state_bytes = sizeof(struct backups),

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/enrol/record_io.h"
 #include "node/enrol/reply.h"
 
@@ -247,6 +248,11 @@ on_network_status(struct network *n, json_t *o)
     }
     if (w->count > 0) {
         json_set_number(o, "join_requests", w->count);
+        warning_raise(
+            o, (struct warning){WARNING_SOON, "join_requests", .command = "huren network list"},
+            _("Hospitals wait for admission (%lld): compare their fingerprints by telephone, "
+              "then sign and publish."),
+            (long long)w->count);
     }
 }
 

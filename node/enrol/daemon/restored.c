@@ -5,10 +5,25 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/logs/linked.h"
 
+static void
+warn_of_request(json_t *status, const char *origin, const char *name)
+{
+    char command[WARNING_COMMAND_CHARS];
+    snprintf(command, sizeof command, "huren network link %s", origin);
+    warning_raise(
+        status,
+        (struct warning){WARNING_SOON, "link_request", .about = origin, .command = command},
+        _("%s has begun a new log. Ask by telephone whether its node was restored, then accept "
+          "the log on the members page."),
+        name);
+}
+
+/* Each log also raises a warning in `status`, unless that is NULL. */
 static json_t *
-unlinked_logs(struct network *n)
+unlinked_logs(struct network *n, json_t *status)
 {
     json_t *list = json_array();
     struct store_txn *txn;
@@ -27,6 +42,10 @@ unlinked_logs(struct network *n)
         const Hr__MemberRow *m = charter_member(n->charter, o.institution);
         if (m != NULL && charter_is_member(m, engine_now_ms() / 1000)) {
             json_array_append_new(list, json_string(log.origin));
+            if (status != NULL) {
+                warn_of_request(status, log.origin,
+                                warning_member_name(n->charter, o.institution));
+            }
         }
     }
     store_abort(txn);
@@ -39,7 +58,7 @@ on_network_status(struct network *n, json_t *o)
     const Hr__MemberRow *own =
         n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
     if (own != NULL && charter_has_role(own, "authority")) {
-        json_object_set_new(o, "link_requests", unlinked_logs(n));
+        json_object_set_new(o, "link_requests", unlinked_logs(n, o));
     }
 }
 
@@ -47,7 +66,7 @@ static void
 list_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
     (void)call;
-    engine_answer(sink, json_pack("{s:o}", "logs", unlinked_logs(n)));
+    engine_answer(sink, json_pack("{s:o}", "logs", unlinked_logs(n, NULL)));
     sink->done(sink->ctx, 0);
 }
 

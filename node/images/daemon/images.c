@@ -758,7 +758,7 @@ on_close(struct engine *e)
 static void
 on_status(const struct engine *e, json_t *o)
 {
-    json_object_set_new(o, "images", engine_images_json(e));
+    json_object_set_new(o, "images", engine_images_json(e, o));
 }
 
 static const struct part_call calls[] = {

@@ -73,7 +73,7 @@ void engine_images_asked(const struct images_asker *who, const Hr__ImageAsk *ask
 bool engine_images_order(struct engine *e, struct network *n, json_t *order);
 /* {archive, contradicted}: how the archive answered last; results whose images name somebody
  * else. NULL: no archive is connected. */
-json_t *engine_images_json(const struct engine *e);
+json_t *engine_images_json(const struct engine *e, json_t *status);
 
 extern const struct part engine_images_keep_part; /* it owns the state of the feature */
 

@@ -7,6 +7,7 @@
 #include <sodium.h>
 
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/images/daemon/images.h"
 #include "node/images/daemon/images_parcel.h"
 #include "node/images/daemon/viewings.h"
@@ -598,20 +599,35 @@ engine_images_done_call(struct engine *e, const struct call *call, struct call_s
 }
 
 json_t *
-engine_images_json(const struct engine *e)
+engine_images_json(const struct engine *e, json_t *status)
 {
     const struct images_doors *d = images_of(e)->images_doors;
-    json_t *list = json_array();
-    bool old = d == NULL || net_time_ms() - d->last_ms > LAST_MS; /* it may be well since */
-    for (size_t i = 0; d != NULL && i < d->contradicted_count; i++) {
-        json_array_append_new(list, json_integer((json_int_t)d->contradicted[i]));
-    }
     if (e->config->pacs[0] == '\0') {
-        json_decref(list);
         return json_null();
     }
-    return json_pack("{s:s,s:o}", "archive", images_reason_name(old ? IMAGES_SHOWN : d->last),
-                     "contradicted", list);
+    json_t *list = json_array();
+    bool old = d == NULL || net_time_ms() - d->last_ms > LAST_MS; /* it may be well since */
+    struct warning w = {WARNING_SOON, "images", .command = "huren help images"};
+    for (size_t i = 0; d != NULL && i < d->contradicted_count; i++) {
+        json_array_append_new(list, json_integer((json_int_t)d->contradicted[i]));
+        warning_raise(status, w,
+                      _("The archive has the images of entry %lld of this hospital's log under "
+                        "another patient than the report. Nobody is shown them: compare both, "
+                        "and correct what is wrong."),
+                      (long long)d->contradicted[i]);
+    }
+    const enum images_reason last = old ? IMAGES_SHOWN : d->last;
+    w.kind = "archive";
+    if (last == IMAGES_DENIED) {
+        warning_raise(status, w,
+                      _("The archive of images refuses this node: its name or password in pacs "
+                        "of config.yaml has to be corrected."));
+    } else if (last == IMAGES_SILENT || last == IMAGES_BROKEN) {
+        warning_raise(status, w,
+                      _("The archive of images did not answer as it should when another "
+                        "hospital wanted to see some."));
+    }
+    return json_pack("{s:s,s:o}", "archive", images_reason_name(last), "contradicted", list);
 }
 
 /* ---- time -------------------------------------------------------------------------------- */

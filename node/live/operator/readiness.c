@@ -76,8 +76,7 @@ readiness_put(struct turn *t, struct page *p)
     struct readiness r = {0};
     struct site_reply settings = TURN_SERVICE(t, SITE_TEXT, operation_show(t->cli, &r));
     struct site_reply status = turn_call(t, "status", json_object());
-    json_auto_t *todo =
-        status.code == 0 ? todo_list(json_array_get(status.answers, 0), t->q->now_s) : NULL;
+    json_auto_t *todo = status.code == 0 ? todo_list(json_array_get(status.answers, 0)) : NULL;
     if (settings.code != 0 || todo == NULL) {
         html_why(p, turn_reason(settings.code != 0 ? settings.why : status.why));
     } else {

@@ -2,7 +2,7 @@
 
 #include "node/bundle/state.h"
 #include "node/charter/hosts.h"
-#include "node/engine/alarms.h"
+#include "node/engine/warnings.h"
 #include "node/gossip/catch_up.h"
 #include "node/lookup/contact.h"
 #include "node/lookup/daemon/probes.h"
@@ -163,10 +163,13 @@ on_network_status(struct network *n, json_t *o)
                                ? 0
                                : missing_epoch(n, engine_now_ms() / 1000);
     if (epoch != 0) {
-        alarm_say(json_object_get(o, "alarms"), alarm_of("network_key", 0, "huren help lookup"),
-                  "this node lacks the network key of epoch %u, so its look-ups miss the "
-                  "results of that time: ask the authority to run huren network renew members",
-                  (unsigned)epoch);
+        warning_raise(
+            o,
+            (struct warning){WARNING_SOON, "network_key", .command = "huren help lookup",
+                             .in_alarms = true},
+            _("this node lacks the network key of epoch %u, so its look-ups miss the "
+              "results of that time: ask the authority to run huren network renew members"),
+            (unsigned)epoch);
     }
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/logs/receipted.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/receipts.h"
@@ -341,7 +342,7 @@ lost_json(const struct network *n)
 
 /* List members that were often asked for results, but whose results no decision used. */
 static json_t *
-asked_json(const struct network *n)
+asked_json(const struct network *n, json_t *status)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < lookups_in(n)->asked.count; i++) {
@@ -350,6 +351,13 @@ asked_json(const struct network *n)
             json_array_append_new(list,
                                   json_pack("{s:s,s:I}", "institution", issuer->institution,
                                             "lookups", (json_int_t)issuer->asked));
+            warning_raise(
+                status,
+                (struct warning){WARNING_WATCH, "asked_in_vain", .about = issuer->institution,
+                                 .command = "huren status"},
+                _("%s was often asked for results (%lld look-ups), and none was ever used: do "
+                  "its entries stand for real examinations?"),
+                warning_member_name(n->charter, issuer->institution), (long long)issuer->asked);
         }
     }
     return list;
@@ -380,7 +388,7 @@ on_network_status(struct network *n, json_t *o)
         size_t due = engine_receipts_due(n, json_text(peer, "institution"));
         json_object_set_new(peer, "receipts_due", json_integer((json_int_t)due));
     }
-    json_object_set_new(o, "asked_in_vain", asked_json(n));
+    json_object_set_new(o, "asked_in_vain", asked_json(n, o));
     json_object_set_new(o, "receipts_lost", lost_json(n));
 }
 

@@ -3,6 +3,7 @@
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/publish/daemon/publishing.h"
 
 enum status
@@ -23,7 +24,7 @@ engine_feed_note(struct network *n, struct store_txn *txn, const char *sender)
 }
 
 static json_t *
-engine_feeds_json(struct network *n)
+engine_feeds_json(struct network *n, json_t *status)
 {
     const int64_t now_s = engine_now_ms() / 1000, up_s = n->engine->up_s;
     char after[FEED_NAME_BYTES + 1];
@@ -38,9 +39,18 @@ engine_feeds_json(struct network *n)
         char last[CHARTER_TIME_CHARS];
         charter_time_text((int64_t)f.last * FEED_STEP_S, last);
         memcpy(after, f.name, sizeof after);
-        json_array_append_new(list,
-                              json_pack("{s:s,s:s,s:b}", "sender", f.name, "last", last,
-                                        "silent", up_s > 0 && feed_is_silent(&f, up_s, now_s)));
+        const bool silent = up_s > 0 && feed_is_silent(&f, up_s, now_s);
+        json_array_append_new(
+            list, json_pack("{s:s,s:s,s:b}", "sender", f.name, "last", last, "silent", silent));
+        if (silent) {
+            warning_raise(status,
+                          (struct warning){WARNING_SOON, "feed", .about = f.name,
+                                           .since_s = (int64_t)f.last * FEED_STEP_S,
+                                           .command = "huren status"},
+                          _("No results have come from %s, though they usually come by this "
+                            "time: is that system running, and does it reach this machine?"),
+                          f.name[0] == '\0' ? _("files without a sender") : f.name);
+        }
     }
     store_abort(txn);
     return list;
@@ -49,7 +59,7 @@ engine_feeds_json(struct network *n)
 static void
 on_network_status(struct network *n, json_t *o)
 {
-    json_object_set_new(o, "feeds", engine_feeds_json(n));
+    json_object_set_new(o, "feeds", engine_feeds_json(n, o));
 }
 
 const struct part engine_feeds_part = {.network_status = on_network_status};

@@ -11,6 +11,7 @@
 #include "node/charter/hosts.h"
 #include "node/engine/acting.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/logs/kept.h"
 #include "node/logs/parties.h"
 #include "node/recall/daemon/decision.h"
@@ -356,7 +357,7 @@ engine_doubts_call(struct network *n, const struct call *call, struct call_sink 
 /* ---- for status ---- */
 
 static json_t *
-engine_doubts_json(const struct network *n)
+engine_doubts_json(const struct network *n, json_t *status)
 {
     struct recall_row row = recall_row_of(RECALL_DOUBT_OPEN, "", "", 0);
     struct store_txn *txn;
@@ -376,6 +377,22 @@ engine_doubts_json(const struct network *n)
     if (st == STATUS_OK) {
         store_abort(txn);
     }
+    const char *command = "huren doubt list --open";
+    if (received > 0) {
+        warning_raise(status,
+                      (struct warning){WARNING_NOW, "doubt",
+                                       .since_s = (int64_t)(since_ms / 1000),
+                                       .command = command},
+                      _("Other hospitals think that results of ours are wrong (%lld): look "
+                        "into them, then correct or confirm them."),
+                      received);
+    }
+    if (sent > 0) {
+        warning_raise(
+            status, (struct warning){WARNING_WATCH, "doubt", .command = command},
+            _("Results of other hospitals that were doubted here have no answer yet (%lld)."),
+            sent);
+    }
     return json_pack("{s:I,s:o,s:I}", "received", received, "since",
                      engine_recall_time(since_ms), "sent", sent);
 }
@@ -388,7 +405,7 @@ static const struct part_call calls[] = {
 static void
 on_network_status(struct network *n, json_t *o)
 {
-    json_object_set_new(o, "doubts", engine_doubts_json(n));
+    json_object_set_new(o, "doubts", engine_doubts_json(n, o));
 }
 
 const struct part engine_doubt_part = {.network_status = on_network_status, .calls = calls};

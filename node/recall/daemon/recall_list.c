@@ -13,6 +13,7 @@
 #include "node/logs/parties.h"
 #include "node/recall/daemon/correction/state.h"
 #include "node/recall/daemon/recall.h"
+#include "node/recall/daemon/warnings.h"
 #include "node/recall/proof.h"
 #include "node/recall/recovery.h"
 #include "node/rules/page.h"
@@ -567,28 +568,21 @@ engine_recall_list(struct network *n, const json_t *args, struct call_sink *sink
 
 /* ---- for status ---- */
 
-/* What one hospital has not acknowledged yet. */
-struct open_recalls {
-    char who[INSTITUTION_CHARS_MAX + 1]; /* "": none yet */
-    json_int_t count, overdue;
-    uint64_t since_ms;
-    bool left;
-};
-
 static void
-add_open(json_t *list, const struct open_recalls *o)
+add_open(const struct network *n, json_t *status, json_t *list, const struct open_recalls *o)
 {
     if (o->who[0] != '\0') {
         json_array_append_new(list,
                               json_pack("{s:s,s:I,s:I,s:o,s:b}", "institution", o->who,
                                         "results", o->count, "overdue", o->overdue, "since",
                                         engine_recall_time(o->since_ms), "left", o->left));
+        recall_warn_unacknowledged(status, n->charter, o);
     }
 }
 
 /* Recalls of ours that are not acknowledged, by hospital: their rows are in that order. */
 static enum status
-open_json(struct network *n, struct store_txn *txn, json_t *list)
+open_json(struct network *n, struct store_txn *txn, json_t *status, json_t *list)
 {
     struct recall_row row = recall_row_of(RECALL_TELLING, "", "", 0);
     struct open_recalls o = {.who = ""};
@@ -597,7 +591,7 @@ open_json(struct network *n, struct store_txn *txn, json_t *list)
     uint64_t hours = engine_recall_hours(n, NULL);
     while ((st = recall_row_next(txn, n->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
         if (strcmp(o.who, row.who) != 0) {
-            add_open(list, &o);
+            add_open(n, status, list, &o);
             o = (struct open_recalls){.since_ms = row.at_ms, .left = has_left(n, row.who)};
             memcpy(o.who, row.who, sizeof o.who);
         }
@@ -605,7 +599,7 @@ open_json(struct network *n, struct store_txn *txn, json_t *list)
         o.overdue += !o.left && is_overdue(n, txn, &row, hours);
         o.since_ms = row.at_ms < o.since_ms ? row.at_ms : o.since_ms;
     }
-    add_open(list, &o);
+    add_open(n, status, list, &o);
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
@@ -728,7 +722,7 @@ count_relies(const struct network *n, struct store_txn *txn, json_int_t *count)
 /* Add what a restore leaves open: the hospitals that have not answered our request, and the
  * recent recalls that no remaining decision explains. */
 static enum status
-add_restored(const struct network *n, struct store_txn *txn, json_t *o)
+add_restored(const struct network *n, struct store_txn *txn, json_t *status, json_t *o)
 {
     const uint64_t now_ms = (uint64_t)engine_now_ms();
     struct recall_row row = recall_row_of(RECALL_HEARD, "", "", 0);
@@ -755,6 +749,7 @@ add_restored(const struct network *n, struct store_txn *txn, json_t *o)
             json_array_append_new(silent, json_string(who));
         }
     }
+    recall_warn_restored(status, unexplained, json_array_size(silent), gap.until_ms);
     json_object_set_new(o, "restored",
                         json_pack("{s:o,s:o,s:I}", "at", engine_recall_time(gap.until_ms),
                                   "unanswered", silent, "unexplained", unexplained));
@@ -774,7 +769,7 @@ sum(const json_t *list, const char *name, bool left)
 }
 
 static json_t *
-engine_recall_json(struct network *n)
+engine_recall_json(struct network *n, json_t *status)
 {
     json_int_t heard = 0, used = 0, relies = 0;
     json_auto_t *unread = json_object();
@@ -783,17 +778,19 @@ engine_recall_json(struct network *n)
     struct store_txn *txn;
     enum status st = store_begin_read(n->engine->store, &txn);
     if (st == STATUS_OK) {
-        st = open_json(n, txn, open);
+        st = open_json(n, txn, status, open);
         st = st == STATUS_OK ? count_heard(n, txn, &heard, &used, unread, &used_ms) : st;
         st = st == STATUS_OK ? count_relies(n, txn, &relies) : st;
-        st = st == STATUS_OK ? add_restored(n, txn, more) : st;
+        st = st == STATUS_OK ? add_restored(n, txn, status, more) : st;
         THEN(st, engine_recall_check(n, txn));
         THEN(st, store_archive_status(txn));
         store_abort(txn);
     }
     if (st != STATUS_OK) {
         engine_say(n->engine, "%s: recalls: %s", n->name, status_text(st));
+        warning_unreadable(status, _("the corrections"));
     }
+    recall_warn_unread(status, unread, used_ms);
     json_t *o =
         json_pack("{s:I,s:I,s:I,s:I,s:I,s:b,s:o,s:{s:I,s:I,s:o}}", "outstanding",
                   sum(open, "results", false), "overdue", sum(open, "overdue", false), "left",
@@ -811,7 +808,7 @@ engine_recall_json(struct network *n)
 static void
 on_network_status(struct network *n, json_t *o)
 {
-    json_object_set_new(o, "recalls", engine_recall_json(n));
+    json_object_set_new(o, "recalls", engine_recall_json(n, o));
 }
 
 const struct part engine_recall_list_part = {.network_status = on_network_status};

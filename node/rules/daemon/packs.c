@@ -12,6 +12,7 @@
 #include "node/charter/later.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/rules/daemon/items.h"
 #include "node/rules/daemon/packs.h"
 #include "node/rules/facts.h"
@@ -372,8 +373,8 @@ on_tick(struct engine *e, int64_t now_ms)
 /* ---- status ------------------------------------------------------------------------------ */
 
 static void
-add_state(struct network *n, json_t *list, const Hr__PolicyRow *row, const uint8_t *hash,
-          bool annex)
+add_state(struct network *n, json_t *status, json_t *list, const Hr__PolicyRow *row,
+          const uint8_t *hash, bool annex)
 {
     struct hash address;
     char hex[HEX_CHARS];
@@ -387,6 +388,13 @@ add_state(struct network *n, json_t *list, const Hr__PolicyRow *row, const uint8
                               "huren policy adopt")
                       : r->english == words_english() ? r->why
                                                       : status_text(r->status);
+    if (!held) {
+        warning_raise(status,
+                      (struct warning){WARNING_SOON, "rules", .about = row->pack,
+                                       .command = "huren policy list"},
+                      _("The rules %s of the charter are not in use here: %s."), row->pack,
+                      why);
+    }
     json_array_append_new(list, json_pack("{s:s,s:s,s:b,s:s,s:s,s:s}", "pack", row->pack,
                                           "hash", hex, "annex", annex, "in_force_from",
                                           row->in_force_from, "state",
@@ -397,17 +405,17 @@ add_state(struct network *n, json_t *list, const Hr__PolicyRow *row, const uint8
 }
 
 static json_t *
-engine_packs_json(struct network *n)
+engine_packs_json(struct network *n, json_t *status)
 {
     json_t *list = json_array();
     for (size_t i = 0; n->charter != NULL && i < charter_pack_count(n->charter); i++) {
         const Hr__PolicyRow *row = charter_pack_at(n->charter, i);
         if (row->hash.len == HASH_BYTES) {
-            add_state(n, list, row, row->hash.data, false);
+            add_state(n, status, list, row, row->hash.data, false);
         }
         for (size_t k = 0; k < row->n_annexes; k++) {
             if (row->annexes[k]->hash.len == HASH_BYTES) {
-                add_state(n, list, row, row->annexes[k]->hash.data, true);
+                add_state(n, status, list, row, row->annexes[k]->hash.data, true);
             }
         }
     }
@@ -542,17 +550,35 @@ engine_pack_call(struct engine *e, const struct call *call, struct call_sink *si
 static const struct part_call calls[] = {
     {"pack-adopt", .engine = engine_pack_call, .only_reads = true}, {0}};
 
+/* The authority's reminders of quality rounds raise alarms.  They are advice, because scripts
+ * rely on the exit code. */
+static void
+warn_of_reminder(json_t *status, const json_t *reminder)
+{
+    const bool overdue = json_says(reminder, "what", "rounds_overdue");
+    struct warning w = {WARNING_WATCH, .kind = "reminder"};
+    if (overdue || json_says(reminder, "what", "rounds_due")) {
+        w = (struct warning){overdue ? WARNING_NOW : WARNING_SOON, "rounds",
+                             .about = json_text(reminder, "pack"),
+                             .command = "huren network quality TABLE", .advice = true};
+    }
+    warning_raise(status, w, "%s", json_text(reminder, words_english() ? "en" : "zh"));
+}
+
 static void
 on_network_status(struct network *n, json_t *o)
 {
     const Hr__MemberRow *m =
         n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
-    json_object_set_new(o, "packs", engine_packs_json(n));
+    json_object_set_new(o, "packs", engine_packs_json(n, o));
     json_object_set_new(o, "reminders",
                         m == NULL
                             ? json_array()
                             : policy_reminders(n->charter, n->engine->policy,
                                                n->engine->institution, engine_now_ms() / 1000));
+    JSON_EACH (reminder, json_object_get(o, "reminders")) {
+        warn_of_reminder(o, reminder);
+    }
 }
 
 const struct part engine_packs_part = {

@@ -9,6 +9,7 @@
  *   source-recent   its blob is a place; answers with one blob of the next `struct recent` */
 #include "proto/base.h"
 
+#include "node/engine/warnings.h"
 #include "node/home/home_io.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/source/profiles_io.h"
@@ -224,6 +225,22 @@ way_of(const struct profile *p)
     return p->kind == PROFILE_MESSAGES ? "messages" : "file";
 }
 
+static void
+warn_of_notice(json_t *status, const char *source, const json_t *notice, int64_t now_s)
+{
+    char text[SOURCE_NOTICE_CHARS], kind[40];
+    if (json_says(notice, "kind", "silent")) {
+        return; /* publish/daemon/feeds.c warns of every silent sender. */
+    }
+    snprintf(kind, sizeof kind, "source_%s", json_text(notice, "kind"));
+    source_notice_text(source, notice, text);
+    const struct warning w = {source_notice_is_alarm(notice, now_s) ? WARNING_SOON
+                                                                    : WARNING_WATCH,
+                              kind, .about = source, .since_s = json_number(notice, "since"),
+                              .command = "huren source list"};
+    warning_raise(status, w, "%s", text);
+}
+
 /* This part comes after the one that sets `feeds`. */
 static void
 on_network_status(struct network *n, json_t *o)
@@ -242,6 +259,9 @@ on_network_status(struct network *n, json_t *o)
         }
         st = register_load(&r);
         json_t *one = state_describe(r.state, silent, r.now_s);
+        JSON_EACH (notice, json_object_get(one, "notices")) {
+            warn_of_notice(o, r.source, notice, r.now_s);
+        }
         json_set_text(one, "name", r.source);
         if (all->at[i]->constants[FIELD_INSTITUTION] != NULL) {
             json_set_text(one, "member", all->at[i]->constants[FIELD_INSTITUTION]);
@@ -252,7 +272,11 @@ on_network_status(struct network *n, json_t *o)
     }
     store_abort(txn);
     (void)json_object_set_new(o, "sources", list);
-    json_set_text(o, "sources_error", st == STATUS_OK ? s->error : status_text(st));
+    const char *error = st == STATUS_OK ? s->error : status_text(st);
+    json_set_text(o, "sources_error", error);
+    if (error[0] != '\0') {
+        warning_unreadable(o, error);
+    }
 }
 
 static void

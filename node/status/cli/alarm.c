@@ -86,7 +86,7 @@ tell_news(struct cli *cli, const struct config *c)
         return CLI_TROUBLE;
     }
     probe_pages(status);
-    json_t *todo = todo_list(status, now_s), *known = read_known(path);
+    json_t *todo = todo_list(status), *known = read_known(path);
     char *text = alarm_message(known, todo, c->name, now_s);
     if (text != NULL && deliver(c, text, reply)) {
         alarm_sent(known, now_s);

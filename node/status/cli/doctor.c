@@ -189,7 +189,7 @@ look_at_network_keys(struct doctor *d, const char *network)
 static void
 look_at_todo(struct doctor *d, const json_t *status)
 {
-    json_t *list = todo_list(status, (int64_t)time(NULL));
+    json_t *list = todo_list(status);
     JSON_EACH (one, list) {
         const bool ill = d->ill;
         if (!json_says(one, "kind", "listen")) { /* look_at_doors said it */

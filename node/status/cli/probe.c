@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "node/home/curl_io.h"
+#include "node/live/todo.h"
 #include "proto/base.h"
 
 enum { TIMEOUT_S = 15, URL_CHARS = 256 };
@@ -93,6 +94,8 @@ probe_pages(json_t *status)
     char url[URL_CHARS];
     snprintf(url, sizeof url, "%s/healthz", address);
     if (address[0] != '\0' && times_out(url)) {
-        (void)json_array_append_new(json_object_get(listen, "down"), json_string("http"));
+        todo_add_urgent(json_object_get(status, "warnings"), "listen", "http",
+                        _("The doctors' pages and the HTTP API are down."),
+                        "journalctl -u huren");
     }
 }

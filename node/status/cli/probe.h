@@ -4,8 +4,8 @@
 
 #include "proto/base.h"
 
-/* Request /healthz from the address in `status`.  If the request times out, add "http" to
- * listen.down.  The HTTP process must not call this, because it would wait for itself. */
+/* Request /healthz from the address in `status`.  If the request times out, add a warning to
+ * the status.  The HTTP process must not call this, because it would wait for itself. */
 void probe_pages(json_t *status);
 
 #endif

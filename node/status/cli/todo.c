@@ -160,7 +160,7 @@ tell(struct cli *cli, const struct ask *a, const json_t *question, const char *x
     if (probe) {
         probe_pages(status);
     }
-    json_t *list = exit_code == CLI_YES ? todo_list(status, (int64_t)time(NULL)) : NULL;
+    json_t *list = exit_code == CLI_YES ? todo_list(status) : NULL;
     if (exit_code == CLI_YES && (status == NULL || list == NULL)) {
         exit_code = cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     } else if (exit_code == CLI_YES && xlsx != NULL) {

@@ -3,20 +3,22 @@
 #include "proto/base.h"
 
 #include "crypto/certificate.h"
+#include "node/engine/clock.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/home/file_io.h"
 
-enum { PEM_BYTES_MAX = 256 * 1024 };
+enum { PEM_BYTES_MAX = 256 * 1024, URGENT_S = 7 * 86400, NOTICE_S = 30 * 86400 };
 
-/* "" if it cannot be read. */
-static void
+/* The end as text and in Unix seconds: "" and 0 if the file cannot be read. */
+static int64_t
 read_end(const char *base, const char *name, char out[CHARTER_TIME_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
     uint8_t *pem = NULL;
     size_t count;
-    int64_t at_s;
+    int64_t at_s = 0;
     out[0] = '\0';
     if (file_beside(base, name, path) &&
         file_read(path, PEM_BYTES_MAX, &pem, &count, error) == STATUS_OK &&
@@ -24,10 +26,36 @@ read_end(const char *base, const char *name, char out[CHARTER_TIME_CHARS])
         charter_time_text(at_s, out);
     }
     free(pem);
+    return at_s;
+}
+
+static void
+warn_of_expiry(json_t *status, const char *listener, const char *file, int64_t end_s,
+               const char *until)
+{
+    const int64_t left_s = end_s - engine_system_ms() / 1000;
+    struct warning w = {left_s < URGENT_S ? WARNING_NOW : WARNING_SOON, "certificate",
+                        .about = listener};
+    if (strcmp(file, "pages.pem") == 0) { /* Huren made it, and can renew it. */
+        w.command = "huren doctor --setup";
+    }
+    if (end_s == 0) {
+        warning_raise(status, w,
+                      _("The certificate %s cannot be read: nobody can connect safely."), file);
+    } else if (left_s <= 0) {
+        warning_raise(status, w,
+                      _("The certificate %s ended on %.10s: others refuse the connection."),
+                      file, until);
+    } else if (left_s < NOTICE_S) {
+        warning_raise(status, w,
+                      _("The certificate %s ends on %.10s: put a new one in its place, which "
+                        "is read without a restart."),
+                      file, until);
+    }
 }
 
 static json_t *
-engine_certificates_json(const struct engine *e)
+engine_certificates_json(const struct engine *e, json_t *status)
 {
     const struct {
         const char *door, *file;
@@ -36,7 +64,8 @@ engine_certificates_json(const struct engine *e)
     json_t *out = json_array();
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
         if (all[i].file[0] != '\0' && home_io_path(e->path, "config.yaml", base) == STATUS_OK) {
-            read_end(base, all[i].file, until);
+            const int64_t end_s = read_end(base, all[i].file, until);
+            warn_of_expiry(status, all[i].door, all[i].file, end_s, until);
             json_array_append_new(out, json_pack("{s:s,s:s,s:s}", "door", all[i].door, "file",
                                                  all[i].file, "until", until));
         }
@@ -47,7 +76,7 @@ engine_certificates_json(const struct engine *e)
 static void
 on_status(const struct engine *e, json_t *o)
 {
-    json_object_set_new(o, "certificates", engine_certificates_json(e));
+    json_object_set_new(o, "certificates", engine_certificates_json(e, o));
 }
 
 const struct part engine_certificates_part = {.status = on_status};

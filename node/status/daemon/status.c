@@ -1,9 +1,12 @@
 /* status/daemon/status.c: answers the call `status`. */
 #include <string.h>
 
+#include "node/charter/hosts.h"
 #include "node/engine/acting.h"
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/engine/replication_warnings.h"
+#include "node/engine/warnings.h"
 #include "node/logs/linked.h"
 #include "proto/text.h"
 #include "proto/timer.h"
@@ -91,7 +94,7 @@ charter_json(const struct network *n, json_t *o)
 }
 
 static json_t *
-logs_json(const struct network *n)
+logs_json(const struct network *n, json_t *status)
 {
     json_t *list = json_array();
     struct store_txn *txn;
@@ -110,12 +113,14 @@ logs_json(const struct network *n)
         if (store_log_find(txn, text_view(s.origin), &held) == STATUS_OK) {
             s.size = held.size;
         }
+        struct log_health health = {&s,
+                                    .linked = linked_log(n->charter, txn, text_view(s.origin))};
         json_t *o =
             json_pack("{s:s,s:I,s:I,s:I,s:I,s:I,s:b,s:b,s:b}", "origin", s.origin, "size",
                       (json_int_t)s.size, "head", (json_int_t)s.head_size, "known",
                       (json_int_t)s.wanted_size, "cosigned_size", (json_int_t)s.cosigned_size,
                       "cosigned_by", (json_int_t)s.cosigned_by, "own", s.own, "frozen",
-                      s.frozen, "linked", linked_log(n->charter, txn, text_view(s.origin)));
+                      s.frozen, "linked", health.linked);
         json_object_set_new(o, "offered_size", json_integer((json_int_t)s.offered_size));
         json_object_set_new(o, "offered_by", json_integer((json_int_t)s.offered_by));
         if (s.far) {
@@ -133,7 +138,9 @@ logs_json(const struct network *n)
             char since[CHARTER_TIME_CHARS];
             charter_time_text(wait.since_s, since);
             json_object_set_new(o, "too_few_since", json_string(since));
+            health.unwitnessed_since_s = wait.since_s;
         }
+        warn_of_log(status, n->charter, &health, network_is_online(n), engine_now_ms() / 1000);
         json_array_append_new(list, o);
     }
     store_abort(txn);
@@ -168,7 +175,7 @@ peers_json(struct network *n)
 
 /* List members whose look-ups are refused because they asked too much. */
 static json_t *
-refused_json(const struct network *n)
+refused_json(const struct network *n, json_t *status)
 {
     json_t *list = json_array();
     size_t count =
@@ -179,6 +186,11 @@ refused_json(const struct network *n)
         if (refused > 0) {
             json_array_append_new(list, json_pack("{s:s,s:I}", "institution", institution,
                                                   "lookups", (json_int_t)refused));
+            warning_raise(status,
+                          (struct warning){WARNING_WATCH, "asks_too_much", .about = institution,
+                                           .command = "huren status"},
+                          _("%s asks more than it may (%lld look-ups refused): ask there why."),
+                          warning_member_name(n->charter, institution), (long long)refused);
         }
     }
     return list;
@@ -212,6 +224,17 @@ gate_json(const struct network *n, const char *origin)
     return json_pack("{s:s,s:s}", "state", gate_word(state), "text", signgate_text(state));
 }
 
+static void
+check_signing(const struct network *n, json_t *status)
+{
+    const enum signgate_state pub = signgate_state(gossip_gate(n->gossip), n->pub.origin);
+    const enum signgate_state exch = signgate_state(gossip_gate(n->gossip), n->exch.origin);
+    warn_of_signing(status, "pub", pub, engine_accepts_members(n->engine));
+    if (exch != pub) {
+        warn_of_signing(status, "exch", exch, engine_accepts_members(n->engine));
+    }
+}
+
 static json_t *
 network_json(struct network *n)
 {
@@ -223,6 +246,7 @@ network_json(struct network *n)
         json_object_set_new(o, "signing",
                             json_pack("{s:o,s:o}", "pub", gate_json(n, n->pub.origin), "exch",
                                       gate_json(n, n->exch.origin)));
+        check_signing(n, o);
     }
     const Hr__MemberRow *m =
         n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
@@ -232,9 +256,9 @@ network_json(struct network *n)
     json_object_set_new(o, "network_keys", json_integer((json_int_t)n->epoch_count));
     charter_json(n, o);
     engine_charter_status(n, o);
-    json_object_set_new(o, "logs", logs_json(n));
+    json_object_set_new(o, "logs", logs_json(n, o));
     json_object_set_new(o, "peers", peers_json(n));
-    json_object_set_new(o, "members", engine_members_json(n));
+    json_object_set_new(o, "members", engine_members_json(n, o));
     const Hr__MemberRow *clinic;
     json_t *clinics = json_array();
     for (size_t place = 0; (clinic = acting_next_clinic(n, &place)) != NULL;) {
@@ -242,7 +266,7 @@ network_json(struct network *n)
                                                  clinic->institution, "name", clinic->name));
     }
     json_object_set_new(o, "clinics", clinics);
-    json_object_set_new(o, "asked_too_much", refused_json(n));
+    json_object_set_new(o, "asked_too_much", refused_json(n, o));
     parts_network_status(n, o);
     return o;
 }
@@ -283,12 +307,49 @@ on_tick(struct engine *e, int64_t now_ms)
     }
 }
 
+/* A node need not run if nobody can connect to it and it can connect to no member. */
+static bool
+uses_only_usb_drives(const struct engine *e)
+{
+    size_t others = 0, addresses = 0;
+    for (size_t i = 0; i < e->network_count; i++) {
+        const struct charter *c = e->networks[i].charter;
+        for (size_t k = 0; c != NULL && k < charter_member_count(c); k++) {
+            const Hr__MemberRow *m = charter_member_at(c, k);
+            if (!charter_is_hosted(m) && strcmp(m->institution, e->institution) != 0) {
+                others++;
+                addresses += m->n_addresses;
+            }
+        }
+    }
+    const bool listens =
+        e->config->http[0] != '\0' || e->config->mllp[0] != '\0' || engine_accepts_members(e);
+    return !listens && others > 0 && addresses == 0;
+}
+
+static void
+warn_of_listener(json_t *status, const char *name)
+{
+    const struct warning w = {WARNING_NOW, "listen", .about = name,
+                              .command = "journalctl -u huren"};
+    if (strcmp(name, "http") == 0) {
+        warning_raise(status, w, _("The doctors' pages and the HTTP API are down."));
+    } else if (strcmp(name, "mllp") == 0) {
+        warning_raise(status, w,
+                      _("The MLLP listener is down, so the laboratory cannot send results."));
+    } else {
+        warning_raise(status, w,
+                      _("This node cannot listen on %s, so other members cannot connect."),
+                      name);
+    }
+}
+
 /* Where others than members reach this node; `failed` names what the configuration asks for and
  * does not run, and `down` those of them that are not just starting.  `wanted`: somebody,
  * members included, is to reach it.  `sticks`: no member can, so this hospital may live by
  * sticks alone. */
 static json_t *
-listen_json(const struct engine *e)
+listen_json(const struct engine *e, json_t *status)
 {
     const struct {
         const char *name, *wanted, *at;
@@ -302,16 +363,18 @@ listen_json(const struct engine *e)
             json_array_append_new(failed, json_string(doors[i].name));
             if (l->fine_ms[i] != 0 && net_time_ms() - l->fine_ms[i] > START_MS) {
                 json_array_append_new(down, json_string(doors[i].name));
+                warn_of_listener(status, doors[i].name);
             }
         }
     }
-    bool wanted = doors[0].wanted[0] != '\0' || doors[1].wanted[0] != '\0', reached = false;
+    bool wanted = doors[0].wanted[0] != '\0' || doors[1].wanted[0] != '\0';
+    const bool reached = engine_accepts_members(e);
     for (size_t i = 0; i < e->network_count; i++) {
         const char *url = e->networks[i].config->listen;
-        reached = reached || url[0] != '\0';
         if (url[0] != '\0' && e->daemon && !e->networks[i].listening) {
             json_array_append_new(failed, json_string(url));
             json_array_append_new(down, json_string(url));
+            warn_of_listener(status, url);
         }
     }
     json_object_set_new(o, "wanted", json_boolean(wanted || reached));
@@ -324,15 +387,22 @@ listen_json(const struct engine *e)
 static json_t *
 status_json(struct engine *e)
 {
-    json_t *o = json_object(), *space = engine_room_json(e);
+    json_t *o = json_object();
     json_object_set_new(o, "institution", json_string(e->institution));
     json_object_set_new(o, "running", json_boolean(e->daemon));
+    json_object_set_new(o, "warnings", json_array());
+    if (!e->daemon && !uses_only_usb_drives(e)) {
+        warning_raise(o, (struct warning){WARNING_NOW, "stopped", .command = "huren serve"},
+                      _("This node does not run: it answers no other hospital and hears of no "
+                        "correction."));
+    }
+    json_t *space = engine_room_json(e, o);
     json_t *networks = json_array();
     for (size_t i = 0; i < e->network_count; i++) {
         json_array_append_new(networks, network_json(&e->networks[i]));
     }
     json_object_set_new(o, "networks", networks);
-    json_object_set_new(o, "listen", listen_json(e));
+    json_object_set_new(o, "listen", listen_json(e, o));
     json_object_set_new(o, "wire", wire_json(e));
     parts_status(e, o);
     if (space != NULL) {

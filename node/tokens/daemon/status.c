@@ -5,9 +5,16 @@
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "node/tokens/token_io.h"
 
-enum { DAY_S = 86400, NOTICE_S = 14 * DAY_S, EXPIRED_S = 7 * DAY_S };
+enum {
+    HOUR_S = 3600,
+    DAY_S = 86400,
+    URGENT_S = 3 * DAY_S,
+    NOTICE_S = 14 * DAY_S,
+    EXPIRED_S = 7 * DAY_S
+};
 
 static void
 add(json_t *list, const struct live_token *t, const char *state, int64_t at_s)
@@ -20,11 +27,56 @@ add(json_t *list, const struct live_token *t, const char *state, int64_t at_s)
                                           "at", at));
 }
 
+static const char *
+label_of(const struct live_token *t)
+{
+    return t->name[0] == '\0' ? live_role_name(t->role) : t->name;
+}
+
+/* When the token of a hospital system expires, every look-up of the hospital stops. */
+static void
+warn_of_expiry(json_t *status, const struct live_token *t, int64_t left_s)
+{
+    char command[WARNING_COMMAND_CHARS], at[CHARTER_TIME_CHARS];
+    const bool urgent = t->role == LIVE_INTEGRATION && left_s < URGENT_S;
+    snprintf(command, sizeof command, "huren token set %s --expires DATE", t->id);
+    charter_time_text(t->expires_s, at);
+    const struct warning w = {urgent ? WARNING_NOW : WARNING_SOON, "token_expiry",
+                              .about = t->id, .command = command};
+    if (left_s > 0) {
+        warning_raise(
+            status, w,
+            _("The token %s (%s) expires on %.10s. Extend it, or replace and revoke it."),
+            t->id, label_of(t), at);
+    } else {
+        warning_raise(
+            status, w,
+            _("The token %s (%s) expired on %.10s and is refused. Extend it, or revoke it."),
+            t->id, label_of(t), at);
+    }
+}
+
+static void
+warn_of_limit(json_t *status, const struct live_token *t, int64_t limited_s, int64_t now_s)
+{
+    char command[WARNING_COMMAND_CHARS];
+    snprintf(command, sizeof command, "huren token set %s --patients N", t->id);
+    const struct warning w = {now_s - limited_s < HOUR_S ? WARNING_NOW : WARNING_SOON,
+                              "token_limit", .about = t->id, .since_s = limited_s,
+                              .command = command};
+    warning_raise(
+        status, w,
+        _("The token %s (%s) asked for more different patients in an hour than it may, and was "
+          "refused. Revoke it if it is misused; otherwise raise its limit."),
+        t->id, label_of(t));
+}
+
 /* A short-lived token is announced only in the last quarter of its life.  An expired token is
  * reported for a week, or until it is extended or revoked if a caller has presented it since.
  */
 static void
-add_expiry(json_t *list, const struct live_token *t, int64_t used_s, int64_t now_s)
+add_expiry(json_t *status, json_t *list, const struct live_token *t, int64_t used_s,
+           int64_t now_s)
 {
     if (t->revoked_s != 0 || t->expires_s == 0) {
         return;
@@ -34,18 +86,21 @@ add_expiry(json_t *list, const struct live_token *t, int64_t used_s, int64_t now
     const bool forgotten = left_s <= -EXPIRED_S && used_s < t->expires_s;
     if (near && !forgotten) {
         add(list, t, left_s > 0 ? "expiring" : "expired", t->expires_s);
+        warn_of_expiry(status, t, left_s);
     }
 }
 
 /* A system that signs its own tokens has no line in HOME/tokens. */
 static void
-add_limit(json_t *list, struct live_tokens *tokens, const struct token_use *use, int64_t now_s)
+add_limit(json_t *status, json_t *list, struct live_tokens *tokens, const struct token_use *use,
+          int64_t now_s)
 {
     struct live_token client = {.role = LIVE_INTEGRATION, .name = "JWT"};
     const struct live_token *t = live_token_by_id(tokens, use->id);
     snprintf(client.id, sizeof client.id, "%s", use->id);
     if (now_s - use->limited_s < DAY_S && (t == NULL || t->revoked_s == 0)) {
         add(list, t == NULL ? &client : t, "limited", use->limited_s);
+        warn_of_limit(status, t == NULL ? &client : t, use->limited_s, now_s);
     }
 }
 
@@ -63,21 +118,33 @@ on_status(const struct engine *e, json_t *o)
 {
     static struct live_tokens tokens;
     static struct usage usage;
-    char error[FILE_ERROR_CHARS];
+    char error[FILE_ERROR_CHARS], codes[600] = "";
     const int64_t now_s = (int64_t)time(NULL);
     json_t *list = json_array(), *departments = json_array();
     if (!tokens_load(e->path, &tokens, error)) {
         add(list, &(struct live_token){.role = LIVE_NOBODY}, "unreadable", now_s);
+        warning_raise(o, (struct warning){WARNING_NOW, "tokens", .command = "huren token list"},
+                      _("The file of access tokens cannot be read, so nobody can sign in."));
     }
     usage_load(e->path, &usage);
     for (size_t i = 0; i < tokens.count; i++) {
-        add_expiry(list, &tokens.at[i], usage_of(&usage, tokens.at[i].id).used_s, now_s);
+        add_expiry(o, list, &tokens.at[i], usage_of(&usage, tokens.at[i].id).used_s, now_s);
     }
     for (size_t i = 0; i < usage.token_count; i++) {
-        add_limit(list, &tokens, &usage.tokens[i], now_s);
+        add_limit(o, list, &tokens, &usage.tokens[i], now_s);
     }
     for (size_t i = 0; i < usage.department_count; i++) {
         json_array_append_new(departments, json_string(usage.departments[i]));
+        const size_t used = strlen(codes);
+        snprintf(codes + used, sizeof codes - used, "%s%s", i == 0 ? "" : ", ",
+                 usage.departments[i]);
+    }
+    if (usage.department_count > 0) {
+        warning_raise(
+            o, (struct warning){WARNING_SOON, "departments", .command = "huren help connect"},
+            _("Calls were logged without a department, because departments.csv lacks these "
+              "codes or cannot be read: %s"),
+            codes);
     }
     set_if_any(o, "tokens", list);
     set_if_any(o, "unmapped_departments", departments);

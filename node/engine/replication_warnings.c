@@ -1,0 +1,148 @@
+#include "node/engine/replication_warnings.h"
+
+#include "crypto/tlog/origin.h"
+#include "node/engine/warnings.h"
+
+enum {
+    HOUR_S = 3600,
+    DAY_S = 24 * HOUR_S,
+    BUNDLE_S = 14 * DAY_S, /* A member that exchanges only bundles may be silent this long. */
+    OUTAGE_S = 60,         /* A restart takes less. */
+    WITNESS_S = 90,        /* Witnesses that are online cosign within seconds. */
+    CLOCK_S = 60           /* Synchronized clocks differ by less. */
+};
+
+bool
+engine_accepts_members(const struct engine *e)
+{
+    for (size_t i = 0; i < e->network_count; i++) {
+        if (e->networks[i].config->listen[0] != '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+network_is_online(const struct network *n)
+{
+    return engine_accepts_members(n->engine) ||
+           (n->gossip != NULL && gossip_peer_count(n->gossip) > 0);
+}
+
+void
+warn_of_member(json_t *status, const struct member_contact *c, bool online, int64_t now_s)
+{
+    const Hr__MemberRow *m = c->member;
+    if (!charter_is_member(m, now_s)) {
+        return;
+    }
+    const char *name = m->name[0] == '\0' ? m->institution : m->name;
+    const int64_t silent_s = now_s - c->heard_s;
+    const bool outage = silent_s > (online ? OUTAGE_S : DAY_S);
+    char ping[WARNING_COMMAND_CHARS];
+    snprintf(ping, sizeof ping, "huren ping %s", m->institution);
+    struct warning w = {outage ? WARNING_SOON : WARNING_WATCH, "silent",
+                        .about = m->institution, .since_s = c->heard_s, .command = ping};
+    if (!c->connected && c->dial_fails) {
+        warning_raise(status, w,
+                      _("%s cannot be reached: its results are not given to physicians here, "
+                        "and it hears of no correction."),
+                      name);
+    } else if (!c->connected && m->n_addresses == 0 && silent_s > BUNDLE_S) {
+        w.command = "huren bundle exchange FOLDER";
+        warning_raise(status, w,
+                      _("Nothing has come from %s for two weeks, or ever: exchange a bundle."),
+                      name);
+    }
+    if (llabs(c->skew_s) > CLOCK_S) {
+        warning_raise(status,
+                      (struct warning){WARNING_WATCH, "clocks", .about = m->institution,
+                                       .command = "timedatectl"},
+                      _("The clocks of %s and of this machine differ by %lld seconds: one of "
+                        "them is wrong."),
+                      name, llabs(c->skew_s));
+    }
+}
+
+static void
+warn_of_unlinked(json_t *status, const char *origin)
+{
+    struct warning w = {WARNING_NOW, "unlinked", .about = origin,
+                        .command = "huren help disaster"};
+    if (strstr(origin, "/pub") != NULL) {
+        warning_raise(status, w,
+                      _("The members document does not name the log %s of this hospital, so "
+                        "nobody takes its results. The node has asked the authority to accept "
+                        "it; confirm this name by telephone."),
+                      origin);
+        return;
+    }
+    w.level = WARNING_SOON;
+    warning_raise(status, w,
+                  _("After a restore this hospital notes what it asks and answers in a new "
+                    "log, %s. To auditors it is a hidden one until the members document names "
+                    "it. Confirm this name to the authority by telephone."),
+                  origin);
+}
+
+void
+warn_of_log(json_t *status, const struct charter *c, const struct log_health *log, bool online,
+            int64_t now_s)
+{
+    const struct gossip_log_state *s = log->state;
+    struct origin origin;
+    if (origin_parse(text_view(s->origin), &origin) != STATUS_OK) {
+        return;
+    }
+    const char *name = warning_member_name(c, origin.institution);
+    if (s->own && !log->linked && s->size > 0) {
+        warn_of_unlinked(status, s->origin);
+    }
+    if (s->misfit) {
+        warning_raise(status,
+                      (struct warning){WARNING_SOON, "misfit", .about = origin.institution,
+                                       .command = "huren status"},
+                      _("The log of %s has an entry that is none: nothing after it is taken. "
+                        "Tell that hospital."),
+                      name);
+    }
+    const int64_t since_s = log->unwitnessed_since_s;
+    const bool overdue = since_s > 0 && now_s - since_s > (s->own ? WITNESS_S : HOUR_S);
+    if (overdue && (online || !s->own)) {
+        warning_raise(status,
+                      (struct warning){WARNING_SOON, "witnesses", .about = origin.institution,
+                                       .since_s = since_s, .command = "huren status"},
+                      _("Too few witnesses have signed the newest results of %s: after some "
+                        "days they are not relied on."),
+                      name);
+    }
+}
+
+static const char *
+signing_remedy(const char *log, enum signgate_state state, bool online)
+{
+    const bool needs_witnesses = state == SIGNGATE_WAITING || state == SIGNGATE_HELD;
+    if (needs_witnesses && !online) {
+        /* Two rounds of the USB drive are safe, whereas `resume` could fork the log. */
+        return "huren help offline";
+    }
+    if (needs_witnesses) {
+        return state == SIGNGATE_HELD ? "huren resume" : "huren help resume";
+    }
+    const bool results_lost = state == SIGNGATE_LOST && strcmp(log, "pub") == 0;
+    return results_lost ? "huren log retire pub" : "huren status";
+}
+
+void
+warn_of_signing(json_t *status, const char *log, enum signgate_state state, bool online)
+{
+    if (state == SIGNGATE_OPEN) {
+        return;
+    }
+    const struct warning w = {state == SIGNGATE_WAITING ? WARNING_WATCH : WARNING_NOW,
+                              "signing", .about = log,
+                              .command = signing_remedy(log, state, online)};
+    warning_raise(status, w, _("Nobody gets new results of this hospital (%s)."),
+                  signgate_text(state));
+}

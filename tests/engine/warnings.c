@@ -1,0 +1,231 @@
+/* Goal: a condition that needs a person gives one warning with the right level and command, a
+ * harmless one gives none, and the list is sorted by urgency and age.
+ * Method: the thresholds are tried on both sides, and a real data directory is asked for its
+ * status.  The scenarios of each feature cover the warnings that need a running network. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include <cmocka.h>
+
+#include "node/backup/history_io.h"
+#include "node/engine/replication_warnings.h"
+#include "node/live/todo.h"
+#include "node/recall/daemon/warnings.h"
+#include "tests/engine/home.h"
+
+enum { NOW_S = 1798084800, HOUR_S = 3600, DAY_S = 24 * HOUR_S };
+
+/* Compare the warnings of `kind` (NULL: all) with "LEVEL KIND ABOUT: COMMAND;", and free
+ * `status`. */
+static void
+expect(json_t *status, const char *kind, const char *wanted)
+{
+    char all[1000] = "";
+    JSON_EACH (w, json_object_get(status, "warnings")) {
+        const size_t used = strlen(all);
+        assert_true(json_has_text(w, "text"));
+        if (kind == NULL || json_says(w, "kind", kind)) {
+            snprintf(all + used, sizeof all - used, "%s %s %s: %s;", json_text(w, "level"),
+                     json_text(w, "kind"), json_text(w, "about"), json_text(w, "command"));
+        }
+    }
+    assert_string_equal(all, wanted);
+    json_decref(status);
+}
+
+static void
+test_a_member_is_missed_according_to_how_it_is_reached(void **state)
+{
+    (void)state;
+    static const struct {
+        bool connected, fails, has_address, online, left;
+        int silent_s, skew_s;
+        const char *wanted;
+    } cases[] = {
+        {true, false, true, true, false, 0, 60, ""},
+        {true, false, true, true, false, 0, -61, "watch clocks h2: timedatectl;"},
+        {false, false, true, true, false, 60, 0, ""},
+        {false, true, true, true, false, 60, 0, "watch silent h2: huren ping h2;"},
+        {false, true, true, true, false, 61, 0, "soon silent h2: huren ping h2;"},
+        {false, true, true, true, true, 61, 0, ""},
+        {false, true, true, false, false, DAY_S, 0, "watch silent h2: huren ping h2;"},
+        {false, true, true, false, false, NOW_S, 0, "soon silent h2: huren ping h2;"},
+        {false, false, false, true, false, 14 * DAY_S, 0, ""},
+        {false, false, false, true, false, 15 * DAY_S, 0,
+         "soon silent h2: huren bundle exchange FOLDER;"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        char code[] = "h2", day[] = "2026-01-01";
+        Hr__MemberRow m = HR__MEMBER_ROW__INIT;
+        m.institution = code;
+        m.left = cases[i].left ? day : m.left;
+        m.n_addresses = cases[i].has_address;
+        const struct member_contact c = {&m, cases[i].connected, cases[i].fails,
+                                         NOW_S - cases[i].silent_s, cases[i].skew_s};
+        json_t *status = json_object();
+        warn_of_member(status, &c, cases[i].online, NOW_S);
+        expect(status, NULL, cases[i].wanted);
+    }
+}
+
+static void
+test_a_log_warns_when_unlinked_invalid_or_unwitnessed(void **state)
+{
+    (void)state;
+    static const struct {
+        struct gossip_log_state log;
+        bool linked, online;
+        int waited_s;
+        const char *wanted;
+    } cases[] = {
+        {{.origin = "yx.cn/h1/pub", .own = true, .size = 3},
+         false,
+         true,
+         0,
+         "now unlinked yx.cn/h1/pub: huren help disaster;"},
+        {{.origin = "yx.cn/h1/pub", .own = true}, false, true, 0, ""},
+        {{.origin = "yx.cn/h2/pub", .misfit = true},
+         true,
+         true,
+         0,
+         "soon misfit h2: huren status;"},
+        {{.origin = "yx.cn/h2/pub"}, true, true, HOUR_S, ""},
+        {{.origin = "yx.cn/h2/pub"},
+         true,
+         false,
+         HOUR_S + 1,
+         "soon witnesses h2: huren status;"},
+        {{.origin = "yx.cn/h1/pub", .own = true},
+         true,
+         true,
+         91,
+         "soon witnesses h1: huren status;"},
+        {{.origin = "yx.cn/h1/pub", .own = true}, true, false, DAY_S, ""},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        const struct log_health h = {&cases[i].log, cases[i].linked, NOW_S - cases[i].waited_s};
+        json_t *status = json_object();
+        warn_of_log(status, NULL, &h, cases[i].online, NOW_S);
+        expect(status, NULL, cases[i].wanted);
+    }
+}
+
+static void
+test_an_offline_node_is_never_told_to_resume(void **state)
+{
+    (void)state;
+    json_t *status = json_object();
+    warn_of_signing(status, "pub", SIGNGATE_OPEN, true);
+    warn_of_signing(status, "pub", SIGNGATE_HELD, true);
+    warn_of_signing(status, "pub", SIGNGATE_WAITING, true);
+    warn_of_signing(status, "pub", SIGNGATE_HELD, false);
+    warn_of_signing(status, "pub", SIGNGATE_WAITING, false);
+    warn_of_signing(status, "pub", SIGNGATE_LOST, true);
+    warn_of_signing(status, "exch", SIGNGATE_LOST, true);
+    expect(status, NULL,
+           "now signing pub: huren resume;watch signing pub: huren help resume;"
+           "now signing pub: huren help offline;watch signing pub: huren help offline;"
+           "now signing pub: huren log retire pub;now signing exch: huren status;");
+}
+
+static void
+test_a_recall_is_urgent_when_overdue_undeliverable_or_unread(void **state)
+{
+    (void)state;
+    json_t *status = json_object();
+    json_auto_t *unread = json_pack("{s:i,s:i}", "", 1, "c1", 2);
+    recall_warn_unacknowledged(status, NULL, &(struct open_recalls){.who = "h2"});
+    recall_warn_unacknowledged(status, NULL, &(struct open_recalls){.who = "h3", .overdue = 1});
+    recall_warn_unacknowledged(status, NULL, &(struct open_recalls){.who = "h4", .left = true});
+    recall_warn_unread(status, unread, 0);
+    recall_warn_restored(status, 0, 0, 1);
+    expect(status, NULL,
+           "soon recall h2: huren recall list --open;now recall h3: huren recall list --open;"
+           "now recall h4: huren recall list --open;now used : huren recall list;"
+           "now used c1: huren recall list --member c1;");
+}
+
+static json_t *
+status_of(struct test_home *h)
+{
+    assert_int_equal(home_call(h, "status", json_object(), NULL, 0), 0);
+    return json_loads(h->answer.text, 0, NULL);
+}
+
+static void
+test_a_node_warns_of_its_backups_and_certificates(void **state)
+{
+    (void)state;
+    struct test_home h;
+    char command[400];
+    home_make(&h, "h1");
+    struct config *config = (struct config *)(uintptr_t)h.engine->config;
+    expect(status_of(&h), "stopped", "now stopped : huren serve;");
+    expect(status_of(&h), "backup", "");
+    config->backup.target = "/nonexistent";
+    expect(status_of(&h), "backup", "soon backup missing: huren help backup;");
+    backup_history_write(h.path, &(struct backup_history){.made_s = time(NULL) - 25L * HOUR_S});
+    expect(status_of(&h), "backup", "");
+    backup_history_write(h.path, &(struct backup_history){.made_s = time(NULL) - 27L * HOUR_S});
+    expect(status_of(&h), "backup", "soon backup old: huren help backup;");
+    config->http_certificate = "c.pem";
+    expect(status_of(&h), "certificate", "now certificate http: ;");
+    static const char *const cases[][2] = {
+        {"6", "now certificate http: ;"}, {"29", "soon certificate http: ;"}, {"31", ""}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        snprintf(command, sizeof command,
+                 "cd %s && openssl req -x509 -newkey ed25519 -nodes -subj /CN=a -keyout k.pem "
+                 "-out c.pem -days %s 2>/dev/null",
+                 h.path, cases[i][0]);
+        assert_int_equal(system(command), 0); /* NOLINT(cert-env33-c): the text is fixed. */
+        expect(status_of(&h), "certificate", cases[i][1]);
+    }
+    home_remove(&h);
+}
+
+static void
+test_the_worst_comes_first_then_the_oldest(void **state)
+{
+    (void)state;
+    json_t *network = json_pack("{s:s}", "network", "yx");
+    json_auto_t *status = json_pack("{s:[o]}", "networks", network);
+    warning_raise(status, (struct warning){WARNING_WATCH, "a", .since_s = 1}, "text");
+    warning_raise(network, (struct warning){WARNING_SOON, "b", .in_alarms = true}, "text");
+    warning_raise(status, (struct warning){WARNING_SOON, "c", .since_s = 3}, "text");
+    warning_raise(network, (struct warning){WARNING_SOON, "d", .since_s = 2}, "text");
+    warning_unreadable(network, "a cut character \xe5\x8e");
+    assert_int_equal(json_array_size(json_object_get(network, "alarms")), 1);
+    json_t *list = todo_list(status);
+    assert_string_equal(json_text(json_array_get(list, 0), "network"), "yx");
+    expect(json_pack("{s:o}", "warnings", list), NULL,
+           "now store : huren audit verify;soon d : ;soon c : ;soon b : ;watch a : ;");
+}
+
+static void
+test_a_status_without_warnings_is_no_good_news(void **state)
+{
+    (void)state;
+    json_auto_t *older = json_pack("{s:b}", "running", true);
+    json_auto_t *list = todo_list(older);
+    assert_true(todo_needs_person(list));
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_member_is_missed_according_to_how_it_is_reached),
+        cmocka_unit_test(test_a_log_warns_when_unlinked_invalid_or_unwitnessed),
+        cmocka_unit_test(test_an_offline_node_is_never_told_to_resume),
+        cmocka_unit_test(test_a_recall_is_urgent_when_overdue_undeliverable_or_unread),
+        cmocka_unit_test(test_a_node_warns_of_its_backups_and_certificates),
+        cmocka_unit_test(test_the_worst_comes_first_then_the_oldest),
+        cmocka_unit_test(test_a_status_without_warnings_is_no_good_news),
+    };
+    (void)words_speak(true);
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
