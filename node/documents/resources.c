@@ -4,7 +4,7 @@
 
 #include "proto/json/json_alloc.h"
 
-enum { NAME_CHARS = 80, ADDRESS_CHARS = 600 };
+enum { NAME_CHARS = 80, ADDRESS_CHARS = 600, VALUES_MAX = 4000000 };
 
 /* ---- reading -------------------------------------------------------------------------------
  */
@@ -39,9 +39,10 @@ quote_numbers(struct view text, size_t *count)
     return out;
 }
 
-/* The end of the JSON value that begins at `at`: behind its last bracket. */
+/* The end of the JSON value that begins at `at`: behind its last bracket.  *values grows by an
+ * upper bound of the values in it. */
 static size_t
-end_of(struct view text, size_t at)
+end_of(struct view text, size_t at, size_t *values)
 {
     size_t depth = 0;
     bool string = false;
@@ -54,6 +55,9 @@ end_of(struct view text, size_t at)
             string = true;
         } else if (c == '{' || c == '[') {
             depth++;
+            ++*values;
+        } else if (c == ',') {
+            ++*values;
         } else if ((c == '}' || c == ']') && depth > 0 && --depth == 0) {
             return at + 1;
         }
@@ -79,8 +83,9 @@ resources_parse(struct view text, size_t *at, json_t **out, size_t *line)
         *at = begin;
         return STATUS_OK;
     }
-    *at = end_of(text, begin);
-    if (*at - begin > RESOURCES_BYTES_MAX) {
+    size_t values = 0;
+    *at = end_of(text, begin, &values);
+    if (*at - begin > RESOURCES_BYTES_MAX || values > VALUES_MAX) {
         return STATUS_TOO_BIG;
     }
     char *quoted = quote_numbers((struct view){text.bytes + begin, *at - begin}, &count);
@@ -95,6 +100,9 @@ resources_parse(struct view text, size_t *at, json_t **out, size_t *line)
     if (json_error_code(&wrong) == json_error_stack_overflow) {
         return STATUS_TOO_BIG;
     }
+    if (wrong.line < 0) { /* Jansson sets no error if it cannot allocate a container. */
+        return STATUS_NO_MEMORY;
+    }
     *line = (size_t)wrong.line;
     for (size_t i = 0; i < begin; i++) {
         *line += text.bytes[i] == '\n';
@@ -107,7 +115,8 @@ const char *
 resources_limits(void)
 {
     _Static_assert(JSON_PARSER_MAX_DEPTH == 2048, "the message names jansson's limit");
-    return _("a JSON value has more than 64 MiB, or is nested more than 2048 levels deep: "
+    return _("a JSON value has more than 64 MiB or 4 million members, or is nested more than "
+             "2048 levels deep: "
              "write several smaller ones, one after another");
 }
 

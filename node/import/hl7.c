@@ -356,7 +356,9 @@ take_message(struct import_run *r, struct view raw)
     struct message m = {.run = r};
     size_t count = 0;
     if (raw.count > HL7_MESSAGE_BYTES_MAX) {
-        return import_refuse(r, (struct place){0}, _("is larger than a message may be"));
+        return import_refuse(
+            r, (struct place){0},
+            _("is larger than a message may be (16 MiB); send it without its files"));
     }
     uint8_t *text = malloc(raw.count * 4 + 1);
     if (text == NULL) {

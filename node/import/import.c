@@ -83,6 +83,24 @@ wrong_form(struct view v)
     return NULL;
 }
 
+/* The number of the first line that is too long for a row of a table, or 0. */
+static uint32_t
+overlong_line(struct view text)
+{
+    const size_t most = 2 * (size_t)CSV_CELL_BYTES_MAX;
+    uint32_t number = 1;
+    for (size_t at = 0, begin = 0; text.count - begin > most; at++) {
+        if (at - begin >= most) {
+            return number;
+        }
+        if (text.bytes[at] == '\n' || (text.bytes[at] == '\r' && text.bytes[at + 1] != '\n')) {
+            begin = at + 1;
+            number++;
+        }
+    }
+    return 0;
+}
+
 static enum status
 read_form(struct import_run *r, struct view bytes)
 {
@@ -90,6 +108,13 @@ read_form(struct import_run *r, struct view bytes)
                       : text_trim(bytes).count == 0       ? _("is empty")
                                                           : wrong_form(bytes);
     r->raw = bytes;
+    /* Decoding a table takes several times its size, so this limit is checked first. */
+    const uint32_t overlong = why != NULL || hl7_is_likely(bytes) ? 0 : overlong_line(bytes);
+    if (overlong != 0) {
+        r->record = overlong;
+        why = _("this line has more than 32 MiB, so nothing was imported; a file in it may "
+                "have 10 MiB");
+    }
     return why != NULL            ? import_refuse(r, (struct place){0}, why)
            : hl7_is_likely(bytes) ? import_hl7(r, bytes)
                                   : import_csv(r, bytes);

@@ -384,6 +384,14 @@ corrects_context(struct report_arena *arena, const struct result *said,
             (patient_differs(said->report, stands->report) || replaces_file));
 }
 
+/* A message may omit the report's files, but a database always shows all that it has. */
+static bool
+removes_files(const struct planner *p, const Hr__Report *stands)
+{
+    return p->in->message->polled && p->report->n_attachments == 0 &&
+           stands->n_attachments > 0 && identity_same_program(p->report, stands);
+}
+
 /* What happens to a result that stands because of result `i` of the message. */
 static enum fate
 judge(struct planner *p, size_t i, const struct row *x, bool *older, bool *contradicts)
@@ -423,7 +431,7 @@ judge(struct planner *p, size_t i, const struct row *x, bool *older, bool *contr
         const bool is_row = p->in->message->polled || (p->in->message->sent_s == 0 &&
                                                        attachment_notices(said.report) == 0);
         const bool may_be_newer = order == VERSION_NEWER || is_row;
-        const bool news = has_news(p, &said, x->leaf, &x->r) ||
+        const bool news = has_news(p, &said, x->leaf, &x->r) || removes_files(p, x->r.report) ||
                           attached_differ(said.report, x->r.report, may_be_newer);
         return order != VERSION_OLDER && news ? NEWS : SAME;
     }
@@ -721,7 +729,7 @@ emit_leaf(struct planner *p, const struct leaf_plan *leaf)
         s->confirms = changed == 0;
         take_said(p, leaf, grown, said);
         Hr__Report whole = part_with_texts(p->arena, p->report, leaf->at->report);
-        if (changed + gone == 0) {
+        if (changed + gone == 0 && !removes_files(p, leaf->at->report)) {
             attached_inherit(&whole, leaf->at->report);
         }
         s->report = part_of(p->arena, &whole, said);

@@ -443,7 +443,9 @@ register_compare(struct source_register *r, struct sighting next, bool retry,
     const bool is_news = old.last != next.last;
     r->has_news = r->has_news || is_news;
     next.counted.at_s = is_news ? r->now_s : old.counted.at_s;
-    const bool is_kept = lost_rows && r->keeps_lost_rows && sighting_is_part(&old, &next);
+    const bool aged_out = next.day <= r->aged_until_day && next.first > old.first;
+    const bool is_kept =
+        lost_rows && (r->keeps_lost_rows || aged_out) && sighting_is_part(&old, &next);
     if (!is_kept && sighting_drops_results(&old, &next)) {
         TRY(withdraw_entries(r, key, false));
     }

@@ -21,6 +21,7 @@ struct source_register {
     /* A report that lost rows stays as it was if its position is below `hold_below`. */
     int64_t hold_below;
     bool keeps_lost_rows;
+    int64_t aged_until_day; /* Up to this day, the oldest rows of a report may have aged out. */
 };
 
 MUST_USE enum status register_load(struct source_register *r);

@@ -38,7 +38,7 @@ struct compared {
 };
 struct recent {
     uint8_t place[SIGHTING_PLACE_BYTES];
-    int64_t first;
+    int64_t first, day; /* The day is that of the examination, since 1970. */
     uint32_t group, published;
 };
 

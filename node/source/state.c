@@ -136,7 +136,8 @@ notices_of(const json_t *state, bool silent)
     const json_t *poll = json_object_get(state, "poll");
     const char *unconfirmed = fates[FATE_UNCONFIRMED].name;
     json_t *list = json_array();
-    add_notice(list, "broken", json_number(poll, "broken_since"), 0, json_text(poll, "error"));
+    add_notice(list, "broken", json_number(poll, "broken_since"),
+               json_number(poll, "refused_logins"), json_text(poll, "error"));
     add_notice(list, "vanished", json_number(poll, "vanished_since"),
                json_number(poll, "vanished"), "");
     if (silent && json_number(poll, "broken_since") == 0) {
@@ -173,6 +174,14 @@ state_describe(const json_t *state, bool silent, int64_t now_s)
     json_set_number(o, "unmapped", sum(state, "unmapped", first_day));
     json_set_number(o, "last", json_number(state, "last"));
     json_set_number(o, "polled", json_number(poll, "polled"));
+    const int64_t week_ago_s = now_s - (int64_t)SOURCE_DAYS * DAY_S;
+    json_set_text(o, "encoding", json_text(poll, "encoding"));
+    json_set_text(o, "left_out",
+                  json_number(poll, "left_out_at") > week_ago_s ? json_text(poll, "left_out")
+                                                                : "");
+    json_set_flag(o, "sweep_behind",
+                  json_number(poll, "sweep_from") > 0 &&
+                      json_number(poll, "sweep_began") < week_ago_s);
     json_set_number(o, "undated", json_number(poll, "undated"));
     return o;
 }
@@ -194,7 +203,13 @@ source_notice_text(const char *source, const json_t *notice, char out[SOURCE_NOT
     char detail[SOURCE_NOTICE_CHARS - 300];
     words_translate_stored(json_text(notice, "detail"), detail, sizeof detail);
     const long long count = json_number(notice, "count");
-    if (json_says(notice, "kind", "broken")) {
+    if (json_says(notice, "kind", "broken") && count >= SOURCE_REFUSED_LOGINS_MAX) {
+        snprintf(out, SOURCE_NOTICE_CHARS,
+                 _("The database of the source %s refused the login twice, so the node has "
+                   "stopped trying before the account is locked. Enter the right password, or "
+                   "read the source by hand: %s"),
+                 source, detail);
+    } else if (json_says(notice, "kind", "broken")) {
         snprintf(out, SOURCE_NOTICE_CHARS,
                  _("The source %s is interrupted, and will catch up by itself once this is "
                    "fixed: %s"),
@@ -221,7 +236,8 @@ source_notice_is_alarm(const json_t *notice, int64_t now_s)
 {
     const int64_t age_s = now_s - json_number(notice, "since");
     if (json_says(notice, "kind", "broken")) {
-        return age_s >= BROKEN_ALARM_S;
+        return age_s >= BROKEN_ALARM_S ||
+               json_number(notice, "count") >= SOURCE_REFUSED_LOGINS_MAX;
     }
     return !json_says(notice, "kind", "confirm") || age_s >= CONFIRM_ALARM_S;
 }

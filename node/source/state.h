@@ -14,8 +14,13 @@
  *   last       when the last new report came
  *   polled     when the database or folder was last read
  *   undated    rows of a database that are not read, because their change column is empty
+ *   encoding   of a database's texts: "UTF-8", "GBK", or "" while they do not show it
+ *   left_out   a sentence on the last file of a database that was not published, or ""
+ *   sweep_behind
+ *              the comparison of a database's older reports has taken more than a week
  *   notices    [{kind, since, count, detail}], worst first; the kinds are
- *                "broken"    the database or folder cannot be read, and `detail` says why
+ *                "broken"    the database or folder cannot be read, and `detail` says why;
+ *                            `count` logins were refused
  *                "vanished"  `count` reports vanished, and the operator has to decide
  *                "silent"    nothing has come for unusually long
  *                "confirm"   `count` reports wait for the meaning of a code or column */
@@ -24,7 +29,12 @@
 
 #include "node/publish/outcome.h"
 
-enum { SOURCE_DAYS = 7, SOURCE_DAYS_KEPT = 35, SOURCE_NOTICE_CHARS = 1200 };
+enum {
+    SOURCE_DAYS = 7,
+    SOURCE_DAYS_KEPT = 35,
+    SOURCE_NOTICE_CHARS = 1200,
+    SOURCE_REFUSED_LOGINS_MAX = 2
+};
 
 /* Does the daemon fetch this source by itself, from a database or a folder? */
 struct profile;

@@ -408,6 +408,7 @@ trial_run(const struct import_options *options, const struct profile *p,
         (void)json_array_append_new(missing, json_string(gaps[i]));
     }
     const bool imports = gap_count == 0 && text.count > 0;
+    (void)json_object_set(out, "encoding", json_object_get(p->settings, "encoding"));
     if (json_object_del(out, "settings") != 0 ||
         !survey_rows(&t, options, rows, json_object_get(out, "columns")) ||
         (imports && !import_sample(&t, options, text))) {

@@ -7,4 +7,4 @@ for server in PostgreSQL MariaDB; do
     grep -qs "$server Unicode" /etc/odbcinst.ini || { echo "SKIPPED: no ODBC driver for $server (scripts/setup.sh tools)"; exit 77; }
 done
 up 2
-python3 -B "$lib/database.py" "$A/h1" "$A/h2" {PostgreSQL,MariaDB}:polling,guards,chaos || fail "see above"
+python3 -B "$lib/database.py" "$A/h1" "$A/h2" {PostgreSQL,MariaDB}:polling,guards,types,password,chaos || fail "see above"

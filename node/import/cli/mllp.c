@@ -210,7 +210,8 @@ open_message(const struct receiver *r, const struct mllp_message *m, struct take
     } else if (!read_header(&o, t)) {
         judge(t, VERDICT_AE, ERROR_OTHER, _("is no HL7 message: it does not begin with MSH"));
     } else if (m->frame.cut) {
-        judge(t, VERDICT_AE, ERROR_OTHER, _("is larger than a message may be"));
+        judge(t, VERDICT_AE, ERROR_OTHER,
+              _("is larger than a message may be (16 MiB); send it without its files"));
     } else {
         t->is_answer = text_is_nocase(hl7_value(&t->d, &t->msh, 9, 1), "ACK");
         t->to_import = !t->is_answer;

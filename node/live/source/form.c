@@ -255,6 +255,10 @@ put_layout_options(struct page *p, const json_t *draft, const json_t *trial)
                        heading, changed);
         }
         page_html(p, "</select>");
+        if (json_has_text(trial, "encoding")) {
+            page_html(p, "<tr><th colspan=2>%s<td>%s", _("Encoding of the texts"),
+                      json_text(trial, "encoding"));
+        }
     }
 }
 

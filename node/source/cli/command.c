@@ -48,6 +48,9 @@ print_columns(struct cli *cli, const json_t *d)
                       json_text(c, "heading"));
         }
     }
+    if (json_has_text(d, "encoding")) {
+        cli_print(cli, "The database's texts are read as %s.\n", json_text(d, "encoding"));
+    }
     JSON_EACH (heading, json_object_get(d, "dropped")) {
         cli_print(cli, "The sample lacks the column %s, which will no longer be read.\n",
                   json_string_value(heading));
@@ -159,8 +162,7 @@ read_settings(struct cli *cli, const struct request *r, json_t *settings)
 }
 
 static bool
-read_sample(struct cli *cli, const struct request *r, const json_t *settings,
-            struct sample *out)
+read_sample(struct cli *cli, const struct request *r, json_t *settings, struct sample *out)
 {
     char error[FILE_ERROR_CHARS];
     uint8_t *bytes;

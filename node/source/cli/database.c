@@ -6,7 +6,7 @@
 #include "node/source/cli/database_link.h"
 #include "node/source/database/odbc_io.h"
 
-enum { SAMPLE_ROWS = 5000 };
+enum { SAMPLE_ROWS = WIRE_SAMPLE_ROWS, SAMPLE_BYTES = 16 * 1024 * 1024 };
 
 json_t *
 database_drivers(struct cli *cli)
@@ -84,24 +84,30 @@ read_sample(struct database *d, struct rows *out)
     }
     snprintf(pattern, sizeof pattern, "SELECT * FROM $q%s%s",
              ordered ? " WHERE $s ORDER BY t.$c DESC" : "", limit);
-    if ((ordered && !database_find_scale(d, scale)) ||
-        !database_query(d, pattern, (struct span){0})) {
+    if (ordered && !database_find_scale(d, scale)) {
+        return false;
+    }
+    d->samples = limit[0] == '\0';
+    if (!database_query(d, pattern, (struct span){0})) {
         return false;
     }
     if (rows_begin(out, d->headings.texts, d->headings.count) != STATUS_OK) {
         (void)cli_error(d->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
         return false;
     }
-    while (out->count < SAMPLE_ROWS && database_next(d) && database_keep_row(d, out)) {
+    while (out->count < SAMPLE_ROWS && out->used < SAMPLE_BYTES && database_next(d) &&
+           database_keep_row(d, out)) {
     }
     return !d->failed;
 }
 
 bool
-database_sample(struct cli *cli, const json_t *settings, struct rows *out)
+database_sample(struct cli *cli, json_t *settings, struct rows *out)
 {
     struct database d;
-    const bool good = database_open(&d, cli, settings) && read_sample(&d, out);
+    (void)json_object_del(settings, "encoding");
+    const bool good = database_open(&d, cli, settings) && read_sample(&d, out) &&
+                      database_decode(&d, out, settings);
     database_close(&d);
     return good;
 }

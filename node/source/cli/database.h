@@ -21,8 +21,9 @@ MUST_USE bool database_take_login(struct cli *cli, json_t *settings, const json_
 MUST_USE bool database_take_arguments(struct cli *cli, json_t *settings, const char *connection,
                                       const char *password_file);
 
-/* Read the newest rows of the query; without "changed", its first rows. */
-MUST_USE bool database_sample(struct cli *cli, const json_t *settings, struct rows *out);
+/* Read the newest rows of the query; without "changed", its first rows.  They decide
+ * the "encoding" in the settings. */
+MUST_USE bool database_sample(struct cli *cli, json_t *settings, struct rows *out);
 
 /* The subcommands `run` and `list`, and two that only Huren starts: `poll` and `odbc`. */
 int source_run(struct cli *cli, int argc, char **argv);

@@ -10,6 +10,8 @@
 #include "node/commands/subprocess.h"
 #include "node/home/file_io.h"
 #include "node/import/cli/importer.h"
+#include "node/net/net.h"
+#include "node/source/database/cells.h"
 
 enum { LOGIN_S = 30, ANSWER_S = 600, LOGOUT_S = 2 };
 
@@ -37,12 +39,15 @@ static bool
 receive(struct database *d, struct wire *w)
 {
     caller_leave_turn();
+    const int64_t began_ms = net_time_ms();
     const bool received = !d->failed && wire_read(w, d->in);
+    d->busy_ms += d->logged_in ? net_time_ms() - began_ms : 0;
     caller_take_turn();
     if (!received) {
         return fail(d, feof(d->in) ? _("its driver has crashed") : _("it does not answer"));
     }
-    return w->kind != WIRE_ERROR || fail(d, wire_text(w, 0));
+    d->login_refused = w->kind == WIRE_REFUSED;
+    return (w->kind != WIRE_ERROR && !d->login_refused) || fail(d, wire_text(w, 0));
 }
 
 /* Send a request.  `text` is freed; NULL means that memory was short. */
@@ -125,7 +130,9 @@ database_open(struct database *d, struct cli *cli, const json_t *settings)
     if (!request(d, WIRE_CONNECT, sql_connection(settings), zone) || !receive(d, &d->row)) {
         return false;
     }
+    d->logged_in = true;
     snprintf(d->product, sizeof d->product, "%s", wire_text(&d->row, 0));
+    d->statement.sqlite = text_has_any(text_view(d->product), "SQLite");
     d->statement.quote = wire_text(&d->row, 1)[0] == '`' ? '`' : '"';
     d->statement.query = json_text(settings, "query");
     wait_at_most(d, ANSWER_S);
@@ -165,9 +172,21 @@ database_query(struct database *d, const char *pattern, struct span span)
 {
     while (database_next(d)) {
     }
-    d->reading = request(d, WIRE_QUERY, sql_expand(&d->statement, pattern, span), "") &&
+    d->reading = request(d, d->samples ? WIRE_SAMPLE : WIRE_QUERY,
+                         sql_expand(&d->statement, pattern, span), "") &&
                  receive(d, &d->headings) && receive(d, &d->types);
     return d->reading;
+}
+
+bool
+database_decode(struct database *d, struct rows *rows, json_t *known)
+{
+    if (!json_has_text(known, "encoding")) {
+        const char *stated = json_text(d->settings, "encoding");
+        json_set_text(known, "encoding", stated[0] != '\0' ? stated : cells_encoding(rows));
+    }
+    const enum status st = cells_decode(rows, json_text(known, "encoding"));
+    return st == STATUS_OK || fail(d, status_text(st));
 }
 
 bool
@@ -185,7 +204,7 @@ database_find_scale(struct database *d, json_t *known)
 {
     if (!json_has_text(known, "example")) {
         /* In SQLite, values have types and columns have none. */
-        const bool sqlite = text_has_any(text_view(d->product), "SQLite");
+        const bool sqlite = d->statement.sqlite;
         if (!database_query(d,
                             sqlite ? "SELECT MAX(t.$c), CASE typeof(MAX(t.$c)) WHEN 'text' "
                                      "THEN 'text' ELSE 'number' END FROM $q"

@@ -15,7 +15,9 @@ struct database {
     const json_t *settings;
     pid_t child;
     FILE *in;
-    bool failed, reading;
+    bool failed, reading, logged_in, login_refused;
+    bool samples;    /* The next query is the last one, and its rows are limited. */
+    int64_t busy_ms; /* how long the answers to queries took */
     char product[64];
     struct statement statement;
     struct wire columns;              /* the headings of the operator's query */
@@ -32,7 +34,10 @@ void database_close(struct database *d);
 MUST_USE bool database_query(struct database *d, const char *pattern, struct span span);
 /* Read the next row.  False: the result has ended, or `failed` is set. */
 MUST_USE bool database_next(struct database *d);
-/* Append the current row to `rows`, which gets its headings if it has none. */
+/* Convert rows to UTF-8 by the source's encoding.  Unless the settings or `known` state it, the
+ * rows decide, and `known` keeps their "encoding". */
+MUST_USE bool database_decode(struct database *d, struct rows *rows, json_t *known);
+/* Append the current row, undecoded, to `rows`, which gets its headings if it has none. */
 MUST_USE bool database_keep_row(struct database *d, struct rows *rows);
 
 /* Set the scale from the "type" and "example" in `known`, which are asked for if it has none.

@@ -33,6 +33,14 @@ show_details(struct cli *cli, const char *name, const json_t *source)
         cli_print(cli, "%8lld  rows are not read until their change column has a value\n",
                   json_number(source, "undated"));
     }
+    if (json_has_text(source, "left_out")) {
+        words_translate_stored(json_text(source, "left_out"), text, sizeof text);
+        fprintf(cli->out, "%s\n", text);
+    }
+    if (json_flag(source, "sweep_behind")) {
+        cli_print(cli, "Comparing the older reports takes more than a week. Shorten the view, "
+                       "or index its change column.\n");
+    }
     JSON_EACH (notice, json_object_get(source, "notices")) {
         source_notice_text(name, notice, text);
         fprintf(cli->out, "%s\n", text);
@@ -71,6 +79,10 @@ source_list(struct cli *cli, int argc, char **argv)
                 json_number(s, "published"), json_number(s, "waiting"),
                 json_number(s, "refused"));
             show_details(cli, json_text(s, "name"), s);
+            if (json_has_text(s, "encoding")) {
+                cli_print(cli, "The database's texts are read as %s.\n",
+                          json_text(s, "encoding"));
+            }
         }
     }
     if (count == 0 && !cli->json) {
@@ -102,7 +114,8 @@ show_run(const struct run *r, const json_t *state)
                   r->refused);
         show_details(r->cli, r->profile->name, source);
     }
-    return r->refused > 0 || json_array_size(notices) > 0 ? CLI_NO : CLI_YES;
+    const bool left_out = json_number(r->poll, "left_out_at") == r->now_s;
+    return r->refused > 0 || left_out || json_array_size(notices) > 0 ? CLI_NO : CLI_YES;
 }
 
 /* ---- running ---- */
@@ -197,6 +210,9 @@ take_wish(struct run *r)
         json_set_number(r->poll, "granted", json_number(r->poll, "wished"));
         json_set_number(r->poll, "compare_at", 0);
         json_set_number(r->poll, "retried", 0);
+        json_set_number(r->poll, "rest_until", 0);
+        /* The operator's click allows one more login. */
+        json_set_number(r->poll, "refused_logins", json_number(r->poll, "refused_logins") > 0);
     }
     (void)json_object_del(r->poll, "wish");
     (void)json_object_del(r->poll, "wished");
@@ -213,6 +229,9 @@ run_locked(struct run *r)
     r->poll = json_object_get(before, "poll");
     r->now_s = time(NULL);
     take_wish(r);
+    if (r->profile->kind == PROFILE_DATABASE && !run_may_connect(r)) {
+        return CLI_YES;
+    }
     const int code = read_source(r);
     json_auto_t *after = run_state(r->cli, r->profile->name, r->poll);
     if (after == NULL) {

@@ -7,6 +7,7 @@
 
 #include <sodium.h>
 
+#include "node/import/attachments.h"
 #include "node/import/cli/ingest.h"
 #include "proto/bigend.h"
 #include "proto/list.h"
@@ -33,6 +34,7 @@ struct report {
     struct piece *pieces; /* NULL: there is nothing to publish */
     enum record_outcome outcome;
     char reason[400];
+    const char *left_out; /* why one of its files is not published, or NULL */
 };
 
 struct batch {
@@ -153,6 +155,21 @@ group_of(const struct batch *b, uint32_t record)
     return record >= 2 && record - 2 < b->rows->count ? b->groups[record - 2] : NULL;
 }
 
+/* Name the report of a row before a reason.  Without a report number the first key is the
+ * patient, so the change column stands in. */
+static const char *
+with_name(struct batch *b, size_t row, const char *reason)
+{
+    const struct run *r = b->run;
+    const struct profile_column *key =
+        profile_column(r->profile, r->database.columns.texts[r->keys[0]]);
+    const size_t column = key->field == COLUMN_REPORT_ID ? r->keys[0] : r->database.changed;
+    char name[80], text[700];
+    text_show(text_view(rows_cell(b->rows, row, column)), name, sizeof name);
+    snprintf(text, sizeof text, _("the report %s: %.500s"), name, reason);
+    return report_text(b->arena, text_view(text));
+}
+
 static enum status
 on_problem(void *user, const struct problem *p)
 {
@@ -162,6 +179,9 @@ on_problem(void *user, const struct problem *p)
     }
     struct sighting s = sighting_of_problem(p, "");
     if (group_of(b, p->record) != NULL) {
+        if (s.counted.fate == FATE_FAULTY) {
+            s.detail = with_name(b, p->record - 2, s.detail);
+        }
         return add_unpublished(b, &s, group_of(b, p->record));
     }
     s.counted.fate = FATE_UNCONFIRMED;
@@ -233,13 +253,18 @@ on_report(void *user, const struct imported *n)
     }
     if (bytes > REPORT_BYTES_MAX) {
         s.counted.fate = FATE_FAULTY;
-        s.detail = _("larger than a sealed report may be");
+        s.detail = with_name(b, n->record - 2, _("larger than a sealed report may be"));
     }
     if (s.counted.fate != FATE_IN_TRANSIT &&
         !(s.counted.fate == FATE_UNREVIEWED && n->unsays)) {
         return add_unpublished(b, &s, g);
     }
     TRY(find_report(b, s, g, &report));
+    for (size_t i = 0; i < n->warning_count; i++) {
+        if (attachments_is_loss(&n->warnings[i])) {
+            report->left_out = with_name(b, n->record - 2, n->warnings[i].reason);
+        }
+    }
     return s.counted.fate == FATE_IN_TRANSIT ? add_piece(b, report, n, bytes) : STATUS_OK;
 }
 
@@ -353,6 +378,10 @@ count_report(struct run *r, const struct report *report)
         /* The report may also stand under a wrong patient, so the next poll compares. */
         json_set_number(r->poll, "compare_at", 0);
     }
+    if (report->left_out != NULL && is_due(report)) {
+        json_set_text(r->poll, "left_out", report->left_out);
+        json_set_number(r->poll, "left_out_at", r->now_s);
+    }
     const bool waits_for_us = fate >= FATE_UNCONFIRMED && fate <= FATE_EARLY;
     if (waits_for_us && (r->waiting_from == 0 || s->last < r->waiting_from)) {
         r->waiting_from = s->last > 0 ? s->last : 1;
@@ -386,10 +415,13 @@ publish_changed(struct run *r, struct report *reports, size_t count)
     for (size_t i = 0; good && i < count; i++) {
         reports[i].sighting.sent_s = compared[i].sent_s;
         reports[i].sighting.counted.fate = (enum report_fate)compared[i].fate;
+        const uint64_t hash = get_be64(compared[i].key + SIGHTING_KEY_BYTES - 8);
+        enum status st = remember(r, hash);
         if (compared[i].held) {
             hold(r, &reports[i].sighting);
+            THEN(st, remember(r, ~hash));
         }
-        good = run_check(r, remember(r, get_be64(compared[i].key + SIGHTING_KEY_BYTES - 8)));
+        good = run_check(r, st);
     }
     free(answer.bytes);
     good = good && publish(r, reports, count) && send_sightings(r, reports, count, NULL);
@@ -399,8 +431,24 @@ publish_changed(struct run *r, struct report *reports, size_t count)
     return good;
 }
 
-bool
-run_batch(struct run *r, const struct rows *rows)
+static enum status
+refuse_rows(struct batch *b)
+{
+    static_assert(SQL_REPORT_ROWS_MAX == 20000 && RUN_REPORT_BYTES_MAX == 32 << 20,
+                  "see the message");
+    for (size_t row = 0; row < b->rows->count; row++) {
+        const struct sighting why = {
+            .counted.fate = FATE_FAULTY,
+            .detail = with_name(b, row,
+                                _("is too large; the limits are 20,000 rows, 10 MiB for a "
+                                  "file, 24 MiB for all files, and 160 KiB of text"))};
+        TRY(add_unpublished(b, &why, b->groups[row]));
+    }
+    return STATUS_OK;
+}
+
+static bool
+take_rows(struct run *r, const struct rows *rows, bool oversized)
 {
     struct batch b = {.run = r,
                       .rows = rows,
@@ -409,9 +457,9 @@ run_batch(struct run *r, const struct rows *rows)
     uint8_t *bytes = NULL;
     size_t count = 0;
     enum status st = b.arena == NULL ? STATUS_NO_MEMORY : find_groups(&b);
-    THEN(st, rows_csv(rows, &bytes, &count));
+    THEN(st, oversized ? refuse_rows(&b) : rows_csv(rows, &bytes, &count));
     const struct view table = {bytes, count};
-    bool good = run_check(r, st) && import_rows(&b, table);
+    bool good = run_check(r, st) && (oversized || import_rows(&b, table));
     for (size_t at = 0; good && at < b.count; at += RUN_CALL_BLOBS) {
         good = publish_changed(r, b.reports + at,
                                b.count - at < RUN_CALL_BLOBS ? b.count - at : RUN_CALL_BLOBS);
@@ -421,4 +469,16 @@ run_batch(struct run *r, const struct rows *rows)
     json_decref(b.places);
     report_arena_free(b.arena);
     return good;
+}
+
+bool
+run_batch(struct run *r, const struct rows *rows)
+{
+    return take_rows(r, rows, false);
+}
+
+bool
+run_refuse(struct run *r, const struct rows *rows)
+{
+    return take_rows(r, rows, true);
 }

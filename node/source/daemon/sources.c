@@ -15,8 +15,9 @@
 #include "node/source/profiles_io.h"
 #include "node/source/register.h"
 #include "proto/timer.h"
+#include "store/index.h"
 
-enum { LOOK_MS = 1000, RECENT_AT_ONCE = 2000 };
+enum { LOOK_MS = 1000, RECENT_AT_ONCE = 2000, DAY_S = 86400 };
 
 struct sources {
     struct profiles profiles;
@@ -88,6 +89,7 @@ write_call(struct store_txn *txn, void *ctx)
     json_decref(j->state);
     j->state = r.state;
     r.hold_below = json_number(j->call.args, "hold_below");
+    r.aged_until_day = json_number(j->call.args, "aged_until_day");
     r.keeps_lost_rows = json_flag(j->call.args, "keep") && r.hold_below == 0;
     if (may_withdraw(&j->call) || is_call(&j->call, "source-settle")) {
         TRY(j->network->current_key == NULL ? STATUS_UNAVAILABLE
@@ -160,6 +162,21 @@ on_write(struct network *n, const struct call *call, struct call_sink *sink)
                  call_done, j);
 }
 
+struct dating {
+    struct store_txn *txn;
+    int64_t day;
+};
+
+static bool
+take_day(void *ctx, uint32_t log, uint64_t leaf)
+{
+    struct dating *d = ctx;
+    struct ledger_row row;
+    const bool known = ledger_get(d->txn, log, leaf, &row) == STATUS_OK && row.day != 0;
+    d->day = known ? row.day : d->day;
+    return !known;
+}
+
 static enum status
 list_recent(struct source_register *r, struct view after, struct call_sink *sink)
 {
@@ -172,8 +189,12 @@ list_recent(struct source_register *r, struct view after, struct call_sink *sink
     while (count < RECENT_AT_ONCE && (st = register_next(r, place, &s)) == STATUS_OK) {
         const bool reached_log =
             s.counted.fate == FATE_PUBLISHED || s.counted.fate == FATE_IN_TRANSIT;
-        list[count] = (struct recent){
-            .first = s.first, .group = s.group, .published = reached_log && s.shape.count > 0};
+        struct dating dating = {r->txn, s.reported_s / DAY_S};
+        TRY(store_index_find(r->txn, place + 8, take_day, &dating));
+        list[count] = (struct recent){.first = s.first,
+                                      .day = dating.day,
+                                      .group = s.group,
+                                      .published = reached_log && s.shape.count > 0};
         memcpy(list[count++].place, place, sizeof place);
     }
     sink->blob(sink->ctx, "recent", (struct view){(const uint8_t *)list, count * sizeof *list});

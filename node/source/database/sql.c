@@ -76,6 +76,10 @@ sql_connection_of_form(const json_t *form)
     fprintf(out, "Driver={%s}", json_text(form, "driver"));
     put_address(out, text_view(json_text(form, "driver")), address);
     fprintf(out, "%s%s", user[0] == '\0' ? "" : ";UID=", user);
+    /* Version 18 refuses the self-signed certificate of a default installation. */
+    if (text_has(text_view(json_text(form, "driver")), "for SQL Server")) {
+        fputs(";TrustServerCertificate=yes", out);
+    }
     return finish(out, &text);
 }
 
@@ -234,12 +238,27 @@ put_bound(FILE *out, const struct statement *s, const char *comparison, int64_t 
         return;
     }
     scale_write(&s->scale, position, text);
+    /* A column that holds only minutes or days has rounded the bound down. */
+    if (comparison[0] == '<' && scale_position(&s->scale, text) < position) {
+        comparison = "<=";
+    }
     put_column(out, s, " AND t.", s->changed);
     if (s->scale.kind == SCALE_TIMESTAMP) {
         fprintf(out, " %s {ts '%s'}", comparison, text);
     } else {
         fprintf(out, s->scale.kind == SCALE_TEXT ? " %s '%s'" : " %s %s", comparison, text);
     }
+}
+
+static void
+put_oversized(FILE *out, const struct statement *s)
+{
+    fprintf(out, "(COUNT(*) > %d", SQL_REPORT_ROWS_MAX);
+    for (size_t i = 0; i < s->long_count; i++) {
+        fprintf(out, " OR MAX(t.huren_%zu) > %d OR SUM(t.huren_%zu) > %d", i,
+                CSV_CELL_BYTES_MAX, i, SQL_COLUMN_BYTES_MAX);
+    }
+    fputc(')', out);
 }
 
 static void
@@ -253,6 +272,8 @@ put_mark(FILE *out, const struct statement *s, char mark, struct span span)
                 (const char *)query.bytes);
     } else if (mark == 'c' || mark == '1') {
         put_column(out, s, "", mark == 'c' ? s->changed : s->keys[0]);
+    } else if (mark == 'o') {
+        put_oversized(out, s);
     } else if (mark == 's') {
         put_column(out, s, "t.", s->changed);
         fputs(" IS NOT NULL", out);
@@ -271,6 +292,27 @@ put_mark(FILE *out, const struct statement *s, char mark, struct span span)
     }
 }
 
+static void
+put_measured(FILE *out, const struct statement *s, struct span span)
+{
+    put_column(out, s, "(SELECT t.", s->changed);
+    for (size_t i = 0; i < s->key_count; i++) {
+        if (strcmp(s->keys[i], s->changed) != 0) {
+            put_column(out, s, ", t.", s->keys[i]);
+        }
+    }
+    for (size_t i = 0; i < s->long_count; i++) {
+        put_column(out, s, ", COALESCE(LENGTH(t.", s->long_columns[i].heading);
+        fprintf(out, "%s), 0) AS huren_%zu", s->long_columns[i].cast ? "::text" : "", i);
+    }
+    fputs(" FROM ", out);
+    put_mark(out, s, 'q', span);
+    fputs(" WHERE ", out);
+    put_mark(out, s, 's', span);
+    /* Without a LIMIT, SQLite merges this into the outer query, and then loads every file. */
+    fputs(s->sqlite ? " LIMIT -1) t" : ") t", out);
+}
+
 char *
 sql_expand(const struct statement *s, const char *pattern, struct span span)
 {
@@ -281,7 +323,10 @@ sql_expand(const struct statement *s, const char *pattern, struct span span)
         return NULL;
     }
     for (const char *c = pattern; *c != '\0'; c++) {
-        if (*c == '$') {
+        if (c[0] == '$' && c[1] == 'm') {
+            put_measured(out, s, span);
+            c++;
+        } else if (*c == '$') {
             put_mark(out, s, *++c, span);
         } else {
             fputc(*c, out);

@@ -14,6 +14,8 @@ MUST_USE char *sql_connection(const json_t *settings);
 void sql_hide_password(const json_t *settings, char *text);
 
 enum { SQL_KEYS_MAX = 16, SQL_LITERAL_CHARS = 64 };
+/* The limits of one report.  Its rows may each repeat the same file. */
+enum { SQL_REPORT_ROWS_MAX = 20000, SQL_COLUMN_BYTES_MAX = 128 * 1024 * 1024 };
 
 /* A position is a value of the change column as a number: seconds on the database's clock, or
  * the value of a counter.  A scale says how the column writes positions. */
@@ -32,6 +34,12 @@ struct statement {
     const char *changed;            /* the heading of the change column */
     const char *keys[SQL_KEYS_MAX]; /* the headings that all rows of a report agree in */
     size_t key_count;
+    struct {
+        const char *heading;
+        bool cast; /* PostgreSQL has no LENGTH for other types than text and bytes. */
+    } long_columns[SQL_KEYS_MAX];
+    size_t long_count;
+    bool sqlite;
     char quote; /* for identifiers */
     struct scale scale;
 };
@@ -46,6 +54,8 @@ int64_t scale_middle(const struct scale *s, int64_t least, int64_t most);
 /* Expand a pattern.  The table `t` is the query, and these marks stand for:
  *   $q the query as a table   $c the change column   $s the condition that it is in `span`
  *   $1 the first key          $k all keys            $j "AND" t and c agree in the other keys
+ *   $m the rows in `span`, with only their keys, change column and lengths
+ *   $o the condition that a group of those is too large for a report
  */
 MUST_USE char *sql_expand(const struct statement *s, const char *pattern, struct span span);
 

@@ -3,7 +3,7 @@
 #include "proto/bigend.h"
 #include "proto/list.h"
 
-enum { WIRE_BYTES_MAX = 32 * 1024 * 1024 };
+enum { WIRE_BYTES_MAX = 2 * CSV_CELL_BYTES_MAX + CSV_COLUMNS_MAX * (REPORT_BYTES_MAX + 2) };
 
 void
 wire_add(struct wire *w, struct view text)

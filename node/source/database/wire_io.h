@@ -11,8 +11,11 @@ enum wire_kind {
     WIRE_QUERY, /* SQL; answered by a row of headings, one of types, the data, and an end */
     WIRE_ROW,
     WIRE_END,
-    WIRE_ERROR /* a sentence */
+    WIRE_ERROR,   /* a sentence */
+    WIRE_REFUSED, /* the same, if the server refused the login */
+    WIRE_SAMPLE   /* a connection's last query, of at most WIRE_SAMPLE_ROWS rows */
 };
+enum { WIRE_SAMPLE_ROWS = 5000 };
 
 /* Begin with a zeroed record, and free `bytes`. */
 struct wire {

@@ -257,6 +257,39 @@ def guards(lab: Laboratory) -> None:
     assert PASSWORD not in "".join(listed) + (ISSUER / "serve.log").read_text()
 
 
+def types(lab: Laboratory) -> None:
+    """Floats have their shortest form, times keep their zone, long texts arrive whole, and an oversized file stays on the server."""
+    postgres, patient = lab.db.kind == "PostgreSQL", card(910 + len(lab.db.kind))
+    single, moment, binary = ("real", "timestamptz", "bytea") if postgres else ("float", "timestamp NULL", "longblob")
+    zone = "SET TIME ZONE 'Asia/Shanghai'" if postgres else "SET GLOBAL time_zone = '+00:00', GLOBAL max_allowed_packet = 67108864; SET time_zone = '+08:00'"
+    lab.db.sql(f"{zone}; CREATE TABLE typed (n varchar(9), p varchar(18), t {moment}, x varchar(9), f {single}, d double precision, note text, attachment {binary});"
+               + "".join(f"INSERT INTO typed VALUES ('T{i}', '{patient}', {ago(90)}, '{TESTS[i]}', {values}, REPEAT('未见a', 4000), NULL);"
+                         for i, values in enumerate(["2.11, NULL", "NULL, 2.11", "NULL, 12345678", "0.00001, NULL"])))
+    lab.db.sql("INSERT INTO typed SELECT 'BIG', p, t, x, f, d, '', NULL FROM typed WHERE n = 'T0';"
+               f"UPDATE typed SET attachment = REPEAT('x', 17000000){'::bytea' * postgres} WHERE n = 'BIG';")
+    name = f"typed{lab.name}"
+    huren("source", "add", name, "--database", lab.db.connection, "--password-file", lab.secret, "--query", "typed", "--changed", "t", "--yes",
+          *(f"--column={c}" for c in "n=report_id p=resident_card t=examined_at x=item_name f=value d=value note=note attachment=attachment".split()))
+    assert "BIG: is too large" in huren("source", "run", name, ok=(1,))
+    answer = huren("--json", "lookup", "--patient", f"RI:{patient}", "--all", ok=(0, 1))
+    results = json.loads(answer)["results"]
+    assert sorted(r["value"] for r in results) == ["0.00001", "12345678", "2.11", "2.11"], [r["value"] for r in results]
+    assert {r["examined_at"][:19].replace("T", " ") for r in results} == {ago(90)[1:-1]} and "未见a" * 4000 in answer
+    huren("source", "remove", name)
+
+
+def password(lab: Laboratory) -> None:
+    """The server's refusal of a password is recognized."""
+    def change(to: str) -> None:
+        lab.db.sql(f"ALTER USER huren PASSWORD '{to}'" if lab.db.kind == "PostgreSQL" else f"ALTER USER huren@'127.0.0.1' IDENTIFIED BY '{to}'")
+    change("other")
+    lab.run(ok=(2,))
+    lab.run(ok=(2,))
+    assert "refused the login twice" in huren("source", "list")
+    change(PASSWORD)
+    lab.run()
+
+
 def chaos(lab: Laboratory) -> None:
     """The database changes at random while the node is killed and the connection breaks."""
     began = time.monotonic()

@@ -1,0 +1,96 @@
+/* Goal: numbers, encodings, a counter's windows and the edge of a rolling view are read
+ * rightly. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "node/source/database/cells.h"
+#include "node/source/database/windows.h"
+
+static void
+a_float_is_printed_as_it_was_typed(void **state)
+{
+    char typed[40], printed[CELL_NUMBER_CHARS];
+    (void)state;
+    for (int i = 1; i < 999999; i += 1010) {
+        snprintf(typed, sizeof typed, "%d.%03d", i / 1000, i % 1000);
+        cell_of_number(strtod(typed, NULL), false, printed);
+        assert_string_equal(printed, typed);
+        cell_of_number((double)strtof(typed, NULL), true, printed);
+        assert_string_equal(printed, typed);
+    }
+    cell_of_number((double)-1.3e12F, true, printed);
+    assert_string_equal(printed, "-1300000000000");
+    cell_of_number(1e300, false, printed);
+    assert_string_equal(printed, "1e+300");
+}
+
+static void
+cells_that_are_valid_in_both_encodings_follow_their_source(void **state)
+{
+    const struct view cells[] = {text_view("\315\267\302\255CT\306\275\311\250"),
+                                 text_view("\305\256"), text_view("μmol/L")};
+    struct rows rows = {0};
+    (void)state;
+    assert_int_equal(rows_begin(&rows, cells, 3), STATUS_OK);
+    assert_string_equal(cells_encoding(&rows), "");
+    assert_int_equal(rows_add(&rows, cells), STATUS_OK);
+    assert_int_equal(cells_decode(&rows, cells_encoding(&rows)), STATUS_OK);
+    assert_string_equal(rows_cell(&rows, 0, 0), "头颅CT平扫");
+    assert_string_equal(rows_cell(&rows, 0, 1), "女");
+    assert_string_equal(rows_cell(&rows, 0, 2), "μmol/L");
+    assert_string_equal(cells_encoding(&rows), "UTF-8");
+    rows_free(&rows);
+}
+
+static void
+a_counters_window_is_never_too_short_and_needs_few_marks(void **state)
+{
+    json_auto_t *marks = json_array();
+    const int64_t end_s = 900000, rate = 5000;
+    (void)state;
+    for (int64_t s = 200; s <= end_s; s += 200) {
+        cursor_mark(marks, s, s * rate);
+    }
+    for (int64_t window_s = 900; window_s < end_s; window_s *= 2) {
+        assert_in_range(end_s - cursor_before(marks, end_s * rate, window_s) / rate, window_s,
+                        window_s * 5 / 4 + 200);
+    }
+    assert_int_equal(cursor_before(marks, end_s * rate, end_s), 0);
+    assert_in_range(json_array_size(marks), 2, 80);
+}
+
+static void
+stragglers_hide_no_edge_and_a_deletion_makes_none(void **state)
+{
+    enum { DAILY = 40, DAYS = 60 };
+    static struct dated_report all[DAILY * DAYS];
+    (void)state;
+    for (int64_t leaving = 0; leaving < 100; leaving += 7) {
+        const int64_t edge = (int64_t)(DAYS - 14) * DAILY + 15,
+                      deleted = edge + (int64_t)3 * DAILY;
+        size_t count = 0;
+        for (int64_t i = 0; i < (int64_t)DAILY * DAYS; i++) {
+            const bool straggler = i % 10 == 0;
+            all[count] =
+                (struct dated_report){i / DAILY, i, (i <= edge && !straggler) || i == deleted};
+            count += straggler || i > edge - leaving;
+        }
+        const struct dated_report *found = view_edge(all, count, 0, DAYS - 2);
+        assert_int_equal(found == NULL ? 0 : found->position, leaving == 0 ? 0 : edge);
+    }
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_float_is_printed_as_it_was_typed),
+        cmocka_unit_test(cells_that_are_valid_in_both_encodings_follow_their_source),
+        cmocka_unit_test(a_counters_window_is_never_too_short_and_needs_few_marks),
+        cmocka_unit_test(stragglers_hide_no_edge_and_a_deletion_makes_none)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
