@@ -104,6 +104,18 @@ enum recall_scope {
     RECALL_LEAF,    /* those that also have the same leaf */
 };
 
+/* A value that was only shown has no entry, so its USE row has UINT64_MAX as `exch`.  A hash of
+ * the item as `exch_log` gives each item its own row.  `then_ms` is then the exchange log, and
+ * `by` is 1 + an entry of the look-up, whose kept texts name the patient; 0: there is none. */
+static inline bool
+recall_use_texts(const struct recall_row *use, uint32_t *log, uint64_t *entry)
+{
+    const bool only_shown = use->exch == UINT64_MAX;
+    *log = only_shown ? (uint32_t)use->then_ms : use->exch_log;
+    *entry = only_shown ? use->by - 1 : use->exch;
+    return *entry != UINT64_MAX;
+}
+
 /* A HEARD row has `then_ms` if the result only moved to another token with its values
  * unchanged. Nobody is alarmed by it. */
 static inline bool

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tier: change
-# Goal: the recall of an older value that was only shown says whom to ask, and promises no new value.
+# Goal: the recall of an older value that was only shown has the patient and both values.
 # Method: a patient has two results, and the older one is corrected after a look-up.
 . tests/e2e/lib/common.sh
 up 2
@@ -11,9 +11,11 @@ expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 0)" --item LAB.K
 messages 0 1 --tag OLD --days 3 --value 5.00 --status C >"$work/correction.hl7"
 expect 0 --home "$A/h1" import "$work/correction.hl7"
 wait_status "$A/h2" 60 "n['recalls']['heard'] == 1"
+has_value() { "$HUREN" --home "$A/h2" recall list | has 'mmol/L → 5.00'; }
+wait_until "h2 fetches the new value" has_value
 expect 0 --home "$A/h2" recall list
 out_has "shown: LAB.K"
-out_has "Ask the issuer"
+out_has "patient RI:"
 
 is_acknowledged() { "$HUREN" --home "$A/h1" recall list | has '; acknowledged '; }
 wait_until "h2 acknowledges" is_acknowledged

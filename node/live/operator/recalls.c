@@ -82,7 +82,7 @@ put_use(const struct desk *d, const struct turn *t, const json_t *row, const jso
     if (json_has_text(use, "read_at")) {
         page_html(d->p, "%s", _("read on "));
         html_time(d->p, json_text(use, "read_at"));
-    } else if (live_session_has(t->session, LIVE_OPERATOR)) {
+    } else if (live_session_has(t->session, LIVE_OPERATOR) && json_has_text(use, "decided")) {
         page_html(d->p, "<form method=post action=/recalls>");
         html_proof(d->p, t->session);
         page_html(d->p,

@@ -207,7 +207,10 @@ write_row(struct writing *w, const struct lookup_result *r)
     for (size_t d = 0; st == STATUS_OK && d < packs; d++) {
         st = write_one_decided(w, r, &r->decisions[d]);
     }
-    const uint64_t entry = packs > 0 ? r->decisions[0].logged : UINT64_MAX;
+    /* Only a look-up of all reports has an entry for the values that get no decision. */
+    const uint64_t undecided =
+        w->run->lookup->question.all && r->code[0] != '\0' ? w->first : UINT64_MAX;
+    const uint64_t entry = packs > 0 ? r->decisions[0].logged : undecided;
     for (size_t i = 0; i < w->count; i++) {
         for (size_t k = 0; k < packs; k++) {
             struct lookup_decision *d = &w->rows[i]->decisions[k];
@@ -218,7 +221,7 @@ write_row(struct writing *w, const struct lookup_result *r)
         const struct lookup_leaf *shown = &w->run->lookup->leaves[w->rows[i]->leaf];
         if (st == STATUS_OK && !shown->paper) {
             st = engine_note_result_use(w->run->network, w->txn, NULL, w->run->stated.member,
-                                        shown, w->rows[i]->code, UINT64_MAX, 0, w->run->at_ms);
+                                        shown, w->rows[i]->code, entry, 0, w->run->at_ms);
         }
     }
     return st == STATUS_OK && !leaf->paper && (packs > 0 || !r->older)

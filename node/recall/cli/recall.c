@@ -57,6 +57,12 @@ show_heard(struct cli *cli, const json_t *o)
               what_happened(o), json_number(o, "by"), json_text(o, "heard_at"));
     for (size_t i = 0; i < json_array_size(uses); i++) {
         const json_t *u = json_array_get(uses, i);
+        if (!json_has_text(u, "decided") && json_has_text(u, "patient")) {
+            cli_print(cli, "    shown: %s at %s, without a decision; patient %s\n",
+                      json_text(u, "item"), json_text(u, "at"), json_text(u, "patient"));
+            show_values(cli, u);
+            continue;
+        }
         if (!json_has_text(u, "decided")) {
             cli_print(cli,
                       "    shown: %s at %s, without a decision, so this node does not fetch "

@@ -31,7 +31,8 @@ MUST_USE enum status engine_recall_waiting(struct network *n, struct store_txn *
                                            struct recall_given *given, struct recall_update *u);
 
 /* recall/daemon/result_use.c: note that a decision of this home relied on this result.  The
- * decisions are `count` entries of our exch log, starting at `exch`. */
+ * decisions are `count` entries of our exch log, starting at `exch`.  A value that was only
+ * shown has none, and `exch` is the entry whose kept texts name its patient, or UINT64_MAX. */
 struct use_batch; /* The caller flushes it (recall/use.h), or passes NULL. */
 MUST_USE enum status engine_note_result_use(struct network *n, struct store_txn *txn,
                                             struct use_batch *batch, const char *member,

@@ -8,6 +8,7 @@
 #include "node/recall/proof.h"
 #include "node/recall/use.h"
 #include "node/upgrade/entry.h"
+#include "proto/bigend.h"
 
 enum status
 engine_note_result_use(struct network *n, struct store_txn *txn, struct use_batch *batch,
@@ -22,7 +23,15 @@ engine_note_result_use(struct network *n, struct store_txn *txn, struct use_batc
     use.count = (uint32_t)count;
     size_t bytes = strlen(item);
     memcpy(use.item, item, bytes > CODE_CHARS_MAX ? 0 : bytes + 1);
-    if (batch == NULL || exch == UINT64_MAX) {
+    if (count == 0) { /* See recall_use_texts. */
+        struct hash hash;
+        sha256((const uint8_t *)item, bytes, &hash);
+        use.exch_log = get_be32(hash.bytes);
+        use.exch = UINT64_MAX;
+        use.then_ms = n->exch.id;
+        use.by = exch + 1;
+    }
+    if (batch == NULL || count == 0) {
         return recall_note_use(txn, &place, &use, leaf->given);
     }
     TRY(use_batch_add(txn, batch, &use));

@@ -54,10 +54,11 @@ used_of(const struct lookup_run *run, struct store_txn *txn, const struct recall
         row.what <= REPEATED) {
         u.outcome = row.what;
     }
-    /* A correction that matters weighs most, then a recognition, then the asker's own decision.
-     * The weight 0 is reserved for "no decision". */
+    /* A correction that matters weighs most, then a recognition, then any decision, then the
+     * asker's own. The weight 0 is reserved for "no decision". */
     u.weight = 1u + (strcmp(u.c.kept->person, run->stated.person) == 0) +
-               2u * (u.outcome == RECOGNIZED) + 4u * correction_matters(&u.c);
+               2u * (use->exch != UINT64_MAX) + 4u * (u.outcome == RECOGNIZED) +
+               8u * correction_matters(&u.c);
     return u;
 }
 
@@ -153,9 +154,9 @@ add_use(const struct lookup_run *run, struct store_txn *txn, const struct used *
 {
     o->leaf = u->use.leaf;
     o->used_at = (int64_t)(u->use.at_ms / 1000);
+    o->used_value = u->c.kept->decided_value;
     if (u->use.exch != UINT64_MAX) {
         o->decision = decision_name(txn, &u->use, &run->lookup->memory);
-        o->used_value = u->c.kept->decided_value;
         o->outcome = outcome_name(u->outcome);
         o->read_at = (int64_t)(correction_read_ms(run->network, txn, &u->use, &u->c,
                                                   run->stated.person) /
@@ -272,7 +273,7 @@ correction_answer_list(const struct lookup_run *run, Hr__Answer__Lookup *a)
     while (correction_walk_next(run, txn, &w)) {
         const struct used u = used_of(run, txn, &w.use, memory);
         size_t at = 0;
-        if (!correction_matters(&u.c) || u.c.kept->erased != 0) {
+        if (!correction_matters(&u.c) || u.c.kept->erased != 0 || u.use.exch == UINT64_MAX) {
             continue;
         }
         while (at < count && !is_same_value(&list[at], &u)) {

@@ -26,9 +26,6 @@ bool correction_walk_next(const struct lookup_run *run, struct store_txn *txn,
 
 /* Compare what this look-up opened with the values that were used, and store the findings. */
 MUST_USE enum status correction_follow(struct lookup_run *run, struct store_txn *txn);
-/* Store a finding beside the decision. */
-MUST_USE enum status correction_put(const struct network *n, struct store_txn *txn,
-                                    const struct recall_row *use, const Hr__Followed *followed);
 /* What the issuer says of one row of an opened Correct entry. */
 Hr__Answer__Result__Change correction_stated(const struct lookup_leaf *leaf,
                                              const Hr__Item *item);

@@ -9,6 +9,7 @@
 #include "node/bundle/state.h"
 #include "node/engine/parts.h"
 #include "node/lookup/daemon/correction/correction.h"
+#include "node/recall/proof.h"
 #include "store/archive.h"
 
 enum {
@@ -117,6 +118,29 @@ lookup_done(void *ctx, int exit_code)
 
 /* ---- what to look up ---- */
 
+/* The entry with the newest version of a recalled report.  Under a new network key, that is the
+ * one behind the withdrawal. */
+static uint64_t
+newest_version(const struct network *n, struct store_txn *txn, const struct recall_row *heard)
+{
+    struct store_log log;
+    uint64_t at = heard->leaf, by, heard_ms, rest;
+    uint8_t what;
+    const bool copied = store_log_find(txn, text_view(heard->origin), &log) == STATUS_OK;
+    for (int i = 0; i < RECALL_VERSIONS_MAX && recall_known(txn, n->name, heard->origin, at,
+                                                            &by, &what, &heard_ms) == STATUS_OK;
+         i++) {
+        struct view entry;
+        struct hash sealed;
+        bool held;
+        const bool goes_on = copied && store_entry_get(txn, log.id, by, &entry) == STATUS_OK &&
+                             !candidates_sealed(entry, &sealed, &held) &&
+                             recall_rest(txn, log.id, at, by, &rest) == STATUS_OK;
+        at = goes_on ? rest : by;
+    }
+    return at;
+}
+
 enum reach { REACH_NOT, REACH_ASKING, REACH_HERE };
 
 /* How the version that replaced a leaf can be had now. */
@@ -126,12 +150,11 @@ reach_of(struct network *n, struct store_txn *txn, const struct recall_row *hear
     struct origin o;
     struct store_log log;
     struct charter_settings settings;
-    uint64_t by;
     if (origin_parse(text_view(heard->origin), &o) != STATUS_OK) {
         return REACH_NOT;
     }
     charter_settings(n->charter, &settings);
-    (void)engine_newest_recall(n, txn, heard->origin, heard->leaf, &by);
+    const uint64_t by = newest_version(n, txn, heard);
     bool copied =
         store_log_find(txn, text_view(heard->origin), &log) == STATUS_OK && log.size > 0;
     if (copied && log.size <= by) {
@@ -207,11 +230,11 @@ consider(struct correction_fetch *f, struct store_txn *txn, uint64_t now_ms)
     }
     f->stays = f->args != NULL;
     snprintf(f->member, sizeof f->member, "%s", json_text(f->args, "member"));
-    uint64_t by;
-    if (f->args != NULL && engine_newest_recall(n, txn, f->heard.origin, f->heard.leaf, &by)) {
+    if (f->args != NULL) {
         /* The report is opened however many newer ones there are. */
-        json_object_set_new(f->args, "report",
-                            json_sprintf("%s/%" PRIu64, f->heard.origin, by));
+        json_object_set_new(
+            f->args, "report",
+            json_sprintf("%s/%" PRIu64, f->heard.origin, newest_version(n, txn, &f->heard)));
     }
 }
 

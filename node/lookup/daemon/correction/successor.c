@@ -3,7 +3,6 @@
  */
 #include "proto/base.h"
 
-#include "node/logs/kept_batch.h"
 #include "node/lookup/answer/caveat_find.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/rows.h"
@@ -32,11 +31,9 @@ correction_walk_next(const struct lookup_run *run, struct store_txn *txn,
             }
             w->use = recall_row_of(RECALL_USE, "", c->origin, c->leaf);
         }
-        while (recall_next_use_by(txn, run->network->name, run->stated.member, &w->use,
-                                  &w->begun) == STATUS_OK) {
-            if (w->use.exch != UINT64_MAX) {
-                return true;
-            }
+        if (recall_next_use_by(txn, run->network->name, run->stated.member, &w->use,
+                               &w->begun) == STATUS_OK) {
+            return true;
         }
     }
     return false;
@@ -115,7 +112,10 @@ search_version(struct search *s, const struct candidate *c)
     const struct lookup *l = s->run->lookup;
     const struct hr_item *item = policy_set_item(l->place.policy, s->use->item);
     const struct lookup_leaf *leaf = NULL;
-    s->recalled = s->recalled || c->state == CANDIDATE_WITHDRAWN;
+    /* After a new network key, a correction is a withdrawal and an entry under a new token. */
+    const bool changed_token = c->state == CANDIDATE_REPLACED &&
+                               candidates_at(&l->candidates, c->log, c->replaced_by) == NULL;
+    s->recalled = s->recalled || c->state == CANDIDATE_WITHDRAWN || changed_token;
     if (c->state == CANDIDATE_REPLACED || c->state == CANDIDATE_WITHDRAWN) {
         return;
     }
@@ -246,25 +246,6 @@ conclude(const struct search *s, Hr__Followed *f, char value[CORRECTION_VALUE_CH
     }
 }
 
-enum status
-correction_put(const struct network *n, struct store_txn *txn, const struct recall_row *use,
-               const Hr__Followed *followed)
-{
-    uint8_t salt[STORE_SALT_BYTES];
-    struct pb_box box;
-    Hr__Kept *kept;
-    pb_box_init(&box);
-    enum status st =
-        kept_get(txn, n->ledger_key, use->exch_log, use->exch, &box.arena, salt, &kept);
-    if (st == STATUS_OK && kept->erased == 0) {
-        kept->followed = (Hr__Followed *)(uintptr_t)followed;
-        st = kept_drop(txn, n->ledger_key, use->exch_log, use->exch);
-        THEN(st, kept_put(txn, n->ledger_key, use->exch_log, use->exch, salt, kept));
-    }
-    pb_close(&box);
-    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
-}
-
 static enum status
 follow_use(const struct lookup_run *run, struct store_txn *txn, const struct candidate *used,
            const struct recall_row *use, const Hr__Kept *kept)
@@ -301,12 +282,10 @@ correction_follow(struct lookup_run *run, struct store_txn *txn)
     struct correction_walk w = {0};
     enum status st = STATUS_OK;
     while (st == STATUS_OK && correction_walk_next(run, txn, &w)) {
-        uint8_t salt[STORE_SALT_BYTES];
         struct pb_box box;
-        Hr__Kept *kept;
+        const Hr__Kept *kept;
         pb_box_init(&box);
-        st = kept_get(txn, run->network->ledger_key, w.use.exch_log, w.use.exch, &box.arena,
-                      salt, &kept);
+        st = correction_texts(run->network, txn, &w.use, &box.arena, &kept);
         if (st == STATUS_OK && kept->erased == 0) {
             st = follow_use(run, txn, &run->lookup->candidates.at[w.at], &w.use, kept);
         }

@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "node/engine/acting.h"
+#include "node/logs/kept_batch.h"
 #include "node/logs/parties.h"
 #include "node/recall/daemon/correction/state.h"
 #include "node/recall/daemon/recall.h"
@@ -49,16 +50,95 @@ follow_recalls(const struct network *n, struct store_txn *txn, const char *origi
     return at != leaf;
 }
 
+/* The kept texts of an entry, and among them those of one used value. */
+struct use_texts {
+    uint32_t log;
+    uint64_t entry;
+    uint8_t salt[STORE_SALT_BYTES];
+    Hr__Kept *all, *value;
+};
+
+/* Find the texts of a value that was only shown, or add empty ones.  NULL: out of memory. */
+static Hr__Kept *
+shown_texts(Hr__Kept *all, const struct recall_row *use, struct pb_arena *memory)
+{
+    Hr__Older **list = pb_take(memory, (all->n_older + 1) * sizeof(Hr__Older *));
+    Hr__Older *added = pb_new(memory, &hr__older__descriptor);
+    if (list == NULL || added == NULL) {
+        return NULL;
+    }
+    for (size_t i = 0; i < all->n_older; i++) {
+        const Hr__Older *o = list[i] = all->older[i];
+        const bool same_value = o->origin[0] == '\0' || (strcmp(o->origin, use->origin) == 0 &&
+                                                         strcmp(o->item, use->item) == 0);
+        if (o->leaf == use->leaf && same_value) {
+            return o->texts;
+        }
+    }
+    added->leaf = use->leaf;
+    added->origin = (char *)(uintptr_t)use->origin;
+    added->item = (char *)(uintptr_t)use->item;
+    added->texts = pb_new(memory, &hr__kept__descriptor);
+    list[all->n_older++] = added;
+    all->older = list;
+    return added->texts;
+}
+
+static enum status
+read_texts(const struct network *n, struct store_txn *txn, const struct recall_row *use,
+           struct pb_arena *memory, struct use_texts *t)
+{
+    if (!recall_use_texts(use, &t->log, &t->entry)) {
+        return STATUS_NOT_FOUND;
+    }
+    TRY(kept_get(txn, n->ledger_key, t->log, t->entry, memory, t->salt, &t->all));
+    const bool is_listed = use->exch == UINT64_MAX && t->all->erased == 0;
+    t->value = is_listed ? shown_texts(t->all, use, memory) : t->all;
+    return t->value == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+}
+
+enum status
+correction_texts(const struct network *n, struct store_txn *txn, const struct recall_row *use,
+                 struct pb_arena *memory, const Hr__Kept **out)
+{
+    struct use_texts t;
+    TRY(read_texts(n, txn, use, memory, &t));
+    t.value->type = t.all->type;
+    t.value->value = t.all->value;
+    t.value->encounter = t.all->encounter;
+    t.value->person = t.all->person;
+    *out = t.value;
+    return STATUS_OK;
+}
+
+enum status
+correction_put(const struct network *n, struct store_txn *txn, const struct recall_row *use,
+               const Hr__Followed *followed)
+{
+    enum { SHOWN_BYTES_MAX = STORE_SALT_TEXT_BYTES_MAX * 3 / 4 }; /* Decisions need the rest. */
+    struct use_texts t;
+    struct pb_box box;
+    pb_box_init(&box);
+    enum status st = read_texts(n, txn, use, &box.arena, &t);
+    if (st == STATUS_OK && t.all->erased == 0) {
+        t.value->followed = (Hr__Followed *)(uintptr_t)followed;
+        if (t.value == t.all || hr__kept__get_packed_size(t.all) <= SHOWN_BYTES_MAX) {
+            st = kept_drop(txn, n->ledger_key, t.log, t.entry);
+            THEN(st, kept_put(txn, n->ledger_key, t.log, t.entry, t.salt, t.all));
+        }
+    }
+    pb_close(&box);
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 struct correction
 correction_of(const struct network *n, struct store_txn *txn, const struct recall_row *use,
               struct pb_arena *memory)
 {
     static const Hr__Kept nothing = HR__KEPT__INIT;
-    uint8_t salt[STORE_SALT_BYTES];
-    Hr__Kept *kept;
+    const Hr__Kept *kept;
     bool gone;
-    bool has = use->exch != UINT64_MAX && kept_get(txn, n->ledger_key, use->exch_log, use->exch,
-                                                   memory, salt, &kept) == STATUS_OK;
+    bool has = correction_texts(n, txn, use, memory, &kept) == STATUS_OK;
     struct correction c = {.kept = has ? kept : &nothing, .new_value = ""};
     const Hr__Followed *f = c.kept->followed;
     bool recalled = follow_recalls(n, txn, use->origin, use->leaf, &c.by, &gone);

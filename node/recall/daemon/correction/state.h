@@ -74,4 +74,12 @@ enum call_reason correction_refusal(const struct network *n, struct store_txn *t
                                     const struct recall_row *decision,
                                     char value[CORRECTION_VALUE_CHARS]);
 
+/* The kept texts of a used or shown value, with its patient.  STATUS_NOT_FOUND: it has none. */
+MUST_USE enum status correction_texts(const struct network *n, struct store_txn *txn,
+                                      const struct recall_row *use, struct pb_arena *memory,
+                                      const Hr__Kept **out);
+/* Store a finding in these texts. */
+MUST_USE enum status correction_put(const struct network *n, struct store_txn *txn,
+                                    const struct recall_row *use, const Hr__Followed *followed);
+
 #endif
