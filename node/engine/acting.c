@@ -3,6 +3,7 @@
 #include "node/charter/hosts.h"
 #include "node/logs/member.h"
 #include "proto/base.h"
+#include "store/kv.h"
 
 /* The calls whose handlers keep members apart, or tell nothing that belongs to one. */
 static const char *const member_calls[] = {
@@ -99,6 +100,37 @@ acting_next_clinic(const struct network *n, size_t *place)
                               : charter_next_hosted(n->charter, n->engine->institution, place);
 }
 
+enum status
+acting_note_sender(struct store_txn *txn, const char *sender)
+{
+    const struct view none = text_view(""), name = text_view(sender);
+    struct view value;
+    if (name.count == 0 || name.count > STORE_KV_NAME_BYTES_MAX) {
+        return STATUS_OK;
+    }
+    const enum status st = store_kv_get(txn, SPACE_SENDERS, none, name, &value);
+    return st == STATUS_NOT_FOUND ? store_kv_put(txn, SPACE_SENDERS, none, name, none) : st;
+}
+
+/* The reports of a sender that is missing here wait until the operator assigns it. */
+static json_t *
+senders_json(const struct engine *e)
+{
+    enum { SENDERS_MAX = 256 };
+    struct view name = text_view(""), value;
+    struct store_txn *txn;
+    json_t *senders = json_object();
+    if (store_begin_read(e->store, &txn) != STATUS_OK) {
+        return senders;
+    }
+    while (json_object_size(senders) < SENDERS_MAX &&
+           store_kv_next(txn, SPACE_SENDERS, text_view(""), name, &name, &value) == STATUS_OK) {
+        (void)json_object_setn_new(senders, (const char *)name.bytes, name.count, json_true());
+    }
+    store_abort(txn);
+    return senders;
+}
+
 json_t *
 acting_members_json(const struct engine *e)
 {
@@ -115,6 +147,9 @@ acting_members_json(const struct engine *e)
                                                         row->institution, "name", row->name,
                                                         "hosted", true));
         }
+    }
+    if (json_array_size(list) > 1) {
+        (void)json_object_set_new(json_array_get(list, 0), "senders", senders_json(e));
     }
     return list;
 }

@@ -30,6 +30,10 @@ void acting_mark(Hr__ExchEntry *e, const char *member);
  * says that the member has or had a host. */
 MUST_USE json_t *acting_members_json(const struct engine *e);
 
+/* Remember a sender that published while the node hosted no clinic; "" is ignored.  Once the
+ * node hosts one, its own member in that list has these senders as the keys of `senders`. */
+MUST_USE enum status acting_note_sender(struct store_txn *txn, const char *sender);
+
 /* The next clinic that this node hosts or has hosted, or NULL.  Begin with *place = 0. */
 const Hr__MemberRow *acting_next_clinic(const struct network *n, size_t *place);
 

@@ -75,9 +75,10 @@ struct import_old {
 
 /* Valid during the callback only. */
 struct imported {
-    Hr__Report *report; /* institution is that of import/issuer.h */
-    const char *clinic; /* as in struct problem */
-    bool hosted;        /* Its issuer has or had a host, so another node may be in charge. */
+    Hr__Report *report;     /* institution is that of import/issuer.h */
+    const char *clinic;     /* as in struct problem */
+    const char *own_sender; /* who sent it by MLLP to a node without clinics, or NULL */
+    bool hosted; /* Its issuer has or had a host, so another node may be in charge. */
     const char *file;
     uint32_t record;
     struct view raw;          /* the record as it stood in the file */

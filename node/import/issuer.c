@@ -108,8 +108,11 @@ choose(struct import_run *r, const struct profile *source, enum issuer_naming na
         return acting;
     }
     const char *assigned = codemap_field(r->o->map, &r->sender, "member", text_view("*"));
-    if (assigned == NULL && !r->o->live) {
-        return json_array_get(codemap_members(r->o->map), 0);
+    const json_t *host = json_array_get(codemap_members(r->o->map), 0);
+    const bool is_hosts =
+        !r->o->live || json_flag(json_object_get(host, "senders"), r->issuer.sender);
+    if (assigned == NULL && is_hosts) {
+        return host;
     }
     named = meant_member(r, text_view("*"));
     if (named == NULL) {
@@ -130,7 +133,16 @@ issuer_find(struct import_run *r, const struct profile *source, enum issuer_nami
     issuer->doubt[0] = '\0';
     issuer->member = json_array_get(codemap_members(r->o->map), 0);
     r->sender.clinic = NULL;
-    if (issuer_hosts_clinics(r->o)) {
+    issuer->is_sole = !issuer_hosts_clinics(r->o);
+    if (r->o->live) {
+        char names[3][sizeof issuer->sender / 3];
+        for (size_t i = 0; i < 3; i++) {
+            text_show(r->sender.names[i], names[i], sizeof names[i]);
+        }
+        snprintf(issuer->sender, sizeof issuer->sender, "%.79s|%.79s|%.79s", names[0], names[1],
+                 names[2]);
+    }
+    if (!issuer->is_sole) {
         issuer->member = choose(r, source, naming, text_trim(text));
     }
     issuer->clinic = clinic_of(r->o, issuer->member == NULL ? caller_of(r->o) : issuer->member);

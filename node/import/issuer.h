@@ -2,7 +2,8 @@
  *
  * The issuer is the institution that the record names, else the owner of its source, else the
  * member for which the caller acts.  A record waits if these contradict each other, if its
- * institution is unknown, or if it came by MLLP from a sender that belongs to nobody.  Pure. */
+ * institution is unknown, or if it came by MLLP from a sender that belongs to nobody.
+ * A sender that published before the first clinic arrived belongs to the host.  Pure. */
 #ifndef NODE_IMPORT_ISSUER_H
 #define NODE_IMPORT_ISSUER_H
 

@@ -13,6 +13,8 @@
 /* One run over one file. */
 /* Whose the current record is (import/issuer.h). */
 struct issuer {
+    char sender[240];     /* of a message that came by MLLP: MSH-3, MSH-4 and the address */
+    bool is_sole;         /* the node hosts no clinic */
     const json_t *member; /* a row of codemap_members; NULL: they are not known */
     const char *clinic;   /* its code; NULL for the node's own institution */
     char doubt[400];      /* why the record must wait; "": it need not */

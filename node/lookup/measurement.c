@@ -137,54 +137,6 @@ reporting_order(const struct value *a, const struct value *b)
 
 /* ---- what the sender tells apart ---- */
 
-enum vessel {
-    VESSEL_VEIN_OR_UNKNOWN,
-    VESSEL_CAPILLARY,
-    VESSEL_ARTERY,
-    VESSEL_CORD,
-    VESSEL_MARROW
-};
-
-static enum vessel
-vessel_of(const char *specimen)
-{
-    /* The first match counts, so the cord's artery is cord blood, and BLDCO is not BLDC. */
-    static const struct {
-        const char *word;
-        enum vessel vessel;
-    } words[] = {
-        {"骨髓", VESSEL_MARROW},    {"脐", VESSEL_CORD},        {"BLDCO", VESSEL_CORD},
-        {"动脉", VESSEL_ARTERY},    {"BLDA", VESSEL_ARTERY},    {"末梢", VESSEL_CAPILLARY},
-        {"指尖", VESSEL_CAPILLARY}, {"毛细", VESSEL_CAPILLARY}, {"BLDC", VESSEL_CAPILLARY}};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        if (strstr(specimen, words[i].word) != NULL) {
-            return words[i].vessel;
-        }
-    }
-    return VESSEL_VEIN_OR_UNKNOWN;
-}
-
-/* Two programs may have two words for one specimen, so between them only the vessel counts. */
-static bool
-is_other_specimen(const struct result *a, const struct result *b)
-{
-    const char *x = identity_specimen(a), *y = identity_specimen(b);
-    bool one_program =
-        strcmp(a->report->sending_application, b->report->sending_application) == 0;
-    return differ(x, y) && (one_program || vessel_of(x) != vessel_of(y));
-}
-
-/* Return whether two results come from different specimens, body sites or studies. */
-static bool
-is_other_source(const struct result *a, const struct result *b)
-{
-    const Hr__Report *x = a->report, *y = b->report;
-    bool other_site = differ(x->side, y->side) || differ(x->body_site, y->body_site);
-    bool other_study = differ(x->study_uid, y->study_uid) || differ(x->accession, y->accession);
-    return other_site || other_study || identity_other_source(a->item, b->item) ||
-           is_other_specimen(a, b);
-}
-
 /* Return the set of words (enum together_word) in which two values differ. */
 static unsigned
 differences(const struct value *a, const struct value *b)
@@ -325,7 +277,7 @@ static bool
 are_of_one_collection(const struct value *a, const struct value *b)
 {
     return overlap(a->collected, b->collected) && is_comparable(a->row, b->row) &&
-           !is_other_source(&a->row->r, &b->row->r);
+           !identity_other_origin(&a->row->r, &b->row->r);
 }
 
 /* Record what two values of one collection reveal about each other. */

@@ -88,6 +88,15 @@ channels_rows(struct publisher *p, const Hr__Report *report, struct rows *rows)
     return st;
 }
 
+enum status
+channels_join(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
+              struct found *f)
+{
+    struct rows rows = {.at = NULL};
+    TRY(channels_rows(p, m->report, &rows));
+    return standing_join(p, m, id, &rows, f);
+}
+
 /* ---- documents ---- */
 
 static void

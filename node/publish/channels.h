@@ -1,5 +1,5 @@
-/* channels.h: finds a report that came by another program, or in another document, when the
- * patient is not known and the record therefore cannot be opened.
+/* channels.h: finds a report that came by another program, or in another document.  A report
+ * belongs to its institution, whichever channel brought it.
  *
  * The handle of a ledger row includes the sending program, so SPACE_CHANNELS lists the programs
  * that have published.  It also maps the keyed hash of each document's id to its handles. */
@@ -21,6 +21,10 @@ MUST_USE enum status channels_apply(struct publisher *p, const Hr__DocumentRepla
 /* Add the rows that other programs published under the number and day of this report. */
 MUST_USE enum status channels_rows(struct publisher *p, const Hr__Report *report,
                                    struct rows *rows);
+
+/* Add to `f` the same report of this patient, as other programs published it. */
+MUST_USE enum status channels_join(struct publisher *p, const struct publish_message *m,
+                                   const Hr__Identifier *id, struct found *f);
 
 /* Add the rows of the document that this report replaces; none if its sender has used that id
  * for several patients. */

@@ -373,6 +373,80 @@ identity_may_mean(const struct result *said, const struct result *stands)
             (is_sole_number(said) && is_sole_number(stands)));
 }
 
+enum vessel {
+    VESSEL_VEIN_OR_UNKNOWN,
+    VESSEL_CAPILLARY,
+    VESSEL_ARTERY,
+    VESSEL_CORD,
+    VESSEL_MARROW
+};
+
+static enum vessel
+vessel_of(const char *specimen)
+{
+    /* The first match counts, so the cord's artery is cord blood, and BLDCO is not BLDC. */
+    static const struct {
+        const char *word;
+        enum vessel vessel;
+    } words[] = {
+        {"骨髓", VESSEL_MARROW},    {"脐", VESSEL_CORD},        {"BLDCO", VESSEL_CORD},
+        {"动脉", VESSEL_ARTERY},    {"BLDA", VESSEL_ARTERY},    {"末梢", VESSEL_CAPILLARY},
+        {"指尖", VESSEL_CAPILLARY}, {"毛细", VESSEL_CAPILLARY}, {"BLDC", VESSEL_CAPILLARY}};
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+        if (strstr(specimen, words[i].word) != NULL) {
+            return words[i].vessel;
+        }
+    }
+    return VESSEL_VEIN_OR_UNKNOWN;
+}
+
+/* Two programs may have two words for one specimen, so between them only the vessel counts. */
+static bool
+is_other_specimen(const struct result *a, const struct result *b)
+{
+    const char *x = identity_specimen(a), *y = identity_specimen(b);
+    bool one_program =
+        strcmp(a->report->sending_application, b->report->sending_application) == 0;
+    return !same_if_stated(x, y) && (one_program || vessel_of(x) != vessel_of(y));
+}
+
+bool
+identity_other_origin(const struct result *a, const struct result *b)
+{
+    const Hr__Report *x = a->report, *y = b->report;
+    bool other_site =
+        !same_if_stated(x->side, y->side) || !same_if_stated(x->body_site, y->body_site);
+    bool other_study = !same_if_stated(x->study_uid, y->study_uid) ||
+                       !same_if_stated(x->accession, y->accession);
+    return other_site || other_study || identity_other_source(a->item, b->item) ||
+           is_other_specimen(a, b);
+}
+
+bool
+identity_same_across_channels(const struct result *a, const struct result *b)
+{
+    const Hr__Item *i = a->item, *j = b->item;
+    /* Local codes of two programs may be equal by chance, so the item or the name decides. */
+    const bool both_mapped = i->code[0] != '\0' && j->code[0] != '\0';
+    const bool same_test = both_mapped
+                               ? strcmp(i->code, j->code) == 0
+                               : same_if_stated(i->name, j->name) &&
+                                     same_if_stated(identity_specimen(a), identity_specimen(b));
+    return same_test && strcmp(a->report->report_id, b->report->report_id) == 0 &&
+           identity_may_mean(a, b) && identity_same_moment(a, b) &&
+           !identity_other_origin(a, b);
+}
+
+bool
+identity_values_agree(const struct result *a, const struct result *b)
+{
+    const Hr__Item *i = a->item, *j = b->item;
+    const bool same_unit = same_if_stated(i->unit, j->unit) || unit_same(i->unit, j->unit);
+    return same_unit && spelling_same_value(i->value, j->value) &&
+           same_if_stated(a->report->findings, b->report->findings) &&
+           same_if_stated(a->report->impression, b->report->impression);
+}
+
 /* ---- versions ---- */
 
 enum identity_rank

@@ -85,6 +85,16 @@ uint32_t identity_values(const uint8_t key[KEY_BYTES], const Hr__Report *report)
 /* Did both come from one program?  Only then do their names of orders and specimens compare. */
 bool identity_same_program(const Hr__Report *a, const Hr__Report *b);
 
+/* Do two results come from different specimens, body sites or studies? */
+bool identity_other_origin(const struct result *a, const struct result *b);
+
+/* Are both one result, whichever programs sent them?  Number, time of collection and test must
+ * agree.  Only for results of the same patient. */
+bool identity_same_across_channels(const struct result *a, const struct result *b);
+
+/* Do both have the same value?  A unit or text that one of them lacks is no difference. */
+bool identity_values_agree(const struct result *a, const struct result *b);
+
 /* Does it replace a whole WS/T 500 document, the one named in `corrects`? */
 bool identity_is_replacement(const Hr__Report *report);
 

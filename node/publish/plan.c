@@ -172,13 +172,20 @@ ordinal(const Hr__Report *r, size_t at)
 
 /* How alike two results must be. */
 enum likeness {
-    SAME_VALUE, /* and VERY_SAME: a test that was run again has a withdrawn row beside it */
-    VERY_SAME,  /* the same test of one order, observed at the same time */
+    SAME_VALUE,    /* and VERY_SAME: a test that was run again has a withdrawn row beside it */
+    VERY_SAME,     /* the same test of one order, observed at the same time */
+    ECHO,          /* OTHER_CHANNEL, and the values agree */
+    OTHER_CHANNEL, /* the same result, as another program names it */
 };
 
 static bool
 is_like(const struct result *said, const struct result *stands, enum likeness how)
 {
+    if (how >= ECHO) {
+        return !identity_same_program(said->report, stands->report) &&
+               identity_same_across_channels(said, stands) &&
+               (how != ECHO || identity_values_agree(said, stands));
+    }
     return identity_same_result(said, stands, true) &&
            (how != SAME_VALUE || strcmp(said->item->value, stands->item->value) == 0);
 }
@@ -303,7 +310,7 @@ doubt_other_times(struct planner *p, const struct result *said)
 static void
 match_all(struct planner *p)
 {
-    for (int how = SAME_VALUE; how <= VERY_SAME; how++) {
+    for (int how = SAME_VALUE; how <= OTHER_CHANNEL; how++) {
         for (size_t i = 0; i < p->report->n_items; i++) {
             bool found = match(p, i, (enum likeness)how);
             p->is_new[i] = !found && (how == SAME_VALUE || p->is_new[i]);
@@ -392,9 +399,64 @@ removes_files(const struct planner *p, const Hr__Report *stands)
            stands->n_attachments > 0 && identity_same_program(p->report, stands);
 }
 
+static bool
+states_other(const char *said, const char *stands)
+{
+    return said[0] != '\0' && strcmp(said, stands) != 0;
+}
+
+/* Does another program only repeat this result?  Each channel omits other details, and spells
+ * intervals and flags in its own way. */
+static bool
+is_echo(const struct planner *p, const struct result *said, const struct row *x)
+{
+    const Hr__Item *a = said->item, *b = x->r.item;
+    const bool is_revision = p->version.first_s > x->leaf->version.last_s + 59 ||
+                             identity_rank(said) == RANK_CORRECTED;
+    const bool other_rating =
+        states_other(a->reference, b->reference) ||
+        (a->n_flags > 0 && (b->n_flags == 0 || strcmp(a->flags[0], b->flags[0]) != 0));
+    const bool other_context =
+        other_rating || states_other(said->report->note, x->r.report->note);
+    const bool adds = states_other(a->note, b->note) ||
+                      states_other(a->specimen_state, b->specimen_state) ||
+                      states_other(said->report->findings, x->r.report->findings) ||
+                      states_other(said->report->impression, x->r.report->impression) ||
+                      (a->critical && !b->critical);
+    return is_like(said, &x->r, ECHO) && !adds && !(is_revision && other_context);
+}
+
+static enum fate
+judge_echo(const struct planner *p, const struct result *said, const struct row *x)
+{
+    const bool restricts =
+        (p->in->held && !x->leaf->at->held) || (said->report->held && !x->r.report->held);
+    const bool settles =
+        x->r.item->doubtful && !said->item->doubtful && settles_doubts(p, x->leaf);
+    const bool verifies =
+        identity_rank(&x->r) == RANK_PRELIMINARY && identity_rank(said) > RANK_PRELIMINARY;
+    const bool completes = states_other(said->item->code, x->r.item->code) ||
+                           (said->report->n_attachments > 0 && x->r.report->n_attachments == 0);
+    return restricts || settles || verifies || completes ? NEWS : SAME;
+}
+
+/* Is the message's version of a result older or newer than the one that stands? */
+static enum version_order
+compare_versions(const struct planner *p, const struct result *said, const struct row *x)
+{
+    enum identity_rank stands = identity_rank(&x->r);
+    /* Most databases have no status for a correction, so that of a message does not outrank
+     * them. */
+    if (p->in->message->polled && !p->in->seen_before && stands == RANK_CORRECTED &&
+        !identity_same_program(p->report, x->r.report)) {
+        stands = RANK_FINAL;
+    }
+    return identity_compare(&p->version, identity_rank(said), &x->leaf->version, stands);
+}
+
 /* What happens to a result that stands because of result `i` of the message. */
 static enum fate
-judge(struct planner *p, size_t i, const struct row *x, bool *older, bool *contradicts)
+judge(struct planner *p, size_t i, struct row *x, bool *older, bool *contradicts)
 {
     const struct result said = said_by(p, i);
     if (plan_reason(p->in->message, said.item) != 0) {
@@ -403,14 +465,16 @@ judge(struct planner *p, size_t i, const struct row *x, bool *older, bool *contr
         return reaches ? GONE : LEFT;
     }
     const Hr__Report whole = part_with_texts(p->arena, said.report, x->r.report);
-    enum version_order order = identity_compare(&p->version, identity_rank(&said),
-                                                &x->leaf->version, identity_rank(&x->r));
+    enum version_order order = compare_versions(p, &said, x);
     if (order == VERSION_NEWER && identity_rank(&said) == RANK_PRELIMINARY &&
         identity_rank(&x->r) != RANK_PRELIMINARY) {
         return GONE; /* it is not verified any more */
     }
     if (says_nothing(&said) && !says_nothing(&x->r)) {
         return LEFT;
+    }
+    if (is_echo(p, &said, x)) {
+        return judge_echo(p, &said, x);
     }
     bool new_context = order == VERSION_NEWER && corrects_context(p->arena, &said, &x->r);
     const bool same_value =
@@ -437,12 +501,17 @@ judge(struct planner *p, size_t i, const struct row *x, bool *older, bool *contr
     }
     if (order == VERSION_OLDER || (order == VERSION_UNKNOWN && p->in->seen_before)) {
         *older = true;
+        /* A database holds another value now.  It may lag, or may not date its changes. */
+        x->doubted = p->in->message->polled && !x->r.item->doubtful &&
+                     !identity_same_program(p->report, x->r.report) &&
+                     !identity_values_agree(&said, &x->r);
         return LEFT;
     }
     /* Without times the later arrival wins.  A message that waited is not later than what was
      * published meanwhile. */
     const uint64_t waited_from = p->in->message->waited_from;
-    if (order == VERSION_UNKNOWN && waited_from != 0 && x->leaf->at->leaf >= waited_from - 1) {
+    if (order == VERSION_UNKNOWN && waited_from != 0 && x->leaf->at->leaf >= waited_from - 1 &&
+        !x->r.item->being_corrected) {
         order = VERSION_SAME;
     }
     *contradicts = *contradicts || order == VERSION_SAME;
@@ -466,8 +535,9 @@ decide(struct planner *p, size_t i)
     for (size_t k = 0; k < p->meant; k++) {
         struct row *x = &p->rows[k];
         if (x->said_by == i && x->fate == CHANGED) {
-            p->doubted[i] =
-                p->doubted[i] || (x->r.item->doubtful && !settles_doubts(p, x->leaf));
+            const bool is_awaited = x->r.item->being_corrected && p->in->message->sent_s == 0;
+            p->doubted[i] = p->doubted[i] ||
+                            (x->r.item->doubtful && !is_awaited && !settles_doubts(p, x->leaf));
             x->fate = older || same || changed ? OVERTAKEN : CHANGED;
             changed = true;
         } else if (x->said_by == i && older && (x->fate == SAME || x->fate == NEWS)) {
@@ -509,7 +579,9 @@ is_taken_back(struct planner *p, const struct row *x)
     if (is_left_out(p, x)) {
         return true;
     }
-    if (plan_is_whole(m) && identity_same_order(&all, &x->r)) {
+    /* Of another channel's report, a database withdraws only the results that it lists. */
+    const bool only_listed = m->polled && x->leaf->at->foreign;
+    if (plan_is_whole(m) && !only_listed && identity_same_order(&all, &x->r)) {
         p->out->found = true;
         return identity_withdraws(&p->version, &x->leaf->version);
     }
@@ -625,7 +697,7 @@ static bool
 has_grown(const struct planner *p, const struct leaf_plan *leaf)
 {
     const struct result all = {p->report, NULL};
-    bool grown = p->new_count > 0 && leaf->at->held == p->in->held;
+    bool grown = p->new_count > 0 && !leaf->at->foreign && leaf->at->held == p->in->held;
     for (size_t k = 0; grown && k < p->meant; k++) {
         const struct row *x = &p->rows[k];
         grown = (x->fate >= SAME && x->fate <= CHANGED) ||

@@ -30,6 +30,13 @@
 #include "proto/report.h"
 #include "proto/status.h"
 
+/* A message that waits is not published.  It marks what it would change (pending.h). */
+enum pending {
+    PENDING_NOT,
+    PENDING_VALUES, /* It changes a report only if a value differs. */
+    PENDING_MEANING /* It has a code or column that may void a report with the same values. */
+};
+
 /* A report, and what else its message states about it. */
 struct publish_message {
     const Hr__Report *report;
@@ -38,6 +45,8 @@ struct publish_message {
     /* Its results are not verified, or not any more: nothing of it is published, and what was
      * published before is withdrawn. */
     bool unsays;
+    enum pending pending;
+    bool retried;   /* a pending message is read again from the quarantine */
     bool polled;    /* a database holds this now, so it is no old message that is sent again */
     int64_t sent_s; /* when the message was made; 0 = not stated */
     /* The hospital's own numbers of the patient (numbers.h). */
@@ -58,6 +67,7 @@ struct standing {
     int64_t sent_s;    /* when its message was made */
     int64_t doubted_s; /* when that was made which made results of it doubtful; 0: not known */
     bool held;
+    bool foreign; /* another channel brought this report first (channels.h) */
 };
 
 /* Why does the message withdraw this result?  0: it does not. */

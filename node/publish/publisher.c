@@ -7,11 +7,13 @@
 #include "node/publish/channels.h"
 
 #include "node/publish/admit.h"
+#include "node/publish/claims.h"
 #include "node/publish/journal/withdrawals.h"
 #include "node/publish/legacy_rows.h"
 #include "node/publish/local_patients.h"
 #include "node/publish/moved.h"
 #include "node/publish/numbers.h"
+#include "node/publish/pending.h"
 #include "node/publish/returned.h"
 #include "node/publish/uncoded.h"
 #include "node/publish/whose.h"
@@ -210,6 +212,8 @@ add_under(struct adding *a, size_t at)
         st =
             taken_back_find(p, a->m->report, id, p->by_number, &withdrawals, &withdrawal_count);
     }
+    THEN(st, channels_join(p, a->m, id, f));
+    THEN(st, claims_note(p, a->m, id, f));
     if (st == STATUS_OK) {
         struct plan_input in = {.message = a->m,
                                 .identity_key = publish_identity_key(p->context),
@@ -470,6 +474,23 @@ add_admitted(struct adding *a, struct publish_result *result)
     return st;
 }
 
+static enum status
+add_pending(struct adding *a)
+{
+    a->p->explained = true; /* The entries keep their results, and so what is noted of them. */
+    for (size_t i = 0; i < a->named.count; i++) {
+        TRY(pending_mark(a->p, a->m, a->named.ids[i]));
+    }
+    return queue_steps(a);
+}
+
+static bool
+is_fatal(enum status st)
+{
+    return st != STATUS_OK && st != STATUS_TOO_BIG && st != STATUS_MALFORMED &&
+           st != STATUS_NO_MEMORY;
+}
+
 enum status
 publisher_add(struct publisher *p, const struct publish_message *message,
               struct publish_result *result, bool *fatal)
@@ -485,18 +506,26 @@ publisher_add(struct publisher *p, const struct publish_message *message,
     take_numbers(p, message);
     const size_t own_count = p->number_count;
     enum status st = find_patient(&a, &doubt);
+    if (message->pending != PENDING_NOT) {
+        THEN(st, add_pending(&a));
+        *fatal = is_fatal(st);
+        return st;
+    }
     st = st == STATUS_OK ? admit(p, message, &a.named, p->by_number, &a.admission) : st;
     if (st == STATUS_OK && !doubt) {
         st = admit_bars(a.admission) ? STATUS_OK : note_patient(&a, own_count);
         st = st == STATUS_OK ? add_admitted(&a, result) : st;
+    }
+    const bool waits = doubt || result->outcome == PUBLISH_NEEDS_CODES;
+    if (st == STATUS_OK && waits) {
+        st = add_pending(&a);
     }
     if (st == STATUS_OK && admit_bars(a.admission) && p->step_count == 0) {
         *result = (struct publish_result){
             .outcome = a.admission == ADMIT_ERASED ? PUBLISH_ERASED : PUBLISH_TOO_OLD,
             .unheard = corrects(message)};
     }
-    *fatal = st != STATUS_OK && st != STATUS_TOO_BIG && st != STATUS_MALFORMED &&
-             st != STATUS_NO_MEMORY;
+    *fatal = is_fatal(st);
     return st;
 }
 

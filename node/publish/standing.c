@@ -399,7 +399,8 @@ search_all(struct publisher *p, const struct publish_message *m, const Hr__Ident
     struct found other_time = {.at = NULL}, beside = {.at = NULL};
     struct candidates list;
     bool withdraws = plan_withdraws(m);
-    enum status st = standing_candidates(p, m->report, m->sent_s, id, &list);
+    const int64_t about_s = m->pending == PENDING_NOT ? m->sent_s : p->context->now_s;
+    enum status st = standing_candidates(p, m->report, about_s, id, &list);
     for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
         const Hr__Report *report = NULL;
         struct ledger_row row;
@@ -436,6 +437,75 @@ search_all(struct publisher *p, const struct publish_message *m, const Hr__Ident
     return st;
 }
 
+/* ---- from other channels ---- */
+
+static bool
+shares_result(const Hr__Report *a, const Hr__Report *b)
+{
+    for (size_t i = 0; i < a->n_items; i++) {
+        for (size_t j = 0; j < b->n_items; j++) {
+            if (identity_same_across_channels(&(struct result){a, a->items[i]},
+                                              &(struct result){b, b->items[j]})) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static enum status
+join_row(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
+         const struct ledger_row *row, struct found *f)
+{
+    const Hr__Report *report;
+    const size_t at = f->count, end = f->count + f->beside;
+    for (size_t i = 0; i < end; i++) {
+        if (f->at[i].leaf == row->leaf) {
+            f->at[i].foreign = true;
+            return STATUS_OK;
+        }
+    }
+    const enum status st = standing_open(p, row, id, &report);
+    if (st != STATUS_OK || !shares_result(m->report, report)) {
+        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    }
+    /* The new one changes places with the first of those that only stand beside. */
+    f->count = end;
+    TRY(push_standing(p, f, row, report));
+    const struct standing joined = f->at[end];
+    f->at[end] = f->at[at];
+    f->rows[end] = f->rows[at];
+    f->at[at] = joined;
+    f->rows[at] = *row;
+    f->at[at].foreign = true;
+    f->count = at + 1;
+    return STATUS_OK;
+}
+
+enum status
+standing_join(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
+              const struct rows *rows, struct found *f)
+{
+    uint8_t person[HANDLE_BYTES];
+    if (rows->count == 0) {
+        return STATUS_OK;
+    }
+    identity_person(publish_identity_key(p->context), id, person);
+    const uint32_t values = identity_values(publish_identity_key(p->context), m->report);
+    for (const struct ledger_row *row = rows->at; row < rows->at + rows->count; row++) {
+        if (memcmp(row->person, person, sizeof person) != 0) {
+            continue;
+        }
+        if (ledger_is_live(row)) {
+            TRY(join_row(p, m, id, row, f));
+        } else if (values != 0 && row->values == values) {
+            f->seen_before = true;
+            TRY(is_repeated(p, m, row, true, &f->repeated));
+        }
+    }
+    return STATUS_OK;
+}
+
 void
 standing_handle(const struct publisher *p, const Hr__Report *report, uint8_t out[HANDLE_BYTES])
 {
@@ -449,6 +519,8 @@ enum status
 standing_find(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
               struct found *out)
 {
+    uint16_t day;
+    const bool is_undated = m->pending != PENDING_NOT && !publish_day(m->report, &day);
     bool any = false;
     *out = (struct found){.at = NULL};
     standing_handle(p, m->report, out->handle);
@@ -457,7 +529,8 @@ standing_find(struct publisher *p, const struct publish_message *m, const Hr__Id
     for (size_t i = 0; !any && i < out->count; i++) {
         any = speaks_of(m, out->at[i].report, true);
     }
-    if (st == STATUS_OK && (plan_withdraws(m) || (!any && standing_is_marked(m)))) {
+    if (st == STATUS_OK &&
+        (plan_withdraws(m) || (!any && (is_undated || standing_is_marked(m))))) {
         out->other_time = !any;
         st = search_all(p, m, id, out);
     }

@@ -33,6 +33,12 @@ struct found {
 MUST_USE enum status standing_find(struct publisher *p, const struct publish_message *m,
                                    const Hr__Identifier *id, struct found *out);
 
+/* Add the reports that other channels published under the message's number (`rows`), if the
+ * patient, the time of collection and a test agree. */
+MUST_USE enum status standing_join(struct publisher *p, const struct publish_message *m,
+                                   const Hr__Identifier *id, const struct rows *rows,
+                                   struct found *f);
+
 /* Does the message say that it corrects, replaces or withdraws something? */
 bool standing_is_marked(const struct publish_message *m);
 

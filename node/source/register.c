@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "node/import/profile.h"
+#include "node/publish/claims.h"
 #include "node/publish/numbers.h"
 #include "node/publish/steps.h"
 #include "proto/bigend.h"
@@ -285,6 +286,8 @@ withdraw_entries(struct source_register *r, const uint8_t *key, bool vanished)
     p->said_s = r->now_s;
     TRY(publisher_flush(p));
     TRY(standing_rows(p, key, &rows));
+    const size_t unclaimed = rows.count;
+    TRY(claims_rows(p, key, &rows));
     for (size_t i = 0; i < rows.count; i++) {
         bool own = false, others = false;
         uint64_t leaf = NO_LEAF;
@@ -297,15 +300,17 @@ withdraw_entries(struct source_register *r, const uint8_t *key, bool vanished)
         if (!others || (own && !vanished)) {
             TRY(current_version(p, rows.at[i].leaf, &leaf));
         }
-        if (leaf != NO_LEAF) {
-            p->step_count = 0;
-            TRY(steps_withdraw(p, leaf,
-                               vanished ? why_vanished(&rows, &rows.at[i]) : REASON_IN_ERROR));
-            TRY(steps_queue(p, &rows));
-            TRY(publisher_flush(p));
+        const uint32_t reason = vanished ? why_vanished(&rows, &rows.at[i]) : REASON_IN_ERROR;
+        p->step_count = 0;
+        if (leaf != NO_LEAF && i < unclaimed) {
+            TRY(steps_withdraw(p, leaf, reason));
+        } else if (leaf == rows.at[i].leaf) {
+            TRY(claims_withdraw(p, key, &rows.at[i], reason));
         }
+        TRY(steps_queue(p, &rows));
+        TRY(publisher_flush(p));
     }
-    return STATUS_OK;
+    return claims_rows(p, key, &rows); /* This deletes the claims that are used up. */
 }
 
 /* The entries of a sibling whose patient was merged have no owner, and were withdrawn too. */
@@ -356,6 +361,7 @@ forget_content(struct source_register *r, const uint8_t *key)
     publisher_forget(r->publisher);
     TRY(publisher_flush(r->publisher));
     TRY(standing_rows(r->publisher, key, &rows));
+    TRY(claims_rows(r->publisher, key, &rows));
     for (size_t i = 0; i < rows.count; i++) {
         uint64_t leaf;
         TRY(current_version(r->publisher, rows.at[i].leaf, &leaf));
@@ -438,7 +444,13 @@ register_compare(struct source_register *r, struct sighting next, bool retry,
     const bool lost_rows = next.shape.count > 0 && next.shape.count < old.shape.count;
     if (lost_rows && next.last < r->hold_below) {
         out->held = 1;
-        return STATUS_OK;
+        old.digest =
+            0; /* If the old version returns, it must end the mark "being corrected". */
+        return put_sighting(r, key, &old);
+    }
+    if (fate_keeps_published(next.counted.fate)) {
+        next.shape = old.shape;
+        next.reported_s = old.reported_s;
     }
     const bool is_news = old.last != next.last;
     r->has_news = r->has_news || is_news;

@@ -53,6 +53,12 @@ enum report_fate {
     FATE_COUNT
 };
 enum report_fate fate_of_outcome(enum record_outcome outcome);
+/* Does an earlier version of such a report stay published, marked as being corrected? */
+static inline bool
+fate_keeps_published(enum report_fate fate)
+{
+    return fate == FATE_UNCONFIRMED || fate == FATE_EARLY || fate == FATE_FAULTY;
+}
 
 /* What one report adds to the counts. */
 struct counted {

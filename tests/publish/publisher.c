@@ -76,7 +76,7 @@ a_message_finds_what_the_one_before_published(void **state)
 }
 
 static void
-the_same_number_of_another_sender_or_order_is_another_report(void **state)
+another_order_makes_another_report_and_another_sender_does_not(void **state)
 {
     struct world *w = *state;
     struct world_report r;
@@ -84,6 +84,7 @@ the_same_number_of_another_sender_or_order_is_another_report(void **state)
     OK(world_publish(w, 0, &r, 0));
     r.report.sending_application = text_of("LIS2");
     OK(world_publish(w, 0, &r, 0));
+    assert_int_equal(w->result.outcome, PUBLISH_REPEAT);
     r.report.service = text_of("动脉血气"); /* the first order did not say what it was */
     r.report.service_code = text_of("BG");
     OK(world_publish(w, 0, &r, 0));
@@ -93,7 +94,7 @@ the_same_number_of_another_sender_or_order_is_another_report(void **state)
     OK(world_publish(w, 0, &r, 0));
     r.report.service_code = text_of("BG");
     OK(world_publish(w, 0, &r, 0));
-    assert_int_equal(world_size(w, 0), 4);
+    assert_int_equal(world_size(w, 0), 3);
     assert_true(is_live(w, 0));
 }
 
@@ -318,7 +319,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_message_finds_what_the_one_before_published),
-        TEST(the_same_number_of_another_sender_or_order_is_another_report),
+        TEST(another_order_makes_another_report_and_another_sender_does_not),
         TEST(two_sendings_of_one_report_in_one_batch_are_seen),
         TEST(a_bad_report_in_a_batch_leaves_the_others),
         TEST(what_was_flushed_and_not_committed_is_not_there),

@@ -178,6 +178,74 @@ an_erased_report_is_forgotten_and_one_that_stands_can_still_vanish(void **state)
     sender_expect(s, A, "");
 }
 
+/* The same report as another program sends it, with its own codes and order. */
+#define MESSAGE(sent, reported, status)                                                        \
+    "MSH|^~\\&|HL7|H0|||202701" sent "||ORU^R01|1|P|2.5.1\r" PID(A)                            \
+        OBR("7", "E4", "050800", reported, status)
+#define CODED(code, name, value, status)                                                       \
+    "OBX|1|NM|" code "^" name "||" value "|mmol/L|1-200||||" status "\r"
+#define BOTH                                                                                   \
+    MESSAGE("051000", "051000", "F") CODED("01", "K", "4.10", "F") CODED("02", "Na", "140", "F")
+
+static void
+a_database_corrects_and_withdraws_only_its_part_of_an_earlier_message(void **state)
+{
+    struct sender *s = *state;
+    sender_send(s, BOTH);
+    holds(s, FINAL(A) K("4.1"));
+    assert_int_equal(world_size(&s->w, 0), 1);
+    holds(s, FINAL(A) K("6.9"));
+    sender_send(s, BOTH);
+    sender_expect(s, A, "K=6.9 Na=140");
+    holds(s, NULL);
+    sender_expect(s, A, "Na=140");
+    sender_send(s, BOTH);
+    sender_expect(s, A, "Na=140");
+}
+
+static void
+a_vanished_report_splits_the_message_that_it_repeated(void **state)
+{
+    sender_send(*state, BOTH);
+    holds(*state, FINAL(A) K("4.1"));
+    holds(*state, NULL);
+    sender_expect(*state, A, "Na=140");
+}
+
+static void
+a_later_message_adds_results_that_the_database_cannot_withdraw(void **state)
+{
+    holds(*state, FINAL(A) K("4.1"));
+    sender_send(*state, MESSAGE("051100", "051100", "F") CODED("01", "K", "4.3", "F")
+                            CODED("02", "Na", "140", "F"));
+    sender_expect(*state, A, "K=4.3 Na=140");
+    holds(*state, NULL);
+    sender_expect(*state, A, "Na=140");
+}
+
+static void
+a_database_that_lags_behind_a_correction_makes_it_doubtful_until_it_agrees(void **state)
+{
+    sender_send(*state, BOTH MESSAGE("051100", "051000", "C") CODED("01", "K", "6.9", "C"));
+    holds(*state, FINAL(A) K("4.1") NA);
+    sender_expect(*state, A, "K=6.9? Na=140");
+    holds(*state, FINAL(A) K("6.9") NA);
+    sender_expect(*state, A, "K=6.9 Na=140");
+}
+
+static void
+another_time_test_or_patient_under_the_same_number_is_another_report(void **state)
+{
+    sender_send(*state, BOTH);
+    holds(*state, MSH_UNDATED PID(A) OBR("7", "CHEM", "050900", "051000", "F") K("5.0"));
+    sender_expect(*state, A, "K=4.10 K=5.0 Na=140");
+    holds(*state, FINAL(A) CODED("01", "Cl", "99", "F"));
+    holds(*state, NULL);
+    holds(*state, FINAL(B) K("3.9"));
+    holds(*state, NULL);
+    sender_expect(*state, A, "K=4.10 Na=140");
+}
+
 static void
 a_notice_is_shown_in_the_language_of_its_reader(void **state)
 {
@@ -222,6 +290,11 @@ main(void)
         TEST(a_vanished_report_spares_another_patient_with_its_number_and_can_return),
         TEST(a_voided_report_casts_no_doubt_on_another_and_can_return),
         TEST(an_erased_report_is_forgotten_and_one_that_stands_can_still_vanish),
+        TEST(a_database_corrects_and_withdraws_only_its_part_of_an_earlier_message),
+        TEST(a_vanished_report_splits_the_message_that_it_repeated),
+        TEST(a_later_message_adds_results_that_the_database_cannot_withdraw),
+        TEST(a_database_that_lags_behind_a_correction_makes_it_doubtful_until_it_agrees),
+        TEST(another_time_test_or_patient_under_the_same_number_is_another_report),
         cmocka_unit_test(a_notice_is_shown_in_the_language_of_its_reader),
         cmocka_unit_test(a_mass_disappearance_and_a_lasting_notice_need_a_person)};
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -31,8 +31,9 @@ struct waiting_report {
     size_t count;
     char *source; /* file:record */
     char *report_id;
-    char *json; /* with --json: the report as --dry-run prints it */
-    bool never; /* true: not to be published; `why` has the reason */
+    char *json;   /* with --json: the report as --dry-run prints it */
+    bool pending; /* It only marks a published report, and has no outcome. */
+    bool never;   /* true: not to be published; `why` has the reason */
     char *why;
     /* of a merge of patients, or of a result of nobody known: the message, which is kept if a
      * person has to carry it out, or until it is known whose the result is */
@@ -354,6 +355,9 @@ read_answer(struct importer *im)
     size_t next = 0;
     for (size_t i = 0; i < im->count; i++) {
         struct waiting_report *w = &im->waiting[i];
+        if (w->pending) {
+            continue;
+        }
         if (w->never) {
             w->undecided = w->open_case;
             tally_outcome(&im->tally, w->tallied, FATE_FAULTY);
@@ -444,7 +448,9 @@ importer_flush(struct importer *im)
         json_decref(args);
         size_t known = ok ? read_answer(im) : 0;
         ok = known == im->count;
-        im->counts.failed += (uint32_t)(im->count - known);
+        for (size_t i = known; i < im->count; i++) {
+            im->counts.failed += !im->waiting[i].pending;
+        }
         ok = ok && (im->atomic || keep_undecided(im));
         im->lost = im->lost || !ok;
         fflush(im->cli->out);
@@ -531,6 +537,9 @@ beside(const struct importer *im, const struct imported *n)
         json_decref(o);
         return NULL;
     }
+    if (n->own_sender != NULL) {
+        json_set_text(o, "own_sender", n->own_sender);
+    }
     if (o != NULL && n->action == IMPORT_PATIENT) {
         (void)json_object_set_new(o, "patient", json_true());
     }
@@ -607,6 +616,67 @@ fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *re
            (w->never || json_array_append_new(im->reports, beside(im, n)) == 0);
 }
 
+/* A report with only those identifiers that are valid in every hospital. */
+struct public_report {
+    Hr__Report report;
+    Hr__Patient patient;
+    Hr__Identifier *usable[REPORT_IDENTIFIERS_MAX];
+};
+
+static void
+keep_usable(const struct imported *n, struct public_report *out)
+{
+    out->report = *n->report;
+    out->report.patient = &out->patient;
+    out->patient = *n->report->patient;
+    out->patient.n_identifiers = 0;
+    out->patient.identifiers = out->usable;
+    for (size_t i = 0; i < n->report->patient->n_identifiers; i++) {
+        if (n->usable[i]) {
+            out->usable[out->patient.n_identifiers++] = n->report->patient->identifiers[i];
+        }
+    }
+}
+
+static bool
+is_full(const struct importer *im)
+{
+    return im->atomic ? im->count == ATOMIC_REPORTS
+                      : im->count == PART_REPORTS || im->bytes > PART_BYTES;
+}
+
+enum status
+importer_pending(struct importer *im, const struct imported *n, bool is_unclear)
+{
+    static char none[] = "";
+    if (n == NULL || im->atomic || n->report->report_id[0] == '\0') {
+        return STATUS_OK;
+    }
+    if (is_full(im) && !importer_flush(im)) {
+        return STATUS_UNAVAILABLE;
+    }
+    struct public_report public;
+    Hr__Report *report = &public.report;
+    keep_usable(n, &public);
+    if (hr__report__get_packed_size(report) > REPORT_BYTES_MAX) {
+        report->n_items = 0; /* Its number and patient then stand for all its results. */
+        report->findings = report->impression = report->note = none;
+    }
+    struct waiting_report w = {.pending = true, .count = hr__report__get_packed_size(report)};
+    json_auto_t *meta =
+        json_pack("{s:i,s:b,s:I,s:o}", "pending", is_unclear ? PENDING_MEANING : PENDING_VALUES,
+                  "retried", im->retried != NULL, "sent", (json_int_t)n->sent_s, "numbers",
+                  own_numbers(n->report->patient, n->usable, NULL));
+    w.bytes = malloc(w.count + 1);
+    if (w.bytes == NULL || json_array_append(im->reports, meta) != 0) {
+        free(w.bytes);
+        return STATUS_NO_MEMORY;
+    }
+    im->bytes += hr__report__pack(report, w.bytes);
+    im->waiting[im->count++] = w;
+    return STATUS_OK;
+}
+
 enum status
 importer_report(struct importer *im, const struct imported *n)
 {
@@ -616,38 +686,31 @@ importer_report(struct importer *im, const struct imported *n)
                         "stored: split the file");
         im->spoiled = true;
     }
-    if (im->atomic ? im->count == ATOMIC_REPORTS
-                   : im->count == PART_REPORTS || im->bytes > PART_BYTES) {
+    if (is_full(im)) {
         if (!importer_flush(im)) {
             return STATUS_UNAVAILABLE;
         }
     }
-    /* A report is published only under identifiers that are valid in every hospital, so the
-     * others are left out. */
-    Hr__Report report = *n->report;
-    Hr__Patient patient = *n->report->patient;
-    Hr__Identifier *usable[REPORT_IDENTIFIERS_MAX];
-    patient.n_identifiers = 0;
-    patient.identifiers = usable;
-    report.patient = &patient;
-    for (size_t i = 0; i < n->report->patient->n_identifiers; i++) {
-        if (n->usable[i]) {
-            usable[patient.n_identifiers++] = n->report->patient->identifiers[i];
-        }
-    }
+    struct public_report public;
+    keep_usable(n, &public);
     struct waiting_report w = {.count = 0};
-    if (!fill_waiting(im, n, &report, &w)) {
+    if (!fill_waiting(im, n, &public.report, &w)) {
         waiting_free(&w);
         return STATUS_NO_MEMORY;
     }
     if (!w.never) {
-        hr__report__pack(&report, w.bytes);
+        hr__report__pack(&public.report, w.bytes);
         w.count += pack_files(n, w.bytes + w.count);
         im->bytes += w.count;
     }
     im->bytes += (w.json == NULL ? 0 : strlen(w.json)) + w.raw_count;
     w.tallied = tally_report(&im->tally, im->sender, n);
     im->waiting[im->count++] = w;
+    if (w.never && (n->waits || n->lacking)) {
+        const bool is_unclear =
+            n->withdraw_reason != 0 || strcmp(n->report->status, "unknown") == 0;
+        return importer_pending(im, n, is_unclear);
+    }
     return STATUS_OK;
 }
 
@@ -684,6 +747,7 @@ put_away(struct importer *im, const char *file, const struct kept *as,
 enum status
 importer_problem(struct importer *im, const struct problem *p)
 {
+    TRY(importer_pending(im, p->legible, p->waits_for == IMPORT_WAIT_ROW));
     tally_problem(&im->tally, im->sender, p);
     im->spoiled = im->spoiled || (im->atomic && p->kind != PROBLEM_WARNING);
     if (im->atomic || p->kind != PROBLEM_REFUSED || p->raw.count == 0 ||

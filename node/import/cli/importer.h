@@ -61,6 +61,12 @@ MUST_USE bool importer_update_sensitive(struct importer *im, struct codemap *m, 
 /* Add a report, or an unreadable record for the quarantine.  When a part is full, it is
  * sent. */
 MUST_USE enum status importer_report(struct importer *im, const struct imported *n);
+
+/* Mark the published version of a report that waits as being corrected (publish/pending.h).
+ * With `is_unclear`, equal values do not prevent that.  `n` may be NULL.  importer_report and
+ * importer_problem do this by themselves. */
+MUST_USE enum status importer_pending(struct importer *im, const struct imported *n,
+                                      bool is_unclear);
 MUST_USE enum status importer_problem(struct importer *im, const struct problem *p);
 
 /* Keep the record of a report that waits (import.h), or that somebody has to mend. */

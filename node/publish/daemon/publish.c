@@ -2,6 +2,7 @@
  *
  * Call "publish": a blob for each report (hr.Report, packed), args
  * {network?, reports: [{withdraw, whole, unsays?, sent, numbers?, uncoded?, again?}]}.
+ * A report with `pending` (and `retried`) waits at the caller, and gets no answer (pending.h).
  * A report's `institution` may name a hosted clinic.
  * `numbers` are the hospital's own numbers of the patient.  A merge of patients is a report
  * that has only a patient, to whom the results belong now, and `merge`: {numbers, identifiers:
@@ -36,6 +37,7 @@ enum { REPORT_ARENA_BYTES = 4 * 1024 * 1024, NUMBERS_SAID_MAX = 16 };
 struct said_of {
     enum status status;
     struct publish_result result;
+    bool pending;
     bool noted;  /* it said whose a number is */
     bool merged; /* it was a merge: */
     enum merge_outcome merge;
@@ -225,6 +227,8 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
         .unsays = json_flag(meta, "unsays"),
         .polled = json_flag(run->call.args, "polled"),
         .sent_s = json_number(meta, "sent"),
+        .pending = (enum pending)json_number(meta, "pending"),
+        .retried = json_flag(meta, "retried"),
         .numbers = numbers,
         .number_count = read_texts(json_object_get(meta, "numbers"), numbers),
         .uncoded = json_flag(meta, "uncoded"),
@@ -245,7 +249,7 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
         /* Marks are derived from the rules, never taken from the report. */
         report->items[k]->n_marks = 0;
     }
-    if (st == STATUS_OK && n->charter != NULL && message.withdraw == 0) {
+    if (st == STATUS_OK && n->charter != NULL && message.withdraw == 0 && !said->pending) {
         st = marks_derive(n->charter, n->engine->policy, report->institution,
                           engine_now_ms() / 1000, marks, report);
     }
@@ -355,7 +359,7 @@ store_attachments(const struct publish_run *run, struct store_txn *txn)
 {
     for (size_t i = 0; i < run->call.blob_count; i++) {
         const struct view report = packed_report(&run->call, i);
-        if (run->said[i].status == STATUS_OK) {
+        if (run->said[i].status == STATUS_OK && !run->said[i].pending) {
             TRY(attachments_store(run->network, txn, report,
                                   view_from(run->call.blobs[i], report.count)));
         }
@@ -369,6 +373,7 @@ publish_one(struct publish_run *run, struct publisher *p, size_t i, bool *fatal)
     struct pb_box box;
     const json_t *meta = json_array_get(json_object_get(run->call.args, "reports"), i);
     *fatal = false;
+    run->said[i].pending = json_number(meta, "pending") != PENDING_NOT;
     enum status st =
         pb_open(&box, &hr__report__descriptor, packed_report(&run->call, i), REPORT_BYTES_MAX);
     THEN(st, act_for_issuer(run, p, box.message));
@@ -384,13 +389,14 @@ publish_one(struct publish_run *run, struct publisher *p, size_t i, bool *fatal)
         Hr__Report *report = box.message;
         st = publish_report(run, p, meta, report, &run->said[i], fatal);
         /* The register of a source knows which polled reports are news. */
-        const bool is_news =
-            json_number(meta, "again") == 0 && !json_flag(run->call.args, "polled");
+        const bool is_news = !run->said[i].pending && json_number(meta, "again") == 0 &&
+                             !json_flag(run->call.args, "polled");
         if (is_news && !*fatal && st != STATUS_NO_MEMORY) {
             /* A clinic's system must not hide the silence of a namesake at the host. */
             const char *clinic = p->context->member;
-            const enum status noted = engine_feed_note(
+            enum status noted = engine_feed_note(
                 run->network, p->txn, clinic[0] != '\0' ? clinic : report->sending_application);
+            THEN(noted, acting_note_sender(p->txn, json_text(meta, "own_sender")));
             *fatal = noted != STATUS_OK;
             st = *fatal ? noted : st;
         }
@@ -466,6 +472,9 @@ publish_done(void *ctx, enum status st)
                                       : engine_why(run->network->engine, st, why));
     }
     for (size_t i = 0; answered && i < run->call.blob_count; i++) {
+        if (run->said[i].pending) {
+            continue;
+        }
         if (run->rolled_back && is_taken(&run->said[i])) {
             engine_answer(sink,
                           json_pack("{s:s,s:s}", "outcome",

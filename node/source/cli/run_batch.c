@@ -35,6 +35,7 @@ struct report {
     enum record_outcome outcome;
     char reason[400];
     const char *left_out; /* why one of its files is not published, or NULL */
+    bool held;            /* See struct compared. */
 };
 
 struct batch {
@@ -44,7 +45,8 @@ struct batch {
     struct group **groups; /* of each row */
     struct report *reports;
     size_t count, room;
-    json_t *places; /* the index of each report, by its names */
+    struct importer *pending; /* It marks the published versions of reports that wait. */
+    json_t *places;           /* the index of each report, by its names */
 };
 
 static uint64_t
@@ -129,8 +131,8 @@ find_report(struct batch *b, struct sighting s, const struct group *g, struct re
     return STATUS_OK;
 }
 
-/* Count rows that cannot be published.  An earlier version of their report then counts as
- * vanished, unless they only wait for the operator. */
+/* Count rows that name no report.  An earlier version of their report then counts as vanished,
+ * unless they only wait for the operator. */
 static enum status
 add_unpublished(struct batch *b, const struct sighting *why, const struct group *g)
 {
@@ -146,6 +148,26 @@ add_unpublished(struct batch *b, const struct sighting *why, const struct group 
                                .detail = why->detail,
                                .counted.fate = why->counted.fate};
     return find_report(b, s, g, &report);
+}
+
+/* Count a report that cannot be published now, and mark its published version. */
+static enum status
+add_waiting(struct batch *b, const struct imported *n, const struct sighting *why,
+            const struct group *g)
+{
+    struct report *report;
+    if (n == NULL || !fate_keeps_published(why->counted.fate)) {
+        return add_unpublished(b, why, g);
+    }
+    const bool is_unclear = why->counted.fate == FATE_UNCONFIRMED;
+    struct sighting s = sighting_of(n);
+    s.counted = (struct counted){.fate = why->counted.fate};
+    s.detail = why->detail;
+    if (is_unclear) {
+        TRY(remember(b->run, (uint32_t)g->hash));
+    }
+    TRY(find_report(b, s, g, &report));
+    return importer_pending(b->pending, n, is_unclear);
 }
 
 /* NULL: the record is the whole table, or its headings. */
@@ -182,7 +204,7 @@ on_problem(void *user, const struct problem *p)
         if (s.counted.fate == FATE_FAULTY) {
             s.detail = with_name(b, p->record - 2, s.detail);
         }
-        return add_unpublished(b, &s, group_of(b, p->record));
+        return add_waiting(b, p->legible, &s, group_of(b, p->record));
     }
     s.counted.fate = FATE_UNCONFIRMED;
     for (size_t row = 0; p->kind == PROBLEM_REFUSED && row < b->rows->count; row++) {
@@ -257,7 +279,10 @@ on_report(void *user, const struct imported *n)
     }
     if (s.counted.fate != FATE_IN_TRANSIT &&
         !(s.counted.fate == FATE_UNREVIEWED && n->unsays)) {
-        return add_unpublished(b, &s, g);
+        return add_waiting(b, n, &s, g);
+    }
+    if (s.counted.fate == FATE_UNREVIEWED) { /* Another channel may have published it. */
+        TRY(importer_pending(b->pending, n, true));
     }
     TRY(find_report(b, s, g, &report));
     for (size_t i = 0; i < n->warning_count; i++) {
@@ -277,6 +302,7 @@ import_rows(struct batch *b, struct view table)
     if (good) {
         const struct import_handler handler = {b, on_report, on_problem, NULL};
         in.options.sender = b->run->profile->name;
+        importer_be_polled(b->pending);
         good = run_check(b->run, import_bytes(&in.options, "", table, &handler, &counts));
     }
     ingest_end(&in);
@@ -345,13 +371,15 @@ publish(struct run *r, struct report *reports, size_t count)
     enum status st = STATUS_OK;
     for (size_t i = 0; i < count; i++) {
         for (struct piece *p = reports[i].pieces;
-             st == STATUS_OK && p != NULL && is_due(&reports[i]); p = p->next) {
+             st == STATUS_OK && p != NULL && (is_due(&reports[i]) || reports[i].held);
+             p = p->next) {
             struct pb_box box;
             st = pb_open(&box, &hr__report__descriptor, p->packed, REPORT_BYTES_MAX);
             p->imported.report = box.message;
             p->imported.sent_s = reports[i].sighting.sent_s;
             importer_tell(importer, on_outcome, &reports[i]);
-            THEN(st, importer_report(importer, &p->imported));
+            THEN(st, reports[i].held ? importer_pending(importer, &p->imported, false)
+                                     : importer_report(importer, &p->imported));
             pb_close(&box);
         }
     }
@@ -417,6 +445,7 @@ publish_changed(struct run *r, struct report *reports, size_t count)
         reports[i].sighting.counted.fate = (enum report_fate)compared[i].fate;
         const uint64_t hash = get_be64(compared[i].key + SIGHTING_KEY_BYTES - 8);
         enum status st = remember(r, hash);
+        reports[i].held = compared[i].held;
         if (compared[i].held) {
             hold(r, &reports[i].sighting);
             THEN(st, remember(r, ~hash));
@@ -453,10 +482,11 @@ take_rows(struct run *r, const struct rows *rows, bool oversized)
     struct batch b = {.run = r,
                       .rows = rows,
                       .arena = report_arena_new(ARENA_BYTES),
-                      .places = json_object()};
+                      .places = json_object(),
+                      .pending = importer_open(r->cli, NULL)};
     uint8_t *bytes = NULL;
     size_t count = 0;
-    enum status st = b.arena == NULL ? STATUS_NO_MEMORY : find_groups(&b);
+    enum status st = b.arena == NULL || b.pending == NULL ? STATUS_NO_MEMORY : find_groups(&b);
     THEN(st, oversized ? refuse_rows(&b) : rows_csv(rows, &bytes, &count));
     const struct view table = {bytes, count};
     bool good = run_check(r, st) && (oversized || import_rows(&b, table));
@@ -464,6 +494,8 @@ take_rows(struct run *r, const struct rows *rows, bool oversized)
         good = publish_changed(r, b.reports + at,
                                b.count - at < RUN_CALL_BLOBS ? b.count - at : RUN_CALL_BLOBS);
     }
+    good = good && importer_flush(b.pending);
+    importer_close(b.pending);
     free(bytes);
     free(b.reports);
     json_decref(b.places);

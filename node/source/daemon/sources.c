@@ -11,6 +11,7 @@
 
 #include "node/engine/warnings.h"
 #include "node/home/home_io.h"
+#include "node/publish/claims.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/source/profiles_io.h"
 #include "node/source/register.h"
@@ -187,10 +188,13 @@ list_recent(struct source_register *r, struct view after, struct call_sink *sink
     enum status st = STATUS_OK;
     memcpy(place, after.bytes, sizeof place);
     while (count < RECENT_AT_ONCE && (st = register_next(r, place, &s)) == STATUS_OK) {
-        const bool reached_log =
-            s.counted.fate == FATE_PUBLISHED || s.counted.fate == FATE_IN_TRANSIT;
+        const bool reached_log = s.counted.fate == FATE_PUBLISHED ||
+                                 s.counted.fate == FATE_IN_TRANSIT ||
+                                 fate_keeps_published(s.counted.fate);
         struct dating dating = {r->txn, s.reported_s / DAY_S};
-        TRY(store_index_find(r->txn, place + 8, take_day, &dating));
+        uint8_t handle[HANDLE_BYTES];
+        TRY(claims_handle(r->txn, r->network, place + 8, handle));
+        TRY(store_index_find(r->txn, handle, take_day, &dating));
         list[count] = (struct recent){.first = s.first,
                                       .day = dating.day,
                                       .group = s.group,

@@ -144,9 +144,10 @@ def notices(lab: Laboratory) -> None:
     lab.run(ok=(1,))
     lab.has_notice("confirm")
     assert lab.state()["waiting"] == 2, lab.state()
-    lab.agree(before)
+    lab.agree([(*row[:5], "doubtful") if row[1] == "R0" else row for row in before])
     lab.db.sql("UPDATE jg SET bgzt = '2';")
     lab.run()
+    lab.agree()
     assert (lab.state()["read"], lab.state()["published"]) == (14, 14), lab.state()
 
 

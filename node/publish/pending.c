@@ -1,0 +1,106 @@
+#include "node/publish/pending.h"
+
+#include "proto/base.h"
+
+#include "node/publish/channels.h"
+#include "node/publish/part.h"
+#include "node/publish/steps.h"
+
+/* A message that is read again has already marked what stood when it came. */
+static bool
+is_outdated(const struct publish_message *m, const struct standing *at)
+{
+    const struct version waits = identity_version(m->report, m->sent_s);
+    const struct version stands = identity_version(at->report, at->sent_s);
+    const enum version_order order = identity_compare(&waits, RANK_FINAL, &stands, RANK_FINAL);
+    return !m->polled && (order == VERSION_OLDER || (m->retried && order != VERSION_NEWER));
+}
+
+/* Return whether the message speaks of this result, and set *differs if it changes it. */
+static bool
+speaks_of(const struct publish_message *m, const struct standing *at, const Hr__Item *item,
+          bool *differs)
+{
+    const struct result stands = {at->report, item}, order = {m->report, NULL};
+    const bool is_unclear = m->pending == PENDING_MEANING;
+    const bool is_own_row = m->polled && !at->foreign && is_unclear &&
+                            strcmp(m->report->report_id, at->report->report_id) == 0;
+    bool named =
+        is_own_row || (m->report->n_items == 0 && identity_same_order(&order, &stands));
+    bool repeated = false;
+    for (size_t i = 0; i < m->report->n_items; i++) {
+        const struct result said = {m->report, m->report->items[i]};
+        if (identity_may_mean(&said, &stands) && identity_same_moment(&said, &stands)) {
+            named = true;
+            repeated = repeated || (identity_values_agree(&said, &stands) &&
+                                    plan_reason(m, said.item) == 0);
+        }
+    }
+    *differs = *differs || (named && (is_unclear || !repeated));
+    return named;
+}
+
+/* The last second before the waiting version was made, so that an older one that is sent again
+ * does not end the mark.  0: the version has no time that can be right. */
+static int64_t
+doubted_at(const struct publisher *p, const struct publish_message *m)
+{
+    const int64_t now_s = p->context->now_s;
+    if (m->polled || m->sent_s > now_s) {
+        return now_s - 1;
+    }
+    const int64_t made_s = m->sent_s != 0 ? m->sent_s : identity_version(m->report, 0).first_s;
+    return made_s > 0 && made_s <= now_s ? made_s - 1 : 0;
+}
+
+static enum status
+mark_report(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id,
+            const struct standing *at, const uint8_t *handle)
+{
+    bool *marks = report_alloc(p->arena, at->report->n_items + 1);
+    bool differs = false, any = false;
+    if (marks == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    for (size_t i = 0; i < at->report->n_items; i++) {
+        const Hr__Item *item = at->report->items[i];
+        marks[i] = speaks_of(m, at, item, &differs) && !item->doubtful;
+        any = any || marks[i];
+    }
+    if (!differs || !any) {
+        return STATUS_OK;
+    }
+    const Hr__Report *marked = part_with_doubts(p->arena, at->report, marks);
+    if (report_arena_failed(p->arena)) {
+        return STATUS_NO_MEMORY;
+    }
+    for (size_t i = 0; i < marked->n_items; i++) {
+        marked->items[i]->being_corrected |= marks[i];
+    }
+    const struct plan_step step = {.what = PUBLISH_CORRECT,
+                                   .replaces = at->leaf,
+                                   .confirms = true,
+                                   .doubts = true,
+                                   .continues = NO_LEAF,
+                                   .rest_of = NO_LEAF,
+                                   .follows = NO_LEAF,
+                                   .held = at->held,
+                                   .sent_s = at->sent_s,
+                                   .doubted_s = doubted_at(p, m),
+                                   .report = marked};
+    return steps_add(p, &step, id, handle);
+}
+
+enum status
+pending_mark(struct publisher *p, const struct publish_message *m, const Hr__Identifier *id)
+{
+    struct found f;
+    TRY(standing_find(p, m, id, &f));
+    TRY(channels_join(p, m, id, &f));
+    for (size_t i = 0; i < f.count; i++) {
+        if (!is_outdated(m, &f.at[i])) {
+            TRY(mark_report(p, m, id, &f.at[i], f.rows[i].handle));
+        }
+    }
+    return STATUS_OK;
+}
