@@ -6,9 +6,10 @@
 
 /* Keep an encoded file.  If it cannot be kept, a warning says why. */
 void attachments_take(struct import_run *r, struct draft *d, struct place at, struct view text);
-/* Keep the files of an OBX of type ED. */
-void attachments_take_observation(struct message *m, struct draft *d,
-                                  const struct hl7_segment *obx, const struct observation *o);
+/* Keep the files of the OBX at `at`, and return the index of the last segment that they take
+ * up. A file that came as text or in pieces leaves `o` as the notice of an attachment. */
+uint32_t attachments_take_observation(struct message *m, struct draft *d, uint32_t at,
+                                      struct observation *o);
 /* Keep the files that the reader of a document added to its message. */
 void attachments_take_document(struct message *m, struct draft *d);
 /* Leave the files of an open report out, because they may show something restricted. */

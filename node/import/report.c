@@ -354,7 +354,7 @@ take_results(struct message *m, struct draft *d, const struct order *o, const st
             take_note(m, d, seg, last);
         } else if (strcmp(seg->name, "OBX") == 0) {
             read_observation(m, seg, &obs);
-            attachments_take_observation(m, d, seg, &obs);
+            i = attachments_take_observation(m, d, i, &obs);
             if (pictures && d->service_item != NULL && d->service_item->device[0] == '\0') {
                 d->service_item->device = message_value(m, seg, 18, 1);
             }

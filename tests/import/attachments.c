@@ -56,10 +56,33 @@ anything_restricted_keeps_the_file_from_the_open_report(void **state)
     }
 }
 
+static void
+a_file_in_texts_or_in_pieces_is_an_attachment_and_no_finding(void **state)
+{
+    (void)state;
+#define CT MSH PID "OBR|1||X1|CT1^头颅CT平扫|||20240301070000|||||||||||||||||CT|F\r"
+#define TEXT_OF(value) "OBX|1|TX|SJ^检查所见||" value "||||||F\r"
+    static const char *const messages[] = {
+        CT TEXT_OF(PDF) TEXT_OF("Normal"),
+        CT TEXT_OF("Normal") TEXT_OF("data:application/pdf;base64," PDF),
+        CT TEXT_OF("JVBERi0xLj~QKJSVFT0YK") TEXT_OF("Normal"),
+        CT TEXT_OF("JVBERi0xLjQKJSVFT") TEXT_OF("0YK") TEXT_OF("Normal"),
+        CT TEXT_OF("JVBERi0xLjQKJQ==") TEXT_OF("JUVPRgo=") TEXT_OF("Normal"),
+        CT FILE_OF("^AP^PDF^Base64^JVBERi0xLjQKJSVF") FILE_OF("^AP^PDF^Base64^T0YK")
+            TEXT_OF("Normal")};
+    for (size_t i = 0; i < sizeof messages / sizeof *messages; i++) {
+        struct outcome o = run(messages[i]);
+        EXPECT(&o, "0.findings", "Normal");
+        assert_int_equal(count_of(&o, 0, "attachments"), 1);
+        outcome_free(&o);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_file_in_texts_or_in_pieces_is_an_attachment_and_no_finding),
         cmocka_unit_test(only_whole_files_of_allowed_types_are_kept),
         cmocka_unit_test(anything_restricted_keeps_the_file_from_the_open_report)};
     return cmocka_run_group_tests(tests, NULL, NULL);
