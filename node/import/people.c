@@ -172,6 +172,19 @@ drop_cards_of_others(struct draft *d)
     }
 }
 
+/* A system that counts seconds stores an unknown birth date as 1970-01-01. */
+static void
+drop_placeholder_birth(Hr__Patient *p)
+{
+    static char none[] = "";
+    for (size_t i = 0; i < p->n_identifiers && strcmp(p->birth_date, "1970-01-01") == 0; i++) {
+        if (year_of_card(p->identifiers[i]) != 0 &&
+            !has_birth_date(p, p->identifiers[i]->value)) {
+            p->birth_date = none;
+        }
+    }
+}
+
 void
 draft_drop_relatives(struct draft *d)
 {
@@ -185,6 +198,7 @@ draft_drop_relatives(struct draft *d)
     bool named = name_is_child(p->name);
     uint32_t born = 0, examined = 0;
     drop_cards_of_others(d);
+    drop_placeholder_birth(report->patient);
     (void)text_to_u32(
         (struct view){(const uint8_t *)p->birth_date, strnlen(p->birth_date, YEAR_CHARS)},
         &born);

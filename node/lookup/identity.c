@@ -26,7 +26,9 @@ static bool
 dates_differ(const char *a, const char *b)
 {
     size_t n = strlen(a) < strlen(b) ? strlen(a) : strlen(b);
-    return n >= 4 && strncmp(a, b, n) != 0;
+    /* Many systems store an unknown date as 1900-01-01 or 1899-12-30. */
+    const bool is_placeholder = strcmp(a, "1905") < 0 || strcmp(b, "1905") < 0;
+    return n >= 4 && !is_placeholder && strncmp(a, b, n) != 0;
 }
 
 static bool
