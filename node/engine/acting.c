@@ -12,8 +12,8 @@ static const char *const member_calls[] = {
 
     /* They publish, or record a patient's wish. */
     "emergency", "erase", "holders", "missing", "missing-withdraw", "optout", "optout-confirm",
-    "publish", "quarantine", "quarantine-drop", "quarantine-list", "source-count", "uncoded",
-    "uncoded-checked",
+    "publish", "quarantine", "quarantine-drop", "quarantine-list", "source-count",
+    "source-misread", "uncoded", "uncoded-checked",
 
     /* They exchange results, or read the exchange log. */
     "doubt", "doubts", "entries", "images", "lookup", "outcome", "persons", "recall", "release",

@@ -130,6 +130,9 @@ struct import_options {
     const struct profiles *profiles; /* of the sources (import/profile.h); NULL: none */
     /* This gets each status, flag and sex of a message, with the handler's `user`; or NULL. */
     void (*code_seen)(void *user, size_t field, struct view text, const char *meaning);
+    /* This sees each cell of a table as it is read, with the handler's `user`, and returns the
+     * text that counts.  `result` numbers the results of a report from 0.  It may be NULL. */
+    struct view (*cell_read)(void *user, size_t result, size_t field, struct view sent);
     bool match_names; /* A code without a row gets the item that its name certainly means. */
 };
 

@@ -32,15 +32,36 @@ panel_of(const Hr__Report *report, const Hr__Item *item)
     return item->service_code[0] != '\0' ? item->service_code : report->service;
 }
 
+/* In a source whose specimens were confirmed, a word that names no known kind is not blood. */
+static uint32_t
+stated_kinds(const struct pass *p, const char *specimen)
+{
+    const uint32_t kinds = import_specimen(p->run, text_view(specimen));
+    if (kinds != 0 || specimen[0] == '\0' || strcmp(specimen, SPECIMEN_NOT_STATED) == 0) {
+        return kinds;
+    }
+    const struct profile *source = import_profile(p->run);
+    const bool is_confirmed = source != NULL && source->kind != PROFILE_MESSAGES;
+    return is_confirmed && strcmp(p->report->kind, "laboratory") == 0 ? SPECIMEN_OTHER : 0;
+}
+
+/* The same for a result, which may have a specimen of its own. */
+static uint32_t
+kinds_of_result(struct pass *p, const Hr__Item *item)
+{
+    if (!p->specimens_read) {
+        p->specimens = stated_kinds(p, p->report->specimen);
+        p->specimens_read = true;
+    }
+    return item->specimen[0] != '\0' ? stated_kinds(p, item->specimen) : p->specimens;
+}
+
 static struct codemap_key
 key_of(struct pass *p, const Hr__Item *item)
 {
-    if (!p->specimens_read) {
-        p->specimens = import_specimen(p->run, text_view(p->report->specimen));
-        p->specimens_read = true;
-    }
+
     bool own = item->specimen[0] != '\0';
-    uint32_t kinds = own ? import_specimen(p->run, text_view(item->specimen)) : p->specimens;
+    uint32_t kinds = kinds_of_result(p, item);
     /* The report's service lists its orders, and a result of a later order names its own. */
     const char *panel = panel_of(p->report, item);
     const char *end = strstr(panel, "; ");
@@ -115,6 +136,13 @@ mapping_check(struct import_run *r, Hr__Report *report)
         }
         const struct match_query q = query_of(&p, item, 0);
         enum contradiction found = match_check(&q, item->code);
+        if (kinds_of_result(&p, item) == SPECIMEN_OTHER) {
+            const struct catalog_item *meant =
+                catalog_by_code(codemap_catalog(r->o->map), text_view(item->code));
+            found = meant != NULL && (meant->specimens & SPECIMEN_BLOOD) != 0
+                        ? CONTRADICTION_SPECIMEN
+                        : found;
+        }
         if (found != CONTRADICTION_NONE) {
             char line[400];
             snprintf(line, sizeof line,
@@ -232,7 +260,8 @@ tell_unmapped(struct import_run *r, const Hr__Item *item, const struct codemap_k
     bool has_namesakes =
         suggest_candidates(u.names, text_view(q->name), key->specimens).count > 1;
     u.other_specimen =
-        wrong_specimen || (laboratory && !specimen_fits(key->specimens, SPECIMEN_BLOOD));
+        key->specimens != SPECIMEN_OTHER &&
+        (wrong_specimen || (laboratory && !specimen_fits(key->specimens, SPECIMEN_BLOOD)));
     u.by_unit = item->unit[0] != '\0' && (found == CONTRADICTION_UNIT || has_namesakes);
     if (u.other_specimen && specimen_of_text(text_view(u.specimen)) == 0) {
         u.specimen =

@@ -171,7 +171,8 @@ profile_new(const char *name, enum profile_kind kind)
     p->notes = json_object();
     p->settings = json_object();
     p->texts = json_array();
-    if (p->means == NULL || p->notes == NULL || p->settings == NULL ||
+    p->earlier = json_array();
+    if (p->earlier == NULL || p->means == NULL || p->notes == NULL || p->settings == NULL ||
         keep(p, text_view(name), &p->name) != STATUS_OK) {
         profile_free(p);
         return NULL;
@@ -189,6 +190,7 @@ profile_free(struct profile *p)
     json_decref(p->notes);
     json_decref(p->settings);
     json_decref(p->texts);
+    json_decref(p->earlier);
     free(p);
 }
 
@@ -236,12 +238,19 @@ profile_set_column(struct profile *p, struct view heading, size_t field)
         return STATUS_TOO_BIG;
     }
     if (at == p->column_count) {
+        p->columns[at] = (struct profile_column){.suggestion = FIELD_OPEN};
         TRY(keep(p, heading, &p->columns[at].heading));
-        p->columns[at].suggestion = FIELD_OPEN;
         p->column_count++;
     }
     p->columns[at].field = field;
     return STATUS_OK;
+}
+
+enum status
+profile_set_usual(struct profile *p, size_t column, struct view text)
+{
+    assert(column < p->column_count);
+    return keep(p, text, &p->columns[column].usual);
 }
 
 void
@@ -251,7 +260,8 @@ profile_close_columns(struct profile *p)
         /* Like a status, a value or unit must not be passed over. */
         const size_t suggestion = p->columns[i].suggestion;
         const bool needs_answer = suggestion == COLUMN_STATUS || suggestion == COLUMN_UNIT ||
-                                  suggestion == COLUMN_VALUE;
+                                  suggestion == COLUMN_VALUE ||
+                                  p->columns[i].doubt != DOUBT_NONE;
         if (p->columns[i].field == FIELD_OPEN && !needs_answer) {
             p->columns[i].field = FIELD_UNREAD;
         }
@@ -341,6 +351,9 @@ profile_is_routine(const struct profile *p, struct view note)
 static const char *const events[TIME_EVENTS] = {NULL, "received", "analysed", "requested",
                                                 "reported"};
 
+static const char *const doubts[DOUBTS] = {
+    NULL, "names", "values", "units", "interval", "limit", "unmapped", "specimen", "changed"};
+
 json_t *
 profile_encode(const struct profile *p)
 {
@@ -348,9 +361,10 @@ profile_encode(const struct profile *p)
     for (size_t i = 0; i < p->column_count; i++) {
         const struct profile_column *c = &p->columns[i];
         json_t *column =
-            json_pack("{s:s,s:s?,s:s*,s:s*}", "heading", c->heading, "field",
+            json_pack("{s:s,s:s?,s:s*,s:s*,s:s*,s:s*}", "heading", c->heading, "field",
                       field_name(c->field), "event", events[c->event], "suggestion",
-                      c->field == FIELD_OPEN ? field_name(c->suggestion) : NULL);
+                      c->field == FIELD_OPEN ? field_name(c->suggestion) : NULL, "doubt",
+                      doubts[c->doubt], "usual", c->usual);
         if (json_array_append_new(columns, column) != 0) {
             return NULL;
         }
@@ -361,10 +375,33 @@ profile_encode(const struct profile *p)
             return NULL;
         }
     }
-    return json_pack("{s:s,s:s,s:b,s:b,s:O,s:O,s:O,s:O,s:O}", "name", p->name, "kind",
+    return json_pack("{s:s,s:s,s:b,s:b,s:O,s:O,s:O,s:O,s:O,s:O*}", "name", p->name, "kind",
                      profile_kind_name(p->kind), "fill_down", p->fill_down, "own_numbers",
                      p->own_numbers, "columns", columns, "constants", constants, "means",
-                     p->means, "notes", p->notes, "settings", p->settings);
+                     p->means, "notes", p->notes, "settings", p->settings, "earlier",
+                     json_array_size(p->earlier) > 0 ? p->earlier : NULL);
+}
+
+static enum status
+decode_column(struct profile *p, const json_t *stored)
+{
+    const size_t field = field_find(text_view(json_text(stored, "field")));
+    if (field == FIELD_OPEN && json_has_text(stored, "field")) {
+        return STATUS_MALFORMED;
+    }
+    const struct view heading = text_view(json_text(stored, "heading"));
+    TRY(profile_set_column(p, heading, field));
+    struct profile_column *c = &p->columns[place_of(p, heading)];
+    c->suggestion = field_find(text_view(json_text(stored, "suggestion")));
+    c->settled = field != FIELD_OPEN;
+    for (enum time_event event = TIME_RECEIVED; event < TIME_EVENTS; event++) {
+        c->event = json_says(stored, "event", events[event]) ? event : c->event;
+    }
+    for (enum column_doubt doubt = DOUBT_NAMES; doubt < DOUBTS; doubt++) {
+        c->doubt = json_says(stored, "doubt", doubts[doubt]) ? doubt : c->doubt;
+    }
+    const char *usual = json_string_value(json_object_get(stored, "usual"));
+    return usual == NULL ? STATUS_OK : keep(p, text_view(usual), &c->usual);
 }
 
 static enum status
@@ -373,18 +410,12 @@ decode_answers(struct profile *p, const json_t *stored)
     const char *name, *text;
     json_t *value, *meaning;
     JSON_EACH (column, json_object_get(stored, "columns")) {
-        const size_t field = field_find(text_view(json_text(column, "field")));
-        if (field == FIELD_OPEN && json_has_text(column, "field")) {
-            return STATUS_MALFORMED;
-        }
-        const struct view heading = text_view(json_text(column, "heading"));
-        TRY(profile_set_column(p, heading, field));
-        p->columns[place_of(p, heading)].suggestion =
-            field_find(text_view(json_text(column, "suggestion")));
-        for (enum time_event event = TIME_RECEIVED; event < TIME_EVENTS; event++) {
-            if (json_says(column, "event", events[event])) {
-                p->columns[place_of(p, heading)].event = event;
-            }
+        TRY(decode_column(p, column));
+    }
+
+    JSON_EACH (earlier, json_object_get(stored, "earlier")) {
+        if (json_array_append_new(p->earlier, json_deep_copy(earlier)) != 0) {
+            return STATUS_NO_MEMORY;
         }
     }
     json_t *constants = json_object_get(stored, "constants");

@@ -51,19 +51,39 @@ enum time_event {
     TIME_EVENTS
 };
 
+/* Why the operator is asked about a column (source/doubts.h). */
+enum column_doubt {
+    DOUBT_NONE,
+    DOUBT_NAMES,
+    DOUBT_VALUES,
+    DOUBT_UNITS,
+    DOUBT_INTERVAL,
+    DOUBT_LIMIT,
+    DOUBT_UNMAPPED,
+    DOUBT_SPECIMEN,
+    DOUBT_CHANGED,
+    DOUBTS
+};
+
 struct profile_column {
     const char *heading;
     size_t field;
     enum time_event event;
-    size_t suggestion; /* what an open column may be, on weak evidence; or FIELD_OPEN */
+    size_t suggestion;       /* what an open column may be, on weak evidence; or FIELD_OPEN */
+    enum column_doubt doubt; /* An open column with a doubt stays open until it is answered. */
+    /* What a column that is not read has held so far, or NULL.  A row with another text waits.
+     */
+    const char *usual;
+    bool settled; /* The operator has answered or confirmed it.  This is not stored. */
 };
 
 /* The profile owns all its texts.  Change it only by the functions below, except for `kind`,
- * the flags, the events, the suggestions and `settings`. */
+ * the flags, the events, the suggestions, the doubts, `settings` and `earlier`. */
 struct profile {
     const char *name;
     enum profile_kind kind;
     bool fill_down;   /* a row without a patient belongs to the patient of the row above */
+    bool inferred;    /* It comes from the built-in headings, and nobody has confirmed it. */
     bool own_numbers; /* its patient numbers mean nothing in other sources */
     struct profile_column columns[CSV_COLUMNS_MAX];
     size_t column_count;
@@ -73,6 +93,7 @@ struct profile {
     /* How the source is reached: "database", "query", "changed", "folder" and so on.  It may
      * hold a password, so it is never printed. */
     json_t *settings;
+    json_t *earlier; /* [{profile, until, at}]: what a change replaced (cli/repair.h) */
     json_t *texts;
 };
 
@@ -96,6 +117,8 @@ MUST_USE enum status profile_set_constant(struct profile *p, size_t field, const
 MUST_USE enum status profile_set_meaning(struct profile *p, size_t field, struct view text,
                                          const char *meaning);
 MUST_USE enum status profile_set_note(struct profile *p, struct view note, bool routine);
+
+MUST_USE enum status profile_set_usual(struct profile *p, size_t column, struct view text);
 
 /* Turn the open columns into columns that are not read.  A possible status stays open, so its
  * rows wait: without it, unreviewed reports would count as final. */

@@ -123,6 +123,7 @@ is_list(struct view v)
 uint32_t
 specimen_of_text(struct view specimen)
 {
+
     uint32_t kinds = kinds_of(specimen, IN_TEXTS);
     kinds = kinds == 0 && text_has(specimen, "分泌物") ? (uint32_t)SPECIMEN_FLUID : kinds;
     uint32_t others = kinds & ~(uint32_t)SPECIMEN_BLOOD;
@@ -187,7 +188,8 @@ specimen_words(uint32_t kinds, char out[80])
                                         "marrow",
                                         "sweat or saliva",
                                         "specimens that contradict each other",
-                                        "cord blood"};
+                                        "cord blood",
+                                        "other"};
     size_t n = 0;
     out[0] = '\0';
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {

@@ -26,8 +26,8 @@ enum specimen_kind {
     SPECIMEN_MARROW = 1 << 8,
     SPECIMEN_SWEAT = 1 << 9,    /* sweat and saliva */
     SPECIMEN_UNCLEAR = 1 << 10, /* two texts that contradict each other */
-    SPECIMEN_CORD =
-        1 << 11 /* blood of the umbilical cord: the child's, taken at the mother's */
+    SPECIMEN_CORD = 1 << 11,    /* blood of the umbilical cord, which is the child's */
+    SPECIMEN_OTHER = 1 << 12    /* stated, but none of the above */
 };
 
 /* A result has this specimen if it states none, and its report's panel is not its own. */

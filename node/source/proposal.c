@@ -482,6 +482,25 @@ fill_gaps(struct proposal *s)
     }
 }
 
+/* The sample may show nothing of a column, or only normal flags.  A documented heading then
+ * suffices. */
+static void
+believe_documented_headings(struct proposal *s)
+{
+    EACH_CANDIDATE(c, s)
+    {
+        const size_t field = columns_of(&csv_wanted, c->heading);
+        const bool describes = (field >= COLUMN_UNIT && field <= COLUMN_CRITICAL) ||
+                               (field >= COLUMN_SPECIMEN && field <= COLUMN_NOTE) ||
+                               field == COLUMN_HELD;
+        const bool is_silent = c->filled == 0 || (field == COLUMN_FLAGS && c->changes == 0 &&
+                                                  text_is_any(cell(s, 0, c), "N|正常"));
+        if (describes && is_silent && c->field == FIELD_OPEN && holder(s, field) == NULL) {
+            c->field = field;
+        }
+    }
+}
+
 /* Does the sheet name each patient only in the first of their rows?  A few rows without a
  * patient are mistakes, and must not be given to the patient above. */
 static bool
@@ -518,6 +537,15 @@ write_columns(struct proposal *s, struct profile *p, const struct view *headings
             at = p->column_count;
             TRY(profile_set_column(p, heading, s->at[i].field));
             p->columns[at].event = heading_event(headings[i]);
+            p->columns[at].suggestion = s->at[i].suggestion;
+            /* A new column with a few codes may void results, so it is not dropped unasked. */
+            const bool has_codes =
+                (s->at[i].shapes & SHAPE_SHORT) != 0 && s->at[i].field == FIELD_OPEN;
+            if (confirmed > 0 && has_codes) {
+                TRY(profile_set_usual(p, at, text_view("")));
+            }
+        } else if (known->field == FIELD_OPEN && known->suggestion == FIELD_OPEN) {
+            p->columns[at].field = s->at[i].field; /* A poll has added it without a proposal. */
             p->columns[at].suggestion = s->at[i].suggestion;
         }
         present[at] = true;
@@ -564,12 +592,25 @@ proposal_make(struct profile *p, const struct suggest *names, const struct rows 
     ask_if_weak(s);
     ask_if_unexplained(s);
     fill_gaps(s);
+    believe_documented_headings(s);
     if (p->column_count == 0) {
         p->fill_down = p->kind == PROFILE_TABLE && names_patients_once(s);
     }
     const enum status st = write_columns(s, p, headings);
     free(s);
     return st;
+}
+
+/* A doubt makes reports wait, but does not prevent saving. */
+static bool
+is_in_doubt(const struct profile *p, size_t field)
+{
+    for (size_t i = 0; i < p->column_count; i++) {
+        if (p->columns[i].doubt != DOUBT_NONE && p->columns[i].suggestion == field) {
+            return true;
+        }
+    }
+    return false;
 }
 
 size_t
@@ -591,7 +632,7 @@ proposal_gaps(const struct profile *p, const char *gaps[PROPOSAL_GAPS_MAX])
     size_t count = 0;
     for (size_t i = 0; p->kind != PROFILE_MESSAGES && i < PROPOSAL_GAPS_MAX; i++) {
         const size_t *field = needs[i].fields;
-        while (*field != 0 && !profile_has_field(p, *field)) {
+        while (*field != 0 && !profile_has_field(p, *field) && !is_in_doubt(p, *field)) {
             field++;
         }
         if (*field == 0) {

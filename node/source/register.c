@@ -416,6 +416,15 @@ choose_sent(struct source_register *r, const uint8_t *key, int64_t *sent_s)
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+static bool
+is_withdrawn_by_profile(const struct source_register *r, const struct sighting *old,
+                        const struct sighting *next)
+{
+    const bool stands = old->counted.fate == FATE_PUBLISHED && old->shape.count > 0;
+    const bool falls = next->withdraws || next->counted.fate == FATE_UNREVIEWED;
+    return r->profile_changed && old->last == next->last && stands && falls;
+}
+
 enum status
 register_compare(struct source_register *r, struct sighting next, bool retry,
                  struct compared *out)
@@ -441,6 +450,13 @@ register_compare(struct source_register *r, struct sighting next, bool retry,
     if (old.digest == next.digest && !unfinished) {
         return STATUS_OK;
     }
+    if (is_withdrawn_by_profile(r, &old, &next) &&
+        (next.last < r->hold_below || r->keeps_lost_rows)) {
+        out->held = !r->keeps_lost_rows;
+        old.digest = r->keeps_lost_rows ? next.digest : 0;
+        return put_sighting(r, key, &old);
+    }
+
     const bool lost_rows = next.shape.count > 0 && next.shape.count < old.shape.count;
     if (lost_rows && next.last < r->hold_below) {
         out->held = 1;

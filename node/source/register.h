@@ -21,6 +21,9 @@ struct source_register {
     /* A report that lost rows stays as it was if its position is below `hold_below`. */
     int64_t hold_below;
     bool keeps_lost_rows;
+    /* The profile has just changed.  A report that only this change withdraws is held back too.
+     */
+    bool profile_changed;
     int64_t aged_until_day; /* Up to this day, the oldest rows of a report may have aged out. */
 };
 

@@ -27,6 +27,7 @@ sighting_of(const struct imported *n)
     const Hr__Report *r = n->report;
     struct sighting s = {.number = r->report_id,
                          .clinic = n->clinic,
+                         .withdraws = n->action == IMPORT_WITHDRAW,
                          .id_type = "",
                          .id = "",
                          .detail = n->action_reason == NULL ? "" : n->action_reason,
@@ -180,7 +181,7 @@ sighting_encode(const struct sighting *s, bool named, size_t *count)
 {
     const char *texts[] = {s->number, s->id_type, s->id, s->detail,
                            s->clinic == NULL ? "" : s->clinic};
-    size_t room = SIGHTING_BYTES + sizeof s->day + s->shape.count, used = 0;
+    size_t room = SIGHTING_BYTES + sizeof s->day + 1 + s->shape.count, used = 0;
     for (size_t i = 0; named && i < sizeof texts / sizeof *texts; i++) {
         room += strlen(texts[i]) + 1;
     }
@@ -193,6 +194,7 @@ sighting_encode(const struct sighting *s, bool named, size_t *count)
     assert(used == SIGHTING_BYTES);
     if (named) {
         PUT(day, 2)
+        PUT(withdraws, 1)
     }
     for (size_t i = 0; named && i < sizeof texts / sizeof *texts; i++) {
         used += row_put_text(out + used, texts[i], true);
@@ -217,6 +219,7 @@ sighting_decode(struct view bytes, bool named, struct sighting *out)
     MEMBERS(TAKE)
     if (named) {
         TAKE(day, 2)
+        TAKE(withdraws, 1)
     }
     for (size_t i = 0; named && whole && i < sizeof texts / sizeof *texts; i++) {
         *texts[i] = (const char *)bytes.bytes;

@@ -17,6 +17,7 @@ struct sighting {
     /* These travel to the daemon, which stores only a keyed hash of the names. */
     const char *clinic; /* NULL or "": the node's own institution */
     const char *number;
+    bool withdraws;
     uint16_t day;
     const char *id_type, *id; /* the type is "" for a number of this hospital */
     const char *detail;       /* why the report is not published */

@@ -3,6 +3,8 @@
 #include "node/import/run.h"
 #include "node/import/sheets/heading_words.h"
 #include "node/import/sheets/layout.h"
+#include "node/import/specimen.h"
+#include "node/source/doubts.h"
 #include "node/source/proposal.h"
 #include "node/source/shapes.h"
 #include "proto/list.h"
@@ -197,7 +199,7 @@ survey_rows(struct trial *t, const struct import_options *o, const struct rows *
                 examples_of(o, rows, i, c->field));
         }
     }
-    struct layout *layout = layout_new(t->profile, headings, rows->width);
+    struct layout *layout = layout_new(t->profile, o->map, headings, rows->width);
     bool good = layout != NULL;
     for (size_t row = 0; good && row < rows->count; row++) {
         for (size_t i = 0; i < rows->width; i++) {
@@ -338,7 +340,11 @@ assume_codes(json_t *codes, struct profile *p)
     bool any = false;
     for (size_t i = 0; i < p->column_count; i++) {
         if (p->columns[i].field == FIELD_OPEN) {
-            p->columns[i].field = FIELD_UNREAD;
+            const size_t suggestion = p->columns[i].suggestion;
+            const bool has_codes =
+                suggestion == COLUMN_SPECIMEN || field_meanings(suggestion) != NULL;
+            p->columns[i].field = has_codes ? FIELD_UNREAD : suggestion;
+            p->columns[i].usual = NULL;
             any = true;
         }
     }
@@ -346,6 +352,7 @@ assume_codes(json_t *codes, struct profile *p)
     {
         const size_t field = field_find(text_view(json_text(code, "field")));
         const char *meaning = field == COLUMN_FLAGS ? "A" : "preliminary";
+        meaning = field == COLUMN_SPECIMEN ? SPECIMEN_NOT_STATED : meaning;
         if (field == COLUMN_FLAGS && json_has_text(code, "suggestion")) {
             meaning = json_text(code, "suggestion");
         }
@@ -407,6 +414,17 @@ trial_run(const struct import_options *options, const struct profile *p,
     for (size_t i = 0; i < gap_count; i++) {
         (void)json_array_append_new(missing, json_string(gaps[i]));
     }
+    for (size_t i = 0; i < p->column_count; i++) {
+        if (p->columns[i].doubt != DOUBT_NONE) {
+            (void)json_set_text(json_array_get(json_object_get(out, "columns"), i), "why",
+                                doubts_text(p->columns[i].doubt));
+        }
+        if (p->columns[i].doubt == DOUBT_NAMES && !profile_has_field(p, COLUMN_ITEM_NAME)) {
+            (void)json_array_append_new(missing,
+                                        json_string(_("no column names the test (item_name)")));
+        }
+    }
+    (void)json_object_del(out, "earlier");
     const bool imports = gap_count == 0 && text.count > 0;
     (void)json_object_set(out, "encoding", json_object_get(p->settings, "encoding"));
     if (json_object_del(out, "settings") != 0 ||

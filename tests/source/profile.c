@@ -3,6 +3,7 @@
  * Method: small tables whose right reading is written beside them. */
 #include "tests/import/fixture.h"
 
+#include "node/source/doubts.h"
 #include "node/source/proposal.h"
 #include "node/source/trial.h"
 
@@ -299,10 +300,105 @@ test_without_a_profile_a_coded_status_is_not_passed_over(void **state)
     assert_waits(HEAD ",ZFBZ\n" ROW ",1", "huren source add");
 }
 
+/* Propose and judge a table, and compare the questions, written as HEADING=SUGGESTION. */
+static void
+assert_asks(const char *csv, const char *questions)
+{
+    const struct import_options options = {.map = fixture_map(NULL),
+                                           .today = IDENTIFIER_ANY_DAY};
+    char got[300] = "";
+    propose(PROFILE_TABLE, csv);
+    profiles_free(&sources);
+    struct profile *p = profile_new("lis", PROFILE_TABLE);
+    assert_int_equal(proposal_make(p, codemap_names(options.map), &sample), STATUS_OK);
+    json_auto_t *trial = trial_run(&options, p, &sample, text_view(csv));
+    assert_int_equal(
+        doubts_raise(p, codemap_names(options.map), &sample, json_object_get(trial, "tests")),
+        STATUS_OK);
+    profile_close_columns(p);
+    for (size_t i = 0; i < p->column_count; i++) {
+        if (p->columns[i].field == FIELD_OPEN) {
+            snprintf(got + strlen(got), sizeof got - strlen(got), " %s=%s",
+                     p->columns[i].heading, field_name(p->columns[i].suggestion));
+        }
+    }
+    sources = (struct profiles){{profile_copy(p)}, 1};
+    profile_free(p);
+    assert_string_equal(got + 1, questions);
+    const char *gaps[PROPOSAL_GAPS_MAX];
+    assert_int_equal(proposal_gaps(sources.at[0], gaps), 0);
+    deliver(csv);
+    assert_int_equal(last.counts.refused > 0, questions[0] != '\0');
+}
+
+#define WHO "BGDH,SFZH,CJSJ,"
+#define OF(number) "\nB" #number "," CARD ",2026-12-16 07:30,"
+
+static void
+test_absurd_reports_raise_a_question_and_wait(void **state)
+{
+    (void)state;
+    assert_asks(
+        WHO "XMMC,JG,DW,CKFW" OF(1) "钾,6.9,mmol/L,3.5-5.3" OF(1) "肌酐,900,umol/L,57-97", "");
+    assert_asks(WHO "XMDM,JG,qux" OF(1) "101,4.1,ALT" OF(1) "102,81,WBC", "qux=item_name");
+    assert_asks(WHO "XMDM,JG" OF(1) "101,4.1" OF(1) "102,81", "XMDM=local_code");
+    assert_asks(WHO "XMDM,XMMC,JG,DW" OF(1) "7,白细胞,4.1,10^9/L" OF(1) "8,钾,4.1,mmol/L" OF(
+                    2) "7,血红蛋白,130,g/L",
+                "XMDM=local_code");
+    assert_asks(WHO "XMMC,JG,qux" OF(1) "尿比重,1.02," OF(1) "尿蛋白,,3+", "qux=value");
+    assert_asks(WHO "XMMC,JG,CKFW" OF(1) "钾,4.1,201-203" OF(1) "钙,2.3,201-204",
+                "CKFW=reference");
+    assert_asks(WHO "XMMC,JG,BBLX" OF(1) "葡萄糖,5.1,1" OF(2) "葡萄糖,3.2,6", "BBLX=specimen");
+}
+
+static void
+test_an_unread_column_is_watched(void **state)
+{
+    (void)state;
+    assert_asks(HEAD ",qux,quux\n" ROW ",false,", "");
+    assert_waits(HEAD ",qux,quux\n" ROW ",true,", "'qux'");
+    assert_waits(HEAD ",qux,quux\n" ROW ",false,1", "'quux'");
+}
+
+static void
+test_a_new_column_holds_back_only_what_departs_from_its_usual_value(void **state)
+{
+    (void)state;
+#define THREE(text) OF(1) "钾,4.1," text OF(2) "钾,4.2," text OF(3) "钾,4.3," text
+    propose(PROFILE_TABLE, HEAD "\n" ROW);
+    deliver(HEAD ",qux" THREE("1") OF(4) "钾,4.4,0");
+    assert_int_equal(last.counts.reports, 3);
+    assert_waits(json_string_value(json_array_get(last.raw, 0)), "qux");
+    assert_waits(HEAD ",是否作废" THREE("1"), "是否作废");
+    assert_waits(HEAD ",保密" THREE("是"), "保密");
+    assert_waits(HEAD ",qux" THREE("尿液"), "qux");
+}
+
+static void
+test_an_unknown_specimen_is_never_blood(void **state)
+{
+    (void)state;
+#define POTASSIUM_IN(specimen) WHO "LOINC,JG,标本类型" OF(1) "2823-3,4.1," specimen
+    propose(PROFILE_TABLE, POTASSIUM_IN("血清"));
+    assert_waits(POTASSIUM_IN("黄帽管"), "黄帽管");
+    assert_waits(POTASSIUM_IN("6"), "'6'");
+    deliver(POTASSIUM_IN("其他"));
+    assert_reads("0.items.0.code", "");
+    deliver(POTASSIUM_IN("未知"));
+    assert_reads("0.items.0.code", "");
+    means(COLUMN_SPECIMEN, "黄帽管", "血清");
+    deliver(POTASSIUM_IN("黄帽管"));
+    assert_reads("0.items.0.code", "LAB.K");
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_absurd_reports_raise_a_question_and_wait),
+        cmocka_unit_test(test_an_unread_column_is_watched),
+        cmocka_unit_test(test_a_new_column_holds_back_only_what_departs_from_its_usual_value),
+        cmocka_unit_test(test_an_unknown_specimen_is_never_blood),
         cmocka_unit_test(test_headings_are_understood_in_three_spellings),
         cmocka_unit_test(test_other_people_and_earlier_results_are_not_proposed),
         cmocka_unit_test(test_values_outweigh_a_misleading_heading),

@@ -17,6 +17,7 @@
 #include "node/import/cli/large_file.h"
 #include "node/import/cli/pending_parts.h"
 #include "node/import/cli/reader.h"
+#include "node/import/cli/repair.h"
 #include "node/import/cli/unmapped.h"
 #include "node/import/import.h"
 #include "node/import/print.h"
@@ -164,6 +165,30 @@ read_documents(struct import *im, const char *name, uint8_t **bytes, size_t *cou
     return st == STATUS_OK;
 }
 
+/* Replace what an earlier profile made of this table.  False: it must not be imported. */
+static bool
+repair_first(struct import *im, const struct import_options *o, const char *name,
+             struct view text)
+{
+    const struct profile *p = import_profile_of(o);
+    struct repair_counts counts;
+    const bool stores = im->importer != NULL && im->collects == NULL && !im->patients;
+    if (p == NULL || !stores || im->retrying || im->atomic) {
+        return true;
+    }
+    if (!repair_table(im->importer, o, p, name, text, REPAIR_GUARDED, &counts)) {
+        return false;
+    }
+    if (counts.are_many) {
+        (void)cli_error(
+            im->cli, CLI_TROUBLE,
+            "%s: not imported, because the changed profile would withdraw %zu of its reports; "
+            "undo the change, or confirm it: huren source add %s FILE --yes --withdraw",
+            name, counts.withdraws, p->name);
+    }
+    return !counts.are_many;
+}
+
 static bool
 import_text(struct import *im, const struct import_options *o, const char *name,
             struct view text, struct import_more *more)
@@ -171,6 +196,9 @@ import_text(struct import *im, const struct import_options *o, const char *name,
     struct import_counts counts;
     const struct import_handler handler = {im, print_report, print_problem,
                                            im->collects == NULL ? NULL : collect_unmapped};
+    if (more == NULL && !repair_first(im, o, name, text)) {
+        return false;
+    }
     const enum status st =
         more != NULL
             ? import_more(o, name, text, more, &handler, &counts)

@@ -4,6 +4,7 @@
 #include "node/import/run.h"
 #include "node/import/sheets/heading_words.h"
 #include "node/import/sheets/times.h"
+#include "node/import/specimen.h"
 #include "node/table/spreadsheet.h"
 #include "proto/patient/person.h"
 
@@ -15,8 +16,10 @@ enum {
 
 struct layout {
     const struct profile *profile;
+    const struct codemap *map;
     const struct view *headings;
     size_t width;
+    const char *usual[CSV_COLUMNS_MAX];                    /* as in struct profile_column */
     const struct profile_column *columns[CSV_COLUMNS_MAX]; /* NULL: the profile lacks it */
     size_t first[FIELD_OPEN + 1], next[CSV_COLUMNS_MAX];   /* the columns of each field */
     const char *vanished; /* the heading of a column that is read, and is not in this table */
@@ -74,6 +77,7 @@ match_columns(struct layout *l)
                 (pass > 0 || text_is_nocase(heading, c->heading))) {
                 used[c - p->columns] = true;
                 l->columns[i] = c;
+                l->usual[i] = c->usual;
             }
         }
     }
@@ -85,7 +89,8 @@ match_columns(struct layout *l)
 }
 
 struct layout *
-layout_new(const struct profile *p, const struct view *headings, size_t width)
+layout_new(const struct profile *p, const struct codemap *map, const struct view *headings,
+           size_t width)
 {
     assert(width <= CSV_COLUMNS_MAX);
     struct layout *l = calloc(1, sizeof *l);
@@ -94,6 +99,7 @@ layout_new(const struct profile *p, const struct view *headings, size_t width)
         return NULL;
     }
     l->profile = p;
+    l->map = map;
     l->headings = headings;
     l->width = width;
     match_columns(l);
@@ -153,6 +159,18 @@ layout_label(const struct layout *l, size_t column)
         at--;
     }
     return view_from(heading, at);
+}
+
+void
+layout_set_usual(struct layout *l, size_t column, const char *text)
+{
+    l->usual[column] = text;
+}
+
+bool
+layout_is_new(const struct layout *l, size_t column)
+{
+    return l->columns[column] == NULL;
 }
 
 void
@@ -269,11 +287,59 @@ common_meaning(size_t field, struct view text)
     }
 }
 
+static void
+await_code(struct layout *l, size_t field, struct view code)
+{
+    char shown[LAYOUT_HEADING_CHARS / 4];
+    text_show(code, shown, sizeof shown);
+    snprintf(l->reason, sizeof l->reason,
+             _("waits until the meaning of the code '%s' in the field %s is confirmed: huren "
+               "source add %s"),
+             shown, field_label(field), l->profile->name);
+    l->row.uncovered = l->reason;
+}
+
+/* A number, a letter or a tube tells a physician nothing, so it needs a meaning.  Other words
+ * stand as they are, and are not taken for blood (import/mapping.c). */
+static struct view
+decode_specimen(struct layout *l, struct view sent)
+{
+    const struct view text = spreadsheet_number(spreadsheet_text(sent));
+    const struct codemap_sender sender = {
+        .names = {text_view(l->profile->name), text_view(""), text_view("")}};
+    const char *meaning = profile_meaning(l->profile, COLUMN_SPECIMEN, sent);
+    meaning = meaning != NULL ? meaning : profile_meaning(l->profile, COLUMN_SPECIMEN, text);
+    const bool is_measured =
+        l->fields[COLUMN_VALUE].count > 0 || l->first[FIELD_TEST] != SIZE_MAX;
+    if (meaning == NULL &&
+        (!is_measured || specimen_of_text(text) != 0 ||
+         (l->map != NULL && codemap_field(l->map, &sender, "SPM-4", text) != NULL))) {
+        return sent;
+    }
+    const bool is_word = text.count > 0 && text.bytes[0] >= 0x80;
+    const bool is_tube = text_begins_any(text, "红|橙|黄|绿|蓝|紫|黑|灰|金|浅|深") > 0 ||
+                         text_has_any(text, "抗凝|促凝|试管|肝素|分离胶|干燥管");
+    if (meaning == NULL && is_word && !is_tube) {
+        meaning = report_text(l->arena, text);
+    }
+    if (l->seen != NULL) {
+        l->seen(l->user, COLUMN_SPECIMEN, text, meaning);
+    }
+    if (meaning != NULL) {
+        return text_view(meaning);
+    }
+    await_code(l, COLUMN_SPECIMEN, text.count <= CODE_SHOWN_BYTES ? text : text_view("..."));
+    return sent;
+}
+
 /* Translate a code.  `key` is the code as the profile lists it. */
 static struct view
 decode(struct layout *l, size_t field, struct view key, struct view text)
 {
-    char shown[LAYOUT_HEADING_CHARS / 4];
+
+    if (field == COLUMN_SPECIMEN) {
+        return decode_specimen(l, text);
+    }
     const char *meaning = profile_meaning(l->profile, field, key);
     if (field_meanings(field) == NULL) {
         return meaning == NULL ? text : text_view(meaning);
@@ -293,12 +359,7 @@ decode(struct layout *l, size_t field, struct view key, struct view text)
     }
     if (field !=
         COLUMN_IDENTIFIER_TYPE) { /* The importer knows more types, and checks the number. */
-        text_show(text.count <= CODE_SHOWN_BYTES ? key : text_view("..."), shown, sizeof shown);
-        snprintf(l->reason, sizeof l->reason,
-                 _("waits until the meaning of the code '%s' in the field %s is confirmed: "
-                   "huren source add %s"),
-                 shown, field_label(field), l->profile->name);
-        l->row.uncovered = l->reason;
+        await_code(l, field, text.count <= CODE_SHOWN_BYTES ? key : text_view("..."));
     }
     return text;
 }
@@ -394,6 +455,31 @@ without_padding(struct view v)
     return v;
 }
 
+/* Two columns that were both named as the interval hold its limits if they hold bare numbers.
+ */
+static void
+split_reference(struct layout *l)
+{
+    const size_t first = l->first[COLUMN_REFERENCE];
+    if (first == SIZE_MAX || l->next[first] == SIZE_MAX) {
+        return;
+    }
+    const struct view a = cell(l, first), b = cell(l, l->next[first]);
+    const bool are_limits =
+        (a.count == 0 || text_is_decimal(a)) && (b.count == 0 || text_is_decimal(b));
+    if (!are_limits || view_equal(a, b)) {
+        return;
+    }
+    bool high_first = (heading_ideas(l->headings[first]) & IDEA(HIGH)) != 0;
+    if (a.count > 0 && b.count > 0) {
+        high_first =
+            strtod(report_text(l->arena, a), NULL) > strtod(report_text(l->arena, b), NULL);
+    }
+    l->fields[COLUMN_REFERENCE] = text_view("");
+    l->fields[COLUMN_REFERENCE_LOW] = high_first ? b : a;
+    l->fields[COLUMN_REFERENCE_HIGH] = high_first ? a : b;
+}
+
 static void
 complete_result(struct layout *l)
 {
@@ -411,6 +497,7 @@ complete_result(struct layout *l)
         const bool compares = text_has_any(sign, "<|>|＜|＞|≤|≥");
         f[COLUMN_VALUE] = join(l, sign, compares ? "" : "; ", f[COLUMN_VALUE]);
     }
+    split_reference(l);
     const struct view low = f[COLUMN_REFERENCE_LOW], high = f[COLUMN_REFERENCE_HIGH];
     if (high.count == 0 && text_is_decimal(low)) {
         f[COLUMN_REFERENCE_LOW] = join(l, text_view("≥"), "", low);
@@ -454,18 +541,33 @@ derive_number(struct layout *l)
     return text_view(l->number);
 }
 
-/* A new column may void a result, and a missing one may have done so. */
+/* Does a column that is not read hold something that the operator has not seen? */
+static bool
+is_unusual(const struct layout *l, size_t column)
+{
+    const size_t field = layout_field(l, column);
+    const char *usual = l->usual[column];
+    if (field < FIELD_UNREAD || (field == FIELD_UNREAD && usual == NULL)) {
+        return false;
+    }
+    const struct view text = spreadsheet_text(cell(l, column));
+    return text.count > 0 && (usual == NULL || !text_is_nocase(text, usual));
+}
+
+/* A column that is not read may void a result, and a missing one may have done so. */
 static void
 check_columns(struct layout *l)
 {
     char name[LAYOUT_HEADING_CHARS];
-    EACH_COLUMN(i, l, FIELD_OPEN)
-    {
-        if (cell(l, i).count > 0) {
+    for (size_t i = 0; i < l->width; i++) {
+        if (is_unusual(l, i)) {
             (void)layout_heading(l->headings, i, name);
             snprintf(l->reason, sizeof l->reason,
-                     _("waits until the meaning of the new column '%.300s' is confirmed: huren "
-                       "source add %s"),
+                     layout_field(l, i) == FIELD_OPEN
+                         ? _("waits until the meaning of the new column '%.300s' is confirmed: "
+                             "huren source add %s")
+                         : _("waits because the column '%.300s', which is not read, has a new "
+                             "value: huren source add %s"),
                      name, l->profile->name);
             l->row.uncovered = l->reason;
             return;

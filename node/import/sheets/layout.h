@@ -5,6 +5,7 @@
 
 #include "node/import/profile.h"
 
+struct codemap;
 struct layout; /* opaque */
 
 /* The name under which a profile knows a column.  It is the heading, followed by # and the
@@ -13,10 +14,10 @@ enum { LAYOUT_HEADING_CHARS = 540 };
 struct view layout_heading(const struct view *headings, size_t column,
                            char out[LAYOUT_HEADING_CHARS]);
 
-/* Match the headings of a table with a profile.  Both must outlive the layout.  NULL without
- * memory. */
-MUST_USE struct layout *layout_new(const struct profile *p, const struct view *headings,
-                                   size_t width);
+/* Match the headings of a table with a profile.  The code map, which may explain specimens, can
+ * be NULL.  All must outlive the layout.  NULL without memory. */
+MUST_USE struct layout *layout_new(const struct profile *p, const struct codemap *map,
+                                   const struct view *headings, size_t width);
 void layout_free(struct layout *l);
 
 /* Return the FIELD_TEST fields of a row, valid until the next call; NULL without memory.
@@ -41,6 +42,12 @@ size_t layout_column(const struct layout *l, size_t field);
 struct view layout_label(const struct layout *l, size_t column);
 /* The first of a row's fields that identifies its patient; empty: none does. */
 struct view layout_patient(const struct view *fields);
+
+/* Let the rows pass in which a column that the profile lacks has this text, which must outlive
+ * the layout. */
+void layout_set_usual(struct layout *l, size_t column, const char *text);
+/* Does the profile lack this column? */
+bool layout_is_new(const struct layout *l, size_t column);
 
 /* Tell `seen` each code that layout_fields meets.  `meaning` is NULL if it is not known. */
 typedef void code_seen(void *user, size_t field, struct view text, const char *meaning);

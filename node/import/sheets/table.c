@@ -519,6 +519,7 @@ table_read(struct table *t, struct view text)
 {
     struct csv_error error = {0};
     char line[400];
+    t->text = text;
     t->delimiter = csv_delimiter(text);
     t->sheet = "";
     read_name(t, t->run->file);

@@ -105,6 +105,7 @@ struct table {
     uint32_t tried;       /* lines that were looked at for a header */
     size_t known;         /* most known columns in one of them */
     char error[900];      /* what that line lacks */
+    struct view text;     /* all that is being read */
     struct view file;     /* as it came; its text begins at */
     const uint8_t *begin; /* after what an earlier part left */
     uint32_t shift;       /* from lines of this text to those of the file */

@@ -4,6 +4,7 @@
  * on which it is tried again. */
 #include "proto/base.h"
 
+#include "node/import/sheets/new_columns.h"
 #include "node/import/sheets/table.h"
 #include "node/table/sheet.h"
 
@@ -67,6 +68,44 @@ note_column(struct table_part *part, size_t i)
     }
 }
 
+/* Count the first rows below a header.  STATUS_NOT_FOUND ends the reading. */
+static enum status
+count_row(void *user, const struct csv_row *row)
+{
+    enum { LINES_COUNTED = 2000 };
+    struct new_columns *n = user;
+    const bool has_ended = row->sheet > 0 || row->line > LINES_COUNTED ||
+                           view_equal(row->cells[0], layout_label(n->layout, 0));
+    return has_ended ? STATUS_NOT_FOUND : new_columns_count(n, row->cells, row->count);
+}
+
+/* A poll delivers only the rows that changed, so a database learns from a sample instead. */
+static enum status
+find_usual_values(struct table *t, struct table_part *part)
+{
+    bool any_new = false;
+    for (size_t i = 0; i < part->cells; i++) {
+        any_new = any_new || layout_is_new(part->layout, i);
+    }
+    if (!any_new || t->profile->kind == PROFILE_DATABASE) {
+        return STATUS_OK;
+    }
+    struct new_columns n = {.layout = part->layout, .width = part->cells};
+    struct csv_error error;
+    const size_t below =
+        (size_t)(part->header_raw.bytes - t->text.bytes) + part->header_raw.count;
+    const enum status st =
+        csv_read(view_from(t->text, below), t->delimiter, count_row, &n, &error);
+    for (size_t i = 0; i < part->cells; i++) {
+        const char *usual = new_columns_usual(&n, i);
+        if (usual != NULL) {
+            layout_set_usual(part->layout, i, report_text(t->texts, text_view(usual)));
+        }
+    }
+    new_columns_free(&n);
+    return st == STATUS_NO_MEMORY ? st : STATUS_OK;
+}
+
 enum status
 table_profile_header(struct table *t, const struct csv_row *row, struct table_part *part)
 {
@@ -83,7 +122,7 @@ table_profile_header(struct table *t, const struct csv_row *row, struct table_pa
             text_view(report_text(t->texts, row->cells[i]));
     }
     if (report_arena_failed(t->texts) ||
-        (part->layout = layout_new(t->profile, headings, row->count)) == NULL) {
+        (part->layout = layout_new(t->profile, t->run->o->map, headings, row->count)) == NULL) {
         return STATUS_NO_MEMORY;
     }
     part->header_raw = row->raw;
@@ -94,7 +133,7 @@ table_profile_header(struct table *t, const struct csv_row *row, struct table_pa
     for (size_t i = 0; i < row->count; i++) {
         note_column(part, i);
     }
-    return STATUS_OK;
+    return find_usual_values(t, part);
 }
 
 enum status

@@ -210,6 +210,10 @@ take_layout(const struct turn *t, json_t *draft)
             const char *before =
                 json_has_text(column, "field") ? json_text(column, "field") : "-";
             changed = changed || strcmp(choice, before) != 0;
+            /* The form sends every column, but one that was left as proposed is no answer. */
+            if (strcmp(choice, before) == 0 && !json_has_text(column, "suggestion")) {
+                continue;
+            }
             json_set_text(json_object_get(draft, "columns"), json_text(column, "heading"),
                           choice);
         }
@@ -263,6 +267,12 @@ count_tests(const json_t *draft)
     return json_array_size(json_object_get(json_object_get(draft, "trial"), "tests"));
 }
 
+static long long
+count_changes(const json_t *draft, const char *kind)
+{
+    return json_number(json_object_get(json_object_get(draft, "trial"), "changes"), kind);
+}
+
 void
 setup_answer(struct turn *t)
 {
@@ -273,6 +283,8 @@ setup_answer(struct turn *t)
     }
     /* The meaning of a status can release rows whose tests the operator has not seen yet. */
     size_t tests_seen = count_tests(draft);
+    const long long changes_seen = count_changes(draft, "corrects"),
+                    withdrawals_seen = count_changes(draft, "withdraws");
     bool layout_changed = take_layout(t, draft);
     take_meanings(t, draft);
     if (strcmp(turn_field(t, "do", action, sizeof action), "next") == 0) {
@@ -286,7 +298,9 @@ setup_answer(struct turn *t)
     if (setup_open_questions(draft) > 0) {
         json_set_text(draft, "error",
                       _("Nothing is saved yet. Answer the marked questions first."));
-    } else if (layout_changed || count_tests(draft) > tests_seen) {
+    } else if (layout_changed || count_tests(draft) > tests_seen ||
+               count_changes(draft, "corrects") > changes_seen ||
+               count_changes(draft, "withdraws") > withdrawals_seen) {
         json_set_text(draft, "error",
                       _("Your answers changed the preview. Check it, then confirm again."));
     } else {

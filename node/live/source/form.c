@@ -24,7 +24,28 @@ static const char *const meanings[][2] = {{"final", N_("Reviewed: publish")},
                                           {"U", N_("unknown")},
                                           {"other", N_("Another document")},
                                           {"yes", N_("yes")},
-                                          {"no", N_("no")}};
+                                          {"no", N_("no")},
+                                          {"血清", N_("Serum")},
+                                          {"血浆", N_("Plasma")},
+                                          {"全血", N_("Whole blood")},
+                                          {"动脉血", N_("Arterial blood")},
+                                          {"尿液", N_("Urine")},
+                                          {"粪便", N_("Stool")},
+                                          {"脑脊液", N_("Spinal fluid")},
+                                          {"胸腹水", N_("Pleural or abdominal fluid")},
+                                          {"痰", N_("Sputum")},
+                                          {"分泌物", N_("Secretion")},
+                                          {"其他", N_("Another specimen, not blood")}};
+
+/* A specimen may mean any text, and the page offers the common ones. */
+static const char *const *
+offered_meanings(size_t field)
+{
+    static const char *const specimens[] = {"血清", "血浆",   "全血",   "动脉血",
+                                            "尿液", "粪便",   "脑脊液", "胸腹水",
+                                            "痰",   "分泌物", "其他",   NULL};
+    return field == COLUMN_SPECIMEN ? specimens : field_meanings(field);
+}
 
 static const char *
 meaning_label(const char *meaning)
@@ -267,12 +288,12 @@ put_columns(struct page *p, const json_t *draft, const json_t *trial)
 {
     const json_t *missing = json_object_get(trial, "missing");
     if (json_says(trial, "kind", "messages")) {
-        begin_step(p, 2, _("Meaning of the columns"),
+        begin_step(p, 3, _("Meaning of the columns"),
                    _("The standard defines the fields of these messages"));
         page_html(p, "</div></section>");
         return;
     }
-    begin_step(p, 2, _("Meaning of the columns"),
+    begin_step(p, 3, _("Meaning of the columns"),
                json_array_size(missing) == 0 ? _("All required columns were found") : "");
     begin_table(p, _("Heading"), _("Values read"));
     JSON_EACH (heading, json_object_get(trial, "dropped")) {
@@ -305,6 +326,9 @@ put_columns(struct page *p, const json_t *draft, const json_t *trial)
             put_option(p, field_name(i), field_label(i), json_text(column, "field"));
         }
         page_html(p, "</select>");
+        if (json_has_text(column, "why")) {
+            page_html(p, "<tr class=low><td class=s colspan=3>%s", json_text(column, "why"));
+        }
     }
     put_layout_options(p, draft, trial);
     page_html(p, "</table></section>");
@@ -314,7 +338,7 @@ put_columns(struct page *p, const json_t *draft, const json_t *trial)
 static void
 put_further_code(struct page *p)
 {
-    static const size_t fields[] = {COLUMN_STATUS, COLUMN_FLAGS};
+    static const size_t fields[] = {COLUMN_STATUS, COLUMN_FLAGS, COLUMN_SPECIMEN};
     page_html(
         p,
         "<tr><th>%s<td class=set><input name=further_code maxlength=200 aria-label=\"%s\"><td "
@@ -322,7 +346,7 @@ put_further_code(struct page *p)
         _("Another code"), _("Another code"), _("Meaning"));
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         page_html(p, "<optgroup label=\"%s\">", field_label(fields[i]));
-        for (const char *const *one = field_meanings(fields[i]); *one != NULL; one++) {
+        for (const char *const *one = offered_meanings(fields[i]); *one != NULL; one++) {
             page_html(p, "<option value=\"%s=%s\">%s", field_name(fields[i]), *one,
                       meaning_label(*one));
         }
@@ -333,7 +357,7 @@ put_further_code(struct page *p)
 static void
 put_codes(struct page *p, const json_t *codes)
 {
-    begin_step(p, 3, _("Statuses and flags"),
+    begin_step(p, 4, _("Statuses, flags and specimens"),
                json_array_size(codes) > 0 ? _("The meaning of each code")
                                           : _("The sample has none"));
     begin_table(p, _("Code"), _("Occurrences"));
@@ -352,8 +376,8 @@ put_codes(struct page *p, const json_t *codes)
         } else {
             put_option(p, meaning, meaning_label(meaning), meaning);
         }
-        for (const char *const *other = field_meanings(field); other != NULL && *other != NULL;
-             other++) {
+        for (const char *const *other = offered_meanings(field);
+             other != NULL && *other != NULL; other++) {
             if (strcmp(*other, meaning) != 0) {
                 put_option(p, *other, meaning_label(*other), meaning);
             }
@@ -416,7 +440,7 @@ put_tests(struct page *p, const struct policy_set *policy, const json_t *tests)
              _("%zu tests: %zu mapped, %zu to confirm, %zu do not fit, %zu without an item"),
              json_array_size(tests), counts[TEST_MAPPED], counts[TEST_OPEN],
              counts[TEST_CONTRADICTED], counts[TEST_UNMAPPED]);
-    begin_step(p, 4, _("Mapping of tests"), hint);
+    begin_step(p, 5, _("Mapping of tests"), hint);
     page_html(p,
               "</div><div class=scroll tabindex=0><table><thead><tr><th>%s<th>%s<th>%s<th "
               "class=r>%s<th>%s<th>%s<tbody>",
@@ -435,7 +459,7 @@ put_tests(struct page *p, const struct policy_set *policy, const json_t *tests)
 static void
 put_notes(struct page *p, const json_t *notes)
 {
-    begin_step(p, 5, _("Recurring notes"),
+    begin_step(p, 6, _("Recurring notes"),
                json_array_size(notes) > 0 ? _("A result with a warning is not preselected")
                                           : _("The sample has none"));
     page_html(p, "</div><ul class=list>");
@@ -470,14 +494,8 @@ put_trial(struct page *p, const struct turn *t, const json_t *draft, const json_
     const struct site_options *options = &t->site->options;
     page_html(p, "<form method=post action=/sources/draft>");
     put_hidden_fields(p, t->session);
-    page_html(p, "<div class=\"row split\">");
-    put_columns(p, draft, trial);
-    page_html(p, "<div class=col>");
-    put_codes(p, json_object_get(trial, "codes"));
-    put_tests(p, options->policy(options->ctx), json_object_get(trial, "tests"));
-    page_html(p, "</div></div><div class=\"row split\">");
-    put_notes(p, json_object_get(trial, "notes"));
-    begin_step(p, 6, _("Preview"), _("What a physician at another hospital receives"));
+    page_html(p, "<div class=row>");
+    begin_step(p, 2, _("Preview"), _("What a physician at another hospital receives"));
     page_html(
         p,
         "<button class=\"link aside\" name=do value=refresh formnovalidate>%s</button><button "
@@ -485,6 +503,14 @@ put_trial(struct page *p, const struct turn *t, const json_t *draft, const json_
         _("Apply my choices"), _("Show another"));
     setup_put_preview(p, draft);
     page_html(p, "</section></div>");
+    page_html(p, "<div class=\"row split\">");
+    put_columns(p, draft, trial);
+    page_html(p, "<div class=col>");
+    put_codes(p, json_object_get(trial, "codes"));
+    put_tests(p, options->policy(options->ctx), json_object_get(trial, "tests"));
+    page_html(p, "</div></div><div class=row>");
+    put_notes(p, json_object_get(trial, "notes"));
+    page_html(p, "</div>");
     setup_put_balance(p, trial);
     page_html(p, "</form>");
 }

@@ -97,8 +97,17 @@ setup_put_balance(struct page *p, const json_t *trial)
               json_number(counts, "waiting"), json_number(counts, "refused"));
     if (results > 0) {
         long long permille = 1000 * mapped / results;
-        page_html(p, "　%s <b class=ok>%lld.%lld%%</b>", _("Mapping rate"), permille / 10,
-                  permille % 10);
+        page_html(p, "　%s <b class=%s>%lld.%lld%%</b>", _("Mapping rate"),
+                  permille >= 800 ? "ok" : "warn", permille / 10, permille % 10);
+    }
+    const json_t *changes = json_object_get(trial, "changes");
+    if (json_flag(changes, "repairs")) {
+        page_html(p, "<br><b class=warn>");
+        page_html(p,
+                  _("This corrects %lld published reports of the sample and withdraws %lld.\n"),
+                  json_number(changes, "corrects"), json_number(changes, "withdraws"));
+        page_html(p, "</b> %s",
+                  _("Other reports are repaired when their rows are read again.\n"));
     }
     page_html(p, "</p><button class=main name=do value=confirm>%s</button></div>",
               _("Confirm and enable"));

@@ -41,6 +41,9 @@ print_columns(struct cli *cli, const json_t *d)
         fputc('\n', cli->out);
     }
     JSON_EACH (c, json_object_get(d, "columns")) {
+        if (json_has_text(c, "why")) {
+            PRINT_MEMBERS(cli, c, "heading", "why");
+        }
         if (json_has_text(c, "suggestion")) {
             cli_print(cli, "Please decide: --column '%s=%s', or --column '%s=-'\n",
                       json_text(c, "heading"),
@@ -93,10 +96,10 @@ print_codes_and_notes(struct cli *cli, const json_t *d)
 }
 
 static void
-print_trial(struct cli *cli, const json_t *d)
+print_preview(struct cli *cli, const json_t *d)
 {
     const json_t *report = json_array_get(json_object_get(d, "preview"), 0);
-    const json_t *counts = json_object_get(d, "counts");
+
     if (report != NULL) {
         cli_print(cli, "A physician will see:\n");
         PRINT_MEMBERS(cli, report, "service", "patient", "specimen", "examined_at", "report_id",
@@ -105,6 +108,12 @@ print_trial(struct cli *cli, const json_t *d)
     JSON_EACH (result, json_object_get(report, "results")) {
         PRINT_MEMBERS(cli, result, "name", "value", "unit", "flags", "reference", "note");
     }
+}
+
+static void
+print_balance(struct cli *cli, const json_t *d)
+{
+    const json_t *counts = json_object_get(d, "counts");
     cli_print(cli,
               "Reports of the sample: %lld read = %lld ready + %lld waiting + %lld refused\n",
               json_number(counts, "read"), json_number(counts, "published"),
@@ -116,6 +125,13 @@ print_trial(struct cli *cli, const json_t *d)
     JSON_EACH (gap, json_object_get(d, "missing")) {
         cli_print(cli, "The profile is incomplete: %s\n", json_string_value(gap));
     }
+    const json_t *changes = json_object_get(d, "changes");
+    if (json_flag(changes, "repairs")) {
+        cli_print(cli,
+                  "This corrects %lld published reports of the sample and withdraws %lld.\n",
+                  json_number(changes, "corrects"), json_number(changes, "withdraws"));
+        cli_print(cli, "Other reports are repaired when their rows are read again.\n");
+    }
 }
 
 /* ---- add ---- */
@@ -124,7 +140,7 @@ struct request {
     const char *name, *file, *fill_down;
     const char *database, *password_file, *query, *changed, *patient_query, *folder;
     struct cli_values answers[ANSWER_WARNING + 1];
-    bool yes;
+    bool yes, withdraw;
 };
 
 /* Put the options into the settings that the source has so far. */
@@ -183,20 +199,21 @@ read_sample(struct cli *cli, const struct request *r, json_t *settings, struct s
     return good;
 }
 
-/* An operator who explains status codes means the only column that may be the status. */
+/* An operator who explains the codes of a field means the only column that may hold them. */
 static void
-adopt_suggested_status(struct profile *p)
+adopt_suggestion(struct profile *p, size_t field)
 {
     size_t count = 0, at = 0;
     for (size_t i = 0; i < p->column_count; i++) {
         const struct profile_column *c = &p->columns[i];
-        if ((c->field == FIELD_OPEN ? c->suggestion : c->field) == COLUMN_STATUS) {
+        if ((c->field == FIELD_OPEN ? c->suggestion : c->field) == field) {
             count++;
             at = i;
         }
     }
-    if (count == 1 && json_object_size(json_object_get(p->means, "status")) > 0) {
-        p->columns[at].field = COLUMN_STATUS;
+    if (count == 1 && json_object_size(json_object_get(p->means, field_name(field))) > 0) {
+        p->columns[at].field = field;
+        p->columns[at].doubt = DOUBT_NONE;
     }
 }
 
@@ -213,10 +230,15 @@ apply_answers(struct cli *cli, const struct request *r, struct profile *p,
             }
         }
     }
-    adopt_suggested_status(p);
+
     if (r->fill_down != NULL) {
         p->fill_down = strcmp(r->fill_down, "yes") == 0 && p->kind == PROFILE_TABLE;
     }
+    if (!source_judge(cli, p, sample)) {
+        return false;
+    }
+    adopt_suggestion(p, COLUMN_STATUS);
+    adopt_suggestion(p, COLUMN_SPECIMEN);
     json_auto_t *d = source_describe(cli, p, sample);
     JSON_EACH (code, json_object_get(d, "codes")) {
         const size_t field = field_find(text_view(json_text(code, "field")));
@@ -245,21 +267,32 @@ operator_agrees(struct cli *cli)
 }
 
 static int
-show_and_confirm(struct cli *cli, struct profile *p, const struct sample *sample, bool yes)
+show_and_confirm(struct cli *cli, struct profile *p, const struct sample *sample,
+                 const struct request *r)
 {
+    bool yes = r->yes;
+    const bool seen = r->withdraw || !r->yes;
     json_auto_t *d = source_describe(cli, p, sample);
     if (d == NULL) {
         return CLI_TROUBLE;
     }
     if (!cli->json) {
+        print_preview(cli, d);
         print_columns(cli, d);
         print_codes_and_notes(cli, d);
-        print_trial(cli, d);
+        print_balance(cli, d);
         yes = yes ||
               (json_array_size(json_object_get(d, "missing")) == 0 && operator_agrees(cli));
     }
-    if (yes && !source_confirm(cli, p, d)) {
+    if (yes && !source_confirm(cli, p, sample, d, seen)) {
         return CLI_TROUBLE;
+    }
+    if (!seen && json_flag(json_object_get(d, "changes"), "many")) {
+        (void)cli_error(cli, CLI_YES,
+                        "so many withdrawals wait for your decision; undo the change, or "
+                        "confirm it: huren source %s %s %s--withdraw",
+                        p->kind == PROFILE_DATABASE ? "run" : "add", p->name,
+                        p->kind == PROFILE_DATABASE ? "" : "FILE --yes ");
     }
     if (cli->json) {
         (void)json_set_flag(d, "saved", yes);
@@ -298,6 +331,7 @@ add(struct cli *cli, int argc, char **argv)
         {"--patient-query", .value = &r.patient_query},
         {"--folder", .value = &r.folder},
         {"--yes", .flag = &r.yes},
+        {"--withdraw", .flag = &r.withdraw},
         {0}};
     if (!cli_operands(cli, options, &argc, argv, 1, 2,
                       N_("name the source, and then a sample file or --database"))) {
@@ -314,11 +348,12 @@ add(struct cli *cli, int argc, char **argv)
     struct profile *p = NULL;
     int code = CLI_TROUBLE;
     if (read_settings(cli, &r, settings) && read_sample(cli, &r, settings, &sample) &&
-        (p = source_propose(cli, r.name, &sample)) != NULL &&
-        apply_answers(cli, &r, p, &sample)) {
+        (p = source_propose(cli, r.name, &sample)) != NULL) {
         json_decref(p->settings);
         p->settings = json_incref(settings);
-        code = show_and_confirm(cli, p, &sample, r.yes);
+        if (apply_answers(cli, &r, p, &sample)) {
+            code = show_and_confirm(cli, p, &sample, &r);
+        }
     }
     profile_free(p);
     sample_free(&sample);

@@ -130,9 +130,10 @@ source_try_draft(struct cli *cli, json_t *draft, bool confirm)
     struct profile *profile =
         read_sample(cli, draft, settings, &sample) ? source_propose(cli, name, &sample) : NULL;
     bool done = profile != NULL && json_object_update(profile->settings, settings) == 0 &&
-                apply_answers(cli, profile, draft);
+                apply_answers(cli, profile, draft) && source_judge(cli, profile, &sample);
     if (done && confirm) {
-        done = source_confirm(cli, profile, json_object_get(draft, "trial"));
+        done = flatten_again(cli, draft, profile, &sample) &&
+               source_confirm(cli, profile, &sample, json_object_get(draft, "trial"), true);
     } else if (done) {
         /* The columns are shown even if they make the document ambiguous, to be corrected. */
         bool flattened = flatten_again(cli, draft, profile, &sample);

@@ -32,6 +32,7 @@ run_call(struct run *r, const char *command, const struct view *blobs, size_t co
         json_pack("{s:s,s:b,s:b,s:I}", "source", r->profile->name, "retry", r->retry, "keep",
                   r->keep, "hold_below", (json_int_t)r->hold_below);
     json_set_number(args, "aged_until_day", r->aged_until_day);
+    (void)json_set_flag(args, "profile_changed", json_flag(r->poll, "profile_changed"));
     const struct call call = {
         .command = command, .args = args, .blobs = blobs, .blob_count = count};
     struct call_sink sink = {.ctx = answer, .blob = answer == NULL ? NULL : keep_blob};

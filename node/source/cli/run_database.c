@@ -9,6 +9,9 @@
 #include <zlib.h>
 
 #include "node/import/cli/importer.h"
+#include "node/import/sheets/layout.h"
+#include "node/source/cli/database.h"
+#include "node/source/cli/source.h"
 #include "node/source/database/windows.h"
 
 enum {
@@ -88,6 +91,10 @@ compare(struct run *r)
         !run_compare(r, (struct span){from, 0}, read_from) || (r->retry && !count_undated(r))) {
         return false;
     }
+    if (json_flag(r->poll, "profile_changed") && json_number(r->poll, "vanished") == 0) {
+        json_set_flag(r->poll, "profile_changed", false);
+        json_set_number(r->poll, "approved", 0);
+    }
     if (r->patient_rows > 0 && r->patients == 0) {
         (void)cli_error(r->cli, CLI_TROUBLE,
                         "the patient query gives no patient; name its columns patient_id and "
@@ -158,6 +165,7 @@ follow_profile(struct run *r)
     const json_int_t checksum = (json_int_t)crc32_z(0, (const Bytef *)text, strlen(text));
     free(text);
     if (checksum != json_number(r->poll, "profile")) {
+        json_set_flag(r->poll, "profile_changed", json_number(r->poll, "profile") != 0);
         json_set_number(r->poll, "profile", checksum);
         json_set_number(r->poll, "cursor", 0);
         json_set_number(r->poll, "compare_at", 0);
@@ -220,6 +228,23 @@ run_may_connect(struct run *r)
            (rest_s <= 0 || rest_s > HOUR_S);
 }
 
+/* A poll sees only the rows that changed, so a new column's usual value comes from a sample. */
+static bool
+note_new_columns(struct run *r)
+{
+    char room[LAYOUT_HEADING_CHARS];
+    bool any = false;
+    for (size_t i = 0; i < r->database.columns.count; i++) {
+        any = any || profile_column(r->profile,
+                                    layout_heading(r->database.columns.texts, i, room)) == NULL;
+    }
+    struct rows sample = {0};
+    const bool good = !any || (database_sample(r->cli, r->profile->settings, &sample) &&
+                               source_note_new_columns(r->cli, r->profile->name, &sample));
+    rows_free(&sample);
+    return good;
+}
+
 static bool
 log_in(struct run *r)
 {
@@ -236,7 +261,7 @@ run_database(struct run *r)
 {
     struct database *d = &r->database;
     const bool good = follow_profile(r) && log_in(r) && run_find_keys(r) &&
-                      database_find_scale(d, r->poll) &&
+                      note_new_columns(r) && database_find_scale(d, r->poll) &&
                       (json_has_text(r->poll, "example") ? read_changes(r) : count_undated(r));
     database_close(d);
     free(r->seen);

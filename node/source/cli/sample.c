@@ -18,6 +18,7 @@ sample_free(struct sample *s)
 {
     rows_free(&s->rows);
     free(s->messages);
+    free(s->table);
     *s = (struct sample){0};
 }
 
@@ -118,7 +119,9 @@ read_file(const char *name, struct view file, struct sample *out, char error[SHE
         out->kind == PROFILE_MESSAGES
             ? documents_read(text, &out->messages, &out->message_bytes, &refused, error)
             : add_table(&out->rows, name, text, error);
-    free(bytes);
+    out->file = name;
+    out->table = bytes;
+    out->table_bytes = out->kind == PROFILE_TABLE ? count : 0;
     return st;
 }
 
@@ -169,7 +172,7 @@ raises_question(const struct profile *p, const struct rows *rows)
     for (size_t i = 0; i < rows->width; i++) {
         headings[i] = text_view(rows_heading(rows, i));
     }
-    struct layout *layout = layout_new(p, headings, rows->width);
+    struct layout *layout = layout_new(p, NULL, headings, rows->width);
     bool asks = layout == NULL;
     for (size_t row = 0; !asks && row < rows->count; row++) {
         for (size_t i = 0; i < rows->width; i++) {

@@ -4,8 +4,13 @@
 #include "node/import/cli/command.h"
 #include "node/import/cli/folder.h"
 #include "node/import/cli/ingest.h"
+#include "node/import/cli/repair.h"
 #include "node/import/issuer.h"
 #include "node/import/sheets/headings.h"
+#include "node/import/sheets/new_columns.h"
+#include "node/import/specimen.h"
+#include "node/source/cli/run.h"
+#include "node/source/doubts.h"
 #include "node/source/profiles_io.h"
 #include "node/source/proposal.h"
 #include "node/source/trial.h"
@@ -150,6 +155,15 @@ read_field(struct cli *cli, struct view name)
     return field;
 }
 
+static void
+settle(struct profile_column *c, size_t field)
+{
+    c->field = field;
+    c->settled = true;
+    c->doubt = DOUBT_NONE;
+    c->usual = NULL;
+}
+
 /* A document's column may be named by the end of its path, and need not be in the sample. */
 static bool
 answer_column(struct cli *cli, struct profile *p, struct view heading, size_t field)
@@ -159,7 +173,7 @@ answer_column(struct cli *cli, struct profile *p, struct view heading, size_t fi
         const char *path = p->columns[i].heading;
         const size_t n = strlen(path);
         if (text_is_nocase(heading, path)) {
-            p->columns[i].field = field;
+            settle(&p->columns[i], field);
             return true;
         }
         if (p->kind == PROFILE_DOCUMENT && n > heading.count &&
@@ -170,7 +184,7 @@ answer_column(struct cli *cli, struct profile *p, struct view heading, size_t fi
         }
     }
     if (matches == 1) {
-        p->columns[at].field = field;
+        settle(&p->columns[at], field);
         return true;
     }
     if (matches > 1 || p->kind != PROFILE_DOCUMENT) {
@@ -266,8 +280,31 @@ dropped_columns(const struct profile *saved, const struct profile *p)
     return dropped;
 }
 
-json_t *
-source_describe(struct cli *cli, const struct profile *p, const struct sample *sample)
+/* Count or repair the reports of the sample that an earlier profile has misread. */
+static bool
+repair_sample(struct cli *cli, const struct profile *p, const struct sample *sample,
+              enum repair_mode mode, struct repair_counts *counts)
+{
+    struct ingest in;
+    uint8_t *csv = NULL;
+    struct view table = {sample->table, sample->table_bytes};
+    bool good = ingest_begin(&in, cli, INGEST_REQUEST);
+    if (good && p->kind != PROFILE_TABLE && sample->rows.count > 0) {
+        good = succeeded(cli, rows_csv(&sample->rows, &csv, &table.count));
+        table.bytes = csv;
+    }
+    if (good) {
+        importer_name_sender(in.importer, p->name);
+        good = repair_table(in.importer, &in.options, p,
+                            sample->file == NULL ? "" : sample->file, table, mode, counts);
+    }
+    ingest_end(&in);
+    free(csv);
+    return good;
+}
+
+static json_t *
+try_profile(struct cli *cli, const struct profile *p, const struct sample *sample)
 {
     struct ingest in;
     json_t *description = NULL;
@@ -287,6 +324,53 @@ source_describe(struct cli *cli, const struct profile *p, const struct sample *s
     return description;
 }
 
+json_t *
+source_describe(struct cli *cli, const struct profile *p, const struct sample *sample)
+{
+    struct repair_counts counts;
+    json_auto_t *trial = try_profile(cli, p, sample);
+    if (trial == NULL || !repair_sample(cli, p, sample, REPAIR_PREVIEW, &counts)) {
+        return NULL;
+    }
+    json_t *changes = json_pack("{s:i,s:i,s:b,s:b}", "corrects", (int)counts.corrects,
+                                "withdraws", (int)counts.withdraws, "many", counts.are_many,
+                                "repairs", json_array_size(p->earlier) > 0);
+    return succeeded(cli, json_object_set_new(trial, "changes", changes) == 0
+                              ? STATUS_OK
+                              : STATUS_NO_MEMORY)
+               ? json_incref(trial)
+               : NULL;
+}
+
+bool
+source_judge(struct cli *cli, struct profile *p, const struct sample *sample)
+{
+    struct ingest in;
+    json_auto_t *trial = try_profile(cli, p, sample);
+    if (trial == NULL) {
+        return false;
+    }
+    const bool good =
+        ingest_begin(&in, cli, INGEST_REQUEST) &&
+        succeeded(cli, doubts_raise(p, codemap_names(in.options.map), &sample->rows,
+                                    json_object_get(trial, "tests"))) &&
+        repair_remember(in.importer, profiles_find(in.options.profiles, text_view(p->name)), p,
+                        in.options.now_s);
+    ingest_end(&in);
+    return good;
+}
+
+/* The tests of a trial rest on provisional answers while a column is in doubt. */
+static bool
+is_provisional(const json_t *trial)
+{
+    bool any = false;
+    JSON_EACH (column, json_object_get(trial, "columns")) {
+        any = any || json_has_text(column, "doubt");
+    }
+    return any;
+}
+
 /* Write the operator's choices, or else the certain suggestions, to the code map. */
 static bool
 map_tests(struct cli *cli, const char *source, const json_t *trial)
@@ -294,13 +378,18 @@ map_tests(struct cli *cli, const char *source, const json_t *trial)
     JSON_EACH (test, json_object_get(trial, "tests")) {
         const bool proposed = json_flag(test, "certain") && !json_has_text(test, "choice");
         const char *choice = json_text(test, proposed ? "suggestion" : "choice");
+        const struct view specimen = text_view(json_text(test, "specimen"));
+        const bool is_known = specimen_of_text(specimen) != 0;
+        if (text_is(specimen, SPECIMEN_NOT_STATED)) {
+            continue; /* Its code has no meaning yet. */
+        }
         const char *const cells[CODEMAP_CELLS] = {
             source,
             "*",
             json_text(test, json_has_text(test, "code") ? "code" : "name"),
             choice,
             json_text(test, "unit"),
-            json_text(test, "specimen")};
+            is_known ? json_text(test, "specimen") : ""};
         if (choice[0] != '\0' && !json_says(test, "item", choice) &&
             map_add(cli, cells) != CLI_YES) {
             return false;
@@ -309,8 +398,20 @@ map_tests(struct cli *cli, const char *source, const json_t *trial)
     return true;
 }
 
+/* A database repairs itself when it is next read.  Tell it how much of that was confirmed. */
+static bool
+approve_changes(struct cli *cli, const char *source, const json_t *changes)
+{
+    const json_int_t count =
+        json_number(changes, "corrects") + json_number(changes, "withdraws");
+    json_auto_t *poll = json_pack("{s:I}", "approved", count);
+    json_auto_t *state = count == 0 ? json_null() : run_state(cli, source, poll);
+    return state != NULL;
+}
+
 bool
-source_confirm(struct cli *cli, struct profile *p, const json_t *trial)
+source_confirm(struct cli *cli, struct profile *p, const struct sample *sample,
+               const json_t *trial, bool seen)
 {
     char error[FILE_ERROR_CHARS];
     const char *gaps[PROPOSAL_GAPS_MAX];
@@ -318,8 +419,14 @@ source_confirm(struct cli *cli, struct profile *p, const json_t *trial)
         (void)cli_error(cli, CLI_TROUBLE, "the profile was not saved: %s", gaps[0]);
         return false;
     }
-    if (!map_tests(cli, p->name, trial)) {
+    if (!is_provisional(trial) && !map_tests(cli, p->name, trial)) {
         return false;
+    }
+    if (p->kind == PROFILE_DATABASE) {
+        json_array_clear(p->earlier);
+        if (seen && !approve_changes(cli, p->name, json_object_get(trial, "changes"))) {
+            return false;
+        }
     }
     profile_close_columns(p);
     p->own_numbers = p->own_numbers || json_has_text(p->settings, "patient_query");
@@ -327,7 +434,59 @@ source_confirm(struct cli *cli, struct profile *p, const json_t *trial)
         (void)cli_error(cli, CLI_TROUBLE, "%s", error);
         return false;
     }
-    return import_retry_source(cli, p->name);
+    struct repair_counts counts;
+    return repair_sample(cli, p, sample, seen ? REPAIR_CONFIRMED : REPAIR_GUARDED, &counts) &&
+           import_retry_source(cli, p->name);
+}
+
+static enum status
+add_new_columns(struct profile *p, const struct rows *sample)
+{
+    struct view headings[CSV_COLUMNS_MAX] = {{0}}, cells[CSV_COLUMNS_MAX] = {{0}};
+    char room[LAYOUT_HEADING_CHARS];
+    for (size_t i = 0; i < sample->width; i++) {
+        headings[i] = text_view(rows_heading(sample, i));
+    }
+    struct new_columns n = {.layout = layout_new(p, NULL, headings, sample->width),
+                            .width = sample->width};
+    enum status st = n.layout == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+    for (size_t row = 0; st == STATUS_OK && row < sample->count; row++) {
+        for (size_t i = 0; i < sample->width; i++) {
+            cells[i] = text_view(rows_cell(sample, row, i));
+        }
+        st = new_columns_count(&n, cells, sample->width);
+    }
+    for (size_t i = 0; st == STATUS_OK && i < sample->width; i++) {
+        if (layout_is_new(n.layout, i)) {
+            const char *usual = new_columns_usual(&n, i);
+            st = profile_set_column(p, layout_heading(headings, i, room), FIELD_OPEN);
+            THEN(st, profile_set_usual(p, p->column_count - 1,
+                                       text_view(usual == NULL ? "" : usual)));
+            p->columns[p->column_count - 1].event = heading_event(headings[i]);
+        }
+    }
+    new_columns_free(&n);
+    layout_free(n.layout);
+    return st;
+}
+
+bool
+source_note_new_columns(struct cli *cli, const char *name, const struct rows *sample)
+{
+    char error[FILE_ERROR_CHARS] = "";
+    struct profiles all = {0};
+    enum status st = profiles_read(cli->home, &all, error);
+    for (size_t i = 0; i < all.count; i++) {
+        if (strcmp(all.at[i]->name, name) == 0) {
+            THEN(st, add_new_columns(all.at[i], sample));
+            THEN(st, profiles_write(cli->home, name, all.at[i], error));
+        }
+    }
+    profiles_free(&all);
+    if (st != STATUS_OK) {
+        (void)cli_error(cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : status_text(st));
+    }
+    return st == STATUS_OK;
 }
 
 bool

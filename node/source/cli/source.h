@@ -1,7 +1,8 @@
 /* source/cli/source.h: setting up a source and importing its rows, for commands and pages.
  *
- * A setup has these steps: fill a sample, source_propose, source_answer, source_describe, and
- * after the operator's confirmation source_confirm.  Every function writes its own error. */
+ * A setup has these steps: fill a sample, source_propose, source_answer, source_judge,
+ * source_describe, and after the operator's confirmation source_confirm.  Every function writes
+ * its own error. */
 #ifndef NODE_SOURCE_CLI_SOURCE_H
 #define NODE_SOURCE_CLI_SOURCE_H
 
@@ -18,6 +19,10 @@ struct sample {
     struct rows rows;
     uint8_t *messages; /* PROFILE_MESSAGES: HL7 v2 text in place of rows */
     size_t message_bytes;
+    /* PROFILE_TABLE: the file with its titles and comments, which `rows` leaves out. */
+    const char *file;
+    uint8_t *table;
+    size_t table_bytes;
 };
 /* Read the bytes of any file that can be imported.  `name` is for errors. */
 MUST_USE bool sample_of_file(struct cli *cli, const char *name, struct view file,
@@ -47,15 +52,21 @@ enum source_answer {
 MUST_USE bool source_answer(struct cli *cli, struct profile *p, enum source_answer kind,
                             const char *text);
 
+/* Try the answered profile, and open the columns that make its reports look wrong.  Call it
+ * once, after the last answer. */
+MUST_USE bool source_judge(struct cli *cli, struct profile *p, const struct sample *sample);
+
 /* Try the profile on the sample, and store nothing.  NULL: an error.  The members are:
  *
  *   name, kind, fill_down, constants
- *   columns   [{heading, field (null: open), suggestion (a question), examples [text]}]
+ *   columns   [{heading, field (null: open), suggestion (a question), why, examples [text]}]
  *   dropped   [heading]: confirmed columns that the sample lacks, and that will not be read
  *   missing   [sentence]: what the profile lacks before it can be confirmed
  *   codes     [{field, text, count, meaning (null: its rows wait), suggestion (or null)}]
  *   tests     [{code, name, unit, specimen, example, count, item, suggestion}], null for none
  *   notes     [{text, count, routine, confirmed, quality (it can never be routine)}]
+ *   changes   {corrects, withdraws, many, repairs (it has earlier versions)}: for the
+ *             sample's published reports
  *   counts    {read, published, waiting, refused}, in reports
  *   reasons   [{text, count, waiting}]: why reports would wait or be refused
  *   preview   [{report_id, patient, sex, service, specimen, examined_at, reported_at, reviewer,
@@ -65,8 +76,15 @@ MUST_USE json_t *source_describe(struct cli *cli, const struct profile *p,
                                  const struct sample *sample);
 
 /* Save the profile and the tests of its trial, and publish the waiting rows that it now covers.
- * Open columns are closed (profile_close_columns).  The sample itself is not imported. */
-MUST_USE bool source_confirm(struct cli *cli, struct profile *p, const json_t *trial);
+ * Open columns are closed (profile_close_columns).  Of the sample, only the reports that were
+ * misread are published.  Unless the operator has `seen` the trial's changes, a mass withdrawal
+ * waits. */
+MUST_USE bool source_confirm(struct cli *cli, struct profile *p, const struct sample *sample,
+                             const json_t *trial, bool seen);
+
+/* Add the columns that a database has gained to its stored profile, with their usual values. */
+MUST_USE bool source_note_new_columns(struct cli *cli, const char *name,
+                                      const struct rows *sample);
 
 /* Import rows that say whose the patient numbers are.  `told` gets the outcome of each. */
 MUST_USE bool source_import_patients(struct cli *cli, const char *name, const struct rows *rows,

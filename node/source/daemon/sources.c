@@ -89,6 +89,7 @@ write_call(struct store_txn *txn, void *ctx)
     TRY(register_load(&r));
     json_decref(j->state);
     j->state = r.state;
+    r.profile_changed = json_flag(j->call.args, "profile_changed");
     r.hold_below = json_number(j->call.args, "hold_below");
     r.aged_until_day = json_number(j->call.args, "aged_until_day");
     r.keeps_lost_rows = json_flag(j->call.args, "keep") && r.hold_below == 0;

@@ -1,0 +1,108 @@
+"""The checks of profile_changes.sh.  usage: profile_changes.py HOME WORK DAY"""
+import pathlib
+import sqlite3
+import sys
+
+from http_node import Node, check, failures
+from messages import card
+
+node, work, taken = Node(sys.argv[1]), pathlib.Path(sys.argv[2]), sys.argv[3] + " 07:30:00"
+HEAD = "报告单号,身份证号,采样时间,项目名称,结果,单位,报告状态,qux,quux"
+
+
+def row(patient, value="4.1"):
+    return f"R{patient}", card(patient), taken, "钾", value, "mmol/L", "4", "5.2", card(patient + 50)
+
+
+def table(name, *rows):
+    (work / name).write_text("\n".join([HEAD, *map(",".join, rows)]) + "\n")
+    return str(work / name)
+
+
+def results(patient):
+    return node.run("lookup", "--patient", f"RI:{card(patient)}", "--all", codes=(0, 1, 2))[0]["results"]
+
+
+def shows(what, patient, *values):
+    seen = [r["value"] for r in results(patient) if r.get("value")]
+    check(what, seen == list(values), seen)
+
+
+def add(*words, changes=(0, 0)):
+    said = node.run("source", "add", *words, codes=(0,))[-1]["changes"]
+    check(f"{words} announces {changes}", (said["corrects"], said["withdraws"]) == changes, said)
+
+
+def columns(**fields):
+    return [word for heading, field in fields.items() for word in ("--column", f"{heading}={field}")]
+
+
+def files():
+    first, second = table("a.csv", row(1), row(2), row(3), row(4)), table("b.csv", row(5), row(6))
+    right = columns(结果="value", 身份证号="resident_card", 项目名称="item_name", qux="-", quux="-")
+    add("lis", first, *right, "--means", "status:4=final", "--yes")
+    node.run("import", "--sender", "lis", first, table("c.csv", row(4, "4.4")))
+
+    add("lis", first, *columns(结果="-", qux="value"), changes=(3, 0))
+    shows("a preview changes nothing", 1, "4.1")
+    add("lis", first, *columns(结果="-", qux="value"), "--yes", changes=(3, 0))
+    shows("the change is carried out", 1, "5.2")
+    add("lis", first, *right, "--yes", changes=(3, 0))
+    shows("it can be undone", 1, "4.1")
+    shows("an old sample does not undo a correction", 4, "4.4")
+
+    add("lis", second, *columns(身份证号="-", quux="resident_card"), "--yes")
+    node.run("import", "--sender", "lis", second)
+    node.run("import", "--sender", "lis", "--hold", table("d.csv", row(7)))
+    shows("the wrong column names another patient", 55, "4.1")
+    add("lis", first, *right, "--yes")
+    node.run("import", "--sender", "lis", second)
+    shows("a file that was not the sample leaves the wrong patient", 55)
+    shows("and reaches the right one", 5, "4.1")
+    add("lis", table("d.csv", row(7)), "--yes", changes=(1, 0))
+    check("a restriction stays", [r.get("value") for r in results(7)] == [None], results(7))
+    check("a repair happens once", {r["outcome"] for r in node.run("import", "--sender", "lis", second)} == {"repeat"})
+    add("lis", second)
+
+    add("lis", first, "--means", "status:4=unreviewed", "--yes", changes=(0, 3))
+    node.run("import", "--sender", "lis", first, codes=(2,))
+    shows("a mass withdrawal waits", 1, "4.1")
+    add("lis", first, "--yes", "--withdraw", changes=(0, 3))
+    shows("until it is confirmed", 1)
+
+
+def database():
+    db = sqlite3.connect(work / "lis.db", isolation_level=None, timeout=60)
+    db.execute(f"CREATE TABLE v ({HEAD}, gxsj)")
+    db.executemany("INSERT INTO v VALUES (?,?,?,?,?,?,?,?,?,?)", [(*row(n), taken) for n in range(11, 16)])
+
+    def run(*words):
+        node.run("source", "run", "db", *words)
+
+    add("db", "--database", f"Driver=SQLite3;Database={work}/lis.db", "--query", "SELECT * FROM v", "--changed", "gxsj",
+        *columns(身份证号="resident_card", qux="-", quux="-"), "--means", "status:4=final", "--yes")
+    run()
+    for meaning in "unreviewed", "withdrawn":
+        add("db", "--means", f"status:4={meaning}", "--yes", changes=(0, 5))
+        run()
+        shows(f"{meaning} for every report waits", 11, "4.1")
+        add("db", "--means", "status:4=final", "--yes")
+        run()
+        check("undoing it leaves no doubt", [r.get("doubtful", False) for r in results(11) if r.get("value")] == [False], results(11))
+
+    db.executescript("BEGIN; ALTER TABLE v ADD COLUMN corge DEFAULT 1; UPDATE v SET 结果 = '4.9';"
+                     "UPDATE v SET corge = 0 WHERE 报告单号 = 'R12'; COMMIT;")
+    run()
+    shows("the usual value of a new column passes", 11, "4.9")
+    shows("another value waits", 12, "4.1")
+    add("db", *columns(corge="-"), "--yes")
+    run()
+    shows("until the column is explained", 12, "4.9")
+    add("db", "--means", "status:4=unreviewed", "--yes", "--withdraw", changes=(0, 5))
+    run()
+    shows("one confirmation suffices", 11)
+
+
+files()
+database()
+sys.exit(bool(failures))
