@@ -4,11 +4,13 @@
 
 #include "node/attachments/attachment.h"
 
-enum { TOO_LARGE, INCOMPLETE, TOO_MANY, LOSSES };
+enum { TOO_LARGE, INCOMPLETE, TOO_MANY, NOT_FETCHED, LOSSES };
 
 static const char *const losses[LOSSES] = {
     [TOO_LARGE] = N_("an attachment is larger than 10 MiB and is left out"),
     [INCOMPLETE] = N_("an attachment is not a complete PDF, JPEG or PNG file and is left out"),
+    [NOT_FETCHED] =
+        N_("attachments are left out, because one may have 10 MiB and all together 24 MiB"),
     [TOO_MANY] = N_("a report keeps 32 attachments; the others are left out")};
 
 bool
@@ -115,6 +117,10 @@ void
 attachments_take(struct import_run *r, struct draft *d, struct place at, struct view text)
 {
     if (text.count == 0) {
+        return;
+    }
+    if (text_is(text, ATTACHMENTS_TOO_LARGE)) {
+        import_warn(r, at, _(losses[NOT_FETCHED]), text_view(""));
         return;
     }
     uint8_t *room = malloc(text.count); /* Each row of a table may repeat the file. */

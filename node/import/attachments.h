@@ -4,6 +4,9 @@
 
 #include "node/import/hl7.h"
 
+/* The reader of a database puts this text in place of files that it does not fetch. */
+#define ATTACHMENTS_TOO_LARGE "huren:too-large"
+
 /* Keep an encoded file.  If it cannot be kept, a warning says why. */
 void attachments_take(struct import_run *r, struct draft *d, struct place at, struct view text);
 /* Keep the files of the OBX at `at`, and return the index of the last segment that they take

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "node/home/progress_io.h"
+#include "node/import/attachments.h"
 #include "node/source/cli/source.h"
 #include "node/source/database/windows.h"
 
@@ -41,6 +42,8 @@ find_long_columns(struct run *r)
 {
     struct database *d = &r->database;
     struct statement *s = &d->statement;
+    s->headings = d->columns.texts;
+    s->width = d->columns.count;
     const struct view product = text_view(d->product);
     if (!text_has_any(product, "PostgreSQL|MariaDB|MySQL|SQLite")) {
         return;
@@ -49,6 +52,7 @@ find_long_columns(struct run *r)
         const size_t field = field_of(r, i);
         if (field == COLUMN_ATTACHMENT || field == COLUMN_NOTE || field == COLUMN_VALUE ||
             field == COLUMN_FINDINGS || field == COLUMN_IMPRESSION) {
+            s->long_columns[s->long_count].is_file = field == COLUMN_ATTACHMENT;
             s->long_columns[s->long_count].heading = wire_text(&d->columns, i);
             s->long_columns[s->long_count++].cast =
                 text_has(product, "PostgreSQL") &&
@@ -131,7 +135,7 @@ drop_ballast(struct run *r, const struct reading *b)
 {
     enum { UNREAD_BYTES = 1000 };
     struct wire *row = &r->database.row;
-    const bool large = b->rows.used - b->first_byte > BATCH_BYTES;
+    const size_t bytes = b->rows.used - b->first_byte;
     for (size_t i = 0; i < row->count; i++) {
         if (row->texts[i].count <= UNREAD_BYTES) {
             continue;
@@ -139,9 +143,12 @@ drop_ballast(struct run *r, const struct reading *b)
         const size_t field = field_of(r, i);
         if (field >= FIELD_UNREAD && row->texts[i].count > REPORT_BYTES_MAX) {
             row->texts[i].count = UNREAD_BYTES;
-        } else if (large && field == COLUMN_ATTACHMENT &&
+        } else if (bytes > BATCH_BYTES && field == COLUMN_ATTACHMENT &&
                    text_is(row->texts[i], rows_cell(&b->rows, b->first_row, i))) {
             row->texts[i].count = 0;
+        } else if (field == COLUMN_ATTACHMENT &&
+                   bytes + row->texts[i].count > RUN_REPORT_BYTES_MAX) {
+            row->texts[i] = text_view(ATTACHMENTS_TOO_LARGE);
         }
     }
 }
@@ -182,7 +189,7 @@ take_row(struct run *r, struct reading *b)
         has_long_text = has_long_text || (d->row.texts[i].count > CSV_CELL_BYTES_MAX / 2 &&
                                           field_of(r, i) != COLUMN_ATTACHMENT);
     }
-    if (!has_long_text && bytes <= RUN_REPORT_BYTES_MAX &&
+    if (!has_long_text && bytes <= RUN_REPORT_BYTES_MAX + BATCH_BYTES &&
         rows->count - b->first_row < SQL_REPORT_ROWS_MAX) {
         return database_keep_row(d, rows);
     }
@@ -196,15 +203,16 @@ take_row(struct run *r, struct reading *b)
 
 /* Read all rows of each report that has a row in the span. */
 static bool
-read_reports(struct run *r, const char *first_key_agrees, struct span span)
+read_reports(struct run *r, const char *columns, const char *having,
+             const char *first_key_agrees, struct span span)
 {
     struct database *d = &r->database;
     struct reading batch = {0};
     char pattern[200];
     snprintf(pattern, sizeof pattern,
-             "SELECT t.* FROM (SELECT $k FROM $m GROUP BY $k%s) c JOIN $q ON %s$j WHERE t.$c "
-             "IS NOT NULL ORDER BY $k",
-             r->oversized.count > 0 ? " HAVING NOT $o" : "", first_key_agrees);
+             "SELECT %s FROM (SELECT $k FROM $m GROUP BY $k%s) c JOIN $q ON %s$j WHERE t.$c IS "
+             "NOT NULL ORDER BY $k",
+             columns, having, first_key_agrees);
     bool good =
         database_query(d, pattern, span) &&
         run_check(r, d->headings.count == d->columns.count ? STATUS_OK : STATUS_MALFORMED);
@@ -214,6 +222,18 @@ read_reports(struct run *r, const char *first_key_agrees, struct span span)
     good = good && !d->failed && finish_batch(r, &batch.rows);
     rows_free(&batch.rows);
     return good;
+}
+
+/* Oversized files must not cost a report its results, so it is read without them. */
+static bool
+read_fitting(struct run *r, const char *first_key_agrees, struct span span,
+             bool has_large_files)
+{
+    const bool filters = has_large_files || r->oversized.count > 0;
+    return read_reports(r, "t.*", filters ? " HAVING NOT ($o OR $f)" : "", first_key_agrees,
+                        span) &&
+           (!has_large_files ||
+            read_reports(r, "$n", " HAVING $f AND NOT $o", first_key_agrees, span));
 }
 
 /* Let the server name the oversized reports, so that their rows need not travel. */
@@ -254,10 +274,11 @@ read_span(struct run *r, struct span span, bool outermost)
 {
     struct database *d = &r->database;
     const struct scale *scale = &d->statement.scale;
-    if (!database_query(d,
-                        "SELECT COUNT(*), COUNT(t.$1), MIN(t.$c), MAX(t.$c), COUNT(*) * CASE "
-                        "WHEN $o THEN 1 ELSE 0 END FROM $m",
-                        span) ||
+    if (!database_query(
+            d,
+            "SELECT COUNT(*), COUNT(t.$1), MIN(t.$c), MAX(t.$c), COUNT(*) * CASE WHEN $o THEN "
+            "1 ELSE 0 END, COUNT(*) * CASE WHEN $f THEN 1 ELSE 0 END FROM $m",
+            span) ||
         !database_next(d)) {
         return false;
     }
@@ -270,6 +291,7 @@ read_span(struct run *r, struct span span, bool outermost)
         progress_step(_("reading"), count);
     }
     const bool is_large = strtoull(wire_text(&d->row, 4), NULL, 10) > 0;
+    const bool has_large_files = strtoull(wire_text(&d->row, 5), NULL, 10) > 0;
     uint64_t oversized_rows = 0;
     if (is_large && (outermost || r->oversized.count > 0) &&
         !find_oversized(r, span, &oversized_rows)) {
@@ -280,8 +302,9 @@ read_span(struct run *r, struct span span, bool outermost)
         return read_span(r, (struct span){span.from, middle}, false) &&
                read_span(r, (struct span){middle, span.to}, false);
     }
-    return (numbered == 0 || read_reports(r, "t.$1 = c.$1", span)) &&
-           (numbered == count || read_reports(r, "t.$1 IS NULL AND c.$1 IS NULL", span)) &&
+    return (numbered == 0 || read_fitting(r, "t.$1 = c.$1", span, has_large_files)) &&
+           (numbered == count ||
+            read_fitting(r, "t.$1 IS NULL AND c.$1 IS NULL", span, has_large_files)) &&
            (outermost || advance(r, span));
 }
 

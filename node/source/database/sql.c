@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "node/import/attachments.h"
 #include "proto/civil.h"
 
 enum { DAY_S = 86400 };
@@ -251,14 +252,31 @@ put_bound(FILE *out, const struct statement *s, const char *comparison, int64_t 
 }
 
 static void
-put_oversized(FILE *out, const struct statement *s)
+put_oversized(FILE *out, const struct statement *s, bool files)
 {
-    fprintf(out, "(COUNT(*) > %d", SQL_REPORT_ROWS_MAX);
+    fprintf(out, "(%s > %d", files ? "0" : "COUNT(*)", SQL_REPORT_ROWS_MAX);
     for (size_t i = 0; i < s->long_count; i++) {
-        fprintf(out, " OR MAX(t.huren_%zu) > %d OR SUM(t.huren_%zu) > %d", i,
-                CSV_CELL_BYTES_MAX, i, SQL_COLUMN_BYTES_MAX);
+        if (s->long_columns[i].is_file == files) {
+            fprintf(out, " OR MAX(t.huren_%zu) > %d OR SUM(t.huren_%zu) > %d", i,
+                    CSV_CELL_BYTES_MAX, i, SQL_COLUMN_BYTES_MAX);
+        }
     }
     fputc(')', out);
+}
+
+static void
+put_without_files(FILE *out, const struct statement *s)
+{
+    for (size_t i = 0; i < s->width; i++) {
+        const char *heading = (const char *)s->headings[i].bytes;
+        bool is_file = false;
+        for (size_t k = 0; k < s->long_count; k++) {
+            is_file = is_file ||
+                      (s->long_columns[k].is_file && s->long_columns[k].heading == heading);
+        }
+        fputs(i == 0 ? "" : ", ", out);
+        put_column(out, s, is_file ? "'" ATTACHMENTS_TOO_LARGE "' AS " : "t.", heading);
+    }
 }
 
 static void
@@ -272,8 +290,10 @@ put_mark(FILE *out, const struct statement *s, char mark, struct span span)
                 (const char *)query.bytes);
     } else if (mark == 'c' || mark == '1') {
         put_column(out, s, "", mark == 'c' ? s->changed : s->keys[0]);
-    } else if (mark == 'o') {
-        put_oversized(out, s);
+    } else if (mark == 'o' || mark == 'f') {
+        put_oversized(out, s, mark == 'f');
+    } else if (mark == 'n') {
+        put_without_files(out, s);
     } else if (mark == 's') {
         put_column(out, s, "t.", s->changed);
         fputs(" IS NOT NULL", out);

@@ -36,9 +36,12 @@ struct statement {
     size_t key_count;
     struct {
         const char *heading;
+        bool is_file;
         bool cast; /* PostgreSQL has no LENGTH for other types than text and bytes. */
     } long_columns[SQL_KEYS_MAX];
     size_t long_count;
+    const struct view *headings; /* of all columns; each ends with a zero byte */
+    size_t width;
     bool sqlite;
     char quote; /* for identifiers */
     struct scale scale;
@@ -56,6 +59,7 @@ int64_t scale_middle(const struct scale *s, int64_t least, int64_t most);
  *   $1 the first key          $k all keys            $j "AND" t and c agree in the other keys
  *   $m the rows in `span`, with only their keys, change column and lengths
  *   $o the condition that a group of those is too large for a report
+ *   $f the same for its files   $n all columns, with ATTACHMENTS_TOO_LARGE for the files
  */
 MUST_USE char *sql_expand(const struct statement *s, const char *pattern, struct span span);
 

@@ -266,15 +266,15 @@ def types(lab: Laboratory) -> None:
     lab.db.sql(f"{zone}; CREATE TABLE typed (n varchar(9), p varchar(18), t {moment}, x varchar(9), f {single}, d double precision, note text, attachment {binary});"
                + "".join(f"INSERT INTO typed VALUES ('T{i}', '{patient}', {ago(90)}, '{TESTS[i]}', {values}, REPEAT('未见a', 4000), NULL);"
                          for i, values in enumerate(["2.11, NULL", "NULL, 2.11", "NULL, 12345678", "0.00001, NULL"])))
-    lab.db.sql("INSERT INTO typed SELECT 'BIG', p, t, x, f, d, '', NULL FROM typed WHERE n = 'T0';"
+    lab.db.sql("INSERT INTO typed SELECT 'BIG', p, t, '镁', 1, d, '', NULL FROM typed WHERE n = 'T0';"
                f"UPDATE typed SET attachment = REPEAT('x', 17000000){'::bytea' * postgres} WHERE n = 'BIG';")
     name = f"typed{lab.name}"
     huren("source", "add", name, "--database", lab.db.connection, "--password-file", lab.secret, "--query", "typed", "--changed", "t", "--yes",
           *(f"--column={c}" for c in "n=report_id p=resident_card t=examined_at x=item_name f=value d=value note=note attachment=attachment".split()))
-    assert "BIG: is too large" in huren("source", "run", name, ok=(1,))
+    assert "BIG: attachments are left out" in huren("source", "run", name, ok=(0, 1))
     answer = huren("--json", "lookup", "--patient", f"RI:{patient}", "--all", ok=(0, 1))
     results = json.loads(answer)["results"]
-    assert sorted(r["value"] for r in results) == ["0.00001", "12345678", "2.11", "2.11"], [r["value"] for r in results]
+    assert sorted(r["value"] for r in results) == ["0.00001", "1", "12345678", "2.11", "2.11"], [r["value"] for r in results]
     assert {r["examined_at"][:19].replace("T", " ") for r in results} == {ago(90)[1:-1]} and "未见a" * 4000 in answer
     huren("source", "remove", name)
 

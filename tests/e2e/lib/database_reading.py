@@ -1,4 +1,5 @@
 """usage: database_reading.py STORY..."""
+import json
 import os
 import sys
 import tempfile
@@ -114,7 +115,7 @@ def oversized():
     table = Table("large", attachment="attachment", note="note")
     table.add(39)
     table.connect()
-    for patient, rows, cells in (40, 1, {"attachment": pdf(17 << 20)}), (42, 1, {"note": "x" * (9 << 20)}), (44, 20001, {}):
+    for patient, rows, cells in (42, 1, {"note": "x" * (9 << 20)}), (44, 20001, {}):
         table.add(patient, **cells)
         table.add(patient + 1)
         if rows > 1:
@@ -122,8 +123,10 @@ def oversized():
         assert f"R{patient}: is too large" in table.run(ok=(1,))
         assert (values(patient), values(patient + 1)) == ([], ["4.1"])
         table.delete(patient)
-    table.add(46, attachment=pdf(10 << 20))
-    assert "R46: an attachment is larger" in table.run(ok=(1,)) and values(46) == ["4.1"]
+    table.add(46)
+    for size, message in (10, "R46: an attachment is larger"), (17, "R46: attachments are left out"):
+        table.sql("UPDATE jg SET attachment = ?, gxsj = ? WHERE bgdh = 'R46'", pdf(size << 20), ago(1 / size))
+        assert message in table.run(ok=(1,)) and values(46) == ["4.1"]
     table.delete(46)
     collected = ago(0.1)
     for test in range(26):
@@ -201,6 +204,5 @@ def night():
 for story in sys.argv[1:]:
     print(story, flush=True)
     globals()[story]()
-    for database in NODES.parent.glob("*.db"):
-        huren("source", "remove", database.stem)
-        database.unlink()
+    for source in huren("--json", "source", "list").splitlines():
+        huren("source", "remove", json.loads(source)["name"])

@@ -27,7 +27,7 @@ def ago(days=0.0):
 
 
 def pass_time(minutes):
-    CLOCK.with_suffix(".new").write_text(f"{int(CLOCK.read_text()) + 60 * minutes:+d}\n")
+    CLOCK.with_suffix(".new").write_text(f"{int(CLOCK.read_text()) + round(60 * minutes):+d}\n")
     CLOCK.with_suffix(".new").replace(CLOCK)
 
 
