@@ -192,7 +192,7 @@ list_recent(struct source_register *r, struct view after, struct call_sink *sink
         const bool reached_log = s.counted.fate == FATE_PUBLISHED ||
                                  s.counted.fate == FATE_IN_TRANSIT ||
                                  fate_keeps_published(s.counted.fate);
-        struct dating dating = {r->txn, s.reported_s / DAY_S};
+        struct dating dating = {r->txn, (s.reported_s != 0 ? s.reported_s : s.sent_s) / DAY_S};
         uint8_t handle[HANDLE_BYTES];
         TRY(claims_handle(r->txn, r->network, place + 8, handle));
         TRY(store_index_find(r->txn, handle, take_day, &dating));
