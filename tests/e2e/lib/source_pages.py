@@ -92,6 +92,7 @@ def database():
     picture("source")
     html = b.value("document.documentElement.outerHTML")
     check("the page shows no password or patient", not any(secret in html for secret in (PASSWORD, "王建国", *cards)))
+    check("the encoding is shown", "文本编码" in text() and "UTF-8" in text(), text())
     check("the trial is shown", all(words in text() for words in (NOTE, "可发布 3", "3.5-5.3", "一律提醒医师")), text())
     choose("[aria-label=钠]", "no")
     confirm()
