@@ -85,6 +85,8 @@ class Tree:
         self.files = sorted(p for p in files if "__pycache__" not in p.parts)
         self.paths = {p.relative_to(self.top).as_posix() for p in self.files}
         self.names = {p.name for p in self.files}
+        cases = self.top / "tests/cases"  # Its files are inputs in any encoding, and cite nothing.
+        self.files = [p for p in self.files if cases not in p.parents or p.suffix in (".md", ".py", ".sh")]
         self.sections = {page: self.headings(path) for page, path in PAGES.items()}
         rows = "".join((self.top / p).read_text()
                        for p in (PAGES["RELIABILITY"], "policy/README.md"))

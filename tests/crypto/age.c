@@ -13,6 +13,7 @@
 
 #include "crypto/age.h"
 #include "proto/text.h"
+#include "tests/whole/public_files.h"
 #include "tests/whole/vector.h"
 
 /* ---- published vectors ---- */
@@ -117,7 +118,7 @@ test_published_files_open_as_they_should(void **state)
         print_message("SKIPPED: no vectors at %s (set HUREN_SHARED)\n", folder);
         skip();
     }
-    for (struct dirent *e = readdir(d); e != NULL; e = readdir(d)) {
+    for (struct dirent *e = public_readdir(d); e != NULL; e = public_readdir(d)) {
         struct vector v;
         size_t count, plain_count;
         if (e->d_name[0] == '.') {

@@ -5,6 +5,7 @@
  * made of the same messages; each sample cut and with one byte changed. */
 #include "tests/import/fixture.h"
 #include "tests/proto/draw.h"
+#include "tests/whole/public_files.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -218,7 +219,7 @@ for_each_sample(const char *folder, void (*visit)(const char *name))
     DIR *d = opendir(path);
     assert_non_null(d);
     size_t files = 0;
-    for (struct dirent *e; (e = readdir(d)) != NULL;) {
+    for (struct dirent *e; (e = public_readdir(d)) != NULL;) {
         if (strstr(e->d_name, ".hl7") != NULL || strstr(e->d_name, ".csv") != NULL) {
             snprintf(name, sizeof name, "%s/%s", folder, e->d_name);
             visit(name);

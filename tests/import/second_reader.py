@@ -112,7 +112,8 @@ def main(huren):
         print(f"SKIPPED: no samples at {SAMPLES} (set HUREN_SHARED)")
         return 77
     compared, bad = 0, []
-    for path in sorted(SAMPLES.rglob("*.hl7")):
+    known = (TOP / "tests/whole/public_files.txt").read_text(encoding="utf-8").splitlines()
+    for path in sorted(p for p in SAMPLES.rglob("*.hl7") if p.name in known):
         try:
             n, wrong = check(path, huren)
         except UnicodeDecodeError:

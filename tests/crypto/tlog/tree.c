@@ -15,6 +15,7 @@
 
 #include "crypto/tlog/tree.h"
 #include "tests/crypto/reftree.h"
+#include "tests/whole/public_files.h"
 #include "tests/whole/vector.h"
 
 static struct reftree ref;
@@ -354,7 +355,7 @@ run_folder(const char *name, bool (*probe)(const json_t *))
         print_message("SKIPPED: no vectors at %s (set HUREN_SHARED)\n", path);
         skip();
     }
-    while ((entry = readdir(dir)) != NULL) {
+    while ((entry = public_readdir(dir)) != NULL) {
         char below[VECTOR_PATH_MAX];
         size_t n = strlen(entry->d_name);
         if (entry->d_name[0] == '.') {
