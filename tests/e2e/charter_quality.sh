@@ -85,11 +85,7 @@ cp -a "$work/backup" "$A/h3"
 scripts/alliance.sh start "$A/h3"
 expect 0 --home "$auth" charter adopt "$auth/quality-4.charter"
 wait_status "$A/h3" 60 "n['exch'] != '$old' and n['impact']['quality_version'] == 4"
-for _ in $(seq 300); do # the auditor gives back what the copy lacked
-    "$HUREN" --home "$A/h3" charter impact >"$work/out" || true
-    grep -q "3 recorded" "$work/out" && break
-    sleep 0.2
-done
+wait_until "the auditor gives back what the copy lacked" prints "3 recorded" --home "$A/h3" charter impact
 out_has "3 recorded decisions would be weaker today, 1 of them recognized since"
 out_has "of 2 exchange logs)"
 expect 1 --home "$A/h3" --json charter impact

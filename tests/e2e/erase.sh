@@ -62,7 +62,7 @@ json "nobody else hears of it" "o['results'] == []" <"$work/out"
 expect 0 --home "$A/h2" --json lookup --patient "$you" --item LAB.K
 json "another patient's stands" "[r['value'] for r in o['results']] == ['4.10']" <"$work/out"
 expect 0 --home "$A/h3" verify "$work/k.hre" --standing
-sleep 6 # a search of the copied logs
+settle # Every node has then searched its copies of the logs.
 for h in h1 h3; do
     expect 0 --home "$A/$h" --json recall list
     [ ! -s "$work/out" ] || { fail "an alarm at $h"; cat "$work/out"; }
@@ -108,11 +108,7 @@ for h in h1 h3; do expect 0 --home "$A/$h" audit verify; done
 expect 0 --home "$A/h3" --json lookup --patient "$you" --item LAB.K
 decision=$(python3 -c 'import json, sys; print(json.load(sys.stdin)["results"][0]["decisions"][0]["decided"])' <"$work/out")
 expect 0 --home "$A/h3" doubt "$decision" value --note "likely haemolysed"
-for _ in $(seq 60); do
-    "$HUREN" --home "$A/h1" --json doubt list --open >"$work/out" || true
-    [ ! -s "$work/out" ] || break
-    sleep 0.5
-done
+wait_until "the doubt arrives" prints . --home "$A/h1" --json doubt list --open
 doubt=$(python3 -c 'import json, sys; print(json.loads(sys.stdin.readline())["doubt"])' <"$work/out")
 expect 0 --home "$A/h1" --json erase --patient "$you" --reason other --yes
 json "it stays" "(o['results'], o['left']) == (0, 1)" <"$work/out"
@@ -123,11 +119,7 @@ wait_until "the answer is later than the erasure" is_later
 expect 0 --home "$A/h1" doubt answer "$doubt" confirmed --note "measured again"
 scripts/alliance.sh stop "$A/h1"
 scripts/alliance.sh start "$A/h1"
-for _ in $(seq 60); do
-    "$HUREN" --home "$A/h1" --json erase --patient "$you" --dry-run >"$work/out" && code=0 || code=$?
-    [ "$code" = 0 ] || break
-    sleep 0.5
-done
+wait_until "the erasure ends" exits 1 --home "$A/h1" --json erase --patient "$you" --dry-run
 [ "$code" = 1 ] || fail "it is not erased after the answer"
 
 # -- interrupted, and the same without a daemon ---------------------------------------------------
@@ -153,7 +145,7 @@ mv "$A/h1" "$work/lost"
 expect 0 --home "$A/h1" restore "$work/backup"
 scripts/alliance.sh start "$A/h1"
 wait_status "$A/h1" 60 "log['h1/pub']['size'] == $size and n['signing']['pub']['state'] == 'open'"
-sleep 12 # nothing may come back in this time
+settle
 expect 1 --home "$A/h1" --json erase --patient "RI:$(card 30)" --dry-run
 for who in d e; do
     expect 0 --home "$A/h1" --json import "$work/$who.hl7"

@@ -39,10 +39,8 @@ clock "$(day 20) 12:00" # a Sunday
 "$HUREN" --home "$home" serve </dev/null >"$work/serve.log" 2>&1 &
 started+=($!)
 wait_ready "$work/serve.log"
-sleep 2
 stands no "on a Sunday"
 clock "$(day 21) 08:10"
-sleep 2
 sends
 stands no "on Monday morning"
 clock "$(day 21) 11:50"

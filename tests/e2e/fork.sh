@@ -128,7 +128,7 @@ json "what stands in an unlinked log is not seen, and that is said" "o['results'
     expect 0 --home "$A/authority" charter adopt members-2.charter
     exit "$failed"
 ) || fail "members version 2"
-for _ in $(seq 600); do [ "$(is_linked "$A/h2")" = "[True]" ] && break; sleep 0.1; done
+settle
 [ "$(is_linked "$A/h2")" = "[True]" ] || fail "members names the new log, and h2 shows it as unlinked"
 results
 json "and of a linked one is not" "[(r['report_id'], r['disputed']) for r in o['results']] == [('A-21', False)]" <"$work/out"

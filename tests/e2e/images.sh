@@ -62,7 +62,8 @@ refused() { # WORDS ARGS...
 slice() { expect 0 --home "$A/h2" images --from h1 --door "$door" "$@"; }
 
 # -- one study ------------------------------------------------------------------------------------
-for _ in $(seq 50); do look h2 1; [ "$here" = True ] && break; sleep 0.2; done
+are_here() { look h2 1; [ "$here" = True ]; }
+wait_until "the images are offered" are_here
 [ "$here" = True ] || fail "h2 does not know that h1 shows images"
 opened h2 1
 json "what there is" "o['institution'] == 'h1' and o['series'] == [{'modality': 'CT', 'text': 'lung', 'slices': 60}]" <"$work/out"
@@ -241,7 +242,7 @@ python3 "$work/false.py" "$work/how" >"$work/false.port" &
 started+=($!)
 wait_until "the file is written" test -s "$work/false.port"
 connect "$A/h1" "http://name:secretPASSWORD@127.0.0.1:$(cat "$work/false.port")/web"
-for _ in $(seq 100); do look h2 1; [ "$here" = True ] && break; sleep 0.2; done
+wait_until "the images are offered" are_here
 fails() { echo "$1" >"$work/how"; refused "$2" "$log" "$leaf"; }
 fails 401 "its password for the archive has to be corrected"
 fails 404 "has these images no more"
@@ -265,7 +266,7 @@ python3 "$lib/odd.py" "$one" >"$work/odd.port" &
 started+=($!)
 wait_until "the file is written" test -s "$work/odd.port"
 connect "$A/h1" "http://127.0.0.1:$(cat "$work/odd.port")/pacs/rs/"
-for _ in $(seq 100); do look h2 1; [ "$here" = True ] && break; sleep 0.2; done
+wait_until "the images are offered" are_here
 opened h2 5
 json "a loop" "[s['slices'] for s in o['series']] == [7]" <"$work/out"
 opened h2 1

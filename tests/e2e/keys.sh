@@ -40,10 +40,7 @@ err_has "not signed with those"
 cp "$A/h1/join" "$a/joins/h1.join"
 members
 wait_status "$A/h1" 30 "n['charter']['members']['version'] == 2"
-for _ in $(seq 300); do
-    "$HUREN" --home "$A/h1" --json keys | has '"seed":"seed-2".*"in_force":true' && break
-    sleep 0.1
-done
+wait_until "the new keys are in force" prints '"seed":"seed-2".*"in_force":true' --home "$A/h1" --json keys
 h 0 h1 --json keys
 json "the new keys are in force" "[k['in_force'] for k in o] == [False, True] and o[0]['state'].startswith('ended')" <"$work/out"
 # Somebody else opens the head with the key that is printed now, also where witnesses signed the same

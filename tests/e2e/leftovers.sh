@@ -39,7 +39,7 @@ scripts/alliance.sh stop "$A/h2"
 sed -i '1a keep_years: 2' "$A/h2/config.yaml"
 in_days 1100 scripts/alliance.sh start "$A/h2"
 wait_status "$A/h2" 30 "any('uses their time' in a['text'] for a in n['alarms'])"
-sleep 2 # The first sweep is due after one second.
+wait_status "$A/h2" 30 "not s['owes']" # A sweep that is due would be owed.
 names_patient || fail "a clock that is ahead of all others erased the texts"
 for h in h2 h1 regulator authority; do scripts/alliance.sh stop "$A/$h"; done
 for h in h1 regulator authority h2; do in_days 1100 scripts/alliance.sh start "$A/$h"; done

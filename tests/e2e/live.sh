@@ -76,7 +76,7 @@ kill -9 "$pid"
 wait_status "$A/h2" 30 "s['listen']['http'] and s['listen']['http'] != '$url'"
 pid=$(pgrep -P "$(cat "$A/h2/serve.pid")" -f ' console$')
 kill -9 "$(cat "$A/h2/serve.pid")"
-for _ in $(seq 100); do kill -0 "$pid" 2>/dev/null || break; sleep 0.1; done
+wait_until "the process ends" has_ended "$pid"
 kill -0 "$pid" 2>/dev/null && fail "the console outlives its daemon"
 # A home is in several networks: a command has to name one, and pages ask in the first.
 sed -i 's/^http: /  - name: other.hb.cn\nhttp: /' "$A/h2/config.yaml"
@@ -114,7 +114,7 @@ done
 [ "$(grep -c " $A/h1/control\$" /proc/net/unix)" -gt 1 ] || fail "no call reaches the daemon"
 kill "$daemon"
 kill -CONT "$daemon"
-for _ in $(seq 600); do kill -0 "$daemon" 2>/dev/null || break; sleep 0.1; done
+wait_until "the daemon ends" has_ended "$daemon"
 if kill -0 "$daemon" 2>/dev/null; then
     fail "a call that waits keeps the daemon from ending"
     kill -9 "$daemon" "$pid"

@@ -5,6 +5,7 @@
 # Method: copies of a real home; every checkpoint that anybody ever showed is collected,
 # and no two of one log may name different roots at one size.
 . tests/e2e/lib/common.sh
+HR_BEFORE_STOP= # Nodes are stopped while they wait for witnesses.
 up 2
 seen=$work/seen
 mkdir "$seen"
@@ -96,11 +97,7 @@ for i in 0 9 10 19 24; do
 done
 # The auditor has the new exchange log, which begins with what was lost.
 new=$(origin "$A/h1" exch)
-for _ in $(seq 300); do
-    "$HUREN" --home "$A/regulator" --json status >"$work/out"
-    grep -qF "$new" "$work/out" && break
-    sleep 0.1
-done
+wait_until "the auditor hears of the new log" prints "$new" --home "$A/regulator" --json status
 json "the auditor shows the new log as unlinked" "[l['linked'] for l in o['networks'][0]['logs'] if l['origin'] == '$new'] == [False]" <"$work/out"
 json "and the one before as linked" "[l['linked'] for l in o['networks'][0]['logs'] if l['origin'] == '$exch'] == [True]" <"$work/out"
 recovered() { # the Recovered entries of h1's exchange log: how many entries they say are missing
@@ -172,7 +169,9 @@ for round in $(seq "$times"); do
     [ "$one" = twin ] && [ "$two" = twin ] || fail "two processes with one key ($round): the first is $one, the copy is $two: both must stop signing"
     "$HUREN" --home "$A/h1" import "$work/t1.hl7" >/dev/null 2>&1 || true
     "$HUREN" --home "$work/twin" import "$work/t2.hl7" >/dev/null 2>&1 || true
-    sleep 2
+    # A node that may sign gets a later report cosigned, so the twins have had the time to sign theirs.
+    expect 0 --home "$A/h2" import "$work/t1.hl7"
+    wait_same "$A/regulator" h2
     collect h1
     "$HUREN" --home "$work/twin" log checkpoint pub >"$seen/twin-$round" 2>/dev/null || true
     [ "$round" != "$times" ] || break

@@ -77,7 +77,7 @@ no_fork
 expect 0 --home "$A/h1" log retire pub
 exch=$(origin "$A/h1" exch)
 kill -9 "$(cat "$A/h1/serve.pid")"
-for _ in $(seq 300); do kill -0 "$(cat "$A/h1/serve.pid")" 2>/dev/null || break; sleep 0.1; done
+wait_until "the daemon ends" has_ended "$(cat "$A/h1/serve.pid")"
 rm -f "$A/h1/serve.pid"
 scripts/alliance.sh start "$A/h1"
 ! grep -q "not a clean start" "$A/h1/serve.log" || fail "a log that was given up makes the next start an unclean one"

@@ -61,11 +61,8 @@ wait_status "$A/h3" 90 "n['recalls']['relies_open'] == 0"
 wait_status "$A/h1" 90 "n['doubts']['received'] == 1" # although it never gave h3 the result
 messages 0 1 --tag A --value 4.60 --status C >"$work/c.hl7"
 expect 0 --home "$A/h1" import "$work/c.hl7"
-for _ in $(seq 600); do
-    "$HUREN" --home "$A/h3" --json recall list >"$work/recalls" 2>/dev/null || true
-    grep -q '"corrected"' "$work/recalls" && break
-    sleep 0.2
-done
+settle
+"$HUREN" --home "$A/h3" --json recall list >"$work/recalls" || true
 grep -q "$decision" "$work/recalls" || fail "h3 was not told of the correction: $(head -c 500 "$work/recalls")"
 wait_corrected h3 4.60
 expect 1 --home "$A/h3" verify --scan "$work"/mine-*.png --standing

@@ -89,9 +89,5 @@ while True:
     c.recv(1)
     c.close()' "$port" &
 started+=($!)
-for _ in $(seq 100); do
-    try --home "$A/h1" ping h2
-    grep -q "ok  port" "$work/out" && break
-    sleep 0.1
-done
+wait_until "the port is open" prints "ok  port" --home "$A/h1" ping h2
 out_has "BROKEN  key: it hangs up"

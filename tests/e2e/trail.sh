@@ -112,11 +112,8 @@ json "departments" "[(r['institution'], r['retrievals']) for r in o] == [('h2/03
 expect 0 --home "$A/h3" --json audit report "${month[@]}" --by person
 json "persons" "[(r['name'], r['recognized']) for r in o] == [('dr-h3', 4), ('', 4)]" <"$work/out"
 expect 0 --home "$A/h3" lookup --patient "RI:$(card 4)" --item LAB.K
-for _ in $(seq 100); do # the form counts what a signed head covers, and the next one may take a moment
-    expect 0 --home "$A/h3" --json audit report "${month[@]}" --by person
-    grep -q "person not stated" "$work/out" && break
-    sleep 0.1
-done
+settle # The form counts what a signed checkpoint covers.
+expect 0 --home "$A/h3" --json audit report "${month[@]}" --by person
 json "all sums are right" "[(r['name'], r['retrievals']) for r in o] == [('person not stated', 1), ('dr-h3', 4), ('', 5)]" <"$work/out"
 expect 0 "${r[@]}" --json audit report "${month[@]}" --by person
 json "nobody" "o['institution'] == 'all'" <"$work/out"

@@ -130,19 +130,11 @@ part() { # MSH-14 TEXT: to the address of laboratory systems
 part '' "PID|1||$two^^^^NNCHN||赵六\rOBR|1||CT-9|CT.CHEST.PLAIN^胸部CT平扫|||20261215093000|||||||||||||||20261215100000||CT|F\rOBX|1|TX|SJ^检查所见||两肺未见明显异常\rDSC|W4|F\r"
 expect 1 --home "$A/h1" --json lookup --patient "RI:$two" --item CT.CHEST.PLAIN
 part W4 "ADD|，除右上叶 12 mm 实性结节||||||F\r"
-for _ in $(seq 300); do
-    "$HUREN" --home "$A/h1" lookup --patient "RI:$two" --item CT.CHEST.PLAIN >"$work/out" 2>/dev/null || true
-    grep -q 实性结节 "$work/out" && break
-    sleep 0.2
-done
+wait_until "the report is published" prints 实性结节 --home "$A/h1" lookup --patient "RI:$two" --item CT.CHEST.PLAIN
 out_has "两肺未见明显异常，除右上叶 12 mm 实性结节"
 
 # What was dated ahead is published by itself.
-for _ in $(seq 60); do
-    "$HUREN" --home "$A/h1" --json lookup --patient "RI:$one" --item LAB.K >"$work/out" 2>/dev/null || true
-    grep -qE '"value": ?"4.7"' "$work/out" && break
-    sleep 1
-done
+wait_until "the result is published" prints '"value": ?"4.7"' --home "$A/h1" --json lookup --patient "RI:$one" --item LAB.K
 json "the result dated ahead is there" "'4.7' in [r['value'] for r in o['results']]" <"$work/out"
 
 # While this machine's clock is behind, results of today seem to lie ahead: their sender keeps them.

@@ -85,4 +85,12 @@ on_tick(struct engine *e, int64_t now_ms)
     }
 }
 
-const struct part engine_expire_part = {.network_bytes = sizeof(struct sweep), .tick = on_tick};
+static bool
+owes_sweep(const struct engine *e)
+{
+    return e->daemon && erase_of(e)->keep_years != 0 &&
+           erase_of(e)->expire_ms <= net_time_ms() + FIRST_MS && engine_clock_is_trusted(e);
+}
+
+const struct part engine_expire_part = {
+    .network_bytes = sizeof(struct sweep), .owes = owes_sweep, .tick = on_tick};

@@ -505,7 +505,20 @@ static const struct part_frame frames[] = {{FRAME_RELY, PACE_COUNTED, on_frame, 
                                            {FRAME_DOUBT, PACE_COUNTED, on_frame, on_letter},
                                            {0}};
 
+/* Whether entries have arrived that were not yet searched for corrections. */
+static bool
+owes_search(const struct engine *e)
+{
+    bool owes = false;
+    for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+        const bool runs = e->daemon && recall_in(n)->machine != NULL && n->charter != NULL;
+        owes |= runs && recall_in(n)->watched != n->stored.entries + 1;
+    }
+    return owes;
+}
+
 const struct part engine_recall_part = {
+    .owes = owes_search,
     .network_bytes = sizeof(struct recall_state),
     .frames = frames,
     .open = on_open,

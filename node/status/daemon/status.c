@@ -397,6 +397,7 @@ status_json(struct engine *e)
                         "correction."));
     }
     json_t *space = engine_room_json(e, o);
+    json_object_set_new(o, "owes", json_boolean(parts_owe(e)));
     json_t *networks = json_array();
     for (size_t i = 0; i < e->network_count; i++) {
         json_array_append_new(networks, network_json(&e->networks[i]));

@@ -104,6 +104,9 @@ try() { # ARGS...
     code=0
     "$HUREN" "$@" >"$work/out" 2>"$work/err" || code=$?
 }
+prints() { try "${@:2}" && grep -qE -- "$1" "$work/out"; } # PATTERN ARGS...: for wait_until
+exits() { try "${@:2}" && [ "$code" = "$1" ]; }           # CODE ARGS...: likewise
+has_ended() { ! kill -0 "$1" 2>/dev/null; }               # PID: likewise
 # Run huren; check the exit code.
 # An expected refusal must give a reason, and name no patient on standard error.  A misspelt command or option has the same
 # exit code as a refusal, so it fails the check unless MISSPELT=yes says that it is meant.
