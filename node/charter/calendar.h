@@ -9,6 +9,9 @@
 #include "node/charter/signed.h"
 
 enum { CHARTER_DUE_DAYS = 30, CHARTER_DUE_CHARS = 600 };
+enum {
+    CHARTER_EPOCH_DAYS = 365
+}; /* The next members document replaces an older network key. */
 
 /* When a document runs out, and who must sign its next version. */
 struct charter_due {

@@ -179,7 +179,7 @@ institution(const struct facts_source *g, const char *code, const char *other_co
         return NULL;
     }
     o->code = known_text(code);
-    if (m == NULL || charter_is_stale(g->c, CHARTER_MEMBERS, g->k->at_s)) {
+    if (m == NULL || charter_is_stale(g->c, CHARTER_MEMBERS, g->k->at_s - g->k->ahead_s)) {
         return o;
     }
     const Hr__MemberRow *other = other_code == NULL ? NULL : charter_member(g->c, other_code);
@@ -290,7 +290,7 @@ static Hr__Decision__Quality *
 quality(const struct facts_source *g, const char *item)
 {
     static const uint32_t inspection = 3; /* Quality.inspection_failed_year */
-    if (charter_is_stale(g->c, CHARTER_QUALITY, g->k->at_s)) {
+    if (charter_is_stale(g->c, CHARTER_QUALITY, g->k->at_s - g->k->ahead_s)) {
         return NULL;
     }
     const Hr__QualityRow *own = quality_row(g->c, g->k->issuer, item);
@@ -372,9 +372,8 @@ examined_text(const Hr__Report *report, const Hr__Item *item, char room[26])
     return text;
 }
 
-/* Whether any item of the report names the device that was used. */
-static bool
-names_instrument(const Hr__Report *report)
+bool
+decision_names_instrument(const Hr__Report *report)
 {
     for (size_t i = 0; i < report->n_items; i++) {
         if (report->items[i]->device[0] != '\0') {
@@ -527,7 +526,7 @@ result(const struct facts_source *g, const Hr__Report *report, const Hr__Item *i
     o->body_site = bounded(report->body_site, SITE_BYTES_MAX);
     SET(o, critical, item->critical);
     if (k->receiver == NULL) { /* this input is only for deriving the mark */
-        SET(o, instrument, names_instrument(report));
+        SET(o, instrument, decision_names_instrument(report));
     }
     if (k->in_doubt) {
         SET(o, in_doubt, 1);
@@ -700,7 +699,7 @@ decision_input(const struct charter *c, const struct decision_case *k, const cha
     at->second = k->at_s;
     o->at = at;
     const Hr__PolicyRow *row = charter_pack(c, pack);
-    bool in_force = row != NULL && !charter_is_stale(c, CHARTER_POLICY, k->at_s);
+    bool in_force = row != NULL && !charter_is_stale(c, CHARTER_POLICY, k->at_s - k->ahead_s);
     if (in_force) {
         struct hr_date from = date_of(row->in_force_from);
         o->has_in_force_from = from.known;

@@ -30,6 +30,7 @@ struct decision_case {
     int encounter;                   /* Hr__Decision__Encounter__Of; 0: unknown */
     bool in_doubt;                   /* the identity is in doubt, or the log is disputed */
     const struct policy_set *policy; /* provides annexes; NULL: there are none */
+    int64_t ahead_s; /* a forecast so far ahead assumes that valid documents are renewed */
 };
 
 /* Make the input for row `item` of `report` under `pack`.  It lives in `memory` and points into
@@ -69,6 +70,9 @@ bool decision_drop_refuted(const struct charter *c, Hr__Decision__Input *input, 
 enum { DECISION_MARKS_MAX = 8 };
 size_t decision_marks(const Hr__Report *report, const Hr__Item *item,
                       char *out[DECISION_MARKS_MAX]);
+
+/* Whether any item of the report names the device that was used. */
+bool decision_names_instrument(const Hr__Report *report);
 
 /* The status of this row in the words of the contract; NULL if unknown.  If the report is
  * cancelled, so are all its rows. */

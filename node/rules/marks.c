@@ -8,10 +8,8 @@
 
 enum { MARKS_MAX = 16 };
 
-/* The time for which marks are derived: when the report was issued; if unknown, when the
- * patient was examined; otherwise now. */
-static int64_t
-moment(const Hr__Report *report, int64_t now_s)
+int64_t
+marks_moment(const Hr__Report *report, int64_t now_s)
 {
     struct civil t;
     const char *texts[] = {report->reported_at, report->examined_at};
@@ -86,7 +84,7 @@ enum status
 marks_derive(const struct charter *c, const struct policy_set *policy, const char *institution,
              int64_t now_s, struct report_arena *arena, Hr__Report *report)
 {
-    int64_t at_s = moment(report, now_s);
+    int64_t at_s = marks_moment(report, now_s);
     char date[11];
     report->marks = NULL; /* remove marks that came with the report */
     report->n_marks = 0;

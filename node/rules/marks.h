@@ -10,6 +10,10 @@
 #include "node/rules/rules.h"
 #include "proto/report.h"
 
+/* The time for which marks are derived: when the report was issued; if unknown, when the
+ * patient was examined; otherwise now. */
+int64_t marks_moment(const Hr__Report *report, int64_t now_s);
+
 /* Derive the marks from all packs that the charter has in force, for the hospital's own work.
  * Replaces `marks` and `mark_note` of the report and `marks` of its items; the memory is from
  * the report's arena.  STATUS_OK or STATUS_NO_MEMORY. */

@@ -1,19 +1,33 @@
-/* rules/reminders.h: what a regulation asks of a hospital whose results are recognized.
+/* rules/reminders.h: tells an issuer which of its items get no recognition mark, why, and who
+ * must act.
  *
- * Source: Hubei 2023 二（一）: each item with a mark must take part in an
- * assessment round in every half-year; Hunan 2025 二（四）: examinations that are not allowed
- * during rectification.  Pure. */
+ * Every reminder follows from the decision on the mark (mark_cause.h), for today or for a later
+ * day.  There is one for each cause, not for each item.  Pure. */
 #ifndef NODE_RULES_REMINDERS_H
 #define NODE_RULES_REMINDERS_H
 
-#include "node/charter/charter.h"
-#include "node/rules/rules.h"
+#include "node/rules/mark_cause.h"
 
-/* What is due for `institution` now, by the packs in force and the authority's documents:
- * [{what: "round_due" | "rectifying", pack, items: [code], by: last day or null, zh, en}].
- * An authority also gets "rounds_due" and "rounds_overdue", which name hospitals in their text.
- * A new reference; NULL without memory. */
-MUST_USE json_t *policy_reminders(const struct charter *c, const struct policy_set *policy,
-                                  const char *institution, int64_t now_s);
+struct performed_item {
+    struct mark_probe probe;
+    bool long_unmarked; /* It has been published for weeks, and never with a mark. */
+};
+
+/* Each function appends objects of the schema Reminder (live/answers.json) to `list`. */
+
+/* The items that get no mark today, and those that lose it within a month or at the end of the
+ * half-year. */
+MUST_USE enum status reminders_of_issuer(const struct mark_issuer_state *issuer,
+                                         const struct performed_item *items, size_t count,
+                                         json_t *list);
+
+/* The items that get no mark at the times of their probes. */
+MUST_USE enum status reminders_of_backlog(const struct mark_issuer_state *issuer,
+                                          const struct performed_item *items, size_t count,
+                                          json_t *list);
+
+/* The hospitals whose quality rounds the authority has to enter. */
+MUST_USE enum status reminders_of_authority(const struct mark_issuer_state *authority,
+                                            json_t *list);
 
 #endif

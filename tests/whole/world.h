@@ -211,10 +211,10 @@ world_policy(const struct world *w, const struct world_options *o)
 }
 
 static inline void
-world_annex(struct world *w, const char *csv)
+world_annex(struct world *w, const char *pack, const char *csv)
 {
-    struct pack_file file = {
-        .annex = true, .id = WORLD_PACK, .version = 1, .rules = text_view(csv)};
+    struct pack_file file = {.annex = true, .version = 1, .rules = text_view(csv)};
+    snprintf(file.id, sizeof file.id, "%s", pack);
     uint8_t *bytes;
     size_t count;
     char error[256];
@@ -289,7 +289,7 @@ world_open(struct world *w, const struct world_options *o)
     assert_true(sodium_init() >= 0);
     OK(policy_set_load_embedded(&w->policy, error, sizeof error));
     if (o != NULL && o->annex != NULL) {
-        world_annex(w, o->annex);
+        world_annex(w, o->pack == NULL ? WORLD_PACK : o->pack, o->annex);
     }
     world_charter(w, o == NULL ? &plain : o);
     for (uint32_t i = 0; i < 2; i++) {

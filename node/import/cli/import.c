@@ -23,6 +23,7 @@
 #include "node/import/print.h"
 #include "node/import/sheets/csv.h"
 #include "node/import/sheets/heading_words.h"
+#include "node/rules/cli/backlog.h"
 #include "node/source/document/document_io.h"
 #include "node/table/open_io.h"
 #include "proto/civil.h"
@@ -61,7 +62,10 @@ print_report(void *user, const struct imported *n)
     struct import *im = user;
     /* A merge leaves the quarantine once it is carried out; the importer sees to that. */
     im->waits = im->waits || n->waits || n->lacking || n->unnamed || n->action == IMPORT_MERGE;
-    if (im->collects != NULL) {
+    if (im->backlog != NULL && n->action == IMPORT_PUBLISH) {
+        backlog_add(im->backlog, n->report, im->options->now_s);
+    }
+    if (im->collects != NULL || im->backlog != NULL) {
         return STATUS_OK;
     }
     n->report->held =
@@ -418,6 +422,31 @@ import_path(struct import *im, const char *path)
         (void)cli_error(im->cli, CLI_TROUBLE, "%s", why);
     }
     return ok;
+}
+
+bool
+import_backlog_is_accepted(const struct import *im, const struct import_options *o, int argc,
+                           char **argv)
+{
+    if (im->patients || argc < 2 || !backlog_is_first(im->cli)) {
+        return true;
+    }
+    json_auto_t *backlog = json_object();
+    struct cli silent = *im->cli; /* The import itself reports the problems of the files. */
+    struct import survey = {.cli = &silent, .options = o, .backlog = backlog};
+    silent.err = fopen("/dev/null", "we");
+    for (int i = 1; silent.err != NULL && i < argc; i++) {
+        struct stat file;
+        const bool can_be_reread =
+            stat(argv[i], &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode));
+        if (can_be_reread) {
+            (void)import_path(&survey, argv[i]);
+        }
+    }
+    if (silent.err != NULL) {
+        (void)fclose(silent.err);
+    }
+    return backlog_is_accepted(im->cli, backlog);
 }
 
 /* Read a record from the quarantine again.  True when it now gives reports. */

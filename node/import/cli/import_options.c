@@ -117,6 +117,14 @@ load_and_run(struct import *im, struct import_options *o, const struct choices *
         codemap_free(m);
         return CLI_TROUBLE;
     }
+    struct import_options survey =
+        *o; /* With `map: exact`, names are matched after the import. */
+    survey.match_names = config != NULL && config->map_exact;
+    if (!c->dry && !import_backlog_is_accepted(im, &survey, argc, argv)) {
+        codemap_free(m);
+        config_free(config);
+        return CLI_NO;
+    }
     if (!c->dry && (im->importer = importer_open(cli, c->network)) == NULL) {
         codemap_free(m);
         config_free(config);

@@ -25,7 +25,8 @@ struct import {
     const char *xlsx;               /* in this file, or NULL */
     const char *done;               /* files of a folder go there afterwards; NULL: they stay */
     const char
-        *source; /* Only this source's records are retried, without a word on the rest. */
+        *source;     /* Only this source's records are retried, without a word on the rest. */
+    json_t *backlog; /* Nothing is stored or printed, and the reports are noted here. */
     bool folders;
     bool aside;    /* the current published reports are those with codes mapped to "-" */
     bool partly;   /* some of its documents or results were left out, and are not kept */
@@ -35,6 +36,10 @@ struct import {
 
 const struct profile *import_profile_of(const struct import_options *o);
 enum sequel import_sequel_of(const struct import *im, int code, const struct config *config);
+/* Before a first import at a terminal, read the files once, and ask about results that would
+ * get no recognition mark. */
+bool import_backlog_is_accepted(const struct import *im, const struct import_options *o,
+                                int argc, char **argv);
 /* Import the files or the records in quarantine, and print the counts. */
 int import_execute(struct import *im, const struct import_options *o, bool retry, int argc,
                    char **argv);

@@ -149,6 +149,7 @@ office_fetch_figures(struct office *o, unsigned parts, const char *title)
     } else if (o->v.updated_s == 0) {
         office_begin(o, title);
         office_headline(o, TEXT(title), NULL, NOTHING);
+        office_put_standing(o);
         office_end(o);
     }
     return o->v.updated_s != 0;
@@ -294,4 +295,22 @@ office_give_workbook(struct office *o, const char *name, struct office_sheet *sh
     for (size_t i = 0; i < count; i++) {
         free(sheets[i].csv.bytes);
     }
+}
+
+void
+office_put_standing(struct office *o)
+{
+    if (o->q.commission) {
+        return;
+    }
+    struct site_reply reply = turn_call(o->t, "standing", json_object());
+    if (reply.code != 0) {
+        page_html(&o->p, "<p class=\"tell\">%s</p>", reply.why);
+    }
+    JSON_EACH (r, json_object_get(json_array_get(reply.answers, 0), "reminders")) {
+        page_html(&o->p, "<p class=\"%s\"><span>%s</span></p>",
+                  json_says(r, "level", "watch") ? "note" : "tell",
+                  json_text(r, words_english() ? "en" : "zh"));
+    }
+    site_reply_free(&reply);
 }

@@ -110,6 +110,8 @@ struct markup office_button(struct office *o, struct markup url, const char *tex
 /* One of the lines that say what is due. */
 void office_task(struct office *o, const char *look, struct markup first, struct markup second,
                  struct markup button);
+/* For medical affairs: the items that get no recognition mark, why, and who must act. */
+void office_put_standing(struct office *o);
 /* Begin a card; `look` is a list of classes.  "</section>" ends it. */
 void office_card(struct office *o, const char *look, const char *title, struct markup note,
                  struct markup more);

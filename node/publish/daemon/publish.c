@@ -25,6 +25,7 @@
 #include "node/publish/publisher.h"
 #include "node/publish/relocation.h"
 #include "node/publish/returned.h"
+#include "node/rules/daemon/standing.h"
 #include "node/rules/marks.h"
 #include "node/status/daemon/counters.h"
 #include "proto/pbcheck.h"
@@ -264,6 +265,10 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
     const size_t joined = p->opt_out_grew ? publish_identifiers(report, ids) : 0;
     for (size_t i = 0; st == STATUS_OK && i < joined; i++) {
         st = opt_out_enforce(p, ids[i]);
+        *fatal = st != STATUS_OK;
+    }
+    if (st == STATUS_OK && p->step_count > 0 && message.withdraw == 0) {
+        st = standing_note(n, p->txn, report);
         *fatal = st != STATUS_OK;
     }
     report_arena_free(marks);

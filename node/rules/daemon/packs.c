@@ -18,7 +18,6 @@
 #include "node/rules/facts.h"
 #include "node/rules/home.h"
 #include "node/rules/pack/file.h"
-#include "node/rules/reminders.h"
 #include "proto/timer.h"
 #include "proto/words.h"
 #include "store/charter.h"
@@ -550,35 +549,10 @@ engine_pack_call(struct engine *e, const struct call *call, struct call_sink *si
 static const struct part_call calls[] = {
     {"pack-adopt", .engine = engine_pack_call, .only_reads = true}, {0}};
 
-/* The authority's reminders of quality rounds raise alarms.  They are advice, because scripts
- * rely on the exit code. */
-static void
-warn_of_reminder(json_t *status, const json_t *reminder)
-{
-    const bool overdue = json_says(reminder, "what", "rounds_overdue");
-    struct warning w = {WARNING_WATCH, .kind = "reminder"};
-    if (overdue || json_says(reminder, "what", "rounds_due")) {
-        w = (struct warning){overdue ? WARNING_NOW : WARNING_SOON, "rounds",
-                             .about = json_text(reminder, "pack"),
-                             .command = "huren network quality TABLE", .advice = true};
-    }
-    warning_raise(status, w, "%s", json_text(reminder, words_english() ? "en" : "zh"));
-}
-
 static void
 on_network_status(struct network *n, json_t *o)
 {
-    const Hr__MemberRow *m =
-        n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
     json_object_set_new(o, "packs", engine_packs_json(n, o));
-    json_object_set_new(o, "reminders",
-                        m == NULL
-                            ? json_array()
-                            : policy_reminders(n->charter, n->engine->policy,
-                                               n->engine->institution, engine_now_ms() / 1000));
-    JSON_EACH (reminder, json_object_get(o, "reminders")) {
-        warn_of_reminder(o, reminder);
-    }
 }
 
 const struct part engine_packs_part = {

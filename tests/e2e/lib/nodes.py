@@ -1,0 +1,62 @@
+"""The commands and daemons of an alliance of scripts/alliance.sh, for scenarios that are written in Python."""
+import json
+import os
+import subprocess
+import time
+
+from settle import settle
+
+
+def until(what, condition, seconds=120):
+    deadline = time.monotonic() + seconds
+    while not (value := condition()):
+        assert time.monotonic() < deadline, f"timed out waiting until {what() if callable(what) else what}"
+        time.sleep(0.3)
+    return value
+
+
+class Nodes:
+    def __init__(self, work, libfaketime=None):
+        self.work, self.folder, self.libfaketime = work, f"{work}/a", libfaketime
+        self.last = None  # This is the completed process of the last command.
+
+    def script(self, *words, check=True, **settings):
+        done = subprocess.run(["scripts/alliance.sh", *words], env=os.environ | settings, capture_output=True, text=True, errors="replace")
+        assert done.returncode == 0 or not check, done.stderr
+        return done.returncode == 0
+
+    def start(self, *names):
+        for name in names:
+            self.script("start", self.home(name))
+
+    def set_clock(self, ahead_s):
+        """Everything that starts from now on is so many seconds ahead of this process."""
+        os.environ.update(LD_PRELOAD=self.libfaketime, FAKETIME=f"{round(ahead_s):+d}", FAKETIME_DONT_FAKE_MONOTONIC="1", FAKETIME_FORCE_MONOTONIC_FIX="0")
+
+    def home(self, name):
+        return f"{self.folder}/{name}"
+
+    def run(self, name, *words, codes=(0,)):
+        """Run a command with --json, and return its objects."""
+        command = [os.environ["HUREN"], "--home", self.home(name), "--lang", "en", "--json", *words]
+        self.last = subprocess.run(command, capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL)
+        assert self.last.returncode in codes, self.last
+        return [json.loads(line) for line in self.last.stdout.splitlines() if line.startswith("{")]
+
+    def network(self, name):
+        return self.run(name, "status", codes=(0, 1))[0]["networks"][0]
+
+    def todo(self, name):
+        return self.run(name, "todo", codes=(0, 1))
+
+    def official(self, *words):
+        return self.run("authority", "network", *words, "--key", self.home("authority") + "/li.key")
+
+    def file(self, name, text):
+        with open(f"{self.work}/{name}", "w", encoding="utf-8") as out:
+            out.write(text)
+        return out.name
+
+    def settle(self):
+        left = settle(self.folder)
+        assert not left, left
