@@ -1,7 +1,7 @@
 """A network lives through 14 months under one rule pack.  usage: marks_calendar.py FOLDER PACK LIBFAKETIME
 
 Quality rounds are held in March and September, and the results of March arrive only in July.  Sodium failed the round before the start,
-chloride was never assessed, and glucose is assessed but never performed.  The official does only what a `todo` list says.
+urea was never assessed, and glucose is assessed but never performed.  The official does only what a `todo` list says.
 """
 import datetime
 import sys
@@ -13,7 +13,7 @@ from nodes import Nodes
 WORK, PACK, LIBFAKETIME = sys.argv[1:]
 TERRITORY = {"hubei-2023": "420581", "shanxi-2021": "140105", "chuanyu-2022": "510104", "hunan-2025": "430102", "taiyuan-2024": "140105"}[PACK]
 IMAGING = PACK == "taiyuan-2024"
-VALUES = {"CT.CHEST.PLAIN": "未见异常", "CT.HEAD.PLAIN": "未见异常"} if IMAGING else {"LAB.K": "4.1", "LAB.NA": "140", "LAB.CL": "100"}
+VALUES = {"CT.CHEST.PLAIN": "未见异常", "CT.HEAD.PLAIN": "未见异常"} if IMAGING else {"LAB.K": "4.1", "LAB.NA": "140", "LAB.UREA": "5.0"}
 ROUNDS = {"2027-03-10": "2027-07-10", "2027-09-10": "2027-09-20"}  # Each round has the day on which its results arrive.
 DAYS = "2026-12-28 2027-01-02 2027-03-20 2027-06-20 2027-07-01 2027-07-12 2027-09-25 2027-12-10 2027-12-30 2028-01-02 2028-02-29".split()
 HEADING = "institution,item,organiser,date,passed\n"
@@ -46,7 +46,7 @@ def official_acts(day):
         for held in arrived:
             del ROUNDS[held]
     if any("need an item list" in task["text"] for task in tasks):
-        nodes.official("items", nodes.file("items.csv", "code,limit_days\n" + "".join(f"{item},30\n" for item in VALUES)), "--announced")
+        nodes.official("items", nodes.file("items.csv", "code,limit_days\n" + "".join(f"{item},30\n" for item in VALUES)), "--announced", "--citation=a made-up list")
     for command in sorted({task["command"] for task in tasks if task["command"].startswith("huren network renew")}):
         nodes.official(*command.split()[2:])
     nodes.settle()
@@ -86,6 +86,6 @@ for number, today in enumerate(DAYS):
 network = nodes.network("h2")
 assert all(document["version"] > 1 and not document["stale"] for document in network["charter"].values()), network["charter"]
 assert network["network_keys"] > 1, "the network key is older than a year"
-assert seen[DAYS[-1]][0] == ({"CT.HEAD.PLAIN": "no_device"} if IMAGING else {"LAB.CL": "never_assessed"}), "the list does not empty"
+assert seen[DAYS[-1]][0] == ({"CT.HEAD.PLAIN": "no_device"} if IMAGING else {"LAB.UREA": "never_assessed"}), "the list does not empty"
 if PACK == "hubei-2023":
     assert [day for day in DAYS if "LAB.K" in seen[day][0]] == ["2027-07-01"] and seen["2027-06-20"][1] == ["2027-06-30"]
