@@ -4,7 +4,7 @@
 # By default all three, for the processor of this machine, to build/package.
 #   deb   Debian, Ubuntu, UOS, Kylin for desktops
 #   rpm   openEuler, Kylin for servers, CentOS
-#   tar   all others: unpack it anywhere and run bin/huren
+#   tar   all others: unpack it anywhere and run bin/huren; its install.sh sets up the service
 # --binary FILE takes a program that is built already.  Equal sources on an equal Debian 12 give equal bytes.
 # SHA256SUMS lists the packages in DIR.  --sign KEY signs that list and the .rpm with a GnuPG key.
 set -euo pipefail
@@ -63,7 +63,10 @@ tree() { # ROOT: everything below /usr, the same in all packages
     "$triplet-gcc" --sysroot="$root" -O2 -Wall -Wextra -Werror -static -s -ffile-prefix-map="$PWD"/= -o "$usr/bin/huren" scripts/package/launch.c
     "$triplet-strip" -o "$usr/lib/huren/program" "$binary"
     # node/paper/scan_io.c and node/home/library_io.c load these with dlopen, so the dynamic section does not name them.
-    python3 scripts/package/libraries.py "$usr" "$root" "$triplet" "$version" libzbar.so.0 libcurl.so.4 libgnutls.so.30 libmicrohttpd.so.12
+    local late=(libzbar.so.0 libcurl.so.4 libgnutls.so.30 libmicrohttpd.so.12)
+    # The database drivers of older systems link these parts of glibc, which work only with the libc of the same release.
+    local glibc=(libdl.so.2 librt.so.1 libutil.so.1 libpthread.so.0 libm.so.6 libresolv.so.2 libnsl.so.1 libanl.so.1)
+    python3 scripts/package/libraries.py "$usr" "$root" "$triplet" "$version" "${late[@]}" "${glibc[@]}"
     python3 scripts/manual.py man "$usr/share/man"
     find "$usr/share/man" -type f -exec gzip -9n {} +
     install -Dm644 scripts/package/completion.bash "$usr/share/bash-completion/completions/huren"
@@ -110,7 +113,8 @@ as_rpm() {
 as_tar() {
     local name=huren-$version-$machine
     cp -a "$work/tree/usr" "$work/$name"
-    install -m644 scripts/package/huren.service "$work/$name/share/doc/huren/huren.service"
+    install -m755 scripts/package/install.sh "$work/$name"
+    install -m644 scripts/package/huren.{service,env} "$work/$name/share/doc/huren"
     sed -f scripts/package/template.sed scripts/package/huren.service >"$work/$name/share/doc/huren/huren@.service"
     tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" -C "$work" -c "$name" | xz -T1 >"$out/$name.tar.xz"
 }
