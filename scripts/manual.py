@@ -182,12 +182,12 @@ def summaries(page):
 
 
 def read(language):
-    """All pages of a language: {name: blocks}.  A page gets its summary from the list in huren.md."""
+    """All pages of a language: {name: blocks}.  A page gets its summary from the list in all.md."""
     pages = {p.stem: list(blocks(p)) for p in sorted((FOLDER / language).glob("*.md"))}
-    listed = summaries(pages["huren"])
+    listed = {"all": pages["all"][0][1], **summaries(pages["all"])}
     for name, page in pages.items():
         if page[0][0] != "title" or (name != "huren" and name not in listed):
-            sys.exit(f"{FOLDER}/{language}/{name}.md has no title, or huren.md does not list it")
+            sys.exit(f"{FOLDER}/{language}/{name}.md has no title, or all.md does not list it")
     return pages, listed
 
 

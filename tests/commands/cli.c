@@ -159,7 +159,12 @@ test_help_is_an_answer_not_an_error(void **state)
 {
     (void)state;
     assert_int_equal(run("huren --help", NULL), CLI_YES);
-    assert_non_null(strstr(out_text, "\n  charter  "));
+    assert_non_null(strstr(out_text, "\n  join  "));
+    size_t lines = 0;
+    for (const char *c = out_text; *c != '\0'; c++) {
+        lines += *c == '\n';
+    }
+    assert_in_range(lines, 1, 24);
     assert_string_equal(err_text, "");
     assert_int_equal(run("huren keys --help --nonsense", NULL), CLI_YES);
     assert_non_null(strstr(out_text, "\n    huren keys rotate\n"));
@@ -167,7 +172,7 @@ test_help_is_an_answer_not_an_error(void **state)
     assert_string_equal(err_text, "huren: there is no page 'keis'; is 'keys' meant?\n");
     assert_int_equal(run("huren", NULL), CLI_TROUBLE);
     assert_string_equal(out_text, "");
-    assert_non_null(strstr(err_text, "\n  charter  "));
+    assert_non_null(strstr(err_text, "\n  join  "));
 }
 
 static void
@@ -222,7 +227,7 @@ test_every_command_has_a_page_in_both_languages(void **state)
         if (embedded_find(path) == NULL) {
             fail_msg("there is no page node/%s.md", path);
         }
-        snprintf(path, sizeof path, "manual/%s/huren", language);
+        snprintf(path, sizeof path, "manual/%s/all", language);
         snprintf(line, sizeof line, "\n  %s ", name);
         assert_non_null(strstr((const char *)embedded_find(path)->data.bytes, line));
     }
