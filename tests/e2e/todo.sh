@@ -46,6 +46,10 @@ expect 0 --home "$a" charter adopt "$a/quality-2.charter"
 wait_todo "k == ['quarantine', 'recall', 'silent', 'silent', 'stale'] and {x['about'] for x in o if x['kind'] in ('silent', 'recall')} == {'h2', 'h3'}
     and all(x['text'] and x['command'] and x['since'] for x in o) and [x['level'] for x in o] == sorted((x['level'] for x in o))"
 grep -qF "$(card 1)" "$work/todo" && fail "a patient stands on the list"
+expect 0 --home "$A/h1" status
+out_has "needs attention NOW"
+out_has "huren quarantine list"
+
 # As a workbook: who sees to a matter stays when the list is written to it again.
 expect 1 --home "$A/h1" todo --xlsx "$work/list.xlsx"
 python3 - "$work/list.xlsx" <<'END' || fail "the workbook is another list"

@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <time.h>
 
 #include <cmocka.h>
@@ -157,7 +158,7 @@ status_of(struct test_home *h)
 }
 
 static void
-test_a_node_warns_of_its_backups_and_certificates(void **state)
+test_a_node_warns_of_its_copies_and_certificates(void **state)
 {
     (void)state;
     struct test_home h;
@@ -165,6 +166,10 @@ test_a_node_warns_of_its_backups_and_certificates(void **state)
     home_make(&h, "h1");
     struct config *config = (struct config *)(uintptr_t)h.engine->config;
     expect(status_of(&h), "stopped", "now stopped : huren serve;");
+    expect(status_of(&h), "upgrade", "");
+    snprintf(command, sizeof command, "%s/store-before-upgrade", h.path);
+    assert_int_equal(mkdir(command, 0700), 0);
+    expect(status_of(&h), "upgrade", "watch upgrade copy: huren help upgrade;");
     expect(status_of(&h), "backup", "");
     config->backup.target = "/nonexistent";
     expect(status_of(&h), "backup", "soon backup missing: huren help backup;");
@@ -222,7 +227,7 @@ main(void)
         cmocka_unit_test(test_a_log_warns_when_unlinked_invalid_or_unwitnessed),
         cmocka_unit_test(test_an_offline_node_is_never_told_to_resume),
         cmocka_unit_test(test_a_recall_is_urgent_when_overdue_undeliverable_or_unread),
-        cmocka_unit_test(test_a_node_warns_of_its_backups_and_certificates),
+        cmocka_unit_test(test_a_node_warns_of_its_copies_and_certificates),
         cmocka_unit_test(test_the_worst_comes_first_then_the_oldest),
         cmocka_unit_test(test_a_status_without_warnings_is_no_good_news),
     };

@@ -67,7 +67,7 @@ look_at_home(struct doctor *d)
     struct statvfs disk;
     if (access(home, R_OK | X_OK) == 0 && !home_io_is_home(home)) {
         snprintf(how, sizeof how, _("%s holds no data directory"), home);
-        say(d, N_("home"), how, "huren init");
+        say(d, N_("home"), how, "huren join INVITATION");
         return false;
     }
     if (access(home, R_OK | X_OK) != 0 || statvfs(home, &disk) != 0) {

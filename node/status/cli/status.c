@@ -7,7 +7,10 @@
 #include "node/commands/question.h"
 #include "node/commands/serve/reachability.h"
 #include "node/commands/services.h"
+#include "node/live/todo.h"
 #include "node/net/call.h"
+#include "node/status/cli/probe.h"
+#include "node/status/cli/todo.h"
 #include "proto/words.h"
 
 static void
@@ -375,9 +378,49 @@ answer_status(struct cli *cli, const struct ask *a, const json_t *question)
     return status_report(cli);
 }
 
+static const char *
+verdict_of(const json_t *todo)
+{
+    const json_t *worst = json_array_get(todo, 0);
+    if (worst == NULL) {
+        return _("This node is well. Nothing needs attention.");
+    }
+    if (json_says(worst, "level", "now")) {
+        return _("This node needs attention NOW:");
+    }
+    if (json_says(worst, "level", "soon")) {
+        return _("This node needs attention soon:");
+    }
+    return _("Nothing is urgent, but keep an eye on the following:");
+}
+
+/* The verdict comes last, so that it stays on the screen however large the network is. */
+static int
+show_with_verdict(struct cli *cli)
+{
+    json_auto_t *status = NULL;
+    const int code = call_run_read(cli, "status", json_object(), &status);
+    if (code != CLI_YES) {
+        return code;
+    }
+    probe_pages(status);
+    json_auto_t *todo = status == NULL ? NULL : todo_list(status);
+    if (todo == NULL) {
+        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
+    show(cli, status, NULL);
+    fprintf(cli->out, "\n%s\n", verdict_of(todo));
+    JSON_EACH (warning, todo) {
+        todo_print(cli, warning);
+    }
+    return CLI_YES;
+}
+
 int
 cmd_status(struct cli *cli, int argc, char **argv)
 {
-    return cli_options(cli, NULL, &argc, argv) ? question_run(cli, answer_status, NULL, 1, argv)
-                                               : CLI_TROUBLE; /* words were always ignored */
+    if (!cli_options(cli, NULL, &argc, argv)) { /* Operands have always been ignored. */
+        return CLI_TROUBLE;
+    }
+    return cli->json ? question_run(cli, answer_status, NULL, 1, argv) : show_with_verdict(cli);
 }

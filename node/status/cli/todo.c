@@ -11,6 +11,7 @@
 #include "node/net/call.h"
 #include "node/rules/page.h"
 #include "node/status/cli/probe.h"
+#include "node/status/cli/todo.h"
 #include "node/table/columns.h"
 #include "node/table/open_io.h"
 #include "proto/text.h"
@@ -24,8 +25,8 @@ level_title(const char *level)
                                         : _("WATCH");
 }
 
-static void
-show(struct cli *cli, const json_t *o)
+void
+todo_print(struct cli *cli, const json_t *o)
 {
     char text[1600];
     const char *since = json_text(o, "since"), *command = json_text(o, "command");
@@ -170,7 +171,7 @@ tell(struct cli *cli, const struct ask *a, const json_t *question, const char *x
             if (cli->json) {
                 cli_answer(cli, json_array_get(list, i));
             } else {
-                show(cli, json_array_get(list, i));
+                todo_print(cli, json_array_get(list, i));
             }
         }
         exit_code = todo_needs_person(list) ? CLI_NO : CLI_YES;
