@@ -14,6 +14,7 @@
 #include "node/audit/audit.h"
 #include "node/backup/backup_io.h"
 #include "node/home/file_io.h"
+#include "node/home/process_io.h"
 #include "node/home/progress_io.h"
 #include "node/logs/candidates.h"
 #include "proto/text.h"
@@ -259,31 +260,24 @@ enum status
 backup_check(const char *path, const char *original, const struct backup *added,
              struct backup *b, char error[BACKUP_ERROR_CHARS])
 {
-    int fds[2], code = 0;
+    int fd = -1;
     struct said *s = calloc(1, sizeof *s);
     enum status st = STATUS_CORRUPT;
-    if (s == NULL || pipe(fds) != 0) {
+    const pid_t pid = s == NULL ? -1 : process_fork(&fd);
+    if (pid < 0) {
         free(s);
         (void)snprintf(error, BACKUP_ERROR_CHARS, _("check %s: %s"), path, _(strerror(errno)));
         return STATUS_IO;
     }
-    (void)fflush(NULL);
-    pid_t pid = fork();
     if (pid == 0) {
-        (void)close(fds[0]);
-        child(path, original, added, fds[1]);
+        child(path, original, added, fd);
     }
-    (void)close(fds[1]);
     errno = 0;
-    bool told = pid > 0 && whole(fds[0], s, sizeof *s, true);
+    bool told = whole(fd, s, sizeof *s, true);
     bool unread = !told && errno != 0; /* reading the pipe failed */
-    (void)close(fds[0]);
-    while (pid > 0 && waitpid(pid, &code, 0) < 0 && errno == EINTR) {
-    }
-    if (pid < 0) {
-        (void)snprintf(error, BACKUP_ERROR_CHARS, _("check %s: %s"), path, _(strerror(errno)));
-        st = STATUS_IO;
-    } else if (unread || (!told && WIFEXITED(code))) { /* it gave up before the check */
+    (void)close(fd);
+    const int code = process_wait(pid);
+    if (unread || (!told && WIFEXITED(code))) { /* it gave up before the check */
         (void)snprintf(error, BACKUP_ERROR_CHARS,
                        _("check %s: the process that looks at it could not do so; try again"),
                        path);

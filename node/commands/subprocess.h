@@ -5,9 +5,6 @@
 #include "proto/base.h"
 #include <sys/types.h>
 
-/* The file of this program. */
-const char *self_program(void);
-
 /* Start `huren --home HOME --lang LANG ARGS...`; NULL ends `args`.  The child writes to `out`
  * (-1: nowhere) and `err`.  It ends with the calling thread, unless it is `detached`.  Returns
  * its id, or -1. */

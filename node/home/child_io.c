@@ -4,10 +4,10 @@
 #include "proto/base.h"
 #include <fcntl.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "node/home/file_io.h"
+#include "node/home/process_io.h"
 #include "proto/list.h"
 
 enum { CPU_S = 60, OUT_FD = 3 };
@@ -85,25 +85,22 @@ read_all(int fd, size_t *count)
 enum status
 child_run(const struct child_work *w, uint8_t **out, size_t *count)
 {
-    int fds[2], status = 0;
+    int fd;
     struct tail t = {0};
     *out = NULL;
     *count = 0;
-    (void)fflush(NULL); /* else the child might write it again */
-    if (pipe(fds) != 0) {
+    const pid_t pid = process_fork(&fd);
+    if (pid < 0) {
         return STATUS_IO;
     }
-    pid_t pid = fork();
     if (pid == 0) {
-        child(w, fds[1]);
+        child(w, fd);
     }
-    (void)close(fds[1]);
-    uint8_t *all = pid < 0 ? NULL : read_all(fds[0], count);
-    (void)close(fds[0]);
-    while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
+    uint8_t *all = read_all(fd, count);
+    (void)close(fd);
+    (void)process_wait(pid);
     if (all == NULL) {
-        return pid < 0 ? STATUS_IO : STATUS_NO_MEMORY;
+        return STATUS_NO_MEMORY;
     }
     if (*count >= sizeof t + w->report_bytes) {
         *count -= sizeof t;

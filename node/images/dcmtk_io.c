@@ -14,7 +14,8 @@
 enum { FIRST = 3, ABOVE = 100 }; /* the numbers that files get in a program */
 
 /* Start the program; what it writes comes out of `from`.  Files move above all numbers that
- * they get, so that none takes the place of another. */
+ * they get, so that none takes the place of another.  This does not use process_start, because
+ * a fork for each slice would copy the page tables of a process that holds whole studies. */
 static bool
 start(char *const argv[], const int fds[], size_t fd_count, bool log, int *from, pid_t *pid)
 {

@@ -19,6 +19,7 @@
 
 #include "node/home/child_io.h"
 #include "node/home/file_io.h"
+#include "node/home/process_io.h"
 #include "proto/bigend.h"
 
 enum {
@@ -275,7 +276,7 @@ tell(struct view all, void (*found)(void *ctx, struct view text), void *ctx)
 enum status
 scan_codes(struct view file, void (*found)(void *ctx, struct view text), void *ctx)
 {
-    int fds[2], status = 0;
+    int fd;
     if (!is_image(file)) {
         return STATUS_UNSUPPORTED;
     }
@@ -283,22 +284,18 @@ scan_codes(struct view file, void (*found)(void *ctx, struct view text), void *c
     if (all == NULL) {
         return STATUS_NO_MEMORY;
     }
-    if (pipe(fds) != 0) {
+    const pid_t pid = process_fork(&fd);
+    if (pid < 0) {
         free(all);
         return STATUS_IO;
     }
-    (void)fflush(NULL); /* else the child might write it again */
-    pid_t pid = fork();
     if (pid == 0) {
-        child(file, fds[1]);
+        child(file, fd);
     }
-    (void)close(fds[1]);
-    size_t count = pid < 0 ? 0 : read_all(fds[0], all);
-    (void)close(fds[0]);
-    while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    enum status st = pid < 0 ? STATUS_IO
-                     : WIFEXITED(status) && WEXITSTATUS(status) >= EXIT_STATUS
+    size_t count = read_all(fd, all);
+    (void)close(fd);
+    const int status = process_wait(pid);
+    enum status st = WIFEXITED(status) && WEXITSTATUS(status) >= EXIT_STATUS
                          ? (enum status)(WEXITSTATUS(status) - EXIT_STATUS)
                          : STATUS_MALFORMED;
     if (st == STATUS_OK) {

@@ -6,18 +6,15 @@
 #include <net/if.h>
 #include <netdb.h>
 #include <pwd.h>
-#include <spawn.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "node/commands/serve/reachability.h"
 #include "node/commands/tokens.h"
 #include "node/enrol/cli/dialogue.h"
+#include "node/home/process_io.h"
 #include "node/live/listen.h"
 #include "node/net/call.h"
-
-extern char **environ;
 
 enum {
     MEMBERS_PORT = 7411,
@@ -378,23 +375,8 @@ static bool
 systemctl(const char *verb, const char *option, const char *unit, bool quiet)
 {
     const char *const argv[] = {"systemctl", verb, option, unit, NULL};
-    posix_spawn_file_actions_t actions;
-    int status = -1, nothing = file_open_nothing();
-    pid_t pid;
-    if (nothing >= 0 && posix_spawn_file_actions_init(&actions) == 0) {
-        if (posix_spawn_file_actions_adddup2(&actions, nothing, STDOUT_FILENO) == 0 &&
-            (!quiet ||
-             posix_spawn_file_actions_adddup2(&actions, nothing, STDERR_FILENO) == 0) &&
-            posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv,
-                         environ) == 0) {
-            (void)waitpid(pid, &status, 0);
-        }
-        posix_spawn_file_actions_destroy(&actions);
-    }
-    if (nothing >= 0) {
-        (void)close(nothing);
-    }
-    return status == 0;
+    const struct process p = {argv, .err = quiet ? -1 : STDERR_FILENO};
+    return process_wait(process_start(&p)) == 0;
 }
 
 static bool

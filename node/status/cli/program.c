@@ -1,6 +1,7 @@
-#define _GNU_SOURCE /* memfd_create, closefrom */
+#define _GNU_SOURCE /* memfd_create */
 #include "node/status/cli/program.h"
 
+#include "node/home/process_io.h"
 #include "proto/base.h"
 #include <signal.h>
 #include <sys/mman.h>
@@ -8,22 +9,6 @@
 #include <unistd.h>
 
 enum { LOOK_MS = 20 };
-
-static _Noreturn void
-become(const char *const *argv, int input, int output)
-{
-    /* A package of ours has settings for its own libraries (scripts/package/launch.c). */
-    (void)unsetenv("GCONV_PATH");
-    (void)unsetenv("OPENSSL_CONF");
-    (void)unsetenv("HUREN_PROGRAM");
-    (void)unsetenv("NOTIFY_SOCKET");
-    if (setpgid(0, 0) == 0 && dup2(input, STDIN_FILENO) >= 0 &&
-        dup2(output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0) {
-        closefrom(STDERR_FILENO + 1);
-        (void)execvp(argv[0], (char *const *)(uintptr_t)argv);
-    }
-    _exit(127);
-}
 
 int
 program_run(const char *const *argv, const char *input, int seconds, char *out, size_t cap)
@@ -34,10 +19,8 @@ program_run(const char *const *argv, const char *input, int seconds, char *out, 
     out[0] = '\0';
     if (in >= 0 && reply >= 0 && write(in, input, strlen(input)) == (ssize_t)strlen(input) &&
         lseek(in, 0, SEEK_SET) == 0) {
-        pid = fork();
-    }
-    if (pid == 0) {
-        become(argv, in, reply);
+        pid = process_start(
+            &(struct process){argv, .in = in, .out = reply, .err = reply, .detached = true});
     }
     for (long ms = 0; pid > 0 && ended == 0 && ms < seconds * 1000L; ms += LOOK_MS) {
         ended = waitpid(pid, &status, WNOHANG);

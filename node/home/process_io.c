@@ -1,0 +1,111 @@
+#define _GNU_SOURCE /* closefrom */
+#include "node/home/process_io.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/auxv.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "node/home/file_io.h"
+
+/* A package starts the program through a launcher, which it names in the environment.  /proc
+ * has the running file even after an upgrade has replaced it, but an empty root has no /proc.
+ */
+static const char *
+own_program(void)
+{
+    const char *launcher = getenv("HUREN_PROGRAM");
+    if (launcher != NULL) {
+        return launcher;
+    }
+    return access("/proc/self/exe", X_OK) == 0 ? "/proc/self/exe"
+                                               : (const char *)getauxval(AT_EXECFN);
+}
+
+static void
+become_expendable(void)
+{
+    /* The files in /proc of a process that forbids core dumps belong to root. */
+    (void)prctl(PR_SET_DUMPABLE, 1, 0, 0, 0);
+    int fd = open("/proc/self/oom_score_adj", O_WRONLY);
+    (void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+    if (fd >= 0) {
+        (void)!write(fd, "1000", 4);
+        (void)close(fd);
+    }
+}
+
+static bool
+prepare_child(const struct process *p, pid_t parent)
+{
+    const int nothing = file_open_nothing(), streams[] = {p->in, p->out, p->err};
+    sigset_t none;
+    for (int i = 0; i <= STDERR_FILENO; i++) {
+        if (dup2(streams[i] > 0 ? streams[i] : nothing, i) < 0) {
+            return false;
+        }
+    }
+    if (p->expendable) {
+        become_expendable();
+    }
+    closefrom(STDERR_FILENO + 1);
+    if (sigemptyset(&none) != 0 || sigprocmask(SIG_SETMASK, &none, NULL) != 0) {
+        return false;
+    }
+    if (p->detached) {
+        return setsid() >= 0;
+    }
+    return prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent;
+}
+
+pid_t
+process_start(const struct process *p)
+{
+    const char *program = p->is_huren ? own_program() : p->argv[0];
+    const pid_t parent = getpid(), pid = fork();
+    if (pid != 0) {
+        return pid;
+    }
+    if (!p->is_huren) {
+        /* These settings are for our service and its bundled libraries
+         * (scripts/package/launch.c). */
+        (void)unsetenv("GCONV_PATH");
+        (void)unsetenv("OPENSSL_CONF");
+        (void)unsetenv("HUREN_PROGRAM");
+        (void)unsetenv("NOTIFY_SOCKET");
+    }
+    if (prepare_child(p, parent)) {
+        (void)execvp(program, (char *const *)(uintptr_t)p->argv);
+    }
+    _exit(p->is_huren ? 2 : 127);
+}
+
+pid_t
+process_fork(int *fd)
+{
+    int ends[2];
+    *fd = -1;
+    (void)fflush(NULL); /* Otherwise the child might write the buffered output again. */
+    if (pipe(ends) != 0) {
+        return -1;
+    }
+    const pid_t pid = fork();
+    (void)close(ends[pid == 0 ? 0 : 1]);
+    if (pid < 0) {
+        (void)close(ends[0]);
+        return -1;
+    }
+    *fd = ends[pid == 0 ? 1 : 0];
+    return pid;
+}
+
+int
+process_wait(pid_t pid)
+{
+    int status = -1;
+    while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    return status;
+}

@@ -1,0 +1,31 @@
+/* home/process_io.h: starts child processes and waits for them. */
+#ifndef NODE_HOME_PROCESS_IO_H
+#define NODE_HOME_PROCESS_IO_H
+
+#include "proto/base.h"
+#include <sys/types.h>
+
+struct process {
+    const char *const *argv; /* NULL ends it. */
+    bool is_huren; /* Run this program again.  Otherwise PATH is searched for argv[0]. */
+    /* The child's standard streams; 0 or less means /dev/null.  It inherits no other file. */
+    int in, out, err;
+    /* A detached child leads a new session.  Any other gets SIGTERM when the calling thread
+     * ends. */
+    bool detached;
+    bool expendable; /* When memory runs out, the kernel kills this child first. */
+};
+
+/* Return the child's id, or -1.  If the program cannot be run, the child exits with 127, or
+ * with 2 if it is huren. */
+pid_t process_start(const struct process *p);
+
+/* Like fork(2), with a pipe: *fd is its writing end in the child, and its reading end in the
+ * parent.  After a failure *fd is -1. */
+pid_t process_fork(int *fd);
+
+/* Wait for a child, and return its status as waitpid(2) gives it.  Return -1 if `pid` is -1 or
+ * cannot be waited for. */
+int process_wait(pid_t pid);
+
+#endif
