@@ -174,7 +174,7 @@ charter_source_build(const struct charter_source_options *o, uint8_t **file, siz
     struct yaml_charter empty = {0}, *loaded = NULL;
     struct charter_source *s = calloc(1, sizeof *s);
     uint8_t *text = NULL, *decoded = NULL;
-    char read_error[FILE_ERROR_CHARS], reason[CHARTER_REASON_CHARS] = "";
+    char read_error[FILE_ERROR_CHARS] = "", reason[CHARTER_REASON_CHARS] = "";
     size_t count;
     bool table = source_is_table(o);
     enum status st;
@@ -189,7 +189,7 @@ charter_source_build(const struct charter_source_options *o, uint8_t **file, siz
     s->error = error;
     s->known = o->kind == CHARTER_MEMBERS ? member_is_heading : headings_is_known;
     pb_arena_init(&s->arena, s->arena_memory, sizeof s->arena_memory, BUILD_HEAP_BYTES_MAX);
-    st = o->renews
+    st = o->renews || o->rows != NULL
              ? STATUS_OK
              : table_open_all(o->path, SHEET_BYTES_MAX, s->known, &text, &count, read_error);
     if (st != STATUS_OK) {

@@ -735,6 +735,13 @@ charter_source_member_table(struct charter_source *s, struct view text, const ch
     struct sheet all, part;
     struct table t = {.s = s};
     char said[COLUMNS_SAID_CHARS] = "", one[COLUMNS_SAID_CHARS], place[SHEET_PLACE_CHARS];
+    if (s->o->rows != NULL) {
+        t.sheet = *s->o->rows;
+        s->table_name = name;
+        const enum status read = read_sheet(&t, use, user);
+        s->table_name = NULL;
+        return read;
+    }
     enum status st = sheet_read(text, name, &all, s->error, CHARTER_SOURCE_ERROR_CHARS);
     for (size_t at = 0; st == STATUS_OK && sheet_part(&all, &at, &part);) {
         t = (struct table){.s = s, .sheet = part, .damaged = t.damaged};

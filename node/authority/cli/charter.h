@@ -4,6 +4,7 @@
 
 #include "node/authority/cli/signing.h"
 #include "node/commands/store_reader.h"
+#include "node/table/sheet.h"
 
 /* A file and the document in it. */
 struct charter_opened {
@@ -84,10 +85,11 @@ MUST_USE int charter_sign_opened(struct cli *cli, struct charter_opened *doc, co
 
 /* Make the next members document: `table` changes the one in force.  Without a table (NULL) all
  * stays as it is.  In both cases a new network key begins if one is due, because somebody left
- * or a year has passed.  *file is allocated.  False: an error was written. */
+ * or a year has passed.  If `rows` is not NULL, it is read in place of the file `table`.  *file
+ * is allocated.  False: an error was written. */
 MUST_USE bool charter_members_next(struct cli *cli, struct charter_next *next,
-                                   const char *table, const char *network_keys, uint8_t **file,
-                                   size_t *count);
+                                   const char *table, const struct sheet *rows,
+                                   const char *network_keys, uint8_t **file, size_t *count);
 
 /* After a document was written to `path`: say what it would do and who must sign.  It stays
  * even if nobody could adopt it today.  Returns the exit code. */

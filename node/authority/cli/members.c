@@ -68,7 +68,8 @@ look_back_days(void *user, const char *network)
 
 bool
 charter_members_next(struct cli *cli, struct charter_next *next, const char *table,
-                     const char *network_keys, uint8_t **file, size_t *count)
+                     const struct sheet *rows, const char *network_keys, uint8_t **file,
+                     size_t *count)
 {
     char error[CHARTER_SOURCE_ERROR_CHARS], version[24], days[24];
     const struct charter_header *h = &next->header;
@@ -80,6 +81,7 @@ charter_members_next(struct cli *cli, struct charter_next *next, const char *tab
         .kind = CHARTER_MEMBERS,
         .path = table != NULL ? table : next->out,
         .table = true,
+        .rows = rows,
         .network = h->network,
         .version = version,
         .valid_days = days,
@@ -127,7 +129,7 @@ members_add(struct cli *cli, int argc, char **argv)
     }
     if (signing_keys_read(cli, &signing, &keys) == CLI_YES &&
         charter_next_begin(cli, CHARTER_MEMBERS, &next) &&
-        charter_members_next(cli, &next, argv[1], network_keys, &file, &count)) {
+        charter_members_next(cli, &next, argv[1], NULL, network_keys, &file, &count)) {
         code = finish(cli, &next, (struct view){file, count});
     }
     sodium_memzero(&keys, sizeof keys);

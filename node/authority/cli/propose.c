@@ -15,7 +15,7 @@
 #include "node/home/config.h"
 #include "node/net/call.h"
 #include "node/rules/pack/file.h"
-#include "node/rules/page.h"
+#include "node/table/sheet_builder.h"
 #include "proto/civil.h"
 
 enum { ERROR_CHARS = 1024, DAY_S = 86400, UTC8_MIN = 480, LIST_LEAD_DAYS = 7 };
@@ -53,11 +53,12 @@ save(struct drafts *d, const struct charter_next *next, uint8_t *file, size_t co
 /* ---- members ---- */
 
 static int
-change_members(struct drafts *d, struct charter_next *next, const char *table)
+change_members(struct drafts *d, struct charter_next *next, const char *table,
+               const struct sheet *rows)
 {
     uint8_t *file;
     size_t count;
-    return charter_members_next(d->cli, next, table, NULL, &file, &count)
+    return charter_members_next(d->cli, next, table, rows, NULL, &file, &count)
                ? save(d, next, file, count)
                : CLI_TROUBLE;
 }
@@ -76,25 +77,12 @@ propose_admission(struct drafts *d)
         code = cli_error(d->cli, CLI_TROUBLE, "%s", error);
     }
     if (code == CLI_YES) {
-        code = count > 0 ? change_members(d, &next, table)
+        code = count > 0 ? change_members(d, &next, table, NULL)
                          : cli_error(d->cli, CLI_NO,
                                      "no approved request is waiting; huren network list shows "
                                      "the requests");
     }
     charter_next_end(&next);
-    return code;
-}
-
-/* Change the members by a table, which is kept in a file of this name meanwhile. */
-static int
-change_by_table(struct drafts *d, struct charter_next *next, const char *name, struct page *p)
-{
-    char table[FILE_PATH_CHARS_MAX], *text;
-    drafts_path(d, name, table);
-    enum status st = page_finish(p, &text);
-    int code = text_or_say(d->cli, table, 0600, st, text);
-    code = code == CLI_YES ? change_members(d, next, table) : code;
-    (void)unlink(table);
     return code;
 }
 
@@ -129,7 +117,7 @@ struct member_change {
     const struct charter *base;
     bool *named; /* for each member of `base` */
     char own[INSTITUTION_CHARS_MAX + 1];
-    struct page table;
+    struct sheet_builder table;
 };
 
 static int
@@ -156,11 +144,15 @@ change_begin(struct drafts *d, const char *const *members, size_t count,
 static int
 change_end(struct drafts *d, struct member_change *c, int code)
 {
-    if (code == CLI_YES) {
-        code = change_by_table(d, &c->next, "change.csv", &c->table);
-    } else {
-        free(c->table.bytes);
+    char base[FILE_PATH_CHARS_MAX]; /* A row names its join file relative to this path. */
+    drafts_path(d, "members", base);
+    if (code == CLI_YES && c->table.failed) {
+        code = cli_error(d->cli, CLI_TROUBLE, "out of memory");
     }
+    if (code == CLI_YES) {
+        code = change_members(d, &c->next, base, &c->table.sheet);
+    }
+    sheet_builder_free(&c->table);
     free(c->named);
     charter_free(c->drafted);
     charter_next_end(&c->next);
@@ -169,17 +161,14 @@ change_end(struct drafts *d, struct member_change *c, int code)
 
 /* End a row with the member's roles. */
 static void
-put_roles(struct page *p, const Hr__MemberRow *m, bool is_witness)
+put_roles(struct sheet_builder *p, const Hr__MemberRow *m, bool is_witness)
 {
-    const char *separator = is_witness ? ";" : "";
-    page_put(p, "%s", is_witness ? "witness" : "");
+    sheet_builder_cell(p, is_witness ? "witness" : "");
     for (size_t k = 0; k < m->n_roles; k++) {
         if (strcmp(m->roles[k], "witness") != 0) {
-            page_put(p, "%s%s", separator, m->roles[k]);
-            separator = ";";
+            sheet_builder_element(p, m->roles[k]);
         }
     }
-    page_put(p, "\n");
 }
 
 static int
@@ -196,17 +185,17 @@ check_witness(struct drafts *d, const Hr__MemberRow *m, bool is_witness)
 
 /* The table that lets the marked members leave, and fills their places as witnesses. */
 static void
-put_removal(struct page *p, const struct charter *c, const bool *leaves, int64_t now_s)
+put_removal(struct sheet_builder *p, const struct charter *c, const bool *leaves, int64_t now_s)
 {
     char today[CHARTER_DATE_CHARS];
     size_t vacant = 0;
     struct witness_machines machines;
     (void)witness_machines_of(c, leaves, now_s, &machines);
     charter_date(now_s, today);
-    page_put(p, "institution,left,roles\n");
+    SHEET_ROW(p, "institution", "left", "roles");
     for (size_t i = 0; i < charter_member_count(c); i++) {
         if (leaves[i]) {
-            page_put(p, "%s,%s,\n", charter_member_at(c, i)->institution, today);
+            SHEET_ROW(p, charter_member_at(c, i)->institution, today);
             vacant += charter_has_role(charter_member_at(c, i), "witness");
         }
     }
@@ -218,7 +207,7 @@ put_removal(struct page *p, const struct charter *c, const bool *leaves, int64_t
             !witness_machines_add(&machines, m->addresses[0])) {
             continue;
         }
-        page_put(p, "%s,,", m->institution);
+        SHEET_ROW(p, m->institution, "");
         put_roles(p, m, true);
         vacant--;
     }
@@ -243,13 +232,13 @@ propose_witnesses(struct drafts *d, const char *const *members, size_t count)
 {
     struct member_change c;
     int code = change_begin(d, members, count, &c);
-    page_put(&c.table, "institution,roles\n");
+    SHEET_ROW(&c.table, "institution", "roles");
     for (size_t i = 0; code == CLI_YES && i < charter_member_count(c.base); i++) {
         const Hr__MemberRow *m = charter_member_at(c.base, i);
         if (c.named[i] || (charter_has_role(m, "witness") &&
                            charter_is_member(m, c.next.header.issued_at_s))) {
             code = check_witness(d, m, c.named[i]);
-            page_put(&c.table, "%s,", m->institution);
+            SHEET_ROW(&c.table, m->institution);
             put_roles(&c.table, m, c.named[i]);
         }
     }
@@ -262,33 +251,25 @@ is_given(const char *text)
     return text != NULL && text[0] != '\0';
 }
 
+/* Begin a table of one row.  The caller adds the cells of the last two columns. */
 static void
-put_cell(struct page *p, const char *text)
+put_cells(struct sheet_builder *p, const char *institution, const struct member_edit *e,
+          const char *next_heading, const char *last_heading)
 {
-    page_put(p, "\"");
-    for (; *text != '\0'; text++) {
-        page_put(p, *text == '"' ? "\"%c" : "%c", *text);
-    }
-    page_put(p, "\",");
-}
-
-/* Begin a table of one row.  The caller adds the cells of the columns `more`. */
-static void
-put_cells(struct page *p, const char *institution, const struct member_edit *e,
-          const char *more)
-{
+    SHEET_ROW(p, "institution");
     for (size_t i = 0; i < MEMBER_CELLS; i++) {
         if (is_given(e->cells[i])) {
-            page_put(p, "%s,", member_cell_names[i]);
+            sheet_builder_cell(p, member_cell_names[i]);
         }
     }
-    page_put(p, "institution,%s\n", more);
+    sheet_builder_cell(p, next_heading);
+    sheet_builder_cell(p, last_heading);
+    SHEET_ROW(p, institution);
     for (size_t i = 0; i < MEMBER_CELLS; i++) {
         if (is_given(e->cells[i])) {
-            put_cell(p, e->cells[i]);
+            sheet_builder_cell(p, e->cells[i]);
         }
     }
-    put_cell(p, institution);
 }
 
 /* A new clinic lies in the authority's territory, and is listed under the rules in force. */
@@ -305,14 +286,15 @@ put_clinic(struct drafts *d, struct member_change *c, const char *given,
             d->cli, CLI_NO,
             "a new clinic needs a code that no member has, a name and a hosting hospital");
     }
-    put_cells(&c->table, code, e, "territory,listings");
-    page_put(&c->table, "%s,", own != NULL ? own->territory : "");
+    put_cells(&c->table, code, e, "territory", "listings");
+    sheet_builder_cell(&c->table, own != NULL ? own->territory : "");
+    sheet_builder_cell(&c->table, "");
     for (size_t i = 0; i < charter_pack_count(c->base); i++) {
         const Hr__PolicyRow *pack = charter_pack_at(c->base, i);
-        page_put(&c->table, "%s%s:listed:%s", i == 0 ? "" : ";", pack->pack,
-                 pack->in_force_from);
+        char listing[256];
+        snprintf(listing, sizeof listing, "%s:listed:%s", pack->pack, pack->in_force_from);
+        sheet_builder_element(&c->table, listing);
     }
-    page_put(&c->table, "\n");
     return CLI_YES;
 }
 
@@ -327,8 +309,8 @@ put_edit(struct drafts *d, struct member_change *c, const struct member_edit *e,
     const Hr__MemberRow *m = charter_member_at(c->base, place);
     const bool is_witness =
         is_given(e->witness) ? strcmp(e->witness, "yes") == 0 : charter_has_role(m, "witness");
-    put_cells(&c->table, m->institution, e, "join,roles");
-    put_cell(&c->table, e->join.count > 0 ? strrchr(join_path, '/') + 1 : "");
+    put_cells(&c->table, m->institution, e, "join", "roles");
+    sheet_builder_cell(&c->table, e->join.count > 0 ? strrchr(join_path, '/') + 1 : "");
     put_roles(&c->table, m, is_witness);
     const int code = check_witness(d, m, is_witness);
     return code == CLI_YES && e->join.count > 0
@@ -356,7 +338,7 @@ propose_member_table(struct drafts *d, const char *path)
 {
     struct charter_next next = {0};
     int code = draft_begin(d, CHARTER_MEMBERS, &next);
-    code = code == CLI_YES ? change_members(d, &next, path) : code;
+    code = code == CLI_YES ? change_members(d, &next, path, NULL) : code;
     charter_next_end(&next);
     return code;
 }
@@ -373,7 +355,7 @@ link_requests(struct drafts *d, json_t **out)
 }
 
 static int
-put_link(struct drafts *d, struct page *p, const struct charter *c, const char *log)
+put_link(struct drafts *d, struct sheet_builder *p, const struct charter *c, const char *log)
 {
     struct origin o;
     const Hr__MemberRow *m = origin_parse(text_view(log), &o) == STATUS_OK && o.numbered &&
@@ -390,11 +372,12 @@ put_link(struct drafts *d, struct page *p, const struct charter *c, const char *
             return cli_error(d->cli, CLI_NO, "%s is linked already", log);
         }
     }
-    page_put(p, "institution,linked\n%s,", m->institution);
+    SHEET_ROW(p, "institution", "linked");
+    SHEET_ROW(p, m->institution, "");
     for (size_t i = 0; i < m->n_linked; i++) {
-        page_put(p, "%s;", m->linked[i]);
+        sheet_builder_element(p, m->linked[i]);
     }
-    page_put(p, "%s\n", log);
+    sheet_builder_element(p, log);
     return CLI_YES;
 }
 
@@ -760,7 +743,7 @@ propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days
                          "discard that",
                          document_title(kind));
     } else if (kind == CHARTER_MEMBERS) {
-        code = change_members(d, &next, NULL);
+        code = change_members(d, &next, NULL, NULL);
     } else {
         code = charter_next_copy(d->cli, &next, NULL, NULL, &file, &count)
                    ? save(d, &next, file, count)

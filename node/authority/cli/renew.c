@@ -84,7 +84,7 @@ write_next(struct cli *cli, struct charter_next *n, const char *network_keys)
     size_t count;
     int code = CLI_TROUBLE;
     if (n->header.kind == CHARTER_MEMBERS
-            ? !charter_members_next(cli, n, NULL, network_keys, &file, &count)
+            ? !charter_members_next(cli, n, NULL, NULL, network_keys, &file, &count)
             : !charter_next_copy(cli, n, NULL, NULL, &file, &count)) {
         return code;
     }

@@ -1,0 +1,64 @@
+#include "node/table/sheet_builder.h"
+
+#include "proto/base.h"
+#include "proto/list.h"
+
+void
+sheet_builder_row(struct sheet_builder *b, const char *const *cells)
+{
+    struct sheet *s = &b->sheet;
+    if (b->failed || !list_grow(&s->rows, &s->row_room, s->row_count + 1, sizeof *s->rows)) {
+        b->failed = true;
+        return;
+    }
+    s->charset = "UTF-8";
+    s->name = "";
+    s->rows[s->row_count] = (struct sheet_row){
+        .line = (uint32_t)s->row_count + 1, .first = s->cell_count, .name = "", .remark = ""};
+    s->row_count++;
+    for (; *cells != NULL; cells++) {
+        sheet_builder_cell(b, *cells);
+    }
+}
+
+void
+sheet_builder_cell(struct sheet_builder *b, const char *text)
+{
+    struct sheet *s = &b->sheet;
+    const struct view trimmed = text_trim(text_view(text));
+    char *copy = b->failed ? NULL : strndup((const char *)trimmed.bytes, trimmed.count);
+    if (copy == NULL ||
+        !list_grow(&s->cells, &s->cell_room, s->cell_count + 1, sizeof *s->cells)) {
+        free(copy);
+        b->failed = true;
+        return;
+    }
+    s->cells[s->cell_count++] = copy;
+    s->rows[s->row_count - 1].count++;
+}
+
+void
+sheet_builder_element(struct sheet_builder *b, const char *text)
+{
+    if (b->failed) {
+        return;
+    }
+    const char **last = &b->sheet.cells[b->sheet.cell_count - 1];
+    const size_t used = strlen(*last), more = strlen(text) + sizeof ";";
+    char *longer = realloc((char *)(uintptr_t)*last, used + more);
+    if (longer == NULL) {
+        b->failed = true;
+        return;
+    }
+    snprintf(longer + used, more, "%s%s", used == 0 ? "" : ";", text);
+    *last = longer;
+}
+
+void
+sheet_builder_free(struct sheet_builder *b)
+{
+    for (size_t i = 0; i < b->sheet.cell_count; i++) {
+        free((char *)(uintptr_t)b->sheet.cells[i]);
+    }
+    sheet_free(&b->sheet);
+}
