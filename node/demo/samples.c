@@ -5,6 +5,7 @@
 #include "proto/base.h"
 
 #include "node/charter/charter.h"
+#include "node/demo/attachments.h"
 
 enum { DAY_S = 86400, ROUNDS = 12, ROUND_DAYS = 120, BLOOD_ROWS = 8, STAMP_CHARS = 16 };
 
@@ -58,13 +59,16 @@ void
 demo_hospitals(FILE *out, int64_t now_s)
 {
     (void)now_s;
+    fprintf(
+        out,
+        "institution,name,level,grade,ownership,assessed,telephone,host\n"
+        "h1,%s,tertiary,A,public,yes,0717-5550101\nh2,%s,secondary,A,public,yes,0717-5550102\n"
+        "h3,%s,secondary,A,public,yes,0717-5550103\n",
+        _("Demo People's Hospital"), _("Demo Hospital of Chinese Medicine"),
+        _("Demo Second Hospital"));
     fprintf(out,
-            "institution,name,level,grade,ownership,assessed,host\n"
-            "h1,%s,tertiary,A,public,yes\nh2,%s,secondary,A,public,yes\n"
-            "h3,%s,secondary,A,public,yes\n",
-            _("Demo People's Hospital"), _("Demo Hospital of Chinese Medicine"),
-            _("Demo Second Hospital"));
-    fprintf(out, "h4,%s,primary,,public,yes,h1\nh5,%s,primary,,public,yes,h1\n",
+            "h4,%s,primary,,public,yes,0717-5550111,h1\nh5,%s,primary,,public,yes,0717-5550112,"
+            "h1\n",
             _("Demo East Township Clinic"), _("Demo West Township Clinic"));
 }
 
@@ -195,11 +199,21 @@ put_panel(FILE *out, int64_t now_s, struct report r, bool blood)
     put_rows(out, &r, blood ? 0 : BLOOD_ROWS, blood ? BLOOD_ROWS : ROWS);
 }
 
+static void
+put_conclusion(FILE *out, const char *text)
+{
+    fprintf(out, "OBX|1|ST|1038^检查结论||%s||||||F\r", text);
+    demo_attach_pdf(out, 2, text);
+}
+
 void
 demo_results_h1(FILE *out, int64_t now_s)
 {
     put_panel(out, now_s, (struct report){1, "P101", .days_ago = 2}, true);
     put_panel(out, now_s, (struct report){1, "P102", .days_ago = 2}, false);
+    put_head(out, now_s, &(struct report){1, "XD101", "EP.ECG^心电图", "EC", .days_ago = 2});
+    put_conclusion(out, "窦性心律。T 波低平。");
+    demo_attach_tracing(out, 3);
 }
 
 void
@@ -245,7 +259,7 @@ demo_visitor_h1(FILE *out, int64_t now_s)
     put_head(
         out, now_s,
         &(struct report){1, "CT0940", "CT.CHEST.PLAIN^胸部CT平扫", "CT", 1, .visitor = true});
-    fputs("OBX|1|ST|1038^检查结论||右肺下叶斑片状实变，考虑感染。||||||F\r", out);
+    put_conclusion(out, "右肺下叶斑片状实变，考虑感染。");
 }
 
 void
@@ -260,5 +274,6 @@ demo_visitor_h2(FILE *out, int64_t now_s)
     fputs("OBX|1|NM|4548-4^糖化血红蛋白^LN||7.8|%|4.0-6.0|H|||F\r", out);
     put_head(out, now_s,
              &(struct report){2, "XD0820", "EP.ECG^心电图", "EC", 1, .visitor = true});
-    fputs("OBX|1|ST|1038^检查结论||窦性心律。T 波低平，U 波增高，请结合血钾。||||||F\r", out);
+    put_conclusion(out, "窦性心律。T 波低平，U 波增高，请结合血钾。");
+    demo_attach_tracing(out, 3);
 }

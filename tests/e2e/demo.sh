@@ -3,7 +3,7 @@
 # npm: clients
 # Goal: `huren demo` needs no checkout, other program or root; the links of its start page open filled
 # pages; a signal ends its nodes and deletes its files; --keep leaves them running until --stop.
-# Method: a copy of the binary runs as nobody, in Chinese, with an empty PATH.  scripts/demo.sh runs --once.
+# Method: a copy of the binary runs as nobody, in Chinese, with an empty PATH.
 . tests/e2e/lib/common.sh
 chmod 755 "$work"
 mkdir -m 777 "$work/tmp"
@@ -34,6 +34,8 @@ wait "$demo" || fail "the demo ended with $?"
 for pid in $daemons; do [ ! -d "/proc/$pid" ] || fail "daemon $pid still runs"; done
 [ -z "$(ls -A "$work/tmp")" ] || fail "the demo left files: $(ls -R "$work/tmp")"
 
+expect 0 demo --once
+[ "$(wc -l <"$work/out")" -lt 80 ] || fail "the tour has $(wc -l <"$work/out") lines"
 expect 2 demo --keep "$work"
 err_has "not an empty directory"
 expect 2 demo --stop "$work/tmp"

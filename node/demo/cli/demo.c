@@ -134,6 +134,10 @@ static int
 play(struct stage *s, bool once)
 {
     if (once) {
+        s->brief = true;
+        fprintf(s->tour, "%s\n",
+                _("Four real nodes now start on this machine, with made-up patients. The "
+                  "output of each command is shortened."));
         run_tour(s);
     } else {
         prepare_pages(s);

@@ -36,7 +36,9 @@ execute(struct stage *s, const char *sql)
     *(void **)&open = dlsym(library, "sqlite3_open");
     *(void **)&exec = dlsym(library, "sqlite3_exec");
     *(void **)&close = dlsym(library, "sqlite3_close");
-    fprintf(s->tour, "\n  lis> %s\n", sql);
+    if (!s->brief) {
+        fprintf(s->tour, "\n  lis> %s\n", sql);
+    }
     if (open(LABORATORY_FILE, &database) != 0 ||
         exec(database, "PRAGMA busy_timeout = 60000", NULL, NULL, NULL) != 0 ||
         exec(database, sql, NULL, NULL, NULL) != 0) {

@@ -144,15 +144,17 @@ stage_show(struct stage *s, enum stage_node node, int exit_code, const char *con
     if (!stage_is_well(s)) {
         return;
     }
-    fprintf(s->tour, "\n  %s$ huren", stage_names[node]);
+    fprintf(s->tour, "%s  %s$ huren", s->brief ? "" : "\n", stage_names[node]);
     for (size_t i = 0; args[i] != NULL; i++) {
         fprintf(s->tour, strchr(args[i], ' ') != NULL ? " \"%s\"" : " %s", args[i]);
     }
     fputc('\n', s->tour);
     flush(s);
     const int code = run(s, node, false, args, &err);
-    put_indented(s, "    ", s->said);
-    put_indented(s, "    ", err);
+    if (!s->brief || code != exit_code) {
+        put_indented(s, "    ", s->said);
+        put_indented(s, "    ", err);
+    }
     free(err);
     if (code != exit_code) {
         stage_fail(s, args[0], _("this step did not end as it should"));
@@ -160,10 +162,32 @@ stage_show(struct stage *s, enum stage_node node, int exit_code, const char *con
 }
 
 void
+stage_prepare(struct stage *s, enum stage_node node, const char *const *args)
+{
+    if (s->brief) {
+        json_decref(stage_ask(s, node, args));
+    } else {
+        stage_show(s, node, CLI_YES, args);
+    }
+}
+
+void
 stage_expect(struct stage *s, const char *text)
 {
-    if (s->said == NULL || strstr(s->said, text) == NULL) {
+    const char *line = s->said == NULL ? NULL : strstr(s->said, text);
+    if (!stage_is_well(s)) {
+        return;
+    }
+    if (line == NULL) {
+        put_indented(s, "    ", s->brief ? s->said : "");
         stage_fail(s, _("the answer above lacks this"), text);
+        return;
+    }
+    while (line > s->said && line[-1] != '\n') {
+        line--;
+    }
+    if (s->brief) {
+        fprintf(s->tour, "    %.*s\n", (int)strcspn(line, "\n"), line);
     }
 }
 

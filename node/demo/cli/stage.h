@@ -18,6 +18,7 @@ struct stage {
     struct cli *cli;
     char directory[HOME_IO_PATH_CHARS / 2]; /* absolute */
     bool kept;                              /* the daemons outlive this process */
+    bool brief; /* Of each output, only the lines that stage_expect names are shown. */
     bool failed;
     FILE *tour; /* receives the steps: the output, or tour.txt */
     int64_t now_s;
@@ -42,7 +43,9 @@ void stage_write(struct stage *s, const char *file, demo_sample *sample);
 
 /* Show a command and its output.  The demo fails unless it ends with this exit code. */
 void stage_show(struct stage *s, enum stage_node node, int exit_code, const char *const *args);
-/* The demo fails unless the last command printed this. */
+/* The same for a supporting step, which must succeed and which a brief tour leaves out. */
+void stage_prepare(struct stage *s, enum stage_node node, const char *const *args);
+/* The demo fails unless the last command printed this.  A brief tour shows that line. */
 void stage_expect(struct stage *s, const char *text);
 /* Run a command with --json, unseen, and return its first object, which the caller releases.
  * NULL: the demo has failed. */

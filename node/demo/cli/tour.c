@@ -15,9 +15,7 @@
 
 #define NETWORK "demo.example"
 #define PATIENT "--patient", patient
-#define ORDER                                                                                  \
-    "lookup", PATIENT, "--person", "D017", "--item", "血常规", "--item", "肝功能", "--item",   \
-        "肾功能", "--item", "电解质六项"
+#define ORDER(item) "lookup", PATIENT, "--person", "D017", "--item", item
 
 static const char patient[] = "RI:" DEMO_PATIENT;
 
@@ -144,9 +142,6 @@ tour_found(struct stage *s)
                        "2024-01-01", "--listen", at[AUTHORITY].listen, "--http",
                        at[AUTHORITY].http, "--no-passphrase", "--no-service")));
     stage_start(s, AUTHORITY);
-    stage_tell(s, _("huren network create made the keys, the signed documents and the "
-                    "invitations.\nEach hospital answers with huren join, which shows a "
-                    "fingerprint."));
     for (enum stage_node h = H1; h <= H3; h++) {
         char invitation[WORD_CHARS];
         snprintf(invitation, sizeof invitation, "invitations/%s.invitation", stage_names[h]);
@@ -157,12 +152,11 @@ tour_found(struct stage *s)
                  json_text(joined, "fingerprint"));
         json_decref(joined);
     }
-    stage_heading(s, _("2. The official compares the fingerprints by telephone, and approves"));
-    stage_show(s, AUTHORITY, CLI_YES,
-               ARGS("network", "approve", heard[H1], heard[H2], heard[H3]));
+    stage_tell(s, _("Each hospital answers with huren join. The official compares a "
+                    "fingerprint by telephone, and approves."));
+    stage_prepare(s, AUTHORITY, ARGS("network", "approve", heard[H1], heard[H2], heard[H3]));
     stage_write(s, "quality.csv", demo_quality_passed);
     json_decref(stage_ask(s, AUTHORITY, ARGS("network", "quality", "quality.csv")));
-    stage_tell(s, _("huren network quality published the quality rounds that they passed."));
     for (enum stage_node h = H1; h <= H3; h++) {
         invent_year(s, h);
         stage_start(s, h);
@@ -179,27 +173,33 @@ static void
 publish(struct stage *s, enum stage_node node, const char *file, demo_sample *sample)
 {
     stage_write(s, file, sample);
-    stage_show(s, node, CLI_YES, ARGS("import", file));
+    stage_prepare(s, node, ARGS("import", file));
 }
 
+/* Recognize a value of the last look-up, by the decision ID that was printed after it. */
 static void
-recognize(struct stage *s, const char *item, const char *evidence)
+recognize(struct stage *s, const char *value, bool shown)
 {
-    json_t *answer = stage_ask(
-        s, H3,
-        ARGS("lookup", PATIENT, "--person", "D017", "--item", item, "--evidence", evidence));
-    const json_t *result = json_array_get(json_object_get(answer, "results"), 0);
-    const json_t *decision = json_array_get(json_object_get(result, "decisions"), 0);
-    stage_show(
-        s, H3, CLI_YES,
-        ARGS("outcome", json_text(decision, "decided"), "recognized", "--person", "D017"));
-    json_decref(answer);
+    enum { LOG_DIGITS = 8 };
+    char id[WORD_CHARS] = "";
+    const char *at = s->said == NULL ? NULL : strstr(s->said, value);
+    for (; at != NULL && *at != '\0' && id[0] == '\0'; at++) {
+        if (strspn(at, "0123456789abcdef") == LOG_DIGITS && at[LOG_DIGITS] == '/') {
+            snprintf(id, sizeof id, "%.*s", (int)strspn(at, "0123456789abcdef/"), at);
+        }
+    }
+    const char *const *outcome = ARGS("outcome", id, "recognized", "--person", "D017");
+    if (shown) {
+        stage_show(s, H3, CLI_YES, outcome);
+    } else {
+        stage_prepare(s, H3, outcome);
+    }
 }
 
 void
 tour_work(struct stage *s)
 {
-    stage_heading(s, _("3. Two hospitals publish what their laboratory systems send"));
+    stage_heading(s, _("2. Two hospitals publish what their laboratory systems send"));
     publish(s, H1, "h1.hl7", demo_results_h1);
     publish(s, H2, "h2.hl7", demo_results_h2);
     stage_tell(s, _("The others receive an index of pseudonyms, and cosign it. The reports "
@@ -207,38 +207,58 @@ tour_work(struct stage *s)
     await_log(s, H1, H3);
     await_log(s, H2, H3);
 
-    stage_heading(s, _("4. A physician at the third hospital is about to order four panels"));
-    stage_show(s, H3, CLI_YES, ARGS(ORDER));
-    stage_expect(s, "4.7");
+    stage_heading(s, _("3. A physician at the third hospital is about to order electrolytes"));
+    stage_prepare(s, H3, ARGS(ORDER("LAB.K"), "--evidence", "potassium.hre"));
+    stage_show(s, H3, CLI_YES, ARGS(ORDER("电解质六项")));
+    stage_expect(s, _("Demo People's Hospital"));
+    stage_expect(s, "4.7 mmol/L");
+    stage_expect(s, "141 mmol/L");
+    stage_expect(s, "1.12 mmol/L");
     stage_expect(s, "建议复查");
     stage_tell(s, _("The newest values are preselected, but not the phosphate: its laboratory "
                     "advises a repeat."));
-    recognize(s, "LAB.K", "potassium.hre");
+    recognize(s, "4.7 mmol/L", true);
 
     stage_heading(s,
-                  _("5. h1 corrects that potassium, and the next look-up shows both values"));
+                  _("4. The laboratory corrects that potassium, and the physician is warned"));
     publish(s, H1, "corrected.hl7", demo_correction);
     await_log(s, H1, H3);
-    stage_show(s, H3, CLI_YES,
-               ARGS("lookup", PATIENT, "--person", "D017", "--item", "电解质六项"));
+    stage_show(s, H3, CLI_YES, ARGS(ORDER("电解质六项")));
+    stage_expect(s, "6.9 mmol/L ↑");
+    stage_expect(s, "!! ");
     stage_expect(s, "4.7 mmol/L → 6.9");
 
-    stage_heading(s, _("6. The commission verifies the physician's evidence, one signed file"));
+    stage_heading(s,
+                  _("5. The commission verifies what the physician saw, from one signed file"));
     await_log(s, H1, AUTHORITY);
     stage_show(s, AUTHORITY, CLI_YES, ARGS("verify", "potassium.hre"));
+    stage_expect(s, "potassium.hre");
+    stage_expect(s, "4.7 mmol/L");
+    stage_expect(s, "hubei-2023");
+    stage_expect(s, words_english() ? "RECALLED" : "更正");
+
+    stage_heading(s, _("6. An ECG comes with its PDF report and its tracing"));
+    /* Hubei does not list the ECG, so the look-up shows it without requiring its recognition.
+     */
+    stage_show(s, H3, CLI_NO, ARGS(ORDER("心电图"), "--attachments", "ecg"));
+    stage_expect(s, "窦性心律");
+    stage_expect(s, ".pdf");
+    stage_expect(s, ".png");
 
     stage_heading(s,
                   _("7. h2 fails a quality round, so its haemoglobin is no longer recognized"));
     stage_write(s, "failed.csv", demo_quality_failed);
-    stage_show(s, AUTHORITY, CLI_YES, ARGS("network", "quality", "failed.csv"));
+    stage_prepare(s, AUTHORITY, ARGS("network", "quality", "failed.csv"));
     stage_wait(s, H3, ARGS("status"), has_quality, &(int){3});
-    stage_show(s, H3, CLI_YES, ARGS("lookup", PATIENT, "--person", "D017", "--item", "血常规"));
+    stage_show(s, H3, CLI_YES, ARGS(ORDER("血常规")));
+    stage_expect(s, "[x] ");
     stage_expect(s, words_english() ? "[ ] HGB" : "[ ] 血红蛋白");
 
     stage_heading(s, _("8. While h2 is down, a look-up says so instead of \"none\""));
     stage_stop(s, H2);
-    stage_show(s, H3, CLI_TROUBLE,
-               ARGS("lookup", PATIENT, "--person", "D017", "--item", "胸部CT平扫"));
+    stage_show(s, H3, CLI_TROUBLE, ARGS(ORDER("胸部CT平扫")));
+    stage_expect(s, "CT.CHEST.PLAIN");
+    stage_expect(s, "0717-5550102");
     stage_start(s, H2);
 }
 
@@ -256,11 +276,9 @@ show_change(struct stage *s, void (*change)(struct stage *s), const char *expect
 {
     json_auto_t *before = stage_ask(s, H1, ARGS("status"));
     change(s);
-    stage_tell(s, _("The node finds this at its next poll, in a few seconds."));
     stage_wait(s, H1, ARGS("status"), has_grown, before);
     await_log(s, H1, H3);
-    stage_show(s, H3, CLI_YES,
-               ARGS("lookup", PATIENT, "--person", "D017", "--item", "LAB.GLU"));
+    stage_show(s, H3, CLI_YES, ARGS(ORDER("LAB.GLU")));
     stage_expect(s, expected);
 }
 
@@ -268,7 +286,8 @@ void
 tour_database(struct stage *s)
 {
     char connection[sizeof s->directory + WORD_CHARS];
-    stage_heading(s, _("9. h1 connects a laboratory database with pinyin columns"));
+    stage_heading(s, _("9. A laboratory changes a value in its database, and its node "
+                       "publishes the correction"));
     if (!stage_is_well(s) || !laboratory_is_possible(s)) {
         stage_tell(s,
                    _("This step is skipped. It needs SQLite's ODBC driver (libsqliteodbc)."));
@@ -277,30 +296,28 @@ tour_database(struct stage *s)
     snprintf(connection, sizeof connection, "Driver=SQLite3;Database=%s/" LABORATORY_FILE,
              s->directory);
     laboratory_create(s);
-    stage_show(s, H1, CLI_YES,
-               ARGS("source", "add", "lis", "--database", connection, "--query",
-                    "SELECT * FROM JYJG", "--changed", "GXSJ", "--means", "status:3=final",
-                    "--yes"));
+    stage_prepare(s, H1,
+                  ARGS("source", "add", "lis", "--database", connection, "--query",
+                       "SELECT * FROM JYJG", "--changed", "GXSJ", "--means", "status:3=final",
+                       "--yes"));
     json_decref(stage_ask(s, H1, ARGS("source", "run", "lis")));
 
-    stage_heading(
-        s, _("10. A report enters that database, and the physician at h3 recognizes it"));
-    show_change(s, laboratory_insert, "5.4");
-    recognize(s, "LAB.GLU", "glucose.hre");
+    show_change(s, laboratory_insert, "5.4 mmol/L");
+    recognize(s, "5.4 mmol/L", false);
 
-    stage_heading(s, _("11. A change in the database reaches the physician as a correction"));
     show_change(s, laboratory_correct, "5.4 mmol/L → 15.4");
 }
 
 void
 tour_clinics(struct stage *s)
 {
-    stage_heading(s, _("12. h1 hosts two clinics, and one sees what the other has published"));
+    stage_heading(s, _("10. h1 hosts two clinics, and one sees what the other has published"));
     publish(s, H1, "clinics.csv", demo_results_clinics);
     await_log(s, H1, H1);
     stage_show(
         s, H1, CLI_YES,
         ARGS("lookup", "--member", "h5", PATIENT, "--person", "D003", "--item", "LAB.TC"));
+    stage_expect(s, "4.8 mmol/L");
     stage_expect(s, _("Demo East Township Clinic"));
 }
 
@@ -433,7 +450,7 @@ open_start_page(struct stage *s)
 void
 tour_pages(struct stage *s)
 {
-    stage_heading(s, _("13. Another patient's results and the offices' tables fill the pages"));
+    stage_heading(s, _("11. Another patient's results and the offices' tables fill the pages"));
     publish(s, H1, "visitor-h1.hl7", demo_visitor_h1);
     publish(s, H2, "visitor-h2.hl7", demo_visitor_h2);
     for (enum stage_node h = H2; h <= H3; h++) {
