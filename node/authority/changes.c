@@ -71,7 +71,7 @@ changes_add(struct changes *c, enum change_kind kind, const char *text)
         c->failed = true;
         return;
     }
-    c->at[place] = (struct change){kind, copy};
+    c->at[place] = (struct change){kind, copy, 0};
 }
 
 __attribute__((format(printf, 3, 4))) static void
@@ -119,6 +119,35 @@ static const char *
 member_name(const Hr__MemberRow *m)
 {
     return m->name[0] != '\0' ? m->name : m->institution;
+}
+
+/* The length of the member's name at the start of `text`, with its code in brackets. */
+static size_t
+subject_length(const char *text, const Hr__MemberRow *m)
+{
+    char subject[NAMES_BYTES];
+    snprintf(subject, sizeof subject, _("%s (%s)"), member_name(m), m->institution);
+    if (text_begins(text_view(text), subject)) {
+        return strlen(subject);
+    }
+    return strlen(member_name(m));
+}
+
+/* Find the member that each sentence begins with, so that equal sentences can be merged. */
+static void
+mark_subjects(struct changes *c, const struct charter *after)
+{
+    for (size_t k = 0; k < charter_member_count(after); k++) {
+        const Hr__MemberRow *m = charter_member_at(after, k);
+        const size_t name_bytes = strlen(member_name(m));
+        for (size_t i = 0; i < c->count; i++) {
+            struct change *one = &c->at[i];
+            if (name_bytes >= one->subject_bytes &&
+                strncmp(one->text, member_name(m), name_bytes) == 0) {
+                one->subject_bytes = subject_length(one->text, m);
+            }
+        }
+    }
 }
 
 struct comparing {
@@ -718,5 +747,8 @@ changes_describe(const struct charter *before, const struct charter_document *dr
                                   : compare_rows(&c, held, draft, reason);
     }
     compare_dates(&c, held, &draft->header);
+    if (st == STATUS_OK && kind != CHARTER_ROOT) {
+        mark_subjects(out, c.after);
+    }
     return end(&c, st);
 }

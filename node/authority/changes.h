@@ -22,6 +22,7 @@ enum change_kind {
 struct change {
     enum change_kind kind;
     char *text;
+    size_t subject_bytes; /* The text begins with a member of this length; 0 if it does not. */
 };
 
 struct changes {

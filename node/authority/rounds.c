@@ -83,8 +83,7 @@ fail_missing(struct reader *r, bool limit)
                     _("this line does not say who organised the round, or when"));
     }
     return fail(r, STATUS_MALFORMED,
-                _("the table does not say enough of its rounds; huren charter quality add "
-                  "takes%s%s%s"),
+                _("the table does not say enough of its rounds; repeat the command with%s%s%s"),
                 limit ? _(" --limit 80 (the score from which on a result is passed)") : "",
                 organiser ? _(" --organiser national (or provincial)") : "",
                 date ? _(" --date 2026-05-20 (the day of the round)") : "");

@@ -6,6 +6,7 @@
 
 #include "node/charter/diff_impl.h"
 #include "node/charter/impl.h"
+#include "node/charter/settings_diff.h"
 #include "proto/words.h"
 
 enum { WORDS_MAX = 640 };
@@ -85,8 +86,8 @@ mean_root(struct diff *d, const Hr__RootRow *a, const Hr__RootRow *b)
                 to - from, to - from == 1 ? "" : "s", r->name + 5);
         } else if (to < from) {
             say(d, "void", r->name, false,
-                _("%zu texts of %s stand no more in the list of void ones; earlier roots still "
-                  "say so"),
+                _("%zu %s documents that were declared void are missing from this version's "
+                  "list; they stay void, because earlier versions of the root list them"),
                 from - to, r->name + 5);
         }
     } else if (strcmp(r->name, "previous") != 0) {
@@ -341,7 +342,13 @@ mean_policy(struct diff *d, const char *name, const Hr__PolicyRow *a, const Hr__
 {
     const char *from = b == NULL ? "" : b->in_force_from, *to = b == NULL ? "" : b->in_force_to;
     if ((a != NULL ? a : b)->pack[0] == '\0') {
-        say(d, "settings", name, false, _("the settings of the network change; see its row"));
+        char changed[WORDS_MAX];
+        settings_diff(a == NULL ? NULL : a->settings, b == NULL ? NULL : b->settings, changed,
+                      sizeof changed);
+        if (changed[0] != '\0') {
+            say(d, "settings", name, false, _("these settings of the network change: %s"),
+                changed);
+        }
         return;
     }
     if (a == NULL) {

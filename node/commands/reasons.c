@@ -22,10 +22,10 @@ static const char *const words[CALL_REASON_COUNT] = {
            "disk very slow; waiting for it"),
     [CALL_NAME_NETWORK] = N_("name the network|: --network NET; huren status lists them"),
     [CALL_STORE] = N_("reading or writing the store: {why}"),
-    [CALL_IN_NO_NETWORK] =
-        N_("this data directory is in no network; huren init --network NET adds one"),
-    [CALL_OTHER_NETWORK] = N_("this data directory is not in the network {network}; huren init "
-                              "--network {network} adds it"),
+    [CALL_IN_NO_NETWORK] = N_("this data directory is in no network; ask the authority for an "
+                              "invitation, and answer it with huren join"),
+    [CALL_OTHER_NETWORK] = N_("this data directory is not in the network {network}; huren "
+                              "status lists its networks, and huren join adds one"),
     [CALL_NO_CHARTER] = N_("this data directory has no charter and network key yet"),
     [CALL_OUTSIDE] = N_("{why}"),
     [CALL_FILE_COUNT] = N_("name 1 to {most} files"),
@@ -91,8 +91,9 @@ static const char *const words[CALL_REASON_COUNT] = {
     [CALL_NOT_ERASED] = N_("nothing was erased: {why}; erase it again then"),
     [CALL_ERASED_LATER] = N_("not all of it is erased yet: {why}; huren serve goes on with the "
                              "rest by itself"),
-    [CALL_NO_NETWORK_KEY] = N_("the current key of {network} is not sealed to this hospital: "
-                               "its authority has to build members from the current HOME/join"),
+    [CALL_NO_NETWORK_KEY] =
+        N_("the current key of {network} is not sealed to this hospital: send HOME/join to the "
+           "authority, which enters it with huren network edit --join"),
     [CALL_NOT_SIGNING] =
         N_("nothing is published yet: {why}; the reports are safe in the hospital's own "
            "system: import them again when huren status says signing"),
@@ -105,9 +106,8 @@ static const char *const words[CALL_REASON_COUNT] = {
     [CALL_QUARANTINE] = N_("the quarantine: {why}"),
     [CALL_RECORD_SKIPPED] = N_("a record in quarantine is passed over: {why}"),
     [CALL_NOT_CHANGED] = N_("nothing was changed: {why}"),
-    [CALL_NO_DAEMON] =
-        N_("no daemon runs here: start huren serve, which asks the witnesses "
-           "what they know of this data directory; resume is for when none answers"),
+    [CALL_NO_DAEMON] = N_("no daemon runs here: start huren serve, and let it contact the "
+                          "witnesses. Use resume only if they cannot be reached"),
     [CALL_NOT_RESUMED] = N_("refused: {network}: {why}"),
     [CALL_NOT_RETIRED] = N_("refused: {log} need not be given up ({why}): only a log that "
                             "contradicts what was signed before is"),

@@ -44,8 +44,10 @@ load(struct cli *cli, struct live_tokens *tokens)
 {
     char error[FILE_ERROR_CHARS];
     if (!home_io_is_home(cli->home)) {
-        cli_error(cli, CLI_TROUBLE, "%s is no huren data directory; make one with huren init",
-                  cli->home);
+        cli_error(
+            cli, CLI_TROUBLE,
+            "%s is no huren data directory; create one with huren join or huren network create",
+            cli->home);
         return false;
     }
     if (!tokens_load(cli->home, tokens, error)) {
@@ -138,8 +140,11 @@ issue(struct cli *cli, const char *name, const char *person, char text[LIVE_TOKE
     }
     bool good = load(cli, &tokens);
     if (good && tokens.count == LIVE_TOKENS_MAX) {
-        cli_error(cli, CLI_TROUBLE, "there are 512 tokens: remove old lines of %s/tokens",
-                  cli->home);
+        cli_error(
+            cli, CLI_TROUBLE,
+            "this node has reached its limit of 512 tokens, including revoked ones. Find the "
+            "revoked ones with huren token list, and delete their lines from %s/tokens",
+            cli->home);
         good = false;
     }
     if (good) {

@@ -46,8 +46,8 @@ warn_of_member(json_t *status, const struct member_contact *c, bool online, int6
                         .about = m->institution, .since_s = c->heard_s, .command = ping};
     if (!c->connected && c->dial_fails) {
         warning_raise(status, w,
-                      _("%s cannot be reached: its results are not given to physicians here, "
-                        "and it hears of no correction."),
+                      _("%s cannot be reached. Physicians here cannot see its results, and it "
+                        "does not receive our corrections."),
                       name);
     } else if (!c->connected && m->n_addresses == 0 && silent_s > BUNDLE_S) {
         w.command = "huren bundle exchange FOLDER";
@@ -80,9 +80,9 @@ warn_of_unlinked(json_t *status, const char *origin)
     }
     w.level = WARNING_SOON;
     warning_raise(status, w,
-                  _("After a restore this hospital notes what it asks and answers in a new "
-                    "log, %s. To auditors it is a hidden one until the members document names "
-                    "it. Confirm this name to the authority by telephone."),
+                  _("Since the restore, this node records its look-ups in a new log, %s. "
+                    "Telephone the authority and ask it to accept this log. Until it does, "
+                    "audits report the log as undeclared."),
                   origin);
 }
 
@@ -103,8 +103,8 @@ warn_of_log(json_t *status, const struct charter *c, const struct log_health *lo
         warning_raise(status,
                       (struct warning){WARNING_SOON, "misfit", .about = origin.institution,
                                        .command = "huren status"},
-                      _("The log of %s has an entry that is none: nothing after it is taken. "
-                        "Tell that hospital."),
+                      _("The log of %s contains an invalid entry, so this node accepts none of "
+                        "its later results. Tell that hospital."),
                       name);
     }
     const int64_t since_s = log->unwitnessed_since_s;
@@ -113,8 +113,9 @@ warn_of_log(json_t *status, const struct charter *c, const struct log_health *lo
         warning_raise(status,
                       (struct warning){WARNING_SOON, "witnesses", .about = origin.institution,
                                        .since_s = since_s, .command = "huren status"},
-                      _("Too few witnesses have signed the newest results of %s: after some "
-                        "days they are not relied on."),
+                      _("Too few witnesses have signed the newest results of %s. If this lasts "
+                        "for days, those results are no longer relied on. Check that the "
+                        "witnesses' nodes are running."),
                       name);
     }
 }
@@ -143,6 +144,6 @@ warn_of_signing(json_t *status, const char *log, enum signgate_state state, bool
     const struct warning w = {state == SIGNGATE_WAITING ? WARNING_WATCH : WARNING_NOW,
                               "signing", .about = log,
                               .command = signing_remedy(log, state, online)};
-    warning_raise(status, w, _("Nobody gets new results of this hospital (%s)."),
+    warning_raise(status, w, _("Other hospitals cannot get this hospital's new results (%s)."),
                   signgate_text(state));
 }

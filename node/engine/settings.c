@@ -74,8 +74,9 @@ engine_look_at_config(struct engine *e, int64_t now_ms)
         return;
     }
     if (needs_start(e, c)) {
-        engine_say(e, "config.yaml has other networks, addresses for members or room for the "
-                      "store: restart huren serve; until then what it said before is in force");
+        engine_say(e, "config.yaml changes the networks, their addresses or the size of the "
+                      "store: restart huren serve to apply it. Until then the previous "
+                      "configuration stays in effect");
         config_free(c);
         return;
     }

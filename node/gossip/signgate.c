@@ -192,8 +192,10 @@ signgate_text(enum signgate_state state)
     case SIGNGATE_OPEN:
         return _("signing now");
     case SIGNGATE_HELD:
-        return _("not signing: this is not a clean start and the witnesses cannot be reached; "
-                 "connect, or let the USB drive go round twice");
+        return _(
+            "not signing: this is not a clean start (the node may have been restored or "
+            "copied), and the witnesses cannot be reached to confirm that its log is current; "
+            "connect it to the other members, or pass the USB drive around all of them twice");
     case SIGNGATE_ROLLBACK:
         return _(
             "not signing: this data directory is older than what it signed before (restored or "

@@ -47,10 +47,8 @@ config_read(const char *home, struct config **out, char *error, size_t error_byt
     enum status st = file_read(path, CONFIG_BYTES_MAX, &bytes, &count, why);
     if (st == STATUS_NOT_FOUND) {
         snprintf(error, error_bytes,
-                 _("%.300s is no huren data directory (no config.yaml); make one with `huren "
-                   "init`, or "
-                   "name it "
-                   "with --home or HUREN_HOME"),
+                 _("%.300s is no huren data directory (no config.yaml); create one with huren "
+                   "join or huren network create, or name yours with --home or HUREN_HOME"),
                  home);
         return st;
     }

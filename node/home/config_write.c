@@ -299,8 +299,7 @@ config_write(const struct config *c, char *out, size_t out_bytes, size_t *count)
     put_alarm(&w);
     put_backup(&w);
     put_imaging_all(&w, c);
-    put(&w,
-        _("\n# Networks (alliances) of this institution; `huren init --network` adds one.\n"));
+    put(&w, _("\n# Networks (alliances) of this institution; `huren join` adds one.\n"));
     put(&w, c->network_count == 0 ? "networks: []\n" : "networks:\n");
     for (size_t i = 0; i < c->network_count; i++) {
         put_network(&w, &c->networks[i]);

@@ -195,9 +195,8 @@ home_io_own(const char *path, struct home **out, pid_t *holder, char error[HOME_
     }
     if ((st = owner_io_may_run(path, error)) == STATUS_NOT_FOUND) {
         return refuse(STATUS_NOT_FOUND, error,
-                      _("open data directory %s: there is none; make one with huren init, or "
-                        "name it with "
-                        "--home or HUREN_HOME"),
+                      _("open data directory %s: there is none; create one with huren join or "
+                        "huren network create, or name yours with --home or HUREN_HOME"),
                       path);
     }
     if (st != STATUS_OK) {

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/charter/diff.h"
+#include "node/charter/settings_diff.h"
 #include "tests/charter/fixture.h"
 
 static char reason[CHARTER_REASON_CHARS];
@@ -288,10 +289,28 @@ test_packs_that_start_and_end_are_said(void **state)
     fixture_doc_free(&none);
 }
 
+static void
+test_each_changed_setting_is_named(void **state)
+{
+    (void)state;
+    char text[200], item[] = "LAB.K", *items[] = {item};
+    Hr__NetworkSettings a = HR__NETWORK_SETTINGS__INIT, b = a;
+    settings_diff(NULL, &a, text, sizeof text);
+    assert_string_equal(text, "");
+    a.copy_days = 31;
+    b.copy_days = 7;
+    b.sensitive = items;
+    b.n_sensitive = 1;
+    b.prices = (ProtobufCBinaryData){1, (uint8_t *)item};
+    settings_diff(&a, &b, text, sizeof text);
+    assert_string_equal(text, "sensitive ([] → [\"LAB.K\"]), copy_days (31 → 7), prices");
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_each_changed_setting_is_named),
         cmocka_unit_test(test_a_failure_in_the_past_is_an_alarm),
         cmocka_unit_test(test_a_failure_that_vanishes_is_an_alarm),
         cmocka_unit_test(test_who_joins_leaves_and_exits_is_said),

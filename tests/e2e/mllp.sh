@@ -88,7 +88,7 @@ for _ in 1 2; do
     python3 "$lib/mllp.py" fill "$port" >"$work/out" # an eighth of the store
     out_has "4 kept, then a reset"
     expect 1 --home "$A/h1" todo
-    out_has "messages of mllp:127.0.0.1 could not be taken in that no more are kept"
+    out_has "quarantine is full for the sender mllp:127.0.0.1"
     expect 0 --home "$A/h1" quarantine list
     out_has "more than 2,000 results"
     expect 0 --home "$A/h1" quarantine drop --from mllp:127.0.0.1

@@ -41,7 +41,7 @@ expect 1 --home "$A/h1" import "$work/results.hl7"
 out_has "0 published"
 out_has "5 records in quarantine"
 "$HUREN" --home "$A/h1" --lang en todo >"$work/out" || true
-out_has "Results wait until it is known whose they are (5)"
+out_has "Results are waiting for their patient's identity (5)"
 expect 1 --home "$A/h1" import --retry # deletes none of them
 expect 0 --home "$A/h1" quarantine list
 [ "$(wc -l <"$work/out")" = 5 ] || fail "not 5 records wait"

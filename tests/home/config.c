@@ -186,7 +186,7 @@ test_no_network_is_a_configuration_too(void **state)
     config_free(NULL);
     assert_int_equal(config_load("/nonexistent/home", &c, error, sizeof error),
                      STATUS_NOT_FOUND);
-    assert_non_null(strstr(error, "huren init"));
+    assert_non_null(strstr(error, "huren join"));
 }
 
 static void

@@ -258,8 +258,10 @@ audit_ledger(struct cli *cli, int argc, char **argv)
                          "mended or referred; huren audit --help");
     }
     if (!home_io_is_home(cli->home)) {
-        return cli_error(cli, CLI_TROUBLE,
-                         "%s is no huren data directory; make one with huren init", cli->home);
+        return cli_error(
+            cli, CLI_TROUBLE,
+            "%s is no huren data directory; create one with huren join or huren network create",
+            cli->home);
     }
     if (ledger_open(cli->home, &l, error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);

@@ -196,12 +196,11 @@ static void
 show_retired(struct cli *cli, const json_t *o, void *ctx)
 {
     (void)ctx;
-    cli_print(
-        cli,
-        "%s is given up; what is published from now on stands in\n%s\n"
-        "Import this hospital's reports again, and ask the authority of %s to name that log "
-        "under\n\"linked\" of this member: until then others show it as unlinked.\n",
-        json_text(o, "given_up"), json_text(o, "next"), json_text(o, "network"));
+    cli_print(cli,
+              "%s is given up. New results are published in\n%s\nImport this hospital's "
+              "reports again, and ask the authority of %s to accept that log\nwith huren "
+              "network link. Until then the other members ignore it.\n",
+              json_text(o, "given_up"), json_text(o, "next"), json_text(o, "network"));
 }
 
 static void
@@ -245,11 +244,9 @@ cmd_log(struct cli *cli, int argc, char **argv)
     bool tiles = strcmp(what, "tiles") == 0;
     bool plain = strcmp(what, "checkpoint") == 0 || strcmp(what, "vkey") == 0;
     if (argc != (prove || tiles ? 4 : 3) || !(prove || tiles || plain)) {
-        return cli_error(
-            cli, CLI_TROUBLE,
-            "wants checkpoint, prove, tiles or vkey, and pub, exch or ORIGIN, or retire "
-            "pub, or fork ORIGIN "
-            "FILE, or drop ORIGIN; huren log --help");
+        return cli_error(cli, CLI_TROUBLE,
+                         "give an action and a log, for example: huren log checkpoint pub. "
+                         "huren log --help explains all actions");
     }
     json_t *args = cli_arguments(cli, options);
     if (args == NULL) {

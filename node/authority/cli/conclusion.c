@@ -26,14 +26,51 @@ answer(struct drafts *d, const struct document_state *s, const char *state)
                              may));
 }
 
+static bool
+differs_only_in_member(const struct change *a, const struct change *b)
+{
+    return a->kind == b->kind && a->subject_bytes > 0 && b->subject_bytes > 0 &&
+           strcmp(a->text + a->subject_bytes, b->text + b->subject_bytes) == 0;
+}
+
+/* A sentence that holds for many members is printed once, with their names below it. */
+static void
+print_change(struct cli *cli, const struct changes *all, size_t at)
+{
+    enum { SEPARATE_MAX = 4 };
+    const struct change *one = &all->at[at];
+    size_t alike = 0, earlier = 0;
+    for (size_t i = 0; i < all->count; i++) {
+        if (differs_only_in_member(one, &all->at[i])) {
+            alike++;
+            earlier += i < at;
+        }
+    }
+    if (alike <= SEPARATE_MAX) {
+        fprintf(cli->out, "  [%s] %s\n", change_label(one->kind), one->text);
+        return;
+    }
+    if (earlier > 0) {
+        return;
+    }
+    cli_print(cli, "  [%s] Each of these %zu members%s\n", change_label(one->kind), alike,
+              one->text + one->subject_bytes);
+    for (size_t i = at; i < all->count; i++) {
+        if (differs_only_in_member(one, &all->at[i])) {
+            fprintf(cli->out, "%s%.*s", i == at ? "      " : _(", "),
+                    (int)all->at[i].subject_bytes, all->at[i].text);
+        }
+    }
+    fputc('\n', cli->out);
+}
+
 void
 draft_print_changes(struct cli *cli, const struct document_state *s)
 {
     cli_print(cli, "%s, version %" PRIu64 " to %" PRIu64 ":\n", document_title(s->kind),
               s->base_version, s->draft_version);
     for (size_t i = 0; i < s->changes.count; i++) {
-        fprintf(cli->out, "  [%s] %s\n", change_label(s->changes.at[i].kind),
-                s->changes.at[i].text);
+        print_change(cli, &s->changes, i);
     }
 }
 

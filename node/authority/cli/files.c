@@ -87,7 +87,9 @@ find_network(struct cli *cli, struct store_txn *txn, char out[NETWORK_CHARS_MAX 
     struct view name, more;
     if (store_charter_next_network(txn, (struct view){NULL, 0}, &name) != STATUS_OK ||
         name.count > NETWORK_CHARS_MAX) {
-        cli_error(cli, CLI_NO, "no charter was adopted in %s; see huren charter --help",
+        cli_error(cli, CLI_NO,
+                  "no charter was adopted in %s; join a network with huren join, or found one "
+                  "with huren network create",
                   cli->home);
         return false;
     }
@@ -550,9 +552,11 @@ show_home(struct cli *cli, const char *network)
         code = cli_error(cli, CLI_TROUBLE, "store of %s: %s", cli->home, status_text(st));
     }
     if (code == CLI_YES && !shown) {
-        code = cli_error(
-            cli, CLI_NO, "no charter was adopted in %s%s%s; see huren charter --help",
-            cli->home, network != NULL ? _(" for ") : "", network != NULL ? network : "");
+        code = cli_error(cli, CLI_NO,
+                         "no charter was adopted in %s%s%s; join a network with huren join, or "
+                         "found one with huren network create",
+                         cli->home, network != NULL ? _(" for ") : "",
+                         network != NULL ? network : "");
     }
     return code;
 }

@@ -41,7 +41,8 @@ read_one(struct cli *cli, const char *path, struct view passphrase, struct keyfi
     }
     return is_signing_key(out)
                ? CLI_YES
-               : cli_error(cli, CLI_TROUBLE, "%s is no key of `huren charter keygen`", path);
+               : cli_error(cli, CLI_TROUBLE,
+                           "%s is not the key file of an official, such as official.key", path);
 }
 
 int

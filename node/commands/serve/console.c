@@ -186,12 +186,13 @@ read_clients(const char *path, char error[FILE_ERROR_CHARS])
     json_t *o = json_alloc_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, &wrong);
     free(bytes);
     if (!jwt_clients_check(o, &issuer)) {
-        snprintf(error, FILE_ERROR_CHARS,
-                 o == NULL
-                     ? _("%.300s:%d: this is no JSON")
-                     : _("%.300s:%d: not for each system its public keys as a JWK set, with "
-                         "one for ES384 (P-384) or RS384 (RSA of 2048 bits)"),
-                 path, wrong.line);
+        snprintf(
+            error, FILE_ERROR_CHARS,
+            o == NULL
+                ? _("%.300s:%d: this is no JSON")
+                : _("%.300s:%d: the file must give each system's public keys as a JWK set, "
+                    "with at least one key for ES384 (P-384) or RS384 (RSA of 2048 bits)"),
+            path, wrong.line);
         json_decref(o);
         o = NULL;
     }

@@ -72,7 +72,7 @@ service_wait(const char *home, void (*say)(const char *line), bool (*stopping)(v
     }
     if (!home_io_is_home(home)) {
         snprintf(line, sizeof line,
-                 _("%s holds no data directory yet: waiting for its disk, or for huren init"),
+                 _("%s holds no data directory yet: waiting for its disk, or for huren join"),
                  home);
         say(line);
         service_ready(); /* who started us has nothing to wait for */

@@ -401,8 +401,8 @@ setup_service(struct cli *cli, const struct setup *s)
         if (!systemctl("enable", "--quiet", unit, false) ||
             !systemctl("restart", "--", unit, false)) {
             cli_error(cli, CLI_TROUBLE,
-                      "the node is set up, but its service did not start; as root, run: "
-                      "systemctl enable --now %s",
+                      "the node is set up, but its service did not start. Starting it needs "
+                      "root; otherwise this shows the reason: journalctl -u %s",
                       unit);
             return false;
         }

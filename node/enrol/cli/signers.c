@@ -148,7 +148,8 @@ read_public(struct cli *cli, const char *path, struct signer *s)
     enum status st = charter_public_key_decode((struct view){bytes, count}, &s->public);
     free(bytes);
     if (st != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s is no key of `huren charter keygen`", path);
+        cli_error(cli, CLI_TROUBLE,
+                  "%s is not the key file of an official, such as official.key", path);
     }
     return st == STATUS_OK;
 }
@@ -178,7 +179,8 @@ prepare(struct cli *cli, struct signers *all, size_t i)
     }
     if (s->key.kind != KEYFILE_SIGNING ||
         keys_vet_name(s->key.name, INSTITUTION_CHARS_MAX) != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s is no key of `huren charter keygen`", s->path);
+        cli_error(cli, CLI_TROUBLE,
+                  "%s is not the key file of an official, such as official.key", s->path);
         return false;
     }
     strcpy(s->public.name, s->key.name);

@@ -263,6 +263,12 @@ cmd_map(struct cli *cli, int argc, char **argv)
     int code = map_add(cli, cells);
     if (code == CLI_YES && !cli->json && order) {
         cli_print(cli, "%s now orders %s\n", argv[1], argv[2]);
+    } else if (code == CLI_YES && !cli->json && strcmp(cells[1], "member") == 0 &&
+               strcmp(argv[1], "*") == 0) {
+        cli_print(cli,
+                  "This sender's reports now belong to the member %s, unless another row "
+                  "assigns them. Run huren import --retry to publish those that are waiting.\n",
+                  argv[2]);
     } else if (code == CLI_YES && !cli->json) {
         cli_print(cli, "%s now means %s; huren import --retry applies it to what came before\n",
                   argv[1], argv[2]);

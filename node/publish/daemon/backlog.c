@@ -67,14 +67,13 @@ warn_of_quarantine(json_t *status, json_int_t total, json_int_t unidentified, js
                       count);
     }
     if (unidentified > 0) {
-        warning_raise(
-            status,
-            (struct warning){WARNING_SOON, "patients", .since_s = since_s,
-                             .command = "huren import --patients FILE"},
-            _("Results wait until it is known whose they are (%lld): their messages have only "
-              "numbers of this hospital, or a wrong card. A table with patient numbers and "
-              "cards frees them, and so do messages of the patient administration (ADT)."),
-            unidentified);
+        warning_raise(status,
+                      (struct warning){WARNING_SOON, "patients", .since_s = since_s,
+                                       .command = "huren import --patients FILE"},
+                      _("Results are waiting for their patient's identity (%lld), because "
+                        "their messages have no valid ID number. Import a table of patient "
+                        "numbers and ID numbers, or let the HIS send its ADT messages."),
+                      unidentified);
     }
     if (early > 0) {
         warning_raise(
@@ -108,13 +107,13 @@ engine_quarantine_json(const struct engine *e, json_t *status)
     warn_of_quarantine(status, count, patient, time, seconds_of(since));
     JSON_EACH (sender, full) {
         const char *about = json_string_value(sender);
-        warning_raise(status,
-                      (struct warning){WARNING_NOW, "quarantine_full", .about = about,
-                                       .command = "huren quarantine list"},
-                      _("So many messages of %s could not be taken in that no more are kept, "
-                        "and its system has to send them again later: fix what stands beside "
-                        "them, then take them up again."),
-                      about);
+        warning_raise(
+            status,
+            (struct warning){WARNING_NOW, "quarantine_full", .about = about,
+                             .command = "huren quarantine list"},
+            _("The quarantine is full for the sender %s, which must resend its rejected "
+              "messages later. Fix the listed problems, then run huren import --retry."),
+            about);
     }
     json_t *o = st == STATUS_OK || st == STATUS_NOT_FOUND
                     ? backlog_json("records", count, since)

@@ -167,11 +167,11 @@ with_receiver(struct cli *cli, int (*then)(struct cli *, const struct config *))
     if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    const int code = c->alarm[0] == '\0' ? cli_error(cli, CLI_TROUBLE,
-                                                     "config.yaml of this data directory names "
-                                                     "nobody: add alarm: and a command, the "
-                                                     "address of a webhook, or a mail address")
-                                         : then(cli, c);
+    const int code = c->alarm[0] == '\0'
+                         ? cli_error(cli, CLI_TROUBLE,
+                                     "config.yaml names nobody to receive alarms; choose a "
+                                     "recipient with huren doctor --setup")
+                         : then(cli, c);
     config_free(c);
     return code;
 }

@@ -179,10 +179,10 @@ test(struct ping *p)
     const json_t *m = find(p, &network), *addresses = json_object_get(m, "addresses");
     int code = CLI_NO;
     if (m == NULL) {
-        return cli_error(
-            p->cli, CLI_TROUBLE,
-            "the members document lists no other institution %s: see huren charter show",
-            p->institution);
+        return cli_error(p->cli, CLI_TROUBLE,
+                         "the members document lists no other institution %s; huren status "
+                         "shows the members' codes",
+                         p->institution);
     }
     if (json_flag(m, "left")) {
         (void)tell(p, "charter", false, _("it has left the network"));

@@ -80,7 +80,8 @@ read_earlier(struct cli *cli, const char *path, struct earlier *e)
     }
     if (st != STATUS_OK || !columns_find(&e->sheet, &wanted, &e->columns, missing)) {
         (void)cli_error(cli, CLI_TROUBLE,
-                        "%s is there, and no list that this command wrote: name another file",
+                        "%s already exists, and is no list that this command wrote; choose "
+                        "another file name",
                         path);
         return false;
     }

@@ -44,7 +44,8 @@ warn_of_expiry(json_t *status, const char *listener, const char *file, int64_t e
                       _("The certificate %s cannot be read: nobody can connect safely."), file);
     } else if (left_s <= 0) {
         warning_raise(status, w,
-                      _("The certificate %s ended on %.10s: others refuse the connection."),
+                      _("The certificate %s ended on %.10s, so clients refuse to connect. "
+                        "Replace it; no restart is needed."),
                       file, until);
     } else if (left_s < NOTICE_S) {
         warning_raise(status, w,

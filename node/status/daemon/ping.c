@@ -51,11 +51,10 @@ failed(struct ping_run **at, const struct net_event *ev)
             _("what answers there has other keys than the members document says: ask that "
               "hospital whether it replaced them, and the authority for the newest document"));
     } else if (ev->status == STATUS_UNAVAILABLE && !late) {
-        finish(
-            at, "key", false,
-            _("it hangs up when it sees who calls: its members document does not list the keys "
-              "of this hospital, or ours lists old keys of it. Compare the versions of both: "
-              "huren charter show"));
+        finish(at, "key", false,
+               _("it hangs up after this node identifies itself, because one of the two nodes "
+                 "has an outdated member list. Compare the version of members that huren "
+                 "status shows at both hospitals"));
     } else if (ev->status == STATUS_UNAVAILABLE) {
         finish(at, "handshake", false,
                _("something takes the connection and does not answer: another program has this "

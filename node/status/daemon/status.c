@@ -189,7 +189,8 @@ refused_json(const struct network *n, json_t *status)
             warning_raise(status,
                           (struct warning){WARNING_WATCH, "asks_too_much", .about = institution,
                                            .command = "huren status"},
-                          _("%s asks more than it may (%lld look-ups refused): ask there why."),
+                          _("%s has exceeded its daily limit, and %lld of its look-ups were "
+                            "refused. Ask that hospital why it makes so many."),
                           warning_member_name(n->charter, institution), (long long)refused);
         }
     }
@@ -393,8 +394,8 @@ status_json(struct engine *e)
     json_object_set_new(o, "warnings", json_array());
     if (!e->daemon && !uses_only_usb_drives(e)) {
         warning_raise(o, (struct warning){WARNING_NOW, "stopped", .command = "huren serve"},
-                      _("This node does not run: it answers no other hospital and hears of no "
-                        "correction."));
+                      _("This node does not run, so other hospitals cannot get its results, "
+                        "and corrections do not arrive."));
     }
     json_t *space = engine_room_json(e, o);
     json_object_set_new(o, "owes", json_boolean(parts_owe(e)));

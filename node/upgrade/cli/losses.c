@@ -9,6 +9,7 @@
 #include "node/home/home_io.h"
 #include "node/publish/journal/rebuild.h"
 #include "node/publish/ledger.h"
+#include "node/rules/page.h"
 #include "node/source/profiles_io.h"
 #include "node/tokens/token_io.h"
 #include "proto/ledger.pb-c.h"
@@ -184,6 +185,7 @@ find_tokens(const struct loss_search *s)
         return STATUS_MALFORMED;
     }
     const size_t all = tokens->count;
+    struct page holders = {0};
     tokens->count = 0;
     for (size_t i = 0; i < all; i++) {
         const struct live_token t = tokens->at[i];
@@ -192,11 +194,22 @@ find_tokens(const struct loss_search *s)
         const bool known_role = s->format == 4 ? t.role <= LIVE_OFFICIAL : in_0_3;
         if (s->format >= 5 || (plain && known_role)) {
             tokens->at[tokens->count++] = t;
+        } else {
+            page_put(&holders, "%s%s (%s)", holders.size == 0 ? "" : ", ", t.id,
+                     t.name[0] == '\0' ? live_role_name(t.role) : t.name);
         }
     }
-    return add_loss(s, "tokens", "tokens", all - tokens->count,
-                    _("Access tokens with a newer role, an expiry or a limit are deleted, "
-                      "because the earlier release would refuse the whole file."));
+    if (tokens->count == all) {
+        return STATUS_OK;
+    }
+    char *list;
+    TRY(page_finish(&holders, &list));
+    json_auto_t *text =
+        json_sprintf(_("These access tokens are deleted, because the earlier release cannot "
+                       "read their roles or restrictions. Their holders need new ones: %s"),
+                     list);
+    free(list);
+    return add_loss(s, "tokens", "tokens", all - tokens->count, json_string_value(text));
 }
 
 /* The policy may have reopened summaries after this node published private ones. */

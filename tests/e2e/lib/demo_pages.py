@@ -11,6 +11,7 @@ said = sys.stdin.read()
 start = said.splitlines()[0]
 assert re.findall(r"http://\S+", said) == [start], said
 tour = open(re.search(r"/\S+/tour\.txt", said)[0], encoding="utf-8").read()
+assert tour.count("还没有质评记录") == 1 and "以下 5 家成员入网" in tour, "a draft repeats its sentences for each member"
 english = re.findall(r"^.*\b(?:the|is|and)\b.*$", said + tour, re.M)
 assert not english, f"the Chinese demo speaks English: {english}"
 
