@@ -7,10 +7,10 @@ _huren() {
     done
     command=${COMP_WORDS[at]}
     if [ "$COMP_CWORD" -le "$at" ]; then
-        list=$(huren --lang en help all 2>/dev/null | sed -n "/^Guides/,/^Setting up/d; $names")
+        list=$(huren --lang en help all 2>/dev/null | sed -n "/^Guides/,/^Setting up/d; /^Words/q; $names")
         [[ $word != -* ]] || list='--home --json --lang --sheet --version --help'
     elif [ "$command" = help ]; then
-        list=$(huren --lang en help all 2>/dev/null | sed -n "$names")
+        list=$(huren --lang en help all 2>/dev/null | sed -n "/^Words/q; $names")
     elif [[ $word == -* ]]; then
         local page=("$command") # a subcommand may have a page of its own
         [[ ${COMP_WORDS[at + 1]} != [a-z]* ]] || page+=("${COMP_WORDS[at + 1]}")
