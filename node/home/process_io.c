@@ -2,9 +2,12 @@
 #include "node/home/process_io.h"
 
 #include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
 #include <signal.h>
 #include <sys/auxv.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -108,4 +111,16 @@ process_wait(pid_t pid)
     while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
     }
     return status;
+}
+
+bool
+process_become_owner(const char *home)
+{
+    struct stat sb;
+    if (geteuid() != 0 || stat(home, &sb) != 0 || sb.st_uid == 0) {
+        return true;
+    }
+    const struct passwd *user = getpwuid(sb.st_uid);
+    return (user == NULL ? setgroups(0, NULL) : initgroups(user->pw_name, sb.st_gid)) == 0 &&
+           setgid(sb.st_gid) == 0 && setuid(sb.st_uid) == 0;
 }

@@ -1,4 +1,4 @@
-/* home/process_io.h: starts child processes and waits for them. */
+/* home/process_io.h: starts child processes, and changes the user of this one. */
 #ifndef NODE_HOME_PROCESS_IO_H
 #define NODE_HOME_PROCESS_IO_H
 
@@ -27,5 +27,9 @@ pid_t process_fork(int *fd);
 /* Wait for a child, and return its status as waitpid(2) gives it.  Return -1 if `pid` is -1 or
  * cannot be waited for. */
 int process_wait(pid_t pid);
+
+/* If this process is root, make it the user who owns the data directory, so that the service
+ * can use the files that it writes.  This cannot be undone.  False: see errno. */
+MUST_USE bool process_become_owner(const char *home);
 
 #endif

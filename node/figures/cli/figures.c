@@ -8,6 +8,7 @@
 #include "node/figures/cli/stale.h"
 #include "node/figures/overview_io.h"
 #include "node/figures/update_io.h"
+#include "node/home/process_io.h"
 
 static const char *const key_names[FIGURES_KEYS] = {"hospital", "department", "person",
                                                     "item",     "kind",       "reason"};
@@ -162,6 +163,9 @@ cmd_figures(struct cli *cli, int argc, char **argv)
         return cli_error(cli, CLI_TROUBLE, "--month wants a month like 2026-11");
     }
     q.is[FIGURES_HOSPITAL] = cli->member[0] != '\0' ? cli->member : NULL;
+    if (!process_become_owner(cli->home)) {
+        return cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, _(strerror(errno)));
+    }
     if (update) {
         (void)setpriority(PRIO_PROCESS, 0, AUDIT_NICENESS);
     }
