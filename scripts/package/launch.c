@@ -44,6 +44,23 @@ is_new_enough(const char *path)
     return file != MAP_FAILED && memmem(file, bytes, version, sizeof version) != NULL;
 }
 
+/* A driver may bring a newer OpenSSL 3 than ours, and a process can load only one.  The program
+ * works with every release of OpenSSL 3, so the driver's is loaded first. */
+static void
+prefer_vendor_openssl(const char *vendors)
+{
+    while (vendors != NULL && *vendors != '\0') {
+        char path[PATH_MAX];
+        const int length = (int)strcspn(vendors, ":");
+        snprintf(path, sizeof path, "%.*s/libcrypto.so.3", length, vendors);
+        if (access(path, R_OK) == 0) {
+            (void)setenv("LD_PRELOAD", path, 0);
+            return;
+        }
+        vendors += length + (vendors[length] == ':');
+    }
+}
+
 /* `huren source odbc` loads the system's database drivers, so it needs the system's libraries
  * too, and the newer of the two C libraries.  Change the loader's arguments, and run it. */
 static void
@@ -62,6 +79,7 @@ run_with_drivers(const char *loader, char **all)
         (void)unsetenv("GCONV_PATH");
         (void)unsetenv("OPENSSL_CONF");
     }
+    prefer_vendor_openssl(vendors);
     all[1] = all[0]; /* without --inhibit-cache: vendors register their folders there */
     (void)execv(use_system ? SYSTEM_LOADER : loader, all + 1);
 }
