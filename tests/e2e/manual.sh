@@ -41,7 +41,7 @@ END
 # Only tests/e2e/installed.sh has services.
 cat >"$work/bin/systemctl" <<'END'
 #!/bin/bash
-[ "$*" = "enable --now huren" ] || exit 2
+[[ $* =~ ^enable\ --now\ huren(@trial)?$ ]] || exit 2
 huren serve >node.log 2>&1 </dev/null &
 echo $! >node.pid
 for _ in $(seq 600); do grep -q ' ready$' node.log && exit 0; sleep 0.05; done

@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# Tier: full
+# Goal: the installation from source and the archive both end with a running service, and the README's trial, typed as it is
+# printed, ends with a recognized result.
+# Method: a fresh system under systemd for each.  The binary under test stands in for the README's build.
+. tests/e2e/lib/system.sh
+XZ_OPT=-0 scripts/package.sh --binary "$HUREN" --out "$work/made" tar >"$work/log" 2>&1 || { cat "$work/log"; exit 1; }
+printed() { sed -n '/^```sh$/,/^```$/{/^```/!p}' README.md; }
+
+for way in source archive; do
+    new_system "$way"
+    cp "$work"/made/*.tar.xz "$system/made"
+    printed | sed '1,/^cmake --install/d' >"$system/made/trial.sh"
+    if [ $way = source ]; then # The booted system has its own /tmp, where the checkout may be.
+        chroot "$system" sh -ec "cd \"\$0\"; $(printed | grep '^cmake --install')" "$PWD" >"$work/out" || fail "cmake --install"
+    fi
+    boot
+    [ $way = source ] || must sh -ec 'tar -C /opt -xf /made/*.tar.xz; /opt/huren-*/install.sh'
+    must sh -ec 'cd /made; . ./trial.sh'
+    out_has "suggested: recognize"
+    must systemctl is-active huren@trial
+    must grep zh_CN /etc/huren/huren.env
+    must huren --home /var/lib/huren-trial figures
+    [ -z "$(inside find /var/lib/huren-trial ! -user huren)" ] || fail "root left files that the service cannot use"
+    cut_power || true
+done
