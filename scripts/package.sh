@@ -4,7 +4,7 @@
 # By default all three, for the processor of this machine, to build/package.
 #   deb   Debian, Ubuntu, UOS, Kylin for desktops
 #   rpm   openEuler, Kylin for servers, CentOS
-#   tar   all others: unpack it anywhere and run bin/huren; its install.sh sets up the service
+#   tar   all others: unpack it anywhere and run bin/huren; its script "install" sets up the service
 # --binary FILE takes a program that is built already.  Equal sources on an equal Debian 12 give equal bytes.
 # SHA256SUMS lists the packages in DIR.  --sign KEY signs that list and the .rpm with a GnuPG key.
 set -euo pipefail
@@ -113,7 +113,7 @@ as_rpm() {
 as_tar() {
     local name=huren-$version-$machine
     cp -a "$work/tree/usr" "$work/$name"
-    install -m755 scripts/package/install.sh "$work/$name"
+    install -m755 scripts/package/install.sh "$work/$name/install"
     install -m644 scripts/package/huren.{service,env} "$work/$name/share/doc/huren"
     sed -f scripts/package/template.sed scripts/package/huren.service >"$work/$name/share/doc/huren/huren@.service"
     tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" -C "$work" -c "$name" | xz -T1 >"$out/$name.tar.xz"

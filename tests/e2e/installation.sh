@@ -15,7 +15,7 @@ for way in source archive; do
         chroot "$system" sh -ec "cd \"\$0\"; $(printed | grep '^cmake --install')" "$PWD" >"$work/out" || fail "cmake --install"
     fi
     boot
-    [ $way = source ] || must sh -ec 'tar -C /opt -xf /made/*.tar.xz; /opt/huren-*/install.sh'
+    [ $way = source ] || must sh -ec 'tar -C /opt -xf /made/*.tar.xz; /opt/huren-*/install'
     must sh -ec 'cd /made; . ./trial.sh'
     out_has "suggested: recognize"
     must systemctl is-active huren@trial
