@@ -35,3 +35,19 @@ gaps_decode(Hr__Gap *const *list, size_t count)
     }
     return gaps;
 }
+
+size_t
+gaps_encode(const struct gaps *gaps, struct gaps_message *out)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < GAPS_MAX; i++) {
+        if (gaps->at[i].since_s != 0) {
+            Hr__Gap *gap = out->list[count++] = &out->at[i];
+            hr__gap__init(gap);
+            gap->institution = (char *)(uintptr_t)gaps->clinics[i];
+            gap->since = gaps->at[i].since_s;
+            gap->unreadable = gaps->at[i].unreadable;
+        }
+    }
+    return count;
+}

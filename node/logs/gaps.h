@@ -29,4 +29,11 @@ void gaps_add(struct gaps *gaps, const char *clinic, struct gap gap);
 
 struct gaps gaps_decode(Hr__Gap *const *list, size_t count);
 
+struct gaps_message {
+    Hr__Gap at[GAPS_MAX];
+    Hr__Gap *list[GAPS_MAX];
+};
+/* Fill out->list, which borrows from `gaps`, and return its length. */
+size_t gaps_encode(const struct gaps *gaps, struct gaps_message *out);
+
 #endif

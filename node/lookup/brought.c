@@ -125,8 +125,9 @@ add_leaf(struct lookup *l, struct store_txn *txn, const struct lookup_proven *p,
     }
     const struct copies copies = lookup_copies(l);
     c->disputed = c->disputed || !linked_pub(l->place.charter, text_view(p->origin));
-    leaf->old = copies_lost_source(&copies, c) || (strcmp(c->node, l->place.node) != 0 &&
-                                                   (!held || copies_is_old(&copies, c->node)));
+    leaf->lost_source = copies_lost_source(&copies, c);
+    leaf->old = leaf->lost_source || (strcmp(c->node, l->place.node) != 0 &&
+                                      (!held || copies_is_old(&copies, c->node)));
     leaf->state = LOOKUP_WANTED;
     st = recall_known(txn, l->place.network, p->origin, p->leaf, &leaf->recalled_by,
                       &leaf->recalled, &heard_ms);

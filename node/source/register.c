@@ -388,7 +388,9 @@ register_erase(struct source_register *r, const uint64_t *patients, size_t count
         struct sighting s;
         TRY(next_ending(r, row_name(key, name), key, SIGHTING_KEY_BYTES));
         TRY(get(r, key, &s));
-        bool concerned = older_s != 0 && s.reported_s < older_s && s.shape.count > 0;
+        const bool may_have_claim = s.last == VANISHED && s.sent_s < older_s;
+        bool concerned =
+            older_s != 0 && s.reported_s < older_s && (s.shape.count > 0 || may_have_claim);
         for (size_t i = 0; i < count; i++) {
             concerned = concerned || blind(key, patients[i]) == get_be64(key + HANDLE_BYTES);
         }

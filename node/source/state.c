@@ -1,6 +1,7 @@
 #include "node/source/state.h"
 
 #include "node/import/profile.h"
+#include "node/publish/backlog.h"
 #include "proto/civil.h"
 #include "proto/words_stored.h"
 
@@ -101,6 +102,30 @@ sum(const json_t *state, const char *what, int64_t first_day)
     return total;
 }
 
+static struct backlog
+backlog_since(const json_t *state, int64_t first_day)
+{
+    struct backlog b = {.published = sum(state, fates[FATE_PUBLISHED].name, first_day),
+                        .unnamed = sum(state, fates[FATE_NO_PATIENT].name, first_day)};
+    for (enum report_fate fate = 0; fate < FATE_COUNT; fate++) {
+        b.blocked += fate_keeps_published(fate) ? sum(state, fates[fate].name, first_day) : 0;
+    }
+    return b;
+}
+
+/* Yesterday always counts too, because a few reports after midnight say little. */
+static bool
+has_backlog(const json_t *state, int64_t age_s, int64_t now_s)
+{
+    const int64_t today = day_of(now_s);
+    const struct backlog recent = backlog_since(state, today - 1);
+    const int64_t unconfirmed = sum(state, fates[FATE_UNCONFIRMED].name, today - 1);
+    /* A code without a meaning is no stray fault: it stops every report that has it. */
+    const bool stops_many = 20 * unconfirmed > recent.published && age_s >= CONFIRM_ALARM_S;
+    return stops_many || backlog_matters(recent, age_s) ||
+           backlog_matters(backlog_since(state, today - SOURCE_DAYS), age_s);
+}
+
 void
 state_age(json_t *state, int64_t now_s)
 {
@@ -117,6 +142,11 @@ state_age(json_t *state, int64_t now_s)
         (void)json_object_del(state, "confirm_since");
     } else if (json_number(state, "confirm_since") == 0) {
         json_set_number(state, "confirm_since", now_s);
+    }
+    if (!has_backlog(state, INT64_MAX, now_s)) {
+        (void)json_object_del(state, "backlog_since");
+    } else if (json_number(state, "backlog_since") == 0) {
+        json_set_number(state, "backlog_since", now_s);
     }
 }
 
@@ -240,4 +270,42 @@ source_notice_is_alarm(const json_t *notice, int64_t now_s)
                json_number(notice, "count") >= SOURCE_REFUSED_LOGINS_MAX;
     }
     return !json_says(notice, "kind", "confirm") || age_s >= CONFIRM_ALARM_S;
+}
+
+void
+state_note_overdue(json_t *state, int64_t up_s, int64_t now_s)
+{
+    json_t *poll = json_object_get(state, "poll");
+    const int64_t polled_s = json_number(poll, "polled");
+    const int64_t signs_s[] = {up_s, polled_s, json_number(poll, "rest_until"),
+                               json_number(poll, "moved"), json_number(state, "last")};
+    bool overdue = polled_s != 0 && json_number(poll, "broken_since") == 0;
+    for (size_t i = 0; i < sizeof signs_s / sizeof *signs_s; i++) {
+        overdue = overdue && now_s > signs_s[i] + HOUR_S;
+    }
+    if (overdue) {
+        json_set_number(poll, "broken_since", polled_s);
+        json_set_text(poll, "error", _("no poll has ended for over an hour"));
+    }
+}
+
+struct gap
+state_gap(const json_t *state, bool keeps_waiting, int64_t now_s)
+{
+    struct gap gap = {0};
+    json_auto_t *notices = notices_of(state, false);
+    JSON_EACH (notice, notices) {
+        if (source_notice_is_alarm(notice, now_s) && !json_says(notice, "kind", "confirm")) {
+            gap_join(&gap, (struct gap){json_number(notice, "since"),
+                                        json_says(notice, "kind", "broken")});
+        }
+    }
+    const int64_t backlog_s = json_number(state, "backlog_since");
+    if (keeps_waiting && backlog_s != 0 && has_backlog(state, now_s - backlog_s, now_s)) {
+        /* The first of these reports waited before they were many. */
+        const int64_t confirm_s = json_number(state, "confirm_since");
+        const bool began_it = confirm_s < backlog_s && confirm_s > backlog_s - DAY_S;
+        gap_join(&gap, (struct gap){.since_s = began_it ? confirm_s : backlog_s});
+    }
+    return gap;
 }

@@ -27,6 +27,7 @@
 #ifndef NODE_SOURCE_STATE_H
 #define NODE_SOURCE_STATE_H
 
+#include "node/logs/gaps.h"
 #include "node/publish/outcome.h"
 
 enum {
@@ -82,5 +83,14 @@ void source_notice_text(const char *source, const json_t *notice,
                         char out[SOURCE_NOTICE_CHARS]);
 /* Whether the notice has lasted so long that somebody must be called. */
 bool source_notice_is_alarm(const json_t *notice, int64_t now_s);
+
+/* Treat a polled source as broken if no poll has ended for an hour.  The daemon has run since
+ * `up_s`.  This is for a copy of the state that is not saved. */
+void state_note_overdue(json_t *state, int64_t up_s, int64_t now_s);
+
+/* What other hospitals must know of a source.  Each notice that is an alarm counts, except that
+ * waiting reports are weighed (publish/backlog.h).  `keeps_waiting` says that they wait in the
+ * source, and not in the quarantine. */
+struct gap state_gap(const json_t *state, bool keeps_waiting, int64_t now_s);
 
 #endif

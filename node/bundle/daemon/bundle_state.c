@@ -11,6 +11,7 @@
 #include "node/charter/rights.h"
 #include "node/engine/parts.h"
 #include "node/rules/daemon/packs.h"
+#include "node/source/daemon/sources.h"
 #include "proto/log.pb-c.h"
 #include "proto/text.h"
 
@@ -81,6 +82,9 @@ write_state(struct store_txn *txn, void *ctx)
     s.at_ms = (uint64_t)engine_now_ms();
     s.challenge = (ProtobufCBinaryData){r->waits ? CHALLENGE_BYTES : 0, r->challenge};
     bundle_holding_say(r->holding, &s);
+    struct gaps_message gaps;
+    s.gaps = gaps.list;
+    s.n_gaps = gaps_encode(engine_own_gaps(n, txn, true), &gaps);
     struct letters_taken *taken = NULL;
     enum status st = bundle_state_number(txn, n->name, n->exch.origin, &s.number);
     st = st == STATUS_OK ? engine_letters_write(n, txn) : st;

@@ -735,6 +735,9 @@ put_away(struct importer *im, const char *file, const struct kept *as,
         json_pack("{s:s,s:s*,s:o,s:o,s:o,s:o,s:o,s:b}", "file", file, "sender", im->sender,
                   "records", numbers, "waits", waits, "until", until, "obstacles", obstacles,
                   "clinics", clinics, "live", importer_sender(file) != NULL);
+    if (importer_sender(file) == NULL) {
+        json_set_number(args, "after_good", im->counts.published + im->counts.corrected);
+    }
     bool ok =
         args != NULL && (!im->hold || json_object_set_new(args, "hold", json_true()) == 0) &&
         (im->zone == NULL || json_object_set_new(args, "zone", json_string(im->zone)) == 0) &&

@@ -8,6 +8,7 @@
 #include "node/lookup/daemon/probes.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/journal/rebuild.h"
+#include "node/source/daemon/sources.h"
 
 extern const struct part engine_blind_spots_part;
 
@@ -126,6 +127,7 @@ find_gaps(struct network *n, struct store_txn *txn, struct member_spots *out)
         out->bundled_ms = n->heard.at_ms;
     }
     memcpy(out->gaps, out->bundled, n->heard.count * sizeof *out->gaps);
+    place_gaps(n, n->engine->institution, engine_own_gaps(n, txn, false), out->gaps);
     for (size_t i = 0; i < n->heard.count; i++) {
         const char *node = charter_member_at(n->charter, i)->institution;
         place_gaps(n, node, gossip_gaps(n->gossip, node), out->gaps);

@@ -10,6 +10,7 @@
 
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
+#include "node/publish/backlog.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/status/daemon/counters.h"
 #include "proto/base.h"
@@ -328,6 +329,22 @@ note_log_size(const struct engine *e, struct store_txn *txn, json_t *o)
     return STATUS_OK;
 }
 
+static enum status
+note_arrival(const struct engine *e, struct store_txn *txn, const struct hash *hash,
+             const json_t *o)
+{
+    for (size_t i = 0; i < e->network_count; i++) {
+        struct store_log log;
+        if (json_says(o, "network", e->networks[i].name)) {
+            TRY(store_log_get(txn, e->networks[i].pub.id, &log));
+            /* The good reports of its file were published just before it came here. */
+            const uint64_t before = (uint64_t)json_number(o, "after_good");
+            return backlog_put(txn, hash, o, log.size > before ? log.size - before : 0);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* Describe a record.  One that came before keeps its description, and so the time when it first
  * came, but becomes restricted if it is now. */
 static enum status
@@ -342,6 +359,7 @@ describe(const struct engine *e, struct store_txn *txn, const struct hash *hash,
         st = json_object_set_new(old, "hold", json_true()) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
     } else if (st == STATUS_NOT_FOUND) {
         st = change_room(e, txn, o, true);
+        THEN(st, note_arrival(e, txn, hash, o));
     } else {
         return st;
     }
@@ -363,6 +381,7 @@ drop(const struct engine *e, struct store_txn *txn, const struct hash *hash)
     if (st == STATUS_OK) {
         json_t *o = json_alloc_loadb((const char *)value.bytes, value.count, 0, NULL);
         st = change_room(e, txn, o, false);
+        THEN(st, backlog_remove(txn, hash, o));
         json_decref(o);
     }
     st = st == STATUS_OK ? store_kv_drop(txn, SPACE_QUARANTINE, home_network, name) : st;
@@ -380,6 +399,7 @@ write_put(struct store_txn *txn, void *ctx)
     quarantine_key(run->engine, key);
     for (size_t i = 0; st == STATUS_OK && i < run->call.blob_count; i++) {
         json_t *o = description(run->engine, &run->call, i);
+        json_set_number(o, "after_good", json_number(run->call.args, "after_good"));
         char scope[SCOPE_CHARS];
         st = o == NULL ? STATUS_NO_MEMORY : note_log_size(run->engine, txn, o);
         if (st == STATUS_OK) {
@@ -560,6 +580,7 @@ send_record(struct store_txn *txn, const uint8_t key[KEY_BYTES], struct view nam
     }
     json_t *o = json_alloc_loadb((const char *)value.bytes, value.count, 0, NULL);
     const char *file = json_string_value(json_object_get(o, "file"));
+    (void)json_object_del(o, "after_good");
     to_hex(hash.bytes, label);
     (void)json_object_set_new(o, "id", json_string(label));
     (void)json_object_set_new(o, "bytes", json_integer((json_int_t)count));

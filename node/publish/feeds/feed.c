@@ -170,3 +170,12 @@ feed_is_silent(const struct feed *f, int64_t up_s, int64_t now_s)
     look_back(&p, f, now);
     return is_surprising(&p, now - since) || is_overdue(&p, now - since);
 }
+
+bool
+feed_is_successor(const struct feed *other, const struct feed *silent)
+{
+    const uint64_t week = (uint64_t)WEEK * FEED_DAY_STEPS;
+    const bool is_new =
+        other->first > silent->first + week && other->first + 2 * week > silent->last;
+    return other->last > silent->last + (is_new ? 0 : week);
+}

@@ -31,4 +31,8 @@ bool feed_note(struct feed *f, int64_t now_s);
  * started. */
 bool feed_is_silent(const struct feed *f, int64_t up_s, int64_t now_s);
 
+/* Does `other` explain why `silent` has stopped?  A hospital that changes its channel or
+ * renames a source must not count as incomplete for weeks. */
+bool feed_is_successor(const struct feed *other, const struct feed *silent);
+
 #endif

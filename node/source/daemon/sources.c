@@ -13,6 +13,7 @@
 #include "node/home/home_io.h"
 #include "node/publish/claims.h"
 #include "node/publish/daemon/publishing.h"
+#include "node/source/daemon/sources.h"
 #include "node/source/profiles_io.h"
 #include "node/source/register.h"
 #include "proto/timer.h"
@@ -24,7 +25,9 @@ struct sources {
     struct profiles profiles;
     struct file_seen seen;
     char error[FILE_ERROR_CHARS]; /* why the profiles cannot be read */
+    int64_t unreadable_s;         /* since when */
     int64_t looked_ms;
+    int64_t looked_s, jumped_ms; /* the clock at `looked_ms`, and when it last jumped ahead */
     bool any_polled;
 };
 
@@ -234,12 +237,73 @@ current_profiles(const struct engine *e)
     char path[HOME_IO_PATH_CHARS];
     if (home_io_path(e->path, PROFILES_FILE, path) == STATUS_OK &&
         (file_changed(path, &s->seen) || s->error[0] != '\0')) {
+        s->unreadable_s = s->error[0] == '\0' ? engine_now_ms() / 1000 : s->unreadable_s;
         profiles_free(&s->profiles);
         if (profiles_read(e->path, &s->profiles, s->error) == STATUS_OK) {
             s->error[0] = '\0';
         }
     }
     return &s->profiles;
+}
+
+static enum status
+load_current(const struct engine *e, const struct profile *p, struct source_register *r)
+{
+    enum {
+        CATCH_UP_MS = 90000
+    }; /* A machine that wakes up needs a moment for its next poll. */
+    const struct sources *s = engine_state(e, &engine_sources_part);
+    TRY(register_load(r));
+    if (e->daemon && e->up_s != 0 && source_is_polled(p) &&
+        s->looked_ms > s->jumped_ms + CATCH_UP_MS) {
+        state_note_overdue(r->state, e->up_s, s->looked_s);
+    }
+    return STATUS_OK;
+}
+
+const char *
+sources_clinic_of(const struct network *n, const char *name)
+{
+    const struct sources *s = engine_state(n->engine, &engine_sources_part);
+    const struct profiles *all = &s->profiles;
+    const Hr__MemberRow *clinic;
+    for (size_t i = 0; i < all->count; i++) {
+        const char *owner = all->at[i]->constants[FIELD_INSTITUTION];
+        if (owner != NULL && strcmp(all->at[i]->name, name) == 0) {
+            name = owner;
+            break;
+        }
+    }
+    for (size_t place = 0; (clinic = acting_next_clinic(n, &place)) != NULL;) {
+        if (strcmp(clinic->institution, name) == 0 || strcmp(clinic->name, name) == 0) {
+            return clinic->institution;
+        }
+    }
+    return "";
+}
+
+enum status
+sources_find_gaps(struct network *n, struct store_txn *txn, struct gaps *gaps)
+{
+    const struct profiles *all = current_profiles(n->engine);
+    const struct sources *s = engine_state(n->engine, &engine_sources_part);
+    if (s->error[0] != '\0') {
+        gaps_add(gaps, "", (struct gap){s->unreadable_s, true});
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        const struct profile *p = all->at[i];
+        if (!source_is_polled(p)) {
+            continue;
+        }
+        struct source_register r = register_of(n, txn, p->name);
+        TRY(load_current(n->engine, p, &r));
+        const struct gap gap = state_gap(r.state, p->kind == PROFILE_DATABASE, r.now_s);
+        json_decref(r.state);
+        if (gap.since_s != 0) {
+            gaps_add(gaps, sources_clinic_of(n, p->name), gap);
+        }
+    }
+    return STATUS_OK;
 }
 
 static const char *
@@ -283,7 +347,7 @@ on_network_status(struct network *n, json_t *o)
             silent =
                 silent || (json_says(feed, "sender", r.source) && json_flag(feed, "silent"));
         }
-        st = register_load(&r);
+        st = load_current(n->engine, all->at[i], &r);
         json_t *one = state_describe(r.state, silent, r.now_s);
         JSON_EACH (notice, json_object_get(one, "notices")) {
             warn_of_notice(o, r.source, notice, r.now_s);
@@ -311,6 +375,9 @@ on_tick(struct engine *e, int64_t now_ms)
     struct sources *s = engine_state(e, &engine_sources_part);
     if (e->daemon && timer_every(&s->looked_ms, now_ms, LOOK_MS)) {
         const struct profiles *all = current_profiles(e);
+        const int64_t now_s = engine_now_ms() / 1000;
+        s->jumped_ms = now_s > s->looked_s + 600 ? now_ms : s->jumped_ms;
+        s->looked_s = now_s;
         s->any_polled = false;
         for (size_t i = 0; i < all->count; i++) {
             s->any_polled = s->any_polled || source_is_polled(all->at[i]);

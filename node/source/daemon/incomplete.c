@@ -1,11 +1,14 @@
-/* publish/daemon/incomplete.c: tells the connected members while this hospital has results that
- * its log does not show them, so that their look-ups do not say "nothing found". */
+/* source/daemon/incomplete.c: the one place that decides whether this node's results may be
+ * incomplete.  It tells the connected members, so that their look-ups do not say "nothing
+ * found". */
 #include "proto/base.h"
 
 #include "node/engine/parts.h"
 #include "node/logs/linked.h"
+#include "node/publish/backlog.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/returned.h"
+#include "node/source/daemon/sources.h"
 #include "proto/timer.h"
 #include "proto/wire.pb-c.h"
 
@@ -16,7 +19,9 @@ enum {
 };
 
 struct incomplete_log {
-    int64_t checked_ms, search_after_ms;
+    int64_t checked_ms, search_after_ms, gaps_after_ms;
+    struct gaps gaps;
+    bool told_gaps;
     bool resent; /* No recent report is awaited.  Only another rollback can change that. */
 };
 
@@ -80,14 +85,78 @@ lacks_results(struct network *n, struct store_txn *txn)
     return has_unsigned || !state->resent || !linked_pub(n->charter, text_view(n->pub.origin));
 }
 
-static void
-tell_peers(struct network *n)
+static enum status
+find_stopped_feeds(const struct network *n, struct store_txn *txn, struct gaps *gaps)
 {
-    uint8_t bytes[ORIGIN_CHARS_MAX + 16];
+    struct feed all[FEEDS_MAX];
+    size_t count = 0;
+    enum status st = STATUS_OK;
+    while (st == STATUS_OK && count < FEEDS_MAX && n->engine->up_s > 0) {
+        st = feeds_next(txn, n->name, count == 0 ? NULL : all[count - 1].name, &all[count]);
+        count += st == STATUS_OK;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (!feed_is_silent(&all[i], n->engine->up_s, engine_now_ms() / 1000)) {
+            continue;
+        }
+        const char *clinic = sources_clinic_of(n, all[i].name);
+        bool retired = false;
+        for (size_t k = 0; !retired && k < count; k++) {
+            retired = feed_is_successor(&all[k], &all[i]) &&
+                      strcmp(sources_clinic_of(n, all[k].name), clinic) == 0;
+        }
+        if (!retired) {
+            gaps_add(gaps, clinic, (struct gap){.since_s = (int64_t)all[i].last * FEED_STEP_S});
+        }
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
+/* Input of any kind is polled from a source or arrives as a feed, and waits in its source or in
+ * the quarantine. */
+static enum status
+find_gaps(struct network *n, struct store_txn *txn, struct gaps *gaps)
+{
+    struct store_log log;
+    TRY(sources_find_gaps(n, txn, gaps));
+    TRY(find_stopped_feeds(n, txn, gaps));
+    TRY(store_log_get(txn, n->pub.id, &log));
+    return backlog_find_gaps(txn, n->name, log.size, engine_now_ms() / 1000, gaps);
+}
+
+const struct gaps *
+engine_own_gaps(struct network *n, struct store_txn *txn, bool fresh)
+{
+    enum { PAUSE_MS_MAX = 10000 };
+    struct incomplete_log *state = state_of(n);
+    const int64_t began_ms = net_time_ms();
+    if (n->current_key != NULL && (fresh || began_ms >= state->gaps_after_ms)) {
+        struct gaps gaps = {0};
+        if (find_gaps(n, txn, &gaps) == STATUS_OK) {
+            state->gaps = gaps;
+        }
+        const int64_t pause_ms = REPEAT_MS / 2 + SEARCH_SHARE * (net_time_ms() - began_ms);
+        state->gaps_after_ms = began_ms + (pause_ms < PAUSE_MS_MAX ? pause_ms : PAUSE_MS_MAX);
+    }
+    return &state->gaps;
+}
+
+static void
+tell_peers(struct network *n, bool lacks, const struct gaps *gaps)
+{
+    uint8_t bytes[ORIGIN_CHARS_MAX + 16 + GAPS_MAX * (INSTITUTION_CHARS_MAX + 24)];
+    struct gaps_message list;
     Hr__HeadTell notice;
     hr__head_tell__init(&notice);
     notice.origin = n->pub.origin;
-    notice.status = STATUS_NOT_YET;
+    /* Release 0.5.0 knows only the first status, which also ends preselection. */
+    notice.status = lacks || gaps->at[0].unreadable ? STATUS_NOT_YET : STATUS_UNAVAILABLE;
+    notice.gaps = list.list;
+    notice.n_gaps = gaps_encode(gaps, &list);
+    if (!lacks && notice.n_gaps == 0 && !state_of(n)->told_gaps) {
+        return;
+    }
+    state_of(n)->told_gaps = notice.n_gaps > 0; /* One more notice says that they have ended. */
     const struct view message = {bytes, hr__head_tell__pack(&notice, bytes)};
     for (size_t i = 0; i < gossip_peer_count(n->gossip); i++) {
         struct gossip_peer_state peer;
@@ -111,11 +180,10 @@ on_tick(struct engine *e, int64_t now_ms)
             store_begin_read(e->store, &txn) != STATUS_OK) {
             continue;
         }
-        const bool incomplete = lacks_results(n, txn);
+        const bool lacks = lacks_results(n, txn);
+        const struct gaps *gaps = engine_own_gaps(n, txn, false);
         store_abort(txn);
-        if (incomplete) {
-            tell_peers(n);
-        }
+        tell_peers(n, lacks, gaps);
     }
 }
 

@@ -1,0 +1,277 @@
+"""usage: current_values.py ALLIANCE WORK STORY...
+
+h1 publishes, and h2 looks up.  The stories from `channels` on share one database, and WORK/clock holds the offset of all clocks."""
+import datetime
+import json
+import os
+import pathlib
+import socket
+import sqlite3
+import subprocess
+import sys
+import time
+
+from database_servers import wait_until
+from messages import CHINA, card
+from settle import settle
+
+ALLIANCE, WORK = map(pathlib.Path, sys.argv[1:3])
+COLUMNS = "report_id,resident_card,examined_at,reported_at,status,item_name,value,unit,reference"
+NOBODY = 999
+offset = 0
+
+
+def now(seconds=0):
+    return datetime.datetime.now(CHINA).replace(tzinfo=None, microsecond=0) + datetime.timedelta(seconds=offset + seconds)
+
+
+TAKEN, REPORTED = now(-7200), now(-3600)
+
+
+def advance(seconds):
+    global offset
+    offset += seconds
+    (WORK / "clock.new").write_text(f"{offset:+d}\n")
+    (WORK / "clock.new").replace(WORK / "clock")
+
+
+def huren(home, *words, ok=(0, 1)):
+    done = subprocess.run([os.environ["HUREN"], "--home", ALLIANCE / home, "--json", *map(str, words)], capture_output=True, text=True)
+    assert done.returncode in ok, done
+    return [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+
+
+def settled():
+    assert not (left := settle(WORK)), left
+
+
+def look(patient, *more, home="h2"):
+    return huren(home, "lookup", "--patient", f"RI:{card(patient)}", *(more or ("--item", "LAB.K", "--item", "LAB.NA")), ok=(0, 1, 2))[0]
+
+
+def shows(patient, *expected):
+    """A value ends with ! if it is preselected, and with ? if it is being corrected."""
+    settled()
+    results = [r for r in look(patient)["results"] if r.get("value")]
+    seen = sorted(r["value"] + "!" * r["preselected"] + "?" * r.get("being_corrected", False) for r in results)
+    assert seen == sorted(expected), (seen, [r["caveats"] for r in results])
+
+
+def gap(home="h2"):
+    answer = look(NOBODY, home=home)
+    found = next((u for u in answer["unseen"] if "incomplete_since" in u), None)
+    assert not found or (found["institution"] == "h1" and answer["items"][0]["state"] != "nothing_found"), answer
+    return found
+
+
+def message(patient, value, status="F", sent=REPORTED, taken=TAKEN, sodium=None, sender="LIS|LAB"):
+    sent, taken = (f"{at:%Y%m%d%H%M%S}" if at else "" for at in (sent, taken))
+    tests = [f"2823-3^钾^LN||{value}|mmol/L|3.5-5.3"] + [f"2951-2^钠^LN||{sodium}|mmol/L|137-147"] * bool(sodium)
+    return (f"MSH|^~\\&|{sender}|||{sent}||ORU^R01|{patient}|P|2.5.1||||||UNICODE UTF-8\rPID|1||{card(patient)}^^^^NI\r"
+            f"OBR|1||R{patient}|E4^电解质|||{taken}{'|' * 15}{sent if taken else ''}\r" + "".join(f"OBX|1|NM|{test}||||{status}\r" for test in tests))
+
+
+def send(*messages):
+    port = int(huren("h1", "status")[0]["listen"]["mllp"].rsplit(":", 1)[1])
+    with socket.create_connection(("127.0.0.1", port), timeout=60) as line:
+        for one in messages:
+            line.sendall(b"\x0b" + one.encode() + b"\x1c\r")
+            assert b"MSA" in line.recv(10000)
+
+
+def cells(patient, value, status="2"):
+    return [f"R{patient}", card(patient), str(TAKEN), str(REPORTED), status, "钾", value, "mmol/L", "3.5-5.3"]
+
+
+def table(*row):
+    (WORK / "export.csv").write_text(f"{COLUMNS}\n{','.join(cells(*row))}\n")
+    return WORK / "export.csv"
+
+
+def sql(statement, *values):
+    with sqlite3.connect(WORK / "lis.db", timeout=60) as db:
+        db.execute(statement, values)
+
+
+def store(*row):
+    sql(f"INSERT OR REPLACE INTO results VALUES ({','.join('?' * 10)})", *cells(*row), str(now()))
+
+
+def connect(name, *more):
+    huren("h1", "source", "add", name, "--database", f"Driver=SQLite3;Database={WORK}/lis.db", "--query", "SELECT * FROM results", "--changed", "gxsj",
+          *(f"--column={c}={c}" for c in COLUMNS.split(",")), "--column=gxsj=-", "--means=status:2=final", "--means=status:9=withdrawn", *more, "--yes")
+    poll(name)
+
+
+def poll(name="lis", ok=(0, 1)):
+    huren("h1", "source", "run", name, ok=ok)
+
+
+def cut_off():
+    sql("ALTER TABLE results RENAME TO hidden")
+    poll(ok=(2,))
+
+
+def reconnect():
+    sql("ALTER TABLE hidden RENAME TO results")
+    poll()
+
+
+def official(*words):
+    huren("authority", "network", *words, "--key", ALLIANCE / "authority/li.key", ok=(0,))
+    settled()
+
+
+def waiting_message():
+    send(message(1, "4.10"), message(2, "4.10"), message(3, "4.10"))
+    shows(1, "4.10!")
+    send(message(1, "4.90", "Q7", now()), message(1, "4.10"), message(2, "4.90", "F", now(), taken=None), message(3, "4.90", "Q7", now(-5000)))
+    shows(1, "4.10?")
+    assert not huren("h2", "recall", "list")
+    shows(2, "4.10?")
+    shows(3, "4.10!")  # Its waiting version is the older one.
+    huren("h1", "map", "--system", "OBX-11", "Q7", "final", ok=(0,))
+    send(message(2, "4.10", sent=now()))
+    huren("h1", "import", "--retry")
+    shows(1, "4.90")
+    shows(2, "4.10!")
+
+
+def waiting_table():
+    huren("h1", "source", "add", "export", table(4, "4.10"), "--means=status:2=final", "--yes")
+    huren("h1", "import", "--sender", "export", table(4, "4.10"))
+    huren("h1", "import", "--sender", "export", table(4, "4.90", "6"))
+    shows(4, "4.10?")
+    huren("h1", "source", "add", "export", "--means=status:6=final", "--yes")
+    huren("h1", "import", "--retry")
+    shows(4, "4.90")
+
+
+def channels():
+    sql(f"CREATE TABLE results ({COLUMNS.replace(',', ' TEXT,')} TEXT, gxsj TEXT, PRIMARY KEY (report_id))")
+    send(*(message(patient, "4.10", sodium="140") for patient in (10, 11, 12)))
+    for patient in range(10, 18):
+        store(patient, "4.1")
+    connect("first")
+    huren("h1", "source", "remove", "first", ok=(0,))
+    connect("lis")
+    shows(10, "4.10!", "140!")
+    shows(13, "4.1!")
+    store(10, "6.9")
+    store(12, "4.1", "9")
+    sql("DELETE FROM results WHERE report_id IN ('R11', 'R13')")
+    poll()
+    shows(10, "6.9", "140!")
+    shows(11, "140!")
+    shows(12, "140!")
+    shows(13)
+
+
+def waiting_row():
+    store(14, "6.9", "6")
+    store(15, "4.1", "6")
+    poll()
+    shows(14, "4.1?")
+    shows(15, "4.1?")
+    shows(16, "4.1!")
+    connect("lis", "--means=status:6=final")
+    shows(14, "6.9")
+    shows(15, "4.1!")
+
+
+def broken_source():
+    cut_off()
+    shows(16, "4.1!")
+    advance(660)
+    wait_until("h2 hears of the broken source", gap)
+    assert gap()["source_unreadable"] and gap("h1")
+    assert abs(datetime.datetime.fromisoformat(gap()["incomplete_since"]) - now(-660).replace(tzinfo=CHINA)).total_seconds() < 300
+    shows(16, "4.1")
+    reconnect()
+    wait_until("h2 preselects again", lambda: not gap() and look(16)["results"][0]["preselected"])
+
+
+def backlog():
+    send(*(message(patient, "4.10", "Q8") for patient in range(20, 32)))
+    advance(660)
+    wait_until("h2 hears of the waiting reports", gap)
+    assert "source_unreadable" not in gap()
+    shows(16, "4.1!")
+    huren("h1", "map", "--system", "OBX-11", "Q8", "final", ok=(0,))
+    huren("h1", "import", "--retry")
+    wait_until("the warning ends", lambda: not gap())
+
+
+def recalls():
+    """After a new network key, a decided value and an older one are corrected."""
+    earlier = now(-86400)
+    send(message(40, "4.10"), message(41, "4.10", taken=earlier, sodium="141"), message(41, "4.20", sodium="140"))
+    shows(40, "4.10!")
+    shows(41, "4.10", "141", "4.20!", "140!")
+    official("renew", "members", "--new-epoch")
+    send(message(40, "7.10", "C", now()), message(41, "7.20", "C", now(), earlier, "141"))
+
+    def has(value):
+        uses = [use for row in huren("h2", "recall", "list") for use in row.get("uses", [])]
+        return any(use.get("new_value", "").startswith(value) and use["value"].startswith("4.10") and use["critical"] and "patient" in use for use in uses)
+    wait_until("the recalls have their values", lambda: has("7.10") and has("7.20"))
+    send(message(40, "7.30", "C", now(5)))
+    wait_until("the second correction has its value", lambda: has("7.30"))
+
+
+def first_clinic():
+    official("edit", "h3", "--new", "--host", "h1", "--name", "卫生院")
+    send(message(50, "4.10"), message(51, "4.10", sender="LIS|OTHER"))
+    shows(50, "4.10!")
+    shows(51)
+
+
+def bundles():
+    def carry():
+        for home in ("h1", "h2"):
+            huren(home, "bundle", "exchange", WORK / "drive")
+    (WORK / "drive").mkdir()
+    subprocess.run(["scripts/alliance.sh", "down", ALLIANCE], check=True)
+    for patient in range(100, 620):  # These are more than one call carries.
+        store(patient, "4.1", "7")
+    poll()
+    sql("DELETE FROM results WHERE status = '7'")
+    cut_off()
+    advance(660)
+    carry()
+    assert gap()["source_unreadable"]
+    reconnect()
+    carry()
+    assert not gap()
+
+
+def week():
+    marked = samples = 0
+    for hour in range(7 * 24):
+        advance(3600)
+        patient = 100 + 4 * hour
+        if 8 <= now().hour < 18 and now().weekday() != 6:
+            send(message(patient, "4.10", sent=now()))
+            store(patient + 1, "4.1")
+            store(patient + 2, "4.1")
+        if hour % 31 == 8:
+            send(message(patient + 3, "4.10", "Q9", now()))
+        poll()
+        if restarts := now().hour == 3:
+            cut_off()
+            advance(300)
+        time.sleep(1.6)  # An absent notice cannot be waited for, and a present one is sent every second.
+        samples += 1
+        marked += bool(gap())
+        if restarts:
+            reconnect()
+    print(f"incomplete in {marked} of {samples} hours")
+    assert 100 * marked < samples
+    cut_off()
+    advance(3600)
+    wait_until("a real fault is still told", gap)
+
+
+for story in sys.argv[3:]:
+    print(story, flush=True)
+    globals()[story]()
