@@ -104,3 +104,15 @@ pending_mark(struct publisher *p, const struct publish_message *m, const Hr__Ide
     }
     return STATUS_OK;
 }
+
+Hr__Report
+pending_fitting(const Hr__Report *report)
+{
+    static char none[] = "";
+    Hr__Report copy = *report;
+    if (hr__report__get_packed_size(report) > REPORT_BYTES_MAX) {
+        copy.n_items = 0;
+        copy.findings = copy.impression = copy.note = none;
+    }
+    return copy;
+}

@@ -6,10 +6,14 @@
 #ifndef NODE_PUBLISH_PENDING_H
 #define NODE_PUBLISH_PENDING_H
 
-#include "node/publish/standing.h"
+#include "node/publish/publisher.h"
 
 /* Add the steps for the reports of this patient that the waiting message would change. */
 MUST_USE enum status pending_mark(struct publisher *p, const struct publish_message *m,
                                   const Hr__Identifier *id);
+
+/* A copy that fits into a call.  If the report is too large, its number and patient stand for
+ * all its results. */
+Hr__Report pending_fitting(const Hr__Report *report);
 
 #endif

@@ -499,7 +499,7 @@ publisher_add(struct publisher *p, const struct publish_message *message,
     bool doubt = false;
     *result = (struct publish_result){.outcome = PUBLISH_MERGED};
     publisher_forget(p);
-    p->kept_out = false;
+    p->kept_out = p->refilled = false;
     p->said_s = message->sent_s;
     p->uncoded = message->uncoded;
     p->explained = message->explained;

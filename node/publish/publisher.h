@@ -60,6 +60,7 @@ struct publisher {
     struct publish_step *steps;
     size_t step_count, step_room;
     int64_t said_s; /* when the message in hand was made; 0: not stated */
+    bool refilled;  /* the message brought the report of an entry that a restore had lost */
     bool kept_out;  /* the message has a new result, but this hospital has left */
 };
 

@@ -259,6 +259,7 @@ store_match(const struct matching *x, const struct source *from, const Hr__Repor
              : st;
     THEN(st, references_add(p->txn, p->context->network, p->log, c->leaf, report));
     p->reopened = p->reopened || c->held;
+    p->refilled = p->refilled || c->state == CANDIDATE_LIVE;
     if (st == STATUS_OK && !c->held) { /* the journal has the withdrawals of restricted ones */
         st = keep_withdrawal(p, c, rest, report, row.version.sent_s, x->id);
     }

@@ -44,6 +44,7 @@ json "own results are confirmed" "o['results'] and 'own_behind' not in [c['kind'
 
 h1 0 import "$work/restricted.hl7"
 out_has "3 there already"
+out_has "missing since the restore are served again"
 wait_until "the grant works again" opens 2
 ! opens 1 || fail "a revoked grant works"
 ! opens 3 || fail "a report opens without a grant"

@@ -568,6 +568,11 @@ print_counts(struct cli *cli, const struct importer_counts *c)
                 _("%u patients: it is noted which numbers of the hospital are theirs\n"),
                 (unsigned)c->noted);
     }
+    if (c->refilled > 0) {
+        fprintf(cli->out,
+                _("%u reports that were missing since the restore are served again\n"),
+                (unsigned)c->refilled);
+    }
     if (c->merged > 0) {
         fprintf(cli->out, _("%u merges of patients carried out\n"), (unsigned)c->merged);
     }

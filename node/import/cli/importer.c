@@ -9,6 +9,7 @@
 #include "node/import/cli/importer_state.h"
 #include "node/import/cli/outcome.h"
 #include "node/import/print.h"
+#include "node/publish/pending.h"
 #include "node/publish/standing.h"
 #include "node/source/cli/tally.h"
 #include "proto/civil.h"
@@ -382,6 +383,7 @@ read_answer(struct importer *im)
         w->undecided = outcome == RECORD_UNDECIDED || (w->unnamed && is_unnamed);
         w->obstacle = json_number(o, "obstacle");
         count_outcome(im, outcome, reason);
+        im->counts.refilled += json_flag(o, "refilled");
         print_outcome(im, w, outcome, reason);
     }
     return im->count;
@@ -648,7 +650,6 @@ is_full(const struct importer *im)
 enum status
 importer_pending(struct importer *im, const struct imported *n, bool is_unclear)
 {
-    static char none[] = "";
     if (n == NULL || im->atomic || n->report->report_id[0] == '\0') {
         return STATUS_OK;
     }
@@ -656,13 +657,9 @@ importer_pending(struct importer *im, const struct imported *n, bool is_unclear)
         return STATUS_UNAVAILABLE;
     }
     struct public_report public;
-    Hr__Report *report = &public.report;
     keep_usable(n, &public);
-    if (hr__report__get_packed_size(report) > REPORT_BYTES_MAX) {
-        report->n_items = 0; /* Its number and patient then stand for all its results. */
-        report->findings = report->impression = report->note = none;
-    }
-    struct waiting_report w = {.pending = true, .count = hr__report__get_packed_size(report)};
+    const Hr__Report report = pending_fitting(&public.report);
+    struct waiting_report w = {.pending = true, .count = hr__report__get_packed_size(&report)};
     json_auto_t *meta =
         json_pack("{s:i,s:b,s:I,s:o}", "pending", is_unclear ? PENDING_MEANING : PENDING_VALUES,
                   "retried", im->retried != NULL, "sent", (json_int_t)n->sent_s, "numbers",
@@ -672,7 +669,7 @@ importer_pending(struct importer *im, const struct imported *n, bool is_unclear)
         free(w.bytes);
         return STATUS_NO_MEMORY;
     }
-    im->bytes += hr__report__pack(report, w.bytes);
+    im->bytes += hr__report__pack(&report, w.bytes);
     im->waiting[im->count++] = w;
     return STATUS_OK;
 }

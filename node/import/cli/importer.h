@@ -31,6 +31,7 @@ struct importer; /* opaque */
 
 struct importer_counts {
     uint32_t published, corrected, withdrawn, repeats; /* reports */
+    uint32_t refilled;                                 /* reports that a restore had lost */
     uint32_t merged;  /* merges of patients that were carried out */
     uint32_t noted;   /* patients of whom it is known now which numbers they have */
     uint32_t waiting; /* withdrawals of reports that are not here yet; kept */

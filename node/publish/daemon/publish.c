@@ -38,7 +38,7 @@ enum { REPORT_ARENA_BYTES = 4 * 1024 * 1024, NUMBERS_SAID_MAX = 16 };
 struct said_of {
     enum status status;
     struct publish_result result;
-    bool pending;
+    bool pending, refilled;
     bool noted;  /* it said whose a number is */
     bool merged; /* it was a merge: */
     enum merge_outcome merge;
@@ -196,8 +196,9 @@ answer_one(const struct engine *e, struct call_sink *sink, const struct said_of 
         obstacle = obstacle_of(&s->result);
     }
     counters_add(e, COUNTER_MESSAGES, record_outcome_name(outcome), 1);
-    engine_answer(sink, json_pack("{s:s,s:s,s:o*}", "outcome", record_outcome_name(outcome),
-                                  "reason", reason, "obstacle",
+    engine_answer(sink, json_pack("{s:o*,s:s,s:s,s:o*}", "refilled",
+                                  s->refilled ? json_true() : NULL, "outcome",
+                                  record_outcome_name(outcome), "reason", reason, "obstacle",
                                   obstacle == OBSTACLE_NONE ? NULL : json_integer(obstacle)));
 }
 
@@ -256,6 +257,7 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
     }
     st = st == STATUS_OK ? engine_aside_begin(n, p->txn) : st;
     st = st == STATUS_OK ? publisher_add(p, &message, &said->result, fatal) : st;
+    said->refilled = st == STATUS_OK && p->refilled;
     for (size_t k = 0; st == STATUS_OK && k < p->step_count; k++) {
         run->held = run->held || p->steps[k].plan.held;
         st = publish_watcher(n, p->txn, &p->steps[k], p->next - p->step_count + k);

@@ -9,6 +9,7 @@
 
 #include "node/import/attachments.h"
 #include "node/import/cli/ingest.h"
+#include "node/publish/pending.h"
 #include "proto/bigend.h"
 #include "proto/list.h"
 #include "proto/pbcheck.h"
@@ -31,7 +32,8 @@ struct piece {
 
 struct report {
     struct sighting sighting;
-    struct piece *pieces; /* NULL: there is nothing to publish */
+    struct piece *pieces;  /* NULL: there is nothing to publish */
+    struct piece *waiting; /* These only mark the published version as being corrected. */
     enum record_outcome outcome;
     char reason[400];
     const char *left_out; /* why one of its files is not published, or NULL */
@@ -45,8 +47,7 @@ struct batch {
     struct group **groups; /* of each row */
     struct report *reports;
     size_t count, room;
-    struct importer *pending; /* It marks the published versions of reports that wait. */
-    json_t *places;           /* the index of each report, by its names */
+    json_t *places; /* the index of each report, by its names */
 };
 
 static uint64_t
@@ -150,6 +151,22 @@ add_unpublished(struct batch *b, const struct sighting *why, const struct group 
     return find_report(b, s, g, &report);
 }
 
+static enum status
+add_waiting_piece(struct batch *b, struct report *report, const struct imported *n)
+{
+    const Hr__Report fitting = pending_fitting(n->report);
+    struct piece *piece = report_alloc(b->arena, sizeof *piece);
+    uint8_t *packed = report_alloc(b->arena, hr__report__get_packed_size(&fitting));
+    if (piece == NULL || packed == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    *piece = (struct piece){.packed = {packed, hr__report__pack(&fitting, packed)},
+                            .next = report->waiting};
+    memcpy(piece->imported.usable, n->usable, sizeof n->usable);
+    report->waiting = piece;
+    return STATUS_OK;
+}
+
 /* Count a report that cannot be published now, and mark its published version. */
 static enum status
 add_waiting(struct batch *b, const struct imported *n, const struct sighting *why,
@@ -159,15 +176,14 @@ add_waiting(struct batch *b, const struct imported *n, const struct sighting *wh
     if (n == NULL || !fate_keeps_published(why->counted.fate)) {
         return add_unpublished(b, why, g);
     }
-    const bool is_unclear = why->counted.fate == FATE_UNCONFIRMED;
     struct sighting s = sighting_of(n);
     s.counted = (struct counted){.fate = why->counted.fate};
     s.detail = why->detail;
-    if (is_unclear) {
+    if (why->counted.fate == FATE_UNCONFIRMED) {
         TRY(remember(b->run, (uint32_t)g->hash));
     }
     TRY(find_report(b, s, g, &report));
-    return importer_pending(b->pending, n, is_unclear);
+    return add_waiting_piece(b, report, n);
 }
 
 /* NULL: the record is the whole table, or its headings. */
@@ -281,10 +297,10 @@ on_report(void *user, const struct imported *n)
         !(s.counted.fate == FATE_UNREVIEWED && n->unsays)) {
         return add_waiting(b, n, &s, g);
     }
-    if (s.counted.fate == FATE_UNREVIEWED) { /* Another channel may have published it. */
-        TRY(importer_pending(b->pending, n, true));
-    }
     TRY(find_report(b, s, g, &report));
+    if (s.counted.fate == FATE_UNREVIEWED) { /* Another channel may have published it. */
+        TRY(add_waiting_piece(b, report, n));
+    }
     for (size_t i = 0; i < n->warning_count; i++) {
         if (attachments_is_loss(&n->warnings[i])) {
             report->left_out = with_name(b, n->record - 2, n->warnings[i].reason);
@@ -302,7 +318,6 @@ import_rows(struct batch *b, struct view table)
     if (good) {
         const struct import_handler handler = {b, on_report, on_problem, NULL};
         in.options.sender = b->run->profile->name;
-        importer_be_polled(b->pending);
         good = run_check(b->run, import_bytes(&in.options, "", table, &handler, &counts));
     }
     ingest_end(&in);
@@ -360,6 +375,29 @@ on_outcome(void *user, const struct record_result *result)
     }
 }
 
+/* Every poll that reads a waiting report does this again, so a crash loses no mark. */
+static enum status
+mark_published(struct importer *importer, const struct report *report)
+{
+    const enum report_fate fate = report->sighting.counted.fate;
+    const bool is_unclear = fate == FATE_UNCONFIRMED || fate == FATE_UNREVIEWED;
+    enum status st = STATUS_OK;
+    for (struct piece *p = report->held ? report->pieces : report->waiting;
+         st == STATUS_OK && p != NULL; p = p->next) {
+        struct pb_box box;
+        const enum status opened =
+            pb_open(&box, &hr__report__descriptor, p->packed, REPORT_BYTES_MAX);
+        p->imported.report = box.message;
+        if (opened == STATUS_OK) {
+            st = importer_pending(importer, &p->imported, is_unclear);
+        } else if (opened == STATUS_NO_MEMORY) { /* A damaged row must not fail the poll. */
+            st = opened;
+        }
+        pb_close(&box);
+    }
+    return st;
+}
+
 static bool
 publish(struct run *r, struct report *reports, size_t count)
 {
@@ -370,16 +408,15 @@ publish(struct run *r, struct report *reports, size_t count)
     importer_be_polled(importer);
     enum status st = STATUS_OK;
     for (size_t i = 0; i < count; i++) {
+        THEN(st, mark_published(importer, &reports[i]));
         for (struct piece *p = reports[i].pieces;
-             st == STATUS_OK && p != NULL && (is_due(&reports[i]) || reports[i].held);
-             p = p->next) {
+             st == STATUS_OK && p != NULL && is_due(&reports[i]); p = p->next) {
             struct pb_box box;
             st = pb_open(&box, &hr__report__descriptor, p->packed, REPORT_BYTES_MAX);
             p->imported.report = box.message;
             p->imported.sent_s = reports[i].sighting.sent_s;
             importer_tell(importer, on_outcome, &reports[i]);
-            THEN(st, reports[i].held ? importer_pending(importer, &p->imported, false)
-                                     : importer_report(importer, &p->imported));
+            THEN(st, importer_report(importer, &p->imported));
             pb_close(&box);
         }
     }
@@ -482,11 +519,10 @@ take_rows(struct run *r, const struct rows *rows, bool oversized)
     struct batch b = {.run = r,
                       .rows = rows,
                       .arena = report_arena_new(ARENA_BYTES),
-                      .places = json_object(),
-                      .pending = importer_open(r->cli, NULL)};
+                      .places = json_object()};
     uint8_t *bytes = NULL;
     size_t count = 0;
-    enum status st = b.arena == NULL || b.pending == NULL ? STATUS_NO_MEMORY : find_groups(&b);
+    enum status st = b.arena == NULL ? STATUS_NO_MEMORY : find_groups(&b);
     THEN(st, oversized ? refuse_rows(&b) : rows_csv(rows, &bytes, &count));
     const struct view table = {bytes, count};
     bool good = run_check(r, st) && (oversized || import_rows(&b, table));
@@ -494,8 +530,6 @@ take_rows(struct run *r, const struct rows *rows, bool oversized)
         good = publish_changed(r, b.reports + at,
                                b.count - at < RUN_CALL_BLOBS ? b.count - at : RUN_CALL_BLOBS);
     }
-    good = good && importer_flush(b.pending);
-    importer_close(b.pending);
     free(bytes);
     free(b.reports);
     json_decref(b.places);

@@ -309,9 +309,26 @@ find_policy(const struct loss_search *s, const char *network)
     return st;
 }
 
+static enum status
+find_claims(const struct loss_search *s)
+{
+    for (size_t i = 0; i < s->config->network_count; i++) {
+        const char *network = s->config->networks[i].name;
+        struct view name, value;
+        const enum status st = store_kv_next(s->now, SPACE_CLAIMS, text_view(network),
+                                             text_view(""), &name, &value);
+        TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+        TRY(add_loss(s, "channels", network, st == STATUS_OK,
+                     _("A database no longer corrects or withdraws the reports that another "
+                       "channel brought first.")));
+    }
+    return STATUS_OK;
+}
+
 enum status
 losses_find(const struct loss_search *s)
 {
+    TRY(find_claims(s));
     if (s->format >= 5) {
         return find_tokens(s);
     }

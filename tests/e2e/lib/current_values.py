@@ -236,6 +236,7 @@ def bundles():
         store(patient, "4.1", "7")
     poll()
     sql("DELETE FROM results WHERE status = '7'")
+    poll()
     cut_off()
     advance(660)
     carry()
