@@ -63,6 +63,9 @@ def missing_documents(node, nodes):
         for kind, document in other["charter"].items():
             if node["charter"].get(kind, {"version": 0})["version"] < document["version"]:
                 yield f"lacks version {document['version']} of {kind}"
+        held = {pack["hash"] for pack in other["packs"] if pack["state"] == "held"}
+        if any(pack["state"] == "missing" and pack["hash"] in held for pack in node["packs"]):
+            yield "lacks a rule pack or an item list"
 
 
 def follows(log):
