@@ -16,11 +16,13 @@ for way in source archive; do
     fi
     boot
     [ $way = source ] || must sh -ec 'tar -C /opt -xf /made/*.tar.xz; /opt/huren-*/install'
-    must sh -ec 'cd /made; . ./trial.sh'
+    must bash -lec 'cd /made; . ./trial.sh'
     out_has "suggested: recognize"
     must systemctl is-active huren@trial
     must grep zh_CN /etc/huren/huren.env
-    must huren --home /var/lib/huren-trial figures
-    [ -z "$(inside find /var/lib/huren-trial ! -user huren)" ] || fail "root left files that the service cannot use"
+    must bash -lc 'huren --home /var/lib/huren-trial figures'
+    must find /var/lib/huren-trial/figures ! -user huren
+    [ ! -s "$work/out" ] || fail "root left files that the service cannot use: $(cat "$work/out")"
     cut_power || true
+    group=
 done
