@@ -24,7 +24,7 @@ for h in h2 authority; do wait_status "$A/$h" 30 "n['charter']['quality']['versi
 
 expect 0 --home "$A/h1" bundle create --for h3 --since start -o "$work/h3.hrb"
 scripts/alliance.sh stop "$A/h1"
-missing() { "$HUREN" --home "$A/$1" status | grep -o 'no external quality assessment of [^:]*' || true; }
+missing() { "$HUREN" --home "$A/$1" status | grep -m1 -o 'no external quality assessment of [^)]*)' || true; }
 [ "$(missing authority)" = "no external quality assessment of h17, h2 (2 in all)" ] || fail "the daemon says: $(missing authority)"
 for h in h2 authority regulator; do scripts/alliance.sh stop "$A/$h"; done
 [ "$(missing authority)" = "no external quality assessment of h17, h2 (2 in all)" ] || fail "the excerpt says: $(missing authority)"

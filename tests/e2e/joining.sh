@@ -31,7 +31,7 @@ told "h9 is not listed in version 1 of members"
 
 # -- the authority enters it, and forgets its rounds ----------------------------------------------
 expect 2 --home "$work/none" charter build members "$c/members.yaml" -o "$c/x.charter"
-err_has "name yours with --home"
+err_has "name it with --home"
 cp "$new/join" "$c/h9.join"
 cp "$auth/join" "$c/authority.join"
 sed -i 's/^version: 1/version: 2\nprevious: members.charter/' "$c/members.yaml"
