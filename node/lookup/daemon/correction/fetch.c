@@ -7,6 +7,7 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/bundle/state.h"
+#include "node/digest/collection.h"
 #include "node/engine/parts.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/recall/proof.h"
@@ -141,6 +142,21 @@ newest_version(const struct network *n, struct store_txn *txn, const struct reca
     return at;
 }
 
+/* A notice may come before the entry that it names.  With digests, a copy that was begun
+ * earlier no longer grows, and a look-up gets the entry from another member. */
+static bool
+awaits_entry(struct store_txn *txn, const char *network, const char *origin, uint64_t leaf)
+{
+    struct store_log copy;
+    struct digest_cover digests;
+    if (store_log_find(txn, text_view(origin), &copy) != STATUS_OK || copy.size == 0 ||
+        leaf < copy.size) {
+        return false;
+    }
+    return digest_covered(txn, network, text_view(origin), &digests) != STATUS_OK ||
+           digests.to <= leaf;
+}
+
 enum reach { REACH_NOT, REACH_ASKING, REACH_HERE };
 
 /* How the version that replaced a leaf can be had now. */
@@ -157,8 +173,8 @@ reach_of(struct network *n, struct store_txn *txn, const struct recall_row *hear
     const uint64_t by = newest_version(n, txn, heard);
     bool copied =
         store_log_find(txn, text_view(heard->origin), &log) == STATUS_OK && log.size > 0;
-    if (copied && log.size <= by) {
-        return REACH_NOT; /* the notice came before the log */
+    if (awaits_entry(txn, n->name, heard->origin, by)) {
+        return REACH_NOT;
     }
     if (strcmp(o.institution, n->engine->institution) == 0) {
         return REACH_ASKING; /* Another member of this node may refuse, so the pauses apply. */
@@ -214,6 +230,8 @@ consider(struct correction_fetch *f, struct store_txn *txn, uint64_t now_ms)
     struct network *n = f->network;
     struct recall_row use = recall_row_of(RECALL_USE, "", f->heard.origin, f->heard.leaf);
     bool begun = false;
+    /* Only the entry shows whether it also replaces a version that was compared already. */
+    f->open = f->open || awaits_entry(txn, n->name, f->heard.origin, f->heard.by);
     while (recall_row_next(txn, n->name, RECALL_LEAF, &use, &begun) == STATUS_OK) {
         struct pb_box box;
         pb_box_init(&box);
