@@ -62,14 +62,22 @@ if [ "$mode" = check ] || [ "$broken" -gt 0 ]; then
 fi
 
 build() { # WHAT
-    scripts/build.sh release sim >"$scratch/build.log" 2>&1 || {
+    scripts/build.sh release sim sim_machines >"$scratch/build.log" 2>&1 || {
         tail -20 "$scratch/build.log"
         echo "planted: $1 does not build"
         exit 1
     }
 }
+simulate() { # FOLDER OPTION...: run the patch's scenario with the programs in FOLDER
+    if [ "$scenario" = worlds ]; then
+        python3 -B tests/sim/worlds.py "$1/sim_machines" "${@:2}"
+    else
+        "$1/sim" --scenario "${scenario:-mixed}" "${@:2}"
+    fi
+}
 build "the simulator"
-cp build/sim build/sim-without-bug
+mkdir build/without-bug
+cp build/sim build/sim_machines build/without-bug
 export SIM_TRACE_DIR=$scratch
 
 lost=0
@@ -82,17 +90,15 @@ for name in "${names[@]}"; do
     echo "planting $name"
     git apply -C1 "$patch"
     build "$name"
-    if build/sim --scenario "${scenario:-mixed}" --count "$seeds" --until-bad --jobs "$(nproc)" >"$scratch/out" 2>"$scratch/err"; then
+    if simulate build --count "$seeds" --until-bad --jobs "$(nproc)" >"$scratch/out" 2>"$scratch/err"; then
         echo "NOT FOUND in $seeds seeds: $name: $why"
         lost=$((lost + 1))
     elif seed=$(sed -n 's/^bad seed: //p' "$scratch/out" | head -1) &&
-        ! build/sim-without-bug --scenario "${scenario:-mixed}" --seed "${seed:?the simulator named no seed}"; then
+        ! simulate build/without-bug --seed "${seed:?the simulator named no seed}" >/dev/null; then
         echo "NOT FOUND: $name: seed $seed also fails without this bug"
         lost=$((lost + 1))
     else
-        said=$(grep -m1 -h -o 'is broken: .*\|took too long\|.* is broken: .*' "$scratch/err" || true)
-        which=$(sed -n 's/^seed [0-9]*, [a-z]*, at [0-9.]* s: \(.*\) is broken: .*/\1/p' "$scratch/err" | head -1)
-        echo "found by seed $seed of $seeds: $name: $why (${which:-ended}${said:+: ${said#*is broken: }})"
+        echo "found by seed $seed of $seeds: $name: $why ($(grep -m1 "^seed $seed" "$scratch/err" | cut -c1-200))"
     fi
     git apply -C1 -R "$patch"
 done

@@ -24,39 +24,6 @@ big_world(struct world *w, const struct sim_options *o, int count, bool auditor)
     }
 }
 
-/* Give the node an exchange log with a signed head, as real nodes have. */
-static void
-begin_exchange(struct world *w, struct node *n)
-{
-    char origin[ORIGIN_CHARS_MAX + 1];
-    uint8_t note[1024];
-    size_t count = 0;
-    struct note_signer signer;
-    struct store_txn *t = NULL;
-    static const uint8_t adopted[] = {0x42, 0}; /* an ExchEntry with an empty CharterAdopted */
-    struct view name, entry = {adopted, sizeof adopted};
-    uint32_t log = 0;
-    struct member *m = &w->members[n->member];
-    origin_exch(SIM_NETWORK, n->institution, (uint32_t)n->number + 1, origin);
-    name = text_view(origin);
-    struct checkpoint c = {.origin = name, .size = 1};
-    enum status st =
-        note_signer_make(name, NOTE_KEY_ED25519, m->keys[n->key_now].log.secret_key, &signer);
-    assert(st == STATUS_OK);
-    st = store_begin_write(n->store, STORE_EXCHANGE, 1 << 16, &t);
-    st = st == STATUS_OK ? store_log_create(t, name, STORE_LOG_OWN, 0, &log) : st;
-    st = st == STATUS_OK ? store_log_append(t, log, &entry, 1, NULL, &c.root) : st;
-    st = st == STATUS_OK ? checkpoint_sign(&signer, &c, note, sizeof note, &count) : st;
-    st = st == STATUS_OK ? store_note_put(t, log, STORE_NOTE_HEAD, (struct view){note, count})
-                         : st;
-    st = st == STATUS_OK ? store_commit(t) : st;
-    assert(st == STATUS_OK);
-    st = gossip_own_log(n->gossip, name, true);
-    assert(st == STATUS_OK);
-    struct gossip_event e = {.type = GOSSIP_OWN_HEAD, .origin = name, .note = {note, count}};
-    node_event(w, n, &e);
-}
-
 /* Does the auditor hold the exchange logs of all nodes? */
 static bool
 audited(const struct node *auditor, int count)
@@ -161,7 +128,7 @@ scenario_idle(struct world *w, const struct sim_options *o)
     world_run(w, w->now_ms + 10 * 1000);
     for (int i = 0; i < count; i++) {
         node_publish(w, &w->nodes[i], 3);
-        begin_exchange(w, &w->nodes[i]);
+        node_begin_exchange(w, &w->nodes[i]);
     }
     (void)world_settle(w, SETTLE_MS_MAX, true);
     world_run(w, w->now_ms + 30 * 1000);
@@ -208,7 +175,7 @@ scenario_city(struct world *w, const struct sim_options *o)
     world_run(w, w->now_ms + 10 * 1000);
     const int64_t began_ms = w->now_ms;
     for (int i = 0; i < count; i++) {
-        begin_exchange(w, &w->nodes[i]);
+        node_begin_exchange(w, &w->nodes[i]);
     }
     while (!audited(auditor, count) && w->now_ms < began_ms + 120 * 1000) {
         world_run(w, w->now_ms + 1000);

@@ -75,13 +75,15 @@ forge(struct world *w, struct message *m)
     }
 }
 
-bool
+void
 evil_frame(struct world *w, struct node *n, struct message *m)
 {
     if (n->evil == EVIL_FORGER && sim_percent(&w->rng, 40)) {
         forge(w, m);
     }
-    return n->evil != EVIL_LIAR || liar_frame(w, n, m);
+    if (n->evil == EVIL_LIAR) {
+        liar_frame(w, n, m);
+    }
 }
 
 void

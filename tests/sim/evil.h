@@ -4,8 +4,8 @@
 
 #include "tests/sim/world.h"
 
-/* Let an evil node change a frame that it is about to send. False: it does not send it. */
-bool evil_frame(struct world *w, struct node *n, struct message *m);
+/* An evil node may change a frame that it is about to send. */
+void evil_frame(struct world *w, struct node *n, struct message *m);
 /* A frame arrived at `n`: a replayer keeps some of them. */
 void evil_heard(struct world *w, struct node *n, const struct message *m);
 /* Called once in a while: replays old frames, floods peers, or sends forged documents. */

@@ -33,14 +33,6 @@
     X(HAPPENED_AUTHOR_OFF, "times a liar alone had the newest entries of who was off")         \
     X(HAPPENED_RESTORE, "homes put back to an old copy")                                       \
     X(HAPPENED_ROLLBACK, "restores that lost signed entries")                                  \
-    X(HAPPENED_BUNDLE, "bundles written")                                                      \
-    X(HAPPENED_BUNDLE_READ, "bundles read to their end")                                       \
-    X(HAPPENED_BUNDLE_AGAIN, "bundles read again")                                             \
-    X(HAPPENED_BUNDLE_DAMAGED, "bundles damaged, or cut short")                                \
-    X(HAPPENED_BUNDLE_RANGE, "ranges that bundles gave")                                       \
-    X(HAPPENED_LETTER, "letters written")                                                      \
-    X(HAPPENED_LETTER_TAKEN, "letters taken")                                                  \
-    X(HAPPENED_BUNDLE_GATE, "homes that may sign since witnesses answered by bundle")          \
     X(HAPPENED_FORGED, "forged frames")                                                        \
     X(HAPPENED_REPLAYED, "replayed frames")                                                    \
     X(HAPPENED_FLOOD, "frames of a flood")                                                     \
@@ -51,32 +43,15 @@
     X(HAPPENED_LIE_DOCUMENTS, "charter documents that do not exist, or given late")            \
     X(HAPPENED_LIE_REFUSED, "ranges refused by who claimed to have them")                      \
     X(HAPPENED_LIE_SLOW, "ranges given late, some entry by entry")                             \
-    X(HAPPENED_LIE_UNPAID, "receipts not sent, sessions ended before they are due")            \
+    X(HAPPENED_LIE_RECONNECT, "sessions ended again and again")                                \
     X(HAPPENED_LIE_LOGS, "heads of logs that members does not name")                           \
-    X(HAPPENED_LIE_OTHERS, "recalls and releases of others' reports")                          \
-    X(HAPPENED_LIE_WORDS, "questions with words for the log of another")                       \
     X(HAPPENED_LIE_SPY, "questions about what only others may read")                           \
     X(HAPPENED_LIE_ROSTER, "rosters that nobody signed, by a liar")                            \
     X(HAPPENED_LIE_HELD, "held reports under patients of others")                              \
     X(HAPPENED_LIE_PLANT, "hundreds of entries under a patient of others")                     \
     X(HAPPENED_LIE_GROW, "thousands of entries at once")                                       \
     X(HAPPENED_LIE_NOISE, "entries that are none")                                             \
-    X(HAPPENED_LIE_DOUBTS, "doubts about everything")                                          \
-    X(HAPPENED_FORK, "forks told")                                                             \
-    X(HAPPENED_RELEASE, "held reports released")                                               \
-    X(HAPPENED_ASK, "look-ups")                                                                \
-    X(HAPPENED_ANSWER, "answers")                                                              \
-    X(HAPPENED_DECISION, "results leaned on")                                                  \
-    X(HAPPENED_RECEIPT, "receipts sent")                                                       \
-    X(HAPPENED_RECEIPT_BAD, "receipts that do not hold")                                       \
-    X(HAPPENED_REFUSED, "refusals for want of a receipt")                                      \
-    X(HAPPENED_UNLOGGED, "questions that a kill took on their way")                            \
-    X(HAPPENED_RELY, "RELY sent")                                                              \
-    X(HAPPENED_RECALL, "RECALL sent")                                                          \
-    X(HAPPENED_DOUBT, "DOUBT sent")                                                            \
-    X(HAPPENED_DOUBTED, "doubts of which both sides say the same")                             \
-    X(HAPPENED_DOUBT_LIE, "results that a liar puts in doubt")                                 \
-    X(HAPPENED_ACKNOWLEDGED, "recalls acknowledged")
+    X(HAPPENED_FORK, "forks told")
 
 #define HAPPENED_ENUM(name, text) name,
 enum happened { HAPPENED_MAP(HAPPENED_ENUM) HAPPENED_COUNT };

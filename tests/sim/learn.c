@@ -1,13 +1,11 @@
 #include "tests/sim/learn.h"
 
 #include "node/gossip/frontier.h"
-#include "node/lookup/released.h"
 #include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/log.pb-c.h"
 #include "proto/wire.pb-c.h"
-#include "store/kv.h"
-#include "tests/sim/exchange_state.h"
+#include "tests/sim/lis.h"
 
 /* Bits of the id of a liar's request; the lowest eight say from where on it asks. */
 enum { SPY = 0x40000000, SPY_EXCH = 0x1000000, SPY_WHAT_SHIFT = 20, SPY_NODE_SHIFT = 8 };
@@ -17,8 +15,8 @@ learn_asked(struct world *w, const struct node *n, const char *holder, uint32_t 
 {
     bool may = lis_planted(w, holder, patient, true);
     for (int i = 0; i < w->count && !may; i++) {
-        may = strcmp(w->nodes[i].institution, holder) == 0 &&
-              lis_may_ask(n, &w->nodes[i], patient);
+        may =
+            strcmp(w->nodes[i].institution, holder) == 0 && lis_may_ask(&w->nodes[i], patient);
     }
     CHECK(w, "I9", may, "%s tells %s, which has nothing for it, that it looks for patient %u",
           n->institution, holder, patient);
@@ -123,68 +121,4 @@ learn_frame(struct world *w, const struct node *n, int to, const struct message 
     } else if (m->kind == (FRAME_FRONTIER | FRAME_ANSWER)) {
         judge_frontier(w, n, to, m);
     }
-}
-
-/* ---- releases ---- */
-
-void
-release_tell(struct world *w, struct node *n, uint32_t session, const char *institution)
-{
-    static struct released list;
-    static uint8_t message[MESSAGE_BYTES_MAX];
-    size_t count = 0;
-    int member = 0;
-    while (strcmp(w->members[member].institution, institution) != 0) {
-        member++;
-    }
-    lis_released(w, n, member, &list);
-    if (list.count == 0) {
-        return;
-    }
-    enum status st = released_pack(&list, message, sizeof message, &count);
-    CHECK(w, "I6", st == STATUS_OK, "%s: releases: %s", n->institution, status_text(st));
-    exchange_send(w, n, session, 0, FRAME_RELEASE, (struct view){message, count},
-                  (struct view){NULL, 0});
-}
-
-void
-release_news(struct world *w, struct node *n)
-{
-    for (int i = 0; i < w->member_count && n->up && !w->big; i++) {
-        const char *who = w->members[i].institution;
-        uint32_t session = receipts_session(n->exchange->receipts, who);
-        if (session != 0) {
-            release_tell(w, n, session, who);
-        }
-    }
-}
-
-static enum status
-write_release(struct world *w, struct node *n, struct store_txn *t, void *ctx)
-{
-    const struct gossip_event *e = ctx;
-    (void)w;
-    (void)n;
-    return store_kv_put(t, SPACE_RELEASED, text_view(SIM_NETWORK), text_view(e->institution),
-                        e->message);
-}
-
-void
-release_take(struct world *w, struct node *n, const struct gossip_event *e)
-{
-    static struct released list;
-    struct gossip_event copy = *e;
-    enum status st = released_read(e->message, SIM_NETWORK, e->institution, &list);
-    if (st == STATUS_OK) {
-        (void)exchange_write(w, n, write_release, &copy, &st);
-    }
-    sim_say(w, n, "hears what %s released: %s", e->institution, status_text(st));
-}
-
-bool
-release_heard(struct store_txn *t, const struct node *author, uint64_t leaf)
-{
-    static struct released list;
-    enum status st = released_load(t, SIM_NETWORK, author->institution, &list);
-    return st == STATUS_OK && released_has(&list, author->origin, leaf, SIM_EPOCH_S);
 }

@@ -11,8 +11,6 @@
 #include "proto/wire.pb-c.h"
 #include "store/log.h"
 #include "tests/sim/authority.h"
-#include "tests/sim/doubt.h"
-#include "tests/sim/exchange.h"
 #include "tests/sim/learn.h"
 #include "tests/sim/lis.h"
 
@@ -21,7 +19,7 @@ enum {
     PLANTED = 600,        /* entries under one patient: more than a look-up shows */
     GROWTH = 1000,        /* entries that it adds at once */
     ENTRIES_MAX = 8000,   /* of its log in all */
-    RECONNECT_MS = 8000,  /* before its receipts are due */
+    RECONNECT_MS = 8000,  /* between the ends of its sessions */
     ENTRY_BYTES = 600,    /* of what it makes up, at most */
     FIRST_NUMBER = 0x11a0 /* of the logs that it names */
 };
@@ -33,12 +31,6 @@ lies(struct world *w, const struct node *n, enum happened what)
     bool yes = (n->lies >> (what - HAPPENED_LIES) & 1) != 0;
     w->happened[what] += yes;
     return yes;
-}
-
-bool
-liar_owes(const struct node *n)
-{
-    return n->evil == EVIL_LIAR && (n->lies >> (HAPPENED_LIE_UNPAID - HAPPENED_LIES) & 1) != 0;
 }
 
 void
@@ -153,12 +145,9 @@ change_range(struct world *w, struct node *n, struct message *m)
     hr__range_tell__free_unpacked(t, NULL);
 }
 
-bool
+void
 liar_frame(struct world *w, struct node *n, struct message *m)
 {
-    if (m->kind == FRAME_RECEIPT) {
-        return !lies(w, n, HAPPENED_LIE_UNPAID);
-    }
     if (m->kind == (FRAME_FRONTIER | FRAME_ANSWER) && sim_percent(&w->rng, 60)) {
         change_frontier(w, n, m);
     } else if (m->kind == (FRAME_RANGE | FRAME_ANSWER)) {
@@ -167,7 +156,6 @@ liar_frame(struct world *w, struct node *n, struct message *m)
                lies(w, n, HAPPENED_LIE_DOCUMENTS)) {
         m->late_ms = 500 + (int64_t)sim_below(&w->rng, 4400); /* within GOSSIP_ANSWER_MS */
     }
-    return true;
 }
 
 /* ---- what it sends besides ---- */
@@ -207,78 +195,13 @@ show_log(struct world *w, struct node *n, uint32_t session)
     post(w, n, session, FRAME_HEAD, 0, &tell.base);
 }
 
-/* Say that a result of somebody else was withdrawn, and release reports of somebody else. */
-static void
-speak_for_others(struct world *w, struct node *n, uint32_t session)
-{
-    const struct node *victim = some_other(w, n);
-    char *origin = (char *)(uintptr_t)victim->origin;
-    uint64_t leaf = sim_below(&w->rng, victim->history->count + 1), until = UINT32_MAX;
-    struct hash root = {{0}};
-    ProtobufCBinaryData proof = {HASH_BYTES, root.bytes};
-    Hr__WireLeaf old, by;
-    Hr__Recall recall;
-    Hr__Release release;
-    hr__wire_leaf__init(&old);
-    hr__wire_leaf__init(&by);
-    hr__recall__init(&recall);
-    hr__release__init(&release);
-    old.origin = by.origin = release.origin = origin;
-    old.index = leaf;
-    by.index = leaf + 1;
-    recall.old = &old;
-    recall.by = &by;
-    recall.proof = &proof;
-    recall.n_proof = 1;
-    if (leaf + 1 < victim->history->count) {
-        struct view entry = victim->history->entries[leaf + 1];
-        recall.entry = (ProtobufCBinaryData){entry.count, (uint8_t *)(uintptr_t)entry.bytes};
-    }
-    release.leaf = &leaf;
-    release.until = &until;
-    release.n_leaf = release.n_until = 1;
-    post(w, n, session, FRAME_RECALL, 0, &recall.base);
-    post(w, n, session, FRAME_RELEASE, 0, &release.base);
-}
-
-/* Ask for a leaf of a log whose name is a text of the liar, or of a log of somebody else. */
-static void
-ask_with_words(struct world *w, struct node *n, uint32_t session)
-{
-    static uint8_t bytes[ENTRY_BYTES_MAX];
-    const struct link *l = &w->links[session / 2];
-    const struct node *to = &w->nodes[l->a == n->number ? l->b : l->a];
-    uint64_t index = sim_below(&w->rng, 1000);
-    Hr__Leaf leaf, *leaves[] = {&leaf};
-    Hr__Asked asked;
-    Hr__ExchEntry entry;
-    Hr__LookupAsk ask;
-    hr__leaf__init(&leaf);
-    hr__asked__init(&asked);
-    hr__exch_entry__init(&entry);
-    hr__lookup_ask__init(&ask);
-    leaf.origin = sim_percent(&w->rng, 50) ? (char *)(uintptr_t)some_other(w, to)->origin
-                                           : (char *)(uintptr_t) "it sells its patients";
-    asked.institution = (char *)(uintptr_t)to->institution;
-    asked.leaves = leaves;
-    asked.n_leaves = 1;
-    entry.what_case = HR__EXCH_ENTRY__WHAT_ASKED;
-    entry.asked = &asked;
-    ProtobufCBinaryData packed = {hr__exch_entry__pack(&entry, bytes), bytes};
-    ask.exch_origin = (char *)(uintptr_t)exchange_origin(n);
-    ask.exch_index = &index;
-    ask.asked = &packed;
-    ask.n_exch_index = ask.n_asked = 1;
-    post(w, n, session, FRAME_LOOKUP, 1 + (uint32_t)index, &ask.base);
-}
-
 /* Ask somebody for what only others may read; learn.c judges the answer. */
 static void
 spy(struct world *w, struct node *n, uint32_t session)
 {
     const struct node *victim = some_other(w, n);
     bool exch = sim_percent(&w->rng, 70);
-    const char *origin = exch ? exchange_origin(victim) : victim->origin;
+    const char *origin = exch ? victim->exchange_origin : victim->origin;
     Hr__HeadAsk head;
     Hr__RangeAsk range;
     hr__head_ask__init(&head);
@@ -311,15 +234,6 @@ liar_turn(struct world *w, struct node *n, uint32_t session)
     if (lies(w, n, HAPPENED_LIE_LOGS)) {
         show_log(w, n, session);
     }
-    if (lies(w, n, HAPPENED_LIE_OTHERS)) {
-        speak_for_others(w, n, session);
-    }
-    if (lies(w, n, HAPPENED_LIE_DOUBTS)) {
-        doubt_everything(w, n, session);
-    }
-    if (lies(w, n, HAPPENED_LIE_WORDS)) {
-        ask_with_words(w, n, session);
-    }
     if (lies(w, n, HAPPENED_LIE_SPY)) {
         spy(w, n, session);
     }
@@ -327,7 +241,7 @@ liar_turn(struct world *w, struct node *n, uint32_t session)
         lies(w, n, HAPPENED_LIE_ROSTER)) {
         authority_plant(w, n, authority_forged(w));
     }
-    if (n->up && lies(w, n, HAPPENED_LIE_UNPAID)) {
+    if (n->up && lies(w, n, HAPPENED_LIE_RECONNECT)) {
         reconnect(w, n);
     }
 }

@@ -10,13 +10,10 @@
 
 enum { LIAR_ENTRIES_DAY = 2500 }; /* taken of a member in a day, in worlds with a liar */
 
-/* Does it never send receipts? */
-bool liar_owes(const struct node *n);
-
 /* Choose what this liar does. */
 void liar_make(struct world *w, struct node *n);
-/* Change a frame that it is about to send. False: the frame is not sent. */
-bool liar_frame(struct world *w, struct node *n, struct message *m);
+/* Change a frame that it is about to send. */
+void liar_frame(struct world *w, struct node *n, struct message *m);
 /* Called once in a while; `session` is one of its sessions. */
 void liar_turn(struct world *w, struct node *n, uint32_t session);
 /* Append to its own log what a laboratory never sent, in the transaction in which it

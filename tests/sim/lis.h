@@ -6,7 +6,6 @@
 #define TESTS_SIM_LIS_H
 
 #include "node/lookup/lookup.h"
-#include "node/lookup/released.h"
 #include "node/publish/publisher.h"
 #include "tests/sim/world.h"
 
@@ -25,9 +24,6 @@ struct lis_question {
     struct lookup_question question;
     struct lookup_place place;
 };
-/* Make a question about one of the reports of `author`. False: it has none yet. */
-bool lis_question(struct world *w, struct node *n, const struct node *author,
-                  struct lis_question *out);
 
 /* Read the catalog and the packs, once for all worlds. */
 bool lis_load(void);
@@ -79,13 +75,8 @@ bool lis_some_patient(struct world *w, const struct node *author, uint32_t *pati
 bool lis_plant(struct node *n, uint32_t patient, bool held);
 /* Did a liar of this name? `open`: not only entries of held reports. */
 bool lis_planted(const struct world *w, const char *institution, uint32_t patient, bool open);
-/* Has `holder` an open report of the patient, or a held one that it released to `n`? */
-bool lis_may_ask(const struct node *n, const struct node *holder, uint32_t patient);
-
-/* Release one of the held reports of `n`. */
-void lis_release(struct world *w, struct node *n, const struct node *to);
-/* List what `n` has released to a member. */
-void lis_released(struct world *w, struct node *n, int member, struct released *out);
+/* Has `holder` an open report of the patient? */
+bool lis_may_ask(const struct node *holder, uint32_t patient);
 
 /* The catalog's number of an item; 0: none. */
 uint32_t lis_item_number(const char *code);

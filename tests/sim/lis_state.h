@@ -12,10 +12,6 @@ struct lis_report {
     uint32_t version, acked; /* newest version sent, newest acknowledged; the first is 1 */
     bool held, withdrawn, withdrawn_acked;
     bool refused; /* it was published under a key that had ended 60 days before */
-    /* a held report: the members to which it was released (by bit), and the leaf that they were
-     * told */
-    uint32_t released;
-    uint64_t released_leaf;
 };
 struct lis_message {
     uint32_t report, version; /* version 0: a withdrawal */

@@ -1,9 +1,6 @@
 /* look.c: everybody looks for what the laboratories of all hospitals sent. */
 #include "crypto/token.h"
 #include "node/logs/candidates.h"
-#include "node/lookup/released.h"
-#include "node/publish/restricted_keys.h"
-#include "store/kv.h"
 #include "store/log.h"
 #include "tests/sim/learn.h"
 #include "tests/sim/lis_state.h"
@@ -70,11 +67,7 @@ fetch_one(struct world *w, struct lookup *l, const struct node *author, struct s
 {
     static uint8_t changed[RECORD_BYTES_MAX];
     struct view record;
-    uint8_t key[KEY_BYTES];
     enum status st = store_record_get(t, c->log, c->leaf, &c->sealed, &record);
-    if (st == STATUS_OK && c->held) {
-        st = held_k(t, lis_ledger_key(author), c->log, c->leaf, key);
-    }
     if (st != STATUS_OK) {
         lookup_without(l, author->institution, c->origin, c->leaf, LOOKUP_MISSING);
         return 0;
@@ -83,7 +76,7 @@ fetch_one(struct world *w, struct lookup *l, const struct node *author, struct s
     memcpy(changed, record.bytes, record.count);
     changed[sim_below(&w->rng, record.count)] ^= wrong;
     st = lookup_record(l, author->institution, c->origin, c->leaf,
-                       (struct view){changed, record.count}, c->held ? key : NULL);
+                       (struct view){changed, record.count}, NULL);
     CHECK(w, "I4", !wrong || st == STATUS_BAD_PROOF,
           "a record that was changed on the way is taken: %s", status_text(st));
     CHECK(w, "I1", wrong || st == STATUS_OK || st == STATUS_NOT_FOUND,
@@ -130,18 +123,6 @@ ask_about(const struct world *w, const struct node *n, const struct lis *l, uint
                                        .policy = lis_policy,
                                        .epochs = n->epochs,
                                        .epoch_count = n->epoch_count};
-}
-
-bool
-lis_question(struct world *w, struct node *n, const struct node *author,
-             struct lis_question *out)
-{
-    const struct lis *l = author->lis;
-    if (l->report_count == 0 || n->epoch_count == 0) {
-        return false;
-    }
-    ask_about(w, n, l, (uint32_t)sim_below(&w->rng, l->report_count), out);
-    return true;
 }
 
 void
@@ -232,9 +213,6 @@ look_up(struct world *w, struct node *n, struct node *author, uint32_t report)
     st = st == STATUS_OK ? lookup_open(&q.question, &q.place, t, &l) : st;
     CHECK(w, "I1", st == STATUS_OK, "%s looks up R%u of %s: %s", n->institution, report,
           author->institution, status_text(st));
-    /* who knows that a held report is released to it must see it */
-    bool may = !r->held || (r->released >> n->member & 1) != 0;
-    bool must = may && (!r->held || release_heard(t, author, r->released_leaf));
     store_abort(t);
     size_t bad = ask_holders(w, n, l, author, q.patient);
     CHECK(w, "I3", lookup_complete(l), "%s still waits for R%u of %s", n->institution, report,
@@ -250,10 +228,9 @@ look_up(struct world *w, struct node *n, struct node *author, uint32_t report)
                 l->leaves[i].c.institution, (int)l->leaves[i].state, l->leaves[i].doubt);
     }
     size_t shown = count_shown(w, n, l, author, report);
-    bool gone = r->withdrawn || bad > 0;
-    CHECK(w, shown == 0 ? "I8" : "I3", shown <= (may && !gone) && shown >= (must && !gone),
-          "%s is shown R%u of %s %zu times", n->institution, report, author->institution,
-          shown);
+    bool gone = r->withdrawn || r->held || bad > 0;
+    CHECK(w, shown == 0 ? "I8" : "I3", shown == !gone, "%s is shown R%u of %s %zu times",
+          n->institution, report, author->institution, shown);
     lookup_free(l);
 }
 
@@ -314,67 +291,14 @@ lis_planted(const struct world *w, const char *institution, uint32_t patient, bo
 }
 
 bool
-lis_may_ask(const struct node *n, const struct node *holder, uint32_t patient)
+lis_may_ask(const struct node *holder, uint32_t patient)
 {
     const struct lis *l = holder->lis;
     for (size_t i = 0; i < l->report_count; i++) {
         const struct lis_report *r = &l->reports[i];
         if (r->patient == patient) {
-            return !r->held || (r->released >> n->member & 1) != 0;
+            return !r->held;
         }
     }
     return false;
-}
-
-/* ---- releases ---- */
-
-/* The leaf of a report that counts now; UINT64_MAX: none, it was withdrawn. */
-static uint64_t
-leaf_now(struct world *w, struct node *n, struct store_txn *t, const struct lis_report *r)
-{
-    struct candidates found;
-    uint64_t leaf = UINT64_MAX;
-    find(w, n, t, r->patient, &found);
-    for (size_t i = 0; i < found.count; i++) {
-        const struct candidate *c = &found.at[i];
-        leaf = c->state == CANDIDATE_LIVE && strcmp(c->origin, n->origin) == 0 ? c->leaf : leaf;
-    }
-    candidates_free(&found);
-    return leaf;
-}
-
-void
-lis_release(struct world *w, struct node *n, const struct node *to)
-{
-    struct lis *l = n->lis;
-    size_t at = l->report_count == 0 ? 0 : (size_t)sim_below(&w->rng, l->report_count);
-    while (at < l->report_count && (!l->reports[at].held || l->reports[at].acked == 0)) {
-        at++;
-    }
-    if (at < l->report_count) {
-        l->reports[at].released |= UINT32_C(1) << to->member;
-        w->happened[HAPPENED_RELEASE]++;
-        sim_say(w, n, "releases R%zu to %s", at, to->institution);
-    }
-}
-
-void
-lis_released(struct world *w, struct node *n, int member, struct released *out)
-{
-    struct lis *l = n->lis;
-    struct store_txn *t = NULL;
-    enum status st = store_begin_read(n->store, &t);
-    CHECK(w, "I1", st == STATUS_OK, "%s: read: %s", n->institution, status_text(st));
-    strcpy(out->origin, n->origin);
-    out->count = 0;
-    for (size_t i = 0; i < l->report_count && n->epoch_count > 0; i++) {
-        struct lis_report *r = &l->reports[i];
-        if ((r->released >> member & 1) != 0) {
-            r->released_leaf = leaf_now(w, n, t, r);
-            if (r->released_leaf != UINT64_MAX) {
-                released_add(out, r->released_leaf, INT64_C(1) << 40);
-            }
-        }
-    }
-    store_abort(t);
 }

@@ -1,4 +1,5 @@
-/* Goal: whatever the network, the machines, the clocks and some of the members
+/* The gossip model; worlds.py simulates the whole program.
+ * Goal: whatever the network, the machines, the clocks and some of the members
  * do, the invariants of check.h hold (RELIABILITY F8 to F13, F20, F21, F28).
  * Method: the state machines and stores are the real ones, everything else is simulated. Each
  * seed runs in a process of its own. A seed that fails is run again, to write its trace. */
@@ -19,7 +20,7 @@
 enum { JOBS_MAX = 64, SEED_S_MAX = 300 };
 
 static const char usage[] =
-    "sim [--scenario mixed|storm|fork|liar|stick|spread|idle|city|heads] [--seed FIRST] "
+    "sim [--scenario mixed|storm|fork|liar|spread|idle|city|heads] [--seed FIRST] "
     "[--count N] "
     "[--jobs N]\n"
     "    [--nodes N] [--delay-ms N] [--until-bad] [--trace] [--verbose]\n"

@@ -2,6 +2,8 @@
  * Ed25519 signatures and keys, which every node verifies again. The linker puts these
  * functions in front of libsodium's (--wrap): for the same input they return the result that
  * libsodium gave before. */
+#include "tests/sim/memo.h"
+
 #include <sodium.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -22,6 +24,14 @@ int __wrap_crypto_sign_verify_detached(const unsigned char *sig, const unsigned 
 int __real_crypto_core_ed25519_is_valid_point(const unsigned char *p);
 int __wrap_crypto_core_ed25519_is_valid_point(const unsigned char *p);
 
+static struct memo own_tables[2][PLACES], (*tables)[PLACES] = own_tables;
+
+void
+memo_keep_in(void *(*allocate)(size_t bytes))
+{
+    tables = allocate(sizeof own_tables);
+}
+
 static struct memo *
 place(struct memo *memo, const uint8_t question[32])
 {
@@ -39,7 +49,6 @@ int
 __wrap_crypto_sign_verify_detached(const unsigned char *sig, const unsigned char *m,
                                    unsigned long long count, const unsigned char *pk)
 {
-    static struct memo memo[PLACES];
     uint8_t question[32];
     crypto_generichash_state state;
     crypto_generichash_init(&state, NULL, 0, sizeof question);
@@ -47,7 +56,7 @@ __wrap_crypto_sign_verify_detached(const unsigned char *sig, const unsigned char
     crypto_generichash_update(&state, pk, crypto_sign_PUBLICKEYBYTES);
     crypto_generichash_update(&state, m, count);
     crypto_generichash_final(&state, question, sizeof question);
-    struct memo *at = place(memo, question);
+    struct memo *at = place(tables[0], question);
     if (!at->known) {
         at->answer = __real_crypto_sign_verify_detached(sig, m, count, pk);
         at->known = true;
@@ -58,8 +67,7 @@ __wrap_crypto_sign_verify_detached(const unsigned char *sig, const unsigned char
 int
 __wrap_crypto_core_ed25519_is_valid_point(const unsigned char *p)
 {
-    static struct memo memo[PLACES];
-    struct memo *at = place(memo, p);
+    struct memo *at = place(tables[1], p);
     if (!at->known) {
         at->answer = __real_crypto_core_ed25519_is_valid_point(p);
         at->known = true;

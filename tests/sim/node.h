@@ -29,6 +29,9 @@ void node_digest(struct world *w, struct node *n);
 void node_sign(struct world *w, struct node *n);
 bool node_may_sign(const struct node *n);
 
+/* Give the node an exchange log with a signed head, as real nodes have. */
+void node_begin_exchange(struct world *w, struct node *n);
+
 /* Copy the store; or replace the store by that copy, as when an old backup is
  * restored (F13). */
 void node_backup(struct world *w, struct node *n);

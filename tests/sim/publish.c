@@ -8,7 +8,6 @@
 #include "proto/log.pb-c.h"
 #include "store/log.h"
 #include "tests/sim/check.h"
-#include "tests/sim/exchange.h"
 #include "tests/sim/learn.h"
 #include "tests/sim/liar.h"
 #include "tests/sim/lis.h"
@@ -180,7 +179,6 @@ node_publish(struct world *w, struct node *n, unsigned count)
         return;
     }
     lis_acknowledged(n);
-    release_news(w, n);
     if (node_dies(w)) {
         node_crash(w, n, "between commit and signature");
         return;
@@ -212,7 +210,6 @@ node_sign(struct world *w, struct node *n)
     st = checkpoint_sign(&n->log_signer, &c, note, sizeof note, &count);
     CHECK(w, "I2", st == STATUS_OK, "%s: sign: %s", n->institution, status_text(st));
     n->history->signed_size = c.size;
-    exchange_signed(n);
     sim_say(w, n, "signs %llu", (unsigned long long)c.size);
     /* the real node writes HOME/last-signed here */
     n->clean = n->clean || gossip_settled(n->gossip);

@@ -3,16 +3,12 @@
 #include <unistd.h>
 
 #include "node/gossip/state.h"
-#include "node/recall/recall.h"
 #include "tests/sim/authority.h"
 #include "tests/sim/check.h"
-#include "tests/sim/doubt.h"
 #include "tests/sim/evil.h"
-#include "tests/sim/exchange.h"
 #include "tests/sim/node.h"
 #include "tests/sim/scenario.h"
 #include "tests/sim/secure.h"
-#include "tests/sim/stick.h"
 
 static void
 make_member(struct world *w, int number)
@@ -79,7 +75,6 @@ world_end(struct world *w)
     for (size_t i = 0; i < w->recorded_count; i++) {
         free(w->recorded[i].bytes);
     }
-    stick_end(w);
     for (uint32_t i = 0; i < w->link_count; i++) {
         secure_free(w, i);
     }
@@ -160,12 +155,6 @@ next_moment(const struct world *w, int64_t until_ms)
         int64_t at = n->up ? gossip_deadline_ms(n->gossip) : n->up_at_ms;
         next = at < next ? at : next;
         next = n->up && n->next_publish_ms < next ? n->next_publish_ms : next;
-        if (n->up && !w->big) {
-            at = exchange_deadline_ms(n);
-            next = at < next ? at : next;
-            at = stick_deadline_ms(w, n);
-            next = at < next ? at : next;
-        }
     }
     return next > w->now_ms ? next : w->now_ms;
 }
@@ -205,10 +194,6 @@ turn(struct world *w, struct node *n)
     if (n->up && n->sign_due && node_honest(n)) {
         node_sign(w, n);
     }
-    if (n->up && !w->big) {
-        exchange_turn(w, n);
-    }
-    stick_turn(w, n);
     if (n->up) {
         node_note_epochs(w, n);
     }
@@ -248,7 +233,7 @@ world_heal(struct world *w)
     memset(w->cut, 0, (size_t)w->count * (size_t)w->count * sizeof *w->cut);
     w->loss = w->twice = w->late_permille = w->crash_permille = w->refuse_percent = 0;
     w->delay_ms = 20;
-    w->publish_ms = w->ask_ms = 0;
+    w->publish_ms = 0;
     for (int i = 0; i < w->count; i++) {
         w->nodes[i].next_publish_ms = INT64_MAX;
     }
@@ -374,56 +359,6 @@ settled(struct world *w, bool cosigned, bool say)
         }
     }
     return true;
-}
-
-void
-world_settle_recalls(struct world *w, int64_t most_ms)
-{
-    int64_t until_ms = w->now_ms + most_ms;
-    while (!exchange_settled(w, world_counts, false)) {
-        if (w->now_ms >= until_ms) {
-            (void)exchange_settled(w, world_counts, true);
-            sim_fail(w, "I7", "recalls are not told %lld s after the faults ended",
-                     (long long)(most_ms / 1000));
-        }
-        world_run(w, w->now_ms + 500);
-    }
-}
-
-void
-world_settle_exchange(struct world *w, int64_t most_ms)
-{
-    int64_t until_ms = w->now_ms + most_ms;
-    /* Some nodes searched their copies for recalls before these were complete. A restart makes
-     * them search again, which they otherwise do every ten minutes. */
-    for (int i = 0; i < w->count && w->restores > 0; i++) {
-        if (world_counts(w, i) && w->nodes[i].up) {
-            node_stop(w, &w->nodes[i]);
-            w->nodes[i].up_at_ms = w->now_ms + 100;
-        }
-    }
-    if (w->restores > 0) {
-        world_run(w, w->now_ms + RECALL_SWEEP_FIRST_MS + 2000);
-    }
-    world_settle_recalls(w, until_ms - w->now_ms);
-    /* All nodes ask each other until no node is refused because of a lost receipt, and none is
-     * due that would lead to a refusal later. Where everybody holds the records nobody is
-     * asked, so that a question which a kill took from its log stays due. */
-    uint64_t refused;
-    do {
-        refused = w->refused_honest;
-        CHECK(w, "I7", w->now_ms < until_ms, "look-ups are still refused for receipts");
-        for (int i = 0; i < w->count; i++) {
-            for (int k = 0; k < w->count; k++) {
-                if (i != k && world_counts(w, i) && world_counts(w, k)) {
-                    exchange_ask(w, &w->nodes[i], &w->nodes[k]);
-                }
-            }
-        }
-        world_run(w, w->now_ms + 8000);
-    } while (w->refused_honest != refused || (!w->full && exchange_any_due(w, world_counts)));
-    exchange_check(w, world_counts);
-    doubt_check(w, world_counts);
 }
 
 int64_t

@@ -1,24 +1,19 @@
 #include "tests/sim/scenario.h"
 
 #include "node/logs/epochs.h"
-#include "node/lookup/receipts.h"
 #include "tests/sim/authority.h"
 #include "tests/sim/check.h"
 #include "tests/sim/evil.h"
-#include "tests/sim/exchange.h"
 #include "tests/sim/liar.h"
 #include "tests/sim/lis.h"
 #include "tests/sim/node.h"
 #include "tests/sim/restore.h"
-#include "tests/sim/stick.h"
 
 enum {
     HOUR_S = 3600,
     TEN_YEARS_S = 3653 * 86400,
     /* documents are not pushed, so this depends on when rounds reach each node */
     REVOKED_MS_MAX = 15 * 1000,
-    /* a process that has just started may have to wait before it can sign (receipts.h) */
-    UNPAID_MS_MAX = 10 * (SIGNGATE_WAIT_MS + RECEIPT_MS),
     COPIES_MS_MAX = 60 * 1000,
 };
 
@@ -61,7 +56,6 @@ draw_cuts(struct world *w)
             }
         }
     }
-    stick_cut(w);
     w->happened[HAPPENED_PAIRS] += kind == 1;
     w->happened[HAPPENED_ONE_WAY] += kind == 2;
     w->happened[HAPPENED_MINORITY] += kind == 3;
@@ -81,7 +75,6 @@ draw_faults(struct world *w)
     w->crash_permille = chance(w, 60) ? (unsigned)sim_below(&w->rng, 8) : 0;
     w->refuse_percent = chance(w, 30) ? (unsigned)sim_below(&w->rng, 5) : 0;
     w->publish_ms = 1500 + (int64_t)sim_below(&w->rng, 4000);
-    w->ask_ms = 1000 + (int64_t)sim_below(&w->rng, 3000);
     sim_say(w, NULL,
             "loss %u %%, doubled %u %%, delay to %lld ms, %u of 1000 up to ten minutes late, "
             "%u of 1000 commits crash, %u %% of stores fail",
@@ -520,28 +513,6 @@ author_off(struct world *w)
     (void)world_settle(w, SETTLE_MS_MAX, false);
 }
 
-/* Bundles alone are enough for who has no network.  They also give it back what it lost, and
- * only then does it sign again. */
-static void
-by_stick(struct world *w, struct node *n)
-{
-    stick_cut(w);
-    (void)world_settle(w, SETTLE_MS_MAX, false);
-    if (w->restores == 0) { /* else only a start finds all that is to be recalled */
-        world_settle_recalls(w, SETTLE_MS_MAX);
-    }
-    if (chance(w, 50)) {
-        node_backup(w, n);
-        (void)world_settle(w, SETTLE_MS_MAX, false);
-        publish_new(w, n);
-        (void)world_settle(w, SETTLE_MS_MAX, false);
-        if (restore_try(w, n)) {
-            (void)world_settle(w, SETTLE_MS_MAX, false);
-        }
-    }
-    stick_joins(w);
-}
-
 static int64_t
 calm(struct world *w, struct node *victim)
 {
@@ -553,9 +524,6 @@ calm(struct world *w, struct node *victim)
             authority_deliver(w, &w->nodes[i], 0);
             break;
         }
-    }
-    if (stick_alone(w) != NULL) {
-        by_stick(w, stick_alone(w));
     }
     int64_t took = world_settle(w, SETTLE_MS_MAX, false);
     if (restore_try(w, victim)) { /* the storm gave no occasion for it */
@@ -578,8 +546,6 @@ calm(struct world *w, struct node *victim)
     w->pushes_lost = false;
     world_check(w);
     look_for_all(w);
-    world_settle_exchange(w, SETTLE_MS_MAX);
-    exchange_check_unpaid(w, UNPAID_MS_MAX);
     if (chance(w, 30)) {
         theft(w);
     }
@@ -600,8 +566,6 @@ storm(struct world *w, const struct sim_options *o, enum evil evil, bool restore
     world_begin(w, o, w->scenario, count, 0, witnesses);
     w->secure = chance(w, 25);
     w->log_entries_day = evil == EVIL_LIAR ? LIAR_ENTRIES_DAY : 0;
-    stick_begin(w);
-    stick_cut(w);
     authority_begin(w);
     int bad = evil == EVIL_NOT ? -1 : (int)sim_below(&w->rng, (uint64_t)count);
     for (int i = 0; i < count; i++) {
@@ -610,6 +574,9 @@ storm(struct world *w, const struct sim_options *o, enum evil evil, bool restore
     }
     for (int i = 0; i < count; i++) {
         node_start(w, &w->nodes[i]);
+        if (evil == EVIL_LIAR) {
+            node_begin_exchange(w, &w->nodes[i]); /* The liar will ask for it. */
+        }
     }
     w->publish_ms = 2000;
     world_run(w, w->now_ms + 3000);
@@ -721,10 +688,9 @@ scenario_fork(struct world *w, const struct sim_options *o)
 static const struct {
     const char *name;
     void (*run)(struct world *w, const struct sim_options *o);
-} scenarios[] = {{"storm", scenario_storm},   {"fork", scenario_fork},
-                 {"liar", scenario_liar},     {"stick", scenario_storm},
-                 {"spread", scenario_spread}, {"idle", scenario_idle},
-                 {"city", scenario_city},     {"heads", scenario_heads}};
+} scenarios[] = {{"storm", scenario_storm},   {"fork", scenario_fork}, {"liar", scenario_liar},
+                 {"spread", scenario_spread}, {"idle", scenario_idle}, {"city", scenario_city},
+                 {"heads", scenario_heads}};
 
 bool
 scenario_known(const char *name)

@@ -40,11 +40,6 @@ void world_heal(struct world *w);
 /* Run until every honest node has everything (I7). Returns how long that took. */
 int64_t world_settle(struct world *w, int64_t most_ms, bool cosigned);
 
-/* Run until all recalls and receipts are delivered and no node is refused, then check both
- * logs of each exchange (exchange.h). */
-void world_settle_exchange(struct world *w, int64_t most_ms);
-/* Run until all that was recalled or doubted is told. */
-void world_settle_recalls(struct world *w, int64_t most_ms);
 /* Must this node have everything at the end? */
 bool world_counts(const struct world *w, int node);
 

@@ -312,18 +312,6 @@ kind_text(uint8_t kind)
         return "charter";
     case FRAME_BLOB:
         return "blob";
-    case FRAME_LOOKUP:
-        return "look-up";
-    case FRAME_RECEIPT:
-        return "receipt";
-    case FRAME_RELY:
-        return "rely";
-    case FRAME_RECALL:
-        return "recall";
-    case FRAME_RELEASE:
-        return "release";
-    case FRAME_DOUBT:
-        return "doubt";
     default:
         return "frame";
     }
@@ -350,22 +338,15 @@ wire_post(struct world *w, struct node *n, uint32_t session, const struct messag
         secure_send(w, session, frame);
         return;
     }
-    /* Look-ups, receipts and releases rely on sessions that keep the order, double nothing, and
-     * end when something is lost. */
     int side = (session & 1) == 0 ? 1 : 0;
-    bool stream = (frame->kind & 0x7f) == FRAME_LOOKUP || frame->kind == FRAME_RECEIPT ||
-                  frame->kind == FRAME_RELEASE;
     if (wire_cut(w, n->number, to) || sim_percent(&w->rng, w->loss)) {
         w->frames_lost++;
         w->happened[HAPPENED_LOST]++;
         sim_say(w, n, "%s %s: %s, which is lost", what, w->nodes[to].institution,
                 kind_text(frame->kind));
-        if (stream) {
-            wire_close(w, number);
-        }
         return;
     }
-    int copies = !stream && sim_percent(&w->rng, w->twice) ? 2 : 1;
+    int copies = sim_percent(&w->rng, w->twice) ? 2 : 1;
     w->happened[HAPPENED_TWICE] += copies == 2;
     for (int i = 0; i < copies; i++) {
         struct message m = *frame;
@@ -387,10 +368,6 @@ wire_post(struct world *w, struct node *n, uint32_t session, const struct messag
                 w->nodes[to].institution, kind_text(m.kind), count, (long long)late,
                 i > 0 ? " (a second time)" : "");
         int64_t at_ms = w->now_ms + late;
-        if (stream) {
-            at_ms = at_ms < l->stream_ms[side] ? l->stream_ms[side] : at_ms;
-            l->stream_ms[side] = at_ms;
-        }
         w->happened[HAPPENED_OVERTAKEN] += at_ms < l->last_ms[side];
         l->last_ms[side] = at_ms > l->last_ms[side] ? at_ms : l->last_ms[side];
         wire_arrive(w, at_ms, &m);
@@ -418,7 +395,6 @@ wire_send(struct world *w, struct node *n, const struct gossip_action *a)
                         .bytes = bytes,
                         .message_count = a->message.count,
                         .raw_count = a->raw.count};
-    if (evil_frame(w, n, &m)) {
-        wire_post(w, n, a->session, &m);
-    }
+    evil_frame(w, n, &m);
+    wire_post(w, n, a->session, &m);
 }

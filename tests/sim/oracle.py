@@ -1,0 +1,129 @@
+"""What a physician may see, given what the laboratories sent and what the patients decided.
+
+The oracle knows nothing of logs or nodes.  It reads only the JSON of `huren lookup` and `huren recall list`.
+Every version of a report has a potassium value of its own, so a value tells which version was shown.
+"""
+import dataclasses
+import math
+
+
+class Wrong(Exception):
+    """The product did what it must never do."""
+
+
+class Pending(Wrong):
+    """The product has not done something yet.  That is wrong only if it lasts."""
+
+
+@dataclasses.dataclass
+class Report:
+    number: str
+    issuer: str
+    patient: int
+    value: str  # It is None after a withdrawal.
+    held: bool = False
+    opted_out: bool = False
+    granted: frozenset = frozenset()
+    erased: bool = False
+    retained: bool = False  # An erasure spares a result while its doubt or recall is open.
+
+    def is_open_to(self, member):
+        return member in self.granted or not (self.held or self.opted_out)
+
+    def must_be_seen(self, member, patient):
+        return self.patient == patient and self.value is not None and not self.erased and self.is_open_to(member)
+
+    def may_be_seen(self, member, patient):
+        return self.patient == patient and (self.retained or not self.erased) and (member == self.issuer or self.is_open_to(member))
+
+
+@dataclasses.dataclass
+class Use:
+    member: str
+    decision: str
+    number: str
+    patient: int
+    value: str
+    at_s: float
+
+
+def is_critical(value):
+    return float(value) > 6.5
+
+
+def values_of(answer):
+    return [result for result in answer["results"] if result.get("item") == "LAB.K" and result.get("value")]
+
+
+def admits_gap(answer, issuer):
+    """Does the answer say that results of this issuer may be missing?"""
+    unopened = any(result["issuer"] == issuer and not result.get("value") for result in answer["results"])
+    caveats = [caveat for owner in (answer, *answer["items"]) for caveat in owner["caveats"]]
+    about_values = ("correction", "correction_seen", "unordered_critical", "older", "item_older")
+    return unopened or any(caveat["kind"] not in about_values for caveat in caveats)
+
+
+class Oracle:
+    def __init__(self, has_copies):
+        """Only a node that answers from its copies of reports has an excuse for an earlier value."""
+        self.has_copies = has_copies
+        self.reports, self.uses = {}, []
+        self.history = [(math.inf, {})]  # These are the states of all reports, each with the time at which it ended.
+
+    def acknowledged(self, now_s):
+        """The issuer has confirmed the changes that the caller made to `reports`."""
+        self.history[-1] = (now_s, self.history[-1][1])
+        self.history.append((math.inf, {number: dataclasses.replace(report) for number, report in self.reports.items()}))
+
+    def settled(self):
+        """Every node has heard of every change."""
+        del self.history[:-1]
+
+    def versions(self, number, since_s):
+        return [reports.get(number) for until_s, reports in self.history if until_s >= since_s]
+
+    def judge_lookup(self, member, patient, answer, began_s, news_s):
+        """Raise Wrong for a misleading answer, and return the reports that it lacks with an excuse.
+
+        The node may be unaware of the changes of the last `news_s` seconds without saying so.
+        """
+        shown = [result["report_id"] for result in values_of(answer)]
+        if len(set(shown)) < len(shown):
+            raise Wrong(f"{member} sees a report twice: {shown}")
+        for result in values_of(answer):
+            self.judge_value(member, patient, result, answer, began_s - news_s if self.has_copies else began_s)
+        lacking = [report for report in self.reports.values() if report.must_be_seen(member, patient) and report.number not in shown]
+        for report in lacking:
+            is_old_news = all(version and version.must_be_seen(member, patient) for version in self.versions(report.number, began_s - news_s))
+            says_nothing_found = any(item["state"] == "nothing_found" for item in answer["items"] if item["item"] == "LAB.K")
+            if is_old_news and (says_nothing_found or not admits_gap(answer, report.issuer)):
+                raise Wrong(f"{member} is not told that its answer lacks {report}")
+        return lacking
+
+    def judge_value(self, member, patient, result, answer, since_s):
+        report = self.reports[result["report_id"]]
+        is_warned_copy = self.has_copies and admits_gap(answer, report.issuer)
+        versions = self.versions(report.number, -math.inf if is_warned_copy else since_s)
+        if not any(version and version.value == result["value"] and version.may_be_seen(member, patient) for version in versions):
+            raise Wrong(f"{member} sees {result['value']} for patient {patient}, but the truth is {report}")
+        if result["issuer"] != report.issuer:
+            raise Wrong(f"{member} sees {result['issuer']} as the issuer of {report}")
+        if result["critical"] != is_critical(result["value"]) or (result["critical"] and result["preselected"]):
+            raise Wrong(f"{member} sees {result['value']} with critical={result['critical']} and preselected={result['preselected']}")
+
+    def judge_recalls(self, member, recalls):
+        """Each use of a value that has changed needs a recall with the new value, and no other use may have one."""
+        told = {use.get("decided"): use for recall in recalls if recall["side"] == "heard" for use in recall["uses"]}
+        for use in self.uses:
+            report, recall = self.reports[use.number], told.get(use.decision, {"state": None})
+            if use.member != member or report.erased:
+                continue
+            if report.value is None or report.patient != use.patient:
+                right = recall["state"] == "withdrawn"
+            elif report.value == use.value:
+                right = recall["state"] in (None, "unchanged")
+            else:
+                right = recall["state"] == "changed" and recall["new_value"] == f"{report.value} mmol/L" and recall["critical"] == is_critical(report.value)
+                right = right or (recall["state"] == "restricted" and not report.is_open_to(member))
+            if not right:
+                raise Pending(f"{use} has a recall that is {recall['state']} with {recall.get('new_value')}, but the truth is {report}")

@@ -1,0 +1,93 @@
+"""What must hold at the end of a world, when all faults are over."""
+import collections
+import csv
+import functools
+import gzip
+import json
+import pathlib
+import shutil
+
+import care
+from county import AUTHORITY, HOSPITALS, NODES
+from oracle import Pending, Wrong
+
+
+def check_recalls(county, members):
+    for member in sorted({use.member for use in county.oracle.uses} & set(members)):
+        county.oracle.judge_recalls(member, county.run(member, "recall", "list", codes=(0, 1)).objects)
+
+
+def check_results(county, members):
+    for patient in sorted({report.patient for report in county.oracle.reports.values()}):
+        for member in members:
+            county.eventually(functools.partial(care.fetch_attachments, county, member, patient))
+
+
+def check_erased_files(county):
+    for name in HOSPITALS:
+        reports = [county.oracle.reports[message.number] for message in county.messages if message.attached and county.hosts[message.issuer] == name]
+        most, stored = sum(report.retained or not report.erased for report in reports), len(list(pathlib.Path(name).glob("attachments/*/*")))
+        if stored > most:
+            raise Pending(f"{name} stores {stored} attachments, but only {most} are not erased")
+
+
+def check_doubts(county):
+    """Both sides list the same open doubts, unless a restore has lost some."""
+    members = [member for member in county.members if county.hosts[member] not in county.restored]
+    sent, received = set(), set()
+    for member in members if county.doubted else []:
+        for doubt in county.run(member, "doubt", "list", "--open", codes=(0, 1)).objects:
+            if doubt["institution"] in members and doubt["side"] == "received":
+                received.add((doubt["institution"], doubt["origin"], doubt["leaf"]))
+            elif doubt["institution"] in members:
+                sent.add((member, doubt["origin"], doubt["leaf"]))
+    if sent != received:
+        raise Pending(f"only one side lists the doubts {sorted(sent ^ received)}")
+
+
+def check_acknowledgements(county):
+    """Both logs have each recall.  Only a restored issuer may forget an answer, if no physician got to see it."""
+    for case in county.run(AUTHORITY, "recall", "overdue", "--hours", "0", codes=(0, 1)).objects:
+        forgotten = case["state"] == "not told" and case["issuer"] in county.restored
+        if case["state"] not in ("counts", "asked_in_vain") and not forgotten:
+            raise Pending(f"the auditor lists {case}")
+
+
+def check_receipts(county):
+    """A missing receipt leads to a refusal, which makes its debtor send it or declare it lost."""
+    for name in HOSPITALS:
+        for debtor in sorted({peer["institution"] for peer in county.status(name)["peers"] if peer["receipts_due"]}):
+            reports = [report for report in county.oracle.reports.values() if county.hosts[report.issuer] == name and report.must_be_seen(debtor, report.patient)]
+            if reports and county.replication != "full":
+                care.Look(county, debtor, reports[0].patient).judge()
+                raise Pending(f"{debtor} owes {name} a receipt")
+
+
+def logged_entries(county):
+    """Return the rows of the auditor's export, with the `node` that logged each."""
+    county.run(AUTHORITY, "audit", "export", "export")
+    texts = [gzip.decompress(path.read_bytes()).decode() for path in sorted(pathlib.Path("export/entries").rglob("*.csv.gz"))]
+    shutil.rmtree("export")
+    return [row | {"node": row["log"].split("/")[1]} for text in texts for row in csv.DictReader(text.splitlines())]
+
+
+def check_logged_once(county):
+    """Each log has a recall, and a doubt or answer of the other side, only once."""
+    sides = {"recalled": (1, 2, 3), "doubted": (2,), "confirmed": (2,)}
+    rows = [row for row in logged_entries(county) if row["kind"] in sides and json.loads(row["detail"])["side"] in sides[row["kind"]]]
+    for entry, count in collections.Counter(tuple(row[column] for column in ("log", "kind", "other", "refers", "result_log", "result_idx", "detail")) for row in rows).items():
+        if count > 1 and not county.restored:
+            raise Wrong(f"{entry} is logged {count} times")
+
+
+def review(county):
+    county.settle()
+    county.eventually(lambda: check_recalls(county, county.members))  # This comes first, because a look-up would fetch the new values too.
+    check_results(county, county.members)
+    county.settle()
+    for check in check_erased_files, check_doubts, check_receipts, check_acknowledgements:
+        county.eventually(functools.partial(check, county))
+    county.run(county.dice.choice(NODES), "audit", "verify")
+    for audit in "replay", "reconcile":
+        county.insist(AUTHORITY, "audit", audit, "--threads", "1")
+    check_logged_once(county)
