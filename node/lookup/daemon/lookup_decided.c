@@ -208,8 +208,7 @@ write_row(struct writing *w, const struct lookup_result *r)
         st = write_one_decided(w, r, &r->decisions[d]);
     }
     /* Only a look-up of all reports has an entry for the values that get no decision. */
-    const uint64_t undecided =
-        w->run->lookup->question.all && r->code[0] != '\0' ? w->first : UINT64_MAX;
+    const uint64_t undecided = w->run->lookup->question.all ? w->first : UINT64_MAX;
     const uint64_t entry = packs > 0 ? r->decisions[0].logged : undecided;
     for (size_t i = 0; i < w->count; i++) {
         for (size_t k = 0; k < packs; k++) {

@@ -60,7 +60,12 @@ show_heard(struct cli *cli, const json_t *o)
         if (!json_has_text(u, "decided") && json_has_text(u, "patient")) {
             cli_print(cli, "    shown: %s at %s, without a decision; patient %s\n",
                       json_text(u, "item"), json_text(u, "at"), json_text(u, "patient"));
-            show_values(cli, u);
+            if (json_has_text(u, "item")) {
+                show_values(cli, u);
+            } else {
+                cli_print(cli, "        The result is not mapped, so open all reports of the "
+                               "patient to read it.\n");
+            }
             continue;
         }
         if (!json_has_text(u, "decided")) {

@@ -236,7 +236,7 @@ consider(struct correction_fetch *f, struct store_txn *txn, uint64_t now_ms)
         struct pb_box box;
         pb_box_init(&box);
         const struct correction c = correction_of(n, txn, &use, &box.arena);
-        if (c.open && c.kept->value[0] != '\0') {
+        if (c.open && c.kept->value[0] != '\0' && use.item[0] != '\0') {
             enum reach reach = reach_of(n, txn, &f->heard);
             f->open = true;
             if (reach == REACH_HERE ||

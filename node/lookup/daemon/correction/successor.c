@@ -256,7 +256,7 @@ follow_use(const struct lookup_run *run, struct store_txn *txn, const struct can
         /* The search resumes at the version that was compared last. */
         from = candidates_at(&run->lookup->candidates, used->log, before->leaf);
     }
-    if (from == NULL) {
+    if (from == NULL || use->item[0] == '\0') { /* An unmapped result cannot be found again. */
         return STATUS_OK;
     }
     struct search s = {.run = run, .txn = txn, .use = use, .kept = kept};
