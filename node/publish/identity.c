@@ -282,7 +282,8 @@ identity_same_order(const struct result *a, const struct result *b)
            same_time(identity_collected_at(a), identity_collected_at(b));
 }
 
-bool
+/* Does the sender tell these results apart by container, site, organism or moment? */
+static bool
 identity_other_source(const Hr__Item *i, const Hr__Item *j)
 {
     return !same_if_stated(i->specimen_id, j->specimen_id) ||

@@ -129,9 +129,6 @@ bool identity_same_moment(const struct result *a, const struct result *b);
 /* Can both have been observed at the same time? */
 bool identity_same_observation(const struct result *a, const struct result *b);
 
-/* Does the sender tell these results apart by container, site, organism or moment? */
-bool identity_other_source(const Hr__Item *a, const Hr__Item *b);
-
 /* May a result that fits no other mean this one, if their times of collection do not speak
  * against it?  What was wrong can be the specimen or the code of the test; and a culture gets
  * its sub-ids late.  Only for results whose sender, number and patient are the same. */
