@@ -3,8 +3,10 @@
 #include <string.h>
 
 #include "node/gossip/state.h"
+#include "node/logs/arrivals.h"
 #include "node/logs/replaced.h"
 #include "node/publish/returned.h"
+#include "proto/base.h"
 #include "store/kv.h"
 
 /* Find the log of an action, or create it. A created log is never one of our own. */
@@ -43,6 +45,9 @@ apply_entries(struct store_txn *t, const struct gossip_action *a, const char *ne
     }
     if (st == STATUS_OK && (log.flags & STORE_LOG_OWN) == 0 && origin_is_pub(a->origin)) {
         st = replaced_take(t, log.id, a->first, a->entries, a->count);
+        if (a->count > 0) {
+            THEN(st, arrivals_note(t, network, log.id, a->first, a->first + a->count, now_s));
+        }
     }
     if (st == STATUS_OK) {
         st = budget_apply(t, a, network, now_s);
