@@ -253,6 +253,50 @@ clinical_reaches_limit(const struct clinical_item *item, const Hr__Report *repor
            reading_reaches(item, limits, result);
 }
 
+bool
+clinical_has_own_limits(const struct clinical_table *table, const char *code)
+{
+    struct view own = clinical_rows_of(table->rows, code);
+    struct view built_in =
+        own.count == 0 ? own : clinical_rows_of(clinical_built_in_rows, code);
+    bool differs = false;
+    while (own.count > 0 || built_in.count > 0) {
+        struct clinical_row a = {0}, b = {0};
+        clinical_next_row(&own, &a);
+        clinical_next_row(&built_in, &b);
+        for (size_t i = CLINICAL_UNTIL_AGE_DAYS; i <= CLINICAL_CRITICAL_HIGH; i++) {
+            differs |= !view_equal(a.cells[i], b.cells[i]);
+        }
+    }
+    return differs;
+}
+
+/* ---- limits of change ---- */
+
+/* Return a value in the item's unit, or NAN if it cannot be compared. */
+static double
+comparable(const struct clinical_item *item, const Hr__Item *result)
+{
+    struct printed_number value;
+    double factor;
+    if (clinical_unit_of(item, result->unit, &factor) == CLINICAL_UNIT_UNKNOWN) {
+        factor = 1;
+    }
+    if (factor == 0 || !notation_number(result->value, result->unit, &value)) {
+        return NAN;
+    }
+    double number = value.number * factor;
+    return number < item->plausible_low || number > item->plausible_high ? NAN : number;
+}
+
+double
+clinical_change(const struct clinical_item *item, const Hr__Item *earlier,
+                const Hr__Item *later)
+{
+    double change = round((comparable(item, later) - comparable(item, earlier)) * 1e6) / 1e6;
+    return change >= item->change_rise || -change >= item->change_fall ? change : 0;
+}
+
 /* ---- reference texts with several intervals ---- */
 
 /* Return the word that labels the interval of the patient's sex, or NULL. */

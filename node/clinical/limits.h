@@ -12,6 +12,14 @@
 bool clinical_reaches_limit(const struct clinical_item *item, const Hr__Report *report,
                             const Hr__Item *result);
 
+/* Return the difference between two values in the item's unit if it reaches a limit of change,
+ * and otherwise 0.  The caller checks the period. */
+double clinical_change(const struct clinical_item *item, const Hr__Item *earlier,
+                       const Hr__Item *later);
+
+/* Return whether a network's rows give an item other critical limits than the built-in ones. */
+bool clinical_has_own_limits(const struct clinical_table *table, const char *code);
+
 /* Return the days for which a result may be preselected, given those of its item.  A newborn's
  * values change daily, so they get one day. */
 uint32_t clinical_days_at_age(uint32_t days, const Hr__Report *report, const Hr__Item *result);

@@ -23,6 +23,9 @@ enum clinical_column {
     CLINICAL_CRITICAL_LOW,
     CLINICAL_CRITICAL_HIGH,
     CLINICAL_SOURCE,
+    CLINICAL_CHANGE_RISE, /* Rows that release 0.5.0 signed end before this column. */
+    CLINICAL_CHANGE_FALL,
+    CLINICAL_CHANGE_DAYS,
     CLINICAL_COLUMNS
 };
 

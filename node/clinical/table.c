@@ -25,6 +25,11 @@ read_item(struct view rows, struct clinical_item *out)
     item.other_units = row.cells[CLINICAL_OTHER_UNITS];
     item.plausible_low = clinical_cell_number(row.cells[CLINICAL_PLAUSIBLE_LOW], -INFINITY);
     item.plausible_high = clinical_cell_number(row.cells[CLINICAL_PLAUSIBLE_HIGH], INFINITY);
+    item.change_rise = clinical_cell_number(row.cells[CLINICAL_CHANGE_RISE], INFINITY);
+    item.change_fall = clinical_cell_number(row.cells[CLINICAL_CHANGE_FALL], INFINITY);
+    if (!text_to_u32(row.cells[CLINICAL_CHANGE_DAYS], &item.change_days)) {
+        item.change_days = 0;
+    }
     item.family = row.cells[CLINICAL_FAMILY];
     bool has_twin = row.cells[CLINICAL_SAME_AS].count > 0;
     item.analyte = row.cells[has_twin ? CLINICAL_SAME_AS : CLINICAL_CODE];
@@ -61,6 +66,14 @@ clinical_find(const struct clinical_table *table, const char *code, struct clini
         replaced = clinical_rows_of(table->rows, code);
     }
     return replaced.count > 0 ? read_item(replaced, out) : find_built_in(code, out);
+}
+
+bool
+clinical_find_change(const struct clinical_table *table, const char *code,
+                     struct clinical_item *out)
+{
+    return (clinical_find(table, code, out) && out->change_days > 0) ||
+           (find_built_in(code, out) && out->change_days > 0);
 }
 
 /* ---- units ---- */

@@ -27,14 +27,22 @@ struct clinical_item {
     struct view other_units;
     double plausible_low, plausible_high; /* in `unit`; an open end is infinite */
     uint32_t days;
-    struct view family;  /* Items of one family are read together; empty if it has none. */
-    struct view analyte; /* This code is shared by potassium in serum and in whole blood. */
-    struct view rows;    /* all rows of the item, which hold its critical limits */
+    /* A rise or fall of this much, in `unit`, within `change_days` is dangerous. */
+    double change_rise, change_fall;
+    uint32_t change_days; /* 0 if the row states no limit of change */
+    struct view family;   /* Items of one family are read together; empty if it has none. */
+    struct view analyte;  /* This code is shared by potassium in serum and in whole blood. */
+    struct view rows;     /* all rows of the item, which hold its critical limits */
 };
 
 /* Find an item by its catalog code.  Every built-in laboratory item has a row. */
 bool clinical_find(const struct clinical_table *table, const char *code,
                    struct clinical_item *out);
+
+/* Find the row that has an item's limit of change.  A network's row without a period inherits
+ * the built-in limit.  Return false if the item has none. */
+bool clinical_find_change(const struct clinical_table *table, const char *code,
+                          struct clinical_item *out);
 
 enum clinical_unit {
     CLINICAL_UNIT_FITS,

@@ -26,9 +26,10 @@ struct cli {
     const char *lang; /* --lang: "zh", "en", or NULL when it was not given */
     bool json;        /* --json, before or after the command */
     bool bare; /* errors are shown on a page or told a program: without "huren: COMMAND: " */
-    json_t *answers; /* an array that takes what --json would print; or NULL */
-    FILE *out;       /* answers */
-    FILE *err;       /* errors */
+    json_t *answers;             /* an array that takes what --json would print; or NULL */
+    struct order_answer **typed; /* takes the answer of a look-up, unprinted; or NULL */
+    FILE *out;                   /* answers */
+    FILE *err;                   /* errors */
     FILE *bytes; /* where answers go, for bytes that a file or a program must get as they are */
     FILE *progress; /* where errors go, for what moves the cursor: our texts only */
     const struct live_token *token; /* of the HTTP caller; NULL at the command line */

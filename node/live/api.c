@@ -128,12 +128,12 @@ take_flag(struct turn *t, json_t *args, const char *name, bool *out)
 }
 
 /* Look up at once, in the physician's language.  NULL: the request has been refused. */
-static json_t *
+static struct order_answer *
 peek_answer(struct turn *t, json_t *question)
 {
     char *why;
     caller_speak(t);
-    json_t *answer = doctor_look_up(t, question, &why);
+    struct order_answer *answer = doctor_look_up(t, question, &why);
     if (answer == NULL) {
         refuse_answer(t, ask_find("lookup"), TURN_TROUBLE, why);
     }
@@ -177,7 +177,7 @@ launch(struct turn *t, const struct live_token *token, json_t *args)
         json_set_flag(args, "whole_lines", true);
     }
     json_object_set(args, "patient_number", number);
-    json_t *found = peek ? peek_answer(t, args) : NULL;
+    struct order_answer *found = peek ? peek_answer(t, args) : NULL;
     if (peek && found == NULL) {
         return;
     }
@@ -186,7 +186,8 @@ launch(struct turn *t, const struct live_token *token, json_t *args)
                                      found, t->q->now_s);
     json_t *o = json_pack("{s:s,s:s}", "url", ticket_url(t, id, url), "page", id);
     if (peek) {
-        json_set_flag(o, "show", doctor_has_news(found));
+        json_set_flag(o, "show", order_answer_has_news(found));
+        json_set_flag(o, "complete", order_answer_is_complete(found));
     }
     give(t, o);
     json_decref(o);
@@ -203,6 +204,18 @@ orders(struct turn *t, const struct live_token *token, const json_t *args)
         return;
     }
     const struct live_session *s = live_session_of_page(&t->site->sessions, page, t->q->now_s);
+    if (s != NULL && strcmp(s->token, token->id) == 0) {
+        (void)words_speak(s->english);
+        bool checked = doctor_check_accepted(t, page);
+        (void)words_speak(true);
+        if (!checked) {
+            refuse(t, 503, NULL,
+                   "the accepted results could not be checked for corrections: ask again, or "
+                   "keep the whole order");
+            return;
+        }
+        s = live_session_of_page(&t->site->sessions, page, t->q->now_s);
+    }
     const struct live_launch *link = live_launch_find(&t->site->sessions, page, t->q->now_s);
     json_t *left = NULL;
     if (s != NULL && strcmp(s->token, token->id) == 0) {

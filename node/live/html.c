@@ -30,25 +30,6 @@ html_proof(struct page *p, const struct live_session *s)
     page_html(p, "<input type=hidden name=proof value=%s>", s->proof);
 }
 
-void
-html_viewer(struct page *p, const json_t *result)
-{
-    const char *url = json_text(result, "viewer");
-    if (strncmp(url, "https://", 8) == 0 || strncmp(url, "http://", 7) == 0) {
-        page_html(
-            p, "<span><a target=_blank rel=\"noopener noreferrer\" href=\"%s\">%s</a></span> ",
-            url, _("Open the images"));
-    }
-    if (json_text(result, "viewer_code")[0] != '\0') {
-        page_html(p, "<span>%s%s</span> ", _("to be typed in there: "),
-                  json_text(result, "viewer_code"));
-    }
-    if (json_text(result, "viewer_ended")[0] != '\0') {
-        page_html(p, "<span>%s%s</span> ", _("the link to the images ended with "),
-                  json_text(result, "viewer_ended"));
-    }
-}
-
 /* ---- whose page it is -------------------------------------------------------------------- */
 
 static const char *const cards[][2] = {{"RI", N_("Resident card")},

@@ -17,8 +17,6 @@ void html_why(struct page *p, const char *why);
 /* The types of documents by which patients are known, ended by NULL, and their names. */
 const char *html_card(size_t i);
 const char *html_card_name(const char *type);
-/* A link to the images of a result, if there is one, and what opens them there. */
-void html_viewer(struct page *p, const json_t *result);
 
 struct html_frame {
     const char *title;

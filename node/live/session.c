@@ -1,5 +1,6 @@
 #include "node/live/session.h"
 #include "node/live/route.h"
+#include "node/order/answer.h"
 #include "proto/json/json_read.h"
 
 #include <sodium.h>
@@ -25,10 +26,11 @@ view_clear(struct live_view *v)
     }
     json_decref(v->question);
     json_decref(v->asked);
-    json_decref(v->answer);
+    order_answer_release(v->answer);
     json_decref(v->done);
     json_decref(v->acknowledged);
     json_decref(v->noted);
+    json_decref(v->films);
     json_decref(v->lines);
     json_decref(v->form);
     *v = (struct live_view){.asked = NULL};
@@ -48,7 +50,7 @@ static void
 launch_clear(struct live_launch *l)
 {
     json_decref(l->question);
-    json_decref(l->answer);
+    order_answer_release(l->answer);
     *l = (struct live_launch){.question = NULL};
 }
 
@@ -150,7 +152,8 @@ live_session_has(const struct live_session *s, enum live_role role)
 }
 
 struct live_view *
-live_view_add(struct live_session *s, const uint8_t chance[16], json_t *asked, json_t *answer)
+live_view_add(struct live_session *s, const uint8_t chance[16], json_t *asked,
+              struct order_answer *answer)
 {
     struct live_view *v = &s->views[s->next];
     s->next = (s->next + 1) % LIVE_VIEWS_MAX;
@@ -162,6 +165,7 @@ live_view_add(struct live_session *s, const uint8_t chance[16], json_t *asked, j
     v->done = json_object();
     v->acknowledged = json_object();
     v->noted = json_object();
+    v->films = json_object();
     return v;
 }
 
@@ -199,7 +203,7 @@ live_view_last(const struct live_session *s)
 
 const char *
 live_launch_add(struct live_sessions *all, const struct live_token *t, const uint8_t chance[16],
-                json_t *question, json_t *answer, int64_t now_s)
+                json_t *question, struct order_answer *answer, int64_t now_s)
 {
     sweep(all, now_s);
     struct live_launch *l = &all->launches[0];
@@ -215,7 +219,7 @@ live_launch_add(struct live_sessions *all, const struct live_token *t, const uin
     if (answer != NULL) {
         struct live_launch **oldest = &all->answered[all->next_answered++ % LIVE_ANSWERED_MAX];
         if (*oldest != NULL) {
-            json_decref((*oldest)->answer);
+            order_answer_release((*oldest)->answer);
             (*oldest)->answer = NULL;
         }
         *oldest = l;

@@ -33,15 +33,16 @@ enum {
 struct live_view {
     char id[LIVE_ID_CHARS];
     int64_t made_s;
-    bool unordered;   /* no examination was named: it has all reports, for the patient's page */
-    bool settled;     /* the physician decided what is recognized; the rest is to be ordered */
-    json_t *asked;    /* what was asked, without the patient's number */
-    json_t *answer;   /* as `huren --json lookup` prints it */
+    bool unordered; /* no examination was named: it has all reports, for the patient's page */
+    bool settled;   /* the physician decided what is recognized; the rest is to be ordered */
+    json_t *asked;  /* what was asked, without the patient's number */
+    struct order_answer *answer;
     json_t *question; /* with the number, to ask again */
     json_t *done;
     json_t *acknowledged; /* decisions whose correction the physician has acknowledged here */
     json_t *noted;        /* when the physician noted each critical value */
-    json_t *lines;        /* the order, divided by lines_divide (desk/lines.h) */
+    json_t *films; /* by the number of a result: its images that were opened (desk/film.h) */
+    json_t *lines; /* the order, divided by order_divide (order/parts.h) */
     /* The order's form as it was last sent: the fields of its "lines", who was "informed", and
      * the "trouble" with which it came back.  NULL: it was not sent yet. */
     json_t *form;
@@ -74,7 +75,7 @@ struct live_launch {
     char token[LIVE_TOKEN_ID_CHARS];
     int64_t made_s, until_s;
     json_t *question;            /* arguments of the look-up; NULL: the page is open */
-    json_t *answer;              /* what was found already; NULL: it is looked up */
+    struct order_answer *answer; /* what was found already; NULL: it is looked up */
     char session[LIVE_ID_CHARS]; /* which shows it */
 };
 
@@ -111,7 +112,7 @@ void live_sessions_clear(struct live_sessions *all);
 
 /* Keep an answer; takes the references `asked` and `answer`.  `chance` are 16 random bytes. */
 struct live_view *live_view_add(struct live_session *s, const uint8_t chance[16], json_t *asked,
-                                json_t *answer);
+                                struct order_answer *answer);
 struct live_view *live_view_find(struct live_session *s, const char *id);
 /* When something was last recorded there, unless it is too late to take it back; 0. */
 int64_t live_view_undo_s(const struct live_view *v, int64_t now_s);
@@ -122,8 +123,8 @@ const struct live_view *live_view_last(const struct live_session *s);
  * shows that, for as long as it is fresh; NULL: it looks up, and ends after a minute.  The
  * oldest link makes room when all places are taken. */
 const char *live_launch_add(struct live_sessions *all, const struct live_token *t,
-                            const uint8_t chance[16], json_t *question, json_t *answer,
-                            int64_t now_s);
+                            const uint8_t chance[16], json_t *question,
+                            struct order_answer *answer, int64_t now_s);
 /* The link with this id, or NULL: there is none, or its time is over. */
 struct live_launch *live_launch_find(struct live_sessions *all, const char *id, int64_t now_s);
 /* Let the session show what the link asked for. */

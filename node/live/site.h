@@ -24,6 +24,7 @@ struct site_reply {
     char *text;      /* a report for people, JSON lines for a program, or a file's bytes */
     size_t size;     /* of `text` */
     char *why;       /* the error messages, one per line; NULL when memory is short */
+    struct order_answer *typed; /* A look-up has this in place of `answers`. */
 };
 void site_reply_free(struct site_reply *r);
 

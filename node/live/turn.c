@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "node/live/prefix.h"
+#include "node/order/answer.h"
 #include "node/rules/embedded.h"
 #include "proto/base.h"
 #include "proto/text.h"
@@ -168,26 +169,45 @@ turn_reason(char *err)
     return count == 0 ? _("It could not be done.") : err;
 }
 
-int
-turn_ask(struct turn *t, const char *name, const json_t *question, json_t **answers, char **why)
+struct site_reply
+turn_ask_with(struct turn *t, const char *name, const json_t *question, json_t *internal)
 {
     const struct site_options *o = &t->site->options;
     const struct ask *a = ask_find(name);
-    struct site_reply r = {.why = NULL};
+    struct site_reply r = {.code = TURN_TROUBLE};
     struct ask_wrong wrong = {.member = ""};
-    int code = TURN_TROUBLE;
     if (!ask_check(a, question, &wrong)) {
         r.why = strdup(wrong.text);
     } else if (!gate_question(t, a, question)) {
         r.why = strdup(gate_limit_text());
-    } else {
-        code = come_back(t, o->ask(o->ctx, &t->token, a, question, false, &r));
+    } else if (internal == NULL ||
+               json_object_update(internal, (json_t *)(uintptr_t)question) == 0) {
+        int code =
+            o->ask(o->ctx, &t->token, a, internal == NULL ? question : internal, false, &r);
+        r.code = come_back(t, code);
     }
-    *answers = r.answers == NULL ? json_array() : r.answers;
+    json_decref(internal);
+    return r;
+}
+
+int
+turn_ask(struct turn *t, const char *name, const json_t *question, json_t **answers, char **why)
+{
+    struct site_reply r = turn_ask_with(t, name, question, NULL);
+    *answers = r.answers == NULL ? json_array() : json_incref(r.answers);
     *why = strdup(turn_reason(r.why));
-    free(r.text);
-    free(r.why);
-    return code;
+    site_reply_free(&r);
+    return r.code;
+}
+
+struct order_answer *
+turn_look_up(struct turn *t, const json_t *question, char **why)
+{
+    struct site_reply r = turn_ask_with(t, "lookup", question, NULL);
+    struct order_answer *answer = order_answer_hold(r.typed);
+    *why = strdup(turn_reason(r.why));
+    site_reply_free(&r);
+    return answer;
 }
 
 json_t *
@@ -231,6 +251,7 @@ void
 site_reply_free(struct site_reply *r)
 {
     json_decref(r->answers);
+    order_answer_release(r->typed);
     free(r->text);
     free(r->why);
 }

@@ -87,6 +87,12 @@ bool turn_file(const struct turn *t, const char *name, struct view *out);
  * *why says what went wrong if the exit code is not 0.  Returns that. */
 int turn_ask(struct turn *t, const char *name, const json_t *question, json_t **answers,
              char **why);
+/* The same with further members, which no caller of the API may send.  Takes `internal`, which
+ * may be NULL. */
+struct site_reply turn_ask_with(struct turn *t, const char *name, const json_t *question,
+                                json_t *internal);
+/* Look up, and return the answer or NULL.  *why is as in turn_ask. */
+struct order_answer *turn_look_up(struct turn *t, const json_t *question, char **why);
 /* The same for a page that shows a list.  Takes the question.  *why is NULL if it could be
  * answered (exit codes 0 and 1). */
 json_t *turn_list(struct turn *t, const char *name, json_t *question, char **why);

@@ -232,12 +232,13 @@ add_unopened(struct rows *all, const struct lookup_leaf *leaf)
     struct row row = {.r = {.code = "", .asked = "", .answer = HR_ANSWERS_PERHAPS},
                       .leaf = leaf,
                       .asked = l->question.item_count};
-    if (l->question.item_count == 0 || leaf->c.held || (leaf->c.brief_bad && !leaf->c.closed)) {
+    bool secret = leaf->c.closed || leaf->hinted ? lookup_is_unread(leaf) : leaf->c.brief_bad;
+    if (l->question.item_count == 0 || leaf->c.held || secret) {
         add(all, row);
         return;
     }
     choose_named(l, &leaf->c, named);
-    bool every = leaf->hinted || leaf->c.closed || is_named(l, leaf);
+    bool every = leaf->c.closed || is_named(l, leaf);
     for (row.asked = 0; row.asked < l->question.item_count; row.asked++) {
         if (named[row.asked] != HR_ANSWERS_NOT &&
             (every || item_set_has(&leaf->use.needed, row.asked))) {

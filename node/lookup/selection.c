@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 
+#include "node/clinical/limits.h"
 #include "node/lookup/listing.h"
 #include "proto/list.h"
 
@@ -148,8 +149,8 @@ struct hospital {
         uint32_t final_days[2];
         uint32_t newest, unsure, finals, notices;
     } progress;
-    bool withholds;    /* a report without a key is selected */
-    uint32_t unmapped; /* reports with unmapped results, counted from the newest */
+    const char *withholds; /* the log of which a report without a key is selected */
+    uint32_t unmapped;     /* reports with unmapped results, counted from the newest */
 };
 
 struct report {
@@ -160,6 +161,7 @@ struct report {
 struct selection {
     struct lookup *l;
     uint32_t tomorrow;
+    struct clinical_table table;
     struct report *reports; /* the one examined last comes first */
     size_t report_count;
     struct hospital *hospitals;
@@ -337,10 +339,34 @@ need_of(const struct selection *s, const struct mention *m, bool history, uint32
     return live && m->sure && (history || day == p->final_days[1]) ? NEED_HISTORY : NEED_NONE;
 }
 
+static const char *
+code_of(const struct selection *s, uint32_t number, char out[CODE_CHARS_MAX + 1])
+{
+    const struct hr_item *item =
+        hr_catalog_by_number(policy_set_catalog(s->l->place.policy), number);
+    if (item == NULL) {
+        return "";
+    }
+    snprintf(out, CODE_CHARS_MAX + 1, "%.*s", (int)item->code.size, item->code.bytes);
+    return out;
+}
+
+/* Return the period of an item's limit of change, or 0. */
+static uint32_t
+change_days(const struct selection *s, uint32_t number)
+{
+    char code[CODE_CHARS_MAX + 1];
+    struct clinical_item item;
+    return clinical_find_change(&s->table, code_of(s, number, code), &item) ? item.change_days
+                                                                            : 0;
+}
+
 static void
 judge_series(struct selection *s, struct mention *m, const struct mention *end)
 {
     uint32_t older = 0, last_day = 0;
+    const uint32_t newest_day = s->reports[m->report].choice.c->brief.day;
+    const uint32_t period = end - m > LOOKUP_HISTORY_MAX ? change_days(s, m->number) : 0;
     for (const struct mention *i = m; i < end; i++) {
         s->reports[i->report].hospital->progress = (struct progress){0};
     }
@@ -348,7 +374,8 @@ judge_series(struct selection *s, struct mention *m, const struct mention *end)
         struct report *r = &s->reports[m->report];
         uint32_t day = r->choice.c->brief.day, nth = older;
         /* The index has no time of day, so a day is never split. */
-        bool room = older < LOOKUP_HISTORY_MAX || day == last_day;
+        bool room = older < LOOKUP_HISTORY_MAX || day == last_day ||
+                    (period > 0 && day + period >= newest_day);
         m->need = need_of(s, m, room, &nth);
         if (m->need == NEED_HISTORY && room) {
             older++;
@@ -375,10 +402,10 @@ judge_report(struct selection *s, const struct candidates *found, uint32_t repor
      */
     if (s->l->question.item_count > 0 && c->state == CANDIDATE_LIVE && listing_is_withheld(c) &&
         c->listed != LISTED_WITHDRAWN && !choose_is_whole(s->l, c)) {
-        if (r->hospital->withholds) {
+        if (r->hospital->withholds != NULL && strcmp(r->hospital->withholds, c->origin) == 0) {
             return true;
         }
-        r->hospital->withholds = true;
+        r->hospital->withholds = c->origin;
     }
     if (s->l->question.item_count == 0 || has_no_brief(c)) {
         bool list = s->l->question.item_count == 0 && !(s->l->question.all && c->held);
@@ -413,6 +440,72 @@ add_critical(struct selection *s)
             rank(r, NEED_NOTICE, added++);
         } else {
             s->l->critical_unread += c->brief.critical;
+        }
+    }
+}
+
+/* An issuer marked its summaries by the limits that it knew then.  Until a new policy has
+ * surely reached all issuers, only a report's values tell whether they reach the network's own
+ * limits. */
+static void
+add_marked_earlier(struct selection *s)
+{
+    enum { SPREADING_DAYS = 7 };
+    char code[CODE_CHARS_MAX + 1];
+    uint32_t added = 0;
+    if (s->table.rows.count == 0) {
+        return;
+    }
+    int64_t issued_day =
+        charter_document(s->l->place.charter, CHARTER_POLICY)->header.issued_at_s / 86400;
+    for (struct report *r = s->reports; r < s->reports + s->report_count; r++) {
+        const struct brief *b = &r->choice.c->brief;
+        if (r->choice.use.rank != unselected || !choose_is_recent(s->l, r->choice.c) ||
+            b->critical || b->day > issued_day + SPREADING_DAYS) {
+            continue;
+        }
+        bool affected = b->more;
+        for (uint32_t i = 0; !affected && i < b->count; i++) {
+            affected = clinical_has_own_limits(&s->table, code_of(s, b->numbers[i], code));
+        }
+        if (affected) {
+            rank(r, NEED_HISTORY, added++);
+        }
+    }
+}
+
+static bool
+share_an_item(const struct candidate *a, const struct candidate *b)
+{
+    for (uint32_t i = 0; i < a->brief.count; i++) {
+        if (candidate_may_hold(b, a->brief.numbers[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An offered report shows its other abnormal values unless they were measured again.  The index
+ * has no time of day, so the reports of the same day that share a test must be read. */
+static void
+add_same_day(struct selection *s)
+{
+    static const struct item_set none;
+    const struct report *end = s->reports + s->report_count;
+    struct report *day = s->reports;
+    for (struct report *r = s->reports; s->l->question.critical && r < end; r++) {
+        const struct candidate *c = r->choice.c;
+        if (has_no_brief(day->choice.c) || day->choice.c->brief.day != c->brief.day) {
+            day = r;
+        }
+        if (memcmp(&r->choice.use.needed, &none, sizeof none) == 0) {
+            continue;
+        }
+        for (struct report *o = day; o < end && o->choice.c->brief.day == c->brief.day; o++) {
+            if (o->choice.use.rank == unselected && o->choice.c->state == CANDIDATE_LIVE &&
+                !has_no_brief(o->choice.c) && share_an_item(c, o->choice.c)) {
+                rank(o, NEED_HISTORY, LOOKUP_HISTORY_MAX);
+            }
         }
     }
 }
@@ -530,6 +623,8 @@ select_reports(struct selection *s, const struct candidates *found, struct repor
     add_critical(s);
     add_unmapped(s);
     add_rechecks(s);
+    add_marked_earlier(s);
+    add_same_day(s);
     keep_within_limits(s, order);
     count_cut(s);
     return s->l->memory.trouble == STATUS_OK;
@@ -540,6 +635,7 @@ choose_reports(struct lookup *l, const struct candidates *found, struct choice *
                size_t *count)
 {
     struct selection s = {.l = l,
+                          .table = {charter_clinical_rows(l->place.charter)},
                           .tomorrow = (uint32_t)((l->question.at_s + 8 * 3600) / 86400 + 1),
                           .reports = calloc(found->count + 1, sizeof *s.reports),
                           .hospitals = calloc(found->count + 1, sizeof *s.hospitals)};

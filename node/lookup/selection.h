@@ -8,7 +8,8 @@
  *   1. all from the newest day back to the newest day with a final report;
  *   2. the newest corrections and withdrawals;
  *   3. those of the final day before that, in case a record is worse than its index entry;
- *   4. older ones, until LOOKUP_HISTORY_MAX of all hospitals together are selected.
+ *   4. older ones, until LOOKUP_HISTORY_MAX of all hospitals together are selected, and
+ *      all within the period of the item's limit of change.
  *
  * Every other report is counted in lookup.cut.  A look-up of all reports selects the newest of
  * each hospital, up to the limits. */

@@ -22,8 +22,11 @@ static bool
 has_line(const struct lookup_told *t, size_t at)
 {
     const Hr__Answer__Result *r = t->answer->results[at];
-    const struct caveat_found *worst = t->results[at].caveats.first;
-    if (r->row == NULL || lookup_preselected(t, at) ||
+    const struct caveat *worst = t->results[at].caveats.first;
+    if (r->not_after != 0) { /* A caveat of the look-up tells of an unread report. */
+        return false;
+    }
+    if (r->row == NULL || t->results[at].preselected ||
         (worst != NULL && caveat_class(worst->kind)->severity == CAVEAT_CRITICAL)) {
         return true;
     }
@@ -84,7 +87,7 @@ put_line(struct page *p, const struct lookup_told *t, size_t at)
     const Hr__Answer__Result *r = t->answer->results[at];
     const struct lookup_again *again = &t->results[at];
     const char *answers = r->row == NULL ? "" : answer_words(r->answers);
-    page_put(p, "  [%c] ", lookup_preselected(t, at) ? 'x' : ' ');
+    page_put(p, "  [%c] ", t->results[at].preselected ? 'x' : ' ');
     if (r->row != NULL && r->row->report->items[0]->name[0] != '\0') {
         page_put_foreign(p, r->row->report->items[0]->name);
     } else if (r->item[0] == '\0') {
@@ -113,9 +116,9 @@ put_line(struct page *p, const struct lookup_told *t, size_t at)
 }
 
 static bool
-has_caveat(const struct caveat_list *list, const struct caveat_found *like)
+has_caveat(const struct caveat_list *list, const struct caveat *like)
 {
-    const struct caveat_found *c = list->first;
+    const struct caveat *c = list->first;
     while (c != NULL && strcmp(c->text, like->text) != 0) {
         c = c->next;
     }
@@ -132,7 +135,7 @@ static void
 put_caveats(struct page *p, const struct lookup_told *t, const struct group *g, size_t at,
             bool shared)
 {
-    for (const struct caveat_found *c = t->results[at].caveats.first; c != NULL; c = c->next) {
+    for (const struct caveat *c = t->results[at].caveats.first; c != NULL; c = c->next) {
         bool all = g->count > 1;
         for (size_t i = 0; all && i < g->count; i++) {
             all = has_caveat(&t->results[g->at[i]].caveats, c);
@@ -173,7 +176,7 @@ count_preselected(const struct lookup_told *t)
     for (size_t i = 0; i < t->answer->n_items; i++) {
         bool any = false;
         for (size_t k = 0; !any && k < t->answer->n_results; k++) {
-            any = lookup_preselected(t, k) &&
+            any = t->results[k].preselected &&
                   strcmp(t->answer->results[k]->asked, t->answer->items[i]->item) == 0;
         }
         count += any;
@@ -194,7 +197,7 @@ lookup_show_table(const struct lookup_told *t, char **out)
     }
     for (size_t i = 0; i < a->n_results; i++) {
         due[i] = has_line(t, i);
-        without_line += !due[i];
+        without_line += !due[i] && a->results[i]->row != NULL;
     }
     for (size_t i = 0; i < a->n_results; i++) {
         g.count = 0;

@@ -450,7 +450,7 @@ put_caveats(struct page *p, const struct report_form *f, const Hr__Item *item,
     pb_box_init(&box);
     struct caveat_list list =
         caveats_of_value(&alone, value_critical(&f->clinical, f->report, item), &box.arena);
-    for (const struct caveat_found *c = list.first; c != NULL; c = c->next) {
+    for (const struct caveat *c = list.first; c != NULL; c = c->next) {
         page_markup(p, before);
         page_html(p, "<b>%s</b>", c->text);
         page_markup(p, after);

@@ -23,7 +23,7 @@
 #include "tests/lookup/typed.h"
 
 enum { ROUTINE_ITEMS = 249 }; /* The regulations list these first items of the catalog. */
-enum { CODE, KIND, UNIT, OTHERS, AGE = 11, SPECIMEN, LOW, HIGH, SOURCE, COLUMNS };
+enum { CODE, KIND, UNIT, OTHERS, AGE = 11, SPECIMEN, LOW, HIGH, SOURCE, COLUMNS = SOURCE + 4 };
 
 static char csv[256 * 1024], *rows[4000][COLUMNS];
 static size_t row_count;
@@ -37,7 +37,7 @@ read_table(void **state)
         for (size_t i = 0; i < COLUMNS; i++) {
             rows[row_count][i] = at;
             at += strcspn(at, ",\n");
-            assert_int_equal(*at, i == SOURCE ? '\n' : ',');
+            assert_int_equal(*at, i + 1 == COLUMNS ? '\n' : ',');
             *at++ = '\0';
         }
     }
@@ -74,21 +74,52 @@ every_laboratory_item_has_a_sound_row(void **state)
     }
 }
 
+static double
+change_by(const char *own_rows, const char *earlier, const char *earlier_unit,
+          const char *later)
+{
+    Hr__Item a = HR__ITEM__INIT, b = HR__ITEM__INIT;
+    struct clinical_item item;
+    a.value = T(earlier);
+    a.unit = T(earlier_unit);
+    b.value = T(later);
+    b.unit = T("umol/L");
+    assert_true(
+        clinical_find_change(&(struct clinical_table){text_view(own_rows)}, "LAB.CREA", &item));
+    return clinical_change(&item, &a, &b);
+}
+
+static void
+a_limit_of_change_converts_units_and_is_inherited(void **state)
+{
+    (void)state;
+#define IN_MG "LAB.CREA,number,mg/dL,umol/L=0.01131,,,,,3,,,,,,7,network"
+    assert_true(change_by("", "48", "umol/L", "74.5") > 0);
+    assert_true(change_by("", "48", "umol/L", "74.4") == 0);
+    assert_true(change_by("", "108", "umol/L", "48") == 0);
+    assert_true(change_by("", "0.54", "mg/dL", "108") > 0);
+    assert_true(change_by("", "1.2", "mg/dL", "108") == 0);
+    assert_true(change_by("", "溶血", "umol/L", "108") == 0);
+    assert_true(change_by(IN_MG "\n", "48", "umol/L", "108") > 0);
+    assert_true(change_by(IN_MG ",1,0.5,2\n", "48", "umol/L", "108") == 0);
+    assert_true(change_by(IN_MG ",1,0.5,2\n", "108", "umol/L", "48") < 0);
+}
+
 /* Show the result in a whole answer, and require that page and cards agree with its JSON. */
 static void
-check_interfaces(json_t *result)
+check_interfaces(struct lookup *l, json_t *result)
 {
     static struct typed typed;
     typed_open(&typed, policy);
-    typed_tell(&typed, policy);
-    answer = lookup_show_json(&typed.told);
-    json_object_set_new(json_array_get(json_object_get(answer, "items"), 0), "ordered",
-                        json_integer(0));
-    assert_int_equal(json_array_set(json_object_get(answer, "results"), 0, result), 0);
+    Hr__Answer__Lookup found;
+    assert_true(result_tell(l, &found, &typed.told));
+    typed.list[0] = found.results[0];
+    typed.a.at = found.at;
+    typed_tell(&typed, l->place.policy);
+    answer = &typed.told;
     /* This world logs no decisions, and a card makes a suggestion only for one that has an ID.
      */
-    json_object_set_new(json_array_get(json_object_get(result, "decisions"), 0), "decided",
-                        json_string("9fda4000/6"));
+    typed.list[0]->decisions[0]->entry = T("9fda4000/6");
     char *order_page = as_page(), *cards = as_cards();
     bool preselected = json_flag(result, "preselected");
     assert_non_null(strstr(order_page, json_text(result, "value")));
@@ -97,7 +128,7 @@ check_interfaces(json_t *result)
     assert_int_equal(strstr(cards, "\"isRecommended\":true") != NULL, preselected);
     free(order_page);
     free(cards);
-    json_decref(answer);
+
     typed_close(&typed);
 }
 
@@ -116,7 +147,7 @@ is_preselected(struct asked *s, double number, const char *unit, const char *ref
     l->results[0].assessed = rows_assess(l, &l->leaves[0], &s->r.items[0]);
     json_auto_t *result = result_json(l, &l->results[0]);
     assert_non_null(result);
-    check_interfaces(result);
+    check_interfaces(l, result);
     s->r.items[0].value = text_of("");
     return json_flag(result, "preselected");
 }
@@ -296,6 +327,7 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_limit_of_change_converts_units_and_is_inherited),
         TEST(every_laboratory_item_has_a_sound_row),
         TEST(no_critical_value_is_preselected_in_any_unit),
         cmocka_unit_test(no_unit_of_another_dimension_fits),

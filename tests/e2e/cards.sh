@@ -43,7 +43,8 @@ cards = post("/cds-services/huren-order-sign", {
     "hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": patient},
     "context": {"patientId": "p", "userId": "Practitioner/d", "draftOrders": {"entry": orders}}})["cards"]
 for card, count in zip(cards, PANELS.values(), strict=True):
-    assert card["indicator"] == "info" and card["suggestions"][0]["isRecommended"], card
+    one_draw = card is not cards[0]  # The liver panel takes its albumin from yesterday.
+    assert (card["indicator"] == "info") == card["suggestions"][0]["isRecommended"] == one_draw, card
     said = post("/cds-services/huren-order-sign/feedback", {"feedback": [{"card": card["uuid"], "outcome": "accepted"}]})
     assert said["recorded"] == count, said
 PY

@@ -14,6 +14,7 @@ look() { "$HUREN" --home "$A/$1" --json lookup --patient "RI:$number" --item LAB
 adopted() { look "$1" | has '"clinical_table":"network"'; }
 
 send R1 LAB.NA 140 mmol/L 137-147
+number=$(card 7) send R0 LAB.K 5.85 mmol/L 3.5-5.3
 settle
 look h2 | json "the built-in table" "o['clinical_table'] == 'built_in' and o['results'][0]['preselected']"
 
@@ -40,6 +41,7 @@ wait_until "h2 has the table" adopted h2
 expect 1 --home "$A/h2" rollback --to 0.4.0 --dry-run
 out_has "clinical table is ignored"
 
+number=$(card 7) look h2 | json "a lowered limit applies to an earlier value" "[c['value'] for c in o['critical_values']] == ['5.85']"
 send R2 LAB.K 5.9 mmol/kg 3.5-5.3
 settle
 look h2 | json "the network's table" "[c['value'] for c in o['critical_values']] == ['5.9'] and

@@ -100,4 +100,4 @@ ask copy 2
 says "the copy lists nothing" "$nothing_known"
 ask copy 2 --item LAB.K --item LAB.NA --critical
 says "every item may be there" "$nothing_known and 'CRITICAL VALUE' not in text and 'a report exists' not in text and $code == 2 and
-    [(r['asked'], r['status']) for r in o['results']] == [('LAB.K', 'issuer silent'), ('LAB.NA', 'issuer silent')]"
+    [(r['asked'], r['status']) for r in o['results']] == [(None, 'issuer silent')] and {(i['found'], i['state']) for i in o['items']} == {('none', 'not_asked')}"

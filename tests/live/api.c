@@ -11,6 +11,7 @@
 
 #include <cmocka.h>
 
+#include "node/order/answer.h"
 #include "tests/live/fixture.h"
 
 static size_t rows;
@@ -35,6 +36,7 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a,
         }
     }
     reply->why = strdup(trouble);
+    reply->typed = text ? NULL : order_answer_new();
     return exit_code;
 }
 

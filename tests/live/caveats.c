@@ -22,7 +22,7 @@ static char *
 as_text(void)
 {
     char *out;
-    assert_int_equal(lookup_show_text(&typed.told, answer, &out), STATUS_OK);
+    assert_int_equal(lookup_show_text(&typed.told, &out), STATUS_OK);
     return out;
 }
 
@@ -63,7 +63,7 @@ static const struct interface {
                   {"page", as_page, "value=accept checked"},
                   {"sheet", as_sheet, NULL},
                   {"cards", as_cards, "\"isRecommended\":true"},
-                  {"FHIR", as_fhir, NULL}};
+                  {"FHIR", as_fhir, "preselected\",\"valueBoolean\":true"}};
 
 /* ---- the table ---- */
 
@@ -94,9 +94,8 @@ static unsigned
 count_faults(enum shape shape, const char *text, bool against, const char *silent)
 {
     unsigned faults = 0;
-    answer = lookup_show_json(&typed.told);
-    json_object_set_new(json_array_get(json_object_get(answer, "items"), 0), "ordered",
-                        json_integer(0));
+    answer = &typed.told;
+    assert_true(printed_mark(answer));
     for (size_t i = 0; i < sizeof interfaces / sizeof *interfaces; i++) {
         const struct interface *f = &interfaces[i];
         (void)words_speak(true);
@@ -114,7 +113,7 @@ count_faults(enum shape shape, const char *text, bool against, const char *silen
         }
         free(shown);
     }
-    json_decref(answer);
+
     typed_close(&typed);
     return faults;
 }
@@ -171,7 +170,7 @@ test_the_printed_report_has_the_caveats_of_its_values(void **state)
                                                .printed_at = "",
                                                .catalog = policy_set_catalog(policy)});
     assert_int_equal(report_page_end(&p, &out), STATUS_OK);
-    const struct caveat_found *c = caveats_of_value(&o->item, true, &typed.box.arena).first;
+    const struct caveat *c = caveats_of_value(&o->item, true, &typed.box.arena).first;
     assert_non_null(c);
     for (; c != NULL; c = c->next) {
         assert_non_null(strstr(out, c->text));

@@ -11,10 +11,12 @@
 #include "node/live/desk/doctor.h"
 #include "proto/json/json_read.h"
 #include "tests/live/fixture.h"
+#include "tests/live/written_answer.h"
 
 static json_t *answer, *order;
 static char logged[1000];   /* each call as "DECISIONS WHAT REASON;" */
 static const char *refused; /* the decision whose outcome is refused */
+static bool store_is_down;
 static char view[200], orders[80];
 
 static int
@@ -26,7 +28,7 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a, const 
     (void)text;
     const char *code = json_string_value(json_array_get(json_object_get(q, "codes"), 0));
     if (strcmp(a->name, "lookup") == 0) {
-        reply->answers = json_pack("[o]", json_deep_copy(answer));
+        reply->typed = written_answer(answer, policy);
         return 0;
     }
     json_auto_t *all = json_pack("[s]", json_text(q, "decision"));
@@ -37,6 +39,9 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a, const 
             return 1;
         }
     }
+    if (json_flag(q, "check")) {
+        return store_is_down ? 2 : 0;
+    }
     FILE *log = fmemopen(logged, sizeof logged, "a");
     JSON_EACH (one, all) {
         fprintf(log, "%s ", json_string_value(one));
@@ -45,6 +50,10 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a, const 
             json_text(q, "note"), json_text(q, "informed"));
     JSON_EACH (one, json_object_get(q, "recognized")) {
         fprintf(log, " with %s", json_string_value(one));
+    }
+    if (json_number(q, "advised") != 0) {
+        fprintf(log, " advised %lld by %s", json_number(q, "advised"),
+                json_flag(q, "advised_by_network") ? "network" : "hospital");
     }
     fputc(';', log);
     fclose(log);
@@ -227,17 +236,19 @@ test_a_caveat_of_any_kind_is_shown_once(void **state)
 }
 
 static void
-test_folded_normal_values_keep_their_time_and_hospital(void **state)
+test_a_line_of_two_draws_says_so_and_is_not_preselected(void **state)
 {
     (void)state;
     item("LAB.K", "钾+钠");
     item("LAB.NA", "钾+钠");
     result("LAB.K", "{'interval':'inside','issuer_name':'First'}");
-    result("LAB.NA", "{'interval':'inside','issuer_name':'Second','examined_at':'2026-12-22T07:"
-                     "00:00+08:00'}");
+    result("LAB.NA",
+           "{'interval':'inside','leaf':1,'issuer_name':'Second','examined_at':'2026-12-22T07:"
+           "00:00+08:00'}");
     launch();
-    shows("", "All normal", 1);
-    shows("", "<p>today 08:00　First</p><p>yesterday 07:00　Second</p>", 1);
+    shows("", "<div class=from><p>today 08:00　First</p></div>", 1);
+    shows("", "yesterday 07:00　Second <span class=tag>another draw", 1);
+    shows("", " checked", 0);
 }
 
 static void
@@ -258,13 +269,13 @@ test_an_item_without_a_result_says_why(void **state)
 {
     (void)state;
     json_t *one = item("LAB.K", NULL);
-    json_object_set_new(one, "state", json_string("not_asked"));
-    json_object_set_new(one, "state_text", json_string("nobody was asked"));
+    json_set_text(one, "found", "none");
+    json_object_set_new(one, "unread", json_integer(1));
     launch();
-    shows("", "nobody was asked", 1);
-    shows("/print", "nobody was asked", 1);
+    shows("", "the search was not complete", 1);
+    shows("/print", "the search was not complete", 1);
     shows("", "order as usual", 0);
-    json_object_set_new(one, "state", json_string("nothing_found"));
+    json_object_del(one, "unread");
     launch();
     shows("", "order as usual", 1);
 }
@@ -471,8 +482,8 @@ test_an_old_value_is_not_accepted_with_recent_ones(void **state)
     launch();
     shows("", "Still to order: Potassium", 1);
     post("/take", "choice0=accept&code0=NEG.EMERGENCY&choice1=accept", 303);
-    assert_string_equal(
-        logged, "d/0 repeated NEG.OTHERpast the limit of 7 days with d/1;d/2 recognized ;");
+    assert_string_equal(logged, "d/0 repeated NEG.OTHERpast the suggested limit of 7 days with "
+                                "d/1 advised 2 by network;d/2 recognized ;");
     orders_have("\"parts\":[{\"item\":\"LAB.K\"");
 }
 
@@ -585,22 +596,70 @@ test_a_value_corrected_meanwhile_is_shown_and_not_settled(void **state)
     shows("", "choice0 value=accept checked", 0);
 }
 
-static bool
-opens_page(const char *item_state, const char *warning)
+static void
+test_a_value_corrected_after_the_click_keeps_its_line(void **state)
 {
-    json_auto_t *found = json_pack("{s:[{s:s}],s:[{s:s,s:s}]}", "items", "state", item_state,
-                                   "caveats", "kind", warning, "severity", "warning");
-    return doctor_has_news(found);
+    (void)state;
+    three_results();
+    launch();
+    post("/take", "choice0=accept&choice1=accept", 303);
+    store_is_down = true;
+    expect(call("/api/v1/orders", orders), 503, NULL, "drop");
+    store_is_down = false;
+    refused = "d/1";
+    for (int again = 0; again < 2; again++) {
+        orders_have("\"keep\",\"parts\":[],\"why\":\"corrected: 4.1 → 6.9\"");
+        orders_have("\"recognized\":[{\"item\":\"LAB.GLU\",\"decision\":\"d/2\"}]");
+    }
+    shows("", "4.1 → 6.9", 1);
 }
 
 static void
-test_peek_does_not_hide_an_incomplete_search(void **state)
+test_an_advised_repeat_has_its_cause_and_no_verdict(void **state)
 {
     (void)state;
-    assert_true(opens_page("not_asked", "no_key"));
-    assert_true(opens_page("results", "unseen"));
-    assert_true(opens_page("nothing_found", "posted"));
-    assert_false(opens_page("nothing_found", "stale"));
+    item("LAB.K", NULL);
+    item("LAB.CREA", NULL);
+    item("LAB.GLU", NULL);
+    result("LAB.K", "{'critical':true}");
+    result("LAB.CREA", "{'caveats':[{'kind':'changed','text':'rose'}]}");
+    result("LAB.GLU",
+           "{'own_limit_days':1,'hospital_limit':true,'caveats':[{'kind':'too_old'}]}");
+    launch();
+    shows("", "class=\"verdict", 0);
+    shows("/grounds", hr_verdict_title(HR_MUST, true), 3);
+#define OTHERS "&choice1=repeat&code1=NEG.EMERGENCY&choice2=repeat&code2=old"
+    post("/take", "choice0=repeat&code0=changed" OTHERS, 303);
+    assert_string_equal(logged, "");
+    post("/take", "choice0=repeat&code0=critical" OTHERS, 303);
+    assert_string_equal(
+        logged,
+        "d/0 repeated NEG.OTHERrecheck of a critical value advised 1 by network;"
+        "d/1 repeated NEG.EMERGENCY advised 3 by network;"
+        "d/2 repeated NEG.OTHERpast this hospital's limit of 1 days advised 2 by hospital;");
+    expect(
+        call("/api/v1/outcome", "{\"decision\":\"d/0\",\"what\":\"repeated\",\"advised\":1}"),
+        400, NULL, NULL);
+}
+
+static bool
+opens_page(const char *warning)
+{
+    json_auto_t *found = json_pack("{s:[{s:s}]}", "caveats", "kind", warning);
+    struct order_answer *typed = written_answer(found, policy);
+    bool news = order_answer_has_news(typed);
+    order_answer_release(typed);
+    return news;
+}
+
+static void
+test_only_a_gap_that_may_concern_the_patient_opens_the_page(void **state)
+{
+    (void)state;
+    assert_true(opens_page("no_key"));
+    assert_false(opens_page("unseen"));
+    assert_true(opens_page("posted"));
+    assert_false(opens_page("stale"));
 }
 
 int
@@ -609,7 +668,7 @@ main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
         TEST(test_a_caveat_of_any_kind_is_shown_once),
-        TEST(test_folded_normal_values_keep_their_time_and_hospital),
+        TEST(test_a_line_of_two_draws_says_so_and_is_not_preselected),
         TEST(test_a_folded_row_does_not_say_that_it_is_earlier),
         TEST(test_an_item_without_a_result_says_why),
         TEST(test_an_antibiogram_is_whole_and_decided_together),
@@ -626,10 +685,12 @@ main(void)
         TEST(test_a_test_that_was_critical_is_not_folded),
         TEST(test_a_part_of_an_examination_does_not_cover_it),
         TEST(test_a_result_repeated_on_its_own_page_stays_ordered),
+        TEST(test_a_value_corrected_after_the_click_keeps_its_line),
+        TEST(test_an_advised_repeat_has_its_cause_and_no_verdict),
         TEST(test_a_doubt_ends_a_kept_acceptance),
         TEST(test_a_page_records_only_its_own_decisions),
         TEST(test_a_value_corrected_meanwhile_is_shown_and_not_settled),
-        TEST(test_peek_does_not_hide_an_incomplete_search),
+        TEST(test_only_a_gap_that_may_concern_the_patient_opens_the_page),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

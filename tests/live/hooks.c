@@ -15,6 +15,7 @@
 #include "node/live/standards/fhir_found.h"
 #include "node/lookup/answer/caveat.h"
 #include "tests/live/fixture.h"
+#include "tests/live/written_answer.h"
 
 static const char *refusal;     /* of each outcome; NULL: it is recorded */
 static const char *answer_text; /* NULL: the node does not answer */
@@ -31,7 +32,8 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a,
     if (strcmp(a->name, "lookup") == 0 && answer_text != NULL) {
         json_t *o = json_loads(answer_text, 0, NULL);
         assert_non_null(o);
-        json_array_append_new(reply->answers, o);
+        reply->typed = written_answer(o, policy);
+        json_decref(o);
     }
     if (refusal != NULL) {
         reply->why = strdup(refusal);
@@ -175,7 +177,7 @@ test_each_caveat_reaches_cards_and_fhir_whatever_its_kind(void **state)
     for (unsigned n = 0; n < 3 * 3 * 2; n++) {
         enum caveat_scope scope = n % 3;
         const char *severity = caveat_severity_name(n / 3 % 3);
-        bool against = n / 9 == 1;
+        bool against = n / 9 == 1 && scope == CAVEAT_OF_RESULT; /* as in CAVEAT_KINDS */
         char indicator[40];
         json_t *o = json_loads(POTASSIUM, 0, NULL), *issues = json_array();
         json_t *owner =
@@ -189,7 +191,10 @@ test_each_caveat_reaches_cards_and_fhir_whatever_its_kind(void **state)
         char *text = json_dumps(o, 0);
         answer_text = text;
         struct live_answer a = call("order-sign", "钾", woman);
-        char *bundle = fhir_found(&(struct fhir_found){.answer = o,
+        struct order_answer *typed = written_answer(o, policy);
+        struct order_values values;
+        assert_int_equal(order_values_read(typed, NULL, &values), STATUS_OK);
+        char *bundle = fhir_found(&(struct fhir_found){.answer = &values,
                                                        .patient = "RI:1",
                                                        .url = "http://h",
                                                        .query = "",
@@ -210,6 +215,8 @@ test_each_caveat_reaches_cards_and_fhir_whatever_its_kind(void **state)
             expect(call("patient-view", "", woman), 200, "小心", NULL);
         }
         free(bundle);
+        order_values_free(&values);
+        order_answer_release(typed);
         free(text);
         json_decref(issues);
         json_decref(o);
@@ -222,6 +229,7 @@ test_each_caveat_reaches_cards_and_fhir_whatever_its_kind(void **state)
         "LAB.K", "4.1",                                                                        \
         DECIDED(                                                                               \
             "6")) "," RESULT("LAB.K", "6.8",                                                   \
+                             "\"leaf\":1,"                                                     \
                              "\"examined_at\":\"2026-12-20T08:00:00+08:00\",\"older\":" older  \
                              ",\"caveats\":[" caveats                                          \
                              "{\"severity\":\"warning\",\"only_earlier\":true,\"text\":"       \
@@ -235,7 +243,7 @@ test_an_earlier_result_warns_only_of_its_own_caveats(void **state)
     expect(call("order-sign", "钾", woman), 200, "\"indicator\":\"info\"", "6.8");
     answer_text = WITH_EARLIER("false", "");
     expect(call("order-sign", "钾", woman), 200, "\"indicator\":\"info\"", "有更新");
-    expect(call("order-sign", "钾", woman), 200, "6.8", NULL);
+    expect(call("order-sign", "钾", woman), 200, "2026-12-20 08:00", "6.8");
     answer_text = WITH_EARLIER("true", "{\"severity\":\"critical\",\"text\":\"危急\"},");
     expect(call("order-sign", "钾", woman), 200, "\"indicator\":\"critical\"",
            "\"isRecommended\":true");

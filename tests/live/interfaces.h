@@ -4,10 +4,11 @@
 #define TESTS_LIVE_INTERFACES_H
 
 #include "tests/live/fixture.h"
+#include "tests/lookup/printed.h"
 
 #define CARD "11010519491231002X"
 
-static json_t *answer;
+static const struct lookup_told *answer;
 
 static inline int
 answer_it(void *ctx, const struct live_token *token, const struct ask *a,
@@ -15,11 +16,12 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a,
 {
     (void)token;
     (void)ctx, (void)question;
-    reply->text = text ? json_dumps(answer, JSON_COMPACT) : NULL;
+    json_auto_t *json = text ? printed_json(answer) : NULL;
+    reply->text = text ? json_dumps(json, JSON_COMPACT) : NULL;
     reply->answers = text ? NULL : json_array();
     reply->why = strdup("");
     if (!text && strcmp(a->name, "lookup") == 0) {
-        json_array_append_new(reply->answers, json_deep_copy(answer));
+        reply->typed = printed_answer(answer);
     }
     return 0;
 }
@@ -44,17 +46,17 @@ call(const char *path, const char *body)
 static inline char *
 page(const char *part)
 {
-    static char cookie[100], proof[40];
-    char text[200];
-    if (cookie[0] == '\0') {
-        sign_in(LIVE_DOCTOR, cookie, proof);
-    }
+    char cookie[100], proof[40], text[200];
+    sign_in(LIVE_DOCTOR, cookie,
+            proof); /* An earlier session borrows an answer that is gone. */
     snprintf(text, sizeof text, "proof=%s&type=RI&number=" CARD "&items=LAB.K", proof);
     struct live_answer a = ask("/lookup", cookie, "", text);
     assert_int_equal(a.status, 303);
     snprintf(text, sizeof text, "%.*s%s", (int)strcspn(a.location, "#"), a.location, part);
     free(a.body);
     a = ask(text, cookie, "", NULL);
+    snprintf(text, sizeof text, "proof=%s", proof);
+    free(ask("/logout", cookie, "", text).body);
     assert_int_equal(a.status, 200);
     return a.body;
 }

@@ -79,8 +79,12 @@ work_end(void *ctx, struct cli *cli, int code)
 {
     (void)ctx;
     bool objects = *(enum site_form *)cli == SITE_OBJECTS;
-    return (struct site_reply){code, objects ? objects_of(served->out) : NULL,
-                               strdup(served->out), strlen(served->out), strdup(served->err)};
+    return (struct site_reply){code,
+                               objects ? objects_of(served->out) : NULL,
+                               strdup(served->out),
+                               strlen(served->out),
+                               strdup(served->err),
+                               NULL};
 }
 
 static int

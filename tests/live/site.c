@@ -13,6 +13,7 @@
 
 #include "proto/words.h"
 #include "tests/live/fixture.h"
+#include "tests/live/written_answer.h"
 
 static const char answer_json[] =
     "{\"at\":\"2026-12-23T20:34:19+08:00\",\"items\":[{\"given\":\"<b>K</b>\",\"item\":null,"
@@ -48,6 +49,7 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a,
     reply->answers = text ? NULL : json_array();
     if (!text && line[0] != '\0') {
         json_array_append_new(reply->answers, json_loads(line, 0, NULL));
+        reply->typed = written_answer(json_array_get(reply->answers, 0), policy);
     }
     reply->why = strdup(exit_code == 0 ? "" : message);
     if (outcome && peek.path[0] != '\0') { /* what another request sees meanwhile */
@@ -164,10 +166,8 @@ test_an_answer_cannot_become_markup(void **state)
              "proof=%s&type=RI&number=11010519491231002X&items=%%3Cb%%3E%%EF%%BC%%8CGLU",
              proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
-    assert_string_equal(
-        said,
-        "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"<b>"
-        "，GLU\"],\"compact\":true,\"by_report\":true,\"history\":true,\"critical\":true}|");
+    assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"<b>"
+                              "，GLU\"],\"compact\":true,\"critical\":true}|");
     assert_int_equal(a.status, 303);
     assert_null(strstr(a.location, "11010519491231002X"));
     a = ask(a.location, cookie, "", NULL);
@@ -185,7 +185,7 @@ test_an_answer_cannot_become_markup(void **state)
     snprintf(form, sizeof form, "proof=%s&type=RIRIRIRIRIRIRI&number=1&items=K", proof);
     expect(ask("/lookup", cookie, "", form), 422, NULL, NULL);
     assert_string_equal(said, "lookup|{\"patient\":\":1\",\"items\":[\"K\"],\"compact\":true,"
-                              "\"by_report\":true,\"history\":true,\"critical\":true}|");
+                              "\"critical\":true}|");
 }
 
 /* The server hands paths over decoded, so any sign may stand in one. */
@@ -340,24 +340,23 @@ test_a_row_of_a_list_opens_and_the_number_stays_here(void **state)
     sign_in(LIVE_DOCTOR, cookie, proof);
     snprintf(form, sizeof form, "proof=%s&type=RI&number=11010519491231002X&items=", proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
-    assert_string_equal(said,
-                        "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[],"
-                        "\"compact\":true,\"by_report\":true,\"history\":true,\"all\":true}|");
+    assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[],"
+                              "\"compact\":true,\"all\":true}|");
     expect(ask(a.location, cookie, "", NULL), 200, "2026-12-21", "11010519491231002X");
     expect(ask(a.location, cookie, "", NULL), 200, "could be read so far", "<b>h1");
     answer = answer_json;
     snprintf(form, sizeof form, "proof=%s&view=%.32s&items=LAB.K", proof,
              a.location + strlen("/lookup/"));
     struct live_answer order = ask("/again", cookie, "", form);
-    assert_string_equal(
-        said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"LAB.K\"],"
-              "\"compact\":true,\"by_report\":true,\"history\":true,\"critical\":true}|");
+    assert_string_equal(said,
+                        "lookup|{\"patient\":\"RI:11010519491231002X\",\"items\":[\"LAB.K\"],"
+                        "\"compact\":true,\"critical\":true}|");
     expect(ask(order.location, cookie, "", NULL), 200, "/all\"", "11010519491231002X");
     snprintf(form, sizeof form, "proof=%s&view=%.32s", proof,
              order.location + strlen("/lookup/"));
     expect(ask("/all", cookie, "", form), 303, NULL, NULL);
     assert_string_equal(said, "lookup|{\"patient\":\"RI:11010519491231002X\",\"compact\":true,"
-                              "\"by_report\":true,\"history\":true,\"all\":true}|");
+                              "\"all\":true}|");
 }
 
 static void

@@ -133,7 +133,9 @@ shown(struct lookup *l)
         const char *value = json_string_value(json_object_get(o, "value"));
         const char *status = json_string_value(json_object_get(o, "status"));
         bool on = json_is_true(json_object_get(o, "preselected"));
-        if (value == NULL && l->leaves[l->results[i].leaf].c.held) {
+        const struct lookup_leaf *leaf = &l->leaves[l->results[i].leaf];
+        if (value == NULL &&
+            (leaf->c.held || (leaf->c.closed && leaf->state == LOOKUP_SILENT))) {
             assert_true(json_is_null(json_object_get(o, "item")));
         } else {
             assert_string_equal(json_string_value(json_object_get(o, "item")), "LAB.K");

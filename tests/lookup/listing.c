@@ -20,7 +20,7 @@ publish_privately(void **state)
 }
 
 static void
-without_keys_every_item_may_be_there(void **state)
+without_keys_one_row_stands_for_all_reports(void **state)
 {
     struct asked *s = publish_privately(state);
     publish(s, 0, "R2", "4.2");
@@ -30,9 +30,8 @@ without_keys_every_item_may_be_there(void **state)
     (void)ask_with_listings(s, 0);
     assert_true(lookup_complete(s->a.l));
     world_decide(s->w.asker, &s->a);
-    assert_int_equal(s->a.l->result_count, 2);
-    assert_string_equal(s->a.l->results[0].asked, "LAB.K");
-    assert_string_equal(s->a.l->results[1].asked, "LAB.CL");
+    assert_int_equal(s->a.l->result_count, 1);
+    assert_string_equal(s->a.l->results[0].asked, "");
     assert_int_equal(s->a.l->leaves[0].state, LOOKUP_SILENT);
 }
 
@@ -108,7 +107,7 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(without_keys_every_item_may_be_there),
+        TEST(without_keys_one_row_stands_for_all_reports),
         TEST(a_wrong_key_hides_no_result),
         TEST(no_version_of_another_patients_report_has_a_key),
         TEST(a_right_guess_reproduces_only_the_pseudonym),

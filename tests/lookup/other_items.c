@@ -142,9 +142,9 @@ the_text_for_people_has_fees_and_readings_and_no_code(void **state)
         (void)words_speak(english != 0);
         struct lookup_told told;
         OK(lookup_told_open(&a, s->w.policy, &l->memory, &told));
-        json_t *answer = lookup_show_json(&told);
+        json_t *answer = printed_json(&told);
         assert_non_null(answer);
-        OK(lookup_show_text(&told, answer, &text));
+        OK(lookup_show_text(&told, &text));
         for (size_t i = 0; i < 5; i++) {
             if (strstr(text, wanted[english][i]) == NULL) {
                 fail_msg("'%s' is not in:\n%s", wanted[english][i], text);

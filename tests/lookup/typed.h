@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/lookup/answer/show.h"
 #include "node/rules/json.h"
+#include "tests/lookup/printed.h"
 
 enum { TYPED_AT = 1800000000, TYPED_RESULTS_MAX = 2 };
 
@@ -122,6 +122,7 @@ static inline void
 typed_tell(struct typed *t, const struct policy_set *rules)
 {
     assert_int_equal(lookup_told_open(&t->a, rules, &t->box.arena, &t->told), STATUS_OK);
+    assert_true(printed_mark(&t->told));
 }
 
 static inline void

@@ -34,7 +34,10 @@ static const struct term headings[CLINICAL_COLUMNS] = {{"code", "项目代码"},
                                                        {"specimen", "适用标本"},
                                                        {"critical_low", "危急值低限"},
                                                        {"critical_high", "危急值高限"},
-                                                       {"source", "依据"}};
+                                                       {"source", "依据"},
+                                                       {"change_rise", "升高警戒幅度"},
+                                                       {"change_fall", "降低警戒幅度"},
+                                                       {"change_days", "变化观察天数"}};
 
 static const struct term vocabulary[] = {{"number", "定量"},
                                          {"qualitative", "定性"},
@@ -145,25 +148,32 @@ clinical_sheet_write(struct view rows, const struct policy_set *set, struct page
     }
 }
 
+static bool
+differs(const struct clinical_row *before, const struct clinical_row *after, size_t column)
+{
+    return column != CLINICAL_SOURCE &&
+           !view_equal(before->cells[column], after->cells[column]);
+}
+
 static void
 compare_rows(const char *name, const char *code, const struct clinical_row *before,
              const struct clinical_row *after, struct page *out)
 {
     bool changed = false;
-    for (size_t column = CLINICAL_KIND; column < CLINICAL_SOURCE; column++) {
-        changed = changed || !view_equal(before->cells[column], after->cells[column]);
+    for (size_t column = CLINICAL_KIND; column < CLINICAL_COLUMNS; column++) {
+        changed = changed || differs(before, after, column);
     }
     if (!changed) {
         return;
     }
     page_put(out, "%s (%s)", name, code);
-    for (size_t column = CLINICAL_KIND; column < CLINICAL_SOURCE; column++) {
+    for (size_t column = CLINICAL_KIND; column < CLINICAL_COLUMNS; column++) {
         char was[CELL_CHARS], now[CELL_CHARS];
         shown_cell(before, column, was);
         shown_cell(after, column, now);
         bool gives_context = column == CLINICAL_UNIT || column == CLINICAL_UNTIL_AGE_DAYS ||
                              column == CLINICAL_SPECIMEN;
-        if (!view_equal(before->cells[column], after->cells[column])) {
+        if (differs(before, after, column)) {
             page_put(out, "; %s %s → %s", spoken(&headings[column]), was[0] != '\0' ? was : "-",
                      now[0] != '\0' ? now : "-");
         } else if (gives_context && now[0] != '\0') {
@@ -282,7 +292,8 @@ are_valid_units(struct view list)
 static bool
 holds_number(size_t column)
 {
-    return column == CLINICAL_USUAL_LOW || column == CLINICAL_USUAL_HIGH ||
+    return column == CLINICAL_USUAL_LOW || column == CLINICAL_CHANGE_RISE ||
+           column == CLINICAL_CHANGE_FALL || column == CLINICAL_USUAL_HIGH ||
            column == CLINICAL_PLAUSIBLE_LOW || column == CLINICAL_PLAUSIBLE_HIGH ||
            column == CLINICAL_CRITICAL_LOW || column == CLINICAL_CRITICAL_HIGH;
 }
@@ -296,8 +307,11 @@ cell_problem(const struct reader *r, size_t row, size_t column)
     enum clinical_kind kind;
     char ucum[UNIT_CHARS];
     uint32_t days;
+    bool limits_change = cell_of(r, row, CLINICAL_CHANGE_RISE)[0] != '\0' ||
+                         cell_of(r, row, CLINICAL_CHANGE_FALL)[0] != '\0';
     bool required =
-        column == CLINICAL_CODE || column == CLINICAL_KIND || column == CLINICAL_DAYS ||
+        (column == CLINICAL_CHANGE_DAYS && limits_change) || column == CLINICAL_CODE ||
+        column == CLINICAL_KIND || column == CLINICAL_DAYS ||
         (column == CLINICAL_UNIT && strcmp(cell_of(r, row, CLINICAL_KIND), "text") != 0);
     if (text.count == 0) {
         return required ? _("fill in this cell") : NULL;
@@ -318,13 +332,17 @@ cell_problem(const struct reader *r, size_t row, size_t column)
     if (column == CLINICAL_OTHER_UNITS && !are_valid_units(text)) {
         return _("write units and factors like mg/dL=0.2495;meq/L=0.5");
     }
-    bool holds_days = column == CLINICAL_DAYS || column == CLINICAL_UNTIL_AGE_DAYS;
+    bool holds_days = column == CLINICAL_CHANGE_DAYS || column == CLINICAL_DAYS ||
+                      column == CLINICAL_UNTIL_AGE_DAYS;
     if (holds_days && (!text_to_u32(text, &days) || days == 0 || days > DAYS_MAX)) {
         return _("write a whole number of days from 1 to 36500");
     }
     bool says_positive = column == CLINICAL_CRITICAL_HIGH && text_is(text, "positive");
     if (holds_number(column) && !says_positive && isnan(clinical_cell_number(text, NAN))) {
         return _("write only the number, in the item's unit");
+    }
+    if (column > CLINICAL_SOURCE && clinical_cell_number(text, 0) <= 0) {
+        return _("write a number above 0, also for a fall");
     }
     bool is_upper = column == CLINICAL_USUAL_HIGH || column == CLINICAL_PLAUSIBLE_HIGH ||
                     column == CLINICAL_CRITICAL_HIGH;
@@ -340,6 +358,18 @@ static void
 put_cell(const struct reader *r, size_t row, size_t column, struct page *out)
 {
     char text[CELL_CHARS];
+    if (column > CLINICAL_SOURCE && cell_of(r, row, CLINICAL_CHANGE_DAYS)[0] == '\0') {
+        /* The row inherits the built-in limit of change, which can be spelled out in its own
+         * unit. */
+        struct view rows =
+            clinical_rows_of(clinical_built_in_rows, cell_of(r, row, CLINICAL_CODE));
+        struct clinical_row built_in;
+        if (clinical_next_row(&rows, &built_in) &&
+            text_is(built_in.cells[CLINICAL_UNIT], cell_of(r, row, CLINICAL_UNIT))) {
+            page_put(out, "%s", shown_cell(&built_in, column, text));
+        }
+        return;
+    }
     double number = number_of(r, row, column, NAN);
     if (holds_number(column) && !isnan(number)) {
         page_put(out, "%.12g", number);
@@ -370,8 +400,8 @@ put_entry(const struct reader *r, const struct entry *first, const struct entry 
 {
     for (size_t column = 0; column < CLINICAL_COLUMNS; column++) {
         const char *cell = cell_of(r, e->row, column);
-        bool inherited =
-            is_special(e) && column > CLINICAL_CODE && column < CLINICAL_UNTIL_AGE_DAYS;
+        bool inherited = is_special(e) && column > CLINICAL_CODE &&
+                         (column < CLINICAL_UNTIL_AGE_DAYS || column > CLINICAL_SOURCE);
         if (inherited && cell[0] != '\0' && strcmp(cell, cell_of(r, first->row, column)) != 0) {
             return refuse(
                 r, e->row, column,
@@ -389,7 +419,7 @@ put_entry(const struct reader *r, const struct entry *first, const struct entry 
             }
             put_cell(r, e->row, column, out);
         }
-        page_put(out, "%c", column == CLINICAL_SOURCE ? '\n' : ',');
+        page_put(out, "%c", column + 1 == CLINICAL_COLUMNS ? '\n' : ',');
     }
     if (is_special(first)) {
         return refuse(r, e->row, CLINICAL_CODE,
@@ -470,7 +500,7 @@ put_if_own(const char *code, struct view rows, struct page *out)
         for (size_t column = 0; column < CLINICAL_COLUMNS; column++) {
             page_put(out, "%.*s%c", (int)row.cells[column].count,
                      (const char *)row.cells[column].bytes,
-                     column == CLINICAL_SOURCE ? '\n' : ',');
+                     column + 1 == CLINICAL_COLUMNS ? '\n' : ',');
         }
     }
 }
@@ -481,7 +511,7 @@ clinical_sheet_read(const struct sheet *sheet, struct view rows, const struct po
 {
     struct reader r = {.sheet = sheet, .set = set, .error = error};
     bool found = find_headings(&r);
-    for (size_t column = 0; column < CLINICAL_COLUMNS; column++) {
+    for (size_t column = 0; column <= CLINICAL_SOURCE; column++) {
         if (!found || r.places[column] == SIZE_MAX) {
             snprintf(error, CLINICAL_ERROR_CHARS,
                      _("the clinical table lacks the column %s; start from an exported table"),

@@ -112,6 +112,7 @@ ask(void *ctx, const struct live_token *token, const struct ask *a, const json_t
     struct asker who = {.cli = {.json = true, .command = a->name, .token = token}};
     size_t size;
     reply->answers = who.cli.answers = text ? NULL : json_array();
+    who.cli.typed = text ? NULL : &reply->typed;
     if (!begin(ctx, &who, &reply->text, &size, &reply->why)) {
         return CLI_TROUBLE;
     }

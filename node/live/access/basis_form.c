@@ -6,7 +6,7 @@
 
 enum { FIELD_CHARS = 2048 }; /* above the limits, so that the daemon names them */
 
-json_t *
+struct order_answer *
 basis_form_for(struct turn *t, const json_t *question, const char *why)
 {
     if (why == NULL || (strstr(why, "--basis") == NULL && strstr(why, "--person") == NULL)) {
@@ -17,17 +17,15 @@ basis_form_for(struct turn *t, const json_t *question, const char *why)
                              json_object_get(question, "network"));
     struct site_reply r = turn_call(t, "access-policy", args);
     json_t *policy = json_array_get(r.answers, 0);
-    json_t *form = json_flag(policy, "needs_basis") || json_flag(policy, "needs_user")
-                       ? json_pack("{s:O}", "policy", policy)
-                       : NULL;
+    json_auto_t *form = json_flag(policy, "needs_basis") || json_flag(policy, "needs_user")
+                            ? json_pack("{s:O}", "policy", policy)
+                            : NULL;
     site_reply_free(&r);
-    return form;
-}
-
-bool
-basis_form_is(const json_t *answer)
-{
-    return json_object_get(answer, "policy") != NULL;
+    struct order_answer *answer = form == NULL ? NULL : order_answer_new();
+    if (answer != NULL) {
+        answer->basis_form = json_incref(form);
+    }
+    return answer;
 }
 
 static void
@@ -63,7 +61,7 @@ put_choice(struct page *p, enum basis_kind kind)
 void
 basis_form_put(struct page *p, const struct live_session *s, const struct live_view *v)
 {
-    const json_t *policy = json_object_get(v->answer, "policy");
+    const json_t *policy = json_object_get(v->answer->basis_form, "policy");
     const json_t *bases =
         json_flag(policy, "needs_basis") ? json_object_get(policy, "bases") : NULL;
     page_html(
@@ -71,8 +69,9 @@ basis_form_put(struct page *p, const struct live_session *s, const struct live_v
         bases == NULL ? _("Who is looking?") : _("By what right do you look at these results?"),
         _("Nothing was looked up yet. The network's policy requires this statement; it is "
           "logged, and the patient can see it."));
-    if (json_has_text(v->answer, "why")) {
-        page_html(p, "<p class=alert role=alert>%s</p>", json_text(v->answer, "why"));
+    if (json_has_text(v->answer->basis_form, "why")) {
+        page_html(p, "<p class=alert role=alert>%s</p>",
+                  json_text(v->answer->basis_form, "why"));
     }
     /* Enter presses the first button.  It must not state a consent, so that one is disabled. */
     page_html(p, "<form method=post action=\"%s/basis\">", s->base);
@@ -102,7 +101,7 @@ json_t *
 basis_form_read(const struct turn *t, const struct live_view *v)
 {
     char text[FIELD_CHARS];
-    const json_t *policy = json_object_get(v->answer, "policy");
+    const json_t *policy = json_object_get(v->answer->basis_form, "policy");
     json_t *question = json_deep_copy(v->question);
     if (json_flag(policy, "needs_user")) {
         json_set_text(question, "person", turn_field(t, "person", text, sizeof text));
@@ -119,10 +118,10 @@ basis_form_read(const struct turn *t, const struct live_view *v)
 }
 
 void
-basis_line_put(struct page *p, const json_t *answer)
+basis_line_put(struct page *p, const Hr__Answer__Basis *basis)
 {
-    const json_t *basis = json_object_get(answer, "basis");
-    const enum basis_kind kind = basis_kind_named(json_text(basis, "kind"));
+    char at[CHARTER_TIME_CHARS];
+    const enum basis_kind kind = basis == NULL ? BASIS_NONE : basis_kind_named(basis->kind);
     if (kind == BASIS_NONE) {
         return;
     }
@@ -130,11 +129,12 @@ basis_line_put(struct page *p, const json_t *answer)
               kind == BASIS_EMERGENCY ? "open" : "", _("Legal basis: "),
               basis_kind_words(kind));
     if (kind == BASIS_CONSENT) {
-        page_html(p, "<span>%s ", basis_how_words(basis_how_named(json_text(basis, "how"))));
-        html_time(p, json_text(basis, "at"));
+        page_html(p, "<span>%s ", basis_how_words(basis_how_named(basis->how)));
+        charter_time_text(basis->at, at);
+        html_time(p, basis->at == 0 ? "" : at);
         page_html(p, "</span>");
     } else if (kind == BASIS_EMERGENCY) {
-        page_html(p, "<span>%s</span><span>%s</span>", json_text(basis, "reason"),
+        page_html(p, "<span>%s</span><span>%s</span>", basis->reason,
                   _("The medical affairs office reviews each emergency access."));
     }
     page_html(p, "%s</p>", _("This access is logged, and the patient can see it."));

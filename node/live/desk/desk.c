@@ -8,6 +8,14 @@
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
+enum status
+desk_model(const struct live_view *v, struct order_model *out)
+{
+    const struct order_state state = {v->lines, v->done, v->form, v->settled,
+                                      json_flag(v->question, "whole_lines")};
+    return order_model_make(v->answer, &state, out);
+}
+
 /* ---- the question ------------------------------------------------------------------------ */
 
 /* A field of the form, as it was typed before. */

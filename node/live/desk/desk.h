@@ -3,20 +3,24 @@
 #ifndef NODE_LIVE_DESK_H
 #define NODE_LIVE_DESK_H
 
-#include "node/live/desk/lines.h"
+#include "node/live/session.h"
+#include "node/order/lines.h"
 #include "node/rules/page.h"
 
 struct desk {
     struct page *p;
     const struct live_session *s;
     const struct live_view *v;
-    const struct lines *lines;
-    const struct desk_answer *a; /* that of `lines` */
+    const struct order_model *lines;
+    const struct order_values *a; /* that of `lines` */
     const struct policy_set *policy;
     const char *return_url; /* where the HIS wants the physician back; NULL or empty: nowhere */
     bool printed;           /* the sheet for the chart, where nothing can be unfolded */
     bool deciding;          /* The page is one form, so that its tabs keep the choices too. */
 };
+
+/* Make the model of a view's order, as order_model_make does. */
+MUST_USE enum status desk_model(const struct live_view *v, struct order_model *out);
 
 /* The form that asks; `asked` (may be NULL) fills it in. */
 void desk_ask(struct page *p, const struct live_session *s, const json_t *asked);
@@ -36,6 +40,6 @@ void desk_grounds(const struct desk *d);
 /* The answer to a look-up of all reports: the patient's page. */
 void desk_patient(const struct desk *d);
 /* One result with all that is known of it, and what can be done with it. */
-void desk_result(const struct desk *d, const struct desk_row *r);
+void desk_result(const struct desk *d, const struct order_row *r);
 
 #endif

@@ -32,12 +32,11 @@ category_named(const char *text)
 /* Laboratories send the interpretation as the value, or as a flag (OBX-8) beside the MIC.  A
  * row whose statements disagree has no category, and is shown as it was sent. */
 static size_t
-category_of(const struct desk_row *r)
+category_of(const struct order_row *r)
 {
-    const json_t *flags = json_object_get(r->json, "flags");
     size_t found = category_named(r->value);
-    for (size_t i = 0; i < json_array_size(flags); i++) {
-        size_t k = category_named(json_string_value(json_array_get(flags, i)));
+    for (size_t i = 0; i < r->measured->n_flags; i++) {
+        size_t k = category_named(r->measured->flags[i]);
         if (k != 0 && found != 0 && k != found) {
             return 0;
         }
@@ -47,7 +46,7 @@ category_of(const struct desk_row *r)
 }
 
 static void
-put_test(const struct desk *d, const struct desk_row *r, size_t category)
+put_test(const struct desk *d, const struct order_row *r, size_t category)
 {
     page_html(d->p, "<span>"); /* so that no line break parts a MIC from its antibiotic */
     page_html(d->p, "%s", phrase_row(d, r).text);
@@ -61,14 +60,14 @@ put_test(const struct desk *d, const struct desk_row *r, size_t category)
 }
 
 void
-desk_culture(const struct desk *d, const struct desk_row *r)
+desk_culture(const struct desk *d, const struct order_row *r)
 {
 
     page_html(d->p, "<b>%s</b> <small>%s</small>", r->germ, r->specimen);
     for (size_t k = 0; k < CATEGORIES; k++) {
         size_t count = 0;
-        DESK_EACH (one, d->a->results) {
-            if (!desk_same_germ(one, r) || strcmp(one->value, r->germ) == 0 ||
+        ROWS_EACH (one, d->a->results) {
+            if (!rows_same_germ(one, r) || strcmp(one->value, r->germ) == 0 ||
                 category_of(one) != k) {
                 continue;
             }

@@ -44,8 +44,9 @@ put_dates(const struct sheet *s)
 static bool
 is_remark(const struct caveat *c, bool latest)
 {
-    return desk_is_printed(c) && !desk_caveat_is(c, CAVEAT_KIND_critical) &&
-           c->severity > CAVEAT_INFO && (latest || !c->only_earlier);
+    return desk_is_printed(c) && (c->newer == NULL || c->newer->not_after == 0) &&
+           c->kind != CAVEAT_KIND_critical && c->severity > CAVEAT_INFO &&
+           (latest || !c->only_earlier);
 }
 
 /* A cell has the newest value of its column.  A telephone shows no columns, so the latest value
@@ -56,7 +57,6 @@ put_cell(const struct sheet *s, const struct flow_run *line, size_t column)
     const struct desk *d = s->d;
     const struct flow_row *v = line->at;
     bool earlier = column == s->f->column_count, remark = false;
-    struct caveat c;
     while (v < line->at + line->count && flow_column(s->f, v->r) != column) {
         v++;
     }
@@ -68,9 +68,9 @@ put_cell(const struct sheet *s, const struct flow_run *line, size_t column)
     page_html(d->p, "<a class=\"%s%s\" title=\"", latest ? "last" : "",
               v->r->void_value ? " void" : "");
     html_time(d->p, v->r->examined_at);
-    for (size_t i = 0; caveat_at(v->r->json, i, &c); i++) {
-        if (is_remark(&c, latest)) {
-            page_html(d->p, " %s", c.text);
+    CAVEATS_EACH (c, v->r->caveats) {
+        if (is_remark(c, latest)) {
+            page_html(d->p, " %s", c->text);
             remark = true;
         }
     }
@@ -90,8 +90,7 @@ static void
 put_line(const struct sheet *s, const struct flow_run *line, json_t *seen)
 {
     const struct desk *d = s->d;
-    const struct desk_row *r = line->at->r;
-    struct caveat c;
+    const struct order_row *r = line->at->r;
     page_html(d->p, "<tr class=\"%s\"><th scope=row>%s", r->alarm ? "crit" : "",
               phrase_row(d, r).text);
     if (r->item[0] == '\0' || text_begins(text_view(r->item), "LAB.BG.")) {
@@ -116,10 +115,10 @@ put_line(const struct sheet *s, const struct flow_run *line, json_t *seen)
     desk_trend(d, &s->axis, r);
     page_html(d->p, "<td>");
     desk_unordered_verdict(d, r);
-    for (size_t i = 0; caveat_at(r->json, i, &c); i++) {
-        if (is_remark(&c, true) && desk_first_time(seen, c.text)) {
+    CAVEATS_EACH (c, r->caveats) {
+        if (is_remark(c, true) && desk_first_time(seen, c->text)) {
             page_html(d->p, "<tr><td colspan=%zu>", s->span);
-            desk_caveat(d, &c, phrase_row(d, r).text);
+            desk_caveat(d, c, phrase_row(d, r).text);
         }
     }
 }

@@ -16,9 +16,12 @@ put_buttons(const struct desk *d, const struct caveat *c)
     if (c->see_all) {
         desk_button(d, "/all", 0, _("All reports"));
     }
+    if (c->acknowledge == NULL) {
+        return;
+    }
     if (json_object_get(d->v->acknowledged, c->acknowledge) != NULL) {
         page_html(d->p, " <small>✓ %s</small>", _("I have read it"));
-    } else if (c->acknowledge[0] != '\0') {
+    } else {
         page_html(d->p,
                   " <button class=small formnovalidate formaction=\"%s/read\" name=decision "
                   "value=\"%s\">%s</button>",
@@ -38,19 +41,17 @@ desk_caveat(const struct desk *d, const struct caveat *c, const char *of)
 bool
 desk_is_printed(const struct caveat *c)
 {
-    bool counts_history =
-        desk_caveat_is(c, CAVEAT_KIND_older) || desk_caveat_is(c, CAVEAT_KIND_item_older);
-    return !counts_history && !desk_caveat_is(c, CAVEAT_KIND_too_old) &&
-           !desk_caveat_is(c, CAVEAT_KIND_related_abnormal);
+    bool counts_history = c->kind == CAVEAT_KIND_older || c->kind == CAVEAT_KIND_item_older;
+    return !counts_history && c->kind != CAVEAT_KIND_too_old &&
+           c->kind != CAVEAT_KIND_related_abnormal;
 }
 
 void
-desk_caveats(const struct desk *d, const json_t *owner, json_t *seen)
+desk_caveats(const struct desk *d, const struct caveat_list *owner, json_t *seen)
 {
-    struct caveat c;
-    for (size_t i = 0; caveat_at(owner, i, &c); i++) {
-        if (desk_is_printed(&c) && desk_first_time(seen, c.text)) {
-            desk_caveat(d, &c, "");
+    CAVEATS_EACH (c, owner) {
+        if (desk_is_printed(c) && desk_first_time(seen, c->text)) {
+            desk_caveat(d, c, "");
         }
     }
 }
@@ -62,16 +63,16 @@ for_physician(const struct caveat *c)
     if (!text_has_any(text_view(c->text), "huren |--json|stale_after")) {
         return c->text;
     }
-    if (desk_caveat_is(c, CAVEAT_KIND_posted)) {
+    if (c->kind == CAVEAT_KIND_posted) {
         return _("The request goes with the next USB drive. Look up again when it is back.");
     }
-    if (desk_caveat_is(c, CAVEAT_KIND_no_pack) || desk_caveat_is(c, CAVEAT_KIND_no_annex) ||
-        desk_caveat_is(c, CAVEAT_KIND_stale)) {
+    if (c->kind == CAVEAT_KIND_no_pack || c->kind == CAVEAT_KIND_no_annex ||
+        c->kind == CAVEAT_KIND_stale) {
         return _("The rules here are incomplete or out of date, so judge the results yourself. "
                  "Please tell the IT department.");
     }
-    if (desk_caveat_is(c, CAVEAT_KIND_unseen) || desk_caveat_is(c, CAVEAT_KIND_uncovered) ||
-        desk_caveat_is(c, CAVEAT_KIND_contradictions)) {
+    if (c->kind == CAVEAT_KIND_unseen || c->kind == CAVEAT_KIND_uncovered ||
+        c->kind == CAVEAT_KIND_contradictions) {
         return _("Results of some hospitals may be missing. Ask where the patient has been.");
     }
     return c->text;
@@ -82,7 +83,6 @@ desk_notes(const struct desk *d)
 {
     json_auto_t *seen = json_object();
     size_t critical = 0; /* The first caveats of this kind are those of d->a->critical. */
-    struct caveat c;
     if (d->s->used_s - d->v->made_s > LIVE_FRESH_S) { /* A result may be corrected by now. */
         page_html(d->p, "<p class=\"tell critical\"><span>%s</span>",
                   _("This answer is more than ten minutes old. Look up again before you use a "
@@ -90,15 +90,15 @@ desk_notes(const struct desk *d)
         desk_button(d, "/again", 0, _("Look up again"));
         page_html(d->p, "</p>");
     }
-    for (size_t i = 0; caveat_at(d->a->json, i, &c); i++) {
-        bool has_banner = desk_caveat_is(&c, CAVEAT_KIND_unordered_critical) &&
+    CAVEATS_EACH (c, d->a->caveats) {
+        bool has_banner = c->kind == CAVEAT_KIND_unordered_critical &&
                           critical < d->a->critical.count &&
                           d->a->critical.at[critical++].opened;
-        if (!has_banner && desk_is_printed(&c) &&
-            (desk_first_time(seen, for_physician(&c)) || c.acknowledge[0] != '\0')) {
+        if (!has_banner && !c->footnote && desk_is_printed(c) &&
+            (desk_first_time(seen, for_physician(c)) || c->acknowledge != NULL)) {
             page_html(d->p, "<p class=\"tell %s\"><span>%s</span>",
-                      caveat_severity_name(c.severity), for_physician(&c));
-            put_buttons(d, &c);
+                      caveat_severity_name(c->severity), for_physician(c));
+            put_buttons(d, c);
             page_html(d->p, "</p>");
         }
     }
@@ -110,17 +110,30 @@ desk_notes(const struct desk *d)
     }
 }
 
+void
+desk_footnotes(const struct desk *d)
+{
+    CAVEATS_EACH (c, d->a->caveats) {
+        if (c->footnote) {
+            page_html(d->p, "<p class=\"s footnote\">%s", c->text);
+            put_buttons(d, c);
+            page_html(d->p, "</p>");
+        }
+    }
+}
+
 const char *
 desk_whose_limits(const struct desk *d)
 {
-    return d->a->network_limits ? _("Critical limits and time limits: the network's own table.")
-                                : _("Critical limits and time limits: the built-in table.");
+    return strcmp(d->a->lookup->clinical_table, "network") == 0
+               ? _("Critical limits and time limits: the network's own table.")
+               : _("Critical limits and time limits: the built-in table.");
 }
 
 /* ---- critical values ---- */
 
 struct phrase
-desk_alarm_key(const struct desk_row *r)
+desk_alarm_key(const struct order_row *r)
 {
     struct phrase key;
     snprintf(key.text, sizeof key.text, "%.300s/%lld %.100s", r->origin, r->leaf, r->item);
@@ -128,7 +141,7 @@ desk_alarm_key(const struct desk_row *r)
 }
 
 static void
-put_alarm_value(const struct desk *d, const struct desk_row *r)
+put_alarm_value(const struct desk *d, const struct order_row *r)
 {
     page_html(d->p, "<b class=bad>%s %s ", phrase_row(d, r).text,
               r->value[0] == '\0' ? r->impression : r->value);
@@ -143,7 +156,7 @@ put_alarm_value(const struct desk *d, const struct desk_row *r)
 }
 
 static void
-put_alarm_source(const struct desk *d, const struct desk_row *r)
+put_alarm_source(const struct desk *d, const struct order_row *r)
 {
     desk_when(d, r->examined_at);
     page_html(d->p, _(" at %s"), desk_hospital(r));
@@ -174,18 +187,18 @@ put_acknowledgement(const struct desk *d, const char *noted_at, const char *whic
 }
 
 static const char *
-noted_at(const struct desk *d, const struct desk_row *r)
+noted_at(const struct desk *d, const struct order_row *r)
 {
     return json_text(d->v->noted, desk_alarm_key(r).text);
 }
 
 static const char *
-whether_ordered(const struct desk *d, const struct desk_row *r)
+whether_ordered(const struct desk *d, const struct order_row *r)
 {
     if (d->v->unordered) {
         return "";
     }
-    if (r->outcome == DESK_ACCEPTED) {
+    if (r->outcome == ROW_ACCEPTED) {
         return _("You accepted this value, so the test is not repeated.");
     }
     return lines_order(d->lines, r->asked) ? _("This order has the test.")
@@ -195,12 +208,12 @@ whether_ordered(const struct desk *d, const struct desk_row *r)
 static void
 put_shared_banner(const struct desk *d)
 {
-    const struct desk_row *r;
+    const struct order_row *r;
     const char *noted = NULL;
     page_html(d->p, "<p class=\"tell alarm many\"><b class=\"tag red\">%s</b><span>",
               _("Critical value"));
-    for (size_t i = 0; (r = desk_alarm_at(d->a, i)) != NULL; i++) {
-        const struct desk_row *next = desk_alarm_at(d->a, i + 1);
+    for (size_t i = 0; (r = order_alarm_at(d->a, i)) != NULL; i++) {
+        const struct order_row *next = order_alarm_at(d->a, i + 1);
         put_alarm_value(d, r);
         if (!d->v->unordered && !lines_order(d->lines, r->asked)) {
             page_html(d->p, "<b class=tag>%s</b> ", _("not ordered"));
@@ -219,13 +232,13 @@ put_shared_banner(const struct desk *d)
 void
 desk_alarms(const struct desk *d)
 {
-    const struct desk_row *r;
+    const struct order_row *r;
     char which[24];
-    if (desk_alarm_at(d->a, BANNERS_MAX) != NULL) {
+    if (order_alarm_at(d->a, BANNERS_MAX) != NULL) {
         put_shared_banner(d);
         return;
     }
-    for (size_t i = 0; (r = desk_alarm_at(d->a, i)) != NULL; i++) {
+    for (size_t i = 0; (r = order_alarm_at(d->a, i)) != NULL; i++) {
         page_html(d->p, "<p class=\"tell alarm\"><b class=\"tag red\">%s</b><span>",
                   _("Critical value"));
         put_alarm_value(d, r);

@@ -2,7 +2,6 @@
 
 #include "node/attachments/attachment.h"
 #include "node/live/html.h"
-#include "node/live/standards/result.h"
 #include "proto/civil.h"
 
 enum { DAY_CHARS = 10 };
@@ -24,10 +23,10 @@ desk_first_time(json_t *seen, const char *text)
 }
 
 void
-desk_qualifiers(const struct desk *d, const struct desk_row *r)
+desk_qualifiers(const struct desk *d, const struct order_row *r)
 {
-    const char *test = json_text(json_object_get(r->json, "apart"), "test"), *label, *fact;
-    for (size_t at = 0; result_fact(r->json, &at, &label, &fact);) {
+    const char *test = r->details->apart == NULL ? "" : r->details->apart->test, *label, *fact;
+    for (size_t at = 0; row_fact(r, &at, &label, &fact);) {
         page_html(d->p, " <small>%s</small>", fact);
     }
     if (test[0] != '\0') {
@@ -38,7 +37,7 @@ desk_qualifiers(const struct desk *d, const struct desk_row *r)
 /* ---- the value ---- */
 
 static const char *
-words_of(const struct desk_row *r)
+words_of(const struct order_row *r)
 {
     if (r->impression[0] != '\0') {
         return r->impression;
@@ -46,29 +45,30 @@ words_of(const struct desk_row *r)
     if (r->findings[0] != '\0') {
         return r->findings;
     }
-    return json_flag(r->json, "paper") ? _("on paper") : _(r->status);
+    return r->result->paper ? _("on paper") : _(r->status);
 }
 
 void
-desk_number(const struct desk *d, const struct desk_row *r)
+desk_number(const struct desk *d, const struct order_row *r)
 {
     if (r->value[0] == '\0') {
         page_html(d->p, "<span class=text>%s</span>", words_of(r));
         return;
     }
-    const char *colour = r->side == DESK_BELOW && !r->critical ? " lo" : " hi";
-    page_html(d->p, "<span class=\"value%s\">%s%s</span>", r->abnormal ? colour : "", r->value,
-              phrase_arrow(r));
-    JSON_EACH (flag, json_object_get(r->json, "flags")) {
-        if (!text_is_any(text_view(json_string_value(flag)), "N|H|L|HH|LL|A|AA|↑|↓|↑↑|↓↓")) {
-            page_html(d->p, " <b>%s</b>", json_string_value(flag));
+    const char *plain = r->details->changed_from != NULL ? " ask" : "";
+    const char *colour = r->side == SIDE_BELOW && !r->critical ? " lo" : " hi";
+    page_html(d->p, "<span class=\"value%s\">%s%s</span>", r->abnormal ? colour : plain,
+              r->value, phrase_arrow(r));
+    for (size_t i = 0; i < r->measured->n_flags; i++) {
+        if (!text_is_any(text_view(r->measured->flags[i]), "N|H|L|HH|LL|A|AA|↑|↓|↑↑|↓↓")) {
+            page_html(d->p, " <b>%s</b>", r->measured->flags[i]);
         }
     }
 }
 
 /* "8.9 10*9/L" is easily misread, so a power of ten is written as on a printed report. */
 void
-desk_unit(const struct desk *d, const struct desk_row *r)
+desk_unit(const struct desk *d, const struct order_row *r)
 {
     if (text_is_any(text_view(r->unit), "10*9/L|10^9/L")) {
         page_html(d->p, "×10⁹/L");
@@ -80,7 +80,7 @@ desk_unit(const struct desk *d, const struct desk_row *r)
 }
 
 void
-desk_value(const struct desk *d, const struct desk_row *r)
+desk_value(const struct desk *d, const struct order_row *r)
 {
     desk_number(d, r);
     page_html(d->p, " <small>");
@@ -89,32 +89,32 @@ desk_value(const struct desk *d, const struct desk_row *r)
 }
 
 const char *
-desk_verdict(const struct desk_row *r)
+desk_verdict(const struct order_row *r)
 {
     switch (r->standing) {
-    case DESK_OWN:
+    case ROW_OWN:
         return _("of this hospital");
-    case DESK_OLDER:
+    case ROW_OLDER:
         return _("earlier result");
-    case DESK_UNREAD:
+    case ROW_UNREAD:
         return r->opened ? _("outside the rules") : _("not opened");
-    case DESK_BARRED:
-    case DESK_OPEN:
+    case ROW_BARRED:
+    case ROW_OPEN:
         break;
     }
-    if (r->verdict > HR_MAY && caveat_worst(r->json) == CAVEAT_CRITICAL) {
+    if (r->verdict > HR_MAY && row_is_warned(r)) {
         return _("for you to judge");
     }
     return r->unlisted ? _("outside the rules") : hr_verdict_title(r->verdict, words_english());
 }
 
 void
-desk_unordered_verdict(const struct desk *d, const struct desk_row *r)
+desk_unordered_verdict(const struct desk *d, const struct order_row *r)
 {
-    bool due = r->standing == DESK_OPEN && r->verdict > HR_MAY;
+    bool due = r->standing == ROW_OPEN && r->verdict > HR_MAY;
     if (due && r->too_old) {
         page_html(d->p, "<span class=s>%s</span>", _("too old"));
-    } else if (due && r->warned) {
+    } else if (due && row_is_warned(r)) {
         page_html(d->p, "<span class=ask>%s</span>", _("for you to judge"));
     } else {
         page_html(d->p, "<span class=%s>%s</span>", due ? "ok" : "s", desk_verdict(r));
@@ -162,9 +162,9 @@ desk_when(const struct desk *d, const char *time)
 }
 
 const char *
-desk_hospital(const struct desk_row *r)
+desk_hospital(const struct order_row *r)
 {
-    return r->standing == DESK_OWN ? _("this hospital") : r->issuer_name;
+    return r->standing == ROW_OWN ? _("this hospital") : r->issuer_name;
 }
 
 /* ---- forms ---- */
@@ -187,10 +187,9 @@ desk_button(const struct desk *d, const char *action, size_t value, const char *
 }
 
 static void
-put_attachments(const struct desk *d, const struct desk_row *r)
+put_attachments(const struct desk *d, const struct order_row *r)
 {
-    const json_t *files = json_object_get(r->json, "attachments");
-    const char *by_stick = json_text(r->json, "attachments_by_stick");
+    const char *by_stick = r->details->attachments_by_stick;
     if (by_stick[0] != '\0') {
         if (strcmp(by_stick, "ask") != 0) {
             page_html(d->p, _("The attachments were requested on %s. "), by_stick);
@@ -198,9 +197,9 @@ put_attachments(const struct desk *d, const struct desk_row *r)
         desk_button(d, "/attachment", r->index, _("Request the attachments by USB drive"));
         return;
     }
-    for (size_t i = 0; i < json_array_size(files); i++) {
+    for (size_t i = 0; i < r->details->n_attachments; i++) {
         const struct attachment_type *type =
-            attachment_type_named(json_text(json_array_get(files, i), "media_type"));
+            attachment_type_named(r->details->attachments[i]->media_type);
         page_html(d->p, " <a target=_blank rel=noopener href=\"%s/attachment/%s/%zu/%zu\">",
                   d->s->base, d->v->id, r->index, i);
         page_html(d->p, _("Open attachment %zu (%s)"), i + 1, type == NULL ? "" : type->label);
@@ -208,13 +207,31 @@ put_attachments(const struct desk *d, const struct desk_row *r)
     }
 }
 
-void
-desk_images(const struct desk *d, const struct desk_row *r)
+static void
+put_viewer(struct page *p, const Hr__Answer__Row *row)
 {
-    const char *by_stick = json_text(r->json, "images_by_stick");
+    const char *url = row->viewer;
+    if (strncmp(url, "https://", 8) == 0 || strncmp(url, "http://", 7) == 0) {
+        page_html(
+            p, "<span><a target=_blank rel=\"noopener noreferrer\" href=\"%s\">%s</a></span> ",
+            url, _("Open the images"));
+    }
+    if (row->viewer_code[0] != '\0') {
+        page_html(p, "<span>%s%s</span> ", _("to be typed in there: "), row->viewer_code);
+    }
+    if (row->viewer_ended[0] != '\0') {
+        page_html(p, "<span>%s%s</span> ", _("the link to the images ended with "),
+                  row->viewer_ended);
+    }
+}
+
+void
+desk_images(const struct desk *d, const struct order_row *r)
+{
+    const char *by_stick = r->details->images_by_stick;
     put_attachments(d, r);
-    html_viewer(d->p, r->json);
-    if (json_flag(r->json, "images_here")) {
+    put_viewer(d->p, r->details);
+    if (r->details->images_here) {
         desk_button(d, "/images", r->index, _("See the images"));
     } else if (strcmp(by_stick, "ask") == 0) {
         desk_button(d, "/images", r->index, _("Request the images by USB drive"));
@@ -225,7 +242,7 @@ desk_images(const struct desk *d, const struct desk_row *r)
 }
 
 void
-desk_link(const struct desk *d, const struct desk_row *r)
+desk_link(const struct desk *d, const struct order_row *r)
 {
     page_html(d->p, "%s/lookup/%s/%zu", d->s->base, d->v->id, r->index);
 }

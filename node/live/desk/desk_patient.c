@@ -10,7 +10,7 @@
 enum { TEXTS_OPEN = 6, UNREAD_OPEN = 2 }; /* further reports fold on the screen */
 
 static void
-put_source(const struct desk *d, const struct desk_row *r)
+put_source(const struct desk *d, const struct order_row *r)
 {
     int days = desk_when(d, r->examined_at);
     if (days > 1) {
@@ -24,13 +24,11 @@ static void
 put_urgent(const struct desk *d)
 {
     json_auto_t *seen = json_object();
-    struct caveat c;
-    DESK_EACH (r, d->a->results) {
-        for (size_t i = 0; r->opened && caveat_at(r->json, i, &c); i++) {
-            if (c.severity == CAVEAT_CRITICAL && !c.only_earlier &&
-                !desk_caveat_is(&c, CAVEAT_KIND_critical) && desk_first_time(seen, c.text)) {
+    ROWS_EACH (r, d->a->results) {
+        CAVEATS_EACH (c, r->caveats) {
+            if (r->opened && row_caveat_outlasts(c) && desk_first_time(seen, c->text)) {
                 page_html(d->p, "<div class=\"tell critical\">");
-                desk_caveat(d, &c, phrase_row(d, r).text);
+                desk_caveat(d, c, phrase_row(d, r).text);
                 page_html(d->p, "</div>");
             }
         }
@@ -41,8 +39,8 @@ static void
 put_sum(const struct desk *d, const struct flow *f)
 {
     size_t critical = 0;
-    bool sure = d->a->results.count == 0 && caveat_count(d->a->json) == 0;
-    while (desk_alarm_at(d->a, critical) != NULL) {
+    bool sure = d->a->results.count == 0 && d->a->caveats->first == NULL;
+    while (order_alarm_at(d->a, critical) != NULL) {
         critical++;
     }
     page_html(d->p, "<div class=sum><h1>");
@@ -78,21 +76,28 @@ put_sum(const struct desk *d, const struct flow *f)
 /* ---- reports that were not read ---- */
 
 static void
-put_unread(const struct desk *d, const struct desk_row *r)
+put_unread(const struct desk *d, const struct order_row *r)
 {
-    const json_t *items = json_object_get(r->json, "items");
     page_html(d->p, "<div class=tell><div>");
     if (r->examined_at[0] != '\0') {
         put_source(d, r);
     }
-    for (size_t i = 0; i < json_array_size(items); i++) {
+    for (size_t i = 0; i < r->result->n_items; i++) {
         page_html(d->p, "%s", i == 0 ? _(": ") : _(", "));
-        desk_item(d, json_string_value(json_array_get(items, i)));
+        desk_item(d, r->result->items[i]);
     }
-    page_html(d->p, "%s",
-              json_array_size(items) > 0 && json_flag(r->json, "more") ? _(" and more") : "");
-    desk_caveats(d, r->json, NULL);
+    page_html(d->p, "%s", r->result->n_items > 0 && r->result->more ? _(" and more") : "");
+    desk_caveats(d, r->caveats, NULL);
     page_html(d->p, "</div></div>");
+}
+
+/* Of a silent hospital's report without a summary, the look-up's caveat says all that is known.
+ */
+static bool
+is_unread(const struct order_row *r, bool critical)
+{
+    bool said = r->silent && r->examined_at[0] == '\0';
+    return !r->opened && !said && (caveat_worst(r->caveats) == CAVEAT_CRITICAL) == critical;
 }
 
 /* Those with a critical caveat, or the others. */
@@ -101,8 +106,8 @@ put_unread_reports(const struct desk *d, bool critical)
 {
 
     size_t count = 0, total = 0;
-    DESK_EACH (r, d->a->results) {
-        total += !r->opened && (caveat_worst(r->json) == CAVEAT_CRITICAL) == critical;
+    ROWS_EACH (r, d->a->results) {
+        total += is_unread(r, critical);
     }
     bool folds = !critical && total > UNREAD_OPEN;
     if (folds) {
@@ -111,8 +116,8 @@ put_unread_reports(const struct desk *d, bool critical)
         page_html(d->p, "</summary>");
     }
     for (size_t i = 0; count < total; i++) {
-        const struct desk_row *r = &d->a->results.at[i];
-        if (!r->opened && (caveat_worst(r->json) == CAVEAT_CRITICAL) == critical) {
+        const struct order_row *r = &d->a->results.at[i];
+        if (is_unread(r, critical)) {
             put_unread(d, r);
             count++;
         }
@@ -126,7 +131,7 @@ static bool
 is_first_of_germ(const struct flow_run *t, const struct flow_row *v)
 {
     const struct flow_row *first = t->at;
-    while (first < v && !desk_same_germ(first->r, v->r)) {
+    while (first < v && !rows_same_germ(first->r, v->r)) {
         first++;
     }
     return first == v;
@@ -162,7 +167,7 @@ put_text_row(const struct desk *d, const struct flow_run *t, const struct flow_r
 static void
 put_text(const struct desk *d, const struct flow_run *t)
 {
-    const struct desk_row *r = t->at->r;
+    const struct order_row *r = t->at->r;
     const char *impression = r->impression, *findings = r->findings;
     json_t *seen = json_object();
     page_html(d->p, "<div class=exam><span class=end>");
@@ -182,7 +187,7 @@ put_text(const struct desk *d, const struct flow_run *t)
                   _("Findings"), findings);
     }
     for (const struct flow_row *v = t->at; v < t->at + t->count; v++) {
-        desk_caveats(d, v->r->json, seen);
+        desk_caveats(d, v->r->caveats, seen);
     }
     json_decref(seen);
 
@@ -225,7 +230,7 @@ desk_patient(const struct desk *d)
     put_unread_reports(d, true);
     desk_notes(d);
     put_unread_reports(d, false);
-    basis_line_put(d->p, d->a->json);
+    basis_line_put(d->p, d->a->lookup->basis);
     page_html(d->p, "<div class=row>");
     if (f.line_count > 0) {
         desk_flow(d, &f);
@@ -233,7 +238,9 @@ desk_patient(const struct desk *d)
     if (f.text_count > 0) {
         put_texts(d, &f);
     }
-    page_html(d->p, "</div><p class=s>%s</p></div></form>",
+    page_html(d->p, "</div>");
+    desk_footnotes(d);
+    page_html(d->p, "<p class=s>%s</p></div></form>",
               _("This look-up is logged. Whether a result is recognized is decided when you "
                 "order."));
     flow_free(&f);

@@ -4,7 +4,7 @@
 
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
-#include "node/live/reason.h"
+#include "node/order/reason.h"
 
 static const struct choice {
     const char *value, *words;
@@ -63,7 +63,7 @@ desk_informed_field(const struct desk *d, const char *chosen)
 
 /* List either the likeliest reason, or the others.  None is selected for the physician. */
 static void
-put_reasons(const struct desk *d, const struct desk_row *r, const struct line *l,
+put_reasons(const struct desk *d, const struct order_row *r, const struct line *l,
             bool likeliest)
 {
     static const char bad_images[] = "NEG.IMAGE_INADEQUATE";
@@ -73,7 +73,7 @@ put_reasons(const struct desk *d, const struct desk_row *r, const struct line *l
     for (size_t i = 0; l != NULL && i < l->entry_count; i++) {
         abnormal |= l->entries[i].role == ROLE_OFFERED && l->entries[i].row->abnormal;
     }
-    for (size_t i = 0; reason_at(d->policy, r->rules, i, &reason); i++) {
+    for (size_t i = 0; reason_at(r->pack, i, &reason); i++) {
         struct view code = view_of(reason.code);
         bool likely =
             text_is(code, bad_images) || (abnormal && text_is(code, "NEG.SERIAL_COMPARISON"));
@@ -88,15 +88,22 @@ put_reasons(const struct desk *d, const struct desk_row *r, const struct line *l
 }
 
 void
-desk_reason_fields(const struct desk *d, const struct desk_row *r, const struct line *l)
+desk_reason_fields(const struct desk *d, const struct order_row *r, const struct line *l)
 {
     page_html(d->p, "<select");
     put_name(d->p, "code", l, _("Why it is repeated"));
-    if (l == NULL ? r->too_old : l->offer == LINE_TOO_OLD) {
-        page_html(d->p, "><option value=%s>%s", LINE_REASON_TOO_OLD,
-                  phrase_too_old(l == NULL ? r : l->expired).text);
-    } else {
-        page_html(d->p, "><option value=\"\">%s", _("Choose a reason for the repeat"));
+    const enum cause cause = l == NULL ? offer_decide(r->causes)->cause : l->cause;
+    const char *advice = advice_code(cause);
+    page_html(d->p, ">");
+    if (cause !=
+        CAUSE_TOO_OLD) { /* An age is a fact, but a clinical reason is the physician's. */
+        page_html(d->p, "<option value=\"\">%s", _("Choose a reason for the repeat"));
+    }
+    if (advice[0] != '\0') {
+        bool chosen =
+            l != NULL && cause != CAUSE_TOO_OLD && strcmp(l->reason.code, advice) == 0;
+        page_html(d->p, "<option value=%s%s>%s", advice, chosen ? " selected" : "",
+                  phrase_advice(cause, l != NULL && l->expired != NULL ? l->expired : r).text);
     }
     put_reasons(d, r, l, true);
     put_reasons(d, r, l, false);

@@ -12,12 +12,12 @@ enum { WIDTH = 110, HEIGHT = 22, EDGE = 3 };
 struct point {
     int64_t at_ms; /* 0: not known */
     size_t row;
-    const struct desk_row *result;
+    const struct order_row *result;
 };
 
 /* A blood gas of unstated origin may be arterial or venous, so its specimen counts too. */
 int
-desk_compare_tests(const struct desk_row *a, const struct desk_row *b)
+desk_compare_tests(const struct order_row *a, const struct order_row *b)
 {
     bool unmapped = a->item[0] == '\0';
     int order = strcmp(a->item, b->item);
@@ -42,7 +42,7 @@ by_time(const void *a, const void *b)
 
 /* All results of the same test, oldest first.  The caller frees *out. */
 static size_t
-collect(const struct desk *d, const struct desk_row *r, struct point **out)
+collect(const struct desk *d, const struct order_row *r, struct point **out)
 {
     bool named = r->item[0] != '\0' || r->name[0] != '\0';
     size_t count = 0;
@@ -52,7 +52,7 @@ collect(const struct desk *d, const struct desk_row *r, struct point **out)
         return 0;
     }
     for (size_t i = 0; named && i < d->a->results.count; i++) {
-        const struct desk_row *one = &d->a->results.at[i];
+        const struct order_row *one = &d->a->results.at[i];
         if (desk_compare_tests(one, r) == 0) {
             (*out)[count++] = (struct point){one->at_ms, i, one};
         }
@@ -64,21 +64,21 @@ collect(const struct desk *d, const struct desk_row *r, struct point **out)
 /* ---- the sparkline ----------------------------------------------------------------------- */
 
 bool
-desk_same_scale(const struct desk_row *a, const struct desk_row *b)
+desk_same_scale(const struct order_row *a, const struct order_row *b)
 {
     return (strcmp(a->unit, b->unit) == 0 || unit_same(a->unit, b->unit)) &&
            strcmp(a->moment, b->moment) == 0;
 }
 
 static double
-value_of(const struct desk_row *r)
+value_of(const struct order_row *r)
 {
     return strtod(r->value, NULL);
 }
 
 /* Return whether the result is a finite number that has not been cancelled or voided. */
 static bool
-is_number(const struct desk_row *r)
+is_number(const struct order_row *r)
 {
     return text_is_decimal(text_view(r->value)) && isfinite(value_of(r)) &&
            text_is_any(text_view(r->status), "final|corrected|preliminary") && !r->void_value;
@@ -86,11 +86,11 @@ is_number(const struct desk_row *r)
 
 /* Keep the points that can share the scale of `r`. */
 static size_t
-keep_comparable(struct point *points, size_t count, const struct desk_row *r)
+keep_comparable(struct point *points, size_t count, const struct order_row *r)
 {
     size_t kept = 0;
     for (size_t i = 0; is_number(r) && i < count; i++) {
-        const struct desk_row *one = points[i].result;
+        const struct order_row *one = points[i].result;
         if (points[i].at_ms != 0 && is_number(one) && desk_same_scale(one, r)) {
             points[kept++] = points[i];
         }
@@ -100,7 +100,7 @@ keep_comparable(struct point *points, size_t count, const struct desk_row *r)
 
 /* Different reference intervals suggest different methods, so no line joins their values. */
 static bool
-has_same_interval(const struct desk_row *a, const struct desk_row *b)
+has_same_interval(const struct order_row *a, const struct order_row *b)
 {
     struct value_interval x, y;
     if (value_interval(a->reference, a->unit, &x) &&
@@ -111,10 +111,10 @@ has_same_interval(const struct desk_row *a, const struct desk_row *b)
 }
 
 struct desk_axis
-desk_axis(const struct desk_answer *a)
+desk_axis(const struct order_values *a)
 {
     struct desk_axis axis = {0};
-    DESK_EACH (r, a->results) {
+    ROWS_EACH (r, a->results) {
         int64_t at_ms = is_number(r) ? r->at_ms : 0;
         if (at_ms != 0 && (axis.first == NULL || at_ms < axis.from_ms)) {
             axis.from_ms = at_ms;
@@ -156,7 +156,7 @@ widen(struct value_interval *scale, double value)
 /* The scale holds all values and the reference interval.  Where the interval is open or not
  * known it holds zero, so that a small change looks small. */
 static void
-draw(const struct desk *d, const struct desk_axis *axis, const struct desk_row *r,
+draw(const struct desk *d, const struct desk_axis *axis, const struct order_row *r,
      const struct point *points, size_t count)
 {
     assert(count > 1);
@@ -183,14 +183,14 @@ draw(const struct desk *d, const struct desk_axis *axis, const struct desk_row *
     }
     page_html(d->p, "\"/><circle");
     if (r->abnormal) {
-        page_html(d->p, " class=%s", r->side == DESK_BELOW ? "lo" : "hi");
+        page_html(d->p, " class=%s", r->side == SIDE_BELOW ? "lo" : "hi");
     }
     page_html(d->p, " cx=%.1f cy=%.1f r=2.3 /></svg>",
               x_of(&(struct point){.at_ms = r->at_ms}, axis), y_of(value_of(r), scale));
 }
 
 void
-desk_trend(const struct desk *d, const struct desk_axis *axis, const struct desk_row *r)
+desk_trend(const struct desk *d, const struct desk_axis *axis, const struct order_row *r)
 {
     struct point *points;
     size_t count = collect(d, r, &points);
@@ -204,7 +204,7 @@ desk_trend(const struct desk *d, const struct desk_axis *axis, const struct desk
 /* ---- the table --------------------------------------------------------------------------- */
 
 void
-desk_history(const struct desk *d, const struct desk_row *r)
+desk_history(const struct desk *d, const struct order_row *r)
 {
     struct point *points;
     size_t count = collect(d, r, &points);
@@ -215,7 +215,7 @@ desk_history(const struct desk *d, const struct desk_row *r)
         page_html(d->p, "<table><thead><tr><th>%s<th>%s<th>%s<th>%s</thead>", _("Sampled"),
                   _("Result"), _("Reference"), _("Hospital"));
         for (size_t i = count; i-- > 0;) {
-            const struct desk_row *one = points[i].result;
+            const struct order_row *one = points[i].result;
             page_html(d->p, "<tr><td class=s><a%s href=\"",
                       one == r ? " aria-current=page" : "");
             desk_link(d, one);
@@ -224,10 +224,9 @@ desk_history(const struct desk *d, const struct desk_row *r)
             page_html(d->p, "</a><td>");
             desk_value(d, one);
             desk_qualifiers(d, one);
-            struct caveat c;
-            for (size_t k = 0; one != r && caveat_at(one->json, k, &c); k++) {
-                if (!c.only_earlier && desk_is_printed(&c)) {
-                    desk_caveat(d, &c, "");
+            CAVEATS_EACH (c, one->caveats) {
+                if (one != r && !c->only_earlier && desk_is_printed(c)) {
+                    desk_caveat(d, c, "");
                 }
             }
             page_html(d->p, "<td class=s>%s<td class=s>%s", one->reference, one->issuer_name);

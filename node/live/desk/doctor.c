@@ -7,7 +7,7 @@
 #include "node/live/access/basis_form.h"
 #include "node/live/desk/desk.h"
 #include "node/live/desk/film.h"
-#include "node/lookup/answer/show.h"
+#include "node/order/parts.h"
 #include "proto/patient/person.h"
 
 enum { FIELD_CHARS = 6200, NUMBER_CHARS = 80, TYPE_CHARS = 8, NAME_CHARS = 400 };
@@ -103,33 +103,33 @@ is_unordered(const json_t *question)
 
 /* Keep an answer in the session, and go to its page. */
 static void
-show_answer(struct turn *t, const json_t *question, json_t *asked, json_t *answer,
+show_answer(struct turn *t, const json_t *question, json_t *asked, struct order_answer *answer,
             int64_t made_s)
 {
     char path[64];
-    lookup_expand_rules(answer);
     /* Going back and forth to the patient's page must not push the order out of the session. */
     const struct live_view *last = live_view_last(t->session);
-    if (last != NULL && t->session->launched && json_flag(last->answer, "all") &&
+    if (last != NULL && t->session->launched && last->answer->told.answer->all &&
         is_unordered(question)) {
         t->session->next = (size_t)(last - t->session->views);
     }
-    struct live_view *v =
-        live_view_add(t->session, t->q->chance + 32, json_incref(asked), json_incref(answer));
+    struct live_view *v = live_view_add(t->session, t->q->chance + 32, json_incref(asked),
+                                        order_answer_hold(answer));
     v->made_s = made_s;
     v->question = json_deep_copy(question);
     v->unordered = is_unordered(question);
-    v->lines = lines_divide(t->site->options.orders(t->site->options.ctx), v);
+    v->lines = order_divide(t->site->options.orders(t->site->options.ctx),
+                            json_object_get(question, "items"), json_has_text(asked, "items"),
+                            answer->told.answer);
     doctor_carry_on(t->session, v);
     snprintf(path, sizeof path, "/lookup/%s", v->id);
     turn_go(t, path);
 }
 
 /* Return the answer, or NULL and *why. */
-static json_t *
+static struct order_answer *
 find_results(struct turn *t, const json_t *question, char **why)
 {
-    json_t *answers;
     const struct site_options *o = &t->site->options;
     json_t *compact = json_deep_copy(question);
     json_object_del(compact, "whole_lines");
@@ -138,22 +138,17 @@ find_results(struct turn *t, const json_t *question, char **why)
         compact, "items",
         order_with_supplements(o->orders(o->ctx), json_object_get(question, "items")));
     json_object_set_new(compact, "compact", json_true());
-    json_object_set_new(compact, "by_report", json_true());
-    json_object_set_new(compact, "history", json_true());
     json_object_set_new(compact, is_unordered(question) ? "all" : "critical", json_true());
-    (void)turn_ask(t, "lookup", compact, &answers, why);
-    json_t *answer = json_array_get(answers, 0);
-    answer = lookup_expand_reports(answer) ? json_incref(answer) : NULL;
+    struct order_answer *answer = turn_look_up(t, compact, why);
     json_decref(compact);
-    json_decref(answers);
     return answer;
 }
 
-json_t *
+struct order_answer *
 doctor_look_up(struct turn *t, json_t *question, char **why)
 {
     visit_recall(&t->site->visits, t->token.member, question, t->q->now_s);
-    json_t *answer = find_results(t, question, why);
+    struct order_answer *answer = find_results(t, question, why);
     return answer == NULL ? basis_form_for(t, question, *why) : answer;
 }
 
@@ -163,7 +158,7 @@ look_up(struct turn *t, const json_t *given, json_t *asked)
 {
     char *why;
     json_t *question = json_deep_copy(given);
-    json_t *answer = doctor_look_up(t, question, &why);
+    struct order_answer *answer = doctor_look_up(t, question, &why);
     if (answer == NULL) {
         ask_again(t, 422, why, question, asked);
     } else if (t->session == NULL) {
@@ -172,7 +167,7 @@ look_up(struct turn *t, const json_t *given, json_t *asked)
         show_answer(t, question, asked, answer, t->q->now_s);
     }
     json_decref(asked);
-    json_decref(answer);
+    order_answer_release(answer);
     json_decref(question);
     free(why);
 }
@@ -182,12 +177,12 @@ static void
 post_basis(struct turn *t, struct live_view *v)
 {
     char *why;
-    json_t *question = basis_form_read(t, v), *form = json_incref(v->answer);
+    json_t *question = basis_form_read(t, v), *form = json_incref(v->answer->basis_form);
     json_t *asked = json_deep_copy(v->asked);
     const bool stated = !json_equal(json_object_get(question, "basis"),
                                     json_object_get(v->question, "basis")) &&
                         json_object_get(question, "basis") != NULL;
-    json_t *answer = find_results(t, question, &why);
+    struct order_answer *answer = find_results(t, question, &why);
     if (t->session == NULL) {
         turn_go(t, "/");
     } else if (answer == NULL) {
@@ -205,7 +200,7 @@ post_basis(struct turn *t, struct live_view *v)
     }
     json_decref(form);
     json_decref(asked);
-    json_decref(answer);
+    order_answer_release(answer);
     json_decref(question);
     free(why);
 }
@@ -361,7 +356,7 @@ get_lookup(struct turn *t, const char *path)
 {
     const struct site_options *o = &t->site->options;
     struct page p = {0};
-    struct lines lines;
+    struct order_model lines;
     char id[LIVE_ID_CHARS];
     uint32_t row;
     size_t count = strcspn(path, "/");
@@ -369,18 +364,19 @@ get_lookup(struct turn *t, const char *path)
     bool printed = strcmp(part, "/print") == 0;
     snprintf(id, sizeof id, "%.*s", (int)count, path);
     struct live_view *v = live_view_find(t->session, id);
-    bool exists = v != NULL && (part[0] == '\0' || printed || strcmp(part, "/grounds") == 0 ||
-                                (text_to_u32(text_view(part + 1), &row) &&
-                                 row < json_array_size(json_object_get(v->answer, "results"))));
+    bool exists =
+        v != NULL &&
+        (part[0] == '\0' || printed || strcmp(part, "/grounds") == 0 ||
+         (text_to_u32(text_view(part + 1), &row) && row < v->answer->told.answer->n_results));
     if (!exists) {
         turn_say(t, 404, _("This answer is no longer kept. Look up again."));
         return;
     }
     bool deciding = part[0] == '\0' && !v->unordered && !v->settled;
     char *html;
-    if (lines_read(v, &lines) != STATUS_OK) {
+    if (desk_model(v, &lines) != STATUS_OK) {
         p.failed = true;
-    } else if (basis_form_is(v->answer)) {
+    } else if (v->answer->basis_form != NULL) {
         turn_frame(t, &p, _("Results of other hospitals"), v->asked);
         basis_form_put(&p, t->session, v);
         html_end(&p);
@@ -391,7 +387,7 @@ get_lookup(struct turn *t, const char *path)
                                 deciding},
                  part);
     }
-    lines_free(&lines);
+    order_model_free(&lines);
     turn_body(t, "text/html; charset=utf-8", page_finish(&p, &html) == STATUS_OK ? html : NULL);
 }
 
@@ -434,23 +430,25 @@ doctor_open(struct turn *t, const char *id)
         return;
     }
     struct live_token doctor = t->token;
-    json_t *question = l->question, *answer = l->answer;
+    json_t *question = l->question;
+    struct order_answer *answer = l->answer;
     int64_t made_s = l->made_s;
     doctor.role = LIVE_DOCTOR;
-    l->question = l->answer = NULL;
+    l->question = NULL;
+    l->answer = NULL;
     t->session = live_session_begin(&t->site->sessions, &doctor, t->q->chance, t->q->now_s);
     live_session_launch(&t->site->sessions, t->session, l);
     memcpy(t->session_id, t->session->id, sizeof t->session_id);
     json_t *asked = make_asked(question, "");
     if (answer != NULL &&
         (!is_unordered(question) ||
-         json_flag(answer, "all"))) { /* what a card told; its decisions keep their names */
+         answer->told.answer->all)) { /* what a card told; its decisions keep their names */
         show_answer(t, question, asked, answer, made_s);
         json_decref(asked);
     } else {
         look_up(t, question, asked);
     }
-    json_decref(answer);
+    order_answer_release(answer);
     json_decref(question);
 }
 
@@ -504,7 +502,7 @@ doctor_post(struct turn *t, const char *path)
     struct live_view *v = i < count ? find_view(t) : NULL;
     if (i == count) {
         turn_say(t, 404, _("There is no such page."));
-    } else if (v != NULL && basis_form_is(v->answer) != (forms[i].post == post_basis)) {
+    } else if (v != NULL && (v->answer->basis_form != NULL) != (forms[i].post == post_basis)) {
         turn_go(t, t->back); /* the form has no results, and an answer has its basis */
     } else if (v != NULL) {
         doctor_keep_form(t, v);

@@ -4,6 +4,7 @@
 #define NODE_LIVE_DOCTOR_H
 
 #include "node/live/turn.h"
+#include "node/order/rows.h"
 
 /* The entry of the menu.  The functions below also answer launched sessions. */
 extern const struct route doctor_routes[];
@@ -14,7 +15,7 @@ void doctor_post(struct turn *t, const char *path);
 /* Open the page that the hospital's system asked for. */
 void doctor_open(struct turn *t, const char *id);
 /* Look up for a page that is opened later, if at all.  Returns the answer, or NULL and *why. */
-json_t *doctor_look_up(struct turn *t, json_t *question, char **why);
+struct order_answer *doctor_look_up(struct turn *t, json_t *question, char **why);
 /* Say that the page has ended, and give back what was typed there. */
 void doctor_ended(struct turn *t);
 
@@ -27,29 +28,25 @@ void doctor_post_read(struct turn *t, struct live_view *v);
 /* Keep the choices of an order's form, whichever button sent it, and log the noted alarms. */
 void doctor_keep_form(const struct turn *t, struct live_view *v);
 /* Forget the kept choice of each line that offers this result, because it is out of date. */
-void doctor_forget_choice(struct live_view *v, const json_t *result);
-/* The result of this answer that has the decision; NULL: the decision is not this page's. */
-json_t *doctor_result(const struct live_view *v, const char *decision);
+void doctor_forget_choice(struct live_view *v, size_t result);
 void doctor_refuse_foreign(struct turn *t);
-/* Add a caveat against a result for something that happened after its look-up. */
-void doctor_object(json_t *result, const char *kind, const char *severity, const char *text,
-                   bool retry);
 
 /* doubt.c: the form to doubt a result; nothing if that was just done here. */
 void doubt_form(struct page *p, const struct live_session *s, const struct live_view *v,
-                const json_t *result);
+                const struct order_row *r);
 /* It was posted. */
 void doubt_post(struct turn *t, struct live_view *v);
 
 /* doctor_orders.c: what was recorded of a result stays recorded when the same patient is looked
  * up again. */
 void doctor_carry_on(const struct live_session *s, struct live_view *v);
+/* Ask the store whether the results that were accepted on a launched page still stand, and take
+ * back the lines of those that do not.  Return false if the store could not be asked. */
+MUST_USE bool doctor_check_accepted(struct turn *t, const char *page);
 /* The answer of the call `orders` (live/answers.json).  NULL: there is none yet. */
 json_t *doctor_orders(const struct live_session *s, const struct policy_set *policy);
 
 /* The same for a link that need not be opened.  NULL: it has to be. */
 json_t *doctor_orders_unopened(const struct site_options *o, const struct live_launch *l);
-/* Return whether the page of this answer has anything that the physician must see. */
-bool doctor_has_news(const json_t *answer);
 
 #endif

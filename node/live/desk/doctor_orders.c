@@ -3,47 +3,43 @@
  */
 #include "proto/base.h"
 
-#include "node/live/access/basis_form.h"
 #include "node/live/desk/desk_part.h"
 #include "node/live/desk/doctor.h"
-#include "node/live/standards/result.h"
 #include "proto/json/json_alloc.h"
-
-static const char *
-decided(const json_t *result)
-{
-    return json_text(result_decision(result), "decided");
-}
 
 /* Are both the same entry of the same log, and the same row there? */
 static bool
-is_same_result(const json_t *a, const json_t *b)
+is_same_result(const Hr__Answer__Result *a, const Hr__Answer__Result *b)
 {
-    return json_has_text(a, "origin") && json_says(a, "origin", json_text(b, "origin")) &&
-           json_equal(json_object_get(a, "leaf"), json_object_get(b, "leaf")) &&
-           json_says(a, "item", json_text(b, "item")) &&
-           json_says(a, "name", json_text(b, "name")) &&
-           json_says(a, "moment", json_text(b, "moment")) &&
-           json_says(a, "organism", json_text(b, "organism"));
+    if (a->row == NULL || b->row == NULL || a->paper || a->leaf != b->leaf ||
+        strcmp(a->origin, b->origin) != 0) {
+        return false;
+    }
+    const Hr__Item *x = a->row->report->items[0], *y = b->row->report->items[0];
+    return strcmp(a->item, b->item) == 0 && strcmp(x->name, y->name) == 0 &&
+           strcmp(x->moment, y->moment) == 0 && strcmp(x->organism, y->organism) == 0;
 }
 
 /* Take over from an earlier answer what was recorded of this result.  "decision" names the one
  * for which that was, and nothing is taken back from here. */
 static void
-carry_result(const struct live_view *from, const json_t *r, struct live_view *v)
+carry_result(const struct live_view *from, size_t result, struct live_view *v)
 {
-    const json_t *results = json_object_get(from->answer, "results");
-    JSON_EACH (old, results) {
-        const json_t *done = json_object_get(from->done, decided(old));
-        if (done != NULL && !json_flag(done, "waits") && is_same_result(old, r) &&
-            decided(r)[0] != '\0') {
+    const Hr__Answer__Lookup *earlier = from->answer->told.answer;
+    const char *decision = order_answer_decision(v->answer, result);
+    for (size_t old = 0; old < earlier->n_results; old++) {
+        const json_t *done =
+            json_object_get(from->done, order_answer_decision(from->answer, old));
+        if (done != NULL && !json_flag(done, "waits") &&
+            is_same_result(earlier->results[old], v->answer->told.answer->results[result]) &&
+            decision[0] != '\0') {
             json_t *copy = json_copy((json_t *)(uintptr_t)done);
             json_object_del(copy, "at");
 
             if (json_object_get(copy, "decision") == NULL) {
-                json_set_text(copy, "decision", decided(old));
+                json_set_text(copy, "decision", order_answer_decision(from->answer, old));
             }
-            json_object_set_new(v->done, decided(r), copy);
+            json_object_set_new(v->done, decision, copy);
         }
     }
 }
@@ -53,7 +49,8 @@ static const struct live_view *
 view_at(const struct live_session *s, size_t i)
 {
     const struct live_view *v = &s->views[(s->next + i) % LIVE_VIEWS_MAX];
-    return v->id[0] == '\0' || v->unordered || v->question == NULL || basis_form_is(v->answer)
+    return v->id[0] == '\0' || v->unordered || v->question == NULL ||
+                   v->answer->basis_form != NULL
                ? NULL
                : v;
 }
@@ -61,7 +58,6 @@ view_at(const struct live_session *s, size_t i)
 void
 doctor_carry_on(const struct live_session *s, struct live_view *v)
 {
-    const json_t *results = json_object_get(v->answer, "results");
     const char *patient = json_text(v->question, "patient");
     for (size_t i = 0; i < LIVE_VIEWS_MAX; i++) {
         const struct live_view *from = view_at(s, i);
@@ -69,8 +65,8 @@ doctor_carry_on(const struct live_session *s, struct live_view *v)
             continue;
         }
         json_object_update(v->noted, from->noted);
-        for (size_t k = 0; k < json_array_size(results); k++) {
-            carry_result(from, json_array_get(results, k), v);
+        for (size_t k = 0; k < v->answer->told.answer->n_results; k++) {
+            carry_result(from, k, v);
         }
     }
 }
@@ -89,16 +85,17 @@ line_json(const struct desk *d, const struct line *l)
                                                    phrase_part(d, part).text));
         }
     }
-    return json_pack("{s:s,s:s,s:s,s:o}", "given", l->given, "name", phrase_line(d, l).text,
-                     "action", actions[l->action], "parts", parts);
+    return json_pack("{s:s,s:s,s:s,s:o,s:s*}", "given", l->given, "name",
+                     phrase_line(d, l).text, "action", actions[l->action], "parts", parts,
+                     "why", l->recalled);
 }
 
 /* `recognized` and `order` list single items, each once.  `seen` has those that they name. */
 static void
-add_items(const struct lines *all, json_t *out, json_t *seen)
+add_items(const struct order_model *all, json_t *out, json_t *seen)
 {
-    DESK_EACH (r, all->answer.results) {
-        if (r->outcome == DESK_ACCEPTED && desk_first_time(seen, r->recorded_as)) {
+    ROWS_EACH (r, all->answer.results) {
+        if (r->outcome == ROW_ACCEPTED && desk_first_time(seen, r->recorded_as)) {
             json_array_append_new(
                 json_object_get(out, "recognized"),
                 json_pack("{s:s,s:s}", "item", r->item, "decision", r->recorded_as));
@@ -121,9 +118,9 @@ add_items(const struct lines *all, json_t *out, json_t *seen)
 static bool
 add_order(const struct live_view *v, const struct policy_set *policy, json_t *out, json_t *seen)
 {
-    struct lines all;
+    struct order_model all;
     const struct desk d = {.v = v, .lines = &all, .a = &all.answer, .policy = policy};
-    char *text = lines_read(v, &all) == STATUS_OK ? desk_record_text(&d) : NULL;
+    char *text = desk_model(v, &all) == STATUS_OK ? desk_record_text(&d) : NULL;
     bool whole = text != NULL;
     if (whole) {
         bool sent = all.count > 0 && all.at->sent;
@@ -136,11 +133,11 @@ add_order(const struct live_view *v, const struct policy_set *policy, json_t *ou
         json_object_set_new(out, "record",
                             json_sprintf("%s%s", json_text(out, "record"), text));
         if (sent || json_array_size(json_object_get(out, "lines")) == 0) {
-            json_set_flag(out, "settled", v->settled || !doctor_has_news(v->answer));
+            json_set_flag(out, "settled", v->settled || !order_answer_has_news(v->answer));
         }
     }
     free(text);
-    lines_free(&all);
+    order_model_free(&all);
     return whole;
 }
 
@@ -178,38 +175,16 @@ doctor_orders(const struct live_session *s, const struct policy_set *policy)
     return any ? json_alloc_checked(json_incref(out), failures) : NULL;
 }
 
-bool
-doctor_has_news(const json_t *answer)
-{
-    bool news = basis_form_is(answer);
-    struct caveat c;
-    JSON_EACH (r, json_object_get(answer, "results")) {
-        news |= !json_flag(r, "own") || json_flag(r, "alarm") || json_flag(answer, "all");
-    }
-    JSON_EACH (item, json_object_get(answer, "items")) {
-        news |= json_says(item, "state", "not_asked"); /* The search was incomplete. */
-    }
-    for (size_t i = 0; caveat_at(answer, i, &c); i++) {
-        bool of_patient =
-            c.acknowledge[0] != '\0' || c.see_all || desk_caveat_is(&c, CAVEAT_KIND_silent) ||
-            desk_caveat_is(&c, CAVEAT_KIND_refused) || desk_caveat_is(&c, CAVEAT_KIND_posted) ||
-            desk_caveat_is(&c, CAVEAT_KIND_travels);
-        bool hospital_missing =
-            desk_caveat_is(&c, CAVEAT_KIND_unseen) || desk_caveat_is(&c, CAVEAT_KIND_uncovered);
-        news |= c.severity == CAVEAT_CRITICAL || of_patient || hospital_missing;
-    }
-    return news;
-}
-
 json_t *
 doctor_orders_unopened(const struct site_options *o, const struct live_launch *l)
 {
-    if (l->answer == NULL || doctor_has_news(l->answer)) {
+    if (l->answer == NULL || order_answer_has_news(l->answer)) {
         return NULL;
     }
     struct live_session s = {
         .views = {{.id = "-", .question = l->question, .answer = l->answer}}};
-    json_auto_t *lines = lines_divide(o->orders(o->ctx), s.views);
+    json_auto_t *lines = order_divide(o->orders(o->ctx), json_object_get(l->question, "items"),
+                                      false, l->answer->told.answer);
     s.views->lines = lines;
     return doctor_orders(&s, o->policy(o->ctx));
 }

@@ -1,63 +1,32 @@
 /* live/desk/doctor_record.c: records what the physician decided on a page. */
 #include "node/live/desk/desk_part.h"
 #include "node/live/desk/doctor.h"
-#include "node/live/reason.h"
-#include "node/live/standards/result.h"
+#include "node/order/reason.h"
 #include "proto/civil.h"
 
 enum { FIELD_CHARS = 6200, REFUSED = 1 };
 
 /* ---- whose decision it is ---------------------------------------------------------------- */
 
-json_t *
-doctor_result(const struct live_view *v, const char *decision)
-{
-    const json_t *results = json_object_get(v->answer, "results");
-    for (size_t i = 0; decision[0] != '\0' && i < json_array_size(results); i++) {
-        if (json_says(result_decision(json_array_get(results, i)), "decided", decision)) {
-            return json_array_get(results, i);
-        }
-    }
-    return NULL;
-}
-
-/* Does a caveat of `o`, or of one of its items or results, ask to acknowledge this decision? */
+/* Return whether a caveat of the look-up or of a result asks to acknowledge this decision. */
 static bool
-asks_to_acknowledge(const json_t *o, const char *decision)
+asks_to_acknowledge(const struct order_answer *a, const char *decision)
 {
-    static const char *const lists[] = {"caveats", "items", "results"};
-    bool found = decision[0] != '\0' && json_says(o, "acknowledge", decision);
-    for (size_t k = 0; k < sizeof lists / sizeof *lists; k++) {
-        const json_t *list = json_object_get(o, lists[k]);
-        for (size_t i = 0; !found && i < json_array_size(list); i++) {
-            found = asks_to_acknowledge(json_array_get(list, i), decision);
+    const size_t count = a->told.answer->n_results;
+    for (size_t i = 0; decision[0] != '\0' && i <= count; i++) {
+        CAVEATS_EACH (c, i < count ? &a->told.results[i].caveats : &a->told.caveats) {
+            if (c->acknowledge != NULL && strcmp(c->acknowledge, decision) == 0) {
+                return true;
+            }
         }
     }
-    return found;
+    return false;
 }
 
 void
 doctor_refuse_foreign(struct turn *t)
 {
     turn_say(t, 403, _("This decision does not belong to this page. Nothing was recorded."));
-}
-
-void
-doctor_object(json_t *result, const char *kind, const char *severity, const char *text,
-              bool retry)
-{
-    json_t *list = json_object_get(result, "caveats");
-    json_t *caveat = json_pack("{s:s,s:s,s:b,s:s,s:b}", "kind", kind, "severity", severity,
-                               "against", 1, "text", text, "retry", retry);
-    if (list == NULL) {
-        json_object_set_new(result, "caveats", json_array());
-        list = json_object_get(result, "caveats");
-    }
-    if (!json_equal(json_array_get(list, 0), caveat)) {
-        json_array_insert(list, 0, caveat);
-    }
-    json_decref(caveat);
-    json_object_set_new(result, "preselected", json_false());
 }
 
 /* ---- the form ---- */
@@ -88,16 +57,16 @@ typed_fields(const struct turn *t, const char *suffix)
 
 /* The line in the node's log names the report by its entry, and never the patient. */
 static void
-note_alarms(const struct turn *t, struct live_view *v, const struct desk_answer *a)
+note_alarms(const struct turn *t, struct live_view *v, const struct order_values *a)
 {
     const struct site_options *o = &t->site->options;
-    const struct desk_row *r;
+    const struct order_row *r;
     char name[32], value[8], time[32], person[100], line[600];
     int minute = (int)((t->q->now_s / 60 + CIVIL_CHINA_MIN) % (24 * 60));
     bool all = turn_field(t, "notedall", value, sizeof value)[0] != '\0';
     snprintf(time, sizeof time, "%02d:%02d", minute / 60, minute % 60);
     (void)text_show(text_view(json_text(v->asked, "person")), person, sizeof person);
-    for (size_t i = 0; (r = desk_alarm_at(a, i)) != NULL; i++) {
+    for (size_t i = 0; (r = order_alarm_at(a, i)) != NULL; i++) {
         snprintf(name, sizeof name, "noted%zu", i);
         bool noted = all || turn_field(t, name, value, sizeof value)[0] != '\0';
         if (noted && !json_has_text(v->noted, desk_alarm_key(r).text)) {
@@ -128,11 +97,11 @@ void
 doctor_keep_form(const struct turn *t, struct live_view *v)
 {
     char number[24];
-    struct desk_answer a;
-    if (desk_answer_read(v, &a) == STATUS_OK) {
+    struct order_values a;
+    if (order_values_read(v->answer, v->done, &a) == STATUS_OK) {
         note_alarms(t, v, &a);
     }
-    desk_answer_free(&a);
+    order_values_free(&a);
     json_auto_t *lines = json_array();
     bool confirms = strcmp(t->path, "/take") == 0, chosen = false;
     for (size_t i = 0; i < json_array_size(v->lines); i++) {
@@ -149,18 +118,18 @@ doctor_keep_form(const struct turn *t, struct live_view *v)
 }
 
 void
-doctor_forget_choice(struct live_view *v, const json_t *result)
+doctor_forget_choice(struct live_view *v, size_t result)
 {
-    struct lines all;
-    size_t count = lines_read(v, &all) == STATUS_OK ? all.count : 0;
+    struct order_model all;
+    size_t count = desk_model(v, &all) == STATUS_OK ? all.count : 0;
     for (size_t i = 0; i < count; i++) {
         LINE_ENTRIES (e, &all.at[i]) {
-            if (e->row->json == result && e->role == ROLE_OFFERED) {
+            if (e->row->index == result && e->role == ROLE_OFFERED) {
                 json_object_del(json_array_get(json_object_get(v->form, "lines"), i), "choice");
             }
         }
     }
-    lines_free(&all);
+    order_model_free(&all);
 }
 
 /* ---- outcomes ---- */
@@ -168,22 +137,19 @@ doctor_forget_choice(struct live_view *v, const json_t *result)
 /* Call `outcome`.  Other requests are served meanwhile, so *v is found again; NULL: it is gone.
  * Returns the exit code; *why is NULL if that is 0. */
 static int
-call_outcome(struct turn *t, struct live_view **v, json_t *args, char **why)
+call_outcome(struct turn *t, struct live_view **v, json_t *args, json_t *internal, char **why)
 {
     char id[LIVE_ID_CHARS];
-    json_auto_t *answers = NULL;
     memcpy(id, (*v)->id, sizeof id);
     if (!json_says(args, "what", "undone")) {
         json_object_set(args, "person", json_object_get((*v)->asked, "person"));
         json_object_set(args, "department", json_object_get((*v)->asked, "department"));
     }
-    int code = turn_ask(t, "outcome", args, &answers, why);
+    struct site_reply r = turn_ask_with(t, "outcome", args, internal);
     *v = t->session == NULL ? NULL : live_view_find(t->session, id);
-    if (code == 0) {
-        free(*why);
-        *why = NULL;
-    }
-    return code;
+    *why = r.code == 0 ? NULL : strdup(turn_reason(r.why));
+    site_reply_free(&r);
+    return r.code;
 }
 
 static json_t *
@@ -201,13 +167,15 @@ outcome_args(const json_t *decisions, const char *what)
 /* Outcomes that are logged in one commit, or not at all. */
 struct batch {
     json_t *accepted, *repeated; /* lists of decisions */
-    struct desk_reason reason;
-    const struct desk_row *expired; /* the result that the reason "too old" refers to */
+    struct repeat_reason reason;
+    enum cause cause; /* why the page did not preselect the repeated results */
+    const struct order_row
+        *row; /* one of them: the one with the age limit, if that is the cause */
     bool alone;
 };
 
 static bool
-is_same_reason(const struct desk_reason *a, const struct desk_reason *b)
+is_same_reason(const struct repeat_reason *a, const struct repeat_reason *b)
 {
     return strcmp(a->code, b->code) == 0 && strcmp(a->note, b->note) == 0 &&
            strcmp(a->title, b->title) == 0 && strcmp(a->informed, b->informed) == 0;
@@ -215,12 +183,12 @@ is_same_reason(const struct desk_reason *a, const struct desk_reason *b)
 
 /* An outcome is recorded once, however often its form is sent. */
 static void
-batch_add(struct batch *b, const struct desk_row *r, enum desk_outcome outcome)
+batch_add(struct batch *b, const struct order_row *r, enum row_outcome outcome)
 {
     bool known = r->outcome == outcome &&
-                 (outcome == DESK_ACCEPTED || is_same_reason(&r->reason, &b->reason));
+                 (outcome == ROW_ACCEPTED || is_same_reason(&r->reason, &b->reason));
     if (!known) {
-        json_array_append_new(outcome == DESK_ACCEPTED ? b->accepted : b->repeated,
+        json_array_append_new(outcome == ROW_ACCEPTED ? b->accepted : b->repeated,
                               json_string(r->decision));
     }
 }
@@ -233,10 +201,21 @@ set_if_stated(json_t *o, const char *name, const char *text)
     }
 }
 
+/* The log has the page's cause for a repeat, whichever reason the physician gave. */
 static json_t *
-batch_args(const struct turn *t, const struct batch *b)
+batch_advice(const struct batch *b)
 {
-    const struct site_options *o = &t->site->options;
+    if (json_array_size(b->repeated) == 0 || advice_number(b->cause) == 0) {
+        return NULL;
+    }
+    bool by_hospital = b->cause == CAUSE_TOO_OLD && b->row->details->hospital_limit;
+    return json_pack("{s:i,s:b}", "advised", (int)advice_number(b->cause), "advised_by_network",
+                     !by_hospital);
+}
+
+static json_t *
+batch_args(const struct batch *b)
+{
     const char *code = b->reason.code, *note = b->reason.note;
     if (json_array_size(b->repeated) == 0) {
         return outcome_args(b->accepted, "recognized");
@@ -245,10 +224,10 @@ batch_args(const struct turn *t, const struct batch *b)
     set_if_stated(args, "note", note);
     set_if_stated(args, "title", b->reason.title);
     set_if_stated(args, "informed", b->reason.informed);
-    if (strcmp(code, LINE_REASON_TOO_OLD) == 0 && b->expired != NULL) {
-        code = reason_for_age(o->policy(o->ctx), b->expired->rules);
+    if (b->cause != CAUSE_NONE && advice_named(code) == b->cause) {
+        code = reason_for_cause(b->row->pack, b->cause);
         json_object_set_new(args, "note",
-                            json_sprintf("%s%s%s", phrase_too_old(b->expired).text,
+                            json_sprintf("%s%s%s", phrase_advice(b->cause, b->row).text,
                                          note[0] == '\0' ? "" : _("; "), note));
     }
     if (code[0] != '\0') {
@@ -278,10 +257,10 @@ record(struct turn *t, struct live_view **v, const struct batch *b, char **why)
     if (json_array_size(b->accepted) + json_array_size(b->repeated) == 0) {
         return 0;
     }
-    json_auto_t *args = batch_args(t, b), *done = json_copy((*v)->done);
+    json_auto_t *args = batch_args(b), *done = json_copy((*v)->done);
     set_done((*v)->done, b->accepted, json_pack("{s:b}", "waits", 1));
     set_done((*v)->done, b->repeated, json_pack("{s:b}", "waits", 1));
-    int code = call_outcome(t, v, args, why);
+    int code = call_outcome(t, v, args, batch_advice(b), why);
     if (*v == NULL) {
         return code;
     }
@@ -295,8 +274,9 @@ record(struct turn *t, struct live_view **v, const struct batch *b, char **why)
                            "title", b->reason.title, "informed", b->reason.informed));
     } else if (code == REFUSED && json_array_size(b->repeated) == 0) {
         JSON_EACH (decision, b->accepted) {
-            doctor_object(doctor_result(*v, json_string_value(decision)), "refused", "critical",
-                          *why, true);
+            order_answer_object((*v)->answer,
+                                order_answer_find((*v)->answer, json_string_value(decision)),
+                                CAVEAT_KIND_corrected_after_use, turn_reason(*why));
         }
     }
     json_object_clear((*v)->done);
@@ -327,7 +307,7 @@ doctor_post_read(struct turn *t, struct live_view *v)
         return;
     }
     json_auto_t *args = json_pack("{s:s,s:s}", "decision", decision, "what", "read");
-    if (call_outcome(t, &v, args, &why) == 0 && v != NULL) {
+    if (call_outcome(t, &v, args, NULL, &why) == 0 && v != NULL) {
         json_set_flag(v->acknowledged, decision, true);
     }
     end_post(t, why);
@@ -335,16 +315,14 @@ doctor_post_read(struct turn *t, struct live_view *v)
 
 /* The rows of an organism's antibiogram are decided with it. */
 static void
-add_result(struct batch *b, const struct desk_answer *a, const json_t *result,
-           enum desk_outcome outcome)
+add_result(struct batch *b, const struct order_values *a, size_t result,
+           enum row_outcome outcome)
 {
-    const struct desk_row *chosen = a->results.at;
-    while (chosen->json != result) {
-        chosen++;
-    }
-    b->expired = chosen->too_old ? chosen : NULL;
-    DESK_EACH (r, a->results) {
-        if (r == chosen || (desk_same_germ(r, chosen) && strcmp(r->asked, chosen->asked) == 0 &&
+    const struct order_row *chosen = &a->results.at[result];
+    b->cause = offer_decide(chosen->causes)->cause;
+    b->row = chosen;
+    ROWS_EACH (r, a->results) {
+        if (r == chosen || (rows_same_germ(r, chosen) && strcmp(r->asked, chosen->asked) == 0 &&
                             r->rules != NULL)) {
             batch_add(b, r, outcome);
         }
@@ -355,35 +333,35 @@ void
 doctor_post_outcome(struct turn *t, struct live_view *v)
 {
     char decision[80], what[16], *why = NULL;
-    const json_t *result =
-        doctor_result(v, turn_field(t, "decision", decision, sizeof decision));
+    size_t result =
+        order_answer_find(v->answer, turn_field(t, "decision", decision, sizeof decision));
     bool repeats = strcmp(turn_field(t, "what", what, sizeof what), "repeated") == 0;
     if (strcmp(what, "read") == 0) {
         doctor_post_read(t, v);
         return;
     }
-    if (result == NULL || (!repeats && strcmp(what, "recognized") != 0)) {
+    if (result == SIZE_MAX || (!repeats && strcmp(what, "recognized") != 0)) {
         doctor_refuse_foreign(t);
         return;
     }
     json_auto_t *fields = typed_fields(t, ""), *accepted = json_array(),
                 *repeated = json_array();
-    struct batch b = {accepted, repeated, desk_reason_read(fields), .alone = true};
-    struct desk_answer a;
-    if (desk_answer_read(v, &a) != STATUS_OK) {
+    struct batch b = {accepted, repeated, repeat_reason_read(fields), .alone = true};
+    struct order_values a;
+    if (order_values_read(v->answer, v->done, &a) != STATUS_OK) {
         why = strdup(status_text(STATUS_NO_MEMORY));
     } else if (!is_recording(v)) {
         v->turn = ++t->session->turns;
         if (!repeats) {
             doctor_forget_choice(v, result);
         }
-        add_result(&b, &a, result, repeats ? DESK_REPEATED : DESK_ACCEPTED);
+        add_result(&b, &a, result, repeats ? ROW_REPEATED : ROW_ACCEPTED);
         if (record(t, &v, &b, &why) == REFUSED && !repeats) {
             free(why); /* The page shows it beside the result. */
             why = NULL;
         }
     }
-    desk_answer_free(&a);
+    order_values_free(&a);
     end_post(t, why);
 }
 
@@ -398,14 +376,14 @@ trouble_with(const struct turn *t, const struct line *l, const char *words)
 
 /* Some rules list no reason for an old result, and take only a need that a physician signs. */
 static bool
-lacks_signer(const struct turn *t, const struct line *l)
+lacks_signer(const struct line *l)
 {
-    const struct site_options *o = &t->site->options;
     const char *code = l->choice == LINE_REPEAT ? l->reason.code : "";
-    bool repeats_stale = l->choice == LINE_ACCEPT && l->offer != LINE_TOO_OLD;
-    if (l->expired != NULL && (repeats_stale || strcmp(code, LINE_REASON_TOO_OLD) == 0)) {
-        code = l->expired->needs_reason ? reason_for_age(o->policy(o->ctx), l->expired->rules)
-                                        : "";
+    bool repeats_stale = l->choice == LINE_ACCEPT && l->offer != OFFER_REPEAT;
+    enum cause cause = repeats_stale ? CAUSE_TOO_OLD : advice_named(code);
+    const struct order_row *r = cause == CAUSE_TOO_OLD ? l->expired : l->lead;
+    if (cause != CAUSE_NONE && r != NULL) {
+        code = r->needs_reason ? reason_for_cause(r->pack, cause) : "";
     }
     return strcmp(code, "SIGNED_NEED") == 0 && l->lead->needs_signature &&
            l->reason.title[0] == '\0';
@@ -413,21 +391,21 @@ lacks_signer(const struct turn *t, const struct line *l)
 
 /* Return why the form cannot be recorded yet, or NULL. */
 static json_t *
-what_is_missing(const struct turn *t, const struct lines *all)
+what_is_missing(const struct turn *t, const struct order_model *all)
 {
     LINES_EACH (l, all) {
-        bool false_age =
-            strcmp(l->reason.code, LINE_REASON_TOO_OLD) == 0 && l->offer != LINE_TOO_OLD;
-        if (l->offer != LINE_NOTHING && l->choice == LINE_UNDECIDED) {
+        enum cause given = advice_named(l->reason.code);
+        bool false_cause = given != CAUSE_NONE && given != l->cause;
+        if (l->offer != OFFER_NOTHING && l->choice == LINE_UNDECIDED) {
             return trouble_with(
                 t, l, _("choose whether to accept or to repeat. Nothing is recorded yet."));
         }
         if (l->choice == LINE_REPEAT &&
-            (false_age || (l->lead->needs_reason && l->reason.code[0] == '\0'))) {
+            (false_cause || (l->lead->needs_reason && l->reason.code[0] == '\0'))) {
             return trouble_with(t, l,
                                 _("choose a reason for the repeat. Nothing is recorded yet."));
         }
-        if (lacks_signer(t, l)) {
+        if (lacks_signer(l)) {
             return trouble_with(t, l,
                                 _("choose the title of the physician who signs the repeat. "
                                   "Nothing is recorded yet."));
@@ -442,17 +420,20 @@ static json_t *
 record_line(struct turn *t, struct live_view **v, const struct line *l, json_t *seen)
 {
     json_auto_t *accepted = json_array(), *repeated = json_array();
-    struct batch b = {accepted, repeated, l->reason, l->expired, false};
+    struct batch b = {accepted, repeated, l->reason, l->cause, l->lead, false};
     char *why;
     if (l->choice == LINE_ACCEPT) {
-        b.reason.code =
-            LINE_REASON_TOO_OLD; /* The page gave this reason for the stale parts. */
+        b.cause = CAUSE_TOO_OLD; /* The page gave this reason for the stale parts. */
+        b.reason.code = advice_code(b.cause);
         b.reason.note = "";
+    }
+    if (b.cause == CAUSE_TOO_OLD) {
+        b.row = l->expired;
     }
     LINE_ENTRIES (e, l) {
         bool accepts = l->choice == LINE_ACCEPT && e->role == ROLE_OFFERED;
         if (e->role >= ROLE_STALE && desk_first_time(seen, e->row->decision)) {
-            batch_add(&b, e->row, accepts ? DESK_ACCEPTED : DESK_REPEATED);
+            batch_add(&b, e->row, accepts ? ROW_ACCEPTED : ROW_REPEATED);
         }
     }
     if (record(t, v, &b, &why) == 0) {
@@ -476,18 +457,18 @@ static enum round
 round_of(const struct line *l)
 {
     if (l->choice == LINE_ACCEPT) {
-        return l->offer == LINE_TOO_OLD ? ROUND_OLD_RESULTS : ROUND_REST;
+        return l->offer == OFFER_REPEAT ? ROUND_OLD_RESULTS : ROUND_REST;
     }
     return l->choice == LINE_REPEAT ? ROUND_REPEATS : ROUND_NEVER;
 }
 
 /* The tests of a line without a choice are ordered anyway, so no other line accepts them. */
 static void
-exclude_ordered(const struct lines *all, json_t *seen)
+exclude_ordered(const struct order_model *all, json_t *seen)
 {
     LINES_EACH (l, all) {
         LINE_ENTRIES (e, l) {
-            if (l->offer == LINE_NOTHING && !e->part->supplement) {
+            if (l->offer == OFFER_NOTHING && !e->part->supplement) {
                 json_set_flag(seen, e->row->decision, true);
             }
         }
@@ -497,7 +478,7 @@ exclude_ordered(const struct lines *all, json_t *seen)
 /* A rejected reason leaves the acceptances open, but a refused acceptance holds up no other
  * line. */
 static json_t *
-record_lines(struct turn *t, struct live_view **v, const struct lines *all)
+record_lines(struct turn *t, struct live_view **v, const struct order_model *all)
 {
     json_auto_t *seen = json_object();
     json_t *trouble = NULL;
@@ -519,7 +500,7 @@ record_lines(struct turn *t, struct live_view **v, const struct lines *all)
 void
 doctor_post_take(struct turn *t, struct live_view *v)
 {
-    struct lines all;
+    struct order_model all;
     if (is_recording(v) || v->unordered) { /* An earlier click will settle the page. */
         turn_go(t, t->back);
         return;
@@ -528,7 +509,7 @@ doctor_post_take(struct turn *t, struct live_view *v)
     v->turn = ++t->session->turns;
     bool complete =
         json_array_size(json_object_get(v->form, "lines")) == json_array_size(v->lines);
-    if (lines_read(v, &all) != STATUS_OK || !complete) {
+    if (desk_model(v, &all) != STATUS_OK || !complete) {
         turn_say(t, 503, status_text(STATUS_NO_MEMORY));
     } else {
         json_auto_t *trouble = what_is_missing(t, &all);
@@ -539,7 +520,7 @@ doctor_post_take(struct turn *t, struct live_view *v)
         }
         turn_go(t, t->back);
     }
-    lines_free(&all);
+    order_model_free(&all);
 }
 
 /* Within a minute the last click is taken back.  Later its outcomes stay in the log, and the
@@ -564,7 +545,8 @@ doctor_post_undo(struct turn *t, struct live_view *v)
                        "what was done instead."));
     }
     v->settled = false;
-    if (args != NULL && !is_recording(v) && call_outcome(t, &v, args, &why) == 0 && v != NULL) {
+    if (args != NULL && !is_recording(v) && call_outcome(t, &v, args, NULL, &why) == 0 &&
+        v != NULL) {
         JSON_EACH (one, last) {
             json_object_del(v->done, json_string_value(one));
         }

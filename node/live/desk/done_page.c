@@ -24,12 +24,12 @@ is_in_other_line(const struct line_part *part)
 static void
 put_dropped(const struct desk *d, const struct line *l)
 {
-    const struct desk_row *report = NULL;
+    const struct order_row *report = NULL;
     bool abnormal = false, normal = true;
     LINE_ENTRIES (e, l) {
         if (e->role == ROLE_OFFERED) {
             abnormal |= e->row->abnormal || e->row->family_abnormal;
-            normal &= e->row->side == DESK_INSIDE;
+            normal &= e->row->side == SIDE_INSIDE;
             report = e->row->in_words ? e->row : report;
         }
     }
@@ -46,7 +46,7 @@ put_dropped(const struct desk *d, const struct line *l)
 static void
 put_action(const struct desk *d, const struct line *l)
 {
-    const struct desk_row *repeated = desk_repeated_row(l);
+    const struct order_row *repeated = desk_repeated_row(l);
     struct phrase accepted = phrase_parts(d, l, is_accepted),
                   moved = phrase_parts(d, l, is_in_other_line);
     if (l->action == LINE_KEEP_PARTS) {
@@ -57,11 +57,14 @@ put_action(const struct desk *d, const struct line *l)
     } else if (l->action == LINE_DROP && accepted.text[0] != '\0') {
         put_dropped(d, l);
     } else if (repeated != NULL) {
-        struct phrase reason = phrase_reason(d, repeated);
+        struct phrase reason = phrase_reason(repeated);
         page_html(d->p, "%s%s", reason.text[0] == '\0' ? _("Repeat") : _("Repeated: "),
                   reason.text);
     } else if (l->action == LINE_KEEP) {
         page_html(d->p, "%s", _("Order as written"));
+    }
+    if (l->recalled != NULL && !d->printed) {
+        page_html(d->p, "<span class=\"s bad\">%s</span>", l->recalled);
     }
     if (moved.text[0] != '\0') {
         page_html(d->p, _("<span class=s>Another line orders %s</span>"), moved.text);
@@ -170,7 +173,8 @@ desk_sheet(const struct desk *d)
     put_record(d);
     page_html(d->p, "</table>");
     desk_loose_results(d);
-    basis_line_put(d->p, d->a->json);
+    desk_footnotes(d);
+    basis_line_put(d->p, d->a->lookup->basis);
     page_html(d->p, "</form><p class=s>%s", _("Looked up "));
     html_time(d->p, d->a->at);
     page_html(d->p, "%s</p>", _("; physician: ____________  date: ____________"));

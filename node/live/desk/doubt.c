@@ -5,26 +5,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/live/standards/result.h"
 #include "node/recall/doubt_reason.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { NOTE_CHARS = 2000 };
 
-static const char *
-decision_of(const json_t *result)
-{
-    return json_text(result_decision(result), "decided");
-}
-
 void
 doubt_form(struct page *p, const struct live_session *s, const struct live_view *v,
-           const json_t *result)
+           const struct order_row *r)
 {
-    if (json_object_get(result, "report_id") == NULL || decision_of(result)[0] == '\0' ||
-        json_flag(result, "doubted_here")) {
-        return;
+    CAVEATS_EACH (c, r->caveats) {
+        if (c->since_lookup && c->kind == CAVEAT_KIND_doubted) {
+            return;
+        }
     }
     page_html(p,
               "<details class=again><summary class=btn>%s</summary><form method=post "
@@ -34,8 +28,7 @@ doubt_form(struct page *p, const struct live_session *s, const struct live_view 
     page_html(p,
               "<input type=hidden name=view value=%s><input type=hidden name=decision "
               "value=\"%s\"><label>%s<select name=reason required><option value=\"\">%s",
-              v->id, decision_of(result), _("What is wrong with this result"),
-              _("choose a reason"));
+              v->id, r->decision, _("What is wrong with this result"), _("choose a reason"));
     for (uint32_t i = DOUBT_PATIENT; i <= DOUBT_OTHER; i++) {
         page_html(p, "<option value=%s>%s", doubt_reason_name(i), doubt_reason_words(i));
     }
@@ -50,12 +43,12 @@ doubt_form(struct page *p, const struct live_session *s, const struct live_view 
 static void
 note_doubt(struct live_view *v, const char *decision, const char *reason)
 {
-    json_t *result = doctor_result(v, decision);
+    size_t result = order_answer_find(v->answer, decision);
     json_t *text =
         json_sprintf("%s%s", _("This hospital doubts the result and told its issuer: "),
                      doubt_reason_words(doubt_reason_find(reason)));
-    doctor_object(result, "doubted", "warning", json_string_value(text), false);
-    json_object_set_new(result, "doubted_here", json_true());
+    order_answer_object(v->answer, result, CAVEAT_KIND_doubted,
+                        text == NULL ? reason : json_string_value(text));
     doctor_forget_choice(v, result);
     json_decref(text);
 }
@@ -69,7 +62,7 @@ doubt_post(struct turn *t, struct live_view *v)
     turn_field(t, "decision", decision, sizeof decision);
     turn_field(t, "reason", reason, sizeof reason);
     turn_field(t, "note", note, sizeof note);
-    if (doctor_result(v, decision) == NULL) {
+    if (order_answer_find(v->answer, decision) == SIZE_MAX) {
         doctor_refuse_foreign(t);
         return;
     }

@@ -6,6 +6,7 @@
 #include "node/images/images.h"
 #include "node/images/wording.h"
 #include "node/live/html.h"
+#include "node/order/answer.h"
 
 enum {
     TOGETHER_MAX = 6, /* slices under way: others need answers, too, if an archive is slow */
@@ -14,15 +15,25 @@ enum {
 
 /* The result in this row of an answer that is kept; NULL: the browser was told that it is gone.
  */
-static json_t *
+static const Hr__Answer__Result *
 find_result(struct turn *t, const char *view, size_t row)
 {
-    struct live_view *v = live_view_find(t->session, view);
-    json_t *r = v == NULL ? NULL : json_array_get(json_object_get(v->answer, "results"), row);
-    if (r == NULL) {
+    const struct live_view *v = live_view_find(t->session, view);
+    const Hr__Answer__Lookup *a = v == NULL ? NULL : v->answer->told.answer;
+    if (a == NULL || row >= a->n_results || a->results[row]->row == NULL) {
         turn_say(t, 404, _("This answer is no longer kept. Look up again."));
+        return NULL;
     }
-    return r;
+    return a->results[row];
+}
+
+/* Return the images of a result that were opened, or NULL. */
+static json_t *
+find_film(const struct live_view *v, size_t row)
+{
+    char name[NUMBER_CHARS];
+    snprintf(name, sizeof name, "%zu", row);
+    return v == NULL ? NULL : json_object_get(v->films, name);
 }
 
 /* Like turn_say, under the heading of the answer's patient, and by default with a link back to
@@ -51,18 +62,18 @@ film_post(struct turn *t, struct live_view *v)
 {
     char row[NUMBER_CHARS], view[LIVE_ID_CHARS], path[100], *why;
     size_t at = strtoul(turn_field(t, "row", row, sizeof row), NULL, 10);
-    json_t *r = find_result(t, v->id, at);
+    const Hr__Answer__Result *r = find_result(t, v->id, at);
     if (r == NULL) {
         return;
     }
     const char *person = json_text(v->asked, "person");
     snprintf(view, sizeof view, "%s", v->id);
     snprintf(path, sizeof path, "/images/%s/%zu", view, at);
-    bool by_stick = !json_flag(r, "images_here");
-    json_t *args = json_pack("{s:s,s:s,s:I,s:s*}", "do", by_stick ? "ask" : "open", "origin",
-                             json_text(r, "origin"), "leaf", (json_int_t)json_number(r, "leaf"),
-                             "person_id", person[0] == '\0' ? NULL : person);
-    json_incref(r); /* the session may end meanwhile */
+    bool by_stick = !r->row->images_here;
+    json_t *args =
+        json_pack("{s:s,s:s,s:I,s:s*}", "do", by_stick ? "ask" : "open", "origin", r->origin,
+                  "leaf", (json_int_t)r->leaf, "person_id", person[0] == '\0' ? NULL : person);
+    json_auto_t *films = json_incref(v->films); /* the session may end meanwhile */
     json_t *lines = turn_rows(turn_call(t, "images", args), &why);
     json_t *door = json_array_get(lines, 0);
     if (why != NULL || door == NULL) {
@@ -74,11 +85,11 @@ film_post(struct turn *t, struct live_view *v)
                 _("The question goes with the next USB drive, and the images come with one "
                   "after that. Then they open from this result: look up again."));
     } else {
-        json_object_set(r, "film", door);
+        snprintf(row, sizeof row, "%zu", at);
+        json_object_set(films, row, door);
         turn_go(t, path);
     }
     json_decref(lines);
-    json_decref(r);
     free(why);
 }
 
@@ -127,7 +138,8 @@ film_keep(struct turn *t, struct live_view *v)
 {
     char row[NUMBER_CHARS], view[LIVE_ID_CHARS], number[80], *why;
     size_t at = strtoul(turn_field(t, "row", row, sizeof row), NULL, 10);
-    json_t *r = find_result(t, v->id, at), *film = json_object_get(r, "film");
+    const Hr__Answer__Result *r = find_result(t, v->id, at);
+    json_t *film = find_film(v, at);
     if (r == NULL) {
         return;
     }
@@ -140,12 +152,13 @@ film_keep(struct turn *t, struct live_view *v)
     if (json_has_text(v->question, "patient_number")) {
         snprintf(number, sizeof number, "%s", json_text(v->question, "patient_number"));
     }
-    json_incref(r); /* the session may end meanwhile */
+    struct order_answer *held =
+        order_answer_hold(v->answer); /* the session may end meanwhile */
     json_incref(film);
-    json_t *lines = turn_rows(TURN_SERVICE(t, SITE_OBJECTS,
-                                           images_copy(t->cli, json_text(r, "origin"),
-                                                       json_number(r, "leaf"), number, step)),
-                              &why);
+    json_t *lines = turn_rows(
+        TURN_SERVICE(t, SITE_OBJECTS,
+                     images_copy(t->cli, r->origin, (json_int_t)r->leaf, number, step)),
+        &why);
     const json_t *task = json_array_get(lines, 0);
     v = t->session == NULL ? NULL : live_view_find(t->session, view);
     if (why != NULL || task == NULL) {
@@ -160,7 +173,7 @@ film_keep(struct turn *t, struct live_view *v)
     }
     json_decref(lines);
     json_decref(film);
-    json_decref(r);
+    order_answer_release(held);
     free(why);
 }
 
@@ -340,9 +353,10 @@ put_originals(struct page *p, const json_t *film)
 }
 
 static void
-get_page(struct turn *t, const char *view, size_t row, const json_t *r)
+get_page(struct turn *t, const char *view, size_t row, const Hr__Answer__Result *r)
 {
-    const json_t *film = json_object_get(r, "film"), *study = json_object_get(film, "study");
+    const json_t *film = find_film(live_view_find(t->session, view), row),
+                 *study = json_object_get(film, "study");
     const char *base = t->session->base;
     const struct live_view *v = live_view_find(t->session, view);
     char text[WORDING_CHARS];
@@ -353,15 +367,15 @@ get_page(struct turn *t, const char *view, size_t row, const json_t *r)
               json_flag(film, "free_window") ? " data-free" : "");
     put_series(&p, film);
     put_light(&p);
-    page_html(&p, "<div class=side><h1>%s</h1><p class=s>", json_text(r, "name"));
-    html_time(&p, json_text(r, "examined_at"));
+    page_html(&p, "<div class=side><h1>%s</h1><p class=s>", r->row->report->items[0]->name);
+    html_time(&p, r->row->report->examined_at);
     page_html(&p,
               " %s</p><p><strong class=alert>%s</strong> <a href=\"%s/lookup/%s\">%s</a></p>",
               json_text(film, "name"), _("For viewing, not for diagnosis"), base, view,
               _("Back to the results"));
     page_html(&p, "<p class=\"whose%s\">%s</p>", study == NULL ? " alert" : "",
               wording_study(study, text));
-    if (wording_other_date(study, json_text(r, "examined_at"), text)[0] != '\0') {
+    if (wording_other_date(study, r->row->report->examined_at, text)[0] != '\0') {
         page_html(&p, "<p class=\"dated alert\">%s</p>", text);
     }
     page_html(&p, "<p class=%s>%s</p>", json_number(study, "missing") > 0 ? "alert" : "s",
@@ -386,8 +400,8 @@ film_get(struct turn *t, const char *path)
     size_t count = strcspn(path, "/");
     snprintf(view, sizeof view, "%.*s", (int)count, path);
     size_t row = path[count] == '/' ? strtoul(path + count + 1, &end, 10) : SIZE_MAX;
-    const json_t *r = find_result(t, view, row);
-    const json_t *film = json_object_get(r, "film");
+    const Hr__Answer__Result *r = find_result(t, view, row);
+    const json_t *film = find_film(live_view_find(t->session, view), row);
     if (r == NULL) {
         return;
     }
@@ -405,17 +419,15 @@ film_get(struct turn *t, const char *path)
 /* ---- attachments ---- */
 
 static struct site_reply
-call_attachment(struct turn *t, const char *view, const json_t *r, const char *what,
+call_attachment(struct turn *t, const char *view, const Hr__Answer__Result *r, const char *what,
                 size_t file)
 {
     const char *person = json_text(live_view_find(t->session, view)->asked, "person");
-    const json_t *attachment = json_array_get(json_object_get(r, "attachments"), file);
+    const char *hash = file < r->row->n_attachments ? r->row->attachments[file]->sha256 : "";
     snprintf(t->back, sizeof t->back, "/lookup/%s", view);
     return turn_call(t, "images",
-                     json_pack("{s:s,s:s,s:I,s:s,s:s*}", "do", what, "origin",
-                               json_text(r, "origin"), "leaf",
-                               (json_int_t)json_number(r, "leaf"), "sha256",
-                               json_text(attachment, "sha256"), "person_id",
+                     json_pack("{s:s,s:s,s:I,s:s,s:s*}", "do", what, "origin", r->origin,
+                               "leaf", (json_int_t)r->leaf, "sha256", hash, "person_id",
                                person[0] == '\0' ? NULL : person));
 }
 
@@ -424,7 +436,7 @@ film_post_attachment(struct turn *t, struct live_view *v)
 {
     char row[NUMBER_CHARS], view[LIVE_ID_CHARS];
     snprintf(view, sizeof view, "%s", v->id);
-    const json_t *r =
+    const Hr__Answer__Result *r =
         find_result(t, view, strtoul(turn_field(t, "row", row, sizeof row), NULL, 10));
     if (r == NULL) {
         return;
@@ -447,12 +459,13 @@ film_get_attachment(struct turn *t, const char *path)
     const size_t count = strcspn(path, "/");
     snprintf(view, sizeof view, "%.*s", (int)count, path);
     const bool named = sscanf(path + count, "/%9[0-9]/%9[0-9]", row, file) == 2;
-    const json_t *r = find_result(t, view, named ? strtoul(row, NULL, 10) : SIZE_MAX);
+    const Hr__Answer__Result *r =
+        find_result(t, view, named ? strtoul(row, NULL, 10) : SIZE_MAX);
     const size_t index = strtoul(file, NULL, 10);
     if (r == NULL || t->q->head) {
         return;
     }
-    if (index >= json_array_size(json_object_get(r, "attachments"))) {
+    if (index >= r->row->n_attachments) {
         say_for(t, view, 404, _("There is no such page."));
         return;
     }

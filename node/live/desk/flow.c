@@ -52,7 +52,7 @@ is_of(const struct hr_item *item, const char *names)
 }
 
 static const char *
-report_name(const struct desk_row *r, char out[REPORT_NAME_CHARS])
+report_name(const struct order_row *r, char out[REPORT_NAME_CHARS])
 {
     snprintf(out, REPORT_NAME_CHARS, "%s/%lld", r->origin, r->leaf);
     return out;
@@ -70,11 +70,11 @@ group_of(const struct hr_item *item)
 
 /* A report with a culture is read as a whole, also where its rows are unmapped. */
 static json_t *
-find_cultures(struct desk_rows results, const struct policy_set *policy)
+find_cultures(struct order_rows results, const struct policy_set *policy)
 {
     json_t *reports = json_object();
     char name[REPORT_NAME_CHARS];
-    DESK_EACH (r, results) {
+    ROWS_EACH (r, results) {
         if (r->germ[0] != '\0' || is_of(policy_set_item(policy, r->item), "microbiology")) {
             json_object_set_new(reports, report_name(r, name), json_true());
         }
@@ -83,7 +83,7 @@ find_cultures(struct desk_rows results, const struct policy_set *policy)
 }
 
 static bool
-is_text(const struct desk_row *r, const json_t *cultures)
+is_text(const struct order_row *r, const json_t *cultures)
 {
     char name[REPORT_NAME_CHARS];
     size_t bytes = strlen(r->value);
@@ -193,7 +193,7 @@ enum urgency { URGENT, RECENT_ABNORMAL, ABNORMAL, ORDINARY };
 static enum urgency
 urgency_of(const struct flow_run *test)
 {
-    const struct desk_row *latest = test->at->r;
+    const struct order_row *latest = test->at->r;
     if (latest->critical || latest->corrected) {
         return URGENT;
     }
@@ -228,19 +228,19 @@ fold_lines(struct flow *f)
 /* ---- columns ---- */
 
 static int64_t
-day_of(const struct desk_row *r)
+day_of(const struct order_row *r)
 {
     return (r->at_ms / 60000 + CIVIL_CHINA_MIN) / (24 * 60);
 }
 
 static bool
-same_hospital(const struct desk_row *a, const struct desk_row *b)
+same_hospital(const struct order_row *a, const struct order_row *b)
 {
     return strcmp(a->issuer, b->issuer) == 0;
 }
 
 size_t
-flow_column(const struct flow *f, const struct desk_row *r)
+flow_column(const struct flow *f, const struct order_row *r)
 {
     for (size_t i = 0; i < f->column_count; i++) {
         const struct flow_column *c = &f->columns[i];
@@ -254,7 +254,7 @@ flow_column(const struct flow *f, const struct desk_row *r)
 
 /* Give the day of a result a column, if there is room. */
 static void
-add_column(struct flow *f, const struct desk_row *r)
+add_column(struct flow *f, const struct order_row *r)
 {
     if (f->column_count == FLOW_COLUMNS_MAX || flow_column(f, r) < f->column_count) {
         return;
@@ -279,7 +279,7 @@ choose_columns(struct flow *f, size_t values)
         }
     }
     for (size_t i = 0; i < values; i++) {
-        const struct desk_row *r = f->rows[i].r;
+        const struct order_row *r = f->rows[i].r;
         add_column(f, r);
         for (size_t k = 0; k < f->column_count && flow_column(f, r) == f->column_count; k++) {
             int64_t gap = day_of(f->columns[k].first) - day_of(r);
@@ -291,7 +291,7 @@ choose_columns(struct flow *f, size_t values)
 }
 
 enum status
-flow_make(const struct desk_answer *answer, const struct policy_set *policy, struct flow *out)
+flow_make(const struct order_values *answer, const struct policy_set *policy, struct flow *out)
 {
 
     size_t count = answer->results.count, values = 0, texts = count;
@@ -305,7 +305,7 @@ flow_make(const struct desk_answer *answer, const struct policy_set *policy, str
         return STATUS_NO_MEMORY;
     }
     for (size_t i = 0; i < count; i++) { /* values from the front, texts from the back */
-        const struct desk_row *r = &answer->results.at[i];
+        const struct order_row *r = &answer->results.at[i];
         const struct hr_item *item = policy_set_item(policy, r->item);
         if (r->opened) {
             out->rows[is_text(r, cultures) ? --texts : values++] = (struct flow_row){

@@ -5,12 +5,12 @@
 
 #include "proto/base.h"
 
-#include "node/live/desk/rows.h"
+#include "node/order/rows.h"
 
 enum { FLOW_COLUMNS_MAX = 5 };
 
 struct flow_row {
-    const struct desk_row *r;
+    const struct order_row *r;
     size_t scale;    /* equal for the values of one test in equal units */
     uint32_t number; /* of its item in the catalog; UINT32_MAX: none */
     size_t group;    /* see flow_group_title */
@@ -25,7 +25,7 @@ struct flow_run {
 
 /* One day at a hospital, or several days of one stay there. */
 struct flow_column {
-    const struct desk_row *first, *last;
+    const struct order_row *first, *last;
 };
 
 struct flow {
@@ -40,12 +40,12 @@ struct flow {
 };
 
 /* `answer` must live as long as the flow.  STATUS_OK or STATUS_NO_MEMORY. */
-MUST_USE enum status flow_make(const struct desk_answer *answer,
+MUST_USE enum status flow_make(const struct order_values *answer,
                                const struct policy_set *policy, struct flow *out);
 void flow_free(struct flow *f);
 
 /* The column of a value; column_count: it is in none. */
-size_t flow_column(const struct flow *f, const struct desk_row *r);
+size_t flow_column(const struct flow *f, const struct order_row *r);
 const char *flow_group_title(size_t group);
 
 #endif

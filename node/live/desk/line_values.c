@@ -1,9 +1,10 @@
-/* live/desk/line_values.c: shows the results of one line of an order.  Abnormal values, reports
- * in words and caveats are always visible, and normal values fold into one row. */
+/* live/desk/line_values.c: shows one line of an order: the values of its draw, and one dated
+ * sentence for each other report.  Abnormal values, reports in words and caveats are always
+ * visible, and normal values fold into one row. */
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
 
-enum { SUMMARY_VALUES = 3, SHORT_NAME_BYTES = 12 };
+enum { SUMMARY_VALUES = 3, SHORT_NAME_BYTES = 12, CROWDED_VALUES = 8 };
 
 /* Where a line shows a result. */
 enum place { PLACE_NONE, PLACE_BESIDE, PLACE_WORDS, PLACE_OPEN, PLACE_FOLDED, PLACES };
@@ -15,19 +16,37 @@ place_of(const struct line *l, const struct line_entry *e)
     if (e->role == ROLE_HISTORY) {
         return PLACE_NONE;
     }
-    if (!e->row->opened || (e->role != ROLE_OFFERED && l->offer != LINE_NOTHING)) {
+    const struct order_row *r = e->row;
+    if (!r->opened || (e->role != ROLE_OFFERED && l->offer != OFFER_NOTHING)) {
         return PLACE_BESIDE;
     }
-    if (e->row->in_words) {
+    bool of_draw = rows_same_draw(r, l->draw);
+    if (r->in_words && (of_draw || e->role == ROLE_OFFERED)) {
         return PLACE_WORDS;
     }
-    return e->row->abnormal || e->row->side != DESK_INSIDE ? PLACE_OPEN : PLACE_FOLDED;
+    if (!of_draw) {
+        return PLACE_BESIDE;
+    }
+    bool plain = !r->abnormal && r->side == SIDE_INSIDE && r->details->changed_from == NULL;
+    return plain || r->superseded ? PLACE_FOLDED : PLACE_OPEN;
+}
+
+bool
+desk_is_crowded(const struct desk *d)
+{
+    size_t count = d->a->abnormal.count;
+    LINES_EACH (l, d->lines) {
+        LINE_ENTRIES (e, l) {
+            count += e->role != ROLE_HISTORY && e->row->abnormal;
+        }
+    }
+    return count > CROWDED_VALUES && !d->printed;
 }
 
 /* Return whether no earlier entry in the places from `from` to `to` is the same as `e`. */
 static bool
 is_first(const struct line *l, const struct line_entry *e, enum place from, enum place to,
-         bool (*same)(const struct desk_row *, const struct desk_row *))
+         bool (*same)(const struct order_row *, const struct order_row *))
 {
     for (const struct line_entry *before = l->entries; before < e; before++) {
         enum place place = place_of(l, before);
@@ -38,42 +57,70 @@ is_first(const struct line *l, const struct line_entry *e, enum place from, enum
     return true;
 }
 
+/* The rows of one organism are shown together, and so are those of a report on paper. */
 static bool
-same_source(const struct desk_row *a, const struct desk_row *b)
+same_words(const struct order_row *a, const struct order_row *b)
 {
-    return a->at_ms == b->at_ms && strcmp(a->issuer_name, b->issuer_name) == 0;
-}
-
-static bool
-opens_source(const struct line *l, const struct line_entry *e)
-{
-    return place_of(l, e) >= PLACE_WORDS &&
-           is_first(l, e, PLACE_WORDS, PLACE_FOLDED, same_source);
+    return rows_same_germ(a, b) || (a->result->paper && b->result->paper);
 }
 
 static void
-put_source(const struct desk *d, const struct desk_row *r)
+put_source(const struct desk *d, const struct order_row *r)
 {
     desk_when(d, r->examined_at);
     page_html(d->p, "　%s", desk_hospital(r));
 }
 
+static void
+put_history(const struct desk *d, const struct line *l, bool briefly)
+{
+    const struct line_history history = line_history(l);
+    char count[200];
+    if (history.newest == NULL) {
+        return;
+    }
+    snprintf(count, sizeof count,
+             history.more ? _("At least %zu earlier report(s)") : _("%zu earlier report(s)"),
+             history.count);
+    page_html(d->p, "<p class=\"s earlier\">");
+    desk_button(d, "/result", history.newest->index, count);
+    page_html(d->p, "%s", briefly ? _("up to ") : _("the latest of "));
+    if (briefly) {
+        desk_day(d, history.newest->examined_at);
+    } else {
+        put_source(d, history.newest);
+    }
+    page_html(d->p, "</p>");
+}
+
 void
 desk_line_sources(const struct desk *d, const struct line *l)
 {
-    LINE_ENTRIES (e, l) {
-        if (opens_source(l, e)) {
-            page_html(d->p, "<p>");
-            put_source(d, e->row);
-            page_html(d->p, "</p>");
-        }
+    if (l->draw != NULL) {
+        page_html(d->p, "<p>");
+        put_source(d, l->draw);
+        page_html(d->p, "</p>");
+    }
+    if (desk_is_crowded(d)) {
+        put_history(d, l, true);
+    }
+}
+
+/* Date a value that is not of the time and hospital under which it stands. */
+static void
+put_own_source(const struct desk *d, const struct order_row *r, const struct order_row *under)
+{
+    if (r->at_ms != under->at_ms || !rows_same_draw(r, under)) {
+        page_html(d->p, " <small>");
+        put_source(d, r);
+        page_html(d->p, "</small>");
     }
 }
 
 /* ---- values ---- */
 
 static void
-put_reference(const struct desk *d, const struct desk_row *r)
+put_reference(const struct desk *d, const struct order_row *r)
 {
     if (r->reference[0] != '\0') {
         page_html(d->p, "<small>%s%s%s</small>", _(" ("), r->reference, _(")"));
@@ -81,18 +128,29 @@ put_reference(const struct desk *d, const struct desk_row *r)
 }
 
 static void
+put_change(const struct desk *d, const struct order_row *r)
+{
+    const Hr__Answer__Critical *from = r->details->changed_from;
+    if (from == NULL || r->superseded) {
+        return;
+    }
+    page_html(d->p, " <span class=\"ask v\">%s",
+              r->details->rose ? _("Marked rise: ") : _("Marked fall: "));
+    desk_when(d, from->examined_at);
+    page_html(d->p, _(" it was %s %s</span>"), from->value,
+              strcmp(from->unit, r->unit) == 0 ? "" : from->unit);
+}
+
+static void
 put_table(const struct desk *d, const struct line *l, enum place place)
 {
-    size_t sources = 0, count = 0;
-    LINE_ENTRIES (e, l) {
-        sources += opens_source(l, e);
-    }
+    size_t count = 0;
     page_html(d->p, "<table role=presentation>");
     LINE_ENTRIES (e, l) {
         if (place_of(l, e) != place) {
             continue;
         }
-        page_html(d->p, count++ % 2 == 0 || sources > 1 ? "<tr><td class=n>" : "<td class=n>");
+        page_html(d->p, count++ % 2 == 0 ? "<tr><td class=n>" : "<td class=n>");
         desk_button(d, "/result", e->row->index, phrase_row(d, e->row).text);
         page_html(d->p, "<td class=r>");
         desk_number(d, e->row);
@@ -101,16 +159,17 @@ put_table(const struct desk *d, const struct line *l, enum place place)
         put_reference(d, e->row);
         page_html(d->p, "</span>");
         desk_qualifiers(d, e->row);
-        if (sources > 1) {
-            page_html(d->p, "<td class=s>");
-            put_source(d, e->row);
+        put_own_source(d, e->row, l->draw);
+        put_change(d, e->row);
+        if (e->row->superseded) {
+            page_html(d->p, " <span class=tag>%s</span>", _("Measured again since"));
         }
     }
     page_html(d->p, "</table>");
 }
 
-static void
-put_short_value(const struct desk *d, const struct desk_row *r)
+static struct phrase
+short_name(const struct desk *d, const struct order_row *r)
 {
     const struct hr_item *item = policy_set_item(d->policy, r->item);
     struct phrase name = phrase_row(d, r);
@@ -118,9 +177,54 @@ put_short_value(const struct desk *d, const struct desk_row *r)
         snprintf(name.text, sizeof name.text, "%.*s", (int)item->abbreviation.size,
                  item->abbreviation.bytes);
     }
-    page_html(d->p, "<span class=v>%s ", name.text);
+    return name;
+}
+
+static void
+put_short_value(const struct desk *d, const struct order_row *r, const struct order_row *under)
+{
+    page_html(d->p, "<span class=v>%s ",
+              (r->abnormal && !desk_is_crowded(d) ? phrase_row : short_name)(d, r).text);
     desk_value(d, r);
+    if (r->abnormal) {
+        put_reference(d, r);
+    }
+    put_own_source(d, r, under);
     page_html(d->p, "</span> ");
+}
+
+/* Show a value in running text, with a link to its page. */
+static void
+put_linked_value(const struct desk *d, const char *name, const struct order_row *r,
+                 const struct order_row *under)
+{
+    page_html(d->p, "<div class=v>");
+    desk_button(d, "/result", r->index, name);
+    if (r->superseded) {
+        page_html(d->p, "<small>%s</small>", _("Measured again since"));
+    } else if (r->opened && !r->result->paper) {
+        (r->germ[0] != '\0' ? desk_culture : desk_value)(d, r);
+        if (r->abnormal || r->side != SIDE_INSIDE || d->printed) {
+            put_reference(d, r);
+        }
+        desk_qualifiers(d, r);
+        put_own_source(d, r, under);
+        put_change(d, r);
+    }
+    page_html(d->p, "</div> ");
+}
+
+/* A table of an ill patient's abnormal values would push the other lines off the screen. */
+static void
+put_many(const struct desk *d, const struct line *l)
+{
+    page_html(d->p, "<div class=dense>");
+    LINE_ENTRIES (e, l) {
+        if (place_of(l, e) == PLACE_OPEN) {
+            put_linked_value(d, short_name(d, e->row).text, e->row, l->draw);
+        }
+    }
+    page_html(d->p, "</div>");
 }
 
 static bool
@@ -137,31 +241,47 @@ put_gaps(const struct desk *d, const struct line *l)
     if (missing.text[0] != '\0') {
         page_html(d->p, _("<b class=gap>No result for %s</b> "), missing.text);
     }
-    if (l->offer == LINE_TOO_OLD) {
-        page_html(d->p, "<span class=tag title=\"%s\">", l->expired->why_too_old);
-        page_html(d->p, _("%lld days ago, too old"), l->expired->age_days);
+    if (l->offer == OFFER_REPEAT) {
+        page_html(d->p, "<span class=tag>");
+        page_html(d->p, _("%lld days ago, too old"), (long long)l->expired->details->age_days);
         page_html(d->p, "</span> ");
     }
 }
 
 static void
+put_summary(const struct desk *d, const struct line *l, const size_t counts[PLACES])
+{
+    bool others = counts[PLACE_OPEN] + counts[PLACE_WORDS] > 0,
+         partly = phrase_parts(d, l, is_missing).text[0] != '\0', current = false;
+    LINE_ENTRIES (e, l) {
+        enum place place = place_of(l, e);
+        others |= place != PLACE_NONE && (e->row->abnormal || e->row->family_abnormal);
+        partly |= place == PLACE_BESIDE;
+        current |= place == PLACE_FOLDED && !e->row->superseded;
+    }
+    const char *summary = partly ? _("Normal as far as tested") : _("All normal");
+    if (!current) {
+        summary = _("Measured again since");
+    } else if (others) {
+        summary = _("Others normal");
+    } else if (l->offer == OFFER_REPEAT) {
+        summary = _("Normal at that time");
+    }
+    page_html(d->p, "<span class=\"%s v\">%s</span> ",
+              current && l->offer != OFFER_REPEAT ? "ok" : "s", summary);
+}
+
+static void
 put_folded(const struct desk *d, const struct line *l, const size_t counts[PLACES])
 {
-    const char *summary = _("All normal");
-    bool others = counts[PLACE_OPEN] + counts[PLACE_WORDS] + counts[PLACE_BESIDE] > 0;
-    size_t count = 0;
+    size_t count = counts[PLACE_OPEN] > 0 && desk_is_crowded(d)
+                       ? SUMMARY_VALUES
+                       : 0; /* Abnormal values need the room. */
+    page_html(d->p, "<details><summary>");
+    put_summary(d, l, counts);
     LINE_ENTRIES (e, l) {
-        others |= e->role == ROLE_OFFERED && e->row->family_abnormal;
-    }
-    if (others) {
-        summary = _("Others normal");
-    } else if (phrase_parts(d, l, is_missing).text[0] != '\0') {
-        summary = _("Normal as far as tested");
-    }
-    page_html(d->p, "<details><summary><span class=\"ok v\">%s</span> ", summary);
-    LINE_ENTRIES (e, l) {
-        if (place_of(l, e) == PLACE_FOLDED && count++ < SUMMARY_VALUES) {
-            put_short_value(d, e->row);
+        if (place_of(l, e) == PLACE_FOLDED && !e->row->superseded && count++ < SUMMARY_VALUES) {
+            put_short_value(d, e->row, l->draw);
         }
     }
     put_gaps(d, l);
@@ -169,7 +289,7 @@ put_folded(const struct desk *d, const struct line *l, const size_t counts[PLACE
     put_table(d, l, PLACE_FOLDED);
     LINE_ENTRIES (e, l) {
         if (place_of(l, e) >= PLACE_OPEN &&
-            is_first(l, e, PLACE_OPEN, PLACE_FOLDED, desk_same_report)) {
+            is_first(l, e, PLACE_OPEN, PLACE_FOLDED, rows_same_report)) {
             page_html(d->p, "<p class=s>%s%s</p>", _("Report no. "), e->row->report_id);
         }
     }
@@ -179,46 +299,34 @@ put_folded(const struct desk *d, const struct line *l, const size_t counts[PLACE
 static void
 put_words(const struct desk *d, const struct line *l, const struct line_entry *e)
 {
-    const struct desk_row *r = e->row;
+    const struct order_row *r = e->row;
     page_html(d->p, "<div class=words>");
     if (r->germ[0] != '\0') {
         desk_culture(d, r);
     } else {
-        if (strcmp(phrase_row(d, r).text, phrase_line(d, l).text) != 0) {
+        if (!r->result->paper && strcmp(phrase_row(d, r).text, phrase_line(d, l).text) != 0) {
             page_html(d->p, "<b>%s%s</b>", phrase_row(d, r).text, _(": "));
         }
         desk_value(d, r);
         desk_qualifiers(d, r);
     }
+    put_own_source(d, r, l->draw);
     page_html(d->p, "</div><p class=go>");
     desk_button(d, "/result", r->index, _("Read the report"));
     desk_images(d, r);
     page_html(d->p, "</p>");
 }
 
-static void
-put_beside(const struct desk *d, const struct desk_row *r)
-{
-    const char *why = r->too_old ? _("too old") : desk_verdict(r);
-    page_html(d->p, "<div class=beside>");
-    desk_button(d, "/result", r->index, phrase_row(d, r).text);
-    (r->germ[0] != '\0' ? desk_culture : desk_value)(d, r);
-    put_reference(d, r);
-    page_html(d->p, " <small>");
-    put_source(d, r);
-    page_html(d->p, "</small> <span class=tag>%s</span></div>",
-              r->outcome == DESK_REPEATED ? _("to be repeated") : why);
-}
-
 /* Return whether a line shows an abnormal value that nobody ordered.  Of the lines that use its
  * report the first one does, and so does each one that it keeps from being preselected. */
 static bool
-shows_unordered(const struct desk *d, const struct line *line, const struct desk_row *r)
+shows_unordered(const struct desk *d, const struct line *line, const struct order_row *r)
 {
     const struct line *first = NULL;
     LINES_EACH (l, d->lines) {
         LINE_ENTRIES (e, l) {
-            if (e->role == ROLE_HISTORY || !desk_same_report(e->row, r)) {
+            if ((e->role != ROLE_OFFERED && place_of(l, e) <= PLACE_BESIDE) ||
+                !rows_same_report(e->row, r)) {
                 continue;
             }
             first = first == NULL ? l : first;
@@ -230,59 +338,141 @@ shows_unordered(const struct desk *d, const struct line *line, const struct desk
     return false;
 }
 
-/* A result that is history in its own line still belongs to the report that another offers. */
+/* Show the current abnormal values of a draw that no line and no banner shows. */
 static void
-put_unordered(const struct desk *d, const struct line *l)
+put_unordered(const struct desk *d, const struct line *l, const struct order_row *draw)
 {
-    const struct desk_rows lists[] = {d->a->abnormal, d->a->results};
+    const struct order_rows lists[] = {d->a->abnormal, d->a->results};
     size_t count = 0;
     for (size_t i = 0; i < 2; i++) {
-        DESK_EACH (r, lists[i]) {
-            bool hidden = i == 0 || (r->abnormal && !lines_have(d->lines, r, ROLE_BESIDE));
-            if (!hidden || !shows_unordered(d, l, r)) {
+        ROWS_EACH (r, lists[i]) {
+            bool current = r->abnormal && !r->superseded && r->standing != ROW_OLDER;
+            if (!current || r->alarm || !rows_same_draw(r, draw) ||
+                lines_have(d->lines, r, ROLE_BESIDE) || !shows_unordered(d, l, r)) {
                 continue;
             }
             if (count++ == 0) {
-                page_html(d->p, "<p><span class=\"ask v\">%s</span> ",
+                page_html(d->p, "<p class=dense><span class=\"ask v\">%s</span> ",
                           _("Also abnormal in this report"));
             }
-            page_html(d->p, "<span class=v>%s ", phrase_row(d, r).text);
-            desk_value(d, r);
-            put_reference(d, r);
-            page_html(d->p, "</span> ");
+            put_short_value(d, r, draw);
         }
     }
     page_html(d->p, count > 0 ? "</p>" : " ");
 }
 
+/* ---- other reports ---- */
+
+static const char *
+why_beside(const struct line *l, const struct line_entry *e)
+{
+    const struct order_row *r = e->row;
+    if (e->role == ROLE_OFFERED) {
+        return _("another draw, accepted with this line");
+    }
+    if (r->outcome == ROW_REPEATED) {
+        return _("to be repeated");
+    }
+    if (r->too_old) {
+        return _("too old");
+    }
+    if (!r->opened || r->result->paper) {
+        return r->opened ? _("on paper") : _(r->status);
+    }
+    if (l->draw != NULL && r->at_ms > l->draw->at_ms) {
+        return _("newer result");
+    }
+    return r->standing == ROW_OPEN ? _("not accepted with this line") : desk_verdict(r);
+}
+
+static bool
+share_sentence(const struct line *l, const struct line_entry *a, const struct line_entry *b)
+{
+    return place_of(l, a) == PLACE_BESIDE && a->role == b->role &&
+           rows_same_draw(a->row, b->row);
+}
+
+/* Write the sentence of the report that `first` belongs to, unless an earlier entry began it.
+ * It has every value that is offered or not normal, and the first few others. */
+static void
+put_sentence(const struct desk *d, const struct line *l, const struct line_entry *first)
+{
+    size_t named = 0, more = 0;
+    for (const struct line_entry *before = l->entries; before < first; before++) {
+        if (share_sentence(l, before, first)) {
+            return;
+        }
+    }
+    page_html(d->p, "<div class=\"beside dense\"><span class=\"s v\">");
+    put_source(d, first->row);
+    page_html(d->p, " <span class=tag>%s</span></span>", why_beside(l, first));
+    LINE_ENTRIES (e, l) {
+        const struct order_row *r = e->row;
+        if (!share_sentence(l, e, first) ||
+            !is_first(l, e, PLACE_BESIDE, PLACE_BESIDE, rows_same_germ)) {
+            continue;
+        }
+        bool has_value = r->opened && !r->result->paper && !r->superseded;
+        bool notable = has_value && (r->abnormal || r->side != SIDE_INSIDE ||
+                                     r->details->changed_from != NULL);
+        if (!notable && e->role != ROLE_OFFERED && named++ >= SUMMARY_VALUES) {
+            more++;
+        } else {
+            put_linked_value(d, phrase_row(d, r).text, r, first->row);
+        }
+    }
+    if (more > 0) {
+        page_html(d->p, _("<small>and %zu more</small>"), more);
+    }
+    if (first->role == ROLE_OFFERED) {
+        put_unordered(d, l, first->row);
+    }
+    page_html(d->p, "</div>");
+}
+
 /* ---- caveats ---- */
 
-/* Of a superseded value, only a correction after its use still concerns the physician. */
+/* A newer report has its own sentence, a current critical value has its banner, and a change
+ * stands beside its value. */
 static bool
 is_told(const struct line_entry *e, const struct caveat *c)
 {
-    bool still_matters = c->severity == CAVEAT_CRITICAL && !c->only_earlier &&
-                         !desk_caveat_is(c, CAVEAT_KIND_critical);
-    return desk_is_printed(c) && (e->role != ROLE_HISTORY || still_matters);
+    const struct order_row *r = e->row;
+    bool said_elsewhere = c->newer != NULL ||
+                          (c->kind == CAVEAT_KIND_critical && (r->alarm || r->superseded)) ||
+                          (c->kind == CAVEAT_KIND_changed && r->details->changed_from != NULL);
+    return desk_is_printed(c) && !said_elsewhere &&
+           (e->role != ROLE_HISTORY || row_caveat_outlasts(c));
 }
 
-/* Print a caveat once, and name its results unless all of the line have it. */
+/* Print a caveat once, and name its results or its report unless all of the line have it. */
 static void
 put_caveat(const struct desk *d, const struct line *l, const struct caveat *wanted)
 {
     struct phrase names = {""};
-    struct caveat c;
-    bool all = true;
+    const struct order_row *first = NULL;
+    size_t count = 0, of_report = 0;
+    bool all = true, one_report = true;
     LINE_ENTRIES (e, l) {
         bool has = false;
-        for (size_t i = 0; caveat_at(e->row->json, i, &c); i++) {
-            has |= is_told(e, &c) && strcmp(c.text, wanted->text) == 0;
+        CAVEATS_EACH (c, e->row->caveats) {
+            has |= is_told(e, c) && strcmp(c->text, wanted->text) == 0;
         }
         if (has) {
+            first = first == NULL ? e->row : first;
+            one_report &= rows_same_report(first, e->row);
+            count++;
             phrase_append(&names, _(", "), phrase_row(d, e->row).text);
             phrase_append(&names, " ", e->role == ROLE_OFFERED ? "" : e->row->value);
         }
         all &= has == (e->role != ROLE_HISTORY);
+    }
+    LINE_ENTRIES (e, l) {
+        of_report += first != NULL && rows_same_report(first, e->row);
+    }
+    if (count > SUMMARY_VALUES && one_report && count == of_report) {
+        snprintf(names.text, sizeof names.text, "%.10s", first->examined_at);
+        phrase_append(&names, " ", desk_hospital(first));
     }
     desk_caveat(d, wanted, all ? "" : names.text);
 }
@@ -291,17 +481,16 @@ static void
 put_remarks(const struct desk *d, const struct line *l)
 {
     json_auto_t *seen = json_object();
-    struct caveat c;
     LINE_ENTRIES (e, l) {
-        const struct desk_row *r = e->row;
+        const struct order_row *r = e->row;
         bool commented = r->value[0] != '\0' && r->impression[0] != '\0' &&
                          strcmp(r->value, r->impression) != 0;
         if (e->role != ROLE_HISTORY && commented && desk_first_time(seen, r->impression)) {
             page_html(d->p, "<p class=text>%s</p>", r->impression);
         }
-        for (size_t i = 0; caveat_at(r->json, i, &c); i++) {
-            if (is_told(e, &c) && desk_first_time(seen, c.text)) {
-                put_caveat(d, l, &c);
+        CAVEATS_EACH (c, r->caveats) {
+            if (is_told(e, c) && desk_first_time(seen, c->text)) {
+                put_caveat(d, l, c);
             }
         }
     }
@@ -309,7 +498,7 @@ put_remarks(const struct desk *d, const struct line *l)
         if (!part->shown && part->absence[0] != '\0' && desk_first_time(seen, part->absence)) {
             page_html(d->p, "<p class=caveat>%s</p>", part->absence);
         }
-        desk_caveats(d, part->asked, seen);
+        desk_caveats(d, part->caveats, seen);
     }
 }
 
@@ -317,21 +506,27 @@ void
 desk_line_values(const struct desk *d, const struct line *l)
 {
     size_t counts[PLACES] = {0};
+    bool folds = false;
     LINE_ENTRIES (e, l) {
         counts[place_of(l, e)]++;
+        folds |= place_of(l, e) == PLACE_FOLDED && e->row->superseded;
         if (place_of(l, e) == PLACE_WORDS &&
-            is_first(l, e, PLACE_WORDS, PLACE_WORDS, desk_same_germ)) {
+            is_first(l, e, PLACE_WORDS, PLACE_WORDS, same_words)) {
             put_words(d, l, e);
         }
     }
-    bool folds = counts[PLACE_FOLDED] > 1 && !d->printed;
-    if (counts[PLACE_OPEN] > 0) {
+    folds = (folds || counts[PLACE_FOLDED] > 1) && !d->printed;
+    if (counts[PLACE_OPEN] > 0 && desk_is_crowded(d)) {
+        put_many(d, l);
+    } else if (counts[PLACE_OPEN] > 0) {
         put_table(d, l, PLACE_OPEN);
     }
     if (counts[PLACE_FOLDED] > 0 && !folds) {
         put_table(d, l, PLACE_FOLDED);
     }
-    put_unordered(d, l);
+    if (l->draw != NULL) {
+        put_unordered(d, l, l->draw);
+    }
     if (folds) {
         put_folded(d, l, counts);
     } else if (counts[PLACE_NONE] < l->entry_count) {
@@ -340,22 +535,32 @@ desk_line_values(const struct desk *d, const struct line *l)
         page_html(d->p, "%s", _("No result of another hospital was found"));
     }
     LINE_ENTRIES (e, l) {
-        if (place_of(l, e) == PLACE_BESIDE &&
-            is_first(l, e, PLACE_BESIDE, PLACE_BESIDE, desk_same_germ)) {
-            put_beside(d, e->row);
+        if (place_of(l, e) == PLACE_BESIDE) {
+            put_sentence(d, l, e);
         }
     }
     put_remarks(d, l);
+    if (l->offer == OFFER_REPEAT && !l->expired->past_regulation && !d->printed) {
+        page_html(d->p, "<p class=s>%s</p>",
+                  _("This age limit is a suggestion and no rule of mutual recognition, so you "
+                    "may still accept."));
+    }
+    if (!desk_is_crowded(d)) {
+        put_history(d, l, false);
+    }
 }
 
 void
 desk_loose_results(const struct desk *d)
 {
-    DESK_EACH (r, d->a->results) {
-        if (!lines_order(d->lines, r->asked)) {
+    ROWS_EACH (r, d->a->results) {
+        if (!r->silent && !lines_order(d->lines, r->asked)) {
+            struct line_entry entry = {.row = r, .role = ROLE_BESIDE};
             page_html(d->p, "<div class=tell><div>");
-            put_beside(d, r);
-            desk_caveats(d, r->json, NULL);
+            put_sentence(
+                d, &(struct line){.entries = &entry, .entry_count = 1, .offer = OFFER_SHOWN},
+                &entry);
+            desk_caveats(d, r->caveats, NULL);
             page_html(d->p, "</div></div>");
         }
     }

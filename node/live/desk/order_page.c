@@ -5,10 +5,10 @@
 static bool
 is_surely_nothing(const struct desk *d)
 {
-    bool sure = caveat_worst(d->a->json) == CAVEAT_INFO;
+    bool sure = caveat_worst(d->a->caveats) == CAVEAT_INFO;
     LINES_EACH (l, d->lines) {
         LINE_PARTS (part, l) {
-            sure &= part->absence[0] == '\0' && caveat_worst(part->asked) == CAVEAT_INFO;
+            sure &= part->absence[0] == '\0' && caveat_worst(part->caveats) == CAVEAT_INFO;
         }
     }
     return sure;
@@ -17,13 +17,15 @@ is_surely_nothing(const struct desk *d)
 static void
 put_heading(const struct desk *d)
 {
-    static const struct {
-        enum line_offer offer;
+    const size_t *offers = d->lines->offers;
+    const struct {
+        size_t count;
         const char *class, *words;
-    } counted[] = {{LINE_SAFE, "ok", N_("can use another hospital's results")},
-                   {LINE_TOO_OLD, "", N_("with results that are too old")},
-                   {LINE_TO_JUDGE, "ask", N_("for you to decide")},
-                   {LINE_NOTHING, "", N_("to order as usual")}};
+    } counted[] = {
+        {offers[OFFER_PRESELECTED], "ok", N_("can use another hospital's results")},
+        {offers[OFFER_REPEAT], "", N_("advised to repeat")},
+        {offers[OFFER_ACCEPTABLE] + offers[OFFER_SHOWN], "ask", N_("for you to decide")},
+        {offers[OFFER_NOTHING], "", N_("to order as usual")}};
     const char *separator = _(": ");
     if (d->a->results.count == 0) {
         page_html(d->p, "%s",
@@ -34,26 +36,13 @@ put_heading(const struct desk *d)
     }
     page_html(d->p, _("%zu ordered"), d->lines->count);
     for (size_t i = 0; i < sizeof counted / sizeof *counted; i++) {
-        size_t count = d->lines->offers[counted[i].offer];
+        size_t count = counted[i].count;
         if (count > 0) {
             page_html(d->p, "%s<span class=\"%s\">%zu %s</span>", separator, counted[i].class,
                       count, _(counted[i].words));
             separator = words_english() ? ", " : "，";
         }
     }
-}
-
-static const char *
-why_undecided(const struct line *l)
-{
-    bool abnormal = false;
-    LINE_ENTRIES (e, l) {
-        abnormal |= e->role != ROLE_HISTORY && (e->row->abnormal || e->row->family_abnormal);
-    }
-    if (l->lead->in_words) {
-        return _("Read the report, then choose");
-    }
-    return abnormal ? _("Abnormal values: please choose") : _("Please choose");
 }
 
 static bool
@@ -72,39 +61,43 @@ put_decision(const struct desk *d, const struct line *l)
               "for=r%zu>%s</label></p>",
               l->index, _("Accept"), l->index, _("Repeat"));
     page_html(d->p, "<div class=why><p class=\"if-none ask\">%s</p><p class=if-take>",
-              why_undecided(l));
+              _(offer_decide(l->causes)->words));
     if (rest.text[0] == '\0') {
         page_html(d->p, "<span class=s>%s</span>", _("No longer ordered"));
     } else {
         page_html(d->p, _("<b>Still to order: %s</b>"), rest.text);
     }
-    bool has_stale = l->expired != NULL && l->offer != LINE_TOO_OLD;
+    bool has_stale = l->expired != NULL && l->offer != OFFER_REPEAT;
     if (has_stale) {
-        page_html(d->p, "<br>%s%s", _("Repeated: "), _("past the time limit"));
+        page_html(d->p, "<br>%s%s", _("Repeated: "),
+                  phrase_advice(CAUSE_TOO_OLD, l->expired).text);
     }
     page_html(d->p, "</p><div class=if-redo>");
-    if (l->lead->needs_reason || l->offer == LINE_TOO_OLD) {
+    if (l->lead->needs_reason || l->offer == OFFER_REPEAT) {
         desk_reason_fields(d, l->lead, l);
     } else {
         page_html(d->p, "<span class=s>%s</span>", _("No reason is needed"));
     }
     page_html(d->p, "</div>");
-    page_html(d->p, "<p class=\"verdict s\">%s</p></div>", desk_verdict(l->lead));
+    if (line_shows_verdict(d->a, l)) {
+        page_html(d->p, "<p class=\"verdict s\">%s</p>", desk_verdict(l->lead));
+    }
+    page_html(d->p, "</div>");
 }
 
 static const char *
 why_no_choice(const struct line *l)
 {
     LINE_ENTRIES (e, l) {
-        if (e->row->outcome == DESK_REPEATED) {
+        if (e->row->outcome == ROW_REPEATED) {
             return _("to be repeated");
         }
         if (e->role == ROLE_BESIDE && e->row->too_old) {
             return _("too old");
         }
         if (e->role == ROLE_BESIDE && e->row->opened) {
-            return e->row->standing == DESK_OPEN ? _("only partly covered")
-                                                 : desk_verdict(e->row);
+            return e->row->standing == ROW_OPEN ? _("only partly covered")
+                                                : desk_verdict(e->row);
         }
     }
     return "";
@@ -114,7 +107,7 @@ static void
 put_line(const struct desk *d, const struct line *l)
 {
     struct phrase name = phrase_line(d, l);
-    if (l->offer == LINE_NOTHING) {
+    if (l->offer == OFFER_NOTHING) {
         page_html(d->p, "<div class=line><div class=\"cells plain\">");
     } else {
         page_html(d->p, "<div class=line role=radiogroup aria-label=\"%s\">", name.text);
@@ -132,7 +125,7 @@ put_line(const struct desk *d, const struct line *l)
     page_html(d->p, "</div><div class=from>");
     desk_line_sources(d, l);
     page_html(d->p, "</div>");
-    if (l->offer == LINE_NOTHING) {
+    if (l->offer == OFFER_NOTHING) {
         page_html(d->p, "<p class=pick>%s</p><p class=why>%s</p>", _("Still ordered"),
                   why_no_choice(l));
     } else {
@@ -159,21 +152,23 @@ desk_order(const struct desk *d)
             break;
         }
     }
-    if (d->lines->offers[LINE_NOTHING] < d->lines->count) {
+    if (d->lines->offers[OFFER_NOTHING] < d->lines->count) {
         desk_informed_field(d, d->lines->informed);
     }
     page_html(d->p, "<button class=main>%s</button></div>", _("Confirm the choices"));
     page_html(
         d->p,
-        "<div class=card><div class=\"cells head\"><span class=name>%s</span><span "
+        "<div class=\"card%s\"><div class=\"cells head\"><span class=name>%s</span><span "
         "class=what>%s</span>"
         "<span class=from>%s</span><span class=pick>%s</span><span class=why></span></div>",
-        _("Ordered"), _("Results elsewhere (reference interval)"), _("Time and hospital"),
+        desk_is_crowded(d) ? " crowded" : "", _("Ordered"),
+        _("Results elsewhere (reference interval)"), _("Time and hospital"),
         _("Your decision"));
     LINES_EACH (l, d->lines) {
         put_line(d, l);
     }
     page_html(d->p, "</div>");
     desk_loose_results(d);
+    desk_footnotes(d);
     page_html(d->p, "<p class=s>%s</p>", desk_whose_limits(d));
 }

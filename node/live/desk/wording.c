@@ -1,8 +1,7 @@
 #include "node/live/desk/wording.h"
 
-#include "node/live/reason.h"
-#include "node/live/standards/result.h"
 #include "node/lookup/answer/alerts.h"
+#include "node/order/reason.h"
 
 /* ---- phrases ---- */
 
@@ -45,7 +44,7 @@ phrase_item(const struct desk *d, const char *code)
 }
 
 struct phrase
-phrase_row(const struct desk *d, const struct desk_row *r)
+phrase_row(const struct desk *d, const struct order_row *r)
 {
     if (r->name[0] != '\0') {
         return phrase_of(r->name);
@@ -92,24 +91,35 @@ phrase_parts(const struct desk *d, const struct line *l, bool (*test)(const stru
 }
 
 struct phrase
-phrase_too_old(const struct desk_row *r)
+phrase_advice(enum cause cause, const struct order_row *r)
 {
-    struct phrase out = phrase_of(_("past the time limit"));
-    if (r->limit_days > 0 && r->age_days > r->limit_days) {
-        snprintf(out.text, sizeof out.text, _("past the limit of %lld days"), r->limit_days);
+    const Hr__Answer__Row *row = r->details;
+    struct phrase out = {""};
+    if (cause == CAUSE_CRITICAL) {
+        return phrase_of(_("recheck of a critical value"));
     }
+    if (cause == CAUSE_CHANGED) {
+        return phrase_of(_("recheck of a marked change"));
+    }
+    if (cause != CAUSE_TOO_OLD) {
+        return out;
+    }
+    if (r->past_regulation) {
+        return phrase_of(_("past the time limit"));
+    }
+    snprintf(out.text, sizeof out.text,
+             row->hospital_limit ? _("past this hospital's limit of %u days")
+                                 : _("past the suggested limit of %u days"),
+             row->own_limit_days);
     return out;
 }
 
 struct phrase
-phrase_reason(const struct desk *d, const struct desk_row *r)
+phrase_reason(const struct order_row *r)
 {
-    struct phrase out = {""};
+    struct phrase out = phrase_advice(advice_named(r->reason.code), r);
     struct reason listed;
-    if (strcmp(r->reason.code, LINE_REASON_TOO_OLD) == 0) {
-        out = phrase_too_old(r);
-    }
-    for (size_t i = 0; reason_at(d->policy, r->rules, i, &listed); i++) {
+    for (size_t i = 0; reason_at(r->pack, i, &listed); i++) {
         struct view code = {(const uint8_t *)listed.code.bytes, listed.code.size};
         bool note_says_it = reason_is_open(&listed) && r->reason.note[0] != '\0';
         if (text_is(code, r->reason.code) && !note_says_it) {
@@ -121,38 +131,22 @@ phrase_reason(const struct desk *d, const struct desk_row *r)
 }
 
 const char *
-phrase_arrow(const struct desk_row *r)
+phrase_arrow(const struct order_row *r)
 {
-    if (r->side == DESK_ABOVE) {
+    if (r->side == SIDE_ABOVE) {
         return r->critical ? " ↑↑" : " ↑";
     }
-    if (r->side == DESK_BELOW) {
+    if (r->side == SIDE_BELOW) {
         return r->critical ? " ↓↓" : " ↓";
     }
     return "";
 }
 
-const struct desk_row *
-desk_alarm_at(const struct desk_answer *a, size_t i)
-{
-    DESK_EACH (r, a->results) {
-        if (r->alarm && i-- == 0) {
-            return r;
-        }
-    }
-    DESK_EACH (r, a->critical) {
-        if (r->opened && i-- == 0) {
-            return r;
-        }
-    }
-    return NULL;
-}
-
-const struct desk_row *
+const struct order_row *
 desk_repeated_row(const struct line *l)
 {
     LINE_ENTRIES (e, l) {
-        if (e->row->outcome == DESK_REPEATED && e->part->ordered) {
+        if (e->row->outcome == ROW_REPEATED && e->part->ordered) {
             return e->row;
         }
     }
@@ -181,7 +175,7 @@ put_text(struct page *p, const char *before, const char *text)
 }
 
 static void
-put_source(struct page *p, const struct desk_row *r)
+put_source(struct page *p, const struct order_row *r)
 {
     char time[ALERT_TIME_CHARS];
     put_text(p, "", r->issuer_name);
@@ -190,7 +184,7 @@ put_source(struct page *p, const struct desk_row *r)
 }
 
 static void
-put_value(const struct desk *d, struct page *p, const struct desk_row *r)
+put_value(const struct desk *d, struct page *p, const struct order_row *r)
 {
     const char *label, *fact;
     page_put(p, "%s", phrase_row(d, r).text);
@@ -198,24 +192,24 @@ put_value(const struct desk *d, struct page *p, const struct desk_row *r)
     size_t power = text_begins_any(text_view(r->unit), "10*|10^");
     put_text(p, power > 0 ? "×10^" : " ", r->unit + power);
     page_put(p, "%s", phrase_arrow(r));
-    JSON_EACH (flag, r->germ[0] == '\0' ? NULL : json_object_get(r->json, "flags")) {
-        put_text(p, " ", json_string_value(flag));
+    for (size_t i = 0; r->germ[0] != '\0' && i < r->measured->n_flags; i++) {
+        put_text(p, " ", r->measured->flags[i]);
     }
-    for (size_t at = 0; result_fact(r->json, &at, &label, &fact);) {
+    for (size_t at = 0; row_fact(r, &at, &label, &fact);) {
         put_text(p, _(" ("), fact);
         page_put(p, "%s", _(")"));
     }
 }
 
 static bool
-is_accepted_with(const struct desk_row *r, const struct desk_row *first)
+is_accepted_with(const struct order_row *r, const struct order_row *first)
 {
-    return r->outcome == DESK_ACCEPTED && desk_same_report(r, first);
+    return r->outcome == ROW_ACCEPTED && rows_same_report(r, first);
 }
 
 /* Write the paragraph of one report, and mark its rows in `written`. */
 static void
-put_report(const struct desk *d, struct page *p, const struct desk_row *first, bool *written)
+put_report(const struct desk *d, struct page *p, const struct order_row *first, bool *written)
 {
     struct phrase names = {""};
     const char *separator = _(": ");
@@ -256,14 +250,15 @@ is_repeated_part(const struct line_part *part)
 }
 
 static void
-put_repeat(const struct desk *d, struct page *p, const struct line *l, const struct desk_row *r)
+put_repeat(const struct desk *d, struct page *p, const struct line *l,
+           const struct order_row *r)
 {
     struct phrase name =
         l->action == LINE_KEEP ? phrase_line(d, l) : phrase_parts(d, l, is_repeated_part);
     page_put(p, "%s%s%s", _("Repeated: "), name.text, _(" (earlier result: "));
     put_source(p, r);
     page_put(p, "%s", _(")"));
-    put_text(p, _("; reason: "), phrase_reason(d, r).text);
+    put_text(p, _("; reason: "), phrase_reason(r).text);
     if (strcmp(r->reason.informed, "patient") == 0) {
         page_put(p, "%s", _("; the patient was told why"));
     } else if (strcmp(r->reason.informed, "family") == 0) {
@@ -276,7 +271,7 @@ char *
 desk_record_text(const struct desk *d)
 {
     struct page p = {0};
-    const struct desk_row *r;
+    const struct order_row *r;
     char *text;
     bool *written = calloc(d->a->results.count + 1, sizeof *written);
     if (written == NULL) {
@@ -284,7 +279,7 @@ desk_record_text(const struct desk *d)
     }
     LINES_EACH (l, d->lines) {
         LINE_ENTRIES (e, l) {
-            if (e->row->outcome == DESK_ACCEPTED && !written[e->row->index]) {
+            if (e->row->outcome == ROW_ACCEPTED && !written[e->row->index]) {
                 page_put(&p, "%s",
                          p.size > 0 ? "" : _("Results of other hospitals were accepted:\n"));
                 put_report(d, &p, e->row, written);
@@ -297,7 +292,7 @@ desk_record_text(const struct desk *d)
             put_repeat(d, &p, l, r);
         }
     }
-    for (size_t i = 0; (r = desk_alarm_at(d->a, i)) != NULL; i++) {
+    for (size_t i = 0; (r = order_alarm_at(d->a, i)) != NULL; i++) {
         if (!r->in_doubt) { /* It may be another patient's value. */
             page_put(&p, "%s%s", _("Critical value"), _(": "));
             put_value(d, &p, r);

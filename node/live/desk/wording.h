@@ -13,22 +13,22 @@ struct phrase {
 /* Append a text, with the separator if there is a text on both sides of it. */
 void phrase_append(struct phrase *to, const char *separator, const char *text);
 struct phrase phrase_item(const struct desk *d, const char *code);
-struct phrase phrase_row(const struct desk *d, const struct desk_row *r);
+struct phrase phrase_row(const struct desk *d, const struct order_row *r);
 struct phrase phrase_part(const struct desk *d, const struct line_part *part);
 /* A line keeps the name that the HIS gave it, unless that is a code. */
 struct phrase phrase_line(const struct desk *d, const struct line *l);
 /* The names of the parts that pass a test; empty if none does. */
 struct phrase phrase_parts(const struct desk *d, const struct line *l,
                            bool (*test)(const struct line_part *));
-struct phrase phrase_too_old(const struct desk_row *r);
-/* The reason that was recorded for repeating a result; empty if there is none. */
-struct phrase phrase_reason(const struct desk *d, const struct desk_row *r);
-const char *phrase_arrow(const struct desk_row *r);
+/* Why the page advises to repeat a result; empty if this cause advises nothing. */
+struct phrase phrase_advice(enum cause cause, const struct order_row *r);
 
-/* Return critical value `i` of those that have a banner, or NULL. */
-const struct desk_row *desk_alarm_at(const struct desk_answer *a, size_t i);
+/* The reason that was recorded for repeating a result; empty if there is none. */
+struct phrase phrase_reason(const struct order_row *r);
+const char *phrase_arrow(const struct order_row *r);
+
 /* Return the first result of a line that was recorded as repeated, or NULL. */
-const struct desk_row *desk_repeated_row(const struct line *l);
+const struct order_row *desk_repeated_row(const struct line *l);
 
 /* Return the text for the medical record, which the caller frees.  NULL: memory is short. */
 char *desk_record_text(const struct desk *d);

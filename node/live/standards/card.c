@@ -2,15 +2,15 @@
 
 #include "proto/base.h"
 
-#include "node/live/reason.h"
 #include "node/live/standards/card_id.h"
 #include "node/live/standards/card_text.h"
+#include "node/order/reason.h"
 #include "proto/json/json_alloc.h"
 
 enum {
     SHORT_CHARS = 36, /* of a name or value in a summary */
     LISTED_MAX = 20,  /* reports without a warning that the card of a patient names */
-    SUMMARY_BYTES = 4 * CARD_LINE_BYTES + 100
+    HEADLINE_BYTES = 4 * CARD_LINE_BYTES + 100
 };
 
 /* Takes the detail. */
@@ -44,24 +44,20 @@ struct found {
     const struct line *line;
     struct card_draft draft;
     struct card_id id;
-    bool unnamed;                 /* One UUID cannot hold its decisions. */
-    unsigned usable, reported;    /* parts with a result to recognize, and with any result */
-    const struct desk_row *first; /* of the results to recognize */
-    const struct desk_row *worst; /* the first result with the worst caveat */
+    bool unnamed;                  /* One UUID cannot hold its decisions. */
+    unsigned usable, reported;     /* parts with a result to recognize, and with any result */
+    const struct order_row *first; /* of the results to recognize */
+    const struct order_row *worst; /* the first result with the worst caveat */
     bool worst_superseded;
     bool notable; /* There is something to tell. */
 };
 
-/* A card is accepted with one click, so it offers no result that has a warning.  A value
- * outside the list of the rules goes with the listed values of its report. */
+/* A ServiceRequest may also name a side or a specimen, which the result has to match. */
 static bool
 is_acceptable(const struct found *f, const struct line_entry *e)
 {
-    const struct desk_row *r = e->row;
-    bool goes_along = r->unlisted && f->first != NULL && desk_same_report(r, f->first);
-    return e->role == ROLE_OFFERED && (r->acceptable || goes_along) && !r->warned &&
-           !caveat_any_against(e->part->asked) &&
-           (e->part->supplement || order_fits(f->order, f->draft.desk->policy, r->json));
+    return e->role == ROLE_OFFERED && line_accepts_at_once(f->line, e->row) &&
+           (e->part->supplement || order_fits(f->order, f->draft.desk->policy, e->row));
 }
 
 static bool
@@ -88,7 +84,7 @@ take_results(struct found *f)
     LINE_ENTRIES (e, f->line) {
         if (e->role == ROLE_OFFERED && is_covered(f, e->part) &&
             desk_first_time(seen, e->row->asked)) {
-            f->unnamed |= !card_id_add(&f->id, e->row->decision, e->row->pack_count);
+            f->unnamed |= !card_id_add(&f->id, e->row->decision, e->row->verdicts->count);
         }
     }
 }
@@ -118,28 +114,15 @@ remaining_parts(struct found *f)
     return names == NULL ? NULL : json_pack("{s:O}", "text", names);
 }
 
-/* Return whether a later value of the same test stands above this one. */
-static bool
-is_superseded(const struct line *l, const struct line_entry *e)
-{
-    for (const struct line_entry *above = l->entries; e->row->opened && above < e; above++) {
-        if (above->row->at_ms > e->row->at_ms && above->row->opened &&
-            strcmp(above->row->item, e->row->item) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Add either the newest results of the line, or the superseded ones. */
 static void
 put_results(struct found *f, bool superseded)
 {
     LINE_ENTRIES (e, f->line) {
-        const struct desk_row *r = e->row;
+        const struct order_row *r = e->row;
         enum caveat_severity severity = card_severity(r, superseded);
-        bool mere_history = r->older && severity == CAVEAT_INFO;
-        if (mere_history || is_superseded(f->line, e) != superseded) {
+        bool mere_history = e->role == ROLE_HISTORY && severity < CAVEAT_CRITICAL;
+        if (mere_history || (r->superseded || e->role == ROLE_HISTORY) != superseded) {
             continue;
         }
         if (f->worst == NULL || severity > f->draft.worst) {
@@ -148,7 +131,7 @@ put_results(struct found *f, bool superseded)
         }
         card_put_result(&f->draft, r, superseded);
         f->notable |=
-            severity > CAVEAT_INFO || (r->standing != DESK_BARRED && r->standing != DESK_OWN);
+            severity > CAVEAT_INFO || (r->standing != ROW_BARRED && r->standing != ROW_OWN);
     }
 }
 
@@ -157,14 +140,15 @@ put_line(struct found *f)
 {
     const struct desk *d = f->draft.desk;
     put_results(f, false);
-    DESK_EACH (r, d->a->abnormal) {
-        if (line_shows_report(f->line, r)) {
+    ROWS_EACH (r, d->a->abnormal) {
+        if (!r->alarm && line_uses_draw(f->line, r)) {
             card_put_result(&f->draft, r, false);
         }
     }
     put_results(f, true);
+    card_put_other_reports(&f->draft, f->line);
     LINE_PARTS (part, f->line) {
-        bool warns = card_first_caveat(part->asked) != NULL;
+        bool warns = card_first_caveat(part->caveats) != NULL;
         if (warns || !part->shown) {
             bool none = !part->shown && part->absence[0] == '\0';
             page_put(&f->draft.detail, "\n**");
@@ -173,7 +157,7 @@ put_line(struct found *f)
             card_put(&f->draft.detail,
                      none ? _("No result of another hospital was found") : part->absence);
             page_put(&f->draft.detail, "\n");
-            card_put_caveats(&f->draft, part->asked);
+            card_put_caveats(&f->draft, part->caveats);
         }
         f->notable |= warns;
     }
@@ -181,7 +165,7 @@ put_line(struct found *f)
 
 /* "Can be recognized: 钾 4.10 mmol/L (county hospital, 2026-12-22)", or how many of a panel. */
 static void
-summarize(const struct found *f, bool safe, char out[SUMMARY_BYTES])
+summarize(const struct found *f, bool safe, char out[HEADLINE_BYTES])
 {
     char name[CARD_LINE_BYTES], issuer[CARD_LINE_BYTES], value[CARD_LINE_BYTES],
         unit[CARD_LINE_BYTES];
@@ -189,20 +173,20 @@ summarize(const struct found *f, bool safe, char out[SUMMARY_BYTES])
     unsigned parts = (unsigned)f->line->part_count;
     bool alarming = f->draft.worst == CAVEAT_CRITICAL,
          only_coded = f->order->name == f->order->code;
-    const struct desk_row *r = f->first == NULL || alarming ? f->worst : f->first;
+    const struct order_row *r = f->first == NULL || alarming ? f->worst : f->first;
     card_shorten(only_coded ? phrase_line(d, f->line).text : f->order->name, SHORT_CHARS, name);
     if (r == NULL) {
-        snprintf(out, SUMMARY_BYTES, _("%s: results of other hospitals may be missing"), name);
+        snprintf(out, HEADLINE_BYTES, _("%s: results of other hospitals may be missing"), name);
     } else if (safe && parts > 1) {
-        snprintf(out, SUMMARY_BYTES,
+        snprintf(out, HEADLINE_BYTES,
                  _("%s: %u of %u examinations can be recognized from other hospitals"), name,
                  f->usable, parts);
     } else if (!alarming && parts > 1) {
-        snprintf(out, SUMMARY_BYTES,
+        snprintf(out, HEADLINE_BYTES,
                  _("%s: for you to judge; %u of %u examinations have results"), name,
                  f->reported, parts);
     } else {
-        snprintf(out, SUMMARY_BYTES,
+        snprintf(out, HEADLINE_BYTES,
                  safe ? _("Can be recognized: %s %s %s (%s, %.10s)")
                  : r == f->worst && f->worst_superseded
                      ? _("Note this EARLIER result: %s %s %s (%s, %.10s)")
@@ -212,12 +196,6 @@ summarize(const struct found *f, bool safe, char out[SUMMARY_BYTES])
                  card_shorten(r->unit, SHORT_CHARS / 2, unit),
                  card_shorten(r->issuer_name, SHORT_CHARS, issuer), r->examined_at);
     }
-}
-
-static bool
-is_safe(const struct found *f)
-{
-    return f->line->offer == LINE_SAFE && f->draft.worst < CAVEAT_CRITICAL;
 }
 
 /* Say what the order states beyond what was compared. */
@@ -248,13 +226,13 @@ put_more(struct page *p, const json_t *more)
     page_put(p, "\n");
 }
 
-/* The reasons for examining again that the rules of this decision know. */
+/* The reasons for examining again that these rules know. */
 static json_t *
-override_reasons(const struct cards *c, const json_t *decision)
+override_reasons(const struct hr_pack *pack)
 {
     struct reason r;
     json_t *list = json_array();
-    for (size_t i = 0; reason_at(c->policy, decision, i, &r); i++) {
+    for (size_t i = 0; reason_at(pack, i, &r); i++) {
         json_array_append_new(list, json_pack("{s:o,s:s,s:o}", "code",
                                               json_stringn(r.code.bytes, r.code.size), "system",
                                               CARD_REASONS, "display",
@@ -269,7 +247,7 @@ static json_t *
 suggestion(const struct cards *c, const struct found *f, json_t *rest)
 {
     char uuid[CARD_ID_CHARS];
-    bool recommended = is_safe(f) && !caveat_any_against(c->answer);
+    bool recommended = f->line->offer == OFFER_PRESELECTED;
     json_t *action;
     if (rest == NULL) {
         action =
@@ -303,7 +281,7 @@ add_answers(const struct cards *c, const struct found *f, json_t *rest, const js
         }
     }
     json_set_text(card, "uuid", text);
-    json_t *reasons = override_reasons(c, f->first->rules);
+    json_t *reasons = override_reasons(f->first->pack);
     if (json_array_size(reasons) > 0) {
         json_object_set(card, "overrideReasons", reasons);
     }
@@ -320,8 +298,11 @@ order_card(const struct cards *c, const struct desk *d, const struct line *l,
            const json_t *before)
 {
     const struct order *o = &c->orders[l->index];
-    struct found f = {.order = o, .line = l, .draft = {.desk = d}};
-    char summary[SUMMARY_BYTES], name[CARD_LINE_BYTES];
+    struct found f = {
+        .order = o,
+        .line = l,
+        .draft = {.desk = d, .hides_verdict = l->lead != NULL && !line_shows_verdict(d->a, l)}};
+    char summary[HEADLINE_BYTES], name[CARD_LINE_BYTES];
     if (o->foreign) {
         snprintf(summary, sizeof summary,
                  _("%s: not looked up, because the order is for another patient than the open "
@@ -339,7 +320,7 @@ order_card(const struct cards *c, const struct desk *d, const struct line *l,
     if (json_array_size(o->more) > 0) {
         put_more(&f.draft.detail, o->more);
     }
-    summarize(&f, take && is_safe(&f), summary);
+    summarize(&f, take && l->offer == OFFER_PRESELECTED, summary);
     json_t *card = finish(c, &f.draft, summary);
     if (take && !f.unnamed) {
         add_answers(c, &f, rest, before, card);
@@ -357,11 +338,12 @@ reports_card(const struct cards *c, const struct desk *desk)
     struct card_draft d = {.desk = desk};
     char summary[200];
     size_t others = 0, left = 0;
-    DESK_EACH (r, desk->a->results) {
-        if (r->standing == DESK_OWN || lines_order(desk->lines, r->asked)) {
+    ROWS_EACH (r, desk->a->results) {
+        if (r->standing == ROW_OWN || (r->silent && r->result->n_items == 0) ||
+            lines_order(desk->lines, r->asked)) {
             continue;
         }
-        if (++others <= LISTED_MAX || caveat_worst(r->json) > CAVEAT_INFO) {
+        if (++others <= LISTED_MAX || caveat_worst(r->caveats) > CAVEAT_INFO) {
             card_put_result(&d, r, false);
         } else {
             left++;
@@ -386,7 +368,7 @@ static json_t *
 lookup_card(const struct cards *c)
 {
     struct card_draft d = {.worst = CAVEAT_INFO};
-    const char *first = card_first_caveat(c->answer);
+    const char *first = card_first_caveat(&c->answer->told.caveats);
     if (c->trouble != NULL) {
         d.worst = CAVEAT_WARNING;
         card_put(&d.detail, c->trouble);
@@ -395,7 +377,7 @@ lookup_card(const struct cards *c)
     if (first == NULL) {
         return NULL;
     }
-    card_put_caveats(&d, c->answer);
+    card_put_caveats(&d, &c->answer->told.caveats);
     return finish(c, &d, first);
 }
 
@@ -408,11 +390,10 @@ cards_make(const struct cards *c)
         const struct order *o = &c->orders[i];
         json_array_append_new(sent, json_pack("{s:O*}", "parts", o->foreign ? NULL : o->parts));
     }
-    struct lines all;
+    struct order_model all;
     const struct desk d = {.lines = &all, .a = &all.answer, .policy = c->policy};
-    if (lines_read(&(struct live_view){.answer = c->answer, .lines = sent}, &all) !=
-        STATUS_OK) {
-        lines_free(&all);
+    if (order_model_make(c->answer, &(struct order_state){.lines = sent}, &all) != STATUS_OK) {
+        order_model_free(&all);
         return NULL;
     }
     json_t *cards = json_array();
@@ -420,9 +401,10 @@ cards_make(const struct cards *c)
         (void)json_array_append_new(cards, order_card(c, &d, l, cards));
     }
     (void)json_array_append_new(cards, reports_card(c, &d));
-    lines_free(&all);
+    order_model_free(&all);
     (void)json_array_insert_new(
-        cards, caveat_worst(c->answer) == CAVEAT_CRITICAL ? 0 : json_array_size(cards),
+        cards,
+        caveat_worst(&c->answer->told.caveats) == CAVEAT_CRITICAL ? 0 : json_array_size(cards),
         lookup_card(c));
     for (size_t i = 0; i < json_array_size(cards); i++) {
         if (json_is_null(json_array_get(cards, i))) {

@@ -16,9 +16,9 @@ enum { CARD_SUMMARY_CHARS_MAX = 139 }; /* characters, and not bytes */
 #define CARD_REASONS "urn:huren:reason"
 
 struct cards {
-    json_t *answer;      /* as `huren --json lookup` prints it; NULL: nothing was looked up */
-    const char *trouble; /* why the look-up failed; NULL: it did not */
-    bool of_patient;     /* the chart is opened, and nothing is ordered */
+    struct order_answer *answer; /* It is empty if nothing was looked up. */
+    const char *trouble;         /* why the look-up failed; NULL: it did not */
+    bool of_patient;             /* the chart is opened, and nothing is ordered */
     const struct order *orders;
     size_t order_count;
     const char *source; /* name of this hospital */

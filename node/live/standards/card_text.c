@@ -2,7 +2,6 @@
 
 #include "proto/base.h"
 
-#include "node/live/standards/result.h"
 #include "node/lookup/answer/alerts.h"
 
 enum { NAMED_ITEMS_MAX = 4 }; /* of a report that is only listed */
@@ -47,50 +46,49 @@ put_caveat(struct card_draft *d, const struct caveat *c, const char *indent)
 {
     static const char *const signs[] = {
         [CAVEAT_INFO] = "", [CAVEAT_WARNING] = "⚠ ", [CAVEAT_CRITICAL] = "⚠⚠ "};
-    page_put(&d->detail, "%s- %s", indent, signs[c->severity]);
+    const enum caveat_severity severity = c->footnote ? CAVEAT_INFO : c->severity;
+    page_put(&d->detail, "%s- %s", indent, signs[severity]);
     card_put(&d->detail, c->text);
     page_put(&d->detail, "\n");
-    d->worst = c->severity > d->worst ? c->severity : d->worst;
+    d->worst = severity > d->worst ? severity : d->worst;
 }
 
 const char *
-card_first_caveat(const json_t *owner)
+card_first_caveat(const struct caveat_list *owner)
 {
-    struct caveat c;
-    for (size_t i = 0; caveat_at(owner, i, &c); i++) {
-        if (desk_is_printed(&c)) {
-            return c.text;
+    const struct caveat *first = NULL;
+    CAVEATS_EACH (c, owner) {
+        if (desk_is_printed(c) && (first == NULL || (first->footnote && !c->footnote))) {
+            first = c;
         }
     }
-    return NULL;
+    return first == NULL ? NULL : first->text;
 }
 
 void
-card_put_caveats(struct card_draft *d, const json_t *owner)
+card_put_caveats(struct card_draft *d, const struct caveat_list *owner)
 {
-    struct caveat c;
-    for (size_t i = 0; caveat_at(owner, i, &c); i++) {
-        if (desk_is_printed(&c)) {
-            put_caveat(d, &c, "");
+    CAVEATS_EACH (c, owner) {
+        if (desk_is_printed(c)) {
+            put_caveat(d, c, "");
         }
     }
 }
 
 /* As on the page, a critical value is history once a later value has ended its alarm. */
 static bool
-is_told(const struct desk_row *r, const struct caveat *c, bool superseded)
+is_told(const struct order_row *r, const struct caveat *c, bool superseded)
 {
-    bool ended = desk_caveat_is(c, CAVEAT_KIND_critical) && !r->alarm;
-    return !superseded || !(c->only_earlier || ended);
+    bool ended = c->kind == CAVEAT_KIND_critical && !r->alarm;
+    return c->newer == NULL && (!superseded || !(c->only_earlier || ended));
 }
 
 enum caveat_severity
-card_severity(const struct desk_row *r, bool superseded)
+card_severity(const struct order_row *r, bool superseded)
 {
     enum caveat_severity worst = CAVEAT_INFO;
-    struct caveat c;
-    for (size_t i = 0; caveat_at(r->json, i, &c); i++) {
-        worst = c.severity > worst && is_told(r, &c, superseded) ? c.severity : worst;
+    CAVEATS_EACH (c, r->caveats) {
+        worst = c->severity > worst && is_told(r, c, superseded) ? c->severity : worst;
     }
     return worst;
 }
@@ -108,27 +106,27 @@ put_between(struct page *p, const char *before, const char *text, const char *af
 
 /* A report that is only listed is named by its first items. */
 static struct phrase
-name_of(const struct desk *d, const struct desk_row *r)
+name_of(const struct desk *d, const struct order_row *r)
 {
     struct phrase names = {""};
-    JSON_EACH (code, json_object_get(r->json, "items")) {
-        if (code_at == NAMED_ITEMS_MAX) {
+    for (size_t i = 0; i < r->result->n_items; i++) {
+        if (i == NAMED_ITEMS_MAX) {
             phrase_append(&names, "", "…");
             break;
         }
-        phrase_append(&names, _(", "), phrase_item(d, json_string_value(code)).text);
+        phrase_append(&names, _(", "), phrase_item(d, r->result->items[i]).text);
     }
     return names.text[0] == '\0' ? phrase_row(d, r) : names;
 }
 
 void
-card_put_result(struct card_draft *d, const struct desk_row *r, bool superseded)
+card_put_result(struct card_draft *d, const struct order_row *r, bool superseded)
 {
     char time[ALERT_TIME_CHARS];
     struct page *p = &d->detail;
-    struct caveat c;
-    const char *verdict = result_verdict(r->json), *label, *text;
-    if (d->last == NULL || !desk_same_report(d->last, r) || d->last->at_ms != r->at_ms) {
+    const char *verdict = d->hides_verdict && r->verdict > HR_MAY ? "" : row_verdict_words(r),
+               *label, *text;
+    if (d->last == NULL || !rows_same_report(d->last, r) || d->last->at_ms != r->at_ms) {
         put_between(p, d->last == NULL ? "" : "\n", r->issuer_name, " ");
         card_put(p, alerts_time(r->examined_at, time));
         put_between(p, _(", report no. "), r->report_id, "");
@@ -140,19 +138,43 @@ card_put_result(struct card_draft *d, const struct desk_row *r, bool superseded)
     put_between(p, " ", r->unit, "");
     page_put(p, "%s", phrase_arrow(r));
     put_between(p, " (", r->reference, ")");
-    put_between(p, ": ", superseded && verdict[0] == '\0' ? _("earlier result") : verdict, "");
+    put_between(p, ": ", superseded ? _("earlier result") : verdict, "");
     page_put(p, "\n");
-    for (size_t i = 0; caveat_at(r->json, i, &c); i++) {
-        bool repeated = d->relatives != NULL && strcmp(d->relatives, c.text) == 0;
-        if (desk_caveat_is(&c, CAVEAT_KIND_related_abnormal)) {
-            d->relatives = c.text;
+    CAVEATS_EACH (c, r->caveats) {
+        bool repeated = d->relatives != NULL && strcmp(d->relatives, c->text) == 0;
+        if (c->kind == CAVEAT_KIND_related_abnormal) {
+            d->relatives = c->text;
         }
-        if (!repeated && is_told(r, &c, superseded)) {
-            put_caveat(d, &c, "  ");
+        if (!repeated && is_told(r, c, superseded)) {
+            put_caveat(d, c, "  ");
         }
     }
-    for (size_t at = 0; result_fact(r->json, &at, &label, &text);) {
+    for (size_t at = 0; row_fact(r, &at, &label, &text);) {
         page_put(p, "  - %s", label);
         put_between(p, "", text, "\n");
+    }
+}
+
+void
+card_put_other_reports(struct card_draft *d, const struct line *l)
+{
+    static const enum cause causes[] = {CAUSE_NEWER, CAUSE_UNREAD, CAUSE_TWO_DRAWS};
+    const struct line_history history = line_history(l);
+    char time[ALERT_TIME_CHARS];
+    for (size_t i = 0; i < sizeof causes / sizeof *causes; i++) {
+        if ((l->causes & causes[i]) != 0) {
+            page_put(&d->detail, "\n⚠ %s\n", _(offer_decide(causes[i])->words));
+            d->worst = d->worst == CAVEAT_INFO ? CAVEAT_WARNING : d->worst;
+        }
+    }
+    if (history.newest != NULL) {
+        page_put(&d->detail, "\n");
+        page_put(&d->detail,
+                 history.more ? _("At least %zu earlier report(s)")
+                              : _("%zu earlier report(s)"),
+                 history.count);
+        page_put(&d->detail, "%s%s", _("; "), _("the latest of "));
+        card_put(&d->detail, alerts_time(history.newest->examined_at, time));
+        put_between(&d->detail, " ", history.newest->issuer_name, "\n");
     }
 }

@@ -7,7 +7,6 @@
 #include "node/live/standards/fhir.h"
 #include "node/live/standards/fhir_patient.h"
 #include "node/live/standards/order.h"
-#include "node/live/standards/result.h"
 #include "node/lookup/answer/caveat.h"
 #include "proto/json/json_alloc.h"
 
@@ -74,10 +73,10 @@ print_numbers(char *text)
 
 /* Add what was measured: a quantity, or else a text. */
 static void
-add_value(json_t *o, const json_t *r)
+add_value(json_t *o, const struct order_row *r)
 {
     static const char *const comparators[] = {"<=", ">=", "<", ">", ""};
-    const char *value = json_text(r, "value");
+    const char *value = r->value;
     size_t i = 0;
     while (strncmp(value, comparators[i], strlen(comparators[i])) != 0) {
         i++;
@@ -86,9 +85,9 @@ add_value(json_t *o, const json_t *r)
     if (is_number(number)) {
         json_t *q = json_pack("{s:o}", "value", json_sprintf(NUMBER "%s", number));
         add(q, "comparator", comparators[i]);
-        add(q, "unit", json_text(r, "unit"));
+        add(q, "unit", r->unit);
         char ucum[UNIT_CHARS];
-        if (unit_ucum(json_text(r, "unit"), ucum)) {
+        if (unit_ucum(r->unit, ucum)) {
             add(q, "system", "http://unitsofmeasure.org");
             add(q, "code", ucum);
         }
@@ -141,16 +140,15 @@ add_codes(const struct fhir_found *f, const char *code, const char *unit, json_t
 /* What was examined, by the name that the issuer gave it; of a report that was not opened all
  * that the index names. */
 static json_t *
-code_of(const struct fhir_found *f, const json_t *r)
+code_of(const struct fhir_found *f, const struct order_row *r)
 {
-    const json_t *items = json_object_get(r, "items");
     json_t *codings = json_array(), *o = json_object();
-    add_codes(f, json_text(r, "item"), json_text(r, "unit"), codings);
-    for (size_t i = 0; i < json_array_size(items); i++) {
-        const char *code = json_string_value(json_array_get(items, i));
-        add_codes(f, code, json_text(r, "unit"), codings);
+    add_codes(f, r->item, r->unit, codings);
+    for (size_t i = 0; i < r->result->n_items; i++) {
+        const char *code = r->result->items[i];
+        add_codes(f, code, r->unit, codings);
     }
-    add(o, "text", json_text(r, "name"));
+    add(o, "text", r->name);
     if (json_array_size(codings) > 0) {
         json_object_set(o, "coding", codings);
     } else if (json_object_size(o) == 0) {
@@ -162,11 +160,11 @@ code_of(const struct fhir_found *f, const json_t *r)
 
 /* The status of a result, if FHIR has it, too. */
 static const char *
-status_of(const json_t *r)
+status_of(const struct order_row *r)
 {
     static const char *const known[] = {"registered", "preliminary", "final", "amended",
                                         "corrected",  "cancelled",   NULL};
-    const char *status = json_text(r, "status");
+    const char *status = r->status;
     for (size_t i = 0; known[i] != NULL; i++) {
         if (strcmp(known[i], status) == 0) {
             return known[i];
@@ -210,42 +208,40 @@ static json_t *
 caveat_extension(const struct caveat *c)
 {
     return json_pack("[{s:s,s:[{s:s,s:s},{s:s,s:s},{s:s,s:b}]}]", "url", "urn:huren:caveat",
-                     "extension", "url", "kind", "valueCode", c->kind, "url", "severity",
-                     "valueCode", caveat_severity_name(c->severity), "url", "against",
-                     "valueBoolean", (int)c->against);
+                     "extension", "url", "kind", "valueCode", caveat_class(c->kind)->name,
+                     "url", "severity", "valueCode", caveat_severity_name(c->severity), "url",
+                     "against", "valueBoolean", (int)c->against);
 }
 
 /* The caveats, the facts that belong beside the value, and what the rules say unless a caveat
  * speaks against it. */
 static json_t *
-notes_of(const json_t *r)
+notes_of(const struct order_row *r)
 {
     json_t *notes = json_array();
     const char *label, *text;
-    struct caveat c;
-    for (size_t i = 0; caveat_at(r, i, &c); i++) {
-        json_t *one = with_text(c.text);
-        json_object_set_new(one, "extension", caveat_extension(&c));
+    CAVEATS_EACH (c, r->caveats) {
+        json_t *one = with_text(c->text);
+        json_object_set_new(one, "extension", caveat_extension(c));
         json_array_append_new(notes, one);
     }
-    for (size_t at = 0; result_fact(r, &at, &label, &text);) {
+    for (size_t at = 0; row_fact(r, &at, &label, &text);) {
         json_t *line = json_sprintf("%s%s", label, text);
         json_array_append_new(notes, with_text(json_string_value(line)));
         json_decref(line);
     }
-    if (result_verdict(r)[0] != '\0') {
-        json_array_append_new(notes, with_text(result_verdict(r)));
+    if (row_verdict_words(r)[0] != '\0') {
+        json_array_append_new(notes, with_text(row_verdict_words(r)));
     }
     return notes;
 }
 
 /* Where the value lies, as a code; then the issuer's own flags. */
 static json_t *
-interpretation_of(const json_t *r)
+interpretation_of(const struct order_row *r)
 {
-    const json_t *flags = json_object_get(r, "flags");
-    bool critical = json_flag(r, "critical");
-    const char *interval = json_text(r, "interval");
+    bool critical = r->critical;
+    const char *interval = r->details->interval;
     const char *code = strcmp(interval, "above") == 0   ? (critical ? "HH" : "H")
                        : strcmp(interval, "below") == 0 ? (critical ? "LL" : "L")
                        : critical                       ? "AA"
@@ -258,8 +254,8 @@ interpretation_of(const json_t *r)
                       "http://terminology.hl7.org/CodeSystem/v3-ObservationInterpretation",
                       "code", code, "text", code));
     }
-    for (size_t i = 0; i < json_array_size(flags); i++) {
-        const char *flag = json_string_value(json_array_get(flags, i));
+    for (size_t i = 0; i < r->measured->n_flags; i++) {
+        const char *flag = r->measured->flags[i];
         if (flag != NULL && flag[0] != '\0' && strcmp(flag, code) != 0) {
             json_array_append_new(list, with_text(flag));
         }
@@ -269,28 +265,27 @@ interpretation_of(const json_t *r)
 
 /* Takes the code. */
 static json_t *
-observation(const struct fhir_found *f, const json_t *r, json_t *code)
+observation(const struct fhir_found *f, const struct order_row *r, json_t *code)
 {
     json_t *o = json_pack("{s:s,s:s,s:o,s:o}", "resourceType", "Observation", "status",
                           status_of(r), "code", code, "subject", subject_of(f));
-    add(o, "effectiveDateTime", json_text(r, "examined_at"));
+    add(o, "effectiveDateTime", r->examined_at);
     return o;
 }
 
 /* A result with its notes, and its decision as an identifier: whoever acts on it records the
  * outcome by that.  The value of an imaging result is its impression. */
 static json_t *
-result_observation(const struct fhir_found *f, const json_t *r)
+result_observation(const struct fhir_found *f, const struct order_row *r)
 {
-    const char *decision = json_text(result_decision(r), "decided");
+    const char *decision = r->decision;
     json_t *o = observation(f, r, code_of(f, r));
     add_value(o, r);
-    if (!json_has_text(r, "value")) {
-        add(o, "valueString", json_text(r, "impression"));
+    if (r->value[0] == '\0') {
+        add(o, "valueString", r->impression);
     }
-    if (json_has_text(r, "reference")) {
-        json_object_set_new(o, "referenceRange",
-                            json_pack("[o]", with_text(json_text(r, "reference"))));
+    if (r->reference[0] != '\0') {
+        json_object_set_new(o, "referenceRange", json_pack("[o]", with_text(r->reference)));
     }
     if (decision[0] != '\0') {
         json_object_set_new(
@@ -298,7 +293,7 @@ result_observation(const struct fhir_found *f, const json_t *r)
             json_pack("[{s:s,s:s}]", "system", "urn:huren:decision", "value", decision));
         json_object_set_new(o, "extension",
                             json_pack("[{s:s,s:b}]", "url", "urn:huren:preselected",
-                                      "valueBoolean", (int)result_is_offered(r)));
+                                      "valueBoolean", r->offer == OFFER_PRESELECTED));
     }
     add_list(o, "interpretation", interpretation_of(r));
     add_list(o, "note", notes_of(r));
@@ -307,17 +302,17 @@ result_observation(const struct fhir_found *f, const json_t *r)
 
 /* A report without its results. */
 static json_t *
-report(const struct fhir_found *f, const json_t *r, const char *id)
+report(const struct fhir_found *f, const struct order_row *r, const char *id)
 {
     json_t *performer = json_object(), *number = json_object();
     json_t *o =
         json_pack("{s:s,s:s,s:s,s:o,s:o}", "resourceType", "DiagnosticReport", "id", id,
                   "status", status_of(r), "code", code_of(f, r), "subject", subject_of(f));
-    add(performer, "display", json_text(r, "issuer_name"));
-    add(number, "value", json_text(r, "report_id"));
-    add(o, "effectiveDateTime", json_text(r, "examined_at"));
-    add(o, "issued", json_text(r, "reported_at"));
-    add(o, "conclusion", json_text(r, "impression"));
+    add(performer, "display", r->issuer_name);
+    add(number, "value", r->report_id);
+    add(o, "effectiveDateTime", r->examined_at);
+    add(o, "issued", r->report->reported_at);
+    add(o, "conclusion", r->impression);
     if (json_object_size(performer) > 0) {
         json_object_set_new(o, "performer", json_pack("[O]", performer));
     }
@@ -348,10 +343,10 @@ contain(json_t *parent, json_t *o)
 /* Add a result to the report that it stands in.  `reports` has, by the hospital and its entry
  * there, each "resource" and the codes that it was "asked" for. */
 static void
-add_result(const struct fhir_found *f, const json_t *r, json_t *reports)
+add_result(const struct fhir_found *f, const struct order_row *r, json_t *reports)
 {
     char id[ID_CHARS];
-    snprintf(id, sizeof id, "%.40s.%lld", json_text(r, "issuer"), json_number(r, "leaf"));
+    snprintf(id, sizeof id, "%.40s.%lld", r->issuer, r->leaf);
     for (char *c = id; *c != '\0'; c++) {
         *c = *c == '_' ? '-' : *c; /* not in an id of FHIR */
     }
@@ -361,16 +356,16 @@ add_result(const struct fhir_found *f, const json_t *r, json_t *reports)
                             json_pack("{s:o,s:[]}", "resource", report(f, r, id), "asked"));
     }
     json_t *entry = json_object_get(reports, id), *o = json_object_get(entry, "resource");
-    json_array_append_new(json_object_get(entry, "asked"), json_string(result_asked(r)));
-    if (json_has_text(r, "value") || result_decision(r) != NULL || caveat_count(r) > 0) {
+    json_array_append_new(json_object_get(entry, "asked"), json_string(r->asked));
+    if (r->value[0] != '\0' || r->rules != NULL || r->caveats->first != NULL) {
         contain(o, result_observation(f, r));
     }
-    if (fresh && json_has_text(r, "findings")) {
+    if (fresh && r->findings[0] != '\0') {
         json_t *findings =
             observation(f, r,
                         json_pack("{s:[{s:s,s:s}],s:s}", "coding", "system", "http://loinc.org",
                                   "code", "59776-5", "text", _("findings")));
-        add(findings, "valueString", json_text(r, "findings"));
+        add(findings, "valueString", r->findings);
         contain(o, findings);
     }
 }
@@ -389,15 +384,14 @@ add_issue(const struct fhir_found *f, const char *severity, const char *code, js
 
 /* A search that succeeds has no errors, so a critical caveat is a warning here, too. */
 static void
-add_caveats(const struct fhir_found *f, const json_t *owner, const char *name)
+add_caveats(const struct fhir_found *f, const struct caveat_list *owner, const char *name)
 {
-    struct caveat c;
-    for (size_t i = 0; caveat_at(owner, i, &c); i++) {
+    CAVEATS_EACH (c, owner) {
         json_t *one =
-            add_issue(f, c.severity == CAVEAT_INFO ? "information" : "warning",
-                      c.retry ? "timeout" : "informational",
-                      json_sprintf("%s%s%s", name, name[0] == '\0' ? "" : ": ", c.text));
-        json_object_set_new(one, "extension", caveat_extension(&c));
+            add_issue(f, c->severity == CAVEAT_INFO ? "information" : "warning",
+                      c->retry ? "timeout" : "informational",
+                      json_sprintf("%s%s%s", name, name[0] == '\0' ? "" : ": ", c->text));
+        json_object_set_new(one, "extension", caveat_extension(c));
     }
 }
 
@@ -405,19 +399,21 @@ add_caveats(const struct fhir_found *f, const json_t *owner, const char *name)
 static void
 add_issues(const struct fhir_found *f)
 {
-    const json_t *items = json_object_get(f->answer, "items");
-    add_caveats(f, f->answer, "");
-    JSON_EACH (item, items) {
-        const char *state = json_text(item, "state"), *text = json_text(item, "state_text");
-        bool none = strcmp(state, "nothing_found") == 0;
+    const struct lookup_told *told = &f->answer->source->told;
+    static const char *const codes[] = {[ITEM_RESULTS] = "incomplete",
+                                        [ITEM_NOTHING_FOUND] = "not-found",
+                                        [ITEM_NOT_ASKED] = "incomplete",
+                                        [ITEM_NOT_UNDERSTOOD] = "code-invalid"};
+    add_caveats(f, &told->caveats, "");
+    for (size_t i = 0; i < told->answer->n_items; i++) {
+        const Hr__Answer__Asked *item = told->answer->items[i];
+        const char *text;
+        enum item_state state = caveat_item_state(told->answer, item, &text);
         if (text[0] != '\0') {
-            (void)add_issue(f, none ? "information" : "warning",
-                            none                                   ? "not-found"
-                            : strcmp(state, "not_understood") == 0 ? "code-invalid"
-                                                                   : "incomplete",
-                            json_sprintf("%s: %s", json_text(item, "given"), text));
+            (void)add_issue(f, state == ITEM_NOTHING_FOUND ? "information" : "warning",
+                            codes[state], json_sprintf("%s: %s", item->given, text));
         }
-        add_caveats(f, item, json_text(item, "given"));
+        add_caveats(f, &told->items[i], item->given);
     }
 }
 
@@ -457,12 +453,11 @@ char *
 fhir_found(const struct fhir_found *f)
 {
     unsigned long failures = json_alloc_failures();
-    const json_t *results = json_object_get(f->answer, "results");
     json_t *reports = json_object(), *entries = json_array(), *one;
     const char *id;
     size_t total = 0;
-    for (size_t i = 0; i < json_array_size(results); i++) {
-        add_result(f, json_array_get(results, i), reports);
+    ROWS_EACH (r, f->answer->results) {
+        add_result(f, r, reports);
     }
     json_object_foreach(reports, id, one)
     {

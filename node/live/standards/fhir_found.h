@@ -4,13 +4,13 @@
 
 #include "proto/base.h"
 
-#include "node/rules/rules.h"
+#include "node/order/lines.h"
 
 struct fhir_found {
-    const json_t *answer; /* as `huren --json lookup` prints it */
-    const char *patient;  /* TYPE:VALUE */
-    const char *url;      /* of this node */
-    const char *query;    /* the parameters that were used, encoded */
+    const struct order_values *answer; /* of an order_model */
+    const char *patient;               /* TYPE:VALUE */
+    const char *url;                   /* of this node */
+    const char *query;                 /* the parameters that were used, encoded */
     /* For each parameter `code` a list of catalog codes.  A report matches if it answers one of
      * each list. */
     const json_t *groups;

@@ -213,13 +213,14 @@ static void
 look_up(struct search *s, const char *used)
 {
     const struct site_options *o = &s->t->site->options;
-    json_t *answers, *question = json_pack("{s:s,s:O,s:b}", "patient", s->patient, "items",
-                                           s->items, "compact", 1);
+    json_t *question =
+        json_pack("{s:s,s:O,s:b}", "patient", s->patient, "items", s->items, "compact", 1);
     char *why;
     json_object_update(question, s->stated);
-    (void)turn_ask(s->t, "lookup", question, &answers, &why);
+    struct order_answer *answer = turn_look_up(s->t, question, &why);
+    struct order_model order;
     const struct ordered_book *book = o->orders(o->ctx);
-    const struct fhir_found f = {.answer = json_array_get(answers, 0),
+    const struct fhir_found f = {.answer = &order.answer,
                                  .patient = s->patient,
                                  .url = o->public_url,
                                  .query = used,
@@ -229,14 +230,18 @@ look_up(struct search *s, const char *used)
                                  .policy = o->policy(o->ctx),
                                  .catalog =
                                      book == NULL ? NULL : codemap_catalog(ordered_map(book))};
-    if (f.answer == NULL) {
+    if (answer == NULL) {
         fhir_refuse(s->t, 422, s->t->a->retry_s > 0 ? "throttled" : "processing", NULL,
                     turn_reason(name_parameter(why)));
     } else {
-        turn_body(s->t, FHIR_TYPE, fhir_found(&f));
+        json_auto_t *lines = order_divide(book, s->items, false, answer->told.answer);
+        enum status st =
+            order_model_make(answer, &(struct order_state){.lines = lines}, &order);
+        turn_body(s->t, FHIR_TYPE, st == STATUS_OK ? fhir_found(&f) : NULL);
+        order_model_free(&order);
     }
     free(why);
-    json_decref(answers);
+    order_answer_release(answer);
     json_decref(question);
 }
 

@@ -194,9 +194,8 @@ hook_read(const struct hook *hook, const json_t *body, const struct ordered_book
         *why = "draftOrders has more than 1000 entries";
         return 413;
     }
-    *out = (struct hook_call){
-        .question = json_pack("{s:b,s:b,s:b}", "compact", 1, "by_report", 1, "history", 1),
-        .orders = calloc(entries + 1, sizeof *out->orders)};
+    *out = (struct hook_call){.question = json_pack("{s:b}", "compact", 1),
+                              .orders = calloc(entries + 1, sizeof *out->orders)};
     if (out->question == NULL || out->orders == NULL) {
         hook_call_free(out);
         *why = NULL;

@@ -9,7 +9,6 @@
 #include "node/live/standards/card.h"
 #include "node/live/standards/hook_call.h"
 #include "node/live/ticket.h"
-#include "node/lookup/answer/show.h"
 
 enum { ID_CHARS = 64 };
 
@@ -59,7 +58,7 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
                       .order_count = h->order_count,
                       .source = o->institution,
                       .caller = caller_of(token)};
-    json_t *form = NULL;
+    struct order_answer *form = NULL;
     if (h->question != NULL) {
         visit_recall(&t->site->visits, t->token.member, h->question, t->q->now_s);
         json_t *question = json_copy(h->question);
@@ -72,10 +71,7 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
         }
         (void)o->ask(o->ctx, &t->token, ask_find("lookup"), question, false, &r);
         json_decref(question);
-        if (!lookup_expand_reports(json_array_get(r.answers, 0))) {
-            json_array_clear(r.answers);
-        }
-        c.answer = json_array_get(r.answers, 0);
+        c.answer = r.typed;
         c.trouble = c.answer == NULL ? turn_reason(r.why) : NULL;
         form = c.answer == NULL ? basis_form_for(t, h->question, r.why) : NULL;
     }
@@ -84,17 +80,19 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
                       "link and state it, once for this visit.");
     }
     c.policy = o->policy(o->ctx);
-    json_t *cards = cards_make(&c);
-    json_t *shown = form != NULL ? form : json_array_get(r.answers, 0);
+    struct order_answer *shown = form != NULL ? form : r.typed;
+    if (c.answer == NULL) {
+        c.answer = r.typed = order_answer_new();
+    }
+    json_t *cards = c.answer == NULL ? NULL : cards_make(&c);
     if (shown != NULL && json_array_size(cards) > 0) {
-        lookup_expand_rules(shown); /* for the page */
         const char *id =
             live_launch_add(&t->site->sessions, token, t->q->chance, json_incref(h->question),
-                            json_incref(shown), t->q->now_s);
+                            order_answer_hold(shown), t->q->now_s);
         cards_link(cards, ticket_url(t, id, url));
     }
     give(t, cards == NULL ? NULL : json_pack("{s:o}", "cards", cards));
-    json_decref(form);
+    order_answer_release(form);
     site_reply_free(&r);
 }
 

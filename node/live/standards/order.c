@@ -224,10 +224,11 @@ read_specimen(const struct order_context *c, const json_t *request, struct order
 }
 
 bool
-order_fits(const struct order *o, const struct policy_set *policy, const json_t *result)
+order_fits(const struct order *o, const struct policy_set *policy,
+           const struct order_row *result)
 {
-    const struct hr_item *item = policy_set_item(policy, json_text(result, "item"));
-    const char *side = json_text(result, "side"), *specimen = json_text(result, "specimen");
+    const struct hr_item *item = policy_set_item(policy, result->item);
+    const char *side = result->report->side, *specimen = result->specimen;
     if (item == NULL || item->site_open) { /* the doctor compares the part of the body */
         return false;
     }

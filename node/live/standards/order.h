@@ -7,7 +7,8 @@
 
 #include "proto/base.h"
 
-#include "node/live/order_parts.h"
+#include "node/order/parts.h"
+#include "node/order/rows.h"
 #include "node/rules/rules.h"
 
 enum { ORDER_REFERENCE_CHARS = 200, ORDER_CODE_CHARS = 300 };
@@ -40,7 +41,8 @@ void order_read(const struct order_context *c, const json_t *request, struct ord
 void order_free(struct order *o);
 
 /* Is this result of a look-up of the side and the specimen that the order names? */
-bool order_fits(const struct order *o, const struct policy_set *policy, const json_t *result);
+bool order_fits(const struct order *o, const struct policy_set *policy,
+                const struct order_row *result);
 
 /* Is this a code of LOINC, of the catalog or of the hospital's code map?  Then `text` is what a
  * look-up is asked for.  `book` may be NULL, here and below: then nothing is known. */

@@ -1,7 +1,10 @@
 #include "node/lookup/answer/abnormal.h"
 
+#include <math.h>
+
 #include "proto/base.h"
 
+#include "node/clinical/limits.h"
 #include "node/clinical/unit.h"
 #include "node/lookup/rows.h"
 #include "node/lookup/selection.h"
@@ -111,7 +114,20 @@ link_rows(struct values *all, size_t first, size_t leaf)
     }
 }
 
-/* Collect the values that are recent, or stand in a report that is offered for the order. */
+static bool
+is_day_of_offer(const struct lookup *l, const struct lookup_leaf *leaf)
+{
+    for (size_t i = 0; l->question.critical && i < l->result_count; i++) {
+        const struct lookup_result *r = &l->results[i];
+        if (!r->older && l->leaves[r->leaf].c.brief.day == leaf->c.brief.day) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Collect the values that are recent or offered, and those that may supersede an offered one
+ * although no summary shows it: they are of the same day, or unmapped. */
 static bool
 collect(struct values *all)
 {
@@ -122,12 +138,14 @@ collect(struct values *all)
             continue;
         }
         size_t first = all->count;
-        bool offered = is_offered(l, leaf);
+        bool offered = is_offered(l, leaf),
+             any_age = offered || (l->question.critical && leaf->c.brief.unmapped) ||
+                       is_day_of_offer(l, leaf);
         for (size_t k = 0; k < leaf->report->n_items; k++) {
             struct value v = {
                 .leaf = leaf, .item = leaf->report->items[k], .of_offered_report = offered};
             v.examined_ms = rows_collected_ms(leaf, v.item);
-            if (!offered && age_days(l, v.examined_ms) > LOOKUP_CRITICAL_DAYS) {
+            if (!any_age && age_days(l, v.examined_ms) > LOOKUP_CRITICAL_DAYS) {
                 continue;
             }
             if (!list_grow(&all->at, &all->room, all->count + 1, sizeof v)) {
@@ -197,6 +215,43 @@ raises_alarm(const struct values *all, const struct value *v)
     return true;
 }
 
+/* ---- later and earlier values ---- */
+
+static bool
+names_item(const struct brief *b, uint32_t number)
+{
+    for (uint32_t i = 0; i < b->count; i++) {
+        if (b->numbers[i] == number) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Return whether an opened report or a summary shows that the test was measured again. */
+static bool
+was_measured_again(const struct values *all, const struct value *v)
+{
+    struct lookup *l = all->l;
+    for (size_t i = 0; i < all->count; i++) {
+        if (ends_alarm(l, &all->at[i], v)) {
+            return true;
+        }
+    }
+    const struct hr_item *item = policy_set_item(l->place.policy, v->item->code);
+    for (size_t i = 0; item != NULL && i < l->candidates.count; i++) {
+        const struct candidate *c = &l->candidates.at[i];
+        bool readable = c->state == CANDIDATE_LIVE && !c->held && !c->brief_bad && !c->disputed;
+        bool is_final = c->brief.status == BRIEF_FINAL || c->brief.status == BRIEF_CORRECTED;
+        bool later = c->brief.day > civil_day(v->examined_ms) &&
+                     c->brief.day <= civil_day(l->question.at_s * 1000);
+        if (readable && is_final && later && names_item(&c->brief, item->number)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- families ---- */
 
 /* An unmapped value may be of any family, as blasts under an unusual name are. */
@@ -238,7 +293,8 @@ name_relatives(const struct values *all, const struct value *v, Hr__Answer__Row 
             continue;
         }
         found++;
-        if (named == RELATED_NAMED_MAX || !may_show(all->l, other)) {
+        if (named == RELATED_NAMED_MAX || !may_show(all->l, other) ||
+            was_measured_again(all, other)) {
             continue;
         }
         size_t length = (size_t)snprintf(text + used, sizeof text - used, "%s%s %s %s",
@@ -344,6 +400,42 @@ describe_lookalike(struct lookup *l, const struct lookup_result *r)
     return readable ? describe_value(l, &v) : describe_report(l, v.leaf);
 }
 
+/* Find the earlier value from which a result differs most, if by its limit of change. */
+static void
+find_change(struct lookup *l, const struct lookup_result *r, Hr__Answer__Row *row)
+{
+    const struct clinical_table table = {charter_clinical_rows(l->place.charter)};
+    struct clinical_item limit;
+    struct value from = {0};
+    double largest = 0;
+    if (r->older || r->assessed.other_test || !clinical_find_change(&table, r->code, &limit)) {
+        return;
+    }
+    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
+        for (size_t i = 0; leaf->report != NULL && i < leaf->report->n_items; i++) {
+            struct value v = {.leaf = leaf, .item = leaf->report->items[i]};
+            if (strcmp(v.item->code, r->code) != 0 || v.item == r->item || leaf->in_doubt) {
+                continue;
+            }
+            v.examined_ms = rows_collected_ms(leaf, v.item);
+            bool in_period =
+                v.examined_ms < r->examined_ms &&
+                civil_day(r->examined_ms) - civil_day(v.examined_ms) <= limit.change_days;
+            double change = in_period ? clinical_change(&limit, v.item, r->item) : 0;
+            if (fabs(change) <= fabs(largest) || is_void(&v)) {
+                continue;
+            }
+            v.assessed = rows_assess(l, leaf, v.item);
+            if (!v.assessed.other_test) {
+                largest = change;
+                from = v;
+            }
+        }
+    }
+    row->changed_from = from.item == NULL ? NULL : describe_value(l, &from);
+    row->rose = largest > 0;
+}
+
 /* Keep the newest critical values in order, and count the others. */
 static void
 insert_critical(Hr__Answer__Lookup *a, Hr__Answer__Critical *c)
@@ -391,7 +483,8 @@ list_unordered(const struct values *all, Hr__Answer__Lookup *a)
         if (choose_is_recent(l, &v->leaf->c) && raises_alarm(all, v)) {
             insert_critical(a, describe_value(l, v));
         }
-        Hr__Answer__Critical *c = v->of_offered_report ? describe_value(l, v) : NULL;
+        Hr__Answer__Critical *c =
+            v->of_offered_report && !was_measured_again(all, v) ? describe_value(l, v) : NULL;
         if (c != NULL) {
             a->other_abnormal[a->n_other_abnormal++] = c;
         }
@@ -413,6 +506,7 @@ abnormal_add(struct lookup *l, Hr__Answer__Lookup *a)
     for (size_t i = 0; i < a->n_results; i++) {
         if (a->results[i]->row != NULL) {
             judge_row(&all, &l->results[i], a->results[i]->row);
+            find_change(l, &l->results[i], a->results[i]->row);
             a->results[i]->row->lookalike = describe_lookalike(l, &l->results[i]);
         }
     }

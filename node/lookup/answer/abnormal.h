@@ -6,9 +6,9 @@
 #include "node/lookup/lookup.h"
 #include "proto/answer.pb-c.h"
 
-/* Set `alarm` and `related_abnormal` of each row, and the answer's `critical_values`,
- * `more_critical`, `other_abnormal` and `clinical_table`.  The answer must already hold one
- * result for each of l->results.  l->memory.trouble tells of a failure. */
+/* Set `alarm`, `changed_from` and `related_abnormal` of each row, and the answer's
+ * `critical_values`, `more_critical`, `other_abnormal` and `clinical_table`.  The answer must
+ * already hold one result for each of l->results.  l->memory.trouble tells of a failure. */
 void abnormal_add(struct lookup *l, Hr__Answer__Lookup *a);
 
 #endif

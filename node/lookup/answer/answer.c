@@ -301,6 +301,20 @@ set_holds(struct lookup *l, const struct lookup_leaf *leaf, Hr__Answer__Result *
     return l->memory.trouble == STATUS_OK;
 }
 
+/* The day in a closed summary stands for the last day of its quarter, or for today. */
+static void
+date_unread(const struct lookup_leaf *leaf, Hr__Answer__Result *o)
+{
+    if (!lookup_is_unread(leaf) || leaf->c.held || leaf->c.brief.day == 0) {
+        return;
+    }
+    o->received_at = leaf->received_s;
+    o->not_after = ((int64_t)leaf->c.brief.day + 1) * 86400 - (int64_t)CIVIL_CHINA_MIN * 60 - 1;
+    if (o->received_at != 0 && o->received_at < o->not_after) {
+        o->not_after = o->received_at;
+    }
+}
+
 Hr__Answer__Result *
 lookup_answer_result(struct lookup *l, const struct lookup_result *r)
 {
@@ -329,6 +343,7 @@ lookup_answer_result(struct lookup *l, const struct lookup_result *r)
             : (int64_t)leaf->c.brief.day * 86400;
     o->examined_ms = r->examined_ms;
     o->older = r->older;
+    date_unread(leaf, o);
     o->origin = leaf->c.origin;
     o->leaf = leaf->c.leaf;
     o->correction = leaf->c.correct && !leaf->c.confirms;

@@ -3,11 +3,12 @@
  *
  * caveat_find.c computes the caveats once, from the typed answer.  The JSON answer carries them
  * as `caveats` in each result, in each entry of `items` and in the look-up itself, the most
- * severe first.  An interface prints each text according to its severity.  It never switches on
- * the kind and derives no warning from other members, so a new kind needs no change to it. */
+ * severe first.  An interface prints each text according to its severity.  It derives no
+ * warning from other members, so a new kind needs no change to it. */
 #ifndef NODE_LOOKUP_CAVEAT_H
 #define NODE_LOOKUP_CAVEAT_H
 
+#include "proto/answer.pb-c.h"
 #include "proto/base.h"
 
 enum caveat_severity { CAVEAT_INFO, CAVEAT_WARNING, CAVEAT_CRITICAL };
@@ -27,6 +28,7 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(not_final, WARNING, true, RESULT)                                                        \
     X(not_opened, WARNING, true, RESULT)                                                       \
     X(newer_value, WARNING, true, RESULT)                                                      \
+    X(changed, WARNING, true, RESULT)                                                          \
     X(doubted, WARNING, true, RESULT)                                                          \
     X(doubtful, WARNING, true, RESULT)                                                         \
     X(other_test, WARNING, true, RESULT)                                                       \
@@ -49,7 +51,6 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(same_measurement, INFO, false, RESULT)                                                   \
     X(report_corrected, INFO, false, RESULT)                                                   \
     X(late, INFO, false, RESULT)                                                               \
-    X(item_incomplete, WARNING, false, ITEM)                                                   \
     X(item_unread, WARNING, false, ITEM)                                                       \
     X(item_older, INFO, false, ITEM)                                                           \
     X(correction, CRITICAL, false, LOOKUP)                                                     \
@@ -73,6 +74,7 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(posted, WARNING, false, LOOKUP)                                                          \
     X(travels, WARNING, false, LOOKUP)                                                         \
     X(uncovered, WARNING, false, LOOKUP)                                                       \
+    X(issuer_left, INFO, false, LOOKUP)                                                        \
     X(older, INFO, false, LOOKUP)                                                              \
     X(behind, INFO, false, LOOKUP)
 
@@ -91,33 +93,37 @@ struct caveat_class {
 };
 
 const struct caveat_class *caveat_class(enum caveat_kind kind);
-/* Does the kind say no more than that its result is not the latest?  An interface that shows
- * the result below a newer one may leave such a caveat out. */
-bool caveat_is_only_earlier(enum caveat_kind kind);
+
 /* "info", "warning" or "critical". */
 const char *caveat_severity_name(enum caveat_severity severity);
 
-/* ---- reading the JSON answer ---- */
-
-/* The texts are borrowed from the JSON answer. */
 struct caveat {
-    const char *kind; /* for codes in machine-readable output */
+    struct caveat *next;
+    enum caveat_kind kind;
     enum caveat_severity severity;
     bool against;
-    bool only_earlier;       /* see caveat_is_only_earlier */
-    bool retry;              /* looking up again may help */
-    bool see_all;            /* a look-up of all reports shows more */
-    const char *acknowledge; /* the decision for the outcome `read`, or "" */
-    const char *text;        /* complete by itself; it may quote a sender, so escape it */
+    bool only_earlier; /* It says no more than that its result is not the latest. */
+    bool retry;        /* Looking up again may help. */
+    bool see_all;      /* A look-up of all reports shows more. */
+    bool footnote;     /* It names a hospital that is out of reach, but no recent report. */
+    bool since_lookup; /* It was added while a page showed the answer. */
+    const char *acknowledge; /* the decision for the outcome `read`, or NULL */
+    const Hr__Answer__Result
+        *newer;  /* the other result of the answer that it is about, or NULL */
+    char text[]; /* It is complete by itself, and may quote a sender, so escape it. */
 };
 
-/* Read caveat `i` of a result, an entry of `items` or a look-up.  False: there is no more.
- *     struct caveat c;
- *     for (size_t i = 0; caveat_at(result, i, &c); i++) ... */
-bool caveat_at(const json_t *owner, size_t i, struct caveat *out);
-size_t caveat_count(const json_t *owner);
-/* CAVEAT_INFO if there is none. */
-enum caveat_severity caveat_worst(const json_t *owner);
-bool caveat_any_against(const json_t *owner);
+/* A list is sorted by severity, then by kind. */
+struct caveat_list {
+    struct pb_arena *memory;
+    struct caveat *first;
+    bool against;
+};
+
+#define CAVEATS_EACH(c, list)                                                                  \
+    for (const struct caveat *c = (list)->first; c != NULL; c = c->next)
+
+/* Return CAVEAT_INFO if the list is empty. */
+enum caveat_severity caveat_worst(const struct caveat_list *list);
 
 #endif

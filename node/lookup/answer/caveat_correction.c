@@ -52,7 +52,7 @@ caveat_add_correction(struct caveat_list *list, const Hr__Answer__Correction *c)
     bool recognized = strcmp(c->outcome, "recognized") == 0;
     what_became(c, sentence);
     charter_time_text(c->used_at, text);
-    struct caveat_found *found = caveat_add(
+    struct caveat *found = caveat_add(
         list, recognized || c->critical ? CAVEAT_KIND_correction : CAVEAT_KIND_correction_seen,
         recognized ? _("%s from %s: %s. It was recognized here on %s%s%s.")
                    : _("%s from %s: %s. It was shown here on %s%s%s."),

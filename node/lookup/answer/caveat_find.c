@@ -10,36 +10,17 @@ enum { UNHEARD_NAMED_MAX = 10 };
 
 /* ---- the look-up ---- */
 
-/* Nobody expects an answer of a hospital that left the network, and its results say so. */
-static bool
-has_left(const Hr__Answer__Lookup *a, const char *institution)
-{
-    for (size_t i = 0; i < a->n_results; i++) {
-        if (a->results[i]->issuer_left[0] != '\0' &&
-            strcmp(a->results[i]->issuer, institution) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static const char *
-silent_hospital(const Hr__Answer__Lookup *a, size_t i, struct pb_arena *memory)
-{
-    return caveat_hospital(memory, i < a->n_silent_names ? a->silent_names[i] : a->silent[i],
-                           i < a->n_silent_telephones ? a->silent_telephones[i] : "");
-}
-
 static void
 add_cut_off(struct caveat_list *list, const char *hospital, int64_t heard_s)
 {
     char time[CHARTER_TIME_CHARS], minute[ALERT_TIME_CHARS];
     charter_time_text(heard_s, time);
-    caveat_add(list, CAVEAT_KIND_unseen,
-               _("OUT OF CONTACT with %s (last heard: %s): its newer results and corrections "
-                 "may be missing; ask there"),
-               hospital, heard_s == 0 ? "-" : alerts_time(time, minute))
-        ->retry = true;
+    struct caveat *c = caveat_add(
+        list, CAVEAT_KIND_unseen,
+        _("OUT OF CONTACT with %s (last heard: %s): its newer results and corrections "
+          "may be missing; ask there"),
+        hospital, heard_s == 0 ? "-" : alerts_time(time, minute));
+    c->retry = c->footnote = true;
 }
 
 static void
@@ -97,7 +78,7 @@ add_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
 {
     char when[ALERT_TIME_CHARS], words[ALERT_CHARS];
     const char *hospital = caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone);
-    struct caveat_found *found;
+    struct caveat *found;
     if (c->opened) {
         found = caveat_add(
             list, CAVEAT_KIND_unordered_critical,
@@ -111,6 +92,7 @@ add_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
                        _("A report of %s at %s has a CRITICAL VALUE, and could not be read; "
                          "ask there"),
                        c->examined_at, hospital);
+        found->retry = true;
     }
     found->see_all = true;
 }
@@ -180,17 +162,13 @@ caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
         add_critical(&list, a->critical_values[i]);
     }
     add_cut(&list, a);
-    for (size_t i = 0; i < a->n_silent; i++) {
-        if (!has_left(a, a->silent[i])) {
-            caveat_add(&list, CAVEAT_KIND_silent,
-                       _("SILENT: %s gave no answer in time, so its results may be missing"),
-                       silent_hospital(a, i, memory))
-                ->retry = true;
-        }
-    }
+    caveat_add_silence(&list, a);
     for (size_t i = 0; i < a->n_unseen; i++) {
-        if (a->unseen[i]->reports > 0 || unheard++ < UNHEARD_NAMED_MAX) {
-            add_unseen(&list, a->unseen[i]);
+        const Hr__Answer__Unseen *u = a->unseen[i];
+        bool said =
+            u->reports == 0 && u->incomplete_since == 0 && caveat_is_silent(a, u->institution);
+        if (!said && (u->reports > 0 || unheard++ < UNHEARD_NAMED_MAX)) {
+            add_unseen(&list, u);
         }
     }
     if (unheard > UNHEARD_NAMED_MAX) {
@@ -238,6 +216,11 @@ was_all_searched(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item)
     }
     for (size_t i = 0; i < a->n_unseen; i++) {
         if (a->unseen[i]->reports == 0 || !item->not_among_unmapped) {
+            return false;
+        }
+    }
+    for (size_t i = 0; i < a->n_results; i++) {
+        if (a->results[i]->not_after != 0 && a->results[i]->asked[0] == '\0') {
             return false;
         }
     }
@@ -297,16 +280,9 @@ caveat_item_state(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item, co
 }
 
 struct caveat_list
-caveats_of_item(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item,
-                struct pb_arena *memory)
+caveats_of_item(const Hr__Answer__Asked *item, struct pb_arena *memory)
 {
     struct caveat_list list = {.memory = memory};
-    for (size_t i = 0; item->found == HR__ANSWER__FOUND__OF__none && i < a->n_silent; i++) {
-        caveat_add(&list, CAVEAT_KIND_item_incomplete,
-                   _("%s gave no answer, and may have a result of this item"),
-                   silent_hospital(a, i, memory))
-            ->retry = true;
-    }
     if (item->unread > 0) {
         caveat_add(
             &list, CAVEAT_KIND_item_unread,

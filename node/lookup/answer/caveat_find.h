@@ -7,28 +7,12 @@
 #include "proto/answer.pb-c.h"
 #include "proto/pbcheck.h"
 
-/* A list is sorted by severity, then by kind. */
-struct caveat_found {
-    struct caveat_found *next;
-    enum caveat_kind kind;
-    bool retry, see_all;
-    const char *acknowledge; /* or NULL */
-    char text[];
-};
-
-struct caveat_list {
-    struct pb_arena *memory;
-    struct caveat_found *first;
-    bool against;
-};
-
 /* What became of an ordered item. */
 enum item_state { ITEM_RESULTS, ITEM_NOTHING_FOUND, ITEM_NOT_ASKED, ITEM_NOT_UNDERSTOOD };
 
 struct caveat_list caveats_of_result(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r,
                                      struct pb_arena *memory);
-struct caveat_list caveats_of_item(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item,
-                                   struct pb_arena *memory);
+struct caveat_list caveats_of_item(const Hr__Answer__Asked *item, struct pb_arena *memory);
 struct caveat_list caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory);
 
 /* Return the newest opened result that the caveats of `r` name as newer, or NULL. */
@@ -44,8 +28,13 @@ enum item_state caveat_item_state(const Hr__Answer__Lookup *a, const Hr__Answer_
                                   const char **text);
 
 /* Add a caveat.  The result is never NULL. */
-__attribute__((format(printf, 3, 4))) struct caveat_found *
+__attribute__((format(printf, 3, 4))) struct caveat *
 caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, ...);
+
+/* Add one caveat for each hospital that gave no answer, or has a report that was not read. */
+void caveat_add_silence(struct caveat_list *list, const Hr__Answer__Lookup *a);
+/* Return whether that function speaks of this hospital. */
+bool caveat_is_silent(const Hr__Answer__Lookup *a, const char *institution);
 
 void caveat_add_correction(struct caveat_list *list, const Hr__Answer__Correction *c);
 

@@ -10,17 +10,17 @@ comes_before(enum caveat_kind a, enum caveat_kind b)
     return x != y ? x > y : a < b;
 }
 
-struct caveat_found *
+struct caveat *
 caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, ...)
 {
-    static _Thread_local struct caveat_found lost; /* without memory the whole answer fails */
-    char usual[512] = ""; /* most texts fit, and are formatted only once */
+    static _Thread_local struct caveat lost; /* without memory the whole answer fails */
+    char usual[512] = "";                    /* most texts fit, and are formatted only once */
     va_list arguments;
     va_start(arguments, format);
     int length = vsnprintf(usual, sizeof usual, format, arguments);
     va_end(arguments);
     size_t bytes = length < 0 ? 1 : (size_t)length + 1;
-    struct caveat_found *c = pb_take(list->memory, sizeof *c + bytes), **at = &list->first;
+    struct caveat *c = pb_take(list->memory, sizeof *c + bytes), **at = &list->first;
     list->against = list->against || caveat_class(kind)->against;
     if (c == NULL) {
         return &lost;
@@ -28,7 +28,12 @@ caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, 
     while (*at != NULL && !comes_before(kind, (*at)->kind)) {
         at = &(*at)->next;
     }
-    *c = (struct caveat_found){.next = *at, .kind = kind};
+    *c = (struct caveat){.next = *at,
+                         .kind = kind,
+                         .severity = caveat_class(kind)->severity,
+                         .against = caveat_class(kind)->against};
+    c->only_earlier = kind == CAVEAT_KIND_history || kind == CAVEAT_KIND_newer_value ||
+                      kind == CAVEAT_KIND_newer_critical || kind == CAVEAT_KIND_too_old;
     if (bytes <= sizeof usual) {
         memcpy(c->text, usual, bytes - 1); /* pb_take has zeroed the end */
     } else {

@@ -97,6 +97,9 @@ may_contain(const Hr__Answer__Result *listed, const Hr__Answer__Result *r)
 static bool
 is_same_test(const Hr__Answer__Result *other, const Hr__Answer__Result *r)
 {
+    if (other->not_after != 0 && other->examined == 0) {
+        return true; /* Without its summary, a report may have any test. */
+    }
     if (other->listed) {
         return may_contain(other, r);
     }
@@ -121,6 +124,9 @@ may_be_later(const Hr__Answer__Result *other, const Hr__Answer__Result *r)
 {
     if (other->row != NULL) {
         return other->examined_ms > r->examined_ms;
+    }
+    if (other->not_after != 0) { /* A hospital that has left will never answer. */
+        return other->issuer_left[0] == '\0' && other->not_after >= r->examined_ms / 1000;
     }
     /* If not even the day is known, examined_ms has the last day that is possible. */
     const int64_t day_s = other->examined != 0 ? other->examined : other->examined_ms / 1000;
@@ -185,7 +191,8 @@ add_newer(struct caveat_list *list, const Hr__Answer__Lookup *a, const Hr__Answe
                    _("A NEWER CRITICAL VALUE exists: %s, examined %s at %s"),
                    value_of(list, newer.critical),
                    alerts_time(newer.critical->row->report->examined_at, when),
-                   issuer_of(list, newer.critical));
+                   issuer_of(list, newer.critical))
+            ->newer = newer.critical;
     }
     if (newer.opened != NULL && newer.opened != newer.critical) {
         const char *status =
@@ -194,7 +201,8 @@ add_newer(struct caveat_list *list, const Hr__Answer__Lookup *a, const Hr__Answe
                    _("A NEWER RESULT exists: %s [%s], examined %s at %s"),
                    value_of(list, newer.opened), status,
                    alerts_time(newer.opened->row->report->examined_at, when),
-                   issuer_of(list, newer.opened));
+                   issuer_of(list, newer.opened))
+            ->newer = newer.opened;
     }
     const Hr__Answer__Critical *alike = r->row->lookalike;
     if (alike != NULL) {
@@ -204,18 +212,13 @@ add_newer(struct caveat_list *list, const Hr__Answer__Lookup *a, const Hr__Answe
                    alike->value, alike->unit)
             ->see_all = true;
     }
-    if (newer.unopened != NULL && newer.unopened->examined == 0) {
-        caveat_add(list, CAVEAT_KIND_newer_value,
-                   _("A NEWER RESULT may exist: a report at %s could not be read (%s)"),
-                   issuer_of(list, newer.unopened), alerts_words(newer.unopened->status, words))
-            ->retry = is(newer.unopened->status, "issuer silent");
-    } else if (newer.unopened != NULL) {
-        charter_date(newer.unopened->examined, when);
-        struct caveat_found *found = caveat_add(
-            list, CAVEAT_KIND_newer_value,
-            _("A NEWER RESULT may exist: a report of %s at %s could not be read (%s)"), when,
-            issuer_of(list, newer.unopened), alerts_words(newer.unopened->status, words));
-        found->retry = is(newer.unopened->status, "issuer silent");
+    if (newer.unopened != NULL) { /* That report's own caveat names its hospital and time. */
+        struct caveat *c =
+            caveat_add(list, CAVEAT_KIND_newer_value,
+                       _("A NEWER RESULT may exist in a report that could not be read (%s)"),
+                       alerts_words(newer.unopened->status, words));
+        c->newer = newer.unopened;
+        c->retry = is(newer.unopened->status, "issuer silent");
     }
 }
 
@@ -228,7 +231,7 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Result *r)
     const Hr__Answer__Recalled *c = r->recalled;
     const char *old = c->used_value[0] != '\0' ? c->used_value : _("the earlier result");
     char when[ALERT_TIME_CHARS];
-    struct caveat_found *found;
+    struct caveat *found;
     time_of(c->used_at, when);
     if (c->what == HR__ANSWER__RECALLED__WHAT__withdrawn) {
         found = caveat_add(
@@ -364,6 +367,15 @@ add_clinical(struct caveat_list *list, const Hr__Answer__Result *r)
             _("%s reaches a critical limit, although its reference interval includes it"),
             value_of(list, r));
     }
+    const Hr__Answer__Critical *from = row->changed_from;
+    if (from != NULL) {
+        char when[ALERT_TIME_CHARS];
+        caveat_add(list, CAVEAT_KIND_changed,
+                   row->rose ? _("MARKED RISE: it was %s%s%s on %s at %s")
+                             : _("MARKED FALL: it was %s%s%s on %s at %s"),
+                   from->value, from->unit[0] == '1' ? "×" : " ", from->unit,
+                   alerts_time(from->examined_at, when), from->issuer_name);
+    }
     if (row->related_abnormal[0] != '\0') {
         caveat_add(list, CAVEAT_KIND_related_abnormal,
                    _("Related values of this report are abnormal: %s"), row->related_abnormal);
@@ -475,6 +487,10 @@ caveats_of_result(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r,
     bool only_listed = is(r->status, "not opened");
     if (r->row != NULL) {
         add_opened(&list, a, r);
+    } else if (r->not_after != 0) { /* A caveat of the look-up names its hospital and time. */
+        caveat_add(&list, CAVEAT_KIND_not_opened, _("NOT READ: %s"),
+                   alerts_words(r->status, words))
+            ->retry = is(r->status, "issuer silent");
     } else if (!recall_warns && !only_listed) {
         const bool items_unknown =
             r->asked[0] != '\0' && r->examined == 0 && r->examined_ms != 0;

@@ -149,6 +149,34 @@ fields_add(struct json_out *out, const ProtobufCMessage *m, const struct answer_
     }
 }
 
+const ProtobufCMessage *
+fields_part(const Hr__Answer__Result *r, size_t part)
+{
+    const Hr__Report *report = r->row == NULL ? NULL : r->row->report;
+    if (report == NULL) {
+        return part == 0 ? &r->base : NULL;
+    }
+    const ProtobufCMessage *const parts[ANSWER_PARTS_MAX] = {&r->base, &report->items[0]->base,
+                                                             &report->base, &r->row->base};
+    return parts[part];
+}
+
+const char *
+fields_text(const Hr__Answer__Result *r, const struct answer_member *shown)
+{
+    const struct answer_part *parts = answer_object_of(r->base.descriptor)->parts;
+    for (size_t i = 0; i < ANSWER_PARTS_MAX; i++) {
+        const ProtobufCMessage *m = fields_part(r, i);
+        for (const struct answer_member *a = parts[i].members; m != NULL && a->name != NULL;
+             a++) {
+            if (a == shown) {
+                return *(char *const *)field_at(m, fields_of(m, a).value->offset);
+            }
+        }
+    }
+    return "";
+}
+
 /* ---- comparing ---- */
 
 static bool is_same_message(const ProtobufCMessage *x, const ProtobufCMessage *y);

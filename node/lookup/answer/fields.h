@@ -4,6 +4,7 @@
 #define NODE_LOOKUP_FIELDS_H
 
 #include "node/lookup/answer/members.h"
+#include "proto/answer.pb-c.h"
 #include "proto/json/json_write.h"
 
 /* A choice of members has one bit for each row of their table. */
@@ -12,6 +13,12 @@
 /* Add the chosen members that come from `m`, which is NULL if the report was not opened. */
 void fields_add(struct json_out *out, const ProtobufCMessage *m,
                 const struct answer_member *all, uint64_t chosen);
+
+/* Return the message behind one part of a result's members, or NULL if it was not opened. */
+const ProtobufCMessage *fields_part(const Hr__Answer__Result *r, size_t part);
+
+/* Return a result's text for one of the members of answer_shown_at, or "". */
+const char *fields_text(const Hr__Answer__Result *r, const struct answer_member *shown);
 
 /* Add a number in a form other than ANSWER_PLAIN. */
 void fields_add_formed(struct json_out *out, const char *name, int64_t value,

@@ -82,16 +82,15 @@ grouping_open(struct grouping *g, const struct lookup_told *t)
     const size_t count = t->answer->n_results;
     size_t caveats = 0;
     for (size_t i = 0; i < count; i++) {
-        for (const struct caveat_found *c = t->results[i].caveats.first; c != NULL;
-             c = c->next) {
+        for (const struct caveat *c = t->results[i].caveats.first; c != NULL; c = c->next) {
             caveats++;
         }
     }
-    *g = (struct grouping){
-        .rows = pb_take(t->memory, (count + 1) * sizeof *g->rows),
-        .reports = pb_take(t->memory, (count + 1) * sizeof *g->reports),
-        .verdicts = pb_take(t->memory, (count + 1) * sizeof *g->verdicts),
-        .caveats = pb_take(t->memory, (caveats + 1) * sizeof(struct caveat_found *))};
+    *g = (struct grouping){.rows = pb_take(t->memory, (count + 1) * sizeof *g->rows),
+                           .reports = pb_take(t->memory, (count + 1) * sizeof *g->reports),
+                           .verdicts = pb_take(t->memory, (count + 1) * sizeof *g->verdicts),
+                           .caveats =
+                               pb_take(t->memory, (caveats + 1) * sizeof(struct caveat *))};
     if (t->memory->trouble != STATUS_OK) {
         return false;
     }
@@ -113,12 +112,12 @@ grouping_close(struct grouping *g)
 }
 
 size_t
-grouping_caveat(struct grouping *g, const struct caveat_found *c)
+grouping_caveat(struct grouping *g, const struct caveat *c)
 {
     const json_t *known = json_object_get(g->caveat_by_text, c->text);
     if (known != NULL) {
         const size_t index = (size_t)json_integer_value(known);
-        const struct caveat_found *k = g->caveats[index];
+        const struct caveat *k = g->caveats[index];
         if (k->kind == c->kind && k->retry == c->retry && k->see_all == c->see_all &&
             k->acknowledge == c->acknowledge) {
             return index;

@@ -17,7 +17,7 @@ struct grouping {
         struct grouped_row *first, *last;
     } * reports;
     size_t *verdicts; /* for each verdict, the first result that has it */
-    const struct caveat_found **caveats;
+    const struct caveat **caveats;
     size_t report_count, verdict_count, caveat_count;
     json_t *caveat_by_text;
 };
@@ -27,7 +27,7 @@ MUST_USE bool grouping_open(struct grouping *g, const struct lookup_told *t);
 void grouping_close(struct grouping *g);
 
 /* Return the index of a row's caveat in g->caveats, to which it is added if it is new. */
-size_t grouping_caveat(struct grouping *g, const struct caveat_found *c);
+size_t grouping_caveat(struct grouping *g, const struct caveat *c);
 
 /* Remove the results that the form by report shows only with `history`, unless that would
  * change a caveat.  This only saves the work of sending them to the client. */

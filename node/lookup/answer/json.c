@@ -1,4 +1,4 @@
-/* lookup/answer/json.c: the answer to a look-up as JSON, for programs and pages. */
+/* lookup/answer/json.c: the answer to a look-up as JSON, for programs. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -63,7 +63,7 @@ lookup_told_open(const Hr__Answer__Lookup *a, const struct policy_set *policy,
                                 .caveats = caveats_of_lookup(a, memory)};
     enum status st = memory->trouble;
     for (size_t i = 0; st == STATUS_OK && i < a->n_items; i++) {
-        out->items[i] = caveats_of_item(a, a->items[i], memory);
+        out->items[i] = caveats_of_item(a->items[i], memory);
     }
     for (size_t i = 0; st == STATUS_OK && i < a->n_results; i++) {
         struct lookup_again *r = &out->results[i];
@@ -73,32 +73,6 @@ lookup_told_open(const Hr__Answer__Lookup *a, const struct policy_set *policy,
         r->caveats = caveats_of_result(a, a->results[i], memory);
     }
     return st == STATUS_OK ? memory->trouble : st;
-}
-
-static bool
-is_normal(const Hr__Answer__Row *row)
-{
-    return row != NULL && !row->abnormal && !row->unrated && !row->in_words;
-}
-
-bool
-lookup_preselected(const struct lookup_told *t, size_t result)
-{
-    const Hr__Answer__Result *r = t->answer->results[result];
-    return r->preselected && is_normal(r->row) && !t->results[result].caveats.against;
-}
-
-/* Return whether a result lacks only the physician's judgement of what it shows. */
-static bool
-is_acceptable(const struct lookup_told *t, size_t result)
-{
-    for (const struct caveat_found *c = t->results[result].caveats.first; c != NULL;
-         c = c->next) {
-        if (caveat_class(c->kind)->against && c->kind != CAVEAT_KIND_related_abnormal) {
-            return false;
-        }
-    }
-    return t->answer->results[result]->preselected && !lookup_preselected(t, result);
 }
 
 /* An answer while it is written.  Most decisions of an order are equal but for their IDs, so
@@ -208,7 +182,7 @@ add_decisions(struct writing *w, size_t row)
 /* ---- results ---- */
 
 static void
-add_caveat(struct json_out *out, const struct caveat_found *c)
+add_caveat(struct json_out *out, const struct caveat *c)
 {
     const struct caveat_class *k = caveat_class(c->kind);
     json_out_object(out, NULL);
@@ -216,9 +190,10 @@ add_caveat(struct json_out *out, const struct caveat_found *c)
     json_out_string(out, "severity", caveat_severity_name(k->severity));
     json_out_new(out, "against", json_boolean(k->against));
     json_out_string(out, "text", c->text);
-    json_out_new(out, "only_earlier", caveat_is_only_earlier(c->kind) ? json_true() : NULL);
+    json_out_new(out, "only_earlier", c->only_earlier ? json_true() : NULL);
     json_out_new(out, "retry", c->retry ? json_true() : NULL);
     json_out_string(out, "acknowledge", c->acknowledge);
+    json_out_new(out, "footnote", c->footnote ? json_true() : NULL);
     json_out_new(out, "see_all", c->see_all ? json_true() : NULL);
     json_out_close(out);
 }
@@ -227,7 +202,7 @@ static void
 add_caveats(struct json_out *out, const struct caveat_list *caveats)
 {
     json_out_array(out, "caveats");
-    for (const struct caveat_found *c = caveats->first; c != NULL; c = c->next) {
+    for (const struct caveat *c = caveats->first; c != NULL; c = c->next) {
         add_caveat(out, c);
     }
     json_out_close(out);
@@ -249,19 +224,6 @@ add_item_state(const struct lookup_told *t, size_t at, json_t *o)
     add_caveats(&out, &t->items[at]);
 }
 
-/* Return the message behind one part of a result's members, or NULL if it was not opened. */
-static const ProtobufCMessage *
-part_of(const Hr__Answer__Result *r, size_t part)
-{
-    const Hr__Report *report = r->row == NULL ? NULL : r->row->report;
-    if (report == NULL) {
-        return part == 0 ? &r->base : NULL;
-    }
-    const ProtobufCMessage *const parts[ANSWER_PARTS_MAX] = {&r->base, &report->items[0]->base,
-                                                             &report->base, &r->row->base};
-    return parts[part];
-}
-
 /* Add the members of a result, except those in `omitted`. */
 static void
 add_fields(struct json_out *out, const Hr__Answer__Result *r,
@@ -270,9 +232,9 @@ add_fields(struct json_out *out, const Hr__Answer__Result *r,
     const struct answer_part *parts = answer_object_of(r->base.descriptor)->parts;
     for (size_t i = 0; i < ANSWER_PARTS_MAX; i++) {
         const bool only_day = parts[i].message == &hr__report__descriptor &&
-                              part_of(r, i) == NULL && r->examined != 0;
+                              fields_part(r, i) == NULL && r->examined != 0;
         if (!only_day) {
-            fields_add(out, part_of(r, i), parts[i].members, ~omitted[i]);
+            fields_add(out, fields_part(r, i), parts[i].members, ~omitted[i]);
         } else if ((omitted[i] & 1) == 0) { /* An unopened part is omitted as a whole. */
             fields_add_formed(out, "examined_at", r->examined, ANSWER_DAY);
         }
@@ -290,8 +252,8 @@ add_value(struct writing *w, size_t row, const uint64_t omitted[ANSWER_PARTS_MAX
     if (report != NULL && r->row->imaging) {
         json_out_new(w->out, "imaging", imaging_json(report, r->row->refuted));
     }
-    json_out_new(w->out, "preselected", json_boolean(lookup_preselected(t, row)));
-    if (is_acceptable(t, row)) {
+    json_out_new(w->out, "preselected", json_boolean(t->results[row].preselected));
+    if (t->results[row].acceptable) {
         json_out_new(w->out, "acceptable", json_true());
     }
 }
@@ -318,7 +280,7 @@ add_row(struct writing *w, struct grouping *g, const struct grouped_row *row,
     json_out_integer(w->out, "rank", (json_int_t)(row - g->rows));
     add_value(w, row->result, shared);
     json_out_array(w->out, "caveats");
-    for (const struct caveat_found *c = again->caveats.first; c != NULL; c = c->next) {
+    for (const struct caveat *c = again->caveats.first; c != NULL; c = c->next) {
         json_out_integer(w->out, NULL, (json_int_t)grouping_caveat(g, c));
     }
     json_out_close(w->out);
@@ -343,7 +305,7 @@ add_report(struct writing *w, struct grouping *g, const struct grouped_row *firs
     for (size_t i = 0; i < ANSWER_PARTS_MAX; i++) {
         shared[i] = FIELDS_ALL;
         for (const struct grouped_row *row = first; row != NULL; row = row->next) {
-            shared[i] = fields_shared(part_of(r, i), part_of(results[row->result], i),
+            shared[i] = fields_shared(fields_part(r, i), fields_part(results[row->result], i),
                                       parts[i].members, shared[i]);
         }
         own[i] = ~shared[i];
@@ -432,17 +394,6 @@ lookup_show_head(const struct lookup_told *t)
         add_item_state(t, i, json_array_get(json_object_get(o, "items"), i));
     }
     add_caveats(&out, &t->caveats);
-    return json_alloc_checked(o, failures);
-}
-
-json_t *
-lookup_show_json(const struct lookup_told *t)
-{
-    unsigned long failures = json_alloc_failures();
-    struct json_out out;
-    json_t *o = lookup_show_head(t);
-    json_out_begin_tree(&out, o);
-    add_body(&out, t);
     return json_alloc_checked(o, failures);
 }
 

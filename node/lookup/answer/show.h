@@ -19,6 +19,8 @@ struct lookup_again {
     const struct hr_pack **packs;
     struct hr_decision *decisions;
     struct caveat_list caveats;
+    bool preselected,
+        acceptable; /* These are false until order_mark (order/lines.h) sets them. */
 };
 
 /* An answer with its decisions. */
@@ -43,36 +45,22 @@ MUST_USE enum status lookup_told_open(const Hr__Answer__Lookup *a,
                                       const struct policy_set *policy, struct pb_arena *memory,
                                       struct lookup_told *out);
 
-/* May the result be suggested?  The look-up names the candidate of each item, which the rules
- * ask to recognize; it is preselected only if it is normal and no caveat speaks against it. */
-bool lookup_preselected(const struct lookup_told *t, size_t result);
-
-/* The whole answer as `huren --json lookup` prints it.  A new reference; NULL if memory ran
- * out. */
-MUST_USE json_t *lookup_show_json(const struct lookup_told *t);
-
-/* The same as text, made without a tree of the results.  lookup_show_head gives the members
- * that precede `results`, to which the caller may add; lookup_show_line writes them and the
- * rest as json_write would.  The caller frees both.  NULL: memory ran out. */
+/* The answer as `huren --json lookup` prints it, made without a tree of the results.
+ * lookup_show_head gives the members that precede `results`, to which the caller may add;
+ * lookup_show_line writes them and the rest as json_write would.  The caller frees both.  NULL:
+ * memory ran out. */
 MUST_USE json_t *lookup_show_head(const struct lookup_told *t);
 MUST_USE char *lookup_show_line(const struct lookup_told *t, json_t *head, size_t *count);
 
-/* The answer in words, for a physician.  `json` is that of lookup_show_json.  The caller frees
+/* The answer in words, for a physician.  The caller frees
  * *out.  STATUS_OK, or STATUS_NO_MEMORY. */
-MUST_USE enum status lookup_show_text(const struct lookup_told *t, const json_t *json,
-                                      char **out);
+MUST_USE enum status lookup_show_text(const struct lookup_told *t, char **out);
 
 /* The same for an order of many items: one line for each result that counts. */
 MUST_USE enum status lookup_show_table(const struct lookup_told *t, char **out);
 
 /* Move the rule texts of a decision into `rules` of a compact answer. */
 void lookup_move_rules(json_t *decision, json_t *rules);
-/* Give each decision of a compact answer `rules`, `duties` and the texts of `scopes` again, as
- * shared references.  Another answer stays as it is. */
-void lookup_expand_rules(json_t *answer);
-/* Turn an answer by report into a compact one whose results share their common values.  Another
- * answer stays as it is.  After false, memory ran out and the answer must not be shown. */
-MUST_USE bool lookup_expand_reports(json_t *answer);
 
 /* A warning in one line. */
 enum { LOOKUP_WARNING_CHARS = 400 };

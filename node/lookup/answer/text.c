@@ -3,13 +3,13 @@
 #include <string.h>
 
 #include "node/lookup/answer/alerts.h"
+#include "node/lookup/answer/fields.h"
 #include "node/lookup/answer/members.h"
 #include "node/lookup/answer/show.h"
 #include "node/lookup/answer/text.h"
 #include "node/rules/explain.h"
 #include "node/rules/page.h"
 #include "proto/imaging.h"
-#include "proto/json/json_read.h"
 #include "proto/words.h"
 
 enum { AGE_CHARS = 64 };
@@ -61,11 +61,11 @@ text_put_item(struct page *p, const struct policy_set *policy, const char *code)
 
 /* One text of the report on its own line, if it is there. */
 static void
-put_part(struct page *p, const json_t *o, const char *name, const char *lead)
+put_part(struct page *p, const char *text, const char *lead)
 {
-    if (json_text(o, name)[0] != '\0') {
+    if (text[0] != '\0') {
         page_put(p, "    %s", lead);
-        page_put_foreign(p, json_text(o, name));
+        page_put_foreign(p, text);
         page_put(p, "\n");
     }
 }
@@ -79,143 +79,161 @@ put_time(struct page *p, const char *time)
 
 /* What tells the result from others of its time. */
 static void
-put_apart(struct page *p, const json_t *apart)
+put_apart(struct page *p, const Hr__Answer__Apart *apart)
 {
-    put_part(p, apart, "test", _("test: "));
-    put_part(p, apart, "sub_id", _("sub-id: "));
-    put_part(p, apart, "report_id", _("report: "));
-    if (json_object_get(apart, "observed_at") != NULL) {
+    put_part(p, apart->test, _("test: "));
+    put_part(p, apart->sub_id, _("sub-id: "));
+    put_part(p, apart->report_id, _("report: "));
+    if (apart->observed_at[0] != '\0') {
         page_put(p, "    %s", _("observed: "));
-        put_time(p, json_text(apart, "observed_at"));
+        put_time(p, apart->observed_at);
         page_put(p, "\n");
     }
 }
 
 static void
-put_value(struct page *p, const struct policy_set *policy, const json_t *o)
+put_value(struct page *p, const struct policy_set *policy, const Hr__Answer__Result *r)
 {
     char words[ALERT_CHARS];
-    const json_t *flags = json_object_get(o, "flags");
+    static const Hr__Item unopened = HR__ITEM__INIT;
+    const Hr__Item *item = r->row == NULL ? &unopened : r->row->report->items[0];
     const struct answer_member *m;
-    if (json_text(o, "name")[0] != '\0') {
-        page_put_foreign(p, json_text(o, "name"));
-    } else if (json_text(o, "item")[0] == '\0') {
+    if (item->name[0] != '\0') {
+        page_put_foreign(p, item->name);
+    } else if (r->item[0] == '\0') {
         page_put(p, "%s", _("Another report"));
     } else {
-        text_put_item(p, policy, json_text(o, "item"));
+        text_put_item(p, policy, r->item);
     }
-    if (json_text(o, "value")[0] != '\0') {
+    if (item->value[0] != '\0') {
         page_put(p, " ");
-        page_put_foreign(p, json_text(o, "value"));
-        page_put(p, "%s", json_text(o, "unit")[0] == '\0' ? "" : " ");
-        page_put_foreign(p, json_text(o, "unit"));
+        page_put_foreign(p, item->value);
+        page_put(p, "%s", item->unit[0] == '\0' ? "" : " ");
+        page_put_foreign(p, item->unit);
     }
-    for (size_t i = 0; i < json_array_size(flags); i++) {
-        const char *flag = json_string_value(json_array_get(flags, i));
+    for (size_t i = 0; i < item->n_flags; i++) {
+        const char *flag = item->flags[i];
         if (strcmp(flag, "N") != 0 && flag[0] != '\0') {
             page_put(p, " ");
             page_put_foreign(p, flag);
         }
     }
-    page_put(p, "%s  [", json_flag(o, "critical") ? _(" CRITICAL") : "");
-    page_put_foreign(p, alerts_words(json_text(o, "status"), words));
+    page_put(p, "%s  [", r->row != NULL && r->row->critical ? _(" CRITICAL") : "");
+    page_put_foreign(p, alerts_words(r->status, words));
     page_put(p, "]\n");
     for (size_t i = 0; (m = answer_shown_at(i)) != NULL; i++) {
-        put_part(p, o, m->name, _(m->beside != NULL ? m->beside : m->below));
+        put_part(p, fields_text(r, m), _(m->beside != NULL ? m->beside : m->below));
     }
-    put_apart(p, json_object_get(o, "apart"));
+    if (r->row != NULL && r->row->apart != NULL) {
+        put_apart(p, r->row->apart);
+    }
+}
+
+/* Return when a result was collected, or only the day of an unopened one, or "". */
+static const char *
+examined_at(const Hr__Answer__Result *r, char day[CHARTER_DATE_CHARS])
+{
+    if (r->row != NULL) {
+        return r->row->report->examined_at;
+    }
+    charter_date(r->examined, day);
+    return r->examined == 0 ? "" : day;
 }
 
 static void
-put_origin(struct page *p, const json_t *o)
+put_origin(struct page *p, const Hr__Answer__Result *r)
 {
-    const json_t *age = json_object_get(o, "age_days");
+    char date[CHARTER_DATE_CHARS];
     page_put(p, "    %s", _("issued by "));
-    page_put_foreign(p, json_text(o, "issuer_name"));
-    if (json_text(o, "issuer")[0] != '\0') { /* on paper, of no member */
-        page_put(p, _(" (%s)"), json_text(o, "issuer"));
+    page_put_foreign(p, r->issuer_name);
+    if (r->issuer[0] != '\0') { /* on paper, of no member */
+        page_put(p, _(" (%s)"), r->issuer);
     }
-    if (json_text(o, "issuer_left")[0] != '\0') {
-        page_put(p, _(", which left the network on %s"), json_text(o, "issuer_left"));
+    if (r->issuer_left[0] != '\0') {
+        page_put(p, _(", which left the network on %s"), r->issuer_left);
     }
-    if (json_text(o, "examined_at")[0] != '\0') {
+    if (examined_at(r, date)[0] != '\0') {
         page_put(p, "%s", _(", examined "));
-        put_time(p, json_text(o, "examined_at"));
+        put_time(p, examined_at(r, date));
     }
-    if (json_is_integer(age)) {
-        page_put(p, _(" (%lld days ago)"), (long long)json_integer_value(age));
+    if (r->row != NULL) {
+        page_put(p, _(" (%lld days ago)"), (long long)r->row->age_days);
     }
     page_put(p, "\n");
 }
 
 static void
-put_list(struct page *p, const char *lead, const json_t *list)
+put_list(struct page *p, const char *lead, char *const *list, size_t count)
 {
-    for (size_t i = 0; i < json_array_size(list); i++) {
+    for (size_t i = 0; i < count; i++) {
         page_put(p, "%s", i == 0 ? lead : _(", "));
-        page_put_foreign(p, json_string_value(json_array_get(list, i)));
-        page_put(p, "%s", i + 1 == json_array_size(list) ? "\n" : "");
+        page_put_foreign(p, list[i]);
+        page_put(p, "%s", i + 1 == count ? "\n" : "");
     }
 }
 
 static void
-put_report(struct page *p, const Hr__Answer__Result *r, const json_t *o)
+put_report(struct page *p, const Hr__Answer__Result *r)
 {
     char imaging[IMAGING_LINE_CHARS];
-    put_part(p, o, "findings", _("findings: "));
-    put_part(p, o, "impression", _("impression: "));
-    if (r->row != NULL && r->row->imaging) {
+    if (r->row == NULL) {
+        return;
+    }
+    put_part(p, r->row->report->findings, _("findings: "));
+    put_part(p, r->row->report->impression, _("impression: "));
+    if (r->row->imaging) {
         imaging_line(r->row->report, r->row->refuted, imaging);
         page_put(p, "    %s%s\n", _("imaging: "), imaging);
     }
-    put_part(p, o, json_text(o, "accession")[0] != '\0' ? "accession" : "study_uid",
+    put_part(p, r->row->accession[0] != '\0' ? r->row->accession : r->row->study_uid,
              _("study number: "));
-    if (json_flag(o, "images_here")) {
-        page_put(p, "    %shuren images %s %lld\n", _("images: "), json_text(o, "origin"),
-                 json_number(o, "leaf"));
+    if (r->row->images_here) {
+        page_put(p, "    %shuren images %s %lld\n", _("images: "), r->origin,
+                 (long long)r->leaf);
     }
-    if (r->row != NULL && r->row->n_attachments > 0) {
+    if (r->row->n_attachments > 0) {
         page_put(p, _("    attachments: %zu (--attachments DIR saves them)\n"),
                  r->row->n_attachments);
     }
-    put_part(p, o, "viewer", _("images: "));
-    put_part(p, o, "viewer_code", _("what opens them there: "));
-    put_part(p, o, "viewer_ended", _("the link to the images ended with "));
-    if (json_object_get(o, "images_of") != NULL) {
-        const json_t *images = json_object_get(o, "images_of");
+    put_part(p, r->row->viewer, _("images: "));
+    put_part(p, r->row->viewer_code, _("what opens them there: "));
+    put_part(p, r->row->viewer_ended, _("the link to the images ended with "));
+    if (r->row->images_of != NULL) {
+        const Hr__Answer__Images *images = r->row->images_of;
         page_put(p, "    %s", _("made anew from images of: "));
-        page_put_foreign(p, json_text(images, "issuer_name"));
+        page_put_foreign(p, images->issuer_name);
         page_put(p, "%s", _(", report "));
-        page_put_foreign(p, json_text(images, "report_id"));
+        page_put_foreign(p, images->report_id);
         page_put(p, "\n");
     }
-    put_list(p, _("    mark "), json_object_get(o, "marks"));
+    put_list(p, _("    mark "), r->row->marks, r->row->n_marks);
     put_list(p, _("    claimed by the source, not confirmed by the rules: "),
-             json_object_get(o, "claimed_marks"));
+             r->row->claimed_marks, r->row->n_claimed_marks);
 }
 
 /* How many witnesses cosigned the entry, and whether that is enough for this hospital. */
 static void
-put_witnesses(struct page *p, const json_t *o)
+put_witnesses(struct page *p, const Hr__Answer__Result *r)
 {
-    const json_t *c = json_object_get(o, "cosigned");
+    const Hr__Answer__Cosigned *c = r->cosigned;
     if (c == NULL) { /* it is on paper */
         return;
     }
-    const char *state = json_text(c, "state");
-    const char *until = json_text(c, "until");
-    long long wanted = json_number(c, "wanted");
-    page_put(p, _("    log %s, entry %lld, "), json_text(o, "origin"), json_number(o, "leaf"));
-    page_put(p, _("cosigned by %lld of %lld witnesses\n"), json_number(c, "by"),
-             json_number(c, "of"));
-    if (strcmp(state, "waits") == 0) {
+    char until[CHARTER_TIME_CHARS] = "";
+    long long wanted = c->wanted;
+    if (c->until != 0) {
+        charter_time_text(c->until, until);
+    }
+    page_put(p, _("    log %s, entry %lld, "), r->origin, (long long)r->leaf);
+    page_put(p, _("cosigned by %lld of %lld witnesses\n"), (long long)c->by, (long long)c->of);
+    if (c->state == HR__ANSWER__COSIGNED__STATE__waits) {
         page_put(p, _("    not enough witnesses yet: this hospital wants %lld"), wanted);
         page_put(p, "%s%s\n", until[0] == '\0' ? "" : _(", and accepts fewer until "), until);
     }
 }
 
 void
-text_put_caveat(struct page *p, const char *indent, const struct caveat_found *c)
+text_put_caveat(struct page *p, const char *indent, const struct caveat *c)
 {
     static const char *const marks[] = {
         [CAVEAT_INFO] = "", [CAVEAT_WARNING] = "! ", [CAVEAT_CRITICAL] = "!! "};
@@ -227,7 +245,7 @@ text_put_caveat(struct page *p, const char *indent, const struct caveat_found *c
 static void
 put_caveats(struct page *p, const char *indent, const struct caveat_list *list)
 {
-    for (const struct caveat_found *c = list->first; c != NULL; c = c->next) {
+    for (const struct caveat *c = list->first; c != NULL; c = c->next) {
         text_put_caveat(p, indent, c);
     }
 }
@@ -235,17 +253,16 @@ put_caveats(struct page *p, const char *indent, const struct caveat_list *list)
 bool
 text_needs_judgment(const struct lookup_again *result)
 {
-    const struct caveat_found *worst = result->caveats.first;
+    const struct caveat *worst = result->caveats.first;
     return result->count > 0 && result->decisions[0].shown > HR_MAY && worst != NULL &&
            caveat_class(worst->kind)->severity == CAVEAT_CRITICAL;
 }
 
 static void
-put_decisions(struct page *p, const struct lookup_again *again, const json_t *o)
+put_decisions(struct page *p, const struct lookup_again *again, const Hr__Answer__Result *r)
 {
     const struct hr_decision *all[LOOKUP_PACKS_MAX];
-    const json_t *decisions = json_object_get(o, "decisions");
-    const bool own = json_flag(o, "own");
+    const bool own = r->own;
     if (own && again->count > 0) {
         page_put(p, "    %s\n",
                  _("of this hospital, so the rules of mutual recognition do not apply"));
@@ -254,8 +271,7 @@ put_decisions(struct page *p, const struct lookup_again *again, const json_t *o)
         if (!own) {
             policy_explain_brief(p, again->packs[i], &again->decisions[i]);
         }
-        page_put(p, "      %s%s\n", _("decision "),
-                 json_text(json_array_get(decisions, i), "decided"));
+        page_put(p, "      %s%s\n", _("decision "), r->decisions[i]->entry);
         all[i] = &again->decisions[i];
     }
     if (!own && again->count > 0) {
@@ -264,62 +280,63 @@ put_decisions(struct page *p, const struct lookup_again *again, const json_t *o)
 }
 
 static void
-put_result(struct page *p, const struct lookup_told *t, size_t at, const json_t *o)
+put_result(struct page *p, const struct lookup_told *t, size_t at, const Hr__Answer__Result *r)
 {
-    const char *answers = answer_words(json_text(o, "answers"));
+    const char *answers = answer_words(r->answers);
     page_put(p, "%zu. ", at + 1);
-    put_value(p, t->policy, o);
+    put_value(p, t->policy, r);
     if (answers[0] != '\0' && t->answer->results[at]->row != NULL) {
         page_put(p, "    %s", _("asked for: "));
-        text_put_item(p, t->policy, json_text(o, "asked"));
+        text_put_item(p, t->policy, r->asked);
         page_put(p, "%s", _("; this is "));
-        text_put_item(p, t->policy, json_text(o, "item"));
+        text_put_item(p, t->policy, r->item);
         page_put(p, _(", which %s\n"), answers);
     }
-    put_origin(p, o);
-    put_report(p, t->answer->results[at], o);
+    put_origin(p, r);
+    put_report(p, r);
     put_caveats(p, "    ", &t->results[at].caveats);
-    if (json_flag(o, "brought")) {
+    if (r->brought) {
         page_put(
             p, "    %s\n",
             _("from what the patient brought; its issuer learns that you use it, and tells "
               "you of corrections"));
     }
-    if (json_flag(o, "preselected")) {
+    if (t->results[at].preselected) {
         page_put(p, "    %s\n", _("suggested: recognize"));
     } else if (text_needs_judgment(&t->results[at])) {
         page_put(p, "    %s\n",
                  _("NOT SUGGESTED, for you to judge: the verdict below does not weigh these "
                    "warnings"));
-    } else if (json_flag(o, "acceptable")) {
+    } else if (t->results[at].acceptable) {
         page_put(p, "    %s\n",
-                 _("for you to judge: only values known to be normal are preselected"));
+                 _("for you to judge: only values known to be normal are preselected, and only "
+                   "from one draw"));
     }
-    put_decisions(p, &t->results[at], o);
-    put_witnesses(p, o);
+    put_decisions(p, &t->results[at], r);
+    put_witnesses(p, r);
 }
 
 /* A report that was not opened: day, hospital, and the items that the index names. */
 static void
-put_listed(struct page *p, const struct lookup_told *t, size_t at, const json_t *o)
+put_listed(struct page *p, const struct lookup_told *t, size_t at, const Hr__Answer__Result *r)
 {
     char words[ALERT_CHARS];
-    const char *day = json_text(o, "examined_at");
-    const json_t *items = json_object_get(o, "items");
+    char date[CHARTER_DATE_CHARS];
+    const char *day = examined_at(r, date);
     page_put(p, "%s  ", day[0] == '\0' ? _("day not known") : day);
-    page_put_foreign(p, json_text(o, "issuer_name"));
-    page_put(p, _(" (%s)"), json_text(o, "issuer"));
+    page_put_foreign(p, r->issuer_name);
+    page_put(p, _(" (%s)"), r->issuer);
     page_put(p, "  [");
-    page_put_foreign(p, alerts_words(json_text(o, "status"), words));
+    page_put_foreign(p, alerts_words(r->status, words));
     page_put(p, "]\n    ");
-    for (size_t i = 0; i < json_array_size(items); i++) {
+    for (size_t i = 0; i < r->n_items; i++) {
         page_put(p, "%s", i == 0 ? "" : _(", "));
-        text_put_item(p, t->policy, json_string_value(json_array_get(items, i)));
+        text_put_item(p, t->policy, r->items[i]);
     }
     page_put(p, "%s\n",
-             json_array_size(items) == 0 ? _("what it is about is not listed")
-             : json_flag(o, "more")      ? _(" and others that are not listed")
-                                         : "");
+             r->n_items == 0 ? _("what it is about is not listed")
+             : r->more       ? _(" and others that are not listed")
+                             : "");
     put_caveats(p, "    ", &t->results[at].caveats);
 }
 
@@ -343,50 +360,52 @@ age_text(long long seconds, char out[AGE_CHARS])
 
 /* The size of each log that was searched, and when its hospital was last heard. */
 static void
-put_heads(struct page *p, const json_t *json)
+put_heads(struct page *p, const Hr__Answer__Lookup *a)
 {
-    const json_t *as_of = json_object_get(json, "as_of");
-    for (size_t i = 0; i < json_array_size(as_of); i++) {
-        const json_t *h = json_array_get(as_of, i);
-        if (json_text(h, "covered")[0] != '\0') {
-            page_put(p, _("    %s: known by its digests until %s\n"), json_text(h, "origin"),
-                     json_text(h, "covered"));
+    char time[CHARTER_TIME_CHARS];
+    for (size_t i = 0; i < a->n_as_of; i++) {
+        const Hr__Answer__Head *h = a->as_of[i];
+        if (h->covered != 0) {
+            charter_time_text(h->covered, time);
+            page_put(p, _("    %s: known by its digests until %s\n"), h->origin, time);
             continue;
         }
-        const json_t *age = json_object_get(h, "age_s");
-        page_put(p, _("    %s: entries %lld%s"), json_text(h, "origin"), json_number(h, "size"),
-                 json_flag(h, "behind") ? _(", more is known to exist") : "");
-        if (json_is_integer(age)) {
-            page_put(p, _(", heard %lld days ago (%s)"),
-                     (long long)json_integer_value(age) / 86400, json_text(h, "heard"));
+        page_put(p, _("    %s: entries %lld%s"), h->origin, (long long)h->size,
+                 h->behind ? _(", more is known to exist") : "");
+        if (h->age_s >= 0) {
+            charter_date(h->heard, time);
+            page_put(p, _(", heard %lld days ago (%s)"), (long long)h->age_s / 86400, time);
         }
         page_put(p, "\n");
     }
-    if (json_number(json, "more_covered") > 0) {
+    if (a->more_covered > 0) {
         page_put(p, _("    %zu more are known by their digests until later\n"),
-                 (size_t)json_number(json, "more_covered"));
+                 (size_t)a->more_covered);
     }
 }
 
 /* The version and age of each document on which the decisions rest. */
 static void
-put_documents(struct page *p, const json_t *documents)
+put_documents(struct page *p, const Hr__Answer__Charter *charter)
 {
+    static const Hr__Answer__Charter none = HR__ANSWER__CHARTER__INIT;
+    charter = charter == NULL ? &none : charter;
+    const Hr__Answer__Document *const documents[] = {charter->root, charter->members,
+                                                     charter->quality, charter->policy};
     static const char *const kinds[] = {"root", "members", "quality", "policy"};
     page_put(p, "%s\n", _("by these documents:"));
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        const json_t *d = json_object_get(documents, kinds[i]);
+        const Hr__Answer__Document *d = documents[i];
         char words[AGE_CHARS];
         page_put(p, "    %s", _(kinds[i]));
-        if (!json_is_object(d)) {
+        if (d == NULL) {
             page_put(p, "%s\n", _(": none, its facts count as unknown"));
             continue;
         }
-        page_put(p, _(" %lld, issued %s ago"), json_number(d, "version"),
-                 age_text(json_number(d, "age_s"), words));
+        page_put(p, _(" %lld, issued %s ago"), (long long)d->version,
+                 age_text((long long)d->age_s, words));
         page_put(p, "%s\n",
-                 json_flag(d, "stale") ? _(", PAST stale_after: its facts count as unknown")
-                                       : "");
+                 d->stale ? _(", PAST stale_after: its facts count as unknown") : "");
     }
 }
 
@@ -394,7 +413,7 @@ put_documents(struct page *p, const json_t *documents)
 static bool
 share_caveats(const struct lookup_told *t, size_t i, size_t k)
 {
-    const struct caveat_found *a = t->items[i].first, *b = t->items[k].first;
+    const struct caveat *a = t->items[i].first, *b = t->items[k].first;
     while (a != NULL && b != NULL && strcmp(a->text, b->text) == 0) {
         a = a->next;
         b = b->next;
@@ -449,19 +468,17 @@ text_put_closing(struct page *p, const struct lookup_told *t)
 }
 
 enum status
-lookup_show_text(const struct lookup_told *t, const json_t *json, char **out)
+lookup_show_text(const struct lookup_told *t, char **out)
 {
     struct page p = {0};
-    const json_t *results = json_object_get(json, "results");
-    const json_t *unseen = json_object_get(json, "unseen");
-    size_t count = json_array_size(results);
+    size_t count = t->answer->n_results;
     bool listed = count > 0 && !t->answer->all && t->answer->results[0]->listed;
     for (size_t i = 0; i < count; i++) {
-        const json_t *o = json_array_get(results, i);
+        const Hr__Answer__Result *r = t->answer->results[i];
         if (t->answer->results[i]->listed) {
-            put_listed(&p, t, i, o);
+            put_listed(&p, t, i, r);
         } else {
-            put_result(&p, t, i, o);
+            put_result(&p, t, i, r);
         }
     }
     if (listed) {
@@ -471,10 +488,10 @@ lookup_show_text(const struct lookup_told *t, const json_t *json, char **out)
     text_put_closing(&p, t);
     page_put(&p, "%s\n",
              count > 0 ? _("as of these heads:")
-             : json_array_size(unseen) == 0
+             : t->answer->n_unseen == 0
                  ? _("nothing held as of these heads:")
                  : _("nothing found as of these heads, which do not show everything:"));
-    put_heads(&p, json);
-    put_documents(&p, json_object_get(json, "charter"));
+    put_heads(&p, t->answer);
+    put_documents(&p, t->answer->charter);
     return page_finish(&p, out);
 }

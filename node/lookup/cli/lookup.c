@@ -7,11 +7,13 @@
 #include "node/attachments/cli/download.h"
 #include "node/commands/answer.h"
 #include "node/commands/files.h"
+#include "node/commands/orders.h"
 #include "node/commands/packs.h"
 #include "node/commands/question.h"
 #include "node/evidence/cli/slips.h"
 #include "node/lookup/answer/show.h"
 #include "node/net/call.h"
+#include "node/order/lines.h"
 #include "proto/json/json_alloc.h"
 #include "proto/json/json_read.h"
 #include "proto/limits.h"
@@ -19,8 +21,6 @@
 #include "proto/words.h"
 
 static const char usage[] = N_("wants --patient TYPE:VALUE; huren lookup --help");
-
-enum { ANSWER_HEAP_BYTES_MAX = 256 * 1024 * 1024 };
 
 struct answer_sink {
     struct cli *cli;
@@ -54,12 +54,11 @@ sink_blob(void *ctx, const char *name, struct view bytes)
 enum { FULL_ITEMS_MAX = 3 };
 
 static enum status
-print_text(struct cli *cli, const struct lookup_told *t, const json_t *json)
+print_text(struct cli *cli, const struct lookup_told *t)
 {
     char *text;
-    enum status st = t->answer->compact && t->answer->n_items > 0
-                         ? lookup_show_table(t, &text)
-                         : lookup_show_text(t, json, &text);
+    enum status st = t->answer->compact && t->answer->n_items > 0 ? lookup_show_table(t, &text)
+                                                                  : lookup_show_text(t, &text);
     if (st == STATUS_OK) {
         fputs(text, cli->out);
         fflush(cli->out);
@@ -69,11 +68,19 @@ print_text(struct cli *cli, const struct lookup_told *t, const json_t *json)
 }
 
 static enum status
-print_line(struct cli *cli, const struct lookup_told *t, json_t *head)
+print_line(struct cli *cli, const struct order_model *order, const json_t *args)
 {
-    size_t count;
-    char *line = lookup_show_line(t, head, &count);
-    if (line == NULL) { /* cli_close says that memory is short */
+    struct lookup_told *t = &order->answer.source->told;
+    size_t count = 0;
+    unsigned long failures = json_alloc_failures();
+    t->by_report = json_flag(args, "by_report");
+    t->history = json_flag(args, "history");
+    t->without_rules = t->by_report && json_flag(args, "without_rules");
+    json_auto_t *head = lookup_show_head(t);
+    question_show_panels(args, head);
+    json_object_set_new(head, "lines", order_lines_json(order));
+    char *line = json_alloc_failures() == failures ? lookup_show_line(t, head, &count) : NULL;
+    if (line == NULL) {
         return STATUS_NO_MEMORY;
     }
     line[count] = '\n';
@@ -102,51 +109,65 @@ packs_of(struct cli *cli, const Hr__Answer__Lookup *a)
     return set;
 }
 
-/* Print the answer.  The texts of rules come from the packs of this program and this home. */
-static int
-print_answer(struct cli *cli, struct caller *caller, const json_t *args, struct view bytes,
-             int exit_code)
+/* Unpack an answer.  The texts of rules come from the packs of this program and this home. */
+static enum status
+read_answer(struct cli *cli, struct view bytes, struct order_answer *out)
 {
-    struct pb_arena arena;
-    uint8_t memory[PB_ARENA_BYTES];
-    pb_arena_init(&arena, memory, sizeof memory, ANSWER_HEAP_BYTES_MAX);
     const Hr__Answer__Lookup *a =
-        hr__answer__lookup__unpack(&arena.allocator, bytes.count, bytes.bytes);
+        hr__answer__lookup__unpack(&out->box.arena.allocator, bytes.count, bytes.bytes);
     if (a != NULL && text_has(bytes, NETWORK_ITEM_PREFIX)) {
         (void)packs_tables(cli);
     }
     const struct policy_set *policy = a == NULL ? NULL : packs_of(cli, a);
-    struct lookup_told told;
-    enum status st =
-        policy == NULL ? STATUS_NO_MEMORY : lookup_told_open(a, policy, &arena, &told);
-    told.by_report = json_flag(args, "by_report");
-    told.history = json_flag(args, "history");
-    told.without_rules = told.by_report && json_flag(args, "without_rules");
-    const bool as_line = cli->json && cli->answers == NULL; /* nobody needs the whole tree */
-    json_t *json = st != STATUS_OK ? NULL
-                   : as_line       ? lookup_show_head(&told)
-                                   : lookup_show_json(&told);
+    return policy == NULL ? STATUS_NO_MEMORY
+                          : lookup_told_open(a, policy, &out->box.arena, &out->told);
+}
+
+static enum status
+print_order(struct cli *cli, struct order_answer *answer, const json_t *items,
+            const json_t *args)
+{
+    bool has_names = false; /* Catalog codes need no book, which is slow to load. */
+    JSON_EACH (given, items) {
+        has_names |= policy_set_item(answer->told.policy, json_string_value(given)) == NULL;
+    }
+    json_auto_t *lines =
+        order_divide(has_names ? orders_kept(cli) : NULL, items, false, answer->told.answer);
+    struct order_model order;
+    enum status st = order_model_make(answer, &(struct order_state){.lines = lines}, &order);
+    if (st == STATUS_OK) {
+        order_mark(&order);
+        st = cli->json ? print_line(cli, &order, args) : print_text(cli, &answer->told);
+    }
+    order_model_free(&order);
+    return st;
+}
+
+/* Print the answer, or hand it to the page that asked. */
+static int
+print_answer(struct cli *cli, struct caller *caller, const json_t *items, const json_t *args,
+             struct view bytes, int exit_code)
+{
+    struct order_answer *answer = order_answer_new();
+    enum status st = answer == NULL ? STATUS_NO_MEMORY : read_answer(cli, bytes, answer);
+    if (st == STATUS_OK && cli->typed != NULL) {
+        *cli->typed = answer;
+        return exit_code;
+    }
+    THEN(st, print_order(cli, answer, items, args));
     if (st == STATUS_NOT_FOUND || st == STATUS_UNSUPPORTED) {
         cli_error(cli, CLI_TROUBLE,
                   "the daemon decided by rules that this program does not have; it is of "
                   "another release: restart it");
-    } else if (json == NULL) {
+    } else if (st != STATUS_OK) {
         cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
-    } else if (as_line) {
-        question_show_panels(args, json);
-        st = print_line(cli, &told, json);
-    } else if (cli->json) {
-        question_show_panels(args, json);
-        cli_answer(cli, json);
-    } else {
-        st = print_text(cli, &told, json);
     }
-    bool ok = st == STATUS_OK && json != NULL;
+    bool ok = st == STATUS_OK;
     if (ok && json_has_text(args, "attachments")) {
-        ok = attachments_download(cli, caller, args, a, json_text(args, "attachments"));
+        ok = attachments_download(cli, caller, args, answer->told.answer,
+                                  json_text(args, "attachments"));
     }
-    json_decref(json);
-    pb_free(&arena);
+    order_answer_release(answer);
     return ok ? exit_code : CLI_TROUBLE;
 }
 
@@ -186,7 +207,8 @@ list_waiting(struct cli *cli, const char *network)
 
 /* Ask the owner of the home, with what the patient brought. */
 static int
-look_up(struct cli *cli, json_t *args, const char *evidence, const struct cli_values *from)
+look_up(struct cli *cli, const json_t *items, json_t *args, const char *evidence,
+        const struct cli_values *from)
 {
     struct slips slips = {.count = 0};
     struct view blobs[SLIPS_MAX];
@@ -214,8 +236,8 @@ look_up(struct cli *cli, json_t *args, const char *evidence, const struct cli_va
             caller = NULL;
         }
         if (s.answer != NULL) {
-            exit_code = print_answer(cli, caller, args, (struct view){s.answer, s.answer_bytes},
-                                     exit_code);
+            exit_code = print_answer(cli, caller, items, args,
+                                     (struct view){s.answer, s.answer_bytes}, exit_code);
             sodium_memzero(s.answer, s.answer_bytes);
             free(s.answer);
         }
@@ -260,7 +282,7 @@ ask_owner(struct cli *cli, const struct ask *a, const json_t *question, const ch
     }
     json_object_set_new(args, "heads", json_true());
     json_object_set_new(args, "person", json_boolean(hurried || !cli->json));
-    int exit_code = look_up(cli, args, evidence, from);
+    int exit_code = look_up(cli, json_object_get(question, "items"), args, evidence, from);
     json_decref(args);
     return exit_code;
 }

@@ -16,7 +16,13 @@ show(struct cli *cli, const json_t *o, void *ctx)
 int
 answer_outcome(struct cli *cli, const struct ask *a, const json_t *question)
 {
-    return call_run_shown(cli, "outcome", question_arguments(cli, a, question), show, NULL);
+    /* Only the order page can add these members, because live/ask.c refuses them. */
+    static const char *const internal[] = {"check", "advised", "advised_by_network"};
+    json_t *args = question_arguments(cli, a, question);
+    for (size_t i = 0; i < sizeof internal / sizeof *internal; i++) {
+        json_object_set(args, internal[i], json_object_get(question, internal[i]));
+    }
+    return call_run_shown(cli, "outcome", args, show, NULL);
 }
 
 int

@@ -69,20 +69,32 @@ rules_limit_age(const struct lookup_result *r)
 
 /* Return the age limit for preselecting a result, or 0 if it needs none. */
 static uint32_t
-own_limit_days(const struct answering *w, const struct lookup_result *r)
+own_limit_days(const struct answering *w, const struct lookup_result *r,
+               const struct preselect_days *configured)
 {
     if (w->run->question.all && r->decision_count == 0) {
         return 0;
     }
     const struct engine *e = w->run->network->engine;
     const uint32_t table_days = r->assessed.days;
-    uint32_t days =
-        preselect_limit(&e->config->preselect_days, policy_set_item(e->policy, r->code),
-                        table_days, rules_limit_age(r));
+    uint32_t days = preselect_limit(configured, policy_set_item(e->policy, r->code), table_days,
+                                    rules_limit_age(r));
     if (table_days == 0 || r->item == NULL) {
         return days;
     }
     return clinical_days_at_age(days, w->run->lookup->leaves[r->leaf].report, r->item);
+}
+
+static void
+set_age_limit(const struct answering *w, const struct lookup_result *r, Hr__Answer__Row *row)
+{
+    static const struct preselect_days unconfigured;
+    row->own_limit_days =
+        own_limit_days(w, r, &w->run->network->engine->config->preselect_days);
+    if (row->own_limit_days > 0 && row->age_days > row->own_limit_days) {
+        uint32_t of_network = own_limit_days(w, r, &unconfigured);
+        row->hospital_limit = of_network == 0 || row->age_days <= of_network;
+    }
 }
 
 /* Unpacking a message resets the arena's status, so the first failure must end the work. */
@@ -97,7 +109,7 @@ add_results(struct answering *w)
         if (o != NULL) {
             name_entries(w, r, o);
             if (o->row != NULL) {
-                o->row->own_limit_days = own_limit_days(w, r);
+                set_age_limit(w, r, o->row);
             }
             for (size_t k = 0; o->row != NULL && lookup_watchers[k] != NULL; k++) {
                 if (lookup_watchers[k]->row != NULL) {

@@ -61,6 +61,8 @@ struct outcome_run {
     char *codes[CODES_MAX];
     char *note; /* malloced, or NULL */
     struct stated stated;
+    uint32_t advised; /* These two are as in the entry. */
+    bool advised_by_network;
     bool anyway;                            /* log reasons that the rules do not accept, too */
     char new_value[CORRECTION_VALUE_CHARS]; /* of a corrected value that was refused, */
     char item[ITEM_NAME_BYTES];             /* and the name of its item */
@@ -247,6 +249,8 @@ pack(struct outcome_run *run, struct outcome_one *one, uint64_t at_ms, uint8_t *
         m.n_codes = run->code_count;
         m.title = s->title;
         m.informed = s->informed;
+        m.advised = run->advised;
+        m.advised_by_network = run->advised_by_network;
     }
     if (has_reason && run->note != NULL) {
         kept_hash(one->salt, run->note, hash);
@@ -645,6 +649,8 @@ engine_outcome_call(struct network *n, const struct call *call, struct call_sink
         return;
     }
     run->anyway = json_flag(call->args, "anyway");
+    run->advised = (uint32_t)json_number(call->args, "advised");
+    run->advised_by_network = json_flag(call->args, "advised_by_network");
     run->same_person = json_flag(call->args, "same_person");
     enum call_reason wrong = read_what(run, call->args);
     const bool well_formed = wrong == CALL_REASON_COUNT;
@@ -654,6 +660,12 @@ engine_outcome_call(struct network *n, const struct call *call, struct call_sink
         (no ? engine_refuse : engine_fail)(
             sink, wrong, "{s:s,s:s,s:s,s:s,s:i}", "item", run->item, "value", run->new_value,
             "why", status_text(STATUS_IO), "codes", run->accepted, "most", KEPT_NOTE_BYTES_MAX);
+        run_free(run);
+        return;
+    }
+    if (json_flag(call->args,
+                  "check")) { /* The caller only asks whether it would be refused. */
+        sink->done(sink->ctx, 0);
         run_free(run);
         return;
     }

@@ -9,7 +9,7 @@
 
 #include "node/authority/items/clinical_sheet.h"
 
-#define POTASSIUM "LAB.K,number,mmol/L,,1,12,,,3,,,,,3,5.8,network\n"
+#define POTASSIUM "LAB.K,number,mmol/L,,1,12,,,3,,,,,3,5.8,network,,,\n"
 
 static struct policy_set *set;
 
@@ -51,7 +51,8 @@ rows_are_merged_and_mistakes_are_named(void **state)
     (void)state;
     static const char *const cases[][2] = {
         {"LAB.LI,定量,mmol/L,,,,,,1,,,,,,1.50,\"a,b\"",
-         POTASSIUM "LAB.LI,number,mmol/L,,,,,,1,,,,,,1.5,a;b\n"},
+         POTASSIUM "LAB.LI,number,mmol/L,,,,,,1,,,,,,1.5,a;b,,,\n"},
+        {"LAB.HGB,number,g/L,,,,,,3,,,,,,,", "network,,20,7\n"},
         {"LAB.K,,,,,,,,,,,365,,,6,\nLAB.K,,,,,,,,,,,28,,,7,\n" POTASSIUM,
          POTASSIUM "LAB.K,,,,,,,,,,,28,"},
         {"LAB.KK,number,mmol/L,,,,,,3,,,,,,,", "row 2, column code"},

@@ -157,10 +157,11 @@ def correction():
 
 
 operator = node.token("operator")["token"]
-for n in data.RANDOM:
-    one_order(n)
-print("lines:", dict(seen), "outcomes:", dict(outcomes()))
-refusals()
-cards()
-correction()
-sys.exit(bool(failures))
+if __name__ == "__main__":
+    for n in data.RANDOM:
+        one_order(n)
+    print("lines:", dict(seen), "outcomes:", dict(outcomes()))
+    refusals()
+    cards()
+    correction()
+    sys.exit(bool(failures))

@@ -80,7 +80,7 @@ def pictured():
     look("done")
     left = call("orders", {"page": link["page"]})
     check("the choices outlast a look at a report", [x["action"] for x in left["lines"]] == ["drop", "drop", "keep_parts", "drop", "keep", "keep", "drop"], left)
-    check("the record", b.value("record.value") == left["record"] and "超过 60 天" in left["record"] and "告知" not in left["record"], left["record"])
+    check("the record", b.value("record.value") == left["record"] and "超过系统建议的 60 天" in left["record"] and "告知" not in left["record"], left["record"])
     done = b.value("location.href")
     b.open(done + "/print")
     check("the sheet has the record", left["record"].strip() in look("sheet")[0])

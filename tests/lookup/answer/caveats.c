@@ -11,10 +11,11 @@
 #include "node/lookup/answer/grouping.h"
 #include "proto/json/json_read.h"
 #include "proto/json/json_write.h"
+#include "tests/lookup/expansion.h"
 #include "tests/lookup/typed.h"
 #include "tests/rules/set.h"
 
-/* The text that is written without a tree is that of the tree. */
+/* The text is written in the normal form of json_write. */
 static void
 check_line(const struct lookup_told *told, const json_t *json)
 {
@@ -33,12 +34,12 @@ check_by_report(struct typed *t)
 {
     t->a.compact = true;
     typed_tell(t, set);
-    json_auto_t *compact = lookup_show_json(&t->told);
+    json_auto_t *compact = printed_json(&t->told);
     t->told.by_report = t->told.history = true;
-    json_t *json = lookup_show_json(&t->told);
+    json_t *json = printed_json(&t->told);
     json_auto_t *expanded = json_deep_copy(json);
     check_line(&t->told, json);
-    assert_true(lookup_expand_reports(expanded));
+    assert_true(expand_reports(expanded));
     assert_true(json_equal(expanded, compact));
     return json;
 }
@@ -47,17 +48,17 @@ check_by_report(struct typed *t)
 static void
 check(struct typed *t, const char *kind, const char *words, bool preselected)
 {
-    struct caveat c;
+
     typed_tell(t, set);
-    json_t *json = lookup_show_json(&t->told);
+    json_t *json = printed_json(&t->told);
     const json_t *r = json_array_get(json_object_get(json, "results"), 0);
     check_line(&t->told, json);
-    (void)caveat_at(r, 0, &c);
-    assert_string_equal(c.kind, kind);
-    assert_int_equal(caveat_count(r), kind[0] != '\0');
-    assert_non_null(strstr(c.text, words));
+    const json_t *caveats = json_object_get(r, "caveats"), *c = json_array_get(caveats, 0);
+    assert_string_equal(json_text(c, "kind"), kind);
+    assert_int_equal(json_array_size(caveats), kind[0] != '\0');
+    assert_non_null(strstr(json_text(c, "text"), words));
     assert_int_equal(json_flag(r, "preselected"), preselected);
-    assert_int_equal(caveat_any_against(r), !preselected);
+    assert_int_equal(json_flag(c, "against"), !preselected);
     json_decref(check_by_report(t));
     json_decref(json);
     typed_close(t);
@@ -139,9 +140,9 @@ test_the_text_leaves_a_critical_value_to_the_physician(void **state)
         typed_open(&t, set);
         t.at[0].row.critical = critical;
         typed_tell(&t, set);
-        json_t *json = lookup_show_json(&t.told);
+        json_t *json = printed_json(&t.told);
         assert_int_equal(lookup_show_table(&t.told, &table), STATUS_OK);
-        assert_int_equal(lookup_show_text(&t.told, json, &text), STATUS_OK);
+        assert_int_equal(lookup_show_text(&t.told, &text), STATUS_OK);
         assert_int_equal(strstr(table, "to be recognized") == NULL, critical);
         assert_int_equal(strstr(text, "for you to judge") != NULL, critical);
         free(table);
@@ -176,6 +177,48 @@ test_items_with_the_same_caveats_share_a_line(void **state)
     typed_close(&t);
 }
 
+/* The potassium was drawn a day before the look-up.  Times are in hours before the look-up. */
+static void
+test_an_unread_report_is_one_dated_sentence(void **state)
+{
+    (void)state;
+    static const struct {
+        int64_t not_after, received;
+        const char *left, *words;
+        bool preselected, banner;
+    } cases[] = {{24, 24, "", "received 2027-01-14 16:00", false, true},
+                 {25, 25, "", "received 2027-01-14 15:00", true, true},
+                 {168, 168, "", "received 2027-01-08", true, true},
+                 {169, 169, "", "received 2027-01-08", true, false},
+                 {353, 1, "", "2026-12-31 or earlier", true, false},
+                 {-7, 0, "", "unknown time", false, true},
+                 {1, 1, "2027-01-15", "left the network", true, false}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct typed t;
+        typed_open(&t, set);
+        Hr__Answer__Result *r = &typed_add(&t, set, "")->r;
+        r->row = NULL;
+        r->n_decisions = 0;
+        r->item = r->asked = T("");
+        r->issuer_telephone = T("555");
+        r->issuer_left = T(cases[i].left);
+        r->status = T(cases[i].left[0] == '\0' ? "issuer silent" : "issuer left the network");
+        r->not_after = TYPED_AT - cases[i].not_after * 3600;
+        r->received_at = cases[i].received == 0 ? 0 : TYPED_AT - cases[i].received * 3600;
+        t.a.silent = &r->issuer;
+        t.a.n_silent = 1;
+        typed_tell(&t, set);
+        const struct caveat *c = t.told.caveats.first;
+        assert_null(c->next);
+        assert_non_null(strstr(c->text, "Hospital 2 (telephone 555)"));
+        assert_non_null(strstr(c->text, cases[i].words));
+        assert_int_equal(strstr(c->text, "critical") != NULL, cases[i].banner);
+        assert_int_equal(c->footnote, !cases[i].banner);
+        assert_int_equal(t.told.results[0].preselected, cases[i].preselected);
+        typed_close(&t);
+    }
+}
+
 /* The compact answer, expanded, has the decisions of the full one but for their inputs. */
 static void
 test_a_compact_answer_loses_no_rule(void **state)
@@ -188,7 +231,7 @@ test_a_compact_answer_loses_no_rule(void **state)
         t.a.compact = compact;
         typed_add(&t, set, "5.9")->r.older = true;
         typed_tell(&t, set);
-        json[compact] = lookup_show_json(&t.told);
+        json[compact] = printed_json(&t.told);
         check_line(&t.told, json[compact]);
         const json_t *results = json_object_get(json[compact], "results");
         decision[compact] =
@@ -198,7 +241,7 @@ test_a_compact_answer_loses_no_rule(void **state)
             !compact);
         assert_int_equal(json_object_get(decision[compact], "rules") == NULL, compact);
         assert_int_equal(json_object_del(decision[compact], "input") != 0, compact);
-        lookup_expand_rules(json[compact]);
+        expand_rules(json[compact]);
         typed_close(&t);
     }
     assert_true(json_equal(decision[0], decision[1]));
@@ -267,7 +310,7 @@ test_only_harmless_history_is_left_out(void **state)
         typed_tell(&t, set);
         t.told.by_report = true;
         t.told.history = kind == REQUESTED;
-        json_auto_t *json = lookup_show_json(&t.told);
+        json_auto_t *json = printed_json(&t.told);
         assert_int_equal(json_array_size(json_object_get(json, "reports")),
                          kind == HARMLESS ? 1 : 2);
         typed_close(&t);
@@ -294,6 +337,7 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_an_unread_report_is_one_dated_sentence),
         cmocka_unit_test(test_each_fact_gives_its_caveat),
         cmocka_unit_test(test_a_correction_that_keeps_the_value_says_so),
         cmocka_unit_test(test_the_text_leaves_a_critical_value_to_the_physician),

@@ -11,8 +11,8 @@
 #include <cmocka.h>
 
 #include "node/lookup/answer/members.h"
-#include "node/lookup/answer/show.h"
 #include "node/rules/json.h"
+#include "tests/lookup/printed.h"
 #include "tests/rules/set.h"
 
 #define HOSPITAL                                                                               \
@@ -143,8 +143,8 @@ test_only_the_value_that_its_issuer_marked_is_called_corrected(void **state)
     struct lookup_told told;
     pb_box_init(&box);
     assert_int_equal(lookup_told_open(&a, set, &box.arena, &told), STATUS_OK);
-    json_t *json = lookup_show_json(&told);
-    assert_int_equal(lookup_show_text(&told, json, &text), STATUS_OK);
+    json_t *json = printed_json(&told);
+    assert_int_equal(lookup_show_text(&told, &text), STATUS_OK);
     const char *second = strstr(text, "sodium");
     const char *corrected = strstr(text, "CORRECTED: ");
     assert_true(corrected != NULL && second != NULL && corrected < second);

@@ -1,16 +1,25 @@
-/* live/order_parts.h: divides the lines of an order into the tests that they ask for.
+/* order/parts.h: divides the lines of an order into the tests that they ask for.
  *
  * A panel may have a supplement whose items differ between laboratories, such as the
  * differential of a blood count (`beyond` in policy/catalog/orders.csv).  It is looked up with
  * its panel, and counts as one part.  Pure. */
-#ifndef NODE_LIVE_ORDER_PARTS_H
-#define NODE_LIVE_ORDER_PARTS_H
+#ifndef NODE_ORDER_PARTS_H
+#define NODE_ORDER_PARTS_H
 
 #include "node/import/codes/order_items.h"
+#include "proto/answer.pb-c.h"
 
 /* Return the parts of one line.  Each has the text `given`, its catalog codes as `items` (none
- * if it is unknown), perhaps its `panel`, and the flag `supplement`.  `book` may be NULL. */
+ * if it is unknown), perhaps its `panel`, and the flag `supplement`.  Without a book, the line
+ * is taken as one catalog code. */
 json_t *order_parts(const struct ordered_book *book, const char *line);
+
+/* Divide the ordered `items` into lines, each with its `given` text and its `parts`.  A HIS has
+ * `sent` one line in each item, while a physician has `typed` all lines into one.  A session
+ * does this once, so a change of the code map cannot alter a decided order.  NULL: memory is
+ * short. */
+json_t *order_divide(const struct ordered_book *book, const json_t *items, bool typed,
+                     const Hr__Answer__Lookup *answer);
 
 /* Return what a look-up has to ask for.  Each supplement follows its line, because the UUID of
  * a card can only name decisions that are close together in the log. */

@@ -1,6 +1,7 @@
-#include "node/live/order_parts.h"
+#include "node/order/parts.h"
 
-#include "node/live/ask.h"
+#include "node/lookup/lookup.h"
+#include "proto/json/json_alloc.h"
 
 bool
 order_lists(const json_t *codes, const char *code)
@@ -29,10 +30,11 @@ supplement_part(const struct ordered_book *book, const json_t *of)
 json_t *
 order_parts(const struct ordered_book *book, const char *line)
 {
-    json_auto_t *read = json_array(), *seen = json_object();
     if (book == NULL) {
-        return NULL;
+        return json_pack("[{s:s,s:[s]}]", "given", line, "items", line);
     }
+
+    json_auto_t *read = json_array(), *seen = json_object();
     json_t *parts = json_array();
     ordered_read(book, text_view(line), read);
     JSON_EACH (one, read) {
@@ -53,6 +55,53 @@ order_parts(const struct ordered_book *book, const char *line)
     return parts;
 }
 
+/* A physician types a whole order into one field, so each panel or test becomes a line. */
+static void
+add_typed(json_t *lines, json_t *parts)
+{
+    json_t *line = NULL;
+    JSON_EACH (part, parts) {
+        const char *name = json_text(part, json_has_text(part, "panel") ? "panel" : "given");
+        if (line == NULL || !json_says(line, "given", name)) {
+            json_array_append_new(lines, json_pack("{s:s,s:[]}", "given", name, "parts"));
+            line = json_array_get(lines, json_array_size(lines) - 1);
+        }
+        json_array_append(json_object_get(line, "parts"), json_array_get(parts, part_at));
+    }
+}
+
+json_t *
+order_divide(const struct ordered_book *book, const json_t *items, bool typed,
+             const Hr__Answer__Lookup *answer)
+{
+    unsigned long failures = json_alloc_failures();
+    json_auto_t *codes = json_array();
+    json_t *lines = json_array();
+    JSON_EACH (given, items) {
+        json_auto_t *parts = order_parts(book, json_string_value(given));
+        if (typed) {
+            add_typed(lines, parts);
+        } else {
+            json_array_append_new(lines,
+                                  json_pack("{s:s,s:O,s:b}", "given", json_string_value(given),
+                                            "parts", parts, "sent", 1));
+        }
+        JSON_EACH (part, parts) {
+            json_array_extend(codes, json_object_get(part, "items"));
+        }
+    }
+    /* A question for a whole report also decides on tests that it did not name. */
+    for (size_t i = 0; !answer->all && i < answer->n_results; i++) {
+        const char *asked = answer->results[i]->asked;
+        if (asked[0] != '\0' && !order_lists(codes, asked)) {
+            json_auto_t *parts = order_parts(NULL, asked);
+            add_typed(lines, parts);
+            json_array_append_new(codes, json_string(asked));
+        }
+    }
+    return json_alloc_checked(lines, failures);
+}
+
 json_t *
 order_with_supplements(const struct ordered_book *book, const json_t *lines)
 {
@@ -62,7 +111,7 @@ order_with_supplements(const struct ordered_book *book, const json_t *lines)
         json_auto_t *parts = order_parts(book, json_string_value(line));
         JSON_EACH (part, parts) {
             if (json_flag(part, "supplement") && !order_lists(all, json_text(part, "given")) &&
-                json_array_size(all) < ASK_ITEMS_MAX) {
+                json_array_size(all) < LOOKUP_ITEMS_MAX) {
                 added++;
                 json_array_insert(all, line_at + added, json_object_get(part, "given"));
             }

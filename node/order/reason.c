@@ -1,4 +1,4 @@
-#include "node/live/reason.h"
+#include "node/order/reason.h"
 
 #include "proto/base.h"
 
@@ -8,11 +8,8 @@ static const char *const plain[][2] = {
     {"SIGNED_NEED", N_("a need that a senior physician signed")}};
 
 bool
-reason_at(const struct policy_set *policy, const json_t *decision, size_t i, struct reason *out)
+reason_at(const struct hr_pack *pack, size_t i, struct reason *out)
 {
-    const char *id = json_text(decision, "pack");
-    const struct hr_pack *pack =
-        policy_set_pack(policy, policy_set_find(policy, id, strlen(id)));
     size_t listed = pack == NULL ? 0 : hr_pack_exception_count(pack);
     if (i < listed) {
         const struct hr_exception *e = hr_pack_exception(pack, i);
@@ -39,17 +36,52 @@ reason_is_open(const struct reason *r)
 }
 
 const char *
-reason_for_age(const struct policy_set *policy, const json_t *decision)
+reason_for_cause(const struct hr_pack *pack, enum cause cause)
 {
-    static const char *const best_first[] = {"NEG.EXPIRED", "NEG.OTHER", "CLINICAL",
-                                             "SIGNED_NEED"};
+    const char *const best_first[] = {cause == CAUSE_TOO_OLD ? "NEG.EXPIRED" : "NEG.OTHER",
+                                      "NEG.OTHER", "CLINICAL", "SIGNED_NEED"};
     struct reason r;
     for (size_t k = 0; k < sizeof best_first / sizeof *best_first; k++) {
-        for (size_t i = 0; reason_at(policy, decision, i, &r); i++) {
+        for (size_t i = 0; reason_at(pack, i, &r); i++) {
             if (has_code(&r, best_first[k])) {
                 return best_first[k];
             }
         }
     }
     return "";
+}
+
+static const struct {
+    enum cause cause;
+    const char *code;
+} advice[] = {{CAUSE_NONE, ""},
+              {CAUSE_CRITICAL, "critical"},
+              {CAUSE_TOO_OLD, "old"},
+              {CAUSE_CHANGED, "changed"}};
+
+unsigned
+advice_number(enum cause cause)
+{
+    unsigned number = sizeof advice / sizeof *advice - 1;
+    while (number > 0 && advice[number].cause != cause) {
+        number--;
+    }
+    return number;
+}
+
+const char *
+advice_code(enum cause cause)
+{
+    return advice[advice_number(cause)].code;
+}
+
+enum cause
+advice_named(const char *code)
+{
+    for (size_t i = 0; i < sizeof advice / sizeof *advice; i++) {
+        if (strcmp(advice[i].code, code) == 0) {
+            return advice[i].cause;
+        }
+    }
+    return CAUSE_NONE;
 }

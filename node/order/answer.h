@@ -1,0 +1,38 @@
+/* order/answer.h: a look-up's typed answer with the memory that it lives in.  Links, sessions
+ * and running requests share one answer, so it counts its references.  One thread at a time
+ * uses it. */
+#ifndef NODE_ORDER_ANSWER_H
+#define NODE_ORDER_ANSWER_H
+
+#include "node/lookup/answer/show.h"
+
+struct order_answer {
+    size_t references;
+    struct lookup_told told;
+    /* If the network's policy refused the look-up, the answer is empty and this says what the
+     * physician has to state first.  Otherwise it is NULL. */
+    json_t *basis_form;
+    struct pb_box box;
+};
+
+/* Return an answer without results, or NULL if memory is short. */
+MUST_USE struct order_answer *order_answer_new(void);
+/* Both functions accept NULL. */
+struct order_answer *order_answer_hold(struct order_answer *a);
+void order_answer_release(struct order_answer *a);
+
+/* Return the ID of a result's strongest decision, or "". */
+const char *order_answer_decision(const struct order_answer *a, size_t result);
+/* Return the index of the result with this decision, or SIZE_MAX. */
+size_t order_answer_find(const struct order_answer *a, const char *decision);
+
+/* Add a caveat against a result for something that happened after its look-up. */
+void order_answer_object(struct order_answer *a, size_t result, enum caveat_kind kind,
+                         const char *text);
+
+/* Return whether the answer has anything for which the physician must be interrupted. */
+bool order_answer_has_news(const struct order_answer *a);
+/* Return whether all hospitals were searched, so that a missing result does not exist. */
+bool order_answer_is_complete(const struct order_answer *a);
+
+#endif

@@ -1,0 +1,46 @@
+/* order/offer.h: the one rule that says whether results are preselected, and why not.  Pure. */
+#ifndef NODE_ORDER_OFFER_H
+#define NODE_ORDER_OFFER_H
+
+#include <stdbool.h>
+
+enum offer {
+    OFFER_NOTHING, /* No result can replace the test. */
+    OFFER_REPEAT,  /* The repeat is preselected. */
+    OFFER_SHOWN,   /* Something speaks against the results, so only the page can accept them. */
+    OFFER_ACCEPTABLE, /* The physician has to read the results, and one click accepts them. */
+    OFFER_PRESELECTED,
+    OFFERS
+};
+
+/* Each cause is a bit, and the facts about a value or a line are a set of them. */
+enum cause {
+    CAUSE_NONE = 0,
+    CAUSE_NO_RESULT = 1 << 0,
+    CAUSE_TOO_OLD = 1 << 1,
+    CAUSE_CRITICAL = 1 << 2,
+    CAUSE_CHANGED = 1 << 3,
+    CAUSE_WARNING = 1 << 4,
+    CAUSE_NEWER = 1 << 5,
+    CAUSE_UNREAD = 1 << 6,
+    CAUSE_RULES = 1 << 7,
+    CAUSE_IN_WORDS = 1 << 8,
+    CAUSE_ABNORMAL = 1 << 9,
+    CAUSE_RELATED = 1 << 10,
+    CAUSE_UNRATED = 1 << 11,
+    CAUSE_TWO_DRAWS = 1 << 12,
+    CAUSE_UNKNOWN_NAME = 1 << 13
+};
+
+struct proposal {
+    enum cause cause;
+    enum offer offer;
+    const char *name;  /* of the cause, for programs */
+    const char *words; /* for the physician, not yet translated */
+};
+
+/* Decide on a line or a single value by its set of causes. */
+const struct proposal *offer_decide(unsigned causes);
+const char *offer_name(enum offer offer);
+
+#endif
