@@ -405,6 +405,9 @@ gossip_apply(struct store_txn *txn, const struct gossip_action *action,
     case GOSSIP_STORE_RECORDS_TO:
         return store_kv_put_u64(txn, SPACE_RECORDS, text_view(network), action->origin,
                                 action->first);
+    case GOSSIP_STORE_FLOOR:
+        return store_kv_put_u64(txn, SPACE_FLOOR, text_view(network), action->origin,
+                                action->size);
     case GOSSIP_STORE_FORK:
         return apply_fork(txn, action, network, now_s);
     case GOSSIP_SEND:

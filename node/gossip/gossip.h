@@ -194,6 +194,7 @@ enum gossip_action_type {
     GOSSIP_STORE_BLOB,     /* hash, note = its bytes */
     /* origin, first: all records below `first` were fetched or given up */
     GOSSIP_STORE_RECORDS_TO,
+    GOSSIP_STORE_FLOOR, /* origin, size: this witness cosigns only larger heads */
     /* origin, note, other, raw (a ForkProof): freeze the log and store the proof */
     GOSSIP_STORE_FORK,
 

@@ -412,6 +412,9 @@ void
 log_load(struct step *s, struct glog *log)
 {
     struct store_log stored;
+    step_fail(s, store_kv_get_u64(s->e->txn, SPACE_FLOOR, text_view(s->g->network),
+                                  text_view(log->origin), &log->floor_stored));
+    log->floor = log->floor_stored > log->floor ? log->floor_stored : log->floor;
     enum status st = store_log_find(s->e->txn, text_view(log->origin), &stored);
     if (st == STATUS_NOT_FOUND) {
         load_digests(s, log);

@@ -512,9 +512,24 @@ claims_pump(struct step *s, struct gpeer *p)
     }
 }
 
+/* Note whether the peer has answered every request for a head that its frontier caused. */
+static void
+note_heads_came(struct gossip *g, const struct gpeer *p)
+{
+    struct gdial *d = member_dial(g, p->institution);
+    if (d != NULL && p->frontier_heard && p->claim_count == 0 && p->head_asks == 0 &&
+        p->silent == 0) {
+        d->heads_came = true;
+    }
+}
+
 void
 round_claims_pump(struct step *s)
 {
+    const bool recovers = s->g->witness && !s->g->gate.options.clean && !s->g->floors_known;
+    for (size_t i = 0; recovers && i < s->g->peer_count; i++) {
+        note_heads_came(s->g, &s->g->peers[i]);
+    }
     for (size_t i = 0; i < s->g->peer_count && s->g->claims > 0; i++) {
         if (s->g->peers[i].claim_count > 0) {
             claims_pump(s, &s->g->peers[i]);
@@ -587,6 +602,26 @@ round_settle(struct step *s)
     } else if (2 * heard > others) {
         g->settled_ms = s->e->now_ms + GOSSIP_WITNESS_SETTLE_MS;
     }
+}
+
+bool
+round_is_settled(struct step *s)
+{
+    struct gossip *g = s->g;
+    size_t others = 0, complete = 0;
+    if (g->settled_ms == 0 || s->e->now_ms < g->settled_ms) {
+        return false;
+    }
+    /* Time alone proves nothing, because the link may have failed after the frontiers came. */
+    for (size_t i = 0; i < g->witnesses.witness_count; i++) {
+        const char *name = g->witnesses.names[i];
+        if (strcmp(name, g->institution) != 0) {
+            const struct gdial *d = member_dial(g, name);
+            others++;
+            complete += d != NULL && (d->told || d->heads_came);
+        }
+    }
+    return 2 * complete > others;
 }
 
 void

@@ -189,33 +189,63 @@ store_offer(struct step *s, struct glog *log)
     return true;
 }
 
-/* After an unclean start a witness signs only heads that are larger than all that the other
- * witnesses had cosigned until most of them had answered (DESIGN 10). */
+/* The largest head that this witness may have cosigned before a restore, as others show it. */
+static uint64_t
+floor_of(const struct glog *log)
+{
+    const bool others_signed = log->offered_n > (log->offered_mine ? 1 : 0);
+    /* Other witnesses may have signed heads that still wait for their entries here. */
+    const uint64_t sizes[] = {others_signed ? log->offered_size : log->cosigned_size,
+                              log->offer.size, log->wanted.size};
+    uint64_t floor = log->floor;
+    for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
+        floor = sizes[i] > floor ? sizes[i] : floor;
+    }
+    return floor;
+}
+
+/* After an unclean start, set the floors once most other witnesses have shown their heads
+ * (DESIGN 10).  Returns whether they are set. */
 static bool
-may_witness(struct step *s, struct glog *log)
+learn_floors(struct step *s)
 {
     struct gossip *g = s->g;
-    if (!g->witness || g->gate.twin || log->own || log->frozen) {
-        return false;
-    }
     if (g->gate.options.clean || g->gate.options.born) {
         return true;
     }
-    if (g->settled_ms == 0 || s->e->now_ms < g->settled_ms) {
-        return false;
-    }
-    if (!g->floors_known) {
+    if (!g->floors_known && round_is_settled(s)) {
         g->floors_known = true;
         for (size_t i = 0; i < g->log_count; i++) {
-            struct glog *l = g->logs[i];
-            l->floor =
-                l->offered_n > (l->offered_mine ? 1 : 0) ? l->offered_size : l->cosigned_size;
-            /* Other witnesses may have signed heads that still wait for their entries here. */
-            l->floor = l->offer.size > l->floor ? l->offer.size : l->floor;
-            l->floor = l->wanted.size > l->floor ? l->wanted.size : l->floor;
+            if (!g->logs[i]->own) {
+                g->logs[i]->floor = floor_of(g->logs[i]);
+                log_due(g, g->logs[i]);
+            }
         }
     }
-    return log->offered_size > log->floor;
+    return g->floors_known;
+}
+
+static bool
+may_witness(struct step *s, struct glog *log)
+{
+    const struct gossip *g = s->g;
+    if (!g->witness || g->gate.twin || log->own || log->frozen) {
+        return false;
+    }
+    return learn_floors(s) && log->offered_size > log->floor;
+}
+
+static bool
+store_floor(struct step *s, struct glog *log)
+{
+    if (log->floor <= log->floor_stored) {
+        return false;
+    }
+    struct gossip_action *a = log_store_begin(s, log, GOSSIP_STORE_FLOOR);
+    if (a != NULL) {
+        a->size = log->floor;
+    }
+    return true;
 }
 
 /* Keep cosignatures that came back by stick (head_returned). */
@@ -267,20 +297,6 @@ store_cosign(struct step *s, struct glog *log)
     return true;
 }
 
-/* A witness that was once restored may lack heads that it cosigned, and a hospital that has
- * left does not send them again.  So after each start the other witnesses get time to show
- * newer heads, unless none can be reached. */
-static bool
-has_had_time_to_catch_up(const struct step *s)
-{
-    const struct signgate *gate = &s->g->gate;
-    if (gate->options.born || gate->unreachable) {
-        return true;
-    }
-    const bool has_waited = s->e->now_ms >= gate->began_ms + GOSSIP_WITNESS_SETTLE_MS;
-    return has_waited || (s->g->settled_ms != 0 && s->e->now_ms >= s->g->settled_ms);
-}
-
 /* May this node offer the log to the witnesses?  Each offers its own logs.  When a hospital has
  * left, its last heads may lack cosignatures: then each witness offers the head that it holds
  * and cosigns it, so that later members can take it (witness.h). */
@@ -291,7 +307,7 @@ may_offer(const struct step *s, const struct glog *log)
     if (log->own) {
         return signgate_state(&g->gate, log->origin) == SIGNGATE_OPEN;
     }
-    return g->witness && log_author_left(g, log) && has_had_time_to_catch_up(s);
+    return g->witness && log_author_left(g, log);
 }
 
 /* Offer the newest signed head of a log to the witnesses, at most once in cosign_s
@@ -319,9 +335,9 @@ log_store(struct step *s, struct glog *log)
         return;
     }
     offer_head(s, log);
-    if (!store_fork(s, log) && !store_batch(s, log) && !store_head(s, log) &&
-        !store_offer(s, log) && !store_returned(s, log) && !store_cosign(s, log) &&
-        !digest_store(s, log)) {
+    if (!store_fork(s, log) && !store_floor(s, log) && !store_batch(s, log) &&
+        !store_head(s, log) && !store_offer(s, log) && !store_returned(s, log) &&
+        !store_cosign(s, log) && !digest_store(s, log)) {
         record_store(s, log);
     }
 }

@@ -541,10 +541,74 @@ test_a_witness_signs_the_last_head_of_a_hospital_that_left(void **state)
     assert_int_equal(gossip_set_members(g, members, 3, &settings), STATUS_OK);
     live(2000);
     gossip_log_get(g, 1, &state_of);
-    assert_int_equal(state_of.cosigned_by, 0); /* Others may still show a newer head. */
-    live(10000);
-    gossip_log_get(g, 1, &state_of);
     assert_true(state_of.cosigned_size == ENTRIES && state_of.cosigned_by == 1);
+}
+
+static void
+restart(bool clean)
+{
+    const struct gossip_options o = {
+        .network = NETWORK, .institution = "h0", .gate = {.clean = clean}};
+    gossip_close(g);
+    gossip_update_reset(&u);
+    memset(peers, 0, sizeof peers);
+    struct store_txn *t = reading();
+    assert_int_equal(gossip_open(&o, clock_ms, t, &g), STATUS_OK);
+    store_abort(t);
+    assert_int_equal(
+        gossip_set_members(g, members, 3, &(struct gossip_settings){.cosign_s = 10}),
+        STATUS_OK);
+}
+
+/* We are a witness whose backup has 100 entries of h2, and the other witness knows more. */
+static struct peer *
+restore_witness(void)
+{
+    members[0].witness = true;
+    restart(true);
+    (void)come(5, "h2", 100);
+    live(5000);
+    assert_int_equal(size_of(origin), 100);
+    restart(false);
+    struct peer *h1 = come(6, "h1", ENTRIES);
+    h1->mute = true;
+    return h1;
+}
+
+static void
+test_a_restored_witness_keeps_its_bound_however_long_it_is_cut_off(void **state)
+{
+    (void)state;
+    (void)restore_witness();
+    live(20000);
+    assert_true(gossip_settled(g));
+    members[2].left = true;
+    members[2].log_keys[0].to_s = 1800000000;
+    restart(true);
+    live(3600 * 1000);
+    assert_int_equal(log_find(g, text_view(origin))->witnessed_size, 0);
+    tell_head(come(7, "h1", ENTRIES), 0, origin, 100, true);
+    live(1000);
+    assert_int_equal(log_find(g, text_view(origin))->witnessed_size, 0);
+}
+
+static void
+test_a_restored_witness_waits_for_the_heads_that_a_frontier_announced(void **state)
+{
+    (void)state;
+    struct peer *h1 = restore_witness();
+    for (size_t i = 0; i < u.count; i++) {
+        if (u.actions[i].kind == FRAME_FRONTIER && u.actions[i].request != 0) {
+            tell_frontier(h1, u.actions[i].request);
+        }
+    }
+    assert_true(g->settled_ms != 0);
+    leave(h1);
+    live(600 * 1000);
+    assert_false(gossip_settled(g));
+    (void)come(7, "h1", ENTRIES);
+    live(5000);
+    assert_true(gossip_settled(g));
 }
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, begin_member, end)
@@ -585,6 +649,8 @@ main(void)
         TEST(test_a_member_fills_no_more_than_its_day),
         TEST(test_a_hospital_with_an_empty_log_is_known_to_have_nothing),
         TEST(test_a_witness_signs_the_last_head_of_a_hospital_that_left),
+        TEST(test_a_restored_witness_keeps_its_bound_however_long_it_is_cut_off),
+        TEST(test_a_restored_witness_waits_for_the_heads_that_a_frontier_announced),
         TEST(test_a_restored_log_is_signed_again_although_it_was_loaded_meanwhile),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
