@@ -160,6 +160,30 @@ store_block_verify(struct store *s, const struct store_block *block, char path[P
 }
 
 enum status
+store_block_at(struct store *s, uint32_t id, uint64_t entry, struct store_block *out)
+{
+    struct store_block block = {.log = id, .to = entry};
+    TRY(store_block_next(s, &block));
+    if (block.log != id) {
+        return STATUS_NOT_FOUND;
+    }
+    *out = block;
+    return STATUS_OK;
+}
+
+enum status
+store_block_replace(struct store *s, const struct store_block *block,
+                    const struct view *entries)
+{
+    struct store_txn *t;
+    uint64_t bytes;
+    TRY(store_begin_read(s, &t));
+    const enum status st = block_write(t, block, entries, &bytes);
+    store_abort(t);
+    return st;
+}
+
+enum status
 store_archive_status(const struct store_txn *t)
 {
     return t->block_failed ? STATUS_IO : STATUS_OK;

@@ -53,6 +53,13 @@ MUST_USE enum status store_block_next(struct store *s, struct store_block *block
 /* Verify every entry of a block, and name the file that holds them. */
 MUST_USE enum status store_block_verify(struct store *s, const struct store_block *block,
                                         char path[PATH_MAX]);
+/* Describe the block that holds an entry.  STATUS_NOT_FOUND: the entry is not archived. */
+MUST_USE enum status store_block_at(struct store *s, uint32_t id, uint64_t entry,
+                                    struct store_block *out);
+/* Write the file of a block again.  The entries need not be trusted: unless they match the
+ * log's hashes, nothing is kept and the status is STATUS_IO with errno EBADMSG. */
+MUST_USE enum status store_block_replace(struct store *s, const struct store_block *block,
+                                         const struct view *entries);
 /* STATUS_IO if any read of this transaction met a missing or damaged block.  A search whose
  * helpers answer only yes or no asks this before it calls itself complete. */
 MUST_USE enum status store_archive_status(const struct store_txn *t);

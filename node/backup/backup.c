@@ -55,6 +55,13 @@ backup_takes(const char *name)
     return true;
 }
 
+bool
+backup_needs(const char *name)
+{
+    return strcmp(name, BACKUP_STORE) == 0 || strcmp(name, "config.yaml") == 0 ||
+           strcmp(name, "seed") == 0 || strncmp(name, "seed-", 5) == 0;
+}
+
 const char *
 backup_home_name(const char *name, unsigned *number)
 {

@@ -49,6 +49,8 @@ enum {
 #define BACKUP_CHANGES "store/changes"
 #define BACKUP_BEGUN "BACKUP.begun" /* in a new folder, until its list is written */
 #define BACKUP_MARKS "BACKUP.marks"
+#define BACKUP_SUBFOLDER                                                                       \
+    "huren" /* the target that `join` makes on a disk that belongs to root */
 
 struct backup_file {
     char name[BACKUP_NAME_CHARS + 1];
@@ -71,6 +73,8 @@ struct backup {
     bool open_list;  /* sealed, of version 1 and without a MAC: anybody could change the list */
     uint32_t store_form; /* store_form of the copied store, found by backup_check */
     size_t left_out; /* changes of the store that a restore left out, since they are damaged */
+    size_t lost_files,
+        lost_blocks; /* not saved or not restored; the files include the blocks */
     size_t log_count, file_count;
     struct backup_log logs[BACKUP_LOGS_MAX];
     struct backup_file files[BACKUP_FILES_MAX];
@@ -79,6 +83,9 @@ struct backup {
 /* Whether a backup may contain a file of this name, which restore then writes to the home.
  * It is false for `lock`, `control`, `last-signed` and temporary files of programs. */
 bool backup_takes(const char *name);
+
+/* Whether a node cannot be restored without this file. */
+bool backup_needs(const char *name);
 
 /* Take a name of the list apart: the name that the file has in the home, or BACKUP_CHANGES, and
  * the number in front of it; 1 if there is none.  NULL: a list cannot hold this name. */

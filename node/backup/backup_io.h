@@ -21,7 +21,8 @@ MUST_USE enum status backup_make(const char *home, const char *to, struct view p
 
 /* Make HOME from the folder `from`.  All files are compared with the list before anything
  * is written to HOME, and again after they are written.  With `partly` the store may be that of
- * an earlier backup into this folder, if what came later is damaged (b->left_out).
+ * an earlier backup into this folder, if what came later is damaged (b->left_out), and blocks
+ * and other files may be lost.  Each loss is named on stderr, and counted in b->lost_files.
  * STATUS_EXISTS: HOME exists and is not an empty folder.  STATUS_CORRUPT: a file is not
  * what the list says, or the store does not pass the check.  STATUS_BAD_KEY: the passphrase
  * is wrong or missing, or it is given and the backup is not under one.  On failure, the files

@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/attachments/references.h"
 #include "node/attachments/vault_io.h"
 #include "node/backup/copy_io.h"
 #include "node/home/file_io.h"
@@ -17,8 +16,12 @@
 enum {
     BOX_AT = HASH_BYTES + crypto_secretbox_NONCEBYTES,
     ADDED_BYTES = BOX_AT + crypto_secretbox_MACBYTES,
-    LINE_CHARS = 2 * ARCHIVE_NAME_CHARS
+    LINE_CHARS = 2 * ARCHIVE_NAME_CHARS,
+    REREAD_DAYS = 28,
+    ALWAYS_REREAD_BYTES = 64 << 20 /* So a small node rereads everything in each backup. */
 };
+#define REREAD_FILE "REREAD" /* beside the copies: the day, since 1970, of the last rereading  \
+                              */
 _Static_assert((int)BACKUP_ERROR_CHARS >= (int)FILE_ERROR_CHARS, "one buffer serves both");
 static_assert((int)VAULT_FILE_BYTES_MAX <= (int)ARCHIVE_BLOCK_BYTES_MAX,
               "an attachment reads as a copy");
@@ -36,12 +39,14 @@ read_key(const char *home, bool create, struct pool *pool, char *error)
     uint8_t *bytes;
     size_t count;
     TRY(backup_path(home, BACKUP_BLOCKS_KEY, path, error));
-    if (access(path, F_OK) != 0 && errno == ENOENT) {
+    struct stat sb;
+    const bool is_lost = stat(path, &sb) == 0 ? sb.st_size != KEY_BYTES : errno == ENOENT;
+    if (is_lost) { /* Under a new key, every file is copied again. */
         if (!create) {
             return STATUS_NOT_FOUND;
         }
         randombytes_buf(pool->key, KEY_BYTES);
-        TRY(file_write(path, (struct view){pool->key, KEY_BYTES}, 0600, false, error));
+        TRY(file_write(path, (struct view){pool->key, KEY_BYTES}, 0600, true, error));
     }
     TRY(file_read(path, KEY_BYTES, &bytes, &count, error));
     memcpy(pool->key, bytes, count);
@@ -120,136 +125,165 @@ struct copying {
     struct store *store;
     const char *home, *to;
     struct pool pool;
+    char folder[40]; /* of the copies, relative to `to` */
+    int64_t today, reread_day;
+    uint64_t passed_bytes;
+    struct file_draft list;
+    json_t *missing;
+    struct backup *b;
     char *error;
 };
 
-static enum status
-copy_block(const struct copying *c, const struct store_block *block, const char *name)
+/* Each copy has one day in REREAD_DAYS, and a backup makes up for the days since the last one.
+ */
+static bool
+is_due(const struct copying *c, const stored_file *file)
 {
-    char source[PATH_MAX], target[HOME_IO_PATH_CHARS];
     struct hash hash;
-    uint8_t *plain;
+    sha256((const uint8_t *)file->name, strlen(file->name), &hash);
+    const int64_t days_ago = (c->today + get_be32(hash.bytes)) % REREAD_DAYS;
+    const bool clock_went_back = c->today < c->reread_day;
+    return c->passed_bytes < ALWAYS_REREAD_BYTES || clock_went_back ||
+           c->today - days_ago > c->reread_day;
+}
+
+static bool
+has_good_copy(struct copying *c, const stored_file *file, const char *path)
+{
+    char why[BACKUP_ERROR_CHARS];
+    struct stat sb;
+    if (stat(path, &sb) != 0 || sb.st_size <= ADDED_BYTES) {
+        return false;
+    }
+    const bool is_good = !is_due(c, file) || check_copy(path, why) == STATUS_OK;
+    c->passed_bytes += (uint64_t)sb.st_size;
+    if (!is_good) {
+        fprintf(stderr, _("the copy %s was damaged; check the backup disk\n"), path);
+        c->reread_day = 0; /* A failing disk rarely damages only one file. */
+    }
+    return is_good;
+}
+
+static enum status
+write_sealed(const struct copying *c, const char *name, struct view plain)
+{
+    struct hash hash;
+    const size_t count = plain.count + ADDED_BYTES;
+    uint8_t *copy = malloc(count);
+    if (copy == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    randombytes_buf(copy + HASH_BYTES, crypto_secretbox_NONCEBYTES);
+    (void)crypto_secretbox_easy(copy + BOX_AT, plain.bytes, plain.count, copy + HASH_BYTES,
+                                c->pool.key);
+    sha256(copy + HASH_BYTES, count - HASH_BYTES, &hash);
+    memcpy(copy, hash.bytes, HASH_BYTES);
+    const enum status st =
+        write_below(c->home, c->to, name, (struct view){copy, count}, c->error);
+    free(copy);
+    return st;
+}
+
+/* An attachment already has the form of a copy, under a key of its own. */
+static enum status
+write_copy(const struct copying *c, const stored_file *file, const char *source,
+           const char *name)
+{
+    char target[HOME_IO_PATH_CHARS];
+    uint8_t *bytes;
     size_t count;
     TRY(backup_path(c->to, name, target, c->error));
-    if (access(target, F_OK) == 0) {
-        return STATUS_OK;
-    }
-    if (store_block_verify(c->store, block, source) != STATUS_OK) {
-        return backup_refuse(STATUS_CORRUPT, c->error,
-                             _("the archive file %s cannot be read: see huren help archive"),
-                             block->name);
-    }
-    TRY(file_read(source, ARCHIVE_BLOCK_BYTES_MAX, &plain, &count, c->error));
-    uint8_t *copy = malloc(count + ADDED_BYTES);
-    enum status st = STATUS_NO_MEMORY;
-    if (copy != NULL) {
-        randombytes_buf(copy + HASH_BYTES, crypto_secretbox_NONCEBYTES);
-        (void)crypto_secretbox_easy(copy + BOX_AT, plain, count, copy + HASH_BYTES,
-                                    c->pool.key);
-        sha256(copy + HASH_BYTES, count + ADDED_BYTES - HASH_BYTES, &hash);
-        memcpy(copy, hash.bytes, HASH_BYTES);
-        st = write_below(c->home, c->to, name, (struct view){copy, count + ADDED_BYTES},
-                         c->error);
-    }
-    free(copy);
-    free(plain);
+    TRY(file_read(source, ARCHIVE_BLOCK_BYTES_MAX, &bytes, &count, c->error));
+    const struct view content = {bytes, count};
+    enum status st = stored_is_block(file)
+                         ? write_sealed(c, name, content)
+                         : write_below(c->home, c->to, name, content, c->error);
+    free(bytes);
     THEN(st, check_copy(target, c->error));
     if (st != STATUS_OK) {
         (void)unlink(target);
     }
-    progress_done(1);
     return st;
 }
 
-/* An attachment already has the form of a copy, under a key of its own.
- * STATUS_NOT_FOUND: the node has lost it, which must not stop the backup of everything else. */
 static enum status
-copy_attachment(const struct copying *c, const char *file, const char *name)
+copy_file(struct copying *c, const stored_file *file)
 {
-    char source[HOME_IO_PATH_CHARS], target[HOME_IO_PATH_CHARS], why[BACKUP_ERROR_CHARS];
-    uint8_t *bytes = NULL;
-    size_t count = 0;
+    char name[LINE_CHARS], source[PATH_MAX], target[HOME_IO_PATH_CHARS];
+    snprintf(name, sizeof name, "%s/%s", c->folder, file->name);
     TRY(backup_path(c->to, name, target, c->error));
-    if (access(target, F_OK) == 0) {
-        return STATUS_OK;
-    }
-    TRY(vault_path(c->home, file, source));
-    enum status st = read_copy(source, &bytes, &count, why);
-    if (st == STATUS_OK) {
-        st = write_below(c->home, c->to, name, (struct view){bytes, count}, c->error);
-        THEN(st, check_copy(target, c->error));
-    } else if (st == STATUS_NOT_FOUND || st == STATUS_CORRUPT) {
-        fprintf(stderr, _("the attachment %s is missing or damaged, and is not backed up\n"),
-                source);
-        st = STATUS_NOT_FOUND;
-    } else {
-        memcpy(c->error, why, sizeof why);
-    }
-    free(bytes);
-    if (st != STATUS_OK) {
-        (void)unlink(target);
-    }
     progress_done(1);
-    return st;
-}
-
-/* Each step has its own snapshot, because a long one would make the store grow. */
-static enum status
-next_attachment(struct store *store, char file[ATTACHMENT_HASH_CHARS])
-{
-    struct store_txn *txn;
-    TRY(store_begin_read(store, &txn));
-    const enum status st = references_next(txn, file);
-    store_abort(txn);
-    return st;
-}
-
-static enum status
-copy_attachments(const struct copying *c, bool shared, struct file_draft *list)
-{
-    char file[ATTACHMENT_HASH_CHARS] = "", name[LINE_CHARS];
-    enum status st;
-    while ((st = next_attachment(c->store, file)) == STATUS_OK) {
-        snprintf(name, sizeof name, "%s%s/" VAULT_FOLDER "/%.2s/%s", shared ? "../" : "",
-                 c->pool.folder, file, file);
-        st = copy_attachment(c, file, name);
-        if (st != STATUS_NOT_FOUND) {
+    if (!has_good_copy(c, file, target)) {
+        const enum status st = stored_check(c->store, c->home, file, source);
+        if (st == STATUS_NOT_FOUND) {
+            return STATUS_OK;
+        }
+        if (st == STATUS_IO) { /* One lost file must not stop the backup of everything else. */
+            fprintf(stderr, _("%s is missing or damaged, and is not backed up\n"), file->name);
+            (void)missing_add(c->missing, file, c->b->made_s);
+            c->b->lost_files++;
+            c->b->lost_blocks += stored_is_block(file);
+            if (check_copy(target, c->error) == STATUS_CORRUPT) {
+                (void)unlink(target); /* Tomorrow's backup would take it for a good copy. */
+            }
+        } else {
             TRY(st);
-            TRY(file_draft_write(list, text_view(name), c->error));
-            TRY(file_draft_write(list, text_view("\n"), c->error));
+            TRY(write_copy(c, file, source, name));
         }
     }
-    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    TRY(file_draft_write(&c->list, text_view(name), c->error));
+    return file_draft_write(&c->list, text_view("\n"), c->error);
+}
+
+static enum status
+copy_files(struct copying *c, bool shared)
+{
+    char name[LINE_CHARS], path[HOME_IO_PATH_CHARS], why[BACKUP_ERROR_CHARS], day[24];
+    stored_file file = {0};
+    uint8_t *text;
+    size_t count;
+    enum status st;
+    snprintf(c->folder, sizeof c->folder, "%s%s", shared ? "../" : "", c->pool.folder);
+    snprintf(name, sizeof name, "%s/" REREAD_FILE, c->folder);
+    TRY(backup_path(c->to, name, path, c->error));
+    if (file_read(path, sizeof day, &text, &count, why) == STATUS_OK) {
+        c->reread_day = strtoll((const char *)text, NULL, 10);
+        free(text);
+    }
+    while ((st = stored_next(c->store, &file)) == STATUS_OK) {
+        TRY(copy_file(c, &file));
+    }
+    TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+    snprintf(day, sizeof day, "%" PRId64 "\n", c->today);
+    return write_below(c->home, c->to, name, text_view(day), c->error);
 }
 
 enum status
 backup_blocks_copy(struct store *store, const char *home, const char *to, bool shared,
-                   char *error)
+                   struct backup *b, char *error)
 {
-    struct copying c = {.store = store, .home = home, .to = to, .error = error};
-    char path[HOME_IO_PATH_CHARS], name[LINE_CHARS];
-    struct store_block block = {0};
-    struct file_draft list;
-    enum status next = store_block_next(store, &block);
-    char first[ATTACHMENT_HASH_CHARS] = "";
+    json_auto_t *missing = json_object();
+    struct copying c = {.store = store,
+                        .home = home,
+                        .to = to,
+                        .today = b->made_s / 86400,
+                        .missing = missing,
+                        .b = b,
+                        .error = error};
+    char path[HOME_IO_PATH_CHARS];
     TRY(backup_path(to, BACKUP_BLOCKS, path, error));
-    if (next == STATUS_NOT_FOUND && next_attachment(store, first) == STATUS_NOT_FOUND &&
+    if (stored_next(store, &(stored_file){0}) == STATUS_NOT_FOUND &&
         read_key(home, false, &c.pool, error) == STATUS_NOT_FOUND) {
         return STATUS_OK;
     }
     progress_step(_("copying the archive"), 0);
-    TRY(file_draft_begin(&list, path, ".new", 0600, error));
+    TRY(file_draft_begin(&c.list, path, ".new", 0600, error));
     enum status st = read_key(home, true, &c.pool, error);
-    for (; st == STATUS_OK && next == STATUS_OK; next = store_block_next(store, &block)) {
-        snprintf(name, sizeof name, "%s%s/%s", shared ? "../" : "", c.pool.folder, block.name);
-        st = copy_block(&c, &block, name);
-        THEN(st, file_draft_write(&list, text_view(name), error));
-        THEN(st, file_draft_write(&list, text_view("\n"), error));
-    }
-    THEN(st, copy_attachments(&c, shared, &list));
-    THEN(st, next == STATUS_NOT_FOUND ? file_draft_keep(&list, true, error) : next);
-    file_draft_drop(&list);
+    THEN(st, copy_files(&c, shared));
+    THEN(st, file_draft_keep(&c.list, true, error));
+    file_draft_drop(&c.list);
     sodium_memzero(&c.pool, sizeof c.pool);
+    missing_report(home, missing);
     return st;
 }
 
@@ -288,8 +322,8 @@ backup_blocks_verify(const char *from, backup_say_fn say, void *context, char *e
 
 /* A damaged copy is left out: the check of the store finds whether it was needed. */
 static enum status
-restore_block(const struct pool *pool, const char *path, const char *name, const char *home,
-              char *error)
+restore_copy(const struct pool *pool, const char *path, const char *name, const char *home,
+             char *error)
 {
     char store[HOME_IO_PATH_CHARS], archive[PATH_MAX], in_home[HOME_IO_PATH_CHARS];
     uint8_t *bytes = NULL;
@@ -298,9 +332,12 @@ restore_block(const struct pool *pool, const char *path, const char *name, const
     TRY(backup_path("archive", name, in_home, error));
     const bool linked = store_archive_folder(store, archive);
     enum status st = STATUS_OK;
-    if (read_copy(path, &bytes, &count, error) == STATUS_OK &&
-        crypto_secretbox_open_easy(bytes + BOX_AT, bytes + BOX_AT, count - BOX_AT,
-                                   bytes + HASH_BYTES, pool->key) == 0) {
+    const bool intact = read_copy(path, &bytes, &count, error) == STATUS_OK;
+    if (intact && text_begins(text_view(name), VAULT_FOLDER "/")) {
+        st = write_below(home, home, name, (struct view){bytes, count}, error);
+    } else if (intact &&
+               crypto_secretbox_open_easy(bytes + BOX_AT, bytes + BOX_AT, count - BOX_AT,
+                                          bytes + HASH_BYTES, pool->key) == 0) {
         st = write_below(home, linked ? archive : home, linked ? name : in_home,
                          (struct view){bytes + BOX_AT, count - ADDED_BYTES}, error);
     }
@@ -335,14 +372,16 @@ restore_folder(const struct pool *pool, const char *top, const char *pattern, co
     enum status st = find_below(folder, pattern, &found);
     for (size_t i = 0; i < found.gl_pathc && st == STATUS_OK; i++) {
         const char *path = found.gl_pathv[i];
-        st = restore_block(pool, path, path + strlen(folder) + 1, home, error);
+        st = restore_copy(pool, path, path + strlen(folder) + 1, home, error);
     }
     globfree(&found);
     return st;
 }
 
-enum status
-backup_blocks_restore(const char *from, const char *home, const char *pattern, char *error)
+/* Restore the copies that match a shell pattern, from a backup, its target, or a backup disk.
+ */
+static enum status
+restore_matches(const char *from, const char *home, const char *pattern, char *error)
 {
     char parent[HOME_IO_PATH_CHARS];
     struct pool pool;
@@ -353,39 +392,36 @@ backup_blocks_restore(const char *from, const char *home, const char *pattern, c
     THEN(st, backup_path(from, "..", parent, error));
     THEN(st, restore_folder(&pool, from, pattern, home, error));
     THEN(st, restore_folder(&pool, parent, pattern, home, error));
+    THEN(st, backup_path(from, BACKUP_SUBFOLDER, parent, error));
+    THEN(st, restore_folder(&pool, parent, pattern, home, error));
     sodium_memzero(&pool, sizeof pool);
     return st;
 }
 
 enum status
-backup_attachments_restore(const char *from, const char *home, char *error)
+backup_blocks_restore(const char *from, const char *home, char *error)
 {
-    char path[HOME_IO_PATH_CHARS], name[LINE_CHARS], why[BACKUP_ERROR_CHARS];
-    enum status st = STATUS_OK;
-    TRY(backup_path(from, BACKUP_BLOCKS, path, error));
-    FILE *list = fopen(path, "re");
-    if (list == NULL) {
-        return errno == ENOENT ? STATUS_OK : backup_trouble(error, "read", path);
+    return restore_matches(from, home, "*/*.block", error);
+}
+
+enum status
+backup_repair(struct store *store, const char *home, const char *from, const stored_file *file,
+              enum status *state, char *error)
+{
+    char path[PATH_MAX], pattern[LINE_CHARS];
+    TRY(restore_matches(from, home, file->name, error));
+    *state = stored_check(store, home, file, path);
+    if (*state == STATUS_NOT_FOUND && !stored_is_block(file)) {
+        (void)unlink(path); /* The report was erased while its file was being copied. */
     }
-    while (st == STATUS_OK && read_name(list, name)) {
-        const char *inside = strstr(name, VAULT_FOLDER "/");
-        uint8_t *bytes = NULL;
-        size_t count = 0;
-        if (inside == NULL || strchr(inside, '.') != NULL) {
-            continue;
-        }
-        st = backup_path(from, name, path, error);
-        if (st == STATUS_OK && read_copy(path, &bytes, &count, why) == STATUS_OK) {
-            st = write_below(home, home, inside, (struct view){bytes, count}, error);
-        } else {
-            fprintf(stderr, _("the attachment %s is missing or damaged, and is not restored\n"),
-                    path);
-        }
-        free(bytes);
-        progress_done(1);
+    if (*state == STATUS_IO &&
+        stored_is_block(file)) { /* A longer version of the block serves too. */
+        snprintf(pattern, sizeof pattern, "%.*s-*.block", (int)strcspn(file->name, "-"),
+                 file->name);
+        TRY(restore_matches(from, home, pattern, error));
+        *state = stored_check(store, home, file, path);
     }
-    (void)fclose(list);
-    return st;
+    return STATUS_OK;
 }
 
 /* ---- pruning ---- */

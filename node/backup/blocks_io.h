@@ -7,26 +7,29 @@
 #ifndef NODE_BACKUP_BLOCKS_IO_H
 #define NODE_BACKUP_BLOCKS_IO_H
 
+#include "node/archive/files_io.h"
 #include "node/backup/backup_io.h"
-#include "store/archive.h"
 
 #define BACKUP_BLOCKS "BLOCKS"
 #define BACKUP_BLOCKS_KEY "archive-key"
 
-/* Copy the blocks that the backup in `to` lacks; with `shared`, into its parent.  Call it after
- * the store was copied: later blocks include all that the copy needs. */
+/* Copy the files that the backup in `to` lacks; with `shared`, into its parent.  A share of the
+ * existing copies is reread, all of them within 28 days, and bad ones are replaced.  A file
+ * that neither the node nor the backup has is named on stderr, and counted in `b`.  Call this
+ * after the store was copied: later blocks include all that the copy needs. */
 MUST_USE enum status backup_blocks_copy(struct store *store, const char *home, const char *to,
-                                        bool shared, char *error);
+                                        bool shared, struct backup *b, char *error);
 /* Tell `say` of each copy that is missing or damaged, and then return STATUS_CORRUPT. */
 MUST_USE enum status backup_blocks_verify(const char *from, backup_say_fn say, void *context,
                                           char *error);
-/* Decrypt the intact copies whose names match a shell pattern into the archive of `home`. */
-MUST_USE enum status backup_blocks_restore(const char *from, const char *home,
-                                           const char *pattern, char *error);
+/* Decrypt all intact copies of blocks into the archive of `home`. */
+MUST_USE enum status backup_blocks_restore(const char *from, const char *home, char *error);
 
-/* Copy the intact attachments that the backup names into `home`. */
-MUST_USE enum status backup_attachments_restore(const char *from, const char *home,
-                                                char *error);
+/* Replace a missing or damaged file from the backup or target `from`.  An
+ * erased file never comes back.  *state gets what stored_check says afterwards. */
+MUST_USE enum status backup_repair(struct store *store, const char *home, const char *from,
+                                   const stored_file *file, enum status *state, char *error);
+
 /* Delete the shared attachments of `home` that no backup in the target names any more. */
 void backup_attachments_prune(const char *home, const char *target);
 

@@ -11,6 +11,7 @@
 
 #include "node/backup/partfile_io.h"
 #include "node/home/progress_io.h"
+#include "node/logs/candidates.h"
 
 enum {
     CHUNK_BYTES = 65536,
@@ -253,6 +254,38 @@ backup_sync_folder(const char *path, char *error)
         (void)close(fd);
     }
     return st;
+}
+
+enum status
+backup_compare_file(const char *from, const struct backup_file *f, char *error)
+{
+    char path[HOME_IO_PATH_CHARS];
+    struct backup_file is = *f;
+    enum status st = backup_path(from, f->name, path, error);
+    THEN(st, backup_copy_file(path, NULL, NULL, false, &is, error));
+    if (st == STATUS_NOT_FOUND) {
+        return backup_refuse(STATUS_CORRUPT, error, _("%s is missing: the backup is damaged"),
+                             path);
+    }
+    return st != STATUS_OK || (is.bytes == f->bytes && hash_equal(&is.sha256, &f->sha256))
+               ? st
+               : backup_refuse(
+                     STATUS_CORRUPT, error,
+                     _("%s is not what was written (SHA-256 differs): the backup is damaged"),
+                     path);
+}
+
+enum status
+backup_open_store(const char *home, struct store **store, char *error)
+{
+    char path[HOME_IO_PATH_CHARS];
+    struct store_options options = {.read_only = true, .handle_of = candidates_handle_of};
+    enum status st = backup_path(home, "store", path, error);
+    TRY(st);
+    st = store_open(path, &options, store);
+    return st == STATUS_OK
+               ? st
+               : backup_refuse(st, error, _("open the store %s: %s"), path, status_text(st));
 }
 
 /* Remove the regular files of a folder, then the folder. */

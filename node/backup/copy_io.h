@@ -29,6 +29,14 @@ MUST_USE enum status backup_list_mac(const struct backup *b, const uint8_t maste
 MUST_USE enum status backup_copy_file(const char *from, const char *to, const uint8_t *master,
                                       bool opening, struct backup_file *file, char *error);
 
+/* Is a file of the backup in `from` what the list says?  STATUS_CORRUPT: it is not. */
+MUST_USE enum status backup_compare_file(const char *from, const struct backup_file *f,
+                                         char *error);
+
+/* Open the store of `home` for reading; its daemon may run. */
+struct store;
+MUST_USE enum status backup_open_store(const char *home, struct store **store, char *error);
+
 MUST_USE enum status backup_sync_folder(const char *path, char *error);
 
 /* Remove a folder with its regular files, its `store` and its `archive`.  Call it

@@ -31,6 +31,7 @@ backup_history_read(const char *home, struct backup_history *out)
                                    .lost_from_s = json_number(o, "lost_from"),
                                    .restored_s = json_number(o, "restored")};
     snprintf(out->target, sizeof out->target, "%s", json_text(o, "target"));
+    snprintf(out->folder, sizeof out->folder, "%s", json_text(o, "folder"));
     snprintf(out->name, sizeof out->name, "%s", json_text(o, "name"));
     snprintf(out->error, sizeof out->error, "%s", json_text(o, "error"));
     json_decref(o);
@@ -47,6 +48,7 @@ backup_history_write(const char *home, const struct backup_history *h)
                           (json_int_t)h->scheduled_s, "target", h->target, "name", h->name,
                           "tried", (json_int_t)h->tried_s, "error", shown, "lost_from",
                           (json_int_t)h->lost_from_s, "restored", (json_int_t)h->restored_s);
+    json_set_text(o, "folder", h->folder);
     char *text = json_alloc_dumps(o, JSON_INDENT(1), json_alloc_failures());
     if (text != NULL && home_io_path(home, HISTORY, path) == STATUS_OK &&
         file_write_own(path, text_view(text), 0600, 0, error) == STATUS_OK) {
@@ -54,6 +56,15 @@ backup_history_write(const char *home, const struct backup_history *h)
     }
     free(text);
     json_decref(o);
+}
+
+void
+backup_history_set_folder(struct backup_history *h, const char *folder)
+{
+    char path[PATH_MAX];
+    if (realpath(folder, path) != NULL && strlen(path) < sizeof h->folder) {
+        memcpy(h->folder, path, strlen(path) + 1);
+    }
 }
 
 /* The disk that a partition is on, as a directory of sysfs.  False: it is no partition. */

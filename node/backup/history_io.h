@@ -13,6 +13,9 @@ void backup_history_read(const char *home, struct backup_history *out);
  */
 void backup_history_write(const char *home, const struct backup_history *h);
 
+/* Remember where a backup is, so that the daemon can repair files from it. */
+void backup_history_set_folder(struct backup_history *h, const char *folder);
+
 /* Would the failure of one disk take both directories?  Partitions of a disk count as one;
  * logical volumes and virtual disks are not traced to their hardware. */
 bool backup_shares_disk(const char *home, const char *folder);

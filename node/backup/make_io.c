@@ -17,7 +17,6 @@
 #include "node/backup/schedule.h"
 #include "node/home/config.h"
 #include "node/home/progress_io.h"
-#include "node/logs/candidates.h"
 #include "proto/formats.h"
 #include "store/changes.h"
 #include "store/log.h"
@@ -51,19 +50,6 @@ numbered(unsigned number, const char *name, char out[BACKUP_NAME_CHARS + 1])
 
 /* ---- the store, whole ------------------------------------------------------------ */
 
-static enum status
-open_store(const char *home, struct store **store, char *error)
-{
-    char path[HOME_IO_PATH_CHARS];
-    struct store_options options = {.read_only = true, .handle_of = candidates_handle_of};
-    enum status st = backup_path(home, "store", path, error);
-    TRY(st);
-    st = store_open(path, &options, store);
-    return st == STATUS_OK
-               ? st
-               : backup_refuse(st, error, _("open the store %s: %s"), path, status_text(st));
-}
-
 /* Write a consistent copy of the store to the empty folder `to`; a daemon may use the store
  * meanwhile. */
 static enum status
@@ -73,7 +59,7 @@ copy_store(const char *home, const char *to, char *error)
     struct store *store;
     enum status st = backup_path(to, "data.mdb", data, error);
     TRY(st);
-    TRY(st = open_store(home, &store, error));
+    TRY(st = backup_open_store(home, &store, error));
     struct store_room room = {.used_bytes = 0};
     st = store_room(store, &room); /* for the progress only */
     progress_step(_("copying the store"), room.used_bytes);
@@ -153,11 +139,13 @@ write_changes(const struct making *m, const char *staging)
     c.changes = make_file(staging, "changes", m->error);
     c.marks = make_file(staging, "marks", m->error);
     st = c.changes == NULL || c.marks == NULL ? STATUS_IO
-                                              : open_store(m->home, &store, m->error);
+                                              : backup_open_store(m->home, &store, m->error);
     if (st == STATUS_OK) {
         st = store_changes_write(store, &c, on_log, m->b);
         qsort(m->b->logs, m->b->log_count, sizeof m->b->logs[0], by_origin);
-        if (st == STATUS_NO_SPACE) { /* for what is new, on the disk of the home */
+        if (st == STATUS_IO && store_block_failing(store, &(struct store_block){0})) {
+            st = STATUS_UNSUPPORTED;        /* A whole copy does not need the lost block. */
+        } else if (st == STATUS_NO_SPACE) { /* for what is new, on the disk of the home */
             errno = ENOSPC;
             (void)backup_trouble(m->error, "write", staging);
         } else if (st != STATUS_OK) {
@@ -264,6 +252,11 @@ list_file(const struct making *m, const char *name, const struct stat *passphras
         (sb.st_dev == passphrase->st_dev && sb.st_ino == passphrase->st_ino)) {
         return STATUS_OK;
     }
+    if (access(path, R_OK) != 0 && errno == EACCES && !backup_needs(name)) {
+        fprintf(stderr, _("%s may not be read, and is not backed up\n"), path);
+        m->b->lost_files++;
+        return STATUS_OK;
+    }
     return list_name(m, name);
 }
 
@@ -334,8 +327,8 @@ copy_blocks(const struct making *m)
     const bool scheduled = target[0] != '\0' && text_begins(text_view(m->to), target) &&
                            slash != NULL && schedule_name_owner(slash + 1) > 0;
     struct store *store;
-    TRY(open_store(m->home, &store, m->error));
-    const enum status st = backup_blocks_copy(store, m->home, m->to, scheduled, m->error);
+    TRY(backup_open_store(m->home, &store, m->error));
+    const enum status st = backup_blocks_copy(store, m->home, m->to, scheduled, m->b, m->error);
     store_close(store);
     return st;
 }
@@ -404,16 +397,24 @@ add_changes(const struct making *m, const char *staging)
     return copy_all(m, staging, false);
 }
 
-/* How many changes of the store the folder holds. */
-static size_t
-changes_in(const struct backup *old)
+/* An increment restores only together with the store and the increments before it. */
+static bool
+may_add_to(const struct making *m)
 {
-    size_t count = 0;
+    char why[BACKUP_ERROR_CHARS];
+    size_t increments = 0;
     unsigned number;
-    for (size_t i = 0; i < old->file_count; i++) {
-        count += strcmp(backup_home_name(old->files[i].name, &number), BACKUP_CHANGES) == 0;
+    for (size_t i = 0; i < m->old->file_count; i++) {
+        const char *name = backup_home_name(m->old->files[i].name, &number);
+        const bool is_increment = strcmp(name, BACKUP_CHANGES) == 0;
+        increments += is_increment;
+        if ((is_increment || strcmp(name, BACKUP_STORE) == 0) &&
+            backup_compare_file(m->to, &m->old->files[i], why) != STATUS_OK) {
+            fprintf(stderr, _("%s; a full backup replaces it\n"), why);
+            return false;
+        }
     }
-    return count;
+    return increments < BACKUP_ADDED_MAX;
 }
 
 static enum status
@@ -421,7 +422,7 @@ make_files(const struct making *m)
 {
     char staging[HOME_IO_PATH_CHARS], file[HOME_IO_PATH_CHARS];
     enum status st = STATUS_UNSUPPORTED;
-    if (m->old != NULL && changes_in(m->old) < BACKUP_ADDED_MAX) {
+    if (m->old != NULL && may_add_to(m)) {
         st = make_aside(m, add_changes);
     }
     if (st != STATUS_UNSUPPORTED) {

@@ -2,6 +2,7 @@
 #include "proto/base.h"
 #include <sodium.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "node/backup/blocks_io.h"
@@ -11,25 +12,7 @@
 #include "node/home/owner_io.h"
 #include "node/home/progress_io.h"
 
-/* Is a file of the backup what the list says? */
-static enum status
-compare_one(const char *from, const struct backup_file *f, char *error)
-{
-    char path[HOME_IO_PATH_CHARS];
-    struct backup_file is = *f;
-    enum status st = backup_path(from, f->name, path, error);
-    THEN(st, backup_copy_file(path, NULL, NULL, false, &is, error));
-    if (st == STATUS_NOT_FOUND) {
-        return backup_refuse(STATUS_CORRUPT, error, _("%s is missing: the backup is damaged"),
-                             path);
-    }
-    return st != STATUS_OK || (is.bytes == f->bytes && hash_equal(&is.sha256, &f->sha256))
-               ? st
-               : backup_refuse(
-                     STATUS_CORRUPT, error,
-                     _("%s is not what was written (SHA-256 differs): the backup is damaged"),
-                     path);
-}
+enum { FIRST_FORM_WITH_FILES = 5 }; /* Earlier stores have neither blocks nor attachments. */
 
 static bool
 is_changes(const struct backup_file *f, unsigned *number)
@@ -52,27 +35,52 @@ leave_out(struct backup *b, size_t from)
     b->file_count = kept;
 }
 
+static enum status
+suggest_partly(enum status st, char *error, const char *hint)
+{
+    const size_t n = strlen(error);
+    (void)snprintf(error + n, BACKUP_ERROR_CHARS - n, "%s", hint);
+    return st;
+}
+
+static void
+name_loss(struct backup *b, const char *name)
+{
+    fprintf(stderr, _("%s is missing or damaged, and is not restored\n"), name);
+    b->lost_files++;
+}
+
 /* Read and compare all files first, so that a damaged backup is refused before anything is
- * written.  With `partly` the store may end before the first changes that are damaged. */
+ * written.  With `partly`, damaged files that a node can do without leave the list. */
 static enum status
 compare_all(const char *from, bool partly, struct backup *b, char *error)
 {
-    enum status st = STATUS_OK;
     unsigned number;
-    for (size_t i = 0; st == STATUS_OK && i < b->file_count; i++) {
-        st = compare_one(from, &b->files[i], error);
-        if (st != STATUS_OK && is_changes(&b->files[i], &number)) {
-            if (partly) {
-                leave_out(b, i--);
-                st = STATUS_OK;
-            } else {
-                const size_t n = strlen(error);
-                (void)snprintf(error + n, BACKUP_ERROR_CHARS - n,
-                               _("; with --partly the store comes back as it was before it"));
-            }
+    for (size_t i = 0; i < b->file_count;) {
+        struct backup_file *f = &b->files[i];
+        const enum status st = backup_compare_file(from, f, error);
+        if (st == STATUS_OK) {
+            i++;
+            continue;
+        }
+        if (st == STATUS_NO_MEMORY || backup_needs(backup_home_name(f->name, &number))) {
+            return st;
+        }
+        const bool is_increment = is_changes(f, &number);
+        if (!partly) {
+            return suggest_partly(
+                st, error,
+                is_increment ? _("; with --partly the store comes back as it was before it")
+                             : _("; --partly restores the rest"));
+        }
+        name_loss(b, f->name);
+        if (is_increment) {
+            leave_out(b, i);
+        } else {
+            memmove(f, f + 1, (--b->file_count - i) * sizeof *f);
         }
     }
-    return st;
+    return STATUS_OK;
 }
 
 enum status
@@ -86,7 +94,7 @@ backup_verify(const char *from, struct view passphrase, backup_say_fn say, void 
         sodium_memzero(master, sizeof master);
     }
     for (size_t i = 0; st == STATUS_OK && i < b->file_count; i++) {
-        st = compare_one(from, &b->files[i], error);
+        st = backup_compare_file(from, &b->files[i], error);
         if (st != STATUS_OK && say != NULL) {
             st = STATUS_OK;
             say(context, error);
@@ -151,8 +159,36 @@ put_archive(const char *from, const char *home, const struct backup_file *config
         return backup_trouble(error, "write", store);
     }
     progress_step(_("copying the archive"), 0);
-    TRY(backup_attachments_restore(from, home, error));
-    return backup_blocks_restore(from, home, "*/*.block", error);
+    return backup_blocks_restore(from, home, error);
+}
+
+/* Restore the attachments that the store refers to, and name every file that stays missing. */
+static enum status
+put_referenced(const char *from, const char *home, struct backup *b, char *error)
+{
+    json_auto_t *missing = json_object();
+    char path[PATH_MAX];
+    stored_file file = {0};
+    struct store *store;
+    enum status st = STATUS_OK, next = STATUS_OK;
+    TRY(backup_open_store(home, &store, error));
+    while (st == STATUS_OK && (next = stored_next(store, &file)) == STATUS_OK) {
+        enum status state = stored_check(store, home, &file, path);
+        if (state == STATUS_IO) {
+            st = backup_repair(store, home, from, &file, &state, error);
+        }
+        if (st == STATUS_OK && state == STATUS_IO) {
+            name_loss(b, file.name);
+            b->lost_blocks += stored_is_block(&file);
+            (void)missing_add(missing, &file, time(NULL));
+        } else {
+            THEN(st, state);
+        }
+    }
+    store_close(store);
+    missing_report(home, missing);
+    TRY(st);
+    return next == STATUS_NOT_FOUND ? STATUS_OK : next;
 }
 
 /* Whether the logs of the store are those of the list. */
@@ -199,7 +235,17 @@ fill_home(const char *from, const char *home, bool partly, struct backup *b,
         }
     }
     THEN(st, put_archive(from, home, config, master, error));
-    THEN(st, backup_check(store, partly ? store : NULL, b, found, error));
+    THEN(st, backup_check(store, store, b, found, error));
+    if (st == STATUS_OK && found->store_form >= FIRST_FORM_WITH_FILES) {
+        st = put_referenced(from, home, b, error);
+    }
+    if (st == STATUS_OK && b->lost_blocks > 0 && !partly) {
+        st = backup_refuse(
+            STATUS_CORRUPT, error,
+            _("%s lacks files of the archive. Put the folder archive of its target beside it, "
+              "or use --partly, and the node fetches them from other members"),
+            from);
+    }
     if (st == STATUS_OK && !same_logs(b, found)) {
         st = backup_refuse(STATUS_CORRUPT, error,
                            _("%s: its logs are not those that the list of the backup names"),

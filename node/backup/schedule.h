@@ -21,6 +21,8 @@ struct backup_history {
     char target[CONFIG_TEXT_CHARS_MAX + 1], name[SCHEDULE_NAME_CHARS];
     int64_t tried_s;                /* when the last scheduled attempt began */
     char error[BACKUP_ERROR_CHARS]; /* why it failed; "": it did not */
+    char folder[CONFIG_TEXT_CHARS_MAX +
+                1]; /* of the last manual backup, or of the restored one */
     /* A restore lost what arrived between these times.  lost_from_s may be unknown. */
     int64_t lost_from_s, restored_s;
 };

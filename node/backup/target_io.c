@@ -77,8 +77,8 @@ same_owner(const char *a, const char *b)
     return n == schedule_name_owner(b) && strncmp(a, b, n) == 0;
 }
 
-enum status
-backup_in_target(const char *from, char out[HOME_IO_PATH_CHARS], char error[BACKUP_ERROR_CHARS])
+static enum status
+find_newest(const char *from, char out[HOME_IO_PATH_CHARS], char error[BACKUP_ERROR_CHARS])
 {
     char path[HOME_IO_PATH_CHARS];
     const char *newest = NULL;
@@ -103,6 +103,18 @@ backup_in_target(const char *from, char out[HOME_IO_PATH_CHARS], char error[BACK
     }
     listing_free(l);
     return st;
+}
+
+enum status
+backup_in_target(const char *from, char out[HOME_IO_PATH_CHARS], char error[BACKUP_ERROR_CHARS])
+{
+    char inner[HOME_IO_PATH_CHARS];
+    TRY(find_newest(from, out, error));
+    if (has_file(out, BACKUP_LIST) || !has_file(from, BACKUP_SUBFOLDER)) {
+        return STATUS_OK;
+    }
+    TRY(backup_path(from, BACKUP_SUBFOLDER, inner, error));
+    return find_newest(inner, out, error);
 }
 
 /* Make `current` the newest backup, even if others have later names. */

@@ -17,7 +17,8 @@ MUST_USE enum status backup_to_target(const char *home, const struct config *c,
                                       char folder[HOME_IO_PATH_CHARS], struct backup *b,
                                       char error[BACKUP_ERROR_CHARS]);
 
-/* The backup that `from` stands for: itself, or the newest finished one if it is a target.
+/* The backup that `from` stands for: itself, or the newest finished one if it is a target
+ * or the folder that was given to `join`.
  * STATUS_REFUSED: it has backups of several institutions. */
 MUST_USE enum status backup_in_target(const char *from, char out[HOME_IO_PATH_CHARS],
                                       char error[BACKUP_ERROR_CHARS]);

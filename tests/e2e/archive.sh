@@ -44,7 +44,7 @@ expect 2 --home "$h" log tiles pub "$work/incomplete"
 err_has "the archive file $work/disk/"
 expect 1 --home "$h" archive --verify
 try --home "$h" todo
-out_has "is missing or damaged"
+out_has "are missing or damaged"
 scripts/alliance.sh stop "$h"
 mv "$work/unmounted" "$work/disk"
 
@@ -81,6 +81,7 @@ expect 0 --home "$work/damaged" restore "$work/target" --partly
 
 # ---- an erasure needs the archive, and wipes the store with it
 h=$A/h2
+scripts/alliance.sh stop "$h" # A running node would fetch the blocks again.
 mv "$h/archive" "$work/unmounted"
 expect 2 --home "$h" erase --patient "RI:$(card 1)" --reason wish --yes
 err_has "the archive file "

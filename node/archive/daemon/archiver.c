@@ -232,7 +232,8 @@ on_status(const struct engine *e, json_t *o)
     }
     json_object_set_new(o, "disks", disks);
     const char *alarm = alarm_text(e, text);
-    if (alarm[0] != '\0') {
+    const struct archiver *a = engine_state(e, &engine_archive_part);
+    if (a->failure != STATUS_OK) { /* missing.c warns of lost blocks. */
         warning_raise(o,
                       (struct warning){WARNING_NOW, "space", .about = "archive",
                                        .command = "huren archive --verify"},

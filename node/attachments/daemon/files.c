@@ -1,12 +1,45 @@
 #include "node/attachments/daemon/files.h"
 
+#include <dirent.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "node/archive/daemon/missing.h"
 #include "node/attachments/references.h"
 #include "node/attachments/vault_io.h"
 #include "node/engine/parts.h"
+#include "node/engine/warnings.h"
 #include "proto/pbcheck.h"
 #include "proto/timer.h"
+
+extern const struct part engine_attachments_part;
+enum {
+    SWEEP_FILES = 256,
+    SWEEP_MS = 1000,
+    SLICE_MS = 10,
+    FOLDERS = 256,
+    ORPHANS_MS = 86400 * 1000,
+    RESERVE_BYTES = 64 << 20
+};
+
+struct sweep {
+    struct job job;
+    int64_t looked_ms, searched_ms;
+    size_t count; /* It is 0 unless the job is under way. */
+    char deleted[SWEEP_FILES][ATTACHMENT_HASH_CHARS];
+    json_t *written;       /* the names of files whose transaction may have failed */
+    unsigned folders_left; /* to be searched for orphans */
+    int64_t refused_s;     /* since when files find no room; 0: they do */
+};
+
+/* Attachments leave some room on the disk, so that look-ups can still be logged. */
+static bool
+has_room(const struct engine *e, uint64_t bytes)
+{
+    struct statvfs disk;
+    return statvfs(e->path, &disk) != 0 ||
+           (uint64_t)disk.f_bavail * disk.f_frsize > bytes + RESERVE_BYTES;
+}
 
 static enum status
 store_one(struct network *n, struct store_txn *txn, const char *sha256, struct view content)
@@ -19,6 +52,15 @@ store_one(struct network *n, struct store_txn *txn, const char *sha256, struct v
     }
     THEN(st, attachment_matches(content, sha256) ? STATUS_OK : STATUS_MALFORMED);
     THEN(st, vault_path(n->engine->path, name, path));
+    TRY(st);
+    struct sweep *s = engine_state(n->engine, &engine_attachments_part);
+    if (!has_room(n->engine, content.count)) {
+        s->refused_s = s->refused_s == 0 ? engine_now_ms() / 1000 : s->refused_s;
+        return STATUS_NO_SPACE;
+    }
+    s->written = s->written == NULL ? json_array() : s->written;
+    st = json_array_append_new(s->written, json_string(name)) == 0 ? STATUS_OK
+                                                                   : STATUS_NO_MEMORY;
     THEN(st, vault_write(path, n->ledger_key, sha256, content, error));
     if (st != STATUS_OK && error[0] != '\0') {
         engine_say(n->engine, "%s", error);
@@ -58,21 +100,13 @@ attachments_read(struct network *n, const char *sha256, uint8_t **content, size_
         engine_say(n->engine,
                    "the attachment %s cannot be read (%s): see huren help attachments", path,
                    status_text(st));
+        const stored_file file = stored_attachment(name);
+        missing_suspect(n->engine, &file);
     }
     return st;
 }
 
 /* ---- garbage ---- */
-
-extern const struct part engine_attachments_part;
-enum { SWEEP_FILES = 256, SWEEP_MS = 1000 };
-
-struct sweep {
-    struct job job;
-    int64_t looked_ms;
-    size_t count; /* It is 0 unless the job is under way. */
-    char deleted[SWEEP_FILES][ATTACHMENT_HASH_CHARS];
-};
 
 /* Delete up to `most` files whose erasure is committed, and note the first ones. */
 static void
@@ -110,6 +144,69 @@ swept(void *ctx, enum status st)
     ((struct sweep *)ctx)->count = 0;
 }
 
+/* ---- orphans: files that a failed or interrupted transaction left behind ---- */
+
+static void
+delete_if_orphan(const struct engine *e, struct store_txn *txn, const char *name)
+{
+    char inside[NAME_MAX + 32], path[HOME_IO_PATH_CHARS];
+    const size_t digits = strspn(name, "0123456789abcdef");
+    if (digits != ATTACHMENT_HASH_CHARS - 1) {
+        return;
+    }
+    const bool is_draft = strcmp(name + digits, ".new") == 0;
+    snprintf(inside, sizeof inside, VAULT_FOLDER "/%.2s/%.255s", name, name);
+    if ((is_draft || references_find(txn, name) == STATUS_NOT_FOUND) &&
+        home_io_path(e->path, inside, path) == STATUS_OK) {
+        (void)unlink(path);
+    }
+}
+
+static void
+search_folder(const struct engine *e, struct store_txn *txn, unsigned number)
+{
+    char inside[32], path[HOME_IO_PATH_CHARS];
+    snprintf(inside, sizeof inside, VAULT_FOLDER "/%02x", number);
+    DIR *dir = home_io_path(e->path, inside, path) == STATUS_OK ? opendir(path) : NULL;
+    if (dir == NULL) {
+        return;
+    }
+    for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
+        delete_if_orphan(e, txn, entry->d_name);
+    }
+    (void)closedir(dir);
+}
+
+static void
+delete_orphans(const struct engine *e, struct sweep *s, int64_t until_ms)
+{
+    struct store_txn *txn;
+    const bool has_work = json_array_size(s->written) > 0 || s->folders_left > 0;
+    if (!has_work || e->store == NULL || store_poisoned(e->store) ||
+        store_begin_read(e->store, &txn) != STATUS_OK) {
+        return;
+    }
+    JSON_EACH (name, s->written) {
+        delete_if_orphan(e, txn, json_string_value(name));
+    }
+    (void)json_array_clear(s->written);
+    while (s->folders_left > 0 && net_time_ms() <= until_ms) {
+        search_folder(e, txn, --s->folders_left);
+    }
+    store_abort(txn);
+}
+
+void
+attachments_sweep_soon(struct engine *e)
+{
+    struct sweep *s = engine_state(e, &engine_attachments_part);
+    char path[HOME_IO_PATH_CHARS];
+    if (s->folders_left == 0 && home_io_path(e->path, VAULT_FOLDER, path) == STATUS_OK &&
+        access(path, F_OK) == 0) {
+        s->folders_left = FOLDERS;
+    }
+}
+
 /* No write is open in this hook, so no new entry refers to what the snapshot calls garbage. */
 static void
 on_after(struct engine *e, int64_t now_ms)
@@ -118,6 +215,10 @@ on_after(struct engine *e, int64_t now_ms)
     if (!e->daemon || s->count > 0 || !timer_every(&s->looked_ms, now_ms, SWEEP_MS)) {
         return;
     }
+    if (timer_every(&s->searched_ms, now_ms, ORPHANS_MS)) {
+        attachments_sweep_soon(e);
+    }
+    delete_orphans(e, s, net_time_ms() + SLICE_MS);
     delete_garbage(e, s, SWEEP_FILES);
     if (s->count > 0) {
         engine_write(e, &s->job, STORE_EXCHANGE, 4096, write_swept, swept, s);
@@ -128,8 +229,29 @@ on_after(struct engine *e, int64_t now_ms)
 static void
 on_close(struct engine *e)
 {
-    delete_garbage(e, engine_state(e, &engine_attachments_part), SIZE_MAX);
+    struct sweep *s = engine_state(e, &engine_attachments_part);
+    delete_garbage(e, s, SIZE_MAX);
+    delete_orphans(e, s, e->daemon ? 0 : INT64_MAX);
+    json_decref(s->written);
 }
 
-const struct part engine_attachments_part = {
-    .state_bytes = sizeof(struct sweep), .after = on_after, .close = on_close};
+static void
+on_status(const struct engine *e, json_t *o)
+{
+    struct sweep *s = engine_state(e, &engine_attachments_part);
+    if (s->refused_s == 0 || has_room(e, (uint64_t)ATTACHMENTS_MAX * ATTACHMENT_BYTES_MAX)) {
+        s->refused_s = 0;
+        return;
+    }
+    warning_raise(o,
+                  (struct warning){WARNING_NOW, "space", .about = "attachments",
+                                   .since_s = s->refused_s, .command = "df -h"},
+                  _("The disk of %s is nearly full, so reports with attachments were refused. "
+                    "Make room, and send them again."),
+                  e->path);
+}
+
+const struct part engine_attachments_part = {.state_bytes = sizeof(struct sweep),
+                                             .status = on_status,
+                                             .after = on_after,
+                                             .close = on_close};

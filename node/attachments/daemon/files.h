@@ -14,4 +14,7 @@ MUST_USE enum status attachments_store(struct network *n, struct store_txn *txn,
 MUST_USE enum status attachments_read(struct network *n, const char *sha256, uint8_t **content,
                                       size_t *count);
 
+/* Search for files to which no entry refers, and delete them.  A daemon also does so daily. */
+void attachments_sweep_soon(struct engine *e);
+
 #endif

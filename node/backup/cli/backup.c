@@ -40,8 +40,9 @@ make_once(const struct cli *cli, struct run *r)
             h.scheduled_s == 0) { /* a quick local copy says nothing of the target */
             h.made_s = r->b.made_s;
             h.own_disk = own_disk;
-            backup_history_write(cli->home, &h);
         }
+        backup_history_set_folder(&h, r->to);
+        backup_history_write(cli->home, &h);
     }
     return st;
 }
@@ -105,12 +106,20 @@ print_made(struct cli *cli, const char *to, const struct backup *b)
     if (cli->json) {
         fprintf(cli->out,
                 "{\"files\":%zu,\"bytes\":%" PRIu64 ",\"added_bytes\":%" PRIu64
-                ",\"logs\":%zu,\"sealed\":%s}\n",
-                b->file_count, bytes, added, b->log_count, b->sealed ? "true" : "false");
+                ",\"logs\":%zu,\"sealed\":%s,\"lost_files\":%zu}\n",
+                b->file_count, bytes, added, b->log_count, b->sealed ? "true" : "false",
+                b->lost_files);
         return;
     }
-    fprintf(cli->out, _("%s: %zu files, %" PRIu64 " bytes, checked\n"), to, b->file_count,
-            bytes);
+    if (b->lost_files > 0) {
+        cli_print(cli,
+                  "%s: INCOMPLETE: everything is saved except the files named above (%zu); see "
+                  "huren help archive\n",
+                  to, b->lost_files);
+    } else {
+        fprintf(cli->out, _("%s: %zu files, %" PRIu64 " bytes, checked\n"), to, b->file_count,
+                bytes);
+    }
     if (newest > 1) {
         fprintf(cli->out, _("  %" PRIu64 " bytes of them were added now\n"), added);
     }
@@ -158,7 +167,7 @@ cmd_backup(struct cli *cli, int argc, char **argv)
         passphrase_free(r->passphrase);
         if (st == STATUS_OK) {
             print_made(cli, r->to, &r->b);
-            code = CLI_YES;
+            code = r->b.lost_blocks > 0 ? CLI_NO : CLI_YES;
         } else {
             (void)cli_error(cli, CLI_TROUBLE, "%s",
                             r->error[0] != '\0' ? r->error : status_text(st));

@@ -62,8 +62,9 @@ restore(struct cli *cli, const char *operand, struct view passphrase, bool partl
         if (backup_outside_adopt(cli->home, say, cli, error) != STATUS_OK) {
             say(cli, error); /* the data directory is whole; `todo` names what does not start */
         }
-        const struct backup_history h = {.lost_from_s = b->left_out > 0 ? 0 : b->made_s,
-                                         .restored_s = (int64_t)time(NULL)};
+        struct backup_history h = {.lost_from_s = b->left_out > 0 ? 0 : b->made_s,
+                                   .restored_s = (int64_t)time(NULL)};
+        backup_history_set_folder(&h, from);
         backup_history_write(cli->home, &h); /* also gives root's files to the owner */
     }
     return st;
@@ -162,8 +163,9 @@ print_restored(struct cli *cli, const struct backup *b)
                 b->left_out);
     }
     if (cli->json) {
-        fprintf(cli->out, "{\"institution\":\"%s\",\"files\":%zu,\"logs\":%zu}\n",
-                b->institution, home_files(b), b->log_count);
+        fprintf(cli->out,
+                "{\"institution\":\"%s\",\"files\":%zu,\"logs\":%zu,\"lost_files\":%zu}\n",
+                b->institution, home_files(b), b->log_count, b->lost_files);
     } else {
         fprintf(cli->out,
                 _("%s: the data directory of %s is back, as of the backup.  Next: huren serve, "

@@ -22,6 +22,7 @@
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/numbers.h"
 
+#include "node/attachments/daemon/files.h"
 #include "node/erase/access_record.h"
 #include "node/upgrade/daemon/upgrade.h"
 #include "proto/log.pb-c.h"
@@ -575,6 +576,9 @@ engine_erase_call(struct network *n, const struct call *call, struct call_sink *
     /* Who has published anything must be able to withdraw it. */
     if (!dry && n->current_key != NULL && !engine_may_publish(n, sink)) {
         return;
+    }
+    if (!dry) {
+        attachments_sweep_soon(n->engine); /* A crash may have left a file of this patient. */
     }
     struct erasing *g = begin(n, acting_member(call), sink);
     if (g == NULL) {
