@@ -1,6 +1,6 @@
 #include "node/charter/hosts.h"
 
-#include <string.h>
+#include "proto/base.h"
 
 static const char *
 node_on(const Hr__MemberRow *m, const char *date)
@@ -79,4 +79,36 @@ charter_next_hosted(const struct charter *c, const char *node, size_t *place)
         }
     }
     return NULL;
+}
+
+const char *
+charter_other_hosts(const struct charter *c, const char *node, const char *member,
+                    char out[OTHER_HOSTS_CHARS])
+{
+    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, member);
+    out[0] = '\0';
+    for (size_t i = 0; m != NULL && i < m->n_hosts + !charter_is_hosted(m); i++) {
+        const char *code = i < m->n_hosts ? m->hosts[i]->institution : m->institution;
+        const Hr__MemberRow *host = charter_member(c, code);
+        const char *name = host == NULL ? "" : host->name;
+        const size_t used = strlen(out);
+        char mark[INSTITUTION_CHARS_MAX + 3];
+        snprintf(mark, sizeof mark, "(%s)", code);
+        if (strcmp(code, node) == 0 || strstr(out, mark) != NULL) {
+            continue;
+        }
+        const int count = snprintf(out + used, OTHER_HOSTS_CHARS - used, "%s%s %s",
+                                   used == 0 ? "" : ", ", name, mark);
+        if (count < 0 || used + (size_t)count >= OTHER_HOSTS_CHARS) {
+            out[used] = '\0';
+        }
+    }
+    return out;
+}
+
+const char *
+charter_other_hosts_notice(void)
+{
+    return _("INCOMPLETE: this institution has changed its host, and this node holds only a "
+             "part of its results and look-ups. The same must be done for it at: ");
 }

@@ -42,4 +42,13 @@ bool charter_hosts_day(const struct charter *c, const char *node, const char *me
 const Hr__MemberRow *charter_next_hosted(const struct charter *c, const char *node,
                                          size_t *place);
 
+/* Name the nodes besides `node` that act or acted for the member, as "NAME (CODE), ...".  They
+ * hold its results and its look-ups of their days.  Returns `out`, which is "" if there are
+ * none. */
+enum { OTHER_HOSTS_CHARS = 2048 };
+const char *charter_other_hosts(const struct charter *c, const char *node, const char *member,
+                                char out[OTHER_HOSTS_CHARS]);
+/* The translated sentence that these names complete. */
+const char *charter_other_hosts_notice(void);
+
 #endif

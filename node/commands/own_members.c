@@ -1,5 +1,6 @@
 #include "node/commands/own_members.h"
 
+#include "node/charter/hosts.h"
 #include "node/net/call.h"
 #include "proto/base.h"
 
@@ -22,4 +23,27 @@ own_members_check(struct cli *cli)
         cli->member[0] = '\0';
     }
     return members != NULL;
+}
+
+json_t *
+own_members_acting(struct cli *cli)
+{
+    json_auto_t *members = own_members_ask(cli);
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        json_t *row = json_array_get(members, i);
+        if (cli->member[0] == '\0' || json_says(row, "institution", cli->member)) {
+            return json_incref(row);
+        }
+    }
+    return NULL;
+}
+
+void
+own_members_print_hosts(struct cli *cli, const json_t *o)
+{
+    char names[OTHER_HOSTS_CHARS];
+    if (json_has_text(o, "other_hosts")) {
+        text_show(text_view(json_text(o, "other_hosts")), names, sizeof names);
+        fprintf(cli->json ? cli->err : cli->out, "%s%s\n", charter_other_hosts_notice(), names);
+    }
 }

@@ -11,4 +11,9 @@ MUST_USE json_t *own_members_ask(struct cli *cli);
 /* Check cli->member, and clear it if it names the node itself.  False: an error was written. */
 MUST_USE bool own_members_check(struct cli *cli);
 
+/* The row of that list for cli->member, to release, or NULL. */
+MUST_USE json_t *own_members_acting(struct cli *cli);
+/* If a row or an answer has `other_hosts`, say that the command must be repeated there. */
+void own_members_print_hosts(struct cli *cli, const json_t *o);
+
 #endif

@@ -131,6 +131,16 @@ senders_json(const struct engine *e)
     return senders;
 }
 
+void
+acting_add_other_hosts(const struct network *n, const char *member, json_t *answer)
+{
+    char names[OTHER_HOSTS_CHARS];
+    if (charter_other_hosts(n->charter, n->engine->institution, acting_institution(n, member),
+                            names)[0] != '\0') {
+        json_set_text(answer, "other_hosts", names);
+    }
+}
+
 json_t *
 acting_members_json(const struct engine *e)
 {
@@ -141,11 +151,14 @@ acting_members_json(const struct engine *e)
             n->charter == NULL ? NULL : charter_member(n->charter, e->institution);
         if (row != NULL && row->n_hosts > 0) {
             json_set_flag(json_array_get(list, 0), "hosted", true);
+            acting_add_other_hosts(n, "", json_array_get(list, 0));
         }
         for (size_t place = 0; (row = acting_next_clinic(n, &place)) != NULL;) {
             (void)json_array_append_new(list, json_pack("{s:s,s:s,s:b}", "institution",
                                                         row->institution, "name", row->name,
                                                         "hosted", true));
+            acting_add_other_hosts(n, row->institution,
+                                   json_array_get(list, json_array_size(list) - 1));
         }
     }
     if (json_array_size(list) > 1) {

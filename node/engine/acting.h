@@ -34,6 +34,9 @@ MUST_USE json_t *acting_members_json(const struct engine *e);
  * node hosts one, its own member in that list has these senders as the keys of `senders`. */
 MUST_USE enum status acting_note_sender(struct store_txn *txn, const char *sender);
 
+/* Add `other_hosts` (charter_other_hosts) to an answer if the member has changed its host. */
+void acting_add_other_hosts(const struct network *n, const char *member, json_t *answer);
+
 /* The next clinic that this node hosts or has hosted, or NULL.  Begin with *place = 0. */
 const Hr__MemberRow *acting_next_clinic(const struct network *n, size_t *place);
 

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "node/charter/hosts.h"
 #include "node/lookup/answer/alerts.h"
 #include "node/paper/watermark.h"
 #include "proto/civil.h"
@@ -232,4 +233,13 @@ void
 html_end(struct page *p)
 {
     page_html(p, "</main></html>\n");
+}
+
+void
+html_other_hosts(struct page *p, const json_t *o)
+{
+    if (json_has_text(o, "other_hosts")) {
+        page_html(p, "<p class=alert>%s%s</p>", charter_other_hosts_notice(),
+                  json_text(o, "other_hosts"));
+    }
 }

@@ -38,4 +38,8 @@ void html_end(struct page *p);
 /* The hidden field that each form needs (live_session.proof). */
 void html_proof(struct page *p, const struct live_session *s);
 
+/* If an answer has `other_hosts`, warn that it covers only a part of the institution's history.
+ */
+void html_other_hosts(struct page *p, const json_t *o);
+
 #endif

@@ -80,6 +80,20 @@ after_the_move() {
     sees h2 c1 "c1=4.10 c1=4.15 c2=4.20 c3=4.35"
     sees c2 c2 "c1=4.10 c1=4.15 c2=4.20 c3=4.35"
 
+    # Whatever concerns a patient's rights names the other host, and claims neither "all" nor "nothing".
+    local other=(--patient "RI:$(card 5)") place words
+    for place in "h2 c1 县人民医院" "c2 c2 县人民医院" "h1 c1 县中医院"; do
+        read -r node member host <<<"$place"
+        for words in "audit who ${other[*]}" "erase --dry-run ${other[*]}" "optout out ${other[*]}" "recall list"; do
+            # shellcheck disable=SC2086
+            try --home "$node" --member "$member" $words
+            out_has "must be done for it at: $host"
+            ! grep -E "restricts all|^nothing|has no access" "$work/out" || fail "$words at $node"
+        done
+    done
+    expect 0 --home h2 --member c3 recall list
+    out_has "ONLY THE FORMER HOST of 西乡卫生院"
+
     # The authority dates the move back, so h1 never spoke for c1 on the day of its first result.
     expect 0 --home a network edit c1 --host h2 --host-from "$(day -10)"
     out_has "not in the future"
@@ -106,3 +120,13 @@ for member in c1 c2 h1; do
 done
 expect 0 --home h1 --json status
 json "the issuer has confirmed each" "o['networks'][0]['recalls']['relies_open'] == 0" <"$work/out"
+
+# -- a doubt to an issuer that has left does not claim to be delivered ------------------------------
+sees h1 h1 "c3=4.30"
+decision=$(grep -m1 -oP '"decided":"\K[^"]+' "$work/out" | head -1)
+for member in c3 h2; do expect 0 --home a network remove $member; done
+carry a h1
+expect 0 --home h1 doubt "$decision" value
+out_has "has left the network"
+try --home h1 doubt list
+out_has "NOT DELIVERED"

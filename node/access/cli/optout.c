@@ -1,5 +1,6 @@
 /* access/cli/optout.c: huren optout. */
 #include "node/commands/answer.h"
+#include "node/commands/own_members.h"
 #include "node/net/call.h"
 #include "proto/base.h"
 
@@ -10,7 +11,11 @@ static void
 show(struct cli *cli, const json_t *o, void *ctx)
 {
     (void)ctx;
-    if (json_flag(o, "opted_out")) {
+    own_members_print_hosts(cli, o);
+    if (json_flag(o, "opted_out") && json_has_text(o, "other_hosts")) {
+        cli_print(cli, "opted out since %s: the results on this node are restricted\n",
+                  json_text(o, "since"));
+    } else if (json_flag(o, "opted_out")) {
         cli_print(
             cli, "opted out since %s: this hospital restricts all present and future results\n",
             json_text(o, "since"));

@@ -117,15 +117,27 @@ opting_done(void *ctx, enum status st)
         opting_free(o);
         return;
     }
-    engine_answer(o->sink,
-                  json_pack("{s:s,s:b,s:o,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o*}", "network",
-                            o->network->name, "opted_out", s->since_s != 0, "since",
-                            engine_recall_time((uint64_t)s->since_s * 1000), "changed",
-                            s->changed, "identifiers", (json_int_t)s->identifiers, "reports",
-                            (json_int_t)s->reports, "restricted", (json_int_t)s->restricted,
-                            "copied", (json_int_t)s->copied, "unknown", (json_int_t)s->unknown,
-                            "grants_ended", (json_int_t)s->grants_ended, "clinics",
-                            o->with_clinics ? json_integer(o->clinics) : NULL));
+    json_t *answer = json_pack(
+        "{s:s,s:b,s:o,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o*}", "network", o->network->name,
+        "opted_out", s->since_s != 0, "since", engine_recall_time((uint64_t)s->since_s * 1000),
+        "changed", s->changed, "identifiers", (json_int_t)s->identifiers, "reports",
+        (json_int_t)s->reports, "restricted", (json_int_t)s->restricted, "copied",
+        (json_int_t)s->copied, "unknown", (json_int_t)s->unknown, "grants_ended",
+        (json_int_t)s->grants_ended, "clinics",
+        o->with_clinics ? json_integer(o->clinics) : NULL);
+    acting_add_other_hosts(o->network, o->member, answer);
+    const Hr__MemberRow *clinic;
+    for (size_t place = 0;
+         o->with_clinics && (clinic = acting_next_clinic(o->network, &place)) != NULL;) {
+        char names[OTHER_HOSTS_CHARS];
+        if (charter_other_hosts(o->network->charter, o->network->engine->institution,
+                                clinic->institution, names)[0] != '\0') {
+            json_object_set_new(answer, "other_hosts",
+                                json_sprintf("%s[%s] %s ", json_text(answer, "other_hosts"),
+                                             clinic->name, names));
+        }
+    }
+    engine_answer(o->sink, answer);
     o->sink->done(o->sink->ctx, 0);
     opting_free(o);
 }

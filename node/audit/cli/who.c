@@ -7,8 +7,10 @@
 #include "node/access/basis.h"
 #include "node/audit/access_sheet.h"
 #include "node/audit/cli/logs.h"
+#include "node/charter/hosts.h"
 #include "node/commands/actor.h"
 #include "node/commands/files.h"
+#include "node/commands/own_members.h"
 #include "node/commands/packs.h"
 #include "node/commands/patient.h"
 #include "node/commands/services.h"
@@ -26,6 +28,7 @@ struct view_of_patient {
     bool html;
     json_t *lookup; /* the lines of one of our look-ups, which are shown as one */
     size_t count;
+    char other_hosts[OTHER_HOSTS_CHARS];
 };
 
 /* ---- words ---- */
@@ -268,9 +271,26 @@ read_lines(struct cli *cli, json_t *args, struct view_of_patient *v)
     v->lookup = json_array();
     int code = call_run_shown(cli, "who", args, show, v);
     flush_line(cli, v);
+    json_auto_t *member = code == CLI_YES ? own_members_acting(cli) : NULL;
+    snprintf(v->other_hosts, sizeof v->other_hosts, "%s", json_text(member, "other_hosts"));
+    if (!v->html) {
+        own_members_print_hosts(cli, member);
+    }
     json_decref(v->lookup);
     catalog_free(v->catalog);
     return code;
+}
+
+static void
+put_table(struct page *p, const struct view_of_patient *v, const char *rows)
+{
+    const bool is_partial = v->other_hosts[0] != '\0';
+    if (is_partial) {
+        page_html(p, "<p><b>%s%s</b></p>", charter_other_hosts_notice(), v->other_hosts);
+    }
+    if (!is_partial || v->count > 0) {
+        access_sheet_table(p, rows);
+    }
 }
 
 int
@@ -286,7 +306,7 @@ audit_who_table(struct cli *cli, const char *patient, const char *person)
     }
     int code = read_lines(cli, args, &v);
     enum status st = page_finish(&v.page, &rows);
-    access_sheet_table(&p, rows);
+    put_table(&p, &v, rows);
     if (page_finish(&p, &text) != STATUS_OK || st != STATUS_OK) {
         code = cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     } else if (code == CLI_YES) {
@@ -306,7 +326,7 @@ write_page(struct cli *cli, const char *path, const char *patient, const char *p
     size_t count = strlen(patient);
     enum status st = page_finish(&v->page, &rows);
     access_sheet_head(&p, patient + (count > 4 ? count - 4 : 0));
-    access_sheet_table(&p, rows);
+    put_table(&p, v, rows);
     json_auto_t *viewer = actor_name(cli, person);
     watermark_put_styled(&p, viewer == NULL ? "" : json_string_value(viewer),
                          (int64_t)time(NULL));
@@ -347,7 +367,7 @@ audit_who(struct cli *cli, int argc, char **argv)
     } else {
         free(v.page.bytes);
     }
-    if (code == CLI_YES && v.count == 0 && !cli->json) {
+    if (code == CLI_YES && v.count == 0 && v.other_hosts[0] == '\0' && !cli->json) {
         fprintf(cli->out, "%s\n", _(access_sheet_empty));
     }
     if (code == CLI_YES && !v.html && !cli->json) {

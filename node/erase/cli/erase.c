@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "node/commands/actor.h"
+#include "node/commands/own_members.h"
 #include "node/commands/patient.h"
 #include "node/commands/services.h"
 #include "node/net/call.h"
@@ -64,6 +65,7 @@ show(struct cli *cli, const json_t *o)
                   "  the copy of the store from before the last upgrade, with the way back to "
                   "that release\n");
     }
+    own_members_print_hosts(cli, o);
     JSON_EACH (one, others) {
         cli_print(cli, "not here: %lld results of %s, which only that hospital can erase\n",
                   (long long)json_number(one, "results"), json_text(one, "name"));
@@ -143,6 +145,8 @@ erase(struct cli *cli, const json_t *args, const struct cli_values *patients, bo
     if (code != CLI_YES || dry) {
         if (o != NULL && cli->json) {
             cli_answer(cli, o);
+        } else if (code == CLI_NO && json_has_text(o, "other_hosts")) {
+            show(cli, o);
         } else if (o != NULL) {
             cli_print(cli, code == CLI_NO ? "nothing of this patient is held here\n"
                                           : "this would be erased:\n");

@@ -185,6 +185,7 @@ answer(struct erasing *g, struct store_txn *txn, const struct erase_counts *c)
         json_pack("{s:I,s:I,s:I,s:I,s:I,s:o}", "results", (json_int_t)c->results, "copies",
                   (json_int_t)c->copies, "messages", (json_int_t)c->messages, "texts",
                   (json_int_t)c->texts, "left", (json_int_t)c->left, "others", others(g, txn));
+    acting_add_other_hosts(n, g->who.member, o);
     if (upgrade_copy(n->engine, !g->look)) {
         json_object_set_new(o, "old_store", json_true());
     }

@@ -75,6 +75,7 @@ put_choice(struct page *p, const struct turn *t, const struct whom *w, const jso
               json_number(state, "clinics") > 0
                   ? _("It was recorded for the hosted clinics too.")
                   : _("This holds for this hospital only."));
+    html_other_hosts(p, state);
     if (json_number(state, "copied") > 0) {
         page_html(p, "<p class=alert>%s</p>",
                   _("Others may still read some reports. Ask the IT department to run huren "

@@ -12,6 +12,10 @@ static const char *
 answer_words(const json_t *o)
 {
     const char *answer = json_text(o, "answer");
+    if (answer[0] == '\0' && json_flag(o, "issuer_left")) {
+        return _(
+            "not delivered, because its issuer has left the network: tell it by telephone");
+    }
     return strcmp(answer, "confirmed") == 0   ? _("looked into: it stands")
            : strcmp(answer, "corrected") == 0 ? _("it was corrected")
            : strcmp(answer, "withdrawn") == 0 ? _("it was withdrawn")

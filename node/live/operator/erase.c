@@ -128,7 +128,10 @@ erase_post(struct turn *t)
             message =
                 sure ? _("Deleted.") : _("This will be deleted, and cannot be brought back:");
         }
-        page_html(&p, "<p class=%s role=status>%s</p>", sure ? "done" : "note", message);
+        html_other_hosts(&p, o);
+        if (any || !json_has_text(o, "other_hosts")) {
+            page_html(&p, "<p class=%s role=status>%s</p>", sure ? "done" : "note", message);
+        }
         put_counts(&p, o);
     }
     if (o != NULL && any && !sure) {

@@ -245,6 +245,9 @@ show(struct turn *t)
     struct page p = {0};
     char *why = NULL;
     json_auto_t *list = NULL;
+    if (contents[i].put == recalls_put) {
+        (void)turn_members(t); /* The page names former hosts. */
+    }
     if (contents[i].question != NULL) {
         list = turn_list(t, contents[i].question,
                          json_pack("{s:s*}", "action", contents[i].action), &why);

@@ -10,7 +10,7 @@ enum { STEP_PAGES, STEP_BACKUP, STEP_ALARM, STEP_ADMISSION, STEP_QUALITY, STEPS 
 static const struct {
     const char *title, *todo_kind;
 } steps[STEPS] = {{N_("Other PCs reach the pages by HTTPS"), "certificate"},
-                  {N_("Backups go to another disk"), "backup"},
+                  {N_("Encrypted backups go to another disk"), "backup|backup_unencrypted"},
                   {N_("Alarms have a recipient"), "alarm"},
                   {N_("The network has admitted this node"), "outside"},
                   {N_("The authority has entered the quality rounds"), "quality"}};
@@ -24,7 +24,8 @@ find_lacks(const struct readiness *r, const json_t *todo, const char *lacks[STEP
                            [STEP_ALARM] = r->has_alarm};
     JSON_EACH (line, todo) {
         for (size_t i = 0; i < STEPS; i++) {
-            if (lacks[i] == NULL && json_says(line, "kind", steps[i].todo_kind)) {
+            if (lacks[i] == NULL &&
+                text_is_any(text_view(json_text(line, "kind")), steps[i].todo_kind)) {
                 lacks[i] = json_text(line, "text");
             }
         }

@@ -92,6 +92,17 @@ put_use(const struct desk *d, const struct turn *t, const json_t *row, const jso
     }
 }
 
+static const json_t *
+acting_row(const struct turn *t)
+{
+    JSON_EACH (row, t->site->members) {
+        if (t->token.member[0] == '\0' || json_says(row, "institution", t->token.member)) {
+            return row;
+        }
+    }
+    return NULL;
+}
+
 /* Corrections of other hospitals: first whom they concern. */
 static void
 put_heard(const struct desk *d, const struct turn *t, const json_t *list)
@@ -130,7 +141,7 @@ put_heard(const struct desk *d, const struct turn *t, const json_t *list)
         page_html(d->p, "%s",
                   _("Every look-up of the patient also shows this to the physician, until he "
                     "acknowledges it there. "));
-    } else {
+    } else if (!json_has_text(acting_row(t), "other_hosts")) {
         page_html(d->p, "%s", _("No value that was used here has changed. "));
     }
     if (unchanged > 0) {
@@ -166,7 +177,10 @@ put_told(const struct desk *d, const json_t *list)
                                               : json_text(row, "name"));
         html_time(d->p, json_text(row, "told_at"));
         page_html(d->p, "<td>");
-        if (json_has_text(row, "acknowledged_at")) {
+        if (json_has_text(row, "moved")) {
+            page_html(d->p, "<b class=no>%s%s</b>", json_text(row, "moved"),
+                      _(" has changed its host: tell it by telephone"));
+        } else if (json_has_text(row, "acknowledged_at")) {
             html_time(d->p, json_text(row, "acknowledged_at"));
         } else {
             page_html(d->p, "<b class=%s>%s</b>", json_flag(row, "overdue") ? "no" : "open",
@@ -182,6 +196,7 @@ void
 recalls_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 {
     const struct desk d = {.p = p, .policy = t->site->options.policy(t->site->options.ctx)};
+    html_other_hosts(p, acting_row(t));
     if (why == NULL || json_array_size(list) > 0) {
         put_heard(&d, t, list);
         put_told(&d, list);

@@ -12,6 +12,13 @@ static void
 show_logged(struct cli *cli, const json_t *o, void *ctx)
 {
     (void)ctx;
+    if (json_flag(o, "issuer_left")) {
+        cli_print(cli,
+                  "logged as %s, but the issuer has left the network and may never get it: "
+                  "tell it by telephone\n",
+                  json_text(o, "logged"));
+        return;
+    }
     cli_print(cli, "logged as %s; the other hospital is told\n", json_text(o, "logged"));
 }
 
@@ -33,6 +40,9 @@ show_answer(struct cli *cli, const json_t *o, bool received)
                   "    ANSWER IT: correct or withdraw it in the system that it came from, or: "
                   "huren doubt answer %s confirmed",
                   json_text(o, "doubt"));
+    } else if (json_flag(o, "issuer_left")) {
+        cli_print(
+            cli, "    NOT DELIVERED: its issuer has left the network, so tell it by telephone");
     } else if (json_flag(o, "arrived")) {
         cli_print(cli, "    NOT ANSWERED YET");
     } else {

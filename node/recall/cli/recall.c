@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "node/commands/answer.h"
+#include "node/commands/own_members.h"
 #include "node/commands/question.h"
 #include "node/net/call.h"
 #include "node/recall/state_words.h"
@@ -22,7 +23,10 @@ show_told(struct cli *cli, const json_t *o)
     cli_print(cli, "told %s: leaf %lld of %s was %s by leaf %lld, logged %s; ",
               json_text(o, "institution"), json_number(o, "leaf"), json_text(o, "origin"),
               what_happened(o), json_number(o, "by"), json_text(o, "told_at"));
-    if (!json_is_null(json_object_get(o, "acknowledged_at"))) {
+    if (json_has_text(o, "moved") && json_has_text(o, "acknowledged_at")) {
+        cli_print(cli, "ONLY THE FORMER HOST of %s has it: tell the clinic by telephone\n",
+                  json_text(o, "moved"));
+    } else if (!json_is_null(json_object_get(o, "acknowledged_at"))) {
         cli_print(cli, "acknowledged %s\n", json_text(o, "acknowledged_at"));
     } else if (json_flag(o, "left")) {
         cli_print(cli,
@@ -177,7 +181,11 @@ answer_recall(struct cli *cli, const struct ask *a, const json_t *question)
     const bool only_open = json_flag(args, "open");
     size_t count = 0;
     int exit_code = call_run_shown(cli, "recall", args, show_list, &count);
-    if (exit_code == CLI_YES && count == 0 && !cli->json) {
+    json_auto_t *member =
+        exit_code == CLI_TROUBLE || cli->token != NULL ? NULL : own_members_acting(cli);
+    own_members_print_hosts(cli, member);
+    if (exit_code == CLI_YES && count == 0 && !cli->json &&
+        !json_has_text(member, "other_hosts")) {
         fputs(only_open ? _("no recall waits for an acknowledgement\n")
                         : _("nothing that anybody relied on was recalled\n"),
               cli->out);

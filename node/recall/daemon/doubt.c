@@ -87,6 +87,18 @@ write_doubt(struct store_txn *txn, void *ctx)
     return st == STATUS_OK ? recall_rely_again(txn, &place, r->origin, r->leaf) : st;
 }
 
+/* Nothing is carried to a node that has left the network. */
+static bool
+issuer_has_left(const struct network *n, const struct recall_row *row)
+{
+    struct origin origin;
+    if (n->charter == NULL || origin_parse(text_view(row->origin), &origin) != STATUS_OK) {
+        return false;
+    }
+    const Hr__MemberRow *m = charter_member(n->charter, origin.institution);
+    return m != NULL && !charter_is_member(m, engine_now_ms() / 1000);
+}
+
 /* Answer with the name of the entry. */
 static void
 say_logged(struct doubt_run *run)
@@ -102,7 +114,9 @@ say_logged(struct doubt_run *run)
         }
         store_abort(txn);
     }
-    engine_answer(run->sink, json_pack("{s:s}", "logged", name));
+    engine_answer(run->sink,
+                  json_pack("{s:s,s:o*}", "logged", name, "issuer_left",
+                            !run->confirms && issuer_has_left(n, &row) ? json_true() : NULL));
     run->sink->done(run->sink->ctx, 0);
 }
 
@@ -307,6 +321,9 @@ doubt_json(const struct network *n, struct store_txn *txn, const struct recall_r
         "answer", answers[row->what <= DOUBT_CONFIRMED ? row->what : 0], "answered_at",
         engine_recall_time(row->then_ms), "arrived",
         recall_row_get(txn, n->name, &send) == STATUS_NOT_FOUND);
+    if (side->sent && !json_flag(out, "arrived") && issuer_has_left(n, row)) {
+        json_set_flag(out, "issuer_left", true);
+    }
     add_words(n, txn, row, true, "note", out);
     if (recall_row_get(txn, n->name, &answer) == STATUS_OK) {
         add_words(n, txn, &answer, false, "answer_note", out);

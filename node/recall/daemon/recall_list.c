@@ -8,6 +8,7 @@
 #include "crypto/tlog/origin.h"
 #include "node/bundle/mail.h"
 #include "node/bundle/state.h"
+#include "node/charter/hosts.h"
 #include "node/engine/parts.h"
 #include "node/logs/kept.h"
 #include "node/logs/parties.h"
@@ -85,6 +86,25 @@ has_left(const struct network *n, const char *who)
     return m != NULL && !charter_is_member(m, engine_now_ms() / 1000);
 }
 
+/* Name the clinics that had the result and have since left the node that is told, or NULL. */
+static json_t *
+moved_clinics(const struct network *n, struct store_txn *txn, const struct recall_row *told)
+{
+    struct recall_row named = recall_row_of(RECALL_NAMED, told->who, told->origin, told->leaf);
+    json_t *names = NULL;
+    bool begun = false;
+    while (n->charter != NULL &&
+           recall_row_next(txn, n->name, RECALL_LEAF, &named, &begun) == STATUS_OK) {
+        const Hr__MemberRow *m = charter_member(n->charter, named.item);
+        if (m != NULL && strcmp(charter_node_at(m, engine_now_ms() / 1000), told->who) != 0) {
+            json_auto_t *before = names;
+            names = before == NULL ? json_string(m->name)
+                                   : json_sprintf("%s, %s", json_string_value(before), m->name);
+        }
+    }
+    return names;
+}
+
 static json_t *
 told_json(struct network *n, struct store_txn *txn, const struct recall_row *row,
           uint64_t hours)
@@ -92,13 +112,14 @@ told_json(struct network *n, struct store_txn *txn, const struct recall_row *row
     bool open = row->kind == RECALL_TELLING;
     bool left = open && has_left(n, row->who);
     const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, row->who);
-    return json_pack("{s:s,s:s,s:s,s:s,s:I,s:I,s:s,s:o,s:o,s:b,s:b}", "side", "told",
+    return json_pack("{s:s,s:s,s:s,s:s,s:I,s:I,s:s,s:o,s:o,s:b,s:b,s:o*}", "side", "told",
                      "institution", row->who, "name", m == NULL ? "" : m->name, "origin",
                      row->origin, "leaf", (json_int_t)row->leaf, "by", (json_int_t)row->by,
                      "what", word(what_is(txn, row->origin, row->by)), "told_at",
                      engine_recall_time(row->at_ms), "acknowledged_at",
                      engine_recall_time(open ? 0 : row->then_ms), "overdue",
-                     open && !left && is_overdue(n, txn, row, hours), "left", left);
+                     open && !left && is_overdue(n, txn, row, hours), "left", left, "moved",
+                     moved_clinics(n, txn, row));
 }
 
 /* ---- recalls of other members' results ---- */
