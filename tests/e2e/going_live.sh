@@ -14,10 +14,11 @@ mkdir disk
 printf '#!/bin/sh\ncat >>%s/told\n' "$work" >tell && chmod +x tell
 printf '%s\n' 机构代码,机构名称,等级,性质 h1,第一医院,二级甲等,公立 >hospitals.csv
 
-printf '%s\n' '' '' '' "$work/unmounted" "$work/disk" "$work/tell" |
+printf '%s\n' '' '' '' "$work/unmounted" "$work/disk" "$work/tell" short short "a long passphrase" "a mistyped one" "a long passphrase"{,} |
     python3 -c 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)' "$HUREN" --home authority network create --name 卫健局 \
         --region 420581 --hospitals hospitals.csv --listen tcp://10.1.0.2:7411 --no-service --no-passphrase >out
 out_has "unmounted is not a directory"
+[ "$(cat authority/backup.pass)" = "a long passphrase" ] || fail "the passphrase of the backups"
 out_has "https://10.1.0.2:8420/"
 serve authority
 wait_status authority 60 "s['backup']['made']"

@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #include "crypto/self_signed.h"
+#include "node/backup/backup.h"
+#include "node/commands/files.h"
 #include "node/commands/services.h"
 #include "node/home/config.h"
 #include "node/home/owner_io.h"
@@ -15,8 +17,9 @@
 
 #define PAGES_CERTIFICATE "pages.pem"
 #define PAGES_KEY "pages.key"
+#define BACKUP_PASSPHRASE "backup.pass"
 
-enum { PEM_BYTES_MAX = 256 * 1024 };
+enum { PEM_BYTES_MAX = 256 * 1024, PASSPHRASE_BYTES_MIN = 12 };
 
 /* ---- the text of config.yaml ---- */
 
@@ -106,6 +109,33 @@ vet(struct cli *cli, enum operation_setting setting, const char *value)
     return true;
 }
 
+/* The passphrase is typed twice, because a mistyped one would lose every backup. */
+static bool
+ask_passphrase(struct cli *cli, struct operation *o)
+{
+    bool answered = true;
+    cli_print(cli, "Backups hold this node's keys, so they are encrypted. Write the passphrase "
+                   "down and keep it in a safe: without it no backup can be restored.\n");
+    while (answered && o->passphrase[0] == '\0') {
+        struct view first = {0}, second = {0};
+        fflush(cli->out);
+        fflush(cli->bytes);
+        answered = passphrase_ask(cli, _("Choose a passphrase for the backups: "), &first) &&
+                   passphrase_ask(cli, _("Type it again: "), &second);
+        const bool fits =
+            first.count >= PASSPHRASE_BYTES_MIN && first.count < sizeof o->passphrase;
+        if (answered && fits && view_equal(first, second)) {
+            memcpy(o->passphrase, first.bytes, first.count);
+            o->passphrase[first.count] = '\0';
+        } else if (answered) {
+            cli_print(cli, "Type the same passphrase twice, with at least 12 characters.\n");
+        }
+        passphrase_free(first);
+        passphrase_free(second);
+    }
+    return answered;
+}
+
 bool
 operation_ask(struct cli *cli, struct operation *o, const char *proposed_http)
 {
@@ -125,7 +155,11 @@ operation_ask(struct cli *cli, struct operation *o, const char *proposed_http)
             fflush(cli->err);
         }
     }
-    return true;
+    const char *target = o->values[OPERATION_BACKUP];
+    const bool may_ask =
+        proposed_http != NULL && !cli->json && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
+    const bool needs_passphrase = target != NULL && target[0] == '/' && !o->has_passphrase;
+    return !may_ask || !needs_passphrase || ask_passphrase(cli, o);
 }
 
 /* ---- applying ---- */
@@ -146,7 +180,7 @@ set_backup(const char *home, char **text, const char *target, char *error)
         stat(target, &disk) != 0 || owner.st_uid == disk.st_uid) {
         return set_value(text, OPERATION_BACKUP, target);
     }
-    snprintf(folder, sizeof folder, "%s/huren", target);
+    snprintf(folder, sizeof folder, "%s/" BACKUP_SUBFOLDER, target);
     const bool failed = mkdir(folder, 0700) == 0
                             ? lchown(folder, owner.st_uid, owner.st_gid) != 0
                             : errno != EEXIST;
@@ -155,6 +189,20 @@ set_backup(const char *home, char **text, const char *target, char *error)
         return STATUS_IO;
     }
     return set_value(text, OPERATION_BACKUP, folder);
+}
+
+static enum status
+set_passphrase(const char *home, char **text, const char *passphrase, char *error)
+{
+    char path[FILE_PATH_CHARS_MAX];
+    snprintf(path, sizeof path, "%s/" BACKUP_PASSPHRASE, home);
+    TRY(file_write(path, text_view(passphrase), 0600, true, error));
+    const char *section = find_line(*text, "backup:"), *label = "  passphrase_file:";
+    const char *at = find_line(section, label);
+    if (at != NULL) {
+        return splice_value(text, at, strcspn(at, "\n"), label, BACKUP_PASSPHRASE);
+    }
+    return splice_value(text, find_line(section, "  target:"), 0, label, BACKUP_PASSPHRASE);
 }
 
 /* A certificate that still serves is kept, because the PCs trust it already. */
@@ -222,6 +270,9 @@ edit(const char *home, const struct config *c, const struct operation *o, char *
     if (o->values[OPERATION_BACKUP] != NULL) {
         TRY(set_backup(home, text, o->values[OPERATION_BACKUP], error));
     }
+    if (o->passphrase[0] != '\0') {
+        TRY(set_passphrase(home, text, o->passphrase, error));
+    }
     if (o->values[OPERATION_ALARM] != NULL) {
         TRY(set_value(text, OPERATION_ALARM, o->values[OPERATION_ALARM]));
     }
@@ -262,6 +313,7 @@ operation_revise(struct cli *cli, struct operation *o)
         cli_error(cli, CLI_TROUBLE, "%s", error);
         return false;
     }
+    o->has_passphrase = c->backup.passphrase_file[0] != '\0';
     const bool asked = operation_ask(cli, o, c->http[0] != '\0' ? c->http : "-");
     if (o->values[OPERATION_HTTP] == NULL) { /* Its certificate may be due. */
         snprintf(o->typed[OPERATION_HTTP], DIALOGUE_CHARS, "%s", c->http);

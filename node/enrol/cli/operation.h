@@ -16,6 +16,8 @@ enum operation_setting {
 struct operation {
     const char *values[OPERATION_SETTINGS]; /* NULL leaves a setting as it is. */
     char typed[OPERATION_SETTINGS][DIALOGUE_CHARS];
+    bool has_passphrase;             /* config.yaml names one for the backups already */
+    char passphrase[DIALOGUE_CHARS]; /* a new one, or "" */
 };
 
 /* clang-format off */
