@@ -143,7 +143,7 @@ add_custom_target(threads)
 add_dependencies(threads ${threaded} huren attack_wire)
 set_property(TEST ${threaded} e2e_wire APPEND PROPERTY LABELS threads)
 
-foreach(name check_includes check_citations check_functions check_html check_translations)
+foreach(name check_includes check_citations check_functions check_html check_translations check_data_directory)
     hr_add_test(${name} quick ${Python3_EXECUTABLE} scripts/${name}.py)
 endforeach()
 hr_add_test(check_lmdb_flags quick bash scripts/check_lmdb_flags.sh)

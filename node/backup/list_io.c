@@ -32,6 +32,13 @@ backup_read_list(const char *from, struct backup *b, char *error)
     enum status st = backup_path(from, BACKUP_LIST, path, error);
     TRY(st);
     st = file_read_own(path, BACKUP_TEXT_BYTES_MAX, &bytes, &count, why);
+    if (st == STATUS_NOT_FOUND) {
+        return backup_refuse(
+            st, error,
+            _("no finished backup was found in %s. Check that the backup disk is mounted, and "
+              "name the backup target or a directory with a file BACKUP"),
+            from);
+    }
     if (st != STATUS_OK) {
         return backup_refuse(st, error, _("%s: is %s a backup?"), why, from);
     }

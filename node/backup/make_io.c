@@ -252,6 +252,9 @@ list_file(const struct making *m, const char *name, const struct stat *passphras
         (sb.st_dev == passphrase->st_dev && sb.st_ino == passphrase->st_ino)) {
         return STATUS_OK;
     }
+    if (!m->b->sealed && strcmp(name, m->config->backup.passphrase_file) == 0) {
+        return STATUS_OK; /* It would open all the encrypted backups. */
+    }
     if (access(path, R_OK) != 0 && errno == EACCES && !backup_needs(name)) {
         fprintf(stderr, _("%s may not be read, and is not backed up\n"), path);
         m->b->lost_files++;
@@ -647,9 +650,40 @@ let_go(int fd)
     }
 }
 
+/* A running node does not notice that a seed file is lost.  A backup without it would restore
+ * nothing, and must not displace the backups that have it. */
+static enum status
+check_seeds(const struct making *m)
+{
+    char name[24] = "seed", path[HOME_IO_PATH_CHARS];
+    for (unsigned next = 2;; next++) {
+        struct keyfile key;
+        uint8_t *text;
+        size_t count;
+        TRY(backup_path(m->home, name, path, m->error));
+        enum status st = file_read(path, KEYFILE_BYTES_MAX, &text, &count, m->error);
+        if (st != STATUS_OK) {
+            return st == STATUS_NOT_FOUND && next > 2 ? STATUS_OK : st;
+        }
+        st = keyfile_decode((struct view){text, count}, text_view(""), &key);
+        keyfile_wipe(&key);
+        sodium_memzero(text, count);
+        free(text);
+        if (st != STATUS_OK && st != STATUS_BAD_KEY) { /* The latter is intact, but locked. */
+            return backup_refuse(st, m->error,
+                                 _("%s is damaged: take it from an earlier backup before this "
+                                   "node is restarted"),
+                                 path);
+        }
+        snprintf(name, sizeof name, "seed-%u", next);
+    }
+}
+
 static enum status
 make(struct making *m, struct backup *old)
 {
+    TRY(check_seeds(m));
+    m->error[0] = '\0';
     enum status st = read_old(m, old);
     TRY(st);
     TRY(st = begin(m));

@@ -252,6 +252,16 @@ make_verified(const char *home, const char *folder, struct view passphrase, stru
     return st;
 }
 
+/* `b` is only used as a buffer. */
+static bool
+has_same_encryption(const struct config *c, const char *name, struct backup *b)
+{
+    char folder[HOME_IO_PATH_CHARS], error[BACKUP_ERROR_CHARS];
+    return home_io_path(c->backup.target, name, folder) == STATUS_OK &&
+           backup_read_list(folder, b, error) == STATUS_OK &&
+           b->sealed == (c->backup.passphrase_file[0] != '\0');
+}
+
 enum status
 backup_to_target(const char *home, const struct config *c, char folder[HOME_IO_PATH_CHARS],
                  struct backup *b, char error[BACKUP_ERROR_CHARS])
@@ -265,7 +275,8 @@ backup_to_target(const char *home, const struct config *c, char folder[HOME_IO_P
     const int64_t now_s = (int64_t)time(NULL);
     schedule_name(c, now_s, name);
     if (h.error[0] == '\0' && strcmp(h.target, target) == 0 && same_owner(name, h.name) &&
-        strncmp(name, h.name, strlen(name) - TIME_OF_DAY_CHARS) == 0) {
+        strncmp(name, h.name, strlen(name) - TIME_OF_DAY_CHARS) == 0 &&
+        has_same_encryption(c, h.name, b)) {
         memcpy(name, h.name, sizeof name); /* add to today's */
     }
     h.tried_s = now_s;

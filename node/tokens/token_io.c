@@ -1,8 +1,12 @@
 #include "node/tokens/token_io.h"
 
 #include "proto/base.h"
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
 
 #include "node/home/home_io.h"
+#include "node/tokens/changes_io.h"
 
 bool
 tokens_load(const char *home, struct live_tokens *out, char error[FILE_ERROR_CHARS])
@@ -30,6 +34,43 @@ tokens_load(const char *home, struct live_tokens *out, char error[FILE_ERROR_CHA
                  path, line);
     }
     return st == STATUS_OK;
+}
+
+static enum status
+revoke_locked(const char *home, const char *id, int64_t now_s)
+{
+    static struct live_tokens tokens;
+    char path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS], roles[LIVE_ROLES_CHARS], *text;
+    size_t count;
+    struct live_token *t =
+        tokens_load(home, &tokens, error) ? live_token_by_id(&tokens, id) : NULL;
+    if (t == NULL) {
+        return STATUS_NOT_FOUND;
+    }
+    t->revoked_s = now_s;
+    json_auto_t *change =
+        json_pack("{s:I,s:s,s:s,s:s,s:s,s:s,s:s}", "at", (json_int_t)now_s, "what", "revoked",
+                  "by", "restore", "id", id, "role", live_token_role_names(t, roles), "name",
+                  t->name, "member", t->member);
+    TRY(home_io_path(home, "tokens", path));
+    TRY(live_tokens_write(&tokens, &text, &count));
+    enum status st = file_write(path, (struct view){(uint8_t *)text, count}, 0600, true, error);
+    free(text);
+    THEN(st, token_changes_append(home, change) ? STATUS_OK : STATUS_IO);
+    return st;
+}
+
+enum status
+tokens_revoke_again(const char *home, const char *id, int64_t now_s)
+{
+    const int lock = open(home, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (lock < 0) {
+        return STATUS_IO;
+    }
+    const enum status st =
+        flock(lock, LOCK_EX | LOCK_NB) == 0 ? revoke_locked(home, id, now_s) : STATUS_BUSY;
+    (void)close(lock);
+    return st;
 }
 
 static void

@@ -23,7 +23,7 @@ must sh -ec 'dpkg --no-triggers --force-unsafe-io -i /made/huren_*.deb
     echo LANG=C.UTF-8 >huren.env
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 400 -subj /CN=h1 \
         -addext subjectAltName=IP:127.0.0.1 -keyout console.key -out console.pem
-    (umask 077 && echo "from the safe" | tee backup.pass >/made/backup.pass)
+    (umask 077 && echo "a passphrase of the official" >backup.pass)
     cp console.pem /made/trusted.pem
     mkdir -p /mnt/backup && mount -t tmpfs none /mnt/backup
     chown -R huren: /var/lib/huren console.* backup.pass /mnt/backup
@@ -45,13 +45,8 @@ wait_index "$A/h2" h1 5 2
 inside systemctl kill -s KILL huren
 must sh -ec 'dpkg --no-triggers --purge huren; rm -rf /var/lib/huren /etc/huren'
 
-python3 "$lib/manual.py" script node/manual/en/disaster.md >"$work/page.sh"
-{
-    # shellcheck disable=SC2016
-    echo 'cd /made; said=/made/said; before() { :; }; after() { cat $said; [ "$1" = "$2" ] || { echo "exit code $1: $4"; exit 1; }; }'
-    sed '/^before .*huren todo/,$d' "$work/page.sh"
-} >"$system/made/runbook.sh"
-must bash /made/runbook.sh
+python3 -S "$lib/guide.py" type nsenter -t "$first" -a env -i PATH=/usr/sbin:/usr/bin LANG=C.UTF-8 \
+    bash -ec "cd /made; $(python3 -S "$lib/guide.py" runbook en)" >"$work/out" || { fail "the runbook"; cat "$work/out"; }
 out_has "must resend every message that it sent since"
 waits "a doctor gets a result of another hospital" "curl -fsS --cacert /made/trusted.pem -H 'Authorization: Bearer $token' \
     -d '{\"patient\":\"RI:$(card 9)\",\"items\":[\"LAB.K\"]}' https://127.0.0.1:8443/api/v1/lookup 2>&1 | grep -q '\"value\":\"[0-9]'"

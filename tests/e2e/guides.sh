@@ -36,7 +36,7 @@ all_off() { # keeps $? for `finish`
 }
 trap 'all_off && :; finish' EXIT
 types() { # COMMAND
-    BACKUP=/mnt ALARM=/bin/cat TYPED=$work/answers guide type nsenter -t "$first" -a env -i PATH=/usr/sbin:/usr/bin "LANG=$locale" bash -ec "cd /made; $1" >"$work/out" ||
+    BACKUP=/mnt/backup ALARM=/bin/cat TYPED=$work/answers guide type nsenter -t "$first" -a env -i PATH=/usr/sbin:/usr/bin "LANG=$locale" bash -ec "cd /made; $1" >"$work/out" ||
         { fail "at $machine: $1"; cat "$work/out"; }
 }
 fingerprint() { sed -n 's/ //g; /^[0-9]\{20\}$/p' "$work/out"; }
@@ -78,6 +78,29 @@ import json, sys
 n = json.load(sys.stdin)["networks"][0]
 sys.exit(not any(l["origin"].split("/")[1:3] == ["420581002", "pub"] and l["cosigned_size"] >= 2 and l["cosigned_by"] == 2 for l in n["logs"]))'; }
 
+follow_runbook() {
+    echo "== the host of twenty clinics dies, and the runbook brings them back"
+    at one
+    cp "$top/$language-two/made/next.csv" "$system/made"
+    clinics=$(seq 420581101 420581120)
+    for one in $clinics; do must huren import --member "$one" /made/next.csv; done
+    token[one]=$(inside huren token new --member 420581102 --role doctor --name D1 2>/dev/null)
+    will_recognize "$(card 1)" 石桥镇卫生院
+    must huren backup --scheduled
+    power_off
+    new_system "$language-spare"
+    cp -a "$top/$language-one/mnt/backup" "$system/mnt/backup"
+    cp "$work"/made/*.deb "$system/made"
+    power_on
+    mapfile -t steps < <(guide runbook "$language")
+    for line in "${steps[@]}"; do types "$line"; done
+    will_recognize "$(card 1)" 石桥镇卫生院
+    at two
+    sees_all() { [ "$(inside huren --json lookup --patient "RI:$(card 1)" --item LAB.K --person D1 --basis emergency --emergency-reason test |
+        python3 -S -c 'import json, sys; print(len({r["issuer"] for r in json.load(sys.stdin)["results"] if r.get("value")}))')" = 21 ]; }
+    wait_until "the results of all twenty clinics are served again" sees_all
+}
+
 for language in zh en; do
     echo "== $language"
     locale=$([ $language = zh ] && echo zh_CN.UTF-8 || echo C.UTF-8)
@@ -86,6 +109,7 @@ for language in zh en; do
         at $one
         new_system "$language-$one"
         cp "$work"/made/*.deb "$system/made/huren.deb"
+        mkdir -p "$system/mnt/backup"
         guide workbooks $language "$system/made"
         power_on
         must dpkg --no-triggers --force-unsafe-io -i /made/huren.deb
@@ -107,32 +131,11 @@ for language in zh en; do
     wait_until "both witnesses cosign after the power cut" signs
     will_recognize "$(card 1)" 某县中医医院
 
-    wait_until "a backup is made" inside sh -c 'ls /mnt/huren/*/BACKUP >/dev/null 2>&1'
+    wait_until "a backup is made" inside sh -c 'ls /mnt/backup/huren/*/BACKUP >/dev/null 2>&1'
     must huren alarm --test
+    follow_runbook
     if [ $language = zh ]; then all_off; fi
 done
-
-echo "== the host of twenty clinics dies, and the runbook brings them back"
-at one
-cp "$top/en-two/made/next.csv" "$system/made"
-clinics=$(seq 420581101 420581120)
-for one in $clinics; do must huren import --member "$one" /made/next.csv; done
-token[one]=$(inside huren token new --member 420581102 --role doctor --name D1 2>/dev/null)
-will_recognize "$(card 1)" 石桥镇卫生院
-must huren backup --scheduled
-power_off
-new_system spare
-cp -a "$top/en-one/mnt/huren" "$system/mnt/huren"
-cp "$work"/made/*.deb "$system/made/huren.deb"
-power_on
-must dpkg --no-triggers --force-unsafe-io -i /made/huren.deb
-must huren restore /mnt/huren
-must systemctl enable --now huren
-will_recognize "$(card 1)" 石桥镇卫生院
-at two
-sees_all() { [ "$(inside huren --json lookup --patient "RI:$(card 1)" --item LAB.K --person D1 --basis emergency --emergency-reason test |
-    python3 -S -c 'import json, sys; print(len({r["issuer"] for r in json.load(sys.stdin)["results"] if r.get("value")}))')" = 21 ]; }
-wait_until "the results of all twenty clinics are served again" sees_all
 
 echo "== a clinic's node on the second hospital's machine"
 at authority

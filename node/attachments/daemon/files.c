@@ -106,6 +106,24 @@ attachments_read(struct network *n, const char *sha256, uint8_t **content, size_
     return st;
 }
 
+/* The call's blob is the content of a lost file.  It is stored only if an entry refers to it.
+ * After a failure the file stays on the list, so the caller goes on. */
+static void
+on_repair(struct network *n, const struct call *call, struct call_sink *sink)
+{
+    char sha256[ATTACHMENT_HASH_CHARS];
+    struct store_txn *txn;
+    if (call->blob_count == 1 && store_begin_read(n->engine->store, &txn) == STATUS_OK) {
+        attachment_hash(call->blobs[0], sha256);
+        (void)store_one(n, txn, sha256, call->blobs[0]);
+        store_abort(txn);
+    }
+    sink->done(sink->ctx, 0);
+}
+
+static const struct part_call calls[] = {
+    {"attachment-repair", .network = on_repair, .only_reads = true}, {0}};
+
 /* ---- garbage ---- */
 
 /* Delete up to `most` files whose erasure is committed, and note the first ones. */
@@ -252,6 +270,7 @@ on_status(const struct engine *e, json_t *o)
 }
 
 const struct part engine_attachments_part = {.state_bytes = sizeof(struct sweep),
+                                             .calls = calls,
                                              .status = on_status,
                                              .after = on_after,
                                              .close = on_close};

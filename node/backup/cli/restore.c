@@ -3,9 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "node/backup/external_files_io.h"
 #include "node/backup/history_io.h"
+#include "node/backup/list_io.h"
 #include "node/backup/target_io.h"
 #include "node/charter/charter.h"
 #include "node/commands/answer.h"
@@ -84,6 +86,8 @@ print_lost(struct cli *cli, const struct backup *b)
     cli_print(
         cli,
         "Access tokens are as in the backup: repeat later revocations (huren token list).\n");
+    cli_print(cli,
+              "The sources and the code map are as in the backup too: repeat later changes.\n");
 }
 
 /* Only an authority keeps a copy of the network keys. */
@@ -177,25 +181,79 @@ print_restored(struct cli *cli, const struct backup *b)
     }
 }
 
+/* At a terminal, ask for the passphrase of an encrypted backup. */
+static bool
+get_passphrase(struct cli *cli, const char *operand, const char *file, struct view *out)
+{
+    char from[HOME_IO_PATH_CHARS], error[BACKUP_ERROR_CHARS];
+    const bool may_ask =
+        file == NULL && !cli->json && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
+    struct backup *b = may_ask ? malloc(sizeof *b) : NULL;
+    const bool asks = b != NULL && backup_in_target(operand, from, error) == STATUS_OK &&
+                      backup_read_list(from, b, error) == STATUS_OK && b->sealed;
+    free(b);
+    return asks ? passphrase_ask(cli, _("Passphrase of the backup: "), out)
+                : passphrase_read(cli, file, out);
+}
+
+static int
+run_restore(struct cli *cli, const char *from, const char *passphrase_file, bool partly)
+{
+    char error[BACKUP_ERROR_CHARS] = "";
+    struct view passphrase;
+    if (!get_passphrase(cli, from, passphrase_file, &passphrase)) {
+        return CLI_TROUBLE;
+    }
+    struct backup *b = calloc(1, sizeof *b);
+    progress_begin();
+    enum status st =
+        b == NULL ? STATUS_NO_MEMORY : restore(cli, from, passphrase, partly, b, error);
+    progress_end();
+    passphrase_free(passphrase);
+    if (st == STATUS_OK) {
+        print_restored(cli, b);
+    }
+    free(b);
+    if (st == STATUS_OK) {
+        return CLI_YES;
+    }
+    return cli_error(cli,
+                     st == STATUS_CORRUPT || st == STATUS_MALFORMED || st == STATUS_BAD_KEY
+                         ? CLI_NO
+                         : CLI_TROUBLE,
+                     "%s", error[0] != '\0' ? error : status_text(st));
+}
+
+static void
+show_confirmed(struct cli *cli, const json_t *o, void *ctx)
+{
+    (void)ctx;
+    cli_print(cli, "Settings confirmed as they are now: %lld. No input is paused.\n",
+              json_number(o, "confirmed"));
+}
+
 int
 cmd_restore(struct cli *cli, int argc, char **argv)
 {
     const char *passphrase_file, *network, *report, *day;
-    bool partly, missing;
+    bool partly, missing, confirm;
     const struct cli_option options[] = {{"--passphrase-file", .value = &passphrase_file},
                                          {"--partly", .flag = &partly},
                                          {"--missing", .flag = &missing},
+                                         {"--confirm", .flag = &confirm},
                                          {"--withdraw", .value = &report},
                                          {"--day", .value = &day},
                                          {"--network", .value = &network},
                                          {0}};
     static const char usage[] = N_("wants the folder of one backup; huren restore --help");
-    char error[BACKUP_ERROR_CHARS] = "";
-    struct view passphrase;
     if (!cli_operands(cli, options, &argc, argv, 0, 1, usage)) {
         return CLI_TROUBLE;
     }
-    if (argc != (missing ? 1 : 2)) {
+    if (confirm && argc == 1 && !missing) {
+        return call_run_shown(cli, "restore-confirm", json_pack("{s:s*}", "network", network),
+                              show_confirmed, NULL);
+    }
+    if (confirm || argc != (missing ? 1 : 2)) {
         return cli_error(cli, CLI_TROUBLE, "%s", _(usage));
     }
     if (!missing && cli->member[0] != '\0') {
@@ -215,25 +273,5 @@ cmd_restore(struct cli *cli, int argc, char **argv)
         return call_run_shown(cli, "missing", json_pack("{s:s*}", "network", network),
                               show_missing, NULL);
     }
-    if (!passphrase_read(cli, passphrase_file, &passphrase)) {
-        return CLI_TROUBLE;
-    }
-    struct backup *b = calloc(1, sizeof *b);
-    progress_begin();
-    enum status st =
-        b == NULL ? STATUS_NO_MEMORY : restore(cli, argv[1], passphrase, partly, b, error);
-    progress_end();
-    passphrase_free(passphrase);
-    if (st == STATUS_OK) {
-        print_restored(cli, b);
-    }
-    free(b);
-    if (st == STATUS_OK) {
-        return CLI_YES;
-    }
-    return cli_error(cli,
-                     st == STATUS_CORRUPT || st == STATUS_MALFORMED || st == STATUS_BAD_KEY
-                         ? CLI_NO
-                         : CLI_TROUBLE,
-                     "%s", error[0] != '\0' ? error : status_text(st));
+    return run_restore(cli, argv[1], passphrase_file, partly);
 }

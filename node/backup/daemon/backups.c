@@ -81,6 +81,14 @@ warn_of_backups(const struct engine *e, const struct backup_history *h, json_t *
         w.about = "failed";
         warning_raise(status, w, _("The last backup failed: %s"), h->error);
     }
+    if (!manual && c->passphrase_file[0] == '\0') {
+        warning_raise(status,
+                      (struct warning){WARNING_WATCH, "backup_unencrypted",
+                                       .command = "huren help backup", .advice = true},
+                      _("The backups are not encrypted, so whoever reads them has this node's "
+                        "keys and database passwords. Run huren doctor --setup, and name the "
+                        "backup directory again."));
+    }
     if (h->own_disk) {
         w.about = "disk";
         warning_raise(status, w,

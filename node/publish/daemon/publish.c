@@ -17,6 +17,7 @@
 #include "node/engine/parts.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/journal/rebuild.h"
+#include "node/publish/journal/settings.h"
 #include "node/publish/local_patients.h"
 #include "node/publish/merge.h"
 #include "node/publish/obstacle.h"
@@ -49,6 +50,7 @@ struct said_of {
 
 struct publish_run {
     bool journal_lost;
+    bool any_paused, paused; /* some input of the node is, and this one (journal/settings.h) */
     struct job job;
     struct network *network;
     struct call call; /* blobs and arguments are valid until `done` */
@@ -384,6 +386,12 @@ publish_one(struct publish_run *run, struct publisher *p, size_t i, bool *fatal)
     enum status st =
         pb_open(&box, &hr__report__descriptor, packed_report(&run->call, i), REPORT_BYTES_MAX);
     THEN(st, act_for_issuer(run, p, box.message));
+    if (st == STATUS_OK && run->any_paused) {
+        const Hr__Report *report = box.message;
+        st = settings_admit(p->txn, run->network->name, report->sending_application);
+        *fatal = st != STATUS_OK;
+        run->paused = st == STATUS_NOT_YET;
+    }
 
     if (st == STATUS_OK && json_object_get(meta, "merge") != NULL) {
         st = merge_one(p, meta, box.message, &run->said[i], fatal);
@@ -425,6 +433,7 @@ write_reports(struct store_txn *txn, void *ctx)
     if (run->journal_lost) {
         return STATUS_NOT_YET;
     }
+    run->any_paused = settings_admit(txn, run->network->name, NULL) != STATUS_OK;
     enum status st = engine_publisher(run->network, txn, &p);
     uint64_t before = st == STATUS_OK ? p->appended : 0;
     for (size_t i = 0; st == STATUS_OK && i < run->call.blob_count; i++) {
@@ -474,9 +483,10 @@ publish_done(void *ctx, enum status st)
     if (!answered) {
         publishing_in(run->network)->fed = (struct fed){.step = 0};
         char why[ENGINE_ROOM_CHARS];
+        const char *reason =
+            run->paused ? settings_paused_text() : engine_why(run->network->engine, st, why);
         engine_note(sink, CALL_NOT_STORED, "{s:s}", "why",
-                    run->journal_lost ? engine_journal_lost_text()
-                                      : engine_why(run->network->engine, st, why));
+                    run->journal_lost ? engine_journal_lost_text() : reason);
     }
     for (size_t i = 0; answered && i < run->call.blob_count; i++) {
         if (run->said[i].pending) {

@@ -24,6 +24,18 @@ journal_key(const struct publish_context *c, uint8_t key[KEY_BYTES])
     identity_hash(c->ledger_key, label, 1, key, KEY_BYTES);
 }
 
+static enum status
+add_packed(struct publisher *p, const Hr__Journal *one)
+{
+    size_t count = p->journal.count + hr__journal__get_packed_size(one);
+    if (!list_grow(&p->journal.bytes, &p->journal.room, count, 1)) {
+        return STATUS_NO_MEMORY;
+    }
+    hr__journal__pack(one, p->journal.bytes + p->journal.count); /* packed lists concatenate */
+    p->journal.count = count;
+    return STATUS_OK;
+}
+
 enum status
 journal_add(struct publisher *p, Hr__JournalItem__WhatCase what, const void *body)
 {
@@ -34,13 +46,19 @@ journal_add(struct publisher *p, Hr__JournalItem__WhatCase what, const void *bod
     item.withdrawal = (void *)(uintptr_t)body; /* all members of the union are pointers */
     one.items = &items;
     one.n_items = 1;
-    size_t count = p->journal.count + hr__journal__get_packed_size(&one);
-    if (!list_grow(&p->journal.bytes, &p->journal.room, count, 1)) {
-        return STATUS_NO_MEMORY;
-    }
-    hr__journal__pack(&one, p->journal.bytes + p->journal.count); /* packed lists concatenate */
-    p->journal.count = count;
-    return STATUS_OK;
+    return add_packed(p, &one);
+}
+
+enum status
+journal_add_setting(struct publisher *p, const char *name, uint64_t digest)
+{
+    Hr__SharingSetting setting = HR__SHARING_SETTING__INIT, *settings = &setting;
+    Hr__Journal one = HR__JOURNAL__INIT;
+    setting.name = (char *)(uintptr_t)name;
+    setting.digest = digest;
+    one.settings = &settings;
+    one.n_settings = 1;
+    return add_packed(p, &one);
 }
 
 /* Encrypt the pending items for their first entry.  `out` needs SEAL_BYTES more than they have.

@@ -4,6 +4,7 @@
 #include "node/publish/erasure/erased.h"
 #include "node/publish/journal/grants.h"
 #include "node/publish/journal/opt_out.h"
+#include "node/publish/journal/settings.h"
 #include "node/publish/journal/withdrawals.h"
 #include "node/publish/returned.h"
 
@@ -153,6 +154,10 @@ replay_journal(struct publisher *p, uint64_t *leaf, bool *erased)
         for (size_t i = 0; st == STATUS_OK && i < journal->n_items; i++) {
             publisher_forget(p);
             st = apply_item(p, journal->items[i], erased);
+        }
+        for (size_t i = 0; i < journal->n_settings; i++) {
+            const Hr__SharingSetting *s = journal->settings[i];
+            THEN(st, settings_put(p->txn, p->context->network, s->name, s->digest, true));
         }
     }
     pb_close(&box);

@@ -11,6 +11,7 @@
 enum { RUN_CALL_BLOBS = 500, RUN_REPORT_BYTES_MAX = 32 * 1024 * 1024 };
 
 struct run {
+    json_t *lost_files; /* the list of missing files, if this database may have some */
     struct cli *cli;
     const struct profile *profile;
     bool scheduled, quick, all, withdraw, keep; /* the options of the command */
@@ -71,5 +72,11 @@ MUST_USE bool run_call(struct run *r, const char *command, const struct view *bl
 MUST_USE json_t *run_state(struct cli *cli, const char *source, json_t *poll);
 /* Write the error, unless `st` is STATUS_OK. */
 MUST_USE bool run_check(struct run *r, enum status st);
+
+/* Set `lost_files`, and after a new loss have all rows read again. */
+void run_find_lost_files(struct run *r);
+/* Send the daemon those files of a report that are on that list. */
+struct imported;
+MUST_USE bool run_repair_files(struct run *r, const struct imported *n);
 
 #endif

@@ -289,6 +289,9 @@ on_report(void *user, const struct imported *n)
     if (g == NULL) {
         return STATUS_MALFORMED;
     }
+    if (!run_repair_files(b->run, n)) {
+        return STATUS_IO;
+    }
     if (bytes > REPORT_BYTES_MAX) {
         s.counted.fate = FATE_FAULTY;
         s.detail = with_name(b, n->record - 2, _("larger than a sealed report may be"));

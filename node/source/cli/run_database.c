@@ -197,6 +197,7 @@ mark_cursor(struct run *r)
 static bool
 read_changes(struct run *r)
 {
+    run_find_lost_files(r);
     const int kind = (int)r->database.statement.scale.kind;
     r->local_s = r->now_s + (int64_t)importer_zone(r->cli->home) * 60;
     const int64_t clock_s = kind == SCALE_UNIX ? r->now_s : r->local_s;
@@ -263,6 +264,8 @@ run_database(struct run *r)
     const bool good = follow_profile(r) && log_in(r) && run_find_keys(r) &&
                       note_new_columns(r) && database_find_scale(d, r->poll) &&
                       (json_has_text(r->poll, "example") ? read_changes(r) : count_undated(r));
+    json_decref(r->lost_files);
+    r->lost_files = NULL;
     database_close(d);
     free(r->seen);
     return good;

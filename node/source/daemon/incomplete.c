@@ -7,6 +7,7 @@
 #include "node/logs/linked.h"
 #include "node/publish/backlog.h"
 #include "node/publish/daemon/publishing.h"
+#include "node/publish/journal/settings.h"
 #include "node/publish/returned.h"
 #include "node/source/daemon/sources.h"
 #include "proto/timer.h"
@@ -71,6 +72,9 @@ lacks_results(struct network *n, struct store_txn *txn)
     const bool is_stopped = gate != SIGNGATE_OPEN && gate != SIGNGATE_WAITING;
     if (is_stopped || returned_pending(txn, n->name, &first) != STATUS_OK || first != NO_LEAF) {
         state->resent = false;
+        return true;
+    }
+    if (settings_admit(txn, n->name, NULL) != STATUS_OK) {
         return true;
     }
     /* Every start waits for the witnesses.  That hides nothing until a report arrives. */

@@ -13,6 +13,7 @@
 #include "node/home/home_io.h"
 #include "node/publish/claims.h"
 #include "node/publish/daemon/publishing.h"
+#include "node/publish/journal/settings.h"
 #include "node/source/daemon/sources.h"
 #include "node/source/profiles_io.h"
 #include "node/source/register.h"
@@ -52,6 +53,7 @@ struct source_job {
     struct call_sink *sink;
     json_t *state;
     bool withdrew;
+    bool paused;
     struct compared compared[];
 };
 
@@ -89,6 +91,11 @@ write_call(struct store_txn *txn, void *ctx)
 {
     struct source_job *j = ctx;
     struct source_register r = register_of(j->network, txn, json_text(j->call.args, "source"));
+    j->paused =
+        may_withdraw(&j->call) && settings_admit(txn, r.network, r.source) == STATUS_NOT_YET;
+    if (j->paused) {
+        return STATUS_NOT_YET;
+    }
     TRY(register_load(&r));
     json_decref(j->state);
     j->state = r.state;
@@ -123,7 +130,8 @@ call_done(void *ctx, enum status st)
     char why[ENGINE_ROOM_CHARS];
     if (st != STATUS_OK) {
         engine_note(sink, CALL_NOT_STORED, "{s:s}", "why",
-                    engine_why(j->network->engine, st, why));
+                    j->paused ? settings_paused_text()
+                              : engine_why(j->network->engine, st, why));
     } else if (is_call(&j->call, "source-compare")) {
         sink->blob(sink->ctx, "compared",
                    (struct view){(const uint8_t *)j->compared,

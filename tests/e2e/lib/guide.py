@@ -3,6 +3,7 @@
 
 usage: guide.py workbooks LANGUAGE FOLDER    write the workbooks that the guides show as tables, with dates of today
        guide.py steps LANGUAGE PAGE          print each command of the page's steps on one line, after its step's number
+       guide.py runbook LANGUAGE             print the commands that bring a node back
        guide.py type COMMAND...              run it at a terminal and answer its questions; $TYPED gets a line for each
        guide.py page URL TOKEN CARD ITEM     sign in, look a patient up, and print the text of the page
        guide.py forge INVITATION FIELD VALUE print the invitation with another value and a check that fits it"""
@@ -71,6 +72,10 @@ def steps(language: str, page: str) -> None:
                 print(step[1] or "一二三四五".index(step[2]) + 1, command)
 
 
+def runbook(language: str) -> None:
+    print(re.findall(r"```sh\n([^`]*)", (MANUAL / language / "disaster.md").read_text(encoding="utf-8"))[0], end="")
+
+
 def type_at_terminal(*command: str) -> int:
     pid, terminal = pty.fork()
     if pid == 0:
@@ -114,7 +119,7 @@ def forge(path: str, field: str, value: str) -> None:
 
 
 if __name__ == "__main__":
-    todo = {"workbooks": workbooks, "steps": steps, "type": type_at_terminal, "page": page, "forge": forge}
+    todo = {"workbooks": workbooks, "steps": steps, "runbook": runbook, "type": type_at_terminal, "page": page, "forge": forge}
     if len(sys.argv) < 2 or sys.argv[1] not in todo:
         sys.exit(__doc__)
     sys.exit(todo[sys.argv[1]](*sys.argv[2:]))  # type: ignore[operator]

@@ -1,0 +1,361 @@
+/* backup/daemon/sharing.c: keeps a restore from undoing what files say about sharing.
+ *
+ * It journals each change of a source's profile, of the code map's sensitive tests and issuers,
+ * and each revoked token (publish/journal/settings.h).  When these come back after a restore,
+ * it revokes the tokens again, and names the files that are older than the journal.
+ *
+ * The call "restore-confirm" accepts the files as they are, and answers {confirmed}. */
+#include "proto/base.h"
+#include <sodium.h>
+
+#include "node/backup/history_io.h"
+#include "node/engine/warnings.h"
+#include "node/publish/daemon/publishing.h"
+#include "node/publish/journal/journal.h"
+#include "node/publish/journal/settings.h"
+#include "node/source/profiles_io.h"
+#include "node/tokens/token_io.h"
+#include "proto/bigend.h"
+#include "proto/timer.h"
+
+#define CODEMAP_FILE "codemap.csv"
+enum {
+    LOOK_MS = 250,
+    RETRY_MS = 5000,
+    CODEMAP_BYTES_MAX = 64 << 20,
+    WRITE_BYTES = 64 * 1024,
+    TOKENS_SHOWN_S = 7 * 86400
+};
+static const char *const files[] = {PROFILES_FILE, CODEMAP_FILE, "tokens"};
+
+struct sharing {
+    struct file_seen seen[sizeof files / sizeof *files];
+    int64_t looked_ms;
+    bool is_due;
+};
+
+/* One comparison of the files with the store. */
+struct comparison {
+    struct job job;
+    struct network *network;
+    json_t *digests;        /* of the files, by the settings' names */
+    struct call_sink *sink; /* The operator confirms the files. */
+    bool writes, journals;
+    json_int_t differences, confirmed;
+};
+
+extern const struct part engine_sharing_part;
+
+/* ---- what the files say ---- */
+
+static uint64_t
+hash_more(uint64_t hash, struct view text)
+{
+    uint8_t key[crypto_shorthash_KEYBYTES] = {0}, out[crypto_shorthash_BYTES];
+    put_be64(key, hash);
+    crypto_shorthash(out, text.bytes, text.count, key);
+    return get_be64(out);
+}
+
+static uint64_t
+hash_fact(const char *field, const char *name, const char *value)
+{
+    return hash_more(hash_more(hash_more(0, text_view(field)), text_view(name)),
+                     text_view(value == NULL ? "" : value));
+}
+
+/* The sum does not depend on the order of the answers.  A query counts, since it may leave out
+ * confidential rows. */
+static uint64_t
+digest_of_profile(const struct profile *p)
+{
+    static const size_t fields[] = {COLUMN_HELD,       COLUMN_STATUS,     COLUMN_ORDER_STATUS,
+                                    COLUMN_PROCESSING, COLUMN_ATTACHMENT, FIELD_INSTITUTION};
+    uint64_t sum = hash_fact("", "query", json_text(p->settings, "query"));
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+        const char *field = field_name(fields[i]);
+        json_t *means = json_object_get(p->means, field);
+        sum += hash_fact(field, "constant", p->constants[fields[i]]);
+        for (size_t k = 0; k < p->column_count; k++) {
+            if (p->columns[k].field == fields[i]) {
+                sum += hash_fact(field, "column", p->columns[k].heading);
+            }
+        }
+        for (void *at = json_object_iter(means); at != NULL;
+             at = json_object_iter_next(means, at)) {
+            sum += hash_fact(field, json_object_iter_key(at),
+                             json_string_value(json_object_iter_value(at)));
+        }
+    }
+    return sum;
+}
+
+static enum status
+set_digest(json_t *digests, const char *prefix, const char *subject, uint64_t digest)
+{
+    char name[SETTING_NAME_CHARS];
+    snprintf(name, sizeof name, "%s%.80s", prefix, subject);
+    return json_set_number(digests, name, digest >> 1 | 1) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
+}
+
+static enum status
+read_profiles(const char *home, json_t *digests)
+{
+    char error[FILE_ERROR_CHARS];
+    struct profiles all;
+    enum status st = profiles_read(home, &all, error);
+    for (size_t i = 0; i < all.count; i++) {
+        const struct profile *p = all.at[i];
+        const bool hides_its_name =
+            p->kind == PROFILE_MESSAGES || profile_has_field(p, COLUMN_SENDER);
+        THEN(st, set_digest(digests, hides_its_name ? SETTING_OF_ALL : SETTING_OF_SOURCE,
+                            p->name, digest_of_profile(p)));
+    }
+    profiles_free(&all);
+    return st;
+}
+
+/* A row that merely contains one of the words costs a needless confirmation at worst. */
+static enum status
+read_codemap(const char *home, json_t *digests)
+{
+    char path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS], *rest;
+    uint64_t digest = 0;
+    uint8_t *text;
+    size_t count;
+    TRY(home_io_path(home, CODEMAP_FILE, path));
+    const enum status st = file_read(path, CODEMAP_BYTES_MAX, &text, &count, error);
+    if (st != STATUS_OK) {
+        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    }
+    for (char *row = strtok_r((char *)text, "\r\n", &rest); row != NULL;
+         row = strtok_r(NULL, "\r\n", &rest)) {
+        if (row[0] != '#' && (strstr(row, "sensitive") != NULL ||
+                              strstr(row, "member") != NULL || strstr(row, "OBX-11") != NULL)) {
+            digest = hash_more(digest, text_view(row));
+        }
+    }
+    free(text);
+    return digest == 0 ? STATUS_OK : set_digest(digests, SETTING_OF_ALL, CODEMAP_FILE, digest);
+}
+
+/* List the revoked tokens, after revoking those that only the store knows to be revoked. */
+static enum status
+read_tokens(const struct network *n, struct store_txn *txn, json_t *digests)
+{
+    static struct live_tokens tokens;
+    char error[FILE_ERROR_CHARS];
+    struct setting s = {.name = SETTING_OF_TOKEN};
+    if (!tokens_load(n->engine->path, &tokens, error)) {
+        return STATUS_OK; /* Nobody can sign in, and a repaired file is read again. */
+    }
+    while (settings_next(txn, n->name, &s) == STATUS_OK) {
+        const struct live_token *t =
+            live_token_by_id(&tokens, s.name + strlen(SETTING_OF_TOKEN));
+        if (t != NULL && t->revoked_s == 0) {
+            TRY(tokens_revoke_again(n->engine->path, t->id, engine_now_ms() / 1000));
+            engine_say(n->engine, "the token %s is revoked again, as it was before the restore",
+                       t->id);
+        }
+    }
+    for (size_t i = 0; i < tokens.count; i++) {
+        if (tokens.at[i].revoked_s != 0) {
+            TRY(set_digest(digests, SETTING_OF_TOKEN, tokens.at[i].id, 1));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- comparing ---- */
+
+static enum status
+follow_file(struct comparison *c, struct store_txn *txn, const struct setting *stored)
+{
+    const uint64_t digest = (uint64_t)json_number(c->digests, stored->name);
+    const bool agrees = digest == stored->digest;
+    const bool must_wait = stored->replayed && !agrees && c->sink == NULL;
+    struct publisher *p;
+    if (must_wait || (agrees && !stored->replayed)) {
+        return STATUS_OK;
+    }
+    c->differences++;
+    if (!c->writes) {
+        return STATUS_OK;
+    }
+    c->confirmed += stored->replayed;
+    TRY(settings_put(txn, c->network->name, stored->name, digest, false));
+    if (agrees || !c->journals) {
+        return STATUS_OK;
+    }
+    TRY(c->network->current_key == NULL ? STATUS_UNAVAILABLE
+                                        : engine_publisher(c->network, txn, &p));
+    TRY(journal_add_setting(p, stored->name, digest));
+    return publisher_flush(p);
+}
+
+static enum status
+compare(struct store_txn *txn, void *ctx)
+{
+    struct comparison *c = ctx;
+    json_auto_t *unknown = json_copy(c->digests);
+    struct setting s = {0};
+    enum status st;
+    c->confirmed = 0;
+    while ((st = settings_next(txn, c->network->name, &s)) == STATUS_OK) {
+        (void)json_object_del(unknown, s.name);
+        if (!text_begins(text_view(s.name), SETTING_OF_TOKEN)) { /* A revocation is final. */
+            TRY(follow_file(c, txn, &s));
+        }
+    }
+    TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+    for (void *at = json_object_iter(unknown); at != NULL;
+         at = json_object_iter_next(unknown, at)) {
+        s = (struct setting){0};
+        snprintf(s.name, sizeof s.name, "%s", json_object_iter_key(at));
+        TRY(follow_file(c, txn, &s));
+    }
+    return unknown == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+}
+
+static void
+compared(void *ctx, enum status st)
+{
+    struct comparison *c = ctx;
+    struct sharing *s = network_state(c->network, &engine_sharing_part);
+    if (st != STATUS_OK) {
+        s->is_due = true;
+        s->looked_ms = net_time_ms() + RETRY_MS;
+    } else if (c->journals) {
+        c->network->pub.dirty = true;
+    }
+    if (c->sink != NULL && st != STATUS_OK) {
+        engine_fail(c->sink, CALL_NOT_CHANGED, "{s:s}", "why", status_text(st));
+    } else if (c->sink != NULL) {
+        engine_answer(c->sink, json_pack("{s:I}", "confirmed", c->confirmed));
+        c->sink->done(c->sink->ctx, 0);
+    }
+    json_decref(c->digests);
+    free(c);
+}
+
+/* What a node decides before its first backup is in every backup, and needs no log entry. */
+static bool
+may_have_backup(const struct engine *e)
+{
+    struct backup_history h;
+    backup_history_read(e->path, &h);
+    return h.made_s != 0 || h.restored_s != 0 || e->config->backup.target[0] != '\0' ||
+           e->config->backup.external;
+}
+
+/* Returns false without memory. */
+static bool
+begin_comparison(struct network *n, struct call_sink *sink)
+{
+    struct engine *e = n->engine;
+    struct store_txn *txn = NULL;
+    struct comparison *c = calloc(1, sizeof *c);
+    if (c == NULL) {
+        return false;
+    }
+    *c = (struct comparison){.network = n, .sink = sink, .digests = json_object()};
+    enum status st = store_begin_read(e->store, &txn);
+    THEN(st, engine_is_rebuilt(n, txn) ? STATUS_OK : STATUS_NOT_YET);
+    THEN(st, read_tokens(n, txn, c->digests));
+    THEN(st, read_profiles(e->path, c->digests));
+    THEN(st, read_codemap(e->path, c->digests));
+    THEN(st, compare(txn, c));
+    store_abort(txn);
+    if (st != STATUS_OK || c->differences == 0) {
+        compared(c, st);
+        return true;
+    }
+    c->writes = true;
+    c->journals = may_have_backup(e);
+    engine_write(e, &c->job, STORE_EXCHANGE, WRITE_BYTES, compare, compared, c);
+    return true;
+}
+
+static void
+on_tick(struct engine *e, int64_t now_ms)
+{
+    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+        struct sharing *s = network_state(n, &engine_sharing_part);
+        char path[HOME_IO_PATH_CHARS];
+        if (!timer_every(&s->looked_ms, now_ms, LOOK_MS)) {
+            continue;
+        }
+        for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+            s->is_due |= home_io_path(e->path, files[i], path) == STATUS_OK &&
+                         file_changed(path, &s->seen[i]);
+        }
+        if (s->is_due && e->asking_until_ms == 0 && engine_can_publish(n)) {
+            s->is_due = false;
+            if (!begin_comparison(n, NULL)) {
+                s->is_due = true;
+            }
+        }
+    }
+}
+
+static void
+on_changed(struct network *n, unsigned what)
+{
+    struct sharing *s = network_state(n, &engine_sharing_part);
+    if ((what & CHANGED_REBUILT) != 0) {
+        s->is_due = true;
+        s->looked_ms = 0;
+    }
+}
+
+static void
+on_confirm(struct network *n, const struct call *call, struct call_sink *sink)
+{
+    (void)call;
+    if (engine_may_publish(n, sink) && !begin_comparison(n, sink)) {
+        engine_fail(sink, CALL_NO_MEMORY, "{}");
+    }
+}
+
+static void
+on_network_status(struct network *n, json_t *o)
+{
+    struct setting s = {0};
+    struct backup_history h;
+    struct store_txn *txn;
+    if (store_begin_read(n->engine->store, &txn) != STATUS_OK) {
+        return;
+    }
+    backup_history_read(n->engine->path, &h);
+    while (settings_next(txn, n->name, &s) == STATUS_OK &&
+           !text_begins(text_view(s.name), SETTING_OF_TOKEN)) {
+        const char *subject = s.name + strcspn(s.name, " ") + 1;
+        if (s.replayed) {
+            warning_raise(
+                o,
+                (struct warning){WARNING_NOW, "restored_settings", .about = subject,
+                                 .since_s = h.restored_s, .command = "huren help restore"},
+                _("What %s says about confidentiality, issuer or status was changed after the "
+                  "backup, so the reports that depend on it are paused. Repeat the change. If "
+                  "this warning stays, check the settings and run huren restore --confirm."),
+                subject);
+        }
+    }
+    store_abort(txn);
+    const bool has_journal = n->current_key != NULL;
+    if (!has_journal && engine_now_ms() / 1000 - h.restored_s < TOKENS_SHOWN_S) {
+        warning_raise(o,
+                      (struct warning){WARNING_SOON, "restored_tokens", .since_s = h.restored_s,
+                                       .command = "huren token list", .advice = true},
+                      _("The restore has brought back the access tokens of the backup. Revoke "
+                        "again those that were revoked later."));
+    }
+}
+
+static const struct part_call calls[] = {{"restore-confirm", .network = on_confirm}, {0}};
+
+const struct part engine_sharing_part = {.network_bytes = sizeof(struct sharing),
+                                         .calls = calls,
+                                         .network_status = on_network_status,
+                                         .changed = on_changed,
+                                         .tick = on_tick};
