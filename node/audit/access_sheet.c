@@ -1,5 +1,6 @@
 #include "node/audit/access_sheet.h"
 
+#include "node/charter/hosts.h"
 #include "proto/words.h"
 
 const char access_sheet_empty[] =
@@ -11,10 +12,14 @@ const char access_sheet_limits[] =
        "from before version 0.5.0.");
 
 void
-access_sheet_table(struct page *p, const char *rows)
+access_sheet_table(struct page *p, const char *rows, const char *other_hosts)
 {
+    const bool is_partial = other_hosts[0] != '\0';
+    if (is_partial) {
+        page_html(p, "<p><b>%s%s</b>", charter_other_hosts_notice(), other_hosts);
+    }
     if (rows == NULL || rows[0] == '\0') {
-        page_html(p, "<p>%s", _(access_sheet_empty));
+        page_html(p, "<p>%s", is_partial ? "" : _(access_sheet_empty));
     } else {
         page_html(p, "<table><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s</thead>\n", _("Time"),
                   _("Hospital"), _("What it did"), _("Results"), _("Why"));

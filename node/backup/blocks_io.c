@@ -20,8 +20,9 @@ enum {
     REREAD_DAYS = 28,
     ALWAYS_REREAD_BYTES = 64 << 20 /* So a small node rereads everything in each backup. */
 };
-#define REREAD_FILE "REREAD" /* beside the copies: the day, since 1970, of the last rereading  \
-                              */
+#define REREAD_FILE                                                                            \
+    "REREAD" /* beside the copies: the day, since 1970, of the last rereading                  \
+              */
 _Static_assert((int)BACKUP_ERROR_CHARS >= (int)FILE_ERROR_CHARS, "one buffer serves both");
 static_assert((int)VAULT_FILE_BYTES_MAX <= (int)ARCHIVE_BLOCK_BYTES_MAX,
               "an attachment reads as a copy");

@@ -182,7 +182,11 @@ make_place(void)
     OK(store_commit(t));
     store_close(s);
     put_text(p->home, "config.yaml", "institution: h1\nname: x\nnetworks: []\n");
-    put_text(p->home, "seed", "this is the secret of the home\n");
+    char seed[KEYFILE_BYTES_MAX] = "";
+    size_t seed_bytes;
+    OK(keyfile_encode(&(struct keyfile){.name = "secret-of-the-home"}, NULL, seed, sizeof seed,
+                      &seed_bytes));
+    put_text(p->home, "seed", seed);
     put_text(p->home, "last-signed", "must not travel\n");
     put_text(p->home, "codemap.csv", "");
     return p;
@@ -230,14 +234,14 @@ a_home_comes_back_as_it_was_without_last_signed(void **state)
         assert_false(is_there(p->backup, "last-signed"));
         assert_false(is_there(p->backup, "store/lock.mdb"));
         assert_false(is_there(p->home, "backup.new"));
-        assert_true(file_holds(p->backup, "seed", "secret of the home") == !sealed);
+        assert_true(file_holds(p->backup, "seed", "secret-of-the-home") == !sealed);
         assert_true(file_holds(p->backup, BACKUP_STORE, "a.cn/h1") == !sealed);
         if (backup_restore(p->backup, p->again, pass, false, &p->back, p->error) != STATUS_OK) {
             fail_msg("%s", p->error);
         }
         assert_memory_equal(&p->back, &p->made, sizeof p->made);
         assert_false(is_there(p->again, "last-signed"));
-        assert_true(file_holds(p->again, "seed", "secret of the home"));
+        assert_true(file_holds(p->again, "seed", "secret-of-the-home"));
         assert_true(is_there(p->again, "codemap.csv"));
         assert_int_equal(backup_restore(p->backup, p->again, pass, false, &p->back, p->error),
                          STATUS_EXISTS);

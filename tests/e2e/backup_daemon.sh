@@ -77,13 +77,11 @@ expect 0 verify "$work/manual"
 expect 2 restore "$target" --home "$work/new" --passphrase-file "$work/backup.pass"
 err_has "several institutions"
 
-# Damage is found by reading back, and the next run begins anew.
+# Damage is found by reading back, and a full backup replaces it.
 printf x >>"$target/$newest/store/data.mdb"
-try --home "$home" backup --scheduled
-[ "$code" = 2 ] || [ ! -d "$target/$newest/3" ] || fail "a damaged backup passed"
-renewed() { "$HUREN" --home "$home" backup --scheduled >"$work/out" 2>&1; }
-wait_until "a new directory is begun" renewed
-! grep -q "$newest" "$work/out" || fail "the damaged directory is still used"
+expect 0 --home "$home" backup --scheduled
+err_has "a full backup replaces it"
+expect 0 verify "$target/$newest"
 lines 1 disk
 
 # The schedule: the last backup is of yesterday.

@@ -24,7 +24,7 @@ for language in zh en; do
     expect 0 --home $language backup --scheduled
     ! grep -rqF -e "$(cat $language/backup.pass)" -e "institution:" "$disk" || fail "the backup has clear text"
     command=$(guide runbook $language | grep '^huren restore')
-    PATH=$work/bin:$PATH HUREN_HOME=$work/new-$language LC_ALL=${language/zh/zh_CN}.UTF-8 guide type sh -c "${command//\/mnt\/backup/$disk}" >out ||
+    PATH=$work/bin:$PATH HUREN_HOME=$work/new-$language guide type env "LC_ALL=${language/zh/zh_CN}.UTF-8" sh -c "${command//\/mnt\/backup/$disk}" >out ||
         { fail "$command"; cat out; }
     for file in seed backup.pass; do cmp $language/$file new-$language/$file || fail "$file did not come back"; done
     python3 "$source_tree/scripts/check_data_directory.py" $language new-$language || fail "the table of the data directory"

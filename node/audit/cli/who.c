@@ -281,18 +281,6 @@ read_lines(struct cli *cli, json_t *args, struct view_of_patient *v)
     return code;
 }
 
-static void
-put_table(struct page *p, const struct view_of_patient *v, const char *rows)
-{
-    const bool is_partial = v->other_hosts[0] != '\0';
-    if (is_partial) {
-        page_html(p, "<p><b>%s%s</b></p>", charter_other_hosts_notice(), v->other_hosts);
-    }
-    if (!is_partial || v->count > 0) {
-        access_sheet_table(p, rows);
-    }
-}
-
 int
 audit_who_table(struct cli *cli, const char *patient, const char *person)
 {
@@ -306,7 +294,7 @@ audit_who_table(struct cli *cli, const char *patient, const char *person)
     }
     int code = read_lines(cli, args, &v);
     enum status st = page_finish(&v.page, &rows);
-    put_table(&p, &v, rows);
+    access_sheet_table(&p, rows, v.other_hosts);
     if (page_finish(&p, &text) != STATUS_OK || st != STATUS_OK) {
         code = cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     } else if (code == CLI_YES) {
@@ -326,7 +314,7 @@ write_page(struct cli *cli, const char *path, const char *patient, const char *p
     size_t count = strlen(patient);
     enum status st = page_finish(&v->page, &rows);
     access_sheet_head(&p, patient + (count > 4 ? count - 4 : 0));
-    put_table(&p, v, rows);
+    access_sheet_table(&p, rows, v->other_hosts);
     json_auto_t *viewer = actor_name(cli, person);
     watermark_put_styled(&p, viewer == NULL ? "" : json_string_value(viewer),
                          (int64_t)time(NULL));
