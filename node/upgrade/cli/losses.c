@@ -8,6 +8,7 @@
 #include "node/charter/store.h"
 #include "node/home/home_io.h"
 #include "node/publish/journal/rebuild.h"
+#include "node/publish/journal/settings.h"
 #include "node/publish/ledger.h"
 #include "node/rules/page.h"
 #include "node/source/profiles_io.h"
@@ -329,6 +330,12 @@ enum status
 losses_find(const struct loss_search *s)
 {
     TRY(find_claims(s));
+    for (size_t i = 0; i < s->config->network_count; i++) {
+        const char *network = s->config->networks[i].name;
+        TRY(add_loss(
+            s, "paused_sources", network, settings_admit(s->now, network, NULL) != STATUS_OK,
+            _("Input that a restore has paused is read again, with its outdated settings.")));
+    }
     if (s->format >= 5) {
         return find_tokens(s);
     }
