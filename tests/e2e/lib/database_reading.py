@@ -6,7 +6,7 @@ import tempfile
 import time
 
 from database_servers import wait_until
-from laboratory import NODES, Table, ago, huren, look_up, pass_time, values
+from database_table import NODES, Table, ago, huren, look_up, pass_time, values
 from sql_server import SqlServer
 
 
