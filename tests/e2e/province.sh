@@ -75,7 +75,7 @@ leaves=$(python3 -S -c 'import json, sys; print([r["leaf"] for r in json.load(sy
 stop "$A/h3"
 "$HUREN" --home "$A/h5" --json lookup --patient "$me" --item LAB.K >"$work/out" || true
 json "a witness names the entries" "o['silent'] == ['h3'] and len(o['results']) == 1 and
-    o['results'][0]['leaf'] in $leaves and all(r['issuer'] == 'h3' and r.get('value') is None and r['item'] == 'LAB.K' for r in o['results'])" <"$work/out"
+    o['results'][0]['leaf'] in $leaves and all(r['issuer'] == 'h3' and r.get('value') is None and r['item'] is None for r in o['results'])" <"$work/out"
 stop "$A/h1"
 stop "$A/regulator"
 sleep 1
