@@ -63,11 +63,9 @@ nightly_words(const struct nightly_group *g, char out[NIGHTLY_WORDS_CHARS])
             _("%s In %s: %" PRIu64 " of %" PRIu64 " (%" PRIu64 "%%); up to %u%% is tolerated."),
             sentence, g->month, g->count, g->base, (g->count * 100 + g->base / 2) / g->base,
             g->limit);
-    } else if (g->month[0] != '\0') {
+    } else {
         snprintf(out, NIGHTLY_WORDS_CHARS, _("%s Cases in %s: %" PRIu64 "."), sentence,
                  g->month, g->count);
-    } else {
-        snprintf(out, NIGHTLY_WORDS_CHARS, _("%s Cases: %" PRIu64 "."), sentence, g->count);
     }
     return trail_code_title(g->code);
 }

@@ -6,16 +6,16 @@
 
 enum { NIGHTLY_WORDS_CHARS = 600 };
 
-/* The open findings of one kind and level about one hospital; a pattern is one per month. */
+/* A group of findings (audit/group.h). */
 struct nightly_group {
     enum trail_code code;
     enum trail_grade grade;
     char hospital[INSTITUTION_CHARS_MAX + 1]; /* "h3"; "": it concerns this node */
-    uint64_t findings, count;                 /* and how many entries or cases they cover */
-    char month[8];                            /* of a pattern: `count` of `base` cases, */
-    uint64_t base;                            /* where `limit` per cent are tolerated */
+    char month[8];
+    uint64_t count; /* entries or cases */
+    uint64_t
+        base; /* A pattern has `count` of `base` cases, where `limit` per cent are tolerated. */
     unsigned limit;
-    int64_t seen_s; /* when the newest was found */
     /* The newest finding, and the entry that it is about, if any. */
     char id[TRAIL_ID_CHARS], log[ORIGIN_CHARS_MAX + 1], what[TRAIL_WHAT_CHARS];
     bool has_entry;

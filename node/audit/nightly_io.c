@@ -2,10 +2,11 @@
 
 #include "proto/base.h"
 
+#include "node/audit/group.h"
 #include "node/audit/ledger_io.h"
 #include "proto/json/json_alloc.h"
 
-enum { FILE_BYTES_MAX = 4 * 1024 * 1024 };
+enum { FILE_BYTES_MAX = 4 * 1024 * 1024, OPEN_GROUPS_SHOWN = 50 };
 
 void
 nightly_path(const char *home, const char *name, char out[FILE_PATH_CHARS_MAX])
@@ -75,162 +76,68 @@ nightly_run_write(const char *home, const struct nightly_run *run, const json_t 
 
 /* ---- open findings ---- */
 
-/* Whom a finding is about.  A missing entry is the fault of the log that lacks it. */
-static void
-hospital_of(const json_t *f, char out[INSTITUTION_CHARS_MAX + 1])
-{
-    const enum trail_code code = trail_code_of(json_text(f, "finding"));
-    const char *name = json_text(f, "log");
-    if (code == TRAIL_UNASKED || code == TRAIL_UNANSWERED || code == TRAIL_DOUBTED) {
-        name = json_text(json_object_get(f, "other"), "log");
-    } else if (json_has_text(f, "hospital")) {
-        name = json_text(f, "hospital");
-    }
-    const char *slash = strchr(name, '/');
-    name = slash == NULL ? "" : slash + 1;
-    snprintf(out, INSTITUTION_CHARS_MAX + 1, "%.*s", (int)strcspn(name, "/"), name);
-}
-
-/* A group is its newest finding, with the members "findings" and "sum". */
-static void
-add_to_group(json_t *groups, json_t *f)
-{
-    char hospital[INSTITUTION_CHARS_MAX + 1], key[256];
-    hospital_of(f, hospital);
-    snprintf(key, sizeof key, "%s %.32s %.32s %.8s", hospital, json_text(f, "finding"),
-             json_text(f, "grade"), json_text(f, "month"));
-    json_t *group = json_object_get(groups, key);
-    const json_int_t findings = json_number(group, "findings") + 1;
-    const json_int_t sum = json_number(group, "sum") + json_number(f, "count");
-    if (group == NULL || json_number(f, "seen") > json_number(group, "seen")) {
-        group = json_object_set(groups, key, f) == 0 ? f : NULL;
-    }
-    json_set_number(group, "findings", findings);
-    json_set_number(group, "sum", sum);
-}
-
-static int
-group_order(const void *left, const void *right)
-{
-    const json_t *a = *(json_t *const *)left, *b = *(json_t *const *)right;
-    const long long a_seen = json_number(a, "seen"), b_seen = json_number(b, "seen");
-    int d =
-        (int)trail_grade_of(json_text(a, "grade")) - (int)trail_grade_of(json_text(b, "grade"));
-    d = d != 0 ? d : (a_seen < b_seen) - (a_seen > b_seen);
-    d = d != 0 ? d : strcmp(json_text(b, "month"), json_text(a, "month"));
-    return d != 0 ? d : strcmp(json_text(a, "id"), json_text(b, "id"));
-}
-
-/* The first groups in order; NULL without memory. */
-static json_t *
-first_groups(json_t *groups)
-{
-    json_t **all = calloc(json_object_size(groups) + 1, sizeof(json_t *));
-    json_t *first = all == NULL ? NULL : json_array();
-    size_t count = 0;
-    for (void *at = json_object_iter(groups); all != NULL && at != NULL;
-         at = json_object_iter_next(groups, at)) {
-        all[count++] = json_object_iter_value(at);
-    }
-    if (count > 1) {
-        qsort(all, count, sizeof(json_t *), group_order);
-    }
-    for (size_t i = 0; i < count && i < NIGHTLY_GROUPS_MAX; i++) {
-        json_array_append(first, all[i]);
-    }
-    free(all);
-    return first;
-}
-
-static enum status
-summarize(const char *home, const char *stamp, json_t **out, char error[FILE_ERROR_CHARS])
-{
-    const unsigned long failures = json_alloc_failures();
-    struct ledger *l;
-    TRY(ledger_open(home, &l, error));
-    json_t *groups = json_object(), *unknown = read_json(home, "unknown");
-    json_int_t open = (json_int_t)json_array_size(unknown), handled = 0;
-    for (size_t i = 0; i < json_array_size(unknown); i++) {
-        add_to_group(groups, json_array_get(unknown, i));
-    }
-    for (size_t i = 0; i < ledger_count(l); i++) {
-        json_t *f = ledger_at(l, i);
-        const bool is_open = json_says(f, "state", "new");
-        if (is_open) {
-            add_to_group(groups, f);
-        }
-        open += is_open;
-        handled += !is_open;
-        json_decref(f);
-    }
-    *out = json_alloc_checked(
-        json_pack("{s:s,s:I,s:I,s:I,s:o}", "stamp", stamp, "open", open, "handled", handled,
-                  "all", (json_int_t)json_object_size(groups), "groups", first_groups(groups)),
-        failures);
-    json_decref(groups);
-    json_decref(unknown);
-    ledger_close(l);
-    snprintf(error, FILE_ERROR_CHARS, "%s", status_text(STATUS_NO_MEMORY));
-    return *out == NULL ? STATUS_NO_MEMORY : STATUS_OK;
-}
-
 static void
 read_group(const json_t *f, struct nightly_group *g)
 {
+    const struct finding_group name = finding_group_of(f);
     *g = (struct nightly_group){.code = trail_code_of(json_text(f, "finding")),
                                 .grade = trail_grade_of(json_text(f, "grade")),
-                                .findings = (uint64_t)json_number(f, "findings"),
-                                .count = (uint64_t)json_number(f, "sum"),
                                 .base = (uint64_t)json_number(f, "base"),
                                 .limit = (unsigned)json_number(f, "limit"),
-                                .seen_s = json_number(f, "seen"),
                                 .has_entry = json_object_get(f, "entry") != NULL,
                                 .entry = (uint64_t)json_number(f, "entry")};
-    hospital_of(f, g->hospital);
-    text_show(text_view(json_text(f, "month")), g->month, sizeof g->month);
+    memcpy(g->hospital, name.hospital, sizeof g->hospital);
+    memcpy(g->month, name.month, sizeof g->month);
     text_show(text_view(json_text(f, "id")), g->id, sizeof g->id);
     text_show(text_view(json_text(f, "log")), g->log, sizeof g->log);
     text_show(text_view(json_text(f, "what")), g->what, sizeof g->what);
 }
 
-/* Identifies the versions of the two files that a summary is made of. */
-static void
-stamp_of(const char *home, char out[200])
+static enum status
+take_group(void *ctx, json_t *group)
 {
-    char path[FILE_PATH_CHARS_MAX];
-    size_t used = 0;
-    for (size_t i = 0; i < 2; i++) {
-        struct file_seen seen = {0};
-        snprintf(path, sizeof path, i == 0 ? "%s/findings" : "%s/audit/unknown", home);
-        (void)file_changed(path, &seen);
-        used += (size_t)snprintf(out + used, 200 - used,
-                                 "%" PRId64 ".%" PRId64 " %" PRIu64 " %" PRIu64 " ", seen.at_s,
-                                 seen.at_ns, seen.bytes, seen.inode);
+    struct nightly_findings *all = ctx;
+    struct nightly_group *g = &all->groups[all->count++];
+    read_group(json_object_get(group, "example"), g);
+    g->count = (uint64_t)json_number(group, "count");
+    return STATUS_OK;
+}
+
+/* Add what the last audit could not tell, once for each hospital and kind. */
+static void
+add_undetermined(const char *home, struct nightly_findings *all)
+{
+    json_auto_t *unknown = read_json(home, "unknown");
+    const size_t first = all->count;
+    JSON_EACH (f, unknown) {
+        struct nightly_group g;
+        bool listed = false;
+        read_group(f, &g);
+        for (size_t i = first; i < all->count && !listed; i++) {
+            listed = all->groups[i].code == g.code &&
+                     strcmp(all->groups[i].hospital, g.hospital) == 0;
+        }
+        if (!listed && all->count < NIGHTLY_GROUPS_MAX) {
+            all->groups[all->count++] = g;
+        }
     }
 }
 
 enum status
-nightly_findings(const char *home, struct nightly_findings *out, char error[FILE_ERROR_CHARS])
+nightly_findings(const char *home, const char *hospital, struct nightly_findings *out,
+                 char error[FILE_ERROR_CHARS])
 {
-    char stamp[200];
-    json_t *summary = read_json(home, "summary");
-    stamp_of(home, stamp);
-    if (!json_says(summary, "stamp", stamp)) {
-        json_decref(summary);
-        TRY(summarize(home, stamp, &summary, error));
-        (void)!write_json(home, "summary", summary, error); /* it only saves time */
-    }
-    const json_t *groups = json_object_get(summary, "groups");
-    out->open = (uint64_t)json_number(summary, "open");
-    out->handled = (uint64_t)json_number(summary, "handled");
-    for (out->count = 0;
-         out->count < json_array_size(groups) && out->count < NIGHTLY_GROUPS_MAX;
-         out->count++) {
-        read_group(json_array_get(groups, out->count), &out->groups[out->count]);
-    }
-    out->more = (size_t)json_number(summary, "all") - out->count;
-    json_decref(summary);
-    return STATUS_OK;
+    struct ledger *l;
+    TRY(ledger_open(home, &l, error));
+    out->open = ledger_totals(l, hospital).open_groups;
+    out->count = 0;
+    ledger_groups(l, hospital, out->open < OPEN_GROUPS_SHOWN ? out->open : OPEN_GROUPS_SHOWN,
+                  take_group, out);
+    out->more = out->open - out->count;
+    add_undetermined(home, out);
+    const enum status st = ledger_save(l, error);
+    ledger_close(l);
+    return st;
 }
 
 enum status

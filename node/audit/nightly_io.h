@@ -25,12 +25,14 @@ MUST_USE enum status nightly_run_write(const char *home, const struct nightly_ru
 void nightly_path(const char *home, const char *name, char out[FILE_PATH_CHARS_MAX]);
 
 struct nightly_findings {
-    uint64_t open, handled; /* findings; "could not tell" of the last audit counts as open */
-    size_t count, more;     /* groups here, and beyond NIGHTLY_GROUPS_MAX */
-    struct nightly_group groups[NIGHTLY_GROUPS_MAX]; /* proofs first, then newest first */
+    uint64_t open;      /* the ledger's open groups */
+    size_t count, more; /* the groups here, and the open ones that are not */
+    struct nightly_group groups[NIGHTLY_GROUPS_MAX];
 };
-/* The cost does not grow with the ledger, unless that has changed.  Statuses as ledger_open. */
-MUST_USE enum status nightly_findings(const char *home, struct nightly_findings *out,
+/* List the first open groups of a hospital (NULL: of all), and then what the last audit could
+ * not tell.  Statuses as ledger_open. */
+MUST_USE enum status nightly_findings(const char *home, const char *hospital,
+                                      struct nightly_findings *out,
                                       char error[FILE_ERROR_CHARS]);
 
 /* Read proof 1 or 2 of a finding, which `huren verify` checks.  Findings of the level "proof"

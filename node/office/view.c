@@ -23,6 +23,7 @@ office_view_free(struct office_view *v)
     free(v->cases);
     free(v->members);
     free(v->findings);
+    json_decref(v->group_cases);
     json_decref(v->documents);
     json_decref(v->problems);
     json_decref(v->form);

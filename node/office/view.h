@@ -39,6 +39,7 @@ enum { /* sets of states */
 };
 enum {
     OFFICE_KEY_CHARS = 65,
+    OFFICE_RECORD_CHARS = 100,
     OFFICE_RANKED_FROM = 20, /* prompts */
     OFFICE_LOW_POINTS = 15,  /* percentage points below the average that are "clearly below" */
     OFFICE_SEVERAL = 5,      /* cases that are worth pointing out */
@@ -58,7 +59,9 @@ enum office_part {
     OFFICE_CASES = OFFICE_BIT(OFFICE_KEYS),
     OFFICE_FORM = OFFICE_CASES << 1,
     OFFICE_FINDINGS = OFFICE_CASES << 2, /* the open ones, in groups */
-    OFFICE_LEDGER = OFFICE_CASES << 3    /* every finding, among the problems */
+    OFFICE_LEDGER = OFFICE_CASES << 3,   /* groups of findings, among the problems */
+    OFFICE_FORMER = OFFICE_CASES << 4,   /* also the groups that only old workbooks name */
+    OFFICE_ISSUERS = OFFICE_CASES << 5   /* the look-ups that each member left unanswered */
 };
 
 struct office_query {
@@ -66,7 +69,9 @@ struct office_query {
     struct office_filter
         filter; /* month -1: the last month, or this one if only it has cases */
     unsigned parts;
-    size_t from, room; /* of the cases */
+    size_t from, room;   /* of the cases */
+    size_t groups;       /* how many of the most urgent groups of findings are wanted */
+    const char *problem; /* the ID of a group or finding whose cases are wanted, or NULL */
     int64_t now_s;
 };
 
@@ -75,6 +80,7 @@ struct office_row {
         code[OFFICE_KEY_CHARS]; /* a person's code is the staff number */
     char name[OFFICE_TEXT_CHARS], aside[OFFICE_TEXT_CHARS];
     uint64_t prompts, count[OFFICE_STATES];
+    uint64_t advised;       /* of OFFICE_JUSTIFIED, the repeats that the page advised */
     uint64_t fen, unpriced; /* of OFFICE_SAVINGS */
     int before;             /* a hospital's rate in the month before; -1: none */
     bool exempt;            /* it is never ranked */
@@ -99,6 +105,8 @@ struct office_member {
     const char *level; /* static */
     bool left, has_log, unreachable, feed_silent, assessed;
     uint64_t unread, missing, misdated;
+    uint64_t asked, unanswered; /* look-ups of the month, with OFFICE_ISSUERS */
+    bool answers_too_few;
     int64_t heard_s, published_s;
     size_t passed, failed_count;
     char *failed; /* the names of these items, allocated; NULL: none */
@@ -111,7 +119,7 @@ struct office_finding {
     const char *title; /* static */
     char words[600];
     unsigned files; /* bits 1 and 2: the proofs that the audit has kept */
-    int32_t month;  /* of a pattern; -1: it is none */
+    int32_t month;  /* -1: unknown */
     bool has_entry;
     uint64_t entry;
 };
@@ -136,10 +144,13 @@ struct office_view {
     uint64_t findings_open;
     int64_t audited_s; /* 0: never */
     char audit_error[600];
-    json_t *lists[OFFICE_LISTS]; /* office/tables.h; NULL: not uploaded */
-    json_t *documents;           /* of the month's year, by name (proto/FORMATS.md) */
-    json_t *problems;            /* by ID */
-    json_t *form;                /* rows of paper/form.h, without their sum */
+    json_t *lists[OFFICE_LISTS];     /* office/tables.h; NULL: not uploaded */
+    json_t *documents;               /* of the month's year, by name (proto/FORMATS.md) */
+    json_t *problems;                /* by ID */
+    size_t groups, open_groups;      /* of findings, including those that `problems` lacks */
+    char group[OFFICE_RECORD_CHARS]; /* the group of office_query.problem, or "" */
+    json_t *group_cases;             /* its findings */
+    json_t *form;                    /* rows of paper/form.h, without their sum */
 };
 void office_view_free(struct office_view *v);
 
@@ -158,7 +169,6 @@ const struct office_member *office_member(const struct office_view *v, const cha
 /* Its name, or the code itself. */
 const char *office_member_name(const struct office_view *v, const char *code);
 /* The record "KIND/2026-11" of the view's month, or "KIND/2026-11/PART"; NULL if none. */
-enum { OFFICE_RECORD_CHARS = 100 };
 const json_t *office_document(const struct office_view *v, const char *kind, const char *part,
                               char name[OFFICE_RECORD_CHARS]);
 /* The last second at which outcomes of the month count, and by which its form is due. */

@@ -186,32 +186,33 @@ findings_are_grouped_and_have_proofs(void **state)
     (void)state;
     hospitals_run(&x.hospitals, h0_lies, 0);
     exported_home(&x, 0);
-    OK(nightly_findings(x.home, &f, error));
+    OK(nightly_findings(x.home, NULL, &f, error));
     assert_int_equal(f.open + f.count, 0);
     nightly_path(x.home, "", folder);
     OK(ledger_open(x.home, &ledger, error));
     const struct audit_logs logs = {.by = TRAIL_REPLAY | TRAIL_RECONCILE, .evidence = folder};
     json_decref(exported_run(&x, audit_trail, logs, NULL, enter, ledger));
     OK(ledger_save(ledger, error));
-    OK(nightly_findings(x.home, &f, error));
+    OK(nightly_findings(x.home, NULL, &f, error));
     const uint64_t open = f.open;
     const struct nightly_group verdicts = *group_of(&f, TRAIL_VERDICT);
-    assert_int_equal(open, ledger_count(ledger));
-    assert_true(f.groups[0].grade == TRAIL_PROOF && verdicts.findings == 2);
+    assert_int_equal(open, ledger_totals(ledger, NULL).groups);
+    assert_true(f.groups[0].grade == TRAIL_PROOF &&
+                verdicts.count == 1); /* Each proof stands alone. */
     assert_string_equal(verdicts.hospital, "h0");
     assert_string_equal(group_of(&f, TRAIL_UNASKED)->hospital, "h0"); /* not who answered */
     (void)nightly_words(&verdicts, words);
-    assert_non_null(strstr(words, " 2"));
+    assert_non_null(strstr(words, verdicts.month));
     OK(nightly_evidence(x.home, verdicts.id, 1, &bytes, &count, name));
     assert_non_null(strstr((const char *)bytes, verdicts.log));
     free(bytes);
     assert_int_equal(nightly_evidence(x.home, "../findings/abcd", 1, &bytes, &count, name),
                      STATUS_NOT_FOUND);
-    OK(ledger_set(ledger, verdicts.id, "explained", NULL, 2));
+    OK(ledger_set(ledger, verdicts.id, "mended", NULL, 2));
     OK(ledger_save(ledger, error));
-    OK(nightly_findings(x.home, &f, error));
-    assert_true(f.open == open - 1 && f.handled == 1 &&
-                group_of(&f, TRAIL_VERDICT)->findings == 1);
+    OK(nightly_findings(x.home, NULL, &f, error));
+    assert_true(f.open == open - 1);
+    assert_string_not_equal(group_of(&f, TRAIL_VERDICT)->id, verdicts.id);
     ledger_close(ledger);
     for (enum trail_code code = 0; code < TRAIL_CODE_COUNT; code++) {
         assert_true(nightly_words(&(struct nightly_group){.code = code}, words)[0] != '\0');

@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "node/audit/cli/logs.h"
-#include "node/audit/finding.h"
+#include "node/audit/group.h"
 #include "node/audit/ledger_io.h"
 #include "node/charter/charter.h"
 #include "node/commands/files.h"
@@ -56,22 +56,77 @@ print_row(struct cli *cli, const json_t *o)
             note);
 }
 
-static int
-print_ledger(struct cli *cli, const struct ledger *l, const char *state)
+struct listing {
+    struct cli *cli;
+    const char *state; /* NULL: any */
+    size_t shown;
+    struct page sheet;
+};
+
+static bool
+is_listed(const struct listing *list, const json_t *finding)
 {
-    size_t shown = 0;
-    for (size_t i = 0; i < ledger_count(l); i++) {
-        json_t *o = ledger_at(l, i);
-        bool is = state == NULL || strcmp(json_text(o, "state"), state) == 0;
-        if (is && cli->json) {
-            cli_answer(cli, o);
-        } else if (is) {
-            print_row(cli, o);
+    return list->state == NULL || json_says(finding, "state", list->state);
+}
+
+static enum status
+print_finding(void *ctx, json_t *finding)
+{
+    struct listing *list = ctx;
+    if (is_listed(list, finding)) {
+        list->shown++;
+        if (list->cli->json) {
+            cli_answer(list->cli, finding);
+        } else {
+            print_row(list->cli, finding);
         }
-        shown += is;
-        json_decref(o);
     }
-    if (shown == 0 && !cli->json) {
+    return STATUS_OK;
+}
+
+static enum status
+print_group(void *ctx, json_t *group)
+{
+    struct listing *list = ctx;
+    json_t *example = json_object_get(group, "example");
+    if (json_number(group, "findings") == 1) {
+        return print_finding(list, example);
+    }
+    char id[GROUP_ID_CHARS], note[1024], day[CHARTER_DATE_CHARS];
+    text_show(text_view(json_text(group, "id")), id, sizeof id);
+    text_show(text_view(json_text(json_object_get(group, "carrier"), "note")), note,
+              sizeof note);
+    charter_date(json_number(group, "seen"), day);
+    cli_print(list->cli, "%s  %s  %s  %s: %lld cases (huren audit ledger %s)%s%s\n", id, day,
+              state_words(json_text(example, "state")),
+              trail_code_words(json_text(example, "finding")), json_number(group, "count"), id,
+              note[0] == '\0' ? "" : "  — ", note);
+    list->shown++;
+    return STATUS_OK;
+}
+
+/* `group` NULL: the whole ledger. */
+static int
+print_ledger(struct cli *cli, struct ledger *l, const char *group, const char *state)
+{
+    char error[FILE_ERROR_CHARS];
+    struct listing list = {.cli = cli, .state = state};
+    if (group != NULL) {
+        ledger_cases(l, group, 0, SIZE_MAX, print_finding, &list);
+    } else if (cli->json || state != NULL) {
+        ledger_findings(l, print_finding, &list);
+    } else {
+        ledger_groups(l, NULL, SIZE_MAX, print_group, &list);
+    }
+    if (ledger_save(l, error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    if (list.shown == 0 && group != NULL) {
+        return cli_error(cli, CLI_TROUBLE,
+                         "the ledger has no group %s; huren audit ledger lists the groups",
+                         group);
+    }
+    if (list.shown == 0 && !cli->json) {
         cli_print(cli, "no findings\n");
     }
     return CLI_YES;
@@ -106,34 +161,44 @@ is_heading(struct view heading)
     return columns_is_any(&wanted, heading);
 }
 
-static int
-write_ledger(struct cli *cli, const struct ledger *l, const char *state, const char *path)
+static enum status
+put_finding(void *ctx, json_t *o)
 {
-    struct page p = {.size = 0};
+    struct listing *list = ctx;
     char place[256], day[CHARTER_DATE_CHARS];
-    page_put(&p, "%s,%s,%s,%s,%s,%s,%s\n", _("ID"), _("seen"), _("kind"), _("where"),
-             _("finding"), _("state"), _("note"));
-    for (size_t i = 0; i < ledger_count(l); i++) {
-        json_t *o = ledger_at(l, i);
-        name_place(o, place);
-        charter_date(json_number(o, "seen"), day);
-        const char *cells[] = {json_text(o, "id"),
-                               day,
-                               trail_code_words(json_text(o, "finding")),
-                               place,
-                               json_text(o, "what"),
-                               state_words(json_text(o, "state")),
-                               json_text(o, "note")};
-        bool is = state == NULL || strcmp(json_text(o, "state"), state) == 0;
-        for (size_t k = 0; is && k < sizeof cells / sizeof *cells; k++) {
-            page_put(&p, k == 0 ? "" : ",");
-            page_put_csv(&p, cells[k]);
-        }
-        page_put(&p, is ? "\n" : "");
-        json_decref(o);
+    if (!is_listed(list, o)) {
+        return STATUS_OK;
     }
-    char *text;
-    enum status st = page_finish(&p, &text);
+    name_place(o, place);
+    charter_date(json_number(o, "seen"), day);
+    const char *cells[] = {json_text(o, "id"),
+                           day,
+                           trail_code_words(json_text(o, "finding")),
+                           place,
+                           json_text(o, "what"),
+                           state_words(json_text(o, "state")),
+                           json_text(o, "note")};
+    for (size_t k = 0; k < sizeof cells / sizeof *cells; k++) {
+        page_put(&list->sheet, k == 0 ? "" : ",");
+        page_put_csv(&list->sheet, cells[k]);
+    }
+    page_put(&list->sheet, "\n");
+    return STATUS_OK;
+}
+
+static int
+write_ledger(struct cli *cli, struct ledger *l, const char *state, const char *path)
+{
+    char error[FILE_ERROR_CHARS], *text;
+    struct listing list = {.state = state};
+    page_put(&list.sheet, "%s,%s,%s,%s,%s,%s,%s\n", _("ID"), _("seen"), _("kind"), _("where"),
+             _("finding"), _("state"), _("note"));
+    ledger_findings(l, put_finding, &list);
+    if (ledger_save(l, error) != STATUS_OK) {
+        free(list.sheet.bytes);
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    enum status st = page_finish(&list.sheet, &text);
     return book_or_say(cli, path, _("Findings in exchange logs"), st, text, true);
 }
 
@@ -221,7 +286,10 @@ static int
 change(struct cli *cli, struct ledger *l, const char *id, const char *state, const char *note)
 {
     char error[FILE_ERROR_CHARS];
-    enum status st = ledger_set(l, id, state, note, (int64_t)time(NULL));
+    const int64_t now_s = (int64_t)time(NULL);
+    json_auto_t *group = ledger_group(l, id);
+    enum status st = group != NULL ? ledger_set_group(l, group, state, note, now_s)
+                                   : ledger_set(l, id, state, note, now_s);
     if (st == STATUS_NOT_FOUND || st == STATUS_MALFORMED) {
         return cli_error(cli, CLI_NO,
                          st == STATUS_NOT_FOUND
@@ -250,7 +318,7 @@ audit_ledger(struct cli *cli, int argc, char **argv)
         return CLI_TROUBLE;
     }
     bool table = argc == 2 && table_is_name(argv[1]);
-    if ((argc != 1 && argc != 3 && !table) || (argc > 1 && (state != NULL || xlsx != NULL)) ||
+    if (argc > 3 || (argc > 1 && (state != NULL || xlsx != NULL)) ||
         (argc < 3 && note != NULL) || (argc == 3 && !is_state(argv[2])) ||
         (state != NULL && !is_state(state))) {
         return cli_error(cli, CLI_TROUBLE,
@@ -266,10 +334,16 @@ audit_ledger(struct cli *cli, int argc, char **argv)
     if (ledger_open(cli->home, &l, error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    int code = table          ? read_ledger(cli, l, argv[1])
-               : xlsx != NULL ? write_ledger(cli, l, state, xlsx)
-               : argc == 1    ? print_ledger(cli, l, state)
-                              : change(cli, l, argv[1], argv[2], note);
+    int code;
+    if (table) {
+        code = read_ledger(cli, l, argv[1]);
+    } else if (xlsx != NULL) {
+        code = write_ledger(cli, l, state, xlsx);
+    } else if (argc == 3) {
+        code = change(cli, l, argv[1], argv[2], note);
+    } else {
+        code = print_ledger(cli, l, argc == 2 ? argv[1] : NULL, state);
+    }
     ledger_close(l);
     return code;
 }

@@ -268,10 +268,8 @@ take_finding(void *context, json_t *f)
     }
     t->grades[trail_grade_of(grade)]++;
     tell(t, print_finding, f);
-    if (t->ledger != NULL && state == NULL && !unknown &&
-        ledger_add(t->ledger, f, t->now_s) != STATUS_OK) {
-        ledger_close(t->ledger); /* without memory this run keeps no ledger */
-        t->ledger = NULL;
+    if (t->ledger != NULL && state == NULL && !unknown) {
+        (void)!ledger_add(t->ledger, f, t->now_s); /* ledger_save reports a failure. */
     }
     json_decref(f);
 }

@@ -29,24 +29,37 @@ struct night {
     enum status trouble;
 };
 
-/* Whether an open pattern has other numbers by now, because outcomes or logs arrived late. */
-static bool
-has_changed(const struct night *n, const json_t *f)
+/* Enter a finding, or update its numbers, which change when outcomes or logs arrive late. */
+static enum status
+enter(struct night *n, json_t *f)
 {
-    json_t *known = ledger_finding(n->ledger, json_text(f, "id"));
-    const bool has = json_says(known, "state", "new") && !json_has_text(known, "note") &&
-                     (json_number(known, "count") != json_number(f, "count") ||
-                      json_number(known, "happened") != json_number(f, "happened") ||
-                      json_number(known, "base") != json_number(f, "base"));
-    json_decref(known);
-    return has;
+    const char *id = json_text(f, "id");
+    json_auto_t *known = ledger_finding(n->ledger, id);
+    if (known == NULL) {
+        n->added++;
+        return ledger_add(n->ledger, f, n->run.began_s);
+    }
+    const bool is_new = json_says(known, "state", "new");
+    const bool is_share = json_number(f, "limit") > 0;
+    const long long further_cases = json_number(f, "count") - json_number(known, "count");
+    const bool differs = (is_share && (further_cases != 0 ||
+                                       json_number(known, "base") != json_number(f, "base"))) ||
+                         json_number(known, "happened") != json_number(f, "happened");
+    if (further_cases <= 0 && !(is_new && differs)) {
+        return STATUS_OK;
+    }
+    n->added += !is_new; /* A further case reopens the finding, which keeps its note. */
+    if (json_object_update(known, f) != 0) {
+        return STATUS_NO_MEMORY;
+    }
+    TRY(ledger_add(n->ledger, known, json_number(known, "seen")));
+    return ledger_set(n->ledger, id, "new", NULL, n->run.began_s);
 }
 
 static void
 take_finding(void *context, json_t *f)
 {
     struct night *n = context;
-    const bool is_new = ledger_state(n->ledger, json_text(f, "id")) == NULL;
     /* A share is judged only for a whole month: its first days prove little. */
     const bool early =
         json_number(f, "limit") > 0 && strcmp(json_text(f, "month"), n->month) >= 0;
@@ -56,9 +69,8 @@ take_finding(void *context, json_t *f)
             json_array_append(n->unknown, f) != 0) {
             n->trouble = STATUS_NO_MEMORY;
         }
-    } else if (!early && n->trouble == STATUS_OK && (is_new || has_changed(n, f))) {
-        n->trouble = ledger_add(n->ledger, f, n->run.began_s);
-        n->added += is_new;
+    } else if (!early) {
+        THEN(n->trouble, enter(n, f));
     }
     json_decref(f);
 }
@@ -90,7 +102,8 @@ audit(struct cli *cli, struct night *n)
     if (ledger_open(cli->home, &n->ledger, error) != STATUS_OK) {
         return;
     }
-    n->task.anew = ledger_count(n->ledger) < n->run.findings; /* The ledger has lost some. */
+    n->task.anew = ledger_totals(n->ledger, NULL).findings <
+                   n->run.findings; /* The ledger has lost some. */
     const bool whole =
         audit_run(cli->progress, &work, increment_audit, &result) && result.counts != NULL &&
         json_object_get(result.counts, "early") == NULL && n->trouble == STATUS_OK;
@@ -105,13 +118,17 @@ audit(struct cli *cli, struct night *n)
     fail_on_missed_block(n);
     if (error[0] == '\0' && increment_commit(cli->home, error) == STATUS_OK) {
         n->task.monthly = json_is_true(json_object_get(result.counts, "monthly"));
-        n->run.findings = ledger_count(n->ledger);
+        n->run.findings = ledger_totals(n->ledger, NULL).findings;
         n->run.finished_s = (int64_t)time(NULL);
         n->run.logs = json_array_size(json_object_get(result.counts, "logs"));
         n->run.entries = (uint64_t)json_number(result.counts, "entries");
     }
     audit_result_free(&result);
     ledger_close(n->ledger);
+    /* A new ledger gets its index now, so that no page has to wait for it. */
+    if (ledger_open(cli->home, &n->ledger, (char[FILE_ERROR_CHARS]){0}) == STATUS_OK) {
+        ledger_close(n->ledger);
+    }
 }
 
 static void

@@ -23,7 +23,7 @@ put_evidence(struct office *o, const struct office_finding *f)
                   "<input type=hidden name=exch value=\"%s\"><input type=hidden name=entry "
                   "value=%lld><button class=link>%s</button></form> ",
                   f->log, (long long)f->entry, _("Evidence"));
-    } else if (f->month >= 0 && f->hospital[0] != '\0') {
+    } else if (f->month >= 0 && f->log[0] == '\0' && f->hospital[0] != '\0') {
         const struct office_filter cases = {f->month, {f->hospital}, OFFICE_PROMPTS};
         SAY(o, "{1} ", office_link(o, office_url(o, "cases", &cases, NULL), _("Cases")));
     }

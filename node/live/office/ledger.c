@@ -4,10 +4,9 @@
 
 #include "node/live/office/pages.h"
 #include "node/office/drafts.h"
-#include "node/office/findings.h"
 #include "node/office/problems.h"
 
-enum { SHOWN = 6, SHORT_LIST = 20, SUGGESTED_SHOWN = 30 };
+enum { SHORT_LIST = 20, SUGGESTED_SHOWN = 30 };
 
 struct tally {
     size_t open, overdue, closed;
@@ -17,11 +16,14 @@ struct tally {
 static struct tally
 tally_of(const struct office *o)
 {
-    struct tally n = {0};
+    struct tally n = {.open = o->v.open_groups, .closed = o->v.groups - o->v.open_groups};
     const char *id;
     json_t *r;
     json_object_foreach(o->v.problems, id, r)
     {
+        if (json_has_text(r, "finding")) {
+            continue;
+        }
         const int64_t days = problem_overdue(r, o->q.now_s);
         n.open += problem_is_open(r);
         n.closed += !problem_is_open(r);
@@ -118,7 +120,10 @@ put_problems(struct office *o, size_t from, size_t most)
         for (size_t i = from; i < count && i < from + most; i++) {
             if (json_object_get(all[i].record, "finding") != NULL &&
                 (i == from || json_object_get(all[i - 1].record, "finding") == NULL)) {
-                SAY(o, "<tr class=group><td colspan=6>{1}", TEXT(_("Audit findings")));
+                SAY(o, "<tr class=group><td colspan=6>{1}<span class=s>{2}</span>",
+                    TEXT(_("Audit findings")),
+                    summary(o, (struct tally){.open = o->v.open_groups,
+                                              .closed = o->v.groups - o->v.open_groups}));
             }
             put_problem(o, all[i].id, all[i].record);
         }
@@ -133,7 +138,7 @@ ledger_card(struct office *o)
     const struct office_filter all = office_all(o);
     office_card(o, "", _("Ledger of problems"), summary(o, tally_of(o)),
                 office_link(o, office_url(o, "ledger", &all, NULL), _("Open the ledger")));
-    put_problems(o, 0, SHOWN);
+    put_problems(o, 0, LEDGER_CARD_ROWS);
     page_html(&o->p, "</section>");
 }
 
@@ -170,14 +175,6 @@ put_suggested(struct office *o)
     json_decref(suggested);
 }
 
-static int
-by_entry(const void *left, const void *right)
-{
-    const long long a = json_number(*(const json_t *const *)left, "entry");
-    const long long b = json_number(*(const json_t *const *)right, "entry");
-    return (a > b) - (a < b);
-}
-
 static void
 put_case(struct page *p, const json_t *finding)
 {
@@ -196,17 +193,6 @@ put_case(struct page *p, const json_t *finding)
 static void
 put_cases(struct office *o, const json_t *r)
 {
-    const json_t *findings = json_object_get(r, "findings");
-    const size_t count = json_array_size(findings), from = o->page * OFFICE_PAGE_ROWS;
-    const json_t **sorted = calloc(count + 1, sizeof(const json_t *));
-    if (sorted == NULL) {
-        o->p.failed = true;
-        return;
-    }
-    for (size_t i = 0; i < count; i++) {
-        sorted[i] = json_array_get(findings, i);
-    }
-    qsort(sorted, count, sizeof(const json_t *), by_entry);
     const bool of_repeats = json_says(r, "finding", "reason");
     const struct office_filter month = {(int32_t)json_number(r, "month"),
                                         {o->q.commission ? json_text(r, "key") : NULL},
@@ -217,13 +203,13 @@ put_cases(struct office *o, const json_t *r)
                             _("That month's cases with department and item")));
     OFFICE_TABLE(o, _("Cases"), _("Time"), _("Problem"), _("Progress"), _("Evidence"));
     page_html(&o->p, "<tbody>");
-    for (size_t i = from; i < count && i < from + OFFICE_PAGE_ROWS; i++) {
-        put_case(&o->p, sorted[i]);
+    JSON_EACH (finding, o->v.group_cases) {
+        put_case(&o->p, finding);
     }
     office_table_end(o);
-    office_pager(o, "ledger", MARKUP(o, "x.{1}", TEXT(o->id)).html, count);
+    office_pager(o, "ledger", MARKUP(o, "x.{1}", TEXT(o->id)).html,
+                 (size_t)json_number(r, "findings"));
     page_html(&o->p, "</section>");
-    free(sorted);
 }
 
 static void
@@ -275,7 +261,8 @@ put_list(struct office *o)
     office_card(o, "", _("Ledger of problems"), TEXT(_("of all months, the open ones first")),
                 NOTHING);
     put_problems(o, o->page * OFFICE_PAGE_ROWS, OFFICE_PAGE_ROWS);
-    office_pager(o, "ledger", "", json_object_size(o->v.problems));
+    const struct tally n = tally_of(o);
+    office_pager(o, "ledger", "", n.open + n.closed);
     page_html(&o->p, "</section>");
 }
 
@@ -312,24 +299,41 @@ put_page(struct office *o, struct markup said)
     office_end(o);
 }
 
+/* Fetch the groups of findings that the address needs, and the parts in `more`. */
 static bool
-fetch(struct office *o)
+fetch(struct office *o, unsigned more)
 {
     o->q.filter = (struct office_filter){.month = o->q.filter.month, .states = OFFICE_PROMPTS};
-    if (!office_fetch(o, OFFICE_LEDGER | OFFICE_BIT(office_unit(o->q.commission)))) {
+    o->q.from = o->page * OFFICE_PAGE_ROWS;
+    o->q.room = OFFICE_PAGE_ROWS;
+    if (office_word_is(o, "xlsx") || (more & OFFICE_FORMER) != 0) {
+        o->q.groups = SIZE_MAX;
+    } else if (o->id[0] != '\0') {
+        o->q.problem = o->id;
+    } else {
+        o->q.groups = o->q.from + o->q.room;
+    }
+    if (!office_fetch(o, more | OFFICE_LEDGER | OFFICE_BIT(office_unit(o->q.commission)))) {
         return false;
     }
-    const char *id = findings_problem_id(o->v.problems, o->id);
-    if (id != o->id) { /* The address of a finding opens its problem. */
-        snprintf(o->id, sizeof o->id, "%s", id);
+    if (o->v.group[0] != '\0') {
+        memcpy(o->id, o->v.group, sizeof o->id);
     }
     return true;
+}
+
+static bool
+fetch_again(struct office *o)
+{
+    office_view_free(&o->v);
+    memset(&o->v, 0, sizeof o->v);
+    return fetch(o, 0);
 }
 
 void
 problems_get(struct office *o)
 {
-    if (!fetch(o)) {
+    if (!fetch(o, 0)) {
         return;
     }
     const json_t *problem = json_object_get(o->v.problems, o->id);
@@ -391,8 +395,7 @@ post_workbook(struct office *o)
                    said, sizeof said) != STATUS_OK ||
         !problems_read(o->v.problems, &s, o->q.now_s, changes, &rows, said)) {
         office_refuse(o, 422, said);
-    } else if (office_save(o, OFFICE_PROBLEMS, json_incref(changes))) {
-        json_object_update(o->v.problems, changes);
+    } else if (office_save(o, OFFICE_PROBLEMS, json_incref(changes)) && fetch_again(o)) {
         put_page(o, MARKUP(o, "{1} {2} {3}",
                            MARKUP(o, _("Rows read: {1}. New or changed: {2}."), NUMBER(rows),
                                   NUMBER(json_object_size(changes))),
@@ -430,7 +433,7 @@ post_problem(struct office *o)
 void
 problems_post(struct office *o)
 {
-    if (fetch(o)) {
+    if (fetch(o, office_word_is(o, "upload") ? OFFICE_FORMER : 0)) {
         (office_word_is(o, "suggested") ? post_suggested
          : office_word_is(o, "upload")  ? post_workbook
                                         : post_problem)(o);

@@ -133,11 +133,12 @@ give_workbook(struct office *o)
 void
 overview_get(struct office *o)
 {
-    const unsigned parts =
-        OFFICE_BIT(OFFICE_ITEM) | OFFICE_BIT(OFFICE_KIND) | OFFICE_BIT(OFFICE_REASON) |
-        OFFICE_BIT(OFFICE_MONTH) |
-        (o->q.commission ? OFFICE_BIT(OFFICE_HOSPITAL) | OFFICE_FINDINGS
-                         : OFFICE_BIT(OFFICE_DEPARTMENT) | OFFICE_BIT(OFFICE_PERSON));
+    const unsigned parts = OFFICE_BIT(OFFICE_ITEM) | OFFICE_BIT(OFFICE_KIND) |
+                           OFFICE_BIT(OFFICE_REASON) | OFFICE_BIT(OFFICE_MONTH) |
+                           (o->q.commission ? OFFICE_BIT(OFFICE_HOSPITAL) | OFFICE_FINDINGS
+                                            : OFFICE_BIT(OFFICE_DEPARTMENT) |
+                                                  OFFICE_BIT(OFFICE_PERSON) | OFFICE_LEDGER);
+    o->q.groups = LEDGER_CARD_ROWS;
     o->q.filter = (struct office_filter){.month = o->q.filter.month, .states = OFFICE_PROMPTS};
     if (!office_fetch_figures(o, parts, _("Overview"))) {
         return;

@@ -7,6 +7,8 @@
 
 typedef void office_page(struct office *o);
 
+enum { LEDGER_CARD_ROWS = 6 };
+
 office_page overview_get;            /* the answer, and what needs a person */
 office_page rates_get, cases_get;    /* one table in full; the cases behind a number */
 office_page form_get, form_post;     /* a hospital's monthly form */

@@ -6,7 +6,6 @@
 #include "node/audit/nightly_io.h"
 #include "node/commands/services.h"
 #include "node/home/home_io.h"
-#include "node/office/findings.h"
 #include "node/office/sheets.h"
 #include "node/table/workbook_io.h"
 #include "node/table/write_io.h"
@@ -84,33 +83,20 @@ conflict(struct cli *cli)
 
 /* Store the state and measure of a problem with the audit's findings behind it. */
 static int
-change_findings(struct cli *cli, struct ledger **l, const json_t *record, int64_t now_s)
+change_findings(struct cli *cli, struct ledger **l, const char *id, const json_t *record,
+                int64_t now_s)
 {
     char error[FILE_ERROR_CHARS];
     if (*l == NULL && ledger_open(cli->home, l, error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    if (json_number(record, "revision") != json_number(record, "read_revision")) {
+    json_auto_t *group = ledger_group(*l, id);
+    if (group == NULL || json_number(record, "revision") != json_number(group, "revision")) {
         return conflict(cli);
     }
-    JSON_EACH (finding, json_object_get(record, "findings")) {
-        const struct finding_change change = findings_change(record, finding);
-        if (change.state == NULL) {
-            continue;
-        }
-        const char *id = json_text(finding, "id");
-        json_auto_t *stored = ledger_finding(*l, id);
-        const int64_t changed_s = json_number(stored, "changed");
-        if (changed_s != json_number(finding, "changed")) {
-            return conflict(cli);
-        }
-        const enum status st = ledger_set(*l, id, change.state, change.note,
-                                          now_s > changed_s ? now_s : changed_s + 1);
-        if (st != STATUS_OK) {
-            return cli_error(cli, CLI_TROUBLE, "%s", _(status_text(st)));
-        }
-    }
-    return CLI_YES;
+    const enum status st = ledger_set_group(*l, group, json_text(record, "state"),
+                                            json_text(record, "measure"), now_s);
+    return st == STATUS_OK ? CLI_YES : cli_error(cli, CLI_TROUBLE, "%s", _(status_text(st)));
 }
 
 /* Only the console writes these files, and it runs one service at a time. */
@@ -133,7 +119,7 @@ office_keep(struct cli *cli, const struct office_query *q, unsigned file, json_t
             break;
         }
         if (json_object_get(record, "finding") != NULL) {
-            code = change_findings(cli, &findings, record, q->now_s);
+            code = change_findings(cli, &findings, name, record, q->now_s);
         } else if (revision != json_number(json_object_get(all, name), "revision")) {
             code = conflict(cli);
         } else if (json_set_number(record, "revision", revision + 1) != 0 ||

@@ -1,6 +1,7 @@
 /* office/cli/load.c: gathers what a page of medical affairs or of the commission shows. */
 #include "proto/base.h"
 
+#include "node/audit/group.h"
 #include "node/audit/ledger_io.h"
 #include "node/audit/nightly_io.h"
 #include "node/commands/packs.h"
@@ -184,7 +185,7 @@ files_of(const struct cli *cli, const char *id)
 }
 
 static int
-load_findings(struct cli *cli, struct office_view *v)
+load_findings(struct cli *cli, const struct office_query *q, struct office_view *v)
 {
     struct nightly_findings *all = malloc(sizeof *all);
     struct nightly_run run;
@@ -196,7 +197,8 @@ load_findings(struct cli *cli, struct office_view *v)
     }
     nightly_run_read(cli->home, &run);
     v->audited_s = run.finished_s;
-    const bool read = nightly_findings(cli->home, all, error) == STATUS_OK;
+    const bool read =
+        nightly_findings(cli->home, q->filter.is[OFFICE_HOSPITAL], all, error) == STATUS_OK;
     snprintf(v->audit_error, sizeof v->audit_error, "%s", read ? run.error : error);
     for (; read && v->finding_count < all->count; v->finding_count++) {
         const struct nightly_group *g = &all->groups[v->finding_count];
@@ -220,21 +222,67 @@ load_findings(struct cli *cli, struct office_view *v)
     return CLI_YES;
 }
 
+struct ledger_loading {
+    struct office_view *v;
+    bool commission;
+};
+
+static enum status
+take_group(void *ctx, json_t *group)
+{
+    const struct ledger_loading *to = ctx;
+    return findings_add(to->v, to->commission, group);
+}
+
+static enum status
+take_finding(void *list, json_t *finding)
+{
+    return json_array_append(list, finding) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
+}
+
+/* Load one group with a page of its cases.  The ID of a finding stands for its group. */
+static enum status
+load_group(struct ledger *l, const struct office_query *q, struct office_view *v)
+{
+    json_auto_t *finding = ledger_finding(l, q->problem);
+    const struct finding_group of_finding = finding_group_of(finding);
+    json_auto_t *group = ledger_group(l, finding != NULL ? of_finding.id : q->problem);
+    if (group == NULL) {
+        return STATUS_OK;
+    }
+    snprintf(v->group, sizeof v->group, "%s", json_text(group, "id"));
+    v->group_cases = json_array();
+    ledger_cases(l, v->group, q->from, q->room, take_finding, v->group_cases);
+    return findings_add(v, q->commission, group);
+}
+
 static int
 load_ledger(struct cli *cli, const struct office_query *q, struct office_view *v)
 {
     char error[FILE_ERROR_CHARS];
+    struct ledger_loading to = {v, q->commission};
     struct ledger *l;
+    if (!q->commission && v->member_count == 0) {
+        return CLI_YES;
+    }
     if (ledger_open(cli->home, &l, error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    bool added = true;
-    for (size_t i = 0; added && i < ledger_count(l); i++) {
-        json_auto_t *finding = ledger_at(l, i);
-        added = finding != NULL && findings_add(v, q->commission, finding);
+    const char *hospital = q->commission ? NULL : v->members[0].code;
+    const struct ledger_totals totals = ledger_totals(l, hospital);
+    v->groups = totals.groups;
+    v->open_groups = totals.open_groups;
+    ledger_groups(l, hospital, q->groups, take_group, &to);
+    if ((q->parts & OFFICE_FORMER) != 0) {
+        ledger_former_groups(l, take_group, &to);
+    }
+    int code =
+        q->problem == NULL || load_group(l, q, v) == STATUS_OK ? CLI_YES : no_memory(cli);
+    if (ledger_save(l, error) != STATUS_OK) {
+        code = cli_error(cli, CLI_TROUBLE, "%s", error);
     }
     ledger_close(l);
-    return added ? CLI_YES : no_memory(cli);
+    return code;
 }
 
 int
@@ -258,7 +306,8 @@ office_load(struct cli *cli, const struct office_query *q, struct office_view *v
     code = code == CLI_YES ? load_files(cli, q, v) : code;
     code = code == CLI_YES ? load_prices(cli, names.policy, v) : code;
     code = code == CLI_YES && v->updated_s != 0 ? office_figures(cli, q, &names, v) : code;
-    code = code == CLI_YES && (q->parts & OFFICE_FINDINGS) != 0 ? load_findings(cli, v) : code;
+    code =
+        code == CLI_YES && (q->parts & OFFICE_FINDINGS) != 0 ? load_findings(cli, q, v) : code;
     code = code == CLI_YES && (q->parts & OFFICE_LEDGER) != 0 ? load_ledger(cli, q, v) : code;
     overview_free(&o);
     return code;
