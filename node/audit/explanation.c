@@ -45,6 +45,10 @@ static const char *const sentences[TRAIL_CODE_COUNT] = {
     [TRAIL_OMITTED] = N_("Examinations were repeated, and their results were not cited."),
     [TRAIL_OPEN] =
         N_("Prompts have no outcome; the hospital's system may not be reporting them."),
+    [TRAIL_SILENT] = N_("Other hospitals asked for its results and got no answer."),
+    [TRAIL_CACHE] = N_("This node showed other figures than the signed logs give, and has "
+                       "counted them again. That is no fault of the hospital: find out who can "
+                       "write to this node's data directory."),
     [TRAIL_UNREAD] = N_("This node could not read part of the logs."),
 };
 /* NOLINTEND(bugprone-suspicious-missing-comma) */

@@ -54,6 +54,8 @@ trail_code_title(enum trail_code code)
         [TRAIL_OMITTED] = N_("results of repeats are not named"),
         [TRAIL_REORDERED] = N_("recognized, and examined all the same"),
         [TRAIL_OPEN] = N_("outcomes are not registered"),
+        [TRAIL_SILENT] = N_("look-ups are not answered"),
+        [TRAIL_CACHE] = N_("the figures on this node were altered"),
         [TRAIL_UNREAD] = N_("not understood"),
     };
     return _(words[code]);

@@ -54,6 +54,8 @@ enum trail_by {
     X(TRAIL_OMITTED, "omitted", TRAIL_FIND)     /* results of repeats are not named */         \
     X(TRAIL_OPEN, "open", TRAIL_FIND)           /* outcomes are not registered */              \
     X(TRAIL_EMERGENCY, "emergency", TRAIL_FIND) /* look-ups without consent */                 \
+    X(TRAIL_SILENT, "silent", TRAIL_FIND)       /* an issuer leaves look-ups unanswered */     \
+    X(TRAIL_CACHE, "cache", TRAIL_FIND)         /* this node's cached figures were wrong */    \
     X(TRAIL_UNREAD, "unread", 63)               /* entries of a later release */
 
 #define TRAIL_CODE_ENUM(code, name, by) code,

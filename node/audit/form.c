@@ -177,11 +177,31 @@ form_last_round(const Hr__QualityRow *q, const char *organiser, const char *date
     return last;
 }
 
+/* An assessment of HE sections is copied to all histology items (authority/grow.c). */
 static bool
-has_passed(const Hr__QualityRow *q, const char *organiser, const char *date)
+is_copied(const struct charter *c, const struct hr_catalog *catalog, const Hr__QualityRow *q,
+          const Hr__Round *round)
 {
-    const Hr__Round *last = form_last_round(q, organiser, date);
-    return last != NULL && last->passed;
+    static const char histology[] = "PATH.REPORT";
+    const struct hr_item *report =
+        hr_catalog_by_code(catalog, (struct hr_text){histology, sizeof histology - 1});
+    const struct hr_item *item =
+        hr_catalog_by_code(catalog, (struct hr_text){q->item, strlen(q->item)});
+    if (item == NULL || strcmp(q->item, "PATH.HE") == 0 ||
+        hr_catalog_answer(catalog, report, item) < HR_ANSWERS_KIND) {
+        return false;
+    }
+    const Hr__QualityRow *sections = charter_quality(c, q->institution, "PATH.HE");
+    const Hr__Round *original =
+        sections == NULL ? NULL : form_last_round(sections, round->organiser, round->date);
+    return original != NULL && original->passed && strcmp(original->date, round->date) == 0;
+}
+
+bool
+form_has_passed(const struct form_assessment *a, const Hr__QualityRow *q, const char *organiser)
+{
+    const Hr__Round *last = form_last_round(q, organiser, a->date);
+    return last != NULL && last->passed && !is_copied(a->charter, a->catalog, q, last);
 }
 
 static void
@@ -192,7 +212,7 @@ add(json_t *row, const char *name, bool counts)
 }
 
 static void
-count_row(json_t *rows, const Hr__QualityRow *q, const char *date)
+count_row(json_t *rows, const Hr__QualityRow *q, const struct form_assessment *a)
 {
     char modality[IMAGING_MODALITY_CHARS];
     for (size_t i = 0; q->item[0] != '\0' && i < json_array_size(rows); i++) {
@@ -203,16 +223,17 @@ count_row(json_t *rows, const Hr__QualityRow *q, const char *date)
         }
         imaging_modality(q->item, modality);
         if (modality[0] != '\0' || imaging_is_modality(q->item)) {
-            add(row, "imaging_qc", has_passed(q, NULL, date));
+            add(row, "imaging_qc", form_has_passed(a, q, NULL));
         } else {
-            add(row, "eqa_national", has_passed(q, "national", date));
-            add(row, "eqa_provincial", has_passed(q, "provincial", date));
+            add(row, "eqa_national", form_has_passed(a, q, "national"));
+            add(row, "eqa_provincial", form_has_passed(a, q, "provincial"));
         }
     }
 }
 
 enum status
-form_quality(const struct charter *c, json_t *rows, int64_t at_s)
+form_quality(const struct charter *c, const struct hr_catalog *catalog, json_t *rows,
+             int64_t at_s)
 {
     const struct charter_document *d = charter_document(c, CHARTER_QUALITY);
     char date[CHARTER_DATE_CHARS], reason[CHARTER_REASON_CHARS];
@@ -222,7 +243,7 @@ form_quality(const struct charter *c, json_t *rows, int64_t at_s)
         struct pb_box box;
         st = charter_row_open(&d->header, d->rows[i], &box, reason);
         if (st == STATUS_OK) {
-            count_row(rows, box.message, date);
+            count_row(rows, box.message, &(struct form_assessment){c, catalog, date});
         }
         pb_close(&box);
     }

@@ -26,8 +26,18 @@ json_t *form_person(const struct trail_row_of *r, bool priced);
 const Hr__Round *form_last_round(const Hr__QualityRow *q, const char *organiser,
                                  const char *date);
 
+struct form_assessment {
+    const struct charter *charter;
+    const struct hr_catalog *catalog;
+    const char *date;
+};
+/* Whether that round was passed, and was entered for this very item. */
+bool form_has_passed(const struct form_assessment *a, const Hr__QualityRow *q,
+                     const char *organiser);
+
 /* Count for all rows the items of which the quality document says that the last assessment was
  * passed. */
-MUST_USE enum status form_quality(const struct charter *c, json_t *rows, int64_t at_s);
+MUST_USE enum status form_quality(const struct charter *c, const struct hr_catalog *catalog,
+                                  json_t *rows, int64_t at_s);
 
 #endif

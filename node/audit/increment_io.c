@@ -2,24 +2,32 @@
 
 #include "proto/base.h"
 #include <fcntl.h>
+#include <sodium.h>
 #include <zlib.h>
 
 #include "node/audit/charters_io.h"
+#include "node/audit/closing_io.h"
 #include "node/audit/nightly_io.h"
 #include "node/audit/read_io.h"
 #include "node/audit/tail.h"
 #include "node/audit/trail/night.h"
 #include "proto/list.h"
 
-/* The file is a gzip stream of structs: the header, a position and its dates for each log, and
- * the carried facts.  Raise the version with any change to them, or to what the audit finds. */
-enum { VERSION = 1, FACTS_IN_MEMORY = 512 * 1024 };
+/* The file is a gzip stream of structs: the header, a position and its dates for each log,
+ * the carried facts, an empty fact, and the months.
+ *  Raise the version with any change to them, or to what the audit finds. */
+enum { VERSION = 2, FACTS_IN_MEMORY = 512 * 1024 };
+
+/* A night checks so many old entries, and two more for each new one. */
+enum { OLD_ENTRIES = 32768 };
 
 struct header {
     char format[64];
     struct hash rules;
-    int32_t month; /* the last one whose form was due at the last monthly audit */
     uint32_t log_count;
+    struct turn {
+        uint64_t log, entry;
+    } turn; /* where the check of old entries goes on */
 };
 
 struct position {
@@ -34,10 +42,8 @@ struct position {
 struct log {
     struct position at;
     struct clock_runs dates;
-    struct held held;
-    struct hash signed_root;
+    struct closing_log log;
     enum status checked; /* STATUS_NOT_FOUND: it has no checkpoint yet. */
-    uint32_t number;     /* in the trail */
 };
 
 struct increment {
@@ -48,7 +54,13 @@ struct increment {
     size_t count;
     struct charters charters;
     gzFile before, next;
-    bool partial, misdated, unwritten;
+    bool continues; /* Only the new entries are read.  Else all months are closed anew. */
+    bool closes, misdated, unwritten;
+    int32_t due; /* the last month that is final */
+    struct closing closing;
+    struct log *reading; /* the log and the entry that are being read */
+    uint64_t index;
+    struct trail *part;
 };
 
 /* ---- the file ---- */
@@ -71,15 +83,19 @@ put_fact(void *ctx, const struct trail_fact *f)
     put(ctx, f, sizeof *f);
 }
 
+/* Check the whole file, and take the months from its end. */
 static bool
-has_right_checksum(gzFile file)
+load_months(struct increment *n)
 {
     char bytes[16384];
     int code;
-    while (gzread(file, bytes, sizeof bytes) > 0) {
+    while (gzread(n->before, bytes, sizeof bytes) > 0) {
     }
-    (void)gzerror(file, &code);
-    return code == Z_OK && gzdirect(file) == 0 && gzrewind(file) == 0;
+    (void)gzerror(n->before, &code);
+    const z_off_t at = gztell(n->before) - (z_off_t)sizeof n->closing.months;
+    return code == Z_OK && gzdirect(n->before) == 0 && at > 0 &&
+           gzseek(n->before, at, SEEK_SET) == at &&
+           get(n, &n->closing.months, sizeof n->closing.months) && gzrewind(n->before) == 0;
 }
 
 /* Both lists are in the order of the store.  False: a log is gone, or has another history. */
@@ -102,7 +118,8 @@ load_position(struct increment *n, size_t *next)
     d->count = at.date_count;
     return list_grow(&d->at, &d->room, d->count + 1, sizeof *d->at) &&
            get(n, d->at, d->count * sizeof *d->at) &&
-           tail_continues(&l->held, at.state.saved.entries, &at.root);
+           get(n, &l->log.place, sizeof l->log.place) &&
+           tail_continues(&l->log.held, at.state.saved.entries, &at.root);
 }
 
 /* Load the positions, and decide whether the new entries suffice tonight. */
@@ -113,21 +130,42 @@ load(struct increment *n, const struct increment_task *task)
     struct header h = {0};
     nightly_path(n->plan->work->home, "positions", path);
     n->before = task->anew ? NULL : gzopen(path, "rbe");
-    bool usable = n->before != NULL && has_right_checksum(n->before) && get(n, &h, sizeof h) &&
+    bool usable = n->before != NULL && load_months(n) && get(n, &h, sizeof h) &&
                   memcmp(h.format, n->header.format, sizeof h.format) == 0;
     for (size_t i = 0, next = 0; usable && i < h.log_count; i++) {
         usable = load_position(n, &next);
     }
-    n->partial = usable && !task->monthly && h.month == n->header.month;
+    n->continues = usable;
+    n->closes = task->monthly || n->closing.months.due != n->due;
+    if (usable) {
+        n->header.turn = h.turn;
+    }
+    uint32_t ordinal = usable ? h.log_count : 0;
     const bool has_new_rules = !hash_equal(&h.rules, &n->header.rules);
     for (struct log *l = n->logs; l < n->logs + n->count; l++) {
         if (!usable) {
             memset(&l->at, 0, sizeof l->at);
         }
+        if (l->at.origin[0] == '\0') {
+            l->log.place.ordinal = ordinal++;
+        }
         if (has_new_rules && l->at.state.undetermined_count > 0) {
-            n->partial = false; /* The pack that was missing may have come. */
+            n->continues = false; /* The pack that was missing may have come. */
         }
     }
+}
+
+static enum status
+take_carried(struct increment *n, const struct trail_fact *f)
+{
+    if (n->closes && n->closing.hooks.is_open(&n->closing, trail_month_of(f->at_ms))) {
+        return STATUS_OK; /* Its entry is read again. */
+    }
+    if (n->closes || night_compares(f)) {
+        return sorter_add(n->plan->facts, f);
+    }
+    put_fact(n, f);
+    return STATUS_OK;
 }
 
 static enum status
@@ -140,10 +178,10 @@ load_facts(struct increment *n)
             by_number[l->at.number] = l;
         }
     }
-    for (struct trail_fact f; st == STATUS_OK && get(n, &f, sizeof f);) {
+    for (struct trail_fact f; st == STATUS_OK && get(n, &f, sizeof f) && f.topic != 0;) {
         if (f.log < n->count && by_number[f.log] != NULL) {
-            f.log = by_number[f.log]->number;
-            st = sorter_add(n->plan->facts, &f);
+            f.log = by_number[f.log]->log.number;
+            st = take_carried(n, &f);
         }
     }
     free(by_number);
@@ -155,7 +193,7 @@ load_facts(struct increment *n)
 static uint64_t
 first_read(const struct increment *n, const struct log *l)
 {
-    return n->partial ? l->at.state.saved.entries : 0;
+    return n->continues ? l->at.state.saved.entries : 0;
 }
 
 static bool
@@ -172,12 +210,65 @@ check_logs(struct increment *n)
     bool same = true;
     for (struct log *l = n->logs; l < n->logs + n->count; l++) {
         if (l->checked == STATUS_OK &&
-            tail_read(&l->held, first_read(n, l), &l->signed_root, NULL, NULL) != STATUS_OK) {
+            tail_read(&l->log.held, first_read(n, l), &l->log.root, NULL, NULL) != STATUS_OK) {
             l->checked = STATUS_BAD_PROOF;
         }
         same = same && is_damaged(l) == l->at.damaged;
     }
     return same;
+}
+
+/* Check the next old entries against their checkpoints.  False: some are damaged. */
+static bool
+check_old_entries(struct increment *n)
+{
+    struct turn *turn = &n->header.turn;
+    uint64_t left = OLD_ENTRIES;
+    for (const struct log *l = n->logs; l < n->logs + n->count; l++) {
+        left += 2 * (l->log.held.size - first_read(n, l));
+    }
+    for (size_t i = 0; i < n->count && left > 0; i++) {
+        const struct log *l = &n->logs[turn->log % n->count];
+        const uint64_t end = first_read(n, l), from = turn->entry < end ? turn->entry : 0;
+        const uint64_t to = end - from > left ? from + left : end;
+        if (tail_read_range(&l->log.held, from, to, &l->log.root, NULL, NULL) != STATUS_OK) {
+            return false;
+        }
+        left -= to - from;
+        *turn = to < end ? (struct turn){turn->log, to}
+                         : (struct turn){(turn->log + 1) % n->count, 0};
+    }
+    return true;
+}
+
+static bool
+has_damaged_log(const struct increment *n)
+{
+    bool has = false;
+    for (const struct log *l = n->logs; l < n->logs + n->count; l++) {
+        has = has || is_damaged(l);
+    }
+    return has;
+}
+
+/* A damaged log has no keys, so a closing can compare it only by reading everything. */
+static void
+decide_what_to_read(struct increment *n)
+{
+    const bool is_same = check_logs(n);
+    if (n->continues) {
+        n->continues = is_same && (n->closes ? !has_damaged_log(n) : check_old_entries(n));
+        if (n->continues) {
+            return;
+        }
+        (void)check_logs(n);
+    }
+    n->closes = true;
+    n->closing.months = (struct closing_months){0};
+    randombytes_buf(n->closing.months.salt, sizeof n->closing.months.salt);
+    for (struct log *l = n->logs; l < n->logs + n->count; l++) {
+        memset(l->log.place.spans, 0, sizeof l->log.place.spans);
+    }
 }
 
 /* The full reader says what is wrong with a log.  A partial audit does not compare its entries,
@@ -198,11 +289,11 @@ read_unchecked(struct increment *n)
     }
     plan.sources = &these;
     plan.facts = NULL;
-    plan.trail = n->partial ? apart : plan.trail;
+    plan.trail = n->continues ? apart : plan.trail;
     if (st == STATUS_OK && these.count > 0) {
         st = read_all(&plan);
     }
-    if (n->partial) {
+    if (n->continues) {
         sorter_close(plan.facts);
     } else if (plan.facts != NULL) {
         sorter_join(n->plan->facts, plan.facts);
@@ -223,14 +314,17 @@ found(void *ctx, const struct trail_finding *f)
 static enum status
 keep(void *ctx, const struct trail_fact *f)
 {
-    const struct increment *n = ctx;
-    return n->partial && !night_compares(f) ? STATUS_OK : sorter_add(n->plan->facts, f);
+    struct increment *n = ctx;
+    closing_note(&n->closing, &n->reading->log, n->index, f);
+    return n->continues && !night_compares(f) ? STATUS_OK : sorter_add(n->plan->facts, f);
 }
 
 static enum status
-take_entry(void *part, uint64_t index, struct view entry, const struct hash *leaf)
+take_entry(void *ctx, uint64_t index, struct view entry, const struct hash *leaf)
 {
-    return trail_entry(part, index, entry, leaf);
+    struct increment *n = ctx;
+    n->index = index;
+    return trail_entry(n->part, index, entry, leaf);
 }
 
 /* End the log, and keep its new state in `next` and l->dates. */
@@ -250,8 +344,8 @@ end_log(struct increment *n, struct log *l, struct trail *part, struct position 
     if (!n->misdated) {
         clock_compact(d);
     }
-    next->number = l->number;
-    next->root = l->signed_root;
+    next->number = l->log.number;
+    next->root = l->log.root;
     next->date_count = d->count;
     return STATUS_OK;
 }
@@ -265,22 +359,25 @@ read_log(struct increment *n, struct log *l, struct position *next)
     options.keep = keep;
     options.ctx = n;
     options.replay.ctx = &n->charters;
-    TRY(trail_log(n->plan->trail, next->origin, &l->number));
+    TRY(trail_log(n->plan->trail, next->origin, &l->log.number));
     const struct trail_log_part which = {
-        .origin = next->origin, .number = l->number, .vouched = true};
+        .origin = next->origin, .number = l->log.number, .vouched = true};
     enum status st = trail_part(&options, &which, &part);
-    if (n->partial) {
+    n->closing.by_number[l->log.number] = &l->log;
+    n->reading = l;
+    n->part = part;
+    if (n->continues) {
         THEN(st, night_restore(part, &l->at.state, &l->dates));
     } else if (st == STATUS_OK) {
         night_skip_replayed(part, &l->at.state);
     }
-    THEN(st, tail_read(&l->held, first_read(n, l), &l->signed_root, take_entry, part));
+    THEN(st, tail_read(&l->log.held, first_read(n, l), &l->log.root, take_entry, n));
     THEN(st, end_log(n, l, part, next));
     if (st != STATUS_OK) {
         trail_close(part);
         return st;
     }
-    trail_take(n->plan->trail, l->number, part, true);
+    trail_take(n->plan->trail, l->log.number, part, true);
     return json_array_append_new(n->plan->each, json_pack("{s:s}", "log", next->origin)) == 0
                ? STATUS_OK
                : STATUS_NO_MEMORY;
@@ -299,17 +396,44 @@ open_logs(struct increment *n)
     }
     for (; n->count < plan->sources->count; n->count++) {
         struct log *l = &n->logs[n->count];
+        l->log.origin = l->at.origin;
         l->checked = tail_open(plan->store, plan->sources->at[n->count].origin, &charter,
-                               &l->held, &l->signed_root);
+                               &l->log.held, &l->log.root);
     }
     charter_free(charter);
     n->charters.store = plan->store;
-    n->header = (struct header){.rules = plan->sources->rules,
-                                .month = last_month - (now_ms < trail_due_ms(last_month)),
-                                .log_count = (uint32_t)n->count};
+    n->due = last_month - (now_ms < trail_due_ms(last_month));
+    n->header = (struct header){.rules = plan->sources->rules, .log_count = (uint32_t)n->count};
     snprintf(n->header.format, sizeof n->header.format, "%d %zu %s", VERSION,
              sizeof(struct position), plan->options->replay.release);
     return STATUS_OK;
+}
+
+/* Give the facts of the new entries what they must be compared with. */
+static enum status
+add_earlier_facts(struct increment *n)
+{
+    struct read_plan *plan = n->plan;
+    n->closes = n->closes || (closing_is_reopened(&n->closing) && !has_damaged_log(n));
+    const struct night_closing *closing = n->closes ? closing_begin(&n->closing, n->due) : NULL;
+    night_begin(plan->trail, &(struct night_options){closing, put_fact, n});
+    if (!n->continues) {
+        return STATUS_OK;
+    }
+    if (!n->closes) {
+        return load_facts(n);
+    }
+    sorter_close(plan->facts); /* The new entries are read again with their months. */
+    plan->facts = NULL;
+    TRY(sorter_open(FACTS_IN_MEMORY, NULL, &plan->facts));
+    TRY(load_facts(n));
+    const enum status st = closing_gather(&n->closing, plan);
+    if (st == STATUS_BAD_PROOF || st == STATUS_CORRUPT) {
+        char path[FILE_PATH_CHARS_MAX];
+        nightly_path(plan->work->home, "positions", path);
+        (void)remove(path); /* The next run reads everything, and names the damage. */
+    }
+    return st;
 }
 
 static enum status
@@ -320,32 +444,30 @@ read_logs(struct read_plan *plan)
     TRY(sorter_open(FACTS_IN_MEMORY, NULL, &plan->facts));
     TRY(open_logs(n));
     load(n, plan->work->task);
-    if (!check_logs(n) && n->partial) {
-        n->partial = false;
-        (void)check_logs(n);
-    }
-    night_begin(plan->trail, &(struct night_options){n->partial, put_fact, n});
+    decide_what_to_read(n);
     TRY(read_unchecked(n));
     put(n, &n->header, sizeof n->header);
     for (size_t i = 0; i < n->count; i++) {
         struct log *l = &n->logs[i];
         struct position next = {.damaged = is_damaged(l)};
         snprintf(next.origin, sizeof next.origin, "%s", plan->sources->at[i].origin);
+        memcpy(l->at.origin, next.origin, sizeof next.origin);
         (void)audit_at(plan->work, 1, "log", text_view(next.origin), i);
         if (l->checked == STATUS_OK) {
             TRY(read_log(n, l, &next));
         }
         put(n, &next, sizeof next);
         put(n, l->dates.at, next.date_count * sizeof *l->dates.at);
+        put(n, &l->log.place, sizeof l->log.place);
     }
-    return n->partial ? load_facts(n) : STATUS_OK;
+    return add_earlier_facts(n);
 }
 
 json_t *
 increment_audit(const struct audit_work *w)
 {
     char path[FILE_PATH_CHARS_MAX];
-    struct increment n = {.task = *w->logs};
+    struct increment n = {.task = *w->logs, .closing.home = w->home};
     struct audit_work work = *w;
     n.task.read = read_logs;
     work.logs = &n.task;
@@ -353,13 +475,21 @@ increment_audit(const struct audit_work *w)
     n.next =
         gzdopen(open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600), "wb1");
     json_t *counts = audit_trail(&work);
-    json_object_set_new(counts, "monthly", json_boolean(!n.partial));
+    const bool is_whole = counts != NULL && !json_flag(counts, "early");
+    if (!is_whole || (n.closes && closing_end(&n.closing, n.task.now_ms) != STATUS_OK)) {
+        n.unwritten = true;
+    }
+    put_fact(&n, &(struct trail_fact){0});
+    put(&n, &n.closing.months, sizeof n.closing.months);
+    closing_free(&n.closing);
+    json_set_flag(counts, "monthly", n.closes);
+    json_set_number(counts, "reread", n.closing.reread);
     if (gzclose(n.next) != Z_OK || n.unwritten) {
         (void)remove(path); /* increment_commit then reports the failure. */
     }
     (void)gzclose(n.before);
     for (size_t i = 0; i < n.count; i++) {
-        held_close(&n.logs[i].held);
+        held_close(&n.logs[i].log.held);
         clock_free(&n.logs[i].dates);
     }
     charters_free(&n.charters);

@@ -6,7 +6,7 @@
 #include "node/audit/ledger_io.h"
 #include "proto/json/json_alloc.h"
 
-enum { FILE_BYTES_MAX = 4 * 1024 * 1024, OPEN_GROUPS_SHOWN = 50 };
+enum { FILE_BYTES_MAX = 64 * 1024 * 1024, OPEN_GROUPS_SHOWN = 50 };
 
 void
 nightly_path(const char *home, const char *name, char out[FILE_PATH_CHARS_MAX])
@@ -14,8 +14,8 @@ nightly_path(const char *home, const char *name, char out[FILE_PATH_CHARS_MAX])
     snprintf(out, FILE_PATH_CHARS_MAX, "%s/audit/%s", home, name);
 }
 
-static json_t *
-read_json(const char *home, const char *name)
+json_t *
+nightly_read(const char *home, const char *name)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
     uint8_t *bytes;
@@ -29,8 +29,8 @@ read_json(const char *home, const char *name)
     return o;
 }
 
-static enum status
-write_json(const char *home, const char *name, const json_t *o, char error[FILE_ERROR_CHARS])
+enum status
+nightly_write(const char *home, const char *name, const json_t *o, char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX], *text = json_dumps(o, JSON_COMPACT);
     nightly_path(home, name, path);
@@ -47,7 +47,7 @@ write_json(const char *home, const char *name, const json_t *o, char error[FILE_
 void
 nightly_run_read(const char *home, struct nightly_run *out)
 {
-    json_t *o = read_json(home, "run");
+    json_t *o = nightly_read(home, "run");
     *out = (struct nightly_run){.began_s = json_number(o, "began"),
                                 .finished_s = json_number(o, "finished"),
                                 .findings = (uint64_t)json_number(o, "findings"),
@@ -68,8 +68,9 @@ nightly_run_write(const char *home, const struct nightly_run *run, const json_t 
                   (json_int_t)run->finished_s, "logs", (json_int_t)run->logs, "entries",
                   (json_int_t)run->entries, "error", shown);
     json_set_number(o, "findings", (json_int_t)run->findings);
-    enum status st = unknown == NULL ? STATUS_OK : write_json(home, "unknown", unknown, error);
-    THEN(st, write_json(home, "run", o, error));
+    enum status st =
+        unknown == NULL ? STATUS_OK : nightly_write(home, "unknown", unknown, error);
+    THEN(st, nightly_write(home, "run", o, error));
     json_decref(o);
     return st;
 }
@@ -107,7 +108,7 @@ take_group(void *ctx, json_t *group)
 static void
 add_undetermined(const char *home, struct nightly_findings *all)
 {
-    json_auto_t *unknown = read_json(home, "unknown");
+    json_auto_t *unknown = nightly_read(home, "unknown");
     const size_t first = all->count;
     JSON_EACH (f, unknown) {
         struct nightly_group g;

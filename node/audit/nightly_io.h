@@ -23,6 +23,10 @@ MUST_USE enum status nightly_run_write(const char *home, const struct nightly_ru
                                        const json_t *unknown, char error[FILE_ERROR_CHARS]);
 /* The path of a file in HOME/audit, which holds these records and the proofs. */
 void nightly_path(const char *home, const char *name, char out[FILE_PATH_CHARS_MAX]);
+/* Read such a file as JSON; NULL: it is missing or damaged. */
+json_t *nightly_read(const char *home, const char *name);
+MUST_USE enum status nightly_write(const char *home, const char *name, const json_t *o,
+                                   char error[FILE_ERROR_CHARS]);
 
 struct nightly_findings {
     uint64_t open;      /* the ledger's open groups */

@@ -47,6 +47,12 @@ reasons_given(const struct reasons *r, const Hr__Outcome *o)
     return set;
 }
 
+bool
+reasons_excused(const Hr__Outcome *o)
+{
+    return o->advised != 0 && o->advised_by_network;
+}
+
 enum status
 reasons_judge(const struct reasons *r, const Hr__Decided *d, struct reasons_accepted *out)
 {

@@ -19,6 +19,9 @@ void reasons_list(const struct policy_set *policy, struct reasons *out);
 /* The reasons that an outcome gives; codes that no pack has are left out. */
 uint32_t reasons_given(const struct reasons *r, const Hr__Outcome *o);
 
+/* Whether the page advised a repeat by a limit of the network, so that it needs no reason. */
+bool reasons_excused(const Hr__Outcome *o);
+
 struct reasons_accepted {
     bool free;             /* a repeat needs no reason, */
     bool unjudged;         /* or counts as such because the decision's pack is not here */

@@ -140,3 +140,23 @@ tail_read(const struct held *held, uint64_t from, const struct hash *root, tail_
     }
     return has_root(&edge, root) ? STATUS_OK : STATUS_BAD_PROOF;
 }
+
+enum status
+tail_read_range(const struct held *held, uint64_t from, uint64_t to, const struct hash *root,
+                tail_entry_fn take, void *ctx)
+{
+    const struct held prefix = {.store = held->store, .log = held->log, .size = to};
+    struct hash prefix_root, proof[TREE_PROOF_HASHES_MAX];
+    struct store_txn *txn;
+    size_t count;
+    if (from >= to) {
+        return STATUS_OK;
+    }
+    TRY(store_begin_read(held->store, &txn));
+    enum status st = store_root_at(txn, held->log, to, &prefix_root);
+    THEN(st, store_prove_consistency(txn, held->log, to, &prefix_root, held->size, root, proof,
+                                     &count));
+    store_abort(txn);
+    TRY(st);
+    return tail_read(&prefix, from, &prefix_root, take, ctx);
+}

@@ -24,5 +24,8 @@ typedef enum status (*tail_entry_fn)(void *ctx, uint64_t index, struct view entr
  * STATUS_BAD_PROOF: they did not lead to `root`.  Or a status of `take` or of the store. */
 MUST_USE enum status tail_read(const struct held *held, uint64_t from, const struct hash *root,
                                tail_entry_fn take, void *ctx);
+/* The same for the entries from `from` up to, but not including, `to`. */
+MUST_USE enum status tail_read_range(const struct held *held, uint64_t from, uint64_t to,
+                                     const struct hash *root, tail_entry_fn take, void *ctx);
 
 #endif

@@ -224,6 +224,7 @@ name_members(struct trail_run *r)
             struct charter *c =
                 charter_at(r, strcpy(network, o.network), r->logs->now_ms / 1000);
             st = c == NULL ? STATUS_OK : trail_name_members(r->trail, c);
+            THEN(st, c == NULL ? STATUS_OK : trail_name_issuers(r->trail, c));
             charter_free(c);
         }
     }
@@ -246,7 +247,9 @@ static enum status
 end_network(struct form_run *f)
 {
     enum status st =
-        f->charter == NULL ? STATUS_OK : form_quality(f->charter, f->these, f->at_s);
+        f->charter == NULL
+            ? STATUS_OK
+            : form_quality(f->charter, policy_set_catalog(f->run->policy), f->these, f->at_s);
     json_array_extend(f->rows, f->these);
     json_array_clear(f->these);
     charter_free(f->charter);

@@ -183,6 +183,7 @@ decisions_outcome(struct decisions *d, const struct rows_place *at, const Hr__Ou
     f.codes = number_of(d, o);
     f.noted = reasons_given(&d->known, o);
     f.item = o->note.len > 0;
+    f.part = reasons_excused(o);
     return keep(d, at, ROLE_OUTCOME, o->decided.data, &f);
 }
 
@@ -213,9 +214,12 @@ keep_last(struct decisions *d, const struct trail_fact *decided, struct trail_fa
         return STATUS_OK;
     }
     const uint32_t accepted = last->item ? decided->noted : decided->codes;
-    last->item = decided->flags == UNJUDGED                                ? UNKNOWN
-                 : decided->flags == FREE || (last->noted & accepted) != 0 ? ACCEPTED
-                                                                           : AGAINST;
+    const bool is_excused = last->part != 0;
+    if (is_excused || decided->flags == FREE || (last->noted & accepted) != 0) {
+        last->item = ACCEPTED;
+    } else {
+        last->item = decided->flags == UNJUDGED ? UNKNOWN : AGAINST;
+    }
     place_key(decided->log, decided->entry, last->key);
     return sorter_add(d->last, last);
 }

@@ -38,12 +38,11 @@ cache_path(char out[FILE_PATH_CHARS_MAX], const char *home, const char *format, 
 
 void
 cache_month_path(char out[FILE_PATH_CHARS_MAX], const char *home, const char *network,
-                 int32_t month, const char *institution, bool sums)
+                 int32_t month, const char *institution, const char *ending)
 {
     char name[8];
     trail_month_name(month, name);
-    cache_path(out, home, "months/%s/%s/%s.%s", network, name, institution,
-               sums ? "sums" : "cases");
+    cache_path(out, home, "months/%s/%s/%s.%s", network, name, institution, ending);
 }
 
 static uint32_t

@@ -5,6 +5,7 @@
  *   months/NETWORK/index            the months in which each hospital has cases
  *   months/NETWORK/2026-11/h3.cases one record per case
  *   months/NETWORK/2026-11/h3.sums  the same, summed over departments and persons
+ *   months/NETWORK/2026-11/h3.asked the issuers that it asked (struct trail_answers)
  *   overview                        overview_io.h
  *
  * Files hold compressed structs in this machine's byte order.  They are never synced, because
@@ -15,7 +16,7 @@
 #include "node/figures/figures_io.h"
 
 /* Raise the version with any change to a stored struct, or to what is counted. */
-enum { CACHE_VERSION = 5, CACHE_FIRST_MONTH = 30 * 12 /* 2000-01 */, CACHE_MONTHS = 1200 };
+enum { CACHE_VERSION = 6, CACHE_FIRST_MONTH = 30 * 12 /* 2000-01 */, CACHE_MONTHS = 1200 };
 
 /* The index of a month in the arrays of the cache; CACHE_MONTHS: it is out of range. */
 size_t cache_slot(int32_t month);
@@ -25,7 +26,8 @@ struct cache_record {
     uint64_t department, person, priced; /* as in struct trail_case */
     uint32_t entry, person_entry, count;
     uint32_t log, item, reason; /* offsets of texts */
-    uint32_t state, kind;
+    uint32_t state;
+    uint16_t kind, advised;
 };
 
 /* A row of the index. */
@@ -49,7 +51,7 @@ struct cache_file {
 __attribute__((format(printf, 3, 4))) void
 cache_path(char out[FILE_PATH_CHARS_MAX], const char *home, const char *format, ...);
 void cache_month_path(char out[FILE_PATH_CHARS_MAX], const char *home, const char *network,
-                      int32_t month, const char *institution, bool sums);
+                      int32_t month, const char *institution, const char *ending);
 
 /* Compress structs of `width` bytes with zstd, column by column, because neighbours differ in
  * few bytes.  *out is malloced.  STATUS_NO_MEMORY. */

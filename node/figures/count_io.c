@@ -127,6 +127,9 @@ reason_of(const struct trail_case *one, char code[FIGURES_KEY_CHARS])
                : code[0] == '\0' ? FIGURES_NO_REASON
                                  : FIGURES_NOT_ACCEPTED;
     }
+    if (one->advised) {
+        return FIGURES_ADVISED;
+    }
     return one->unjudged ? FIGURES_NOT_JUDGED : is_key(code) ? code : FIGURES_NOT_NEEDED;
 }
 
@@ -135,7 +138,7 @@ take_case(void *ctx, const struct trail_case *one)
 {
     struct counting *c = ctx;
     char code[FIGURES_KEY_CHARS];
-    if (!one->prompt && !one->recognized) {
+    if (trail_state_of(one) == TRAIL_STATES) {
         return STATUS_OK;
     }
     if (!list_grow(&c->records, &c->room, c->count + 1, sizeof *c->records)) {
@@ -149,12 +152,10 @@ take_case(void *ctx, const struct trail_case *one)
                                .entry = one->entry,
                                .person_entry = one->person_entry,
                                .count = 1,
-                               .state = !one->prompt      ? FIGURES_UNPROMPTED
-                                        : one->recognized ? FIGURES_RECOGNIZED
-                                        : one->against    ? FIGURES_VIOLATION
-                                        : one->repeated   ? FIGURES_JUSTIFIED
-                                                          : FIGURES_UNRECORDED,
-                               .kind = one->kind};
+                               .state = trail_state_of(one),
+                               .kind = (uint16_t)one->kind,
+                               .advised =
+                                   one->advised && trail_state_of(one) == TRAIL_JUSTIFIED};
     TRY(find_word(c, one->log, &r->log));
     TRY(find_word(c, reason_of(one, code), &r->reason));
     return find_item(c, one, &r->item);
@@ -202,6 +203,7 @@ find_cases(struct counting *c, const struct count_hospital *h, int32_t month)
     uint32_t empty;
     enum status st = find_word(c, "", &empty);
     THEN(st, trail_open(&options, &c->trail));
+    THEN(st, trail_name_issuers(c->trail, h->charter));
     THEN(st, sorter_open(FACTS_IN_MEMORY, NULL, &c->facts));
     THEN(st, sorter_open(FACTS_IN_MEMORY, NULL, &c->uses));
     for (size_t i = 0; st == STATUS_OK && i < h->log_count; i++) {
@@ -267,6 +269,26 @@ write_records(const struct counting *c, char *path, uint64_t stamp)
     return cache_write(path, &f, c->from->error);
 }
 
+static enum status
+write_answers(const struct counting *c, char *path, uint64_t stamp)
+{
+    struct trail_answers *all = NULL, one;
+    size_t count = 0, room = 0;
+    for (size_t i = 0; trail_answers(c->trail, i, &one); i++) {
+        if (!list_grow(&all, &room, count + 1, sizeof one)) {
+            free(all);
+            return STATUS_NO_MEMORY;
+        }
+        all[count] = one;
+        count += one.asked > 0;
+    }
+    const struct cache_file f = {
+        .stamp = stamp, .items = all, .item_bytes = count * sizeof one};
+    const enum status st = cache_write(path, &f, c->from->error);
+    free(all);
+    return st;
+}
+
 static uint64_t
 stamp_of(const struct facts_source *from, const struct count_hospital *h, int32_t month)
 {
@@ -281,14 +303,16 @@ enum status
 count_month(struct facts_source *from, const struct count_hospital *h, int32_t month,
             bool *counted)
 {
-    char cases[FILE_PATH_CHARS_MAX], sums[FILE_PATH_CHARS_MAX];
+    char cases[FILE_PATH_CHARS_MAX], sums[FILE_PATH_CHARS_MAX], asked[FILE_PATH_CHARS_MAX];
     struct counting c = {.from = from};
     const char *network = charter_network(h->charter);
     uint64_t stamp = stamp_of(from, h, month);
     enum status st = STATUS_OK;
-    cache_month_path(cases, from->home, network, month, h->institution, false);
-    cache_month_path(sums, from->home, network, month, h->institution, true);
-    *counted = !cache_is_current(cases, stamp) || !cache_is_current(sums, stamp);
+    cache_month_path(cases, from->home, network, month, h->institution, "cases");
+    cache_month_path(sums, from->home, network, month, h->institution, "sums");
+    cache_month_path(asked, from->home, network, month, h->institution, "asked");
+    *counted = !cache_is_current(cases, stamp) || !cache_is_current(sums, stamp) ||
+               !cache_is_current(asked, stamp);
     if (!*counted) {
         return STATUS_OK;
     }
@@ -301,6 +325,7 @@ count_month(struct facts_source *from, const struct count_hospital *h, int32_t m
         qsort(c.records, c.count, sizeof *c.records, time_order);
     }
     THEN(st, write_records(&c, cases, stamp));
+    THEN(st, write_answers(&c, asked, stamp));
     if (st == STATUS_OK) {
         sum_up(&c, month);
         st = write_records(&c, sums, stamp);

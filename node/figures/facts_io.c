@@ -230,7 +230,7 @@ keep(void *ctx, const struct trail_fact *fact)
     if (!trail_is_counted(fact)) {
         return STATUS_OK;
     }
-    if (!trail_is_decision(fact)) {
+    if (trail_is_outcome(fact)) {
         return file_outcome(f, month, fact);
     }
     if (slot < CACHE_MONTHS) {

@@ -11,6 +11,7 @@ struct selection {
     const char *institution, *texts;
     struct cache_record *records;
     size_t count;
+    const struct trail_answers *answers; /* in place of `records` */
 };
 typedef enum status take_selection(void *ctx, const struct selection *s);
 
@@ -49,12 +50,12 @@ matches(const struct figures_query *q, const struct selection *s, const struct c
 }
 
 static enum status
-select_hospital(const struct figures_query *q, const char *institution, bool sums,
+select_hospital(const struct figures_query *q, const char *institution, const char *ending,
                 take_selection *take, void *ctx, char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
     struct cache_file f;
-    cache_month_path(path, q->home, q->network, q->month, institution, sums);
+    cache_month_path(path, q->home, q->network, q->month, institution, ending);
     enum status st = cache_read(path, &f, error);
     if (st == STATUS_NOT_FOUND) { /* the index names it, so this is not "no cases" */
         snprintf(error, FILE_ERROR_CHARS, _("%.300s is missing; the next update rebuilds it"),
@@ -62,7 +63,10 @@ select_hospital(const struct figures_query *q, const char *institution, bool sum
         return STATUS_CORRUPT;
     }
     struct selection s = {.institution = institution, .texts = f.rest, .records = f.items};
-    for (size_t i = 0; st == STATUS_OK && i < f.item_bytes / sizeof *s.records; i++) {
+    if (strcmp(ending, "asked") == 0) {
+        s = (struct selection){.answers = f.items, .count = f.item_bytes / sizeof *s.answers};
+    }
+    for (size_t i = 0; s.records != NULL && i < f.item_bytes / sizeof *s.records; i++) {
         if (matches(q, &s, &s.records[i])) {
             s.records[s.count++] = s.records[i];
         }
@@ -73,7 +77,7 @@ select_hospital(const struct figures_query *q, const char *institution, bool sum
 }
 
 static enum status
-select_all(const struct figures_query *q, bool sums, take_selection *take, void *ctx,
+select_all(const struct figures_query *q, const char *ending, take_selection *take, void *ctx,
            char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
@@ -89,7 +93,7 @@ select_all(const struct figures_query *q, bool sums, take_selection *take, void 
     for (size_t i = 0; st == STATUS_OK && i < index.item_bytes / sizeof *all; i++) {
         if (slot < CACHE_MONTHS && all[i].has[slot] &&
             (wanted == NULL || strcmp(wanted, all[i].institution) == 0)) {
-            st = select_hospital(q, all[i].institution, sums, take, ctx, error);
+            st = select_hospital(q, all[i].institution, ending, take, ctx, error);
         }
     }
     if (st == STATUS_NO_MEMORY) {
@@ -136,6 +140,7 @@ add_record(struct figures_row *row, const struct cache_record *r,
 {
     const bool unprompted = r->state == FIGURES_UNPROMPTED;
     row->count[r->state] += r->count;
+    row->advised += r->advised ? r->count : 0;
     row->prompts += unprompted ? 0 : r->count;
     if (prices != NULL && (unprompted || r->state == FIGURES_RECOGNIZED)) {
         const int64_t fen = trail_price(prices, r->priced, r->at_ms);
@@ -154,6 +159,7 @@ add_row(struct figures_row *to, const struct figures_row *row)
         to->count[i] += row->count[i];
     }
     to->prompts += row->prompts;
+    to->advised += row->advised;
     to->fen += row->fen;
     to->unprompted_fen += row->unprompted_fen;
     to->unpriced += row->unpriced;
@@ -230,7 +236,7 @@ figures_table(const struct figures_query *q, unsigned by, struct figures_table *
                       q->is[FIGURES_DEPARTMENT] == NULL && q->is[FIGURES_PERSON] == NULL;
     size_t kept = 0;
     memset(out, 0, sizeof *out);
-    const enum status st = select_all(q, sums, group, &g, error);
+    const enum status st = select_all(q, sums ? "sums" : "cases", group, &g, error);
     if (out->count > 1) {
         qsort(out->rows, out->count, sizeof *out->rows, row_order);
     }
@@ -251,6 +257,30 @@ figures_table_free(struct figures_table *t)
     free(t->rows);
     t->rows = NULL;
     t->count = 0;
+}
+
+/* ---- answers ---- */
+
+struct answering {
+    figures_take_answers *take;
+    void *ctx;
+};
+
+static enum status
+give_answers(void *ctx, const struct selection *s)
+{
+    const struct answering *a = ctx;
+    for (size_t i = 0; i < s->count; i++) {
+        TRY(a->take(a->ctx, &s->answers[i]));
+    }
+    return STATUS_OK;
+}
+
+enum status
+figures_answers(const struct figures_query *q, figures_take_answers *take, void *ctx,
+                char error[FILE_ERROR_CHARS])
+{
+    return select_all(q, "asked", give_answers, &(struct answering){take, ctx}, error);
 }
 
 /* ---- cases ---- */
@@ -290,7 +320,7 @@ figures_cases(const struct figures_query *q, unsigned states, size_t from,
               char error[FILE_ERROR_CHARS])
 {
     struct listing l = {.states = states, .from = from, .room = room, .out = out};
-    const enum status st = select_all(q, false, list, &l, error);
+    const enum status st = select_all(q, "cases", list, &l, error);
     *count = l.count;
     *total = l.total;
     return st;

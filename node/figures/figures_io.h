@@ -11,13 +11,13 @@
 
 /* What became of an ordered item of a visit.  The first four add up to the prompts (应互认). */
 enum figures_state {
-    FIGURES_RECOGNIZED, /* 已互认 */
-    FIGURES_JUSTIFIED,  /* 有理由复查: repeated, and the rules accept that */
-    FIGURES_VIOLATION,  /* 违规重复 */
-    FIGURES_UNRECORDED, /* 未登记: no outcome yet */
+    FIGURES_RECOGNIZED = TRAIL_HEEDED, /* 已互认 */
+    FIGURES_JUSTIFIED = TRAIL_JUSTIFIED, /* 有理由复查: repeated, and the rules accept that */
+    FIGURES_VIOLATION = TRAIL_VIOLATION,   /* 违规重复 */
+    FIGURES_UNRECORDED = TRAIL_UNRECORDED, /* 未登记: no outcome yet */
     /* Recognized without a prompt.  It is in no rate, but the monthly form counts it among the
      * recognized items and the savings. */
-    FIGURES_UNPROMPTED,
+    FIGURES_UNPROMPTED = TRAIL_UNPROMPTED,
     FIGURES_STATES
 };
 enum { FIGURES_PROMPTS = (1 << FIGURES_UNPROMPTED) - 1 }; /* as a set of states */
@@ -31,10 +31,11 @@ enum figures_key {
     FIGURES_ITEM,       /* the ordered item: "LAB.K" */
     FIGURES_KIND,       /* the form's columns: "dr", "mr", "ct", "lab", "other" */
     /* Of a justified repeat: its first accepted code in alphabetical order, with NEG.OTHER
-     * last, or one of the first two values below.  Of a violation: one of the last three. */
+     * last, or one of the first three values below.  Of a violation: one of the last three. */
     FIGURES_REASON,
     FIGURES_KEYS
 };
+#define FIGURES_ADVISED "advised"       /* the page advised the repeat */
 #define FIGURES_NOT_NEEDED "not-needed" /* the rules allow the repeat without a reason */
 #define FIGURES_NOT_JUDGED "not-judged" /* this node lacks the decision's rule pack */
 #define FIGURES_NO_REASON "no-reason"
@@ -52,6 +53,7 @@ struct figures_query {
 struct figures_row {
     char key[FIGURES_KEYS][FIGURES_KEY_CHARS]; /* those that the table is grouped by */
     uint64_t prompts, count[FIGURES_STATES];
+    uint64_t advised; /* those of FIGURES_JUSTIFIED with the reason FIGURES_ADVISED */
     /* Savings of FIGURES_RECOGNIZED and of FIGURES_UNPROMPTED, and how many have no price. */
     uint64_t fen, unprompted_fen, unpriced, unprompted_unpriced;
     /* With FIGURES_PERSON: the newest and oldest entry of a log that name the person, and the
@@ -75,6 +77,11 @@ struct figures_table {
 MUST_USE enum status figures_table(const struct figures_query *q, unsigned by,
                                    struct figures_table *out, char error[FILE_ERROR_CHARS]);
 void figures_table_free(struct figures_table *t);
+
+/* Give what each hospital asked of each issuer in the query's month.  Statuses as above. */
+typedef enum status figures_take_answers(void *ctx, const struct trail_answers *a);
+MUST_USE enum status figures_answers(const struct figures_query *q, figures_take_answers *take,
+                                     void *ctx, char error[FILE_ERROR_CHARS]);
 
 struct figures_case {
     char key[FIGURES_KEYS][FIGURES_KEY_CHARS];

@@ -36,7 +36,7 @@ member_of(const struct survey *s, const char *institution)
 }
 
 static enum status
-find_quality(struct survey *s)
+find_quality(struct survey *s, const struct hr_catalog *catalog)
 {
     const struct charter_document *d = charter_document(s->charter, CHARTER_QUALITY);
     char date[CHARTER_DATE_CHARS], reason[CHARTER_REASON_CHARS];
@@ -50,7 +50,9 @@ find_quality(struct survey *s)
             struct member *m = member_of(s, q->institution);
             const Hr__Round *last = q->item[0] == '\0' ? NULL : form_last_round(q, NULL, date);
             m->assessed = true;
-            m->passed += last != NULL && last->passed;
+            m->passed +=
+                last != NULL &&
+                form_has_passed(&(struct form_assessment){s->charter, catalog, date}, q, NULL);
             if (last != NULL && !last->passed &&
                 json_array_append_new(m->failed, json_string(q->item)) != 0) {
                 st = STATUS_NO_MEMORY;
@@ -236,8 +238,8 @@ network_json(const struct survey *s, const struct survey_logs *logs)
 }
 
 enum status
-survey_network(struct store_txn *txn, const struct charter *c, const struct survey_logs *logs,
-               int64_t now_s, json_t **out)
+survey_network(struct store_txn *txn, const struct charter *c, const struct hr_catalog *catalog,
+               const struct survey_logs *logs, int64_t now_s, json_t **out)
 {
     const size_t count = charter_member_count(c) + 1;
     struct survey s = {
@@ -248,7 +250,7 @@ survey_network(struct store_txn *txn, const struct charter *c, const struct surv
     for (size_t i = 0; i < count; i++) {
         s.members[i].failed = json_array();
     }
-    enum status st = find_quality(&s);
+    enum status st = find_quality(&s, catalog);
     THEN(st, find_publications(&s));
     THEN(st, find_undated(&s));
     *out = st == STATUS_OK ? network_json(&s, logs) : NULL;

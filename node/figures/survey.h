@@ -6,6 +6,7 @@
 #include "proto/base.h"
 
 #include "node/charter/charter.h"
+#include "policy/policy.h"
 #include "store/store.h"
 
 /* All exchange logs of one member, as in struct overview_hospital. */
@@ -16,6 +17,7 @@ struct survey_logs {
 
 /* `logs` has one element per member, in the charter's order.  *out is a new reference. */
 MUST_USE enum status survey_network(struct store_txn *txn, const struct charter *c,
+                                    const struct hr_catalog *catalog,
                                     const struct survey_logs *logs, int64_t now_s,
                                     json_t **out);
 

@@ -134,7 +134,8 @@ add_survey(struct update *u, const struct charter *c, const struct survey_logs *
     json_t *network = NULL;
     enum status st = store_begin_read(u->from.store, &txn);
     if (st == STATUS_OK) {
-        st = survey_network(txn, c, logs, u->from.now_ms / 1000, &network);
+        st = survey_network(txn, c, policy_set_catalog(u->from.policy), logs,
+                            u->from.now_ms / 1000, &network);
         store_abort(txn);
     }
     return st == STATUS_OK && json_array_append_new(u->networks, network) != 0

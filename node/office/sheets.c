@@ -43,7 +43,8 @@ put_row(struct page *p, const struct office_view *v, const struct office_row *r,
         page_put(p, ",%" PRIu64, r->unpriced);
     }
     page_put(p, ",");
-    OFFICE_CSV_ROW(p, r->low ? _("clearly below the average") : "");
+    put_cell(p, r->low ? _("clearly below the average") : "");
+    page_put(p, "%" PRIu64 "\n", r->advised);
 }
 
 void
@@ -64,7 +65,7 @@ office_csv_table(struct page *p, const struct office_view *v, enum office_key ke
         put_cell(p, _("Saved, yuan"));
         put_cell(p, _("Without a price"));
     }
-    OFFICE_CSV_ROW(p, _("Remark"));
+    OFFICE_CSV_ROW(p, _("Remark"), _("Justified, on advice"));
     for (size_t i = 0; i < t->count; i++) {
         put_row(p, v, &t->rows[i], t->rows[i].name);
     }

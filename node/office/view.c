@@ -55,6 +55,7 @@ office_add(struct office_row *sum, const struct office_row *r)
         sum->count[s] += r->count[s];
     }
     sum->prompts += r->prompts;
+    sum->advised += r->advised;
     sum->fen += r->fen;
     sum->unpriced += r->unpriced;
 }

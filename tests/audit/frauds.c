@@ -440,6 +440,61 @@ dates_its_own_publications(struct hospitals *x, Hr__ExchEntry *e)
     publishes_late(x, e);
 }
 
+/* Each request follows a listing.  The liar keeps its answer to one of them out of its log. */
+static void
+drops_a_listing(struct hospitals *x, Hr__ExchEntry *e)
+{
+    static const unsigned exchanges[] = {62, 64, 302};
+    if (e->what_case != HR__EXCH_ENTRY__WHAT_ASKED) {
+        return;
+    }
+    const unsigned asker = x->house, issuer = (unsigned)(e->asked->institution[1] - '0');
+    const bool is_silent = x->exchange / HOUSES % 10 == 7;
+    uint8_t leaf[HASH_BYTES];
+    Hr__Asked asked = *e->asked;
+    Hr__Answered answered = HR__ANSWERED__INIT;
+    Hr__ExchEntry one = *e;
+    answered.listed = asked.listing = asked.leaves;
+    answered.n_listed = asked.n_listing = asked.n_leaves;
+    asked.n_leaves = 0;
+    one.asked = &asked;
+    x->lie = NULL;
+    hospitals_add(x, asker, &one, leaf);
+    answered.at_ms = asked.at_ms;
+    answered.asked = (ProtobufCBinaryData){HASH_BYTES, leaf};
+    answered.question = asked.question;
+    answered.institution = x->world.houses[asker].institution;
+    one.what_case = HR__EXCH_ENTRY__WHAT_ANSWERED;
+    one.answered = &answered;
+    if (!is_silent && x->exchange != exchanges[x->variation]) {
+        hospitals_add(x, issuer, &one, NULL);
+    }
+    x->lie = drops_a_listing;
+}
+
+static void
+does_not_answer(struct hospitals *x, Hr__ExchEntry *e)
+{
+    static char *names[1];
+    if (e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED && x->house != LIAR &&
+        x->exchange / HOUSES % (1 + x->variation) == 0) {
+        names[0] = x->world.houses[LIAR].institution;
+        e->decided->silent = names;
+        e->decided->n_silent = 1;
+    }
+}
+
+/* Only a limit of the network excuses a repeat that the page advised. */
+static void
+advises_itself(struct hospitals *x, Hr__ExchEntry *e)
+{
+    if (e->what_case == HR__EXCH_ENTRY__WHAT_OUTCOME && e->outcome->what == 2) {
+        e->outcome->n_codes = 0;
+        e->outcome->advised = 1 + x->variation;
+        e->outcome->advised_by_network = x->house != LIAR;
+    }
+}
+
 static const struct fraud {
     const char *name;
     lie_fn lie;
@@ -457,6 +512,9 @@ static const struct fraud {
     {"changes the result", changes_the_result, TRAIL_RESULT, false, TRAIL_RESULT},
     {"leaves an answer out", leaves_the_answer_out, TRAIL_UNANSWERED, true, TRAIL_UNANSWERED},
     {"leaves a question out", leaves_the_question_out, TRAIL_UNASKED, true, TRAIL_REFERENCE},
+    {"drops a listing", drops_a_listing, TRAIL_UNANSWERED, true, TRAIL_UNANSWERED},
+    {"does not answer", does_not_answer, TRAIL_SILENT, false, TRAIL_SILENT},
+    {"advises itself", advises_itself, TRAIL_REASON, false, TRAIL_REASON},
     {"answers twice", answers_twice, TRAIL_TWICE, false, TRAIL_TWICE},
     {"gives another result", gives_another_result, TRAIL_SIDES, false, TRAIL_SIDES},
     {"refers to nothing", refers_to_nothing, TRAIL_REFERENCE, false, TRAIL_REFERENCE},
@@ -670,11 +728,75 @@ the_nights_and_the_month_find_what_a_full_audit_finds(void **state)
     exported_close(&nights);
 }
 
+/* With the long pause, a month is closed before the next entry is written.  HR_ALL_MONTHS=1
+ * tries every variation with both pauses. */
+static void
+closing_month_by_month_finds_what_a_full_audit_finds(void **state)
+{
+    (void)state;
+    const unsigned rounds = getenv("HR_ALL_MONTHS") != NULL ? 6 : 1;
+    exported_open(&nights);
+    for (unsigned i = 0; i < sizeof frauds / sizeof *frauds; i++) {
+        for (unsigned round = 0; round < rounds; round++) {
+            nights_spread(frauds[i].lie, (i + round) % 3, round < 3 ? 45 : 13);
+            nights_check_months(frauds[i].name, frauds[i].code);
+        }
+    }
+    exported_close(&nights);
+    nights = (struct exported){0};
+}
+
+/* Audit a day later, and require that exactly these months get a new record. */
+static void
+expect_audit_of(const char *months, bool monthly, json_t *found)
+{
+    char command[200];
+    nights.now_ms += NIGHTS_DAY_MS;
+    nights_audit(&(struct increment_task){.monthly = monthly}, found);
+    snprintf(command, sizeof command,
+             "cd $FOLDER/audit/months && test \"$(grep -l 'audited.:%lld' *.json | cut -c6,7 | "
+             "xargs)\" = '%s'",
+             (long long)(nights.now_ms / 1000), months);
+    run_shell(command);
+}
+
+static void
+a_late_entry_reopens_only_its_month(void **state)
+{
+    (void)state;
+    json_auto_t *found = json_object(), *full = json_object();
+    exported_open(&nights);
+    nights_spread(refers_to_nothing, 1, 28); /* Each stint begins in the middle of a month. */
+    nights.now_ms = BEGIN_MS + 250 * NIGHTS_DAY_MS;
+    nights_store_until(EXCHANGES, 180);
+    expect_audit_of("01 02 03 04 05 06 07", false, found);
+    expect_audit_of("", true, found);
+    assert_int_equal(nights_reread, 0);
+    nights_store_until(EXCHANGES, 190);
+    expect_audit_of("03", false, found);
+    assert_true(nights_reread * 4 < nights_audit(NULL, full));
+    nights_expect(full, found, "reference", "late entries", "only the full audit finds");
+    run_shell("truncate -s -16 $FOLDER/audit/months/2027-05.keys");
+    expect_audit_of("05", true, found);
+
+    /* An ordinary night notices damage to the entries of a closed month. */
+    run_shell("LC_ALL=C sed -i s/NEG.EMERGENCY/NEG.EMERGENCZ/ $FOLDER/home/store/data.mdb");
+    json_auto_t *damaged = json_object(), *tonight = json_object();
+    nights_audit(NULL, damaged);
+    assert_false(json_equal(damaged, full));
+    nights_audit(&(struct increment_task){0}, tonight);
+    nights_expect(damaged, tonight, "history", "damage", "no night finds");
+    exported_close(&nights);
+    nights = (struct exported){0};
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_look_up_may_go_on_behind_the_border_of_parts),
+        cmocka_unit_test(a_late_entry_reopens_only_its_month),
+        cmocka_unit_test(closing_month_by_month_finds_what_a_full_audit_finds),
         cmocka_unit_test(the_nights_and_the_month_find_what_a_full_audit_finds),
         cmocka_unit_test(who_comes_often_is_no_fraud),
         cmocka_unit_test(who_watches_the_patient_is_no_fraud),

@@ -30,6 +30,7 @@ struct house_log {
     char origin[ORIGIN_CHARS_MAX + 1];
     size_t count;
     struct written at[ENTRIES_MAX];
+    unsigned exchanges[ENTRIES_MAX]; /* in which each entry was written */
 };
 
 struct hospitals;
@@ -51,10 +52,19 @@ struct hospitals {
     /* How a hospital of another release packs an entry; NULL: as this one. */
     size_t (*pack)(struct hospitals *h, const Hr__ExchEntry *e, uint8_t out[ENTRY_BYTES_MAX]);
     unsigned variation;
+    int64_t pause_ms;         /* after every STINT exchanges, to spread them over months */
     unsigned exchange, house; /* of the entry that is being written */
     bool drop;                /* leave the entry out */
     unsigned again;           /* write it so many times more */
 };
+
+enum { STINT = 65 };
+
+static inline int64_t
+hospitals_time(const struct hospitals *h, unsigned exchange)
+{
+    return BEGIN_MS + (int64_t)exchange * HOSPITALS_PACE_MS + exchange / STINT * h->pause_ms;
+}
 
 static inline struct house_log *
 hospitals_begin(struct hospitals *h, unsigned house, uint32_t number)
@@ -89,6 +99,7 @@ hospitals_add(struct hospitals *h, unsigned house, Hr__ExchEntry *e, uint8_t lea
         assert_true(log->count < ENTRIES_MAX);
         log->at[log->count].bytes = malloc(count + 1);
         memcpy(log->at[log->count].bytes, bytes, count);
+        log->exchanges[log->count] = h->exchange;
         log->at[log->count++].count = count;
     }
 }
@@ -362,7 +373,7 @@ hospitals_see(struct hospitals *h, unsigned i)
         heads[k].size = i / 6 + 1; /* results are asked for soon after they are published */
         list[k] = &heads[k];
     }
-    s.at_ms = (uint64_t)(BEGIN_MS + (int64_t)i * HOSPITALS_PACE_MS);
+    s.at_ms = (uint64_t)(hospitals_time(h, i));
     s.heads = list;
     s.n_heads = HOUSES;
     e.what_case = HR__EXCH_ENTRY__WHAT_SEEN;
@@ -378,7 +389,7 @@ hospitals_exchange(struct hospitals *h, unsigned i)
     struct exchange x = {.asker = i % HOUSES,
                          .issuer = (i + 1 + i / HOUSES % 2) % HOUSES,
                          .course = courses[i / HOUSES % 10],
-                         .at_ms = BEGIN_MS + (int64_t)i * HOSPITALS_PACE_MS};
+                         .at_ms = hospitals_time(h, i)};
     h->exchange = i;
     if (i % 12 == 0) {
         hospitals_see(h, i);
@@ -444,6 +455,7 @@ hospitals_run(struct hospitals *h, lie_fn lie, unsigned variation)
 {
     h->lie = lie;
     h->variation = variation;
+    h->exchange = 0;
     for (unsigned i = 0; i < HOUSES; i++) {
         hospitals_begin(h, i, 0xab + i);
         for (enum charter_kind k = CHARTER_ROOT; k < CHARTER_KIND_COUNT; k++) {
@@ -453,12 +465,11 @@ hospitals_run(struct hospitals *h, lie_fn lie, unsigned variation)
     for (unsigned i = 0; i < EXCHANGES; i++) {
         if (i == EXCHANGES / 2) {
             for (unsigned k = 0; k < HOUSES; k++) {
-                hospitals_adopt(h, k, CHARTER_QUALITY, 2,
-                                BEGIN_MS + (int64_t)i * HOSPITALS_PACE_MS - 1000);
+                hospitals_adopt(h, k, CHARTER_QUALITY, 2, hospitals_time(h, i) - 1000);
             }
         }
         if (i == EXCHANGES / 3) {
-            hospitals_restore(h, 1, BEGIN_MS + i * HOSPITALS_PACE_MS - 2000);
+            hospitals_restore(h, 1, hospitals_time(h, i) - 2000);
         }
         hospitals_exchange(h, i);
     }

@@ -8,6 +8,7 @@
 #include "tests/export/home.h"
 
 static struct exported nights;
+static json_int_t nights_reread; /* old entries, by the last audit */
 
 static inline void
 nights_collect(void *by_id, json_t *f)
@@ -29,6 +30,7 @@ nights_audit(const struct increment_task *task, json_t *by_id)
     if (task != NULL) {
         OK(increment_commit(nights.home, error));
     }
+    nights_reread = json_number(counts, "reread");
     return json_number(counts, "entries");
 }
 
@@ -93,6 +95,78 @@ nights_check(lie_fn lie, unsigned variation, const char *name)
     nights_expect(month, full, NULL, name, "only the month finds");
     json_object_update(ledger, month);
     nights_expect(full, ledger, NULL, name, "only the full audit finds");
+}
+
+/* ---- month by month ---- */
+
+#define NIGHTS_DAY_MS (INT64_C(24) * HOUR_MS)
+
+/* Store the entries of the first exchanges; of the first hospital, those of `first_has`. */
+static inline void
+nights_store_until(unsigned exchanges, unsigned first_has)
+{
+    struct hospitals *all = &nights.hospitals;
+    size_t counts[HOUSES + 2];
+    const size_t log_count = all->log_count;
+    for (size_t i = 0; i < log_count; i++) {
+        struct house_log *log = all->logs[i];
+        counts[i] = log->count;
+        while (log->count > 0 &&
+               log->exchanges[log->count - 1] >= (i == 0 ? first_has : exchanges)) {
+            log->count--;
+        }
+    }
+    nights_store((size_t[]){10, 10, 10});
+    for (size_t i = 0; i < log_count; i++) {
+        all->logs[i]->count = counts[i];
+    }
+}
+
+static inline void
+nights_spread(lie_fn lie, unsigned variation, int64_t pause_days)
+{
+    run_shell("rm -rf $FOLDER/audit");
+    hospitals_clear(&nights.hospitals);
+    nights.hospitals.pause_ms = pause_days * NIGHTS_DAY_MS;
+    nights.least = 3;
+    hospitals_run(&nights.hospitals, lie, variation);
+}
+
+/* Audit just before each stint.  In the end, the ledger must have the full audit's findings
+ * with the same numbers, and others only if a full audit gave them at their time. */
+static inline void
+nights_check_months(const char *name, enum trail_code expected)
+{
+    json_auto_t *ledger = json_object(), *full = json_object();
+    for (unsigned end = STINT; end < EXCHANGES + STINT; end += STINT) {
+        json_auto_t *tonight = json_object();
+        const bool is_last = end >= EXCHANGES;
+        const size_t known = json_object_size(ledger);
+        nights.now_ms = hospitals_time(&nights.hospitals, end);
+        nights_store_until(end, end);
+        nights_audit(&(struct increment_task){.monthly = is_last}, tonight);
+        json_object_update(ledger, tonight);
+        if (is_last || json_object_size(ledger) > known) {
+            json_object_clear(full);
+            nights_audit(NULL, full);
+            nights_expect(tonight, full, NULL, name, "only the closing finds");
+        }
+    }
+    const char *id;
+    json_t *f;
+    bool found = false;
+    json_object_foreach(full, id, f)
+    {
+        if (!json_equal(f, json_object_get(ledger, id))) {
+            fail_msg("%s: the full audit has %s, the closings %s", name, json_dumps(f, 0),
+                     json_dumps(json_object_get(ledger, id), 0));
+        }
+        found = found || trail_code_of(json_text(f, "finding")) == expected;
+    }
+    /* These two need the publications, which this home lacks. */
+    if (!found && expected != TRAIL_OMITTED && expected != TRAIL_REPEAT) {
+        print_error("%s: NOT FOUND\n", name);
+    }
 }
 
 /* A damaged state, and logs that are shorter than it says, lead to a full audit. */

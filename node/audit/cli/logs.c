@@ -68,24 +68,17 @@ bool
 audit_arguments(struct cli *cli, int *argc, char **argv, struct audit_arguments *out)
 {
     const char *skew, *other, *own, *moment, *late, *least, *reordered, *backdated, *altered,
-        *omitted, *open, *browsing, *threads;
-    const struct cli_option options[] = {{"--vkey", .value = &out->vkey},
-                                         {"--evidence", .value = &out->evidence},
-                                         {"--all", .flag = &out->all},
-                                         {"--skew", .value = &skew},
-                                         {"--other", .value = &other},
-                                         {"--own", .value = &own},
-                                         {"--moment", .value = &moment},
-                                         {"--late", .value = &late},
-                                         {"--least", .value = &least},
-                                         {"--reordered", .value = &reordered},
-                                         {"--browsing", .value = &browsing},
-                                         {"--backdated", .value = &backdated},
-                                         {"--altered", .value = &altered},
-                                         {"--omitted", .value = &omitted},
-                                         {"--open", .value = &open},
-                                         {"--threads", .value = &threads},
-                                         {0}};
+        *omitted, *open, *silent, *browsing, *threads;
+    const struct cli_option options[] = {
+        {"--vkey", .value = &out->vkey},    {"--evidence", .value = &out->evidence},
+        {"--all", .flag = &out->all},       {"--skew", .value = &skew},
+        {"--other", .value = &other},       {"--own", .value = &own},
+        {"--moment", .value = &moment},     {"--late", .value = &late},
+        {"--least", .value = &least},       {"--reordered", .value = &reordered},
+        {"--browsing", .value = &browsing}, {"--backdated", .value = &backdated},
+        {"--altered", .value = &altered},   {"--omitted", .value = &omitted},
+        {"--open", .value = &open},         {"--silent", .value = &silent},
+        {"--threads", .value = &threads},   {0}};
     struct note_key key;
     unsigned skew_s = (unsigned)(trail_limits_default.skew_ms / 1000);
     audit_name_command(cli, *argc, argv, &out->command);
@@ -109,6 +102,7 @@ audit_arguments(struct cli *cli, int *argc, char **argv, struct audit_arguments 
               read_number(cli, "--altered", altered, 100, &out->limits.altered) &&
               read_number(cli, "--omitted", omitted, 100, &out->limits.omitted) &&
               read_number(cli, "--open", open, 100, &out->limits.open) &&
+              read_number(cli, "--silent", silent, 100, &out->limits.silent) &&
               read_number(cli, "--browsing", browsing, 1000000, &out->limits.browsing);
     out->limits.skew_ms = (int64_t)skew_s * 1000;
     return ok;

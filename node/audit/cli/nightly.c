@@ -13,6 +13,7 @@
 #include "node/audit/ledger_io.h"
 #include "node/audit/nightly_io.h"
 #include "node/export/export_io.h"
+#include "node/figures/check_io.h"
 #include "node/home/config.h"
 #include "node/home/home_io.h"
 #include "store/misses.h"
@@ -125,10 +126,38 @@ audit(struct cli *cli, struct night *n)
     }
     audit_result_free(&result);
     ledger_close(n->ledger);
-    /* A new ledger gets its index now, so that no page has to wait for it. */
-    if (ledger_open(cli->home, &n->ledger, (char[FILE_ERROR_CHARS]){0}) == STATUS_OK) {
-        ledger_close(n->ledger);
+}
+
+/* Each alteration is a further case, because the cache is rebuilt after it. */
+static void
+take_alteration(void *context, json_t *f)
+{
+    struct night *n = context;
+    json_auto_t *known = ledger_finding(n->ledger, json_text(f, "id"));
+    json_set_number(f, "count", json_number(known, "count") + 1);
+    json_set_number(f, "base", json_number(f, "count"));
+    take_finding(n, f);
+}
+
+/* Sets run.error if the cached figures cannot be compared with the audit's sums. */
+static void
+check_figures(struct cli *cli, const struct config *config, struct night *n)
+{
+    char error[FILE_ERROR_CHARS];
+    enum status st = ledger_open(cli->home, &n->ledger, error);
+    for (size_t i = 0; st == STATUS_OK && i < config->network_count; i++) {
+        const struct figures_check check = {cli->home, config->networks[i].name,
+                                            (int64_t)time(NULL) * 1000, take_alteration, n};
+        const enum status checked = figures_check(&check, error);
+        st = ledger_save(n->ledger, error);
+        THEN(st, checked);
     }
+    if (st != STATUS_OK) {
+        snprintf(n->run.error, sizeof n->run.error,
+                 _("the cached figures could not be checked: %.400s"),
+                 error[0] != '\0' ? error : _(status_text(st)));
+    }
+    ledger_close(n->ledger);
 }
 
 static void
@@ -141,12 +170,8 @@ take_export_fault(void *error, json_t *f)
 
 /* Update the folder that config.yaml names, if any.  Sets run.error if that fails. */
 static void
-update_export(struct cli *cli, struct night *n)
+update_export(struct cli *cli, const struct config *config, struct night *n)
 {
-    struct config *config;
-    if (config_read(cli->home, &config, n->run.error, sizeof n->run.error) != STATUS_OK) {
-        return;
-    }
     const struct export_task task = {
         .folder = config->audit_export, .month = MONTHS_ALL, .update = true};
     const struct audit_logs logs = {.now_ms = n->run.began_s * 1000};
@@ -159,7 +184,6 @@ update_export(struct cli *cli, struct night *n)
     }
     fail_on_missed_block(n);
     audit_result_free(&result);
-    config_free(config);
 }
 
 /* Two audits of one data directory run one after the other. */
@@ -181,8 +205,12 @@ run_locked(struct cli *cli, struct night *n, char error[FILE_ERROR_CHARS])
     THEN(st, nightly_run_write(cli->home, &n->run, NULL, error));
     if (st == STATUS_OK) {
         audit(cli, n);
-        if (n->run.error[0] == '\0') {
-            update_export(cli, n);
+        struct config *config;
+        if (n->run.error[0] == '\0' &&
+            config_read(cli->home, &config, n->run.error, sizeof n->run.error) == STATUS_OK) {
+            check_figures(cli, config, n);
+            update_export(cli, config, n);
+            config_free(config);
         }
         st = nightly_run_write(cli->home, &n->run, n->unknown, error);
     }

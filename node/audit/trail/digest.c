@@ -47,6 +47,7 @@ trail_is_wanted(const struct trail_reading *r, enum trail_topic topic)
         [TRAIL_DATED] = TRAIL_FIND,
         [TRAIL_DOUBTS] = TRAIL_RECONCILE,
         [TRAIL_VISITS] = TRAIL_VERIFY,
+        [TRAIL_ISSUERS] = TRAIL_RECONCILE | TRAIL_FIND | TRAIL_FORM,
     };
     return (wanted_by[topic] & r->t->options.by) != 0;
 }
@@ -167,4 +168,21 @@ uint64_t
 trail_member(const char *node, struct view member)
 {
     return member.count == 0 ? 0 : trail_who(node, member) | 1;
+}
+
+uint32_t
+trail_ordered(const char *item)
+{
+    const uint64_t number = price_item(item);
+    return (uint32_t)(number ^ number >> 32);
+}
+
+uint32_t
+trail_checksum(enum trail_state state, uint64_t key)
+{
+    uint8_t bytes[9] = {(uint8_t)state};
+    struct hash hash;
+    put_be64(bytes + 1, key);
+    sha256(bytes, sizeof bytes, &hash);
+    return get_be32(hash.bytes);
 }

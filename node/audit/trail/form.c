@@ -78,19 +78,19 @@ counts_of(struct trail *t, const char *hospital, const struct trail_fact *f)
 enum { USE_ITEM_AT = 4, USE_INDEX_AT = 12 }; /* offsets in `digest` */
 
 bool
-trail_is_decision(const struct trail_fact *f)
+trail_is_outcome(const struct trail_fact *f)
 {
-    return f->topic == TRAIL_DECISION && f->role == ROLE_DECIDED;
+    return f->topic == TRAIL_DECISION && f->role == ROLE_OUTCOME;
 }
 
 bool
 trail_is_counted(const struct trail_fact *f)
 {
-    if (trail_is_decision(f)) {
+    if (f->topic == TRAIL_DECISION && f->role == ROLE_DECIDED) {
         return (f->flags & (FACT_FOUND | FACT_OWN)) == FACT_FOUND ||
                (f->flags & FACT_FREE) == 0;
     }
-    return f->topic == TRAIL_DECISION && f->role == ROLE_OUTCOME;
+    return trail_is_outcome(f) || (f->topic == TRAIL_ISSUERS && f->role != ROLE_LISTED);
 }
 
 /* Count a repeat that the rules did not accept, for the hospital's own notice. */
@@ -160,6 +160,7 @@ use_of(const struct trail *t, const struct trail_fact *d, const struct trail_fac
         put_be64(f.digest + USE_ITEM_AT, o->part != 0 ? o->part : d->part);
         f.codes = accepted != 0 ? accepted : f.codes;
         f.flags |= (d->flags & FACT_UNJUDGED) != 0 ? USE_UNJUDGED : 0;
+        f.flags |= (o->flags & FACT_ADVISED) != 0 ? USE_ADVISED : 0;
     }
     return f;
 }
@@ -218,12 +219,13 @@ add_price(const struct trail *t, const struct trail_fact *f, size_t kind,
     }
 }
 
-static enum status
-tell_case(const struct trail *t, const struct trail_fact *f, bool prompt)
+static struct trail_case
+case_of(const struct trail *t, const struct trail_fact *f, bool prompt)
 {
     const bool recognized = (f->flags & USE_RECOGNIZED) != 0;
     const struct trail_case c = {.prompt = prompt,
                                  .recognized = recognized,
+                                 .advised = (f->flags & USE_ADVISED) != 0,
                                  .repeated = (f->flags & USE_REPEATED) != 0,
                                  .against = (f->flags & USE_AGAINST) != 0,
                                  .note_missing = (f->flags & USE_NOTE_MISSING) != 0,
@@ -239,7 +241,33 @@ tell_case(const struct trail *t, const struct trail_fact *f, bool prompt)
                                  .person = f->person,
                                  .ordered = (uint32_t)f->who,
                                  .priced = recognized ? get_be64(f->digest + USE_ITEM_AT) : 0};
-    return t->options.counted(t->options.ctx, &c);
+    return c;
+}
+
+enum trail_state
+trail_state_of(const struct trail_case *c)
+{
+    if (!c->prompt) {
+        return c->recognized ? TRAIL_UNPROMPTED : TRAIL_STATES;
+    }
+    if (c->recognized) {
+        return TRAIL_HEEDED;
+    }
+    if (c->against) {
+        return TRAIL_VIOLATION;
+    }
+    return c->repeated ? TRAIL_JUSTIFIED : TRAIL_UNRECORDED;
+}
+
+static void
+add_case(struct night_cases *sums, const struct trail_case *c)
+{
+    const enum trail_state state = trail_state_of(c);
+    if (state != TRAIL_STATES) {
+        sums->count[state]++;
+        sums->by_item += trail_checksum(state, c->ordered);
+        sums->by_department += trail_checksum(state, c->department);
+    }
 }
 
 /* Count one ordered item of a visit. */
@@ -250,9 +278,13 @@ count_item(struct trail *t, const struct trail_fact *f, bool prompt)
     const int64_t decided_ms = (int64_t)f->entry;
     const bool due = prompt && decided_ms + DAY_MS <= trail_last_ms(t, log->who);
     const bool open = due && (f->flags & (USE_RECOGNIZED | USE_REPEATED)) == 0;
-    struct trail_month *m = due ? trail_month_at(t, f, decided_ms) : NULL;
+    const struct trail_case one = case_of(t, f, prompt);
+    struct trail_month *m = trail_month_at(t, f, decided_ms);
+    if (m != NULL && t->night.closing != NULL) {
+        add_case(&m->cases, &one);
+    }
     if (m != NULL) {
-        m->prompts++;
+        m->prompts += due;
         m->open += open;
     }
     if ((t->options.by & TRAIL_FORM) == 0 || trail_month_of(decided_ms) != t->options.month) {
@@ -272,7 +304,8 @@ count_item(struct trail *t, const struct trail_fact *f, bool prompt)
         add_price(t, f, kind, c);
         c->heeded += prompt;
     }
-    const enum status st = t->options.counted == NULL ? STATUS_OK : tell_case(t, f, prompt);
+    const enum status st =
+        t->options.counted == NULL ? STATUS_OK : t->options.counted(t->options.ctx, &one);
     return st == STATUS_OK ? count_against(t, f) : st;
 }
 

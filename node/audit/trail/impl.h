@@ -9,7 +9,7 @@
 #include "node/audit/trail/trail.h"
 #include "node/upgrade/glance.h"
 
-enum { TRAIL_MONTHS_MAX = 1200 };
+enum { VISITS_MAX = 10 }; /* for which one report is looked up on one day */
 
 /* Roles of facts; in each topic they are compared in this order.  An entry that nobody here can
  * read may be what others name by its hash: a question or a decision. */
@@ -28,7 +28,9 @@ enum {
     ROLE_HEARD
 }; /* TRAIL_DOUBTS */
 
-enum { ROLE_BROWSING = 1, ROLE_EMERGENCY }; /* of TRAIL_MINUTES */
+enum { ROLE_BROWSING = 1, ROLE_EMERGENCY };                        /* of TRAIL_MINUTES */
+enum { ROLE_SILENT = 1, ROLE_LISTING, ROLE_REQUEST, ROLE_LISTED }; /* TRAIL_ISSUERS */
+enum { ROLE_REMINDER = 255 }; /* of any topic: see night_is_reminder */
 
 enum {
     FACT_SILENT = 1,    /* USED: its issuer gave no answer to some question of this look-up */
@@ -41,8 +43,10 @@ enum {
     FACT_NOTED = 16,    /* OUTCOME: with a note */
     FACT_UNDONE = 4,    /* OUTCOME: the one before it does not count any more */
     FACT_RECOGNIZED = 32,
-    FACT_FOUND = 64,   /* DECIDED: on a result that was opened */
-    FACT_PROMPT = 128, /* DECIDED: it should or must be recognized */
+    FACT_FOUND = 64,    /* DECIDED: on a result that was opened */
+    FACT_PROMPT = 128,  /* DECIDED: it should or must be recognized */
+    FACT_ADVISED = 64,  /* OUTCOME: the page advised the repeat */
+    FACT_EXCUSED = 128, /* OUTCOME: see reasons_excused */
 };
 
 /* What a hospital did in one month. */
@@ -56,6 +60,7 @@ struct trail_month {
     uint64_t prompts, open;     /* as in struct trail_counts */
     uint64_t browsing;          /* look-ups without an encounter that came too fast */
     uint64_t emergencies;       /* look-ups with that basis */
+    struct night_cases cases;
 };
 
 struct trail_row {
@@ -111,7 +116,8 @@ enum {
     USE_PROMPT = 4,
     USE_AGAINST = 8, /* the rules do not accept the reasons for the repeat */
     USE_NOTE_MISSING = 16,
-    USE_UNJUDGED = 32
+    USE_UNJUDGED = 32,
+    USE_ADVISED = 64
 };
 
 /* What was seen of the facts with one key.  A fact with topic 0 is none. */
@@ -141,6 +147,14 @@ struct trail_hosted {
     char *hospital;             /* "yx/c1"; malloced */
     bool listed;                /* the form has its row even if it did nothing */
     struct trail_month *months; /* TRAIL_MONTHS_MAX since 1970; NULL: none is counted yet */
+};
+
+struct trail_issuer {
+    uint64_t who;
+    char hospital[ORIGIN_CHARS_MAX + 1]; /* "yx/h3" */
+    struct trail_asked {
+        uint64_t asked, unanswered;
+    } * months; /* TRAIL_MONTHS_MAX since 1970; NULL: nobody asked it */
 };
 
 struct trail_ref {
@@ -181,6 +195,8 @@ struct trail {
     /* comparing */
     struct trail_hosted *hosted; /* sorted by number */
     size_t hosted_count, hosted_room;
+    struct trail_issuer *issuers; /* sorted by `who` */
+    size_t issuer_count, issuer_room;
     struct trail_ref *by_who; /* all logs, by hospital */
     enum status trouble;
     struct trail_group group;
@@ -241,6 +257,11 @@ bool trail_goes_on(const struct trail_fact *last, const struct trail_fact *f);
 /* Keep how many look-ups without an encounter came too fast. */
 MUST_USE enum status trail_end_browsing(const struct trail_reading *r);
 
+/* Take what the entry says of the issuers that a look-up asked. */
+MUST_USE enum status trail_take_issuers(const struct trail_reading *r, const Hr__ExchEntry *e);
+/* Count the look-up of which `f` is the first fact for its issuer. */
+void trail_count_asked(struct trail *t, const struct trail_fact *f);
+
 /* Whether an examination that was made again, `f`, is a published one of the same patient.
  * `late`: the log goes on for so long that its result must have been published. */
 void trail_check_again(struct trail *t, const struct trail_fact *decided,
@@ -270,6 +291,14 @@ MUST_USE enum status trail_keep_use(struct trail *t, const struct trail_fact *de
 /* Hand a fact of the present group, or an open question, to the next audit if that needs it. */
 void night_carry_fact(const struct trail *t, const struct trail_fact *f);
 void night_carry_question(const struct trail *t, const struct trail_group *g);
+/* In a closing: hand on a head that dates publications, or a reminder of this fact's group. */
+void night_carry_head(const struct trail *t, const struct trail_fact *f);
+void night_remind(const struct trail *t, const struct trail_fact *f);
+/* Remind the next closing of a decision whose month has patterns that may still change. */
+void night_follow_decision(const struct trail *t, const struct trail_group *g);
+/* Whether all facts of a month are compared, or at least those of one pattern. */
+bool night_has_month(const struct trail *t, int32_t month);
+bool night_has_pattern(const struct trail *t, enum trail_code code, int32_t month);
 
 /* Report a finding, if its command is wanted. */
 void trail_report(struct trail *t, struct trail_finding *f);

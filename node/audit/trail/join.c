@@ -11,7 +11,7 @@
 #include "proto/list.h"
 #include "proto/words.h"
 
-enum { DAY_MS = 86400000, VISITS_MAX = 10 /* on one day */ };
+enum { DAY_MS = 86400000 };
 
 /* ---- whose logs are here ---- */
 
@@ -190,6 +190,39 @@ is_before(const struct trail *t, const struct trail_fact *a, const struct trail_
     return a->at_ms != b->at_ms ? a->at_ms < b->at_ms : d != 0 ? d < 0 : a->entry < b->entry;
 }
 
+/* ---- what a look-up asked of one issuer ---- */
+
+static void
+join_issuer(struct trail_group *g, const struct trail_fact *f)
+{
+    if (f->role == ROLE_LISTING && g->asked.topic == 0) {
+        g->asked = *f;
+    } else if (f->role == ROLE_REQUEST && g->used.topic == 0) {
+        g->used = *f;
+    } else if (f->role == ROLE_LISTED && f->part == g->asked.part) {
+        g->answered = true;
+    }
+}
+
+/* A request for records shows that the listing was answered.  That is no proof, because an
+ * entry with an open summary can be requested without a listing. */
+static void
+end_issuer(struct trail *t, const struct trail_group *g)
+{
+    trail_count_asked(t, &g->key);
+    const bool was_silent = g->key.role == ROLE_SILENT;
+    if (was_silent || g->asked.topic == 0 || g->used.topic == 0 || g->answered) {
+        return;
+    }
+    const struct trail_row *log = covering(t, g->asked.part, g->used.at_ms);
+    if (log != NULL) {
+        tell(t, TRAIL_UNANSWERED, grade_of(log, TRAIL_DOUBT), &g->asked,
+             &(struct trail_place){.log = log->origin},
+             _("records were requested after this listing, but the issuer's log has no answer "
+               "to it"));
+    }
+}
+
 /* ---- the entries of one look-up ---- */
 
 /* `f` repeats `first`, of another log of the same hospital. */
@@ -197,6 +230,7 @@ static void
 count_copied(struct trail *t, const struct trail_fact *f, const struct trail_fact *first)
 {
     struct trail_row *log = &t->rows[f->log];
+    night_remind(t, f); /* All of them are one finding. */
     if (log->copied++ == 0 || is_before(t, f, &log->copy)) {
         log->copy = *f;
         log->original = *first;
@@ -332,7 +366,7 @@ static bool
 is_accepted(const struct trail_fact *d, const struct trail_fact *o)
 {
     uint32_t accepted = (o->flags & FACT_NOTED) != 0 ? d->noted : d->codes;
-    return (o->flags & FACT_RECOGNIZED) != 0 || (d->flags & FACT_FREE) != 0 ||
+    return (o->flags & (FACT_RECOGNIZED | FACT_EXCUSED)) != 0 || (d->flags & FACT_FREE) != 0 ||
            (o->codes & accepted) != 0;
 }
 
@@ -529,7 +563,10 @@ join_dated(const struct trail *t, struct trail_group *g, const struct trail_fact
 {
     const struct trail_fact *head = &g->head;
     if (f->digest[0] == 0) {
-        g->head = head->topic == 0 || f->at_ms < head->at_ms ? *f : *head;
+        if (head->topic == 0 || f->at_ms < head->at_ms) {
+            g->head = *f;
+            night_carry_head(t, f);
+        }
         return;
     }
     int64_t from_ms = (int64_t)head->entry, examined_ms = (int64_t)f->entry * 1000;
@@ -560,6 +597,9 @@ end_group(struct trail *t)
         end_visits(t, g);
     } else if (g->key.topic == TRAIL_DECISION) {
         end_decision(t, g);
+        night_follow_decision(t, g);
+    } else if (g->key.topic == TRAIL_ISSUERS) {
+        end_issuer(t, g);
     }
     bool small = g->key.topic == TRAIL_LOOKUP || g->key.topic == TRAIL_VISITS;
     memset(g, 0,
@@ -615,6 +655,8 @@ trail_fact(struct trail *t, const struct trail_fact *f)
         join_dated(t, g, f);
     } else if (f->topic == TRAIL_VISITS) {
         join_visit(t, g, f);
+    } else if (f->topic == TRAIL_ISSUERS) {
+        join_issuer(g, f);
     } else if (f->topic == TRAIL_MINUTES) {
         struct trail_month *m = month_of(t, f);
         if (m != NULL) {

@@ -119,3 +119,13 @@ night_restore(struct trail *part, const struct night_state *state,
     }
     return STATUS_OK;
 }
+
+enum status
+night_seek(struct trail *part)
+{
+    part->first_decided.topic = TRAIL_LOOKUP; /* No look-up waits for trail_log_end. */
+    part->last_decided.topic = 0;
+    part->clock.count = 0;
+    part->seen_ms = part->seen_before_ms = 0;
+    return trail_end_browsing(&(struct trail_reading){.t = part});
+}

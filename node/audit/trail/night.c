@@ -3,13 +3,63 @@
 #include "node/audit/trail/impl.h"
 #include "proto/base.h"
 
-enum { CARRIED_MONTHS = 3 }; /* before the present one */
+enum { CARRIED_MONTHS = 3 };  /* before the present one */
+enum { CHANGED_MONTHS = 12 }; /* for which the changed outcomes of a month are added up */
+
+bool
+night_is_reminder(const struct trail_fact *f)
+{
+    return f->role == ROLE_REMINDER;
+}
 
 bool
 night_compares(const struct trail_fact *f)
 {
-    return f->topic == TRAIL_ASKING || f->topic == TRAIL_DECISION || f->topic == TRAIL_DOUBTS ||
-           f->topic == TRAIL_MINUTES;
+    return !night_is_reminder(f) && (f->topic == TRAIL_ASKING || f->topic == TRAIL_DECISION ||
+                                     f->topic == TRAIL_DOUBTS || f->topic == TRAIL_MINUTES);
+}
+
+bool
+night_is_indexed(const struct trail_fact *f)
+{
+    return f->topic != TRAIL_DOUBTS && f->topic != TRAIL_MINUTES && f->topic != TRAIL_DATED;
+}
+
+bool
+night_is_redundant(const struct trail_fact *before, const struct trail_fact *f)
+{
+    const bool may_recur = f->topic == TRAIL_VISITS || f->topic == TRAIL_RESULTS ||
+                           f->topic == TRAIL_ISSUERS ||
+                           (f->topic == TRAIL_ASKING && f->role == ROLE_USED);
+    struct trail_fact moved = *before;
+    moved.entry = f->entry;
+    return may_recur && memcmp(&moved, f, sizeof moved) == 0;
+}
+
+bool
+night_may_conflict(enum trail_topic topic, uint64_t count, bool alike)
+{
+    if (topic == TRAIL_RESULTS) {
+        return !alike;
+    }
+    return topic != TRAIL_VISITS || count > VISITS_MAX;
+}
+
+bool
+night_has_month(const struct trail *t, int32_t month)
+{
+    const struct night_closing *c = t->night.closing;
+    return c == NULL || c->is_open(c->ctx, month);
+}
+
+bool
+night_has_pattern(const struct trail *t, enum trail_code code, int32_t month)
+{
+    if (code == TRAIL_CHANGED || night_has_month(t, month)) {
+        return true;
+    }
+    return (code == TRAIL_OMITTED || code == TRAIL_ALTERED) &&
+           month == t->night.closing->due_before;
 }
 
 static int32_t
@@ -31,7 +81,7 @@ has_one_log(const struct trail *t, const struct trail_fact *f)
 static bool
 can_tell(const struct trail *t, const struct trail_finding *f)
 {
-    if (!t->night.partial) {
+    if (t->night.closing != NULL) {
         return true;
     }
     if (f->hospital != NULL) { /* Of the patterns, only these have all their facts carried. */
@@ -67,6 +117,9 @@ carry(const struct trail *t, const struct trail_fact *f)
 void
 night_carry_fact(const struct trail *t, const struct trail_fact *f)
 {
+    if (t->night.closing != NULL) {
+        t->night.closing->fact(t->night.closing->ctx, f);
+    }
     /* An answer never expires: its question may come by USB drive, and would seem unanswered.
      */
     const bool is_answer =
@@ -84,6 +137,41 @@ night_carry_question(const struct trail *t, const struct trail_group *g)
         trail_month_of(g->asked.at_ms) >= first_carried_month(t)) {
         carry(t, &g->asked);
         carry(t, &g->used);
+    }
+}
+
+void
+night_carry_head(const struct trail *t, const struct trail_fact *f)
+{
+    if (t->night.closing != NULL && trail_month_of(f->at_ms) <= t->night.closing->due) {
+        carry(t, f);
+    }
+}
+
+void
+night_remind(const struct trail *t, const struct trail_fact *f)
+{
+    struct trail_fact reminder = {
+        .topic = f->topic, .role = ROLE_REMINDER, .log = f->log, .at_ms = f->at_ms};
+    memcpy(reminder.key, f->key, sizeof f->key);
+    carry(t, &reminder);
+}
+
+/* The result of a repeat may be named for a month, which ends after the month is closed. */
+void
+night_follow_decision(const struct trail *t, const struct trail_group *g)
+{
+    if (t->night.closing == NULL || g->decided.topic == 0) {
+        return;
+    }
+    const int32_t age = t->night.closing->due - trail_month_of(g->decided.at_ms);
+    const bool has_outcome = g->when_due.topic != 0;
+    const bool was_repeated =
+        g->repeated.topic != 0 || (has_outcome && (g->when_due.flags & FACT_RECOGNIZED) == 0);
+    const bool was_changed =
+        has_outcome && ((g->when_due.flags ^ g->last.flags) & FACT_RECOGNIZED) != 0;
+    if ((was_repeated && age == 0) || (was_changed && age <= CHANGED_MONTHS)) {
+        night_remind(t, &g->decided);
     }
 }
 

@@ -84,7 +84,8 @@ static void
 judge_pattern(struct trail *t, const char *hospital, int32_t month, const struct pattern *p)
 {
     bool counts = p->limit == 0 || p->base >= t->options.limits.least;
-    if (p->count == 0 || !counts || p->count * 100 <= p->base * p->limit) {
+    if (p->count == 0 || !counts || p->count * 100 <= p->base * p->limit ||
+        !night_has_pattern(t, p->code, month)) {
         return;
     }
     struct trail_finding f = {.code = p->code,
@@ -102,6 +103,14 @@ static void
 judge_month(struct trail *t, const char *hospital, int32_t month, const struct trail_month *m)
 {
     const struct trail_limits *l = &t->options.limits;
+    const struct night_closing *closing = t->night.closing;
+    uint64_t outcomes = m->outcomes;
+    if (closing != NULL && night_has_month(t, month)) {
+        closing->sum(closing->ctx, hospital, month,
+                     &(struct night_sums){.cases = m->cases, .outcomes = outcomes});
+    } else if (closing != NULL && m->changed > 0) {
+        outcomes = closing->outcomes(closing->ctx, hospital, month);
+    }
     const struct pattern all[] = {
         {TRAIL_OTHER, m->other, m->repeated, l->other,
          _("too many repeats give no other reason than \"other\"")},
@@ -111,7 +120,7 @@ judge_month(struct trail *t, const char *hospital, int32_t month, const struct t
          _("too many results were judged as of another day than that of the look-up")},
         {TRAIL_LATE, m->late, m->outcomes, l->late,
          _("too many outcomes were entered long after the decision")},
-        {TRAIL_CHANGED, m->changed, m->outcomes, 0,
+        {TRAIL_CHANGED, m->changed, outcomes, 0,
          _("outcomes were turned after the form of this month was due")},
         {TRAIL_BROWSING, m->browsing, m->browsing, 0,
          _("very many look-ups in a short time, and none of them names an encounter")},
@@ -156,6 +165,11 @@ add_month(struct trail_month *to, const struct trail_month *m)
     to->emergencies += m->emergencies;
     to->dated += m->dated;
     to->backdated += m->backdated;
+    to->cases.by_item += m->cases.by_item;
+    to->cases.by_department += m->cases.by_department;
+    for (size_t state = 0; state < TRAIL_STATES; state++) {
+        to->cases.count[state] += m->cases.count[state];
+    }
 }
 
 /* The months of all logs of one hospital. */
@@ -191,9 +205,32 @@ trail_judge(struct trail *t, size_t from, size_t to)
     check_copied(t, from, to);
 }
 
+static void
+judge_issuer(struct trail *t, const struct trail_issuer *issuer)
+{
+    const struct night_closing *closing = t->night.closing;
+    for (int32_t month = 0; issuer->months != NULL && month < TRAIL_MONTHS_MAX; month++) {
+        const struct trail_asked *n = &issuer->months[month];
+        if (n->asked == 0 || !night_has_month(t, month)) {
+            continue;
+        }
+        judge_pattern(
+            t, issuer->hospital, month,
+            &(struct pattern){TRAIL_SILENT, n->unanswered, n->asked, t->options.limits.silent,
+                              _("too many look-ups of other hospitals got no answer")});
+        if (closing != NULL) {
+            closing->sum(closing->ctx, issuer->hospital, month,
+                         &(struct night_sums){.asked = n->asked, .unanswered = n->unanswered});
+        }
+    }
+}
+
 void
 trail_judge_months(struct trail *t)
 {
+    for (size_t i = 0; i < t->issuer_count; i++) {
+        judge_issuer(t, &t->issuers[i]);
+    }
     for (size_t from = 0, to = 0; t->by_who != NULL && from < t->row_count; from = to) {
         while (to < t->row_count && t->by_who[to].who == t->by_who[from].who) {
             to++;

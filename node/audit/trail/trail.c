@@ -35,6 +35,7 @@ const struct trail_limits trail_limits_default = {.skew_ms = 600000,
                                                   .omitted = 50,
                                                   .named_days = 30,
                                                   .open = 80,
+                                                  .silent = 20,
                                                   .browsing = 300,
                                                   .doubt_days = 7};
 
@@ -119,7 +120,11 @@ trail_close(struct trail *t)
         free(t->hosted[i].hospital);
         free(t->hosted[i].months);
     }
+    for (size_t i = 0; t != NULL && i < t->issuer_count; i++) {
+        free(t->issuers[i].months);
+    }
     if (t != NULL) {
+        free(t->issuers);
         clock_free(&t->clock);
         free(t->browsing);
         free(t->rows);
@@ -318,11 +323,10 @@ note_result(const struct trail_reading *r, const Hr__Decided *d, struct trail_fa
         return;
     }
     const struct offer offer = offer_read(&r->t->offers, d);
-    const uint64_t ordered = price_item(offer.ordered);
     f->who = offer.visit;
     trail_note_who(f, d->department, &d->person);
     put_be32(f->digest, (uint32_t)offer.report);
-    put_be32(f->digest + 4, (uint32_t)(ordered ^ ordered >> 32));
+    put_be32(f->digest + 4, trail_ordered(offer.ordered));
     put_be64(f->digest + 8, price_item(d->item));
     f->flags |= offer.offered ? FACT_OFFERED : 0;
     f->item = (uint8_t)trail_kind_of(policy_set_catalog(r->t->options.replay.policy), d->item);
@@ -429,7 +433,9 @@ take_outcome(struct trail_reading *r, const Hr__Outcome *o)
     struct trail_fact f = trail_fact_of(r, TRAIL_DECISION, ROLE_OUTCOME, o->decided.data);
     f.flags = o->what == 1 ? FACT_RECOGNIZED : 0;
     f.flags |= o->note.len > 0 ? FACT_NOTED : 0;
-    f.flags |= o->n_codes > 0 ? FACT_OTHER : 0;
+    f.flags |= o->advised != 0 ? FACT_ADVISED : 0;
+    f.flags |= reasons_excused(o) ? FACT_EXCUSED : 0;
+    f.flags |= o->n_codes > 0 && !reasons_excused(o) ? FACT_OTHER : 0;
     trail_note_who(&f, o->department, &o->person);
     for (size_t i = 0; i < o->n_codes; i++) {
         f.flags &= strcmp(o->codes[i], "NEG.OTHER") == 0 ? 0xff : (uint8_t)~FACT_OTHER;
@@ -554,6 +560,7 @@ take_whole(struct trail_reading *r, struct view entry)
     enum status st = exch_open(&box, entry);
     st = st == STATUS_OK || st == STATUS_NO_MEMORY ? st : STATUS_MALFORMED;
     st = st == STATUS_OK ? take(r, box.message) : st;
+    THEN(st, trail_take_issuers(r, box.message));
     pb_close(&box);
     return st;
 }

@@ -26,7 +26,7 @@
  * look-up; a decision and its outcomes; one result in the decisions of all; minutes with very
  * many look-ups; when the entries of a publication log were seen, and used; the doubts of one
  * hospital about one result, and their answers; the visits for which a hospital looked up one
- * report. */
+ * report; what one look-up asked of one issuer. */
 enum trail_topic {
     TRAIL_ASKING = 1,
     TRAIL_LOOKUP,
@@ -36,7 +36,8 @@ enum trail_topic {
     TRAIL_MINUTES,
     TRAIL_DATED,
     TRAIL_DOUBTS,
-    TRAIL_VISITS
+    TRAIL_VISITS,
+    TRAIL_ISSUERS
 };
 
 /* One thing that an entry says.  `who`, `digest` and `codes` depend on topic and role. */
@@ -74,7 +75,8 @@ struct trail_limits {
      * those for which it names no result within `named_days` of the decision, though it
      * published results of the patient */
     unsigned altered, omitted, named_days;
-    unsigned open; /* per cent of prompts without any outcome a day later */
+    unsigned open;   /* per cent of prompts without any outcome a day later */
+    unsigned silent; /* per cent of the look-ups that an issuer did not answer */
     /* look-ups in one minute that name no encounter (in an hour 20 times as many, in a day 100
      * times); 0: any number */
     unsigned browsing;
@@ -185,15 +187,25 @@ int64_t trail_part_last_ms(const struct trail *part);
 
 /* Whether the form or the notice needs this fact. */
 bool trail_is_counted(const struct trail_fact *f);
-/* Whether such a fact is a decision; else it is an outcome, which counts for the decisions of
- * each month that is not due yet. */
-bool trail_is_decision(const struct trail_fact *f);
+/* Whether a fact is an outcome, which counts for the decisions of each month that is not due
+ * yet. */
+bool trail_is_outcome(const struct trail_fact *f);
 
 /* A hosted member at one node as a number; 0 if `member` is empty. */
 uint64_t trail_member(const char *node, struct view member);
 /* Name the members that the authors of the logs host, after all logs were taken.  Facts of any
  * other hosted member count under the code of their node with a "+".  STATUS_NO_MEMORY. */
 MUST_USE enum status trail_name_members(struct trail *t, const struct charter *c);
+
+/* The look-ups of one month that asked an issuer, as the logs of those who asked say. */
+struct trail_answers {
+    char institution[INSTITUTION_CHARS_MAX + 1];
+    uint64_t asked, unanswered;
+};
+/* Name the possible issuers before the first fact.  Others count only if their log is read. */
+MUST_USE enum status trail_name_issuers(struct trail *t, const struct charter *c);
+/* After trail_end: the `i`-th issuer in the month of the form.  False: there are no more. */
+bool trail_answers(const struct trail *t, size_t i, struct trail_answers *out);
 
 /* Take the next fact in order, and after the last one end the comparison. */
 void trail_fact(struct trail *t, const struct trail_fact *f);
@@ -237,6 +249,7 @@ struct trail_counts {
 /* One ordered item of a visit, with its last outcome.  Repeats are judged with TRAIL_NOTICE. */
 struct trail_case {
     bool prompt, recognized, repeated;
+    bool advised;                         /* The page advised the repeat. */
     bool against, note_missing, unjudged; /* of a repeat; `unjudged`: its rules are not here */
     struct hr_text reason; /* of a repeat: the first code that counts; empty: none was given */
     enum trail_kind kind;
@@ -247,6 +260,21 @@ struct trail_case {
     uint32_t ordered;            /* a hash of the ordered item */
     uint64_t priced;             /* if recognized: price_item of the result's item */
 };
+/* What became of a case.  figures/figures_io.h describes the states; TRAIL_STATES: none. */
+enum trail_state {
+    TRAIL_HEEDED,
+    TRAIL_JUSTIFIED,
+    TRAIL_VIOLATION,
+    TRAIL_UNRECORDED,
+    TRAIL_UNPROMPTED,
+    TRAIL_STATES
+};
+enum trail_state trail_state_of(const struct trail_case *c);
+/* trail_case.ordered of an item's code. */
+uint32_t trail_ordered(const char *item);
+/* What a case adds to a checksum of all cases by state and by `key`, its item or department. */
+uint32_t trail_checksum(enum trail_state state, uint64_t key);
+
 /* The price of an item on the day of a decision, in fen; -1: it has none. */
 int64_t trail_price(const struct price_list *prices, uint64_t item, int64_t at_ms);
 

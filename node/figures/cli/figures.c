@@ -30,6 +30,7 @@ print_json(struct cli *cli, const struct figures_row *row, unsigned by)
     for (size_t i = 0; i < FIGURES_STATES; i++) {
         json_set_number(o, states[i], (json_int_t)row->count[i]);
     }
+    json_set_number(o, "advised", row->advised);
     cli_answer_new(cli, o);
 }
 
@@ -57,6 +58,10 @@ print_row(struct cli *cli, const struct figures_row *row, unsigned by)
               by == 0 ? _("total") : "", row->prompts, row->count[FIGURES_RECOGNIZED],
               row->count[FIGURES_JUSTIFIED], row->count[FIGURES_VIOLATION],
               row->count[FIGURES_UNRECORDED]);
+    if (row->advised > 0) {
+        cli_print(cli, "  repeats with a reason that the page advised: %llu\n",
+                  (unsigned long long)row->advised);
+    }
 }
 
 /* Say what the figures lack.  A node with only its own log is not expected to have others. */

@@ -47,7 +47,7 @@ office_doubts(struct office *o, const char *out[OFFICE_DOUBTS_MAX])
                   "node with the role auditor receives the logs of other hospitals."),
                 NUMBER(absent))},
         {behind > 0, MARKUP(o,
-                            _("Hospitals that have not been heard for over a day, so that "
+                            _("Hospitals that cannot be reached, so that "
                               "their latest entries "
                               "may be in no figure: {1}."),
                             NUMBER(behind))},

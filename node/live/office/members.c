@@ -7,8 +7,8 @@ enum { SOON_DAYS = 30 };
 static bool
 is_silent(const struct office_member *m)
 {
-    return !m->left &&
-           (m->unreachable || m->feed_silent || !m->has_log || m->missing + m->unread > 0);
+    return !m->left && (m->unreachable || m->answers_too_few || m->feed_silent || !m->has_log ||
+                        m->missing + m->unread > 0);
 }
 
 static struct markup
@@ -23,6 +23,11 @@ silence(struct office *o, const struct office_member *m)
                 ? _("It has never been reached.")
                 : _("It has not been heard since {1}, so others cannot fetch its results."),
             since);
+    }
+    if (m->answers_too_few) {
+        return MARKUP(o, _("In {1} it left {2} of {3} look-ups unanswered."),
+                      TEXT(office_month(o->v.month).text), NUMBER(m->unanswered),
+                      NUMBER(m->asked));
     }
     if (m->feed_silent && since_s == 0) {
         return TEXT(_("It is online, but has never published a result."));
@@ -276,15 +281,16 @@ documents_card(struct office *o)
 void
 members_get(struct office *o)
 {
-    if (!office_fetch_figures(o, 0, _("Feeds and quality"))) {
+    if (!office_fetch_figures(o, OFFICE_ISSUERS, _("Feeds and quality"))) {
         return;
     }
     office_begin(o, _("Feeds and quality"));
-    office_headline(o, silent_summary(o), NULL, NOTHING);
+    office_headline(o, silent_summary(o), "members", NOTHING);
     page_html(&o->p, "<div class=row>");
     silent_card(o, SIZE_MAX);
     documents_card(o);
     page_html(&o->p, "</div>");
+    answers_card(o, SIZE_MAX);
     quality_card(o, SIZE_MAX);
     office_end(o);
 }

@@ -100,6 +100,7 @@ put_commission(struct office *o)
     const bool few = o->v.tables[OFFICE_HOSPITAL].count < MANY_HOSPITALS;
     page_html(&o->p, "<div class=row><div class=\"col wide\">");
     rates_card(o, OFFICE_HOSPITAL, "wide");
+    answers_card(o, MEMBERS_SHOWN);
     quality_card(o, QUALITY_SHOWN);
     page_html(&o->p, "</div><div class=col>");
     audit_card(o, few ? FINDINGS_SHOWN / 2 : FINDINGS_SHOWN, NULL);
@@ -133,11 +134,12 @@ give_workbook(struct office *o)
 void
 overview_get(struct office *o)
 {
-    const unsigned parts = OFFICE_BIT(OFFICE_ITEM) | OFFICE_BIT(OFFICE_KIND) |
-                           OFFICE_BIT(OFFICE_REASON) | OFFICE_BIT(OFFICE_MONTH) |
-                           (o->q.commission ? OFFICE_BIT(OFFICE_HOSPITAL) | OFFICE_FINDINGS
-                                            : OFFICE_BIT(OFFICE_DEPARTMENT) |
-                                                  OFFICE_BIT(OFFICE_PERSON) | OFFICE_LEDGER);
+    const unsigned parts =
+        OFFICE_BIT(OFFICE_ITEM) | OFFICE_BIT(OFFICE_KIND) | OFFICE_BIT(OFFICE_REASON) |
+        OFFICE_BIT(OFFICE_MONTH) |
+        (o->q.commission
+             ? OFFICE_BIT(OFFICE_HOSPITAL) | OFFICE_FINDINGS | OFFICE_ISSUERS
+             : OFFICE_BIT(OFFICE_DEPARTMENT) | OFFICE_BIT(OFFICE_PERSON) | OFFICE_LEDGER);
     o->q.groups = LEDGER_CARD_ROWS;
     o->q.filter = (struct office_filter){.month = o->q.filter.month, .states = OFFICE_PROMPTS};
     if (!office_fetch_figures(o, parts, _("Overview"))) {

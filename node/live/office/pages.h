@@ -24,6 +24,7 @@ office_page headline_card, chart_card, reasons_card, form_card, notice_card, led
 void rates_card(struct office *o, enum office_key key, const char *look);
 void audit_card(struct office *o, size_t most, const char *hospital);
 void silent_card(struct office *o, size_t most);
+void answers_card(struct office *o, size_t most);
 void quality_card(struct office *o, size_t most);
 office_page documents_card;
 

@@ -40,7 +40,7 @@ grid_begin(struct office *o, enum office_key key, bool money)
     struct grid g = {o, key, t, money && o->v.prices != NULL,
                      .changes = key == OFFICE_HOSPITAL};
     g.forms = g.changes && cases_path(o).html[0] == '\0';
-    g.columns = 7 + g.money + g.changes + g.forms;
+    g.columns = 7 + (t->total.advised > 0) + g.money + g.changes + g.forms;
     g.shown = calloc(t->count + 1, sizeof *g.shown);
     o->p.failed = o->p.failed || g.shown == NULL;
     for (size_t i = 0; i < t->count; i++) {
@@ -53,6 +53,9 @@ grid_begin(struct office *o, enum office_key key, bool money)
     office_heading(o, _("Prompts"), true);
     for (enum office_state s = 0; s < OFFICE_UNPROMPTED; s++) {
         office_heading(o, office_state_name(s), true);
+        if (s == OFFICE_JUSTIFIED && t->total.advised > 0) {
+            office_heading(o, _("of these advised"), true);
+        }
     }
     if (g.money) {
         office_heading(o, _("Saved, yuan"), true);
@@ -109,6 +112,19 @@ stands_out(const struct office_row *r, const struct office_row *total)
            n * total->prompts >= 2 * total->count[OFFICE_VIOLATION] * r->prompts;
 }
 
+/* The repeats that the page advised are a part of the justified ones. */
+static void
+put_advised(struct office *o, const struct office_filter *f, const struct office_row *r)
+{
+    struct markup number = NUMBER(r->advised);
+    if (f != NULL && r->advised > 0) {
+        struct office_filter advised = *f;
+        advised.is[OFFICE_REASON] = "advised";
+        number = office_cases(o, advised, OFFICE_BIT(OFFICE_JUSTIFIED), number);
+    }
+    SAY(o, "<td class=\"r s\">{1}", number);
+}
+
 static void
 put_numbers(const struct grid *g, const struct office_filter *f, const struct office_row *r,
             const char *look)
@@ -121,6 +137,9 @@ put_numbers(const struct grid *g, const struct office_filter *f, const struct of
             s == OFFICE_VIOLATION && stands_out(r, &g->t->total) ? "<td class=\"r bad\">{1}"
                                                                  : "<td class=r>{1}",
             opening(g, f, r, OFFICE_BIT(s), office_number(r->count[s]).text));
+        if (s == OFFICE_JUSTIFIED && g->t->total.advised > 0) {
+            put_advised(g->o, f, r);
+        }
     }
     if (g->money) {
         const bool none = r->unpriced > 0 && r->unpriced == office_count(r, OFFICE_SAVINGS);

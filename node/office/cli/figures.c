@@ -41,6 +41,7 @@ take_counts(const struct figures_row *from, struct office_row *r)
 {
     memcpy(r->count, from->count, sizeof r->count);
     r->prompts = from->prompts;
+    r->advised = from->advised;
     r->fen = from->fen + from->unprompted_fen;
     r->unpriced = from->unpriced + from->unprompted_unpriced;
     r->before = -1;
@@ -56,6 +57,13 @@ load_total(struct cli *cli, const struct figures_query *q, struct office_row *r)
     return code;
 }
 
+static enum status
+find_unanswered(void *ctx, const struct trail_answers *a)
+{
+    (void)ctx;
+    return a->unanswered > 0 ? STATUS_EXISTS : STATUS_OK;
+}
+
 int32_t
 office_default_month(const char *home, const char *network, const char *hospital, int64_t now_s)
 {
@@ -64,8 +72,11 @@ office_default_month(const char *home, const char *network, const char *hospital
     for (int32_t month = now - 1; month <= now; month++) {
         const struct figures_query q = {home, network, month, {hospital}, NULL};
         struct figures_table t;
-        const bool has = figures_table(&q, 0, &t, error) == STATUS_OK && t.total.prompts > 0;
+        bool has = figures_table(&q, 0, &t, error) == STATUS_OK && t.total.prompts > 0;
         figures_table_free(&t);
+        if (!has && month == now) {
+            has = figures_answers(&q, find_unanswered, NULL, error) == STATUS_EXISTS;
+        }
         if (has) {
             return month;
         }
@@ -279,6 +290,22 @@ load_form(struct loading *l)
     return code;
 }
 
+static enum status
+take_answers(void *ctx, const struct trail_answers *a)
+{
+    const struct trail_limits *limits = &trail_limits_default;
+    struct office_view *v = ctx;
+    const struct office_member *issuer = office_member(v, a->institution);
+    if (issuer != NULL) {
+        struct office_member *m = &v->members[issuer - v->members];
+        m->asked += a->asked;
+        m->unanswered += a->unanswered;
+        m->answers_too_few =
+            m->asked >= limits->least && m->unanswered * 100 > m->asked * limits->silent;
+    }
+    return STATUS_OK;
+}
+
 int
 office_figures(struct cli *cli, const struct office_query *q, const struct office_names *names,
                struct office_view *v)
@@ -288,6 +315,11 @@ office_figures(struct cli *cli, const struct office_query *q, const struct offic
     const char *own = q->commission ? NULL : v->members[0].code;
     l.query.is[FIGURES_HOSPITAL] = own;
     int code = load_total(cli, &l.query, &v->whole);
+    char error[FILE_ERROR_CHARS];
+    if (code == CLI_YES && (q->parts & OFFICE_ISSUERS) != 0 &&
+        figures_answers(&l.query, take_answers, v, error) != STATUS_OK) {
+        code = cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
     memcpy(l.query.is, q->filter.is, sizeof l.query.is);
     l.query.is[FIGURES_HOSPITAL] = own != NULL ? own : q->filter.is[OFFICE_HOSPITAL];
     code = code == CLI_YES ? load_total(cli, &l.query, &v->total) : code;

@@ -25,6 +25,7 @@ static const char *const words[][2] = {
     {"NEG.SERIAL_COMPARISON", N_("Serial comparison")},
     {"CLINICAL", N_("Clinical need")},
     {"SIGNED_NEED", N_("Signed by a senior physician")},
+    {FIGURES_ADVISED, N_("Advised by the page")},
     {FIGURES_NOT_NEEDED, N_("The rules need no reason")},
     {FIGURES_NOT_JUDGED, N_("Not judged: rule pack missing")},
     {FIGURES_NO_REASON, N_("No reason given")},

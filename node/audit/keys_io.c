@@ -1,0 +1,70 @@
+#include "node/audit/keys_io.h"
+
+#include "proto/base.h"
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <zlib.h>
+
+#include "node/audit/nightly_io.h"
+#include "node/audit/record_io.h"
+#include "proto/bigend.h"
+
+_Static_assert(TRAIL_ISSUERS < 16 && LOGS_MAX <= 65536, "topics and logs fit a row");
+
+uint64_t
+keys_prefix(const struct trail_fact *f)
+{
+    return (uint64_t)f->topic << 44 | get_be64(f->key) >> 20;
+}
+
+enum status
+keys_append(struct keys *k, const char *home, int32_t month, const struct key_row *row)
+{
+    if (k->file == NULL) {
+        char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
+        nightly_path(home, record_name(month, "keys").text, path);
+        if (!file_make_folders(path) ||
+            file_write(path, text_view(""), 0600, true, error) != STATUS_OK ||
+            (k->file = fopen(path, "wbe")) == NULL) {
+            return STATUS_IO;
+        }
+    }
+    k->checksum = (uint32_t)crc32_z(k->checksum, (const Bytef *)row, sizeof *row);
+    return fwrite(row, sizeof *row, 1, k->file) == 1 ? STATUS_OK : STATUS_IO;
+}
+
+bool
+keys_map(struct keys *k, const char *home, int32_t month, uint32_t checksum)
+{
+    char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
+    struct stat s;
+    int fd;
+    nightly_path(home, record_name(month, "keys").text, path);
+    if (file_open(path, &fd, error) != STATUS_OK) {
+        return checksum == 0;
+    }
+    const size_t count = fstat(fd, &s) == 0 ? (size_t)s.st_size / sizeof *k->rows : 0;
+    void *rows = mmap(NULL, count * sizeof *k->rows, PROT_READ, MAP_PRIVATE, fd, 0);
+    (void)close(fd);
+    if (rows == MAP_FAILED) {
+        return false;
+    }
+    *k = (struct keys){.rows = rows, .count = count};
+    if (crc32_z(0, rows, count * sizeof *k->rows) != checksum) {
+        (void)keys_close(k);
+        return false;
+    }
+    return true;
+}
+
+enum status
+keys_close(struct keys *k)
+{
+    const bool written = k->file == NULL || fclose(k->file) == 0;
+    if (k->rows != NULL) {
+        (void)munmap(k->rows, k->count * sizeof *k->rows);
+    }
+    *k = (struct keys){0};
+    return written ? STATUS_OK : STATUS_IO;
+}

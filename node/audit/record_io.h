@@ -1,0 +1,23 @@
+/* audit/record_io.h: the record of an audited month, HOME/audit/months/2026-11.json.
+ *
+ * It has the members "month", "closed", "audited" (Unix seconds), "logs" with the size and the
+ * signed checkpoint up to which each log was read, and "hospitals" with the audit's sums. */
+#ifndef NODE_AUDIT_RECORD_IO_H
+#define NODE_AUDIT_RECORD_IO_H
+
+#include "node/audit/trail/night.h"
+
+struct record_name {
+    char text[32];
+};
+/* The name of a month's file for nightly_path; `ending` is "json" or "keys". */
+struct record_name record_name(int32_t month, const char *ending);
+
+/* A new reference; NULL: the month has no readable record. */
+json_t *record_of_month(const char *home, int32_t month);
+
+/* Add to the sums of a hospital ("yx/h3") in the object "hospitals".  STATUS_NO_MEMORY. */
+MUST_USE enum status record_add(json_t *hospitals, const char *hospital,
+                                const struct night_sums *sums);
+
+#endif

@@ -1,0 +1,116 @@
+/* audit/trail/issuers.c: which issuers a look-up asked, and which of them did not answer.
+ *
+ * The key of a fact is the look-up and the issuer.  `who` is the issuer, and `part` its node.
+ */
+#include "node/audit/trail/impl.h"
+#include "node/logs/parties.h"
+#include "proto/base.h"
+#include "proto/list.h"
+
+static enum status
+keep(const struct trail_reading *r, int role, ProtobufCBinaryData question, const char *node,
+     const char *member)
+{
+    if (question.len != SHORT_HASH_BYTES || !trail_is_wanted(r, TRAIL_ISSUERS)) {
+        return STATUS_OK;
+    }
+    const struct view issuer = text_view(party_code(node, member));
+    struct hash key;
+    sha256_2((struct view){question.data, question.len}, issuer, &key);
+    struct trail_fact f = trail_fact_of(r, TRAIL_ISSUERS, role, key.bytes);
+    f.who = trail_who(r->t->log->network, issuer);
+    f.part = trail_who(r->t->log->network, text_view(node));
+    return trail_keep(r, &f);
+}
+
+enum status
+trail_take_issuers(const struct trail_reading *r, const Hr__ExchEntry *e)
+{
+    const char *author = r->t->institution;
+    if (e->what_case == HR__EXCH_ENTRY__WHAT_ASKED) {
+        const int role = e->asked->n_listing > 0 ? ROLE_LISTING : ROLE_REQUEST;
+        return keep(r, role, e->asked->question, e->asked->institution, e->peer_member);
+    }
+    if (e->what_case == HR__EXCH_ENTRY__WHAT_ANSWERED && e->answered->n_listed > 0) {
+        return keep(r, ROLE_LISTED, e->answered->question, author, e->member);
+    }
+    if (e->what_case == HR__EXCH_ENTRY__WHAT_REFUSED) {
+        return keep(r, ROLE_LISTED, e->refused->question, author, e->member);
+    }
+    if (e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED) {
+        for (size_t i = 0; i < e->decided->n_silent; i++) {
+            TRY(keep(r, ROLE_SILENT, e->decided->question, e->decided->silent[i], ""));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Find an issuer, or add it if `hospital` names it.  NULL: it is unknown, or memory is short.
+ */
+static struct trail_issuer *
+issuer_of(struct trail *t, uint64_t who, const char *hospital)
+{
+    size_t at;
+    LIST_PLACE(at, t->issuer_count, t->issuers[at].who < who);
+    if (at < t->issuer_count && t->issuers[at].who == who) {
+        return &t->issuers[at];
+    }
+    if (hospital == NULL) {
+        return NULL;
+    }
+    if (!list_insert(&t->issuers, &t->issuer_count, &t->issuer_room, at, sizeof *t->issuers)) {
+        t->trouble = STATUS_NO_MEMORY;
+        return NULL;
+    }
+    t->issuers[at] = (struct trail_issuer){.who = who};
+    snprintf(t->issuers[at].hospital, sizeof t->issuers[at].hospital, "%s", hospital);
+    return &t->issuers[at];
+}
+
+enum status
+trail_name_issuers(struct trail *t, const struct charter *c)
+{
+    for (size_t i = 0; i < charter_member_count(c); i++) {
+        char hospital[ORIGIN_CHARS_MAX + 1];
+        const char *code = charter_member_at(c, i)->institution;
+        snprintf(hospital, sizeof hospital, "%s/%s", charter_network(c), code);
+        (void)issuer_of(t, trail_who(charter_network(c), text_view(code)), hospital);
+    }
+    return t->trouble;
+}
+
+void
+trail_count_asked(struct trail *t, const struct trail_fact *f)
+{
+    const int32_t month = trail_month_of(f->at_ms);
+    const size_t log = trail_first_of(t, f->who);
+    struct trail_issuer *issuer =
+        issuer_of(t, f->who, log < t->row_count ? t->rows[t->by_who[log].log].hospital : NULL);
+    if (issuer == NULL || f->role == ROLE_LISTED || month >= TRAIL_MONTHS_MAX) {
+        return;
+    }
+    if (issuer->months == NULL &&
+        (issuer->months = calloc(TRAIL_MONTHS_MAX, sizeof *issuer->months)) == NULL) {
+        t->trouble = STATUS_NO_MEMORY;
+        return;
+    }
+    issuer->months[month].asked++;
+    issuer->months[month].unanswered += f->role == ROLE_SILENT;
+}
+
+bool
+trail_answers(const struct trail *t, size_t i, struct trail_answers *out)
+{
+    if (i >= t->issuer_count) {
+        return false;
+    }
+    const struct trail_issuer *issuer = &t->issuers[i];
+    memset(out, 0, sizeof *out);
+    snprintf(out->institution, sizeof out->institution, "%.64s",
+             strchr(issuer->hospital, '/') + 1);
+    if (issuer->months != NULL && t->options.month < TRAIL_MONTHS_MAX) {
+        out->asked = issuer->months[t->options.month].asked;
+        out->unanswered = issuer->months[t->options.month].unanswered;
+    }
+    return true;
+}
