@@ -10,6 +10,9 @@
 #include <sys/wait.h>
 
 #include "node/export/export_io.h"
+#include "node/figures/figures_io.h"
+#include "node/figures/update_io.h"
+#include "proto/base.h"
 #include "tests/export/home.h"
 
 static struct exported x;
@@ -117,12 +120,99 @@ whatever_a_log_says_can_be_loaded(void **state)
     }
 }
 
+static unsigned advised; /* repeats of h0 in January */
+
+/* h0 repeats on advice, h1 records late and in emergencies, and h2 examines everything again.
+ */
+static void
+shows_patterns(struct hospitals *h, Hr__ExchEntry *e)
+{
+    static Hr__Basis emergency = HR__BASIS__INIT;
+    emergency.kind = 3;
+    if (e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED && h->house == 1) {
+        e->decided->basis = &emergency;
+    }
+    if (e->what_case != HR__EXCH_ENTRY__WHAT_OUTCOME) {
+        return;
+    }
+    Hr__Outcome *o = e->outcome;
+    if (h->house == 0 && o->what == 2) {
+        o->n_codes = 0;
+        o->advised = 1;
+        o->advised_by_network = h->exchange % 2 == 0;
+        advised += o->advised_by_network && (int64_t)o->at_ms < FEBRUARY_MS;
+    } else if (h->house == 1) {
+        o->at_ms += 80 * HOUR_MS;
+    } else if (h->house == 2) {
+        hospitals_repeat(h, 2, (int64_t)o->at_ms, o->decided, 2);
+    }
+}
+
+static void
+expect_line(const char *csv, json_t *line)
+{
+    if (strstr(csv, json_string_value(line)) == NULL) {
+        fail_msg("Huren says\n%s\nbut the cluster\n%s", json_string_value(line), csv);
+    }
+    json_decref(line);
+}
+
+static void
+keep_pattern(void *list, json_t *f)
+{
+    if (json_says(f, "month", "2027-01")) {
+        json_array_append(list, f);
+    }
+    json_decref(f);
+}
+
+static void
+a_cluster_counts_patterns_and_advised_repeats_as_huren_does(void **state)
+{
+    char csv[4096], folder[64];
+    struct update_result updated;
+    struct figures_table t;
+    (void)state;
+    hospitals_clear(&x.hospitals);
+    hospitals_run(&x.hospitals, shows_patterns, 0);
+    exported_home(&x, 0);
+    OK(update_figures(x.home, FEBRUARY_MS + INT64_C(500) * HOUR_MS, &updated));
+    const struct figures_query q = {
+        x.home, FIXTURE_NETWORK, trail_month_of(BEGIN_MS), {"h0"}, NULL};
+    OK(figures_table(&q, 0, &t, updated.error));
+    figures_table_free(&t);
+    const uint64_t *n = t.total.count;
+    assert_true(advised > 0 && n[FIGURES_VIOLATION] > 0);
+    assert_int_equal(t.total.advised, advised);
+    assert_int_equal(n[FIGURES_RECOGNIZED], x.hospitals.january[0].recognized);
+    assert_int_equal(t.total.prompts, x.hospitals.january[0].seen);
+
+    run_shell("rm -r $FOLDER/tables");
+    export_all(folder);
+    if (load(folder, "province", csv, sizeof csv) == NOT_HERE) {
+        return;
+    }
+    expect_line(csv, json_sprintf(",h0,%d,%d,%d,%d,%d,%u,", (int)t.total.prompts, (int)n[0],
+                                  (int)n[1], (int)n[2], (int)n[3], advised));
+    json_auto_t *patterns = json_array();
+    json_decref(exported_run(&x, audit_trail, (struct audit_logs){.by = TRAIL_FIND}, NULL,
+                             keep_pattern, patterns));
+    assert_int_equal(json_array_size(patterns), 4);
+    JSON_EACH (f, patterns) {
+        expect_line(csv, json_sprintf(",%s,%s,%lld,%lld,%lld\n",
+                                      strchr(json_text(f, "hospital"), '/') + 1,
+                                      json_text(f, "finding"), json_number(f, "count"),
+                                      json_number(f, "base"), json_number(f, "limit")));
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_query_gives_the_numbers_of_the_form),
         cmocka_unit_test(whatever_a_log_says_can_be_loaded),
+        cmocka_unit_test(a_cluster_counts_patterns_and_advised_repeats_as_huren_does),
     };
     exported_open(&x);
     hospitals_run(&x.hospitals, NULL, 0);

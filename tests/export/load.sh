@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # load.sh FOLDER ENGINE: load an export into an engine of its own, as the files in FOLDER/schema say, and print the monthly form as CSV.
-# ENGINE: postgresql, duckdb or clickhouse.  Exit code 77: it is not here.
+# ENGINE: postgresql, duckdb, clickhouse or province.  Exit code 77: it is not here.
 set -euo pipefail
 unset LD_PRELOAD # a scenario may run under libfaketime, with which the allocator of ClickHouse deadlocks
 server=$(mktemp -d /tmp/hrloadXXXXXX)
@@ -49,6 +49,12 @@ XML
     done
     # The commands that the file shows, to the word.
     eval "$(sed -n 's/^--   //p' schema/clickhouse.sql | sed 's/--multiquery <schema.form/--format CSVWithNames &/')" | tr -d '"'
+}
+
+province() { # the rates and findings of January 2027, from a cluster
+    cd "$OLDPWD"
+    bash tests/export/cluster.sh bash -ec 'cd "$0"; for step in create "load 2027-01 ." "rates 2027-01" "findings 2027-01"; do
+        bash schema/province.sh $step; done' "$OLDPWD" </dev/null | tr -d '"'
 }
 
 cd "$1"

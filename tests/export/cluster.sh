@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# cluster.sh COMMAND...: run a command beside two empty ClickHouse servers, which form the cluster that province.md shows.
+# The command finds the first server through clickhouse-client's configuration file.  Exit code 77: ClickHouse is not here.
+set -euo pipefail
+unset LD_PRELOAD # ClickHouse's allocator deadlocks under libfaketime.
+PATH=$PATH:/usr/sbin
+type -P clickhouse-server clickhouse-client >/dev/null || exit 77
+top=$(mktemp -d /tmp/hrclusterXXXXXX)
+servers=()
+trap 'kill -9 "${servers[@]}" 2>/dev/null; rm -rf "$top"' EXIT
+ports=("$(scripts/alliance.sh ports 1)" "$(scripts/alliance.sh ports 1)")
+for port in "${ports[@]}"; do
+    mkdir -p "$top/$port/config.d"
+    sed -n '/^<yandex>/,/<\/yandex>/p' node/manual/en/province.md |
+        sed "/ch1/s/9000/${ports[0]}/; /ch2/s/9000/${ports[1]}/; s/ch[12]/127.0.0.1/" >"$top/$port/config.d/huren.xml"
+    cat >"$top/$port/config.xml" <<XML
+<yandex><logger><level>warning</level><log>$top/$port/log</log></logger><tcp_port>$port</tcp_port><listen_host>127.0.0.1</listen_host>
+<path>$top/$port/data/</path><tmp_path>$top/$port/tmp/</tmp_path><users_config>$top/$port/config.xml</users_config><mark_cache_size>9999999</mark_cache_size>
+<profiles><default><log_queries>1</log_queries></default></profiles><quotas><default/></quotas><users><default><password/>
+<networks><ip>127.0.0.1</ip></networks><profile>default</profile><quota>default</quota></default></users></yandex>
+XML
+    clickhouse-server --config-file="$top/$port/config.xml" >/dev/null 2>&1 &
+    servers+=($!)
+    disown
+done
+for port in "${ports[@]}"; do
+    until clickhouse-client --host 127.0.0.1 --port "$port" --query 'SELECT 1' >/dev/null 2>&1; do
+        [ $SECONDS -lt 120 ] || { cat "$top/$port/log" >&2; exit 1; }
+        sleep 0.3
+    done
+done
+mkdir "$top/.clickhouse-client"
+echo "<config><host>127.0.0.1</host><port>${ports[0]}</port></config>" >"$top/.clickhouse-client/config.xml"
+HOME=$top "$@"
