@@ -67,3 +67,10 @@ asked_in_vain(const struct asked *a, const struct asked_issuer *i)
         !a->unread_more && (a->unread[0] == '\0' || strcmp(a->unread, i->institution) == 0);
     return sure && i->asked >= ASKED_OFTEN && i->used == 0;
 }
+
+json_t *
+asked_in_vain_json(const struct asked_issuer *i)
+{
+    return json_pack("{s:s,s:s,s:I}", "state", "asked_in_vain", "issuer", i->institution,
+                     "questions", (json_int_t)i->asked);
+}

@@ -8,6 +8,7 @@
 #ifndef NODE_AUDIT_ASKED_H
 #define NODE_AUDIT_ASKED_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -46,5 +47,7 @@ MUST_USE enum status asked_read(struct asked *a, const char *author, const Hr__E
 /* Whether there were at least ASKED_OFTEN requests and no result was ever used.  False if
  * another member's log has an entry that cannot be read, as this may be a use. */
 bool asked_in_vain(const struct asked *a, const struct asked_issuer *i);
+/* The row of `huren recall overdue` for such an issuer: a new reference, or NULL. */
+json_t *asked_in_vain_json(const struct asked_issuer *i);
 
 #endif

@@ -1,6 +1,7 @@
 #include "node/audit/keys_io.h"
 
 #include "proto/base.h"
+#include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -22,11 +23,16 @@ enum status
 keys_append(struct keys *k, const char *home, int32_t month, const struct key_row *row)
 {
     if (k->file == NULL) {
-        char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
+        char path[FILE_PATH_CHARS_MAX];
         nightly_path(home, record_name(month, "keys").text, path);
-        if (!file_make_folders(path) ||
-            file_write(path, text_view(""), 0600, true, error) != STATUS_OK ||
-            (k->file = fopen(path, "wbe")) == NULL) {
+        (void)file_make_folders(path); /* A failure shows in the next call. */
+        const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+        if (fd < 0) {
+            return STATUS_IO;
+        }
+        k->file = fdopen(fd, "wb");
+        if (k->file == NULL) {
+            (void)close(fd);
             return STATUS_IO;
         }
     }

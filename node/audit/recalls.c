@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "crypto/tlog/origin.h"
+#include "node/charter/charter.h"
 #include "proto/list.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -278,4 +279,25 @@ recall_judgement_text(enum recall_judgement j)
         return _("not told");
     }
     return "";
+}
+
+static json_t *
+time_json(uint64_t ms)
+{
+    char text[CHARTER_TIME_CHARS];
+    charter_time_text((int64_t)(ms / 1000), text);
+    return ms == 0 ? json_null() : json_string(text);
+}
+
+json_t *
+recall_case_json(const struct recall_audit *a, const struct recall_case *c,
+                 enum recall_judgement j, const char *exch)
+{
+    return json_pack(
+        "{s:s,s:s,s:s,s:s,s:I,s:I,s:o,s:o,s:o,s:o,s:s,s:I,s:b}", "state",
+        recall_judgement_text(j), "issuer", c->issuer, "institution", c->who, "origin",
+        c->origin, "leaf", (json_int_t)c->leaf, "by", (json_int_t)c->by, "relied_at",
+        time_json(c->relied_ms), "told_at", time_json(c->told_ms), "heard_at",
+        time_json(c->heard_ms), "acknowledged_at", time_json(c->acknowledged_ms), "exch", exch,
+        "entry", (json_int_t)recall_grounds(c, j).entry, "sure", (int)recall_is_sure(a, c, j));
 }

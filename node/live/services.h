@@ -73,6 +73,7 @@ struct office_view;
     /* Deliver as bytes: an uploaded table as text, a workbook, proof 1 or 2 of a finding. */  \
     X(office_decode, struct cli *cli, struct view file, bool (*known)(struct view heading))    \
     X(office_workbook, struct cli *cli, const struct office_sheet *sheets, size_t count)       \
+    X(oversight_list, struct cli *cli, const char *name)                                       \
     X(office_evidence, struct cli *cli, const char *id, unsigned number, char name[64])        \
     /* Import an operator's file, results or a table of patients, as `import` does. */         \
     X(import_by_hand, struct cli *cli, struct view file, bool patients, bool hold)             \

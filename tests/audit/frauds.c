@@ -1,6 +1,7 @@
 /* Goal: each fraud that a hospital signs with its own key is found and named.
  * Method: a liar changes what is written into its log, in three variations of each fraud, while
  * two honest hospitals go on; all logs are read as the command reads them. */
+#define FIXTURE_VALID_DAYS 360 /* The frauds are also spread over months. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -771,10 +772,12 @@ a_late_entry_reopens_only_its_month(void **state)
     nights_store_until(EXCHANGES, 180);
     expect_audit_of("01 02 03 04 05 06 07", false, found);
     expect_audit_of("", true, found);
-    assert_int_equal(nights_reread, 0);
+    const json_int_t waiting = nights_reread; /* entries whose partners the late log has */
     nights_store_until(EXCHANGES, 190);
     expect_audit_of("03", false, found);
-    assert_true(nights_reread * 4 < nights_audit(NULL, full));
+    const json_int_t of_march = nights_reread - waiting, all = nights_audit(NULL, full);
+    assert_in_range(waiting, 1, all / 4);
+    assert_in_range(of_march, all / 8, all / 4);
     nights_expect(full, found, "reference", "late entries", "only the full audit finds");
     run_shell("truncate -s -16 $FOLDER/audit/months/2027-05.keys");
     expect_audit_of("05", true, found);

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What the offices' pages and the monthly form cost with one year of history, and with ten.
+"""What the offices' pages, the monthly form and closing a month cost with one year of history, and with ten.
 
 Prints JSON: processor milliseconds for each, and their ratio.  Run it at the top of the tree; `history` must be built.
 usage: figures.py HUREN [VISITS PER MONTH AND HOSPITAL]"""
@@ -9,6 +9,7 @@ import json
 import os
 import pathlib
 import resource
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -58,9 +59,26 @@ def page_cost(home: pathlib.Path, role: str, page: str = "month") -> float:
     url = json.loads(huren(home, "--json", "status"))["listen"]["http"]
     browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar()))
     browser.open(url + "/login", urllib.parse.urlencode({"token": huren(home, "token", "new", "--role", role).strip()}).encode())
-    url += f"/{role}/{page}/{MONTH}"
-    assert f"/cases/{MONTH}".encode() in browser.open(url).read(), "the page has no figures"
+    url += "/oversight" if role == "auditor" else f"/{role}/{page}" + ("" if page == "audit" else f"/{MONTH}")
+    assert page not in ("month", "form") or f"/cases/{MONTH}".encode() in browser.open(url).read(), "the page has no figures"
     return cost(lambda: browser.open(url).read(), lambda: node_ms(home))
+
+
+def closing_cost(home: pathlib.Path, rounds: int = 5) -> float:
+    """The audit of the 16th of next month, which closes this one, after that of the 15th."""
+    month = (datetime.date.today().replace(day=1) + datetime.timedelta(31)).strftime("%Y-%m")
+
+    def audit(day: int) -> bool:
+        done = subprocess.run(["scripts/at.sh", f"{month}-{day} 12:00:00", HUREN, "--home", str(home), "--json", "audit", "nightly"], capture_output=True)
+        return bool(json.loads(done.stdout)["monthly"])
+
+    def close() -> None:
+        shutil.copy(home / "positions", home / "audit")
+        assert audit(16), "no month was closed"
+
+    audit(15)
+    shutil.copy(home / "audit/positions", home)
+    return cost(close, children_ms, rounds)
 
 
 def measure(top: pathlib.Path, months: int) -> dict[str, float]:
@@ -74,13 +92,17 @@ def measure(top: pathlib.Path, months: int) -> dict[str, float]:
         huren(top / "h1", "figures", "--update")
         huren(regulator, "figures", "--update")
         subprocess.run([HUREN, "--home", regulator, "audit", "nightly"], stdout=subprocess.DEVNULL)
+        huren(regulator, "audit", "oversight")
         form = ["audit", "report", "--month", MONTH, "--csv"]
         return {"entries": sum(logs.values()),
                 "hospital_page": page_cost(top / "h1", "affairs"),
                 "form_page": page_cost(top / "h1", "affairs", "form"),
                 "commission_page": page_cost(regulator, "commission"),
+                **{f"{page}_page": page_cost(regulator, "commission", page) for page in ("audit", "ledger", "members")},
+                "oversight_page": page_cost(regulator, "auditor", "oversight"),
                 "form": cost(lambda: huren(regulator, *form), children_ms),
-                "form_without_cache": cost(lambda: huren(regulator, *form, *logs), children_ms, 1)}
+                "form_without_cache": cost(lambda: huren(regulator, *form, *logs), children_ms, 1),
+                "closing": closing_cost(regulator)}
     finally:
         subprocess.run(["scripts/alliance.sh", "down", top], check=True)
 

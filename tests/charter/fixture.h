@@ -19,6 +19,9 @@
 
 #define FIXTURE_NETWORK "yx.cn"
 #define FIXTURE_NOW INT64_C(1800000000) /* 2027-01-15 */
+#ifndef FIXTURE_VALID_DAYS
+#define FIXTURE_VALID_DAYS 30
+#endif
 
 /* A document with the memory behind it. */
 struct fixture_doc {
@@ -88,7 +91,7 @@ fixture_head(enum charter_kind kind, uint64_t version)
                                .version = version,
                                .issued_at_s = FIXTURE_NOW - 86400,
                                .valid_from_s = FIXTURE_NOW - 86400,
-                               .stale_after_s = FIXTURE_NOW + 30 * 86400};
+                               .stale_after_s = FIXTURE_NOW + FIXTURE_VALID_DAYS * 86400};
     strcpy(h.network, FIXTURE_NETWORK);
     return h;
 }

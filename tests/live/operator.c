@@ -108,6 +108,13 @@ PLAIN(quarantined)
 PLAIN(status)
 
 static int
+oversight(struct cli *cli, const char *name)
+{
+    (void)cli;
+    return SERVE("oversight", name);
+}
+
+static int
 map(struct cli *cli, const char *const c[CODEMAP_CELLS])
 {
     (void)cli;
@@ -162,6 +169,7 @@ static const struct services services = {.service_rpc = rpc,
                                          .quarantine_drop = drop,
                                          .ping_member = ping,
                                          .status_report = status,
+                                         .oversight_list = oversight,
                                          .verify_upload = verify,
                                          .charter_refused_note = refused_note};
 
@@ -343,7 +351,7 @@ test_one_failing_source_empties_no_page(void **state)
 {
     (void)state;
     char cookie[100], proof[40], form[600];
-    answers[0] = (struct answer){"recall|overdue|", 2, "", "the log <x>\n"};
+    answers[0] = (struct answer){"oversight|recalls|", 2, "", "the log <x>\n"};
     answers[1] = (struct answer){
         "charter|refused|", 0,
         "{\"kind\":\"members\",\"version\":3,\"reason\":\"<u>\",\"number\":7}\n", ""};
@@ -354,18 +362,18 @@ test_one_failing_source_empties_no_page(void **state)
     answers[3] = (struct answer){"verify|", 1, "NOT VERIFIED\n", ""};
     answers[4] = (struct answer){"fork|", 0, "bytes", ""};
     answers[5] = (struct answer){
-        "charter-impact|", 1,
+        "oversight|impact|", 0,
         "{\"exch\":\"yx/<h3>/exch\",\"entry\":17,\"issuer\":\"h1\",\"item\":\"<K>\"}\n"
-        "{\"logs\":1,\"missing\":[{}]}\n",
+        "{\"logs\":1,\"gaps\":true}\n",
         ""};
     sign_in(LIVE_AUDITOR, cookie, proof);
     expect(ask("/oversight", cookie, "", NULL), 200, "the log &#60;x&#62;", "<u>");
     expect(ask("/oversight", cookie, "", NULL), 200, "name=number value=\"7\">", "<h2>/pub");
-    assert_non_null(strstr(said, "charter-impact|{\"all\":true}|"));
+    assert_null(strstr(said, "charter-impact")); /* The daemon reads no log for a page. */
     expect(ask("/oversight", cookie, "", NULL), 200, "name=entry value=\"17\">", "<h3>");
     expect(ask("/oversight", cookie, "", NULL), 200, "Some logs are not whole here", "<K>");
     answers[0] = (struct answer){
-        "recall|overdue|", 1,
+        "oversight|recalls|", 1,
         "{\"state\":\"overdue\",\"issuer\":\"h1\",\"institution\":\"<i>2\",\"exch\":\"x\","
         "\"entry\":5}\n{\"state\":\"counts\",\"logs\":2}\n",
         ""};

@@ -170,11 +170,19 @@ compare_logs(struct cli *cli, int argc, char **argv)
 int
 cmd_audit(struct cli *cli, int argc, char **argv)
 {
-    static const struct cli_command commands[] = {
-        {"verify", cmd_audit_verify}, {"replay", compare_logs},   {"reconcile", compare_logs},
-        {"find", compare_logs},       {"nightly", audit_nightly}, {"report", audit_report_form},
-        {"export", audit_export},     {"sample", audit_sample},   {"open", audit_open},
-        {"who", audit_who},           {"ledger", audit_ledger},   {NULL, NULL}};
+    static const struct cli_command commands[] = {{"verify", cmd_audit_verify},
+                                                  {"replay", compare_logs},
+                                                  {"reconcile", compare_logs},
+                                                  {"find", compare_logs},
+                                                  {"nightly", audit_nightly},
+                                                  {"report", audit_report_form},
+                                                  {"export", audit_export},
+                                                  {"sample", audit_sample},
+                                                  {"open", audit_open},
+                                                  {"who", audit_who},
+                                                  {"ledger", audit_ledger},
+                                                  {"oversight", audit_oversight},
+                                                  {NULL, NULL}};
 
     const bool knows_members = argc > 1 && text_is_any(text_view(argv[1]), "report|who");
     if (cli->member[0] != '\0' && !knows_members) {

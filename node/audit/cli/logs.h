@@ -56,6 +56,7 @@ int audit_open(struct cli *cli, int argc, char **argv);
 /* huren audit who */
 int audit_who(struct cli *cli, int argc, char **argv);
 /* huren audit nightly */
+int audit_oversight(struct cli *cli, int argc, char **argv);
 int audit_nightly(struct cli *cli, int argc, char **argv);
 /* huren audit report */
 int audit_report_form(struct cli *cli, int argc, char **argv);

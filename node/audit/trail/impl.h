@@ -294,6 +294,8 @@ void night_carry_question(const struct trail *t, const struct trail_group *g);
 /* In a closing: hand on a head that dates publications, or a reminder of this fact's group. */
 void night_carry_head(const struct trail *t, const struct trail_fact *f);
 void night_remind(const struct trail *t, const struct trail_fact *f);
+/* The same for a year, if a fact cannot be judged until some log has grown past its time. */
+void night_await_log(const struct trail *t, const struct trail_fact *f);
 /* Remind the next closing of a decision whose month has patterns that may still change. */
 void night_follow_decision(const struct trail *t, const struct trail_group *g);
 /* Whether all facts of a month are compared, or at least those of one pattern. */

@@ -155,8 +155,12 @@ join_asking(struct trail *t, struct trail_group *g, const struct trail_fact *f)
     } else if (f->role == ROLE_USED) {
         bool counts = g->used.topic == 0 && (f->flags & FACT_SILENT) == 0;
         g->used = counts ? *f : g->used;
-        if (g->asked.topic == 0 && !g->told && !is_unread(t, g, author_of(t, f)) &&
-            covering(t, author_of(t, f), f->at_ms) != NULL) {
+        if (g->asked.topic != 0 || g->told || is_unread(t, g, author_of(t, f))) {
+            return;
+        }
+        if (covering(t, author_of(t, f), f->at_ms) == NULL) {
+            night_await_log(t, f);
+        } else {
             g->told = true;
             tell(t, TRAIL_REFERENCE, TRAIL_PROOF, f, NULL,
                  _("it decides on the answer to a question that was never asked"));
@@ -174,7 +178,9 @@ end_asking(struct trail *t, const struct trail_group *g)
     }
     /* An answer by letter comes days after the question, but before it is used. */
     const struct trail_row *log = covering(t, g->asked.who, g->used.at_ms);
-    if (log != NULL) {
+    if (log == NULL) {
+        night_await_log(t, &g->used);
+    } else {
         tell(t, TRAIL_UNANSWERED, grade_of(log, TRAIL_PROOF), &g->used,
              &(struct trail_place){.log = log->origin},
              _("it relies on an answer that the log of who gave it does not have"));
@@ -215,7 +221,9 @@ end_issuer(struct trail *t, const struct trail_group *g)
         return;
     }
     const struct trail_row *log = covering(t, g->asked.part, g->used.at_ms);
-    if (log != NULL) {
+    if (log == NULL) {
+        night_await_log(t, &g->used);
+    } else {
         tell(t, TRAIL_UNANSWERED, grade_of(log, TRAIL_DOUBT), &g->asked,
              &(struct trail_place){.log = log->origin},
              _("records were requested after this listing, but the issuer's log has no answer "

@@ -3,8 +3,8 @@
 #include "node/audit/trail/impl.h"
 #include "proto/base.h"
 
-enum { CARRIED_MONTHS = 3 };  /* before the present one */
-enum { CHANGED_MONTHS = 12 }; /* for which the changed outcomes of a month are added up */
+enum { CARRIED_MONTHS = 3 };   /* before the present one */
+enum { REMINDED_MONTHS = 12 }; /* after a month has closed */
 
 bool
 night_is_reminder(const struct trail_fact *f)
@@ -157,6 +157,15 @@ night_remind(const struct trail *t, const struct trail_fact *f)
     carry(t, &reminder);
 }
 
+void
+night_await_log(const struct trail *t, const struct trail_fact *f)
+{
+    if (t->night.closing != NULL &&
+        t->night.closing->due - trail_month_of(f->at_ms) <= REMINDED_MONTHS) {
+        night_remind(t, f);
+    }
+}
+
 /* The result of a repeat may be named for a month, which ends after the month is closed. */
 void
 night_follow_decision(const struct trail *t, const struct trail_group *g)
@@ -170,7 +179,7 @@ night_follow_decision(const struct trail *t, const struct trail_group *g)
         g->repeated.topic != 0 || (has_outcome && (g->when_due.flags & FACT_RECOGNIZED) == 0);
     const bool was_changed =
         has_outcome && ((g->when_due.flags ^ g->last.flags) & FACT_RECOGNIZED) != 0;
-    if ((was_repeated && age == 0) || (was_changed && age <= CHANGED_MONTHS)) {
+    if ((was_repeated && age == 0) || (was_changed && age <= REMINDED_MONTHS)) {
         night_remind(t, &g->decided);
     }
 }

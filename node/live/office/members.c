@@ -89,10 +89,11 @@ silent_task(struct office *o)
 {
     size_t members, silent;
     const struct office_member *m = count_silent(&o->v, &members, &silent);
+    const struct office_filter month = office_all(o);
     office_task(
         o, m == NULL ? "done" : "stop", MARKUP(o, "<b>{1}</b>", silent_summary(o)),
         m == NULL ? publishing(o) : MARKUP(o, _("{1}: {2}"), TEXT(m->name), silence(o, m)),
-        office_button(o, office_url(o, "members", NULL, NULL), _("See details"), false));
+        office_button(o, office_url(o, "members", &month, NULL), _("See details"), false));
 }
 
 static void

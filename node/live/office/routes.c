@@ -60,6 +60,7 @@ const struct route office_routes[] = {
     {ROUTE_GET, "/commission/month/", COMMISSION, run_overview_get, NULL, NULL},
     {ROUTE_GET, "/commission/by/", COMMISSION, run_rates_get, NULL, NULL},
     {ROUTE_GET, "/commission/cases/", COMMISSION, run_cases_get, NULL, NULL},
+    {ROUTE_GET, "/commission/members/", COMMISSION, run_members_get, NULL, NULL},
     {ROUTE_GET, "/commission/evidence/", COMMISSION, run_evidence_get, NULL, NULL},
     {ROUTE_GET, "/commission/form/", COMMISSION, run_forms_get, NULL, NULL},
     {ROUTE_GET, "/commission/notice/", COMMISSION, run_notice_get, NULL, NULL},

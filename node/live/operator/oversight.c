@@ -68,34 +68,41 @@ put_list(struct page *p, const struct turn *t, const char *title, const json_t *
     }
 }
 
-/* The rows of an answer, which is released.  Its last one has only totals, unless `totals` is
- * NULL, and says so by this member. */
+/* A list that `huren audit oversight` has made.  Its last object has the totals. */
 static void
-put_answer(struct page *p, struct turn *t, const char *title, json_t *list, char *why,
-           const char *totals, put_row *row)
+put_prepared(struct page *p, struct turn *t, const char *title, const char *name, put_row *row)
 {
-    size_t count = json_array_size(list);
-    const json_t *last = count == 0 ? NULL : json_array_get(list, count - 1);
-    if (totals != NULL && json_object_get(last, totals) != NULL) {
-        bool gaps = json_array_size(json_object_get(last, "missing")) > 0;
-        const long long logs = json_number(last, totals);
-        (void)json_array_remove(list, count - 1);
-        put_list(p, t, title, list, why, row);
-        page_html(p, "<p class=note>");
-        page_html(
-            p,
-            _("Exchange logs read: %lld. Only an auditor's node has those of other hospitals."),
-            logs);
-        page_html(p, "</p>");
-        if (gaps) {
-            page_html(p, "<p class=note>%s</p>",
-                      _("Some logs are not whole here, so there may be more."));
-        }
-    } else {
-        put_list(p, t, title, list, why, row);
+    char *why;
+    json_auto_t *list =
+        turn_rows(TURN_SERVICE(t, SITE_OBJECTS, oversight_list(t->cli, name)), &why);
+    const size_t count = json_array_size(list);
+    if (count == 0 && why == NULL) {
+        page_html(p, "<h2>%s</h2><p class=note>%s</p>", title,
+                  _("This list is being made from the logs. Open the page again later."));
+        return;
     }
-    json_decref(list);
+    json_auto_t *totals = json_incref(json_array_get(list, count - 1));
+    (void)json_array_remove(list, count - 1);
+    put_list(p, t, title, list, why, row);
     free(why);
+    if (totals == NULL) {
+        return;
+    }
+    page_html(p, "<p class=note>");
+    if (json_number(totals, "more") > 0) {
+        page_html(p, _("And %zu more."), (size_t)json_number(totals, "more"));
+        page_html(p, " ");
+    }
+    page_html(
+        p, _("Exchange logs read: %lld. Only an auditor's node has those of other hospitals."),
+        json_number(totals, "logs"));
+    page_html(p, " %s %s",
+              json_flag(totals, "gaps")
+                  ? _("Some logs are not whole here, so there may be more.")
+                  : "",
+              _("List made: "));
+    html_time(p, json_text(totals, "at"));
+    page_html(p, "</p>");
 }
 
 static void
@@ -207,15 +214,13 @@ oversight_put(struct turn *t, struct page *p, const json_t *none, const char *no
     char *why;
     (void)none, (void)nothing;
     put_question(p, t);
-    json_t *list = turn_list(t, "recall", json_pack("{s:s}", "action", "overdue"), &why);
-    put_answer(p, t, _("Corrections that somebody was not told of"), list, why, "logs",
-               put_overdue);
+    put_prepared(p, t, _("Corrections that somebody was not told of"), "recalls", put_overdue);
     put_forks(p, t);
-    list = turn_list(t, "charter", json_pack("{s:s}", "action", "refused"), &why);
-    put_answer(p, t, _("Refused charter documents"), list, why, NULL, put_refused);
-    list = turn_rows(turn_call(t, "charter-impact", json_pack("{s:b}", "all", true)), &why);
-    put_answer(p, t, _("Decisions on quality results that no longer hold"), list, why, "logs",
-               put_impact);
+    json_auto_t *list = turn_list(t, "charter", json_pack("{s:s}", "action", "refused"), &why);
+    put_list(p, t, _("Refused charter documents"), list, why, put_refused);
+    free(why);
+    put_prepared(p, t, _("Decisions on quality results that no longer hold"), "impact",
+                 put_impact);
 }
 
 void

@@ -62,14 +62,7 @@ send_case(struct recall_reading *r, const struct recall_case *c, enum recall_jud
     if (store_log_get(r->r.txn, at.log, &log) == STATUS_OK) {
         text_show(log.origin, exch, sizeof exch);
     }
-    send(r,
-         json_pack("{s:s,s:s,s:s,s:s,s:I,s:I,s:o,s:o,s:o,s:o,s:s,s:I,s:b}", "state",
-                   recall_judgement_text(j), "issuer", c->issuer, "institution", c->who,
-                   "origin", c->origin, "leaf", (json_int_t)c->leaf, "by", (json_int_t)c->by,
-                   "relied_at", engine_recall_time(c->relied_ms), "told_at",
-                   engine_recall_time(c->told_ms), "heard_at", engine_recall_time(c->heard_ms),
-                   "acknowledged_at", engine_recall_time(c->acknowledged_ms), "exch", exch,
-                   "entry", (json_int_t)at.entry, "sure", (int)recall_is_sure(r->audit, c, j)));
+    send(r, recall_case_json(r->audit, c, j, exch));
 }
 
 static void
@@ -78,8 +71,7 @@ send_asked(struct recall_reading *r)
     for (size_t i = 0; i < r->asked.count; i++) {
         const struct asked_issuer *issuer = &r->asked.issuers[i];
         if (asked_in_vain(&r->asked, issuer)) {
-            send(r, json_pack("{s:s,s:s,s:I}", "state", "asked_in_vain", "issuer",
-                              issuer->institution, "questions", (json_int_t)issuer->asked));
+            send(r, asked_in_vain_json(issuer));
         }
     }
 }

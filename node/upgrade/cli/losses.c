@@ -326,10 +326,24 @@ find_claims(const struct loss_search *s)
     return STATUS_OK;
 }
 
+static enum status
+find_long_ledger(const struct loss_search *s)
+{
+    enum { LEDGER_BYTES_MAX = 32 * 1024 * 1024 };
+    char path[HOME_IO_PATH_CHARS];
+    struct file_seen ledger = {0};
+    TRY(home_io_path(s->home, "findings", path));
+    (void)file_changed(path, &ledger);
+    return add_loss(s, "findings", "findings", ledger.bytes > LEDGER_BYTES_MAX,
+                    _("The earlier release cannot read a ledger of findings over 32 MiB, and "
+                      "audits nothing until this file is moved away."));
+}
+
 enum status
 losses_find(const struct loss_search *s)
 {
     TRY(find_claims(s));
+    TRY(find_long_ledger(s));
     for (size_t i = 0; i < s->config->network_count; i++) {
         const char *network = s->config->networks[i].name;
         TRY(add_loss(

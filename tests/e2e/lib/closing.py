@@ -1,0 +1,115 @@
+"""What a regulator does with closed months, the ledger and the pages.  For closing.sh.
+
+usage: closing.py check HUREN ALLIANCE"""
+import collections
+import json
+import pathlib
+import re
+import struct
+import subprocess
+import time
+import zlib
+
+from offices import ALLIANCE, HUREN, Office, huren
+
+HOME = pathlib.Path(ALLIANCE, "regulator")
+
+
+def rows(code, *words):
+    done = subprocess.run([HUREN, "--home", HOME, "--json", *words], capture_output=True, text=True)
+    assert done.returncode == code, (words, done.returncode, done.stdout[-500:], done.stderr)
+    return [json.loads(line) for line in done.stdout.splitlines()]
+
+
+def ledger(kind):
+    return [row for row in rows(0, "audit", "ledger") if row["finding"] == kind]
+
+
+def closed_months():
+    rows(1, "audit", "nightly")
+    paths = sorted(HOME.glob("audit/months/*.json"))
+    records = [json.loads(path.read_text()) for path in paths]
+    assert [(r["month"], r["closed"]) for r in records] == [("2026-09", True), ("2026-10", True), ("2026-11", True), ("2026-12", False)]
+    origin, size, root = huren("h1", "log", "checkpoint", "exch").splitlines()[:3]
+    assert records[0]["logs"][origin]["checkpoint"].startswith(f"{origin}\n{size}\n{root}\n")
+    files = paths[:3] + list(HOME.glob("figures/months/*/2026-10/*"))
+    written = [path.stat().st_mtime_ns for path in files]
+    assert rows(0, "audit", "nightly", "--monthly")[0]["entries"] == 0
+    assert written == [path.stat().st_mtime_ns for path in files]
+
+
+def rewritten_cache():
+    """One hospital gets the file of another, under its own stamp and with a fitting checksum."""
+    for number, (month, ending, by) in enumerate([("2026-09", "sums", "item"), ("2026-12", "cases", "department")], 1):
+        ours, theirs = (next(HOME.glob(f"figures/months/*/{month}/{h}.{ending}")) for h in ("h2", "h1"))
+        question = "figures", "--month", month, "--by", "hospital", "--by", by
+        right, data, stamp = rows(0, *question), theirs.read_bytes(), ours.read_bytes()[8:16]
+        version, checksum, their_stamp, items, rest = struct.unpack_from("=II8sQQ", data)
+        checksum ^= zlib.crc32(stamp + bytes(items + rest)) ^ zlib.crc32(their_stamp + bytes(items + rest))
+        ours.write_bytes(struct.pack("=II8s", version, checksum, stamp) + data[16:])
+        assert rows(0, *question) != right
+        rows(1, "audit", "nightly", "--monthly")
+        assert len(ledger("cache")) == number and any(f["month"] == month and f["hospital"].endswith("/h2") for f in ledger("cache"))
+        assert rows(0, *question) == right
+    rows(0, "audit", "nightly")
+
+
+def silent_hospital(commission):
+    for page in "month/2026-12", "members/2026-12":
+        row, = commission.get(page).rows("Unanswered look-ups")
+        assert list(row.values())[1:] == ["20", "16", "80.0%"], row
+    assert "No look-up went unanswered" in commission.get("members/2026-11").text
+    finding, = [f for f in rows(1, "audit", "find") if f.get("finding") == "silent"]
+    assert (finding["hospital"][-3:], finding["count"], finding["base"]) == ("/h2", 16, 20), finding
+    rows(0, "audit", "reconcile", "--skew", "0")
+
+
+def open_groups(commission):
+    numbers = {re.search(r"(\d+) open", commission.get(page).text)[1] for page in ("month/2026-11", "audit", "ledger")}
+    assert len(numbers) == 1, numbers
+    return int(numbers.pop())
+
+
+def groups(commission):
+    names = collections.Counter(time.strftime("%Y-%m", time.gmtime(f["happened"] + 8 * 3600)) + f"-{f['log'].split('/')[1]}-reason" for f in ledger("reason"))
+    (name, count), = names.most_common(1)
+    before = open_groups(commission)
+    listed = huren("regulator", "audit", "ledger")
+    assert len(listed.splitlines()) == before and f"{count} cases (huren audit ledger {name})" in listed
+    assert len(rows(0, "audit", "ledger", name)) == len(commission.get(f"ledger/x.{name}").rows("Cases")) == count
+    huren("regulator", "audit", "ledger", name, "mended", "--note", "已培训")
+    assert len(rows(0, "audit", "ledger", "--state", "mended")) == count and open_groups(commission) == before - 1
+
+    # A finding that was settled when it had fewer cases opens again, and keeps its note.
+    pattern = ledger("other")[0]
+    proofs = [dict(id=digit * 16, finding="verdict", grade="proof", log="n/h1/exch/00000001", state="new", seen=1796054400) for digit in "ab"]
+    with open(HOME / "findings", "a") as file:
+        for row in dict(pattern, count=1, state="mended", note="kept"), *proofs:
+            print(json.dumps(row), file=file)
+    (HOME / "audit/positions").unlink()
+    assert rows(1, "audit", "nightly")[0]["new"] == 1
+    assert [ledger("other")[0][key] for key in ("count", "state", "note")] == [pattern["count"], "new", "kept"]
+
+    # Each proof stands alone, but a workbook of release 0.5 has both in one row.
+    assert open_groups(commission) == before + 1
+    commission.upload("ledger/2026-12/upload", b"Problem ID,Progress,Revision\n2026-12-h1-verdict,Referred,1\n")
+    assert [f["state"] for f in ledger("verdict")] == ["referred"] * 2 and open_groups(commission) == before - 1
+
+
+def oversight():
+    auditor = Office("regulator", "auditor")
+    deadline = time.monotonic() + 90
+    assert "is being made" in auditor.get("/oversight").text
+    while "is being made" in auditor.get("/oversight").text:
+        assert time.monotonic() < deadline, "the daemon does not make the lists"
+        time.sleep(0.3)
+    assert auditor.get("/oversight").text.count(f"Exchange logs read: {rows(0, 'recall', 'overdue')[-1]['logs']}.") == 2
+
+
+rows(0, "figures", "--update")
+closed_months()
+rewritten_cache()
+office = Office("regulator", "commission")
+silent_hospital(office)
+groups(office)
+oversight()
