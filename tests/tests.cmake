@@ -195,6 +195,7 @@ foreach(source IN LISTS benches)
     list(APPEND bench_targets ${name})
 endforeach()
 target_link_libraries(bench_audit PRIVATE PkgConfig::CMOCKA) # its logs are those of tests
+target_link_libraries(bench_ledger PRIVATE PkgConfig::CMOCKA)
 if(HR_SANITIZE) # they say nothing about speed
     set_target_properties(${bench_targets} PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()

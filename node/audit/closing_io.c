@@ -324,6 +324,9 @@ static void
 add_sums(void *ctx, const char *hospital, int32_t month, const struct night_sums *sums)
 {
     struct closing *c = ctx;
+    if (sums->undecided && c->hooks.due - month <= REMINDED_MONTHS) {
+        c->months.undecided[slot_of(month)] = true;
+    }
     THEN(c->trouble, record_add(c->sums[slot_of(month)], hospital, sums));
 }
 
@@ -348,13 +351,14 @@ closing_begin(struct closing *c, int32_t due)
             char path[FILE_PATH_CHARS_MAX];
             nightly_path(c->home, record_name(month, "json").text, path);
             const bool has_record = file_changed(path, &(struct file_seen){0});
-            if (month > due || !has_record ||
+            if (month > due || c->months.undecided[month] || !has_record ||
                 !keys_map(&c->keys[month], c->home, month, c->months.checksum[month])) {
                 *state = MONTH_OPEN;
             }
         }
         if (*state == MONTH_OPEN) {
             c->sums[month] = json_object();
+            c->months.undecided[month] = false;
         }
     }
     c->hooks = (struct night_closing){due,      c->months.due,     is_open, list_key,

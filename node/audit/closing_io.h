@@ -18,6 +18,7 @@ struct closing_months {
     int32_t due; /* the last month that was final at the last closing */
     uint8_t salt[16];
     uint8_t state[TRAIL_MONTHS_MAX];
+    bool undecided[TRAIL_MONTHS_MAX];    /* The next closing reopens the month. */
     uint32_t checksum[TRAIL_MONTHS_MAX]; /* of the keys */
 };
 struct closing_place {

@@ -807,5 +807,6 @@ main(void)
         cmocka_unit_test(two_liars_prove_nothing_of_who_answers),
         cmocka_unit_test(every_fraud_is_found_and_nobody_else_is_blamed),
     };
+    cmocka_set_test_filter(getenv("HR_ALL_MONTHS") != NULL ? "closing_*" : "*");
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }

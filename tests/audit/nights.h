@@ -165,7 +165,7 @@ nights_check_months(const char *name, enum trail_code expected)
     }
     /* These two need the publications, which this home lacks. */
     if (!found && expected != TRAIL_OMITTED && expected != TRAIL_REPEAT) {
-        print_error("%s: NOT FOUND\n", name);
+        fail_msg("%s: no audit finds it", name);
     }
 }
 

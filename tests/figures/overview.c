@@ -189,6 +189,7 @@ findings_are_grouped_and_have_proofs(void **state)
     OK(nightly_findings(x.home, NULL, &f, error));
     assert_int_equal(f.open + f.count, 0);
     nightly_path(x.home, "", folder);
+    run_shell("mkdir $FOLDER/home/audit");
     OK(ledger_open(x.home, &ledger, error));
     const struct audit_logs logs = {.by = TRAIL_REPLAY | TRAIL_RECONCILE, .evidence = folder};
     json_decref(exported_run(&x, audit_trail, logs, NULL, enter, ledger));

@@ -3,8 +3,7 @@
 #include "node/audit/trail/impl.h"
 #include "proto/base.h"
 
-enum { CARRIED_MONTHS = 3 };   /* before the present one */
-enum { REMINDED_MONTHS = 12 }; /* after a month has closed */
+enum { CARRIED_MONTHS = 3 }; /* before the present one */
 
 bool
 night_is_reminder(const struct trail_fact *f)

@@ -10,6 +10,9 @@
 #include "node/audit/trail/trail.h"
 
 enum { TRAIL_ASIDE_MAX = 32, TRAIL_MONTHS_MAX = 1200 };
+enum {
+    REMINDED_MONTHS = 12
+}; /* So long, closings return to what a closed month left undecided. */
 
 /* What a closing counts of a hospital's month. */
 struct night_sums {
@@ -18,6 +21,7 @@ struct night_sums {
         uint32_t by_item, by_department; /* sums of trail_checksum */
     } cases;
     uint64_t outcomes, asked, unanswered;
+    bool undecided; /* A finding depends on how the log goes on. */
 };
 
 struct night_closing {

@@ -99,6 +99,18 @@ judge_pattern(struct trail *t, const char *hospital, int32_t month, const struct
     trail_report(t, &f);
 }
 
+/* Prompts count as open only when the log goes on for a day, which that of an idle hospital
+ * may not do before the month closes. */
+static bool
+may_become_open(const struct trail_limits *limits, const struct trail_month *m)
+{
+    const uint64_t *n = m->cases.count;
+    const uint64_t all =
+        n[TRAIL_HEEDED] + n[TRAIL_JUSTIFIED] + n[TRAIL_VIOLATION] + n[TRAIL_UNRECORDED];
+    return m->prompts < all && all >= limits->least &&
+           n[TRAIL_UNRECORDED] * 100 > all * limits->open;
+}
+
 static void
 judge_month(struct trail *t, const char *hospital, int32_t month, const struct trail_month *m)
 {
@@ -107,7 +119,9 @@ judge_month(struct trail *t, const char *hospital, int32_t month, const struct t
     uint64_t outcomes = m->outcomes;
     if (closing != NULL && night_has_month(t, month)) {
         closing->sum(closing->ctx, hospital, month,
-                     &(struct night_sums){.cases = m->cases, .outcomes = outcomes});
+                     &(struct night_sums){.cases = m->cases,
+                                          .outcomes = outcomes,
+                                          .undecided = may_become_open(l, m)});
     } else if (closing != NULL && m->changed > 0) {
         outcomes = closing->outcomes(closing->ctx, hospital, month);
     }
