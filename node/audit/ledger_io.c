@@ -133,7 +133,7 @@ index_lines(struct ledger *l, FILE *file, off_t *bytes)
             index_finding(l, f, line);
             *bytes += count;
             st = l->index.trouble;
-        } else if (line[count - 1] == '\n') {
+        } else if (line[count - 1] == '\n' || line[0] != '{' || strchr(line, '\r') != NULL) {
             snprintf(l->index.error, FILE_ERROR_CHARS,
                      _("the ledger %.300s cannot be read: fix it or move it away"), l->path);
             st = STATUS_CORRUPT;
@@ -155,7 +155,10 @@ index_file(struct ledger *l, off_t bytes)
         sql_run(x, "DELETE FROM findings", NULL);
         sql_run(x, "DELETE FROM problems", NULL);
     }
-    FILE *file = fopen(l->path, "re");
+    struct stat s;
+    const bool is_special = stat(l->path, &s) == 0 && !S_ISREG(s.st_mode);
+    errno = EINVAL;
+    FILE *file = is_special ? NULL : fopen(l->path, "re");
     if (file != NULL) {
         THEN(x->trouble, index_lines(l, file, &bytes));
         (void)fclose(file);

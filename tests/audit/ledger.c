@@ -128,7 +128,10 @@ the_file_outranks_its_index(void **state)
         reopen_after("rm -r audit");
         assert_int_equal(ledger_totals(ledger, NULL).findings, i + 2);
     }
-    reopen_after("sed -i 2,99d findings");
+    struct ledger *refused; /* Lines that end in CR alone must not be cut off as half a line. */
+    assert_int_equal(system("cp findings good; tr '\\n' '\\r' <good >findings"), 0);
+    assert_int_equal(ledger_open(home, &refused, why), STATUS_CORRUPT);
+    reopen_after("head -1 good >findings; rm good");
     assert_int_equal(ledger_totals(ledger, NULL).findings, 1);
 }
 
