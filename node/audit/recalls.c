@@ -263,7 +263,7 @@ recall_grounds(const struct recall_case *c, enum recall_judgement j)
     return j == RECALL_NOT_TOLD ? c->relied : j == RECALL_OVERDUE ? c->told : c->acknowledged;
 }
 
-const char *
+static const char *
 recall_judgement_text(enum recall_judgement j)
 {
     switch (j) {

@@ -73,7 +73,6 @@ bool recall_is_sure(const struct recall_audit *a, const struct recall_case *c,
                     enum recall_judgement j);
 /* The entry on which such a judgement rests: its author's signature proves it. */
 struct audited_entry recall_grounds(const struct recall_case *c, enum recall_judgement j);
-const char *recall_judgement_text(enum recall_judgement j); /* for programs */
 /* A row of `huren recall overdue`: a new reference, or NULL.  `exch` is the log of its grounds.
  */
 json_t *recall_case_json(const struct recall_audit *a, const struct recall_case *c,

@@ -30,7 +30,10 @@ enum {
 
 enum { ROLE_BROWSING = 1, ROLE_EMERGENCY };                        /* of TRAIL_MINUTES */
 enum { ROLE_SILENT = 1, ROLE_LISTING, ROLE_REQUEST, ROLE_LISTED }; /* TRAIL_ISSUERS */
-enum { ROLE_REMINDER = 255 }; /* of any topic: see night_is_reminder */
+
+/* A carried fact of any topic that only makes the next closing compare the facts with its key.
+ */
+enum { ROLE_REMINDER = 255 };
 
 enum {
     FACT_SILENT = 1,    /* USED: its issuer gave no answer to some question of this look-up */

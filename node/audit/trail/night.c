@@ -6,16 +6,11 @@
 enum { CARRIED_MONTHS = 3 }; /* before the present one */
 
 bool
-night_is_reminder(const struct trail_fact *f)
-{
-    return f->role == ROLE_REMINDER;
-}
-
-bool
 night_compares(const struct trail_fact *f)
 {
-    return !night_is_reminder(f) && (f->topic == TRAIL_ASKING || f->topic == TRAIL_DECISION ||
-                                     f->topic == TRAIL_DOUBTS || f->topic == TRAIL_MINUTES);
+    return f->role != ROLE_REMINDER &&
+           (f->topic == TRAIL_ASKING || f->topic == TRAIL_DECISION ||
+            f->topic == TRAIL_DOUBTS || f->topic == TRAIL_MINUTES);
 }
 
 bool

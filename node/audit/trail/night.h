@@ -45,8 +45,6 @@ struct night_options {
 void night_begin(struct trail *t, const struct night_options *options);
 /* Whether a partial audit has any use for this fact. */
 bool night_compares(const struct trail_fact *f);
-/* Whether a carried fact only tells the next closing to compare the facts with its key. */
-bool night_is_reminder(const struct trail_fact *f);
 /* Whether a closed month lists the key of this fact.  Other topics are carried instead. */
 bool night_is_indexed(const struct trail_fact *f);
 /* Whether a comparison learns nothing from `f` after it has seen `before`. */
