@@ -1,8 +1,6 @@
 /* backup/cli/backup.c: huren backup. */
 #define _DEFAULT_SOURCE /* initgroups */
-#include <grp.h>
 #include <inttypes.h>
-#include <pwd.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -12,6 +10,7 @@
 #include "node/backup/history_io.h"
 #include "node/backup/target_io.h"
 #include "node/commands/files.h"
+#include "node/home/process_io.h"
 #include "node/home/progress_io.h"
 #include "proto/words.h"
 
@@ -63,19 +62,6 @@ make(const struct cli *cli, struct run *r)
     return st;
 }
 
-/* The service could neither extend nor prune what root wrote to its target. */
-static bool
-become_owner(const char *home)
-{
-    struct stat sb;
-    if (geteuid() != 0 || stat(home, &sb) != 0 || sb.st_uid == 0) {
-        return true;
-    }
-    const struct passwd *user = getpwuid(sb.st_uid);
-    return (user == NULL ? setgroups(0, NULL) : initgroups(user->pw_name, sb.st_gid)) == 0 &&
-           setgid(sb.st_gid) == 0 && setuid(sb.st_uid) == 0;
-}
-
 static bool
 read_schedule(struct cli *cli, struct run *r)
 {
@@ -84,7 +70,7 @@ read_schedule(struct cli *cli, struct run *r)
     } else if (r->config->backup.target[0] == '\0') {
         (void)cli_error(cli, CLI_TROUBLE,
                         "config.yaml names no backup target; huren help backup");
-    } else if (!become_owner(cli->home)) {
+    } else if (!process_become_owner(cli->home)) {
         (void)cli_error(cli, CLI_TROUBLE, "run this as the owner of the data directory");
     } else {
         return true;
