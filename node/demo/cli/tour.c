@@ -251,7 +251,7 @@ tour_work(struct stage *s)
     stage_prepare(s, AUTHORITY, ARGS("network", "quality", "failed.csv"));
     stage_wait(s, H3, ARGS("status"), has_quality, &(int){3});
     stage_show(s, H3, CLI_YES, ARGS(ORDER("血常规")));
-    stage_expect(s, "[x] ");
+    stage_expect(s, "6.4 10*9/L");
     stage_expect(s, words_english() ? "[ ] HGB" : "[ ] 血红蛋白");
 
     stage_heading(s, _("8. While h2 is down, a look-up says so instead of \"none\""));
