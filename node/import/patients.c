@@ -62,6 +62,15 @@ struct table_run {
     bool whole[CSV_COLUMNS_MAX]; /* a long number of the column does not end in zeros */
 };
 
+static struct view
+patient_cell(const struct columns *h, const struct csv_row *row, enum csv_column c)
+{
+    const struct view text =
+        h->at[c] < row->count ? csv_text(c, row->cells[h->at[c]]) : text_view("");
+    return text.count == 0 && h->other[c] < row->count ? csv_text(c, row->cells[h->other[c]])
+                                                       : text;
+}
+
 /* What a spreadsheet did to a number of the row, and in which column; or NULL. */
 static const char *
 damage_of(const struct table_run *t, const struct csv_row *row, struct place *at)
@@ -70,7 +79,7 @@ damage_of(const struct table_run *t, const struct csv_row *row, struct place *at
                                               COLUMN_IDENTIFIER};
     const char *why = NULL;
     for (size_t i = 0; why == NULL && i < sizeof numbers / sizeof *numbers; i++) {
-        const struct view number = csv_cell(&t->header, row, numbers[i]);
+        const struct view number = patient_cell(&t->header, row, numbers[i]);
         why = spreadsheet_number_error(number);
         if (why == NULL && spreadsheet_is_rounded(number) &&
             !t->whole[t->header.at[numbers[i]]]) {
@@ -87,7 +96,7 @@ take_row(struct table_run *t, const struct csv_row *row)
     struct import_run *r = &t->run;
     const struct view none = text_view("");
     const struct columns *h = &t->header;
-    struct view type = csv_cell(h, row, COLUMN_IDENTIFIER_TYPE);
+    struct view type = patient_cell(h, row, COLUMN_IDENTIFIER_TYPE);
     struct place at = {0};
     r->record = row->line;
     r->counts->records++;
@@ -101,13 +110,13 @@ take_row(struct table_run *t, const struct csv_row *row)
         return STATUS_NO_MEMORY;
     }
     draft_identifier(r, &d, at, text_view("PI"),
-                     import_own_number(r, csv_cell(h, row, COLUMN_PATIENT_ID)), none, none);
-    draft_identifier(r, &d, at, text_view("RI"), csv_cell(h, row, COLUMN_RESIDENT_CARD), none,
-                     none);
+                     import_own_number(r, patient_cell(h, row, COLUMN_PATIENT_ID)), none, none);
+    draft_identifier(r, &d, at, text_view("RI"), patient_cell(h, row, COLUMN_RESIDENT_CARD),
+                     none, none);
     draft_identifier(r, &d, at, type.count > 0 ? type : text_view("RI"),
-                     csv_cell(h, row, COLUMN_IDENTIFIER), none,
-                     csv_cell(h, row, COLUMN_COUNTRY));
-    d.report->patient->name = tidy_name(r, csv_cell(h, row, COLUMN_NAME));
+                     patient_cell(h, row, COLUMN_IDENTIFIER), none,
+                     patient_cell(h, row, COLUMN_COUNTRY));
+    d.report->patient->name = tidy_name(r, patient_cell(h, row, COLUMN_NAME));
     bool any = false;
     enum status st = hand_over(r, &d, true, &any);
     if (st == STATUS_OK && !any) {

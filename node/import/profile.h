@@ -82,8 +82,8 @@ struct profile_column {
 struct profile {
     const char *name;
     enum profile_kind kind;
-    bool fill_down;   /* a row without a patient belongs to the patient of the row above */
-    bool inferred;    /* It comes from the built-in headings, and nobody has confirmed it. */
+    bool fill_down; /* a row without a patient belongs to the patient of the row above */
+
     bool own_numbers; /* its patient numbers mean nothing in other sources */
     struct profile_column columns[CSV_COLUMNS_MAX];
     size_t column_count;

@@ -391,10 +391,20 @@ test_an_unknown_specimen_is_never_blood(void **state)
     assert_reads("0.items.0.code", "LAB.K");
 }
 
+static void
+test_the_sender_of_a_row_outlives_the_row(void **state)
+{
+    (void)state;
+    profiles_free(&sources);
+    deliver("来源,状态," HEAD "\n\"north\",3," ROW);
+    assert_non_null(strstr(text_of(&last, "0.action_reason"), "north,OBX-11,3,final"));
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_the_sender_of_a_row_outlives_the_row),
         cmocka_unit_test(test_absurd_reports_raise_a_question_and_wait),
         cmocka_unit_test(test_an_unread_column_is_watched),
         cmocka_unit_test(test_a_new_column_holds_back_only_what_departs_from_its_usual_value),

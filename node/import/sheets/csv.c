@@ -54,7 +54,7 @@ get(const struct making *s, const struct csv_row *row, enum csv_column c)
         return text_view(
             ""); /* A code, interval or flag cannot hold for all tests of the row. */
     }
-    struct view v = csv_cell(&s->table->part->header, row, c);
+    struct view v = csv_field(row, c);
     v = c == COLUMN_UNIT && v.count == 0 ? s->table->part->unit : v;
     v = v.bytes == NULL ? text_view("") : v;
     return v.count == 0 && s->merged && !csv_is_of_result(c) && s->above[c] != NULL
@@ -101,7 +101,7 @@ check_number(struct making *s, const struct csv_row *row, enum csv_column c)
     }
     if (why == NULL && c >= COLUMN_RESIDENT_CARD && c <= COLUMN_PATIENT_ID &&
         spreadsheet_is_rounded(card) && table_is_rounded(s->table, c) &&
-        !csv_is_marked_text(&s->table->part->header, row, c)) {
+        !csv_is_marked_text(row, c)) {
         why = spreadsheet_rounded();
     }
     if (why != NULL && s->why == NULL) {
@@ -151,9 +151,10 @@ read_beside(struct making *s, const struct csv_row *row)
     for (size_t i = 0; i < BESIDE_COUNT; i++) {
         s->cells[i] = text_view("");
     }
-    for (size_t i = 0; i < row->count && i < CSV_COLUMNS_MAX; i++) {
+    const struct csv_row *annotated = s->table->profile == NULL ? s->sent : row;
+    for (size_t i = 0; i < annotated->count && i < CSV_COLUMNS_MAX; i++) {
         struct place at = {.field = s->table->profile == NULL ? (uint32_t)i + 1 : 0};
-        struct view cell = spreadsheet_text(row->cells[i]);
+        struct view cell = spreadsheet_text(annotated->cells[i]);
         if (what[i] == BESIDE_NOTHING || cell.count == 0) {
             continue;
         }
@@ -250,8 +251,7 @@ read_time(struct making *s, const struct csv_row *row, enum csv_column c)
     if (when.count == 0) {
         return report_text(r->arena, when);
     }
-    const char *why =
-        spreadsheet_time(when, csv_other_cell(&s->table->part->header, row, c), &t);
+    const char *why = spreadsheet_time(when, layout_date(s->table->part->layout, c), &t);
     if (why != NULL) {
         s->bad = at_column(s, c);
         s->why = why;
@@ -268,7 +268,7 @@ name_time(const struct making *s, Hr__Report *report)
     static const char *const events[TIME_EVENTS] = {NULL, "接收", "检验", "申请", "报告"};
     char line[100];
     const struct layout *layout = s->table->part->layout;
-    const enum time_event event = layout == NULL ? TIME_COLLECTED : layout_row(layout)->event;
+    const enum time_event event = layout_row(layout)->event;
     const bool imaging = strcmp(report->kind, "imaging") == 0;
     if (event == TIME_COLLECTED || (imaging && event == TIME_ANALYSED)) {
         return;
@@ -360,7 +360,7 @@ read_value(struct making *s, const struct csv_row *row, Hr__Item *item)
 {
     struct import_run *r = s->table->run;
     struct view both = get(s, row, COLUMN_OBSERVATION);
-    if (s->table->part->header.at[COLUMN_VALUE] != SIZE_MAX || both.count == 0) {
+    if (table_column(s->table->part, COLUMN_VALUE) != 0 || both.count == 0) {
         item->value = narrow(s, get(s, row, COLUMN_VALUE));
         return;
     }
@@ -450,13 +450,9 @@ read_notes(struct making *s, const struct csv_row *row, Hr__Item *item)
     struct import_run *r = s->table->run;
     item->note = report_join(r->arena, item->note, "\n", report_text(r->arena, row->remark));
     const struct table_part *part = s->table->part;
-    size_t other = part->header.other[COLUMN_VALUE];
-    struct view second = csv_other_cell(&part->header, row, COLUMN_VALUE);
-    if (part->layout != NULL && layout_row(part->layout)->other_value != SIZE_MAX) {
-        other = layout_row(part->layout)->other_value;
-        second = s->sent->cells[other];
-    }
-    if (s->test == NULL && second.count > 0 && !view_equal(second, get(s, row, COLUMN_VALUE))) {
+    const size_t other = layout_row(part->layout)->other_value;
+    if (s->test == NULL && other != SIZE_MAX) {
+        const struct view second = csv_text(COLUMN_VALUE, s->sent->cells[other]);
         char *named = report_join(r->arena, report_text(r->arena, part->header.headings[other]),
                                   ": ", report_text(r->arena, second));
         item->note = report_join(r->arena, item->note, "\n", named);
@@ -545,7 +541,7 @@ read_item(struct making *s, const struct csv_row *row, const struct catalog_item
     item->device = copy(s, row, COLUMN_DEVICE);
     item->note = copy(s, row, COLUMN_NOTE);
     read_cells_beside(s, item);
-    read_qualifiers(s, row, item);
+    read_qualifiers(s, s->sent, item);
     read_notes(s, row, item);
     if (!text_is(text_view(report->report_id), copy(s, row, COLUMN_SPECIMEN_ID))) {
         item->specimen_id = copy(s, row, COLUMN_SPECIMEN_ID);
@@ -599,7 +595,7 @@ take_row(void *user, const struct csv_row *sent)
     s->test = NULL;
     struct import_run *r = s->table->run;
     r->sender =
-        (struct codemap_sender){.names = {get(s, row, COLUMN_SENDER),
+        (struct codemap_sender){.names = {text_view(copy(s, row, COLUMN_SENDER)),
                                           {row->raw.bytes, 0},
                                           text_view(r->o->sender == NULL ? "" : r->o->sender)}};
     find_issuer(s->table, s->issuer);
@@ -627,7 +623,7 @@ take_row(void *user, const struct csv_row *sent)
     }
     warn_cut(s, sent);
     for (size_t c = 0; s->more_merged && c < COLUMN_COUNT; c++) {
-        struct view cell = csv_cell(&s->table->part->header, row, (enum csv_column)c);
+        struct view cell = csv_field(row, (enum csv_column)c);
         if (cell.count > 0 && !csv_is_of_result((enum csv_column)c)) {
             s->above[c] = report_text(r->arena, cell);
         }

@@ -76,14 +76,13 @@ extern const struct columns_wanted csv_wanted;
 /* Is nothing missing in the header but test and result?  Then each test may have a column. */
 bool csv_is_wide(const struct columns *c);
 
-/* The cell of a column, without the marks of spreadsheets; empty when it is not there or stands
- * for nothing.  `other`: that of the second column with this meaning. */
-struct view csv_cell(const struct columns *h, const struct csv_row *row, enum csv_column c);
-struct view csv_other_cell(const struct columns *h, const struct csv_row *row,
-                           enum csv_column c);
+/* A cell of this field without the marks of spreadsheets; empty if it stands for nothing. */
+struct view csv_text(size_t field, struct view cell);
+/* The same for a row of fields, as a layout makes it (layout.h). */
+struct view csv_field(const struct csv_row *fields, enum csv_column c);
 
-/* Is the cell marked as text, so that no spreadsheet rounded it? */
-bool csv_is_marked_text(const struct columns *h, const struct csv_row *row, enum csv_column c);
+/* Is the field marked as text, so that no spreadsheet rounded it? */
+bool csv_is_marked_text(const struct csv_row *fields, enum csv_column c);
 
 /* Does the column belong to a single result?  The others belong to the whole report, and their
  * cells may be merged. */

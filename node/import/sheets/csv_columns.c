@@ -50,14 +50,14 @@ csv_is_wide(const struct columns *c)
     return !told && !columns_lack(&w, c, missing);
 }
 
-static struct view
-cell_at(const struct csv_row *row, enum csv_column c, size_t at)
+struct view
+csv_text(size_t c, struct view cell)
 {
     static const uint8_t nothing[1];
-    if (at >= row->count) {
+    if (cell.count == 0) {
         return (struct view){nothing, 0};
     }
-    struct view v = spreadsheet_text(row->cells[at]);
+    struct view v = spreadsheet_text(cell);
     bool naming = c == COLUMN_REPORT_ID || c == COLUMN_SPECIMEN_ID || c == COLUMN_PLACER_ID ||
                   c == COLUMN_RESIDENT_CARD || c == COLUMN_IDENTIFIER || c == COLUMN_PATIENT_ID;
     v = naming ? spreadsheet_number(v) : v;
@@ -68,21 +68,13 @@ cell_at(const struct csv_row *row, enum csv_column c, size_t at)
 }
 
 struct view
-csv_cell(const struct columns *h, const struct csv_row *row, enum csv_column c)
+csv_field(const struct csv_row *fields, enum csv_column c)
 {
-    struct view v = cell_at(row, c, h->at[c]);
-    return v.count == 0 ? cell_at(row, c, h->other[c]) : v;
-}
-
-struct view
-csv_other_cell(const struct columns *h, const struct csv_row *row, enum csv_column c)
-{
-    return cell_at(row, c, h->other[c]);
+    return csv_text(c, fields->cells[c]);
 }
 
 bool
-csv_is_marked_text(const struct columns *h, const struct csv_row *row, enum csv_column c)
+csv_is_marked_text(const struct csv_row *fields, enum csv_column c)
 {
-    size_t at = h->at[c];
-    return at < row->count && spreadsheet_text(row->cells[at]).count < row->cells[at].count;
+    return spreadsheet_text(fields->cells[c]).count < fields->cells[c].count;
 }

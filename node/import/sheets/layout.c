@@ -16,6 +16,7 @@ enum {
 
 struct layout {
     const struct profile *profile;
+    struct profile *inferred; /* `profile`, if the layout has made it; or NULL */
     const struct codemap *map;
     const struct view *headings;
     size_t width;
@@ -129,11 +130,38 @@ layout_new(const struct profile *p, const struct codemap *map, const struct view
     return l;
 }
 
+struct layout *
+layout_infer(const struct columns *header)
+{
+    char room[LAYOUT_HEADING_CHARS];
+    struct profile *p = profile_new("", PROFILE_TABLE);
+    enum status st = p == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+    for (size_t i = 0; i < 2 * (size_t)COLUMN_COUNT;
+         i++) { /* The better heading comes first. */
+        const size_t field = i / 2, column = (i % 2 == 0 ? header->at : header->other)[field];
+        if (column != SIZE_MAX) {
+            THEN(st,
+                 profile_set_column(p, layout_heading(header->headings, column, room), field));
+        }
+    }
+    struct layout *l =
+        st == STATUS_OK ? layout_new(p, NULL, header->headings, header->width) : NULL;
+    if (l == NULL) {
+        profile_free(p);
+        return NULL;
+    }
+    l->inferred = p;
+    l->first[COLUMN_REPORT_ID] =
+        header->at[COLUMN_REPORT_ID]; /* It may be the order's number too. */
+    return l;
+}
+
 void
 layout_free(struct layout *l)
 {
     if (l != NULL) {
         report_arena_free(l->arena);
+        profile_free(l->inferred);
         free(l);
     }
 }
@@ -197,9 +225,14 @@ cell(const struct layout *l, size_t column)
         return text_view("");
     }
     const struct view text = text_trim(l->cells[column]);
-    const bool nothing = layout_field(l, column) == COLUMN_VALUE ? text_is_nocase(text, "null")
-                                                                 : is_placeholder(text);
-    return nothing ? text_view("") : text;
+    return csv_text(layout_field(l, column), text).count == 0 ? text_view("") : text;
+}
+
+struct view
+layout_date(const struct layout *l, size_t field)
+{
+    const bool is_apart = l->inferred != NULL && l->first[field] != SIZE_MAX;
+    return is_apart ? csv_text(field, cell(l, l->next[l->first[field]])) : text_view("");
 }
 
 static struct view
@@ -216,7 +249,8 @@ static struct view
 read_field(struct layout *l, size_t field)
 {
     const bool joins =
-        field == COLUMN_NOTE || field == COLUMN_FINDINGS || field == COLUMN_IMPRESSION;
+        l->inferred == NULL &&
+        (field == COLUMN_NOTE || field == COLUMN_FINDINGS || field == COLUMN_IMPRESSION);
     struct view text = text_view("");
     EACH_COLUMN(i, l, field)
     {
@@ -455,6 +489,22 @@ without_padding(struct view v)
     return v;
 }
 
+static void
+find_other_value(struct layout *l)
+{
+    const struct view value = spreadsheet_text(l->fields[COLUMN_VALUE]);
+    EACH_COLUMN(i, l, COLUMN_VALUE)
+    {
+        const struct view other = spreadsheet_text(cell(l, i));
+        const bool agrees =
+            view_equal(other, value) ||
+            (l->inferred == NULL && view_equal(without_padding(other), without_padding(value)));
+        if (other.count > 0 && !agrees) {
+            l->row.other_value = i;
+        }
+    }
+}
+
 /* Two columns that were both named as the interval hold its limits if they hold bare numbers.
  */
 static void
@@ -484,14 +534,7 @@ static void
 complete_result(struct layout *l)
 {
     struct view *f = l->fields;
-    const struct view sign = f[FIELD_COMPARATOR], value = without_padding(f[COLUMN_VALUE]);
-    EACH_COLUMN(i, l, COLUMN_VALUE)
-    {
-        const struct view other = without_padding(cell(l, i));
-        if (other.count > 0 && !view_equal(other, value)) {
-            l->row.other_value = i;
-        }
-    }
+    const struct view sign = f[FIELD_COMPARATOR];
     if (text_is_decimal(f[COLUMN_VALUE]) && !text_is_any(sign, "=|＝")) {
         /* A code or a dash in that column must not turn the value into another number. */
         const bool compares = text_has_any(sign, "<|>|＜|＞|≤|≥");
@@ -581,16 +624,13 @@ check_columns(struct layout *l)
     }
 }
 
-const struct view *
-layout_fields(struct layout *l, const struct view *cells, size_t count)
+/* Apply what the operator has confirmed to the fields of a row. */
+static void
+interpret(struct layout *l)
 {
     struct view *f = l->fields;
-    report_arena_reset(l->arena);
-    l->cells = cells;
-    l->count = count;
-    l->row = (struct layout_row){.other_value = SIZE_MAX};
+    f[COLUMN_STATUS] = read_status(l);
     for (size_t field = 0; field < FIELD_TEST; field++) {
-        f[field] = field == COLUMN_STATUS ? read_status(l) : read_field(l, field);
         if (f[field].count > 0 && field != COLUMN_STATUS) {
             f[field] = decode(l, field, f[field], f[field]);
         }
@@ -611,5 +651,22 @@ layout_fields(struct layout *l, const struct view *cells, size_t count)
     if (text_is(f[COLUMN_STATUS], "withdrawn") && l->vanished == NULL) {
         l->row.uncovered = NULL; /* A wrong result must not stand while a question is open. */
     }
-    return report_arena_failed(l->arena) ? NULL : f;
+}
+
+const struct view *
+layout_fields(struct layout *l, const struct view *cells, size_t count)
+{
+    const struct view none = text_view("");
+    report_arena_reset(l->arena);
+    l->cells = cells;
+    l->count = count;
+    l->row = (struct layout_row){.other_value = SIZE_MAX};
+    for (size_t field = 0; field < FIELD_TEST; field++) {
+        l->fields[field] = l->first[field] == SIZE_MAX ? none : read_field(l, field);
+    }
+    find_other_value(l);
+    if (l->inferred == NULL) {
+        interpret(l);
+    }
+    return report_arena_failed(l->arena) ? NULL : l->fields;
 }

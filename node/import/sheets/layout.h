@@ -18,6 +18,10 @@ struct view layout_heading(const struct view *headings, size_t column,
  * be NULL.  All must outlive the layout.  NULL without memory. */
 MUST_USE struct layout *layout_new(const struct profile *p, const struct codemap *map,
                                    const struct view *headings, size_t width);
+/* The same for a table without a profile, which gets an unsaved one from its built-in headings.
+ * Nobody has confirmed that one, so it joins no columns, translates no codes and derives
+ * nothing.  This also keeps the identity of the reports that such tables have published. */
+MUST_USE struct layout *layout_infer(const struct columns *header);
 void layout_free(struct layout *l);
 
 /* Return the FIELD_TEST fields of a row, valid until the next call; NULL without memory.
@@ -33,6 +37,9 @@ struct layout_row {
     size_t other_value;    /* a further column of results that disagrees, or SIZE_MAX */
 };
 const struct layout_row *layout_row(const struct layout *l);
+
+/* The cell that may hold the day if that row's time has only the hour; or an empty one. */
+struct view layout_date(const struct layout *l, size_t field);
 
 /* The field of a column, and the first column of a field (SIZE_MAX: none). */
 size_t layout_field(const struct layout *l, size_t column);

@@ -76,11 +76,10 @@ static int32_t
 day_of(const struct table *t, const struct csv_row *row)
 {
     struct civil c;
-    struct view when = csv_cell(&t->part->header, row, COLUMN_EXAMINED_AT);
+    struct view when = csv_field(row, COLUMN_EXAMINED_AT);
     bool read =
         when.count > 0 &&
-        spreadsheet_time(when, csv_other_cell(&t->part->header, row, COLUMN_EXAMINED_AT), &c) ==
-            NULL;
+        spreadsheet_time(when, layout_date(t->part->layout, COLUMN_EXAMINED_AT), &c) == NULL;
     return read ? civil_days(c.year, c.month, c.day) : TABLE_NO_DAY;
 }
 
@@ -94,7 +93,7 @@ has_result(const struct table *t, const struct csv_row *row, const struct csv_ro
         COLUMN_VALUE,         COLUMN_OBSERVATION, COLUMN_FINDINGS,   COLUMN_IMPRESSION,
         COLUMN_RESIDENT_CARD, COLUMN_IDENTIFIER,  COLUMN_PATIENT_ID, COLUMN_NAME};
     for (size_t i = 0; i < sizeof columns / sizeof *columns; i++) {
-        if (csv_cell(&t->part->header, fields, columns[i]).count > 0) {
+        if (csv_field(fields, columns[i]).count > 0) {
             return true;
         }
     }
@@ -199,10 +198,10 @@ static bool
 find_key(struct table *t, const struct csv_row *row, struct table_row *one)
 {
     enum csv_column column = COLUMN_REPORT_ID;
-    struct view key = csv_cell(&t->part->header, row, column);
-    struct who who = table_who(&t->part->header, row);
+    struct view key = csv_field(row, column);
+    struct who who = table_who(row);
     if (key.count == 0) {
-        key = csv_cell(&t->part->header, row, COLUMN_SPECIMEN_ID);
+        key = csv_field(row, COLUMN_SPECIMEN_ID);
         column = key.count > 0 ? COLUMN_SPECIMEN_ID : column;
     }
     one->day = day_of(t, row);
@@ -372,11 +371,10 @@ take_result(struct table *t, const struct csv_row *row)
     struct table_row one = {.day = TABLE_NO_DAY};
     struct csv_row fields;
     TRY(table_first_fields(t, row, &one, &fields));
-    const char *uncovered = t->profile == NULL ? NULL : layout_row(t->part->layout)->uncovered;
+    const char *uncovered = layout_row(t->part->layout)->uncovered;
     const bool typed = !table_is_generated(t);
-    const bool is_note =
-        typed && (columns_is_note(row->cells, row->count) ||
-                  columns_is_sum(csv_cell(&t->part->header, &fields, COLUMN_REPORT_ID)));
+    const bool is_note = typed && (columns_is_note(row->cells, row->count) ||
+                                   columns_is_sum(csv_field(&fields, COLUMN_REPORT_ID)));
     if (is_note || (uncovered == NULL && !has_result(t, row, &fields))) {
         if (typed) {
             read_title(t, row);
@@ -415,13 +413,11 @@ take_result(struct table *t, const struct csv_row *row)
         one.column = t->part->column;
         one.why = t->part->why != NULL ? t->part->why : sheet_row_doubt(row);
     }
-    count_rounded(csv_cell(&t->part->header, &fields, COLUMN_PATIENT_ID), &t->own_whole,
-                  &t->own_rounded);
+    count_rounded(csv_field(&fields, COLUMN_PATIENT_ID), &t->own_whole, &t->own_rounded);
     static const enum csv_column cards[] = {COLUMN_RESIDENT_CARD, COLUMN_IDENTIFIER};
     for (size_t i = 0; i < 2; i++) {
-        if (!csv_is_marked_text(&t->part->header, &fields, cards[i])) {
-            count_rounded(csv_cell(&t->part->header, &fields, cards[i]), &t->cards_whole,
-                          &t->cards_rounded);
+        if (!csv_is_marked_text(&fields, cards[i])) {
+            count_rounded(csv_field(&fields, cards[i]), &t->cards_whole, &t->cards_rounded);
         }
     }
     return add_row(t, row, &one);

@@ -32,8 +32,7 @@ struct table_title {
 struct table_part {
     size_t issuer_column; /* from 1; 0: no heading names the institution */
     struct columns header;
-    /* For a source with a profile, or else NULL.  header.at and `beside` then refer to the
-     * fields of table_fields. */
+    /* It reads the rows, by the profile of the source or by one that the headings imply. */
     struct layout *layout;
     size_t cells;      /* of the header, with empty ones */
     bool told;         /* that some are not read */
@@ -44,7 +43,8 @@ struct table_part {
     const char *remark; /* the comments of its headings */
     struct view unit;   /* that the heading of the results names: 结果(mmol/L) */
     uint32_t specimens; /* the same: 结果(尿) */
-    enum beside beside[CSV_COLUMNS_MAX];    /* what each column can say against a result */
+    /* What each column can say against a result.  A confirmed profile says it of each field. */
+    enum beside beside[CSV_COLUMNS_MAX];
     struct wide_test tests[WIDE_TESTS_MAX]; /* if each test has a column */
     size_t test_count;
 };
@@ -127,7 +127,7 @@ void table_free(struct table *t);
 
 /* import/sheets/table_people.c: who a row is about, and whether two rows may be about the same
  * person, as far as both say who it is. */
-struct who table_who(const struct columns *h, const struct csv_row *row);
+struct who table_who(const struct csv_row *row);
 bool table_same(const struct who *a, const struct who *b);
 /* Sort all rows by their report: number, day and patient.  Called by table_sort. */
 MUST_USE enum status table_together(struct table *t);
@@ -135,7 +135,7 @@ MUST_USE enum status table_together(struct table *t);
  */
 size_t table_group(const struct table *t, size_t from);
 
-/* import/sheets/table_profile.c: the tables of sources that have a profile. */
+/* import/sheets/table_profile.c: reads rows by the layout of their table. */
 
 /* Was the table made from a query or a document, so that no person or spreadsheet touched it?
  */
@@ -144,7 +144,7 @@ bool table_is_generated(const struct table *t);
  */
 MUST_USE enum status table_profile_header(struct table *t, const struct csv_row *row,
                                           struct table_part *part);
-/* The row as csv_cell reads it, valid until the next call.  Without a profile it is `row`. */
+/* The fields of a row, valid until the next call. */
 MUST_USE enum status table_fields(const struct table_part *part, const struct csv_row *row,
                                   struct csv_row *out);
 /* The same for a new row, which takes its patient from the row above if the profile says so. */

@@ -190,16 +190,20 @@ begin_part(struct table *t, uint32_t line, const struct table_part *found, bool 
     if (part == NULL) {
         return STATUS_NO_MEMORY;
     }
+    if (again) {
+        layout_free(part->layout);
+    }
     *part = *found;
     if (part->layout == NULL) {
         look_beside(part);
         read_brackets(t, part);
+        part->layout = layout_infer(&part->header);
     }
     if (!again) {
         t->first_line = t->part_count == 0 ? line : t->first_line;
         t->part = t->parts[t->part_count++] = part;
     }
-    return STATUS_OK;
+    return part->layout == NULL ? STATUS_NO_MEMORY : STATUS_OK;
 }
 
 /* Read a row as headings, after the row above if `joins`.  False: something is missing. */

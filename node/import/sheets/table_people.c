@@ -9,11 +9,11 @@ static const enum csv_column who_columns[TABLE_WHO] = {COLUMN_RESIDENT_CARD, COL
                                                        COLUMN_PATIENT_ID, COLUMN_NAME};
 
 struct who
-table_who(const struct columns *h, const struct csv_row *row)
+table_who(const struct csv_row *row)
 {
     struct who w;
     for (size_t i = 0; i < TABLE_WHO; i++) {
-        text_show(csv_cell(h, row, who_columns[i]), w.text[i], TABLE_WHO_BYTES);
+        text_show(csv_field(row, who_columns[i]), w.text[i], TABLE_WHO_BYTES);
     }
     return w;
 }
@@ -123,7 +123,7 @@ take_who(void *user, const struct csv_row *row)
     struct people *p = user;
     struct csv_row fields;
     TRY(table_fields(p->part, row, &fields));
-    p->row = table_who(&p->part->header, &fields);
+    p->row = table_who(&fields);
     return STATUS_OK;
 }
 

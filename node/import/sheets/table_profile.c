@@ -1,4 +1,5 @@
-/* import/sheets/table_profile.c: the header and rows of a table whose source has a profile.
+/* import/sheets/table_profile.c: finds the header of a saved profile, and reads the rows of
+ * every table by its layout.
  *
  * Rows keep their original text, so a row in the quarantine is read by the profile of the day
  * on which it is tried again. */
@@ -29,17 +30,9 @@ is_header(const struct profile *p, const struct csv_row *row)
     return known >= 3 && 2 * known > filled;
 }
 
-/* Let the header refer to the fields of the layout. */
 static void
-point_at_fields(struct table_part *part)
+mark_annotating_fields(struct table_part *part)
 {
-    for (size_t field = 0; field < COLUMNS_MAX; field++) {
-        part->header.at[field] = field;
-        part->header.other[field] = SIZE_MAX;
-    }
-    if (layout_column(part->layout, COLUMN_VALUE) == SIZE_MAX) {
-        part->header.at[COLUMN_VALUE] = SIZE_MAX;
-    }
     part->beside[COLUMN_NOTE] = part->beside[COLUMN_METHOD] = BESIDE_REMARK;
     part->beside[FIELD_SPECIMEN_STATE] = BESIDE_CONDITION;
     part->beside[FIELD_COLLECTION_SITE] = BESIDE_SITE;
@@ -129,7 +122,7 @@ table_profile_header(struct table *t, const struct csv_row *row, struct table_pa
     part->cells = row->count;
     part->told = true;
     part->why = row->struck ? sheet_row_doubt(row) : NULL;
-    point_at_fields(part);
+    mark_annotating_fields(part);
     for (size_t i = 0; i < row->count; i++) {
         note_column(part, i);
     }
@@ -140,10 +133,8 @@ enum status
 table_fields(const struct table_part *part, const struct csv_row *row, struct csv_row *out)
 {
     *out = *row;
-    if (part->layout != NULL) {
-        out->cells = layout_fields(part->layout, row->cells, row->count);
-        out->count = FIELD_TEST;
-    }
+    out->cells = layout_fields(part->layout, row->cells, row->count);
+    out->count = FIELD_TEST;
     return out->cells == NULL ? STATUS_NO_MEMORY : STATUS_OK;
 }
 
@@ -156,8 +147,7 @@ table_text(const struct table_row *row)
 uint32_t
 table_column(const struct table_part *part, enum csv_column c)
 {
-    const size_t at =
-        part->layout != NULL ? layout_column(part->layout, c) : part->header.at[c];
+    const size_t at = layout_column(part->layout, c);
     return at == SIZE_MAX ? 0 : (uint32_t)at + 1;
 }
 
