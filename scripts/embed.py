@@ -16,6 +16,7 @@ files += [(name, text.encode()) for name, text in manual.texts()]
 files.append(("live/icon.svg", pathlib.Path("node/live/icon.svg").read_bytes()))
 files.append(("live/film.js", pathlib.Path("node/live/film.js").read_bytes()))
 files.append(("live/desk/desk.js", pathlib.Path("node/live/desk/desk.js").read_bytes()))
+files.append(("live/clinic/clinic.js", pathlib.Path("node/live/clinic/clinic.js").read_bytes()))
 files.append(("live/answers.json", pathlib.Path("node/live/answers.json").read_bytes()))
 files.append(("live/app.css", pathlib.Path("node/live/app.css").read_bytes()))
 files += [(f"schema/{p.name}", p.read_bytes()) for p in sorted(pathlib.Path("node/export/schema").iterdir())]

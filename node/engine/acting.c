@@ -13,7 +13,7 @@ static const char *const member_calls[] = {
     /* They publish, or record a patient's wish. */
     "emergency", "erase", "holders", "missing", "missing-withdraw", "optout", "optout-confirm",
     "publish", "quarantine", "quarantine-drop", "quarantine-list", "source-count",
-    "source-misread", "uncoded", "uncoded-checked",
+    "source-misread", "uncoded", "uncoded-checked", "worklist", "worklist-put",
 
     /* They exchange results, or read the exchange log. */
     "doubt", "doubts", "entries", "images", "lookup", "outcome", "persons", "recall", "release",

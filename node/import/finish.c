@@ -116,6 +116,13 @@ why_nobody(struct import_run *r, const struct draft *d)
                             "PID-3", id->type, "RI");
         }
     }
+    if (patient->n_identifiers == 0) {
+        return _("has no patient identifier at all; add one, and send the report again");
+    }
+    if (text_is_any(text_view(patient->identifiers[0]->type), "NNCHN|RI")) {
+        return _("has no patient identifier that holds outside this hospital, because its "
+                 "resident ID number is wrong; correct it, and send the report again");
+    }
     return _("has no patient identifier that holds outside this hospital; it waits until a "
              "message or a table (huren import --patients) says whose the number is");
 }

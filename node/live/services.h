@@ -83,6 +83,12 @@ struct office_view;
     /* Import a source's results or patient table, with the exit codes of import_upload. */    \
     X(source_upload, struct cli *cli, const char *name, struct view file, bool patients,       \
       outcome_told *told, void *user)                                                          \
+    /* A clinic's reports (worklist/review.h): set a page's `entries`, `now_ms` and            \
+     * `zone_min`; add a file, or typed rows without a name; and carry out {edits: {ID: {CELL: \
+     * text}}, save: ID, remove: ID, publish: the `now_ms` of the page}. */                    \
+    X(worklist_show, struct cli *cli, json_t *page)                                            \
+    X(worklist_add, struct cli *cli, const char *name, struct view file)                       \
+    X(worklist_act, struct cli *cli, const json_t *request)                                    \
     /* Delete the profile of a source. */                                                      \
     X(source_delete, struct cli *cli, const char *name)                                        \
     /* Have a source read now.  `vanished` is "", "keep" or "withdraw". */                     \

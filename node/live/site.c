@@ -283,6 +283,7 @@ get_file(struct turn *t)
         {"/govern.css", "live/app.css", "text/css; charset=utf-8"},
         {"/access/access.css", "live/app.css", "text/css; charset=utf-8"},
         {"/desk.js", "live/desk/desk.js", "text/javascript; charset=utf-8"},
+        {"/clinic.js", "live/clinic/clinic.js", "text/javascript; charset=utf-8"},
         {"/film.js", "live/film.js", "text/javascript; charset=utf-8"},
         {"/icon.svg", "live/icon.svg", "image/svg+xml"}};
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {

@@ -130,12 +130,14 @@ static void
 lay_out(struct writer *w, uint32_t first)
 {
     double all = 0;
+    const bool is_blank = memchr(w->used, true, sizeof w->used) == NULL; /* It is a template. */
     for (size_t i = 0; i < CSV_COLUMNS_MAX; i++) {
         const double least = w->used[i] || w->columns > 12 ? WIDTH_LEAST : WIDTH_EMPTY;
         w->widths[i] = w->widths[i] < least ? least : w->widths[i];
         if (i < w->columns) {
             all += w->widths[i];
-            (void)worksheet_set_column(w->sheet, (uint16_t)i, (uint16_t)i, w->widths[i], NULL);
+            (void)worksheet_set_column(w->sheet, (uint16_t)i, (uint16_t)i, w->widths[i],
+                                       is_blank ? w->text : NULL);
         }
     }
     const double repeated = w->widths[0] + w->widths[1];

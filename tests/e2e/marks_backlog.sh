@@ -17,6 +17,11 @@ typed() { # ANSWER HOME ARGS...: run a command at a terminal
 messages 1 1 >"$work/new.hl7"
 messages 2 1 --days 363 >"$work/old.hl7"
 
+printf 'BGDH,SFZH,CJSJ,XMMC,JG,DW\nB1,%s,%s 07:30,钾,4.1,mmol/L\n' "$(card 3)" "$(day -1)" >"$work/lis.csv"
+typed $'y\nn' h1 source add lis "$work/lis.csv"
+out_has "get no recognition mark: Potassium."
+[ ! -e "$A/h1/sources.json" ] || fail "the declined source was saved"
+
 typed n h1 import "$work/new.hl7"
 out_has "get no recognition mark: Potassium. The latest quality round was failed."
 out_has "nothing was published"

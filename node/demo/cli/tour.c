@@ -387,7 +387,7 @@ static const struct person {
      N_("One sign-in shows the pages of both roles in one menu.")},
     {H2, "affairs,operator", "/affairs", N_("Medical affairs and operator"),
      N_("In a small hospital, one person does both jobs.")},
-    {H1, "doctor,operator", "/sources", N_("Township clinic"),
+    {H1, "doctor,operator", "/today", N_("Township clinic"),
      N_("The clinic has no server. Its staff look up, upload and print in the browser.")}};
 
 static json_t *

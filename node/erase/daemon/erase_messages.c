@@ -4,6 +4,7 @@
 #include "node/erase/daemon/erase.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/numbers.h"
+#include "node/worklist/daemon/entries.h"
 
 struct seeking {
     struct publish_context context;
@@ -136,6 +137,9 @@ erase_messages(const struct erase_search *s, struct store_txn *txn, struct erase
     bool over = false;
     enum status st = engine_quarantine_erase(s->network->engine, txn, &x, at->message,
                                              &at->message_bytes, &at->counts.messages, &over);
+    if (over) {
+        THEN(st, worklist_erase(s->network, txn, &x, &at->counts.messages));
+    }
     at->place = over ? ERASE_SIGHTINGS : ERASE_MESSAGES;
     return st;
 }

@@ -3,6 +3,7 @@
 #define NODE_IMPORT_CLI_COMMAND_H
 
 #include "node/commands/cli.h"
+#include "node/import/import.h"
 #include "node/publish/outcome.h"
 #include "proto/base.h"
 
@@ -22,6 +23,12 @@ int import_upload_from(struct cli *cli, const char *sender, struct view file, bo
                        outcome_told *told, void *user);
 int import_patients_from(struct cli *cli, const char *sender, struct view file, bool polled,
                          outcome_told *told, void *user);
+/* Give the reports of an uploaded file to `reader`, and store nothing. */
+MUST_USE bool import_read_upload(struct cli *cli, const struct import_options *o,
+                                 const char *name, struct view file,
+                                 const struct import_handler *reader);
+/* The source that explains the files of a hosted clinic; NULL: it has none, or several. */
+const char *import_clinic_source(const struct import_options *o);
 /* Publish the quarantined records that the profile of this source now covers. */
 MUST_USE bool import_retry_source(struct cli *cli, const char *source);
 /* Survey such a file.  False: it cannot be read, and nothing was listed. */

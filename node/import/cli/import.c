@@ -200,6 +200,9 @@ import_text(struct import *im, const struct import_options *o, const char *name,
     struct import_counts counts;
     const struct import_handler handler = {im, print_report, print_problem,
                                            im->collects == NULL ? NULL : collect_unmapped};
+    if (im->reader != NULL) {
+        return import_bytes(o, name, text, im->reader, &counts) == STATUS_OK;
+    }
     if (more == NULL && !repair_first(im, o, name, text)) {
         return false;
     }
@@ -670,9 +673,8 @@ import_sequel_of(const struct import *im, int code, const struct config *config)
 /* ---- for pages and HTTP calls ---- */
 
 static int
-upload(struct import *im, const struct import_options *o, struct view file)
+upload(struct import *im, const struct import_options *o, const char *name, struct view file)
 {
-    static const char name[] = "HTTP";
     char why[FILE_ERROR_CHARS] = "";
     size_t count = file.count;
     uint8_t *bytes = calloc(count + 1, 1);
@@ -697,9 +699,16 @@ upload(struct import *im, const struct import_options *o, struct view file)
     return (taken || !im->atomic) && store_files(im) && taken ? CLI_YES : CLI_TROUBLE;
 }
 
-/* The source that explains the files of a hosted clinic; NULL: it has none, or several. */
-static const char *
-source_of_clinic(const struct import_options *o)
+bool
+import_read_upload(struct cli *cli, const struct import_options *o, const char *name,
+                   struct view file, const struct import_handler *reader)
+{
+    struct import im = {.cli = cli, .reader = reader};
+    return upload(&im, o, name, file) == CLI_YES;
+}
+
+const char *
+import_clinic_source(const struct import_options *o)
 {
     const char *name = NULL;
     size_t count = 0;
@@ -734,7 +743,7 @@ upload_from(struct import *im, const char *sender, struct view file)
         if (sender != NULL && import_profile_of(&in.options) == NULL) {
             (void)cli_error(im->cli, CLI_TROUBLE, "no source is named %s", sender);
         } else {
-            code = upload(im, &in.options, file);
+            code = upload(im, &in.options, "HTTP", file);
         }
     }
     ingest_end(&in);
@@ -774,9 +783,9 @@ import_from_page(struct cli *cli, struct view file, bool patients, bool hold,
         struct import im = {
             .cli = cli, .importer = in.importer, .patients = patients, .hold = hold};
         importer_keep_options(in.importer, hold, NULL);
-        in.options.sender = source_of_clinic(&in.options);
+        in.options.sender = import_clinic_source(&in.options);
         importer_name_sender(in.importer, in.options.sender);
-        code = conclude(&im, upload(&im, &in.options, file) == CLI_YES);
+        code = conclude(&im, upload(&im, &in.options, "HTTP", file) == CLI_YES);
         *sequel = import_sequel_of(&im, code, ingest_config(&in));
     }
     ingest_end(&in);
@@ -789,10 +798,10 @@ import_survey_upload(struct cli *cli, struct view file)
     struct ingest in;
     struct import im = {.cli = cli, .collects = unmapped_new()};
     const bool ready = ingest_begin(&in, cli, INGEST_REQUEST);
-    in.options.sender = ready ? source_of_clinic(&in.options) : NULL;
+    in.options.sender = ready ? import_clinic_source(&in.options) : NULL;
     in.options.match_names = false; /* The operator shall see the matches as rows. */
     const bool listed = ready && im.collects != NULL &&
-                        upload(&im, &in.options, file) == CLI_YES &&
+                        upload(&im, &in.options, "HTTP", file) == CLI_YES &&
                         unmapped_print(cli, im.collects);
     ingest_end(&in);
     unmapped_free(im.collects);

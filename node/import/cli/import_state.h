@@ -18,6 +18,8 @@ struct import {
     outcome_told
         *told; /* gets the result of each record of an upload; NULL: they are printed */
     void *user;
+    const struct import_handler
+        *reader; /* It gets the reports in place of the importer; or NULL. */
     uint32_t reports, refused, uncovered, ignored, results, unmapped;
     struct rest *rest;              /* --retry: the parts of messages */
     bool waits;                     /* a report of the current record waits for the code map */

@@ -35,6 +35,7 @@ struct making {
     bool merged;      /* the current row has: its empty cells repeat those above */
     const char *above[COLUMN_COUNT]; /* last filled cell of each column of the report */
     const struct csv_row *sent;      /* the current row in the columns of its file */
+    size_t result;                   /* the number of the current result, from 0 */
     const struct wide_test *test;    /* the current column, if each test has one */
     const struct table_title *title; /* of the current row */
     uint32_t beside; /* other specimens that the row or its title names outside its columns */
@@ -43,7 +44,7 @@ struct making {
 };
 
 static struct view
-get(const struct making *s, const struct csv_row *row, enum csv_column c)
+get_sent(const struct making *s, const struct csv_row *row, enum csv_column c)
 {
     if (s->test != NULL && (c == COLUMN_ITEM_NAME || c == COLUMN_UNIT || c == COLUMN_VALUE)) {
         return c == COLUMN_VALUE ? wide_value(s->sent, s->test)
@@ -60,6 +61,16 @@ get(const struct making *s, const struct csv_row *row, enum csv_column c)
     return v.count == 0 && s->merged && !csv_is_of_result(c) && s->above[c] != NULL
                ? text_view(s->above[c])
                : v;
+}
+
+/* The text that counts, which somebody may have corrected on a page. */
+static struct view
+get(const struct making *s, const struct csv_row *row, enum csv_column c)
+{
+    const struct import_run *r = s->table->run;
+    const struct view sent = get_sent(s, row, c);
+    return r->o->cell_read == NULL ? sent
+                                   : r->o->cell_read(r->handler->user, s->result, c, sent);
 }
 
 static struct place
@@ -101,7 +112,7 @@ check_number(struct making *s, const struct csv_row *row, enum csv_column c)
     }
     if (why == NULL && c >= COLUMN_RESIDENT_CARD && c <= COLUMN_PATIENT_ID &&
         spreadsheet_is_rounded(card) && table_is_rounded(s->table, c) &&
-        !csv_is_marked_text(row, c)) {
+        !csv_is_marked_text(row, c) && card.bytes == get_sent(s, row, c).bytes) {
         why = spreadsheet_rounded();
     }
     if (why != NULL && s->why == NULL) {
@@ -592,6 +603,7 @@ take_row(void *user, const struct csv_row *sent)
     TRY(table_fields(s->table->part, sent, &fields));
     const struct csv_row *row = &fields;
     s->sent = sent;
+    s->result = s->draft.report->n_items;
     s->test = NULL;
     struct import_run *r = s->table->run;
     r->sender =
@@ -606,14 +618,15 @@ take_row(void *user, const struct csv_row *sent)
         check_number(s, row, numbers[i]);
     }
     size_t tests = s->table->part->test_count;
-    const bool has_own = tests == 0 || get(s, row, COLUMN_VALUE).count > 0 ||
-                         get(s, row, COLUMN_FINDINGS).count > 0 ||
-                         get(s, row, COLUMN_IMPRESSION).count > 0;
+    const bool has_own = tests == 0 || get_sent(s, row, COLUMN_VALUE).count > 0 ||
+                         get_sent(s, row, COLUMN_FINDINGS).count > 0 ||
+                         get_sent(s, row, COLUMN_IMPRESSION).count > 0;
     for (size_t i = has_own ? 0 : 1; i <= tests; i++) {
         s->test = i == 0 ? NULL : &s->table->part->tests[i - 1];
         if (s->test != NULL && wide_value(s->sent, s->test).count == 0) {
             continue; /* it was not done */
         }
+        s->result = s->draft.report->n_items;
         read_beside(s, row);
         const struct catalog_item *found = find_item(s, row);
         if (s->draft.report->n_items == 0) {

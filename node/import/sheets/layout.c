@@ -151,8 +151,7 @@ layout_infer(const struct columns *header)
         return NULL;
     }
     l->inferred = p;
-    l->first[COLUMN_REPORT_ID] =
-        header->at[COLUMN_REPORT_ID]; /* It may be the order's number too. */
+    l->first[COLUMN_REPORT_ID] = header->at[COLUMN_REPORT_ID];
     return l;
 }
 
@@ -251,6 +250,10 @@ read_field(struct layout *l, size_t field)
     const bool joins =
         l->inferred == NULL &&
         (field == COLUMN_NOTE || field == COLUMN_FINDINGS || field == COLUMN_IMPRESSION);
+    if (layout_field(l, l->first[field]) != field) {
+        return cell(
+            l, l->first[field]); /* The number of the order stands in for that of the report. */
+    }
     struct view text = text_view("");
     EACH_COLUMN(i, l, field)
     {

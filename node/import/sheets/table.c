@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "crypto/sha256.h"
 #include "node/import/issuer.h"
 #include "node/import/sheets/printed_report.h"
 #include "node/import/sheets/table_header.h"
@@ -193,6 +194,31 @@ refuse_unnumbered(struct table *t, const struct csv_row *row, uint32_t column,
                            : _("the row has neither a report number nor a patient and a time"));
 }
 
+/* A clinic's doctor need not number the reports that she corrects on her page. */
+static bool
+make_key(struct table *t, const struct csv_row *row, const struct who *who,
+         struct table_row *one)
+{
+    enum { NAMED_PARTS = 3 };
+    static const enum csv_column parts[] = {COLUMN_NAME,       COLUMN_EXAMINED_AT,
+                                            COLUMN_SERVICE,    COLUMN_RESIDENT_CARD,
+                                            COLUMN_IDENTIFIER, COLUMN_PATIENT_ID};
+    struct hash h = {{0}};
+    char key[16];
+    /* With a name, the number survives the correction of an ID number in the sheet. */
+    const size_t count =
+        csv_field(row, COLUMN_NAME).count > 0 ? NAMED_PARTS : sizeof parts / sizeof *parts;
+    for (size_t i = 0; i < count; i++) {
+        sha256_2((struct view){h.bytes, sizeof h.bytes}, csv_field(row, parts[i]), &h);
+    }
+    snprintf(key, sizeof key, "S%02X%02X%02X%02X", h.bytes[0], h.bytes[1], h.bytes[2],
+             h.bytes[3]);
+    one->key = report_text(t->texts, text_view(key));
+    one->unnumbered = true;
+    t->last = *who;
+    return true;
+}
+
 /* The report number, or in merged cells that of the row above. */
 static bool
 find_key(struct table *t, const struct csv_row *row, struct table_row *one)
@@ -217,11 +243,13 @@ find_key(struct table *t, const struct csv_row *row, struct table_row *one)
     }
     const struct table_row *above = t->count == 0 ? NULL : &t->rows[t->count - 1];
     if (above == NULL || t->profile != NULL || !table_same(&who, &t->last) ||
+        (above->unnumbered && one->day != TABLE_NO_DAY) ||
         (one->day != TABLE_NO_DAY && one->day != above->day)) {
-        return false;
+        return t->run->o->cell_read != NULL && make_key(t, row, &who, one);
     }
     one->key = above->key;
     one->day = above->day;
+    one->unnumbered = above->unnumbered;
     one->merged = true;
     return true;
 }

@@ -63,6 +63,7 @@ struct table_row {
     struct view raw;
     struct view filled; /* the row with what it takes from the row above; empty: nothing */
     bool uncovered;     /* `why` ends when the operator completes the profile */
+    bool unnumbered;    /* Its key was made from its patient and time. */
     bool merged;        /* its cells were merged: empty ones repeat those above */
     bool over;          /* it goes on behind the last heading */
 };

@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 
+#include "node/live/clinic/pages.h"
 #include "node/live/operator/setup.h"
 #include "node/live/turn.h"
 #include "proto/base.h"
@@ -31,55 +32,96 @@ report_form(struct turn *t)
     turn_page(t, &p);
 }
 
-static void
-send_report(struct turn *t, const char *patient, const char *type, const char *number)
+/* Answer with a published report as a file.  If that fails, the reply says why. */
+static struct site_reply
+send_report(struct turn *t, const char *type, const char *number, const char *id,
+            bool with_slip)
 {
-    char id[256], slip[4], user[LIVE_USER_CHARS];
+    char user[LIVE_USER_CHARS], patient[100];
     snprintf(user, sizeof user, "%s", t->session->user);
-    turn_field(t, "report", id, sizeof id);
-    const bool with_slip = turn_field(t, "slip", slip, sizeof slip)[0] != '\0';
+    snprintf(patient, sizeof patient, "%s:%s", type, number);
+    if (!gate_patient(t, patient)) {
+        turn_say(t, 429, gate_limit_text());
+        return (struct site_reply){0};
+    }
     struct site_reply r =
         TURN_SERVICE(t, SITE_TEXT, report_print_own(t->cli, patient, id, user, with_slip));
-    /* The report leaves only after the patient's list of accesses has it. */
-    struct site_reply logged = {0};
-    if (r.code == 0 && t->session != NULL) {
-        logged = turn_call(t, "who",
-                           json_pack("{s:s,s:s,s:s,s:b}", "type", type, "value", number,
-                                     "person_id", user, "printed", true));
+    sodium_memzero(patient, sizeof patient);
+    if (r.code != 0 || t->session == NULL) {
+        return r;
     }
-    if (t->session == NULL) {
-        turn_go(t, "/");
-    } else if (r.code == 0 && logged.code == 0) {
+    /* The report leaves only after the patient's list of accesses has it. */
+    const struct site_reply logged =
+        turn_call(t, "who",
+                  json_pack("{s:s,s:s,s:s,s:b}", "type", type, "value", number, "person_id",
+                            user, "printed", true));
+    if (logged.code == 0 && t->session != NULL) {
         turn_download(t, "text/html; charset=utf-8", "report.html", r.text, r.size);
         r.text = NULL;
-    } else {
-        turn_say(t, 422, turn_reason(r.code != 0 ? r.why : logged.why));
     }
-    site_reply_free(&logged);
     site_reply_free(&r);
+    return logged;
 }
 
 static void
 report_post(struct turn *t)
 {
-    char type[8], number[72], patient[sizeof type + sizeof number];
+    char type[8], number[72], id[256], slip[4];
     snprintf(t->back, sizeof t->back, "/reports");
-    snprintf(patient, sizeof patient, "%s:%s", turn_field(t, "type", type, sizeof type),
-             turn_field(t, "number", number, sizeof number));
-    if (gate_patient(t, patient)) {
-        send_report(t, patient, type, number);
-    } else {
-        turn_say(t, 429, gate_limit_text());
+    struct site_reply r = send_report(t, turn_field(t, "type", type, sizeof type),
+                                      turn_field(t, "number", number, sizeof number),
+                                      turn_field(t, "report", id, sizeof id),
+                                      turn_field(t, "slip", slip, sizeof slip)[0] != '\0');
+    if (t->session == NULL) {
+        turn_go(t, "/");
+    } else if (r.code != 0) {
+        turn_say(t, 422, turn_reason(r.why));
     }
+    site_reply_free(&r);
     sodium_memzero(number, sizeof number);
-    sodium_memzero(patient, sizeof patient);
+}
+
+/* Open a report of the day's table.  Its codes are left out until witnesses have signed it. */
+static void
+print_post(struct turn *t)
+{
+    char id[40];
+    json_auto_t *list = today_load(t);
+    const json_t *view = NULL;
+    if (list == NULL) {
+        return;
+    }
+    turn_field(t, "id", id, sizeof id);
+    JSON_EACH (entry, json_object_get(list, "entries")) {
+        view = json_says(entry, "id", id) ? json_object_get(entry, "view") : view;
+    }
+    struct site_reply r = {.code = TURN_TROUBLE};
+    for (int attempt = 0; attempt < 2 && r.code != 0 && view != NULL && t->session != NULL;
+         attempt++) {
+        site_reply_free(&r);
+        r = send_report(t, json_text(view, "type"), json_text(view, "number"),
+                        json_text(view, "report_id"), attempt == 0);
+    }
+    r.code = r.code == 0 ? 0 : TURN_TROUBLE;
+    if (today_done(t, r) && t->a->disposition[0] != '\0') {
+        snprintf(t->a->disposition, sizeof t->a->disposition, "inline");
+    }
 }
 
 #define OPERATORS (ROUTE_CLINIC | ROUTE_FOR(LIVE_OPERATOR))
 #define STAFF (OPERATORS | ROUTE_FOR(LIVE_DOCTOR))
 
 const struct route clinic_routes[] = {
-    {ROUTE_GET, "/sources", OPERATORS, setup_get, N_("Publish results"), NULL},
+    {ROUTE_GET, "/today", OPERATORS, today_get, N_("Today's reports"), NULL},
+    {ROUTE_POST, "/today", OPERATORS, today_get, NULL, NULL},
+    {ROUTE_GET, "/today/day/", OPERATORS, today_get, NULL, NULL},
+    {ROUTE_GET, "/today/report/", OPERATORS, today_report, NULL, NULL},
+    {ROUTE_GET, "/today/template", OPERATORS, typing_template, NULL, NULL},
+    {ROUTE_UPLOAD, "/today/upload", OPERATORS, today_upload, NULL, NULL},
+    {ROUTE_POST, "/today/type", OPERATORS, typing_post, NULL, NULL},
+    {ROUTE_POST, "/today/act", OPERATORS, today_act, NULL, NULL},
+    {ROUTE_POST, "/today/print", OPERATORS, print_post, NULL, NULL},
+    {ROUTE_GET, "/sources", OPERATORS, setup_get, N_("Other uploads"), NULL},
     {ROUTE_GET, "/reports", STAFF, report_form, N_("Print a report"), NULL},
     {ROUTE_POST, "/reports", STAFF, report_post, NULL, NULL},
     {ROUTE_GET, "/tokens", OPERATORS, tokens_get, N_("Tokens"), NULL},

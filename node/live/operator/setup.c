@@ -29,7 +29,7 @@ is_clinic(const struct turn *t)
 static const char *
 title_of(const struct turn *t)
 {
-    return is_clinic(t) ? _("Publish results") : _("Set-up");
+    return is_clinic(t) ? _("Other uploads") : _("Set-up");
 }
 
 static const char *

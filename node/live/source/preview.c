@@ -82,6 +82,9 @@ setup_put_balance(struct page *p, const json_t *trial)
         }
         page_html(p, "</ul></section></div>");
     }
+    JSON_EACH (line, json_object_get(trial, "unmarked")) {
+        page_html(p, "<p class=tell>%s</p>", json_string_value(line));
+    }
     long long results = 0, mapped = 0;
     JSON_EACH (test, json_object_get(trial, "tests")) {
         results += json_number(test, "count");

@@ -2,6 +2,7 @@
 #include "proto/base.h"
 #include <unistd.h>
 
+#include "node/rules/cli/backlog.h"
 #include "node/source/cli/database.h"
 #include "node/source/cli/source.h"
 #include "node/source/profiles_io.h"
@@ -283,6 +284,10 @@ show_and_confirm(struct cli *cli, struct profile *p, const struct sample *sample
         print_balance(cli, d);
         yes = yes ||
               (json_array_size(json_object_get(d, "missing")) == 0 && operator_agrees(cli));
+    }
+    json_auto_t *backlog = yes && !r->yes ? source_backlog(cli, p, sample) : NULL;
+    if (backlog != NULL && !backlog_is_accepted(cli, backlog)) {
+        return CLI_NO;
     }
     if (yes && !source_confirm(cli, p, sample, d, seen)) {
         return CLI_TROUBLE;

@@ -4,6 +4,7 @@
 
 #include "node/commands/services.h"
 #include "node/import/cli/command.h"
+#include "node/rules/cli/backlog.h"
 #include "node/source/cli/database.h"
 #include "node/source/cli/source.h"
 #include "node/source/document/document_io.h"
@@ -140,6 +141,9 @@ source_try_draft(struct cli *cli, json_t *draft, bool confirm)
         done =
             json_object_set_new(draft, "trial", source_describe(cli, profile, &sample)) == 0 &&
             flattened;
+        json_auto_t *backlog = source_backlog(cli, profile, &sample);
+        (void)json_object_set_new(json_object_get(draft, "trial"), "unmarked",
+                                  backlog_warning(cli, backlog));
     }
     profile_free(profile);
     sample_free(&sample);

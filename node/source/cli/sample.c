@@ -2,10 +2,14 @@
  * source. */
 #include "node/source/cli/source.h"
 
+#include <time.h>
+
 #include "node/documents/open_io.h"
 #include "node/import/cli/importer.h"
+#include "node/import/cli/ingest.h"
 #include "node/import/sheets/heading_words.h"
 #include "node/import/sheets/layout.h"
+#include "node/rules/cli/backlog.h"
 #include "node/source/document/document_io.h"
 #include "node/source/profiles_io.h"
 #include "node/table/open_io.h"
@@ -239,4 +243,48 @@ sample_of_waiting(struct cli *cli, const char *source, struct sample *out)
         (void)cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     }
     return good;
+}
+
+static enum status
+add_to_backlog(void *backlog, const struct imported *n)
+{
+    if (n->action == IMPORT_PUBLISH || n->unnamed) {
+        backlog_add(backlog, n->report, time(NULL));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+ignore_problem(void *user, const struct problem *p)
+{
+    (void)user;
+    (void)p;
+    return STATUS_OK;
+}
+
+json_t *
+source_backlog(struct cli *cli, const struct profile *p, const struct sample *sample)
+{
+    struct ingest in;
+    struct import_counts counts;
+    struct profiles only = {{profile_copy(p)}, 1};
+    json_t *backlog = json_object();
+    uint8_t *csv = NULL;
+    size_t count = sample->message_bytes;
+    const bool is_new = ingest_begin(&in, cli, INGEST_REQUEST) &&
+                        profiles_find(in.options.profiles, text_view(p->name)) == NULL;
+    if (is_new && only.at[0] != NULL &&
+        (sample->rows.count == 0 || rows_csv(&sample->rows, &csv, &count) == STATUS_OK)) {
+        profile_close_columns(only.at[0]);
+        in.options.profiles = &only;
+        in.options.sender = p->name;
+        in.options.match_names = true; /* Saving maps these names. */
+        (void)!import_bytes(
+            &in.options, "", (struct view){csv != NULL ? csv : sample->messages, count},
+            &(struct import_handler){backlog, add_to_backlog, ignore_problem, NULL}, &counts);
+    }
+    ingest_end(&in);
+    profiles_free(&only);
+    free(csv);
+    return backlog;
 }

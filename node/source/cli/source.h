@@ -75,6 +75,10 @@ MUST_USE bool source_judge(struct cli *cli, struct profile *p, const struct samp
 MUST_USE json_t *source_describe(struct cli *cli, const struct profile *p,
                                  const struct sample *sample);
 
+/* The sample's results as rules/cli/backlog.h wants them; none if the source exists already. */
+MUST_USE json_t *source_backlog(struct cli *cli, const struct profile *p,
+                                const struct sample *sample);
+
 /* Save the profile and the tests of its trial, and publish the waiting rows that it now covers.
  * Open columns are closed (profile_close_columns).  Of the sample, only the reports that were
  * misread are published.  Unless the operator has `seen` the trial's changes, a mass withdrawal

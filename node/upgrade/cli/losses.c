@@ -85,6 +85,8 @@ find_decisions(const struct loss_search *s, const char *network)
         {SPACE_OPT_OUT, "opt_outs",
          N_("Opt-outs end: other hospitals receive the results under these patient identifiers "
             "again.")},
+        {SPACE_WORKLIST, "worklists",
+         N_("Reports that clinics have not yet published from their page are lost.")},
         {SPACE_ERASED, "erasures", N_("Erasures are undone, and must be repeated.")},
         {SPACE_NUMBERS, "moves",
          N_("Moves and merges of patient numbers are forgotten, and must be repeated.")},

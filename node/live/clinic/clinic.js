@@ -1,0 +1,59 @@
+// The conveniences of a clinic's page. The server checks everything again.
+"use strict";
+(function () {
+  function each(selector, action) {
+    Array.prototype.forEach.call(document.querySelectorAll(selector), action);
+  }
+
+  each("#upload [type=file]", function (input) {
+    input.onchange = function () {
+      input.form.elements.title.value = input.files[0].name;
+      input.form.submit();
+    };
+  });
+  each("[data-ask]", function (button) {
+    button.onclick = function () { return confirm(button.dataset.ask); };
+  });
+  each("#print", function (button) {
+    button.onclick = function () { print(); };
+  });
+
+  var form = document.getElementById("typing");
+  if (!form) return;
+
+  // The clinic's last intervals are offered only for an adult of the same sex.
+  function showPatient() {
+    var card = /^\d{6}(\d{8})\d\d(\d)[\dxX]$/.exec(form.elements.number.value);
+    var today = form.elements.time.defaultValue.slice(0, 10).replace(/-/g, "");
+    var age = card ? Math.floor((today - card[1]) / 10000) : -1;
+    var sex = card && card[2] % 2 ? "male" : "female";
+    var label = form.querySelector("i");
+    label.textContent = age < 0 ? "" : label.dataset[sex].replace("#", age);
+    each("#typing input[data-male]", function (input) {
+      input.defaultValue = age >= 18 ? input.dataset[sex] : ""; // This leaves typed text alone.
+    });
+  }
+
+  function markValue(row) {
+    var inputs = row.querySelectorAll("input"), mark = row.querySelector("b");
+    var limits = /^([\d.]+) *[-~～–] *([\d.]+)$/.exec(inputs[2].value) || [];
+    var value = parseFloat(inputs[0].value), low = value < Number(limits[1]);
+    mark.className = low ? "lo" : "hi";
+    mark.textContent = (low ? "↓" : "") + (value > Number(limits[2]) ? "↑" : "");
+  }
+
+  form.oninput = form.onchange = function () {
+    showPatient();
+    each("#typing tbody", function (panel, at) { panel.hidden = at !== form.elements.panel.selectedIndex; });
+    each("#typing tbody tr", markValue);
+  };
+
+  // Enter moves to the next result, as in a spreadsheet.
+  each("#typing tbody tr", function (row) {
+    row.onkeydown = function (event) {
+      if (event.keyCode !== 13) return;
+      event.preventDefault();
+      (row.nextElementSibling || form.querySelector(".acts")).querySelector("input,button").focus();
+    };
+  });
+})();

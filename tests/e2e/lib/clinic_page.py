@@ -1,0 +1,178 @@
+"""The checks of clinic_page.sh.  usage: clinic_page.py ALLIANCE DAY"""
+import base64
+import io
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import zipfile
+
+from browser import SIZES, Browser, shown
+from http_node import Node, check, failures, wait_for
+from messages import card
+from settle import settle
+
+A, DAY = pathlib.Path(sys.argv[1]), sys.argv[2]
+host, other = Node(str(A / "h1")), Node(str(A / "h2"))
+TOKEN = host.token("doctor,operator", "--member", "h3", "--name", "A001")["token"]
+WRONG = card(1)[:16] + str((int(card(1)[16]) + 1) % 10) + card(1)[17]
+SHEET = [f"王秀英,{WRONG},{DAY} 08:05,血常规,全血,血红蛋白,128,g/L,115-150,",
+         f"李建国,{card(2)},{DAY} 08:20,血糖,血清,葡萄糖,7.8,,3.9-6.1,",
+         f"周玉梅,{card(4)},{DAY} 08:40,肾功能,血清,尿素,5.1,mmol/L,2.6-7.5,A4",
+         ",,,,,肌酐,8..1,umol/L,57-97,",
+         f"<i>刘长河,{card(5)},{DAY} 08:10,电解质,血清,钾,2.4,mmol/L,3.5-5.3,A5",
+         f"<i>刘长河,{card(5)},{DAY} 08:10,电解质,血清,钠,140,mmol/L,137-147,A5"]
+b = Browser(A / "chromium")
+
+
+def says(*words):
+    text = b.value("document.body.innerText")
+    check(f"the page says {words}", all(w in text for w in words), text)
+    check("it has no word of a program", not re.search(r"huren|LAB\.|HTTP|yaml|--|/tmp", text), text)
+
+
+def element(selector, patient=""):
+    scope = f"[...document.querySelectorAll('tr')].find(r => r.innerText.includes('{patient}'))" if patient else "document"
+    found = f"{scope}.querySelector({json.dumps(selector)})"
+    assert b.value(f"!!{found}"), (selector, b.value("document.body.innerText"))
+    return found
+
+
+def click(selector, patient=""):
+    found = element(selector, patient)
+    b.loaded(lambda: b.value(f"{{confirm = () => true; const e = {found}; if (e.form) e.form.target = ''; e.click()}}"))
+
+
+def fill(selector, text, patient=""):
+    b.value(f"{{const e = {element(selector, patient)}; e.value = {json.dumps(text)}; e.dispatchEvent(new Event('input', {{bubbles: true}}))}}")
+
+
+def upload(*lines):
+    b.loaded(lambda: b.value(f"""{{const d = new DataTransfer(), e = document.querySelector('[type=file]');
+        d.items.add(new File([{json.dumps(chr(10).join(lines))}], '化验.csv')); e.files = d.files; e.onchange()}}"""))
+
+
+def look(name):
+    for width, height in reversed(SIZES):
+        check(f"{name} fits {width} pixels", not (troubles := list(shown(b, "zh", width, height, False))), troubles)
+    if "HR_PICTURES" in os.environ:
+        pathlib.Path(os.environ["HR_PICTURES"], name + ".png").write_bytes(base64.b64decode(b.call("Page.captureScreenshot")["data"]))
+
+
+def others_see(patient, *values, doubtful=False):
+    assert not settle(A)
+    results = other.run("lookup", "--patient", f"RI:{card(patient)}", "--all")[0]["results"]
+    seen = {f"{r.get('item')} {r['value']} {r['unit']}" for r in results if r.get("value")}
+    check(f"another hospital sees {values}", seen == set(values), seen)
+    check(f"doubtful is {doubtful}", any(r.get("doubtful") for r in results if r.get("value")) == doubtful, results)
+
+
+def sign_in():
+    b.open(host.url + "/")
+    fill("[name=token]", TOKEN)
+    click("main button")
+    b.open(host.url + "/zh")
+    click("nav [href='/today']")
+
+
+def template_headings():
+    data = b.value("fetch('/today/template').then(r => r.arrayBuffer()).then(x => [...new Uint8Array(x)])")
+    book = zipfile.ZipFile(io.BytesIO(bytes(data)))
+    title, *headings = sorted(re.findall(r"<t>(.*?)</t>", book.read("xl/sharedStrings.xml").decode()), key=lambda t: "每个结果" not in t)
+    return title + "\n" + ",".join(headings)
+
+
+def correct_a_sheet():
+    upload("a,b,c", "1,2,3")
+    says("没有找到报告")
+    b.open(host.url + "/today")
+    upload(HEAD, *SHEET)
+    says("3 份请修改", "号码有误", "没有填单位", "不是数字", "危急值", "<i>刘长河　钾 2.4 ↓↓")
+    look("mistakes")
+    others_see(5)
+    cookie = host.sign_in(host.token("operator", "--member", "h4")["token"])[0]
+    for path in "/today", b.value(element("td a") + ".pathname"):
+        check("another clinic sees nothing", "王秀英" not in host.send("GET", path, Cookie=cookie).text)
+    fill(".wrong", card(1), "王秀英")
+    click("[name=publish]")
+    says("1 份已发布", "1 份待发布")
+    fill(".wrong", "mmol/L", "李建国")
+    fill(".wrong", "81", "周玉梅")
+    b.value(element(".wrong", "周玉梅") + ".focus()")
+    b.loaded(lambda: b.key("Enter", 13))
+    says("3 份待发布")
+    click("[name=publish]")
+    upload(HEAD, *SHEET)
+    says("4 份报告", "4 份已发布")
+    others_see(1, "LAB.HGB 128 g/L")
+    others_see(2, "LAB.GLU 7.8 mmol/L")
+    others_see(4, "LAB.UREA 5.1 mmol/L", "LAB.CREA 81 umol/L")
+
+
+def type_and_print():
+    for name, text in ("patient", "黄桂芳"), ("number", card(3)), ("LAB.WBC", "6.8"), ("LAB.HGB", "108"):
+        fill(f"#typing [name='{name}']", text)
+    check("the clinic's interval marks the value", "↓" in b.value(element("#typing") + ".innerText"))
+    look("typing")
+    click("#typing button")
+    click("a.btn", "黄桂芳")
+    says("108 ↓", "115-150")
+    b.open(host.url + "/today")
+    click("[name=publish]")
+    others_see(3, "LAB.WBC 6.8 10^9/L", "LAB.HGB 108 g/L")
+    click("[form=paper]", "黄桂芳")
+    check("the published report opens for printing", all(w in b.value("document.body.innerText") for w in ("黄桂芳", "108")), b.value("document.body.innerText"))
+    b.open(host.url + "/today")
+
+
+def correct_and_withdraw():
+    for old, new in ("108", "118"), ("118", "108"):
+        click("td a", "黄桂芳")
+        fill(f"[value='{old}']", new)
+        look("report")
+        click(".main")
+        others_see(3, "LAB.WBC 6.8 10^9/L", f"LAB.HGB {old} g/L", doubtful=True)
+        click("[name=publish]")
+        others_see(3, "LAB.WBC 6.8 10^9/L", f"LAB.HGB {new} g/L")
+    click("td a", "黄桂芳")
+    click("[name=remove]")
+    others_see(3)
+    host.run("--member", "h3", "erase", "--patient", f"RI:{card(1)}", "--reason", "wish", "--yes", codes=(0,))
+    b.open(host.url + "/today")
+    says("3 份报告")
+
+
+def restore():
+    late = f"孙福生,{card(6)},{DAY} 09:15,肾功能,血清,尿酸,486,umol/L,208-428,L6"
+    host.run("backup", str(A / "backup"), codes=(0,))
+    upload(HEAD, late)
+    click("[name=publish]")
+    subprocess.run(["scripts/alliance.sh", "stop", host.home], check=True)
+    shutil.rmtree(host.home)
+    host.run("restore", str(A / "backup"))
+    subprocess.run(["scripts/alliance.sh", "start", host.home], check=True)
+    wait_for("the log is back", lambda: host.run("restore", "--missing")[-1]["complete"])
+    host.url = wait_for("the pages are back", lambda: host.run("status")[0]["listen"].get("http"))
+    assert not settle(A)
+    sign_in()
+    says("重新上传", "L6", "3 份已发布")
+    upload(HEAD, late)
+    click("[name=publish]")
+    check("nothing is missing any more", "L6" not in b.value("document.body.innerText"))
+    others_see(6, "LAB.UA 486 umol/L")
+
+
+try:
+    sign_in()
+    HEAD = template_headings()
+    correct_a_sheet()
+    type_and_print()
+    correct_and_withdraw()
+    restore()
+finally:
+    b.call("Browser.close")
+    b.process.wait()
+sys.exit(bool(failures))
