@@ -3,6 +3,7 @@
  * found". */
 #include "proto/base.h"
 
+#include "node/archive/daemon/missing.h"
 #include "node/engine/parts.h"
 #include "node/logs/linked.h"
 #include "node/publish/backlog.h"
@@ -122,6 +123,7 @@ static enum status
 find_gaps(struct network *n, struct store_txn *txn, struct gaps *gaps)
 {
     struct store_log log;
+    gaps_add(gaps, "", (struct gap){.since_s = missing_block_since_s(n->engine, n->pub.id)});
     TRY(sources_find_gaps(n, txn, gaps));
     TRY(find_stopped_feeds(n, txn, gaps));
     TRY(store_log_get(txn, n->pub.id, &log));

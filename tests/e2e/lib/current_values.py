@@ -9,7 +9,6 @@ import socket
 import sqlite3
 import subprocess
 import sys
-import time
 
 from database_servers import wait_until
 from messages import CHINA, card
@@ -45,6 +44,19 @@ def settled():
     assert not (left := settle(WORK)), left
 
 
+def alliance(action, home=""):
+    subprocess.run(["scripts/alliance.sh", action, ALLIANCE / home], check=True)
+
+
+def restart_after(seconds):
+    """Running nodes would take a jump of the clock for a fault, and undo it."""
+    alliance("down")
+    advance(seconds)
+    for home in ("regulator", "authority", "h2", "h1"):
+        alliance("start", home)
+    settled()
+
+
 def look(patient, *more, home="h2"):
     return huren(home, "lookup", "--patient", f"RI:{card(patient)}", *(more or ("--item", "LAB.K", "--item", "LAB.NA")), ok=(0, 1, 2))[0]
 
@@ -73,6 +85,11 @@ def message(patient, value, status="F", sent=REPORTED, taken=TAKEN, sodium=None,
 
 def send(*messages):
     port = int(huren("h1", "status")[0]["listen"]["mllp"].rsplit(":", 1)[1])
+
+    def listens():
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port)) == 0
+    wait_until("h1 takes messages", listens)
     with socket.create_connection(("127.0.0.1", port), timeout=60) as line:
         for one in messages:
             line.sendall(b"\x0b" + one.encode() + b"\x1c\r")
@@ -182,7 +199,7 @@ def waiting_row():
 def broken_source():
     cut_off()
     shows(16, "4.1!")
-    advance(660)
+    restart_after(660)
     wait_until("h2 hears of the broken source", gap)
     assert gap()["source_unreadable"] and gap("h1")
     assert abs(datetime.datetime.fromisoformat(gap()["incomplete_since"]) - now(-660).replace(tzinfo=CHINA)).total_seconds() < 300
@@ -193,7 +210,7 @@ def broken_source():
 
 def backlog():
     send(*(message(patient, "4.10", "Q8") for patient in range(20, 32)))
-    advance(660)
+    restart_after(660)
     wait_until("h2 hears of the waiting reports", gap)
     assert "source_unreadable" not in gap()
     shows(16, "4.1!")
@@ -226,12 +243,27 @@ def first_clinic():
     shows(51)
 
 
+def lost_block():
+    disk, config = WORK / "disk", ALLIANCE / "h1/config.yaml"
+    alliance("stop", "h1")
+    disk.mkdir()
+    config.write_text(f"archive: {disk}\n{config.read_text()}")
+    huren("h1", "archive", "--all", ok=(0,))
+    disk.rename(WORK / "unmounted")
+    alliance("start", "h1")
+    wait_until("h2 hears of the lost block", gap)
+    assert "source_unreadable" not in gap()
+    (WORK / "unmounted").rename(disk)
+    huren("h1", "archive", "--verify", ok=(0,))
+    wait_until("the warning ends", lambda: not gap())
+
+
 def bundles():
     def carry():
         for home in ("h1", "h2"):
             huren(home, "bundle", "exchange", WORK / "drive")
     (WORK / "drive").mkdir()
-    subprocess.run(["scripts/alliance.sh", "down", ALLIANCE], check=True)
+    alliance("down")
     for patient in range(100, 620):  # These are more than one call carries.
         store(patient, "4.1", "7")
     poll()
@@ -247,30 +279,33 @@ def bundles():
 
 
 def week():
+    def deliver(text):
+        (WORK / "message.hl7").write_text(text)
+        huren("h1", "import", WORK / "message.hl7")
+    alliance("down")
     marked = samples = 0
     for hour in range(7 * 24):
         advance(3600)
         patient = 100 + 4 * hour
         if 8 <= now().hour < 18 and now().weekday() != 6:
-            send(message(patient, "4.10", sent=now()))
+            deliver(message(patient, "4.10", sent=now()))
             store(patient + 1, "4.1")
             store(patient + 2, "4.1")
         if hour % 31 == 8:
-            send(message(patient + 3, "4.10", "Q9", now()))
+            deliver(message(patient + 3, "4.10", "Q9", now()))
         poll()
         if restarts := now().hour == 3:
             cut_off()
             advance(300)
-        time.sleep(1.6)  # An absent notice cannot be waited for, and a present one is sent every second.
         samples += 1
-        marked += bool(gap())
+        marked += bool(gap("h1"))
         if restarts:
             reconnect()
     print(f"incomplete in {marked} of {samples} hours")
     assert 100 * marked < samples
     cut_off()
     advance(3600)
-    wait_until("a real fault is still told", gap)
+    assert gap("h1"), "a real fault is still told"
 
 
 for story in sys.argv[3:]:
