@@ -114,6 +114,7 @@ struct office_member {
 
 /* A group of open findings; see struct nightly_group. */
 struct office_finding {
+    enum trail_code code;
     enum trail_grade grade;
     char hospital[OFFICE_KEY_CHARS], id[TRAIL_ID_CHARS], log[ORIGIN_CHARS_MAX + 1];
     const char *title; /* static */

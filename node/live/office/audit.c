@@ -16,6 +16,10 @@ put_evidence(struct office *o, const struct office_finding *f)
             SAY(o, (f->files & n) == 0 ? "" : "<a href=\"{1}/x.{2}/n.{3}\">{4} {3}</a> ", base,
                 TEXT(f->id), NUMBER(n), TEXT(_("Evidence")));
         }
+    } else if (f->code == TRAIL_SILENT) {
+        const struct office_filter month = {.month = f->month, .states = OFFICE_PROMPTS};
+        SAY(o, "{1} ",
+            office_link(o, office_url(o, "members", &month, NULL), _("See details")));
     } else if (f->has_entry) {
         page_html(&o->p, "<form method=post action=/entry.proof>");
         html_proof(&o->p, o->t->session);
@@ -87,6 +91,9 @@ audit_card(struct office *o, size_t most, const char *hospital)
         office_card(o, "", _("Audit findings"), summary(o), NOTHING);
     }
     for (size_t i = 0; i < v->finding_count; i++) {
+        if (o->standalone && v->findings[i].code == TRAIL_CACHE) {
+            continue; /* A notice to a hospital leaves out the faults of this node. */
+        }
         if ((hospital == NULL || strcmp(v->findings[i].hospital, hospital) == 0) && n < most &&
             (most == SIZE_MAX || !repeats(v, i))) {
             n++;

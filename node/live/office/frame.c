@@ -175,13 +175,14 @@ office_form_begin(struct office *o, struct markup url, bool upload, const json_t
 void
 office_pager(struct office *o, const char *page, const char *word, size_t count)
 {
-    const size_t pages = (count + OFFICE_PAGE_ROWS - 1) / OFFICE_PAGE_ROWS;
+    const size_t rows = o->page_rows != 0 ? o->page_rows : OFFICE_PAGE_ROWS;
+    const size_t pages = (count + rows - 1) / rows;
     char last[2 * OFFICE_KEY_CHARS];
     if (pages < 2 && o->page == 0) {
         return;
     }
     SAY(o, "<p class=pager><span>{1}</span>",
-        MARKUP(o, _("{1} rows, {2} on a page:"), NUMBER(count), NUMBER(OFFICE_PAGE_ROWS)));
+        MARKUP(o, _("{1} rows, {2} on a page:"), NUMBER(count), NUMBER(rows)));
     for (size_t i = 0; i < pages; i++) {
         const size_t away = i > o->page ? i - o->page : o->page - i;
         snprintf(last, sizeof last, "%s%sn.%zu", word, word[0] == '\0' ? "" : "/", i + 1);

@@ -6,7 +6,7 @@
 #include "node/office/drafts.h"
 #include "node/office/problems.h"
 
-enum { SHORT_LIST = 20, SUGGESTED_SHOWN = 30 };
+enum { SHORT_LIST = 20, PAGE_ROWS = 50, SUGGESTED_SHOWN = 30 };
 
 struct tally {
     size_t open, overdue, closed;
@@ -260,7 +260,7 @@ put_list(struct office *o)
 {
     office_card(o, "", _("Ledger of problems"), TEXT(_("of all months, the open ones first")),
                 NOTHING);
-    put_problems(o, o->page * OFFICE_PAGE_ROWS, OFFICE_PAGE_ROWS);
+    put_problems(o, o->page * PAGE_ROWS, PAGE_ROWS);
     const struct tally n = tally_of(o);
     office_pager(o, "ledger", "", n.open + n.closed);
     page_html(&o->p, "</section>");
@@ -304,8 +304,8 @@ static bool
 fetch(struct office *o, unsigned more)
 {
     o->q.filter = (struct office_filter){.month = o->q.filter.month, .states = OFFICE_PROMPTS};
-    o->q.from = o->page * OFFICE_PAGE_ROWS;
-    o->q.room = OFFICE_PAGE_ROWS;
+    o->q.from = o->page * PAGE_ROWS;
+    o->q.room = o->page_rows = PAGE_ROWS;
     if (office_word_is(o, "xlsx") || (more & OFFICE_FORMER) != 0) {
         o->q.groups = SIZE_MAX;
     } else if (o->id[0] != '\0') {

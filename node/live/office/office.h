@@ -19,6 +19,7 @@ struct office {
     struct office_view v;
     struct page p;
     char values[OFFICE_MONTH][OFFICE_KEY_CHARS]; /* behind q.filter */
+    size_t page_rows;                            /* 0: OFFICE_PAGE_ROWS */
     char id[OFFICE_RECORD_CHARS], word[OFFICE_KEY_CHARS];
     enum office_key by; /* the table that the URL names; OFFICE_KEYS: none */
     size_t page;        /* from 0 */

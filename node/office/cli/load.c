@@ -204,7 +204,8 @@ load_findings(struct cli *cli, const struct office_query *q, struct office_view 
         const struct nightly_group *g = &all->groups[v->finding_count];
         struct office_finding *f = &v->findings[v->finding_count];
         *f =
-            (struct office_finding){.grade = g->grade,
+            (struct office_finding){.code = g->code,
+                                    .grade = g->grade,
                                     .files = g->grade == TRAIL_PROOF ? files_of(cli, g->id) : 0,
                                     .has_entry = g->has_entry,
                                     .entry = g->entry};
