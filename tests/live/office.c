@@ -96,9 +96,16 @@ work_end(void *ctx, struct cli *cli, int code)
 }
 
 static int
+rpc(struct cli *cli, const char *name, json_t *args)
+{
+    (void)cli, (void)name, (void)args;
+    return 0;
+}
+
+static int
 begin(void **state)
 {
-    static const struct services services = {.office_load = load};
+    static const struct services services = {.office_load = load, .service_rpc = rpc};
     (void)state;
     scale = 1;
     no_logs = false;
