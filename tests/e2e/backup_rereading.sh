@@ -4,6 +4,7 @@
 # Method: the last of 90 MB of copies is damaged, and a backup is made every fourth day.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/laboratory.sh
+. tests/e2e/lib/clock.sh
 HR_HTTP=no HR_MLLP=no up 1
 add_report 0 no
 add_source -
@@ -14,5 +15,5 @@ expect 0 --home "$h" backup "$work/backup"
 printf XXXX | dd of="$(find "$work"/backup/archive/*/attachments -type f | sort | tail -1)" bs=1 seek=60 conv=notrunc status=none
 expect 0 --home "$h" backup "$work/backup"
 expect 1 verify "$work/backup" # Today's share was read before the damage.
-for days in $(seq 4 4 28); do FAKETIME="@$(date -d "+$days days" '+%F %T')" expect 0 --home "$h" backup "$work/backup"; done
+for days in $(seq 4 4 28); do in_days "$days" expect 0 --home "$h" backup "$work/backup"; done
 expect 0 verify "$work/backup"

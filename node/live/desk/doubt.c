@@ -41,11 +41,14 @@ doubt_form(struct page *p, const struct live_session *s, const struct live_view 
 
 /* Note in the answer that is shown that this hospital doubts the result. */
 static void
-note_doubt(struct live_view *v, const char *decision, const char *reason)
+note_doubt(struct live_view *v, const char *decision, const char *reason, bool issuer_left)
 {
     size_t result = order_answer_find(v->answer, decision);
     json_t *text =
-        json_sprintf("%s%s", _("This hospital doubts the result and told its issuer: "),
+        json_sprintf("%s%s",
+                     issuer_left ? _("This hospital doubts the result. Its issuer has left the "
+                                     "network, so tell it by telephone: ")
+                                 : _("This hospital doubts the result and told its issuer: "),
                      doubt_reason_words(doubt_reason_find(reason)));
     order_answer_object(v->answer, result, CAVEAT_KIND_doubted,
                         text == NULL ? reason : json_string_value(text));
@@ -73,7 +76,8 @@ doubt_post(struct turn *t, struct live_view *v)
     } else {
         v = t->session == NULL ? NULL : live_view_find(t->session, id);
         if (v != NULL) {
-            note_doubt(v, decision, reason);
+            note_doubt(v, decision, reason,
+                       json_flag(json_array_get(answers, 0), "issuer_left"));
         }
         turn_go(t, t->back);
     }
