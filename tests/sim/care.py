@@ -98,11 +98,11 @@ def add_report(county, issuer, patient, held=False):
     return report
 
 
-def publish(county):
-    issuer, patient = county.dice.choice(county.members), county.dice.choice(county.patients)
+def publish(county, issuer=None):
+    issuer, patient = issuer or county.dice.choice(county.members), county.dice.choice(county.patients)
     if sum(report.patient == patient for report in county.oracle.reports.values()) >= REPORTS_MAX:
         return False
-    add_report(county, issuer, patient, held=county.dice.random() < 0.15)
+    return add_report(county, issuer, patient, held=county.dice.random() < 0.15)
 
 
 def correct(county):
@@ -197,22 +197,31 @@ def answer_doubts(county):
 
 # ---- the patient ----
 
-def opt_out(county):
-    if not (report := some_report(county)):
-        return False
-    county.opted_out.add((report.issuer, report.patient))
+def opt(county, report, out):
+    (county.opted_out.add if out else county.opted_out.remove)((report.issuer, report.patient))
     for other in reports_of(county, report.issuer, report.patient):
-        other.opted_out, other.granted = True, frozenset()
-    change(county, report, "optout", "out", *about(report.patient), "--person", "A1")
+        other.opted_out = out
+        if out:
+            other.granted = frozenset()
+    change(county, report, "optout", "out" if out else "in", *about(report.patient), "--person", "A1")
+
+
+def opt_out(county):
+    return bool(report := some_report(county)) and opt(county, report, out=True)
 
 
 def opt_in(county):
-    if not (report := some_report(county, lambda report: report.opted_out)):
+    return bool(report := some_report(county, lambda report: report.opted_out)) and opt(county, report, out=False)
+
+
+def correct_around_opt_out(county):
+    """Opting out and in publishes a report again, so the next correction replaces several entries."""
+    if not (report := some_report(county)):
         return False
-    county.opted_out.remove((report.issuer, report.patient))
-    for other in reports_of(county, report.issuer, report.patient):
-        other.opted_out = False
-    change(county, report, "optout", "in", *about(report.patient), "--person", "A1")
+    for out in True, False:
+        opt(county, report, out)
+        county.wait(3)
+        send(county, report, "C")
 
 
 def grant(county):
@@ -246,4 +255,4 @@ def erase(county):
 
 
 ROUTINE = {publish: 4, correct: 6, look_up: 5, decide: 8, answer_doubts: 1, opt_in: 1.5, revoke: 1.5}
-OCCASIONAL = {withdraw: 1, resend: 1, move: 1, opt_out: 2, grant: 3, erase: 1}
+OCCASIONAL = {withdraw: 1, resend: 1, move: 1, opt_out: 2, correct_around_opt_out: 1, grant: 3, erase: 1}

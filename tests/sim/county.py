@@ -12,7 +12,6 @@ NODES = [AUTHORITY, *HOSPITALS]
 START_S = 1798416000  # This is 08:00 on 2026-12-28 in China.
 NEWS_S = 30
 NEWS_WITHOUT_DAEMON_S = 330
-DIGESTS_SPREAD_S = 15
 SETTLE_S_MAX = 900
 DRIVE_ROUNDS_MAX = 8
 HEALTHY = {"delay_ms": 5, "deaf_to": 0, "crash_in": 0, "fail_in": 0, "disk_full": 0, "lies": 0}
@@ -21,6 +20,11 @@ HEALTHY = {"delay_ms": 5, "deaf_to": 0, "crash_in": 0, "fail_in": 0, "disk_full"
 def write(path, text):
     pathlib.Path(path).write_text(text, encoding="utf-8")
     return path
+
+
+def known_size(log):
+    """A digest stands for the entries that it covers, and is an entry itself."""
+    return max(log["size"], log["digests"]["entries"] + 1) if log.get("digests") else log["size"]
 
 
 class County(Machines):
@@ -139,18 +143,15 @@ class County(Machines):
                     raise Pending(f"{name} lacks version {document['version']} of the {kind} document")
             if status["recalls"]["outstanding"] or status["recalls"]["relies_open"]:
                 raise Pending(f"{name} has open recalls: {status['recalls']}")
-        sizes = {name: {log["origin"]: log["size"] for log in status["logs"]} for name, status in statuses.items()}
+        sizes = {name: {log["origin"]: known_size(log) for log in status["logs"]} for name, status in statuses.items()}
         for issuer in HOSPITALS:
             origin = statuses[issuer]["pub"]
             for name in NODES:
-                has_only_digests = self.replication == "digest" and name == "h1"
-                if not has_only_digests and sizes[name].get(origin, 0) != sizes[issuer][origin]:
+                if sizes[name].get(origin, 0) != sizes[issuer][origin]:
                     raise Pending(f"{name} lacks entries of {origin}")
 
     def settle(self):
         self.heal(*NODES)
         self.wait(1)
         self.eventually(self.check_agreement)
-        if self.replication == "digest":
-            self.wait(DIGESTS_SPREAD_S)
         self.oracle.settled()

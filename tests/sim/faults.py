@@ -47,8 +47,8 @@ def fill_disk(county):
     county.harm(county.dice.choice(HOSPITALS), disk_full=1)
 
 
-def cut_off(county):
-    lonely = county.dice.choice(NODES)
+def cut_off(county, lonely=None):
+    lonely = lonely or county.dice.choice(NODES)
     for name in NODES:
         county.harm(name, deaf_to=-1 if name == lonely else 1 << NODES.index(lonely))
 
@@ -102,10 +102,17 @@ def wait_and_look(county):
         care.Look(county, county.dice.choice(county.members), patient).judge()
 
 
+def publish_unheard(county):
+    """Nobody can hear of this report, so their answers must name its hospital."""
+    issuer = county.dice.choice(county.members)
+    cut_off(county, county.hosts[issuer])
+    return care.publish(county, issuer) and wait_and_look(county)
+
+
 def recover(county):
     county.heal(*NODES)
 
 
-ROUTINE = {recover: 3, wait_and_look: 1, damage_drive: 1}
+ROUTINE = {recover: 3, wait_and_look: 0.5, damage_drive: 1}
 OCCASIONAL = {kill: 2, crash_at_commit: 2, fail_commit: 1, crash_in_lookup: 1, fail_in_recall: 2, fill_disk: 0.5, cut_off: 1, cut_one_way: 1, slow_down: 1,
-              break_connections: 1, repeat_frames: 1, jump_clock: 0.5}
+              break_connections: 1, repeat_frames: 1, jump_clock: 0.5, publish_unheard: 1}
