@@ -8,5 +8,7 @@ command -v chromium >/dev/null || { echo "SKIPPED: no chromium: NO PAGE WAS OPEN
 export HR_BEGUN HR_SEED
 HR_HTTP=yes up 4
 python3 "$lib/order_histories.py" "$A" "$work" online || fail "with all hospitals online"
+counted() { [[ $("$HUREN" --home "$A/regulator" figures 2>&1) == *"the page advised: 1"* ]]; }
+wait_until "the regulator counts the advised repeat" counted
 scripts/alliance.sh stop "$A/h4"
 python3 "$lib/order_histories.py" "$A" "$work" silent || fail "with a silent hospital"

@@ -155,6 +155,7 @@ def online() -> None:
     check("half of them fit", 2 * sum(h <= 768 for h in heights) >= len(heights))
     for patient in ILL[:2]:
         check_signing(patient)
+    Page(launch(RISEN, ["LAB.CREA"])).post("/take", {"choice0": "repeat", "code0": "changed"})
 
 
 def silent() -> None:
