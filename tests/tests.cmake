@@ -133,6 +133,12 @@ hr_add_test(short_disk_damage change env HR_FAULTS=few bash tests/e2e/disk_damag
 hr_add_test(open_lost_seed full env HR_FORMAT=4 bash tests/e2e/lost_seed.sh $<TARGET_FILE:huren>)
 hr_add_test(open_patient full env HR_SETTINGS=open_summaries=true bash tests/e2e/patient.sh $<TARGET_FILE:huren>)
 hr_add_test(short_mixed change env HR_OLD=fb0068fe bash tests/e2e/mixed.sh $<TARGET_FILE:huren> recall held)
+foreach(pack shanxi-2021 chuanyu-2022 hunan-2025 taiyuan-2024)
+    hr_add_test(marks_calendar_${pack} full bash tests/e2e/marks_calendar.sh $<TARGET_FILE:huren> ${pack})
+endforeach()
+foreach(seed RANGE 2 50)
+    hr_add_test(file_walk_${seed} full env HR_SEED=${seed} bash tests/e2e/file_walk.sh $<TARGET_FILE:huren>)
+endforeach()
 # They take longest: begin with them, so that none is left alone at the end.
 set_tests_properties(e2e_receipts e2e_year e2e_wire_load short_mixed PROPERTIES COST 100)
 set_tests_properties(e2e_manual e2e_full e2e_wire_member e2e_trail e2e_silent e2e_answers e2e_live sim_quick PROPERTIES COST 50)
