@@ -318,6 +318,11 @@ import_rows(struct batch *b, struct view table)
     struct ingest in;
     struct import_counts counts;
     bool good = ingest_begin(&in, b->run->cli, INGEST_REQUEST);
+    /* If the source was removed during this poll, its rows would be read without their profile.
+     */
+    if (good && profiles_find(in.options.profiles, text_view(b->run->profile->name)) == NULL) {
+        good = run_check(b->run, STATUS_NOT_FOUND);
+    }
     if (good) {
         const struct import_handler handler = {b, on_report, on_problem, NULL};
         in.options.sender = b->run->profile->name;

@@ -124,6 +124,19 @@ def poll(name="lis", ok=(0, 1)):
     huren("h1", "source", "run", name, ok=ok)
 
 
+def remove_during_poll(name):
+    """The database is locked, so the poll gets its rows only when the source is gone."""
+    alliance("stop", "h1")
+    with sqlite3.connect(WORK / "lis.db", timeout=60) as db:
+        db.execute("BEGIN EXCLUSIVE")
+        run = subprocess.Popen([os.environ["HUREN"], "--home", ALLIANCE / "h1", "source", "run", name])
+        wait_until("the poll has started its driver", lambda: subprocess.run(["pgrep", "-P", str(run.pid), "-f", "odbc"], capture_output=True).stdout)
+        huren("h1", "source", "remove", name, ok=(0,))
+    run.wait()
+    alliance("start", "h1")
+    settled()
+
+
 def cut_off():
     sql("ALTER TABLE results RENAME TO hidden")
     poll(ok=(2,))
@@ -170,7 +183,7 @@ def channels():
     for patient in range(10, 18):
         store(patient, "4.1")
     connect("first")
-    huren("h1", "source", "remove", "first", ok=(0,))
+    remove_during_poll("first")
     connect("lis")
     shows(10, "4.10!", "140!")
     shows(13, "4.1!")
