@@ -157,7 +157,7 @@ better_names(const struct judge *j, const struct evidence *present)
     return best;
 }
 
-/* Without any name, a column of words is worth a question.  One refusal ends the guessing. */
+/* Without any name, a column of words is worth a question.  Only one such guess is made. */
 static const struct evidence *
 possible_names(const struct judge *j)
 {
@@ -173,7 +173,8 @@ possible_names(const struct judge *j)
             continue;
         }
         if (e->column->settled) {
-            return NULL;
+            best = NULL;
+            break;
         }
         if (best == NULL || ((best->ideas & naming) == 0 && (e->ideas & naming) != 0)) {
             best = e;
@@ -405,7 +406,7 @@ departs_from(const struct judge *j, const struct evidence *e, struct view usual)
 static enum status
 watch(const struct judge *j, const struct evidence *e)
 {
-    enum { FLAG_BYTES_MAX = 12 };
+    enum { FLAG_BYTES_MAX = 6 }; /* two Chinese characters */
     struct view usual = text_view("");
     for (size_t row = 0; row < j->rows->count && usual.count == 0; row++) {
         usual = cell(j, row, e);
@@ -414,7 +415,8 @@ watch(const struct judge *j, const struct evidence *e)
     who = who != NULL ? who : holder(j, COLUMN_PATIENT_ID);
     who = who != NULL ? who : holder(j, COLUMN_IDENTIFIER);
     const bool is_shared = departs_from(j, who, cell(j, 0, who)) &&
-                           usual.count <= FLAG_BYTES_MAX && (e->shapes & SHAPE_SHORT) != 0;
+                           (usual.count <= FLAG_BYTES_MAX || (e->shapes & SHAPE_KEY) != 0) &&
+                           (e->ideas & IDEA(DIAGNOSIS)) == 0 && (e->shapes & SHAPE_SHORT) != 0;
     const bool is_flag = usual.count <= 1 || yes_or_no(usual) != 0 ||
                          (e->shapes & SHAPE_STATUS) != 0 ||
                          text_is_any(usual, "正常|有效|普通|normal|valid|active");

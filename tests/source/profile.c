@@ -358,6 +358,9 @@ test_an_unread_column_is_watched(void **state)
     assert_asks(HEAD ",qux,quux\n" ROW ",false,", "");
     assert_waits(HEAD ",qux,quux\n" ROW ",true,", "'qux'");
     assert_waits(HEAD ",qux,quux\n" ROW ",false,1", "'quux'");
+    assert_asks(
+        HEAD ",qux\n" ROW ",腹痛待查\nB2," OTHER_CARD ",2026-12-16 08:30,钾,4.2,腹痛待查", "");
+    assert_null(sources.at[0]->columns[5].usual);
 }
 
 static void
