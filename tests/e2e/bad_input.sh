@@ -165,7 +165,7 @@ fi
 scripts/alliance.sh start "$A/h1"
 wait_status "$A/h1" 30 "n['signing']['pub']['state'] == 'open'" # it was copied
 expect 0 --home "$A/h1" import "$work/a.hl7"
-out_has "3 there already"
+out_has "0 published, 1 corrected, 0 withdrawn, 2 there already" # long.hl7 had marked the first report as being corrected.
 
 # -- nobody's name or number anywhere ---------------------------------------------------------------
 for secret in "$(card 1)" "$(card 2)" "$bad_card" 欧阳; do

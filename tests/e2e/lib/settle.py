@@ -74,6 +74,7 @@ def follows(log):
 
 def missing_entries(name, node, nodes):
     """The authority holds no entries, and only the regulator holds the exchange logs of others."""
+    cosigning = {code: one for code, one in nodes.items() if not one["restored"]}  # A restored witness leaves the earlier checkpoints alone.
     for issuer, other in nodes.items():
         for kind in ("pub", "exch") if name == "regulator" else ("pub",):
             signed = other["log"].get(other[kind])
@@ -86,7 +87,7 @@ def missing_entries(name, node, nodes):
                 yield f"lacks entries of {other[kind]}"
                 continue
             cosigners = max(copy.get(f"{head}_by", 0) * (copy.get(f"{head}_size") == signed["head"]) for head in ("cosigned", "offered"))
-            if kind == "pub" and cosigners < min(witnesses(other, nodes)):
+            if kind == "pub" and cosigners < min(witnesses(other, cosigning)):
                 yield f"lacks cosignatures of {other[kind]}"
 
 
@@ -100,7 +101,8 @@ def pending(homes):
         for network in status["networks"]:
             online = network["peers"] or not status["listen"].get("sticks")
             if network["member"] and online and "signing" in network:
-                node = network | {"log": {log["origin"]: log for log in network["logs"]}, "owes": status.get("owes")}
+                node = network | {"log": {log["origin"]: log for log in network["logs"]}, "owes": status.get("owes"),
+                                  "restored": status.get("backup", {}).get("restored")}
                 networks.setdefault((os.path.dirname(home), network["network"]), {})[status["institution"]] = node
     return {f"{name} {what}" for nodes in networks.values() for name, node in nodes.items()
             for what in (*own_work(node, nodes), *missing_documents(node, nodes), *missing_entries(name, node, nodes))}
