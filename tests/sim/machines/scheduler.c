@@ -29,6 +29,7 @@ scheduler_open(uint64_t seed)
     simulation->rng.state = seed;
     this_process = &simulation->processes[0];
     this_process->pid = getpid();
+    sigaction(SIGCHLD, &(struct sigaction){.sa_flags = SA_NOCLDSTOP}, NULL);
     sigemptyset(&parent_signals);
     sigaddset(&parent_signals, SIGCHLD);
     sigaddset(&parent_signals, SIGUSR1);
