@@ -214,6 +214,8 @@ take_wish(struct run *r)
         /* The operator's click allows one more login. */
         json_set_number(r->poll, "refused_logins", json_number(r->poll, "refused_logins") > 0);
     }
+    r->approved = (size_t)json_number(r->poll, "approved");
+    (void)json_object_del(r->poll, "approved");
     (void)json_object_del(r->poll, "wish");
     (void)json_object_del(r->poll, "wished");
 }

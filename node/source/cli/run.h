@@ -17,6 +17,7 @@ struct run {
     bool scheduled, quick, all, withdraw, keep; /* the options of the command */
     bool retry;             /* reports that were turned down are tried again */
     int64_t now_s, local_s; /* The latter is shifted to the hospital's time zone. */
+    size_t approved;        /* The operator has confirmed so many changes with the profile. */
     json_t *poll;           /* what the poller stores between runs */
 
     struct database database;

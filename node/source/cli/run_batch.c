@@ -312,6 +312,18 @@ on_report(void *user, const struct imported *n)
     return s.counted.fate == FATE_IN_TRANSIT ? add_piece(b, report, n, bytes) : STATUS_OK;
 }
 
+/* Each batch is read with the profile as it is saved now.  If that has changed during this run,
+ * its withdrawals must wait too. */
+static void
+note_profile_change(struct run *r, const struct profiles *saved)
+{
+    json_auto_t *then = profile_encode(r->profile);
+    json_auto_t *now = profile_encode(profiles_find(saved, text_view(r->profile->name)));
+    if (!json_equal(then, now)) {
+        json_set_flag(r->poll, "profile_changed", true);
+    }
+}
+
 static bool
 import_rows(struct batch *b, struct view table)
 {
@@ -325,6 +337,7 @@ import_rows(struct batch *b, struct view table)
     }
     if (good) {
         const struct import_handler handler = {b, on_report, on_problem, NULL};
+        note_profile_change(b->run, in.options.profiles);
         in.options.sender = b->run->profile->name;
         good = run_check(b->run, import_bytes(&in.options, "", table, &handler, &counts));
     }

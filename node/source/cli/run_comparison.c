@@ -311,8 +311,8 @@ settle_missing(struct run *r, struct comparison *c)
     /* An answer does not cover more reports than the operator was asked about. */
     const size_t asked = (size_t)json_number(r->poll, "vanished"), affected = deleted + held;
     const bool answered = (r->withdraw || r->keep) && (affected <= asked || !r->scheduled);
-    const bool is_approved = json_flag(r->poll, "profile_changed") && affected > 0 &&
-                             affected <= (size_t)json_number(r->poll, "approved");
+    const bool is_approved =
+        json_flag(r->poll, "profile_changed") && affected > 0 && affected <= r->approved;
     c->asks =
         !answered && !is_approved && (sighting_are_many(affected, compared) || c->short_view);
     r->keep = r->keep && answered;

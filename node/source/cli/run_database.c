@@ -93,7 +93,9 @@ compare(struct run *r)
     }
     if (json_flag(r->poll, "profile_changed") && json_number(r->poll, "vanished") == 0) {
         json_set_flag(r->poll, "profile_changed", false);
-        json_set_number(r->poll, "approved", 0);
+        if (r->approved > 0) {
+            json_set_number(r->poll, "approved", 0);
+        }
     }
     if (r->patient_rows > 0 && r->patients == 0) {
         (void)cli_error(r->cli, CLI_TROUBLE,

@@ -1,9 +1,12 @@
 """The checks of profile_changes.sh.  usage: profile_changes.py HOME WORK DAY"""
+import glob
+import os
 import pathlib
 import sqlite3
 import sys
+import threading
 
-from http_node import Node, check, failures
+from http_node import Node, check, failures, wait_for
 from messages import card
 
 node, work, taken = Node(sys.argv[1]), pathlib.Path(sys.argv[2]), sys.argv[3] + " 07:30:00"
@@ -71,6 +74,34 @@ def files():
     shows("until it is confirmed", 1)
 
 
+def is_being_read(path):
+    for link in glob.glob("/proc/[0-9]*/fd/*"):
+        try:
+            if int(link.split("/")[2]) != os.getpid() and os.readlink(link) == str(path):
+                return True
+        except OSError:
+            continue
+    return False
+
+
+def change_during_a_run(db):
+    """A lock holds up the run after it has read the profile."""
+    saved = pathlib.Path(node.home, "sources.json")
+    db.execute("BEGIN EXCLUSIVE")
+    reading = threading.Thread(target=node.run, args=("source", "run", "db"))
+    reading.start()
+    wait_for("the run has begun", lambda: is_being_read((work / "lis.db").resolve()))
+    text = saved.read_text()
+    assert '"final"' in text
+    saved.with_suffix(".test").write_text(text.replace('"final"', '"withdrawn"'))
+    saved.with_suffix(".test").chmod(0o600)
+    saved.with_suffix(".test").replace(saved)
+    db.execute("COMMIT")
+    reading.join()
+    shows("a change during a run waits too", 11, "4.1")
+    add("db", "--means", "status:4=final", "--yes")
+
+
 def database():
     db = sqlite3.connect(work / "lis.db", isolation_level=None, timeout=60)
     db.execute(f"CREATE TABLE v ({HEAD}, gxsj)")
@@ -82,9 +113,12 @@ def database():
     add("db", "--database", f"Driver=SQLite3;Database={work}/lis.db", "--query", "SELECT * FROM v", "--changed", "gxsj",
         *columns(身份证号="resident_card", qux="-", quux="-"), "--means", "status:4=final", "--yes")
     run()
+    change_during_a_run(db)
+    run()
     for meaning in "unreviewed", "withdrawn":
         add("db", "--means", f"status:4={meaning}", "--yes", changes=(0, 5))
         run()
+        run()  # A second reading must wait too.
         shows(f"{meaning} for every report waits", 11, "4.1")
         add("db", "--means", "status:4=final", "--yes")
         run()
