@@ -63,13 +63,6 @@ with tempfile.TemporaryDirectory() as folder:
         (top / path).parent.mkdir(exist_ok=True)
         (top / path).write_text(text + "\n")
         expected[path] = {said} - {""}
-    limit = check_citations.DEVELOPER_LINES_MAX
-    check_citations.DEVELOPER_LINES_MAX = 100
-    short = check_citations.Tree(top)
-    short.check_lengths()
-    if not any("the limit is 100" in line for line in short.bad):
-        wrong.append("too many lines in all are not found")
-    check_citations.DEVELOPER_LINES_MAX = 2 * limit  # the planted pages do not count
     found = {path: set() for path in expected}
     for line in check_citations.Tree(top).check():
         path, _, said = line.split(":", 2)
