@@ -171,7 +171,7 @@ for round in $(seq "$times"); do
     "$HUREN" --home "$work/twin" import "$work/t2.hl7" >/dev/null 2>&1 || true
     # A node that may sign gets a later report cosigned, so the twins have had the time to sign theirs.
     expect 0 --home "$A/h2" import "$work/t1.hl7"
-    wait_same "$A/regulator" h2
+    wait_index "$A/regulator" h2 $((3 * round)) 1
     collect h1
     "$HUREN" --home "$work/twin" log checkpoint pub >"$seen/twin-$round" 2>/dev/null || true
     [ "$round" != "$times" ] || break

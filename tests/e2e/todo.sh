@@ -43,8 +43,8 @@ printf 'MSH|^~\\&|LIS|X|||20261223||ORU^R01|1|P|2.4\rPID|1||<b>x' >"$work/bad.hl
 expect 2 --home "$A/h1" import "$work/bad.hl7"
 quality 2 3 "$(date -u -d '-5 days' +%Y-%m-%dT%H:%M:%SZ)"
 expect 0 --home "$a" charter adopt "$a/quality-2.charter"
-wait_todo "k == ['quarantine', 'recall', 'silent', 'silent', 'stale'] and {x['about'] for x in o if x['kind'] in ('silent', 'recall')} == {'h2', 'h3'}
-    and all(x['text'] and x['command'] and x['since'] for x in o) and [x['level'] for x in o] == sorted((x['level'] for x in o))"
+wait_todo "k == ['mark', 'quarantine', 'recall', 'silent', 'silent', 'stale'] and {x['about'] for x in o if x['kind'] in ('silent', 'recall')} == {'h2', 'h3'}
+    and all(x['text'] and x['command'] and (x['since'] or x['kind'] == 'mark') for x in o) and [x['level'] for x in o] == sorted((x['level'] for x in o))"
 grep -qF "$(card 1)" "$work/todo" && fail "a patient stands on the list"
 expect 0 --home "$A/h1" status
 out_has "needs attention NOW"

@@ -244,7 +244,8 @@ warn(json_t *status, const json_t *r)
     char about[2 * NAME_CHARS];
     snprintf(about, sizeof about, "%s/%s/%s/%s", json_text(r, "institution"),
              json_text(r, "pack"), json_text(r, "what"), json_text(r, "cause"));
-    struct warning w = {WARNING_SOON, "mark", .about = about, .advice = true};
+    struct warning w = {WARNING_SOON, "mark", .about = about, .command = "huren help todo",
+                        .advice = true};
     if (json_says(r, "level", "watch")) {
         w = (struct warning){WARNING_WATCH, .kind = "reminder"};
     } else if (text_begins(text_view(json_text(r, "what")), "rounds_")) {

@@ -91,7 +91,7 @@ def measure(decisions, networks=10):
     assert memory < 10**9
 
 
-run("bash", "-ec", 'huren() { "$0" "$@"; }\n' + COMMANDS, HUREN, env=dict(os.environ, HUREN_HOME=HOME))
+run("bash", "-ec", 'huren() { LD_PRELOAD=$HUREN_PRELOAD "$0" "$@"; }\n' + COMMANDS, HUREN, env=dict(os.environ, HUREN_HOME=HOME))
 stored = sql("SELECT count() FROM huren.decisions")
 assert 0 < int(sql("SELECT count() FROM huren.decisions_local")) < int(stored), "one shard has all hospitals"
 province("load", MONTH, "tables")
