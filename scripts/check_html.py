@@ -4,7 +4,7 @@
 page_html escapes every %s.  page_put does not, so it writes no tag, and in such a file its format and %s arguments
 must be string literals, translated or not.  page_markup is the explicit way to add finished HTML.
 page_html knows only a few conversions, and any other is rejected too.
-The templates of live/office take only escaped pieces, and must be literals themselves.
+Its %p takes only finished HTML, which is the member `html` of a struct markup.  office_html follows the same rules.
 
 usage: check_html.py [TOP OF THE TREE]"""
 import pathlib
@@ -14,8 +14,7 @@ from collections.abc import Iterator
 
 TOKEN = re.compile(r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|\w+|\S', re.S)
 CONVERSION = re.compile(r"%[^a-zA-Z%]*(?:hh|ll|[hlzjt])?[a-zA-Z%]?")
-ESCAPING = {"%s", "%d", "%zu", "%u", "%lld", "%.1f", "%%"}
-TEMPLATES = ("SAY", "MARKUP")
+ESCAPING = {"%s", "%d", "%zu", "%u", "%lld", "%.1f", "%%", "%p"}
 TAG = re.compile(r"</?[a-z]+[1-6]?[ >]")
 Tokens = list[str]
 
@@ -40,7 +39,7 @@ def calls(source: str) -> Iterator[tuple[int, str, list[Tokens]]]:
     found = [m for m in TOKEN.finditer(source) if not m.group().startswith(("/*", "//"))]
     tokens = [m.group() for m in found]
     for i, token in enumerate(tokens):
-        if token in ("page_put", "page_html", *TEMPLATES) and tokens[i + 1:i + 2] == ["("]:
+        if token in ("page_put", "page_html", "office_html") and tokens[i + 1:i + 2] == ["("]:
             yield source.count("\n", 0, found[i].start()) + 1, token, split(tokens[i + 2:], {","})[1:]
 
 
@@ -62,8 +61,6 @@ def faults(function: str, format_: Tokens, arguments: list[Tokens]) -> Iterator[
     formats = literals(format_)
     if formats is None:
         yield f"the format of {function} is no literal"
-    if function in TEMPLATES:
-        return
     if function == "page_put" and TAG.search("".join(sum(arguments, format_))):
         yield "page_put is for plain text: write HTML with page_html"
         return
@@ -71,8 +68,10 @@ def faults(function: str, format_: Tokens, arguments: list[Tokens]) -> Iterator[
         rest = iter(arguments)
         for conversion in CONVERSION.findall(text):
             used: list[Tokens] = [next(rest, []) for _ in range(conversion.count("*") + (conversion != "%%"))]
-            if function == "page_html" and conversion not in ESCAPING:
-                yield f"page_html does not know {conversion}"
+            if function != "page_put" and conversion not in ESCAPING:
+                yield f"{function} does not know {conversion}"
+            elif conversion == "%p" and (used[-1][-2:] != [".", "html"] or len(split(used[-1], {"?"})) > 1):
+                yield f"{''.join(used[-1])} is not finished HTML: use %s"
             elif function == "page_put" and conversion[-1] in "sc" and literals(used[-1]) is None:
                 yield f"{''.join(used[-1])} is not escaped: use page_html, or page_markup for HTML"
 

@@ -97,10 +97,8 @@ page_put_html(struct page *p, struct view text)
 }
 
 void
-page_html(struct page *p, const char *format, ...)
+page_vhtml(struct page *p, const char *format, va_list arguments)
 {
-    va_list arguments;
-    va_start(arguments, format);
     for (size_t plain, spec; *format != '\0'; format += plain + spec) {
         plain = strcspn(format, "%");
         const char *at = format + plain;
@@ -109,6 +107,8 @@ page_html(struct page *p, const char *format, ...)
         if (strncmp(at, "%s", 2) == 0) {
             const char *text = va_arg(arguments, const char *);
             page_put_html(p, text_view(text == NULL ? "" : text));
+        } else if (strncmp(at, "%p", 2) == 0) {
+            page_markup(p, va_arg(arguments, const char *));
         } else if (strncmp(at, "%d", 2) == 0) {
             page_put(p, "%d", va_arg(arguments, int));
         } else if (strncmp(at, "%u", 2) == 0) {
@@ -126,6 +126,14 @@ page_html(struct page *p, const char *format, ...)
             break;
         }
     }
+}
+
+void
+page_html(struct page *p, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    page_vhtml(p, format, arguments);
     va_end(arguments);
 }
 

@@ -3,6 +3,7 @@
 #ifndef NODE_RULES_PAGE_H
 #define NODE_RULES_PAGE_H
 
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -34,9 +35,10 @@ void page_put_cell(struct page *p, const char *cell);
 void page_put_html(struct page *p, struct view text);
 
 /* Add markup in which each text is escaped so.  Knows %s (NULL: ""), %d, %u, %zu, %lld, %.1f
- * and
- * %%; any other conversion fails the page. */
+ * and %%.  %p adds finished HTML unescaped, so scripts/check_html.py allows only a member
+ * `.html` there.  Any other conversion fails the page. */
 __attribute__((format(printf, 2, 3))) void page_html(struct page *p, const char *format, ...);
+void page_vhtml(struct page *p, const char *format, va_list arguments);
 
 /* Add finished HTML as it is.  The caller answers for its escaping. */
 void page_markup(struct page *p, const char *html);

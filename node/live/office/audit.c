@@ -13,13 +13,15 @@ put_evidence(struct office *o, const struct office_finding *f)
     const struct markup base = office_url(o, "evidence", NULL, NULL);
     if (f->grade == TRAIL_PROOF && f->files != 0) {
         for (unsigned n = 1; n <= 2; n++) {
-            SAY(o, (f->files & n) == 0 ? "" : "<a href=\"{1}/x.{2}/n.{3}\">{4} {3}</a> ", base,
-                TEXT(f->id), NUMBER(n), TEXT(_("Evidence")));
+            page_html(&o->p, (f->files & n) == 0 ? "" : "<a href=\"%p/x.%s/n.%s\">%s %s</a> ",
+                      base.html, f->id, office_number(n).text, _("Evidence"),
+                      office_number(n).text);
         }
     } else if (f->code == TRAIL_SILENT) {
         const struct office_filter month = {.month = f->month, .states = OFFICE_PROMPTS};
-        SAY(o, "{1} ",
-            office_link(o, office_url(o, "members", &month, NULL), _("See details")));
+        page_html(
+            &o->p, "%p ",
+            office_link(o, office_url(o, "members", &month, NULL), _("See details")).html);
     } else if (f->has_entry) {
         page_html(&o->p, "<form method=post action=/entry.proof>");
         html_proof(&o->p, o->t->session);
@@ -29,7 +31,8 @@ put_evidence(struct office *o, const struct office_finding *f)
                   f->log, (long long)f->entry, _("Evidence"));
     } else if (f->month >= 0 && f->log[0] == '\0' && f->hospital[0] != '\0') {
         const struct office_filter cases = {f->month, {f->hospital}, OFFICE_PROMPTS};
-        SAY(o, "{1} ", office_link(o, office_url(o, "cases", &cases, NULL), _("Cases")));
+        page_html(&o->p, "%p ",
+                  office_link(o, office_url(o, "cases", &cases, NULL), _("Cases")).html);
     }
 }
 
@@ -43,29 +46,30 @@ put_finding(struct office *o, const struct office_finding *f)
         page_html(&o->p, "<div class=end>");
         put_evidence(o, f);
         if (f->grade != TRAIL_UNKNOWN) {
-            SAY(o, "<a href=\"{1}/x.{2}\">{3}</a>", office_url(o, "ledger", NULL, NULL),
-                TEXT(f->id), TEXT(_("Work on it")));
+            page_html(&o->p, "<a href=\"%p/x.%s\">%s</a>",
+                      office_url(o, "ledger", NULL, NULL).html, f->id, _("Work on it"));
         }
         page_html(&o->p, "</div>");
     }
-    SAY(o, "<span class=\"tag {1}\">{2}</span> <b>{3}</b><div><b>{4}</b>{5}{6}</div>",
-        TEXT(looks[f->grade]), TEXT(_(grades[f->grade])),
-        TEXT(f->hospital[0] == '\0' ? _("This node") : office_member_name(&o->v, f->hospital)),
-        TEXT(f->title), TEXT(words_english() ? ". " : "："), TEXT(f->words));
+    page_html(&o->p, "<span class=\"tag %s\">%s</span> <b>%s</b><div><b>%s</b>%s%s</div>",
+              looks[f->grade], _(grades[f->grade]),
+              f->hospital[0] == '\0' ? _("This node") : office_member_name(&o->v, f->hospital),
+              f->title, words_english() ? ". " : "：", f->words);
 }
 
 static struct markup
 summary(struct office *o)
 {
     if (o->v.audited_s == 0) {
-        return MARKUP(o, _("{1} open; <b class=warn>no audit has finished yet</b>"),
-                      NUMBER(o->v.findings_open));
+        return office_html(o, _("%s open; <b class=warn>no audit has finished yet</b>"),
+                           office_number(o->v.findings_open).text);
     }
-    return MARKUP(o,
-                  o->q.now_s - o->v.audited_s > OVERDUE_S
-                      ? _("{1} open; <b class=warn>last audited on {2}</b>")
-                      : _("{1} open; audited on {2}"),
-                  NUMBER(o->v.findings_open), TEXT(office_time(o->v.audited_s).text));
+    return office_html(o,
+                       o->q.now_s - o->v.audited_s > OVERDUE_S
+                           ? _("%s open; <b class=warn>last audited on %s</b>")
+                           : _("%s open; audited on %s"),
+                       office_number(o->v.findings_open).text,
+                       office_time(o->v.audited_s).text);
 }
 
 /* Does an earlier group say the same of the same hospital, about another month? */
@@ -97,11 +101,11 @@ audit_card(struct office *o, size_t most, const char *hospital)
         if ((hospital == NULL || strcmp(v->findings[i].hospital, hospital) == 0) && n < most &&
             (most == SIZE_MAX || !repeats(v, i))) {
             n++;
-            SAY(o,
-                n > 1           ? ""
-                : o->standalone ? "<h2>{1}</h2><ul>"
-                                : "<ul class=lines>",
-                TEXT(_("Audit findings")));
+            page_html(&o->p,
+                      n > 1           ? ""
+                      : o->standalone ? "<h2>%s</h2><ul>"
+                                      : "<ul class=lines>",
+                      _("Audit findings"));
             put_finding(o, &v->findings[i]);
         }
     }
@@ -110,22 +114,23 @@ audit_card(struct office *o, size_t most, const char *hospital)
         return;
     }
     if (v->audit_error[0] != '\0') {
-        SAY(o, "<p class=\"in bad\">{1}</p>",
-            MARKUP(o, _("The last audit failed: {1}"), TEXT(v->audit_error)));
+        page_html(&o->p, "<p class=\"in bad\">%p</p>",
+                  office_html(o, _("The last audit failed: %s"), v->audit_error).html);
     } else if (n == 0) {
-        SAY(o, "<p class=empty>{1}</p>",
-            TEXT(v->audited_s == 0 ? _("The audit runs every night on an auditor's node.")
-                                   : _("The audit has left nothing open.")));
+        page_html(&o->p, "<p class=empty>%s</p>",
+                  v->audited_s == 0 ? _("The audit runs every night on an auditor's node.")
+                                    : _("The audit has left nothing open."));
     }
     if (n < v->finding_count || v->findings_more > 0) {
-        SAY(o, "<p class=in><a href=\"{1}\">{2}</a></p>",
-            office_url(o, n < v->finding_count ? "audit" : "ledger", NULL, NULL),
-            MARKUP(o, _("{1} more groups of findings"),
-                   NUMBER(v->finding_count - n + v->findings_more)));
+        page_html(&o->p, "<p class=in><a href=\"%p\">%p</a></p>",
+                  office_url(o, n < v->finding_count ? "audit" : "ledger", NULL, NULL).html,
+                  office_html(o, _("%s more groups of findings"),
+                              office_number(v->finding_count - n + v->findings_more).text)
+                      .html);
     }
-    SAY(o, n == 0 ? "</section>" : "<p class=\"s in\">{1}</p></section>",
-        TEXT(
-            _("Proven: the records cannot all be true. To be checked: a person has to look.")));
+    page_html(
+        &o->p, n == 0 ? "</section>" : "<p class=\"s in\">%s</p></section>",
+        _("Proven: the records cannot all be true. To be checked: a person has to look."));
 }
 
 void
@@ -136,7 +141,7 @@ audit_get(struct office *o)
     }
     office_begin(o, _("Audit findings"));
     office_headline(
-        o, MARKUP(o, _("Audit findings: {1}"), summary(o)), NULL,
+        o, office_html(o, _("Audit findings: %p"), summary(o).html), NULL,
         office_button(o, TEXT("/oversight"), _("Verify evidence, forks and recalls"), false));
     audit_card(o, SIZE_MAX, NULL);
     office_end(o);

@@ -11,7 +11,7 @@ cases_path(struct office *o)
     struct markup path = NOTHING;
     for (size_t k = 0; k < OFFICE_MONTH; k++) {
         if (o->q.filter.is[k] != NULL) {
-            path = MARKUP(o, "{1}{2} › ", path, TEXT(o->v.names[k]));
+            path = office_html(o, "%p%s › ", path.html, o->v.names[k]);
         }
     }
     return path;
@@ -25,10 +25,9 @@ caveats(struct office *o, const char *out[OFFICE_DOUBTS_MAX + 1])
     size_t count = office_doubts(o, out);
     if ((o->q.parts & OFFICE_FORM) != 0 && o->v.prices != NULL && o->v.total.unpriced > 0) {
         out[count++] =
-            MARKUP(
-                o,
-                _("Recognized items without a price, which add nothing to the savings: {1}."),
-                NUMBER(o->v.total.unpriced))
+            office_html(
+                o, _("Recognized items without a price, which add nothing to the savings: %s."),
+                office_number(o->v.total.unpriced).text)
                 .html;
     }
     return count;
@@ -91,25 +90,26 @@ static void
 put_case(struct office *o, const struct office_case *c, bool named)
 {
     static const char *const looks[OFFICE_STATES] = {"green", "", "red", "amber", "green"};
-    SAY(o, "<tr><td>{1}", TEXT(office_date(c->at_s).text));
+    page_html(&o->p, "<tr><td>%s", office_date(c->at_s).text);
     if (o->q.commission || named) {
-        SAY(o, "<td class=w>{1}",
-            TEXT(o->q.commission ? c->names[OFFICE_HOSPITAL] : c->encounter));
+        page_html(&o->p, "<td class=w>%s",
+                  o->q.commission ? c->names[OFFICE_HOSPITAL] : c->encounter);
     }
-    SAY(o, "<td class=w>{1} <span class=s>{2}</span><td class=w>{3}<td class=w>{4}",
-        TEXT(c->names[OFFICE_PERSON]), TEXT(c->names[OFFICE_DEPARTMENT]),
-        TEXT(c->names[OFFICE_ITEM]), TEXT(c->issuer));
+    page_html(&o->p, "<td class=w>%s <span class=s>%s</span><td class=w>%s<td class=w>%s",
+              c->names[OFFICE_PERSON], c->names[OFFICE_DEPARTMENT], c->names[OFFICE_ITEM],
+              c->issuer);
     if (c->examined_s != 0 && c->examined_s <= c->at_s) {
         const int64_t days = office_days(c->examined_s, c->at_s);
-        SAY(o, days == 0 ? _(", same day") : _(", {1} d before"), NUMBER((uint64_t)days));
+        page_html(&o->p, days == 0 ? _(", same day") : _(", %s d before"),
+                  office_number((uint64_t)days).text);
     }
-    SAY(o, "<td class=w><span class=\"tag {1}\">{2}</span> {3}", TEXT(looks[c->state]),
-        TEXT(office_state_name(c->state)), TEXT(c->names[OFFICE_REASON]));
+    page_html(&o->p, "<td class=w><span class=\"tag %s\">%s</span> %s", looks[c->state],
+              office_state_name(c->state), c->names[OFFICE_REASON]);
     if (o->v.prices != NULL) {
-        SAY(o, "<td class=r>{1}",
-            TEXT(c->fen < 0 ? _("no price") : office_yuan((uint64_t)c->fen, true).text));
+        page_html(&o->p, "<td class=r>%s",
+                  c->fen < 0 ? _("no price") : office_yuan((uint64_t)c->fen, true).text);
     }
-    SAY(o, o->standalone ? "" : "<td class=\"s w\">{1}", TEXT(c->decision));
+    page_html(&o->p, o->standalone ? "" : "<td class=\"s w\">%s", c->decision);
 }
 
 void
@@ -148,9 +148,10 @@ breakdowns(struct office *o)
     struct markup all = TEXT(_("Break down by:"));
     for (enum office_key key = 0; key < OFFICE_KEYS; key++) {
         if (f.is[key] == NULL && key != (o->q.commission ? OFFICE_PERSON : OFFICE_HOSPITAL)) {
-            all = MARKUP(o, "{1} {2}", all,
-                         office_link(o, office_url(o, "by", &f, office_key_word(key)),
-                                     office_key_name(key)));
+            all = office_html(o, "%p %p", all.html,
+                              office_link(o, office_url(o, "by", &f, office_key_word(key)),
+                                          office_key_name(key))
+                                  .html);
         }
     }
     return all;
@@ -193,27 +194,31 @@ cases_get(struct office *o)
         return;
     }
     office_begin(o, _("Cases"));
-    office_headline(
-        o,
-        MARKUP(o, "{1} › {2}{3}", TEXT(office_month(o->v.month).text), cases_path(o),
-               MARKUP(o, _("{1}: <span id=total>{2}</span>"),
-                      TEXT(states_name(o->q.filter.states)), NUMBER(o->v.case_total))),
-        "cases",
-        office_button(o, office_url(o, "cases", &o->q.filter, "xlsx"), _("Download workbook"),
-                      false));
+    office_headline(o,
+                    office_html(o, "%s › %p%p", office_month(o->v.month).text,
+                                cases_path(o).html,
+                                office_html(o, _("%s: <span id=total>%s</span>"),
+                                            states_name(o->q.filter.states),
+                                            office_number(o->v.case_total).text)
+                                    .html),
+                    "cases",
+                    office_button(o, office_url(o, "cases", &o->q.filter, "xlsx"),
+                                  _("Download workbook"), false));
     office_card(o, "", _("Cases"),
                 TEXT(o->q.commission ? _("they name no patient and no physician")
                                      : _("one row for each item ordered in a visit")),
                 breakdowns(o));
     if (o->v.case_total == 0) {
-        SAY(o, "<p class=empty>{1}</p>", TEXT(_("There is no such case in this month.")));
+        page_html(&o->p, "<p class=empty>%s</p>", _("There is no such case in this month."));
     } else {
         cases_table(o);
     }
     if (o->q.filter.states == OFFICE_SAVINGS && o->v.prices != NULL) {
-        SAY(o, "<p class=in>{1}</p>",
-            MARKUP(o, _("Saved in all: {1} yuan. Items without a price: {2}."),
-                   TEXT(office_yuan(o->v.total.fen, true).text), NUMBER(o->v.total.unpriced)));
+        page_html(&o->p, "<p class=in>%p</p>",
+                  office_html(o, _("Saved in all: %s yuan. Items without a price: %s."),
+                              office_yuan(o->v.total.fen, true).text,
+                              office_number(o->v.total.unpriced).text)
+                      .html);
     }
     office_pager(o, "cases", "", o->v.case_total);
     page_html(&o->p, "</section>");

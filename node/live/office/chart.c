@@ -17,7 +17,8 @@ amount(struct office *o, uint64_t fen, uint64_t unit)
 {
     const uint64_t tenths = (fen * 10 + unit / 2) / unit;
     return unit == 100 ? NUMBER((fen + 50) / 100)
-                       : MARKUP(o, "{1}.{2}", NUMBER(tenths / 10), NUMBER(tenths % 10));
+                       : office_html(o, "%s.%s", office_number(tenths / 10).text,
+                                     office_number(tenths % 10).text);
 }
 
 static struct markup
@@ -36,11 +37,11 @@ change(struct office *o)
     if (now < 0 || before < 0) {
         return NOTHING;
     }
-    return MARKUP(o,
-                  now > before   ? _("up {1} points")
-                  : now < before ? _("down {1} points")
-                                 : _("as the month before"),
-                  TEXT(office_tenths(abs(now - before)).text));
+    return office_html(o,
+                       now > before   ? _("up %s points")
+                       : now < before ? _("down %s points")
+                                      : _("as the month before"),
+                       office_tenths(abs(now - before)).text);
 }
 
 static void
@@ -49,25 +50,30 @@ put_savings(struct office *o)
     const struct office_filter all = office_all(o);
     const struct office_row *r = &o->v.total, *year = &o->v.tables[OFFICE_MONTH].total;
     const struct markup prices = office_url(o, "tables", NULL, NULL);
-    SAY(o, "<div><h2>{1}</h2>", TEXT(_("Money saved")));
+    page_html(&o->p, "<div><h2>%s</h2>", _("Money saved"));
     if (o->v.prices == NULL) {
-        SAY(o, "<p class=s>{1}</p><p>{2}</p></div>",
-            TEXT(_("No money is shown without prices.")),
-            office_link(o, prices, _("Upload a price list")));
+        page_html(&o->p, "<p class=s>%s</p><p>%p</p></div>",
+                  _("No money is shown without prices."),
+                  office_link(o, prices, _("Upload a price list")).html);
         return;
     }
-    SAY(o, "<p class=big>{1}<small>{2}</small></p><p class=s>{3}</p>",
-        office_cases(o, all, OFFICE_SAVINGS, amount(o, r->fen, unit_for(r->fen))),
-        unit_name(o, unit_for(r->fen)),
-        MARKUP(o, _("{1} {2} in 12 months"),
-               MARKUP(o, "<a class=n href=\"{1}\">{2}</a>",
-                      office_url(o, "by", &all, office_key_word(OFFICE_MONTH)),
-                      amount(o, year->fen, unit_for(year->fen))),
-               unit_name(o, unit_for(year->fen))));
+    page_html(
+        &o->p, "<p class=big>%p<small>%p</small></p><p class=s>%p</p>",
+        office_cases(o, all, OFFICE_SAVINGS, amount(o, r->fen, unit_for(r->fen))).html,
+        unit_name(o, unit_for(r->fen)).html,
+        office_html(o, _("%p %p in 12 months"),
+                    office_html(o, "<a class=n href=\"%p\">%p</a>",
+                                office_url(o, "by", &all, office_key_word(OFFICE_MONTH)).html,
+                                amount(o, year->fen, unit_for(year->fen)).html)
+                        .html,
+                    unit_name(o, unit_for(year->fen)).html)
+            .html);
     if (r->unpriced > 0) {
-        SAY(o, "<p class=\"s warn\"><a href=\"{1}\">{2}</a></p>",
-            office_url(o, "by", &all, office_key_word(OFFICE_ITEM)),
-            MARKUP(o, _("Not included: {1} items without a price"), NUMBER(r->unpriced)));
+        page_html(&o->p, "<p class=\"s warn\"><a href=\"%p\">%p</a></p>",
+                  office_url(o, "by", &all, office_key_word(OFFICE_ITEM)).html,
+                  office_html(o, _("Not included: %s items without a price"),
+                              office_number(r->unpriced).text)
+                      .html);
     }
     page_html(&o->p, "</div>");
 }
@@ -77,13 +83,14 @@ headline_card(struct office *o)
 {
     const struct office_filter all = office_all(o);
     const struct office_row *r = &o->v.total;
-    SAY(o,
-        "<section class=\"card figures\"><div class=kpi><div><h2>{1}</h2><p><span class=\"big "
-        "good\">{2}</span> <span class=s>{3}</span></p><p class=s>{4}</p></div>",
-        TEXT(_("Recognition rate")), office_rated(o, all, r), change(o),
-        MARKUP(o, _("{1} heeded ÷ {2} prompts"),
-               office_counted(o, all, r, OFFICE_BIT(OFFICE_RECOGNIZED)),
-               office_counted(o, all, r, OFFICE_PROMPTS)));
+    page_html(&o->p,
+              "<section class=\"card figures\"><div class=kpi><div><h2>%s</h2><p><span "
+              "class=\"big good\">%p</span> <span class=s>%p</span></p><p class=s>%p</p></div>",
+              _("Recognition rate"), office_rated(o, all, r).html, change(o).html,
+              office_html(o, _("%p heeded ÷ %p prompts"),
+                          office_counted(o, all, r, OFFICE_BIT(OFFICE_RECOGNIZED)).html,
+                          office_counted(o, all, r, OFFICE_PROMPTS).html)
+                  .html);
     put_savings(o);
     page_html(&o->p, "</div><svg class=stack viewBox=\"0 0 1000 12\" preserveAspectRatio=none "
                      "aria-hidden=true><rect class=track width=1000 height=12 />");
@@ -96,21 +103,20 @@ headline_card(struct office *o)
     }
     page_html(&o->p, "</svg><p class=keys>");
     for (enum office_state s = 0; s < OFFICE_UNPROMPTED; s++) {
-        SAY(o, "<span><i class=s{1}></i>{2} <b>{3}</b></span>", NUMBER(s),
-            TEXT(office_state_name(s)), office_counted(o, all, r, OFFICE_BIT(s)));
+        page_html(&o->p, "<span><i class=s%s></i>%s <b>%p</b></span>", office_number(s).text,
+                  office_state_name(s), office_counted(o, all, r, OFFICE_BIT(s)).html);
     }
-    SAY(o, "</p><p class=\"s in\">{1}",
-        MARKUP(
-            o,
-            _("A <b>prompt</b> is an ordered item for which another hospital has a result that "
-              "should be recognized. An item counts once a visit. Older results, own results "
-              "and viewing images do not count."),
-            NOTHING));
+    page_html(
+        &o->p, "</p><p class=\"s in\">%p",
+        office_html(o, _("A <b>prompt</b> is an ordered item for which another hospital has a "
+                         "result that should be recognized. An item counts once a visit. Older "
+                         "results, own results and viewing images do not count."))
+            .html);
     if (r->count[OFFICE_UNPROMPTED] > 0) {
-        SAY(o,
-            _(" Another {1} items were recognized without a prompt; they count in the savings "
-              "and not in the rate."),
-            office_counted(o, all, r, OFFICE_BIT(OFFICE_UNPROMPTED)));
+        page_html(&o->p,
+                  _(" Another %p items were recognized without a prompt; they count in the "
+                    "savings and not in the rate."),
+                  office_counted(o, all, r, OFFICE_BIT(OFFICE_UNPROMPTED)).html);
     }
     page_html(&o->p, "</p></section>");
 }
@@ -165,11 +171,14 @@ put_month(struct office *o, const struct scale *s, int i)
     struct office_filter f = office_all(o);
     f.month += i - (OFFICE_MONTHS - 1);
     const struct markup saved = amount(o, r->fen, s->unit);
-    SAY(o, "<a href=\"{1}\"{2}><title>{3}{4}</title>", office_url(o, "cases", &f, NULL),
-        (struct markup){last ? " class=now" : ""},
-        MARKUP(o, _("{1}: rate {2}"), TEXT(r->name), TEXT(office_percent(rate).text)),
-        o->v.prices == NULL ? NOTHING
-                            : MARKUP(o, _(", {1} {2} saved"), saved, unit_name(o, s->unit)));
+    page_html(&o->p, "<a href=\"%p\"%p><title>%p%p</title>",
+              office_url(o, "cases", &f, NULL).html,
+              ((struct markup){last ? " class=now" : ""}).html,
+              office_html(o, _("%s: rate %s"), r->name, office_percent(rate).text).html,
+              (o->v.prices == NULL
+                   ? NOTHING
+                   : office_html(o, _(", %p %p saved"), saved.html, unit_name(o, s->unit).html))
+                  .html);
     if (rate >= 0) {
         page_html(&o->p, "<circle cx=%d cy=%d r=%d /><text x=%d y=%d>%s</text>", x,
                   height_of(s, rate), last ? 4 : 3, x, height_of(s, rate) - 9,
@@ -179,7 +188,7 @@ put_month(struct office *o, const struct scale *s, int i)
         const int high = (int)(1 + r->fen * BAR / s->most_fen);
         page_html(&o->p, "<rect x=%d y=%d width=26 height=%d /><text x=%d y=%d>", x - 13,
                   BASE - high, high, x, BASE - high - 4);
-        SAY(o, "{1}</text>", saved);
+        page_html(&o->p, "%p</text>", saved.html);
     }
     page_html(&o->p, "<text class=month x=%d y=%d>%s</text></a>", x, BASE + 17,
               i == 0 || (i > 1 && f.month % 12 == 0) ? office_month_code(f.month).text
@@ -196,9 +205,9 @@ chart_card(struct office *o)
                 office_link(o, office_url(o, "by", &all, office_key_word(OFFICE_MONTH)),
                             _("As a table")));
     if (t->total.prompts == 0) {
-        SAY(o, "<p class=empty>{1}</p></section>",
-            TEXT(_("Figures appear here once physicians order items that another hospital has "
-                   "examined already.")));
+        page_html(&o->p, "<p class=empty>%s</p></section>",
+                  _("Figures appear here once physicians order items that another hospital has "
+                    "examined already."));
         return;
     }
     page_html(&o->p,
@@ -222,7 +231,7 @@ chart_card(struct office *o)
     page_html(&o->p, "\"/>");
     if (o->v.prices != NULL) {
         page_html(&o->p, "<text class=unit x=4 y=%d>", BASE - 4);
-        SAY(o, _("Saved, {1}"), unit_name(o, s.unit));
+        page_html(&o->p, _("Saved, %p"), unit_name(o, s.unit).html);
         page_html(&o->p, "</text>");
     }
     for (int i = 0; i < OFFICE_MONTHS; i++) {

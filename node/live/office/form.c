@@ -21,12 +21,12 @@ struct markup
 form_deadline(struct office *o)
 {
     const int64_t due_s = office_due_s(o->v.month), days = office_days(o->q.now_s, due_s);
-    return MARKUP(o,
-                  days < 0    ? _("was due by {1}, <b class=bad>{2} d ago</b>")
-                  : days == 0 ? _("due by {1}, <b class=warn>today</b>")
-                  : days < 15 ? _("due by {1}, <b class=warn>{2} d left</b>")
-                              : _("due by {1}"),
-                  TEXT(office_date(due_s).text), NUMBER((uint64_t)llabs(days)));
+    return office_html(o,
+                       days < 0    ? _("was due by %s, <b class=bad>%s d ago</b>")
+                       : days == 0 ? _("due by %s, <b class=warn>today</b>")
+                       : days < 15 ? _("due by %s, <b class=warn>%s d left</b>")
+                                   : _("due by %s"),
+                       office_date(due_s).text, office_number((uint64_t)llabs(days)).text);
 }
 
 static struct markup
@@ -34,7 +34,7 @@ progress(struct office *o)
 {
     const int64_t at_s = json_number(record_of(o), "submitted");
     return at_s == 0 ? form_deadline(o)
-                     : MARKUP(o, _("handed in on {1}"), TEXT(office_date(at_s).text));
+                     : office_html(o, _("handed in on %s"), office_date(at_s).text);
 }
 
 void
@@ -48,12 +48,12 @@ form_task(struct office *o)
         done                              ? "done"
         : open || o->v.total.prompts == 0 ? "act"
                                           : "stop",
-        MARKUP(o, "<b>{1}</b> {2}", TEXT(_("Monthly form")), progress(o)),
-        MARKUP(o,
-               open && o->v.total.count[OFFICE_UNRECORDED] > 0
-                   ? _("Ready; {1} outcomes can still be recorded")
-                   : _("Counted from the log"),
-               NUMBER(o->v.total.count[OFFICE_UNRECORDED])),
+        office_html(o, "<b>%s</b> %p", _("Monthly form"), progress(o).html),
+        office_html(o,
+                    open && o->v.total.count[OFFICE_UNRECORDED] > 0
+                        ? _("Ready; %s outcomes can still be recorded")
+                        : _("Counted from the log"),
+                    office_number(o->v.total.count[OFFICE_UNRECORDED]).text),
         office_button(o, office_url(o, "form", &all, NULL), _("Check the form"), !done));
 }
 
@@ -83,34 +83,42 @@ form_card(struct office *o)
         office_heading(o, names[k], true);
     }
     for (int money = 0; money <= (o->v.prices != NULL); money++) {
-        SAY(o, "<tbody><tr><th scope=row>{1}",
-            TEXT(money ? _("Saved, yuan") : _("Recognized items")));
+        page_html(&o->p, "<tbody><tr><th scope=row>%s",
+                  money ? _("Saved, yuan") : _("Recognized items"));
         for (size_t k = 0; k <= KINDS; k++) {
             const struct office_row *r = k < KINDS ? kind_row(t, kinds[k]) : &t->total;
             const struct office_filter f =
                 office_narrow(all, OFFICE_KIND, k < KINDS ? kinds[k] : NULL);
-            SAY(o, "<td class=r>{1}",
-                money && office_count(r, OFFICE_SAVINGS) > 0
-                    ? office_cases(o, f, OFFICE_SAVINGS, TEXT(office_yuan(r->fen, false).text))
-                    : office_counted(o, f, r, OFFICE_SAVINGS));
+            page_html(
+                &o->p, "<td class=r>%p",
+                (money && office_count(r, OFFICE_SAVINGS) > 0
+                     ? office_cases(o, f, OFFICE_SAVINGS, TEXT(office_yuan(r->fen, false).text))
+                     : office_counted(o, f, r, OFFICE_SAVINGS))
+                    .html);
         }
     }
     office_table_end(o);
-    SAY(o, "<ul class=lines><li>{1}",
-        MARKUP(o,
-               corrections == 0
-                   ? _("The commission counts from the same log.")
-                   : _("These are the counted figures. The form has {1} corrections."),
-               NUMBER(corrections)));
+    page_html(
+        &o->p, "<ul class=lines><li>%p",
+        office_html(o,
+                    corrections == 0
+                        ? _("The commission counts from the same log.")
+                        : _("These are the counted figures. The form has %s corrections."),
+                    office_number(corrections).text)
+            .html);
     if (t->total.count[OFFICE_UNRECORDED] > 0) {
-        SAY(o, "<li><a class=end href=\"{1}\">{2}</a>{3}",
-            office_url(o, "reminder", &all, NULL), TEXT(_("Reminder to departments")),
-            MARKUP(o, _("{1} items have no outcome and count as not recognized."),
-                   office_counted(o, all, &t->total, OFFICE_BIT(OFFICE_UNRECORDED))));
+        page_html(
+            &o->p, "<li><a class=end href=\"%p\">%s</a>%p",
+            office_url(o, "reminder", &all, NULL).html, _("Reminder to departments"),
+            office_html(o, _("%p items have no outcome and count as not recognized."),
+                        office_counted(o, all, &t->total, OFFICE_BIT(OFFICE_UNRECORDED)).html)
+                .html);
     }
-    SAY(o, "</ul><p class=acts>{1}{2}</p></section>",
-        office_button(o, office_url(o, "form", &all, NULL), _("Check and edit"), false),
-        office_button(o, office_url(o, "form", &all, "xlsx"), _("Download the form"), true));
+    page_html(
+        &o->p, "</ul><p class=acts>%p%p</p></section>",
+        office_button(o, office_url(o, "form", &all, NULL), _("Check and edit"), false).html,
+        office_button(o, office_url(o, "form", &all, "xlsx"), _("Download the form"), true)
+            .html);
 }
 
 /* ---- the page ---- */
@@ -157,12 +165,14 @@ counted(struct office *o, const struct office_column *c, const json_t *value)
     }
     if ((f.states == OFFICE_REPEATS || f.states == OFFICE_BIT(OFFICE_UNRECORDED)) &&
         n != listed) {
-        return MARKUP(o, "<span class=s>{1}</span> {2}",
-                      MARKUP(o,
-                             f.states == OFFICE_REPEATS ? _("({1} after a prompt)")
-                                                        : _("({1} with the last day's)"),
-                             office_counted(o, f, &o->v.total, f.states)),
-                      text);
+        return office_html(o, "<span class=s>%p</span> %p",
+                           office_html(o,
+                                       f.states == OFFICE_REPEATS
+                                           ? _("(%p after a prompt)")
+                                           : _("(%p with the last day's)"),
+                                       office_counted(o, f, &o->v.total, f.states).html)
+                               .html,
+                           text.html);
     }
     return f.states == 0 || n == 0 ? text : office_cases(o, f, f.states, text);
 }
@@ -175,25 +185,28 @@ put_line(struct office *o, const struct office_column *c, const json_t *row,
     const json_t *fix = json_object_get(json_object_get(record, "corrections"), c->name);
     const json_t *then = json_object_get(json_object_get(record, "counted"), c->name);
     const struct markup heading = TEXT(c->heading), name = TEXT(c->name);
-    SAY(o, "<tr{1}><th scope=row>{2}<td class=r>{3}",
-        (struct markup){fix != NULL ? " class=low" : ""}, heading, counted(o, c, value));
+    page_html(&o->p, "<tr%p><th scope=row>%p<td class=r>%p",
+              ((struct markup){fix != NULL ? " class=low" : ""}).html, heading.html,
+              counted(o, c, value).html);
     if (c->rate) {
         const json_t *now = json_object_get(final, c->name);
-        SAY(o, "<td class=r>{1}<td>",
-            json_equal(now, value) ? NOTHING : TEXT(office_column_text(c, now).text));
+        page_html(
+            &o->p, "<td class=r>%p<td>",
+            (json_equal(now, value) ? NOTHING : TEXT(office_column_text(c, now).text)).html);
         return;
     }
-    SAY(o,
-        "<td class=r><input class=number name={1} inputmode=decimal maxlength=12 value=\"{2}\" "
-        "aria-label=\"{3}: {4}\"><td class=w><input name=why_{1} maxlength=200 value=\"{5}\" "
-        "aria-label=\"{3}: {6}\"><span class=printed>{5}</span>",
-        name, TEXT(office_column_text(c, json_object_get(fix, "value")).text), heading,
-        TEXT(_("Corrected to")), TEXT(json_text(fix, "reason")),
-        TEXT(_("Reason for the correction")));
+    page_html(&o->p,
+              "<td class=r><input class=number name=%p inputmode=decimal maxlength=12 "
+              "value=\"%s\" aria-label=\"%p: %s\"><td class=w><input name=why_%p maxlength=200 "
+              "value=\"%s\" aria-label=\"%p: %s\"><span class=printed>%s</span>",
+              name.html, office_column_text(c, json_object_get(fix, "value")).text,
+              heading.html, _("Corrected to"), name.html, json_text(fix, "reason"),
+              heading.html, _("Reason for the correction"), json_text(fix, "reason"));
     if (then != NULL && !json_equal(then, value)) {
-        SAY(o, "<span class=\"s warn\">{1}</span>",
-            MARKUP(o, _("The count was {1} when the form was saved."),
-                   TEXT(office_column_text(c, then).text)));
+        page_html(&o->p, "<span class=\"s warn\">%p</span>",
+                  office_html(o, _("The count was %s when the form was saved."),
+                              office_column_text(c, then).text)
+                      .html);
     }
 }
 
@@ -206,10 +219,10 @@ put_form(struct office *o, const json_t *row, const json_t *final)
     struct office_column c;
     office_card(o, "narrow", _("Statistics of mutual recognition"),
                 TEXT(json_text(row, "name")), NOTHING);
-    SAY(o, "<p class=\"s in\">{1}</p>",
-        TEXT(_("The counted figures cannot be overwritten. A correction needs a reason, and "
-               "stands "
-               "beside the counted figure here and in the workbook.")));
+    page_html(&o->p, "<p class=\"s in\">%s</p>",
+              _("The counted figures cannot be overwritten. A correction needs a reason, and "
+                "stands "
+                "beside the counted figure here and in the workbook."));
     office_form_begin(o, office_url(o, "form", &all, NULL), false, record);
     OFFICE_TABLE(o, _("Monthly form"), _("Line of the form"));
     office_heading(o, _("Counted from the log"), true);
@@ -220,23 +233,25 @@ put_form(struct office *o, const json_t *row, const json_t *final)
         put_line(o, &c, row, final);
     }
     office_table_end(o);
-    SAY(o, "<p class=\"s in\">{1}</p><div class=fields>",
-        o->v.prices == NULL
-            ? TEXT(_("No money is shown without prices."))
-            : MARKUP(
-                  o,
-                  _("Recognized items without a price, which add nothing to the savings: {1}."),
-                  NUMBER(o->v.total.unpriced)));
+    page_html(
+        &o->p, "<p class=\"s in\">%p</p><div class=fields>",
+        (o->v.prices == NULL
+             ? TEXT(_("No money is shown without prices."))
+             : office_html(
+                   o,
+                   _("Recognized items without a price, which add nothing to the savings: %s."),
+                   office_number(o->v.total.unpriced).text))
+            .html);
     for (size_t i = 0; office_form_field(i, &member, &label); i++) {
-        SAY(o, "<label class=field>{1}<input name={2} maxlength=200 value=\"{3}\"></label>",
-            TEXT(label), TEXT(member), TEXT(json_text(record, member)));
+        page_html(&o->p,
+                  "<label class=field>%s<input name=%s maxlength=200 value=\"%s\"></label>",
+                  label, member, json_text(record, member));
     }
-    SAY(o,
-        "</div><p class=acts><label class=tick><input type=checkbox name=submitted "
-        "value=yes{1}> "
-        "{2}</label><button class=main>{3}</button></p></form></section>",
-        (struct markup){json_number(record, "submitted") != 0 ? " checked" : ""},
-        TEXT(_("The form has been handed in")), TEXT(_("Save changes")));
+    page_html(&o->p,
+              "</div><p class=acts><label class=tick><input type=checkbox name=submitted "
+              "value=yes%p> %s</label><button class=main>%s</button></p></form></section>",
+              ((struct markup){json_number(record, "submitted") != 0 ? " checked" : ""}).html,
+              _("The form has been handed in"), _("Save changes"));
 }
 
 static void
@@ -288,8 +303,8 @@ form_get(struct office *o)
     } else {
         office_begin(o, _("Monthly form"));
         office_headline(o,
-                        MARKUP(o, _("The form for {1}: {2}"),
-                               TEXT(office_month(o->v.month).text), progress(o)),
+                        office_html(o, _("The form for %s: %p"), office_month(o->v.month).text,
+                                    progress(o).html),
                         "form",
                         office_button(o, office_url(o, "form", &all, "xlsx"),
                                       _("Download the form"), true));

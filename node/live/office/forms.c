@@ -42,7 +42,8 @@ tally_of(const struct office *o)
 static struct markup
 summary(struct office *o, struct tally n)
 {
-    return MARKUP(o, _("{1} received, {2} awaited"), NUMBER(n.received), NUMBER(n.awaited));
+    return office_html(o, _("%s received, %s awaited"), office_number(n.received).text,
+                       office_number(n.awaited).text);
 }
 
 static struct markup
@@ -56,15 +57,16 @@ forms_task(struct office *o)
 {
     const struct office_filter all = office_all(o);
     const struct tally n = tally_of(o);
-    office_task(o, n.awaited == 0 ? "done" : "act",
-                MARKUP(o, "<b>{1}</b> {2}",
-                       office_link(o, office_url(o, "form", &all, NULL), _("Monthly form")),
-                       summary(o, n)),
-                MARKUP(o, n.differing == 0 ? "{1}" : _("{1}; {2} differ from the logs"),
-                       deadline(o, n), NUMBER(n.differing)),
-                n.awaited == 0 ? NOTHING
-                               : office_button(o, office_url(o, "reminder", &all, NULL),
-                                               _("Reminder"), false));
+    office_task(
+        o, n.awaited == 0 ? "done" : "act",
+        office_html(o, "<b>%p</b> %p",
+                    office_link(o, office_url(o, "form", &all, NULL), _("Monthly form")).html,
+                    summary(o, n).html),
+        office_html(o, n.differing == 0 ? "%p" : _("%p; %s differ from the logs"),
+                    deadline(o, n).html, office_number(n.differing).text),
+        n.awaited == 0
+            ? NOTHING
+            : office_button(o, office_url(o, "reminder", &all, NULL), _("Reminder"), false));
 }
 
 static void
@@ -72,9 +74,9 @@ put_check(struct office *o, const json_t *receipt)
 {
     const json_t *differences = json_object_get(receipt, "differences");
     if (differences == NULL) {
-        SAY(o, "<span class=s>{1}</span>", TEXT(_("no file was compared")));
+        page_html(&o->p, "<span class=s>%s</span>", _("no file was compared"));
     } else if (json_array_size(differences) == 0) {
-        SAY(o, "<span class=ok>{1}</span>", TEXT(_("agrees with the log")));
+        page_html(&o->p, "<span class=ok>%s</span>", _("agrees with the log"));
     }
     JSON_EACH (d, differences) {
         const char *heading = json_text(d, "column");
@@ -82,10 +84,11 @@ put_check(struct office *o, const json_t *receipt)
         for (size_t k = 0; office_column(k, &c); k++) {
             heading = strcmp(c.name, heading) == 0 ? c.heading : heading;
         }
-        SAY(o, "<div class=warn>{1}</div>",
-            MARKUP(o, _("{1}: reported {2}, counted {3}"), TEXT(heading),
-                   TEXT(json_text(d, "reported")),
-                   TEXT(!json_has_text(d, "counted") ? "–" : json_text(d, "counted"))));
+        page_html(&o->p, "<div class=warn>%p</div>",
+                  office_html(o, _("%s: reported %s, counted %s"), heading,
+                              json_text(d, "reported"),
+                              !json_has_text(d, "counted") ? "–" : json_text(d, "counted"))
+                      .html);
     }
 }
 
@@ -103,13 +106,13 @@ put_hospitals(struct office *o)
             n++ / OFFICE_PAGE_ROWS != o->page) {
             continue;
         }
-        SAY(o,
-            "<tr><th scope=row>{1}<td>{2}<td><span class=\"tag {3}\">{4}</span> {5}<td "
-            "class=w>",
-            TEXT(m->name), TEXT(m->telephone), TEXT(has ? "green" : "amber"),
-            TEXT(has ? _("handed in") : _("awaited")),
-            has ? TEXT(office_date(json_number(receipt_of(o, m->code), "received")).text)
-                : NOTHING);
+        page_html(
+            &o->p,
+            "<tr><th scope=row>%s<td>%s<td><span class=\"tag %s\">%s</span> %p<td class=w>",
+            m->name, m->telephone, has ? "green" : "amber", has ? _("handed in") : _("awaited"),
+            (has ? TEXT(office_date(json_number(receipt_of(o, m->code), "received")).text)
+                 : NOTHING)
+                .html);
         if (has) {
             put_check(o, receipt_of(o, m->code));
         }
@@ -126,19 +129,19 @@ put_entry(struct office *o)
                 TEXT(_("a file is compared with the log, and never enters the figures")),
                 NOTHING);
     office_form_begin(o, office_url(o, "form", &all, NULL), true, NULL);
-    SAY(o,
-        "<div class=fields><label class=field>{1}<select name=hospital required><option "
-        "value=\"\">{2}",
-        TEXT(office_key_name(OFFICE_HOSPITAL)), TEXT(_("Choose one")));
+    page_html(&o->p,
+              "<div class=fields><label class=field>%s<select name=hospital required><option "
+              "value=\"\">%s",
+              office_key_name(OFFICE_HOSPITAL), _("Choose one"));
     for (size_t i = 0; i < o->v.member_count; i++) {
         page_html(&o->p, "<option value=\"%s\">%s", o->v.members[i].code, o->v.members[i].name);
     }
-    SAY(o,
-        "</select></label><label class=field>{1}<input type=file name=file></label><p "
-        "class=acts><button class=main name=do value=received>{2}</button><button name=do "
-        "value=undo>{3}</button></p></div></form></section>",
-        TEXT(_("Its workbook or CSV file (optional)")), TEXT(_("Mark as received")),
-        TEXT(_("Mark as awaited")));
+    page_html(&o->p,
+              "</select></label><label class=field>%s<input type=file name=file></label><p "
+              "class=acts><button class=main name=do value=received>%s</button><button name=do "
+              "value=undo>%s</button></p></div></form></section>",
+              _("Its workbook or CSV file (optional)"), _("Mark as received"),
+              _("Mark as awaited"));
 }
 
 static void
@@ -169,17 +172,19 @@ forms_get(struct office *o)
     const struct office_filter all = office_all(o);
     const struct tally n = tally_of(o);
     office_begin(o, _("Monthly form"));
-    office_headline(o,
-                    MARKUP(o, _("The form for {1}: {2}"), TEXT(office_month(o->v.month).text),
-                           summary(o, n)),
-                    "form",
-                    MARKUP(o, "{1}{2}",
-                           n.awaited == 0
-                               ? NOTHING
-                               : office_button(o, office_url(o, "reminder", &all, NULL),
-                                               _("Reminder"), false),
-                           office_button(o, office_url(o, "form", &all, "xlsx"),
-                                         _("Download the form of all hospitals"), true)));
+    office_headline(
+        o,
+        office_html(o, _("The form for %s: %p"), office_month(o->v.month).text,
+                    summary(o, n).html),
+        "form",
+        office_html(o, "%p%p",
+                    (n.awaited == 0 ? NOTHING
+                                    : office_button(o, office_url(o, "reminder", &all, NULL),
+                                                    _("Reminder"), false))
+                        .html,
+                    office_button(o, office_url(o, "form", &all, "xlsx"),
+                                  _("Download the form of all hospitals"), true)
+                        .html));
     put_entry(o);
     office_card(o, "", _("By hospital"), deadline(o, n), NOTHING);
     put_hospitals(o);

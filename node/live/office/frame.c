@@ -38,28 +38,30 @@ office_doubts(struct office *o, const char *out[OFFICE_DOUBTS_MAX])
         struct markup sentence; /* Only numbers and codes are filled in, so it is plain text. */
     } doubts[OFFICE_DOUBTS_MAX - 1] = {
         {v->stale,
-         MARKUP(o, _("The figures have not been updated since {1}. Tell the IT department."),
-                TEXT(office_time(v->updated_s).text))},
+         office_html(o,
+                     _("The figures have not been updated since %s. Tell the IT department."),
+                     office_time(v->updated_s).text)},
         {absent > 0 && o->q.commission,
-         MARKUP(o,
-                _("Hospitals whose log is not on this node, and which are in no figure: {1}. "
-                  "Only a "
-                  "node with the role auditor receives the logs of other hospitals."),
-                NUMBER(absent))},
-        {behind > 0, MARKUP(o,
-                            _("Hospitals that cannot be reached, so that "
-                              "their latest entries "
-                              "may be in no figure: {1}."),
-                            NUMBER(behind))},
+         office_html(
+             o,
+             _("Hospitals whose log is not on this node, and which are in no figure: %s. Only "
+               "a node with the role auditor receives the logs of other hospitals."),
+             office_number(absent).text)},
+        {behind > 0, office_html(o,
+                                 _("Hospitals that cannot be reached, so that their latest "
+                                   "entries may be in no figure: %s."),
+                                 office_number(behind).text)},
         {uncounted > 0,
-         MARKUP(o, _("Log entries that are missing or unreadable, and are in no figure: {1}."),
-                NUMBER(uncounted))},
+         office_html(o,
+                     _("Log entries that are missing or unreadable, and are in no figure: %s."),
+                     office_number(uncounted).text)},
         {names.size > 0 && o->q.commission,
-         MARKUP(o, _("Hospitals whose log is not current: {1}."),
-                TEXT(names.size > 0 ? names.bytes : ""))},
+         office_html(o, _("Hospitals whose log is not current: %s."),
+                     names.size > 0 ? names.bytes : "")},
         {misdated > 0,
-         MARKUP(o, _("Log entries with a wrong date, which may count in another month: {1}."),
-                NUMBER(misdated))}};
+         office_html(o,
+                     _("Log entries with a wrong date, which may count in another month: %s."),
+                     office_number(misdated).text)}};
     free(names.bytes);
     if (v->trouble[0] != '\0') {
         out[count++] = v->trouble;
@@ -77,7 +79,7 @@ office_put_doubts(struct office *o)
 {
     const char *doubts[OFFICE_DOUBTS_MAX];
     for (size_t i = 0, count = office_doubts(o, doubts); i < count; i++) {
-        SAY(o, "<p class=\"tell warn\">{1}</p>", TEXT(doubts[i]));
+        page_html(&o->p, "<p class=\"tell warn\">%s</p>", doubts[i]);
     }
 }
 
@@ -88,12 +90,12 @@ put_months(struct office *o, const char *page)
     const char *by = o->by == OFFICE_KEYS ? NULL : office_key_word(o->by);
     struct office_filter f = o->q.filter;
     f.month--;
-    SAY(o, "<span class=months><a href=\"{1}\">‹ {2}</a>", office_url(o, page, &f, by),
-        TEXT(office_month_short(f.month).text));
+    page_html(&o->p, "<span class=months><a href=\"%p\">‹ %s</a>",
+              office_url(o, page, &f, by).html, office_month_short(f.month).text);
     f.month += 2;
     if (f.month <= now) {
-        SAY(o, "<a href=\"{1}\">{2} ›</a>", office_url(o, page, &f, by),
-            TEXT(f.month == now ? _("This month so far") : office_month_short(f.month).text));
+        page_html(&o->p, "<a href=\"%p\">%s ›</a>", office_url(o, page, &f, by).html,
+                  f.month == now ? _("This month so far") : office_month_short(f.month).text);
     }
     page_html(&o->p, "</span>");
 }
@@ -101,39 +103,39 @@ put_months(struct office *o, const char *page)
 void
 office_headline(struct office *o, struct markup line, const char *page, struct markup actions)
 {
-    SAY(o, "<div class=sum><h1>{1}</h1>", line);
+    page_html(&o->p, "<div class=sum><h1>%p</h1>", line.html);
     if (page != NULL) {
         put_months(o, page);
     }
-    SAY(o, "{1}</div>", actions);
+    page_html(&o->p, "%p</div>", actions.html);
     office_put_doubts(o);
 }
 
 struct markup
 office_button(struct office *o, struct markup url, const char *text, bool main)
 {
-    return MARKUP(o,
-                  main ? "<a class=\"btn main\" href=\"{1}\">{2}</a>"
-                       : "<a class=btn href=\"{1}\">{2}</a>",
-                  url, TEXT(text));
+    return office_html(o,
+                       main ? "<a class=\"btn main\" href=\"%p\">%s</a>"
+                            : "<a class=btn href=\"%p\">%s</a>",
+                       url.html, text);
 }
 
 void
 office_task(struct office *o, const char *look, struct markup first, struct markup second,
             struct markup button)
 {
-    SAY(o, "<p class=\"tell {1}\"><span>{2}<span class=s>{3}</span></span>{4}</p>", TEXT(look),
-        first, second, button);
+    page_html(&o->p, "<p class=\"tell %s\"><span>%p<span class=s>%p</span></span>%p</p>", look,
+              first.html, second.html, button.html);
 }
 
 void
 office_card(struct office *o, const char *look, const char *title, struct markup note,
             struct markup more)
 {
-    SAY(o,
-        "<section class=\"card {1}\"><div class=hd><h2>{2}</h2><span class=s>{3}</span><span "
-        "class=further>{4}</span></div>",
-        TEXT(look), TEXT(title), note, more);
+    page_html(&o->p,
+              "<section class=\"card %s\"><div class=hd><h2>%s</h2><span "
+              "class=s>%p</span><span class=further>%p</span></div>",
+              look, title, note.html, more.html);
 }
 
 void
@@ -163,10 +165,10 @@ office_table_end(struct office *o)
 void
 office_form_begin(struct office *o, struct markup url, bool upload, const json_t *record)
 {
-    SAY(o,
-        upload ? "<form method=post enctype=\"multipart/form-data\" action=\"{1}\">"
-               : "<form method=post action=\"{1}\">",
-        url);
+    page_html(&o->p,
+              upload ? "<form method=post enctype=\"multipart/form-data\" action=\"%p\">"
+                     : "<form method=post action=\"%p\">",
+              url.html);
     html_proof(&o->p, o->t->session);
     page_html(&o->p, "<input type=hidden name=revision value=%lld>",
               json_number(record, "revision"));
@@ -181,16 +183,18 @@ office_pager(struct office *o, const char *page, const char *word, size_t count)
     if (pages < 2 && o->page == 0) {
         return;
     }
-    SAY(o, "<p class=pager><span>{1}</span>",
-        MARKUP(o, _("{1} rows, {2} on a page:"), NUMBER(count), NUMBER(rows)));
+    page_html(&o->p, "<p class=pager><span>%p</span>",
+              office_html(o, _("%s rows, %s on a page:"), office_number(count).text,
+                          office_number(rows).text)
+                  .html);
     for (size_t i = 0; i < pages; i++) {
         const size_t away = i > o->page ? i - o->page : o->page - i;
         snprintf(last, sizeof last, "%s%sn.%zu", word, word[0] == '\0' ? "" : "/", i + 1);
         if (away == 0) {
-            SAY(o, "<b aria-current=page>{1}</b>", NUMBER(i + 1));
+            page_html(&o->p, "<b aria-current=page>%s</b>", office_number(i + 1).text);
         } else if (away <= 5 || i == 0 || i + 1 == pages) {
-            SAY(o, "<a href=\"{1}\">{2}</a>", office_url(o, page, &o->q.filter, last),
-                NUMBER(i + 1));
+            page_html(&o->p, "<a href=\"%p\">%s</a>",
+                      office_url(o, page, &o->q.filter, last).html, office_number(i + 1).text);
         } else if (away == 6) {
             page_html(&o->p, "<span>…</span>");
         }
@@ -203,27 +207,27 @@ office_currency(struct office *o)
 {
     const int64_t due_s = office_due_s(o->v.month);
     const struct markup until = TEXT(office_time(o->v.updated_s).text);
-    const struct markup counted = MARKUP(
+    const struct markup counted = office_html(
         o,
         o->q.commission
-            ? _("Counted up to {1} from the hospitals' signed logs, not from their reports.")
-            : _("Counted up to {1} from this hospital's signed log."),
-        until);
+            ? _("Counted up to %p from the hospitals' signed logs, not from their reports.")
+            : _("Counted up to %p from this hospital's signed log."),
+        until.html);
     return o->v.updated_s > due_s
                ? counted
-               : MARKUP(o, _("{1} The month's figures may change until {2}."), counted,
-                        TEXT(office_date(due_s).text));
+               : office_html(o, _("%p The month's figures may change until %s."), counted.html,
+                             office_date(due_s).text);
 }
 
 void
 office_end(struct office *o)
 {
     if (o->v.updated_s != 0) {
-        SAY(o, "<footer><p>{1}</p><p>{2}</p></footer>", office_currency(o),
-            TEXT(_(
-                "Prompts = heeded + justified + improper + unrecorded. Rows with fewer than 20 "
-                "prompts are not ranked, nor is the emergency department, most of whose "
-                "repeats the rules allow.")));
+        page_html(
+            &o->p, "<footer><p>%p</p><p>%s</p></footer>", office_currency(o).html,
+            _("Prompts = heeded + justified + improper + unrecorded. Rows with fewer than 20 "
+              "prompts are not ranked, nor is the emergency department, most of whose "
+              "repeats the rules allow."));
     }
     page_html(&o->p, "</div>");
     turn_page(o->t, &o->p);

@@ -36,18 +36,19 @@ tally_of(const struct office *o)
 static struct markup
 summary(struct office *o, struct tally n)
 {
-    return MARKUP(o,
-                  n.open + n.closed == 0 ? _("no problem entered")
-                  : n.overdue > 0        ? _("{1} open, <b class=bad>{2} overdue</b>")
-                                         : _("{1} open, {3} closed"),
-                  NUMBER(n.open), NUMBER(n.overdue), NUMBER(n.closed));
+    return office_html(o,
+                       n.open + n.closed == 0 ? _("no problem entered")
+                       : n.overdue > 0        ? _("%s open, <b class=bad>%s overdue</b>")
+                                              : _("%s open, %s closed"),
+                       office_number(n.open).text,
+                       office_number(n.overdue > 0 ? n.overdue : n.closed).text);
 }
 
 static struct markup
 problem_url(struct office *o, const char *id)
 {
     const struct office_filter all = office_all(o);
-    return MARKUP(o, "{1}/x.{2}", office_url(o, "ledger", &all, NULL), TEXT(id));
+    return office_html(o, "%p/x.%s", office_url(o, "ledger", &all, NULL).html, id);
 }
 
 void
@@ -62,14 +63,14 @@ ledger_task(struct office *o)
                 n.overdue > 0          ? "stop"
                 : n.open + waiting > 0 ? "warn"
                                        : "done",
-                MARKUP(o, "<b>{1}</b> {2}", TEXT(_("Ledger of problems")), summary(o, n)),
+                office_html(o, "<b>%s</b> %p", _("Ledger of problems"), summary(o, n).html),
                 n.worst != NULL
-                    ? MARKUP(o, _("{1}: was due by {2}"), TEXT(json_text(n.worst, "who")),
-                             TEXT(json_text(n.worst, "due")))
-                    : MARKUP(o,
-                             waiting > 0 ? _("Suggested by this month's figures: {1}")
-                                         : _("Nothing is overdue"),
-                             NUMBER(waiting)),
+                    ? office_html(o, _("%s: was due by %s"), json_text(n.worst, "who"),
+                                  json_text(n.worst, "due"))
+                    : office_html(o,
+                                  waiting > 0 ? _("Suggested by this month's figures: %s")
+                                              : _("Nothing is overdue"),
+                                  office_number(waiting).text),
                 office_button(o, office_url(o, "ledger", &all, NULL), _("Work on it"), false));
 }
 
@@ -92,16 +93,17 @@ put_problem(struct office *o, const char *id, const json_t *r)
     const int64_t days = problem_overdue(r, o->q.now_s);
     const char *measure = json_text(r, "measure");
     const bool audited = json_has_text(r, "finding");
-    SAY(o,
-        "<tr><th scope=row>{1}<td><span class=\"tag {2}\">{3}</span><td class=w>{4}<td "
-        "class=w>{5}<td class=\"w typed\">{6}<td>",
-        office_link(o, problem_url(o, id), audited ? _("Cases") : id),
-        TEXT(looks[problem_state(r)]), TEXT(problem_state_name(problem_state(r))),
-        TEXT(json_text(r, "who")), described(o, r),
-        measure[0] != '\0' ? TEXT(measure)
-                           : office_link(o, problem_url(o, id), _("Enter measures")));
-    SAY(o, days > 0 ? _("<b class=bad>{1}, {2} d overdue</b>") : "{1}",
-        TEXT(json_text(r, "due")), NUMBER((uint64_t)days));
+    page_html(&o->p,
+              "<tr><th scope=row>%p<td><span class=\"tag %s\">%s</span><td class=w>%s<td "
+              "class=w>%p<td class=\"w typed\">%p<td>",
+              office_link(o, problem_url(o, id), audited ? _("Cases") : id).html,
+              looks[problem_state(r)], problem_state_name(problem_state(r)),
+              json_text(r, "who"), described(o, r).html,
+              (measure[0] != '\0' ? TEXT(measure)
+                                  : office_link(o, problem_url(o, id), _("Enter measures")))
+                  .html);
+    page_html(&o->p, days > 0 ? _("<b class=bad>%s, %s d overdue</b>") : "%s",
+              json_text(r, "due"), office_number((uint64_t)days).text);
 }
 
 static void
@@ -111,7 +113,7 @@ put_problems(struct office *o, size_t from, size_t most)
     const size_t count = json_object_size(o->v.problems);
     o->p.failed = o->p.failed || all == NULL;
     if (count == 0) {
-        SAY(o, "<p class=empty>{1}</p>", TEXT(_("No problem has been entered.")));
+        page_html(&o->p, "<p class=empty>%s</p>", _("No problem has been entered."));
     } else if (all != NULL) {
         OFFICE_TABLE(o, _("Ledger of problems"), _("Problem ID"), _("Progress"),
                      _("Responsible"), _("Problem"), _("Explanation and measures"),
@@ -120,10 +122,11 @@ put_problems(struct office *o, size_t from, size_t most)
         for (size_t i = from; i < count && i < from + most; i++) {
             if (json_object_get(all[i].record, "finding") != NULL &&
                 (i == from || json_object_get(all[i - 1].record, "finding") == NULL)) {
-                SAY(o, "<tr class=group><td colspan=6>{1}<span class=s>{2}</span>",
-                    TEXT(_("Audit findings")),
-                    summary(o, (struct tally){.open = o->v.open_groups,
-                                              .closed = o->v.groups - o->v.open_groups}));
+                page_html(&o->p, "<tr class=group><td colspan=6>%s<span class=s>%p</span>",
+                          _("Audit findings"),
+                          summary(o, (struct tally){.open = o->v.open_groups,
+                                                    .closed = o->v.groups - o->v.open_groups})
+                              .html);
             }
             put_problem(o, all[i].id, all[i].record);
         }
@@ -157,20 +160,22 @@ put_suggested(struct office *o)
         json_object_foreach(suggested, id, r)
         {
             if (n++ < SUGGESTED_SHOWN) {
-                SAY(o,
-                    "<li><label class=tick><input type=checkbox name=take value=\"{1}.{2}\" "
-                    "checked> <b>{3}</b></label> {4}",
-                    NUMBER((uint64_t)json_number(r, "cases")), TEXT(json_text(r, "key")),
-                    TEXT(json_text(r, "who")), described(o, r));
+                page_html(&o->p,
+                          "<li><label class=tick><input type=checkbox name=take "
+                          "value=\"%s.%s\" checked> <b>%s</b></label> %p",
+                          office_number((uint64_t)json_number(r, "cases")).text,
+                          json_text(r, "key"), json_text(r, "who"), described(o, r).html);
             }
         }
-        SAY(o,
-            "</ul><p class=acts><span "
-            "class=s>{1}</span><button>{2}</button></p></form></section>",
-            n <= SUGGESTED_SHOWN ? NOTHING
-                                 : MARKUP(o, _("{1} more follow once these are entered."),
-                                          NUMBER(n - SUGGESTED_SHOWN)),
-            TEXT(_("Enter the ticked ones")));
+        page_html(&o->p,
+                  "</ul><p class=acts><span "
+                  "class=s>%p</span><button>%s</button></p></form></section>",
+                  (n <= SUGGESTED_SHOWN
+                       ? NOTHING
+                       : office_html(o, _("%s more follow once these are entered."),
+                                     office_number(n - SUGGESTED_SHOWN).text))
+                      .html,
+                  _("Enter the ticked ones"));
     }
     json_decref(suggested);
 }
@@ -207,7 +212,7 @@ put_cases(struct office *o, const json_t *r)
         put_case(&o->p, finding);
     }
     office_table_end(o);
-    office_pager(o, "ledger", MARKUP(o, "x.{1}", TEXT(o->id)).html,
+    office_pager(o, "ledger", office_html(o, "x.%s", o->id).html,
                  (size_t)json_number(r, "findings"));
     page_html(&o->p, "</section>");
 }
@@ -219,36 +224,34 @@ put_editor(struct office *o, const json_t *r)
     office_begin(o, _("Ledger of problems"));
     struct markup title = TEXT(_("New problem"));
     if (finding) {
-        title = MARKUP(o, "{1} · {2}", TEXT(json_text(r, "who")), TEXT(json_text(r, "text")));
+        title = office_html(o, "%s · %s", json_text(r, "who"), json_text(r, "text"));
     } else if (r != NULL) {
-        title = MARKUP(o, _("Problem {1}"), TEXT(o->id));
+        title = office_html(o, _("Problem %s"), o->id);
     }
     office_headline(o, title, NULL, NOTHING);
     page_html(&o->p, "<section class=\"card narrow\">");
     office_form_begin(o, problem_url(o, o->id), false, r);
-    SAY(o,
-        finding ? "<div class=fields>"
-                : "<div class=fields><label class=field>{1}<input name=who maxlength=200 "
-                  "value=\"{2}\"></label>"
-                  "<label class=field>{5}<input type=date name=due value=\"{6}\"></label>"
-                  "<label class=\"field whole\">{3}<textarea name=text rows=3 required "
-                  "maxlength=1000>{4}</textarea></label>",
-        TEXT(_("Responsible")), TEXT(json_text(r, "who")), TEXT(_("Problem")),
-        TEXT(json_text(r, "text")), TEXT(_("Deadline")), TEXT(json_text(r, "due")));
-    SAY(o,
-        "<label class=\"field whole\">{1}<textarea name=measure rows=5 "
-        "maxlength=1000>{2}</textarea></label><label class=field>{3}<select name=state>",
-        TEXT(_("Explanation and measures")), TEXT(json_text(r, "measure")),
-        TEXT(_("Progress")));
+    page_html(&o->p,
+              finding ? "<div class=fields>"
+                      : "<div class=fields><label class=field>%s<input name=who maxlength=200 "
+                        "value=\"%s\"></label><label class=field>%s<input type=date name=due "
+                        "value=\"%s\"></label><label class=\"field whole\">%s<textarea "
+                        "name=text rows=3 required maxlength=1000>%s</textarea></label>",
+              _("Responsible"), json_text(r, "who"), _("Deadline"), json_text(r, "due"),
+              _("Problem"), json_text(r, "text"));
+    page_html(&o->p,
+              "<label class=\"field whole\">%s<textarea name=measure rows=5 "
+              "maxlength=1000>%s</textarea></label><label class=field>%s<select name=state>",
+              _("Explanation and measures"), json_text(r, "measure"), _("Progress"));
     for (enum problem_state s = 0; s < PROBLEM_STATES; s++) {
         page_html(&o->p, "<option value=%s%s>%s", problem_state_code(s),
                   s == problem_state(r) ? " selected" : "", problem_state_name(s));
     }
-    SAY(o,
-        "</select></label></div><p class=acts>{1}<button "
-        "class=main>{2}</button></p></form></section>",
-        office_button(o, office_url(o, "ledger", NULL, NULL), _("Back"), false),
-        TEXT(_("Save changes")));
+    page_html(&o->p,
+              "</select></label></div><p class=acts>%p<button "
+              "class=main>%s</button></p></form></section>",
+              office_button(o, office_url(o, "ledger", NULL, NULL), _("Back"), false).html,
+              _("Save changes"));
     if (finding) {
         put_cases(o, r);
     }
@@ -272,13 +275,15 @@ put_page(struct office *o, struct markup said)
 {
     const struct office_filter all = office_all(o);
     office_begin(o, _("Ledger of problems"));
-    office_headline(o, MARKUP(o, _("Ledger of problems: {1}"), summary(o, tally_of(o))),
-                    "ledger",
-                    MARKUP(o, "{1}{2}",
-                           office_button(o, office_url(o, "ledger", &all, "xlsx"),
-                                         _("Download workbook"), false),
-                           office_button(o, problem_url(o, "new"), _("New problem"), true)));
-    SAY(o, said.html[0] == '\0' ? "" : "<p class=\"tell done\" role=status>{1}</p>", said);
+    office_headline(
+        o, office_html(o, _("Ledger of problems: %p"), summary(o, tally_of(o)).html), "ledger",
+        office_html(o, "%p%p",
+                    office_button(o, office_url(o, "ledger", &all, "xlsx"),
+                                  _("Download workbook"), false)
+                        .html,
+                    office_button(o, problem_url(o, "new"), _("New problem"), true).html));
+    page_html(&o->p, said.html[0] == '\0' ? "" : "<p class=\"tell done\" role=status>%p</p>",
+              said.html);
     if (json_object_size(o->v.problems) <= SHORT_LIST) {
         put_list(o);
     }
@@ -288,11 +293,10 @@ put_page(struct office *o, struct markup said)
         TEXT(_("a row without an ID becomes a new problem; missing rows stay as they are")),
         NOTHING);
     office_form_begin(o, office_url(o, "ledger", &all, "upload"), true, NULL);
-    SAY(o,
-        "<div class=fields><label class=field>{1}<input type=file name=file "
-        "required></label><p "
-        "class=acts><button>{2}</button></p></div></form></section>",
-        TEXT(_("Workbook or CSV file")), TEXT(_("Upload it")));
+    page_html(&o->p,
+              "<div class=fields><label class=field>%s<input type=file name=file "
+              "required></label><p class=acts><button>%s</button></p></div></form></section>",
+              _("Workbook or CSV file"), _("Upload it"));
     if (json_object_size(o->v.problems) > SHORT_LIST) { /* it would hide the forms */
         put_list(o);
     }
@@ -396,10 +400,12 @@ post_workbook(struct office *o)
         !problems_read(o->v.problems, &s, o->q.now_s, changes, &rows, said)) {
         office_refuse(o, 422, said);
     } else if (office_save(o, OFFICE_PROBLEMS, json_incref(changes)) && fetch_again(o)) {
-        put_page(o, MARKUP(o, "{1} {2} {3}",
-                           MARKUP(o, _("Rows read: {1}. New or changed: {2}."), NUMBER(rows),
-                                  NUMBER(json_object_size(changes))),
-                           TEXT(said), TEXT(file.why)));
+        put_page(o, office_html(o, "%p %s %s",
+                                office_html(o, _("Rows read: %s. New or changed: %s."),
+                                            office_number(rows).text,
+                                            office_number(json_object_size(changes)).text)
+                                    .html,
+                                said, file.why));
     }
     json_decref(changes);
     sheet_free(&s);

@@ -27,41 +27,13 @@ keep(struct office *o, struct page *p)
 }
 
 struct markup
-markup_text(struct office *o, const char *text)
+office_html(struct office *o, const char *format, ...)
 {
     struct page p = {0};
-    page_html(&p, "%s", text);
-    return keep(o, &p);
-}
-
-void
-markup_put(struct page *p, const char *template, const struct markup *parts)
-{
-    char count = 0, plain[128];
-    while (parts[(int)count].html != NULL) {
-        count++;
-    }
-    while (*template != '\0') {
-        if (template[0] == '{' && template[1] > '0' && template[1] <= '0' + count &&
-            template[2] == '}') {
-            page_markup(p, parts[template[1] - '1'].html);
-            template += 3;
-            continue;
-        }
-        size_t n = 1 + strcspn(template + 1, "{");
-        n = n < sizeof plain ? n : sizeof plain - 1;
-        memcpy(plain, template, n);
-        plain[n] = '\0';
-        page_markup(p, plain);
-        template += n;
-    }
-}
-
-struct markup
-markup_fill(struct office *o, const char *template, const struct markup *parts)
-{
-    struct page p = {0};
-    markup_put(&p, template, parts);
+    va_list arguments;
+    va_start(arguments, format);
+    page_vhtml(&p, format, arguments);
+    va_end(arguments);
     return keep(o, &p);
 }
 
@@ -91,7 +63,7 @@ office_url(struct office *o, const char *page, const struct office_filter *f, co
 struct markup
 office_link(struct office *o, struct markup url, const char *text)
 {
-    return o->standalone ? TEXT(text) : MARKUP(o, "<a href=\"{1}\">{2}</a>", url, TEXT(text));
+    return o->standalone ? TEXT(text) : office_html(o, "<a href=\"%p\">%s</a>", url.html, text);
 }
 
 struct office_filter
@@ -120,8 +92,8 @@ office_cases(struct office *o, struct office_filter f, unsigned states, struct m
 {
     f.states = states;
     return o->standalone ? shown
-                         : MARKUP(o, "<a class=n href=\"{1}\">{2}</a>",
-                                  office_url(o, "cases", &f, NULL), shown);
+                         : office_html(o, "<a class=n href=\"%p\">%p</a>",
+                                       office_url(o, "cases", &f, NULL).html, shown.html);
 }
 
 struct markup

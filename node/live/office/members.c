@@ -17,32 +17,32 @@ silence(struct office *o, const struct office_member *m)
     const int64_t since_s = m->unreachable ? m->heard_s : m->published_s;
     const struct markup since = TEXT(office_time(since_s).text);
     if (m->unreachable) {
-        return MARKUP(
+        return office_html(
             o,
             since_s == 0
                 ? _("It has never been reached.")
-                : _("It has not been heard since {1}, so others cannot fetch its results."),
-            since);
+                : _("It has not been heard since %p, so others cannot fetch its results."),
+            since.html);
     }
     if (m->answers_too_few) {
-        return MARKUP(o, _("In {1} it left {2} of {3} look-ups unanswered."),
-                      TEXT(office_month(o->v.month).text), NUMBER(m->unanswered),
-                      NUMBER(m->asked));
+        return office_html(o, _("In %s it received %s look-ups and left %s unanswered."),
+                           office_month(o->v.month).text, office_number(m->asked).text,
+                           office_number(m->unanswered).text);
     }
     if (m->feed_silent && since_s == 0) {
         return TEXT(_("It is online, but has never published a result."));
     }
     if (m->feed_silent) {
-        return MARKUP(o,
-                      since_s < 0
-                          ? _("It is online, but has published no result for over three days.")
-                          : _("It is online, but has published no result since {1}."),
-                      since);
+        return office_html(
+            o,
+            since_s < 0 ? _("It is online, but has published no result for over three days.")
+                        : _("It is online, but has published no result since %p."),
+            since.html);
     }
-    return MARKUP(o,
-                  m->has_log ? _("{2} entries of its log are missing or unreadable.")
-                             : _("Its log is not on this node, so it is in no figure."),
-                  since, NUMBER(m->missing + m->unread));
+    return office_html(o,
+                       m->has_log ? _("%s entries of its log are missing or unreadable.")
+                                  : _("Its log is not on this node, so it is in no figure."),
+                       office_number(m->missing + m->unread).text);
 }
 
 /* Count the members and the silent ones among them; returns the first silent one, or NULL. */
@@ -64,10 +64,10 @@ silent_summary(struct office *o)
 {
     size_t members, silent;
     (void)count_silent(&o->v, &members, &silent);
-    return MARKUP(o,
-                  silent == 0 ? _("All {2} hospitals are reachable")
-                              : _("Data interrupted at {1} of {2} hospitals"),
-                  NUMBER(silent), NUMBER(members));
+    return office_html(o,
+                       silent == 0 ? _("All %s hospitals are reachable")
+                                   : _("Of %s hospitals, data is interrupted at %s"),
+                       office_number(members).text, office_number(silent).text);
 }
 
 /* A new member is not silent yet, but it does not publish either. */
@@ -78,10 +78,10 @@ publishing(struct office *o)
     for (size_t i = 0; i < o->v.member_count; i++) {
         never += !o->v.members[i].left && o->v.members[i].published_s == 0;
     }
-    return MARKUP(o,
-                  never == 0 ? _("No feed of results has stopped")
-                             : _("Hospitals that have not published a result yet: {1}"),
-                  NUMBER(never));
+    return office_html(o,
+                       never == 0 ? _("No feed of results has stopped")
+                                  : _("Hospitals that have not published a result yet: %s"),
+                       office_number(never).text);
 }
 
 void
@@ -91,8 +91,8 @@ silent_task(struct office *o)
     const struct office_member *m = count_silent(&o->v, &members, &silent);
     const struct office_filter month = office_all(o);
     office_task(
-        o, m == NULL ? "done" : "stop", MARKUP(o, "<b>{1}</b>", silent_summary(o)),
-        m == NULL ? publishing(o) : MARKUP(o, _("{1}: {2}"), TEXT(m->name), silence(o, m)),
+        o, m == NULL ? "done" : "stop", office_html(o, "<b>%p</b>", silent_summary(o).html),
+        m == NULL ? publishing(o) : office_html(o, _("%s: %p"), m->name, silence(o, m).html),
         office_button(o, office_url(o, "members", &month, NULL), _("See details"), false));
 }
 
@@ -100,8 +100,10 @@ static void
 put_more(struct office *o, size_t count, size_t most)
 {
     if (count > most) {
-        SAY(o, "<p class=in><a href=\"{1}\">{2}</a></p>", office_url(o, "members", NULL, NULL),
-            MARKUP(o, _("{1} other hospitals"), NUMBER(count - most)));
+        page_html(
+            &o->p, "<p class=in><a href=\"%p\">%p</a></p>",
+            office_url(o, "members", NULL, NULL).html,
+            office_html(o, _("%s other hospitals"), office_number(count - most).text).html);
     }
 }
 
@@ -116,19 +118,23 @@ silent_card(struct office *o, size_t most)
                                 : m->feed_silent ? m->published_s
                                                  : 0;
         if (is_silent(m) && n++ < most) {
-            SAY(o,
-                "{1}<li><b class=\"end {2}\">{3}</b><b>{4}</b> <span "
-                "class=s>{5}</span><div>{6}</div>",
-                (struct markup){n == 1 ? "<ul class=lines>" : ""},
-                TEXT(m->unreachable ? "bad" : "warn"),
-                since_s <= 0 || since_s > o->q.now_s
-                    ? NOTHING
-                    : MARKUP(o, _("for {1} d"),
-                             NUMBER((uint64_t)(o->q.now_s - since_s) / OFFICE_DAY_S)),
-                TEXT(m->name), TEXT(m->telephone), silence(o, m));
+            page_html(
+                &o->p,
+                "%p<li><b class=\"end %s\">%p</b><b>%s</b> <span "
+                "class=s>%s</span><div>%p</div>",
+                ((struct markup){n == 1 ? "<ul class=lines>" : ""}).html,
+                m->unreachable ? "bad" : "warn",
+                (since_s <= 0 || since_s > o->q.now_s
+                     ? NOTHING
+                     : office_html(
+                           o, _("for %s d"),
+                           office_number((uint64_t)(o->q.now_s - since_s) / OFFICE_DAY_S).text))
+                    .html,
+                m->name, m->telephone, silence(o, m).html);
         }
     }
-    SAY(o, n > 0 ? "</ul>" : "<p class=empty>{1}<br>{2}</p>", silent_summary(o), publishing(o));
+    page_html(&o->p, n > 0 ? "</ul>" : "<p class=empty>%p<br>%p</p>", silent_summary(o).html,
+              publishing(o).html);
     put_more(o, n, most);
     page_html(&o->p, "</section>");
 }
@@ -138,11 +144,12 @@ silent_card(struct office *o, size_t most)
 static void
 put_quality(struct office *o, const struct office_member *m)
 {
-    SAY(o, "<tr><th scope=row>{1}<td class=r>{2}<td class=r>{3}<td class=w>{4}", TEXT(m->name),
-        NUMBER(m->passed), NUMBER(m->failed_count),
-        !m->assessed ? MARKUP(o, "<span class=warn>{1}</span>",
-                              TEXT(_("The quality document does not mention it.")))
-                     : MARKUP(o, "<span class=bad>{1}</span>", TEXT(m->failed)));
+    page_html(&o->p, "<tr><th scope=row>%s<td class=r>%s<td class=r>%s<td class=w>%p", m->name,
+              office_number(m->passed).text, office_number(m->failed_count).text,
+              (!m->assessed ? office_html(o, "<span class=warn>%s</span>",
+                                          _("The quality document does not mention it."))
+                            : office_html(o, "<span class=bad>%s</span>", m->failed))
+                  .html);
 }
 
 void
@@ -157,8 +164,9 @@ quality_card(struct office *o, size_t most)
     }
     office_card(
         o, "", _("Quality assessment"),
-        MARKUP(o, _("hospitals without a failed item: {3}; with one: {1}; not assessed: {2}"),
-               NUMBER(kinds[0]), NUMBER(kinds[1]), NUMBER(kinds[2])),
+        office_html(o, _("hospitals without a failed item: %s; with one: %s; not assessed: %s"),
+                    office_number(kinds[2]).text, office_number(kinds[0]).text,
+                    office_number(kinds[1]).text),
         most == SIZE_MAX
             ? NOTHING
             : office_link(o, office_url(o, "members", NULL, NULL), _("Every hospital")));
@@ -213,12 +221,12 @@ static struct markup
 remaining(struct office *o, size_t kind)
 {
     const int64_t at_s = o->v.expires_s[kind];
-    return MARKUP(o,
-                  at_s < 0            ? _("not published")
-                  : at_s == 0         ? _("does not expire")
-                  : at_s < o->q.now_s ? _("has expired")
-                                      : _("expires in {1} d"),
-                  NUMBER((uint64_t)office_days(o->q.now_s, at_s)));
+    return office_html(o,
+                       at_s < 0            ? _("not published")
+                       : at_s == 0         ? _("does not expire")
+                       : at_s < o->q.now_s ? _("has expired")
+                                           : _("expires in %s d"),
+                       office_number((uint64_t)office_days(o->q.now_s, at_s)).text);
 }
 
 /* The kinds of documents, the most urgent first. */
@@ -248,8 +256,8 @@ documents_task(struct office *o)
         !urgent                                 ? "done"
         : o->v.expires_s[order[0]] < o->q.now_s ? "stop"
                                                 : "warn",
-        MARKUP(o, urgent ? "<b>{1}</b> <b class=warn>{2}</b>" : "<b>{1}</b> {2}",
-               TEXT(_(documents[order[0]].name)), remaining(o, order[0])),
+        office_html(o, urgent ? "<b>%s</b> <b class=warn>%p</b>" : "<b>%s</b> %p",
+                    _(documents[order[0]].name), remaining(o, order[0]).html),
         TEXT(urgent ? _("Ask the officials who sign to renew it")
                     : _("No document expires within 30 days")),
         office_button(o, office_url(o, "members", NULL, NULL), _("See details"), false));
@@ -266,14 +274,16 @@ documents_card(struct office *o)
     for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
         const size_t k = order[i];
         const int64_t at_s = o->v.expires_s[k];
-        SAY(o,
-            is_urgent(o, k)
-                ? "<tr class=low><th scope=row>{1}<td class=s>{2}<td class=\"r warn\">{3}"
-                : "<tr><th scope=row>{1}<td class=s>{2}<td class=r>{3}",
-            TEXT(_(documents[k].name)), at_s > 0 ? TEXT(office_date(at_s).text) : NOTHING,
-            remaining(o, k));
+        page_html(&o->p,
+                  is_urgent(o, k)
+                      ? "<tr class=low><th scope=row>%s<td class=s>%p<td class=\"r warn\">%p"
+                      : "<tr><th scope=row>%s<td class=s>%p<td class=r>%p",
+                  _(documents[k].name),
+                  (at_s > 0 ? TEXT(office_date(at_s).text) : NOTHING).html,
+                  remaining(o, k).html);
         if (is_urgent(o, k) && at_s > 0) {
-            SAY(o, "<tr class=\"low remark\"><td colspan=3>{1}", TEXT(_(documents[k].effect)));
+            page_html(&o->p, "<tr class=\"low remark\"><td colspan=3>%s",
+                      _(documents[k].effect));
         }
     }
     page_html(&o->p, "</table></section>");

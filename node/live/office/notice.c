@@ -70,9 +70,9 @@ put_text(struct office *o)
     const char *text = is_edited(o) ? json_text(record_of(o), "text") : draft(o);
     char title[TITLE_CHARS];
     name_notice(o, title);
-    SAY(o, o->standalone ? "<h1>{1}</h1>" : "<h2>{1}</h2>", TEXT(title));
+    page_html(&o->p, o->standalone ? "<h1>%s</h1>" : "<h2>%s</h2>", title);
     if (addressee(o) != NULL) {
-        SAY(o, "<div>{1}</div>", MARKUP(o, _("To {1}:"), TEXT(addressee(o))));
+        page_html(&o->p, "<div>%p</div>", office_html(o, _("To %s:"), addressee(o)).html);
     }
     while (*text != '\0') {
         const size_t count = strcspn(text, "\n");
@@ -87,7 +87,7 @@ static struct markup
 progress(struct office *o)
 {
     const int64_t at_s = json_number(record_of(o), "issued");
-    return at_s != 0 ? MARKUP(o, _("issued on {1}"), TEXT(office_date(at_s).text))
+    return at_s != 0 ? office_html(o, _("issued on %s"), office_date(at_s).text)
                      : TEXT(is_edited(o) ? _("edited, not issued yet")
                                          : _("drafted, not issued yet"));
 }
@@ -98,14 +98,15 @@ notice_task(struct office *o)
     const struct office_filter all = office_all(o);
     const bool done = json_number(record_of(o), "issued") != 0;
     const uint64_t n = o->v.total.count[OFFICE_VIOLATION];
-    office_task(o,
-                done    ? "done"
-                : n > 0 ? "warn"
-                        : "act",
-                MARKUP(o, "<b>{1}</b> {2}", TEXT(_("Monthly notice")),
-                       MARKUP(o, _("improper repeats: {1}"), NUMBER(n))),
-                progress(o),
-                office_button(o, office_url(o, "notice", &all, NULL), _("Read it"), false));
+    office_task(
+        o,
+        done    ? "done"
+        : n > 0 ? "warn"
+                : "act",
+        office_html(o, "<b>%s</b> %p", _("Monthly notice"),
+                    office_html(o, _("improper repeats: %s"), office_number(n).text).html),
+        progress(o),
+        office_button(o, office_url(o, "notice", &all, NULL), _("Read it"), false));
 }
 
 void
@@ -115,11 +116,12 @@ notice_card(struct office *o)
     office_card(o, "doc", _("Monthly notice"), progress(o), NOTHING);
     page_html(&o->p, "<div class=letter>");
     put_text(o);
-    SAY(o, "</div><p class=acts><span class=s>{1}</span>{2}{3}</p></section>",
-        TEXT(_("The notice names no patient.")),
-        office_button(o, office_url(o, "notice", &all, NULL), _("Check and edit"), false),
-        office_button(o, office_url(o, "notice", &all, "html"), _("Download the notice"),
-                      true));
+    page_html(
+        &o->p, "</div><p class=acts><span class=s>%s</span>%p%p</p></section>",
+        _("The notice names no patient."),
+        office_button(o, office_url(o, "notice", &all, NULL), _("Check and edit"), false).html,
+        office_button(o, office_url(o, "notice", &all, "html"), _("Download the notice"), true)
+            .html);
 }
 
 /* List the rows that have cases in this state, the most first.  Returns how many they are. */
@@ -146,14 +148,15 @@ put_list(struct office *o, enum office_key key, enum office_state state)
                           o->standalone ? "<tbody>%s" : "<th scope=col class=r>%s<tbody>",
                           o->standalone ? "" : _("Own notice"));
             }
-            SAY(o,
-                "<tr><th scope=row>{1} <span class=s>{2}</span><td class=r>{3}<td "
-                "class=r>{4}<td class=r>{5}",
-                TEXT(r->name), TEXT(r->aside), office_counted(o, f, r, OFFICE_BIT(state)),
-                office_counted(o, f, r, OFFICE_PROMPTS), office_rated(o, f, r));
+            page_html(&o->p,
+                      "<tr><th scope=row>%s <span class=s>%s</span><td class=r>%p<td "
+                      "class=r>%p<td class=r>%p",
+                      r->name, r->aside, office_counted(o, f, r, OFFICE_BIT(state)).html,
+                      office_counted(o, f, r, OFFICE_PROMPTS).html, office_rated(o, f, r).html);
             if (!o->standalone) {
-                SAY(o, "<td class=r>{1}",
-                    office_link(o, office_url(o, "notice", &f, "html"), _("Download it")));
+                page_html(
+                    &o->p, "<td class=r>%p",
+                    office_link(o, office_url(o, "notice", &f, "html"), _("Download it")).html);
             }
         }
     }
@@ -161,8 +164,10 @@ put_list(struct office *o, enum office_key key, enum office_state state)
         office_table_end(o);
     }
     if (listed > OFFICE_PAGE_ROWS && !o->standalone) {
-        SAY(o, "<p class=\"s in\">{1}</p>",
-            MARKUP(o, _("The downloaded notice lists all {1}."), NUMBER(listed)));
+        page_html(
+            &o->p, "<p class=\"s in\">%p</p>",
+            office_html(o, _("The downloaded notice lists all %s."), office_number(listed).text)
+                .html);
     }
     return listed;
 }
@@ -173,38 +178,38 @@ static void
 document_begin(struct office *o, const char *title)
 {
     o->standalone = true;
-    SAY(o,
-        "<!doctype html><html lang={1}><meta charset=utf-8><meta "
+    page_html(
+        &o->p,
+        "<!doctype html><html lang=%s><meta charset=utf-8><meta "
         "http-equiv=Content-Security-Policy content=\"default-src 'none'; style-src "
-        "'unsafe-inline'\"><title>{2}</title><style>@page{size:A4;margin:22mm}"
-        "body{font:12pt/1.8 FangSong,\"Noto Serif CJK SC\",SimSun,serif;max-width:166mm;margin:"
-        "auto;overflow-wrap:anywhere}h1{font-size:17pt;line-height:1.4;text-align:center;"
-        "margin:12mm 0 "
+        "'unsafe-inline'\"><title>%s</title><style>@page{size:A4;margin:22mm}body{font:12pt/"
+        "1.8 FangSong,\"Noto Serif CJK "
+        "SC\",SimSun,serif;max-width:166mm;margin:auto;overflow-wrap:anywhere}h1{font-size:"
+        "17pt;line-height:1.4;text-align:center;margin:12mm 0 "
         "8mm}h2,h3{font-size:12pt;margin:5mm 0 1mm}p{text-indent:2em;margin:1mm "
-        "0}table{width:100%;"
-        "border-collapse:collapse;font-size:9.5pt;line-height:1.4;margin:3mm "
-        "0}th,td{border:.2mm solid "
-        "#777;padding:1mm 1.5mm;text-align:left;font-weight:400}thead th{background:#eee}"
-        "tr{break-inside:avoid}.r{text-align:right}.s{font-size:9pt}.from{text-align:right;"
-        "margin:8mm "
-        "0}.warn{font-weight:700}</style><main>",
-        TEXT(words_english() ? "en" : "zh-CN"), TEXT(title));
+        "0}table{width:100%%;border-collapse:collapse;font-size:9.5pt;line-height:1.4;margin:"
+        "3mm 0}th,td{border:.2mm solid #777;padding:1mm "
+        "1.5mm;text-align:left;font-weight:400}thead "
+        "th{background:#eee}tr{break-inside:avoid}.r{text-align:right}.s{font-size:9pt}.from{"
+        "text-align:right;margin:8mm 0}.warn{font-weight:700}</style><main>",
+        words_english() ? "en" : "zh-CN", title);
 }
 
 static void
 document_sign(struct office *o, int64_t at_s)
 {
-    SAY(o, "<div class=from>{1}<br>{2}</div>",
-        MARKUP(o, o->q.commission ? "{1}" : _("Medical affairs, {1}"),
-               TEXT(turn_institution(o->t))),
-        TEXT(office_date(at_s != 0 ? at_s : o->q.now_s).text));
+    page_html(&o->p, "<div class=from>%p<br>%s</div>",
+              office_html(o, o->q.commission ? "%s" : _("Medical affairs, %s"),
+                          turn_institution(o->t))
+                  .html,
+              office_date(at_s != 0 ? at_s : o->q.now_s).text);
 }
 
 static void
 document_end(struct office *o, const char *title)
 {
     char name[2 * TITLE_CHARS];
-    SAY(o, "<div class=s>{1}</div></main></html>\n", office_currency(o));
+    page_html(&o->p, "<div class=s>%p</div></main></html>\n", office_currency(o).html);
     snprintf(name, sizeof name, "%s%s%s", addressee(o) == NULL ? "" : addressee(o),
              addressee(o) == NULL ? "" : " ", title);
     office_give(o, &o->p, "text/html; charset=utf-8", name, "html");
@@ -224,9 +229,10 @@ give_notice(struct office *o)
     }
     document_sign(o, addressee(o) == NULL ? json_number(record_of(o), "issued") : 0);
     if (violations > 0) {
-        SAY(o, "<h2>{1}</h2>",
-            MARKUP(o, _("Annex: {1} improper repeats, as counted from the log"),
-                   NUMBER(violations)));
+        page_html(&o->p, "<h2>%p</h2>",
+                  office_html(o, _("Annex: %s improper repeats, as counted from the log"),
+                              office_number(violations).text)
+                      .html);
     }
     if (addressee(o) == NULL) {
         (void)put_list(o, office_unit(o->q.commission), OFFICE_VIOLATION);
@@ -235,8 +241,10 @@ give_notice(struct office *o)
         cases_table(o);
     }
     if (o->v.case_count < o->v.case_total) {
-        SAY(o, "<p>{1}</p>",
-            MARKUP(o, _("Only the first {1} are listed."), NUMBER(o->v.case_count)));
+        page_html(&o->p, "<p>%p</p>",
+                  office_html(o, _("Only the first %s are listed."),
+                              office_number(o->v.case_count).text)
+                      .html);
     }
     document_end(o, title);
 }
@@ -258,20 +266,19 @@ reminder_get(struct office *o)
                              : _("Reminder to record the outcomes of %s"),
              office_month(o->v.month).text);
     document_begin(o, title);
-    SAY(o, "<h1>{1}</h1><p>{2}</p>", TEXT(title),
-        MARKUP(
+    page_html(
+        &o->p, "<h1>%s</h1><p>%p</p>", title,
+        office_html(
             o,
             o->q.commission
-                ? _("The statistics of mutual recognition for {1} are due by {2}. The "
-                    "hospitals "
+                ? _("The statistics of mutual recognition for %p are due by %p. The hospitals "
                     "below have not handed them in. Please do so as soon as possible.")
-            : late
-                ? _("The departments below recorded no outcome for some prompts of {1}. "
-                    "Outcomes "
-                    "counted until {2}. Please record them at once in future.")
-                : _("The departments below have recorded no outcome for some prompts of {1}. "
-                    "Please record them by {2}, or they count as not recognized."),
-            month, due));
+            : late ? _("The departments below recorded no outcome for some prompts of %p. "
+                       "Outcomes counted until %p. Please record them at once in future.")
+                   : _("The departments below have recorded no outcome for some prompts of %p. "
+                       "Please record them by %p, or they count as not recognized."),
+            month.html, due.html)
+            .html);
     if (o->q.commission) {
         OFFICE_TABLE(o, title, office_key_name(OFFICE_HOSPITAL), _("Contact telephone"));
         page_html(&o->p, "<tbody>");
@@ -300,18 +307,19 @@ put_editor(struct office *o)
     office_card(o, "screen", _("Edit the text"),
                 TEXT(_("the tables below always show the counted figures")), NOTHING);
     office_form_begin(o, office_url(o, "notice", &all, NULL), false, record);
-    SAY(o,
-        "<div class=fields><label class=field>{1}<textarea name=text rows=9 "
-        "maxlength=10000>{2}</textarea></label></div><p class=acts><label class=tick><input "
-        "type=checkbox name=issued value=yes{3}> {4}</label><button "
-        "class=main>{5}</button></p></form>",
-        TEXT(_("One paragraph a line. Empty the field to return to the draft.")),
-        TEXT(is_edited(o) ? json_text(record, "text") : draft(o)),
-        (struct markup){json_number(record, "issued") != 0 ? " checked" : ""},
-        TEXT(_("The notice has been issued")), TEXT(_("Save changes")));
+    page_html(&o->p,
+              "<div class=fields><label class=field>%s<textarea name=text rows=9 "
+              "maxlength=10000>%s</textarea></label></div><p class=acts><label "
+              "class=tick><input type=checkbox name=issued value=yes%p> %s</label><button "
+              "class=main>%s</button></p></form>",
+              _("One paragraph a line. Empty the field to return to the draft."),
+              is_edited(o) ? json_text(record, "text") : draft(o),
+              ((struct markup){json_number(record, "issued") != 0 ? " checked" : ""}).html,
+              _("The notice has been issued"), _("Save changes"));
     if (is_edited(o)) {
-        SAY(o, "<details class=in><summary>{1}</summary><p class=typed>{2}</p></details>",
-            TEXT(_("The draft from today's figures")), TEXT(draft(o)));
+        page_html(&o->p,
+                  "<details class=in><summary>%s</summary><p class=typed>%s</p></details>",
+                  _("The draft from today's figures"), draft(o));
     }
     page_html(&o->p, "</section>");
 }
@@ -323,19 +331,19 @@ put_page(struct office *o)
     json_t *now = basis(o);
     office_begin(o, _("Monthly notice"));
     office_headline(o,
-                    MARKUP(o, _("The notice for {1}: {2}"), TEXT(office_month(o->v.month).text),
-                           progress(o)),
+                    office_html(o, _("The notice for %s: %p"), office_month(o->v.month).text,
+                                progress(o).html),
                     "notice",
                     office_button(o, office_url(o, "notice", &all, "html"),
                                   _("Download the notice"), true));
     if (is_edited(o) && !json_equal(now, json_object_get(record_of(o), "counted"))) {
-        SAY(o, "<p class=\"tell warn\">{1}</p>",
-            TEXT(_("The figures have changed since this text was saved. Compare it with the "
-                   "draft.")));
+        page_html(&o->p, "<p class=\"tell warn\">%s</p>",
+                  _("The figures have changed since this text was saved. Compare it with the "
+                    "draft."));
     }
     json_decref(now);
     page_html(&o->p, "<div class=row><section class=card><div class=letter>");
-    SAY(o, "<h2 class=heard>{1}</h2>", TEXT(_("Monthly notice")));
+    page_html(&o->p, "<h2 class=heard>%s</h2>", _("Monthly notice"));
     put_text(o);
     page_html(&o->p, "</div></section>");
     put_editor(o);
@@ -344,8 +352,8 @@ put_page(struct office *o)
         if ((o->q.parts & OFFICE_BIT(key)) != 0) {
             office_card(o, "", _("Improper repeats"), TEXT(office_key_name(key)), NOTHING);
             if (put_list(o, key, OFFICE_VIOLATION) == 0) {
-                SAY(o, "<p class=empty>{1}</p>",
-                    TEXT(_("No examination was repeated against the rules.")));
+                page_html(&o->p, "<p class=empty>%s</p>",
+                          _("No examination was repeated against the rules."));
             }
             page_html(&o->p, "</section>");
         }

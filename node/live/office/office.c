@@ -192,13 +192,14 @@ office_refuse(struct office *o, unsigned status, const char *why)
     }
     o->t->a->status = status;
     turn_begin(o->t, &o->p, _("Not done"));
-    SAY(o, "<div class=office><p class=\"tell stop\" role=alert>{1}</p>", TEXT(why));
+    page_html(&o->p, "<div class=office><p class=\"tell stop\" role=alert>%s</p>", why);
     if (typed.size > 0 && !typed.failed) {
-        SAY(o, "<label class=field>{1}<textarea readonly rows=10>{2}</textarea></label>",
-            TEXT(_("What you entered")), (struct markup){typed.bytes});
+        page_html(&o->p,
+                  "<label class=field>%s<textarea readonly rows=10>%p</textarea></label>",
+                  _("What you entered"), ((struct markup){typed.bytes}).html);
     }
-    SAY(o, "<p>{1}</p></div>",
-        office_link(o, TEXT(o->t->back[0] != '\0' ? o->t->back : "/"), _("Back")));
+    page_html(&o->p, "<p>%p</p></div>",
+              office_link(o, TEXT(o->t->back[0] != '\0' ? o->t->back : "/"), _("Back")).html);
     turn_page(o->t, &o->p);
     o->p = (struct page){0};
     free(typed.bytes);

@@ -63,23 +63,16 @@ void office_give(struct office *o, struct page *p, const char *type, const char 
 
 /* ---- markup (markup.c) ---- */
 
-/* Finished HTML, valid until the request ends.  Templates take only markup, so text cannot
- * reach a page without being escaped. */
+/* Finished HTML, valid until the request ends.  Pass `html` to the %p of page_html. */
 struct markup {
     const char *html;
 };
 #define NOTHING ((struct markup){""})
-struct markup markup_text(struct office *o, const char *text);
-/* Replace {1}, {2} and so on in a template of ours, which is a literal or its translation. */
-#define MARKUP(o, template, ...)                                                               \
-    markup_fill(o, template, (const struct markup[]){__VA_ARGS__, {NULL}})
-struct markup markup_fill(struct office *o, const char *template, const struct markup *parts);
-/* The same, added to the page. */
-#define SAY(o, template, ...)                                                                  \
-    markup_put(&(o)->p, template, (const struct markup[]){__VA_ARGS__, {NULL}})
-void markup_put(struct page *p, const char *template, const struct markup *parts);
-#define TEXT(text) markup_text(o, text)
-#define NUMBER(n) markup_text(o, office_number(n).text)
+/* Return what page_html would add to a page. */
+__attribute__((format(printf, 2, 3))) struct markup office_html(struct office *o,
+                                                                const char *format, ...);
+#define TEXT(text) office_html(o, "%s", text)
+#define NUMBER(n) TEXT(office_number(n).text)
 
 /* The URL of a page with the filter's month and values (`f` may be NULL), and then `last`. */
 struct markup office_url(struct office *o, const char *page, const struct office_filter *f,

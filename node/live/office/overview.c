@@ -29,22 +29,22 @@ verdict(struct office *o)
         ranked += t->rows[i].ranked;
     }
     if (o->q.commission && low == 0 && ranked < t->count) {
-        return MARKUP(o,
-                      _("{1} of {2} hospitals have too few cases to be ranked, and no other is "
-                        "clearly below the average"),
-                      NUMBER(t->count - ranked), NUMBER(t->count));
+        return office_html(o,
+                           _("of %s hospitals, %s have too few cases to be ranked, and no "
+                             "other is clearly below the average"),
+                           office_number(t->count).text, office_number(t->count - ranked).text);
     }
     if (o->q.commission) {
-        return low == 0 ? MARKUP(o, _("none of {1} hospitals is clearly below the average"),
-                                 NUMBER(t->count))
-                        : MARKUP(o,
-                                 _("<span class=warn>{1} of {2} hospitals clearly below the "
-                                   "average</span>"),
-                                 NUMBER(low), NUMBER(t->count));
+        return low == 0 ? office_html(o, _("none of %s hospitals is clearly below the average"),
+                                      office_number(t->count).text)
+                        : office_html(o,
+                                      _("of %s hospitals, <span class=warn>%s clearly below "
+                                        "the average</span>"),
+                                      office_number(t->count).text, office_number(low).text);
     }
-    return low == 0
-               ? TEXT(_("no department is clearly below the average"))
-               : MARKUP(o, _("<span class=warn>clearly below the average: {1}</span>"), named);
+    return low == 0 ? TEXT(_("no department is clearly below the average"))
+                    : office_html(o, _("<span class=warn>clearly below the average: %p</span>"),
+                                  named.html);
 }
 
 static void
@@ -52,33 +52,36 @@ put_answer(struct office *o)
 {
     const struct office_filter all = office_all(o);
     const struct markup month =
-        MARKUP(o, o->v.month == office_month_of(o->q.now_s) ? _("{1} so far") : "{1}",
-               TEXT(office_month(o->v.month).text));
+        office_html(o, o->v.month == office_month_of(o->q.now_s) ? _("%s so far") : "%s",
+                    office_month(o->v.month).text);
     bool no_log = o->q.commission;
     for (size_t i = 0; i < o->v.member_count; i++) {
         no_log = no_log && !o->v.members[i].has_log;
     }
     const struct markup line =
-        no_log
-            ? MARKUP(o, _("{1}: this node has no hospital's log, so there is no rate"), month)
+        no_log ? office_html(o, _("%p: this node has no hospital's log, so there is no rate"),
+                             month.html)
         : o->v.total.prompts == 0
-            ? MARKUP(o, _("{1}: no order had a result to recognize, so there is no rate"),
-                     month)
-            : MARKUP(o,
-                     o->q.commission ? _("{1}: the region's recognition rate is {2}; {3}")
-                                     : _("{1}: the recognition rate is {2}; {3}"),
-                     month,
-                     MARKUP(o, "<span class=ok>{1}</span>",
-                            TEXT(office_percent(office_rate(&o->v.total)).text)),
-                     verdict(o));
-    office_headline(o, line, "month",
-                    MARKUP(o, "{1}{2}",
-                           office_button(o, office_url(o, "month", &all, "xlsx"),
-                                         _("Download workbook"), false),
-                           !o->q.commission
-                               ? NOTHING
-                               : office_button(o, office_url(o, "notice", &all, NULL),
-                                               _("Draft the notice"), true)));
+            ? office_html(o, _("%p: no order had a result to recognize, so there is no rate"),
+                          month.html)
+            : office_html(o,
+                          o->q.commission ? _("%p: the region's recognition rate is %p; %p")
+                                          : _("%p: the recognition rate is %p; %p"),
+                          month.html,
+                          office_html(o, "<span class=ok>%s</span>",
+                                      office_percent(office_rate(&o->v.total)).text)
+                              .html,
+                          verdict(o).html);
+    office_headline(
+        o, line, "month",
+        office_html(o, "%p%p",
+                    office_button(o, office_url(o, "month", &all, "xlsx"),
+                                  _("Download workbook"), false)
+                        .html,
+                    (!o->q.commission ? NOTHING
+                                      : office_button(o, office_url(o, "notice", &all, NULL),
+                                                      _("Draft the notice"), true))
+                        .html));
 }
 
 static void

@@ -71,7 +71,7 @@ static void
 put_rate(const struct grid *g, const struct office_row *r, struct markup rate, const char *look)
 {
     struct office *o = g->o;
-    SAY(o, "<td><span class=pc>{1}</span>", rate);
+    page_html(&o->p, "<td><span class=pc>%p</span>", rate.html);
     if (r->prompts > 0) {
         page_html(
             &o->p,
@@ -96,11 +96,11 @@ opening(const struct grid *g, const struct office_filter *f, const struct office
         unsigned states, const char *text)
 {
     struct office *o = g->o;
-    return office_count(r, states) == 0 ? MARKUP(o, "<span class=zero>{1}</span>", TEXT(text))
+    return office_count(r, states) == 0 ? office_html(o, "<span class=zero>%s</span>", text)
            : f != NULL                  ? office_cases(o, *f, states, TEXT(text))
            : g->key == OFFICE_MONTH
                ? TEXT(text)
-               : MARKUP(o, "<a class=n href=\"{1}\">{2}</a>", full_table(g), TEXT(text));
+               : office_html(o, "<a class=n href=\"%p\">%s</a>", full_table(g).html, text);
 }
 
 /* Are its improper repeats more than a few, and twice as frequent as on average? */
@@ -122,7 +122,7 @@ put_advised(struct office *o, const struct office_filter *f, const struct office
         advised.is[OFFICE_REASON] = "advised";
         number = office_cases(o, advised, OFFICE_BIT(OFFICE_JUSTIFIED), number);
     }
-    SAY(o, "<td class=\"r s\">{1}", number);
+    page_html(&o->p, "<td class=\"r s\">%p", number.html);
 }
 
 static void
@@ -131,21 +131,24 @@ put_numbers(const struct grid *g, const struct office_filter *f, const struct of
 {
     struct office *o = g->o;
     put_rate(g, r, opening(g, f, r, OFFICE_PROMPTS, office_percent(office_rate(r)).text), look);
-    SAY(o, "<td class=r>{1}", opening(g, f, r, OFFICE_PROMPTS, office_number(r->prompts).text));
+    page_html(&o->p, "<td class=r>%p",
+              opening(g, f, r, OFFICE_PROMPTS, office_number(r->prompts).text).html);
     for (enum office_state s = 0; s < OFFICE_UNPROMPTED; s++) {
-        SAY(o,
-            s == OFFICE_VIOLATION && stands_out(r, &g->t->total) ? "<td class=\"r bad\">{1}"
-                                                                 : "<td class=r>{1}",
-            opening(g, f, r, OFFICE_BIT(s), office_number(r->count[s]).text));
+        page_html(&o->p,
+                  s == OFFICE_VIOLATION && stands_out(r, &g->t->total)
+                      ? "<td class=\"r bad\">%p"
+                      : "<td class=r>%p",
+                  opening(g, f, r, OFFICE_BIT(s), office_number(r->count[s]).text).html);
         if (s == OFFICE_JUSTIFIED && g->t->total.advised > 0) {
             put_advised(g->o, f, r);
         }
     }
     if (g->money) {
         const bool none = r->unpriced > 0 && r->unpriced == office_count(r, OFFICE_SAVINGS);
-        SAY(o, "<td class=r>{1}",
-            opening(g, f, r, OFFICE_SAVINGS,
-                    none ? _("no price") : office_yuan(r->fen, g->cents).text));
+        page_html(&o->p, "<td class=r>%p",
+                  opening(g, f, r, OFFICE_SAVINGS,
+                          none ? _("no price") : office_yuan(r->fen, g->cents).text)
+                      .html);
     }
 }
 
@@ -155,17 +158,19 @@ put_remark(const struct grid *g, const struct office_filter *f, const struct off
 {
     struct office *o = g->o;
     const enum office_state loss = office_main_loss(r);
-    SAY(o, "<tr class=\"low remark\"><td colspan={1}><a class=end href=\"{2}\">{3}</a>{4}",
-        NUMBER((uint64_t)g->columns), office_url(o, "notice", f, "html"),
-        TEXT(_("Rectification notice")),
-        MARKUP(
+    page_html(
+        &o->p, "<tr class=\"low remark\"><td colspan=%s><a class=end href=\"%p\">%s</a>%p",
+        office_number((uint64_t)g->columns).text, office_url(o, "notice", f, "html").html,
+        _("Rectification notice"),
+        office_html(
             o,
             loss == OFFICE_UNRECORDED
-                ? _("{1} items have no outcome; the hospital's system may not be sending them")
+                ? _("%p items have no outcome; the hospital's system may not be sending them")
             : loss == OFFICE_VIOLATION
-                ? _("{1} items were repeated against the rules")
-                : _("{1} items were repeated with a reason; check the reasons"),
-            office_counted(o, *f, r, OFFICE_BIT(loss))));
+                ? _("%p items were repeated against the rules")
+                : _("%p items were repeated with a reason; check the reasons"),
+            office_counted(o, *f, r, OFFICE_BIT(loss)).html)
+            .html);
 }
 
 static void
@@ -181,13 +186,13 @@ put_row(struct grid *g, size_t i)
     } else {
         f.is[g->key] = r->key;
     }
-    SAY(o, "<tr{1}><th scope=row>{2} <span class=s>{3} {4}</span>",
-        (struct markup){r->low ? " class=low" : ""}, TEXT(r->name), TEXT(r->aside),
-        TEXT(m != NULL && !m->has_log ? _("no log")
-             : rated && !r->ranked    ? _("not ranked")
-                                      : ""));
+    page_html(&o->p, "<tr%p><th scope=row>%s <span class=s>%s %s</span>",
+              ((struct markup){r->low ? " class=low" : ""}).html, r->name, r->aside,
+              m != NULL && !m->has_log ? _("no log")
+              : rated && !r->ranked    ? _("not ranked")
+                                       : "");
     if (r->low) {
-        SAY(o, "<span class=heard>{1}</span>", TEXT(_("clearly below the average")));
+        page_html(&o->p, "<span class=heard>%s</span>", _("clearly below the average"));
     }
     put_numbers(g, &f, r, r->low ? "lagging" : rated && !r->ranked ? "s1" : "fine");
     if (g->forms) {
@@ -204,8 +209,8 @@ static void
 put_group(const struct grid *g, const char *title, struct markup note)
 {
     struct office *o = g->o;
-    SAY(o, "<tr class=group><td colspan={1}>{2}<span class=s>{3}</span>",
-        NUMBER((uint64_t)g->columns), TEXT(title), note);
+    page_html(&o->p, "<tr class=group><td colspan=%s>%s<span class=s>%p</span>",
+              office_number((uint64_t)g->columns).text, title, note.html);
 }
 
 /* End with the sum of the rows that are not shown, so that the table adds up, and the total. */
@@ -223,16 +228,17 @@ grid_end(struct grid *g)
         }
     }
     if (others > 0) {
-        SAY(o, "<tr><th scope=row><a href=\"{1}\">{2}</a>", full_table(g),
-            MARKUP(o,
-                   g->key == OFFICE_HOSPITAL ? _("{1} other hospitals")
-                   : g->key == OFFICE_PERSON ? _("{1} other physicians")
-                                             : _("{1} others"),
-                   NUMBER(others)));
+        page_html(&o->p, "<tr><th scope=row><a href=\"%p\">%p</a>", full_table(g).html,
+                  office_html(o,
+                              g->key == OFFICE_HOSPITAL ? _("%s other hospitals")
+                              : g->key == OFFICE_PERSON ? _("%s other physicians")
+                                                        : _("%s others"),
+                              office_number(others).text)
+                      .html);
         put_numbers(g, NULL, &rest, "fine");
         page_markup(&o->p, g->forms ? "<td>" : "");
     }
-    SAY(o, "<tfoot><tr><th scope=row>{1}", TEXT(_("Total")));
+    page_html(&o->p, "<tfoot><tr><th scope=row>%s", _("Total"));
     put_numbers(g, g->key == OFFICE_MONTH ? NULL : &f, &g->t->total, "fine");
     page_markup(&o->p, g->forms ? "<td>" : "");
     office_table_end(o);
@@ -303,8 +309,8 @@ put_hospitals(struct grid *g)
     for (size_t i = 0; i < g->t->count && i < HOSPITALS_SHOWN; i++) {
         if (low > 0 && i == 0) {
             put_group(g, _("Clearly below the average"),
-                      MARKUP(o, _("{1}, by {2} points or more"), NUMBER(low),
-                             NUMBER(OFFICE_LOW_POINTS)));
+                      office_html(o, _("%s, by %s points or more"), office_number(low).text,
+                                  office_number(OFFICE_LOW_POINTS).text));
         } else if (low > 0 && i == low) {
             put_group(g, _("The other hospitals"), NOTHING);
         }
@@ -322,10 +328,12 @@ put_unnamed(struct office *o, enum office_key key)
         count += t->rows[i].unnamed;
     }
     if (count > 0 && !o->q.commission) {
-        SAY(o, "<p class=\"s in\">{1} {2}</p>",
-            MARKUP(o, _("Rows that show a code because their name is not known: {1}."),
-                   NUMBER(count)),
-            office_link(o, office_url(o, "tables", NULL, NULL), _("Upload the names")));
+        page_html(
+            &o->p, "<p class=\"s in\">%p %p</p>",
+            office_html(o, _("Rows that show a code because their name is not known: %s."),
+                        office_number(count).text)
+                .html,
+            office_link(o, office_url(o, "tables", NULL, NULL), _("Upload the names")).html);
     }
 }
 
@@ -345,10 +353,11 @@ void
 rates_card(struct office *o, enum office_key key, const char *look)
 {
     const struct office_filter f = office_here(o);
-    office_card(o, look, title_of(key), TEXT(note_of(o, key)),
-                MARKUP(o, "<a href=\"{1}\">{2}</a>",
-                       office_url(o, "by", &f, office_key_word(key)),
-                       MARKUP(o, _("All {1}"), NUMBER(o->v.tables[key].count))));
+    office_card(
+        o, look, title_of(key), TEXT(note_of(o, key)),
+        office_html(
+            o, "<a href=\"%p\">%p</a>", office_url(o, "by", &f, office_key_word(key)).html,
+            office_html(o, _("All %s"), office_number(o->v.tables[key].count).text).html));
     struct grid g = grid_begin(o, key, key == OFFICE_ITEM || key == OFFICE_HOSPITAL);
     if (g.shown != NULL && key == OFFICE_HOSPITAL) {
         put_hospitals(&g);
@@ -381,20 +390,22 @@ reasons_card(struct office *o)
         const uint64_t n = office_count(&t->rows[i], OFFICE_REPEATS);
         most = n > most ? n : most;
     }
-    office_card(o, "reasons", title_of(OFFICE_REASON),
-                MARKUP(o, _("{1} in all"), office_counted(o, f, &t->total, OFFICE_REPEATS)),
-                NOTHING);
+    office_card(
+        o, "reasons", title_of(OFFICE_REASON),
+        office_html(o, _("%p in all"), office_counted(o, f, &t->total, OFFICE_REPEATS).html),
+        NOTHING);
     page_html(&o->p, "<table>");
     for (enum office_state s = OFFICE_JUSTIFIED; s <= OFFICE_VIOLATION; s++) {
-        SAY(o, "<tr class=group><th scope=row>{1}<td class=r>{2}<td class=s>{3}",
-            TEXT(office_state_name(s)), office_counted(o, f, &t->total, OFFICE_BIT(s)),
-            TEXT(s == OFFICE_JUSTIFIED ? _("the rules allow these") : ""));
+        page_html(&o->p, "<tr class=group><th scope=row>%s<td class=r>%p<td class=s>%s",
+                  office_state_name(s), office_counted(o, f, &t->total, OFFICE_BIT(s)).html,
+                  s == OFFICE_JUSTIFIED ? _("the rules allow these") : "");
         for (size_t i = 0; i < t->count; i++) {
             const struct office_row *r = &t->rows[i];
             if (r->count[s] > 0) {
-                SAY(o, "<tr><th scope=row>{1}<td class=r>{2}", TEXT(r->name),
-                    office_counted(o, office_narrow(f, OFFICE_REASON, r->key), r,
-                                   OFFICE_BIT(s)));
+                page_html(
+                    &o->p, "<tr><th scope=row>%s<td class=r>%p", r->name,
+                    office_counted(o, office_narrow(f, OFFICE_REASON, r->key), r, OFFICE_BIT(s))
+                        .html);
                 page_html(&o->p,
                           "<td><svg class=share viewBox=\"0 0 140 8\" preserveAspectRatio=none "
                           "aria-hidden=true><rect class=s%d width=%d height=8 /></svg>",
@@ -425,13 +436,14 @@ rates_get(struct office *o)
         return;
     }
     office_begin(o, title_of(o->by));
-    office_headline(
-        o,
-        MARKUP(o, "{1} › {2}{3}", TEXT(office_month(o->v.month).text), cases_path(o),
-               TEXT(title_of(o->by))),
-        "by",
-        office_button(o, office_url(o, "by", &o->q.filter, MARKUP(o, "{1}/xlsx", word).html),
-                      _("Download workbook"), false));
+    office_headline(o,
+                    office_html(o, "%s › %p%s", office_month(o->v.month).text,
+                                cases_path(o).html, title_of(o->by)),
+                    "by",
+                    office_button(o,
+                                  office_url(o, "by", &o->q.filter,
+                                             office_html(o, "%p/xlsx", word.html).html),
+                                  _("Download workbook"), false));
     office_card(o, "", title_of(o->by), TEXT(note_of(o, o->by)), NOTHING);
     struct grid g = grid_begin(o, o->by, true);
     for (size_t i = o->page * OFFICE_PAGE_ROWS;
@@ -441,8 +453,10 @@ rates_get(struct office *o)
     grid_end(&g);
     put_unnamed(o, o->by);
     if (o->v.prices != NULL && t->total.unpriced > 0) {
-        SAY(o, "<p class=\"s in\">{1}</p>",
-            MARKUP(o, _("Not included: {1} items without a price"), NUMBER(t->total.unpriced)));
+        page_html(&o->p, "<p class=\"s in\">%p</p>",
+                  office_html(o, _("Not included: %s items without a price"),
+                              office_number(t->total.unpriced).text)
+                      .html);
     }
     office_pager(o, "by", word.html, t->count);
     page_html(&o->p, "</section>");

@@ -33,24 +33,29 @@ put_account(struct office *o, const json_t *table, bool open)
 {
     const json_t *refusals = json_object_get(table, "refusals");
     const uint64_t refused = (uint64_t)json_number(table, "refused");
-    SAY(o, "<p class=\"in account\">{1}</p>",
-        MARKUP(o,
-               _("Of {1} rows, {2} were taken, {3} were merged with another row, and {4} were "
-                 "refused."),
-               NUMBER((uint64_t)json_number(table, "read")),
-               NUMBER(json_array_size(json_object_get(table, "rows"))),
-               NUMBER((uint64_t)json_number(table, "repeated")),
-               MARKUP(o, refused > 0 ? "<b class=bad>{1}</b>" : "{1}", NUMBER(refused))));
-    SAY(o, "<p class=\"s in\">{1} {2}</p>", TEXT(json_text(table, "said")),
-        TEXT(json_text(table, "sheets")));
+    page_html(&o->p, "<p class=\"in account\">%p</p>",
+              office_html(o,
+                          _("Of %s rows, %s were taken, %s were merged with another row, and "
+                            "%p were refused."),
+                          office_number((uint64_t)json_number(table, "read")).text,
+                          office_number(json_array_size(json_object_get(table, "rows"))).text,
+                          office_number((uint64_t)json_number(table, "repeated")).text,
+                          office_html(o, refused > 0 ? "<b class=bad>%s</b>" : "%s",
+                                      office_number(refused).text)
+                              .html)
+                  .html);
+    page_html(&o->p, "<p class=\"s in\">%s %s</p>", json_text(table, "said"),
+              json_text(table, "sheets"));
     if (refused == 0) {
         return;
     }
-    SAY(o, "<details{1}><summary class=in>{2}</summary>", (struct markup){open ? " open" : ""},
-        MARKUP(o,
-               refused > OFFICE_REFUSED_KEPT ? _("The first {1} refused rows")
-                                             : _("Refused rows"),
-               NUMBER(OFFICE_REFUSED_KEPT)));
+    page_html(&o->p, "<details%p><summary class=in>%p</summary>",
+              ((struct markup){open ? " open" : ""}).html,
+              office_html(o,
+                          refused > OFFICE_REFUSED_KEPT ? _("The first %s refused rows")
+                                                        : _("Refused rows"),
+                          office_number(OFFICE_REFUSED_KEPT).text)
+                  .html);
     OFFICE_TABLE(o, _("Refused rows"), _("Row"), _("Content"), _("Why it was refused"));
     page_html(&o->p, "<tbody>");
     JSON_EACH (r, refusals) {
@@ -65,28 +70,28 @@ static void
 put_list(struct office *o, enum office_list list)
 {
     const json_t *table = o->v.lists[list];
-    const struct markup url = MARKUP(o, "{1}/x.{2}", office_url(o, "tables", NULL, NULL),
-                                     TEXT(office_list_name(list)));
-    office_card(
-        o, "", _(lists[list].title),
-        table == NULL ? TEXT(_("not uploaded yet"))
-                      : MARKUP(o, _("uploaded on {1}"),
-                               TEXT(office_time(json_number(table, "uploaded")).text)),
-        MARKUP(o, "{1} {2}",
-               office_link(o, MARKUP(o, "{1}/xlsx", url),
-                           table == NULL ? _("Download the template") : _("Download workbook")),
-               office_link(o, MARKUP(o, "{1}/csv", url), "CSV")));
-    SAY(o, "<p class=\"s in\">{1}</p>", TEXT(_(lists[list].columns)));
+    const struct markup url = office_html(
+        o, "%p/x.%s", office_url(o, "tables", NULL, NULL).html, office_list_name(list));
+    office_card(o, "", _(lists[list].title),
+                table == NULL ? TEXT(_("not uploaded yet"))
+                              : office_html(o, _("uploaded on %s"),
+                                            office_time(json_number(table, "uploaded")).text),
+                office_html(o, "%p %p",
+                            office_link(o, office_html(o, "%p/xlsx", url.html),
+                                        table == NULL ? _("Download the template")
+                                                      : _("Download workbook"))
+                                .html,
+                            office_link(o, office_html(o, "%p/csv", url.html), "CSV").html));
+    page_html(&o->p, "<p class=\"s in\">%s</p>", _(lists[list].columns));
     if (table != NULL) {
         put_account(o, table, list_of(o) == list);
     }
     office_form_begin(o, url, true, NULL);
-    SAY(o,
-        "<div class=fields><label class=field>{1}<input type=file name=file "
-        "required></label><p "
-        "class=acts><button>{2}</button></p></div></form></section>",
-        TEXT(_("Workbook or CSV file")),
-        TEXT(table == NULL ? _("Upload it") : _("Replace the table")));
+    page_html(&o->p,
+              "<div class=fields><label class=field>%s<input type=file name=file "
+              "required></label><p class=acts><button>%s</button></p></div></form></section>",
+              _("Workbook or CSV file"),
+              table == NULL ? _("Upload it") : _("Replace the table"));
 }
 
 static void
@@ -133,11 +138,11 @@ refuse_all(struct office *o, const json_t *table)
 {
     o->t->a->status = 422;
     office_begin(o, _("Not done"));
-    SAY(o, "<p class=\"tell stop\" role=alert>{1}</p><section class=card>",
-        TEXT(_("No row could be taken, so the earlier table stays in use.")));
+    page_html(&o->p, "<p class=\"tell stop\" role=alert>%s</p><section class=card>",
+              _("No row could be taken, so the earlier table stays in use."));
     put_account(o, table, true);
-    SAY(o, "</section><p>{1}</p>",
-        office_link(o, office_url(o, "tables", NULL, NULL), _("Back")));
+    page_html(&o->p, "</section><p>%p</p>",
+              office_link(o, office_url(o, "tables", NULL, NULL), _("Back")).html);
     office_end(o);
 }
 
@@ -171,9 +176,9 @@ uploads_post(struct office *o)
         json_set_number(table, "uploaded", o->q.now_s);
         json_set_text(table, "sheets", sheets);
         if (office_save(o, list, json_incref(table))) {
-            turn_go(
-                o->t,
-                MARKUP(o, "{1}/x.{2}", office_url(o, "tables", NULL, NULL), TEXT(o->id)).html);
+            turn_go(o->t,
+                    office_html(o, "%p/x.%s", office_url(o, "tables", NULL, NULL).html, o->id)
+                        .html);
         }
     }
     json_decref(table);

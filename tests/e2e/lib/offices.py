@@ -271,7 +271,7 @@ def region(commission, month, form):
         own = counted["h" + row["Hospital"].split()[1]]
         assert (number(row["Prompts"]), number(row["Heeded"])) == (own["prompts"], own["heeded"])
         assert ("clearly below" in row["Hospital"]) == (own["by_prompt"] <= counted["all"]["by_prompt"] - 15), (row, own)
-    assert "of 4 hospitals clearly below" in page.text and "To be checked" in page.text
+    assert re.search(r"of 4 hospitals,\s+\d clearly below", page.text) and "To be checked" in page.text
     commission.upload(f"form/{month}", form, hospital="h4", do="received")
     assert f"CT recognized: reported 7777, counted {counted['h4']['ct']}" in commission.get("form").text
     commission.language = "zh"  # the row of sums has another name
@@ -300,7 +300,7 @@ def incomplete(month):
     commission, said = Office("h4", "commission"), "which are in no figure: 3."
     for path in "", f"notice/{month}/html":
         assert said in commission.get(path).text, path
-    assert "3 of 4 hospitals have too few cases to be ranked" in commission.get("").text
+    assert "of 4 hospitals, 3 have too few cases to be ranked" in commission.get("").text
     assert "in no figure: 1." in commission.get(f"notice/{month}/h.h2/html").text
     assert "in no figure" not in commission.get(f"notice/{month}/h.h4/html").text
     for path in f"month/{month}", f"form/{month}", f"cases/{month}", f"by/{month}/item":
