@@ -211,8 +211,8 @@ demo_results_h1(FILE *out, int64_t now_s)
 {
     put_panel(out, now_s, (struct report){1, "P101", .days_ago = 2}, true);
     put_panel(out, now_s, (struct report){1, "P102", .days_ago = 2}, false);
-    put_head(out, now_s, &(struct report){1, "XD101", "EP.ECG^心电图", "EC", .days_ago = 2});
-    put_conclusion(out, "窦性心律。T 波低平。");
+    put_head(out, now_s, &(struct report){1, "XD101", _("EP.ECG^ECG"), "EC", .days_ago = 2});
+    put_conclusion(out, _("Sinus rhythm. Flat T waves."));
     demo_attach_tracing(out, 3);
 }
 
@@ -221,8 +221,9 @@ demo_results_h2(FILE *out, int64_t now_s)
 {
     put_panel(out, now_s, (struct report){2, "P201", .days_ago = 1}, true);
     put_panel(out, now_s, (struct report){2, "P202", .days_ago = 20}, false);
-    put_head(out, now_s,
-             &(struct report){2, "CT7001", "CT.CHEST.PLAIN^胸部CT平扫", "CT", .days_ago = 4});
+    put_head(
+        out, now_s,
+        &(struct report){2, "CT7001", _("CT.CHEST.PLAIN^Plain chest CT"), "CT", .days_ago = 4});
     fputs("OBX|1|TX|1037^检查所见||双肺纹理清晰，右肺上叶见小结节，直径约4mm。||||||F\r"
           "OBX|2|ST|1038^检查结论||右肺上叶小结节，建议年度随访。||||||F\r",
           out);
@@ -241,9 +242,11 @@ demo_visitor_h1(FILE *out, int64_t now_s)
     const struct report blood = {1, "XY0087", "58410-2^血常规^LN", "HM", 1, .visitor = true};
     put_head(out, now_s, &blood);
     put_rows(out, &blood, 0, BLOOD_ROWS);
-    fputs("OBX|9|NM|770-8^中性粒细胞百分比^LN||85.4|%|40-75|H|||F\r"
-          "OBX|10|NM|736-9^淋巴细胞百分比^LN||8.1|%|20-50|L|||F\r",
-          out);
+    fprintf(out,
+            "OBX|9|NM|770-8^%s^LN||85.4|%%|40-75|H|||F\r"
+            "OBX|10|NM|736-9^%s^LN||8.1|%%|20-50|L|||F\r",
+            words_english() ? "NEUT%" : "中性粒细胞百分比",
+            words_english() ? "LYMPH%" : "淋巴细胞百分比");
     const struct report chemistry = {1,    "SH0142", "24323-8^生化全套^LN",
                                      "CH", 1,        .visitor = true};
     put_head(out, now_s, &chemistry);
@@ -256,10 +259,10 @@ demo_visitor_h1(FILE *out, int64_t now_s)
           "OBX|4|NM|3243-3^凝血酶时间^LN||16.8|s|14-21||||F\r"
           "OBX|5|NM|3255-7^纤维蛋白原^LN||3.82|g/L|2-4||||F\r",
           out);
-    put_head(
-        out, now_s,
-        &(struct report){1, "CT0940", "CT.CHEST.PLAIN^胸部CT平扫", "CT", 1, .visitor = true});
-    put_conclusion(out, "右肺下叶斑片状实变，考虑感染。");
+    put_head(out, now_s,
+             &(struct report){1, "CT0940", _("CT.CHEST.PLAIN^Plain chest CT"), "CT", 1,
+                              .visitor = true});
+    put_conclusion(out, _("Patchy consolidation in the right lower lobe, probably infection."));
 }
 
 void
@@ -267,13 +270,15 @@ demo_visitor_h2(FILE *out, int64_t now_s)
 {
     put_head(out, now_s,
              &(struct report){2, "SH0810", "2823-3^钾^LN", "CH", 1, .visitor = true});
-    fputs("OBX|1|NM|2823-3^钾^LN||2.6|mmol/L|3.5-5.3|LL|||F\r", out);
+    fprintf(out, "OBX|1|NM|2823-3^%s^LN||2.6|mmol/L|3.5-5.3|LL|||F\r",
+            words_english() ? "Potassium" : "钾");
     put_head(
         out, now_s,
         &(struct report){2, "SH0828", "4548-4^糖化血红蛋白^LN", "CH", 104, .visitor = true});
-    fputs("OBX|1|NM|4548-4^糖化血红蛋白^LN||7.8|%|4.0-6.0|H|||F\r", out);
+    fprintf(out, "OBX|1|NM|4548-4^%s^LN||7.8|%%|4.0-6.0|H|||F\r",
+            words_english() ? "HbA1c" : "糖化血红蛋白");
     put_head(out, now_s,
-             &(struct report){2, "XD0820", "EP.ECG^心电图", "EC", 1, .visitor = true});
-    put_conclusion(out, "窦性心律。T 波低平，U 波增高，请结合血钾。");
+             &(struct report){2, "XD0820", _("EP.ECG^ECG"), "EC", 1, .visitor = true});
+    put_conclusion(out, _("Sinus rhythm. Flat T waves and tall U waves; check the potassium."));
     demo_attach_tracing(out, 3);
 }

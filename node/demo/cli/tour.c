@@ -241,7 +241,7 @@ tour_work(struct stage *s)
     /* Hubei does not list the ECG, so the look-up shows it without requiring its recognition.
      */
     stage_show(s, H3, CLI_NO, ARGS(ORDER("心电图"), "--attachments", "ecg"));
-    stage_expect(s, "窦性心律");
+    stage_expect(s, _("Sinus rhythm. Flat T waves."));
     stage_expect(s, ".pdf");
     stage_expect(s, ".png");
 

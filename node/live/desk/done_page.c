@@ -80,7 +80,7 @@ put_list(const struct desk *d, bool dropped, const char *title, const char *mean
               dropped ? "ok" : "", title, meaning);
     LINES_EACH (l, d->lines) {
         if ((l->action == LINE_DROP) == dropped) {
-            page_html(d->p, "<li><b class=name>%s</b><p>", phrase_line(d, l).text);
+            page_html(d->p, "<li><b class=name>%s</b><p>", phrase_heading(d, l).text);
             put_action(d, l);
             page_html(d->p, "</p>");
         }
@@ -161,7 +161,7 @@ desk_sheet(const struct desk *d)
               html_card_name(json_text(d->v->asked, "type")),
               json_text(d->v->asked, "number_shown"));
     LINES_EACH (l, d->lines) {
-        page_html(d->p, "<tr><th scope=row>%s<td class=what>", phrase_line(d, l).text);
+        page_html(d->p, "<tr><th scope=row>%s<td class=what>", phrase_heading(d, l).text);
         desk_line_values(d, l);
         page_html(d->p, "<td>");
         desk_line_sources(d, l);

@@ -243,7 +243,10 @@ put_gaps(const struct desk *d, const struct line *l)
     }
     if (l->offer == OFFER_REPEAT) {
         page_html(d->p, "<span class=tag>");
-        page_html(d->p, _("%lld days ago, too old"), (long long)l->expired->details->age_days);
+        page_html(d->p,
+                  l->expired->details->age_days == 1 ? _("%lld day ago, too old")
+                                                     : _("%lld days ago, too old"),
+                  (long long)l->expired->details->age_days);
         page_html(d->p, "</span> ");
     }
 }

@@ -106,7 +106,7 @@ why_no_choice(const struct line *l)
 static void
 put_line(const struct desk *d, const struct line *l)
 {
-    struct phrase name = phrase_line(d, l);
+    struct phrase name = phrase_heading(d, l);
     if (l->offer == OFFER_NOTHING) {
         page_html(d->p, "<div class=line><div class=\"cells plain\">");
     } else {

@@ -59,6 +59,26 @@ phrase_part(const struct desk *d, const struct line_part *part)
     return part->item == NULL ? phrase_of(part->given) : phrase_item(d, part->item);
 }
 
+/* The catalog names panels only in Chinese.  English pages translate the common ones, and show
+ * any other name as it is. */
+struct phrase
+phrase_heading(const struct desk *d, const struct line *l)
+{
+    const struct phrase name = phrase_line(d, l);
+    static const struct {
+        const char *chinese, *english;
+    } titles[] = {{"血常规", "Blood count"},       {"肝功能", "Liver function"},
+                  {"肾功能", "Kidney function"},   {"凝血功能", "Coagulation"},
+                  {"电解质", "Electrolytes"},      {"血脂", "Lipids"},
+                  {"心肌酶谱", "Cardiac enzymes"}, {"尿常规", "Urinalysis"}};
+    for (size_t i = 0; words_english() && i < sizeof titles / sizeof *titles; i++) {
+        if (strcmp(name.text, titles[i].chinese) == 0) {
+            return phrase_of(titles[i].english);
+        }
+    }
+    return name;
+}
+
 struct phrase
 phrase_line(const struct desk *d, const struct line *l)
 {

@@ -17,6 +17,8 @@ struct phrase phrase_row(const struct desk *d, const struct order_row *r);
 struct phrase phrase_part(const struct desk *d, const struct line_part *part);
 /* A line keeps the name that the HIS gave it, unless that is a code. */
 struct phrase phrase_line(const struct desk *d, const struct line *l);
+/* The same as a heading on a page.  Answers to programs keep the name of phrase_line. */
+struct phrase phrase_heading(const struct desk *d, const struct line *l);
 /* The names of the parts that pass a test; empty if none does. */
 struct phrase phrase_parts(const struct desk *d, const struct line *l,
                            bool (*test)(const struct line_part *));

@@ -157,7 +157,8 @@ put_origin(struct page *p, const Hr__Answer__Result *r)
         put_time(p, examined_at(r, date));
     }
     if (r->row != NULL) {
-        page_put(p, _(" (%lld days ago)"), (long long)r->row->age_days);
+        page_put(p, r->row->age_days == 1 ? _(" (%lld day ago)") : _(" (%lld days ago)"),
+                 (long long)r->row->age_days);
     }
     page_put(p, "\n");
 }
@@ -374,7 +375,10 @@ put_heads(struct page *p, const Hr__Answer__Lookup *a)
                  h->behind ? _(", more is known to exist") : "");
         if (h->age_s >= 0) {
             charter_date(h->heard, time);
-            page_put(p, _(", heard %lld days ago (%s)"), (long long)h->age_s / 86400, time);
+            page_put(p,
+                     h->age_s / 86400 == 1 ? _(", heard %lld day ago (%s)")
+                                           : _(", heard %lld days ago (%s)"),
+                     (long long)h->age_s / 86400, time);
         }
         page_put(p, "\n");
     }

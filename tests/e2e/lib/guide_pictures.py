@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Takes the pictures of the manual's seven guides from a fresh demo.  It needs Chromium and pngquant.
+"""Takes the pictures of the manual's seven guides from a fresh demo.  It needs Chromium, pngquant and fonts-noto-cjk.
 
 usage: guide_pictures.py HUREN zh|en"""
 import base64
