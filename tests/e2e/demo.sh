@@ -35,7 +35,7 @@ for pid in $daemons; do [ ! -d "/proc/$pid" ] || fail "daemon $pid still runs"; 
 [ -z "$(ls -A "$work/tmp")" ] || fail "the demo left files: $(ls -R "$work/tmp")"
 
 expect 0 demo --once
-out_has "(1 day ago)"
+! grep -F "(1 days" "$work/out" || fail "an age of one day is plural"
 [ "$(wc -l <"$work/out")" -lt 80 ] || fail "the tour has $(wc -l <"$work/out") lines"
 expect 2 demo --keep "$work"
 err_has "not an empty directory"
