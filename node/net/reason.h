@@ -50,6 +50,7 @@
     X(CALL_VALUE_CORRECTED, "value_corrected")         /* item, value */                       \
     X(CALL_VALUE_CRITICAL, "value_critical")           /* item, value */                       \
     X(CALL_VALUE_WITHDRAWN, "value_withdrawn")         /* item */                              \
+    X(CALL_REPORT_RESTATED, "report_restated")         /* item */                              \
     X(CALL_REPORT_CORRECTED, "report_corrected")       /* item */                              \
     X(CALL_NOT_LOGGED, "not_logged")                   /* why */                               \
     X(CALL_NOT_ERASED, "not_erased")                   /* why */                               \

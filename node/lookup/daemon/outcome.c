@@ -16,6 +16,7 @@
 #include "node/lookup/daemon/stated.h"
 #include "node/recall/daemon/decision.h"
 #include "node/recall/daemon/recall.h"
+#include "node/recall/proof.h"
 #include "node/rules/replay.h"
 #include "node/status/daemon/counters.h"
 #include "node/upgrade/entry.h"
@@ -63,7 +64,8 @@ struct outcome_run {
     struct stated stated;
     uint32_t advised; /* These two are as in the entry. */
     bool advised_by_network;
-    bool anyway;                            /* log reasons that the rules do not accept, too */
+    bool checks; /* Nothing is logged: the caller is about to sign. */
+    bool anyway; /* log reasons that the rules do not accept, too */
     char new_value[CORRECTION_VALUE_CHARS]; /* of a corrected value that was refused, */
     char item[ITEM_NAME_BYTES];             /* and the name of its item */
     char accepted[512];                     /* the codes that the rules accept */
@@ -485,17 +487,18 @@ name_item(struct outcome_run *run, const char *code)
     snprintf(run->item, sizeof run->item, "%.*s", (int)name.size, name.bytes);
 }
 
-struct erasure_search {
+struct version_search {
     struct store_txn *txn;
     uint32_t log;
-    uint64_t leaf; /* the newest version of the result so far */
+    uint64_t leaf;     /* the newest version of the result so far */
+    struct view entry; /* of that leaf */
     bool erased;
 };
 
 static bool
 follow_version(void *ctx, uint32_t log, uint64_t leaf)
 {
-    struct erasure_search *s = ctx;
+    struct version_search *s = ctx;
     struct view entry;
     struct token token;
     uint64_t replaces;
@@ -503,14 +506,18 @@ follow_version(void *ctx, uint32_t log, uint64_t leaf)
         store_entry_get(s->txn, log, leaf, &entry) == STATUS_OK &&
         candidates_replaces(entry, &token, &replaces) && replaces == s->leaf) {
         s->leaf = leaf;
+        s->entry = entry;
         s->erased = candidates_erases(entry);
     }
     return !s->erased;
 }
 
-/* An erasure sends no recall, so only our copy of the issuer's log tells of it. */
-static bool
-was_erased(struct store_txn *txn, const struct outcome_one *one)
+enum silent_change { SILENT_NONE, SILENT_ERASED, SILENT_RESTATED };
+
+/* Erasing a report or marking it as being corrected sends no recall, so only our copy of the
+ * issuer's log tells of it.  The log does not distinguish that mark from other restatements. */
+static enum silent_change
+find_silent_change(struct store_txn *txn, const struct outcome_one *one)
 {
     struct store_log log;
     struct view entry;
@@ -519,10 +526,19 @@ was_erased(struct store_txn *txn, const struct outcome_one *one)
     if (store_log_find(txn, text_view(one->origin), &log) != STATUS_OK ||
         store_entry_get(txn, log.id, one->leaf, &entry) != STATUS_OK ||
         !candidates_replaces(entry, &token, &replaces)) {
-        return false;
+        return SILENT_NONE;
     }
-    struct erasure_search s = {.txn = txn, .log = log.id, .leaf = one->leaf};
-    return store_index_find(txn, token.bytes, follow_version, &s) == STATUS_OK && s.erased;
+    struct version_search s = {.txn = txn, .log = log.id, .leaf = one->leaf};
+    if (store_index_find(txn, token.bytes, follow_version, &s) != STATUS_OK ||
+        s.leaf == one->leaf) {
+        return SILENT_NONE;
+    }
+    if (s.erased) {
+        return SILENT_ERASED;
+    }
+    struct recall_entry newest;
+    const bool restated = recall_entry_read(s.entry, &newest) == STATUS_OK && newest.restates;
+    return restated ? SILENT_RESTATED : SILENT_NONE;
 }
 
 /* Whether the outcome can be recorded for this decision, and which one was recorded before. */
@@ -552,11 +568,15 @@ check_decision(struct outcome_run *run, struct outcome_one *one, struct store_tx
     }
     if (one->what == RECOGNIZED && one->origin[0] != '\0') {
         name_item(run, d->decided->item);
-        if (was_erased(txn, one)) {
+        const enum silent_change change = find_silent_change(txn, one);
+        if (change == SILENT_ERASED) {
             return CALL_VALUE_WITHDRAWN;
         }
         one->judged = correction_refusal(run->network, txn, one->origin, one->leaf, &one->row,
                                          run->new_value);
+        if (run->checks && change == SILENT_RESTATED && one->judged == CALL_REASON_COUNT) {
+            return CALL_REPORT_RESTATED;
+        }
     }
     if (one->judged != CALL_REASON_COUNT) {
         return one->judged;
@@ -648,6 +668,7 @@ engine_outcome_call(struct network *n, const struct call *call, struct call_sink
         run_free(run);
         return;
     }
+    run->checks = json_flag(call->args, "check");
     run->anyway = json_flag(call->args, "anyway");
     run->advised = (uint32_t)json_number(call->args, "advised");
     run->advised_by_network = json_flag(call->args, "advised_by_network");
@@ -663,8 +684,7 @@ engine_outcome_call(struct network *n, const struct call *call, struct call_sink
         run_free(run);
         return;
     }
-    if (json_flag(call->args,
-                  "check")) { /* The caller only asks whether it would be refused. */
+    if (run->checks) {
         sink->done(sink->ctx, 0);
         run_free(run);
         return;

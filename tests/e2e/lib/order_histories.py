@@ -61,10 +61,10 @@ def history(patient: int) -> list[Report]:
     return reports
 
 
-def publish(reports: list[tuple[int, Report]], status: str = "F") -> None:
+def publish(reports: list[tuple[int, Report]], status: str = "F", waits: bool = False) -> None:
     for hospital in {r.hospital for _, r in reports}:
         text = "".join(data.message(patient, r, version=status != "F")[1].replace("|F\r", f"|{status}\r") for patient, r in reports if r.hospital == hospital)
-        subprocess.run([os.environ["HUREN"], "--home", f"{alliance}/{hospital}", "import", "-"], input=text.encode(), check=True, capture_output=True)
+        subprocess.run([os.environ["HUREN"], "--home", f"{alliance}/{hospital}", "import", "-"], input=text.encode(), check=not waits, capture_output=True)
     assert not settle(work)
 
 
@@ -138,6 +138,21 @@ def check_signing(patient: int) -> None:
     check("the record does not quote the old value", not re.search(f"{data.TESTS[code].name} {report.values[code]:g}\\b", "".join(quoted)), left["record"])
 
 
+def check_waiting_correction(patient: int) -> None:
+    """After the click, a correction waits at the issuer because its status is unknown."""
+    def accept() -> dict:
+        Page(link := launch(patient, ["钾"])).post("/take", {"choice0": "accept"})
+        return {"page": link["page"]}
+    report = Report("h1", "WAITS", 2, normal([], K=4.1))
+    publish([(patient, report)])
+    page = accept()
+    check("an accepted line is dropped", call("orders", page)["lines"][0]["action"] == "drop")
+    publish([(patient, report._replace(values=normal([], K=6.9)))], "Q7", waits=True)
+    line = call("orders", page)["lines"][0]
+    check("a value that is being corrected stays ordered", line["action"] == "keep" and "correcting" in line["why"], line)
+    check("a physician who has seen the warning may accept", call("orders", accept())["lines"][0]["action"] == "drop")
+
+
 def online() -> None:
     publish([(p, Report(at, f"A{p}x{n}", hours, values)) for p, reports in AIMED.items() for n, (at, hours, values) in enumerate(reports)] + [(p, r) for p in ILL for r in history(p)])
     for patient, name, choice, has, lacks in (
@@ -155,6 +170,7 @@ def online() -> None:
     check("half of them fit", 2 * sum(h <= 768 for h in heights) >= len(heights))
     for patient in ILL[:2]:
         check_signing(patient)
+    check_waiting_correction(70)
     Page(launch(RISEN, ["LAB.CREA"])).post("/take", {"choice0": "repeat", "code0": "changed"})
 
 
