@@ -40,6 +40,19 @@ part_with_doubts(struct report_arena *arena, const Hr__Report *report, const boo
     return copy;
 }
 
+const Hr__Report *
+part_being_corrected(struct report_arena *arena, const Hr__Report *report, const bool *marks)
+{
+    const Hr__Report *marked = part_with_doubts(arena, report, marks);
+    if (report_arena_failed(arena)) {
+        return NULL;
+    }
+    for (size_t i = 0; i < marked->n_items; i++) {
+        marked->items[i]->being_corrected |= marks[i];
+    }
+    return marked;
+}
+
 /* The impression that stands, and an addendum behind it, unless it is there already. */
 static char *
 with_addendum(struct report_arena *arena, char *stands, char *addendum)

@@ -19,4 +19,8 @@ const Hr__Report *part_with_doubts(struct report_arena *arena, const Hr__Report 
 Hr__Report part_with_texts(struct report_arena *arena, const Hr__Report *said,
                            const Hr__Report *stands);
 
+/* A copy in which these results are marked as being corrected.  NULL: out of memory. */
+const Hr__Report *part_being_corrected(struct report_arena *arena, const Hr__Report *report,
+                                       const bool *marks);
+
 #endif

@@ -70,12 +70,9 @@ mark_report(struct publisher *p, const struct publish_message *m, const Hr__Iden
     if (!differs || !any) {
         return STATUS_OK;
     }
-    const Hr__Report *marked = part_with_doubts(p->arena, at->report, marks);
-    if (report_arena_failed(p->arena)) {
+    const Hr__Report *marked = part_being_corrected(p->arena, at->report, marks);
+    if (marked == NULL) {
         return STATUS_NO_MEMORY;
-    }
-    for (size_t i = 0; i < marked->n_items; i++) {
-        marked->items[i]->being_corrected |= marks[i];
     }
     const struct plan_step step = {.what = PUBLISH_CORRECT,
                                    .replaces = at->leaf,

@@ -187,7 +187,8 @@ keep_withdrawal(struct publisher *p, const struct candidate *c, const struct can
 struct source {
     const Hr__Report *report;
     struct ledger_row
-        row; /* of a message, only the handle, numbers and version.sent_s are set */
+        row;     /* of a message, only the handle, numbers and version.sent_s are set */
+    bool polled; /* A database holds it now. */
 };
 
 struct sources {
@@ -240,6 +241,9 @@ store_match(const struct matching *x, const struct source *from, const Hr__Repor
     memcpy(row.handle, from->row.handle, HANDLE_BYTES);
     memcpy(row.numbers, from->row.numbers, sizeof row.numbers);
     ledger_describe(p->context, report, x->id, from->row.version.sent_s, &row);
+    if (from->polled && c->confirms) { /* What a database holds now ends an earlier mark. */
+        row.doubted_s = row.version.sent_s - 1;
+    }
     /* Join the group of the earlier version, or of these results under the other identifier. */
     enum status st = standing_rows(p, row.handle, &rows);
     for (size_t i = 0; i < rows.count; i++) {
@@ -385,6 +389,26 @@ try_codings(struct matching *x, const struct source *from, const Hr__Report *rep
     return STATUS_OK;
 }
 
+/* No sender repeats the version that we marked as being corrected (pending.h), so it is rebuilt
+ * here.  The mark is tried on all results, and in a short report on each one alone. */
+static enum status
+try_marked(struct matching *x, const struct source *from)
+{
+    enum { SHORT_ITEMS = 32 };
+    const size_t count = from->report->n_items, tries = count <= SHORT_ITEMS ? count + 1 : 1;
+    bool *marks = report_alloc(x->p->arena, count + 1);
+    if (marks == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    for (size_t t = 0; t < tries && !x->done; t++) {
+        for (size_t i = 0; i < count; i++) {
+            marks[i] = t == 0 || t == i + 1;
+        }
+        TRY(try_report(x, from, part_being_corrected(x->p->arena, from->report, marks)));
+    }
+    return STATUS_OK;
+}
+
 static enum status
 match_one(struct matching *x, const struct sources *sources)
 {
@@ -396,6 +420,9 @@ match_one(struct matching *x, const struct sources *sources)
         st =
             st == STATUS_OK && !x->done ? numbers_adopt(x->p, from->report, x->id, &moved) : st;
         st = st == STATUS_OK && !x->done ? try_codings(x, from, moved) : st;
+        if (x->c->confirms && !x->done) {
+            THEN(st, try_marked(x, from));
+        }
     }
     return st;
 }
@@ -559,7 +586,8 @@ returned_match(struct publisher *p, const struct publish_message *m,
                const struct people *people, bool barred, const bool **replayed)
 {
     struct sources sources = {.at = NULL};
-    struct source said = {.report = m->report, .row.version.sent_s = m->sent_s};
+    struct source said = {
+        .report = m->report, .row.version.sent_s = m->sent_s, .polled = m->polled};
     bool any = false, stands = false;
     enum status st = STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && !any && i < people->count; i++) {

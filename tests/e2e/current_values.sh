@@ -8,5 +8,5 @@ grep -qs SQLite3 /etc/odbcinst.ini || { echo "SKIPPED: libsqliteodbc is not inst
 moving_clock
 echo +0 >"$work/clock"
 HR_MLLP=yes up 2
-python3 -B "$lib/current_values.py" "$A" "$work" waiting_message waiting_table channels waiting_row broken_source backlog recalls first_clinic lost_block bundles ||
+python3 -B "$lib/current_values.py" "$A" "$work" waiting_message waiting_table channels waiting_row restored_marks broken_source backlog recalls first_clinic lost_block bundles ||
     fail "see above"

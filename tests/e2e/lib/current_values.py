@@ -5,6 +5,7 @@ import datetime
 import json
 import os
 import pathlib
+import shutil
 import socket
 import sqlite3
 import subprocess
@@ -269,6 +270,38 @@ def lost_block():
     (WORK / "unmounted").rename(disk)
     huren("h1", "archive", "--verify", ok=(0,))
     wait_until("the warning ends", lambda: not gap())
+
+
+def restored_marks():
+    """The marks are newer than the backup, and two of the reports are, too."""
+    store(60, "4.1")
+    store(61, "4.1")
+    poll()
+    huren("h1", "backup", WORK / "backup", ok=(0,))
+    store(62, "4.1")
+    poll()
+    messages = message(63, "4.10", sodium="140"), message(63, "4.90", "Q5", now())
+    send(*messages)
+    for patient in 60, 61, 62:
+        store(patient, "4.1", "5")
+    poll()
+    shows(62, "4.1?")
+    alliance("stop", "h1")
+    shutil.rmtree(ALLIANCE / "h1")
+    for patient, value in (60, "4.1"), (61, "6.9"), (62, "4.1"):
+        store(patient, value)
+    huren("h1", "restore", WORK / "backup", ok=(0,))
+    alliance("start", "h1")
+    wait_until("the log is back", lambda: huren("h1", "restore", "--missing")[-1]["complete"])
+    settled()
+    poll()
+    send(*messages)
+    huren("h1", "restore", "--missing", ok=(0,))
+    wait_until("the warning ends", lambda: not gap())
+    shows(60, "4.1!")
+    shows(61, "6.9")
+    shows(62, "4.1!")
+    shows(63, "4.10?", "140!")
 
 
 def bundles():
