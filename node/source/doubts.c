@@ -385,8 +385,15 @@ may_be_specimen(const struct evidence *e)
     const bool has_codes = (e->ideas & IDEA(SPECIMEN)) != 0 && (e->ideas & ~allowed) == 0 &&
                            (e->shapes & SHAPE_SHORT) != 0;
     const bool is_free = is_spare(e) || field_of(e) == COLUMN_SPECIMEN_ID;
-    return is_free && (e->shapes & SHAPE_UNSEEN) == 0 &&
-           (is_type || has_codes || (e->shapes & SHAPE_SPECIMEN) != 0);
+    const size_t field = field_of(e);
+    const bool is_test_or_result = field == COLUMN_ITEM_NAME || field == COLUMN_LOCAL_CODE ||
+                                   field == COLUMN_SERVICE || field == COLUMN_VALUE ||
+                                   field == FIELD_TEST;
+    /* Words such as 胸水 outweigh a heading such as 来源. */
+    const bool has_words = (e->shapes & SHAPE_SPECIMEN) != 0 && !e->column->settled &&
+                           !is_test_or_result && field != COLUMN_SPECIMEN;
+    return (e->shapes & SHAPE_UNSEEN) == 0 &&
+           (has_words || (is_free && (is_type || has_codes)));
 }
 
 static bool

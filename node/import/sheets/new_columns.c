@@ -40,9 +40,10 @@ new_columns_count(struct new_columns *n, const struct view *cells, size_t count)
     return STATUS_OK;
 }
 
-/* A delivery may consist of void, confidential or spoilt results alone. */
+/* A delivery may consist of void, confidential or spoilt results alone.  A database does not,
+ * so there a heading that merely sounds important is no objection. */
 static bool
-may_object(struct view heading, struct view text)
+may_object(const struct new_columns *n, struct view heading, struct view text)
 {
     const uint64_t ideas = heading_ideas(heading);
     const enum beside kind = beside_of_heading(heading);
@@ -54,7 +55,9 @@ may_object(struct view heading, struct view text)
     }
     const uint64_t vital =
         IDEA(STATUS) | IDEA(REVIEW) | IDEA(SPECIMEN) | IDEA(RESULT) | IDEA(UNIT);
-    return (ideas & vital) != 0 || remark_is_warning(text) ||
+    const bool is_unreviewed = (ideas & IDEA(REVIEW)) != 0 && yes_or_no(text) == 2;
+    const bool is_default = n->is_database && !is_unreviewed;
+    return ((ideas & vital) != 0 && !is_default) || remark_is_warning(text) ||
            specimen_of_name(text) > SPECIMEN_BLOOD ||
            columns_is(&csv_wanted, COLUMN_HELD, text);
 }
@@ -71,7 +74,7 @@ new_columns_usual(const struct new_columns *n, size_t column)
         const size_t twice = 2 * (size_t)json_integer_value(count);
         const bool prevails =
             is_no ? n->reports >= 2 && twice >= n->rows : n->reports >= 3 && twice > n->rows;
-        if (prevails && !may_object(layout_label(n->layout, column), text_view(text))) {
+        if (prevails && !may_object(n, layout_label(n->layout, column), text_view(text))) {
             return text;
         }
     }

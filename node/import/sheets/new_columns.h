@@ -11,6 +11,7 @@
 struct new_columns {
     struct layout *layout;
     size_t width, rows, reports;
+    bool is_database; /* The rows are a view's newest ones, and not a sender's selection. */
     char last_report[64];
     json_t *counts[CSV_COLUMNS_MAX]; /* how often each text occurs */
 };

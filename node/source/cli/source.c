@@ -448,7 +448,8 @@ add_new_columns(struct profile *p, const struct rows *sample)
         headings[i] = text_view(rows_heading(sample, i));
     }
     struct new_columns n = {.layout = layout_new(p, NULL, headings, sample->width),
-                            .width = sample->width};
+                            .width = sample->width,
+                            .is_database = true};
     enum status st = n.layout == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     for (size_t row = 0; st == STATUS_OK && row < sample->count; row++) {
         for (size_t i = 0; i < sample->width; i++) {

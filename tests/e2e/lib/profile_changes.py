@@ -132,11 +132,26 @@ def database():
     add("db", *columns(corge="-"), "--yes")
     run()
     shows("until the column is explained", 12, "4.9")
+    for heading, default, passes in ("XGBZ", 0, True), ("上传状态", 0, True), ("SHBZ", 0, False), ("ZFBZ", 1, False):
+        db.execute(f"ALTER TABLE v ADD COLUMN {heading} DEFAULT {default}")
+        run()
+        check(f"the default of {heading} passes: {passes}", [not r.get("doubtful") for r in results(11) if r.get("value")] == [passes])
+        add("db", "--column", f"{heading}=-", "--yes")
+        run()
     add("db", "--means", "status:4=unreviewed", "--yes", "--withdraw", changes=(0, 5))
     run()
     shows("one confirmation suffices", 11)
 
 
+def specimens_under_another_heading():
+    for heading in "来源", "采集部位", "方法":
+        rows = [f"S{n},{card(n)},{taken},葡萄糖,4.{n},mmol/L,{specimen}" for n, specimen in enumerate(("血清", "胸水", "血清"), 21)]
+        (work / "fluids.csv").write_text("\n".join([f"报告单号,身份证号,采样时间,项目名称,结果,单位,{heading}", *rows]))
+        last = node.run("source", "add", "fluids", str(work / "fluids.csv"))[-1]["columns"][-1]
+        check(f"{heading} may name the specimen", "specimen" in (last["field"], last.get("suggestion")), last)
+
+
 files()
+specimens_under_another_heading()
 database()
 sys.exit(bool(failures))
