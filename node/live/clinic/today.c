@@ -120,11 +120,13 @@ put_results(struct page *p, const json_t *entry)
         }
         shown++;
         page_html(p, "<div>%s ", json_text(result, "name"));
-        if (!today_put_cell(p, entry, "value", result, false)) {
+        const bool is_wrong = today_put_cell(p, entry, "value", result, false);
+        if (!is_wrong) {
             today_put_value(p, result);
             page_html(p, "<small>%s</small>", json_text(result, "unit"));
         }
-        (void)today_put_cell(p, entry, "unit", result, false);
+        /* A value may look wrong only because its unit is. */
+        (void)today_put_cell(p, entry, "unit", result, is_wrong);
         page_html(p, "</div>");
     }
     const size_t unrated = json_array_size(results) - shown - normal;

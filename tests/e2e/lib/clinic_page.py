@@ -165,6 +165,15 @@ def restore():
     others_see(6, "LAB.UA 486 umol/L")
 
 
+def correct_a_unit():
+    upload(HEAD, f"赵德明,{card(7)},{DAY} 09:20,电解质,血清,钾,4.1,g/L,3.5-5.3,U7")
+    says("不太可能")
+    fill("[value='g/L']", "mmol/L", "赵德明")
+    click("button", "赵德明")
+    click("[name=publish]")
+    others_see(7, "LAB.K 4.1 mmol/L")
+
+
 try:
     sign_in()
     HEAD = template_headings()
@@ -172,6 +181,7 @@ try:
     type_and_print()
     correct_and_withdraw()
     restore()
+    correct_a_unit()
 finally:
     b.call("Browser.close")
     b.process.wait()
