@@ -46,6 +46,7 @@ expect 1 --home "$home" doctor
 out_has "own disk"
 first=$(ls "$target")
 expect 0 verify "$target/$first"
+expect 0 verify "$target"
 ! grep -q '^sealed no' "$target/$first/BACKUP" || fail "the backup is not encrypted"
 
 # Later runs of a day add to its directory.  Only our own oldest directories go.

@@ -8,6 +8,7 @@
 #include "crypto/line.h"
 #include "node/authority/cli/charter.h"
 #include "node/backup/backup_io.h"
+#include "node/backup/target_io.h"
 #include "node/charter/document.h"
 #include "node/commands/files.h"
 #include "node/commands/packs.h"
@@ -342,8 +343,12 @@ cmd_verify(struct cli *cli, int argc, char **argv)
                       "--root; huren verify --help")
                  : N_("wants one FILE; huren verify --help"));
     }
-    if (!scan && is_backup(argv[1])) {
-        return verify_backup(cli, argv[1], passphrase_file);
+    char backup[HOME_IO_PATH_CHARS], error[BACKUP_ERROR_CHARS];
+    if (!scan && backup_in_target(argv[1], backup, error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    if (!scan && is_backup(backup)) {
+        return verify_backup(cli, backup, passphrase_file);
     }
     if (witnesses != NULL &&
         line_decimal(text_view(witnesses), WITNESSES_MAX, &more.witnesses) != STATUS_OK) {
