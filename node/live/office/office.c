@@ -298,6 +298,17 @@ office_give_workbook(struct office *o, const char *name, struct office_sheet *sh
     }
 }
 
+static void
+put_reminders(struct office *o, const json_t *reminders, const char *level, const char *look)
+{
+    JSON_EACH (r, reminders) {
+        if (json_says(r, "level", level)) {
+            page_html(&o->p, "<p class=\"%s\"><span>%s</span></p>", look,
+                      json_text(r, words_english() ? "en" : "zh"));
+        }
+    }
+}
+
 void
 office_put_standing(struct office *o)
 {
@@ -308,10 +319,8 @@ office_put_standing(struct office *o)
     if (reply.code != 0) {
         page_html(&o->p, "<p class=\"tell\">%s</p>", reply.why);
     }
-    JSON_EACH (r, json_object_get(json_array_get(reply.answers, 0), "reminders")) {
-        page_html(&o->p, "<p class=\"%s\"><span>%s</span></p>",
-                  json_says(r, "level", "watch") ? "note" : "tell",
-                  json_text(r, words_english() ? "en" : "zh"));
-    }
+    const json_t *reminders = json_object_get(json_array_get(reply.answers, 0), "reminders");
+    put_reminders(o, reminders, "soon", "tell");
+    put_reminders(o, reminders, "watch", "note");
     site_reply_free(&reply);
 }
