@@ -53,6 +53,29 @@ reasons_excused(const Hr__Outcome *o)
     return o->advised != 0 && o->advised_by_network;
 }
 
+unsigned
+reasons_fulfilled(const Hr__Outcome *o)
+{
+    enum { TOLD_PATIENT = 1, TOLD_FAMILY = 2 };
+    const bool explained = o->informed == TOLD_PATIENT || o->informed == TOLD_FAMILY;
+    return (explained ? DUTY_EXPLAIN : 0U) | (o->title >= HR_INTERMEDIATE ? DUTY_SIGN : 0U);
+}
+
+/* A title that the look-up stated signs the repeat, as it does when the outcome is accepted. */
+static unsigned
+duties_of(const struct hr_decision *decision, const Hr__Decision__Input *input)
+{
+    const bool has_title =
+        input != NULL && input->doctor != NULL && (int)input->doctor->title >= HR_INTERMEDIATE;
+    unsigned duties = 0;
+    for (size_t i = 0; i < decision->repeated_count; i++) {
+        const struct view name = view_of(decision->if_repeated[i]->name);
+        duties |= text_begins(name, "inform_") ? DUTY_EXPLAIN : 0U;
+        duties |= text_begins(name, "sign_off") && !has_title ? DUTY_SIGN : 0U;
+    }
+    return duties;
+}
+
 enum status
 reasons_judge(const struct reasons *r, const Hr__Decided *d, struct reasons_accepted *out)
 {
@@ -60,7 +83,9 @@ reasons_judge(const struct reasons *r, const Hr__Decided *d, struct reasons_acce
     struct hr_decision decision;
     const enum status st = again_decide(r->policy, d->pack_hash, d->input, &decision);
     *out = (struct reasons_accepted){.free = st != STATUS_OK || decision.repeat == HR_FREE,
-                                     .unjudged = st == STATUS_NOT_FOUND};
+                                     .unjudged = st == STATUS_NOT_FOUND,
+                                     .duties =
+                                         st == STATUS_OK ? duties_of(&decision, d->input) : 0};
     for (size_t i = 0; !out->free && i < r->count; i++) {
         const struct hr_circumstance c = {.code = r->codes[i]};
         const enum hr_value counts = hr_circumstance_counts(pack, &decision, &c);

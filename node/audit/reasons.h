@@ -22,7 +22,13 @@ uint32_t reasons_given(const struct reasons *r, const Hr__Outcome *o);
 /* Whether the page advised a repeat by a limit of the network, so that it needs no reason. */
 bool reasons_excused(const Hr__Outcome *o);
 
+/* What the rules may require beside the reason of a repeat. */
+enum { DUTY_EXPLAIN = 1, DUTY_SIGN = 2 };
+/* Return the duties that an outcome states as fulfilled. */
+unsigned reasons_fulfilled(const Hr__Outcome *o);
+
 struct reasons_accepted {
+    unsigned duties;
     bool free;             /* a repeat needs no reason, */
     bool unjudged;         /* or counts as such because the decision's pack is not here */
     uint32_t plain, noted; /* accepted without a note, and with one */

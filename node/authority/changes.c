@@ -584,9 +584,13 @@ compare_rows(struct comparing *c, const struct charter_document *held,
             say_fields(c, m, json_object_get(row, "fields"));
         }
     }
-    for (size_t i = 0; kind != CHARTER_MEMBERS && i < json_array_size(meaning); i++) {
+    for (size_t i = 0; i < json_array_size(meaning); i++) {
         const json_t *m = json_array_get(meaning, i);
         struct view what = text_view(json_text(m, "what"));
+        const bool warns_of_roles = text_is(what, "roles") && json_flag(m, "alarm");
+        if (kind == CHARTER_MEMBERS && !warns_of_roles) {
+            continue;
+        }
         if (!text_is(what, "stale") && !text_is(what, "round_passed") &&
             !text_is(what, "round_failed") && !text_is(what, "retroactive")) {
             say(c->out, json_flag(m, "alarm") ? CHANGE_WARNING : CHANGE_OTHER, "%s",

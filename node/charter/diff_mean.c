@@ -138,10 +138,22 @@ mean_listings(struct diff *d, const Hr__MemberRow *a, const Hr__MemberRow *b)
     }
 }
 
+static bool
+is_auditing_hospital(const Hr__MemberRow *m)
+{
+    return m != NULL && charter_has_role(m, "hospital") && charter_has_role(m, "auditor");
+}
+
 static void
 mean_roles(struct diff *d, const Hr__MemberRow *a, const Hr__MemberRow *b)
 {
     static const char *const roles[] = {"hospital", "witness", "auditor", "authority"};
+    if (is_auditing_hospital(b) && !is_auditing_hospital(a)) {
+        say(d, "roles", b->institution, true,
+            _("%s is a hospital and an auditor, so it can link all other hospitals' look-ups "
+              "to its own patients"),
+            b->institution);
+    }
     for (size_t i = 0; i < sizeof roles / sizeof *roles; i++) {
         bool before = a != NULL && charter_has_role(a, roles[i]);
         bool after = charter_has_role(b, roles[i]);

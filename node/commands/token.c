@@ -16,12 +16,13 @@
 #include "node/commands/tokens.h"
 #include "node/home/home_io.h"
 #include "node/tokens/changes_io.h"
+#include "node/tokens/staff_io.h"
 #include "proto/civil.h"
 #include "proto/json/json_printable.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { DAY_S = 86400, DAYS_MAX = 36500 };
+enum { DAY_S = 86400, DAYS_MAX = 36500, RENEWAL_S = 14 * DAY_S };
 
 /* Nobody else changes the tokens until the result is closed: a token that is revoked while
  * another is made must stay revoked.  -1: an error was written. */
@@ -75,23 +76,34 @@ save(struct cli *cli, const struct live_tokens *tokens)
     return st == STATUS_OK;
 }
 
-/* Log a change of a token before it takes effect.  False: an error was written. */
-static bool
-log_change(struct cli *cli, const char *what, const struct live_token *t, const char *person)
+static json_t *
+change_json(const struct cli *cli, const char *what, const struct live_token *t, json_t *by)
 {
     char roles[LIVE_ROLES_CHARS];
-    json_auto_t *change = json_pack(
-        "{s:I,s:s,s:o,s:s,s:s,s:s,s:s,s:b,s:I,s:I}", "at", (json_int_t)time(NULL), "what", what,
-        "by", actor_name(cli, person), "by_token", cli->token == NULL ? "" : cli->token->id,
-        "id", t->id, "role", live_token_role_names(t, roles), "name", t->name, "bound",
-        t->bound, "expires", (json_int_t)t->expires_s, "patients",
-        (json_int_t)live_token_patients(t));
+    json_t *change = json_pack(
+        "{s:I,s:s,s:O,s:s,s:s,s:s,s:s,s:b,s:I,s:I}", "at", (json_int_t)time(NULL), "what", what,
+        "by", by, "by_token", cli->token == NULL ? "" : cli->token->id, "id", t->id, "role",
+        live_token_role_names(t, roles), "name", t->name, "bound", t->bound, "expires",
+        (json_int_t)t->expires_s, "patients", (json_int_t)live_token_patients(t));
     if (t->member[0] != '\0') {
         json_set_text(change, "member", t->member);
     }
-    if (change == NULL || !token_changes_append(cli->home, change)) {
+    return change;
+}
+
+/* Log a change of `count` tokens before it takes effect.  False: an error was written. */
+static bool
+log_change(struct cli *cli, const char *what, const struct live_token *t, size_t count,
+           const char *person)
+{
+    json_auto_t *by = actor_name(cli, person), *changes = json_array();
+    bool whole = true;
+    for (size_t i = 0; whole && i < count; i++) {
+        whole = json_array_append_new(changes, change_json(cli, what, &t[i], by)) == 0;
+    }
+    if (!whole || !token_changes_append(cli->home, changes)) {
         cli_error(cli, CLI_TROUBLE, "the change could not be written to %s/token-log: %s",
-                  cli->home, _(strerror(change == NULL ? EINVAL : errno)));
+                  cli->home, _(strerror(whole ? errno : EINVAL)));
         return false;
     }
     return true;
@@ -117,14 +129,63 @@ is_managed(const struct cli *cli, const char *member)
 
 /* ---- creating ---- */
 
-/* Store a new token with the role, name and limits of *t, and fill in the rest of *t. */
+static bool
+has_room(struct cli *cli, const struct live_tokens *tokens, size_t more)
+{
+    const int64_t now_s = (int64_t)time(NULL);
+    size_t valid = more, all = more;
+    for (size_t i = 0; i < tokens->count; i++) {
+        const bool own = strcmp(tokens->at[i].member, cli->member) == 0;
+        all += own;
+        valid += own && live_token_state(&tokens->at[i], now_s) == LIVE_TOKEN_VALID;
+    }
+    if (cli->member[0] != '\0' &&
+        (valid > LIVE_CLINIC_TOKENS_MAX || all > LIVE_CLINIC_LINES_MAX)) {
+        cli_error(cli, CLI_TROUBLE,
+                  "a clinic may have %d valid tokens, and %d in all. Revoke unused ones, or "
+                  "ask the host to delete old ones",
+                  LIVE_CLINIC_TOKENS_MAX, LIVE_CLINIC_LINES_MAX);
+        return false;
+    }
+    if (tokens->count + more > LIVE_TOKENS_MAX) {
+        cli_error(cli, CLI_TROUBLE,
+                  "a node holds at most %d tokens, including revoked ones. Find those with "
+                  "huren token list, and delete their lines from %s/tokens",
+                  LIVE_TOKENS_MAX, cli->home);
+        return false;
+    }
+    return true;
+}
+
+/* Give *t a secret, and append it.  Among 100,000 random IDs two are likely to be equal, and
+ * sessions know a token only by its ID. */
+static bool
+add_new(struct cli *cli, struct live_tokens *tokens, struct live_token *t,
+        char text[LIVE_TOKEN_CHARS])
+{
+    struct live_token drawn;
+    do {
+        uint8_t chance[16];
+        randombytes_buf(chance, sizeof chance);
+        live_token_make(chance, text, &drawn);
+    } while (live_token_by_id(tokens, drawn.id) != NULL);
+    t->hash = drawn.hash;
+    t->made_s = (int64_t)time(NULL);
+    memcpy(t->id, drawn.id, sizeof t->id);
+    memcpy(t->member, cli->member, sizeof t->member);
+    if (live_tokens_add(tokens, t) != STATUS_OK) {
+        cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+        return false;
+    }
+    return true;
+}
+
+/* Store a new token with the role and limits of *t, and fill in the rest of *t. */
 static bool
 issue(struct cli *cli, const char *name, const char *person, char text[LIVE_TOKEN_CHARS],
       struct live_token *t)
 {
     static struct live_tokens tokens;
-    const struct live_token wanted = *t;
-    uint8_t chance[16];
     name = name == NULL ? "" : name;
     if (strlen(name) >= LIVE_TOKEN_NAME_CHARS || strchr(name, '\n') != NULL ||
         !text_is_utf8(text_view(name), NULL)) {
@@ -138,29 +199,10 @@ issue(struct cli *cli, const char *name, const char *person, char text[LIVE_TOKE
     if (held < 0) {
         return false;
     }
-    bool good = load(cli, &tokens);
-    if (good && tokens.count == LIVE_TOKENS_MAX) {
-        cli_error(
-            cli, CLI_TROUBLE,
-            "this node has reached its limit of 512 tokens, including revoked ones. Find the "
-            "revoked ones with huren token list, and delete their lines from %s/tokens",
-            cli->home);
-        good = false;
-    }
-    if (good) {
-        randombytes_buf(chance, sizeof chance);
-        live_token_make(chance, text, t);
-        t->role = wanted.role;
-        t->more_roles = wanted.more_roles;
-        t->bound = wanted.bound;
-        memcpy(t->member, cli->member, sizeof t->member);
-        t->expires_s = wanted.expires_s;
-        t->patients = wanted.patients;
-        t->made_s = (int64_t)time(NULL);
-        snprintf(t->name, sizeof t->name, "%s", name);
-        tokens.at[tokens.count++] = *t;
-        good = log_change(cli, "created", t, person) && save(cli, &tokens);
-    }
+    snprintf(t->name, sizeof t->name, "%s", name);
+    const bool good = load(cli, &tokens) && has_room(cli, &tokens, 1) &&
+                      add_new(cli, &tokens, t, text) &&
+                      log_change(cli, "created", t, 1, person) && save(cli, &tokens);
     (void)close(held);
     return good;
 }
@@ -175,19 +217,99 @@ tokens_issue(struct cli *cli, enum live_role role, const char *name,
     return issue(cli, name, NULL, text, out);
 }
 
+static bool
+member_may_have(struct cli *cli, const struct live_token *t)
+{
+    if (!own_members_check(cli)) {
+        return false;
+    }
+    if (cli->member[0] == '\0') {
+        return true;
+    }
+    if ((live_token_roles(t) & LIVE_HOST_ROLES) != 0) {
+        cli_error(cli, CLI_TROUBLE,
+                  "a clinic's token cannot have the role auditor, commission or official");
+        return false;
+    }
+    json_auto_t *clinic = own_members_acting(cli);
+    if (json_flag(clinic, "left")) {
+        cli_error(cli, CLI_TROUBLE, "a clinic that has left the network gets no tokens");
+        return false;
+    }
+    return clinic != NULL;
+}
+
+/* Remove those from the staff who already hold a valid token like *t. */
+static void
+skip_holders(const struct cli *cli, const struct live_tokens *tokens,
+             const struct live_token *t, json_t *staff)
+{
+    const int64_t now_s = (int64_t)time(NULL);
+    const size_t listed = json_object_size(staff);
+    for (size_t i = 0; i < tokens->count; i++) {
+        const struct live_token *old = &tokens->at[i];
+        const bool lasts = live_token_state(old, now_s + RENEWAL_S) == LIVE_TOKEN_VALID;
+        if (lasts && old->bound && strcmp(old->member, cli->member) == 0 &&
+            live_token_roles(old) == live_token_roles(t)) {
+            json_object_del(staff, old->name);
+        }
+    }
+    if (json_object_size(staff) < listed) {
+        fprintf(cli->err, _("%zu of the staff already have such a token.\n"),
+                listed - json_object_size(staff));
+    }
+}
+
+/* Create a bound token for each staff number of a file, or for none. */
+static int
+issue_to_staff(struct cli *cli, const char *path, const char *person, struct live_token t)
+{
+    static struct live_tokens tokens;
+    char error[FILE_ERROR_CHARS];
+    json_auto_t *staff = staff_read(path, error);
+    if (staff == NULL) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    const int held = may_bind(cli, &t, path) && member_may_have(cli, &t) ? lock(cli) : -1;
+    if (held < 0) {
+        return CLI_TROUBLE;
+    }
+    bool good = load(cli, &tokens);
+    skip_holders(cli, &tokens, &t, staff);
+    const size_t first = tokens.count, count = json_object_size(staff);
+    char(*texts)[LIVE_TOKEN_CHARS] = calloc(count + 1, sizeof *texts);
+    if (texts == NULL) {
+        cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
+    good = good && texts != NULL && has_room(cli, &tokens, count);
+    t.bound = true;
+    for (void *at = json_object_iter(staff); good && at != NULL;
+         at = json_object_iter_next(staff, at)) {
+        snprintf(t.name, sizeof t.name, "%s", json_object_iter_key(at));
+        good = add_new(cli, &tokens, &t, texts[tokens.count - first]);
+    }
+    good = good && log_change(cli, "created", tokens.at + first, count, person) &&
+           save(cli, &tokens);
+    (void)close(held);
+    for (size_t i = 0; good && i < count; i++) {
+        const struct live_token *made = &tokens.at[first + i];
+        if (cli->json) {
+            cli_answer_new(cli, json_pack("{s:s,s:s,s:s,s:s}", "id", made->id, "role",
+                                          live_role_name(made->role), "token", texts[i], "name",
+                                          made->name));
+        } else {
+            fprintf(cli->out, "%s,%s,%s\n", made->name, made->id, texts[i]);
+        }
+    }
+    free(texts);
+    return good ? CLI_YES : CLI_TROUBLE;
+}
+
 static int
 issue_and_show(struct cli *cli, const char *name, const char *person, struct live_token t)
 {
     char text[LIVE_TOKEN_CHARS];
-    if (!own_members_check(cli)) {
-        return CLI_TROUBLE;
-    }
-    if (cli->member[0] != '\0' && (live_token_roles(&t) & LIVE_HOST_ROLES) != 0) {
-        return cli_error(
-            cli, CLI_TROUBLE,
-            "a clinic's token cannot have the role auditor, commission or official");
-    }
-    if (!issue(cli, name, person, text, &t)) {
+    if (!member_may_have(cli, &t) || !issue(cli, name, person, text, &t)) {
         return CLI_TROUBLE;
     }
     if (cli->json) {
@@ -272,15 +394,13 @@ token_create(struct cli *cli, const char *roles, const char *name, uint32_t days
 static int
 token_new(struct cli *cli, int argc, char **argv)
 {
-    const char *role, *name, *expires, *patients, *person;
+    const char *role, *name, *staff, *expires, *patients, *person;
     bool bound;
-    const struct cli_option options[] = {{"--role", .value = &role},
-                                         {"--name", .value = &name},
-                                         {"--bound", .flag = &bound},
-                                         {"--person", .value = &person},
-                                         {"--expires", .value = &expires},
-                                         {"--patients", .value = &patients},
-                                         {0}};
+    const struct cli_option options[] = {
+        {"--role", .value = &role},         {"--name", .value = &name},
+        {"--staff", .value = &staff},       {"--bound", .flag = &bound},
+        {"--person", .value = &person},     {"--expires", .value = &expires},
+        {"--patients", .value = &patients}, {0}};
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
@@ -288,8 +408,14 @@ token_new(struct cli *cli, int argc, char **argv)
     if (role == NULL || !live_token_add_roles(&t, role) || argc > 1) {
         return refuse_roles(cli);
     }
-    return set_limits(cli, expires, patients, &t) ? issue_and_show(cli, name, person, t)
-                                                  : CLI_TROUBLE;
+    if (staff != NULL && name != NULL) {
+        return cli_error(cli, CLI_TROUBLE, "give either --name or --staff");
+    }
+    if (!set_limits(cli, expires, patients, &t)) {
+        return CLI_TROUBLE;
+    }
+    return staff != NULL ? issue_to_staff(cli, staff, person, t)
+                         : issue_and_show(cli, name, person, t);
 }
 
 /* ---- listing ---- */
@@ -423,7 +549,7 @@ change(struct cli *cli, const char *id, const char *expires, const char *patient
         code = cli_error(cli, CLI_NO, "there is no token %s; huren token list shows them", id);
     } else if (expires == NULL && patients == NULL && !bind) {
         /* A stolen token is revoked even if the log cannot be written. */
-        const bool logged = t->revoked_s != 0 || log_change(cli, "revoked", t, person);
+        const bool logged = t->revoked_s != 0 || log_change(cli, "revoked", t, 1, person);
         t->revoked_s = t->revoked_s != 0 ? t->revoked_s : (int64_t)time(NULL);
         code = save(cli, &tokens) && logged ? CLI_YES : CLI_TROUBLE;
     } else if (t->revoked_s != 0) {
@@ -432,7 +558,7 @@ change(struct cli *cli, const char *id, const char *expires, const char *patient
         t->bound = t->bound || bind;
         const bool valid =
             set_limits(cli, expires, patients, t) && (!bind || may_bind(cli, t, t->name));
-        code = valid && log_change(cli, "changed", t, person) && save(cli, &tokens)
+        code = valid && log_change(cli, "changed", t, 1, person) && save(cli, &tokens)
                    ? CLI_YES
                    : CLI_TROUBLE;
     }

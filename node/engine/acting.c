@@ -17,7 +17,7 @@ static const char *const member_calls[] = {
 
     /* They exchange results, or read the exchange log. */
     "doubt", "doubts", "entries", "images", "lookup", "outcome", "persons", "recall", "release",
-    "waiting", "who"};
+    "signer", "waiting", "who"};
 
 static bool
 knows_members(const char *command)
@@ -43,6 +43,19 @@ is_our_clinic(const struct engine *e, const char *network, const char *member)
 }
 
 bool
+acting_has_left(const struct engine *e, const char *member)
+{
+    for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+        const Hr__MemberRow *row =
+            n->charter == NULL ? NULL : charter_member(n->charter, member);
+        if (row != NULL && charter_is_member(row, engine_now_ms() / 1000)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
 acting_admit(struct engine *e, const struct call *call, struct call_sink *sink)
 {
     if (json_says(call->args, "member", e->institution)) {
@@ -56,6 +69,13 @@ acting_admit(struct engine *e, const struct call *call, struct call_sink *sink)
         engine_fail(
             sink, CALL_FAILED, "{s:s,s:s}", "what", member, "why",
             _("this node does not host that institution; huren status lists its clinics"));
+        return false;
+    }
+    /* The host's own commands still serve the patients of a clinic that has left. */
+    const bool by_token = json_has_text(call->args, "token");
+    if (by_token && strcmp(call->command, "own-members") != 0 && acting_has_left(e, member)) {
+        engine_fail(sink, CALL_FAILED, "{s:s,s:s}", "what", member, "why",
+                    _("this clinic has left the network, so its tokens have ended"));
         return false;
     }
     if (!knows_members(call->command)) {
@@ -154,9 +174,10 @@ acting_members_json(const struct engine *e)
             acting_add_other_hosts(n, "", json_array_get(list, 0));
         }
         for (size_t place = 0; (row = acting_next_clinic(n, &place)) != NULL;) {
-            (void)json_array_append_new(list, json_pack("{s:s,s:s,s:b}", "institution",
+            (void)json_array_append_new(list, json_pack("{s:s,s:s,s:b,s:b}", "institution",
                                                         row->institution, "name", row->name,
-                                                        "hosted", true));
+                                                        "hosted", true, "left",
+                                                        acting_has_left(e, row->institution)));
             acting_add_other_hosts(n, row->institution,
                                    json_array_get(list, json_array_size(list) - 1));
         }

@@ -13,6 +13,9 @@
  * host, and if the handler is known to keep members apart.  False: the call was ended. */
 MUST_USE bool acting_admit(struct engine *e, const struct call *call, struct call_sink *sink);
 
+/* Return whether a clinic is no longer a member of any network of this node. */
+bool acting_has_left(const struct engine *e, const char *member);
+
 /* The member of an admitted call, valid as long as its arguments. */
 const char *acting_member(const struct call *call);
 
@@ -27,7 +30,7 @@ const uint8_t *acting_key(const struct network *n, const char *member, uint8_t o
 void acting_mark(Hr__ExchEntry *e, const char *member);
 
 /* List the node's own institution and then its clinics: [{institution, name, hosted}]. `hosted`
- * says that the member has or had a host. */
+ * says that the member has or had a host.  A clinic also has the flag `left`. */
 MUST_USE json_t *acting_members_json(const struct engine *e);
 
 /* Remember a sender that published while the node hosted no clinic; "" is ignored.  Once the

@@ -154,6 +154,7 @@ take_case(void *ctx, const struct trail_case *one)
                                .count = 1,
                                .state = trail_state_of(one),
                                .kind = (uint16_t)one->kind,
+                               .duties = one->duties,
                                .advised =
                                    one->advised && trail_state_of(one) == TRAIL_JUSTIFIED};
     TRY(find_word(c, one->log, &r->log));

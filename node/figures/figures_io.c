@@ -46,7 +46,7 @@ matches(const struct figures_query *q, const struct selection *s, const struct c
             }
         }
     }
-    return true;
+    return (r->duties & q->duty) == q->duty;
 }
 
 static enum status
@@ -141,6 +141,8 @@ add_record(struct figures_row *row, const struct cache_record *r,
     const bool unprompted = r->state == FIGURES_UNPROMPTED;
     row->count[r->state] += r->count;
     row->advised += r->advised ? r->count : 0;
+    row->not_explained += (r->duties & TRAIL_UNEXPLAINED) != 0 ? r->count : 0;
+    row->not_signed += (r->duties & TRAIL_UNSIGNED) != 0 ? r->count : 0;
     row->prompts += unprompted ? 0 : r->count;
     if (prices != NULL && (unprompted || r->state == FIGURES_RECOGNIZED)) {
         const int64_t fen = trail_price(prices, r->priced, r->at_ms);
@@ -160,6 +162,8 @@ add_row(struct figures_row *to, const struct figures_row *row)
     }
     to->prompts += row->prompts;
     to->advised += row->advised;
+    to->not_explained += row->not_explained;
+    to->not_signed += row->not_signed;
     to->fen += row->fen;
     to->unprompted_fen += row->unprompted_fen;
     to->unpriced += row->unpriced;

@@ -48,12 +48,14 @@ struct figures_query {
     int32_t month;                   /* as trail_month_of counts them */
     const char *is[FIGURES_KEYS];    /* NULL: any value */
     const struct price_list *prices; /* by the day of the decision; NULL: no money is counted */
+    unsigned duty;                   /* only the cases with this enum trail_duty; 0: all */
 };
 
 struct figures_row {
     char key[FIGURES_KEYS][FIGURES_KEY_CHARS]; /* those that the table is grouped by */
     uint64_t prompts, count[FIGURES_STATES];
     uint64_t advised; /* those of FIGURES_JUSTIFIED with the reason FIGURES_ADVISED */
+    uint64_t not_explained, not_signed; /* repeats that lack what their rules require */
     /* Savings of FIGURES_RECOGNIZED and of FIGURES_UNPROMPTED, and how many have no price. */
     uint64_t fen, unprompted_fen, unpriced, unprompted_unpriced;
     /* With FIGURES_PERSON: the newest and oldest entry of a log that name the person, and the

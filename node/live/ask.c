@@ -85,6 +85,9 @@ static const struct ask asks[] = {
        "Reasons for a repeat, by the codes that the rules accept."},
       {"title", "--title", ASK_TEXT, NULL, NULL,
        "Title of who signs for the repeat: junior, intermediate, associate or chief."},
+      {"signer", "--signer", ASK_TEXT, NULL, NULL,
+       "With `title`: the staff number of who signs. Without a reason, it signs the repeat "
+       "that was recorded before. It stays in this hospital."},
       {"informed", "--informed", ASK_TEXT, NULL, NULL,
        "Who was told why it is repeated: patient, family or nobody."},
       {"department", "--department", ASK_TEXT, NULL, NULL,
@@ -95,6 +98,9 @@ static const struct ask asks[] = {
        "Number of the doctor, at most 64 bytes. It stays in this hospital."},
       {"same_person", "--same-person", ASK_FLAG, NULL, NULL,
        "Without `person`: the doctor is the person whom the look-up named."},
+      {"assisted", "--assisted", ASK_FLAG, NULL, NULL,
+       "With recognized: a department reads the result again or is consulted. It is logged "
+       "where the rules provide for that."},
       {"anyway", "--anyway", ASK_FLAG, NULL, NULL,
        "Record reasons, too, that the rules do not accept."},
       {"also", "--also", ASK_TEXTS, NULL, NULL,

@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "node/live/turn.h"
+#include "proto/list.h"
 #include "proto/patient/identifier.h"
 
 enum { MINUTE_S = 60, TYPE_CHARS = 8 };
@@ -11,9 +12,11 @@ enum { MINUTE_S = 60, TYPE_CHARS = 8 };
 void
 gate_clear(struct gate *g)
 {
-    for (size_t i = 0; i < LIVE_TOKENS_MAX; i++) {
+    for (size_t i = 0; i < g->quota_count; i++) {
         quota_clear(&g->quotas[i]);
     }
+    free(g->quotas);
+    usage_clear(&g->usage);
 }
 
 /* ---- tokens ---- */
@@ -38,8 +41,12 @@ accept_token(struct turn *t, const struct live_token *token)
         return false;
     }
     size_t row = usage_row(&g->usage, token->id);
-    if (g->usage.tokens[row].used_s == 0) { /* the row may have been another token's */
-        quota_clear(&g->quotas[row]);
+    if (row == SIZE_MAX || !list_grow(&g->quotas, &g->quota_room, row + 1, sizeof *g->quotas)) {
+        t->refusal = status_text(STATUS_NO_MEMORY);
+        return false;
+    }
+    while (g->quota_count <= row) {
+        g->quotas[g->quota_count++] = (struct quota){0};
     }
     stamp(&g->usage, &g->usage.tokens[row].used_s, t->q->now_s);
     if (state == LIVE_TOKEN_EXPIRED) { /* The recorded attempt keeps the alarm going. */
@@ -55,8 +62,7 @@ bool
 gate_id(struct turn *t, const char *id)
 {
     const struct site_options *o = &t->site->options;
-    const struct live_token *token =
-        live_token_by_id((struct live_tokens *)(uintptr_t)o->tokens(o->ctx), id);
+    const struct live_token *token = live_token_by_id(o->tokens(o->ctx), id);
     return token != NULL && accept_token(t, token);
 }
 
@@ -111,6 +117,26 @@ gate_bearer(struct turn *t)
            (t->guessed && strncmp(text, "hr_", 3) != 0 && accept_jwt(t, text));
 }
 
+bool
+gate_member(struct turn *t)
+{
+    const json_t *members = t->token.member[0] == '\0' ? NULL : turn_members(t);
+    bool left = false;
+    JSON_EACH (one, members) {
+        left |= json_says(one, "institution", t->token.member) && json_flag(one, "left");
+    }
+    if (!left) {
+        return true;
+    }
+    if (t->session != NULL) {
+        live_session_end(t->session);
+        t->session = NULL;
+    }
+    t->token = (struct live_token){.role = LIVE_NOBODY};
+    t->refusal = N_("its clinic has left the network");
+    return false;
+}
+
 /* ---- the patient limit ---- */
 
 /* Different spellings of one number count once. */
@@ -144,6 +170,7 @@ gate_patient(struct turn *t, const char *patient)
         g->keyed = true;
     }
     size_t row = usage_row(&g->usage, t->token.id);
+    assert(row < g->quota_count);
     t->a->retry_s = quota_take(&g->quotas[row], hash_patient(g, patient),
                                live_token_patients(&t->token), t->q->now_s);
     if (t->a->retry_s > 0) {

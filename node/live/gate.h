@@ -17,7 +17,8 @@ enum { GATE_FREE_FAILURES = 5 }; /* failed sign-ins per minute that are not dela
 
 struct gate {
     struct usage usage;
-    struct quota quotas[LIVE_TOKENS_MAX];   /* by the rows of usage.tokens */
+    struct quota *quotas; /* by the rows of usage.tokens */
+    size_t quota_count, quota_room;
     uint8_t key[crypto_shorthash_KEYBYTES]; /* hashes patients; drawn at the first look-up */
     bool keyed;
     struct jwt_used jwts;
@@ -32,6 +33,9 @@ void gate_clear(struct gate *g);
 bool gate_bearer(struct turn *t);
 bool gate_text(struct turn *t, const char *text);
 bool gate_id(struct turn *t, const char *id);
+/* Take turn.token back, end the session and return false if the token's clinic has left the
+ * network.  Other requests may be answered meanwhile. */
+bool gate_member(struct turn *t);
 
 /* Count a patient (TYPE:VALUE) against the limit of turn.token.  Call it before any request
  * that shows something about a patient whom the caller names.  False: the limit is reached; the

@@ -157,7 +157,7 @@ post_login(struct turn *t)
     struct view trimmed = text_trim(text_view(text));
     memmove(text, trimmed.bytes, trimmed.count);
     text[trimmed.count] = '\0';
-    const struct live_token *token = gate_text(t, text) ? &t->token : NULL;
+    const struct live_token *token = gate_text(t, text) && gate_member(t) ? &t->token : NULL;
     sodium_memzero(text, sizeof text);
     if (token == NULL) {
         get_login(t, true);
@@ -332,9 +332,6 @@ answer_browser(struct turn *t)
         dicomweb_answer(t);
         return;
     }
-    if (t->token.member[0] != '\0') {
-        (void)turn_members(t); /* The page bears the clinic's name. */
-    }
     if (q->post && strcmp(q->path, "/login") == 0) {
         post_login(t);
     } else if (below(q->path, "/open") != NULL) {
@@ -375,6 +372,7 @@ authenticate(struct turn *t)
     } else if (strcmp(t->q->path, "/login") != 0 || !t->q->post) {
         find_session(t);
     }
+    (void)gate_member(t);
 }
 
 static void

@@ -1,4 +1,5 @@
 #include "node/order/lines.h"
+#include "node/rules/assistance.h"
 
 /* ---- the results of a part ---- */
 
@@ -314,6 +315,8 @@ read_choice(struct line *l, const json_t *fields)
 {
     bool accepted = true, repeated = true;
     l->reason = repeat_reason_read(fields);
+    l->assisted = fields == NULL ? l->lead != NULL && l->lead->assisted
+                                 : json_has_text(fields, "assisted");
     if (l->offer == OFFER_NOTHING) {
         return;
     }
@@ -377,6 +380,22 @@ set_actions(struct order_model *all, bool settled, bool whole_lines)
     }
 }
 
+/* A line that is read again stays in the order, because the department needs a request. */
+static void
+keep_rereadings(struct order_model *all, bool whole_lines)
+{
+    LINES_EACH (l, all) {
+        LINE_ENTRIES (e, l) {
+            const bool used = e->row->outcome == ROW_ACCEPTED && !e->part->ordered;
+            l->reread |=
+                used && assistance_of(e->row->rules, e->row->assisted) == ASSISTANCE_REREADING;
+        }
+        if (l->reread) {
+            l->action = whole_lines ? LINE_KEEP : LINE_KEEP_PARTS;
+        }
+    }
+}
+
 enum status
 order_model_make(struct order_answer *answer, const struct order_state *state,
                  struct order_model *out)
@@ -385,6 +404,7 @@ order_model_make(struct order_answer *answer, const struct order_state *state,
                                 .form = json_incref(state->form),
                                 .informed = json_text(state->form, "informed"),
                                 .title = json_text(state->form, "title"),
+                                .signer = json_text(state->form, "signer"),
                                 .trouble = json_text(state->form, "trouble")};
     TRY(order_values_read(answer, state->done, &out->answer));
     out->at = calloc(json_array_size(state->lines) + 1, sizeof *out->at);
@@ -411,6 +431,7 @@ order_model_make(struct order_answer *answer, const struct order_state *state,
         read_choice(l, json_array_get(json_object_get(state->form, "lines"), l->index));
     }
     set_actions(out, state->settled, state->whole_lines);
+    keep_rereadings(out, state->whole_lines);
     return STATUS_OK;
 }
 

@@ -57,6 +57,8 @@ struct line {
     enum line_choice choice;
     struct repeat_reason reason; /* as it stands in the form */
     enum line_action action;
+    bool assisted; /* The form says that a department helps to recognize it. */
+    bool reread;   /* It is accepted, and the HIS has to order a new reading. */
 };
 
 struct order_model {
@@ -67,6 +69,7 @@ struct order_model {
     size_t offers[OFFERS]; /* how many lines have each offer */
     const char *informed;  /* who was told of the repeats, as it stands in the form */
     const char *title;     /* of the physician who signs the repeats, likewise */
+    const char *signer;    /* her staff number */
     const char *trouble;   /* why the form came back, or empty */
 };
 

@@ -1,6 +1,7 @@
 #include "node/order/rows.h"
 
 #include "node/lookup/answer/fields.h"
+#include "node/rules/assistance.h"
 #include "proto/civil.h"
 
 bool
@@ -30,7 +31,8 @@ struct repeat_reason
 repeat_reason_read(const json_t *fields)
 {
     return (struct repeat_reason){json_text(fields, "code"), json_text(fields, "note"),
-                                  json_text(fields, "title"), json_text(fields, "informed")};
+                                  json_text(fields, "title"), json_text(fields, "informed"),
+                                  json_text(fields, "signer")};
 }
 
 const struct order_row *
@@ -184,11 +186,21 @@ read_decision(struct order_row *r)
     r->unlisted = r->rules->checks[HR_ITEM_LISTED] == HR_FALSE;
     r->past_regulation = r->rules->checks[HR_WINDOW] == HR_FALSE;
     r->needs_reason = r->rules->repeat != HR_FREE;
+    r->needs_signature = row_has_duty(r, false, "sign_off");
+    r->needs_explanation = row_has_duty(r, false, "inform_");
+}
+
+bool
+row_has_duty(const struct order_row *r, bool if_recognized, const char *name)
+{
     const struct hr_duty *duties[ROW_DUTIES_MAX];
-    for (size_t i = row_duties(r, false, duties); i-- > 0;) {
-        struct view name = {(const uint8_t *)duties[i]->name.bytes, duties[i]->name.size};
-        r->needs_signature |= text_begins(name, "sign_off");
+    for (size_t i = row_duties(r, if_recognized, duties); i-- > 0;) {
+        const struct hr_text own = duties[i]->name;
+        if (text_begins((struct view){(const uint8_t *)own.bytes, own.size}, name)) {
+            return true;
+        }
     }
+    return false;
 }
 
 size_t
@@ -270,6 +282,7 @@ static void
 read_outcome(const json_t *done, struct order_row *r)
 {
     r->reason = repeat_reason_read(done);
+    r->assisted = json_flag(done, "assisted");
     r->decided_alone = json_flag(done, "alone");
     r->recorded_as =
         json_has_text(done, "decision") ? json_text(done, "decision") : r->decision;

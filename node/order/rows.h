@@ -12,7 +12,7 @@ enum row_outcome { ROW_UNDECIDED, ROW_WAITING, ROW_ACCEPTED, ROW_REPEATED };
 
 /* Why a test is repeated, in the terms of the call `outcome`. */
 struct repeat_reason {
-    const char *code, *note, *title, *informed;
+    const char *code, *note, *title, *informed, *signer;
 };
 
 /* One value.  No text is NULL. */
@@ -51,8 +51,9 @@ struct order_row {
     bool superseded;      /* The answer has a later value of its test. */
     bool unlisted;        /* The item is not on the list of the rules. */
     bool partial;         /* The result is only a part of the ordered examination. */
-    bool needs_reason, needs_signature; /* These apply to a repeat. */
-    bool decided_alone;                 /* The outcome was recorded on the result's own page. */
+    bool assisted;        /* It was accepted with the help of a department. */
+    bool needs_reason, needs_signature, needs_explanation; /* These apply to a repeat. */
+    bool decided_alone; /* The outcome was recorded on the result's own page. */
 };
 
 struct order_rows {
@@ -102,6 +103,8 @@ const char *row_verdict_words(const struct order_row *r);
 enum { ROW_DUTIES_MAX = LOOKUP_PACKS_MAX * HR_DUTIES_MAX };
 size_t row_duties(const struct order_row *r, bool if_recognized,
                   const struct hr_duty *out[ROW_DUTIES_MAX]);
+/* Return whether one of those duties has a name that begins like this. */
+bool row_has_duty(const struct order_row *r, bool if_recognized, const char *name);
 /* Walk through the facts that belong beside a value and that no caveat quotes, such as the
  * moment in a series.  Begin with *at = 0.  *label ends in a colon.  Return false after the
  * last one. */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/clinical/unit_text.h"
 #include "node/lookup/answer/caveat_find.h"
 #include "node/paper/words.h"
 #include "node/publish/assessment.h"
@@ -452,7 +453,14 @@ put_caveats(struct page *p, const struct report_form *f, const Hr__Item *item,
         caveats_of_value(&alone, value_critical(&f->clinical, f->report, item), &box.arena);
     for (const struct caveat *c = list.first; c != NULL; c = c->next) {
         page_markup(p, before);
-        page_html(p, "<b>%s</b>", c->text);
+        if (c->kind ==
+            CAVEAT_KIND_critical) { /* The patient reads this, not only a physician. */
+            page_html(p, _("<b>CRITICAL VALUE: %s%s%s; please see a physician at once</b>"),
+                      item->value[0] == '\0' ? item->name : item->value, unit_gap(item->unit),
+                      unit_text(item->unit));
+        } else {
+            page_html(p, "<b>%s</b>", c->text);
+        }
         page_markup(p, after);
     }
     p->failed = p->failed || box.arena.trouble != STATUS_OK;
@@ -533,8 +541,8 @@ put_row(struct page *p, const struct report_form *f, size_t at)
     put_abbreviation(p, f, item->code);
     page_html(p, "</td><td>%s", item->value);
     put_flags(p, f, item);
-    page_html(p, "</td><td>%s</td><td>%s</td><td>%s</td></tr>\n", item->unit, item->reference,
-              item->method);
+    page_html(p, "</td><td>%s</td><td>%s</td><td>%s</td></tr>\n", unit_text(item->unit),
+              item->reference, item->method);
     put_caveats(p, f, item, "<tr class=\"sub caveat\"><td></td><td colspan=\"6\">",
                 "</td></tr>\n");
     put_qualifiers(p, item, "<tr class=\"sub\"><td></td><td colspan=\"6\">", "</td></tr>\n");
@@ -667,8 +675,8 @@ put_examination(struct page *p, const struct report_form *f)
         page_html(p, "<div>");
         put_name(p, f, item);
         if (item->value[0] != '\0') {
-            page_html(p, "%s%s%s%s", _(": "), item->value, item->unit[0] != '\0' ? " " : "",
-                      item->unit);
+            page_html(p, "%s%s%s%s", _(": "), item->value, unit_gap(item->unit),
+                      unit_text(item->unit));
         }
         put_flags(p, f, item);
         put_caveats(p, f, item, " ", "");

@@ -35,10 +35,14 @@ token_changes_append(const char *home, const json_t *change)
     }
     /* A line that a crash cut short must not swallow this one. */
     const bool torn = fseek(file, -1, SEEK_END) == 0 && fgetc(file) != '\n';
-    const bool written =
-        fseek(file, 0, SEEK_END) == 0 && fputs(torn ? "\n" : "", file) != EOF &&
-        json_dumpf(change, file, JSON_COMPACT) == 0 && fputc('\n', file) != EOF &&
-        fflush(file) == 0 && fsync(fileno(file)) == 0;
+    bool written = fseek(file, 0, SEEK_END) == 0 && fputs(torn ? "\n" : "", file) != EOF;
+    const bool several = json_is_array(change);
+    for (size_t i = 0; written && i < (several ? json_array_size(change) : 1); i++) {
+        written =
+            json_dumpf(several ? json_array_get(change, i) : change, file, JSON_COMPACT) == 0 &&
+            fputc('\n', file) != EOF;
+    }
+    written = written && fflush(file) == 0 && fsync(fileno(file)) == 0;
     return fclose(file) == 0 && written;
 }
 

@@ -8,7 +8,8 @@
 
 #include "proto/base.h"
 
-/* Append a change and sync it.  The caller holds the lock of the tokens.  False: see errno. */
+/* Append a change, or an array of them, and sync the file.  The caller holds the lock of the
+ * tokens.  False: see errno. */
 MUST_USE bool token_changes_append(const char *home, const json_t *change);
 /* All changes, oldest first.  A damaged line becomes {"what": "unreadable"}.  NULL: see errno.
  */

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/list.h"
 #include "proto/words.h"
 
 enum { LINE_CHARS = 2 * HASH_BYTES + LIVE_ROLES_CHARS + LIVE_TOKEN_NAME_CHARS + 300 };
@@ -149,24 +150,51 @@ read_line(const char *line, struct live_token *t)
 }
 
 enum status
+live_tokens_add(struct live_tokens *tokens, const struct live_token *t)
+{
+    if (tokens->places == NULL) {
+        tokens->places = json_object();
+    }
+    if (!list_grow(&tokens->at, &tokens->room, tokens->count + 1, sizeof *t)) {
+        return STATUS_NO_MEMORY;
+    }
+    if (json_object_get(tokens->places, t->id) == NULL &&
+        json_object_set_new(tokens->places, t->id, json_integer((json_int_t)tokens->count)) !=
+            0) {
+        return STATUS_NO_MEMORY;
+    }
+    tokens->at[tokens->count++] = *t;
+    return STATUS_OK;
+}
+
+void
+live_tokens_clear(struct live_tokens *tokens)
+{
+    free(tokens->at);
+    json_decref(tokens->places);
+    *tokens = (struct live_tokens){0};
+}
+
+enum status
 live_tokens_read(struct view file, struct live_tokens *out, size_t *line)
 {
-    out->count = 0;
+    live_tokens_clear(out);
     *line = 0;
     for (size_t at = 0; at < file.count;) {
         const uint8_t *end = memchr(file.bytes + at, '\n', file.count - at);
         size_t count = end == NULL ? file.count - at : (size_t)(end - file.bytes) - at;
         char text[LINE_CHARS];
+        struct live_token t;
         ++*line;
         if (count >= sizeof text || out->count == LIVE_TOKENS_MAX) {
             return STATUS_MALFORMED;
         }
         memcpy(text, file.bytes + at, count);
         text[count] = '\0';
-        if (strlen(text) != count || !read_line(text, &out->at[out->count])) {
+        if (strlen(text) != count || !read_line(text, &t)) {
             return STATUS_MALFORMED;
         }
-        out->count++;
+        TRY(live_tokens_add(out, &t));
         at += count + 1;
     }
     return STATUS_OK;
@@ -224,24 +252,15 @@ live_token_by_text(const struct live_tokens *tokens, const char *text)
 {
     struct live_token wanted;
     keep(text, &wanted);
-    for (size_t i = 0; i < tokens->count; i++) {
-        const struct live_token *t = &tokens->at[i];
-        if (sodium_memcmp(&t->hash, &wanted.hash, sizeof t->hash) == 0) {
-            return t;
-        }
-    }
-    return NULL;
+    const struct live_token *t = live_token_by_id(tokens, wanted.id);
+    return t != NULL && sodium_memcmp(&t->hash, &wanted.hash, sizeof t->hash) == 0 ? t : NULL;
 }
 
 struct live_token *
-live_token_by_id(struct live_tokens *tokens, const char *id)
+live_token_by_id(const struct live_tokens *tokens, const char *id)
 {
-    for (size_t i = 0; i < tokens->count; i++) {
-        if (strcmp(tokens->at[i].id, id) == 0) {
-            return &tokens->at[i];
-        }
-    }
-    return NULL;
+    const json_t *place = json_object_get(tokens->places, id);
+    return place == NULL ? NULL : &tokens->at[json_integer_value(place)];
 }
 
 const char *

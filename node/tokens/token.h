@@ -5,6 +5,7 @@
 #ifndef NODE_TOKENS_TOKEN_H
 #define NODE_TOKENS_TOKEN_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -28,12 +29,14 @@ enum live_role {
 };
 
 enum {
-    LIVE_TOKENS_MAX = 512,
-    LIVE_TOKEN_CHARS = 36,   /* "hr_", 32 digits, the zero byte */
-    LIVE_TOKEN_ID_CHARS = 9, /* 8 digits of the hash, and the zero byte */
+    LIVE_TOKENS_MAX = 100000,
+    LIVE_CLINIC_TOKENS_MAX = 500, /* A hosted clinic may have so many valid ones, */
+    LIVE_CLINIC_LINES_MAX = 2000, /* and so many with the revoked and expired ones. */
+    LIVE_TOKEN_CHARS = 36,        /* "hr_", 32 digits, the zero byte */
+    LIVE_TOKEN_ID_CHARS = 9,      /* 8 digits of the hash, and the zero byte */
     LIVE_TOKEN_NAME_CHARS = 64,
     LIVE_ROLES_CHARS = 80, /* all names of roles, with commas */
-    LIVE_TOKENS_BYTES_MAX = 192 * 1024,
+    LIVE_TOKENS_BYTES_MAX = 384 * LIVE_TOKENS_MAX,
     /* Different patients per hour: several times what a busy physician or hospital sees. */
     LIVE_PERSON_PATIENTS = 300,
     LIVE_SYSTEM_PATIENTS = 20000,
@@ -58,10 +61,16 @@ struct live_token {
     struct hash hash;
 };
 
+/* Set all members to zero first. */
 struct live_tokens {
-    size_t count;
-    struct live_token at[LIVE_TOKENS_MAX];
+    size_t count, room;
+    struct live_token *at;
+    json_t *places; /* by ID: the index of the first token that has it */
 };
+
+/* Append a copy of a token.  STATUS_NO_MEMORY. */
+MUST_USE enum status live_tokens_add(struct live_tokens *tokens, const struct live_token *t);
+void live_tokens_clear(struct live_tokens *tokens);
 
 /* "doctor" and so on; "" for LIVE_NOBODY.  Static. */
 const char *live_role_name(enum live_role role);
@@ -100,6 +109,6 @@ uint32_t live_token_patients(const struct live_token *t);
 /* The token with this text, valid or not, or NULL. */
 const struct live_token *live_token_by_text(const struct live_tokens *tokens, const char *text);
 /* The token with this id, valid or not, or NULL. */
-struct live_token *live_token_by_id(struct live_tokens *tokens, const char *id);
+struct live_token *live_token_by_id(const struct live_tokens *tokens, const char *id);
 
 #endif

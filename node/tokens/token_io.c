@@ -14,7 +14,7 @@ tokens_load(const char *home, struct live_tokens *out, char error[FILE_ERROR_CHA
     char path[HOME_IO_PATH_CHARS];
     uint8_t *bytes;
     size_t count, line;
-    out->count = 0;
+    live_tokens_clear(out);
     if (home_io_path(home, "tokens", path) != STATUS_OK) {
         snprintf(error, FILE_ERROR_CHARS, _("the name of the data directory is too long"));
         return false;
@@ -29,7 +29,10 @@ tokens_load(const char *home, struct live_tokens *out, char error[FILE_ERROR_CHA
     st = live_tokens_read((struct view){bytes, count}, out, &line);
     free(bytes);
     if (st != STATUS_OK) {
-        out->count = 0;
+        live_tokens_clear(out);
+        snprintf(error, FILE_ERROR_CHARS, "%s", _(status_text(st)));
+    }
+    if (st == STATUS_MALFORMED) {
         snprintf(error, FILE_ERROR_CHARS, _("%.300s:%zu: this is no token; remove the line"),
                  path, line);
     }
@@ -89,7 +92,7 @@ void
 usage_load(const char *home, struct usage *out)
 {
     char path[HOME_IO_PATH_CHARS];
-    memset(out, 0, sizeof *out);
+    usage_clear(out);
     if (home_io_path(home, "http-usage", path) == STATUS_OK) {
         merge_file(path, out, true);
     }
@@ -97,14 +100,17 @@ usage_load(const char *home, struct usage *out)
 }
 
 enum status
-usage_save(const char *home, struct usage *u, char error[FILE_ERROR_CHARS])
+usage_save(const char *home, const char *written, char error[FILE_ERROR_CHARS])
 {
     char path[HOME_IO_PATH_CHARS], *text = NULL;
     struct page p = {0};
     enum status st = home_io_path(home, "http-usage", path);
     if (st == STATUS_OK) {
-        merge_file(path, u, false);
-        usage_write(u, &p);
+        struct usage u = {0};
+        usage_merge(&u, text_view(written), true);
+        merge_file(path, &u, false);
+        usage_write(&u, &p);
+        usage_clear(&u);
         st = page_finish(&p, &text);
     }
     snprintf(error, FILE_ERROR_CHARS, "%s", status_text(st));

@@ -15,8 +15,9 @@ MUST_USE enum status tokens_revoke_again(const char *home, const char *id, int64
 
 /* *out is empty if the file is missing or cannot be read. */
 void usage_load(const char *home, struct usage *out);
-/* Save *u, after adding what another HTTP process of this home has saved. */
-MUST_USE enum status usage_save(const char *home, struct usage *u,
+/* Save the text of usage_write, after adding what another HTTP process of this home has saved.
+ */
+MUST_USE enum status usage_save(const char *home, const char *written,
                                 char error[FILE_ERROR_CHARS]);
 
 #endif

@@ -1,15 +1,13 @@
 #include "node/tokens/usage.h"
 
 #include "proto/base.h"
+#include "proto/list.h"
 
 static size_t
 find(const struct usage *u, const char *id)
 {
-    size_t i = 0;
-    while (i < u->token_count && strcmp(u->tokens[i].id, id) != 0) {
-        i++;
-    }
-    return i;
+    const json_t *row = json_object_get(u->rows, id);
+    return row == NULL ? u->token_count : (size_t)json_integer_value(row);
 }
 
 struct token_use
@@ -26,17 +24,25 @@ usage_row(struct usage *u, const char *id)
     if (at < u->token_count) {
         return at;
     }
-    if (at == LIVE_TOKENS_MAX) {
-        at = 0;
-        for (size_t i = 1; i < LIVE_TOKENS_MAX; i++) {
-            at = u->tokens[i].used_s < u->tokens[at].used_s ? i : at;
-        }
-    } else {
-        u->token_count++;
+    if (u->rows == NULL) {
+        u->rows = json_object();
     }
+    if (!list_grow(&u->tokens, &u->token_room, at + 1, sizeof *u->tokens) ||
+        json_object_set_new(u->rows, id, json_integer((json_int_t)at)) != 0) {
+        return SIZE_MAX;
+    }
+    u->token_count++;
     u->tokens[at] = (struct token_use){.used_s = 0};
     snprintf(u->tokens[at].id, sizeof u->tokens[at].id, "%s", id);
     return at;
+}
+
+void
+usage_clear(struct usage *u)
+{
+    free(u->tokens);
+    json_decref(u->rows);
+    memset(u, 0, sizeof *u);
 }
 
 void
@@ -66,7 +72,11 @@ usage_merge(struct usage *u, struct view file, bool departments)
         snprintf(text, sizeof text, "%.*s", (int)line.count, (const char *)line.bytes);
         if (sscanf(text, "token %8s %18" SCNd64 " %18" SCNd64, read.id, &read.used_s,
                    &read.limited_s) == 3) {
-            struct token_use *use = &u->tokens[usage_row(u, read.id)];
+            const size_t row = usage_row(u, read.id);
+            if (row == SIZE_MAX) {
+                continue;
+            }
+            struct token_use *use = &u->tokens[row];
             use->used_s = read.used_s > use->used_s ? read.used_s : use->used_s;
             use->limited_s = read.limited_s > use->limited_s ? read.limited_s : use->limited_s;
         } else if (departments && text_begins(line, department)) {

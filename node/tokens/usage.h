@@ -8,7 +8,11 @@
 #include "node/rules/page.h"
 #include "node/tokens/token.h"
 
-enum { USAGE_DEPARTMENTS_MAX = 20, USAGE_CODE_CHARS = 100, USAGE_BYTES_MAX = 64 * 1024 };
+enum {
+    USAGE_DEPARTMENTS_MAX = 20,
+    USAGE_CODE_CHARS = 100,
+    USAGE_BYTES_MAX = 128 * LIVE_TOKENS_MAX
+};
 
 struct token_use {
     char id[LIVE_TOKEN_ID_CHARS];
@@ -16,9 +20,11 @@ struct token_use {
     int64_t limited_s; /* when the patient limit last refused it, likewise */
 };
 
+/* Set all members to zero first. */
 struct usage {
-    size_t token_count, department_count;
-    struct token_use tokens[LIVE_TOKENS_MAX];
+    size_t token_count, token_room, department_count;
+    struct token_use *tokens;
+    json_t *rows; /* by ID: the index in `tokens` */
     /* Department codes that callers sent and departments.csv lacks: the first few. */
     char departments[USAGE_DEPARTMENTS_MAX][USAGE_CODE_CHARS];
     bool changed; /* since it was saved */
@@ -26,9 +32,9 @@ struct usage {
 
 /* The row of a token; zeros if it has none. */
 struct token_use usage_of(const struct usage *u, const char *id);
-/* The index of a token's row.  A new row replaces the least recently used one of a full table.
- */
+/* The index of a token's row.  It is added if necessary.  SIZE_MAX: memory is short. */
 size_t usage_row(struct usage *u, const char *id);
+void usage_clear(struct usage *u);
 void usage_add_department(struct usage *u, const char *code);
 
 /* Add the tokens of a file to *u, keeping the later times; and its departments if asked. */

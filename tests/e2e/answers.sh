@@ -7,6 +7,7 @@
 export HR_START='2026-12-16 10:00' # The answers were recorded on this day.
 . tests/e2e/lib/common.sh
 export HR_HTTP=yes HR_MLLP=yes
+export SUDO_USER=root # The list of accesses names the account that ran a command.
 printf '%s\n' institution,item,organiser,date,passed {h1,h2},LAB.{K,NA},national,202{4,5,6}-0{3,9}-10,yes >"$work/quality.csv"
 python3 "$lib/options.py" "$HUREN" tests/e2e/answers/options.txt "${@:2}" || fail "commands or options are gone"
 HR_FORMAT=4 HR_QUALITY=$work/quality.csv up 2

@@ -66,6 +66,8 @@ expect 0 --home "$A/h2" --json status
 root=$(member 'o["listen"]["http"]')/dicomweb/$handle
 python3 "$lib/dicomweb.py" "$root" "$one/dicom-web" "$uid.1" "$uid.3" || fail "DICOMweb"
 
+python3 -B "$lib/revoked_images.py" "$A/h2" || fail "images outlive their token"
+
 expect 0 --home "$A/h1" erase --patient "RI:$(card 1)" --reason wish --yes
 for path in studies "studies/$uid.1" "studies/$uid.1/metadata" study.zip viewer; do
     [ "$(curl -s --noproxy '*' -o /dev/null -w '%{http_code}' "$root/$path")" = 410 ] || fail "$path after the erasure"

@@ -22,7 +22,7 @@ for release in 84ed75c 6e2e3b35; do
 
     first=$(python3 -S -c 'import json, sys; print(json.load(open(sys.argv[1]))["cards"][0])' "$frozen/$release/expected.json")
     expect 0 --home "$w/a/h2" audit who --patient "RI:$first"
-    out_has "Hospital 2 looked for Potassium (h1)"
+    out_has "Hospital 2 looked for Potassium (Hospital 1)"
 
     v=(--home "$work/none" --json verify "$w/files/k.hre" --root "$w/files/root.charter")
     expect 0 "${v[@]}"

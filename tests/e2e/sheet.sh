@@ -37,7 +37,7 @@ call ""
 decision=$(pick "['results'][0]['decisions'][0]['decided']")
 sheet h1 0 "two look-ups" "[(e['institution'], e['what']) for e in o] == 2 * [('h2', 'given')]"
 h 0 h2 audit who --patient "RI:$(card 0)"
-[ "$(grep -c "staff DrWang, access token $id" "$work/out")" = 2 ] || fail "two look-ups are not two lines"
+[ "$(grep -c "staff DrWang$" "$work/out")" = 2 ] || fail "two look-ups are not two lines"
 h 0 h2 token set "$id" --patients 9 --person chief
 page /tokens -d "proof=$proof&revoke=$id"
 h 0 h2 --json token log

@@ -194,7 +194,7 @@ out_has "no exchange log"
 expect 0 --home "$A/h1" --json audit who --patient "RI:$(card 1)"
 json "who was given it" "{(e['institution'], e['what'], e['results'][0]['items'][0]) for e in o} == {('h2', 'given', 'LAB.K'), ('h3', 'given', 'LAB.K')}" <"$work/out"
 expect 0 --home "$A/h2" audit who --patient "RI:$(card 1)" --html "$work/who.html"
-grep -q "Potassium (h1)" "$work/who.html" || fail "the page lacks what was looked for"
+grep -q "Potassium (Hospital 1)" "$work/who.html" || fail "the page lacks what was looked for"
 ! grep -qF "$(card 1)" "$work/who.html" || fail "the page shows the whole number"
 expect 0 --home "$A/h1" audit who --patient "RI:$(card 1)" # and that somebody looked at this
 out_has "made this list"

@@ -172,7 +172,12 @@ test_the_printed_report_has_the_caveats_of_its_values(void **state)
     assert_int_equal(report_page_end(&p, &out), STATUS_OK);
     const struct caveat *c = caveats_of_value(&o->item, true, &typed.box.arena).first;
     assert_non_null(c);
-    for (; c != NULL; c = c->next) {
+    assert_int_equal(c->kind, CAVEAT_KIND_critical); /* The patient gets her own advice. */
+    assert_non_null(strstr(out, "【危急值】7.3"));
+    assert_non_null(strstr(out, "请立即联系医生"));
+    assert_null(strstr(out, c->text));
+    assert_non_null(c->next);
+    for (c = c->next; c != NULL; c = c->next) {
         assert_non_null(strstr(out, c->text));
     }
     free(out);

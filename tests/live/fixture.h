@@ -96,12 +96,13 @@ static inline int
 site_begin(struct site_options o)
 {
     char error[200];
-    memset(&tokens, 0, sizeof tokens);
+    live_tokens_clear(&tokens);
     for (unsigned role = LIVE_DOCTOR; role < LIVE_ROLES; role++) {
         uint8_t random[16] = {(uint8_t)role};
-        struct live_token *t = &tokens.at[tokens.count++];
-        live_token_make(random, tokens_of[role], t);
-        t->role = (enum live_role)role;
+        struct live_token t;
+        live_token_make(random, tokens_of[role], &t);
+        t.role = (enum live_role)role;
+        assert_int_equal(live_tokens_add(&tokens, &t), STATUS_OK);
     }
     now_s = 1800000000;
     assert_int_equal(policy_set_load_embedded(&policy, error, sizeof error), STATUS_OK);

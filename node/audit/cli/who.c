@@ -55,6 +55,7 @@ what_words(const json_t *line)
         {"images_copied", N_("asked for a copy of the images of")},
         {"erasure_previewed", N_("previewed an erasure")},
         {"holders_listed", N_("listed the hospitals that hold results")},
+        {"recall_shown", N_("saw that a result was corrected or withdrawn")},
         {"printed", N_("printed a report")},
         {"erased", N_("erased the patient's data")},
         {"images_shown", N_("saw the images of")},
@@ -129,7 +130,7 @@ put_alike(struct page *p, const struct view_of_patient *v, const json_t *results
     }
 }
 
-/* Write what was looked for, given or used: "potassium (h1)" or "potassium, sodium
+/* Write what was looked for, given or used: "potassium (County Hospital)" or "potassium, sodium
  * (2026-11-20)". */
 static void
 put_results(struct page *p, const struct view_of_patient *v, const json_t *o)
@@ -148,7 +149,7 @@ put_results(struct page *p, const struct view_of_patient *v, const json_t *o)
                                      : _("a list of what others hold"));
     }
     if (from[0] != '\0') {
-        page_put(p, " (%s)", from);
+        page_put(p, " (%s)", json_has_text(o, "from_name") ? json_text(o, "from_name") : from);
     } else if (item[0] != '\0') {
         page_put(p, "%s", _(" (no result received)"));
     }
@@ -170,7 +171,7 @@ put_reasons(struct page *p, const json_t *o)
     static const char *const names[][2] = {{"emergency_reason", N_("because:")},
                                            {"department", N_("department")},
                                            {"person", N_("staff")},
-                                           {"token", N_("access token")},
+
                                            {"encounter", N_("encounter")}};
     const char *purpose = json_text(o, "purpose");
     const char *gap = purpose[0] == '\0' ? "" : _(", ");

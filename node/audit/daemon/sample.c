@@ -341,7 +341,7 @@ open_entry(struct opening *o, struct store_txn *txn, struct pb_arena *arena,
     struct parties by = {.member = ""};
     (void)parties_read(txn, o->log.id, out->entry, &by);
     static char nobody[] = "";
-    out->texts->person = nobody;
+    out->texts->person = out->texts->signer = nobody;
     out->texts->decided_value = nobody;
     out->texts->decided_print = (ProtobufCBinaryData){0, NULL};
     out->texts->followed = NULL;

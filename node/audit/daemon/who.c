@@ -131,6 +131,15 @@ add_text(json_t *o, const char *name, const char *text)
 }
 
 static void
+add_issuer_name(const struct who_run *r, json_t *line)
+{
+    const struct charter *c = r->network->charter;
+    const char *from = json_text(line, "from");
+    const Hr__MemberRow *m = c == NULL || from[0] == '\0' ? NULL : charter_member(c, from);
+    add_text(line, "from_name", m == NULL ? "" : m->name);
+}
+
+static void
 add_purpose(json_t *o, uint32_t purpose)
 {
     add_text(o, "purpose", stated_purpose(purpose));
@@ -385,6 +394,7 @@ tell_decided(struct who_run *r, const Hr__Decided *d)
             }
             add_text(say, "from",
                      erased ? "" : party_code(o.institution, r->entry->peer_member));
+            add_issuer_name(r, say);
             tell(r, say);
         }
         r->last = same;
@@ -484,7 +494,8 @@ tell_opened(struct who_run *r, const Hr__Opened *m, struct view entry)
     static const char *const own_acts[] = {
         [OPENED_PATIENT] = "viewed",         [OPENED_OPTED_OUT] = "opted_out",
         [OPENED_OPTED_IN] = "opted_in",      [OPENED_ERASURE_PREVIEW] = "erasure_previewed",
-        [OPENED_HOLDERS] = "holders_listed", [OPENED_PRINTED] = "printed"};
+        [OPENED_HOLDERS] = "holders_listed", [OPENED_PRINTED] = "printed",
+        [OPENED_RECALL] = "recall_shown"};
     if (m->why < sizeof own_acts / sizeof *own_acts && own_acts[m->why] != NULL) {
         return tell_own_act(r, line_of(r, m->at_ms, r->here, own_acts[m->why]));
     }

@@ -125,6 +125,25 @@ count_against(struct trail *t, const struct trail_fact *f)
     return STATUS_OK;
 }
 
+static unsigned
+duties_of(const struct trail_fact *d, const struct trail_fact *o)
+{
+    const unsigned required = d->item >> ITEM_DUTIES_SHIFT,
+                   fulfilled = o->item >> ITEM_DUTIES_SHIFT;
+    unsigned duties = (required & ~fulfilled & DUTY_EXPLAIN) != 0 ? TRAIL_UNEXPLAINED : 0;
+    if ((required & DUTY_SIGN) != 0) {
+        duties |= (fulfilled & DUTY_SIGN) != 0 ? TRAIL_SIGNED : TRAIL_UNSIGNED;
+    }
+    return duties;
+}
+
+static enum trail_kind
+kind_of(const struct trail_fact *f)
+{
+    const unsigned kind = f->item & ITEM_KIND;
+    return kind < TRAIL_KINDS ? (enum trail_kind)kind : TRAIL_OTHER_KIND;
+}
+
 static struct trail_fact
 use_of(const struct trail *t, const struct trail_fact *d, const struct trail_fact *o)
 {
@@ -138,7 +157,7 @@ use_of(const struct trail *t, const struct trail_fact *d, const struct trail_fac
     memcpy(f.digest, d->digest, 4);
     memcpy(f.digest + USE_ITEM_AT, d->digest + 8, 8);
     put_be32(f.digest + USE_INDEX_AT, (uint32_t)d->entry);
-    f.item = d->item;
+    f.item = d->item & ITEM_KIND;
     f.log = d->log;
     f.member = d->member;
     f.entry = (uint64_t)d->at_ms;
@@ -161,6 +180,7 @@ use_of(const struct trail *t, const struct trail_fact *d, const struct trail_fac
         f.codes = accepted != 0 ? accepted : f.codes;
         f.flags |= (d->flags & FACT_UNJUDGED) != 0 ? USE_UNJUDGED : 0;
         f.flags |= (o->flags & FACT_ADVISED) != 0 ? USE_ADVISED : 0;
+        f.item |= (uint8_t)(duties_of(d, o) << ITEM_DUTIES_SHIFT);
     }
     return f;
 }
@@ -196,8 +216,9 @@ rank_of(const struct trail_fact *f)
 {
     const unsigned outcome =
         (f->flags & USE_AGAINST) != 0 ? 3 : f->flags & (USE_RECOGNIZED | USE_REPEATED);
-    return outcome == 0 ? f->entry
-                        : (UINT64_C(1) << 63) + (uint64_t)f->at_ms * 32 + outcome * 8 + f->item;
+    return outcome == 0
+               ? f->entry
+               : (UINT64_C(1) << 63) + (uint64_t)f->at_ms * 32 + outcome * 8 + kind_of(f);
 }
 
 int64_t
@@ -231,8 +252,8 @@ case_of(const struct trail *t, const struct trail_fact *f, bool prompt)
                                  .note_missing = (f->flags & USE_NOTE_MISSING) != 0,
                                  .unjudged = (f->flags & USE_UNJUDGED) != 0,
                                  .reason = reasons_first(&t->reasons, f->codes),
-                                 .kind = f->item < TRAIL_KINDS ? (enum trail_kind)f->item
-                                                               : TRAIL_OTHER_KIND,
+                                 .kind = kind_of(f),
+                                 .duties = f->item >> ITEM_DUTIES_SHIFT,
                                  .log = t->rows[f->log].origin,
                                  .entry = get_be32(f->digest + USE_INDEX_AT),
                                  .person_entry = f->noted,
@@ -299,7 +320,7 @@ count_item(struct trail *t, const struct trail_fact *f, bool prompt)
     c->open += open;
     c->repeated += (f->flags & USE_REPEATED) != 0;
     if ((f->flags & USE_RECOGNIZED) != 0) {
-        size_t kind = f->item < TRAIL_KINDS ? f->item : TRAIL_OTHER_KIND;
+        size_t kind = kind_of(f);
         c->recognized[kind]++;
         add_price(t, f, kind, c);
         c->heeded += prompt;

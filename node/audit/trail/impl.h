@@ -52,6 +52,10 @@ enum {
     FACT_EXCUSED = 128, /* OUTCOME: see reasons_excused */
 };
 
+/* The low bits of a fact's `item` are its enum trail_kind.  The high bits have the duties of a
+ * repeat: those that a decision requires or an outcome fulfils, or a use's enum trail_duty. */
+enum { ITEM_KIND = 15, ITEM_DUTIES_SHIFT = 4 };
+
 /* What a hospital did in one month. */
 struct trail_month {
     uint64_t recognized, own, repeated, other, outcomes, late, changed, reordered;

@@ -460,8 +460,8 @@ end_decision(struct trail *t, const struct trail_group *g)
     m->other += !recognized && (o->flags & FACT_OTHER) != 0;
     m->late += o->at_ms - d->at_ms > (int64_t)t->options.limits.late_hours * 3600000;
     m->changed += ((o->flags ^ last->flags) & FACT_RECOGNIZED) != 0;
-    unsigned hours = d->item == TRAIL_LAB ? t->options.limits.reordered_lab_hours
-                                          : t->options.limits.reordered_hours;
+    unsigned hours = (d->item & ITEM_KIND) == TRAIL_LAB ? t->options.limits.reordered_lab_hours
+                                                        : t->options.limits.reordered_hours;
     m->reordered += recognized && (d->flags & FACT_OWN) == 0 && g->repeated.topic != 0 &&
                     g->repeated.at_ms - d->at_ms <= (int64_t)hours * 3600000;
     if ((t->options.by & TRAIL_FIND) != 0 && !recognized && is_named_by_now(t, d)) {

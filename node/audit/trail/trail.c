@@ -265,6 +265,7 @@ judge_reasons(const struct trail *t, const Hr__Decided *d, struct trail_fact *f)
     const enum status st = reasons_judge(&t->reasons, d, &accepted);
     f->flags |= accepted.free ? FACT_FREE : 0;
     f->flags |= accepted.unjudged ? FACT_UNJUDGED : 0;
+    f->item |= (uint8_t)(accepted.duties << ITEM_DUTIES_SHIFT);
     f->codes = accepted.plain;
     f->noted = accepted.noted;
     return st;
@@ -329,7 +330,7 @@ note_result(const struct trail_reading *r, const Hr__Decided *d, struct trail_fa
     put_be32(f->digest + 4, trail_ordered(offer.ordered));
     put_be64(f->digest + 8, price_item(d->item));
     f->flags |= offer.offered ? FACT_OFFERED : 0;
-    f->item = (uint8_t)trail_kind_of(policy_set_catalog(r->t->options.replay.policy), d->item);
+    f->item |= (uint8_t)trail_kind_of(policy_set_catalog(r->t->options.replay.policy), d->item);
     f->flags |= FACT_FOUND;
     f->flags |= is_of_another_day(d) ? FACT_MOMENT : 0;
     f->flags |= d->verdict >= HR_SHOULD && d->verdict <= HR_MUST ? FACT_PROMPT : 0;
@@ -440,6 +441,7 @@ take_outcome(struct trail_reading *r, const Hr__Outcome *o)
     for (size_t i = 0; i < o->n_codes; i++) {
         f.flags &= strcmp(o->codes[i], "NEG.OTHER") == 0 ? 0xff : (uint8_t)~FACT_OTHER;
     }
+    f.item = (uint8_t)(reasons_fulfilled(o) << ITEM_DUTIES_SHIFT);
     f.codes = reasons_given(&t->reasons, o);
     return trail_keep(r, &f);
 }

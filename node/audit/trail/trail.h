@@ -246,10 +246,14 @@ struct trail_counts {
     uint64_t reports; /* of these, with a result that was recognized */
 };
 
+/* What became of the duties that the rules attach to a repeat. */
+enum trail_duty { TRAIL_UNEXPLAINED = 1, TRAIL_UNSIGNED = 2, TRAIL_SIGNED = 4 };
+
 /* One ordered item of a visit, with its last outcome.  Repeats are judged with TRAIL_NOTICE. */
 struct trail_case {
     bool prompt, recognized, repeated;
     bool advised;                         /* The page advised the repeat. */
+    uint8_t duties;                       /* of a repeat: a set of enum trail_duty */
     bool against, note_missing, unjudged; /* of a repeat; `unjudged`: its rules are not here */
     struct hr_text reason; /* of a repeat: the first code that counts; empty: none was given */
     enum trail_kind kind;

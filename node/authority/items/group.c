@@ -44,7 +44,9 @@ find_panel(const struct item_groups *groups, const char *name, struct item_group
     json_auto_t *parts = json_array();
     ordered_read_names(groups->panels, text_view(name), parts);
     const size_t count = json_array_size(parts);
-    if (count < 2 || count > GROUP_ITEMS_MAX) {
+    const bool is_discipline =
+        strcmp(name, "生化") == 0; /* Only an order means a panel by it. */
+    if (count < 2 || count > GROUP_ITEMS_MAX || is_discipline) {
         return false;
     }
     for (size_t i = 0; i < count; i++) {

@@ -31,7 +31,7 @@ struct console {
     struct site *site;
     int64_t items_read_s;
     struct live_tokens tokens; /* as the file had them last, and one for each of `clients` */
-    size_t own_tokens;         /* those of the file */
+    json_t *token_clients;     /* the version of `clients` that `tokens` has */
     struct file_seen tokens_seen;
     const char *clients_path; /* the keys of systems that sign their own tokens; "": none */
     json_t *clients;          /* as the file had them last */
@@ -241,22 +241,24 @@ tokens(void *ctx)
 {
     struct console *c = ctx;
     char error[FILE_ERROR_CHARS], path[HOME_IO_PATH_CHARS];
-    if (home_io_path(c->home, "tokens", path) != STATUS_OK ||
-        file_changed(path, &c->tokens_seen)) {
-        if (!tokens_load(c->home, &c->tokens, error)) {
-            fprintf(stderr, "%s\n", error);
-            c->tokens_seen = (struct file_seen){0}; /* it is tried again */
-        }
-        c->own_tokens = c->tokens.count;
+    json_t *now = (json_t *)(uintptr_t)clients(c);
+    if (home_io_path(c->home, "tokens", path) == STATUS_OK &&
+        !file_changed(path, &c->tokens_seen) && now == c->token_clients) {
+        return &c->tokens;
     }
-    c->tokens.count = c->own_tokens;
-    const char *issuer;
-    json_t *keys;
-    json_object_foreach((json_t *)(uintptr_t)clients(c), issuer, keys)
-    {
-        if (c->tokens.count < LIVE_TOKENS_MAX) {
-            live_token_of_client(issuer, &c->tokens.at[c->tokens.count++]);
-        }
+    json_decref(c->token_clients);
+    c->token_clients = json_incref(now);
+    bool whole = tokens_load(c->home, &c->tokens, error);
+    if (!whole) {
+        fprintf(stderr, "%s\n", error);
+    }
+    for (void *at = json_object_iter(now); at != NULL; at = json_object_iter_next(now, at)) {
+        struct live_token client;
+        live_token_of_client(json_object_iter_key(at), &client);
+        whole &= live_tokens_add(&c->tokens, &client) == STATUS_OK;
+    }
+    if (!whole) {
+        c->tokens_seen = (struct file_seen){0}; /* The next request tries again. */
     }
     return &c->tokens;
 }
@@ -300,23 +302,32 @@ demo(void *ctx)
     return json_load_file(path, 0, NULL);
 }
 
-/* Save what has changed, without keeping requests waiting for the disk. */
+/* Save what has changed, without keeping requests waiting for the disk.  This runs every
+ * second, but a long list is saved less often. */
 static void
-save_usage(struct console *c)
+save_usage(struct console *c, bool last)
 {
-    static struct usage copy;
+    enum { ROWS_PER_SECOND = 200 };
+    static size_t waited_s;
+    struct page copy = {0};
+    char *text = NULL;
     static bool failed;
     char error[FILE_ERROR_CHARS];
     pthread_mutex_lock(&turn);
     (void)departments(c);
     struct usage *u = site_usage(c->site);
-    bool due = u->changed || failed;
+    bool rested = last || ++waited_s > u->token_count / ROWS_PER_SECOND;
+    bool due = failed || (u->changed && rested);
     if (due) {
-        copy = *u;
+        waited_s = 0;
+        usage_write(u, &copy);
         u->changed = false;
     }
     pthread_mutex_unlock(&turn);
-    bool fails = due && usage_save(c->home, &copy, error) != STATUS_OK;
+    snprintf(error, sizeof error, "%s", status_text(STATUS_NO_MEMORY));
+    bool fails = due && (page_finish(&copy, &text) != STATUS_OK ||
+                         usage_save(c->home, text, error) != STATUS_OK);
+    free(text);
     if (fails && !failed) {
         fprintf(stderr, "%s\n", error);
     }
@@ -494,11 +505,11 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
     while (st == STATUS_OK && door_is_open()) {
         sleep(1);
         live_server_sweep(server);
-        save_usage(&c);
+        save_usage(&c, false);
     }
     live_server_close(server);
     if (st == STATUS_OK) {
-        save_usage(&c);
+        save_usage(&c, true);
     }
     site_close(c.site);
     return st == STATUS_OK ? CLI_YES : cli_error(cli, CLI_TROUBLE, "%s", status_text(st));

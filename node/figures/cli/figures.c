@@ -9,6 +9,8 @@
 #include "node/figures/overview_io.h"
 #include "node/figures/update_io.h"
 #include "node/home/process_io.h"
+#include "node/net/call.h"
+#include "proto/json/json_printable.h"
 
 static const char *const key_names[FIGURES_KEYS] = {"hospital", "department", "person",
                                                     "item",     "kind",       "reason"};
@@ -31,6 +33,8 @@ print_json(struct cli *cli, const struct figures_row *row, unsigned by)
         json_set_number(o, states[i], (json_int_t)row->count[i]);
     }
     json_set_number(o, "advised", row->advised);
+    json_set_number(o, "unexplained", row->not_explained);
+    json_set_number(o, "unsigned", row->not_signed);
     cli_answer_new(cli, o);
 }
 
@@ -62,6 +66,75 @@ print_row(struct cli *cli, const struct figures_row *row, unsigned by)
         cli_print(cli, "  repeats with a reason that the page advised: %llu\n",
                   (unsigned long long)row->advised);
     }
+    if (row->not_explained > 0) {
+        cli_print(cli, "  repeats not explained to the patient: %llu\n",
+                  (unsigned long long)row->not_explained);
+    }
+    if (row->not_signed > 0) {
+        cli_print(cli, "  repeats not yet signed: %llu\n", (unsigned long long)row->not_signed);
+    }
+}
+
+static int
+print_case(struct cli *cli, const struct figures_query *q, const struct figures_case *c)
+{
+    char at[CHARTER_TIME_CHARS], decision[sizeof c->log + 24];
+    json_auto_t *kept = NULL;
+    const char *log = strrchr(c->log, '/');
+    charter_time_text(c->at_ms / 1000, at);
+    snprintf(decision, sizeof decision, "%s/%" PRIu64, log == NULL ? c->log : log + 1,
+             c->entry);
+    if (q->duty == TRAIL_SIGNED &&
+        call_run_read(cli, "signer",
+                      json_pack("{s:s,s:s}", "network", q->network, "decision", decision),
+                      &kept) != CLI_YES) {
+        return CLI_TROUBLE;
+    }
+    json_auto_t *o =
+        json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s}", "decision", decision, "at", at, "hospital",
+                  c->key[FIGURES_HOSPITAL], "item", c->key[FIGURES_ITEM], "encounter",
+                  c->encounter, "person", c->person, "signer", json_text(kept, "signer"));
+    if (cli->json) {
+        cli_answer(cli, o);
+        return CLI_YES;
+    }
+    json_auto_t *shown = json_printable(o);
+    fprintf(cli->out, "%s\t%.10s\t%s\t%s\t%s\t%s\t%s\n", decision, at, c->key[FIGURES_HOSPITAL],
+            c->key[FIGURES_ITEM], json_text(shown, "encounter"), json_text(shown, "person"),
+            json_text(shown, "signer"));
+    return CLI_YES;
+}
+
+static int
+print_cases(struct cli *cli, const struct figures_query *q)
+{
+    static struct figures_case cases[500];
+    char error[FILE_ERROR_CHARS];
+    int code = CLI_YES;
+    for (size_t from = 0, count = 0, total = 1; code == CLI_YES && from < total;
+         from += count) {
+        if (figures_cases(q, FIGURES_PROMPTS, from, cases, sizeof cases / sizeof *cases, &count,
+                          &total, error) != STATUS_OK) {
+            return cli_error(cli, CLI_TROUBLE, "%s", error);
+        }
+        code = figures_describe(cli, cases, count, true, NULL);
+        for (size_t i = 0; code == CLI_YES && i < count; i++) {
+            code = print_case(cli, q, &cases[i]);
+        }
+    }
+    return code;
+}
+
+static unsigned
+duty_named(const char *name)
+{
+    if (strcmp(name, "unexplained") == 0) {
+        return TRAIL_UNEXPLAINED;
+    }
+    if (strcmp(name, "unsigned") == 0) {
+        return TRAIL_UNSIGNED;
+    }
+    return strcmp(name, "signed") == 0 ? TRAIL_SIGNED : 0;
 }
 
 /* Say what the figures lack.  A node with only its own log is not expected to have others. */
@@ -98,6 +171,12 @@ print_month(struct cli *cli, struct figures_query *q, unsigned by)
     struct figures_table t = {0};
     enum status st = overview_read(q->home, q->network, &o, error);
     q->network = o.network;
+    if (st == STATUS_OK && q->duty != 0) {
+        int listed = print_cases(cli, q);
+        listed = listed == CLI_YES ? say_gaps(cli, &o, q->month) : listed;
+        overview_free(&o);
+        return listed;
+    }
     THEN(st, figures_table(q, by, &t, error));
     int code = st == STATUS_OK ? figures_name_persons(cli, &t)
                                : cli_error(cli, CLI_TROUBLE, "%s", error);
@@ -154,18 +233,24 @@ cmd_figures(struct cli *cli, int argc, char **argv)
     struct figures_query q = {.home = cli->home, .month = trail_month_of(now_ms)};
     struct update_result r;
     struct cli_values keys;
-    const char *month;
+    const char *month, *list;
     bool update, rebuild;
     unsigned by;
-    const struct cli_option options[] = {
-        {"--month", .value = &month},       {"--by", .values = &keys},
-        {"--network", .value = &q.network}, {"--update", .flag = &update},
-        {"--rebuild", .flag = &rebuild},    {0}};
+    const struct cli_option options[] = {{"--month", .value = &month},
+                                         {"--by", .values = &keys},
+                                         {"--network", .value = &q.network},
+                                         {"--update", .flag = &update},
+                                         {"--rebuild", .flag = &rebuild},
+                                         {"--list", .value = &list},
+                                         {0}};
     if (!cli_operands(cli, options, &argc, argv, 0, 0, NULL) || !read_keys(cli, &keys, &by)) {
         return CLI_TROUBLE;
     }
     if (month != NULL && !audit_month(month, &q.month)) {
         return cli_error(cli, CLI_TROUBLE, "--month wants a month like 2026-11");
+    }
+    if (list != NULL && (q.duty = duty_named(list)) == 0) {
+        return cli_error(cli, CLI_TROUBLE, "--list wants unexplained, unsigned or signed");
     }
     q.is[FIGURES_HOSPITAL] = cli->member[0] != '\0' ? cli->member : NULL;
     if (!process_become_owner(cli->home)) {

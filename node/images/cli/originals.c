@@ -39,6 +39,23 @@ originals_fetch(const struct originals *o, size_t instance, int fd)
     return IMAGES_BUSY;
 }
 
+/* Ask the own daemon whether the handle may still be used. */
+static enum images_reason
+check_handle(const struct originals *o)
+{
+    json_auto_t *args = json_pack("{s:s,s:s,s:s*,s:b}", "do", "original", "door", o->handle,
+                                  "network", o->network, "check", true);
+    int nowhere = -1;
+    struct download d = {.write = write_part, .target = &nowhere};
+    if (args == NULL) {
+        return IMAGES_BUSY;
+    }
+    const enum images_reason why =
+        download_call(&d, o->control, &(struct call){.command = "images", .args = args});
+    json_decref(d.object);
+    return why;
+}
+
 enum images_reason
 originals_manifest(const struct originals *o, bool fresh, json_t **out)
 {
@@ -48,7 +65,12 @@ originals_manifest(const struct originals *o, bool fresh, json_t **out)
     *out = fresh ? NULL : json_incref(json_object_get(known, o->handle));
     pthread_mutex_unlock(&lock);
     if (*out != NULL) {
-        return IMAGES_SHOWN;
+        const enum images_reason why = check_handle(o);
+        if (why != IMAGES_SHOWN) {
+            json_decref(*out);
+            *out = NULL;
+        }
+        return why;
     }
     FILE *file = scratch_file();
     if (file == NULL) {

@@ -14,12 +14,14 @@
 #include "node/attachments/attachment.h"
 #include "node/charter/hosts.h"
 #include "node/charter/rights.h"
+#include "node/engine/acting.h"
 #include "node/engine/parts.h"
 #include "node/images/daemon/attachments.h"
 #include "node/images/daemon/offers.h"
 #include "node/images/daemon/viewings.h"
 #include "node/logs/parties.h"
 #include "node/lookup/daemon/stated.h"
+#include "node/tokens/daemon/current.h"
 #include "proto/json/json_alloc.h"
 #include "proto/list.h"
 #include "proto/log.pb-c.h"
@@ -195,6 +197,8 @@ note_viewing(const struct images_run *run, const Hr__ImageTell *tell)
         const size_t at = h->opened_count++ % UNSEEN_MAX;
         memcpy(h->unseen[at].door, tell->door.data, IMAGES_DOOR_BYTES);
         h->unseen[at].parcel = run->parcel;
+        snprintf(h->unseen[at].token, sizeof h->unseen[at].token, "%s", run->stated.token);
+        snprintf(h->unseen[at].member, sizeof h->unseen[at].member, "%s", run->stated.member);
         h->unseen[at].viewing = viewing_of_run(run);
         return;
     }
@@ -530,7 +534,8 @@ open_call(struct images_run *run, const json_t *args)
                  opened_written, run);
 }
 
-/* A DICOMweb address has only the handle, so that must be one which this node was given. */
+/* A DICOMweb address has only the handle, so that must be one which this node was given.  It
+ * ends with the rights of whoever opened it. */
 static bool
 find_issuer(struct images_run *run)
 {
@@ -540,7 +545,9 @@ find_issuer(struct images_run *run)
         if (sodium_memcmp(h->unseen[i].door, run->door, IMAGES_DOOR_BYTES) == 0) {
             snprintf(run->institution, sizeof run->institution, "%s",
                      h->unseen[i].parcel ? e->institution : h->unseen[i].viewing.institution);
-            return true;
+            const char *member = h->unseen[i].member;
+            const bool left = member[0] != '\0' && acting_has_left(e, member);
+            return !left && !tokens_has_ended(e->path, h->unseen[i].token);
         }
     }
     return false;
@@ -561,6 +568,12 @@ slice_call(struct images_run *run, const json_t *args)
             0 ||
         bytes != sizeof run->door || (run->institution[0] == '\0' && !find_issuer(run))) {
         fail(run, IMAGES_CLOSED);
+        return;
+    }
+    if (json_flag(args, "check")) { /* The caller only asks whether it may use its cache. */
+        struct call_sink *sink = run->sink;
+        forget(run);
+        sink->done(sink->ctx, 0);
         return;
     }
     ask(run);

@@ -7,6 +7,7 @@
 #include "node/access/basis.h"
 #include "node/images/daemon/images.h"
 #include "node/images/daemon/viewings.h"
+#include "node/logs/kept.h"
 #include "proto/imaging.h"
 
 enum { SHOWN_MAX = 8192, UNSEEN_MAX = 256 };
@@ -43,6 +44,8 @@ struct images_here {
         uint8_t door[IMAGES_DOOR_BYTES];
         bool parcel;
         struct viewing viewing;
+        char token[KEPT_NAME_CHARS_MAX + 1],
+            member[INSTITUTION_CHARS_MAX + 1]; /* who opened it */
     } unseen[UNSEEN_MAX];
     size_t opened_count;
     struct shown shown[SHOWN_MAX]; /* the first `shown_count` are in use */

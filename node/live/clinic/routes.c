@@ -47,20 +47,11 @@ send_report(struct turn *t, const char *type, const char *number, const char *id
     struct site_reply r =
         TURN_SERVICE(t, SITE_TEXT, report_print_own(t->cli, patient, id, user, with_slip));
     sodium_memzero(patient, sizeof patient);
-    if (r.code != 0 || t->session == NULL) {
-        return r;
-    }
-    /* The report leaves only after the patient's list of accesses has it. */
-    const struct site_reply logged =
-        turn_call(t, "who",
-                  json_pack("{s:s,s:s,s:s,s:b}", "type", type, "value", number, "person_id",
-                            user, "printed", true));
-    if (logged.code == 0 && t->session != NULL) {
+    if (r.code == 0 && t->session != NULL) {
         turn_download(t, "text/html; charset=utf-8", "report.html", r.text, r.size);
         r.text = NULL;
     }
-    site_reply_free(&r);
-    return logged;
+    return r;
 }
 
 static void

@@ -1,6 +1,7 @@
 #include "node/live/desk/desk_part.h"
 
 #include "node/attachments/attachment.h"
+#include "node/clinical/unit_text.h"
 #include "node/live/html.h"
 #include "proto/civil.h"
 
@@ -66,17 +67,10 @@ desk_number(const struct desk *d, const struct order_row *r)
     }
 }
 
-/* "8.9 10*9/L" is easily misread, so a power of ten is written as on a printed report. */
 void
 desk_unit(const struct desk *d, const struct order_row *r)
 {
-    if (text_is_any(text_view(r->unit), "10*9/L|10^9/L")) {
-        page_html(d->p, "×10⁹/L");
-    } else if (text_is_any(text_view(r->unit), "10*12/L|10^12/L")) {
-        page_html(d->p, "×10¹²/L");
-    } else {
-        page_html(d->p, "%s", r->unit);
-    }
+    page_html(d->p, "%s", unit_text(r->unit));
 }
 
 void

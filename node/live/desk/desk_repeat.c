@@ -5,6 +5,7 @@
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
 #include "node/order/reason.h"
+#include "node/rules/assistance.h"
 
 static const struct choice {
     const char *value, *words;
@@ -45,17 +46,21 @@ put_name(struct page *p, const char *name, const struct line *l, const char *lab
 }
 
 void
-desk_signer_field(const struct desk *d, const char *chosen)
+desk_signer_field(const struct desk *d, const char *chosen, const char *signer)
 {
     page_html(d->p, "<select aria-label=\"%s\" name=title><option value=\"\">%s",
               _("Title of who signs"), _("Title of who signs"));
     put_choices(d->p, titles, chosen);
+    page_html(d->p,
+              "<input type=text name=signer size=20 maxlength=21 aria-label=\"%s\" "
+              "placeholder=\"%s\" value=\"%s\">",
+              _("Signer, if not you"), _("Signer, if not you"), signer);
 }
 
 void
 desk_informed_field(const struct desk *d, const char *chosen)
 {
-    page_html(d->p, "<label class=s>%s <select name=informed><option value=\"\">%s",
+    page_html(d->p, "<label class=ask>%s <select name=informed><option value=\"\">%s",
               _("Repeats were explained to"), _("Please choose"));
     put_choices(d->p, informed, chosen);
     page_html(d->p, "</label>");
@@ -111,4 +116,20 @@ desk_reason_fields(const struct desk *d, const struct order_row *r, const struct
     put_name(d->p, "note", l, _("Note"));
     page_html(d->p, " placeholder=\"%s\" value=\"%s\">", _("Note"),
               l == NULL ? "" : l->reason.note);
+}
+
+void
+desk_assistance_field(const struct desk *d, const struct order_row *r, const struct line *l)
+{
+    const enum assistance allowed = assistance_of(r->rules, true);
+    if (assistance_of(r->rules, false) != ASSISTANCE_NONE) {
+        page_html(d->p, "<b>%s</b> ",
+                  _("Read again here, with a new report. Do not scan again."));
+    } else if (allowed != ASSISTANCE_NONE) {
+        const char *words = allowed == ASSISTANCE_REREADING ? _("Read the slides again")
+                                                            : _("Consult the department (fee)");
+        page_html(d->p, " <label class=s><input type=checkbox value=1");
+        put_name(d->p, "assisted", l, words);
+        page_html(d->p, "%s> %s</label> ", l != NULL && l->assisted ? " checked" : "", words);
+    }
 }

@@ -7,6 +7,7 @@
 #include "node/live/desk/doctor.h"
 #include "node/live/html.h"
 #include "node/lookup/answer/fields.h"
+#include "node/rules/assistance.h"
 
 /* ---- facts ------------------------------------------------------------------------------- */
 
@@ -210,6 +211,7 @@ put_actions(const struct desk *d, const struct order_row *r)
     page_html(d->p, "<div class=do>");
     if (r->standing == ROW_OPEN) {
         begin_outcome(d, r);
+        desk_assistance_field(d, r, NULL);
         page_html(d->p, "<button name=what value=recognized class=%s>%s</button></form>",
                   r->offer == OFFER_PRESELECTED ? "main" : "second", _("Accept"));
     }
@@ -217,7 +219,7 @@ put_actions(const struct desk *d, const struct order_row *r)
     begin_outcome(d, r);
     desk_reason_fields(d, r, NULL);
     if (r->needs_signature) {
-        desk_signer_field(d, "");
+        desk_signer_field(d, "", "");
     }
     desk_informed_field(d, "");
     page_html(d->p, "<button name=what value=repeated>%s</button></form></details>",

@@ -5,6 +5,7 @@
 #include <sodium.h>
 
 #include "node/live/access/basis_form.h"
+#include "node/live/desk/chart_copy.h"
 #include "node/live/desk/desk.h"
 #include "node/live/desk/film.h"
 #include "node/order/parts.h"
@@ -364,6 +365,10 @@ get_lookup(struct turn *t, const char *path)
     bool printed = strcmp(part, "/print") == 0;
     snprintf(id, sizeof id, "%.*s", (int)count, path);
     struct live_view *v = live_view_find(t->session, id);
+    if (v != NULL && v->settled && part[0] == '/' && strcmp(part + 1, "chart.zip") == 0) {
+        chart_copy_get(t, v);
+        return;
+    }
     bool exists =
         v != NULL &&
         (part[0] == '\0' || printed || strcmp(part, "/grounds") == 0 ||

@@ -5,6 +5,7 @@
 
 #include "node/live/desk/desk_part.h"
 #include "node/live/desk/doctor.h"
+#include "node/rules/assistance.h"
 #include "proto/json/json_alloc.h"
 
 /* Are both the same entry of the same log, and the same row there? */
@@ -73,6 +74,26 @@ doctor_carry_on(const struct live_session *s, struct live_view *v)
 
 /* ---- the answer of `orders` ---- */
 
+/* Return the fee that the rules allow for a consultation on an accepted line, or NULL. */
+static json_t *
+fee_json(const struct line *l)
+{
+    bool allowed = false, applies = false;
+    LINE_ENTRIES (e, l) {
+        if (e->row->outcome == ROW_ACCEPTED &&
+            assistance_of(e->row->rules, true) == ASSISTANCE_CONSULTATION) {
+            allowed = true;
+            applies |= e->row->assisted;
+        }
+    }
+    if (!allowed || l->action == LINE_KEEP) {
+        return NULL;
+    }
+    return json_pack("{s:s,s:s,s:b}", "name", "院内会诊费", "condition",
+                     _("It may be charged only if the examining department takes part."),
+                     "applies", applies);
+}
+
 static json_t *
 line_json(const struct desk *d, const struct line *l)
 {
@@ -85,9 +106,14 @@ line_json(const struct desk *d, const struct line *l)
                                                    phrase_part(d, part).text));
         }
     }
-    return json_pack("{s:s,s:s,s:s,s:o,s:s*}", "given", l->given, "name",
+    if (l->reread && l->action == LINE_KEEP_PARTS) {
+        json_array_append_new(parts,
+                              json_pack("{s:n,s:s}", "item", "name", phrase_rereading(l)));
+    }
+    return json_pack("{s:s,s:s,s:s,s:o,s:s*,s:o*,s:o*}", "given", l->given, "name",
                      phrase_line(d, l).text, "action", actions[l->action], "parts", parts,
-                     "why", l->recalled);
+                     "why", l->recalled, "fee", fee_json(l), "reread",
+                     l->reread ? json_true() : NULL);
 }
 
 /* `recognized` and `order` list single items, each once.  `seen` has those that they name. */

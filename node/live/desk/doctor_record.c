@@ -2,6 +2,7 @@
 #include "node/live/desk/desk_part.h"
 #include "node/live/desk/doctor.h"
 #include "node/order/reason.h"
+#include "node/rules/assistance.h"
 #include "proto/civil.h"
 
 enum { FIELD_CHARS = 6200, REFUSED = 1 };
@@ -43,15 +44,19 @@ copy_field(const struct turn *t, const char *name, const char *suffix, json_t *t
 
 /* Return the choice and the reason in the fields whose names end in `suffix`. */
 static json_t *
-typed_fields(const struct turn *t, const char *suffix)
+typed_fields(const struct turn *t, const struct live_view *v, const char *suffix)
 {
-    static const char *const names[] = {"choice", "code", "note"};
+    static const char *const names[] = {"choice", "code", "note", "assisted"};
     json_t *fields = json_object();
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         copy_field(t, names[i], suffix, fields);
     }
     copy_field(t, "informed", "", fields);
     copy_field(t, "title", "", fields);
+    if (text_is_any(text_view(json_text(fields, "title")), "intermediate|associate|chief")) {
+        json_set_text(fields, "signer", json_text(v->asked, "person"));
+        copy_field(t, "signer", "", fields);
+    }
     return fields;
 }
 
@@ -106,7 +111,7 @@ doctor_keep_form(const struct turn *t, struct live_view *v)
     bool confirms = strcmp(t->path, "/take") == 0, chosen = false;
     for (size_t i = 0; i < json_array_size(v->lines); i++) {
         snprintf(number, sizeof number, "%zu", i);
-        json_array_append_new(lines, typed_fields(t, number));
+        json_array_append_new(lines, typed_fields(t, v, number));
         chosen |= json_has_text(json_array_get(lines, i), "choice");
     }
     if ((confirms || (chosen && !v->settled)) && !is_recording(v)) {
@@ -114,6 +119,7 @@ doctor_keep_form(const struct turn *t, struct live_view *v)
         v->form = json_pack("{s:O}", "lines", lines);
         copy_field(t, "informed", "", v->form);
         copy_field(t, "title", "", v->form);
+        copy_field(t, "signer", "", v->form);
     }
 }
 
@@ -171,22 +177,25 @@ struct batch {
     enum cause cause; /* why the page did not preselect the repeated results */
     const struct order_row
         *row; /* one of them: the one with the age limit, if that is the cause */
-    bool alone;
+    bool alone, assisted;
 };
 
 static bool
 is_same_reason(const struct repeat_reason *a, const struct repeat_reason *b)
 {
     return strcmp(a->code, b->code) == 0 && strcmp(a->note, b->note) == 0 &&
-           strcmp(a->title, b->title) == 0 && strcmp(a->informed, b->informed) == 0;
+           strcmp(a->title, b->title) == 0 && strcmp(a->informed, b->informed) == 0 &&
+           strcmp(a->signer, b->signer) == 0;
 }
 
 /* An outcome is recorded once, however often its form is sent. */
 static void
 batch_add(struct batch *b, const struct order_row *r, enum row_outcome outcome)
 {
-    bool known = r->outcome == outcome &&
-                 (outcome == ROW_ACCEPTED || is_same_reason(&r->reason, &b->reason));
+    b->assisted |= outcome == ROW_ACCEPTED && assistance_of(r->rules, false) != ASSISTANCE_NONE;
+    bool same = outcome == ROW_ACCEPTED ? r->assisted == b->assisted
+                                        : is_same_reason(&r->reason, &b->reason);
+    bool known = r->outcome == outcome && same;
     if (!known) {
         json_array_append_new(outcome == ROW_ACCEPTED ? b->accepted : b->repeated,
                               json_string(r->decision));
@@ -223,6 +232,7 @@ batch_args(const struct batch *b)
     json_t *args = outcome_args(b->repeated, "repeated");
     set_if_stated(args, "note", note);
     set_if_stated(args, "title", b->reason.title);
+    set_if_stated(args, "signer", b->reason.signer);
     set_if_stated(args, "informed", b->reason.informed);
     if (b->cause != CAUSE_NONE && advice_named(code) == b->cause) {
         code = reason_for_cause(b->row->pack, b->cause);
@@ -258,6 +268,9 @@ record(struct turn *t, struct live_view **v, const struct batch *b, char **why)
         return 0;
     }
     json_auto_t *args = batch_args(b), *done = json_copy((*v)->done);
+    if (b->assisted) {
+        json_set_flag(args, "assisted", true);
+    }
     set_done((*v)->done, b->accepted, json_pack("{s:b}", "waits", 1));
     set_done((*v)->done, b->repeated, json_pack("{s:b}", "waits", 1));
     int code = call_outcome(t, v, args, batch_advice(b), why);
@@ -267,11 +280,13 @@ record(struct turn *t, struct live_view **v, const struct batch *b, char **why)
     json_int_t at = t->q->now_s;
     if (code == 0) {
         set_done(done, b->accepted,
-                 json_pack("{s:s,s:I,s:b}", "what", "recognized", "at", at, "alone", b->alone));
+                 json_pack("{s:s,s:I,s:b,s:b}", "what", "recognized", "at", at, "alone",
+                           b->alone, "assisted", b->assisted));
         set_done(done, b->repeated,
-                 json_pack("{s:s,s:I,s:b,s:s,s:s,s:s,s:s}", "what", "repeated", "at", at,
+                 json_pack("{s:s,s:I,s:b,s:s,s:s,s:s,s:s,s:s}", "what", "repeated", "at", at,
                            "alone", b->alone, "code", b->reason.code, "note", b->reason.note,
-                           "title", b->reason.title, "informed", b->reason.informed));
+                           "title", b->reason.title, "informed", b->reason.informed, "signer",
+                           b->reason.signer));
     } else if (code == REFUSED && json_array_size(b->repeated) == 0) {
         JSON_EACH (decision, b->accepted) {
             order_answer_object((*v)->answer,
@@ -344,9 +359,10 @@ doctor_post_outcome(struct turn *t, struct live_view *v)
         doctor_refuse_foreign(t);
         return;
     }
-    json_auto_t *fields = typed_fields(t, ""), *accepted = json_array(),
+    json_auto_t *fields = typed_fields(t, v, ""), *accepted = json_array(),
                 *repeated = json_array();
-    struct batch b = {accepted, repeated, repeat_reason_read(fields), .alone = true};
+    struct batch b = {accepted, repeated, repeat_reason_read(fields), .alone = true,
+                      .assisted = json_has_text(fields, "assisted")};
     struct order_values a;
     if (order_values_read(v->answer, v->done, &a) != STATUS_OK) {
         why = strdup(status_text(STATUS_NO_MEMORY));
@@ -420,7 +436,7 @@ static json_t *
 record_line(struct turn *t, struct live_view **v, const struct line *l, json_t *seen)
 {
     json_auto_t *accepted = json_array(), *repeated = json_array();
-    struct batch b = {accepted, repeated, l->reason, l->cause, l->lead, false};
+    struct batch b = {accepted, repeated, l->reason, l->cause, l->lead, false, l->assisted};
     char *why;
     if (l->choice == LINE_ACCEPT) {
         b.cause = CAUSE_TOO_OLD; /* The page gave this reason for the stale parts. */

@@ -49,7 +49,16 @@ put_action(const struct desk *d, const struct line *l)
     const struct order_row *repeated = desk_repeated_row(l);
     struct phrase accepted = phrase_parts(d, l, is_accepted),
                   moved = phrase_parts(d, l, is_in_other_line);
-    if (l->action == LINE_KEEP_PARTS) {
+    if (l->reread) {
+        struct phrase rest = phrase_parts(d, l, is_ordered);
+        phrase_append(&rest, _(", "), phrase_rereading(l));
+        page_html(d->p, _("<b>Order only %s</b>"), rest.text);
+        if (l->action == LINE_KEEP) {
+            page_html(d->p, "<span class=\"s bad\">%s</span>",
+                      _("The line stays in the order only for the reading. Tell the department "
+                        "not to examine the patient again."));
+        }
+    } else if (l->action == LINE_KEEP_PARTS) {
         page_html(d->p, _("<b>Order only %s</b>"), phrase_parts(d, l, is_ordered).text);
         if (accepted.text[0] != '\0') {
             page_html(d->p, _("<span class=s>Accepted: %s</span>"), accepted.text);
@@ -113,6 +122,62 @@ put_way_back(const struct desk *d)
     }
 }
 
+/* Repeat the confirmed form in hidden fields, so that one click can add a statement to it. */
+static void
+put_confirmed_form(const struct desk *d, const char *except)
+{
+    static const char *const of_line[] = {"choice", "code", "note", "assisted"};
+    desk_form(d, "/take");
+    JSON_EACH (fields, json_object_get(d->lines->form, "lines")) {
+        for (size_t i = 0; i < sizeof of_line / sizeof *of_line; i++) {
+            page_html(d->p, "<input type=hidden name=%s%zu value=\"%s\">", of_line[i],
+                      fields_at, json_text(fields, of_line[i]));
+        }
+    }
+    if (strcmp(except, "informed") == 0) {
+        page_html(d->p,
+                  "<input type=hidden name=title value=\"%s\">"
+                  "<input type=hidden name=signer value=\"%s\">",
+                  d->lines->title, d->lines->signer);
+    } else {
+        page_html(d->p, "<input type=hidden name=informed value=\"%s\">", d->lines->informed);
+    }
+}
+
+/* Ask for what the rules still require of the repeats. */
+static void
+put_open_duties(const struct desk *d)
+{
+    bool unexplained = false, unsigned_repeat = false;
+    LINES_EACH (l, d->lines) {
+        const struct order_row *r = desk_repeated_row(l);
+        if (r != NULL && !r->decided_alone) {
+            unexplained |= r->needs_explanation &&
+                           !text_is_any(text_view(r->reason.informed), "patient|family");
+            unsigned_repeat |=
+                r->needs_signature &&
+                !text_is_any(text_view(r->reason.title), "intermediate|associate|chief");
+        }
+    }
+    if (unexplained) {
+        put_confirmed_form(d, "informed");
+        page_html(d->p,
+                  "<div class=\"tell warning\"><p>%s</p><button name=informed "
+                  "value=patient>%s</button>"
+                  "<button name=informed value=family>%s</button></div></form>",
+                  _("The rules require you to explain why the repeat is needed."),
+                  _("I told the patient"), _("I told the family"));
+    }
+    if (unsigned_repeat) {
+        put_confirmed_form(d, "title");
+        page_html(
+            d->p, "<div class=\"tell warning\"><p>%s</p>",
+            _("A physician of intermediate title or above still has to sign the repeat."));
+        desk_signer_field(d, "", "");
+        page_html(d->p, "<button>%s</button></div></form>", _("Sign the repeat"));
+    }
+}
+
 void
 desk_done(const struct desk *d)
 {
@@ -120,6 +185,7 @@ desk_done(const struct desk *d)
     LINES_EACH (l, d->lines) {
         dropped += l->action == LINE_DROP;
     }
+    put_open_duties(d);
     desk_form(d, "/undo");
     desk_alarms(d);
     desk_notes(d);
@@ -131,6 +197,13 @@ desk_done(const struct desk *d)
         d->p,
         "</h1><button class=link>%s</button><a class=btn href=\"%s/lookup/%s/print\">%s</a>",
         _("Choose again"), d->s->base, d->v->id, _("Print"));
+    ROWS_EACH (r, d->a->results) {
+        if (r->outcome == ROW_ACCEPTED && row_has_duty(r, true, "keep_in_inpatient_file")) {
+            page_html(d->p, "<a class=btn href=\"%s/lookup/%s/chart.zip\">%s</a>", d->s->base,
+                      d->v->id, _("Download for the chart"));
+            break;
+        }
+    }
     put_way_back(d);
     page_html(d->p, "</div><div class=row><div class=side>");
     put_list(d, false, _("Still ordered"), _("These stay in the order."));

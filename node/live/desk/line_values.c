@@ -254,8 +254,9 @@ put_gaps(const struct desk *d, const struct line *l)
 static void
 put_summary(const struct desk *d, const struct line *l, const size_t counts[PLACES])
 {
-    bool others = counts[PLACE_OPEN] + counts[PLACE_WORDS] > 0,
-         partly = phrase_parts(d, l, is_missing).text[0] != '\0', current = false;
+    const bool unrated = counts[PLACE_OPEN] + counts[PLACE_WORDS] > 0;
+    bool others = false, partly = phrase_parts(d, l, is_missing).text[0] != '\0',
+         current = false;
     LINE_ENTRIES (e, l) {
         enum place place = place_of(l, e);
         others |= place != PLACE_NONE && (e->row->abnormal || e->row->family_abnormal);
@@ -267,6 +268,8 @@ put_summary(const struct desk *d, const struct line *l, const size_t counts[PLAC
         summary = _("Measured again since");
     } else if (others) {
         summary = _("Others normal");
+    } else if (unrated) {
+        summary = _("Normal as far as rated");
     } else if (l->offer == OFFER_REPEAT) {
         summary = _("Normal at that time");
     }

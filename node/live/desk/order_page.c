@@ -1,5 +1,6 @@
 /* live/desk/order_page.c: the page on which a physician decides each line of an order. */
 #include "node/live/desk/desk_part.h"
+#include "node/rules/assistance.h"
 
 /* Return whether everything was searched, and no warning says that a result may be missing. */
 static bool
@@ -62,10 +63,13 @@ put_decision(const struct desk *d, const struct line *l)
               l->index, _("Accept"), l->index, _("Repeat"));
     page_html(d->p, "<div class=why><p class=\"if-none ask\">%s</p><p class=if-take>",
               _(offer_decide(l->causes)->words));
-    if (rest.text[0] == '\0') {
-        page_html(d->p, "<span class=s>%s</span>", _("No longer ordered"));
-    } else {
+    if (rest.text[0] != '\0') {
         page_html(d->p, _("<b>Still to order: %s</b>"), rest.text);
+    } else if (assistance_of(l->lead->rules, false) == ASSISTANCE_NONE) {
+        page_html(d->p, "<span class=s>%s</span>", _("No longer ordered"));
+    }
+    if (!l->lead->laboratory || l->assisted) { /* A value's own page offers it too. */
+        desk_assistance_field(d, l->lead, l);
     }
     bool has_stale = l->expired != NULL && l->offer != OFFER_REPEAT;
     if (has_stale) {
@@ -148,12 +152,15 @@ desk_order(const struct desk *d)
     desk_button(d, "/grounds", 0, _("Grounds"));
     LINES_EACH (l, d->lines) {
         if (l->lead != NULL && l->lead->needs_signature) {
-            desk_signer_field(d, d->lines->title);
+            desk_signer_field(d, d->lines->title, d->lines->signer);
             break;
         }
     }
-    if (d->lines->offers[OFFER_NOTHING] < d->lines->count) {
-        desk_informed_field(d, d->lines->informed);
+    LINES_EACH (l, d->lines) {
+        if (l->offer != OFFER_NOTHING && l->lead->needs_explanation) {
+            desk_informed_field(d, d->lines->informed);
+            break;
+        }
     }
     page_html(d->p, "<button class=main>%s</button></div>", _("Confirm the choices"));
     page_html(

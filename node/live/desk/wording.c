@@ -1,7 +1,9 @@
 #include "node/live/desk/wording.h"
 
+#include "node/clinical/unit_text.h"
 #include "node/lookup/answer/alerts.h"
 #include "node/order/reason.h"
+#include "node/rules/assistance.h"
 
 /* ---- phrases ---- */
 
@@ -151,6 +153,19 @@ phrase_reason(const struct order_row *r)
 }
 
 const char *
+phrase_rereading(const struct line *l)
+{
+    /* Like the supplement of a panel, this has no code, so a HIS needs one name in all
+     * languages. */
+    LINE_ENTRIES (e, l) {
+        if (e->row->rules != NULL && e->row->rules->kind == HR_PATHOLOGY) {
+            return "病理复阅";
+        }
+    }
+    return "影像复阅";
+}
+
+const char *
 phrase_arrow(const struct order_row *r)
 {
     if (r->side == SIDE_ABOVE) {
@@ -209,8 +224,7 @@ put_value(const struct desk *d, struct page *p, const struct order_row *r)
     const char *label, *fact;
     page_put(p, "%s", phrase_row(d, r).text);
     put_text(p, " ", r->value);
-    size_t power = text_begins_any(text_view(r->unit), "10*|10^");
-    put_text(p, power > 0 ? "×10^" : " ", r->unit + power);
+    put_text(p, unit_gap(r->unit), unit_text(r->unit));
     page_put(p, "%s", phrase_arrow(r));
     for (size_t i = 0; r->germ[0] != '\0' && i < r->measured->n_flags; i++) {
         put_text(p, " ", r->measured->flags[i]);
@@ -260,7 +274,15 @@ put_report(const struct desk *d, struct page *p, const struct order_row *first, 
     bool only_findings = first->impression[0] == '\0' && first->value[0] == '\0';
     const char *words = only_findings ? first->findings : first->impression;
     put_text(p, separator, strcmp(words, first->value) == 0 ? "" : words);
-    page_put(p, "%s\n", text_ends_any(text_view(words), "。|.") > 0 ? "" : _("."));
+    page_put(p, "%s", text_ends_any(text_view(words), "。|.") > 0 ? "" : _("."));
+    const enum assistance help = assistance_of(first->rules, first->assisted);
+    if (help != ASSISTANCE_NONE) {
+        page_put(p, "%s",
+                 help == ASSISTANCE_REREADING
+                     ? _(" It is to be read again here, with a new report.")
+                     : _(" Our department is consulted."));
+    }
+    page_put(p, "\n");
 }
 
 static bool
@@ -284,6 +306,7 @@ put_repeat(const struct desk *d, struct page *p, const struct line *l,
     } else if (strcmp(r->reason.informed, "family") == 0) {
         page_put(p, "%s", _("; the family was told why"));
     }
+    put_text(p, _("; signed by "), r->reason.signer);
     page_put(p, "%s\n", _("."));
 }
 

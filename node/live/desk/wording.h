@@ -35,4 +35,7 @@ const struct order_row *desk_repeated_row(const struct line *l);
 /* Return the text for the medical record, which the caller frees.  NULL: memory is short. */
 char *desk_record_text(const struct desk *d);
 
+/* The name of the order for reading a line's images or slides again. */
+const char *phrase_rereading(const struct line *l);
+
 #endif

@@ -120,6 +120,43 @@ put_changes(struct page *p, const json_t *changes)
     page_html(p, "</tbody></table>");
 }
 
+/* List the newest tokens that match the search field. */
+static void
+put_tokens(struct page *p, const struct turn *t, const json_t *list)
+{
+    enum { SHOWN = 200 };
+    char wanted[LIVE_TOKEN_NAME_CHARS];
+    size_t found = 0;
+    page_html(p, "<h2>%s</h2><form method=post action=/tokens>", _("Tokens"));
+    html_proof(p, t->session);
+    turn_field(t, "find", wanted, sizeof wanted);
+    if (json_array_size(list) > SHOWN) {
+        page_html(p,
+                  "<p class=fields><label>%s<input name=find value=\"%s\"></label>"
+                  "<button name=search value=1>%s</button></p>",
+                  _("Holder or ID"), wanted, _("Find tokens"));
+    }
+    page_html(p,
+              "<table class=\"card stacked\"><thead><tr><th scope=col>%s<th scope=col>%s"
+              "<th scope=col>%s<th scope=col>%s<th scope=col>%s</thead><tbody>",
+              _("Holder"), _("Role"), _("Last use"), _("Expires"), _("State"));
+    for (size_t i = json_array_size(list); i-- > 0;) {
+        const json_t *o = json_array_get(list, i);
+        const bool exact =
+            wanted[0] != '\0' && (json_says(o, "id", wanted) || json_says(o, "name", wanted));
+        const bool matches = exact || strstr(json_text(o, "name"), wanted) != NULL;
+        if (matches && (found++ < SHOWN || exact)) {
+            put_token(p, t, o);
+        }
+    }
+    page_html(p, "</tbody></table></form>");
+    if (found > SHOWN) {
+        page_html(p, "<p class=note>");
+        page_html(p, _("Only the newest %d of %zu tokens are shown."), SHOWN, found);
+        page_html(p, "</p>");
+    }
+}
+
 /* `made` is the answer that has a new token, or NULL. */
 static void
 show(struct turn *t, const json_t *made, const char *refusal)
@@ -140,17 +177,7 @@ show(struct turn *t, const json_t *made, const char *refusal)
     }
     if (t->session != NULL) {
         put_new_form(&p, t);
-        page_html(&p, "<h2>%s</h2><form method=post action=/tokens>", _("Tokens"));
-        html_proof(&p, t->session);
-        page_html(&p,
-                  "<table class=\"card stacked\"><thead><tr><th scope=col>%s<th "
-                  "scope=col>%s<th scope=col>%s"
-                  "<th scope=col>%s<th scope=col>%s</thead><tbody>",
-                  _("Holder"), _("Role"), _("Last use"), _("Expires"), _("State"));
-        for (size_t i = json_array_size(list); i-- > 0;) {
-            put_token(&p, t, json_array_get(list, i));
-        }
-        page_html(&p, "</tbody></table></form>");
+        put_tokens(&p, t, list);
         put_changes(&p, changes);
         html_why(&p, why_no_changes);
     }
@@ -173,6 +200,10 @@ tokens_post(struct turn *t)
     const bool revokes = turn_field(t, "revoke", id, sizeof id)[0] != '\0';
     struct live_token chosen = {0};
     char roles[LIVE_ROLES_CHARS];
+    if (turn_field(t, "search", role, sizeof role)[0] != '\0') {
+        show(t, NULL, NULL);
+        return;
+    }
     for (size_t i = 0;
          i < LIVE_ROLES && live_form_value(t->q->body, "role", i, role, sizeof role) != NULL;
          i++) {

@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 
+#include "node/clinical/unit_text.h"
 #include "node/lookup/answer/alerts.h"
 
 enum { NAMED_ITEMS_MAX = 4 }; /* of a report that is only listed */
@@ -135,7 +136,7 @@ card_put_result(struct card_draft *d, const struct order_row *r, bool superseded
     d->last = r;
     put_between(p, "- **", name_of(d->desk, r).text, "**");
     put_between(p, " ", r->value[0] == '\0' ? r->impression : r->value, "");
-    put_between(p, " ", r->unit, "");
+    put_between(p, unit_gap(r->unit), unit_text(r->unit), "");
     page_put(p, "%s", phrase_arrow(r));
     put_between(p, " (", r->reference, ")");
     put_between(p, ": ", superseded ? _("earlier result") : verdict, "");

@@ -6,6 +6,7 @@
 
 #include "node/clinical/limits.h"
 #include "node/clinical/unit.h"
+#include "node/clinical/unit_text.h"
 #include "node/lookup/rows.h"
 #include "node/lookup/selection.h"
 #include "node/rules/facts.h"
@@ -297,9 +298,10 @@ name_relatives(const struct values *all, const struct value *v, Hr__Answer__Row 
             was_measured_again(all, other)) {
             continue;
         }
-        size_t length = (size_t)snprintf(text + used, sizeof text - used, "%s%s %s %s",
-                                         named > 0 ? "; " : "", name_of(other->item),
-                                         other->item->value, other->item->unit);
+        size_t length =
+            (size_t)snprintf(text + used, sizeof text - used, "%s%s %s%s%s",
+                             named > 0 ? "; " : "", name_of(other->item), other->item->value,
+                             unit_gap(other->item->unit), unit_text(other->item->unit));
         if (used + length < sizeof text) {
             used += length;
             named++;

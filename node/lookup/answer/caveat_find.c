@@ -3,6 +3,7 @@
 
 #include "proto/base.h"
 
+#include "node/clinical/unit_text.h"
 #include "node/lookup/answer/alerts.h"
 #include "node/lookup/answer/show.h"
 
@@ -82,9 +83,9 @@ add_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
     if (c->opened) {
         found = caveat_add(
             list, CAVEAT_KIND_unordered_critical,
-            _("CRITICAL VALUE outside this order: %s %s %s [%s], examined %s at %s%s"), c->name,
-            c->value, c->unit, alerts_words(c->status, words),
-            alerts_time(c->examined_at, when), hospital,
+            _("CRITICAL VALUE outside this order: %s %s%s%s [%s], examined %s at %s%s"),
+            c->name, c->value, unit_gap(c->unit), unit_text(c->unit),
+            alerts_words(c->status, words), alerts_time(c->examined_at, when), hospital,
             c->in_doubt ? _("; its patient or value is in doubt") : "");
     } else {
         found =

@@ -3,6 +3,7 @@
 
 #include "node/charter/charter.h"
 #include "node/clinical/unit.h"
+#include "node/clinical/unit_text.h"
 #include "node/lookup/answer/alerts.h"
 #include "node/lookup/answer/caveat_find.h"
 #include "node/publish/fingerprint.h"
@@ -46,13 +47,14 @@ static const char *
 item_value(struct caveat_list *list, const Hr__Item *item, const char *otherwise)
 {
     const char *flag = item->n_flags == 0 || is(item->flags[0], "N") ? "" : item->flags[0];
-    size_t bytes = strlen(item->value) + strlen(item->unit) + strlen(flag) + 3;
+    size_t bytes =
+        strlen(item->value) + strlen(unit_text(item->unit)) + strlen(flag) + sizeof "× ";
     char *out = item->value[0] == '\0' ? NULL : pb_take(list->memory, bytes);
     if (out == NULL) {
         return otherwise;
     }
-    snprintf(out, bytes, "%s%s%s%s%s", item->value, item->unit[0] == '\0' ? "" : " ",
-             item->unit, flag[0] == '\0' ? "" : " ", flag);
+    snprintf(out, bytes, "%s%s%s%s%s", item->value, unit_gap(item->unit), unit_text(item->unit),
+             flag[0] == '\0' ? "" : " ", flag);
     return out;
 }
 
@@ -209,7 +211,7 @@ add_newer(struct caveat_list *list, const Hr__Answer__Lookup *a, const Hr__Answe
         caveat_add(list, CAVEAT_KIND_newer_value,
                    _("A NEWER RESULT may exist under another name (%s, %s) %s %s %s"),
                    alike->issuer_name, alerts_time(alike->examined_at, when), alike->name,
-                   alike->value, alike->unit)
+                   alike->value, unit_text(alike->unit))
             ->see_all = true;
     }
     if (newer.unopened != NULL) { /* That report's own caveat names its hospital and time. */
@@ -373,7 +375,7 @@ add_clinical(struct caveat_list *list, const Hr__Answer__Result *r)
         caveat_add(list, CAVEAT_KIND_changed,
                    row->rose ? _("MARKED RISE: it was %s%s%s on %s at %s")
                              : _("MARKED FALL: it was %s%s%s on %s at %s"),
-                   from->value, from->unit[0] == '1' ? "×" : " ", from->unit,
+                   from->value, unit_gap(from->unit), unit_text(from->unit),
                    alerts_time(from->examined_at, when), from->issuer_name);
     }
     if (row->related_abnormal[0] != '\0') {

@@ -17,6 +17,7 @@
 #include "node/recall/daemon/decision.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/proof.h"
+#include "node/rules/assistance.h"
 #include "node/rules/replay.h"
 #include "node/status/daemon/counters.h"
 #include "node/upgrade/entry.h"
@@ -39,6 +40,7 @@ struct outcome_one {
     uint32_t what;         /* that of the call, unless the call lists it as recognized */
     struct recall_row row; /* the row of the decision */
     struct hash decided;
+    enum assistance assisted;
     /* Log of the result that the decision relied on; "": none. */
     char origin[ORIGIN_CHARS_MAX + 1];
     uint64_t leaf;
@@ -62,10 +64,13 @@ struct outcome_run {
     char *codes[CODES_MAX];
     char *note; /* malloced, or NULL */
     struct stated stated;
-    uint32_t advised; /* These two are as in the entry. */
+    struct stated signer;  /* Only its person counts. */
+    struct pb_box earlier; /* the outcome that is signed afterwards, with its texts */
+    uint32_t advised;      /* These two are as in the entry. */
     bool advised_by_network;
-    bool checks; /* Nothing is logged: the caller is about to sign. */
-    bool anyway; /* log reasons that the rules do not accept, too */
+    bool checks;   /* Nothing is logged: the caller is about to sign. */
+    bool anyway;   /* log reasons that the rules do not accept, too */
+    bool assisted; /* A department helps to recognize the results. */
     char new_value[CORRECTION_VALUE_CHARS]; /* of a corrected value that was refused, */
     char item[ITEM_NAME_BYTES];             /* and the name of its item */
     char accepted[512];                     /* the codes that the rules accept */
@@ -84,6 +89,7 @@ run_free(struct outcome_run *run)
         sodium_memzero(run->note, strlen(run->note));
     }
     free(run->note);
+    pb_close(&run->earlier);
     for (size_t i = 0; i < run->code_count; i++) {
         free(run->codes[i]);
     }
@@ -177,6 +183,12 @@ read_decided(struct outcome_run *run, struct outcome_one *one, const struct deci
     }
     note_entry(one, d);
     note_whose(one, e, d->kept);
+    struct hr_decision rules;
+    if (run->assisted && one->what == RECOGNIZED &&
+        again_decide(run->network->engine->policy, e->pack_hash, e->input, &rules) ==
+            STATUS_OK) {
+        one->assisted = assistance_of(&rules, true);
+    }
     if (run->same_person && run->stated.person[0] == '\0' && d->kept != NULL) {
         snprintf(run->person, sizeof run->person, "%s", d->kept->person);
         stated_set_person(run->network, &run->stated, run->person);
@@ -245,11 +257,13 @@ pack(struct outcome_run *run, struct outcome_one *one, uint64_t at_ms, uint8_t *
     m.at_ms = at_ms;
     m.decided = (ProtobufCBinaryData){HASH_BYTES, one->decided.bytes};
     m.what = one->what;
+    m.assisted = one->assisted;
     bool has_reason = one->what == run->what;
     if (has_reason) {
         m.codes = run->codes;
         m.n_codes = run->code_count;
         m.title = s->title;
+        m.signer = stated_hash(&run->signer, KEPT_PERSON);
         m.informed = s->informed;
         m.advised = run->advised;
         m.advised_by_network = run->advised_by_network;
@@ -321,6 +335,7 @@ write_one(struct outcome_run *run, struct outcome_one *one, struct kept_batch *t
     kept.note = run->note == NULL || one->what != run->what ? kept.note : run->note;
     kept.order = (char *)(uintptr_t)run->stated.order;
     kept.person = (char *)(uintptr_t)run->stated.person;
+    kept.signer = one->what == REPEATED ? (char *)(uintptr_t)run->signer.person : kept.signer;
     kept.token = (char *)(uintptr_t)run->stated.token;
     if (st == STATUS_OK) {
         st = kept_batch_add(texts, one->logged, one->salt, &kept);
@@ -645,6 +660,98 @@ read_patient(struct outcome_run *run, const json_t *args)
     return why == NULL;
 }
 
+/* Read the last outcome of a decision into an empty box, with its texts.  NULL: it is no
+ * repeat. */
+static const Hr__Outcome *
+open_repeat(struct network *n, const json_t *args, struct pb_box *box, Hr__Kept **kept)
+{
+    uint8_t salt[STORE_SALT_BYTES];
+    struct store_txn *txn;
+    struct decision d = {0};
+    struct view entry;
+    if (store_begin_read(n->engine->store, &txn) != STATUS_OK) {
+        return NULL;
+    }
+    enum status st = engine_decision_open(n, txn, json_text(args, "member"),
+                                          json_text(args, "decision"), &d);
+    struct recall_row row = {.kind = RECALL_OUTCOME, .exch_log = d.log, .exch = d.entry};
+    THEN(st, recall_row_get(txn, n->name, &row));
+    THEN(st, engine_own_entry(n, txn, n->exch.id, row.by, &entry));
+    THEN(st, exch_open(box, entry));
+    THEN(st, kept_get(txn, n->ledger_key, n->exch.id, row.by, &box->arena, salt, kept));
+    const Hr__ExchEntry *e = st == STATUS_OK ? box->message : NULL;
+    const bool is_repeat = e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_OUTCOME &&
+                           e->outcome->what == REPEATED &&
+                           e->outcome->decided.len == HASH_BYTES &&
+                           memcmp(e->outcome->decided.data, d.leaf.bytes, HASH_BYTES) == 0;
+    engine_decision_close(&d);
+    store_abort(txn);
+    return is_repeat ? e->outcome : NULL;
+}
+
+/* A later signature logs the repeat again, because only the last outcome counts. */
+static void
+restate_repeat(struct outcome_run *run, json_t *args)
+{
+    Hr__Kept *kept = NULL;
+    const Hr__Outcome *o = open_repeat(run->network, args, &run->earlier, &kept);
+    struct stated *s = &run->stated;
+    if (o == NULL) {
+        return;
+    }
+    json_t *codes = json_array();
+    for (size_t i = 0; i < o->n_codes; i++) {
+        json_array_append_new(codes, json_string(o->codes[i]));
+    }
+    json_object_set_new(args, "codes", codes);
+    json_set_text(args, "note", kept->note);
+    json_set_number(args, "advised", o->advised);
+    json_set_flag(args, "advised_by_network", o->advised_by_network);
+    s->informed = s->informed == 0 ? o->informed : s->informed;
+    s->department = s->department[0] == '\0' ? o->department : s->department;
+    s->order = s->order[0] == '\0' ? kept->order : s->order;
+    stated_set_person(run->network, s, s->person[0] == '\0' ? kept->person : s->person);
+}
+
+/* False: the signature is invalid, and the sink was told why. */
+static bool
+read_signer(struct outcome_run *run, json_t *args)
+{
+    const char *signer = json_text(args, "signer");
+    run->signer = (struct stated){.encounter = "", .order = "", .member = run->stated.member};
+    stated_set_person(run->network, &run->signer, signer);
+    if (signer[0] == '\0') {
+        return true;
+    }
+    if (strlen(signer) > KEPT_NAME_CHARS_MAX || run->stated.title < HR_INTERMEDIATE ||
+        !json_says(args, "what", "repeated")) {
+        engine_note(run->sink, CALL_OPTION, "{s:s,s:s}", "option", "--signer", "why",
+                    _("signs a repeat, has at most 64 bytes, and needs an intermediate title "
+                      "or above"));
+        return false;
+    }
+    const bool has_reason =
+        json_array_size(json_object_get(args, "codes")) > 0 || json_has_text(args, "note");
+    if (!has_reason && run->count == 1) {
+        restate_repeat(run, args);
+    }
+    return true;
+}
+
+/* The call "signer" answers who signed the repeat after one of our decisions, if that is known.
+ */
+static void
+signer_call(struct network *n, const struct call *call, struct call_sink *sink)
+{
+    struct pb_box box;
+    Hr__Kept *kept = NULL;
+    pb_box_init(&box);
+    const bool found = open_repeat(n, call->args, &box, &kept) != NULL;
+    engine_answer(sink, json_pack("{s:s}", "signer", found ? kept->signer : ""));
+    pb_close(&box);
+    sink->done(sink->ctx, 0);
+}
+
 static void
 engine_outcome_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
@@ -660,15 +767,18 @@ engine_outcome_call(struct network *n, const struct call *call, struct call_sink
         engine_fail(sink, CALL_NO_MEMORY, "{}");
         return;
     }
+    pb_box_init(&run->earlier);
     run->sink = sink;
     run->network = n;
     run->count = count;
-    if (!engine_stated(n, call->args, &run->stated, sink) || !read_patient(run, call->args)) {
+    if (!engine_stated(n, call->args, &run->stated, sink) || !read_patient(run, call->args) ||
+        !read_signer(run, call->args)) {
         sink->done(sink->ctx, 2);
         run_free(run);
         return;
     }
     run->checks = json_flag(call->args, "check");
+    run->assisted = json_flag(call->args, "assisted");
     run->anyway = json_flag(call->args, "anyway");
     run->advised = (uint32_t)json_number(call->args, "advised");
     run->advised_by_network = json_flag(call->args, "advised_by_network");
@@ -693,6 +803,8 @@ engine_outcome_call(struct network *n, const struct call *call, struct call_sink
                  outcome_done, run);
 }
 
-static const struct part_call calls[] = {{"outcome", .network = engine_outcome_call}, {0}};
+static const struct part_call calls[] = {{"outcome", .network = engine_outcome_call},
+                                         {"signer", .network = signer_call, .only_reads = true},
+                                         {0}};
 
 const struct part engine_outcome_part = {.calls = calls};

@@ -39,7 +39,8 @@ enum {
     OPENED_HOLDERS = 11,      /* a clerk saw which hospitals hold results of a patient */
     OPENED_IMAGES_SHOWN = 12, /* an image was delivered; `what` is as in OPENED_IMAGES_TO */
     OPENED_IMAGES_REFUSED = 13,
-    OPENED_PRINTED = 14 /* staff printed a report of a patient in the browser */
+    OPENED_PRINTED = 14, /* staff printed a report of a patient */
+    OPENED_RECALL = 15   /* staff or a program saw the values of a recall */
 };
 
 /* The name of a purpose; NULL: it has none. */

@@ -70,7 +70,7 @@ office_default_month(const char *home, const char *network, const char *hospital
     const int32_t now = office_month_of(now_s);
     char error[FILE_ERROR_CHARS];
     for (int32_t month = now - 1; month <= now; month++) {
-        const struct figures_query q = {home, network, month, {hospital}, NULL};
+        const struct figures_query q = {home, network, month, {hospital}, NULL, 0};
         struct figures_table t;
         bool has = figures_table(&q, 0, &t, error) == STATUS_OK && t.total.prompts > 0;
         figures_table_free(&t);
@@ -310,8 +310,11 @@ int
 office_figures(struct cli *cli, const struct office_query *q, const struct office_names *names,
                struct office_view *v)
 {
-    struct loading l = {
-        cli, q, names, v, {cli->home, names->overview->network, v->month, {NULL}, v->prices}};
+    struct loading l = {cli,
+                        q,
+                        names,
+                        v,
+                        {cli->home, names->overview->network, v->month, {NULL}, v->prices, 0}};
     const char *own = q->commission ? NULL : v->members[0].code;
     l.query.is[FIGURES_HOSPITAL] = own;
     int code = load_total(cli, &l.query, &v->whole);

@@ -223,16 +223,35 @@ print_file(struct print_run *run, struct import_options *o, const char *path,
     return counts.refused > 0 ? CLI_NO : CLI_YES;
 }
 
+/* A report leaves only after the patient's list of accesses has it.  The store is closed first,
+ * because the call opens it again if no daemon runs. */
 static int
-print_published(struct print_run *run, const char *patient, const char *id)
+log_print(struct print_run *run, json_t *number, const char *person)
 {
-    json_t *number = json_object();
-    int exit_code =
-        patient_argument(run->cli, "--patient", patient, number)
-            ? report_own_find(run->cli, &run->home, number, id, run->now_s, print_own, run)
-            : CLI_TROUBLE;
-    json_decref(number);
-    return exit_code == CLI_YES && run->slipless ? CLI_NO : exit_code;
+    json_object_set_new(number, "person_id", actor_name(run->cli, person));
+    json_set_text(number, "network", run->home.network);
+    json_set_flag(number, "printed", true);
+    report_home_close(&run->home);
+    return call_run_shown(run->cli, "who", json_incref(number), NULL, NULL);
+}
+
+static int
+print_published(struct print_run *run, const char *patient, const char *id, const char *person)
+{
+    json_auto_t *number = json_object();
+    if (!patient_argument(run->cli, "--patient", patient, number)) {
+        return CLI_TROUBLE;
+    }
+    const int code =
+        report_own_find(run->cli, &run->home, number, id, run->now_s, print_own, run);
+    if (code != CLI_YES) {
+        return code;
+    }
+    const bool leaves = !run->in_browser || (!run->slipless && !run->withheld);
+    if (leaves && log_print(run, number, person) != CLI_YES) {
+        return CLI_TROUBLE;
+    }
+    return run->slipless ? CLI_NO : CLI_YES;
 }
 
 /* End the page and write it. */
@@ -337,7 +356,7 @@ report_print_own(struct cli *cli, const char *patient, const char *id, const cha
     int code = CLI_TROUBLE;
     if (begin(&run, caller_network(), true)) {
         begin_page(&run, person);
-        code = print_published(&run, patient, id);
+        code = print_published(&run, patient, id, person);
     }
     if (code == CLI_YES && run.withheld) {
         code = cli_error(
@@ -398,7 +417,7 @@ cmd_report(struct cli *cli, int argc, char **argv)
         o.imaging = run.home.config != NULL ? run.home.config->imaging : NULL;
         o.imaging_count = run.home.config != NULL ? run.home.config->imaging_count : 0;
         o.today = (int32_t)(run.now_s / 86400) + 1;
-        exit_code = patient != NULL ? print_published(&run, patient, argv[1])
+        exit_code = patient != NULL ? print_published(&run, patient, argv[1], person)
                                     : print_file(&run, &o, argv[1], maps.at, maps.count);
         if (run.forms > 1 && fields.count > 0) {
             exit_code = cli_error(cli, CLI_TROUBLE,

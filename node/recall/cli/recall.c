@@ -2,11 +2,13 @@
  * rely on. */
 #include <string.h>
 
+#include "node/commands/actor.h"
 #include "node/commands/answer.h"
 #include "node/commands/own_members.h"
 #include "node/commands/question.h"
 #include "node/net/call.h"
 #include "node/recall/state_words.h"
+#include "node/tokens/token.h"
 #include "proto/words.h"
 
 /* ---- list ---- */
@@ -178,6 +180,13 @@ answer_recall(struct cli *cli, const struct ask *a, const json_t *question)
     if (strcmp(json_text(args, "what"), "overdue") == 0) {
         return call_run_shown(cli, "recall", args, show_overdue, NULL);
     }
+    const unsigned readers = 1U << LIVE_OPERATOR | 1U << LIVE_INTEGRATION;
+    const bool hidden = cli->token != NULL && (live_token_roles(cli->token) & readers) == 0;
+    if (args != NULL && json_set_flag(args, "no_values", hidden) != 0) {
+        json_decref(args);
+        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    }
+    json_object_set_new(args, "person_id", actor_name(cli, NULL));
     const bool only_open = json_flag(args, "open");
     size_t count = 0;
     int exit_code = call_run_shown(cli, "recall", args, show_list, &count);

@@ -13,6 +13,7 @@
 #include "node/logs/kept.h"
 #include "node/logs/parties.h"
 #include "node/recall/daemon/correction/state.h"
+#include "node/recall/daemon/readers.h"
 #include "node/recall/daemon/recall.h"
 #include "node/recall/daemon/warnings.h"
 #include "node/recall/proof.h"
@@ -173,7 +174,7 @@ add_outcome(const struct network *n, struct store_txn *txn, const struct recall_
 /* Add both values, and by which the hospital finds who relied on the result: visit, staff
  * number, and the patient's number with its middle left out. */
 static void
-add_reader(const struct correction *c, json_t *o)
+add_reader(const struct correction *c, bool hidden, json_t *o)
 {
     enum { ENDS = 4 };
     const Hr__Kept *kept = c->kept;
@@ -186,21 +187,28 @@ add_reader(const struct correction *c, json_t *o)
     size_t size = strlen(kept->value);
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         if (texts[i].text[0] != '\0') {
-            json_object_set_new(o, texts[i].name, json_string(texts[i].text));
+            json_object_set_new(o, texts[i].name,
+                                hidden && strcmp(texts[i].name, "person") != 0
+                                    ? json_null()
+                                    : json_string(texts[i].text));
         }
     }
     if (size > 2 * ENDS) {
-        json_object_set_new(
-            o, "patient",
-            json_sprintf("%s:%.4s…%s", kept->type, kept->value, kept->value + size - ENDS));
+        json_object_set_new(o, "patient",
+                            hidden ? json_null()
+                                   : json_sprintf("%s:%.4s…%s", kept->type, kept->value,
+                                                  kept->value + size - ENDS));
     }
 }
 
 /* The decisions that used this leaf. */
 static enum status
-uses_of(struct network *n, struct store_txn *txn, const char *member, const char *origin,
+uses_of(const struct recall_reader *reader, struct store_txn *txn, const char *origin,
         uint64_t leaf, json_t *list)
 {
+    const struct network *n = reader->network;
+    const char *member = json_text(reader->args, "member");
+    const bool hidden = json_flag(reader->args, "no_values");
     struct recall_row use = recall_row_of(RECALL_USE, "", origin, leaf);
     bool begun = false;
     enum status st;
@@ -214,9 +222,11 @@ uses_of(struct network *n, struct store_txn *txn, const char *member, const char
         pb_box_init(&box);
         const struct correction c = correction_of(n, txn, &use, &box.arena);
         add_outcome(n, txn, &use, &c, o);
-        add_reader(&c, o);
+        add_reader(&c, hidden, o);
+        st = hidden ? STATUS_OK : recall_reader_note(reader, txn, origin, c.by, c.kept);
         pb_close(&box);
         json_array_append_new(list, o);
+        TRY(st);
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
@@ -236,7 +246,7 @@ concerns_us(const struct network *n, struct store_txn *txn, const struct recall_
 /* The decisions that used a recalled leaf, or its results where they stood before: who was told
  * then of another change has to know of this one, too. */
 static enum status
-uses_json(struct network *n, struct store_txn *txn, const char *member,
+uses_json(const struct recall_reader *reader, struct store_txn *txn,
           const struct recall_row *heard, json_t *list)
 {
     uint64_t leaf = heard->leaf;
@@ -244,7 +254,7 @@ uses_json(struct network *n, struct store_txn *txn, const char *member,
     enum status st = STATUS_OK;
     int versions = heard->count > 0 ? RECALL_VERSIONS_MAX : 1;
     for (int i = 0; st == STATUS_OK && i < versions; i++) {
-        st = uses_of(n, txn, member, heard->origin, leaf, list);
+        st = uses_of(reader, txn, heard->origin, leaf, list);
         st = st == STATUS_OK ? recall_earlier(txn, heard->origin, &leaf, &changed) : st;
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
@@ -260,13 +270,14 @@ may_be_of_lost(const struct network *n, struct store_txn *txn, const struct reca
 }
 
 static enum status
-heard_json(struct network *n, struct store_txn *txn, const char *member,
+heard_json(const struct recall_reader *reader, struct store_txn *txn,
            const struct recall_row *row, json_t **out)
 {
+    const struct network *n = reader->network;
     char issuer[INSTITUTION_CHARS_MAX + 1];
     json_t *uses = json_array();
     recall_issuer(txn, n->name, row->origin, row->leaf, issuer);
-    enum status st = uses_json(n, txn, member, row, uses);
+    enum status st = uses_json(reader, txn, row, uses);
     const bool unused = json_array_size(uses) == 0;
     struct store_log log;
     uint64_t rest;
@@ -288,6 +299,7 @@ heard_json(struct network *n, struct store_txn *txn, const char *member,
 /* ---- the calls ---- */
 
 struct lister {
+    struct recall_reader reader;
     struct network *n;
     struct store_txn *txn;
     struct call_sink *sink;
@@ -401,7 +413,7 @@ list_kind(struct lister *l, enum recall_kind kind, bool used)
             continue;
         }
         if (kind == RECALL_HEARD) {
-            st = heard_json(l->n, l->txn, l->member, &row, &o);
+            st = heard_json(&l->reader, l->txn, &row, &o);
         } else {
             o = told_json(l->n, l->txn, &row, l->hours);
         }
@@ -532,8 +544,11 @@ list_news(struct lister *l, const char *prints)
         if (!concerns) {
             continue;
         }
-        st = heard_json(l->n, l->txn, l->member, &row, &o);
+        json_auto_t *unlogged = json_object(); /* They count only if the row is sent. */
+        st = heard_json(&(struct recall_reader){l->n, l->reader.args, unlogged}, l->txn, &row,
+                        &o);
         if (st == STATUS_OK && keep_news(l, &row, o, known, &next)) {
+            json_object_update(l->reader.unlogged, unlogged);
             engine_json(l->sink, o);
         }
     }
@@ -549,7 +564,9 @@ list_news(struct lister *l, const char *prints)
 void
 engine_recall_list(struct network *n, const json_t *args, struct call_sink *sink)
 {
+    json_auto_t *unlogged = json_object();
     struct lister l = {.n = n,
+                       .reader = {n, args, unlogged},
                        .sink = sink,
                        .member = json_text(args, "member"),
                        .hours = engine_recall_hours(n, args)};
@@ -584,7 +601,7 @@ engine_recall_list(struct network *n, const json_t *args, struct call_sink *sink
         json_decref(more);
         engine_note(sink, CALL_RECALLS_CUT, "{s:I}", "count", (json_int_t)l.left_out);
     }
-    sink->done(sink->ctx, st != STATUS_OK ? 2 : l.overdue > 0 ? 1 : 0);
+    recall_reader_end(&l.reader, sink, st != STATUS_OK ? 2 : l.overdue > 0);
 }
 
 /* ---- for status ---- */

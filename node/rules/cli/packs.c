@@ -91,6 +91,8 @@ list_one(struct cli *cli, const struct policy_set *set, size_t index)
     fprintf(cli->out, _("  document %.*s %.*s\n"), (int)document.size, document.bytes,
             (int)title.size, title.bytes);
     fprintf(cli->out, _("  gaps     %.*s\n"), (int)gaps.size, gaps.bytes);
+    fputs(_("  Huren does not record internal quality control, or print the mark on films.\n"),
+          cli->out);
 }
 
 static void

@@ -157,9 +157,32 @@ names_source(const struct call *call, struct call_sink *sink)
     return true;
 }
 
+/* A clinic may post in the layout of a source that several members share, but that source's
+ * counts and notices are the host's. */
+static bool
+is_clinic_at_hosts_source(const struct network *n, const json_t *args)
+{
+    char error[FILE_ERROR_CHARS];
+    struct profiles all;
+    if (!json_has_text(args, "token") || !json_has_text(args, "member")) {
+        return false;
+    }
+    const bool read = profiles_read(n->engine->path, &all, error) == STATUS_OK;
+    const struct profile *p =
+        read ? profiles_find(&all, text_view(json_text(args, "source"))) : NULL;
+    const char *owner = p == NULL ? NULL : p->constants[FIELD_INSTITUTION];
+    const bool own = owner != NULL && json_says(args, "member", owner);
+    profiles_free(&all);
+    return !own;
+}
+
 static void
 on_write(struct network *n, const struct call *call, struct call_sink *sink)
 {
+    if (is_clinic_at_hosts_source(n, call->args)) {
+        sink->done(sink->ctx, 0);
+        return;
+    }
     if (!names_source(call, sink) || (may_withdraw(call) && !engine_may_publish(n, sink))) {
         return;
     }

@@ -6,9 +6,11 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "node/engine/warnings.h"
+#include "node/tokens/daemon/current.h"
 #include "node/tokens/token_io.h"
 
 enum {
+    PERSONS_NAMED_MAX = 20,
     HOUR_S = 3600,
     DAY_S = 86400,
     URGENT_S = 3 * DAY_S,
@@ -73,27 +75,33 @@ warn_of_limit(json_t *status, const struct live_token *t, int64_t limited_s, int
 
 /* A short-lived token is announced only in the last quarter of its life.  An expired token is
  * reported for a week, or until it is extended or revoked if a caller has presented it since.
- */
-static void
+ * A whole staff may expire on one day, so this returns false for a person who is left out. */
+static bool
 add_expiry(json_t *status, json_t *list, const struct live_token *t, int64_t used_s,
            int64_t now_s)
 {
     if (t->revoked_s != 0 || t->expires_s == 0) {
-        return;
+        return true;
     }
     const int64_t left_s = t->expires_s - now_s, quarter_s = (t->expires_s - t->made_s) / 4;
     const bool near = left_s <= NOTICE_S && left_s <= quarter_s;
     const bool forgotten = left_s <= -EXPIRED_S && used_s < t->expires_s;
-    if (near && !forgotten) {
-        add(list, t, left_s > 0 ? "expiring" : "expired", t->expires_s);
-        warn_of_expiry(status, t, left_s);
+    const bool of_system = t->role == LIVE_INTEGRATION || t->role == LIVE_SOURCE;
+    if (!near || forgotten) {
+        return true;
     }
+    if (!of_system && json_array_size(list) >= PERSONS_NAMED_MAX) {
+        return false;
+    }
+    add(list, t, left_s > 0 ? "expiring" : "expired", t->expires_s);
+    warn_of_expiry(status, t, left_s);
+    return true;
 }
 
 /* A system that signs its own tokens has no line in HOME/tokens. */
 static void
-add_limit(json_t *status, json_t *list, struct live_tokens *tokens, const struct token_use *use,
-          int64_t now_s)
+add_limit(json_t *status, json_t *list, const struct live_tokens *tokens,
+          const struct token_use *use, int64_t now_s)
 {
     struct live_token client = {.role = LIVE_INTEGRATION, .name = "JWT"};
     const struct live_token *t = live_token_by_id(tokens, use->id);
@@ -116,19 +124,28 @@ set_if_any(json_t *o, const char *name, json_t *list)
 static void
 on_status(const struct engine *e, json_t *o)
 {
-    static struct live_tokens tokens;
+    const struct live_tokens *current = tokens_current(e->path);
+    const struct live_tokens tokens = current == NULL ? (struct live_tokens){0} : *current;
+    size_t unnamed = 0;
     static struct usage usage;
-    char error[FILE_ERROR_CHARS], codes[600] = "";
+    char codes[600] = "";
     const int64_t now_s = (int64_t)time(NULL);
     json_t *list = json_array(), *departments = json_array();
-    if (!tokens_load(e->path, &tokens, error)) {
+    if (current == NULL) {
         add(list, &(struct live_token){.role = LIVE_NOBODY}, "unreadable", now_s);
         warning_raise(o, (struct warning){WARNING_NOW, "tokens", .command = "huren token list"},
                       _("The file of access tokens cannot be read, so nobody can sign in."));
     }
     usage_load(e->path, &usage);
     for (size_t i = 0; i < tokens.count; i++) {
-        add_expiry(o, list, &tokens.at[i], usage_of(&usage, tokens.at[i].id).used_s, now_s);
+        unnamed += !add_expiry(o, list, &tokens.at[i], usage_of(&usage, tokens.at[i].id).used_s,
+                               now_s);
+    }
+    if (unnamed > 0) {
+        warning_raise(o,
+                      (struct warning){WARNING_SOON, "token_expiry", .about = "others",
+                                       .command = "huren token list"},
+                      _("%zu more tokens expire soon or have expired."), unnamed);
     }
     for (size_t i = 0; i < usage.token_count; i++) {
         add_limit(o, list, &tokens, &usage.tokens[i], now_s);

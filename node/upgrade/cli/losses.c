@@ -2,6 +2,8 @@
  * previous release ignores needs a line here. */
 #include "node/upgrade/cli/losses.h"
 
+#include <time.h>
+
 #include "crypto/tlog/origin.h"
 #include "node/authority/officials.h"
 #include "node/charter/hosts.h"
@@ -180,6 +182,46 @@ find_sources(const struct loss_search *s)
                       "and messages are read by the built-in lists or refused."));
 }
 
+enum token_rank { RANK_ESSENTIAL, RANK_VALID, RANK_ENDED, RANKS };
+
+static enum token_rank
+rank_of(const struct live_token *t, int64_t now_s)
+{
+    if (live_token_state(t, now_s) != LIVE_TOKEN_VALID) {
+        return RANK_ENDED;
+    }
+    return live_token_roles(t) == 1U << LIVE_DOCTOR ? RANK_VALID : RANK_ESSENTIAL;
+}
+
+/* Earlier releases refuse a longer file.  Their JWT clients need places in the same table. */
+static enum status
+cut_tokens(const struct loss_search *s)
+{
+    enum { EARLIER_MAX = 512, KEPT = 480 };
+    const struct live_tokens *all = s->kept_tokens;
+    const int64_t now_s = (int64_t)time(NULL);
+    struct live_tokens kept = {0};
+    enum status st = STATUS_OK;
+    if (all->count <= EARLIER_MAX) {
+        return STATUS_OK;
+    }
+    for (unsigned rank = RANK_ESSENTIAL; rank < RANKS; rank++) {
+        for (size_t i = 0; i < all->count && kept.count < KEPT; i++) {
+            if (rank_of(&all->at[i], now_s) == rank) {
+                THEN(st, live_tokens_add(&kept, &all->at[i]));
+            }
+        }
+    }
+    THEN(st,
+         add_loss(
+             s, "tokens", "tokens", all->count - kept.count,
+             _("The earlier release holds only 512 access tokens, so all but 480 are deleted: "
+               "first the revoked and expired ones, then the newest of physicians.")));
+    live_tokens_clear(s->kept_tokens);
+    *s->kept_tokens = kept;
+    return st;
+}
+
 static enum status
 find_tokens(const struct loss_search *s)
 {
@@ -203,7 +245,7 @@ find_tokens(const struct loss_search *s)
         }
     }
     if (tokens->count == all) {
-        return STATUS_OK;
+        return cut_tokens(s);
     }
     char *list;
     TRY(page_finish(&holders, &list));
@@ -212,7 +254,8 @@ find_tokens(const struct loss_search *s)
                        "read their roles or restrictions. Their holders need new ones: %s"),
                      list);
     free(list);
-    return add_loss(s, "tokens", "tokens", all - tokens->count, json_string_value(text));
+    TRY(add_loss(s, "tokens", "tokens", all - tokens->count, json_string_value(text)));
+    return cut_tokens(s);
 }
 
 /* The policy may have reopened summaries after this node published private ones. */

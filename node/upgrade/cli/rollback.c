@@ -266,6 +266,7 @@ cmd_rollback(struct cli *cli, int argc, char **argv)
         THEN(st, lower_format(&r));
     }
     tidy_copy(cli->home);
+    live_tokens_clear(&r.kept_tokens);
     home_io_close(home);
     if (st != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s",

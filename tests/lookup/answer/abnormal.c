@@ -210,7 +210,7 @@ an_abnormal_differential_stops_its_blood_count_only(void **state)
     s->a.l->results[0].preselected =
         true; /* This world has quality rounds only for potassium. */
     json_auto_t *result = result_json(s->a.l, &s->a.l->results[0]);
-    assert_string_equal(json_text(result, "related_abnormal"), "LAB.NEUT.ABS 0.7 10^9/L…");
+    assert_string_equal(json_text(result, "related_abnormal"), "LAB.NEUT.ABS 0.7×10⁹/L…");
     assert_false(json_flag(result, "preselected"));
     assert_true(json_flag(result, "acceptable"));
     s->a.items[0] = "LAB.K";

@@ -1,0 +1,15 @@
+/* rules/assistance.h: how a department takes part in recognizing a result.  The page and the
+ * log both follow this.  Pure. */
+#ifndef NODE_RULES_ASSISTANCE_H
+#define NODE_RULES_ASSISTANCE_H
+
+#include "policy/policy.h"
+
+/* The numbers are those of Outcome.assisted in log.proto. */
+enum assistance { ASSISTANCE_NONE, ASSISTANCE_REREADING, ASSISTANCE_CONSULTATION };
+
+/* Return the help that these rules prescribe, or that they allow if the physician `wanted` it.
+ * `d` may be NULL. */
+enum assistance assistance_of(const struct hr_decision *d, bool wanted);
+
+#endif
