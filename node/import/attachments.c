@@ -149,7 +149,7 @@ static struct view
 data_of(const struct message *m, struct view value)
 {
     size_t at = value.count;
-    while (at > 0 && value.bytes[at - 1] != m->d.component) {
+    while (at > 0 && value.bytes[at - 1] != (uint8_t)m->d.component) {
         at--;
     }
     return text_trim(view_from(value, at));
@@ -165,8 +165,7 @@ add_piece(struct message *m, struct pieces *file, struct view data)
             file->count == 0 && strchr(":;,", *c) != NULL; /* of a data URL */
         if (text_is_letter((uint8_t)*c) || strchr("0123456789+/=", *c) != NULL || is_prefix) {
             file->digits[count++] = *c;
-        } else if (*c != '\n' && (uint8_t)*c != m->d.repetition &&
-                   (*c != ' ' || file->count > 0)) {
+        } else if (*c != '\n' && *c != m->d.repetition && (*c != ' ' || file->count > 0)) {
             return false;
         }
     }
