@@ -91,6 +91,7 @@ else()
     hr_add_test(worlds_quick quick ${worlds} --seed 1 --count 2 --twice)
     hr_add_test(worlds_change change ${worlds} --seed 3 --count 14)
     hr_add_test(worlds_full full ${worlds} --seed 17 --count 200)
+    hr_add_test(digest_recalls change ${Python3_EXECUTABLE} -B tests/sim/digest_recalls.py $<TARGET_FILE:sim_machines>)
     # 300 worlds of the gossip model in all.
     hr_add_test(sim_change change sim --count 80 --seed 21)
     hr_add_test(sim_full full sim --count 200 --seed 101)

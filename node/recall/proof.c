@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "crypto/tlog/checkpoint.h"
+#include "crypto/tlog/origin.h"
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
@@ -222,6 +223,24 @@ recall_parts(struct store_txn *txn, uint32_t log, uint64_t leaf, uint64_t by,
     return st;
 }
 
+/* Read the link that recall_note_earlier stored (lineage.h). */
+static enum status
+noted_earlier(struct store_txn *txn, const char *origin, uint64_t *leaf, bool *changed)
+{
+    struct origin o;
+    if (origin_parse(text_view(origin), &o) != STATUS_OK) {
+        return STATUS_NOT_FOUND;
+    }
+    struct recall_row link = recall_row_of(RECALL_FOLLOWED, "", origin, *leaf);
+    TRY(recall_row_get(txn, o.network, &link));
+    if (link.then_ms == 0) {
+        return STATUS_NOT_FOUND;
+    }
+    *leaf = link.then_ms - 1;
+    *changed = link.what != 0;
+    return STATUS_OK;
+}
+
 enum status
 recall_earlier(struct store_txn *txn, const char *origin, uint64_t *leaf, bool *changed)
 {
@@ -230,6 +249,9 @@ recall_earlier(struct store_txn *txn, const char *origin, uint64_t *leaf, bool *
     struct recall_entry e;
     enum status st = store_log_find(txn, text_view(origin), &log);
     st = st == STATUS_OK ? store_entry_get(txn, log.id, *leaf, &bytes) : st;
+    if (st == STATUS_NOT_FOUND) {
+        return noted_earlier(txn, origin, leaf, changed);
+    }
     if (st != STATUS_OK || recall_entry_read(bytes, &e) != STATUS_OK || e.follows >= *leaf) {
         return st == STATUS_OK ? STATUS_NOT_FOUND : st;
     }

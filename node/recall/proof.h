@@ -64,7 +64,8 @@ MUST_USE enum status recall_parts(struct store_txn *txn, uint32_t log, uint64_t 
                                   size_t *count);
 
 /* Go back to the leaf in which these results stood before.  *changed: with another value.
- * STATUS_NOT_FOUND  there is none, or this home has no copy of the entry. */
+ * STATUS_NOT_FOUND  there is none, or this home has neither the entry nor a link (lineage.h).
+ */
 MUST_USE enum status recall_earlier(struct store_txn *txn, const char *origin, uint64_t *leaf,
                                     bool *changed);
 

@@ -6,6 +6,7 @@
 #include "node/lookup/answer/caveat_find.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/rows.h"
+#include "node/recall/lineage.h"
 #include "proto/bigend.h"
 #include "proto/remark.h"
 
@@ -148,6 +149,25 @@ predecessor_of(const struct candidates *found, const struct candidate *c)
     return NULL;
 }
 
+/* Has the report moved unchanged to an entry that the look-up did not find?  The recall may
+ * arrive before the digest that lists the new token. */
+static bool
+awaits_successor(const struct search *s, const struct candidate *c)
+{
+    const struct candidates *found = &s->run->lookup->candidates;
+    struct recall_row heard = recall_row_of(RECALL_HEARD, "", c->origin, c->leaf);
+    if (recall_row_get(s->txn, s->run->network->name, &heard) != STATUS_OK ||
+        !recall_row_is_quiet(&heard)) {
+        return false;
+    }
+    for (const struct candidate *next = c + 1; next < found->at + found->count; next++) {
+        if (predecessor_of(found, next) == c) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Search a leaf and all that took its place.  They stand behind it among the candidates. */
 static enum status
 search_from(struct search *s, const struct candidate *first)
@@ -157,18 +177,24 @@ search_from(struct search *s, const struct candidate *first)
     if (heir == NULL) {
         return STATUS_NO_MEMORY;
     }
+    enum status st = STATUS_OK;
     for (const struct candidate *c = first;
-         c < found->at + found->count && c->log == first->log; c++) {
+         st == STATUS_OK && c < found->at + found->count && c->log == first->log; c++) {
         const struct candidate *before = predecessor_of(found, c);
         if (c == first ||
             (before != NULL && heir[before - found->at] && c->state != CANDIDATE_IGNORED)) {
             heir[c - found->at] = true;
             s->recalled = s->recalled || (c != first && c->correct && !c->confirms);
             search_version(s, c);
+            s->unread = s->unread || awaits_successor(s, c);
+            if (c != first) {
+                st = recall_note_earlier(s->txn, s->run->network->name, c->origin, c->leaf,
+                                         before->leaf, c->correct && !c->confirms);
+            }
         }
     }
     free(heir);
-    return STATUS_OK;
+    return st;
 }
 
 /* Earlier releases kept only the text of a used value.  Equal texts do not prove equal flags

@@ -1,0 +1,67 @@
+"""A node with only the digests of a log matches recalls with its decisions after a report has moved to a new network key.
+
+Usage: digest_recalls.py build/sim_machines [HISTORY...]"""
+import os
+import sys
+import tempfile
+
+import care
+import operations
+from county import County
+from oracle import Pending, Use, values_of
+
+READER, ISSUER, PATIENT = "h1", "h3", 1
+HISTORIES = {
+    "restricted": ["new_key", "opt_out", "settle", "correct", "settle", "correct"],
+    "reader_down": ["new_key", "stop_reader", "opt_out", "correct", "correct"],
+    "two_keys": ["new_key", "opt_out", "settle", "new_key", "opt_in", "settle", "correct"],
+}
+
+
+def check_recalls(county, decision):
+    recalls = county.run(READER, "recall", "list", codes=(0, 1)).objects
+    county.oracle.judge_recalls(READER, recalls)
+    for recall in recalls:
+        if decision not in [use.get("decided") for use in recall["uses"]]:
+            raise Pending(f"a recall does not list the decision: {recall}")
+
+
+def play(county, history):
+    county.replication = "digest"
+    county.oracle.has_copies = False
+    county.found()
+    report = care.add_report(county, ISSUER, PATIENT)
+    county.settle()
+    answer, _ = care.Look(county, READER, PATIENT, ("--item", "LAB.K", "--encounter-id", "V1")).judge()
+    [result] = values_of(answer)
+    decision = result["decisions"][0]["decided"]
+    county.oracle.uses.append(Use(READER, decision, report.number, PATIENT, result["value"], county.now_s))
+
+    def new_key():
+        operations.new_network_key(county)
+        county.settle()
+
+    steps = {"new_key": new_key, "settle": county.settle, "stop_reader": lambda: county.stop(READER, "stop"), "correct": lambda: care.send(county, report, "C"),
+             "opt_out": lambda: care.opt(county, report, out=True), "opt_in": lambda: care.opt(county, report, out=False)}
+    for step in history:
+        steps[step]()
+    county.settle()
+    county.eventually(lambda: check_recalls(county, decision))
+
+
+def main():
+    program = os.path.abspath(sys.argv[1])
+    for name in sys.argv[2:] or HISTORIES:
+        with tempfile.TemporaryDirectory(prefix="huren-sim-", dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None) as folder:
+            os.chdir(folder)
+            county = County(program, 1)
+            try:
+                play(county, HISTORIES[name])
+            finally:
+                county.close()
+                os.chdir("/")
+        print(f"{name}: all is well", flush=True)
+
+
+if __name__ == "__main__":
+    main()
