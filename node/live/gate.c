@@ -117,26 +117,6 @@ gate_bearer(struct turn *t)
            (t->guessed && strncmp(text, "hr_", 3) != 0 && accept_jwt(t, text));
 }
 
-bool
-gate_member(struct turn *t)
-{
-    const json_t *members = t->token.member[0] == '\0' ? NULL : turn_members(t);
-    bool left = false;
-    JSON_EACH (one, members) {
-        left |= json_says(one, "institution", t->token.member) && json_flag(one, "left");
-    }
-    if (!left) {
-        return true;
-    }
-    if (t->session != NULL) {
-        live_session_end(t->session);
-        t->session = NULL;
-    }
-    t->token = (struct live_token){.role = LIVE_NOBODY};
-    t->refusal = N_("its clinic has left the network");
-    return false;
-}
-
 /* ---- the patient limit ---- */
 
 /* Different spellings of one number count once. */

@@ -33,9 +33,6 @@ void gate_clear(struct gate *g);
 bool gate_bearer(struct turn *t);
 bool gate_text(struct turn *t, const char *text);
 bool gate_id(struct turn *t, const char *id);
-/* Take turn.token back, end the session and return false if the token's clinic has left the
- * network.  Other requests may be answered meanwhile. */
-bool gate_member(struct turn *t);
 
 /* Count a patient (TYPE:VALUE) against the limit of turn.token.  Call it before any request
  * that shows something about a patient whom the caller names.  False: the limit is reached; the

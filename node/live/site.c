@@ -149,6 +149,28 @@ get_login(struct turn *t, bool wrong)
     turn_page(t, &p);
 }
 
+/* Take turn.token back, end the session and return false if the token's clinic has left the
+ * network.  Other requests may be answered meanwhile. */
+static bool
+admit_member(struct turn *t)
+{
+    const json_t *members = t->token.member[0] == '\0' ? NULL : turn_members(t);
+    bool left = false;
+    JSON_EACH (one, members) {
+        left |= json_says(one, "institution", t->token.member) && json_flag(one, "left");
+    }
+    if (!left) {
+        return true;
+    }
+    if (t->session != NULL) {
+        live_session_end(t->session);
+        t->session = NULL;
+    }
+    t->token = (struct live_token){.role = LIVE_NOBODY};
+    t->refusal = N_("its clinic has left the network");
+    return false;
+}
+
 static void
 post_login(struct turn *t)
 {
@@ -157,7 +179,7 @@ post_login(struct turn *t)
     struct view trimmed = text_trim(text_view(text));
     memmove(text, trimmed.bytes, trimmed.count);
     text[trimmed.count] = '\0';
-    const struct live_token *token = gate_text(t, text) && gate_member(t) ? &t->token : NULL;
+    const struct live_token *token = gate_text(t, text) && admit_member(t) ? &t->token : NULL;
     sodium_memzero(text, sizeof text);
     if (token == NULL) {
         get_login(t, true);
@@ -372,7 +394,7 @@ authenticate(struct turn *t)
     } else if (strcmp(t->q->path, "/login") != 0 || !t->q->post) {
         find_session(t);
     }
-    (void)gate_member(t);
+    (void)admit_member(t);
 }
 
 static void
