@@ -146,8 +146,10 @@ expect 0 --home "$A/regulator" log prove "$exch" "$entry"
 cp "$work/out" "$work/notice.proof"
 expect 0 --home "$A/regulator" verify "$work/notice.proof"
 out_has "entry $entry of the log $exch"
-(. "$lib/clock.sh" && in_days 2 "$HUREN" --home "$A/regulator" audit oversight)
-json "the page Oversight lists it when it is due" "[(r['state'], r['institution'], r['leaf']) for r in o['recalls'][:-1]] == [('overdue', 'h3', 2)]" <"$A/regulator/audit/oversight"
+if [[ ${HR_OLD_HOMES:-} != *regulator* ]]; then # Earlier releases lack this command.
+    (. "$lib/clock.sh" && in_days 2 "$HUREN" --home "$A/regulator" audit oversight)
+    json "the page Oversight lists it when it is due" "[(r['state'], r['institution'], r['leaf']) for r in o['recalls'][:-1]] == [('overdue', 'h3', 2)]" <"$A/regulator/audit/oversight"
+fi
 expect 0 --home "$A/regulator" recall overdue
 out_has "0 overdue, 0 not told, 0 unconfirmed, 1 waiting, 2 acknowledged"
 start h3
