@@ -16,7 +16,7 @@ declare -A sets=(
     [test]="bash-builtins procps iproute2 libfaketime python3-hl7 python3-xlwt python3-jsonschema openssl curl xz-utils libsqliteodbc tdsodbc"
     [demo]="libsqliteodbc"
     [clang]="clang lld libclang-rt-14-dev"
-    [tools]="g++ gdb python3-openpyxl python3-xlwt xlsx2csv libreoffice-calc-nogui:soffice chromium:chromium npm:npm
+    [tools]="g++ make gdb python3-openpyxl python3-xlwt xlsx2csv libreoffice-calc-nogui:soffice chromium:chromium npm:npm
         orthanc orthanc-dicomweb dcmtk libgdcm-tools libjpeg-turbo-progs postgresql:pg_lsclusters clickhouse-server clickhouse-client
         prometheus:promtool default-jdk-headless:javac mono-mcs libmono-system-runtime-serialization4.0-cil libmono-system-xml-linq4.0-cil
         systemd-container qemu-user nginx odbc-postgresql mariadb-server odbc-mariadb"
