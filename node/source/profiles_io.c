@@ -2,11 +2,12 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "proto/json/json_alloc.h"
 
-enum { PROFILES_VERSION = 1, PROFILES_BYTES_MAX = 32 * 1024 * 1024 };
+enum { PROFILES_VERSION = 1, REVISION_DIGITS_MAX = 18, PROFILES_BYTES_MAX = 32 * 1024 * 1024 };
 
 /* Explain a failure.  No text of the file is quoted, since it may hold a password. */
 static enum status
@@ -39,20 +40,54 @@ decode_all(const json_t *file, struct profiles *out)
     return STATUS_OK;
 }
 
+/* The revision that was saved last, or 0 if that is unknown. */
+static json_int_t
+last_revision(const char *home)
+{
+    char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
+    uint8_t *text;
+    size_t count;
+    snprintf(path, sizeof path, "%s/" PROFILES_REVISION_FILE, home);
+    if (file_read(path, REVISION_DIGITS_MAX, &text, &count, error) != STATUS_OK) {
+        return 0;
+    }
+    const json_int_t revision = strtoll((const char *)text, NULL, 10);
+    free(text);
+    return revision;
+}
+
+static enum status
+refuse_outdated(const char *path, char error[FILE_ERROR_CHARS])
+{
+    snprintf(error, FILE_ERROR_CHARS,
+             _("%.200s is missing or older than its last change, so confidential reports might "
+               "be published. Put the newest copy back. To go on without it, delete %s beside "
+               "it, and repeat your changes"),
+             path, PROFILES_REVISION_FILE);
+    return STATUS_MALFORMED;
+}
+
 enum status
 profiles_read(const char *home, struct profiles *out, char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
     uint8_t *bytes;
     size_t count;
+    const json_int_t last = last_revision(home); /* A writer saves this after the profiles. */
     out->count = 0;
     snprintf(path, sizeof path, "%s/" PROFILES_FILE, home);
     enum status st = file_read(path, PROFILES_BYTES_MAX, &bytes, &count, error);
+    if (st == STATUS_NOT_FOUND && last > 0) {
+        return refuse_outdated(path, error);
+    }
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
     json_auto_t *file = json_alloc_loadb((const char *)bytes, count, 0, NULL);
     free(bytes);
+    if (file != NULL && json_number(file, "revision") < last) {
+        return refuse_outdated(path, error);
+    }
     st = decode_all(file, out);
     if (st != STATUS_OK) {
         profiles_free(out);
@@ -64,7 +99,7 @@ profiles_read(const char *home, struct profiles *out, char error[FILE_ERROR_CHAR
 /* Encode the file with one source changed.  The caller frees *text. */
 static enum status
 encode_changed(const struct profiles *all, const char *name, const struct profile *p,
-               char **text)
+               json_int_t revision, char **text)
 {
     const struct profile *old = profiles_find(all, text_view(name));
     if (old == NULL && p == NULL) {
@@ -80,7 +115,8 @@ encode_changed(const struct profiles *all, const char *name, const struct profil
     if (old == NULL && json_array_append_new(sources, profile_encode(p)) != 0) {
         return STATUS_NO_MEMORY;
     }
-    json_auto_t *file = json_pack("{s:i,s:O}", "version", PROFILES_VERSION, "sources", sources);
+    json_auto_t *file = json_pack("{s:i,s:I,s:O}", "version", PROFILES_VERSION, "revision",
+                                  revision, "sources", sources);
     *text = json_dumps(file, JSON_INDENT(1));
     if (*text == NULL) {
         return STATUS_NO_MEMORY;
@@ -98,7 +134,9 @@ write_locked(const char *home, const char *name, const struct profile *p,
     struct profiles all;
     snprintf(path, sizeof path, "%s/" PROFILES_FILE, home);
     TRY(profiles_read(home, &all, error));
-    enum status st = encode_changed(&all, name, p, &text);
+    const json_int_t last = last_revision(home),
+                     revision = last < time(NULL) ? time(NULL) : last + 1;
+    enum status st = encode_changed(&all, name, p, revision, &text);
     profiles_free(&all);
     if (st == STATUS_OK) {
         st = file_write(path, text_view(text), 0600, true, error);
@@ -106,7 +144,11 @@ write_locked(const char *home, const char *name, const struct profile *p,
         (void)explain(st, path, error);
     }
     free(text);
-    return st;
+    TRY(st);
+    char digits[24];
+    snprintf(digits, sizeof digits, "%lld", revision);
+    snprintf(path, sizeof path, "%s/" PROFILES_REVISION_FILE, home);
+    return file_write(path, text_view(digits), 0600, true, error);
 }
 
 enum status

@@ -7,6 +7,9 @@
 #include "node/import/profile.h"
 
 #define PROFILES_FILE "sources.json"
+/* This file repeats the revision of the profiles, so that their loss or an older copy is
+ * noticed. */
+#define PROFILES_REVISION_FILE ".sources-revision"
 
 /* Without the file the list is empty.  On failure it is empty, too, and `error` says why. */
 MUST_USE enum status profiles_read(const char *home, struct profiles *out,

@@ -24,6 +24,7 @@ enum { LOOK_MS = 1000, RECENT_AT_ONCE = 2000, DAY_S = 86400 };
 
 struct sources {
     struct profiles profiles;
+    bool was_read; /* A file that is missing from the start never seems to change. */
     struct file_seen seen;
     char error[FILE_ERROR_CHARS]; /* why the profiles cannot be read */
     int64_t unreadable_s;         /* since when */
@@ -267,7 +268,8 @@ current_profiles(const struct engine *e)
     struct sources *s = engine_state(e, &engine_sources_part);
     char path[HOME_IO_PATH_CHARS];
     if (home_io_path(e->path, PROFILES_FILE, path) == STATUS_OK &&
-        (file_changed(path, &s->seen) || s->error[0] != '\0')) {
+        (file_changed(path, &s->seen) || s->error[0] != '\0' || !s->was_read)) {
+        s->was_read = true;
         s->unreadable_s = s->error[0] == '\0' ? engine_now_ms() / 1000 : s->unreadable_s;
         profiles_free(&s->profiles);
         if (profiles_read(e->path, &s->profiles, s->error) == STATUS_OK) {

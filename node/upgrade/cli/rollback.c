@@ -9,6 +9,7 @@
 #include "node/home/home_io.h"
 #include "node/home/owner_io.h"
 #include "node/logs/candidates.h"
+#include "node/source/profiles_io.h"
 #include "node/upgrade/cli/losses.h"
 #include "node/upgrade/cli/shared_rows.h"
 #include "node/upgrade/copies.h"
@@ -264,6 +265,11 @@ cmd_rollback(struct cli *cli, int argc, char **argv)
     if (proceeds && !r.replaces_store && r.release != NULL &&
         r.release->form >= KEEPS_STORE_SINCE) {
         THEN(st, lower_format(&r));
+    }
+    char path[HOME_IO_PATH_CHARS];
+    if (proceeds && st == STATUS_OK &&
+        home_io_path(cli->home, PROFILES_REVISION_FILE, path) == STATUS_OK) {
+        (void)unlink(path); /* An earlier release saves profiles without a revision. */
     }
     tidy_copy(cli->home);
     live_tokens_clear(&r.kept_tokens);

@@ -151,7 +151,20 @@ def specimens_under_another_heading():
         check(f"{heading} may name the specimen", "specimen" in (last["field"], last.get("suggestion")), last)
 
 
+def outdated_profiles():
+    saved = pathlib.Path(node.home, "sources.json")
+    old = saved.read_bytes()
+    node.run("source", "remove", "lis", codes=(0,))
+    for fault in lambda: saved.write_bytes(old), saved.unlink:
+        fault()
+        node.run("import", table("e.csv", row(8)), codes=(2,))
+        check("an older or lost file raises a task", any("older than its last change" in task["text"] for task in node.run("todo")), node.run("todo"))
+    pathlib.Path(node.home, ".sources-revision").unlink()
+    check("the advice ends the task", not any("older than its last change" in task["text"] for task in node.run("todo")))
+
+
 files()
 specimens_under_another_heading()
 database()
+outdated_profiles()
 sys.exit(bool(failures))
