@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #ifndef OFFSET_S
-#define OFFSET_S 0
+#define OFFSET_S 86400 /* Only the linter compiles this file without an offset. */
 #endif
 
 /* No monotonic clock reaches the year 2001, so a later time is a date. */
