@@ -13,9 +13,10 @@ put_evidence(struct office *o, const struct office_finding *f)
     const struct markup base = office_url(o, "evidence", NULL, NULL);
     if (f->grade == TRAIL_PROOF && f->files != 0) {
         for (unsigned n = 1; n <= 2; n++) {
-            page_html(&o->p, (f->files & n) == 0 ? "" : "<a href=\"%p/x.%s/n.%s\">%s %s</a> ",
-                      base.html, f->id, office_number(n).text, _("Evidence"),
-                      office_number(n).text);
+            if ((f->files & n) != 0) {
+                page_html(&o->p, "<a href=\"%p/x.%s/n.%s\">%s %s</a> ", base.html, f->id,
+                          office_number(n).text, _("Evidence"), office_number(n).text);
+            }
         }
     } else if (f->code == TRAIL_SILENT) {
         const struct office_filter month = {.month = f->month, .states = OFFICE_PROMPTS};
@@ -101,11 +102,11 @@ audit_card(struct office *o, size_t most, const char *hospital)
         if ((hospital == NULL || strcmp(v->findings[i].hospital, hospital) == 0) && n < most &&
             (most == SIZE_MAX || !repeats(v, i))) {
             n++;
-            page_html(&o->p,
-                      n > 1           ? ""
-                      : o->standalone ? "<h2>%s</h2><ul>"
-                                      : "<ul class=lines>",
-                      _("Audit findings"));
+            if (n == 1 && o->standalone) {
+                page_html(&o->p, "<h2>%s</h2><ul>", _("Audit findings"));
+            } else if (n == 1) {
+                page_html(&o->p, "<ul class=lines>");
+            }
             put_finding(o, &v->findings[i]);
         }
     }

@@ -109,7 +109,9 @@ put_case(struct office *o, const struct office_case *c, bool named)
         page_html(&o->p, "<td class=r>%s",
                   c->fen < 0 ? _("no price") : office_yuan((uint64_t)c->fen, true).text);
     }
-    page_html(&o->p, o->standalone ? "" : "<td class=\"s w\">%s", c->decision);
+    if (!o->standalone) {
+        page_html(&o->p, "<td class=\"s w\">%s", c->decision);
+    }
 }
 
 void

@@ -289,8 +289,9 @@ put_page(struct office *o, struct markup said)
                                   _("Download workbook"), false)
                         .html,
                     office_button(o, problem_url(o, "new"), _("New problem"), true).html));
-    page_html(&o->p, said.html[0] == '\0' ? "" : "<p class=\"tell done\" role=status>%p</p>",
-              said.html);
+    if (said.html[0] != '\0') {
+        page_html(&o->p, "<p class=\"tell done\" role=status>%p</p>", said.html);
+    }
     if (json_object_size(o->v.problems) <= SHORT_LIST) {
         put_list(o);
     }
