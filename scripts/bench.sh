@@ -12,7 +12,7 @@
 #   --quick       a fifth of the size and one round, to try the script
 #   --write       replace the table in node/docs/PERFORMANCE.md
 #   HR_ROUNDS     rounds (default 3)
-#   HR_ROWS       which rows, of: reports database orders charter door lookup insert publish entries audit (default all)
+#   HR_ROWS       which rows, of: reports database orders charter door lookup insert publish entries audit months (default all)
 #   HR_EARLIER    the program of release 0.4.0, with which the door rows are compared (default: built from the history)
 #   HR_BENCH_DIR  where to put data (default: a temporary folder; about 3 GB)
 set -euo pipefail
@@ -27,14 +27,14 @@ for option; do
     esac
 done
 ROUNDS=${HR_ROUNDS:-${quick:+1}}; ROUNDS=${ROUNDS:-3}
-ROWS=" ${HR_ROWS:-reports database orders charter door lookup insert publish entries audit} "
+ROWS=" ${HR_ROWS:-reports database orders charter door lookup insert publish entries audit months} "
 PERCENT=${quick:+20}; PERCENT=${PERCENT:-100}
 RESULTS=$((500 * PERCENT)) INSERTS_8=$((15 * PERCENT)) INSERTS_64=$((60 * PERCENT)) ENTRIES=$((2000 * PERCENT)) EXCHANGES=$((500 * PERCENT))
 LOOKUPS_1=$((3 * PERCENT)) LOOKUPS_8=$((15 * PERCENT)) LOOKUPS_64=$((50 * PERCENT)) PATIENTS=$((50 * PERCENT))
 load=$(cut -d' ' -f1 /proc/loadavg)
 scripts/setup.sh build
 scripts/setup.sh bench
-[ -n "${HR_NO_BUILD:-}" ] || scripts/build.sh release huren bench_node bench_gossip bench_audit >/dev/null
+[ -n "${HR_NO_BUILD:-}" ] || scripts/build.sh release huren bench_node bench_gossip bench_audit history >/dev/null
 
 SECONDS=0
 own_dir=
@@ -232,6 +232,11 @@ charter_row() { # one round, because building the document takes long
     python3 -B tests/bench/charter.py build/huren $((10 * PERCENT)) | tail -1 | tee "$dir/charter.json" >&2
 }
 
+months_row() { # one round, because writing the histories takes long
+    say "closing a month and the offices' pages, with one year of history and with ten"
+    python3 -B tests/bench/figures.py build/huren $((3 * PERCENT / 2)) | tee "$dir/months.json" >&2
+}
+
 door_row() {
     say "look-ups by HTTP, as a page and by the command line"
     local earlier
@@ -253,6 +258,7 @@ if has reports; then real_rows reports; fi
 if has database; then real_rows database database.py; fi
 if has orders; then real_rows orders; fi
 if has charter; then charter_row; fi
+if has months; then months_row; fi
 if has door; then door_row >&2; fi
 if has lookup || has insert; then alliance main 3; fi
 if has lookup; then

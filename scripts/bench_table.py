@@ -2,7 +2,7 @@
 """The table of scripts/bench.sh, as it stands in node/docs/PERFORMANCE.md: medians of all rounds, and their range.
 
 usage: bench_table.py COMMAND FOLDER LOAD [PAGE]   PAGE: put it there in place of the one before; in FOLDER, `figures` has lines "ROW WHO FIGURE [MEDIAN_US P99_US CPU_US]" in the order
-measured; `door`, `door.earlier` and `charter.json` have the output of door.py and charter.py in tests/bench"""
+measured; `door`, `door.earlier`, `charter.json` and `months.json` have the output of door.py, charter.py and figures.py in tests/bench"""
 import collections
 import json
 import os
@@ -126,6 +126,15 @@ def door_rows(folder: pathlib.Path) -> None:
             row(what, f"{rate}, CPU {cpu:.2f} ms each")
 
 
+def month_rows(path: pathlib.Path) -> None:
+    if not path.exists():
+        return
+    costs = json.loads(path.read_text(encoding="ascii"))
+    page = max((name for name in costs if name.endswith("_page")), key=lambda name: costs[name]["ratio"])
+    for name, what in ("closing", "CPU of closing a month with ten times the history"), (page, "the same for the office page that grows most"):
+        row(f"{what}: {MS.format(costs[name]['ten'], costs[name]['one'])}", spread([costs[name]["ratio"]]), "1.2 or less")
+
+
 def main() -> None:
     folder = pathlib.Path(sys.argv[2])
     for line in (folder / "figures").read_text(encoding="ascii").splitlines() if (folder / "figures").exists() else []:
@@ -140,6 +149,7 @@ def main() -> None:
     if (folder / "charter.json").exists():
         for name, figure in json.loads((folder / "charter.json").read_text(encoding="ascii")).items():
             row(CHARTER[name][0], spread([figure]), CHARTER[name][1])
+    month_rows(folder / "months.json")
     row("**One item**", "")
     door_rows(folder)
     rate_rows(RATES)
