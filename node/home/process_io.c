@@ -5,6 +5,7 @@
 #include <grp.h>
 #include <pwd.h>
 #include <signal.h>
+#include <spawn.h>
 #include <sys/auxv.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -63,9 +64,53 @@ prepare_child(const struct process *p, pid_t parent)
     return prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent;
 }
 
+/* Give the child `from[i]` as its file i, and no others.  Return an error number. */
+static int
+arrange_files(posix_spawn_file_actions_t *actions, const int from[], int count)
+{
+    int error = 0, spare = count;
+    for (int i = 0; i < count; i++) {
+        spare = from[i] >= spare ? from[i] + 1 : spare;
+    }
+    /* Each file first moves to a spare number, so that none overwrites another. */
+    for (int i = 0; error == 0 && i < count; i++) {
+        error = from[i] > 0 ? posix_spawn_file_actions_adddup2(actions, from[i], spare + i)
+                            : posix_spawn_file_actions_addopen(actions, spare + i, "/dev/null",
+                                                               O_RDWR, 0);
+    }
+    for (int i = 0; error == 0 && i < count; i++) {
+        error = posix_spawn_file_actions_adddup2(actions, spare + i, i);
+    }
+    return error != 0 ? error : posix_spawn_file_actions_addclosefrom_np(actions, count);
+}
+
+static pid_t
+start_tool(const struct process *p)
+{
+    int from[PROCESS_FIRST_FILE + PROCESS_FILES_MAX] = {p->in, p->out, p->err};
+    posix_spawn_file_actions_t actions;
+    pid_t pid;
+    assert(p->tool.file_count <= PROCESS_FILES_MAX);
+    for (size_t i = 0; i < p->tool.file_count; i++) {
+        from[PROCESS_FIRST_FILE + i] = p->tool.files[i];
+    }
+    posix_spawn_file_actions_init(&actions);
+    int error = arrange_files(&actions, from, PROCESS_FIRST_FILE + (int)p->tool.file_count);
+    if (error == 0) {
+        error = posix_spawnp(&pid, p->argv[0], &actions, NULL, (char *const *)(uintptr_t)p->argv,
+                             (char *const *)(uintptr_t)p->tool.environment);
+    }
+    posix_spawn_file_actions_destroy(&actions);
+    errno = error;
+    return error == 0 ? pid : -1;
+}
+
 pid_t
 process_start(const struct process *p)
 {
+    if (p->tool.environment != NULL) {
+        return start_tool(p);
+    }
     const char *program = p->is_huren ? own_program() : p->argv[0];
     const pid_t parent = getpid(), pid = fork();
     if (pid != 0) {

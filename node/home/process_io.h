@@ -5,6 +5,8 @@
 #include "proto/base.h"
 #include <sys/types.h>
 
+enum { PROCESS_FIRST_FILE = 3, PROCESS_FILES_MAX = 256 };
+
 struct process {
     const char *const *argv; /* NULL ends it. */
     bool is_huren; /* Run this program again.  Otherwise PATH is searched for argv[0]. */
@@ -14,10 +16,17 @@ struct process {
      * ends. */
     bool detached;
     bool expendable; /* When memory runs out, the kernel kills this child first. */
+    /* A tool is a short program that runs very often.  It starts without a copy of this
+     * process's page tables, gets no signal, and ignores the three flags above. */
+    struct {
+        const char *const *environment; /* Setting it makes the child a tool.  NULL ends it. */
+        const int *files; /* The child gets these too, from PROCESS_FIRST_FILE on. */
+        size_t file_count;
+    } tool;
 };
 
-/* Return the child's id, or -1.  If the program cannot be run, the child exits with 127, or
- * with 2 if it is huren. */
+/* Return the child's id, or -1 with errno set.  If the program cannot be run, the child exits
+ * with 127, or with 2 if it is huren; for a tool the result is -1. */
 pid_t process_start(const struct process *p);
 
 /* Like fork(2), with a pipe: *fd is its writing end in the child, and its reading end in the

@@ -3,52 +3,30 @@
 
 #include "proto/base.h"
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/home/process_io.h"
 #include "node/images/dicom.h"
 #include "proto/json/json_alloc.h"
 #include "proto/list.h"
 
-enum { FIRST = 3, ABOVE = 100 }; /* the numbers that files get in a program */
-
-/* Start the program; what it writes comes out of `from`.  Files move above all numbers that
- * they get, so that none takes the place of another.  This does not use process_start, because
- * a fork for each slice would copy the page tables of a process that holds whole studies. */
+/* Start the program; what it writes comes out of `from`. */
 static bool
 start(char *const argv[], const int fds[], size_t fd_count, bool log, int *from, pid_t *pid)
 {
-    int ends[2], moved[DCMTK_FILES_MAX];
-    posix_spawn_file_actions_t actions;
-    char *const environment[] = {(char[]){"PATH=/usr/bin:/bin"}, (char[]){"TCP_NODELAY=1"},
-                                 NULL};
+    static const char *const environment[] = {"PATH=/usr/bin:/bin", "TCP_NODELAY=1", NULL};
+    int ends[2];
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return false;
     }
-    posix_spawn_file_actions_init(&actions);
-    int error = posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-    if (error == 0) {
-        error = log ? posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO)
-                    : posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null",
-                                                       O_WRONLY, 0);
-    }
-    for (size_t i = 0; i < fd_count; i++) {
-        moved[i] = fcntl(fds[i], F_DUPFD_CLOEXEC, ABOVE);
-        error = error != 0
-                    ? error
-                    : posix_spawn_file_actions_adddup2(&actions, moved[i], FIRST + (int)i);
-    }
-    /* Without an action the program would write patient data to this process's own output. */
-    error = error != 0 ? error : posix_spawnp(pid, argv[0], &actions, NULL, argv, environment);
-    (void)json_alloc_lacks(error == ENOMEM ? STATUS_NO_MEMORY : STATUS_OK);
-    posix_spawn_file_actions_destroy(&actions);
-    for (size_t i = 0; i < fd_count; i++) {
-        (void)close(moved[i]);
-    }
+    *pid = process_start(&(struct process){(const char *const *)argv, .out = ends[1],
+                                           .err = log ? ends[1] : -1,
+                                           .tool = {environment, fds, fd_count}});
+    (void)json_alloc_lacks(*pid < 0 && errno == ENOMEM ? STATUS_NO_MEMORY : STATUS_OK);
     (void)close(ends[1]);
     *from = ends[0];
-    return error == 0;
+    return *pid > 0;
 }
 
 void
@@ -97,7 +75,7 @@ dcmtk_run(struct dcmtk_command *c, const int fds[], size_t fd_count, struct dcmt
     pid_t pid;
     out = out == NULL ? &none : out;
     for (size_t i = 0; i < fd_count; i++) {
-        dcmtk_add(c, "/proc/self/fd/%zu", FIRST + i);
+        dcmtk_add(c, "/proc/self/fd/%zu", PROCESS_FIRST_FILE + i);
     }
     bool kept = list_grow(&out->bytes, &room, 1, 1);
     bool began = kept && !c->failed && start(c->argv, fds, fd_count, out->log, &from, &pid);
