@@ -21,34 +21,21 @@ const struct hospital_field hospital_fields[HOSPITAL_FIELDS] = {
 /* clang-format on */
 
 void
-hospitals_write_headings(FILE *out)
+hospitals_add_headings(struct sheet_builder *table)
 {
-    fputs("join", out);
+    SHEET_ROW(table, "join");
     for (size_t i = 0; i < HOSPITAL_FIELDS; i++) {
-        fprintf(out, ",%s", hospital_fields[i].name);
+        sheet_builder_cell(table, hospital_fields[i].name);
     }
-    fputc('\n', out);
-}
-
-static void
-write_cell(FILE *out, const char *text)
-{
-    fputc('"', out);
-    for (; *text != '\0'; text++) {
-        fprintf(out, *text == '"' ? "\"%c" : "%c", *text);
-    }
-    fputc('"', out);
 }
 
 void
-hospitals_write_row(FILE *out, const struct enrol_hospital *h, const char *join)
+hospitals_add_row(struct sheet_builder *table, const struct enrol_hospital *h, const char *join)
 {
-    write_cell(out, join);
+    SHEET_ROW(table, join);
     for (size_t i = 0; i < HOSPITAL_FIELDS; i++) {
-        fputc(',', out);
-        write_cell(out, (const char *)h + hospital_fields[i].offset);
+        sheet_builder_cell(table, (const char *)h + hospital_fields[i].offset);
     }
-    fputc('\n', out);
 }
 
 /* ---- reading --------------------------------------------------------------- */
@@ -199,11 +186,9 @@ take_row(void *user, const struct yaml_member *y)
 }
 
 static enum status
-read_text(struct view text, const char *name, const struct member_answers *answers,
-          struct hospitals *out, char error[ENROL_ERROR_CHARS])
+read_table(const struct charter_source_options *o, struct view text, struct hospitals *out,
+           char error[ENROL_ERROR_CHARS])
 {
-    const struct charter_source_options o = {
-        .kind = CHARTER_MEMBERS, .path = name, .answers = answers};
     struct reading *r = calloc(1, sizeof *r);
     if (r == NULL) {
         snprintf(error, ENROL_ERROR_CHARS, _("out of memory"));
@@ -211,11 +196,11 @@ read_text(struct view text, const char *name, const struct member_answers *answe
     }
     struct charter_source *s = &r->source;
     r->list = out;
-    s->o = &o;
+    s->o = o;
     s->error = error;
     s->header.kind = CHARTER_MEMBERS;
     pb_arena_init(&s->arena, s->arena_memory, sizeof s->arena_memory, HEAP_BYTES_MAX);
-    enum status st = charter_source_member_table(s, text, name, take_row, r);
+    enum status st = charter_source_member_table(s, text, o->path, take_row, r);
     pb_free(&s->arena);
     free(s->rows);
     free(r);
@@ -233,7 +218,8 @@ hospitals_read(const char *path, const struct member_answers *answers, struct ho
         table_open_all(path, SHEET_BYTES_MAX, member_is_heading, &text, &count, error);
     TRY(st);
     (void)APPEND(out->remark, "", error);
-    st = read_text((struct view){text, count}, path, answers, out, error);
+    const struct charter_source_options o = {CHARTER_MEMBERS, path, .answers = answers};
+    st = read_table(&o, (struct view){text, count}, out, error);
     if (st == STATUS_OK && error[0] != '\0') {
         (void)APPEND(out->remark, "; ", error);
     }
@@ -245,22 +231,13 @@ enum status
 hospital_vet(struct enrol_hospital *h, char error[ENROL_ERROR_CHARS])
 {
     struct hospitals list = {0};
-    char *text = NULL;
-    size_t count = 0;
-    FILE *f = open_memstream(&text, &count);
-    enum status st = STATUS_NO_MEMORY;
-    snprintf(error, ENROL_ERROR_CHARS, _("out of memory"));
-    if (f != NULL) {
-        hospitals_write_headings(f);
-        hospitals_write_row(f, h, "");
-    }
-    if (f != NULL && fclose(f) == 0) {
-        st = read_text((struct view){(const uint8_t *)text, count}, "", NULL, &list, error);
-    }
-    const char *reason = strstr(error, ": "); /* after the line of a table that nobody sees */
-    if (st != STATUS_OK && error[0] == ':' && reason != NULL) {
-        memmove(error, reason + 2, strlen(reason + 2) + 1);
-    }
+    struct sheet_builder table = {0};
+    const struct charter_source_options o = {CHARTER_MEMBERS, "", .rows = &table.sheet};
+    hospitals_add_headings(&table);
+    hospitals_add_row(&table, h, "");
+    snprintf(error, ENROL_ERROR_CHARS, "%s", table.failed ? _("out of memory") : "");
+    enum status st =
+        table.failed ? STATUS_NO_MEMORY : read_table(&o, text_view(""), &list, error);
     if (st == STATUS_OK && (list.count != 1 || list.at[0].institution[0] == '\0')) {
         snprintf(error, ENROL_ERROR_CHARS, _("a hospital needs a code and a name"));
         st = STATUS_MALFORMED;
@@ -269,7 +246,7 @@ hospital_vet(struct enrol_hospital *h, char error[ENROL_ERROR_CHARS])
         *h = list.at[0];
     }
     free(list.at);
-    free(text);
+    sheet_builder_free(&table);
     return st;
 }
 

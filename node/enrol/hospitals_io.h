@@ -35,8 +35,9 @@ void hospital_list_under(struct enrol_hospital *h, const char *pack, const char 
 /* Fill in the other defaults that struct enrol_hospital names. */
 void hospital_complete(struct enrol_hospital *h, const char *territory, bool witness);
 
-/* Write the headings of a table, and one of its rows.  `join` names the join file. */
-void hospitals_write_headings(FILE *out);
-void hospitals_write_row(FILE *out, const struct enrol_hospital *h, const char *join);
+/* Add the headings of a table, and one of its rows.  `join` names the join file. */
+void hospitals_add_headings(struct sheet_builder *table);
+void hospitals_add_row(struct sheet_builder *table, const struct enrol_hospital *h,
+                       const char *join);
 
 #endif

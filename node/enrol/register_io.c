@@ -337,15 +337,16 @@ enrol_refuse(const char *home, const struct charter *c, const char *id, const ch
 /* ---- the rows of approved hospitals ---------------------------------------- */
 
 static void
-write_approved(FILE *f, const struct charter *c, const Hr__MemberRow *own, int64_t now_s,
-               const struct enrol_record *all, size_t all_count, size_t *count)
+add_approved(struct sheet_builder *table, const struct charter *c, const Hr__MemberRow *own,
+             int64_t now_s, const struct enrol_record *all, size_t all_count, size_t *count)
 {
     struct charter_witness list[WITNESSES_MAX];
     size_t witnesses = charter_witnesses(c, NULL, now_s, list);
     struct witness_machines machines;
     (void)witness_machines_of(c, NULL, now_s, &machines);
-    fputs("left,keys_lost,", f);
-    hospitals_write_headings(f);
+    hospitals_add_headings(table);
+    sheet_builder_cell(table, "left");
+    sheet_builder_cell(table, "keys_lost");
     for (const struct enrol_record *r = all; r < all + all_count; r++) {
         struct enrol_hospital h = r->hospital;
         char join[INVITATION_ID_CHARS + sizeof ".join"];
@@ -382,36 +383,33 @@ write_approved(FILE *f, const struct charter *c, const Hr__MemberRow *own, int64
         }
         witnesses += strstr(h.roles, "witness") != NULL;
         snprintf(join, sizeof join, "%s.join", r->id);
-        fprintf(f, "%s,%s,", r->returns ? "-" : "", r->returns && r->new_keys ? "yes" : "");
-        hospitals_write_row(f, &h, h.host[0] == '\0' ? join : "");
+        hospitals_add_row(table, &h, h.host[0] == '\0' ? join : "");
+        sheet_builder_cell(table, r->returns ? "-" : "");
+        sheet_builder_cell(table, r->returns && r->new_keys ? "yes" : "");
         ++*count;
     }
 }
 
 enum status
 enrol_approved_table(const char *home, const struct charter *c, const char *authority,
-                     int64_t now_s, char path[FILE_PATH_CHARS_MAX], size_t *count,
-                     char error[ENROL_ERROR_CHARS])
+                     int64_t now_s, struct sheet_builder *table, char path[FILE_PATH_CHARS_MAX],
+                     size_t *count, char error[ENROL_ERROR_CHARS])
 {
     const Hr__MemberRow nobody = HR__MEMBER_ROW__INIT, *own = charter_member(c, authority);
     struct enrol_record *all = NULL;
-    size_t all_count = 0, size = 0;
-    char *text = NULL;
+    size_t all_count = 0;
     int lock;
     *count = 0;
     enum status st = record_lock(home, &lock, error);
     THEN(st, enrol_list(home, c, now_s, &all, &all_count, error));
-    THEN(st, record_path(home, "approved", ".csv", path, error));
-    FILE *f = st == STATUS_OK ? open_memstream(&text, &size) : NULL;
-    if (f != NULL) {
-        write_approved(f, c, own != NULL ? own : &nobody, now_s, all, all_count, count);
-    }
+    THEN(st, record_path(home, "members", "", path, error));
     if (st == STATUS_OK) {
-        st = f == NULL || fclose(f) != 0 ? fail(STATUS_NO_MEMORY, error, _("out of memory"))
-                                         : file_write(path, text_view(text), 0600, true, error);
+        add_approved(table, c, own != NULL ? own : &nobody, now_s, all, all_count, count);
+    }
+    if (table->failed) {
+        st = fail(STATUS_NO_MEMORY, error, _("out of memory"));
     }
     record_unlock(home, lock);
-    free(text);
     free(all);
     return st;
 }

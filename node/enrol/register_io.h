@@ -10,6 +10,7 @@
 #include "node/charter/charter.h"
 #include "node/enrol/invitation.h"
 #include "node/home/file_io.h"
+#include "node/table/sheet_builder.h"
 
 enum { ENROL_ERROR_CHARS = 1024, ENROL_CELL_CHARS = 512, ENROL_WORD_CHARS = 32 };
 /* With four or more witnesses, results are still cosigned while one of them is down. */
@@ -101,11 +102,12 @@ MUST_USE enum status enrol_refuse(const char *home, const struct charter *c, con
                                   const char *note, int64_t now_s,
                                   char error[ENROL_ERROR_CHARS]);
 
-/* Write all requests in the state ENROL_APPROVED as a table for charter_members_next, with the
- * defaults of struct enrol_hospital filled in.  `path` gets the name of the file, which is in
- * HOME/invitations, and *count the number of rows. */
+/* Fill the empty `table` with all requests in the state ENROL_APPROVED, for
+ * charter_members_next. The rows have the defaults of struct enrol_hospital, and name their
+ * join files relative to `path`.  *count gets their number. */
 MUST_USE enum status enrol_approved_table(const char *home, const struct charter *c,
                                           const char *authority, int64_t now_s,
+                                          struct sheet_builder *table,
                                           char path[FILE_PATH_CHARS_MAX], size_t *count,
                                           char error[ENROL_ERROR_CHARS]);
 

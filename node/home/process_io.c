@@ -97,8 +97,9 @@ start_tool(const struct process *p)
     posix_spawn_file_actions_init(&actions);
     int error = arrange_files(&actions, from, PROCESS_FIRST_FILE + (int)p->tool.file_count);
     if (error == 0) {
-        error = posix_spawnp(&pid, p->argv[0], &actions, NULL, (char *const *)(uintptr_t)p->argv,
-                             (char *const *)(uintptr_t)p->tool.environment);
+        error =
+            posix_spawnp(&pid, p->argv[0], &actions, NULL, (char *const *)(uintptr_t)p->argv,
+                         (char *const *)(uintptr_t)p->tool.environment);
     }
     posix_spawn_file_actions_destroy(&actions);
     errno = error;

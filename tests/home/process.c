@@ -42,7 +42,8 @@ test_a_missing_tool_fails_at_once(void **state)
 {
     (void)state;
     const char *const argv[] = {"/nonexistent/tool", NULL};
-    assert_int_equal(process_start(&(struct process){argv, .tool.environment = environment}), -1);
+    assert_int_equal(process_start(&(struct process){argv, .tool.environment = environment}),
+                     -1);
     assert_int_equal(errno, ENOENT);
 }
 

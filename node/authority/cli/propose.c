@@ -67,21 +67,23 @@ int
 propose_admission(struct drafts *d)
 {
     struct charter_next next = {0};
-    char own[INSTITUTION_CHARS_MAX + 1], table[FILE_PATH_CHARS_MAX], error[ENROL_ERROR_CHARS];
+    char own[INSTITUTION_CHARS_MAX + 1], base[FILE_PATH_CHARS_MAX], error[ENROL_ERROR_CHARS];
+    struct sheet_builder table = {0};
     size_t count = 0;
     int code = own_institution(d->cli, own);
     code = code == CLI_YES ? draft_begin(d, CHARTER_MEMBERS, &next) : code;
     if (code == CLI_YES &&
-        enrol_approved_table(d->cli->home, d->charter, own, next.header.issued_at_s, table,
-                             &count, error) != STATUS_OK) {
+        enrol_approved_table(d->cli->home, d->charter, own, next.header.issued_at_s, &table,
+                             base, &count, error) != STATUS_OK) {
         code = cli_error(d->cli, CLI_TROUBLE, "%s", error);
     }
     if (code == CLI_YES) {
-        code = count > 0 ? change_members(d, &next, table, NULL)
+        code = count > 0 ? change_members(d, &next, base, &table.sheet)
                          : cli_error(d->cli, CLI_NO,
                                      "no approved request is waiting; huren network list shows "
                                      "the requests");
     }
+    sheet_builder_free(&table);
     charter_next_end(&next);
     return code;
 }

@@ -173,17 +173,18 @@ static enum status
 build_members(const struct cli *cli, const struct founding *f, const struct signers *all,
               const char *join_path, struct files *files, char *error)
 {
-    char path[FILE_PATH_CHARS_MAX], days[WORD_CHARS], *text = NULL;
-    size_t size = 0;
+    char days[WORD_CHARS];
+    struct sheet_builder table = {0};
     const struct signer *present =
         all->at; /* decrypts the network key for a leading hospital */
     while (!present->present) {
         present++;
     }
-    snprintf(path, sizeof path, "%s/founding.csv", cli->home);
     snprintf(days, sizeof days, "%d", VALID_DAYS);
     const struct charter_source_options o = {.kind = CHARTER_MEMBERS,
-                                             .path = path,
+                                             .path = join_path,
+                                             .table = true,
+                                             .rows = &table.sheet,
                                              .network = f->network,
                                              .version = "1",
                                              .valid_days = days,
@@ -192,21 +193,13 @@ build_members(const struct cli *cli, const struct founding *f, const struct sign
                                              .officials = &present->key,
                                              .official_count = 1,
                                              .look_back_epochs = 1};
-    FILE *table = open_memstream(&text, &size);
-    if (table != NULL) {
-        hospitals_write_headings(table);
-        hospitals_write_row(table, &f->authority, strrchr(join_path, '/') + 1);
-    }
+    hospitals_add_headings(&table);
+    hospitals_add_row(&table, &f->authority, strrchr(join_path, '/') + 1);
     snprintf(error, ENROL_ERROR_CHARS, _("out of memory"));
-    enum status st = table == NULL || fclose(table) != 0
-                         ? STATUS_NO_MEMORY
-                         : file_write(path, text_view(text), 0600, true, error);
-    if (st == STATUS_OK) {
-        st = charter_source_build(&o, &files->bytes[CHARTER_MEMBERS],
-                                  &files->count[CHARTER_MEMBERS], error);
-        (void)unlink(path);
-    }
-    free(text);
+    enum status st = table.failed ? STATUS_NO_MEMORY : STATUS_OK;
+    THEN(st, charter_source_build(&o, &files->bytes[CHARTER_MEMBERS],
+                                  &files->count[CHARTER_MEMBERS], error));
+    sheet_builder_free(&table);
     return st;
 }
 
