@@ -12,6 +12,9 @@ from oracle import Pending, Use, values_of
 
 READER, ISSUER, PATIENT = "h1", "h3", 1
 HISTORIES = {
+    "same_key": ["correct"],
+    "overtaking": ["new_key", "correct"],
+    "overtaking_twice": ["new_key", "correct", "correct"],
     "restricted": ["new_key", "opt_out", "settle", "correct", "settle", "correct"],
     "reader_down": ["new_key", "stop_reader", "opt_out", "correct", "correct"],
     "two_keys": ["new_key", "opt_out", "settle", "new_key", "opt_in", "settle", "correct"],

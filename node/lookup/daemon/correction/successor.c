@@ -3,6 +3,7 @@
  */
 #include "proto/base.h"
 
+#include "node/digest/collection.h"
 #include "node/lookup/answer/caveat_find.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/rows.h"
@@ -149,15 +150,21 @@ predecessor_of(const struct candidates *found, const struct candidate *c)
     return NULL;
 }
 
-/* Has the report moved unchanged to an entry that the look-up did not find?  The recall may
+/* Has the report moved to an entry that the look-up did not find?  The recall may
  * arrive before the digest that lists the new token. */
 static bool
 awaits_successor(const struct search *s, const struct candidate *c)
 {
     const struct candidates *found = &s->run->lookup->candidates;
     struct recall_row heard = recall_row_of(RECALL_HEARD, "", c->origin, c->leaf);
-    if (recall_row_get(s->txn, s->run->network->name, &heard) != STATUS_OK ||
-        !recall_row_is_quiet(&heard)) {
+    const char *network = s->run->network->name;
+    struct digest_cover cover;
+    const bool moved_unchanged =
+        recall_row_get(s->txn, network, &heard) == STATUS_OK && recall_row_is_quiet(&heard);
+    const bool digest_may_lag =
+        c->state == CANDIDATE_REPLACED &&
+        digest_covered(s->txn, network, text_view(c->origin), &cover) == STATUS_OK;
+    if (!moved_unchanged && !digest_may_lag) {
         return false;
     }
     for (const struct candidate *next = c + 1; next < found->at + found->count; next++) {
