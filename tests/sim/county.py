@@ -1,7 +1,10 @@
 """A county on simulated machines: how it is founded, how it recovers from faults, and when it has settled."""
+import contextlib
 import math
+import os
 import pathlib
 import random
+import tempfile
 
 from machines import Machines
 from oracle import Oracle, Pending, Wrong
@@ -155,3 +158,11 @@ class County(Machines):
         self.wait(1)
         self.eventually(self.check_agreement)
         self.oracle.settled()
+
+
+@contextlib.contextmanager
+def temporary_county(program, seed):
+    """The county's folder is the current directory while the county exists."""
+    with tempfile.TemporaryDirectory(prefix="huren-sim-", dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None) as folder:
+        with contextlib.chdir(folder), contextlib.closing(County(program, seed)) as county:
+            yield county

@@ -3,11 +3,10 @@
 Usage: digest_recalls.py build/sim_machines [HISTORY...]"""
 import os
 import sys
-import tempfile
 
 import care
 import operations
-from county import County
+from county import temporary_county
 from oracle import Pending, Use, values_of
 
 READER, ISSUER, PATIENT = "h1", "h3", 1
@@ -55,14 +54,8 @@ def play(county, history):
 def main():
     program = os.path.abspath(sys.argv[1])
     for name in sys.argv[2:] or HISTORIES:
-        with tempfile.TemporaryDirectory(prefix="huren-sim-", dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None) as folder:
-            os.chdir(folder)
-            county = County(program, 1)
-            try:
-                play(county, HISTORIES[name])
-            finally:
-                county.close()
-                os.chdir("/")
+        with temporary_county(program, 1) as county:
+            play(county, HISTORIES[name])
         print(f"{name}: all is well", flush=True)
 
 

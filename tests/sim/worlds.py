@@ -14,7 +14,7 @@ import liar
 import operations
 import paperwork
 import review
-from county import County, write
+from county import County, temporary_county, write
 from oracle import Wrong
 
 STEPS = 40
@@ -36,18 +36,13 @@ def live(county, taken):
 def run_world(program, seed):
     """Return what went wrong (or None), the trace, and how often each step was taken."""
     failure, taken = None, collections.Counter()
-    with tempfile.TemporaryDirectory(prefix="huren-sim-", dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None) as folder:
-        os.chdir(folder)
-        county = County(program, seed)
+    with temporary_county(program, seed) as county:
         try:
             live(county, taken)
         except Wrong as wrong:
             failure = str(wrong)
         except (LookupError, TypeError, ValueError):
             failure = "the output has an unexpected form: " + traceback.format_exc()
-        finally:
-            county.close()
-            os.chdir("/")
     return failure, "\n".join(county.trace) + "\n", taken
 
 

@@ -378,6 +378,16 @@ pack_judged(struct answer *a, struct store_txn *txn, const Hr__Asked *asked, str
                                    : pack_refused(a, asked, r, REASON_DENIED + denial);
 }
 
+/* A restored node does not know its newest entries until it has its log back.  A letter needs a
+ * logged refusal then, or its sender would wait two weeks before it asks again. */
+static bool
+is_early_letter(const struct answer *a, const Hr__ExchEntry *e)
+{
+    const struct network *n = a->network;
+    return a->txn != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_ASKED &&
+           signgate_state(gossip_gate(n->gossip), n->pub.origin) != SIGNGATE_OPEN;
+}
+
 /* Read one question and prepare its entry.  There is no entry if a->refused is set. */
 static enum status
 read_asked(struct answer *a, struct store_txn *txn, ProtobufCBinaryData bytes, struct reply *r)
@@ -404,7 +414,7 @@ read_asked(struct answer *a, struct store_txn *txn, ProtobufCBinaryData bytes, s
             st = STATUS_TOO_BIG;
         } else if ((st = addressed_to_us(txn, a->network->name, a->network->engine->institution,
                                          e, &ours)) != STATUS_OK ||
-                   !ours || !are_hosted) {
+                   !are_hosted || (!ours && !is_early_letter(a, e))) {
             a->refused = REASON_NOT_HERE;
         } else if (who == NULL || !charter_is_member(who, now_s) ||
                    !charter_hosts_at(c, a->institution, asker_of(a), now_s)) {
@@ -412,7 +422,7 @@ read_asked(struct answer *a, struct store_txn *txn, ProtobufCBinaryData bytes, s
             st = pack_refused(a, e->asked, r, REASON_NOT_MEMBER);
         } else if (a->overdue) {
             st = pack_refused(a, e->asked, r, REASON_RECEIPT);
-        } else if (a->full) {
+        } else if (a->full || !ours) {
             st = pack_refused(a, e->asked, r, REASON_BUSY);
         } else {
             st = pack_judged(a, txn, e->asked, r);
