@@ -1,6 +1,6 @@
-"""A node with only the digests of a log matches recalls with its decisions after a report has moved to a new network key.
+"""A node matches recalls with its decisions when notices overtake the log or its digests, also across new network keys.
 
-Usage: digest_recalls.py build/sim_machines [HISTORY...]"""
+Usage: recall_histories.py build/sim_machines [HISTORY...]"""
 import os
 import sys
 
@@ -11,12 +11,14 @@ from oracle import Pending, Use, values_of
 
 READER, ISSUER, PATIENT = "h1", "h3", 1
 HISTORIES = {
-    "same_key": ["correct"],
-    "overtaking": ["new_key", "correct"],
-    "overtaking_twice": ["new_key", "correct", "correct"],
-    "restricted": ["new_key", "opt_out", "settle", "correct", "settle", "correct"],
-    "reader_down": ["new_key", "stop_reader", "opt_out", "correct", "correct"],
-    "two_keys": ["new_key", "opt_out", "settle", "new_key", "opt_in", "settle", "correct"],
+    "same_key": ("digest", "correct"),
+    "overtaking": ("digest", "new_key correct correct"),
+    "restricted": ("digest", "new_key opt_out settle correct settle correct"),
+    "reader_down": ("digest", "new_key stop_reader opt_out correct correct"),
+    "two_keys": ("digest", "new_key opt_out settle new_key opt_in settle correct"),
+    "issuer_down": ("index", "new_key stop_issuer opt_out correct correct"),
+    "issuer_down_full": ("full", "new_key stop_issuer opt_out correct correct"),
+    "confirmed": ("full", "correct settle opt_out opt_in settle correct"),
 }
 
 
@@ -28,9 +30,9 @@ def check_recalls(county, decision):
             raise Pending(f"a recall does not list the decision: {recall}")
 
 
-def play(county, history):
-    county.replication = "digest"
-    county.oracle.has_copies = False
+def play(county, replication, history):
+    county.replication, county.private = replication, replication != "full"
+    county.oracle.has_copies = replication == "full"
     county.found()
     report = care.add_report(county, ISSUER, PATIENT)
     county.settle()
@@ -44,8 +46,8 @@ def play(county, history):
         county.settle()
 
     steps = {"new_key": new_key, "settle": county.settle, "stop_reader": lambda: county.stop(READER, "stop"), "correct": lambda: care.send(county, report, "C"),
-             "opt_out": lambda: care.opt(county, report, out=True), "opt_in": lambda: care.opt(county, report, out=False)}
-    for step in history:
+             "opt_out": lambda: care.opt(county, report, out=True), "opt_in": lambda: care.opt(county, report, out=False), "stop_issuer": lambda: county.stop(ISSUER, "stop")}
+    for step in history.split():
         steps[step]()
     county.settle()
     county.eventually(lambda: check_recalls(county, decision))
@@ -55,7 +57,7 @@ def main():
     program = os.path.abspath(sys.argv[1])
     for name in sys.argv[2:] or HISTORIES:
         with temporary_county(program, 1) as county:
-            play(county, HISTORIES[name])
+            play(county, *HISTORIES[name])
         print(f"{name}: all is well", flush=True)
 
 
