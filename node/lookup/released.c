@@ -39,14 +39,21 @@ released_pack(struct released *r, uint8_t *out, size_t max, size_t *count)
     uint64_t leaves[RELEASED_MAX], untils[RELEASED_MAX];
     Hr__Release m = HR__RELEASE__INIT;
     qsort(r->at, r->count, sizeof *r->at, by_leaf);
+    /* Several members of one node may have a grant, but the message names each leaf once. */
+    size_t n = 0;
     for (size_t i = 0; i < r->count; i++) {
-        leaves[i] = r->at[i].leaf;
-        untils[i] = (uint64_t)r->at[i].until_s;
+        const uint64_t until_s = (uint64_t)r->at[i].until_s;
+        if (n == 0 || leaves[n - 1] != r->at[i].leaf) {
+            leaves[n] = r->at[i].leaf;
+            untils[n++] = until_s;
+        } else if (until_s > untils[n - 1]) {
+            untils[n - 1] = until_s;
+        }
     }
     m.origin = r->origin;
     m.leaf = leaves;
     m.until = untils;
-    m.n_leaf = m.n_until = r->count;
+    m.n_leaf = m.n_until = n;
     return pb_pack(&m.base, out, max, count);
 }
 

@@ -263,7 +263,8 @@ a_held_report_is_asked_for_when_its_issuer_released_it(void **state)
                 {7, s->a.question.at_s + 1, UINT64_MAX}};
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         const struct lookup_leaf *wanted[4];
-        hear_release(s, &rows[i].leaf, 1, rows[i].until_s);
+        /* A host and its clinic have one grant each. */
+        hear_release(s, (uint64_t[]){rows[i].leaf, rows[i].leaf}, 2, rows[i].until_s);
         lookup_free(s->a.l);
         world_ask(s->w.asker, &s->a);
         size_t count = lookup_wanted(s->a.l, "h0", wanted, 4);
