@@ -30,6 +30,29 @@ note_unmapped(const struct charter *c, const struct candidates *found, struct un
     return noted;
 }
 
+/* Note the hospitals that corrected a report under a new token, which only their next digest
+ * will list.  Returns how many such reports there are. */
+static size_t
+note_lagging(const struct charter *c, const struct candidates *found, struct unseen *all)
+{
+    size_t noted = 0;
+    const struct candidate *last = NULL; /* the patient's newest entry in this log */
+    for (size_t i = found->count; i-- > 0;) {
+        const struct candidate *one = &found->at[i];
+        last = last != NULL && last->log == one->log ? last : one;
+        if (one->elsewhere == NULL || one->state != CANDIDATE_REPLACED ||
+            one->replaced_by <= last->leaf) {
+            continue;
+        }
+        const size_t at = charter_member_place(c, one->institution);
+        noted++;
+        if (all != NULL && at < charter_member_count(c)) {
+            all[at].lagging = true;
+        }
+    }
+    return noted;
+}
+
 static bool
 is_cut_off(const struct copies *c, size_t member)
 {
@@ -79,7 +102,7 @@ unseen_find(const struct copies *copies, const struct searched *searched,
 {
     const struct charter *charter = copies->charter;
     size_t count = charter_member_count(charter);
-    size_t missing = 0;
+    size_t missing = note_lagging(charter, found, NULL);
     *out = (struct unseen_list){.at = NULL};
     for (size_t i = 0; i < count; i++) {
         missing += is_missing(copies, searched, i) || gap_of(copies, i).since_s != 0;
@@ -95,6 +118,7 @@ unseen_find(const struct copies *copies, const struct searched *searched,
         return STATUS_NO_MEMORY;
     }
     (void)note_unmapped(charter, found, all);
+    (void)note_lagging(charter, found, all);
     for (size_t i = 0; i < count; i++) {
         all[i].member = charter_member_at(charter, i);
         if (all[i].reports > 0) {
@@ -110,12 +134,14 @@ unseen_find(const struct copies *copies, const struct searched *searched,
                                            copies->heard_s[i] >= copies->since_s,
                                 .heard_s = received ? copies->heard_s[i] : 0,
                                 .gap = gap};
-        } else if (gap.since_s != 0) {
-            list[out->count++] = (struct unseen){.member = all[i].member,
-                                                 .received = true,
-                                                 .cut_off = gap.unreadable,
-                                                 .heard_s = copies->heard_s[i],
-                                                 .gap = gap};
+        } else if (gap.since_s != 0 || all[i].lagging) {
+            list[out->count++] =
+                (struct unseen){.member = all[i].member,
+                                .received = true,
+                                .cut_off = gap.unreadable || all[i].lagging,
+                                .lagging = all[i].lagging,
+                                .heard_s = copies->heard_s == NULL ? 0 : copies->heard_s[i],
+                                .gap = gap};
         }
     }
     free(all);

@@ -12,7 +12,7 @@ from oracle import Pending, Use, values_of
 READER, ISSUER, PATIENT = "h1", "h3", 1
 HISTORIES = {
     "same_key": ("digest", "correct"),
-    "overtaking": ("digest", "new_key correct correct"),
+    "overtaking": ("digest", "new_key correct look correct"),
     "restricted": ("digest", "new_key opt_out settle correct settle correct"),
     "reader_down": ("digest", "new_key stop_reader opt_out correct correct"),
     "two_keys": ("digest", "new_key opt_out settle new_key opt_in settle correct"),
@@ -45,7 +45,11 @@ def play(county, replication, history):
         operations.new_network_key(county)
         county.settle()
 
-    steps = {"new_key": new_key, "settle": county.settle, "stop_reader": lambda: county.stop(READER, "stop"), "correct": lambda: care.send(county, report, "C"),
+    def look():
+        county.wait(0.5)
+        care.Look(county, READER, PATIENT).judge()
+
+    steps = {"new_key": new_key, "look": look, "settle": county.settle, "stop_reader": lambda: county.stop(READER, "stop"), "correct": lambda: care.send(county, report, "C"),
              "opt_out": lambda: care.opt(county, report, out=True), "opt_in": lambda: care.opt(county, report, out=False), "stop_issuer": lambda: county.stop(ISSUER, "stop")}
     for step in history.split():
         steps[step]()

@@ -294,10 +294,8 @@ add_unseen(struct answering *w)
         o->cut_off = u->cut_off;
         o->incomplete_since = u->gap.since_s;
         o->source_unreadable = u->gap.unreadable;
-        o->incomplete =
-            u->cut_off &&
-            probes_miss_results(run->network,
-                                charter_member_place(run->network->charter, o->institution));
+        const size_t place = charter_member_place(run->network->charter, o->institution);
+        o->incomplete = u->cut_off && (u->lagging || probes_miss_results(run->network, place));
         o->heard = o->received ? u->heard_s : 0;
         o->why = u->reports > 0 ? HR__ANSWER__UNSEEN__WHY__unmapped
                  : u->received  ? HR__ANSWER__UNSEEN__WHY__not_heard
