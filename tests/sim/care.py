@@ -109,6 +109,34 @@ def correct(county):
     return bool(report := some_report(county)) and send(county, report, "C")
 
 
+def correct_twice_unheard(county):
+    """A hospital that used a value is off during two corrections, so it never fetches the first.  The issuer owes it both recalls."""
+    def is_current_and_remote(use):
+        report = county.oracle.reports[use.number]
+        return report.value == use.value and report.must_be_seen(use.member, use.patient) and county.hosts[use.member] != county.hosts[report.issuer]
+
+    uses = list(filter(is_current_and_remote, county.oracle.uses))
+    if not uses or county.restored:
+        return False
+    use = county.dice.choice(uses)
+    report = county.oracle.reports[use.number]
+
+    def owed():
+        recalls = county.run(report.issuer, "recall", "list", codes=(0, 1)).objects
+        return {recall["by"] for recall in recalls if recall["side"] != "heard" and recall["institution"] == county.hosts[use.member]}
+
+    def check_both():
+        if len(owed() - before) < 2:
+            raise Pending(f"{use.member} is not told of both corrections of {report}")
+
+    county.settle()
+    before = owed()
+    county.stop(county.hosts[use.member])
+    send(county, report, "C")
+    send(county, report, "C")
+    county.eventually(check_both)
+
+
 def withdraw(county):
     return bool(report := some_report(county)) and send(county, report, "X")
 
@@ -255,4 +283,4 @@ def erase(county):
 
 
 ROUTINE = {publish: 4, correct: 6, look_up: 5, decide: 8, answer_doubts: 1, opt_in: 1.5, revoke: 1.5}
-OCCASIONAL = {withdraw: 1, resend: 1, move: 1, opt_out: 2, correct_around_opt_out: 1, grant: 3, erase: 1}
+OCCASIONAL = {correct_twice_unheard: 1, withdraw: 1, resend: 1, move: 1, opt_out: 2, correct_around_opt_out: 1, grant: 3, erase: 1}
