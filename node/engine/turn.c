@@ -4,6 +4,7 @@
 
 #include "crypto/tlog/checkpoint.h"
 #include "node/engine/engine.h"
+#include "node/engine/pacing.h"
 #include "node/engine/parts.h"
 #include "proto/text.h"
 #include "proto/timer.h"
@@ -78,7 +79,9 @@ commit_all(struct engine *e, struct job *list, enum store_purpose purpose, struc
         parts_send(e);
         net_flush(e->net);
     }
+    const int64_t begun_ms = net_time_ms();
     st = store_commit(txn);
+    pacing_committed(e, bytes, net_time_ms() - begun_ms);
     e->committed += st == STATUS_OK;
     return st;
 }
@@ -144,16 +147,16 @@ commit_purpose(struct engine *e, struct job *list, enum store_purpose purpose)
     while (list != NULL) { /* one job failed, so write each alone */
         struct job *next = list->next;
         list->next = NULL;
-        st = commit_all(e, list, purpose, &failed);
+        st = commit_all(e, list, list->purpose, &failed);
         mend(e, st);
-        refused(e, purpose, st);
+        refused(e, list->purpose, st);
         job_done(list, st);
         list = next;
     }
 }
 
 /* Commit exchange entries first: they may use the reserve, and a failed publication must
- * not make them fail. */
+ * not make them fail.  Deferred jobs join the first commit. */
 static void
 commit_jobs(struct engine *e)
 {
@@ -171,6 +174,7 @@ commit_jobs(struct engine *e)
             ends[which] = &j->next;
             j = next;
         }
+        (void)pacing_take(e, lists[0] != NULL ? ends[0] : ends[1]);
         if (lists[0] != NULL) {
             commit_purpose(e, lists[0], STORE_EXCHANGE);
         }
@@ -185,7 +189,11 @@ commit_jobs(struct engine *e)
 void
 engine_drop_jobs(struct engine *e)
 {
-    for (int round = 0; e->jobs != NULL && round < 1000; round++) {
+    for (int round = 0; round < 1000; round++) {
+        (void)pacing_take(e, e->jobs_end);
+        if (e->jobs == NULL) {
+            return;
+        }
         struct job *list = e->jobs;
         e->jobs = NULL;
         e->jobs_end = &e->jobs;
@@ -305,7 +313,9 @@ sign_at_ms(const struct network *n, struct own_log *log, int64_t now_ms)
     if (log->sign_ms == 0) {
         log->sign_ms = now_ms + ENGINE_SIGN_MS;
     }
-    return log->sign_ms > log->rest_ms ? log->sign_ms : log->rest_ms;
+    const int64_t at_ms = log->sign_ms > log->rest_ms ? log->sign_ms : log->rest_ms;
+    const int64_t postponed_ms = pacing_sign_ms(n->engine, log->sign_ms - ENGINE_SIGN_MS);
+    return log == &n->exch && postponed_ms > at_ms ? postponed_ms : at_ms;
 }
 
 static void

@@ -390,7 +390,9 @@ gossip_apply(struct store_txn *txn, const struct gossip_action *action,
     enum status st;
     switch (action->type) {
     case GOSSIP_STORE_ENTRIES:
-        return apply_entries(txn, action, network, now_s);
+        TRY(apply_entries(txn, action, network, now_s));
+        /* `other` repeats a head that is also offered to the witnesses. */
+        return action->other.count > 0 ? apply_cosigned(txn, action) : STATUS_OK;
     case GOSSIP_STORE_RECORDS:
         return apply_records(txn, action, network, now_s);
     case GOSSIP_STORE_COSIGNED:

@@ -101,6 +101,35 @@ store_batch(struct step *s, struct glog *log)
     return true;
 }
 
+/* May this node offer the log to the witnesses now?  Each offers its own logs.  When a hospital
+ * has left, its last heads may lack cosignatures: then each witness offers the head that it
+ * holds and cosigns it, so that later members can take it (witness.h). */
+static bool
+may_offer(const struct step *s, const struct glog *log)
+{
+    const struct gossip *g = s->g;
+    if (s->e->now_ms - log->offered_ms < g->cosign_s * 1000) {
+        return false;
+    }
+    if (log->own) {
+        return signgate_state(&g->gate, log->origin) == SIGNGATE_OPEN;
+    }
+    return g->witness && log_author_left(g, log);
+}
+
+/* Let one commit store a new head of our exchange log and offer it to the witnesses. */
+static void
+offer_with_head(struct step *s, struct glog *log, struct gossip_action *head)
+{
+    const bool our_exchange = log->own && log->parts.log == ORIGIN_EXCH;
+    const bool has_cosignatures_to_store = log->offer.note.count > 0;
+    if (our_exchange && !has_cosignatures_to_store && head->size > log->offered_size &&
+        may_offer(s, log)) {
+        head->other = head->note;
+        log->offered_ms = s->e->now_ms;
+    }
+}
+
 /* Handle a verified head whose entries we hold: it becomes the head of our copy, or, if it is
  * older than that, is only compared with our copy. */
 static bool
@@ -132,6 +161,7 @@ store_head(struct step *s, struct glog *log)
                 a->complete = true;
                 a->size = h->size;
                 a->root = h->root;
+                offer_with_head(s, log, a);
             }
             return true;
         }
@@ -297,19 +327,6 @@ store_cosign(struct step *s, struct glog *log)
     return true;
 }
 
-/* May this node offer the log to the witnesses?  Each offers its own logs.  When a hospital has
- * left, its last heads may lack cosignatures: then each witness offers the head that it holds
- * and cosigns it, so that later members can take it (witness.h). */
-static bool
-may_offer(const struct step *s, const struct glog *log)
-{
-    const struct gossip *g = s->g;
-    if (log->own) {
-        return signgate_state(&g->gate, log->origin) == SIGNGATE_OPEN;
-    }
-    return g->witness && log_author_left(g, log);
-}
-
 /* Offer the newest signed head of a log to the witnesses, at most once in cosign_s
  * (DESIGN 6). */
 static void
@@ -317,8 +334,7 @@ offer_head(struct step *s, struct glog *log)
 {
     struct view note;
     if (!log->has_head || log->head_size == 0 || log->offer.note.count > 0 ||
-        (log->has_offered && log->head_size <= log->offered_size) ||
-        s->e->now_ms - log->offered_ms < s->g->cosign_s * 1000 || !may_offer(s, log) ||
+        (log->has_offered && log->head_size <= log->offered_size) || !may_offer(s, log) ||
         store_note_get(s->e->txn, log->id, STORE_NOTE_HEAD, &note) != STATUS_OK) {
         return;
     }

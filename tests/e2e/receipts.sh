@@ -32,6 +32,7 @@ started+=("$held")
 wait_status "$A/h1" 60 "any(p['institution'] == 'h2' for p in n['peers'])"
 lookup "before the kill"
 wait_status "$A/h2" 30 "[p['receipts_due'] for p in n['peers'] if p['institution'] == 'h1'] == [0]"
+settle # A deferred write must not be the commit that is held.
 touch "$work/hold"
 "$HUREN" --home "$A/h1" --json lookup --patient "RI:$(card 2)" --item LAB.K >"$work/killed" 2>&1 &
 asking=$!

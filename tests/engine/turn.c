@@ -1,5 +1,5 @@
 /* Goal: what a job writes finds room as long as the disk has some, and is not committed if
- * the job met an unreadable block.
+ * the job met an unreadable block.  Deferred work shares a commit and is never forgotten.
  * Method: jobs are queued in a new data directory, whose store is small. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#include "node/engine/pacing.h"
+#include "node/engine/parts.h"
 #include "proto/text.h"
 #include "store/archive.h"
 #include "store/index.h"
@@ -108,12 +110,97 @@ test_only_the_job_that_ignores_a_missing_block_fails(void **state)
     home_remove(&home);
 }
 
+static void
+defer(struct engine *e, struct probe *p)
+{
+    *p = (struct probe){.outcome = STATUS_NOT_YET};
+    e->daemon = true;
+    pacing_write(e, &p->job, 4096, write_whether_found, note_outcome, p);
+    e->daemon = false;
+    assert_null(e->jobs);
+    assert_true(parts_owe(e));
+}
+
+static void
+test_a_deferred_write_ends_with_the_next_commit_its_timer_or_the_daemon(void **state)
+{
+    static const enum store_purpose purposes[] = {STORE_EXCHANGE, STORE_PUBLISH};
+    struct test_home home;
+    struct probe deferred, urgent = {0};
+    (void)state;
+    home_make(&home, "h1");
+    struct engine *e = home.engine;
+    engine_turn(e, 0);
+    for (size_t i = 0; i < 2; i++) {
+        const uint64_t before = e->committed;
+        defer(e, &deferred);
+        engine_write(e, &urgent.job, purposes[i], 4096, write_whether_found, was_done, &urgent);
+        engine_turn(e, 0);
+        assert_int_equal(deferred.outcome, STATUS_OK);
+        assert_int_equal(e->committed, before + 1);
+    }
+    defer(e, &deferred);
+    parts_tick(e, net_time_ms() + PACING_WRITE_MS);
+    engine_turn(e, 0);
+    assert_int_equal(deferred.outcome, STATUS_OK);
+    defer(e, &deferred);
+    engine_stop(e);
+    assert_int_equal(deferred.outcome, STATUS_OK);
+    defer(e, &deferred);
+    home_remove(&home);
+    assert_int_equal(deferred.outcome, STATUS_UNAVAILABLE);
+}
+
+static void
+test_look_ups_postpone_a_signature_within_limits(void **state)
+{
+    struct test_home home;
+    (void)state;
+    home_make(&home, "h1");
+    const int64_t grown_ms = net_time_ms() - 100;
+    for (int i = 0; i < PACING_RECEIPTS_MAX; i++) {
+        pacing_postpone(home.engine);
+        assert_int_equal(pacing_sign_ms(home.engine, grown_ms), grown_ms + PACING_SIGN_MS);
+    }
+    pacing_postpone(home.engine);
+    assert_true(pacing_sign_ms(home.engine, grown_ms) < grown_ms);
+    home_remove(&home);
+}
+
+static bool
+warns_after(struct test_home *home, int commits, uint64_t bytes, int64_t took_ms)
+{
+    for (int i = 0; i < commits; i++) {
+        pacing_committed(home->engine, bytes, took_ms);
+    }
+    (void)home_call(home, "status", json_object(), NULL, 0);
+    return strstr(home->answer.text, "slow_disk") != NULL;
+}
+
+static void
+test_only_a_steadily_slow_disk_raises_a_warning(void **state)
+{
+    struct test_home home;
+    (void)state;
+    home_make(&home, "h1");
+    assert_false(warns_after(&home, 20, 4096, 24));
+    assert_false(warns_after(&home, 3, 4096, 5000));
+    assert_false(warns_after(&home, 20, 50000000, 900));
+    assert_true(warns_after(&home, 20, 4096, 140));
+    assert_false(warns_after(&home, 10, 4096, 2));
+    home_remove(&home);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_store_grows_for_a_job_that_writes_more_than_it_said),
         cmocka_unit_test(test_only_the_job_that_ignores_a_missing_block_fails),
+        cmocka_unit_test(
+            test_a_deferred_write_ends_with_the_next_commit_its_timer_or_the_daemon),
+        cmocka_unit_test(test_look_ups_postpone_a_signature_within_limits),
+        cmocka_unit_test(test_only_a_steadily_slow_disk_raises_a_warning),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

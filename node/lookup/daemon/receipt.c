@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "node/engine/pacing.h"
 #include "node/engine/parts.h"
 #include "node/engine/warnings.h"
 #include "node/logs/receipted.h"
@@ -48,6 +49,7 @@ engine_receipt_owe(struct network *n, const char *institution, uint64_t index)
 {
     if (!is_this_node(n, institution)) {
         receipts_owe(lookups_in(n)->receipts, institution, index);
+        pacing_postpone(n->engine);
     }
 }
 
@@ -276,7 +278,7 @@ keep_note(struct network *n, const struct receipts_head *head)
     }
     j->head = *head;
     /* The next receipt holds a newer head of the same log. */
-    engine_write(n->engine, &j->job, STORE_EXCHANGE, 1024, write_keep, engine_written, j);
+    pacing_write(n->engine, &j->job, 1024, write_keep, engine_written, j);
 }
 
 static void
@@ -392,6 +394,28 @@ on_network_status(struct network *n, json_t *o)
     json_object_set_new(o, "receipts_lost", lost_json(n));
 }
 
+/* A request may wait for a signature and its commit before its own commit begins. */
+static void
+warn_of_slow_disk(const struct engine *e, json_t *status)
+{
+    enum { COMMITS_PER_ANSWER = 3 };
+    if (e->network_count == 0) {
+        return;
+    }
+    const int64_t commit_ms = pacing_commit_ms(e);
+    const int64_t timeout_ms =
+        patience_scaled(&lookups_in(e->networks)->patience, LOOKUP_PERSON_MS);
+    if (COMMITS_PER_ANSWER * commit_ms >= timeout_ms) {
+        warning_raise(status,
+                      (struct warning){WARNING_WATCH, "slow_disk",
+                                       .command = "huren help hospital", .advice = true},
+                      _("The disk takes %lld ms to complete a write, and a look-up waits only "
+                        "%lld ms, so other hospitals may miss results. Move the data directory "
+                        "to an SSD, or reduce the other load on this disk"),
+                      (long long)commit_ms, (long long)timeout_ms);
+    }
+}
+
 static const struct part_frame frames[] = {
     {FRAME_RECEIPT, PACE_KEPT, engine_receipt_frame, NULL}, {0}};
 
@@ -421,6 +445,7 @@ read_timeout(struct engine *e, char *error, size_t error_bytes)
 const struct part engine_receipt_part = {
     .begin = read_timeout,
     .frames = frames,
+    .status = warn_of_slow_disk,
     .network_status = on_network_status,
     .changed = on_changed,
     .state_bytes = sizeof(struct lookups),
