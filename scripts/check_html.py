@@ -15,7 +15,7 @@ from collections.abc import Iterator
 TOKEN = re.compile(r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|\w+|\S', re.S)
 CONVERSION = re.compile(r"%[^a-zA-Z%]*(?:hh|ll|[hlzjt])?[a-zA-Z%]?")
 ESCAPING = {"%s", "%d", "%zu", "%u", "%lld", "%.1f", "%%", "%p"}
-TAG = re.compile(r"</?[a-z]+[1-6]?[ >]")
+TAG = re.compile(r"</?[a-z]+[1-6]?[ >%]")
 Tokens = list[str]
 
 

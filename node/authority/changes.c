@@ -12,6 +12,7 @@
 #include "node/charter/hosts.h"
 #include "node/rules/effects.h"
 #include "proto/list.h"
+#include "proto/plural.h"
 
 enum {
     NAMES_BYTES = 1024,
@@ -80,7 +81,7 @@ say(struct changes *c, enum change_kind kind, const char *format, ...)
     char text[2 * NAMES_BYTES];
     va_list args;
     va_start(args, format);
-    vsnprintf(text, sizeof text, format, args);
+    plural_vsnprintf(text, sizeof text, format, args);
     va_end(args);
     changes_add(c, kind, text);
 }

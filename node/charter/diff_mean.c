@@ -7,6 +7,7 @@
 #include "node/charter/diff_impl.h"
 #include "node/charter/impl.h"
 #include "node/charter/settings_diff.h"
+#include "proto/plural.h"
 #include "proto/words.h"
 
 enum { WORDS_MAX = 640 };
@@ -17,7 +18,7 @@ say(struct diff *d, const char *what, const char *row, bool alarm, const char *f
     char text[WORDS_MAX];
     va_list args;
     va_start(args, format);
-    vsnprintf(text, sizeof text, format, args);
+    plural_vsnprintf(text, sizeof text, format, args);
     va_end(args);
     /* If the text was cut within a UTF-8 character, drop bytes until it is valid again. */
     json_t *words = json_string(text);

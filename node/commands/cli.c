@@ -16,6 +16,7 @@
 #include "node/table/open_io.h"
 #include "proto/json/json_alloc.h"
 #include "proto/json/json_write.h"
+#include "proto/plural.h"
 #include "proto/text.h"
 #include "proto/words.h"
 #include "store/misses.h"
@@ -93,7 +94,7 @@ cli_error(struct cli *cli, int exit_code, const char *format, ...)
     char message[MESSAGE_CHARS_MAX], shown[2 * MESSAGE_CHARS_MAX];
     va_list args;
     va_start(args, format);
-    vsnprintf(message, sizeof message, _(format), args);
+    plural_vsnprintf(message, sizeof message, _(format), args);
     va_end(args);
     text_show(text_view(message), shown, sizeof shown);
     cli->said = true;
@@ -111,9 +112,10 @@ cli_error(struct cli *cli, int exit_code, const char *format, ...)
 void
 cli_print(struct cli *cli, const char *format, ...)
 {
+    char buffer[PLURAL_CHARS];
     va_list args;
     va_start(args, format);
-    vfprintf(cli->out, _(format), args);
+    vfprintf(cli->out, plural_fit(_(format), args, buffer), args);
     va_end(args);
 }
 

@@ -1,4 +1,5 @@
 #include "node/engine/warnings.h"
+#include "proto/plural.h"
 
 enum { TEXT_CHARS = 1200 };
 
@@ -18,7 +19,7 @@ warning_raise(json_t *status, struct warning w, const char *format, ...)
     char formatted[TEXT_CHARS], text[TEXT_CHARS], since[CHARTER_TIME_CHARS] = "";
     va_list args;
     va_start(args, format);
-    vsnprintf(formatted, sizeof formatted, format, args);
+    plural_vsnprintf(formatted, sizeof formatted, format, args);
     va_end(args);
     /* Truncation may have cut a character in half, which JSON would reject. */
     text_show(text_view(formatted), text, sizeof text);

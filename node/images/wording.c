@@ -4,6 +4,7 @@
 
 #include "node/images/agreement.h"
 #include "proto/civil.h"
+#include "proto/plural.h"
 
 enum {
     FIELD_CHARS = 100,
@@ -17,7 +18,7 @@ put(char out[WORDING_CHARS], const char *format, ...)
     size_t used = strlen(out);
     va_list args;
     va_start(args, format);
-    vsnprintf(out + used, WORDING_CHARS - used, format, args);
+    plural_vsnprintf(out + used, WORDING_CHARS - used, format, args);
     va_end(args);
 }
 

@@ -155,8 +155,7 @@ put_report(struct page *p, const struct lookup_told *t, const struct group *g)
     if (r->row != NULL) {
         page_put(p, "%s", _(", examined "));
         page_put_foreign(p, alerts_time(r->row->report->examined_at, when));
-        page_put(p, r->row->age_days == 1 ? _(" (%lld day ago)") : _(" (%lld days ago)"),
-                 (long long)r->row->age_days);
+        page_put(p, _(" (%lld days ago)"), (long long)r->row->age_days);
     } else if (r->examined != 0) {
         charter_date(r->examined, when);
         page_put(p, "%s%s", _(", examined "), when);

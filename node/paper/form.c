@@ -254,7 +254,7 @@ form_html(const json_t *rows, const char *month, char **out)
         page_html(&p, "<tr>");
         for (size_t k = 0; k < COLUMNS; k++) {
             write_cell(json_array_get(rows, i), columns[k].name, cell);
-            page_put(&p, "<td%s>", k < 3 ? " class=\"t\"" : "");
+            page_markup(&p, k < 3 ? "<td class=\"t\">" : "<td>");
             page_html(&p, "%s</td>", cell);
         }
         page_html(&p, "</tr>\n");

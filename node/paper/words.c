@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "proto/patient/identifier.h"
+#include "proto/plural.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -100,7 +101,7 @@ paper_age(const Hr__Report *r, char out[PAPER_CHARS])
     const char *at = r->examined_at[0] != '\0' ? r->examined_at : r->reported_at;
     out[0] = '\0';
     if (age_years(born, at, &years) && years > 0) {
-        (void)snprintf(out, PAPER_CHARS, _("%u years"), (unsigned)years);
+        (void)plural_snprintf(out, PAPER_CHARS, _("%u years"), (unsigned)years);
     } else if (born[0] != '\0') { /* for infants the date of birth is more precise */
         (void)snprintf(out, PAPER_CHARS, _("born %s"), born);
     }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "proto/json/json_alloc.h"
+#include "proto/plural.h"
 #include "proto/text.h"
 
 /* Make room for more bytes and a zero byte. */
@@ -25,14 +26,14 @@ page_put(struct page *p, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    int needed = vsnprintf(NULL, 0, format, arguments);
+    int needed = plural_vsnprintf(NULL, 0, format, arguments);
     va_end(arguments);
     if (needed < 0 || !reserve(p, (size_t)needed)) {
         p->failed = true;
         return;
     }
     va_start(arguments, format);
-    vsnprintf(p->bytes + p->size, p->capacity - p->size, format, arguments);
+    plural_vsnprintf(p->bytes + p->size, p->capacity - p->size, format, arguments);
     va_end(arguments);
     p->size += (size_t)needed;
 }
@@ -99,6 +100,8 @@ page_put_html(struct page *p, struct view text)
 void
 page_vhtml(struct page *p, const char *format, va_list arguments)
 {
+    char buffer[PLURAL_CHARS];
+    format = plural_fit(format, arguments, buffer);
     for (size_t plain, spec; *format != '\0'; format += plain + spec) {
         plain = strcspn(format, "%");
         const char *at = format + plain;

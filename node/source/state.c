@@ -3,6 +3,7 @@
 #include "node/import/profile.h"
 #include "node/publish/backlog.h"
 #include "proto/civil.h"
+#include "proto/plural.h"
 #include "proto/words_stored.h"
 
 enum { HOUR_S = 3600, DAY_S = 24 * HOUR_S, BROKEN_ALARM_S = 600, CONFIRM_ALARM_S = 4 * HOUR_S };
@@ -245,19 +246,20 @@ source_notice_text(const char *source, const json_t *notice, char out[SOURCE_NOT
                    "fixed: %s"),
                  source, detail);
     } else if (json_says(notice, "kind", "vanished")) {
-        snprintf(out, SOURCE_NOTICE_CHARS,
-                 _("The source %s no longer has %lld published reports, or some of their rows. "
-                   "Check its database, then withdraw or keep them."),
-                 source, count);
+        plural_snprintf(
+            out, SOURCE_NOTICE_CHARS,
+            _("The source %s no longer has %lld published reports, or some of their rows. "
+              "Check its database, then withdraw or keep them."),
+            source, count);
     } else if (json_says(notice, "kind", "silent")) {
         snprintf(
             out, SOURCE_NOTICE_CHARS,
             _("The source %s has had no new report for unusually long. Check that system."),
             source);
     } else {
-        snprintf(out, SOURCE_NOTICE_CHARS,
-                 _("The source %s has %lld reports that wait for your confirmation: %s"),
-                 source, count, detail);
+        plural_snprintf(out, SOURCE_NOTICE_CHARS,
+                        _("The source %s has %lld reports that wait for your confirmation: %s"),
+                        source, count, detail);
     }
 }
 

@@ -4,6 +4,7 @@
 
 #include "node/table/spreadsheet.h"
 #include "proto/civil.h"
+#include "proto/plural.h"
 
 enum { TITLE_ROWS_MAX = 30 };
 
@@ -559,13 +560,14 @@ void
 columns_tell(uint32_t line, size_t width, size_t rows, const uint32_t *left, size_t left_count,
              char out[COLUMNS_SAID_CHARS])
 {
-    int n = snprintf(out, COLUMNS_SAID_CHARS, _("table from line %u, %zu columns, %zu rows"),
-                     (unsigned)line, width, rows);
+    int n =
+        plural_snprintf(out, COLUMNS_SAID_CHARS, _("table from line %u, %zu columns, %zu rows"),
+                        (unsigned)line, width, rows);
     for (size_t i = 0; i < left_count && i < COLUMNS_LEFT_MAX && n < COLUMNS_SAID_CHARS - 80;
          i++) {
         n += i == 0
-                 ? snprintf(out + n, COLUMNS_SAID_CHARS - (size_t)n,
-                            _("; %zu rows not read: %u"), left_count, (unsigned)left[i])
+                 ? plural_snprintf(out + n, COLUMNS_SAID_CHARS - (size_t)n,
+                                   _("; %zu rows not read: %u"), left_count, (unsigned)left[i])
                  : snprintf(out + n, COLUMNS_SAID_CHARS - (size_t)n, ", %u", (unsigned)left[i]);
     }
 }

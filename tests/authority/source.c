@@ -116,7 +116,7 @@ test_mistakes_are_named_with_file_and_line(void **state)
     refuse(CHARTER_ROOT, HEAD THRESHOLDS "keys:\n  - file: li.pub\n    roles: [rot]\n",
            "bad.yaml:7: roles of 'li'");
     refuse(CHARTER_ROOT, HEAD THRESHOLDS "keys:\n  - file: li.pub\n    roles: [root]\n",
-           "members needs 1 signatures, but only 0 keys have the role");
+           "members needs 1 signature, but only 0 keys have the role");
     refuse(CHARTER_ROOT, "network: yx.cn\nversion: 2\nvalid_days: 3\n" THRESHOLDS,
            "bad.yaml:2: from version 2 on root needs the version before");
     refuse(CHARTER_ROOT, HEAD "issued_at: yesterday\n" THRESHOLDS, "bad.yaml:4: issued_at");

@@ -224,7 +224,7 @@ test_keys_thresholds_and_void_texts_are_said(void **state)
     json_t *o = diff(&a, &b);
     assert_string_equal(meaning(o, "key_removed", false), "k0 may no longer sign root");
     assert_string_equal(meaning(o, "key_added", false), "k2 may sign root");
-    assert_non_null(strstr(meaning(o, "threshold", true), "needs 1 signatures instead of 2"));
+    assert_non_null(strstr(meaning(o, "threshold", true), "needs 1 signature instead of 2"));
     assert_non_null(strstr(meaning(o, "void", true), "1 text of members: void"));
     json_decref(o);
     o = diff(&a, &c);

@@ -421,7 +421,7 @@ test_what_only_whole_documents_show_is_checked(void **state)
     row.threshold = 1;
     list[0] = &row.base;
     assert_int_equal(charter_build(&header, list, 1, &file, &count, reason), STATUS_MALFORMED);
-    assert_non_null(strstr(reason, "root needs 1 signatures, but only 0 keys"));
+    assert_non_null(strstr(reason, "root needs 1 signature, but only 0 keys"));
 }
 
 static int

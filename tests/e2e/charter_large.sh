@@ -28,6 +28,8 @@ missing() { "$HUREN" --home "$A/$1" status | grep -m1 -o 'no external quality as
 [ "$(missing authority)" = "no external quality assessment of h17, h2 (2 in all)" ] || fail "the daemon says: $(missing authority)"
 for h in h2 authority regulator; do scripts/alliance.sh stop "$A/$h"; done
 [ "$(missing authority)" = "no external quality assessment of h17, h2 (2 in all)" ] || fail "the excerpt says: $(missing authority)"
+expect 0 --home "$A/h2" status
+[ "$(awk '/no external quality assessment of/ { print $1 }' "$work/out")" = WATCH ] || fail "one warning has two levels"
 [ "$(missing h2)" = "no external quality assessment of h2 (1 in all)" ] || fail "h2 says: $(missing h2)"
 [ -z "$(missing h1)" ] || fail "h1 says: $(missing h1)"
 

@@ -53,6 +53,9 @@ wait_status "$A/h1" 60 "n['signing']['pub']['state'] == 'lost'"
 scripts/alliance.sh stop "$A/h1"
 expect 0 --home "$A/h2" status
 out_has "FORK of $pub"
+expect 1 --home "$A/h2" todo
+has "^NOW .* signed two versions" <"$work/out" || fail "the warning lacks its level"
+out_has "huren log fork $pub FILE"
 expect 0 --home "$A/h2" --json status
 json "its head is the one that counts" "[(l['head'], l['cosigned_size'], l['frozen']) for n in o['networks'] for l in n['logs'] if l['origin'] == '$pub'] == [(15, 15, True)]" <"$work/out"
 # Who was away learns of it from others.

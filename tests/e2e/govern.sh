@@ -122,7 +122,7 @@ out_has '2 items enter the list: Potassium, Sodium'
 printf '%s\n' 互认项目清单 项目名称,互认时限 钾,1天 氯,7天 >items.csv
 expect 0 --json network items items.csv --from "$(day 4)" --key li.key --key wang.key
 last "the second list" "o['state'] == 'waiting' and [c['text'] for c in o['changes']][:3] ==
-    ['1 items enter the list: Chloride.', '1 items leave the list: Sodium.', '1 items get another time limit: Potassium.']"
+    ['1 item enters the list: Chloride.', '1 item leaves the list: Sodium.', '1 item gets another time limit: Potassium.']"
 in_force policy "o['version'] == 2"
 expect 1 network renew policy
 err_has "takes effect on $(day 4)"

@@ -34,8 +34,8 @@ count h3 "$right" 1
 # The merge names only numbers of the hospital: the card is known from the results.
 adt A40 '1002^^^HIS^PI' 张三 '1001^^^HIS^PI' >"$work/merge.hl7"
 expect 0 --home "$A/h1" import "$work/merge.hl7"
-out_has "done: 1 reports moved to the patient whose they are"
-out_has "1 merges of patients carried out"
+out_has "done: 1 report moved to the patient whose they are"
+out_has "1 merge of patients carried out"
 wait_index "$A/h3" h1 5 2
 count h3 "$right" 2
 count h3 "$wrong" 1
@@ -59,7 +59,7 @@ expect 1 --home "$A/h1" import --retry
 expect 0 --home "$A/h1" quarantine list
 out_has "a merge of patients that a person has to decide"
 expect 0 --home "$A/h1" move 1003 --to "RI:$other"
-out_has "done: 1 reports moved"
+out_has "done: 1 report moved"
 expect 0 --home "$A/h1" import --retry
 expect 0 --home "$A/h1" quarantine list
 [ -s "$work/out" ] && fail "the merge is still in quarantine"

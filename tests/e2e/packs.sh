@@ -87,6 +87,8 @@ expect 0 --home "$auth" charter adopt "$auth/policy-2.charter"
 wait_status "$A/h1" 30 "n['charter']['policy']['version'] == 2 and $(state made-up-2027 missing)"
 expect 0 --home "$A/h1" status
 out_has "pack made-up-2027: missing"
+expect 1 --home "$A/h1" todo
+has "^SOON .* made-up-2027 of the charter are not in use" <"$work/out" || fail "the warning lacks its level"
 expect 0 --home "$auth" --json policy adopt "$work/made.hrpack"
 json "adopt --json" "o['result'] == 'adopted' and o['address'] == '$made' and o['pack'] == 'made-up-2027'" <"$work/out"
 for h in h1 h3; do

@@ -51,7 +51,7 @@ expect 1 --home "$A/h1" quarantine show 00000000
 expect 1 --home "$A/h1" quarantine drop 00000000
 expect 2 --home "$A/h1" quarantine drop
 expect 0 --home "$A/h1" quarantine drop "$id"
-out_has "1 records dropped"
+out_has "1 record dropped"
 expect 0 --home "$A/h1" quarantine list
 [ -s "$work/out" ] && fail "a dropped record is still listed" || true
 # A result that was published before the code map had a row for it is found afterwards.

@@ -39,7 +39,7 @@ sign_in operator
 page "$url/codes"
 out_has 'name=local_code0 value="X1"'
 form codes "sender0=LIS&system0=L&local_code0=X1&item0=LAB.K&yes0=1"
-out_has "1 rows written"
+out_has "1 row written"
 potassium 0 1
 out_has '"value":"4.1"'
 
@@ -92,7 +92,7 @@ out_has "0 published"
 form quarantine "do=drop&id="
 out_has "too short for an id"
 form quarantine "do=drop&id=$id"
-out_has "1 records dropped"
+out_has "1 record dropped"
 page "$url/quarantine"
 out_has "All messages were taken in."
 

@@ -208,7 +208,7 @@ out_has "log has no access"
 arrive h1 h2 h3 # an audit says how far the logs have grown, and that must not change below
 # The numbers of logs that were cut, or have grown since, lack something.
 expect 0 "${r[@]}" audit report "$work/logs" "${month[@]}"
-err_has "h2/exch/.* entries were handed over and counted, and this data directory has"
+err_has "h2/exch/.* entr(ies were|y was) handed over and counted, and this data directory has"
 
 "$HUREN" --home "$work/stranger" init --institution h9 --name Other --network other.cn >/dev/null
 expect 2 --home "$work/stranger" audit report "$work/logs" "${month[@]}" --by person # whose people it cannot know
@@ -293,7 +293,7 @@ goes_on() { # LOGS STEP ARGS...: killed one write later each time, and then at r
         done
         diff <(sort "$work/all") <(sort "$work/whole") || fail "interrupted ($how), audit prints something else"
         tail -1 "$work/all" | cmp - <(tail -1 "$work/whole") || fail "the summary is not the last line"
-        grep -q "goes on: $1 logs were read before" "$work/said" || { fail "no log was skipped"; cat "$work/said"; }
+        grep -q "goes on: $1 log\(s were\| was\) read before" "$work/said" || { fail "no log was skipped"; cat "$work/said"; }
         [ -z "$(ls -A "$work/tmp")" ] || fail "an audit that ended leaves files behind"
     done
 }
@@ -313,7 +313,7 @@ if "$inject" kill close 60000 /dev/null true 2>/dev/null; then
     cp "$work/out" "$work/whole"
     leave_marks 1 "${r[@]}" audit report "$work/logs/h3" "${month[@]}"
     TMPDIR=$work/tmp expect 0 "${r[@]}" audit report "$work/logs/h3" "${month[@]}"
-    err_has "goes on: 1 of 1 logs"
+    err_has "goes on: 1 of 1 log"
     cmp "$work/out" "$work/whole" || fail "the form is another one after an interruption"
     leave_marks 1 "${r[@]}" --lang zh audit verify "$work/logs/h3"
     TMPDIR=$work/tmp expect 0 "${r[@]}" --json audit verify "$work/logs/h3" # speaks English, and begins anew
@@ -356,7 +356,7 @@ END
 }
 fill_in 已整改
 expect 0 "${r[@]}" audit ledger "$work/ledger.xlsx"
-out_has "1 findings have another state or note now"
+out_has "1 finding"
 expect 0 "${r[@]}" audit ledger --state mended
 out_has "=1+1"
 fill_in fine

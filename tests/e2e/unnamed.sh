@@ -49,7 +49,7 @@ expect 0 --home "$A/h1" quarantine list
 # A table of the hospital, a message of its patient administration, and the right card at last.
 printf '病历号,姓名,身份证号\n1001,张三,%s\n9999,王五,123\n' "$one" >"$work/patients.csv"
 expect 1 --home "$A/h1" import --patients "$work/patients.csv"
-out_has "1 patients"
+out_has "1 patient:"
 published "$one" 1
 adt A08 "1002^^^HIS^PI~$two^^^^NNCHN" 赵六 '' >"$work/adt.hl7"
 expect 0 --home "$A/h1" import "$work/adt.hl7"

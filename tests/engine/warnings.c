@@ -16,6 +16,8 @@
 #include "node/engine/replication_warnings.h"
 #include "node/live/todo.h"
 #include "node/recall/daemon/warnings.h"
+#include "node/recall/rows.h"
+#include "store/kv.h"
 #include "tests/engine/home.h"
 
 enum { NOW_S = 1798084800, HOUR_S = 3600, DAY_S = 24 * HOUR_S };
@@ -193,6 +195,97 @@ test_a_node_warns_of_its_copies_and_certificates(void **state)
 }
 
 static void
+put(struct test_home *h, uint8_t space, const char *network, const char *name,
+    struct view value)
+{
+    struct store_txn *txn;
+    assert_int_equal(store_begin_write(h->engine->store, STORE_EXCHANGE, 0, &txn), STATUS_OK);
+    assert_int_equal(store_kv_put(txn, space, text_view(network), text_view(name), value),
+                     STATUS_OK);
+    assert_int_equal(store_commit(txn), STATUS_OK);
+}
+
+/* The warnings of the node and of its network. */
+static json_t *
+todo_of(struct test_home *h)
+{
+    json_auto_t *status = status_of(h);
+    return json_pack("{s:o}", "warnings", todo_list(status));
+}
+
+static void
+test_waiting_reports_are_told_apart_by_their_cause(void **state)
+{
+    (void)state;
+    struct test_home h;
+    home_make(&h, "h1");
+    put(&h, SPACE_QUARANTINE, "", "a", text_view("{\"waits\":\"patient\"}"));
+    put(&h, SPACE_QUARANTINE, "", "b", text_view("{\"waits\":\"time\"}"));
+    expect(todo_of(&h), "patients", "soon patients : huren import --patients FILE;");
+    expect(todo_of(&h), "later", "watch later : huren quarantine list;");
+    expect(todo_of(&h), "quarantine", "");
+    put(&h, SPACE_QUARANTINE, "", "c", text_view("{}"));
+    expect(todo_of(&h), "quarantine", "soon quarantine : huren quarantine list;");
+    expect(todo_of(&h), "codes", "");
+    put(&h, SPACE_UNCODED, HOME_NETWORK, "a", text_view("1"));
+    expect(todo_of(&h), "codes", "soon codes : huren import --unmapped;");
+    home_remove(&h);
+}
+
+static void
+test_only_a_doubt_about_our_own_result_is_urgent(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {HOME_NETWORK "/h2/pub", "watch doubt : huren doubt list --open;"},
+        {HOME_NETWORK "/h1/pub", "now doubt : huren doubt list --open;"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        const struct recall_row row = recall_row_of(RECALL_DOUBT_OPEN, "h2", cases[i][0], 1);
+        struct test_home h;
+        struct store_txn *txn;
+        home_make(&h, "h1");
+        assert_int_equal(store_begin_write(h.engine->store, STORE_EXCHANGE, 0, &txn),
+                         STATUS_OK);
+        assert_int_equal(recall_row_put(txn, HOME_NETWORK, &row), STATUS_OK);
+        assert_int_equal(store_commit(txn), STATUS_OK);
+        expect(todo_of(&h), "doubt", cases[i][1]);
+        home_remove(&h);
+    }
+}
+
+static void
+test_a_filling_store_becomes_urgent_when_publishing_stops(void **state)
+{
+    (void)state;
+    static const uint8_t filling[128 * 1024];
+    struct test_home h;
+    struct store_room room = {0};
+    char text[512];
+    int near = 0;
+    home_make(&h, "h1");
+    engine_close(h.engine);
+    snprintf(
+        text, sizeof text,
+        "sed -i '/^store_bytes_max/d;/^networks:/i store_bytes_max: 16777216' %s/config.yaml",
+        h.path);
+    assert_int_equal(system(text), 0); /* NOLINT(cert-env33-c): the text is fixed. */
+    assert_int_equal(engine_open(h.path, false, NULL, &h.engine, text, sizeof text), STATUS_OK);
+    expect(todo_of(&h), "space", "");
+    for (int i = 0; !room.publishing_stops; i++) {
+        if (room.used_percent >= 90) {
+            expect(todo_of(&h), "space", "soon space : df -h;");
+            near++;
+        }
+        snprintf(text, sizeof text, "%d", i);
+        put(&h, SPACE_UNCODED, "other", text, (struct view){filling, sizeof filling});
+        assert_int_equal(store_room(h.engine->store, &room), STATUS_OK);
+    }
+    assert_true(near > 0);
+    expect(todo_of(&h), "space", "now space : df -h;");
+    home_remove(&h);
+}
+
+static void
 test_the_worst_comes_first_then_the_oldest(void **state)
 {
     (void)state;
@@ -228,6 +321,9 @@ main(void)
         cmocka_unit_test(test_an_offline_node_is_never_told_to_resume),
         cmocka_unit_test(test_a_recall_is_urgent_when_overdue_undeliverable_or_unread),
         cmocka_unit_test(test_a_node_warns_of_its_copies_and_certificates),
+        cmocka_unit_test(test_waiting_reports_are_told_apart_by_their_cause),
+        cmocka_unit_test(test_only_a_doubt_about_our_own_result_is_urgent),
+        cmocka_unit_test(test_a_filling_store_becomes_urgent_when_publishing_stops),
         cmocka_unit_test(test_the_worst_comes_first_then_the_oldest),
         cmocka_unit_test(test_a_status_without_warnings_is_no_good_news),
     };

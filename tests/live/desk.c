@@ -636,7 +636,7 @@ test_an_advised_repeat_has_its_cause_and_no_verdict(void **state)
         logged,
         "d/0 repeated NEG.OTHERrecheck of a critical value advised 1 by network;"
         "d/1 repeated NEG.EMERGENCY advised 3 by network;"
-        "d/2 repeated NEG.OTHERpast this hospital's limit of 1 days advised 2 by hospital;");
+        "d/2 repeated NEG.OTHERpast this hospital's limit of 1 day advised 2 by hospital;");
     expect(
         call("/api/v1/outcome", "{\"decision\":\"d/0\",\"what\":\"repeated\",\"advised\":1}"),
         400, NULL, NULL);

@@ -335,7 +335,7 @@ test_only_marked_codes_are_written(void **state)
              "proof=%s&rest=1&antibiotics=1&local_code0=1&item0=LAB.K&local_code1=AMK&item1="
              "LAB.BACT.AST",
              proof);
-    expect(ask("/codes", cookie, "", form), 200, "1 rows written", NULL);
+    expect(ask("/codes", cookie, "", form), 200, "1 row written", NULL);
     assert_string_equal(said, "map|||AMK|LAB.BACT.AST|||retry|");
     snprintf(form, sizeof form, "proof=%s&local_code0=1&item0=LAB.K&yes0=1", proof);
     answers[2] = (struct answer){"map|", 2, "", "no item <x>\n"};
@@ -458,7 +458,7 @@ test_a_correction_names_the_physician_who_used_the_old_value(void **state)
         ""};
     expect(ask("/recalls", cookie, "", NULL), 200, "4.7 mmol/L", "<b>中医院");
     expect(ask("/recalls", cookie, "", NULL), 200, "M-7", "M-8");
-    expect(ask("/recalls", cookie, "", NULL), 200, "1 times a value was seen", NULL);
+    expect(ask("/recalls", cookie, "", NULL), 200, "1 time a value was seen", NULL);
 }
 
 int

@@ -106,8 +106,7 @@ test_titles_sums_and_doubled_columns_are_understood(void **state)
     EXPECT(&o, "1.examined_at", "2026-12-15T10:00:00+08:00"); /* where it is empty */
     EXPECT(&o, "1.items.0.value", "118");
     assert_true(any_has(o.problems, "采样时间 is used, 检验时间 where it is empty"));
-    assert_true(
-        any_has(o.problems, "table from line 5, 7 columns, 2 rows; 1 rows not read: 8"));
+    assert_true(any_has(o.problems, "table from line 5, 7 columns, 2 rows; 1 row not read: 8"));
     outcome_free(&o);
     o = run("结果导出\n姓名,结果\n");
     assert_true(any_has(o.problems, "line 2 is no header"));

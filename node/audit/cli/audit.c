@@ -85,12 +85,12 @@ print_summary(struct cli *cli, const char *path, const struct audit_result *r)
         fprintf(cli->out, ", %" PRIu64 " contradictions", r->contradictions);
     }
     if (r->counts != NULL) {
-        fprintf(cli->out,
-                _("\n  %lld logs, %lld entries, %lld tiles, %lld records, %lld index rows, "
-                  "%lld signed heads, %lld charter documents"),
-                count_of(r, "logs"), count_of(r, "entries"), count_of(r, "tiles"),
-                count_of(r, "records"), count_of(r, "index_rows"), count_of(r, "heads"),
-                count_of(r, "documents"));
+        cli_print(cli,
+                  "\n  %lld logs, %lld entries, %lld tiles, %lld records, %lld index rows, "
+                  "%lld signed heads, %lld charter documents",
+                  count_of(r, "logs"), count_of(r, "entries"), count_of(r, "tiles"),
+                  count_of(r, "records"), count_of(r, "index_rows"), count_of(r, "heads"),
+                  count_of(r, "documents"));
         if (count_of(r, "without_report") > 0) {
             cli_print(
                 cli,

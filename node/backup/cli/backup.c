@@ -103,8 +103,7 @@ print_made(struct cli *cli, const char *to, const struct backup *b)
                   "huren help archive\n",
                   to, b->lost_files);
     } else {
-        fprintf(cli->out, _("%s: %zu files, %" PRIu64 " bytes, checked\n"), to, b->file_count,
-                bytes);
+        cli_print(cli, "%s: %zu files, %" PRIu64 " bytes, checked\n", to, b->file_count, bytes);
     }
     if (newest > 1) {
         fprintf(cli->out, _("  %" PRIu64 " bytes of them were added now\n"), added);

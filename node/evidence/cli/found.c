@@ -42,8 +42,8 @@ print_fork(struct cli *cli, const char *path, const json_t *o)
             json_string_value(json_object_get(o, "name")));
     for (size_t i = 0; i < 2; i++) {
         const json_t *h = json_object_get(o, heads[i]);
-        fprintf(cli->out, _("  %lld entries, root %s\n"), json_number(h, "size"),
-                json_string_value(json_object_get(h, "root")));
+        cli_print(cli, "  %lld entries, root %s\n", json_number(h, "size"),
+                  json_string_value(json_object_get(h, "root")));
     }
     fprintf(cli->out,
             _("  both are signed with its key, and no log can have had both (as of members "
@@ -78,8 +78,8 @@ print_place(struct cli *cli, const json_t *o)
             json_text(o, "issuer_name"));
     fprintf(cli->out, _("  entry %lld of %s, in the tree of %lld\n"), json_number(o, "index"),
             json_text(o, "origin"), json_number(o, "size"));
-    fprintf(cli->out, _("  cosigned by %lld of %lld witnesses\n"), json_number(seen, "by"),
-            json_number(seen, "of"));
+    cli_print(cli, "  cosigned by %lld of %lld witnesses\n", json_number(seen, "by"),
+              json_number(seen, "of"));
     if (key != NULL) {
         fprintf(cli->out, _("  its log key %s %s; a witness saw this head before\n"),
                 json_flag(key, "revoked") ? _("is revoked since") : _("ended at"),

@@ -300,8 +300,8 @@ verify_backup(struct cli *cli, const char *folder, const char *passphrase_file)
         struct tm made;
         time_t at = (time_t)b->made_s;
         (void)strftime(day, sizeof day, "%Y-%m-%d %H:%M", localtime_r(&at, &made));
-        fprintf(cli->out, _("%s: the backup of %s of %s is whole: %zu files\n"), folder,
-                b->institution, day, b->file_count);
+        cli_print(cli, "%s: the backup of %s of %s is whole: %zu files\n", folder,
+                  b->institution, day, b->file_count);
     }
     free(b);
     if (damage.count > 0) {

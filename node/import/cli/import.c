@@ -567,17 +567,15 @@ print_counts(struct cli *cli, const struct importer_counts *c)
         (unsigned)c->published, (unsigned)c->corrected, (unsigned)c->withdrawn,
         (unsigned)c->repeats, (unsigned)c->kept_out, (unsigned)c->quarantined);
     if (c->noted > 0) {
-        fprintf(cli->out,
-                _("%u patients: it is noted which numbers of the hospital are theirs\n"),
-                (unsigned)c->noted);
+        cli_print(cli, "%u patients: it is noted which numbers of the hospital are theirs\n",
+                  (unsigned)c->noted);
     }
     if (c->refilled > 0) {
-        fprintf(cli->out,
-                _("%u reports that were missing since the restore are served again\n"),
-                (unsigned)c->refilled);
+        cli_print(cli, "%u reports that were missing since the restore are served again\n",
+                  (unsigned)c->refilled);
     }
     if (c->merged > 0) {
-        fprintf(cli->out, _("%u merges of patients carried out\n"), (unsigned)c->merged);
+        cli_print(cli, "%u merges of patients carried out\n", (unsigned)c->merged);
     }
     if (c->waiting > 0) {
         fprintf(cli->out,
@@ -602,17 +600,17 @@ conclude(const struct import *im, bool ok)
         kept_out = c->kept_out > 0;
     }
     if (im->unmapped > 0 && !im->cli->json) {
-        fprintf(im->cli->out,
-                _("%u of %u results have codes that neither code map nor catalog explains, so "
-                  "others do not find them: huren import --unmapped FILE lists them\n"),
-                (unsigned)im->unmapped, (unsigned)im->results);
+        cli_print(im->cli,
+                  "%u of %u results have codes that neither code map nor catalog explains, so "
+                  "others do not find them: huren import --unmapped FILE lists them\n",
+                  (unsigned)im->unmapped, (unsigned)im->results);
     }
     if (im->open > 0 && !im->cli->json) {
-        fprintf(im->cli->out,
-                _("%u imaging reports do not say whether images, series and review are as the "
+        cli_print(im->cli,
+                  "%u imaging reports do not say whether images, series and review are as the "
                   "rules ask, so others may not recognize them: declare it in %s/config.yaml "
-                  "(huren help import)\n"),
-                (unsigned)im->open, im->cli->home);
+                  "(huren help import)\n",
+                  (unsigned)im->open, im->cli->home);
     }
     ok = fflush(im->cli->out) == 0 && ok;
     /* An empty folder is no mistake: it is looked into every night. */

@@ -1,6 +1,7 @@
 #include "node/import/cli/senders.h"
 
 #include "proto/base.h"
+#include "proto/plural.h"
 
 enum { LINE_CHARS = 300 };
 
@@ -56,9 +57,9 @@ senders_turn(struct senders *s, int64_t now_s)
             continue;
         }
         if (one->taken + one->refused > 0) {
-            snprintf(line, sizeof line,
-                     _("%s: %lu messages taken in the last hour, %lu refused"), one->from,
-                     one->taken, one->refused);
+            plural_snprintf(line, sizeof line,
+                            _("%s: %lu messages taken in the last hour, %lu refused"),
+                            one->from, one->taken, one->refused);
             one->hour_s = now_s;
             one->taken = one->refused = 0;
         } else {

@@ -4,6 +4,7 @@
 #include "node/lookup/answer/alerts.h"
 #include "node/order/reason.h"
 #include "node/rules/assistance.h"
+#include "proto/plural.h"
 
 /* ---- phrases ---- */
 
@@ -129,10 +130,10 @@ phrase_advice(enum cause cause, const struct order_row *r)
     if (r->past_regulation) {
         return phrase_of(_("past the time limit"));
     }
-    snprintf(out.text, sizeof out.text,
-             row->hospital_limit ? _("past this hospital's limit of %u days")
-                                 : _("past the suggested limit of %u days"),
-             row->own_limit_days);
+    plural_snprintf(out.text, sizeof out.text,
+                    row->hospital_limit ? _("past this hospital's limit of %u days")
+                                        : _("past the suggested limit of %u days"),
+                    row->own_limit_days);
     return out;
 }
 

@@ -1,6 +1,7 @@
 /* live/source/form.c: the page on which the operator confirms what a source's data means. */
 #include "node/import/profile.h"
 #include "node/live/source/pages.h"
+#include "proto/plural.h"
 #include "proto/remark.h"
 
 static const char *const meanings[][2] = {{"final", N_("Reviewed: publish")},
@@ -436,10 +437,11 @@ put_tests(struct page *p, const struct policy_set *policy, const json_t *tests)
     JSON_EACH (test, tests) {
         counts[state_of_test(test)]++;
     }
-    snprintf(hint, sizeof hint,
-             _("%zu tests: %zu mapped, %zu to confirm, %zu do not fit, %zu without an item"),
-             json_array_size(tests), counts[TEST_MAPPED], counts[TEST_OPEN],
-             counts[TEST_CONTRADICTED], counts[TEST_UNMAPPED]);
+    plural_snprintf(
+        hint, sizeof hint,
+        _("%zu tests: %zu mapped, %zu to confirm, %zu do not fit, %zu without an item"),
+        json_array_size(tests), counts[TEST_MAPPED], counts[TEST_OPEN],
+        counts[TEST_CONTRADICTED], counts[TEST_UNMAPPED]);
     begin_step(p, 5, _("Mapping of tests"), hint);
     page_html(p,
               "</div><div class=scroll tabindex=0><table><thead><tr><th>%s<th>%s<th>%s<th "

@@ -6,6 +6,7 @@
 #include "node/live/standards/card_text.h"
 #include "node/order/reason.h"
 #include "proto/json/json_alloc.h"
+#include "proto/plural.h"
 
 enum {
     SHORT_CHARS = 36, /* of a name or value in a summary */
@@ -178,13 +179,13 @@ summarize(const struct found *f, bool safe, char out[HEADLINE_BYTES])
     if (r == NULL) {
         snprintf(out, HEADLINE_BYTES, _("%s: results of other hospitals may be missing"), name);
     } else if (safe && parts > 1) {
-        snprintf(out, HEADLINE_BYTES,
-                 _("%s: %u of %u examinations can be recognized from other hospitals"), name,
-                 f->usable, parts);
+        plural_snprintf(out, HEADLINE_BYTES,
+                        _("%s: %u of %u examinations can be recognized from other hospitals"),
+                        name, f->usable, parts);
     } else if (!alarming && parts > 1) {
-        snprintf(out, HEADLINE_BYTES,
-                 _("%s: for you to judge; %u of %u examinations have results"), name,
-                 f->reported, parts);
+        plural_snprintf(out, HEADLINE_BYTES,
+                        _("%s: for you to judge; %u of %u examinations have results"), name,
+                        f->reported, parts);
     } else {
         snprintf(out, HEADLINE_BYTES,
                  safe ? _("Can be recognized: %s %s %s (%s, %.10s)")
@@ -353,7 +354,7 @@ reports_card(const struct cards *c, const struct desk *desk)
         page_put(&d.detail, "\n");
         page_put(&d.detail, _("%u more reports are on the page."), (unsigned)left);
     }
-    snprintf(
+    plural_snprintf(
         summary, sizeof summary,
         c->of_patient
             ? _("Other hospitals have %u reports of this patient")

@@ -2,6 +2,7 @@
 #include "proto/base.h"
 
 #include "node/lookup/answer/caveat_find.h"
+#include "proto/plural.h"
 
 static bool
 comes_before(enum caveat_kind a, enum caveat_kind b)
@@ -17,7 +18,7 @@ caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, 
     char usual[512] = "";                    /* most texts fit, and are formatted only once */
     va_list arguments;
     va_start(arguments, format);
-    int length = vsnprintf(usual, sizeof usual, format, arguments);
+    int length = plural_vsnprintf(usual, sizeof usual, format, arguments);
     va_end(arguments);
     size_t bytes = length < 0 ? 1 : (size_t)length + 1;
     struct caveat *c = pb_take(list->memory, sizeof *c + bytes), **at = &list->first;
@@ -38,7 +39,7 @@ caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, 
         memcpy(c->text, usual, bytes - 1); /* pb_take has zeroed the end */
     } else {
         va_start(arguments, format);
-        vsnprintf(c->text, bytes, format, arguments);
+        plural_vsnprintf(c->text, bytes, format, arguments);
         va_end(arguments);
     }
     return *at = c;

@@ -10,6 +10,7 @@
 #include "node/rules/explain.h"
 #include "node/rules/page.h"
 #include "proto/imaging.h"
+#include "proto/plural.h"
 #include "proto/words.h"
 
 enum { AGE_CHARS = 64 };
@@ -157,8 +158,7 @@ put_origin(struct page *p, const Hr__Answer__Result *r)
         put_time(p, examined_at(r, date));
     }
     if (r->row != NULL) {
-        page_put(p, r->row->age_days == 1 ? _(" (%lld day ago)") : _(" (%lld days ago)"),
-                 (long long)r->row->age_days);
+        page_put(p, _(" (%lld days ago)"), (long long)r->row->age_days);
     }
     page_put(p, "\n");
 }
@@ -350,11 +350,11 @@ age_text(long long seconds, char out[AGE_CHARS])
     if (seconds < 60) {
         snprintf(out, AGE_CHARS, "%s", _("less than a minute"));
     } else if (seconds < 2 * 3600) {
-        snprintf(out, AGE_CHARS, _("%lld minutes"), seconds / 60);
+        plural_snprintf(out, AGE_CHARS, _("%lld minutes"), seconds / 60);
     } else if (seconds < 2 * 86400) {
-        snprintf(out, AGE_CHARS, _("%lld hours"), seconds / 3600);
+        plural_snprintf(out, AGE_CHARS, _("%lld hours"), seconds / 3600);
     } else {
-        snprintf(out, AGE_CHARS, _("%lld days"), seconds / 86400);
+        plural_snprintf(out, AGE_CHARS, _("%lld days"), seconds / 86400);
     }
     return out;
 }
@@ -375,10 +375,7 @@ put_heads(struct page *p, const Hr__Answer__Lookup *a)
                  h->behind ? _(", more is known to exist") : "");
         if (h->age_s >= 0) {
             charter_date(h->heard, time);
-            page_put(p,
-                     h->age_s / 86400 == 1 ? _(", heard %lld day ago (%s)")
-                                           : _(", heard %lld days ago (%s)"),
-                     (long long)h->age_s / 86400, time);
+            page_put(p, _(", heard %lld days ago (%s)"), (long long)h->age_s / 86400, time);
         }
         page_put(p, "\n");
     }
@@ -490,11 +487,12 @@ lookup_show_text(const struct lookup_told *t, char **out)
                  _("nothing was opened, and nobody asked: look up again with --item or --all"));
     }
     text_put_closing(&p, t);
-    page_put(&p, "%s\n",
-             count > 0 ? _("as of these heads:")
-             : t->answer->n_unseen == 0
-                 ? _("nothing held as of these heads:")
-                 : _("nothing found as of these heads, which do not show everything:"));
+    page_put(
+        &p, "%s\n",
+        count > 0 ? _("logs that were searched:")
+        : t->answer->n_unseen == 0
+            ? _("nothing held in the logs that were searched:")
+            : _("nothing found in the logs that were searched, which do not show everything:"));
     put_heads(&p, t->answer);
     put_documents(&p, t->answer->charter);
     return page_finish(&p, out);

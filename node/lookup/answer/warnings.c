@@ -4,6 +4,7 @@
 #include "node/access/basis.h"
 #include "node/lookup/answer/show.h"
 #include "node/lookup/lookup.h"
+#include "proto/plural.h"
 #include "proto/words.h"
 
 /* Why a holder did not answer.  NULL: there is nothing useful to
@@ -86,13 +87,14 @@ lookup_show_warning(const Hr__Answer__Warning *w, char out[LOOKUP_WARNING_CHARS]
               "not here yet"),
             w->institution);
     } else if (w->what == HR__ANSWER__WARNING__WHAT__uncovered) {
-        snprintf(out, LOOKUP_WARNING_CHARS,
-                 w->count == 0
-                     ? _("what %s published in the last %u hours is not known here: if the "
-                         "patient was there, ask there")
-                     : _("what %s published in the last %u hours is not known here, nor of %u "
-                         "more (huren status): if the patient was there, ask there"),
-                 w->institution, w->hours, w->count);
+        plural_snprintf(
+            out, LOOKUP_WARNING_CHARS,
+            w->count == 0
+                ? _("what %s published in the last %u hours is not known here: if the "
+                    "patient was there, ask there")
+                : _("what %s published in the last %u hours is not known here, nor of %u "
+                    "more (huren status): if the patient was there, ask there"),
+            w->institution, w->hours, w->count);
     } else if (w->what == HR__ANSWER__WARNING__WHAT__refused) {
         const char *why =
             w->reason < sizeof refusals / sizeof *refusals ? refusals[w->reason] : NULL;

@@ -30,6 +30,7 @@
 #include "node/rules/marks.h"
 #include "node/status/daemon/counters.h"
 #include "proto/pbcheck.h"
+#include "proto/plural.h"
 #include "proto/report.h"
 #include "proto/words.h"
 
@@ -186,8 +187,8 @@ answer_one(const struct engine *e, struct call_sink *sink, const struct said_of 
         reason = merge_doubt(s->merge);
     } else if (s->merged) {
         outcome = RECORD_MOVED;
-        snprintf(moved, sizeof moved, _("%zu reports moved to the patient whose they are"),
-                 s->moved);
+        plural_snprintf(moved, sizeof moved,
+                        _("%zu reports moved to the patient whose they are"), s->moved);
         reason = s->merge == MERGE_OLD
                      ? _("nothing moved, because a newer message or a person said whose the "
                          "number is")

@@ -86,8 +86,8 @@ list_one(struct cli *cli, const struct policy_set *set, size_t index)
     struct hr_text document = hr_pack_document(pack);
     struct hr_text title = hr_pack_title(pack, words_english());
     struct hr_text gaps = hr_pack_gaps(pack, words_english());
-    fprintf(cli->out, _("%.*s version %.*s, %zu listed items\n  address  %s\n"), (int)id.size,
-            id.bytes, (int)version.size, version.bytes, hr_pack_item_count(pack), hex);
+    cli_print(cli, "%.*s version %.*s, %zu listed items\n  address  %s\n", (int)id.size,
+              id.bytes, (int)version.size, version.bytes, hr_pack_item_count(pack), hex);
     fprintf(cli->out, _("  document %.*s %.*s\n"), (int)document.size, document.bytes,
             (int)title.size, title.bytes);
     fprintf(cli->out, _("  gaps     %.*s\n"), (int)gaps.size, gaps.bytes);
@@ -107,9 +107,9 @@ list_annex(struct cli *cli, const struct policy_annex_about *a)
         cli_answer_new(cli, one);
         return;
     }
-    fprintf(cli->out, _("annex of %s version %u, %zu listed items%s\n  address  %s\n"), a->pack,
-            (unsigned)a->version, a->items,
-            a->named ? "" : _(", not named by a charter of this data directory"), hex);
+    cli_print(cli, "annex of %s version %u, %zu listed items%s\n  address  %s\n", a->pack,
+              (unsigned)a->version, a->items,
+              a->named ? "" : _(", not named by a charter of this data directory"), hex);
 }
 
 int

@@ -16,6 +16,7 @@
 #include "node/live/todo.h"
 #include "node/net/call.h"
 #include "node/status/cli/probe.h"
+#include "proto/plural.h"
 
 enum { LINE_CHARS = 1600, MIB = 1024 * 1024, CLOCK_BEHIND_S = 600 };
 
@@ -150,7 +151,7 @@ look_at_network(struct doctor *d, const json_t *n)
             published = json_number(log, "size");
         }
     }
-    snprintf(
+    plural_snprintf(
         how, sizeof how, _("%s: %zu of %zu other members connected, %lld results published"),
         json_text(n, "network"), connected, json_array_size(members), (long long)published);
     say(d, N_("network"), how, NULL); /* huren todo names members that are missing */

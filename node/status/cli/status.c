@@ -35,11 +35,20 @@ show_charter(struct cli *cli, json_t *charter)
     }
 }
 
+/* For programs, `alarms` also has a warning of the lowest level, which is no alarm to people.
+ */
 static void
-show_alarms(struct cli *cli, const json_t *alarms)
+show_alarms(struct cli *cli, const json_t *network)
 {
-    for (size_t i = 0; i < json_array_size(alarms); i++) {
-        cli_print(cli, "  ALARM: %s\n", json_text(json_array_get(alarms, i), "text"));
+    JSON_EACH (alarm, json_object_get(network, "alarms")) {
+        const char *text = json_text(alarm, "text");
+        bool only_watched = false;
+        JSON_EACH (w, json_object_get(network, "warnings")) {
+            only_watched |= json_says(w, "level", "watch") && json_says(w, "text", text);
+        }
+        if (!only_watched) {
+            cli_print(cli, "  ALARM: %s\n", text);
+        }
     }
 }
 
@@ -270,7 +279,7 @@ show_network(struct cli *cli, const json_t *n)
                                      : N_("network %s (not a member yet)\n"),
               json_text(n, "network"));
     show_charter(cli, json_object_get(n, "charter"));
-    show_alarms(cli, json_object_get(n, "alarms"));
+    show_alarms(cli, n);
     show_each(cli, json_object_get(n, "reminders"), show_reminder);
     show_each(cli, json_object_get(n, "feeds"), show_feed);
     show_each(cli, json_object_get(n, "packs"), show_pack);

@@ -62,13 +62,13 @@ MASKS = [(re.compile(a), b) for a, b in (
     (r"(less than a minute|\b\d+ (s|seconds?|minutes?)) ago", "N ago"),
     (r"(不到1分钟|\d+ ?(秒|分钟))前", "N 前"),
     (r"(?<=/)\w+(?=/witness KEY)", "WITNESS"),  # who signs first
-    (r"(exch/HEX)(:|：| ).*(entries|条记录|up to|到 ).*", r"\1\2 ..."),  # answers to others are logged, too
+    (r"(exch/HEX)(:|：| ).*(entry|entries|条记录|up to|到 ).*", r"\1\2 ..."),  # answers to others are logged, too
     (r"entries read: \d+|读取记录 \d+ 条", "entries read: N"),
-    (r"(logs with |份日志、|份日志，含 )\d+", r"\1N"),
+    (r"(logs? with |份日志、|份日志，含 )\d+", r"\1N"),
     (r"\d+ (logs|份日志)(, |，)\d+ .*tiles.*|\d+ 份日志，.*数据块.*", "N logs ..."),
     (r"(for regulator: |给 regulator：记录 )\d+", r"\1N"),
     (r" *(fewer witnesses than this hospital wants|见证家数少于本院的要求).*", ""),  # for a moment
-    (r"\d+ witnesses at \d+|\d+ 家见证，见证到 \d+", "N witnesses"),
+    (r"\d+ witness(es)? at \d+|\d+ 家见证，见证到 \d+", "N witnesses"),
     (r"\b\d+ ms\b|\d+ ?毫秒", "N ms"),
     (r"\d+( bytes| ?字节)", r"N\1"),
     (r"\b([A-Z])([A-Z]?)(-?)[123](\d\d)\b", r"\1\2\3N\4"),

@@ -75,7 +75,7 @@ def groups(commission):
     (name, count), = names.most_common(1)
     before = open_groups(commission)
     listed = huren("regulator", "audit", "ledger")
-    assert len(listed.splitlines()) == before and f"{count} cases (huren audit ledger {name})" in listed
+    assert len(listed.splitlines()) == before and f"{count} case{'s' * (count != 1)} (huren audit ledger {name})" in listed
     assert len(rows(0, "audit", "ledger", name)) == len(commission.get(f"ledger/x.{name}").rows("Cases")) == count
     assert "even if a later outcome replaced it" in commission.get(f"ledger/x.{name}").text
     huren("regulator", "audit", "ledger", name, "mended", "--note", "已培训")

@@ -81,7 +81,7 @@ try:
     if "The whole file" in text() or "王小二" in text():
         failures.append("a waiting result is called imported, or its patient is shown: " + text())
     upload("patients", "patients.csv")
-    expect("patients", "1 patients")
+    expect("patients", "1 patient:")
 
     test("alarm")
     expect("alarm", "accepted the test alarm")

@@ -180,7 +180,7 @@ def uploads(affairs):
         page = affairs.upload("tables/x.departments", data)
         assert "Of 11 rows, 8 were taken, 1 were merged with another row, and 2 were refused" in page.text, page.text
         assert [row["Content"].split() for row in page.rows("Refused rows")] == [["A7", "检验"], ["05"]]
-    assert "1 rows not read" in page.text
+    assert "1 row not read" in page.text
     staff = [["工号", "姓名", "科室"], *([1001 + i, f"{(MARKUP, FORMULA, '医师')[min(i, 2)]}{i}", "内科"] for i in range(32)), [7, "甲"], [7, "乙"]]
     assert "Of 34 rows, 32 were taken, 0 were merged with another row, and 2 were refused" in affairs.upload("tables/x.physicians", xlsx(staff)).text
     prices = [["项目名称", "单价（元）"], ["血清钾测定", 4.5], ["肌酐", "6元"], ["CT胸部平扫", "¥1,200.00"], ["DR.CHEST", 62],
