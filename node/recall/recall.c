@@ -21,6 +21,56 @@ scan_stored(struct recall_context *s, const struct recall_store *st, bool ok)
     recall_find_work(s, true);
 }
 
+/* Send what had to wait for this commit. */
+static void
+follow_write(struct recall_context *s, struct peer *p, const struct ticket *done)
+{
+    struct recall *r = s->r;
+    const struct recall_store *st = &done->store;
+    switch (st->type) {
+    case RECALL_STORE_RELYING:
+        recall_send_rely(s, done->session, st->origin, st->leaf, st->relier, true);
+        /* the leaf may have been recalled before: then tell the peer */
+        recall_peer_hurry(s, p);
+        break;
+    case RECALL_STORE_HEARD:
+        recall_send_acknowledged(s, done->session, st->origin, st->leaf, st->by);
+        break;
+    case RECALL_STORE_FOUND:
+    case RECALL_STORE_REMIND:
+        if (strcmp(p->institution, r->options.institution) != 0) {
+            recall_peer_work(s, p);
+        }
+        break;
+    case RECALL_STORE_DOUBTED:
+        recall_send_doubt_kept(s, done->session,
+                               recall_row_of(RECALL_DOUBTED, st->who, st->origin, st->leaf));
+        break;
+    case RECALL_STORE_CONFIRMED:
+        recall_send_doubt_kept(
+            s, done->session,
+            recall_row_of(RECALL_CONFIRMED, r->options.institution, st->origin, st->leaf));
+        break;
+    case RECALL_STORE_RESTORED:
+        restored_send_answer(s, done->session, st->to);
+        recall_peer_hurry(s, p);
+        recall_sweep_soon(r, s->e->now_ms);
+        break;
+    case RECALL_STORE_REPEATS:
+    case RECALL_STORE_ACKNOWLEDGED:
+    case RECALL_STORE_DOUBT_KEPT:
+    case RECALL_STORE_KEPT:
+        recall_peer_answered(s, p);
+        break;
+    case RECALL_STORE_SCAN:
+    case RECALL_STORE_SWEPT:
+    case RECALL_STORE_SKIPPED:
+    case RECALL_STORE_WATCH:
+    case RECALL_STORE_REVIEWED:
+        break;
+    }
+}
+
 void
 recall_stored(struct recall_context *s)
 {
@@ -41,56 +91,21 @@ recall_stored(struct recall_context *s)
         scan_stored(s, st, ok);
         return;
     }
-    struct peer *p = recall_peer_find(s, st->who);
+    const bool sweep_state = st->type >= RECALL_STORE_SWEPT;
+    const bool by_sweep =
+        sweep_state || st->type == RECALL_STORE_FOUND || st->type == RECALL_STORE_REMIND;
+    if (by_sweep) {
+        sweep_stored(&r->sweep, ok);
+    }
+    struct peer *p = sweep_state ? NULL : recall_peer_find(s, st->who);
     if (p == NULL) {
         return;
     }
-    if (st->type == RECALL_STORE_FOUND || st->type == RECALL_STORE_REMIND) {
-        r->sweep_writes--;
-    } else {
-        p->writes -= p->writes > 0;
-    }
+    p->writes -= !by_sweep && p->writes > 0;
     if (!ok) {
         return; /* the write failed: the peer will repeat its message */
     }
-    switch (st->type) {
-    case RECALL_STORE_RELYING:
-        recall_send_rely(s, done.session, st->origin, st->leaf, st->relier, true);
-        /* the leaf may have been recalled before: then tell the peer */
-        recall_peer_hurry(s, p);
-        break;
-    case RECALL_STORE_HEARD:
-        recall_send_acknowledged(s, done.session, st->origin, st->leaf, st->by);
-        break;
-    case RECALL_STORE_FOUND:
-    case RECALL_STORE_REMIND:
-        if (strcmp(p->institution, r->options.institution) != 0) {
-            recall_peer_work(s, p);
-        }
-        break;
-    case RECALL_STORE_DOUBTED:
-        recall_send_doubt_kept(s, done.session,
-                               recall_row_of(RECALL_DOUBTED, st->who, st->origin, st->leaf));
-        break;
-    case RECALL_STORE_CONFIRMED:
-        recall_send_doubt_kept(
-            s, done.session,
-            recall_row_of(RECALL_CONFIRMED, r->options.institution, st->origin, st->leaf));
-        break;
-    case RECALL_STORE_RESTORED:
-        restored_send_answer(s, done.session, st->to);
-        recall_peer_hurry(s, p);
-        recall_sweep_soon(r, s->e->now_ms);
-        break;
-    case RECALL_STORE_REPEATS:
-    case RECALL_STORE_ACKNOWLEDGED:
-    case RECALL_STORE_DOUBT_KEPT:
-    case RECALL_STORE_KEPT:
-        recall_peer_answered(s, p);
-        break;
-    case RECALL_STORE_SCAN:
-        break;
-    }
+    follow_write(s, p, &done);
 }
 
 /* ---- the machine ---- */
@@ -105,7 +120,7 @@ recall_open(const struct recall_options *options, int64_t now_ms, struct store_t
         return STATUS_NO_MEMORY;
     }
     r->options = *options;
-    r->sweep_ms = now_ms + RECALL_SWEEP_FIRST_MS;
+    r->sweep.pass_ms = now_ms + RECALL_SWEEP_FIRST_MS;
     struct recall_event e = {.type = RECALL_CHANGED, .now_ms = now_ms, .txn = txn};
     struct recall_update u = {0};
     struct recall_context s = {.r = r, .e = &e, .u = &u, .status = recall_scan_begin(r, txn)};
@@ -170,7 +185,7 @@ recall_step(struct recall *r, const struct recall_event *event, struct recall_up
         break;
     }
     recall_scan_some(&s);
-    recall_sweep_some(&s);
+    sweep_step(&s);
     recall_try_peers(&s);
     TRY(store_archive_status(event->txn));
     return s.status;
@@ -179,7 +194,7 @@ recall_step(struct recall *r, const struct recall_event *event, struct recall_up
 int64_t
 recall_deadline_ms(const struct recall *r)
 {
-    int64_t next = r->sweep_writes > 0 ? INT64_MAX : r->sweep_ms;
+    int64_t next = sweep_deadline_ms(&r->sweep);
     if (r->scan_more && r->scan_ticket == 0) {
         next = r->scan_ms < next ? r->scan_ms : next;
     }

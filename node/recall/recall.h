@@ -132,6 +132,11 @@ enum recall_store_type {
     /* recovery.h: `who` lost the period from `by` to `to`; or has our request of time `to` */
     RECALL_STORE_RESTORED,
     RECALL_STORE_REPEATS,
+    /* The remaining writes keep the state of the sweep (sweep.h). */
+    RECALL_STORE_SWEPT,    /* the log `origin` was checked below `by` */
+    RECALL_STORE_SKIPPED,  /* a review has to replace that check */
+    RECALL_STORE_WATCH,    /* begin or stop watching `leaf`, as sweep_concern says */
+    RECALL_STORE_REVIEWED, /* a review has answered the first `by` requests */
 };
 struct recall_store {
     enum recall_store_type type;

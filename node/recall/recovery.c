@@ -4,6 +4,7 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/recall/state.h"
+#include "node/recall/sweep_rows.h"
 #include "node/upgrade/entry.h"
 #include "node/upgrade/glance.h"
 #include "proto/frame.h"
@@ -172,6 +173,7 @@ store_request(struct store_txn *txn, const struct recall_place *p, const struct 
         gap.since_ms = before.by; /* the sweep may not have finished with that request */
     }
     TRY(st);
+    TRY(sweep_review_request(txn, p->network, REVIEW_FORGOTTEN));
     return put_row(txn, p, RECALL_RESTORED, s->who, gap);
 }
 
@@ -191,7 +193,7 @@ restored_store(struct store_txn *txn, const struct recall_place *p,
 
 bool
 restored_forgot(struct store_txn *txn, const char *network, const char *issuer,
-                const struct recall_row *use, uint64_t heard_ms)
+                const struct recall_row *use)
 {
     struct recall_row restored,
         relied = recall_row_of(RECALL_RELIED, "", use->origin, use->leaf);
@@ -202,6 +204,9 @@ restored_forgot(struct store_txn *txn, const char *network, const char *issuer,
     }
     uint64_t confirmed_ms =
         recall_row_get(txn, network, &relied) == STATUS_OK ? relied.then_ms : 0;
+    struct recall_row heard = recall_row_of(RECALL_HEARD, "", use->origin, use->leaf);
+    const uint64_t heard_ms =
+        recall_row_get(txn, network, &heard) == STATUS_OK ? heard.at_ms : 0;
     uint64_t last_ms = use->at_ms > heard_ms ? use->at_ms : heard_ms;
     last_ms = confirmed_ms > last_ms ? confirmed_ms : last_ms;
     return confirmed_ms <= restored.at_ms && last_ms + SKEW_MS >= restored.by;

@@ -36,10 +36,9 @@ MUST_USE enum status restored_ask(struct store_txn *txn, const struct recall_pla
 MUST_USE enum status restored_store(struct store_txn *txn, const struct recall_place *p,
                                     const struct recall_store *s);
 
-/* Has a restore made `issuer` forget that we rely on the result of this USE row?  `heard_ms`:
- * when its recall was logged here, or 0. */
+/* Has a restore made `issuer` forget that we rely on the result of this USE row? */
 bool restored_forgot(struct store_txn *txn, const char *network, const char *issuer,
-                     const struct recall_row *use, uint64_t heard_ms);
+                     const struct recall_row *use);
 
 /* Get our own last gap.  False: there was none within RESTORED_MS_MAX before `at_ms`. */
 bool restored_lately(struct store_txn *txn, const char *network, const char *institution,

@@ -68,6 +68,9 @@ enum recall_kind {
     RECALL_GAP = 'G',
     RECALL_GAP_OPEN = 'L',
     RECALL_RESTORED = 'E',
+    RECALL_SWEPT = 'Z',   /* origin: the sweep has checked this log below `by` */
+    RECALL_WATCHED = 'Q', /* origin, leaf: each sweep checks this result (sweep.h) */
+    RECALL_REVIEW = 'X',  /* what a walk over all uses has to look for (sweep_rows.h) */
 };
 enum { RECALL_UNGIVEN = 1 }; /* `what` of RELYING: `who` says so, and was not given it by us */
 

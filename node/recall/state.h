@@ -4,6 +4,7 @@
 #define NODE_RECALL_STATE_H
 
 #include "node/recall/recall.h"
+#include "node/recall/sweep.h"
 #include "proto/wire.pb-c.h"
 
 enum { TICKETS_MAX = 4096, RECALL_SENT_KINDS = 4 };
@@ -42,9 +43,7 @@ struct recall {
     uint64_t scan_ticket;    /* 0: no write under way */
     bool scan_more;
     int64_t scan_ms; /* earliest time of the next scan, after a failure */
-    struct recall_row sweep;
-    bool sweep_begun, sweep_on, sweep_again;
-    unsigned sweep_writes;
+    struct sweep sweep;
     /* By the number of a log in the store: entries of our copy below `read` were checked by
      * recall_watch_copies, and those below `seen` are checked next.  Malloced. */
     struct watched {
@@ -52,7 +51,6 @@ struct recall {
         bool known;
     } * watched;
     size_t watched_count, watched_room;
-    int64_t sweep_ms; /* time of the next step of the sweep */
     uint64_t tickets_drawn;
     struct ticket tickets[TICKETS_MAX];
     size_t ticket_count;
@@ -135,11 +133,12 @@ bool restored_send_request(struct recall_context *s, struct peer *p,
 void restored_send_answer(struct recall_context *s, uint32_t session, uint64_t restored_ms);
 void restored_take(struct recall_context *s, struct peer *p, const Hr__Rely *m);
 
-/* recall/scan.c */
+/* recall/sweep.c */
 /* Begin a sweep now, or as soon as the present one ends. */
 void recall_sweep_soon(struct recall *r, int64_t now_ms);
+
+/* recall/scan.c */
 enum status recall_scan_begin(struct recall *r, struct store_txn *txn);
 void recall_scan_some(struct recall_context *s);
-void recall_sweep_some(struct recall_context *s);
 
 #endif

@@ -188,8 +188,8 @@ a_sweep_passes_an_unreadable_result_and_returns_to_it(void **state)
     const uint64_t recent = publish(issuer, 2, RESULT, 0, AT_BOTH);
     use(user, issuer, recent);
     (void)publish(issuer, 2, CORRECTION, recent, AT_BOTH);
-    run(RECALL_SWEEP_FIRST_MS + 1, 1000, false); /* This is one step of the sweep. */
-    assert_int_equal(errors, 1);
+    run(RECALL_SWEEP_MS / 2, 1000, false);
+    assert_int_equal(errors, 2); /* The pass and the review have each tried once. */
     assert_int_equal(rows(user, RECALL_HEARD), 1);
     assert_int_equal(rename(away, disk), 0);
     run(RECALL_SWEEP_MS, 1000, false);

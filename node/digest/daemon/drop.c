@@ -6,6 +6,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "node/logs/linked.h"
+#include "node/recall/rows.h"
 #include "proto/text.h"
 
 struct drop_job {
@@ -53,6 +54,10 @@ write_drop(struct store_txn *txn, void *ctx)
         !may_drop(j->network, txn, j->origin)
             ? STATUS_REFUSED
             : gossip_drop_copy(txn, j->network->name, text_view(j->origin), &j->entries);
+    if (j->outcome == STATUS_OK) { /* A new copy is searched for recalls from its beginning. */
+        const struct recall_row position = recall_row_of(RECALL_SWEPT, "", j->origin, 0);
+        return recall_row_put(txn, j->network->name, &position);
+    }
     return j->outcome == STATUS_REFUSED || j->outcome == STATUS_NOT_FOUND ? STATUS_OK
                                                                           : j->outcome;
 }
