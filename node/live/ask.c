@@ -51,7 +51,7 @@ static const struct ask asks[] = {
        "shown, "
        "whatever was asked for."},
       {"paper", "--paper", ASK_OBJECT, NULL, NULL,
-       "A report that the patient brought on paper: hospital, report_id, day."},
+       "A report that the patient brought on paper: hospital, number, day."},
       {"all", "--all", ASK_FLAG, NULL, NULL,
        "Without items: open all recent reports of the patient, own and unmapped ones too. "
        "Nothing is preselected, and results outside the rules have no decisions."},
