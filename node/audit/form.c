@@ -65,10 +65,16 @@ add_counts(json_t *row, const struct trail_counts *n, bool priced)
     const struct {
         const char *name;
         uint64_t count;
-    } counts[] = {{"retrievals", n->retrievals}, {"recognized", recognized},
-                  {"repeated", n->repeated},     {"open", n->open},
-                  {"prompts", n->prompts},       {"heeded", n->heeded},
-                  {"found", n->found},           {"reports", n->reports}};
+    } counts[] = {{"retrievals", n->retrievals},
+                  {"recognized", recognized},
+                  {"repeated", n->repeated},
+                  {"open", n->open},
+                  {"prompts", n->prompts},
+                  {"heeded", n->heeded},
+                  {"found", n->found},
+                  {"reports", n->reports},
+                  {"unexplained", n->not_explained},
+                  {"unsigned", n->not_signed}};
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
         json_object_set_new(row, counts[i].name, json_integer((json_int_t)counts[i].count));
     }

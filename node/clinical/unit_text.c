@@ -29,3 +29,17 @@ unit_gap(const char *unit)
     }
     return text_begins_any(text, "10*|10^|10⁹|10¹²") > 0 ? "×" : " ";
 }
+
+struct quantity_text
+quantity_text(const char *stored)
+{
+    struct quantity_text out;
+    const char *blank = strrchr(stored, ' ');
+    if (blank == NULL) {
+        snprintf(out.text, sizeof out.text, "%s", stored);
+    } else {
+        snprintf(out.text, sizeof out.text, "%.*s%s%s", (int)(blank - stored), stored,
+                 unit_gap(blank + 1), unit_text(blank + 1));
+    }
+    return out;
+}

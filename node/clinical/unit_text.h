@@ -8,4 +8,10 @@ const char *unit_text(const char *unit);
 /* Return what stands between a value and that text. */
 const char *unit_gap(const char *unit);
 
+/* Rewrite a value that was stored with its unit, such as "9 10*9/L".  These are short texts. */
+struct quantity_text {
+    char text[160];
+};
+struct quantity_text quantity_text(const char *stored);
+
 #endif

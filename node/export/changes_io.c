@@ -89,7 +89,7 @@ changes_find(struct store *store, const struct sources *sources,
         struct export_change *c = &out[i];
         c->since = MONTHS_NONE;
         const bool continues =
-            head != NULL && head->month[0] == '\0' &&
+            head != NULL && files->has_duties == files->has_offers && head->month[0] == '\0' &&
             tail_open(store, head->log, &charter, &c->held, &c->root) == STATUS_OK &&
             tail_continues(&c->held, head->size, &head->root) &&
             tail_read(&c->held, head->size, &c->root, lower_month, &c->since) == STATUS_OK;

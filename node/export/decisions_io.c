@@ -27,8 +27,8 @@ struct decisions_of {
 struct decisions {
     struct decisions_of *logs;
     size_t log_count, log_room;
-    FILE *spool;         /* the rows: "log index month row", and on the next line the offer */
-    gzFile rows;         /* into and out of it */
+    FILE *spool; /* the rows: "log index month duties row", and on the next line the offer */
+    gzFile rows; /* into and out of it */
     struct sorter *all;  /* decisions and outcomes, by the hash of the decision */
     struct sorter *last; /* last outcomes, in the order of the rows */
     struct trail_fact next;
@@ -142,8 +142,8 @@ decisions_row(struct decisions *d, const struct rows_place *at, const Hr__Decide
     f.codes = accepted.plain;
     f.noted = accepted.noted;
     errno = 0;
-    if (gzprintf(d->rows, "%zu %" PRIu64 " %" PRId32 " ", d->log_count - 1, at->index,
-                 trail_month_of(at->at_ms)) <= 0 ||
+    if (gzprintf(d->rows, "%zu %" PRIu64 " %" PRId32 " %u ", d->log_count - 1, at->index,
+                 trail_month_of(at->at_ms), accepted.duties) <= 0 ||
         gzputs(d->rows, row) < 0 || gzputc(d->rows, '\n') != '\n' ||
         gzputs(d->rows, offer) < 0 || gzputc(d->rows, '\n') != '\n') {
         return trouble();
@@ -184,6 +184,7 @@ decisions_outcome(struct decisions *d, const struct rows_place *at, const Hr__Ou
     f.noted = reasons_given(&d->known, o);
     f.item = o->note.len > 0;
     f.part = reasons_excused(o);
+    f.person = reasons_fulfilled(o);
     return keep(d, at, ROLE_OUTCOME, o->decided.data, &f);
 }
 
@@ -249,10 +250,10 @@ join(struct decisions *d)
 }
 
 /* Add the last outcome of the decision at this place to its row, and set the last cell of its
- * offer. */
+ * offer and the duties that it fulfils. */
 static enum status
 put_outcome(struct decisions *d, uint64_t log, uint64_t entry, struct page *row,
-            const char **accepted)
+            const char **accepted, unsigned *fulfilled)
 {
     static const char *const words[] = {"yes", "no", "unknown"};
     uint8_t key[16];
@@ -274,13 +275,15 @@ put_outcome(struct decisions *d, uint64_t log, uint64_t entry, struct page *row,
                  d->logs[o->log].origin, o->entry);
         page_put_csv(row, o->codes == 0 ? "?" : d->reasons[o->codes - 1]);
         *accepted = o->flags == RECOGNIZED ? "" : words[o->item];
+        *fulfilled = (unsigned)o->person;
         d->next.topic = 0;
     }
     return st;
 }
 
 struct giving {
-    struct months *decisions, *offers;
+    struct months *decisions, *offers, *duties;
+    unsigned required; /* the duties of the decision in `line` */
     char *line, *error;
     struct page row;
 };
@@ -291,9 +294,10 @@ give_row(struct decisions *d, struct giving *g, size_t log, uint64_t index, int3
          int begin)
 {
     const char *accepted = "";
+    unsigned fulfilled = 0;
     g->row.size = 0;
     page_put(&g->row, "%s", g->line + begin);
-    enum status st = put_outcome(d, log, index, &g->row, &accepted);
+    enum status st = put_outcome(d, log, index, &g->row, &accepted, &fulfilled);
     st = st == STATUS_OK && g->row.failed ? STATUS_NO_MEMORY : st;
     st = st == STATUS_OK ? months_row(g->decisions, month, index, g->row.bytes, g->error) : st;
     st = st == STATUS_OK && gzgets(d->rows, g->line, ROWS_LINE_BYTES_MAX) == NULL
@@ -302,6 +306,11 @@ give_row(struct decisions *d, struct giving *g, size_t log, uint64_t index, int3
     if (st != STATUS_OK || g->line[0] == '\n') {
         return st;
     }
+    char duties[ORIGIN_CHARS_MAX + 40];
+    snprintf(duties, sizeof duties, "%s,%" PRIu64 ",%d,%d,%d,%d", d->logs[log].origin, index,
+             (g->required & DUTY_EXPLAIN) != 0, (g->required & DUTY_SIGN) != 0,
+             (fulfilled & DUTY_EXPLAIN) != 0, (fulfilled & DUTY_SIGN) != 0);
+    TRY(months_row(g->duties, month, index, duties, g->error));
     g->row.size = 0;
     page_put(&g->row, "%.*s,%s", (int)strcspn(g->line, "\n"), g->line, accepted);
     return g->row.failed ? STATUS_NO_MEMORY
@@ -311,14 +320,17 @@ give_row(struct decisions *d, struct giving *g, size_t log, uint64_t index, int3
 static enum status
 end_log(const struct giving *g)
 {
-    const enum status st = months_log_end(g->decisions, g->error);
-    return st == STATUS_OK ? months_log_end(g->offers, g->error) : st;
+    TRY(months_log_end(g->decisions, g->error));
+    TRY(months_log_end(g->offers, g->error));
+    return months_log_end(g->duties, g->error);
 }
 
 /* Give the rows of the spool to the tables. */
 static enum status
-give_rows(struct decisions *d, struct giving *g, bool old)
+give_rows(struct decisions *d, struct giving *g, const struct export_files *checked)
 {
+    const bool has_offers = checked == NULL || checked->has_offers,
+               has_duties = checked == NULL || checked->has_duties;
     size_t now = SIZE_MAX;
     enum status st = STATUS_OK;
     while (st == STATUS_OK && gzgets(d->rows, g->line, ROWS_LINE_BYTES_MAX) != NULL) {
@@ -327,14 +339,17 @@ give_rows(struct decisions *d, struct giving *g, bool old)
         int32_t month;
         int begin = 0;
         g->line[strcspn(g->line, "\n")] = '\0';
-        if (sscanf(g->line, "%zu %" SCNu64 " %" SCNd32 " %n", &log, &index, &month, &begin) !=
-            3) {
+        if (sscanf(g->line, "%zu %" SCNu64 " %" SCNd32 " %u %n", &log, &index, &month,
+                   &g->required, &begin) != 4) {
             return STATUS_CORRUPT;
         }
         if (log != now) {
             st = now == SIZE_MAX ? STATUS_OK : end_log(g);
             months_log(g->decisions, d->logs[log].origin, d->logs[log].must);
-            months_log(g->offers, d->logs[log].origin, old ? MONTHS_NONE : d->logs[log].must);
+            months_log(g->offers, d->logs[log].origin,
+                       has_offers ? d->logs[log].must : MONTHS_NONE);
+            months_log(g->duties, d->logs[log].origin,
+                       has_duties ? d->logs[log].must : MONTHS_NONE);
             now = log;
         }
         st = st == STATUS_OK ? give_row(d, g, log, index, month, begin) : st;
@@ -343,18 +358,23 @@ give_rows(struct decisions *d, struct giving *g, bool old)
 }
 
 enum status
-decisions_write(struct decisions *d, struct months *decisions, struct months *offers, bool old,
+decisions_write(struct decisions *d, struct months *decisions, struct months *offers,
+                struct months *duties, const struct export_files *checked,
                 char error[FILE_ERROR_CHARS])
 {
     char *line = malloc(ROWS_LINE_BYTES_MAX);
-    struct giving g = {.decisions = decisions, .offers = offers, .line = line, .error = error};
+    struct giving g = {.decisions = decisions,
+                       .offers = offers,
+                       .duties = duties,
+                       .line = line,
+                       .error = error};
     errno = 0;
     int ended = gzclose(d->rows);
     d->rows = NULL;
     enum status st = line == NULL ? STATUS_NO_MEMORY : ended != Z_OK ? trouble() : STATUS_OK;
     st = st == STATUS_OK ? join(d) : st;
     st = st == STATUS_OK ? open_rows(d, "rb") : st;
-    st = st == STATUS_OK ? give_rows(d, &g, old) : st;
+    st = st == STATUS_OK ? give_rows(d, &g, checked) : st;
     free(g.row.bytes);
     free(line);
     return st;

@@ -32,10 +32,11 @@ MUST_USE enum status decisions_outcome(struct decisions *d, const struct rows_pl
 MUST_USE enum status decisions_undone(struct decisions *d, const struct rows_place *at,
                                       const Hr__Undone *u);
 
-/* After the last log: give all rows to the two tables.  `old`: an export is checked that has no
- * offers.  Statuses as months_row. */
+/* After the last log: give all rows to the three tables.  `checked` is the export that is
+ * compared, or NULL.  Statuses as months_row. */
 MUST_USE enum status decisions_write(struct decisions *d, struct months *decisions,
-                                     struct months *offers, bool old,
+                                     struct months *offers, struct months *duties,
+                                     const struct export_files *checked,
                                      char error[FILE_ERROR_CHARS]);
 
 #endif

@@ -36,7 +36,7 @@ struct export_run {
     struct sources sources;
     struct export_heads heads;
     struct export_files files; /* those that are checked */
-    struct months *entries, *decisions, *offers;
+    struct months *entries, *decisions, *offers, *duties;
     struct decisions *decided;
     uint64_t logs, hashed; /* logs that were read; of which only leaf hashes were checked */
     uint64_t differences;
@@ -380,6 +380,9 @@ open_run(struct export_run *r)
     options.table = "offers";
     options.heading = ROWS_OFFERS;
     st = st == STATUS_OK ? months_open(&options, &r->offers) : st;
+    options.table = "duties";
+    options.heading = ROWS_DUTIES;
+    THEN(st, months_open(&options, &r->duties));
     st = st == STATUS_OK ? sources_rules(r->store, &r->judges, &rules) : st;
     st = st == STATUS_OK ? decisions_open(r->judges, &r->decided) : st;
     if (st == STATUS_OK) {
@@ -421,6 +424,7 @@ close_run(struct export_run *r)
     months_close(r->entries);
     months_close(r->decisions);
     months_close(r->offers);
+    months_close(r->duties);
     decisions_close(r->decided);
     export_files_free(&r->files);
     heads_free(&r->heads);
@@ -445,8 +449,8 @@ export_run(const struct audit_work *w)
     read_logs(r);
     if (r->trouble == STATUS_OK) {
         (void)audit_at(w, STEP_DECISIONS, "decisions", text_view(""), 0);
-        r->trouble = decisions_write(r->decided, r->decisions, r->offers,
-                                     r->task->check && !r->files.has_offers, r->error);
+        r->trouble = decisions_write(r->decided, r->decisions, r->offers, r->duties,
+                                     r->task->check ? &r->files : NULL, r->error);
     }
     if (r->trouble == STATUS_OK && r->task->check) {
         r->trouble = check_rest(r);

@@ -101,6 +101,9 @@ export_files_list(struct export_files *f)
     const size_t others = f->count;
     st = st == STATUS_OK ? walk(f, "offers", 2) : st;
     f->has_offers = f->count > others;
+    const size_t earlier = f->count;
+    THEN(st, walk(f, "duties", 2));
+    f->has_duties = f->count > earlier;
     if (f->count > 1) {
         qsort(f->at, f->count, sizeof *f->at, name_order);
     }

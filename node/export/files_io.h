@@ -24,6 +24,7 @@ struct export_files {
     size_t count, room;
     struct export_file *at; /* sorted by name */
     bool has_offers;        /* exports of releases before 0.4.0 lack that table */
+    bool has_duties;        /* those before 0.6.0 lack this one */
     /* Take what is wrong; `entry` may be NULL. */
     void (*differs)(void *ctx, const char *file, const uint64_t *entry, const char *what);
     /* Take what could not be checked, and why. */

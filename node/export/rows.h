@@ -19,6 +19,7 @@
     "result_log,result_idx,item,kind,pack,"                                                    \
     "verdict,at_best,answer,outcome,outcome_at_ms,outcome_log,outcome_idx,reasons"
 /* The last one says whether the rules accept a repeat: yes, no or unknown. */
+#define ROWS_DUTIES "log,idx,must_explain,must_sign,was_explained,was_signed"
 #define ROWS_OFFERS "log,idx,visit,ordered,offered,accepted"
 
 enum { ROWS_LINE_BYTES_MAX = 256 * 1024 }; /* an entry in hex or with each byte escaped */

@@ -171,6 +171,15 @@ admit_member(struct turn *t)
     return false;
 }
 
+/* A link ends with the membership of the clinic that made it. */
+static void
+open_launch(struct turn *t, const char *id)
+{
+    const struct live_launch *l = live_launch_find(&t->site->sessions, id, t->q->now_s);
+    const bool is_valid = l != NULL && gate_id(t, l->token) && admit_member(t);
+    doctor_open(t, is_valid ? id : "");
+}
+
 static void
 post_login(struct turn *t)
 {
@@ -330,11 +339,11 @@ open_link(struct turn *t, const char *rest)
     if (t->q->head) {
         t->a->status = 204; /* the link opens for a GET only */
     } else if (!t->site->options.proxied) {
-        doctor_open(t, t->q->post ? "" : rest + (rest[0] == '/'));
+        open_launch(t, t->q->post ? "" : rest + (rest[0] == '/'));
     } else if (!t->q->post) {
         ticket_page(t);
     } else {
-        doctor_open(t, turn_field(t, "ticket", ticket, sizeof ticket));
+        open_launch(t, turn_field(t, "ticket", ticket, sizeof ticket));
         if (t->session != NULL) {
             ticket_bind(t);
         }

@@ -44,7 +44,8 @@ put_row(struct page *p, const struct office_view *v, const struct office_row *r,
     }
     page_put(p, ",");
     put_cell(p, r->low ? _("clearly below the average") : "");
-    page_put(p, "%" PRIu64 "\n", r->advised);
+    page_put(p, "%" PRIu64 ",%" PRIu64 ",%" PRIu64 "\n", r->advised,
+             r->lacking[OFFICE_UNEXPLAINED], r->lacking[OFFICE_UNSIGNED]);
 }
 
 void
@@ -65,7 +66,8 @@ office_csv_table(struct page *p, const struct office_view *v, enum office_key ke
         put_cell(p, _("Saved, yuan"));
         put_cell(p, _("Without a price"));
     }
-    OFFICE_CSV_ROW(p, _("Remark"), _("Justified, on advice"));
+    OFFICE_CSV_ROW(p, _("Remark"), _("Justified, on advice"),
+                   office_duty_name(OFFICE_UNEXPLAINED), office_duty_name(OFFICE_UNSIGNED));
     for (size_t i = 0; i < t->count; i++) {
         put_row(p, v, &t->rows[i], t->rows[i].name);
     }

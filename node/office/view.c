@@ -56,6 +56,8 @@ office_add(struct office_row *sum, const struct office_row *r)
     }
     sum->prompts += r->prompts;
     sum->advised += r->advised;
+    sum->lacking[OFFICE_UNEXPLAINED] += r->lacking[OFFICE_UNEXPLAINED];
+    sum->lacking[OFFICE_UNSIGNED] += r->lacking[OFFICE_UNSIGNED];
     sum->fen += r->fen;
     sum->unpriced += r->unpriced;
 }
@@ -259,4 +261,10 @@ office_key_name(enum office_key key)
         N_("Item"),     N_("Category"),   N_("Reason for repeat"),
         N_("Month")};
     return _(names[key]);
+}
+
+const char *
+office_duty_name(enum office_duty duty)
+{
+    return duty == OFFICE_UNSIGNED ? _("Repeats not signed") : _("Repeats not explained");
 }

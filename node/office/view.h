@@ -47,11 +47,15 @@ enum {
     OFFICE_DAY_S = 86400
 };
 
+/* What a repeat may lack.  The numbers are those of enum trail_duty. */
+enum office_duty { OFFICE_ANY_DUTY, OFFICE_UNEXPLAINED, OFFICE_UNSIGNED, OFFICE_DUTIES };
+
 /* A set of cases. */
 struct office_filter {
     int32_t month;               /* counted from January 1970 */
     const char *is[OFFICE_KEYS]; /* NULL: any */
     unsigned states;
+    enum office_duty duty;
 };
 
 /* What a page needs besides the tables, whose bits are OFFICE_BIT(key). */
@@ -80,11 +84,12 @@ struct office_row {
         code[OFFICE_KEY_CHARS]; /* a person's code is the staff number */
     char name[OFFICE_TEXT_CHARS], aside[OFFICE_TEXT_CHARS];
     uint64_t prompts, count[OFFICE_STATES];
-    uint64_t advised;       /* of OFFICE_JUSTIFIED, the repeats that the page advised */
-    uint64_t fen, unpriced; /* of OFFICE_SAVINGS */
-    int before;             /* a hospital's rate in the month before; -1: none */
-    bool exempt;            /* it is never ranked */
-    bool unnamed;           /* the uploaded table lacks it */
+    uint64_t advised; /* of OFFICE_JUSTIFIED, the repeats that the page advised */
+    uint64_t lacking[OFFICE_DUTIES]; /* of OFFICE_REPEATS */
+    uint64_t fen, unpriced;          /* of OFFICE_SAVINGS */
+    int before;                      /* a hospital's rate in the month before; -1: none */
+    bool exempt;                     /* it is never ranked */
+    bool unnamed;                    /* the uploaded table lacks it */
     bool ranked, low;
 };
 struct office_table {
@@ -194,6 +199,7 @@ struct office_text office_month_short(int32_t month);     /* Nov */
 struct office_text office_date(int64_t at_s);             /* 2026-11-03 */
 struct office_text office_time(int64_t at_s);             /* 2026-11-03 09:00 */
 const char *office_state_name(enum office_state state);
+const char *office_duty_name(enum office_duty duty);
 const char *office_key_name(enum office_key key);
 
 #endif

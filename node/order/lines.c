@@ -1,5 +1,5 @@
 #include "node/order/lines.h"
-#include "node/rules/assistance.h"
+#include "node/clinical/modality.h"
 
 /* ---- the results of a part ---- */
 
@@ -137,7 +137,9 @@ read_part(const struct order_values *a, const json_t *o, struct line_part *part)
             return;
         }
     }
-    part->absence = _("not looked up, because this test is not known here");
+    part->absence = modality_prefix(part->given) != NULL
+                        ? _("not looked up, because the order names no part of the body")
+                        : _("not looked up, because this test is not known here");
 }
 
 /* ---- what the page proposes ---- */
@@ -388,7 +390,7 @@ keep_rereadings(struct order_model *all, bool whole_lines)
         LINE_ENTRIES (e, l) {
             const bool used = e->row->outcome == ROW_ACCEPTED && !e->part->ordered;
             l->reread |=
-                used && assistance_of(e->row->rules, e->row->assisted) == ASSISTANCE_REREADING;
+                used && row_assistance(e->row, e->row->assisted) == ASSISTANCE_REREADING;
         }
         if (l->reread) {
             l->action = whole_lines ? LINE_KEEP : LINE_KEEP_PARTS;

@@ -1,7 +1,6 @@
 #include "node/order/rows.h"
 
 #include "node/lookup/answer/fields.h"
-#include "node/rules/assistance.h"
 #include "proto/civil.h"
 
 bool
@@ -188,6 +187,17 @@ read_decision(struct order_row *r)
     r->needs_reason = r->rules->repeat != HR_FREE;
     r->needs_signature = row_has_duty(r, false, "sign_off");
     r->needs_explanation = row_has_duty(r, false, "inform_");
+}
+
+enum assistance
+row_assistance(const struct order_row *r, bool wanted)
+{
+    enum assistance help = ASSISTANCE_NONE;
+    for (size_t i = 0; r->rules != NULL && help == ASSISTANCE_NONE && i < r->verdicts->count;
+         i++) {
+        help = assistance_of(&r->verdicts->decisions[i], wanted);
+    }
+    return help;
 }
 
 bool

@@ -5,6 +5,7 @@
 
 #include "node/order/answer.h"
 #include "node/order/offer.h"
+#include "node/rules/assistance.h"
 
 /* Only an open result can be accepted. */
 enum row_standing { ROW_UNREAD, ROW_OLDER, ROW_OWN, ROW_BARRED, ROW_OPEN };
@@ -105,6 +106,8 @@ size_t row_duties(const struct order_row *r, bool if_recognized,
                   const struct hr_duty *out[ROW_DUTIES_MAX]);
 /* Return whether one of those duties has a name that begins like this. */
 bool row_has_duty(const struct order_row *r, bool if_recognized, const char *name);
+/* Like assistance_of, for the first of the packs in force that provides for any. */
+enum assistance row_assistance(const struct order_row *r, bool wanted);
 /* Walk through the facts that belong beside a value and that no caveat quotes, such as the
  * moment in a series.  Begin with *at = 0.  *label ends in a colon.  Return false after the
  * last one. */

@@ -128,6 +128,22 @@ form_by_class(const json_t *rows)
 
 /* ---- cells ---- */
 
+bool
+form_has_column(const json_t *sums, const char *name)
+{
+    return !text_is_any(text_view(name), "unexplained|unsigned") || json_number(sums, name) > 0;
+}
+
+static size_t
+next_column(const json_t *rows, size_t k)
+{
+    const json_t *sums = json_array_get(rows, json_array_size(rows) - 1);
+    do {
+        k++;
+    } while (k < COLUMNS && !form_has_column(sums, columns[k].name));
+    return k;
+}
+
 static void
 write_cell(const json_t *row, const char *column, char out[CELL_CHARS])
 {
@@ -156,13 +172,13 @@ form_csv(const json_t *rows, bool for_programs, char **out)
     struct page p = {.size = 0};
     char cell[CELL_CHARS];
     page_html(&p, "\xef\xbb\xbf");
-    for (size_t k = 0; k < COLUMNS; k++) {
+    for (size_t k = 0; k < COLUMNS; k = next_column(for_programs ? NULL : rows, k)) {
         page_html(&p, "%s", k == 0 ? "" : ",");
         page_put_csv(&p, words_english() ? columns[k].name : _(columns[k].heading));
     }
     page_html(&p, "\r\n");
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        for (size_t k = 0; k < COLUMNS; k++) {
+        for (size_t k = 0; k < COLUMNS; k = next_column(for_programs ? NULL : rows, k)) {
             const char *text = json_text(json_array_get(rows, i), columns[k].name);
             write_cell(json_array_get(rows, i), columns[k].name, cell);
             page_html(&p, "%s", k == 0 ? "" : ",");
@@ -246,13 +262,13 @@ form_html(const json_t *rows, const char *month, char **out)
             "</style>\n</head>\n<body>\n<h1>");
     page_html(&p, _("Recognition of results, %s"), month);
     page_html(&p, "</h1>\n<table><thead><tr>");
-    for (size_t k = 0; k < COLUMNS; k++) {
+    for (size_t k = 0; k < COLUMNS; k = next_column(rows, k)) {
         page_html(&p, "<th>%s</th>", _(columns[k].heading));
     }
     page_html(&p, "</tr></thead>\n");
     for (size_t i = 0; i < json_array_size(rows); i++) {
         page_html(&p, "<tr>");
-        for (size_t k = 0; k < COLUMNS; k++) {
+        for (size_t k = 0; k < COLUMNS; k = next_column(rows, k)) {
             write_cell(json_array_get(rows, i), columns[k].name, cell);
             page_markup(&p, k < 3 ? "<td class=\"t\">" : "<td>");
             page_html(&p, "%s</td>", cell);

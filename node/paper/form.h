@@ -40,7 +40,13 @@
     X("reports", N_("reports recognized"))                                                     \
     X("by_prompt", N_("recognized of prompts, %"))                                             \
     X("by_retrieval", N_("recognized of retrieved, %"))                                        \
-    X("by_existing", N_("reports recognized of found, %"))
+    X("by_existing", N_("reports recognized of found, %"))                                     \
+    X("unexplained", N_("repeats not explained"))                                              \
+    X("unsigned", N_("repeats not signed"))
+
+/* Return whether a form with this row of sums has the column.  Not all rules have the duties of
+ * the last two columns, so these appear only if a repeat lacks them. */
+bool form_has_column(const json_t *sums, const char *name);
 
 /* Add the rates to each row, and as the last row the sums of all hospitals, named "all". */
 MUST_USE enum status form_finish(json_t *rows);
@@ -49,8 +55,8 @@ MUST_USE enum status form_finish(json_t *rows);
 json_t *form_by_class(const json_t *rows);
 
 /* The form as a table (RFC 4180, with a byte-order mark for spreadsheets), or as a page to
- * print.  `for_programs`: the row of sums is named "all" in every language.  *out is malloced.
- * STATUS_OK, STATUS_NO_MEMORY. */
+ * print.  `for_programs`: the row of sums is named "all" in every language, and the columns
+ * never vary.  *out is malloced. STATUS_OK, STATUS_NO_MEMORY. */
 MUST_USE enum status form_csv(const json_t *rows, bool for_programs, char **out);
 MUST_USE enum status form_html(const json_t *rows, const char *month, char **out);
 

@@ -13,6 +13,12 @@ sed -i "/h2.join/,/roles:/s/witness/witness, auditor/; /institution: h3/a \ \ \ 
 members
 try --home "$a" charter diff "$a/members-1.charter" "$a/members-2.charter"
 out_has "h2 is a hospital and an auditor"
+sed 's/^version: .*/version: 1/; /^previous:/d' "$a/members.yaml" >"$a/first.yaml"
+try --home "$work/none" charter build members "$a/first.yaml" --network-keys "$work/keys" -o "$work/first.charter"
+err_has "h2 is a hospital and an auditor"
+printf '机构名称,级别,所有制\n某县人民医院,二级,公立\n某县中医院,二级,公立\n' >"$work/list.csv"
+expect 0 --home "$work/none" network create --name 某县人民医院 --region 420581 --offline --hospitals "$work/list.csv" --dry-run
+out_has "WARNING: a hospital that is the auditor"
 python3 -B "$lib/staff_tokens.py" "$A" after || fail "the clinic's leaving"
 
 HR_BEFORE_STOP='' scripts/alliance.sh stop "$A/h1"

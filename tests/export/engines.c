@@ -53,6 +53,12 @@ compare(const char *csv, int32_t month)
         if (strstr(csv, line) == NULL) {
             fail_msg("the form says\n%s\nbut the query\n%s", line, csv);
         }
+        snprintf(line, sizeof line, "%d,%d,%s,%s,%lld,%lld\n", 1970 + month / 12,
+                 month % 12 + 1, FIXTURE_NETWORK, json_text(row, "institution"),
+                 json_number(row, "unexplained"), json_number(row, "unsigned"));
+        if (json_number(row, "repeated") > 0 && strstr(csv, line) == NULL) {
+            fail_msg("the form's duties are\n%sbut the query's\n%s", line, csv);
+        }
         rows += json_integer_value(json_object_get(row, "recognized")) > 0;
     }
     json_decref(counts);
@@ -139,6 +145,7 @@ shows_patterns(struct hospitals *h, Hr__ExchEntry *e)
     if (h->house == 0 && o->what == 2) {
         o->n_codes = 0;
         o->advised = 1;
+        o->informed = (uint32_t)(h->exchange % 4);
         o->advised_by_network = h->exchange % 2 == 0;
         advised += o->advised_by_network && (int64_t)o->at_ms < FEBRUARY_MS;
     } else if (h->house == 1) {
@@ -184,6 +191,7 @@ a_cluster_counts_patterns_and_advised_repeats_as_huren_does(void **state)
     const uint64_t *n = t.total.count;
     assert_true(advised > 0 && n[FIGURES_VIOLATION] > 0);
     assert_int_equal(t.total.advised, advised);
+    assert_in_range(t.total.not_explained, 1, n[1] + n[2] - 1);
     assert_int_equal(n[FIGURES_RECOGNIZED], x.hospitals.january[0].recognized);
     assert_int_equal(t.total.prompts, x.hospitals.january[0].seen);
 
@@ -192,8 +200,9 @@ a_cluster_counts_patterns_and_advised_repeats_as_huren_does(void **state)
     if (load(folder, "province", csv, sizeof csv) == NOT_HERE) {
         return;
     }
-    expect_line(csv, json_sprintf(",h0,%d,%d,%d,%d,%d,%u,", (int)t.total.prompts, (int)n[0],
-                                  (int)n[1], (int)n[2], (int)n[3], advised));
+    expect_line(csv, json_sprintf(",h0,%d,%d,%d,%d,%d,%u,%d,0,", (int)t.total.prompts,
+                                  (int)n[0], (int)n[1], (int)n[2], (int)n[3], advised,
+                                  (int)t.total.not_explained));
     json_auto_t *patterns = json_array();
     json_decref(exported_run(&x, audit_trail, (struct audit_logs){.by = TRAIL_FIND}, NULL,
                              keep_pattern, patterns));

@@ -216,7 +216,8 @@ test_who_may_only_look_changes_nothing(void **state)
         "{\"id\":\"ab12\",\"file\":\"<b>a.hl7\",\"record\":1,\"reason\":\"no \\\"OBR\\\"\"}\n",
         ""};
     sign_in(LIVE_AUDITOR, cookie, proof);
-    expect(ask("/quarantine", cookie, "", NULL), 200, "&#60;b&#62;a.hl7", "type=checkbox");
+    expect(ask("/quarantine", cookie, "", NULL), 200, "Messages: 1", "type=checkbox");
+    expect(ask("/quarantine", cookie, "", NULL), 200, NULL, "OBR");
     for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
         snprintf(form, sizeof form, "proof=%s&do=retry", proof);
         expect(ask(forms[i], cookie, "", form), 404, NULL, NULL);
@@ -265,7 +266,8 @@ test_a_doubt_is_answered_and_a_physician_told_by_a_button(void **state)
                                  "{\"side\":\"more\",\"left_out\":7}\n",
                                  ""};
     sign_in(LIVE_AUDITOR, cookie, proof);
-    expect(ask("/doubts", cookie, "", NULL), 200, "R-7", "action=/doubts");
+    expect(ask("/doubts", cookie, "", NULL), 200, "Potassium", "action=/doubts");
+    expect(ask("/doubts", cookie, "", NULL), 200, NULL, "R-7");
     expect(ask("/recalls", cookie, "", NULL), 200, "Potassium", "action=/recalls");
     snprintf(form, sizeof form, "proof=%s&doubt=5a6b/40", proof);
     expect(ask("/doubts", cookie, "", form), 404, NULL, NULL);

@@ -188,6 +188,14 @@ print_row(struct cli *cli, const json_t *row)
     print_rate(cli, row, "by_existing");
     cli_print(cli, "\n  repeated: %lld; without an outcome: %lld\n",
               json_number(row, "repeated"), json_number(row, "open"));
+    if (json_number(row, "unexplained") > 0) {
+        cli_print(cli, "  repeats not explained to the patient: %llu\n",
+                  (unsigned long long)json_number(row, "unexplained"));
+    }
+    if (json_number(row, "unsigned") > 0) {
+        cli_print(cli, "  repeats not yet signed: %llu\n",
+                  (unsigned long long)json_number(row, "unsigned"));
+    }
     if (json_object_get(row, "yuan") != NULL) {
         long long fen = json_number(row, "yuan");
         cli_print(cli, "  saved: %lld.%02lld yuan\n", fen / 100, fen % 100);

@@ -171,7 +171,6 @@ put_reasons(struct page *p, const json_t *o)
     static const char *const names[][2] = {{"emergency_reason", N_("because:")},
                                            {"department", N_("department")},
                                            {"person", N_("staff")},
-
                                            {"encounter", N_("encounter")}};
     const char *purpose = json_text(o, "purpose");
     const char *gap = purpose[0] == '\0' ? "" : _(", ");
@@ -225,6 +224,10 @@ flush_line(struct cli *cli, struct view_of_patient *v)
              strlen(json_text(o, "at")) > 16 ? json_text(o, "at") + 11 : "");
     v->count++;
     put_all_results(&results, v);
+    if (results.size == 0 &&
+        text_begins_any(text_view(json_text(o, "what")), "images|attachment") > 0) {
+        page_put(&results, "%s", _("one of the reports"));
+    }
     put_reasons(&reasons, o);
     if (v->html) {
         access_sheet_row(&line, at, json_text(o, "name"), what_words(o), results.bytes,

@@ -125,16 +125,18 @@ count_against(struct trail *t, const struct trail_fact *f)
     return STATUS_OK;
 }
 
-static unsigned
-duties_of(const struct trail_fact *d, const struct trail_fact *o)
+static uint8_t
+duties_of(const struct trail_fact *use)
 {
-    const unsigned required = d->item >> ITEM_DUTIES_SHIFT,
-                   fulfilled = o->item >> ITEM_DUTIES_SHIFT;
+    const unsigned required = (use->flags & USE_REPEATED) != 0
+                                  ? (use->item & ITEM_REQUIRED) >> ITEM_DUTIES_SHIFT
+                                  : 0,
+                   fulfilled = use->item >> ITEM_FULFILLED_SHIFT;
     unsigned duties = (required & ~fulfilled & DUTY_EXPLAIN) != 0 ? TRAIL_UNEXPLAINED : 0;
     if ((required & DUTY_SIGN) != 0) {
         duties |= (fulfilled & DUTY_SIGN) != 0 ? TRAIL_SIGNED : TRAIL_UNSIGNED;
     }
-    return duties;
+    return (uint8_t)duties;
 }
 
 static enum trail_kind
@@ -157,7 +159,7 @@ use_of(const struct trail *t, const struct trail_fact *d, const struct trail_fac
     memcpy(f.digest, d->digest, 4);
     memcpy(f.digest + USE_ITEM_AT, d->digest + 8, 8);
     put_be32(f.digest + USE_INDEX_AT, (uint32_t)d->entry);
-    f.item = d->item & ITEM_KIND;
+    f.item = d->item;
     f.log = d->log;
     f.member = d->member;
     f.entry = (uint64_t)d->at_ms;
@@ -180,7 +182,7 @@ use_of(const struct trail *t, const struct trail_fact *d, const struct trail_fac
         f.codes = accepted != 0 ? accepted : f.codes;
         f.flags |= (d->flags & FACT_UNJUDGED) != 0 ? USE_UNJUDGED : 0;
         f.flags |= (o->flags & FACT_ADVISED) != 0 ? USE_ADVISED : 0;
-        f.item |= (uint8_t)(duties_of(d, o) << ITEM_DUTIES_SHIFT);
+        f.item |= (uint8_t)(o->item >> ITEM_DUTIES_SHIFT << ITEM_FULFILLED_SHIFT);
     }
     return f;
 }
@@ -253,7 +255,7 @@ case_of(const struct trail *t, const struct trail_fact *f, bool prompt)
                                  .unjudged = (f->flags & USE_UNJUDGED) != 0,
                                  .reason = reasons_first(&t->reasons, f->codes),
                                  .kind = kind_of(f),
-                                 .duties = f->item >> ITEM_DUTIES_SHIFT,
+                                 .duties = duties_of(f),
                                  .log = t->rows[f->log].origin,
                                  .entry = get_be32(f->digest + USE_INDEX_AT),
                                  .person_entry = f->noted,
@@ -319,6 +321,8 @@ count_item(struct trail *t, const struct trail_fact *f, bool prompt)
     c->prompts += prompt;
     c->open += open;
     c->repeated += (f->flags & USE_REPEATED) != 0;
+    c->not_explained += prompt && (one.duties & TRAIL_UNEXPLAINED) != 0;
+    c->not_signed += prompt && (one.duties & TRAIL_UNSIGNED) != 0;
     if ((f->flags & USE_RECOGNIZED) != 0) {
         size_t kind = kind_of(f);
         c->recognized[kind]++;
@@ -364,6 +368,7 @@ end_use(struct trail *t)
         return STATUS_OK;
     }
     end_result(&t->use);
+    t->use.last.item |= t->use.required;
     const struct trail_use u = t->use;
     t->use = (struct trail_use){.prompt = false};
     return u.last.role == ROLE_ITEM ? count_item(t, &u.last, u.prompt)
@@ -383,6 +388,7 @@ trail_form_fact(struct trail *t, const struct trail_fact *f)
         end_result(u);
     }
     u->prompt = u->prompt || (f->flags & USE_PROMPT) != 0;
+    u->required |= f->item & ITEM_REQUIRED;
     if (before->topic == 0 || rank_of(f) > rank_of(before)) {
         u->result = *f;
     }

@@ -53,8 +53,13 @@ enum {
 };
 
 /* The low bits of a fact's `item` are its enum trail_kind.  The high bits have the duties of a
- * repeat: those that a decision requires or an outcome fulfils, or a use's enum trail_duty. */
-enum { ITEM_KIND = 15, ITEM_DUTIES_SHIFT = 4 };
+ * repeat: those that a decision requires or an outcome fulfils.  A use has both. */
+enum {
+    ITEM_KIND = 15,
+    ITEM_DUTIES_SHIFT = 4,
+    ITEM_REQUIRED = 3 << 4,
+    ITEM_FULFILLED_SHIFT = 6
+};
 
 /* What a hospital did in one month. */
 struct trail_month {
@@ -210,6 +215,8 @@ struct trail {
 
     /* the monthly form */
     struct trail_use {
+        uint8_t required; /* ITEM_REQUIRED of all its decisions, since each pack has its own
+                             duties */
         /* The fact that counts so far for the present item or report, and for its present
          * result.  Topic 0: there is none. */
         struct trail_fact last, result;

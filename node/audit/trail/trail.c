@@ -406,7 +406,7 @@ take_decided(struct trail_reading *r, const Hr__ExchEntry *e)
                         party_code(t->institution, e->member)) == 0) {
         decided.flags |= FACT_OWN;
     }
-    if (st == STATUS_OK && (t->options.by & (TRAIL_FIND | TRAIL_NOTICE)) != 0) {
+    if (st == STATUS_OK && (t->options.by & (TRAIL_FIND | TRAIL_FORM | TRAIL_NOTICE)) != 0) {
         st = judge_reasons(t, d, &decided);
     }
     if (trail_is_wanted(r, TRAIL_DECISION)) {

@@ -241,6 +241,8 @@ struct trail_counts {
     uint64_t prompts;          /* of these, the offer should or must be recognized */
     uint64_t heeded;           /* of the prompts, were recognized */
     uint64_t repeated;
+    uint64_t not_explained,
+        not_signed;   /* repeated prompts that lack what their rules require */
     uint64_t open;    /* prompts without an outcome after 24 hours */
     uint64_t found;   /* different reports */
     uint64_t reports; /* of these, with a result that was recognized */
@@ -249,7 +251,7 @@ struct trail_counts {
 /* What became of the duties that the rules attach to a repeat. */
 enum trail_duty { TRAIL_UNEXPLAINED = 1, TRAIL_UNSIGNED = 2, TRAIL_SIGNED = 4 };
 
-/* One ordered item of a visit, with its last outcome.  Repeats are judged with TRAIL_NOTICE. */
+/* One ordered item of a visit, with its last outcome. */
 struct trail_case {
     bool prompt, recognized, repeated;
     bool advised;                         /* The page advised the repeat. */

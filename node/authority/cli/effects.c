@@ -154,6 +154,28 @@ charter_check_removed(struct cli *cli, struct view file, const char *removes)
 
 /* ------------------------------------------------------------------------------------ */
 
+/* The first list of members has no earlier version whose comparison would say this. */
+static void
+warn_of_auditors(struct cli *cli, const struct charter_document *draft)
+{
+    const bool is_first = draft->header.kind == CHARTER_MEMBERS && draft->header.version == 1;
+    for (size_t i = 0; is_first && i < draft->row_count; i++) {
+        char reason[CHARTER_REASON_CHARS];
+        struct pb_box box;
+        const Hr__MemberRow *m =
+            charter_row_open(&draft->header, draft->rows[i], &box, reason) == STATUS_OK
+                ? box.message
+                : NULL;
+        if (m != NULL && charter_has_role(m, "hospital") && charter_has_role(m, "auditor")) {
+            cli_error(cli, CLI_YES,
+                      "%s is a hospital and an auditor, so it can link all other hospitals' "
+                      "look-ups to its own patients",
+                      m->institution);
+        }
+        pb_close(&box);
+    }
+}
+
 void
 charter_tell_effects(struct cli *cli, const struct charter_document *draft)
 {
@@ -163,6 +185,7 @@ charter_tell_effects(struct cli *cli, const struct charter_document *draft)
     struct telling t = {.cli = cli};
     char reason[CHARTER_REASON_CHARS] = "";
     bool known = false;
+    warn_of_auditors(cli, draft);
     if (!home_io_is_home(cli->home) || !policy_home_load(cli, &policy)) {
         return; /* whoever signs off line has no charter to compare with */
     }

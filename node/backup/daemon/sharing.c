@@ -14,6 +14,7 @@
 #include "node/publish/journal/journal.h"
 #include "node/publish/journal/settings.h"
 #include "node/source/profiles_io.h"
+#include "node/tokens/daemon/current.h"
 #include "node/tokens/token_io.h"
 #include "proto/bigend.h"
 #include "proto/timer.h"
@@ -143,24 +144,23 @@ read_codemap(const char *home, json_t *digests)
 static enum status
 read_tokens(const struct network *n, struct store_txn *txn, json_t *digests)
 {
-    static struct live_tokens tokens;
-    char error[FILE_ERROR_CHARS];
+    const struct live_tokens *tokens = tokens_current(n->engine->path);
     struct setting s = {.name = SETTING_OF_TOKEN};
-    if (!tokens_load(n->engine->path, &tokens, error)) {
+    if (tokens == NULL) {
         return STATUS_OK; /* Nobody can sign in, and a repaired file is read again. */
     }
     while (settings_next(txn, n->name, &s) == STATUS_OK) {
         const struct live_token *t =
-            live_token_by_id(&tokens, s.name + strlen(SETTING_OF_TOKEN));
+            live_token_by_id(tokens, s.name + strlen(SETTING_OF_TOKEN));
         if (t != NULL && t->revoked_s == 0) {
             TRY(tokens_revoke_again(n->engine->path, t->id, engine_now_ms() / 1000));
             engine_say(n->engine, "the token %s is revoked again, as it was before the restore",
                        t->id);
         }
     }
-    for (size_t i = 0; i < tokens.count; i++) {
-        if (tokens.at[i].revoked_s != 0) {
-            TRY(set_digest(digests, SETTING_OF_TOKEN, tokens.at[i].id, 1));
+    for (size_t i = 0; i < tokens->count; i++) {
+        if (tokens->at[i].revoked_s != 0) {
+            TRY(set_digest(digests, SETTING_OF_TOKEN, tokens->at[i].id, 1));
         }
     }
     return STATUS_OK;

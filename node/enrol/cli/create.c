@@ -275,6 +275,11 @@ show_plan(struct cli *cli, const struct create *c)
     if (c->is_hospital) {
         cli_print(cli, "The authority is in the list, so it is a hospital too.\n");
     }
+    if (c->is_hospital && !c->no_auditor) {
+        cli_print(cli, "WARNING: a hospital that is the auditor can link all other hospitals' "
+                       "look-ups to its own patients. Add --no-auditor, or let the health "
+                       "commission found the network.\n");
+    }
     cli_print(cli, "Hospitals to invite: %zu\n", c->list.count - clinics);
     if (clinics > 0) {
         cli_print(cli, "Hosted clinics, which join with their hosts: %zu\n", clinics);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "node/clinical/unit_text.h"
 #include "node/home/file_io.h"
 #include "proto/json/json_printable.h"
 #include "proto/text.h"
@@ -111,9 +112,10 @@ print_result(struct cli *cli, const json_t *o)
     for (size_t i = 0; i < json_array_size(items); i++) {
         const json_t *it = json_array_get(items, i);
         bool coded = json_text(it, "item")[0] != '\0';
-        fprintf(cli->out, _("  result %s %s %s, examined %s\n"),
+        fprintf(cli->out, _("  result %s %s%s%s, examined %s\n"),
                 json_text(it, coded ? "item" : "name"), json_text(it, "value"),
-                json_text(it, "unit"), json_text(it, "examined_at"));
+                unit_gap(json_text(it, "unit")), unit_text(json_text(it, "unit")),
+                json_text(it, "examined_at"));
     }
 }
 

@@ -1,7 +1,7 @@
 -- Makes the tables of an export of Huren in ClickHouse.  In the folder of the export:
 --   clickhouse-client --multiquery <schema/clickhouse.sql
 --   clickhouse-client --query 'INSERT INTO logs FORMAT CSVWithNames' <logs.csv
---   for t in entries decisions offers; do
+--   for t in entries decisions offers duties; do
 --       find $t -name '*.csv.gz' -exec gzip -dc {} + | grep -v '^log,idx,' | clickhouse-client --query "INSERT INTO $t FORMAT CSV"
 --   done
 --   clickhouse-client --multiquery <schema/form.sql
@@ -15,3 +15,4 @@ CREATE TABLE decisions (log String, idx Int64, leaf String, at_ms Int64, day Dat
     outcome String, outcome_at_ms Nullable(Int64), outcome_log String, outcome_idx Nullable(Int64), reasons String)
     ENGINE = MergeTree ORDER BY (log, idx);
 CREATE TABLE offers (log String, idx Int64, visit String, ordered String, offered String, accepted String) ENGINE = MergeTree ORDER BY (log, idx);
+CREATE TABLE duties (log String, idx Int64, must_explain UInt8, must_sign UInt8, was_explained UInt8, was_signed UInt8) ENGINE = MergeTree ORDER BY (log, idx);

@@ -15,3 +15,5 @@ CREATE TABLE decisions AS FROM read_csv('decisions/*/*/*.csv.gz', header = true,
     reasons: 'VARCHAR'});
 CREATE TABLE offers AS FROM read_csv('offers/*/*/*.csv.gz', header = true, delim = ',', quote = '"', escape = '"', hive_partitioning = false, columns = {log: 'VARCHAR',
     idx: 'BIGINT', visit: 'VARCHAR', ordered: 'VARCHAR', offered: 'VARCHAR', accepted: 'VARCHAR'});
+CREATE TABLE duties AS FROM read_csv('duties/*/*/*.csv.gz', header = true, delim = ',', hive_partitioning = false, columns = {log: 'VARCHAR',
+    idx: 'BIGINT', must_explain: 'INTEGER', must_sign: 'INTEGER', was_explained: 'INTEGER', was_signed: 'INTEGER'});

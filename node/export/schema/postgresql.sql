@@ -10,8 +10,10 @@ CREATE TABLE decisions (log text, idx bigint, leaf text, at_ms bigint, day date,
     result_log text, result_idx bigint, item text, kind text, pack text, verdict text, at_best text, answer text, outcome text,
     outcome_at_ms bigint, outcome_log text, outcome_idx bigint, reasons text);
 CREATE TABLE offers (log text, idx bigint, visit text, ordered text, offered text, accepted text);
+CREATE TABLE duties (log text, idx bigint, must_explain int, must_sign int, was_explained int, was_signed int);
 \copy logs FROM 'logs.csv' (FORMAT csv, HEADER)
 \copy entries FROM PROGRAM 'find entries -name "*.csv.gz" -exec gzip -dc {} + | grep -v "^log,idx,"' (FORMAT csv)
 \copy decisions FROM PROGRAM 'find decisions -name "*.csv.gz" -exec gzip -dc {} + | grep -v "^log,idx,"' (FORMAT csv)
 \copy offers FROM PROGRAM 'find . -path "./offers/*.csv.gz" -exec gzip -dc {} + | sed "/^log,idx,/d"' (FORMAT csv)
+\copy duties FROM PROGRAM 'find . -path "./duties/*.csv.gz" -exec gzip -dc {} + | sed "/^log,idx,/d"' (FORMAT csv)
 COMMIT;

@@ -7,6 +7,7 @@ DROP TABLE IF EXISTS joined;
 -- time * 32, + 8 recognized, 16 repeated or 24 against the rules, + the kind.
 CREATE TABLE joined ENGINE = Log AS
 SELECT hospital, visit, ordered, result_log, ifNull(result_idx, 0) AS result, at_ms, kind, answer, outcome, reasons, leaf,
+    must_explain, must_sign, was_explained, was_signed,
     if(department = '', outcome_department, department) AS unit, ifNull(outcome_at_ms, 0) AS outcome_ms, on_advice, excused,
     answer IN ('given', 'copy') AND (offered = 'yes' OR outcome != '') AS in_form,
     verdict IN ('should', 'must') AND offered = 'yes' AS prompted,
@@ -14,10 +15,13 @@ SELECT hospital, visit, ordered, result_log, ifNull(result_idx, 0) AS result, at
         + transform(kind, ['dr', 'mr', 'ct', 'lab'], [0, 1, 2, 3], 4)) AS ended
 FROM (
     SELECT hospital, department, visit, ordered, offered, accepted, result_log, result_idx, at_ms, kind, verdict, answer, outcome,
-        outcome_at_ms, reasons, leaf, outcome_log, ifNull(outcome_idx, -1) AS outcome_entry
+        outcome_at_ms, reasons, leaf, outcome_log, ifNull(outcome_idx, -1) AS outcome_entry, must_explain, must_sign, was_explained, was_signed
     FROM (SELECT * FROM decisions_local WHERE month = '{month}' AND node = '{node}') AS decided
     ANY LEFT JOIN (
-        SELECT log, idx, visit, ordered, offered, accepted FROM offers_local WHERE month = '{month}' AND node = '{node}'
+        SELECT log, idx, visit, ordered, offered, accepted, must_explain, must_sign, was_explained, was_signed
+        FROM (SELECT * FROM offers_local WHERE month = '{month}' AND node = '{node}') AS offer_rows ANY LEFT JOIN (
+            SELECT log, idx, must_explain, must_sign, was_explained, was_signed FROM duties_local WHERE month = '{month}' AND node = '{node}'
+        ) AS its_duties USING (log, idx)
     ) AS its_offers USING (log, idx)
 ) AS with_offers ANY LEFT JOIN (
     SELECT log AS outcome_log, idx AS outcome_entry, visitParamExtractString(detail, 'department') AS outcome_department,
@@ -32,10 +36,12 @@ SELECT '{month}', '{node}', hospital, department, ordered, arrayJoin(arrayFilter
     transform(toUInt8(last % 32), [8, 9, 10, 11], ['dr', 'mr', 'ct', 'lab'], ''),
     if(prompt, 'prompts', ''), if(prompt, transform(state, [1, 2, 3], ['heeded', 'justified', 'violations'], 'unrecorded'), ''),
     if(prompt AND state = 2 AND advised, 'advised', ''), if(prompt AND waited, 'open_base', ''),
+    if(prompt AND state > 1 AND not_explained, 'unexplained', ''), if(prompt AND state > 1 AND not_signed, 'unsigned', ''),
     if(prompt AND waited AND state = 0, 'open', '')])) AS measure, count()
 FROM (
     SELECT hospital, ordered, max(prompted) AS prompt, max(ended) AS last, toUInt8(intDiv(last % 32, 8)) AS state,
         argMax(unit, greatest(ended, at_ms)) AS department, argMax(on_advice, ended) AS advised,
+        max(must_explain) > argMax(was_explained, ended) AS not_explained, max(must_sign) > argMax(was_signed, ended) AS not_signed,
         argMax(at_ms, greatest(ended, at_ms)) + 86400000
             <= (SELECT max(last_ms) FROM logs_local WHERE month = '{month}' AND node = '{node}') AS waited
     FROM joined WHERE in_form GROUP BY hospital, visit, ordered

@@ -2,6 +2,7 @@
 SELECT splitByChar('/', node)[1] AS network, {keys},
     sumIf(n, measure = 'prompts') AS prompts, sumIf(n, measure = 'heeded') AS heeded, sumIf(n, measure = 'justified') AS justified,
     sumIf(n, measure = 'violations') AS violations, sumIf(n, measure = 'unrecorded') AS unrecorded, sumIf(n, measure = 'advised') AS advised,
+    sumIf(n, measure = 'unexplained') AS unexplained, sumIf(n, measure = 'unsigned') AS unsigned,
     round(100 * heeded / prompts, 1) AS rate
 FROM huren.sums WHERE month = '{month}'
 GROUP BY network, {keys} HAVING prompts > 0 ORDER BY network, {keys} FORMAT CSVWithNames;

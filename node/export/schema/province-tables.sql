@@ -11,6 +11,8 @@ CREATE TABLE IF NOT EXISTS decisions_local (month String, node String, log Strin
     ENGINE = MergeTree PARTITION BY month ORDER BY (node, log, idx);
 CREATE TABLE IF NOT EXISTS offers_local (month String, node String, log String, idx Int64, visit String, ordered String, offered String,
     accepted String) ENGINE = MergeTree PARTITION BY month ORDER BY (node, log, idx);
+CREATE TABLE IF NOT EXISTS duties_local (month String, node String, log String, idx Int64,
+    must_explain UInt8, must_sign UInt8, was_explained UInt8, was_signed UInt8) ENGINE = MergeTree PARTITION BY month ORDER BY (node, log, idx);
 -- A month also has the next month's entries of the kinds outcome and repeated, which may belong to its decisions.
 CREATE TABLE IF NOT EXISTS entries_local (month String, node String, log String, idx Int64, leaf String, at_ms Int64, day Date, kind String,
     other String, refers String, result_log String, result_idx Nullable(Int64), detail String)
@@ -23,5 +25,6 @@ CREATE TABLE IF NOT EXISTS sums_next AS sums_local;
 CREATE TABLE IF NOT EXISTS logs AS logs_local ENGINE = Distributed(huren, huren, logs_local, sipHash64(node));
 CREATE TABLE IF NOT EXISTS decisions AS decisions_local ENGINE = Distributed(huren, huren, decisions_local, sipHash64(node));
 CREATE TABLE IF NOT EXISTS offers AS offers_local ENGINE = Distributed(huren, huren, offers_local, sipHash64(node));
+CREATE TABLE IF NOT EXISTS duties AS duties_local ENGINE = Distributed(huren, huren, duties_local, sipHash64(node));
 CREATE TABLE IF NOT EXISTS entries AS entries_local ENGINE = Distributed(huren, huren, entries_local, sipHash64(node));
 CREATE TABLE IF NOT EXISTS sums AS sums_local ENGINE = Distributed(huren, huren, sums_local, sipHash64(node));

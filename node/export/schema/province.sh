@@ -69,10 +69,10 @@ load_month() { # EXPORT...
     done
     twice=$(for folder; do tail -n +2 "$folder/logs.csv"; done | cut -d, -f1 | sort | uniq -d)
     [ -z "$twice" ] || refuse "日志出现在两个导出目录中 / two exports have the same log: $twice"
-    on_each_shard drop_month {logs,decisions,offers,entries}_local
+    on_each_shard drop_month {logs,decisions,offers,duties,entries}_local
     for folder; do
         tail -n +2 "$folder/logs.csv" | insert logs
-        for table in decisions offers entries; do
+        for table in decisions offers duties entries; do
             echo "$month $folder/$table" >&2
             rows "$folder" $table "$month" | insert $table
         done

@@ -11,3 +11,5 @@ CREATE OR REPLACE TEMPORARY VIEW decisions (log STRING, idx BIGINT, leaf STRING,
     USING csv OPTIONS (path 'decisions/*/*', header 'true', escape '"');
 CREATE OR REPLACE TEMPORARY VIEW offers (log STRING, idx BIGINT, visit STRING, ordered STRING, offered STRING, accepted STRING)
     USING csv OPTIONS (path 'offers/*/*', header 'true', escape '"');
+CREATE OR REPLACE TEMPORARY VIEW duties (log STRING, idx BIGINT, must_explain INT, must_sign INT, was_explained INT, was_signed INT)
+    USING csv OPTIONS (path 'duties/*/*', header 'true');

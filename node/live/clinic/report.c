@@ -1,6 +1,7 @@
 /* live/clinic/report.c: the cells of one report, and the page that corrects or prints it. */
 #include "node/live/clinic/pages.h"
 
+#include "node/clinical/unit_text.h"
 #include "node/publish/assessment.h"
 
 bool
@@ -134,7 +135,7 @@ put_report(struct page *p, const json_t *entry, bool edits)
         }
         page_html(p, "<td>");
         if (!edits || !today_put_cell(p, entry, "unit", result, true)) {
-            page_html(p, "%s", json_text(result, "unit"));
+            page_html(p, "%s", unit_text(json_text(result, "unit")));
         }
         page_html(p, "<td>%s", json_text(result, "reference"));
     }

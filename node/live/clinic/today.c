@@ -1,6 +1,7 @@
 /* live/clinic/today.c: the table of a clinic's reports, and its forms. */
 #include "node/live/clinic/pages.h"
 
+#include "node/clinical/unit_text.h"
 #include "node/publish/assessment.h"
 #include "proto/civil.h"
 
@@ -57,7 +58,7 @@ put_critical_values(struct page *p, const json_t *entry)
                   "class=bad>%s　%s ",
                   _("Critical value"), json_text(view, "name"), json_text(result, "name"));
         today_put_value(p, result);
-        page_html(p, "%s</span>", json_text(result, "unit"));
+        page_html(p, "%s</span>", unit_text(json_text(result, "unit")));
         if (json_has_text(result, "reference")) {
             page_html(p, "%s %s　", _("Reference interval"), json_text(result, "reference"));
         }
@@ -123,7 +124,7 @@ put_results(struct page *p, const json_t *entry)
         const bool is_wrong = today_put_cell(p, entry, "value", result, false);
         if (!is_wrong) {
             today_put_value(p, result);
-            page_html(p, "<small>%s</small>", json_text(result, "unit"));
+            page_html(p, "<small>%s</small>", unit_text(json_text(result, "unit")));
         }
         /* A value may look wrong only because its unit is. */
         (void)today_put_cell(p, entry, "unit", result, is_wrong);

@@ -72,10 +72,12 @@ desk_ask(struct page *p, const struct live_session *s, const json_t *asked)
     put_typed(p, _("Name of the patient"), "name=name maxlength=100", json_text(asked, "name"));
     page_html(p,
               "<label class=long>%s<input name=items maxlength=2000 autocomplete=off "
-              "placeholder=\"%s\" value=\"%s\"></label><button class=main>%s</button>",
+              "placeholder=\"%s\" value=\"%s\"></label>",
               _("Examinations to be ordered"),
               _("as in the order: CBC, potassium, chest CT; empty: all reports"),
-              json_text(asked, "items"), _("Look up"));
+              json_text(asked, "items"));
+    put_tick(p, _("Inpatient"), "inpatient", json_says(asked, "encounter", "inpatient"));
+    page_html(p, "<button class=main>%s</button>", _("Look up"));
     put_paper_fields(p, json_object_get(asked, "paper"));
     page_html(p, "</form>");
 }

@@ -1,6 +1,7 @@
 /* live/desk/desk_culture.c: an organism with its antibiogram. */
 #include "proto/base.h"
 
+#include "node/clinical/unit_text.h"
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
 
@@ -54,7 +55,8 @@ put_test(const struct desk *d, const struct order_row *r, size_t category)
         page_html(d->p, " ");
         desk_value(d, r);
     } else if (category_named(r->value) == 0) {
-        page_html(d->p, " <small>%s %s</small>", r->value, r->unit);
+        page_html(d->p, " <small>%s%s%s</small>", r->value, unit_gap(r->unit),
+                  unit_text(r->unit));
     }
     page_html(d->p, "</span>");
 }

@@ -61,6 +61,8 @@ const char *desk_whose_limits(const struct desk *d);
 /* desk_repeat.c: the fields for the reason of a repeat under the rules of `r`: for a line, or
  * with NULL for that result alone. */
 void desk_reason_fields(const struct desk *d, const struct order_row *r, const struct line *l);
+/* Write the titles that may sign a repeat as options, and end their list. */
+void desk_signing_titles(struct page *p, const char *chosen);
 void desk_signer_field(const struct desk *d, const char *chosen, const char *signer);
 /* Say or ask how a department helps to recognize `r`.  `l` is as above. */
 void desk_assistance_field(const struct desk *d, const struct order_row *r,

@@ -5,12 +5,10 @@
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
 #include "node/order/reason.h"
-#include "node/rules/assistance.h"
 
 static const struct choice {
     const char *value, *words;
-} titles[] = {{"junior", N_("resident")},
-              {"intermediate", N_("attending")},
+} titles[] = {{"intermediate", N_("attending")},
               {"associate", N_("associate chief")},
               {"chief", N_("chief physician")},
               {NULL, NULL}},
@@ -46,13 +44,19 @@ put_name(struct page *p, const char *name, const struct line *l, const char *lab
 }
 
 void
+desk_signing_titles(struct page *p, const char *chosen)
+{
+    put_choices(p, titles, chosen);
+}
+
+void
 desk_signer_field(const struct desk *d, const char *chosen, const char *signer)
 {
     page_html(d->p, "<select aria-label=\"%s\" name=title><option value=\"\">%s",
               _("Title of who signs"), _("Title of who signs"));
-    put_choices(d->p, titles, chosen);
+    desk_signing_titles(d->p, chosen);
     page_html(d->p,
-              "<input type=text name=signer size=20 maxlength=21 aria-label=\"%s\" "
+              "<input type=text name=signer size=15 maxlength=21 aria-label=\"%s\" "
               "placeholder=\"%s\" value=\"%s\">",
               _("Signer, if not you"), _("Signer, if not you"), signer);
 }
@@ -102,7 +106,7 @@ desk_reason_fields(const struct desk *d, const struct order_row *r, const struct
     page_html(d->p, ">");
     if (cause !=
         CAUSE_TOO_OLD) { /* An age is a fact, but a clinical reason is the physician's. */
-        page_html(d->p, "<option value=\"\">%s", _("Choose a reason for the repeat"));
+        page_html(d->p, "<option value=\"\">%s", _("Choose a reason"));
     }
     if (advice[0] != '\0') {
         bool chosen =
@@ -121,8 +125,8 @@ desk_reason_fields(const struct desk *d, const struct order_row *r, const struct
 void
 desk_assistance_field(const struct desk *d, const struct order_row *r, const struct line *l)
 {
-    const enum assistance allowed = assistance_of(r->rules, true);
-    if (assistance_of(r->rules, false) != ASSISTANCE_NONE) {
+    const enum assistance allowed = row_assistance(r, true);
+    if (row_assistance(r, false) != ASSISTANCE_NONE) {
         page_html(d->p, "<b>%s</b> ",
                   _("Read again here, with a new report. Do not scan again."));
     } else if (allowed != ASSISTANCE_NONE) {

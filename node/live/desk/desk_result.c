@@ -7,7 +7,6 @@
 #include "node/live/desk/doctor.h"
 #include "node/live/html.h"
 #include "node/lookup/answer/fields.h"
-#include "node/rules/assistance.h"
 
 /* ---- facts ------------------------------------------------------------------------------- */
 
@@ -221,7 +220,9 @@ put_actions(const struct desk *d, const struct order_row *r)
     if (r->needs_signature) {
         desk_signer_field(d, "", "");
     }
-    desk_informed_field(d, "");
+    if (r->needs_explanation) {
+        desk_informed_field(d, "");
+    }
     page_html(d->p, "<button name=what value=repeated>%s</button></form></details>",
               _("Record the repeat"));
     if (!r->result->paper) { /* its hospital would not know which result is meant */

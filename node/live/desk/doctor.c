@@ -4,6 +4,7 @@
 
 #include <sodium.h>
 
+#include "node/clinical/modality.h"
 #include "node/live/access/basis_form.h"
 #include "node/live/desk/chart_copy.h"
 #include "node/live/desk/desk.h"
@@ -41,7 +42,8 @@ static json_t *
 make_asked(const json_t *question, const char *items)
 {
     enum { CARD_CHARS = 18, BIRTH = 6, SEX = 16 };
-    static const char *const kept[] = {"name", "encounter_id", "person", "department"};
+    static const char *const kept[] = {"name", "encounter", "encounter_id", "person",
+                                       "department"};
     const char *patient = json_string_value(json_object_get(question, "patient"));
     const char *number = patient == NULL ? NULL : strchr(patient, ':');
     const char *sex = json_string_value(json_object_get(question, "sex"));
@@ -122,6 +124,9 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, struct order_
     v->lines = order_divide(t->site->options.orders(t->site->options.ctx),
                             json_object_get(question, "items"), json_has_text(asked, "items"),
                             answer->told.answer);
+    JSON_EACH (given, json_object_get(asked, "sent")) {
+        json_set_text(json_array_get(v->lines, given_at), "given", json_string_value(given));
+    }
     doctor_carry_on(t->session, v);
     snprintf(path, sizeof path, "/lookup/%s", v->id);
     turn_go(t, path);
@@ -257,6 +262,10 @@ post_lookup(struct turn *t)
     if (t->session->user[0] != '\0') {
         json_set_text(question, "person", t->session->user);
     }
+    char tick[4];
+    if (turn_field(t, "inpatient", tick, sizeof tick)[0] != '\0') {
+        json_set_text(question, "encounter", "inpatient");
+    }
     json_t *paper = typed_paper(t);
     if (paper != NULL) {
         json_object_set_new(question, "paper", paper);
@@ -292,6 +301,38 @@ post_all(struct turn *t, struct live_view *v)
     json_decref(question);
 }
 
+/* Put the examinations that the physician chose in the place of lines such as B超.  The HIS
+ * knows its lines by their first words, which therefore stay in `asked`. */
+static void
+read_examinations(const struct turn *t, const struct live_view *v, json_t *question,
+                  json_t *asked)
+{
+    char field[32], code[CODE_CHARS_MAX + 1];
+    const bool typed = json_has_text(asked, "items");
+    json_t *before = json_object_get(v->question, "items");
+    json_auto_t *items = typed ? json_array() : json_copy(before);
+    bool chosen = false;
+    JSON_EACH (line, v->lines) {
+        const json_t *parts = json_object_get(line, "parts");
+        const char *prefix = modality_prefix(json_text(json_array_get(parts, 0), "given"));
+        if (typed) {
+            json_array_append(items, json_object_get(line, "given"));
+        }
+        snprintf(field, sizeof field, "meant%zu", line_at);
+        turn_field(t, field, code, sizeof code);
+        if (json_array_size(parts) == 1 && prefix != NULL &&
+            text_begins(text_view(code), prefix)) {
+            chosen |= json_array_set_new(items, line_at, json_string(code)) == 0;
+        }
+    }
+    if (chosen) {
+        json_object_set(question, "items", items);
+    }
+    if (chosen && !typed && json_object_get(asked, "sent") == NULL) {
+        json_object_set(asked, "sent", before);
+    }
+}
+
 /* Ask the same again, or for other examinations of the same patient. */
 static void
 post_again(struct turn *t, struct live_view *v)
@@ -304,6 +345,9 @@ post_again(struct turn *t, struct live_view *v)
         json_set_text(asked, "items", items);
         json_object_del(question, "report");
         json_object_del(question, "all");
+        json_object_del(asked, "sent");
+    } else {
+        read_examinations(t, v, question, asked);
     }
     look_up(t, question, asked);
     json_decref(question);

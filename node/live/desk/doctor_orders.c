@@ -5,7 +5,6 @@
 
 #include "node/live/desk/desk_part.h"
 #include "node/live/desk/doctor.h"
-#include "node/rules/assistance.h"
 #include "proto/json/json_alloc.h"
 
 /* Are both the same entry of the same log, and the same row there? */
@@ -81,7 +80,7 @@ fee_json(const struct line *l)
     bool allowed = false, applies = false;
     LINE_ENTRIES (e, l) {
         if (e->row->outcome == ROW_ACCEPTED &&
-            assistance_of(e->row->rules, true) == ASSISTANCE_CONSULTATION) {
+            row_assistance(e->row, true) == ASSISTANCE_CONSULTATION) {
             allowed = true;
             applies |= e->row->assisted;
         }

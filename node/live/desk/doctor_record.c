@@ -2,7 +2,6 @@
 #include "node/live/desk/desk_part.h"
 #include "node/live/desk/doctor.h"
 #include "node/order/reason.h"
-#include "node/rules/assistance.h"
 #include "proto/civil.h"
 
 enum { FIELD_CHARS = 6200, REFUSED = 1 };
@@ -192,7 +191,7 @@ is_same_reason(const struct repeat_reason *a, const struct repeat_reason *b)
 static void
 batch_add(struct batch *b, const struct order_row *r, enum row_outcome outcome)
 {
-    b->assisted |= outcome == ROW_ACCEPTED && assistance_of(r->rules, false) != ASSISTANCE_NONE;
+    b->assisted |= outcome == ROW_ACCEPTED && row_assistance(r, false) != ASSISTANCE_NONE;
     bool same = outcome == ROW_ACCEPTED ? r->assisted == b->assisted
                                         : is_same_reason(&r->reason, &b->reason);
     bool known = r->outcome == outcome && same;

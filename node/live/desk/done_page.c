@@ -162,7 +162,7 @@ put_open_duties(const struct desk *d)
     if (unexplained) {
         put_confirmed_form(d, "informed");
         page_html(d->p,
-                  "<div class=\"tell warning\"><p>%s</p><button name=informed "
+                  "<div class=\"tell warning\"><span class=ask>%s</span><button name=informed "
                   "value=patient>%s</button>"
                   "<button name=informed value=family>%s</button></div></form>",
                   _("The rules require you to explain why the repeat is needed."),
@@ -171,7 +171,7 @@ put_open_duties(const struct desk *d)
     if (unsigned_repeat) {
         put_confirmed_form(d, "title");
         page_html(
-            d->p, "<div class=\"tell warning\"><p>%s</p>",
+            d->p, "<div class=\"tell warning\"><span class=ask>%s</span>",
             _("A physician of intermediate title or above still has to sign the repeat."));
         desk_signer_field(d, "", "");
         page_html(d->p, "<button>%s</button></div></form>", _("Sign the repeat"));

@@ -1,6 +1,7 @@
 /* live/desk/line_values.c: shows one line of an order: the values of its draw, and one dated
  * sentence for each other report.  Abnormal values, reports in words and caveats are always
  * visible, and normal values fold into one row. */
+#include "node/clinical/unit_text.h"
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
 
@@ -138,7 +139,7 @@ put_change(const struct desk *d, const struct order_row *r)
               r->details->rose ? _("Marked rise: ") : _("Marked fall: "));
     desk_when(d, from->examined_at);
     page_html(d->p, _(" it was %s %s</span>"), from->value,
-              strcmp(from->unit, r->unit) == 0 ? "" : from->unit);
+              strcmp(from->unit, r->unit) == 0 ? "" : unit_text(from->unit));
 }
 
 static void
@@ -560,7 +561,7 @@ void
 desk_loose_results(const struct desk *d)
 {
     ROWS_EACH (r, d->a->results) {
-        if (!r->silent && !lines_order(d->lines, r->asked)) {
+        if (!r->silent && !r->result->listed && !lines_order(d->lines, r->asked)) {
             struct line_entry entry = {.row = r, .role = ROLE_BESIDE};
             page_html(d->p, "<div class=tell><div>");
             put_sentence(

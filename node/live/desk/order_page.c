@@ -1,6 +1,6 @@
 /* live/desk/order_page.c: the page on which a physician decides each line of an order. */
+#include "node/clinical/modality.h"
 #include "node/live/desk/desk_part.h"
-#include "node/rules/assistance.h"
 
 /* Return whether everything was searched, and no warning says that a result may be missing. */
 static bool
@@ -65,7 +65,7 @@ put_decision(const struct desk *d, const struct line *l)
               _(offer_decide(l->causes)->words));
     if (rest.text[0] != '\0') {
         page_html(d->p, _("<b>Still to order: %s</b>"), rest.text);
-    } else if (assistance_of(l->lead->rules, false) == ASSISTANCE_NONE) {
+    } else if (row_assistance(l->lead, false) == ASSISTANCE_NONE) {
         page_html(d->p, "<span class=s>%s</span>", _("No longer ordered"));
     }
     if (!l->lead->laboratory || l->assisted) { /* A value's own page offers it too. */
@@ -107,6 +107,41 @@ why_no_choice(const struct line *l)
     return "";
 }
 
+/* Offer the examinations that a line such as B超 may mean. */
+static void
+put_examinations(const struct desk *d, const struct line *l)
+{
+    const char *prefix = l->part_count == 1 ? modality_prefix(l->parts->given) : NULL;
+    const struct hr_catalog *catalog = policy_set_catalog(d->policy);
+    if (prefix == NULL) {
+        return;
+    }
+    page_html(d->p, "<p><select name=meant%zu aria-label=\"%s\"><option value=\"\">%s",
+              l->index, _("Which examination is meant?"), _("Which examination is meant?"));
+    for (size_t i = 0; i < hr_catalog_count(catalog); i++) {
+        const struct hr_text code = hr_catalog_at(catalog, i)->code;
+        char text[CODE_CHARS_MAX + 1];
+        snprintf(text, sizeof text, "%.*s", (int)code.size, code.bytes);
+        if (text_begins(text_view(text), prefix)) {
+            page_html(d->p, "<option value=\"%s\">%s", text, phrase_item(d, text).text);
+        }
+    }
+    page_html(d->p, "</select>");
+    desk_button(d, "/again", l->index, _("Look up"));
+    page_html(d->p, "</p>");
+    json_auto_t *seen = json_object();
+    ROWS_EACH (
+        r, d->a->results) { /* An order without any known line gets a list of all reports. */
+        for (size_t i = 0; r->result->listed && i < r->result->n_items; i++) {
+            const char *item = r->result->items[i];
+            if (text_begins(text_view(item), prefix) && desk_first_time(seen, item)) {
+                page_html(d->p, _("<p>%s has a report: %s</p>"), r->issuer_name,
+                          phrase_item(d, item).text);
+            }
+        }
+    }
+}
+
 static void
 put_line(const struct desk *d, const struct line *l)
 {
@@ -126,6 +161,7 @@ put_line(const struct desk *d, const struct line *l)
     }
     page_html(d->p, "<h2 class=name>%s</h2><div class=what>", name.text);
     desk_line_values(d, l);
+    put_examinations(d, l);
     page_html(d->p, "</div><div class=from>");
     desk_line_sources(d, l);
     page_html(d->p, "</div>");

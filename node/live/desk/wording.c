@@ -1,9 +1,9 @@
 #include "node/live/desk/wording.h"
 
+#include "node/clinical/modality.h"
 #include "node/clinical/unit_text.h"
 #include "node/lookup/answer/alerts.h"
 #include "node/order/reason.h"
-#include "node/rules/assistance.h"
 #include "proto/plural.h"
 
 /* ---- phrases ---- */
@@ -86,7 +86,8 @@ struct phrase
 phrase_line(const struct desk *d, const struct line *l)
 {
     struct phrase out = {""};
-    for (const char *c = l->given; *c != '\0'; c++) {
+    const bool is_vague = modality_prefix(l->given) != NULL;
+    for (const char *c = l->given; !is_vague && *c != '\0'; c++) {
         if ((unsigned char)*c >= 0x80) {
             return phrase_of(l->given);
         }
@@ -276,7 +277,7 @@ put_report(const struct desk *d, struct page *p, const struct order_row *first, 
     const char *words = only_findings ? first->findings : first->impression;
     put_text(p, separator, strcmp(words, first->value) == 0 ? "" : words);
     page_put(p, "%s", text_ends_any(text_view(words), "。|.") > 0 ? "" : _("."));
-    const enum assistance help = assistance_of(first->rules, first->assisted);
+    const enum assistance help = row_assistance(first, first->assisted);
     if (help != ASSISTANCE_NONE) {
         page_put(p, "%s",
                  help == ASSISTANCE_REREADING

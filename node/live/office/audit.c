@@ -31,7 +31,8 @@ put_evidence(struct office *o, const struct office_finding *f)
                   "value=%lld><button class=link>%s</button></form> ",
                   f->log, (long long)f->entry, _("Evidence"));
     } else if (f->month >= 0 && f->log[0] == '\0' && f->hospital[0] != '\0') {
-        const struct office_filter cases = {f->month, {f->hospital}, OFFICE_PROMPTS};
+        const struct office_filter cases = {
+            f->month, {f->hospital}, OFFICE_PROMPTS, OFFICE_ANY_DUTY};
         page_html(&o->p, "%p ",
                   office_link(o, office_url(o, "cases", &cases, NULL), _("Cases")).html);
     }

@@ -1,6 +1,7 @@
 /* live/office/cases.c: the cases behind a number, a row for each. */
 #include "proto/base.h"
 
+#include "node/live/desk/desk_part.h"
 #include "node/live/office/pages.h"
 
 enum { WORKBOOK_CASES_MAX = 20000 };
@@ -13,6 +14,9 @@ cases_path(struct office *o)
         if (o->q.filter.is[k] != NULL) {
             path = office_html(o, "%p%s › ", path.html, o->v.names[k]);
         }
+    }
+    if (o->q.filter.duty != OFFICE_ANY_DUTY) {
+        path = office_html(o, "%p%s › ", path.html, office_duty_name(o->q.filter.duty));
     }
     return path;
 }
@@ -64,6 +68,10 @@ cases_sheet(struct office *o, struct office_sheet *s, const char *what)
             n += (size_t)snprintf(title + n, sizeof title - n, "%s ", o->v.names[k]);
         }
     }
+    if (o->q.filter.duty != OFFICE_ANY_DUTY) {
+        n += (size_t)snprintf(title + n, sizeof title - n, "%s ",
+                              office_duty_name(o->q.filter.duty));
+    }
     snprintf(title + n, sizeof title - n,
              caveats(o, lines) == 0 ? _("%s (as of %s)")
                                     : _("%s (as of %s; incomplete, see the last sheet)"),
@@ -86,11 +94,24 @@ states_name(unsigned states)
                                       : _("Cases");
 }
 
+/* A physician's page ends after a while, so medical affairs records the later signatures. */
+static bool
+takes_signatures(const struct office *o)
+{
+    return o->q.filter.duty == OFFICE_UNSIGNED && !o->q.commission && !o->standalone;
+}
+
 static void
 put_case(struct office *o, const struct office_case *c, bool named)
 {
     static const char *const looks[OFFICE_STATES] = {"green", "", "red", "amber", "green"};
-    page_html(&o->p, "<tr><td>%s", office_date(c->at_s).text);
+    if (takes_signatures(o)) {
+        page_html(&o->p,
+                  "<tr><td><label><input type=checkbox name=decision value=\"%s\"> %s</label>",
+                  c->decision, office_date(c->at_s).text);
+    } else {
+        page_html(&o->p, "<tr><td>%s", office_date(c->at_s).text);
+    }
     if (o->q.commission || named) {
         page_html(&o->p, "<td class=w>%s",
                   o->q.commission ? c->names[OFFICE_HOSPITAL] : c->encounter);
@@ -183,6 +204,57 @@ give_workbook(struct office *o)
     }
 }
 
+static void
+put_signature_form(struct office *o)
+{
+    office_form_begin(o, office_url(o, "cases", &o->q.filter, NULL), false, NULL);
+    cases_table(o);
+    page_html(&o->p,
+              "<div class=fields><label class=field>%s<input name=signer required "
+              "maxlength=21></label><label class=field>%s<select name=title required><option "
+              "value=\"\">%s",
+              _("Staff number of who signed"), _("Title of who signs"), _("Please choose"));
+    desk_signing_titles(&o->p, "");
+    page_html(&o->p, "</label></div><p class=acts><button class=main>%s</button></p></form>",
+              _("Record the signature for the marked repeats"));
+}
+
+void
+cases_post(struct office *o)
+{
+    char decision[sizeof o->v.cases->decision], done[200];
+    struct turn *t = o->t;
+    const char *signer = office_field(o, "signer"), *title = office_field(o, "title");
+    size_t count = 0;
+    snprintf(t->back, sizeof t->back, "/affairs/cases/%s/s.%d/u.%d",
+             office_month_code(o->q.filter.month).text, OFFICE_REPEATS, OFFICE_UNSIGNED);
+    while (signer[0] != '\0' && count < OFFICE_PAGE_ROWS &&
+           live_form_value(t->q->body, "decision", count, decision, sizeof decision) != NULL) {
+        const char *log = strstr(decision, "/exch/");
+        struct site_reply r =
+            turn_call(t, "outcome",
+                      json_pack("{s:s,s:s,s:s,s:s,s:b}", "decision",
+                                log == NULL ? "" : log + strlen("/exch/"), "what", "repeated",
+                                "title", title, "signer", signer, "only_signs", true));
+        if (!office_succeeded(o, &r, 409)) {
+            return;
+        }
+        site_reply_free(&r);
+        count++;
+    }
+    if (count == 0) {
+        office_refuse(o, 400, _("Mark the repeats, and enter who signed them."));
+        return;
+    }
+    snprintf(done, sizeof done,
+             _("Signatures recorded: %zu. The list follows in about a minute."), count);
+    turn_begin(t, &o->p, _("Cases"));
+    page_html(&o->p, "<p class=done>%s</p><p><a href=\"%s\">%s</a></p>", done, t->back,
+              _("Back"));
+    turn_page(t, &o->p);
+    o->p = (struct page){0};
+}
+
 void
 cases_get(struct office *o)
 {
@@ -212,6 +284,8 @@ cases_get(struct office *o)
                 breakdowns(o));
     if (o->v.case_total == 0) {
         page_html(&o->p, "<p class=empty>%s</p>", _("There is no such case in this month."));
+    } else if (takes_signatures(o)) {
+        put_signature_form(o);
     } else {
         cases_table(o);
     }

@@ -136,9 +136,16 @@ cases_of(const struct office *o, const char *column)
                {"recognized", OFFICE_SAVINGS},
                {"yuan", OFFICE_SAVINGS},
                {"repeated", OFFICE_REPEATS},
+               {"unexplained", OFFICE_REPEATS},
+               {"unsigned", OFFICE_REPEATS},
                {"open", OFFICE_BIT(OFFICE_UNRECORDED)}};
     const size_t n = strcspn(column, "_"); /* "ct" and "ct_yuan" are of one kind */
     struct office_filter f = {.month = o->v.month};
+    if (strcmp(column, "unexplained") == 0) {
+        f.duty = OFFICE_UNEXPLAINED;
+    } else if (strcmp(column, "unsigned") == 0) {
+        f.duty = OFFICE_UNSIGNED;
+    }
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
         f.states = strcmp(column, all[i].column) == 0 ? all[i].states : f.states;
     }
@@ -164,7 +171,7 @@ counted(struct office *o, const struct office_column *c, const json_t *value)
         return (struct markup){"<span class=zero>–</span>"};
     }
     if ((f.states == OFFICE_REPEATS || f.states == OFFICE_BIT(OFFICE_UNRECORDED)) &&
-        n != listed) {
+        f.duty == OFFICE_ANY_DUTY && n != listed) {
         return office_html(o, "<span class=s>%p</span> %p",
                            office_html(o,
                                        f.states == OFFICE_REPEATS
@@ -230,7 +237,9 @@ put_form(struct office *o, const json_t *row, const json_t *final)
     office_heading(o, _("Reason for the correction"), false);
     page_html(&o->p, "<tbody>");
     for (size_t i = 0; office_column(i, &c); i++) {
-        put_line(o, &c, row, final);
+        if (form_has_column(row, c.name) || form_has_column(final, c.name)) {
+            put_line(o, &c, row, final);
+        }
     }
     office_table_end(o);
     page_html(

@@ -241,7 +241,8 @@ forms_post(struct office *o)
     const bool compared = !undo && turn_file(o->t, "file", &file);
     const char *hospital =
         turn_field(o->t, "hospital", o->values[OFFICE_HOSPITAL], OFFICE_KEY_CHARS);
-    o->q.filter = (struct office_filter){o->q.filter.month, {hospital}, OFFICE_PROMPTS};
+    o->q.filter =
+        (struct office_filter){o->q.filter.month, {hospital}, OFFICE_PROMPTS, OFFICE_ANY_DUTY};
     if (!office_fetch_figures(o, compared ? OFFICE_FORM : 0, _("Monthly form"))) {
         return;
     }

@@ -202,7 +202,8 @@ put_cases(struct office *o, const json_t *r)
     const struct office_filter month = {(int32_t)json_number(r, "month"),
                                         {o->q.commission ? json_text(r, "key") : NULL},
                                         of_repeats ? OFFICE_BIT(OFFICE_VIOLATION)
-                                                   : OFFICE_PROMPTS};
+                                                   : OFFICE_PROMPTS,
+                                        OFFICE_ANY_DUTY};
     office_card(o, "narrow", _("Cases"), NOTHING,
                 office_link(o, office_url(o, "cases", &month, NULL),
                             _("That month's cases with department and item")));

@@ -54,6 +54,9 @@ office_url(struct office *o, const char *page, const struct office_filter *f, co
     if (f != NULL && f->states != OFFICE_PROMPTS) {
         page_html(&p, "/s.%d", (int)f->states);
     }
+    if (f != NULL && f->duty != OFFICE_ANY_DUTY) {
+        page_html(&p, "/u.%d", (int)f->duty);
+    }
     if (last != NULL) {
         page_html(&p, "/%s", last);
     }

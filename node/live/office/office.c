@@ -23,6 +23,10 @@ read_option(struct office *o, char letter, const char *value)
     if (!text_to_u32(text_view(value), &n) || n == 0) {
         return false;
     }
+    if (letter == 'u' && n < OFFICE_DUTIES) {
+        o->q.filter.duty = (enum office_duty)n;
+        return true;
+    }
     o->page = letter == 'n' ? n - 1 : o->page;
     o->q.filter.states = letter == 's' ? n : o->q.filter.states;
     return letter == 'n' || (letter == 's' && n < OFFICE_BIT(OFFICE_STATES));
@@ -105,9 +109,8 @@ office_word_is(const struct office *o, const char *word)
     return strcmp(o->word, word) == 0;
 }
 
-/* Did the service succeed?  If not, answer the request, and release the reply. */
-static bool
-succeeded(struct office *o, struct site_reply *r, unsigned refused)
+bool
+office_succeeded(struct office *o, struct site_reply *r, unsigned refused)
 {
     const bool good = r->code == 0 && o->t->session != NULL;
     if (o->t->session == NULL) { /* it ended meanwhile */
@@ -127,7 +130,7 @@ office_fetch(struct office *o, unsigned parts)
     struct turn *t = o->t;
     o->q.parts = parts;
     struct site_reply r = TURN_SERVICE(t, SITE_OBJECTS, office_load(t->cli, &o->q, &o->v));
-    if (!succeeded(o, &r, 403)) {
+    if (!office_succeeded(o, &r, 403)) {
         return false;
     }
     o->q.filter.month = o->v.month;
@@ -217,7 +220,7 @@ office_save(struct office *o, unsigned file, json_t *changes)
     struct site_reply r =
         TURN_SERVICE(t, SITE_OBJECTS, office_keep(t->cli, &o->q, file, changes));
     json_decref(changes);
-    if (!succeeded(o, &r, 409)) {
+    if (!office_succeeded(o, &r, 409)) {
         return false;
     }
     site_reply_free(&r);
@@ -250,7 +253,7 @@ office_uploaded(struct office *o, bool (*known)(struct view heading), struct sit
         return false;
     }
     *out = TURN_SERVICE(t, SITE_TEXT, office_decode(t->cli, file, known));
-    return succeeded(o, out, 422);
+    return office_succeeded(o, out, 422);
 }
 
 /* ---- downloads ---- */
@@ -287,7 +290,7 @@ office_give_workbook(struct office *o, const char *name, struct office_sheet *sh
 {
     struct turn *t = o->t;
     struct site_reply r = TURN_SERVICE(t, SITE_TEXT, office_workbook(t->cli, sheets, count));
-    if (succeeded(o, &r, 422)) {
+    if (office_succeeded(o, &r, 422)) {
         give(o, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", name,
              "xlsx", r.text, r.size);
         r.text = NULL;

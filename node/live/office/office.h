@@ -94,6 +94,9 @@ struct markup office_rated(struct office *o, struct office_filter f,
 const char *office_key_word(enum office_key key);
 extern const char office_key_letters[];
 
+/* Return whether a service succeeded.  If not, answer the request, and release the reply. */
+bool office_succeeded(struct office *o, struct site_reply *r, unsigned refused);
+
 /* ---- the frame (frame.c) ---- */
 
 void office_begin(struct office *o, const char *title);

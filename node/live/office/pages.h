@@ -11,6 +11,7 @@ enum { LEDGER_CARD_ROWS = 6 };
 
 office_page overview_get;            /* the answer, and what needs a person */
 office_page rates_get, cases_get;    /* one table in full; the cases behind a number */
+office_page cases_post;              /* records a signature for unsigned repeats */
 office_page form_get, form_post;     /* a hospital's monthly form */
 office_page forms_get, forms_post;   /* which hospitals have handed theirs in */
 office_page notice_get, notice_post; /* the monthly notice, and those to one addressee */

@@ -413,6 +413,15 @@ reasons_card(struct office *o)
             }
         }
     }
+    for (struct office_filter open = f; ++open.duty < OFFICE_DUTIES;) {
+        const uint64_t n = t->total.lacking[open.duty];
+        if (n > 0) {
+            page_html(&o->p, "<tr class=group><th scope=row>%s<td class=r>%p<td class=s>%s",
+                      office_duty_name(open.duty),
+                      office_cases(o, open, OFFICE_REPEATS, NUMBER(n)).html,
+                      _("among those above"));
+        }
+    }
     page_html(&o->p, "</table></section>");
 }
 

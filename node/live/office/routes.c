@@ -11,6 +11,7 @@
 HANDLER(overview_get)
 HANDLER(rates_get)
 HANDLER(cases_get)
+HANDLER(cases_post)
 HANDLER(form_get)
 HANDLER(form_post)
 HANDLER(forms_get)
@@ -43,6 +44,7 @@ const struct route office_routes[] = {
     {ROUTE_GET, "/affairs/reminder/", AFFAIRS, run_reminder_get, NULL, NULL},
     {ROUTE_GET, "/affairs/ledger/", AFFAIRS, run_problems_get, NULL, NULL},
     {ROUTE_GET, "/affairs/tables/", AFFAIRS, run_uploads_get, NULL, NULL},
+    {ROUTE_POST, "/affairs/cases/", AFFAIRS, run_cases_post, NULL, NULL},
     {ROUTE_POST, "/affairs/form/", AFFAIRS, run_form_post, NULL, NULL},
     {ROUTE_POST, "/affairs/notice/", AFFAIRS, run_notice_post, NULL, NULL},
     {ROUTE_UPLOAD, "/affairs/ledger/", AFFAIRS, run_problems_post, NULL, NULL},

@@ -41,19 +41,21 @@ put_doubt(const struct desk *d, const struct turn *t, const json_t *o, bool rece
 {
     struct page *p = d->p;
     const char *name = json_text(o, "name");
+    /* Notes quote values, and a report's number leads to its patient. */
+    const bool is_operator = live_session_has(t->session, LIVE_OPERATOR);
     page_html(p, "<tr><td>");
     desk_item(d, json_text(o, "item"));
-    page_html(p, "<td>%s<td>%s<td class=s>", json_text(o, "report"),
+    page_html(p, "<td>%s<td>%s<td class=s>", is_operator ? json_text(o, "report") : "",
               name[0] == '\0' ? json_text(o, "institution") : name);
     html_time(p, json_text(o, "doubted_at"));
     page_html(p, "<td>%s <small>%s</small><td>",
               doubt_reason_words(doubt_reason_find(json_text(o, "reason"))),
-              json_text(o, "note"));
-    if (received && !json_has_text(o, "answer") &&
-        live_session_has(t->session, LIVE_OPERATOR)) {
+              is_operator ? json_text(o, "note") : "");
+    if (received && !json_has_text(o, "answer") && is_operator) {
         put_answer(t, p, o);
     } else {
-        page_html(p, "%s <small>%s</small>", answer_words(o), json_text(o, "answer_note"));
+        page_html(p, "%s <small>%s</small>", answer_words(o),
+                  is_operator ? json_text(o, "answer_note") : "");
     }
 }
 

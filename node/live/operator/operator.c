@@ -147,14 +147,15 @@ todo_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 static void
 put_record(struct page *p, const json_t *o, bool may)
 {
-    page_html(p, "<li>");
     if (may) {
-        page_html(p, "<label><input type=checkbox name=id value=\"%s\"> ", json_text(o, "id"));
+        page_html(p, "<li><label><input type=checkbox name=id value=\"%s\"> %s",
+                  json_text(o, "id"), json_text(o, "file"));
+        page_html(p, _(", record %lld"), json_number(o, "record"));
+        page_html(p, "</label><br><span class=no>%s</span>", json_text(o, "reason"));
+    } else { /* A reason may quote a value, and a file may be named after its patient. */
+        page_html(p, "<li>%s", _("The operator can see what is wrong with it."));
     }
-    page_html(p, "%s", json_text(o, "file"));
-    page_html(p, _(", record %lld"), json_number(o, "record"));
-    page_markup(p, may ? "</label>" : "");
-    page_html(p, "<br><span class=no>%s</span> <span class=note>", json_text(o, "reason"));
+    page_html(p, " <span class=note>");
     html_time(p, json_text(o, "at"));
     page_html(p, "</span>");
 }

@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 
+#include "node/clinical/unit_text.h"
 #include "node/live/desk/desk_part.h"
 #include "node/recall/state_words.h"
 
@@ -38,9 +39,9 @@ static void
 put_values(struct page *p, const json_t *use)
 {
     const char *state = json_text(use, "state"), *now = json_text(use, "new_value");
-    page_html(p, "<td>%s", json_text(use, "value"));
+    page_html(p, "<td>%s", quantity_text(json_text(use, "value")).text);
     if (now[0] != '\0') {
-        page_html(p, " → <b>%s</b>", now);
+        page_html(p, " → <b>%s</b>", quantity_text(now).text);
     }
     if (json_flag(use, "critical")) {
         page_html(p, " <b class=no>%s</b>", _("Critical value"));

@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 
+#include "node/clinical/unit_text.h"
 #include "node/live/standards/card_id.h"
 #include "node/live/standards/card_text.h"
 #include "node/order/reason.h"
@@ -90,7 +91,20 @@ take_results(struct found *f)
     }
 }
 
-/* Return the parts of the order that no result covers, as a CodeableConcept; NULL if none. */
+static bool
+is_read_again(const struct found *f)
+{
+    LINE_ENTRIES (e, f->line) {
+        if (e->role == ROLE_OFFERED && is_covered(f, e->part) &&
+            row_assistance(e->row, false) == ASSISTANCE_REREADING) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Return what remains to be ordered after a recognition, as a CodeableConcept; NULL if nothing.
+ */
 static json_t *
 remaining_parts(struct found *f)
 {
@@ -107,6 +121,10 @@ remaining_parts(struct found *f)
         names =
             json_sprintf("%s%s%s", before == NULL ? "" : json_string_value(before),
                          before == NULL ? "" : _(", "), phrase_part(f->draft.desk, part).text);
+    }
+    if (is_read_again(f)) {
+        return json_pack("{s:s++}", "text", names == NULL ? "" : json_string_value(names),
+                         names == NULL ? "" : _(", "), phrase_rereading(f->line));
     }
     if (only != NULL) {
         return json_pack("{s:O,s:[{s:s,s:s}]}", "text", names, "coding", "system",
@@ -188,13 +206,13 @@ summarize(const struct found *f, bool safe, char out[HEADLINE_BYTES])
                         f->reported, parts);
     } else {
         snprintf(out, HEADLINE_BYTES,
-                 safe ? _("Can be recognized: %s %s %s (%s, %.10s)")
+                 safe ? _("Can be recognized: %s %s%s%s (%s, %.10s)")
                  : r == f->worst && f->worst_superseded
-                     ? _("Note this EARLIER result: %s %s %s (%s, %.10s)")
-                     : _("For you to judge: %s %s %s (%s, %.10s)"),
+                     ? _("Note this EARLIER result: %s %s%s%s (%s, %.10s)")
+                     : _("For you to judge: %s %s%s%s (%s, %.10s)"),
                  card_shorten(phrase_row(d, r).text, SHORT_CHARS, name),
-                 card_shorten(r->value, SHORT_CHARS / 2, value),
-                 card_shorten(r->unit, SHORT_CHARS / 2, unit),
+                 card_shorten(r->value, SHORT_CHARS / 2, value), unit_gap(r->unit),
+                 card_shorten(unit_text(r->unit), SHORT_CHARS / 2, unit),
                  card_shorten(r->issuer_name, SHORT_CHARS, issuer), r->examined_at);
     }
 }
@@ -225,6 +243,19 @@ put_more(struct page *p, const json_t *more)
         card_put(p, text);
     }
     page_put(p, "\n");
+}
+
+/* A card has one suggestion, so an optional reading is chosen on the page. */
+static void
+put_rereading(struct found *f)
+{
+    if (is_read_again(f)) {
+        page_put(&f->draft.detail, "\n%s\n",
+                 _("Read again here, with a new report. Do not scan again."));
+    } else if (f->first != NULL && row_assistance(f->first, true) == ASSISTANCE_REREADING) {
+        page_put(&f->draft.detail, "\n%s\n",
+                 _("To have the slides read again here, open the page."));
+    }
 }
 
 /* The reasons for examining again that these rules know. */
@@ -321,6 +352,7 @@ order_card(const struct cards *c, const struct desk *d, const struct line *l,
     if (json_array_size(o->more) > 0) {
         put_more(&f.draft.detail, o->more);
     }
+    put_rereading(&f);
     summarize(&f, take && l->offer == OFFER_PRESELECTED, summary);
     json_t *card = finish(c, &f.draft, summary);
     if (take && !f.unnamed) {

@@ -4,6 +4,7 @@
 #include "proto/base.h"
 
 #include "node/charter/charter.h"
+#include "node/clinical/unit_text.h"
 #include "node/lookup/answer/alerts.h"
 #include "node/lookup/answer/caveat_find.h"
 #include "node/publish/fingerprint.h"
@@ -13,9 +14,11 @@ enum { SENTENCE_CHARS = 512 };
 static void
 what_became(const Hr__Answer__Correction *c, char out[SENTENCE_CHARS])
 {
-    const char *old = c->used_value[0] != '\0' ? c->used_value : _("the earlier result");
+    const struct quantity_text used = quantity_text(c->used_value),
+                               now = quantity_text(c->new_value);
+    const char *old = used.text[0] != '\0' ? used.text : _("the earlier result");
     const char *critical = c->critical ? _(", a CRITICAL VALUE") : "";
-    bool valued = c->new_value[0] != '\0';
+    bool valued = now.text[0] != '\0';
     if (c->state == HR__ANSWER__CORRECTION__STATE__withdrawn) {
         snprintf(out, SENTENCE_CHARS, _("%s was WITHDRAWN"), old);
     } else if (c->state == HR__ANSWER__CORRECTION__STATE__awaited) {
@@ -31,14 +34,13 @@ what_became(const Hr__Answer__Correction *c, char out[SENTENCE_CHARS])
             _("the report with %s was CORRECTED; this node cannot tell whether this result "
               "changed, so read it again%s"),
             old, critical);
-    } else if (valued && !fingerprint_same_text(old, c->new_value)) {
-        snprintf(out, SENTENCE_CHARS, "%s%s → %s%s", _("CORRECTED, "), old, c->new_value,
-                 critical);
+    } else if (valued && !fingerprint_same_text(old, now.text)) {
+        snprintf(out, SENTENCE_CHARS, "%s%s → %s%s", _("CORRECTED, "), old, now.text, critical);
     } else if (valued) {
         snprintf(out, SENTENCE_CHARS,
                  _("CORRECTED: still %s%s, but its flag, reference, note, specimen, time or "
                    "patient changed; read it again"),
-                 c->new_value, critical);
+                 now.text, critical);
     } else {
         snprintf(out, SENTENCE_CHARS, _("%s was CORRECTED; read the new report%s"), old,
                  critical);

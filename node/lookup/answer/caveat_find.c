@@ -3,6 +3,7 @@
 
 #include "proto/base.h"
 
+#include "node/clinical/modality.h"
 #include "node/clinical/unit_text.h"
 #include "node/lookup/answer/alerts.h"
 #include "node/lookup/answer/show.h"
@@ -258,7 +259,10 @@ enum item_state
 caveat_item_state(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item, const char **text)
 {
     if (item->found == HR__ANSWER__FOUND__OF__unknown_code) {
-        *text = _("NOT LOOKED UP: the catalog of items does not have this code");
+        *text =
+            modality_prefix(item->given) != NULL
+                ? _("NOT LOOKED UP: the order does not say which part of the body is examined")
+                : _("NOT LOOKED UP: the catalog of items does not have this code");
         return ITEM_NOT_UNDERSTOOD;
     }
     if (item->found == HR__ANSWER__FOUND__OF__results) {

@@ -209,9 +209,9 @@ add_newer(struct caveat_list *list, const Hr__Answer__Lookup *a, const Hr__Answe
     const Hr__Answer__Critical *alike = r->row->lookalike;
     if (alike != NULL) {
         caveat_add(list, CAVEAT_KIND_newer_value,
-                   _("A NEWER RESULT may exist under another name (%s, %s) %s %s %s"),
+                   _("A NEWER RESULT may exist under another name (%s, %s) %s %s%s%s"),
                    alike->issuer_name, alerts_time(alike->examined_at, when), alike->name,
-                   alike->value, unit_text(alike->unit))
+                   alike->value, unit_gap(alike->unit), unit_text(alike->unit))
             ->see_all = true;
     }
     if (newer.unopened != NULL) { /* That report's own caveat names its hospital and time. */
@@ -231,7 +231,8 @@ static void
 add_recall_after_use(struct caveat_list *list, const Hr__Answer__Result *r)
 {
     const Hr__Answer__Recalled *c = r->recalled;
-    const char *old = c->used_value[0] != '\0' ? c->used_value : _("the earlier result");
+    const struct quantity_text used = quantity_text(c->used_value);
+    const char *old = used.text[0] != '\0' ? used.text : _("the earlier result");
     char when[ALERT_TIME_CHARS];
     struct caveat *found;
     time_of(c->used_at, when);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/clinical/unit_text.h"
 #include "node/lookup/answer/alerts.h"
 #include "node/lookup/answer/fields.h"
 #include "node/lookup/answer/members.h"
@@ -109,8 +110,8 @@ put_value(struct page *p, const struct policy_set *policy, const Hr__Answer__Res
     if (item->value[0] != '\0') {
         page_put(p, " ");
         page_put_foreign(p, item->value);
-        page_put(p, "%s", item->unit[0] == '\0' ? "" : " ");
-        page_put_foreign(p, item->unit);
+        page_put(p, "%s", unit_gap(item->unit));
+        page_put_foreign(p, unit_text(item->unit));
     }
     for (size_t i = 0; i < item->n_flags; i++) {
         const char *flag = item->flags[i];

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/clinical/modality.h"
 #include "node/evidence/bring.h"
 #include "node/logs/parties.h"
 #include "node/lookup/daemon/lookup.h"
@@ -38,12 +39,14 @@ canonical(struct lookup_run *run, const char *code)
 }
 
 /* Read the items; none asks what others hold.  Those that the catalog does not have are left
- * out of the question, unless there is no other. */
+ * out of the question, unless there is no other.  An order such as B超 is no mistake, and its
+ * answer helps to choose. */
 static bool
 read_items(struct lookup_run *run)
 {
     const json_t *items = run->question.all ? NULL : json_object_get(run->args, "items");
     size_t count = json_array_size(items);
+    bool answerable = count == 0;
     if (count > LOOKUP_ITEMS_MAX) {
         engine_note(run->sink, CALL_ITEM_COUNT, "{s:i}", "most", LOOKUP_ITEMS_MAX);
         return false;
@@ -53,15 +56,16 @@ read_items(struct lookup_run *run)
         struct lookup_given *g = &run->given[run->given_count++];
         g->code = code == NULL ? "" : code;
         g->item = canonical(run, g->code);
+        answerable |= g->item != NULL || modality_prefix(g->code) != NULL;
         if (g->item != NULL) {
             run->items[run->question.item_count++] = g->item;
         }
     }
     run->question.items = run->items;
-    if (count > 0 && run->question.item_count == 0) {
+    if (!answerable) {
         engine_note(run->sink, CALL_NO_ITEM, "{s:s}", "item", run->given[0].code);
     }
-    return count == 0 || run->question.item_count > 0;
+    return answerable;
 }
 
 /* Read a part of the decision's input that the asker gives as JSON.  NULL: it gives none. */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "crypto/tlog/origin.h"
+#include "node/clinical/unit_text.h"
 #include "node/engine/parts.h"
 #include "node/logs/candidates.h"
 #include "node/logs/kept_batch.h"
@@ -183,12 +184,6 @@ read_decided(struct outcome_run *run, struct outcome_one *one, const struct deci
     }
     note_entry(one, d);
     note_whose(one, e, d->kept);
-    struct hr_decision rules;
-    if (run->assisted && one->what == RECOGNIZED &&
-        again_decide(run->network->engine->policy, e->pack_hash, e->input, &rules) ==
-            STATUS_OK) {
-        one->assisted = assistance_of(&rules, true);
-    }
     if (run->same_person && run->stated.person[0] == '\0' && d->kept != NULL) {
         snprintf(run->person, sizeof run->person, "%s", d->kept->person);
         stated_set_person(run->network, &run->stated, run->person);
@@ -556,6 +551,44 @@ find_silent_change(struct store_txn *txn, const struct outcome_one *one)
     return restated ? SILENT_RESTATED : SILENT_NONE;
 }
 
+static enum assistance
+assistance_by(const struct outcome_run *run, const Hr__Decided *d)
+{
+    struct hr_decision rules;
+    const enum status st =
+        again_decide(run->network->engine->policy, d->pack_hash, d->input, &rules);
+    return st == STATUS_OK ? assistance_of(&rules, run->assisted) : ASSISTANCE_NONE;
+}
+
+/* Each further pack in force has its decision in one of the entries that follow. */
+static enum assistance
+find_assistance(const struct outcome_run *run, struct store_txn *txn, const struct decision *d)
+{
+    const Hr__Decided *first = d->decided;
+    if (!run->assisted && text_begins(text_view(first->item), "LAB.")) {
+        return ASSISTANCE_NONE; /* A number is never read again, so most outcomes end here. */
+    }
+    enum assistance help = assistance_by(run, first);
+    bool follows = d->logged;
+    for (size_t i = 1; follows && help == ASSISTANCE_NONE && i < LOOKUP_PACKS_MAX; i++) {
+        struct view entry;
+        struct pb_box box;
+        if (engine_own_entry(run->network, txn, d->log, d->entry + i, &entry) != STATUS_OK) {
+            break;
+        }
+        const Hr__ExchEntry *e = exch_open(&box, entry) == STATUS_OK ? box.message : NULL;
+        follows = e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED &&
+                  e->decided->at_ms == first->at_ms &&
+                  strcmp(e->decided->item, first->item) == 0 &&
+                  strcmp(e->member, d->member) == 0;
+        if (follows) {
+            help = assistance_by(run, e->decided);
+        }
+        pb_close(&box);
+    }
+    return help;
+}
+
 /* Whether the outcome can be recorded for this decision, and which one was recorded before. */
 static enum call_reason
 check_decision(struct outcome_run *run, struct outcome_one *one, struct store_txn *txn,
@@ -563,6 +596,9 @@ check_decision(struct outcome_run *run, struct outcome_one *one, struct store_tx
 {
     if (!read_decided(run, one, d)) {
         return CALL_NO_DECISION;
+    }
+    if (one->what == RECOGNIZED && !run->checks) {
+        one->assisted = find_assistance(run, txn, d);
     }
     struct recall_row row = one->row;
     bool before = recall_row_get(txn, run->network->name, &row) == STATUS_OK;
@@ -689,15 +725,16 @@ open_repeat(struct network *n, const json_t *args, struct pb_box *box, Hr__Kept 
     return is_repeat ? e->outcome : NULL;
 }
 
-/* A later signature logs the repeat again, because only the last outcome counts. */
-static void
+/* A later signature logs the repeat again, because only the last outcome counts.  False: there
+ * is none. */
+static bool
 restate_repeat(struct outcome_run *run, json_t *args)
 {
     Hr__Kept *kept = NULL;
     const Hr__Outcome *o = open_repeat(run->network, args, &run->earlier, &kept);
     struct stated *s = &run->stated;
     if (o == NULL) {
-        return;
+        return false;
     }
     json_t *codes = json_array();
     for (size_t i = 0; i < o->n_codes; i++) {
@@ -705,12 +742,14 @@ restate_repeat(struct outcome_run *run, json_t *args)
     }
     json_object_set_new(args, "codes", codes);
     json_set_text(args, "note", kept->note);
+    json_set_flag(args, "anyway", true); /* The reason is in the log already. */
     json_set_number(args, "advised", o->advised);
     json_set_flag(args, "advised_by_network", o->advised_by_network);
     s->informed = s->informed == 0 ? o->informed : s->informed;
     s->department = s->department[0] == '\0' ? o->department : s->department;
     s->order = s->order[0] == '\0' ? kept->order : s->order;
     stated_set_person(run->network, s, s->person[0] == '\0' ? kept->person : s->person);
+    return true;
 }
 
 /* False: the signature is invalid, and the sink was told why. */
@@ -732,8 +771,11 @@ read_signer(struct outcome_run *run, json_t *args)
     }
     const bool has_reason =
         json_array_size(json_object_get(args, "codes")) > 0 || json_has_text(args, "note");
-    if (!has_reason && run->count == 1) {
-        restate_repeat(run, args);
+    const bool restated = !has_reason && run->count == 1 && restate_repeat(run, args);
+    if (!restated && json_flag(args, "only_signs")) {
+        engine_note(run->sink, CALL_OPTION, "{s:s,s:s}", "option", json_text(args, "decision"),
+                    "why", _("has no repeat that could be signed"));
+        return false;
     }
     return true;
 }
@@ -788,9 +830,10 @@ engine_outcome_call(struct network *n, const struct call *call, struct call_sink
     wrong = well_formed ? check_decisions(run, call->args) : wrong;
     if (wrong != CALL_REASON_COUNT) {
         bool no = well_formed && wrong != CALL_STORE;
-        (no ? engine_refuse : engine_fail)(
-            sink, wrong, "{s:s,s:s,s:s,s:s,s:i}", "item", run->item, "value", run->new_value,
-            "why", status_text(STATUS_IO), "codes", run->accepted, "most", KEPT_NOTE_BYTES_MAX);
+        (no ? engine_refuse
+            : engine_fail)(sink, wrong, "{s:s,s:s,s:s,s:s,s:i}", "item", run->item, "value",
+                           quantity_text(run->new_value).text, "why", status_text(STATUS_IO),
+                           "codes", run->accepted, "most", KEPT_NOTE_BYTES_MAX);
         run_free(run);
         return;
     }

@@ -42,6 +42,8 @@ take_counts(const struct figures_row *from, struct office_row *r)
     memcpy(r->count, from->count, sizeof r->count);
     r->prompts = from->prompts;
     r->advised = from->advised;
+    r->lacking[OFFICE_UNEXPLAINED] = from->not_explained;
+    r->lacking[OFFICE_UNSIGNED] = from->not_signed;
     r->fen = from->fen + from->unprompted_fen;
     r->unpriced = from->unpriced + from->unprompted_unpriced;
     r->before = -1;
@@ -324,6 +326,7 @@ office_figures(struct cli *cli, const struct office_query *q, const struct offic
         code = cli_error(cli, CLI_TROUBLE, "%s", error);
     }
     memcpy(l.query.is, q->filter.is, sizeof l.query.is);
+    l.query.duty = q->filter.duty;
     l.query.is[FIGURES_HOSPITAL] = own != NULL ? own : q->filter.is[OFFICE_HOSPITAL];
     code = code == CLI_YES ? load_total(cli, &l.query, &v->total) : code;
     code = code == CLI_YES ? name_filter(&l) : code;

@@ -2,6 +2,7 @@
  * rely on. */
 #include <string.h>
 
+#include "node/clinical/unit_text.h"
 #include "node/commands/actor.h"
 #include "node/commands/answer.h"
 #include "node/commands/own_members.h"
@@ -47,9 +48,10 @@ show_values(struct cli *cli, const json_t *use)
     const char *state = json_text(use, "state"), *now = json_text(use, "new_value");
     const char *before = json_text(use, "value");
     before = before[0] == '\0' ? _("the report") : before;
-    fprintf(cli->out, "        %s → ", before);
+    fprintf(cli->out, "        %s → ", quantity_text(before).text);
     if (now[0] != '\0' && strcmp(state, "unchanged") != 0) {
-        fprintf(cli->out, "%s%s ", now, json_flag(use, "critical") ? _(" CRITICAL VALUE") : "");
+        fprintf(cli->out, "%s%s ", quantity_text(now).text,
+                json_flag(use, "critical") ? _(" CRITICAL VALUE") : "");
     }
     fprintf(cli->out, "(%s)\n", recall_state_words(state));
 }

@@ -77,6 +77,8 @@ list_one(struct cli *cli, const struct policy_set *set, size_t index)
             "territory", territory, "parent", text_json(hr_pack_parent(pack)), "items",
             (json_int_t)hr_pack_item_count(pack), "gaps", "zh",
             text_json(hr_pack_gaps(pack, false)), "en", text_json(hr_pack_gaps(pack, true)));
+        json_object_set_new(one, "unsupported",
+                            json_pack("[s,s]", "internal_quality_control", "mark_on_films"));
         add_compiled(one, policy_set_text(set, index));
         cli_answer_new(cli, one);
         return;

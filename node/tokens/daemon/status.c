@@ -6,6 +6,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "node/engine/warnings.h"
+#include "node/home/home_io.h"
 #include "node/tokens/daemon/current.h"
 #include "node/tokens/token_io.h"
 
@@ -77,7 +78,7 @@ warn_of_limit(json_t *status, const struct live_token *t, int64_t limited_s, int
  * reported for a week, or until it is extended or revoked if a caller has presented it since.
  * A whole staff may expire on one day, so this returns false for a person who is left out. */
 static bool
-add_expiry(json_t *status, json_t *list, const struct live_token *t, int64_t used_s,
+add_expiry(json_t *status, json_t *list, const struct live_token *t, const struct usage *usage,
            int64_t now_s)
 {
     if (t->revoked_s != 0 || t->expires_s == 0) {
@@ -85,7 +86,7 @@ add_expiry(json_t *status, json_t *list, const struct live_token *t, int64_t use
     }
     const int64_t left_s = t->expires_s - now_s, quarter_s = (t->expires_s - t->made_s) / 4;
     const bool near = left_s <= NOTICE_S && left_s <= quarter_s;
-    const bool forgotten = left_s <= -EXPIRED_S && used_s < t->expires_s;
+    const bool forgotten = left_s <= -EXPIRED_S && usage_of(usage, t->id).used_s < t->expires_s;
     const bool of_system = t->role == LIVE_INTEGRATION || t->role == LIVE_SOURCE;
     if (!near || forgotten) {
         return true;
@@ -103,10 +104,13 @@ static void
 add_limit(json_t *status, json_t *list, const struct live_tokens *tokens,
           const struct token_use *use, int64_t now_s)
 {
+    if (now_s - use->limited_s >= DAY_S) {
+        return;
+    }
     struct live_token client = {.role = LIVE_INTEGRATION, .name = "JWT"};
     const struct live_token *t = live_token_by_id(tokens, use->id);
     snprintf(client.id, sizeof client.id, "%s", use->id);
-    if (now_s - use->limited_s < DAY_S && (t == NULL || t->revoked_s == 0)) {
+    if (t == NULL || t->revoked_s == 0) {
         add(list, t == NULL ? &client : t, "limited", use->limited_s);
         warn_of_limit(status, t == NULL ? &client : t, use->limited_s, now_s);
     }
@@ -128,6 +132,8 @@ on_status(const struct engine *e, json_t *o)
     const struct live_tokens tokens = current == NULL ? (struct live_tokens){0} : *current;
     size_t unnamed = 0;
     static struct usage usage;
+    static struct file_seen usage_seen;
+    char path[HOME_IO_PATH_CHARS];
     char codes[600] = "";
     const int64_t now_s = (int64_t)time(NULL);
     json_t *list = json_array(), *departments = json_array();
@@ -136,10 +142,12 @@ on_status(const struct engine *e, json_t *o)
         warning_raise(o, (struct warning){WARNING_NOW, "tokens", .command = "huren token list"},
                       _("The file of access tokens cannot be read, so nobody can sign in."));
     }
-    usage_load(e->path, &usage);
+    if (home_io_path(e->path, "http-usage", path) == STATUS_OK &&
+        file_changed(path, &usage_seen)) {
+        usage_load(e->path, &usage);
+    }
     for (size_t i = 0; i < tokens.count; i++) {
-        unnamed += !add_expiry(o, list, &tokens.at[i], usage_of(&usage, tokens.at[i].id).used_s,
-                               now_s);
+        unnamed += !add_expiry(o, list, &tokens.at[i], &usage, now_s);
     }
     if (unnamed > 0) {
         warning_raise(o,

@@ -1,4 +1,4 @@
-"""The checks of duties.sh.  usage: duties.py ALLIANCE publish|hubei|shanxi"""
+"""The checks of duties.sh.  usage: duties.py ALLIANCE publish|REGION"""
 import base64
 import gzip
 import html
@@ -12,12 +12,14 @@ import urllib.request
 import zipfile
 
 from http_node import Node, check, failures, wait_for
-from messages import card
-from order_data import Report, message
+from messages import BEGUN, card
+from order_data import LIVER, Report, message, normal
 
 A = pathlib.Path(sys.argv[1])
 node = Node(str(A / ("h1" if sys.argv[2] == "publish" else "h2")))
 token = node.token("integration")["token"]
+office, proof = node.sign_in(node.token("affairs", "--name", "A1", "--bound")["token"])
+MONTH = f"{BEGUN:%Y-%m}"
 CT = "CT.CHEST.PLAIN"
 PDF = b"%PDF-1.4\n" + bytes(range(256)) + b"\n%%EOF\n"
 
@@ -34,10 +36,13 @@ class Order:
         self.path = node.send("GET", self.link["url"].removeprefix(node.url)).headers["Location"]
         self.text = node.send("GET", self.path).text
 
-    def take(self, **fields):
+    def post(self, action, **fields):
         hidden = {name: html.unescape(value.strip('"')) for name, value in re.findall(r'type=hidden name=(\w+) value=("[^"]*"|\w+)', self.text)}
-        node.send("POST", self.path.split("/lookup/")[0] + "/take", urllib.parse.urlencode(hidden | fields))
+        self.path = node.send("POST", self.path.split("/lookup/")[0] + action, urllib.parse.urlencode(hidden | fields)).headers["Location"]
         self.text = node.send("GET", self.path).text
+
+    def take(self, **fields):
+        self.post("/take", **fields)
         self.left = call("orders", {"page": self.link["page"]})
         assert self.left["settled"], self.text
         return self.left["lines"][0]
@@ -56,11 +61,18 @@ def logged_assistance():
 
 def publish():
     reports = [message(n, Report("h1", f"K{n}", 5, {"LAB.K": 4.2, "LAB.NA": 141})) for n in (1, 2, 3)]
-    reports += [message(n, Report("h1", f"CT{n}", 6, {}), ["TX|IMP^诊断意见^L||未见异常。|||"], "胸部CT平扫", "CT") for n in (1, 2)]
+    reports += [message(n, Report("h1", f"CT{n}", 6, {}), ["TX|IMP^诊断意见^L||未见异常。|||"], "胸部CT平扫", "CT") for n in (1, 2, 3, 4, 5)]
+    reports += [message(n, Report("h1", f"P{n}", 6, {}), ["TX|IMP^诊断意见^L||慢性炎。|||"], "HE切片", "SP") for n in (1, 2)]
+    reports.append(message(5, Report("h1", "U5", 6, {}), ["TX|IMP^诊断意见^L||脂肪肝。|||"], "腹部超声", "US"))
+    reports += [message(n, Report("h1", f"L{n}", 5, normal(LIVER, ALT=alt))) for n, alt in ((6, 20), (7, 60))]
+    reports.append(message(8, Report("h1", "L8", 5, normal(LIVER[1:])), ["NM|1742-6^ALT^LN||20||见附页|"]))
     reports.append(message(4, Report("h1", "K4", 5, {"LAB.K": 4.2, "LAB.NA": 141}),
                            ["NM|X9^某院自建指数^L||3|U|1-5|", f"ED|FILE||^application^pdf^Base64^{base64.b64encode(PDF).decode()}|||"]))
     (A / "reports.hl7").write_text("".join(text for _, text in reports), newline="")
-    (A / "h1/codemap.csv").write_text(f"sender,system,local_code,item\n*,L,胸部CT平扫,{CT}\n")
+    (A / "h1/codemap.csv").write_text(f"sender,system,local_code,item\n*,L,胸部CT平扫,{CT}\n*,L,HE切片,PATH.HE\n*,L,腹部超声,US.ABD\n")
+    scanner = "{modality: CT, model: Revolution CT, detector_rows: 256, images: yes, images_days: 1095, protocol_complete: yes, reviewed: yes}"
+    config = A / "h1/config.yaml"
+    config.write_text(config.read_text().replace("\nnetworks:", f"\nimaging: [{scanner}]\nnetworks:"))
     node.run("import", str(A / "reports.hl7"))
 
 
@@ -78,41 +90,124 @@ def chart(clause):
     check("there is no download without the report", node.send("GET", url.removeprefix(node.url)).status == 502)
 
 
-def hubei():
-    chart("一（四）4")
-    for name, item in ("糖化", "LAB.HBA1C"), ("生化", "LAB.ALT"):
-        check(f"{name} is understood", item in json.dumps(call("lookup", {"patient": "RI:" + card(9), "items": [name]})["items"]))
-    for patient, fields in (1, {"assisted0": 1}), (2, {}):
-        order = Order(patient, CT)
-        check("三（三）2: the page offers a consultation", "name=assisted0>" in order.text and "name=signer" not in order.text)
-        line = order.take(choice0="accept", **fields)
-        check("三（三）2: only a consultation allows the fee", line["action"] == "drop" and line["fee"]["applies"] == bool(fields), line)
-    orders = [Order(n, "LAB.K") for n in (1, 2, 3)]
+def order_card(patient, item):
+    person = {"resourceType": "Patient", "id": "p", "identifier": [{"system": "urn:oid:2.16.156.10011.1.3", "value": card(patient)}]}
+    orders = {"entry": [{"resource": {"resourceType": "ServiceRequest", "id": "1", "code": {"text": item}}}]}
+    hook = {"hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": person}, "context": {"patientId": "p", "userId": "Practitioner/D1", "draftOrders": orders}}
+    return json.loads(node.send("POST", "/cds-services/huren-order-sign", hook, token).text)["cards"][0]
+
+
+def monthly_form(unexplained, unsigned):
+    """The command, the overview, the form and their lists of cases agree.  Returns the last list's address and text."""
+    counted(unexplained=unexplained, unsigned=unsigned)
+    row, cases = node.run("audit", "report", "--month", MONTH)[0], None
+    check("the form has the counts", (row["unexplained"], row["unsigned"]) == (unexplained, unsigned), row)
+    node.run( "audit", "report", "--month", MONTH, "--html", str(A / "form.html"))
+    for words, count in ("epeats not explained", unexplained), ("epeats not signed", unsigned):
+        check(f"the printed form: {words}", (words in (A / "form.html").read_text()) == (count > 0))
+        for page in "month", "form":
+            links = re.findall(words + r'<td class=r><a class=n href="(.*?)">(\d+)', node.send("GET", f"/affairs/{page}/{MONTH}", Cookie=office).text)
+            check(f"the page {page}: {words}", [int(n) for _, n in links] == [count] * (count > 0), links)
+            for path, _ in links:
+                cases = path, node.send("GET", path, Cookie=office).text
+                check("the number opens its cases", f"<span id=total>{count}<" in cases[1])
+    return cases
+
+
+def explanations(clause, item, unsigned=0, **reason):
+    orders = [Order(n, item) for n in (1, 2, 3)]
     for order, informed in zip(orders, ("", "nobody", "family")):
-        order.take(choice0="repeat", code0="NEG.OTHER", note0='与"临床"不符', informed=informed)
-        check("一（四）4: the page asks until it is explained", ("I told the patient" in order.text) == (informed != "family"))
-    counted(justified=3, unexplained=2, unsigned=0)
+        check(f"{clause}: the page asks, and fills nothing in", "selected" not in re.search("<select name=informed>.*?</select>", order.text)[0])
+        check("only Shanxi asks for a signature", ("name=signer" in order.text) == (unsigned > 0))
+        order.take(choice0="repeat", informed=informed, **reason)
+        check(f"{clause}: the page asks until it is explained", ("I told the patient" in order.text) == (informed != "family"))
+    counted(justified=3, unexplained=2)
     orders[0].take(informed="patient")
     sheet = html.unescape(node.send("GET", orders[0].path + "/print").text)
-    check("一（四）4: one click adds the statement", '与"临床"不符; the patient was told why' in sheet and "I told" not in orders[0].text)
-    counted(justified=3, unexplained=1)
+    check(f"{clause}: one click adds the statement", reason.get("note0", "") + "; the patient was told why" in sheet and "I told" not in orders[0].text)
+    check(f"{clause}: the reason is in words", "NEG." not in sheet)
+    monthly_form(1, unsigned)
     check("the case is listed", [case["person"] for case in node.run("figures", "--list", "unexplained")] == ["D1"])
+    return orders[0].left["record"]
+
+
+def recognition(clause, *facts):
+    order = Order(4, "LAB.K")
+    check(f"{clause}: one click recognizes", "value=accept checked" in order.text and order.take(choice0="accept")["action"] == "drop")
+    check(f"{clause}: the chart gets the facts", all(fact in order.left["record"] for fact in facts), order.left)
+    check("an outpatient has no further duty", "chart.zip" not in order.text and "tell warning" not in order.text)
+
+
+def wording():
+    for name, item in ("糖化", "LAB.HBA1C"), ("生化", "LAB.ALT"), ("B超", "which part of the body"):
+        check(f"{name} is understood", item in json.dumps(call("lookup", {"patient": "RI:" + card(9), "items": [name]})))
+    order = Order(5, "B超")
+    check("B超 gets a choice", '"US.ABD"' in order.text and "has a report: Abdominal" in order.text and CT not in order.text)
+    order.post("/again", meant0="US.ABD")
+    line = order.take(choice0="accept")
+    check("the HIS finds its own line again", (line["given"], line["action"], len(order.left["lines"])) == ("B超", "drop", 1), order.left)
+    for patient, words in (6, "All normal"), (7, "Others normal"), (8, "Normal as far as rated"):
+        summaries = re.findall('"ok v">(.*?)<', Order(patient, "肝功能").text)
+        check(f"the summary is {words}", summaries == [words], summaries)
+
+
+def typed_order():
+    cookie, secret = node.sign_in(node.token("doctor", "--name", "D2")["token"])
+    path = ""
+    for action in "/lookup", "/again", "/take":
+        fields = {"proof": secret, "view": path.split("/")[-1], "meant1": "US.ABD", "choice0": "accept", "choice1": "accept"}
+        if action == "/lookup":
+            fields |= {"type": "RI", "number": card(5), "items": "胸部CT 彩超", "inpatient": 1}
+        path = node.send("POST", action, urllib.parse.urlencode(fields), Cookie=cookie).headers["Location"]
+    page = node.send("GET", path, Cookie=cookie).text
+    check("一（四）4: the chart gets its download without a HIS too", "chart.zip" in page and "2 no longer ordered" in page)
+
+
+def hubei():
+    wording()
+    typed_order()
+    recognition("一（四）4", "Hospital 1", "4.2")
+    chart("一（四）4")
+    for patient, fields in (1, {"assisted0": 1}), (2, {}):
+        order = Order(patient, CT)
+        check("三（三）2: the page offers a consultation", "name=assisted0>" in order.text)
+        line = order.take(choice0="accept", **fields)
+        check("三（三）2: only a consultation allows the fee", line["action"] == "drop" and line["fee"]["applies"] == bool(fields), line)
+    check("a card removes the CT", order_card(3, CT)["suggestions"][0]["actions"][0]["type"] == "delete")
+    explanations("一（四）4", "LAB.K", code0="NEG.OTHER", note0='与"临床"不符')
     check("the consultation is logged", logged_assistance() == ["2"])
 
 
-def shanxi():
-    chart("四（三）")
-    order = Order(1, CT)
-    check("三（二）1: the page names the reading", "Read again here" in order.text and "name=informed" not in order.text)
+def rereading():
+    order = Order(4, CT)
+    check("三（二）1: the page names the reading", "Read again here" in order.text)
     line = order.take(choice0="accept")
     check("三（二）1: the reading is ordered", (line["action"], line["parts"]) == ("keep_parts", [{"item": None, "name": "影像复阅"}]) and "fee" not in line, line)
+    offered = order_card(5, CT)
+    (action,) = offered["suggestions"][0]["actions"]
+    check("三（二）1: a card orders it too", action["type"] == "update" and action["resource"]["code"] == {"text": "影像复阅"}, action)
+    node.send("POST", "/cds-services/huren-order-sign/feedback", {"feedback": [{"card": offered["uuid"], "outcome": "accepted"}]}, token)
+    return order.left["record"]
+
+
+def shanxi():
+    rereading()
+    recognition("二、四（三）", "Hospital 1", "4.2")
+    chart("四（三）")
     order = Order(2, CT, whole_lines=True)
+    check("Shanxi asks for no explanation", "name=informed" not in order.text)
     check("三（二）1: a whole line stays, with a warning", order.take(choice0="accept")["action"] == "keep" and "not to examine" in order.text)
+    check("三（二）2: a card names the choice", "slides read again" in order_card(1, "PATH.HE")["detail"])
+    for patient, fields, wanted in (1, {"assisted0": 1}, ("keep_parts", [{"item": None, "name": "病理复阅"}])), (2, {}, ("drop", [])):
+        order = Order(patient, "PATH.HE")
+        check("三（二）2: the page offers to read slides again", "name=assisted0> Read the slides" in order.text)
+        line = order.take(choice0="accept", **fields)
+        check("三（二）2: the physician decides", (line["action"], line["parts"]) == wanted, line)
     orders = [Order(n, "LAB.K") for n in (1, 2, 3)]
     for order, title in zip(orders, ("intermediate", "", "")):
         order.take(choice0="repeat", code0="NEG.EMERGENCY", title=title)
         check("二: an emergency is signed afterwards", ("still has to sign" in order.text) == (not title))
-    counted(justified=3, unsigned=2, unexplained=0)
+    monthly_form(0, 2)
     orders[1].take(title="chief", signer="CHIEF2")
     check("二: the record names the signer", "signed by CHIEF2" in orders[1].left["record"])
     counted(unsigned=1)
@@ -122,8 +217,44 @@ def shanxi():
     counted(justified=3, unsigned=0)
     signed = node.run("figures", "--list", "signed")
     check("二: the node knows who signed", [case["signer"] for case in signed] == ["D1", "CHIEF2", "CHIEF3"], signed)
-    check("the readings are logged", logged_assistance() == ["1", "1"])
+    check("the readings are logged", logged_assistance() == ["1"] * 4)
 
 
-{"publish": publish, "hubei": hubei, "shanxi": shanxi}[sys.argv[2]]()
+def chuanyu():
+    recognition("四（一）")
+    explanations("四（四）", "LAB.K", code0="CLINICAL", note0="病情变化")
+
+
+def hunan():
+    recognition("三（二）")
+    explanations("二（三）", "LAB.K", code0="NEG.EMERGENCY")
+
+
+def taiyuan():
+    """Shanxi's duties apply beside the city's."""
+    decisions = call("lookup", {"patient": "RI:" + card(4), "items": [CT]})["results"][0]["decisions"]
+    check("the city's rules lead", [d["pack"] for d in decisions] == ["taiyuan-2024", "shanxi-2021"])
+    record = rereading()
+    check("三（二）: the chart gets institution, date and number", re.search(r"\d{4}-\d\d-\d\d", record) and "Hospital 1" in record and "CT4" in record, record)
+    order = Order(4, CT, encounter="inpatient")
+    order.take(choice0="accept")
+    check("三（二）: an inpatient's chart gets the report", "report-1.html" in node.send("GET", re.search(r'href="([^"]*chart.zip)', order.text)[1]).text)
+    check("三（二）: the chart gets the basis of a repeat", "车祸" in explanations("三（二）", CT, 3, code0="NEG.EMERGENCY", note0="车祸"))
+    path, page = monthly_form(1, 3)
+    first, second, third = re.findall(r'name=decision value="(.*?)"', page)
+
+    def sign(*marked):
+        form = urllib.parse.urlencode({"proof": proof, "decision": marked, "title": "chief", "signer": "CHIEF4"}, doseq=True)
+        return node.send("POST", path, form, Cookie=office)
+
+    check("Shanxi 二: medical affairs records a later signature", (reply := sign(first, second)).status == 200, reply)
+    monthly_form(1, 1)
+    signed = node.run("figures", "--list", "signed")
+    check("the repeat stays the physician's", [(case["person"], case["signer"]) for case in signed] == [("D1", "CHIEF4")] * 2, signed)
+    check("the readings are logged", logged_assistance() == ["1"] * 3)
+    node.run("outcome", third.split("/exch/")[1], "recognized", codes=(0,))
+    check("a signature never replaces a recognition", "has no repeat" in sign(third).text and sign().status == 400)
+
+
+globals()[sys.argv[2]]()
 sys.exit(1 if failures else 0)

@@ -45,12 +45,12 @@ def check_form(month, hospitals=3, times=1):
     theirs = province("form", month)
     assert len(theirs) == hospitals
     for row in theirs:
-        for column in "dr mr ct lab retrievals recognized repeated open prompts heeded found reports".split():
+        for column in "dr mr ct lab retrievals recognized repeated open prompts heeded found reports unexplained unsigned".split():
             assert int(row[column]) == times * ours[row["hospital"]][column], (column, row, ours[row["hospital"]])
 
 
 def check_rates(month):
-    keys, states = ["hospital", "department", "item"], ["prompts", "justified", "violations", "unrecorded", "advised"]
+    keys, states = ["hospital", "department", "item"], ["prompts", "justified", "violations", "unrecorded", "advised", "unexplained", "unsigned"]
     ours = objects("figures", "--month", month, *(word for key in keys for word in ("--by", key)))[:-1]
     theirs = province("rates", month, ",".join(keys))
     assert len(theirs) > 50

@@ -1,7 +1,9 @@
 """The checks of staff_tokens.sh, before and after the clinic leaves.  usage: staff_tokens.py ALLIANCE before|after"""
 import json
+import os
 import pathlib
 import re
+import subprocess
 import sys
 
 from http_node import Node, check, failures, wait_for
@@ -73,6 +75,10 @@ def publish(value, version):
     host.run("--member", "h1", "import", str(A / "report.hl7"), codes=(0,))
 
 
+def text(node, *words):
+    return subprocess.run([os.environ["HUREN"], "--home", node.home, *words], capture_output=True, text=True, check=False).stdout
+
+
 def lines(node, what):
     return [line for line in node.run("audit", "who", "--patient", PATIENT) if line["what"] == what]
 
@@ -95,15 +101,17 @@ def traces():
     page = asker.send("GET", "/recalls", Cookie=asker.sign_in(auditor["token"])[0]).text
     check("an auditor's page has no value", "Platelet" in page and "/L" not in page and not lines(asker, "recall_shown"), page)
     for more in {"cursor": "start"}, {"cursor": "start"}, {}:
-        check("a system gets the values", uses(system, **more)[0]["value"].startswith("231"))
+        check("a system gets the values", uses(system, **more)[0]["value"] == "231 10*9/L")
         check("polling leaves one line", [line["token"] for line in lines(asker, "recall_shown")] == [system["id"]])
-    asker.run("recall", "list")
+    for words in ("recall", "list"), ("lookup", "--patient", PATIENT, "--item", "LAB.PLT"):
+        shown = text(asker, *words)
+        check("counts are written with ×", "231×10⁹/L → 9×10⁹/L" in shown and "10*9" not in shown, shown)
     check("the command leaves its own line", len(lines(asker, "recall_shown")) == 2)
 
-    host.run("--lang", "zh", "report", "--html", "--patient", PATIENT, "R1", "--person", "D7", "-o", str(A / "report.html"), codes=(0,))
+    text(host, "--lang", "zh", "report", "--html", "--patient", PATIENT, "R1", "--person", "D7", "-o", str(A / "report.html"))
     check("a print leaves one line", [line["person"] for line in lines(host, "printed")] == ["D7"])
     paper = (A / "report.html").read_text()
-    check("the report speaks to the patient", "9×10⁹/L" in paper and "评估患者" not in paper)
+    check("the report speaks to the patient", "9×10⁹/L" in paper and "危急" in paper and "评估患者" not in paper)
     asker.run("audit", "who", "--patient", PATIENT, "--html", str(A / "sheet.html"))
     sheet = (A / "sheet.html").read_text()
     check("the sheet has names and no IDs", "(Hospital 1)" in sheet and "(h1)" not in sheet and system["id"] not in sheet)
