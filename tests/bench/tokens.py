@@ -9,7 +9,7 @@ import tempfile
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "e2e/lib"))
-from http_node import Node  # noqa: E402
+from http_node import Node, wait_for  # noqa: E402
 
 REQUESTS = {"catalog": ("POST", "/api/v1/catalog", {"word": "HbA1c"}), "health": ("GET", "/healthz", None),
             "look-up": ("POST", "/api/v1/lookup", {"patient": "RI:11010519491231002X", "items": ["LAB.K"]})}
@@ -34,10 +34,12 @@ def cost_ms(node, request, tokens):
 def measure(home, count):
     staff = home.parent / "staff.txt"
     staff.write_text("".join(f"{n:06}\n" for n in range(count)))
-    tokens = Node(str(home)).run("token", "new", "--role", "doctor", "--staff", str(staff))
+    node = Node(str(home))
+    tokens = node.run("token", "new", "--role", "doctor", "--staff", str(staff))
     subprocess.run(["scripts/alliance.sh", "stop", home], check=True)
     (home / "http-usage").write_text("".join(f"token {token['id']} {int(time.time())} 0\n" for token in tokens))
     subprocess.run(["scripts/alliance.sh", "start", home], check=True)
+    wait_for("the pages listen", lambda: node.run("status")[0]["listen"].get("http"))
     node, some = Node(str(home)), tokens[::count // ROUNDS]
     for request in REQUESTS.values():
         cost_ms(node, request, some[:5])

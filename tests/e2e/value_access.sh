@@ -14,6 +14,7 @@ HR_HTTP=yes HR_MLLP=no HR_WITNESSES=2 HR_HOSTED=h1 up 2
 scripts/alliance.sh stop "$A/h2"
 sed -i "s|^networks:|pacs: $address/dicom-web\nnetworks:|" "$A/h2/config.yaml"
 scripts/alliance.sh start "$A/h2"
+wait_status "$A/h2" 60 "s['listen']['http']"
 
 for step in publish correct probe; do
     python3 -B "$lib/value_access.py" "$A" $step || fail "$step"

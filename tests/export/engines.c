@@ -79,7 +79,8 @@ static int
 load(const char *folder, const char *engine, char *csv, size_t max)
 {
     char command[160];
-    snprintf(command, sizeof command, "bash tests/export/load.sh %s %s", folder, engine);
+    snprintf(command, sizeof command, "bash tests/export/load.sh %s %s schema/duties.sql",
+             folder, engine);
     FILE *f = popen(command, "r");
     assert_non_null(f);
     csv[fread(csv, 1, max - 1, f)] = '\0';

@@ -21,12 +21,12 @@ postgresql() {
     stop='control -m immediate stop'
     control -w -t 300 -l "$server/log" -o "-c listen_addresses= -c unix_socket_directories=$server -c fsync=off" start >/dev/null </dev/null ||
         { cat "$server/log" >&2; exit 1; }
-    PGHOST=$server PGUSER=huren PGDATABASE=postgres psql -q -X --csv -v ON_ERROR_STOP=1 -f schema/postgresql.sql -f schema/form.sql -f schema/duties.sql
+    PGHOST=$server PGUSER=huren PGDATABASE=postgres psql -q -X --csv -v ON_ERROR_STOP=1 -f schema/postgresql.sql -f schema/form.sql ${also:+-f "$also"}
 }
 
 duckdb() {
     [ -n "$(type -P duckdb)" ] || exit 77
-    cat schema/duckdb.sql schema/form.sql schema/duties.sql | command duckdb -bail -csv
+    cat schema/duckdb.sql schema/form.sql ${also:+"$also"} | command duckdb -bail -csv
 }
 
 clickhouse() {
@@ -49,7 +49,7 @@ XML
     done
     # The commands that the file shows, to the word.
     eval "$(sed -n 's/^--   //p' schema/clickhouse.sql | sed 's/--multiquery <schema.form/--format CSVWithNames &/')" | tr -d '"'
-    clickhouse-client --format CSV --multiquery <schema/duties.sql | tr -d '"'
+    [ -z "$also" ] || clickhouse-client --format CSV --multiquery <"$also" | tr -d '"'
 }
 
 province() { # the rates and findings of January 2027, from a cluster
@@ -58,5 +58,6 @@ province() { # the rates and findings of January 2027, from a cluster
         bash schema/province.sh $step; done' "$OLDPWD" </dev/null | tr -d '"'
 }
 
+also=${3:-} # a further query, whose rows follow those of the form
 cd "$1"
 "$2"
