@@ -61,7 +61,8 @@ frames_open(struct frames *f, int fd)
                           (uint64_t)dicom_number(o, TAG_BITS);
     f->bytes = bits % 8 == 0 ? bits / 8 : 0;
     const char *syntax = f->fragments > 0 ? dicom_text(o, TAG_SYNTAX) : "1.2.840.10008.1.2.1";
-    snprintf(f->type, sizeof f->type, "%s; transfer-syntax=%.64s", media_type(syntax), syntax);
+    snprintf(f->syntax, sizeof f->syntax, "%s", syntax);
+    f->type = media_type(syntax);
     return found;
 }
 

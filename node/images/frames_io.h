@@ -8,7 +8,8 @@
 
 struct frames {
     char folder[SCRATCH_PATH_CHARS];
-    char type[160]; /* the media type of a frame, with its transfer syntax */
+    const char *type; /* the media type of a frame */
+    char syntax[UID_CHARS_MAX + 1];
     uint64_t first; /* the number of dcmdump's first file with the image's pixel data */
     uint64_t count;
     uint64_t bytes;     /* of an uncompressed frame */

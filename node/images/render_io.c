@@ -24,6 +24,32 @@ decoder_of(const json_t *o)
     return NULL;
 }
 
+/* Replace the file by what a program makes of it.  After a failure it stays. */
+static bool
+convert(const char *command, FILE **file)
+{
+    struct dcmtk_command c = {0};
+    FILE *plain = scratch_file();
+    if (plain == NULL) {
+        return false;
+    }
+    dcmtk_add_words(&c, command);
+    const bool converted =
+        dcmtk_run(&c, (const int[]){fileno(*file), fileno(plain)}, 2, NULL) == 0;
+    (void)fclose(converted ? *file : plain);
+    *file = converted ? plain : *file;
+    return converted;
+}
+
+bool
+render_uncompress(FILE **file, const json_t *data_set)
+{
+    const bool run_length =
+        strcmp(dicom_text(data_set, TAG_SYNTAX), "1.2.840.10008.1.2.5") == 0;
+    const char *decoder = run_length ? "dcmdrle" : decoder_of(data_set);
+    return convert(decoder == NULL ? "dcmdjpeg" : decoder, file);
+}
+
 void
 render_open(struct render_source *s, FILE *file)
 {
@@ -34,13 +60,8 @@ render_open(struct render_source *s, FILE *file)
     *s = (struct render_source){.file = file,
                                 .data_set = file == NULL ? NULL : dcmtk_read_one(fileno(file))};
     const char *decoder = decoder_of(s->data_set);
-    FILE *plain = decoder == NULL || file == NULL ? NULL : scratch_file();
-    if (plain != NULL) {
-        struct dcmtk_command c = {0};
-        dcmtk_add_words(&c, decoder);
-        bool decoded = dcmtk_run(&c, (const int[]){fileno(file), fileno(plain)}, 2, NULL) == 0;
-        s->file = decoded ? plain : file;
-        (void)fclose(decoded ? file : plain);
+    if (decoder != NULL && file != NULL) {
+        (void)convert(decoder, &s->file);
     }
 }
 

@@ -17,6 +17,9 @@ struct render_source {
 /* Replace the instance; takes `file`.  NULL only closes the one before. */
 void render_open(struct render_source *s, FILE *file);
 
+/* Replace a file by its conversion to Explicit VR Little Endian.  False: it stays as it is. */
+bool render_uncompress(FILE **file, const json_t *data_set);
+
 /* Draw the frame at this place, from 1.  free() *picture.
  * IMAGES_SHOWN, or IMAGES_BROKEN: dcmtk cannot draw it, or is not installed. */
 enum images_reason render_slice(const struct render_source *s, uint32_t place,

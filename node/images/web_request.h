@@ -26,9 +26,13 @@ struct web_request {
     const char *frames;              /* numbers with commas between them */
     size_t offset, limit;            /* of a search; a limit of 0 is none */
     const char *root;                /* the URL up to and with the handle */
+    char accept[512]; /* the header Accept, or what the query of WADO-URI has in its place */
+    bool may_stream;
 
     enum images_reason why;
-    int file; /* the body, which the caller closes; -1 if there is none */
+    int file;                   /* the body, which the caller closes; -1 if there is none */
+    struct live_stream *stream; /* the rest of the body, which the caller closes; or NULL */
+    bool unacceptable; /* It failed because `accept` allows nothing that can be made. */
     char type[320], location[512];
 };
 

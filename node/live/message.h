@@ -32,6 +32,7 @@ struct live_request {
     struct view query;
     const char *prefer; /* the header Prefer (RFC 7240); NULL is allowed */
     const char *host, *origin, *authorization, *cookie, *type, *accept, *languages, *encodings;
+    bool takes_chunks;                /* the client notices if a streamed answer is cut */
     bool near;                        /* it comes from this machine, and not through a proxy */
     char admitted[LIVE_CALLER_CHARS]; /* live_answer.admitted of its head; "": none */
     struct view body;
@@ -46,6 +47,7 @@ struct live_answer {
     char *body;        /* allocated; the server frees it; NULL: empty */
     size_t size;
     int file; /* an open file in place of `body`, which the server closes; 0: none */
+    struct live_stream *stream; /* what follows `file` (stream.h); NULL: nothing */
     char file_type[320];
     bool packed;                        /* by gzip */
     char location[LIVE_LOCATION_CHARS]; /* where a browser goes next; "": nowhere */

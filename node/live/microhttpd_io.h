@@ -10,6 +10,8 @@
 #define MHD_add_response_header LIBRARY_FUNCTION(LIBRARY_MICROHTTPD, MHD_add_response_header)
 #define MHD_create_response_from_buffer                                                        \
     LIBRARY_FUNCTION(LIBRARY_MICROHTTPD, MHD_create_response_from_buffer)
+#define MHD_create_response_from_callback                                                      \
+    LIBRARY_FUNCTION(LIBRARY_MICROHTTPD, MHD_create_response_from_callback)
 #define MHD_create_response_from_fd64                                                          \
     LIBRARY_FUNCTION(LIBRARY_MICROHTTPD, MHD_create_response_from_fd64)
 #define MHD_destroy_response LIBRARY_FUNCTION(LIBRARY_MICROHTTPD, MHD_destroy_response)

@@ -20,14 +20,17 @@
 #include "node/live/microhttpd_io.h"
 #include "node/live/prefix.h"
 #include "node/live/problem.h"
+#include "node/live/stream.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
 enum {
-    WORKERS = 64,      /* answers at a time; most wait for the daemon, and share its commits */
-    WAITING_MAX = 512, /* complete requests that wait for one of them */
-    SILENCE_S = 10,    /* a connection on which nothing moves; KEEP_ALIVE tells it */
-    LIFE_MS = 28000,   /* the longest time for a request to come, and for its answer to go */
+    WORKERS = 64,       /* answers at a time; most wait for the daemon, and share its commits */
+    IMAGE_WORKERS = 24, /* of them for DICOMweb; the others stay free for look-ups */
+    WAITING_MAX = 512,  /* complete requests that wait in one queue */
+    STREAM_BLOCK_BYTES = 64 * 1024,
+    SILENCE_S = 10,  /* a connection on which nothing moves; KEEP_ALIVE tells it */
+    LIFE_MS = 28000, /* the longest time for a request to come, and for its answer to go */
     FILE_LIFE_MS = 3600 * 1000, /* the same for an answer from a file, such as a whole study */
     HEADER_BYTES_MAX = 16 * 1024,
     PEM_BYTES_MAX = 256 * 1024,
@@ -57,6 +60,8 @@ struct visit {
     enum { VISIT_READS, VISIT_WAITS, VISIT_ADMITTED, VISIT_ANSWERED } state;
     struct live_request request;
     struct live_answer answer;
+    enum live_piece piece; /* of a streamed answer: what its file holds */
+    off_t piece_sent;
     char path[LIVE_DICOMWEB_CHARS_MAX + 1];
     bool dicomweb;       /* Any origin may call, since only the secret in the path counts. */
     size_t address_size; /* as it was sent */
@@ -73,6 +78,11 @@ struct visit {
     unsigned long long length; /* Content-Length; 0: the body comes in chunks */
 };
 
+struct visit_queue {
+    struct visit *first, *last;
+    size_t waiting, working;
+};
+
 struct live_server {
     struct live_server_options options;
     char url[LIVE_URL_CHARS];
@@ -85,8 +95,8 @@ struct live_server {
     size_t bundles;       /* of BUNDLES_MAX; only the thread that reads uses it */
     pthread_mutex_t lock; /* of everything below */
     pthread_cond_t work;
-    struct visit *visits, *first, *last;
-    size_t waiting;
+    struct visit *visits;
+    struct visit_queue images, others;
     bool closing;
     size_t worker_count;
     pthread_t workers[WORKERS];
@@ -118,6 +128,11 @@ forget_request(struct visit *v)
     if (v->answer.file > 0) {
         (void)close(v->answer.file);
     }
+    if (v->answer.stream != NULL) {
+        v->answer.stream->close(v->answer.stream);
+    }
+    v->piece = PIECE_MORE;
+    v->piece_sent = 0;
     v->server->bundles -= v->bundle;
     v->bundle = v->unread = false;
     v->body = NULL;
@@ -202,6 +217,32 @@ live_server_sweep(struct live_server *s)
     pthread_mutex_unlock(&s->lock);
 }
 
+/* Let a worker answer, or continue a stream.  False: too many wait already. */
+static bool
+enqueue(struct visit *v)
+{
+    struct live_server *s = v->server;
+    struct visit_queue *queue = v->dicomweb ? &s->images : &s->others;
+    pthread_mutex_lock(&s->lock);
+    bool room = (queue->waiting < WAITING_MAX || v->answer.stream != NULL) && !s->closing;
+    if (room) {
+        MHD_suspend_connection(v->connection);
+        v->state = VISIT_WAITS;
+        v->until_ms = INT64_MAX;
+        v->behind = NULL;
+        if (queue->last == NULL) {
+            queue->first = v;
+        } else {
+            queue->last->behind = v;
+        }
+        queue->last = v;
+        queue->waiting++;
+        pthread_cond_signal(&s->work);
+    }
+    pthread_mutex_unlock(&s->lock);
+    return room;
+}
+
 /* ---- sending an answer ---------------------------------------------------------- */
 
 static void
@@ -231,10 +272,33 @@ allow_origin(const struct visit *v, struct MHD_Response *r, bool asks)
     }
 }
 
+/* Give libmicrohttpd the next bytes of a stream.  Between two pieces the connection sleeps. */
+static ssize_t
+read_stream(void *ctx, uint64_t position, char *out, size_t most)
+{
+    struct visit *v = ctx;
+    (void)position;
+    const ssize_t count =
+        v->piece == PIECE_FAILED ? -1 : pread(v->answer.file, out, most, v->piece_sent);
+    if (count > 0) {
+        v->piece_sent += count;
+        return count;
+    }
+    if (count == 0 && v->piece == PIECE_LAST) {
+        return MHD_CONTENT_READER_END_OF_STREAM;
+    }
+    return count == 0 && enqueue(v) ? 0 : MHD_CONTENT_READER_END_WITH_ERROR;
+}
+
 static struct MHD_Response *
-make_response(const struct live_answer *a)
+make_response(struct visit *v)
 {
     static char empty[1];
+    const struct live_answer *a = &v->answer;
+    if (a->stream != NULL) {
+        return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, STREAM_BLOCK_BYTES,
+                                                 read_stream, v, NULL);
+    }
     if (a->file > 0) {
         return MHD_create_response_from_fd64((uint64_t)lseek(a->file, 0, SEEK_END), a->file);
     }
@@ -262,12 +326,14 @@ send_answer(struct visit *v)
     char fresh[64] = "no-store", retry[16] = "";
     bool keep = a->trusted && v->plain && !v->unread;
     bool own = a->body != NULL;
-    struct MHD_Response *r = make_response(a);
+    struct MHD_Response *r = make_response(v);
     if (r == NULL) {
         return MHD_NO;
     }
     a->body = NULL;
-    a->file = 0;
+    if (a->stream == NULL) {
+        a->file = 0;
+    }
     if (a->fresh_s > 0) {
         snprintf(fresh, sizeof fresh, "private, max-age=%u", a->fresh_s);
     }
@@ -374,61 +440,52 @@ is_gone(const struct visit *v)
     return n == 0 || (n < 0 && errno != EAGAIN && errno != EWOULDBLOCK && errno != EINTR);
 }
 
+static struct visit_queue *
+ready_queue(struct live_server *s)
+{
+    if (s->images.first != NULL && s->images.working < IMAGE_WORKERS) {
+        return &s->images;
+    }
+    return s->others.first != NULL ? &s->others : NULL;
+}
+
 static void *
 worker(void *ctx)
 {
     struct live_server *s = ctx;
     pthread_mutex_lock(&s->lock);
     for (;;) {
-        while (s->first == NULL && !s->closing) {
+        struct visit_queue *queue;
+        while ((queue = ready_queue(s)) == NULL && !s->closing) {
             pthread_cond_wait(&s->work, &s->lock);
         }
-        struct visit *v = s->first;
-        if (v == NULL) {
+        if (queue == NULL) {
             break;
         }
-        s->first = v->behind;
-        s->last = s->first == NULL ? NULL : s->last;
-        s->waiting--;
+        struct visit *v = queue->first;
+        queue->first = v->behind;
+        queue->last = queue->first == NULL ? NULL : queue->last;
+        queue->waiting--;
+        queue->working++;
         bool closing = s->closing;
         pthread_mutex_unlock(&s->lock);
-        if (closing || is_gone(v)) {
+        struct live_stream *stream = v->answer.stream;
+        if (stream != NULL) {
+            v->piece = closing ? PIECE_FAILED : stream->next(stream);
+            v->piece_sent = 0;
+        } else if (closing || is_gone(v)) {
             v->answer = (struct live_answer){.status = MHD_HTTP_SERVICE_UNAVAILABLE};
         } else {
             answer(v);
         }
         pthread_mutex_lock(&s->lock);
+        queue->working--;
         v->state = v->answer.body_max > 0 ? VISIT_ADMITTED : VISIT_ANSWERED;
         v->until_ms = now_ms() + (v->answer.file > 0 ? FILE_LIFE_MS : LIFE_MS);
         MHD_resume_connection(v->connection);
     }
     pthread_mutex_unlock(&s->lock);
     return NULL;
-}
-
-/* Let a worker answer.  False: too many wait already. */
-static bool
-enqueue(struct visit *v)
-{
-    struct live_server *s = v->server;
-    pthread_mutex_lock(&s->lock);
-    bool room = s->waiting < WAITING_MAX && !s->closing;
-    if (room) {
-        MHD_suspend_connection(v->connection);
-        v->state = VISIT_WAITS;
-        v->until_ms = INT64_MAX;
-        v->behind = NULL;
-        if (s->last == NULL) {
-            s->first = v;
-        } else {
-            s->last->behind = v;
-        }
-        s->last = v;
-        s->waiting++;
-        pthread_cond_signal(&s->work);
-    }
-    pthread_mutex_unlock(&s->lock);
-    return room;
 }
 
 /* ---- reading a request ---------------------------------------------------------- */
@@ -638,6 +695,7 @@ begin(struct visit *v, const char *url, const char *method, const char *version)
                                       on_header, &h);
     q->post = strcmp(method, MHD_HTTP_METHOD_POST) == 0;
     q->head = strcmp(method, MHD_HTTP_METHOD_HEAD) == 0;
+    q->takes_chunks = strcmp(version, MHD_HTTP_VERSION_1_1) == 0;
     v->standard = live_is_standard(url);
     v->fhir = v->standard && strncmp(url, "/fhir", 5) == 0;
     v->dicomweb = strncmp(url, LIVE_DICOMWEB, strlen(LIVE_DICOMWEB)) == 0;

@@ -24,7 +24,9 @@ archive one
 one=$address
 study "$one" 1 study="$uid.1" size=16 birth= in=1 slices=20 history=1
 as=--j2k study "$one" 1 study="$uid.1" size=64 birth= in=2 slices=1 frames=3 modality=US
+python3 "$lib/dicom.py" "$work/loop" patient=L1 name=测试 sex= study="$uid.1" size=64 birth= in=2 slices=1 frames=3 modality=US
 study "$one" 1 study="$uid.1" size=16 birth= in=3 slices=1 frames=3 kind=enhanced
+study "$one" 1 study="$uid.1" size=512 birth= in=4 slices=5
 study "$one" 2 study="$uid.2" size=16 birth= slices=1 patient=L1
 study "$one" 3 study="$uid.3" size=16 slices=1 modality=MR
 archive two
@@ -59,12 +61,25 @@ json "a study has one patient" "o['state'] == 'filed_elsewhere'" <"$work/out"
 
 look 1
 expect 0 --json "${result[@]}"
-json "the own number is evidence" "o['study']['evidence'] == 'number' and [s['slices'] for s in o['series']] == [20, 3, 3]" <"$work/out"
+json "the own number is evidence" "o['study']['evidence'] == 'number' and [s['slices'] for s in o['series']] == [20, 3, 3, 5]" <"$work/out"
 handle=$(member 'o["door"]')
 wait_status "$A/h2" 60 "s['listen']['http']"
 expect 0 --home "$A/h2" --json status
 root=$(member 'o["listen"]["http"]')/dicomweb/$handle
-python3 "$lib/dicomweb.py" "$root" "$one/dicom-web" "$uid.1" "$uid.3" || fail "DICOMweb"
+before=$(line_bytes "$A/h2")
+curl -sf --noproxy '*' -o /dev/null "$root/studies/$uid.1/metadata" || fail "metadata"
+moved=$(($(line_bytes "$A/h2") - before))
+((moved > 10000 && moved < 512 * 512 * 2)) || fail "the metadata moved $moved bytes, where headers are less than one slice"
+python3 "$lib/dicomweb.py" "$root" "$one/dicom-web" "$uid.1" "$uid.3" "$work"/loop/* || fail "DICOMweb"
+
+# The PACS loses the last file.  A download begins without it, and must not look complete.
+last=$("${ask[@]}" -d "$uid.1.4.5" "$one/tools/lookup" | grep -oP '"Path" : "\K[^"]+')
+"${ask[@]}" -X DELETE -o /dev/null "$one$last"
+download() { curl -s --noproxy '*' -o "$work/download" -w '%{http_code} %{exitcode}' "$@"; }
+[ "$(download "$root/studies/$uid.1")" = "200 18" ] || fail "a stream that lacks a file is not cut"
+[ "$(download --http1.0 "$root/studies/$uid.1")" = "404 0" ] || fail "HTTP/1.0 cannot notice a cut, but got a stream"
+[ "$(download "$root/study.zip")" = "200 0" ] || fail "the ZIP without a file"
+[ "$(python3 -m zipfile -l "$work/download" | grep -c MISSING)" = 1 ] || fail "the ZIP does not name the missing file"
 
 python3 -B "$lib/revoked_images.py" "$A/h2" || fail "images outlive their token"
 

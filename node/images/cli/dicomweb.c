@@ -1,10 +1,11 @@
 /* Answers DICOMweb requests for one opened study from its original files.  Bodies are written
- * to temporary files, so a study of any size takes little memory. */
+ * to a temporary file in pieces (live/stream.h), so a study of any size takes little room. */
 #include "proto/base.h"
 #include <fcntl.h>
 #include <sodium.h>
+#include <time.h>
 #include <unistd.h>
-#include <zip.h>
+#include <zlib.h>
 
 #include "node/commands/caller.h"
 #include "node/commands/services.h"
@@ -13,9 +14,15 @@
 #include "node/images/cli/originals.h"
 #include "node/images/dimse_io.h"
 #include "node/images/frames_io.h"
-#include "node/images/metadata.h"
+#include "node/images/headers_io.h"
+#include "node/images/media_types.h"
+#include "node/images/render_io.h"
 #include "node/images/web_request.h"
+#include "node/images/zip_stream.h"
+#include "node/live/stream.h"
 #include "proto/list.h"
+
+enum { PIECE_BYTES = 1 << 20, PIECE_S = 3 }; /* A piece ends after the file that reaches one. */
 
 /* An instance that the request names. */
 struct chosen {
@@ -25,10 +32,17 @@ struct chosen {
 };
 
 struct serving {
-    struct web_request *q;
+    struct live_stream stream; /* This member must come first. */
+    struct web_request q;      /* Its pointers are valid only during the first piece. */
     struct originals originals;
+    char network[NETWORK_CHARS_MAX + 1];
+    json_t *manifest;
     struct chosen *at;
     size_t count, room;
+    size_t next, end; /* These instances are still to be written. */
+    size_t parts;     /* So many data sets or parts were written. */
+    struct zip_stream zip;
+    FILE *body;
     int out;
     char boundary[33];
 };
@@ -42,7 +56,7 @@ matches(const char *wanted, const char *uid)
 static bool
 choose(struct serving *s, const json_t *manifest)
 {
-    const struct web_request *q = s->q;
+    const struct web_request *q = &s->q;
     const bool by_study = q->resource == WEB_STUDIES || q->resource == WEB_VIEWER;
     size_t place = 0;
     JSON_EACH (series, manifest) {
@@ -98,214 +112,249 @@ fetch(const struct serving *s, const struct chosen *one, FILE **out)
     return why;
 }
 
-static enum images_reason
-append_file(const struct serving *s, const struct chosen *one)
+static bool
+append_file(const struct serving *s, FILE *file)
 {
-    FILE *file;
-    const enum images_reason why = fetch(s, one, &file);
-    if (why != IMAGES_SHOWN) {
-        return why;
-    }
-    const bool good =
-        dimse_copy(fileno(file), 0, (uint64_t)lseek(fileno(file), 0, SEEK_END), s->out);
-    (void)fclose(file);
-    return written(good);
+    return dimse_copy(fileno(file), 0, (uint64_t)lseek(fileno(file), 0, SEEK_END), s->out);
+}
+
+static bool
+accepts(const struct serving *s, const char *type, const char *syntax)
+{
+    const bool multipart = s->q.resource == WEB_FILES || s->q.resource == WEB_FRAMES;
+    return media_is_accepted(s->q.accept, (struct media){type, syntax, multipart});
+}
+
+static enum images_reason
+unacceptable(struct serving *s)
+{
+    s->q.unacceptable = true;
+    return IMAGES_BROKEN;
 }
 
 /* ---- searches and metadata ---- */
 
-static bool
-put_data_set(const struct serving *s, const struct chosen *one, json_t *o)
+static json_t *
+modalities_in_study(const json_t *manifest, const char *study)
 {
-    const enum web_resource level = s->q->resource;
+    json_auto_t *seen = json_object();
+    json_t *values = json_array();
+    JSON_EACH (series, manifest) {
+        const char *modality = json_text(series, "modality");
+        if (json_says(series, "study", study) && !json_flag(seen, modality)) {
+            json_set_flag(seen, modality, true);
+            json_array_append_new(values, json_string(modality));
+        }
+    }
+    return json_pack("{s:s,s:o}", "vr", "CS", "Value", values);
+}
+
+static bool
+put_data_set(struct serving *s, const struct chosen *one, json_t *o)
+{
+    const enum web_resource level = s->q.resource;
     if (level == WEB_STUDIES || level == WEB_SERIES) {
         json_object_set_new(
             o, dicom_tag(level == WEB_STUDIES ? TAG_STUDY_INSTANCES : TAG_SERIES_INSTANCES),
             json_pack("{s:s,s:[I]}", "vr", "IS", "Value", (json_int_t)one->files));
-        json_object_set(o, "00080061",
-                        json_object_get(o, dicom_tag(TAG_MODALITY))); /* Modalities in Study */
+        json_object_set_new(o, "00080061", modalities_in_study(s->manifest, one->study));
     }
-    char *text = json_dumps(o, JSON_COMPACT | JSON_SORT_KEYS | JSON_REAL_PRECISION(16));
-    const bool first = lseek(s->out, 0, SEEK_CUR) == 1;
-    const bool good = text != NULL && dprintf(s->out, "%s%s", first ? "" : ",", text) > 0;
+    char *text = json_dumps(o, HEADERS_JSON);
+    const bool good =
+        text != NULL && dprintf(s->out, "%s%s", s->parts++ == 0 ? "" : ",", text) > 0;
     free(text);
     return good;
 }
 
-/* One program reads several files.  A missing file fails the request, because a viewer would
- * not notice the gap. */
+/* A missing file fails the request, because a viewer would not notice the gap. */
 static enum images_reason
-put_batch(const struct serving *s, size_t from, size_t end)
+put_data_sets(struct serving *s)
 {
-    FILE *files[DCMTK_FILES_MAX];
-    const struct chosen *came[DCMTK_FILES_MAX];
-    int fds[DCMTK_FILES_MAX];
-    size_t count = 0;
-    enum images_reason why = IMAGES_SHOWN;
-    for (size_t i = from; why == IMAGES_SHOWN && i < end && i < from + DCMTK_FILES_MAX; i++) {
-        why = fetch(s, &s->at[i], &files[count]);
-        if (why == IMAGES_SHOWN) {
-            came[count] = &s->at[i];
-            fds[count] = fileno(files[count]);
-            count++;
-        }
+    const struct chosen *batch = &s->at[s->next];
+    size_t most = 1;
+    while (most < DCMTK_FILES_MAX && s->next + most < s->end &&
+           batch[most].place == batch->place + most) {
+        most++;
     }
-    struct dcmtk_command c = {0};
-    struct dcmtk_output dump = {.most = (size_t)512 << 20};
-    dcmtk_add_words(&c, METADATA_COMMAND);
-    const bool read =
-        dcmtk_run(&c, fds, count, &dump) != DCMTK_ABSENT && dump.count < dump.most;
-    json_auto_t *all = read ? metadata_from_dump((struct view){dump.bytes, dump.count}) : NULL;
-    for (size_t i = 0; i < count; i++) {
+    json_auto_t *all = NULL;
+    enum images_reason why = originals_headers(&s->originals, batch->place, most, &all);
+    const size_t count = json_array_size(all);
+    if (why == IMAGES_SHOWN && (count == 0 || count > most)) {
+        return IMAGES_BROKEN;
+    }
+    for (size_t i = 0; why == IMAGES_SHOWN && i < count; i++, s->next++) {
         json_t *o = json_array_get(all, i);
-        if (why == IMAGES_SHOWN) {
-            const bool sound = strcmp(dicom_text(o, TAG_INSTANCE), came[i]->uid) == 0;
-            why = sound ? written(put_data_set(s, came[i], o)) : IMAGES_BROKEN;
-        }
-        (void)fclose(files[i]);
+        const bool sound = strcmp(dicom_text(o, TAG_INSTANCE), batch[i].uid) == 0;
+        why = sound ? written(put_data_set(s, &batch[i], o)) : IMAGES_BROKEN;
     }
-    free(dump.bytes);
     return why;
 }
 
 static enum images_reason
-put_data_sets(const struct serving *s)
+begin_data_sets(struct serving *s)
 {
-    struct web_request *q = s->q;
+    struct web_request *q = &s->q;
     const bool limited = q->limit > 0 && q->offset + q->limit < s->count;
-    const size_t end = limited ? q->offset + q->limit : s->count;
-    enum images_reason why = written(dprintf(s->out, "[") > 0);
+    s->next = q->offset;
+    s->end = limited ? q->offset + q->limit : s->count;
     strcpy(q->type, "application/dicom+json");
-    for (size_t i = q->offset; why == IMAGES_SHOWN && i < end; i += DCMTK_FILES_MAX) {
-        why = put_batch(s, i, end);
+    if (!accepts(s, q->type, "*") && !accepts(s, "application/json", "*")) {
+        return unacceptable(s);
     }
-    return why == IMAGES_SHOWN ? written(dprintf(s->out, "]") > 0) : why;
+    return written(dprintf(s->out, "[") > 0);
 }
 
-/* ---- multipart ---- */
+/* ---- files and frames ---- */
 
 static bool
-begin_part(const struct serving *s, const char *type)
+begin_part(struct serving *s, const char *type, const char *syntax)
 {
-    const bool first = lseek(s->out, 0, SEEK_CUR) == 0;
-    snprintf(s->q->type, sizeof s->q->type, "multipart/related; type=\"%.*s\"; boundary=%s",
-             (int)strcspn(type, ";"), type, s->boundary);
-    return dprintf(s->out, "%s--%s\r\nContent-Type: %s\r\n\r\n", first ? "" : "\r\n",
-                   s->boundary, type) > 0;
+    snprintf(s->q.type, sizeof s->q.type, "multipart/related; type=\"%s\"; boundary=%s", type,
+             s->boundary);
+    return dprintf(s->out, "%s--%s\r\nContent-Type: %s%s%s\r\n\r\n",
+                   s->parts++ == 0 ? "" : "\r\n", s->boundary, type,
+                   syntax[0] == '\0' ? "" : "; transfer-syntax=", syntax) > 0;
 }
 
-static enum images_reason
-end_parts(const struct serving *s, enum images_reason why)
+/* Uncompress a file if the client does not accept it as it is stored. */
+static bool
+make_acceptable(const struct serving *s, FILE **file)
 {
-    return why == IMAGES_SHOWN ? written(dprintf(s->out, "\r\n--%s--\r\n", s->boundary) > 0)
-                               : why;
-}
-
-static enum images_reason
-put_files(const struct serving *s)
-{
-    enum images_reason why = IMAGES_SHOWN;
-    for (size_t i = 0; why == IMAGES_SHOWN && i < s->count; i++) {
-        why = begin_part(s, "application/dicom") ? append_file(s, &s->at[i]) : IMAGES_BUSY;
+    if (accepts(s, "application/dicom", "*")) {
+        return true;
     }
-    return end_parts(s, why);
+    json_auto_t *o = dcmtk_read_one(fileno(*file));
+    if (accepts(s, "application/dicom", dicom_text(o, TAG_SYNTAX))) {
+        return true;
+    }
+    return accepts(s, "application/dicom", SYNTAX_UNCOMPRESSED) && render_uncompress(file, o);
 }
 
 static enum images_reason
-put_frames(const struct serving *s)
+put_file(struct serving *s, const struct chosen *one)
 {
-    struct frames frames;
     FILE *file;
-    const enum images_reason why = fetch(s, s->at, &file);
+    enum images_reason why = fetch(s, one, &file);
     if (why != IMAGES_SHOWN) {
         return why;
     }
-    bool found = frames_open(&frames, fileno(file));
-    for (const char *list = s->q->frames; found && *list != '\0'; list += *list == ',') {
-        found = begin_part(s, frames.type) &&
-                frames_write(&frames, strtoull(list, NULL, 10), s->out);
+    if (make_acceptable(s, &file)) {
+        const bool begun = s->q.resource == WEB_FILE || begin_part(s, "application/dicom", "");
+        why = written(begun && append_file(s, file));
+    } else {
+        why = unacceptable(s);
+    }
+    (void)fclose(file);
+    return why;
+}
+
+/* Uncompressing may change the colour model, which a client takes from the metadata.  So only
+ * grey frames are uncompressed.  The caller closes `frames` in any case. */
+static enum images_reason
+open_acceptable_frames(struct serving *s, FILE **file, struct frames *frames)
+{
+    if (!frames_open(frames, fileno(*file))) {
+        return IMAGES_NO_STUDY;
+    }
+    if (accepts(s, frames->type, frames->syntax)) {
+        return IMAGES_SHOWN;
+    }
+    json_auto_t *o = dcmtk_read_one(fileno(*file));
+    const bool grey = dicom_number(o, TAG_SAMPLES) == 1;
+    if (!grey || !accepts(s, "application/octet-stream", SYNTAX_UNCOMPRESSED) ||
+        !render_uncompress(file, o)) {
+        return unacceptable(s);
+    }
+    frames_close(frames);
+    return frames_open(frames, fileno(*file)) ? IMAGES_SHOWN : IMAGES_BROKEN;
+}
+
+static enum images_reason
+put_frames(struct serving *s)
+{
+    struct frames frames;
+    FILE *file;
+    enum images_reason why = fetch(s, s->at, &file);
+    if (why != IMAGES_SHOWN) {
+        return why;
+    }
+    why = open_acceptable_frames(s, &file, &frames);
+    for (const char *list = s->q.frames; why == IMAGES_SHOWN && *list != '\0';
+         list += *list == ',') {
+        const bool found = begin_part(s, frames.type, frames.syntax) &&
+                           frames_write(&frames, strtoull(list, NULL, 10), s->out);
+        why = found ? IMAGES_SHOWN : IMAGES_NO_STUDY;
         list += strcspn(list, ",");
     }
     frames_close(&frames);
     (void)fclose(file);
-    return end_parts(s, found ? IMAGES_SHOWN : IMAGES_NO_STUDY);
+    return why;
 }
 
 /* ---- ZIP ---- */
 
-/* Add the file that was appended to the body at `begin`.  libzip reads it when it closes. */
+static struct zip_time
+local_time(void)
+{
+    const time_t now = time(NULL);
+    struct tm t = {0};
+    (void)localtime_r(&now, &t);
+    return (struct zip_time){t.tm_year + 1900, t.tm_mon + 1, t.tm_mday, t.tm_hour, t.tm_min};
+}
+
 static bool
-add_entry(const struct serving *s, zip_t *zip, const char *name, off_t begin)
+put_zipped(struct serving *s, const char *name, FILE *file)
 {
-    char body[40];
-    snprintf(body, sizeof body, "/proc/self/fd/%d", s->out);
-    zip_source_t *source =
-        zip_source_file(zip, body, (zip_uint64_t)begin, lseek(s->out, 0, SEEK_CUR) - begin);
-    const zip_int64_t index =
-        source == NULL ? -1 : zip_file_add(zip, name, source, ZIP_FL_ENC_UTF_8);
-    if (index < 0) {
-        zip_source_free(source);
-        return false;
+    uint8_t block[65536];
+    uLong crc = 0;
+    off_t bytes = 0;
+    ssize_t count;
+    while ((count = pread(fileno(file), block, sizeof block, bytes)) > 0) {
+        crc = crc32(crc, block, (uInt)count);
+        bytes += count;
     }
-    return zip_set_file_compression(zip, (zip_uint64_t)index, ZIP_CM_STORE, 0) == 0;
+    const struct view header =
+        zip_stream_add(&s->zip, name, (uint64_t)bytes, (uint32_t)crc, block);
+    return count == 0 && header.count > 0 && file_put(s->out, header) && append_file(s, file);
 }
 
+/* A text with its UID takes the place of a file that the PACS does not give. */
 static enum images_reason
-add_entries(const struct serving *s, zip_t *zip)
+put_zip_entry(struct serving *s)
 {
-    for (size_t i = 0; i < s->count; i++) {
-        char name[80];
-        const off_t begin = lseek(s->out, 0, SEEK_CUR);
-        enum images_reason why = append_file(s, &s->at[i]);
-        const bool missing = why == IMAGES_BROKEN || why == IMAGES_NO_STUDY;
-        snprintf(name, sizeof name, missing ? "缺少文件 MISSING %08zu.txt" : "DICOM/%08zu.dcm",
-                 i + 1);
-        if (missing) {
-            why = written(dprintf(s->out, "%s\n", s->at[i].uid) > 0);
-        }
-        if (why != IMAGES_SHOWN) {
-            return why;
-        }
-        if (!add_entry(s, zip, name, begin)) {
-            return IMAGES_BUSY;
-        }
+    char name[ZIP_NAME_CHARS];
+    FILE *file;
+    const struct chosen *one = &s->at[s->next++];
+    enum images_reason why = fetch(s, one, &file);
+    const bool missing = why == IMAGES_BROKEN || why == IMAGES_NO_STUDY;
+    if (missing) {
+        file = scratch_file();
+        why = written(file != NULL);
     }
-    return IMAGES_SHOWN;
-}
-
-static enum images_reason
-put_zip(const struct serving *s)
-{
-    char folder[SCRATCH_PATH_CHARS], path[SCRATCH_PATH_CHARS + 16];
-    if (!scratch_folder(folder)) {
-        return IMAGES_BUSY;
+    if (why != IMAGES_SHOWN) {
+        return why;
     }
-    snprintf(path, sizeof path, "%s/study.zip", folder);
-    zip_t *zip = zip_open(path, ZIP_CREATE, NULL);
-    const enum images_reason why = zip == NULL ? IMAGES_BUSY : add_entries(s, zip);
-    if (why == IMAGES_SHOWN && zip_close(zip) == 0) {
-        s->q->file = open(path, O_RDONLY | O_CLOEXEC);
-    } else {
-        zip_discard(zip);
-    }
-    scratch_remove(folder);
-    strcpy(s->q->type, "application/zip");
-    return why == IMAGES_SHOWN ? written(s->q->file >= 0) : why;
+    snprintf(name, sizeof name, missing ? "缺少文件 MISSING %08zu.txt" : "DICOM/%08zu.dcm",
+             s->next);
+    const bool filled = !missing || dprintf(fileno(file), "%s\n", one->uid) > 0;
+    why = written(filled && put_zipped(s, name, file));
+    (void)fclose(file);
+    return why;
 }
 
 /* ---- the hospital's viewer ---- */
 
 /* Fill in the setting pacs_viewer. */
 static enum images_reason
-locate_viewer(const struct serving *s, const char *url)
+locate_viewer(struct serving *s, const char *url)
 {
-    FILE *out = url[0] == '\0' ? NULL : fmemopen(s->q->location, sizeof s->q->location, "w");
+    FILE *out = url[0] == '\0' ? NULL : fmemopen(s->q.location, sizeof s->q.location, "w");
     if (out == NULL) {
         return IMAGES_NO_STUDY;
     }
     while (*url != '\0') {
         if (text_begins(text_view(url), "{dicomweb}")) {
-            fputs(s->q->root, out);
+            fputs(s->q.root, out);
             url += strlen("{dicomweb}");
         } else if (text_begins(text_view(url), "{study}")) {
             for (size_t i = 0; i < s->count; i++) {
@@ -323,44 +372,49 @@ locate_viewer(const struct serving *s, const char *url)
  * brings a loop once, whereas each request for a frame fetches its whole file from the issuer.
  */
 static enum images_reason
-put_ohif_source(const struct serving *s)
+put_ohif_source(struct serving *s)
 {
-    const char *root = s->q->root;
+    const char *root = s->q.root;
     json_auto_t *o = json_pack("{s:{s:[{s:s,s:s,s:s,s:s+,s:s,s:s,s:b}]}}", "servers",
                                "dicomWeb", "name", "Huren", "qidoRoot", root, "wadoRoot", root,
                                "wadoUriRoot", root, "/wado", "imageRendering", "wadouri",
                                "thumbnailRendering", "wadouri", "enableStudyLazyLoad", true);
-    strcpy(s->q->type, "application/json");
+    strcpy(s->q.type, "application/json");
     return written(json_dumpfd(o, s->out, JSON_COMPACT) == 0);
 }
 
 /* ---- the service ---- */
 
+/* Write a short body, or the beginning of one that continues with the instances up to `end`. */
 static enum images_reason
-serve(struct serving *s, const char *viewer)
+begin_body(struct serving *s, const char *viewer)
 {
-    json_auto_t *manifest = NULL;
     const enum images_reason why =
-        originals_manifest(&s->originals, s->q->resource >= WEB_VIEWER, &manifest);
+        originals_manifest(&s->originals, s->q.resource >= WEB_VIEWER, &s->manifest);
     if (why != IMAGES_SHOWN) {
         return why;
     }
-    if (!choose(s, manifest)) {
+    s->originals.sends_headers = json_flag(json_array_get(s->manifest, 0), "headers");
+    if (!choose(s, s->manifest)) {
         return IMAGES_BUSY;
     }
-    if (s->count == 0 && s->q->resource > WEB_INSTANCES) {
+    if (s->count == 0 && s->q.resource > WEB_INSTANCES) {
         return IMAGES_NO_STUDY;
     }
-    switch (s->q->resource) {
+    switch (s->q.resource) {
     case WEB_FILES:
-        return put_files(s);
+        s->end = s->count;
+        return IMAGES_SHOWN;
     case WEB_FRAMES:
         return put_frames(s);
     case WEB_FILE:
-        strcpy(s->q->type, "application/dicom");
-        return s->count == 1 ? append_file(s, s->at) : IMAGES_NO_STUDY;
+        strcpy(s->q.type, "application/dicom");
+        return s->count == 1 ? put_file(s, s->at) : IMAGES_NO_STUDY;
     case WEB_ZIP:
-        return put_zip(s);
+        strcpy(s->q.type, "application/zip");
+        s->zip.modified = local_time();
+        s->end = s->count;
+        return IMAGES_SHOWN;
     case WEB_VIEWER:
         return locate_viewer(s, viewer);
     case WEB_OHIF:
@@ -371,38 +425,119 @@ serve(struct serving *s, const char *viewer)
     case WEB_METADATA:
         break;
     }
-    return put_data_sets(s);
+    return begin_data_sets(s);
+}
+
+static enum images_reason
+continue_body(struct serving *s)
+{
+    if (s->q.resource == WEB_ZIP) {
+        return put_zip_entry(s);
+    }
+    return s->q.resource == WEB_FILES ? put_file(s, &s->at[s->next++]) : put_data_sets(s);
+}
+
+static bool
+end_body(struct serving *s)
+{
+    if (s->q.resource == WEB_ZIP) {
+        const struct view directory = zip_stream_end(&s->zip);
+        return directory.count > 0 && file_put(s->out, directory);
+    }
+    if (s->q.resource <= WEB_METADATA) {
+        return dprintf(s->out, "]") > 0;
+    }
+    return s->parts == 0 || dprintf(s->out, "\r\n--%s--\r\n", s->boundary) > 0;
+}
+
+static enum images_reason
+put_piece(struct serving *s)
+{
+    const time_t until_s = time(NULL) + PIECE_S;
+    while (s->next < s->end) {
+        const enum images_reason why = continue_body(s);
+        const bool full = lseek(s->out, 0, SEEK_CUR) >= PIECE_BYTES || time(NULL) >= until_s;
+        if (why != IMAGES_SHOWN || (s->q.may_stream && full && s->next < s->end)) {
+            return why;
+        }
+    }
+    return written(end_body(s));
+}
+
+static enum live_piece
+next_piece(struct live_stream *stream)
+{
+    struct serving *s = (struct serving *)stream;
+    const bool emptied = ftruncate(s->out, 0) == 0 && lseek(s->out, 0, SEEK_SET) == 0;
+    if (!emptied || put_piece(s) != IMAGES_SHOWN) {
+        return PIECE_FAILED;
+    }
+    return s->next < s->end ? PIECE_MORE : PIECE_LAST;
+}
+
+static void
+serving_close(struct live_stream *stream)
+{
+    struct serving *s = (struct serving *)stream;
+    (void)fclose(s->body);
+    json_decref(s->manifest);
+    free(s->zip.directory);
+    free(s->at);
+    free(s);
+}
+
+static struct serving *
+serving_open(const char *home, const struct web_request *q)
+{
+    uint8_t chance[16];
+    struct serving *s = calloc(1, sizeof *s);
+    scratch_use(home);
+    if (s == NULL || home_io_path(home, "control", s->originals.control) != STATUS_OK ||
+        (s->body = scratch_file()) == NULL) {
+        free(s);
+        return NULL;
+    }
+    s->stream = (struct live_stream){next_piece, serving_close};
+    s->q = *q;
+    s->out = fileno(s->body);
+    if (caller_network() != NULL) {
+        snprintf(s->network, sizeof s->network, "%s", caller_network());
+        s->originals.network = s->network;
+    }
+    memcpy(s->originals.handle, q->handle, sizeof q->handle);
+    randombytes_buf(chance, sizeof chance);
+    sodium_bin2hex(s->boundary, sizeof s->boundary, chance, sizeof chance);
+    return s;
 }
 
 int
 images_dicomweb(struct cli *cli, struct web_request *q)
 {
     char error[CONFIG_ERROR_CHARS];
-    uint8_t chance[16];
     struct config *config = NULL;
-    struct serving s = {.q = q, .originals.network = caller_network()};
-    scratch_use(cli->home);
-    const bool ready = home_io_path(cli->home, "control", s.originals.control) == STATUS_OK &&
-                       (q->resource != WEB_VIEWER ||
-                        config_read(cli->home, &config, error, sizeof error) == STATUS_OK);
-    FILE *body = ready ? scratch_file() : NULL;
-    if (body == NULL) {
+    const bool ready = q->resource != WEB_VIEWER ||
+                       config_read(cli->home, &config, error, sizeof error) == STATUS_OK;
+    struct serving *s = ready ? serving_open(cli->home, q) : NULL;
+    if (s == NULL) {
         config_free(config);
         return CLI_TROUBLE;
     }
-    s.out = fileno(body);
-    memcpy(s.originals.handle, q->handle, sizeof q->handle);
-    randombytes_buf(chance, sizeof chance);
-    sodium_bin2hex(s.boundary, sizeof s.boundary, chance, sizeof chance);
     caller_leave_turn();
-    q->why = serve(&s, config == NULL ? "" : config->pacs_viewer);
+    s->q.why = begin_body(s, config == NULL ? "" : config->pacs_viewer);
+    if (s->q.why == IMAGES_SHOWN) {
+        s->q.why = put_piece(s);
+    }
     caller_take_turn();
-    if (q->why == IMAGES_SHOWN && q->file < 0) {
-        q->file = fcntl(s.out, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+    config_free(config);
+    *q = s->q;
+    if (q->why == IMAGES_SHOWN) {
+        q->file = fcntl(s->out, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
         q->why = written(q->file >= 0);
     }
-    (void)fclose(body);
-    config_free(config);
-    free(s.at);
+    if (q->why == IMAGES_SHOWN && s->next < s->end) {
+        q->stream = &s->stream;
+    } else {
+        serving_close(&s->stream);
+    }
     return CLI_YES;
 }

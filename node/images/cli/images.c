@@ -18,6 +18,7 @@
 #include "node/images/cli/pacs_copy.h"
 #include "node/images/cli/parcel.h"
 #include "node/images/copy_io.h"
+#include "node/images/headers_io.h"
 #include "node/images/scratch_io.h"
 #include "node/images/wording.h"
 #include "node/net/control.h"
@@ -79,10 +80,48 @@ write_manifest(const struct worker *w, struct http *h, const json_t *question, F
     json_t *list = NULL, *series = json_object_get(question, "images");
     enum images_reason why =
         series != NULL ? IMAGES_SHOWN : archive_list(w->archive, h, question, false, &list);
+    for (size_t i = 0; i < json_array_size(json_object_get(list, "series")); i++) {
+        json_set_flag(json_array_get(json_object_get(list, "series"), i), "headers", true);
+    }
     series = series != NULL ? series : json_object_get(list, "series");
     why = why == IMAGES_SHOWN && json_dumpf(series, f, JSON_COMPACT) != 0 ? IMAGES_BUSY : why;
     json_decref(list);
     return why;
+}
+
+struct pacs_source {
+    struct archive *archive;
+    struct http *http;
+    json_t *question;
+};
+
+static enum images_reason
+fetch_from_pacs(const void *source, size_t place, int fd)
+{
+    const struct pacs_source *s = source;
+    json_set_number(s->question, "instance", (json_int_t)place);
+    return archive_original(s->archive, s->http, s->question, fd);
+}
+
+/* Write the manifest, the file or the headers that a question asks for. */
+static enum images_reason
+write_original(const struct worker *w, struct http *h, json_t *question, FILE *f)
+{
+    const size_t most = (size_t)json_number(question, "headers");
+    if (json_flag(question, "manifest")) {
+        return write_manifest(w, h, question, f);
+    }
+    if (json_object_get(question, "parcel") != NULL) {
+        return parcel_original(question, f);
+    }
+    if (most == 0) {
+        return archive_original(w->archive, h, question, fileno(f));
+    }
+    json_auto_t *headers = NULL;
+    const struct pacs_source source = {w->archive, h, question};
+    const enum images_reason why = headers_read(
+        fetch_from_pacs, &source, (size_t)json_number(question, "instance"), most, &headers);
+    return why == IMAGES_SHOWN && json_dumpf(headers, f, HEADERS_JSON) != 0 ? IMAGES_BUSY : why;
 }
 
 /* Send an image as it was taken, in parts; `again`: the line between the hospitals is full. */
@@ -93,13 +132,9 @@ give_original(const struct worker *w, struct http *h, const json_t *taken)
     static const size_t most = 512 * 1024;
     FILE *f = scratch_file();
     uint8_t *part = malloc(most);
-    const json_t *question = json_object_get(taken, "question");
-    enum images_reason why = f == NULL || part == NULL ? IMAGES_BUSY
-                             : json_flag(question, "manifest")
-                                 ? write_manifest(w, h, question, f)
-                             : json_object_get(question, "parcel") != NULL
-                                 ? parcel_original(question, f)
-                                 : archive_original(w->archive, h, question, fileno(f));
+    json_t *question = json_object_get(taken, "question");
+    enum images_reason why =
+        f == NULL || part == NULL ? IMAGES_BUSY : write_original(w, h, question, f);
     size_t count = 0;
     if (why == IMAGES_SHOWN) {
         rewind(f);

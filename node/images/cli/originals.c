@@ -7,10 +7,11 @@
 
 #include "node/home/file_io.h"
 #include "node/images/cli/download.h"
+#include "node/images/headers_io.h"
 #include "node/images/scratch_io.h"
 #include "proto/json/json_alloc.h"
 
-enum { MANIFESTS_MAX = 16, BUSY_TRIES = 300, BUSY_MS = 100 };
+enum { MANIFESTS_MAX = 16, BUSY_TRIES = 300, BUSY_MS = 100, LIST_BYTES_MAX = 128 << 20 };
 
 static bool
 write_part(void *fd, struct view bytes)
@@ -19,12 +20,13 @@ write_part(void *fd, struct view bytes)
 }
 
 /* Instance 0 is the manifest. */
-enum images_reason
-originals_fetch(const struct originals *o, size_t instance, int fd)
+static enum images_reason
+ask_issuer(const struct originals *o, size_t instance, size_t headers, int fd)
 {
     json_auto_t *args =
-        json_pack("{s:s,s:s,s:s*,s:I,s:b}", "do", "original", "door", o->handle, "network",
-                  o->network, "instance", (json_int_t)instance, "manifest", instance == 0);
+        json_pack("{s:s,s:s,s:s*,s:I,s:b,s:I}", "do", "original", "door", o->handle, "network",
+                  o->network, "instance", (json_int_t)instance, "manifest", instance == 0,
+                  "headers", (json_int_t)headers);
     const struct call call = {.command = "images", .args = args};
     const off_t begin = lseek(fd, 0, SEEK_CUR);
     for (int tries = 0; args != NULL && tries < BUSY_TRIES; tries++) {
@@ -37,6 +39,43 @@ originals_fetch(const struct originals *o, size_t instance, int fd)
         (void)poll(NULL, 0, BUSY_MS);
     }
     return IMAGES_BUSY;
+}
+
+enum images_reason
+originals_fetch(const void *originals, size_t instance, int fd)
+{
+    return ask_issuer(originals, instance, 0, fd);
+}
+
+/* IMAGES_OLD: the answer is no JSON of a tolerable size. */
+static enum images_reason
+fetch_json(const struct originals *o, size_t instance, size_t headers, json_t **out)
+{
+    FILE *file = scratch_file();
+    *out = NULL;
+    if (file == NULL) {
+        return IMAGES_BUSY;
+    }
+    const enum images_reason why = ask_issuer(o, instance, headers, fileno(file));
+    const bool fits = lseek(fileno(file), 0, SEEK_END) <= LIST_BYTES_MAX;
+    const unsigned long failures = json_alloc_failures();
+    if (why == IMAGES_SHOWN && fits && fseek(file, 0, SEEK_SET) == 0) {
+        *out = json_alloc_checked(json_loadf(file, 0, NULL), failures);
+    }
+    (void)fclose(file);
+    return why == IMAGES_SHOWN && *out == NULL ? IMAGES_OLD : why;
+}
+
+enum images_reason
+originals_headers(struct originals *o, size_t first, size_t most, json_t **out)
+{
+    const enum images_reason why =
+        o->sends_headers ? fetch_json(o, first, most, out) : IMAGES_OLD;
+    if (why != IMAGES_OLD) {
+        return why;
+    }
+    o->sends_headers = false;
+    return headers_read(originals_fetch, o, first, most, out);
 }
 
 /* Ask the own daemon whether the handle may still be used. */
@@ -72,18 +111,9 @@ originals_manifest(const struct originals *o, bool fresh, json_t **out)
         }
         return why;
     }
-    FILE *file = scratch_file();
-    if (file == NULL) {
-        return IMAGES_BUSY;
-    }
-    const enum images_reason why = originals_fetch(o, 0, fileno(file));
-    const unsigned long failures = json_alloc_failures();
-    if (why == IMAGES_SHOWN && fseek(file, 0, SEEK_SET) == 0) {
-        *out = json_alloc_checked(json_loadf(file, 0, NULL), failures);
-    }
-    (void)fclose(file);
-    if (*out == NULL) {
-        return why == IMAGES_SHOWN ? IMAGES_OLD : why;
+    const enum images_reason why = fetch_json(o, 0, 0, out);
+    if (why != IMAGES_SHOWN) {
+        return why;
     }
     pthread_mutex_lock(&lock);
     if (known == NULL) {

@@ -41,7 +41,7 @@ struct images_run {
     struct stated stated;
     char institution[INSTITUTION_CHARS_MAX + 1], window[IMAGES_WINDOW_CHARS];
     uint8_t door[IMAGES_DOOR_BYTES];
-    uint32_t series, slice, instance;
+    uint32_t series, slice, instance, headers;
     bool manifest;
     char sha256[ATTACHMENT_HASH_CHARS]; /* of the attachment that is wanted, or "" */
     uint8_t *file;                      /* what has arrived of it */
@@ -408,6 +408,7 @@ ask(struct images_run *run)
         m.window = run->window;
         m.instance = run->instance;
         m.manifest = run->manifest;
+        m.headers = run->headers;
     }
     struct images_asker who = {.network = n, .run = run->id, .own = own_told};
     memcpy(who.institution, n->engine->institution, sizeof who.institution);
@@ -562,6 +563,7 @@ slice_call(struct images_run *run, const json_t *args)
     run->series = small_number(args, "series");
     run->slice = small_number(args, "slice");
     run->instance = small_number(args, "instance");
+    run->headers = small_number(args, "headers");
     run->manifest = json_flag(args, "manifest");
     snprintf(run->window, sizeof run->window, "%s", window[0] == '\0' ? "auto" : window);
     if (sodium_hex2bin(run->door, sizeof run->door, door, strlen(door), NULL, &bytes, NULL) !=

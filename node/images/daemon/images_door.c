@@ -383,6 +383,7 @@ ask_slice(struct images_doors *d, const struct images_asker *who, const Hr__Imag
         json_string(images_window(ask->window, &window) ? ask->window : "auto"));
     if (ask->what == IMAGES_ORIGINAL) {
         json_set_number(question, "instance", ask->instance);
+        json_set_number(question, "headers", ask->headers);
         json_set_flag(question, "manifest", ask->manifest);
         ask_original(d, who, door, question);
     } else {

@@ -5,8 +5,6 @@
 #include "node/images/web_request.h"
 #include "node/live/services.h"
 
-enum { TOGETHER_MAX = 24 }; /* The other threads stay free for look-ups. */
-
 /* Only UIDs narrow a search, since everything here is one patient's. */
 static void
 read_query(struct view query, struct web_request *q)
@@ -33,6 +31,23 @@ read_query(struct view query, struct web_request *q)
     }
 }
 
+/* WADO-URI names its media type in the query. */
+static void
+read_accept(const struct live_request *request, struct web_request *q)
+{
+    char type_text[256], syntax_text[UID_CHARS_MAX + 1];
+    if (q->resource != WEB_FILE) {
+        snprintf(q->accept, sizeof q->accept, "%s", request->accept);
+        return;
+    }
+    const char *type =
+        live_form_value(request->query, "contentType", 0, type_text, sizeof type_text);
+    const char *syntax =
+        live_form_value(request->query, "transferSyntax", 0, syntax_text, sizeof syntax_text);
+    snprintf(q->accept, sizeof q->accept, "%s; transfer-syntax=%s", type == NULL ? "*/*" : type,
+             syntax == NULL ? "*" : syntax);
+}
+
 static void
 refuse(struct turn *t, unsigned status, const char *text)
 {
@@ -45,6 +60,10 @@ answer(struct turn *t, const struct web_request *q)
 {
     if (q->why == IMAGES_CLOSED || q->why == IMAGES_NO_RESULT) {
         refuse(t, 410, _("These images are no longer open. Open them again from the result."));
+    } else if (q->unacceptable) {
+        refuse(t, 406,
+               _("The images cannot be sent in the requested format. Set the viewer to accept "
+                 "DICOM JSON, and files and frames as they are stored (transfer-syntax=*)."));
     } else if (q->why == IMAGES_NO_STUDY) {
         refuse(t, 404, _("There is no such page."));
     } else if (q->why != IMAGES_SHOWN) {
@@ -54,6 +73,7 @@ answer(struct turn *t, const struct web_request *q)
     } else {
         t->a->status = q->resource == WEB_VIEWER ? 303 : 200;
         t->a->file = q->file;
+        t->a->stream = q->stream;
         t->a->trusted = true;
         snprintf(t->a->file_type, sizeof t->a->file_type, "%s", q->type);
         snprintf(t->a->location, sizeof t->a->location, "%s", q->location);
@@ -66,7 +86,6 @@ answer(struct turn *t, const struct web_request *q)
 void
 dicomweb_answer(struct turn *t)
 {
-    static unsigned under_way; /* Threads overlap only while they wait in the service. */
     char root[LIVE_LOCATION_CHARS];
     struct web_request q;
     if (t->q->post) {
@@ -82,13 +101,11 @@ dicomweb_answer(struct turn *t)
     snprintf(root, sizeof root, "%s" LIVE_DICOMWEB "%s", t->site->options.public_url, q.handle);
     q.root = root;
     q.why = IMAGES_BUSY;
-    if (under_way < TOGETHER_MAX) {
-        const bool english = words_english();
-        under_way++;
-        struct site_reply reply = TURN_SERVICE(t, SITE_TEXT, images_dicomweb(t->cli, &q));
-        under_way--;
-        site_reply_free(&reply);
-        (void)words_speak(english);
-    }
+    q.may_stream = t->q->takes_chunks;
+    read_accept(t->q, &q);
+    const bool english = words_english();
+    struct site_reply reply = TURN_SERVICE(t, SITE_TEXT, images_dicomweb(t->cli, &q));
+    site_reply_free(&reply);
+    (void)words_speak(english);
     answer(t, &q);
 }

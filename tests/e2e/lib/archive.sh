@@ -37,3 +37,6 @@ study() { # ADDRESS PATIENT KEY=VALUE...: a study of this patient; $as: how gdcm
     (cd "$work/dicom" && python3 -m zipfile -c ../dicom.zip ./*)
     "${ask[@]}" --data-binary "@$work/dicom.zip" "$1/instances" >/dev/null
 }
+line_bytes() { # HOME: the bytes that its daemon has sent and received over its open TCP connections
+    ss -tinpOH | grep "pid=$(cat "$1/serve.pid")," | grep -oP 'bytes_(acked|received):\K\d+' | awk '{ sum += $1 } END { print sum }'
+}

@@ -1,13 +1,15 @@
-"""Compares a node's DICOMweb address with the PACS behind it.  usage: dicomweb.py NODE PACS STUDY OTHER_STUDY"""
+"""Compares a node's DICOMweb address with the PACS behind it.  usage: dicomweb.py NODE PACS STUDY OTHER_STUDY UNCOMPRESSED_FILE"""
+import concurrent.futures
 import http.client
 import io
 import json
+import pathlib
 import re
 import sys
 import urllib.parse
 import zipfile
 
-NODE, PACS, STUDY, OTHER = sys.argv[1:]
+NODE, PACS, STUDY, OTHER, UNCOMPRESSED = sys.argv[1:]
 
 
 def ask(url, status=200, accept="application/dicom+json", method="GET"):
@@ -19,8 +21,8 @@ def ask(url, status=200, accept="application/dicom+json", method="GET"):
     return answer
 
 
-def parts(url, kind):
-    answer = ask(url, accept=f'multipart/related; type="{kind}"; transfer-syntax=*')
+def parts(url, kind, syntax="; transfer-syntax=*"):
+    answer = ask(url, accept=f'multipart/related; type="{kind}"{syntax}')
     boundary = re.search(r'boundary="?([^";]+)', answer.headers["Content-Type"])[1].encode()
     return [part.split(b"\r\n\r\n", 1)[1][:-2] for part in answer.read().split(b"--" + boundary)[1:-1]]
 
@@ -54,8 +56,23 @@ for one in listed:
     path = f"{series}/instances/{uid}/frames/"
     frames = [parts(f"{root}{path}{last},1", "application/octet-stream") for root in (NODE, PACS)]
     assert frames[0] == frames[1] and len(frames[0]) == 2, path
-    ask(f"{NODE}{path}{last + 1}", 404)
+    ask(f"{NODE}{path}{last + 1}", 404, accept="*/*")
+    plain = parts(f"{NODE}{path}1", "application/octet-stream", "")
+    size = ours[uid]["00280010"][0] * ours[uid]["00280011"][0] * ours[uid]["00280100"][0] // 8
+    compressed = ours[uid]["00080060"] == ["US"]  # Orthanc cannot decode this JPEG 2000 loop.
+    assert plain == [pathlib.Path(UNCOMPRESSED).read_bytes()[-last * size:][:size] if compressed else frames[1][1]], path
+    [converted] = parts(f"{NODE}{series}/instances/{uid}", "application/dicom", "; transfer-syntax=1.2.840.10008.1.2.1")
+    assert b"1.2.840.10008.1.2.1\0" in converted[:400] and plain[0] in converted, path
     assert ask(f"{NODE}/wado?requestType=WADO&objectUID={uid}").read() in files
+
+ask(f"{NODE}{path}1", 406, accept='multipart/related; type="image/jpeg"')
+ask(f"{NODE}{series}", 406, accept='multipart/related; type="application/dicom"; transfer-syntax=1.2.840.10008.1.2.4.50')
+ask(f"{NODE}{series}/metadata", 406, accept='multipart/related; type="application/dicom+xml"')
+ask(f"{NODE}/wado?requestType=WADO&objectUID={uid}&contentType=image%2Fjpeg", 406)
+assert ask(f"{NODE}/study.zip", method="HEAD").headers["Content-Length"] is None
+assert sorted(json.load(ask(f"{NODE}/studies"))[0]["00080061"]["Value"]) == sorted({o["00080060"][0] for o in theirs.values()})
+with concurrent.futures.ThreadPoolExecutor(2 * len(ours)) as viewers:
+    assert sorted(viewers.map(lambda one: ask(f"{NODE}/wado?objectUID={one}").read(), 2 * list(ours))) == sorted(2 * files)
 
 assert ask(f"{NODE}/viewer", 303).headers["Location"] == f"http://viewer.example/v?url={NODE};study={STUDY}"
 assert ask(f"{NODE}/studies", 204, method="OPTIONS").headers["Access-Control-Allow-Origin"] == "http://viewer.example"
