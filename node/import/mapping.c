@@ -32,17 +32,22 @@ panel_of(const Hr__Report *report, const Hr__Item *item)
     return item->service_code[0] != '\0' ? item->service_code : report->service;
 }
 
-/* In a source whose specimens were confirmed, a word that names no known kind is not blood. */
+/* A word, code or tube that names no known kind of specimen is not blood. */
 static uint32_t
 stated_kinds(const struct pass *p, const char *specimen)
 {
-    const uint32_t kinds = import_specimen(p->run, text_view(specimen));
-    if (kinds != 0 || specimen[0] == '\0' || strcmp(specimen, SPECIMEN_NOT_STATED) == 0) {
+    const struct view text = text_view(specimen);
+    const uint32_t kinds = import_specimen(p->run, text);
+    if (kinds != 0 || text.count == 0 || text_is(text, SPECIMEN_NOT_STATED) ||
+        is_placeholder(text)) {
         return kinds;
     }
-    const struct profile *source = import_profile(p->run);
-    const bool is_confirmed = source != NULL && source->kind != PROFILE_MESSAGES;
-    return is_confirmed && strcmp(p->report->kind, "laboratory") == 0 ? SPECIMEN_OTHER : 0;
+    /* Nobody was asked about the codes of a sender without a profile, so its code map decides.
+     */
+    const bool is_word = text_has_any(text, "other|unknown|tube|管") || text.bytes[0] >= 0x80 ||
+                         specimen_is_tube(text);
+    const bool counts = is_word || import_profile(p->run) != NULL;
+    return counts && strcmp(p->report->kind, "laboratory") == 0 ? SPECIMEN_OTHER : 0;
 }
 
 /* The same for a result, which may have a specimen of its own. */
@@ -103,7 +108,7 @@ static bool
 is_searched(const Hr__Report *report, const Hr__Item *item)
 {
     if (strcmp(report->kind, "laboratory") == 0) {
-        return item->value[0] != '\0';
+        return item->value[0] != '\0' && !text_begins(text_view(item->value), ATTACHMENT);
     }
     return item->value[0] == '\0' &&
            (report->findings[0] != '\0' || report->impression[0] != '\0');
@@ -326,6 +331,12 @@ mapping_count(struct import_run *r, const Hr__Report *report)
         snprintf(line, sizeof line, _("%zu of %zu codes have no item in code map or catalog"),
                  count, report->n_items);
         import_warn(r, (struct place){0}, line, text_view(list));
+    }
+    if (count > 0 && p.specimens == SPECIMEN_OTHER) {
+        import_warn(r, (struct place){0},
+                    _("an unknown specimen is not taken for blood; explain it with a row for "
+                      "SPM-4 (huren help map)"),
+                    text_view(""));
     }
     return count > 0;
 }

@@ -351,8 +351,9 @@ profile_is_routine(const struct profile *p, struct view note)
 static const char *const events[TIME_EVENTS] = {NULL, "received", "analysed", "requested",
                                                 "reported"};
 
-static const char *const doubts[DOUBTS] = {
-    NULL, "names", "values", "units", "interval", "limit", "unmapped", "specimen", "changed"};
+static const char *const doubts[DOUBTS] = {NULL,       "names", "values",   "units",
+                                           "interval", "limit", "unmapped", "specimen",
+                                           "changed",  "time",  "omitted"};
 
 json_t *
 profile_encode(const struct profile *p)

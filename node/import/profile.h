@@ -62,6 +62,8 @@ enum column_doubt {
     DOUBT_UNMAPPED,
     DOUBT_SPECIMEN,
     DOUBT_CHANGED,
+    DOUBT_TIME,
+    DOUBT_OMITTED,
     DOUBTS
 };
 

@@ -437,7 +437,12 @@ read_specimen(struct message *m, const struct order *o)
         struct view words = text_trim(hl7_piece(source, m->d.subcomponent, 2));
         text = message_text(m, view_or(words, hl7_piece(source, m->d.subcomponent, 1)));
     }
-    return text[0] != '\0' ? text : specimen_row(m, o);
+    text = text[0] != '\0' ? text : specimen_row(m, o);
+    char *meant = import_specimen_code(m->run, text);
+    if (meant != text) {
+        m->specimens = specimen_join(m->specimens, specimen_of_text(text_view(meant)));
+    }
+    return meant;
 }
 
 /* Filler number, else placer number, of the parent (OBR-29, ORC-8): a correction with a new

@@ -55,6 +55,8 @@ const struct profile *import_profile(const struct import_run *r);
 
 /* A status, flag or sex of a message, or what the profile says that it means. */
 struct view import_code(const struct import_run *r, enum csv_column field, struct view sent);
+/* The same for a specimen.  Without a meaning, `sent` itself is returned. */
+char *import_specimen_code(struct import_run *r, char *sent);
 /* A patient number of a table.  It becomes SOURCE/NUMBER if the source has numbers of its own,
  * since another source may give the same number to another person. */
 struct view import_own_number(struct import_run *r, struct view number);

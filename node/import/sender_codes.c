@@ -3,6 +3,7 @@
 #include "proto/base.h"
 
 #include "node/import/run.h"
+#include "node/import/specimen.h"
 #include "proto/patient/person.h"
 
 /* What a code of a message means by the standard, in the words of a profile, or NULL. */
@@ -48,6 +49,18 @@ import_code(const struct import_run *r, enum csv_column field, struct view sent)
     const bool differs =
         meaning != NULL && (standard == NULL || strcmp(meaning, standard) != 0);
     return differs ? text_view(meaning) : sent;
+}
+
+char *
+import_specimen_code(struct import_run *r, char *sent)
+{
+    const struct view text = text_view(sent);
+    const char *meaning = profile_meaning(import_profile(r), COLUMN_SPECIMEN, text);
+    if (r->o->code_seen != NULL && text.count > 0 && import_specimen(r, text) == 0 &&
+        (text.bytes[0] < 0x80 || specimen_is_tube(text))) {
+        r->o->code_seen(r->handler->user, COLUMN_SPECIMEN, text, meaning);
+    }
+    return meaning == NULL ? sent : report_text(r->arena, text_view(meaning));
 }
 
 struct view

@@ -162,6 +162,13 @@ specimen_of_name(struct view name)
     return k->kinds;
 }
 
+bool
+specimen_is_tube(struct view text)
+{
+    return text_begins_any(text, "红|橙|黄|绿|蓝|紫|黑|灰|金|浅|深") > 0 ||
+           text_has_any(text, "抗凝|促凝|试管|肝素|分离胶|干燥管");
+}
+
 uint32_t
 specimen_join(uint32_t a, uint32_t b)
 {

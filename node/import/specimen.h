@@ -40,6 +40,9 @@ uint32_t specimen_of_text(struct view specimen);
  * 0: it says none, as 钾, and 尿素 and 尿酸, which are measured in blood. */
 uint32_t specimen_of_name(struct view name);
 
+/* Does the text describe a tube, by its colour or additive? */
+bool specimen_is_tube(struct view text);
+
 /* What two texts say together; 0 in one of them adds nothing. */
 uint32_t specimen_join(uint32_t a, uint32_t b);
 

@@ -539,6 +539,11 @@ read_item(struct making *s, const struct csv_row *row, const struct catalog_item
     /* What the report does not say of the specimen stays with the result, for whoever looks for
      * its item later. */
     struct view specimen = get(s, row, COLUMN_SPECIMEN);
+    const struct view unread = s->cells[BESIDE_SPECIMEN];
+    if (specimen.count == 0 && (specimen_is_tube(unread) || text_is_any(unread, "其他|其它")) &&
+        import_specimen(r, unread) == 0) {
+        specimen = unread;
+    }
     if (s->beside != 0) {
         item->specimen = report_text(r->arena, text_view(specimen_text(s->beside)));
     } else if (!text_is(specimen, report->specimen)) {

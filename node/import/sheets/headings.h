@@ -26,7 +26,8 @@ enum shape {
     SHAPE_UID = 1 << 16,
     SHAPE_MEASURED = 1 << 17,  /* The table has results with values. */
     SHAPE_NARRATIVE = 1 << 18, /* The table has findings and conclusions instead. */
-    SHAPE_UNSEEN = 1 << 19     /* No value is known, so only the heading can speak. */
+    SHAPE_INSTITUTION = 1 << 19,
+    SHAPE_UNSEEN = 1 << 20 /* No value is known, so only the heading can speak. */
 };
 
 /* Rate each field for a column: 0 if it cannot be, up to 100. */

@@ -1,6 +1,7 @@
 #include "node/import/sheets/layout.h"
 
 #include "crypto/sha256.h"
+#include "node/import/issuer.h"
 #include "node/import/run.h"
 #include "node/import/sheets/heading_words.h"
 #include "node/import/sheets/times.h"
@@ -131,7 +132,7 @@ layout_new(const struct profile *p, const struct codemap *map, const struct view
 }
 
 struct layout *
-layout_infer(const struct columns *header)
+layout_infer(const struct columns *header, const bool *is_test)
 {
     char room[LAYOUT_HEADING_CHARS];
     struct profile *p = profile_new("", PROFILE_TABLE);
@@ -144,6 +145,17 @@ layout_infer(const struct columns *header)
                  profile_set_column(p, layout_heading(header->headings, column, room), field));
         }
     }
+    size_t issuer = SIZE_MAX;
+    for (size_t i = 0; i < header->width; i++) {
+        if (is_test[i]) {
+            THEN(st,
+                 profile_set_column(p, layout_heading(header->headings, i, room), FIELD_TEST));
+        }
+        if (issuer == SIZE_MAX && header->headings[i].count > 0 &&
+            issuer_is_heading(header->headings[i])) {
+            issuer = i;
+        }
+    }
     struct layout *l =
         st == STATUS_OK ? layout_new(p, NULL, header->headings, header->width) : NULL;
     if (l == NULL) {
@@ -151,6 +163,7 @@ layout_infer(const struct columns *header)
         return NULL;
     }
     l->inferred = p;
+    l->first[FIELD_INSTITUTION] = issuer;
     l->first[COLUMN_REPORT_ID] = header->at[COLUMN_REPORT_ID];
     return l;
 }
@@ -251,8 +264,8 @@ read_field(struct layout *l, size_t field)
         l->inferred == NULL &&
         (field == COLUMN_NOTE || field == COLUMN_FINDINGS || field == COLUMN_IMPRESSION);
     if (layout_field(l, l->first[field]) != field) {
-        return cell(
-            l, l->first[field]); /* The number of the order stands in for that of the report. */
+        /* An unsaved profile may use a column twice, as the number of order and report. */
+        return cell(l, l->first[field]);
     }
     struct view text = text_view("");
     EACH_COLUMN(i, l, field)
@@ -354,9 +367,7 @@ decode_specimen(struct layout *l, struct view sent)
         return sent;
     }
     const bool is_word = text.count > 0 && text.bytes[0] >= 0x80;
-    const bool is_tube = text_begins_any(text, "红|橙|黄|绿|蓝|紫|黑|灰|金|浅|深") > 0 ||
-                         text_has_any(text, "抗凝|促凝|试管|肝素|分离胶|干燥管");
-    if (meaning == NULL && is_word && !is_tube) {
+    if (meaning == NULL && is_word && !specimen_is_tube(text)) {
         meaning = report_text(l->arena, text);
     }
     if (l->seen != NULL) {

@@ -21,7 +21,7 @@ MUST_USE struct layout *layout_new(const struct profile *p, const struct codemap
 /* The same for a table without a profile, which gets an unsaved one from its built-in headings.
  * Nobody has confirmed that one, so it joins no columns, translates no codes and derives
  * nothing.  This also keeps the identity of the reports that such tables have published. */
-MUST_USE struct layout *layout_infer(const struct columns *header);
+MUST_USE struct layout *layout_infer(const struct columns *header, const bool *is_test);
 void layout_free(struct layout *l);
 
 /* Return the FIELD_TEST fields of a row, valid until the next call; NULL without memory.

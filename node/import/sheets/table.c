@@ -371,23 +371,15 @@ follow(struct table *t, const struct csv_row *row)
 
 /* The cell that names the row's institution.  NULL: there is no such column, or no clinic. */
 static const char *
-issuer_cell(struct table *t, const struct csv_row *row, const struct csv_row *fields,
-            bool merged)
+issuer_cell(struct table *t, const struct csv_row *fields, bool merged)
 {
-    if (!issuer_hosts_clinics(t->run->o)) {
+    const struct view cell = spreadsheet_text(fields->cells[FIELD_INSTITUTION]);
+    const bool is_named =
+        layout_column(t->part->layout, FIELD_INSTITUTION) != SIZE_MAX ||
+        (t->profile != NULL && profile_has_field(t->profile, FIELD_INSTITUTION));
+    if (!is_named || !issuer_hosts_clinics(t->run->o)) {
         return NULL;
     }
-    if (t->profile != NULL) {
-        return profile_has_field(t->profile, FIELD_INSTITUTION)
-                   ? report_text(t->texts, fields->cells[FIELD_INSTITUTION])
-                   : NULL;
-    }
-    const size_t column = t->part->issuer_column;
-    if (column == 0) {
-        return NULL;
-    }
-    const struct view cell =
-        column <= row->count ? spreadsheet_text(row->cells[column - 1]) : text_view("");
     return cell.count == 0 && merged ? t->rows[t->count - 1].issuer
                                      : report_text(t->texts, cell);
 }
@@ -425,7 +417,7 @@ take_result(struct table *t, const struct csv_row *row)
         one.column = 0;
         one.uncovered = true;
     }
-    one.issuer = issuer_cell(t, row, &fields, one.merged);
+    one.issuer = issuer_cell(t, &fields, one.merged);
     size_t filled = row->count;
     while (filled > t->part->header.width && row->cells[filled - 1].count == 0) {
         filled--;
@@ -469,11 +461,6 @@ take_row(void *user, const struct csv_row *read)
         enum status st = table_try_header(t, row, &is_header);
         if (is_header) {
             end_title(t, true);
-            for (size_t i = row->count; i-- > 0;) {
-                if (issuer_is_heading(row->cells[i])) {
-                    t->part->issuer_column = i + 1;
-                }
-            }
         }
         t->upper.width = is_header || t->part == NULL ? t->upper.width : 0;
         if (is_header || t->part == NULL || st != STATUS_OK) {

@@ -30,7 +30,7 @@ struct table_title {
 
 /* A header, and the rows below it.  Several sheets may stand in one file. */
 struct table_part {
-    size_t issuer_column; /* from 1; 0: no heading names the institution */
+
     struct columns header;
     /* It reads the rows, by the profile of the source or by one that the headings imply. */
     struct layout *layout;
@@ -47,6 +47,7 @@ struct table_part {
     enum beside beside[CSV_COLUMNS_MAX];
     struct wide_test tests[WIDE_TESTS_MAX]; /* if each test has a column */
     size_t test_count;
+    bool is_test[CSV_COLUMNS_MAX]; /* by the catalog, for an unsaved profile */
 };
 enum { TABLE_PARTS_MAX = 4096 };
 
@@ -141,10 +142,7 @@ size_t table_group(const struct table *t, size_t from);
 /* Was the table made from a query or a document, so that no person or spreadsheet touched it?
  */
 bool table_is_generated(const struct table *t);
-/* Read a row as the profile's headings into the zeroed `part`.  STATUS_NOT_FOUND: it is none.
- */
-MUST_USE enum status table_profile_header(struct table *t, const struct csv_row *row,
-                                          struct table_part *part);
+
 /* The fields of a row, valid until the next call. */
 MUST_USE enum status table_fields(const struct table_part *part, const struct csv_row *row,
                                   struct csv_row *out);

@@ -6,9 +6,11 @@
 
 #include "node/import/issuer.h"
 #include "node/import/sheets/headings.h"
+#include "node/import/sheets/new_columns.h"
 #include "node/import/specimen.h"
 #include "node/table/columns.h"
 #include "node/table/sheet.h"
+#include "node/table/spreadsheet.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -33,17 +35,17 @@ is_wide(struct table *t, uint32_t line, struct table_part *part)
     r->sender =
         (struct codemap_sender){.names = {text_view(""), text_view(""),
                                           text_view(r->o->sender == NULL ? "" : r->o->sender)}};
-    size_t count = wide_tests(r, &headings, part->tests, unclear, sizeof unclear);
+    size_t count = wide_tests(r, &headings, part->is_test, unclear, sizeof unclear);
     if (count > 0 && unclear[0] != '\0') {
         snprintf(t->error, sizeof t->error,
                  _("line %u has a column for each test, but these columns are not known: %s; "
                    "delete those that are no tests, or write the table with one row for each "
                    "result (columns item_name and value)"),
                  (unsigned)line, unclear);
+        memset(part->is_test, 0, sizeof part->is_test);
         t->known = SIZE_MAX; /* no other line explains the file better */
     }
-    part->test_count = unclear[0] == '\0' ? count : 0;
-    return part->test_count > 0;
+    return count > 0 && unclear[0] == '\0';
 }
 
 /* What the columns can say against a result, though they are not read. */
@@ -55,7 +57,8 @@ look_beside(struct table_part *part)
                                               COLUMN_DEVICE};
     const struct columns *c = &part->header;
     for (size_t i = 0; i < c->width; i++) {
-        bool read = c->of[i] != COLUMNS_UNKNOWN && c->of[i] != COLUMN_REVIEWED;
+        bool read =
+            part->is_test[i] || (c->of[i] != COLUMNS_UNKNOWN && c->of[i] != COLUMN_REVIEWED);
         part->beside[i] = c->headings[i].count == 0 || read ? BESIDE_NOTHING
                                                             : beside_of_heading(c->headings[i]);
     }
@@ -63,9 +66,6 @@ look_beside(struct table_part *part)
         if (c->at[remarks[i]] != SIZE_MAX) {
             part->beside[c->at[remarks[i]]] = BESIDE_REMARK;
         }
-    }
-    for (size_t i = 0; i < part->test_count; i++) {
-        part->beside[part->tests[i].cell] = BESIDE_NOTHING;
     }
 }
 
@@ -84,10 +84,9 @@ table_tell_header(struct table *t)
 {
     const struct columns *c = &t->part->header;
     char line[900], unread[400] = "", doubled[400] = "", guessed[400] = "";
-    bool wants_issuer = issuer_hosts_clinics(t->run->o);
     for (size_t i = 0; i < c->width; i++) {
-        if (wants_issuer && issuer_is_heading(c->headings[i])) {
-            wants_issuer = false; /* Only the first such column is read. */
+        if (i == layout_column(t->part->layout, FIELD_INSTITUTION) &&
+            issuer_hosts_clinics(t->run->o)) {
             continue;
         }
         if (c->rank[i] == HEADING_INFERRED) {
@@ -136,43 +135,133 @@ table_tell_header(struct table *t)
 }
 
 /* Brackets may turn the meaning of a heading: 身份证号（母亲）, 结果（上次）.  In the columns
- * that say whose result it is, of when and what, they must be understood. */
+ * that say whose result it is, of when and what, they must be understood or confirmed. */
 static void
-read_brackets(struct table *t, struct table_part *part)
+read_brackets(struct table *t, struct table_part *part, size_t column, size_t field)
 {
-    static const enum csv_column vital[] = {
-        COLUMN_RESIDENT_CARD, COLUMN_IDENTIFIER, COLUMN_PATIENT_ID, COLUMN_NAME,
-        COLUMN_ITEM_NAME,     COLUMN_VALUE,      COLUMN_FINDINGS,   COLUMN_IMPRESSION,
-        COLUMN_EXAMINED_AT,   COLUMN_STATUS};
-    const struct columns *c = &part->header;
+    const bool of_result = field == COLUMN_VALUE || field == COLUMN_ITEM_NAME;
+    const bool of_patient = field == COLUMN_RESIDENT_CARD || field == COLUMN_IDENTIFIER ||
+                            field == COLUMN_PATIENT_ID || field == COLUMN_NAME;
+    const bool of_report = field == COLUMN_FINDINGS || field == COLUMN_IMPRESSION ||
+                           field == COLUMN_EXAMINED_AT || field == COLUMN_STATUS;
+    if (!of_result && !of_patient && !of_report) {
+        return;
+    }
     char line[400], shown[100];
-    for (size_t k = 0; k < 2 * sizeof vital / sizeof *vital; k++) {
-        const size_t i = (k % 2 == 0 ? c->at : c->other)[vital[k / 2]];
-        const struct view remark =
-            i == SIZE_MAX ? text_view("") : columns_remark(c->headings[i]);
-        if (columns_is_plain(remark) || columns_is(&csv_wanted, vital[k / 2], remark)) {
-            continue;
-        }
-        const bool of_result = vital[k / 2] == COLUMN_VALUE || vital[k / 2] == COLUMN_ITEM_NAME;
-        if (of_result && specimen_of_text(remark) != 0) {
-            part->specimens = specimen_of_text(remark);
-        } else if (vital[k / 2] == COLUMN_VALUE && text_has_any(remark, "/|%")) {
-            part->unit = remark;
-        } else {
-            text_show(c->headings[i], shown, sizeof shown);
-            snprintf(line, sizeof line,
-                     _("the brackets of the heading '%s' are not understood: delete them if "
-                       "they change nothing, or else rename the column"),
-                     shown);
-            part->why = report_text(t->texts, text_view(line));
-            part->column = (uint32_t)i + 1;
+    const struct view heading = part->header.headings[column], remark = columns_remark(heading);
+    if (columns_is_plain(remark) || columns_is(&csv_wanted, field, remark)) {
+        return;
+    }
+    const uint32_t specimens = of_result ? specimen_of_text(remark) : 0;
+    if (specimens != 0) {
+        /* Reports of a saved profile were published without the word for blood. */
+        part->specimens = t->profile != NULL && specimens == SPECIMEN_BLOOD ? 0 : specimens;
+    } else if (field == COLUMN_VALUE && text_has_any(remark, "/|%")) {
+        part->unit = remark;
+    } else if (t->profile == NULL) {
+        text_show(heading, shown, sizeof shown);
+        snprintf(line, sizeof line,
+                 _("the brackets of the heading '%s' are not understood: delete them if "
+                   "they change nothing, or else rename the column"),
+                 shown);
+        part->why = report_text(t->texts, text_view(line));
+        part->column = (uint32_t)column + 1;
+    }
+}
+
+static void
+read_heading(struct table *t, struct table_part *part, size_t column)
+{
+    const size_t field = layout_field(part->layout, column);
+    if (part->header.headings[column].count > 0 || field < FIELD_UNREAD) {
+        part->header.width = column + 1;
+    }
+    if (field != FIELD_TEST) {
+        read_brackets(t, part, column, field);
+    } else if (part->test_count == WIDE_TESTS_MAX) {
+        part->why = _("the table has more than 256 columns of tests");
+    } else {
+        struct wide_test *test = &part->tests[part->test_count++];
+        test->cell = column;
+        wide_heading(spreadsheet_text(layout_label(part->layout, column)), test);
+    }
+}
+
+/* Count the first rows below a header.  STATUS_NOT_FOUND ends the reading. */
+static enum status
+count_row(void *user, const struct csv_row *row)
+{
+    enum { LINES_COUNTED = 2000 };
+    struct new_columns *n = user;
+    const bool has_ended = row->sheet > 0 || row->line > LINES_COUNTED ||
+                           view_equal(row->cells[0], layout_label(n->layout, 0));
+    return has_ended ? STATUS_NOT_FOUND : new_columns_count(n, row->cells, row->count);
+}
+
+/* A poll delivers only the rows that changed, so a database learns from a sample instead. */
+static enum status
+find_usual_values(struct table *t, struct table_part *part)
+{
+    bool any_new = false;
+    for (size_t i = 0; i < part->cells; i++) {
+        any_new = any_new || layout_is_new(part->layout, i);
+    }
+    if (!any_new || t->profile->kind == PROFILE_DATABASE) {
+        return STATUS_OK;
+    }
+    struct new_columns n = {.layout = part->layout, .width = part->cells};
+    struct csv_error error;
+    const size_t below =
+        (size_t)(part->header_raw.bytes - t->text.bytes) + part->header_raw.count;
+    const enum status st =
+        csv_read(view_from(t->text, below), t->delimiter, count_row, &n, &error);
+    for (size_t i = 0; i < part->cells; i++) {
+        const char *usual = new_columns_usual(&n, i);
+        if (usual != NULL) {
+            layout_set_usual(part->layout, i, report_text(t->texts, text_view(usual)));
         }
     }
-    if (columns_twice(c) != SIZE_MAX) {
+    new_columns_free(&n);
+    return st == STATUS_NO_MEMORY ? st : STATUS_OK;
+}
+
+static void
+mark_annotating_fields(struct table_part *part)
+{
+    part->beside[COLUMN_NOTE] = part->beside[COLUMN_METHOD] = BESIDE_REMARK;
+    part->beside[FIELD_SPECIMEN_STATE] = BESIDE_CONDITION;
+    part->beside[FIELD_COLLECTION_SITE] = BESIDE_SITE;
+    part->beside[FIELD_PERFORMER] = BESIDE_PERFORMER;
+    part->beside[FIELD_ORGANISM] = BESIDE_ORGANISM;
+    part->beside[FIELD_MOMENT] = BESIDE_MOMENT;
+}
+
+/* Match the headings with the saved profile, or with the unsaved one that they imply. */
+static enum status
+apply_profile(struct table *t, struct table_part *part)
+{
+    const struct columns *header = &part->header;
+    part->layout = t->profile != NULL
+                       ? layout_new(t->profile, t->run->o->map, header->headings, part->cells)
+                       : layout_infer(header, part->is_test);
+    if (part->layout == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    for (size_t i = 0; i < part->cells; i++) {
+        read_heading(t, part, i);
+    }
+    if (t->profile != NULL) {
+        part->told = true;
+        mark_annotating_fields(part);
+        return find_usual_values(t, part);
+    }
+    look_beside(part);
+    if (columns_twice(header) != SIZE_MAX) {
         part->why = _("the headings come twice: if two lists stand side by side, move the "
                       "right one below the left one");
-        part->column = (uint32_t)columns_twice(c) + 1;
+        part->column = (uint32_t)columns_twice(header) + 1;
     }
+    return STATUS_OK;
 }
 
 /* Take a header: for a new table, or instead of the row above, with which it is one. */
@@ -194,16 +283,31 @@ begin_part(struct table *t, uint32_t line, const struct table_part *found, bool 
         layout_free(part->layout);
     }
     *part = *found;
-    if (part->layout == NULL) {
-        look_beside(part);
-        read_brackets(t, part);
-        part->layout = layout_infer(&part->header);
-    }
+
     if (!again) {
         t->first_line = t->part_count == 0 ? line : t->first_line;
         t->part = t->parts[t->part_count++] = part;
     }
-    return part->layout == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+    return apply_profile(t, part);
+}
+
+/* Are most of these texts headings of the saved profile? */
+static bool
+fits_profile(struct table *t, const struct view *cells, size_t count)
+{
+    size_t filled = 0, known = 0;
+    for (size_t i = 0; i < count; i++) {
+        char name[LAYOUT_HEADING_CHARS];
+        if (cells[i].count > 0) {
+            filled++;
+            known += profile_column(t->profile, layout_heading(cells, i, name)) != NULL;
+        }
+    }
+    snprintf(t->error, sizeof t->error,
+             _("no line has the headings of the source %s; if its layout has changed, "
+               "confirm the new one with huren source add"),
+             t->profile->name);
+    return known >= 3 && 2 * known > filled;
 }
 
 /* Read a row as headings, after the row above if `joins`.  False: something is missing. */
@@ -211,8 +315,7 @@ static bool
 read_header(struct table *t, const struct csv_row *row, bool joins, struct table_part *part)
 {
     char missing[COLUMNS_SAID_CHARS];
-    struct view cells[CSV_COLUMNS_MAX];
-    size_t known = 0;
+    struct view cells[CSV_COLUMNS_MAX] = {{0}};
     for (size_t i = 0; i < row->count; i++) { /* they must outlive the row */
         cells[i] = text_view(report_text(t->texts, row->cells[i]));
     }
@@ -225,8 +328,12 @@ read_header(struct table *t, const struct csv_row *row, bool joins, struct table
     }
     part->why = row->struck ? sheet_row_doubt(row) : NULL;
     part->remark = report_text(t->texts, row->remark);
-    known = columns_read(&csv_wanted, cells, row->count, &part->header);
     part->cells = row->count > part->header.width ? row->count : part->header.width;
+    if (t->profile != NULL) {
+        memcpy(part->header.headings, cells, row->count * sizeof *cells);
+        return table_is_generated(t) || fits_profile(t, cells, row->count);
+    }
+    const size_t known = columns_read(&csv_wanted, cells, row->count, &part->header);
     if (csv_is_wide(&part->header) && is_wide(t, row->line, part)) {
         return true;
     }
@@ -244,25 +351,6 @@ read_header(struct table *t, const struct csv_row *row, bool joins, struct table
     return false;
 }
 
-static enum status
-try_profile_header(struct table *t, const struct csv_row *row, bool *is_header)
-{
-    struct table_part *part = calloc(1, sizeof *part);
-    if (part == NULL) {
-        return STATUS_NO_MEMORY;
-    }
-    enum status st = table_profile_header(t, row, part);
-    *is_header = st == STATUS_OK;
-    if (*is_header) {
-        st = begin_part(t, row->line, part, false);
-    }
-    if (t->part == NULL || t->part->layout != part->layout) {
-        layout_free(part->layout);
-    }
-    free(part);
-    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
-}
-
 /* Has this row the units of the tests whose headings stand right above it? */
 static bool
 take_units(struct table *t, const struct csv_row *row)
@@ -278,10 +366,7 @@ take_units(struct table *t, const struct csv_row *row)
 enum status
 table_try_header(struct table *t, const struct csv_row *row, bool *is_header)
 {
-    if (t->profile != NULL) {
-        *is_header = t->part != NULL && t->part->rows == 0 && take_units(t, row);
-        return *is_header ? STATUS_OK : try_profile_header(t, row, is_header);
-    }
+
     struct table_part *part = malloc(sizeof *part);
     struct columns_wanted open = csv_wanted;
     enum status st = part == NULL ? STATUS_NO_MEMORY : STATUS_OK;
@@ -293,7 +378,8 @@ table_try_header(struct table *t, const struct csv_row *row, bool *is_header)
     } else if (st == STATUS_OK && above &&
                columns_go_on(&open, &t->upper, row->cells, row->count)) {
         *is_header = read_header(t, row, true, part);
-    } else if (st == STATUS_OK && again && take_units(t, row)) {
+    } else if (st == STATUS_OK && t->part != NULL && (again || t->part->rows == 0) &&
+               take_units(t, row)) {
         *is_header = true;
         free(part);
         return st;

@@ -1,132 +1,15 @@
-/* import/sheets/table_profile.c: finds the header of a saved profile, and reads the rows of
- * every table by its layout.
+/* import/sheets/table_profile.c: reads the rows of a table by its profile.
  *
  * Rows keep their original text, so a row in the quarantine is read by the profile of the day
  * on which it is tried again. */
 #include "proto/base.h"
 
-#include "node/import/sheets/new_columns.h"
 #include "node/import/sheets/table.h"
-#include "node/table/sheet.h"
 
 bool
 table_is_generated(const struct table *t)
 {
     return t->profile != NULL && t->profile->kind != PROFILE_TABLE;
-}
-
-/* Are most texts of the row headings of the profile? */
-static bool
-is_header(const struct profile *p, const struct csv_row *row)
-{
-    size_t filled = 0, known = 0;
-    for (size_t i = 0; i < row->count; i++) {
-        char name[LAYOUT_HEADING_CHARS];
-        if (row->cells[i].count > 0) {
-            filled++;
-            known += profile_column(p, layout_heading(row->cells, i, name)) != NULL;
-        }
-    }
-    return known >= 3 && 2 * known > filled;
-}
-
-static void
-mark_annotating_fields(struct table_part *part)
-{
-    part->beside[COLUMN_NOTE] = part->beside[COLUMN_METHOD] = BESIDE_REMARK;
-    part->beside[FIELD_SPECIMEN_STATE] = BESIDE_CONDITION;
-    part->beside[FIELD_COLLECTION_SITE] = BESIDE_SITE;
-    part->beside[FIELD_PERFORMER] = BESIDE_PERFORMER;
-    part->beside[FIELD_ORGANISM] = BESIDE_ORGANISM;
-    part->beside[FIELD_MOMENT] = BESIDE_MOMENT;
-}
-
-static void
-note_column(struct table_part *part, size_t i)
-{
-    const struct view heading = part->header.headings[i];
-    const size_t field = layout_field(part->layout, i);
-    if (heading.count > 0 || field < FIELD_UNREAD) {
-        part->header.width = i + 1;
-    }
-    if (field == COLUMN_VALUE && text_has_any(columns_remark(heading), "/|%")) {
-        part->unit = columns_remark(heading);
-    }
-    if (field == FIELD_TEST && part->test_count == WIDE_TESTS_MAX) {
-        part->why = _("the table has more than 256 columns of tests");
-    } else if (field == FIELD_TEST) {
-        struct wide_test *test = &part->tests[part->test_count++];
-        test->cell = i;
-        wide_heading(layout_label(part->layout, i), test);
-    }
-}
-
-/* Count the first rows below a header.  STATUS_NOT_FOUND ends the reading. */
-static enum status
-count_row(void *user, const struct csv_row *row)
-{
-    enum { LINES_COUNTED = 2000 };
-    struct new_columns *n = user;
-    const bool has_ended = row->sheet > 0 || row->line > LINES_COUNTED ||
-                           view_equal(row->cells[0], layout_label(n->layout, 0));
-    return has_ended ? STATUS_NOT_FOUND : new_columns_count(n, row->cells, row->count);
-}
-
-/* A poll delivers only the rows that changed, so a database learns from a sample instead. */
-static enum status
-find_usual_values(struct table *t, struct table_part *part)
-{
-    bool any_new = false;
-    for (size_t i = 0; i < part->cells; i++) {
-        any_new = any_new || layout_is_new(part->layout, i);
-    }
-    if (!any_new || t->profile->kind == PROFILE_DATABASE) {
-        return STATUS_OK;
-    }
-    struct new_columns n = {.layout = part->layout, .width = part->cells};
-    struct csv_error error;
-    const size_t below =
-        (size_t)(part->header_raw.bytes - t->text.bytes) + part->header_raw.count;
-    const enum status st =
-        csv_read(view_from(t->text, below), t->delimiter, count_row, &n, &error);
-    for (size_t i = 0; i < part->cells; i++) {
-        const char *usual = new_columns_usual(&n, i);
-        if (usual != NULL) {
-            layout_set_usual(part->layout, i, report_text(t->texts, text_view(usual)));
-        }
-    }
-    new_columns_free(&n);
-    return st == STATUS_NO_MEMORY ? st : STATUS_OK;
-}
-
-enum status
-table_profile_header(struct table *t, const struct csv_row *row, struct table_part *part)
-{
-    if (!table_is_generated(t) && !is_header(t->profile, row)) {
-        snprintf(t->error, sizeof t->error,
-                 _("no line has the headings of the source %s; if its layout has changed, "
-                   "confirm the new one with huren source add"),
-                 t->profile->name);
-        return STATUS_NOT_FOUND;
-    }
-    struct view *headings = report_alloc(t->texts, row->count * sizeof *headings);
-    for (size_t i = 0; headings != NULL && i < row->count; i++) {
-        headings[i] = part->header.headings[i] =
-            text_view(report_text(t->texts, row->cells[i]));
-    }
-    if (report_arena_failed(t->texts) ||
-        (part->layout = layout_new(t->profile, t->run->o->map, headings, row->count)) == NULL) {
-        return STATUS_NO_MEMORY;
-    }
-    part->header_raw = row->raw;
-    part->cells = row->count;
-    part->told = true;
-    part->why = row->struck ? sheet_row_doubt(row) : NULL;
-    mark_annotating_fields(part);
-    for (size_t i = 0; i < row->count; i++) {
-        note_column(part, i);
-    }
-    return find_usual_values(t, part);
 }
 
 enum status

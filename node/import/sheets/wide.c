@@ -64,8 +64,8 @@ is_test(struct import_run *r, const struct wide_test *test)
 }
 
 size_t
-wide_tests(struct import_run *r, const struct csv_row *header,
-           struct wide_test tests[WIDE_TESTS_MAX], char *unclear, size_t cap)
+wide_tests(struct import_run *r, const struct csv_row *header, bool tests[CSV_COLUMNS_MAX],
+           char *unclear, size_t cap)
 {
     size_t count = 0;
     unclear[0] = '\0';
@@ -77,7 +77,8 @@ wide_tests(struct import_run *r, const struct csv_row *header,
         }
         wide_heading(heading, &one);
         if (count < WIDE_TESTS_MAX && is_test(r, &one)) {
-            tests[count++] = one;
+            tests[i] = true;
+            count++;
             continue;
         }
         size_t n = strlen(unclear);

@@ -23,7 +23,7 @@ void wide_heading(struct view heading, struct wide_test *out);
 /* Find the columns of tests in a header that has neither a column for the test nor one for its
  * result.  Returns how many there are.  `unclear` gets the columns that may be tests or not. */
 size_t wide_tests(struct import_run *r, const struct csv_row *header,
-                  struct wide_test tests[WIDE_TESTS_MAX], char *unclear, size_t cap);
+                  bool tests[CSV_COLUMNS_MAX], char *unclear, size_t cap);
 
 /* Has the row below the headings nothing but the units of the tests?  Then they get them. */
 bool wide_units(const struct csv_row *row, struct wide_test *tests, size_t count);
