@@ -36,6 +36,10 @@ doubts_text(enum column_doubt doubt)
         [DOUBT_LIMIT] = N_("This column may hold the missing limit of the interval."),
         [DOUBT_UNMAPPED] = N_("Almost no entry of this column is a known test."),
         [DOUBT_SPECIMEN] = N_("This column may say which results are not from blood."),
+        [DOUBT_TIME] = N_("A correction changes the report time, so it needs a time like this "
+                          "one to find its report."),
+        [DOUBT_OMITTED] =
+            N_("This column may hold a part of the result, which physicians would not see."),
         [DOUBT_CHANGED] = N_(
             "This column is not read, and it now holds a value that it did not have before.")};
     return doubt == DOUBT_NONE ? "" : _(texts[doubt]);
@@ -45,6 +49,17 @@ static struct view
 cell(const struct judge *j, size_t row, const struct evidence *e)
 {
     return e == NULL ? text_view("") : shapes_cell(j->rows, row, e->place);
+}
+
+static bool
+departs_from(const struct judge *j, const struct evidence *e, struct view usual)
+{
+    for (size_t row = 0; row < j->rows->count; row++) {
+        if (cell(j, row, e).count > 0 && !view_equal(cell(j, row, e), usual)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool
@@ -144,8 +159,10 @@ better_names(const struct judge *j, const struct evidence *present)
     size_t top = 0;
     EACH_EVIDENCE(e, j)
     {
+        const bool is_panel = present != NULL && (e->ideas & IDEA(PANEL)) != 0;
         const bool is_loose = field_of(e) == COLUMN_NOTE || field_of(e) == COLUMN_BODY_SITE ||
-                              field_of(e) == COLUMN_METHOD || field_of(e) == COLUMN_SERVICE;
+                              field_of(e) == COLUMN_METHOD ||
+                              (field_of(e) == COLUMN_SERVICE && !is_panel);
         const size_t share =
             is_spare(e) || (is_loose && !e->column->settled) ? share_of_names(j, e) : 0;
         const size_t score = share + ((e->shapes & SHAPE_KEY) == 0 ? CHINESE_BONUS : 0);
@@ -161,7 +178,8 @@ better_names(const struct judge *j, const struct evidence *present)
 static const struct evidence *
 possible_names(const struct judge *j)
 {
-    const uint32_t others = SHAPE_PROSE | SHAPE_KEY | SHAPE_SEX | SHAPE_STATUS;
+    const uint32_t others =
+        SHAPE_PROSE | SHAPE_KEY | SHAPE_SEX | SHAPE_STATUS | SHAPE_INSTITUTION;
     const uint64_t naming = IDEA(ITEM) | IDEA(TEST) | IDEA(EXAM) | IDEA(CHECK) | IDEA(SITE);
     const uint64_t allowed =
         naming | IDEA(NAME) | IDEA(TYPE) | IDEA(METHOD) | IDEA(PART) | IDEA(UNKNOWN);
@@ -183,7 +201,8 @@ possible_names(const struct judge *j)
     /* A pathology report is often named only by what was sent in. */
     const struct evidence *specimen =
         holder(j, COLUMN_VALUE) == NULL ? holder(j, COLUMN_SPECIMEN) : NULL;
-    const bool is_weak = best == NULL || (best->ideas & (naming | IDEA(TYPE))) == 0;
+    const bool is_weak = best == NULL || (best->ideas & (naming | IDEA(TYPE))) == 0 ||
+                         !departs_from(j, best, cell(j, 0, best));
     return is_weak && specimen != NULL && (specimen->shapes & SHAPE_WORDS) != 0 ? specimen
                                                                                 : best;
 }
@@ -396,17 +415,6 @@ may_be_specimen(const struct evidence *e)
            (has_words || (is_free && (is_type || has_codes)));
 }
 
-static bool
-departs_from(const struct judge *j, const struct evidence *e, struct view usual)
-{
-    for (size_t row = 0; row < j->rows->count; row++) {
-        if (cell(j, row, e).count > 0 && !view_equal(cell(j, row, e), usual)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Remember the value of a column that is empty or constant.  In a sample of one patient nearly
  * everything is constant, so only what looks like a flag counts.  That also keeps patients'
  * data out of the profile. */
@@ -440,6 +448,24 @@ watch(const struct judge *j, const struct evidence *e)
     return profile_set_usual(j->profile, (size_t)(e->column - j->profile->columns), usual);
 }
 
+/* Does the column add to a result in words, as a special stain or a colony count does? */
+static bool
+adds_to_result(const struct judge *j, const struct evidence *e, bool is_measured)
+{
+    const uint64_t others = IDEA(OTHER) | IDEA(CLERICAL) | IDEA(REQUEST) | IDEA(PATIENT) |
+                            IDEA(REFERENCE) | IDEA(NAME) | IDEA(PANEL);
+    const struct evidence *value = holder(j, COLUMN_VALUE);
+    if (!is_spare(e) || (e->ideas & others) != 0) {
+        return false;
+    }
+    if (!is_measured) {
+        return (e->shapes & (SHAPE_PROSE | SHAPE_INSTITUTION)) == SHAPE_PROSE;
+    }
+    return value != NULL && (value->shapes & SHAPE_WORDS) != 0 &&
+           (e->shapes & (SHAPE_RESULT | SHAPE_NUMBER)) == SHAPE_RESULT &&
+           !view_equal(cell(j, 0, e), cell(j, 0, value));
+}
+
 static void
 judge_unread(const struct judge *j, const struct evidence *e)
 {
@@ -458,10 +484,33 @@ judge_unread(const struct judge *j, const struct evidence *e)
     } else if (is_spare(e) && !is_measured && (e->shapes & SHAPE_PROSE) != 0 &&
                holder(j, lost_text) == NULL) {
         ask(e, lost_text, DOUBT_VALUES);
+    } else if (adds_to_result(j, e, is_measured)) {
+        ask(e, is_measured ? COLUMN_NOTE : COLUMN_FINDINGS, DOUBT_OMITTED);
     } else if (lacks_specimen && may_be_specimen(e)) {
         ask(e, COLUMN_SPECIMEN, DOUBT_SPECIMEN);
     } else if (has_changed) {
         ask(e, (e->shapes & SHAPE_SHORT) != 0 ? COLUMN_STATUS : COLUMN_NOTE, DOUBT_CHANGED);
+    }
+}
+
+/* The time of a report identifies it.  A database needs no stable one, because it also shows
+ * that the former version is gone. */
+static void
+judge_time(const struct judge *j)
+{
+    const struct evidence *best = NULL;
+    EACH_EVIDENCE(e, j)
+    {
+        const enum time_event event = e->column->event;
+        const bool is_stable = (e->shapes & SHAPE_TIME) != 0 && event > TIME_COLLECTED &&
+                               event < TIME_REPORTED && (e->ideas & IDEA(OTHER)) == 0;
+        if (is_stable && field_of(e) >= FIELD_UNREAD &&
+            (best == NULL || event < best->column->event)) {
+            best = e;
+        }
+    }
+    if (j->profile->kind != PROFILE_DATABASE && holder(j, COLUMN_EXAMINED_AT) == NULL) {
+        ask(best, COLUMN_EXAMINED_AT, DOUBT_TIME);
     }
 }
 
@@ -483,6 +532,7 @@ doubts_raise(struct profile *p, const struct suggest *names, const struct rows *
     }
     judge_names(&judge);
     judge_units(&judge);
+    judge_time(&judge);
     EACH_EVIDENCE(e, &judge)
     {
         judge_unread(&judge, e);

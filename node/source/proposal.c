@@ -11,6 +11,8 @@ enum {
     WEAK = 60          /* A time or status with no higher score is only suggested. */
 };
 
+#define FLAGGING (IDEA(FLAG) | IDEA(ABNORMAL) | IDEA(RESULT) | IDEA(STATUS) | IDEA(HIGH))
+
 struct candidate {
     struct view heading;
     uint64_t ideas;
@@ -114,12 +116,18 @@ rate(struct proposal *s)
         if (c->scores[COLUMN_VALUE] > 1 && (c->shapes & SHAPE_NUMBER) != 0) {
             c->scores[COLUMN_VALUE]--;
         }
+        if (c->scores[COLUMN_FLAGS] > 1 && (c->ideas & FLAGGING) == 0) {
+            c->scores[COLUMN_FLAGS]--;
+        }
         /* Small numbers under ITEM_NO usually count the lines of a report. */
         if ((c->ideas & IDEA(CODE)) == 0 && (~c->shapes & (SHAPE_SHORT | SHAPE_NUMBER)) == 0) {
             c->scores[COLUMN_LOCAL_CODE] = 0;
         }
         if ((c->shapes & SHAPE_FLAG) != 0) {
             c->scores[COLUMN_STATUS] = 0;
+        }
+        if ((c->shapes & SHAPE_INSTITUTION) != 0) {
+            c->scores[COLUMN_ITEM_NAME] = c->scores[COLUMN_SERVICE] = 0;
         }
         if ((c->shapes & SHAPE_CARD) != 0) {
             c->scores[COLUMN_PATIENT_ID] = c->scores[COLUMN_REPORT_ID] = 0;
@@ -165,11 +173,18 @@ may_join(const struct proposal *s, const struct candidate *first, const struct c
 }
 
 /* Among equals the fuller column wins, and then the one that changes more often, because a test
- * changes with each row and its panel does not. */
+ * changes with each row and its panel does not.  Lastly, a test's name follows its code. */
 static bool
-is_better(const struct candidate *a, const struct candidate *b)
+is_better(const struct candidate *a, const struct candidate *b, size_t field)
 {
-    return a->filled != b->filled ? a->filled > b->filled : a->changes > b->changes;
+    if (a->filled != b->filled) {
+        return a->filled > b->filled;
+    }
+    if (a->changes != b->changes) {
+        return a->changes > b->changes;
+    }
+    return field == COLUMN_ITEM_NAME && a > b && a[-1].scores[COLUMN_LOCAL_CODE] > 0 &&
+           (b->shapes & SHAPE_TEST) == 0;
 }
 
 /* Hand out the fields, the best scores first. */
@@ -184,7 +199,7 @@ choose(struct proposal *s)
         {
             for (size_t k = 0; c->field == FIELD_OPEN && k < FIELD_OPEN; k++) {
                 if (c->scores[k] > top ||
-                    (best != NULL && c->scores[k] == top && is_better(c, best))) {
+                    (best != NULL && c->scores[k] == top && is_better(c, best, k))) {
                     best = c;
                     field = k;
                     top = c->scores[k];
@@ -293,6 +308,31 @@ numbers_no_tests(struct proposal *s, const struct candidate *code)
     return names > 0 && codes == 0 && (code->ideas & IDEA(CODE)) == 0;
 }
 
+/* Under a heading that does not speak of flags, H and L must mostly stand beside numbers
+ * outside their intervals. */
+static bool
+flags_no_values(struct proposal *s, const struct candidate *c)
+{
+
+    const struct candidate *values = holder(s, COLUMN_VALUE),
+                           *ranges = holder(s, COLUMN_REFERENCE);
+    if (c == NULL || (c->ideas & FLAGGING) != 0) {
+        return false;
+    }
+    int votes = 0;
+    for (size_t row = 0; values != NULL && row < s->rows->count; row++) {
+        double low, high;
+        const char *text = (const char *)cell(s, row, values).bytes;
+        const double value = strtod(text, NULL);
+        const bool is_inside =
+            shapes_range(cell(s, row, ranges), &low, &high) && low < value && value < high;
+        if (text_is_any(cell(s, row, c), "H|L")) {
+            votes += is_inside || strpbrk(text, "0123456789+") == NULL ? 1 : -1;
+        }
+    }
+    return votes > 0 || (c->ideas & IDEA(PATIENT)) != 0;
+}
+
 static bool
 strike(struct candidate *c)
 {
@@ -324,6 +364,9 @@ strike_one(struct proposal *s)
             c->suggestion = c->field;
             return strike(c);
         }
+    }
+    if (flags_no_values(s, holder(s, COLUMN_FLAGS))) {
+        return strike(holder(s, COLUMN_FLAGS));
     }
     if (numbers_no_tests(s, holder(s, COLUMN_LOCAL_CODE))) {
         return strike(holder(s, COLUMN_LOCAL_CODE));

@@ -450,6 +450,8 @@ register_compare(struct source_register *r, struct sighting next, bool retry,
     out->held = 0;
     out->fate = old.counted.fate;
     if (old.digest == next.digest && !unfinished) {
+        /* After an answer, the same report may wait for another one. */
+        state_explain(r->state, next.counted.fate, next.detail == NULL ? "" : next.detail);
         return STATUS_OK;
     }
     if (is_withdrawn_by_profile(r, &old, &next) &&

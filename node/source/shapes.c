@@ -95,6 +95,12 @@ shapes_of_text(const struct suggest *names, struct view v)
            when(is_unit(v), SHAPE_UNIT) | when(shapes_range(v, &low, &high), SHAPE_RANGE) |
            when(text_is_any(v, "H|L|HH|LL|↑|↓|↑↑|↓↓|高|低|偏高|偏低|high|low"), SHAPE_FLAG) |
            when(status, SHAPE_STATUS) |
+           when(!test &&
+                    (text_ends_any(
+                         v, "医院|卫生院|检验所|检验科|实验室|中心|hospital|laboratory|lab") >
+                         0 ||
+                     text_has(v, " lab ")),
+                SHAPE_INSTITUTION) |
            when(text_is_any(v, "男|女|男性|女性|male|female"), SHAPE_SEX) |
            when(specimen, SHAPE_SPECIMEN) | when(test, SHAPE_TEST) |
            when(c.chinese > 0 || c.letters > 2 * c.digits, SHAPE_WORDS) |

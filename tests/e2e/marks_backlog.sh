@@ -14,6 +14,17 @@ typed() { # ANSWER HOME ARGS...: run a command at a terminal
     local command=("$HUREN" --home "$A/$2" "${@:3}")
     SHELL=/bin/bash script -qec "${command[*]@Q}" /dev/null <<<"$1" >"$work/out" || true
 }
+browse() { # PATH [CURL_OPTIONS...]
+    curl -fsSL -b "$work/jar" -c "$work/jar" -H 'Accept-Language: zh' -o "$work/out" "${@:2}" "$url$1"
+}
+page() { # HOME ROLE PATH
+    url=$("$HUREN" --home "$A/$1" --json status | grep -oP '"http":"\K[^"]+')
+    browse /login -d "token=$("$HUREN" --home "$A/$1" --json token new --role "$2" | grep -oP '"token":"\K[^"]+')"
+    browse "$3"
+}
+hidden() { # NAME: a hidden field of the last page
+    echo "$1=$(grep -oP "name=$1 value=\"?\K\w+" "$work/out" | sed -n 1p)"
+}
 messages 1 1 >"$work/new.hl7"
 messages 2 1 --days 363 >"$work/old.hl7"
 
@@ -21,6 +32,13 @@ printf 'BGDH,SFZH,CJSJ,XMMC,JG,DW\nB1,%s,%s 07:30,钾,4.1,mmol/L\n' "$(card 3)" 
 typed $'y\nn' h1 source add lis "$work/lis.csv"
 out_has "get no recognition mark: Potassium."
 [ ! -e "$A/h1/sources.json" ] || fail "the declined source was saved"
+page h1 operator /sources/new/file
+browse /sources/sample -F "$(hidden proof)" -F "$(hidden revision)" -F name=lis -F "file=@$work/lis.csv"
+out_has "不能标注互认标识：钾。"
+page h2 operator /sources/new/file
+browse /sources/sample -F "$(hidden proof)" -F "$(hidden revision)" -F name=lis -F "file=@$work/lis.csv"
+out_has "value=confirm"
+! grep -q "不能标注互认标识：" "$work/out" || fail "h2 is warned of a mark that it has"
 
 typed n h1 import "$work/new.hl7"
 out_has "get no recognition mark: Potassium. The latest quality round was failed."
@@ -34,14 +52,7 @@ typed y h2 import "$work/new.hl7" "$work/old.hl7"
 out_has "The last quality round of the year before"
 out_has "2 published"
 
-affairs_page() { # HOME
-    local url token
-    url=$("$HUREN" --home "$A/$1" --json status | grep -oP '"http":"\K[^"]+')
-    token=$("$HUREN" --home "$A/$1" --json token new --role affairs | grep -oP '"token":"\K[^"]+')
-    curl -fsS -c "$work/jar" -o /dev/null -d "token=$token" "$url/login"
-    curl -fsS -b "$work/jar" -H 'Accept-Language: zh' -o "$work/out" "$url/affairs"
-}
-affairs_page h1
+page h1 affairs /affairs
 out_has "不能标注互认标识：钾。最近一次质量评价不合格。"
-affairs_page h2
+page h2 affairs /affairs
 ! grep -q "不能标注互认标识：" "$work/out" || fail "h2 is told of a mark that it has"

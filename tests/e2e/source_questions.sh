@@ -7,4 +7,4 @@ grep -qs SQLite3 /etc/odbcinst.ini || { echo "SKIPPED: libsqliteodbc is not inst
 up 2
 sed -i 's/^networks:/map: exact\nnetworks:/' "$A/h1/config.yaml"
 cases=$source_tree/tests/cases/questions
-python3 -B "$cases/check.py" "$HUREN" "$A/h1" "$A/h2" "$cases" || fail "the cases"
+python3 -B "$cases/check.py" "$HUREN" "$A/h1" "$A/h2" "$cases" "$cases"/../sources/{d01,d06,d08,p04,p10}-* || fail "the cases"

@@ -108,6 +108,51 @@ test_other_people_and_earlier_results_are_not_proposed(void **state)
 }
 
 static void
+test_values_must_bear_out_flags_and_names(void **state)
+{
+    (void)state;
+    assert_proposes("XMMC,JG,Patient_ethnicity\n钾,4.1,H", "item_name value -");
+    assert_proposes("XMMC,JG,CKFW,qux,flag\n钾,4.1,3.5-5.3,H,\n钠,150,137-147,N,H",
+                    "item_name value reference - flags");
+    assert_proposes("Lab_Name,Test_Name,JG\nAny lab USA,Rare assay,4.1", "- item_name value");
+    assert_int_equal(
+        propose(PROFILE_TABLE, "Lab_Name,Test_Code,Test_Name,JG\nQUX,12345,Rare assay,4.1")
+            ->columns[2]
+            .field,
+        COLUMN_ITEM_NAME);
+}
+
+static void
+test_unknown_specimens_are_not_blood(void **state)
+{
+    (void)state;
+    static const char *const specimens[] = {"血清", "-", "其他", "紫管", "Other"};
+    char text[400];
+    profiles_free(&sources);
+    for (size_t i = 0; i < sizeof specimens / sizeof *specimens; i++) {
+        snprintf(text, sizeof text, HEAD ",LOINC,标本类型\n" ROW ",2823-3,%s", specimens[i]);
+        deliver(text);
+        assert_int_equal(last.counts.results, 1);
+        assert_int_equal(last.counts.unmapped, i >= 2);
+        snprintf(text, sizeof text,
+                 "MSH|^~\\&|X|H1|||20261216100000||ORU^R01|1|P|2.5.1\rPID|1||" CARD "^^^^RI\r"
+                 "OBR|1||M1|P1^生化|||20261216073000||||||||%s\rOBX|1|NM|2823-3^钾^LN||4.3|"
+                 "mmol/L|||||F\r"
+                 "OBX|2|ED|PDF^报告||^application^PDF^Base64^JVBERi0xLjQKJSVFT0YK||||||F\r",
+                 specimens[i]);
+        deliver(text);
+        assert_int_equal(last.counts.results, 1); /* The PDF is no result. */
+        assert_int_equal(last.counts.unmapped, i >= 2);
+    }
+    static const char urine[] = "BGDH,SFZH,CJSJ,XMMC,结果(尿),LOINC\n" ROW ",2823-3";
+    assert_int_equal(
+        profile_set_column(propose(PROFILE_TABLE, urine), text_view("结果(尿)"), COLUMN_VALUE),
+        STATUS_OK);
+    deliver(urine);
+    assert_int_equal(last.counts.unmapped, 1);
+}
+
+static void
 test_values_outweigh_a_misleading_heading(void **state)
 {
     (void)state;
@@ -413,6 +458,8 @@ main(void)
         cmocka_unit_test(test_a_new_column_holds_back_only_what_departs_from_its_usual_value),
         cmocka_unit_test(test_an_unknown_specimen_is_never_blood),
         cmocka_unit_test(test_headings_are_understood_in_three_spellings),
+        cmocka_unit_test(test_values_must_bear_out_flags_and_names),
+        cmocka_unit_test(test_unknown_specimens_are_not_blood),
         cmocka_unit_test(test_other_people_and_earlier_results_are_not_proposed),
         cmocka_unit_test(test_values_outweigh_a_misleading_heading),
         cmocka_unit_test(test_a_vital_field_needs_an_explained_heading_and_no_rival),

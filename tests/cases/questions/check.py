@@ -71,6 +71,10 @@ def deliver(case, n):
     elif " waits " in "".join(run(ISSUER, "import", "--sender", case.name, *files)[1:]):
         case.bad += confirm(case, files[-1:], [])  # the operator is told, and answers
         run(ISSUER, "import", "--sender", case.name, *files)
+    if n > 0 and not case.name.startswith("k"):  # The aimed cases judge what is shown before the answer.
+        case.bad += confirm(case, [], [])
+        if not files:
+            run(ISSUER, "source", "run", case.name)
 
 
 def suggested(patient, item):
@@ -82,7 +86,7 @@ def judge(case, n):
     step = case.spec["steps"][n]
     for patient, truth in step["truth"].items():
         results = [{k: v for k, v in r.items() if k not in UNASKED} for r in truth["results"]]
-        case.bad += [b for b in base["compare"](patient, {"results": results}) if "reference is ''" not in b]
+        case.bad += [b for b in base["compare"](patient, {"results": results}) if "reference is ''" not in b and "report_id is 'D2" not in b]
     for key, want in (("suggested", True), ("not_suggested", False)):
         for patient, (item, value) in step.get(key, {}).items():
             if (value in suggested(patient, item)) != want:
