@@ -180,7 +180,8 @@ repair_first(struct import *im, const struct import_options *o, const char *name
     if (p == NULL || !stores || im->retrying || im->atomic) {
         return true;
     }
-    if (!repair_table(im->importer, o, p, name, text, REPAIR_GUARDED, &counts)) {
+    if (!repair_texts(im->importer, o, p, &(struct repair_text){name, text}, 1, REPAIR_GUARDED,
+                      &counts)) {
         return false;
     }
     if (counts.are_many) {

@@ -643,8 +643,25 @@ keep_usable(const struct imported *n, struct public_report *out)
 static bool
 is_full(const struct importer *im)
 {
+    const size_t most = im->repairs ? ATOMIC_REPORTS - 1 : PART_REPORTS;
     return im->atomic ? im->count == ATOMIC_REPORTS
-                      : im->count == PART_REPORTS || im->bytes > PART_BYTES;
+                      : im->count >= most || im->bytes > PART_BYTES;
+}
+
+enum status
+importer_add_silent(struct importer *im, struct view packed, json_t *meta)
+{
+    TRY(!is_full(im) || importer_flush(im) ? STATUS_OK : STATUS_UNAVAILABLE);
+    const struct waiting_report w = {
+        .pending = true, .count = packed.count, .bytes = malloc(packed.count + 1)};
+    if (w.bytes == NULL || json_array_append(im->reports, meta) != 0) {
+        free(w.bytes);
+        return STATUS_NO_MEMORY;
+    }
+    memcpy(w.bytes, packed.bytes, packed.count);
+    im->bytes += packed.count;
+    im->waiting[im->count++] = w;
+    return STATUS_OK;
 }
 
 enum status
@@ -653,25 +670,21 @@ importer_pending(struct importer *im, const struct imported *n, bool is_unclear)
     if (n == NULL || im->atomic || n->report->report_id[0] == '\0') {
         return STATUS_OK;
     }
-    if (is_full(im) && !importer_flush(im)) {
-        return STATUS_UNAVAILABLE;
-    }
+
     struct public_report public;
     keep_usable(n, &public);
     const Hr__Report report = pending_fitting(&public.report);
-    struct waiting_report w = {.pending = true, .count = hr__report__get_packed_size(&report)};
+
     json_auto_t *meta =
         json_pack("{s:i,s:b,s:I,s:o}", "pending", is_unclear ? PENDING_MEANING : PENDING_VALUES,
                   "retried", im->retried != NULL, "sent", (json_int_t)n->sent_s, "numbers",
                   own_numbers(n->report->patient, n->usable, NULL));
-    w.bytes = malloc(w.count + 1);
-    if (w.bytes == NULL || json_array_append(im->reports, meta) != 0) {
-        free(w.bytes);
-        return STATUS_NO_MEMORY;
-    }
-    im->bytes += hr__report__pack(&report, w.bytes);
-    im->waiting[im->count++] = w;
-    return STATUS_OK;
+    uint8_t *bytes = malloc(hr__report__get_packed_size(&report) + 1);
+    enum status st = bytes == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+    THEN(st,
+         importer_add_silent(im, (struct view){bytes, hr__report__pack(&report, bytes)}, meta));
+    free(bytes);
+    return st;
 }
 
 enum status

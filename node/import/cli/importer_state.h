@@ -19,6 +19,7 @@ struct importer {
     struct importer_counts counts;
     struct tally tally;
     bool polled;
+    bool repairs; /* As many reports as possible share a transaction. */
     /* The answer to the current call: */
     json_t *answers;    /* its objects */
     struct view *blobs; /* records from quarantine, copied with malloc */
@@ -55,5 +56,8 @@ struct importer {
 /* Call the daemon and return the exit code.  The answer is in im->answers and im->blobs. */
 int importer_call(struct importer *im, const char *command, json_t *args,
                   const struct view *blobs, size_t count);
+
+/* Add a packed report that gets no outcome to the next call "publish". */
+MUST_USE enum status importer_add_silent(struct importer *im, struct view packed, json_t *meta);
 
 #endif

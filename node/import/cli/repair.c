@@ -13,6 +13,8 @@ enum {
     EARLIER_MAX = 4,
     EARLIER_KEPT_S = 90 * 86400,
     CALL_REPORTS = 64,
+    TRANSACTION_REPORTS = 1000,
+    TRANSACTION_BYTES = 2 * 1024 * 1024,
     ARENA_BYTES = 1024 * 1024 * 1024
 };
 
@@ -30,6 +32,7 @@ struct reading {
     int64_t since, until; /* the leaves that were published under that profile */
     bool is_foreign;      /* Its entry was published under another one. */
     bool sensitive, held;
+    int routine_notes;
     enum verdict verdict;
 };
 
@@ -53,9 +56,9 @@ succeeded(struct importer *im, enum status st)
 }
 
 static enum status
-call(struct importer *im, const struct view *reports, size_t count, int64_t withdraw_below)
+call(struct importer *im, const struct view *reports, size_t count)
 {
-    json_auto_t *args = json_pack("{s:I}", "withdraw_below", (json_int_t)withdraw_below);
+    json_auto_t *args = json_object();
     return importer_call(im, "source-misread", args, reports, count) == CLI_YES
                ? STATUS_OK
                : STATUS_UNAVAILABLE;
@@ -75,6 +78,13 @@ reads_otherwise(const struct profile *saved, const struct profile *next)
 {
     bool differs =
         saved->fill_down != next->fill_down || !json_equal(saved->means, next->means);
+    const char *note;
+    json_t *is_routine;
+    json_object_foreach(saved->notes, note, is_routine)
+    {
+        differs =
+            differs || (json_is_true(is_routine) && !profile_is_routine(next, text_view(note)));
+    }
     for (size_t i = 0; i < saved->column_count; i++) {
         const struct profile_column *old = &saved->columns[i],
                                     *now = profile_column(next, text_view(old->heading));
@@ -92,11 +102,10 @@ bool
 repair_remember(struct importer *im, const struct profile *saved, struct profile *next,
                 int64_t now_s)
 {
-    if (saved == NULL || saved->kind != next->kind || next->kind == PROFILE_MESSAGES ||
-        !reads_otherwise(saved, next)) {
+    if (saved == NULL || saved->kind != next->kind || !reads_otherwise(saved, next)) {
         return true;
     }
-    if (!succeeded(im, call(im, NULL, 0, 0))) {
+    if (!succeeded(im, call(im, NULL, 0))) {
         return false;
     }
     const json_int_t size = json_number(json_array_get(im->answers, 0), "size");
@@ -149,10 +158,12 @@ describe(struct report_arena *arena, const struct imported *n, struct reading *o
     HASH_TEXTS(&out->order, out->sighting.id, r->institution, r->sending_application,
                r->report_id, r->examined_at);
     out->meaning = out->order;
-    HASH_TEXTS(&out->meaning, r->patient->name, r->findings, r->impression, r->side,
-               r->body_site, r->held ? "held" : "");
+    out->routine_notes = r->routine_remarks;
+    HASH_TEXTS(&out->meaning, r->patient->name, r->patient->sex, r->findings, r->impression,
+               r->side, r->body_site, r->held ? "held" : "");
     for (size_t i = 0; i < r->n_items; i++) {
         const Hr__Item *item = r->items[i];
+        out->routine_notes += item->routine_remarks;
         const char *specimen = identity_specimen(&(struct result){r, item});
         HASH_TEXTS(&out->meaning, item->code, item->local_code, item->name, item->value,
                    item->unit, item->reference, item->status, item->note, item->specimen_state,
@@ -185,15 +196,27 @@ collect(void *user, const struct imported *n)
     return STATUS_OK;
 }
 
+/* A message may hold several orders, and no profile changes which is which. */
+static bool
+is_other_order(const struct repair *r, const struct reading *now)
+{
+    return r->profile.at[0]->kind == PROFILE_MESSAGES &&
+           memcmp(&now->order, &r->current->order, sizeof now->order) != 0;
+}
+
 static enum status
 compare(void *user, const struct imported *n)
 {
     struct repair *r = user;
     struct reading now, *old = r->current;
     TRY(describe(r->arena, n, &now));
+    if (is_other_order(r, &now)) {
+        return STATUS_OK;
+    }
     const bool fits = !sighting_drops_results(&old->sighting, &now.sighting) &&
                       memcmp(&now.order, &old->order, sizeof now.order) == 0;
-    const bool is_same = fits && memcmp(&now.meaning, &old->meaning, sizeof now.meaning) == 0;
+    const bool is_same = fits && now.routine_notes >= old->routine_notes &&
+                         memcmp(&now.meaning, &old->meaning, sizeof now.meaning) == 0;
     const bool is_repaired =
         old->is_foreign && memcmp(now.content, old->content, sizeof now.content) == 0;
     const bool lost_patient =
@@ -240,13 +263,13 @@ judge(struct repair *r, struct repair_counts *counts)
         for (; count < CALL_REPORTS && from + count < r->count; count++) {
             reports[count] = r->at[from + count].packed;
         }
-        TRY(call(r->importer, reports, count, 0));
+        TRY(call(r->importer, reports, count));
         const json_t *answer = json_array_get(r->importer->answers, 0);
         r->log_size = json_number(answer, "size");
         JSON_EACH (found, json_object_get(answer, "found")) {
             char leaf[24];
             snprintf(leaf, sizeof leaf, "%lld", json_number(found, "leaf"));
-            if (json_object_size(found) == 0 || json_flag(leaves, leaf)) {
+            if (json_object_get(found, "leaf") == NULL || json_flag(leaves, leaf)) {
                 continue;
             }
             struct reading *old = r->current = &r->at[from + found_at];
@@ -272,8 +295,11 @@ static enum status
 publish(void *user, const struct imported *n)
 {
     struct repair *r = user;
+    struct reading now;
+    TRY(describe(r->arena, n, &now));
     n->report->held = n->report->held || r->current->held;
-    return is_publishable(n) ? importer_report(r->importer, n) : STATUS_OK;
+    return is_publishable(n) && !is_other_order(r, &now) ? importer_report(r->importer, n)
+                                                         : STATUS_OK;
 }
 
 static enum status
@@ -284,7 +310,7 @@ publish_from(struct repair *r, struct reading *readings, size_t count, enum verd
             TRY(read_rows(r, r->current->file, r->current->raw, publish));
         }
     }
-    return importer_flush(r->importer) ? STATUS_OK : STATUS_UNAVAILABLE;
+    return STATUS_OK;
 }
 
 /* A correction tells those who used a value what it is now, so it is tried first.  Whatever
@@ -292,19 +318,15 @@ publish_from(struct repair *r, struct reading *readings, size_t count, enum verd
 static enum status
 replace(struct repair *r, struct reading *readings, size_t count, enum verdict first)
 {
-    struct view reports[CALL_REPORTS];
-    size_t used = 0;
+    json_auto_t *meta = json_pack("{s:I}", "misread_below", (json_int_t)r->log_size);
+    TRY(publish_from(r, readings, count, VERDICT_CORRECT));
     for (size_t i = 0; i < count; i++) {
         if (readings[i].verdict >= first && readings[i].verdict != VERDICT_KEEP) {
-            reports[used++] = readings[i].packed;
+            TRY(importer_add_silent(r->importer, readings[i].packed, meta));
         }
     }
-    if (used == 0) {
-        return STATUS_OK;
-    }
-    TRY(publish_from(r, readings, count, VERDICT_CORRECT));
-    TRY(call(r->importer, reports, used, r->log_size));
-    return publish_from(r, readings, count, first);
+    TRY(publish_from(r, readings, count, first));
+    return importer_flush(r->importer) ? STATUS_OK : STATUS_UNAVAILABLE;
 }
 
 static void
@@ -321,13 +343,21 @@ carry_out(struct repair *r, const struct repair_counts *counts, bool withdraws)
     struct importer *im = r->importer;
     const struct importer before = *im;
     enum status st = STATUS_OK;
-    im->polled = true;
+    im->polled = im->repairs = true;
     im->told = ignore_outcome;
-    for (size_t at = 0; at < r->count; at += CALL_REPORTS) {
-        THEN(st,
-             replace(r, r->at + at, r->count - at < CALL_REPORTS ? r->count - at : CALL_REPORTS,
-                     withdraws ? VERDICT_WITHDRAW : VERDICT_REPLACE));
+    for (size_t from = 0, end = 0; from < r->count; from = end) {
+        size_t changed = 0, bytes = 0;
+        for (; end < r->count && changed < TRANSACTION_REPORTS && bytes < TRANSACTION_BYTES;
+             end++) {
+            if (r->at[end].verdict != VERDICT_KEEP) {
+                changed++;
+                bytes += r->at[end].packed.count + r->at[end].raw.count;
+            }
+        }
+        THEN(st, replace(r, r->at + from, end - from,
+                         withdraws ? VERDICT_WITHDRAW : VERDICT_REPLACE));
     }
+    im->repairs = false;
     im->polled = before.polled;
     im->told = before.told;
     if (st == STATUS_OK) {
@@ -339,12 +369,12 @@ carry_out(struct repair *r, const struct repair_counts *counts, bool withdraws)
 }
 
 bool
-repair_table(struct importer *im, const struct import_options *options, const struct profile *p,
-             const char *file, struct view table, enum repair_mode mode,
+repair_texts(struct importer *im, const struct import_options *options, const struct profile *p,
+             const struct repair_text *texts, size_t count, enum repair_mode mode,
              struct repair_counts *out)
 {
     *out = (struct repair_counts){0};
-    if (table.count == 0 || !is_recent(json_array_get(p->earlier, 0), options->now_s)) {
+    if (!is_recent(json_array_get(p->earlier, 0), options->now_s)) {
         return true;
     }
     struct repair r = {
@@ -360,7 +390,9 @@ repair_table(struct importer *im, const struct import_options *options, const st
         if (st == STATUS_OK) {
             r.profile.count = 1;
             r.profile.at[0]->own_numbers = p->own_numbers;
-            st = read_rows(&r, file, table, collect);
+        }
+        for (size_t i = 0; i < count; i++) {
+            THEN(st, read_rows(&r, texts[i].file, texts[i].text, collect));
         }
         profiles_free(&r.profile);
     }

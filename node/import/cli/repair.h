@@ -25,8 +25,14 @@ struct repair_counts {
 MUST_USE bool repair_remember(struct importer *im, const struct profile *saved,
                               struct profile *next, int64_t now_s);
 
-MUST_USE bool repair_table(struct importer *im, const struct import_options *options,
-                           const struct profile *p, const char *file, struct view table,
-                           enum repair_mode mode, struct repair_counts *out);
+/* The decoded text of a file: a table, or HL7 v2 messages. */
+struct repair_text {
+    const char *file;
+    struct view text;
+};
+/* Up to 1,000 reports are replaced in one transaction. */
+MUST_USE bool repair_texts(struct importer *im, const struct import_options *options,
+                           const struct profile *p, const struct repair_text *texts,
+                           size_t count, enum repair_mode mode, struct repair_counts *out);
 
 #endif

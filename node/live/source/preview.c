@@ -106,11 +106,13 @@ setup_put_balance(struct page *p, const json_t *trial)
     const json_t *changes = json_object_get(trial, "changes");
     if (json_flag(changes, "repairs")) {
         page_html(p, "<br><b class=warn>");
-        page_html(p,
-                  _("This corrects %lld published reports of the sample and withdraws %lld.\n"),
+        page_html(p, _("This corrects %lld published reports and withdraws %lld.\n"),
                   json_number(changes, "corrects"), json_number(changes, "withdraws"));
         page_html(p, "</b> %s",
-                  _("Other reports are repaired when their rows are read again.\n"));
+                  json_flag(changes, "complete")
+                      ? ""
+                      : _("Only the rows that were read now are counted. Other reports are "
+                          "repaired when their rows are read again.\n"));
     }
     page_html(p, "</p><button class=main name=do value=confirm>%s</button></div>",
               _("Confirm and enable"));

@@ -3,6 +3,7 @@
  * Call "publish": a blob for each report (hr.Report, packed), args
  * {network?, reports: [{withdraw, whole, unsays?, sent, numbers?, uncoded?, again?}]}.
  * A report with `pending` (and `retried`) waits at the caller, and gets no answer (pending.h).
+ * One with `misread_below` is withdrawn (misread.h), and gets none either.
  * A report's `institution` may name a hosted clinic.
  * `numbers` are the hospital's own numbers of the patient.  A merge of patients is a report
  * that has only a patient, to whom the results belong now, and `merge`: {numbers, identifiers:
@@ -20,6 +21,7 @@
 #include "node/publish/journal/settings.h"
 #include "node/publish/local_patients.h"
 #include "node/publish/merge.h"
+#include "node/publish/misread.h"
 #include "node/publish/obstacle.h"
 #include "node/publish/opt_out_act.h"
 #include "node/publish/outcome.h"
@@ -383,7 +385,8 @@ publish_one(struct publish_run *run, struct publisher *p, size_t i, bool *fatal)
     struct pb_box box;
     const json_t *meta = json_array_get(json_object_get(run->call.args, "reports"), i);
     *fatal = false;
-    run->said[i].pending = json_number(meta, "pending") != PENDING_NOT;
+    const uint64_t misread_below = (uint64_t)json_number(meta, "misread_below");
+    run->said[i].pending = json_number(meta, "pending") != PENDING_NOT || misread_below > 0;
     enum status st =
         pb_open(&box, &hr__report__descriptor, packed_report(&run->call, i), REPORT_BYTES_MAX);
     THEN(st, act_for_issuer(run, p, box.message));
@@ -394,7 +397,11 @@ publish_one(struct publish_run *run, struct publisher *p, size_t i, bool *fatal)
         run->paused = st == STATUS_NOT_YET;
     }
 
-    if (st == STATUS_OK && json_object_get(meta, "merge") != NULL) {
+    if (st == STATUS_OK && misread_below > 0) {
+        struct ledger_row first;
+        st = misread_find(p, box.message, misread_below, &first);
+        *fatal = st != STATUS_OK;
+    } else if (st == STATUS_OK && json_object_get(meta, "merge") != NULL) {
         st = merge_one(p, meta, box.message, &run->said[i], fatal);
     } else if (st == STATUS_OK && json_flag(meta, "patient")) {
         const Hr__Report *report = box.message;

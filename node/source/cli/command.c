@@ -128,10 +128,12 @@ print_balance(struct cli *cli, const json_t *d)
     }
     const json_t *changes = json_object_get(d, "changes");
     if (json_flag(changes, "repairs")) {
-        cli_print(cli,
-                  "This corrects %lld published reports of the sample and withdraws %lld.\n",
+        cli_print(cli, "This corrects %lld published reports and withdraws %lld.\n",
                   json_number(changes, "corrects"), json_number(changes, "withdraws"));
-        cli_print(cli, "Other reports are repaired when their rows are read again.\n");
+        if (!json_flag(changes, "complete")) {
+            cli_print(cli, "Only the rows that were read now are counted. Other reports are "
+                           "repaired when their rows are read again.\n");
+        }
     }
 }
 
@@ -181,9 +183,7 @@ read_settings(struct cli *cli, const struct request *r, json_t *settings)
 static bool
 read_sample(struct cli *cli, const struct request *r, json_t *settings, struct sample *out)
 {
-    char error[FILE_ERROR_CHARS];
-    uint8_t *bytes;
-    size_t count;
+
     if (json_has_text(settings, "database")) {
         out->kind = PROFILE_DATABASE;
         return database_sample(cli, settings, &out->rows);
@@ -191,13 +191,7 @@ read_sample(struct cli *cli, const struct request *r, json_t *settings, struct s
     if (r->file == NULL) {
         return sample_of_waiting(cli, r->name, out);
     }
-    if (file_read(r->file, SHEET_BYTES_MAX, &bytes, &count, error) != STATUS_OK) {
-        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
-        return false;
-    }
-    const bool good = sample_of_file(cli, r->file, (struct view){bytes, count}, out);
-    free(bytes);
-    return good;
+    return sample_of_path(cli, r->file, out);
 }
 
 /* An operator who explains the codes of a field means the only column that may hold them. */
@@ -240,7 +234,7 @@ apply_answers(struct cli *cli, const struct request *r, struct profile *p,
     }
     adopt_suggestion(p, COLUMN_STATUS);
     adopt_suggestion(p, COLUMN_SPECIMEN);
-    json_auto_t *d = source_describe(cli, p, sample);
+    json_auto_t *d = source_try(cli, p, sample);
     JSON_EACH (code, json_object_get(d, "codes")) {
         const size_t field = field_find(text_view(json_text(code, "field")));
         const char *meaning = json_text(code, field == COLUMN_FLAGS ? "suggestion" : "meaning");
@@ -338,7 +332,7 @@ add(struct cli *cli, int argc, char **argv)
         {"--yes", .flag = &r.yes},
         {"--withdraw", .flag = &r.withdraw},
         {0}};
-    if (!cli_operands(cli, options, &argc, argv, 1, 2,
+    if (!cli_operands(cli, options, &argc, argv, 1, argc,
                       N_("name the source, and then a sample file or --database"))) {
         return CLI_TROUBLE;
     }
@@ -350,6 +344,10 @@ add(struct cli *cli, int argc, char **argv)
     r.file = argc > 2 ? argv[2] : NULL;
     json_auto_t *settings = json_object();
     struct sample sample = {0};
+    if (argc > 3) {
+        sample.other_files = argv + 3;
+        sample.other_count = (size_t)argc - 3;
+    }
     struct profile *p = NULL;
     int code = CLI_TROUBLE;
     if (read_settings(cli, &r, settings) && read_sample(cli, &r, settings, &sample) &&

@@ -6,7 +6,7 @@
 #include "node/source/cli/database_link.h"
 #include "node/source/database/odbc_io.h"
 
-enum { SAMPLE_ROWS = WIRE_SAMPLE_ROWS, SAMPLE_BYTES = 16 * 1024 * 1024 };
+enum { SAMPLE_BYTES = 16 * 1024 * 1024, SURVEY_BYTES = 4 * SAMPLE_BYTES, SURVEY_ROWS = 100000 };
 
 json_t *
 database_drivers(struct cli *cli)
@@ -74,20 +74,20 @@ database_take_arguments(struct cli *cli, json_t *settings, const char *connectio
 }
 
 static bool
-read_sample(struct database *d, struct rows *out)
+read_sample(struct database *d, size_t rows, size_t bytes, struct rows *out)
 {
     json_auto_t *scale = json_object();
     const bool ordered = d->statement.changed != NULL;
     char pattern[120], limit[24] = "";
     if (text_has_any(text_view(d->product), "PostgreSQL|MariaDB|MySQL|SQLite")) {
-        snprintf(limit, sizeof limit, " LIMIT %d", SAMPLE_ROWS);
+        snprintf(limit, sizeof limit, " LIMIT %zu", rows);
     }
     snprintf(pattern, sizeof pattern, "SELECT * FROM $q%s%s",
              ordered ? " WHERE $s ORDER BY t.$c DESC" : "", limit);
     if (ordered && !database_find_scale(d, scale)) {
         return false;
     }
-    d->samples = limit[0] == '\0';
+    d->samples = limit[0] == '\0' && rows == WIRE_SAMPLE_ROWS;
     if (!database_query(d, pattern, (struct span){0})) {
         return false;
     }
@@ -95,7 +95,7 @@ read_sample(struct database *d, struct rows *out)
         (void)cli_error(d->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
         return false;
     }
-    while (out->count < SAMPLE_ROWS && out->used < SAMPLE_BYTES && database_next(d) &&
+    while (out->count < rows && out->used < bytes && database_next(d) &&
            database_keep_row(d, out)) {
     }
     return !d->failed;
@@ -106,8 +106,22 @@ database_sample(struct cli *cli, json_t *settings, struct rows *out)
 {
     struct database d;
     (void)json_object_del(settings, "encoding");
-    const bool good = database_open(&d, cli, settings) && read_sample(&d, out) &&
+    const bool good = database_open(&d, cli, settings) &&
+                      read_sample(&d, WIRE_SAMPLE_ROWS, SAMPLE_BYTES, out) &&
                       database_decode(&d, out, settings);
+    database_close(&d);
+    return good;
+}
+
+bool
+database_survey(struct cli *cli, json_t *settings, bool has_files, struct rows *out,
+                bool *complete)
+{
+    struct database d;
+    const size_t rows = has_files ? WIRE_SAMPLE_ROWS : SURVEY_ROWS;
+    bool good = database_open(&d, cli, settings) && read_sample(&d, rows, SURVEY_BYTES, out);
+    *complete = out->count < rows && out->used < SURVEY_BYTES;
+    good = good && database_decode(&d, out, settings);
     database_close(&d);
     return good;
 }

@@ -24,6 +24,10 @@ MUST_USE bool database_take_arguments(struct cli *cli, json_t *settings, const c
 /* Read the newest rows of the query; without "changed", its first rows.  They decide
  * the "encoding" in the settings. */
 MUST_USE bool database_sample(struct cli *cli, json_t *settings, struct rows *out);
+/* Read up to 100,000 of the newest rows, or fewer if they hold files, because some drivers keep
+ * a whole result in memory. */
+MUST_USE bool database_survey(struct cli *cli, json_t *settings, bool has_files,
+                              struct rows *out, bool *complete);
 
 /* The subcommands `run` and `list`, and two that only Huren starts: `poll` and `odbc`. */
 int source_run(struct cli *cli, int argc, char **argv);

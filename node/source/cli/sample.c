@@ -21,8 +21,8 @@ void
 sample_free(struct sample *s)
 {
     rows_free(&s->rows);
-    free(s->messages);
-    free(s->table);
+    free(s->text);
+
     *s = (struct sample){0};
 }
 
@@ -88,14 +88,14 @@ add_table(struct rows *rows, const char *name, struct view text, char error[SHEE
 static enum status
 add_messages(struct sample *s, struct view text)
 {
-    uint8_t *longer = realloc(s->messages, s->message_bytes + text.count + 1);
+    uint8_t *longer = realloc(s->text, s->text_bytes + text.count + 1);
     if (longer == NULL) {
         return STATUS_NO_MEMORY;
     }
-    memcpy(longer + s->message_bytes, text.bytes, text.count);
-    s->messages = longer;
-    s->message_bytes += text.count;
-    s->messages[s->message_bytes++] = '\r';
+    memcpy(longer + s->text_bytes, text.bytes, text.count);
+    s->text = longer;
+    s->text_bytes += text.count;
+    s->text[s->text_bytes++] = '\r';
     return STATUS_OK;
 }
 
@@ -121,11 +121,15 @@ read_file(const char *name, struct view file, struct sample *out, char error[SHE
     out->kind = documents_are(text) ? PROFILE_MESSAGES : PROFILE_TABLE;
     const enum status st =
         out->kind == PROFILE_MESSAGES
-            ? documents_read(text, &out->messages, &out->message_bytes, &refused, error)
+            ? documents_read(text, &out->text, &out->text_bytes, &refused, error)
             : add_table(&out->rows, name, text, error);
     out->file = name;
-    out->table = bytes;
-    out->table_bytes = out->kind == PROFILE_TABLE ? count : 0;
+    if (out->kind == PROFILE_TABLE) {
+        out->text = bytes;
+        out->text_bytes = count;
+    } else {
+        free(bytes);
+    }
     return st;
 }
 
@@ -136,7 +140,7 @@ sample_of_file(struct cli *cli, const char *name, struct view file, struct sampl
     const enum status st = file.count == 0 ? STATUS_OK : read_file(name, file, out, error);
     if (st != STATUS_OK) {
         (void)cli_error(cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : status_text(st));
-    } else if (out->rows.count + out->message_bytes == 0) {
+    } else if ((out->kind == PROFILE_MESSAGES ? out->text_bytes : out->rows.count) == 0) {
         (void)cli_error(cli, CLI_TROUBLE,
                         "%s: a sample needs a line of headings and at least one result", name);
     } else {
@@ -144,6 +148,21 @@ sample_of_file(struct cli *cli, const char *name, struct view file, struct sampl
     }
     sample_free(out);
     return false;
+}
+
+bool
+sample_of_path(struct cli *cli, const char *path, struct sample *out)
+{
+    char error[FILE_ERROR_CHARS];
+    uint8_t *bytes;
+    size_t count;
+    if (file_read(path, SHEET_BYTES_MAX, &bytes, &count, error) != STATUS_OK) {
+        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
+        return false;
+    }
+    const bool good = sample_of_file(cli, path, (struct view){bytes, count}, out);
+    free(bytes);
+    return good;
 }
 
 struct gathering {
@@ -201,7 +220,7 @@ gather(void *user, const char *file, struct view raw)
     enum status st = STATUS_OK;
     if (g->sample->kind == PROFILE_MESSAGES) {
         if (hl7_is_likely(raw) && (named || is_sent_by(raw, g->profile->name)) &&
-            g->sample->message_bytes < WAITING_BYTES_MAX) {
+            g->sample->text_bytes < WAITING_BYTES_MAX) {
             st = add_messages(g->sample, raw);
         }
     } else if (named && !hl7_is_likely(raw) && !document_is(raw)) {
@@ -270,7 +289,7 @@ source_backlog(struct cli *cli, const struct profile *p, const struct sample *sa
     struct profiles only = {{profile_copy(p)}, 1};
     json_t *backlog = json_object();
     uint8_t *csv = NULL;
-    size_t count = sample->message_bytes;
+    size_t count = sample->text_bytes;
     const bool is_new = ingest_begin(&in, cli, INGEST_REQUEST) &&
                         profiles_find(in.options.profiles, text_view(p->name)) == NULL;
     if (is_new && only.at[0] != NULL &&
@@ -280,7 +299,7 @@ source_backlog(struct cli *cli, const struct profile *p, const struct sample *sa
         in.options.sender = p->name;
         in.options.match_names = true; /* Saving maps these names. */
         (void)!import_bytes(
-            &in.options, "", (struct view){csv != NULL ? csv : sample->messages, count},
+            &in.options, "", (struct view){csv != NULL ? csv : sample->text, count},
             &(struct import_handler){backlog, add_to_backlog, ignore_problem, NULL}, &counts);
     }
     ingest_end(&in);

@@ -9,6 +9,7 @@
 #include "node/import/sheets/headings.h"
 #include "node/import/sheets/new_columns.h"
 #include "node/import/specimen.h"
+#include "node/source/cli/database.h"
 #include "node/source/cli/run.h"
 #include "node/source/doubts.h"
 #include "node/source/profiles_io.h"
@@ -280,40 +281,72 @@ dropped_columns(const struct profile *saved, const struct profile *p)
     return dropped;
 }
 
-/* Count or repair the reports of the sample that an earlier profile has misread. */
+/* Copy what the importer reads of a sample.  The caller frees the text. */
+static enum status
+copy_text(const struct sample *sample, struct repair_text *out)
+{
+    uint8_t *bytes = NULL;
+    size_t count = sample->text_bytes;
+    if (sample->kind != PROFILE_TABLE && sample->rows.count > 0) {
+        TRY(rows_csv(&sample->rows, &bytes, &count));
+    } else if ((bytes = calloc(count + 1, 1)) != NULL && count > 0) {
+        memcpy(bytes, sample->text, count);
+    }
+    *out = (struct repair_text){sample->file == NULL ? "" : sample->file, {bytes, count}};
+    return bytes == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+}
+
+/* Count or repair what an earlier profile has misread in the sample and its other files. */
 static bool
 repair_sample(struct cli *cli, const struct profile *p, const struct sample *sample,
               enum repair_mode mode, struct repair_counts *counts)
 {
     struct ingest in;
-    uint8_t *csv = NULL;
-    struct view table = {sample->table, sample->table_bytes};
-    bool good = ingest_begin(&in, cli, INGEST_REQUEST);
-    if (good && p->kind != PROFILE_TABLE && sample->rows.count > 0) {
-        good = succeeded(cli, rows_csv(&sample->rows, &csv, &table.count));
-        table.bytes = csv;
+    const size_t count = 1 + sample->other_count;
+    struct repair_text *texts = calloc(count, sizeof *texts);
+    if (texts == NULL) {
+        (void)succeeded(cli, STATUS_NO_MEMORY);
+        return false;
+    }
+    bool good =
+        ingest_begin(&in, cli, INGEST_REQUEST) && succeeded(cli, copy_text(sample, texts));
+    for (size_t i = 1, bytes = 0; good && i < count; i++) {
+        struct sample other = {0};
+        good = sample_of_path(cli, sample->other_files[i - 1], &other) &&
+               succeeded(cli, copy_text(&other, &texts[i]));
+        bytes += texts[i].text.count;
+        if (good && (other.kind != p->kind || bytes > SHEET_BYTES_MAX)) {
+            (void)cli_error(cli, CLI_TROUBLE,
+                            "%s: further files must be of the sample's kind, and have at most "
+                            "128 MiB together",
+                            sample->other_files[i - 1]);
+            good = false;
+        }
+        sample_free(&other);
     }
     if (good) {
         importer_name_sender(in.importer, p->name);
-        good = repair_table(in.importer, &in.options, p,
-                            sample->file == NULL ? "" : sample->file, table, mode, counts);
+        good = repair_texts(in.importer, &in.options, p, texts, count, mode, counts);
     }
     ingest_end(&in);
-    free(csv);
+    for (size_t i = 0; i < count; i++) {
+        free((void *)(uintptr_t)texts[i].text.bytes);
+    }
+    free(texts);
     return good;
 }
 
-static json_t *
-try_profile(struct cli *cli, const struct profile *p, const struct sample *sample)
+json_t *
+source_try(struct cli *cli, const struct profile *p, const struct sample *sample)
 {
     struct ingest in;
     json_t *description = NULL;
     uint8_t *csv = NULL;
-    size_t count = sample->message_bytes;
+    size_t count = sample->text_bytes;
     if (ingest_begin(&in, cli, INGEST_REQUEST) &&
         (sample->rows.count == 0 || succeeded(cli, rows_csv(&sample->rows, &csv, &count)))) {
         description = trial_run(&in.options, p, &sample->rows,
-                                (struct view){csv != NULL ? csv : sample->messages, count});
+                                (struct view){csv != NULL ? csv : sample->text, count});
         (void)json_object_set_new(
             description, "dropped",
             dropped_columns(profiles_find(in.options.profiles, text_view(p->name)), p));
@@ -328,13 +361,24 @@ json_t *
 source_describe(struct cli *cli, const struct profile *p, const struct sample *sample)
 {
     struct repair_counts counts;
-    json_auto_t *trial = try_profile(cli, p, sample);
-    if (trial == NULL || !repair_sample(cli, p, sample, REPAIR_PREVIEW, &counts)) {
+    struct sample view = {.kind = PROFILE_DATABASE};
+    bool complete = false;
+    json_auto_t *trial = source_try(cli, p, sample);
+    bool good = trial != NULL;
+    if (good && p->kind == PROFILE_DATABASE && json_array_size(p->earlier) > 0) {
+        good = database_survey(cli, p->settings, profile_has_field(p, COLUMN_ATTACHMENT),
+                               &view.rows, &complete);
+        sample = &view;
+    }
+    good = good && repair_sample(cli, p, sample, REPAIR_PREVIEW, &counts);
+    sample_free(&view);
+    if (!good) {
         return NULL;
     }
-    json_t *changes = json_pack("{s:i,s:i,s:b,s:b}", "corrects", (int)counts.corrects,
-                                "withdraws", (int)counts.withdraws, "many", counts.are_many,
-                                "repairs", json_array_size(p->earlier) > 0);
+    json_t *changes =
+        json_pack("{s:b,s:i,s:i,s:b,s:b}", "complete", complete, "corrects",
+                  (int)counts.corrects, "withdraws", (int)counts.withdraws, "many",
+                  counts.are_many, "repairs", json_array_size(p->earlier) > 0);
     return succeeded(cli, json_object_set_new(trial, "changes", changes) == 0
                               ? STATUS_OK
                               : STATUS_NO_MEMORY)
@@ -346,7 +390,7 @@ bool
 source_judge(struct cli *cli, struct profile *p, const struct sample *sample)
 {
     struct ingest in;
-    json_auto_t *trial = try_profile(cli, p, sample);
+    json_auto_t *trial = source_try(cli, p, sample);
     if (trial == NULL) {
         return false;
     }
@@ -435,8 +479,13 @@ source_confirm(struct cli *cli, struct profile *p, const struct sample *sample,
         return false;
     }
     struct repair_counts counts;
-    return repair_sample(cli, p, sample, seen ? REPAIR_CONFIRMED : REPAIR_GUARDED, &counts) &&
-           import_retry_source(cli, p->name);
+    if (!repair_sample(cli, p, sample, seen ? REPAIR_CONFIRMED : REPAIR_GUARDED, &counts)) {
+        (void)cli_error(cli, CLI_TROUBLE,
+                        "the profile is saved, but its reports are not yet repaired; confirm "
+                        "it again with the same files");
+        return false;
+    }
+    return import_retry_source(cli, p->name);
 }
 
 static enum status

@@ -17,16 +17,18 @@ enum { SAMPLE_ROWS_MAX = 20000 };
 struct sample {
     enum profile_kind kind;
     struct rows rows;
-    uint8_t *messages; /* PROFILE_MESSAGES: HL7 v2 text in place of rows */
-    size_t message_bytes;
-    /* PROFILE_TABLE: the file with its titles and comments, which `rows` leaves out. */
+    /* HL7 v2 messages in place of rows; or the table with the titles and comments that `rows`
+     * leaves out. */
+    uint8_t *text;
+    size_t text_bytes;
     const char *file;
-    uint8_t *table;
-    size_t table_bytes;
+    char **other_files; /* A change of the profile also repairs their reports. */
+    size_t other_count;
 };
 /* Read the bytes of any file that can be imported.  `name` is for errors. */
 MUST_USE bool sample_of_file(struct cli *cli, const char *name, struct view file,
                              struct sample *out);
+MUST_USE bool sample_of_path(struct cli *cli, const char *path, struct sample *out);
 /* Make a sample of the quarantined records of an existing source.  It may have no rows. */
 MUST_USE bool sample_of_waiting(struct cli *cli, const char *source, struct sample *out);
 void sample_free(struct sample *s);
@@ -65,8 +67,8 @@ MUST_USE bool source_judge(struct cli *cli, struct profile *p, const struct samp
  *   codes     [{field, text, count, meaning (null: its rows wait), suggestion (or null)}]
  *   tests     [{code, name, unit, specimen, example, count, item, suggestion}], null for none
  *   notes     [{text, count, routine, confirmed, quality (it can never be routine)}]
- *   changes   {corrects, withdraws, many, repairs (it has earlier versions)}: for the
- *             sample's published reports
+ *   changes   {corrects, withdraws, many, repairs (it has earlier versions), complete (no other
+ *             report can change)}
  *   counts    {read, published, waiting, refused}, in reports
  *   reasons   [{text, count, waiting}]: why reports would wait or be refused
  *   preview   [{report_id, patient, sex, service, specimen, examined_at, reported_at, reviewer,
@@ -74,6 +76,10 @@ MUST_USE bool source_judge(struct cli *cli, struct profile *p, const struct samp
  */
 MUST_USE json_t *source_describe(struct cli *cli, const struct profile *p,
                                  const struct sample *sample);
+
+/* The same without `changes`, which may take long to count. */
+MUST_USE json_t *source_try(struct cli *cli, const struct profile *p,
+                            const struct sample *sample);
 
 /* The sample's results as rules/cli/backlog.h wants them; none if the source exists already. */
 MUST_USE json_t *source_backlog(struct cli *cli, const struct profile *p,

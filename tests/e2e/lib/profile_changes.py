@@ -74,6 +74,39 @@ def files():
     shows("until it is confirmed", 1)
 
 
+def several_files():
+    paths = [table(f"{n}.csv", row(n)) for n in (31, 32, 33)]
+    add("many", paths[0], *columns(结果="-", qux="value", 身份证号="resident_card", quux="-"), "--means", "status:4=final", "--yes")
+    node.run("import", "--sender", "many", *paths)
+    right = columns(结果="value", qux="-")
+    node.run("source", "add", "many", *paths, str(work / "absent.csv"), *right, "--yes", codes=(2,))
+    shows("an unreadable file stops the whole change", 31, "5.2")
+    add("many", *paths, *right, "--yes", changes=(3, 0))
+    shows("every file is repaired", 33, "4.1")
+
+
+def messages():
+    day = taken[:10].replace("-", "")
+    path = work / "lis.hl7"
+    path.write_text(f"MSH|^~\\&|hl7|H1|||{day}100000||ORU^R01|1|P|2.5.1\rPID|1||{card(41)}^^^^RI||王建国\r"
+                    f"OBR|1||M1|P1^生化|||{day}073000||||||||6\rOBX|1|NM|2823-3^钾^LN||4.3|mmol/L|3.5-5.3|N|||7\rNTE|1||周日取单\r"
+                    f"OBR|2||M2|P2^生化|||{day}073000||||||||血清\rOBX|1|NM|2951-2^钠^LN||140|mmol/L|137-147|N|||F\r")
+    codes = node.run("source", "add", "hl7", str(path))[-1]["codes"]
+    check("a specimen code is asked about", ("specimen", "6", None) in [(c["field"], c["text"], c["meaning"]) for c in codes], codes)
+    add("hl7", str(path), "--means", "status:7=final", "--means", "specimen:6=血清", "--routine", "周日取单", "--yes")
+    node.run("import", str(path))
+    for answer, changes, expected in ((("--means", "status:7=preliminary"), (1, 0), [(True, True, False)]),
+                                      (("--means", "status:7=final"), (1, 0), [(True, False, False)]),
+                                      (("--warning", "周日取单"), (1, 0), [(True, False, True)]),
+                                      (("--means", "specimen:6=脑脊液"), (1, 0), [(False, False, True)]),
+                                      (("--means", "status:7=withdrawn"), (0, 1), [])):
+        add("hl7", str(path), *answer, "--yes", changes=changes)
+        seen = [(r.get("item") == "LAB.K", r["status"] == "preliminary", any(c["kind"] in ("note", "doubtful") and c["against"] for c in r["caveats"]))
+                for r in results(41) if r.get("value") == "4.3"]
+        check(f"blood, preliminary and warned after {answer}", seen == expected, seen)
+    shows("the other order of the message stays", 41, "140")
+
+
 def is_being_read(path):
     for link in glob.glob("/proc/[0-9]*/fd/*"):
         try:
@@ -129,7 +162,10 @@ def database():
     run()
     shows("the usual value of a new column passes", 11, "4.9")
     shows("another value waits", 12, "4.1")
-    add("db", *columns(corge="-"), "--yes")
+    add("db", *columns(corge="specimen"), "--means", "specimen:1=血清", "--yes")
+    notices = str(node.run("source", "run", "db")[-1]["notices"])
+    check("the notice names the next question", "'0'" in notices and "corge" not in notices, notices)
+    add("db", "--means", "specimen:0=血浆", "--yes")
     run()
     shows("until the column is explained", 12, "4.9")
     for heading, default, passes in ("XGBZ", 0, True), ("上传状态", 0, True), ("SHBZ", 0, False), ("ZFBZ", 1, False):
@@ -138,6 +174,9 @@ def database():
         check(f"the default of {heading} passes: {passes}", [not r.get("doubtful") for r in results(11) if r.get("value")] == [passes])
         add("db", "--column", f"{heading}=-", "--yes")
         run()
+    db.execute("WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 5000) INSERT INTO v (报告单号, gxsj) SELECT 'X', ? FROM n", [taken[:11] + "09:00:00"])
+    add("db", "--means", "status:4=unreviewed", changes=(0, 5))  # These reports are older than the sample.
+    db.execute("DELETE FROM v WHERE 报告单号 = 'X'")
     add("db", "--means", "status:4=unreviewed", "--yes", "--withdraw", changes=(0, 5))
     run()
     shows("one confirmation suffices", 11)
@@ -164,6 +203,8 @@ def outdated_profiles():
 
 
 files()
+several_files()
+messages()
 specimens_under_another_heading()
 database()
 outdated_profiles()
