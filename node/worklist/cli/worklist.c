@@ -21,6 +21,7 @@ struct desk {
     int64_t now_ms;
     json_t *entries; /* all of the clinic */
     json_t *changed; /* those that have to be stored */
+    size_t erased;   /* counts what is left out because its patient was erased */
 };
 
 static enum status
@@ -72,6 +73,12 @@ desk_close(struct desk *d, enum status st)
     json_decref(d->entries);
     json_decref(d->changed);
     ingest_end(&d->in);
+    if (st == STATUS_OK && d->erased > 0) {
+        fputs(_("Reports of a patient whose data were erased have been left out. All other "
+                "reports are saved."),
+              d->cli->err);
+        return CLI_NO;
+    }
     if (st == STATUS_OK) {
         return CLI_YES;
     }
@@ -88,9 +95,38 @@ touch(struct desk *d, json_t *entry)
 }
 
 static enum status
-mark_published(void *importer, const struct imported *n)
+mark_published(void *user, const struct imported *n)
 {
-    return importer_pending(importer, n, false);
+    const struct desk *d = user;
+    return importer_pending(d->in.importer, n, false);
+}
+
+/* An erasure bars only earlier examinations, so a report without a time cannot be judged yet.
+ */
+static enum status
+count_erased(void *user, const struct imported *n)
+{
+    struct desk *d = user;
+    if (n->report->examined_at[0] == '\0') {
+        return STATUS_OK;
+    }
+    Hr__Report brief;
+    hr__report__init(&brief);
+    brief.institution = n->report->institution;
+    brief.patient = n->report->patient;
+    brief.examined_at = n->report->examined_at;
+    uint8_t *bytes = malloc(hr__report__get_packed_size(&brief));
+    if (bytes == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    json_auto_t *args = json_object();
+    const struct view packed = {bytes, hr__report__pack(&brief, bytes)};
+    const int code = importer_call(d->in.importer, "source-misread", args, &packed, 1);
+    free(bytes);
+    JSON_EACH (found, json_object_get(json_array_get(d->in.importer->answers, 0), "found")) {
+        d->erased += json_flag(found, "erased");
+    }
+    return code == CLI_YES ? STATUS_OK : STATUS_UNAVAILABLE;
 }
 
 /* While a correction waits on the page, other hospitals are told not to rely on the old value.
@@ -98,8 +134,10 @@ mark_published(void *importer, const struct imported *n)
 static enum status
 keep_pending(struct desk *d, json_t *entry)
 {
+    const size_t erased = d->erased;
     TRY(worklist_review(&d->in.options, entry,
-                        json_flag(entry, "issued") ? mark_published : NULL, d->in.importer));
+                        json_flag(entry, "issued") ? mark_published : count_erased, d));
+    (void)json_set_flag(entry, "deleted", d->erased > erased);
     return touch(d, entry);
 }
 

@@ -143,6 +143,15 @@ def correct_and_withdraw():
     host.run("--member", "h3", "erase", "--patient", f"RI:{card(1)}", "--reason", "wish", "--yes", codes=(0,))
     b.open(host.url + "/today")
     says("3 份报告")
+    upload(HEAD, SHEET[0].replace(WRONG, card(1)))
+    says("未收录")
+    b.open(host.url + "/today")
+    upload(HEAD, *SHEET)
+    fill(".wrong", card(1), "王秀英")
+    click("[name=save]")
+    says("未收录")
+    b.open(host.url + "/today")
+    says("3 份报告")
 
 
 def restore():
@@ -150,6 +159,8 @@ def restore():
     host.run("backup", str(A / "backup"), codes=(0,))
     upload(HEAD, late)
     click("[name=publish]")
+    host.run("--member", "h3", "erase", "--patient", f"RI:{card(2)}", "--reason", "wish", "--yes", codes=(0,))
+    assert not settle(A)
     subprocess.run(["scripts/alliance.sh", "stop", host.home], check=True)
     shutil.rmtree(host.home)
     host.run("restore", str(A / "backup"))
@@ -158,7 +169,7 @@ def restore():
     host.url = wait_for("the pages are back", lambda: host.run("status")[0]["listen"].get("http"))
     assert not settle(A)
     sign_in()
-    says("重新上传", "L6", "3 份已发布")
+    says("重新上传", "L6", "2 份已发布")
     upload(HEAD, late)
     click("[name=publish]")
     check("nothing is missing any more", "L6" not in b.value("document.body.innerText"))
