@@ -124,7 +124,7 @@ silent_card(struct office *o, size_t most)
                 "class=s>%s</span><div>%p</div>",
                 ((struct markup){n == 1 ? "<ul class=lines>" : ""}).html,
                 m->unreachable ? "bad" : "warn",
-                (since_s <= 0 || since_s > o->q.now_s
+                (since_s <= 0 || o->q.now_s - since_s < OFFICE_DAY_S
                      ? NOTHING
                      : office_html(
                            o, _("for %s d"),
