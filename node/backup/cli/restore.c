@@ -5,13 +5,15 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "node/audit/sources_io.h"
 #include "node/backup/external_files_io.h"
 #include "node/backup/history_io.h"
 #include "node/backup/list_io.h"
 #include "node/backup/target_io.h"
-#include "node/charter/charter.h"
+#include "node/charter/store.h"
 #include "node/commands/answer.h"
 #include "node/commands/files.h"
+#include "node/home/config.h"
 #include "node/home/progress_io.h"
 #include "node/net/call.h"
 #include "proto/text.h"
@@ -72,11 +74,63 @@ restore(struct cli *cli, const char *operand, struct view passphrase, bool partl
     return st;
 }
 
+struct roles {
+    bool known, hospital, auditor;
+};
+
+/* The restored node's roles in all of its networks. */
+static struct roles
+roles_of(const char *home, const char *institution)
+{
+    char reason[CHARTER_REASON_CHARS];
+    struct roles roles = {0};
+    struct config *config;
+    struct store *store = NULL;
+    struct store_txn *txn;
+    if (config_read(home, &config, reason, sizeof reason) != STATUS_OK) {
+        return roles;
+    }
+    if (sources_home(home, &store) == STATUS_OK && store != NULL &&
+        store_begin_read(store, &txn) == STATUS_OK) {
+        for (size_t i = 0; i < config->network_count; i++) {
+            struct charter *c = NULL;
+            const enum status st =
+                charter_store_load(txn, config->networks[i].name, &c, reason);
+            const Hr__MemberRow *m = st == STATUS_OK ? charter_member(c, institution) : NULL;
+            if (m != NULL) {
+                roles.known = true;
+                roles.hospital |= charter_has_role(m, "hospital");
+                roles.auditor |= charter_has_role(m, "auditor");
+            }
+            charter_free(c);
+        }
+        store_abort(txn);
+    }
+    store_close(store);
+    config_free(config);
+    return roles;
+}
+
 static void
-print_lost(struct cli *cli, const struct backup *b)
+print_advice(struct cli *cli, const struct backup *b)
 {
     char from[CHARTER_TIME_CHARS];
-    if (b->left_out == 0) {
+    const struct roles roles = roles_of(cli->home, b->institution);
+    const bool has_laboratory = roles.hospital || !roles.known;
+    if (has_laboratory) {
+        cli_print(cli,
+                  "%s: the data directory of %s is back, as of the backup.  Next: huren serve, "
+                  "where it can\n"
+                  "reach the witnesses; then import again what came since from the LIS.\n",
+                  cli->home, b->institution);
+    } else {
+        cli_print(
+            cli,
+            "%s: the data directory of %s is back, as of the backup. Next, run huren serve or "
+            "huren bundle exchange, so that the other members return the later log entries.\n",
+            cli->home, b->institution);
+    }
+    if (has_laboratory && b->left_out == 0) {
         charter_time_text(b->made_s, from);
         cli_print(cli,
                   "The laboratory must resend every message that it sent since %.10s %.8s "
@@ -86,8 +140,16 @@ print_lost(struct cli *cli, const struct backup *b)
     cli_print(
         cli,
         "Access tokens are as in the backup: repeat later revocations (huren token list).\n");
-    cli_print(cli,
-              "The sources and the code map are as in the backup too: repeat later changes.\n");
+    if (has_laboratory) {
+        cli_print(
+            cli,
+            "The sources and the code map are as in the backup too: repeat later changes.\n");
+    }
+    if (roles.auditor) {
+        cli_print(cli, "The next audit reads all logs again, and enters the later findings "
+                       "anew. Repeat the changes that you made since the backup to the ledger, "
+                       "the forms and the notices.\n");
+    }
 }
 
 /* Only an authority keeps a copy of the network keys. */
@@ -171,12 +233,7 @@ print_restored(struct cli *cli, const struct backup *b)
                 "{\"institution\":\"%s\",\"files\":%zu,\"logs\":%zu,\"lost_files\":%zu}\n",
                 b->institution, home_files(b), b->log_count, b->lost_files);
     } else {
-        fprintf(cli->out,
-                _("%s: the data directory of %s is back, as of the backup.  Next: huren serve, "
-                  "where it can\n"
-                  "reach the witnesses; then import again what came since from the LIS.\n"),
-                cli->home, b->institution);
-        print_lost(cli, b);
+        print_advice(cli, b);
         print_authority(cli, b);
     }
 }
