@@ -197,16 +197,29 @@ read_old_entries(struct rereading *r, struct sorter *places)
 
 /* ---- finding the old entries that share a key with an open month ---- */
 
+/* Keys are searched in batches, so that nearly every old row costs only one test of a bit. */
+enum { BATCH_KEYS = 1024, FILTER_BITS = 256 * BATCH_KEYS };
+
+struct open_key {
+    uint64_t key, count; /* The count includes the old rows that were found. */
+    uint32_t digest;
+    uint8_t topic;
+    bool alike; /* All facts have this digest. */
+};
+
 struct search {
     struct closing *closing;
     struct sorter *facts, *places;
     const struct closing_log *by_ordinal[LOGS_MAX];
-    struct keys *closed[TRAIL_MONTHS_MAX];
-    size_t closed_count;
-    /* the facts with the present key */
     struct trail_fact last;
-    uint64_t count;
-    bool alike;
+    struct open_key batch[BATCH_KEYS]; /* in order */
+    size_t count;
+    uint64_t filter[FILTER_BITS / 64];
+    struct match {
+        const struct key_row *row;
+        const struct open_key *key;
+    } * matches;
+    size_t match_count, match_room;
 };
 
 /* The salt keeps a hospital from choosing a false result with the hash of the true one. */
@@ -219,37 +232,65 @@ short_digest(const struct closing *c, const struct trail_fact *f)
 }
 
 static enum status
-add_places(const struct search *s, struct keys *month, uint64_t key)
+match_row(struct search *s, const struct key_row *row)
 {
-    for (size_t i = keys_find(month, key); i-- > 0;) {
-        const struct key_row *row = &month->rows[month->next + i];
-        const struct closing_log *log = row->log < LOGS_MAX ? s->by_ordinal[row->log] : NULL;
-        if (log == NULL) {
-            return STATUS_CORRUPT;
-        }
-        struct trail_fact place = {.log = log->number, .entry = row->entry, .who = key};
-        put_be64(place.key, (uint64_t)place.log << 32 | place.entry);
-        TRY(sorter_add(s->places, &place));
+    size_t at;
+    LIST_PLACE(at, s->count, s->batch[at].key < row->key);
+    struct open_key *key = &s->batch[at];
+    if (key->key != row->key) {
+        return STATUS_OK;
     }
+    if (!list_grow(&s->matches, &s->match_room, s->match_count + 1, sizeof *s->matches)) {
+        return STATUS_NO_MEMORY;
+    }
+    s->matches[s->match_count++] = (struct match){row, key};
+    key->count++;
+    key->alike = key->alike && row->digest == key->digest;
+    return STATUS_OK;
+}
+
+/* Match the rows of a month up to the last key of the batch. */
+static enum status
+match_month(struct search *s, struct keys *month)
+{
+    const uint64_t last = s->batch[s->count - 1].key;
+    size_t i = month->next;
+    for (; i < month->count && month->rows[i].key <= last; i++) {
+        const size_t bit = (size_t)month->rows[i].key % FILTER_BITS;
+        if ((s->filter[bit / 64] >> bit % 64 & 1) != 0) {
+            TRY(match_row(s, &month->rows[i]));
+        }
+    }
+    month->next = i;
     return STATUS_OK;
 }
 
 static enum status
-end_key(struct search *s)
+add_place(const struct search *s, const struct key_row *row)
 {
-    const uint64_t key = keys_prefix(&s->last);
-    uint64_t old = 0;
-    for (size_t m = 0; m < s->closed_count; m++) {
-        struct keys *month = s->closed[m];
-        for (size_t i = keys_find(month, key); i-- > 0; old++) {
-            s->alike = s->alike && month->rows[month->next + i].digest ==
-                                       short_digest(s->closing, &s->last);
+    const struct closing_log *log = row->log < LOGS_MAX ? s->by_ordinal[row->log] : NULL;
+    if (log == NULL) {
+        return STATUS_CORRUPT;
+    }
+    struct trail_fact place = {.log = log->number, .entry = row->entry, .who = row->key};
+    put_be64(place.key, (uint64_t)place.log << 32 | place.entry);
+    return sorter_add(s->places, &place);
+}
+
+static enum status
+end_batch(struct search *s)
+{
+    for (size_t month = 0; s->count > 0 && month < TRAIL_MONTHS_MAX; month++) {
+        TRY(match_month(s, &s->closing->keys[month])); /* Only closed months have rows. */
+    }
+    for (size_t i = 0; i < s->match_count; i++) {
+        const struct open_key *key = s->matches[i].key;
+        if (night_may_conflict(key->topic, key->count, key->alike)) {
+            TRY(add_place(s, s->matches[i].row));
         }
     }
-    const bool needed = old > 0 && night_may_conflict(s->last.topic, s->count + old, s->alike);
-    for (size_t m = 0; needed && m < s->closed_count; m++) {
-        TRY(add_places(s, s->closed[m], key));
-    }
+    s->count = s->match_count = 0;
+    memset(s->filter, 0, sizeof s->filter);
     return STATUS_OK;
 }
 
@@ -257,14 +298,16 @@ static enum status
 search_fact(void *ctx, const struct trail_fact *f)
 {
     struct search *s = ctx;
-    if (keys_prefix(f) != keys_prefix(&s->last)) {
-        TRY(end_key(s));
-        s->count = 0;
-        s->alike = true;
+    const uint64_t key = keys_prefix(f);
+    if (key != keys_prefix(&s->last)) {
+        TRY(s->count == BATCH_KEYS ? end_batch(s) : STATUS_OK);
+        s->batch[s->count++] =
+            (struct open_key){key, 0, short_digest(s->closing, f), f->topic, true};
+        s->filter[key % FILTER_BITS / 64] |= UINT64_C(1) << key % 64;
     } else if (memcmp(f->digest, s->last.digest, sizeof f->digest) != 0) {
-        s->alike = false;
+        s->batch[s->count - 1].alike = false;
     }
-    s->count += !night_is_redundant(&s->last, f);
+    s->batch[s->count - 1].count += !night_is_redundant(&s->last, f);
     s->last = *f;
     /* A carried fact of a closed month only lends its key, and comes back with its entry. */
     const bool comes_back =
@@ -284,15 +327,11 @@ closing_gather(struct closing *c, struct read_plan *plan)
             THEN(st, read_open_months(&r, c->by_number[i]));
         }
     }
-    for (int32_t month = 0; month < TRAIL_MONTHS_MAX; month++) {
-        if (c->months.state[month] == MONTH_CLOSED) {
-            s.closed[s.closed_count++] = &c->keys[month];
-        }
-    }
     THEN(st, sorter_open(FACTS_IN_MEMORY, NULL, &s.facts));
     THEN(st, sorter_open(FACTS_IN_MEMORY, NULL, &s.places));
     THEN(st, sorter_each(plan->facts, false, search_fact, &s));
-    THEN(st, end_key(&s));
+    THEN(st, end_batch(&s));
+    free(s.matches);
     sorter_close(plan->facts);
     plan->facts = s.facts;
     THEN(st, read_old_entries(&r, s.places));

@@ -19,7 +19,7 @@ struct closing_months {
     uint8_t salt[16];
     uint8_t state[TRAIL_MONTHS_MAX];
     bool undecided[TRAIL_MONTHS_MAX];    /* The next closing reopens the month. */
-    uint32_t checksum[TRAIL_MONTHS_MAX]; /* of the keys */
+    uint64_t checksum[TRAIL_MONTHS_MAX]; /* of the keys */
 };
 struct closing_place {
     uint32_t ordinal; /* a number that the log keeps when others join */

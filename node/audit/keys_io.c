@@ -5,7 +5,6 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <zlib.h>
 
 #include "node/audit/nightly_io.h"
 #include "node/audit/record_io.h"
@@ -17,6 +16,16 @@ uint64_t
 keys_prefix(const struct trail_fact *f)
 {
     return (uint64_t)f->topic << 44 | get_be64(f->key) >> 20;
+}
+
+/* Each closing checks all rows, and a CRC would take most of that time. */
+static uint64_t
+add_to_checksum(uint64_t sum, const struct key_row *row)
+{
+    uint64_t words[2];
+    _Static_assert(sizeof words == sizeof *row, "a row is two words");
+    memcpy(words, row, sizeof words);
+    return (sum << 7 | sum >> 57) + (words[0] * UINT64_C(0x9E3779B97F4A7C15) ^ words[1]);
 }
 
 enum status
@@ -36,12 +45,12 @@ keys_append(struct keys *k, const char *home, int32_t month, const struct key_ro
             return STATUS_IO;
         }
     }
-    k->checksum = (uint32_t)crc32_z(k->checksum, (const Bytef *)row, sizeof *row);
+    k->checksum = add_to_checksum(k->checksum, row);
     return fwrite(row, sizeof *row, 1, k->file) == 1 ? STATUS_OK : STATUS_IO;
 }
 
 bool
-keys_map(struct keys *k, const char *home, int32_t month, uint32_t checksum)
+keys_map(struct keys *k, const char *home, int32_t month, uint64_t checksum)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
     struct stat s;
@@ -57,7 +66,11 @@ keys_map(struct keys *k, const char *home, int32_t month, uint32_t checksum)
         return false;
     }
     *k = (struct keys){.rows = rows, .count = count};
-    if (crc32_z(0, rows, count * sizeof *k->rows) != checksum) {
+    uint64_t sum = 0;
+    for (size_t i = 0; i < count; i++) {
+        sum = add_to_checksum(sum, &k->rows[i]);
+    }
+    if (sum != checksum) {
         (void)keys_close(k);
         return false;
     }

@@ -22,7 +22,7 @@ uint64_t keys_prefix(const struct trail_fact *f);
 /* One file, which is either written or read.  All zero at first. */
 struct keys {
     FILE *file;
-    uint32_t checksum; /* of what was written */
+    uint64_t checksum; /* of what was written */
     struct key_row *rows;
     size_t count, next;
 };
@@ -31,22 +31,8 @@ struct keys {
 MUST_USE enum status keys_append(struct keys *k, const char *home, int32_t month,
                                  const struct key_row *row);
 /* False: the file is missing, or has another checksum.  A month without rows has checksum 0. */
-bool keys_map(struct keys *k, const char *home, int32_t month, uint32_t checksum);
+bool keys_map(struct keys *k, const char *home, int32_t month, uint64_t checksum);
 /* STATUS_IO: not all rows could be written. */
 enum status keys_close(struct keys *k);
-
-/* Advance k->next to the rows of a key, and count them.  Keys must be asked for in order. */
-static inline size_t
-keys_find(struct keys *k, uint64_t key)
-{
-    while (k->next < k->count && k->rows[k->next].key < key) {
-        k->next++;
-    }
-    size_t end = k->next;
-    while (end < k->count && k->rows[end].key == key) {
-        end++;
-    }
-    return end - k->next;
-}
 
 #endif

@@ -10,6 +10,7 @@ import os
 import pathlib
 import resource
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -64,21 +65,34 @@ def page_cost(home: pathlib.Path, role: str, page: str = "month") -> float:
     return cost(lambda: browser.open(url).read(), lambda: node_ms(home))
 
 
-def closing_cost(home: pathlib.Path, rounds: int = 5) -> float:
-    """The audit of the 16th of next month, which closes this one, after that of the 15th."""
+def prepare_closing(home: pathlib.Path) -> Callable[[], None]:
+    """Run the audit of the 15th of next month, and return that of the 16th, which closes this month."""
     month = (datetime.date.today().replace(day=1) + datetime.timedelta(31)).strftime("%Y-%m")
 
-    def audit(day: int) -> bool:
-        done = subprocess.run(["scripts/at.sh", f"{month}-{day} 12:00:00", HUREN, "--home", str(home), "--json", "audit", "nightly"], capture_output=True)
+    def clock_of(day: int) -> dict[str, str]:
+        """The times of files stay real, or the audit would take all its caches for rewritten."""
+        names = "LD_PRELOAD", "FAKETIME"
+        values = subprocess.check_output(["scripts/at.sh", f"{month}-{day} 12:00:00", "printenv", *names], text=True).splitlines()
+        return {**os.environ, **dict(zip(names, values)), "NO_FAKE_STAT": "1"}
+
+    def audit(clock: dict[str, str]) -> bool:
+        done = subprocess.run([HUREN, "--home", home, "--json", "audit", "nightly"], capture_output=True, env=clock)
         return bool(json.loads(done.stdout)["monthly"])
 
     def close() -> None:
         shutil.copy(home / "positions", home / "audit")
-        assert audit(16), "no month was closed"
+        assert audit(due), "no month was closed"
 
-    audit(15)
+    due = clock_of(16)
+    audit(clock_of(15))
     shutil.copy(home / "audit/positions", home)
-    return cost(close, children_ms, rounds)
+    return close
+
+
+def closing_costs(homes: list[pathlib.Path]) -> list[float]:
+    """The homes take turns, so that a change in the machine's load affects both."""
+    closings = [prepare_closing(home) for home in homes]
+    return [statistics.median(costs) for costs in zip(*([cost(close, children_ms, 1) for close in closings] for _ in range(11)))]
 
 
 def measure(top: pathlib.Path, months: int) -> dict[str, float]:
@@ -102,11 +116,12 @@ def measure(top: pathlib.Path, months: int) -> dict[str, float]:
                 "oversight_page": page_cost(regulator, "auditor", "oversight"),
                 "form": cost(lambda: huren(regulator, *form), children_ms),
                 "form_without_cache": cost(lambda: huren(regulator, *form, *logs), children_ms, 1),
-                "closing": closing_cost(regulator)}
+                "oversight_lists": cost(lambda: huren(regulator, "audit", "oversight"), children_ms)}
     finally:
         subprocess.run(["scripts/alliance.sh", "down", top], check=True)
 
 
 with tempfile.TemporaryDirectory() as folder:
     one, ten = (measure(pathlib.Path(folder, str(months)), months) for months in (12, 129))
+    one["closing"], ten["closing"] = closing_costs([pathlib.Path(folder, months, "regulator") for months in ("12", "129")])
 print(json.dumps({name: {"one": round(one[name], 1), "ten": round(ten[name], 1), "ratio": round(ten[name] / one[name], 2)} for name in one}))
