@@ -69,6 +69,9 @@ MUST_USE enum status impact_entry(struct impact *m, const struct policy_set *pol
 /* Read an entry a second time, only for Outcomes of decisions in logs that were read after
  * it. */
 void impact_outcome(struct impact *m, const Hr__ExchEntry *e);
+/* Read an outcome, and the leaf hash of its decision.  False: `e` is NULL or another entry. */
+bool impact_outcome_of(const Hr__ExchEntry *e, struct hash *decision, enum impact_outcome *out);
+const char *impact_outcome_text(enum impact_outcome o);
 
 void impact_totals(const struct impact *m, struct impact_totals *out);
 /* The decisions found, in the order of the logs.  At most IMPACT_ROWS_MAX are listed; the

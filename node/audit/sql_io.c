@@ -109,3 +109,11 @@ sql_run(struct sql *s, const char *text, const char *const *values)
 {
     json_decref(sql_row(s, text, values));
 }
+
+struct sql_text
+sql_number(uint64_t n)
+{
+    struct sql_text d;
+    snprintf(d.text, sizeof d.text, "%" PRIu64, n > INT64_MAX ? INT64_MAX : n);
+    return d;
+}

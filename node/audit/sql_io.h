@@ -37,4 +37,10 @@ json_t *sql_row(struct sql *s, const char *text, const char *const *values);
 void sql_run(struct sql *s, const char *text, const char *const *values);
 #define SQL_VALUES(...) ((const char *const[]){__VA_ARGS__})
 
+struct sql_text {
+    char text[96];
+};
+/* A number as a parameter.  One above INT64_MAX becomes that. */
+struct sql_text sql_number(uint64_t n);
+
 #endif

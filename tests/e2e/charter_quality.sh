@@ -80,6 +80,7 @@ n = json.load(open(sys.argv[1]))["networks"][0]
 print(n["exch"], [l["size"] for l in n["logs"] if l["origin"] == n["exch"]][0])' "$work/out")"
 wait_status "$A/regulator" 60 "any(l['origin'] == '$old' and l['size'] >= $size for l in n['logs'])"
 scripts/alliance.sh stop "$A/h3"
+"$HUREN" --home "$A/regulator" audit oversight # The next document changes what these entries mean.
 rm -rf "$A/h3"
 cp -a "$work/backup" "$A/h3"
 scripts/alliance.sh start "$A/h3"
@@ -96,7 +97,7 @@ expect 0 --home "$A/regulator" charter impact
 expect 1 --home "$A/regulator" charter impact --all
 out_has "3 recorded decisions would be weaker today, 1 of them recognized since"
 expect 1 --home "$A/regulator" --json charter impact --all
-"$HUREN" --home "$A/regulator" audit oversight
+for _ in anew continued; do "$HUREN" --home "$A/regulator" audit oversight; done
 json "the page Oversight gets the same list" "sorted(map(str, o['impact'][:-1])) == sorted(str(json.loads(r)) for r in list(open('$work/out'))[:-1])" <"$A/regulator/audit/oversight"
 json "all" "[(x['exch'], x['outcome']) for x in o[:-1]] == [('$old', 'none'), ('$old', 'none'), ('$old', 'recognized')] and o[-1]['missing'] == []" <"$work/out"
 [ "$(grep -c 'relied on a quality result: h1 LAB.K decided' "$A/h3/serve.log")" -ge 2 ] || fail "the log of the daemon does not list them"
