@@ -49,14 +49,23 @@ static const char *const sentences[TRAIL_CODE_COUNT] = {
     [TRAIL_CACHE] = N_("This node showed other figures than the signed logs give, and has "
                        "counted them again. That is no fault of the hospital: find out who can "
                        "write to this node's data directory."),
+    [TRAIL_UNCOUNTED] = N_("Repeats had no accepted reason, but do not count as improper: a "
+                           "later outcome replaced them, they followed no prompt, or they were "
+                           "recorded after the form was final."),
     [TRAIL_UNREAD] = N_("This node could not read part of the logs."),
 };
 /* NOLINTEND(bugprone-suspicious-missing-comma) */
 
 const char *
+finding_sentence(enum trail_code code)
+{
+    return _(sentences[code]);
+}
+
+const char *
 nightly_words(const struct nightly_group *g, char out[NIGHTLY_WORDS_CHARS])
 {
-    const char *sentence = _(sentences[g->code]);
+    const char *sentence = finding_sentence(g->code);
     if (g->grade == TRAIL_UNKNOWN) {
         snprintf(out, NIGHTLY_WORDS_CHARS, _("This could not be checked: %s"), g->what);
         return trail_code_title(TRAIL_UNREAD);

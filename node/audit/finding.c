@@ -56,6 +56,7 @@ trail_code_title(enum trail_code code)
         [TRAIL_OPEN] = N_("outcomes are not registered"),
         [TRAIL_SILENT] = N_("look-ups are not answered"),
         [TRAIL_CACHE] = N_("the figures on this node were altered"),
+        [TRAIL_UNCOUNTED] = N_("repeats outside the figures"),
         [TRAIL_UNREAD] = N_("not understood"),
     };
     return _(words[code]);
@@ -133,6 +134,12 @@ trail_finding_json(const struct trail_finding *f)
         json_object_set_new(o, "month", json_string(f->month));
         json_object_set_new(o, "base", json_integer((json_int_t)f->base));
         json_object_set_new(o, "limit", json_integer((json_int_t)f->limit));
+    }
+    if (f->repeat.hospital != NULL) {
+        json_object_set_new(o, "repeat",
+                            json_pack("{s:s,s:s,s:b,s:b}", "hospital", f->repeat.hospital,
+                                      "month", f->repeat.month, "counted", f->repeat.counted,
+                                      "undone", f->repeat.undone));
     }
     if (f->at_ms > 0) {
         json_object_set_new(o, "happened", json_integer(f->at_ms / 1000));

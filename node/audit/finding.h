@@ -18,8 +18,9 @@ enum trail_by {
     TRAIL_REPLAY = 2,
     TRAIL_RECONCILE = 4,
     TRAIL_FIND = 8,
-    TRAIL_FORM = 16,  /* the monthly form: findings that make its numbers doubtful */
-    TRAIL_NOTICE = 32 /* repeats against the rules, for the hospital's own notice */
+    TRAIL_FORM = 16,   /* the monthly form: findings that make its numbers doubtful */
+    TRAIL_NOTICE = 32, /* repeats against the rules, for the hospital's own notice */
+    TRAIL_REPEATS = 64 /* the same as findings, even undone ones, which the ledger may have */
 };
 
 /* X(constant, code in JSON, command) */
@@ -40,7 +41,7 @@ enum trail_by {
     X(TRAIL_SIDES, "sides", TRAIL_RECONCILE)           /* question and answer do not match */  \
     X(TRAIL_REFERENCE, "reference", TRAIL_RECONCILE)   /* names an entry that is not there */  \
     X(TRAIL_DOUBTED, "doubted", TRAIL_RECONCILE)       /* a doubt has no answer */             \
-    X(TRAIL_REASON, "reason", TRAIL_FIND)              /* the rules do not accept it */        \
+    X(TRAIL_REASON, "reason", TRAIL_FIND | TRAIL_REPEATS) /* the rules do not accept it */     \
     X(TRAIL_OTHER, "other", TRAIL_FIND)         /* too many repeats for other reasons */       \
     X(TRAIL_OWN, "own", TRAIL_FIND)             /* own results counted as recognized */        \
     X(TRAIL_MOMENT, "moment", TRAIL_FIND)       /* decided as of another day */                \
@@ -56,6 +57,7 @@ enum trail_by {
     X(TRAIL_EMERGENCY, "emergency", TRAIL_FIND) /* look-ups without consent */                 \
     X(TRAIL_SILENT, "silent", TRAIL_FIND)       /* an issuer leaves look-ups unanswered */     \
     X(TRAIL_CACHE, "cache", TRAIL_FIND)         /* this node's cached figures were wrong */    \
+    X(TRAIL_UNCOUNTED, "uncounted", 0)          /* only a group of the ledger (group.h) */     \
     X(TRAIL_UNREAD, "unread", 63)               /* entries of a later release */
 
 #define TRAIL_CODE_ENUM(code, name, by) code,
@@ -97,6 +99,13 @@ struct trail_finding {
     char month[8];
     uint64_t base;
     unsigned limit;
+    /* Of TRAIL_REASON: the hospital and the month in which the figures count its decision, and
+     * whether they count this outcome as an improper repeat. */
+    struct {
+        const char *hospital;
+        char month[8];
+        bool counted, undone;
+    } repeat;
     struct view head; /* signed, and contradicts the log; valid while the finding is told */
     char what[TRAIL_WHAT_CHARS]; /* one line for people */
 };

@@ -41,6 +41,13 @@ finding_group_of(const json_t *finding)
     if (code == TRAIL_UNASKED || code == TRAIL_UNANSWERED || code == TRAIL_DOUBTED) {
         institution_of(json_text(json_object_get(finding, "other"), "log"), g.hospital);
     }
+    const json_t *repeat = json_object_get(finding, "repeat");
+    if (repeat != NULL) {
+        month_of(repeat, g.month);
+        institution_of(json_text(repeat, "hospital"), g.hospital);
+        kind = json_flag(repeat, "counted") ? kind : "uncounted";
+    }
+    g.kind = kind;
     if (json_says(finding, "grade", "proof")) {
         snprintf(g.id, sizeof g.id, "%.16s", json_text(finding, "id"));
     } else {

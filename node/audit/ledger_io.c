@@ -50,18 +50,6 @@ static const char schema[] =
     " 'carrier', json((SELECT body FROM findings WHERE " column " = f." column                 \
     "  ORDER BY noted DESC, id LIMIT 1)))"
 
-struct digits {
-    char text[96];
-};
-
-static struct digits
-digits_of(uint64_t n)
-{
-    struct digits d;
-    snprintf(d.text, sizeof d.text, "%" PRIu64, n > INT64_MAX ? INT64_MAX : n);
-    return d;
-}
-
 static size_t
 state_of(const char *name)
 {
@@ -74,11 +62,11 @@ state_of(const char *name)
 
 /* ---- the index ---- */
 
-static struct digits
+static struct sql_text
 stamp_of(const struct ledger *l)
 {
     struct file_seen seen = {0};
-    struct digits d;
+    struct sql_text d;
     (void)file_changed(l->path, &seen);
     snprintf(d.text, sizeof d.text, "%" PRId64 ".%" PRId64 " %" PRIu64 " %" PRIu64, seen.at_s,
              seen.at_ns, seen.bytes, seen.inode);
@@ -112,7 +100,7 @@ index_finding(struct ledger *l, const json_t *f, const char *line)
         "REPLACE INTO findings VALUES (?1, ?2, nullif(?3, ?2), ?4, ?5, ?6, ?7 ->> 'seen',"
         " ifnull(?7 ->> 'changed', 0), max(ifnull(?7 ->> 'count', 1), 1), ?7 ->> 'entry',"
         " ifnull(?7 ->> 'note', '') <> '', ?7)",
-        SQL_VALUES(id, g.id, g.former_id, g.hospital, g.month, digits_of(state).text, line));
+        SQL_VALUES(id, g.id, g.former_id, g.hospital, g.month, sql_number(state).text, line));
 }
 
 /* Index the lines from *bytes on, and advance *bytes.  Half a line at the end is left by a
@@ -149,7 +137,7 @@ static void
 index_file(struct ledger *l, off_t bytes)
 {
     struct sql *x = &l->index;
-    const struct digits stamp = stamp_of(l);
+    const struct sql_text stamp = stamp_of(l);
     sql_run(x, "BEGIN IMMEDIATE", NULL);
     if (bytes == 0) {
         sql_run(x, "DELETE FROM findings", NULL);
@@ -174,7 +162,7 @@ index_file(struct ledger *l, off_t bytes)
         NULL);
     sql_run(x, "DELETE FROM touched", NULL);
     sql_run(x, "REPLACE INTO source VALUES (1, ?, ?)",
-            SQL_VALUES(stamp.text, digits_of((uint64_t)bytes).text));
+            SQL_VALUES(stamp.text, sql_number((uint64_t)bytes).text));
     sql_run(x, "COMMIT", NULL);
 }
 
@@ -338,6 +326,19 @@ ledger_add(struct ledger *l, const json_t *finding, int64_t now_s)
     return put(l, f, "new", "seen", now_s);
 }
 
+enum status
+ledger_regroup(struct ledger *l, const json_t *finding)
+{
+    json_t *repeat = json_object_get(finding, "repeat");
+    json_auto_t *f = repeat == NULL ? NULL : ledger_finding(l, json_text(finding, "id"));
+    if (f == NULL || json_equal(repeat, json_object_get(f, "repeat"))) {
+        return l->index.trouble;
+    }
+    THEN(l->index.trouble,
+         json_object_set(f, "repeat", repeat) == 0 ? STATUS_OK : STATUS_NO_MEMORY);
+    return put(l, f, json_text(f, "state"), "seen", json_number(f, "seen"));
+}
+
 /* The time of a change always grows, because the group's revision is made of it. */
 static enum status
 change(struct ledger *l, json_t *f, const char *state, const char *note, int64_t now_s)
@@ -396,7 +397,7 @@ ledger_groups(struct ledger *l, const char *hospital, size_t most, sql_take *tak
     sql_each(&l->index,
              "SELECT body FROM problems WHERE ?1 IS NULL OR hospital = ?1"
              " ORDER BY open DESC, proven DESC, month DESC, seen DESC, id LIMIT ?2",
-             SQL_VALUES(hospital, digits_of(most).text), take, ctx);
+             SQL_VALUES(hospital, sql_number(most).text), take, ctx);
 }
 
 void
@@ -426,7 +427,7 @@ ledger_cases(struct ledger *l, const char *group, size_t from, size_t most, sql_
              "SELECT body, entry FROM findings WHERE problem = ?1 UNION ALL"
              " SELECT body, entry FROM findings WHERE former = ?1"
              " AND ?1 NOT IN (SELECT id FROM problems) ORDER BY entry LIMIT ?2 OFFSET ?3",
-             SQL_VALUES(group, digits_of(most).text, digits_of(from).text), take, ctx);
+             SQL_VALUES(group, sql_number(most).text, sql_number(from).text), take, ctx);
 }
 
 struct group_change {

@@ -29,6 +29,8 @@ json_t *ledger_finding(struct ledger *l, const char *id);
 
 /* Enter a finding as new, in place of any with its ID. */
 MUST_USE enum status ledger_add(struct ledger *l, const json_t *finding, int64_t now_s);
+/* Update how the figures count a known repeat, which may move it to another group. */
+MUST_USE enum status ledger_regroup(struct ledger *l, const json_t *finding);
 /* Change a finding.  `id` may be the beginning of its ID, and a `note` of NULL keeps the note.
  * STATUS_NOT_FOUND: there is none; STATUS_MALFORMED: there are several, or too few digits. */
 MUST_USE enum status ledger_set(struct ledger *l, const char *id, const char *state,

@@ -81,7 +81,7 @@ static void
 read_group(const json_t *f, struct nightly_group *g)
 {
     const struct finding_group name = finding_group_of(f);
-    *g = (struct nightly_group){.code = trail_code_of(json_text(f, "finding")),
+    *g = (struct nightly_group){.code = trail_code_of(name.kind),
                                 .grade = trail_grade_of(json_text(f, "grade")),
                                 .base = (uint64_t)json_number(f, "base"),
                                 .limit = (unsigned)json_number(f, "limit"),

@@ -208,7 +208,8 @@ static enum status
 update(const struct figures_check *c, char error[FILE_ERROR_CHARS])
 {
     struct update_result result;
-    const enum status st = update_figures(c->home, c->now_ms, &result);
+    const enum status st =
+        update_for_audit(c->home, c->now_ms, &(struct facts_audit){c->repeat, c->ctx}, &result);
     memcpy(error, result.error, FILE_ERROR_CHARS);
     return st;
 }

@@ -12,7 +12,8 @@
 struct figures_check {
     const char *home, *network;
     int64_t now_ms;
-    void (*found)(void *ctx, json_t *finding); /* owns the finding */
+    void (*found)(void *ctx, json_t *finding);  /* owns the finding */
+    void (*repeat)(void *ctx, json_t *finding); /* as in struct facts_audit */
     void *ctx;
 };
 /* A node without a cache has nothing to compare.  Call it as update_figures is called. */

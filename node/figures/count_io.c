@@ -14,6 +14,8 @@ enum {
 
 struct counting {
     struct facts_source *from;
+    char hospital[ORIGIN_CHARS_MAX + 1]; /* "yx/h3" */
+    bool reports_repeats;
     struct trail *trail;
     struct sorter *facts, *uses;
     struct cache_record *records;
@@ -162,11 +164,16 @@ take_case(void *ctx, const struct trail_case *one)
     return find_item(c, one, &r->item);
 }
 
+/* The overview and the nightly audit find all other kinds themselves. */
 static void
-ignore_finding(void *ctx, const struct trail_finding *f)
+take_finding(void *ctx, const struct trail_finding *f)
 {
-    (void)ctx; /* the overview and the nightly audit report these */
-    (void)f;
+    const struct counting *c = ctx;
+    if (f->code == TRAIL_REASON) {
+        struct trail_finding named = *f;
+        named.repeat.hospital = c->hospital; /* This trail does not know the hosted members. */
+        c->from->audit->repeat(c->from->audit->ctx, trail_finding_json(&named));
+    }
 }
 
 static enum status
@@ -192,11 +199,12 @@ take_use(void *ctx, const struct trail_fact *f)
 static enum status
 find_cases(struct counting *c, const struct count_hospital *h, int32_t month)
 {
-    const struct trail_options options = {.by = TRAIL_FORM,
+    const struct trail_options options = {.by = c->reports_repeats ? TRAIL_FORM | TRAIL_REPEATS
+                                                                   : TRAIL_FORM,
                                           .limits = trail_limits_default,
                                           .now_ms = c->from->now_ms,
                                           .replay = {.policy = c->from->policy},
-                                          .found = ignore_finding,
+                                          .found = take_finding,
                                           .month = month,
                                           .keep_form = keep_use,
                                           .counted = take_case,
@@ -314,22 +322,24 @@ count_month(struct facts_source *from, const struct count_hospital *h, int32_t m
     cache_month_path(asked, from->home, network, month, h->institution, "asked");
     *counted = !cache_is_current(cases, stamp) || !cache_is_current(sums, stamp) ||
                !cache_is_current(asked, stamp);
-    if (!*counted) {
+    c.reports_repeats = from->audit != NULL && from->now_ms < trail_due_ms(month);
+    if (!*counted && !c.reports_repeats) {
         return STATUS_OK;
     }
+    snprintf(c.hospital, sizeof c.hospital, "%s/%s", network, h->institution);
     for (size_t i = 0; st == STATUS_OK && i < h->log_count; i++) {
         st = facts_check(from, h->charter, &h->logs[i], month);
     }
     stamp = stamp_of(from, h, month);
     THEN(st, find_cases(&c, h, month));
-    if (st == STATUS_OK && c.count > 1) {
-        qsort(c.records, c.count, sizeof *c.records, time_order);
-    }
-    THEN(st, write_records(&c, cases, stamp));
-    THEN(st, write_answers(&c, asked, stamp));
-    if (st == STATUS_OK) {
+    if (st == STATUS_OK && *counted) {
+        if (c.count > 1) {
+            qsort(c.records, c.count, sizeof *c.records, time_order);
+        }
+        st = write_records(&c, cases, stamp);
+        THEN(st, write_answers(&c, asked, stamp));
         sum_up(&c, month);
-        st = write_records(&c, sums, stamp);
+        THEN(st, write_records(&c, sums, stamp));
     }
     trail_close(c.trail);
     sorter_close(c.facts);

@@ -11,6 +11,13 @@
 #include "node/figures/cache_io.h"
 #include "store/log.h"
 
+/* The nightly audit reads only new entries, so it takes the unaccepted repeats of the months
+ * that are not final from the figures.  `repeat` owns the finding. */
+struct facts_audit {
+    void (*repeat)(void *ctx, json_t *finding);
+    void *ctx;
+};
+
 /* What all logs of one update share.  Hold cache_lock. */
 struct facts_source {
     const char *home;
@@ -18,7 +25,8 @@ struct facts_source {
     const struct policy_set *policy;
     struct hash rules; /* sources_rules */
     int64_t now_ms;
-    uint64_t read; /* result: entries that were read from the store */
+    const struct facts_audit *audit; /* may be NULL */
+    uint64_t read;                   /* result: entries that were read from the store */
     char error[FILE_ERROR_CHARS];
 };
 

@@ -202,9 +202,10 @@ write_overview(struct update *u)
 }
 
 enum status
-update_figures(const char *home, int64_t now_ms, struct update_result *out)
+update_for_audit(const char *home, int64_t now_ms, const struct facts_audit *audit,
+                 struct update_result *out)
 {
-    struct update u = {.from = {.home = home, .now_ms = now_ms}, .result = out};
+    struct update u = {.from = {.home = home, .now_ms = now_ms, .audit = audit}, .result = out};
     struct policy_set *policy = NULL;
     int lock = -1;
     *out = (struct update_result){0};
@@ -231,6 +232,12 @@ update_figures(const char *home, int64_t now_ms, struct update_result *out)
         (void)close(lock);
     }
     return st;
+}
+
+enum status
+update_figures(const char *home, int64_t now_ms, struct update_result *out)
+{
+    return update_for_audit(home, now_ms, NULL, out);
 }
 
 /* False: see errno. */

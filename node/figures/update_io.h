@@ -5,7 +5,7 @@
 #define NODE_FIGURES_UPDATE_IO_H
 
 #include "node/audit/read_io.h"
-#include "node/home/file_io.h"
+#include "node/figures/facts_io.h"
 
 struct update_result {
     uint64_t logs, entries;       /* all logs, and the entries that this update read */
@@ -17,6 +17,10 @@ struct update_result {
 /* A log that cannot be read does not fail the update: the overview shows it as missing. */
 MUST_USE enum status update_figures(const char *home, int64_t now_ms,
                                     struct update_result *out);
+/* The same as a part of the nightly audit. */
+MUST_USE enum status update_for_audit(const char *home, int64_t now_ms,
+                                      const struct facts_audit *audit,
+                                      struct update_result *out);
 
 /* Delete the cache. */
 MUST_USE enum status update_drop(const char *home, char error[FILE_ERROR_CHARS]);

@@ -14,16 +14,15 @@
  * ENTRY_BYTES_MAX. */
 enum { SILENT_NAMES_MAX = 40 };
 _Static_assert(DECISION_INPUT_BYTES_MAX + SILENT_NAMES_MAX * (INSTITUTION_CHARS_MAX + 2) +
-                       ORIGIN_CHARS_MAX + 2 * CODE_CHARS_MAX + 592 <
+                       ORIGIN_CHARS_MAX + 2 * CODE_CHARS_MAX + 600 <
                    ENTRY_BYTES_MAX,
                "a Decided entry fits");
 
 /* Each silent institution once; those that have no room are counted. */
 static size_t
-name_silent(const struct lookup *l, char *names[SILENT_NAMES_MAX], uint32_t *more)
+name_silent(const struct lookup *l, char *names[SILENT_NAMES_MAX], Hr__Decided *e)
 {
     size_t count = 0;
-    *more = 0;
     for (size_t i = 0; i < l->leaf_count; i++) {
         char *name = (char *)(uintptr_t)l->leaves[i].c.institution;
         bool there = l->leaves[i].state != LOOKUP_SILENT;
@@ -32,9 +31,10 @@ name_silent(const struct lookup *l, char *names[SILENT_NAMES_MAX], uint32_t *mor
                     strcmp(l->leaves[k].c.institution, name) == 0;
         }
         if (!there && count < SILENT_NAMES_MAX) {
+            e->by_drive |= (uint64_t)l->leaves[i].by_drive << count;
             names[count++] = name;
         } else if (!there) {
-            ++*more;
+            e->silent_more++;
         }
     }
     return count;
@@ -120,7 +120,10 @@ lookup_decided(const struct lookup *l, const struct lookup_result *r,
     e.as_of = (ProtobufCBinaryData){sizeof as_of, as_of};
     e.logs = l->log_count;
     e.silent = silent;
-    e.n_silent = name_silent(l, silent, &e.silent_more);
+    e.n_silent = name_silent(l, silent, &e);
+    if (e.n_silent > 0) { /* The release tells an auditor that `by_drive` is stated. */
+        e.release = (char *)(uintptr_t)HR_RELEASE;
+    }
     if (r != NULL) {
         const struct lookup_leaf *from = &l->leaves[r->leaf];
         leaf.origin = (char *)(uintptr_t)from->c.origin;

@@ -793,6 +793,33 @@ a_late_entry_reopens_only_its_month(void **state)
     nights = (struct exported){0};
 }
 
+static void
+waits_for_a_drive(struct hospitals *x, Hr__ExchEntry *e)
+{
+    does_not_answer(x, e);
+    if (e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED) {
+        e->decided->by_drive = x->variation;
+        e->decided->release = text_of(x->variation == 0 ? "0.5.0" : "0.6.0");
+    }
+}
+
+/* No member of this charter has an address. */
+static void
+an_issuer_that_answers_by_drive_is_not_silent(void **state)
+{
+    (void)state;
+    exported_open(&nights);
+    for (unsigned variation = 0; variation < 2; variation++) {
+        json_auto_t *found = json_object();
+        nights_spread(waits_for_a_drive, variation, 0);
+        nights_store_until(EXCHANGES, EXCHANGES);
+        nights_audit(NULL, found);
+        nights_expect(found, NULL, "silent", "by drive", "the audit finds");
+    }
+    exported_close(&nights);
+    nights = (struct exported){0};
+}
+
 int
 main(void)
 {
@@ -801,6 +828,7 @@ main(void)
         cmocka_unit_test(a_late_entry_reopens_only_its_month),
         cmocka_unit_test(closing_month_by_month_finds_what_a_full_audit_finds),
         cmocka_unit_test(the_nights_and_the_month_find_what_a_full_audit_finds),
+        cmocka_unit_test(an_issuer_that_answers_by_drive_is_not_silent),
         cmocka_unit_test(who_comes_often_is_no_fraud),
         cmocka_unit_test(who_watches_the_patient_is_no_fraud),
         cmocka_unit_test(nobody_dates_the_publications_of_others_later),

@@ -221,6 +221,7 @@ exchange_decide(struct hospitals *h, struct exchange *x)
     d.release = text_of(HOSPITALS_RELEASE);
     d.contract = HR_CONTRACT;
     d.n_silent = x->course == SILENT;
+    d.release = text_of("0.6.0");
     d.silent = silent;
     if (x->course != COPIED && x->course != OWN) {
         d.asked = (ProtobufCBinaryData){HASH_BYTES, x->asked};

@@ -13,6 +13,9 @@ look_up() { # TIMES
     for _ in $(seq "$1"); do try --home "$A/h1" lookup --patient "RI:$(card 0)" --item LAB.K; done
 }
 look_up 4
+decision=$(sed -n 's/.*decision \([0-9a-f]*\/[0-9]*\).*/\1/p' "$work/out" | head -1)
+expect 0 --home "$A/h1" outcome "$decision" repeated --anyway
+expect 0 --home "$A/h1" outcome "$decision" recognized
 scripts/alliance.sh stop "$A/h2"
 look_up 16
 scripts/alliance.sh start "$A/h2"

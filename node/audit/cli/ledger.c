@@ -52,7 +52,7 @@ print_row(struct cli *cli, const json_t *o)
     charter_date(json_number(o, "seen"), day);
     fprintf(cli->out, "%s  %s  %s  %s  %s: %s%s%s\n", json_text(o, "id"), day,
             state_words(json_text(o, "state")), place,
-            trail_code_words(json_text(o, "finding")), what, note[0] == '\0' ? "" : "  — ",
+            trail_code_words(finding_group_of(o).kind), what, note[0] == '\0' ? "" : "  — ",
             note);
 }
 
@@ -99,7 +99,7 @@ print_group(void *ctx, json_t *group)
     charter_date(json_number(group, "seen"), day);
     cli_print(list->cli, "%s  %s  %s  %s: %lld cases (huren audit ledger %s)%s%s\n", id, day,
               state_words(json_text(example, "state")),
-              trail_code_words(json_text(example, "finding")), json_number(group, "count"), id,
+              trail_code_words(finding_group_of(example).kind), json_number(group, "count"), id,
               note[0] == '\0' ? "" : "  — ", note);
     list->shown++;
     return STATUS_OK;
@@ -173,7 +173,7 @@ put_finding(void *ctx, json_t *o)
     charter_date(json_number(o, "seen"), day);
     const char *cells[] = {json_text(o, "id"),
                            day,
-                           trail_code_words(json_text(o, "finding")),
+                           trail_code_words(finding_group_of(o).kind),
                            place,
                            json_text(o, "what"),
                            state_words(json_text(o, "state")),

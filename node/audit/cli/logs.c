@@ -115,6 +115,7 @@ struct told {
     struct cli *cli;
     unsigned by;
     bool all;
+    bool reads_store;      /* An exported log may be out of date. */
     struct ledger *ledger; /* NULL: there is no home to keep one */
     uint64_t grades[3];    /* findings that were named */
     uint64_t quiet;        /* those that somebody has dealt with */
@@ -255,6 +256,9 @@ take_finding(void *context, json_t *f)
     const char *id = json_text(f, "id"), *grade = json_text(f, "grade");
     bool unknown = strcmp(grade, "unknown") == 0;
     const char *state = t->ledger == NULL ? NULL : ledger_state(t->ledger, id);
+    if (state != NULL && t->reads_store) {
+        (void)!ledger_regroup(t->ledger, f); /* ledger_save reports a failure. */
+    }
     if (state != NULL && strcmp(state, "new") != 0 && !t->all) {
         t->quiet++;
         json_decref(f);
@@ -373,7 +377,8 @@ int
 audit_logs(struct cli *cli, unsigned by, const struct audit_arguments *a, int argc, char **argv)
 {
     bool held = argc < 2 || (argc == 2 && strcmp(argv[1], "exch") == 0);
-    struct told told = {.cli = cli, .by = by, .all = a->all, .now_s = (int64_t)time(NULL)};
+    struct told told = {
+        .cli = cli, .by = by, .all = a->all, .reads_store = held, .now_s = (int64_t)time(NULL)};
     struct audit_logs logs = {.by = by,
                               .limits = a->limits,
                               .now_ms = told.now_s * 1000,

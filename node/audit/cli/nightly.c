@@ -36,6 +36,9 @@ enter(struct night *n, json_t *f)
 {
     const char *id = json_text(f, "id");
     json_auto_t *known = ledger_finding(n->ledger, id);
+    if (json_flag(json_object_get(f, "repeat"), "undone")) {
+        return ledger_regroup(n->ledger, f);
+    }
     if (known == NULL) {
         n->added++;
         return ledger_add(n->ledger, f, n->run.began_s);
@@ -47,7 +50,7 @@ enter(struct night *n, json_t *f)
                                        json_number(known, "base") != json_number(f, "base"))) ||
                          json_number(known, "happened") != json_number(f, "happened");
     if (further_cases <= 0 && !(is_new && differs)) {
-        return STATUS_OK;
+        return ledger_regroup(n->ledger, f);
     }
     n->added += !is_new; /* A further case reopens the finding, which keeps its note. */
     if (json_object_update(known, f) != 0) {
@@ -91,7 +94,8 @@ static void
 audit(struct cli *cli, struct night *n)
 {
     char evidence[FILE_PATH_CHARS_MAX];
-    struct audit_logs logs = {.by = TRAIL_VERIFY | TRAIL_REPLAY | TRAIL_RECONCILE | TRAIL_FIND,
+    struct audit_logs logs = {.by = TRAIL_VERIFY | TRAIL_REPLAY | TRAIL_RECONCILE | TRAIL_FIND |
+                                    TRAIL_REPEATS,
                               .limits = trail_limits_default,
                               .now_ms = n->run.began_s * 1000,
                               .evidence = evidence};
@@ -139,15 +143,20 @@ take_alteration(void *context, json_t *f)
     take_finding(n, f);
 }
 
-/* Sets run.error if the cached figures cannot be compared with the audit's sums. */
+/* Compare the cached figures with the audit's sums, and take the repeats of the open months
+ * from them.  Sets run.error if that fails. */
 static void
 check_figures(struct cli *cli, const struct config *config, struct night *n)
 {
     char error[FILE_ERROR_CHARS];
     enum status st = ledger_open(cli->home, &n->ledger, error);
     for (size_t i = 0; st == STATUS_OK && i < config->network_count; i++) {
-        const struct figures_check check = {cli->home, config->networks[i].name,
-                                            (int64_t)time(NULL) * 1000, take_alteration, n};
+        const struct figures_check check = {cli->home,
+                                            config->networks[i].name,
+                                            (int64_t)time(NULL) * 1000,
+                                            take_alteration,
+                                            take_finding,
+                                            n};
         const enum status checked = figures_check(&check, error);
         st = ledger_save(n->ledger, error);
         THEN(st, checked);

@@ -8,6 +8,7 @@
 #include "node/audit/trail/trail.h"
 #include "proto/bigend.h"
 #include "proto/list.h"
+#include "proto/words.h"
 
 enum {
     DAY_MS = 86400000,
@@ -212,6 +213,49 @@ trail_keep_use(struct trail *t, const struct trail_fact *d, const struct trail_f
                : st;
 }
 
+/* The fact sorts behind the uses of its item, with the latest outcome first.  `part` is the
+ * index of the decision, `noted` and `person` are the log and the index of the outcome, and
+ * `codes` says whether it was undone. */
+enum status
+trail_keep_repeat(struct trail *t, const struct trail_fact *d, const struct trail_fact *o,
+                  bool undone)
+{
+    struct trail_fact f = use_of(t, d, o);
+    f.flags |= USE_FINDING;
+    put_be64(f.digest, UINT64_MAX);
+    put_be64(f.digest + 8, UINT64_MAX - o->entry);
+    f.part = d->entry;
+    f.noted = o->log;
+    f.person = o->entry;
+    f.codes = undone;
+    return t->options.keep_form(t->options.ctx, &f);
+}
+
+static void
+report_repeat(struct trail *t, const struct trail_fact *f)
+{
+    struct trail_fact *use = &t->violation;
+    const bool counted = use->topic != 0 && use->log == f->log && use->at_ms == f->at_ms &&
+                         get_be32(use->digest + USE_INDEX_AT) == f->part;
+    struct trail_finding finding = {.code = TRAIL_REASON,
+                                    .grade = TRAIL_DOUBT,
+                                    .at = {t->rows[f->noted].origin, true, f->person},
+                                    .other = {t->rows[f->log].origin, true, f->part},
+                                    .at_ms = f->at_ms,
+                                    .repeat = {.hospital = trail_hospital_of(t, f),
+                                               .counted = counted,
+                                               .undone = f->codes != 0}};
+    trail_month_name(trail_month_of((int64_t)f->entry), finding.repeat.month);
+    snprintf(finding.what, sizeof finding.what, "%s",
+             (f->flags & USE_NOTE_MISSING) != 0
+                 ? _("the reason for the repeat needs a note, and has none")
+                 : _("the rules do not accept the reason for the repeat"));
+    if (counted) {
+        use->topic = 0;
+    }
+    trail_report(t, &finding);
+}
+
 /* The last outcome counts, and without any the last look-up.  form.sql breaks ties alike. */
 static uint64_t
 rank_of(const struct trail_fact *f)
@@ -303,6 +347,9 @@ count_item(struct trail *t, const struct trail_fact *f, bool prompt)
     const bool open = due && (f->flags & (USE_RECOGNIZED | USE_REPEATED)) == 0;
     const struct trail_case one = case_of(t, f, prompt);
     struct trail_month *m = trail_month_at(t, f, decided_ms);
+    if (trail_state_of(&one) == TRAIL_VIOLATION) {
+        t->violation = *f;
+    }
     if (m != NULL && t->night.closing != NULL) {
         add_case(&m->cases, &one);
     }
@@ -381,6 +428,11 @@ trail_form_fact(struct trail *t, const struct trail_fact *f)
     struct trail_use *u = &t->use;
     const struct trail_fact *before = &u->result;
     enum status st = STATUS_OK;
+    if ((f->flags & USE_FINDING) != 0) {
+        TRY(end_use(t));
+        report_repeat(t, f);
+        return STATUS_OK;
+    }
     if (memcmp(before->key, f->key, sizeof f->key) != 0 || before->role != f->role ||
         before->who != f->who) {
         st = end_use(t);

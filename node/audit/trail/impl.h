@@ -28,8 +28,14 @@ enum {
     ROLE_HEARD
 }; /* TRAIL_DOUBTS */
 
-enum { ROLE_BROWSING = 1, ROLE_EMERGENCY };                        /* of TRAIL_MINUTES */
-enum { ROLE_SILENT = 1, ROLE_LISTING, ROLE_REQUEST, ROLE_LISTED }; /* TRAIL_ISSUERS */
+enum { ROLE_BROWSING = 1, ROLE_EMERGENCY }; /* of TRAIL_MINUTES */
+enum {
+    ROLE_BY_DRIVE,
+    ROLE_SILENT,
+    ROLE_LISTING,
+    ROLE_REQUEST,
+    ROLE_LISTED
+}; /* TRAIL_ISSUERS */
 
 /* A carried fact of any topic that only makes the next closing compare the facts with its key.
  */
@@ -37,6 +43,7 @@ enum { ROLE_REMINDER = 255 };
 
 enum {
     FACT_SILENT = 1,    /* USED: its issuer gave no answer to some question of this look-up */
+    FACT_UNSURE = 1,    /* SILENT: its release did not log who is reached only by USB drive */
     FACT_OFFERED = 1,   /* DECIDED: on the result that was offered for an ordered item */
     FACT_OWN = 2,       /* DECIDED: on the hospital's own result */
     FACT_FREE = 4,      /* DECIDED: a repeat needs no reason */
@@ -129,7 +136,8 @@ enum {
     USE_AGAINST = 8, /* the rules do not accept the reasons for the repeat */
     USE_NOTE_MISSING = 16,
     USE_UNJUDGED = 32,
-    USE_ADVISED = 64
+    USE_ADVISED = 64,
+    USE_FINDING = 128 /* The fact is no use, but comes from trail_keep_repeat. */
 };
 
 /* What was seen of the facts with one key.  A fact with topic 0 is none. */
@@ -164,9 +172,11 @@ struct trail_hosted {
 struct trail_issuer {
     uint64_t who;
     char hospital[ORIGIN_CHARS_MAX + 1]; /* "yx/h3" */
+    bool offline;                        /* The charter gives it no address. */
     struct trail_asked {
         uint64_t asked, unanswered;
-    } * months; /* TRAIL_MONTHS_MAX since 1970; NULL: nobody asked it */
+        uint64_t unsure; /* unanswered look-ups that may have waited for a USB drive */
+    } * months;          /* TRAIL_MONTHS_MAX since 1970; NULL: nobody asked it */
 };
 
 struct trail_ref {
@@ -222,6 +232,7 @@ struct trail {
         struct trail_fact last, result;
         bool prompt;
     } use;
+    struct trail_fact violation; /* the use that was last counted as an improper repeat */
     size_t against_count, against_room;
     struct trail_repeats *against; /* in the order in which they were found */
     struct trail_part *parts;      /* sorted by hospital and code */
@@ -301,6 +312,10 @@ struct trail_month *trail_month_at(struct trail *t, const struct trail_fact *f, 
  * not accept that outcome. */
 MUST_USE enum status trail_keep_use(struct trail *t, const struct trail_fact *decided,
                                     const struct trail_fact *outcome, bool against);
+/* Pass on an outcome that the rules do not accept.  It becomes a finding as soon as the form
+ * has counted its item. */
+MUST_USE enum status trail_keep_repeat(struct trail *t, const struct trail_fact *decided,
+                                       const struct trail_fact *outcome, bool undone);
 
 /* Hand a fact of the present group, or an open question, to the next audit if that needs it. */
 void night_carry_fact(const struct trail *t, const struct trail_fact *f);
@@ -312,6 +327,9 @@ void night_remind(const struct trail *t, const struct trail_fact *f);
 void night_await_log(const struct trail *t, const struct trail_fact *f);
 /* Remind the next closing of a decision whose month has patterns that may still change. */
 void night_follow_decision(const struct trail *t, const struct trail_group *g);
+/* Whether an outcome is still to be judged.  A timely one was judged when its month closed. */
+bool night_has_outcome(const struct trail *t, const struct trail_fact *decided,
+                       const struct trail_fact *outcome);
 /* Whether all facts of a month are compared, or at least those of one pattern. */
 bool night_has_month(const struct trail *t, int32_t month);
 bool night_has_pattern(const struct trail *t, enum trail_code code, int32_t month);

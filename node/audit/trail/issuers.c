@@ -8,8 +8,8 @@
 #include "proto/list.h"
 
 static enum status
-keep(const struct trail_reading *r, int role, ProtobufCBinaryData question, const char *node,
-     const char *member)
+keep(const struct trail_reading *r, int role, uint8_t flags, ProtobufCBinaryData question,
+     const char *node, const char *member)
 {
     if (question.len != SHORT_HASH_BYTES || !trail_is_wanted(r, TRAIL_ISSUERS)) {
         return STATUS_OK;
@@ -18,9 +18,24 @@ keep(const struct trail_reading *r, int role, ProtobufCBinaryData question, cons
     struct hash key;
     sha256_2((struct view){question.data, question.len}, issuer, &key);
     struct trail_fact f = trail_fact_of(r, TRAIL_ISSUERS, role, key.bytes);
+    f.flags = flags;
     f.who = trail_who(r->t->log->network, issuer);
     f.part = trail_who(r->t->log->network, text_view(node));
     return trail_keep(r, &f);
+}
+
+static enum status
+take_silent(const struct trail_reading *r, const Hr__Decided *d)
+{
+    const struct view release = text_view(d->release);
+    const bool is_earlier = release.count == 0 || (text_begins(release, "0.") &&
+                                                   strtoul(d->release + 2, NULL, 10) < 6);
+    for (size_t i = 0; i < d->n_silent; i++) {
+        const bool by_drive = i < 64 && (d->by_drive >> i & 1) != 0;
+        TRY(keep(r, by_drive ? ROLE_BY_DRIVE : ROLE_SILENT, is_earlier ? FACT_UNSURE : 0,
+                 d->question, d->silent[i], ""));
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -29,18 +44,16 @@ trail_take_issuers(const struct trail_reading *r, const Hr__ExchEntry *e)
     const char *author = r->t->institution;
     if (e->what_case == HR__EXCH_ENTRY__WHAT_ASKED) {
         const int role = e->asked->n_listing > 0 ? ROLE_LISTING : ROLE_REQUEST;
-        return keep(r, role, e->asked->question, e->asked->institution, e->peer_member);
+        return keep(r, role, 0, e->asked->question, e->asked->institution, e->peer_member);
     }
     if (e->what_case == HR__EXCH_ENTRY__WHAT_ANSWERED && e->answered->n_listed > 0) {
-        return keep(r, ROLE_LISTED, e->answered->question, author, e->member);
+        return keep(r, ROLE_LISTED, 0, e->answered->question, author, e->member);
     }
     if (e->what_case == HR__EXCH_ENTRY__WHAT_REFUSED) {
-        return keep(r, ROLE_LISTED, e->refused->question, author, e->member);
+        return keep(r, ROLE_LISTED, 0, e->refused->question, author, e->member);
     }
     if (e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED) {
-        for (size_t i = 0; i < e->decided->n_silent; i++) {
-            TRY(keep(r, ROLE_SILENT, e->decided->question, e->decided->silent[i], ""));
-        }
+        return take_silent(r, e->decided);
     }
     return STATUS_OK;
 }
@@ -74,7 +87,11 @@ trail_name_issuers(struct trail *t, const struct charter *c)
         char hospital[ORIGIN_CHARS_MAX + 1];
         const char *code = charter_member_at(c, i)->institution;
         snprintf(hospital, sizeof hospital, "%s/%s", charter_network(c), code);
-        (void)issuer_of(t, trail_who(charter_network(c), text_view(code)), hospital);
+        struct trail_issuer *issuer =
+            issuer_of(t, trail_who(charter_network(c), text_view(code)), hospital);
+        if (issuer != NULL) {
+            issuer->offline = charter_member_at(c, i)->n_addresses == 0;
+        }
     }
     return t->trouble;
 }
@@ -86,7 +103,8 @@ trail_count_asked(struct trail *t, const struct trail_fact *f)
     const size_t log = trail_first_of(t, f->who);
     struct trail_issuer *issuer =
         issuer_of(t, f->who, log < t->row_count ? t->rows[t->by_who[log].log].hospital : NULL);
-    if (issuer == NULL || f->role == ROLE_LISTED || month >= TRAIL_MONTHS_MAX) {
+    if (issuer == NULL || f->role == ROLE_LISTED || f->role == ROLE_BY_DRIVE ||
+        month >= TRAIL_MONTHS_MAX) {
         return;
     }
     if (issuer->months == NULL &&
@@ -96,6 +114,7 @@ trail_count_asked(struct trail *t, const struct trail_fact *f)
     }
     issuer->months[month].asked++;
     issuer->months[month].unanswered += f->role == ROLE_SILENT;
+    issuer->months[month].unsure += issuer->offline && (f->flags & FACT_UNSURE) != 0;
 }
 
 bool

@@ -216,7 +216,7 @@ static void
 end_issuer(struct trail *t, const struct trail_group *g)
 {
     trail_count_asked(t, &g->key);
-    const bool was_silent = g->key.role == ROLE_SILENT;
+    const bool was_silent = g->key.role == ROLE_SILENT || g->key.role == ROLE_BY_DRIVE;
     if (was_silent || g->asked.topic == 0 || g->used.topic == 0 || g->answered) {
         return;
     }
@@ -378,6 +378,17 @@ is_accepted(const struct trail_fact *d, const struct trail_fact *o)
            (o->codes & accepted) != 0;
 }
 
+/* Pass on the last outcome so far, if the rules do not accept it. */
+static void
+end_outcome(struct trail *t, const struct trail_group *g, bool undone)
+{
+    const unsigned wanted_by = undone ? TRAIL_REPEATS : trail_code_by(TRAIL_REASON);
+    if (g->last.topic != 0 && (t->options.by & wanted_by) != 0 &&
+        !is_accepted(&g->decided, &g->last) && night_has_outcome(t, &g->decided, &g->last)) {
+        THEN(t->trouble, trail_keep_repeat(t, &g->decided, &g->last, undone));
+    }
+}
+
 static void
 join_outcome(struct trail *t, struct trail_group *g, const struct trail_fact *f)
 {
@@ -385,18 +396,15 @@ join_outcome(struct trail *t, struct trail_group *g, const struct trail_fact *f)
     if (!is_of_decision(t, g, f)) {
         return;
     }
+    /* An outcome can be undone only at once, and only until the form has counted it. */
+    const bool may_undo = f->at_ms - g->last.at_ms <= t->options.limits.skew_ms &&
+                          f->at_ms < trail_due_ms(trail_month_of(d->at_ms));
+    end_outcome(t, g, may_undo && (f->flags & FACT_UNDONE) != 0);
     if ((f->flags & FACT_UNDONE) != 0) { /* as if there were none */
         static const struct trail_fact none;
         g->when_due = f->at_ms < trail_due_ms(trail_month_of(d->at_ms)) ? none : g->when_due;
         g->last = none;
         return;
-    }
-    if (!is_accepted(d, f)) {
-        struct trail_place decided = place_of(t, d);
-        tell(t, TRAIL_REASON, TRAIL_DOUBT, f, &decided,
-             (f->codes & d->noted) != 0
-                 ? _("the reason for the repeat needs a note, and has none")
-                 : _("the rules do not accept the reason for the repeat"));
     }
     if (f->at_ms < trail_due_ms(trail_month_of(d->at_ms))) {
         g->when_due = *f;
@@ -604,6 +612,7 @@ end_group(struct trail *t)
     } else if (g->key.topic == TRAIL_VISITS) {
         end_visits(t, g);
     } else if (g->key.topic == TRAIL_DECISION) {
+        end_outcome(t, g, false);
         end_decision(t, g);
         night_follow_decision(t, g);
     } else if (g->key.topic == TRAIL_ISSUERS) {

@@ -56,6 +56,16 @@ night_has_pattern(const struct trail *t, enum trail_code code, int32_t month)
            month == t->night.closing->due_before;
 }
 
+bool
+night_has_outcome(const struct trail *t, const struct trail_fact *decided,
+                  const struct trail_fact *outcome)
+{
+    const int32_t month = trail_month_of(decided->at_ms);
+    const bool is_timely =
+        outcome->at_ms >= trail_month_ms(month) && outcome->at_ms < trail_due_ms(month);
+    return !is_timely || night_has_month(t, month);
+}
+
 static int32_t
 first_carried_month(const struct trail *t)
 {

@@ -230,7 +230,8 @@ judge_issuer(struct trail *t, const struct trail_issuer *issuer)
         }
         judge_pattern(
             t, issuer->hospital, month,
-            &(struct pattern){TRAIL_SILENT, n->unanswered, n->asked, t->options.limits.silent,
+            &(struct pattern){TRAIL_SILENT, n->unanswered - n->unsure, n->asked - n->unsure,
+                              t->options.limits.silent,
                               _("too many look-ups of other hospitals got no answer")});
         if (closing != NULL) {
             closing->sum(closing->ctx, issuer->hospital, month,

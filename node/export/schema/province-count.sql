@@ -76,16 +76,17 @@ FROM (
     ) AS its_repeats USING (leaf)
 ) AS outcomes ARRAY JOIN measures AS measure, numbers AS cases GROUP BY hospital, measure;
 
--- Look-ups count once for each issuer that they asked, under the issuer's name.
+-- Look-ups count once for each issuer that they asked, under the issuer's name, unless they wait for a USB drive.
 INSERT INTO sums_next
 SELECT '{month}', '{node}', issuer, '' AS department, '' AS item,
     arrayJoin(if(silent, ['silent_base', 'silent'], ['silent_base'])) AS measure, count()
 FROM (
     SELECT max(kind = 'decided') AS silent, arrayJoin(if(kind = 'decided',
-        extractAll(extract(detail, '"silent":\\[([^\\]]*)'), '[^",]+'),
+        extractAll(extract(detail, '"silent":\\[([^\\]]*)'), '[^",]+') AS named,
         [if(visitParamHas(detail, 'peer_member'), visitParamExtractString(detail, 'peer_member'), other)])) AS issuer
     FROM entries_local WHERE month = '{month}' AND node = '{node}' AND kind IN ('asked', 'decided')
     GROUP BY issuer, visitParamExtractString(detail, 'question')
+    HAVING NOT max(bitTest(visitParamExtractUInt(detail, 'by_drive') * 2, indexOf(named, issuer)))
 ) AS questions GROUP BY issuer, measure;
 
 INSERT INTO sums_next

@@ -207,13 +207,7 @@ put_cases(struct office *o, const json_t *r)
     office_card(o, "narrow", _("Cases"), NOTHING,
                 office_link(o, office_url(o, "cases", &month, NULL),
                             _("That month's cases with department and item")));
-    if (of_repeats) {
-        page_html(&o->p, "<p class=empty>%s</p>",
-                  _("The ledger keeps every repeat without an accepted reason, even if a later "
-                    "outcome replaced it, in the month when it was recorded. The overview "
-                    "counts each prompt once, by its last outcome, in the month of the order. "
-                    "The two numbers can therefore differ."));
-    }
+    page_html(&o->p, "<p class=in>%s</p>", json_text(r, "meaning"));
     OFFICE_TABLE(o, _("Cases"), _("Time"), _("Problem"), _("Progress"), _("Evidence"));
     page_html(&o->p, "<tbody>");
     JSON_EACH (finding, o->v.group_cases) {

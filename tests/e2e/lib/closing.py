@@ -71,13 +71,17 @@ def open_groups(commission):
 
 
 def groups(commission):
-    names = collections.Counter(time.strftime("%Y-%m", time.gmtime(f["happened"] + 8 * 3600)) + f"-{f['log'].split('/')[1]}-reason" for f in ledger("reason"))
+    names = collections.Counter({f"{month}-{row['hospital']}-reason": row["violations"] for month in ("2026-09", "2026-10", "2026-11", "2026-12")
+                                 for row in rows(0, "figures", "--month", month, "--by", "hospital")[:-1] if row["violations"]})
+    assert {name: len(rows(0, "audit", "ledger", name)) for name in names} == names
+    uncounted = [f for f in ledger("reason") if not f["repeat"]["counted"]]
+    assert len(uncounted) == len(ledger("reason")) - names.total()
+    assert "do not count as improper" in commission.get(f"ledger/x.{uncounted[0]['id']}").text
     (name, count), = names.most_common(1)
     before = open_groups(commission)
     listed = huren("regulator", "audit", "ledger")
     assert len(listed.splitlines()) == before and f"{count} case{'s' * (count != 1)} (huren audit ledger {name})" in listed
     assert len(rows(0, "audit", "ledger", name)) == len(commission.get(f"ledger/x.{name}").rows("Cases")) == count
-    assert "even if a later outcome replaced it" in commission.get(f"ledger/x.{name}").text
     huren("regulator", "audit", "ledger", name, "mended", "--note", "已培训")
     assert len(rows(0, "audit", "ledger", "--state", "mended")) == count and open_groups(commission) == before - 1
 

@@ -99,6 +99,11 @@ assert sql("SELECT count() FROM huren.decisions") == stored
 for wrong in ("form", "2026-10"), ("load", MONTH, "nowhere"), ("load", MONTH, "tables", "tables"), ("rates", MONTH, "person"), ("form", "11'"):
     province(*wrong, codes=(2,))
 province("load", "2026-12", "tables")
+# Further look-ups that wait for a USB drive change no finding.
+COLUMNS = ", ".join(line.split()[0] for line in sql("DESCRIBE huren.entries").splitlines())
+BY_DRIVE = """replaceOne(replaceOne(detail, '"question":"', '"question":"00'), '"silent":', '"by_drive":1,"silent":')"""
+sql(f"INSERT INTO huren.entries SELECT {COLUMNS.replace('detail', BY_DRIVE)} FROM huren.entries WHERE month = '2026-12' AND visitParamHas(detail, 'silent')")
+province("count", "2026-12")
 for one in MONTH, "2026-12":
     check_form(one)
     check_rates(one)
