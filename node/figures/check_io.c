@@ -205,11 +205,11 @@ recount(const struct figures_check *c, const json_t *suspects, char error[FILE_E
 }
 
 static enum status
-update(const struct figures_check *c, char error[FILE_ERROR_CHARS])
+update(const struct figures_check *c, int32_t first, char error[FILE_ERROR_CHARS])
 {
     struct update_result result;
-    const enum status st =
-        update_for_audit(c->home, c->now_ms, &(struct facts_audit){c->repeat, c->ctx}, &result);
+    const enum status st = update_for_audit(
+        c->home, c->now_ms, &(struct facts_audit){c->repeat, c->ctx, first}, &result);
     memcpy(error, result.error, FILE_ERROR_CHARS);
     return st;
 }
@@ -217,13 +217,13 @@ update(const struct figures_check *c, char error[FILE_ERROR_CHARS])
 /* `stamps` has the stamp of each month when it was compared last.  With `suspects` NULL they
  * are only renewed. */
 static enum status
-compare_changed(const struct figures_check *c, json_t *stamps, json_t *suspects,
+compare_changed(const struct figures_check *c, int32_t first, json_t *stamps, json_t *suspects,
                 char error[FILE_ERROR_CHARS])
 {
     struct overview o;
     enum status st = overview_read(c->home, c->network, &o, error);
-    for (int32_t month = CACHE_FIRST_MONTH;
-         st == STATUS_OK && month <= trail_month_of(c->now_ms); month++) {
+    for (int32_t month = first; st == STATUS_OK && month <= trail_month_of(c->now_ms);
+         month++) {
         char name[8];
         trail_month_name(month, name);
         const json_int_t stamp = stamp_of(c, month, name);
@@ -234,6 +234,21 @@ compare_changed(const struct figures_check *c, json_t *stamps, json_t *suspects,
     }
     overview_free(&o);
     return st;
+}
+
+/* The first month that has changed since it was compared, or that is not final. */
+static int32_t
+first_changed(const struct figures_check *c, const json_t *stamps)
+{
+    int32_t month = CACHE_FIRST_MONTH;
+    for (; trail_due_ms(month) <= c->now_ms; month++) {
+        char name[8];
+        trail_month_name(month, name);
+        if (stamp_of(c, month, name) != json_number(stamps, name)) {
+            break;
+        }
+    }
+    return month;
 }
 
 enum status
@@ -247,12 +262,13 @@ figures_check(const struct figures_check *c, char error[FILE_ERROR_CHARS])
     snprintf(name, sizeof name, "compared-%s", c->network);
     json_auto_t *stamps = nightly_read(c->home, name), *suspects = json_array();
     stamps = stamps == NULL ? json_object() : stamps;
-    TRY(update(c, error));
-    TRY(compare_changed(c, stamps, suspects, error));
+    const int32_t first = first_changed(c, stamps);
+    TRY(update(c, first, error));
+    TRY(compare_changed(c, first, stamps, suspects, error));
     if (json_array_size(suspects) > 0) {
         TRY(update_drop(c->home, error));
-        TRY(update(c, error));
-        TRY(compare_changed(c, stamps, NULL, error));
+        TRY(update(c, CACHE_FIRST_MONTH, error));
+        TRY(compare_changed(c, CACHE_FIRST_MONTH, stamps, NULL, error));
         TRY(recount(c, suspects, error));
     }
     return nightly_write(c->home, name, stamps, error);

@@ -155,6 +155,7 @@ write_month(struct filing *f, size_t slot)
     const struct view bytes = {(const uint8_t *)f->months[slot].at,
                                f->months[slot].count * sizeof(struct trail_fact)};
     month_path(path, f->from, f->log->origin, slot);
+    f->from->first_slot = slot < f->from->first_slot ? slot : f->from->first_slot;
     uint8_t *packed;
     size_t packed_bytes;
     TRY(cache_pack(bytes, sizeof(struct trail_fact), &packed, &packed_bytes));

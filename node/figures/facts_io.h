@@ -16,6 +16,8 @@
 struct facts_audit {
     void (*repeat)(void *ctx, json_t *finding);
     void *ctx;
+    int32_t
+        first_month; /* The audit has seen that the files of earlier months are unchanged. */
 };
 
 /* What all logs of one update share.  Hold cache_lock. */
@@ -26,7 +28,8 @@ struct facts_source {
     struct hash rules; /* sources_rules */
     int64_t now_ms;
     const struct facts_audit *audit; /* may be NULL */
-    uint64_t read;                   /* result: entries that were read from the store */
+    size_t first_slot; /* Earlier months need not be counted.  New facts lower it. */
+    uint64_t read;     /* result: entries that were read from the store */
     char error[FILE_ERROR_CHARS];
 };
 

@@ -109,7 +109,7 @@ update_hospital(struct update *u, const struct charter *c, const char *instituti
         for (size_t i = 0; i < h.log_count; i++) {
             row->has[slot] = row->has[slot] || h.logs[i].state.months[slot].has_decisions;
         }
-        if (row->has[slot]) {
+        if (row->has[slot] && slot >= u->from.first_slot) {
             st = count_month(&u->from, &h, CACHE_FIRST_MONTH + (int32_t)slot, &counted);
         }
         u->result->months += counted;
@@ -214,6 +214,7 @@ update_for_audit(const char *home, int64_t now_ms, const struct facts_audit *aud
         return STATUS_NOT_FOUND;
     }
     u.networks = json_array();
+    u.from.first_slot = audit == NULL ? 0 : cache_slot(audit->first_month);
     enum status st = cache_lock(home, &lock, u.from.error);
     THEN(st, sources_home(home, &u.from.store));
     THEN(st, sources_rules(u.from.store, &policy, &u.from.rules));
