@@ -53,27 +53,6 @@ say(void *context, const char *line)
     fprintf(cli->err, "huren: restore: %s\n", line);
 }
 
-/* Restore the backup that `operand` stands for, with its certificates, and note the period
- * whose messages are lost. */
-static enum status
-restore(struct cli *cli, const char *operand, struct view passphrase, bool partly,
-        struct backup *b, char error[BACKUP_ERROR_CHARS])
-{
-    char from[HOME_IO_PATH_CHARS];
-    enum status st = backup_in_target(operand, from, error);
-    st = st == STATUS_OK ? backup_restore(from, cli->home, passphrase, partly, b, error) : st;
-    if (st == STATUS_OK) {
-        if (backup_outside_adopt(cli->home, say, cli, error) != STATUS_OK) {
-            say(cli, error); /* the data directory is whole; `todo` names what does not start */
-        }
-        struct backup_history h = {.lost_from_s = b->left_out > 0 ? 0 : b->made_s,
-                                   .restored_s = (int64_t)time(NULL)};
-        backup_history_set_folder(&h, from);
-        backup_history_write(cli->home, &h); /* also gives root's files to the owner */
-    }
-    return st;
-}
-
 struct roles {
     bool known, hospital, auditor;
 };
@@ -111,11 +90,32 @@ roles_of(const char *home, const char *institution)
     return roles;
 }
 
+/* Restore the backup that `operand` stands for, with its certificates, and note the period
+ * whose messages are lost. */
+static enum status
+restore(struct cli *cli, const char *operand, struct view passphrase, bool partly,
+        struct backup *b, struct roles *roles, char error[BACKUP_ERROR_CHARS])
+{
+    char from[HOME_IO_PATH_CHARS];
+    enum status st = backup_in_target(operand, from, error);
+    st = st == STATUS_OK ? backup_restore(from, cli->home, passphrase, partly, b, error) : st;
+    if (st == STATUS_OK) {
+        if (backup_outside_adopt(cli->home, say, cli, error) != STATUS_OK) {
+            say(cli, error); /* the data directory is whole; `todo` names what does not start */
+        }
+        struct backup_history h = {.lost_from_s = b->left_out > 0 ? 0 : b->made_s,
+                                   .restored_s = (int64_t)time(NULL)};
+        backup_history_set_folder(&h, from);
+        *roles = roles_of(cli->home, b->institution); /* This creates the store's lock file. */
+        backup_history_write(cli->home, &h);          /* also gives root's files to the owner */
+    }
+    return st;
+}
+
 static void
-print_advice(struct cli *cli, const struct backup *b)
+print_advice(struct cli *cli, const struct backup *b, struct roles roles)
 {
     char from[CHARTER_TIME_CHARS];
-    const struct roles roles = roles_of(cli->home, b->institution);
     const bool has_laboratory = roles.hospital || !roles.known;
     if (has_laboratory) {
         cli_print(cli,
@@ -217,7 +217,7 @@ show_withdrawn(struct cli *cli, const json_t *o, void *ctx)
 }
 
 static void
-print_restored(struct cli *cli, const struct backup *b)
+print_restored(struct cli *cli, const struct backup *b, struct roles roles)
 {
     if (b->open_list) {
         warn_open_list(cli, b);
@@ -233,7 +233,7 @@ print_restored(struct cli *cli, const struct backup *b)
                 "{\"institution\":\"%s\",\"files\":%zu,\"logs\":%zu,\"lost_files\":%zu}\n",
                 b->institution, home_files(b), b->log_count, b->lost_files);
     } else {
-        print_advice(cli, b);
+        print_advice(cli, b, roles);
         print_authority(cli, b);
     }
 }
@@ -262,13 +262,14 @@ run_restore(struct cli *cli, const char *from, const char *passphrase_file, bool
         return CLI_TROUBLE;
     }
     struct backup *b = calloc(1, sizeof *b);
+    struct roles roles = {0};
     progress_begin();
     enum status st =
-        b == NULL ? STATUS_NO_MEMORY : restore(cli, from, passphrase, partly, b, error);
+        b == NULL ? STATUS_NO_MEMORY : restore(cli, from, passphrase, partly, b, &roles, error);
     progress_end();
     passphrase_free(passphrase);
     if (st == STATUS_OK) {
-        print_restored(cli, b);
+        print_restored(cli, b, roles);
     }
     free(b);
     if (st == STATUS_OK) {
