@@ -65,6 +65,7 @@ load(struct cli *cli, const struct office_query *q, struct office_view *v)
                                    .telephone = EVIL,
                                    .has_log = !no_logs,
                                    .unreachable = i % 10 == 1,
+                                   .heard_s = q->now_s - 3600,
                                    .feed_silent = i % 10 == 2,
                                    .published_s = q->now_s - 9 * (int64_t)OFFICE_DAY_S,
                                    .assessed = true,
@@ -158,6 +159,7 @@ test_large_pages_stay_small_and_names_stay_text(void **state)
         assert_non_null(strstr(a.body, "&#60;img src=x&#62;{1}&#34;&#39;"));
         expect(a, 200, pages[i].has, "<img");
     }
+    expect(get("/commission/members"), 200, "for 9 d", "for 0 d");
 }
 
 static void
