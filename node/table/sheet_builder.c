@@ -21,12 +21,26 @@ sheet_builder_row(struct sheet_builder *b, const char *const *cells)
     }
 }
 
+/* A terminal may send GB 18030.  Text in neither encoding is left for the reader to refuse. */
+static char *
+copy_as_utf8(struct view text)
+{
+    uint8_t *decoded;
+    size_t bad_at, count;
+    const char *charset;
+    char error[1];
+    if (!text_is_utf8(text, &bad_at) &&
+        sheet_decode(text, "", &decoded, &count, &charset, error, sizeof error) == STATUS_OK) {
+        return (char *)decoded;
+    }
+    return strndup((const char *)text.bytes, text.count);
+}
+
 void
 sheet_builder_cell(struct sheet_builder *b, const char *text)
 {
     struct sheet *s = &b->sheet;
-    const struct view trimmed = text_trim(text_view(text));
-    char *copy = b->failed ? NULL : strndup((const char *)trimmed.bytes, trimmed.count);
+    char *copy = b->failed ? NULL : copy_as_utf8(text_trim(text_view(text)));
     if (copy == NULL ||
         !list_grow(&s->cells, &s->cell_room, s->cell_count + 1, sizeof *s->cells)) {
         free(copy);

@@ -15,7 +15,7 @@ struct sheet_builder {
 /* Begin a row with these cells. */
 #define SHEET_ROW(b, ...) sheet_builder_row(b, (const char *const[]){__VA_ARGS__, NULL})
 void sheet_builder_row(struct sheet_builder *b, const char *const *cells);
-/* Add a copy of `text`, without the blanks at its ends, to the last row. */
+/* Add a UTF-8 copy of `text`, without the blanks at its ends, to the last row. */
 void sheet_builder_cell(struct sheet_builder *b, const char *text);
 /* Add an element to the last cell, which is a list separated by semicolons. */
 void sheet_builder_element(struct sheet_builder *b, const char *text);
