@@ -12,12 +12,14 @@
 #   --quick       a fifth of the size and one round, to try the script
 #   --write       replace the table in node/docs/PERFORMANCE.md
 #   HR_ROUNDS     rounds (default 3)
-#   HR_ROWS       which rows, of: reports database orders charter door lookup insert publish entries audit months (default all)
+#   HR_ROWS       which rows, of: reports database orders lone metadata charter door lookup insert publish entries audit months (default all)
 #   HR_EARLIER    the program of release 0.4.0, with which the door rows are compared (default: built from the history)
 #   HR_BENCH_DIR  where to put data (default: a temporary folder; about 3 GB)
 set -euo pipefail
 cd "$(dirname "$0")/.."
 here=$PWD
+# shellcheck source=tests/e2e/lib/released.sh
+. tests/e2e/lib/released.sh
 quick= write=
 for option; do
     case $option in
@@ -27,7 +29,7 @@ for option; do
     esac
 done
 ROUNDS=${HR_ROUNDS:-${quick:+1}}; ROUNDS=${ROUNDS:-3}
-ROWS=" ${HR_ROWS:-reports database orders charter door lookup insert publish entries audit months} "
+ROWS=" ${HR_ROWS:-reports database orders lone metadata charter door lookup insert publish entries audit months} "
 PERCENT=${quick:+20}; PERCENT=${PERCENT:-100}
 RESULTS=$((500 * PERCENT)) INSERTS_8=$((15 * PERCENT)) INSERTS_64=$((60 * PERCENT)) ENTRIES=$((2000 * PERCENT)) EXCHANGES=$((500 * PERCENT))
 LOOKUPS_1=$((3 * PERCENT)) LOOKUPS_8=$((15 * PERCENT)) LOOKUPS_64=$((50 * PERCENT)) PATIENTS=$((50 * PERCENT))
@@ -237,11 +239,20 @@ months_row() { # one round, because writing the histories takes long
     python3 -B tests/bench/figures.py build/huren $((3 * PERCENT / 2)) | tee "$dir/months.json" >&2
 }
 
+lone_row() {
+    local earlier
+    earlier=$(HUREN=$here/build/huren released 8f692b4a)
+    HR_RELEASED=$earlier real_rows lone lone_order.py
+}
+
+metadata_row() {
+    say "the metadata of a CT series, against Orthanc's own answer"
+    bash tests/bench/series_metadata.sh build/huren | grep '^metadata ' | while read -r line; do keep "$line"; done
+}
+
 door_row() {
     say "look-ups by HTTP, as a page and by the command line"
     local earlier
-    # shellcheck source=tests/e2e/lib/released.sh
-    . tests/e2e/lib/released.sh
     earlier=${HR_EARLIER:-$(HUREN=$here/build/huren released fb0068fe)} || earlier=
     for _ in $(seq "$ROUNDS"); do
         python3 tests/bench/door.py build/huren 2 | tee -a "$dir/door"
@@ -257,6 +268,8 @@ start_postgres
 if has reports; then real_rows reports; fi
 if has database; then real_rows database database.py; fi
 if has orders; then real_rows orders; fi
+if has lone; then lone_row; fi
+if has metadata; then metadata_row; fi
 if has charter; then charter_row; fi
 if has months; then months_row; fi
 if has door; then door_row >&2; fi
