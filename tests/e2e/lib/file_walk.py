@@ -2,7 +2,7 @@
 
 Hospital 1 publishes by messages and from a database, and hospital 2 asks.  The faults know no file by name, so they also strike the
 files of later releases.  After a fault, no answer may mislead (tests/sim/oracle.py), and whatever is missing needs an alarm.
-At the end the hospital is restored from its backup, and then nothing may be missing.
+At the end the hospital is restored from its backup, and then nothing may be missing, and a correction must reach every earlier use.
 """
 import base64
 import datetime
@@ -19,7 +19,7 @@ import time
 
 from messages import CHINA, card
 from nodes import Nodes, until
-from oracle import Oracle, Report
+from oracle import Oracle, Pending, Report, Use, values_of
 from settle import answers, settle
 
 WORK, LIBFAKETIME, SEED = sys.argv[1:]
@@ -103,7 +103,21 @@ def lacking():
         assert answer or nodes.last.stderr, "the look-up fails without a word"
         if not answer or oracle.judge_lookup("h2", report.patient, answer[0], 0, 0) or files != due:
             lacks.append(report.number)
+        for result in values_of(answer[0]) if answer else []:
+            if result["decisions"] and all(use.value != result["value"] for use in oracle.uses):
+                oracle.uses.append(Use("h2", result["decisions"][0]["decided"], report.number, report.patient, result["value"], 0))
     return lacks
+
+
+def missing_recall():
+    try:
+        return oracle.judge_recalls("h2", nodes.run("h2", "recall", "list", codes=(0, 1)))
+    except Pending as pending:
+        return str(pending)
+
+
+def check_recalls():
+    until(lambda: f"this has ended: {missing_recall()}", lambda: not missing_recall())
 
 
 def alarms(name):
@@ -127,6 +141,7 @@ def work_a_day(steps):
     for kind in steps:
         lab.step(kind)
     nodes.settle()
+    check_recalls()  # This comes first, because a look-up would fetch the new values too.
     assert not lacking()
     nodes.run(victim, "archive", "--all")
     nodes.settle()
@@ -139,13 +154,16 @@ def files_of(folder):
     return {path: path.read_bytes() for path in sorted(pathlib.Path(folder).rglob("*")) if path.is_file() and not path.name.startswith("serve.")}
 
 
-def strike(folder, earlier):
-    """Draw a kind of file first, so that rare kinds are struck as often as common ones."""
-    files, kinds = files_of(folder), {}
-    for path in files:
+def one_of_each_kind(folder):
+    """Rare kinds of file are struck as often as common ones."""
+    kinds = {}
+    for path in files_of(folder):
         kinds.setdefault(re.sub(r"\b[0-9a-f]{2,}\b|\d+", "#", str(path.relative_to(folder))), []).append(path)
-    path = draw.choice(kinds[draw.choice(sorted(kinds))])
-    content = files[path]
+    return [draw.choice(kinds[kind]) for kind in sorted(kinds)]
+
+
+def strike(path, earlier):
+    content = path.read_bytes()
     can_revert = earlier.get(path, content) != content and path.name not in EDITED_BY_OPERATORS
     fault = draw.choice(["lose"] + ["cut", "garble"] * bool(content) + ["revert"] * 2 * can_revert)
     at = int(draw.random() * len(content))
@@ -159,7 +177,7 @@ def strike(folder, earlier):
 
 def survives_fault(earlier, usual):
     """Strike the data directory.  Returns false if the node then needs its restore."""
-    strike(nodes.home(victim), earlier)
+    strike(draw.choice(one_of_each_kind(nodes.home(victim))), earlier)
     nodes.start(*sorted({"regulator", "h1", "h2"} - {victim}))
     nodes.script("start", nodes.home(victim), check=False)
     settle(nodes.folder, 20)
@@ -174,12 +192,35 @@ def survives_fault(earlier, usual):
     return not raised
 
 
+def strike_backups(earlier):
+    """Strike each file in turn.  If the next backup then says that it succeeded, it must restore whole."""
+    target, intact = f"{WORK}/target", f"{WORK}/intact"
+    assert back_up_next_day(), nodes.last
+    shutil.copytree(target, intact)
+    paths = list(files_of(target))
+    for path in draw.sample(paths, len(paths)):
+        shutil.rmtree(target)
+        shutil.copytree(intact, target)
+        strike(path, earlier)
+        lab.days = 2
+        is_checked = back_up_next_day()
+        assert is_checked or nodes.last.stderr, "the backup fails without a word"
+        if is_checked:
+            nodes.run("trial", "restore", target)
+            shutil.rmtree(nodes.home("trial"))
+    return is_checked
+
+
 def restore(options):
     shutil.rmtree(nodes.home(victim))
     nodes.run(victim, "restore", f"{WORK}/target", *options)
     nodes.start("regulator", "h1", "h2")
     nodes.settle()
+    if lab.has_secrets:  # The laboratory does not wait until the operator has read her tasks.
+        lab.issue(lab.new_report("D", held=True))
     lab.poll(codes=(0, 1, 2))
+    nodes.settle()
+    lacking()
     nodes.run("h1", "import", *lab.messages, codes=(0, 1))
     nodes.settle()
     is_told_of_source = any(task["about"] == "lis" for task in nodes.todo("h1"))
@@ -191,6 +232,11 @@ def restore(options):
         lab.poll()
     nodes.settle()
     until(lambda: f"{lacking()} are back after the restore", lambda: not lacking())
+    for report in oracle.reports.values():
+        if report.must_be_seen("h2", report.patient):
+            lab.issue(report, "C")
+    lab.poll()
+    check_recalls()
 
 
 def some_steps(*more):
@@ -212,10 +258,7 @@ assert back_up_next_day(), nodes.last
 yesterday = files_of(nodes.home(victim)) | files_of(f"{WORK}/target")
 usual_alarms = work_a_day(some_steps(*["secret"] * (draw.random() < 0.7)))
 if in_backup:
-    strike(f"{WORK}/target", yesterday)
-    is_checked = back_up_next_day()
-    assert is_checked or nodes.last.stderr, "the backup fails without a word"
-    restore([] if is_checked else ["--partly"])
+    restore([] if strike_backups(yesterday) else ["--partly"])
 else:
     all(survives_fault(yesterday, usual_alarms) for _ in range(3))
     restore([])
