@@ -25,7 +25,7 @@ SKIP = re.compile(r"SKIPPED(?: HERE)?: .*")
 
 
 def run(build: str, report: str, arguments: list[str]) -> int:
-    jobs = 2 * len(os.sched_getaffinity(0))  # scenarios wait most of the time
+    jobs = 3 * len(os.sched_getaffinity(0))  # scenarios wait most of the time
     command = ["ctest", "--test-dir", build, f"-j{jobs}", "--no-tests=error", "--output-on-failure", "--output-junit", report,
                "--test-output-size-passed", "100000000", *arguments]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stdin=subprocess.DEVNULL, text=True, errors="replace") as ctest:

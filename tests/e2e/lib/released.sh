@@ -2,24 +2,26 @@
 # released COMMIT prints the path of an earlier release's program.  It builds that program from the history of this
 # repository into build/released, where it stays for the next run.  Call it as `old=$(released COMMIT) || exit`:
 # the status is 77 (skipped) if the clone lacks the commit, and 1 if the build fails.
+# HR_RELEASED_PRESET=unoptimized builds in half the time, which suits tests but no benchmark.
 released() {
-    local commit=$1 to
+    local commit=$1 preset=${HR_RELEASED_PRESET:-release} program=build/huren to
     to=$(dirname "$HUREN")/released/$commit
+    [ "$preset" = release ] || to+=-$preset program=build/$preset/huren
     mkdir -p "${to%/*}"
     ( # A second caller waits for the lock, and then finds the program.
         flock 9
-        [ ! -x "$to/build/huren" ] || exit 0
+        [ ! -x "$to/$program" ] || exit 0
         git cat-file -e "$commit^{commit}" 2>/dev/null || {
             echo "SKIPPED: this clone lacks release $commit; run git fetch --unshallow" >&2
             exit 77
         }
         unset LD_PRELOAD FAKETIME # The build compares the times of files with the clock.
         rm -rf "$to" && mkdir "$to" && git archive "$commit" | tar -xC "$to" || exit 1
-        (cd "$to" && CCACHE_BASEDIR=$(pwd -P) scripts/build.sh release huren) >"$to.log" 2>&1 || {
+        (cd "$to" && CCACHE_BASEDIR=$(pwd -P) scripts/build.sh "$preset" huren) >"$to.log" 2>&1 || {
             tail -20 "$to.log" >&2
             echo "FAILED: release $commit does not build (see $to.log); scripts/setup.sh build released installs what it needs" >&2
             exit 1
         }
     ) 9>"$to.lock" || return
-    echo "$to/build/huren"
+    echo "$to/$program"
 }
