@@ -62,7 +62,9 @@ err_has "huren optout confirm"
 h 0 h1 optout out --patient "RI:$(card 1)"
 h 0 h1 optout confirm
 h 0 h1 import "$work/a.hl7" "$work/b.hl7"
-wait_same "$A/h2" h1 # h1 does not cosign the old heads of others under its new key, so the nodes never settle.
+# h1 does not cosign the old heads of others under its new key, so the nodes never settle.
+wait_status "$A/h1" 60 "log['h1/pub']['head'] == log['h1/pub']['size']"
+wait_index "$A/h2" h1 "$("$HUREN" --home "$A/h1" log checkpoint pub | sed -n 2p)" 2
 look h2 1
 json "the opt-out holds" "[r['status'] for r in o['results']] == ['held by the issuer']" <"$work/out"
 look h2 2

@@ -9,26 +9,10 @@ up 3
 secret="Wang Xiaoming's tube"
 
 # Until the list of doubts of a home holds.
-wait_doubts() { # h EXPRESSION over o, the rows
-    local i
-    for i in $(seq 900); do
-        "$HUREN" --home "$A/$1" --json doubt list >"$work/doubts" 2>/dev/null || true
-        python3 -c '
-import json, sys
-o = [json.loads(line) for line in open(sys.argv[1])]
-sys.exit(0 if eval("(" + sys.argv[2] + ")") else 1)' "$work/doubts" "$2" 2>/dev/null && return 0
-        sleep 0.1
-    done
-    fail "the doubts of $1 did not come to: $2"
-    head -c 3000 "$work/doubts"
-}
+wait_doubts() { wait_rows "$work/doubts" "$2" --home "$A/$1" doubt list; } # h EXPRESSION
 first() { python3 -c 'import json, sys; print(json.loads(sys.stdin.readline())[sys.argv[1]])' "$1"; }
 decision() { # h PATIENT: what a look-up decided
-    local i
-    for i in $(seq 100); do # on a slow machine an answer may come too late
-        "$HUREN" --home "$A/$1" --json lookup --patient "RI:$(card "$2")" --item LAB.K >"$work/out" 2>/dev/null && break
-        sleep 0.2
-    done
+    expect 0 --home "$A/$1" --json lookup --patient "RI:$(card "$2")" --item LAB.K >&2
     python3 -c 'import json, sys; print(json.load(sys.stdin)["results"][0]["decisions"][0]["decided"])' <"$work/out"
 }
 

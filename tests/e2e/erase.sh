@@ -14,20 +14,14 @@ erase() { # CODE h ARGS...
 
 messages 0 3 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h3" h1 3 2
+settle
 expect 0 --home "$A/h3" --json lookup --patient "$me" --item LAB.K --evidence "$work/k.hre"
 decision=$(python3 -c 'import json, sys; print(json.load(sys.stdin)["results"][0]["decisions"][0]["decided"])' <"$work/out")
 expect 0 --home "$A/h3" outcome "$decision" recognized --note "的确可信"
 
 # Until no file of a home holds a part of the record that evidence proves.
-wait_gone() { # EVIDENCE h
-    local i
-    for i in $(seq 60); do
-        [ "$(python3 "$lib/record_in.py" "$1" "$A/$2")" = 0 ] && return 0
-        sleep 0.5
-    done
-    fail "a part of the record is still in a file of $2"
-}
+is_gone() { [ "$(python3 "$lib/record_in.py" "$1" "$A/$2")" = 0 ]; }
+wait_gone() { wait_until "no part of the record is in a file of $2" is_gone "$@"; } # EVIDENCE h
 [ "$(python3 "$lib/record_in.py" "$work/k.hre" "$A/h1")" = 1 ] || fail "the record is not found where it is"
 
 # a message that nobody can take in, about the same patient
@@ -53,10 +47,9 @@ erase 0 h1 --reason wish --yes
 json "what went" "o['results'] == 1 and '/' in o['entry']" <"$work/out"
 erase 1 h1 --reason wish --yes # twice the same
 wait_gone "$work/k.hre" h1
-wait_index "$A/h3" h1 4 2
+settle
 expect 1 --home "$A/h3" --json lookup --patient "$me" --item LAB.K
 json "who used it reads why" "[(r['status'], 'recalled' in r, r.get('value')) for r in o['results']] == [('erased by its hospital', False, None)]" <"$work/out"
-wait_index "$A/h2" h1 4 2
 expect 1 --home "$A/h2" --json lookup --patient "$me" --item LAB.K
 json "nobody else hears of it" "o['results'] == []" <"$work/out"
 expect 0 --home "$A/h2" --json lookup --patient "$you" --item LAB.K
@@ -157,7 +150,7 @@ messages 40 30 --tag O --days 1500 >"$work/old.hl7"
 messages 40 1 --tag Y --days 20 >"$work/young.hl7"
 expect 0 --home "$A/h2" import "$work/old.hl7"
 expect 0 --home "$A/h2" import "$work/young.hl7"
-wait_index "$A/h3" h2 31 2
+settle
 sed -i '1a keep_years: 1' "$A/h2/config.yaml"
 wait_until "h2 has read keep_years" grep -q "keep_years: '1'" "$A/h2/serve.log"
 sed -i 's/^keep_years: 1$/keep_years: 3/' "$A/h2/config.yaml"

@@ -25,13 +25,9 @@ for week in 0 7 14; do
 done
 list() { "$HUREN" --home "$home" --json todo >"$work/todo" 2>/dev/null || [ $? = 1 ]; }
 stands() { # yes|no WHEN: does the list get, or lose, the line?
-    for _ in $(seq 100); do
-        list
-        [ "$1" = "$(grep -q '"kind":"feed"' "$work/todo" && echo yes || echo no)" ] && return 0
-        sleep 0.2
-    done
-    fail "$2: the line about the system that sends: expected $1: $(cat "$work/todo")"
+    wait_until "$2: the line about the system that sends: $1" is_listed "$1"
 }
+is_listed() { list; [ "$1" = "$(grep -q '"kind":"feed"' "$work/todo" && echo yes || echo no)" ]; }
 printf '#!/bin/sh\ncat >>%s/heard\n' "$work" >"$work/tell"
 chmod +x "$work/tell"
 echo "alarm: $work/tell" >>"$home/config.yaml"

@@ -12,10 +12,7 @@ ask() { # the exchange logs of both grow
     "$HUREN" --home "$A/h1" lookup --patient "RI:$(card 2)" --item LAB.K >/dev/null || true
 }
 signed() { wait_status "$A/h1" 60 "n['signing']['pub']['state'] == 'open' and any(l['origin'] == n['exch'] and l['size'] == l['head'] == l['cosigned_size'] for l in n['logs'])"; }
-settled() { # the next start may be clean
-    for _ in $(seq 300); do grep -q "^log $NET/h1/pub " "$A/h1/last-signed" 2>/dev/null && return 0; sleep 0.1; done
-    fail "last-signed was not written"
-}
+settled() { wait_until "the next start may be clean" grep -qs "^log $NET/h1/pub " "$A/h1/last-signed"; }
 messages 0 5 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
 settle
@@ -70,12 +67,8 @@ expect 0 restore "$work/backup" --home "$A/h1"
 scripts/alliance.sh start "$A/h1"
 wait_status "$A/h1" 60 "log['h1/pub']['size'] == 8 and n['signing']['pub']['state'] == 'open' and n['without_report'] == 3"
 [ "$(exch)" != "$log" ] || fail "an exchange log of which witnesses know more goes on"
-for _ in $(seq 100); do # until the old exchange log has come back, too
-    code=0
-    "$HUREN" --home "$A/h1" todo >"$work/out" || code=$?
-    grep -q "new log, $(exch)" "$work/out" && break
-    sleep 0.1
-done
+names_new_log() { prints "new log, $(exch)" --home "$A/h1" todo; }
+wait_until "the old exchange log has come back, too" names_new_log
 out_has "without their reports (3)"
 out_has "new log, $(exch)"
 ! grep -q "cannot be read" "$work/out" || fail "a false alarm: $(cat "$work/out")"

@@ -13,9 +13,7 @@ messages 21 1 --tag C >"$work/c.hl7"
 h 0 h1 import "$work/a.hl7"
 h 0 h2 import "$work/b.hl7"
 h 0 h3 import "$work/c.hl7"
-wait_index "$A/h2" h1 3 2
-wait_index "$A/h1" h2 2 2
-wait_index "$A/h1" h3 1 2
+settle
 look h1 11 --evidence "$work/b-before.hre"
 look h1 21 --evidence "$work/c-before.hre"
 copy_running "$A/h2" "$A/thief" # a copy of everything, with the seed

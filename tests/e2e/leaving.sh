@@ -57,11 +57,7 @@ out_has "1 corrected"
 messages 9 1 --tag A >"$work/new.hl7"
 h 1 h3 import "$work/new.hl7"
 finds() { # HOME CARD VALUE: the records follow the index
-    for _ in $(seq 60); do
-        "$HUREN" --home "$A/$1" --json lookup --patient "RI:$(card "$2")" --item LAB.K \
-            --evidence "$work/$1-$2.hre" >"$work/out" 2>"$work/err" && break
-        sleep 0.5
-    done
+    wait_until "$1 has the record" exits 0 --home "$A/$1" --json lookup --patient "RI:$(card "$2")" --item LAB.K --evidence "$work/$1-$2.hre"
     json "$1 finds patient $2" "[r['value'] for r in o['results']] == ['$3']" <"$work/out"
     verify "$work/$1-$2.hre"
 }

@@ -12,7 +12,7 @@ messages 1 3 --tag A >"$work/a.hl7"
 messages 9 1 --tag H >"$work/held.hl7"
 h 0 h1 import "$work/a.hl7"
 h 0 h1 import --hold "$work/held.hl7"
-wait_index "$A/h2" h1 4 2
+settle
 look h2 1 --evidence "$work/old.hre"
 verify "$work/old.hre"
 listen=$(sed -n 's/^ *listen: *//p' "$A/h1/config.yaml" | head -1)

@@ -69,7 +69,7 @@ cp "$a"/{*.charter,*.yaml,*.csv,li.key} "$files/"
 # What went on in the alliance before: h1 published, h3 looked it up.
 expect 0 --home "$A/h1" import "$files/report.hl7"
 expect 0 --home "$A/h1" import --hold "$files/confidential.hl7"
-wait_index "$A/h3" h1 2 2
+settle
 ask_h3() { expect 0 --home "$A/h3" lookup --patient "RI:$(card 0)" --item LAB.K "$@"; }
 ask_h3 --evidence "$files/potassium.hre"
 settle
@@ -150,8 +150,7 @@ after() { # CODE PROMISED PLACE COMMAND
     case $4 in
         *'serve &')
             started+=($!)
-            for _ in $(seq 600); do grep -q ' ready$' "$said" && break; sleep 0.05; done
-            grep -q ' ready$' "$said" || fail "$3: the node does not start" ;;
+            wait_ready "$said" ;;
         'systemctl enable'*) started+=("$(cat node.pid)") ;;
         'huren lookup'*) learn "$said" ;;
     esac

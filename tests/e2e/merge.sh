@@ -27,7 +27,7 @@ wrong=$(card 1) right=$(card 2) other=$(card 3)
 { result 1001 "$wrong" 张三 20261215093000; result 1002 "$right" 张三 20261215093000; result 1003 "$wrong" 李四 20261215093000; } >"$work/results.hl7"
 expect 0 --home "$A/h1" import "$work/results.hl7"
 out_has "3 published"
-wait_index "$A/h3" h1 3 2
+settle
 count h3 "$wrong" 2
 count h3 "$right" 1
 
@@ -36,14 +36,10 @@ adt A40 '1002^^^HIS^PI' 张三 '1001^^^HIS^PI' >"$work/merge.hl7"
 expect 0 --home "$A/h1" import "$work/merge.hl7"
 out_has "done: 1 report moved to the patient whose they are"
 out_has "1 merge of patients carried out"
-wait_index "$A/h3" h1 5 2
+settle
 count h3 "$right" 2
 count h3 "$wrong" 1
-for i in $(seq 100); do # h3 had fetched the result of the wrong patient
-    "$HUREN" --home "$A/h3" --json recall list >"$work/out" 2>"$work/err" || true
-    grep -q h1 "$work/out" && break
-    sleep 0.2
-done
+try --home "$A/h3" --json recall list # h3 had fetched the result of the wrong patient
 grep -q 'h1' "$work/out" || fail "h3 was not told that a result belonged to somebody else"
 # The same again, and the old results from the laboratory: nothing changes, and that is no trouble.
 expect 0 --home "$A/h1" import "$work/merge.hl7" "$work/results.hl7"
@@ -63,12 +59,12 @@ out_has "done: 1 report moved"
 expect 0 --home "$A/h1" import --retry
 expect 0 --home "$A/h1" quarantine list
 [ -s "$work/out" ] && fail "the merge is still in quarantine"
-wait_index "$A/h3" h1 7 2
+settle
 count h3 "$other" 1
 count h3 "$wrong" 0
 # And back.
 expect 0 --home "$A/h1" move 1003 --to "RI:$wrong"
-wait_index "$A/h3" h1 9 2
+settle
 count h3 "$wrong" 1
 count h3 "$other" 0
 expect 2 --home "$A/h1" move 1003 --to "RI:123"

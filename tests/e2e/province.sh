@@ -18,23 +18,15 @@ replication() { # VALUE: the next version of the policy document, adopted by the
         h 0 authority charter sign policy-$policy.charter --key li.key &&
         h 0 authority charter adopt policy-$policy.charter)
 }
-found() { # HOME VALUE...: these values of potassium, the newest first
-    local i values
-    for i in $(seq 40); do
-        "$HUREN" --home "$A/$1" --json lookup --patient "$me" --item LAB.K >"$work/out" 2>"$work/err" || true
-        values=$(python3 -c 'import json, sys; print(*[r.get("value") for r in json.load(sys.stdin)["results"]])' <"$work/out")
-        [ "$values" = "${*:2}" ] && return 0
-        sleep 0.25
-    done
-    fail "$1 finds $values, expected ${*:2}"
-    head -c 2000 "$work/out"
+found() { # HOME VALUE...: these values of potassium, the newest first, once the digest has come
+    wait_rows "$work/out" "[r.get('value') for r in o[0]['results']] == '${*:2}'.split()" --home "$A/$1" lookup --patient "$me" --item LAB.K
 }
 far="log['h3/pub'].get('digests', {}).get('entries', 0)"
 
 # -- turned on while it runs ------------------------------------------------------------
 messages 0 20 --tag A >"$work/a.hl7"
 h 0 h3 import "$work/a.hl7"
-wait_index "$A/h5" h3 20 2
+settle
 found h5 4.10
 replication digest
 wait_status "$A/h5" 60 "$far >= 20"
@@ -57,13 +49,7 @@ json "evidence of a log that h5 does not hold" "o['verified'] is True and o['iss
 messages 0 1 --tag B --value 5.90 --days 1 --status C >"$work/c.hl7"
 h 0 h3 import "$work/c.hl7"
 found h5 5.90 4.10
-for _ in $(seq 200); do
-    "$HUREN" --home "$A/h3" --json recall list >"$work/recalls" 2>/dev/null || true
-    grep -q '"institution":"h5".*"acknowledged_at":"2' "$work/recalls" && break
-    sleep 0.1
-done
-json "h5 was told of the correction" "[r['what'] for r in (o if isinstance(o, list) else [o]) if r['institution'] == 'h5' and
-    r['acknowledged_at']] == ['corrected']" <"$work/recalls"
+wait_rows "$work/recalls" "[r['what'] for r in o if r['institution'] == 'h5' and r['acknowledged_at']] == ['corrected']" --home "$A/h3" recall list
 
 h 0 h5 audit verify
 h 0 regulator audit verify # computes the digests again
@@ -78,7 +64,7 @@ json "a witness names the entries" "o['silent'] == ['h3'] and len(o['results']) 
     o['results'][0]['leaf'] in $leaves and all(r['issuer'] == 'h3' and r.get('value') is None and r['item'] is None for r in o['results'])" <"$work/out"
 stop "$A/h1"
 stop "$A/regulator"
-sleep 1
+wait_status "$A/h5" 60 "not {'h1', 'regulator'} & {peer['institution'] for peer in n['peers']}"
 "$HUREN" --home "$A/h5" --json lookup --patient "$me" --item LAB.K >"$work/out" || true
 json "nobody can tell" "o['silent'] == ['h3'] and any(r['answers'] == 'perhaps' for r in o['results']) and
     all(r.get('value') is None for r in o['results'])" <"$work/out"
@@ -90,10 +76,9 @@ stop "$A/h6"
 start "$A/h3"
 messages 0 3 --tag D --value 3.90 --days 0 >"$work/d.hl7"
 h 0 h3 import "$work/d.hl7"
-sleep 3
+found h5 3.90 5.90 4.10
 start "$A/h6"
 found h6 3.90 5.90 4.10
-found h5 3.90 5.90 4.10
 
 # -- room is wanted back -----------------------------------------------------------------
 h 0 h5 --json log drop "$NET/h3/pub"

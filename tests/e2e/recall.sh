@@ -12,46 +12,10 @@ me=RI:$(card 0)
 
 recalls() { "$HUREN" --home "$A/$1" --json recall list >"$work/recalls" 2>/dev/null || true; }
 # Until the recall list of a home holds.
-wait_recall() { # h EXPRESSION over o, the rows
-    local i
-    for i in $(seq 900); do
-        recalls "$1"
-        if python3 -c '
-import json, sys
-o = [json.loads(line) for line in open(sys.argv[1])]
-sys.exit(0 if eval("(" + sys.argv[2] + ")") else 1)' "$work/recalls" "$2" 2>/dev/null; then
-            return 0
-        fi
-        sleep 0.1
-    done
-    fail "the recalls of $1 did not come to: $2"
-    head -c 3000 "$work/recalls"
-    return 0
-}
-stop() { kill "$(cat "$A/$1/serve.pid")"; while kill -0 "$(cat "$A/$1/serve.pid")" 2>/dev/null; do sleep 0.05; done; rm "$A/$1/serve.pid"; }
-start() { # and wait, without opening the home ourselves
-    local i before
-    before=$(grep -c ' ready$' "$A/$1/serve.log" || true)
-    "$HUREN" --home "$A/$1" serve </dev/null >>"$A/$1/serve.log" 2>&1 &
-    echo $! >"$A/$1/serve.pid"
-    for i in $(seq 1200); do
-        [ "$(grep -c ' ready$' "$A/$1/serve.log")" -gt "$before" ] && return 0
-        sleep 0.05
-    done
-    fail "$1 did not start"
-}
-
-# A look-up that must find something: on a slow machine an answer may come too late.
-ask() {
-    local i code
-    for i in $(seq 60); do
-        code=0
-        "$HUREN" "$@" >"$work/out" 2>"$work/err" || code=$?
-        [ "$code" = 0 ] && return 0
-        sleep 0.2
-    done
-    expect 0 "$@"
-}
+wait_recall() { wait_rows "$work/recalls" "$2" --home "$A/$1" recall list; } # h EXPRESSION
+stop() { HR_BEFORE_STOP= scripts/alliance.sh stop "$A/$1"; }
+start() { scripts/alliance.sh start "$A/$1"; }
+ask() { settle && expect 0 "$@"; }
 
 # -- used, then corrected ------------------------------------------------------------------
 messages 0 6 --tag A >"$work/a.hl7"
@@ -132,11 +96,8 @@ out_has "NOT ACKNOWLEDGED, OVERDUE"
 start h1
 wait_status "$A/h1" 90 "[n['recalls'][k] for k in ('outstanding', 'overdue', 'left', 'heard', 'relies_open')] == [1, 0, 0, 0, 0]"
 # The regulator reads it from h1's exchange log alone.
-for i in $(seq 900); do
-    "$HUREN" --home "$A/regulator" --json recall overdue --hours 0 >"$work/out" 2>"$work/err" && code=0 || code=$?
-    [ "$code" = 1 ] && grep -q '"state":"overdue".*"institution":"h3".*"leaf":2' "$work/out" && break
-    sleep 0.1
-done
+wait_until "the recall is overdue" prints '"state":"overdue".*"institution":"h3".*"leaf":2' --home "$A/regulator" --json recall overdue --hours 0
+[ "$code" = 1 ] || fail "an overdue recall gives the exit code $code"
 json "the regulator's list" "[(r['state'], r['issuer'], r['institution'], r['leaf'], r['by'], r['acknowledged_at']) for r in o if r['state'] == 'overdue'] ==
     [('overdue', 'h1', 'h3', 2, 7, None)]" <<<"[$(paste -sd, "$work/out")]"
 # The row names the entry that proves it, which anybody can check.
@@ -157,10 +118,7 @@ wait_recall h1 "[r['acknowledged_at'] is not None for r in o if r['leaf'] == 2] 
 wait_status "$A/h3" 90 "n['recalls']['heard'] == 2 and log['h1/pub']['size'] >= 8"
 expect 0 --home "$A/h3" recall list
 out_has "used: LAB.K decided"
-for i in $(seq 900); do
-    "$HUREN" --home "$A/regulator" recall overdue --hours 0 >"$work/out" 2>"$work/err" && break
-    sleep 0.1
-done
+wait_until "no recall is overdue" exits 0 --home "$A/regulator" recall overdue --hours 0
 out_has "0 overdue, 0 not told, 0 unconfirmed, 0 waiting, 3 acknowledged"
 expect 1 --home "$A/h3" lookup --patient "$two" --item LAB.K
 out_has "WITHDRAWN by its issuer after it was used here, on "

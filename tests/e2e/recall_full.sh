@@ -11,30 +11,12 @@ export HR_REPLICATION=full
 HR_PEERS_h3=h2 up 3
 COUNT=9
 
-start() { # and wait, without opening the home ourselves
-    local i before
-    before=$(grep -c ' ready$' "$A/$1/serve.log" || true)
-    "$HUREN" --home "$A/$1" serve </dev/null >>"$A/$1/serve.log" 2>&1 &
-    echo $! >"$A/$1/serve.pid"
-    for i in $(seq 1200); do
-        [ "$(grep -c ' ready$' "$A/$1/serve.log")" -gt "$before" ] && return 0
-        sleep 0.05
-    done
-    fail "$1 did not start"
-}
+start() { scripts/alliance.sh start "$A/$1"; }
 end() { # SIGKILL
     kill -9 "$(cat "$A/$1/serve.pid")"
-    while kill -0 "$(cat "$A/$1/serve.pid")" 2>/dev/null; do sleep 0.02; done 2>/dev/null
+    wait_until "$1 has ended" has_ended "$(cat "$A/$1/serve.pid")"
 }
-lookup() { # PATIENT: until it is found with its record
-    local i
-    for i in $(seq 300); do
-        "$HUREN" --home "$A/h3" --json lookup --patient "RI:$(card "$1")" --item LAB.K >"$work/out" 2>"$work/err" && return 0
-        sleep 0.1
-    done
-    fail "look-up of $1"
-    head -c 800 "$work/out" "$work/err"
-}
+lookup() { wait_until "h3 has the record" exits 0 --home "$A/h3" --json lookup --patient "RI:$(card "$1")" --item LAB.K; } # PATIENT
 
 messages 0 $COUNT --tag FULL >"$work/f.hl7"
 expect 0 --home "$A/h1" import "$work/f.hl7"

@@ -14,30 +14,10 @@ import json, sys
 o = json.load(sys.stdin)
 print(" ".join(sorted(r["value"] or r["status"] for r in o["results"])), "silent" if o["silent"] else "")' <"$work/out" >"$work/seen"
 }
-sees() { # WHEN h N VALUES: at last, since the news takes its time
-    local until=$((SECONDS + 30))
-    while :; do
-        look "$2" "$3"
-        [ "$(xargs <"$work/seen")" = "$4" ] && return 0
-        [ $SECONDS -lt $until ] || break
-        sleep 0.25
-    done
-    fail "$1: $2 sees of patient $3: $(cat "$work/seen"), expected $4"
-    head -c 1500 "$work/out"
-}
+is_seen() { look "$1" "$2" && [ "$(xargs <"$work/seen")" = "$3" ]; }
+sees() { wait_until "$1: $2 sees '$4' of patient $3" is_seen "${@:2}"; } # WHEN h N VALUES
 told() { # LEAF WHAT: h2, which used that entry of h1
-    local until=$((SECONDS + 30))
-    while :; do
-        "$HUREN" --home "$A/h2" --json recall list >"$work/recalls" 2>/dev/null || true
-        python3 -c '
-import json, sys
-rows = [json.loads(line) for line in open(sys.argv[1])]
-sys.exit(not any(r["side"] == "heard" and (r["leaf"], r["what"]) == (int(sys.argv[2]), sys.argv[3]) and r["uses"] for r in rows))' \
-            "$work/recalls" "$1" "$2" && return 0
-        [ $SECONDS -lt $until ] || break
-        sleep 0.25
-    done
-    fail "h2 used entry $1 and was not told that it was $2: $(cat "$work/recalls")"
+    wait_rows "$work/recalls" "any(r['side'] == 'heard' and (r['leaf'], r['what']) == ($1, '$2') and r['uses'] for r in o)" --home "$A/h2" recall list
 }
 
 # -- the backup, more reports, two of them used, and the home is lost ------------------------

@@ -38,7 +38,7 @@ messages 0 10 --tag A >"$work/a.hl7"
 messages 10 10 --tag A >"$work/b.hl7"
 messages 20 5 --tag A >"$work/c.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
-wait_index "$A/h2" h1 10 2
+settle
 scripts/alliance.sh stop "$A/h1"
 # However slow this machine is, the minute after which a clean start signs alone is not over.
 sed -i 's/^\( *\)# tick_ms: .*/&\n\1start_wait_ms: 900000/' "$A/h1/config.yaml"
@@ -50,7 +50,7 @@ expect 0 --home "$A/h1" import "$work/b.hl7"
 for i in 1 2 3; do
     "$HUREN" --home "$A/h1" --json lookup --patient "RI:$(card $i)" --item LAB.K >/dev/null || true
 done
-wait_index "$A/h2" h1 20 2
+settle
 wait_status "$A/regulator" 60 "log['h1/pub']['size'] == 20"
 wait_status "$A/h1" 60 "any(l['origin'] == n['exch'] and l['size'] == l['head'] == l['cosigned_size'] and l['size'] >= 7 for l in n['logs'])"
 old=$(origin "$A/h1" exch)

@@ -9,19 +9,7 @@ up 3
 a=$A/authority
 echo "backup: {target: none}" >>"$A/h1/config.yaml"
 todo() { "$HUREN" --home "$A/h1" --json todo >"$work/todo" 2>"$work/err" || [ $? = 1 ]; }
-wait_todo() { # EXPRESSION over `o`, the lines, and `k`, their kinds
-    local i
-    for i in $(seq 400); do
-        todo && python3 -c '
-import json, sys
-o = [json.loads(line) for line in open(sys.argv[1])]
-k = sorted(x["kind"] for x in o)
-sys.exit(0 if eval("(" + sys.argv[2] + ")") else 1)' "$work/todo" "$1" && return 0
-        sleep 0.1
-    done
-    fail "the list did not come to: $1"
-    cat "$work/todo"
-}
+wait_todo() { wait_rows "$work/todo" "$1" --home "$A/h1" todo; } # EXPRESSION
 quality() { # VERSION DAYS ISSUED_AT: the authority signs the next quality document
     sed "s/^version: .*/version: $1/;s/^valid_days: .*/valid_days: $2\nissued_at: $3/" "$a/quality.yaml" >"$a/next.yaml"
     (cd "$a" && "$HUREN" --home . charter build quality next.yaml -o "quality-$1.charter" && "$HUREN" --home . charter sign "quality-$1.charter" --key li.key) >/dev/null

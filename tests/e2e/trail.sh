@@ -11,11 +11,7 @@ messages 0 6 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"
 settle
 look() { # HOME CARD: the name of the first decision
-    local i
-    for i in $(seq 60); do
-        "$HUREN" --home "$A/$1" --json lookup --patient "RI:$(card "$2")" --item LAB.K --department 03.04 --person "dr-$1" --encounter-id "visit-$2" --purpose order >"$work/found" 2>/dev/null && break
-        sleep 0.2
-    done
+    "$HUREN" --home "$A/$1" --json lookup --patient "RI:$(card "$2")" --item LAB.K --department 03.04 --person "dr-$1" --encounter-id "visit-$2" --purpose order >"$work/found"
     python3 -c 'import json, sys; print(json.load(sys.stdin)["results"][0]["decisions"][0]["decided"])' <"$work/found"
 }
 for i in 0 1 2 3; do

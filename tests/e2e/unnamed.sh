@@ -23,13 +23,7 @@ count() { # h CARD N
     json "$3 results of $2" "len([r for r in o['results'] if not r.get('recalled')]) == $3" <"$work/out"
 }
 published() { # CARD N: by itself, without --retry
-    local i
-    for i in $(seq 100); do
-        "$HUREN" --home "$A/h1" --json lookup --patient "RI:$1" --item LAB.K >"$work/out" 2>/dev/null || true
-        grep -o '"report_id"' "$work/out" | wc -l | has -x "$2" && return
-        sleep 0.2
-    done
-    fail "not $2 results of $1"
+    wait_rows "$work/out" "sum('report_id' in r for r in o[0]['results']) == $2" --home "$A/h1" lookup --patient "RI:$1" --item LAB.K
 }
 one=$(card 1) two=$(card 2) three=$(card 3)
 { result 1001 '1001^^^HIS^PI' 张三 '' 20261215093000
@@ -98,12 +92,8 @@ expect 0 --home "$A/h1" import "$work/found.hl7"
 published "$six" 1
 
 # Those of the other newborn are left, which nothing gives to the mother.
-for _ in $(seq 50); do
-    "$HUREN" --home "$A/h1" --lang en quarantine list >"$work/out"
-    [ "$(wc -l <"$work/out")" = 2 ] && break
-    sleep 0.2
-done
-[ "$(wc -l <"$work/out")" = 2 ] || fail "what was published is still in quarantine"
+two_are_left() { try --home "$A/h1" --lang en quarantine list && [ "$(wc -l <"$work/out")" = 2 ]; }
+wait_until "what was published has left the quarantine" two_are_left
 count h1 "$one" 1
 
 # What comes later with the number alone is published at once.

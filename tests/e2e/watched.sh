@@ -62,20 +62,19 @@ certificate 3
 port=${url##*:}
 sed -i "s|^http: .*|http: 127.0.0.1:$port\nhttp_certificate: console.pem\nhttp_key: console.key|" "$A/h1/config.yaml"
 url=https://127.0.0.1:$port
-for _ in $(seq 100); do [[ $(shown) == *"= 3" ]] && break; sleep 0.2; done
+shows() { [[ $(shown) == *"= $1" ]]; }
+wait_until "the certificate is read" shows 3
 ! curl -skI "$url/" | has -i "^strict-transport" || fail "HSTS binds ports that are others'"
-for _ in $(seq 50); do "$HUREN" --home "$A/h1" todo >/dev/null 2>&1 || break; sleep 0.2; done
-expect 1 --home "$A/h1" todo
+wait_until "the certificate is on the list" exits 1 --home "$A/h1" todo
 out_has "The certificate console.pem ends on"
 certificate 400
-for _ in $(seq 100); do [[ $(shown) == *"= 400" ]] && break; sleep 0.2; done
-[[ $(shown) == *"= 400" ]] || fail "a renewed certificate is not read: $(shown)"
+wait_until "the renewed certificate is read" shows 400
 expect 0 --home "$A/h1" todo
 if [ -n "$ours" ]; then
     ip addr add "$ours/32" dev lo
     sed -i "s|^http: .*|http: $ours:$port|" "$A/h1/config.yaml"
     url=https://$ours:$port
-    for _ in $(seq 100); do curl -sk -o /dev/null "$url/healthz" && break; sleep 0.2; done
+    wait_until "the new address answers" curl -sk -o /dev/null "$url/healthz"
     asked 403 /metrics
     asked 200 /metrics -H "Authorization: Bearer $("$HUREN" --home "$A/h1" token new --role operator 2>/dev/null)"
 else
@@ -86,5 +85,6 @@ fi
 kill "$(cat "$A/h2/serve.pid")" "$(cat "$A/regulator/serve.pid")" "$(cat "$A/authority/serve.pid")"
 url=https://${ours:-127.0.0.1}:$port
 token=$("$HUREN" --home "$A/h1" token new --role operator 2>/dev/null)
-for _ in $(seq 100); do [ "$(curl -sk -o "$work/out" -w '%{http_code}' -H "Authorization: Bearer $token" "$url/readyz")" = 503 ] && break; sleep 0.3; done
+is_unready() { [ "$(curl -sk -o "$work/out" -w '%{http_code}' -H "Authorization: Bearer $token" "$url/readyz")" = 503 ]; }
+wait_until "the node is not ready" is_unready
 out_has "no other member is connected"

@@ -17,11 +17,8 @@ wait_status "$A/h3" 30 "log['h1/pub'].get('too_few_since')"
 ask() { # N: look up patient N at h3
     expect 0 --home "$A/h3" --json lookup --patient "RI:$(card "$1")" --item LAB.K --evidence "$work/$1.hre"
 }
-for _ in $(seq 100); do # until its own cosignature has gone to h1 and come back
-    ask 2
-    grep -q '"cosigned":{"by":1,' "$work/out" && break
-    sleep 0.2
-done
+is_cosigned_by() { ask 2 && grep -q "\"cosigned\":{\"by\":$1," "$work/out"; }
+wait_until "the cosignature of h3 has gone to h1 and come back" is_cosigned_by 1
 json "seen by one of three" "o['results'][0]['cosigned']['by'] == 1 and o['results'][0]['cosigned']['wanted'] == 2 and
     o['results'][0]['cosigned']['state'] == 'waits' and o['results'][0]['preselected'] and
     o['results'][0]['cosigned']['since'] < o['results'][0]['cosigned']['until']" <"$work/out"
@@ -52,11 +49,7 @@ json "none wanted" "o['results'][0]['cosigned']['state'] == 'enough' and o['resu
 sed -i 's/witnesses_wanted: none/witnesses_wanted: 3/' "$A/h3/config.yaml"
 scripts/alliance.sh start "$A/h3"
 scripts/alliance.sh start "$A/regulator"
-for _ in $(seq 100); do
-    ask 2
-    grep -q '"cosigned":{"by":2,' "$work/out" && break
-    sleep 0.2
-done
+wait_until "the regulator has cosigned" is_cosigned_by 2
 json "three wanted, two seen" "o['results'][0]['cosigned']['state'] == 'waits' and o['results'][0]['cosigned']['wanted'] == 3" <"$work/out"
 scripts/alliance.sh start "$A/h2"
 wait_index "$A/h3" h1 2 3

@@ -185,17 +185,13 @@ sys.exit(1)' "$@" && return 0
     "$HUREN" --home "$1" --json status | head -c 3000
     return 0
 }
-# Until the index of h's pub log stands at SIZE in a home, cosigned by BY.
+# Until the index of h's pub log stands at SIZE in a home, cosigned by BY.  This is for nodes that cannot settle, as with a twin or a lost key.
 wait_index() { # HOME h SIZE BY
     wait_status "$1" 90 "log['$2/pub']['size'] >= $3 and log['$2/pub']['cosigned_size'] >= $3 and log['$2/pub']['cosigned_by'] >= $4"
 }
-wait_signed() { # h [SECONDS]: until its exchange log is signed to the end; `log tiles` exports no more than that
-    wait_status "$A/$1" "${2:-60}" "any(l['origin'] == n['exch'] and l['head'] == l['size'] for l in n['logs'])"
-}
-wait_same() { # HOME h: until a home has all that h has published, cosigned
-    wait_index "$1" "$2" "$("$HUREN" --home "$A/$2" --json status | python3 -S -c '
-import json, sys
-print(max(l["size"] for l in json.load(sys.stdin)["networks"][0]["logs"] if l["origin"].split("/")[1:3] == [sys.argv[1], "pub"]))' "$2")" 2
+# Wait until an expression over the JSON lines of a command holds (rows.py).
+wait_rows() { # FILE EXPRESSION ARGS...
+    python3 -S "$source_tree/tests/e2e/lib/rows.py" "$1" "$2" "$HUREN" --json "${@:3}" || { fail "huren ${*:3} did not come to: $2"; head -c 3000 "$1"; }
 }
 wait_corrected() { # h VALUE: until h has fetched the new value of a corrected result that it used
     wait_until "$1 has the corrected value" has_corrected "$@"

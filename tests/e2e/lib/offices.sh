@@ -1,11 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # Sourced after common.sh: starts four hospitals with an invented history, and uses and checks the pages of both offices.
 HR_BEFORE_START=tests/e2e/lib/year.sh HR_MONTHS=2 HR_VISITS=250 HR_HTTP=yes up 4
-for h in h1 h2 h3 h4; do
-    wait_signed $h
-    size=$("$HUREN" --home "$A/$h" log checkpoint exch | sed -n 2p)
-    wait_status "$A/regulator" 90 "log['$h/exch']['size'] >= $size"
-done
+settle
 counted() { "$HUREN" --home "$A/$1" figures >/dev/null 2>&1; } # exit code 0: no log is missing
 for h in h4 regulator; do
     wait_status "$A/$h" 60 "s['listen']['http']"
