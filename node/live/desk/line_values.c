@@ -561,7 +561,8 @@ void
 desk_loose_results(const struct desk *d)
 {
     ROWS_EACH (r, d->a->results) {
-        if (!r->silent && !r->result->listed && !lines_order(d->lines, r->asked)) {
+        const bool only_listed = r->result->listed && caveat_worst(r->caveats) == CAVEAT_INFO;
+        if (!r->silent && !only_listed && !lines_order(d->lines, r->asked)) {
             struct line_entry entry = {.row = r, .role = ROLE_BESIDE};
             page_html(d->p, "<div class=tell><div>");
             put_sentence(

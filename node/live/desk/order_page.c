@@ -179,6 +179,14 @@ desk_order(const struct desk *d)
 {
     desk_alarms(d);
     desk_notes(d);
+    ROWS_EACH (r, d->a->results) {
+        if (r->result->listed) {
+            page_html(d->p, "<p class=\"tell warning\">%s</p>",
+                      _("No report was opened yet, so critical values are not shown. Choose "
+                        "the examination, or open all reports."));
+            break;
+        }
+    }
     if (d->lines->trouble[0] != '\0') {
         page_html(d->p, "<p class=\"tell critical\" role=alert>%s</p>", d->lines->trouble);
     }

@@ -94,11 +94,13 @@ states_name(unsigned states)
                                       : _("Cases");
 }
 
-/* A physician's page ends after a while, so medical affairs records the later signatures. */
+/* A physician's page ends after a while, so medical affairs records the later signatures, until
+ * the month is closed. */
 static bool
 takes_signatures(const struct office *o)
 {
-    return o->q.filter.duty == OFFICE_UNSIGNED && !o->q.commission && !o->standalone;
+    return o->q.filter.duty == OFFICE_UNSIGNED && !o->q.commission && !o->standalone &&
+           o->q.now_s <= office_due_s(o->v.month);
 }
 
 static void

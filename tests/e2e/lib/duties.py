@@ -65,6 +65,7 @@ def publish():
     reports += [message(n, Report("h1", f"P{n}", 6, {}), ["TX|IMP^诊断意见^L||慢性炎。|||"], "HE切片", "SP") for n in (1, 2)]
     reports.append(message(5, Report("h1", "U5", 6, {}), ["TX|IMP^诊断意见^L||脂肪肝。|||"], "腹部超声", "US"))
     reports += [message(n, Report("h1", f"L{n}", 5, normal(LIVER, ALT=alt))) for n, alt in ((6, 20), (7, 60))]
+    reports.append(message(10, Report("h1", "K10", 2, {"LAB.K": 2.1})))
     reports.append(message(8, Report("h1", "L8", 5, normal(LIVER[1:])), ["NM|1742-6^ALT^LN||20||见附页|"]))
     reports.append(message(4, Report("h1", "K4", 5, {"LAB.K": 4.2, "LAB.NA": 141}),
                            ["NM|X9^某院自建指数^L||3|U|1-5|", f"ED|FILE||^application^pdf^Base64^{base64.b64encode(PDF).decode()}|||"]))
@@ -141,8 +142,12 @@ def recognition(clause, *facts):
 def wording():
     for name, item in ("糖化", "LAB.HBA1C"), ("生化", "LAB.ALT"), ("B超", "which part of the body"):
         check(f"{name} is understood", item in json.dumps(call("lookup", {"patient": "RI:" + card(9), "items": [name]})))
+    order = Order(10, "B超")
+    check("the page says that it has opened nothing", "critical values are not shown" in order.text)
+    order.post("/again", meant0="US.ABD")
+    check("the choice brings the critical value", ">Critical value<" in order.text and "are not shown" not in order.text)
     order = Order(5, "B超")
-    check("B超 gets a choice", '"US.ABD"' in order.text and "has a report: Abdominal" in order.text and CT not in order.text)
+    check("B超 gets a choice", '"US.ABD"' in order.text and "has a report: Abdominal" in order.text and "class=tell>" not in order.text and CT not in order.text)
     order.post("/again", meant0="US.ABD")
     line = order.take(choice0="accept")
     check("the HIS finds its own line again", (line["given"], line["action"], len(order.left["lines"])) == ("B超", "drop", 1), order.left)
