@@ -91,14 +91,14 @@ sheet = openpyxl.load_workbook(sys.argv[1]).active
 rows = [[c for c in row] for row in sheet.iter_rows(values_only=True)]
 want = list(csv.reader(open(sys.argv[2], encoding="utf-8-sig")))
 assert rows[0][0].startswith("Recognition of results"), rows[0]
-assert rows[1] == want[0], rows[1]
+assert rows[1] == want[0] + ["unexplained"], rows[1]
 for row, line in zip(rows[2:], want[1:], strict=False):
-    assert [float(w) if isinstance(c, (int, float)) else w for c, w in zip(row, line)] == [c or "" if not isinstance(c, (int, float)) else c for c in row], (row, line)
+    assert [float(w) if isinstance(c, (int, float)) else w for c, w in zip(row, line)] == [c or "" if not isinstance(c, (int, float)) else c for c in row[:-1]], (row, line)
 assert rows[-1][0].startswith("Compiled by") and len(rows) == len(want) + 3, rows[-1]
 assert (sheet.page_setup.paperSize, sheet.print_title_rows) == (9, "$1:$2")
 END
 expect 0 "${r[@]}" audit report "${month[@]}" --check "$work/form.xlsx"
-err_has "table from line 2, 27 columns, 4 rows"
+err_has "table from line 2, 28 columns, 4 rows"
 sed 's/100\.00/99.00/' "$work/form.csv" >"$work/wrong.csv"
 expect 1 "${r[@]}" audit report "${month[@]}" --check "$work/wrong.csv"
 out_has 'reported "99.00", counted "100.00"'

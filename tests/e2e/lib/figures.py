@@ -117,6 +117,8 @@ def count(hospital):
         d = max(ds, key=lambda d: (True, d["outcome"][1][0]) if d["outcome"] else (False, d["ms"]))
         outcome, kind = d["outcome"], item.split(".")[0].lower()
         state, reason = ("unrecorded", "") if not outcome else ("recognized", "") if outcome[3] == [1] else judge(item, outcome)
+        unexplained = prompt and bool(reason) and outcome[7] not in ([1], [2])
+        form[month]["unexplained"] += unexplained
         form[month].update({"retrievals": 1, "prompts": prompt, "recognized": state == "recognized", kind: state == "recognized",
                             "repeated": bool(reason), "heeded": prompt and state == "recognized",
                             "open": prompt and not outcome and d["ms"] + 86400000 <= last_ms})
@@ -125,7 +127,7 @@ def count(hospital):
         if prompt or state == "recognized":
             cases.append(dict(month=month, hospital=hospital, department=d["f"][22][0].decode(), person=d["f"][23][0][:8].hex(),
                               item=item, kind=kind, reason=reason, state=state if prompt else "unprompted",
-                              day=time_of(d["ms"]).date().isoformat(), index=d["index"]))
+                              day=time_of(d["ms"]).date().isoformat(), index=d["index"], lacks="1" if unexplained else ""))
     for (month, _, _), used in reports.items():
         form[month].update(found=1, reports=used)
     return cases, form
@@ -194,7 +196,7 @@ def check_commands():
         *rows, _ = rows_of("regulator", "audit", "report", "--month", month)
         same("hospitals of the form", [row["institution"] for row in rows], HOSPITALS)
         for row in rows:
-            check_form("rows of the form", row, row["institution"], month, columns)
+            check_form("rows of the form", row, row["institution"], month, columns + ["unexplained", "unsigned"])
     for key in KEYS.values():
         check_table("regulator", LAST, [key])
     for hospital in HOSPITALS:
@@ -244,7 +246,7 @@ class Office:
         _, _, _, month, *options = url.split("/")
         options = dict(option.split(".", 1) for option in options)
         states = int(options.pop("s", 15))
-        cases = select(month, **self.own, **{KEYS[letter]: value for letter, value in options.items()})
+        cases = select(month, **self.own, **{(KEYS | {"u": "lacks"})[letter]: value for letter, value in options.items()})
         return cases, [c for c in cases if states >> STATES.index(c["state"]) & 1]
 
     def check_page(self, path):
