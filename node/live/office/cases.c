@@ -228,7 +228,7 @@ cases_post(struct office *o)
     struct turn *t = o->t;
     const char *signer = office_field(o, "signer"), *title = office_field(o, "title");
     size_t count = 0;
-    snprintf(t->back, sizeof t->back, "/affairs/cases/%s/s.%d/u.%d",
+    snprintf(t->back, sizeof t->back, "/affairs/cases/%.16s/s.%d/u.%d",
              office_month_code(o->q.filter.month).text, OFFICE_REPEATS, OFFICE_UNSIGNED);
     while (signer[0] != '\0' && count < OFFICE_PAGE_ROWS &&
            live_form_value(t->q->body, "decision", count, decision, sizeof decision) != NULL) {
