@@ -3,6 +3,7 @@
 
 usage: guide_pictures.py HUREN zh|en"""
 import base64
+import datetime
 import json
 import pathlib
 import subprocess
@@ -11,6 +12,7 @@ import tempfile
 import urllib.request
 
 from browser import SIZES, Browser
+from messages import card
 
 PICTURES = pathlib.Path(__file__).resolve().parents[3] / "node/manual/pictures"
 WIDTH, HEIGHT = SIZES[0]
@@ -42,6 +44,18 @@ def launch(origin: str, home: str, patient: str) -> str:
     return str(json.load(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request))["url"])
 
 
+def upload_sheet(browser: Browser, patient: str) -> None:
+    """Give the clinic's page a normal report, a critical one, and two with a mistake."""
+    day = datetime.date.today() - datetime.timedelta(days=1)
+    sheet = "\n".join(["报告单号,姓名,身份证号,采样时间,项目名称,结果,单位,参考区间",
+                       f"A1,王秀英,{patient[:-1]},{day} 08:05,血红蛋白,128,g/L,115-150",
+                       f"A2,李建国,{card(2)},{day} 08:20,葡萄糖,7.8,,3.9-6.1",
+                       f"A3,刘长河,{card(3)},{day} 08:30,钾,2.4,mmol/L,3.5-5.3",
+                       f"A4,周玉梅,{card(4)},{day} 08:40,尿素,5.1,mmol/L,2.6-7.5"])
+    browser.loaded(lambda: browser.value(f"""{{const d = new DataTransfer(), e = document.querySelector('[type=file]');
+        d.items.add(new File([{json.dumps(sheet)}], 'a.csv')); e.files = d.files; e.onchange()}}"""))
+
+
 def take_all(browser: Browser, start: str, home: str) -> None:
     patient = json.loads(pathlib.Path(home, "demo.json").read_text(encoding="utf-8"))["patient"]
     browser.call("Emulation.setDeviceMetricsOverride", width=WIDTH, height=HEIGHT, deviceScaleFactor=1, mobile=False)
@@ -59,6 +73,8 @@ def take_all(browser: Browser, start: str, home: str) -> None:
 
     for guide, link in ("hospital", operator), ("official", official), ("clinic", clinic), ("offices", affairs):
         browser.open(link)
+        if guide == "clinic":
+            upload_sheet(browser, patient)
         save(browser, guide)
 
     browser.open(origin + "/access/patient")
