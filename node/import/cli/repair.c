@@ -5,6 +5,7 @@
 #include "node/import/specimen.h"
 #include "node/publish/identity.h"
 #include "node/source/sighting.h"
+#include "node/table/spreadsheet.h"
 #include "proto/list.h"
 #include "proto/pbcheck.h"
 #include "proto/report.h"
@@ -44,6 +45,7 @@ struct repair {
     struct reading *at, *current;
     size_t count, room;
     int64_t since, until, log_size;
+    bool has_rounded;
 };
 
 static bool
@@ -236,6 +238,7 @@ static enum status
 note_problem(void *user, const struct problem *p)
 {
     struct repair *r = user;
+    r->has_rounded = r->has_rounded || strcmp(p->reason, spreadsheet_rounded()) == 0;
     if (r->current != NULL && p->kind == PROBLEM_REFUSED && p->waits_for == IMPORT_WAIT_ROW) {
         r->current->verdict = VERDICT_KEEP;
     }
@@ -249,6 +252,14 @@ read_rows(struct repair *r, const char *file, struct view rows,
     struct import_counts counts;
     return import_bytes(&r->options, file, rows,
                         &(struct import_handler){r, each, note_problem, NULL}, &counts);
+}
+
+static enum status
+skip(void *user, const struct imported *n)
+{
+    (void)user;
+    (void)n;
+    return STATUS_OK;
 }
 
 /* Judge the readings that are published.  Two earlier profiles may have found the same entry.
@@ -400,7 +411,13 @@ repair_texts(struct importer *im, const struct import_options *options, const st
     THEN(st, r.profile.at[0] == NULL ? STATUS_NO_MEMORY : STATUS_OK);
     if (st == STATUS_OK) {
         profile_close_columns(r.profile.at[0]);
-        st = judge(&r, out);
+        /* A card that ends in 000 looks rounded by itself, so the whole tables must decide. */
+        r.has_rounded = false;
+        for (size_t i = 0; p->kind == PROFILE_TABLE && i < count; i++) {
+            THEN(st, read_rows(&r, texts[i].file, texts[i].text, skip));
+        }
+        r.options.unrounded = !r.has_rounded;
+        THEN(st, judge(&r, out));
     }
     if (mode != REPAIR_PREVIEW) {
         THEN(st, carry_out(&r, out, mode == REPAIR_CONFIRMED || !out->are_many));

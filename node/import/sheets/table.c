@@ -506,7 +506,7 @@ refuse_moved(struct table *t)
 bool
 table_is_rounded(const struct table *t, enum csv_column c)
 {
-    if (table_is_generated(t)) {
+    if (table_is_generated(t) || t->run->o->unrounded) {
         return false;
     }
     return c == COLUMN_PATIENT_ID ? t->own_whole == 0 && t->own_rounded > 0
@@ -582,7 +582,9 @@ table_read(struct table *t, struct view text)
 enum status
 table_sort(struct table *t)
 {
-    refuse_rounded_keys(t);
+    if (!t->run->o->unrounded) {
+        refuse_rounded_keys(t);
+    }
     refuse_moved(t);
     enum status st = say_table(t);
     return st == STATUS_OK ? table_together(t) : st;

@@ -75,7 +75,8 @@ def files():
 
 
 def several_files():
-    paths = [table(f"{n}.csv", row(n)) for n in (31, 32, 33)]
+    seems_rounded = next(n for n in range(100, 1600) if card(n).endswith("000"))
+    paths = [table("f.csv", row(31)), table("g.csv", row(33), row(seems_rounded))]
     add("many", paths[0], *columns(结果="-", qux="value", 身份证号="resident_card", quux="-"), "--means", "status:4=final", "--yes")
     node.run("import", "--sender", "many", *paths)
     right = columns(结果="value", qux="-")
