@@ -21,7 +21,8 @@ from typing import Any, Callable
 
 HUREN = os.path.abspath(sys.argv[1])
 VISITS = sys.argv[2] if len(sys.argv) > 2 else "300"
-HOSPITALS, ROUNDS = 3, 40
+HOSPITALS, ROUNDS = 3, 11
+Measure = Callable[[], float]
 MONTH = (datetime.date.today().replace(day=1) - datetime.timedelta(1)).strftime("%Y-%m")
 
 
@@ -48,25 +49,28 @@ def node_ms(home: pathlib.Path) -> float:
     return sum(int(n) for part in ticks for n in part) * 1000 / os.sysconf("SC_CLK_TCK")
 
 
-def cost(work: Callable[[], Any], clock: Callable[[], float], rounds: int = ROUNDS) -> float:
+def cost(work: Callable[[], Any], clock: Callable[[], float], times: int = 1) -> Measure:
+    def measure() -> float:
+        before = clock()
+        for _ in range(times):
+            work()
+        return (clock() - before) / times
+
     work()
-    before = clock()
-    for _ in range(rounds):
-        work()
-    return (clock() - before) / rounds
+    return measure
 
 
-def page_cost(home: pathlib.Path, role: str, page: str = "month") -> float:
+def page_cost(home: pathlib.Path, role: str, page: str = "month") -> Measure:
     url = json.loads(huren(home, "--json", "status"))["listen"]["http"]
     browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar()))
     browser.open(url + "/login", urllib.parse.urlencode({"token": huren(home, "token", "new", "--role", role).strip()}).encode())
     url += "/oversight" if role == "auditor" else f"/{role}/{page}" + ("" if page == "audit" else f"/{MONTH}")
     assert page not in ("month", "form") or f"/cases/{MONTH}".encode() in browser.open(url).read(), "the page has no figures"
-    return cost(lambda: browser.open(url).read(), lambda: node_ms(home))
+    return cost(lambda: browser.open(url).read(), lambda: node_ms(home), 8)
 
 
-def prepare_closing(home: pathlib.Path) -> Callable[[], None]:
-    """Run the audit of the 15th of next month, and return that of the 16th, which closes this month."""
+def closing_cost(home: pathlib.Path) -> Measure:
+    """Run the audit of the 15th of next month, and measure that of the 16th, which closes this month."""
     month = (datetime.date.today().replace(day=1) + datetime.timedelta(31)).strftime("%Y-%m")
 
     def clock_of(day: int) -> dict[str, str]:
@@ -86,42 +90,43 @@ def prepare_closing(home: pathlib.Path) -> Callable[[], None]:
     due = clock_of(16)
     audit(clock_of(15))
     shutil.copy(home / "audit/positions", home)
-    return close
+    return cost(close, children_ms)
 
 
-def closing_costs(homes: list[pathlib.Path]) -> list[float]:
-    """The homes take turns, so that a change in the machine's load affects both."""
-    closings = [prepare_closing(home) for home in homes]
-    return [statistics.median(costs) for costs in zip(*([cost(close, children_ms, 1) for close in closings] for _ in range(11)))]
-
-
-def measure(top: pathlib.Path, months: int) -> dict[str, float]:
-    settings = dict(os.environ, HUREN=HUREN, HR_MLLP="no", HR_MONTHS=str(months), HR_VISITS=VISITS, HR_BEFORE_START="tests/e2e/lib/year.sh")
+def start(top: pathlib.Path) -> dict[str, Measure]:
+    """The folder's name is the number of months."""
+    settings = dict(os.environ, HUREN=HUREN, HR_MLLP="no", HR_MONTHS=top.name, HR_VISITS=VISITS, HR_BEFORE_START="tests/e2e/lib/year.sh")
     regulator = top / "regulator"
-    try:
-        subprocess.run(["scripts/alliance.sh", "up", top, str(HOSPITALS)], env=settings, check=True, stderr=subprocess.DEVNULL)
-        logs = {k: v for n in range(HOSPITALS) for k, v in exchange_logs(top / f"h{n + 1}").items()}
-        while any(exchange_logs(regulator).get(origin, 0) < size for origin, size in logs.items()):
-            time.sleep(0.5)
-        huren(top / "h1", "figures", "--update")
-        huren(regulator, "figures", "--update")
-        subprocess.run([HUREN, "--home", regulator, "audit", "nightly"], stdout=subprocess.DEVNULL)
-        huren(regulator, "audit", "oversight")
-        form = ["audit", "report", "--month", MONTH, "--csv"]
-        return {"entries": sum(logs.values()),
-                "hospital_page": page_cost(top / "h1", "affairs"),
-                "form_page": page_cost(top / "h1", "affairs", "form"),
-                "commission_page": page_cost(regulator, "commission"),
-                **{f"{page}_page": page_cost(regulator, "commission", page) for page in ("audit", "ledger", "members")},
-                "oversight_page": page_cost(regulator, "auditor", "oversight"),
-                "form": cost(lambda: huren(regulator, *form), children_ms),
-                "form_without_cache": cost(lambda: huren(regulator, *form, *logs), children_ms, 1),
-                "oversight_lists": cost(lambda: huren(regulator, "audit", "oversight"), children_ms)}
-    finally:
-        subprocess.run(["scripts/alliance.sh", "down", top], check=True)
+    subprocess.run(["scripts/alliance.sh", "up", top, str(HOSPITALS)], env=settings, check=True, stderr=subprocess.DEVNULL)
+    logs = {k: v for n in range(HOSPITALS) for k, v in exchange_logs(top / f"h{n + 1}").items()}
+    while any(exchange_logs(regulator).get(origin, 0) < size for origin, size in logs.items()):
+        time.sleep(0.5)
+    huren(top / "h1", "figures", "--update")
+    huren(regulator, "figures", "--update")
+    subprocess.run([HUREN, "--home", regulator, "audit", "nightly"], stdout=subprocess.DEVNULL)
+    return {"entries": lambda: sum(logs.values()),
+            "oversight_lists": cost(lambda: huren(regulator, "audit", "oversight"), children_ms),
+            "hospital_page": page_cost(top / "h1", "affairs"),
+            "form_page": page_cost(top / "h1", "affairs", "form"),
+            "commission_page": page_cost(regulator, "commission"),
+            **{f"{page}_page": page_cost(regulator, "commission", page) for page in ("audit", "ledger", "members")},
+            "oversight_page": page_cost(regulator, "auditor", "oversight"),
+            "form": cost(lambda: huren(regulator, "audit", "report", "--month", MONTH, "--csv"), children_ms)}
+
+
+def compare(short: Measure, long: Measure) -> dict[str, float]:
+    """The two histories take turns, so that a change in the machine's load affects both."""
+    one, ten = (statistics.mean(costs) for costs in zip(*((short(), long()) for _ in range(ROUNDS))))
+    return {"one": round(one, 1), "ten": round(ten, 1), "ratio": round(ten / one, 2)}
 
 
 with tempfile.TemporaryDirectory() as folder:
-    one, ten = (measure(pathlib.Path(folder, str(months)), months) for months in (12, 129))
-    one["closing"], ten["closing"] = closing_costs([pathlib.Path(folder, months, "regulator") for months in ("12", "129")])
-print(json.dumps({name: {"one": round(one[name], 1), "ten": round(ten[name], 1), "ratio": round(ten[name] / one[name], 2)} for name in one}))
+    tops = [pathlib.Path(folder, months) for months in ("12", "129")]
+    try:
+        year, decade = map(start, tops)
+        results = {name: compare(year[name], decade[name]) for name in year}
+    finally:
+        for alliance in filter(pathlib.Path.exists, tops):
+            subprocess.run(["scripts/alliance.sh", "down", alliance], check=False)
+    results["closing"] = compare(*(closing_cost(top / "regulator") for top in tops))
+print(json.dumps(results))
