@@ -87,6 +87,7 @@ def closing_cost(home: pathlib.Path) -> Measure:
         shutil.copy(home / "positions", home / "audit")
         assert audit(due), "no month was closed"
 
+    huren(home, "archive", "--all")  # The daemon may have archived one history and not yet the other.
     due = clock_of(16)
     audit(clock_of(15))
     shutil.copy(home / "audit/positions", home)
