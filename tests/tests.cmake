@@ -91,7 +91,7 @@ else()
     hr_add_test(worlds_quick quick ${worlds} --seed 1 --count 2 --twice)
     hr_add_test(worlds_change change ${worlds} --seed 3 --count 14)
     hr_add_test(worlds_full full ${worlds} --seed 17 --count 200)
-    foreach(name recall_histories restored_issuer)
+    foreach(name recall_histories offline_histories)
         hr_add_test(${name} change ${Python3_EXECUTABLE} -B tests/sim/${name}.py $<TARGET_FILE:sim_machines>)
     endforeach()
     # 300 worlds of the gossip model in all.

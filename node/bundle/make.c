@@ -142,6 +142,19 @@ write_states(struct part *p)
 
 /* ---- charter documents and packs ---- */
 
+/* A node that is restored from before its key rotation signs with a key that has ended, so it
+ * cannot tell us that it lacks the member list with its new key. */
+static bool
+has_rotated_keys(const struct charter *c)
+{
+    for (size_t i = 0; i < charter_member_count(c); i++) {
+        if (charter_member_at(c, i)->n_keys > 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum status
 write_document(struct part *p, enum charter_kind kind, uint64_t version)
 {
@@ -213,7 +226,8 @@ write_charter(struct part *p)
     }
     for (unsigned k = CHARTER_ROOT + 1; st == STATUS_OK && k < CHARTER_KIND_COUNT; k++) {
         const struct charter_document *d = charter_document(c, (enum charter_kind)k);
-        if (d != NULL && !document_is_known(p, (enum charter_kind)k)) {
+        const bool repeated = k == CHARTER_MEMBERS && has_rotated_keys(c);
+        if (d != NULL && (repeated || !document_is_known(p, (enum charter_kind)k))) {
             st = write_document(p, (enum charter_kind)k, d->header.version);
             st = st == STATUS_OK && p->m->asker.auditor
                      ? write_earlier(p, (enum charter_kind)k, d->header.version)

@@ -15,8 +15,8 @@ def new_network_key(county):
     official(county, "renew", "members", "--new-epoch")
 
 
-def rotate_keys(county):
-    name = county.dice.choice(HOSPITALS)
+def rotate_keys(county, name=None):
+    name = name or county.dice.choice(HOSPITALS)
     county.heal(name)
     county.insist(name, "keys", "rotate")
     official(county, "edit", name, "--join", f"{name}/join")

@@ -177,12 +177,12 @@ post(struct lookup_run *run, struct store_txn *txn, struct lookup_holder *h)
 
 /* Forget one question, and that its leaves were asked for. */
 static enum status
-forget(const struct network *n, struct store_txn *txn, ProtobufCBinaryData entry)
+forget(const struct network *n, struct store_txn *txn, struct view entry)
 {
     struct pb_box box;
     struct hash asked;
-    tree_leaf_hash(entry.data, entry.len, &asked);
-    enum status st = exch_open(&box, (struct view){entry.data, entry.len});
+    tree_leaf_hash(entry.bytes, entry.count, &asked);
+    enum status st = exch_open(&box, entry);
     const Hr__ExchEntry *e = box.message;
     size_t count =
         st == STATUS_OK && e->what_case == HR__EXCH_ENTRY__WHAT_ASKED ? e->asked->n_leaves : 0;
@@ -202,7 +202,7 @@ engine_waiting_lost(const struct network *n, struct store_txn *txn, const struct
     enum status st = pb_open(&box, &hr__lookup_ask__descriptor, f->message, MESSAGE_BYTES_MAX);
     const Hr__LookupAsk *ask = box.message;
     for (size_t i = 0; st == STATUS_OK && i < ask->n_asked; i++) {
-        st = forget(n, txn, ask->asked[i]);
+        st = forget(n, txn, (struct view){ask->asked[i].data, ask->asked[i].len});
     }
     pb_close(&box);
     return st;
@@ -498,7 +498,14 @@ take_entry(struct letter_part *part, const Hr__LookupTell *tell,
             st = refuse(part, _("it answers a question that this hospital did not ask"));
         }
     }
-    if (st == STATUS_OK && a.q.answered_ms == 0 && !is_erased(part, &a.q)) {
+    const bool awaited = st == STATUS_OK && a.q.answered_ms == 0;
+    const bool erased = awaited && is_erased(part, &a.q);
+    if (erased) { /* If the patient comes again, her look-up must ask anew. */
+        struct view asked_entry;
+        st = store_entry_get(part->txn, a.q.log, a.q.index, &asked_entry);
+        THEN(st, forget(part->network, part->txn, asked_entry));
+    }
+    if (awaited && !erased) {
         st = take_answer(&a, e, raw);
     } else if (st == STATUS_OK && e->what_case == HR__EXCH_ENTRY__WHAT_ANSWERED) {
         /* Nobody waits for it, or a home that was restored answers twice: pass over it. */
