@@ -42,7 +42,7 @@ class County(Machines):
         self.oracle = Oracle(has_copies=self.offline or self.replication == "full")
         self.faulty = set(NODES)
         self.messages, self.backups, self.opted_out, self.restored, self.doubted = [], {}, set(), set(), set()
-        self.patients = [1, 2]
+        self.patients, self.carried_s = [1, 2], -math.inf
         self.note(f"offline={self.offline} replication={self.replication} private={self.private} hosts={self.hosts}")
 
     def found(self):
@@ -85,7 +85,8 @@ class County(Machines):
         """For how long may this member's node miss a change without a caveat?  The limits are those of the manual's page on look-ups."""
         if self.offline or self.replication == "digest":
             return math.inf
-        return NEWS_S if self.is_up(self.hosts[member]) else NEWS_WITHOUT_DAEMON_S
+        is_heard_by_drive = self.now_s < self.carried_s + NEWS_WITHOUT_DAEMON_S
+        return NEWS_S if self.is_up(self.hosts[member]) and not is_heard_by_drive else NEWS_WITHOUT_DAEMON_S
 
     def harm(self, name, **settings):
         self.faulty.add(name)
@@ -116,6 +117,8 @@ class County(Machines):
                 self.carry_drive(*NODES)
 
     def carry_drive(self, *names):
+        if self.faulty:  # A bundle is a sign of life of a node that does not answer.
+            self.carried_s = self.now_s
         for name in names:
             self.run(name, "bundle", "exchange", "drive", codes=None if name in self.faulty else (0, 1))
 

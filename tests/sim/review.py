@@ -80,6 +80,15 @@ def check_logged_once(county):
             raise Wrong(f"{entry} is logged {count} times")
 
 
+def check_reconciliation(county):
+    """The only true finding is a doubt that its issuer has left unanswered for a week."""
+    excused = {"doubted"} if county.doubted and county.now_s - county.start_s > 7 * 86400 else set()
+    audit = county.insist(AUTHORITY, "audit", "reconcile", "--threads", "1", codes=(0, 1) if excused else (0,))
+    findings = {row["finding"] for row in audit.objects if "finding" in row} - excused
+    if audit.code and findings:
+        raise Pending(f"the audit finds {sorted(findings)}")
+
+
 def review(county):
     county.settle()
     county.eventually(lambda: check_recalls(county, county.members))  # This comes first, because a look-up would fetch the new values too.
@@ -88,6 +97,6 @@ def review(county):
     for check in check_erased_files, check_doubts, check_receipts, check_acknowledgements:
         county.eventually(functools.partial(check, county))
     county.run(county.dice.choice(NODES), "audit", "verify")
-    for audit in "replay", "reconcile":
-        county.insist(AUTHORITY, "audit", audit, "--threads", "1")
+    county.insist(AUTHORITY, "audit", "replay", "--threads", "1")
+    county.eventually(lambda: check_reconciliation(county))
     check_logged_once(county)
