@@ -42,7 +42,7 @@ class County(Machines):
         self.oracle = Oracle(has_copies=self.offline or self.replication == "full")
         self.faulty = set(NODES)
         self.messages, self.backups, self.opted_out, self.restored, self.doubted = [], {}, set(), set(), set()
-        self.patients, self.carried_s = [1, 2], -math.inf
+        self.patients, self.carried_s, self.lost_commits = [1, 2], -math.inf, False
         self.note(f"offline={self.offline} replication={self.replication} private={self.private} hosts={self.hosts}")
 
     def found(self):
@@ -90,6 +90,7 @@ class County(Machines):
 
     def harm(self, name, **settings):
         self.faulty.add(name)
+        self.lost_commits |= bool(settings.keys() & {"crash_in", "fail_in"})
         self.set(name, **settings)
 
     def heal(self, *names):

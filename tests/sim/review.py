@@ -81,8 +81,9 @@ def check_logged_once(county):
 
 
 def check_reconciliation(county):
-    """The only true finding is a doubt that its issuer has left unanswered for a week."""
-    excused = {"doubted"} if county.doubted and county.now_s - county.start_s > 7 * 86400 else set()
+    """Two findings are true of honest nodes: a doubt that is a week old, and, after a day, a request whose commit failed."""
+    days = (county.now_s - county.start_s) / 86400
+    excused = {kind for kind, is_due in (("doubted", county.doubted and days > 7), ("unasked", county.lost_commits and days > 1)) if is_due}
     audit = county.insist(AUTHORITY, "audit", "reconcile", "--threads", "1", codes=(0, 1) if excused else (0,))
     findings = {row["finding"] for row in audit.objects if "finding" in row} - excused
     if audit.code and findings:
