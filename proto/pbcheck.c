@@ -559,14 +559,3 @@ pb_compare(const ProtobufCMessage *a, const ProtobufCMessage *b, bool *same)
     }
     return STATUS_OK;
 }
-
-enum status
-pb_pack(const ProtobufCMessage *m, uint8_t *out, size_t out_max, size_t *count)
-{
-    *count = 0;
-    if (protobuf_c_message_get_packed_size(m) > out_max) {
-        return STATUS_TOO_BIG;
-    }
-    *count = protobuf_c_message_pack(m, out);
-    return STATUS_OK;
-}

@@ -193,21 +193,23 @@ enum status
 kept_batch_add(struct kept_batch *b, uint64_t entry, const uint8_t salt[STORE_SALT_BYTES],
                const Hr__Kept *texts)
 {
-    size_t count = hr__kept__get_packed_size(texts);
-    const size_t bytes = RECORD_HEAD_BYTES + count;
-    if (entry != b->first + b->count || b->bytes + bytes > sizeof b->records) {
+    if (entry != b->first + b->count || b->bytes + RECORD_HEAD_BYTES > sizeof b->records) {
         TRY(kept_batch_flush(b));
     }
-    if (bytes > sizeof b->records) {
-        return kept_put(b->txn, b->key, b->log, entry, salt, texts);
-    }
     uint8_t *record = b->records + b->bytes;
-    TRY(pb_pack(&texts->base, record + RECORD_HEAD_BYTES, count, &count));
+    size_t count, room = sizeof b->records - b->bytes - RECORD_HEAD_BYTES;
+    if (pb_pack(&texts->base, record + RECORD_HEAD_BYTES, room, &count) != STATUS_OK) {
+        if (b->count == 0) {
+            return kept_put(b->txn, b->key, b->log, entry, salt, texts);
+        }
+        TRY(kept_batch_flush(b));
+        return kept_batch_add(b, entry, salt, texts);
+    }
     memcpy(record, salt, STORE_SALT_BYTES);
     put_be16(record + STORE_SALT_BYTES, (uint16_t)count);
     b->first = entry - b->count;
     b->count++;
-    b->bytes += bytes;
+    b->bytes += RECORD_HEAD_BYTES + count;
     return STATUS_OK;
 }
 
