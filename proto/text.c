@@ -360,10 +360,8 @@ text_begins(struct view v, const char *s)
 static bool
 next_word(const char **list, struct view *word)
 {
-    size_t n = 0;
-    while ((*list)[n] != '\0' && (*list)[n] != '|') {
-        n++;
-    }
+    const char *bar = strchr(*list, '|');
+    const size_t n = bar == NULL ? strlen(*list) : (size_t)(bar - *list);
     *word = (struct view){(const uint8_t *)*list, n};
     *list += n + ((*list)[n] == '|');
     return n > 0;
@@ -429,6 +427,12 @@ text_has_any(struct view v, const char *words)
 {
     struct view word;
     while (v.count > 0 && next_word(&words, &word)) {
+        /* Most words of a list are absent, which one of their bytes shows at once. */
+        const uint8_t c = word.bytes[word.count > 2 ? 2 : 0];
+        if (memchr(v.bytes, c, v.count) == NULL &&
+            (!text_is_letter(c) || memchr(v.bytes, c ^ CASE_BIT, v.count) == NULL)) {
+            continue;
+        }
         for (size_t at = 0; at + word.count <= v.count; at++) {
             if (stands_at(v, at, word)) {
                 return true;

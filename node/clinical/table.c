@@ -37,20 +37,33 @@ read_item(struct view rows, struct clinical_item *out)
     return true;
 }
 
+static bool
+has_code(const struct clinical_item *item, const char *code)
+{
+    struct view rows = item->rows;
+    return rows.count > 0 && text_compare(clinical_cut(&rows, ','), code) == 0;
+}
+
 /* The same few items are looked up for every report, and the built-in table never changes.
- * Each thread therefore caches the parsed items in a direct-mapped table. */
+ * Each thread therefore caches the parsed items in a small hash table. */
 static bool
 find_built_in(const char *code, struct clinical_item *out)
 {
-    enum { SLOTS = 127 };
+    enum { SLOTS = 127, PROBES = 4 };
     static _Thread_local struct clinical_item cache[SLOTS];
     size_t slot = 0;
-    for (const char *c = code; *c != '\0'; c++) {
-        slot = (slot * 31 + (uint8_t)*c) % SLOTS;
+    if (code[0] == '\0') {
+        return false;
     }
-    struct view rows = cache[slot].rows;
-    bool is_cached = rows.count > 0 && text_compare(clinical_cut(&rows, ','), code) == 0;
-    if (!is_cached &&
+    for (const char *c = code; *c != '\0'; c++) {
+        slot = slot * 31 + (uint8_t)*c;
+    }
+    slot %= SLOTS;
+    for (size_t i = 1;
+         i < PROBES && cache[slot].rows.count > 0 && !has_code(&cache[slot], code); i++) {
+        slot = (slot + 1) % SLOTS;
+    }
+    if (!has_code(&cache[slot], code) &&
         !read_item(clinical_rows_of(clinical_built_in_rows, code), &cache[slot])) {
         return false;
     }

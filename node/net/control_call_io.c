@@ -12,6 +12,7 @@
 #include "node/net/reason.h"
 #include "proto/formats.h"
 #include "proto/json/json_alloc.h"
+#include "proto/json/json_write.h"
 
 enum {
     QUIET_MS = 2500, /* then ALIVE is sent; after twice this time the daemon hangs */
@@ -369,8 +370,8 @@ control_call(const char *path, const struct call *call, struct call_sink *sink)
 {
     struct line l = {.fd = take_kept(path), .sink = sink, .hurried = call->hurried};
     assert(control_name_ok(text_view(call->command)) && json_is_object(call->args));
-    char *args =
-        json_alloc_dumps(call->args, JSON_COMPACT | JSON_SORT_KEYS, json_alloc_failures());
+    size_t count;
+    char *args = json_write_sorted(call->args, &count);
     struct view text = text_view(args == NULL ? "" : args);
     enum status st = args == NULL             ? STATUS_NO_MEMORY
                      : !call_fits(call, text) ? STATUS_TOO_BIG

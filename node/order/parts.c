@@ -42,9 +42,10 @@ order_parts(const struct ordered_book *book, const char *line)
         const char *given = json_text(one, "item");
         if (json_object_get(seen, given) == NULL) {
             json_set_flag(seen, given, true);
-            json_array_append_new(parts, json_pack("{s:s,s:[s*],s:s}", "given", given, "items",
+            json_array_append_new(parts, json_pack("{s:O,s:[s*],s:O*}", "given",
+                                                   json_object_get(one, "item"), "items",
                                                    item == NULL ? NULL : item->code, "panel",
-                                                   json_text(one, "panel")));
+                                                   json_object_get(one, "panel")));
         }
         const char *beyond = json_text(one, "beyond");
         bool ends_panel = !json_says(json_array_get(read, one_at + 1), "beyond", beyond);
@@ -75,7 +76,7 @@ order_divide(const struct ordered_book *book, const json_t *items, bool typed,
              const Hr__Answer__Lookup *answer)
 {
     unsigned long failures = json_alloc_failures();
-    json_auto_t *codes = json_array();
+    json_auto_t *codes = json_object();
     json_t *lines = json_array();
     JSON_EACH (given, items) {
         json_auto_t *parts = order_parts(book, json_string_value(given));
@@ -87,16 +88,18 @@ order_divide(const struct ordered_book *book, const json_t *items, bool typed,
                                             "parts", parts, "sent", 1));
         }
         JSON_EACH (part, parts) {
-            json_array_extend(codes, json_object_get(part, "items"));
+            JSON_EACH (code, json_object_get(part, "items")) {
+                json_object_set_nocheck(codes, json_string_value(code), json_true());
+            }
         }
     }
     /* A question for a whole report also decides on tests that it did not name. */
     for (size_t i = 0; !answer->all && i < answer->n_results; i++) {
         const char *asked = answer->results[i]->asked;
-        if (asked[0] != '\0' && !order_lists(codes, asked)) {
+        if (asked[0] != '\0' && json_object_get(codes, asked) == NULL) {
             json_auto_t *parts = order_parts(NULL, asked);
             add_typed(lines, parts);
-            json_array_append_new(codes, json_string(asked));
+            json_set_flag(codes, asked, true);
         }
     }
     return json_alloc_checked(lines, failures);

@@ -271,7 +271,8 @@ reports_immature_cells(const Hr__Report *report, const Hr__Item *item)
         return false;
     }
     if (!text_has_any(text_view(item->name), cells)) {
-        return affirms(text_view(item->value), cells);
+        return !text_is_decimal(text_view(item->value)) &&
+               affirms(text_view(item->value), cells);
     }
     struct printed_number value;
     if (notation_number(item->value, item->unit, &value)) {

@@ -218,20 +218,19 @@ add_order(const struct ordered_panel *o, json_t *list)
     static const char *const blank[] = {" ", NULL}, *const bar[] = {"|", NULL};
     struct view names = text_view(o->names), title = take_part(&names, bar);
     bool panel = strchr(o->items, ' ') != NULL;
+    const bool may_repeat = panel && json_array_size(list) > 0;
+    json_auto_t *name = panel ? json_stringn((const char *)title.bytes, title.count) : NULL;
+    json_auto_t *beyond = o->beyond[0] != '\0' ? json_string(o->beyond) : NULL;
     for (struct view rest = text_view(o->items); rest.count > 0;) {
         struct view code = take_part(&rest, blank);
-        if (panel && has_item(list, code)) {
+        if (may_repeat && has_item(list, code)) {
             continue;
         }
-        json_t *one =
-            json_pack("{s:o}", "item", json_stringn((const char *)code.bytes, code.count));
-        if (panel) {
-            json_object_set_new(one, "panel",
-                                json_stringn((const char *)title.bytes, title.count));
-        }
-        if (o->beyond[0] != '\0') {
-            json_set_text(one, "beyond", o->beyond);
-        }
+        json_t *one = json_object();
+        json_object_set_new_nocheck(one, "item",
+                                    json_stringn((const char *)code.bytes, code.count));
+        json_object_set_nocheck(one, "panel", name);
+        json_object_set_nocheck(one, "beyond", beyond);
         json_array_append_new(list, one);
     }
 }
