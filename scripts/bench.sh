@@ -12,7 +12,7 @@
 #   --quick       a fifth of the size and one round, to try the script
 #   --write       replace the table in node/docs/PERFORMANCE.md
 #   HR_ROUNDS     rounds (default 3)
-#   HR_ROWS       which rows, of: reports database orders lone metadata charter door lookup insert publish entries audit months (default all)
+#   HR_ROWS       which rows, of: reports database orders instructions lone metadata charter door lookup insert publish entries audit months (default all)
 #   HR_EARLIER    the program of release 0.4.0, with which the door rows are compared (default: built from the history)
 #   HR_BENCH_DIR  where to put data (default: a temporary folder; about 3 GB)
 set -euo pipefail
@@ -29,7 +29,7 @@ for option; do
     esac
 done
 ROUNDS=${HR_ROUNDS:-${quick:+1}}; ROUNDS=${ROUNDS:-3}
-ROWS=" ${HR_ROWS:-reports database orders lone metadata charter door lookup insert publish entries audit months} "
+ROWS=" ${HR_ROWS:-reports database orders instructions lone metadata charter door lookup insert publish entries audit months} "
 PERCENT=${quick:+20}; PERCENT=${PERCENT:-100}
 RESULTS=$((500 * PERCENT)) INSERTS_8=$((15 * PERCENT)) INSERTS_64=$((60 * PERCENT)) ENTRIES=$((2000 * PERCENT)) EXCHANGES=$((500 * PERCENT))
 LOOKUPS_1=$((3 * PERCENT)) LOOKUPS_8=$((15 * PERCENT)) LOOKUPS_64=$((50 * PERCENT)) PATIENTS=$((50 * PERCENT))
@@ -229,6 +229,13 @@ real_rows() { # ROW [PROGRAM]
         python3 -B "tests/bench/${2:-real_work.py}" "$dir" "$ROUNDS" "$PERCENT" "$1" | while read -r line; do keep "$line"; done
 }
 
+instructions_row() {
+    local millions
+    say "the instructions of an order"
+    millions=$(python3 -B tests/bench/instructions.py build/huren "$dir" | tail -1)
+    keep "instructions ours $millions"
+}
+
 charter_row() { # one round, because building the document takes long
     say "a charter of $((10 * PERCENT)) members"
     python3 -B tests/bench/charter.py build/huren $((10 * PERCENT)) | tail -1 | tee "$dir/charter.json" >&2
@@ -268,6 +275,7 @@ start_postgres
 if has reports; then real_rows reports; fi
 if has database; then real_rows database database.py; fi
 if has orders; then real_rows orders; fi
+if has instructions; then instructions_row; fi
 if has lone; then lone_row; fi
 if has metadata; then metadata_row; fi
 if has charter; then charter_row; fi

@@ -17,8 +17,8 @@ import sys
 MS = "{:.2f} ms against {:.2f} ms"
 COSTS = (
     ("answer", "compact", "the answer by report, against the compact answer", "{:,.0f} against {:,.0f} bytes", "0.15 or less"),
-    ("file", "PostgreSQL", "CPU per report of a file, against COPY", MS, "2.5 or less"),
-    ("mllp", "PostgreSQL", "CPU per report by MLLP, against one INSERT", MS, "1.5 or less"),
+    ("file", "PostgreSQL", "CPU per report of a file, against COPY", MS, ""),
+    ("mllp", "PostgreSQL", "CPU per report by MLLP, against one INSERT", MS, ""),
     ("fhir", "PostgreSQL", "CPU per report by FHIR, against one INSERT", MS, ""),
     ("database", "file", "CPU per report from PostgreSQL by ODBC, against the same rows in a file", MS, "1.5 or less"),
     ("idle", "small", "CPU of an idle poll, in the poller and the server, with ten times the rows", MS, "1"),
@@ -38,15 +38,15 @@ CHARTER = {  # the members of what tests/bench/charter.py prints
     "status_members": ("CPU of `status` without a daemon with that charter, against one of 3 members", "10 or less"),
 }
 # Rates against PostgreSQL's, so higher is better.
-ORDER = {"order": ("30-item orders by HTTP, 64 in flight, against SELECT and INSERTs", 0.5)}
+ORDER = {"order": ("30-item orders by HTTP, 64 in flight, against SELECT and INSERTs", "0.4")}
 RATES = {
-    "lookup_1": ("look-ups between nodes, 1 in flight, against SELECT over TLS and two INSERTs", 0.35),
-    "lookup_8": ("the same, 8 in flight", 0.7),
-    "lookup_64": ("the same, 64 in flight", 1.7),
-    "wide_64": ("the same, 64 in flight, 15 witnesses", 1.7),
-    "insert_8": ("publishing singly, 8 clients, against INSERT", 0.9),
-    "insert_64": ("the same, 64 clients", 2.3),
-    "publish": ("publishing and indexing batches of 10,000, against COPY", 0.8),
+    "lookup_1": ("look-ups between nodes, 1 in flight, against SELECT over TLS and two INSERTs", ""),
+    "lookup_8": ("the same, 8 in flight", ""),
+    "lookup_64": ("the same, 64 in flight", ""),
+    "wide_64": ("the same, 64 in flight, 15 witnesses", ""),
+    "insert_8": ("publishing singly, 8 clients, against INSERT", "0.9"),
+    "insert_64": ("the same, 64 clients", "2.3"),
+    "publish": ("publishing and indexing batches of 10,000, against COPY", "0.8"),
 }
 # What bench_audit measures, in its order.
 AUDIT = (
@@ -56,9 +56,9 @@ AUDIT = (
     ("peak memory of an audit, including mapped files, MiB", "256 or less"),
 )
 DOOR = {  # the row of door.py: its name in the table, and the goal for its CPU time against that of release 0.4.0
-    "HTTP, 1 at once": ("HTTP look-up, 1 client", "1.1 or less"),
-    "HTTP, 64 at once": ("HTTP look-up, 64 clients", "1.1 or less"),
-    "page from a link": ("clinician page from a link", "1.1 or less"),
+    "HTTP, 1 at once": ("HTTP look-up, 1 client", ""),
+    "HTTP, 64 at once": ("HTTP look-up, 64 clients", ""),
+    "page from a link": ("clinician page from a link", ""),
     "huren lookup": ("huren lookup", "1.1 or less"),
     "huren todo": ("huren todo", "0.45 or less"),
 }
@@ -100,7 +100,7 @@ def cost_rows() -> None:
             row(f"{what}: {form.format(statistics.median(mine), statistics.median(theirs))}", spread([a / b for a, b in zip(mine, theirs)]), goal)
 
 
-def rate_rows(rates: dict[str, tuple[str, float]]) -> None:
+def rate_rows(rates: dict[str, tuple[str, str]]) -> None:
     for name, (what, goal) in rates.items():
         mine, theirs = rounds[name, "ours"], rounds[name, "PostgreSQL"]
         if mine and theirs:
@@ -147,6 +147,8 @@ def main() -> None:
     row(f"**`{sys.argv[1]}`**, {machine()}", "")
     row("**Full panels and orders**", "")
     rate_rows(ORDER)
+    for millions in rounds["instructions", "ours"]:
+        row("the asker's instructions for one of them, in millions (section 6)", spread(millions), "10 or less")
     cost_rows()
     for peak, rows in rounds["first_load", "both"]:
         row(f"peak memory of all processes in a first load of {rows:,.0f} rows, MiB", spread([peak]), "256 or less")

@@ -25,7 +25,7 @@ declare -A sets=(
     [package]="gpg gpg-agent binutils xz-utils libzbar0"
     [rpm]="rpm"
     [arm64]="gcc-aarch64-linux-gnu mmdebstrap"
-    [bench]="postgresql:pg_lsclusters postgresql-client odbc-postgresql openssl wrk orthanc orthanc-dicomweb dcmtk curl iproute2"
+    [bench]="postgresql:pg_lsclusters postgresql-client odbc-postgresql openssl wrk valgrind orthanc orthanc-dicomweb dcmtk curl iproute2"
 )
 sets[tools]+=" ${sets[clang]} ${sets[package]} ${sets[released]}"
 sets[bench]+=" ${sets[released]}"
