@@ -22,7 +22,7 @@ KEPT = {
         "epochs_may_note epochs_note epochs_put frontier_bucket "
         "policy_answer simulate_entry "
         "bundle_label_write gossip_member_of pb_scan space_fs_refused",
-    "tests ask for a state that the product is only told of": "lookup_complete session_is_up",
+    "tests ask for a state that the product is only told of": "session_is_up",
     "the fuzz target compares what pb_unpack may skip": "pb_is_canonical",
     "the fuzz target decodes without a child process": "workbook_decode",
     "tests look at what the store holds":

@@ -220,7 +220,7 @@ read_item(struct cli *cli, const char *given, json_t *list)
 
 /* Replace what is ordered by codes of the catalog.  The owner of the home says which of the
  * others it does not know.  "ordered" keeps for the answer what each belongs to
- * (question_show_panels). */
+ * (lookup_show_line). */
 static bool
 add_items(struct cli *cli, const json_t *items, const char *name, json_t *args)
 {
@@ -238,22 +238,6 @@ add_items(struct cli *cli, const json_t *items, const char *name, json_t *args)
     }
     return json_object_set_new(args, "ordered", read) == 0 &&
            json_object_set_new(args, name, codes) == 0;
-}
-
-void
-question_show_panels(const json_t *args, json_t *answer)
-{
-    static const char *const members[] = {"ordered", "panel", "beyond"};
-    const json_t *read = json_object_get(args, "ordered");
-    json_t *items = json_object_get(answer, "items");
-    for (size_t i = 0; i < json_array_size(items) && i < json_array_size(read); i++) {
-        for (size_t k = 0; k < sizeof members / sizeof *members; k++) {
-            json_t *text = json_object_get(json_array_get(read, i), members[k]);
-            if (text != NULL) {
-                json_object_set(json_array_get(items, i), members[k], text);
-            }
-        }
-    }
 }
 
 /* Write a birth date as results have it; what is none is not compared. */

@@ -25,10 +25,6 @@ int question_run(struct cli *cli, question_answer *answer, const char *usage, in
 MUST_USE json_t *question_arguments(struct cli *cli, const struct ask *a,
                                     const json_t *question);
 
-/* Tell of each item in the answer to a look-up by which order and in which panel it was asked
- * for.  `args` are those of question_arguments. */
-void question_show_panels(const json_t *args, json_t *answer);
-
 /* Read --at, in Unix seconds. */
 MUST_USE bool question_time(struct cli *cli, const char *text, int64_t *at_s);
 

@@ -201,9 +201,10 @@ turn_ask(struct turn *t, const char *name, const json_t *question, json_t **answ
 }
 
 struct order_answer *
-turn_look_up(struct turn *t, const json_t *question, char **why)
+turn_look_up(struct turn *t, const json_t *question, bool history_later, char **why)
 {
-    struct site_reply r = turn_ask_with(t, "lookup", question, NULL);
+    struct site_reply r = turn_ask_with(t, "lookup", question,
+                                        json_pack("{s:b}", "history_later", history_later));
     struct order_answer *answer = order_answer_hold(r.typed);
     *why = strdup(turn_reason(r.why));
     site_reply_free(&r);

@@ -91,8 +91,10 @@ int turn_ask(struct turn *t, const char *name, const json_t *question, json_t **
  * may be NULL. */
 struct site_reply turn_ask_with(struct turn *t, const char *name, const json_t *question,
                                 json_t *internal);
-/* Look up, and return the answer or NULL.  *why is as in turn_ask. */
-struct order_answer *turn_look_up(struct turn *t, const json_t *question, char **why);
+/* Look up, and return the answer or NULL.  *why is as in turn_ask.  With `history_later`,
+ * routine older reports are only counted (lookup/history.h). */
+struct order_answer *turn_look_up(struct turn *t, const json_t *question, bool history_later,
+                                  char **why);
 /* The same for a page that shows a list.  Takes the question.  *why is NULL if it could be
  * answered (exit codes 0 and 1). */
 json_t *turn_list(struct turn *t, const char *name, json_t *question, char **why);

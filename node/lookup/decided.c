@@ -47,10 +47,9 @@ bytes_of(struct view v)
 }
 
 void
-lookup_set_verdict(const struct hr_decision *decision, struct hash *whole, Hr__Decided *e)
+lookup_set_verdict(const struct hr_decision *decision, struct hash *digest, Hr__Decided *e)
 {
-    decision_digest(decision, whole);
-    e->whole = (ProtobufCBinaryData){SHORT_HASH_BYTES, whole->bytes};
+    e->whole = (ProtobufCBinaryData){SHORT_HASH_BYTES, digest->bytes};
     e->release = (char *)(uintptr_t)HR_RELEASE;
     e->verdict = decision->verdict;
     e->at_best = decision->at_best;
@@ -62,21 +61,18 @@ set_decision(const struct lookup *l, const struct lookup_decision *d, uint8_t pa
              struct hash *whole, Hr__Decided *e)
 {
     const struct policy_set *set = l->place.policy;
-    struct hr_decision alone = d->decision;
-    enum status st = alone.shown == alone.verdict /* else another pack has weakened it */
-                         ? STATUS_OK
-                         : policy_input_decide(policy_set_pack(set, d->pack),
-                                               policy_set_catalog(set), d->input, &alone);
-    if (st != STATUS_OK) {
-        return st;
+    *whole = d->digest;
+    if (d->decision.shown != d->decision.verdict) { /* Another pack has weakened it. */
+        struct hr_decision alone;
+        TRY(policy_input_decide(policy_set_pack(set, d->pack), policy_set_catalog(set),
+                                d->input, &alone));
+        decision_digest(&alone, whole);
     }
-    lookup_set_verdict(&alone, whole, e);
+    lookup_set_verdict(&d->decision, whole, e);
     memcpy(pack, policy_set_hash(set, d->pack), HASH_BYTES);
     e->pack_hash = (ProtobufCBinaryData){HASH_BYTES, pack};
     e->input = (Hr__Decision__Input *)(uintptr_t)d->input;
     again_set_contract(set, e);
-    e->verdict = d->decision.verdict;
-    e->at_best = d->decision.at_best;
     return STATUS_OK;
 }
 
@@ -87,7 +83,7 @@ lookup_is_offered(const struct lookup *l, const struct lookup_result *r)
         return false;
     }
     const struct lookup_result *first = l->results;
-    while (first < r && (first->item == NULL || strcmp(first->asked, r->asked) != 0)) {
+    while (first < r && (first->item == NULL || first->ordered != r->ordered)) {
         first++;
     }
     return r->preselected || first->leaf == r->leaf;

@@ -25,7 +25,6 @@ struct row {
     struct lookup_result r;
     const struct lookup_leaf *leaf;
     const struct hr_item *held; /* NULL: not opened, or not in the catalog */
-    size_t asked;               /* index in question.items; item_count: none of them */
     size_t made;                /* breaks ties: the order of the report */
     unsigned weak;
     bool further; /* its series has LOOKUP_FIRST_MAX newer ones, so other series come first */
@@ -158,19 +157,19 @@ add_opened(struct rows *all, struct lookup_leaf *leaf)
                           .held = policy_set_item(l->place.policy, item->code)};
         const struct answered *a = choose_answered(l, row.held);
         for (size_t k = 0; k < a->count; k++) {
-            row.asked = a->at[k].asked;
-            row.r.asked = l->question.items[row.asked];
+            row.r.ordered = a->at[k].asked;
+            row.r.asked = l->question.items[row.r.ordered];
             row.r.answer = a->at[k].answer;
             if (row.r.answer == HR_ANSWERS_PART &&
-                decision_whole(catalog, leaf->report, item) == l->asked[row.asked]) {
+                decision_whole(catalog, leaf->report, item) == l->asked[row.r.ordered]) {
                 row.r.answer = HR_ANSWERS_SAME; /* together with the report's other rows */
             }
-            if (every || item_set_has(&leaf->use.items, row.asked)) {
+            if (every || item_set_has(&leaf->use.items, row.r.ordered)) {
                 add(all, row);
             }
         }
         if (a->count == 0 && row.held != NULL && choose_is_whole(l, &leaf->c)) {
-            row.asked = l->question.item_count;
+            row.r.ordered = l->question.item_count;
             row.r.asked = item->code;
             row.r.answer = HR_ANSWERS_SAME;
             add(all, row);
@@ -229,9 +228,11 @@ add_unopened(struct rows *all, const struct lookup_leaf *leaf)
 {
     struct lookup *l = all->l;
     enum hr_answer named[LOOKUP_ITEMS_MAX];
-    struct row row = {.r = {.code = "", .asked = "", .answer = HR_ANSWERS_PERHAPS},
-                      .leaf = leaf,
-                      .asked = l->question.item_count};
+    struct row row = {.r = {.code = "",
+                            .asked = "",
+                            .answer = HR_ANSWERS_PERHAPS,
+                            .ordered = l->question.item_count},
+                      .leaf = leaf};
     bool secret = leaf->c.closed || leaf->hinted ? lookup_is_unread(leaf) : leaf->c.brief_bad;
     if (l->question.item_count == 0 || leaf->c.held || secret) {
         add(all, row);
@@ -239,14 +240,34 @@ add_unopened(struct rows *all, const struct lookup_leaf *leaf)
     }
     choose_named(l, &leaf->c, named);
     bool every = leaf->c.closed || is_named(l, leaf);
-    for (row.asked = 0; row.asked < l->question.item_count; row.asked++) {
-        if (named[row.asked] != HR_ANSWERS_NOT &&
-            (every || item_set_has(&leaf->use.needed, row.asked))) {
-            row.r.code = row.r.asked = l->question.items[row.asked];
-            row.r.answer = named[row.asked];
+    for (row.r.ordered = 0; row.r.ordered < l->question.item_count; row.r.ordered++) {
+        if (named[row.r.ordered] != HR_ANSWERS_NOT &&
+            (every || item_set_has(&leaf->use.needed, row.r.ordered))) {
+            row.r.code = row.r.asked = l->question.items[row.r.ordered];
+            row.r.answer = named[row.r.ordered];
             add(all, row);
-        } else if (item_set_has(&leaf->use.items, row.asked)) {
-            l->cut[row.asked].older++;
+        } else if (item_set_has(&leaf->use.items, row.r.ordered)) {
+            l->cut[row.r.ordered].older++;
+        }
+    }
+}
+
+/* A skipped report gets the rows that its summary names, so that history is counted and limited
+ * as if it had been fetched. */
+static void
+add_skipped(struct rows *all, const struct lookup_leaf *leaf)
+{
+    const struct hr_catalog *catalog = policy_set_catalog(all->l->place.policy);
+    for (uint32_t i = 0; i < leaf->c.brief.count; i++) {
+        const struct hr_item *held = hr_catalog_by_number(catalog, leaf->c.brief.numbers[i]);
+        const struct answered *a = choose_answered(all->l, held);
+        for (size_t k = 0; k < a->count; k++) {
+            if (item_set_has(&leaf->use.items, a->at[k].asked)) {
+                add(all, (struct row){.r.older = true,
+                                      .leaf = leaf,
+                                      .held = held,
+                                      .r.ordered = a->at[k].asked});
+            }
         }
     }
 }
@@ -262,8 +283,8 @@ compare(size_t a, size_t b)
 static int
 by_item(const struct row *a, const struct row *b)
 {
-    if (a->asked != b->asked) {
-        return compare(a->asked, b->asked);
+    if (a->r.ordered != b->r.ordered) {
+        return compare(a->r.ordered, b->r.ordered);
     }
     if (a->held != NULL || b->held != NULL) {
         return compare(a->held == NULL ? 0 : a->held->number,
@@ -343,16 +364,19 @@ remove_cut(struct rows *all)
     size_t kept = 0;
     for (size_t i = 0; i < all->count; i++) {
         const struct row *row = &all->at[i];
-        if (!row->cut) {
+        if (!row->cut && row->leaf->state == LOOKUP_SKIPPED) {
+            l->cut[row->r.ordered].skipped++;
+            item_set_add(&l->leaves[row->r.leaf].counted, row->r.ordered);
+        } else if (!row->cut) {
             all->at[kept++] = *row;
         } else if (l->question.all) {
             l->older_left_out++;
-        } else if (row->asked == l->question.item_count) {
+        } else if (row->r.ordered == l->question.item_count) {
             l->left_out++;
         } else if (row->r.older) {
-            l->cut[row->asked].older++;
+            l->cut[row->r.ordered].older++;
         } else {
-            l->cut[row->asked].unread++;
+            l->cut[row->r.ordered].unread++;
         }
     }
     all->count = kept;
@@ -401,9 +425,8 @@ limit_rows(struct rows *all)
 
 /* ---- one series ---- */
 
-/* Each set of a culture has a number of its own. */
-static bool
-is_culture(const struct hr_item *item)
+bool
+rows_is_culture(const struct hr_item *item)
 {
     static const char category[] = "microbiology";
     return item != NULL && item->category.size == sizeof category - 1 &&
@@ -428,7 +451,7 @@ judge_together(const struct lookup *l, struct row *series, size_t length)
                                                   .item = row->r.code,
                                                   .entry = row->r.leaf,
                                                   .family = leaf->family,
-                                                  .culture = is_culture(row->held),
+                                                  .culture = rows_is_culture(row->held),
                                                   .unfounded = leaf->unfounded};
         }
     }
@@ -496,7 +519,7 @@ judge_series(struct rows *all, struct row *series, size_t count)
         mark_older(all, series, count);
     }
     for (struct row *row = series; row < series + count; row++) {
-        row->further = row->asked < all->l->question.item_count &&
+        row->further = row->r.ordered < all->l->question.item_count &&
                        seen[row->r.usability]++ >= LOOKUP_FIRST_MAX;
     }
 }
@@ -518,6 +541,46 @@ limit_history(struct rows *all, struct row *rows, size_t count)
     }
 }
 
+/* Return whether a row is what its summary promised when history was skipped.  The rows from
+ * `first` up to it are the later ones of its item. */
+static bool
+is_as_promised(const struct row *first, const struct row *row)
+{
+    const struct lookup_leaf *leaf = row->leaf;
+    if (leaf->state == LOOKUP_SKIPPED) {
+        for (const struct row *later = first; later < row; later++) {
+            if (later->r.item != NULL && later->weak == 0 && by_hospital(later, row) == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+    const bool of_its_day = lookup_day(row->r.examined_ms / 1000) == leaf->c.brief.day;
+    const bool expected = row->r.older || (row->r.ordered < LOOKUP_ITEMS_MAX &&
+                                           item_set_has(&leaf->use.needed, row->r.ordered));
+    return row->r.item == NULL || (of_its_day && expected);
+}
+
+static void
+judge_history(struct rows *all)
+{
+    struct lookup *l = all->l;
+    for (size_t i = 0; i < l->leaf_count; i++) {
+        all->kept_by[i] = NULL;
+        if (l->leaves[i].state == LOOKUP_SKIPPED) {
+            add_skipped(all, &l->leaves[i]);
+        }
+    }
+    qsort(all->at, all->count, sizeof *all->at, in_history);
+    for (size_t i = 0, count; i < all->count; i += count) {
+        count = run_length(all, i, by_item);
+        limit_history(all, &all->at[i], count);
+        for (size_t k = 0; k < count; k++) {
+            l->skipped_matters |= !is_as_promised(&all->at[i], &all->at[i + k]);
+        }
+    }
+}
+
 /* ---- all rows ---- */
 
 static void
@@ -529,11 +592,8 @@ select_rows(struct rows *all)
         count = run_length(all, i, by_hospital);
         judge_series(all, &all->at[i], count);
     }
-    memset(all->kept_by, 0, all->l->leaf_count * sizeof *all->kept_by);
-    for (size_t i = 0, count; !all->l->question.all && i < all->count; i += count) {
-        count = run_length(all, i, by_item);
-        qsort(&all->at[i], count, sizeof *all->at, in_history);
-        limit_history(all, &all->at[i], count);
+    if (!all->l->question.all) {
+        judge_history(all);
     }
     remove_cut(all);
     qsort(all->at, all->count, sizeof *all->at, in_answer);
@@ -551,10 +611,11 @@ rows_make(struct lookup *l)
         } else if (leaf->report != NULL) {
             add_opened(&all, leaf);
         }
-        if (leaf->report == NULL || leaf->withheld) {
+        if ((leaf->report == NULL && leaf->state != LOOKUP_SKIPPED) || leaf->withheld) {
             add_unopened(&all, leaf);
         }
     }
+    l->skipped_matters = all.count == 0;
     if (!all.failed && all.count > 0) {
         select_rows(&all);
     }

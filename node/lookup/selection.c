@@ -122,7 +122,7 @@ choose_is_whole(const struct lookup *l, const struct candidate *c)
 bool
 choose_is_recent(const struct lookup *l, const struct candidate *c)
 {
-    int64_t today = (l->question.at_s + 8 * 3600) / 86400;
+    int64_t today = lookup_day(l->question.at_s);
     return l->question.critical && l->question.item_count > 0 && c->state == CANDIDATE_LIVE &&
            !c->held && !c->brief_bad && c->brief.day + LOOKUP_CRITICAL_DAYS >= today;
 }
@@ -340,14 +340,16 @@ need_of(const struct selection *s, const struct mention *m, bool history, uint32
 }
 
 static const char *
-code_of(const struct selection *s, uint32_t number, char out[CODE_CHARS_MAX + 1])
+code_of(const struct lookup *l, uint32_t number, char out[CODE_CHARS_MAX + 1])
 {
     const struct hr_item *item =
-        hr_catalog_by_number(policy_set_catalog(s->l->place.policy), number);
+        hr_catalog_by_number(policy_set_catalog(l->place.policy), number);
     if (item == NULL) {
         return "";
     }
-    snprintf(out, CODE_CHARS_MAX + 1, "%.*s", (int)item->code.size, item->code.bytes);
+    const size_t size = item->code.size < CODE_CHARS_MAX ? item->code.size : CODE_CHARS_MAX;
+    memcpy(out, item->code.bytes, size);
+    out[size] = '\0';
     return out;
 }
 
@@ -357,16 +359,17 @@ change_days(const struct selection *s, uint32_t number)
 {
     char code[CODE_CHARS_MAX + 1];
     struct clinical_item item;
-    return clinical_find_change(&s->table, code_of(s, number, code), &item) ? item.change_days
-                                                                            : 0;
+    return clinical_find_change(&s->table, code_of(s->l, number, code), &item)
+               ? item.change_days
+               : 0;
 }
 
 static void
 judge_series(struct selection *s, struct mention *m, const struct mention *end)
 {
-    uint32_t older = 0, last_day = 0;
+    uint32_t older = 0, last_day = 0, needed_day = UINT32_MAX;
     const uint32_t newest_day = s->reports[m->report].choice.c->brief.day;
-    const uint32_t period = end - m > LOOKUP_HISTORY_MAX ? change_days(s, m->number) : 0;
+    const uint32_t period = end - m > 1 ? change_days(s, m->number) : 0;
     for (const struct mention *i = m; i < end; i++) {
         s->reports[i->report].hospital->progress = (struct progress){0};
     }
@@ -387,7 +390,9 @@ judge_series(struct selection *s, struct mention *m, const struct mention *end)
         }
         if (m->need < NEED_HISTORY) {
             item_set_add(&r->choice.use.needed, m->asked);
+            needed_day = day;
         }
+        r->choice.use.compared |= period > 0 && day + period >= needed_day;
     }
 }
 
@@ -444,38 +449,42 @@ add_critical(struct selection *s)
     }
 }
 
-/* An issuer marked its summaries by the limits that it knew then.  Until a new policy has
- * surely reached all issuers, only a report's values tell whether they reach the network's own
- * limits. */
+bool
+choose_may_lack_mark(const struct lookup *l, const struct candidate *c)
+{
+    enum { SPREADING_DAYS = 7 };
+    const struct clinical_table table = {charter_clinical_rows(l->place.charter)};
+    const struct brief *b = &c->brief;
+    char code[CODE_CHARS_MAX + 1];
+    if (table.rows.count == 0 || b->critical) {
+        return false;
+    }
+    int64_t issued_day =
+        charter_document(l->place.charter, CHARTER_POLICY)->header.issued_at_s / 86400;
+    if (b->day > issued_day + SPREADING_DAYS) {
+        return false;
+    }
+    bool affected = b->more;
+    for (uint32_t i = 0; !affected && i < b->count; i++) {
+        affected = clinical_has_own_limits(&table, code_of(l, b->numbers[i], code));
+    }
+    return affected;
+}
+
 static void
 add_marked_earlier(struct selection *s)
 {
-    enum { SPREADING_DAYS = 7 };
-    char code[CODE_CHARS_MAX + 1];
     uint32_t added = 0;
-    if (s->table.rows.count == 0) {
-        return;
-    }
-    int64_t issued_day =
-        charter_document(s->l->place.charter, CHARTER_POLICY)->header.issued_at_s / 86400;
     for (struct report *r = s->reports; r < s->reports + s->report_count; r++) {
-        const struct brief *b = &r->choice.c->brief;
-        if (r->choice.use.rank != unselected || !choose_is_recent(s->l, r->choice.c) ||
-            b->critical || b->day > issued_day + SPREADING_DAYS) {
-            continue;
-        }
-        bool affected = b->more;
-        for (uint32_t i = 0; !affected && i < b->count; i++) {
-            affected = clinical_has_own_limits(&s->table, code_of(s, b->numbers[i], code));
-        }
-        if (affected) {
+        if (r->choice.use.rank == unselected && choose_is_recent(s->l, r->choice.c) &&
+            choose_may_lack_mark(s->l, r->choice.c)) {
             rank(r, NEED_HISTORY, added++);
         }
     }
 }
 
-static bool
-share_an_item(const struct candidate *a, const struct candidate *b)
+bool
+choose_share_item(const struct candidate *a, const struct candidate *b)
 {
     for (uint32_t i = 0; i < a->brief.count; i++) {
         if (candidate_may_hold(b, a->brief.numbers[i])) {
@@ -490,7 +499,6 @@ share_an_item(const struct candidate *a, const struct candidate *b)
 static void
 add_same_day(struct selection *s)
 {
-    static const struct item_set none;
     const struct report *end = s->reports + s->report_count;
     struct report *day = s->reports;
     for (struct report *r = s->reports; s->l->question.critical && r < end; r++) {
@@ -498,12 +506,12 @@ add_same_day(struct selection *s)
         if (has_no_brief(day->choice.c) || day->choice.c->brief.day != c->brief.day) {
             day = r;
         }
-        if (memcmp(&r->choice.use.needed, &none, sizeof none) == 0) {
+        if (item_set_is_empty(&r->choice.use.needed)) {
             continue;
         }
         for (struct report *o = day; o < end && o->choice.c->brief.day == c->brief.day; o++) {
             if (o->choice.use.rank == unselected && o->choice.c->state == CANDIDATE_LIVE &&
-                !has_no_brief(o->choice.c) && share_an_item(c, o->choice.c)) {
+                !has_no_brief(o->choice.c) && choose_share_item(c, o->choice.c)) {
                 rank(o, NEED_HISTORY, LOOKUP_HISTORY_MAX);
             }
         }
@@ -636,7 +644,7 @@ choose_reports(struct lookup *l, const struct candidates *found, struct choice *
 {
     struct selection s = {.l = l,
                           .table = {charter_clinical_rows(l->place.charter)},
-                          .tomorrow = (uint32_t)((l->question.at_s + 8 * 3600) / 86400 + 1),
+                          .tomorrow = (uint32_t)(lookup_day(l->question.at_s) + 1),
                           .reports = calloc(found->count + 1, sizeof *s.reports),
                           .hospitals = calloc(found->count + 1, sizeof *s.hospitals)};
     struct report **order = calloc(found->count + 1, sizeof *order);

@@ -42,6 +42,13 @@ bool choose_is_whole(const struct lookup *l, const struct candidate *c);
 /* Is the report so recent that the question wants its critical values? */
 bool choose_is_recent(const struct lookup *l, const struct candidate *c);
 
+/* An issuer marks its summaries by the limits that it knows.  Return whether the network's own
+ * limits may make the report critical, and may not have reached its issuer by then. */
+bool choose_may_lack_mark(const struct lookup *l, const struct candidate *c);
+
+/* Return whether both reports may have a result of the same item. */
+bool choose_share_item(const struct candidate *a, const struct candidate *b);
+
 struct choice {
     const struct candidate *c;
     struct lookup_use use;

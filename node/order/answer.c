@@ -29,6 +29,7 @@ order_answer_release(struct order_answer *a)
 {
     if (a != NULL && --a->references == 0) {
         json_decref(a->basis_form);
+        order_answer_release(a->history);
         pb_close(&a->box);
         free(a);
     }
@@ -68,6 +69,78 @@ order_answer_object(struct order_answer *a, size_t result, enum caveat_kind kind
     struct caveat *added = caveat_add(list, kind, "%s", text);
     added->since_lookup = true;
     added->retry = kind != CAVEAT_KIND_doubted;
+}
+
+bool
+order_is_of_skipped(const Hr__Answer__Result *r, const Hr__Answer__Skipped *s)
+{
+    return r->examined == s->examined && strcmp(r->issuer, s->issuer) == 0;
+}
+
+/* Count the skipped reports of an item that have no result yet.  With `only`, count just the
+ * report of that result. */
+static size_t
+count_missing(const Hr__Answer__Lookup *a, const char *item, const Hr__Answer__Result *only)
+{
+    size_t at = 0, count = 0;
+    while (at < a->n_items && strcmp(a->items[at]->item, item) != 0) {
+        at++;
+    }
+    for (size_t k = 0; at < a->n_items && k < a->items[at]->n_skipped; k++) {
+        const Hr__Answer__Skipped *s = a->items[at]->skipped[k];
+        bool missing = only == NULL || order_is_of_skipped(only, s);
+        for (size_t i = 0; missing && i < a->n_results; i++) {
+            missing = !order_is_of_skipped(a->results[i], s) ||
+                      strcmp(a->results[i]->asked, item) != 0;
+        }
+        count += missing;
+    }
+    return count;
+}
+
+size_t
+order_answer_skipped(const struct order_answer *a, const char *item)
+{
+    return count_missing(a->told.answer, item, NULL);
+}
+
+static bool
+is_missing_history(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r)
+{
+    return r->older && count_missing(a, r->asked, r) > 0;
+}
+
+/* A running request may still read the old lists, so they are copied and not changed. */
+void
+order_answer_add_history(struct order_answer *a, struct order_answer *later)
+{
+    const Hr__Answer__Lookup *old = a->told.answer, *from = later->told.answer;
+    size_t count = old->n_results;
+    for (size_t i = 0; i < from->n_results; i++) {
+        count += is_missing_history(old, from->results[i]);
+    }
+    if (count == old->n_results) {
+        return;
+    }
+    Hr__Answer__Lookup *grown = pb_take(&a->box.arena, sizeof *grown);
+    Hr__Answer__Result **results = pb_take(&a->box.arena, count * sizeof *results);
+    struct lookup_again *told = pb_take(&a->box.arena, count * sizeof *told);
+    if (grown == NULL || results == NULL || told == NULL) {
+        return;
+    }
+    *grown = *old;
+    grown->results = memcpy(results, old->results, old->n_results * sizeof *results);
+    a->told.results = memcpy(told, a->told.results, old->n_results * sizeof *told);
+    a->told.answer = grown;
+    for (size_t i = 0; i < from->n_results; i++) {
+        if (is_missing_history(old, from->results[i])) {
+            told[grown->n_results] = later->told.results[i];
+            results[grown->n_results++] = from->results[i];
+        }
+    }
+    assert(later->history == NULL);
+    later->history = a->history;
+    a->history = order_answer_hold(later);
 }
 
 /* A hospital that is out of reach is news only if it has a recent entry of this patient.  A

@@ -12,6 +12,7 @@ struct order_answer {
     /* If the network's policy refused the look-up, the answer is empty and this says what the
      * physician has to state first.  Otherwise it is NULL. */
     json_t *basis_form;
+    struct order_answer *history; /* a list of the answers from which it took older results */
     struct pb_box box;
 };
 
@@ -29,6 +30,13 @@ size_t order_answer_find(const struct order_answer *a, const char *decision);
 /* Add a caveat against a result for something that happened after its look-up. */
 void order_answer_object(struct order_answer *a, size_t result, enum caveat_kind kind,
                          const char *text);
+
+/* Return how many older reports of an item are counted, but not fetched (lookup/history.h). */
+size_t order_answer_skipped(const struct order_answer *a, const char *item);
+bool order_is_of_skipped(const Hr__Answer__Result *r, const Hr__Answer__Skipped *s);
+/* Append the results of skipped reports that a later look-up has fetched.  All other results
+ * keep their indexes and decisions.  Without memory, the answer's arena notes the trouble. */
+void order_answer_add_history(struct order_answer *a, struct order_answer *later);
 
 /* Return whether the answer has anything for which the physician must be interrupted. */
 bool order_answer_has_news(const struct order_answer *a);

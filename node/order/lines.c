@@ -1,5 +1,6 @@
 #include "node/order/lines.h"
 #include "node/clinical/modality.h"
+#include "proto/list.h"
 
 /* ---- the results of a part ---- */
 
@@ -45,14 +46,16 @@ preference(const struct order_row *r)
     return 2 * (r->outcome == ROW_ACCEPTED) + (r->result->preselected != 0);
 }
 
-/* Return the result whose report answers the part, or NULL.  The most useful comes first. */
+/* Return the result whose report answers the part, or NULL.  The part's `count` results follow
+ * the line's entries, the most useful first. */
 static const struct order_row *
-find_lead(const struct order_values *a, const struct line *l, const struct line_part *part)
+find_lead(const struct order_values *a, const struct line *l, const struct line_part *part,
+          size_t count)
 {
     const struct order_row *lead = NULL;
-    ROWS_EACH (r, a->results) {
-        bool fits =
-            answers(r, part) && can_cover(a, r) && (!part->supplement || is_of_panel(l, r));
+    for (size_t i = 0; i < count; i++) {
+        const struct order_row *r = l->entries[l->entry_count + i].row;
+        bool fits = can_cover(a, r) && (!part->supplement || is_of_panel(l, r));
         if (fits && (lead == NULL || preference(r) > preference(lead))) {
             lead = r;
         }
@@ -84,20 +87,20 @@ is_history(const struct order_row *r, const struct order_row *shown)
 static enum status
 add_entries(const struct order_values *a, struct line *l, struct line_part *part)
 {
-    const struct order_row *lead = find_lead(a, l, part), *shown = lead;
-    size_t count = l->entry_count + 1;
-    ROWS_EACH (r, a->results) {
-        count += answers(r, part);
-    }
-    struct line_entry *grown = realloc(l->entries, count * sizeof *grown);
-    if (grown == NULL) {
-        return STATUS_NO_MEMORY;
-    }
-    l->entries = grown;
+    size_t count = 0;
     ROWS_EACH (r, a->results) {
         if (!answers(r, part)) {
             continue;
         }
+        if (!list_grow(&l->entries, &l->entry_room, l->entry_count + count + 1,
+                       sizeof *l->entries)) {
+            return STATUS_NO_MEMORY;
+        }
+        l->entries[l->entry_count + count++].row = r;
+    }
+    const struct order_row *lead = find_lead(a, l, part, count), *shown = lead;
+    for (; count > 0; count--) {
+        const struct order_row *r = l->entries[l->entry_count].row;
         enum line_role role = is_history(r, shown) ? ROLE_HISTORY : ROLE_BESIDE;
         bool set_aside = r->decided_alone && r->outcome == ROW_REPEATED;
         if (lead != NULL && r->standing == ROW_OPEN && rows_same_report(r, lead)) {
@@ -505,10 +508,44 @@ line_uses_draw(const struct line *l, const struct order_row *r)
     return false;
 }
 
-struct line_history
-line_history(const struct line *l)
+static bool
+orders_item(const struct line *l, const char *item)
 {
-    struct line_history history = {0};
+    LINE_PARTS (part, l) {
+        if (order_lists(part->items, item)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Count the draws that only summaries tell of.  They have no time, so a day is one draw. */
+static size_t
+count_skipped(const Hr__Answer__Lookup *a, const struct line *l)
+{
+    json_auto_t *draws = json_object();
+    char key[INSTITUTION_CHARS_MAX + 24];
+    for (size_t i = 0; i < a->n_items; i++) {
+        const Hr__Answer__Asked *item = a->items[i];
+        for (size_t k = 0; k < item->n_skipped && orders_item(l, item->item); k++) {
+            const Hr__Answer__Skipped *s = item->skipped[k];
+            bool fetched = false;
+            LINE_ENTRIES (e, l) {
+                fetched |= order_is_of_skipped(e->row->result, s);
+            }
+            if (!fetched) {
+                snprintf(key, sizeof key, "%s %lld", s->issuer, (long long)s->examined);
+                json_set_flag(draws, key, true);
+            }
+        }
+    }
+    return json_object_size(draws);
+}
+
+struct line_history
+line_history(const struct order_values *a, const struct line *l)
+{
+    struct line_history history = {.count = count_skipped(a->lookup, l)};
     LINE_ENTRIES (e, l) {
         bool counts = e->role == ROLE_HISTORY;
         for (const struct line_entry *o = l->entries; counts && o < l->entries + l->entry_count;
@@ -543,10 +580,8 @@ bool
 lines_order(const struct order_model *all, const char *item)
 {
     LINES_EACH (l, all) {
-        LINE_PARTS (part, l) {
-            if (order_lists(part->items, item)) {
-                return true;
-            }
+        if (orders_item(l, item)) {
+            return true;
         }
     }
     return false;

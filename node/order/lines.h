@@ -45,7 +45,7 @@ struct line {
     bool sent; /* The HIS sent the line; the physician did not type it on a page. */
     struct line_part *parts;
     struct line_entry *entries;
-    size_t part_count, entry_count;
+    size_t part_count, entry_count, entry_room;
     const struct order_row *lead;    /* the offered result with the strictest rules, or NULL */
     const struct order_row *expired; /* an offered or stale result that is too old, or NULL */
     const struct order_row *draw;    /* a value of the draw that the line shows, or NULL */
@@ -113,7 +113,7 @@ struct line_history {
     bool more; /* The look-up left out further ones. */
     const struct order_row *newest;
 };
-struct line_history line_history(const struct line *l);
+struct line_history line_history(const struct order_values *a, const struct line *l);
 
 /* Return whether any line has this result in at least this role. */
 bool lines_have(const struct order_model *all, const struct order_row *r, enum line_role least);

@@ -282,8 +282,11 @@ quality_row(const struct charter *c, const char *issuer, const char *item)
 {
     char modality[IMAGING_MODALITY_CHARS];
     const Hr__QualityRow *own = item[0] == '\0' ? NULL : charter_quality(c, issuer, item);
+    if (own != NULL) {
+        return own;
+    }
     imaging_modality(item, modality);
-    return own != NULL || modality[0] == '\0' ? own : charter_quality(c, issuer, modality);
+    return modality[0] == '\0' ? NULL : charter_quality(c, issuer, modality);
 }
 
 static Hr__Decision__Quality *
@@ -706,8 +709,15 @@ decision_input(const struct charter *c, const struct decision_case *k, const cha
         o->in_force_from = from.day;
     }
     o->item = listed_code(&g, row, report, item);
-    o->issuer = institution(&g, k->issuer, k->receiver);
-    o->receiver = k->receiver == NULL ? NULL : institution(&g, k->receiver, k->issuer);
+    int64_t sibling_s; /* A hospital's listing depends on the day of the examination. */
+    if (k->sibling != NULL && policy_moment_read(k->sibling->result->examined_at, &sibling_s) &&
+        t.known && sibling_s == t.second) {
+        o->issuer = k->sibling->issuer;
+        o->receiver = k->sibling->receiver;
+    } else {
+        o->issuer = institution(&g, k->issuer, k->receiver);
+        o->receiver = k->receiver == NULL ? NULL : institution(&g, k->receiver, k->issuer);
+    }
     o->result = result(&g, report, item);
     o->quality = quality(&g, o->item == NULL ? "" : o->item);
     o->annex = in_force ? annex(&g, row, o->item) : NULL;

@@ -31,6 +31,9 @@ struct decision_case {
     bool in_doubt;                   /* the identity is in doubt, or the log is disputed */
     const struct policy_set *policy; /* provides annexes; NULL: there are none */
     int64_t ahead_s; /* a forecast so far ahead assumes that valid documents are renewed */
+    /* The input of another row of this report, under the same charter, case and pack.  The new
+     * input shares its facts about the hospitals. */
+    const Hr__Decision__Input *sibling;
 };
 
 /* Make the input for row `item` of `report` under `pack`.  It lives in `memory` and points into

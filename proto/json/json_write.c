@@ -260,15 +260,9 @@ json_out_begin_text(struct json_out *w, size_t bytes)
 char *
 json_out_finish(struct json_out *w, size_t *count)
 {
-    assert(w->take != NULL && w->depth == 0);
+    assert(w->depth == 0);
     put(w, "}", 1);
     return end_text(w, count);
-}
-
-void
-json_out_begin_tree(struct json_out *w, json_t *object)
-{
-    *w = (struct json_out){.open = {object}};
 }
 
 /* Write what precedes a value: a comma unless it is the first, and its name. */
@@ -285,26 +279,12 @@ put_name(struct json_out *w, const char *name)
     }
 }
 
-/* Add a value to the tree.  NULL: that failed, and the value is freed. */
-static json_t *
-attach(struct json_out *w, const char *name, json_t *value)
-{
-    json_t *to = w->open[w->depth];
-    int failed = name == NULL ? json_array_append_new(to, value)
-                              : json_object_set_new_nocheck(to, name, value);
-    return failed == 0 ? value : NULL;
-}
-
 static void
 open_container(struct json_out *w, const char *name, bool object)
 {
     assert(w->depth + 1 < JSON_OUT_DEPTH_MAX);
-    if (w->take == NULL) {
-        w->open[w->depth + 1] = attach(w, name, object ? json_object() : json_array());
-    } else {
-        put_name(w, name);
-        put(w, object ? "{" : "[", 1);
-    }
+    put_name(w, name);
+    put(w, object ? "{" : "[", 1);
     w->closing[++w->depth] = object ? '}' : ']';
 }
 
@@ -324,19 +304,14 @@ void
 json_out_close(struct json_out *w)
 {
     assert(w->depth > 0);
-    if (w->take != NULL) {
-        put(w, &w->closing[w->depth], 1);
-    }
+    put(w, &w->closing[w->depth], 1);
     w->depth--;
 }
 
 void
 json_out_stringn(struct json_out *w, const char *name, const char *text, size_t count)
 {
-    if (w->take == NULL) {
-        (void)attach(w, name, json_stringn(text, count));
-    } else if (text != NULL &&
-               text_is_utf8((struct view){(const uint8_t *)text, count}, NULL)) {
+    if (text != NULL && text_is_utf8((struct view){(const uint8_t *)text, count}, NULL)) {
         put_name(w, name);
         put_string(w, text, count);
     }
@@ -351,20 +326,14 @@ json_out_string(struct json_out *w, const char *name, const char *text)
 void
 json_out_integer(struct json_out *w, const char *name, json_int_t value)
 {
-    if (w->take == NULL) {
-        (void)attach(w, name, json_integer(value));
-    } else {
-        put_name(w, name);
-        put_integer(w, value);
-    }
+    put_name(w, name);
+    put_integer(w, value);
 }
 
 void
 json_out_new(struct json_out *w, const char *name, json_t *value)
 {
-    if (w->take == NULL) {
-        (void)attach(w, name, value);
-    } else if (value != NULL) {
+    if (value != NULL) {
         put_name(w, name);
         put_value(w, value);
         json_decref(value);
@@ -374,9 +343,7 @@ json_out_new(struct json_out *w, const char *name, json_t *value)
 void
 json_out_members(struct json_out *w, json_t *object, struct json_span *span)
 {
-    if (w->take == NULL) {
-        (void)json_object_update(w->open[w->depth], object);
-    } else if (span->count == 0) {
+    if (span->count == 0) {
         span->at = w->count;
         put_members(w, object);
         span->count = w->count - span->at;

@@ -19,15 +19,14 @@ char *json_write(const json_t *value, size_t *count);
  * No key may contain NUL. */
 char *json_write_sorted(const json_t *value, size_t *count);
 
-/* A writer that takes a document piece by piece.  It makes either the text of json_write,
- * without a tree in between, or a jansson tree, so one function can describe both. */
+/* A writer that takes a document piece by piece.  It makes the text of json_write without a
+ * tree in between. */
 enum { JSON_OUT_DEPTH_MAX = 12 };
-struct json_out {       /* private */
-    json_malloc_t take; /* NULL: a tree is built */
-    char *text;         /* NULL after a failure */
+struct json_out { /* private */
+    json_malloc_t take;
+    char *text; /* NULL after a failure */
     bool sorted;
     size_t count, room, depth;
-    json_t *open[JSON_OUT_DEPTH_MAX];
     char closing[JSON_OUT_DEPTH_MAX];
 };
 
@@ -35,8 +34,6 @@ struct json_out {       /* private */
  * returns what json_write would. */
 void json_out_begin_text(struct json_out *w, size_t bytes);
 char *json_out_finish(struct json_out *w, size_t *count);
-/* Begin to add members to an object.  Such a writer needs no finishing. */
-void json_out_begin_tree(struct json_out *w, json_t *object);
 
 /* Each call adds one value.  `name` is NULL in an array; in an object it is new there and needs
  * no escaping.  A NULL value, or text that is not UTF-8, adds nothing, as in jansson. */

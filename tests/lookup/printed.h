@@ -38,8 +38,7 @@ static inline json_t *
 printed_json(const struct lookup_told *t)
 {
     size_t count;
-    json_auto_t *head = printed_mark(t) ? lookup_show_head(t) : NULL;
-    char *line = head == NULL ? NULL : lookup_show_line(t, head, &count);
+    char *line = printed_mark(t) ? lookup_show_line(t, NULL, NULL, &count) : NULL;
     json_t *json =
         line == NULL ? NULL : json_alloc_loadb(line, count, JSON_REJECT_DUPLICATES, NULL);
     free(line);

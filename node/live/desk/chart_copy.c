@@ -140,7 +140,7 @@ look_up(struct copy *c, struct order_answer **all)
     char *why;
     json_set_flag(c->question, "all", true);
     json_set_flag(c->question, "compact", true);
-    *all = turn_look_up(c->t, c->question, &why);
+    *all = turn_look_up(c->t, c->question, false, &why);
     if (*all == NULL) {
         c->why = why;
         return STATUS_UNAVAILABLE;

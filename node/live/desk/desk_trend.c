@@ -233,5 +233,9 @@ desk_history(const struct desk *d, const struct order_row *r)
         }
         page_html(d->p, "</table></section>");
     }
+    if (order_answer_skipped(d->a->source, r->asked) > 0) {
+        page_html(d->p, "<p class=alert>%s</p>",
+                  _("Some earlier reports could not be fetched. Load the page again."));
+    }
     free(points);
 }

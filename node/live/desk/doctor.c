@@ -132,20 +132,50 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, struct order_
     turn_go(t, path);
 }
 
+static json_t *
+compact_question(const json_t *question)
+{
+    json_t *compact = json_deep_copy(question);
+    json_object_del(compact, "whole_lines");
+    json_object_del(compact, "patient_number");
+    json_object_set_new(compact, "compact", json_true());
+    return compact;
+}
+
+/* A result's page shows the course of its item, of which the order only counted the older
+ * reports.  The session may end during the look-up. */
+static void
+fetch_history(struct turn *t, const struct live_view *v, size_t row)
+{
+    const char *item = v->answer->told.answer->results[row]->asked;
+    if (order_answer_skipped(v->answer, item) == 0) {
+        return;
+    }
+    char *why;
+    struct order_answer *answer = order_answer_hold(v->answer);
+    json_auto_t *question = compact_question(v->question);
+    json_object_del(question, "critical");
+    json_object_set_new(question, "items", json_pack("[s]", item));
+    struct order_answer *later = turn_look_up(t, question, false, &why);
+    if (later != NULL) {
+        order_answer_add_history(answer, later);
+    }
+    order_answer_release(later);
+    order_answer_release(answer);
+    free(why);
+}
+
 /* Return the answer, or NULL and *why. */
 static struct order_answer *
 find_results(struct turn *t, const json_t *question, char **why)
 {
     const struct site_options *o = &t->site->options;
-    json_t *compact = json_deep_copy(question);
-    json_object_del(compact, "whole_lines");
-    json_object_del(compact, "patient_number");
+    json_t *compact = compact_question(question);
     json_object_set_new(
         compact, "items",
         order_with_supplements(o->orders(o->ctx), json_object_get(question, "items")));
-    json_object_set_new(compact, "compact", json_true());
     json_object_set_new(compact, is_unordered(question) ? "all" : "critical", json_true());
-    struct order_answer *answer = turn_look_up(t, compact, why);
+    struct order_answer *answer = turn_look_up(t, compact, true, why);
     json_decref(compact);
     return answer;
 }
@@ -403,7 +433,7 @@ get_lookup(struct turn *t, const char *path)
     struct page p = {0};
     struct order_model lines;
     char id[LIVE_ID_CHARS];
-    uint32_t row;
+    uint32_t row = 0;
     size_t count = strcspn(path, "/");
     const char *part = path + count;
     bool printed = strcmp(part, "/print") == 0;
@@ -413,10 +443,15 @@ get_lookup(struct turn *t, const char *path)
         chart_copy_get(t, v);
         return;
     }
+    const bool of_result = v != NULL && part[0] != '\0' &&
+                           text_to_u32(text_view(part + 1), &row) &&
+                           row < v->answer->told.answer->n_results;
+    if (of_result) {
+        fetch_history(t, v, row);
+        v = t->session == NULL ? NULL : live_view_find(t->session, id);
+    }
     bool exists =
-        v != NULL &&
-        (part[0] == '\0' || printed || strcmp(part, "/grounds") == 0 ||
-         (text_to_u32(text_view(part + 1), &row) && row < v->answer->told.answer->n_results));
+        v != NULL && (part[0] == '\0' || printed || of_result || strcmp(part, "/grounds") == 0);
     if (!exists) {
         turn_say(t, 404, _("This answer is no longer kept. Look up again."));
         return;

@@ -75,7 +75,7 @@ put_source(const struct desk *d, const struct order_row *r)
 static void
 put_history(const struct desk *d, const struct line *l, bool briefly)
 {
-    const struct line_history history = line_history(l);
+    const struct line_history history = line_history(d->a, l);
     char count[200];
     if (history.newest == NULL) {
         return;

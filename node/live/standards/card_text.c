@@ -160,7 +160,7 @@ void
 card_put_other_reports(struct card_draft *d, const struct line *l)
 {
     static const enum cause causes[] = {CAUSE_NEWER, CAUSE_UNREAD, CAUSE_TWO_DRAWS};
-    const struct line_history history = line_history(l);
+    const struct line_history history = line_history(d->desk->a, l);
     char time[ALERT_TIME_CHARS];
     for (size_t i = 0; i < sizeof causes / sizeof *causes; i++) {
         if ((l->causes & causes[i]) != 0) {

@@ -65,6 +65,7 @@ call(struct turn *t, const struct live_token *token, const struct hook *hook,
         json_object_set_new(question, "hurried", json_true()); /* lookup/cli/lookup.c */
         if (hook->orders) {
             json_object_set_new(question, "critical", json_true());
+            json_object_set_new(question, "history_later", json_true());
             json_object_set_new(question, "items",
                                 order_with_supplements(o->orders(o->ctx),
                                                        json_object_get(h->question, "items")));

@@ -110,10 +110,10 @@ set_viewer(struct lookup *l, const struct lookup_leaf *leaf, Hr__Answer__Row *o)
     char viewer[LINK_CHARS_MAX + 1], today[11];
     const Hr__Report *r = leaf->report;
     const char *code = "";
-    const Hr__MemberRow *m = charter_member(l->place.charter, leaf->c.institution);
     if (strcmp(r->kind, "laboratory") == 0) {
         return true;
     }
+    const Hr__MemberRow *m = charter_member(l->place.charter, leaf->c.institution);
     imaging_link(r, viewer, &code);
     if (viewer[0] == '\0' && m != NULL && strcmp(r->kind, "imaging") == 0) {
         imaging_viewer(m->viewer, r, viewer);
@@ -343,6 +343,7 @@ lookup_answer_result(struct lookup *l, const struct lookup_result *r)
             : (int64_t)leaf->c.brief.day * 86400;
     o->examined_ms = r->examined_ms;
     o->older = r->older;
+    o->verdicts = r->verdicts;
     date_unread(leaf, o);
     o->origin = leaf->c.origin;
     o->leaf = leaf->c.leaf;

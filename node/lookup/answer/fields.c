@@ -232,7 +232,7 @@ is_same_field(const ProtobufCMessage *x, const ProtobufCMessage *y,
 static bool
 is_same_message(const ProtobufCMessage *x, const ProtobufCMessage *y)
 {
-    if (x == NULL || y == NULL) {
+    if (x == NULL || y == NULL || x == y) {
         return x == y;
     }
     bool same = true;
@@ -242,18 +242,29 @@ is_same_message(const ProtobufCMessage *x, const ProtobufCMessage *y)
     return same;
 }
 
-uint64_t
-fields_shared(const ProtobufCMessage *x, const ProtobufCMessage *y,
-              const struct answer_member *all, uint64_t chosen)
+static bool
+is_same_in_all(const ProtobufCMessage *const *messages, size_t count,
+               const ProtobufCFieldDescriptor *f)
 {
-    assert((x == NULL) == (y == NULL));
-    uint64_t bit = 1;
+    for (size_t i = 1; f != NULL && i < count; i++) {
+        if (!is_same_field(messages[0], messages[i], f)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+uint64_t
+fields_shared(const ProtobufCMessage *const *messages, size_t count,
+              const struct answer_member *all)
+{
+    uint64_t chosen = FIELDS_ALL, bit = 1;
     for (const struct answer_member *a = all; a->name != NULL; a++, bit <<= 1) {
-        bool shared = (chosen & bit) != 0 && !a->in_row && a->made == NULL;
-        if (shared && x != y) {
-            const struct member_fields f = fields_of(x, a);
-            shared =
-                is_same_field(x, y, f.value) && (f.with == NULL || is_same_field(x, y, f.with));
+        bool shared = !a->in_row && a->made == NULL;
+        if (shared && messages[0] != NULL) {
+            const struct member_fields f = fields_of(messages[0], a);
+            shared = is_same_in_all(messages, count, f.value) &&
+                     is_same_in_all(messages, count, f.with);
         }
         if (!shared) {
             chosen &= ~bit;

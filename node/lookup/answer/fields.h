@@ -24,8 +24,8 @@ const char *fields_text(const Hr__Answer__Result *r, const struct answer_member 
 void fields_add_formed(struct json_out *out, const char *name, int64_t value,
                        enum answer_form form);
 
-/* Return the chosen members that are equal in both messages, except those marked `in_row`. */
-uint64_t fields_shared(const ProtobufCMessage *x, const ProtobufCMessage *y,
-                       const struct answer_member *all, uint64_t chosen);
+/* Return the members that are equal in all messages, except those marked `in_row`. */
+uint64_t fields_shared(const ProtobufCMessage *const *messages, size_t count,
+                       const struct answer_member *all);
 
 #endif

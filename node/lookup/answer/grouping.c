@@ -14,7 +14,11 @@ is_mere_history(const Hr__Answer__Result *r)
 void
 grouping_drop_history(Hr__Answer__Lookup *a)
 {
+    bool any = false;
     for (size_t i = 0; i < a->n_results; i++) {
+        any |= is_mere_history(a->results[i]);
+    }
+    for (size_t i = 0; any && i < a->n_results; i++) {
         const Hr__Answer__Result *r = a->results[i];
         const Hr__Answer__Result *named = is_mere_history(r) ? NULL : caveat_newer_result(a, r);
         if (named != NULL && is_mere_history(named)) {
@@ -86,11 +90,12 @@ grouping_open(struct grouping *g, const struct lookup_told *t)
             caveats++;
         }
     }
-    *g = (struct grouping){.rows = pb_take(t->memory, (count + 1) * sizeof *g->rows),
-                           .reports = pb_take(t->memory, (count + 1) * sizeof *g->reports),
-                           .verdicts = pb_take(t->memory, (count + 1) * sizeof *g->verdicts),
-                           .caveats =
-                               pb_take(t->memory, (caveats + 1) * sizeof(struct caveat *))};
+    *g = (struct grouping){
+        .rows = pb_take(t->memory, (count + 1) * sizeof *g->rows),
+        .reports = pb_take(t->memory, (count + 1) * sizeof *g->reports),
+        .verdicts = pb_take(t->memory, (count + 1) * sizeof *g->verdicts),
+        .compared = pb_take(t->memory, (count + 1) * sizeof(ProtobufCMessage *)),
+        .caveats = pb_take(t->memory, (caveats + 1) * sizeof(struct caveat *))};
     if (t->memory->trouble != STATUS_OK) {
         return false;
     }

@@ -18,6 +18,7 @@ struct grouping {
     } * reports;
     size_t *verdicts; /* for each verdict, the first result that has it */
     const struct caveat **caveats;
+    const ProtobufCMessage **compared; /* room for one message of each row */
     size_t report_count, verdict_count, caveat_count;
     json_t *caveat_by_text;
 };

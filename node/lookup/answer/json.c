@@ -41,6 +41,7 @@ decide_again(const Hr__Answer__Result *r, const struct policy_set *policy,
     if (st == STATUS_OK) { /* one pack may lower the verdict of another */
         hr_several(out->packs, inputs, out->decisions, count, order);
         out->count = count;
+        out->doctor = r->decisions[0]->input->doctor;
     }
     for (size_t i = 0; st == STATUS_OK && i < count; i++) {
         bool same = (unsigned)out->decisions[i].verdict == r->decisions[i]->verdict &&
@@ -65,11 +66,17 @@ lookup_told_open(const Hr__Answer__Lookup *a, const struct policy_set *policy,
     for (size_t i = 0; st == STATUS_OK && i < a->n_items; i++) {
         out->items[i] = caveats_of_item(a->items[i], memory);
     }
+    const struct lookup_again *known[LOOKUP_VERDICTS_MAX + 1] = {NULL};
     for (size_t i = 0; st == STATUS_OK && i < a->n_results; i++) {
+        const Hr__Answer__Result *o = a->results[i];
+        const uint32_t number = o->verdicts <= LOOKUP_VERDICTS_MAX ? o->verdicts : 0;
         struct lookup_again *r = &out->results[i];
-        st = a->compact && a->results[i]->older
-                 ? st
-                 : decide_again(a->results[i], policy, memory, r);
+        if (number != 0 && known[number] != NULL && known[number]->count == o->n_decisions) {
+            *r = *known[number];
+        } else if (!a->compact || !o->older) {
+            st = decide_again(o, policy, memory, r);
+            known[number] = r;
+        }
         r->caveats = caveats_of_result(a, a->results[i], memory);
     }
     return st == STATUS_OK ? memory->trouble : st;
@@ -93,7 +100,7 @@ struct writing {
 
 /* Add a decision as `policy decide` prints it, with what does not depend on the result. */
 static void
-add_verdict(struct writing *w, const Hr__Answer__Decision *d, const struct hr_pack *pack,
+add_verdict(struct writing *w, const Hr__Decision__Doctor *doctor, const struct hr_pack *pack,
             const struct hr_decision *decision)
 {
     const unsigned char *bytes = (const void *)decision; /* other padding only costs time */
@@ -104,8 +111,8 @@ add_verdict(struct writing *w, const Hr__Answer__Decision *d, const struct hr_pa
             return;
         }
     }
-    json_t *o = policy_decision_to_json(pack, d->input->doctor, decision,
-                                        policy_set_texts(w->told->policy));
+    json_t *o =
+        policy_decision_to_json(pack, doctor, decision, policy_set_texts(w->told->policy));
     if (decision->shown != decision->verdict) {
         json_object_set_new(o, "shown", json_string(hr_verdict_name(decision->shown)));
     }
@@ -127,11 +134,13 @@ add_verdict(struct writing *w, const Hr__Answer__Decision *d, const struct hr_pa
 }
 
 static void
-add_decision(struct writing *w, const Hr__Answer__Decision *d, const struct hr_pack *pack,
-             const struct hr_decision *decision)
+add_decision(struct writing *w, size_t row, size_t index)
 {
+    const Hr__Answer__Decision *d = w->told->answer->results[row]->decisions[index];
+    const struct lookup_again *again = &w->told->results[row];
+    const struct hr_pack *pack = again->packs[index];
     json_out_object(w->out, NULL);
-    add_verdict(w, d, pack, decision);
+    add_verdict(w, again->doctor, pack, &again->decisions[index]);
     if (!w->told->by_report) {
         json_out_string(w->out, "decided", d->entry);
     }
@@ -170,7 +179,7 @@ add_decisions(struct writing *w, size_t row)
     json_out_array(w->out, "decisions");
     for (size_t i = 0; i < again->count; i++) {
         all[i] = &again->decisions[i];
-        add_decision(w, t->answer->results[row]->decisions[i], again->packs[i], all[i]);
+        add_decision(w, row, i);
     }
     json_out_close(w->out);
     json_out_object(w->out, "obligations");
@@ -209,7 +218,7 @@ add_caveats(struct json_out *out, const struct caveat_list *caveats)
 }
 
 static void
-add_item_state(const struct lookup_told *t, size_t at, json_t *o)
+add_item(struct json_out *out, const struct lookup_told *t, size_t at, const json_t *ordered)
 {
     static const char *const names[] = {[ITEM_RESULTS] = "results",
                                         [ITEM_NOTHING_FOUND] = "nothing_found",
@@ -217,11 +226,16 @@ add_item_state(const struct lookup_told *t, size_t at, json_t *o)
                                         [ITEM_NOT_UNDERSTOOD] = "not_understood"};
     const char *text;
     enum item_state state = caveat_item_state(t->answer, t->answer->items[at], &text);
-    struct json_out out;
-    json_out_begin_tree(&out, o);
-    json_out_string(&out, "state", names[state]);
-    json_out_string(&out, "state_text", text);
-    add_caveats(&out, &t->items[at]);
+    const ProtobufCMessage *item = &t->answer->items[at]->base;
+    json_out_object(out, NULL);
+    fields_add(out, item, answer_object_of(item->descriptor)->parts[0].members, FIELDS_ALL);
+    json_out_string(out, "state", names[state]);
+    json_out_string(out, "state_text", text);
+    add_caveats(out, &t->items[at]);
+    json_out_new(out, "ordered", json_incref(json_object_get(ordered, "ordered")));
+    json_out_new(out, "panel", json_incref(json_object_get(ordered, "panel")));
+    json_out_new(out, "beyond", json_incref(json_object_get(ordered, "beyond")));
+    json_out_close(out);
 }
 
 /* Add the members of a result, except those in `omitted`. */
@@ -303,11 +317,11 @@ add_report(struct writing *w, struct grouping *g, const struct grouped_row *firs
     const struct answer_part *parts = answer_object_of(r->base.descriptor)->parts;
     uint64_t shared[ANSWER_PARTS_MAX], own[ANSWER_PARTS_MAX];
     for (size_t i = 0; i < ANSWER_PARTS_MAX; i++) {
-        shared[i] = FIELDS_ALL;
+        size_t count = 0;
         for (const struct grouped_row *row = first; row != NULL; row = row->next) {
-            shared[i] = fields_shared(fields_part(r, i), fields_part(results[row->result], i),
-                                      parts[i].members, shared[i]);
+            g->compared[count++] = fields_part(results[row->result], i);
         }
+        shared[i] = fields_shared(g->compared, count, parts[i].members);
         own[i] = ~shared[i];
     }
     json_out_object(w->out, NULL);
@@ -381,30 +395,34 @@ add_body(struct json_out *out, const struct lookup_told *t)
     }
 }
 
-json_t *
-lookup_show_head(const struct lookup_told *t)
+static void
+add_head(struct json_out *out, const struct lookup_told *t, const json_t *ordered)
 {
-    unsigned long failures = json_alloc_failures();
-    struct json_out out;
-    json_t *o = json_object();
-    json_out_begin_tree(&out, o);
-    fields_add(&out, &t->answer->base,
-               answer_object_of(t->answer->base.descriptor)->parts[0].members, FIELDS_ALL);
+    const uint64_t at = 1, items = 2; /* the first two members */
+    const ProtobufCMessage *answer = &t->answer->base;
+    const struct answer_member *members =
+        answer_object_of(answer->descriptor)->parts[0].members;
+    assert(strcmp(members[1].name, "items") == 0);
+    fields_add(out, answer, members, at);
+    json_out_array(out, "items");
     for (size_t i = 0; i < t->answer->n_items; i++) {
-        add_item_state(t, i, json_array_get(json_object_get(o, "items"), i));
+        add_item(out, t, i, json_array_get(ordered, i));
     }
-    add_caveats(&out, &t->caveats);
-    return json_alloc_checked(o, failures);
+    json_out_close(out);
+    fields_add(out, answer, members, ~(at | items));
+    add_caveats(out, &t->caveats);
 }
 
 char *
-lookup_show_line(const struct lookup_told *t, json_t *head, size_t *count)
+lookup_show_line(const struct lookup_told *t, const json_t *ordered, json_t *lines,
+                 size_t *count)
 {
     enum { RESULT_BYTES = 2048, ROW_BYTES = 400 }; /* the usual sizes */
     unsigned long failures = json_alloc_failures();
     struct json_out out;
     json_out_begin_text(&out, t->answer->n_results * (t->by_report ? ROW_BYTES : RESULT_BYTES));
-    json_out_members(&out, head, &(struct json_span){0});
+    add_head(&out, t, ordered);
+    json_out_new(&out, "lines", json_incref(lines));
     add_body(&out, t);
     char *line = json_out_finish(&out, count);
     if (json_alloc_failures() != failures) {

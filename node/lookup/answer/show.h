@@ -1,8 +1,8 @@
 /* lookup/answer/show.h: prints the answer to a look-up (proto/answer.proto), for programs and
  * for people.
  *
- * The answer holds no texts of rules.  Whoever prints it has the packs, and makes the decisions
- * again from their inputs, once.  Pure but for memory. */
+ * The answer holds no texts of rules.  Whoever prints it has the packs, and makes each distinct
+ * decision again from its input.  Pure but for memory. */
 #ifndef NODE_LOOKUP_SHOW_H
 #define NODE_LOOKUP_SHOW_H
 
@@ -18,6 +18,7 @@ struct lookup_again {
     size_t count;
     const struct hr_pack **packs;
     struct hr_decision *decisions;
+    const Hr__Decision__Doctor *doctor; /* of their inputs, or NULL */
     struct caveat_list caveats;
     bool preselected,
         acceptable; /* These are false until order_mark (order/lines.h) sets them. */
@@ -45,12 +46,11 @@ MUST_USE enum status lookup_told_open(const Hr__Answer__Lookup *a,
                                       const struct policy_set *policy, struct pb_arena *memory,
                                       struct lookup_told *out);
 
-/* The answer as `huren --json lookup` prints it, made without a tree of the results.
- * lookup_show_head gives the members that precede `results`, to which the caller may add;
- * lookup_show_line writes them and the rest as json_write would.  The caller frees both.  NULL:
- * memory ran out. */
-MUST_USE json_t *lookup_show_head(const struct lookup_told *t);
-MUST_USE char *lookup_show_line(const struct lookup_told *t, json_t *head, size_t *count);
+/* Return the answer as `huren --json lookup` prints it, or NULL without memory.  The caller
+ * frees it.  `ordered` has the line and panel of each item (commands/question.c), and `lines`
+ * becomes the member of that name.  Both may be NULL. */
+MUST_USE char *lookup_show_line(const struct lookup_told *t, const json_t *ordered,
+                                json_t *lines, size_t *count);
 
 /* The answer in words, for a physician.  The caller frees
  * *out.  STATUS_OK, or STATUS_NO_MEMORY. */

@@ -11,6 +11,7 @@
 #include "node/commands/packs.h"
 #include "node/commands/question.h"
 #include "node/evidence/cli/slips.h"
+#include "node/lookup/answer/sharing.h"
 #include "node/lookup/answer/show.h"
 #include "node/net/call.h"
 #include "node/order/lines.h"
@@ -76,10 +77,10 @@ print_line(struct cli *cli, const struct order_model *order, const json_t *args)
     t->by_report = json_flag(args, "by_report");
     t->history = json_flag(args, "history");
     t->without_rules = t->by_report && json_flag(args, "without_rules");
-    json_auto_t *head = lookup_show_head(t);
-    question_show_panels(args, head);
-    json_object_set_new(head, "lines", order_lines_json(order));
-    char *line = json_alloc_failures() == failures ? lookup_show_line(t, head, &count) : NULL;
+    json_auto_t *lines = json_alloc_checked(order_lines_json(order), failures);
+    char *line = lines == NULL
+                     ? NULL
+                     : lookup_show_line(t, json_object_get(args, "ordered"), lines, &count);
     if (line == NULL) {
         return STATUS_NO_MEMORY;
     }
@@ -113,12 +114,13 @@ packs_of(struct cli *cli, const Hr__Answer__Lookup *a)
 static enum status
 read_answer(struct cli *cli, struct view bytes, struct order_answer *out)
 {
-    const Hr__Answer__Lookup *a =
+    Hr__Answer__Lookup *a =
         hr__answer__lookup__unpack(&out->box.arena.allocator, bytes.count, bytes.bytes);
-    if (a != NULL && text_has(bytes, NETWORK_ITEM_PREFIX)) {
+    TRY(a == NULL ? STATUS_NO_MEMORY : sharing_unfold(a, &out->box.arena));
+    if (text_has(bytes, NETWORK_ITEM_PREFIX)) {
         (void)packs_tables(cli);
     }
-    const struct policy_set *policy = a == NULL ? NULL : packs_of(cli, a);
+    const struct policy_set *policy = packs_of(cli, a);
     return policy == NULL ? STATUS_NO_MEMORY
                           : lookup_told_open(a, policy, &out->box.arena, &out->told);
 }
@@ -223,9 +225,12 @@ look_up(struct cli *cli, const json_t *items, json_t *args, const char *evidence
     if (exit_code == CLI_YES) {
         struct answer_sink s = {.cli = cli, .evidence = evidence};
         struct call_sink sink = {.ctx = &s, .blob = sink_blob};
+        const unsigned long failures = json_alloc_failures();
+        json_auto_t *sent = json_copy(args);
+        json_object_del(sent, "ordered"); /* Only the printer reads it. */
         struct call call = {
-            .command = "lookup", .args = args, .blobs = blobs, .blob_count = slips.count};
-        struct caller *caller = caller_open(cli);
+            .command = "lookup", .args = sent, .blobs = blobs, .blob_count = slips.count};
+        struct caller *caller = json_alloc_failures() == failures ? caller_open(cli) : NULL;
         exit_code = caller == NULL
                         ? cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY))
                         : caller_run(caller, &call, &sink);
@@ -280,6 +285,8 @@ ask_owner(struct cli *cli, const struct ask *a, const json_t *question, const ch
     if (attachments != NULL) {
         json_set_text(args, "attachments", attachments);
     }
+    json_object_set(args, "history_later", json_object_get(question, "history_later"));
+    json_object_set_new(args, "folded", json_true()); /* lookup/answer/sharing.h */
     json_object_set_new(args, "heads", json_true());
     json_object_set_new(args, "person", json_boolean(hurried || !cli->json));
     int exit_code = look_up(cli, json_object_get(question, "items"), args, evidence, from);

@@ -11,6 +11,7 @@
 #include "node/lookup/daemon/places.h"
 #include "node/lookup/daemon/replies.h"
 #include "node/lookup/daemon/sensitive_filter.h"
+#include "node/lookup/history.h"
 #include "node/lookup/listing.h"
 #include "proto/list.h"
 #include "proto/log.pb-c.h"
@@ -82,10 +83,12 @@ write_asked(struct store_txn *txn, void *ctx)
         }
         st = engine_exch_append(run->network, txn, (struct view){h->entry, h->entry_count},
                                 &h->exch_index, &h->asked);
-        if (st == STATUS_OK) {
-            st = kept_put(txn, run->network->ledger_key, run->network->exch.id, h->exch_index,
-                          run->salt, &run->kept);
+        if (i == 0) {
+            run->first_exch = run->network->exch.id;
         }
+        const Hr__Kept kept = engine_lookup_kept(run, h->exch_index);
+        THEN(st, kept_put(txn, run->network->ledger_key, run->network->exch.id, h->exch_index,
+                          run->salt, &kept));
     }
     return st;
 }
@@ -350,6 +353,23 @@ ask_round(struct lookup_run *run)
     run->job.written = asked_written;
 }
 
+static void
+ask_again(struct lookup_run *run)
+{
+    enum status st = add_round(run);
+    if (st == STATUS_OK) {
+        ask_round(run);
+    } else {
+        fail(run, N_("the question could not be written to the exchange log"), st);
+    }
+}
+
+static bool
+is_connected(void *network, const char *node)
+{
+    return engine_session(network, node) != 0;
+}
+
 /* Find the candidates and add the listings.  Once these are over, or if none is needed, select
  * the reports and add the questions for their records. */
 static enum status
@@ -365,6 +385,7 @@ plan_round(struct lookup_run *run, const struct lookup_place *place, struct stor
     TRY(lookup_select(run->lookup, place, txn));
     TRY(engine_lookup_brought(run, txn));
     TRY(engine_waiting_look(run, txn));
+    history_skip(run->lookup, is_connected);
     return add_round(run);
 }
 
@@ -586,6 +607,10 @@ decide_now(struct lookup_run *run)
         run->lookup->clock_wrong = run->lookup->clock_wrong || engine_clock_wrong(run->network);
         store_abort(txn);
     }
+    if (st == STATUS_NOT_YET && !lookup_complete(run->lookup)) {
+        ask_again(run);
+        return;
+    }
     if (st != STATUS_OK) {
         fail(run, N_("deciding"), st);
         return;
@@ -622,7 +647,7 @@ wants_rest(struct lookup_run *run)
 {
     enum { FULL_BYTES = FRAME_BYTES_MAX / 2, ROUNDS_MAX = 16 };
     bool wants = false;
-    if (run->rounds == ROUNDS_MAX ||
+    if (run->rounds >= ROUNDS_MAX ||
         lookups_in(run->network)->bytes_given - run->round_bytes < FULL_BYTES) {
         return false;
     }
@@ -661,19 +686,18 @@ end_round(struct lookup_run *run)
         return;
     }
     for (size_t i = run->round_first; i < run->holder_count; i++) {
-        if (run->holders[i].state != ASK_OVER) {
-            lookup_silent(run->lookup, run->holders[i].holder);
+        const struct lookup_holder *h = &run->holders[i];
+        if (h->state != ASK_OVER) {
+            lookup_silent(run->lookup, h->holder);
+        }
+        if (h->state != ASK_OVER || (h->refused && h->reason != REASON_HELD)) {
+            history_give_up(run->lookup, h->holder);
         }
     }
-    if (!wants_rest(run)) {
-        decide(run);
-        return;
-    }
-    enum status st = add_round(run);
-    if (st == STATUS_OK) {
-        ask_round(run);
+    if (wants_rest(run)) {
+        ask_again(run);
     } else {
-        fail(run, N_("the question could not be written to the exchange log"), st);
+        decide(run);
     }
 }
 

@@ -100,6 +100,7 @@ struct lookup_run {
     /* Our exchange log with the Asked entries.  Another may be begun meanwhile (recover.c):
      * then nobody can get receipts for them, and what was not sent is not sent any more. */
     uint32_t exch;
+    uint32_t first_exch; /* the log with the first holder's Asked entry; 0: it has none */
     size_t holder_count;
     /* An answer has room for about 1 MB of records.  The rest is asked for in further rounds,
      * whose questions begin at `round_first`. */
@@ -127,6 +128,8 @@ MUST_USE enum status engine_lookup_brought(struct lookup_run *run, struct store_
 /* Hash the question with a salt, so that the log shows only that something was asked, and not
  * what (DESIGN 6); note what was asked for the home itself. */
 void engine_lookup_hash(struct lookup_run *run);
+/* Return the texts to keep with an entry.  The first Asked entry keeps the items for all. */
+Hr__Kept engine_lookup_kept(const struct lookup_run *run, uint64_t entry);
 /* Make h->entry, the Asked entry for up to LOOKUP_LEAVES_ASKED_MAX leaves. */
 MUST_USE enum status engine_lookup_asked(struct lookup_run *run, struct lookup_holder *h,
                                          const struct candidate *const *leaves, size_t count);

@@ -12,6 +12,7 @@
 #include "node/lookup/answer/abnormal.h"
 #include "node/lookup/answer/answer.h"
 #include "node/lookup/answer/grouping.h"
+#include "node/lookup/answer/sharing.h"
 #include "node/lookup/contact.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/daemon/lookup.h"
@@ -126,6 +127,34 @@ add_results(struct answering *w)
     return w->memory->trouble;
 }
 
+/* Return the first place of an item in the question, or SIZE_MAX. */
+static size_t
+index_of(const struct lookup *l, const char *item)
+{
+    for (size_t i = 0; i < l->question.item_count; i++) {
+        if (strcmp(l->question.items[i], item) == 0) {
+            return i;
+        }
+    }
+    return SIZE_MAX;
+}
+
+static void
+list_skipped(struct answering *w, Hr__Answer__Asked *o, size_t count)
+{
+    struct lookup *l = w->run->lookup;
+    const size_t item = index_of(l, o->item);
+    o->skipped = pb_new_list(w->memory, &hr__answer__skipped__descriptor, count);
+    for (size_t i = 0; o->skipped != NULL && i < l->leaf_count; i++) {
+        struct lookup_leaf *leaf = &l->leaves[i];
+        if (item_set_has(&leaf->counted, item)) {
+            assert(o->n_skipped < count);
+            o->skipped[o->n_skipped]->issuer = leaf->c.institution;
+            o->skipped[o->n_skipped++]->examined = (int64_t)leaf->c.brief.day * 86400;
+        }
+    }
+}
+
 /* Say of each item that was asked for whether there are results. */
 static void
 add_items(struct answering *w)
@@ -144,10 +173,15 @@ add_items(struct answering *w)
         const struct lookup_cut cut = lookup_cut_of(l, o->item);
         o->older_left_out = (uint32_t)cut.older;
         o->unread = (uint32_t)cut.unread;
+        o->results = (uint32_t)cut.skipped;
+        if (cut.skipped > 0 && l->question.history == HISTORY_DATED) {
+            list_skipped(w, o, cut.skipped);
+        }
         o->not_among_unmapped = !unseen_of_item(l, o->item).possible;
-        for (size_t k = 0; g->item != NULL && k < l->result_count; k++) {
+        const size_t item = index_of(l, o->item);
+        for (size_t k = 0; k < l->result_count; k++) {
             const struct lookup_result *r = &l->results[k];
-            if (strcmp(r->asked, g->item) == 0) {
+            if (r->ordered == item) {
                 o->found = HR__ANSWER__FOUND__OF__results;
                 o->results += r->item != NULL;
             }
@@ -556,14 +590,29 @@ exit_code_of(const struct answering *w)
         const Hr__Answer__Asked *one = w->a.items[i];
         int code =
             one->item[0] == '\0' || ((unsure || one->unread > 0) && one->results == 0) ? 2 : 1;
+        const size_t item = index_of(l, one->item);
         for (size_t k = 0; k < l->result_count; k++) {
             const struct lookup_result *r = &l->results[k];
-            code =
-                strcmp(r->asked, one->item) == 0 && lookup_strongest(r) >= HR_SHOULD ? 0 : code;
+            code = r->ordered == item && lookup_strongest(r) >= HR_SHOULD ? 0 : code;
         }
         worst = code > worst ? code : worst;
     }
     return worst;
+}
+
+/* Measuring an answer costs more than packing it, so its size is guessed.
+ * The caller frees the bytes.  NULL means that memory is short. */
+static uint8_t *
+pack(const Hr__Answer__Lookup *a, size_t *count)
+{
+    size_t room = 1024 * (a->n_results + 16);
+    uint8_t *bytes = malloc(room);
+    while (bytes != NULL && pb_pack(&a->base, bytes, room, count) != STATUS_OK) {
+        free(bytes);
+        room *= 4;
+        bytes = malloc(room);
+    }
+    return bytes;
 }
 
 void
@@ -596,7 +645,7 @@ engine_lookup_answer(struct lookup_run *run)
     add_unseen(&w);
     add_documents(&w);
     add_warnings(&w);
-    if (json_flag(run->args, "by_report") && !json_flag(run->args, "history")) {
+    if (run->question.history == HISTORY_COUNTED) {
         grouping_drop_history(&w.a);
     }
     if (w.memory->trouble == STATUS_IO) {
@@ -605,13 +654,15 @@ engine_lookup_answer(struct lookup_run *run)
                     engine_why(run->network->engine, STATUS_IO, why));
         return;
     }
-    size_t count = hr__answer__lookup__get_packed_size(&w.a);
-    uint8_t *bytes = w.memory->trouble == STATUS_OK ? malloc(count + 1) : NULL;
+    if (json_flag(run->args, "folded")) { /* A client of release 0.5.0 does not ask for that. */
+        sharing_fold(&w.a);
+    }
+    size_t count = 0;
+    uint8_t *bytes = w.memory->trouble == STATUS_OK ? pack(&w.a, &count) : NULL;
     if (bytes == NULL) {
         engine_fail(run->sink, CALL_NO_MEMORY, "{}");
         return;
     }
-    hr__answer__lookup__pack(&w.a, bytes);
     run->sink->blob(run->sink->ctx, "answer", (struct view){bytes, count});
     sodium_memzero(bytes, count);
     free(bytes);

@@ -175,10 +175,10 @@ write_one_decided(struct writing *w, const struct lookup_result *r, struct looku
                                                     &index, NULL)) != STATUS_OK) {
         return st;
     }
-    struct value_texts t = {.kept = run->kept};
+    struct value_texts t = {.kept = engine_lookup_kept(run, index)};
     if (w->first == UINT64_MAX) {
         w->first = index;
-    } else {
+    } else if (t.kept.items_back == 0) { /* Nobody was asked. */
         t.kept.n_items = 0;
         t.kept.items_back = (uint32_t)(index - w->first);
     }
@@ -201,7 +201,7 @@ write_row(struct writing *w, const struct lookup_result *r)
     const size_t packs = r->decision_count;
     enum status st = STATUS_OK;
     w->count = 0;
-    if (packs > 0) {
+    if (packs > 0 && !w->run->question.compact) {
         list_older(w, r);
     }
     for (size_t d = 0; st == STATUS_OK && d < packs; d++) {
@@ -242,7 +242,7 @@ write_leading(struct writing *w)
         const struct lookup_result *first = NULL;
         for (size_t i = 0; st == STATUS_OK && i < l->result_count; i++) {
             const struct lookup_result *r = &l->results[i];
-            if (r->item == NULL || r->older || strcmp(r->asked, l->question.items[k]) != 0) {
+            if (r->item == NULL || r->older || r->ordered != k) {
                 continue;
             }
             first = first == NULL ? r : first;

@@ -181,6 +181,11 @@ engine_lookup_question(struct lookup_run *run)
     q->type = type;
     q->value = run->value;
     q->compact = json_flag(a, "compact");
+    if (json_flag(a, "history_later")) {
+        q->history = HISTORY_DATED;
+    } else if (json_flag(a, "by_report") && !json_flag(a, "history")) {
+        q->history = HISTORY_COUNTED;
+    }
     q->name = text_arg(a, "name");
     q->sex = text_arg(a, "sex");
     q->birth_date = text_arg(a, "birth_date");
@@ -253,6 +258,18 @@ engine_lookup_hash(struct lookup_run *run)
     run->kept.encounter = (char *)(uintptr_t)s->encounter;
     run->kept.person = (char *)(uintptr_t)s->person;
     run->kept.token = (char *)(uintptr_t)s->token;
+}
+
+Hr__Kept
+engine_lookup_kept(const struct lookup_run *run, uint64_t entry)
+{
+    Hr__Kept kept = run->kept;
+    const uint64_t first = run->holder_count == 0 ? entry : run->holders[0].exch_index;
+    if (run->first_exch == run->network->exch.id && first < entry) {
+        kept.n_items = 0;
+        kept.items_back = (uint32_t)(entry - first);
+    }
+    return kept;
 }
 
 enum status

@@ -9,6 +9,7 @@
 #include "node/engine/parts.h"
 #include "node/logs/candidates.h"
 #include "node/logs/kept.h"
+#include "node/logs/kept_batch.h"
 #include "node/logs/parties.h"
 #include "node/lookup/daemon/letters.h"
 #include "node/lookup/daemon/lookup.h"
@@ -260,7 +261,12 @@ engine_waiting_write(struct lookup_run *run, struct store_txn *txn)
         struct lookup_holder *h = &run->holders[i];
         h->posted = h->state == ASK_READY && run->exch == run->network->exch.id &&
                     bundle_has_courier(txn, run->network->name, h->node, engine_now_ms());
-        st = h->posted ? post(run, txn, h) : STATUS_OK;
+        if (h->posted) { /* The answer may come after weeks, and is listed with its items. */
+            const uint8_t *key = run->network->ledger_key;
+            TRY(kept_drop(txn, key, run->exch, h->exch_index));
+            TRY(kept_put(txn, key, run->exch, h->exch_index, run->salt, &run->kept));
+            st = post(run, txn, h);
+        }
     }
     return st;
 }

@@ -6,6 +6,7 @@
 
 #include "node/logs/kept_batch.h"
 #include "node/logs/parties.h"
+#include "node/rules/digest.h"
 #include "node/rules/facts.h"
 #include "node/rules/replay.h"
 #include "node/upgrade/entry.h"
@@ -121,6 +122,7 @@ decide_older(const struct network *n, const Hr__Older *older, struct decision *d
     e->input->encounter = newer->encounter;
     enum status st = again_decide(k.policy, e->pack_hash, e->input, &decision);
     if (st == STATUS_OK) {
+        decision_digest(&decision, whole);
         lookup_set_verdict(&decision, whole, e);
         again_set_contract(k.policy, e);
         e->leaf->index = older->leaf;

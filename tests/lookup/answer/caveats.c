@@ -20,12 +20,11 @@ static void
 check_line(const struct lookup_told *told, const json_t *json)
 {
     size_t count;
-    json_t *head = lookup_show_head(told);
-    char *line = lookup_show_line(told, head, &count), *expected = json_write(json, &count);
+    char *line = lookup_show_line(told, NULL, NULL, &count),
+         *expected = json_write(json, &count);
     assert_string_equal(line, expected);
     free(line);
     free(expected);
-    json_decref(head);
 }
 
 /* The answer by report expands to the compact one.  Return the former. */

@@ -161,39 +161,35 @@ describe(struct json_out *w, const char *name, json_t *value)
 }
 
 static void
-test_pieces_give_the_same_text_and_tree(void **state)
+test_pieces_give_the_same_text(void **state)
 {
     (void)state;
     enum { COPIES = 3000 }; /* the text has to grow while a span is copied */
     json_t *shared = json_pack("{s:s,s:I}", "a", "[{", "least", (json_int_t)INT64_MIN);
-    json_t *list = json_array(), *tree = json_object();
+    json_t *list = json_array();
     for (int i = 0; i < COPIES; i++) {
         json_t *o = json_copy(shared);
         json_object_set_new(o, "own", any_value(3));
         json_array_append_new(list, o);
     }
-    struct json_out writers[2];
-    json_out_begin_text(&writers[0], 0);
-    json_out_begin_tree(&writers[1], tree);
-    for (struct json_out *w = writers; w < writers + 2; w++) {
-        struct json_span span = {0};
-        json_out_string(w, "broken", "\xe9\x92");
-        json_out_new(w, "absent", NULL);
-        json_out_array(w, "list");
-        for (size_t i = 0; i < COPIES; i++) {
-            json_out_object(w, NULL);
-            json_out_members(w, shared, &span);
-            describe(w, "own", json_object_get(json_array_get(list, i), "own"));
-            json_out_close(w);
-        }
+    struct json_out writer, *w = &writer;
+    json_out_begin_text(w, 0);
+    struct json_span span = {0};
+    json_out_string(w, "broken", "\xe9\x92");
+    json_out_new(w, "absent", NULL);
+    json_out_array(w, "list");
+    for (size_t i = 0; i < COPIES; i++) {
+        json_out_object(w, NULL);
+        json_out_members(w, shared, &span);
+        describe(w, "own", json_object_get(json_array_get(list, i), "own"));
         json_out_close(w);
     }
+    json_out_close(w);
     size_t count;
     json_t *whole = json_pack("{s:o}", "list", list);
-    char *expected = json_dumps(whole, JSON_COMPACT), *text = json_out_finish(writers, &count);
+    char *expected = json_dumps(whole, JSON_COMPACT), *text = json_out_finish(w, &count);
     assert_string_equal(text, expected);
     assert_int_equal(count, strlen(expected));
-    expect(tree, expected);
     free(text);
     free(expected);
     json_decref(whole);
@@ -209,7 +205,7 @@ main(void)
         cmocka_unit_test(test_each_character_is_escaped_just_if_it_cannot_be_printed),
         cmocka_unit_test(test_any_value_is_written_as_jansson_writes_it),
         cmocka_unit_test(test_sorted_text_is_that_of_jansson),
-        cmocka_unit_test(test_pieces_give_the_same_text_and_tree),
+        cmocka_unit_test(test_pieces_give_the_same_text),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
