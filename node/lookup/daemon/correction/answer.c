@@ -41,6 +41,7 @@ struct used {
     struct recall_row use;
     struct correction c;
     uint8_t outcome;
+    bool read; /* only in the patient's list: the person has acknowledged the correction */
     unsigned weight; /* of several decisions, the heaviest is named */
 };
 
@@ -216,11 +217,14 @@ correction_answer_result(const struct lookup_run *run, const struct lookup_resul
 
 /* ---- the patient ---- */
 
+/* A value may stand unchanged in several versions of its report, and be used in each. */
 static bool
 is_same_value(const struct used *a, const struct used *b)
 {
-    return a->use.leaf == b->use.leaf && strcmp(a->use.origin, b->use.origin) == 0 &&
-           strcmp(a->use.item, b->use.item) == 0 &&
+    const bool same_fate = a->c.by != 0 && a->c.by == b->c.by && a->c.state == b->c.state &&
+                           strcmp(a->c.new_value, b->c.new_value) == 0;
+    return (a->use.leaf == b->use.leaf || (same_fate && a->read == b->read)) &&
+           strcmp(a->use.origin, b->use.origin) == 0 && strcmp(a->use.item, b->use.item) == 0 &&
            strcmp(a->c.kept->decided_value, b->c.kept->decided_value) == 0;
 }
 
@@ -271,11 +275,12 @@ correction_answer_list(const struct lookup_run *run, Hr__Answer__Lookup *a)
         return;
     }
     while (correction_walk_next(run, txn, &w)) {
-        const struct used u = used_of(run, txn, &w.use, memory);
+        struct used u = used_of(run, txn, &w.use, memory);
         size_t at = 0;
         if (!correction_matters(&u.c) || u.c.kept->erased != 0 || u.use.exch == UINT64_MAX) {
             continue;
         }
+        u.read = correction_read_ms(run->network, txn, &u.use, &u.c, run->stated.person) != 0;
         while (at < count && !is_same_value(&list[at], &u)) {
             at++;
         }
@@ -292,7 +297,7 @@ correction_answer_list(const struct lookup_run *run, Hr__Answer__Lookup *a)
     a->corrections = pb_new_list(memory, &hr__answer__correction__descriptor, count);
     for (size_t i = 0; a->corrections != NULL && i < count; i++) {
         const struct used *u = &list[i];
-        if (correction_read_ms(run->network, txn, &u->use, &u->c, run->stated.person) == 0) {
+        if (!u->read) {
             set_correction(run, txn, u, a->corrections[a->n_corrections++]);
         }
     }
