@@ -13,6 +13,8 @@ struct order_answer {
      * physician has to state first.  Otherwise it is NULL. */
     json_t *basis_form;
     struct order_answer *history; /* a list of the answers from which it took older results */
+    uint64_t
+        checked_entries; /* Lookup.entries of the last search for new critical values, or 0 */
     struct pb_box box;
 };
 

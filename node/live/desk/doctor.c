@@ -132,12 +132,16 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, struct order_
     turn_go(t, path);
 }
 
-static json_t *
-compact_question(const json_t *question)
+json_t *
+doctor_question(const struct turn *t, const json_t *question)
 {
+    const struct site_options *o = &t->site->options;
     json_t *compact = json_deep_copy(question);
     json_object_del(compact, "whole_lines");
     json_object_del(compact, "patient_number");
+    json_object_set_new(
+        compact, "items",
+        order_with_supplements(o->orders(o->ctx), json_object_get(question, "items")));
     json_object_set_new(compact, "compact", json_true());
     return compact;
 }
@@ -153,7 +157,7 @@ fetch_history(struct turn *t, const struct live_view *v, size_t row)
     }
     char *why;
     struct order_answer *answer = order_answer_hold(v->answer);
-    json_auto_t *question = compact_question(v->question);
+    json_auto_t *question = doctor_question(t, v->question);
     json_object_del(question, "critical");
     json_object_set_new(question, "items", json_pack("[s]", item));
     struct order_answer *later = turn_look_up(t, question, false, &why);
@@ -169,11 +173,7 @@ fetch_history(struct turn *t, const struct live_view *v, size_t row)
 static struct order_answer *
 find_results(struct turn *t, const json_t *question, char **why)
 {
-    const struct site_options *o = &t->site->options;
-    json_t *compact = compact_question(question);
-    json_object_set_new(
-        compact, "items",
-        order_with_supplements(o->orders(o->ctx), json_object_get(question, "items")));
+    json_t *compact = doctor_question(t, question);
     json_object_set_new(compact, is_unordered(question) ? "all" : "critical", json_true());
     struct order_answer *answer = turn_look_up(t, compact, true, why);
     json_decref(compact);

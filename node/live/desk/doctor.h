@@ -14,6 +14,8 @@ void doctor_get(struct turn *t, const char *path);
 void doctor_post(struct turn *t, const char *path);
 /* Open the page that the hospital's system asked for. */
 void doctor_open(struct turn *t, const char *id);
+/* Return a copy of a page's question for a compact look-up. */
+json_t *doctor_question(const struct turn *t, const json_t *question);
 /* Look up for a page that is opened later, if at all.  Returns the answer, or NULL and *why. */
 struct order_answer *doctor_look_up(struct turn *t, json_t *question, char **why);
 /* Say that the page has ended, and give back what was typed there. */

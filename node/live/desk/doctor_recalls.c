@@ -1,5 +1,6 @@
-/* live/desk/doctor_recalls.c: takes back an accepted line if one of its values was corrected or
- * withdrawn between the physician's click and the signing of the order. */
+/* live/desk/doctor_recalls.c: takes back an accepted line if one of its values was corrected,
+ * withdrawn or followed by a critical value between the physician's click and the signing of
+ * the order. */
 #include "node/live/desk/desk.h"
 #include "node/live/desk/doctor.h"
 
@@ -38,6 +39,18 @@ take_back(struct live_view *v, const char *recalled, const char *why)
     return ok;
 }
 
+static bool
+take_back_everywhere(struct turn *t, const char *page, const char *decision, const char *why)
+{
+    struct live_session *s = live_session_of_page(&t->site->sessions, page, t->q->now_s);
+    for (size_t i = 0; s != NULL && i < LIVE_VIEWS_MAX; i++) {
+        if (s->views[i].answer != NULL && !take_back(&s->views[i], decision, why)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Check `count` decisions from `first` on.  A refusal does not name its decision, so each half
  * of a refused list is checked again.  The session may end during any call. */
 static bool
@@ -57,11 +70,8 @@ check(struct turn *t, const char *page, const json_t *accepted, size_t first, si
             return false;
         }
         struct site_reply r = turn_ask_with(t, "outcome", args, internal);
-        struct live_session *s = live_session_of_page(&t->site->sessions, page, t->q->now_s);
-        for (size_t i = 0; r.code == REFUSED && count == 1 && s != NULL && i < LIVE_VIEWS_MAX;
-             i++) {
-            ok = ok && (s->views[i].answer == NULL ||
-                        take_back(&s->views[i], decision, turn_reason(r.why)));
+        if (r.code == REFUSED && count == 1) {
+            ok = take_back_everywhere(t, page, decision, turn_reason(r.why));
         }
         site_reply_free(&r);
         if (r.code != REFUSED || count == 1) {
@@ -70,6 +80,79 @@ check(struct turn *t, const char *page, const json_t *accepted, size_t first, si
     }
     return check(t, page, accepted, first, count / 2) &&
            check(t, page, accepted, first + count / 2, count - count / 2);
+}
+
+static bool
+has_report(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r)
+{
+    for (size_t i = 0; i < a->n_results; i++) {
+        const Hr__Answer__Result *known = a->results[i];
+        if (known->row != NULL && known->leaf == r->leaf &&
+            strcmp(known->origin, r->origin) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Return the warning of a critical value that follows an accepted one, and that only the later
+ * answer has.  Return NULL if there is none. */
+static const char *
+new_critical(const struct order_values *seen, const struct order_row *accepted,
+             const struct lookup_told *later)
+{
+    for (size_t i = 0; i < later->answer->n_results; i++) {
+        const Hr__Answer__Result *r = later->answer->results[i];
+        const bool follows = strcmp(r->asked, accepted->asked) == 0 &&
+                             r->examined_ms >= accepted->result->examined_ms;
+        CAVEATS_EACH (c, &later->results[i].caveats) {
+            if (follows && c->kind == CAVEAT_KIND_critical && !has_report(seen->lookup, r)) {
+                return c->text;
+            }
+        }
+    }
+    return NULL;
+}
+
+/* Look up an order with accepted values again.  The daemon logs and asks nothing unless the
+ * patient has new entries.  The session may end during the call. */
+static bool
+check_new_reports(struct turn *t, const char *page, const struct live_view *v)
+{
+    struct order_model all;
+    struct order_answer *answer = v->answer; /* The model holds it. */
+    json_auto_t *question = doctor_question(t, v->question);
+    bool ok = desk_model(v, &all) == STATUS_OK, any = false;
+    ROWS_EACH (r, all.answer.results) {
+        any |= r->outcome == ROW_ACCEPTED;
+    }
+    const uint64_t entries =
+        answer->checked_entries > 0 ? answer->checked_entries : answer->told.answer->entries;
+    struct site_reply reply = {.code = REFUSED};
+    if (ok && any && entries > 0) {
+        json_object_del(question, "paper");
+        json_object_del(question, "at");
+        reply = turn_ask_with(
+            t, "lookup", question,
+            json_pack("{s:I,s:b}", "unless_entries", (json_int_t)entries, "history_later", 1));
+    }
+    ok = ok && (reply.typed != NULL || reply.code == REFUSED);
+    ROWS_EACH (r, all.answer.results) {
+        const bool checked = reply.typed != NULL && r->outcome == ROW_ACCEPTED;
+        const char *warning = checked ? new_critical(&all.answer, r, &reply.typed->told) : NULL;
+        if (warning != NULL) {
+            json_auto_t *why =
+                json_sprintf(_("A new report of %s has arrived. %s"), r->name, warning);
+            ok = ok && why != NULL &&
+                 take_back_everywhere(t, page, r->recorded_as, json_string_value(why));
+        }
+    }
+    if (ok && reply.typed != NULL && reply.typed->told.answer->n_silent == 0) {
+        answer->checked_entries = reply.typed->told.answer->entries;
+    }
+    site_reply_free(&reply);
+    order_model_free(&all);
+    return ok;
 }
 
 bool
@@ -89,6 +172,13 @@ doctor_check_accepted(struct turn *t, const char *page)
             }
         }
     }
-    return json_array_size(accepted) == 0 ||
-           check(t, page, accepted, 0, json_array_size(accepted));
+    bool ok = json_array_size(accepted) == 0 ||
+              check(t, page, accepted, 0, json_array_size(accepted));
+    for (size_t i = 0; ok && i < LIVE_VIEWS_MAX; i++) {
+        s = live_session_of_page(&t->site->sessions, page, t->q->now_s);
+        if (s != NULL && !s->views[i].unordered && json_object_size(s->views[i].done) > 0) {
+            ok = check_new_reports(t, page, &s->views[i]);
+        }
+    }
+    return ok;
 }

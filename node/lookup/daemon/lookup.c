@@ -377,6 +377,11 @@ plan_round(struct lookup_run *run, const struct lookup_place *place, struct stor
 {
     if (run->lookup == NULL) {
         TRY(lookup_find(&run->question, place, txn, &run->lookup));
+        run->entries = run->lookup->candidates.count + run->lookup->left_out;
+        const size_t known = (size_t)json_number(run->args, "unless_entries");
+        if (known > 0 && known == run->entries) {
+            return STATUS_REFUSED;
+        }
         TRY(add_listings(run));
     }
     if (run->listing) {
@@ -444,7 +449,7 @@ ask_holders(struct lookup_run *run)
         run_over(run);
         return;
     }
-    if (st == STATUS_REFUSED) { /* the sink was told why */
+    if (st == STATUS_REFUSED) { /* The sink was told why, or nothing is new. */
         sink->done(sink->ctx, 1);
         run_over(run);
         return;

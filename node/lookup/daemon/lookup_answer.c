@@ -628,6 +628,7 @@ engine_lookup_answer(struct lookup_run *run)
     w.a.compact = run->question.compact;
     w.a.at = run->lookup->question.at_s;
     w.a.clock_wrong = run->lookup->clock_wrong;
+    w.a.entries = run->entries;
     w.a.all = run->question.all;
     w.a.older_left_out = (uint32_t)run->lookup->older_left_out;
     w.a.unread = run->question.all ? (uint32_t)run->lookup->left_out : 0;

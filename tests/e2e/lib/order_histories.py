@@ -61,9 +61,9 @@ def history(patient: int) -> list[Report]:
     return reports
 
 
-def publish(reports: list[tuple[int, Report]], status: str = "F", waits: bool = False) -> None:
+def publish(reports: list[tuple[int, Report]], status: str = "F", waits: bool = False, version: int = 1) -> None:
     for hospital in {r.hospital for _, r in reports}:
-        text = "".join(data.message(patient, r, version=status != "F")[1].replace("|F\r", f"|{status}\r") for patient, r in reports if r.hospital == hospital)
+        text = "".join(data.message(patient, r, version=0 if status == "F" else version)[1].replace("|F\r", f"|{status}\r") for patient, r in reports if r.hospital == hospital)
         subprocess.run([os.environ["HUREN"], "--home", f"{alliance}/{hospital}", "import", "-"], input=text.encode(), check=not waits, capture_output=True)
     assert not settle(work)
 
@@ -153,6 +153,34 @@ def check_waiting_correction(patient: int) -> None:
     check("a physician who has seen the warning may accept", call("orders", accept())["lines"][0]["action"] == "drop")
 
 
+def check_new_report(patient: int) -> None:
+    """After the click, another hospital reports a normal and then a critical value."""
+    def actions() -> list[str]:
+        return [line["action"] for line in call("orders", {"page": link["page"]})["lines"]]
+
+    def lookups() -> int:
+        return len({line["lookup"] for line in node.run("audit", "who", "--patient", "RI:" + card(patient)) if line.get("what") == "looked_up"})
+    publish([(patient, Report("h1", "FIRST", 5, normal([], K=4.1, CL=100)))])
+    Page(link := launch(patient, ["钾", "氯"])).post("/take", {"choice0": "accept", "choice1": "accept"})
+    check("without a new report nothing is looked up", actions() == ["drop", "drop"] and lookups() == 1)
+    publish([(patient, Report("h2", "SECOND", 3, normal([], K=4.3)))])
+    check("a normal report is read once", actions() == actions() == ["drop", "drop"] and lookups() == 2)
+    publish([(patient, Report("h2", "THIRD", 1, normal([], K=6.9)))])
+    check("a new critical value keeps its line", actions() == ["keep", "drop"] and "6.9" in call("orders", {"page": link["page"]})["lines"][0]["why"])
+
+
+def check_one_banner(patient: int) -> None:
+    """A value is viewed in one version of its report, accepted in the next, and corrected in the third."""
+    report = Report("h1", "THRICE", 2, normal([], K=4.1, CL=100))
+    publish([(patient, report)])
+    look_up(patient, ["钾"])
+    publish([(patient, report._replace(values=normal([], K=4.1, CL=101)))], "C")
+    Page(launch(patient, ["钾"])).post("/take", {"choice0": "accept"})
+    publish([(patient, report._replace(values=normal([], K=4.9, CL=101)))], "C", version=2)
+    banners = [c["kind"] for c in look_up(patient, ["钾"])["caveats"] if "acknowledge" in c]
+    check("one correction has one banner", banners == ["correction"], banners)
+
+
 def online() -> None:
     publish([(p, Report(at, f"A{p}x{n}", hours, values)) for p, reports in AIMED.items() for n, (at, hours, values) in enumerate(reports)] + [(p, r) for p in ILL for r in history(p)])
     for patient, name, choice, has, lacks in (
@@ -171,6 +199,8 @@ def online() -> None:
     for patient in ILL[:2]:
         check_signing(patient)
     check_waiting_correction(70)
+    check_new_report(71)
+    check_one_banner(72)
     Page(launch(RISEN, ["LAB.CREA"])).post("/take", {"choice0": "repeat", "code0": "changed"})
 
 
