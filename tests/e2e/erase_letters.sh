@@ -29,6 +29,7 @@ for h in h1 h2; do [ "$(in_files $h)" = 0 ] || fail "a part of the record is sti
 
 expect 0 --home "$A/h1" import "$work/a.hl7"
 out_has "it is from before this patient was erased"
+expect 2 --home "$A/h1" erase --patient "$me" --take-again --dry-run
 expect 0 --home "$A/h1" erase --patient "$me" --take-again
 expect 1 --home "$A/h1" erase --patient "$me" --take-again
 expect 0 --home "$A/h1" import "$work/a.hl7"

@@ -240,5 +240,8 @@ cmd_erase(struct cli *cli, int argc, char **argv)
         return cli_error(cli, CLI_TROUBLE,
                          "wants --patient TYPE:VALUE and --reason; huren erase --help");
     }
+    if (dry && again) {
+        return cli_error(cli, CLI_TROUBLE, "--take-again has no preview; leave out --dry-run");
+    }
     return request(cli, cli_arguments(cli, options), &patients, reason, dry, yes);
 }
