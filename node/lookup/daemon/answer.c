@@ -383,9 +383,8 @@ pack_judged(struct answer *a, struct store_txn *txn, const Hr__Asked *asked, str
 static bool
 is_early_letter(const struct answer *a, const Hr__ExchEntry *e)
 {
-    const struct network *n = a->network;
     return a->txn != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_ASKED &&
-           signgate_state(gossip_gate(n->gossip), n->pub.origin) != SIGNGATE_OPEN;
+           engine_may_lack_entries(a->network);
 }
 
 /* Read one question and prepare its entry.  There is no entry if a->refused is set. */

@@ -21,6 +21,9 @@ MUST_USE enum status engine_release_list(struct network *n, struct store_txn *tx
                                          const char *institution,
                                          uint8_t message[MESSAGE_BYTES_MAX], size_t *count,
                                          bool *empty);
+/* May our log have entries, such as opt-outs, that we have not got back?  A crash loses none,
+ * so a node that only waits for its witnesses after one keeps answering. */
+bool engine_may_lack_entries(struct network *n);
 /* lookup/daemon/waiting.c: process the answers to our requests. */
 MUST_USE enum status engine_waiting_letter(struct letter_part *part);
 /* A question that was posted will never travel: it may be asked again. */

@@ -62,10 +62,8 @@ engine_released(struct network *n, struct store_txn *txn, uint64_t leaf,
     return st;
 }
 
-/* May our log have opt-outs that we have not got back?  A crash loses none, so a node that only
- * waits for its witnesses after one keeps answering. */
-static bool
-may_lack_entries(struct network *n)
+bool
+engine_may_lack_entries(struct network *n)
 {
     return !engine_can_publish(n) && n->gossip != NULL &&
            ((n->engine->restored && n->engine->unclean) ||
@@ -85,7 +83,9 @@ engine_opted_out(struct network *n, struct store_txn *txn, uint64_t leaf,
         return st;
     }
     st = st == STATUS_OK ? returned_pending(txn, n->name, &pending) : st;
-    return st == STATUS_OK && (pending != NO_LEAF || may_lack_entries(n)) ? STATUS_NOT_YET : st;
+    return st == STATUS_OK && (pending != NO_LEAF || engine_may_lack_entries(n))
+               ? STATUS_NOT_YET
+               : st;
 }
 
 static void
