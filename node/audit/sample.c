@@ -277,3 +277,15 @@ sample_check(struct view entry, const Hr__OpenedEntry *o, unsigned *wrong)
     pb_close(&box);
     return st;
 }
+
+void
+sample_redact(Hr__Kept *texts)
+{
+    static char none[] = "";
+    texts->person = texts->signer = texts->token = texts->decided_value = none;
+    texts->decided_print = texts->seen = (ProtobufCBinaryData){0, NULL};
+    texts->access = NULL;
+    texts->followed = NULL;
+    texts->side = 0;
+    texts->n_older = 0;
+}

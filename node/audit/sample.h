@@ -89,4 +89,7 @@ enum {
 MUST_USE enum status sample_check(struct view entry, const Hr__OpenedEntry *opened,
                                   unsigned *wrong);
 
+/* Remove what no auditor gets from the texts of an entry: who acted, and all values. */
+void sample_redact(Hr__Kept *texts);
+
 #endif

@@ -301,10 +301,30 @@ test_a_hospital_need_not_show_what_the_first_release_did_not_keep(void **state)
     assert_int_equal(wrong, 0);
 }
 
+static void
+test_an_auditor_gets_no_person_and_no_value(void **state)
+{
+    (void)state;
+    char secret[] = "secret", visit[] = "V1";
+    Hr__Kept texts = HR__KEPT__INIT, earlier = HR__KEPT__INIT, allowed = HR__KEPT__INIT;
+    Hr__AccessRecord access = HR__ACCESS_RECORD__INIT;
+    Hr__Older older = HR__OLDER__INIT, *list = &older;
+    texts.encounter = allowed.encounter = visit;
+    texts.person = texts.signer = texts.token = access.person = secret;
+    texts.decided_value = earlier.decided_value = secret;
+    older.texts = &earlier;
+    texts.access = &access;
+    texts.older = &list;
+    texts.n_older = 1;
+    sample_redact(&texts);
+    assert_int_equal(hr__kept__get_packed_size(&texts), hr__kept__get_packed_size(&allowed));
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_an_auditor_gets_no_person_and_no_value),
         cmocka_unit_test(test_the_seed_alone_says_which_entries_are_drawn),
         cmocka_unit_test(test_a_hospital_need_not_show_what_the_first_release_did_not_keep),
         cmocka_unit_test(test_neither_side_alone_can_choose_the_seed),

@@ -340,13 +340,7 @@ open_entry(struct opening *o, struct store_txn *txn, struct pb_arena *arena,
     }
     struct parties by = {.member = ""};
     (void)parties_read(txn, o->log.id, out->entry, &by);
-    static char nobody[] = "";
-    out->texts->person = out->texts->signer = nobody;
-    out->texts->decided_value = nobody;
-    out->texts->decided_print = (ProtobufCBinaryData){0, NULL};
-    out->texts->followed = NULL;
-    out->texts->side = 0;
-    out->texts->seen = (ProtobufCBinaryData){0, NULL};
+    sample_redact(out->texts);
     out->salt = copy_bytes(arena, salt, sizeof salt);
     out->encounter_salt = salt_of(n, by.member, arena, KEPT_ENCOUNTER, out->texts->encounter);
     out->order_salt = salt_of(n, by.member, arena, KEPT_ORDER, out->texts->order);
