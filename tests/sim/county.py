@@ -82,11 +82,13 @@ class County(Machines):
         return super().start(host, *arguments, *["--member", name] * (host != name))
 
     def news_s(self, member):
-        """For how long may this member's node miss a change without a caveat?  The limits are those of the manual's page on look-ups."""
+        """For how long may this member's node miss a change without a caveat?  The limits are those of DESIGN's probes."""
         if self.offline or self.replication == "digest":
             return math.inf
         is_heard_by_drive = self.now_s < self.carried_s + NEWS_WITHOUT_DAEMON_S
-        return NEWS_S if self.is_up(self.hosts[member]) and not is_heard_by_drive else NEWS_WITHOUT_DAEMON_S
+        host = self.hosts[member]
+        has_probed = self.is_up(host) and self.now_s > self.served_s[host] + NEWS_S
+        return NEWS_S if has_probed and not is_heard_by_drive else NEWS_WITHOUT_DAEMON_S
 
     def harm(self, name, **settings):
         self.faulty.add(name)
