@@ -1,6 +1,7 @@
 /* commands/token.c: huren token: who may use the pages and calls of this node. */
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -260,6 +261,29 @@ skip_holders(const struct cli *cli, const struct live_tokens *tokens,
     }
 }
 
+/* Nobody has received these tokens, so the next run must not skip their holders. */
+static void
+revoke_unprinted(struct cli *cli, const struct live_token *made, size_t count,
+                 const char *person)
+{
+    static struct live_tokens tokens;
+    const int held = lock(cli);
+    if (held < 0) {
+        return;
+    }
+    const bool loaded = load(cli, &tokens);
+    for (size_t i = 0; loaded && i < count; i++) {
+        struct live_token *t = live_token_by_id(&tokens, made[i].id);
+        if (t != NULL) {
+            t->revoked_s = (int64_t)time(NULL);
+        }
+    }
+    if (loaded && save(cli, &tokens) && log_change(cli, "revoked", made, count, person)) {
+        cli_error(cli, CLI_TROUBLE, "the new tokens were revoked; run the command again");
+    }
+    (void)close(held);
+}
+
 /* Create a bound token for each staff number of a file, or for none. */
 static int
 issue_to_staff(struct cli *cli, const char *path, const char *person, struct live_token t)
@@ -291,6 +315,7 @@ issue_to_staff(struct cli *cli, const char *path, const char *person, struct liv
     good = good && log_change(cli, "created", tokens.at + first, count, person) &&
            save(cli, &tokens);
     (void)close(held);
+    (void)signal(SIGPIPE, SIG_IGN);
     for (size_t i = 0; good && i < count; i++) {
         const struct live_token *made = &tokens.at[first + i];
         if (cli->json) {
@@ -302,6 +327,10 @@ issue_to_staff(struct cli *cli, const char *path, const char *person, struct liv
         }
     }
     free(texts);
+    if (good && (fflush(cli->out) != 0 || ferror(cli->out))) {
+        revoke_unprinted(cli, tokens.at + first, count, person);
+        return CLI_TROUBLE;
+    }
     return good ? CLI_YES : CLI_TROUBLE;
 }
 

@@ -60,6 +60,13 @@ def hospital():
     check("they are bound", "bound to another person" in reply.text, reply)
     for wrong in "", "N1\nN2,王", "N1\n=1+1", "N1\n" + "9" * 64:
         staff(wrong, codes=(2,))
+    (A / "staff.csv").write_text("N1")
+    reader, broken_pipe = os.pipe()
+    os.close(reader)
+    for output in broken_pipe, os.open("/dev/full", os.O_WRONLY):
+        command = [os.environ["HUREN"], "--home", host.home, "token", "new", "--role", "doctor", "--staff", A / "staff.csv"]
+        lost = subprocess.run(command, stdout=output, stderr=subprocess.PIPE, check=False)
+        check("tokens that nobody received are revoked", lost.returncode == 2 and b"were revoked" in lost.stderr, lost)
     check("only newcomers get one", [t["name"] for t in staff("工号\n000001\nN1\n", encoding="gbk")] == ["N1"])
     cookie, proof = host.sign_in(host.token("operator")["token"])
     page = host.send("POST", "/tokens", f"proof={proof}&search=1&find=000777", Cookie=cookie).text
