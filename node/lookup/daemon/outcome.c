@@ -712,17 +712,25 @@ open_repeat(struct network *n, const json_t *args, struct pb_box *box, Hr__Kept 
                                           json_text(args, "decision"), &d);
     struct recall_row row = {.kind = RECALL_OUTCOME, .exch_log = d.log, .exch = d.entry};
     THEN(st, recall_row_get(txn, n->name, &row));
-    THEN(st, engine_own_entry(n, txn, n->exch.id, row.by, &entry));
-    THEN(st, exch_open(box, entry));
-    THEN(st, kept_get(txn, n->ledger_key, n->exch.id, row.by, &box->arena, salt, kept));
-    const Hr__ExchEntry *e = st == STATUS_OK ? box->message : NULL;
-    const bool is_repeat = e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_OUTCOME &&
-                           e->outcome->what == REPEATED &&
-                           e->outcome->decided.len == HASH_BYTES &&
-                           memcmp(e->outcome->decided.data, d.leaf.bytes, HASH_BYTES) == 0;
+    /* The row does not name the outcome's log, and a restore starts a new one. */
+    const uint32_t logs[] = {n->exch.id, d.log};
+    const Hr__Outcome *found = NULL;
+    for (size_t i = 0; st == STATUS_OK && found == NULL && i < 2; i++) {
+        pb_close(box);
+        pb_box_init(box);
+        enum status read = engine_own_entry(n, txn, logs[i], row.by, &entry);
+        THEN(read, exch_open(box, entry));
+        THEN(read, kept_get(txn, n->ledger_key, logs[i], row.by, &box->arena, salt, kept));
+        const Hr__ExchEntry *e = read == STATUS_OK ? box->message : NULL;
+        if (e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_OUTCOME &&
+            e->outcome->decided.len == HASH_BYTES &&
+            memcmp(e->outcome->decided.data, d.leaf.bytes, HASH_BYTES) == 0) {
+            found = e->outcome;
+        }
+    }
     engine_decision_close(&d);
     store_abort(txn);
-    return is_repeat ? e->outcome : NULL;
+    return found != NULL && found->what == REPEATED ? found : NULL;
 }
 
 /* A later signature logs the repeat again, because only the last outcome counts.  False: there
