@@ -4,6 +4,7 @@
 #include "node/commands/files.h"
 #include "node/home/file_io.h"
 #include "node/net/call.h"
+#include "proto/words.h"
 
 struct download {
     struct cli *cli;
@@ -62,7 +63,7 @@ download_one(struct download *d, const Hr__Answer__Result *r, size_t index, cons
     if (!request(d, r, "attachment", a->sha256) || !d->saved) {
         return false;
     }
-    cli_print(d->cli, "attachment saved: %s\n", d->path);
+    fprintf(d->cli->json ? d->cli->err : d->cli->out, _("attachment saved: %s\n"), d->path);
     return true;
 }
 
