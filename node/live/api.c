@@ -206,7 +206,7 @@ orders(struct turn *t, const struct live_token *token, const json_t *args)
     const struct live_session *s = live_session_of_page(&t->site->sessions, page, t->q->now_s);
     if (s != NULL && strcmp(s->token, token->id) == 0) {
         (void)words_speak(s->english);
-        bool checked = doctor_check_accepted(t, page);
+        bool checked = doctor_check_accepted(t, s, NULL);
         (void)words_speak(true);
         if (!checked) {
             refuse(t, 503, NULL,

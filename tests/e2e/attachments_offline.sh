@@ -40,3 +40,10 @@ saves h2 1
 h1 source add lis --database "Driver=SQLite3;Database=$work/lis.db" --query 'SELECT * FROM v' --changed changed --yes
 h1 source run lis
 saves h1 3 blob.pdf
+
+{ messages 4 1 && printf 'OBX|2|ED|FILE||^application^pdf^Base64^%s||||||F\r' "$(base64 -w0 "$work/mixed.pdf")"; } >"$work/chart.hl7"
+sends "$work/chart.hl7"
+round h1 h2
+try --home "$A/h2" lookup --patient "RI:$(card 4)" --item LAB.K
+round h2 h1 h2
+python3 -B "$lib/duties.py" "$A" offline || fail "an inpatient's download"

@@ -38,6 +38,16 @@ for region in ${HR_REGIONS:-hubei shanxi chuanyu hunan taiyuan}; do
     python3 -B "$lib/duties.py" "$A" publish || fail "the import"
     settle
     python3 -B "$lib/duties.py" "$A" "$region" || fail "$region"
+    if [ "$region" = shanxi ]; then
+        settle
+        scripts/alliance.sh stop "$A/h2"
+        expect 0 --home "$A/h2" backup "$work/backup"
+        rm -rf "$A/h2"
+        expect 0 --home "$A/h2" restore "$work/backup"
+        scripts/alliance.sh start "$A/h2"
+        settle
+        python3 -B "$lib/duties.py" "$A" restored || fail "signatures after a restore"
+    fi
     scripts/alliance.sh down "$A"
     rm -rf "$A"
 done

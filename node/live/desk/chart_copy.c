@@ -105,6 +105,15 @@ add_attachment(struct copy *c, const struct order_row *r, const char *hash, size
     return st;
 }
 
+static enum status
+refuse(struct copy *c, const struct order_row *r, const char *advice)
+{
+    json_auto_t *why = json_sprintf(_("Report %s of %s cannot be saved. %s"), r->report_id,
+                                    r->issuer_name, advice);
+    c->why = why == NULL ? NULL : strdup(json_string_value(why));
+    return STATUS_UNAVAILABLE;
+}
+
 /* An answer has one row for each value, so this puts the report together again. */
 static enum status
 add_rows(struct copy *c, const struct order_row *r, const Hr__Answer__Lookup *whole)
@@ -121,6 +130,11 @@ add_rows(struct copy *c, const struct order_row *r, const Hr__Answer__Lookup *wh
             continue;
         }
         report.items[report.n_items++] = one->row->report->items[0];
+        if (one->row->attachments_by_stick[0] != '\0') {
+            st = refuse(c, r,
+                        _("Request its attachments by USB drive on the order's page, and "
+                          "download again when they have arrived."));
+        }
         for (size_t k = 0; k < one->row->n_attachments; k++) {
             const char *hash = one->row->attachments[k]->sha256;
             if (desk_first_time(files, hash)) {
@@ -128,7 +142,13 @@ add_rows(struct copy *c, const struct order_row *r, const Hr__Answer__Lookup *wh
             }
         }
     }
-    THEN(st, report.n_items == 0 ? STATUS_UNAVAILABLE : add_form(c, r, report));
+    if (report.n_items == 0) {
+        THEN(st,
+             refuse(
+                 c, r,
+                 _("It has changed, or its hospital does not provide it now. Look up again.")));
+    }
+    THEN(st, add_form(c, r, report));
     free(report.items);
     return st;
 }
@@ -180,11 +200,7 @@ chart_copy_get(struct turn *t, struct live_view *v)
         turn_download(t, "application/zip", "chart.zip", c.folder.files.bytes,
                       c.folder.files.count);
     } else {
-        const char *why =
-            st == STATUS_UNAVAILABLE
-                ? _("A report has changed, or its hospital does not answer. Look up again.")
-                : _(status_text(st));
-        turn_say(t, 502, c.why != NULL ? c.why : why);
+        turn_say(t, 502, c.why != NULL ? c.why : _(status_text(st)));
         free(c.folder.files.bytes);
     }
     free(c.folder.directory.bytes);

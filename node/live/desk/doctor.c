@@ -132,20 +132,6 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, struct order_
     turn_go(t, path);
 }
 
-json_t *
-doctor_question(const struct turn *t, const json_t *question)
-{
-    const struct site_options *o = &t->site->options;
-    json_t *compact = json_deep_copy(question);
-    json_object_del(compact, "whole_lines");
-    json_object_del(compact, "patient_number");
-    json_object_set_new(
-        compact, "items",
-        order_with_supplements(o->orders(o->ctx), json_object_get(question, "items")));
-    json_object_set_new(compact, "compact", json_true());
-    return compact;
-}
-
 /* A result's page shows the course of its item, of which the order only counted the older
  * reports.  The session may end during the look-up. */
 static void
@@ -439,6 +425,13 @@ get_lookup(struct turn *t, const char *path)
     bool printed = strcmp(part, "/print") == 0;
     snprintf(id, sizeof id, "%.*s", (int)count, path);
     struct live_view *v = live_view_find(t->session, id);
+    if (v != NULL && printed) {
+        if (!doctor_check_accepted(t, t->session, v)) {
+            turn_say(t, 503, _("The results could not be checked for corrections. Try again."));
+            return;
+        }
+        v = t->session == NULL ? NULL : live_view_find(t->session, id);
+    }
     if (v != NULL && v->settled && part[0] == '/' && strcmp(part + 1, "chart.zip") == 0) {
         chart_copy_get(t, v);
         return;

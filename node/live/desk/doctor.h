@@ -42,9 +42,11 @@ void doubt_post(struct turn *t, struct live_view *v);
 /* doctor_orders.c: what was recorded of a result stays recorded when the same patient is looked
  * up again. */
 void doctor_carry_on(const struct live_session *s, struct live_view *v);
-/* Ask the store whether the results that were accepted on a launched page still stand, and take
- * back the lines of those that do not.  Return false if the store could not be asked. */
-MUST_USE bool doctor_check_accepted(struct turn *t, const char *page);
+/* Ask the store whether the results that were accepted in a session, or in `only` one of its
+ * views, still stand, and take back the lines of those that do not.  Return false if the store
+ * could not be asked. */
+MUST_USE bool doctor_check_accepted(struct turn *t, const struct live_session *s,
+                                    const struct live_view *only);
 /* The answer of the call `orders` (live/answers.json).  NULL: there is none yet. */
 json_t *doctor_orders(const struct live_session *s, const struct policy_set *policy);
 

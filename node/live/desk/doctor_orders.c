@@ -7,6 +7,20 @@
 #include "node/live/desk/doctor.h"
 #include "proto/json/json_alloc.h"
 
+json_t *
+doctor_question(const struct turn *t, const json_t *question)
+{
+    const struct site_options *o = &t->site->options;
+    json_t *compact = json_deep_copy(question);
+    json_object_del(compact, "whole_lines");
+    json_object_del(compact, "patient_number");
+    json_object_set_new(
+        compact, "items",
+        order_with_supplements(o->orders(o->ctx), json_object_get(question, "items")));
+    json_object_set_new(compact, "compact", json_true());
+    return compact;
+}
+
 /* Are both the same entry of the same log, and the same row there? */
 static bool
 is_same_result(const Hr__Answer__Result *a, const Hr__Answer__Result *b)

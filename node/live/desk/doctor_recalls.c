@@ -1,6 +1,6 @@
 /* live/desk/doctor_recalls.c: takes back an accepted line if one of its values was corrected,
  * withdrawn or followed by a critical value between the physician's click and the signing of
- * the order. */
+ * the order, or the printing of its sheet. */
 #include "node/live/desk/desk.h"
 #include "node/live/desk/doctor.h"
 
@@ -40,9 +40,9 @@ take_back(struct live_view *v, const char *recalled, const char *why)
 }
 
 static bool
-take_back_everywhere(struct turn *t, const char *page, const char *decision, const char *why)
+take_back_everywhere(struct turn *t, const char *session, const char *decision, const char *why)
 {
-    struct live_session *s = live_session_of_page(&t->site->sessions, page, t->q->now_s);
+    struct live_session *s = live_session_peek(&t->site->sessions, session, t->q->now_s);
     for (size_t i = 0; s != NULL && i < LIVE_VIEWS_MAX; i++) {
         if (s->views[i].answer != NULL && !take_back(&s->views[i], decision, why)) {
             return false;
@@ -54,7 +54,7 @@ take_back_everywhere(struct turn *t, const char *page, const char *decision, con
 /* Check `count` decisions from `first` on.  A refusal does not name its decision, so each half
  * of a refused list is checked again.  The session may end during any call. */
 static bool
-check(struct turn *t, const char *page, const json_t *accepted, size_t first, size_t count)
+check(struct turn *t, const char *session, const json_t *accepted, size_t first, size_t count)
 {
     if (count <= ASK_TEXTS_MAX) {
         const char *decision = json_string_value(json_array_get(accepted, first));
@@ -71,15 +71,15 @@ check(struct turn *t, const char *page, const json_t *accepted, size_t first, si
         }
         struct site_reply r = turn_ask_with(t, "outcome", args, internal);
         if (r.code == REFUSED && count == 1) {
-            ok = take_back_everywhere(t, page, decision, turn_reason(r.why));
+            ok = take_back_everywhere(t, session, decision, turn_reason(r.why));
         }
         site_reply_free(&r);
         if (r.code != REFUSED || count == 1) {
             return ok && r.code != TURN_TROUBLE;
         }
     }
-    return check(t, page, accepted, first, count / 2) &&
-           check(t, page, accepted, first + count / 2, count - count / 2);
+    return check(t, session, accepted, first, count / 2) &&
+           check(t, session, accepted, first + count / 2, count - count / 2);
 }
 
 static bool
@@ -117,7 +117,7 @@ new_critical(const struct order_values *seen, const struct order_row *accepted,
 /* Look up an order with accepted values again.  The daemon logs and asks nothing unless the
  * patient has new entries.  The session may end during the call. */
 static bool
-check_new_reports(struct turn *t, const char *page, const struct live_view *v)
+check_new_reports(struct turn *t, const char *session, const struct live_view *v)
 {
     struct order_model all;
     struct order_answer *answer = v->answer; /* The model holds it. */
@@ -144,7 +144,7 @@ check_new_reports(struct turn *t, const char *page, const struct live_view *v)
             json_auto_t *why =
                 json_sprintf(_("A new report of %s has arrived. %s"), r->name, warning);
             ok = ok && why != NULL &&
-                 take_back_everywhere(t, page, r->recorded_as, json_string_value(why));
+                 take_back_everywhere(t, session, r->recorded_as, json_string_value(why));
         }
     }
     if (ok && reply.typed != NULL && reply.typed->told.answer->n_silent == 0) {
@@ -156,11 +156,15 @@ check_new_reports(struct turn *t, const char *page, const struct live_view *v)
 }
 
 bool
-doctor_check_accepted(struct turn *t, const char *page)
+doctor_check_accepted(struct turn *t, const struct live_session *s,
+                      const struct live_view *only)
 {
-    const struct live_session *s = live_session_of_page(&t->site->sessions, page, t->q->now_s);
+    const size_t first = only == NULL ? 0 : (size_t)(only - s->views);
+    const size_t end = only == NULL ? LIVE_VIEWS_MAX : first + 1;
+    char session[LIVE_ID_CHARS];
+    memcpy(session, s->id, sizeof session);
     json_auto_t *accepted = json_array();
-    for (size_t i = 0; s != NULL && i < LIVE_VIEWS_MAX; i++) {
+    for (size_t i = first; i < end; i++) {
         const char *decision;
         json_t *done;
         json_object_foreach(s->views[i].done, decision, done)
@@ -173,11 +177,11 @@ doctor_check_accepted(struct turn *t, const char *page)
         }
     }
     bool ok = json_array_size(accepted) == 0 ||
-              check(t, page, accepted, 0, json_array_size(accepted));
-    for (size_t i = 0; ok && i < LIVE_VIEWS_MAX; i++) {
-        s = live_session_of_page(&t->site->sessions, page, t->q->now_s);
+              check(t, session, accepted, 0, json_array_size(accepted));
+    for (size_t i = first; ok && i < end; i++) {
+        s = live_session_peek(&t->site->sessions, session, t->q->now_s);
         if (s != NULL && !s->views[i].unordered && json_object_size(s->views[i].done) > 0) {
-            ok = check_new_reports(t, page, &s->views[i]);
+            ok = check_new_reports(t, session, &s->views[i]);
         }
     }
     return ok;

@@ -1,11 +1,13 @@
-"""The checks of duties.sh.  usage: duties.py ALLIANCE publish|REGION"""
+"""The checks of duties.sh.  usage: duties.py ALLIANCE publish|restored|offline|REGION"""
 import base64
 import gzip
 import html
 import io
 import json
+import os
 import pathlib
 import re
+import subprocess
 import sys
 import urllib.parse
 import urllib.request
@@ -78,7 +80,7 @@ def publish():
 
 
 def chart(clause):
-    order = Order(4, "LAB.K", encounter="inpatient")
+    order = Order(4, "LAB.K", encounter="inpatient", encounter_id="ZY77")
     order.take(choice0="accept")
     url = node.url + re.search(r'href="([^"]*chart.zip)', order.text)[1]
     archive = zipfile.ZipFile(io.BytesIO(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url).read()))
@@ -87,8 +89,23 @@ def chart(clause):
         check(f"{clause}: the whole report is kept", text in report, text)
     check(f"{clause}: its file is kept", archive.read("report-1-1.pdf") == PDF)
     check(f"{clause}: the sheet is kept, without the session", "K4" in sheet and order.path.split("/")[2] not in sheet)
+    check("the sheet names the stay", "visit ZY77" in sheet)
     Node(str(A / "h1")).run("optout", "out", "--patient", "RI:" + card(4), codes=(0,))
-    check("there is no download without the report", node.send("GET", url.removeprefix(node.url)).status == 502)
+    refusal = node.send("GET", url.removeprefix(node.url))
+    check("there is no download without the report", refusal.status == 502 and "K4 of Hospital 1" in refusal.text, refusal)
+
+
+def offline():
+    """For attachments_offline.sh: the report has arrived by USB drive, but its file has not."""
+    order = Order(4, "LAB.K", encounter="inpatient")
+    order.take(choice0="accept")
+    for files in "requested", "saved":
+        reply = node.send("GET", order.path + "/chart.zip")
+        wanted = "Request its attachments by USB drive" if files == "requested" else "report-1-1.pdf"
+        check(f"the chart's files are {files}", wanted in reply.text, reply)
+        node.run("lookup", "--patient", "RI:" + card(4), "--all", "--attachments", str(A), codes=(0, 2))
+        for home in "h2", "h1", "h2":
+            subprocess.run([os.environ["HUREN"], "--home", A / home, "bundle", "exchange", A / "stick"], capture_output=True, check=True)
 
 
 def order_card(patient, item):
@@ -168,6 +185,28 @@ def typed_order():
     check("一（四）4: the chart gets its download without a HIS too", "chart.zip" in page and "2 no longer ordered" in page)
 
 
+def corrected_sheets():
+    """The laboratory corrects a value between the confirmation and the print, with and without a HIS."""
+    order = Order(6, "LAB.ALT")
+    order.take(choice0="accept")
+    cookie, secret = node.sign_in(node.token("doctor", "--name", "D3")["token"])
+    path = ""
+    for action in "/lookup", "/take":
+        form = f"proof={secret}&view={path.split('/')[-1]}&type=RI&number={card(6)}&items=LAB.ALT&choice0=accept"
+        path = node.send("POST", action, form, Cookie=cookie).headers["Location"]
+
+    def sheets():
+        return [node.send("GET", page + "/print", Cookie=cookie).text for page in (order.path, path)]
+
+    check("the sheets accept the value", all("<td>Accepted" in sheet for sheet in sheets()))
+    correction = message(6, Report("h1", "L6", 5, normal(LIVER, ALT=345)), version=1)[1]
+    (A / "correction.hl7").write_text(correction.replace("|F\r", "|C\r"), newline="")
+    Node(str(A / "h1")).run("import", str(A / "correction.hl7"), codes=(0,))
+    wait_for("the recall arrives", lambda: '"345 ' in json.dumps(node.run("recall", "list")))
+    for sheet in sheets():
+        check("the sheet gives the correction instead", "<td>Accepted" not in sheet and "345 U/L" in sheet, sheet)
+
+
 def hubei():
     wording()
     typed_order()
@@ -181,6 +220,7 @@ def hubei():
     check("a card removes the CT", order_card(3, CT)["suggestions"][0]["actions"][0]["type"] == "delete")
     explanations("一（四）4", "LAB.K", code0="NEG.OTHER", note0='与"临床"不符')
     check("the consultation is logged", logged_assistance() == ["2"])
+    corrected_sheets()
 
 
 def rereading():
@@ -216,6 +256,10 @@ def shanxi():
     orders[1].take(title="chief", signer="CHIEF2")
     check("二: the record names the signer", "signed by CHIEF2" in orders[1].left["record"])
     counted(unsigned=1)
+
+
+def restored():
+    """Shanxi's repeats are now in the node's previous exchange log."""
     (case,) = node.run("figures", "--list", "unsigned")
     node.run("outcome", case["decision"], "repeated", "--title", "junior", "--signer", "D9", codes=(2,))
     node.run("outcome", case["decision"], "repeated", "--title", "chief", "--signer", "CHIEF3", codes=(0,))
