@@ -121,6 +121,15 @@ opened h2 8
 slice --slice 0
 expect 0 --home "$A/h1" erase --patient "RI:$(card 8)" --reason wish --yes
 refused "no longer" --from h1 --door "$door" --slice 0
+study "$one" 9 study="$uid.9" slices=1 size=16 accession=A9
+{ head -1 "$work/r.csv"; row 9 "$uid.9" A9; } >"$work/restricted.csv"
+expect 0 --home "$A/h1" import --hold "$work/restricted.csv"
+expect 0 --home "$A/h1" release --patient "RI:$(card 9)" --to h2
+settle
+opened h2 9
+slice --slice 0
+expect 0 --home "$A/h1" release --patient "RI:$(card 9)" --to h2 --withdraw
+refused "no longer" --from h1 --door "$door" --slice 0
 
 # -- who saw it ------------------------------------------------------------------------------------
 for h in h1 h2; do
@@ -185,7 +194,8 @@ json "images of h2" "[(s['modality'], s['slices']) for s in o['series']] == [('M
 # -- into the own archive: the number is the one of here, the original stands beside it ------------------
 look h2 1
 expect 2 --home "$A/h2" images "$log" "$leaf" --keep 'a\\b'
-expect 0 --home "$A/h2" --json images "$log" "$leaf" --keep "H2-77" --yes
+refused other.cn "$log" "$leaf" --keep H2-77 --network other.cn
+expect 0 --home "$A/h2" --json images "$log" "$leaf" --keep "H2-77" --yes --person 2008
 task=$(python3 -S -c 'import json, sys; print(json.load(sys.stdin)["task"])' <"$work/out")
 for _ in $(seq 100); do # the other hospital goes away in the middle, and comes back
     expect 0 --home "$A/h2" --json images --kept "$task"
@@ -202,6 +212,8 @@ done
 json "all were copied" "(o['done'], o['total'], o['state']) == (60, 60, 'done')" <"$work/out"
 expect 1 --home "$A/h2" images --kept $((task + 1))
 out_has "does not know this copy"
+expect 0 --home "$A/h2" --json audit who --patient "RI:$(card 1)"
+json "who copied" "'2008' in [l.get('person') for l in o]" <"$work/out"
 "${ask[@]}" "$address/dicom-web/studies/$uid.1/series/$uid.1.1/metadata" >"$work/copied"
 json "under the number of here" "len(o) == 60 and {i['00100020']['Value'][0] for i in o} == {'H2-77'} and
     {i['00101002']['Value'][0]['00100020']['Value'][0] for i in o} == {'L1'} and

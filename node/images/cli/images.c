@@ -348,9 +348,9 @@ show_task(struct cli *cli, const json_t *o, void *ctx)
     fprintf(cli->out, "%s\n", wording_copy(o, false, text));
 }
 
-int
-images_copy(struct cli *cli, const char *origin, int64_t leaf, const char *number,
-            enum images_step step)
+static int
+start_copy(struct cli *cli, const char *origin, int64_t leaf, const char *number,
+           enum images_step step, const char *person, const char *network)
 {
     if (!images_number_is_good(number)) {
         return cli_error(
@@ -361,9 +361,17 @@ images_copy(struct cli *cli, const char *origin, int64_t leaf, const char *numbe
         return cli_error(cli, CLI_TROUBLE, "copying needs the programs of dcmtk: install them");
     }
     return call_run_shown(cli, "images-keep",
-                          json_pack("{s:s,s:I,s:s,s:i}", "origin", origin, "leaf",
-                                    (json_int_t)leaf, "number", number, "step", (int)step),
+                          json_pack("{s:s,s:I,s:s,s:i,s:s*,s:s*}", "origin", origin, "leaf",
+                                    (json_int_t)leaf, "number", number, "step", (int)step,
+                                    "person_id", person, "network", network),
                           show_task, &step);
+}
+
+int
+images_copy(struct cli *cli, const char *origin, int64_t leaf, const char *number,
+            enum images_step step)
+{
+    return start_copy(cli, origin, leaf, number, step, NULL, NULL);
 }
 
 /* Where the slice goes. */
@@ -418,9 +426,9 @@ cmd_images(struct cli *cli, int argc, char **argv)
                               show_task, NULL);
     }
     if (keep != NULL && argc == 3) {
-        return images_copy(cli, argv[1],
-                           text_to_u32(text_view(argv[2]), &leaf) ? (int64_t)leaf : -1, keep,
-                           yes ? IMAGES_STEP_CONFIRMED : IMAGES_STEP_COPY);
+        return start_copy(cli, argv[1],
+                          text_to_u32(text_view(argv[2]), &leaf) ? (int64_t)leaf : -1, keep,
+                          yes ? IMAGES_STEP_CONFIRMED : IMAGES_STEP_COPY, person, network);
     }
     if ((door == NULL) != (from == NULL) || argc != (door == NULL ? 3 : 1)) {
         return cli_error(

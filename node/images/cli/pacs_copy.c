@@ -102,7 +102,8 @@ open_film(struct keeping *k, json_t **film)
     pthread_mutex_lock(&k->lock);
     if (k->film == *film) {
         why = ask(k, "images",
-                  json_pack("{s:s,s:s,s:I}", "do", "open", "origin",
+                  json_pack("{s:s,s:s,s:s,s:I}", "do", "open", "person_id",
+                            json_text(k->order, "person_id"), "origin",
                             json_text(k->order, "origin"), "leaf",
                             (json_int_t)json_number(k->order, "leaf")),
                   &a);

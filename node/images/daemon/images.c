@@ -641,6 +641,11 @@ engine_images_keep_call(struct network *n, const struct call *call, struct call_
                     "who", "");
         return;
     }
+    struct stated stated;
+    if (!engine_stated(n, call->args, &stated, sink)) {
+        sink->done(sink->ctx, 2);
+        return;
+    }
     json_int_t task =
         images_number_is_good(number)
             ? (json_int_t)engine_images_keep(n, origin, (uint64_t)leaf, s->institution, sink)
@@ -650,12 +655,12 @@ engine_images_keep_call(struct network *n, const struct call *call, struct call_
         return;
     }
     /* Without memory for the order, the task ends when its time is over. */
-    (void)engine_images_order(e, n,
-                              json_pack("{s:I,s:s,s:I,s:s,s:s,s:I,s:s,s:s}", "task", task,
-                                        "origin", origin, "leaf", leaf, "number", number,
-                                        "network", n->name, "step",
-                                        (json_int_t)json_number(call->args, "step"), "type",
-                                        s->type, "value", s->value));
+    (void)engine_images_order(
+        e, n,
+        json_pack("{s:I,s:s,s:I,s:s,s:s,s:I,s:s,s:s,s:s}", "task", task, "origin", origin,
+                  "leaf", leaf, "number", number, "network", n->name, "step",
+                  (json_int_t)json_number(call->args, "step"), "type", s->type, "value",
+                  s->value, "person_id", stated.person));
 }
 
 /* ---- members ----------------------------------------------------------------------------- */

@@ -56,9 +56,8 @@ enum images_reason engine_images_find(const struct images_asker *who, const Hr__
                                       json_t **report, json_t **files);
 /* Does the member that issued this result of ours ask for it? */
 bool engine_images_is_issuer(const struct images_asker *who, uint64_t leaf);
-/* Does the patient's opt-out keep the result from this asker?  In doubt it does. */
-bool engine_images_is_withheld(const struct images_asker *who, struct store_txn *txn,
-                               uint64_t leaf);
+/* May this asker still see this result of ours? */
+bool engine_images_is_offered(const struct images_asker *who, uint64_t leaf);
 /* `door` may be NULL. */
 void engine_images_tell(const struct images_asker *who, enum images_reason why,
                         const uint8_t *door, struct view raw);

@@ -11,12 +11,9 @@
 #include "node/images/daemon/images.h"
 #include "node/images/daemon/images_parcel.h"
 #include "node/images/daemon/viewings.h"
-#include "node/logs/candidates.h"
 #include "node/lookup/daemon/stated.h"
-#include "node/publish/publisher.h"
 #include "proto/pbcheck.h"
 #include "proto/timer.h"
-#include "store/log.h"
 
 enum {
     DOORS_MAX = 1024,
@@ -333,28 +330,6 @@ find_door(struct images_doors *d, const struct images_asker *who, struct view na
     return NULL;
 }
 
-/* Whether a result of ours is still offered: it is not withdrawn, corrected or erased, and its
- * patient has not opted out. */
-static bool
-is_offered(const struct images_asker *who, uint64_t leaf)
-{
-    const struct network *n = who->network;
-    struct store_txn *txn;
-    struct view entry, record;
-    struct hash sealed;
-    bool live = false, held = false;
-    if (store_begin_read(n->engine->store, &txn) != STATUS_OK) {
-        return false;
-    }
-    bool offered = store_entry_get(txn, n->pub.id, leaf, &entry) == STATUS_OK &&
-                   candidates_sealed(entry, &sealed, &held) &&
-                   publisher_is_live(txn, n->pub.id, leaf, &live) == STATUS_OK && live &&
-                   !engine_images_is_withheld(who, txn, leaf) &&
-                   store_record_get(txn, n->pub.id, leaf, &sealed, &record) == STATUS_OK;
-    store_abort(txn);
-    return offered;
-}
-
 static void ask_original(struct images_doors *d, const struct images_asker *who,
                          struct door *door, json_t *question);
 
@@ -369,7 +344,7 @@ ask_slice(struct images_doors *d, const struct images_asker *who, const Hr__Imag
     struct images_asker holder = *who; /* Later requests name only the handle. */
     memcpy(holder.member, door->member, sizeof holder.member);
     who = &holder;
-    if (door->own && !is_offered(who, door->leaf)) {
+    if (door->own && !engine_images_is_offered(who, door->leaf)) {
         refuse(who, IMAGES_NO_RESULT);
         return;
     }

@@ -2,9 +2,9 @@
  * one. The process that asks the archive does it (images/cli/pacs_copy.c); here is how far it
  * is, and each instance that was stored is logged by its hash.
  *
- * Call "images-keep", args {origin, leaf, number, step?}, and call "images-kept", args {task}:
- * {task, done, total, state, owner?, missing?}.  Call "images-stored", with those and hash?, is
- * made by that process. */
+ * Call "images-keep", args {origin, leaf, number, step?, person_id?}, and call "images-kept",
+ * args {task}: {task, done, total, state, owner?, missing?}.  Call "images-stored", with those
+ * and hash?, is made by that process. */
 #include "proto/base.h"
 #include <sodium.h>
 

@@ -98,8 +98,9 @@ engine_images_is_issuer(const struct images_asker *who, uint64_t leaf)
     return is;
 }
 
-bool
-engine_images_is_withheld(const struct images_asker *who, struct store_txn *txn, uint64_t leaf)
+/* Does the patient's opt-out keep the result from this asker?  In doubt it does. */
+static bool
+is_withheld(const struct images_asker *who, struct store_txn *txn, uint64_t leaf)
 {
     bool withheld = false;
     return !is_issuer(who, txn, leaf) &&
@@ -119,16 +120,45 @@ may_read_restricted(const void *asker, struct store_txn *txn, uint64_t leaf)
             released);
 }
 
-/* Find the result in our log.  It must count, and a held one must be released to the asker. */
+/* Find a result that is not withdrawn, corrected, erased or withheld.  A restricted one needs a
+ * current grant. */
+static bool
+find_offered(const struct images_asker *who, struct store_txn *txn, uint64_t leaf,
+             struct ledger_row *row, struct view *record)
+{
+    const struct network *n = who->network;
+    struct view entry;
+    struct hash sealed;
+    bool live = false, held = false;
+    return store_entry_get(txn, n->pub.id, leaf, &entry) == STATUS_OK &&
+           candidates_sealed(entry, &sealed, &held) &&
+           publisher_is_live(txn, n->pub.id, leaf, &live) == STATUS_OK && live &&
+           !is_withheld(who, txn, leaf) && ledger_get(txn, n->pub.id, leaf, row) == STATUS_OK &&
+           (!(held || row->held) || may_read_restricted(who, txn, leaf)) &&
+           store_record_get(txn, n->pub.id, leaf, &sealed, record) == STATUS_OK;
+}
+
+bool
+engine_images_is_offered(const struct images_asker *who, uint64_t leaf)
+{
+    struct store_txn *txn;
+    struct ledger_row row;
+    struct view record;
+    if (store_begin_read(who->network->engine->store, &txn) != STATUS_OK) {
+        return false;
+    }
+    const bool offered = find_offered(who, txn, leaf, &row, &record);
+    store_abort(txn);
+    return offered;
+}
+
 enum images_reason
 engine_images_find(const struct images_asker *who, const Hr__ImageAsk *ask, json_t **report,
                    json_t **files)
 {
     struct network *n = who->network;
     struct store_txn *txn;
-    struct view entry, record;
-    struct hash sealed;
-    bool live = false, held = false;
+    struct view record;
     char issuer[INSTITUTION_CHARS_MAX + 1];
     enum images_reason why = IMAGES_NO_RESULT;
     const bool is_own = ask->leaf != NULL && engine_images_is_issuer(who, ask->leaf->index);
@@ -145,14 +175,8 @@ engine_images_find(const struct images_asker *who, const Hr__ImageAsk *ask, json
     }
     struct ledger_row row;
     uint64_t leaf = ask->leaf->index;
-    if (store_entry_get(txn, n->pub.id, leaf, &entry) == STATUS_OK &&
-        candidates_sealed(entry, &sealed, &held) &&
-        publisher_is_live(txn, n->pub.id, leaf, &live) == STATUS_OK && live &&
-        !engine_images_is_withheld(who, txn, leaf) &&
-        ledger_get(txn, n->pub.id, leaf, &row) == STATUS_OK &&
-        (!(held || row.held) || may_read_restricted(who, txn, leaf)) &&
-        parties_publisher(txn, n->pub.origin, leaf, issuer) &&
-        store_record_get(txn, n->pub.id, leaf, &sealed, &record) == STATUS_OK) {
+    if (find_offered(who, txn, leaf, &row, &record) &&
+        parties_publisher(txn, n->pub.origin, leaf, issuer)) {
         const bool with_files =
             files != NULL && attached_are_open(txn, n->pub.id, &row, may_read_restricted, who);
         why = read_report(n, issuer, leaf, record, ask->key.data, report,
