@@ -30,10 +30,12 @@ settle
 scripts/alliance.sh stop "$A/h1"
 look h1 4
 json "no warning after a clean stop" "o['results'] and 'own_behind' not in [c['kind'] for c in o['caveats']]" <"$work/out"
+h1 1 lookup --patient "RI:$(card 9)" --item LAB.K
 rm -rf "${A:?}/h1"
 h1 0 restore "$work/backup"
 look h1 4
 json "own results are unconfirmed" "o['results'] and 'own_behind' in [c['kind'] for c in o['caveats']]" <"$work/out"
+h1 2 lookup --patient "RI:$(card 6)" --item LAB.K # The backup lacks this result.
 scripts/alliance.sh start "$A/h1"
 wait_status "$A/h1" 90 "n['signing']['pub']['state'] == 'open' and n['without_report'] > 0"
 

@@ -577,8 +577,8 @@ exit_code_of(const struct answering *w)
         const bool briefly = u->cut_off && u->heard_s >= w->now_s - CONTACT_RECENT_S;
         unsure = unsure || (u->reports == 0 && !briefly) || u->gap.since_s != 0;
     }
-    unsure =
-        unsure || w->run->blind.removed || w->run->blind.no_key || w->run->blind.journal_lost;
+    unsure = unsure || w->run->blind.removed || w->run->blind.no_key ||
+             w->run->blind.journal_lost || w->run->blind.own_behind;
     bool any = l->result_count > 0 && (!l->question.all || l->results[0].item != NULL);
     bool unopened = false; /* of a withdrawn or erased result, nothing is left to open */
     for (size_t i = 0; i < l->result_count; i++) {
