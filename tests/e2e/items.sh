@@ -97,6 +97,12 @@ expect 1 --home "$A/h1" import --retry
 grown || fail "a retry silences todo, although two codes have an item now"
 expect 0 --home "$A/h1" map X5 no
 ! grep -qs NET "$A/h1/codemap.csv" || fail "a dry run wrote the code map"
+sed -i 's/^networks:/map: exact\nnetworks:/' "$A/h1/config.yaml"
+expect 0 --home "$A/h1" import "$work/G.hl7"
+! grep -q "X4.*NET" "$A/h1/codemap.csv" || fail "an import replaced the - of its own code"
+expect 1 --home "$A/h1" import "$work/C.hl7"
+! grep -q "X4.*NET" "$A/h1/codemap.csv" || fail "an import replaced the - of a stored result"
+sed -i '/^map: exact/d' "$A/h1/config.yaml"
 expect 1 --home "$A/h1" map --exact # X3 is left for a person
 grep -q "X2.*$secret" "$A/h1/codemap.csv" || fail "the code map lacks the sensitive item"
 ! grown || fail "todo still names results mapped to -"

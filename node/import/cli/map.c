@@ -99,22 +99,24 @@ map_add(struct cli *cli, const char *const cells[CODEMAP_CELLS])
     return add_rows(cli, own, 1);
 }
 
+/* Only the operator may replace a "-", so an automatic run leaves such a code alone. */
 static bool
-is_certain(const json_t *code)
+is_accepted(const json_t *code, bool automatic)
 {
-    return json_is_true(json_object_get(code, "certain"));
+    return json_flag(code, "certain") && !(automatic && json_flag(code, "gained"));
 }
 
 /* Print the exact matches among the codes, and add their rows to `cells`.  Returns how many. */
 static size_t
-list_exact(struct cli *cli, const struct codemap *m, const json_t *codes, const char **cells)
+list_exact(struct cli *cli, const struct codemap *m, const json_t *codes, bool automatic,
+           const char **cells)
 {
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(codes); i++) {
         json_t *code = json_array_get(codes, i);
         const struct catalog_item *item =
             catalog_by_code(codemap_catalog(m), text_view(json_text(code, "suggestion")));
-        if (item == NULL || !is_certain(code)) {
+        if (item == NULL || !is_accepted(code, automatic)) {
             continue;
         }
         const char *const row[CODEMAP_CELLS] = {
@@ -150,12 +152,13 @@ stored_codes(struct cli *cli)
 
 /* Add the rows of the exact matches among `codes`.  *matched gets their number. */
 static int
-add_exact_of(struct cli *cli, const json_t *codes, bool dry_run, size_t *matched)
+add_exact_of(struct cli *cli, const json_t *codes, bool automatic, bool dry_run,
+             size_t *matched)
 {
     size_t all = json_array_size(codes);
     const char **cells = calloc(CODEMAP_CELLS * all + 1, sizeof *cells);
     struct codemap *m = codes != NULL && cells != NULL ? codemap_load(cli, NULL, 0) : NULL;
-    size_t count = m == NULL ? 0 : list_exact(cli, m, codes, cells);
+    size_t count = m == NULL ? 0 : list_exact(cli, m, codes, automatic, cells);
     int code = m == NULL               ? CLI_TROUBLE
                : dry_run || count == 0 ? CLI_YES
                                        : add_rows(cli, cells, count);
@@ -170,10 +173,10 @@ add_exact_of(struct cli *cli, const json_t *codes, bool dry_run, size_t *matched
 }
 
 static int
-add_exact(struct cli *cli, bool dry_run, size_t *matched)
+add_exact(struct cli *cli, bool automatic, bool dry_run, size_t *matched)
 {
     json_t *codes = stored_codes(cli);
-    int code = add_exact_of(cli, codes, dry_run, matched);
+    int code = add_exact_of(cli, codes, automatic, dry_run, matched);
     json_decref(codes);
     return code;
 }
@@ -182,7 +185,7 @@ int
 map_exact(struct cli *cli, bool dry_run)
 {
     size_t matched;
-    int code = add_exact(cli, dry_run, &matched);
+    int code = add_exact(cli, false, dry_run, &matched);
     return code == CLI_YES && !dry_run ? import_retry(cli) : code;
 }
 
@@ -204,12 +207,12 @@ map_before_import(struct cli *cli, const json_t *codes)
     size_t matched = 0;
     bool good = true;
     for (size_t i = 0; i < json_array_size(codes); i++) {
-        matched += is_certain(json_array_get(codes, i));
+        matched += is_accepted(json_array_get(codes, i), true);
     }
     if (matched > 0) {
         json_t *stored = stored_codes(cli); /* earlier results may wait for the same codes */
         announce(cli);
-        good = add_exact_of(cli, codes, false, &matched) == CLI_YES;
+        good = add_exact_of(cli, codes, true, false, &matched) == CLI_YES;
         if (good && json_array_size(stored) > 0) {
             (void)import_retry(cli); /* it reports its own failures */
         }
@@ -223,7 +226,7 @@ map_after_import(struct cli *cli)
 {
     size_t matched;
     announce(cli);
-    int code = add_exact(cli, false, &matched);
+    int code = add_exact(cli, true, false, &matched);
     return code != CLI_YES ? code : matched > 0 ? import_retry(cli) : CLI_NO;
 }
 

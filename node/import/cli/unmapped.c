@@ -170,6 +170,9 @@ print_json(struct cli *cli, const struct entry *e)
     }
     (void)json_object_set_new(o, "only_unit", json_string(only_unit(e)));
     (void)json_object_set_new(o, "certain", json_boolean(e->certain));
+    if (e->gained) {
+        (void)json_object_set_new(o, "gained", json_true());
+    }
     (void)json_object_set_new(o, "nearest", nearest);
     (void)json_object_set_new(o, "advice", json_string(advice_of(e, advice)));
     (void)json_object_set_new(o, "results", json_integer(e->count));
