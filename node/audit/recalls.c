@@ -276,7 +276,7 @@ recall_judgement_text(enum recall_judgement j)
     case RECALL_UNCONFIRMED:
         return "unconfirmed";
     case RECALL_NOT_TOLD:
-        return _("not told");
+        return "not told";
     }
     return "";
 }

@@ -14,6 +14,7 @@
 #include "node/upgrade/entry.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
+#include "proto/words.h"
 
 static const uint64_t hour = 3600000;
 static struct recall_audit *audit;
@@ -176,6 +177,10 @@ test_an_issuer_that_tells_nobody_is_found_in_any_log_that_says_who_relied(void *
     /* What proves it is the entry that says who relied, later that which says who was told. */
     const struct recall_case *c = recall_audit_get(audit, 1);
     assert_int_equal(recall_grounds(c, RECALL_NOT_TOLD).entry, entries - 3);
+    const bool english = words_speak(false);
+    json_auto_t *row = recall_case_json(audit, c, RECALL_NOT_TOLD, "");
+    words_speak(english);
+    assert_string_equal(json_string_value(json_object_get(row, "state")), "not told");
     recalled("h1", 1, "h3", "n.cn/h1/pub", 2, 30 * hour);
     assert_int_equal(judged(1, 31 * hour), RECALL_WAITING);
     assert_int_equal(judged(1, 54 * hour), RECALL_OVERDUE);
