@@ -290,17 +290,22 @@ ask_needs(const struct ask_member *m)
     return m->how == ASK_PATIENT || (m->option == NULL && m->how != ASK_WORD);
 }
 
-/* What a value of this member is like. */
+enum { FORM_CHARS = 100 };
+
+/* What a value of this member is like.  The text may be in `out`. */
 static const char *
-form_of(const struct ask_member *m)
+form_of(const struct ask_member *m, char out[FORM_CHARS])
 {
     switch (m->how) {
     case ASK_TEXT:
         return _("a text");
     case ASK_TEXTS:
-        return _("a list of at most 64 texts");
+        snprintf(out, FORM_CHARS, _("a list of at most %zu texts"), ask_list_max(m));
+        return out;
     case ASK_ITEMS:
-        return _("a list of at most 64 texts, such as [\"LAB.K\"]");
+        snprintf(out, FORM_CHARS, _("a list of at most %zu texts, such as [\"LAB.K\"]"),
+                 ask_list_max(m));
+        return out;
     case ASK_FLAG:
         return _("true or false");
     case ASK_NUMBER:
@@ -348,6 +353,7 @@ say_unknown(const struct ask *a, const char *shown, const char *given, char *out
 bool
 ask_check(const struct ask *a, const json_t *question, struct ask_wrong *wrong)
 {
+    char form[FORM_CHARS];
     const char *name;
     json_t *value;
     json_object_foreach((json_t *)(uintptr_t)question, name, value)
@@ -362,7 +368,7 @@ ask_check(const struct ask *a, const json_t *question, struct ask_wrong *wrong)
             say_unknown(a, wrong->member, name, wrong->text);
         } else {
             snprintf(wrong->text, sizeof wrong->text, _("the member %s has to be %s%s"), name,
-                     form_of(m), m->words == NULL ? "" : m->words);
+                     form_of(m, form), m->words == NULL ? "" : m->words);
         }
         return false;
     }
@@ -370,7 +376,7 @@ ask_check(const struct ask *a, const json_t *question, struct ask_wrong *wrong)
         if (ask_needs(m) && json_object_get(question, m->name) == NULL) {
             snprintf(wrong->member, sizeof wrong->member, "%s", m->name);
             snprintf(wrong->text, sizeof wrong->text, _("the member %s is missing: %s"),
-                     m->name, form_of(m));
+                     m->name, form_of(m, form));
             return false;
         }
     }

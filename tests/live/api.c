@@ -110,7 +110,7 @@ test_an_error_names_the_member_and_what_is_right(void **state)
         {"{\"birthDate\":\"1949\"}", "did you mean birth_date?"},
         {"{\"zzzz\":1}", "there are: patient items"},
         {"{\"items\":[]}", "the member patient is missing"},
-        {"{\"patient\":\"RI:1\",\"items\":\"LAB.K\"}", "items has to be a list"},
+        {"{\"patient\":\"RI:1\",\"items\":\"LAB.K\"}", "items has to be a list of at most 256"},
         {"{\"patient\":\"RI:1\",\"patient\":\"RI:2\"}", "a member stands twice"},
         {"{\"patient\":\"110105\"", "in line 1, column"},
         {"[]", "has to be a JSON object"},
