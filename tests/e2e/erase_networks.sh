@@ -8,6 +8,8 @@ HR_OFFLINE=1 HR_NETWORK=city.hb.cn scripts/alliance.sh up "$work/city" 2 2>"$wor
 A=$work/city . tests/e2e/lib/members.sh
 scripts/alliance.sh stop "$A/h1"
 h 0 h1 init --network city.hb.cn
+h 0 h1 init --network city.hb.cn --listen tcp://127.0.0.1:7499
+err_has "the new address is ignored"
 cp "$A/h1/join.city.hb.cn" "$a/joins/h1.join"
 field h1 "keys_lost: yes"
 A=$work/city members

@@ -69,6 +69,8 @@ expect 0 "$huren" policy items --json
 [ "$(wc -l <"$work/out")" = "$(tail -n +2 policy/catalog/catalog.csv | wc -l)" ] || fail "not all items"
 expect 1 "$huren" policy items xyz
 expect 0 "$huren" policy check policy/packs/*
+expect 0 "$huren" policy check --vkey X policy/packs/hubei-2023
+grep -q "vkey is ignored" "$work/err" || fail "a key is ignored silently"
 cp -r policy/packs/hubei-2023 "$work/bad"
 sed -i 's/check: marked/check: marcked/' "$work/bad/pack.yaml"
 expect 1 "$huren" policy check policy/packs/hunan-2025 "$work/bad"

@@ -105,6 +105,8 @@ read -r exch entry < <(python3 -c 'import json, sys
 print(*[(o["exch"], o["entry"]) for o in map(json.loads, sys.stdin) if o["state"] == "overdue"][0])' <"$work/out")
 expect 0 --home "$A/regulator" log prove "$exch" "$entry"
 cp "$work/out" "$work/notice.proof"
+expect 0 --home "$A/regulator" verify "$work/notice.proof" --standing
+err_has "are ignored"
 expect 0 --home "$A/regulator" verify "$work/notice.proof"
 out_has "entry $entry of the log $exch"
 if [[ ${HR_OLD_HOMES:-} != *regulator* ]]; then # Earlier releases lack this command.

@@ -197,7 +197,13 @@ verify_bytes(struct cli *cli, const char *path, struct view file, const char *ro
     struct verified v = {.status = STATUS_NOT_FOUND};
     struct logfile log;
     int code = CLI_TROUBLE;
-    if (!evidence_is(file) && !forkfile_is(file) && logfile_read(file, &log)) {
+    const bool is_log = !evidence_is(file) && !forkfile_is(file) && logfile_read(file, &log);
+    if ((is_log || forkfile_is(file)) && (more->patient != NULL || more->standing)) {
+        cli_error(cli, CLI_YES,
+                  "--patient and --standing are ignored: they apply only to the evidence of a "
+                  "result");
+    }
+    if (is_log) {
         code = verify_log(cli, path, &log, more->vkey, more->entry, more->witnesses);
     } else if (check_file(cli, path, file, root, policy, &v)) {
         code = v.status != STATUS_OK ? verify_report_failure(cli, path, &v)

@@ -304,6 +304,9 @@ cmd_policy_check(struct cli *cli, int argc, char **argv)
         policy_set_free(set);
         return good;
     }
+    if (vkeys.count > 0) {
+        cli_error(cli, CLI_YES, "--vkey is ignored: only a built pack has a signature");
+    }
     size_t count = (size_t)argc - 1;
     struct policy_folder *folders = calloc(count, sizeof *folders);
     int code = folders == NULL ? cli_error(cli, CLI_TROUBLE, "out of memory")
