@@ -18,6 +18,7 @@ HISTORIES = {
     "two_keys": ("digest", "new_key opt_out settle new_key opt_in settle correct"),
     "issuer_down": ("index", "new_key stop_issuer opt_out correct correct"),
     "issuer_down_full": ("full", "new_key stop_issuer opt_out correct correct"),
+    "lost_grant": ("full", "opt_out settle lose_grant"),
     "confirmed": ("full", "correct settle opt_out opt_in settle correct"),
 }
 
@@ -49,7 +50,16 @@ def play(county, replication, history):
         county.wait(0.5)
         care.Look(county, READER, PATIENT).judge()
 
-    steps = {"new_key": new_key, "look": look, "settle": county.settle, "stop_reader": lambda: county.stop(READER, "stop"), "correct": lambda: care.send(county, report, "C"),
+    def lose_grant():
+        county.wait(15)
+        county.harm(READER, fail_in=1)
+        report.granted |= {READER}
+        care.change(county, report, "release", *care.about(PATIENT), "--to", READER)
+        county.wait(1)
+        county.eventually(lambda: care.fetch_attachments(county, READER, PATIENT))
+
+    steps = {"new_key": new_key, "lose_grant": lose_grant, "look": look, "settle": county.settle, "stop_reader": lambda: county.stop(READER, "stop"),
+             "correct": lambda: care.send(county, report, "C"),
              "opt_out": lambda: care.opt(county, report, out=True), "opt_in": lambda: care.opt(county, report, out=False), "stop_issuer": lambda: county.stop(ISSUER, "stop")}
     for step in history.split():
         steps[step]()

@@ -30,6 +30,7 @@
 #include "proto/bigend.h"
 #include "proto/patient/identifier.h"
 #include "proto/text.h"
+#include "proto/timer.h"
 #include "proto/words.h"
 #include "store/index.h"
 #include "store/kv.h"
@@ -437,6 +438,23 @@ on_changed(struct network *n, unsigned what)
     }
 }
 
+extern const struct part engine_release_part;
+
+/* A reader may have failed to store its list, and a session can last for months. */
+static void
+on_tick(struct engine *e, int64_t now_ms)
+{
+    enum { REPEAT_MS = 5 * 60 * 1000 };
+    if (!e->daemon || !timer_every(engine_state(e, &engine_release_part), now_ms, REPEAT_MS)) {
+        return;
+    }
+    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+        if (n->charter != NULL) {
+            tell_readers(n);
+        }
+    }
+}
+
 static void
 on_peer(struct network *n, const struct net_event *ev)
 {
@@ -521,7 +539,7 @@ engine_release_frame(struct network *n, const struct net_event *ev)
     *j = (struct hear_job){.network = n, .count = f->message.count};
     memcpy(j->institution, ev->institution, strlen(ev->institution) + 1);
     memcpy(j->message, f->message.bytes, j->count);
-    /* If the disk was full, the next session brings the list again. */
+    /* If the disk was full, the issuer sends the list again. */
     engine_write(n->engine, &j->job, STORE_EXCHANGE, 512 + j->count, write_heard,
                  engine_written, j);
 }
@@ -673,5 +691,7 @@ const struct part engine_release_part = {
     .frames = frames,
     .calls = calls,
     .peer = on_peer,
+    .state_bytes = sizeof(int64_t),
+    .tick = on_tick,
     .changed = on_changed,
 };
