@@ -46,10 +46,11 @@ def check_doubts(county):
 
 
 def check_acknowledgements(county):
-    """Both logs have each recall.  Only a restored issuer may forget an answer, if no physician got to see it."""
+    """Both logs have each recall.  Only a restored issuer may forget an answer, if no physician got to see it, and only a restored reader its last entries."""
     for case in county.run(AUTHORITY, "recall", "overdue", "--hours", "0", codes=(0, 1)).objects:
         forgotten = case["state"] == "not told" and case["issuer"] in county.restored
-        if case["state"] not in ("counts", "asked_in_vain") and not forgotten:
+        lost = case["state"] == "unconfirmed" and case["institution"] in county.restored
+        if case["state"] not in ("counts", "asked_in_vain") and not forgotten and not lost:
             raise Pending(f"the auditor lists {case}")
 
 
