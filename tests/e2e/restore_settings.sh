@@ -44,3 +44,18 @@ expect 2 --home "$h" import "$work/later.hl7"
 err_has paused
 expect 0 --home "$h" restore --confirm
 expect 0 --home "$h" import "$work/later.hl7"
+
+# The backup has a profile that reads the wrong column as the result.
+printf '%s\n' 报告单号,身份证号,采样时间,项目名称,结果,上次结果,单位 "T5,$(card 5),$(day -1) 08:00,钾,4.1,5.1,mmol/L" >"$work/table.csv"
+read_column() { expect 0 --home "$h" source add table "$work/table.csv" --column "$1=value" --column "$2=-" --yes; }
+read_column 上次结果 结果
+expect 0 --home "$h" restore --confirm # This journals the new source before the backup.
+expect 0 --home "$h" backup "$work/backup"
+size=$(sed -n 's|.*/h1/pub up to ||p' "$work/out")
+read_column 结果 上次结果
+restore_after $((size + 1))
+wait_until "todo names the repaired source" todo_says "What table says"
+expect 2 --home "$h" import --sender table "$work/table.csv"
+err_has paused
+read_column 结果 上次结果
+wait_until "the repeated repair resumes the source" "$HUREN" --home "$h" import --sender table "$work/table.csv" >/dev/null 2>&1

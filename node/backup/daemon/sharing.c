@@ -66,19 +66,18 @@ hash_fact(const char *field, const char *name, const char *value)
 }
 
 /* The sum does not depend on the order of the answers.  A query counts, since it may leave out
- * confidential rows. */
+ * confidential rows.  Every field counts, since its change may have repaired a mistake. */
 static uint64_t
 digest_of_profile(const struct profile *p)
 {
-    static const size_t fields[] = {COLUMN_HELD,       COLUMN_STATUS,     COLUMN_ORDER_STATUS,
-                                    COLUMN_PROCESSING, COLUMN_ATTACHMENT, FIELD_INSTITUTION};
-    uint64_t sum = hash_fact("", "query", json_text(p->settings, "query"));
-    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        const char *field = field_name(fields[i]);
+    uint64_t sum = hash_fact("", "query", json_text(p->settings, "query")) +
+                   hash_fact("", "fill_down", p->fill_down ? "yes" : "no");
+    for (size_t i = 0; i <= FIELD_TEST; i++) {
+        const char *field = field_name(i);
         json_t *means = json_object_get(p->means, field);
-        sum += hash_fact(field, "constant", p->constants[fields[i]]);
+        sum += hash_fact(field, "constant", i < FIELD_TEST ? p->constants[i] : NULL);
         for (size_t k = 0; k < p->column_count; k++) {
-            if (p->columns[k].field == fields[i]) {
+            if (p->columns[k].field == i) {
                 sum += hash_fact(field, "column", p->columns[k].heading);
             }
         }
@@ -335,7 +334,7 @@ on_network_status(struct network *n, json_t *o)
                 o,
                 (struct warning){WARNING_NOW, "restored_settings", .about = subject,
                                  .since_s = h.restored_s, .command = "huren help restore"},
-                _("What %s says about confidentiality, issuer or status was changed after the "
+                _("What %s says about columns, codes or confidentiality was changed after the "
                   "backup, so the reports that depend on it are paused. Repeat the change. If "
                   "this warning stays, check the settings and run huren restore --confirm."),
                 subject);
