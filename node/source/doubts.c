@@ -466,6 +466,25 @@ adds_to_result(const struct judge *j, const struct evidence *e, bool is_measured
            !view_equal(cell(j, 0, e), cell(j, 0, value));
 }
 
+/* Does the column hold the "<" of results such as <0.5? */
+static bool
+may_be_comparator(const struct judge *j, const struct evidence *e)
+{
+    const struct evidence *value = holder(j, COLUMN_VALUE);
+    if (!is_spare(e) || value == NULL || holder(j, FIELD_COMPARATOR) != NULL ||
+        (e->ideas & (IDEA(REFERENCE) | IDEA(OTHER))) != 0) {
+        return false;
+    }
+    const bool is_related = e + 1 == value || value + 1 == e || (e->ideas & IDEA(RESULT)) != 0;
+    for (size_t row = 0; is_related && row < j->rows->count; row++) {
+        if (text_is_any(cell(j, row, e), "<|>|<=|>=|＜|＞|≤|≥|LT|GT|LE|GE") &&
+            text_is_decimal(cell(j, row, value))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 judge_unread(const struct judge *j, const struct evidence *e)
 {
@@ -479,7 +498,9 @@ judge_unread(const struct judge *j, const struct evidence *e)
     const bool has_changed =
         usual != NULL && field_of(e) >= FIELD_UNREAD && departs_from(j, e, text_view(usual));
     e->column->settled = e->column->settled && !has_changed;
-    if (is_spare(e) && fills_gaps(j, e)) {
+    if (may_be_comparator(j, e)) {
+        ask(e, FIELD_COMPARATOR, DOUBT_OMITTED);
+    } else if (is_spare(e) && fills_gaps(j, e)) {
         ask(e, COLUMN_VALUE, DOUBT_VALUES);
     } else if (is_spare(e) && !is_measured && (e->shapes & SHAPE_PROSE) != 0 &&
                holder(j, lost_text) == NULL) {

@@ -309,11 +309,15 @@ numbers_no_tests(struct proposal *s, const struct candidate *code)
 }
 
 /* Under a heading that does not speak of flags, H and L must mostly stand beside numbers
- * outside their intervals. */
+ * outside their intervals.  The same letter in every row is a code for something else. */
 static bool
 flags_no_values(struct proposal *s, const struct candidate *c)
 {
-
+    enum { ROWS_MIN = 8 };
+    if (c != NULL && c->changes == 0 && c->filled >= ROWS_MIN && text_is_any(cell(s, 0, c), "H|L") &&
+        (c->ideas & (IDEA(FLAG) | IDEA(ABNORMAL) | IDEA(HIGH))) == 0) {
+        return true;
+    }
     const struct candidate *values = holder(s, COLUMN_VALUE),
                            *ranges = holder(s, COLUMN_REFERENCE);
     if (c == NULL || (c->ideas & FLAGGING) != 0) {

@@ -548,7 +548,12 @@ static void
 complete_result(struct layout *l)
 {
     struct view *f = l->fields;
-    const struct view sign = f[FIELD_COMPARATOR];
+    static const char *const signs[][2] = {
+        {"EQ", "="}, {"LT", "<"}, {"LE", "<="}, {"GT", ">"}, {"GE", ">="}};
+    struct view sign = f[FIELD_COMPARATOR];
+    for (size_t i = 0; sign.count > 0 && i < sizeof signs / sizeof *signs; i++) {
+        sign = text_is_nocase(sign, signs[i][0]) ? text_view(signs[i][1]) : sign;
+    }
     if (text_is_decimal(f[COLUMN_VALUE]) && !text_is_any(sign, "=|＝")) {
         /* A code or a dash in that column must not turn the value into another number. */
         const bool compares = text_has_any(sign, "<|>|＜|＞|≤|≥");

@@ -191,6 +191,20 @@ def specimens_under_another_heading():
         check(f"{heading} may name the specimen", "specimen" in (last["field"], last.get("suggestion")), last)
 
 
+def codes_beside_the_result() -> None:
+    path = work / "signs.csv"
+    for first, heading, less, equal in (200, "result_modifier", "LT", "EQ"), (210, "qux", "<", ""):
+        rows = [f"C{n},{card(n)},{taken},C反应蛋白,0.{n},{equal if n % 2 else less},mg/L,L" for n in range(first, first + 8)]
+        path.write_text("\n".join([f"报告单号,身份证号,采样时间,项目名称,结果,{heading},单位,result_loc", *rows]))
+        *_, sign, _, place = node.run("source", "add", heading, str(path))[-1]["columns"]
+        check("a column of signs is asked about", sign.get("suggestion") == "comparator", sign)
+        check("an L in every row is no flag", place["field"] != "flags", place)
+        add(heading, str(path), "--column", f"{heading}=comparator", "--yes")
+        node.run("import", "--sender", heading, str(path))
+        shows("the sign joins the value", first, f"<0.{first}")
+        shows("an exact value has no sign", first + 1, f"0.{first + 1}")
+
+
 def outdated_profiles():
     saved = pathlib.Path(node.home, "sources.json")
     old = saved.read_bytes()
@@ -207,6 +221,7 @@ files()
 several_files()
 messages()
 specimens_under_another_heading()
+codes_beside_the_result()
 database()
 outdated_profiles()
 sys.exit(bool(failures))
