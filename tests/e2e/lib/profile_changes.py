@@ -70,8 +70,10 @@ def files():
     add("lis", first, "--means", "status:4=unreviewed", "--yes", changes=(0, 3))
     node.run("import", "--sender", "lis", first, codes=(2,))
     shows("a mass withdrawal waits", 1, "4.1")
+    check("as a task", "would withdraw 3 reports" in str(node.run("todo")))
     add("lis", first, "--yes", "--withdraw", changes=(0, 3))
     shows("until it is confirmed", 1)
+    check("which ends the task", "would withdraw" not in str(node.run("todo")))
 
 
 def several_files():
@@ -84,6 +86,20 @@ def several_files():
     shows("an unreadable file stops the whole change", 31, "5.2")
     add("many", *paths, *right, "--yes", changes=(3, 0))
     shows("every file is repaired", 33, "4.1")
+
+
+def removed_source() -> None:
+    path = table("h.csv", row(35))
+    wrong, right = columns(身份证号="-", quux="resident_card"), columns(身份证号="resident_card", quux="-")
+    common = "again", path, "--column", "qux=-", "--means", "status:4=final", "--yes"
+    for answers in wrong, right:
+        add(*common, *answers)
+        node.run("import", "--sender", "again", path)
+        node.run("source", "remove", "again", codes=(0,))
+    add(*common, *wrong)
+    add(*common, *right, changes=(1, 0))
+    shows("the manual's steps repair a removed source", 85)
+    shows("and publish nothing twice", 35, "4.1")
 
 
 def messages():
@@ -219,6 +235,7 @@ def outdated_profiles():
 
 files()
 several_files()
+removed_source()
 messages()
 specimens_under_another_heading()
 codes_beside_the_result()
