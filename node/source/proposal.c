@@ -314,7 +314,8 @@ static bool
 flags_no_values(struct proposal *s, const struct candidate *c)
 {
     enum { ROWS_MIN = 8 };
-    if (c != NULL && c->changes == 0 && c->filled >= ROWS_MIN && text_is_any(cell(s, 0, c), "H|L") &&
+    if (c != NULL && c->changes == 0 && c->filled >= ROWS_MIN &&
+        text_is_any(cell(s, 0, c), "H|L") &&
         (c->ideas & (IDEA(FLAG) | IDEA(ABNORMAL) | IDEA(HIGH))) == 0) {
         return true;
     }

@@ -381,7 +381,8 @@ remove_source(struct cli *cli, int argc, char **argv)
         cli_answer_new(cli, json_pack("{s:s}", "removed", argv[1]));
     } else {
         cli_print(cli, "The source is removed. Its published reports remain.\n");
-        cli_print(cli, "If they are wrong, a new source will not repair them: huren help source\n");
+        cli_print(cli,
+                  "If they are wrong, a new source will not repair them: huren help source\n");
     }
     return CLI_YES;
 }

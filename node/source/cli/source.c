@@ -486,8 +486,8 @@ source_confirm(struct cli *cli, struct profile *p, const struct sample *sample,
         return false;
     }
     if (p->kind != PROFILE_DATABASE && counts.published > 0) {
-        json_auto_t *poll =
-            json_pack("{s:i}", "undecided", counts.are_many && !seen ? (int)counts.withdraws : 0);
+        json_auto_t *poll = json_pack("{s:i}", "undecided",
+                                      counts.are_many && !seen ? (int)counts.withdraws : 0);
         json_decref(run_state(cli, p->name, poll)); /* The daemon makes a task of them. */
     }
     return import_retry_source(cli, p->name);

@@ -387,10 +387,14 @@ on_network_status(struct network *n, json_t *o)
         }
         const json_int_t undecided = json_number(json_object_get(r.state, "poll"), "undecided");
         if (undecided > 0 && json_array_size(all->at[i]->earlier) > 0) {
-            warning_raise(o, (struct warning){WARNING_SOON, "source_withdrawals", .about = r.source, .command = "huren help source"},
-                          _("The changed profile of %s would withdraw %lld reports, which other "
-                            "hospitals still see. Name the same files again, and confirm or "
-                            "undo the change."), r.source, undecided);
+            warning_raise(
+                o,
+                (struct warning){WARNING_SOON, "source_withdrawals", .about = r.source,
+                                 .command = "huren help source"},
+                _("The changed profile of %s would withdraw %lld reports, which other "
+                  "hospitals still see. Name the same files again, and confirm or "
+                  "undo the change."),
+                r.source, undecided);
         }
         json_set_text(one, "name", r.source);
         if (all->at[i]->constants[FIELD_INSTITUTION] != NULL) {
