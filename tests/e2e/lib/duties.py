@@ -120,7 +120,7 @@ def monthly_form(unexplained, unsigned):
     counted(unexplained=unexplained, unsigned=unsigned)
     row, cases = node.run("audit", "report", "--month", MONTH)[0], None
     check("the form has the counts", (row["unexplained"], row["unsigned"]) == (unexplained, unsigned), row)
-    node.run( "audit", "report", "--month", MONTH, "--html", str(A / "form.html"))
+    node.run("audit", "report", "--month", MONTH, "--html", str(A / "form.html"))
     for words, count in ("epeats not explained", unexplained), ("epeats not signed", unsigned):
         check(f"the printed form: {words}", (words in (A / "form.html").read_text()) == (count > 0))
         for page in "month", "form":
