@@ -16,6 +16,7 @@ settle
 look h2 1 --evidence "$work/old.hre"
 verify "$work/old.hre"
 listen=$(sed -n 's/^ *listen: *//p' "$A/h1/config.yaml" | head -1)
+settle
 stop "$A/h1"
 mv "$A/h1" "$work/lost"
 h 0 h1 init --institution h1 --name "Hospital 1" --network "$NET" --listen "$listen" --again
