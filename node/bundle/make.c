@@ -226,7 +226,9 @@ write_charter(struct part *p)
     }
     for (unsigned k = CHARTER_ROOT + 1; st == STATUS_OK && k < CHARTER_KIND_COUNT; k++) {
         const struct charter_document *d = charter_document(c, (enum charter_kind)k);
-        const bool repeated = k == CHARTER_MEMBERS && has_rotated_keys(c);
+        const bool repeated =
+            k == CHARTER_MEMBERS && has_rotated_keys(c) &&
+            bundle_base_number(p->m->base, FRONTIER_CHARTER, text_view("members")) > 0;
         if (d != NULL && (repeated || !document_is_known(p, (enum charter_kind)k))) {
             st = write_document(p, (enum charter_kind)k, d->header.version);
             st = st == STATUS_OK && p->m->asker.auditor
