@@ -136,6 +136,12 @@ end_lookup(struct store_txn *txn, void *ctx)
     assert_non_null(l);
     h.entry_count = make_entry(true, bytes).len;
     h.entry = bytes;
+    hr__kept__init(&run.kept);
+    if (run.exch == run.network->exch.id) { /* Every logged question has its kept texts. */
+        assert_int_equal(
+            kept_put(txn, run.network->ledger_key, run.exch, h.exch_index, run.salt, &run.kept),
+            STATUS_OK);
+    }
     assert_int_equal(engine_waiting_write(&run, txn), STATUS_OK);
     assert_int_equal(h.posted, run.exch == run.network->exch.id);
     free(l);
