@@ -5,6 +5,7 @@
 #include "crypto/tlog/origin.h"
 #include "node/audit/trail/trail.h"
 #include "node/lookup/lookup.h"
+#include "node/rules/digest.h"
 #include "node/rules/facts.h"
 #include "node/rules/marks.h"
 #include "node/rules/replay.h"
@@ -298,6 +299,7 @@ decide(const struct inventor *v, const struct decision *d, struct pb_box *box,
              : policy_input_decide(policy_set_pack(n->policy, v->pack),
                                    policy_set_catalog(n->policy), e->input, &decision);
     if (st == STATUS_OK) {
+        decision_digest(&decision, whole);
         lookup_set_verdict(&decision, whole, e);
         again_set_contract(n->policy, e);
         e->pack_hash = (ProtobufCBinaryData){

@@ -27,6 +27,7 @@ def ledger(kind):
 
 def closed_months():
     rows(1, "audit", "nightly")
+    assert not ledger("verdict"), "the invented history does not replay"
     paths = sorted(HOME.glob("audit/months/*.json"))
     records = [json.loads(path.read_text()) for path in paths]
     assert [(r["month"], r["closed"]) for r in records] == [("2026-09", True), ("2026-10", True), ("2026-11", True), ("2026-12", False)]
