@@ -36,8 +36,8 @@ doubts_text(enum column_doubt doubt)
         [DOUBT_LIMIT] = N_("This column may hold the missing limit of the interval."),
         [DOUBT_UNMAPPED] = N_("Almost no entry of this column is a known test."),
         [DOUBT_SPECIMEN] = N_("This column may say which results are not from blood."),
-        [DOUBT_TIME] = N_("A correction changes the report time, so it needs a time like this "
-                          "one to find its report."),
+        [DOUBT_TIME] = (N_("A correction changes the report time, so it needs a time like this "
+                           "one to find its report.")),
         [DOUBT_OMITTED] =
             N_("This column may hold a part of the result, which physicians would not see."),
         [DOUBT_CHANGED] = N_(
