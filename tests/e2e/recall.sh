@@ -106,7 +106,7 @@ print(*[(o["exch"], o["entry"]) for o in map(json.loads, sys.stdin) if o["state"
 expect 0 --home "$A/regulator" log prove "$exch" "$entry"
 cp "$work/out" "$work/notice.proof"
 expect 0 --home "$A/regulator" verify "$work/notice.proof" --standing
-err_has "are ignored"
+[[ ${HR_OLD_HOMES:-} = *regulator* ]] || err_has "are ignored" # Earlier releases ignore the option silently.
 expect 0 --home "$A/regulator" verify "$work/notice.proof"
 out_has "entry $entry of the log $exch"
 if [[ ${HR_OLD_HOMES:-} != *regulator* ]]; then # Earlier releases lack this command.

@@ -57,7 +57,7 @@ finish() {
     if [ "$status" = 77 ] && [ "$failed" = 0 ]; then
         echo "$scenario: skipped"
     elif [ "$status" != 0 ] || [ "$failed" != 0 ]; then
-        for log in "$A"/*/serve.log; do
+        for log in "$A"/*/serve.log "$work/serve.log"; do
             [ -f "$log" ] && { echo "--- $log"; tail -5 "$log"; }
         done
         [ "$status" = 0 ] || echo "$scenario: ended early, with exit code $status"
