@@ -133,13 +133,14 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, struct order_
 }
 
 /* A result's page shows the course of its item, of which the order only counted the older
- * reports.  The session may end during the look-up. */
-static void
+ * reports.  The session may end during the look-up.  False: that look-up has found a
+ * correction which the order does not show. */
+static bool
 fetch_history(struct turn *t, const struct live_view *v, size_t row)
 {
     const char *item = v->answer->told.answer->results[row]->asked;
     if (order_answer_skipped(v->answer, item) == 0) {
-        return;
+        return true;
     }
     char *why;
     struct order_answer *answer = order_answer_hold(v->answer);
@@ -147,12 +148,15 @@ fetch_history(struct turn *t, const struct live_view *v, size_t row)
     json_object_del(question, "critical");
     json_object_set_new(question, "items", json_pack("[s]", item));
     struct order_answer *later = turn_look_up(t, question, false, &why);
-    if (later != NULL) {
+    const bool outdated =
+        later != NULL && later->told.answer->n_corrections > answer->told.answer->n_corrections;
+    if (later != NULL && !outdated) {
         order_answer_add_history(answer, later);
     }
     order_answer_release(later);
     order_answer_release(answer);
     free(why);
+    return !outdated;
 }
 
 /* Return the answer, or NULL and *why. */
@@ -440,7 +444,11 @@ get_lookup(struct turn *t, const char *path)
                            text_to_u32(text_view(part + 1), &row) &&
                            row < v->answer->told.answer->n_results;
     if (of_result) {
-        fetch_history(t, v, row);
+        if (!fetch_history(t, v, row)) {
+            turn_say(t, 409,
+                     _("A result of this patient has just been corrected. Look up again."));
+            return;
+        }
         v = t->session == NULL ? NULL : live_view_find(t->session, id);
     }
     bool exists =

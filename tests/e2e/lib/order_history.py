@@ -192,6 +192,11 @@ def examples() -> None:
     check("the count stays", "4 earlier report(s)" in node.send("GET", path).text)
     issuer.run("optout", "out", "--patient", question["patient"])
     check("a course that cannot be fetched is named", "could not be fetched" in node.send("GET", path + "/1").text)
+    path = node.page({"patient": "RI:" + card(CRITICAL), "items": ["钾"], "name": "王测试"})
+    hospital, text = message(CRITICAL, Report("h1", f"E{CRITICAL}x0", 2, {"LAB.K": 7.3, "LAB.CL": 100}), version=9)
+    publish([(hospital, with_status(text, "C"))])
+    wait_for("the correction has arrived", lambda: "7.3" in str([use.get("new_value") for line in node.run("recall", "list") for use in line.get("uses", [])]))
+    check("the course of a corrected value is refused", "just been corrected" in node.send("GET", path + "/0").text)
 
 
 def order_for(nodes: list[Hospital], patient: int) -> list[str]:
