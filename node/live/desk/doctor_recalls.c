@@ -1,8 +1,9 @@
 /* live/desk/doctor_recalls.c: takes back an accepted line if one of its values was corrected,
- * withdrawn or followed by a critical value between the physician's click and the signing of
- * the order, or the printing of its sheet. */
+ * withdrawn, or followed by a critical value or an unreadable report, between the physician's
+ * click and the signing of the order, or the printing of its sheet. */
 #include "node/live/desk/desk.h"
 #include "node/live/desk/doctor.h"
+#include "node/lookup/answer/caveat_find.h"
 
 enum { REFUSED = 1 };
 
@@ -82,12 +83,13 @@ check(struct turn *t, const char *session, const json_t *accepted, size_t first,
            check(t, session, accepted, first + count / 2, count - count / 2);
 }
 
+/* Did the answer tell at least as much about this report? */
 static bool
 has_report(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r)
 {
     for (size_t i = 0; i < a->n_results; i++) {
         const Hr__Answer__Result *known = a->results[i];
-        if (known->row != NULL && known->leaf == r->leaf &&
+        if ((known->row != NULL || r->row == NULL) && known->leaf == r->leaf &&
             strcmp(known->origin, r->origin) == 0) {
             return true;
         }
@@ -114,6 +116,43 @@ new_critical(const struct order_values *seen, const struct order_row *accepted,
     return NULL;
 }
 
+/* Return a report that has arrived since the look-up, cannot be read, and may follow an
+ * accepted value.  Return NULL if there is none. */
+static const Hr__Answer__Result *
+new_unread(const struct order_values *seen, const struct order_row *accepted,
+           const Hr__Answer__Lookup *later)
+{
+    for (size_t i = 0; i < later->n_results; i++) {
+        const Hr__Answer__Result *r = later->results[i];
+        const bool came_earlier = r->received_at != 0 && r->received_at < seen->lookup->at;
+        if (r->not_after != 0 && !came_earlier && caveat_may_follow(r, accepted->result) &&
+            !has_report(seen->lookup, r)) {
+            return r;
+        }
+    }
+    return NULL;
+}
+
+static bool
+check_row(struct turn *t, const char *session, const struct order_values *seen,
+          const struct order_row *accepted, const struct lookup_told *later)
+{
+    const char *warning = new_critical(seen, accepted, later);
+    const Hr__Answer__Result *unread = new_unread(seen, accepted, later->answer);
+    json_auto_t *why = NULL;
+    if (warning != NULL) {
+        why = json_sprintf(_("A new report of %s has arrived. %s"), accepted->name, warning);
+    } else if (unread != NULL) {
+        why = json_sprintf(_("%s has a new report that cannot be read now. It may hold a "
+                             "critical value; ask there."),
+                           unread->issuer_name);
+    } else {
+        return true;
+    }
+    return why != NULL &&
+           take_back_everywhere(t, session, accepted->recorded_as, json_string_value(why));
+}
+
 /* Look up an order with accepted values again.  The daemon logs and asks nothing unless the
  * patient has new entries.  The session may end during the call. */
 static bool
@@ -138,13 +177,8 @@ check_new_reports(struct turn *t, const char *session, const struct live_view *v
     }
     ok = ok && (reply.typed != NULL || reply.code == REFUSED);
     ROWS_EACH (r, all.answer.results) {
-        const bool checked = reply.typed != NULL && r->outcome == ROW_ACCEPTED;
-        const char *warning = checked ? new_critical(&all.answer, r, &reply.typed->told) : NULL;
-        if (warning != NULL) {
-            json_auto_t *why =
-                json_sprintf(_("A new report of %s has arrived. %s"), r->name, warning);
-            ok = ok && why != NULL &&
-                 take_back_everywhere(t, session, r->recorded_as, json_string_value(why));
+        if (ok && reply.typed != NULL && r->outcome == ROW_ACCEPTED) {
+            ok = check_row(t, session, &all.answer, r, &reply.typed->told);
         }
     }
     if (ok && reply.typed != NULL && reply.typed->told.answer->n_silent == 0) {

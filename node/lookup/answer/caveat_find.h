@@ -36,6 +36,9 @@ void caveat_add_silence(struct caveat_list *list, const Hr__Answer__Lookup *a);
 /* Return whether that function speaks of this hospital. */
 bool caveat_is_silent(const Hr__Answer__Lookup *a, const char *institution);
 
+/* Return whether `other` may be a later result of the same test as `r`. */
+bool caveat_may_follow(const Hr__Answer__Result *other, const Hr__Answer__Result *r);
+
 void caveat_add_correction(struct caveat_list *list, const Hr__Answer__Correction *c);
 
 /* "Name (telephone)" of a hospital, in `memory`. */

@@ -136,6 +136,16 @@ may_be_later(const Hr__Answer__Result *other, const Hr__Answer__Result *r)
     return day_s != 0 && end_of_day_ms > r->examined_ms;
 }
 
+bool
+caveat_may_follow(const Hr__Answer__Result *other, const Hr__Answer__Result *r)
+{
+    if (!may_be_later(other, r) || !is_same_test(other, r)) {
+        return false;
+    }
+    const bool same_report = other->leaf == r->leaf && is(other->origin, r->origin);
+    return !same_report && !is_void(other);
+}
+
 /* These are the newest results of a test that follow a given one.  Each may be NULL. */
 struct successors {
     const Hr__Answer__Result *opened, *critical, *unopened;
@@ -155,11 +165,7 @@ find_successors(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r)
     struct successors found = {0};
     for (size_t i = 0; i < a->n_results; i++) {
         const Hr__Answer__Result *other = a->results[i];
-        if (!may_be_later(other, r) || !is_same_test(other, r)) {
-            continue;
-        }
-        bool same_report = other->leaf == r->leaf && is(other->origin, r->origin);
-        if (same_report || is_void(other)) {
+        if (!caveat_may_follow(other, r)) {
             continue;
         }
         if (other->row == NULL) {

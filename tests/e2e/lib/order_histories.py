@@ -169,6 +169,18 @@ def check_new_report(patient: int) -> None:
     check("a new critical value keeps its line", actions() == ["keep", "drop"] and "6.9" in call("orders", {"page": link["page"]})["lines"][0]["why"])
 
 
+def check_unread_report(patient: int, other: int) -> None:
+    """After the click, h2 publishes reports and stops.  The physician has seen its earlier ones."""
+    publish([(p, Report(at, f"U{p}", hours, normal([], K=4.1))) for p in (patient, other) for at, hours in (("h1", 5), ("h2", 50))])
+    links = [launch(p, ["钾"]) for p in (patient, other)]
+    for link in links:
+        Page(link).post("/take", {"choice0": "accept"})
+    publish([(patient, Report("h2", "UNREAD", 1, normal([], K=6.9))), (other, Report("h1", "READ", 1, normal([], CL=100)))])
+    subprocess.run(["scripts/alliance.sh", "stop", f"{alliance}/h2"], check=True)
+    lines = [call("orders", {"page": link["page"]})["lines"][0] for link in links]
+    check("only a new unreadable report keeps its line", [x["action"] for x in lines] == ["keep", "drop"] and "Hospital 2" in lines[0]["why"], lines)
+
+
 def check_one_banner(patient: int) -> None:
     """A value is viewed in one version of its report, accepted in the next, and corrected in the third."""
     report = Report("h1", "THRICE", 2, normal([], K=4.1, CL=100))
@@ -224,6 +236,7 @@ def silent() -> None:
         check("only a recent entry opens a window", (link["show"], link["complete"]) == (opens, False), (patient, link))
     for patient in ILL[2:4]:
         check_history(patient)
+    check_unread_report(73, 74)
 
 
 b = browser.Browser(pathlib.Path(work, "profile-" + phase))
