@@ -275,6 +275,24 @@ check_none_waits(struct drafts *d, enum charter_kind kind)
 
 /* ---- making ---- */
 
+void
+draft_start_at(struct charter_header *h, int64_t from_s)
+{
+    h->stale_after_s += from_s - h->valid_from_s;
+    h->valid_from_s = from_s;
+}
+
+/* A further change keeps the draft's first day.  A day that has passed must not become the
+ * present moment, which would declare its item list as announced. */
+static void
+keep_start(const struct charter_header *draft, struct charter_header *h)
+{
+    const bool has_passed = draft->valid_from_s <= h->issued_at_s;
+    if (draft->valid_from_s > draft->issued_at_s) {
+        draft_start_at(h, has_passed ? h->issued_at_s + 1 : draft->valid_from_s);
+    }
+}
+
 int
 draft_begin(struct drafts *d, enum charter_kind kind, struct charter_next *next)
 {
@@ -304,6 +322,7 @@ draft_begin(struct drafts *d, enum charter_kind kind, struct charter_next *next)
     }
     if (found) {
         next->base = &next->draft.doc;
+        keep_start(&next->base->header, &next->header);
     }
     /* Roots have consecutive versions; the list beside each key file guards those. */
     if (kind != CHARTER_ROOT && draft.version >= next->header.version) {

@@ -440,8 +440,7 @@ set_start(struct drafts *d, const char *from, struct charter_header *h)
                          "renew them first (huren network renew policy)",
                          day);
     }
-    h->stale_after_s += from_s - h->valid_from_s;
-    h->valid_from_s = from_s;
+    draft_start_at(h, from_s);
     return CLI_YES;
 }
 
@@ -452,7 +451,11 @@ schedule(struct drafts *d, const struct item_proposal *p, struct charter_header 
         return cli_error(d->cli, CLI_TROUBLE,
                          "a list that takes effect at once has no later day");
     }
-    return p->announced ? CLI_YES : set_start(d, p->from, h);
+    if (p->announced) {
+        draft_start_at(h, h->issued_at_s);
+        return CLI_YES;
+    }
+    return set_start(d, p->from, h);
 }
 
 static int
