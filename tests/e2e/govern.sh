@@ -184,6 +184,8 @@ for _ in 1 2; do
     expect 0 network sign --key zhao.key --key chen.key
 done
 expect 0 network approve --key sun.key --draft
+expect 1 network refuse h8
+err_has "network discard members"
 opens sun '[4, 5]'
 
 # -- keys in the clear, as earlier releases wrote them, are converted -------------------------------

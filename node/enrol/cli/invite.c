@@ -3,7 +3,7 @@
 #include <time.h>
 
 #include "crypto/tlog/origin.h"
-#include "node/authority/cli/charter.h"
+#include "node/authority/cli/draft.h"
 #include "node/authority/cli/member_dialogue.h"
 #include "node/charter/hosts.h"
 #include "node/charter/store.h"
@@ -443,6 +443,28 @@ cmd_network_list(struct cli *cli, int argc, char **argv)
     return good ? CLI_YES : CLI_TROUBLE;
 }
 
+/* Signing a draft would admit its hospitals even after a refusal. */
+static int
+check_not_drafted(struct cli *cli, const char *network, const struct enrol_record *r)
+{
+    struct drafts d = {.lock = -1};
+    struct charter *drafted = NULL;
+    int code = drafts_open(cli, network, &d);
+    if (code == CLI_YES) {
+        code = draft_charter(&d, &drafted);
+    }
+    const Hr__MemberRow *m =
+        drafted == NULL ? NULL : charter_member(drafted, r->hospital.institution);
+    if (m != NULL && charter_is_member(m, (int64_t)time(NULL))) {
+        code =
+            cli_error(cli, CLI_NO, "a draft admits %s; run huren network discard members first",
+                      r->hospital.name);
+    }
+    charter_free(drafted);
+    drafts_close(&d);
+    return code;
+}
+
 int
 cmd_network_refuse(struct cli *cli, int argc, char **argv)
 {
@@ -460,6 +482,12 @@ cmd_network_refuse(struct cli *cli, int argc, char **argv)
         return CLI_TROUBLE;
     }
     enum status st = enrol_find(cli->home, a.charter, argv[1], now_s, &r, error);
+    const bool is_approved = st == STATUS_OK && r.state == ENROL_APPROVED;
+    const int code = is_approved ? check_not_drafted(cli, network, &r) : CLI_YES;
+    if (code != CLI_YES) {
+        authority_close(&a);
+        return code;
+    }
     THEN(st, enrol_refuse(cli->home, a.charter, r.id, reason, now_s, error));
     THEN(st, enrol_find(cli->home, a.charter, argv[1], now_s, &r, error));
     authority_close(&a);
