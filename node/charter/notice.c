@@ -80,7 +80,8 @@ check_row(const struct charter_header *header, const Hr__PolicyRow *row,
     charter_what(header, what);
     snprintf(reason, CHARTER_REASON_CHARS,
              _("%s: the rules of %s are new or changed, and in force less than 48 hours from "
-               "now; set in_force_from to %s or later and have it signed again (or "
+               "now; set valid_from (for an additional pack, in_force_from) to %s or later and "
+               "have it signed again (or "
                "--announced, if other members have had this version in time)"),
              what, row->pack, ready);
     return STATUS_REFUSED;

@@ -80,7 +80,7 @@ test_a_new_row_waits_48_hours_and_is_told_from_when(void **state)
     assert_int_equal(judge(&held, 1, midnight_s, rows, 2), STATUS_OK);
     assert_int_equal(judge(&held, 1, midnight_s + 1, rows, 2), STATUS_REFUSED);
     assert_non_null(strstr(reason, "policy 9 of yx.cn: the rules of b-1"));
-    assert_non_null(strstr(reason, "set in_force_from to 2027-01-13 or later"));
+    assert_non_null(strstr(reason, "in_force_from) to 2027-01-13 or later"));
     rows[1].from = "2027-01-13";
     assert_int_equal(judge(&held, 1, midnight_s + 86399, rows, 2), STATUS_OK);
     rows[1].from = "2027-01-11";

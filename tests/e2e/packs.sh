@@ -64,7 +64,7 @@ state() { # PACK STATE: for wait_status
 policy 2 "  - {id: made-up-2027, hash: $made, in_force_from: $(day 1)}"
 expect 1 --home "$auth" charter adopt "$auth/policy-2.charter"
 err_has "policy 2 of $NET: the rules of made-up-2027 are new or changed, and in force less than 48 hours from now"
-err_has "set in_force_from to $(day 3) or later"
+err_has "set valid_from .* to $(day 3) or later"
 rm "$auth/policy-2.charter"
 
 # -- a pack by gossip ---------------------------------------------------------------------
