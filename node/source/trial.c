@@ -156,7 +156,8 @@ compare_flag(struct trial *t, const struct view *fields)
                               consistent ? json_string(side) : json_null());
 }
 
-/* Of two codes above the interval, or two below it, one may mean a critical value. */
+/* Of two codes above the interval, or two below it, one may mean a critical value.  So may a
+ * code that adds something to a common flag, as PH does. */
 static void
 drop_rival_flags(struct trial *t)
 {
@@ -176,7 +177,13 @@ drop_rival_flags(struct trial *t)
                 codes += strcmp(json_string_value(other), side) == 0;
             }
         }
-        if (codes > 1) {
+        json_object_foreach(t->codes, other_key, other)
+        {
+            codes += json_says(other, "field", "flags") && json_says(other, "meaning", side);
+        }
+        const bool may_say_more =
+            text_has_any(text_view(json_text(code, "text")), "H|L|↑|↓|高|低|危|!");
+        if (codes > 1 || may_say_more) {
             (void)json_object_set_new(code, "suggestion", json_null());
         }
     }

@@ -232,6 +232,19 @@ test_a_flag_that_may_be_critical_is_not_suggested(void **state)
     const json_t *codes = json_object_get(trial, "codes");
     assert_string_equal(json_text(json_array_get(codes, 0), "suggestion"), "L");
     assert_true(json_is_null(json_object_get(json_array_get(codes, 2), "suggestion")));
+    static const char *const tables[] = {
+        "XMMC,JG,CKFW,YCTS\n钾,6.9,3.5-5.3,PH\n钾,5.5,3.5-5.3,H",
+        "XMMC,JG,CKFW,YCTS\n钾,6.9,3.5-5.3,PH\n钾,4.5,3.5-5.3,N",
+        "XMMC,JG,CKFW,YCTS\n钾,2.1,3.5-5.3,C\n钾,3.2,3.5-5.3,↓"};
+    for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
+        p = propose(PROFILE_TABLE, tables[i]);
+        json_auto_t *other = trial_run(&(struct import_options){.map = fixture_map(NULL)}, p,
+                                       &sample, text_view(""));
+        assert_int_equal(json_array_size(json_object_get(other, "codes")), 2);
+        JSON_EACH (code, json_object_get(other, "codes")) {
+            assert_false(json_has_text(code, "suggestion"));
+        }
+    }
 }
 
 static void
