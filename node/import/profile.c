@@ -257,10 +257,12 @@ void
 profile_close_columns(struct profile *p)
 {
     for (size_t i = 0; i < p->column_count; i++) {
-        /* Like a status, a value or unit must not be passed over. */
+        /* Like a status, a value, unit or collection time must not be passed over. */
         const size_t suggestion = p->columns[i].suggestion;
+        const bool may_be_missing_time =
+            suggestion == COLUMN_EXAMINED_AT && !profile_has_field(p, COLUMN_EXAMINED_AT);
         const bool needs_answer = suggestion == COLUMN_STATUS || suggestion == COLUMN_UNIT ||
-                                  suggestion == COLUMN_VALUE ||
+                                  suggestion == COLUMN_VALUE || may_be_missing_time ||
                                   p->columns[i].doubt != DOUBT_NONE;
         if (p->columns[i].field == FIELD_OPEN && !needs_answer) {
             p->columns[i].field = FIELD_UNREAD;

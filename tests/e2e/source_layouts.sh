@@ -53,6 +53,15 @@ expect 0 "${h1[@]}" erase --patient "RI:$(card 4)" --reason wish --yes
 try "${h1[@]}" quarantine list
 ! grep -q own.csv "$work/out" || fail "the erased patient's row still waits"
 
+# A possible collection time is still asked about after saving, and its reports wait.
+printf 'BGDH,SFZH,qux_time,BGSJ,XMMC,JG\nT1,%s,%s 07:30,%s 09:30,钾,4.1\n' "$(card 5)" "$(day -3)" "$(day -1)" >"$work/time.csv"
+expect 0 "${h1[@]}" source add time "$work/time.csv" --yes
+expect 1 "${h1[@]}" import --sender time "$work/time.csv"
+expect 0 "${h1[@]}" source add time
+out_has "qux_time=examined_at"
+expect 0 "${h1[@]}" source add time --column qux_time=examined_at --yes
+shows 5 4.1
+
 try "${h1[@]}" backup "$work/backup"
 try --home "$work/restored" restore "$work/backup"
 cmp "$A/h1/sources.json" "$work/restored/sources.json" || fail "the restored profiles"

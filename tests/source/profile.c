@@ -187,7 +187,7 @@ test_a_doubtful_time_or_number_is_not_proposed(void **state)
     (void)state;
 #define TIMES "\n2026-12-16 07:30,2026-12-16 09:30"
     assert_proposes("verify_time,result_time" TIMES, "- -");
-    assert_proposes("TestTime,SendTime" TIMES, "- -");
+    assert_proposes("TestTime,SendTime" TIMES, "- ?");
     assert_proposes("ItemId,XMMC\n7001,钾\n7002,钠\n7003,钾", "- item_name");
     char numbered[500] = "ItemId,JG";
     for (int row = 0; row < 40; row++) {
@@ -198,8 +198,8 @@ test_a_doubtful_time_or_number_is_not_proposed(void **state)
     assert_proposes("JYXM,DW\n生化全套,U/L\n生化全套,g/L", "service unit");
     assert_proposes("result_time,verify_time" TIMES, "- reported_at");
     assert_proposes("CollectTime,CheckTime" TIMES, "examined_at -");
-    assert_proposes("ReportTime,TestTime" TIMES, "reported_at -");
-    assert_proposes("stamp_time,update_time" TIMES, "- -");
+    assert_proposes("ReportTime,TestTime" TIMES, "reported_at ?");
+    assert_proposes("stamp_time,update_time" TIMES, "? -");
     assert_proposes("BRID,REP_CODE,ITEM_NO,XMMC\n801,301,1,钾\n802,301,2,钠",
                     "patient_id - - item_name");
 }
