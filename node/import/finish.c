@@ -200,12 +200,14 @@ decide_action(struct import_run *r, const struct draft *d, struct imported *n)
 }
 
 /* Some laboratories issue "specimen haemolysed" as a final value of potassium.  It is none, and
- * no look-up must find one.  A correction to nothing takes the value back. */
-static void
+ * no look-up must find one.  A correction to nothing takes the value back.  Return whether a
+ * result lost its item although a note or a file may hold its value. */
+static bool
 take_out_empty(struct import_run *r, const Hr__Report *report)
 {
     static char cancelled[] = "cancelled", none[] = "";
     size_t count = 0;
+    bool lost_item = false;
     char line[200];
     for (size_t i = 0; i < report->n_items && strcmp(report->kind, "laboratory") == 0; i++) {
         Hr__Item *item = report->items[i];
@@ -219,11 +221,13 @@ take_out_empty(struct import_run *r, const Hr__Report *report)
         if (!corrected && !text_is_any(text_view(item->status), "final|preliminary")) {
             continue;
         }
+        const bool is_elsewhere =
+            said == SAID_ELSEWHERE || link || text_begins(value, ATTACHMENT);
         if ((corrected && (value.count == 0 || said == SAID_NOT_YET)) ||
             (item->code[0] != '\0' && said == SAID_NOT_OBTAINED)) {
             item->status = cancelled;
-        } else if (value.count == 0 || said == SAID_ELSEWHERE || said == SAID_NOT_YET || link ||
-                   text_begins(value, ATTACHMENT)) {
+        } else if (value.count == 0 || said == SAID_NOT_YET || is_elsewhere) {
+            lost_item = lost_item || (is_elsewhere && item->code[0] != '\0');
             item->code = none;
             count += report->n_attachments == 0 || !text_begins(value, ATTACHMENT);
         }
@@ -232,6 +236,7 @@ take_out_empty(struct import_run *r, const Hr__Report *report)
         snprintf(line, sizeof line, _("%zu results have no value"), count);
         import_warn(r, (struct place){0}, line, text_view(""));
     }
+    return lost_item;
 }
 
 static enum status
@@ -243,7 +248,7 @@ hand_over(struct import_run *r, struct draft *d)
         quantity_tidy(r, report->items[i]);
     }
     bool uncoded = mapping_count(r, report);
-    take_out_empty(r, report);
+    const bool lost_item = take_out_empty(r, report);
     set_status(r, d);
     imaging_finish(r, d);
     for (size_t i = 0; i < report->n_items; i++) {
@@ -268,6 +273,7 @@ hand_over(struct import_run *r, struct draft *d)
     }
     struct imported n = import_of(r, d, IMPORT_PUBLISH);
     n.uncoded = uncoded;
+    n.lost_item = lost_item;
     n.files = d->files;
     decide_action(r, d, &n);
     r->counts->ignored += n.action == IMPORT_IGNORE;

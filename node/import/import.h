@@ -103,7 +103,8 @@ struct imported {
      * Only then is its type one of RI, PP, HM, TW, RP and its value in normal
      * form; else both are as sent.  A report without any is HOLD. */
     bool usable[REPORT_IDENTIFIERS_MAX];
-    bool uncoded; /* a result has no item: a row that the code map lacks may give it one */
+    bool uncoded;   /* a result has no item: a row that the code map lacks may give it one */
+    bool lost_item; /* A mapped result has no item, because its value stands elsewhere. */
     const struct problem *warnings;
     size_t warning_count;
     /* MERGE: who was given up; the report has nothing but the patient who remains.  With an

@@ -62,6 +62,12 @@ out_has "qux_time=examined_at"
 expect 0 "${h1[@]}" source add time --column qux_time=examined_at --yes
 shows 5 4.1
 
+# A result whose value stands in a note is not reported as absent.
+deliver 0 6 见备注 3
+settle
+try --home "$A/h2" --json lookup --patient "RI:$(card 6)" --item LAB.K
+json "the look-up points to the report" "o['items'][0]['state'] == 'not_asked' and 'unmapped' in [u['why'] for u in o['unseen']]" <"$work/out"
+
 try "${h1[@]}" backup "$work/backup"
 try --home "$work/restored" restore "$work/backup"
 cmp "$A/h1/sources.json" "$work/restored/sources.json" || fail "the restored profiles"

@@ -539,6 +539,10 @@ beside(const struct importer *im, const struct imported *n)
         json_decref(o);
         return NULL;
     }
+    if (n->lost_item && !n->uncoded) {
+        /* The code map lacks no row, but "false" would hide the result from look-ups. */
+        (void)json_object_del(o, "uncoded");
+    }
     if (n->own_sender != NULL) {
         json_set_text(o, "own_sender", n->own_sender);
     }

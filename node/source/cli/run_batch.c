@@ -262,7 +262,8 @@ add_piece(struct batch *b, struct report *report, const struct imported *n, size
                      .action = n->action == IMPORT_WITHDRAW ? IMPORT_WITHDRAW : IMPORT_PUBLISH,
                      .withdraw_reason = n->withdraw_reason,
                      .whole = n->whole,
-                     .uncoded = n->uncoded}};
+                     .uncoded = n->uncoded,
+                     .lost_item = n->lost_item}};
     memcpy(piece->imported.usable, n->usable, sizeof n->usable);
     while (*end != NULL) {
         end = &(*end)->next;
