@@ -5,4 +5,4 @@
 . tests/e2e/lib/common.sh
 grep -qs SQLite3 /etc/odbcinst.ini || { echo "SKIPPED: libsqliteodbc is not installed"; exit 77; }
 up 2
-python3 -B "$lib/database.py" "$A/h1" "$A/h2" SQLite:polling,notices,shrinking,revival,restore,folder,patients || fail "see above"
+python3 -B "$lib/database.py" "$A/h1" "$A/h2" SQLite:polling,notices,shrinking,revival,restore,folder,settings,patients || fail "see above"

@@ -177,6 +177,12 @@ read_settings(struct cli *cli, const struct request *r, json_t *settings)
                         "give either a sample file, or --database with --query and --changed");
         return false;
     }
+    if (json_has_text(old, "database") && !database) {
+        (void)cli_error(cli, CLI_YES,
+                        "saving with a file turns %s into a file source: its database is no "
+                        "longer read, and its connection and password are forgotten",
+                        r->name);
+    }
     return r->folder == NULL || source_check_folder(cli, settings);
 }
 

@@ -51,8 +51,11 @@ database_take_arguments(struct cli *cli, json_t *settings, const char *connectio
 {
     bool taken = true;
     if (connection != NULL) {
+        /* A stored password must not be sent to another server or for another account. */
+        if (!json_says(settings, "database", connection)) {
+            json_set_text(settings, "password", "");
+        }
         taken = json_set_text(settings, "database", connection) == 0;
-        json_set_text(settings, "password", "");
         memset((char *)(uintptr_t)connection, '*', strlen(connection));
     }
     if (taken && password_file != NULL) {

@@ -225,6 +225,18 @@ def folder(lab: Laboratory) -> None:
     assert "3 read = 2 published + 0 waiting + 1 refused" in huren("source", "list"), huren("source", "list")
 
 
+def settings(lab: Laboratory) -> None:
+    """A password stays with its connection, and a file replaces the database only with a warning."""
+    stored, sample = ISSUER / "sources.json", lab.db.folder / "sample.csv"
+    huren("source", "add", lab.name, "--database", lab.db.connection, "--yes")
+    assert json.dumps(PASSWORD, ensure_ascii=False) in stored.read_text()
+    huren("source", "add", lab.name, "--database", lab.db.connection + ";UID=other", "--yes")
+    assert json.dumps(PASSWORD, ensure_ascii=False) not in stored.read_text()
+    sample.write_text(f"sfzh,cjsj,xmmc,结果\n{card(900)},{ago(90)[1:-1]},钾,4.1\n")
+    done = subprocess.run([HUREN, "--home", str(ISSUER), "source", "add", lab.name, str(sample)], capture_output=True, text=True, check=True)
+    assert "into a file source" in done.stderr, done
+
+
 def patients(lab: Laboratory) -> None:
     """A report waits until the patient query knows its number.  The query stores an erased patient only for a new report."""
     lab.db.sql(f"CREATE TABLE br (blh text, sfzh text); CREATE TABLE v AS SELECT '77' AS blh, '钾' AS xmmc, '4.1' AS jg, {ago(90)} AS cjsj;")
