@@ -67,6 +67,8 @@ expect 0 --home "$A/h1" move 1003 --to "RI:$wrong"
 settle
 count h3 "$wrong" 1
 count h3 "$other" 0
+expect 0 --home "$A/h1" move 9999 --to "RI:$other"
+out_has "write SOURCE/NUMBER"
 expect 2 --home "$A/h1" move 1003 --to "RI:123"
 grep -raqF "$wrong" "$A/h1" && fail "the home shows a patient's number" || true
 

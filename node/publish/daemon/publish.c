@@ -47,6 +47,7 @@ struct said_of {
     bool merged; /* it was a merge: */
     enum merge_outcome merge;
     size_t moved;
+    bool typed_number; /* A person named a local number to huren move. */
     enum obstacle relocation;
     char other_host[INSTITUTION_CHARS_MAX + 1];
 };
@@ -187,6 +188,10 @@ answer_one(const struct engine *e, struct call_sink *sink, const struct said_of 
     } else if (s->merged && s->merge > MERGE_OLD) {
         outcome = RECORD_UNDECIDED;
         reason = merge_doubt(s->merge);
+    } else if (s->typed_number && s->merge == MERGE_DONE && s->moved == 0) {
+        outcome = RECORD_MOVED;
+        reason = _("0 reports moved; check the number, and write SOURCE/NUMBER if its source "
+                   "has its own patient table or query");
     } else if (s->merged) {
         outcome = RECORD_MOVED;
         plural_snprintf(moved, sizeof moved,
@@ -315,6 +320,7 @@ merge_one(struct publisher *p, const json_t *meta, const Hr__Report *report,
         }
     }
     said->merged = true;
+    said->typed_number = merge.sure && merge.number_count > 0;
     return report->patient == NULL
                ? STATUS_MALFORMED
                : merge_patients(p, &merge, &said->merge, &said->moved, fatal);
