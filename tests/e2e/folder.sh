@@ -83,6 +83,14 @@ touch "$work/enough"
 wait "$writer"
 expect 0 --home "$home" import "$inbox" --done "$done"
 out_has "1 published, 0 corrected"
+# The folder may lie on another file system.
+if elsewhere=$(mktemp -d -p /dev/shm); then
+    cp "$done/001.hl7" "$inbox/"
+    try --home "$home" import "$inbox" --done "$elsewhere"
+    mv "$elsewhere" "$work/elsewhere"
+    [ "$code" = 0 ] && [ ! -e "$inbox/001.hl7" ] || fail "the file was not moved to another file system"
+    cmp "$done/001.hl7" "$work/elsewhere/001.hl7" || fail "the moved file differs"
+fi
 expect 2 --home "$home" import "$inbox" --done "$work/none"
 err_has "wants a folder that is there"
 expect 2 --home "$home" import --dry-run "$inbox" --done "$done"

@@ -7,7 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { AT_ONCE = 500, FRESH_S = 2 };
+enum { AT_ONCE = 500, FRESH_S = 2, COPY_BYTES = 64 * 1024 };
 
 struct folder {
     const char *path, *done;
@@ -36,6 +36,34 @@ by_name(const struct dirent **a, const struct dirent **b)
     return strcmp((*a)->d_name, (*b)->d_name);
 }
 
+/* Move a file to another file system.  The original is removed once its copy is durable.  If it
+ * has changed meanwhile, it stays for the next run. */
+static enum status
+move_by_copy(const char *from, const char *to, char error[FILE_ERROR_CHARS])
+{
+    uint8_t bytes[COPY_BYTES];
+    struct file_draft copy = {.fd = -1};
+    struct file_seen seen = {0};
+    int fd;
+    (void)file_changed(from, &seen);
+    TRY(file_open(from, &fd, error));
+    enum status st = file_draft_begin(&copy, to, ".huren-draft", 0600, error);
+    for (ssize_t n; st == STATUS_OK && (n = read(fd, bytes, sizeof bytes)) != 0;) {
+        st = n < 0 ? file_trouble(errno, _("cannot read"), from, error)
+                   : file_draft_write(&copy, (struct view){bytes, (size_t)n}, error);
+    }
+    (void)close(fd);
+    THEN(st, file_draft_keep(&copy, false, error));
+    file_draft_drop(&copy);
+    if (st == STATUS_OK && !file_changed(from, &seen) && unlink(from) != 0) {
+        st = file_trouble(errno, _("move to"), to, error);
+        if (access(from, F_OK) == 0) {
+            (void)unlink(to); /* Every run would otherwise leave another copy. */
+        }
+    }
+    return st;
+}
+
 /* Move a file that is done, to a name that is free. */
 static bool
 move(const struct folder *f, const char *name, char error[FILE_ERROR_CHARS])
@@ -50,6 +78,8 @@ move(const struct folder *f, const char *name, char error[FILE_ERROR_CHARS])
         errno = ENAMETOOLONG;
     } else if (rename(from, to) == 0) {
         return true;
+    } else if (errno == EXDEV) {
+        return move_by_copy(from, to, error) == STATUS_OK;
     }
     (void)!file_trouble(errno, _("move to"), to, error);
     return false;
