@@ -7,10 +7,10 @@ set -euo pipefail
 [ $# -ge 2 ] || { sed -n '2,5s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 library=/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1
 [ -f "$library" ] || { echo "at.sh: there is no libfaketime: scripts/setup.sh test installs it" >&2; exit 2; }
-export HR_START=now # Scenarios keep this time instead of their fixed start date.
 at=$(TZ=Asia/Shanghai date -d "$1" +%s)
+export HR_START=@$at # Scenarios move their clock by themselves.
 shift
 # An offset: a time would begin anew in each process.
-export FAKETIME=$((at - $(date +%s) + ${FAKETIME:-0})) LD_PRELOAD=$library${HR_DATE_LIBRARY:+:$HR_DATE_LIBRARY}
+export FAKETIME=$((at - $(date +%s) + ${FAKETIME:-0})) LD_PRELOAD=$library
 [[ $FAKETIME = -* ]] || FAKETIME=+$FAKETIME
 exec timeout --foreground 0 "$@" # libfaketime shares memory, which the first process takes away when a copy of it ends: a shell has copies

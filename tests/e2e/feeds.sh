@@ -2,7 +2,7 @@
 # Tier: change
 # Goal: a laboratory system that usually sends and has stopped stands on the list, goes out as an alarm once, and once more when
 # it sends again; on a quiet Sunday nobody is called.
-# Method: a home lives through three weeks in which results come from eight to eleven on workdays; libfaketime moves its clock.
+# Method: a home lives through three weeks in which results come from eight to eleven on workdays.
 . tests/e2e/lib/common.sh
 . "$lib/small_network.sh"
 . "$lib/clock.sh"

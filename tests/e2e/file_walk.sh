@@ -5,4 +5,4 @@
 # Method: lib/file_walk.py.  HR_SEED chooses the walk; the full tier runs 50.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/clock.sh
-PYTHONPATH=tests/sim:${PYTHONPATH:-} python3 -B "$lib/file_walk.py" "$work" "$faketime" "$HR_SEED"
+PYTHONPATH=tests/sim:${PYTHONPATH:-} python3 -B "$lib/file_walk.py" "$work" "$HR_SEED"

@@ -4,4 +4,4 @@
 # Method: lib/marks_calendar.py moves the clocks of real nodes.  A second argument names the rule pack; the full tier runs all five.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/clock.sh
-python3 -B "$lib/marks_calendar.py" "$work" "${2:-hubei-2023}" "$faketime"
+python3 -B "$lib/marks_calendar.py" "$work" "${2:-hubei-2023}"

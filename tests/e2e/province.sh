@@ -99,10 +99,10 @@ found h6 3.70 # h5 has no entry of h3, but its digests
 me=$before
 
 # -- nothing came for hours --------------------------------------------------------------
-preload=/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1
+. "$lib/clock.sh"
 others=("$A"/{authority,regulator,h1,h2,h3,h4,h5}) # They would tell h6 that no time has passed.
 for one in "${others[@]}"; do stop "$one"; done
-LD_PRELOAD=$preload:${LD_PRELOAD:-} FAKETIME=+5h start "$A/h6"
+HR_AHEAD_S=18000 start "$A/h6"
 "$HUREN" --home "$A/h6" --json lookup --patient "$me" --item LAB.K >"$work/out" 2>"$work/err" || true
 json "the answer says since when hospitals are not known" "any('in the last 5 hours' in w and 'nor of 3 more' in w for w in o['warnings'])" <"$work/out"
 stop "$A/h6"

@@ -2,7 +2,7 @@
 # Tier: full
 # Goal: an official founds a network and runs it for a year without an accident: after each document every
 # hospital's look-ups give what the documents say, and nobody is cut off.
-# Method: eight hospitals whose clocks are moved by libfaketime; two of three people sign.
+# Method: eight hospitals whose clocks are moved; two of three people sign.
 . tests/e2e/lib/common.sh
 lib=$PWD/$lib
 . "$lib/clock.sh"

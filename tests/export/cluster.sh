@@ -2,7 +2,7 @@
 # cluster.sh COMMAND...: run a command beside two empty ClickHouse servers, which form the cluster that province.md shows.
 # The command finds the first server through clickhouse-client's configuration file.  Exit code 77: ClickHouse is not here.
 set -euo pipefail
-unset LD_PRELOAD # ClickHouse's allocator deadlocks under libfaketime.
+unset LD_PRELOAD # ClickHouse keeps the real date.
 PATH=$PATH:/usr/sbin
 type -P clickhouse-server clickhouse-client >/dev/null || exit 77
 top=$(mktemp -d /tmp/hrclusterXXXXXX)

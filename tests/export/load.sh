@@ -2,7 +2,7 @@
 # load.sh FOLDER ENGINE: load an export into an engine of its own, as the files in FOLDER/schema say, and print the monthly form as CSV.
 # ENGINE: postgresql, duckdb, clickhouse or province.  Exit code 77: it is not here.
 set -euo pipefail
-unset LD_PRELOAD # a scenario may run under libfaketime, with which the allocator of ClickHouse deadlocks
+unset LD_PRELOAD # ClickHouse keeps the real date.
 server=$(mktemp -d /tmp/hrloadXXXXXX)
 stop=true
 trap '$stop >/dev/null 2>&1 || true; rm -rf "$server"' EXIT

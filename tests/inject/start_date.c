@@ -1,14 +1,16 @@
 /* start_date.c: an LD_PRELOAD library that moves the machine's date by OFFSET_S seconds.
  *
- * tests/e2e/lib/isolation.sh compiles it for each scenario.  Unlike libfaketime, it also moves
- * the times of files, which a node compares with its clock, and it neither locks nor allocates,
- * so browsers and database servers run under it.  A scenario that travels in time puts
- * libfaketime in front of it. */
+ * tests/e2e/lib/isolation.sh compiles it for each scenario.  A process is further ahead by the
+ * seconds in HR_AHEAD_S, and by those in the file HR_CLOCK_FILE, which may change at any time.
+ * Unlike libfaketime, the library neither locks nor allocates, so browsers and database servers
+ * run under it, and it leaves monotonic deadlines alone, so daemons do not spin. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <semaphore.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -16,7 +18,7 @@
 #include <unistd.h>
 
 #ifndef OFFSET_S
-#define OFFSET_S 86400 /* Only the linter compiles this file without an offset. */
+#define OFFSET_S 0
 #endif
 
 /* No monotonic clock reaches the year 2001, so a later time is a date. */
@@ -29,16 +31,45 @@ enum { DATES_FROM_S = 1000000000 };
         *(void **)&next = dlsym(RTLD_NEXT, #name);                                             \
     }
 
+static time_t ahead_s;
+static const char *clock_file;
+
+__attribute__((constructor)) static void
+read_settings(void)
+{
+    const char *ahead = getenv("HR_AHEAD_S");
+    ahead_s = ahead != NULL ? strtol(ahead, NULL, 10) : 0;
+    clock_file = getenv("HR_CLOCK_FILE");
+}
+
+static time_t
+offset_s(void)
+{
+    char text[32] = "";
+    const int error = errno;
+    const long fd = clock_file != NULL
+                        ? syscall(SYS_openat, AT_FDCWD, clock_file, O_RDONLY | O_CLOEXEC)
+                        : -1;
+    time_t total_s = ahead_s + (OFFSET_S);
+    if (fd >= 0) {
+        (void)syscall(SYS_read, fd, text, sizeof text - 1);
+        (void)syscall(SYS_close, fd);
+        total_s += strtol(text, NULL, 10);
+    }
+    errno = error;
+    return total_s;
+}
+
 static time_t
 moved(time_t real_s)
 {
-    return real_s >= DATES_FROM_S ? real_s + (OFFSET_S) : real_s;
+    return real_s >= DATES_FROM_S ? real_s + offset_s() : real_s;
 }
 
 static struct timespec
 real(struct timespec t)
 {
-    t.tv_sec -= t.tv_sec >= DATES_FROM_S ? (OFFSET_S) : 0;
+    t.tv_sec -= t.tv_sec >= DATES_FROM_S ? offset_s() : 0;
     return t;
 }
 
@@ -65,9 +96,6 @@ read_clock(clockid_t id, struct timespec *t)
 }
 
 int clock_gettime(clockid_t, struct timespec *) __attribute__((alias("read_clock")));
-/* libfaketime looks for glibc's internal name first. */
-int internal_clock(clockid_t, struct timespec *) __asm__("__clock_gettime")
-    __attribute__((alias("read_clock")));
 
 int
 gettimeofday(struct timeval *out, void *zone)
@@ -147,7 +175,8 @@ statx(int fd, const char *path, int flags, unsigned mask, struct statx *s)
     const int rc = next(fd, path, flags, mask, s);
     if (rc == 0) {
         s->stx_atime.tv_sec = moved(s->stx_atime.tv_sec);
-        s->stx_btime.tv_sec = moved(s->stx_btime.tv_sec);
+        /* A node takes a file with another birth time for a copy. */
+        s->stx_btime.tv_sec += s->stx_btime.tv_sec != 0 ? (OFFSET_S) : 0;
         s->stx_ctime.tv_sec = moved(s->stx_ctime.tv_sec);
         s->stx_mtime.tv_sec = moved(s->stx_mtime.tv_sec);
     }

@@ -82,7 +82,7 @@ answer() { get '(o["items"][0]["state"], [c["text"][:150] for c in o["caveats"] 
 own_clock() { # HOME: from here on its programs have the clock that `jump` sets
     cat >"$work/huren" <<END
 #!/bin/sh
-case "\$*" in *"--home $A/$1 "*) export FAKETIME_TIMESTAMP_FILE=$work/clock FAKETIME_CACHE_DURATION=1 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 LD_PRELOAD=$faketime ;; esac
+case "\$*" in *"--home $A/$1 "*) export HR_CLOCK_FILE=$work/clock ;; esac
 exec "$HUREN" "\$@"
 END
     chmod +x "$work/huren"; HUREN=$work/huren; jump 0

@@ -35,8 +35,7 @@ echo "$scenario: HR_SEED=$HR_SEED"
 started=()     # daemons beside the alliance: process ids
 # A binary built with a sanitizer says what it finds in a file of its own, whoever started it
 # and whatever became of its output; finish() looks for these.
-# ASan's timed release of memory reads the clock within malloc, which deadlocks with libfaketime.
-export ASAN_OPTIONS="log_path=$work/sanitizer:verify_asan_link_order=0:allocator_release_to_os_interval_ms=-1"
+export ASAN_OPTIONS="log_path=$work/sanitizer:verify_asan_link_order=0"
 export UBSAN_OPTIONS="log_path=$work/sanitizer:print_stacktrace=1"
 export TSAN_OPTIONS="log_path=$work/sanitizer:exitcode=0"
 
@@ -220,4 +219,4 @@ card() { # N: as messages.py has it, which takes ten times as long to start
 messages() { HR_BEGUN=$HR_BEGUN python3 -S "$lib/messages.py" "$@"; }
 up() { scripts/alliance.sh up "$A" "$@" 2>"$work/up.log" || { cat "$work/up.log"; exit 1; }; }
 # No home, no network, no environment of ours.
-alone() { env -i ${FAKETIME:+"FAKETIME=$FAKETIME"} "LD_PRELOAD=${LD_PRELOAD:-}" HOME=/nonexistent PATH=/usr/bin:/bin HUREN_HOME=/nonexistent/home LC_ALL=C "$HUREN" "$@"; }
+alone() { env -i "HR_AHEAD_S=${HR_AHEAD_S:-0}" "LD_PRELOAD=${LD_PRELOAD:-}" HOME=/nonexistent PATH=/usr/bin:/bin HUREN_HOME=/nonexistent/home LC_ALL=C "$HUREN" "$@"; }

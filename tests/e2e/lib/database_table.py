@@ -22,7 +22,7 @@ def huren(*words, home="h1", ok=(0, 1)):
 
 
 def ago(days=0.0):
-    ahead = int(CLOCK.read_text()) - int(os.environ.get("FAKETIME", 0))
+    ahead = int(CLOCK.read_text())
     return f"{datetime.datetime.now(CHINA) + datetime.timedelta(days=-days, seconds=ahead):%F %T}"
 
 

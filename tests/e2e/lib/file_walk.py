@@ -1,4 +1,4 @@
-"""A seeded walk over real nodes in which any one file is lost, damaged or reverted.  usage: file_walk.py FOLDER LIBFAKETIME SEED
+"""A seeded walk over real nodes in which any one file is lost, damaged or reverted.  usage: file_walk.py FOLDER SEED
 
 Hospital 1 publishes by messages and from a database, and hospital 2 asks.  The faults know no file by name, so they also strike the
 files of later releases.  After a fault, no answer may mislead (tests/sim/oracle.py), and whatever is missing needs an alarm.
@@ -22,10 +22,10 @@ from nodes import Nodes, until
 from oracle import Oracle, Pending, Report, Use, values_of
 from settle import answers, settle
 
-WORK, LIBFAKETIME, SEED = sys.argv[1:]
+WORK, SEED = sys.argv[1:]
 EDITED_BY_OPERATORS = ("config.yaml", "codemap.csv", "departments.csv")
 COLUMNS = ("report_id", "resident_card", "examined_at", "reported_at", "item", "value", "unit")
-nodes, oracle, draw = Nodes(WORK, LIBFAKETIME), Oracle(has_copies=False), random.Random(int(SEED))
+nodes, oracle, draw = Nodes(WORK), Oracle(has_copies=False), random.Random(int(SEED))
 
 
 class Laboratory:

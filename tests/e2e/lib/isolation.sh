@@ -4,6 +4,7 @@
 #   HR_START   another start, in China's time and the words of date(1); "now" leaves the clock alone
 # The scenario finds HR_OWN_NETWORK set if the system allowed the namespace.
 set -euo pipefail
+[ -z "${FAKETIME:-}" ] || unset FAKETIME LD_PRELOAD # scripts/at.sh has also set HR_START.
 HR_ISOLATED=$(mktemp -d "${TMPDIR:-/tmp}/huren-run.XXXXXX") # common.sh removes it.
 export HR_ISOLATED HR_ISOLATED_PID=$$
 chmod 755 "$HR_ISOLATED" # Some servers run as another user.

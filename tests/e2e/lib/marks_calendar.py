@@ -1,4 +1,4 @@
-"""A network lives through 14 months under one rule pack.  usage: marks_calendar.py FOLDER PACK LIBFAKETIME
+"""A network lives through 14 months under one rule pack.  usage: marks_calendar.py FOLDER PACK
 
 Quality rounds are held in March and September, and the results of March arrive only in July.  Sodium failed the round before the start,
 urea was never assessed, and glucose is assessed but never performed.  The official does only what a `todo` list says.
@@ -10,14 +10,14 @@ import time
 from messages import CHINA, card
 from nodes import Nodes
 
-WORK, PACK, LIBFAKETIME = sys.argv[1:]
+WORK, PACK = sys.argv[1:]
 TERRITORY = {"hubei-2023": "420581", "shanxi-2021": "140105", "chuanyu-2022": "510104", "hunan-2025": "430102", "taiyuan-2024": "140105"}[PACK]
 IMAGING = PACK == "taiyuan-2024"
 VALUES = {"CT.CHEST.PLAIN": "未见异常", "CT.HEAD.PLAIN": "未见异常"} if IMAGING else {"LAB.K": "4.1", "LAB.NA": "140", "LAB.UREA": "5.0"}
 ROUNDS = {"2027-03-10": "2027-07-10", "2027-09-10": "2027-09-20"}  # Each round has the day on which its results arrive.
 DAYS = "2026-12-28 2027-01-02 2027-03-20 2027-06-20 2027-07-01 2027-07-12 2027-09-25 2027-12-10 2027-12-30 2028-01-02 2028-02-29".split()
 HEADING = "institution,item,organiser,date,passed\n"
-nodes = Nodes(WORK, LIBFAKETIME)
+nodes = Nodes(WORK)
 
 
 def round_rows(day, failed=""):

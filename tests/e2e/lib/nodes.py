@@ -16,8 +16,8 @@ def until(what, condition, seconds=120):
 
 
 class Nodes:
-    def __init__(self, work, libfaketime=None):
-        self.work, self.folder, self.libfaketime = work, f"{work}/a", libfaketime
+    def __init__(self, work):
+        self.work, self.folder = work, f"{work}/a"
         self.last = None  # This is the completed process of the last command.
 
     def script(self, *words, check=True, **settings):
@@ -31,7 +31,7 @@ class Nodes:
 
     def set_clock(self, ahead_s):
         """Everything that starts from now on is so many seconds ahead of this process."""
-        os.environ.update(LD_PRELOAD=self.libfaketime, FAKETIME=f"{round(ahead_s):+d}", FAKETIME_DONT_FAKE_MONOTONIC="1", FAKETIME_FORCE_MONOTONIC_FIX="0")
+        os.environ["HR_AHEAD_S"] = str(round(ahead_s))
 
     def home(self, name):
         return f"{self.folder}/{name}"

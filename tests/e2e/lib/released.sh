@@ -15,7 +15,7 @@ released() {
             echo "SKIPPED: this clone lacks release $commit; run git fetch --unshallow" >&2
             exit 77
         }
-        unset LD_PRELOAD FAKETIME # The build compares the times of files with the clock.
+        unset LD_PRELOAD # The build compares the times of files with the clock.
         rm -rf "$to" && mkdir "$to" && git archive "$commit" | tar -xC "$to" || exit 1
         (cd "$to" && CCACHE_BASEDIR=$(pwd -P) scripts/build.sh "$preset" huren) >"$to.log" 2>&1 || {
             tail -20 "$to.log" >&2
