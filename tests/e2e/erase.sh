@@ -132,7 +132,7 @@ scripts/alliance.sh start "$A/h1"
 
 # -- a backup of before brings nobody back --------------------------------------------------------
 size=$("$HUREN" --home "$A/h1" --json status | python3 -c 'import json, sys; print(max(l["size"] for l in json.load(sys.stdin)["networks"][0]["logs"] if l["origin"].endswith("h1/pub")))')
-wait_index "$A/h2" h1 "$size" 2
+settle
 scripts/alliance.sh stop "$A/h1"
 mv "$A/h1" "$work/lost"
 expect 0 --home "$A/h1" restore "$work/backup"

@@ -58,13 +58,10 @@ PY
 n=$(refused)
 [ "$n" = 0 ] || fail "h1 was asked $n times for what it holds, and knows who looked up which patient"
 # Until the answer of a look-up by h2 fits: it is told of a release within moments.
-until_look() { # CARD ITEM WHAT EXPRESSION
-    for _ in $(seq 100); do
-        look "$1" "$2"
-        python3 -c 'import json, sys; o = json.load(open(sys.argv[1])); sys.exit(0 if eval(sys.argv[2]) else 1)' "$work/out" "$4" && return
-        sleep 0.1
-    done
-    json "$3" "$4" <"$work/out"
+until_look() { wait_until "$3" look_fits "$@"; } # CARD ITEM WHAT EXPRESSION
+look_fits() {
+    look "$1" "$2"
+    python3 -c 'import json, sys; o = json.load(open(sys.argv[1])); sys.exit(0 if eval(sys.argv[2]) else 1)' "$work/out" "$4"
 }
 # Released to h2 for a time: found, decided, verified.
 h1 1 release --patient "RI:$(card 1)" --to h2 # nothing of this patient is held

@@ -197,18 +197,10 @@ expect 2 --home "$A/h2" images "$log" "$leaf" --keep 'a\\b'
 refused other.cn "$log" "$leaf" --keep H2-77 --network other.cn
 expect 0 --home "$A/h2" --json images "$log" "$leaf" --keep "H2-77" --yes --person 2008
 task=$(python3 -S -c 'import json, sys; print(json.load(sys.stdin)["task"])' <"$work/out")
-for _ in $(seq 100); do # the other hospital goes away in the middle, and comes back
-    expect 0 --home "$A/h2" --json images --kept "$task"
-    grep -qE '"done": ?[1-9]' "$work/out" && break
-    sleep 0.05
-done
-scripts/alliance.sh stop "$A/h1"
+wait_until "the copy begins" prints '"done": ?[1-9]' --home "$A/h2" --json images --kept "$task"
+HR_BEFORE_STOP='' scripts/alliance.sh stop "$A/h1" # The other hospital goes away in the middle, and comes back.
 scripts/alliance.sh start "$A/h1"
-for _ in $(seq 300); do
-    expect 0 --home "$A/h2" --json images --kept "$task"
-    grep -q '"copying"' "$work/out" || break
-    sleep 0.2
-done
+wait_until "the copy ends" prints '"state": ?"done"' --home "$A/h2" --json images --kept "$task"
 json "all were copied" "(o['done'], o['total'], o['state']) == (60, 60, 'done')" <"$work/out"
 expect 1 --home "$A/h2" images --kept $((task + 1))
 out_has "does not know this copy"

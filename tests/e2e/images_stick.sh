@@ -121,7 +121,8 @@ round h2
 [ -z "$(parcel)" ] || fail "what was taken stays on the stick"
 
 # -- opened -------------------------------------------------------------------------------------------------
-for _ in $(seq 50); do look 1; [ "$here" = True ] && break; sleep 0.1; done
+are_here() { look 1 && [ "$here" = True ]; }
+wait_until "the images are here" are_here
 opened
 json "what came" "o['series'] == [{'modality': 'CT', 'text': 'lung', 'slices': 60}]" <"$work/out"
 # shellcheck disable=SC2086
@@ -161,13 +162,9 @@ archive two
 sed -i "s|^networks:|pacs: $address/dicom-web\\nnetworks:|" "$A/h2/config.yaml"
 expect 0 --home "$A/h2" images --check
 look 1
-for _ in $(seq 50); do "$HUREN" --home "$A/h2" --json images "$log" "$leaf" --keep H2-77 --yes >"$work/out" 2>"$work/err" && break; sleep 0.2; done
+wait_until "the daemon knows its PACS" exits 0 --home "$A/h2" --json images "$log" "$leaf" --keep H2-77 --yes
 task=$(python3 -S -c 'import json, sys; print(json.load(sys.stdin)["task"])' <"$work/out")
-for _ in $(seq 300); do
-    expect 0 --home "$A/h2" --json images --kept "$task"
-    grep -q '"copying"' "$work/out" || break
-    sleep 0.2
-done
+wait_until "the copy ends" prints '"state": ?"done"' --home "$A/h2" --json images --kept "$task"
 json "all were copied" "(o['done'], o['total'], o['state']) == (60, 60, 'done')" <"$work/out"
 
 # -- who is erased has no images here either ------------------------------------------------------------------------

@@ -108,7 +108,7 @@ timeout 60 "$HUREN" --home "$A/thief" --json lookup --patient "RI:$(card 1)" --i
 grep -q '4\.10' "$work/out" && fail "the thief got a value" || true
 "$HUREN" --home "$A/thief" --json status >"$work/out"
 json "nobody speaks with the thief" "o['networks'][0]['peers'] == [] and o['networks'][0]['charter']['members']['version'] == 1" <"$work/out"
-stop "$A/thief"
+HR_BEFORE_STOP="" stop "$A/thief" # Nobody settles with a thief.
 # Nor does a log that he makes up, and signs with the old key, make h2 a liar.
 h 0 h2 log tiles exch "$work/exch"
 python3 "$lib/forge_log.py" "$A/thief" "$work/exch" "$work/forged" "$(sed -n 1p "$work/exch/checkpoint")" twice

@@ -99,19 +99,13 @@ kill -STOP "$daemon"
 for _ in $(seq 40); do
     curl -s -o /dev/null -m 300 -H "Authorization: Bearer $his" -d '{}' "$url/api/v1/status" &
 done
-for _ in $(seq 600); do
-    [ "$(grep -c " $A/h1/control\$" /proc/net/unix)" -gt 10 ] && break
-    sleep 0.1
-done
+has_calls() { [ "$(grep -c " $A/h1/control\$" /proc/net/unix)" -gt "$1" ]; }
+wait_until "ten calls wait for the daemon" has_calls 10
 [ "$(curl -s -o /dev/null -m 120 -w '%{http_code}' "$url/")" = 200 ] || fail "a daemon that hangs blocks all pages"
 (while kill -0 "$daemon" 2>/dev/null; do # each call gives up after some seconds
     curl -s -o /dev/null -m 300 -H "Authorization: Bearer $his" -d '{}' "$url/api/v1/status" || sleep 0.1
 done) &
-for _ in $(seq 600); do # until the call stands at the daemon's door
-    [ "$(grep -c " $A/h1/control\$" /proc/net/unix)" -gt 1 ] && break
-    sleep 0.1
-done
-[ "$(grep -c " $A/h1/control\$" /proc/net/unix)" -gt 1 ] || fail "no call reaches the daemon"
+wait_until "a call reaches the daemon" has_calls 1
 kill "$daemon"
 kill -CONT "$daemon"
 wait_until "the daemon ends" has_ended "$daemon"

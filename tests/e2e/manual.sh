@@ -122,11 +122,8 @@ before() { # COMMAND
         "outcome: "*recognized | "doubt: "*value*) ask_h3 && learn "$work/out" ;;
         "doubt: huren doubt answer"*) # at the issuer, once the doubt has come
             export HUREN_HOME=$A/h1
-            for _ in $(seq 600); do
-                doubt=$("$HUREN" doubt list | sed -n 's/.*huren doubt answer \([^ ]*\) .*/\1/p')
-                [ -n "$doubt" ] && break
-                sleep 0.1
-            done ;;
+            wait_until "the doubt has come" prints "huren doubt answer" doubt list
+            doubt=$("$HUREN" doubt list | sed -n 's/.*huren doubt answer \([^ ]*\) .*/\1/p') ;;
         "restore: "*) "$HUREN" --home "$A/h1" backup stick/monday --passphrase-file backup.pass >/dev/null ;;
         "regulator: huren audit"*) "$HUREN" --home "$A/h3" log tiles exch exchange-log >/dev/null ;;
         "log: huren log tiles"*) rm -r exchange-log ;; # that of another hospital

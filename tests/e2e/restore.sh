@@ -130,9 +130,9 @@ for folder, _, names in sorted(os.walk(sys.argv[1])):
 print(found)
 PY
 }
-for _ in $(seq 300); do [[ $(recovered) =~ ^\[0,\ [1-9] ]] && break; sleep 0.2; done
+is_loss_logged() { [[ $(recovered) =~ ^\[0,\ [1-9] ]]; }
+wait_until "the log says what the auditor showed" is_loss_logged
 echo "entries of the old exchange log that are missing, as Recovered says: $(recovered)"
-[[ $(recovered) =~ ^\[0,\ [1-9] ]] || fail "Recovered: $(recovered), expected 0 at the start and what the auditor showed later"
 expect 1 --home "$A/h1" log retire pub
 err_has "need not be given up"
 expect 0 --home "$A/h1" resume
@@ -161,12 +161,8 @@ for round in $(seq "$times"); do
     grep -q ready "$work/twin.log" || { fail "the twin did not start:"; cat "$work/twin.log"; }
     messages $((30 + 20 * round)) 3 --tag T >"$work/t1.hl7"
     messages $((40 + 20 * round)) 3 --tag T >"$work/t2.hl7"
-    for _ in $(seq 300); do
-        one=$(state "$A/h1" pub) two=$(state "$work/twin" pub)
-        [ "$one" = twin ] && [ "$two" = twin ] && break
-        sleep 0.1
-    done
-    [ "$one" = twin ] && [ "$two" = twin ] || fail "two processes with one key ($round): the first is $one, the copy is $two: both must stop signing"
+    are_twins() { [ "$(state "$A/h1" pub) $(state "$work/twin" pub)" = "twin twin" ]; }
+    wait_until "both processes with one key stop signing ($round)" are_twins
     "$HUREN" --home "$A/h1" import "$work/t1.hl7" >/dev/null 2>&1 || true
     "$HUREN" --home "$work/twin" import "$work/t2.hl7" >/dev/null 2>&1 || true
     # A node that may sign gets a later report cosigned, so the twins have had the time to sign theirs.

@@ -10,18 +10,15 @@ start() { # HOME, and wait, without opening it ourselves
     "$HUREN" --home "$1" serve </dev/null >>"$1/serve.log" 2>&1 &
     echo $! >"$1/serve.pid"
     started+=($!)
-    for _ in $(seq 1200); do
-        [ "$(grep -c ' ready$' "$1/serve.log")" -gt "$before" ] && return 0
-        sleep 0.05
-    done
-    fail "the daemon of $1 does not start"
+    wait_until "the daemon of $1 starts" has_started "$1" "$before"
 }
+has_started() { [ "$(grep -c ' ready$' "$1/serve.log")" -gt "$2" ]; } # HOME EARLIER_STARTS
 stop() { # HOME
     local pid
     pid=$(cat "$1/serve.pid")
+    bash -c "${HR_BEFORE_STOP:-}" || echo "$1 is stopped before the nodes have settled" >&2
     kill "$pid"
-    for _ in $(seq 600); do kill -0 "$pid" 2>/dev/null || return 0; sleep 0.05; done
-    fail "the daemon of $1 does not end"
+    wait_until "the daemon of $1 ends" has_ended "$pid"
 }
 version=1
 members() { # the next version of members, from members.yaml as it stands, adopted by the authority
