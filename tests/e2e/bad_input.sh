@@ -64,6 +64,11 @@ one 2 "." --home "$A/h1" verify "$work/k.hre" --root "$work/a.hl7"
 expect 0 --home "$work/alone" init --institution alone --name Alone
 expect 2 --home "$work/alone" lookup --patient "RI:$(card 1)" --item LAB.K
 err_has "this data directory is in no network"
+# A configuration may also lose its networks after the node has signed.
+copy_running "$A/h1" "$work/cut"
+sed -i '/^networks/,$d' "$work/cut/config.yaml"
+expect 2 --home "$work/cut" lookup --patient "RI:$(card 1)" --item LAB.K
+err_has "this data directory is in no network"
 expect 0 --home "$work/other" init --institution other --name Other --network "$NET"
 (
     cd "$work"

@@ -729,6 +729,9 @@ on_tick(struct engine *e, int64_t now_ms)
 {
     struct images_run *next;
     (void)now_ms;
+    if (images_of(e)->images == NULL) { /* The node is in no network. */
+        return;
+    }
     for (struct images_run *run = images_of(e)->images->runs; run != NULL; run = next) {
         int64_t now = net_time_ms();
         next = run->next;
