@@ -214,6 +214,8 @@ def strike_backups(earlier):
 def restore(options):
     shutil.rmtree(nodes.home(victim))
     nodes.run(victim, "restore", f"{WORK}/target", *options)
+    if victim == "h2":  # Its decisions since the backup are lost; restore_recalls.sh checks that it admits this.
+        del oracle.uses[uses_in_backup:]
     nodes.start("regulator", "h1", "h2")
     nodes.settle()
     if lab.has_secrets:  # The laboratory does not wait until the operator has read her tasks.
@@ -226,6 +228,7 @@ def restore(options):
     is_told_of_source = any(task["about"] == "lis" for task in nodes.todo("h1"))
     if is_told_of_source:
         lab.connect(lab.has_secrets)
+        until("the source resumes", lambda: all(task["kind"] != "restored_settings" for task in nodes.todo("h1")))
         lab.poll()
     if lab.has_secrets:
         lab.issue(lab.new_report("D", held=True))
@@ -255,6 +258,7 @@ os.mkdir(f"{WORK}/target")
 config = pathlib.Path(nodes.home(victim), "config.yaml")
 config.write_text(f"backup:\n  target: {WORK}/target\n" + config.read_text())
 assert back_up_next_day(), nodes.last
+uses_in_backup = len(oracle.uses)
 yesterday = files_of(nodes.home(victim)) | files_of(f"{WORK}/target")
 usual_alarms = work_a_day(some_steps(*["secret"] * (draw.random() < 0.7)))
 if in_backup:
