@@ -69,6 +69,8 @@ copy_running "$A/h1" "$work/cut"
 sed -i '/^networks/,$d' "$work/cut/config.yaml"
 expect 2 --home "$work/cut" lookup --patient "RI:$(card 1)" --item LAB.K
 err_has "this data directory is in no network"
+expect 1 --home "$work/cut" todo
+out_has "config.yaml names none"
 expect 0 --home "$work/other" init --institution other --name Other --network "$NET"
 (
     cd "$work"

@@ -385,6 +385,24 @@ listen_json(const struct engine *e, json_t *status)
     return o;
 }
 
+/* A config.yaml that was cut short is still valid, since it lists its networks last. */
+static void
+warn_of_lost_networks(struct engine *e, json_t *status)
+{
+    struct store_txn *txn;
+    struct store_log log;
+    if (e->network_count > 0 || store_begin_read(e->store, &txn) != STATUS_OK) {
+        return;
+    }
+    if (store_log_next(txn, text_view(""), &log) == STATUS_OK) {
+        warning_raise(
+            status, (struct warning){WARNING_NOW, "outside", .command = "huren help restore"},
+            _("This node has belonged to a network, but config.yaml names none, so it "
+              "exchanges no results. Put back the section networks, and restart it."));
+    }
+    store_abort(txn);
+}
+
 static json_t *
 status_json(struct engine *e)
 {
@@ -397,6 +415,7 @@ status_json(struct engine *e)
                       _("This node does not run, so other hospitals cannot get its results, "
                         "and corrections do not arrive."));
     }
+    warn_of_lost_networks(e, o);
     json_t *space = engine_room_json(e, o);
     json_object_set_new(o, "owes", json_boolean(parts_owe(e)));
     json_t *networks = json_array();
