@@ -47,7 +47,9 @@ def own_work(node, nodes):
         if gate["state"] == "open" and log and log["head"] < log["size"]:
             yield f"has not signed all of {kind}"
     for peer in node["peers"]:
-        if peer["institution"] in nodes and (peer["outstanding"] or peer.get("receipts_due")):
+        other = nodes.get(peer["institution"])
+        # The receipts that a restore has lost are written off only at the next look-up.
+        if other and (peer["outstanding"] or (peer.get("receipts_due") and not other["restored"])):
             yield f"awaits entries or receipts of {peer['institution']}"
     for recall in node["recalls"]["open"]:
         if recall["institution"] in nodes:
