@@ -176,7 +176,9 @@ statx(int fd, const char *path, int flags, unsigned mask, struct statx *s)
     if (rc == 0) {
         s->stx_atime.tv_sec = moved(s->stx_atime.tv_sec);
         /* A node takes a file with another birth time for a copy. */
-        s->stx_btime.tv_sec += s->stx_btime.tv_sec != 0 ? (OFFSET_S) : 0;
+        if (s->stx_btime.tv_sec >= DATES_FROM_S) {
+            s->stx_btime.tv_sec += (OFFSET_S);
+        }
         s->stx_ctime.tv_sec = moved(s->stx_ctime.tv_sec);
         s->stx_mtime.tv_sec = moved(s->stx_mtime.tv_sec);
     }
