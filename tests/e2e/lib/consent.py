@@ -73,7 +73,7 @@ def spread(issuer="h1", readers=("h2",)):
     def size(home):
         return [log["size"] for log in network(home)["logs"] if log["origin"].endswith(issuer + "/pub")]
     for home in readers:
-        until(f"{home} has the log of {issuer}", lambda: size(home), size(issuer))
+        until(f"{home} has the log of {issuer}", lambda: size(home) == size(issuer), True)  # A restored issuer may still append.
 
 
 def patient(n):
