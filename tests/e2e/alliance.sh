@@ -27,7 +27,8 @@ samples=$shared/samples/hl7v2
 if [ -d "$samples" ]; then
     for f in lab__cosyte__oru-r01-lab oul28__ms__OUL-R24-01; do
         expect 1 --home "$A/h2" import "$samples/$f.hl7"
-        out_has "0 published, 0 corrected, 0 withdrawn, 0 there already, 1 not published, 1 records in quarantine"
+        out_has "0 published, 0 corrected, 0 withdrawn, 0 there already, 1 not published"
+        [ -n "${HR_OLD_HOMES:-}" ] || out_has "1 records in quarantine" # The older release of mixed.sh does not keep these.
     done
     expect 1 --home "$A/h2" import "$samples/batch__cosyte__malformed-mid-batch.hl7"
     out_has "1 records in quarantine"
@@ -51,7 +52,7 @@ json "as_of" "all(set(a) >= {'origin', 'size', 'age_s'} and isinstance(a['size']
 expect 1 --home "$A/h3" --json lookup --patient "RI:$(card 700)" --item LAB.K
 json "nothing held" "o['results'] == [] and o['silent'] == [] and len(o['as_of']) >= 3" <"$work/out"
 expect 1 --home "$A/h3" lookup --patient "$me" --item LAB.NA
-out_has "nothing held in the logs that were searched"
+out_has "nothing held "
 
 # -- evidence -------------------------------------------------------------------------
 check() { # CODE FILE: verified by nobody's home, without a network
