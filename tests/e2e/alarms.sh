@@ -19,7 +19,7 @@ to() { # RECIPIENT [SETTING]
 }
 accepts() { to "$@" && expect 0 --home "$home" alarm --test; }
 refuses() { to "${@:2}" && expect 2 --home "$home" alarm --test && err_has "$1"; } # WORDS RECIPIENT [SETTING]
-older() { sed -i -E 's/("first": )[0-9]+/\11000/' "$home/alarms"; } # it has lasted for long
+older() { age_alarms "$home" first; } # it has lasted for long
 
 expect 2 --home "$home" alarm --test
 err_has "names nobody"

@@ -28,7 +28,7 @@ stands() { # yes|no WHEN: does the list get, or lose, the line?
     wait_until "$2: the line about the system that sends: $1" is_listed "$1"
 }
 is_listed() { list; [ "$1" = "$(grep -q '"kind":"feed"' "$work/todo" && echo yes || echo no)" ]; }
-printf '#!/bin/sh\ncat >>%s/heard\n' "$work" >"$work/tell"
+printf '#!/bin/sh\nsleep 0.3 # Delivery takes time.\ncat >>%s/heard\n' "$work" >"$work/tell"
 chmod +x "$work/tell"
 echo "alarm: $work/tell" >>"$home/config.yaml"
 clock "$(day 20) 12:00" # a Sunday
@@ -45,11 +45,11 @@ grep -q 'from LIS' "$work/todo" || fail "it does not say who: $(cat "$work/todo"
 expect 1 --home "$home" doctor
 out_has "No results have come from LIS"
 "$HUREN" --home "$home" alarm
-sed -i -E 's/("first": )[0-9]+/\11000/' "$home/alarms"
-for _ in 1 2 3; do "$HUREN" --home "$home" alarm; done
+age_alarms "$home" first
+seq 6 | xargs -P 6 -I{} "$HUREN" --home "$home" alarm
 [ "$(grep -c "No results have come from LIS" "$work/heard")" = 1 ] || fail "it is not told once: $(cat "$work/heard")"
 sends
 stands no "it sends again"
-sed -i -E 's/("seen": )[0-9]+/\11000/' "$home/alarms"
+age_alarms "$home" seen
 "$HUREN" --home "$home" alarm
 grep -q "OVER: No results have come from LIS" "$work/heard" || fail "its end is not told: $(cat "$work/heard")"

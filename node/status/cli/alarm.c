@@ -4,6 +4,7 @@
 
 #include "proto/base.h"
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -74,14 +75,13 @@ write_known(struct cli *cli, const char *path, const json_t *known)
 
 /* Tell what is new since the last time, and keep what was told. */
 static int
-tell_news(struct cli *cli, const struct config *c)
+tell_news(struct cli *cli, const struct config *c, const char *path)
 {
-    char path[HOME_IO_PATH_CHARS], reply[DELIVER_REPLY_CHARS] = "";
+    char reply[DELIVER_REPLY_CHARS] = "";
     const int64_t now_s = (int64_t)time(NULL);
     json_t *status = NULL;
     int code = call_run_read(cli, "status", json_object(), &status);
-    if (code != CLI_YES || status == NULL ||
-        home_io_path(cli->home, "alarms", path) != STATUS_OK) {
+    if (code != CLI_YES || status == NULL) {
         json_decref(status);
         return CLI_TROUBLE;
     }
@@ -102,6 +102,25 @@ tell_news(struct cli *cli, const struct config *c)
     json_decref(todo);
     json_decref(status);
     return code == CLI_YES ? kept : code;
+}
+
+/* The daemon's worker and an operator's command take turns, or both would send the same news.
+ * Without the lock, as before the first run, the news is sent all the same. */
+static int
+tell_news_alone(struct cli *cli, const struct config *c)
+{
+    char path[HOME_IO_PATH_CHARS];
+    if (home_io_path(cli->home, "alarms", path) != STATUS_OK) {
+        return CLI_TROUBLE;
+    }
+    const int lock = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    if (lock < 0) {
+        return tell_news(cli, c, path);
+    }
+    (void)flock(lock, LOCK_EX);
+    const int code = tell_news(cli, c, path);
+    (void)close(lock);
+    return code;
 }
 
 /* ---- the test message (daemon/alarm_test.c) ---- */
@@ -156,7 +175,7 @@ work(struct cli *cli, const struct config *c)
     }
     json_decref(claim);
     json_decref(nothing);
-    return tell_news(cli, c);
+    return tell_news_alone(cli, c);
 }
 
 static int

@@ -220,3 +220,12 @@ messages() { HR_BEGUN=$HR_BEGUN python3 -S "$lib/messages.py" "$@"; }
 up() { scripts/alliance.sh up "$A" "$@" 2>"$work/up.log" || { cat "$work/up.log"; exit 1; }; }
 # No home, no network, no environment of ours.
 alone() { env -i "HR_AHEAD_S=${HR_AHEAD_S:-0}" "LD_PRELOAD=${LD_PRELOAD:-}" HOME=/nonexistent PATH=/usr/bin:/bin HUREN_HOME=/nonexistent/home LC_ALL=C "$HUREN" "$@"; }
+# Date the alarms of a node back to 2001.  The file keeps its inode and length, since the daemon's worker locks it.
+age_alarms() { # HOME first|seen
+    local aged
+    {
+        flock 9
+        aged=$(sed -E "s/(\"$2\": )[0-9]{10}/\11000000000/" "$1/alarms")
+        printf %s "$aged" >"$1/alarms"
+    } 9<"$1/alarms"
+}
