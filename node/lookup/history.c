@@ -1,5 +1,6 @@
 #include "node/lookup/history.h"
 
+#include "node/lookup/identity.h"
 #include "node/lookup/rows.h"
 #include "node/lookup/selection.h"
 #include "proto/base.h"
@@ -9,9 +10,7 @@
 static bool
 is_patient_confirmed(const struct lookup *l)
 {
-    const struct lookup_question *q = &l->question;
-    const bool has_name = q->name != NULL && q->name[0] != '\0';
-    if (has_name && (strcmp(q->type, "RI") == 0 || (q->sex != NULL && q->birth_date != NULL))) {
+    if (identity_is_stated(&l->question)) {
         return true;
     }
     const char *first = NULL;

@@ -21,14 +21,19 @@ both_given(const char *a, const char *b)
     return a != NULL && b != NULL && a[0] != '\0' && b[0] != '\0';
 }
 
+/* Many systems store an unknown date as 1900-01-01 or 1899-12-30. */
+static bool
+is_placeholder(const char *date)
+{
+    return strcmp(date, "1905") < 0;
+}
+
 /* Dates of birth as far as both are stated: YYYY, YYYY-MM or YYYY-MM-DD. */
 static bool
 dates_differ(const char *a, const char *b)
 {
     size_t n = strlen(a) < strlen(b) ? strlen(a) : strlen(b);
-    /* Many systems store an unknown date as 1900-01-01 or 1899-12-30. */
-    const bool is_placeholder = strcmp(a, "1905") < 0 || strcmp(b, "1905") < 0;
-    return n >= 4 && !is_placeholder && strncmp(a, b, n) != 0;
+    return n >= 4 && !is_placeholder(a) && !is_placeholder(b) && strncmp(a, b, n) != 0;
 }
 
 static bool
@@ -42,6 +47,27 @@ static bool
 is_card(const struct lookup_question *q)
 {
     return strcmp(q->type, "RI") == 0 && strlen(q->value) == 18;
+}
+
+static bool
+states_sex(const struct lookup_question *q)
+{
+    return is_card(q) || (q->sex != NULL && clear_sex(q->sex));
+}
+
+static bool
+states_birth_date(const struct lookup_question *q)
+{
+    const bool is_whole =
+        q->birth_date != NULL && strlen(q->birth_date) == strlen("YYYY-MM-DD");
+    return is_card(q) || (is_whole && !is_placeholder(q->birth_date));
+}
+
+bool
+identity_is_stated(const struct lookup_question *q)
+{
+    const bool has_name = q->name != NULL && q->name[0] != '\0';
+    return has_name && states_sex(q) && states_birth_date(q);
 }
 
 static void
@@ -71,14 +97,11 @@ compare_other(const struct lookup_question *q, const Hr__Patient *p, const Hr__P
         !name_same(other->name, p->name)) {
         doubt(leaf, "name differs between results of this number");
     }
-    if (is_card(q)) {
-        return;
-    }
-    if (q->sex == NULL && clear_sex(other->sex) && clear_sex(p->sex) &&
+    if (!states_sex(q) && clear_sex(other->sex) && clear_sex(p->sex) &&
         strcmp(other->sex, p->sex) != 0) {
         doubt(leaf, "sex differs between results of this number");
     }
-    if (q->birth_date == NULL && dates_differ(other->birth_date, p->birth_date)) {
+    if (!states_birth_date(q) && dates_differ(other->birth_date, p->birth_date)) {
         doubt(leaf, "birth date differs between results of this number");
     }
 }

@@ -8,4 +8,8 @@
  * says, and with the other reports.  What differs puts the leaf in doubt. */
 void identity_compare_with(const struct lookup *l, struct lookup_leaf *leaf);
 
+/* Return whether the question gives the name, sex and birth date, the last two perhaps by the
+ * card number.  An unknown sex, a partial date and a placeholder date do not count. */
+bool identity_is_stated(const struct lookup_question *q);
+
 #endif

@@ -360,6 +360,35 @@ results_of_one_number_that_name_two_people_are_all_in_doubt(void **state)
     assert_false(l->leaves[0].in_doubt);
 }
 
+/* A passport number states neither sex nor birth date, so only the reports can disagree. */
+static void
+an_unknown_sex_or_birth_date_in_the_question_hides_no_second_person(void **state)
+{
+    static const char *const unknown[][2] = {
+        {NULL, NULL}, {"U", "1900-01-01"}, {"O", "1899-12-30"}, {"U", "1949"}, {"", "1949-12"}};
+    struct asked *s = *state;
+    s->a.question.type = s->r.patient.identifiers[0]->type = text_of("PPN");
+    s->a.question.value = s->r.patient.identifiers[0]->value = text_of("E12345678");
+    s->r.patient.sex = text_of("F");
+    s->r.patient.birth_date = text_of("1949-12-31");
+    publish(s, 0, "R1", "4.1");
+    s->r.patient.sex = text_of("M");
+    s->r.patient.birth_date = text_of("1949-12-01");
+    publish(s, 1, "R1", "4.3");
+    for (size_t i = 0; i < sizeof unknown / sizeof *unknown; i++) {
+        s->a.question.sex = unknown[i][0];
+        s->a.question.birth_date = unknown[i][1];
+        struct lookup *l = decide(s);
+        assert_string_equal(shown(l), "4.1, 4.3");
+        assert_string_equal(l->leaves[0].doubt,
+                            "sex differs between results of this number; "
+                            "birth date differs between results of this number");
+    }
+    s->a.question.sex = "F";
+    s->a.question.birth_date = "1949-12-31";
+    assert_string_equal(shown(decide(s)), "+4.1, 4.3");
+}
+
 /* ---- the charter ---- */
 
 static void
@@ -645,6 +674,7 @@ main(void)
         TEST(rows_of_other_items_are_left_out),
         TEST(a_difference_of_identity_is_shown_and_never_suggested),
         TEST(results_of_one_number_that_name_two_people_are_all_in_doubt),
+        TEST(an_unknown_sex_or_birth_date_in_the_question_hides_no_second_person),
         cmocka_unit_test(a_pack_that_is_not_here_decides_nothing_and_is_counted),
         cmocka_unit_test(stale_documents_are_unknown_in_the_decision),
         TEST(a_question_that_cannot_be_is_refused),
