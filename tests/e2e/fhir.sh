@@ -50,3 +50,11 @@ done <<CASES
 CASES
 ! grep -qF "$number" "$A/h1/serve.log" "$A/h2/serve.log" || fail "a patient stands in the log"
 true
+
+# A negative number, such as a base excess, keeps its unit.
+sed "s/$(card 2)/$(card 14)/; s/F0/F14/; s/2823-3/11555-0/; s/4\.70/-2.50/" "$work/report.json" >"$work/excess.json"
+expect 0 --home "$A/h1" import "$work/excess.json"
+settle
+curl -s -m 60 -H "Authorization: Bearer $reader" -d "patient.identifier=$(card 14)&code=11555-0" \
+    "$(url_of "$A/h2")/fhir/DiagnosticReport/_search" >"$work/out"
+out_has '"valueQuantity":{"value":-2.50,"unit":"mmol/L"'

@@ -45,6 +45,9 @@ add(json_t *o, const char *name, const char *text)
 static bool
 is_number(const char *text)
 {
+    if (text[0] == '-') {
+        text++;
+    }
     size_t whole = strspn(text, "0123456789");
     const char *rest = text + whole;
     size_t part = rest[0] == '.' ? strspn(rest + 1, "0123456789") : 0;
