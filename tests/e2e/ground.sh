@@ -76,11 +76,11 @@ expect 0 --home "$A/h1" import "$work/b.hl7"
 "$HUREN" --home "$A/h1" todo >"$work/out" || true
 ! grep -q "without their reports" "$work/out" || fail "the reports are back, and todo asks for them"
 if [ "$(id -u)" = 0 ]; then # root has restored it, and runs it
-    find "$A/h1" -user root ! -perm /077 >"$work/out"
-    [ ! -s "$work/out" ] || fail "the user of the home cannot start it: root has $(cat "$work/out")"
+    root_owns_nothing() { find "$A/h1" -user root ! -perm /077 >"$work/out" && [ ! -s "$work/out" ]; }
+    # The daemon changes the owner of a file after it has written it.
+    wait_until "the running daemon has given its files to the directory's owner" root_owns_nothing
     scripts/alliance.sh stop "$A/h1"
-    find "$A/h1" -user root ! -perm /077 >"$work/out"
-    [ ! -s "$work/out" ] || fail "after the end root has $(cat "$work/out")"
+    root_owns_nothing || fail "after the end root has $(cat "$work/out")"
     scripts/alliance.sh start "$A/h1"
 fi
 
