@@ -1,23 +1,17 @@
 /* commands/token.c: huren token: who may use the pages and calls of this node. */
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
-#include <sys/file.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "node/charter/charter.h"
-#include "node/commands/actor.h"
 #include "node/commands/cli.h"
-#include "node/commands/dialogue.h"
-#include "node/commands/own_members.h"
 #include "node/commands/services.h"
+#include "node/commands/token_file.h"
+#include "node/commands/token_rules.h"
 #include "node/commands/tokens.h"
-#include "node/home/home_io.h"
 #include "node/tokens/account_io.h"
 #include "node/tokens/changes_io.h"
 #include "node/tokens/staff_io.h"
@@ -28,140 +22,6 @@
 
 enum { DAY_S = 86400, DAYS_MAX = 36500, RENEWAL_S = 14 * DAY_S };
 
-/* Nobody else changes the tokens until the result is closed: a token that is revoked while
- * another is made must stay revoked.  -1: an error was written. */
-static int
-lock(struct cli *cli)
-{
-    int home = open(cli->home, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (home >= 0 && flock(home, LOCK_EX) == 0) {
-        return home;
-    }
-    cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, _(strerror(errno)));
-    if (home >= 0) {
-        (void)close(home);
-    }
-    return -1;
-}
-
-static bool
-load(struct cli *cli, struct live_tokens *tokens)
-{
-    char error[FILE_ERROR_CHARS];
-    if (!home_io_is_home(cli->home)) {
-        cli_error(
-            cli, CLI_TROUBLE,
-            "%s is no huren data directory; create one with huren join or huren network create",
-            cli->home);
-        return false;
-    }
-    if (!tokens_load(cli->home, tokens, error)) {
-        cli_error(cli, CLI_TROUBLE, "%s", error);
-        return false;
-    }
-    return true;
-}
-
-static bool
-save(struct cli *cli, const struct live_tokens *tokens)
-{
-    char path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS], *text;
-    size_t count;
-    enum status st = live_tokens_write(tokens, &text, &count);
-    if (st == STATUS_OK && home_io_path(cli->home, "tokens", path) == STATUS_OK) {
-        st = file_write(path, (struct view){(uint8_t *)text, count}, 0600, true, error);
-    } else {
-        snprintf(error, sizeof error, "%s", _(status_text(st)));
-    }
-    free(text);
-    if (st != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
-    return st == STATUS_OK;
-}
-
-static json_t *
-change_json(const struct cli *cli, const char *what, const struct live_token *t, json_t *by)
-{
-    char roles[LIVE_ROLES_CHARS];
-    json_t *change = json_pack(
-        "{s:I,s:s,s:O,s:s,s:s,s:s,s:s,s:b,s:I,s:I}", "at", (json_int_t)time(NULL), "what", what,
-        "by", by, "by_token", cli->token == NULL ? "" : cli->token->id, "id", t->id, "role",
-        live_token_role_names(t, roles), "name", t->name, "bound", t->bound, "expires",
-        (json_int_t)t->expires_s, "patients", (json_int_t)live_token_patients(t));
-    if (t->member[0] != '\0') {
-        json_set_text(change, "member", t->member);
-    }
-    if (cli->token != NULL && by != NULL &&
-        live_token_is_typed(cli->token, json_string_value(by))) {
-        json_set_flag(change, "typed", true);
-    }
-    return change;
-}
-
-/* Log a change of `count` tokens before it takes effect.  False: an error was written. */
-static bool
-log_change(struct cli *cli, const char *what, const struct live_token *t, size_t count,
-           const char *person)
-{
-    json_auto_t *by = actor_name(cli, person), *changes = json_array();
-    bool whole = true;
-    for (size_t i = 0; whole && i < count; i++) {
-        whole = json_array_append_new(changes, change_json(cli, what, &t[i], by)) == 0;
-    }
-    if (!whole || !token_changes_append(cli->home, changes)) {
-        cli_error(cli, CLI_TROUBLE, "the change could not be written to %s/token-log: %s",
-                  cli->home, _(strerror(whole ? errno : EINVAL)));
-        return false;
-    }
-    return true;
-}
-
-static bool
-may_bind(struct cli *cli, const struct live_token *t, const char *name)
-{
-    const bool of_system = !live_token_is_personal(t);
-    if (of_system || text_trim(text_view(name)).count == 0) {
-        cli_error(cli, CLI_TROUBLE, "only a person's token with a name can be bound");
-        return false;
-    }
-    return true;
-}
-
-/* At level 3 another operator must give her a role, or prolong it. */
-static bool
-may_give_to(struct cli *cli, const char *name)
-{
-    const struct view bare = text_trim(text_view(name));
-    const bool is_own =
-        cli->token != NULL && strlen(cli->token->name) == bare.count &&
-        strncasecmp(cli->token->name, (const char *)bare.bytes, bare.count) == 0;
-    if (is_own && accounts_current(cli->home)->level == LEVEL_3) {
-        cli_error(cli, CLI_TROUBLE,
-                  "at level 3 nobody changes her own access; ask another operator");
-        return false;
-    }
-    return true;
-}
-
-static bool
-may_name(struct cli *cli, const struct live_token *t, const char *name)
-{
-    if (strlen(name) >= LIVE_TOKEN_NAME_CHARS || strchr(name, '\n') != NULL ||
-        !text_is_utf8(text_view(name), NULL)) {
-        cli_error(cli, CLI_TROUBLE, "the name is one line of at most 63 bytes of UTF-8");
-        return false;
-    }
-    if (t->role == LIVE_PROXY && cli->token != NULL &&
-        accounts_current(cli->home)->level == LEVEL_3) {
-        cli_error(
-            cli, CLI_TROUBLE,
-            "a proxy can name anybody, so at level 3 only huren token new creates its token");
-        return false;
-    }
-    return (!t->bound || may_bind(cli, t, name)) && may_give_to(cli, name);
-}
-
 /* The host manages all tokens, and a clinic its own. */
 static bool
 is_managed(const struct cli *cli, const char *member)
@@ -171,57 +31,6 @@ is_managed(const struct cli *cli, const char *member)
 
 /* ---- creating ---- */
 
-static bool
-has_room(struct cli *cli, const struct live_tokens *tokens, size_t more)
-{
-    const int64_t now_s = (int64_t)time(NULL);
-    size_t valid = more, all = more;
-    for (size_t i = 0; i < tokens->count; i++) {
-        const bool own = strcmp(tokens->at[i].member, cli->member) == 0;
-        all += own;
-        valid += own && live_token_state(&tokens->at[i], now_s) == LIVE_TOKEN_VALID;
-    }
-    if (cli->member[0] != '\0' &&
-        (valid > LIVE_CLINIC_TOKENS_MAX || all > LIVE_CLINIC_LINES_MAX)) {
-        cli_error(cli, CLI_TROUBLE,
-                  "a clinic may have %d valid tokens, and %d in all. Revoke unused ones, or "
-                  "ask the host to delete old ones",
-                  LIVE_CLINIC_TOKENS_MAX, LIVE_CLINIC_LINES_MAX);
-        return false;
-    }
-    if (tokens->count + more > LIVE_TOKENS_MAX) {
-        cli_error(cli, CLI_TROUBLE,
-                  "a node holds at most %d tokens, including revoked ones. Find those with "
-                  "huren token list, and delete their lines from %s/tokens",
-                  LIVE_TOKENS_MAX, cli->home);
-        return false;
-    }
-    return true;
-}
-
-/* Give *t a secret, and append it.  Among 100,000 random IDs two are likely to be equal, and
- * sessions know a token only by its ID. */
-static bool
-add_new(struct cli *cli, struct live_tokens *tokens, struct live_token *t,
-        char text[LIVE_TOKEN_CHARS])
-{
-    struct live_token drawn;
-    do {
-        uint8_t chance[16];
-        randombytes_buf(chance, sizeof chance);
-        live_token_make(chance, text, &drawn);
-    } while (live_token_by_id(tokens, drawn.id) != NULL);
-    t->hash = drawn.hash;
-    t->made_s = (int64_t)time(NULL);
-    memcpy(t->id, drawn.id, sizeof t->id);
-    memcpy(t->member, cli->member, sizeof t->member);
-    if (live_tokens_add(tokens, t) != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
-        return false;
-    }
-    return true;
-}
-
 /* Store a new token with the role and limits of *t, and fill in the rest of *t. */
 static bool
 issue(struct cli *cli, const char *name, const char *person, char text[LIVE_TOKEN_CHARS],
@@ -229,17 +38,18 @@ issue(struct cli *cli, const char *name, const char *person, char text[LIVE_TOKE
 {
     static struct live_tokens tokens;
     name = name == NULL ? "" : name;
-    if (!may_name(cli, t, name)) {
+    if (!token_may_name(cli, t, name)) {
         return false;
     }
-    int held = lock(cli);
+    int held = token_file_lock(cli);
     if (held < 0) {
         return false;
     }
     snprintf(t->name, sizeof t->name, "%s", name);
-    const bool good = load(cli, &tokens) && has_room(cli, &tokens, 1) &&
-                      add_new(cli, &tokens, t, text) &&
-                      log_change(cli, "created", t, 1, person) && save(cli, &tokens);
+    const bool good = token_file_load(cli, &tokens) && token_file_has_room(cli, &tokens, 1) &&
+                      token_file_add(cli, &tokens, t, text) &&
+                      token_file_log(cli, "created", t, 1, person) &&
+                      token_file_save(cli, &tokens);
     (void)close(held);
     return good;
 }
@@ -252,28 +62,6 @@ tokens_issue(struct cli *cli, enum live_role role, const char *name,
     const bool added = role != LIVE_OFFICIAL || live_token_add_roles(out, "commission");
     assert(added);
     return issue(cli, name, NULL, text, out);
-}
-
-static bool
-member_may_have(struct cli *cli, const struct live_token *t)
-{
-    if (!own_members_check(cli)) {
-        return false;
-    }
-    if (cli->member[0] == '\0') {
-        return true;
-    }
-    if ((live_token_roles(t) & LIVE_HOST_ROLES) != 0) {
-        cli_error(cli, CLI_TROUBLE,
-                  "a clinic's token cannot have the role auditor, commission or official");
-        return false;
-    }
-    json_auto_t *clinic = own_members_acting(cli);
-    if (json_flag(clinic, "left")) {
-        cli_error(cli, CLI_TROUBLE, "a clinic that has left the network gets no tokens");
-        return false;
-    }
-    return clinic != NULL;
 }
 
 /* Remove those from the staff who already hold a valid token like *t. */
@@ -297,60 +85,25 @@ skip_holders(const struct cli *cli, const struct live_tokens *tokens,
     }
 }
 
-/* Name those among the keys of `persons` whose last token was revoked, and ask whether they may
- * return.  Call this without the lock, so that the question delays no revocation. */
-static bool
-may_readmit(struct cli *cli, const json_t *persons, const struct live_token *t)
-{
-    static struct live_tokens tokens;
-    json_auto_t *revoked = json_object();
-    if (!load(cli, &tokens)) {
-        return false;
-    }
-    for (size_t i = 0; i < tokens.count; i++) {
-        const struct live_token *old = &tokens.at[i];
-        if (json_object_get(persons, old->name) == NULL ||
-            strcmp(old->member, cli->member) != 0) {
-            continue;
-        }
-        if (old->revoked_s != 0) {
-            json_set_number(revoked, old->name, old->revoked_s);
-        } else if ((live_token_roles(t) & ~live_token_roles(old)) == 0) {
-            json_object_del(revoked, old->name);
-        }
-    }
-    for (void *at = json_object_iter(revoked); at != NULL;
-         at = json_object_iter_next(revoked, at)) {
-        char day[CHARTER_DATE_CHARS];
-        charter_date(json_integer_value(json_object_iter_value(at)), day);
-        cli_error(cli, CLI_YES, "the token of %s was revoked on %s; a new one restores access",
-                  json_object_iter_key(at), day);
-    }
-    if (json_object_size(revoked) > 0 && dialogue_declines(cli, _("Give them access again?"))) {
-        cli_error(cli, CLI_TROUBLE, "no token was created");
-        return false;
-    }
-    return true;
-}
-
 /* Nobody has received these tokens, so the next run must not skip their holders. */
 static void
 revoke_unprinted(struct cli *cli, const struct live_token *made, size_t count,
                  const char *person)
 {
     static struct live_tokens tokens;
-    const int held = lock(cli);
+    const int held = token_file_lock(cli);
     if (held < 0) {
         return;
     }
-    const bool loaded = load(cli, &tokens);
+    const bool loaded = token_file_load(cli, &tokens);
     for (size_t i = 0; loaded && i < count; i++) {
         struct live_token *t = live_token_by_id(&tokens, made[i].id);
         if (t != NULL) {
             t->revoked_s = (int64_t)time(NULL);
         }
     }
-    if (loaded && save(cli, &tokens) && log_change(cli, "revoked", made, count, person)) {
+    if (loaded && token_file_save(cli, &tokens) &&
+        token_file_log(cli, "revoked", made, count, person)) {
         cli_error(cli, CLI_TROUBLE, "the new tokens were revoked; run the command again");
     }
     (void)close(held);
@@ -366,28 +119,28 @@ issue_to_staff(struct cli *cli, const char *path, const char *person, struct liv
     if (staff == NULL) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    const bool may =
-        may_bind(cli, &t, path) && member_may_have(cli, &t) && may_readmit(cli, staff, &t);
-    const int held = may ? lock(cli) : -1;
+    const bool may = token_may_bind(cli, &t, path) && token_member_may_have(cli, &t) &&
+                     token_may_readmit(cli, staff, &t);
+    const int held = may ? token_file_lock(cli) : -1;
     if (held < 0) {
         return CLI_TROUBLE;
     }
-    bool good = load(cli, &tokens);
+    bool good = token_file_load(cli, &tokens);
     skip_holders(cli, &tokens, &t, staff);
     const size_t first = tokens.count, count = json_object_size(staff);
     char(*texts)[LIVE_TOKEN_CHARS] = calloc(count + 1, sizeof *texts);
     if (texts == NULL) {
         cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     }
-    good = good && texts != NULL && has_room(cli, &tokens, count);
+    good = good && texts != NULL && token_file_has_room(cli, &tokens, count);
     t.bound = true;
     for (void *at = json_object_iter(staff); good && at != NULL;
          at = json_object_iter_next(staff, at)) {
         snprintf(t.name, sizeof t.name, "%s", json_object_iter_key(at));
-        good = add_new(cli, &tokens, &t, texts[tokens.count - first]);
+        good = token_file_add(cli, &tokens, &t, texts[tokens.count - first]);
     }
-    good = good && log_change(cli, "created", tokens.at + first, count, person) &&
-           save(cli, &tokens);
+    good = good && token_file_log(cli, "created", tokens.at + first, count, person) &&
+           token_file_save(cli, &tokens);
     (void)close(held);
     (void)signal(SIGPIPE, SIG_IGN);
     for (size_t i = 0; good && i < count; i++) {
@@ -412,7 +165,7 @@ static int
 issue_and_show(struct cli *cli, const char *name, const char *person, struct live_token t)
 {
     char text[LIVE_TOKEN_CHARS];
-    if (!member_may_have(cli, &t) || !issue(cli, name, person, text, &t)) {
+    if (!token_member_may_have(cli, &t) || !issue(cli, name, person, text, &t)) {
         return CLI_TROUBLE;
     }
     if (cli->json) {
@@ -519,149 +272,11 @@ token_new(struct cli *cli, int argc, char **argv)
     }
     json_auto_t *holder =
         name != NULL && name[0] != '\0' ? json_pack("{s:b}", name, true) : NULL;
-    if (holder != NULL && !may_readmit(cli, holder, &t)) {
+    if (holder != NULL && !token_may_readmit(cli, holder, &t)) {
         return CLI_TROUBLE;
     }
     return staff != NULL ? issue_to_staff(cli, staff, person, t)
                          : issue_and_show(cli, name, person, t);
-}
-
-/* ---- the tokens of accounts ---- */
-
-/* Make *t her account's token.  Other roles get another token, because only a revocation
- * outlasts a restore. */
-static bool
-find_or_add(struct cli *cli, struct live_tokens *tokens, const json_t *rows,
-            struct live_token *t, const char *person)
-{
-    const struct live_token *found = account_by_name(rows, tokens, cli->member, t->name);
-    struct live_token *old = found == NULL ? NULL : live_token_by_id(tokens, found->id);
-    char unused[LIVE_TOKEN_CHARS];
-    if (old == NULL && t->role == LIVE_NOBODY) {
-        cli_error(cli, CLI_TROUBLE, "%s has no account yet; give --role", t->name);
-        return false;
-    }
-    if (old != NULL &&
-        (t->role == LIVE_NOBODY || live_token_roles(t) == live_token_roles(old))) {
-        old->expires_s = t->role != LIVE_NOBODY ? t->expires_s : old->expires_s;
-        *t = *old;
-        const bool is_valid = live_token_state(t, (int64_t)time(NULL)) == LIVE_TOKEN_VALID;
-        if (!is_valid) {
-            cli_error(cli, CLI_TROUBLE, "the account has expired; extend its token %s first",
-                      t->id);
-        }
-        return is_valid;
-    }
-    const bool is_own =
-        old != NULL && cli->token != NULL && strcmp(cli->token->id, old->id) == 0;
-    if (is_own && (live_token_roles(t) & 1U << LIVE_OPERATOR) == 0) {
-        cli_error(cli, CLI_TROUBLE, "this replaces your own account, so tick Operator too");
-        return false;
-    }
-    if (old != NULL) {
-        old->revoked_s = (int64_t)time(NULL);
-    }
-    return has_room(cli, tokens, 1) &&
-           (old == NULL || log_change(cli, "revoked", old, 1, person)) &&
-           add_new(cli, tokens, t, unused);
-}
-
-/* Set each value of `staff` to the token ID of that person's account, and log her invitation.
- */
-static bool
-tokens_for_accounts(struct cli *cli, const json_t *rows, json_t *staff,
-                    const struct live_token *like, const char *person)
-{
-    struct live_tokens tokens = {0}, invited = {0};
-    const int held = lock(cli);
-    if (held < 0) {
-        return false;
-    }
-    bool good = load(cli, &tokens);
-    for (void *at = json_object_iter(staff); good && at != NULL;
-         at = json_object_iter_next(staff, at)) {
-        struct live_token t = *like;
-        t.bound = true;
-        snprintf(t.name, sizeof t.name, "%s", json_object_iter_key(at));
-        good = may_name(cli, &t, json_object_iter_key(at)) &&
-               find_or_add(cli, &tokens, rows, &t, person);
-        if (good && (live_tokens_add(&invited, &t) != STATUS_OK ||
-                     json_object_iter_set_new(staff, at, json_string(t.id)) != 0)) {
-            cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
-            good = false;
-        }
-    }
-    good = good && log_change(cli, "invited", invited.at, invited.count, person) &&
-           save(cli, &tokens);
-    (void)close(held);
-    live_tokens_clear(&invited);
-    live_tokens_clear(&tokens);
-    return good;
-}
-
-struct inviting {
-    struct cli *cli;
-    json_t *staff;
-    const struct live_token *like;
-    const char *person;
-    json_t *answers;
-};
-
-/* STATUS_REFUSED: an error was written. */
-static enum status
-add_invitations(json_t *rows, void *ctx)
-{
-    const struct inviting *v = ctx;
-    const int64_t now_s = (int64_t)time(NULL);
-    const char *name;
-    json_t *id;
-    if (!tokens_for_accounts(v->cli, rows, v->staff, v->like, v->person)) {
-        return STATUS_REFUSED;
-    }
-    json_object_foreach(v->staff, name, id)
-    {
-        char code[ACCOUNT_INVITATION_CHARS];
-        if (!account_invite(rows, json_string_value(id), now_s, code) ||
-            json_array_append_new(v->answers, json_pack("{s:O,s:s,s:s}", "id", id, "name", name,
-                                                        "invitation", code)) != 0) {
-            return STATUS_NO_MEMORY;
-        }
-    }
-    return STATUS_OK;
-}
-
-int
-token_invite_staff(struct cli *cli, json_t *staff, const struct live_token *like,
-                   const char *person)
-{
-    char error[FILE_ERROR_CHARS];
-    json_auto_t *answers = json_array();
-    if (staff == NULL) {
-        return cli_error(cli, CLI_TROUBLE, "the name is one line of at most 63 bytes of UTF-8");
-    }
-    if (cli->member[0] == '\0') {
-        memcpy(cli->member, like->member, sizeof cli->member);
-    }
-    if (!member_may_have(cli, like)) {
-        return CLI_TROUBLE;
-    }
-    const enum status st =
-        accounts_change(cli->home, add_invitations,
-                        &(struct inviting){cli, staff, like, person, answers}, error);
-    if (st != STATUS_OK) {
-        return st == STATUS_REFUSED ? CLI_TROUBLE : cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
-    JSON_EACH (o, answers) {
-        if (cli->json) {
-            cli_answer(cli, o);
-            continue;
-        }
-        cli_print(cli,
-                  "The invitation for %s is shown only now: %s\nWithin seven days, choose \"I "
-                  "have an invitation\" on the sign-in page, and set a password.\n",
-                  json_text(o, "name"), json_text(o, "invitation"));
-    }
-    return CLI_YES;
 }
 
 static int
@@ -682,7 +297,7 @@ token_invite(struct cli *cli, int argc, char **argv)
     }
     const struct view name = text_trim(text_view(argv[1]));
     json_auto_t *staff = json_pack("{s%:b}", name.bytes, name.count, true);
-    if (role != NULL && !may_readmit(cli, staff, &t)) {
+    if (role != NULL && !token_may_readmit(cli, staff, &t)) {
         return CLI_TROUBLE;
     }
     return token_invite_staff(cli, staff, &t, person);
@@ -735,7 +350,7 @@ token_list_all(struct cli *cli)
 {
     static struct live_tokens tokens;
     static struct usage usage;
-    if (!load(cli, &tokens)) {
+    if (!token_file_load(cli, &tokens)) {
         return CLI_TROUBLE;
     }
     usage_load(cli->home, &usage);
@@ -801,8 +416,9 @@ static int
 token_log(struct cli *cli, int argc, char **argv)
 {
     static struct live_tokens tokens;
-    return cli_options(cli, NULL, &argc, argv) && load(cli, &tokens) ? token_list_changes(cli)
-                                                                     : CLI_TROUBLE;
+    return cli_options(cli, NULL, &argc, argv) && token_file_load(cli, &tokens)
+               ? token_list_changes(cli)
+               : CLI_TROUBLE;
 }
 
 /* ---- changing ---- */
@@ -814,26 +430,28 @@ change(struct cli *cli, const char *id, const char *expires, const char *patient
 {
     static struct live_tokens tokens;
     struct live_token *t;
-    int held = lock(cli), code;
+    int held = token_file_lock(cli), code;
     if (held < 0) {
         return CLI_TROUBLE;
     }
-    if (!load(cli, &tokens)) {
+    if (!token_file_load(cli, &tokens)) {
         code = CLI_TROUBLE;
     } else if ((t = live_token_by_id(&tokens, id)) == NULL || !is_managed(cli, t->member)) {
         code = cli_error(cli, CLI_NO, "there is no token %s; huren token list shows them", id);
     } else if (expires == NULL && patients == NULL && !bind) {
         /* A stolen token is revoked even if the log cannot be written. */
-        const bool logged = t->revoked_s != 0 || log_change(cli, "revoked", t, 1, person);
+        const bool logged = t->revoked_s != 0 || token_file_log(cli, "revoked", t, 1, person);
         t->revoked_s = t->revoked_s != 0 ? t->revoked_s : (int64_t)time(NULL);
-        code = save(cli, &tokens) && logged ? CLI_YES : CLI_TROUBLE;
+        code = token_file_save(cli, &tokens) && logged ? CLI_YES : CLI_TROUBLE;
     } else if (t->revoked_s != 0) {
         code = cli_error(cli, CLI_TROUBLE, "the token %s was revoked; create a new one", id);
     } else {
         t->bound = t->bound || bind;
-        const bool valid = may_give_to(cli, t->name) && set_limits(cli, expires, patients, t) &&
-                           (!bind || may_bind(cli, t, t->name));
-        code = valid && log_change(cli, "changed", t, 1, person) && save(cli, &tokens)
+        const bool valid = token_may_give_to(cli, t->name) &&
+                           set_limits(cli, expires, patients, t) &&
+                           (!bind || token_may_bind(cli, t, t->name));
+        code = valid && token_file_log(cli, "changed", t, 1, person) &&
+                       token_file_save(cli, &tokens)
                    ? CLI_YES
                    : CLI_TROUBLE;
     }
@@ -852,7 +470,7 @@ token_extend(struct cli *cli, const char *id, const char *person)
 {
     static struct live_tokens tokens;
     char until[CHARTER_TIME_CHARS] = "never";
-    if (!load(cli, &tokens)) {
+    if (!token_file_load(cli, &tokens)) {
         return CLI_TROUBLE;
     }
     const struct live_token *t = live_token_by_id(&tokens, id);
