@@ -41,6 +41,8 @@ struct export_run {
     uint64_t logs, hashed; /* logs that were read; of which only leaf hashes were checked */
     uint64_t differences;
     json_t *parts, *told; /* parts_io.h */
+    bool continues;       /* The list vouches for the files that an update keeps. */
+    bool has_our_schema;  /* The checked folder has the queries of this release. */
     enum status trouble;
     char error[FILE_ERROR_CHARS]; /* why, if a file is the trouble */
 
@@ -340,6 +342,25 @@ write_schema(struct export_run *r)
     return st;
 }
 
+/* Whoever alters a query can alter parts.json too, so only our own copy vouches for it. */
+static bool
+has_our_schema(const char *folder)
+{
+    char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
+    bool same = true;
+    for (const struct embedded_file *f = embedded_files; same && f->path != NULL; f++) {
+        uint8_t *bytes = NULL;
+        size_t count;
+        if (strncmp(f->path, "schema/", 7) == 0) {
+            snprintf(path, sizeof path, "%s/%s", folder, f->path);
+            same = file_read(path, f->data.count + 1, &bytes, &count, error) == STATUS_OK &&
+                   view_equal(f->data, (struct view){bytes, count});
+            free(bytes);
+        }
+    }
+    return same;
+}
+
 /* Check what can be checked without the logs, and what no log accounts for. */
 static enum status
 check_rest(struct export_run *r)
@@ -357,6 +378,8 @@ check_rest(struct export_run *r)
     export_check_strangers(&r->files, &r->heads, r->task->month == MONTHS_ALL);
     if (r->parts != NULL) {
         export_parts_check(&r->files, r->parts, r->told);
+    } else if (r->has_our_schema) {
+        export_differs(&r->files, "parts.json", NULL, "%s", _("the file is missing"));
     }
     return st;
 }
@@ -364,15 +387,20 @@ check_rest(struct export_run *r)
 static json_t *
 not_covered(const struct export_run *r)
 {
+    bool lacks_months = r->task->month != MONTHS_ALL;
+    for (size_t i = 0; i < r->heads.count; i++) {
+        lacks_months |= r->heads.at[i].month[0] != '\0';
+    }
     const struct {
         const char *name;
         bool applies;
     } gaps[] = {{"parts", r->parts == NULL},
+                {"schema", !r->has_our_schema},
                 {"offers", !r->files.has_offers},
                 {"duties", !r->files.has_duties},
                 {"cells", r->hashed > 0},
                 {"other_logs", !r->task->compare || r->work->logs->count > 0},
-                {"other_months", r->task->month != MONTHS_ALL}};
+                {"other_months", lacks_months}};
     json_t *list = json_array();
     for (size_t i = 0; i < sizeof gaps / sizeof *gaps; i++) {
         if (gaps[i].applies) {
@@ -389,9 +417,13 @@ open_files(struct export_run *r)
         .folder = r->task->folder, .differs = differs, .could_not = could_not, .ctx = r};
     r->told = json_object();
     TRY(export_files_list(&r->files));
-    r->parts =
-        r->task->check ? export_parts_read(r->task->folder) : export_parts_begin(&r->files);
-    if (r->task->check && r->parts != NULL) {
+    if (!r->task->check) {
+        r->parts = export_parts_begin(&r->files, &r->continues);
+        return STATUS_OK;
+    }
+    r->parts = export_parts_read(r->task->folder);
+    r->has_our_schema = has_our_schema(r->task->folder);
+    if (r->parts != NULL) {
         r->files.has_offers = r->files.has_duties = true;
     }
     return STATUS_OK;
@@ -439,7 +471,7 @@ open_run(struct export_run *r)
     if (st == STATUS_OK && (!t->check || t->compare)) {
         st = sources_list(&r->sources, r->work, r->store, could_not, r);
     }
-    if (st == STATUS_OK && t->update) {
+    if (st == STATUS_OK && t->update && r->continues) {
         r->changes = calloc(r->sources.count + 1, sizeof *r->changes);
         if (r->changes == NULL) {
             return STATUS_NO_MEMORY;

@@ -59,10 +59,11 @@ export_parts_read(const char *folder)
 }
 
 json_t *
-export_parts_begin(const struct export_files *f)
+export_parts_begin(const struct export_files *f, bool *continues)
 {
     json_t *parts = export_parts_read(f->folder);
-    if (compare_part(f->folder, parts, "logs.csv") != STATUS_OK) {
+    *continues = compare_part(f->folder, parts, "logs.csv") == STATUS_OK;
+    if (!*continues) {
         json_decref(parts);
         parts = json_object();
         for (size_t i = 0; i < f->count; i++) {

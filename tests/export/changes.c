@@ -63,6 +63,10 @@ an_update_writes_only_the_months_that_change(void **state)
         assert_true(updated > 0 && updated < whole);
         assert_int_equal(write_export(true), 0);
     }
+    /* A new list must not vouch for what happened while there was none. */
+    run_shell("cd $FOLDER/updated && rm parts.json && truncate -s 0 decisions/*/*/*");
+    (void)write_export(true);
+    run_shell("diff -r $FOLDER/updated $FOLDER/whole");
     exported_close(&x);
 }
 

@@ -44,6 +44,8 @@ print_gaps(struct cli *cli, const json_t *counts)
     static const char *const words[][2] = {
         {"parts", N_("whether a file is missing or altered, because parts.json is absent, as "
                      "in exports of earlier releases")},
+        {"schema",
+         N_("the queries in schema/, which were altered or are those of another release")},
         {"offers", N_("the table offers, which is absent")},
         {"duties", N_("the table duties, which is absent")},
         {"cells", N_("whether the cells agree with the logs that were not named")},
