@@ -464,19 +464,6 @@ body_max(const struct turn *t)
     return r != NULL && r->method == ROUTE_UPLOAD ? LIVE_BUNDLE_BYTES_MAX : LIVE_BODY_BYTES_MAX;
 }
 
-void
-site_admit(struct site *s, const struct live_request *q, struct live_answer *a)
-{
-    struct turn t = {.site = s, .q = q, .a = a, .path = q->path};
-    authenticate(&t);
-    a->body_max = body_max(&t);
-    if (a->body_max > 0) {
-        memcpy(a->admitted, t.token.id, sizeof t.token.id);
-    } else {
-        answer(&t);
-    }
-}
-
 static enum live_lane
 lane_of(struct turn t)
 {
@@ -486,20 +473,48 @@ lane_of(struct turn t)
     if (sign_in_hashes(t.q)) {
         return LANE_PASSWORDS;
     }
+    /* The session of a proxy's user begins only when her first request is answered. */
+    struct live_session first = {0};
+    const struct live_token *account = t.session == NULL ? sign_in_proxied_account(&t) : NULL;
+    if (account != NULL) {
+        first.roles =
+            live_token_roles(account) | (account->member[0] == '\0' ? 0 : ROUTE_CLINIC);
+        t.session = &first;
+    }
     return t.session != NULL && find_route(&t) ? lane_of_page(t.route) : LANE_DESK;
 }
 
 /* A request of the back office comes twice, so a token that is revoked while the request waits
  * in its lane is refused. */
+static void
+answer_in_lane(struct turn *t)
+{
+    const bool may_move = t->site->options.hand_over != NULL && t->q->lane == LANE_DESK;
+    t->a->moves_to = may_move ? lane_of(*t) : LANE_DESK;
+    if (t->a->moves_to == LANE_DESK) {
+        answer(t);
+    }
+}
+
+void
+site_admit(struct site *s, const struct live_request *q, struct live_answer *a)
+{
+    struct turn t = {.site = s, .q = q, .a = a, .path = q->path};
+    authenticate(&t);
+    a->body_max = body_max(&t);
+    if (a->body_max > 0) {
+        memcpy(a->admitted, t.token.id, sizeof t.token.id);
+    } else {
+        answer_in_lane(&t);
+    }
+}
+
 void
 site_answer(struct site *s, const struct live_request *q, struct live_answer *a)
 {
     struct turn t = {.site = s, .q = q, .a = a, .path = q->path};
     authenticate(&t);
-    a->moves_to = s->options.hand_over != NULL && q->lane == LANE_DESK ? lane_of(t) : LANE_DESK;
-    if (a->moves_to == LANE_DESK) {
-        answer(&t);
-    }
+    answer_in_lane(&t);
 }
 
 json_t *

@@ -11,6 +11,7 @@
 
 #include <cmocka.h>
 
+#include "node/live/turn.h"
 #include "proto/words.h"
 #include "tests/live/fixture.h"
 #include "tests/live/written_answer.h"
@@ -609,6 +610,48 @@ test_links_that_nobody_opened_make_room(void **state)
     }
 }
 
+static const struct accounts *
+given_accounts(void *ctx)
+{
+    return ctx;
+}
+
+static bool
+never_hand_over(void *ctx, struct turn *t)
+{
+    (void)ctx;
+    fail_msg("%s was answered outside its lane", t->path);
+    return false;
+}
+
+static void
+test_the_first_request_through_a_proxy_waits_in_its_lane(void **state)
+{
+    (void)state;
+    struct live_token *hers = &tokens.at[LIVE_OPERATOR - LIVE_DOCTOR];
+    json_auto_t *rows = json_pack("{s:{}}", hers->id);
+    strcpy(hers->name, "IT1");
+    site->options.ctx = &(struct accounts){.rows = rows};
+    site->options.accounts = given_accounts;
+    site->options.hand_over = never_hand_over;
+    const char *const paths[] = {"/", "/state", "/tokens"};
+    const enum live_lane lanes[] = {LANE_PAGES, LANE_PAGES, LANE_URGENT};
+    for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {
+        const struct live_request q = {.path = paths[i],
+                                       .host = "",
+                                       .cookie = "",
+                                       .languages = "",
+                                       .proxy_user = "IT1",
+                                       .proxy_token = tokens_of[LIVE_PROXY],
+                                       .now_s = now_s};
+        struct live_answer plain = {0}, with_body = {0};
+        site_answer(site, &q, &plain);
+        site_admit(site, &q, &with_body);
+        assert_int_equal(plain.moves_to, lanes[i]);
+        assert_int_equal(with_body.moves_to, lanes[i]);
+    }
+}
+
 int
 main(void)
 {
@@ -631,6 +674,7 @@ main(void)
         TEST(test_a_page_belongs_to_one_patient_for_good),
         TEST(test_a_page_that_ended_keeps_what_was_typed),
         TEST(test_one_click_recognizes_and_the_rest_is_ordered),
+        TEST(test_the_first_request_through_a_proxy_waits_in_its_lane),
         TEST(test_links_that_nobody_opened_make_room),
         TEST(test_the_doctors_pages_need_no_newer_browser),
     };

@@ -88,9 +88,9 @@ names_user(const struct live_request *q)
     return q->proxy_user != NULL && q->proxy_user[0] != '\0';
 }
 
-/* The account that a valid proxy names, or NULL.  A proxy speaks for one institution. */
-static const struct live_token *
-find_proxied_account(struct turn *t)
+/* A proxy speaks for one institution. */
+const struct live_token *
+sign_in_proxied_account(struct turn *t)
 {
     const struct site_options *o = &t->site->options;
     char member[sizeof t->token.member];
@@ -109,7 +109,7 @@ sign_in_by_proxy(struct turn *t)
         forms_sign_in(t, NULL, NULL);
         return false;
     }
-    const struct live_token *account = find_proxied_account(t);
+    const struct live_token *account = sign_in_proxied_account(t);
     const struct live_token named = account == NULL ? t->token : *account;
     t->act = "/login/proxy";
     if (account == NULL || !gate_id(t, named.id) || !sign_in_admit_member(t)) {
@@ -127,7 +127,7 @@ bool
 sign_in_holds(struct turn *t, const struct live_session *s)
 {
     if (s->how == SIGNED_IN_BY_PROXY || names_user(t->q)) {
-        const struct live_token *account = find_proxied_account(t);
+        const struct live_token *account = sign_in_proxied_account(t);
         return account != NULL && strcmp(account->id, s->token) == 0;
     }
     const struct accounts *all = gate_accounts(t);

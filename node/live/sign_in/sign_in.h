@@ -11,6 +11,8 @@ bool sign_in_hashes(const struct live_request *q);
 /* Does it post any form of the sign-in?  Such a request belongs to no session. */
 bool sign_in_is_posted(const struct live_request *q);
 void sign_in_by_token(struct turn *t);
+/* The account that a valid proxy names, or NULL. */
+const struct live_token *sign_in_proxied_account(struct turn *t);
 /* Begin the session of the user whom a proxy names.  False: the request has been answered, with
  * the sign-in page or a refusal. */
 bool sign_in_by_proxy(struct turn *t);
