@@ -8,6 +8,7 @@
 #include "proto/json/json_alloc.h"
 
 #define LEVEL_FILE "level3"
+#define LOCKS_FILE "locked-accounts"
 enum { FILE_BYTES_MAX = 2048 * LIVE_TOKENS_MAX, LEVEL_BYTES_MAX = 64, STEPS_KEPT = 120 };
 static const char pending[] = "pending\n";
 
@@ -127,36 +128,67 @@ account_invite(json_t *rows, const char *id, int64_t now_s,
         rows, id, json_pack("{s:s,s:I}", "invitation", digest, "since", (json_int_t)now_s));
 }
 
-struct used_code {
+/* A row of the used codes or of the locks. */
+struct stamp {
     const char *id;
-    int64_t step;
+    int64_t at;
 };
+
+static void
+forget_distant(json_t *rows, int64_t now, int64_t kept)
+{
+    const char *id;
+    json_t *value;
+    void *next;
+    json_object_foreach_safe(rows, next, id, value)
+    {
+        const int64_t at = json_integer_value(value);
+        if (at < now - kept || at > now + kept) {
+            json_object_del(rows, id);
+        }
+    }
+}
 
 static enum status
 spend_code(json_t *rows, void *ctx)
 {
-    const struct used_code *code = ctx;
-    const char *id;
-    json_t *step;
-    void *next;
-    json_object_foreach_safe(rows, next, id, step)
-    {
-        const int64_t used = json_integer_value(step);
-        if (used < code->step - STEPS_KEPT || used > code->step + STEPS_KEPT) {
-            json_object_del(rows, id);
-        }
-    }
-    if (json_number(rows, code->id) >= code->step) {
+    const struct stamp *code = ctx;
+    forget_distant(rows, code->at, STEPS_KEPT);
+    if (json_number(rows, code->id) >= code->at) {
         return STATUS_REFUSED;
     }
-    return json_set_number(rows, code->id, code->step) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
+    return json_set_number(rows, code->id, code->at) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
 }
 
 enum status
 accounts_spend_code(const char *home, const char *id, int64_t step,
                     char error[FILE_ERROR_CHARS])
 {
-    return change_rows(home, "used-codes", spend_code, &(struct used_code){id, step}, error);
+    return change_rows(home, "used-codes", spend_code, &(struct stamp){id, step}, error);
+}
+
+bool
+accounts_is_locked(const char *home, const char *credential, int64_t now_s)
+{
+    char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
+    json_auto_t *rows = read_rows(path_of(home, LOCKS_FILE, path), error);
+    forget_distant(rows, now_s, ACCOUNT_LOCK_S - 1);
+    return json_object_get(rows, credential) != NULL;
+}
+
+static enum status
+add_lock(json_t *rows, void *ctx)
+{
+    const struct stamp *lock = ctx;
+    forget_distant(rows, lock->at, ACCOUNT_LOCK_S);
+    return json_set_number(rows, lock->id, lock->at) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
+}
+
+enum status
+accounts_lock(const char *home, const char *credential, int64_t now_s,
+              char error[FILE_ERROR_CHARS])
+{
+    return change_rows(home, LOCKS_FILE, add_lock, &(struct stamp){credential, now_s}, error);
 }
 
 enum status

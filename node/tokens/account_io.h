@@ -1,4 +1,4 @@
-/* tokens/account_io.h: the files HOME/accounts (account.h), HOME/level3 and HOME/used-codes.
+/* tokens/account_io.h: the files accounts (account.h), level3, used-codes and locked-accounts.
  *
  * The level has a file of its own, so that root can lower it whatever else is damaged. */
 #ifndef NODE_TOKENS_ACCOUNT_IO_H
@@ -28,6 +28,13 @@ MUST_USE bool account_invite(json_t *rows, const char *id, int64_t now_s,
  * STATUS_REFUSED: it has used this code or a later one before. */
 MUST_USE enum status accounts_spend_code(const char *home, const char *id, int64_t step,
                                          char error[FILE_ERROR_CHARS]);
+
+/* A lock is kept in a file, so that a restart does not lift it.  A damaged file locks nobody.
+ */
+enum { ACCOUNT_LOCK_S = 600 };
+bool accounts_is_locked(const char *home, const char *credential, int64_t now_s);
+MUST_USE enum status accounts_lock(const char *home, const char *credential, int64_t now_s,
+                                   char error[FILE_ERROR_CHARS]);
 
 /* LEVEL_3 takes effect only if it is pending, and LEVEL_3_PENDING only at LEVEL_2. */
 MUST_USE enum status accounts_set_level(const char *home, enum account_level level,

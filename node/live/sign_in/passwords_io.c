@@ -6,7 +6,7 @@
 #include "node/tokens/account_io.h"
 #include "node/tokens/password.h"
 
-enum { FAILURES_MAX = 5, LOCK_S = 600, CODE_CHARS = 16 };
+enum { FAILURES_MAX = 5, CODE_CHARS = 16 };
 
 /* A form and its account.  These are copies, because others run while a password is hashed. */
 struct attempt {
@@ -21,6 +21,8 @@ struct attempt {
     bool changes; /* The form has a new password. */
     bool enrols;  /* The account has no authenticator, so `secret` is the form's. */
     bool matches;
+    bool was_locked; /* The file of locks has the account. */
+    bool is_last;    /* If this attempt fails, it locks the account. */
     enum status saved;
     char error[FILE_ERROR_CHARS];
 };
@@ -87,8 +89,17 @@ static void
 check_password(const char *home, void *attempt)
 {
     struct attempt *a = attempt;
-    (void)home;
+    a->was_locked = accounts_is_locked(home, a->credential, a->now_s);
     a->matches = password_matches(a->password, a->hash);
+}
+
+/* Every failure writes the file, so that the time of the answer reveals no account. */
+static void
+save_failure(const char *home, void *attempt)
+{
+    struct attempt *a = attempt;
+    const bool locks = a->is_last && !a->was_locked;
+    a->saved = accounts_lock(home, locks ? a->credential : "", a->now_s, a->error);
 }
 
 static enum status
@@ -151,14 +162,15 @@ save(struct turn *t, struct attempt *a, void (*refuse)(struct turn *))
  * belongs to the credential, so a new invitation lifts a lock.  False: the account is locked.
  */
 static bool
-count_attempt(struct gate *g, const struct attempt *a)
+count_attempt(struct gate *g, struct attempt *a)
 {
     if (g->attempts == NULL) {
         g->attempts = json_object();
     }
     const json_t *last = json_object_get(g->attempts, a->credential);
-    const bool is_recent = llabs(a->now_s - json_number(last, "at")) < LOCK_S;
+    const bool is_recent = llabs(a->now_s - json_number(last, "at")) < ACCOUNT_LOCK_S;
     const json_int_t count = is_recent ? json_number(last, "count") : 0;
+    a->is_last = count + 1 == FAILURES_MAX;
     return count < FAILURES_MAX &&
            json_object_set_new(
                g->attempts, a->credential,
@@ -186,7 +198,10 @@ sign_in(struct turn *t, struct attempt *a)
     const bool is_open = count_attempt(&t->site->gate, a);
     const bool needs_code = !a->enrols && (a->level == LEVEL_3 || a->code[0] != '\0');
     o->unlocked(o->ctx, check_password, a);
-    if (!is_open || !a->matches || (needs_code && a->step == 0)) {
+    if (a->was_locked) { /* Attempts during a lock do not prolong it. */
+        json_object_del(t->site->gate.attempts, a->credential);
+    }
+    if (!is_open || a->was_locked || !a->matches || (needs_code && a->step == 0)) {
         refuse_password(t);
         return;
     }
@@ -226,6 +241,12 @@ post_password(struct turn *t)
     const struct accounts *all = gate_accounts(t);
     read_attempt(t, all, account_by_name(all->rows, o->tokens(o->ctx), member, staff), &a);
     sign_in(t, &a);
+    if (t->a->status == 401) {
+        o->unlocked(o->ctx, save_failure, &a);
+        if (a.saved != STATUS_OK && a.is_last) {
+            o->log(o->ctx, a.error);
+        }
+    }
     sodium_memzero(&a, sizeof a);
 }
 

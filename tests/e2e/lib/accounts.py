@@ -252,7 +252,16 @@ def level_3():
     (HOME / "accounts").write_bytes(whole)
 
 
+def lock():
+    for _ in range(5):
+        attempt("changed", "wrong")
+
+
 def after_rollback():
+    pass_time(300)
+    check("a restart lifts no lock", not any(sign_in("changed") for _ in range(5)))
+    pass_time(300)
+    check("nor does it prolong one", sign_in("changed"))
     check("accounts work after the next upgrade", sign_in("kept") and node.run("token", "level") == [{"level": 2, "pending": False}])
 
 
