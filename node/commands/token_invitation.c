@@ -96,13 +96,19 @@ add_invitations(json_t *rows, void *ctx)
     const int64_t now_s = (int64_t)time(NULL);
     const char *name;
     json_t *id;
+    const struct live_token *inviter = v->cli->token;
+    const bool needs_two = inviter != NULL && accounts_current(v->cli->home)->level == LEVEL_3;
     if (!tokens_for_accounts(v->cli, rows, v->staff, v->like, v->person)) {
         return STATUS_REFUSED;
     }
     json_object_foreach(v->staff, name, id)
     {
         char code[ACCOUNT_INVITATION_CHARS];
-        if (!account_invite(rows, json_string_value(id), now_s, code) ||
+        const bool invited =
+            needs_two
+                ? account_invite_half(rows, json_string_value(id), inviter->name, now_s, code)
+                : account_invite(rows, json_string_value(id), now_s, code);
+        if (!invited ||
             json_array_append_new(v->answers, json_pack("{s:O,s:s,s:s}", "id", id, "name", name,
                                                         "invitation", code)) != 0) {
             return STATUS_NO_MEMORY;

@@ -43,11 +43,11 @@ token_may_name(struct cli *cli, const struct live_token *t, const char *name)
         cli_error(cli, CLI_TROUBLE, "the name is one line of at most 63 bytes of UTF-8");
         return false;
     }
-    if (t->role == LIVE_PROXY && cli->token != NULL &&
-        accounts_current(cli->home)->level == LEVEL_3) {
-        cli_error(
-            cli, CLI_TROUBLE,
-            "a proxy can name anybody, so at level 3 only huren token new creates its token");
+    const bool reads_patients = t->role == LIVE_PROXY || t->role == LIVE_INTEGRATION;
+    if (reads_patients && cli->token != NULL && accounts_current(cli->home)->level == LEVEL_3) {
+        cli_error(cli, CLI_TROUBLE,
+                  "this token opens patients' results without a code, so at level 3 only huren "
+                  "token new on the server creates it");
         return false;
     }
     return (!t->bound || token_may_bind(cli, t, name)) && token_may_give_to(cli, name);

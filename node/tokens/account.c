@@ -35,10 +35,9 @@ account_digest(const char *text, char out[ACCOUNT_DIGEST_CHARS])
 }
 
 static bool
-is_invited(const json_t *row, int64_t now_s)
+is_recent(const json_t *row, int64_t now_s)
 {
-    return json_has_text(row, "invitation") &&
-           json_number(row, "since") > now_s - ACCOUNT_INVITATION_S;
+    return json_number(row, "since") > now_s - ACCOUNT_INVITATION_S;
 }
 
 const char *
@@ -50,7 +49,7 @@ account_by_invitation(json_t *rows, const char *invitation, int64_t now_s)
     account_digest(invitation, digest);
     json_object_foreach(rows, id, row)
     {
-        if (json_says(row, "invitation", digest) && is_invited(row, now_s)) {
+        if (json_says(row, "invitation", digest) && is_recent(row, now_s)) {
             return id;
         }
     }
@@ -66,5 +65,8 @@ account_state(const json_t *row, int64_t now_s)
     if (json_has_text(row, "password")) {
         return "active";
     }
-    return is_invited(row, now_s) ? "invited" : "lapsed";
+    if (!is_recent(row, now_s)) {
+        return "lapsed";
+    }
+    return json_has_text(row, "half") ? "half" : "invited";
 }

@@ -35,8 +35,8 @@ const struct live_token *account_by_name(const json_t *rows, const struct live_t
                                          const char *member, const char *name);
 /* The token ID of the account that has this unexpired invitation, or NULL. */
 const char *account_by_invitation(json_t *rows, const char *invitation, int64_t now_s);
-/* Return "active", "invited" or "lapsed", which needs a new invitation.  NULL: `row` is NULL.
- */
+/* Return "active", "invited", "half" (account_invite_half) or "lapsed", which needs a new
+ * invitation.  NULL: `row` is NULL. */
 const char *account_state(const json_t *row, int64_t now_s);
 
 /* The form in which an invitation is stored. */

@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 #include <sodium.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "node/home/change_lock_io.h"
@@ -114,18 +115,45 @@ account_replace(json_t *rows, const char *id, json_t *fields)
            json_object_set(row, "retired", retired) == 0 && json_object_set(rows, id, row) == 0;
 }
 
+static bool
+set_invitation(json_t *rows, const char *id, int64_t now_s, const char *code)
+{
+    char digest[ACCOUNT_DIGEST_CHARS];
+    account_digest(code, digest);
+    return account_replace(
+        rows, id, json_pack("{s:s,s:I}", "invitation", digest, "since", (json_int_t)now_s));
+}
+
 bool
 account_invite(json_t *rows, const char *id, int64_t now_s,
                char invitation[ACCOUNT_INVITATION_CHARS])
 {
     uint16_t r[5];
-    char digest[ACCOUNT_DIGEST_CHARS];
     randombytes_buf(r, sizeof r);
     snprintf(invitation, ACCOUNT_INVITATION_CHARS, "%04x-%04x-%04x-%04x-%04x", r[0], r[1], r[2],
              r[3], r[4]);
-    account_digest(invitation, digest);
-    return account_replace(
-        rows, id, json_pack("{s:s,s:I}", "invitation", digest, "since", (json_int_t)now_s));
+    return set_invitation(rows, id, now_s, invitation);
+}
+
+bool
+account_invite_half(json_t *rows, const char *id, const char *inviter, int64_t now_s,
+                    char half[ACCOUNT_INVITATION_CHARS])
+{
+    const json_t *row = json_object_get(rows, id);
+    const bool is_second = row != NULL && strcmp(account_state(row, now_s), "half") == 0 &&
+                           strcasecmp(json_text(row, "half_by"), inviter) != 0;
+    uint16_t r[3];
+    randombytes_buf(r, sizeof r);
+    snprintf(half, ACCOUNT_INVITATION_CHARS,
+             is_second ? "...%04x-%04x-%04x" : "%04x-%04x-%04x...", r[0], r[1], r[2]);
+    if (!is_second) {
+        return account_replace(rows, id,
+                               json_pack("{s:s,s:s,s:I}", "half", half, "half_by", inviter,
+                                         "since", (json_int_t)now_s));
+    }
+    char whole[2 * ACCOUNT_INVITATION_CHARS];
+    snprintf(whole, sizeof whole, "%s%s", json_text(row, "half"), half);
+    return set_invitation(rows, id, now_s, whole);
 }
 
 /* A row of the used codes or of the locks. */

@@ -23,6 +23,11 @@ MUST_USE bool account_replace(json_t *rows, const char *id, json_t *fields);
 /* Replace its credential with a new invitation, likewise. */
 MUST_USE bool account_invite(json_t *rows, const char *id, int64_t now_s,
                              char invitation[ACCOUNT_INVITATION_CHARS]);
+/* The same, but `inviter` learns only half of the code, and so cannot use it herself.  The row
+ * has the first half in "half" and "half_by", and no invitation, until another person asks for
+ * the second. */
+MUST_USE bool account_invite_half(json_t *rows, const char *id, const char *inviter,
+                                  int64_t now_s, char half[ACCOUNT_INVITATION_CHARS]);
 
 /* Record that an account has used the code of this time step.
  * STATUS_REFUSED: it has used this code or a later one before. */

@@ -4,6 +4,14 @@
 
 enum { AT_ONCE_MAX = 500 };
 
+/* The form may complete an invitation if that changes neither its roles nor its expiry. */
+static bool
+awaits_half(const json_t *o)
+{
+    return json_says(o, "account", "half") && json_says(o, "roles", "doctor") &&
+           json_number(o, "expires") == 0;
+}
+
 /* Map each staff number to "account", or to "left" if her last token was revoked. */
 static json_t *
 find_known(const struct turn *t, const json_t *tokens)
@@ -17,7 +25,8 @@ find_known(const struct turn *t, const json_t *tokens)
         if (json_number(o, "revoked") != 0) {
             json_set_text(known, name, "left");
         } else {
-            json_set_text(known, name, json_has_text(o, "account") ? "account" : "");
+            json_set_text(known, name,
+                          json_has_text(o, "account") && !awaits_half(o) ? "account" : "");
         }
     }
     return known;
@@ -104,6 +113,13 @@ invitations_put_codes(struct page *p, const struct turn *t, const json_t *made)
         _("Give each person her code now. It is not shown again, and sets a password once "
           "within seven days, at:"),
         t->site->options.public_url);
+    if (gate_accounts(t)->level == LEVEL_3) {
+        page_html(
+            p, "<p>%s</p>",
+            _("At level 3 you see only half of each code. The other half comes from a second "
+              "operator, who invites the same person. The holder types both, joined at the "
+              "dots. Without a second operator, run huren token invite on the server."));
+    }
     page_html(p, "<table class=card id=invitations><tr><th scope=col>%s<th scope=col>%s",
               _("Staff number"), _("Invitation code"));
     JSON_EACH (o, made) {

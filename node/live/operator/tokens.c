@@ -31,6 +31,9 @@ put_time(struct page *p, const char *heading, long long at_s, const char *withou
 static const char *
 kind_of(const json_t *o)
 {
+    if (json_says(o, "account", "half")) {
+        return _("awaits a second operator's invitation");
+    }
     if (json_says(o, "account", "invited")) {
         return _("has an invitation");
     }

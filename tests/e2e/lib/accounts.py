@@ -232,8 +232,20 @@ def level_3():
     check("a code works once", sign_in("IT1", code=f"{once[:3]} {once[3:]}") and not sign_in("IT1", code=once))
     for fields in {"name": "IT1", "invite": 1}, {"name": " it1"}, {"name": "IT1", "member": "h3", "invite": 1}:
         check("nobody gives herself a role", "ask another operator" in manage(operator, role="doctor", **fields))
-    check("nor a proxy", "<code>" not in manage(operator, role="proxy", name="mine"))
-    invitation = re.search("<code>(.*?)<", manage(operator, role="doctor", name="D5", invite=1))[1]
+    for role in "proxy", "integration":
+        check(f"nor a token for {role}", "only huren token new" in manage(operator, role=role, name="mine"))
+    accept(invite("IT2", "--role", "operator"), secret=secret, code=code(secret))
+    colleague = sign_in("IT2", code=code(secret, 30))
+
+    def half(cookie, **fields):
+        return re.search("only half.*?<code>(.*?)<", manage(cookie, **fields), re.S)[1]
+
+    for name, fields in ("P1", {"again": row("P1")["id"]}), ("D5", {"role": "doctor", "name": "D5", "invite": 1}):
+        earlier, first = half(operator, **fields), half(operator, **fields)
+        check("one operator gets no invitation", {accept(text).status for text in ("", first, earlier + first)} == {401})
+        second = half(colleague, physicians=1, staff=name) if name == "P1" else half(colleague, again=row(name)["id"])
+        invitation = first + second
+        check("it takes the halves of two", [accept(text).status for text in (first, second, invitation)] == [401, 401, 422])
     hers = secret_of(accept(invitation).text)
     check("an invitation adds an authenticator", accept(invitation, secret=hers, code=code(hers)).status == 200 and sign_in("D5", code=code(hers, 30)))
     asked = attempt("kept")
