@@ -84,7 +84,20 @@ expect 0 --home "$home" backup --scheduled
 err_has "a full backup replaces it"
 expect 0 verify "$target/$newest"
 lines 1 disk
+expect 0 --home "$home" --json token new --role doctor
+token=$(sed 's/.*"id":"\([0-9a-f]*\)".*/\1/' "$work/out")
 
 # The schedule: the last backup is of yesterday.
 sed -i -E "s/\"(made|scheduled|tried)\": [0-9]+/\"\1\": $(($(date +%s) - 100000))/" "$home/.last-backup"
 wait_status "$home" 30 "s['backup']['made'][:13] >= '$(TZ=Asia/Shanghai date -d '-1 hour' +%FT%H)'"
+
+# A revocation an hour later does not wait for the night, so a restore knows it without any other member.
+expect 0 --home "$home" token revoke "$token"
+earlier=$(($(date +%s) - 3601))
+sed -i -E "s/\"(made|scheduled|tried)\": [0-9]+/\"\1\": $earlier/" "$home/.last-backup"
+backed_up() { ! grep -q ": $earlier" "$home/.last-backup"; }
+wait_until "the revocation is backed up" backed_up
+newest=$(sed -n 's/.*"name": "\(.*\)".*/\1/p' "$home/.last-backup")
+expect 0 restore "$target/$newest" --home "$work/new" --passphrase-file "$work/backup.pass"
+expect 0 --home "$work/new" token list
+out_has revoked

@@ -7,6 +7,7 @@
 #include "node/engine/engine.h"
 #include "node/engine/parts.h"
 #include "node/engine/warnings.h"
+#include "node/tokens/account_io.h"
 #include "proto/timer.h"
 
 enum { LOOK_MS = 1000, HOUR_S = 3600, GRACE_S = 2 * HOUR_S };
@@ -18,6 +19,27 @@ struct backups {
 
 extern const struct part engine_backups_part;
 
+/* A restored node honours the backup's tokens and passwords until its journal is back, which
+ * takes days by USB drive.  So their changes are backed up early, but at most hourly. */
+static bool
+is_due_for_access(const struct engine *e, const struct backup_history *h, int64_t now_s)
+{
+    static const char *const files[] = {"tokens", ACCOUNTS_FILE};
+    if (e->config->backup.target[0] == '\0' || now_s - h->tried_s < HOUR_S) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+        char path[HOME_IO_PATH_CHARS];
+        struct file_seen file = {0};
+        const bool exists =
+            home_io_path(e->path, files[i], path) == STATUS_OK && file_changed(path, &file);
+        if (exists && file.at_s >= h->scheduled_s && file.at_s <= now_s) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 on_tick(struct engine *e, int64_t now_ms)
 {
@@ -25,7 +47,9 @@ on_tick(struct engine *e, int64_t now_ms)
     if (e->daemon && timer_every(&b->looked_ms, now_ms, LOOK_MS)) {
         struct backup_history h;
         backup_history_read(e->path, &h);
-        b->due = schedule_is_due(e->config, &h, e->config_seen.at_s, engine_system_ms() / 1000);
+        const int64_t now_s = engine_system_ms() / 1000;
+        b->due = schedule_is_due(e->config, &h, e->config_seen.at_s, now_s) ||
+                 is_due_for_access(e, &h, now_s);
     }
 }
 
