@@ -23,12 +23,14 @@ add_periods(ProtobufCMessage *row, void *user)
     for (size_t i = 0; i < m->n_listings; i++) {
         p->all[i] = m->listings[i];
     }
+    /* After a deadline, a member whose listings were unknown would be on no list for good. */
+    const bool counts_as_listed = !m->listings_known && p->period.to[0] == '\0';
     for (size_t i = 0; i < charter_pack_count(p->charter) && p->count < GOVERN_PACKS_MAX; i++) {
         char *pack = charter_pack_at(p->charter, i)->pack;
         const Hr__Listing *now = govern_listing(m, pack, p->period.from);
         /* A readmission must not put the member on a list that it was not on. */
         const bool is_on_list =
-            now != NULL ? strcmp(now->status, "exited") != 0 : !m->listings_known;
+            now != NULL ? strcmp(now->status, "exited") != 0 : counts_as_listed;
         const bool is_so = now != NULL && strcmp(now->status, p->period.status) == 0 &&
                            strcmp(now->to, p->period.to) == 0;
         if (is_on_list && !is_so) {

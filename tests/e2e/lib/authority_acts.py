@@ -1,6 +1,8 @@
 """PROGRAM HUREN CHECKOUT OLD_HUREN: see ../authority_acts.sh.  The helpers are those of tests/cases/known."""
 import contextlib
 import glob
+import pathlib
+import re
 import shutil
 import sys
 
@@ -36,6 +38,12 @@ def standing():
         carry()
         return draft, notice
 
+    source = pathlib.Path(home("authority"), "members.yaml")
+    source.write_text(re.sub(r"(h3\.join.*?)listings:\n[^\n]*", r"\1listings_known: no", source.read_text(), flags=re.S))
+    must("authority", "charter", "build", "members", source, "--version", "2", "-o", unknown := work + "/unknown.charter")
+    must("authority", "charter", "sign", unknown, *KEY)
+    must("authority", "charter", "adopt", unknown)
+    assert "is on no list" in act("rectifying", 422, subject="h3", deadline=today(30))[0]
     publish("h1", "R1", 1, "4.10")
     offered("h2", 1, "4.10")
     recognizes("h2", 1, "4.10")
