@@ -1,36 +1,72 @@
 #include "node/lookup/entries.h"
 
+#include "node/lookup/released.h"
+#include "node/publish/journal/grants.h"
 #include "node/recall/rows.h"
 #include "proto/base.h"
 
 enum { EXAMINATIONS_MAX = 64, DAY_S = 86400 };
 
+/* Any entry may have a release, because the index does not show an opt-out. */
+static enum status
+find_release(const struct lookup *l, struct store_txn *txn, const struct candidate *c,
+             struct released *list, int64_t *until_s)
+{
+    if (lookup_is_local(l, c)) {
+        return STATUS_OK;
+    }
+    if (strcmp(c->node, l->place.node) == 0) {
+        const enum status st =
+            grants_until(txn, l->place.network, c->log, c->leaf, l->place.institution, until_s);
+        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    }
+    if (strcmp(list->institution, c->node) != 0) {
+        TRY(released_load(txn, l->place.network, c->node, list));
+    }
+    *until_s = released_until(list, c->origin, c->leaf);
+    return STATUS_OK;
+}
+
+/* A sum does not depend on the order in which holders answer. */
+static enum status
+add_entry(const struct lookup *l, struct store_txn *txn, const struct candidate *c,
+          struct released *list, uint64_t *sum)
+{
+    static const uint64_t fnv_prime = UINT64_C(0x100000001b3);
+    struct recall_row row = recall_row_of(RECALL_HEARD, "", c->origin, c->leaf);
+    int64_t released_until_s = 0;
+    TRY(find_release(l, txn, c, list, &released_until_s));
+    const enum status st = c->state == CANDIDATE_LIVE
+                               ? recall_row_get(txn, l->place.network, &row)
+                               : STATUS_NOT_FOUND;
+    const uint64_t facts[] = {c->leaf,  c->state,        c->disputed,
+                              c->newer, st == STATUS_OK, (uint64_t)released_until_s};
+    uint64_t hash;
+    memcpy(&hash, &c->sealed, sizeof hash);
+    for (size_t k = 0; k < sizeof facts / sizeof *facts; k++) {
+        hash = (hash ^ facts[k]) * fnv_prime;
+        hash ^= hash >> 32;
+    }
+    *sum += hash;
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 enum status
 entries_version(const struct lookup *l, struct store_txn *txn, uint64_t *out)
 {
-    static const uint64_t fnv_prime = UINT64_C(0x100000001b3);
-    uint64_t sum =
-        l->left_out; /* A sum does not depend on the order in which holders answer. */
-    for (size_t i = 0; i < l->candidates.count; i++) {
-        const struct candidate *c = &l->candidates.at[i];
-        struct recall_row row = recall_row_of(RECALL_HEARD, "", c->origin, c->leaf);
-        const enum status st = c->state == CANDIDATE_LIVE
-                                   ? recall_row_get(txn, l->place.network, &row)
-                                   : STATUS_NOT_FOUND;
-        if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
-            return st;
-        }
-        const uint64_t facts[] = {c->leaf, c->state, c->disputed, c->newer, st == STATUS_OK};
-        uint64_t hash;
-        memcpy(&hash, &c->sealed, sizeof hash);
-        for (size_t k = 0; k < sizeof facts / sizeof *facts; k++) {
-            hash = (hash ^ facts[k]) * fnv_prime;
-            hash ^= hash >> 32;
-        }
-        sum += hash;
+    uint64_t sum = l->left_out;
+    struct released *list = malloc(sizeof *list);
+    if (list == NULL) {
+        return STATUS_NO_MEMORY;
     }
-    *out = sum % INT64_MAX + 1;
-    return STATUS_OK;
+    list->institution[0] = '\0';
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < l->candidates.count; i++) {
+        st = add_entry(l, txn, &l->candidates.at[i], list, &sum);
+    }
+    free(list);
+    *out = sum % (INT64_MAX / 2) + 1;
+    return st;
 }
 
 static bool

@@ -5,8 +5,8 @@
 #include "node/lookup/lookup.h"
 #include "proto/answer.pb-c.h"
 
-/* After lookup_find, compute a positive number that changes when an entry arrives, or is
- * corrected, withdrawn, erased or recalled.  Return what the store said. */
+/* After lookup_find, compute a number from 1 to 2^62 that changes when an entry arrives, or is
+ * corrected, withdrawn, erased, recalled or released to us.  Return what the store said. */
 MUST_USE enum status entries_version(const struct lookup *l, struct store_txn *txn,
                                      uint64_t *out);
 

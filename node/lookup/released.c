@@ -107,13 +107,19 @@ released_load(struct store_txn *txn, const char *network, const char *institutio
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
-bool
-released_has(const struct released *r, const char *origin, uint64_t leaf, int64_t at_s)
+int64_t
+released_until(const struct released *r, const char *origin, uint64_t leaf)
 {
     const struct released_leaf key = {.leaf = leaf};
     const struct released_leaf *found =
         r->count == 0 || strcmp(r->origin, origin) != 0
             ? NULL
             : bsearch(&key, r->at, r->count, sizeof *r->at, by_leaf);
-    return found != NULL && at_s < found->until_s;
+    return found == NULL ? 0 : found->until_s;
+}
+
+bool
+released_has(const struct released *r, const char *origin, uint64_t leaf, int64_t at_s)
+{
+    return at_s < released_until(r, origin, leaf);
 }

@@ -2,14 +2,16 @@
 
 enum { HEAP_BYTES_MAX = 256 * 1024 * 1024 };
 
+static const Hr__Answer__Lookup empty = HR__ANSWER__LOOKUP__INIT;
+
 struct order_answer *
 order_answer_new(void)
 {
-    static const Hr__Answer__Lookup empty = HR__ANSWER__LOOKUP__INIT;
     struct order_answer *a = calloc(1, sizeof *a);
     if (a != NULL) {
         a->references = 1;
-        a->told.answer = &empty;
+        a->told.answer = a->found = &empty;
+        a->english = words_english();
         pb_arena_init(&a->box.arena, a->box.memory, sizeof a->box.memory, HEAP_BYTES_MAX);
     }
     return a;
@@ -70,6 +72,62 @@ order_answer_object(struct order_answer *a, size_t result, enum caveat_kind kind
     struct caveat *added = caveat_add(list, kind, "%s", text);
     added->since_lookup = true;
     added->retry = kind != CAVEAT_KIND_doubted;
+}
+
+/* Return the look-up that found a result, or NULL.  Its caveats were judged in that one. */
+static const Hr__Answer__Lookup *
+lookup_of(const struct order_answer *a, const Hr__Answer__Result *r)
+{
+    for (; a != NULL; a = a->earlier) {
+        for (const struct order_answer *part = a; part != NULL; part = part->history) {
+            for (size_t i = 0; i < part->found->n_results; i++) {
+                if (part->found->results[i] == r) {
+                    return part->found;
+                }
+            }
+        }
+    }
+    return NULL;
+}
+
+static void
+translate_correction(struct order_answer *a, Hr__Answer__Correction *c)
+{
+    const struct hr_item *item = policy_set_item(a->told.policy, c->item);
+    if (item != NULL) {
+        const struct hr_text name = a->english ? item->name_en : item->name_zh;
+        char *copy = pb_take(&a->box.arena, name.size + 1);
+        c->name = copy == NULL ? c->name : memcpy(copy, name.bytes, name.size);
+    }
+}
+
+void
+order_answer_translate(struct order_answer *a)
+{
+    struct pb_arena *memory = &a->box.arena;
+    if (a->english == words_english() || a->found == &empty) {
+        return;
+    }
+    a->english = words_english();
+    for (size_t i = 0; i < a->found->n_corrections; i++) {
+        translate_correction(a, a->found->corrections[i]);
+    }
+    a->told.caveats = caveats_of_lookup(a->found, memory);
+    for (size_t i = 0; i < a->found->n_items; i++) {
+        a->told.items[i] = caveats_of_item(a->found->items[i], memory);
+    }
+    for (size_t i = 0; i < a->told.answer->n_results; i++) {
+        const Hr__Answer__Result *r = a->told.answer->results[i];
+        const Hr__Answer__Lookup *found = lookup_of(a, r);
+        const struct caveat_list before = a->told.results[i].caveats;
+        assert(found != NULL);
+        a->told.results[i].caveats = caveats_of_result(found, r, memory);
+        CAVEATS_EACH (c, &before) {
+            if (c->since_lookup) {
+                order_answer_object(a, i, c->kind, c->text);
+            }
+        }
+    }
 }
 
 bool

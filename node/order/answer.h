@@ -9,6 +9,8 @@
 struct order_answer {
     size_t references;
     struct lookup_told told;
+    const Hr__Answer__Lookup *found; /* told.answer without the results of other answers */
+    bool english;                    /* the language of its caveats */
     /* If the network's policy refused the look-up, the answer is empty and this says what the
      * physician has to state first.  Otherwise it is NULL. */
     json_t *basis_form;
@@ -34,6 +36,9 @@ size_t order_answer_find(const struct order_answer *a, const char *decision);
 /* Add a caveat against a result for something that happened after its look-up. */
 void order_answer_object(struct order_answer *a, size_t result, enum caveat_kind kind,
                          const char *text);
+
+/* Word the caveats in the present language.  Without memory, the arena notes the trouble. */
+void order_answer_translate(struct order_answer *a);
 
 /* Return how many older reports of an item are counted, but not fetched (lookup/history.h). */
 size_t order_answer_skipped(const struct order_answer *a, const char *item);

@@ -17,6 +17,7 @@ desk_model(const struct live_view *v, struct order_model *out)
                                       v->settled,
                                       json_flag(v->question, "whole_lines"),
                                       json_object_get(v->question, "order")};
+    order_answer_translate(v->answer);
     return order_model_make(v->answer, &state, out);
 }
 

@@ -138,8 +138,9 @@ doctor_look_again(struct turn *t, const json_t *question, const struct order_ans
         return true;
     }
     json_auto_t *compact = doctor_question(t, question);
-    json_t *internal = json_pack("{s:I,s:b}", "unless_entries", known->outdated ? 0 : version,
-                                 "history_later", 1);
+    json_t *internal =
+        json_pack("{s:I,s:I,s:b}", "unless_entries", known->outdated ? 0 : version, "known_at",
+                  (json_int_t)known->told.answer->at, "history_later", 1);
     if (internal == NULL) {
         return false;
     }
@@ -158,8 +159,9 @@ explain(const struct order_model *now, struct objection o)
     const struct phrase name =
         phrase_row(&(struct desk){.policy = now->answer.source->told.policy}, r);
     if (o.causes == CAUSE_NONE) {
-        return json_sprintf(_("%s of %s was corrected, withdrawn or replaced meanwhile."),
-                            name.text, r->issuer_name);
+        return json_sprintf(
+            _("%s of %s was corrected, withdrawn, replaced or restricted meanwhile."),
+            name.text, r->issuer_name);
     }
     if (!r->opened) {
         return json_sprintf(_("%s has a new report that cannot be read now. It may hold a "

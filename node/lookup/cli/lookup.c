@@ -117,6 +117,7 @@ read_answer(struct cli *cli, struct view bytes, struct order_answer *out)
     Hr__Answer__Lookup *a =
         hr__answer__lookup__unpack(&out->box.arena.allocator, bytes.count, bytes.bytes);
     TRY(a == NULL ? STATUS_NO_MEMORY : sharing_unfold(a, &out->box.arena));
+    out->found = a;
     if (text_has(bytes, NETWORK_ITEM_PREFIX)) {
         (void)packs_tables(cli);
     }
@@ -294,6 +295,7 @@ ask_owner(struct cli *cli, const struct ask *a, const json_t *question, const ch
     }
     json_object_set(args, "history_later", json_object_get(question, "history_later"));
     json_object_set(args, "unless_entries", json_object_get(question, "unless_entries"));
+    json_object_set(args, "known_at", json_object_get(question, "known_at"));
     json_object_set_new(args, "folded", json_true()); /* lookup/answer/sharing.h */
     json_object_set_new(args, "heads", json_true());
     json_object_set_new(args, "person", json_boolean(hurried || !cli->json));

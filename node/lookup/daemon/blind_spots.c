@@ -14,6 +14,8 @@ extern const struct part engine_blind_spots_part;
 struct member_spots {
     int64_t copy_s[MEMBER_ROWS_MAX];
     bool cut_off[MEMBER_ROWS_MAX];
+    bool line_down[MEMBER_ROWS_MAX];
+    int64_t answered_s[MEMBER_ROWS_MAX]; /* when it last answered a look-up */
     bool any_by_drive;
     struct gap gaps[MEMBER_ROWS_MAX];
     struct gap bundled[MEMBER_ROWS_MAX]; /* the gaps that came in bundles */
@@ -59,9 +61,9 @@ judge_members(struct network *n, struct member_spots *out)
     for (size_t i = 0; i < n->heard.count; i++) {
         const struct coverage_member facts = probes_facts(n, i);
         const struct coverage cover = coverage_of(&n->heard.us, &facts);
-        const bool line_down = !cover.by_drive && cover.late;
+        out->line_down[i] = !cover.by_drive && cover.late;
         out->any_by_drive |= cover.by_drive;
-        out->cut_off[i] = !n->left && (line_down || probes_miss_results(n, i));
+        out->cut_off[i] = !n->left && (out->line_down[i] || probes_miss_results(n, i));
         /* An empty log carries no date.  It counts as current until its author has been probed.
          */
         const int64_t copy_s = n->heard.copy_s[i];
@@ -152,6 +154,36 @@ blind_spots_find(struct network *n, struct store_txn *txn, int64_t at_s,
                              .cut_off = members->cut_off,
                              .gaps = members->gaps};
     return STATUS_OK;
+}
+
+void
+blind_spots_note_answer(struct network *n, const char *node)
+{
+    struct member_spots *members = network_state(n, &engine_blind_spots_part);
+    const size_t place = charter_member_place(n->charter, node);
+    if (place < n->heard.count) {
+        members->answered_s[place] = engine_now_ms() / 1000;
+    }
+}
+
+uint32_t
+blind_spots_lost_before(struct network *n, int64_t at_s)
+{
+    const struct member_spots *members = network_state(n, &engine_blind_spots_part);
+    uint64_t hash = 0;
+    for (size_t i = 0; i < n->heard.count; i++) {
+        const bool spoke_since =
+            n->heard.members[i].session_s > at_s || members->answered_s[i] >= at_s;
+        if (!members->line_down[i] || spoke_since) {
+            continue;
+        }
+        const Hr__MemberRow *m = charter_member_at(n->charter, i);
+        if (charter_is_hospital(m) && !charter_is_hosted(m) && charter_is_member(m, at_s) &&
+            strcmp(m->institution, n->engine->institution) != 0) {
+            hash = (hash * (MEMBER_ROWS_MAX + 1) + i + 1) % INT32_MAX;
+        }
+    }
+    return (uint32_t)hash;
 }
 
 static void

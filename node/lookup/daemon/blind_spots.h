@@ -27,6 +27,12 @@ struct blind_spots {
 MUST_USE enum status blind_spots_find(struct network *n, struct store_txn *txn, int64_t at_s,
                                       struct blind_spots *out);
 
+/* A broken line shows only when a probe fails, so an answer may prove incomplete later.  After
+ * blind_spots_find, return a hash of the hospitals that are out of contact and have not spoken
+ * since `at_s`.  An answer to a look-up counts as speaking. */
+uint32_t blind_spots_lost_before(struct network *n, int64_t at_s);
+void blind_spots_note_answer(struct network *n, const char *node);
+
 /* Add to an answer for `member` the hospitals that come by USB drive, and its other networks.
  * A failure is noted in `memory`. */
 void blind_spots_tell(struct network *n, const char *member, struct pb_arena *memory,

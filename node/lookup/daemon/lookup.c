@@ -377,6 +377,22 @@ is_connected(void *network, const char *node)
     return engine_session(network, node) != 0;
 }
 
+/* STATUS_REFUSED: the caller's earlier answer has the same entries, and names the hospitals
+ * that were out of contact at its time. */
+static enum status
+refuse_unchanged(struct lookup_run *run, struct store_txn *txn)
+{
+    const uint64_t known = (uint64_t)json_number(run->args, "unless_entries");
+    const int64_t known_s = json_number(run->args, "known_at");
+    uint64_t version;
+    TRY(entries_version(run->lookup, txn, &version));
+    if (known != 0 && known == version + blind_spots_lost_before(run->network, known_s)) {
+        return STATUS_REFUSED;
+    }
+    run->entries = version + blind_spots_lost_before(run->network, run->question.at_s);
+    return STATUS_OK;
+}
+
 /* Find the candidates and add the listings.  Once these are over, or if none is needed, select
  * the reports and add the questions for their records. */
 static enum status
@@ -384,10 +400,7 @@ plan_round(struct lookup_run *run, const struct lookup_place *place, struct stor
 {
     if (run->lookup == NULL) {
         TRY(lookup_find(&run->question, place, txn, &run->lookup));
-        TRY(entries_version(run->lookup, txn, &run->entries));
-        if ((uint64_t)json_number(run->args, "unless_entries") == run->entries) {
-            return STATUS_REFUSED;
-        }
+        TRY(refuse_unchanged(run, txn));
         TRY(add_listings(run));
     }
     if (run->listing) {
@@ -575,6 +588,9 @@ note_asked(struct lookup_run *run)
     for (size_t i = 0; i < run->holder_count; i++) {
         const char *institution = run->holders[i].institution;
         uint64_t used = 0;
+        if (run->holders[i].state == ASK_OVER && run->network->charter != NULL) {
+            blind_spots_note_answer(run->network, run->holders[i].node);
+        }
         for (size_t k = 0; !run->holders[i].continues && k < l->result_count; k++) {
             used += l->results[k].item != NULL && !l->leaves[l->results[k].leaf].paper &&
                     strcmp(l->leaves[l->results[k].leaf].c.institution, institution) == 0;

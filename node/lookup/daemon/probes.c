@@ -183,6 +183,11 @@ static void
 watch(struct network *n, struct probe *p, int64_t now_ms, bool stalled)
 {
     const int64_t gossip_s = gossip_heard_s(n->gossip, p->institution);
+    if (note_session(p, now_ms)) { /* What it publishes from now on does not arrive. */
+        p->gossip_s = gossip_s;
+        p->failed = true;
+        await_answer(p, now_ms);
+    }
     if (gossip_s != p->gossip_s) {
         /* A failure ends one tick later, when the hospital's new entries have arrived. */
         p->failed = p->failed && p->asked_ms != 0;
@@ -191,7 +196,6 @@ watch(struct network *n, struct probe *p, int64_t now_ms, bool stalled)
         p->asked_ms = p->asked_session = 0;
         return;
     }
-    const bool hung_up = note_session(p, now_ms);
     if (p->own_session != 0 && p->asked_ms == 0) {
         if (gossip_peer_count(n->gossip) > SESSIONS_KEPT) {
             net_close_when_idle(n->engine->net, p->own_session);
@@ -201,15 +205,16 @@ watch(struct network *n, struct probe *p, int64_t now_ms, bool stalled)
                now_ms >= p->heard_ms + quiet_ms(n)) {
         send_probe(n, p);
         await_answer(p, now_ms);
-    } else if (p->session == 0 && (hung_up || gossip_fails(n->gossip, p->institution))) {
+    } else if (p->session == 0 && gossip_fails(n->gossip, p->institution)) {
         await_answer(p, now_ms);
     }
     if (stalled && !p->failed && p->asked_ms != 0) {
         p->asked_ms = now_ms;
     }
     const int64_t waited_ms = now_ms - p->asked_ms;
-    p->failed = p->asked_ms != 0 && waited_ms >= ANSWER_MS &&
-                waited_ms >= lookups_in(n)->patience.timeout_ms;
+    const bool is_overdue =
+        waited_ms >= ANSWER_MS && waited_ms >= lookups_in(n)->patience.timeout_ms;
+    p->failed = p->asked_ms != 0 && (p->failed || is_overdue);
 }
 
 /* When a hospital without a session is dialled next. */
@@ -301,6 +306,19 @@ deadline_ms(const struct engine *e)
     return probes_in(&e->networks[0])->ticked_ms + TICK_MS;
 }
 
+/* The end of a hospital's session makes the next tick due. */
+static void
+on_peer(struct network *n, const struct net_event *ev)
+{
+    struct probes *all = probes_in(n);
+    const int64_t tick_ago_ms = net_time_ms() - TICK_MS;
+    for (size_t i = 0; ev->type == NET_DOWN && i < all->count; i++) {
+        if (all->at[i].session == ev->session && all->ticked_ms > tick_ago_ms) {
+            all->ticked_ms = tick_ago_ms;
+        }
+    }
+}
+
 static void
 on_changed(struct network *n, unsigned what)
 {
@@ -319,6 +337,7 @@ on_close(struct engine *e)
 
 const struct part engine_probes_part = {.network_bytes = sizeof(struct probes),
                                         .tick = on_tick,
+                                        .peer = on_peer,
                                         .deadline_ms = deadline_ms,
                                         .changed = on_changed,
                                         .close = on_close};

@@ -1,8 +1,9 @@
 /* probes.h: finds out which hospitals answer (logs/coverage.h).
  *
  * A hospital that has a session with this node gets a small request when it falls quiet, so its
- * failure shows within seconds.  The others are dialled in turn, each every few minutes. Probes
- * never depend on look-ups, whose times they would reveal. */
+ * failure shows within seconds, or at once if the session ends.  The others are dialled in
+ * turn, each every few minutes. Probes never depend on look-ups, whose times they would reveal.
+ */
 #ifndef NODE_LOOKUP_PROBES_H
 #define NODE_LOOKUP_PROBES_H
 
