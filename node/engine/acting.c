@@ -8,7 +8,8 @@
 /* The calls whose handlers keep members apart, or tell nothing that belongs to one. */
 static const char *const member_calls[] = {
     /* They read only the charter or the settings. */
-    "access-policy", "listening", "own-members", "pace", "sensitive", "standing",
+    "access-policy", "listening", "own-members", "pace", "sensitive", "source-orphans",
+    "standing",
 
     /* They publish, or record a patient's wish. */
     "emergency", "erase", "holders", "missing", "missing-withdraw", "optout", "optout-carried",
@@ -164,20 +165,24 @@ acting_add_other_hosts(const struct network *n, const char *member, json_t *answ
 json_t *
 acting_members_json(const struct engine *e)
 {
-    json_t *list =
-        json_pack("[{s:s,s:s}]", "institution", e->institution, "name", e->config->name);
+    json_t *list = json_pack("[{s:s,s:s,s:[]}]", "institution", e->institution, "name",
+                             e->config->name, "networks");
     for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
         const Hr__MemberRow *row =
             n->charter == NULL ? NULL : charter_member(n->charter, e->institution);
+        if (row != NULL) {
+            (void)json_array_append_new(json_object_get(json_array_get(list, 0), "networks"),
+                                        json_string(n->name));
+        }
         if (row != NULL && row->n_hosts > 0) {
             json_set_flag(json_array_get(list, 0), "hosted", true);
             acting_add_other_hosts(n, "", json_array_get(list, 0));
         }
         for (size_t place = 0; (row = acting_next_clinic(n, &place)) != NULL;) {
-            (void)json_array_append_new(list, json_pack("{s:s,s:s,s:b,s:b}", "institution",
-                                                        row->institution, "name", row->name,
-                                                        "hosted", true, "left",
-                                                        acting_has_left(e, row->institution)));
+            (void)json_array_append_new(
+                list, json_pack("{s:s,s:s,s:b,s:b,s:[s]}", "institution", row->institution,
+                                "name", row->name, "hosted", true, "left",
+                                acting_has_left(e, row->institution), "networks", n->name));
             acting_add_other_hosts(n, row->institution,
                                    json_array_get(list, json_array_size(list) - 1));
         }

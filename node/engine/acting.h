@@ -29,8 +29,9 @@ const uint8_t *acting_key(const struct network *n, const char *member, uint8_t o
 /* Name the member in an entry of the exchange log, which borrows the text. */
 void acting_mark(Hr__ExchEntry *e, const char *member);
 
-/* List the node's own institution and then its clinics: [{institution, name, hosted}]. `hosted`
- * says that the member has or had a host.  A clinic also has the flag `left`. */
+/* List the node's own institution and then its clinics: [{institution, name, hosted,
+ * networks}]. `hosted` says that the member has or had a host.  A clinic also has the flag
+ * `left`. */
 MUST_USE json_t *acting_members_json(const struct engine *e);
 
 /* Remember a sender that published while the node hosted no clinic; "" is ignored.  Once the

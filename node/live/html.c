@@ -264,7 +264,14 @@ html_header(struct page *p, const struct html_frame *f)
         page_html(p, "<aside class=\"tell critical recalled\"><span>");
         page_html(p, _("Values that you accepted were corrected or withdrawn: %u."),
                   f->s->unread_recalls);
-        page_html(p, "</span><a href=/corrections>%s</a></aside>", _("Read the corrections"));
+        if (f->s->launched) { /* This session may see no other patient. */
+            page_html(p, " %s</span></aside>",
+                      _("They may be of other patients. Sign in to Huren to read them, or ask "
+                        "the IT department."));
+        } else {
+            page_html(p, "</span><a href=/corrections>%s</a></aside>",
+                      _("Read the corrections"));
+        }
     }
     if (f->who != NULL) {
         watermark_put(p, json_text(f->who, "person"), f->now_s);

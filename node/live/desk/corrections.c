@@ -5,36 +5,61 @@
 #include "node/live/desk/doctor.h"
 #include "node/live/operator/operator.h"
 
-/* Return the unread recalls of accepted values as {DECISION: [recall, use]}, or NULL.  This
- * takes the reference of `args`. */
-static json_t *
-find_unread(struct turn *t, json_t *args)
+static bool
+add_unread(struct turn *t, json_t *args, const char *network, json_t *unread)
 {
-    json_set_text(args, "what", "list");
-    json_set_text(args, "cursor", "start");
-    struct site_reply r = turn_call(t, "recall", args);
-    json_t *unread = r.code < TURN_TROUBLE ? json_object() : NULL;
+    json_set_text(args, "network", network);
+    struct site_reply r = turn_call(t, "recall", json_copy(args));
     JSON_EACH (recall, r.answers) {
         JSON_EACH (use, json_object_get(recall, "uses")) {
             if (json_says(use, "outcome", "recognized")) {
-                json_object_set_new(unread, json_text(use, "decided"),
+                json_auto_t *key = json_sprintf("%s/%s", network, json_text(use, "decided"));
+                json_set_text(json_array_get(json_object_get(recall, "uses"), use_at),
+                              "network", network);
+                json_object_set_new(unread, json_string_value(key),
                                     json_pack("[O,O]", recall, use));
             }
         }
     }
     site_reply_free(&r);
-    return unread;
+    return r.code < TURN_TROUBLE;
+}
+
+/* Return the unread recalls of accepted values as {NETWORK/DECISION: [recall, use]}, or NULL.
+ * This takes the reference of `args`. */
+static json_t *
+find_unread(struct turn *t, json_t *args)
+{
+    json_auto_t *unread = json_object(), *networks = json_array();
+    const json_t *members = turn_members(t);
+    bool ok = members != NULL;
+    JSON_EACH (row, members) {
+        const bool is_host = row_at == 0 && t->token.member[0] == '\0';
+        if (is_host || json_says(row, "institution", t->token.member)) {
+            ok &= json_array_extend(networks, json_object_get(row, "networks")) == 0;
+        }
+    }
+    json_set_text(args, "what", "list");
+    json_set_text(args, "cursor", "start");
+    JSON_EACH (network, networks) {
+        ok = ok && add_unread(t, args, json_string_value(network), unread);
+    }
+    json_decref(args);
+    return ok ? json_incref(unread) : NULL;
 }
 
 /* One call counts for all physicians of a member.  It reads no values, so it is not logged.  It
- * is repeated at most once a second, and less often if many recalls are open. */
+ * is repeated at most once a second, and less often if many recalls are open or an order of the
+ * HIS would wait for it. */
 static void
 recount(struct turn *t, json_t *known)
 {
-    enum { RECALLS_PER_SECOND = 20 };
+    enum { RECALLS_PER_SECOND = 20, LAUNCHED_REST_S = 10 };
+    const int64_t rest_s =
+        json_number(known, "rest") + (t->session->launched ? LAUNCHED_REST_S : 0);
     const char *decision;
     json_t *pair;
-    if (llabs(t->q->now_s - json_number(known, "at")) <= json_number(known, "rest")) {
+    if (llabs(t->q->now_s - json_number(known, "at")) <= rest_s) {
         return;
     }
     json_set_number(known, "at", t->q->now_s);
@@ -52,11 +77,26 @@ recount(struct turn *t, json_t *known)
     json_set_number(known, "rest", json_object_size(unread) / RECALLS_PER_SECOND);
 }
 
+/* Return the physician who signed in or whom the HIS named, or NULL. */
+static const char *
+physician_of(const struct live_session *s)
+{
+    if (s == NULL || !live_session_is_doctor(s)) {
+        return NULL;
+    }
+    if (!s->launched) {
+        return s->user;
+    }
+    const struct live_view *v = live_view_last(s);
+    return v != NULL && json_has_text(v->question, "person") ? json_text(v->question, "person")
+                                                             : NULL;
+}
+
 void
 corrections_count(struct turn *t)
 {
     struct site *s = t->site;
-    if (t->q->post || t->session->launched || !live_session_is_doctor(t->session)) {
+    if (t->q->post || physician_of(t->session) == NULL) {
         return;
     }
     if (s->recalls == NULL) {
@@ -67,9 +107,10 @@ corrections_count(struct turn *t)
     }
     json_auto_t *known = json_incref(json_object_get(s->recalls, t->token.member));
     recount(t, known);
-    if (t->session != NULL) {
+    const char *person = physician_of(t->session);
+    if (person != NULL) {
         t->session->unread_recalls =
-            (unsigned)json_number(json_object_get(known, "counts"), t->session->user);
+            (unsigned)json_number(json_object_get(known, "counts"), person);
     }
 }
 
@@ -135,10 +176,11 @@ get_page(struct turn *t)
 }
 
 static void
-mark_read(struct turn *t, const char *decision)
+mark_read(struct turn *t, const json_t *use)
 {
     char *why;
-    json_t *question = json_pack("{s:s,s:s}", "decision", decision, "what", "read");
+    json_t *question = json_pack("{s:s,s:s,s:s}", "network", json_text(use, "network"),
+                                 "decision", json_text(use, "decided"), "what", "read");
     if (t->session->user[0] != '\0') {
         json_set_text(question, "person", t->session->user);
     }
@@ -155,7 +197,7 @@ mark_read(struct turn *t, const char *decision)
 static void
 post_form(struct turn *t)
 {
-    char decision[80], opens[2];
+    char decision[ORIGIN_CHARS_MAX + 24], opens[2];
     snprintf(t->back, sizeof t->back, "/corrections");
     json_auto_t *unread = find_hers(t);
     if (unread == NULL) {
@@ -166,9 +208,9 @@ post_form(struct turn *t)
     if (use == NULL) {
         turn_go(t, t->back);
     } else if (turn_field(t, "open", opens, sizeof opens)[0] != '\0') {
-        doctor_show_patient(t, json_text(use, "identifier"));
+        doctor_show_patient(t, json_text(use, "identifier"), json_text(use, "network"));
     } else {
-        mark_read(t, decision);
+        mark_read(t, use);
     }
 }
 

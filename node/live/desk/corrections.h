@@ -1,5 +1,5 @@
-/* live/desk/corrections.h: brings a signed-in physician the recalls of values that she
- * accepted. */
+/* live/desk/corrections.h: brings a physician the recalls of values that she
+ * accepted.  A page that the HIS launched shows only their number. */
 #ifndef NODE_LIVE_DESK_CORRECTIONS_H
 #define NODE_LIVE_DESK_CORRECTIONS_H
 

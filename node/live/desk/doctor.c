@@ -204,8 +204,7 @@ has_unopened_report(const Hr__Answer__Lookup *a)
 static bool
 refresh_decided(struct turn *t, const char *patient)
 {
-    /* No entry changes when an issuer releases a report or answers again, so it must be asked.
-     */
+    /* No entry changes when an issuer answers again or ends an opt-out, so it is asked. */
     for (size_t i = 0; t->session != NULL && i < LIVE_VIEWS_MAX; i++) {
         const struct live_view *v = &t->session->views[i];
         if (is_decided_order(v, patient)) {
@@ -344,9 +343,10 @@ post_lookup(struct turn *t)
 }
 
 void
-doctor_show_patient(struct turn *t, const char *patient)
+doctor_show_patient(struct turn *t, const char *patient, const char *network)
 {
-    json_auto_t *question = json_pack("{s:s,s:[]}", "patient", patient, "items");
+    json_auto_t *question =
+        json_pack("{s:s,s:s,s:[]}", "patient", patient, "network", network, "items");
     if (t->session->user[0] != '\0') {
         json_set_text(question, "person", t->session->user);
     }

@@ -13,7 +13,7 @@ void doctor_get(struct turn *t, const char *path);
 /* The form is proven to come from a page of this session. */
 void doctor_post(struct turn *t, const char *path);
 /* Show all reports of a patient, who is given as TYPE:VALUE. */
-void doctor_show_patient(struct turn *t, const char *patient);
+void doctor_show_patient(struct turn *t, const char *patient, const char *network);
 /* Open the page that the hospital's system asked for. */
 void doctor_open(struct turn *t, const char *id);
 /* Return a copy of a page's question for a compact look-up that also finds critical values. */

@@ -346,6 +346,7 @@ doctor_post_read(struct turn *t, struct live_view *v)
     json_auto_t *args = json_pack("{s:s,s:s}", "decision", decision, "what", "read");
     if (call_outcome(t, &v, args, NULL, &why) == 0 && v != NULL) {
         json_set_flag(v->acknowledged, decision, true);
+        json_object_del(t->site->recalls, t->token.member); /* The banner is counted again. */
     }
     end_post(t, why);
 }

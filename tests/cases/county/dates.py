@@ -105,6 +105,20 @@ def second_network_is_searched_on_request(c):
     page = press(page, "take", choice0="accept")
     check("已采用" in page or "不再开" in page and "choice0" not in page, words(page))
 
+    c.publish("city", "R1", 1, K=6.93)
+    c.http("county", "/login", "token=" + c.json("county", "token", "new", "--role", "doctor", "--name", "D1")[0]["token"])
+    cookie = c.headers["Set-Cookie"].split(";")[0]
+
+    def get(path):
+        return c.http("county", path, Cookie=cookie)
+
+    check(c.wait(lambda: "/corrections" in get("/") and "6.93" in get("/corrections")), "the city's correction raises no banner")
+    form = urllib.parse.urlencode(dict(re.findall(r'type=hidden name="?(\w+)"? value="?([^">]*)', get("/corrections"))))
+    c.http("county", "/corrections", form + "&open=1", Cookie=cookie)
+    check("6.93" in get(c.headers["Location"]), "the patient is not opened in the city's network")
+    c.http("county", "/corrections", form, Cookie=cookie)
+    check("/corrections" not in get("/"), "reading does not end the banner")
+
 
 def wrong_clock(c, error_s):
     """The second township uses a result and exchanges two drives while its clock is wrong."""

@@ -118,6 +118,10 @@ def banner():
     def post(name, more=""):
         return reader.send("POST", "/corrections", f"proof={sessions[name][1]}&decision={decision}{more}", Cookie=sessions[name][0]).headers["Location"]
 
+    def launched(**who):
+        link = reader.send("POST", "/api/v1/launch", {"patient": "RI:" + card(WOMAN), "items": ["钾"], **who}, reader.token("integration")["token"])
+        return reader.send("GET", re.sub("^http://[^/]*", "", json.loads(link.text)["url"])).headers["Location"]
+
     decision = results(ACCEPTED, "--person", "D1")[0]["decisions"][0]["decided"]
     reader.run("outcome", decision, "recognized", "--person", "D1", codes=(0,))
     results(SEEN, "--person", "D1")
@@ -128,6 +132,11 @@ def banner():
     wait_for("her first page has the banner", lambda: warning in page("D1", "/"))
     check("so has a page of the back office", warning in page("D1", "/state"))
     check("who only looked has none", "/corrections" not in page("D2", "/") and "no unread" in page("D2", "/corrections"))
+    path = launched(doctor="D1")
+    order = reader.send("GET", path).text
+    check("a launched page has the banner, but nothing of that patient", warning in order and not re.search("6\\.93|/corrections", order), order)
+    check("its session cannot list corrections", "no such page" in reader.send("GET", path.split("/lookup")[0] + "/corrections").text)
+    check("other launched pages have none", all(warning not in reader.send("GET", launched(**who)).text for who in ({"doctor": "D2"}, {})))
     accesses = reader.run("audit", "who", "--patient", "RI:" + card(ACCEPTED))
     check("nobody has read the recall yet", "recall_shown" not in str(accesses), accesses)
     wait_for("she sees the new value", lambda: "6.93" in page("D1", "/corrections"))
@@ -137,6 +146,7 @@ def banner():
     check("her typed number opens nothing", "6.93" not in borrowed and "your own account" in borrowed)
     nameless = reader.sign_in(reader.token("doctor")["token"])[0]
     check("an empty number counts as a typed one", "your own account" in reader.send("GET", "/corrections", Cookie=nameless).text)
+    decision = re.search('name=decision value="(.*?)"', page("D1", "/corrections"))[1]
     check("a colleague can neither open nor close it", post("D2", "&open=1") == post("D2") == "/corrections")
     patient = page("D1", post("D1", "&open=1"))
     check("she can open the patient, and the banner stays", "林小禾" in patient and warning in patient, patient)
