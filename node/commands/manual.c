@@ -16,8 +16,9 @@ static const struct embedded_file *
 find_page(const char *shelf, const char *first, const char *second)
 {
     char path[PATH_CHARS];
-    int n = snprintf(path, sizeof path, "%s/%s/%s%s%s", shelf, words_english() ? "en" : "zh",
-                     first, second == NULL ? "" : " ", second == NULL ? "" : second);
+    const char *language = words_english() ? "en" : "zh";
+    const char *gap = second[0] == '\0' ? "" : " ";
+    int n = snprintf(path, sizeof path, "%s/%s/%s%s%s", shelf, language, first, gap, second);
     return n < 0 || (size_t)n >= sizeof path ? NULL : embedded_find(path);
 }
 
@@ -45,7 +46,9 @@ print_page(struct cli *cli, const char *shelf, int count, char *const *words, FI
 {
     const char *first = count > 0 ? words[0] : overview;
     const struct embedded_file *page = count > 1 ? find_page(shelf, first, words[1]) : NULL;
-    page = page != NULL ? page : find_page(shelf, first, NULL);
+    if (page == NULL) {
+        page = find_page(shelf, first, "");
+    }
     if (page == NULL) {
         return no_page(cli, first);
     }

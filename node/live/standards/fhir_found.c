@@ -54,9 +54,15 @@ number_of(struct printed_number value)
     const char *fraction = digits + whole + strspn(digits + whole, ".,");
     const int places = (int)strspn(fraction, "0123456789");
     const char *power = strpbrk(digits, "Ee^");
-    return json_sprintf(NUMBER "%s%s%.*s%s%.*s%s%s", value.digits[0] == '-' ? "-" : "",
-                        whole == 0 ? "0" : "", whole, digits, places > 0 ? "." : "", places,
-                        fraction, power == NULL ? "" : "E", power == NULL ? "" : power + 1);
+    const char *sign = value.digits[0] == '-' ? "-" : "";
+    const char *zero = whole == 0 ? "0" : "";
+    const char *point = places > 0 ? "." : "";
+    json_auto_t *mantissa = json_sprintf(NUMBER "%s%s%.*s%s%.*s", sign, zero, whole, digits,
+                                         point, places, fraction);
+    if (power == NULL || mantissa == NULL) {
+        return json_incref(mantissa);
+    }
+    return json_sprintf("%sE%s", json_string_value(mantissa), power + 1);
 }
 
 /* The grade +1 of a test strip is no quantity, and neither is the code 007. */
@@ -261,16 +267,23 @@ notes_of(const struct order_row *r)
     return notes;
 }
 
+static const char *
+interpretation_code(const struct order_row *r)
+{
+    if (strcmp(r->details->interval, "above") == 0) {
+        return r->critical ? "HH" : "H";
+    }
+    if (strcmp(r->details->interval, "below") == 0) {
+        return r->critical ? "LL" : "L";
+    }
+    return r->critical ? "AA" : "";
+}
+
 /* Where the value lies, as a code; then the issuer's own flags. */
 static json_t *
 interpretation_of(const struct order_row *r)
 {
-    bool critical = r->critical;
-    const char *interval = r->details->interval;
-    const char *code = strcmp(interval, "above") == 0   ? (critical ? "HH" : "H")
-                       : strcmp(interval, "below") == 0 ? (critical ? "LL" : "L")
-                       : critical                       ? "AA"
-                                                        : "";
+    const char *code = interpretation_code(r);
     json_t *list = json_array();
     if (code[0] != '\0') {
         json_array_append_new(
