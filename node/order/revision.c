@@ -1,9 +1,24 @@
 #include "node/order/revision.h"
 
+#include "node/publish/fingerprint.h"
+
 static bool
 is_same_entry(const struct order_row *a, const struct order_row *b)
 {
     return a->leaf == b->leaf && strcmp(a->origin, b->origin) == 0;
+}
+
+static bool
+has_same_susceptibilities(const Hr__Report *a, const Hr__Report *b)
+{
+    bool same = a->n_items == b->n_items;
+    for (size_t i = 1; same && i < a->n_items; i++) {
+        const struct fingerprint x = fingerprint_of(&(struct result){a, a->items[i]});
+        const struct fingerprint y = fingerprint_of(&(struct result){b, b->items[i]});
+        same =
+            fingerprint_equal(&x, &y) && strcmp(a->items[i]->status, b->items[i]->status) == 0;
+    }
+    return same;
 }
 
 /* A value stays the same when its report is corrected because of another one. */
@@ -32,7 +47,7 @@ order_same_value(const struct order_values *a, const struct order_row *r)
         for (size_t i = 0; same && i < sizeof texts / sizeof *texts; i++) {
             same = strcmp(texts[i][0], texts[i][1]) == 0;
         }
-        if (same) {
+        if (same && has_same_susceptibilities(o->report, r->report)) {
             return o;
         }
     }

@@ -5,6 +5,7 @@
 #include "node/clinical/unit_text.h"
 #include "node/live/desk/desk_part.h"
 #include "node/live/html.h"
+#include "node/rules/facts.h"
 
 /* Rows without an interpretation come first: ESBL and other resistance markers are among them.
  */
@@ -61,32 +62,91 @@ put_test(const struct desk *d, const struct order_row *r, size_t category)
     page_html(d->p, "</span>");
 }
 
+/* The table of one organism while it is written. */
+struct antibiogram {
+    const struct desk *d;
+    const struct order_row *isolate;
+    size_t category, in_category, in_table;
+};
+
+static bool
+add_test(struct antibiogram *t, const struct order_row *test)
+{
+    const struct category *c = &categories[t->category];
+    if (strcmp(test->value, t->isolate->germ) == 0 || category_of(test) != t->category) {
+        return false;
+    }
+    if (t->in_table++ == 0) {
+        page_html(t->d->p, "<table class=ast>");
+    }
+    if (t->in_category++ == 0) {
+        page_html(t->d->p, "<tr class=\"%s\"><th scope=row>%s</th> <td>", c->class,
+                  _(c->title));
+    } else {
+        page_html(t->d->p, "%s", _(", "));
+    }
+    put_test(t->d, test, t->category);
+    return true;
+}
+
+static bool
+has_own_row(const struct antibiogram *t, const Hr__Item *test)
+{
+    ROWS_EACH (r, t->d->a->results) {
+        if (strcmp(r->item, test->code) == 0 && rows_same_germ(r, t->isolate)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Add the tests that were not ordered, and so follow the organism in its report.  They have no
+ * caveats, so what speaks against one stands beside it. */
+static void
+add_unordered_tests(struct antibiogram *t, const struct order_row *carrier)
+{
+    for (size_t i = 1; i < carrier->report->n_items; i++) {
+        const Hr__Item *item = carrier->report->items[i];
+        const char *status = decision_status(carrier->report, item);
+        if (status == NULL || strcmp(status, "cancelled") == 0 || has_own_row(t, item)) {
+            continue;
+        }
+        struct order_row test = *carrier;
+        test.measured = item;
+        test.name = item->name[0] != '\0' ? item->name : item->local_code;
+        test.value = item->value[0] != '\0' ? item->value : " ";
+        test.unit = item->unit;
+        test.abnormal = false;
+        test.side = SIDE_UNKNOWN;
+        test.specimen = item->specimen[0] != '\0' ? item->specimen : carrier->report->specimen;
+        if (!rows_same_germ(&test, t->isolate) || !add_test(t, &test)) {
+            continue;
+        }
+        if (item->doubtful || strcmp(status, "preliminary") == 0) {
+            page_html(t->d->p, " <span class=\"tag amber\">%s</span>", _("unconfirmed"));
+        }
+        if (item->note[0] != '\0') {
+            page_html(t->d->p, " <small>%s</small>", item->note);
+        }
+    }
+}
+
 void
 desk_culture(const struct desk *d, const struct order_row *r)
 {
-
-    bool has_table = false;
+    struct antibiogram t = {.d = d, .isolate = r};
     page_html(d->p, "<b>%s</b> <small>%s</small>", r->germ, row_specimen(r));
-    for (size_t k = 0; k < CATEGORIES; k++) {
-        size_t count = 0;
+    for (; t.category < CATEGORIES; t.category++) {
+        const struct order_row *carrier = r;
+        t.in_category = 0;
         ROWS_EACH (one, d->a->results) {
-            if (!rows_same_germ(one, r) || strcmp(one->value, r->germ) == 0 ||
-                category_of(one) != k) {
-                continue;
+            if (rows_same_germ(one, r)) {
+                (void)add_test(&t, one);
+                carrier = carrier->report->n_items > 1 ? carrier : one;
             }
-            if (count++ == 0) {
-                if (!has_table) {
-                    page_html(d->p, "<table class=ast>");
-                }
-                has_table = true;
-                page_html(d->p, "<tr class=\"%s\"><th scope=row>%s</th> <td>",
-                          categories[k].class, _(categories[k].title));
-            } else {
-                page_html(d->p, "%s", _(", "));
-            }
-            put_test(d, one, k);
         }
-        page_html(d->p, count > 0 ? "</td></tr>" : " ");
+        add_unordered_tests(&t, carrier);
+        page_html(d->p, t.in_category > 0 ? "</td></tr>" : " ");
     }
-    page_html(d->p, has_table ? "</table>" : " ");
+    page_html(d->p, t.in_table > 0 ? "</table>" : " ");
 }

@@ -272,7 +272,7 @@ put_caveats(const struct desk *d, const struct order_row *r)
         desk_culture(d, r);
     }
     if (r->germ[0] != '\0' &&
-        !d->v->unordered) { /* An order opens only the rows that answer it. */
+        !d->v->unordered) { /* Further tests may stand in another entry. */
         desk_button(d, "/all", 0, _("Open the whole report with all susceptibility tests"));
     }
 }

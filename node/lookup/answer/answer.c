@@ -41,6 +41,34 @@ report_of_row(struct pb_arena *memory, const Hr__Report *from, const struct look
     return o;
 }
 
+/* An organism's susceptibility tests answer no order, so they follow it in its row's report. */
+static bool
+add_susceptibilities(struct lookup *l, const struct lookup_result *r, Hr__Report *to)
+{
+    const struct lookup_leaf *leaf = &l->leaves[r->leaf];
+    const Hr__Report *from = leaf->report;
+    if (!l->question.critical || l->question.all ||
+        !rows_is_culture(policy_set_item(l->place.policy, r->item->code)) ||
+        strcmp(r->item->code, "LAB.BACT.AST") == 0) {
+        return true;
+    }
+    const char *organism = r->item->organism[0] != '\0' ? r->item->organism : r->item->value;
+    Hr__Item **items = pb_take(&l->memory, (from->n_items + 1) * sizeof *items);
+    if (items == NULL) {
+        return false;
+    }
+    items[0] = to->items[0];
+    to->items = items;
+    for (size_t i = 0; organism[0] != '\0' && i < from->n_items; i++) {
+        Hr__Item *test = from->items[i];
+        if (strcmp(test->organism, organism) == 0 && strcmp(test->code, r->item->code) != 0 &&
+            rows_may_show(l, leaf, test)) {
+            items[to->n_items++] = test;
+        }
+    }
+    return true;
+}
+
 /* List the marks that the source claims and the rules do not confirm. */
 static void
 add_claims(const Hr__Report *report, const Hr__Item *item, char *const *claims, size_t count,
@@ -202,7 +230,8 @@ set_row(struct lookup *l, const struct lookup_result *r, Hr__Answer__Row *o)
         o->direction = (char *)(uintptr_t)direction;
     }
     o->age_days = age_in_days(l, r);
-    return set_place(l, r, o) && set_images(l, leaf, o) && set_viewer(l, leaf, o);
+    return set_place(l, r, o) && set_images(l, leaf, o) && set_viewer(l, leaf, o) &&
+           add_susceptibilities(l, r, o->report);
 }
 
 /* What became of a result: as its issuer says, or why it was not opened. */

@@ -1,4 +1,13 @@
-from lib import KIDNEY, U, ago, call, case, huren, is_not_passed_off, main
+import os
+import pathlib
+import re
+import signal
+import time
+
+from lib import KIDNEY, WORK, Page, Patient, U, ago, alliance, call, case, huren, is_not_passed_off, main, publish, settle, wait_for
+
+LOST = "失去联系"
+ISSUER_PID = pathlib.Path(WORK, "a/h1/serve.pid")
 
 
 @case
@@ -251,6 +260,33 @@ def since_release(p):
 
 
 @case
+def since_release_unasked(p):
+    "reloading, confirming and signing notice that a restricted report was released"
+    p.lab(1, dict(K=4.21))
+    p.lab(0.05, dict(K=5.82), 保密="是")
+    reloaded, signed, confirmed = p.order("钾").take(), p.order("钾").take(), p.order("钾")
+    kept = signed.sign()[0] == "drop" and "5.82" not in reloaded.load().text
+    huren("h1", "release", "--patient", "RI:" + p.card, "--to", "h2")
+    settle()
+    noticed = "5.82" in reloaded.load().text and signed.sign()[0] == confirmed.take().sign()[0] == "keep"
+    logged = p.logged()
+    return kept and noticed and reloaded.load().sign()[0] == "keep" and p.logged() == logged
+
+
+@case
+def since_release_after_opt_out(p):
+    "a page shows what was released in spite of an opt-out"
+    p.lab(1, dict(K=4.21))
+    huren("h1", "optout", "out", "--patient", "RI:" + p.card)
+    settle()
+    page = p.order("钾")
+    hidden = "4.21" not in page.text
+    huren("h1", "release", "--patient", "RI:" + p.card, "--to", "h2")
+    settle()
+    return hidden and "4.21" in page.load().text
+
+
+@case
 def control_long_scan(p):
     "a scanner's Enter confirms no order, however long its text is"
     p.lab(1, dict(K=4.21))
@@ -344,6 +380,77 @@ def context_all_at_once(p):
     record = left["record"].encode("gbk").decode("gbk")
     decided = [line["action"] for line in left["lines"]] == ["keep", "drop", "drop", "drop"]
     return chosen == [None, "accept", "accept", None] and left["settled"] and decided and "告知" not in record and "mm^3，2 μg" in record
+
+
+@case
+def worth_grey_card(p):
+    "the card of a grey row asks for no judgement"
+    p.lab(300, KIDNEY)
+    p.lab(1, dict(K=5.82))
+    panel, single, recent = (p.cards(code=dict(text=name))[0]["summary"] for name in ("肾功能", "肌酐", "钾"))
+    return "仅供参考" in panel and "仅供参考" in single and "请判断" in recent
+
+
+@case
+def context_language(p):
+    "a page has the browser's language, whichever the HIS asked in, and that takes no second look-up"
+    p.lab(1, dict(K=4.21, GLU=5.1))
+    p.order("钾").take()
+    p.lab(1, dict(K=6.93, GLU=5.1), 标本状态="溶血")
+    chinese = p.order("钾 葡萄糖").text
+    link = p.ask("launch", ["钾", "葡萄糖"], peek=True, language="en")
+    logged = p.logged()
+    text = Page(link).text
+    return "溶血" in text and set(re.findall("[A-Za-z]+", text)) == set(re.findall("[A-Za-z]+", chinese)) and p.logged() == logged
+
+
+@case
+def context_susceptibilities(p):
+    "an order shows each organism with its own susceptibilities, and notices their correction"
+
+    def report(vancomycin):
+        tests = ("金黄色葡萄球菌", "苯唑西林", "R"), ("金黄色葡萄球菌", "万古霉素", vancomycin), ("大肠埃希菌", "美罗培南", "S")
+        rows = [dict(p.head(2), 标本类型="尿", 细菌名称=germ, 项目名称=drug, 结果=value) for germ, drug, value in tests]
+        publish("h1", rows + [dict(rows[0], 标本类型="痰", 项目名称="红霉素")])
+        settle()
+
+    report("S")
+    page = p.order("尿培养")
+    shown = re.search(r"葡萄球菌 \S+ 耐药 苯唑西林 敏感 万古霉素", page.text) and re.search(r"埃希菌 \S+ 敏感 美罗培南", page.text)
+    once = page.text.count("美罗培南") == 1 and "红霉素" not in page.text
+    report("I")
+    return shown and once and page.take().sign()[0] == "keep" and "中介 万古霉素" in page.text
+
+
+@case
+def since_line_hangs(p):
+    "a page names a hospital that proves to have been out of contact, unless that had answered it"
+    other = Patient()
+    other.lab(1, dict(K=4.21))
+    answered, pid = other.order("钾"), int(ISSUER_PID.read_text())
+    wait_for(lambda second=int(time.time()): time.time() > second + 1)  # Signs of life are dated in whole seconds.
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        page = p.order("钾")
+        wait_for(lambda: LOST in page.load().text)
+        undisturbed = answered.load().preselected == "accept" and LOST not in answered.text
+    finally:
+        os.kill(pid, signal.SIGCONT)
+    wait_for(lambda: LOST not in page.load().text)
+    return undisturbed
+
+
+@case
+def since_node_stops(p):
+    "a result that is published just after its node has stopped is not missed in silence"
+    wait_for(lambda: time.time() > ISSUER_PID.stat().st_mtime + 15)  # The end of a young session may be that of a probe.
+    alliance("stop", WORK + "/a/h1")
+    try:
+        publish("h1", p.rows(0.05, dict(K=6.93)))
+        return LOST in p.order("钾").text
+    finally:
+        alliance("start", WORK + "/a/h1")
+        settle()
 
 
 main()

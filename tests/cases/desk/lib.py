@@ -53,8 +53,9 @@ def huren(home, *words):
     return subprocess.run([HUREN, "--home", f"{WORK}/a/{home}", *words], env=ENV, capture_output=True, text=True, timeout=150).stdout
 
 
-def call(path, **body):
-    return json.load(OPENER.open(U.Request(Q.urljoin(URL + "/api/v1/", path), json.dumps(body).encode(), {"Authorization": "Bearer " + TOKEN}), timeout=60))
+def call(path, language="zh", **body):
+    headers = {"Authorization": "Bearer " + TOKEN, "Accept-Language": language}
+    return json.load(OPENER.open(U.Request(Q.urljoin(URL + "/api/v1/", path), json.dumps(body).encode(), headers), timeout=60))
 
 
 def publish(home, rows):
@@ -63,6 +64,14 @@ def publish(home, rows):
         w.writeheader()
         w.writerows(rows)
     huren(home, "import", WORK + "/t.csv")
+
+
+def wait_for(condition):
+    end = time.monotonic() + 60
+    while not condition():
+        if time.monotonic() > end:
+            raise TimeoutError
+        time.sleep(0.2)
 
 
 def settle():
