@@ -89,12 +89,12 @@ class Patient:
     """A woman who was born on 1 January, 30 years ago."""
 
     def __init__(self):
-        n = next(SERIAL)
+        n = self.serial = next(SERIAL)
         body = "4205%02d%d0101%02d2" % (81 + n // 100, NOW.year - 30, n % 100)
         self.card = body + "10X98765432"[sum(int(c) * w for c, w in zip(body, [7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2])) % 11]
 
     def head(self, days):
-        return dict(报告单号="R%d-%d" % (int(self.card[14:16]), days * 24), 身份证号=self.card, 姓名="林小禾", 采样时间=ago(days))
+        return dict(报告单号="R%d-%d" % (self.serial, days * 24), 身份证号=self.card, 姓名="林小禾", 采样时间=ago(days))
 
     def rows(self, days, values, **columns):
         return [{**self.head(days), "互认项目代码": "LAB." + k, **dict(zip(("项目名称", "单位", "参考区间"), TESTS[k])), "结果": v, **columns} for k, v in values.items()]
