@@ -756,7 +756,7 @@ write_logs(struct part *p, bool *done)
     return st;
 }
 
-/* A former member gets only the charter, from which it learns that it was removed. */
+/* A former or revoked member gets only the charter, from which it learns what happened. */
 static enum status
 write_removal(struct part *p, bool *done)
 {

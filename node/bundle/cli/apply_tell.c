@@ -154,8 +154,7 @@ apply_tell(struct run *r)
         if (f->revoked && !json_flag(warned, f->file.label.maker)) {
             json_set_flag(warned, f->file.label.maker, true);
             (void)cli_error(r->cli, CLI_YES,
-                            "the keys of %s are revoked, so its new results are not accepted. "
-                            "It cannot learn this from the USB drive: tell its operator",
+                            "the keys of %s are revoked, so its new results are not accepted",
                             f->file.label.maker);
         }
         if (r->cli->json) {

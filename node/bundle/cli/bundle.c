@@ -115,6 +115,28 @@ create(struct cli *cli, int argc, char **argv)
 
 /* ---- apply ---- */
 
+/* A task can say that a corrected value is critical only after the node has opened the report.
+ * Return whether `status` may be outdated by that. */
+static bool
+compare_corrections(struct cli *cli, json_t *status)
+{
+    json_auto_t *tasks = todo_list(status);
+    bool has_unread = false;
+    JSON_EACH (task, tasks) {
+        has_unread |= json_says(task, "kind", "used");
+    }
+    if (!has_unread) {
+        return false;
+    }
+    JSON_EACH (network, json_object_get(status, "networks")) {
+        json_auto_t *answer = NULL;
+        (void)call_run_read(cli, "recall-compare",
+                            json_pack("{s:s}", "network", json_text(network, "network")),
+                            &answer);
+    }
+    return true;
+}
+
 static int
 apply(struct cli *cli, int argc, char **argv)
 {
@@ -129,6 +151,11 @@ apply(struct cli *cli, int argc, char **argv)
     for (int i = 1; i < argc && !stop; i++) {
         int images = images_take(cli, argv[i], false);
         code = images > code ? images : code;
+    }
+    json_auto_t *status = NULL;
+    if (!stop && code != CLI_TROUBLE &&
+        call_run_read(cli, "status", json_object(), &status) == CLI_YES) {
+        (void)compare_corrections(cli, status);
     }
     return code;
 }
@@ -295,28 +322,6 @@ make_room(void *ctx)
     free(list);
 }
 
-/* A task can say that a corrected value is critical only after the node has opened the report.
- * Return whether `status` may be outdated by that. */
-static bool
-compare_corrections(struct cli *cli, json_t *status)
-{
-    json_auto_t *tasks = todo_list(status);
-    bool has_unread = false;
-    JSON_EACH (task, tasks) {
-        has_unread |= json_says(task, "kind", "used");
-    }
-    if (!has_unread) {
-        return false;
-    }
-    JSON_EACH (network, json_object_get(status, "networks")) {
-        json_auto_t *answer = NULL;
-        (void)call_run_read(cli, "recall-compare",
-                            json_pack("{s:s}", "network", json_text(network, "network")),
-                            &answer);
-    }
-    return true;
-}
-
 int
 drive_tasks(struct cli *cli)
 {
@@ -388,9 +393,11 @@ exchange(struct cli *cli, int argc, char **argv)
     order.wrote = note_written;
     order.ctx = &w;
     int created = bundle_create(cli, &order);
-    if (created == CLI_YES) {
+    if (created != CLI_TROUBLE) {
         remove_old(cli, argv[1], config->institution, &w);
-        created = images_pack(cli, argv[1], order.network, order.for_whom);
+        if (created == CLI_YES) {
+            created = images_pack(cli, argv[1], order.network, order.for_whom);
+        }
         sync();
         if (!cli->json) {
             say_ready(cli, argv[1]);

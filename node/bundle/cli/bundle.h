@@ -61,7 +61,8 @@ struct bundle_order {
     void *ctx;
 };
 
-/* Write bundles, and say what is in them.  Returns the exit code. */
+/* Write bundles, and say what is in them.  Returns the exit code, which is CLI_NO if they
+ * were written with revoked keys. */
 int bundle_create(struct cli *cli, const struct bundle_order *order);
 
 /* ---- reading (bundle/cli/apply.c) ---- */

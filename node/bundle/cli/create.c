@@ -44,7 +44,7 @@ struct group {
     size_t count;
     bool records, auditor; /* their rights */
     bool heard;            /* their states are in hand: they get only what they lack */
-    bool removed;          /* they are former members */
+    bool removed;          /* they are former members, or all their keys are revoked */
     char *names;           /* with commas between them */
     uint8_t (*keys)[KEY_BYTES];
     json_t *for_whom, *never_heard;
@@ -129,7 +129,7 @@ static bool
 can_read(const struct maker *m, const Hr__MemberRow *row)
 {
     const Hr__PublicKeys *k = charter_keys_newest(row);
-    return strcmp(row->institution, m->own.m->institution) != 0 && k != NULL && !k->revoked &&
+    return strcmp(row->institution, m->own.m->institution) != 0 && k != NULL &&
            k->box.len == KEY_BYTES && keys_vet_x25519(k->box.data) == STATUS_OK;
 }
 
@@ -143,7 +143,8 @@ check_names(const struct maker *m)
         size_t n = strcspn(list, ",");
         snprintf(name, sizeof name, "%.*s", (int)(n < sizeof name ? n : sizeof name - 1), list);
         const Hr__MemberRow *row = charter_member(m->charter, name);
-        if (row == NULL || !charter_is_member(row, m->now_s) || !can_read(m, row)) {
+        if (row == NULL || !charter_is_member(row, m->now_s) || !can_read(m, row) ||
+            charter_keys_newest(row)->revoked) {
             return cli_error(m->cli, CLI_TROUBLE,
                              "%s is no other member of %s now: huren status lists them", name,
                              m->own.m->network);
@@ -186,9 +187,13 @@ belongs_to(const struct maker *m, const struct group *g, const Hr__MemberRow *ro
         (list != NULL && !text_lists(text_view(list), text_view(row->institution)))) {
         return false;
     }
+    const Hr__PublicKeys *keys = charter_keys_newest(row);
+    const int64_t told_from_s = m->now_s - (int64_t)REMOVAL_TOLD_DAYS * 86400;
     if (!charter_is_member(row, m->now_s)) {
-        return g->removed && m->folder &&
-               charter_is_member(row, m->now_s - (int64_t)REMOVAL_TOLD_DAYS * 86400);
+        return g->removed && m->folder && charter_is_member(row, told_from_s);
+    }
+    if (keys->revoked) {
+        return g->removed && m->folder && (int64_t)keys->to > told_from_s;
     }
     struct charter_settings settings;
     charter_settings(m->charter, &settings);
@@ -483,6 +488,9 @@ bundle_create(struct cli *cli, const struct bundle_order *order)
     int code = ask_state(m);
     code = code == CLI_YES ? open_store(m) : code;
     code = code == CLI_YES ? write_groups(m) : code;
+    if (code == CLI_YES && json_flag(m->answer.data, "revoked")) {
+        code = CLI_NO; /* The files still carry the charter and other members' logs. */
+    }
     charter_free(m->charter);
     store_close(m->store);
     bundle_state_close(&m->own);

@@ -183,12 +183,13 @@ drive_write(struct cli *cli, const json_t *networks, json_t *names)
     struct bundle_order order = {.part_bytes = PART_BYTES, .output = folder.path};
     (void)sweep(staged_file(cli, "out", "*").path, 0);
     int code = prepare(cli, "out", 0);
-    for (size_t i = 0; code == CLI_YES && (i == 0 || i < json_array_size(networks)); i++) {
+    for (size_t i = 0; code != CLI_TROUBLE && (i == 0 || i < json_array_size(networks)); i++) {
         const char *network = json_string_value(json_array_get(networks, i));
         order.network = network != NULL ? network : caller_network();
         code = bundle_create(cli, &order);
     }
-    return code == CLI_YES ? name_files(cli, folder.path, names) : code;
+    /* With revoked keys the files are written too, and the page shows the message. */
+    return code == CLI_TROUBLE ? code : name_files(cli, folder.path, names);
 }
 
 int

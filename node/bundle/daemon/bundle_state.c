@@ -129,15 +129,18 @@ state_done(void *ctx, enum status st)
     }
     bool open = gossip_may_sign(n->gossip, text_view(n->pub.origin));
     char removed[ENGINE_OUTSIDE_CHARS] = "";
-    if (n->left) {
+    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
+    const Hr__PublicKeys *keys = us == NULL ? NULL : charter_keys_newest(us);
+    const bool revoked = keys != NULL && keys->revoked;
+    if (n->left || revoked) {
         (void)engine_is_outside(n, removed);
     }
     engine_answer(
         sink,
-        json_pack("{s:s,s:s,s:s,s:b,s:s}", "removed", removed, "network", n->name,
-                  "institution", n->engine->institution, "signing", open, "why",
-                  open ? ""
-                       : signgate_text(signgate_state(gossip_gate(n->gossip), n->pub.origin))));
+        json_pack(
+            "{s:b,s:s,s:s,s:s,s:b,s:s}", "revoked", revoked, "removed", removed, "network",
+            n->name, "institution", n->engine->institution, "signing", open, "why",
+            open ? "" : signgate_text(signgate_state(gossip_gate(n->gossip), n->pub.origin))));
     sink->blob(sink->ctx, "message", (struct view){r->message, r->message_count});
     sink->blob(sink->ctx, "lines", bundle_holding_lines(r->holding));
     free_run(r);

@@ -3,7 +3,7 @@ import datetime
 import pathlib
 import sys
 
-from lib import A, KEY, card, carry, env, home, main, must, program, publish, run, sees, text, today, up, work
+from lib import A, KEY, card, carry, env, home, main, must, program, publish, run, sees, size, text, today, up, work
 
 
 def scenario():
@@ -33,7 +33,10 @@ def scenario():
     assert verified.count("cosigned by 3 of 3") == 2, verified
     carry()
     applied = text("h1", "bundle", "apply", A + "/stick")
-    assert applied.count("tell its operator") == 1 and "the keys of h3 are revoked" in applied, applied
+    assert applied.count("the keys of h3 are revoked") == 1, applied
+    assert "the keys of h3 are revoked" in text("h3", "bundle", "exchange", A + "/stick", codes=(1,))
+    assert "revoked since" in text("h3", "keys")
+    known = size("h3")
 
     env["HR_AHEAD_S"] = str(11 * 86400)
     for h in "authority", "h1", "h2":
@@ -42,6 +45,7 @@ def scenario():
         assert [row["institution"] for row in rows if any(k["revoked"] for k in row.get("keys", []))] == ["h3"], h
     publish("h1", "R2", 2, "4.20")
     sees("h2", 2, "4.20")
+    assert size("h3") == known < size("h1"), "the revoked keys still open new entries"
 
 
 main(scenario)
