@@ -13,11 +13,9 @@
 #include "proto/base.h"
 #include <sodium.h>
 
-#include "node/digest/collection.h"
 #include "node/engine/archive_guard.h"
 #include "node/engine/parts.h"
 #include "node/erase/daemon/erase.h"
-#include "node/logs/candidates.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/numbers.h"
@@ -25,7 +23,6 @@
 #include "node/attachments/daemon/files.h"
 #include "node/backup/history_io.h"
 #include "node/erase/access_record.h"
-#include "node/publish/daemon/snapshot.h"
 #include "node/upgrade/daemon/upgrade.h"
 #include "proto/log.pb-c.h"
 #include "store/archive.h"
@@ -108,68 +105,6 @@ fail(struct erasing *g, enum status st)
 
 /* ---- the answer ---- */
 
-/* Add the hospitals whose logs are known only by digests.  A digest names a patient but not the
- * results, so each hit counts as one. */
-static void
-add_by_digest(const struct erasing *g, struct store_txn *txn, json_t *all)
-{
-    struct digest_hits hits = {.at = NULL};
-    enum status st =
-        digest_search(txn, g->network->name, g->who.tokens, g->who.token_count, 0, &hits);
-    for (size_t i = 0; st == STATUS_OK && i < hits.count; i++) {
-        const struct view origin = text_view(hits.at[i].origin);
-        struct store_log copy;
-        struct origin o;
-        if ((store_log_find(txn, origin, &copy) != STATUS_OK || copy.size <= hits.at[i].leaf) &&
-            origin_parse(origin, &o) == STATUS_OK) {
-            json_set_number(all, o.institution, json_number(all, o.institution) + 1);
-        }
-    }
-    digest_hits_free(&hits);
-}
-
-/* Count the results of the patient that other hospitals publish: only they can erase them. */
-static json_t *
-others(const struct erasing *g, struct store_txn *txn)
-{
-    const struct network *n = g->network;
-    json_t *all = json_object(), *list = json_array();
-    uint16_t today = 0;
-    const char *name;
-    json_t *count;
-    (void)!token_day_of_ms(engine_now_ms(), &today);
-    for (size_t i = 0; i < g->who.named_count; i++) {
-        struct patient_keys keys[NETWORK_KEY_EPOCHS_MAX];
-        struct candidates found = {.at = NULL};
-        for (size_t k = 0; k < n->epoch_count; k++) {
-            (void)!token_patient_keys(&n->epochs[k], g->who.named[i].type,
-                                      g->who.named[i].value, &keys[k]);
-        }
-        if (candidates_find(txn, n->name, keys, n->epoch_count, token_quarter_of_day(0),
-                            token_quarter_of_day(today) + 1, &found) != STATUS_OK) {
-            found.count = 0;
-        }
-        for (size_t k = 0; k < found.count; k++) {
-            const struct candidate *c = &found.at[k];
-            if (c->state == CANDIDATE_LIVE &&
-                strcmp(c->institution, acting_institution(n, g->who.member)) != 0) {
-                json_set_number(all, c->institution, json_number(all, c->institution) + 1);
-            }
-        }
-        sodium_memzero(keys, sizeof keys);
-        candidates_free(&found);
-    }
-    add_by_digest(g, txn, all);
-    json_object_foreach(all, name, count)
-    {
-        const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, name);
-        json_array_append_new(list, json_pack("{s:s,s:s,s:O}", "institution", name, "name",
-                                              m == NULL ? name : m->name, "results", count));
-    }
-    json_decref(all);
-    return list;
-}
-
 static json_t *
 other_networks(const struct network *n)
 {
@@ -186,10 +121,10 @@ static void
 answer(struct erasing *g, struct store_txn *txn, const struct erase_counts *c)
 {
     struct network *n = g->network;
-    json_t *o =
-        json_pack("{s:I,s:I,s:I,s:I,s:I,s:o}", "results", (json_int_t)c->results, "copies",
-                  (json_int_t)c->copies, "messages", (json_int_t)c->messages, "texts",
-                  (json_int_t)c->texts, "left", (json_int_t)c->left, "others", others(g, txn));
+    json_t *o = json_pack("{s:I,s:I,s:I,s:I,s:I,s:o}", "results", (json_int_t)c->results,
+                          "copies", (json_int_t)c->copies, "messages", (json_int_t)c->messages,
+                          "texts", (json_int_t)c->texts, "left", (json_int_t)c->left, "others",
+                          erase_other_holders(n, &g->who, txn));
     acting_add_other_hosts(n, g->who.member, o);
     if (json_array_size(g->linked) > 0) {
         json_object_set(o, "linked", g->linked);
@@ -298,7 +233,8 @@ write_begin(struct store_txn *txn, void *ctx)
     memcpy(g->logged_in, g->network->exch.origin, sizeof g->logged_in);
     TRY(engine_exch_log(g->network, txn, &e, &g->logged));
     TRY(put_access_record(g, txn, g->logged));
-    return put_persons(g, txn, true);
+    TRY(put_persons(g, txn, true));
+    return g->found.left > 0 ? erase_restrict_disputed(g->network, txn, &g->who) : STATUS_OK;
 }
 
 static void
@@ -309,6 +245,9 @@ begun(void *ctx, enum status st)
     if (st != STATUS_OK) {
         fail(g, st);
         return;
+    }
+    if (g->found.left > 0) {
+        parts_changed_now(g->network, CHANGED_RESTRICTED);
     }
     g->look = false;
     g->resumed = true;
@@ -479,37 +418,6 @@ looked(struct erasing *g)
     engine_write(g->network->engine, &g->job, STORE_EXCHANGE, 8192, write_begin, begun, g);
 }
 
-/* List the documents that are linked to a named one, and are not named themselves. */
-static enum status
-find_linked(struct erasing *g, struct store_txn *txn)
-{
-    struct erase_who *w = &g->who;
-    struct erased_persons seen = w->persons;
-    struct linked all;
-    enum status st = STATUS_OK;
-    g->linked = json_array();
-    for (size_t i = 0; st == STATUS_OK && i < w->named_count; i++) {
-        Hr__Identifier id = {.type = w->named[i].type, .value = w->named[i].value};
-        st = snapshot_linked(g->network, w->member, txn, &id, &all);
-        for (size_t k = 1; st == STATUS_OK && k < all.count; k++) {
-            uint8_t person[HANDLE_BYTES];
-            id = (Hr__Identifier){.type = all.at[k].type, .value = all.at[k].value};
-            identity_person(w->key, &id, person);
-            if (erased_has(&seen, person, sizeof person)) {
-                continue;
-            }
-            if (seen.count < ERASED_PERSONS_MAX) {
-                memcpy(seen.at[seen.count++], person, sizeof person);
-            }
-            json_t *one = json_pack("{s:s,s:s,s:b}", "type", id.type, "value", id.value,
-                                    "uncertain", linked_is_uncertain(&all, k));
-            st = json_array_append_new(g->linked, one) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
-        }
-    }
-    sodium_memzero(&all, sizeof all);
-    return st;
-}
-
 static void
 look(struct erasing *g)
 {
@@ -524,7 +432,8 @@ look(struct erasing *g)
         st = erase_who_fill(g->network, txn, &g->who);
     }
     if (g->linked == NULL && !g->only_holders) {
-        THEN(st, find_linked(g, txn));
+        g->linked = json_array();
+        THEN(st, erase_find_linked(g->network, &g->who, txn, g->linked));
     }
     THEN(st, erase_some(&s, txn, &g->now));
     THEN(st, store_archive_status(txn));

@@ -109,6 +109,18 @@ MUST_USE enum status erase_older_results(const struct erase_search *s, struct st
 MUST_USE enum status erase_messages(const struct erase_search *s, struct store_txn *txn,
                                     struct erase_state *at);
 
+/* erase/daemon/disputed.c: make other nodes delete their copies of what stays for a doubt. */
+MUST_USE enum status erase_restrict_disputed(struct network *n, struct store_txn *txn,
+                                             struct erase_who *who);
+
+/* erase/daemon/remainder.c: what an erasure leaves, for its answer.  The first lists the other
+ * hospitals that publish results of the patient, and the second appends her linked documents
+ * that were not named. */
+json_t *erase_other_holders(const struct network *n, const struct erase_who *who,
+                            struct store_txn *txn);
+MUST_USE enum status erase_find_linked(struct network *n, struct erase_who *who,
+                                       struct store_txn *txn, json_t *linked);
+
 /* erase/daemon/erase.c: begin to erase what is older than is kept.  False: not now. */
 MUST_USE bool engine_erase_older(struct network *n);
 

@@ -1,15 +1,28 @@
 #include "node/lookup/daemon/retained.h"
 
-#include "node/charter/hosts.h"
+#include "node/logs/parties.h"
 #include "node/publish/erasure/erased.h"
+#include "node/recall/recall.h"
 #include "node/recall/rows.h"
 
-/* Doubts and recalls name the node, also if they are those of a clinic that it hosts. */
+/* Who does not answer for so long will find the result missing. */
+static const uint64_t KEPT_MS = UINT64_C(30) * 86400000;
+
+/* A row names the node.  Our log entry of a doubt names its member, and the NAMED rows tell
+ * which of its members had a recalled result. */
 static bool
-is_party(const struct network *n, const struct recall_row *row, const char *member)
+is_party(const struct network *n, struct store_txn *txn, const struct recall_row *row,
+         const char *member)
 {
-    return member == NULL || strcmp(row->who, member) == 0 ||
-           charter_hosts_at(n->charter, row->who, member, engine_now_ms() / 1000);
+    struct parties parties;
+    if (member == NULL) {
+        return true;
+    }
+    if (row->kind == RECALL_DOUBTED) {
+        return parties_read(txn, row->exch_log, row->exch, &parties) &&
+               strcmp(party_code(row->who, parties.peer_member), member) == 0;
+    }
+    return !recall_is_unnamed(txn, n->name, row->who, member, row->origin, row->leaf);
 }
 
 /* The versions of a report are erased together, so the newest one decides for all. */
@@ -25,6 +38,44 @@ follow_versions(const struct network *n, struct store_txn *txn, uint64_t *leaf)
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* A doubt also holds for the later entries that only restate the result. */
+static enum status
+is_disputed(const struct network *n, struct store_txn *txn, uint64_t leaf, const char *member,
+            bool *is)
+{
+    struct ledger_row version = {.continues = leaf};
+    enum status st = STATUS_OK;
+    *is = false;
+    while (st == STATUS_OK && version.continues != NO_LEAF) {
+        struct recall_row row =
+            recall_row_of(RECALL_DOUBTED, "", n->pub.origin, version.continues);
+        bool begun = false;
+        while ((st = recall_row_next(txn, n->name, RECALL_LEAF, &row, &begun)) == STATUS_OK) {
+            *is |= row.what == 0 && row.at_ms + KEPT_MS > (uint64_t)engine_now_ms() &&
+                   is_party(n, txn, &row, member);
+        }
+        TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+        st = ledger_get(txn, n->pub.id, version.continues, &version);
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
+static enum status
+is_undelivered(const struct network *n, struct store_txn *txn, uint64_t leaf,
+               const char *member, bool *is)
+{
+    struct recall_row row = recall_row_of(RECALL_TELLING, "", "", 0);
+    bool begun = false;
+    enum status st = STATUS_OK;
+    *is = false;
+    while (!*is &&
+           (st = recall_row_next(txn, n->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
+        *is = row.by == leaf && strcmp(row.origin, n->pub.origin) == 0 &&
+              row.at_ms + KEPT_MS > (uint64_t)engine_now_ms() && is_party(n, txn, &row, member);
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 enum status
 retained_is_needed(const struct network *n, struct store_txn *txn, uint64_t leaf,
                    const char *member, bool *needed)
@@ -36,25 +87,24 @@ retained_is_needed(const struct network *n, struct store_txn *txn, uint64_t leaf
     if (!stands) {
         return STATUS_OK;
     }
-    /* Who does not answer for so long will find it missing. */
-    static const uint64_t most_ms = UINT64_C(30) * 86400000;
-    struct recall_row row = recall_row_of(RECALL_DOUBTED, "", n->pub.origin, leaf);
-    uint64_t now_ms = (uint64_t)engine_now_ms();
-    bool begun = false;
-    enum status st;
-    while ((st = recall_row_next(txn, n->name, RECALL_LEAF, &row, &begun)) == STATUS_OK) {
-        *needed = *needed ||
-                  (row.what == 0 && row.at_ms + most_ms > now_ms && is_party(n, &row, member));
+    TRY(is_disputed(n, txn, leaf, member, needed));
+    return *needed ? STATUS_OK : is_undelivered(n, txn, leaf, member, needed);
+}
+
+enum status
+retained_is_only_disputed(const struct network *n, struct store_txn *txn, uint64_t *leaf,
+                          bool *is)
+{
+    int64_t erased_s;
+    bool undelivered;
+    *is = false;
+    TRY(follow_versions(n, txn, leaf));
+    TRY(erased_pending_since(txn, n->name, n->pub.id, *leaf, &erased_s));
+    if (erased_s == 0) {
+        return STATUS_OK;
     }
-    row = recall_row_of(RECALL_TELLING, "", "", 0);
-    begun = false;
-    while (st == STATUS_NOT_FOUND && !*needed &&
-           (st = recall_row_next(txn, n->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
-        *needed = row.by == leaf && strcmp(row.origin, n->pub.origin) == 0 &&
-                  row.at_ms + most_ms > now_ms && is_party(n, &row, member);
-        st = STATUS_NOT_FOUND; /* go on */
-    }
-    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    TRY(is_undelivered(n, txn, *leaf, NULL, &undelivered));
+    return undelivered ? STATUS_OK : is_disputed(n, txn, *leaf, NULL, is);
 }
 
 enum status
@@ -62,7 +112,7 @@ retained_is_withheld(const struct network *n, struct store_txn *txn, uint64_t le
                      const char *member, bool *withheld)
 {
     int64_t erased_s;
-    bool needed = false, begun = false;
+    bool needed = false;
     struct ledger_entry entry;
     *withheld = false;
     TRY(follow_versions(n, txn, &leaf));
@@ -73,13 +123,19 @@ retained_is_withheld(const struct network *n, struct store_txn *txn, uint64_t le
     TRY(retained_is_needed(n, txn, leaf, member, &needed));
     TRY(ledger_entry(txn, n->pub.id, leaf, &entry));
     /* A hospital acknowledges a recall first, and then fetches the new value. */
-    struct recall_row told =
-        recall_row_of(RECALL_TOLD, "", n->pub.origin,
-                      entry.replaces != NO_LEAF ? entry.replaces : entry.follows);
-    enum status st;
-    while ((st = recall_row_next(txn, n->name, RECALL_LEAF, &told, &begun)) == STATUS_OK) {
-        needed =
-            needed || (is_party(n, &told, member) && told.then_ms / 1000 >= (uint64_t)erased_s);
+    struct ledger_row version = {.continues = entry.replaces != NO_LEAF ? entry.replaces
+                                                                        : entry.follows};
+    enum status st = STATUS_OK;
+    while (st == STATUS_OK && version.continues != NO_LEAF) {
+        struct recall_row told =
+            recall_row_of(RECALL_TOLD, "", n->pub.origin, version.continues);
+        bool begun = false;
+        while ((st = recall_row_next(txn, n->name, RECALL_LEAF, &told, &begun)) == STATUS_OK) {
+            needed |=
+                is_party(n, txn, &told, member) && told.then_ms / 1000 >= (uint64_t)erased_s;
+        }
+        TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+        st = ledger_get(txn, n->pub.id, version.continues, &version);
     }
     *withheld = !needed;
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;

@@ -1,0 +1,99 @@
+/* erase/daemon/remainder.c: finds what needs an erasure of its own. */
+#include <sodium.h>
+
+#include "node/digest/collection.h"
+#include "node/engine/acting.h"
+#include "node/erase/daemon/erase.h"
+#include "node/logs/candidates.h"
+#include "node/publish/daemon/snapshot.h"
+
+/* Add the hospitals whose logs are known only by digests.  A digest names a patient but not the
+ * results, so each hit counts as one. */
+static void
+add_by_digest(const struct network *n, const struct erase_who *who, struct store_txn *txn,
+              json_t *all)
+{
+    struct digest_hits hits = {.at = NULL};
+    enum status st = digest_search(txn, n->name, who->tokens, who->token_count, 0, &hits);
+    for (size_t i = 0; st == STATUS_OK && i < hits.count; i++) {
+        const struct view origin = text_view(hits.at[i].origin);
+        struct store_log copy;
+        struct origin o;
+        if ((store_log_find(txn, origin, &copy) != STATUS_OK || copy.size <= hits.at[i].leaf) &&
+            origin_parse(origin, &o) == STATUS_OK) {
+            json_set_number(all, o.institution, json_number(all, o.institution) + 1);
+        }
+    }
+    digest_hits_free(&hits);
+}
+
+/* Count the results of the patient that other hospitals publish: only they can erase them. */
+json_t *
+erase_other_holders(const struct network *n, const struct erase_who *who, struct store_txn *txn)
+{
+    json_t *all = json_object();
+    json_t *list = json_array();
+    uint16_t today = 0;
+    const char *name;
+    json_t *count;
+    (void)!token_day_of_ms(engine_now_ms(), &today);
+    for (size_t i = 0; i < who->named_count; i++) {
+        struct patient_keys keys[NETWORK_KEY_EPOCHS_MAX];
+        struct candidates found = {.at = NULL};
+        for (size_t k = 0; k < n->epoch_count; k++) {
+            (void)!token_patient_keys(&n->epochs[k], who->named[i].type, who->named[i].value,
+                                      &keys[k]);
+        }
+        if (candidates_find(txn, n->name, keys, n->epoch_count, token_quarter_of_day(0),
+                            token_quarter_of_day(today) + 1, &found) != STATUS_OK) {
+            found.count = 0;
+        }
+        for (size_t k = 0; k < found.count; k++) {
+            const struct candidate *c = &found.at[k];
+            if (c->state == CANDIDATE_LIVE &&
+                strcmp(c->institution, acting_institution(n, who->member)) != 0) {
+                json_set_number(all, c->institution, json_number(all, c->institution) + 1);
+            }
+        }
+        sodium_memzero(keys, sizeof keys);
+        candidates_free(&found);
+    }
+    add_by_digest(n, who, txn, all);
+    json_object_foreach(all, name, count)
+    {
+        const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, name);
+        json_array_append_new(list, json_pack("{s:s,s:s,s:O}", "institution", name, "name",
+                                              m == NULL ? name : m->name, "results", count));
+    }
+    json_decref(all);
+    return list;
+}
+
+enum status
+erase_find_linked(struct network *n, struct erase_who *who, struct store_txn *txn,
+                  json_t *linked)
+{
+    struct erased_persons seen = who->persons;
+    struct linked all;
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < who->named_count; i++) {
+        Hr__Identifier id = {.type = who->named[i].type, .value = who->named[i].value};
+        st = snapshot_linked(n, who->member, txn, &id, &all);
+        for (size_t k = 1; st == STATUS_OK && k < all.count; k++) {
+            uint8_t person[HANDLE_BYTES];
+            id = (Hr__Identifier){.type = all.at[k].type, .value = all.at[k].value};
+            identity_person(who->key, &id, person);
+            if (erased_has(&seen, person, sizeof person)) {
+                continue;
+            }
+            if (seen.count < ERASED_PERSONS_MAX) {
+                memcpy(seen.at[seen.count++], person, sizeof person);
+            }
+            json_t *one = json_pack("{s:s,s:s,s:b}", "type", id.type, "value", id.value,
+                                    "uncertain", linked_is_uncertain(&all, k));
+            st = json_array_append_new(linked, one) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
+        }
+    }
+    sodium_memzero(&all, sizeof all);
+    return st;
+}
