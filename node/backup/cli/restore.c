@@ -145,9 +145,8 @@ print_advice(struct cli *cli, const struct backup *b, struct roles roles)
                   "(Beijing time).\n",
                   from, from + 11);
     }
-    cli_print(
-        cli,
-        "Access tokens are as in the backup: repeat later revocations (huren token list).\n");
+    cli_print(cli, "Access tokens that were revoked after the backup end again when the log is "
+                   "back. Check them then: huren token list\n");
     if (has_laboratory) {
         cli_print(
             cli,

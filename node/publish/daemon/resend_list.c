@@ -7,6 +7,7 @@
 #include "node/engine/parts.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/returned.h"
+#include "node/publish/stand_in.h"
 #include "node/publish/steps.h"
 #include "store/log.h"
 
@@ -19,6 +20,14 @@ struct listing {
     json_t *listed;     /* a report may have several entries */
     json_int_t unnamed;
 };
+
+/* The report behind a stand-in was lost with the quarantine, so the laboratory must resend it.
+ */
+static const char *
+report_number(const struct label *label)
+{
+    return label->number + (stand_in_is(label->number) ? strlen(STAND_IN_PREFIX) : 0);
+}
 
 static bool
 list_one(void *ctx, const struct ledger_entry *e)
@@ -37,10 +46,12 @@ list_one(void *ctx, const struct ledger_entry *e)
         l->unnamed++;
         return true;
     }
-    snprintf(key, sizeof key, "%u %s %s", (unsigned)label.day, e->member, label.number);
+    snprintf(key, sizeof key, "%u %s %s", (unsigned)label.day, e->member,
+             report_number(&label));
     if (json_object_get(l->listed, key) == NULL) {
         charter_time_text((int64_t)label.day * 86400, time);
-        json_t *o = json_pack("{s:s,s:s%}", "report", label.number, "day", time, (size_t)10);
+        json_t *o =
+            json_pack("{s:s,s:s%}", "report", report_number(&label), "day", time, (size_t)10);
         if (e->member[0] != '\0') {
             json_set_text(o, "member", e->member);
         }
@@ -109,8 +120,8 @@ is_named(const struct withdrawal_job *j, struct publisher *p, uint64_t leaf, boo
     }
     charter_time_text((int64_t)label.day * 86400, day);
     day[strlen("YYYY-MM-DD")] = '\0';
-    *named =
-        json_says(j->call.args, "day", day) && json_says(j->call.args, "report", label.number);
+    *named = json_says(j->call.args, "day", day) &&
+             json_says(j->call.args, "report", report_number(&label));
     return *named ? returned_is_live(p->txn, p->log, leaf, named) : STATUS_OK;
 }
 

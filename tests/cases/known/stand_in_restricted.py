@@ -21,6 +21,7 @@ def scenario():
     must("h1", "backup", work + "/backup")
     publish("h1", "W6", 6, "4.20", "Z", examined=hours(2))
     restore("h1", work + "/backup")
+    soon(lambda: [row.get("report") for row in run("h1", "restore", "--missing")] == ["W6", None], lambda: "the missing reports are " + run.out)
     soon(lambda: publish("h1", "W6", 6, "4.20", examined=hours(2)) and run.code == 0, "the report is not published")
     spread()
     soon(lambda: look("h2", 6, "--all") and len(look.answer["results"]) == 1, lambda: "the stand-in stays: " + run.out)
