@@ -55,6 +55,7 @@ struct problem {
     /* REFUSED: what could be read of the report, or NULL.  It only serves to find a published
      * version, which is then marked as being corrected. */
     const struct imported *legible;
+    const char *missing_columns; /* REFUSED: what a table's header lacks, or NULL */
 };
 
 enum import_action {

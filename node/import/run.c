@@ -84,6 +84,7 @@ refuse(struct import_run *r, struct place at, const char *reason, enum import_wa
     p.clinic = r->issuer.clinic != NULL ? r->issuer.clinic : issuer_acting_clinic(r->o);
     p.waits_for = waits_for;
     p.legible = legible;
+    p.missing_columns = r->missing_columns;
     r->counts->refused++;
     return r->handler->problem(r->handler->user, &p);
 }

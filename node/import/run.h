@@ -42,6 +42,7 @@ struct import_run {
     bool unnamed;    /* it is held only because nobody outside knows its patient's numbers */
     uint32_t record;
     struct view raw;
+    const char *missing_columns; /* as in struct problem */
     struct problem warnings[REPORT_WARNINGS_MAX];
     size_t warning_count;
     uint32_t ignored_record;  /* the last one that was reported as ignored */

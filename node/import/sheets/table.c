@@ -320,7 +320,7 @@ end_sheet(struct table *t)
         return STATUS_NO_MEMORY;
     }
     t->unread[t->unread_count++] = (struct table_unread){
-        t->run->file, report_text(t->texts, text_view(t->error)), t->sheet_raw};
+        t->run->file, report_text(t->texts, text_view(t->error)), t->missing, t->sheet_raw};
     return STATUS_OK;
 }
 
@@ -592,9 +592,11 @@ table_read(struct table *t, struct view text)
         t->run->file = t->unread[i].file;
         t->run->record = 0;
         t->run->raw = t->unread[i].raw;
+        t->run->missing_columns = t->unread[i].missing;
         st = (t->profile == NULL ? import_refuse : import_refuse_uncovered)(
             t->run, (struct place){0}, t->unread[i].why);
     }
+    t->run->missing_columns = NULL;
     return st;
 }
 

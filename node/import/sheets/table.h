@@ -72,7 +72,7 @@ struct table_row {
 
 /* A sheet in which no header was found. */
 struct table_unread {
-    const char *file, *why;
+    const char *file, *why, *missing;
     struct view raw;
 };
 
@@ -110,6 +110,7 @@ struct table {
     uint32_t tried;       /* lines that were looked at for a header */
     size_t known;         /* most known columns in one of them */
     char error[900];      /* what that line lacks */
+    const char *missing;  /* the columns that `error` names as missing, or NULL */
     struct view text;     /* all that is being read */
     struct view file;     /* as it came; its text begins at */
     const uint8_t *begin; /* after what an earlier part left */

@@ -37,6 +37,7 @@ is_wide(struct table *t, uint32_t line, struct table_part *part)
                                           text_view(r->o->sender == NULL ? "" : r->o->sender)}};
     size_t count = wide_tests(r, &headings, part->is_test, unclear, sizeof unclear);
     if (count > 0 && unclear[0] != '\0') {
+        t->missing = NULL;
         snprintf(t->error, sizeof t->error,
                  _("line %u has a column for each test, but these columns are not known: %s; "
                    "delete those that are no tests, or write the table with one row for each "
@@ -344,6 +345,7 @@ read_header(struct table *t, const struct csv_row *row, bool joins, struct table
     }
     if (t->part == NULL && (t->known == 0 || known > t->known)) {
         t->known = known;
+        t->missing = report_text(t->texts, text_view(missing));
         snprintf(t->error, sizeof t->error,
                  _("line %u is no header of results that is known here; missing: %s (huren "
                    "help import lists all names, and huren source add reads any layout)"),

@@ -218,29 +218,13 @@ on_report(void *user, const struct imported *n)
     return add_rows(r, n->file, n->raw);
 }
 
-/* The refusal of a header reads "line ...; missing: COLUMNS (commands)" in each language.  Only
- * the middle is for the doctor. */
-static struct view
-missing_columns(struct view reason)
-{
-    while (reason.count > 0 && text_begins_any(reason, ";|；") == 0) {
-        reason = view_from(reason, 1);
-    }
-    reason = view_from(reason, text_begins_any(reason, ";|；"));
-    while (reason.count > 0 && text_ends_any(reason, "(|（") == 0) {
-        reason.count--;
-    }
-    reason.count -= text_ends_any(reason, "(|（");
-    return text_trim(reason);
-}
-
 static enum status
 on_problem(void *user, const struct problem *p)
 {
     struct reading *r = user;
     r->reports += p->legible != NULL;
-    if (p->kind == PROBLEM_REFUSED && strstr(p->reason, "huren help import") != NULL) {
-        text_show(missing_columns(text_view(p->reason)), r->refusal, sizeof r->refusal);
+    if (p->missing_columns != NULL) {
+        text_show(text_view(p->missing_columns), r->refusal, sizeof r->refusal);
     }
 
     return p->kind == PROBLEM_REFUSED ? add_rows(r, p->file, p->raw) : STATUS_OK;
@@ -346,7 +330,7 @@ add_file(struct desk *d, const char *name, struct view file)
                 "IT department, which can set up its layout."),
               d->cli->err);
         if (r.refusal[0] != '\0') {
-            fprintf(d->cli->err, " (%s)", r.refusal);
+            fprintf(d->cli->err, _(" (missing: %s)"), r.refusal);
         }
         return STATUS_REFUSED;
     }
