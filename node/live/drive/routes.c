@@ -27,11 +27,13 @@ static void
 put_tasks(struct page *p, const struct turn *t, const json_t *tasks)
 {
     JSON_EACH (task, tasks) {
-        const bool is_urgent = json_says(task, "level", "now");
-        page_html(p,
-                  "<p class=\"tell %s\" role=alert><b class=\"tag %s\">%s</b><span>%s</span>",
-                  is_urgent ? "alarm" : "", is_urgent ? "red" : "amber",
-                  is_urgent ? _("Now") : _("Soon"), json_text(task, "text"));
+        if (json_says(task, "level", "now")) {
+            page_html(p, "<p class=\"tell alarm\" role=alert><b class=\"tag red\">%s",
+                      _("Now"));
+        } else {
+            page_html(p, "<p class=tell role=alert><b class=\"tag amber\">%s", _("Soon"));
+        }
+        page_html(p, "</b><span>%s</span>", json_text(task, "text"));
         if (live_session_has(t->session, LIVE_OPERATOR)) {
             page_html(p, "<a class=\"btn small\" href=/todo>%s</a></p>", _("To do"));
         } else {
@@ -122,9 +124,9 @@ put_writing(struct page *p, const struct turn *t, const struct drive_visit *v)
         page_html(p, "<p><a download href=\"/drive/file/%s\">%s</a></p>",
                   json_string_value(name), json_string_value(name));
     }
+    const char *emphasis = v->was_read && v->names == NULL ? "main" : "";
     page_html(p, "<p class=acts><button class=\"%s\"%s>%s</button></p></form></section>",
-              v->was_read && v->names == NULL ? "main" : "", v->stop ? " disabled" : "",
-              _("Download our files"));
+              emphasis, v->stop ? " disabled" : "", _("Download our files"));
 }
 
 /* ---- the members ---- */
