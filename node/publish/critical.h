@@ -1,5 +1,5 @@
-/* critical.h: the reports of ours that were corrected to a critical value (SPACE_CRITICAL).
- * A row holds only leaves and a time, so an erasure need not find it. */
+/* critical.h: the reports of ours in which a critical value came or went (SPACE_CRITICAL).
+ * A row holds only leaves, a time and a cause, so an erasure need not find it. */
 #ifndef NODE_PUBLISH_CRITICAL_H
 #define NODE_PUBLISH_CRITICAL_H
 
@@ -7,17 +7,27 @@
 
 enum { CRITICAL_NAME_BYTES = 12 };
 
+enum critical_cause {
+    CRITICAL_NEW,       /* A result was corrected to a critical value. */
+    CRITICAL_CORRECTED, /* A critical value was corrected to one that is not. */
+    CRITICAL_WITHDRAWN,
+    CRITICAL_UNKNOWN /* A restore has lost the version that would tell. */
+};
+
 struct critical_correction {
     /* The log and the group of the ledger, which a patient's two identifiers share. */
     uint8_t name[CRITICAL_NAME_BYTES];
     uint32_t log;
     uint64_t leaf, by; /* The entry that others may have used, and its correction. */
     int64_t at_s;
+    enum critical_cause cause;
 };
 
-/* Record those of the steps just queued that change a published result to a critical one. */
+/* Record those of the steps just queued that bring a critical value or take one away. */
 MUST_USE enum status critical_note(struct publisher *p);
-/* Do so for one step, such as that of an entry which came back after a restore. */
+/* Record a replacement that came back after a restore, unless it is known to be harmless. */
+MUST_USE enum status critical_note_returned(struct publisher *p, uint64_t leaf);
+/* Judge such an entry again, now that its report has been resent. */
 MUST_USE enum status critical_note_step(struct publisher *p, const struct publish_step *step,
                                         const struct ledger_row *row);
 

@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 
+#include "node/publish/critical.h"
 #include "node/publish/numbers.h"
 #include "node/publish/rivals.h"
 #include "node/publish/steps.h"
@@ -55,5 +56,6 @@ misread_find(struct publisher *p, const Hr__Report *report, uint64_t below,
         }
     }
     TRY(rivals_release(p));
-    return steps_queue(p, &rows);
+    TRY(steps_queue(p, &rows));
+    return critical_note(p);
 }

@@ -1,6 +1,7 @@
 #include "node/publish/recode.h"
 
 #include "node/publish/admit.h"
+#include "node/publish/critical.h"
 #include "node/publish/numbers.h"
 #include "node/publish/readings.h"
 #include "node/publish/rivals.h"
@@ -54,7 +55,8 @@ change_items(struct publisher *p, const struct publish_message *m, const struct 
     }
     struct rows rows = {0};
     TRY(standing_rows(p, o->row.handle, &rows));
-    return steps_queue(p, &rows);
+    TRY(steps_queue(p, &rows));
+    return critical_note(p);
 }
 
 static enum status
@@ -73,7 +75,8 @@ repair(struct publisher *p, const struct publish_message *m, const struct reopen
         return rivals_mark(p, &o->row);
     case HOLDER_NONE:
         TRY(steps_withdraw(p, o->row.leaf, REASON_WRONG_PATIENT));
-        return steps_queue(p, &(struct rows){0});
+        TRY(steps_queue(p, &(struct rows){0}));
+        return critical_note(p);
     case HOLDER_SAME:
         break;
     }

@@ -211,13 +211,13 @@ put_told(const struct desk *d, const json_t *list)
     page_markup(d->p, count > 0 ? "</table>" : "");
 }
 
-/* A correction to a critical value that the USB drive has not delivered yet. */
+/* A change of a critical value that the USB drive has not delivered yet. */
 static void
 put_telephone(struct page *p, const struct turn *t, const json_t *row)
 {
     page_html(p, "<h2>%s %s <small>%s</small></h2><p class=alert>%s%s</p>",
-              _("Corrected to a critical value"), json_text(row, "report_id"),
-              json_text(row, "day"), _("Reach the patient's physician now. Then telephone: "),
+              json_text(row, "cause_text"), json_text(row, "report_id"), json_text(row, "day"),
+              _("Reach the patient's physician now. Then telephone: "),
               json_text(row, "contacts_text"));
     if (live_session_has(t->session, LIVE_OPERATOR)) {
         page_html(p, "<form method=post action=/recalls>");

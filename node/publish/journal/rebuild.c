@@ -1,6 +1,7 @@
 #include "node/publish/journal/rebuild.h"
 
 #include "node/publish/channels.h"
+#include "node/publish/critical.h"
 #include "node/publish/erasure/erased.h"
 #include "node/publish/journal/grants.h"
 #include "node/publish/journal/opt_out.h"
@@ -100,7 +101,7 @@ replay_replacement(struct publisher *p, uint64_t leaf, bool *erased)
     *erased = *erased || deletes;
     TRY(ledger_replace(p->txn, p->log, e.replaces, leaf));
     if (!deletes) {
-        return STATUS_OK;
+        return critical_note_returned(p, leaf);
     }
     if (e.reason == REASON_ERASED) {
         TRY(deduce_erasure(p, &e));

@@ -124,9 +124,10 @@ show_list(struct cli *cli, const json_t *o, void *ctx)
         show_heard(cli, o);
     } else if (json_says(o, "side", "telephone")) {
         cli_print(cli,
-                  "URGENT: corrected to a critical value. Reach the patient's physician, then "
+                  "URGENT: %s. Reach the patient's physician, then "
                   "telephone: %s\n    Afterwards run: huren recall done %lld\n",
-                  json_text(o, "contacts_text"), json_number(o, "by"));
+                  json_text(o, "cause_text"), json_text(o, "contacts_text"),
+                  json_number(o, "by"));
     }
     show_report(cli, o);
 }

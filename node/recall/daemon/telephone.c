@@ -108,6 +108,13 @@ contacts_text(const json_t *contacts)
     return all;
 }
 
+static const char *const cause_texts[] = {
+    [CRITICAL_NEW] = N_("A result was corrected to a critical value"),
+    [CRITICAL_CORRECTED] = N_("A critical value was corrected and is no longer critical"),
+    [CRITICAL_WITHDRAWN] = N_("A critical value was withdrawn"),
+    [CRITICAL_UNKNOWN] =
+        N_("A result that may be critical was changed after the restored backup")};
+
 static enum status
 add_task(const struct network *n, struct store_txn *txn, const struct critical_correction *c,
          const json_t *readers, const char *member, json_t *rows)
@@ -122,11 +129,15 @@ add_task(const struct network *n, struct store_txn *txn, const struct critical_c
     if (member != NULL && strcmp(member, entry.member) != 0) {
         return STATUS_OK;
     }
-    json_t *row = json_pack(
-        "{s:s,s:s,s:s,s:s,s:s,s:I,s:I,s:s,s:I,s:O,s:o}", "institution", "", "name", "", "side",
-        "telephone", "issuer", acting_institution(n, entry.member), "origin", n->pub.origin,
-        "leaf", (json_int_t)c->leaf, "by", (json_int_t)c->by, "what", "corrected", "since_s",
-        (json_int_t)c->at_s, "contacts", contacts, "contacts_text", contacts_text(contacts));
+    const bool is_withdrawn =
+        entry.what == PUBLISH_WITHDRAW && entry.reason != REASON_CORRECTED;
+    json_t *row =
+        json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:I,s:I,s:s,s:I,s:O,s:o}", "institution", "",
+                  "name", "", "side", "telephone", "cause_text", _(cause_texts[c->cause]),
+                  "issuer", acting_institution(n, entry.member), "origin", n->pub.origin,
+                  "leaf", (json_int_t)c->leaf, "by", (json_int_t)c->by, "what",
+                  is_withdrawn ? "withdrawn" : "corrected", "since_s", (json_int_t)c->at_s,
+                  "contacts", contacts, "contacts_text", contacts_text(contacts));
     return json_array_append_new(rows, row) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
 }
 
@@ -190,10 +201,11 @@ on_network_status(struct network *n, json_t *status)
         const struct warning w = {WARNING_NOW, "critical_correction", .about = entry,
                                   .since_s = json_number(row, "since_s"), .command = command};
         warning_raise(status, w,
-                      _("A report of %s was corrected to a critical value, which must not wait "
+                      _("%s: %s. This must not wait "
                         "for the USB drive. Reach the patient's physician now. Then telephone "
                         "those who may have used the report: %s"),
-                      warning_member_name(n->charter, issuer), json_text(row, "contacts_text"));
+                      warning_member_name(n->charter, issuer), json_text(row, "cause_text"),
+                      json_text(row, "contacts_text"));
     }
 }
 

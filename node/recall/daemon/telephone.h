@@ -1,4 +1,4 @@
-/* recall/daemon/telephone.h: the calls that a correction to a critical value needs, because a
+/* recall/daemon/telephone.h: the calls that a new or retracted critical value needs, because a
  * recall takes days by USB drive.
  *
  * The RPC `recall-calls` lists the tasks, and `recall-done` {by} ends one. */

@@ -9,6 +9,7 @@ import subprocess
 from lib import CODE, NAME, RI, check, fingerprint, free_port, main, when, words
 
 TWO = "county", "t1", "t2"
+CRITICAL, WITHDRAWN = "A result was corrected to a critical value", "A critical value was withdrawn"
 
 
 def has_majority(c, reader, patient):
@@ -70,6 +71,9 @@ def task_ends_with_states(c):
     c.at(4, 7)
     c.exchange("county")
     check(calls(c), "writing the drive ends the task")
+    shutil.copytree(c.work + "/t1", c.work + "/t3")  # This copy writes no drive.
+    c.must("t3", "bundle", "apply", c.stick)
+    check("更正为危急值" in c.text("t3", "todo"), c.said)
     check("更正为危急值" in c.exchange("t1"), c.said)
     c.courier(4, but=("t2",))
     (task,) = calls(c)
@@ -78,12 +82,33 @@ def task_ends_with_states(c):
     check(not calls(c), "the task outlasts the acknowledgements")
     correct(c, K=6.9, NA=141)
     check(not calls(c), "an unchanged critical value is a task")
+    correct(c, K=4.2, NA=141)
+    check("不再是危急值" in c.text("county", "todo"), "the correction to a normal value is no task")
+
+
+def causes(c, home):
+    return sorted((row["report_id"], row["cause_text"]) for row in c.json(home, "recall", "list") if row["side"] == "telephone")
+
+
+def retracted_value_is_task(c):
+    """Of six reports, one is normal, one is old, one is erased, and one loses only its sodium."""
+    c.found(("county", "t1")).at(0, 10)
+
+    def rows(n, **more):
+        return c.rows(f"R{n}", n, examined=when(-40 if n == 3 else 0, 9), K=4.2 if n == 2 else 6.9, **more)
+
+    c.load("t1", [row for n in range(1, 7) for row in rows(n)])
+    c.at(0, 11)
+    c.load("t1", [row for n in (1, 2, 3) for row in rows(n, status="cancelled")] + rows(4, status="cancelled")[1:2] + rows(4)[:1] + rows(4)[2:])
+    c.must("t1", "erase", "--patient", RI(5), "--reason", "wish", "--yes")
+    c.load("t1", [row.replace(RI(6)[3:], RI(7)[3:]) for row in rows(6, status="corrected")])
+    check(causes(c, "t1") == [("R1", WITHDRAWN), ("R6", WITHDRAWN)], c.said)
 
 
 def restore_keeps_task(c):
     """The laboratory resends one correction as it was, and exports the other one anew."""
     c.found(TWO).at(0, 10)
-    c.load("t1", [row for n in (1, 2, 3) for row in c.rows(f"REPORT{n}", n)])
+    c.load("t1", [row for n in range(1, 6) for row in c.rows(f"REPORT{n}", n, K=6.9 if n == 4 else 4.2)])
     c.courier(1)
     c.must("t1", "backup", "t1.backup")
 
@@ -92,19 +117,20 @@ def restore_keeps_task(c):
 
     resent = correction(1, 6.9) + correction(3, 4.4)
     c.load("t1", resent + correction(2, 7.1))
+    c.load("t1", [row for n in (4, 5) for row in c.rows(f"REPORT{n}", n, examined=when(0, 9), status="cancelled")])
     c.courier(2, but=("t2",))
     shutil.rmtree(c.work + "/t1")
     c.must("t1", "restore", "t1.backup")
     for day in 3, 4, 5:
         c.courier(day, but=("t2",))
+    check([(report, "may be" in cause) for report, cause in causes(c, "t1")] == [(f"REPORT{n}", n < 4) for n in range(1, 5)], c.said)
     c.start("t1")
     page = words(c.page("t1", "operator", "/today"))
     check("从备份恢复过" in page and "REPORT" not in page, page)
     c.load("t1", resent + correction(2, 7.1))
-    reports = sorted(row["report_id"] for row in c.json("t1", "recall", "list") if row["side"] == "telephone")
-    check(reports == ["REPORT1", "REPORT2"], f"the tasks are {reports}")
+    check(causes(c, "t1") == [("REPORT1", CRITICAL), ("REPORT2", CRITICAL), ("REPORT4", WITHDRAWN)], c.said)
     page = words(c.page("t1", "operator", "/today"))
-    check(page.count("0717-5550102") == 2 and "REPORT" not in page, page)
+    check(page.count("0717-5550102") == 3 and "REPORT" not in page, page)
 
 
 def restricted_report_names_grantees(c):
@@ -119,7 +145,7 @@ def restricted_report_names_grantees(c):
     page = words(c.page("county", "auditor", "/recalls"))
     check(NAME["t2"] in page and "REPORT7" not in page, page)
     page = c.page("county", "operator", "/recalls")
-    check("REPORT7" in page, words(page))
+    check("REPORT7" in page and "更正为危急值" in page, words(page))
     form = re.search(r"(?s)action=\S*/recalls>(.*?)</form>", page)[1]
     fields = re.findall(r'name="?(\w+)"? value="?([\w-]+)', form)
     c.http("county", "/recalls", "&".join(map("=".join, fields)), Cookie=c.cookie)
@@ -262,5 +288,6 @@ def admission_asks(c):
     check(c.look("t2", 1) and c.values(), "full replication brings no value")
 
 
-main([first_stop_gets_majority, two_routes_get_majority, task_ends_with_states, restore_keeps_task, only_a_late_drive_warns_programs, restricted_report_names_grantees,
+main([first_stop_gets_majority, two_routes_get_majority, task_ends_with_states, retracted_value_is_task, restore_keeps_task,
+      only_a_late_drive_warns_programs, restricted_report_names_grantees,
       clinic_marks_task_done, lines_come_and_go, task_ends_across_line, restored_township_waits, admission_asks])
