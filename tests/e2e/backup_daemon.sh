@@ -11,6 +11,9 @@ lines() { # EXIT-CODE ABOUT...: the lines of todo about backups
     local got
     got=$(sed -n 's/.*"kind":"backup".*"about":"\([a-z]*\)".*/\1/p' "$work/out" | sort | xargs)
     [ "$got" = "${*:2}" ] || fail "todo says of backups: '$got', expected '${*:2}'"
+    if [ "$1" = 0 ] && [ -n "$got" ]; then
+        "$HUREN" --home "$home" todo | grep "the exit code does not count" >/dev/null || fail "todo does not say that these are advice"
+    fi
 }
 configure() { sed -i '/^backup:/d' "$home/config.yaml" && echo "backup: {$1}" >>"$home/config.yaml"; }
 lines 0
