@@ -181,9 +181,9 @@ def as_man(name, page, language, summary):
 
 
 def summaries(page):
-    """What the lists of a page say of other pages or parts: {"import": "take in results"}."""
+    """What the lists of a page say of other pages or parts: {"import": "take in results"}.  The first list wins."""
     return {re.sub(r"[`\[]([^`\]]+).*", r"\1", term): text
-            for kind, items in page if kind == "items" for term, text in items if term}
+            for kind, items in reversed(page) if kind == "items" for term, text in items if term}
 
 
 def read(language):
