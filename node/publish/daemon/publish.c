@@ -61,7 +61,6 @@ struct said_of {
 
 struct publish_run {
     bool journal_lost;
-    char first_time[CIVIL_CHARS_MAX]; /* The current report may point here (report_time.h). */
     bool any_paused, paused; /* some input of the node is, and this one (journal/settings.h) */
     struct job job;
     struct network *network;
@@ -246,8 +245,22 @@ read_texts(const json_t *list, const char *out[NUMBERS_SAID_MAX])
 }
 
 static enum status
+announce_steps(struct publish_run *run, struct publisher *p, bool *fatal)
+{
+    enum status st = STATUS_OK;
+    for (size_t k = 0; st == STATUS_OK && k < p->step_count; k++) {
+        run->held = run->held || p->steps[k].plan.held;
+        st = publish_watcher(run->network, p->txn, &p->steps[k], p->next - p->step_count + k);
+    }
+    *fatal = st != STATUS_OK;
+    return st;
+}
+
+/* What is added to the report lives in `arena`. */
+static enum status
 publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
-               Hr__Report *report, struct said_of *said, bool *fatal)
+               Hr__Report *report, struct report_arena *arena, struct said_of *said,
+               bool *fatal)
 {
     struct network *n = run->network;
     const char *numbers[NUMBERS_SAID_MAX];
@@ -273,24 +286,26 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
     const char *node = "";
     const bool clinic_claims_host =
         json_flag(meta, "maybe_hosts") && acting_member(&run->call)[0] != '\0';
-    TRY(clinic_claims_host ? STATUS_REFUSED : assumptions_apply(n, p, meta, &message, report));
-    TRY(report_time_align(p, &message, report, run->first_time));
+    bool doubts = false;
+    TRY(clinic_claims_host ? STATUS_REFUSED : STATUS_OK);
+    enum status st = assumptions_apply(n, p, meta, &message, report);
+    THEN(st, report_time_settle(p, &message, report, arena, &doubts));
+    *fatal = st != STATUS_OK && st != STATUS_TOO_BIG && st != STATUS_MALFORMED;
+    TRY(doubts ? announce_steps(run, p, fatal) : st);
     TRY(relocation_obstacle(p->txn, p->context, charter_member(n->charter, report->institution),
                             report, &said->relocation, &node));
     if (said->relocation != OBSTACLE_NONE) {
         snprintf(said->other_host, sizeof said->other_host, "%s", node);
         return STATUS_OK;
     }
-    struct report_arena *marks = report_arena_new(REPORT_ARENA_BYTES);
-    enum status st = marks == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     report->n_marks = 0;
     for (size_t k = 0; k < report->n_items; k++) {
         /* Marks are derived from the rules, never taken from the report. */
         report->items[k]->n_marks = 0;
     }
-    if (st == STATUS_OK && n->charter != NULL && message.withdraw == 0 && !said->pending) {
+    if (n->charter != NULL && message.withdraw == 0 && !said->pending) {
         st = marks_derive(n->charter, n->engine->policy, report->institution,
-                          engine_now_ms() / 1000, marks, report);
+                          engine_now_ms() / 1000, arena, report);
     }
     st = st == STATUS_OK ? engine_aside_begin(n, p->txn) : st;
     if (st == STATUS_OK && message.again != 0) {
@@ -300,11 +315,8 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
         THEN(st, publisher_add(p, &message, &said->result, fatal));
     }
     said->refilled = st == STATUS_OK && p->refilled;
-    for (size_t k = 0; st == STATUS_OK && k < p->step_count; k++) {
-        run->held = run->held || p->steps[k].plan.held;
-        st = publish_watcher(n, p->txn, &p->steps[k], p->next - p->step_count + k);
-        *fatal = st != STATUS_OK;
-    }
+    said->result.contradicts = said->result.contradicts || doubts;
+    THEN(st, announce_steps(run, p, fatal));
     const Hr__Identifier *ids[PUBLISH_IDENTIFIERS_MAX];
     const size_t joined = p->opt_out_grew ? publish_identifiers(report, ids) : 0;
     for (size_t i = 0; st == STATUS_OK && i < joined; i++) {
@@ -315,7 +327,6 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
         st = standing_note(n, p->txn, report);
         *fatal = st != STATUS_OK;
     }
-    report_arena_free(marks);
     return st;
 }
 
@@ -449,7 +460,10 @@ publish_one(struct publish_run *run, struct publisher *p, size_t i, bool *fatal)
         *fatal = st != STATUS_OK && st != STATUS_NO_MEMORY && st != STATUS_MALFORMED;
     } else if (st == STATUS_OK) {
         Hr__Report *report = box.message;
-        st = publish_report(run, p, meta, report, &run->said[i], fatal);
+        struct report_arena *arena = report_arena_new(REPORT_ARENA_BYTES);
+        st = arena == NULL ? STATUS_NO_MEMORY
+                           : publish_report(run, p, meta, report, arena, &run->said[i], fatal);
+        report_arena_free(arena);
         /* The register of a source knows which polled reports are news. */
         const bool is_news = !run->said[i].pending && json_number(meta, "again") == 0 &&
                              !json_flag(run->call.args, "polled");

@@ -1,31 +1,47 @@
-"""A correction with only a report time recalls the old value, and a value that returns makes the published one doubtful."""
+"""With only a report time, a reused number replaces a report only if its status says so.  A value that returns makes the published one doubtful."""
 
-from lib import ago, hours, iso, look, main, must, potassium, recognizes, run, sees, soon, table, up, uses
+from lib import ago, hours, iso, look, main, must, potassium, recognizes, run, size, soon, table, up, uses
 
 
-def reported(number, patient, value, time):
-    cells = potassium(number, patient, value, 报告时间=iso(time))
+FINAL, CORRECTED, VOID = "已审核", "已更正", "作废"
+TIMES = ago(2), ago(1), hours(1)
+# Each story has a report number, its rows as (time, value, status), and the values that then stand.  A doubtful one has a question mark.
+STORIES = [
+    *((number, [(0, "4.10", FINAL), (1, "4.90", FINAL)], "4.10? 4.90") for number in ("SH0001", "12", "202600012345")),
+    ("LATE1", [(1, "4.90", FINAL), (0, "4.10", FINAL)], "4.10? 4.90"),
+    ("SAME1", [(0, "4.10", FINAL), (1, "4.10", FINAL)], "4.10 4.10"),
+    ("SAID1", [(0, "4.10", FINAL), (1, "4.90", CORRECTED)], "4.90"),
+    ("SAID2", [(0, "4.10", FINAL), (1, "4.50", FINAL), (2, "4.90", CORRECTED)], "4.10? 4.50? 4.90"),
+    ("SAID3", [(0, "4.10", FINAL), (1, "4.50", CORRECTED), (2, "4.90", FINAL)], "4.50? 4.90"),
+    ("VOID1", [(0, "4.10", FINAL), (1, "4.10", VOID)], ""),
+    ("VOID2", [(0, "4.10", FINAL), (1, "4.90", VOID)], "4.10?"),
+    ("VOID3", [(0, "4.10", FINAL), (1, "4.90", FINAL), (2, "4.90", VOID)], "4.10?"),
+    ("OPEN1", [(0, "4.10", FINAL), (1, "4.90", "未审核")], "4.10?"),
+]
+
+
+def reported(number, patient, time, value, status):
+    cells = potassium(number, patient, value, 报告时间=iso(TIMES[time]), 状态=status)
     del cells["采样时间"]
     return cells
 
 
 def scenario():
     up()
-    first = table("1.csv", reported("SH0001", 1, "4.10", ago(1)), reported("12", 2, "4.10", ago(2)))
-    must("h1", "source", "add", "lis", first, "--yes")
-    must("h1", "import", "--sender", "lis", first)
-    recognizes("h2", 1, "4.10")
-    second = table("2.csv", reported("SH0001", 1, "6.90", hours(1)), reported("12", 2, "4.20", hours(1)))
-    must("h1", "import", "--sender", "lis", second, first, second)
-    sees("h2", 1, "6.90")
-    sees("h2", 2, "4.10", "4.20")
+    stories = dict(enumerate(STORIES, 10))
+    files = [table(f"{n}.csv", *(reported(number, patient, *rows[n]) for patient, (number, rows, _) in stories.items() if n < len(rows))) for n in range(3)]
+    must("h1", "source", "add", "lis", files[0], "--yes")
+    must("h1", "import", "--sender", "lis", files[0])
+    recognizes("h2", 10, "4.10")
+    assert "doubtful" in run("h1", "import", "--sender", "lis", *files[1:])[0]["reason"], run.said
+    for patient, (number, _, expected) in stories.items():
+        look("h1", patient, "--all")
+        seen = sorted(r["value"] + "?" * bool(r.get("doubtful")) for r in look.answer["results"] if r.get("value"))
+        assert seen == expected.split(), (number, seen)
     soon(lambda: uses("h2"), "the physician gets no recall")
-
-    counters = {4: "A12", 5: "SH-012", 6: "A0012"}
-    for value, days in ("4.10", 2), ("4.20", 1):
-        must("h1", "import", "--sender", "lis", table("4.csv", *(reported(number, patient, value, ago(days)) for patient, number in counters.items())))
-    for patient in counters:
-        assert look("h1", patient) == ["4.10", "4.20"], counters[patient]
+    entries = size("h1")
+    run("h1", "import", "--sender", "lis", *files, *reversed(files))
+    assert size("h1") == entries, "the same files have changed something"
 
     for value, doubtful in ("6.90", False), ("4.10", False), ("6.90", True), ("4.10", False):
         run("h1", "import", table("3.csv", potassium("R3", 3, value)))
