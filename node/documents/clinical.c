@@ -198,6 +198,30 @@ take_files(struct clinical *c)
     }
 }
 
+void
+clinical_write_unread(const struct tree *document, struct message_writer *w)
+{
+    const struct tree *target = tree_child(document, "recordTarget", NULL);
+    if (target == NULL || target->next == NULL) { /* The patient may be incomplete. */
+        return;
+    }
+    struct clinical c = {.document = document, .o.arena = report_arena_new(TREE_BYTES_MAX)};
+    if (c.o.arena == NULL) {
+        w->failed = true;
+        return;
+    }
+    (void)read_header(&c);
+    c.o.confidential = true;
+    c.o.examination = false;
+    /* publish/stand_in.c knows this name. */
+    outline_add(&c.o, &(struct outline_result){
+                          .test.name = "无法读取的报告", .value = "?", .status = c.o.status});
+    if (c.refusal == NULL) {
+        write_message(&c, node_time(&c, tree_child(document, "effectiveTime", NULL)), w);
+    }
+    report_arena_free(c.o.arena);
+}
+
 size_t
 clinical_write(const struct tree *document, bool wants_refused, struct message_writer *w,
                const char **why)
@@ -230,6 +254,9 @@ clinical_write(const struct tree *document, bool wants_refused, struct message_w
         }
         if (outline_excess(o) != NULL) {
             c.refusal = outline_excess(o);
+            if (wants_refused) {
+                clinical_write_unread(document, w);
+            }
         }
         const bool is_wanted = !wants_refused || c.has_negation;
         if (is_wanted && c.refusal == NULL &&

@@ -18,9 +18,14 @@ bool clinical_is_report(const struct tree *document, char name[CLINICAL_NAME_CHA
 
 /* Write the message of a report.  Returns how many of its results were left out, or 1 if the
  * whole document was; *why then gets a reason that is marked for translation.
- * With `wants_refused`, write only a document that has negated results, and include these.
+ * With `wants_refused`, write only a document that has negated results, and include these;
+ * or the header of one that is too large.
  * That message serves for a stand-in, and must not be published. */
 size_t clinical_write(const struct tree *document, bool wants_refused, struct message_writer *w,
                       const char **why);
+
+/* Write such a message from the header alone.  It is confidential, since its tests are unknown.
+ */
+void clinical_write_unread(const struct tree *document, struct message_writer *w);
 
 #endif

@@ -41,10 +41,18 @@ struct reading {
     struct view file;
     struct heard *heard;
     bool wants_refused;
+    bool is_broken; /* The XML has an error, so all its documents are refused. */
     FILE *out;
     size_t documents, reports, written, left_out;
     char others[CLINICAL_NAME_CHARS]; /* what one that is no report is called */
 };
+
+static bool
+skip(void *user, const struct tree *document)
+{
+    (void)user, (void)document;
+    return true;
+}
 
 static bool
 take(void *user, const struct tree *document)
@@ -58,8 +66,13 @@ take(void *user, const struct tree *document)
         return true;
     }
     r->reports++;
-    const char *why;
-    size_t refused = clinical_write(document, r->wants_refused, &w, &why);
+    const char *why = NULL;
+    size_t refused = 0;
+    if (r->is_broken) {
+        clinical_write_unread(document, &w);
+    } else {
+        refused = clinical_write(document, r->wants_refused, &w, &why);
+    }
     if (refused > 0 && r->heard->refused == 0) {
         snprintf(r->heard->said, DOCUMENTS_SAID_CHARS, _("document %zu: %s"), r->documents,
                  _(why));
@@ -147,6 +160,13 @@ work(void *user, FILE *out)
     child_shut();                   /* the character sets had to be loaded before */
     if (fhir_is((struct view){text, count})) {
         return read_resources(r, (struct view){text, count});
+    }
+    r->is_broken = r->wants_refused &&
+                   tree_read((struct view){text, count}, &(struct tree_sink){root, skip, NULL},
+                             &why, &line) != STATUS_OK;
+    if (r->is_broken) {
+        tree_salvage((struct view){text, count}, &sink);
+        return r->written > 0 ? STATUS_OK : STATUS_MALFORMED;
     }
     st = tree_read((struct view){text, count}, &sink, &why, &line);
     if (st != STATUS_OK) {

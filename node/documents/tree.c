@@ -15,6 +15,7 @@ struct reading {
     char *text; /* since the last tag */
     size_t count, room;
     bool within; /* this text stood as text in another one */
+    bool salvages;
     enum status st;
     const char *why;
 };
@@ -95,7 +96,7 @@ on_start(void *user, const XML_Char *name, const XML_Char **attributes)
 }
 
 static enum status read_text(struct view text, const struct tree_sink *sink, bool within,
-                             const char **why, size_t *line);
+                             bool salvages, const char **why, size_t *line);
 
 /* Outside of documents: whole documents may stand as text in a message around them. */
 static void
@@ -105,7 +106,7 @@ read_within(struct reading *r)
     size_t line;
     if (!r->within && r->sink->root != NULL && text_begins(text, "<") &&
         text_has(text, r->sink->root)) {
-        enum status st = read_text(text, r->sink, true, &r->why, &line);
+        enum status st = read_text(text, r->sink, true, r->salvages, &r->why, &line);
         if (st != STATUS_OK) {
             stop(r, st, r->why);
         }
@@ -153,7 +154,11 @@ static void XMLCALL
 on_type(void *user, const XML_Char *name, const XML_Char *system, const XML_Char *public,
         int internal)
 {
-    (void)name, (void)system, (void)public, (void)internal;
+    (void)name, (void)system, (void)public;
+    const struct reading *r = user;
+    if (r->salvages && !internal) { /* It declares no entity, and Expat fetches nothing. */
+        return;
+    }
     stop(user, STATUS_MALFORMED,
          _("declares a document type (DOCTYPE), which no report has; leave that line out"));
 }
@@ -196,11 +201,13 @@ read_one(struct reading *r, struct view text, size_t *used, size_t *line)
 }
 
 static enum status
-read_text(struct view text, const struct tree_sink *sink, bool within, const char **why,
-          size_t *line)
+read_text(struct view text, const struct tree_sink *sink, bool within, bool salvages,
+          const char **why, size_t *line)
 {
-    struct reading r = {
-        .sink = sink, .within = within, .arena = report_arena_new(TREE_BYTES_MAX)};
+    struct reading r = {.sink = sink,
+                        .within = within,
+                        .salvages = salvages,
+                        .arena = report_arena_new(TREE_BYTES_MAX)};
     enum status st = r.arena == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     size_t used = 0, lines = 0;
     *line = 0;
@@ -209,6 +216,11 @@ read_text(struct view text, const struct tree_sink *sink, bool within, const cha
         *line += lines;
         lines = *line > 0 ? *line - 1 : 0;
         text = view_from(text, used);
+    }
+    for (const struct tree *open = r.at; salvages && open != NULL; open = open->parent) {
+        if (open->parent == NULL) {
+            (void)sink->document(sink->user, open);
+        }
     }
     *why = r.why;
     free(r.text);
@@ -219,7 +231,15 @@ read_text(struct view text, const struct tree_sink *sink, bool within, const cha
 enum status
 tree_read(struct view text, const struct tree_sink *sink, const char **why, size_t *line)
 {
-    return read_text(text, sink, false, why, line);
+    return read_text(text, sink, false, false, why, line);
+}
+
+void
+tree_salvage(struct view text, const struct tree_sink *sink)
+{
+    const char *why;
+    size_t line;
+    (void)!read_text(text, sink, false, true, &why, &line);
 }
 
 /* ---- asking a tree ----------------------------------------------------------------- */

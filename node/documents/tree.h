@@ -36,6 +36,9 @@ struct tree_sink {
     void *user;
 };
 
+/* Like tree_read, but also hand over the part of a document that precedes an error. */
+void tree_salvage(struct view text, const struct tree_sink *sink);
+
 /* Read UTF-8 text with any number of documents, one after another, within other elements, or as
  * text of these.  On failure `why` is a marked text, and `line` where it is.
  *

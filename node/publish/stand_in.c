@@ -194,6 +194,8 @@ covers(struct publisher *p, const Hr__Report *real, const Hr__Report *stand_in)
 {
     json_auto_t *names = json_object();
     size_t covered = 0;
+    json_set_flag(names, "无法读取的报告",
+                  true); /* It means any test (documents/clinical.c). */
     for (size_t i = 0; i < real->n_items; i++) {
         json_set_flag(names, test_name(p, real->items[i]), true);
         json_set_flag(names, real->items[i]->name, true);

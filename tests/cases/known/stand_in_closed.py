@@ -2,7 +2,7 @@
 
 import re
 
-from lib import CHECKOUT, card, edit, hl7, hours, iso, look, main, must, not_offered, offered, poll, potassium, preselected, row, run, source, table, up, write
+from lib import CHECKOUT, card, edit, hl7, hours, iso, look, main, must, not_offered, offered, poll, potassium, preselected, row, run, soon, source, table, up, write
 
 
 def document(patient, attributes):
@@ -12,6 +12,20 @@ def document(patient, attributes):
                      ("韩立夏", "欧阳测试"), ('moodCode="EVN" negationInd="true"', attributes)):
         content = re.sub(old, new, content)
     return write(f"{patient}.xml", content)
+
+
+def unreadable_documents():
+    entry = '<entry><observation><code code="2823-3" displayName="钾"/><value value="4.2"/></observation></entry>'
+    damages = {11: ("阳性", "<3"), 12: ("</ClinicalDocument>", ""), 13: ("<Clin", "<!DOCTYPE a><Clin"), 14: ("</section>", entry * 2001 + "</section>")}
+    must("h1", "import", *(hl7(f"R{n}", n, "4.10") for n in range(11, 17)))
+    run("h1", "import", *(edit(document(n, ""), *damage) for n, damage in damages.items()), edit(document(15, ""), "</patient>", "<"),
+        edit(edit(document(16, ""), "阳性", "<3"), "<title>", '<statusCode code="nullified"/><title>'))
+    for patient in damages:
+        not_offered("h2", patient, "4.10", f"the document of patient {patient} waits")
+    for patient in 15, 16:
+        offered("h2", patient, "4.10")
+    run("h1", "import", document(11, ""))
+    soon(lambda: look("h2", 11, "--critical") and "waits to be published" not in run.out, "the mended document leaves the stand-in")
 
 
 def scenario():
@@ -31,6 +45,8 @@ def scenario():
     must("h1", "quarantine", "drop", "--all")
     for patient in range(1, 5):
         offered("h2", patient, "4.10")
+
+    unreadable_documents()
 
     row("D7", 7, "4.10")
     row("D5", 5, "6.93", status="7", examined=hours(2))
