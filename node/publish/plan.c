@@ -8,6 +8,7 @@
 #include "node/publish/attached.h"
 #include "node/publish/fingerprint.h"
 #include "node/publish/part.h"
+#include "node/publish/rereading.h"
 
 /* What becomes of a result that stands. */
 enum fate {
@@ -483,42 +484,6 @@ may_revert(const struct planner *p, size_t i, const struct row *x)
            same_status && identity_same_program(p->report, x->r.report);
 }
 
-/* Do the value and the conclusion still hold?  An attached text brings the findings, and may
- * put further sentences around the conclusion. */
-static bool
-keeps_result(const struct result *said, const struct result *stands)
-{
-    Hr__Report rest = *said->report;
-    const char *kept = strstr(rest.impression, stands->report->impression);
-    if (kept != NULL) {
-        const struct view before = {(const uint8_t *)rest.impression,
-                                    (size_t)(kept - rest.impression)};
-        if (before.count == 0 || text_ends_any(text_trim(before), "。|；|：|、|.|;|:") > 0 ||
-            kept[-1] == '\n') {
-            rest.impression = stands->report->impression;
-        }
-    }
-    rest.findings = stands->report->findings;
-    return identity_values_agree(&(struct result){&rest, said->item}, stands);
-}
-
-/* The same version may be read better than when it was published.  Users must hear of a
- * specimen's condition, but not of an attached text.  FATES: it is neither. */
-static enum fate
-judge_reading(const struct result *said, const struct result *stands, enum version_order order)
-{
-    static const char unread_form[] = "报告另有附件，未随结果传送";
-    if (order != VERSION_OLDER && said->item->specimen_state[0] != '\0' &&
-        stands->item->specimen_state[0] == '\0' && identity_same_value(said, stands)) {
-        return CHANGED;
-    }
-    const bool gains_text = strstr(stands->report->note, unread_form) != NULL &&
-                            strstr(said->report->note, unread_form) == NULL &&
-                            said->report->n_attachments == 0 &&
-                            said->report->held == stands->report->held;
-    return order == VERSION_SAME && gains_text && keeps_result(said, stands) ? SAME : FATES;
-}
-
 /* What happens to a result that stands because of result `i` of the message. */
 static enum fate
 judge(struct planner *p, size_t i, struct row *x, bool *older, bool *contradicts)
@@ -544,9 +509,11 @@ judge(struct planner *p, size_t i, struct row *x, bool *older, bool *contradicts
     if (is_echo(p, &said, x)) {
         return judge_echo(p, &said, x);
     }
-    const enum fate reread = judge_reading(&said, &x->r, order);
-    if (reread != FATES) {
-        return reread;
+    if (order != VERSION_OLDER && rereading_adds_condition(&said, &x->r)) {
+        return CHANGED;
+    }
+    if (rereading_is_same(&said, &x->r, order)) {
+        return SAME;
     }
     bool new_context = order == VERSION_NEWER && corrects_context(p->arena, &said, &x->r);
     const bool same_value =

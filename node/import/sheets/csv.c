@@ -3,9 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/clinical/reading.h"
 #include "node/import/attachments.h"
 #include "node/import/hold.h"
 #include "node/import/imaging.h"
+#include "node/import/isolates.h"
 #include "node/import/issuer.h"
 #include "node/import/link.h"
 #include "node/import/markup.h"
@@ -498,13 +500,14 @@ read_warnings(const struct making *s, Hr__Item *item)
     }
 }
 
-/* A comparator in a column of its own joins the number.  Other columns about the value become
- * notes. */
+/* A comparator in a column of its own joins the number, and a drug's S, I or R is its flag.
+ * Other columns about the value become notes. */
 static void
 read_qualifiers(struct making *s, const struct csv_row *row, Hr__Item *item)
 {
     struct report_arena *a = s->table->run->arena;
     const struct table_part *part = s->table->part;
+    const bool is_drug = item->organism[0] != '\0' || isolate_names_drug(text_view(item->name));
     for (size_t i = 0; i < row->count && i < part->header.width; i++) {
         const struct view cell = text_trim(spreadsheet_text(row->cells[i]));
         const struct view value = text_view(item->value), heading = part->header.headings[i];
@@ -517,6 +520,10 @@ read_qualifiers(struct making *s, const struct csv_row *row, Hr__Item *item)
         }
         if (sign && text_is_decimal(value) && text_is_any(cell, "<|>|<=|>=|＜|＞|≤|≥")) {
             item->value = report_join(a, report_text(a, cell), "", item->value);
+        } else if (is_drug && item->n_flags == 0 && reading_is_susceptibility(cell)) {
+            char *rating = report_text(a, cell);
+            item->value = value.count > 0 ? item->value : rating;
+            (void)report_add_flag(a, item, rating);
         } else {
             item->note = report_join(
                 a, item->note, "\n",
@@ -628,6 +635,7 @@ read_item(struct making *s, const struct csv_row *row, const struct catalog_item
     item->device = copy(s, row, COLUMN_DEVICE);
     item->note = copy(s, row, COLUMN_NOTE);
     read_cells_beside(s, item);
+    read_flags(s, row, item);
     read_qualifiers(s, s->sent, item);
     read_notes(s, row, item);
     read_warnings(s, item);
@@ -638,7 +646,6 @@ read_item(struct making *s, const struct csv_row *row, const struct catalog_item
     if (claim_of_cell(get(s, row, COLUMN_MARK), &mark)) {
         add_claim(r->arena, &item->claimed_marks, &item->n_claimed_marks, mark);
     }
-    read_flags(s, row, item);
     read_status(s, row, item);
     read_examination(s, row);
     attachments_take(r, &s->draft, at_column(s, COLUMN_ATTACHMENT),
