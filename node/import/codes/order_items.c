@@ -41,13 +41,22 @@ take_part(struct view *rest, const char *const *ends)
     return text_trim(part);
 }
 
+/* Write a number below 100 in Chinese numerals, and return their length. */
+static size_t
+write_numeral(uint32_t n, char *out, size_t room)
+{
+    static const char *const numerals[] = {"",   "一", "二", "三", "四",
+                                           "五", "六", "七", "八", "九"};
+    static const char *const tens[] = {"",     "十",   "二十", "三十", "四十",
+                                       "五十", "六十", "七十", "八十", "九十"};
+    return (size_t)snprintf(out, room, "%s%s", tens[n / 10], numerals[n % 10]);
+}
+
 /* Fold a panel's name, and write its count as a numeral: 肾功能3项 becomes 肾功能三项.
  * The result is empty if the name is too long. */
 static struct view
 panel_key(struct view name, char key[KEY_CHARS])
 {
-    static const char *const numerals[] = {"",   "一", "二", "三", "四",
-                                           "五", "六", "七", "八", "九"};
     struct folded f;
     size_t at = 0, used = 0;
     fold(name, &at, &f);
@@ -58,9 +67,7 @@ panel_key(struct view name, char key[KEY_CHARS])
         const bool is_two = text_begins(rest, "两项");
         if (is_two || (text_to_u32((struct view){rest.bytes, digits}, &n) &&
                        text_begins(view_from(rest, digits), "项"))) {
-            used += (size_t)snprintf(key + used, KEY_CHARS - used, "%s%s%s",
-                                     n < 20 ? "" : numerals[n / 10], n < 10 ? "" : "十",
-                                     numerals[n % 10]);
+            used += write_numeral(n, key + used, KEY_CHARS - used);
             i += (is_two ? strlen("两") : digits) - 1;
         } else {
             key[used++] = (char)f.upper[i];
@@ -134,6 +141,15 @@ is_known(struct meaning m)
     return m.panel != NULL || m.item != NULL;
 }
 
+static const char *
+items_of(struct meaning m)
+{
+    if (m.panel != NULL) {
+        return m.panel->items;
+    }
+    return m.item == NULL ? NULL : m.item->code;
+}
+
 static const struct ordered_panel *
 panel_named(const struct ordered_book *b, struct view text)
 {
@@ -161,8 +177,7 @@ find_exact(const struct ordered_book *b, struct view text)
 static bool
 is_same(struct meaning a, struct meaning b)
 {
-    const char *x = a.panel != NULL ? a.panel->items : a.item != NULL ? a.item->code : NULL;
-    const char *y = b.panel != NULL ? b.panel->items : b.item != NULL ? b.item->code : NULL;
+    const char *x = items_of(a), *y = items_of(b);
     return x != NULL && y != NULL && strcmp(x, y) == 0;
 }
 
