@@ -90,6 +90,28 @@ register_load(struct source_register *r)
 }
 
 enum status
+register_list_sources(struct store_txn *txn, const char *network, json_t *sources)
+{
+    struct view name = text_view("s"), row;
+    enum status st;
+    while ((st = store_kv_next(txn, SPACE_SOURCE, text_view(network), name, &name, &row)) ==
+               STATUS_OK &&
+           name.bytes[0] == 's') {
+        char source[PROFILE_NAME_BYTES_MAX + 1];
+        struct view rest = view_from(name, 1);
+        json_auto_t *state = json_alloc_loadb((const char *)row.bytes, row.count, 0, NULL);
+        TRY(row_take_text(&rest, source, PROFILE_NAME_BYTES_MAX, true) ? STATUS_OK
+                                                                       : STATUS_CORRUPT);
+        const int64_t until_s = state_counted_until_s(state);
+        const bool is_later = until_s > json_number(sources, source);
+        if (state == NULL || (is_later && json_set_number(sources, source, until_s) != 0)) {
+            return STATUS_NO_MEMORY;
+        }
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
+enum status
 register_save(struct source_register *r)
 {
     uint8_t name[NAME_BYTES];

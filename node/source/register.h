@@ -58,4 +58,8 @@ MUST_USE enum status register_erase(struct source_register *r, const uint64_t *p
 MUST_USE enum status register_next(struct source_register *r,
                                    uint8_t place[SIGHTING_PLACE_BYTES], struct sighting *out);
 
+/* Add {NAME: state_counted_until_s} to `sources` for each source that has a state. */
+MUST_USE enum status register_list_sources(struct store_txn *txn, const char *network,
+                                           json_t *sources);
+
 #endif

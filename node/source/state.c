@@ -82,6 +82,20 @@ state_count(json_t *state, const struct counted *report, int sign)
     return added ? STATUS_OK : STATUS_NO_MEMORY;
 }
 
+int64_t
+state_counted_until_s(const json_t *state)
+{
+    int64_t last = day_of(json_number(state, "last"));
+    const char *name;
+    json_t *counts;
+    json_object_foreach(json_object_get(state, "days"), name, counts)
+    {
+        const int64_t day = strtoll(name, NULL, 10);
+        last = day > last ? day : last;
+    }
+    return (last + 1) * DAY_S - (int64_t)CIVIL_CHINA_MIN * 60;
+}
+
 void
 state_explain(json_t *state, enum report_fate fate, const char *detail)
 {

@@ -71,6 +71,8 @@ struct counted {
 /* `state` is the stored JSON object of a source.  `sign` is 1 or -1. */
 MUST_USE enum status state_count(json_t *state, const struct counted *report, int sign);
 void state_explain(json_t *state, enum report_fate fate, const char *detail);
+/* No report of the source came after this time. */
+int64_t state_counted_until_s(const json_t *state);
 /* Forget old days, and note since when reports have waited for a confirmation. */
 void state_age(json_t *state, int64_t now_s);
 

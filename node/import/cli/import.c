@@ -13,6 +13,7 @@
 #include "node/import/cli/command.h"
 #include "node/import/cli/folder.h"
 #include "node/import/cli/import_state.h"
+#include "node/import/cli/importer_state.h"
 #include "node/import/cli/ingest.h"
 #include "node/import/cli/large_file.h"
 #include "node/import/cli/pending_parts.h"
@@ -63,8 +64,9 @@ static enum status
 print_report(void *user, const struct imported *n)
 {
     struct import *im = user;
+    const bool would_wait = n->waits || n->lacking || n->unnamed;
     /* A merge leaves the quarantine once it is carried out; the importer sees to that. */
-    im->waits = im->waits || n->waits || n->lacking || n->unnamed || n->action == IMPORT_MERGE;
+    im->waits = im->waits || would_wait || n->action == IMPORT_MERGE;
     if (im->backlog != NULL && n->action == IMPORT_PUBLISH) {
         backlog_add(im->backlog, n->report, im->options->now_s);
     }
@@ -88,7 +90,11 @@ print_report(void *user, const struct imported *n)
     if (text == NULL) {
         return STATUS_NO_MEMORY;
     }
-    bool written = fprintf(im->cli->out, "%s\n", text) >= 0;
+    text[strlen(text) - 1] = ','; /* The object goes on with the members of a dry run. */
+    bool written =
+        fprintf(im->cli->out,
+                "%s\"would_wait\":%s,\"not_covered\":[\"patients\",\"earlier_versions\"]}\n",
+                text, would_wait ? "true" : "false") >= 0;
     free(text);
     return written ? STATUS_OK : STATUS_IO;
 }
@@ -494,7 +500,7 @@ retry_record(void *user, const char *file, struct view raw)
         return false;
     }
     char reason[REMOVED_REASON_CHARS];
-    if (removed_source_holds(im->removals, &options, raw, reason)) {
+    if (removed_source_holds(im->cli->home, im->removals, &options, raw, reason)) {
         im->refused++;
         if (im->source == NULL && im->collects == NULL && !im->due) {
             (void)cli_error(im->cli, CLI_NO, "%s: %s", file, reason);
@@ -531,10 +537,8 @@ retry_record(void *user, const char *file, struct view raw)
 static bool
 retry_waiting(struct import *im)
 {
-    char error[FILE_ERROR_CHARS];
-    json_auto_t *removals = profiles_removals(im->cli->home, error);
+    json_auto_t *removals = removed_sources_read(im->cli, im->importer->caller);
     if (removals == NULL) {
-        (void)cli_error(im->cli, CLI_TROUBLE, "%s", error);
         return false;
     }
     im->removals = removals;

@@ -22,7 +22,7 @@ struct import {
         *reader; /* It gets the reports in place of the importer; or NULL. */
     uint32_t reports, refused, uncovered, ignored, results, unmapped;
     struct rest *rest;              /* --retry: the parts of messages */
-    json_t *removals;               /* --retry: from profiles_removals */
+    json_t *removals;               /* --retry: from removed_sources_read */
     bool waits;                     /* a report of the current record waits for the code map */
     struct unmapped_list *collects; /* --unmapped: nothing is stored, codes are listed */
     const char *xlsx;               /* in this file, or NULL */

@@ -101,7 +101,7 @@ find_reason(const struct quarantine *q, const json_t *record, struct view raw,
         .today = (int32_t)(now_s / DAY_S) + 1,
         .arrived_s = is_dated ? civil_unix_ms(&at, 0) / 1000 : 0,
         .now_s = now_s};
-    if (removed_source_holds(q->removals, &options, raw, out)) {
+    if (removed_source_holds(q->cli->home, q->removals, &options, raw, out)) {
         return;
     }
     const struct import_handler handler = {
@@ -271,13 +271,15 @@ quarantine_list(struct cli *cli)
     struct quarantine q = {
         .cli = cli, .map = codemap_load(cli, NULL, 0), .zone_min = importer_zone(cli->home)};
     char error[FILE_ERROR_CHARS];
-    json_auto_t *removals = profiles_removals(cli->home, error);
-    q.removals = removals;
-    if (removals == NULL || profiles_read(cli->home, &q.profiles, error) != STATUS_OK) {
+    if (profiles_read(cli->home, &q.profiles, error) != STATUS_OK) {
         codemap_free(q.map);
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    json_t *members = q.map == NULL ? NULL : own_members_ask(cli);
+    struct caller *caller = q.map == NULL ? NULL : caller_open(cli);
+    json_auto_t *removals = caller == NULL ? NULL : removed_sources_read(cli, caller);
+    caller_close(caller);
+    q.removals = removals;
+    json_t *members = removals == NULL ? NULL : own_members_ask(cli);
     if (members == NULL) {
         codemap_free(q.map);
         profiles_free(&q.profiles);

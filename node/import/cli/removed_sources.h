@@ -5,13 +5,16 @@
 
 #include <jansson.h>
 
+#include "node/commands/caller.h"
 #include "node/import/import.h"
 
 enum { REMOVED_REASON_CHARS = 500 };
 
-/* Was the record's source removed after o->arrived_s?  Then `reason` says what to do.
- * `removals` comes from profiles_removals. */
-bool removed_source_holds(json_t *removals, const struct import_options *o, struct view raw,
-                          char reason[REMOVED_REASON_CHARS]);
+/* Return {NAME: when it was removed}.  NULL: an error was written. */
+json_t *removed_sources_read(struct cli *cli, struct caller *caller);
+
+/* Was the record's source removed after o->arrived_s?  Then `reason` says what to do. */
+bool removed_source_holds(const char *home, json_t *removals, const struct import_options *o,
+                          struct view raw, char reason[REMOVED_REASON_CHARS]);
 
 #endif

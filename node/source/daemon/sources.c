@@ -7,7 +7,9 @@
  *   source-settle, source-count
  *   source-vanish   its blobs are keys; with `keep`, nothing is withdrawn
  *   source-end      withdraws the stand-ins of a removed database, and answers with `withdrew`
- *   source-recent   its blob is a place; answers with one blob of the next `struct recent` */
+ *   source-recent   its blob is a place; answers with one blob of the next `struct recent`
+ *   source-orphans  names none; answers with {NAME: the end of its last counted day} for the
+ *                   sources without a profile, because release 0.6.0 did not note a removal */
 #include "proto/base.h"
 
 #include "node/engine/warnings.h"
@@ -222,6 +224,32 @@ on_end(struct network *n, const struct call *call, struct call_sink *sink)
         return;
     }
     on_write(n, call, sink);
+}
+
+static void
+on_orphans(struct engine *e, const struct call *call, struct call_sink *sink)
+{
+    (void)call;
+    char error[FILE_ERROR_CHARS];
+    struct profiles all = {0};
+    struct store_txn *txn = NULL;
+    json_auto_t *orphans = json_object();
+    enum status st = profiles_read(e->path, &all, error);
+    THEN(st, store_begin_read(e->store, &txn));
+    for (size_t i = 0; i < e->network_count; i++) {
+        THEN(st, register_list_sources(txn, e->networks[i].name, orphans));
+    }
+    store_abort(txn);
+    for (size_t i = 0; i < all.count; i++) {
+        (void)json_object_del(orphans, all.at[i]->name);
+    }
+    profiles_free(&all);
+    if (st != STATUS_OK) {
+        engine_fail(sink, CALL_STORE, "{s:s}", "why", status_text(st));
+        return;
+    }
+    engine_answer(sink, json_incref(orphans));
+    sink->done(sink->ctx, 0);
 }
 
 struct dating {
@@ -518,6 +546,7 @@ static const struct part_call calls[] = {
     {"source-settle", .network = on_write},
     {"source-count", .network = on_write},
     {"source-vanish", .network = on_write},
+    {"source-orphans", .engine = on_orphans, .only_reads = true},
     {"source-end", .network = on_end},
     {"source-recent", .network = on_recent, .only_reads = true},
     {0}};

@@ -6,6 +6,8 @@ def scenario():
     up(usb=True, HR_HOSTED="h1")
     carry()
     assert "1 of 1 report would wait" in text("h1", "import", "--dry-run", hl7("R1", 1, "4.10", "Z"), codes=(0,))
+    dry = must("h1", "import", "--dry-run", *(hl7("R1", 1, "4.10", status) for status in "ZFR"))
+    assert [r["would_wait"] for r in dry] == [True, False, False] and dry[1]["not_covered"] == ["patients", "earlier_versions"], run.said
     for member in "h1", "h1:h3":
         publish(member, "R1", 1, "4.10", "Z")
     assert "of the hosted clinic h3: 1" in text("h1", "quarantine", "drop", "--all"), run.said

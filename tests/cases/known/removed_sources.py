@@ -22,6 +22,14 @@ def waiting_row():
     soon(lambda: "6.93" in look("h2", 1), "the new profile does not release the row")
 
 
+def named_by_content():
+    must("h1", "source", "add", "tj", table("0.csv", potassium("S", 1, "4.10")), "--yes")
+    run("h1", "import", table("2.csv", potassium("W3", 3, "6.93", 来源="tj", 状态="7")))
+    must("h1", "source", "remove", "tj")
+    assert "source tj was removed" in text("h1", "import", "--retry"), run.said
+    must("h1", "quarantine", "drop", "--all")
+
+
 def stop_signing():
     """A node whose store is a copy must ask its witnesses before it signs."""
     stop("h1")
@@ -53,6 +61,7 @@ def scenario():
     up()
     must("h1", "import", hl7("R1", 1, "4.10"), hl7("R2", 2, "4.10"))
     waiting_row()
+    named_by_content()
     stand_ins()
 
 
