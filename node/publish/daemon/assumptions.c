@@ -4,11 +4,14 @@
 #include <sys/stat.h>
 
 #include "node/engine/warnings.h"
+#include "node/logs/kept.h"
+#include "node/lookup/daemon/stated.h"
 #include "node/publish/channels.h"
 #include "node/publish/journal/opt_out.h"
 #include "node/publish/opt_out_act.h"
 #include "node/publish/readings.h"
 #include "proto/bigend.h"
+#include "store/archive.h"
 #include "store/kv.h"
 
 enum { TASK_S = 30 * 86400, TASKS_MAX = 20, ROW_CHARS = 180 };
@@ -67,18 +70,76 @@ follow_original(struct network *n, struct publisher *p, const struct publish_mes
     return obey_clinics(n, p, clinic, m, report);
 }
 
+/* Apply an entry of our exchange log again if it is a clinic's opt-out that still holds.
+ * STATUS_NOT_FOUND: its identifier is no longer kept. */
+static enum status
+repeat_opt_out(struct network *n, struct publisher *p, const Hr__ExchEntry *e, uint64_t index,
+               struct pb_arena *arena)
+{
+    uint8_t salt[STORE_SALT_BYTES];
+    struct opted_out who = {.count = 0};
+    Hr__Identifier id = HR__IDENTIFIER__INIT;
+    Hr__Kept *kept;
+    if (e->what_case != HR__EXCH_ENTRY__WHAT_OPENED || e->opened->why != OPENED_OPTED_OUT ||
+        e->member[0] == '\0') {
+        return STATUS_OK;
+    }
+    TRY(kept_get(p->txn, n->ledger_key, n->exch.id, index, arena, salt, &kept));
+    id.type = kept->type;
+    id.value = kept->value;
+    TRY(engine_publisher_for(n, e->member, p->txn, &p));
+    TRY(opted_out_add_identifier(p, &id, &who));
+    return who.at_s == 0 ? STATUS_OK : assumptions_obey_opt_out(n, p->txn, &id);
+}
+
+/* The table of opt-outs holds only hashes, so the identifiers come from the exchange log. */
+static enum status
+repeat_opt_outs(struct network *n, struct publisher *p)
+{
+    static const char opened_tag[] = "\x92\x01"; /* ExchEntry.opened is field 18. */
+    struct store_log log;
+    struct view name, bytes;
+    enum status st =
+        store_kv_next(p->txn, SPACE_OPT_OUT, text_view(n->name), text_view(""), &name, &bytes);
+    if (st != STATUS_OK) {
+        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    }
+    TRY(publisher_flush(p));
+    TRY(store_log_get(p->txn, n->exch.id, &log));
+    for (uint64_t i = 0; i < log.size; i++) {
+        st = store_entry_get(p->txn, log.id, i, &bytes);
+        if (st == STATUS_IO) { /* A lost archive block has its own alarm, and stops no feed. */
+            i |= ARCHIVE_BLOCK_ENTRIES - 1;
+            continue;
+        }
+        if (st == STATUS_OK && text_begins(bytes, opened_tag)) {
+            struct pb_box box;
+            st = pb_open(&box, &hr__exch_entry__descriptor, bytes, STORE_SALT_TEXT_BYTES_MAX);
+            THEN(st, repeat_opt_out(n, p, box.message, i, &box.arena));
+            pb_close(&box);
+        }
+        TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+    }
+    return engine_publisher(n, p->txn, &p);
+}
+
 enum status
 assumptions_apply(struct network *n, struct publisher *p, const json_t *meta,
                   const struct publish_message *m, Hr__Report *report)
 {
     json_t *assumed = json_object_get(meta, "assumed"), *text;
     const char *system, *sender = report->sending_application;
+    bool is_new_issuer = false;
     json_object_foreach(assumed, system, text)
     {
         char row[ROW_CHARS];
+        uint64_t noted_ms;
         if (json_string_length(text) > 0) {
             snprintf(row, sizeof row, "%s,%s,%s", sender[0] == '\0' ? "*" : sender, system,
                      json_string_value(text));
+            TRY(store_kv_get_u64(p->txn, SPACE_ASSUMED, text_view(n->name), text_view(row),
+                                 &noted_ms));
+            is_new_issuer = is_new_issuer || (noted_ms == 0 && strcmp(system, "member") == 0);
             TRY(store_kv_put_u64(p->txn, SPACE_ASSUMED, text_view(n->name), text_view(row),
                                  (uint64_t)engine_now_ms()));
         }
@@ -86,6 +147,7 @@ assumptions_apply(struct network *n, struct publisher *p, const json_t *meta,
     if (p->context->member[0] != '\0') {
         return json_flag(meta, "maybe_hosts") ? follow_original(n, p, m, report) : STATUS_OK;
     }
+    TRY(is_new_issuer ? repeat_opt_outs(n, p) : STATUS_OK);
     return json_has_text(assumed, "member") ? obey_clinics(n, p, "", m, report) : STATUS_OK;
 }
 

@@ -8,9 +8,9 @@
 
 /* Act on two members of a message's `meta`, before the message is published:
  *
- *   assumed      {SYSTEM: TEXT}.  If the issuer was assumed, every clinic's opt-out restricts
- * `report`. maybe_hosts  If the report stands as the host's, this version is published as the
- * host's too. */
+ * - `assumed` is {SYSTEM: TEXT}.  If the issuer was assumed, every clinic's opt-out restricts
+ *   `report`, and the first time also its sender's earlier reports.
+ * - With `maybe_hosts`, a version of a report that stands as the host's is the host's too. */
 MUST_USE enum status assumptions_apply(struct network *n, struct publisher *p,
                                        const json_t *meta, const struct publish_message *m,
                                        Hr__Report *report);

@@ -27,11 +27,24 @@ def scenario():
     feed(10)
     from_clinic("A30", 30, "4.10")
     publish("h1", "W1", 11, "6.90", "Z")
+    for patient, actions in (31, ["out"]), (32, ["out", "in"]):
+        from_clinic(f"A{patient}", patient, "4.10")
+        for action in actions:
+            must("h1:h3", "optout", action, "--patient", RI(patient))
+    must("h1", "source", "add", "sh", table("c.csv", potassium("S", 1, "4.10")), "--yes")
+    run("h1", "import", "--sender", "sh", table("c.csv", potassium("W3", 33, "6.93", ZFBZ="7")))
+    must("h1", "source", "remove", "sh")
+    drug = table("d.csv", potassium("M1", 34, ">=4", 项目代码="OXA", 项目名称="苯唑西林", 单位="μg/mL", 参考区间="", 药敏结果="R"))
+    run("h1", "import", drug)
     entries = size("h1")
     del program["h1"]
     restart("h1")
     assert size("h1") == entries, "the upgrade has published something"
+    assert [(r["outcome"], r["items"][0]["flags"]) for r in run("h1", "import", drug)] == [("repeat", ["R"])], run.said
     feed(20)
+    hidden_from("h2", 31, "she opted out at the clinic before the upgrade")
+    sees("h2", 32, "4.10")
+    assert "source sh was removed" in text("h1", "import", "--retry") and not look("h1", 33), run.said
     assert all(task in todo("h1") for task in ("LIS,member,石桥卫生院", "*,SPM-4,6", "tj --hospital-numbers")), run.said
 
     must("h1:h3", "optout", "out", "--patient", RI(1))
