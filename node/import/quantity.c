@@ -157,6 +157,21 @@ quantity_is_ordinary(const char *value)
     return is_number(value) || is_titre(value);
 }
 
+/* A spreadsheet may write -2.5 as (2.5) or 2.5-, but brackets may also be only a mark. */
+static bool
+has_unclear_sign(const Hr__Item *item, struct view v)
+{
+    const size_t before = text_begins_any(v, "(|（");
+    const size_t behind = text_ends_any(v, before > 0 ? ")|）" : "-");
+    if (behind == 0 || !text_is_decimal(cut(v, before, behind)) ||
+        text_begins_any(cut(v, before, 0), "-|+") > 0) {
+        return false;
+    }
+    const struct view reference = text_view(item->reference + strspn(item->reference, "([>= "));
+    return text_begins_any(reference, "-|−|－|±|≥-") > 0 ||
+           text_has_any(text_view(item->name), "剩余碱|碱剩余|base excess");
+}
+
 void
 quantity_tidy(struct import_run *r, Hr__Item *item)
 {
@@ -169,6 +184,8 @@ quantity_tidy(struct import_run *r, Hr__Item *item)
     if (!digits && (strspn(item->value, "-*/\\.?_~ ") == strlen(item->value) ||
                     is_placeholder(v) || text_is_any(v, "…|……|＊|／|×|无|空|N.A.|—/—"))) {
         item->value = report_text(r->arena, text_view(""));
+    } else if (has_unclear_sign(item, v)) {
+        item->doubtful = true;
     } else if (digits) {
         take_number(r, item);
         v = text_trim(text_view(item->value));
