@@ -5,7 +5,6 @@
 
 #include "node/engine/warnings.h"
 #include "node/logs/kept.h"
-#include "node/lookup/daemon/stated.h"
 #include "node/publish/channels.h"
 #include "node/publish/journal/opt_out.h"
 #include "node/publish/opt_out_act.h"
@@ -15,6 +14,7 @@
 #include "store/kv.h"
 
 enum { TASK_S = 30 * 86400, TASKS_MAX = 20, ROW_CHARS = 180 };
+enum { WHY_OPTED_OUT = 8 }; /* Opened.why of log.proto */
 
 /* Act for this member, and find out whether the report was ever published as its own. */
 static enum status
@@ -80,7 +80,7 @@ repeat_opt_out(struct network *n, struct publisher *p, const Hr__ExchEntry *e, u
     struct opted_out who = {.count = 0};
     Hr__Identifier id = HR__IDENTIFIER__INIT;
     Hr__Kept *kept;
-    if (e->what_case != HR__EXCH_ENTRY__WHAT_OPENED || e->opened->why != OPENED_OPTED_OUT ||
+    if (e->what_case != HR__EXCH_ENTRY__WHAT_OPENED || e->opened->why != WHY_OPTED_OUT ||
         e->member[0] == '\0') {
         return STATUS_OK;
     }
