@@ -13,12 +13,12 @@ table_who(const struct csv_row *row)
 {
     struct who w;
     for (size_t i = 0; i < TABLE_WHO; i++) {
-        text_show(csv_field(row, who_columns[i]), w.text[i], TABLE_WHO_BYTES);
-        if (who_columns[i] == COLUMN_RESIDENT_CARD) { /* Its digits may be full-width. */
-            uint8_t narrow[TABLE_WHO_BYTES];
-            const size_t count = text_narrow(text_view(w.text[i]), narrow);
-            text_show((struct view){narrow, count}, w.text[i], TABLE_WHO_BYTES);
+        uint8_t narrow[3 * TABLE_WHO_BYTES]; /* A full-width digit has three bytes. */
+        struct view cell = csv_field(row, who_columns[i]);
+        if (who_columns[i] == COLUMN_RESIDENT_CARD && cell.count <= sizeof narrow) {
+            cell = (struct view){narrow, text_narrow(cell, narrow)};
         }
+        text_show(cell, w.text[i], TABLE_WHO_BYTES);
     }
     return w;
 }
