@@ -19,6 +19,7 @@ from messages import card
 home, work = sys.argv[1] + "/h3", pathlib.Path(sys.argv[2])
 node = Node(home)
 token = node.token("integration")["token"]
+PHYSICIAN = "2048"  # The physician of order_model.py has unread corrections, and so a banner on every page.
 
 
 class His(http.server.BaseHTTPRequestHandler):
@@ -39,7 +40,7 @@ def call(name, body):
 
 
 def launch(patient, items):
-    return call("launch", {"patient": "RI:" + card(patient), "name": "王测试", "items": items, "person": "1024", "encounter_id": "2026000934", "basis": "treatment"})
+    return call("launch", {"patient": "RI:" + card(patient), "name": "王测试", "items": items, "person": PHYSICIAN, "encounter_id": "2026000934", "basis": "treatment"})
 
 
 def click(selector):
@@ -91,7 +92,7 @@ def pictured():
     b.open(done)
     b.loaded(lambda: click("#back"))
     check("the button leads to the return address", b.value("location.href") == f"{his_url}/back?ward=1#page={link['page']}")
-    check("the noted alarm is logged", "person 1024" in (work / "console.log").read_text())
+    check("the noted alarm is logged", "person " + PHYSICIAN in (work / "console.log").read_text())
 
 
 def ill():
