@@ -4,6 +4,7 @@
 
 #include "node/import/profile.h"
 #include "node/publish/claims.h"
+#include "node/publish/critical.h"
 #include "node/publish/numbers.h"
 #include "node/publish/rivals.h"
 #include "node/publish/stand_in.h"
@@ -333,6 +334,7 @@ withdraw_entries(struct source_register *r, const uint8_t *key, bool vanished)
         }
         TRY(rivals_release(p));
         TRY(steps_queue(p, &rows));
+        TRY(critical_note(p));
         TRY(publisher_flush(p));
     }
     return claims_rows(p, key, &rows); /* This deletes the claims that are used up. */
