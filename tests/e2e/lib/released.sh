@@ -5,6 +5,7 @@
 # HR_RELEASED_PRESET=unoptimized builds in half the time, which suits tests but no benchmark.
 released() {
     local commit=$1 preset=${HR_RELEASED_PRESET:-release} program=build/huren to
+    git cat-file -e "$commit:scripts/presets/$preset.cmake" 2>/dev/null || preset=release # The first releases have no other.
     to=$(dirname "$HUREN")/released/$commit
     [ "$preset" = release ] || to+=-$preset program=build/$preset/huren
     mkdir -p "${to%/*}"
