@@ -383,12 +383,18 @@ longest_first(struct view v, const char *words, uint8_t c, size_t offset)
     size_t longest = 0;
     for (const char *p = strchr(words, c); p != NULL; p = strchr(p + 1, c)) {
         const size_t at = (size_t)(p - words);
-        struct view word;
-        if (at == offset || (at > offset && words[at - offset - 1] == '|')) {
-            const char *rest = p - offset;
-            if (next_word(&rest, &word) && word.count > longest && stands_at(v, 0, word)) {
-                longest = word.count;
-            }
+        const bool begins_word = at == offset || (at > offset && words[at - offset - 1] == '|');
+        if (!begins_word) {
+            continue;
+        }
+        const uint8_t *word = (const uint8_t *)p - offset;
+        size_t n = 0;
+        while (n < v.count && word[n] != '|' && word[n] != '\0' &&
+               lower(word[n]) == lower(v.bytes[n])) {
+            n++;
+        }
+        if (n > longest && (word[n] == '|' || word[n] == '\0')) {
+            longest = n;
         }
     }
     return longest;

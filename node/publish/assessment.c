@@ -77,10 +77,10 @@ issuer_says_critical(const Hr__Report *report, const Hr__Item *item)
 
 /* Some systems flag every value as normal, so a flag alone does not overrule a limit. */
 static bool
-is_inside_reference(const Hr__Item *item, enum value_side side)
+is_inside_reference(const Hr__Item *item)
 {
     struct value_interval interval;
-    return side == SIDE_INSIDE &&
+    return value_seen(item) == SIDE_INSIDE &&
            value_interval(clinical_reference(item), item->unit, &interval);
 }
 
@@ -108,16 +108,10 @@ find_stand_in(const struct clinical_table *table, const Hr__Report *report,
 }
 
 static bool
-is_critical(const struct clinical_table *table, const Hr__Report *report, const Hr__Item *item,
-            enum value_side side)
+reaches_limit(const struct clinical_table *table, const Hr__Report *report,
+              const Hr__Item *item)
 {
     struct clinical_item known;
-    if (issuer_says_critical(report, item)) {
-        return true;
-    }
-    if (is_inside_reference(item, side)) {
-        return false;
-    }
     if (clinical_find(table, item->code, &known)) {
         const bool reaches = clinical_reaches_limit(&known, report, item);
         if (!reaches && known.kind != CLINICAL_TEXT) {
@@ -136,7 +130,8 @@ bool
 value_critical(const struct clinical_table *table, const Hr__Report *report,
                const Hr__Item *item)
 {
-    return is_critical(table, report, item, value_seen(item));
+    return issuer_says_critical(report, item) ||
+           (reaches_limit(table, report, item) && !is_inside_reference(item));
 }
 
 bool
@@ -290,8 +285,7 @@ reports_immature_cells(const Hr__Report *report, const Hr__Item *item)
     }
     struct printed_number value;
     if (reading_value(item->value, item->unit, &value)) {
-        return value.number > 0 && value.bound >= 0 &&
-               !is_inside_reference(item, value_seen(item));
+        return value.number > 0 && value.bound >= 0 && !is_inside_reference(item);
     }
     return affirms(text_view(item->value), "见|少量|大量");
 }
@@ -300,7 +294,7 @@ struct assessment
 value_assess(const struct clinical_table *table, const Hr__Report *report, const Hr__Item *item)
 {
     struct assessment a = {.side = value_seen(item), .analyte = text_view(item->code)};
-    a.critical = is_critical(table, report, item, a.side);
+    a.critical = value_critical(table, report, item);
     struct clinical_item known = {.kind = CLINICAL_EITHER};
     if (clinical_find(table, item->code, &known)) {
         enum clinical_fit fit = clinical_fit(&known, item->value, item->unit);
