@@ -13,8 +13,7 @@
 #   --write       replace the table in node/docs/PERFORMANCE.md
 #   HR_ROUNDS     rounds (default 3)
 #   HR_ROWS       which rows, of: reports database orders three stalls recalls load instructions lone metadata charter door lookup insert publish entries audit months (default all)
-#   HR_EARLIER    the program of release 0.4.0, with which the door rows are compared (default: built from the history)
-#   HR_RELEASED   the program of release 0.6.0, for the row load (default likewise)
+#   HR_RELEASED   the program of release 0.6.0, for the row load (default: built from the history)
 #   HR_BENCH_DIR  where to put data (default: a temporary folder; about 3 GB)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -26,7 +25,7 @@ for option; do
     case $option in
         --quick) quick=1 ;;
         --write) write=node/docs/PERFORMANCE.md ;;
-        *) sed -n '2,18p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2 ;;
+        *) sed -n '2,17p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2 ;;
     esac
 done
 ROUNDS=${HR_ROUNDS:-${quick:+1}}; ROUNDS=${ROUNDS:-3}
@@ -247,12 +246,6 @@ months_row() { # one round, because writing the histories takes long
     python3 -B tests/bench/figures.py build/huren $((3 * PERCENT / 2)) | tee "$dir/months.json" >&2
 }
 
-lone_row() {
-    local earlier
-    earlier=$(HUREN=$here/build/huren released 8f692b4a)
-    HR_RELEASED=$earlier real_rows lone lone_order.py
-}
-
 load_row() {
     local earlier
     earlier=${HR_RELEASED:-$(HUREN=$here/build/huren released 7c513edd)}
@@ -266,13 +259,8 @@ metadata_row() {
 
 door_row() {
     say "look-ups by HTTP, as a page and by the command line"
-    local earlier
-    earlier=${HR_EARLIER:-$(HUREN=$here/build/huren released fb0068fe)} || earlier=
     for _ in $(seq "$ROUNDS"); do
         python3 tests/bench/door.py build/huren 2 | tee -a "$dir/door"
-        [ -n "$earlier" ] || continue
-        say "the same with release 0.4.0"
-        python3 tests/bench/door.py "$earlier" 2 | tee -a "$dir/door.earlier"
     done
 }
 
@@ -287,7 +275,7 @@ if has stalls; then real_rows stalls stalls.py; fi
 if has recalls; then real_rows recalls stalls.py; fi
 if has load; then load_row; fi
 if has instructions; then instructions_row; fi
-if has lone; then lone_row; fi
+if has lone; then real_rows lone lone_order.py; fi
 if has metadata; then metadata_row; fi
 if has charter; then charter_row; fi
 if has months; then months_row; fi

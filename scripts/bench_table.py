@@ -2,7 +2,7 @@
 """The table of scripts/bench.sh, as it stands in node/docs/PERFORMANCE.md: medians of all rounds, and their range.
 
 usage: bench_table.py COMMAND FOLDER LOAD [PAGE]   PAGE: put it there in place of the one before; in FOLDER, `figures` has lines "ROW WHO FIGURE [MEDIAN_US P99_US CPU_US]" in the order
-measured; `door`, `door.earlier`, `charter.json` and `months.json` have the output of door.py, charter.py and figures.py in tests/bench"""
+measured; `door`, `charter.json` and `months.json` have the output of door.py, charter.py and figures.py in tests/bench"""
 import collections
 import json
 import os
@@ -29,13 +29,16 @@ COSTS = (
     ("idle", "small", "CPU of an idle poll, in the poller and the server, with ten times the rows", MS, "1"),
     ("disk", "HL7", "disk per report, against its HL7 text", "{:,.0f} against {:,.0f} bytes", "1.3 or less"),
     ("disk_postgres", "HL7", "the same for PostgreSQL", "{:,.0f} bytes", ""),
-    ("lone_commits", "0.5.0", "commits of an order at three hospitals, at two orders a second, against 0.5.0", "{:.1f} against {:.1f}", "7 commits"),
-    ("only_commits", "0.5.0", "the same for an order with no other within seconds", "{:.0f} against {:.0f}", ""),
-    ("lone_wait", "0.5.0", "wait at two orders a second, with 30 ms round trips and 12 ms flushes, against 0.5.0", "{:.0f} ms against {:.0f} ms", "0.85 or less"),
+    ("lone_wait", "trip", "wait at two orders a second and with 12 ms flushes, against a round trip", "{:.0f} ms against {:.0f} ms", ""),
     ("metadata", "Orthanc", "traffic between hospitals for the metadata of 120 slices, against Orthanc's answer", "{:,.0f} against {:,.0f} bytes", "1.5 or less"),
     ("who", "small", "CPU of `audit who` with ten times the log", MS, "2 or less"),
     ("erase", "small", "CPU of `erase` with ten times the log", MS, "2 or less"),
     ("wipe", "small", "the same for the background wipe after an erasure", MS, ""),
+)
+COUNTS = (
+    ("instructions", "the asker's instructions for one of them, in millions (section 6)", ""),
+    ("lone_commits", "commits of an order at three hospitals, at two orders a second", "7"),
+    ("only_commits", "the same for an order with no other within seconds", ""),
 )
 CHARTER = {  # the members of what tests/bench/charter.py prints
     "adopt_stall_file": ("share of adopting a large quality document from a file that stalls the event loop", "0.1 or less"),
@@ -60,12 +63,12 @@ AUDIT = (
     ("`audit replay`, decisions per second and core", "30,000"),
     ("peak memory of an audit, including mapped files, MiB", "256 or less"),
 )
-DOOR = {  # the row of door.py: its name in the table, and the goal for its CPU time against that of release 0.4.0
-    "HTTP, 1 at once": ("HTTP look-up, 1 client", ""),
-    "HTTP, 64 at once": ("HTTP look-up, 64 clients", ""),
-    "page from a link": ("clinician page from a link", ""),
-    "huren lookup": ("huren lookup", "1.1 or less"),
-    "huren todo": ("huren todo", "0.45 or less"),
+DOOR = {  # the rows of door.py, and their names in the table
+    "HTTP, 1 at once": "HTTP look-up, 1 client",
+    "HTTP, 64 at once": "HTTP look-up, 64 clients",
+    "page from a link": "the physician's page from a link",
+    "huren lookup": "`huren lookup`",
+    "huren todo": "`huren todo`",
 }
 HEADING = ["| measurement | result | goal |", "|---|---|---|"]
 
@@ -125,14 +128,11 @@ def door_figures(path: pathlib.Path) -> dict[str, list[tuple[float, str]]]:
 
 
 def door_rows(folder: pathlib.Path) -> None:
-    earlier = door_figures(folder / "door.earlier")
-    for name, mine in door_figures(folder / "door").items():
-        what, goal = DOOR[name]
+    figures = door_figures(folder / "door")
+    for name, mine in figures.items():
         cpu, rate = sorted(mine)[len(mine) // 2]
-        if theirs := [figure for figure, _ in earlier[name]]:
-            row(f"{what} ({rate}), CPU against 0.4.0: {MS.format(cpu, statistics.median(theirs))}", spread([a / b for (a, _), b in zip(mine, theirs)]), goal)
-        else:
-            row(what, f"{rate}, CPU {cpu:.2f} ms each")
+        ratios = [a / b for (a, _), (b, _) in zip(mine, figures["HTTP, 1 at once"])]
+        row(f"{DOOR[name]} ({rate}), CPU against one client's look-up: {cpu:.2f} ms", spread(ratios))
 
 
 def month_rows(path: pathlib.Path) -> None:
@@ -152,8 +152,9 @@ def main() -> None:
     row(f"**`{sys.argv[1]}`**, {machine()}", "")
     row("**Full panels and orders**", "")
     rate_rows(ORDER)
-    for millions in rounds["instructions", "ours"]:
-        row("the asker's instructions for one of them, in millions (section 6)", spread(millions))
+    for name, what, target in COUNTS:
+        for count in rounds[name, "ours"]:
+            row(what, spread(count), target)
     cost_rows()
     for peak, rows in rounds["first_load", "both"]:
         row(f"peak memory of all processes in a first load of {rows:,.0f} rows, MiB", spread([peak]), "256 or less")

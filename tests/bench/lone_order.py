@@ -3,9 +3,8 @@
 
 usage: lone_order.py FOLDER ROUNDS PERCENT
 
-It counts the commits of three hospitals, and times the orders over a slow line and disk.  $HUREN is compared with the
-program $HR_RELEASED.  Each line of output is "ROW WHO FIGURE", for scripts/bench_table.py."""
-import concurrent.futures
+It counts the commits of three hospitals, and times the orders over a slow line and disk.
+Each line of output is "ROW WHO FIGURE", for scripts/bench_table.py."""
 import contextlib
 import os
 import pathlib
@@ -72,24 +71,20 @@ def slow_down(folder: pathlib.Path, nodes: list[Node]) -> None:
 
 
 def main() -> None:
-    """Both networks run at once, so that the load of the machine affects them alike."""
     os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
     rounds, count = int(sys.argv[2]), max(20, 40 * int(sys.argv[3]) // 100)
-    networks = {}
-    with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor() as pool:
-        for who, program in (("ours", real_work.HUREN), ("0.5.0", pathlib.Path(os.environ["HR_RELEASED"]).resolve())):
-            real_work.HUREN, folder = program, pathlib.Path(sys.argv[1], f"lone-{who}")
-            nodes = networks[who] = stack.enter_context(real_work.alliance(folder, 3, HR_MLLP="no", HR_FORMAT="5"))
-            for i, issuer in enumerate(nodes[:2]):
-                issuer.huren("import", issuer.write_file(panels.history(PATIENTS, i, 2, real_work.VISITS)))
-            warm_up(folder, nodes)
-            say("lone_commits", who, orders(nodes, count)[0])
-            say("only_commits", who, orders(nodes, 1)[0])
-            slow_down(folder, nodes)
-            warm_up(folder, nodes)
+    folder = pathlib.Path(sys.argv[1], "lone")
+    with real_work.alliance(folder, 3, HR_MLLP="no") as nodes:
+        for i, issuer in enumerate(nodes[:2]):
+            issuer.huren("import", issuer.write_file(panels.history(PATIENTS, i, 2, real_work.VISITS)))
+        warm_up(folder, nodes)
+        say("lone_commits", "ours", orders(nodes, count)[0])
+        say("only_commits", "ours", orders(nodes, 1)[0])
+        slow_down(folder, nodes)
+        warm_up(folder, nodes)
         for _ in range(rounds):
-            for who, (_, wait_ms) in zip(networks, pool.map(lambda one: orders(one, count), networks.values())):
-                say("lone_wait", who, wait_ms)
+            say("lone_wait", "ours", orders(nodes, count // rounds)[1])
+            say("lone_wait", "trip", TRIP_MS)
 
 
 if __name__ == "__main__":

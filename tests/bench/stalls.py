@@ -165,7 +165,7 @@ def jobs(node: Node, issuer: Node, newcomer: Node, percent: int) -> Iterator[str
 def stalls_row(folder: pathlib.Path, _: int, percent: int) -> None:
     with alliance(folder / "stalls", HOLDERS + 2, **SETTINGS) as (node, *issuers, newcomer), concurrent.futures.ThreadPoolExecutor() as pool:
         publish_histories(node, *issuers)
-        say("stall", "order", huren_order_s([node, *issuers], 30))
+        say("stall", "order", huren_order_s([node, *issuers], 100))
         run("scripts/alliance.sh", "stop", newcomer.home)
         longest, job, over = {"turn": 0.0, "hold": 0.0}, "the first orders", threading.Event()
 
