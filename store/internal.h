@@ -275,6 +275,9 @@ void beside_end(struct store *s);
 /* Wait until nobody writes, and begin to read in the writer's place. */
 void wipe_take_turn(struct store *s);
 bool all_zero(const uint8_t *bytes, size_t count);
+/* Write zeros at `offset`, and over `bytes`.  Every few pages it starts their way to the disk,
+ * because the event loop's next commit would otherwise have to flush them all. */
+MUST_USE enum status wipe_write(int fd, uint8_t *bytes, size_t count, uint64_t offset);
 /* Write zeros over pages that are free, a part at a time.  Called by the thread of
  * page_worker.c; ends early when the store is being closed. */
 MUST_USE enum status wipe_free_pages(struct store *s);

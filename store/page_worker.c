@@ -16,8 +16,10 @@
 enum {
     PAUSE_MS_FIRST = 100, /* after an interruption; then twice as long each time, up to */
     PAUSE_MS_MOST = 300000,
-    TRIES = 2,        /* findings are believed when they come again */
-    IO_IDLE = 3 << 13 /* ioprio_set(2): IOPRIO_CLASS_IDLE */
+    TRIES = 2, /* findings are believed when they come again */
+    /* The last level of IOPRIO_CLASS_BE.  The idle class could starve writes that a commit
+       awaits. */
+    IO_LOWEST = 2 << 13 | 7
 };
 
 /* ---- the check ---- */
@@ -137,7 +139,7 @@ work_beside(void *ctx)
     /* Look-ups come first. */
     long thread = syscall(SYS_gettid);
     (void)setpriority(PRIO_PROCESS, (id_t)thread, 19);
-    (void)syscall(SYS_ioprio_set, 1, thread, IO_IDLE);
+    (void)syscall(SYS_ioprio_set, 1, thread, IO_LOWEST);
     if (atomic_load(&s->beside.status) == STATUS_NOT_YET) {
         check(s);
     }

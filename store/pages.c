@@ -176,10 +176,7 @@ wipe(struct walk *w, uint64_t offset, size_t count)
     uint8_t *bytes = wanted ? malloc(count) : NULL;
 
     if (bytes != NULL && read_at(w, offset, bytes, count) && !all_zero(bytes, count)) {
-        memset(bytes, 0, count);
-        if (pwrite(w->fd, bytes, count, (off_t)offset) != (ssize_t)count) {
-            w->status = STATUS_IO;
-        }
+        THEN(w->status, wipe_write(w->fd, bytes, count, offset));
     }
     free(bytes);
 }

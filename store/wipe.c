@@ -5,6 +5,8 @@
  * whole. So zeros are written over free pages here, and by the walk of pages.c into the gaps of
  * pages in use.  A free page is written only while nobody writes to the store, and if no
  * snapshot needs it: the rule by which LMDB itself takes free pages. */
+#define _GNU_SOURCE /* sync_file_range */
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +20,21 @@ bool
 all_zero(const uint8_t *bytes, size_t count)
 {
     return count == 0 || (bytes[0] == 0 && memcmp(bytes, bytes + 1, count - 1) == 0);
+}
+
+enum status
+wipe_write(int fd, uint8_t *bytes, size_t count, uint64_t offset)
+{
+    static _Thread_local unsigned written;
+    memset(bytes, 0, count);
+    if (pwrite(fd, bytes, count, (off_t)offset) != (ssize_t)count) {
+        return STATUS_IO;
+    }
+    if (++written % PAGES_AT_ONCE == 0) {
+        /* Unlike fdatasync, this leaves an error for the next commit to report. */
+        (void)sync_file_range(fd, 0, 0, SYNC_FILE_RANGE_WRITE);
+    }
+    return STATUS_OK;
 }
 
 /* How far the list of free pages was read.  Its rows have the number of the transaction that
@@ -53,9 +70,8 @@ wipe_page(struct store *s, int fd, uint64_t page, uint8_t *bytes, bool *wrote)
     if (n <= 0 || all_zero(bytes, (size_t)n)) {
         return n < 0 ? STATUS_IO : STATUS_OK; /* the file may end before it */
     }
-    memset(bytes, 0, (size_t)n);
     *wrote = true;
-    return pwrite(fd, bytes, (size_t)n, at) == n ? STATUS_OK : STATUS_IO;
+    return wipe_write(fd, bytes, (size_t)n, (uint64_t)at);
 }
 
 /* A number of a row of the list; 0 behind its end. */
