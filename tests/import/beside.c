@@ -84,6 +84,8 @@ test_a_result_that_is_not_reviewed_or_void_is_not_final(void **state)
         {"verified", "no", "hold"},
         {"是否作废", "是", "withdraw"},
         {"作废标志", "1", "withdraw"},
+        {"rprt_deleted", "1", "withdraw"},
+        {"print_remark", "该报告已作废", "withdraw"},
         {"作废时间", "2024-01-06", "withdraw"},
         {"是否有效", "否", "withdraw"},
         {"有效标志", "0", "withdraw"},

@@ -53,7 +53,8 @@ heading_is_harmless(struct view h)
     /* Beside an unknown word, an idea may be chance, like the age in "stage". */
     h = view_from(h, text_begins_any(h, "患者"));
     h.count -= text_ends_any(h, "name");
-    return has_words_of(h, BESIDE_NOTHING);
+    return has_words_of(h, BESIDE_NOTHING) ||
+           text_has_any(h, "print|prt|phone|mobile|手机|diag|dept");
 }
 
 /* Is it a flag for this idea and nothing else, in any spelling: zfbz, verify_status? */
