@@ -32,8 +32,7 @@ MUST_USE enum status backup_restore(const char *from, const char *home, struct v
                                     char error[BACKUP_ERROR_CHARS]);
 
 /* Compare all files with the list, and the list with the passphrase if there is one.  `say` is
- * told of each file that is missing or damaged; then STATUS_CORRUPT.  Without `say`, the
- * archive's blocks, which were verified when they were copied, are not read again. */
+ * told of each file that is missing or damaged; then STATUS_CORRUPT. */
 typedef void (*backup_say_fn)(void *context, const char *what);
 MUST_USE enum status backup_verify(const char *from, struct view passphrase, backup_say_fn say,
                                    void *context, struct backup *b,

@@ -633,6 +633,19 @@ begin(struct making *m)
     return st;
 }
 
+/* Read the new files back before they displace any.  may_add_to has read the earlier ones. */
+static enum status
+read_back(const struct making *m)
+{
+    for (size_t i = 0; i < m->b->file_count; i++) {
+        struct backup_file f = m->b->files[i];
+        unsigned number;
+        numbered(1, backup_home_name(m->b->files[i].name, &number), f.name);
+        TRY(number == m->number ? backup_compare_file(m->folder, &f, m->error) : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
 /* Write the list, with which the backup counts. */
 static enum status
 end(const struct making *m)
@@ -717,7 +730,9 @@ make(struct making *m, struct backup *old)
     TRY(st);
     TRY(st = begin(m));
     st = make_files(m);
+    THEN(st, read_back(m));
     THEN(st, end(m));
+    THEN(st, backup_read_list(m->to, old, m->error)); /* `old` is only a buffer now. */
     if (st != STATUS_OK) {
         backup_remove(m->folder);
     }

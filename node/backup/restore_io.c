@@ -95,15 +95,13 @@ backup_verify(const char *from, struct view passphrase, backup_say_fn say, void 
     }
     for (size_t i = 0; st == STATUS_OK && i < b->file_count; i++) {
         st = backup_compare_file(from, &b->files[i], error);
-        if (st != STATUS_OK && say != NULL) {
+        if (st != STATUS_OK) {
             st = STATUS_OK;
             say(context, error);
             all = STATUS_CORRUPT;
         }
     }
-    if (say != NULL) {
-        THEN(st, backup_blocks_verify(from, say, context, error));
-    }
+    THEN(st, backup_blocks_verify(from, say, context, error));
     return st == STATUS_OK ? all : st;
 }
 

@@ -239,19 +239,6 @@ read_passphrase(const char *home, const char *name, uint8_t **out, size_t *count
                : STATUS_TOO_BIG;
 }
 
-static enum status
-make_verified(const char *home, const char *folder, struct view passphrase, struct backup *b,
-              char *error)
-{
-    const bool fresh = !has_file(folder, BACKUP_LIST);
-    enum status st = backup_make(home, folder, passphrase, b, error);
-    if (st == STATUS_OK &&
-        (st = backup_verify(folder, passphrase, NULL, NULL, b, error)) != STATUS_OK && fresh) {
-        remove_backup(folder, b); /* it must not displace a good one */
-    }
-    return st;
-}
-
 /* `b` is only used as a buffer. */
 static bool
 has_same_encryption(const struct config *c, const char *name, struct backup *b)
@@ -284,7 +271,7 @@ backup_to_target(const char *home, const struct config *c, char folder[HOME_IO_P
     enum status st = check_target(home, target, error);
     THEN(st, backup_path(target, name, folder, error));
     THEN(st, read_passphrase(home, c->backup.passphrase_file, &secret, &count, error));
-    THEN(st, make_verified(home, folder, (struct view){secret, count}, b, error));
+    THEN(st, backup_make(home, folder, (struct view){secret, count}, b, error));
     THEN(st, supersede_later_names(target, name, error));
     if (secret != NULL) {
         sodium_memzero(secret, count);

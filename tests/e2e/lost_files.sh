@@ -25,6 +25,11 @@ todo_says "missing or damaged" || fail "todo does not list the files"
 expect 1 --home "$h" backup "$work/lacking"
 out_has INCOMPLETE
 err_has "${file#"$h/"} is missing"
+mkdir "$work/target"
+echo "backup: {target: $work/target}" >>"$h/config.yaml"
+expect 1 --home "$h" backup --scheduled
+out_has INCOMPLETE
+sed -i '$d' "$h/config.yaml"
 expect 1 --home "$work/partial" restore "$work/lacking"
 expect 0 --home "$work/partial" restore "$work/lacking" --partly
 for name in "${file#"$h/"}" $(cd "$work/blocks" && echo */*.block); do err_has "$name is missing"; done
