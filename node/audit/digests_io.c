@@ -8,6 +8,7 @@
 #include "node/charter/store.h"
 #include "node/digest/make.h"
 #include "node/logs/walk.h"
+#include "node/upgrade/entry.h"
 #include "proto/json/json_alloc.h"
 #include "store/raw.h"
 
@@ -30,14 +31,25 @@ enter(struct digest_audit *a, const char *origin, uint64_t leaf)
     snprintf(f.what, sizeof f.what, "%s",
              _("this digest omits or invents a patient of the entries that it covers"));
     json_auto_t *finding = trail_finding_json(&f);
-    if (ledger_state(a->ledger, json_text(finding, "id")) != NULL) {
-        return STATUS_OK;
+    if (ledger_state(a->ledger, json_text(finding, "id")) == NULL) {
+        a->added++;
+        TRY(ledger_add(a->ledger, finding, (int64_t)time(NULL)));
     }
-    a->added++;
-    TRY(ledger_add(a->ledger, finding, (int64_t)time(NULL)));
+    /* An earlier run may have entered the finding, but failed to write its proof. */
     nightly_path(a->home, "", folder);
     return proof_write(&(struct sources){0}, a->store, &f.at, folder, json_text(finding, "id"),
                        1);
+}
+
+static bool
+is_digest(struct view entry)
+{
+    struct pb_box box;
+    const enum status st = pub_open(&box, entry);
+    const Hr__PubEntry *e = box.message;
+    const bool is = st == STATUS_OK && e->what_case == HR__PUB_ENTRY__WHAT_DIGEST;
+    pb_close(&box);
+    return is;
 }
 
 /* Read a slice in one snapshot.  STATUS_BAD_PROOF: the entry before *next is a false digest. */
@@ -48,10 +60,13 @@ read_slice(struct store *store, const struct store_log *log, uint64_t *next)
     TRY(store_begin_read(store, &txn));
     enum status st = STATUS_OK;
     for (int i = 0; st == STATUS_OK && i < SLICE_ENTRIES && *next < log->size; i++, ++*next) {
-        struct view entry;
+        struct view entry = {0};
         struct digest_entry d;
         st = store_entry_get(txn, log->id, *next, &entry);
         THEN(st, digest_read(entry, &d));
+        if (st == STATUS_MALFORMED && is_digest(entry)) { /* No set of patients fits it. */
+            st = STATUS_BAD_PROOF;
+        }
         THEN(st, digest_verify(txn, log->id, *next, &d));
         st = st == STATUS_NOT_FOUND || st == STATUS_MALFORMED ? STATUS_OK : st;
     }

@@ -1,12 +1,12 @@
 /* Goal: a false digest becomes one finding against its author; a true one does not.
- * Method: an auditor's store gets a publication log that grows between three audits. */
+ * Method: an auditor's store gets a publication log that grows between four audits. */
 #include "tests/store/util.h"
 
 #include "node/audit/digests_io.h"
 #include "node/digest/make.h"
 
 static void
-append_digest(const char *home, bool is_false)
+append_digest(const char *home, bool is_false, bool is_malformed)
 {
     char path[FILE_PATH_CHARS_MAX];
     struct store *store;
@@ -24,6 +24,7 @@ append_digest(const char *home, bool is_false)
     OK(digest_make(t, log.id, 0, 0, 0, 0, &made));
     OK(digest_read((struct view){made.entry, made.entry_count}, &d));
     d.hash.bytes[0] ^= is_false;
+    d.count += is_malformed;
     const struct view entry = {made.entry, digest_write(&d, made.entry)};
     OK(store_log_append(t, log.id, &entry, 1, NULL, NULL));
     OK(store_commit(t));
@@ -39,14 +40,14 @@ a_false_digest_is_entered_once_against_its_author(void **state)
     char error[FILE_ERROR_CHARS], path[FILE_PATH_CHARS_MAX];
     snprintf(path, sizeof path, "%s/audit/", dir.path);
     assert_true(file_make_folders(path));
-    for (int night = 0; night < 3; night++) {
+    for (int night = 0; night < 4; night++) {
         struct ledger *ledger;
         uint64_t added = 0;
-        append_digest(dir.path, night == 1);
+        append_digest(dir.path, night == 1, night == 3);
         OK(ledger_open(dir.path, &ledger, error));
         OK(digests_audit(dir.path, "yx", night == 2, ledger, &added, error));
-        assert_int_equal(added, night == 1);
-        assert_int_equal(ledger_totals(ledger, "h1").findings, night > 0);
+        assert_int_equal(added, night % 2);
+        assert_int_equal(ledger_totals(ledger, "h1").findings, (night + 1) / 2);
         ledger_close(ledger);
     }
     setenv("FOLDER", dir.path, 1);
