@@ -181,7 +181,10 @@ with_doubts(const struct namesakes *all, const Hr__Report *report, struct report
 static enum status
 doubt_published(struct publisher *p, const struct namesakes *all)
 {
-    p->number_count = 0; /* The entries keep their patient numbers. */
+    /* The entries keep their patient numbers, and what is noted of their results. */
+    p->number_count = 0;
+    p->explained = true;
+    p->said_s = all->message->sent_s;
     for (size_t i = 0; i < all->count; i++) {
         const struct namesake *one = &all->at[i];
         if (!ledger_is_live(one->row)) {
