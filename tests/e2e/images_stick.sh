@@ -168,8 +168,21 @@ wait_until "the copy ends" prints '"state": ?"done"' --home "$A/h2" --json image
 json "all were copied" "(o['done'], o['total'], o['state']) == (60, 60, 'done')" <"$work/out"
 
 # -- who is erased has no images here either ------------------------------------------------------------------------
+# shellcheck disable=SC2086
+viewer_is_closed() { expect 2 --home "$A/h2" images $door --slice 0; err_has "no longer gives this result"; }
+look 1
+opened
+slice --slice 0
+expect 0 --home "$A/h1" erase --patient "RI:$(card 1)" --reason wish --yes
+round h1 h2
+viewer_is_closed
+expect 2 --home "$A/h2" images "$log" "$leaf"
+err_has "no longer gives this result"
 look 2
+opened
+slice --slice 0
 expect 0 --home "$A/h2" erase --patient "RI:$(card 2)" --reason wish --yes
+viewer_is_closed
 [ "$here" = True ] || fail "the loop is not here"
 look 2
 [ "$here" = None ] || fail "images of a patient who was erased can still be opened"

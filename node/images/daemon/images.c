@@ -530,6 +530,11 @@ open_call(struct images_run *run, const json_t *args)
     run->result = *s;
     run->result.basis.message.named = s->basis.message.named || run->stated.person[0] != '\0';
     memcpy(run->institution, s->institution, sizeof run->institution);
+    if (engine_parcel_is_here(run->network, s->origin, s->leaf) &&
+        !engine_parcel_is_valid(run->network, s->origin, s->leaf)) {
+        fail(run, IMAGES_NO_RESULT);
+        return;
+    }
     run->writing = true;
     engine_write(run->network->engine, &run->job, STORE_EXCHANGE, 4096, write_opened,
                  opened_written, run);

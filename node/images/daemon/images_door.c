@@ -348,6 +348,11 @@ ask_slice(struct images_doors *d, const struct images_asker *who, const Hr__Imag
         refuse(who, IMAGES_NO_RESULT);
         return;
     }
+    if (!door->own &&
+        !engine_parcel_is_valid(who->network, json_text(door->report, "origin"), door->leaf)) {
+        refuse(who, IMAGES_NO_RESULT);
+        return;
+    }
     struct images_window window;
     door->used_ms = net_time_ms();
     json_t *question = json_copy(door->report);

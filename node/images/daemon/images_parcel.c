@@ -8,6 +8,8 @@
 #include "node/attachments/vault_io.h"
 #include "node/bundle/file.h"
 #include "node/images/images.h"
+#include "node/logs/replaced.h"
+#include "node/recall/rows.h"
 #include "proto/json/json_alloc.h"
 #include "proto/wire.pb-c.h"
 #include "store/kv.h"
@@ -49,6 +51,24 @@ engine_parcel_is_here(const struct network *n, const char *origin, uint64_t leaf
 {
     char path[HOME_IO_PATH_CHARS];
     return path_of(n, origin, leaf, "LIST", path) && access(path, F_OK) == 0;
+}
+
+bool
+engine_parcel_is_valid(const struct network *n, const char *origin, uint64_t leaf)
+{
+    struct recall_row heard = recall_row_of(RECALL_HEARD, "", origin, leaf);
+    struct store_txn *txn;
+    struct store_log log;
+    bool replaced = false;
+    if (!engine_parcel_is_here(n, origin, leaf) ||
+        store_begin_read(n->engine->store, &txn) != STATUS_OK) {
+        return false;
+    }
+    enum status st = store_log_find(txn, text_view(origin), &log);
+    THEN(st, replaced_is(txn, log.id, leaf, &replaced));
+    const bool recalled = recall_row_get(txn, n->name, &heard) != STATUS_NOT_FOUND;
+    store_abort(txn);
+    return (st == STATUS_OK || st == STATUS_NOT_FOUND) && !replaced && !recalled;
 }
 
 void

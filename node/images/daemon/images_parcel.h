@@ -27,6 +27,8 @@ void engine_parcel_name(const char *origin, uint64_t leaf, char out[ORIGIN_CHARS
  * came. */
 json_t *engine_parcel_of(const struct network *n, const char *origin, uint64_t leaf);
 bool engine_parcel_is_here(const struct network *n, const char *origin, uint64_t leaf);
+/* Are they here, and is their result not known to be corrected, withdrawn or erased? */
+bool engine_parcel_is_valid(const struct network *n, const char *origin, uint64_t leaf);
 /* The hashes of the attachments that such a list has for this member, or NULL. */
 const json_t *engine_parcel_attachments(const json_t *parcel, const char *member);
 /* Decrypt one of them, counted from 1.  The caller frees *content. */
