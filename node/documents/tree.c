@@ -6,6 +6,9 @@
 
 #include "proto/report.h"
 
+/* Debian 13's Expat deprecates the position functions, and older ones lack the successors. */
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+
 struct reading {
     const struct tree_sink *sink;
     struct report_arena *arena; /* of the current document */

@@ -11,7 +11,7 @@ root=$(mktemp -d /var/tmp/huren-debian.XXXXXX)
 chmod 755 "$root"
 inside() { # COMMAND: its mounts end with it.
     unshare --mount sh -ec 'mount --bind "$0" "$0"; mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"; mount --bind "$2" "$0/root/.cache/ccache"
-        exec chroot "$0" env -i PATH=/usr/sbin:/usr/bin HOME=/root LANG=C.UTF-8 bash -ec "cd /srv/huren; $1"' "$root" "$1" "$cache"
+        exec chroot "$0" env -i PATH=/usr/sbin:/usr/bin HOME=/root LANG=C.UTF-8 ${HR_WERROR:+HR_WERROR=$HR_WERROR} bash -ec "cd /srv/huren; $1"' "$root" "$1" "$cache"
 }
 
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
