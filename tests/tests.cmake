@@ -93,7 +93,7 @@ else()
     foreach(first RANGE 17 216 25)
         hr_add_test(worlds_full_${first} full ${worlds} --seed ${first} --count 25)
     endforeach()
-    foreach(name recall_histories offline_histories theft_histories busy_county)
+    foreach(name recall_histories offline_histories outage_histories theft_histories busy_county)
         hr_add_test(${name} change ${Python3_EXECUTABLE} -B tests/sim/${name}.py $<TARGET_FILE:sim_machines>)
     endforeach()
     # 300 worlds of the gossip model in all.

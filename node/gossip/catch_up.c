@@ -73,6 +73,29 @@ gossip_gaps(const struct gossip *g, const char *institution)
     return holds ? &d->gaps : NULL;
 }
 
+static bool
+is_copied(const struct gossip *g, const struct glog *log)
+{
+    return log->parts.log == ORIGIN_PUB && !log->own && !log->far && log_wants_entries(g, log);
+}
+
+bool
+gossip_catches_up_with(struct gossip *g, const char *institution)
+{
+    const struct gpeer *p = peer_of(g, institution);
+    if (p == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < g->log_count; i++) {
+        const struct glog *log = g->logs[i];
+        if (log->size < log->wanted.size && is_copied(g, log) &&
+            strcmp(log->parts.institution, institution) == 0) {
+            return true;
+        }
+    }
+    return !p->frontier_heard || p->claim_count > 0 || p->head_asks > 0;
+}
+
 const char *
 gossip_overdue_author(const struct gossip *g, size_t number, int64_t now_ms)
 {
@@ -80,6 +103,5 @@ gossip_overdue_author(const struct gossip *g, size_t number, int64_t now_ms)
     const struct glog *log = g->logs[number];
     const bool is_late =
         log->size < log->awaited_size && now_ms >= log->awaited_ms + OVERDUE_MS;
-    const bool is_copied = log->parts.log == ORIGIN_PUB && !log->own && !log->far;
-    return is_late && is_copied && log_wants_entries(g, log) ? log->parts.institution : NULL;
+    return is_late && is_copied(g, log) ? log->parts.institution : NULL;
 }

@@ -37,8 +37,10 @@ line_is_down(const struct coverage_node *us, const struct coverage_member *m)
     const bool recent =
         heard_in_this_run && by_line && m->heard_s >= us->now_s - COVERAGE_RECENT_S;
     if (m->failed_s != 0) {
+        /* The first words of a returning member are no relay, and precede its entries. */
+        const int64_t direct_s = coverage_later(m->failed_s, m->session_s);
         const bool relayed =
-            recent && m->state_s < m->failed_s && m->heard_s > m->failed_s + COSIGN_DELAY_S;
+            recent && m->state_s < m->failed_s && m->heard_s > direct_s + COSIGN_DELAY_S;
         return !relayed;
     }
     return !m->watched && !recent;

@@ -188,9 +188,10 @@ watch(struct network *n, struct probe *p, int64_t now_ms, bool stalled)
         p->failed = true;
         await_answer(p, now_ms);
     }
+    /* A failure outlasts the answer by a tick, and until the hospital's entries are here. */
+    p->failed =
+        p->failed && (p->asked_ms != 0 || gossip_catches_up_with(n->gossip, p->institution));
     if (gossip_s != p->gossip_s) {
-        /* A failure ends one tick later, when the hospital's new entries have arrived. */
-        p->failed = p->failed && p->asked_ms != 0;
         p->gossip_s = gossip_s;
         p->heard_ms = now_ms;
         p->asked_ms = p->asked_session = 0;
@@ -214,7 +215,7 @@ watch(struct network *n, struct probe *p, int64_t now_ms, bool stalled)
     const int64_t waited_ms = now_ms - p->asked_ms;
     const bool is_overdue =
         waited_ms >= ANSWER_MS && waited_ms >= lookups_in(n)->patience.timeout_ms;
-    p->failed = p->asked_ms != 0 && (p->failed || is_overdue);
+    p->failed = p->failed || (p->asked_ms != 0 && is_overdue);
 }
 
 /* When a hospital without a session is dialled next. */
