@@ -84,6 +84,7 @@ for h in h2 regulator; do scripts/alliance.sh start "$A/$h"; done
 wait_status "$A/h1" 60 "log['h1/pub']['size'] == 215 and n['signing']['pub']['state'] == 'open' and n['without_report'] == 5"
 expect 0 --home "$A/h1" audit verify # entries without records are no damage
 out_has "unlinked"
+if grep -q "PROVEN FALSE" "$work/out"; then fail "a restore counts as a false statement"; fi
 out_has "5 results came back after a restore without their reports"
 expect 0 --home "$A/h1" status
 out_has "5 results of ours came back after a restore"

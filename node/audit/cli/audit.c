@@ -62,7 +62,8 @@ authors_of(const struct audit_result *r)
     json_auto_t *seen = json_object();
     JSON_EACH (f, r->findings) {
         struct origin o;
-        if (json_says(f, "kind", "contradiction") &&
+        /* An unlinked log and entries of an unknown kind have no index, and prove nothing. */
+        if (json_says(f, "kind", "contradiction") && json_object_get(f, "index") != NULL &&
             origin_parse(text_view(json_text(f, "log")), &o) == STATUS_OK &&
             !json_flag(seen, o.institution)) {
             json_set_flag(seen, o.institution, true);
