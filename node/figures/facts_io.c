@@ -6,6 +6,7 @@
 #include <zlib.h>
 
 #include "node/audit/tail.h"
+#include "node/upgrade/entry.h"
 #include "node/upgrade/glance.h"
 #include "proto/bigend.h"
 #include "proto/list.h"
@@ -13,6 +14,7 @@
 
 enum {
     WAITING_MAX = 16384, /* facts in memory */
+    SIGNING_MS = 30000,  /* A working node signs an entry well within this time. */
     WEEK_MS = 7 * 86400000,
     LATER_MONTHS_MAX = 12
 };
@@ -65,6 +67,22 @@ set_dates(struct facts_log *log, const void *runs, size_t count)
     return STATUS_OK;
 }
 
+/* Whether this entry is so new that its checkpoint is not due yet. */
+static bool
+is_just_written(struct store_txn *txn, uint32_t log, uint64_t index, int64_t now_ms)
+{
+    struct view entry;
+    struct pb_box box;
+    if (store_entry_get(txn, log, index, &entry) != STATUS_OK) {
+        return false;
+    }
+    const bool is_new = exch_open(&box, entry) == STATUS_OK &&
+                        trail_date(box.message) > now_ms - SIGNING_MS &&
+                        trail_date(box.message) < now_ms + SIGNING_MS;
+    pb_close(&box);
+    return is_new;
+}
+
 /* Whether the stored log begins with the entries that were read. */
 static enum status
 check_prefix(const struct facts_source *from, struct facts_log *log, bool *same)
@@ -83,7 +101,9 @@ check_prefix(const struct facts_source *from, struct facts_log *log, bool *same)
             store_note_get(txn, row.id, STORE_NOTE_HEAD, &note) == STATUS_OK
                 ? held_size_of(note)
                 : 0;
-        log->known = announced > row.size ? announced : row.size;
+        const bool is_overdue =
+            row.size > announced && !is_just_written(txn, row.id, announced, from->now_ms);
+        log->known = is_overdue ? row.size : announced;
         *same = size > 0 && size <= row.size &&
                 store_root_at(txn, row.id, size, &stored) == STATUS_OK &&
                 hash_equal(&log->state.root, &stored);

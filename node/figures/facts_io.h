@@ -59,7 +59,7 @@ struct facts_log {
     struct clock_runs dates;
     bool of_one; /* facts_load gives only the facts of `member` (trail_member) */
     uint64_t member;
-    uint64_t known; /* entries that the store holds or that a checkpoint announces */
+    uint64_t known; /* entries that a checkpoint announces, or should have by now */
 };
 
 /* Load what was read of a log, and read its new entries.  After a failure *out is what had been

@@ -297,6 +297,35 @@ entries_that_their_author_did_not_sign_do_not_count(void **state)
     assert_int_equal(overview_of(2).missing, 0);
 }
 
+static void
+an_unsigned_entry_is_missing_only_when_overdue(void **state)
+{
+    (void)state;
+    char path[PATH_MAX];
+    uint8_t bytes[64];
+    struct store *store;
+    struct store_log log;
+    struct update_result r;
+    Hr__ExchEntry e = HR__EXCH_ENTRY__INIT;
+    Hr__Seen seen = HR__SEEN__INIT;
+    seen.at_ms = NOW_MS - 500;
+    e.what_case = HR__EXCH_ENTRY__WHAT_SEEN;
+    e.seen = &seen;
+    const struct view entry = {bytes, protobuf_c_message_pack(&e.base, bytes)};
+    begin(NULL, 0);
+    snprintf(path, sizeof path, "%s/store", x.home);
+    OK(store_open(path, &(struct store_options){.handle_of = candidates_handle_of}, &store));
+    struct store_txn *t = begin_write(store);
+    OK(store_log_find(t, text_view(x.hospitals.now[0]->origin), &log));
+    OK(store_log_append(t, log.id, &entry, 1, NULL, NULL));
+    OK(store_commit(t));
+    store_close(store);
+    (void)update();
+    assert_int_equal(overview_of(0).missing, 0);
+    OK(update_figures(x.home, NOW_MS + 60000, &r));
+    assert_int_equal(overview_of(0).missing, 1);
+}
+
 /* A reader may fail, but never gives other numbers; and updates repair the cache. */
 static void
 a_damaged_cache_is_rebuilt(void **state)
@@ -382,6 +411,7 @@ main(void)
         cmocka_unit_test(an_outcome_of_a_slow_clock_counts_and_shows),
         cmocka_unit_test(undecodable_entries_are_counted),
         cmocka_unit_test(entries_that_their_author_did_not_sign_do_not_count),
+        cmocka_unit_test(an_unsigned_entry_is_missing_only_when_overdue),
         cmocka_unit_test(a_damaged_cache_is_rebuilt),
         cmocka_unit_test(pages_of_cases_list_each_once),
     };
