@@ -98,13 +98,12 @@ static const char *const words[CALL_REASON_COUNT] = {
         N_("the current key of {network} is not sealed to this hospital: send HOME/join to the "
            "authority, which enters it with huren network edit --join"),
     [CALL_NOT_SIGNING] =
-        N_("nothing is published yet: {why}; the reports are safe in the hospital's own "
-           "system: import them again when huren status says signing"),
-    [CALL_OLD_CHARTER] =
-        N_("nothing is published yet: this data directory was restored, and members of "
-           "{network} did not send it the present members document yet; the "
-           "reports are safe in the hospital's own system: import them again "
-           "in a minute"),
+        N_("nothing is published or changed yet: {why}; repeat the import or command when "
+           "huren status says signing"),
+    [CALL_OLD_CHARTER] = N_(
+        "nothing is published or changed yet: this data directory was restored, and members of "
+        "{network} did not send it the present members document yet; "
+        "repeat the import or command in a minute"),
     [CALL_NOT_STORED] = N_("nothing of this part was stored: {why}; import the file again"),
     [CALL_QUARANTINE] = N_("the quarantine: {why}"),
     [CALL_RECORD_SKIPPED] = N_("a record in quarantine is passed over: {why}"),
