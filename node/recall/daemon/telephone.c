@@ -42,6 +42,19 @@ add_acknowledged(const struct network *n, struct store_txn *txn, const char *nod
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* A member that uses the drive may also dial out, but nobody can dial it.  Return when its last
+ * session ended, or 0 if it is connected or is no such member. */
+static int64_t
+hung_up_s(const struct network *n, const char *node)
+{
+    const size_t place = charter_member_place(n->charter, node);
+    if (place >= n->heard.count) {
+        return 0;
+    }
+    const struct coverage_member *m = &n->heard.members[place];
+    return m->listens || m->connected || m->state_s == 0 ? 0 : m->session_s;
+}
+
 /* List the hospitals that come by drive, with what each has acknowledged. */
 static enum status
 find_readers(struct network *n, struct store_txn *txn, json_t *readers)
@@ -53,14 +66,19 @@ find_readers(struct network *n, struct store_txn *txn, json_t *readers)
     }
     for (size_t i = 0; i < charter_member_count(n->charter); i++) {
         const Hr__MemberRow *m = charter_member_at(n->charter, i);
-        if (!charter_is_hospital(m) || !charter_is_member(m, now_s) ||
-            !engine_coverage(n, txn, m->institution).by_drive) {
+        if (!charter_is_hospital(m) || !charter_is_member(m, now_s)) {
             continue;
         }
+        json_int_t since_s = m->n_keys == 0 ? 0 : (json_int_t)m->keys[0]->from;
+        if (!engine_coverage(n, txn, m->institution).by_drive) {
+            since_s = hung_up_s(n, charter_node_at(m, now_s));
+            if (since_s == 0) {
+                continue;
+            }
+        }
         const json_int_t size = json_number(sizes, charter_node_at(m, now_s));
-        const json_int_t joined_s = m->n_keys == 0 ? 0 : (json_int_t)m->keys[0]->from;
-        json_t *reader = json_pack("{s:I,s:I,s:{s:s,s:s,s:s}}", "size", size, "joined_s",
-                                   joined_s, "contact", "institution", m->institution, "name",
+        json_t *reader = json_pack("{s:I,s:I,s:{s:s,s:s,s:s}}", "size", size, "since_s",
+                                   since_s, "contact", "institution", m->institution, "name",
                                    warning_member_name(n->charter, m->institution), "telephone",
                                    m->telephone);
         if (json_array_append_new(readers, reader) != 0) {
@@ -77,7 +95,7 @@ find_contacts(const struct network *n, struct store_txn *txn,
 {
     JSON_EACH (reader, readers) {
         if ((uint64_t)json_number(reader, "size") > c->by ||
-            json_number(reader, "joined_s") > c->at_s) {
+            json_number(reader, "since_s") > c->at_s) {
             continue;
         }
         json_t *contact = json_object_get(reader, "contact");

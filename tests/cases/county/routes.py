@@ -183,17 +183,52 @@ def lines_come_and_go(c):
     check(c.look("county", 2) and c.values() and c.offer() == "preselected", c.caveats())
 
 
-def task_ends_across_line(c):
-    """The second township has a line to the county hospital, and sees no drive any more."""
-    c.found(TWO).at(0, 10)
-    c.publish("t1", "REPORT7", 1)
-    for home in "county", "t2":
+def listens(c, *homes):
+    for home in homes:
         address = f"tcp://127.0.0.1:{free_port()}"
         c.must("office", "network", "edit", CODE[home], "--addresses", address)
         with open(f"{c.work}/{home}/config.yaml", "a") as config:
             print(f"    listen: {address}", file=config)
     c.exchange("office")
     c.courier(1)
+
+
+def task_follows_a_session(c):
+    """A township on the drive's route dials the county hospital now and then."""
+    c.found(TWO).at(0, 10)
+    listens(c, "county")
+    c.start("county", "t1")
+    c.publish("county", "REPORT7", 1, examined=when(0, 9), K=7.2)
+    check(c.wait(lambda: c.look("t1", 1) and c.values()), "the township does not dial")
+    c.stop("t1")
+    correct(c, K=4.5)
+    check(c.wait(lambda: NAME["t1"] in str(calls(c)), 10), "nobody telephones the township")
+    c.at(1, 18)
+    c.start("t1")
+    check(c.wait(lambda: c.look("t1", 1) and c.values() == ["4.5"]), "the correction does not arrive")
+    c.stop("t1")
+    check(NAME["t1"] not in str(calls(c)), "the task outlasts the delivery")
+
+
+def unsigned_correction_is_not_covered(c):
+    """The county hospital starts while the witnesses on its line are down."""
+    c.found(TWO).at(0, 10)
+    c.publish("county", "REPORT7", 1)
+    listens(c, "county", "t2", "office")
+    c.start("county")
+    correct(c, K=7.7)
+    c.at(1, 17)
+    check(NAME["t1"] in c.exchange("county") and calls(c), c.said)
+    c.exchange("t1")
+    (drive,) = [d for d in c.look("t1", 1)["drives"] if d["institution"] == CODE["county"]]
+    check(c.values() == ["4.2"] and drive["known_until"] < when(1, 15).isoformat(), drive)
+
+
+def task_ends_across_line(c):
+    """The second township has a line to the county hospital, and sees no drive any more."""
+    c.found(TWO).at(0, 10)
+    c.publish("t1", "REPORT7", 1)
+    listens(c, "county", "t2")
     correct(c, "t1", K=6.9)
     check(NAME["t2"] in c.exchange("t1") and calls(c, "t1"), c.said)
     c.start("county", "t2")
@@ -213,6 +248,7 @@ def restored_township_waits(c):
     c.must("t1", "restore", "t1.backup")
     c.courier(4)
     check("不签名" in c.load("t1", c.rows("R1", 1), codes=(0, 2)), "it signs before its witnesses have answered")
+    check("重新导入" not in c.text("t1", "erase", "--patient", RI(1), "--reason", "wish", "--yes", codes=(2,)), c.said)
     c.courier(8)
     c.publish("t1", "R1", 1)
     c.courier(11)
@@ -289,5 +325,5 @@ def admission_asks(c):
 
 
 main([first_stop_gets_majority, two_routes_get_majority, task_ends_with_states, retracted_value_is_task, restore_keeps_task,
-      only_a_late_drive_warns_programs, restricted_report_names_grantees,
+      only_a_late_drive_warns_programs, restricted_report_names_grantees, task_follows_a_session, unsigned_correction_is_not_covered,
       clinic_marks_task_done, lines_come_and_go, task_ends_across_line, restored_township_waits, admission_asks])
