@@ -126,12 +126,13 @@ acting_row(const struct turn *t)
 static void
 put_heard(const struct desk *d, const struct turn *t, const json_t *list)
 {
-    size_t used = 0, seen = 0, unchanged = 0;
+    size_t used = 0, seen = 0, unchanged = 0, lost = 0;
     json_t *listed = json_object(); /* a report that was corrected twice names its uses twice */
     const size_t count = json_array_size(list);
     for (size_t i = 2 * count; i-- > 0;) { /* The first of two passes lists what is unread. */
         const json_t *row = json_array_get(list, i % count),
                      *uses = json_object_get(row, "uses");
+        lost += i < count && json_has_text(row, "decisions_lost_until");
         for (size_t k = 0; k < json_array_size(uses); k++) {
             const json_t *use = json_array_get(uses, k);
             const char *decision = json_text(use, "decided");
@@ -158,8 +159,14 @@ put_heard(const struct desk *d, const struct turn *t, const json_t *list)
         page_html(d->p, "%s",
                   _("Every look-up of the patient also shows this to the physician, until he "
                     "acknowledges it there. "));
-    } else if (!json_has_text(acting_row(t), "other_hosts")) {
+    } else if (lost == 0 && !json_has_text(acting_row(t), "other_hosts")) {
         page_html(d->p, "%s", _("No value that was used here has changed. "));
+    }
+    if (lost > 0) {
+        page_html(d->p,
+                  _("Corrections whose use here is unknown, because a restore lost decisions: "
+                    "%zu. Ask the operator to run huren recall list. "),
+                  lost);
     }
     if (unchanged > 0) {
         page_html(d->p,

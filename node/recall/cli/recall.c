@@ -65,6 +65,9 @@ show_values(struct cli *cli, const json_t *use)
                 json_flag(use, "critical") ? _(" CRITICAL VALUE") : "");
     }
     fprintf(cli->out, "(%s)\n", recall_state_words(state));
+    if (json_has_text(use, "read_at")) {
+        cli_print(cli, "        marked as read %s\n", json_text(use, "read_at"));
+    }
 }
 
 static void

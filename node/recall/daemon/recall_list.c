@@ -379,12 +379,17 @@ is_issuer(const struct lister *l, const struct recall_row *row)
 }
 
 /* A recall concerns its issuer and those who used the result.  The host also sees those that no
- * decision explains. */
+ * decision explains.  After a restore, any member may have used the result. */
 static enum status
 concerns_member(const struct lister *l, const struct recall_row *row, bool *concerns)
 {
     if (row->kind != RECALL_HEARD) {
         *concerns = is_issuer(l, row);
+        return STATUS_OK;
+    }
+    struct restored_gap gap;
+    if (unread_may_be_lost(l->n, l->txn, row, &gap)) {
+        *concerns = true;
         return STATUS_OK;
     }
     json_auto_t *users = json_object();
@@ -875,7 +880,7 @@ count_relies(const struct network *n, struct store_txn *txn, json_int_t *count)
 }
 
 /* Add what a restore leaves open: the hospitals that have not answered our request, and the
- * recent recalls that no remaining decision explains. */
+ * recent recalls that no remaining decision of the host explains. */
 static enum status
 add_restored(const struct network *n, struct store_txn *txn, json_t *status, json_t *o)
 {
@@ -884,7 +889,7 @@ add_restored(const struct network *n, struct store_txn *txn, json_t *status, jso
     struct restored_gap gap;
     char who[INSTITUTION_CHARS_MAX + 1] = "";
     json_int_t unexplained = 0;
-    bool begun = false, used = false;
+    bool begun = false;
     enum status st = STATUS_OK;
     if (!restored_lately(txn, n->name, n->engine->institution, now_ms, &gap)) {
         return STATUS_OK;
@@ -893,8 +898,9 @@ add_restored(const struct network *n, struct store_txn *txn, json_t *status, jso
            (st = recall_row_next(txn, n->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
         if (row.at_ms >= gap.until_ms && row.at_ms + RECALL_FRESH_MS >= now_ms &&
             !recall_row_is_quiet(&row)) {
-            st = unread_concerns_us(n, txn, &row, &used);
-            unexplained += !used;
+            json_auto_t *users = json_object();
+            st = find_users(n, txn, &row, users);
+            unexplained += !json_flag(users, "");
         }
     }
     json_t *silent = json_array();

@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 
+#include "node/engine/acting.h"
 #include "node/engine/parts.h"
 #include "node/recall/proof.h"
 #include "proto/json/json_alloc.h"
@@ -192,8 +193,7 @@ unread_use_until(const struct network *n, struct store_txn *txn, const struct re
     return outcome != OUTCOME_REPEATED || c->critical ? heard->at_ms + RECALL_FRESH_MS : 0;
 }
 
-/* `status` warns of a physician who recognized the result.  For some days it also warns of one
- * who only saw it, unless a colleague has read of the recall. */
+/* `status` warns of each unread use, unless the test was repeated. */
 static void
 judge_use(const struct network *n, struct store_txn *txn, const struct recall_row *heard,
           const struct recall_row *use, const struct correction *c, json_t *member)
@@ -207,15 +207,10 @@ judge_use(const struct network *n, struct store_txn *txn, const struct recall_ro
     if (until_ms > json_number(member, "tell_until")) {
         json_set_number(member, "tell_until", until_ms);
     }
-    if (correction_read_ms(n, txn, use, c, "") != 0) {
-        json_set_flag(member, "read", true);
-    } else if (outcome_of(n, txn, use) != OUTCOME_REPEATED) {
-        json_set_flag(member, "seen", true);
+    if (until_ms > json_number(member, "warn_until") &&
+        outcome_of(n, txn, use) != OUTCOME_REPEATED) {
+        json_set_number(member, "warn_until", until_ms);
     }
-    const uint64_t last_ms = (uint64_t)json_number(member, "tell_until");
-    const bool recognized = last_ms == heard->at_ms + RECALL_UNREAD_MS;
-    const bool warns = recognized || (json_flag(member, "seen") && !json_flag(member, "read"));
-    json_set_number(member, "warn_until", warns ? last_ms : 0);
 }
 
 static void
@@ -253,6 +248,15 @@ judge_version(const struct network *n, struct store_txn *txn, const struct recal
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+static void
+add_lost_use(json_t *members, const char *member, const struct recall_row *heard)
+{
+    if (json_object_get(members, member) == NULL) {
+        json_set_number(object_in(members, member), "tell_until",
+                        heard->at_ms + RECALL_UNREAD_MS);
+    }
+}
+
 /* The uses of earlier versions count too: who was told of one change must know of the next. */
 static enum status
 judge(const struct network *n, struct store_txn *txn, const char *key)
@@ -281,8 +285,12 @@ judge(const struct network *n, struct store_txn *txn, const char *key)
         THEN(st, recall_earlier(txn, heard.origin, &leaf, &changed));
     }
     struct restored_gap gap;
-    if (json_object_size(members) == 0 && unread_may_be_lost(n, txn, &heard, &gap)) {
-        json_set_number(object_in(members, ""), "tell_until", heard.at_ms + RECALL_UNREAD_MS);
+    if (unread_may_be_lost(n, txn, &heard, &gap)) {
+        size_t place = 0;
+        add_lost_use(members, "", &heard);
+        for (const Hr__MemberRow *m; (m = acting_next_clinic(n, &place)) != NULL;) {
+            add_lost_use(members, m->institution, &heard);
+        }
     }
     json_object_set_new(u->open, key, members);
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;

@@ -52,6 +52,7 @@ def expect(step, patients):
     check(f"{step}: programs get the order of the log", whole == sorted(whole, key=lambda row: row["leaf"]))
     text = subprocess.run([os.environ["HUREN"], "--home", asker.home, "recall", "list"], capture_output=True, text=True, check=True).stdout
     check(f"{step}: the text begins with them", set(map(int, re.findall(r": leaf (\d+) of", text)[:len(leaves)])) == leaves, text)
+    check(f"{step}: the text marks what was read", text.count("marked as read") == sum(bool(use["read_at"]) for _, use in uses(whole)), text)
 
 
 publish(panels.Report(f"R{p}", p, panels.PANELS[1], 30).hl7() for p in PATIENTS)
@@ -75,6 +76,12 @@ wait_for("the second notice", lambda: len(asker.run("recall", "list")) > len(PAT
 expect("corrected again", [3, 10, 11])
 api("outcome", decision=decisions[3], what="read", person="D1")
 expect("acknowledged again", [10, 11])
+[between] = look_up(4)
+correct([4], "7.21", 20)
+wait_for("both uses have the new value", lambda: sum("7.21" in use.get("new_value", "") for _, use in uses(asker.run("recall", "list"))) == 3)
+api("outcome", decision=decisions[4], what="read", person="D1")
+expect("a value between two corrections is unread", [4, 10, 11])
+api("outcome", decision=between, what="read", person="D1")
 for action in "stop", "start":
     subprocess.run(["scripts/alliance.sh", action, asker.home], check=True)
     expect(action, [10, 11])
