@@ -29,6 +29,7 @@ def crash_in_lookup(county):
     member = care.some_reader(county, report)
     county.harm(county.hosts[member], crash_in=county.dice.randint(1, 4))
     care.Look(county, member, report.patient).judge()
+    county.oracle.note_disclosure(member, report.patient)
     county.heal(county.hosts[member])
 
 

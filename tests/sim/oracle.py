@@ -96,6 +96,10 @@ class Oracle:
         parties = self.doubts | (self.shown if was_corrected else set())
         return frozenset(member for member, node in self.hosts.items() if self.has_copies or member == report.issuer or (report.number, node) in parties)
 
+    def note_disclosure(self, member, patient):
+        """An issuer cannot know that its answer was lost, so it owes the asker the recalls all the same."""
+        self.shown |= {(report.number, self.hosts[member]) for report in self.reports.values() if report.must_be_seen(member, patient)}
+
     def versions(self, number, since_s):
         return [reports.get(number) for until_s, reports in self.history if until_s >= since_s]
 
