@@ -9,6 +9,7 @@
 
 #include "node/commands/actor.h"
 #include "node/home/home_io.h"
+#include "node/home/owner_io.h"
 #include "node/tokens/changes_io.h"
 #include "node/tokens/token_io.h"
 
@@ -51,7 +52,7 @@ token_file_save(struct cli *cli, const struct live_tokens *tokens)
     size_t count;
     enum status st = live_tokens_write(tokens, &text, &count);
     if (st == STATUS_OK && home_io_path(cli->home, "tokens", path) == STATUS_OK) {
-        st = file_write(path, (struct view){(uint8_t *)text, count}, 0600, true, error);
+        st = owner_io_write(cli->home, path, (struct view){(uint8_t *)text, count}, error);
     } else {
         snprintf(error, sizeof error, "%s", _(status_text(st)));
     }

@@ -14,4 +14,9 @@ MUST_USE enum status owner_io_may_run(const char *home, char error[FILE_ERROR_CH
  * happens if this is not root.  False: it may not, see errno. */
 bool owner_io_keep(const char *home);
 
+/* Replace a closed file of the home, as file_write does.  If root writes it, it belongs to the
+ * home's user before it gets its name, because a running daemon may read it at once. */
+MUST_USE enum status owner_io_write(const char *home, const char *path, struct view bytes,
+                                    char error[FILE_ERROR_CHARS]);
+
 #endif

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "node/home/change_lock_io.h"
+#include "node/home/owner_io.h"
 #include "proto/json/json_alloc.h"
 
 enum { PROFILES_VERSION = 1, REVISION_DIGITS_MAX = 18, PROFILES_BYTES_MAX = 32 * 1024 * 1024 };
@@ -166,7 +167,7 @@ write_locked(const char *home, const char *name, const struct profile *p,
     enum status st = encode_changed(&all, removals, name, p, revision, &text);
     profiles_free(&all);
     if (st == STATUS_OK) {
-        st = file_write(path, text_view(text), 0600, true, error);
+        st = owner_io_write(home, path, text_view(text), error);
     } else {
         (void)explain(st, path, error);
     }
@@ -175,7 +176,7 @@ write_locked(const char *home, const char *name, const struct profile *p,
     char digits[24];
     snprintf(digits, sizeof digits, "%lld", revision);
     snprintf(path, sizeof path, "%s/" PROFILES_REVISION_FILE, home);
-    return file_write(path, text_view(digits), 0600, true, error);
+    return owner_io_write(home, path, text_view(digits), error);
 }
 
 enum status

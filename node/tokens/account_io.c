@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "node/home/change_lock_io.h"
+#include "node/home/owner_io.h"
 #include "proto/json/json_alloc.h"
 
 #define LEVEL_FILE "level3"
@@ -86,7 +87,7 @@ change_rows(const char *home, const char *name, accounts_edit *edit, void *ctx,
     if (rows != NULL) {
         snprintf(error, FILE_ERROR_CHARS, "%s", _(status_text(st)));
     }
-    THEN(st, file_write(path, text_view(text), 0600, true, error));
+    THEN(st, owner_io_write(home, path, text_view(text), error));
     free(text);
     (void)close(lock);
     return st;
@@ -233,8 +234,7 @@ accounts_set_level(const char *home, enum account_level level, char error[FILE_E
         st = unlink(path) == 0 ? file_sync_folder(path, error)
                                : file_trouble(errno, _("cannot write"), path, error);
     } else if (level == before + 1) {
-        st =
-            file_write(path, text_view(level == LEVEL_3 ? "on\n" : pending), 0600, true, error);
+        st = owner_io_write(home, path, text_view(level == LEVEL_3 ? "on\n" : pending), error);
     }
     (void)close(lock);
     return st;

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "node/home/home_io.h"
+#include "node/home/owner_io.h"
 #include "node/tokens/changes_io.h"
 
 bool
@@ -57,7 +58,7 @@ revoke_locked(const char *home, const char *id, int64_t now_s)
                   t->name, "member", t->member);
     TRY(home_io_path(home, "tokens", path));
     TRY(live_tokens_write(&tokens, &text, &count));
-    enum status st = file_write(path, (struct view){(uint8_t *)text, count}, 0600, true, error);
+    enum status st = owner_io_write(home, path, (struct view){(uint8_t *)text, count}, error);
     free(text);
     THEN(st, token_changes_append(home, change) ? STATUS_OK : STATUS_IO);
     return st;

@@ -158,6 +158,15 @@ test_a_file_of_somebody_else_is_named_with_the_way_out(void **state)
     assert_true(opens(""));
 }
 
+static void
+test_a_file_that_root_writes_belongs_to_the_user_at_once(void **state)
+{
+    (void)state;
+    const struct view text = {(const uint8_t *)"{}", 2};
+    assert_int_equal(owner_io_write(home, in_home("sources.json"), text, error), STATUS_OK);
+    assert_int_equal(owner_of("sources.json"), USER);
+}
+
 int
 main(void)
 {
@@ -165,6 +174,7 @@ main(void)
         cmocka_unit_test(test_a_start_as_root_leaves_the_home_to_its_user),
         cmocka_unit_test(test_root_gives_away_nothing_that_was_linked_into_a_home),
         cmocka_unit_test(test_a_file_of_somebody_else_is_named_with_the_way_out),
+        cmocka_unit_test(test_a_file_that_root_writes_belongs_to_the_user_at_once),
     };
     return cmocka_run_group_tests_name("owner", tests, setup, teardown);
 }

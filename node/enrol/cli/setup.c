@@ -14,6 +14,7 @@
 #include "node/commands/serve/reachability.h"
 #include "node/commands/services.h"
 #include "node/commands/tokens.h"
+#include "node/home/owner_io.h"
 #include "node/home/process_io.h"
 #include "node/live/listen.h"
 #include "node/net/call.h"
@@ -422,6 +423,7 @@ setup_service(struct cli *cli, const struct setup *s)
                    systemctl("is-active", "--", unit, true);
     if (installed && !enabled && (s->service || agrees(cli, unit))) {
         fflush(cli->out);
+        (void)owner_io_keep(cli->home); /* The service does not run as root. */
         if (!systemctl("enable", "--quiet", unit, false) ||
             !systemctl("restart", "--", unit, false)) {
             cli_error(cli, CLI_TROUBLE,
