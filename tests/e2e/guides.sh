@@ -105,12 +105,14 @@ for language in zh en; do
     echo "== $language"
     locale=$([ $language = zh ] && echo zh_CN.UTF-8 || echo C.UTF-8)
     rm -f "$work"/{commands,answers,carried}
+    mkdir "$work/$language" # Both hospitals get the same time of collection, so that neither result supersedes the other.
+    guide workbooks $language "$work/$language"
     for one in authority one two; do
         at $one
         new_system "$language-$one"
         cp "$work"/made/*.deb "$system/made/huren.deb"
         mkdir -p "$system/mnt/backup"
-        guide workbooks $language "$system/made"
+        cp "$work/$language"/* "$system/made"
         power_on
         must dpkg --no-triggers --force-unsafe-io -i /made/huren.deb
     done

@@ -11,7 +11,7 @@ dpkg-deb --root-owner-group -Znone -b "$work/next" "$system/made/next.deb" >/dev
 
 boot
 printed=$(sed -n 's/^- Debian, .*`\(.*\)`$/\1/p' node/manual/en/hospital.md)
-grep -qF -- "\`$printed\`" node/manual/zh/hospital.md || fail "the two manuals install in different ways"
+grep -qF -- "\`${printed/VERSION/版本}\`" node/manual/zh/hospital.md || fail "the two manuals install in different ways"
 must sh -ec "cd /made; cp one.deb huren_VERSION_amd64.deb; $printed"
 is enabled disabled "before there is a home"
 is active inactive "before there is a home"
