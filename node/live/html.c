@@ -126,12 +126,16 @@ entry_of(const struct html_frame *f)
     return r->under != NULL ? r->under : r->path;
 }
 
-/* A clinic's doctor holds every role, so her menu folds all but the pages of each day. */
+/* A clinic's doctor holds every role, so her menu folds all but the pages of each day.  Other
+ * menus fold what does not fit into one row. */
 static bool
 is_folded(const struct html_frame *f, const struct route_menu *menu, size_t at)
 {
-    enum { ONE_ROW = 6 };
-    return (f->s->roles & ROUTE_CLINIC) != 0 && menu->count > ONE_ROW &&
+    enum { CLINIC_ENTRIES_MAX = 6, ENTRIES_MAX = 11 };
+    if ((f->s->roles & ROUTE_CLINIC) == 0) {
+        return menu->count > ENTRIES_MAX && at >= ENTRIES_MAX - 1;
+    }
+    return menu->count > CLINIC_ENTRIES_MAX &&
            !text_is_any(text_view(menu->entries[at]->path), "/|/today|/drive|/affairs");
 }
 

@@ -11,7 +11,6 @@ from browser import SIZES, Browser, shown
 
 FRAME = """JSON.stringify([[...document.styleSheets].map(s => new URL(s.href).pathname), document.querySelectorAll('h1').length,
  [...document.querySelectorAll('header')].map(e => [e.offsetHeight, getComputedStyle(e.firstChild).font, e.firstChild.offsetLeft])])"""
-RESIZED = f"new Promise(function check(done) {{ innerWidth == {SIZES[0][0]} ? done() : setTimeout(check, 20, done) }})"
 profile, start, *folder = sys.argv[1:]
 browser, frames, faults = Browser(profile), [], []
 
@@ -23,7 +22,6 @@ def links(selector):
 def look():
     path = browser.value("location.pathname")
     browser.call("Emulation.setDeviceMetricsOverride", width=SIZES[0][0], height=SIZES[0][1], deviceScaleFactor=1, mobile=False)
-    browser.value(RESIZED)
     frames.append(browser.value(FRAME))
     if frames[-1] != frames[0]:
         faults.append(f"{path}: the frame is {frames[-1]}, not {frames[0]}")
