@@ -44,7 +44,7 @@ def main() -> None:
         nodes = [asker, issuer, Node(asker.home.with_name("regulator"))]
         print("| one | asker | issuer | auditor |\n|---|---|---|---|")
         row("order of 30 items, with eight reports at two hospitals", nodes, ORDERS, functools.partial(orders, asker, False))
-        row("the same, with the recognition of its values", nodes, ORDERS, functools.partial(orders, asker, True))
+        row("the same, with the recognition of all 60 current values", nodes, ORDERS, functools.partial(orders, asker, True))
         row("report of 22 or 24 items, two for each patient", nodes, REPORTS, lambda: publish(issuer, range(10**6, 10**6 + REPORTS // 2)))
 
 

@@ -21,7 +21,7 @@ HUREN = pathlib.Path(sys.argv[1]).resolve()
 HOSPITALS = int(sys.argv[2]) if len(sys.argv) > 2 else 100
 ORDERS = sys.argv[3] if len(sys.argv) > 3 else "10"
 ENTRIES_PER_ORDER = 80  # 60 decisions, and 30 outcomes in two of three cases
-GUIDE = {"logs": 350 + 850 + 1060 * 2 / 3, "figures": 1800}  # bytes per order, from PERFORMANCE.md
+GUIDE = {"logs": 350 + 850 + 1060 * 2 / 3, "figures": 1800}  # bytes per order, as the sizing guide assumes
 OTHER_DESCRIPTORS = 48  # A daemon keeps so many for other things than sessions.
 COLUMNS = ["dr", "mr", "ct", "lab", "retrievals", "recognized", "repeated", "open", "prompts", "heeded", "found", "reports"]
 
