@@ -170,9 +170,9 @@ backup_copy_file(const char *from, const char *to, const uint8_t *master, bool o
     }
     unsigned number;
     const char *name = backup_home_name(file->name, &number);
-    const bool parted =
-        name != NULL && (strcmp(name, BACKUP_STORE) == 0 ||
-                         strcmp(name, BACKUP_CHANGES) == 0); /* the large ones */
+    name = name != NULL ? name : file->name; /* Changes have no number while they are made. */
+    const bool parted = strcmp(name, BACKUP_STORE) == 0 ||
+                        strcmp(name, BACKUP_CHANGES) == 0; /* the large ones */
     c->in.fd = c->out.fd = -1;
     c->opening = opening;
     crypto_hash_sha256_init(&c->sha256);
