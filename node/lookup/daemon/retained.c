@@ -2,6 +2,7 @@
 
 #include "node/logs/parties.h"
 #include "node/publish/erasure/erased.h"
+#include "node/recall/proof.h"
 #include "node/recall/recall.h"
 #include "node/recall/rows.h"
 
@@ -76,6 +77,30 @@ is_undelivered(const struct network *n, struct store_txn *txn, uint64_t leaf,
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* A recall begins a moment after its correction.  Until then, its readers are still noted as
+ * relying on a replaced version. */
+static enum status
+awaits_recall(const struct network *n, struct store_txn *txn, uint64_t leaf, bool *awaits)
+{
+    struct ledger_entry entry;
+    enum status st = STATUS_OK;
+    *awaits = false;
+    while (st == STATUS_OK && !*awaits) {
+        st = ledger_entry(txn, n->pub.id, leaf, &entry);
+        if (st != STATUS_OK || entry.replaces == NO_LEAF) {
+            break;
+        }
+        uint64_t by;
+        bool withdrawn;
+        leaf = entry.replaces;
+        st = recall_replaced(txn, n->pub.id, leaf, &by, &withdrawn);
+        THEN(st,
+             recall_row_any(txn, n->name, RECALL_LEAF,
+                            recall_row_of(RECALL_RELYING, "", n->pub.origin, leaf), awaits));
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 enum status
 retained_is_needed(const struct network *n, struct store_txn *txn, uint64_t leaf,
                    const char *member, bool *needed)
@@ -88,6 +113,9 @@ retained_is_needed(const struct network *n, struct store_txn *txn, uint64_t leaf
         return STATUS_OK;
     }
     TRY(is_disputed(n, txn, leaf, member, needed));
+    if (!*needed && member == NULL) {
+        TRY(awaits_recall(n, txn, leaf, needed));
+    }
     return *needed ? STATUS_OK : is_undelivered(n, txn, leaf, member, needed);
 }
 

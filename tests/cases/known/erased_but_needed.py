@@ -18,7 +18,7 @@ def scenario():
     recognizes("h2", 2, "4.20")
     stop("h2")
     publish("h1", "R2", 2, "6.90", "C")
-    erase("h1", 2)
+    run("h1", "erase", "--patient", RI(2), "--reason", "wish", "--yes", codes=(0, 1))  # This comes before the recall has begun.
     spread("h1", "h3")
     assert "6.90" not in text("h3", "lookup", "--patient", RI(2), "--all")
     start("h2")
