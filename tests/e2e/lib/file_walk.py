@@ -84,6 +84,7 @@ class Laboratory:
             nodes.run("h1", "optout", "out", "--patient", "RI:" + card(report.patient))
             report.opted_out = True
         elif kind == "erase" and report:
+            nodes.settle()  # An erasure keeps a result whose recall is on its way.
             nodes.run("h1", "erase", "--patient", "RI:" + card(report.patient), "--reason", "wish", "--yes")
             report.erased = True
         else:
