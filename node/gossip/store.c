@@ -350,25 +350,40 @@ last_cosigned_s(struct step *s, struct glog *log, enum store_note slot)
     return last_s;
 }
 
+static bool
+is_majority_connected(struct gossip *g)
+{
+    size_t connected = 0;
+    for (size_t i = 0; i < g->gate.witness_count; i++) {
+        connected += peer_of(g, g->gate.witnesses[i]) != NULL;
+    }
+    return 2 * connected > g->gate.witness_count;
+}
+
 /* If no single route of a drive passes a majority of the witnesses, each route cosigns another
  * head of a busy log.  So after some days without a majority, the offered head stays until it
- * has one, or until cosignatures stop coming. */
+ * has one, or until cosignatures stop coming.  A head at the witnesses' floor never gets its
+ * first cosignature, so the wait for that one begins again after two weekly trips. */
 static bool
 keeps_offer(struct step *s, struct glog *log)
 {
-    enum { PATIENCE_S = 5 * 86400 };
+    enum { PATIENCE_S = 5 * 86400, CYCLE_S = PATIENCE_S + 15 * 86400 };
     const size_t of = log_keys(s->g, log)->witness_count;
     struct store_log row;
     if (!s->g->slow_witness || !log->own || log->parts.log != ORIGIN_PUB || !log->has_offered ||
-        2 * log->offered_n > of || store_log_get(s->e->txn, log->id, &row) != STATUS_OK) {
+        2 * log->offered_n > of || is_majority_connected(s->g) ||
+        store_log_get(s->e->txn, log->id, &row) != STATUS_OK) {
         return false;
     }
     const int64_t majority_s = 2 * log->cosigned_n > of
                                    ? last_cosigned_s(s, log, STORE_NOTE_COSIGNED)
                                    : row.first_seen_s;
     const int64_t offer_s = last_cosigned_s(s, log, STORE_NOTE_OFFERED);
-    const bool stalled = offer_s != 0 && s->e->now_s - offer_s > COVERAGE_DRIVE_S;
-    return s->e->now_s - majority_s > PATIENCE_S && !stalled;
+    const int64_t waited_s = s->e->now_s - majority_s;
+    if (offer_s == 0) {
+        return waited_s % CYCLE_S > PATIENCE_S;
+    }
+    return waited_s > PATIENCE_S && s->e->now_s - offer_s <= COVERAGE_DRIVE_S;
 }
 
 /* Offer the newest signed head of a log to the witnesses, at most once in cosign_s

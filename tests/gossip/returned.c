@@ -1,4 +1,5 @@
-/* Goal: cosignatures that a stick brings under an older head never cost newer results theirs.
+/* Goal: cosignatures that a stick brings under an older head never cost newer results theirs,
+ * and a head that cannot get a majority does not stay offered.
  * Method: the machine holds a log of ten entries with five witnesses; bundles bring heads. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -34,6 +35,7 @@ begin_returned(void **state)
         snprintf(all[1 + i].institution, sizeof all[1 + i].institution, "w%d", i);
         memcpy(all[1 + i].witness_keys[0].public_key, public.witness, KEY_BYTES);
     }
+    all[WITNESSES].address_count = 0;
     assert_int_equal(
         gossip_set_members(g, all, 1 + WITNESSES, &(struct gossip_settings){.cosign_s = 10}),
         STATUS_OK);
@@ -78,14 +80,14 @@ head_of(uint64_t size, int by)
 
 /* Store what is offered now, and the best head so far. */
 static void
-hold(uint64_t size, int by)
+hold(uint64_t offered, uint64_t size, int by)
 {
     struct store_txn *t = NULL;
     struct store_log log;
     assert_int_equal(store_begin_write(store, STORE_PUBLISH, 1 << 20, &t), STATUS_OK);
     assert_int_equal(store_log_find(t, text_view(origin), &log), STATUS_OK);
     assert_int_equal(store_note_put(t, log.id, STORE_NOTE_HEAD, head_of(SIZE, 0)), STATUS_OK);
-    assert_int_equal(store_note_put(t, log.id, STORE_NOTE_OFFERED, head_of(SIZE, 0)),
+    assert_int_equal(store_note_put(t, log.id, STORE_NOTE_OFFERED, head_of(offered, 0)),
                      STATUS_OK);
     assert_int_equal(store_note_put(t, log.id, STORE_NOTE_COSIGNED, head_of(size, by)),
                      STATUS_OK);
@@ -119,7 +121,7 @@ static void
 test_a_larger_head_with_a_majority_stays(void **state)
 {
     (void)state;
-    hold(8, 3);
+    hold(SIZE, 8, 3);
     assert_false(is_taken(6, 4));
     assert_true(is_taken(9, 4));
 }
@@ -128,7 +130,7 @@ static void
 test_a_larger_head_without_a_majority_gives_way(void **state)
 {
     (void)state;
-    hold(8, 2);
+    hold(SIZE, 8, 2);
     assert_false(is_taken(6, 1));
     assert_true(is_taken(6, 4));
 }
@@ -137,15 +139,58 @@ static void
 test_a_newer_majority_replaces_more_cosignatures(void **state)
 {
     (void)state;
-    hold(6, 5);
+    hold(SIZE, 6, 5);
     assert_false(is_taken(8, 2));
     assert_true(is_taken(8, 3));
+}
+
+/* Whether the machine offers its newest head after so many more days. */
+static bool
+offers_after(int64_t days)
+{
+    tick(days * 86400000 + 250);
+    tick(250);
+    return action(GOSSIP_STORE_COSIGNED, 0, 0) != NULL;
+}
+
+/* The last majority is six days old, and nobody has cosigned the offered head. */
+static void
+wait_for_a_majority(void)
+{
+    clock_ms += INT64_C(6) * 86400000;
+    hold(8, 6, 3);
+    assert_false(offers_after(0));
+}
+
+static void
+test_an_offer_that_nobody_cosigns_is_replaced(void **state)
+{
+    (void)state;
+    wait_for_a_majority();
+    assert_false(offers_after(13));
+    assert_true(offers_after(2));
+}
+
+static void
+test_no_offer_waits_for_drives_while_a_majority_is_connected(void **state)
+{
+    (void)state;
+    wait_for_a_majority();
+    up(1, "w0");
+    up(2, "w1");
+    assert_false(offers_after(0));
+    up(3, "w2");
+    assert_true(offers_after(0));
 }
 
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(test_an_offer_that_nobody_cosigns_is_replaced,
+                                        begin_returned, end),
+        cmocka_unit_test_setup_teardown(
+            test_no_offer_waits_for_drives_while_a_majority_is_connected, begin_returned, end),
         cmocka_unit_test_setup_teardown(test_a_newer_majority_replaces_more_cosignatures,
                                         begin_returned, end),
         cmocka_unit_test_setup_teardown(test_a_larger_head_with_a_majority_stays,
