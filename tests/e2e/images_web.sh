@@ -84,6 +84,7 @@ download() { curl -s --noproxy '*' -o "$work/download" -w '%{http_code} %{exitco
 python3 -B "$lib/revoked_images.py" "$A/h2" || fail "images outlive their token"
 
 expect 0 --home "$A/h1" erase --patient "RI:$(card 1)" --reason wish --yes
-for path in studies "studies/$uid.1" "studies/$uid.1/metadata" study.zip viewer; do
+for path in studies "studies/$uid.1" "studies/$uid.1/metadata" study.zip viewer "studies?offset=1" "studies/$uid.9/series" "studies/$uid.9"; do
     [ "$(curl -s --noproxy '*' -o /dev/null -w '%{http_code}' "$root/$path")" = 410 ] || fail "$path after the erasure"
 done
+[ "$(download -H 'Accept: image/png' "$root/studies/$uid.1/metadata")" = "410 0" ] || fail "a refusal confirms an erased study"

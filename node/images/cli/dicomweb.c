@@ -510,6 +510,21 @@ serving_open(const char *home, const struct web_request *q)
     return s;
 }
 
+/* An empty answer or a refusal may rest on the cached manifest alone, and reveals which UIDs
+ * the study has.  So the issuer must confirm that it still gives the result. */
+static enum images_reason
+confirm_answer(struct serving *s)
+{
+    const bool is_empty = s->q.why == IMAGES_SHOWN && s->count <= s->q.offset;
+    if (!is_empty && s->q.why != IMAGES_NO_STUDY && !s->q.unacceptable) {
+        return s->q.why;
+    }
+    json_auto_t *manifest = NULL;
+    const enum images_reason why = originals_manifest(&s->originals, true, &manifest);
+    s->q.unacceptable &= why == IMAGES_SHOWN;
+    return why == IMAGES_SHOWN ? s->q.why : why;
+}
+
 int
 images_dicomweb(struct cli *cli, struct web_request *q)
 {
@@ -527,6 +542,7 @@ images_dicomweb(struct cli *cli, struct web_request *q)
     if (s->q.why == IMAGES_SHOWN) {
         s->q.why = put_piece(s);
     }
+    s->q.why = confirm_answer(s);
     caller_take_turn();
     config_free(config);
     *q = s->q;
