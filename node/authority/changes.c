@@ -461,6 +461,12 @@ say_listings(struct comparing *c, const Hr__MemberRow *m, const json_t *field)
         } else if (strcmp(l->status, "listed") == 0 && !ends) {
             say(c->out, CHANGE_ADDED, _("%s is on the list of %s from %s."), member_name(m),
                 l->pack, l->from);
+        } else if (strcmp(l->status, "listed") == 0 && l->from[0] != '\0') {
+            say(c->out, CHANGE_ADDED, _("%s is on the list of %s from %s to %s."),
+                member_name(m), l->pack, l->from, l->to);
+        } else if (strcmp(l->status, "exited") == 0 && l->from[0] != '\0' && !ends) {
+            say(c->out, CHANGE_REMOVED, _("%s leaves the list of %s on %s."), member_name(m),
+                l->pack, l->from);
         } else {
             return false;
         }

@@ -40,6 +40,8 @@ def standing():
 
     source = pathlib.Path(home("authority"), "members.yaml")
     source.write_text(re.sub(r"(h3\.join.*?)listings:\n[^\n]*", r"\1listings_known: no", source.read_text(), flags=re.S))
+    plan = rf"\1\2, to: {today(60)}}}\2, from: {today(90)}}}\n      - {{pack: hubei-2023, status: exited, from: {today(120)}}}"
+    source.write_text(re.sub(r"(h1\.join.*?listings:)(\n[^\n]*listed)[^\n]*", plan, source.read_text(), flags=re.S))
     must("authority", "charter", "build", "members", source, "--version", "2", "-o", unknown := work + "/unknown.charter")
     must("authority", "charter", "sign", unknown, *KEY)
     must("authority", "charter", "adopt", unknown)
@@ -57,7 +59,14 @@ def standing():
     assert "needs a deadline" in act("rectifying", 422)[0]
     draft, notice = act("rectifying", deadline=today(30))
     assert today(30) in draft and "rectifying" in notice
-    assert "rectifying" not in act("listed")[1]
+    draft, notice = act("listed")
+    assert "rectifying" not in notice
+    periods = members()["h1"]["listings"]
+    for days, status in {0: "listed", 60: "listed", 61: "exited", 89: "exited", 90: "listed", 119: "listed", 120: "exited"}.items():
+        covering = [p["status"] for p in periods if (p.get("from") or "") <= today(days) <= (p.get("to") or "9999")]
+        assert covering[-1] == status, f"the readmission overrides the plan for day {days}: {periods}"
+    assert f"to {today(60)}" in draft and f"leaves the list of hubei-2023 on {today(61)}" in draft
+    assert "in this state already" in act("listed", 422)[0]
     offered("h2", 2, "4.20")
 
 
