@@ -6,8 +6,11 @@
 static int
 urgency_of(const json_t *warning)
 {
+    if (json_says(warning, "kind", "critical_correction")) {
+        return 4;
+    }
     if (json_says(warning, "level", "now")) {
-        return 2;
+        return json_says(warning, "kind", "used") ? 3 : 2;
     }
     return json_says(warning, "level", "soon") ? 1 : 0;
 }

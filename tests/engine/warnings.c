@@ -307,6 +307,19 @@ test_the_worst_comes_first_then_the_oldest(void **state)
 }
 
 static void
+test_calls_to_physicians_come_before_older_urgent_tasks(void **state)
+{
+    (void)state;
+    json_auto_t *status = json_object();
+    warning_raise(status, (struct warning){WARNING_NOW, "a", .since_s = 1}, "text");
+    warning_raise(status, (struct warning){WARNING_NOW, "used", .since_s = 2}, "text");
+    warning_raise(status, (struct warning){WARNING_NOW, "critical_correction", .since_s = 3},
+                  "text");
+    expect(json_pack("{s:o}", "warnings", todo_list(status)), NULL,
+           "now critical_correction : ;now used : ;now a : ;");
+}
+
+static void
 test_a_status_without_warnings_is_no_good_news(void **state)
 {
     (void)state;
@@ -328,6 +341,7 @@ main(void)
         cmocka_unit_test(test_only_a_doubt_about_our_own_result_is_urgent),
         cmocka_unit_test(test_a_filling_store_becomes_urgent_when_publishing_stops),
         cmocka_unit_test(test_the_worst_comes_first_then_the_oldest),
+        cmocka_unit_test(test_calls_to_physicians_come_before_older_urgent_tasks),
         cmocka_unit_test(test_a_status_without_warnings_is_no_good_news),
     };
     (void)words_speak(true);
