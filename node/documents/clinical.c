@@ -6,6 +6,7 @@
 #include "node/documents/clinical_body.h"
 #include "node/documents/clinical_result.h"
 #include "node/documents/clinical_terms.h"
+#include "node/vocabulary/unread_report.h"
 
 /* Roots of the numbers in these documents. */
 #define ROOT "2.16.156.10011.1."
@@ -213,9 +214,8 @@ clinical_write_unread(const struct tree *document, struct message_writer *w)
     (void)read_header(&c);
     c.o.confidential = true;
     c.o.examination = false;
-    /* publish/stand_in.c knows this name. */
     outline_add(&c.o, &(struct outline_result){
-                          .test.name = "无法读取的报告", .value = "?", .status = c.o.status});
+                          .test.name = UNREAD_REPORT_NAME, .value = "?", .status = c.o.status});
     if (c.refusal == NULL) {
         write_message(&c, node_time(&c, tree_child(document, "effectiveTime", NULL)), w);
     }

@@ -6,6 +6,7 @@
 #include "node/publish/admit.h"
 #include "node/publish/channels.h"
 #include "node/publish/returned.h"
+#include "node/vocabulary/unread_report.h"
 #include "store/kv.h"
 
 enum { RECENT_S = 7 * 86400, YEAR_1990_S = 631152000 /* Earlier times stand for "no date". */ };
@@ -194,8 +195,7 @@ covers(struct publisher *p, const Hr__Report *real, const Hr__Report *stand_in)
 {
     json_auto_t *names = json_object();
     size_t covered = 0;
-    json_set_flag(names, "无法读取的报告",
-                  true); /* It means any test (documents/clinical.c). */
+    json_set_flag(names, UNREAD_REPORT_NAME, true);
     for (size_t i = 0; i < real->n_items; i++) {
         json_set_flag(names, test_name(p, real->items[i]), true);
         json_set_flag(names, real->items[i]->name, true);
