@@ -39,8 +39,9 @@ struct quarantine {
     json_t *drop;                  /* ids to drop; NULL = none */
     const char *const *beginnings; /* of them; none: all records */
     size_t beginning_count;
-    json_t *clinics;  /* how many of the dropped records are each hosted clinic's */
-    const char *from; /* and only records of this file or sender; NULL: of all */
+    const char *ambiguous; /* a beginning that several ids have */
+    json_t *clinics;       /* how many of the dropped records are each hosted clinic's */
+    const char *from;      /* and only records of this file or sender; NULL: of all */
 };
 
 static bool
@@ -148,6 +149,11 @@ take_data(void *ctx, struct view json)
         json_decref(o);
         return;
     }
+    for (size_t i = 0; i < q->beginning_count; i++) { /* The ids come in sorted order. */
+        if (begins(id, q->beginnings[i]) && begins(q->last, q->beginnings[i])) {
+            q->ambiguous = q->beginnings[i];
+        }
+    }
     memcpy(q->last, id, ID_CHARS + 1);
     q->seen++;
     if (q->drop != NULL) {
@@ -239,7 +245,12 @@ run(struct quarantine *q)
     int exit_code = caller == NULL
                         ? cli_error(q->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY))
                         : read_all(q, caller);
-    if (exit_code == CLI_YES && q->drop != NULL) {
+    if (exit_code == CLI_YES && q->ambiguous != NULL) {
+        exit_code = cli_error(
+            q->cli, CLI_TROUBLE,
+            "several ids begin with %s: give the id as huren quarantine list shows it",
+            q->ambiguous);
+    } else if (exit_code == CLI_YES && q->drop != NULL) {
         exit_code = drop(q, caller);
     } else if (exit_code == CLI_YES && q->show != NULL && !q->found) {
         exit_code = cli_error(q->cli, CLI_NO, "no record in quarantine has the id %s", q->show);
@@ -301,6 +312,15 @@ quarantine_drop(struct cli *cli, const char *const *ids, size_t count)
     return run(&q);
 }
 
+/* The first pass prints nothing, and only refuses an ambiguous id. */
+static int
+show(struct cli *cli, const char *id)
+{
+    struct quarantine check = {.cli = cli, .beginnings = &id, .beginning_count = 1};
+    const int code = are_ids(cli, &id, 1) ? run(&check) : CLI_TROUBLE;
+    return code == CLI_YES ? run(&(struct quarantine){.cli = cli, .show = id}) : code;
+}
+
 int
 cmd_quarantine(struct cli *cli, int argc, char **argv)
 {
@@ -328,7 +348,9 @@ cmd_quarantine(struct cli *cli, int argc, char **argv)
     if (drops && !many) {
         return quarantine_drop(cli, ids, (size_t)argc - 2);
     }
-    q.show = shows ? argv[2] : NULL;
-    q.drop = drops ? json_array() : NULL;
-    return are_ids(cli, ids, shows) ? run(&q) : CLI_TROUBLE;
+    if (shows) {
+        return show(cli, ids[0]);
+    }
+    q.drop = json_array();
+    return run(&q);
 }
