@@ -41,6 +41,7 @@ struct site_options {
     const char *url;         /* where the site is, without a slash at its end */
     const char *public_url;  /* the same as callers see it: it differs behind a proxy */
     const char *return_url;  /* where a decided order leads back to the HIS; may be empty */
+    const char *network;     /* the one in which the pages work; NULL: there is none */
     bool proxied;            /* config.yaml has a public URL, so a proxy may log every URL */
     bool framed;             /* other sites may show the pages in a frame */
     bool english;            /* the language for whom neither browser nor cookie has one */

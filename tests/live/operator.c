@@ -185,8 +185,11 @@ begin(void **state)
 {
     (void)state;
     memset(answers, 0, sizeof answers);
-    return site_begin((struct site_options){
-        .ask = answer_it, .services = &services, .begin = work_begin, .end = work_end});
+    return site_begin((struct site_options){.network = "city",
+                                            .ask = answer_it,
+                                            .services = &services,
+                                            .begin = work_begin,
+                                            .end = work_end});
 }
 
 static void
@@ -470,6 +473,20 @@ test_a_correction_names_the_physician_who_used_the_old_value(void **state)
     expect(ask("/recalls", cookie, "", NULL), 200, "1 time a value was seen", NULL);
 }
 
+static void
+test_sources_are_counted_in_the_network_of_the_pages(void **state)
+{
+    (void)state;
+    char cookie[100], proof[40];
+    sign_in(LIVE_OPERATOR, cookie, proof);
+    answers[0] = (struct answer){
+        "status|", 0,
+        "{\"networks\":[{\"network\":\"county\",\"sources\":[{\"name\":\"lis\",\"read\":3}]},"
+        "{\"network\":\"city\",\"sources\":[{\"name\":\"lis\",\"read\":7}]}]}\n",
+        ""};
+    expect(ask("/sources", cookie, "", NULL), 200, "<b>7</b> reports read", NULL);
+}
+
 int
 main(void)
 {
@@ -484,6 +501,7 @@ main(void)
         TEST(test_only_marked_codes_are_written),
         TEST(test_one_failing_source_empties_no_page),
         TEST(test_the_network_shows_all_members),
+        TEST(test_sources_are_counted_in_the_network_of_the_pages),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -30,7 +30,6 @@ struct channel {
 
 struct handed_request {
     struct site_options settings;
-    const char *network;
     struct live_request q;
     struct live_token token;
     struct live_session session; /* A program has none, and the id is empty. */
@@ -130,7 +129,7 @@ pass_request(struct channel *c, struct handed_request *r)
     struct live_request *q = &r->q;
     struct site_options *o = &r->settings;
     const char **const texts[] = {
-        &o->institution, &o->url,    &o->public_url, &o->return_url, &r->network,
+        &o->institution, &o->url,    &o->public_url, &o->return_url, &o->network,
         &q->path,        &q->prefer, &q->host,       &q->origin,     &q->authorization,
         &q->cookie,      &q->type,   &q->accept,     &q->languages,  &q->encodings};
     q->proxy_user = q->proxy_token = NULL;
@@ -224,7 +223,7 @@ back_office_ask(const char *home, struct turn *t)
     const char *const argv[] = {
         "huren",   "--home",           home, "--lang", t->site->options.english ? "en" : "zh",
         "console", BACK_OFFICE_OPTION, NULL};
-    struct handed_request r = {t->site->options, caller_network(), *t->q, .token = t->token};
+    struct handed_request r = {t->site->options, *t->q, .token = t->token};
     struct channel c = {.fd = -1, .sending = true};
     if (t->session != NULL) {
         r.session = *t->session;
@@ -324,7 +323,7 @@ back_office_answer(struct cli *cli, struct site_options options)
     options.framed = r.settings.framed;
     options.english = r.settings.english;
     options.count_patient = ask_for_patient;
-    only_daemon.network = r.network;
+    only_daemon.network = options.network = r.settings.network;
     caller_take_turns(&only_daemon);
     if (parent.failed || packs_tables(cli) == NULL || site_open(&options, &site) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_UNAVAILABLE));

@@ -528,6 +528,7 @@ open_site(struct cli *cli, struct console *c, const struct config *config, const
 {
     struct site_options options = functions_of(c);
     options.institution = config->name;
+    options.network = config_main_network(config);
     options.url = url;
     options.public_url = public_url != NULL ? public_url : url;
     options.proxied = public_url != NULL;
