@@ -20,6 +20,11 @@ expect 0 --home "$home" --json rollback --to 0.4.0 --dry-run
 lists ""
 messages 1 1 >"$work/sample.hl7"
 expect 0 --home "$home" source add lis "$work/sample.hl7" --yes
+expect 1 --home "$home" --json rollback --to 0.5.0 --dry-run
+lists "sources"
+pdf=$(printf '%s\n' %PDF-1.4 %%EOF | base64)
+{ messages 2 1 --tag F; printf 'OBX|9|ED|FILE||^application^pdf^Base64^%s||||||F\r' "$pdf"; } >"$work/file.hl7"
+expect 0 --home "$home" import "$work/file.hl7"
 expect 2 --home "$home" rollback --yes
 err_has "stop the node"
 expect 1 --home "$home" rollback --dry-run --yes
@@ -29,7 +34,7 @@ scripts/alliance.sh stop "$home"
 old=$(store store-before-upgrade) new=$(store store)
 echo "public_url: https://huren.example" >>"$home/config.yaml"
 expect 1 --home "$home" --json rollback
-lists "opt_outs reports exchanges setting sources"
+lists "opt_outs reports exchanges attachments setting sources"
 expect 0 --home "$home" token new --role source --name analyser
 expect 0 --home "$home" token new --role doctor --name ward
 expect 2 --home "$home" rollback --to 0.2.0 --yes
@@ -38,7 +43,7 @@ expect 2 --home "$home" rollback --to 0.2.0 --yes
 previous=$(released fb0068fe) || exit
 HUREN=$previous expect 2 --home "$home" audit verify
 expect 0 --home "$home" --json rollback --to 0.4.0 --yes
-lists "tokens sources"
+lists "attachments tokens sources"
 ! grep -q analyser "$home/tokens" && grep -q ward "$home/tokens" || fail "the wrong tokens were deleted"
 HUREN=$previous expect 0 --home "$home" audit verify
 HUREN=$previous expect 0 --home "$home" recall list
@@ -48,3 +53,10 @@ expect 0 --home "$home" rollback --yes
 out_has "install release 0.3.0"
 [ "$(store store)" = "$old" ] || fail "the earlier store is not back"
 [ "$(store store-before-rollback)" = "$new" ] || fail "the newer store is lost"
+
+# Release 0.3.0 reads an authority's network keys only while they are unencrypted.
+tar --no-same-owner -C "$work" -xJf "$frozen" ./a/authority
+expect 0 --home "$A/authority" rollback --to 0.3.0 --dry-run
+expect 0 --home "$A/authority" network keys --encrypt --key "$A/authority/li.key"
+expect 1 --home "$A/authority" rollback --to 0.3.0 --dry-run
+out_has "encrypted network keys"

@@ -5,6 +5,8 @@
 #include <time.h>
 
 #include "crypto/tlog/origin.h"
+#include "node/attachments/references.h"
+#include "node/authority/network_keys_io.h"
 #include "node/authority/officials.h"
 #include "node/charter/hosts.h"
 #include "node/charter/store.h"
@@ -175,12 +177,57 @@ static enum status
 find_sources(const struct loss_search *s)
 {
     struct profiles profiles;
-    TRY(profiles_read(s->home, &profiles, s->error));
-    const size_t count = profiles.count;
+    char error[FILE_ERROR_CHARS]; /* A damaged file must not prevent the rollback. */
+    const size_t count =
+        profiles_read(s->home, &profiles, error) == STATUS_OK ? profiles.count : 1;
     profiles_free(&profiles);
-    return add_loss(s, "sources", PROFILES_FILE, count,
-                    _("The profiles of sources are ignored: no database is polled, and files "
-                      "and messages are read by the built-in lists or refused."));
+    return add_loss(
+        s, "sources", PROFILES_FILE, count,
+        s->format >= 5
+            ? _("The unread columns of sources are no longer watched, and their files are no "
+                "longer repaired.")
+            : _("The profiles of sources are ignored: no database is polled, and files "
+                "and messages are read by the built-in lists or refused."));
+}
+
+static enum status
+find_removed_sources(const struct loss_search *s)
+{
+    char error[FILE_ERROR_CHARS];
+    json_auto_t *removals = profiles_removals(s->home, error);
+    struct view none = text_view(""), name, value;
+    const enum status st = store_kv_next(s->now, SPACE_QUARANTINE, none, none, &name, &value);
+    TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+    const bool may_wait =
+        st == STATUS_OK && (removals == NULL || json_object_size(removals) > 0);
+    return add_loss(s, "removed_sources", PROFILES_FILE, may_wait,
+                    _("If records of a removed source still wait, the earlier release may "
+                      "publish them, even void or confidential ones. Find them with huren "
+                      "quarantine list, and drop them first."));
+}
+
+static enum status
+find_attachments(const struct loss_search *s)
+{
+    char name[ATTACHMENT_HASH_CHARS] = "";
+    const enum status st = references_next(s->now, name);
+    TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+    return add_loss(
+        s, "attachments", s->config->institution, st == STATUS_OK,
+        _("Attachments stay on the disk, but are neither served, backed up nor deleted."));
+}
+
+static enum status
+find_network_keys(const struct loss_search *s, const char *network)
+{
+    char error[FILE_ERROR_CHARS];
+    struct network_keys_file *file;
+    const bool unreadable =
+        network_keys_read(s->home, NULL, network, &file, error) != STATUS_OK || file->encrypted;
+    network_keys_free(file);
+    return add_loss(
+        s, "network_keys", network, s->format < 4 && unreadable,
+        _("The earlier release cannot read the authority's encrypted network keys."));
 }
 
 enum token_rank { RANK_ESSENTIAL, RANK_VALID, RANK_ENDED, RANKS };
@@ -419,6 +466,7 @@ losses_find(const struct loss_search *s)
     TRY(find_rows(s, SPACE_STAND_INS, "stand_ins",
                   _("Other hospitals are no longer told that reports wait here: their "
                     "stand-ins are withdrawn.")));
+    TRY(find_removed_sources(s));
     if (s->format >= 6) {
         return find_tokens(s);
     }
@@ -433,7 +481,8 @@ losses_find(const struct loss_search *s)
             _("Input that a restore has paused is read again, with its outdated settings.")));
     }
     if (s->format >= 5) {
-        return find_tokens(s);
+        TRY(find_tokens(s));
+        return find_sources(s);
     }
     for (size_t i = 0; i < s->config->network_count; i++) {
         const char *network = s->config->networks[i].name;
@@ -442,6 +491,7 @@ losses_find(const struct loss_search *s)
             TRY(find_decisions(s, network));
         }
         TRY(find_policy(s, network));
+        TRY(find_network_keys(s, network));
         TRY(rebuild_is_incomplete(s->now, network, &unreadable));
         TRY(add_loss(s, "journal", network, unreadable,
                      _("Results are shared again, although the opt-outs under the lost seed "
@@ -450,6 +500,7 @@ losses_find(const struct loss_search *s)
     if (s->before != NULL) {
         TRY(find_entries(s));
     }
+    TRY(find_attachments(s));
     TRY(find_settings(s));
     TRY(find_tokens(s));
     return find_sources(s);

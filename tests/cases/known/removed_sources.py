@@ -27,7 +27,9 @@ def named_by_content():
     run("h1", "import", table("2.csv", potassium("W3", 3, "6.93", 来源="tj", 状态="7")))
     must("h1", "source", "remove", "tj")
     assert "source tj was removed" in text("h1", "import", "--retry"), run.said
+    assert "removed source" in text("h1", "rollback", "--dry-run") and run.code == 1, run.said
     must("h1", "quarantine", "drop", "--all")
+    assert "removed source" not in text("h1", "rollback", "--dry-run"), run.said
 
 
 def stop_signing():
