@@ -17,6 +17,7 @@ struct member_spots {
     bool line_down[MEMBER_ROWS_MAX];
     int64_t answered_s[MEMBER_ROWS_MAX]; /* when it last answered a look-up */
     bool any_by_drive;
+    bool withholds[MEMBER_ROWS_MAX]; /* Its last drive said that it lacks results. */
     struct gap gaps[MEMBER_ROWS_MAX];
     struct gap bundled[MEMBER_ROWS_MAX]; /* the gaps that came in bundles */
     int64_t bundled_ms;                  /* heard.at_ms when these were read */
@@ -51,6 +52,14 @@ missing_epoch(const struct network *n, int64_t at_s)
     return 0;
 }
 
+bool
+blind_spots_miss_results(const struct network *n, size_t place)
+{
+    const struct member_spots *members = network_state(n, &engine_blind_spots_part);
+    return probes_miss_results(n, place) ||
+           (place < n->heard.count && members->withholds[place]);
+}
+
 /* Judge each member by its signs of life, which engine_heard has just updated, and by probes.
  */
 static void
@@ -63,7 +72,8 @@ judge_members(struct network *n, struct member_spots *out)
         const struct coverage cover = coverage_of(&n->heard.us, &facts);
         out->line_down[i] = !cover.by_drive && cover.late;
         out->any_by_drive |= cover.by_drive;
-        out->cut_off[i] = !n->left && (out->line_down[i] || probes_miss_results(n, i));
+        out->withholds[i] &= cover.by_drive; /* On a line, the probes know better. */
+        out->cut_off[i] = !n->left && (out->line_down[i] || blind_spots_miss_results(n, i));
         /* An empty log carries no date.  It counts as current until its author has been probed.
          */
         const int64_t copy_s = n->heard.copy_s[i];
@@ -98,9 +108,9 @@ place_gaps(const struct network *n, const char *node, const struct gaps *gaps, s
 
 /* A bundle's statement holds until a session with its maker is newer. */
 static enum status
-read_bundled_gaps(const struct network *n, struct store_txn *txn, struct gap *out)
+read_bundled_gaps(const struct network *n, struct store_txn *txn, struct member_spots *out)
 {
-    memset(out, 0, n->heard.count * sizeof *out);
+    memset(out->bundled, 0, n->heard.count * sizeof *out->bundled);
     for (size_t i = 0; i < n->heard.count; i++) {
         const char *node = charter_member_at(n->charter, i)->institution;
         struct bundle_state state;
@@ -108,8 +118,10 @@ read_bundled_gaps(const struct network *n, struct store_txn *txn, struct gap *ou
         const int64_t made_s = st == STATUS_OK ? (int64_t)(state.m->at_ms / 1000) : 0;
         if (st == STATUS_OK && made_s >= n->heard.members[i].session_s) {
             const struct gaps gaps = gaps_decode(state.m->gaps, state.m->n_gaps);
-            place_gaps(n, node, &gaps, out);
+            place_gaps(n, node, &gaps, out->bundled);
         }
+        out->withholds[i] =
+            st == STATUS_OK && state.m->withholds && made_s >= n->heard.members[i].complete_s;
         bundle_state_close(&state);
         if (st == STATUS_NO_MEMORY) {
             return st;
@@ -122,7 +134,7 @@ static enum status
 find_gaps(struct network *n, struct store_txn *txn, struct member_spots *out)
 {
     if (out->bundled_ms != n->heard.at_ms) {
-        TRY(read_bundled_gaps(n, txn, out->bundled));
+        TRY(read_bundled_gaps(n, txn, out));
         out->bundled_ms = n->heard.at_ms;
     }
     memcpy(out->gaps, out->bundled, n->heard.count * sizeof *out->gaps);
@@ -143,8 +155,8 @@ blind_spots_find(struct network *n, struct store_txn *txn, int64_t at_s,
     bool journal_lost;
     TRY(engine_heard(n, txn, &heard_s));
     TRY(rebuild_is_incomplete(txn, n->name, &journal_lost));
-    judge_members(n, members);
     TRY(find_gaps(n, txn, members));
+    judge_members(n, members);
     *out =
         (struct blind_spots){.removed = n->left,
                              .no_key = missing_epoch(n, at_s) != 0,

@@ -18,7 +18,7 @@ struct blind_spots {
     /* These are indexed by a member's place in the charter, and valid until the next call.
      */
     const int64_t *copy_s;  /* The time up to which its log is known here; 0: not known. */
-    const bool *cut_off;    /* See logs/coverage.h and probes_miss_results. */
+    const bool *cut_off;    /* See logs/coverage.h and blind_spots_miss_results. */
     const struct gap *gaps; /* What it says of its own results. */
 };
 
@@ -26,6 +26,10 @@ struct blind_spots {
  * STATUS_OK, STATUS_NO_MEMORY, or a status of the store. */
 MUST_USE enum status blind_spots_find(struct network *n, struct store_txn *txn, int64_t at_s,
                                       struct blind_spots *out);
+
+/* After blind_spots_find, return whether a line or a drive has shown that results of the member
+ * at this place have not arrived. */
+bool blind_spots_miss_results(const struct network *n, size_t place);
 
 /* A broken line shows only when a probe fails, so an answer may prove incomplete later.  After
  * blind_spots_find, return a hash of the hospitals that are out of contact and have not spoken

@@ -16,7 +16,6 @@
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/places.h"
-#include "node/lookup/daemon/probes.h"
 #include "node/status/daemon/counters.h"
 #include "proto/base.h"
 #include "proto/text.h"
@@ -295,7 +294,8 @@ add_unseen(struct answering *w)
         o->incomplete_since = u->gap.since_s;
         o->source_unreadable = u->gap.unreadable;
         const size_t place = charter_member_place(run->network->charter, o->institution);
-        o->incomplete = u->cut_off && (u->lagging || probes_miss_results(run->network, place));
+        o->incomplete =
+            u->cut_off && (u->lagging || blind_spots_miss_results(run->network, place));
         o->heard = o->received ? u->heard_s : 0;
         o->why = u->reports > 0 ? HR__ANSWER__UNSEEN__WHY__unmapped
                  : u->received  ? HR__ANSWER__UNSEEN__WHY__not_heard
