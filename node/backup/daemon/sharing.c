@@ -367,6 +367,13 @@ on_confirm(struct network *n, const struct call *call, struct call_sink *sink)
     }
 }
 
+static bool
+has_tokens(const struct engine *e)
+{
+    const struct live_tokens *tokens = tokens_current(e->path);
+    return tokens != NULL && tokens->count > 0;
+}
+
 static void
 on_network_status(struct network *n, json_t *o)
 {
@@ -391,9 +398,10 @@ on_network_status(struct network *n, json_t *o)
                 subject);
         }
     }
-    const bool awaits_journal = n->current_key == NULL && !engine_is_rebuilt(n, txn);
+    const bool awaits_journal = !engine_is_rebuilt(n, txn);
     store_abort(txn);
-    if (awaits_journal && engine_now_ms() / 1000 - h.restored_s < TOKENS_SHOWN_S) {
+    if (awaits_journal && engine_now_ms() / 1000 - h.restored_s < TOKENS_SHOWN_S &&
+        has_tokens(n->engine)) {
         warning_raise(o,
                       (struct warning){WARNING_SOON, "restored_tokens", .since_s = h.restored_s,
                                        .command = "huren token list", .advice = true},
