@@ -65,14 +65,14 @@ print(json.load(sys.stdin)["results"][0]["decisions"][0]["decided"])' <"$work/ou
     at 0 h3 --json recall list --cursor start
     old=$(cursor)
     restore h3
-    wait_until "$mode: the restored user hears both again" holds h3 "sum(r['side'] == 'heard' for r in l) == 2" recall list
+    wait_until "$mode: the restored user hears both again" holds h3 "len({r['leaf'] for r in l if r['side'] == 'heard'}) == 2" recall list
     holds h3 "[([u['outcome'] for u in r['uses']], 'decisions_lost_until' in r) for r in l] == \
-        [(['recognized'], False), ([], True)]" recall list || fail "$mode: the lost decision is not admitted"
+        [(['recognized'], False), ([], True), ([], True)]" recall list || fail "$mode: the lost decision is not admitted"
     lost="sum('decisions_lost_until' in r for r in l)"
-    holds h3 "$lost == 1" recall list --cursor "$old" || fail "$mode: an old cursor hides the recall of the lost decision"
+    holds h3 "$lost == 2" recall list --cursor "$old" || fail "$mode: an old cursor hides the recall of the lost decision"
     holds h3 "$lost == 0" recall list --cursor "$(cursor)" || fail "$mode: the next cursor repeats it"
     wait_until "$mode: everybody has answered" holds h3 \
-        "[l[0]['networks'][0]['recalls']['restored'][k] for k in ('unanswered', 'unexplained')] == [[], 1]" status
+        "[l[0]['networks'][0]['recalls']['restored'][k] for k in ('unanswered', 'unexplained')] == [[], 2]" status
     try --home "$A/h3" todo
     out_has "the restore lost who used them"
     scripts/alliance.sh down "$A"

@@ -8,6 +8,7 @@
 #include "crypto/tlog/origin.h"
 #include "node/bundle/mail.h"
 #include "node/charter/hosts.h"
+#include "node/engine/acting.h"
 #include "node/engine/archive_guard.h"
 #include "node/engine/parts.h"
 #include "node/logs/kept.h"
@@ -291,7 +292,6 @@ heard_json(const struct recall_reader *reader, struct store_txn *txn,
     json_t *uses = json_array();
     recall_issuer(txn, n->name, row->origin, row->leaf, issuer);
     enum status st = uses_json(reader, txn, row, uses);
-    const bool unused = json_array_size(uses) == 0;
     struct store_log log;
     uint64_t rest;
     bool partly = store_log_find(txn, text_view(row->origin), &log) == STATUS_OK &&
@@ -302,10 +302,6 @@ heard_json(const struct recall_reader *reader, struct store_txn *txn,
                   issuer, "name", m == NULL ? "" : m->name, "origin", row->origin, "leaf",
                   (json_int_t)row->leaf, "by", (json_int_t)row->by, "what", word(row->what),
                   "heard_at", engine_recall_time(row->at_ms), "uses", uses, "partly", partly);
-    struct restored_gap gap;
-    if (unused && unread_may_be_lost(n, txn, row, &gap)) {
-        json_object_set_new(*out, "decisions_lost_until", engine_recall_time(gap.until_ms));
-    }
     return st;
 }
 
@@ -635,9 +631,25 @@ send_next(struct lister *l)
     json_auto_t *o = NULL;
     json_auto_t *unlogged = json_object(); /* They count only if the row is sent. */
     TRY(heard_json(&(struct recall_reader){l->n, l->reader.args, unlogged}, l->txn, row, &o));
-    if (!polls || keep_news(l, row, o, l->known, &l->next)) {
+    /* A surviving use does not rule out a lost one.  Programs expect no uses beside
+     * decisions_lost_until, so the lost ones get a row of their own. */
+    struct restored_gap gap;
+    json_auto_t *lost = NULL;
+    if (unread_may_be_lost(l->n, l->txn, row, &gap)) {
+        lost = json_copy(o);
+        if (json_object_set_new(lost, "uses", json_array()) != 0 ||
+            json_object_set_new(lost, "decisions_lost_until",
+                                engine_recall_time(gap.until_ms)) != 0) {
+            return STATUS_NO_MEMORY;
+        }
+    }
+    const bool only_lost = lost != NULL && json_array_size(json_object_get(o, "uses")) == 0;
+    if (!only_lost && (!polls || keep_news(l, row, o, l->known, &l->next))) {
         json_object_update(l->reader.unlogged, unlogged);
         send_row(l, json_incref(o));
+    }
+    if (lost != NULL && (!polls || keep_news(l, row, lost, l->known, &l->next))) {
+        send_row(l, json_incref(lost));
     }
     return STATUS_OK;
 }
@@ -880,7 +892,7 @@ count_relies(const struct network *n, struct store_txn *txn, json_int_t *count)
 }
 
 /* Add what a restore leaves open: the hospitals that have not answered our request, and the
- * recent recalls that no remaining decision of the host explains. */
+ * recent recalls that may concern a lost decision. */
 static enum status
 add_restored(const struct network *n, struct store_txn *txn, json_t *status, json_t *o)
 {
@@ -894,13 +906,10 @@ add_restored(const struct network *n, struct store_txn *txn, json_t *status, jso
     if (!restored_lately(txn, n->name, n->engine->institution, now_ms, &gap)) {
         return STATUS_OK;
     }
-    while (st == STATUS_OK &&
-           (st = recall_row_next(txn, n->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
+    while ((st = recall_row_next(txn, n->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
         if (row.at_ms >= gap.until_ms && row.at_ms + RECALL_FRESH_MS >= now_ms &&
             !recall_row_is_quiet(&row)) {
-            json_auto_t *users = json_object();
-            st = find_users(n, txn, &row, users);
-            unexplained += !json_flag(users, "");
+            unexplained++;
         }
     }
     json_t *silent = json_array();
@@ -911,6 +920,11 @@ add_restored(const struct network *n, struct store_txn *txn, json_t *status, jso
         }
     }
     recall_warn_restored(status, unexplained, json_array_size(silent), gap.until_ms);
+    size_t place = 0;
+    for (const Hr__MemberRow *m;
+         unexplained > 0 && (m = acting_next_clinic(n, &place)) != NULL;) {
+        recall_warn_lost_at_clinic(status, m->institution, unexplained, gap.until_ms);
+    }
     json_object_set_new(o, "restored",
                         json_pack("{s:o,s:o,s:I}", "at", engine_recall_time(gap.until_ms),
                                   "unanswered", silent, "unexplained", unexplained));

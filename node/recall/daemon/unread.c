@@ -251,10 +251,7 @@ judge_version(const struct network *n, struct store_txn *txn, const struct recal
 static void
 add_lost_use(json_t *members, const char *member, const struct recall_row *heard)
 {
-    if (json_object_get(members, member) == NULL) {
-        json_set_number(object_in(members, member), "tell_until",
-                        heard->at_ms + RECALL_UNREAD_MS);
-    }
+    json_set_number(object_in(members, member), "tell_until", heard->at_ms + RECALL_UNREAD_MS);
 }
 
 /* The uses of earlier versions count too: who was told of one change must know of the next. */

@@ -79,3 +79,19 @@ recall_warn_restored(json_t *status, long long unexplained, size_t silent, uint6
             silent);
     }
 }
+
+void
+recall_warn_lost_at_clinic(json_t *status, const char *clinic, long long count,
+                           uint64_t restored_ms)
+{
+    char command[WARNING_COMMAND_CHARS], about[sizeof "lost " + INSTITUTION_CHARS_MAX];
+    snprintf(about, sizeof about, "lost %s", clinic);
+    snprintf(command, sizeof command, "huren recall list --member %s", clinic);
+    const struct warning w = {WARNING_SOON, "used", .about = about,
+                              .since_s = (int64_t)(restored_ms / 1000), .command = command};
+    warning_raise(
+        status, w,
+        _("The restore lost whether the clinic %s used results that were corrected or "
+          "withdrawn (%lld): ask their issuers for the patients, and tell the clinic."),
+        clinic, count);
+}

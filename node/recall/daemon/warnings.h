@@ -23,5 +23,7 @@ void recall_warn_unread(json_t *status, json_t *counts, const json_t *critical,
  * repeated what was lost. */
 void recall_warn_restored(json_t *status, long long unexplained, size_t silent,
                           uint64_t restored_ms);
+void recall_warn_lost_at_clinic(json_t *status, const char *clinic, long long count,
+                                uint64_t restored_ms);
 
 #endif

@@ -222,6 +222,13 @@ def unsigned_correction_is_not_covered(c):
     c.exchange("t1")
     (drive,) = [d for d in c.look("t1", 1)["drives"] if d["institution"] == CODE["county"]]
     check(c.values() == ["4.2"] and drive["known_until"] < when(1, 15).isoformat(), drive)
+    check(c.offer() != "preselected" and [u["institution"] for u in c.answer["unseen"]] == [CODE["county"]], c.caveats())
+    c.stop("county")
+    c.start("t2", "office", "county")
+    check(c.wait(lambda: c.look("t2", 1) and c.values() == ["7.7"]), "the correction is never signed")
+    c.exchange("county")
+    c.exchange("t1")
+    check(not c.look("t1", 1).get("unseen") and c.values() == ["7.7"], c.caveats())
 
 
 def task_ends_across_line(c):
@@ -243,16 +250,45 @@ def restored_township_waits(c):
     c.found(TWO).at(0, 10)
     c.gets_line("county")
     c.courier(1)
+    c.token("t1", "operator")
     c.must("t1", "backup", "t1.backup")
     shutil.rmtree(c.work + "/t1")
     c.must("t1", "restore", "t1.backup")
     c.courier(4)
+    check("restored_tokens" in str(c.todo("t1")), "no task asks to check the tokens")
     check("不签名" in c.load("t1", c.rows("R1", 1), codes=(0, 2)), "it signs before its witnesses have answered")
     check("重新导入" not in c.text("t1", "erase", "--patient", RI(1), "--reason", "wish", "--yes", codes=(2,)), c.said)
     c.courier(8)
     c.publish("t1", "R1", 1)
     c.courier(11)
     check(c.look("t2", 1) and c.values(), "it does not sign after their answers")
+    check(c.offer() == "preselected", c.caveats())
+
+
+def surviving_use_hides_no_lost_one(c):
+    """One physician accepts a value before the backup, and another sees it afterwards."""
+    c.found(("county", "clinic", "t1")).at(0, 10)
+    c.publish("t1", "REPORT7", 1)
+    c.courier(1)
+    c.look("county", 1)
+    decided = c.decided()
+    c.outcome("county", decided, "recognized")
+    c.must("county", "backup", "county.backup")
+    c.look("county", 1)
+    shutil.rmtree(c.work + "/county")
+    c.must("county", "restore", "county.backup")
+    c.courier(2)
+    correct(c, "t1", K=5.2)
+    c.courier(3)
+    c.courier(4)
+
+    def poll():
+        return [(bool(r["uses"]), "decisions_lost_until" in r) for r in c.json("county", "recall", "list", "--cursor", "start") if "uses" in r]
+
+    check(poll() == [(True, False), (False, True)], c.said)
+    c.outcome("county", decided, "read")
+    check(poll() == [(False, True)], c.said)
+    check({t["about"] for t in c.todo("county") if t["kind"] == "used"} == {"lost", "lost " + CODE["clinic"]}, c.said)
 
 
 def only_a_late_drive_warns_programs(c):
@@ -326,4 +362,4 @@ def admission_asks(c):
 
 main([first_stop_gets_majority, two_routes_get_majority, task_ends_with_states, retracted_value_is_task, restore_keeps_task,
       only_a_late_drive_warns_programs, restricted_report_names_grantees, task_follows_a_session, unsigned_correction_is_not_covered,
-      clinic_marks_task_done, lines_come_and_go, task_ends_across_line, restored_township_waits, admission_asks])
+      clinic_marks_task_done, lines_come_and_go, task_ends_across_line, restored_township_waits, surviving_use_hides_no_lost_one, admission_asks])
