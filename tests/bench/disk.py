@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Measures the bytes that a report, an order and a recognition leave in each node's store and archive.
+"""Measures the bytes that a report, an order and a recognition leave in each node's store and archive, and in parentheses
+those before archiving.
 
 usage: disk.py     $HUREN is the program (default: build/huren)"""
 import concurrent.futures
@@ -17,11 +18,12 @@ from three_servers import PATIENTS, publish_histories
 ORDERS, REPORTS = 300, 3000
 
 
-def sizes(nodes: list[Node]) -> list[tuple[int, int]]:
+def sizes(nodes: list[Node], archived: bool = True) -> list[tuple[int, int]]:
     run(sys.executable, "tests/e2e/lib/settle.py", nodes[0].home.parent, env={"HUREN": str(HUREN)})
     time.sleep(INDEX_DELAY_S + 1)
-    for node in nodes:
-        node.huren("archive", "--all")
+    if archived:
+        for node in nodes:
+            node.huren("archive", "--all")
     return [(node.status()["space"]["used_bytes"], sum(file.stat().st_size for file in (node.home / "archive").rglob("*") if file.is_file()))
             for node in nodes]
 
@@ -29,8 +31,9 @@ def sizes(nodes: list[Node]) -> list[tuple[int, int]]:
 def row(name: str, nodes: list[Node], count: int, work: Callable[[], object]) -> None:
     before = sizes(nodes)
     work()
-    cells = (" + ".join(f"{round((new - old) / count, -1):,.0f}" for old, new in zip(*pair)) for pair in zip(before, sizes(nodes)))
-    print("|", " | ".join([name, *cells]), "|", flush=True)
+    fresh = (f"{round((sum(new) - sum(old)) / count, -1):,.0f}" for old, new in zip(before, sizes(nodes, archived=False)))
+    kept = (" + ".join(f"{round((new - old) / count, -1):,.0f}" for old, new in zip(*pair)) for pair in zip(before, sizes(nodes)))
+    print("|", " | ".join([name, *map("{} ({})".format, kept, fresh)]), "|", flush=True)
 
 
 def orders(asker: Node, recognizes: bool) -> None:
