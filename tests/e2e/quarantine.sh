@@ -71,18 +71,18 @@ expect 0 --home "$A/h1" import --retry
 out_has "0 published, 0 corrected"
 expect 0 --home "$A/h1" import --unmapped
 grep -q K01 "$work/out" && fail "a code that the map explains is still listed"
-# An id that matches several records is refused.  Among 1,500 ids, about 17 pairs begin alike.
+# At a terminal, an id that matches several records is refused.  Among 1,500 ids, about 17 pairs begin alike.
 printf 'MSH|^~\\&|LIS||||20260101|||%s|P|2.5\r' $(seq 1500) >"$work/many.hl7"
 try --home "$A/h1" import "$work/many.hl7"
 expect 0 --home "$A/h1" quarantine list
 id=$(cut -c1-4 "$work/out" | sort | uniq -d | sed -n 1p)
-for action in show drop; do
-    expect 2 --home "$A/h1" quarantine "$action" "$id"
-    err_has "several ids begin with $id"
-    [ ! -s "$work/out" ] || fail "$action acts on an ambiguous id"
-done
+matches=$(grep -c "^$id" "$work/out")
+command=("$HUREN" --home "$A/h1" quarantine drop "$id")
+! SHELL=/bin/bash script -qec "${command[*]@Q}" /dev/null </dev/null >"$work/out" || fail "an ambiguous id was accepted"
+out_has "several ids begin with $id"
+expect 0 "${command[@]:1}"
+out_has "$matches records dropped"
 expect 0 --home "$A/h1" quarantine drop --all
-out_has "1500 records dropped"
 # What was kept lay sealed.
 for secret in "$(card 2)" "$(card 0)"; do
     grep -raqF "$secret" "$A/h1" && fail "the home shows a patient's number: $(grep -ralF "$secret" "$A/h1")" || true

@@ -245,7 +245,9 @@ run(struct quarantine *q)
     int exit_code = caller == NULL
                         ? cli_error(q->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY))
                         : read_all(q, caller);
-    if (exit_code == CLI_YES && q->ambiguous != NULL) {
+    /* A person means one record, while programs may rely on dropping every match. */
+    const bool at_terminal = !q->cli->json && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
+    if (exit_code == CLI_YES && q->ambiguous != NULL && at_terminal) {
         exit_code = cli_error(
             q->cli, CLI_TROUBLE,
             "several ids begin with %s: give the id as huren quarantine list shows it",
@@ -312,15 +314,6 @@ quarantine_drop(struct cli *cli, const char *const *ids, size_t count)
     return run(&q);
 }
 
-/* The first pass prints nothing, and only refuses an ambiguous id. */
-static int
-show(struct cli *cli, const char *id)
-{
-    struct quarantine check = {.cli = cli, .beginnings = &id, .beginning_count = 1};
-    const int code = are_ids(cli, &id, 1) ? run(&check) : CLI_TROUBLE;
-    return code == CLI_YES ? run(&(struct quarantine){.cli = cli, .show = id}) : code;
-}
-
 int
 cmd_quarantine(struct cli *cli, int argc, char **argv)
 {
@@ -348,9 +341,7 @@ cmd_quarantine(struct cli *cli, int argc, char **argv)
     if (drops && !many) {
         return quarantine_drop(cli, ids, (size_t)argc - 2);
     }
-    if (shows) {
-        return show(cli, ids[0]);
-    }
-    q.drop = json_array();
-    return run(&q);
+    q.show = shows ? argv[2] : NULL;
+    q.drop = drops ? json_array() : NULL;
+    return are_ids(cli, ids, shows) ? run(&q) : CLI_TROUBLE;
 }
