@@ -13,7 +13,6 @@
 #include "proto/base.h"
 #include <sodium.h>
 
-#include "node/engine/archive_guard.h"
 #include "node/engine/parts.h"
 #include "node/erase/daemon/erase.h"
 #include "node/lookup/daemon/lookup.h"
@@ -118,18 +117,39 @@ other_networks(const struct network *n)
 }
 
 static void
+end_answered(struct erasing *g, enum status st, int exit_code)
+{
+    char why[ENGINE_ROOM_CHARS];
+    if (st != STATUS_OK) {
+        engine_note(
+            g->sink, CALL_STORE, "{s:o}", "why",
+            json_sprintf(
+                g->dry
+                    ? _("the search for other hospitals with results failed: %s")
+                    : _("the erasure was carried out here, but the search for other hospitals "
+                        "with results failed: %s; afterwards, --dry-run lists what remains"),
+                engine_why(g->network->engine, st, why)));
+    }
+    end(g, st == STATUS_OK ? exit_code : 2);
+}
+
+/* A failure sends no answer, because an incomplete list of hospitals would look complete. */
+static enum status
 answer(struct erasing *g, struct store_txn *txn, const struct erase_counts *c)
 {
     struct network *n = g->network;
-    json_t *o = json_pack("{s:I,s:I,s:I,s:I,s:I,s:o}", "results", (json_int_t)c->results,
-                          "copies", (json_int_t)c->copies, "messages", (json_int_t)c->messages,
-                          "texts", (json_int_t)c->texts, "left", (json_int_t)c->left, "others",
-                          erase_other_holders(n, &g->who, txn));
+    const bool has_old_store = !g->was_empty && upgrade_copy(n->engine, !g->look);
+    json_auto_t *others = json_array();
+    TRY(erase_other_holders(n, &g->who, txn, others));
+    json_t *o =
+        json_pack("{s:I,s:I,s:I,s:I,s:I,s:O}", "results", (json_int_t)c->results, "copies",
+                  (json_int_t)c->copies, "messages", (json_int_t)c->messages, "texts",
+                  (json_int_t)c->texts, "left", (json_int_t)c->left, "others", others);
     acting_add_other_hosts(n, g->who.member, o);
     if (json_array_size(g->linked) > 0) {
         json_object_set(o, "linked", g->linked);
     }
-    if (!g->was_empty && upgrade_copy(n->engine, !g->look)) {
+    if (has_old_store) {
         json_object_set_new(o, "old_store", json_true());
     }
     if (n->engine->network_count > 1) {
@@ -141,10 +161,7 @@ answer(struct erasing *g, struct store_txn *txn, const struct erase_counts *c)
         json_set_text(o, "entry", entry);
     }
     engine_answer(g->sink, o);
-    if (store_archive_status(txn) !=
-        STATUS_OK) { /* The list of other hospitals is incomplete. */
-        archive_miss_note(g->sink);
-    }
+    return STATUS_OK;
 }
 
 /* ---- erasing ---- */
@@ -285,11 +302,12 @@ finish(struct erasing *g)
 {
     struct engine *e = g->network->engine;
     struct store_txn *txn;
-    if (store_begin_read(e->store, &txn) == STATUS_OK) {
+    enum status st = store_begin_read(e->store, &txn);
+    if (st == STATUS_OK) {
         uint64_t left = g->now.counts.left - g->found.left; /* more than was expected */
         g->found.results -= left < g->found.results ? left : g->found.results;
         g->found.left = g->now.counts.left;
-        answer(g, txn, &g->found);
+        st = answer(g, txn, &g->found);
         store_abort(txn);
     }
     if (g->who.older_s != 0 && !g->rows_only) {
@@ -298,7 +316,7 @@ finish(struct erasing *g)
                    " texts beside the exchange log, which are older than keep_years",
                    g->network->name, g->found.results, g->found.texts);
     }
-    end(g, g->was_empty ? 1 : 0);
+    end_answered(g, st, g->was_empty ? 1 : 0);
 }
 
 static void
@@ -380,11 +398,9 @@ preview_logged(void *ctx, enum status st)
         fail(g, st);
         return;
     }
-    answer(g, txn, &g->found);
-    const bool is_complete = store_archive_status(txn) == STATUS_OK;
-    const int exit_code = found_nothing(g) && !g->only_holders ? 1 : 0;
+    st = answer(g, txn, &g->found);
     store_abort(txn);
-    end(g, is_complete ? exit_code : 2);
+    end_answered(g, st, found_nothing(g) && !g->only_holders ? 1 : 0);
 }
 
 /* All was counted. */

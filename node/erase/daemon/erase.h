@@ -116,8 +116,8 @@ MUST_USE enum status erase_restrict_disputed(struct network *n, struct store_txn
 /* erase/daemon/remainder.c: what an erasure leaves, for its answer.  The first lists the other
  * hospitals that publish results of the patient, and the second appends her linked documents
  * that were not named. */
-json_t *erase_other_holders(const struct network *n, const struct erase_who *who,
-                            struct store_txn *txn);
+MUST_USE enum status erase_other_holders(const struct network *n, const struct erase_who *who,
+                                         struct store_txn *txn, json_t *list);
 MUST_USE enum status erase_find_linked(struct network *n, struct erase_who *who,
                                        struct store_txn *txn, json_t *linked);
 

@@ -6,10 +6,11 @@
 #include "node/erase/daemon/erase.h"
 #include "node/logs/candidates.h"
 #include "node/publish/daemon/snapshot.h"
+#include "store/archive.h"
 
 /* Add the hospitals whose logs are known only by digests.  A digest names a patient but not the
  * results, so each hit counts as one. */
-static void
+static enum status
 add_by_digest(const struct network *n, const struct erase_who *who, struct store_txn *txn,
               json_t *all)
 {
@@ -25,29 +26,28 @@ add_by_digest(const struct network *n, const struct erase_who *who, struct store
         }
     }
     digest_hits_free(&hits);
+    return st;
 }
 
 /* Count the results of the patient that other hospitals publish: only they can erase them. */
-json_t *
-erase_other_holders(const struct network *n, const struct erase_who *who, struct store_txn *txn)
+enum status
+erase_other_holders(const struct network *n, const struct erase_who *who, struct store_txn *txn,
+                    json_t *list)
 {
     json_t *all = json_object();
-    json_t *list = json_array();
     uint16_t today = 0;
     const char *name;
     json_t *count;
-    (void)!token_day_of_ms(engine_now_ms(), &today);
-    for (size_t i = 0; i < who->named_count; i++) {
+    enum status st = token_day_of_ms(engine_now_ms(), &today);
+    for (size_t i = 0; st == STATUS_OK && i < who->named_count; i++) {
         struct patient_keys keys[NETWORK_KEY_EPOCHS_MAX];
         struct candidates found = {.at = NULL};
         for (size_t k = 0; k < n->epoch_count; k++) {
-            (void)!token_patient_keys(&n->epochs[k], who->named[i].type, who->named[i].value,
-                                      &keys[k]);
+            THEN(st, token_patient_keys(&n->epochs[k], who->named[i].type, who->named[i].value,
+                                        &keys[k]));
         }
-        if (candidates_find(txn, n->name, keys, n->epoch_count, token_quarter_of_day(0),
-                            token_quarter_of_day(today) + 1, &found) != STATUS_OK) {
-            found.count = 0;
-        }
+        THEN(st, candidates_find(txn, n->name, keys, n->epoch_count, token_quarter_of_day(0),
+                                 token_quarter_of_day(today) + 1, &found));
         for (size_t k = 0; k < found.count; k++) {
             const struct candidate *c = &found.at[k];
             if (c->state == CANDIDATE_LIVE &&
@@ -58,7 +58,8 @@ erase_other_holders(const struct network *n, const struct erase_who *who, struct
         sodium_memzero(keys, sizeof keys);
         candidates_free(&found);
     }
-    add_by_digest(n, who, txn, all);
+    THEN(st, add_by_digest(n, who, txn, all));
+    THEN(st, store_archive_status(txn));
     json_object_foreach(all, name, count)
     {
         const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, name);
@@ -66,7 +67,7 @@ erase_other_holders(const struct network *n, const struct erase_who *who, struct
                                               m == NULL ? name : m->name, "results", count));
     }
     json_decref(all);
-    return list;
+    return st;
 }
 
 enum status
