@@ -1,5 +1,6 @@
 #include "node/lookup/daemon/retained.h"
 
+#include "node/bundle/state.h"
 #include "node/logs/parties.h"
 #include "node/publish/erasure/erased.h"
 #include "node/recall/proof.h"
@@ -8,6 +9,7 @@
 
 /* Who does not answer for so long will find the result missing. */
 static const uint64_t KEPT_MS = UINT64_C(30) * 86400000;
+static const uint64_t FETCH_MS = 600000; /* A connected reader asks within seconds. */
 
 /* A row names the node.  Our log entry of a doubt names its member, and the NAMED rows tell
  * which of its members had a recalled result. */
@@ -101,6 +103,41 @@ awaits_recall(const struct network *n, struct store_txn *txn, uint64_t leaf, boo
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* A reader acknowledges a recall first, and then asks for the new value, by USB drive a round
+ * later.  Some readers never ask, so a connected one delays only an erasure that was waiting.
+ */
+static enum status
+awaits_fetch(const struct network *n, struct store_txn *txn, uint64_t leaf, const char *member,
+             bool *awaits)
+{
+    struct charter_settings settings = {0};
+    struct ledger_entry entry;
+    struct ledger_row row;
+    int64_t erased_s;
+    if (n->charter != NULL) {
+        charter_settings(n->charter, &settings);
+    }
+    enum status st = ledger_get(txn, n->pub.id, leaf, &row);
+    THEN(st, ledger_entry(txn, n->pub.id, leaf, &entry));
+    if (st != STATUS_OK || entry.replaces == NO_LEAF || row.continues != NO_LEAF ||
+        (settings.replication == CHARTER_FULL && !row.held)) {
+        return st == STATUS_NOT_FOUND ? STATUS_OK : st; /* There is no new value to ask for. */
+    }
+    TRY(erased_pending_since(txn, n->name, n->pub.id, leaf, &erased_s));
+    struct recall_row told = recall_row_of(RECALL_TOLD, "", n->pub.origin, entry.replaces);
+    bool begun = false;
+    while ((st = recall_row_next(txn, n->name, RECALL_LEAF, &told, &begun)) == STATUS_OK) {
+        struct recall_row reader = recall_row_of(RECALL_RELYING, told.who, n->pub.origin, leaf);
+        const bool was_waiting = erased_s != 0 && told.then_ms / 1000 >= (uint64_t)erased_s;
+        const bool by_drive = bundle_has_courier(txn, n->name, told.who, engine_now_ms());
+        const uint64_t until_ms = by_drive ? told.at_ms + KEPT_MS : told.then_ms + FETCH_MS;
+        *awaits |= (by_drive || was_waiting) && until_ms > (uint64_t)engine_now_ms() &&
+                   recall_row_get(txn, n->name, &reader) == STATUS_OK &&
+                   reader.what == RECALL_UNGIVEN && is_party(n, txn, &told, member);
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 enum status
 retained_is_needed(const struct network *n, struct store_txn *txn, uint64_t leaf,
                    const char *member, bool *needed)
@@ -116,6 +153,7 @@ retained_is_needed(const struct network *n, struct store_txn *txn, uint64_t leaf
     if (!*needed && member == NULL) {
         TRY(awaits_recall(n, txn, leaf, needed));
     }
+    TRY(awaits_fetch(n, txn, leaf, member, needed));
     return *needed ? STATUS_OK : is_undelivered(n, txn, leaf, member, needed);
 }
 
@@ -132,6 +170,7 @@ retained_is_only_disputed(const struct network *n, struct store_txn *txn, uint64
         return STATUS_OK;
     }
     TRY(is_undelivered(n, txn, *leaf, NULL, &undelivered));
+    TRY(awaits_fetch(n, txn, *leaf, NULL, &undelivered));
     return undelivered ? STATUS_OK : is_disputed(n, txn, *leaf, NULL, is);
 }
 

@@ -16,13 +16,23 @@ def scenario():
 
     publish("h1", "R2", 2, "4.20")
     recognizes("h2", 2, "4.20")
+    publish("h1", "R3", 3, "4.30")
+    recognizes("h2", 3, "4.30")
+    erase("h2", 3)  # It will acknowledge the recall, and not ask for the new value by itself.
     stop("h2")
+    publish("h1", "R3", 3, "6.30", "C")
+    erase("h1", 3)
     publish("h1", "R2", 2, "6.90", "C")
     run("h1", "erase", "--patient", RI(2), "--reason", "wish", "--yes", codes=(0, 1))  # This comes before the recall has begun.
     spread("h1", "h3")
     assert "6.90" not in text("h3", "lookup", "--patient", RI(2), "--all")
     start("h2")
     soon(lambda: "6.90" in text("h2", "recall", "list"), "the recall lacks the new value")
+    need(lambda: [bool(r.get("acknowledged_at")) for r in run("h1", "recall", "list")] == [True, True], lambda: run.out)
+    preview = "h1", "erase", "--patient", RI(3), "--dry-run"
+    assert must(*preview)[0]["left"] == 1, "the erasure does not wait for the reader's request"
+    sees("h2", 3, "6.30")
+    soon(lambda: must(*preview)[0]["left"] == 0, "the erasure still waits")
 
 
 main(scenario)

@@ -1,0 +1,25 @@
+"""By USB drive, a hospital acknowledges a recall before it asks for the new value.  An erasure waits for that request."""
+from lib import RI, carry, env, erase, main, must, publish, recognizes, run, soon, text, up
+
+
+def scenario():
+    env["HUREN_LOOKUP_TIMEOUT_MS"] = "500"  # No node answers by line.
+    up(usb=True, HR_REPLICATION="index")
+    carry()
+    for patient in 1, 2:
+        publish("h1", f"R{patient}", patient, "4.10")
+        recognizes("h2", patient, "4.10")
+    for patient in 1, 2:
+        publish("h1", f"R{patient}", patient, f"6.9{patient}", "C")
+    erase("h1", 1)
+    carry()
+    carry()
+    for patient in 1, 2:
+        erase("h1", patient)
+    for patient in 1, 2:
+        soon(lambda: f"6.9{patient}" in text("h2", "recall", "list"), f"the recall lacks the new value of patient {patient}")
+    for patient in 1, 2:
+        assert must("h1", "erase", "--patient", RI(patient), "--reason", "wish", "--yes")[0]["left"] == 0, run.out
+
+
+main(scenario)
