@@ -62,6 +62,10 @@ channels_keep_senders(struct store_txn *txn, const char *network)
     for (size_t at = 0; at < count; at += strlen(names + at) + 1) {
         text_show(text_view(names + at), name + 1, sizeof name - 1);
         TRY(store_kv_put(txn, SPACE_SENDERS, text_view(""), text_view(name), text_view("")));
+        if (text_is_any(text_view(name), "=FHIR|=WST500")) { /* See daemon/assumptions.h. */
+            TRY(store_kv_put(txn, SPACE_ASSUMED, text_view(network), text_view(name + 1),
+                             text_view("")));
+        }
     }
     return STATUS_OK;
 }

@@ -15,6 +15,7 @@
 
 enum { TASK_S = 30 * 86400, TASKS_MAX = 20, ROW_CHARS = 180 };
 enum { WHY_OPTED_OUT = 8 }; /* Opened.why of log.proto */
+static const char documents[] = "FHIR|WST500";
 
 /* Act for this member, and find out whether the report was ever published as its own. */
 static enum status
@@ -123,6 +124,22 @@ repeat_opt_outs(struct network *n, struct publisher *p)
     return engine_publisher(n, p->txn, &p);
 }
 
+static enum status
+repeat_after_upgrade(struct network *n, struct publisher *p, const char *sender)
+{
+    char member[INSTITUTION_CHARS_MAX + 1];
+    if (!text_is_any(text_view(sender), documents) ||
+        acting_next_clinic(n, &(size_t){0}) == NULL) {
+        return STATUS_OK;
+    }
+    snprintf(member, sizeof member, "%s", p->context->member);
+    enum status st =
+        store_kv_drop(p->txn, SPACE_ASSUMED, text_view(n->name), text_view(sender));
+    THEN(st, repeat_opt_outs(n, p));
+    THEN(st, engine_publisher_for(n, member, p->txn, &p));
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 enum status
 assumptions_apply(struct network *n, struct publisher *p, const json_t *meta,
                   const struct publish_message *m, Hr__Report *report)
@@ -130,6 +147,7 @@ assumptions_apply(struct network *n, struct publisher *p, const json_t *meta,
     json_t *assumed = json_object_get(meta, "assumed"), *text;
     const char *system, *sender = report->sending_application;
     bool is_new_issuer = false;
+    TRY(repeat_after_upgrade(n, p, sender));
     json_object_foreach(assumed, system, text)
     {
         char row[ROW_CHARS];
@@ -165,6 +183,9 @@ restrict_if_assumed(void *ctx, const Hr__Identifier *id, struct ledger_row *row)
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
     const char *sender = report->sending_application;
+    if (reading == NULL && text_is_any(text_view(sender), documents)) {
+        return opt_out_restrict_row(p, id, row);
+    }
     snprintf(prefix, sizeof prefix, "%s,member,", sender[0] == '\0' ? "*" : sender);
     const struct view facility = text_trim(text_view(json_text(reading, "facility")));
     struct view name = text_view(prefix), value;

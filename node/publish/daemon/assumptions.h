@@ -1,6 +1,10 @@
 /* assumptions.h: the daemon's side of the facts that took a default although they were stated
  * (import/unexplained.h).  Each becomes a task.  A row of SPACE_ASSUMED is named by the cells
- * "sender,system,code" of the code map row that would explain it. */
+ * "sender,system,code" of the code map row that would explain it.
+ *
+ * Release 0.6.0 took a document that names a clinic by its code for the host's.  An upgrade
+ * leaves a row "FHIR" or "WST500", and the next such document applies the clinics' opt-outs
+ * again. */
 #ifndef NODE_PUBLISH_DAEMON_ASSUMPTIONS_H
 #define NODE_PUBLISH_DAEMON_ASSUMPTIONS_H
 

@@ -1,13 +1,37 @@
 """PROGRAM HUREN CHECKOUT OLD_HUREN: see ../known_senders.sh.  The helpers are those of tests/cases/known."""
+import json
 import os
 import sys
 
 from lib import (RI, edit, hidden_from, hl7, homes, hours, look, main, must, not_offered, potassium, preselected, program, publish, restart, run, sees,
-                 size, soon, start, stop, table, text, todo, up)
+                 size, soon, start, stop, table, text, today, todo, up, write)
 
 
 def from_clinic(report, patient, value, status="F"):
     must("h1", "import", edit(hl7(report, patient, value, status), "|HOSP|", "|石桥卫生院|"))
+
+
+def document(patient, issuer):
+    value = dict(resourceType="Observation", id="k", status="final", code={"coding": [{"system": "http://loinc.org", "code": "2823-3"}]},
+                 valueQuantity={"value": 4.1, "unit": "mmol/L"})
+    must("h1", "import", write("r.json", json.dumps(dict(
+        resourceType="DiagnosticReport", identifier=[{"value": f"F{patient}"}], status="final", code={"text": "电解质"},
+        subject={"identifier": {"system": "urn:oid:2.16.156.10011.1.3", "value": RI(patient)[3:]}},
+        effectiveDateTime=today(-1) + "T08:00:00+08:00", performer=[{"reference": "#o"}], result=[{"reference": "#k"}],
+        contained=[dict(resourceType="Organization", id="o", identifier=[{"value": issuer}]), value]))))
+
+
+def check_documents():
+    document(42, "h3")
+    document(43, "h1")
+    hidden_from("h2", 40, "release 0.6.0 took the clinic's document for the host's")
+    for patient, issuer in (41, "h1"), (42, "h3"):
+        sees("h2", patient, "4.1")
+        assert look.answer["results"][0]["issuer"] == issuer, run.out
+    for patient in 43, 41:
+        must("h1:h3", "optout", "out", "--patient", RI(patient))
+    hidden_from("h2", 41, "her earlier document may be the clinic's")
+    sees("h2", 43, "4.1")
 
 
 def feed(n):
@@ -36,11 +60,15 @@ def scenario():
     must("h1", "source", "remove", "sh")
     drug = table("d.csv", potassium("M1", 34, ">=4", 项目代码="OXA", 项目名称="苯唑西林", 单位="μg/mL", 参考区间="", 药敏结果="R"))
     run("h1", "import", drug)
+    for patient in 40, 41:
+        document(patient, "h3")
+    must("h1:h3", "optout", "out", "--patient", RI(40))
     entries = size("h1")
     del program["h1"]
     restart("h1")
     assert size("h1") == entries, "the upgrade has published something"
     assert [(r["outcome"], r["items"][0]["flags"]) for r in run("h1", "import", drug)] == [("repeat", ["R"])], run.said
+    check_documents()
     feed(20)
     hidden_from("h2", 31, "she opted out at the clinic before the upgrade")
     sees("h2", 32, "4.10")
