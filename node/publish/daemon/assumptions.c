@@ -10,7 +10,6 @@
 #include "node/publish/opt_out_act.h"
 #include "node/publish/readings.h"
 #include "proto/bigend.h"
-#include "store/archive.h"
 #include "store/kv.h"
 
 enum { TASK_S = 30 * 86400, TASKS_MAX = 20, ROW_CHARS = 180 };
@@ -109,10 +108,6 @@ repeat_opt_outs(struct network *n, struct publisher *p)
     TRY(store_log_get(p->txn, n->exch.id, &log));
     for (uint64_t i = 0; i < log.size; i++) {
         st = store_entry_get(p->txn, log.id, i, &bytes);
-        if (st == STATUS_IO) { /* A lost archive block has its own alarm, and stops no feed. */
-            i |= ARCHIVE_BLOCK_ENTRIES - 1;
-            continue;
-        }
         if (st == STATUS_OK && text_begins(bytes, opened_tag)) {
             struct pb_box box;
             st = pb_open(&box, &hr__exch_entry__descriptor, bytes, STORE_SALT_TEXT_BYTES_MAX);
