@@ -13,6 +13,7 @@
 #include "node/charter/rights.h"
 #include "node/engine/parts.h"
 #include "node/engine/witness_routes.h"
+#include "node/erase/daemon/erase.h"
 #include "node/gossip/catch_up.h"
 #include "node/rules/daemon/packs.h"
 #include "node/source/daemon/sources.h"
@@ -154,6 +155,10 @@ make_state(struct state_run *r)
     struct network *n = r->network;
     struct store_txn *txn;
     const struct own_log *const logs[] = {&n->pub, &n->exch};
+    if (!n->engine->daemon && engine_is_erasing(n->engine)) {
+        r->until_ms = net_time_ms() + SIGN_WAIT_MS;
+        return;
+    }
     for (size_t i = 0; i < 2; i++) {
         if (logs[i]->dirty && gossip_may_sign(n->gossip, text_view(logs[i]->origin)) &&
             net_time_ms() < r->until_ms) {
@@ -199,6 +204,7 @@ engine_bundle_state_call(struct network *n, const struct call *call, struct call
         memcpy(r->institution, institution, strlen(institution) + 1);
     }
     *waiting_in(n) = r;
+    engine_erase_overdue(n);
 }
 
 /* ---- the signing gate ---- */

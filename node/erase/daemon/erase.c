@@ -16,6 +16,7 @@
 #include "node/engine/parts.h"
 #include "node/erase/daemon/erase.h"
 #include "node/lookup/daemon/lookup.h"
+#include "node/lookup/daemon/retained.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/numbers.h"
 
@@ -578,9 +579,11 @@ engine_erase_call(struct network *n, const struct call *call, struct call_sink *
 
 /* ---- after a start ---- */
 
-/* Go on with one person of whom something is left.  *found: there is one. */
+/* Go on with the next person, if her erasure is open and began by `until_s`.  *found: there is
+ * a next one. */
 static enum status
-resume(struct network *n, struct store_txn *txn, uint8_t person[HANDLE_BYTES], bool *found)
+resume(struct network *n, struct store_txn *txn, int64_t until_s, uint8_t person[HANDLE_BYTES],
+       bool *found)
 {
     struct pb_box box;
     struct publisher p;
@@ -588,7 +591,8 @@ resume(struct network *n, struct store_txn *txn, uint8_t person[HANDLE_BYTES], b
     pb_box_init(&box);
     enum status st = erased_next(txn, n->name, person, &box.arena, &said);
     *found = st == STATUS_OK;
-    struct erasing *g = st == STATUS_OK && said->open ? begin(n, said->member, &nobody) : NULL;
+    const bool is_due = *found && said->open && said->at <= until_s;
+    struct erasing *g = is_due ? begin(n, said->member, &nobody) : NULL;
     if (g != NULL) {
         const Hr__KnownPerson known = {.sealed = said->sealed};
         const Hr__Identifier *id;
@@ -617,7 +621,7 @@ resume(struct network *n, struct store_txn *txn, uint8_t person[HANDLE_BYTES], b
 }
 
 static void
-resume_all(struct network *n)
+resume_all(struct network *n, int64_t until_s)
 {
     uint8_t person[HANDLE_BYTES] = {0};
     struct store_txn *txn;
@@ -625,9 +629,17 @@ resume_all(struct network *n)
     if (!found) {
         return;
     }
-    while (found && resume(n, txn, person, &found) == STATUS_OK) {
+    while (found && resume(n, txn, until_s, person, &found) == STATUS_OK) {
     }
     store_abort(txn);
+}
+
+void
+engine_erase_overdue(struct network *n)
+{
+    if (!n->engine->daemon && engine_can_publish(n)) {
+        resume_all(n, engine_now_ms() / 1000 - RETAINED_S);
+    }
 }
 
 bool
@@ -658,7 +670,7 @@ look_at_all(struct engine *e, int64_t now_ms)
         }
 
         if (again) {
-            resume_all(n);
+            resume_all(n, INT64_MAX);
         }
     }
 }
@@ -720,12 +732,12 @@ on_changed(struct network *n, unsigned what)
     }
     if ((what & CHANGED_REBUILT) != 0 && publishing_in(n)->erased_again) {
         engine_wipe_soon(n->engine);
-        resume_all(n); /* also without a daemon: an offline node may never run one */
+        resume_all(n, INT64_MAX); /* also without a daemon: an offline node may never run one */
     }
 }
 
-static bool
-owes(const struct engine *e)
+bool
+engine_is_erasing(const struct engine *e)
 {
     return erase_of(e)->erasings != NULL;
 }
@@ -736,7 +748,7 @@ static const struct part_call calls[] = {
     {0}};
 
 const struct part engine_erase_part = {.state_bytes = sizeof(struct erase_home),
-                                       .owes = owes,
+                                       .owes = engine_is_erasing,
                                        .calls = calls,
                                        .changed = on_changed,
                                        .close = on_close,

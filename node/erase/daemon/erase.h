@@ -124,6 +124,11 @@ MUST_USE enum status erase_find_linked(struct network *n, struct erase_who *who,
 /* erase/daemon/erase.c: begin to erase what is older than is kept.  False: not now. */
 MUST_USE bool engine_erase_older(struct network *n);
 
+/* On a node without a daemon, continue the open erasures whose waiting time is over.  An
+ * earlier attempt could delete a corrected value that is still on the drive. */
+void engine_erase_overdue(struct network *n);
+bool engine_is_erasing(const struct engine *e);
+
 /* erase/daemon/wipe.c: let what was noted (STORE_WIPE_NAME) leave the file now; a command does
  * it when it ends. */
 void engine_wipe_soon(struct engine *e);

@@ -7,8 +7,7 @@
 #include "node/recall/recall.h"
 #include "node/recall/rows.h"
 
-/* Who does not answer for so long will find the result missing. */
-static const uint64_t KEPT_MS = UINT64_C(30) * 86400000;
+static const uint64_t KEPT_MS = UINT64_C(1000) * RETAINED_S;
 static const uint64_t FETCH_MS = 600000; /* A connected reader asks within seconds. */
 
 /* A row names the node.  Our log entry of a doubt names its member, and the NAMED rows tell

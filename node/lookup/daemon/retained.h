@@ -5,6 +5,9 @@
 
 #include "node/engine/engine.h"
 
+/* Who does not answer for so long will find the result missing. */
+enum { RETAINED_S = 30 * 86400 };
+
 /* Does `member` dispute this result of ours, or is it being told of it as a correction?  NULL
  * means any member. */
 MUST_USE enum status retained_is_needed(const struct network *n, struct store_txn *txn,

@@ -1,4 +1,7 @@
-"""By USB drive, a hospital acknowledges a recall before it asks for the new value.  An erasure waits for that request."""
+"""By USB drive, a hospital acknowledges a recall before it asks for the new value.  An erasure waits for that request,
+and completes without a daemon."""
+import glob
+
 from lib import RI, carry, env, erase, main, must, publish, recognizes, run, soon, text, up
 
 
@@ -18,8 +21,11 @@ def scenario():
         erase("h1", patient)
     for patient in 1, 2:
         soon(lambda: f"6.9{patient}" in text("h2", "recall", "list"), f"the recall lacks the new value of patient {patient}")
-    for patient in 1, 2:
-        assert must("h1", "erase", "--patient", RI(patient), "--reason", "wish", "--yes")[0]["left"] == 0, run.out
+    assert must("h1", "erase", "--patient", RI(1), "--reason", "wish", "--yes")[0]["left"] == 0, run.out
+    env.update(LD_PRELOAD=glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0], FAKETIME=f"{int(env.get('FAKETIME', 0)) + 31 * 86400:+}")
+    for remaining in 1, 0:
+        assert run("h1", "erase", "--patient", RI(2), "--reason", "wish", "--dry-run")[0]["results"] == remaining, run.out
+        carry()
 
 
 main(scenario)
