@@ -9,6 +9,7 @@
 #include "node/publish/admit.h"
 #include "node/publish/claims.h"
 #include "node/publish/critical.h"
+#include "node/publish/erasure/erased_persons.h"
 #include "node/publish/journal/withdrawals.h"
 #include "node/publish/legacy_rows.h"
 #include "node/publish/local_patients.h"
@@ -508,7 +509,14 @@ add_admitted(struct adding *a, struct publish_result *result)
     if (a->m != m && a->left.count == 0) {
         TRY(readings_add_numbers(p, m));
     }
-    const enum status st = add(a);
+    enum status st = add(a);
+    const bool outlives_erasure =
+        a->admission == ADMIT_ERASED && (p->refilled || p->step_count > 0);
+    for (size_t i = 0; outlives_erasure && i < a->named.count; i++) {
+        uint8_t person[HANDLE_BYTES];
+        identity_person(publish_identity_key(p->context), a->named.ids[i], person);
+        THEN(st, erased_reopen(p, person));
+    }
     if (a->needs_codes) {
         result->outcome = PUBLISH_NEEDS_CODES;
     } else if (st == STATUS_OK) {

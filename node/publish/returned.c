@@ -7,6 +7,7 @@
 #include "node/attachments/references.h"
 #include "node/publish/codings.h"
 #include "node/publish/critical.h"
+#include "node/publish/erasure/erased_persons.h"
 #include "node/publish/journal/withdrawals.h"
 #include "node/publish/legacy_rows.h"
 #include "node/publish/part.h"
@@ -613,10 +614,17 @@ find_replayed(struct publisher *p, const struct publish_message *m, const struct
      * would prove it were erased with the former patient. */
     bool moved = false;
     st = st == STATUS_OK && versions.lacking ? numbers_moved_since(p, m->sent_s, &moved) : st;
+    /* The same holds for one that is older than an erasure, which kept the last version. */
+    int64_t erased_s = 0;
+    for (size_t i = 0; p->erased && versions.lacking && erased_s == 0 && i < people->current;
+         i++) {
+        THEN(st, erased_until(p, m->report, people->ids[i], &erased_s));
+    }
+    const bool is_past = moved || m->sent_s < erased_s;
     bool *each = report_alloc(p->arena, m->report->n_items + 1);
     for (size_t i = 0; each != NULL && i < m->report->n_items; i++) {
         each[i] =
-            moved || holds_result(&versions, m, m->report->items[i], m->sent_s < restored_s);
+            is_past || holds_result(&versions, m, m->report->items[i], m->sent_s < restored_s);
     }
     *replayed = each;
     return each == NULL ? STATUS_NO_MEMORY : st;

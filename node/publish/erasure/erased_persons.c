@@ -161,6 +161,18 @@ read_returned(struct publisher *p, const Hr__Report *report, const Hr__Identifie
                                                 : x.status;
 }
 
+enum status
+erased_reopen(struct publisher *p, const uint8_t person[HANDLE_BYTES])
+{
+    Hr__ErasedPerson *said = NULL;
+    const enum status st = erased_get(p->txn, p->context->network, person, &p->opened, &said);
+    if (st != STATUS_OK || said->open || erased_is_lifted(said)) {
+        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    }
+    said->open = true;
+    return erased_put(p->txn, p->context->network, person, said);
+}
+
 /* ---- messages ---- */
 
 enum status

@@ -34,6 +34,9 @@ MUST_USE enum status erased_next(struct store_txn *txn, const char *network,
 MUST_USE enum status erased_begin(struct publisher *p, const uint8_t person[HANDLE_BYTES],
                                   Hr__ErasedPerson *said);
 
+/* A result of this person came back after a restore: let an erasure in force search again. */
+MUST_USE enum status erased_reopen(struct publisher *p, const uint8_t person[HANDLE_BYTES]);
+
 /* Store and journal that old results of this person may be published again.
  * STATUS_NOT_FOUND: no erasure of the person is in force. */
 MUST_USE enum status erased_lift(struct publisher *p, const uint8_t person[HANDLE_BYTES]);
