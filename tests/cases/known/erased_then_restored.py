@@ -11,6 +11,7 @@ def is_erased():
 def scenario():
     up(4)
     sent = [publish("h1", "R1", 1, "4.10"), *(publish("h1", "R1", 1, value, "C") for value in ("4.20", "4.30"))]
+    shown("h1", 1, "4.30")  # Its text makes the restored node erase again, with the earlier versions.
     must("h1", "backup", work + "/backup")
     sent.append(publish("h1", "R1", 1, "6.90", "C"))
     shown("h2", 1, "6.90")
