@@ -22,7 +22,10 @@ def scenario():
     for patient in 1, 2:
         soon(lambda: f"6.9{patient}" in text("h2", "recall", "list"), f"the recall lacks the new value of patient {patient}")
     assert must("h1", "erase", "--patient", RI(1), "--reason", "wish", "--yes")[0]["left"] == 0, run.out
-    env.update(LD_PRELOAD=glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0], FAKETIME=f"{int(env.get('FAKETIME', 0)) + 31 * 86400:+}")
+    if "HR_DATE_LIBRARY" in env:  # Under another library, the files of a scenario would have other times, as if they were copied.
+        env["HR_AHEAD_S"] = str(31 * 86400)
+    else:
+        env.update(LD_PRELOAD=glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0], FAKETIME="+31d")
     for remaining in 1, 0:
         assert run("h1", "erase", "--patient", RI(2), "--reason", "wish", "--dry-run")[0]["results"] == remaining, run.out
         carry()

@@ -10,7 +10,7 @@ printf '%s\n' "$@" | PATH=/usr/bin:/bin:$PATH xargs -P "${JOBS:-3}" --process-sl
 for name; do
     if [ "$(cat "$said/$name.exit")" = 0 ]; then echo "right      $name"; continue; fi
     grep -q '^WRONG:' "$said/$name" && echo "WRONG      $name" || echo "NOT TRIED  $name (counts as wrong)"
-    wrong=$((wrong + 1)); grep -v '^note:' "$said/$name" | head -3 | sed 's/^WRONG: *//; s/^/           /'
+    wrong=$((wrong + 1)); grep -v '^note:' "$said/$name" | tail -12 | sed 's/^WRONG: *//; s/^/           /'
 done
 echo "$wrong of $# wrong"
 [ $wrong = 0 ]
