@@ -133,6 +133,8 @@ fill() { # NUMBER REPORTS ROOM DURING
     before=$(entries "$h2" h2/pub)
     leave "$3"
     expect 2 --home "$h2" import "$work/c.hl7"
+    # Take the rest at once.  After two idle seconds the node would write its index, which can leave free pages that no ballast takes.
+    [ "$1" -gt 1 ] || head -c 100000000 /dev/zero >>"$h2/ballast" 2>/dev/null || true
     err_has "nothing of this part was stored: store is full, .* used and .* kept for look-ups and answers: make room on the disk of .*import the file again"
     acked=$(grep -c ": published$" "$work/out" || true)
     [ "$acked" -gt 0 ] || [ "$1" -gt 1 ] || fail "nothing was taken before the disk was full"
