@@ -315,6 +315,14 @@ hash_row(enum store_db db, struct view key, struct view value, struct hash *rows
              db == DB_RECORDS ? view_of(NULL, 0) : value, rows);
 }
 
+/* New patients are spread over all rows of persons, so each one changes another stretch. */
+static uint32_t
+stretch_rows(enum store_db db, struct view key)
+{
+    const bool is_person = db == DB_KV && key.bytes[0] == SPACE_PERSONS;
+    return is_person ? STRETCH_ROWS / 8 : STRETCH_ROWS;
+}
+
 /* Stretches begin at keys that their own bytes choose, so that a new row changes only its own.
  */
 static enum status
@@ -337,7 +345,7 @@ write_table(struct run *r, enum store_db db)
             st = STATUS_CORRUPT;
             break;
         }
-        if (crc32_of(key) % STRETCH_ROWS == 0) {
+        if (crc32_of(key) % stretch_rows(db, key) == 0) {
             struct change_key at = {.count = (uint16_t)key.count};
             memcpy(at.bytes, key.bytes, key.count);
             st = end_stretch(r, &m, &rows, &at);
