@@ -7,7 +7,8 @@
 
 enum {
     NOTICE_S = 3, /* A member repeats its notice every second while it holds. */
-    OVERDUE_MS = 3000
+    OVERDUE_MS = 3000,
+    DIGEST_OVERDUE_MS = 60 * 1000 /* In a province, a digest may take several slow rounds. */
 };
 
 bool
@@ -79,6 +80,12 @@ is_copied(const struct gossip *g, const struct glog *log)
     return log->parts.log == ORIGIN_PUB && !log->own && !log->far && log_wants_entries(g, log);
 }
 
+static bool
+lacks_digest(const struct glog *log)
+{
+    return log->far && !log->frozen && log->digests.newest < log->digests.announced;
+}
+
 bool
 gossip_catches_up_with(struct gossip *g, const char *institution)
 {
@@ -88,7 +95,8 @@ gossip_catches_up_with(struct gossip *g, const char *institution)
     }
     for (size_t i = 0; i < g->log_count; i++) {
         const struct glog *log = g->logs[i];
-        if (log->size < log->wanted.size && is_copied(g, log) &&
+        const bool lacks_entries = log->size < log->wanted.size && is_copied(g, log);
+        if ((lacks_entries || lacks_digest(log)) &&
             strcmp(log->parts.institution, institution) == 0) {
             return true;
         }
@@ -101,6 +109,9 @@ gossip_overdue_author(const struct gossip *g, size_t number, int64_t now_ms)
 {
     assert(number < g->log_count);
     const struct glog *log = g->logs[number];
+    if (lacks_digest(log) && now_ms >= log->digests.announced_ms + DIGEST_OVERDUE_MS) {
+        return log->parts.institution;
+    }
     const bool is_late =
         log->size < log->awaited_size && now_ms >= log->awaited_ms + OVERDUE_MS;
     return is_late && is_copied(g, log) ? log->parts.institution : NULL;

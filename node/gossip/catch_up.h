@@ -26,11 +26,12 @@ bool gossip_says_incomplete(const struct gossip *g, const char *institution);
 /* The gaps that this member reported when it was last heard, or NULL. */
 const struct gaps *gossip_gaps(const struct gossip *g, const char *institution);
 
-/* Is this member connected, while its frontier, checkpoints or entries have yet to arrive? */
+/* Is this member connected, while its frontier, checkpoints, entries or digests have yet to
+ * arrive? */
 bool gossip_catches_up_with(struct gossip *g, const char *institution);
 
-/* The author of log `number` (gossip_log_get) if it has signed results that should have arrived
- * by now; else NULL. */
+/* The author of log `number` (gossip_log_get) if it has signed results, or announced a digest,
+ * that should have arrived by now; else NULL. */
 const char *gossip_overdue_author(const struct gossip *g, size_t number, int64_t now_ms);
 
 #endif

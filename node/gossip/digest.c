@@ -35,9 +35,15 @@ digest_is_awaited(const struct step *s, const struct glog *log)
 void
 digest_shown(struct step *s, const struct gpeer *p, struct glog *log, uint64_t newest)
 {
-    if (!log->own && newest > log->digests.newest) {
-        log->digests.shown = newest;
-        log->digests.session = p->session;
+    struct gdigests *d = &log->digests;
+    const bool is_author = !p->bundle && strcmp(p->institution, log->parts.institution) == 0;
+    if (is_author && (d->newest >= d->announced || newest < d->announced)) {
+        d->announced = newest;
+        d->announced_ms = s->e->now_ms;
+    }
+    if (!log->own && newest > d->newest) {
+        d->shown = newest;
+        d->session = p->session;
         log_due(s->g, log);
     }
 }

@@ -13,6 +13,7 @@
 #include "crypto/tlog/origin.h"
 #include "node/digest/collection.h"
 #include "node/digest/make.h"
+#include "node/gossip/catch_up.h"
 #include "node/gossip/range.h"
 #include "node/logs/candidates.h"
 #include "proto/log.pb-c.h"
@@ -114,30 +115,37 @@ publish(unsigned count, uint8_t note[2048], size_t *note_count)
     return c;
 }
 
-/* h2 connects, pushes its head, and shows in a round which digest it has. */
+/* The peer shows in a round which digest of h2 it has. */
+static void
+show_digest(uint64_t newest)
+{
+    char text[FRONTIER_LINE_CHARS_MAX + 1], *lines[] = {text};
+    Hr__Frontier all = HR__FRONTIER__INIT;
+    tick(1000);
+    const struct gossip_action *asked = action(GOSSIP_SEND, FRAME_FRONTIER, 0);
+    assert_non_null(asked);
+    const struct frontier_line line = {
+        .what = FRONTIER_DIGEST, .name = text_view(ORIGIN), .number = newest};
+    (void)frontier_write(&line, text);
+    all.lines = lines;
+    all.n_lines = 1;
+    all.all = true;
+    frame(5, asked->request, FRAME_FRONTIER | FRAME_ANSWER, &all.base, (struct view){0});
+}
+
+/* h2 connects, pushes its head, and shows its digest. */
 static void
 meet(const struct checkpoint *c, const uint8_t *note, size_t note_count)
 {
-    char text[FRONTIER_LINE_CHARS_MAX + 1], *lines[] = {text};
     char origin[sizeof ORIGIN];
     Hr__HeadTell head;
-    Hr__Frontier all = HR__FRONTIER__INIT;
     memcpy(origin, ORIGIN, sizeof ORIGIN);
     hr__head_tell__init(&head);
     up(5, "h2");
     head.origin = origin;
     head.note = (ProtobufCBinaryData){note_count, (uint8_t *)(uintptr_t)note};
     frame(5, 0, FRAME_HEAD, &head.base, (struct view){0});
-    tick(1000);
-    const struct gossip_action *asked = action(GOSSIP_SEND, FRAME_FRONTIER, 0);
-    assert_non_null(asked);
-    const struct frontier_line line = {
-        .what = FRONTIER_DIGEST, .name = text_view(ORIGIN), .number = c->size};
-    (void)frontier_write(&line, text);
-    all.lines = lines;
-    all.n_lines = 1;
-    all.all = true;
-    frame(5, asked->request, FRAME_FRONTIER | FRAME_ANSWER, &all.base, (struct view){0});
+    show_digest(c->size);
 }
 
 /* What h2 answers to our request for digests; `change` is added to a byte of each set. */
@@ -214,11 +222,9 @@ a_log_of_no_neighbour_is_known_by_its_digests(void **state)
     assert_non_null(action(GOSSIP_SEND, FRAME_RANGE, 0));
 }
 
-/* A hospital that joined later has no head of such a log, and no entry. */
 static void
-digests_are_known_after_a_start(void **state)
+start_with_a_digest(void)
 {
-    (void)state;
     uint8_t note[2048];
     size_t n;
     struct store_txn *from, *t;
@@ -231,8 +237,57 @@ digests_are_known_after_a_start(void **state)
     assert_int_equal(store_commit(t), STATUS_OK);
     store_abort(from);
     tick(1000); /* the first step reads the store */
+}
+
+/* A hospital that joined later has no head of such a log, and no entry. */
+static void
+digests_are_known_after_a_start(void **state)
+{
+    (void)state;
+    start_with_a_digest();
     assert_true(their_state().far);
     assert_int_equal(their_state().digest_to, 30);
+}
+
+static bool
+is_overdue_in(int64_t ms)
+{
+    return gossip_overdue_author(g, gossip_log_count(g) - 1, clock_ms + ms) != NULL;
+}
+
+static void
+an_announced_digest_is_missed_until_it_is_here(void **state)
+{
+    (void)state;
+    uint8_t note[2048];
+    size_t n;
+    start_with_a_digest();
+    up(5, "h2");
+    show_digest(publish(30, note, &n).size);
+    Hr__HeadTell none = HR__HEAD_TELL__INIT; /* h2 knows none of our own logs. */
+    none.status = STATUS_NOT_FOUND;
+    const struct gossip_action *asked;
+    for (size_t i = 0; (asked = action(GOSSIP_SEND, FRAME_HEAD, i)) != NULL; i++) {
+        frame(5, asked->request, FRAME_HEAD | FRAME_ANSWER, &none.base, (struct view){0});
+    }
+    assert_false(is_overdue_in(10000));
+    assert_true(is_overdue_in(60000));
+    assert_true(gossip_catches_up_with(g, "h2"));
+    answer(action(GOSSIP_SEND, FRAME_DIGEST, 0), 0);
+    store_it(action(GOSSIP_STORE_DIGESTS, 0, 0));
+    assert_false(is_overdue_in(60000));
+    assert_false(gossip_catches_up_with(g, "h2"));
+}
+
+static void
+the_claim_of_a_third_member_makes_no_digest_overdue(void **state)
+{
+    (void)state;
+    start_with_a_digest();
+    up(5, "h1");
+    show_digest(1000);
+    assert_non_null(action(GOSSIP_SEND, FRAME_DIGEST, 0));
+    assert_false(is_overdue_in(60000));
 }
 
 static void
@@ -323,19 +378,8 @@ a_digest_under_another_tree_than_ours_proves_a_fork(void **state)
     size_t n;
     struct checkpoint c = publish(30, note, &n);
     keep_another_tree(c.size);
-    char text[FRONTIER_LINE_CHARS_MAX + 1], *lines[] = {text};
-    Hr__Frontier all = HR__FRONTIER__INIT;
     up(5, "h2");
-    tick(1000);
-    const struct gossip_action *asked = action(GOSSIP_SEND, FRAME_FRONTIER, 0);
-    assert_non_null(asked);
-    const struct frontier_line line = {
-        .what = FRONTIER_DIGEST, .name = text_view(ORIGIN), .number = c.size};
-    (void)frontier_write(&line, text);
-    all.lines = lines;
-    all.n_lines = 1;
-    all.all = true;
-    frame(5, asked->request, FRAME_FRONTIER | FRAME_ANSWER, &all.base, (struct view){0});
+    show_digest(c.size);
     answer(action(GOSSIP_SEND, FRAME_DIGEST, 0), 0);
     assert_null(action(GOSSIP_STORE_DIGESTS, 0, 0));
     assert_non_null(action(GOSSIP_STORE_FORK, 0, 0));
@@ -361,6 +405,8 @@ main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_log_of_no_neighbour_is_known_by_its_digests),
         TEST(digests_are_known_after_a_start),
+        TEST(an_announced_digest_is_missed_until_it_is_here),
+        TEST(the_claim_of_a_third_member_makes_no_digest_overdue),
         TEST(a_log_without_digests_is_followed_whole),
         TEST(a_digest_that_is_not_that_of_the_log_is_not_kept),
         TEST(a_digest_under_another_tree_than_ours_proves_a_fork),
