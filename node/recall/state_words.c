@@ -13,7 +13,8 @@ recall_state_words(const char *state)
         {"uncompared", N_("the report was corrected; this node cannot tell whether this result "
                           "changed")},
         {"withdrawn", N_("withdrawn, with no new value")},
-        {"restricted", N_("the corrected report is restricted: ask its issuer")}};
+        {"restricted",
+         N_("the corrected report is restricted or erased: ask its issuer for the new value")}};
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
         if (strcmp(state, all[i].state) == 0) {
             return _(all[i].words);

@@ -26,7 +26,8 @@ what_became(const Hr__Answer__Correction *c, char out[SENTENCE_CHARS])
                  _("the report with %s was CORRECTED; the new value has not arrived yet"), old);
     } else if (c->state == HR__ANSWER__CORRECTION__STATE__restricted) {
         snprintf(out, SENTENCE_CHARS,
-                 _("the report with %s was CORRECTED and is restricted now; ask its issuer"),
+                 _("the report with %s was CORRECTED and is restricted or erased now; ask its "
+                   "issuer for the new value"),
                  old);
     } else if (c->state == HR__ANSWER__CORRECTION__STATE__uncompared) {
         snprintf(

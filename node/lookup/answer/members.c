@@ -211,7 +211,8 @@ static const struct answer_member correction[] = {
     {"issuer_name", "Its name.", ALWAYS},
     {"state",
      "What became of the value. awaited: the new version has not arrived; restricted: its "
-     "issuer has not released it; uncompared: this node cannot tell whether the value changed.",
+     "issuer has not released it, or has erased it; uncompared: this node cannot tell whether "
+     "the value changed.",
      ALWAYS},
     {"used_value", "The value that was used, with its unit; null: a long text.", OR_NULL},
     {"new_value", "The value that stands now; null: none, not known, or a long text.", OR_NULL},

@@ -109,6 +109,13 @@ search_rows(struct search *s, const struct lookup_leaf *leaf)
     }
 }
 
+/* A look-up ignores an erased version that nobody here used, but it may be the correction. */
+static bool
+is_erased(const struct candidate *c)
+{
+    return c->state == CANDIDATE_ERASED || (c->state == CANDIDATE_IGNORED && c->unused);
+}
+
 static void
 search_version(struct search *s, const struct candidate *c)
 {
@@ -134,7 +141,8 @@ search_version(struct search *s, const struct candidate *c)
         search_rows(s, leaf);
     } else if (item == NULL || candidate_may_hold(c, item->number)) {
         s->unread = true;
-        s->restricted = s->restricted || (leaf != NULL && leaf->state == LOOKUP_HELD);
+        s->restricted =
+            s->restricted || is_erased(c) || (leaf != NULL && leaf->state == LOOKUP_HELD);
     }
 }
 
@@ -189,8 +197,8 @@ search_from(struct search *s, const struct candidate *first)
     for (const struct candidate *c = first;
          st == STATUS_OK && c < found->at + found->count && c->log == first->log; c++) {
         const struct candidate *before = predecessor_of(found, c);
-        if (c == first ||
-            (before != NULL && heir[before - found->at] && c->state != CANDIDATE_IGNORED)) {
+        const bool is_valid = c->state != CANDIDATE_IGNORED || is_erased(c);
+        if (c == first || (before != NULL && heir[before - found->at] && is_valid)) {
             heir[c - found->at] = true;
             s->recalled = s->recalled || (c != first && c->correct && !c->confirms);
             search_version(s, c);

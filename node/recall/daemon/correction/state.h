@@ -13,7 +13,7 @@ enum correction_state {
     CORRECTION_UNCOMPARED = 3, /* the new version is here, but too little is kept of the old */
     CORRECTION_WITHDRAWN = 4,
     CORRECTION_AWAITED = 5,    /* the new version is not here yet */
-    CORRECTION_RESTRICTED = 6, /* its issuer has not released it to us */
+    CORRECTION_RESTRICTED = 6, /* its issuer has not released it to us, or has erased it */
 };
 
 struct correction {
