@@ -230,6 +230,9 @@ import_text(struct import *im, const struct import_options *o, const char *name,
     if (more == NULL && !repair_first(im, o, name, text)) {
         return false;
     }
+    if (im->patients && im->importer != NULL) {
+        importer_expect_patients(im->importer);
+    }
     const enum status st =
         more != NULL
             ? import_more(o, name, text, more, &handler, &counts)

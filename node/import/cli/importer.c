@@ -165,6 +165,12 @@ importer_be_polled(struct importer *im)
     im->polled = true;
 }
 
+void
+importer_expect_patients(struct importer *im)
+{
+    im->patients = true;
+}
+
 bool
 importer_has_lost(const struct importer *im)
 {
@@ -451,6 +457,7 @@ importer_flush(struct importer *im)
         json_object_set(args, "reports", im->reports);
         json_object_set_new(args, "atomic", json_boolean(im->atomic));
         json_set_flag(args, "polled", im->polled);
+        json_set_flag(args, "patient_table", im->patients);
         ok = sent == 0 || im->spoiled ||
              importer_call(im, "publish", args, blobs, sent) == CLI_YES;
         json_decref(args);

@@ -51,6 +51,8 @@ void importer_be_atomic(struct importer *im);
 
 /* The reports are what a database holds now (publish/plan.h). */
 void importer_be_polled(struct importer *im);
+/* The input is a patient table, which may still list erased patients. */
+void importer_expect_patients(struct importer *im);
 
 /* Tell the code map which items the charter of the home calls sensitive.  False: the home
  * did not answer, so nothing may be imported. */

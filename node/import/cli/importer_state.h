@@ -19,7 +19,8 @@ struct importer {
     struct importer_counts counts;
     struct tally tally;
     bool polled;
-    bool repairs; /* As many reports as possible share a transaction. */
+    bool patients; /* The input is a patient table. */
+    bool repairs;  /* As many reports as possible share a transaction. */
     /* The answer to the current call: */
     json_t *answers;    /* its objects */
     struct view *blobs; /* records from quarantine, copied with malloc */

@@ -380,7 +380,7 @@ note_patient(const struct publish_run *run, struct publisher *p, const json_t *m
         return STATUS_MALFORMED;
     }
     publisher_forget(p);
-    if (json_flag(run->call.args, "polled")) {
+    if (json_flag(run->call.args, "polled") || json_flag(run->call.args, "patient_table")) {
         TRY(known_stays_erased(p, patient, numbers, count, &stays_erased));
     }
     TRY(stays_erased ? STATUS_OK : known_note(p, patient, numbers, count));
