@@ -83,6 +83,11 @@ show(struct cli *cli, const json_t *o)
                   "repeat the command with --network %s\n",
                   json_string_value(json_array_get(networks, i)));
     }
+    fprintf(cli->out, "%s\n",
+            _("Imported files are not erased. Remove this patient's data from them yourself."));
+    JSON_EACH (one, json_object_get(o, "folders")) {
+        fprintf(cli->out, "  %s\n", json_string_value(one));
+    }
 }
 
 /* Does somebody sit at the terminal?  Not if the patient's number came from there. */

@@ -146,6 +146,9 @@ answer(struct erasing *g, struct store_txn *txn, const struct erase_counts *c)
         json_pack("{s:I,s:I,s:I,s:I,s:I,s:O}", "results", (json_int_t)c->results, "copies",
                   (json_int_t)c->copies, "messages", (json_int_t)c->messages, "texts",
                   (json_int_t)c->texts, "left", (json_int_t)c->left, "others", others);
+    if (!g->only_holders) {
+        erase_add_folders(n->engine, o);
+    }
     acting_add_other_hosts(n, g->who.member, o);
     if (json_array_size(g->linked) > 0) {
         json_object_set(o, "linked", g->linked);
@@ -197,6 +200,8 @@ put_persons(struct erasing *g, struct store_txn *txn, bool open)
         said.why = g->why;
         said.member = g->who.member;
         said.open = open;
+        said.kept = g->who.kept;
+        said.n_kept = open ? g->who.kept_count : 0;
         said.log = (char *)(uintptr_t)g->logged_in;
         said.entry = g->logged;
         if (open && i < g->who.named_count) {
@@ -251,8 +256,9 @@ write_begin(struct store_txn *txn, void *ctx)
     memcpy(g->logged_in, g->network->exch.origin, sizeof g->logged_in);
     TRY(engine_exch_log(g->network, txn, &e, &g->logged));
     TRY(put_access_record(g, txn, g->logged));
+    TRY(erase_keep_twins(g->network, txn, &g->who));
     TRY(put_persons(g, txn, true));
-    return g->found.left > 0 ? erase_restrict_disputed(g->network, txn, &g->who) : STATUS_OK;
+    return g->found.left > 0 ? erase_restrict_kept(g->network, txn, &g->who) : STATUS_OK;
 }
 
 static void
@@ -368,7 +374,8 @@ static bool
 found_nothing(const struct erasing *g)
 {
     const struct erase_counts *c = &g->now.counts;
-    return c->results + c->copies + c->messages + c->texts + c->left + g->now.rows.count == 0;
+    return !g->now.outdated &&
+           c->results + c->copies + c->messages + c->texts + c->left + g->now.rows.count == 0;
 }
 
 /* A preview tells where a patient has results, so it is logged before it is answered. */
@@ -415,7 +422,8 @@ looked(struct erasing *g)
         g->look = false; /* note that nothing is left */
         return;
     }
-    if (g->who.older_s != 0 && !none && c->results + c->messages + c->texts == 0) {
+    if (g->who.older_s != 0 && !none && !g->now.outdated &&
+        c->results + c->messages + c->texts == 0) {
         g->rows_only = true;
         g->look = false;
         g->now = (struct erase_state){.place = ERASE_ROWS};
@@ -614,6 +622,12 @@ resume(struct network *n, struct store_txn *txn, int64_t until_s, uint8_t person
         if (st == STATUS_OK) {
             publisher_end(&p);
             st = erase_who_fill(n, txn, &g->who);
+        }
+        for (size_t i = 0; i < said->n_kept; i++) {
+            THEN(st, erase_keep(&g->who, said->kept[i]));
+        }
+        if (st != STATUS_OK) {
+            end(g, 2); /* It stays open, because a partial search would close it. */
         }
     }
     pb_close(&box);

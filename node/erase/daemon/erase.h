@@ -54,6 +54,7 @@ struct erase_state {
     uint64_t entry;
     size_t decisions; /* of who.decisions */
     bool later;       /* the patient has results of later examinations */
+    bool outdated;    /* erase_older.c found a replaced or withdrawn version */
     struct erase_counts counts;
 };
 
@@ -81,6 +82,8 @@ struct erase_who {
     size_t log_count;
     struct hash *decisions; /* leaf hashes of our decisions about them */
     size_t decision_room;
+    uint64_t *kept; /* our current leaves that wait for a doubt or recall; malloced */
+    size_t kept_count, kept_room;
     struct codemap *map; /* These two are loaded for the first waiting message. */
     struct profiles profiles;
     struct patients_search search; /* for the persons and those decisions */
@@ -89,6 +92,8 @@ struct erase_who {
 MUST_USE enum status erase_who_fill(const struct network *n, struct store_txn *txn,
                                     struct erase_who *who);
 void erase_who_free(struct erase_who *who);
+bool erase_is_kept(const struct erase_who *who, uint64_t leaf);
+MUST_USE enum status erase_keep(struct erase_who *who, uint64_t leaf);
 
 struct erase_search {
     struct network *network;
@@ -109,9 +114,12 @@ MUST_USE enum status erase_older_results(const struct erase_search *s, struct st
 MUST_USE enum status erase_messages(const struct erase_search *s, struct store_txn *txn,
                                     struct erase_state *at);
 
-/* erase/daemon/disputed.c: make other nodes delete their copies of what stays for a doubt. */
-MUST_USE enum status erase_restrict_disputed(struct network *n, struct store_txn *txn,
-                                             struct erase_who *who);
+/* erase/daemon/kept_results.c: add the same results under the patient's other identifier to
+ * who->kept; and make other nodes delete their copies of all these. */
+MUST_USE enum status erase_keep_twins(struct network *n, struct store_txn *txn,
+                                      struct erase_who *who);
+MUST_USE enum status erase_restrict_kept(struct network *n, struct store_txn *txn,
+                                         struct erase_who *who);
 
 /* erase/daemon/remainder.c: what an erasure leaves, for its answer.  The first lists the other
  * hospitals that publish results of the patient, and the second appends her linked documents
@@ -120,6 +128,8 @@ MUST_USE enum status erase_other_holders(const struct network *n, const struct e
                                          struct store_txn *txn, json_t *list);
 MUST_USE enum status erase_find_linked(struct network *n, struct erase_who *who,
                                        struct store_txn *txn, json_t *linked);
+/* Add `folders`, in which the sources keep the files that they have imported. */
+void erase_add_folders(const struct engine *e, json_t *answer);
 
 /* erase/daemon/erase.c: begin to erase what is older than is kept.  False: not now. */
 MUST_USE bool engine_erase_older(struct network *n);

@@ -31,6 +31,23 @@ is_returned_expired(const struct network *n, struct store_txn *txn, uint64_t lea
     return STATUS_OK;
 }
 
+/* Nor does it name its patient.  The journal lists the results that had to wait, and their
+ * later versions go with them. */
+static enum status
+is_returned_kept(const struct erase_search *s, struct store_txn *txn, uint64_t leaf, bool *is)
+{
+    while (leaf >= s->who->size) {
+        struct ledger_entry entry;
+        TRY(ledger_entry(txn, s->network->pub.id, leaf, &entry));
+        if (entry.follows >= leaf) {
+            break;
+        }
+        leaf = entry.follows;
+    }
+    *is = erase_is_kept(s->who, leaf);
+    return STATUS_OK;
+}
+
 /* Does the erasure concern this leaf? */
 static enum status
 concerns(const struct erase_search *s, struct store_txn *txn, struct erase_state *at,
@@ -42,6 +59,9 @@ concerns(const struct erase_search *s, struct store_txn *txn, struct erase_state
     *does = false;
     if (st == STATUS_NOT_FOUND && who->older_s != 0) {
         return is_returned_expired(s->network, txn, at->entry, who->older_s, does);
+    }
+    if (st == STATUS_NOT_FOUND && who->kept_count > 0) {
+        return is_returned_kept(s, txn, at->entry, does);
     }
     if (st != STATUS_OK || row.what == PUBLISH_WITHDRAW || row.type == LEDGER_ERASED) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
@@ -89,6 +109,7 @@ erase_older_results(const struct erase_search *s, struct store_txn *txn, struct 
         bool old, stands;
         st = is_due(s, txn, at, &old, &stands);
         at->counts.results += old && stands;
+        at->outdated |= old && !stands;
         if (old && !s->look) {
             leaves[count++] = at->entry;
         }

@@ -107,6 +107,7 @@ erase_who_free(struct erase_who *who)
 {
     free(who->tokens);
     free(who->logs);
+    free(who->kept);
     codemap_free(who->map);
     profiles_free(&who->profiles);
     free(who->decisions);
@@ -154,6 +155,9 @@ take_own(struct under *u, uint64_t leaf)
         return st;
     }
     st = retained_is_needed(u->s->network, u->txn, leaf, NULL, &needed);
+    if (needed && stands && u->s->look) {
+        THEN(st, erase_keep(u->s->who, leaf));
+    }
     const bool is_unindexed = !u->s->look && leaf >= u->indexed_to;
     u->counts->left += (needed && stands) || is_unindexed;
     needed = needed || is_unindexed;

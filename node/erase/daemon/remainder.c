@@ -6,6 +6,7 @@
 #include "node/erase/daemon/erase.h"
 #include "node/logs/candidates.h"
 #include "node/publish/daemon/snapshot.h"
+#include "node/source/profiles_io.h"
 #include "store/archive.h"
 
 /* Add the hospitals whose logs are known only by digests.  A digest names a patient but not the
@@ -97,4 +98,25 @@ erase_find_linked(struct network *n, struct erase_who *who, struct store_txn *tx
     }
     sodium_memzero(&all, sizeof all);
     return st;
+}
+
+void
+erase_add_folders(const struct engine *e, json_t *answer)
+{
+    struct profiles all;
+    char why[FILE_ERROR_CHARS];
+    if (profiles_read(e->path, &all, why) != STATUS_OK) {
+        return; /* The operator is still told that imported files stay. */
+    }
+    json_auto_t *folders = json_array();
+    for (size_t i = 0; i < all.count; i++) {
+        const char *folder = json_text(all.at[i]->settings, "folder");
+        if (folder[0] != '\0') {
+            json_array_append_new(folders, json_sprintf("%s/done", folder));
+        }
+    }
+    if (json_array_size(folders) > 0) {
+        json_object_set(answer, "folders", folders);
+    }
+    profiles_free(&all);
 }

@@ -79,6 +79,13 @@ put_counts(struct page *p, const json_t *o)
                   (long long)json_number(one, "results"));
         page_html(p, "</p>");
     }
+    page_html(
+        p, "<p class=note>%s",
+        _("Imported files are not erased. Remove this patient's data from them yourself."));
+    JSON_EACH (one, json_object_get(o, "folders")) {
+        page_html(p, "<br>%s", json_string_value(one));
+    }
+    page_html(p, "</p>");
 }
 
 static void

@@ -40,6 +40,19 @@ follow_versions(const struct network *n, struct store_txn *txn, uint64_t *leaf)
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* Go back over the entries that only restate a result, as a restriction does. */
+static enum status
+skip_restatements(const struct network *n, struct store_txn *txn, uint64_t *leaf)
+{
+    struct ledger_row row;
+    enum status st;
+    while ((st = ledger_get(txn, n->pub.id, *leaf, &row)) == STATUS_OK &&
+           row.continues != NO_LEAF && row.continues == row.replaces) {
+        *leaf = row.continues;
+    }
+    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+}
+
 /* A doubt also holds for the later entries that only restate the result. */
 static enum status
 is_disputed(const struct network *n, struct store_txn *txn, uint64_t leaf, const char *member,
@@ -106,8 +119,8 @@ awaits_recall(const struct network *n, struct store_txn *txn, uint64_t leaf, boo
  * later.  Some readers never ask, so a connected one delays only an erasure that was waiting.
  */
 static enum status
-awaits_fetch(const struct network *n, struct store_txn *txn, uint64_t leaf, const char *member,
-             bool *awaits)
+awaits_fetch(const struct network *n, struct store_txn *txn, uint64_t leaf, uint64_t correction,
+             const char *member, bool *awaits)
 {
     struct charter_settings settings = {0};
     struct ledger_entry entry;
@@ -117,12 +130,13 @@ awaits_fetch(const struct network *n, struct store_txn *txn, uint64_t leaf, cons
         charter_settings(n->charter, &settings);
     }
     enum status st = ledger_get(txn, n->pub.id, leaf, &row);
-    THEN(st, ledger_entry(txn, n->pub.id, leaf, &entry));
-    if (st != STATUS_OK || entry.replaces == NO_LEAF || row.continues != NO_LEAF ||
-        (settings.replication == CHARTER_FULL && !row.held)) {
+    THEN(st, ledger_entry(txn, n->pub.id, correction, &entry));
+    if (st != STATUS_OK || entry.replaces == NO_LEAF) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st; /* There is no new value to ask for. */
     }
     TRY(erased_pending_since(txn, n->name, n->pub.id, leaf, &erased_s));
+    /* Replication delivers an open result, but only until its erasure begins. */
+    const bool is_replicated = settings.replication == CHARTER_FULL && !row.held;
     struct recall_row told = recall_row_of(RECALL_TOLD, "", n->pub.origin, entry.replaces);
     bool begun = false;
     while ((st = recall_row_next(txn, n->name, RECALL_LEAF, &told, &begun)) == STATUS_OK) {
@@ -130,8 +144,13 @@ awaits_fetch(const struct network *n, struct store_txn *txn, uint64_t leaf, cons
         const bool was_waiting = erased_s != 0 && told.then_ms / 1000 >= (uint64_t)erased_s;
         const bool by_drive = bundle_has_courier(txn, n->name, told.who, engine_now_ms());
         const uint64_t until_ms = by_drive ? told.at_ms + KEPT_MS : told.then_ms + FETCH_MS;
-        *awaits |= (by_drive || was_waiting) && until_ms > (uint64_t)engine_now_ms() &&
-                   recall_row_get(txn, n->name, &reader) == STATUS_OK &&
+        enum status found = recall_row_get(txn, n->name, &reader);
+        if (found == STATUS_NOT_FOUND) {
+            reader = recall_row_of(RECALL_RELYING, told.who, n->pub.origin, correction);
+            found = recall_row_get(txn, n->name, &reader);
+        }
+        *awaits |= ((by_drive && !is_replicated) || was_waiting) &&
+                   until_ms > (uint64_t)engine_now_ms() && found == STATUS_OK &&
                    reader.what == RECALL_UNGIVEN && is_party(n, txn, &told, member);
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
@@ -149,28 +168,20 @@ retained_is_needed(const struct network *n, struct store_txn *txn, uint64_t leaf
         return STATUS_OK;
     }
     TRY(is_disputed(n, txn, leaf, member, needed));
-    if (!*needed && member == NULL) {
-        TRY(awaits_recall(n, txn, leaf, needed));
-    }
-    TRY(awaits_fetch(n, txn, leaf, member, needed));
-    return *needed ? STATUS_OK : is_undelivered(n, txn, leaf, member, needed);
+    return *needed ? STATUS_OK : retained_is_on_its_way(n, txn, leaf, member, needed);
 }
 
 enum status
-retained_is_only_disputed(const struct network *n, struct store_txn *txn, uint64_t *leaf,
-                          bool *is)
+retained_is_on_its_way(const struct network *n, struct store_txn *txn, uint64_t leaf,
+                       const char *member, bool *is)
 {
-    int64_t erased_s;
-    bool undelivered;
-    *is = false;
-    TRY(follow_versions(n, txn, leaf));
-    TRY(erased_pending_since(txn, n->name, n->pub.id, *leaf, &erased_s));
-    if (erased_s == 0) {
-        return STATUS_OK;
+    uint64_t correction = leaf;
+    TRY(skip_restatements(n, txn, &correction));
+    TRY(is_undelivered(n, txn, correction, member, is));
+    if (!*is && member == NULL) {
+        TRY(awaits_recall(n, txn, correction, is));
     }
-    TRY(is_undelivered(n, txn, *leaf, NULL, &undelivered));
-    TRY(awaits_fetch(n, txn, *leaf, NULL, &undelivered));
-    return undelivered ? STATUS_OK : is_disputed(n, txn, *leaf, NULL, is);
+    return awaits_fetch(n, txn, leaf, correction, member, is);
 }
 
 enum status
@@ -187,6 +198,7 @@ retained_is_withheld(const struct network *n, struct store_txn *txn, uint64_t le
         return STATUS_OK;
     }
     TRY(retained_is_needed(n, txn, leaf, member, &needed));
+    TRY(skip_restatements(n, txn, &leaf));
     TRY(ledger_entry(txn, n->pub.id, leaf, &entry));
     /* A hospital acknowledges a recall first, and then fetches the new value. */
     struct ledger_row version = {.continues = entry.replaces != NO_LEAF ? entry.replaces

@@ -13,9 +13,9 @@ enum { RETAINED_S = 30 * 86400 };
 MUST_USE enum status retained_is_needed(const struct network *n, struct store_txn *txn,
                                         uint64_t leaf, const char *member, bool *needed);
 
-/* Advance *leaf to its newest version.  Does an erasure keep that for a doubt and no recall? */
-MUST_USE enum status retained_is_only_disputed(const struct network *n, struct store_txn *txn,
-                                               uint64_t *leaf, bool *is);
+/* Is this current result a correction that has yet to reach `member`? */
+MUST_USE enum status retained_is_on_its_way(const struct network *n, struct store_txn *txn,
+                                            uint64_t leaf, const char *member, bool *is);
 
 /* Is this the result of an erased patient, which `member` does not need? */
 MUST_USE enum status retained_is_withheld(const struct network *n, struct store_txn *txn,

@@ -20,11 +20,15 @@ enum status
 erased_put(struct store_txn *txn, const char *network, const uint8_t person[HANDLE_BYTES],
            const Hr__ErasedPerson *said)
 {
-    uint8_t bytes[640];
-    size_t count;
-    TRY(pb_pack(&said->base, bytes, sizeof bytes, &count));
-    return store_kv_put(txn, SPACE_ERASED, text_view(network),
-                        (struct view){person, HANDLE_BYTES}, (struct view){bytes, count});
+    uint8_t *bytes = malloc(hr__erased_person__get_packed_size(said) + 1);
+    if (bytes == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+    const struct view value = {bytes, hr__erased_person__pack(said, bytes)};
+    const enum status st = store_kv_put(txn, SPACE_ERASED, text_view(network),
+                                        (struct view){person, HANDLE_BYTES}, value);
+    free(bytes);
+    return st;
 }
 
 static enum status
@@ -75,6 +79,8 @@ put_and_journal(struct publisher *p, const uint8_t person[HANDLE_BYTES],
     now.size = said->size;
     now.lifted = said->lifted;
     now.journaled = said->journaled;
+    now.kept = said->kept;
+    now.n_kept = said->n_kept;
     item.person = (ProtobufCBinaryData){HANDLE_BYTES, (uint8_t *)(uintptr_t)person};
     item.now = &now;
     p->erased = true;
