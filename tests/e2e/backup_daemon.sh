@@ -89,18 +89,40 @@ expect 0 verify "$target/$newest"
 lines 1 disk
 expect 0 --home "$home" --json token new --role doctor
 token=$(sed 's/.*"id":"\([0-9a-f]*\)".*/\1/' "$work/out")
+expect 0 --home "$home" token invite D1 --role doctor
+expect 0 --home "$home" token invite D2 --role doctor
 
 # The schedule: the last backup is of yesterday.
 sed -i -E "s/\"(made|scheduled|tried)\": [0-9]+/\"\1\": $(($(date +%s) - 100000))/" "$home/.last-backup"
 wait_status "$home" 30 "s['backup']['made'][:13] >= '$(TZ=Asia/Shanghai date -d '-1 hour' +%FT%H)'"
 
-# A revocation an hour later does not wait for the night, so a restore knows it without any other member.
+# Revocations reach the target at once, so a restore knows them without another backup or member.
+expect 0 --home "$home" backup --scheduled
+newest=$(sed -n 's/.*"name": "\(.*\)".*/\1/p' "$home/.last-backup")
+expect 0 --home "$home" token invite D1
 expect 0 --home "$home" token revoke "$token"
+wait_until "the revocation is in the target" grep -qs "$token" "$target/h1.revoked"
+cp -a "$target/$newest" "$work/carried"
+for from in "$work/carried" "$work/remounted/$newest"; do
+    [ -e "$from" ] || mv "$target" "$work/remounted"
+    expect 0 restore "$from" --home "$work/new" --passphrase-file "$work/backup.pass"
+    err_has "needs a new invitation"
+    err_lines 2
+    expect 0 --home "$work/new" token list
+    [ "$(grep -c revoked "$work/out")" = 1 ] || fail "not exactly one token is revoked: $(cat "$work/out")"
+    rm -r "$work/new"
+done
+touch "$home/tokens"
+wait_status "$home" 20 "'cannot be recorded' in str(s)"
+mv "$work/remounted" "$target"
+
+# A new token does not wait for the night.
+expect 0 --home "$home" token new --role doctor --name Newcomer
 earlier=$(($(date +%s) - 3601))
 sed -i -E "s/\"(made|scheduled|tried)\": [0-9]+/\"\1\": $earlier/" "$home/.last-backup"
 backed_up() { ! grep -q ": $earlier" "$home/.last-backup"; }
-wait_until "the revocation is backed up" backed_up
+wait_until "the token is backed up" backed_up
 newest=$(sed -n 's/.*"name": "\(.*\)".*/\1/p' "$home/.last-backup")
 expect 0 restore "$target/$newest" --home "$work/new" --passphrase-file "$work/backup.pass"
 expect 0 --home "$work/new" token list
-out_has revoked
+out_has Newcomer

@@ -17,6 +17,7 @@
 #include "node/home/config.h"
 #include "node/home/progress_io.h"
 #include "node/net/call.h"
+#include "node/tokens/revoked_io.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -91,6 +92,30 @@ roles_of(const char *home, const char *institution)
     return roles;
 }
 
+/* Apply the revocations that lie beside the backup, or in the configured target. */
+static void
+revoke_again(struct cli *cli, const char *from, const char *institution)
+{
+    char parent[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS];
+    json_auto_t *set = json_object();
+    struct config *c;
+    enum status st = home_io_path(from, "..", parent);
+    THEN(st, revoked_read(parent, institution, set, error));
+    if (config_read(cli->home, &c, error, sizeof error) == STATUS_OK) {
+        if (c->backup.target[0] != '\0') {
+            THEN(st, revoked_read(c->backup.target, institution, set, error));
+        }
+        config_free(c);
+    }
+    const enum status applied = revoked_apply(cli->home, set, say, cli);
+    THEN(st, applied);
+    if (st != STATUS_OK) {
+        (void)cli_error(cli, CLI_YES,
+                        "later revocations could not be applied, so check huren token list: %s",
+                        status_text(st));
+    }
+}
+
 /* Restore the backup that `operand` stands for, with its certificates, and note the period
  * whose messages are lost. */
 static enum status
@@ -107,6 +132,7 @@ restore(struct cli *cli, const char *operand, struct view passphrase, bool partl
         if (backup_take_over(cli->home, from, error) != STATUS_OK) {
             say(cli, error);
         }
+        revoke_again(cli, from, b->institution);
         struct backup_history h = {.lost_from_s = b->left_out > 0 ? 0 : b->made_s,
                                    .restored_s = (int64_t)time(NULL)};
         backup_history_set_folder(&h, from);

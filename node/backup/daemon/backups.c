@@ -1,6 +1,9 @@
-/* backup/daemon/backups.c: asks for the worker when a backup is due, and reports the backups in
- * the status. */
+/* backup/daemon/backups.c: asks for the worker when a backup is due, saves revocations in the
+ * target at once, and reports the backups in the status. */
+#define _DEFAULT_SOURCE /* closefrom */
 #include "proto/base.h"
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "node/backup/history_io.h"
 #include "node/engine/clock.h"
@@ -8,23 +11,27 @@
 #include "node/engine/parts.h"
 #include "node/engine/warnings.h"
 #include "node/tokens/account_io.h"
+#include "node/tokens/revoked_io.h"
 #include "proto/timer.h"
 
-enum { LOOK_MS = 1000, HOUR_S = 3600, GRACE_S = 2 * HOUR_S };
+enum { LOOK_MS = 1000, RETRY_MS = 60000, HOUR_S = 3600, GRACE_S = 2 * HOUR_S };
+static const char *const files[] = {"tokens", ACCOUNTS_FILE};
 
 struct backups {
     int64_t looked_ms;
     bool due;
+    pid_t saver; /* This child saves the revocations. */
+    struct file_seen seen[sizeof files / sizeof *files];
+    int64_t scheduled_s; /* A newer backup may be on another disk. */
+    int64_t retry_ms;    /* It is 0 unless the last child failed. */
 };
 
 extern const struct part engine_backups_part;
 
-/* A restored node honours the backup's tokens and passwords until its journal is back, which
- * takes days by USB drive.  So their changes are backed up early, but at most hourly. */
+/* New tokens and passwords are backed up early, but at most hourly. */
 static bool
 is_due_for_access(const struct engine *e, const struct backup_history *h, int64_t now_s)
 {
-    static const char *const files[] = {"tokens", ACCOUNTS_FILE};
     if (e->config->backup.target[0] == '\0' || now_s - h->tried_s < HOUR_S) {
         return false;
     }
@@ -40,6 +47,39 @@ is_due_for_access(const struct engine *e, const struct backup_history *h, int64_
     return false;
 }
 
+/* A restored node may wait days for its journal, so the target learns of each revocation.  A
+ * child writes there, because a network disk may hang. */
+static void
+save_revocations(const struct engine *e, struct backups *b, int64_t scheduled_s, int64_t now_ms)
+{
+    if (b->saver != 0) {
+        int status = -1;
+        if (b->saver > 0 && waitpid(b->saver, &status, WNOHANG) == 0) {
+            return;
+        }
+        b->saver = 0;
+        b->retry_ms = status == 0 ? 0 : now_ms + RETRY_MS;
+    }
+    if (e->config->backup.target[0] == '\0' || scheduled_s == 0) {
+        return;
+    }
+    bool is_due = scheduled_s != b->scheduled_s || (b->retry_ms != 0 && now_ms >= b->retry_ms);
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+        char path[HOME_IO_PATH_CHARS];
+        is_due |= home_io_path(e->path, files[i], path) == STATUS_OK &&
+                  file_changed(path, &b->seen[i]);
+    }
+    if (!is_due) {
+        return;
+    }
+    b->scheduled_s = scheduled_s;
+    b->saver = fork();
+    if (b->saver == 0) {
+        closefrom(STDERR_FILENO + 1);
+        _exit(revoked_save(e->path, e->config->backup.target, e->institution) != STATUS_OK);
+    }
+}
+
 static void
 on_tick(struct engine *e, int64_t now_ms)
 {
@@ -50,6 +90,7 @@ on_tick(struct engine *e, int64_t now_ms)
         const int64_t now_s = engine_system_ms() / 1000;
         b->due = schedule_is_due(e->config, &h, e->config_seen.at_s, now_s) ||
                  is_due_for_access(e, &h, now_s);
+        save_revocations(e, b, h.scheduled_s, now_ms);
     }
 }
 
@@ -104,6 +145,14 @@ warn_of_backups(const struct engine *e, const struct backup_history *h, json_t *
     if (!manual && h->error[0] != '\0') {
         w.about = "failed";
         warning_raise(status, w, _("The last backup failed: %s"), h->error);
+    }
+    const struct backups *b = engine_state(e, &engine_backups_part);
+    if (!manual && h->error[0] == '\0' && b->retry_ms != 0) {
+        w.about = "revocations";
+        warning_raise(status, w,
+                      _("Revoked tokens cannot be recorded in %s, so a restore could revive "
+                        "them. Check that disk."),
+                      c->target);
     }
     if (!manual && c->passphrase_file[0] == '\0') {
         warning_raise(status,

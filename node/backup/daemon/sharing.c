@@ -17,7 +17,7 @@
 #include "node/source/profiles_io.h"
 #include "node/tokens/account_io.h"
 #include "node/tokens/daemon/current.h"
-#include "node/tokens/token_io.h"
+#include "node/tokens/revoked_io.h"
 #include "proto/bigend.h"
 #include "proto/timer.h"
 
@@ -141,79 +141,30 @@ read_codemap(const char *home, json_t *digests)
     return digest == 0 ? STATUS_OK : set_digest(digests, SETTING_OF_ALL, CODEMAP_FILE, digest);
 }
 
-/* List the revoked tokens, after revoking those that only the store knows to be revoked. */
-static enum status
-read_tokens(const struct network *n, struct store_txn *txn, json_t *digests)
+static void
+say(void *engine, const char *line)
 {
-    const struct live_tokens *tokens = tokens_current(n->engine->path);
-    struct setting s = {.name = SETTING_OF_TOKEN};
-    if (tokens == NULL) {
-        return STATUS_OK; /* Nobody can sign in, and a repaired file is read again. */
-    }
-    while (settings_next(txn, n->name, &s) == STATUS_OK) {
-        const struct live_token *t =
-            live_token_by_id(tokens, s.name + strlen(SETTING_OF_TOKEN));
-        if (t != NULL && t->revoked_s == 0) {
-            TRY(tokens_revoke_again(n->engine->path, t->id, engine_now_ms() / 1000));
-            engine_say(n->engine, "the token %s is revoked again, as it was before the restore",
-                       t->id);
-        }
-    }
-    for (size_t i = 0; i < tokens->count; i++) {
-        if (tokens->at[i].revoked_s != 0) {
-            TRY(set_digest(digests, SETTING_OF_TOKEN, tokens->at[i].id, 1));
-        }
-    }
-    return STATUS_OK;
+    engine_say(engine, "%s", line);
 }
 
-/* Remove the passwords and invitations whose IDs are keys of `revoked`. */
+/* List what is revoked, after revoking what only the store knows to be revoked. */
 static enum status
-retire_again(json_t *rows, void *revoked)
+read_revoked(const struct network *n, struct store_txn *txn, json_t *digests)
 {
-    const char *id;
-    json_t *row;
-    json_object_foreach(rows, id, row)
-    {
-        if (json_flag(revoked, json_text(row, "credential")) &&
-            !account_replace(rows, id, json_object())) {
+    json_auto_t *set = json_object();
+    struct setting s = {.name = SETTING_OF_TOKEN};
+    while (settings_next(txn, n->name, &s) == STATUS_OK) {
+        if (json_set_flag(set, s.name + strlen(SETTING_OF_TOKEN), true) != 0) {
             return STATUS_NO_MEMORY;
         }
     }
+    TRY(revoked_apply(n->engine->path, set, say, n->engine));
+    (void)json_object_clear(set);
+    TRY(revoked_list(n->engine->path, set));
+    for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
+        TRY(set_digest(digests, SETTING_OF_TOKEN, json_object_iter_key(at), 1));
+    }
     return STATUS_OK;
-}
-
-/* Do the same for passwords and invitations, whose IDs are longer than those of tokens. */
-static enum status
-read_accounts(const struct network *n, struct store_txn *txn, json_t *digests)
-{
-    json_auto_t *revoked = json_object();
-    json_t *rows = accounts_current(n->engine->path)->rows, *row;
-    struct setting s = {.name = SETTING_OF_TOKEN};
-    char error[FILE_ERROR_CHARS];
-    const char *id;
-    bool revived = false;
-    while (json_object_size(rows) > 0 && settings_next(txn, n->name, &s) == STATUS_OK) {
-        TRY(json_set_flag(revoked, s.name + strlen(SETTING_OF_TOKEN), true) == 0
-                ? STATUS_OK
-                : STATUS_NO_MEMORY);
-    }
-    json_object_foreach(rows, id, row)
-    {
-        if (json_flag(revoked, json_text(row, "credential"))) {
-            engine_say(n->engine,
-                       "the account %s needs a new invitation, because its password is newer "
-                       "than the backup",
-                       id);
-            revived = true;
-        }
-        JSON_EACH (old, json_object_get(row, "retired")) {
-            TRY(json_is_string(old)
-                    ? set_digest(digests, SETTING_OF_TOKEN, json_string_value(old), 1)
-                    : STATUS_OK);
-        }
-    }
-    return revived ? accounts_change(n->engine->path, retire_again, revoked, error) : STATUS_OK;
 }
 
 /* ---- comparing ---- */
@@ -310,8 +261,7 @@ begin_comparison(struct network *n, struct call_sink *sink)
     *c = (struct comparison){.network = n, .sink = sink, .digests = json_object()};
     enum status st = store_begin_read(e->store, &txn);
     THEN(st, engine_is_rebuilt(n, txn) ? STATUS_OK : STATUS_NOT_YET);
-    THEN(st, read_tokens(n, txn, c->digests));
-    THEN(st, read_accounts(n, txn, c->digests));
+    THEN(st, read_revoked(n, txn, c->digests));
     THEN(st, read_profiles(e->path, c->digests));
     THEN(st, read_codemap(e->path, c->digests));
     THEN(st, compare(txn, c));
