@@ -24,6 +24,7 @@
 #include "node/lookup/daemon/own_results.h"
 #include "node/lookup/daemon/retained.h"
 #include "node/lookup/released.h"
+#include "node/publish/daemon/assumptions.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/daemon/report_name.h"
 #include "node/publish/journal/grants.h"
@@ -90,7 +91,8 @@ engine_opted_out(struct network *n, struct store_txn *txn, uint64_t leaf,
         return st;
     }
     st = st == STATUS_OK ? returned_pending(txn, n->name, &pending) : st;
-    return st == STATUS_OK && (pending != NO_LEAF || engine_may_lack_entries(n))
+    return st == STATUS_OK && (pending != NO_LEAF || engine_may_lack_entries(n) ||
+                               assumptions_owe_opt_outs(n, txn))
                ? STATUS_NOT_YET
                : st;
 }

@@ -4,7 +4,9 @@
 #include <sys/stat.h>
 
 #include "node/engine/warnings.h"
+#include "node/gossip/catch_up.h"
 #include "node/logs/kept.h"
+#include "node/logs/walk.h"
 #include "node/publish/channels.h"
 #include "node/publish/journal/opt_out.h"
 #include "node/publish/opt_out_act.h"
@@ -15,6 +17,17 @@
 enum { TASK_S = 30 * 86400, TASKS_MAX = 20, ROW_CHARS = 180 };
 enum { WHY_OPTED_OUT = 8 }; /* Opened.why of log.proto */
 static const char documents[] = "FHIR|WST500";
+static const char *const upgrade_rows[] = {"FHIR", "WST500"};
+enum { RETRY_MS = 60000, WRITE_BYTES = 1 << 20 };
+
+struct upgrade_job {
+    struct job job;
+    int64_t due_ms; /* It is INT64_MAX while the job is queued. */
+    bool is_done;
+    enum status status;
+};
+
+extern const struct part engine_assumptions_part;
 
 /* Act for this member, and find out whether the report was ever published as its own. */
 static enum status
@@ -73,8 +86,8 @@ follow_original(struct network *n, struct publisher *p, const struct publish_mes
 /* Apply an entry of our exchange log again if it is a clinic's opt-out that still holds.
  * STATUS_NOT_FOUND: its identifier is no longer kept. */
 static enum status
-repeat_opt_out(struct network *n, struct publisher *p, const Hr__ExchEntry *e, uint64_t index,
-               struct pb_arena *arena)
+repeat_opt_out(struct network *n, struct publisher *p, const Hr__ExchEntry *e, uint32_t log,
+               uint64_t index, struct pb_arena *arena)
 {
     uint8_t salt[STORE_SALT_BYTES];
     struct opted_out who = {.count = 0};
@@ -84,7 +97,7 @@ repeat_opt_out(struct network *n, struct publisher *p, const Hr__ExchEntry *e, u
         e->member[0] == '\0') {
         return STATUS_OK;
     }
-    TRY(kept_get(p->txn, n->ledger_key, n->exch.id, index, arena, salt, &kept));
+    TRY(kept_get(p->txn, n->ledger_key, log, index, arena, salt, &kept));
     id.type = kept->type;
     id.value = kept->value;
     TRY(engine_publisher_for(n, e->member, p->txn, &p));
@@ -92,47 +105,116 @@ repeat_opt_out(struct network *n, struct publisher *p, const Hr__ExchEntry *e, u
     return who.at_s == 0 ? STATUS_OK : assumptions_obey_opt_out(n, p->txn, &id);
 }
 
-/* The table of opt-outs holds only hashes, so the identifiers come from the exchange log. */
 static enum status
-repeat_opt_outs(struct network *n, struct publisher *p)
+repeat_log(struct network *n, struct publisher *p, uint32_t log, uint64_t size)
 {
     static const char opened_tag[] = "\x92\x01"; /* ExchEntry.opened is field 18. */
-    struct store_log log;
-    struct view name, bytes;
-    enum status st =
-        store_kv_next(p->txn, SPACE_OPT_OUT, text_view(n->name), text_view(""), &name, &bytes);
-    if (st != STATUS_OK) {
-        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
-    }
-    TRY(publisher_flush(p));
-    TRY(store_log_get(p->txn, n->exch.id, &log));
-    for (uint64_t i = 0; i < log.size; i++) {
-        st = store_entry_get(p->txn, log.id, i, &bytes);
+    for (uint64_t i = 0; i < size; i++) {
+        struct view bytes;
+        enum status st = store_entry_get(p->txn, log, i, &bytes);
         if (st == STATUS_OK && text_begins(bytes, opened_tag)) {
             struct pb_box box;
             st = pb_open(&box, &hr__exch_entry__descriptor, bytes, STORE_SALT_TEXT_BYTES_MAX);
-            THEN(st, repeat_opt_out(n, p, box.message, i, &box.arena));
+            THEN(st, repeat_opt_out(n, p, box.message, log, i, &box.arena));
             pb_close(&box);
         }
         TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     }
-    return engine_publisher(n, p->txn, &p);
+    return STATUS_OK;
+}
+
+static bool
+has_opt_outs(const struct network *n, struct store_txn *txn)
+{
+    struct view name, value;
+    return store_kv_next(txn, SPACE_OPT_OUT, text_view(n->name), text_view(""), &name,
+                         &value) != STATUS_NOT_FOUND;
+}
+
+/* The table of opt-outs holds only hashes, so the identifiers come from our exchange logs. */
+static enum status
+repeat_opt_outs(struct network *n, struct publisher *p)
+{
+    char at[ORIGIN_CHARS_MAX + 1] = "";
+    struct store_log log;
+    struct origin origin;
+    enum status st;
+    if (!has_opt_outs(n, p->txn)) {
+        return STATUS_OK;
+    }
+    TRY(publisher_flush(p));
+    while ((st = logwalk_next(p->txn, n->name, ORIGIN_EXCH, at, &log, &origin)) == STATUS_OK) {
+        if (strcmp(origin.institution, n->engine->institution) == 0) {
+            TRY(repeat_log(n, p, log.id, log.size));
+        }
+    }
+    return st == STATUS_NOT_FOUND ? engine_publisher(n, p->txn, &p) : st;
+}
+
+static bool
+is_upgraded_host(struct network *n, struct store_txn *txn)
+{
+    for (size_t i = 0; i < sizeof upgrade_rows / sizeof *upgrade_rows; i++) {
+        struct view value;
+        if (store_kv_get(txn, SPACE_ASSUMED, text_view(n->name), text_view(upgrade_rows[i]),
+                         &value) == STATUS_OK) {
+            return acting_next_clinic(n, &(size_t){0}) != NULL;
+        }
+    }
+    return false;
+}
+
+bool
+assumptions_owe_opt_outs(struct network *n, struct store_txn *txn)
+{
+    const struct upgrade_job *j = network_state(n, &engine_assumptions_part);
+    return !j->is_done && is_upgraded_host(n, txn) && has_opt_outs(n, txn);
 }
 
 static enum status
-repeat_after_upgrade(struct network *n, struct publisher *p, const char *sender)
+repeat_after_upgrade(struct store_txn *txn, void *ctx)
 {
-    char member[INSTITUTION_CHARS_MAX + 1];
-    if (!text_is_any(text_view(sender), documents) ||
-        acting_next_clinic(n, &(size_t){0}) == NULL) {
-        return STATUS_OK;
+    struct network *n = ctx;
+    struct publisher *p;
+    TRY(engine_publisher(n, txn, &p));
+    TRY(repeat_opt_outs(n, p));
+    for (size_t i = 0; i < sizeof upgrade_rows / sizeof *upgrade_rows; i++) {
+        const enum status st =
+            store_kv_drop(txn, SPACE_ASSUMED, text_view(n->name), text_view(upgrade_rows[i]));
+        TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     }
-    snprintf(member, sizeof member, "%s", p->context->member);
-    enum status st =
-        store_kv_drop(p->txn, SPACE_ASSUMED, text_view(n->name), text_view(sender));
-    THEN(st, repeat_opt_outs(n, p));
-    THEN(st, engine_publisher_for(n, member, p->txn, &p));
-    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    return STATUS_OK;
+}
+
+static void
+repeated(void *ctx, enum status st)
+{
+    struct upgrade_job *j = network_state(ctx, &engine_assumptions_part);
+    j->status = st;
+    j->is_done = st == STATUS_OK;
+    j->due_ms = net_time_ms() + RETRY_MS;
+}
+
+/* The job waits for the witnesses like any call that writes (engine/gate.c). */
+static void
+on_tick(struct engine *e, int64_t now_ms)
+{
+    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+        struct upgrade_job *j = network_state(n, &engine_assumptions_part);
+        struct store_txn *txn;
+        if (j->is_done || now_ms < j->due_ms || e->asking_until_ms != 0 ||
+            !engine_can_publish(n) || gossip_awaits_witnesses(n->gossip, n->pub.origin) ||
+            store_begin_read(e->store, &txn) != STATUS_OK) {
+            continue;
+        }
+        j->is_done = !is_upgraded_host(n, txn);
+        store_abort(txn);
+        if (!j->is_done) {
+            j->due_ms = INT64_MAX;
+            engine_write(e, &j->job, STORE_EXCHANGE, WRITE_BYTES, repeat_after_upgrade,
+                         repeated, n);
+        }
+    }
 }
 
 enum status
@@ -142,7 +224,6 @@ assumptions_apply(struct network *n, struct publisher *p, const json_t *meta,
     json_t *assumed = json_object_get(meta, "assumed"), *text;
     const char *system, *sender = report->sending_application;
     bool is_new_issuer = false;
-    TRY(repeat_after_upgrade(n, p, sender));
     json_object_foreach(assumed, system, text)
     {
         char row[ROW_CHARS];
@@ -231,6 +312,14 @@ assumptions_warn(const struct network *n, json_t *status)
     struct view name = text_view(""), value;
     struct store_txn *txn;
     struct stat map = {0};
+    const struct upgrade_job *j = network_state(n, &engine_assumptions_part);
+    if (j->status != STATUS_OK) {
+        warning_raise(status,
+                      (struct warning){WARNING_NOW, "assumed", .command = "huren doctor"},
+                      _("Other hospitals get no reports, because the clinics' earlier opt-outs "
+                        "could not be applied: %s"),
+                      status_text(j->status));
+    }
     if (home_io_path(n->engine->path, "codemap.csv", path) != STATUS_OK ||
         store_begin_read(n->engine->store, &txn) != STATUS_OK) {
         return;
@@ -253,3 +342,6 @@ assumptions_warn(const struct network *n, json_t *status)
     }
     store_abort(txn);
 }
+
+const struct part engine_assumptions_part = {.network_bytes = sizeof(struct upgrade_job),
+                                             .tick = on_tick};

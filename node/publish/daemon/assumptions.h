@@ -3,8 +3,8 @@
  * "sender,system,code" of the code map row that would explain it.
  *
  * Release 0.6.0 took a document that names a clinic by its code for the host's.  An upgrade
- * leaves a row "FHIR" or "WST500", and the next such document applies the clinics' opt-outs
- * again. */
+ * leaves a row "FHIR" or "WST500", and the node applies the clinics' opt-outs again as soon as
+ * it may publish. */
 #ifndef NODE_PUBLISH_DAEMON_ASSUMPTIONS_H
 #define NODE_PUBLISH_DAEMON_ASSUMPTIONS_H
 
@@ -22,6 +22,9 @@ MUST_USE enum status assumptions_apply(struct network *n, struct publisher *p,
 /* The patient opts out at a clinic.  Restrict the host's reports whose issuer was assumed. */
 MUST_USE enum status assumptions_obey_opt_out(struct network *n, struct store_txn *txn,
                                               const Hr__Identifier *id);
+
+/* Has the upgraded node yet to apply those opt-outs?  It gives out no report until then. */
+bool assumptions_owe_opt_outs(struct network *n, struct store_txn *txn);
 
 /* Raise the tasks. */
 void assumptions_warn(const struct network *n, json_t *status);

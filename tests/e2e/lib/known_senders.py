@@ -24,7 +24,6 @@ def document(patient, issuer):
 def check_documents():
     document(42, "h3")
     document(43, "h1")
-    hidden_from("h2", 40, "release 0.6.0 took the clinic's document for the host's")
     for patient, issuer in (41, "h1"), (42, "h3"):
         sees("h2", patient, "4.1")
         assert look.answer["results"][0]["issuer"] == issuer, run.out
@@ -66,7 +65,9 @@ def scenario():
     entries = size("h1")
     del program["h1"]
     restart("h1")
-    assert size("h1") == entries, "the upgrade has published something"
+    assert not look("h2", 40), "her opt-out at the clinic does not cover the document that 0.6.0 took for the host's"
+    hidden_from("h2", 40, "she opted out before the upgrade")
+    assert size("h1") == entries + 2, "the upgrade has published more than that restriction and its journal entry"
     assert [(r["outcome"], r["items"][0]["flags"]) for r in run("h1", "import", drug)] == [("repeat", ["R"])], run.said
     check_documents()
     feed(20)
