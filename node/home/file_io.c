@@ -1,4 +1,4 @@
-/* home/file_io.c: see home/file_io.h. */
+/* home/file_io.c: see home/file_io.h, and owner_io_write in home/owner_io.h. */
 #define _GNU_SOURCE /* memfd_create */
 #include "node/home/file_io.h"
 
@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "crypto/keyfile.h"
+#include "node/home/owner_io.h"
 #include "proto/words.h"
 
 enum {
@@ -396,15 +397,29 @@ file_draft_drop(struct file_draft *d)
     }
 }
 
+struct writing {
+    const char *ending; /* NULL: another process may write the same file. */
+    unsigned mode;
+    bool replace;
+    int64_t at_ms;
+    const struct stat *owner; /* NULL: the file is ours. */
+};
+
 static enum status
-write_whole(const char *path, const char *ending, struct view bytes, unsigned mode,
-            bool replace, int64_t at_ms, char *error)
+write_whole(const char *path, struct view bytes, struct writing how, char *error)
 {
     struct file_draft d;
-    enum status st = file_draft_begin(&d, path, ending, mode, error);
-    d.at_ms = at_ms;
+    char unique[32];
+    snprintf(unique, sizeof unique, ".%ld.new", (long)getpid());
+    enum status st =
+        file_draft_begin(&d, path, how.ending != NULL ? how.ending : unique, how.mode, error);
+    d.at_ms = how.at_ms;
+    if (st == STATUS_OK && how.owner != NULL &&
+        fchown(d.fd, how.owner->st_uid, how.owner->st_gid) != 0) {
+        st = file_trouble(errno, _("cannot write"), path, error);
+    }
     st = st == STATUS_OK ? file_draft_write(&d, bytes, error) : st;
-    st = st == STATUS_OK ? file_draft_keep(&d, replace, error) : st;
+    st = st == STATUS_OK ? file_draft_keep(&d, how.replace, error) : st;
     file_draft_drop(&d);
     return st;
 }
@@ -413,16 +428,26 @@ enum status
 file_write(const char *path, struct view bytes, unsigned mode, bool replace,
            char error[FILE_ERROR_CHARS])
 {
-    char ending[32]; /* another process may write the same file */
-    snprintf(ending, sizeof ending, ".%ld.new", (long)getpid());
-    return write_whole(path, ending, bytes, mode, replace, 0, error);
+    return write_whole(path, bytes, (struct writing){.mode = mode, .replace = replace}, error);
 }
 
 enum status
 file_write_own(const char *path, struct view bytes, unsigned mode, int64_t at_ms,
                char error[FILE_ERROR_CHARS])
 {
-    return write_whole(path, ".new", bytes, mode, true, at_ms, error);
+    const struct writing how = {
+        .ending = ".new", .mode = mode, .replace = true, .at_ms = at_ms};
+    return write_whole(path, bytes, how, error);
+}
+
+enum status
+owner_io_write(const char *home, const char *path, struct view bytes,
+               char error[FILE_ERROR_CHARS])
+{
+    struct stat s;
+    const bool gives = geteuid() == 0 && stat(home, &s) == 0 && s.st_uid != 0;
+    const struct writing how = {.mode = 0600, .replace = true, .owner = gives ? &s : NULL};
+    return write_whole(path, bytes, how, error);
 }
 
 enum status

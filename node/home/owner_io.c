@@ -141,24 +141,3 @@ owner_io_keep(const char *home)
     int folder = open(home, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     return folder >= 0 && give_all(folder, &s, 1);
 }
-
-enum status
-owner_io_write(const char *home, const char *path, struct view bytes,
-               char error[FILE_ERROR_CHARS])
-{
-    struct stat s;
-    if (geteuid() != 0 || stat(home, &s) != 0 || s.st_uid == 0) {
-        return file_write(path, bytes, 0600, true, error);
-    }
-    struct file_draft d;
-    char ending[32];
-    snprintf(ending, sizeof ending, ".%ld.new", (long)getpid());
-    enum status st = file_draft_begin(&d, path, ending, 0600, error);
-    if (st == STATUS_OK && fchown(d.fd, s.st_uid, s.st_gid) != 0) {
-        st = file_trouble(errno, _("cannot write"), path, error);
-    }
-    THEN(st, file_draft_write(&d, bytes, error));
-    THEN(st, file_draft_keep(&d, true, error));
-    file_draft_drop(&d);
-    return st;
-}
