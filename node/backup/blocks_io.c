@@ -130,6 +130,8 @@ struct copying {
     int64_t today, reread_day;
     uint64_t passed_bytes;
     struct file_draft list;
+    crypto_hash_sha256_state list_hash;
+    struct backup_file listed; /* What the list must be when it is read back. */
     json_t *missing;
     struct backup *b;
     char *error;
@@ -208,6 +210,14 @@ write_copy(const struct copying *c, const stored_file *file, const char *source,
 }
 
 static enum status
+add_to_list(struct copying *c, struct view text)
+{
+    (void)crypto_hash_sha256_update(&c->list_hash, text.bytes, text.count);
+    c->listed.bytes += text.count;
+    return file_draft_write(&c->list, text, c->error);
+}
+
+static enum status
 copy_file(struct copying *c, const stored_file *file)
 {
     char name[LINE_CHARS], source[PATH_MAX], target[HOME_IO_PATH_CHARS];
@@ -232,8 +242,8 @@ copy_file(struct copying *c, const stored_file *file)
             TRY(write_copy(c, file, source, name));
         }
     }
-    TRY(file_draft_write(&c->list, text_view(name), c->error));
-    return file_draft_write(&c->list, text_view("\n"), c->error);
+    TRY(add_to_list(c, text_view(name)));
+    return add_to_list(c, text_view("\n"));
 }
 
 static enum status
@@ -247,7 +257,8 @@ copy_files(struct copying *c, bool shared)
     snprintf(c->folder, sizeof c->folder, "%s%s", shared ? "../" : "", c->pool.folder);
     snprintf(name, sizeof name, "%s/" REREAD_FILE, c->folder);
     TRY(backup_path(c->to, name, path, c->error));
-    if (file_read(path, sizeof day, &text, &count, why) == STATUS_OK) {
+    /* A manual backup has no next day to rely on, so all its copies are due. */
+    if (shared && file_read(path, sizeof day, &text, &count, why) == STATUS_OK) {
         c->reread_day = strtoll((const char *)text, NULL, 10);
         free(text);
     }
@@ -268,6 +279,7 @@ backup_blocks_copy(struct store *store, const char *home, const char *to, bool s
                         .home = home,
                         .to = to,
                         .today = b->made_s / 86400,
+                        .listed = {.name = BACKUP_BLOCKS},
                         .missing = missing,
                         .b = b,
                         .error = error};
@@ -280,8 +292,11 @@ backup_blocks_copy(struct store *store, const char *home, const char *to, bool s
     progress_step(_("copying the archive"), 0);
     TRY(file_draft_begin(&c.list, path, ".new", 0600, error));
     enum status st = read_key(home, true, &c.pool, error);
+    (void)crypto_hash_sha256_init(&c.list_hash);
     THEN(st, copy_files(&c, shared));
     THEN(st, file_draft_keep(&c.list, true, error));
+    (void)crypto_hash_sha256_final(&c.list_hash, c.listed.sha256.bytes);
+    THEN(st, backup_compare_file(to, &c.listed, error));
     file_draft_drop(&c.list);
     sodium_memzero(&c.pool, sizeof c.pool);
     missing_report(home, missing);

@@ -321,6 +321,8 @@ keep_marks(const struct making *m, const char *staging)
     char path[HOME_IO_PATH_CHARS];
     numbered(m->number, BACKUP_MARKS, marks.name);
     enum status st = copy_in(m, staging, "marks", BACKUP_MARKS, &marks);
+    numbered(1, BACKUP_MARKS, marks.name);
+    THEN(st, backup_compare_file(m->folder, &marks, m->error));
     THEN(st, backup_path(staging, "marks", path, m->error));
     return st != STATUS_OK || unlink(path) == 0 ? st : backup_trouble(m->error, "remove", path);
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tier: full
-# Goal: a backup that is too large to reread at once finds a damaged copy within 28 days.
+# Goal: a manual backup replaces a damaged copy at once, and a large scheduled one within 28 days.
 # Method: the last of 90 MB of copies is damaged, and a backup is made every fourth day.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/laboratory.sh
@@ -11,9 +11,17 @@ add_source -
 for patient in $(seq 10); do add_report "$patient" no 9000000; done
 expect 0 --home "$h" source run lis
 scripts/alliance.sh stop "$h"
+damage() { printf XXXX | dd of="$(find "$1"/archive/*/attachments -type f | sort | tail -1)" bs=1 seek=60 conv=notrunc status=none; }
 expect 0 --home "$h" backup "$work/backup"
-printf XXXX | dd of="$(find "$work"/backup/archive/*/attachments -type f | sort | tail -1)" bs=1 seek=60 conv=notrunc status=none
+damage "$work/backup"
 expect 0 --home "$h" backup "$work/backup"
-expect 1 verify "$work/backup" # Today's share was read before the damage.
-for days in $(seq 4 4 28); do in_days "$days" expect 0 --home "$h" backup "$work/backup"; done
 expect 0 verify "$work/backup"
+
+mkdir "$work/target"
+echo "backup: {target: $work/target}" >>"$h/config.yaml"
+expect 0 --home "$h" backup --scheduled
+damage "$work/target"
+expect 0 --home "$h" backup --scheduled
+expect 1 verify "$work/target" # Today's share was read before the damage.
+for days in $(seq 4 4 28); do in_days "$days" expect 0 --home "$h" backup --scheduled; done
+in_days 28 expect 0 verify "$work/target"
