@@ -64,9 +64,11 @@ open(sys.argv[2], "wb").write(out)
 PY
 v 0 verify "$work/withheld.hre"
 out_has "verified that this was published, not what it says"
+out_has "the patient, the results and the decisions are NOT PROVEN"
 out_has "NOT VERIFIED, only claimed by h2 Hospital 2: its decision of hubei-2023 was: to be recognized"
 grep -q recomputed "$work/out" && fail "a claimed decision is called recomputed"
 v 0 --json verify "$work/withheld.hre"
+json "the gaps are named" "o['not_proven'] == ['patient', 'results', 'decisions']" <"$work/out"
 json "claims are claims" "o['decisions'] == [] and o['claims']['decisions'][0]['verdict'] == 'must' and 'patient' not in o" <"$work/out"
 v 2 verify "$work/withheld.hre" --patient "$me"
 err_has "the record is withheld"

@@ -112,7 +112,8 @@ print_result(struct cli *cli, const json_t *o)
                  *items = json_object_get(o, "items");
     if (patient == NULL) {
         fprintf(cli->out,
-                _("  the record is withheld: this proves what was logged, when and by whom\n"));
+                _("  the report was removed from this file, so the patient, the results and "
+                  "the decisions are NOT PROVEN; ask for the whole file\n"));
         return;
     }
     fprintf(cli->out, _("  patient %s, sex %s, born %s\n"), json_text(patient, "name"),
@@ -256,6 +257,10 @@ verify_report_found(struct cli *cli, const char *path, struct evidence_found *f,
 {
     bool told = f->decisions_unknown == 0;
     json_object_set_new(f->json, "verified", told ? json_true() : json_null());
+    if (!f->opened) {
+        json_object_set_new(f->json, "not_proven",
+                            json_pack("[s,s,s]", "patient", "results", "decisions"));
+    }
     if (more->witnesses > 0) {
         json_object_set_new(f->json, "enough_witnesses",
                             json_boolean(f->cosigned_by >= more->witnesses));
