@@ -5,6 +5,7 @@
 #include "node/charter/later.h"
 #include "node/charter/store.h"
 #include "node/engine/adopt.h"
+#include "node/engine/cancelled.h"
 #include "node/engine/engine.h"
 #include "node/engine/intake.h"
 #include "node/engine/parts.h"
@@ -101,6 +102,9 @@ write_adopt(struct store_txn *txn, void *ctx)
                                             run->network->charter, run->after, "", now_s)
                          : st;
     st = st == STATUS_OK ? write_later(txn, run) : st;
+    if (st == STATUS_OK) {
+        cancelled_save(run->network, txn, run->after);
+    }
     for (size_t i = 0; st == STATUS_OK && i < run->document_count; i++) {
         const struct charter_step *s = &run->steps[i];
         if (s->status == STATUS_OK && came_into_force(run, s)) {

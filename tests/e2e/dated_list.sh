@@ -22,7 +22,9 @@ messages 1 1 >"$work/a.hl7"
 h 0 h1 import "$work/a.hl7"
 printf '%s\n' 互认项目清单 项目名称,互认时限 钾,1天 >"$work/items.csv"
 h 0 authority network items "$work/items.csv" --from "$(day 4)" --draft
+h 0 authority network access --require-user --draft
 h 0 authority network access --require-nothing --key "$A/authority/li.key" # A further change keeps that day.
+err_has "drops requirements of the draft"
 carry authority h1
 clock "$(day 3) 12:00"
 carry h1 h2

@@ -6,6 +6,7 @@
 #include "node/authority/changes.h"
 #include "node/authority/cli/charter.h"
 #include "node/charter/diff.h"
+#include "node/charter/later.h"
 #include "node/charter/store.h"
 #include "node/commands/packs.h"
 #include "node/home/home_io.h"
@@ -176,6 +177,27 @@ warn_of_auditors(struct cli *cli, const struct charter_document *draft)
     }
 }
 
+static void
+warn_of_cancelled(struct cli *cli, struct store_txn *txn, const struct charter *c,
+                  const struct charter_header *draft)
+{
+    struct charter_later at = {.kind = CHARTER_MEMBERS};
+    char day[CHARTER_DATE_CHARS];
+    while (draft->kind == CHARTER_MEMBERS &&
+           charter_later_next(txn, draft->network, &at) == STATUS_OK &&
+           at.kind == draft->kind) {
+        if (draft->version >= at.version && draft->valid_from_s < at.valid_from_s &&
+            !charter_later_is_overtaken(txn, c, &at)) {
+            charter_date(at.valid_from_s, day);
+            cli_error(
+                cli, CLI_YES,
+                "Publishing this draft cancels version %llu, which waits for %s. Make its "
+                "changes again afterwards.",
+                (unsigned long long)at.version, day);
+        }
+    }
+}
+
 void
 charter_tell_effects(struct cli *cli, const struct charter_document *draft)
 {
@@ -197,6 +219,9 @@ charter_tell_effects(struct cli *cli, const struct charter_document *draft)
     bool good = st == STATUS_OK && may_be_adopted(cli, b.txn, c, draft, &known);
     const struct charter_document *held =
         st == STATUS_OK ? charter_document(c, draft->header.kind) : NULL;
+    if (good && !known) {
+        warn_of_cancelled(cli, b.txn, c, &draft->header);
+    }
     if (good && !known && !cli->json) {
         if (draft->header.kind != CHARTER_ROOT) {
             st = tell_effects(&t, c, draft, policy, reason);

@@ -679,7 +679,7 @@ struct access_edit {
     const struct access_proposal *proposal;
     char *bases[BASIS_EMERGENCY];
     size_t count;
-    bool done;
+    bool done, resets;
 };
 
 static void
@@ -688,6 +688,9 @@ set_access(ProtobufCMessage *row, void *user)
     struct access_edit *e = user;
     Hr__NetworkSettings *s = ((Hr__PolicyRow *)row)->settings;
     if (s != NULL) {
+        e->resets = (s->n_bases > 0 && e->count == 0) ||
+                    (s->basis_required && !e->proposal->basis_required) ||
+                    (s->user_required && !e->proposal->user_required);
         s->bases = e->bases;
         s->n_bases = e->count;
         s->basis_required = e->proposal->basis_required;
@@ -725,6 +728,12 @@ propose_access(struct drafts *d, const struct access_proposal *p)
         code = cli_error(
             d->cli, CLI_NO,
             "the policy has no settings yet: add them to its source; huren help consent");
+    }
+    /* The list of changes compares only with the policy in force. */
+    if (code == CLI_YES && e.resets && next.base == &next.draft.doc) {
+        cli_error(d->cli, CLI_YES,
+                  "this drops requirements of the draft that you did not repeat; to keep them, "
+                  "set the accepted bases and both requirements in one step");
     }
     code = code == CLI_YES ? draft_save(d, &next, (struct view){file, count}) : code;
     free(file);

@@ -3,7 +3,7 @@ import datetime
 import pathlib
 import sys
 
-from lib import A, KEY, card, carry, env, home, main, must, program, publish, run, sees, size, text, today, up, work
+from lib import A, KEY, card, carry, env, home, main, must, program, publish, run, sees, size, text, today, todo, up, work
 
 
 def scenario():
@@ -19,6 +19,8 @@ def scenario():
     must("authority", "charter", "sign", later, *KEY)
     for h in "authority", "h2":
         must(h, "charter", "adopt", later)
+    source.write_text(source.read_text().split("\n", 1)[1])
+    assert "cancels version 2" in text("authority", "charter", "build", "members", source, "--version", "3", "-o", work + "/now.charter"), run.said
     assert "--revoked TIME" in text("authority", "network", "edit", "h3", "--level", "tertiary", *KEY, codes=(1,))
 
     env["HR_AHEAD_S"] = str(int(env.get("HR_AHEAD_S", "0")) + 120)
@@ -43,6 +45,12 @@ def scenario():
         run(h, "recall", "list")  # Any such command adopts what is due.
         rows = must(h, "charter", "show", "members")[0]["rows"]
         assert [row["institution"] for row in rows if any(k["revoked"] for k in row.get("keys", []))] == ["h3"], h
+    assert "cancelled before its first day" in todo("authority"), run.said
+    copy, = pathlib.Path(home("authority")).glob("cancelled-members-*")
+    assert copy.name in run.said and copy.read_bytes() == pathlib.Path(later).read_bytes(), run.said
+    text("authority", "charter", "diff", "members:1", copy, codes=(0, 1))
+    copy.unlink()
+    assert "cancelled" not in todo("authority"), run.said
     publish("h1", "R2", 2, "4.20")
     sees("h2", 2, "4.20")
     assert size("h3") == known < size("h1"), "the revoked keys still open new entries"
