@@ -9,3 +9,5 @@ export HR_BEGUN HR_HTTP=yes
 HR_WITNESSES=2 HR_HOSTED="h1 h1" up 2
 sed -i 's/^networks:/map: exact\nnetworks:/' "$A/h1/config.yaml"
 python3 -B "$lib/clinic_page.py" "$A" "$(day -1)" || fail "the page"
+expect 1 --home "$A/h1" rollback --to 0.5.0 --dry-run
+out_has "no page for clinics"

@@ -16,6 +16,9 @@ for node in regulator h2 h1; do scripts/alliance.sh start "$A/$node"; done
 wait_status "$home" 60 "n['signing']['pub']['state'] == 'open'"
 for node in regulator h2; do scripts/alliance.sh stop "$A/$node"; done
 expect 0 --home "$home" optout out --patient "RI:$(card 1)"
+expect 1 --home "$home" --json rollback --to 0.4.0 --dry-run
+lists "waiting_records"
+expect 0 --home "$home" quarantine drop --all
 expect 0 --home "$home" --json rollback --to 0.4.0 --dry-run
 lists ""
 messages 1 1 >"$work/sample.hl7"

@@ -180,7 +180,19 @@ find_sources(const struct loss_search *s)
     char error[FILE_ERROR_CHARS]; /* A damaged file must not prevent the rollback. */
     const size_t count =
         profiles_read(s->home, &profiles, error) == STATUS_OK ? profiles.count : 1;
+    enum status st = STATUS_OK;
+    for (size_t i = 0; i < profiles.count; i++) {
+        const struct profile *p = profiles.at[i];
+        THEN(st, add_loss(s, "patient_numbers", p->name,
+                          p->numbers == NUMBERS_OPEN && profile_asks_numbers(p),
+                          _("The earlier release takes this source's patient numbers for the "
+                            "hospital's, so a result may reach the wrong patient. Answer the "
+                            "question of huren source add first.")));
+    }
     profiles_free(&profiles);
+    if (st != STATUS_OK || s->format >= 6) {
+        return st;
+    }
     return add_loss(
         s, "sources", PROFILES_FILE, count,
         s->format >= 5
@@ -191,13 +203,17 @@ find_sources(const struct loss_search *s)
 }
 
 static enum status
-find_removed_sources(const struct loss_search *s)
+find_waiting_records(const struct loss_search *s)
 {
     char error[FILE_ERROR_CHARS];
     json_auto_t *removals = profiles_removals(s->home, error);
     struct view none = text_view(""), name, value;
     const enum status st = store_kv_next(s->now, SPACE_QUARANTINE, none, none, &name, &value);
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+    TRY(add_loss(s, "waiting_records", s->config->institution,
+                 st == STATUS_OK && s->before == NULL,
+                 _("The earlier release has fewer checks, and may publish records that wait in "
+                   "the quarantine. Go through huren quarantine list first.")));
     const bool may_wait =
         st == STATUS_OK && (removals == NULL || json_object_size(removals) > 0);
     return add_loss(s, "removed_sources", PROFILES_FILE, may_wait,
@@ -466,9 +482,19 @@ losses_find(const struct loss_search *s)
     TRY(find_rows(s, SPACE_STAND_INS, "stand_ins",
                   _("Other hospitals are no longer told that reports wait here: their "
                     "stand-ins are withdrawn.")));
-    TRY(find_removed_sources(s));
+    TRY(find_waiting_records(s));
+    TRY(find_rows(s, SPACE_CRITICAL, "telephone",
+                  _("Tasks to telephone about a changed critical value are no longer shown. "
+                    "Finish any that huren recall list has first.")));
     if (s->format >= 6) {
-        return find_tokens(s);
+        TRY(find_tokens(s));
+        return find_sources(s);
+    }
+    if (s->before == NULL) {
+        TRY(find_rows(
+            s, SPACE_WORKLIST, "worklists",
+            _("The earlier release has no page for clinics, so it neither publishes nor erases "
+              "the reports on that page. Let clinics publish what waits there first.")));
     }
     TRY(find_rows(s, SPACE_CLAIMS, "channels",
                   _("A database no longer corrects or withdraws the reports that another "

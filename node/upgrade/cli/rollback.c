@@ -215,10 +215,14 @@ tidy_copy(const char *home)
 static void
 show(struct cli *cli, const struct rollback *r, bool done)
 {
+    /* These concern every node.  As losses, they would make each rollback need --yes. */
+    const char *note = _("Every earlier release lacks the event log, the renewal of the pages' "
+                         "certificate, the repair of reports after a change of the code map or "
+                         "a patient table, and this release's new checks and warnings.");
     if (cli->json) {
-        cli_answer_new(cli, json_pack("{s:s,s:b,s:O,s:b}", "release", r->release->version,
+        cli_answer_new(cli, json_pack("{s:s,s:b,s:O,s:b,s:s}", "release", r->release->version,
                                       "replaces_store", r->replaces_store, "losses", r->losses,
-                                      "done", done));
+                                      "done", done, "note", note));
         return;
     }
     if (json_array_size(r->losses) == 0) {
@@ -233,6 +237,7 @@ show(struct cli *cli, const struct rollback *r, bool done)
         fprintf(cli->out, "  %s (%lld): %s\n", json_text(loss, "subject"),
                 json_number(loss, "count"), json_text(loss, "text"));
     }
+    fprintf(cli->out, "%s\n", note);
     if (done && r->replaces_store) {
         cli_print(cli,
                   "The store from before the update is back; the newer one is in HOME/%s. Run "

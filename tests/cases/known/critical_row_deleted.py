@@ -17,6 +17,8 @@ def scenario():
         return [(task["report_id"], task["what"]) for task in run("h1", "recall", "list") if task["side"] == "telephone"]
 
     assert soon(tasks, "the deletion raises no task") == [("R1", "withdrawn")], run.out
+    plan, = run("h1", "rollback", "--dry-run")
+    assert "telephone" in [loss["kind"] for loss in plan["losses"]] and "event log" in plan["note"], plan
 
 
 main(scenario)
