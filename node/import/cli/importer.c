@@ -395,7 +395,7 @@ read_answer(struct importer *im)
                        (is_rejected && w->raw_count > 0);
         w->obstacle = json_number(o, "obstacle");
         count_outcome(im, outcome, reason);
-        im->counts.refilled += json_flag(o, "refilled");
+        im->counts.refilled += json_flag(o, "refilled") && outcome != RECORD_ERASED;
         print_outcome(im, w, outcome, reason, json_object_get(o, "details"));
     }
     return im->count;
