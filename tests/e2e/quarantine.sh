@@ -26,6 +26,7 @@ out_has "the code map needs the row LIS,PID-3,7,RI"
 err_has "standard input.*(record|message) 2.*no message type"
 err_has "ignored: .*SIU.S12"
 expect 1 --home "$A/h1" import --retry
+out_has " 2 records in quarantine"
 expect 0 --home "$A/h1" quarantine list
 out_has "record 2: MSH 1 field 9: no message type"
 out_has "the code map needs the row LIS,PID-3,7,RI"
@@ -38,6 +39,7 @@ expect 1 --home "$A/h1" lookup --patient "RI:$(card 2)" --item LAB.K
 printf 'sender,system,local_code,item\nLIS,PID-3,7,RI\n' >"$A/h1/codemap.csv"
 expect 1 --home "$A/h1" import --retry # the damaged one stays
 out_has "1 published"
+out_has " 1 records in quarantine"
 expect 0 --home "$A/h1" --json lookup --patient "RI:$(card 2)" --item LAB.K
 expect 1 --home "$A/h1" import --retry
 out_has "0 published"
@@ -74,6 +76,8 @@ grep -q K01 "$work/out" && fail "a code that the map explains is still listed"
 # At a terminal, an id that matches several records is refused.  Among 1,500 ids, about 17 pairs begin alike.
 printf 'MSH|^~\\&|LIS||||20260101|||%s|P|2.5\r' $(seq 1500) >"$work/many.hl7"
 try --home "$A/h1" import "$work/many.hl7"
+expect 1 --home "$A/h1" import --retry
+out_has " 1500 records in quarantine"
 expect 0 --home "$A/h1" quarantine list
 id=$(cut -c1-4 "$work/out" | sort | uniq -d | sed -n 1p)
 matches=$(grep -c "^$id" "$work/out")

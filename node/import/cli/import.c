@@ -606,6 +606,7 @@ conclude(const struct import *im, bool ok)
 {
     bool kept_out = false;
     if (im->importer != NULL) {
+        ok = (!im->retrying || importer_count_quarantine(im->importer)) && ok;
         const struct importer_counts *c = importer_counts(im->importer);
         print_counts(im->cli, c);
         kept_out = c->kept_out > 0;
@@ -869,6 +870,7 @@ import_retry_source(struct cli *cli, const char *source)
         good = retry_waiting(&im);
         const struct importer_counts *c = importer_counts(in.importer);
         if (c->published + c->corrected + c->withdrawn > 0) {
+            good = importer_count_quarantine(in.importer) && good;
             print_counts(cli, c);
         }
     }

@@ -115,6 +115,9 @@ MUST_USE bool importer_drop(struct importer *im, json_t *hashes);
 typedef bool (*importer_retry_fn)(void *user, const char *file, struct view raw);
 MUST_USE bool importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user);
 
+/* Make the count `quarantined` cover all records in quarantine, and not only the new ones. */
+MUST_USE bool importer_count_quarantine(struct importer *im);
+
 const struct importer_counts *importer_counts(const struct importer *im);
 void importer_close(struct importer *im);
 

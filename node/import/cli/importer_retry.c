@@ -151,3 +151,15 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
     im->hold = im->hold || held_parts; /* the parts are joined next */
     return ok;
 }
+
+bool
+importer_count_quarantine(struct importer *im)
+{
+    json_auto_t *args = json_pack("{s:b}", "count", true);
+    if (args == NULL || importer_call(im, "quarantine-list", args, NULL, 0) != CLI_YES) {
+        return false;
+    }
+    const json_t *answer = json_array_get(im->answers, 0);
+    im->counts.quarantined = (uint32_t)json_number(answer, "records");
+    return true;
+}

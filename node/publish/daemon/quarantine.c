@@ -657,7 +657,7 @@ send_record(struct store_txn *txn, const uint8_t key[KEY_BYTES], struct view nam
 }
 
 /* Send the records after the one that the argument "after" names.  Records that cannot be
- * read are reported and skipped. */
+ * read are reported and skipped.  With "count", send only the number of records. */
 static void
 engine_quarantine_list_call(struct engine *e, const struct call *call, struct call_sink *sink)
 {
@@ -674,6 +674,8 @@ engine_quarantine_list_call(struct engine *e, const struct call *call, struct ca
         engine_fail(sink, CALL_QUARANTINE, "{s:i}", "why", (int)st);
         return;
     }
+    const bool only_counts = json_flag(call->args, "count");
+    json_int_t total = 0;
     quarantine_key(e, key);
     while (count < LIST_MAX && bytes < LIST_BYTES_MAX) {
         struct view name;
@@ -688,6 +690,10 @@ engine_quarantine_list_call(struct engine *e, const struct call *call, struct ca
         if (!is_visible(call, value) || (json_flag(call->args, "due") && !is_due(e, value))) {
             continue;
         }
+        if (only_counts) {
+            total++;
+            continue;
+        }
         enum status one = send_record(txn, key, name, value, sink, &bytes);
         if (one != STATUS_OK) {
             engine_note(sink, CALL_RECORD_SKIPPED, "{s:i}", "why", (int)one);
@@ -696,6 +702,9 @@ engine_quarantine_list_call(struct engine *e, const struct call *call, struct ca
     }
     sodium_memzero(key, sizeof key);
     store_abort(txn);
+    if (only_counts) {
+        engine_answer(sink, json_pack("{s:I}", "records", total));
+    }
     sink->done(sink->ctx, st == STATUS_OK || st == STATUS_NOT_FOUND ? 0 : 2);
 }
 
