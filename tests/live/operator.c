@@ -484,7 +484,17 @@ test_sources_are_counted_in_the_network_of_the_pages(void **state)
         "{\"networks\":[{\"network\":\"county\",\"sources\":[{\"name\":\"lis\",\"read\":3}]},"
         "{\"network\":\"city\",\"sources\":[{\"name\":\"lis\",\"read\":7}]}]}\n",
         ""};
-    expect(ask("/sources", cookie, "", NULL), 200, "<b>7</b> reports read", NULL);
+    expect(ask("/sources", cookie, "", NULL), 200, "<b>7</b> reports read", "in quarantine");
+}
+
+static void
+test_sources_mention_records_that_wait_without_a_source(void **state)
+{
+    (void)state;
+    char cookie[100], proof[40];
+    sign_in(LIVE_OPERATOR, cookie, proof);
+    answers[0] = (struct answer){"status|", 0, "{\"quarantine\":{\"records\":104}}\n", ""};
+    expect(ask("/sources", cookie, "", NULL), 200, "Records in quarantine: 104.", NULL);
 }
 
 int
@@ -502,6 +512,7 @@ main(void)
         TEST(test_one_failing_source_empties_no_page),
         TEST(test_the_network_shows_all_members),
         TEST(test_sources_are_counted_in_the_network_of_the_pages),
+        TEST(test_sources_mention_records_that_wait_without_a_source),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

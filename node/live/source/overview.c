@@ -244,7 +244,9 @@ put_reasons(struct page *p, const json_t *sources, enum count kind, long long to
 {
     bool waiting = kind == WAITING, quarantined = false;
     page_html(p, "<section class=card id=%s><div class=hd><h2>", count_names[kind]);
-    page_html(p, waiting ? _("%lld reports wait") : _("%lld reports refused"), total);
+    page_html(p,
+              waiting ? _("%lld reports of the sources above wait") : _("%lld reports refused"),
+              total);
     page_html(p, "</h2><span class=s>%s</span></div><ul class=list>",
               waiting ? _("They are published once they are ready")
                       : _("Correct them in the source system"));
@@ -347,6 +349,24 @@ put_sources(struct page *p, const struct turn *t, const json_t *sources, const j
     page_html(p, "</div>");
 }
 
+/* The counts of the sources omit old records, and those that came without a source. */
+static void
+put_quarantine(struct page *p, const json_t *status)
+{
+    enum { STATUS_COUNTS_UP_TO = 1000 };
+    long long records = json_number(json_object_get(status, "quarantine"), "records");
+    if (records == 0) {
+        return;
+    }
+    page_html(p, "<div class=notices><div class=tell><p>");
+    page_html(p,
+              _("Records in quarantine: %lld%s. This includes any that were imported without a "
+                "source."),
+              records, records >= STATUS_COUNTS_UP_TO ? "+" : "");
+    page_html(p, "</p><a class=\"btn small\" href=/quarantine>%s</a></div></div>",
+              _("Show which"));
+}
+
 void
 sources_get(struct turn *t)
 {
@@ -378,6 +398,7 @@ sources_get(struct turn *t)
     page_html(&p, "<div class=sources>");
     if (why == NULL) {
         put_headline(&p, t, sources);
+        put_quarantine(&p, json_array_get(status, 0));
     }
     if (t->session != NULL && json_array_size(sources) > 0) {
         put_sources(&p, t, sources, codes);
