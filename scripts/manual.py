@@ -10,7 +10,7 @@ import pathlib
 import re
 import sys
 import unicodedata
-from typing import Any
+from typing import Any, Iterator
 
 FOLDER = pathlib.Path("node/manual")
 COLUMNS = 80
@@ -23,6 +23,8 @@ PIECE = re.compile(f" +|[{OPEN}]*(?:[{HAN}]|[^ {HAN}{OPEN}{CLOSE}]+)?[{CLOSE}]*"
 ITEM = re.compile(r"- |\d+\. ")
 TERM = re.compile(r"(`[^`]+`|\[[^\]]+\]\([^)]+\))(?:: |：)(.*)")
 EXIT_CODE = re.compile("Exit code|退出码")
+OPTION = re.compile(r"(?<![\w-])--?[a-z][a-z-]*")
+ANY_OPTION = re.compile(r"\[(OPTION|ANSWER|选项|确认项)\]")
 MORE = {"en": "`huren help {}` has the rest.", "zh": "其余说明见 `huren help {}`。"}
 Block = tuple[str, Any]
 
@@ -204,33 +206,89 @@ def parts(name, page):
         yield page[start][1].removeprefix("huren "), page[start:end]
 
 
-def usage(name: str, page: list[Block], language: str) -> list[Block]:
-    """What --help shows: purpose, usage, one example, subcommands, options and exit codes."""
-    def gives_exit_codes(block: Block) -> bool:
-        kind, value = block
-        start = value[0][0] if kind == "items" else value
-        return kind in ("items", "text") and bool(EXIT_CODE.match(start or ""))
+def gives_exit_codes(block: Block) -> bool:
+    kind, value = block
+    start = value[0][0] if kind == "items" else value
+    return kind in ("items", "text") and bool(EXIT_CODE.match(start or ""))
 
-    def lists_options(block: Block) -> bool:
-        return block[0] == "items" and any((term or "").startswith("`-") for term, _ in block[1])
 
-    if name == "huren":
-        return page
+def lists_options(block: Block) -> bool:
+    return block[0] == "items" and any((term or "").startswith("`-") for term, _ in block[1])
+
+
+def calls(page: list[Block], kind: str, name: str) -> list[str]:
+    """The calls of a command in the blocks of one kind, each with its continuation lines."""
+    text = "\n".join(line for b in page if b[0] == kind for line in b[1])
+    return re.findall(rf"^huren {name}(?!\S).*(?:\n .*)*", text, re.M)
+
+
+def example(name: str, places: list[Block]) -> list[Block]:
+    return [("code", call.splitlines()) for call in calls(places, "code", name)[:1]]
+
+
+def usage(name: str, page: list[Block], elsewhere: list[Block]) -> list[Block]:
+    """What --help shows: purpose, usage, one example, subcommands, options and exit codes.
+    `elsewhere` supplies an example or exit codes that the page lacks."""
     opening = list(itertools.takewhile(lambda b: b[0] != "head" and not gives_exit_codes(b), page[1:]))
     short = page[:1]
     for kind in "usage", "text":
         short += [b for b in opening if b[0] == kind][:1]
     if page[0][1].startswith("huren "):
-        short += [b for b in page if b[0] == "code"][:1]
+        short += [b for b in page if b[0] == "code"][:1] or example(name, elsewhere)
         short += [b for b in opening if b[0] == "items"] or [b for b in page if lists_options(b)][:1]
-        short += [b for b in page if gives_exit_codes(b)][:1]
-    return [*short, ("text", MORE[language].format(name))]
+        short += [b for b in page + elsewhere if gives_exit_codes(b)][:1]
+    return short
+
+
+def purpose(word: str, section: list[Block]) -> list[Block]:
+    """The list entries or the paragraph that begin with a subcommand, or else the section's opening and first mention."""
+    rows = [row for kind, items in section if kind == "items" for row in items]
+    mention = re.compile(f"`{word}[ `]")
+    listed = [("text", text) for term, text in rows if (mention.search(term) if term else mention.match(text))]
+    paragraphs = [b for b in section if b[0] == "text" and not gives_exit_codes(b)]
+    leading = [b for b in paragraphs if mention.match(b[1])]
+    others = paragraphs[1:] + [("text", text) for term, text in rows if not term]
+    return listed[:2] or leading[:1] or paragraphs[:1] + [b for b in others if mention.search(b[1])][:1]
+
+
+def own_options(word: str, lines: str, section: list[Block], common: list[Block]) -> list[Block]:
+    """The options of the subcommand with these usage lines.  The `common` tables apply in full, unless the
+    section's usage lines say which of their options each subcommand takes."""
+    def rows(page: list[Block], text: str) -> list[tuple[str, str]]:
+        named = set(OPTION.findall(text))
+        return [row for b in page if lists_options(b) for row in b[1] if named & set(OPTION.findall(row[0] or ""))]
+
+    if ANY_OPTION.search(lines):
+        found = [("items", [row for row in next(filter(lists_options, section))[1] if not row[0][1].islower()])]
+        for before, block in zip(section, section[1:]):
+            if lists_options(block) and before[0] == "text" and f"`{word}`" in before[1]:
+                found += [before, block]
+        return found
+    own = rows(section + common, lines)
+    found = [("items", own)] if own else []
+    return found if rows(common, " ".join(section[0][1])) else found + common
+
+
+def subcommands(page: list[Block], examples: list[Block]) -> Iterator[tuple[str, list[Block]]]:
+    """Yield the --help of each subcommand in a page's usage lines, picked from what the page says of several."""
+    starts = [n for n, b in enumerate(page) if calls([b], "usage", r"\S+")]
+    for start, end in zip(starts, starts[1:] + [len(page)]):
+        section = page[start:end]
+        common = [b for b in page[:starts[0]] if lists_options(b)]
+        for name in re.findall(r"^huren ([a-z]+ [a-z][a-z-]*)(?!\S)", "\n".join(page[start][1]), re.M):
+            lines = "\n".join(calls(section, "usage", name))
+            word = name.split()[1]
+            short = [("title", f"huren {name}"), ("usage", lines.splitlines()), *purpose(word, section),
+                     *example(name, section + page + examples), *own_options(word, lines, section, common)]
+            yield name, short + [b for b in section + page if gives_exit_codes(b)][:1]
 
 
 def texts():
     """Yield (path in the binary, text): "manual/zh/charter build", and its short form below "usage/"."""
     for language in MAN_FOLDERS:
         pages, listed = read(language)
+        examples = [b for page in (*pages.values(), blocks(FOLDER / "examples.md")) for b in page if b[0] == "code"]
+        helps = {}  # command: (blocks, the page that has the rest)
         for name, page in pages.items():
             inner = summaries(page)
             for part, found in parts(name, page):
@@ -244,7 +302,13 @@ def texts():
                     if width(line) > COLUMNS:
                         sys.exit(f"{FOLDER}/{language}/{name}.md: wider than {COLUMNS}: {line}")
                 yield f"manual/{language}/{part}", text
-                yield f"usage/{language}/{part}", as_text(usage(part, found, language))
+                helps[part] = usage(part, found, page + examples), part
+            if any(kind in ("title", "head") and value.startswith("huren ") for kind, value in page):
+                for command, found in subcommands(page, examples):
+                    helps.setdefault(command, (found, name))
+        for command, (found, name) in helps.items():
+            found = pages[name] if command == "huren" else [*found, ("text", MORE[language].format(name))]
+            yield f"usage/{language}/{command}", as_text(found)
 
 
 def main():

@@ -207,7 +207,9 @@ test_a_subcommand_has_a_page_of_its_own(void **state)
     run("huren charter --help", NULL);
     assert_non_null(strstr(out_text, "huren charter: build")); /* not the glossary's entry */
     assert_non_null(strstr(out_text, "\n  build "));
-    run("huren keys rotate --help", NULL); /* has none: that of its command */
+    run("huren keys rotate --help", NULL);
+    assert_non_null(strstr(out_text, "huren keys rotate\n\n    huren keys rotate\n"));
+    run("huren keys other --help", NULL); /* has none: that of its command */
     assert_non_null(strstr(out_text, "huren keys: show"));
 }
 

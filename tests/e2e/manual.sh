@@ -10,7 +10,7 @@
 . "$lib/small_network.sh"
 shift
 export LC_ALL=C.UTF-8 # what is looked for in answers is English
-for check in same described "options $HUREN"; do # the pages in Chinese have the same commands
+for check in same described "options $HUREN" "help $HUREN"; do # the pages in Chinese have the same commands
     # shellcheck disable=SC2086
     python3 "$lib/manual.py" $check || fail "manual.py $check"
 done

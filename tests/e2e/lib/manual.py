@@ -3,6 +3,7 @@
 
 usage: manual.py same                  are the commands of both languages the same?
        manual.py options HUREN         does each command know the options that its page names?
+       manual.py help HUREN            is --help complete, and about the command that was asked?
        manual.py described             does each page name all options that its command takes?
        manual.py script PAGE.md        a script that runs the page, for tests/e2e/manual.sh
 
@@ -80,13 +81,17 @@ def same():
     return bad
 
 
+def complaint(*command):
+    return subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL,
+                          env={"HUREN_HOME": "/nonexistent"}).stderr
+
+
 def known_options(huren):
     bad = 0
     for page in PAGES:
         known, named = set(), options(MANUAL / "en" / page)
         for command, option in ((c, o) for c in named for o in named[c] - {"--home", "--json", "--lang", "--help"}):
-            said = subprocess.run([huren, *command, option], capture_output=True, text=True,
-                                  stdin=subprocess.DEVNULL, env={"HUREN_HOME": "/nonexistent"}).stderr
+            said = complaint(huren, *command, option)
             if "there is no '" in said:
                 bad += 1
                 print(f"{page}: {said.strip()}")
@@ -95,6 +100,30 @@ def known_options(huren):
         for option in sorted(set().union(*named.values()) - known - {"--home", "--json", "--lang", "--help"}):
             bad += 1
             print(f"{page}: no command of this page knows {option}")
+    return bad
+
+
+def short_help(huren):
+    """The commands and their options come from the record of the interface, not from the manual."""
+    lines = pathlib.Path("tests/e2e/answers/options.txt").read_text().splitlines()
+    recorded = {name: set(taken.split()) for name, _, taken in (line.partition(":") for line in lines)
+                if re.fullmatch("[a-z-]+( [a-z-]+)?", name)}
+    bad = 0
+    for name, language in ((n, language) for n in recorded for language in ("en", "zh")):
+        said = subprocess.run([huren, "--lang", language, *name.split(), "--help"], capture_output=True, text=True).stdout
+        wanted = {"its own title": rf"\Ahuren {name}\b", "usage": f"^    huren {name}", "exit codes": "^  (Exit code|退出码)"}
+        missing = [what for what, pattern in wanted.items() if not re.search(pattern, said, re.M)]
+        if name.startswith("network "):  # Other subcommands also accept the options of their siblings.
+            missing += sorted(recorded[name] - {"--network", *re.findall("--?[a-z-]+", said)})
+        if " " in name:
+            if not re.search(rf"^  \S(?s:.*)^    huren (--json )?{name}", said, re.M):
+                missing.append("an example")
+            shown = " ".join(re.findall(rf"^  -\S+(?=.*  )|^    huren {name} .*", said, re.M))
+            others = set(re.findall("--[a-z-]+", shown)) - recorded[name] - {"--home", "--json", "--lang"}
+            missing += [f"support for {o}" for o in others if f"option {o} is not known" in complaint(huren, *name.split(), o)]
+        if missing:
+            bad += 1
+            print(f"{name} --help ({language}) lacks {', '.join(missing)}")
     return bad
 
 
@@ -123,7 +152,8 @@ def script(path):
 
 
 if __name__ == "__main__":
-    todo = {"same": same, "options": known_options, "described": described, "script": lambda p: script(pathlib.Path(p))}
+    todo = {"same": same, "options": known_options, "described": described, "help": short_help,
+            "script": lambda p: script(pathlib.Path(p))}
     if len(sys.argv) < 2 or sys.argv[1] not in todo:
         sys.exit(__doc__)
     sys.exit(min(todo[sys.argv[1]](*sys.argv[2:]), 1))
