@@ -43,6 +43,7 @@ finish() {
     local status=$? pid small
     set +e
     trap '' INT PIPE # after Ctrl-C nobody reads the output any more, and cleaning up must go on
+    cd "$source_tree" || status=1 # The scenario may have left it.
     # The id of one that has ended may belong to somebody else by now.
     for pid in $(jobs -pr); do [[ " ${started[*]} " != *" $pid "* ]] || kill "$pid" 2>/dev/null; done
     for pid in "${started[@]}"; do wait "$pid" 2>/dev/null; done
