@@ -162,17 +162,19 @@ class County:
         seen = self.seen(asker, report)
         if seen is None:
             return
-        values, _ = seen
+        values, silent = seen
         h = report.hospital
         disturbed = max(asker.disturbed, h.disturbed, self.cut if asker.far != h.far else 0)
         quiet = disturbed < begun - self.settle and not h.left
         allowed = report.allowed(begun, quiet, self.settle)
+        if not values and "withdrawn" in allowed and h.name in silent:
+            values = [None]  # With private summaries, only the issuer can say which test it withdrew.
         count["looked up"] += 1
         count["strictly"] += quiet and len(allowed) == 1
         if len(values) > 1 or any(v is not None and v not in allowed for v in values) or \
                 (not values and None not in allowed):
             fail(f"{asker.name} sees {values} of patient {report.patient} of {h.name}, allowed {allowed}, "
-                 f"history {report.history}, now {begun}")
+                 f"silent {silent}, history {report.history}, now {begun}")
         count["without an answer in time"] += values == [None]
 
     def work(self):
