@@ -6,15 +6,15 @@
 # The node must not reach other scenarios, which use the ports of the same frozen network.
 [ -n "${HR_OWN_NETWORK:-}" ] || { echo "SKIPPED HERE: no network namespace"; exit 77; }
 frozen=$source_tree/tests/compat/a1bb9545/homes.tar.xz
-tar --no-same-owner -C "$work" -xJf "$frozen" ./a/{h1,h2,regulator}
+tar --no-same-owner -C "$work" -xJf "$frozen" ./a/h1
 home=$work/a/h1
 store() { sha256sum <"$home/$1/data.mdb"; }
 lists() { json "the list is $1" "' '.join(l['kind'] for l in o['losses']) == '$1'" <"$work/out"; }
 
+sed -i '/^ *start_wait_ms:/d; s/^  - name: .*/&\n    start_wait_ms: 1/' "$home/config.yaml"
 A=$work/a
-for node in regulator h2 h1; do scripts/alliance.sh start "$A/$node"; done
-wait_status "$home" 60 "n['signing']['pub']['state'] == 'open'"
-for node in regulator h2; do scripts/alliance.sh stop "$A/$node"; done
+scripts/alliance.sh start "$home"
+wait_until "the node signs" "$HUREN" --home "$home" resume
 expect 0 --home "$home" optout out --patient "RI:$(card 1)"
 expect 1 --home "$home" --json rollback --to 0.4.0 --dry-run
 lists "waiting_records"

@@ -2,7 +2,6 @@
 #include "node/publish/daemon/publishing.h"
 
 #include "node/charter/hosts.h"
-#include "node/publish/daemon/resumed.h"
 #include "node/publish/returned.h"
 #include "node/rules/marks.h"
 #include "node/rules/rules.h"
@@ -127,12 +126,6 @@ engine_publisher_for(struct network *n, const char *member, struct store_txn *tx
         p->context.now_s = engine_now_ms() / 1000;
         p->context.oldest_s = engine_oldest_s(n);
         st = publisher_begin(&p->publisher, engine_publish_context(n), txn, n->pub.id);
-        if (st == STATUS_OK) {
-            st = resumed_choose_summaries(n, &p->publisher);
-            if (st != STATUS_OK) {
-                publisher_end(&p->publisher);
-            }
-        }
         p->begun = st == STATUS_OK;
     }
     *out = &p->publisher;
