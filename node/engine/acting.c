@@ -18,7 +18,7 @@ static const char *const member_calls[] = {
 
     /* They exchange results, or read the exchange log. */
     "doubt", "doubts", "entries", "images", "lookup", "outcome", "persons", "recall",
-    "recall-calls", "recall-done", "release", "signer", "waiting", "who"};
+    "recall-calls", "recall-caveat", "recall-done", "release", "signer", "waiting", "who"};
 
 static bool
 knows_members(const char *command)

@@ -40,3 +40,31 @@ witness_routes_need_drive(struct network *n, struct store_txn *txn)
     const struct routes r = count_routes(n, txn, n->engine->institution);
     return n->engine->daemon ? r.by_line == 0 : 2 * r.by_line <= r.all;
 }
+
+bool
+witness_routes_only_drive_left(struct network *n)
+{
+    const struct signgate *gate = gossip_gate(n->gossip);
+    if (!gate->options.clean || signgate_state(gate, n->pub.origin) != SIGNGATE_WAITING) {
+        return false;
+    }
+    unsigned heard = UINT16_MAX;
+    for (const struct signgate_log *log = gate->logs; log < gate->logs + gate->log_count;
+         log++) {
+        if (strcmp(log->origin, n->pub.origin) == 0 ||
+            strcmp(log->origin, n->exch.origin) == 0) {
+            heard &= log->heard;
+        }
+    }
+    struct store_txn *txn;
+    if (heard == 0 || store_begin_read(n->engine->store, &txn) != STATUS_OK) {
+        return false;
+    }
+    bool only_drive = true;
+    for (size_t i = 0; only_drive && i < gate->witness_count; i++) {
+        only_drive =
+            (heard >> i & 1) != 0 || engine_coverage(n, txn, gate->witnesses[i]).by_drive;
+    }
+    store_abort(txn);
+    return only_drive;
+}

@@ -11,4 +11,7 @@ int64_t witness_routes_delay_s(struct network *n, struct store_txn *txn);
 /* Whether it is useless for a start to wait for the witnesses' answers by line. */
 bool witness_routes_need_drive(struct network *n, struct store_txn *txn);
 
+/* Whether a clean start still waits, although only witnesses by drive have not answered. */
+bool witness_routes_only_drive_left(struct network *n);
+
 #endif

@@ -14,7 +14,6 @@
 
 enum {
     VALUE_BYTES = 25,
-    KEPT_S = 90 * 86400,
     TREATED_DAYS = 30 /* For so long after the examination, a value may guide a treatment. */
 };
 
@@ -55,7 +54,7 @@ drop_old(struct publisher *p)
     struct critical_correction c = {0};
     enum status st;
     while ((st = critical_next(p->txn, p->context->network, &c)) == STATUS_OK &&
-           c.at_s + KEPT_S < p->context->now_s) {
+           c.at_s + CRITICAL_KEPT_S < p->context->now_s) {
         TRY(critical_drop(p->txn, p->context->network, &c));
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
@@ -248,14 +247,18 @@ read_confirms(struct publisher *p, uint64_t leaf, bool *confirms)
     return st;
 }
 
-enum status
-critical_note_returned(struct publisher *p, uint64_t leaf)
+static enum status
+note_returned(struct publisher *p, uint64_t leaf)
 {
     struct ledger_entry entry;
     struct ledger_entry before;
     struct label label;
     bool confirms;
     TRY(ledger_entry(p->txn, p->log, leaf, &entry));
+    if (entry.replaces >= leaf || entry.reason == REASON_ERASED ||
+        entry.reason == REASON_TOO_OLD) {
+        return STATUS_OK;
+    }
     TRY(ledger_entry(p->txn, p->log, entry.replaces, &before));
     TRY(read_confirms(p, leaf, &confirms));
     if (confirms ||
@@ -275,4 +278,21 @@ critical_note_returned(struct publisher *p, uint64_t leaf)
     return report_critical(&table, old.report)
                ? put_row(p, old.row.group, entry.replaces, leaf, CRITICAL_WITHDRAWN)
                : STATUS_OK;
+}
+
+/* A key of SPACE_RETURNED says how far the log was judged, so a finished task stays finished.
+ */
+enum status
+critical_note_returned(struct publisher *p, uint64_t leaf)
+{
+    const struct view network = text_view(p->context->network);
+    char name[24];
+    uint64_t judged = 0;
+    snprintf(name, sizeof name, "judged %u", (unsigned)p->log);
+    TRY(store_kv_get_u64(p->txn, SPACE_RETURNED, network, text_view(name), &judged));
+    if (leaf < judged) {
+        return STATUS_OK;
+    }
+    TRY(note_returned(p, leaf));
+    return store_kv_put_u64(p->txn, SPACE_RETURNED, network, text_view(name), leaf + 1);
 }

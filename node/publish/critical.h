@@ -5,7 +5,7 @@
 
 #include "node/publish/publisher.h"
 
-enum { CRITICAL_NAME_BYTES = 12 };
+enum { CRITICAL_NAME_BYTES = 12, CRITICAL_KEPT_S = 90 * 86400 };
 
 enum critical_cause {
     CRITICAL_NEW,       /* A result was corrected to a critical value. */
@@ -25,7 +25,7 @@ struct critical_correction {
 
 /* Record those of the steps just queued that bring a critical value or take one away. */
 MUST_USE enum status critical_note(struct publisher *p);
-/* Record a replacement that came back after a restore, unless it is known to be harmless. */
+/* Record an entry that came back after a restore, unless it is known to be harmless. */
 MUST_USE enum status critical_note_returned(struct publisher *p, uint64_t leaf);
 /* Judge such an entry again, now that its report has been resent. */
 MUST_USE enum status critical_note_step(struct publisher *p, const struct publish_step *step,

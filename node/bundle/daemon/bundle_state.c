@@ -500,7 +500,12 @@ on_after(struct engine *e, int64_t now_ms)
 {
     (void)now_ms;
     for (size_t i = 0; i < e->network_count; i++) {
-        struct state_run *r = *waiting_in(&e->networks[i]);
+        struct network *n = &e->networks[i];
+        if (n->charter != NULL && n->gossip != NULL && witness_routes_only_drive_left(n) &&
+            gossip_end_wait(n->gossip)) {
+            engine_gossip(n, &(struct gossip_event){.type = GOSSIP_TICK});
+        }
+        struct state_run *r = *waiting_in(n);
         if (r != NULL && !r->queued) {
             make_state(r);
         }

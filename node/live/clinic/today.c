@@ -248,7 +248,7 @@ put_calls(struct page *p, const json_t *calls)
             "<p class=\"tell alarm\" role=alert><b class=\"tag red\">%s</b><span>%s%s</span>"
             "<a class=\"btn small\" href=/recalls>%s</a></p>",
             _("Critical value"),
-            _("A correction must not wait for the drive. Reach the patient's physician, then "
+            _("A correction must not wait. Reach the patient's physician, then "
               "telephone: "),
             json_text(call, "contacts_text"), _("Open the task"));
     }

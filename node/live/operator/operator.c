@@ -259,6 +259,10 @@ show(struct turn *t)
     } else if (contents[i].load != NULL) {
         list = turn_rows(contents[i].load(t), &why);
     }
+    if (contents[i].put == recalls_put && why == NULL) {
+        json_auto_t *caveat = turn_rows(turn_call(t, "recall-caveat", json_object()), &why);
+        json_array_insert(list, 0, json_array_get(caveat, 0));
+    }
     turn_begin(t, &p, _(t->route->title));
     html_why(&p, why);
     contents[i].put(t, &p, list, why);

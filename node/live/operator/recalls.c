@@ -154,13 +154,17 @@ put_heard(const struct desk *d, const struct turn *t, const json_t *list)
         }
     }
     json_decref(listed);
+    if (used == 0) {
+        page_html(d->p, "<h2>%s</h2>", _("Corrections that this hospital received"));
+    }
     page_html(d->p, used > 0 ? "</table><p class=note>" : "<p class=note>");
     if (used > 0) {
         page_html(d->p, "%s",
                   _("Every look-up of the patient also shows this to the physician, until he "
                     "acknowledges it there. "));
     } else if (lost == 0 && !json_has_text(acting_row(t), "other_hosts")) {
-        page_html(d->p, "%s", _("No value that was used here has changed. "));
+        page_html(d->p, "%s",
+                  _("None that has arrived changes a value that physicians here used. "));
     }
     if (lost > 0) {
         page_html(d->p,
@@ -194,7 +198,7 @@ put_told(const struct desk *d, const json_t *list)
                       "<h2>%s</h2><table class=\"card "
                       "stacked\"><thead><tr><th>%s<th>%s<th>%s<th>%s</thead>",
                       _("Corrections of this hospital"), _("Hospital"), _("Report"),
-                      _("Told on"), _("Acknowledged on"));
+                      _("Notice prepared on"), _("Acknowledged on"));
         }
         page_html(d->p, "<tr><td>%s<td>",
                   !json_has_text(row, "name") ? json_text(row, "institution")
@@ -218,7 +222,7 @@ put_told(const struct desk *d, const json_t *list)
     page_markup(d->p, count > 0 ? "</table>" : "");
 }
 
-/* A change of a critical value that the USB drive has not delivered yet. */
+/* A change of a critical value that has not reached everybody yet. */
 static void
 put_telephone(struct page *p, const struct turn *t, const json_t *row)
 {
@@ -242,6 +246,8 @@ recalls_put(struct turn *t, struct page *p, const json_t *list, const char *why)
     JSON_EACH (row, list) {
         if (json_says(row, "side", "telephone")) {
             put_telephone(p, t, row);
+        } else if (json_has_text(row, "caveat")) {
+            page_html(p, "<p class=alert>%s</p>", json_text(row, "caveat"));
         }
     }
     if (why == NULL || json_array_size(list) > 0) {

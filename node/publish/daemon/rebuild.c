@@ -2,6 +2,7 @@
  * first write that depends on them (journal/rebuild.h). */
 #include "node/publish/journal/rebuild.h"
 
+#include "node/publish/critical.h"
 #include "node/publish/daemon/publishing.h"
 #include "node/publish/returned.h"
 #include "proto/base.h"
@@ -15,6 +16,7 @@ extern const struct part engine_rebuild_part;
 struct rebuild_state {
     uint64_t looked; /* 1 + the number of entries that gossip had stored at the last look */
     uint64_t first;  /* the first entry to replay, as of that look; NO_LEAF: none */
+    uint64_t judged; /* `looked` when the entries were last searched for critical values */
     int64_t retry_ms;
 };
 
@@ -46,9 +48,24 @@ replay(struct network *n, struct store_txn *txn, uint64_t first, bool *erased)
     return returned_replayed(txn, n->name, engine_now_ms() / 1000);
 }
 
+static enum status
+note_critical(struct network *n, struct store_txn *txn, uint64_t first)
+{
+    struct publisher p;
+    publishing_in(n)->context.now_s = engine_now_ms() / 1000;
+    TRY(publisher_begin(&p, engine_publish_context(n), txn, n->pub.id));
+    enum status st = STATUS_OK;
+    for (uint64_t leaf = first; st == STATUS_OK && leaf < p.next; leaf++) {
+        publisher_forget(&p);
+        st = critical_note_returned(&p, leaf);
+    }
+    publisher_end(&p);
+    return st;
+}
+
 /* One transaction of its own, so that no job sees half of the decisions. */
 static enum status
-rebuild(struct network *n, uint64_t first)
+rebuild(struct network *n, uint64_t first, bool only_critical)
 {
     struct store *store = n->engine->store;
     struct store_txn *txn;
@@ -61,7 +78,7 @@ rebuild(struct network *n, uint64_t first)
                                (n->stored.entries + 512) * BYTES_PER_ENTRY, &txn);
     }
     TRY(st);
-    st = replay(n, txn, first, &erased);
+    st = only_critical ? note_critical(n, txn, first) : replay(n, txn, first, &erased);
     if (st != STATUS_OK) {
         store_abort(txn);
         return st;
@@ -69,6 +86,23 @@ rebuild(struct network *n, uint64_t first)
     st = store_commit(txn);
     publishing_in(n)->erased_again = st == STATUS_OK && erased;
     return st;
+}
+
+/* The replay may wait days for a witness that comes by drive, but a telephone call must not. */
+static void
+judge_early(struct network *n, struct rebuild_state *s, int64_t now_ms)
+{
+    if (s->judged == s->looked || n->gossip == NULL ||
+        signgate_state(gossip_gate(n->gossip), n->pub.origin) != SIGNGATE_HELD) {
+        return;
+    }
+    const enum status st = rebuild(n, s->first, true);
+    if (st == STATUS_OK) {
+        s->judged = s->looked;
+    } else {
+        s->retry_ms = now_ms + RETRY_MS;
+        engine_say(n->engine, "%s: %s", n->name, status_text(st));
+    }
 }
 
 static void
@@ -88,10 +122,14 @@ look(struct network *n, int64_t now_ms)
     }
     enum status *rebuilt = &publishing_in(n)->rebuilt;
     *rebuilt = *rebuilt == STATUS_OK ? STATUS_NOT_YET : *rebuilt;
-    if (now_ms < s->retry_ms || !engine_can_journal(n)) {
+    if (now_ms < s->retry_ms) {
         return;
     }
-    *rebuilt = rebuild(n, s->first);
+    if (!engine_can_journal(n)) {
+        judge_early(n, s, now_ms);
+        return;
+    }
+    *rebuilt = rebuild(n, s->first, false);
     if (*rebuilt == STATUS_OK) {
         s->first = NO_LEAF;
         parts_changed_now(n, CHANGED_REBUILT);

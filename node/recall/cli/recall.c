@@ -125,6 +125,8 @@ show_list(struct cli *cli, const json_t *o, void *ctx)
         show_told(cli, o);
     } else if (strcmp(json_text(o, "side"), "heard") == 0) {
         show_heard(cli, o);
+    } else if (json_has_text(o, "caveat")) {
+        fprintf(cli->out, "%s\n", json_text(o, "caveat"));
     } else if (json_says(o, "side", "telephone")) {
         cli_print(cli,
                   "URGENT: %s. Reach the patient's physician, then "
@@ -235,7 +237,7 @@ static void
 show_done(struct cli *cli, const json_t *o, void *ctx)
 {
     (void)ctx;
-    cli_print(cli, "Task %lld is done. The drive still carries the correction.\n",
+    cli_print(cli, "Task %lld is done. The node still delivers the recall.\n",
               json_number(o, "by"));
 }
 

@@ -31,8 +31,9 @@ struct recall_state {
     bool changed;     /* the recall machine must read its rows again */
     uint64_t watched; /* 1 + the entries that gossip had stored when all were checked */
     int64_t watched_ms;
-    int64_t said_ms;      /* when a failure was last logged */
-    uint64_t signed_size; /* size of our signed pub log that the recall machine knows */
+    int64_t said_ms;        /* when a failure was last logged */
+    uint64_t signed_size;   /* size of our signed pub log that the recall machine knows */
+    uint64_t unsigned_size; /* the same of the whole log, while it may not be signed */
 };
 
 static inline struct recall_state *
@@ -442,6 +443,26 @@ watch_copies(struct network *n, int64_t now_ms)
     }
 }
 
+/* A new signed head starts the scan for recalls.  While a clean start waits for its witnesses,
+ * new entries do, so that the operator sees who still has to be told. */
+static void
+watch_unsigned(struct network *n)
+{
+    struct recall_state *s = recall_in(n);
+    struct store_txn *txn;
+    struct store_log log;
+    if (!n->pub.dirty || n->gossip == NULL || !gossip_gate(n->gossip)->options.clean ||
+        signgate_state(gossip_gate(n->gossip), n->pub.origin) != SIGNGATE_WAITING ||
+        store_begin_read(n->engine->store, &txn) != STATUS_OK) {
+        return;
+    }
+    if (store_log_get(txn, n->pub.id, &log) == STATUS_OK && log.size != s->unsigned_size) {
+        s->unsigned_size = log.size;
+        s->changed = true;
+    }
+    store_abort(txn);
+}
+
 static void
 on_tick(struct engine *e, int64_t now_ms)
 {
@@ -460,6 +481,7 @@ on_tick(struct engine *e, int64_t now_ms)
             step(n, &event);
         }
         watch_copies(n, now_ms);
+        watch_unsigned(n);
         bool changed = recall_in(n)->changed || recall_in(n)->signed_size != n->pub.signed_size;
         if (changed || now_ms >= recall_deadline_ms(recall_in(n)->machine)) {
             struct recall_event event = {.type = changed ? RECALL_CHANGED : RECALL_TICK};

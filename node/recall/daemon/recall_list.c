@@ -665,6 +665,41 @@ send_telephone_tasks(struct lister *l)
     return st;
 }
 
+/* Tell people what the list cannot know yet.  Programs find that in `status`. */
+static void
+send_caveat(const struct network *n, struct store_txn *txn, struct call_sink *sink)
+{
+    char who[INSTITUTION_CHARS_MAX + 1] = "";
+    bool lacks = n->engine->restored && n->gossip != NULL &&
+                 !gossip_may_sign(n->gossip, text_view(n->pub.origin));
+    while (!lacks && recall_row_next_who(txn, n->name, RECALL_GAP_OPEN, who) == STATUS_OK) {
+        lacks = !has_left(n, who);
+    }
+    if (lacks) {
+        engine_answer(sink,
+                      json_pack("{s:s}", "caveat",
+                                _("This list may be incomplete, because not all members have "
+                                  "repeated what the restore lost. "
+                                  "Ask the laboratory which critical values it has changed "
+                                  "since the backup, and telephone about those.")));
+    }
+}
+
+static void
+caveat_call(struct network *n, const struct call *call, struct call_sink *sink)
+{
+    struct store_txn *txn;
+    const enum status st = store_begin_read(n->engine->store, &txn);
+    (void)call;
+    if (st != STATUS_OK) {
+        engine_fail(sink, CALL_STORE, "{s:i}", "why", (int)st);
+        return;
+    }
+    send_caveat(n, txn, sink);
+    store_abort(txn);
+    sink->done(sink->ctx, 0);
+}
+
 /* STATUS_NOT_YET: the list goes on in the next turn. */
 static enum status
 list_some(struct lister *l)
@@ -694,6 +729,9 @@ list_some(struct lister *l)
             l->begun = l->sending = false;
             l->count = l->sent = 0;
         }
+    }
+    if (!polls && json_flag(l->reader.args, "unread_first")) {
+        send_caveat(l->n, l->txn, l->sink);
     }
     return polls ? STATUS_OK : engine_recall_check(l->n, l->txn);
 }
@@ -987,7 +1025,11 @@ on_network_status(struct network *n, json_t *o)
     json_object_set_new(o, "recalls", engine_recall_json(n, o));
 }
 
-const struct part engine_recall_list_part = {.state_bytes = sizeof(struct lister *),
+static const struct part_call list_calls[] = {
+    {"recall-caveat", .network = caveat_call, .only_reads = true}, {0}};
+
+const struct part engine_recall_list_part = {.calls = list_calls,
+                                             .state_bytes = sizeof(struct lister *),
                                              .network_status = on_network_status,
                                              .tick = on_tick,
                                              .deadline_ms = deadline_ms,

@@ -7,8 +7,18 @@
 #include "node/engine/warnings.h"
 #include "node/publish/critical.h"
 #include "node/publish/journal/grants.h"
+#include "node/recall/daemon/exposure.h"
 #include "node/rules/page.h"
 #include "proto/json/json_alloc.h"
+
+enum { ACKNOWLEDGE_S = 10 }; /* A working line gets this time to deliver a recall. */
+
+struct reader {
+    const Hr__MemberRow *member;
+    uint64_t size; /* Its newest state covers so many entries of our log. */
+    int64_t cut_off_s;
+    bool reachable; /* A recall can go to it now. */
+};
 
 static void
 raise_size(json_t *sizes, const char *node, uint64_t size)
@@ -42,69 +52,96 @@ add_acknowledged(const struct network *n, struct store_txn *txn, const char *nod
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
-/* A member that uses the drive may also dial out, but nobody can dial it.  Return when its last
- * session ended, or 0 if it is connected or is no such member. */
+/* Since when may this member use our results without our knowledge?  INT64_MAX: it cannot. */
 static int64_t
-hung_up_s(const struct network *n, const char *node)
-{
-    const size_t place = charter_member_place(n->charter, node);
-    if (place >= n->heard.count) {
-        return 0;
-    }
-    const struct coverage_member *m = &n->heard.members[place];
-    return m->listens || m->connected || m->state_s == 0 ? 0 : m->session_s;
-}
-
-/* List the hospitals that come by drive, with what each has acknowledged. */
-static enum status
-find_readers(struct network *n, struct store_txn *txn, json_t *readers)
+cut_off_s(const struct network *n, const Hr__MemberRow *row, struct coverage cover)
 {
     const int64_t now_s = engine_now_ms() / 1000;
+    const int64_t joined_s = row->n_keys == 0 ? 0 : (int64_t)row->keys[0]->from;
+    const size_t place = charter_member_place(n->charter, charter_node_at(row, now_s));
+    if (!charter_is_hospital(row) || !charter_is_member(row, now_s) ||
+        place >= n->heard.count) {
+        return INT64_MAX;
+    }
+    if (cover.by_drive) {
+        return joined_s;
+    }
+    /* A member that uses the drive may also have a line, which is down or only dials out. */
+    const struct coverage_member *m = &n->heard.members[place];
+    const bool has_no_line = m->listens ? cover.late : m->session_s != 0;
+    if (m->state_s != 0 && !m->connected && has_no_line) {
+        return coverage_later(m->session_s, joined_s);
+    }
+    struct charter_settings settings;
+    charter_settings(n->charter, &settings);
+    const bool has_copies = settings.replication == CHARTER_FULL && cover.known_s != 0;
+    return has_copies && cover.late ? cover.known_s : INT64_MAX;
+}
+
+/* Describe each member's route and what it has acknowledged, in the charter's order. */
+static enum status
+find_readers(struct network *n, struct store_txn *txn, struct reader *readers)
+{
+    const int64_t now_s = engine_now_ms() / 1000;
+    const bool signs =
+        n->gossip != NULL && gossip_may_sign(n->gossip, text_view(n->pub.origin));
     json_auto_t *sizes = json_object();
     for (size_t i = 0; i < charter_member_count(n->charter); i++) {
         TRY(add_acknowledged(n, txn, charter_member_at(n->charter, i)->institution, sizes));
     }
     for (size_t i = 0; i < charter_member_count(n->charter); i++) {
         const Hr__MemberRow *m = charter_member_at(n->charter, i);
-        if (!charter_is_hospital(m) || !charter_is_member(m, now_s)) {
-            continue;
-        }
-        json_int_t since_s = m->n_keys == 0 ? 0 : (json_int_t)m->keys[0]->from;
-        if (!engine_coverage(n, txn, m->institution).by_drive) {
-            since_s = hung_up_s(n, charter_node_at(m, now_s));
-            if (since_s == 0) {
-                continue;
-            }
-        }
-        const json_int_t size = json_number(sizes, charter_node_at(m, now_s));
-        json_t *reader = json_pack("{s:I,s:I,s:{s:s,s:s,s:s}}", "size", size, "since_s",
-                                   since_s, "contact", "institution", m->institution, "name",
-                                   warning_member_name(n->charter, m->institution), "telephone",
-                                   m->telephone);
-        if (json_array_append_new(readers, reader) != 0) {
-            return STATUS_NO_MEMORY;
-        }
+        const struct coverage cover = engine_coverage(n, txn, m->institution);
+        readers[i] =
+            (struct reader){.member = m,
+                            .size = (uint64_t)json_number(sizes, charter_node_at(m, now_s)),
+                            .cut_off_s = cut_off_s(n, m, cover),
+                            .reachable = signs && !cover.by_drive && !cover.late};
     }
     return STATUS_OK;
 }
 
-/* Append the readers that may have used the earlier version and still lack the correction. */
+/* A recall carries no value, so its delivery is not enough if the report is restricted. */
+static bool
+user_lacks_value(const struct critical_correction *c, const struct exposure *x,
+                 const struct reader *r, const json_t *user, int64_t granted_s)
+{
+    const int64_t now_s = engine_now_ms() / 1000;
+    const bool waits = json_flag(user, "waits");
+    const int64_t told_s = waits ? now_s : json_number(user, "acknowledged_s");
+    const bool could_read = !x->restricted || json_flag(user, "fetched") ||
+                            told_s < x->restricted_s || told_s < granted_s;
+    const bool is_on_its_way = r->reachable && llabs(now_s - c->at_s) < ACKNOWLEDGE_S;
+    return !could_read || (waits && r->size <= c->by && !is_on_its_way);
+}
+
+/* Append the members that used or may hold an earlier version, and still lack the new value. */
 static enum status
 find_contacts(const struct network *n, struct store_txn *txn,
-              const struct critical_correction *c, const json_t *readers, json_t *contacts)
+              const struct critical_correction *c, const struct reader *readers,
+              json_t *contacts)
 {
-    JSON_EACH (reader, readers) {
-        if ((uint64_t)json_number(reader, "size") > c->by ||
-            json_number(reader, "since_s") > c->at_s) {
+    json_auto_t *users = json_object();
+    struct exposure x = {.users = users};
+    TRY(exposure_find(n, txn, c, &x));
+    for (const struct reader *r = readers; r < readers + charter_member_count(n->charter);
+         r++) {
+        const char *who = r->member->institution;
+        const json_t *user = json_object_get(users, who);
+        const bool is_cut_off = r->size <= c->by && r->cut_off_s <= c->at_s &&
+                                json_number(user, "acknowledged_s") < c->at_s;
+        if (user == NULL && !is_cut_off) {
             continue;
         }
-        json_t *contact = json_object_get(reader, "contact");
-        struct ledger_row row;
         int64_t granted_s;
-        TRY(grants_until(txn, n->name, c->log, c->leaf, json_text(contact, "institution"),
-                         &granted_s));
-        const bool restricted = ledger_get(txn, c->log, c->leaf, &row) == STATUS_OK && row.held;
-        if ((!restricted || granted_s != 0) && json_array_append(contacts, contact) != 0) {
+        TRY(grants_until(txn, n->name, c->log, c->leaf, who, &granted_s));
+        const bool may_hold = granted_s != 0 || (x.open_until != 0 && r->size <= x.open_until);
+        const bool needs_call = (is_cut_off && may_hold) ||
+                                (user != NULL && user_lacks_value(c, &x, r, user, granted_s));
+        if (needs_call && json_array_append_new(
+                              contacts, json_pack("{s:s,s:s,s:s}", "institution", who, "name",
+                                                  warning_member_name(n->charter, who),
+                                                  "telephone", r->member->telephone)) != 0) {
             return STATUS_NO_MEMORY;
         }
     }
@@ -135,7 +172,7 @@ static const char *const cause_texts[] = {
 
 static enum status
 add_task(const struct network *n, struct store_txn *txn, const struct critical_correction *c,
-         const json_t *readers, const char *member, json_t *rows)
+         const struct reader *readers, const char *member, json_t *rows)
 {
     json_auto_t *contacts = json_array();
     struct ledger_entry entry;
@@ -162,16 +199,21 @@ add_task(const struct network *n, struct store_txn *txn, const struct critical_c
 enum status
 telephone_tasks(struct network *n, struct store_txn *txn, const char *member, json_t *rows)
 {
-    json_auto_t *readers = json_array();
     struct critical_correction c = {0};
     enum status st = n->charter == NULL ? STATUS_NOT_FOUND : critical_next(txn, n->name, &c);
-    THEN(st, find_readers(n, txn, readers));
-    while (st == STATUS_OK && json_array_size(readers) > 0) {
-        if (c.log == n->pub.id) {
-            TRY(add_task(n, txn, &c, readers, member, rows));
-        }
-        st = critical_next(txn, n->name, &c);
+    if (st != STATUS_OK) {
+        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+    struct reader *readers = calloc(charter_member_count(n->charter) + 1, sizeof *readers);
+    st = readers == NULL ? STATUS_NO_MEMORY : find_readers(n, txn, readers);
+    while (st == STATUS_OK) {
+        /* The entries of an expired row may be in the archive. */
+        if (c.log == n->pub.id && c.at_s + CRITICAL_KEPT_S >= engine_now_ms() / 1000) {
+            st = add_task(n, txn, &c, readers, member, rows);
+        }
+        THEN(st, critical_next(txn, n->name, &c));
+    }
+    free(readers);
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
@@ -219,8 +261,8 @@ on_network_status(struct network *n, json_t *status)
         const struct warning w = {WARNING_NOW, "critical_correction", .about = entry,
                                   .since_s = json_number(row, "since_s"), .command = command};
         warning_raise(status, w,
-                      _("%s: %s. This must not wait "
-                        "for the USB drive. Reach the patient's physician now. Then telephone "
+                      _("%s: %s. This must not wait. "
+                        "Reach the patient's physician now. Then telephone "
                         "those who may have used the report: %s"),
                       warning_member_name(n->charter, issuer), json_text(row, "cause_text"),
                       json_text(row, "contacts_text"));

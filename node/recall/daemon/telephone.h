@@ -1,5 +1,5 @@
 /* recall/daemon/telephone.h: the calls that a new or retracted critical value needs, because a
- * recall takes days by USB drive.
+ * recall takes days by USB drive, a line is down, or the new value is restricted.
  *
  * The RPC `recall-calls` lists the tasks, and `recall-done` {by} ends one. */
 #ifndef NODE_RECALL_DAEMON_TELEPHONE_H

@@ -152,6 +152,70 @@ def restricted_report_names_grantees(c):
     check(not calls(c), f"the button leaves the task: {c.status}")
 
 
+def contacts(c, home="county"):
+    rows = [row for row in c.json(home, "recall", "list") if row["side"] == "telephone"]
+    return {row["report_id"]: [h for h in CODE if NAME[h] in row["contacts_text"]] for row in rows}
+
+
+def opt_out_keeps_task(c):
+    """Patient 1 opts out before the correction, 2 before its delivery, and 3 afterwards.  Only t1 used the values."""
+    c.found(TWO).at(0, 10)
+    c.load("county", [row for n in (1, 2, 3) for row in c.rows(f"R{n}", n)])
+    c.courier(1)
+    for n in 1, 2, 3:
+        c.look("t1", n)
+    c.must("county", "optout", "out", "--patient", RI(1))
+    c.load("county", [row for n in (1, 2, 3) for row in c.rows(f"R{n}", n, examined=when(0, 9), status="corrected", K=7.2)])
+    c.must("county", "optout", "out", "--patient", RI(2))
+    check((got := contacts(c)) == {f"R{n}": ["t1", "t2"] for n in (1, 2, 3)}, got)
+    for day in 2, 3:
+        c.courier(day)
+        check((got := contacts(c)) == dict(R1=["t1"], R2=["t1"]), got)
+    c.must("county", "optout", "out", "--patient", RI(3))
+    check((got := contacts(c)) == dict(R1=["t1"], R2=["t1"]), got)
+
+
+def held_restore_has_task(c):
+    """The correction comes back from one witness, which is no majority."""
+    c.found(TWO).at(0, 10)
+    c.publish("t1", "REPORT7", 1)
+    c.courier(1)
+    c.must("t1", "backup", "t1.backup")
+    correct(c, "t1", K=7.0)
+    c.courier(2, but=("t2", "office"))
+    shutil.rmtree(c.work + "/t1")
+    c.must("t1", "restore", "t1.backup")
+    listed = c.text("t1", "recall", "list", "--open")
+    for day in 3, 4:
+        c.courier(day, but=("t2", "office"))
+    check("不签名" in c.text("t1", "todo") and contacts(c, "t1") == dict(REPORT7=["t2"]), c.said)
+    c.start("t1")
+    check("可能不完整" in listed and "可能不完整" in c.page("t1", "operator", "/recalls"), listed)
+    c.stop("t1")
+    c.must("t1", "recall", "done", calls(c, "t1")[0]["about"])
+    for day in 5, 6:
+        c.courier(day, but=("t2",))
+    check("不签名" not in c.text("t1", "todo") and not calls(c, "t1"), c.said)
+
+
+def user_on_broken_line_is_called(c):
+    """Both townships have a line and are down, so the county hospital cannot sign yet.  Only t1 used the value."""
+    c.found(TWO).at(0, 10)
+    c.publish("county", "REPORT7", 1)
+    c.exchange("county")
+    c.exchange("t1")
+    c.look("t1", 1)
+    listens(c, *TWO)
+    c.start("county")
+    correct(c, K=7.7)
+    check(c.wait(lambda: "told" in str(c.json("county", "recall", "list")), 10), "the unsigned correction has no recall")
+    check(contacts(c) == dict(REPORT7=["t1", "t2"]), c.said)
+    page = words(c.page("county", "operator", "/recalls"))
+    check("本院收到的更正" in page and "通知生成时间" in page, page)
+    c.start("t1", "t2")
+    check(c.wait(lambda: not calls(c)), "the task outlasts the delivery")
+
+
 def clinic_marks_task_done(c):
     c.found(("county", "clinic", "t1")).at(0, 10)
     c.publish("clinic", "REPORT7", 1)
@@ -239,6 +303,7 @@ def task_ends_across_line(c):
     correct(c, "t1", K=6.9)
     check(NAME["t2"] in c.exchange("t1") and calls(c, "t1"), c.said)
     c.start("county", "t2")
+    check(c.wait(lambda: c.json("county", "status")[0]["networks"][0]["signing"]["pub"]["state"] == "open", 30), "the start waits for witnesses by drive")
     c.must("county", "bundle", "exchange", c.stick)
     check(c.wait(lambda: c.look("t2", 1) and c.values() == ["6.9"]), "the correction does not cross the line")
     c.exchange("county")
@@ -362,4 +427,5 @@ def admission_asks(c):
 
 main([first_stop_gets_majority, two_routes_get_majority, task_ends_with_states, retracted_value_is_task, restore_keeps_task,
       only_a_late_drive_warns_programs, restricted_report_names_grantees, task_follows_a_session, unsigned_correction_is_not_covered,
+      opt_out_keeps_task, held_restore_has_task, user_on_broken_line_is_called,
       clinic_marks_task_done, lines_come_and_go, task_ends_across_line, restored_township_waits, surviving_use_hides_no_lost_one, admission_asks])
