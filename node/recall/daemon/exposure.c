@@ -127,6 +127,13 @@ find_restriction(const struct search *s, struct ledger_row row)
 {
     const bool was_open = !row.held;
     for (int i = 0; i < RECALL_VERSIONS_MAX && row.replaced_by != NO_LEAF; i++) {
+        struct ledger_entry next;
+        TRY(ledger_entry(s->txn, s->n->pub.id, row.replaced_by, &next));
+        if (next.what == PUBLISH_WITHDRAW && next.reason == REASON_ERASED) {
+            s->out->restricted = true;
+            s->out->restricted_s = was_open ? next.at_s : 0;
+            return STATUS_OK;
+        }
         row = row_of(s, row.replaced_by);
     }
     struct opted_out patient = {0};

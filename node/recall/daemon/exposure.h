@@ -10,7 +10,7 @@ struct exposure {
      * `waits` or `acknowledged_s`, and `fetched` if it was given the correction itself. */
     json_t *users;
     uint64_t open_until;  /* The entry that ended the last unrestricted version; 0: none. */
-    bool restricted;      /* Only a member with a grant can read the new value. */
+    bool restricted;      /* The new value needs a grant, or was erased. */
     int64_t restricted_s; /* Since when; 0: from the start, or unknown. */
 };
 

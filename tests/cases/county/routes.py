@@ -173,6 +173,9 @@ def opt_out_keeps_task(c):
         check((got := contacts(c)) == dict(R1=["t1"], R2=["t1"]), got)
     c.must("county", "optout", "out", "--patient", RI(3))
     check((got := contacts(c)) == dict(R1=["t1"], R2=["t1"]), got)
+    c.at(40, 10)
+    c.must("county", "erase", "--patient", RI(3), "--reason", "wish", "--yes")
+    check(len(calls(c)) == 2, "a later erasure brings the task back")
 
 
 def held_restore_has_task(c):

@@ -28,6 +28,8 @@ def scenario():
     carry()
     assert must("h1", "erase", "--patient", RI(2), "--dry-run")[0]["left"] == 1, "the erasure does not wait for the reader's request"
     soon(lambda: "6.92" in text("h2", "recall", "list"), "the recall lacks the new value")
+    calls = {row["leaf"]: [c["institution"] for c in row["contacts"]] for row in run("h1", "recall", "list") if row["side"] == "telephone"}
+    assert calls.get(2) == ["h2"], f"nobody telephones about the erased critical value: {calls}"
 
 
 main(scenario)
