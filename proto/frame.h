@@ -37,7 +37,7 @@ enum frame_kind {
     FRAME_BLOB = 9,
     FRAME_RECALL = 10,
     FRAME_RELEASE = 11,
-    /* 12 to 14 stand in bundles only (FORMATS 11) */
+    /* Bundles use 12 to 14 (FORMATS 11), and peers also push 12. */
     FRAME_DOUBT = 15,
     FRAME_IMAGE = 16,
     FRAME_DIGEST = 17,
