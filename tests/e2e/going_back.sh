@@ -16,9 +16,6 @@ A=$work/a
 scripts/alliance.sh start "$home"
 wait_until "the node signs" "$HUREN" --home "$home" resume
 expect 0 --home "$home" optout out --patient "RI:$(card 1)"
-expect 1 --home "$home" --json rollback --to 0.4.0 --dry-run
-lists "waiting_records"
-expect 0 --home "$home" quarantine drop --all
 expect 0 --home "$home" --json rollback --to 0.4.0 --dry-run
 lists ""
 messages 1 1 >"$work/sample.hl7"

@@ -203,17 +203,13 @@ find_sources(const struct loss_search *s)
 }
 
 static enum status
-find_waiting_records(const struct loss_search *s)
+find_removed_sources(const struct loss_search *s)
 {
     char error[FILE_ERROR_CHARS];
     json_auto_t *removals = profiles_removals(s->home, error);
     struct view none = text_view(""), name, value;
     const enum status st = store_kv_next(s->now, SPACE_QUARANTINE, none, none, &name, &value);
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
-    TRY(add_loss(s, "waiting_records", s->config->institution,
-                 st == STATUS_OK && s->before == NULL,
-                 _("The earlier release has fewer checks, and may publish records that wait in "
-                   "the quarantine. Go through huren quarantine list first.")));
     const bool may_wait =
         st == STATUS_OK && (removals == NULL || json_object_size(removals) > 0);
     return add_loss(s, "removed_sources", PROFILES_FILE, may_wait,
@@ -482,7 +478,7 @@ losses_find(const struct loss_search *s)
     TRY(find_rows(s, SPACE_STAND_INS, "stand_ins",
                   _("Other hospitals are no longer told that reports wait here: their "
                     "stand-ins are withdrawn.")));
-    TRY(find_waiting_records(s));
+    TRY(find_removed_sources(s));
     TRY(find_rows(s, SPACE_CRITICAL, "telephone",
                   _("Tasks to telephone about a changed critical value are no longer shown. "
                     "Finish any that huren recall list has first.")));

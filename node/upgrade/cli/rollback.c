@@ -218,7 +218,8 @@ show(struct cli *cli, const struct rollback *r, bool done)
     /* These concern every node.  As losses, they would make each rollback need --yes. */
     const char *note = _("Every earlier release lacks the event log, the renewal of the pages' "
                          "certificate, the repair of reports after a change of the code map or "
-                         "a patient table, and this release's new checks and warnings.");
+                         "a patient table, and this release's new checks and warnings. So it "
+                         "may publish records that wait here: see huren quarantine list.");
     if (cli->json) {
         cli_answer_new(cli, json_pack("{s:s,s:b,s:O,s:b,s:s}", "release", r->release->version,
                                       "replaces_store", r->replaces_store, "losses", r->losses,

@@ -22,7 +22,7 @@ def scenario():
     bare = table("b.csv", potassium("TJ1", 0, "4.20", 病历号="100234"))
     agree("bare", bare, 0)
     assert look("h1", 2, "--all") == ["4.10"] and len(look.answer["results"]) == 1, run.out
-    assert {"patient_numbers", "waiting_records"} <= losses(), run.out
+    assert "patient_numbers" in losses() and "huren quarantine list" in run.out, run.out
     agree("bare", bare, 1, "--hospital-numbers")
     assert "patient_numbers" not in losses(), run.out
     agree("named", table("c.csv", *(potassium(name, 0, "4.30", 病历号="100234", 姓名=name) for name in ("欧阳测试", "司马样例"))), 1, "--column=病历号=patient_id")
