@@ -123,7 +123,7 @@ class Alliance:
     def settle(self):
         """Everybody holds, and has witnesses for, what everybody published, and all notices and receipts arrived."""
         for _ in range(600):
-            networks = [s["networks"][0] for s in map(self.status, HOMES) if s]
+            networks = [s["networks"][0] for s in map(self.status, HOMES) if s and not s.get("owes")]
             logs = [log for n in networks for log in n["logs"]]
             size = {log["origin"]: log["size"] for log in logs if log["own"]}
             if len(networks) == len(HOMES) and all(
