@@ -274,11 +274,14 @@ def erase(county):
         return False
     next_second(county)
     answer = county.insist(report.issuer, "erase", *about(report.patient), "--reason", "wish", "--yes", "--person", "A1", codes=(0, 1)).objects
+    is_unfinished = any(line.get("left") for line in answer)
     for other in reports_of(county, report.issuer, report.patient):
         was_corrected = sum(message.number == other.number for message in county.messages) > 1
         other.erased = True
-        is_kept = any(line.get("left") for line in answer) and (was_corrected or other.number in county.doubted)
+        is_kept = is_unfinished and (was_corrected or other.number in county.doubted)
         other.retained = county.oracle.needing(other, was_corrected) if is_kept else frozenset()
+        if is_unfinished and county.hosts[report.issuer] in county.full_disks:
+            other.retained |= {report.issuer}  # A full disk postpones the erasure, and the command says so (erase.md).
     county.oracle.uses = [use for use in county.oracle.uses if (use.member, use.patient) != (report.issuer, report.patient)]
     county.oracle.acknowledged(county.now_s)
     next_second(county)

@@ -44,6 +44,7 @@ class County(Machines):
         self.messages, self.backups, self.opted_out, self.restored, self.doubted = [], {}, set(), {}, set()
         self.lost_uses = []
         self.patients, self.lost_commits = [1, 2], set()
+        self.full_disks = set()
         self.note(f"offline={self.offline} replication={self.replication} private={self.private} hosts={self.hosts}")
 
     def found(self):
@@ -90,12 +91,15 @@ class County(Machines):
         self.faulty.add(name)
         if settings.keys() & {"crash_in", "fail_in"}:
             self.lost_commits.add(name)
+        if settings.get("disk_full"):
+            self.full_disks.add(name)
         self.set(name, **settings)
 
     def heal(self, *names):
         for name in names:
             if name in self.faulty:
                 self.faulty.remove(name)
+                self.full_disks.discard(name)
                 self.set(name, **HEALTHY, clock_ms=START_S * 1000)
             if not self.offline:
                 self.serve(name)
