@@ -137,11 +137,18 @@ awaits_fetch(const struct network *n, struct store_txn *txn, uint64_t leaf, uint
     TRY(erased_pending_since(txn, n->name, n->pub.id, leaf, &erased_s));
     /* Replication delivers an open result, but only until its erasure begins. */
     const bool is_replicated = settings.replication == CHARTER_FULL && !row.held;
+    bool was_kept = false;
+    if (is_replicated && erased_s != 0) {
+        st = erased_keeps(txn, n->name, row.person, leaf, &was_kept);
+        TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+    }
+    /* If the erasure did not wait, an acknowledgement in its own second came first. */
+    const int64_t waiting_s = is_replicated && !was_kept ? erased_s + 1 : erased_s;
     struct recall_row told = recall_row_of(RECALL_TOLD, "", n->pub.origin, entry.replaces);
     bool begun = false;
     while ((st = recall_row_next(txn, n->name, RECALL_LEAF, &told, &begun)) == STATUS_OK) {
         struct recall_row reader = recall_row_of(RECALL_RELYING, told.who, n->pub.origin, leaf);
-        const bool was_waiting = erased_s != 0 && told.then_ms / 1000 >= (uint64_t)erased_s;
+        const bool was_waiting = erased_s != 0 && told.then_ms / 1000 >= (uint64_t)waiting_s;
         const bool by_drive = bundle_has_courier(txn, n->name, told.who, engine_now_ms());
         const uint64_t until_ms = by_drive ? told.at_ms + KEPT_MS : told.then_ms + FETCH_MS;
         enum status found = recall_row_get(txn, n->name, &reader);

@@ -52,6 +52,25 @@ erased_get(struct store_txn *txn, const char *network, const uint8_t person[HAND
 }
 
 enum status
+erased_keeps(struct store_txn *txn, const char *network, const uint8_t person[HANDLE_BYTES],
+             uint64_t leaf, bool *keeps)
+{
+    struct view value;
+    struct pb_box box;
+    TRY(store_kv_get(txn, SPACE_ERASED, text_view(network), (struct view){person, HANDLE_BYTES},
+                     &value));
+    const enum status st =
+        pb_open(&box, &hr__erased_person__descriptor, value, STORE_KV_VALUE_BYTES_MAX);
+    const Hr__ErasedPerson *said = box.message;
+    *keeps = false;
+    for (size_t i = 0; st == STATUS_OK && i < said->n_kept; i++) {
+        *keeps |= said->kept[i] == leaf;
+    }
+    pb_close(&box);
+    return st;
+}
+
+enum status
 erased_next(struct store_txn *txn, const char *network, uint8_t person[HANDLE_BYTES],
             struct pb_arena *arena, Hr__ErasedPerson **out)
 {

@@ -26,6 +26,10 @@ MUST_USE enum status erased_put(struct store_txn *txn, const char *network,
 MUST_USE enum status erased_get(struct store_txn *txn, const char *network,
                                 const uint8_t person[HANDLE_BYTES], struct pb_arena *arena,
                                 Hr__ErasedPerson **out);
+/* Did this person's erasure find that `leaf` has to wait?  STATUS_NOT_FOUND as above. */
+MUST_USE enum status erased_keeps(struct store_txn *txn, const char *network,
+                                  const uint8_t person[HANDLE_BYTES], uint64_t leaf,
+                                  bool *keeps);
 /* Go to the next one; begin with zeros.  STATUS_NOT_FOUND: there are no more. */
 MUST_USE enum status erased_next(struct store_txn *txn, const char *network,
                                  uint8_t person[HANDLE_BYTES], struct pb_arena *arena,
