@@ -104,12 +104,13 @@ revoked_read(const char *target, const char *institution, json_t *set,
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+    const bool is_intact = strspn((const char *)text, "0123456789abcdef\r\n") == count;
     for (const char *id = strtok_r((char *)text, "\r\n", &rest); id != NULL;
          id = strtok_r(NULL, "\r\n", &rest)) {
         THEN(st, add(set, id));
     }
     free(text);
-    return st;
+    return st == STATUS_OK && !is_intact ? STATUS_MALFORMED : st;
 }
 
 enum status
@@ -117,10 +118,11 @@ revoked_save(const char *home, const char *target, const char *institution)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
     json_auto_t *set = json_object();
-    TRY(revoked_read(target, institution, set, error));
+    const enum status found = revoked_read(target, institution, set, error);
+    TRY(found == STATUS_MALFORMED ? STATUS_OK : found); /* A damaged file is written anew. */
     const size_t saved = json_object_size(set);
     TRY(revoked_list(home, set));
-    if (json_object_size(set) == saved) {
+    if (found == STATUS_OK && json_object_size(set) == saved) {
         return STATUS_OK;
     }
     const size_t room = json_object_size(set) * ACCOUNT_CREDENTIAL_CHARS + 1;

@@ -17,7 +17,8 @@ MUST_USE enum status revoked_list(const char *home, json_t *set);
 MUST_USE enum status revoked_apply(const char *home, json_t *set,
                                    void (*say)(void *ctx, const char *line), void *ctx);
 
-/* Add the IDs in the target's file, if it exists. */
+/* Add the IDs in the target's file, if it exists.  STATUS_MALFORMED: it is damaged, and only
+ * the legible IDs were added. */
 MUST_USE enum status revoked_read(const char *target, const char *institution, json_t *set,
                                   char error[FILE_ERROR_CHARS]);
 

@@ -112,6 +112,11 @@ for from in "$work/carried" "$work/remounted/$newest"; do
     [ "$(grep -c revoked "$work/out")" = 1 ] || fail "not exactly one token is revoked: $(cat "$work/out")"
     rm -r "$work/new"
 done
+echo 'dam?ged' >>"$work/remounted/h1.revoked"
+expect 0 restore "$work/remounted/$newest" --home "$work/new" --passphrase-file "$work/backup.pass"
+err_has "later revocations could not be applied"
+err_has "is revoked again"
+rm -r "$work/new"
 touch "$home/tokens"
 wait_status "$home" 20 "'cannot be recorded' in str(s)"
 mv "$work/remounted" "$target"
@@ -126,3 +131,5 @@ newest=$(sed -n 's/.*"name": "\(.*\)".*/\1/p' "$home/.last-backup")
 expect 0 restore "$target/$newest" --home "$work/new" --passphrase-file "$work/backup.pass"
 expect 0 --home "$work/new" token list
 out_has Newcomer
+is_repaired() { ! grep -qF '?' "$target/h1.revoked" && grep -q "$token" "$target/h1.revoked"; }
+wait_until "the damaged list of revocations is written anew" is_repaired

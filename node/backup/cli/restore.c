@@ -103,7 +103,8 @@ revoke_again(struct cli *cli, const char *from, const char *institution)
     THEN(st, revoked_read(parent, institution, set, error));
     if (config_read(cli->home, &c, error, sizeof error) == STATUS_OK) {
         if (c->backup.target[0] != '\0') {
-            THEN(st, revoked_read(c->backup.target, institution, set, error));
+            const enum status second = revoked_read(c->backup.target, institution, set, error);
+            THEN(st, second);
         }
         config_free(c);
     }
