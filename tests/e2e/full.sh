@@ -125,6 +125,24 @@ if sys.argv[3:] != ["all"]:  # ... and a fifth of all
 with open(sys.argv[1], "ab") as f:
     f.write(bytes(max(0, min(space["free_bytes"] - free, space["disk_free_bytes"]))))' "$h2/ballast" "$@"
 }
+# Ballast cannot take the free pages inside the store, where a small publication still fits after a
+# large one was refused.  Look-ups use them, until well under the 64 that every commit needs remain.
+use_free_pages() {
+    local i spare patient
+    patient=$(card 0)
+    head -c 100000000 /dev/zero >>"$h2/ballast" 2>/dev/null || true
+    for i in $(seq 100); do
+        spare=$("$HUREN" --home "$h2" --json status | python3 -c '
+import json, sys
+space = json.load(sys.stdin)["space"]
+print((space["free_bytes"] - space["reserve_bytes"]) // 4096)')
+        [ "$spare" -gt 54 ] || { echo "the free pages took $((10 * (i - 1))) look-ups"; return 0; }
+        for _ in $(seq 10); do
+            "$HUREN" --home "$h2" lookup --patient "RI:$patient" --item LAB.K >/dev/null 2>&1 || true
+        done
+    done
+    fail "$spare pages of $h2 stay free beyond its reserve"
+}
 # One fill: publications and entries of others until refused, then room again.
 fill() { # NUMBER REPORTS ROOM DURING
     local acked before seconds there gone=0
@@ -133,13 +151,12 @@ fill() { # NUMBER REPORTS ROOM DURING
     before=$(entries "$h2" h2/pub)
     leave "$3"
     expect 2 --home "$h2" import "$work/c.hl7"
-    # Take the rest at once.  After two idle seconds the node would write its index, which can leave free pages that no ballast takes.
-    [ "$1" -gt 1 ] || head -c 100000000 /dev/zero >>"$h2/ballast" 2>/dev/null || true
     err_has "nothing of this part was stored: store is full, .* used and .* kept for look-ups and answers: make room on the disk of .*import the file again"
     acked=$(grep -c ": published$" "$work/out" || true)
     [ "$acked" -gt 0 ] || [ "$1" -gt 1 ] || fail "nothing was taken before the disk was full"
     [ "$(entries "$h2" h2/pub)" = $((before + acked)) ] || fail "$acked reports were acknowledged; the log went from $before to $(entries "$h2" h2/pub)"
     leave 0
+    [ "$1" -gt 1 ] || use_free_pages
     expect 0 --home "$h1" import "$work/d.hl7"
     finds "h2 answers out of its reserve" "$h1" 100 h2
     $4
