@@ -75,7 +75,7 @@ struct candidate {
     /* A private summary is `closed` until its key is known.  So long `brief_bad` is set, and
      * the report may have any item, or be restricted. */
     bool closed;
-    bool unused;    /* it is gone and we never used it, so the look-up does not show it */
+    bool unused;    /* left out: we never used it, and it is gone or the look-up is automatic */
     uint8_t listed; /* what its issuer said of it: enum listed (lookup/listing.h) */
     struct summary summary;         /* empty in an entry with an open brief */
     uint8_t summary_key[KEY_BYTES]; /* all zero until it opened the summary */

@@ -121,7 +121,7 @@ listing_wanted(const struct candidates *found, const char *issuer, bool only_cor
     size_t count = 0;
     for (size_t i = found->count; i-- > 0 && count < LISTING_PSEUDONYMS_MAX;) {
         const struct candidate *c = &found->at[i];
-        bool wanted = needs_key(c) && strcmp(c->holder, issuer) == 0 &&
+        bool wanted = needs_key(c) && !c->unused && strcmp(c->holder, issuer) == 0 &&
                       (!only_corrections || c->correct || c->follows > 0);
         for (size_t k = 0; wanted && k < count; k++) {
             wanted =

@@ -7,6 +7,7 @@
 #include "node/engine/acting.h"
 #include "node/engine/parts.h"
 #include "node/engine/witness_routes.h"
+#include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/daemon/letters.h"
 #include "node/lookup/daemon/lookup.h"
 #include "node/lookup/daemon/places.h"
@@ -401,6 +402,9 @@ plan_round(struct lookup_run *run, const struct lookup_place *place, struct stor
     if (run->lookup == NULL) {
         TRY(lookup_find(&run->question, place, txn, &run->lookup));
         TRY(refuse_unchanged(run, txn));
+        if (run->automatic) {
+            correction_narrow(run, txn);
+        }
         TRY(add_listings(run));
     }
     if (run->listing) {

@@ -24,6 +24,9 @@ struct correction_walk {
 bool correction_walk_next(const struct lookup_run *run, struct store_txn *txn,
                           struct correction_walk *w);
 
+/* Limit an automatic look-up to the recalled reports that its member used, and to their later
+ * versions.  No physician has asked for the patient's other reports. */
+void correction_narrow(struct lookup_run *run, struct store_txn *txn);
 /* Compare what this look-up opened with the values that were used, and store the findings. */
 MUST_USE enum status correction_follow(struct lookup_run *run, struct store_txn *txn);
 /* What the issuer says of one row of an opened Correct entry. */

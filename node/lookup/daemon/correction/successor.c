@@ -7,6 +7,7 @@
 #include "node/lookup/answer/caveat_find.h"
 #include "node/lookup/daemon/correction/correction.h"
 #include "node/lookup/rows.h"
+#include "node/lookup/selection.h"
 #include "node/recall/daemon/unread.h"
 #include "node/recall/lineage.h"
 #include "proto/bigend.h"
@@ -157,6 +158,25 @@ predecessor_of(const struct candidates *found, const struct candidate *c)
         return candidates_at(found, c->log, c->follows - 1);
     }
     return NULL;
+}
+
+void
+correction_narrow(struct lookup_run *run, struct store_txn *txn)
+{
+    struct candidates *found = &run->lookup->candidates;
+    struct correction_walk w = {0};
+    for (size_t i = 0; i < found->count; i++) {
+        found->at[i].unused = !choose_is_whole(run->lookup, &found->at[i]);
+    }
+    while (correction_walk_next(run, txn, &w)) {
+        found->at[w.at].unused = false;
+    }
+    for (size_t i = 0; i < found->count; i++) { /* A version stands behind its predecessor. */
+        const struct candidate *before = predecessor_of(found, &found->at[i]);
+        if (before != NULL && !before->unused) {
+            found->at[i].unused = false;
+        }
+    }
 }
 
 /* Has the report moved to an entry that the look-up did not find?  The recall may
