@@ -258,6 +258,8 @@ MUST_USE enum status space_fill_file(struct store *s);
 /* ---- mark.c ---- */
 
 enum mark_kind { MARK_CLOSED, MARK_CHECKED };
+/* Is the file empty although it was a store?  Then the mark stays, as the only sign of that. */
+bool mark_shows_loss(const char *store_path);
 /* Remove the mark, and return whether it held for this file. */
 bool mark_take(const struct store *s);
 void mark_put(struct store *s, enum mark_kind kind);

@@ -691,7 +691,7 @@ check(const char *path, const struct store_pages_run *run, store_page_fn fn, voi
     }
     if (fstat(w.fd, &info) != 0) {
         w.status = STATUS_IO;
-    } else if (info.st_size == 0) {
+    } else if (info.st_size == 0 && !mark_shows_loss(path)) {
         w.status = STATUS_NOT_FOUND;
     } else if (find_page_bytes(&w, (uint64_t)info.st_size)) {
         walk_file(&w);

@@ -175,6 +175,28 @@ test_what_lmdb_writes_is_whole_after_each_commit(void **state)
     dir_remove(&dir);
 }
 
+static void
+test_an_empty_file_is_damage_unless_the_store_is_new(void **state)
+{
+    struct test_dir dir = dir_make();
+    struct store_pages_totals totals;
+    struct store *s;
+    char file[512];
+    (void)state;
+
+    snprintf(file, sizeof file, "%s/data.mdb", dir.path);
+    assert_int_equal(close(creat(file, 0600)), 0); /* A crash interrupted its creation. */
+    store_close(open_store(dir.path));
+    assert_int_equal(truncate(file, 0), 0);
+    for (int i = 0; i < 2; i++) {
+        assert_int_equal(store_open(dir.path, &(struct store_options){0}, &s), STATUS_CORRUPT);
+        assert_int_equal(store_pages_check(dir.path, NULL, NULL, &totals), STATUS_CORRUPT);
+    }
+    assert_int_equal(unlink(file), 0);
+    store_close(open_store(dir.path));
+    dir_remove(&dir);
+}
+
 int
 main(void)
 {
@@ -183,6 +205,7 @@ main(void)
         cmocka_unit_test(test_a_file_that_notes_an_odd_map_opens),
         cmocka_unit_test(test_a_value_may_get_shorter_in_one_transaction),
         cmocka_unit_test(test_what_lmdb_writes_is_whole_after_each_commit),
+        cmocka_unit_test(test_an_empty_file_is_damage_unless_the_store_is_new),
     };
     return cmocka_run_group_tests_name("pages", tests, NULL, NULL);
 }

@@ -188,6 +188,8 @@ for i in range(o.cuts):
     number += 1
     at = rng.randrange(len(whole)) if i % 2 else rng.randrange(len(whole) // PAGE) * PAGE
     one(f"cut to {at} bytes", whole[:at], number)
+one("cut to 0 bytes", b"", 0)
+number += 1
 shutil.rmtree(copy, ignore_errors=True)
 print(f"{number} damages:", ", ".join(f"{v} {k}" for k, v in counts.items()) + f", {failed} failures")
 sys.exit(failed > 0)
