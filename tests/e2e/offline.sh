@@ -254,6 +254,7 @@ for h in h3 h1 h3 h1; do expect 0 --home "$keep/$h" bundle exchange "$work/secon
 expect 0 --home "$keep/h1" recall list
 out_has "; acknowledged"
 [ "$(logged h1 7) $(logged h3 7)" = "2 1" ] || fail "recalls logged: $(logged h1 7) at h1, $(logged h3 7) at h3"
+[ "$(logged h3 1) $(logged h1 2)" = "2 2" ] || fail "the corrected value was not fetched exactly once"
 card=$(card 31)
 messages 31 1 --tag K --csv >"$work/killed.csv"
 expect 0 --home "$keep/h1" import "$work/killed.csv"
@@ -266,7 +267,7 @@ for h in h1 h3; do # each is killed while it takes the letter and writes its own
     done
     expect 0 --home "$keep/$h" bundle exchange "$work/second"
 done
-[ "$(logged h3 1) $(logged h1 2)" = "2 2" ] || fail "after kills: asked $(logged h3 1) times, answered $(logged h1 2) times"
+[ "$(logged h3 1) $(logged h1 2)" = "3 3" ] || fail "after kills: asked $(logged h3 1) times, answered $(logged h1 2) times"
 expect 0 --home "$keep/h3" lookup --patient "RI:$card" --item LAB.K
 # A held report is given to whom it was released, and its key does not lie open at the asker.
 held=$(card 33)

@@ -116,25 +116,21 @@ create(struct cli *cli, int argc, char **argv)
 /* ---- apply ---- */
 
 /* A task can say that a corrected value is critical only after the node has opened the report.
- * Return whether `status` may be outdated by that. */
-static bool
-compare_corrections(struct cli *cli, json_t *status)
+ * Without a daemon, nothing else opens it or asks for it. */
+static void
+compare_corrections(struct cli *cli)
 {
-    json_auto_t *tasks = todo_list(status);
-    bool has_unread = false;
-    JSON_EACH (task, tasks) {
-        has_unread |= json_says(task, "kind", "used");
+    struct config *config = NULL;
+    char error[CONFIG_ERROR_CHARS];
+    if (config_load(cli->home, &config, error, sizeof error) != STATUS_OK) {
+        return;
     }
-    if (!has_unread) {
-        return false;
-    }
-    JSON_EACH (network, json_object_get(status, "networks")) {
+    for (size_t i = 0; i < config->network_count; i++) {
         json_auto_t *answer = NULL;
         (void)call_run_read(cli, "recall-compare",
-                            json_pack("{s:s}", "network", json_text(network, "network")),
-                            &answer);
+                            json_pack("{s:s}", "network", config->networks[i].name), &answer);
     }
-    return true;
+    config_free(config);
 }
 
 static int
@@ -152,10 +148,8 @@ apply(struct cli *cli, int argc, char **argv)
         int images = images_take(cli, argv[i], false);
         code = images > code ? images : code;
     }
-    json_auto_t *status = NULL;
-    if (!stop && code != CLI_TROUBLE &&
-        call_run_read(cli, "status", json_object(), &status) == CLI_YES) {
-        (void)compare_corrections(cli, status);
+    if (!stop && code != CLI_TROUBLE) {
+        compare_corrections(cli);
     }
     return code;
 }
@@ -322,15 +316,11 @@ make_room(void *ctx)
     free(list);
 }
 
-int
-drive_tasks(struct cli *cli)
+static int
+list_tasks(struct cli *cli)
 {
     json_auto_t *status = NULL;
     int code = call_run_read(cli, "status", json_object(), &status);
-    if (code == CLI_YES && compare_corrections(cli, status)) {
-        json_decref(status);
-        code = call_run_read(cli, "status", json_object(), &status);
-    }
     json_auto_t *tasks = code == CLI_YES ? todo_list(status) : NULL;
     JSON_EACH (task, tasks) {
         /* An exchange by command needs no daemon. */
@@ -349,6 +339,13 @@ drive_tasks(struct cli *cli)
         }
     }
     return code;
+}
+
+int
+drive_tasks(struct cli *cli)
+{
+    compare_corrections(cli);
+    return list_tasks(cli);
 }
 
 static int
@@ -383,6 +380,9 @@ exchange(struct cli *cli, int argc, char **argv)
     }
     int images = images_take(cli, argv[1], true);
     applied = images > applied ? images : applied;
+    if (applied != CLI_TROUBLE) {
+        compare_corrections(cli);
+    }
     if (order.for_whom == NULL && config->network_count == 1 &&
         (order.network == NULL || strcmp(order.network, config->networks[0].name) == 0)) {
         order.begins = make_room;
@@ -404,7 +404,7 @@ exchange(struct cli *cli, int argc, char **argv)
         }
     }
     if (!cli->json) {
-        (void)drive_tasks(cli);
+        (void)list_tasks(cli);
     }
     for (size_t i = 0; i < w.count; i++) {
         free(w.at[i].for_whom);

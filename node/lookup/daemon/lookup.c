@@ -210,6 +210,9 @@ wait_ms(const struct lookup_run *run, const char *institution)
     if (m == NULL) {
         return 0;
     }
+    if (run->automatic && !run->network->engine->daemon && m->n_addresses == 0) {
+        return 0; /* Only a letter can reach it. */
+    }
     for (size_t i = 0; i < run->round_first; i++) {
         const struct lookup_holder *h = &run->holders[i];
         if (h->listing && h->state == ASK_SILENT && strcmp(h->node, institution) == 0) {

@@ -229,7 +229,7 @@ consider(struct correction_fetch *f, struct store_txn *txn, uint64_t now_ms)
 {
     struct network *n = f->network;
     struct recall_row use = recall_row_of(RECALL_USE, "", f->heard.origin, f->heard.leaf);
-    const bool may_ask = f->waiting == NULL || f->waiting_args != NULL;
+    const bool may_ask = f->waiting == NULL || !n->engine->daemon;
     bool begun = false;
     /* Only the entry shows whether it also replaces a version that was compared already. */
     f->open = f->open || awaits_entry(txn, n->name, f->heard.origin, f->heard.by);
@@ -332,7 +332,7 @@ recall_call(struct network *n, const struct call *call, struct call_sink *sink)
 }
 
 /* The call `recall-compare` ends when the new versions that are already here have been compared
- * with the values that were used.  It asks no other member. */
+ * with the values that were used.  Without a daemon it also asks for the missing ones. */
 static void
 compare_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
