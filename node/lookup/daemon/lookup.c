@@ -210,8 +210,11 @@ wait_ms(const struct lookup_run *run, const char *institution)
     if (m == NULL) {
         return 0;
     }
-    if (run->automatic && !run->network->engine->daemon && m->n_addresses == 0) {
-        return 0; /* Only a letter can reach it. */
+    const struct engine *e = run->network->engine;
+    const bool only_by_letter =
+        !e->daemon && m->n_addresses == 0 && strcmp(institution, e->institution) != 0;
+    if (run->automatic && only_by_letter) {
+        return 0;
     }
     for (size_t i = 0; i < run->round_first; i++) {
         const struct lookup_holder *h = &run->holders[i];
