@@ -1,11 +1,14 @@
 """Under full replication by USB drive, a correction that a third hospital passes on arrives at once, and an erasure waits until a later one is
 fetched.  A reader of whom the issuer did not know is told that the value was corrected, and whom to ask."""
-from lib import A, RI, carry, env, erase, main, must, publish, recognizes, run, said, soon, text, up
+import sys
+
+from lib import A, RI, carry, env, erase, main, must, program, publish, recognizes, run, said, soon, text, up
 
 
 def scenario():
     env["HUREN_LOOKUP_TIMEOUT_MS"] = "500"  # No node answers by line.
-    up(3, usb=True, HR_REPLICATION="full")
+    program["h2"] = sys.argv[3]
+    up(3, usb=True, using=program["h2"], HR_REPLICATION="full")
     carry()
     for patient in 1, 2, 3:
         publish("h1", f"R{patient}", patient, "4.10")
@@ -22,6 +25,7 @@ def scenario():
     for patient in 1, 2, 3:
         erase("h1", patient)
     carry()
+    del program["h2"]
     assert "6.91" in text("h2", "recall", "list"), run.said
     soon(lambda: "ask its issuer for the new value" in text("h2", "recall", "list"), lambda: said(1500))
     assert "was CORRECTED and is restricted or erased now; ask its issuer" in text("h2", "lookup", "--patient", RI(3), "--item", "LAB.K"), run.said

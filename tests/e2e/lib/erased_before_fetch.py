@@ -1,13 +1,15 @@
 """By USB drive, a hospital acknowledges a recall before it asks for the new value.  An erasure waits for that request,
 and completes without a daemon."""
 import glob
+import sys
 
-from lib import RI, carry, env, erase, main, must, publish, recognizes, run, soon, text, up
+from lib import RI, carry, env, erase, main, must, program, publish, recognizes, run, soon, text, up
 
 
 def scenario():
     env["HUREN_LOOKUP_TIMEOUT_MS"] = "500"  # No node answers by line.
-    up(usb=True, HR_REPLICATION="index")
+    program["h2"] = sys.argv[3]
+    up(usb=True, using=program["h2"], HR_REPLICATION="index")
     carry()
     for patient in 1, 2:
         publish("h1", f"R{patient}", patient, "4.10")
@@ -17,6 +19,7 @@ def scenario():
     erase("h1", 1)
     carry()
     carry()
+    del program["h2"]
     for patient in 1, 2:
         erase("h1", patient)
     for patient in 1, 2:
