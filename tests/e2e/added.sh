@@ -54,6 +54,10 @@ done
 words='huren seed|institution: |LAB\.K' # as long that they do not stand in sealed bytes by chance
 grep -rqaE "$words" "$work/b" || fail "none of these words stands in an open backup"
 ! grep -rqaE "$words" "$work/b-sealed" || fail "a sealed backup can be read"
+expect 0 verify "$work/b-sealed"
+out_has "NOT CHECKED"
+out_has "--passphrase-file"
+! grep -qF "is whole" "$work/out" || fail "a sealed backup is called whole without its passphrase"
 expect 2 --home "$home" backup "$work/b" --passphrase-file "$work/pass"
 err_has "choose a new folder"
 expect 2 --home "$home" backup "$work/b-sealed"

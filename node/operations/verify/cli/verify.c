@@ -333,11 +333,21 @@ verify_backup(struct cli *cli, const char *folder, const char *passphrase_file)
     struct damage damage = {.cli = cli};
     struct backup *b = xcalloc(1, sizeof *b);
     enum status st = backup_verify(folder, passphrase, say_damage, &damage, b, error);
+    const bool lacks_passphrase = b->sealed && passphrase.count == 0;
     passphrase_free(passphrase);
     if (st == STATUS_OK) {
         struct tm made;
         time_t at = (time_t)b->made_s;
         (void)strftime(day, sizeof day, "%Y-%m-%d %H:%M", localtime_r(&at, &made));
+    }
+    if (st == STATUS_OK && lacks_passphrase) {
+        cli_print(cli,
+                  "%s: the backup of %s of %s is encrypted, and was checked only in part. Its "
+                  "%zu files match the checksums in its list. NOT CHECKED: whether your "
+                  "passphrase opens it, and whether somebody has altered files together with "
+                  "the list. To check both, repeat the command with --passphrase-file FILE.\n",
+                  folder, b->institution, day, b->file_count);
+    } else if (st == STATUS_OK) {
         cli_print(cli, "%s: the backup of %s of %s is whole: %zu files\n", folder,
                   b->institution, day, b->file_count);
     }
