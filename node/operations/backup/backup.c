@@ -82,6 +82,16 @@ backup_home_name(const char *name, unsigned *number)
                : NULL;
 }
 
+void
+backup_list_name(unsigned number, const char *name, char out[BACKUP_NAME_CHARS + 1])
+{
+    if (number > 1) {
+        (void)snprintf(out, BACKUP_NAME_CHARS + 1, "%u/%s", number, name);
+    } else {
+        (void)snprintf(out, BACKUP_NAME_CHARS + 1, "%s", name);
+    }
+}
+
 unsigned
 backup_newest(const struct backup *b)
 {

@@ -91,6 +91,9 @@ bool backup_needs(const char *name);
  * the number in front of it; 1 if there is none.  NULL: a list cannot hold this name. */
 const char *backup_home_name(const char *name, unsigned *number);
 
+/* The reverse: write the name that a file of this backup has in the list. */
+void backup_list_name(unsigned number, const char *name, char out[BACKUP_NAME_CHARS + 1]);
+
 /* The number of the newest backup in the list. */
 unsigned backup_newest(const struct backup *b);
 

@@ -276,6 +276,21 @@ backup_master_key(struct view passphrase, const struct backup *b, uint8_t out[KE
 
 /* ---- folders -------------------------------------------------------------------- */
 
+FILE *
+backup_make_file(const char *folder, const char *name, char *error)
+{
+    char path[HOME_IO_PATH_CHARS];
+    if (backup_path(folder, name, path, error) != STATUS_OK) {
+        return NULL;
+    }
+    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    FILE *out = fd < 0 ? NULL : fdopen(fd, "wb");
+    if (out == NULL) {
+        (void)backup_trouble(error, "write", path);
+    }
+    return out;
+}
+
 enum status
 backup_sync_folder(const char *path, char *error)
 {

@@ -2,6 +2,8 @@
 #ifndef NODE_BACKUP_COPY_IO_H
 #define NODE_BACKUP_COPY_IO_H
 
+#include <stdio.h>
+
 #include "node/core/home/home_io.h"
 #include "node/operations/backup/backup_io.h"
 
@@ -46,6 +48,9 @@ MUST_USE enum status backup_compare_file(const char *from, const struct backup_f
 /* Open the store of `home` for reading; its daemon may run. */
 struct store;
 MUST_USE enum status backup_open_store(const char *home, struct store **store, char *error);
+
+/* Open the new file FOLDER/name for writing.  NULL: `error` says why. */
+FILE *backup_make_file(const char *folder, const char *name, char *error);
 
 MUST_USE enum status backup_sync_folder(const char *path, char *error);
 

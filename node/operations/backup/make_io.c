@@ -11,136 +11,18 @@
 #include <unistd.h>
 
 #include "node/core/home/backup_history_io.h"
-#include "node/core/home/config.h"
 #include "node/core/home/process_io.h"
 #include "node/core/home/progress_io.h"
 #include "node/operations/backup/blocks_io.h"
-#include "node/operations/backup/copy_io.h"
 #include "node/operations/backup/external_files_io.h"
 #include "node/operations/backup/list_io.h"
+#include "node/operations/backup/making_io.h"
 #include "node/operations/backup/schedule.h"
-#include "node/oversight/audit/audit.h"
 #include "proto/formats.h"
-#include "store/changes.h"
-#include "store/kv.h"
-#include "store/log.h"
 #include "store/store.h"
 
 #define BEGUN_WORDS "This backup was not finished. The next one begins it anew.\n"
 enum { WHOLE_VERSION = 3, PARTED_VERSION = 4, EXIT_OF_STATUS_OK = 64 };
-
-struct making {
-    const char *home, *to;           /* the folder of the backups */
-    char folder[HOME_IO_PATH_CHARS]; /* where the files of this one are written */
-    unsigned number;                 /* of this one */
-    const struct config *config;
-    struct view passphrase;
-    uint8_t master[KEY_BYTES];
-    const struct backup *old; /* what the folder holds; NULL: it is new */
-    struct backup *b;
-    char *error;
-};
-
-/* The name of a file in the list. */
-static void
-numbered(unsigned number, const char *name, char out[BACKUP_NAME_CHARS + 1])
-{
-    if (number > 1) {
-        (void)snprintf(out, BACKUP_NAME_CHARS + 1, "%u/%s", number, name);
-    } else {
-        (void)snprintf(out, BACKUP_NAME_CHARS + 1, "%s", name);
-    }
-}
-
-/* ---- the store, what is new ------------------------------------------------------- */
-
-static void
-on_log(void *context, const struct store_log *log)
-{
-    struct backup *b = context;
-    if ((log->flags & STORE_LOG_OWN) != 0 && log->origin.count <= ORIGIN_CHARS_MAX &&
-        b->log_count < BACKUP_LOGS_MAX) {
-        struct backup_log *l = &b->logs[b->log_count++];
-        memcpy(l->origin, log->origin.bytes, log->origin.count);
-        l->size = log->size;
-        l->root = log->root;
-    }
-}
-
-static int
-by_origin(const void *a, const void *b)
-{
-    return strcmp(((const struct backup_log *)a)->origin,
-                  ((const struct backup_log *)b)->origin);
-}
-
-/* Get the marks that the newest backup in the folder left, as STAGING/before. */
-static enum status
-fetch_marks(const struct making *m, const char *staging, FILE **before)
-{
-    char from[HOME_IO_PATH_CHARS], to[HOME_IO_PATH_CHARS];
-    struct backup_file marks = {.bytes = 0};
-    numbered(backup_newest(m->old), BACKUP_MARKS, marks.name);
-    enum status st = backup_path(m->to, marks.name, from, m->error);
-    THEN(st, backup_path(staging, "before", to, m->error));
-    THEN(st,
-         backup_copy_file(from, to, m->b->sealed ? m->master : NULL, true, &marks, m->error));
-    *before = st == STATUS_OK ? fopen(to, "rbe") : NULL;
-    return st != STATUS_OK || *before != NULL ? st : STATUS_IO;
-}
-
-static FILE *
-make_file(const char *folder, const char *name, char *error)
-{
-    char path[HOME_IO_PATH_CHARS];
-    if (backup_path(folder, name, path, error) != STATUS_OK) {
-        return NULL;
-    }
-    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    FILE *out = fd < 0 ? NULL : fdopen(fd, "wb");
-    if (out == NULL) {
-        (void)backup_trouble(error, "write", path);
-    }
-    return out;
-}
-
-/* Write what is new in the store to STAGING/changes.  STATUS_UNSUPPORTED: what the folder holds
- * cannot be added to, so the store is to be copied whole. */
-static enum status
-write_changes(const struct making *m, const char *staging)
-{
-    struct store *store = NULL;
-    struct store_changes c = {.sealed_of = audit_sealed_of};
-    enum status st = fetch_marks(m, staging, &c.before);
-    if (st != STATUS_OK) { /* missing, damaged, or of a release that left none */
-        return st == STATUS_NO_SPACE || st == STATUS_NO_MEMORY ? st : STATUS_UNSUPPORTED;
-    }
-    c.changes = make_file(staging, "changes", m->error);
-    c.marks = make_file(staging, "marks", m->error);
-    st = c.changes == NULL || c.marks == NULL ? STATUS_IO
-                                              : backup_open_store(m->home, &store, m->error);
-    if (st == STATUS_OK) {
-        st = store_changes_write(store, &c, on_log, m->b);
-        qsort(m->b->logs, m->b->log_count, sizeof m->b->logs[0], by_origin);
-        if (st == STATUS_IO && store_block_failing(store, &(struct store_block){0})) {
-            st = STATUS_UNSUPPORTED;        /* A whole copy does not need the lost block. */
-        } else if (st == STATUS_NO_SPACE) { /* for what is new, on the disk of the home */
-            errno = ENOSPC;
-            (void)backup_trouble(m->error, "write", staging);
-        } else if (st != STATUS_OK) {
-            (void)backup_refuse(st, m->error, _("read the store of %s: %s"), m->home,
-                                status_text(st));
-        }
-    }
-    store_close(store);
-    FILE *const files[] = {c.before, c.changes, c.marks};
-    for (size_t i = 0; i < 3; i++) {
-        if (files[i] != NULL && fclose(files[i]) != 0 && st == STATUS_OK) {
-            st = backup_trouble(m->error, "write", staging);
-        }
-    }
-    return st;
-}
 
 /* ---- the files of the home ---------------------------------------------------------- */
 
@@ -182,7 +64,7 @@ list_name(const struct making *m, const char *name)
     }
     struct backup_file *f = &b->files[b->file_count++];
     *f = (struct backup_file){.bytes = 0};
-    numbered(m->number, name, f->name);
+    backup_list_name(m->number, name, f->name);
     return STATUS_OK;
 }
 
@@ -294,9 +176,9 @@ keep_marks(const struct making *m, const char *staging)
 {
     struct backup_file marks = {.bytes = 0};
     char path[HOME_IO_PATH_CHARS];
-    numbered(m->number, BACKUP_MARKS, marks.name);
+    backup_list_name(m->number, BACKUP_MARKS, marks.name);
     enum status st = copy_in(m, staging, "marks", BACKUP_MARKS, &marks);
-    numbered(1, BACKUP_MARKS, marks.name);
+    backup_list_name(1, BACKUP_MARKS, marks.name);
     THEN(st, backup_compare_file(m->folder, &marks, m->error));
     THEN(st, backup_path(staging, "marks", path, m->error));
     return st != STATUS_OK || unlink(path) == 0 ? st : backup_trouble(m->error, "remove", path);
@@ -316,7 +198,7 @@ copy_blocks(const struct making *m)
     struct store *store;
     TRY(backup_open_store(m->home, &store, m->error));
     const enum status st =
-        backup_blocks_copy(store, m->home, m->to, is_scheduled(m), m->b, m->error);
+        backup_blocks_copy(store, m->home, m->to, m->is_scheduled, m->b, m->error);
     store_close(store);
     return st;
 }
@@ -445,57 +327,10 @@ static enum status
 add_changes(const struct making *m, const char *staging)
 {
     struct backup *b = m->b;
-    unsigned number;
-    TRY(write_changes(m, staging));
-    for (size_t i = 0; i < m->old->file_count; i++) { /* The store and its changes stay. */
-        const char *name = backup_home_name(m->old->files[i].name, &number);
-        if (strcmp(name, BACKUP_STORE) == 0 || strcmp(name, BACKUP_CHANGES) == 0) {
-            b->files[b->file_count++] = m->old->files[i];
-        }
-    }
+    TRY(increment_write(m, staging));
     TRY(list_name(m, BACKUP_CHANGES));
     TRY(copy_in(m, staging, "changes", BACKUP_CHANGES, &b->files[b->file_count - 1]));
     return copy_rest(m, staging);
-}
-
-/* An increment restores only together with the store and the increments before it. */
-static bool
-may_add_to(const struct making *m)
-{
-    char why[BACKUP_ERROR_CHARS];
-    size_t increments = 0;
-    unsigned number;
-    for (size_t i = 0; i < m->old->file_count; i++) {
-        const char *name = backup_home_name(m->old->files[i].name, &number);
-        const bool is_increment = strcmp(name, BACKUP_CHANGES) == 0;
-        increments += is_increment;
-        if ((is_increment || strcmp(name, BACKUP_STORE) == 0) &&
-            backup_compare_file(m->to, &m->old->files[i], why) != STATUS_OK) {
-            fprintf(stderr, _("%s; a full backup replaces it\n"), why);
-            return false;
-        }
-    }
-    return increments < BACKUP_ADDED_MAX;
-}
-
-/* An increment would leave an erased patient in the first copy.  Scheduled backups expire
- * anyway. */
-static bool
-holds_erased(const struct making *m)
-{
-    char why[BACKUP_ERROR_CHARS];
-    struct store *store;
-    struct store_txn *txn = NULL;
-    uint64_t erased_s = 0;
-    if (is_scheduled(m) || backup_open_store(m->home, &store, why) != STATUS_OK) {
-        return false;
-    }
-    enum status st = store_begin_read(store, &txn);
-    THEN(st, store_kv_get_u64(txn, SPACE_HOME, text_view(""), text_view(BACKUP_ERASED_NAME),
-                              &erased_s));
-    store_abort(txn);
-    store_close(store);
-    return st != STATUS_OK || (int64_t)erased_s >= m->old->made_s;
 }
 
 static enum status
@@ -503,7 +338,7 @@ make_files(const struct making *m)
 {
     char staging[HOME_IO_PATH_CHARS];
     enum status st = STATUS_UNSUPPORTED;
-    if (m->old != NULL && !holds_erased(m) && may_add_to(m)) {
+    if (increment_is_possible(m)) {
         st = make_aside(m, add_changes);
     }
     if (st != STATUS_UNSUPPORTED) {
@@ -616,8 +451,9 @@ begin_first(struct making *m)
                              _("%s is not empty, and holds no backup: choose another folder"),
                              m->to);
     } else {
-        (void)chmod(m->to, 0700);                           /* a stick may know no rights */
-        FILE *f = make_file(m->to, BACKUP_BEGUN, m->error); /* in one step: it may end here */
+        (void)chmod(m->to, 0700); /* a stick may know no rights */
+        FILE *f =
+            backup_make_file(m->to, BACKUP_BEGUN, m->error); /* in one step: it may end here */
         if (f == NULL || fputs(BEGUN_WORDS, f) < 0 || fclose(f) != 0) {
             st = f == NULL ? STATUS_IO : backup_trouble(m->error, "write", begun);
         }
@@ -682,14 +518,15 @@ begin(struct making *m)
     return st;
 }
 
-/* Read the new files back before they displace any.  may_add_to has read the earlier ones. */
+/* Read the new files back before they displace any.  increment_io.c has read the earlier ones.
+ */
 static enum status
 read_back(const struct making *m)
 {
     for (size_t i = 0; i < m->b->file_count; i++) {
         struct backup_file f = m->b->files[i];
         unsigned number;
-        numbered(1, backup_home_name(m->b->files[i].name, &number), f.name);
+        backup_list_name(1, backup_home_name(m->b->files[i].name, &number), f.name);
         const bool was_fetched = strcmp(f.name, BACKUP_STORE) == 0 && !checks_in_place(m);
         if (number == m->number && !was_fetched) {
             TRY(backup_compare_file(m->folder, &f, m->error));
@@ -807,6 +644,7 @@ backup_make(const char *home, const char *to, struct view passphrase, struct bac
     }
     strcpy(b->institution, config->institution);
     m.config = config;
+    m.is_scheduled = is_scheduled(&m);
     b->made_s = (int64_t)time(NULL);
     st = hold(home, "store", &homes, error);
     THEN(st, hold(to, "", &folders, error));
