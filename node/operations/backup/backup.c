@@ -109,10 +109,7 @@ backup_newest(const struct backup *b)
 static const char *
 hex(const struct hash *hash, char out[HEX_CHARS + 1])
 {
-    for (size_t i = 0; i < HASH_BYTES; i++) {
-        (void)snprintf(out + 2 * i, 3, "%02x", hash->bytes[i]);
-    }
-    return out;
+    return sodium_bin2hex(out, HEX_CHARS + 1, hash->bytes, HASH_BYTES);
 }
 
 /* The lines that the MAC covers. */
@@ -140,7 +137,7 @@ put_content(struct page *w, const struct backup *b)
     }
 }
 
-enum status
+void
 backup_mac(const struct backup *b, const uint8_t key[KEY_BYTES], struct hash *out)
 {
     struct page w = {0};
@@ -148,7 +145,6 @@ backup_mac(const struct backup *b, const uint8_t key[KEY_BYTES], struct hash *ou
     (void)crypto_generichash(out->bytes, HASH_BYTES, (const uint8_t *)w.bytes, w.size, key,
                              KEY_BYTES);
     free(w.bytes);
-    return w.size >= BACKUP_TEXT_BYTES_MAX ? STATUS_TOO_BIG : STATUS_OK;
 }
 
 enum status
@@ -169,19 +165,6 @@ backup_encode(const struct backup *b, char *out, size_t max, size_t *count)
 }
 
 /* ---- reading ---- */
-
-static bool
-take_word(struct view *line, struct view *word)
-{
-    size_t n = 0;
-    while (n < line->count && line->bytes[n] != ' ') {
-        n++;
-    }
-    *word = (struct view){line->bytes, n};
-    line->bytes += n < line->count ? n + 1 : n;
-    line->count -= n < line->count ? n + 1 : n;
-    return n > 0;
-}
 
 static bool
 read_hex(struct view t, struct hash *out)
@@ -215,32 +198,28 @@ copy_word(struct view word, char *out, size_t chars)
 static bool
 read_three(struct view line, char *name, size_t chars, uint64_t *number, struct hash *hash)
 {
-    struct view word;
-    return take_word(&line, &word) && copy_word(word, name, chars) && take_word(&line, &word) &&
-           line_decimal(word, INT64_MAX, number) == STATUS_OK && take_word(&line, &word) &&
-           read_hex(word, hash) && line.count == 0;
+    return copy_word(line_take_word(&line), name, chars) &&
+           line_decimal(line_take_word(&line), INT64_MAX, number) == STATUS_OK &&
+           read_hex(line_take_word(&line), hash) && line.count == 0;
 }
 
 static bool
 read_sealed(struct view line, struct backup *b)
 {
-    struct view word;
+    const struct view word = line_take_word(&line);
     uint64_t passes, kib;
     size_t n;
-    if (!take_word(&line, &word)) {
-        return false;
-    }
-    if (view_equal(word, text_view("no"))) {
+    if (text_is(word, "no")) {
         return line.count == 0;
     }
     b->sealed = true;
-    if (!view_equal(word, text_view("argon2id")) || !take_word(&line, &word) ||
-        line_decimal(word, KEYFILE_PASSES_MAX, &passes) != STATUS_OK || passes == 0 ||
-        !take_word(&line, &word) ||
-        line_decimal(word, KEYFILE_MEMORY_KIB_MAX, &kib) != STATUS_OK ||
-        kib < KEYFILE_MEMORY_KIB_MIN || !take_word(&line, &word) ||
-        base64_decode(word, b->salt, sizeof b->salt, &n) != STATUS_OK || n != sizeof b->salt ||
-        line.count != 0) {
+    if (!text_is(word, "argon2id") ||
+        line_decimal(line_take_word(&line), KEYFILE_PASSES_MAX, &passes) != STATUS_OK ||
+        passes == 0 ||
+        line_decimal(line_take_word(&line), KEYFILE_MEMORY_KIB_MAX, &kib) != STATUS_OK ||
+        kib < KEYFILE_MEMORY_KIB_MIN ||
+        base64_decode(line_take_word(&line), b->salt, sizeof b->salt, &n) != STATUS_OK ||
+        n != sizeof b->salt || line.count != 0) {
         return false;
     }
     b->passes = (uint32_t)passes;
@@ -292,22 +271,20 @@ read_file(struct view line, struct backup *b)
 static bool
 read_head(struct view *rest, struct backup *b)
 {
-    struct view line, word;
+    struct view line;
     uint64_t made;
-    if (line_take(rest, &line) != STATUS_OK || !take_word(&line, &word) ||
-        !view_equal(word, text_view("institution")) ||
+    if (line_take(rest, &line) != STATUS_OK || !text_is(line_take_word(&line), "institution") ||
         !copy_word(line, b->institution, INSTITUTION_CHARS_MAX) ||
         origin_vet_institution(b->institution) != STATUS_OK) {
         return false;
     }
-    if (line_take(rest, &line) != STATUS_OK || !take_word(&line, &word) ||
-        !view_equal(word, text_view("made")) ||
+    if (line_take(rest, &line) != STATUS_OK || !text_is(line_take_word(&line), "made") ||
         line_decimal(line, INT64_MAX, &made) != STATUS_OK) {
         return false;
     }
     b->made_s = (int64_t)made;
-    return line_take(rest, &line) == STATUS_OK && take_word(&line, &word) &&
-           view_equal(word, text_view("sealed")) && read_sealed(line, b);
+    return line_take(rest, &line) == STATUS_OK && text_is(line_take_word(&line), "sealed") &&
+           read_sealed(line, b);
 }
 
 /* Read the end of the list: the MAC, if the backup is sealed, and the sum.  `line` is the first
@@ -316,10 +293,9 @@ static enum status
 read_end(struct view text, struct view rest, struct view line, struct backup *b)
 {
     struct hash sum, said;
-    struct view word;
     if (b->sealed && !b->open_list &&
         (!read_hex(line, &b->mac) || line_take(&rest, &line) != STATUS_OK ||
-         !take_word(&line, &word) || !view_equal(word, text_view("sum")))) {
+         !text_is(line_take_word(&line), "sum"))) {
         return STATUS_MALFORMED;
     }
     if (!read_hex(line, &said) || rest.count != 0) {
@@ -347,7 +323,7 @@ read_version(struct view *rest, struct backup *b)
 static enum status
 decode(struct view text, struct backup *b)
 {
-    struct view rest = text, line, word;
+    struct view rest = text, line;
     bool store = false;
     enum status st = read_version(&rest, b);
     if (st != STATUS_OK) {
@@ -357,17 +333,17 @@ decode(struct view text, struct backup *b)
         return STATUS_MALFORMED;
     }
     for (;;) {
-        if (line_take(&rest, &line) != STATUS_OK || !take_word(&line, &word)) {
+        if (line_take(&rest, &line) != STATUS_OK) {
             return STATUS_MALFORMED;
         }
-        bool sum = view_equal(word, text_view("sum"));
+        const struct view word = line_take_word(&line);
+        bool sum = text_is(word, "sum");
         b->open_list = sum && b->sealed && b->version == 1;
-        if (sum ? !b->sealed || b->open_list
-                : b->sealed && view_equal(word, text_view("mac"))) {
+        if (sum ? !b->sealed || b->open_list : b->sealed && text_is(word, "mac")) {
             return store ? read_end(text, rest, line, b) : STATUS_MALFORMED;
         }
-        bool log = view_equal(word, text_view("log"));
-        if ((!log && !view_equal(word, text_view("file"))) || (log && b->file_count > 0) ||
+        bool log = text_is(word, "log");
+        if ((!log && !text_is(word, "file")) || (log && b->file_count > 0) ||
             !(log ? read_log(line, b) : read_file(line, b))) {
             return STATUS_MALFORMED;
         }

@@ -97,10 +97,8 @@ void backup_list_name(unsigned number, const char *name, char out[BACKUP_NAME_CH
 /* The number of the newest backup in the list. */
 unsigned backup_newest(const struct backup *b);
 
-/* Compute the MAC of a sealed list: keyed BLAKE2b over its lines up to the MAC.
- * STATUS_TOO_BIG. */
-MUST_USE enum status backup_mac(const struct backup *b, const uint8_t key[KEY_BYTES],
-                                struct hash *out);
+/* Compute the MAC of a sealed list: keyed BLAKE2b over its lines up to the MAC. */
+void backup_mac(const struct backup *b, const uint8_t key[KEY_BYTES], struct hash *out);
 
 /* Write the text.  STATUS_TOO_BIG: it is longer than `max`. */
 MUST_USE enum status backup_encode(const struct backup *b, char *out, size_t max,

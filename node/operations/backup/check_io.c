@@ -15,7 +15,7 @@
 #include "node/core/home/process_io.h"
 #include "node/core/home/progress_io.h"
 #include "node/core/logs/candidates.h"
-#include "node/operations/backup/backup_io.h"
+#include "node/operations/backup/copy_io.h"
 #include "node/oversight/audit/audit.h"
 #include "proto/memory.h"
 #include "proto/text.h"
@@ -210,11 +210,11 @@ look(const char *path, const char *original, const struct backup *added, struct 
 }
 
 static bool
-whole(int fd, void *bytes, size_t count, bool reading)
+read_whole(int fd, void *bytes, size_t count)
 {
     uint8_t *at = bytes;
     while (count > 0) {
-        ssize_t n = reading ? read(fd, at, count) : write(fd, at, count);
+        ssize_t n = read(fd, at, count);
         if (n < 0 && errno == EINTR) {
             continue;
         }
@@ -241,7 +241,7 @@ child(const char *path, const char *original, const struct backup *added, int fd
         _exit(2);
     }
     look(path, original, added, s);
-    _exit(whole(fd, s, sizeof *s, false) ? 0 : 2);
+    _exit(file_put(fd, (struct view){(const uint8_t *)s, sizeof *s}) ? 0 : 2);
 }
 
 static void
@@ -262,42 +262,39 @@ backup_check(const char *path, const char *original, const struct backup *added,
 {
     int fd = -1;
     struct said *s = xcalloc(1, sizeof *s);
-    enum status st = STATUS_CORRUPT;
+    enum status st = STATUS_OK;
     const pid_t pid = process_fork(&fd);
     if (pid < 0) {
         free(s);
-        (void)snprintf(error, BACKUP_ERROR_CHARS, _("check %s: %s"), path, _(strerror(errno)));
-        return STATUS_IO;
+        return backup_refuse(STATUS_IO, error, _("check %s: %s"), path, _(strerror(errno)));
     }
     if (pid == 0) {
         child(path, original, added, fd);
     }
     errno = 0;
-    bool told = whole(fd, s, sizeof *s, true);
+    bool told = read_whole(fd, s, sizeof *s);
     bool unread = !told && errno != 0; /* reading the pipe failed */
     (void)close(fd);
     const int code = process_wait(pid);
     if (unread || (!told && WIFEXITED(code))) { /* it gave up before the check */
-        (void)snprintf(error, BACKUP_ERROR_CHARS,
-                       _("check %s: the process that looks at it could not do so; try again"),
-                       path);
-        st = STATUS_IO;
+        st = backup_refuse(
+            STATUS_IO, error,
+            _("check %s: the process that looks at it could not do so; try again"), path);
     } else if (!told || !WIFEXITED(code)) {
-        (void)snprintf(error, BACKUP_ERROR_CHARS,
-                       _("check %s: the checking process died (signal %d), so nothing is known "
-                         "about the data; try again, if possible on another machine"),
-                       path, WTERMSIG(code));
-        st = STATUS_IO;
+        st = backup_refuse(
+            STATUS_IO, error,
+            _("check %s: the checking process died (signal %d), so nothing is known "
+              "about the data; try again, if possible on another machine"),
+            path, WTERMSIG(code));
     } else if (s->status != STATUS_OK) {
         s->finding[sizeof s->finding - 1] = '\0';
-        (void)snprintf(error, BACKUP_ERROR_CHARS, _("check %s: %s%s%s"), path,
-                       status_text(s->status), s->finding[0] == '\0' ? "" : ": ", s->finding);
-        st = s->status;
+        st =
+            backup_refuse(s->status, error, _("check %s: %s%s%s"), path, status_text(s->status),
+                          s->finding[0] == '\0' ? "" : ": ", s->finding);
     } else {
         b->store_form = s->store_form;
         b->log_count = s->log_count;
         memcpy(b->logs, s->logs, sizeof b->logs);
-        st = STATUS_OK;
     }
     drop_leftovers(path);
     free(s);

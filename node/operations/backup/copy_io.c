@@ -54,8 +54,7 @@ backup_path(const char *folder, const char *name, char out[HOME_IO_PATH_CHARS], 
  * encrypted or decrypted on the way.  The hash is that of the file in the backup. */
 struct copy {
     struct partfile in, out;
-    const uint8_t *key; /* NULL: the file is not encrypted */
-    bool opening;       /* true: decrypt, out of the backup; false: encrypt, into it */
+    bool opening; /* true: decrypt, out of the backup; false: encrypt, into it */
     crypto_hash_sha256_state sha256;
     uint64_t stored; /* size of the file in the backup */
     crypto_secretstream_xchacha20poly1305_state stream;
@@ -91,11 +90,11 @@ copy_plain(struct copy *c)
 }
 
 static enum status
-copy_sealing(struct copy *c)
+copy_sealing(struct copy *c, const uint8_t key[KEY_BYTES])
 {
     uint8_t header[HEADER_BYTES];
     bool last = false;
-    (void)crypto_secretstream_xchacha20poly1305_init_push(&c->stream, header, c->key);
+    (void)crypto_secretstream_xchacha20poly1305_init_push(&c->stream, header, key);
     count_stored(c, header, sizeof header);
     if (!put(c, header, sizeof header)) {
         return STATUS_IO;
@@ -118,11 +117,11 @@ copy_sealing(struct copy *c)
 }
 
 static enum status
-copy_opening(struct copy *c)
+copy_opening(struct copy *c, const uint8_t key[KEY_BYTES])
 {
     uint8_t header[HEADER_BYTES], tag = 0, more;
     if (partfile_read(&c->in, header, sizeof header) != HEADER_BYTES ||
-        crypto_secretstream_xchacha20poly1305_init_pull(&c->stream, header, c->key) != 0) {
+        crypto_secretstream_xchacha20poly1305_init_pull(&c->stream, header, key) != 0) {
         return STATUS_BAD_KEY;
     }
     count_stored(c, header, sizeof header);
@@ -165,11 +164,12 @@ copy_run(struct copy *c, const char *from, const char *to, const uint8_t *master
     uint8_t key[KEY_BYTES];
     enum status st;
     crypto_hash_sha256_init(&c->sha256);
-    if (master != NULL) {
+    if (master == NULL) {
+        st = copy_plain(c);
+    } else {
         file_key(master, file->name, key);
-        c->key = key;
+        st = c->opening ? copy_opening(c, key) : copy_sealing(c, key);
     }
-    st = master == NULL ? copy_plain(c) : c->opening ? copy_opening(c) : copy_sealing(c);
     sodium_memzero(key, sizeof key);
     if (st == STATUS_BAD_KEY) {
         backup_refuse(st, error, _("%s: this is not its passphrase, or it was changed"), from);
@@ -250,15 +250,13 @@ backup_fetch_file(const char *path, const char *to, const uint8_t *master,
                : backup_refuse(STATUS_CORRUPT, error, _("%s changed while it was read"), path);
 }
 
-enum status
-backup_list_mac(const struct backup *b, const uint8_t master[KEY_BYTES], struct hash *mac,
-                char *error)
+void
+backup_list_mac(const struct backup *b, const uint8_t master[KEY_BYTES], struct hash *mac)
 {
     uint8_t key[KEY_BYTES];
     file_key(master, BACKUP_LIST, key); /* no other file has this name (backup_takes) */
-    enum status st = backup_mac(b, key, mac);
+    backup_mac(b, key, mac);
     sodium_memzero(key, sizeof key);
-    return st == STATUS_OK ? st : backup_refuse(st, error, _("the list: %s"), status_text(st));
 }
 
 enum status

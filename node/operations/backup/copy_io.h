@@ -21,8 +21,7 @@ MUST_USE enum status backup_path(const char *folder, const char *name,
 MUST_USE enum status backup_master_key(struct view passphrase, const struct backup *b,
                                        uint8_t out[KEY_BYTES], char *error);
 /* The MAC of the list of a sealed backup. */
-MUST_USE enum status backup_list_mac(const struct backup *b, const uint8_t master[KEY_BYTES],
-                                     struct hash *mac, char *error);
+void backup_list_mac(const struct backup *b, const uint8_t master[KEY_BYTES], struct hash *mac);
 
 /* Copy the file `from` to the new file `to` (NULL: only read it), and encrypt it into the
  * backup or decrypt it out of it (`opening`) under `master` (NULL: neither).  file->name says

@@ -52,7 +52,7 @@ write_changes(const struct making *m, const char *staging)
     struct store_changes c = {.sealed_of = audit_sealed_of};
     enum status st = fetch_marks(m, staging, &c.before);
     if (st != STATUS_OK) { /* missing, damaged, or of a release that left none */
-        return st == STATUS_NO_SPACE || st == STATUS_NO_MEMORY ? st : STATUS_UNSUPPORTED;
+        return st == STATUS_NO_SPACE ? st : STATUS_UNSUPPORTED;
     }
     c.changes = backup_make_file(staging, "changes", m->error);
     c.marks = backup_make_file(staging, "marks", m->error);

@@ -102,13 +102,13 @@ backup_open_list(const char *from, struct view passphrase, const struct backup *
     if (!b->sealed) {
         return STATUS_OK;
     }
-    enum status st = backup_master_key(passphrase, b, master, error);
-    if (st == STATUS_OK && b->open_list) {
+    TRY(backup_master_key(passphrase, b, master, error));
+    if (b->open_list) {
         return check_open_list(from, b, error);
     }
-    THEN(st, backup_list_mac(b, master, &mac, error));
-    return st != STATUS_OK || sodium_memcmp(mac.bytes, b->mac.bytes, HASH_BYTES) == 0
-               ? st
+    backup_list_mac(b, master, &mac);
+    return sodium_memcmp(mac.bytes, b->mac.bytes, HASH_BYTES) == 0
+               ? STATUS_OK
                : backup_refuse(STATUS_BAD_KEY, error,
                                _("%s: this is not its passphrase, or its list was changed"),
                                from);

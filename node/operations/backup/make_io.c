@@ -29,22 +29,15 @@ enum { WHOLE_VERSION = 3, PARTED_VERSION = 4, EXIT_OF_STATUS_OK = 64 };
 /* Identify the file that holds the passphrase of the seed: it must not be stored together
  * with the seed that it unlocks.  *out is all zero when there is no such file. */
 static enum status
-find_passphrase(const char *home, struct stat *out, char *error)
+find_passphrase(const struct making *m, struct stat *out)
 {
-    struct config *config = NULL;
-    char why[CONFIG_ERROR_CHARS];
-    enum status st = config_load(home, &config, why, sizeof why);
+    const char *path = m->config->passphrase_file;
+    if (path[0] != '\0' && stat(path, out) == 0) {
+        return STATUS_OK;
+    }
     memset(out, 0, sizeof *out);
-    if (st != STATUS_OK) {
-        return backup_refuse(st, error, "%s", why);
-    }
-    if (config->passphrase_file[0] != '\0' && stat(config->passphrase_file, out) != 0) {
-        memset(out, 0, sizeof *out);
-        st = errno == ENOENT ? STATUS_OK
-                             : backup_trouble(error, "read", config->passphrase_file);
-    }
-    config_free(config);
-    return st;
+    return path[0] == '\0' || errno == ENOENT ? STATUS_OK
+                                              : backup_trouble(m->error, "read", path);
 }
 
 static int
@@ -131,7 +124,7 @@ list_files(const struct making *m)
     const size_t first = m->b->file_count;
     const struct dirent *entry;
     struct stat passphrase;
-    enum status st = find_passphrase(m->home, &passphrase, m->error);
+    enum status st = find_passphrase(m, &passphrase);
     TRY(st);
     DIR *dir = opendir(m->home);
     if (dir == NULL) {
@@ -166,7 +159,7 @@ copy_in(const struct making *m, const char *folder, const char *name, const char
         st = backup_trouble(m->error, "read", o.path);
     }
     TRY(st);
-    TRY(st = backup_path(m->folder, as, to, m->error));
+    TRY(backup_path(m->folder, as, to, m->error));
     return backup_copy_file(from, to, m->b->sealed ? m->master : NULL, false, f, m->error);
 }
 
@@ -219,8 +212,8 @@ copy_rest(const struct making *m, const char *staging)
         st = copy_in(m, m->home, name, name, &b->files[i]);
     }
     TRY(st);
-    TRY(st = keep_marks(m, staging));
-    TRY(st = backup_path(m->folder, "store", store, m->error));
+    TRY(keep_marks(m, staging));
+    TRY(backup_path(m->folder, "store", store, m->error));
     return backup_sync_folder(store, m->error);
 }
 
@@ -439,7 +432,7 @@ begin_first(struct making *m)
     (void)snprintf(m->folder, sizeof m->folder, "%s", m->to);
     enum status st = backup_path(m->to, BACKUP_BEGUN, begun, m->error);
     TRY(st);
-    TRY(st = backup_path(m->to, "store", store, m->error));
+    TRY(backup_path(m->to, "store", store, m->error));
     const bool made = mkdir(m->to, 0700) == 0;
     if (!made && errno != EEXIST) {
         return backup_trouble(m->error, "make", m->to);
@@ -546,7 +539,9 @@ end(const struct making *m)
     if (m->old == NULL && store_is_parted(m->to)) {
         b->version = PARTED_VERSION; /* earlier releases refuse it in words */
     }
-    st = st == STATUS_OK && b->sealed ? backup_list_mac(b, m->master, &b->mac, m->error) : st;
+    if (b->sealed) {
+        backup_list_mac(b, m->master, &b->mac);
+    }
     THEN(st, backup_write_list(b, m->to, m->error));
     if (st == STATUS_OK && m->old != NULL) {
         backup_remove_listed(m->to, m->old, b);
@@ -615,7 +610,7 @@ make(struct making *m, struct backup *old)
     m->error[0] = '\0';
     enum status st = read_old(m, old);
     TRY(st);
-    TRY(st = begin(m));
+    TRY(begin(m));
     st = make_files(m);
     THEN(st, read_back(m));
     THEN(st, end(m));

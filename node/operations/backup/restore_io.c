@@ -63,7 +63,7 @@ compare_all(const char *from, bool partly, struct backup *b, char *error)
             i++;
             continue;
         }
-        if (st == STATUS_NO_MEMORY || backup_needs(backup_home_name(f->name, &number))) {
+        if (backup_needs(backup_home_name(f->name, &number))) {
             return st;
         }
         const bool is_increment = is_changes(f, &number);
