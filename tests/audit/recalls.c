@@ -39,7 +39,8 @@ static int
 setup(void **state)
 {
     (void)state;
-    return recall_audit_open("n.cn", replaced, NULL, &audit) == STATUS_OK ? 0 : 1;
+    audit = recall_audit_open("n.cn", replaced, NULL);
+    return 0;
 }
 
 static int

@@ -210,7 +210,7 @@ set_up(void **state)
         members[i].records = true;
     }
     assert_int_equal(gossip_set_members(g, members, 3, &full), STATUS_OK);
-    contents = bundle_contents_make(NETWORK);
+    contents = bundle_contents_make();
     frame_count = 0;
     return failed || contents == NULL;
 }
@@ -227,7 +227,7 @@ next_file(void)
 {
     step((struct gossip_event){.type = GOSSIP_PEER_DOWN, .session = SESSION});
     bundle_contents_free(contents);
-    contents = bundle_contents_make(NETWORK);
+    contents = bundle_contents_make();
     frame_count = 0;
 }
 

@@ -188,7 +188,7 @@ open_file(struct file *f)
     struct age_stream stream;
     OK(age_read_header((struct view){f->bytes, f->count}, &reader_key, 1, &f->header, &stream));
     bundle_reader_open(&stream, &f->reader);
-    f->contents = bundle_contents_make(FIXTURE_NETWORK);
+    f->contents = bundle_contents_make();
     assert_non_null(f->contents);
     OK(read_chunks(f, 0, note_frame));
     bundle_contents_end(f->contents);

@@ -68,7 +68,7 @@ static void
 check_contents(struct view rest)
 {
     struct noted n = {.count = 0};
-    struct bundle_contents *c = bundle_contents_make("n.cn");
+    struct bundle_contents *c = bundle_contents_make();
     must(c != NULL);
     while (rest.count >= 2 && n.count < FRAMES_MAX) {
         size_t size = (size_t)rest.bytes[0] << 8 | rest.bytes[1];

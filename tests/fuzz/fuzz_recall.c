@@ -33,9 +33,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct note_key key = {.type = NOTE_KEY_ED25519};
     if (audit == NULL || recall_audit_count(audit) > 1000) {
         recall_audit_close(audit);
-        if (recall_audit_open("n.cn", replaced, NULL, &audit) != STATUS_OK) {
-            return 0;
-        }
+        audit = recall_audit_open("n.cn", replaced, NULL);
     }
     pb_arena_init(&arena, memory, sizeof memory, MESSAGE_HEAP_BYTES_MAX);
     if (pb_unpack(&hr__recall__descriptor, bytes, RECALL_MESSAGE_BYTES_MAX, &arena, &m) ==

@@ -48,12 +48,11 @@ struct document {
 };
 
 struct bundle_contents {
-    char network[NETWORK_CHARS_MAX + 1];
     struct item *items;
     size_t item_count, item_room;
     struct bundle_log *logs;
     size_t log_count, log_room;
-    struct bundle_place *states;
+    struct bundle_place states[STATES_MAX];
     size_t state_count;
     struct frontier frontier;
     struct document documents[KINDS];
@@ -65,11 +64,9 @@ struct bundle_contents {
 };
 
 struct bundle_contents *
-bundle_contents_make(const char *network)
+bundle_contents_make(void)
 {
-    struct bundle_contents *c = xcalloc(1, sizeof *c);
-    strncpy(c->network, network, NETWORK_CHARS_MAX);
-    return c;
+    return xcalloc(1, sizeof(struct bundle_contents));
 }
 
 void
@@ -79,7 +76,6 @@ bundle_contents_free(struct bundle_contents *c)
         frontier_free(&c->frontier);
         free(c->items);
         free(c->logs);
-        free(c->states);
         free(c);
     }
 }
@@ -312,9 +308,6 @@ read_signers(struct bundle_contents *c, struct view lines)
 static void
 add_state(struct bundle_contents *c, const struct frame *f, struct bundle_place place)
 {
-    if (c->states == NULL) {
-        c->states = xcalloc(STATES_MAX, sizeof *c->states);
-    }
     if (c->state_count == 0) {
         read_signers(c, f->raw);
     }

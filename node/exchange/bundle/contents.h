@@ -15,7 +15,7 @@ enum { BUNDLE_ITEMS_MAX = 1000 * 1000 }; /* answers in one file */
 
 struct bundle_contents; /* opaque */
 
-struct bundle_contents *bundle_contents_make(const char *network);
+struct bundle_contents *bundle_contents_make(void);
 void bundle_contents_free(struct bundle_contents *c); /* NULL is allowed */
 
 /* Note the next frame, which stands at `place`.
@@ -31,7 +31,7 @@ void bundle_contents_end(struct bundle_contents *c);
 typedef enum status bundle_load_fn(void *ctx, struct bundle_place place, struct frame *out);
 
 /* Append the answer to one ask of the gossip machine to `out`.
- * STATUS_OK, or STATUS_NO_MEMORY, or STATUS_BUSY: there is no room in `out` now. */
+ * STATUS_OK, or STATUS_BUSY: there is no room in `out` now. */
 MUST_USE enum status bundle_contents_answer(struct bundle_contents *c, const struct frame *ask,
                                             bundle_load_fn *load, void *ctx,
                                             struct frame_queue *out);

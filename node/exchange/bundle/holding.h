@@ -9,7 +9,7 @@
 struct bundle_holding; /* opaque */
 
 /* Collect it.  `with`: the state is for this institution alone; NULL: for anybody, see
- * gossip_frontier.  STATUS_OK, STATUS_NO_MEMORY, or a status of the store. */
+ * gossip_frontier.  STATUS_OK, or a status of the store. */
 MUST_USE enum status bundle_holding_make(struct gossip *g, const struct charter *c,
                                          struct store_txn *txn, const char *with,
                                          struct bundle_holding **out);

@@ -36,7 +36,7 @@ struct bundle_input {
  * STATUS_OK
  * STATUS_MALFORMED  not a bundle.
  * STATUS_NEWER      of a later version of bundles.
- * STATUS_NO_MEMORY, or a status of file_open. */
+ * Or a status of file_open. */
 MUST_USE enum status bundle_input_open(const char *path, const char *spool,
                                        struct bundle_input *in, char error[FILE_ERROR_CHARS]);
 void bundle_input_close(struct bundle_input *in);

@@ -48,7 +48,7 @@ name_of(char kind, const char *text, bool more, row_name out)
     return (struct view){out, 1 + n + more};
 }
 
-/* A time, and the bytes that a frame has in a stream: malloced, or NULL. */
+/* A time, and the bytes that a frame has in a stream: malloced. */
 uint8_t *mail_encode(const struct frame *f, uint64_t at_ms, size_t *count);
 
 /* How much waits for our next letter to this member: added to *bytes. */

@@ -15,7 +15,7 @@ MUST_USE enum status pieces_put(struct store_txn *txn, uint8_t space, struct vie
                                 struct view name, struct view value);
 
 /* Read a value; *out is malloced, and NULL unless STATUS_OK.  STATUS_NOT_FOUND,
- * STATUS_NO_MEMORY, or a status of the store. */
+ * Or a status of the store. */
 MUST_USE enum status pieces_get(struct store_txn *txn, uint8_t space, struct view network,
                                 struct view name, uint8_t **out, size_t *count);
 

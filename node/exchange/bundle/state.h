@@ -57,8 +57,7 @@ void bundle_state_close(struct bundle_state *s); /* a zeroed state is allowed */
  * STATUS_OK
  * STATUS_UNKNOWN_KEY    its maker is no member now.
  * STATUS_BAD_SIGNATURE  not signed by a key of its maker that was in force.
- * STATUS_NOT_YET        it is later than our clock.
- * STATUS_NO_MEMORY */
+ * STATUS_NOT_YET        it is later than our clock. */
 MUST_USE enum status bundle_state_check(const struct bundle_state *s, const struct charter *c,
                                         int64_t now_s);
 
@@ -82,7 +81,7 @@ MUST_USE enum status bundle_state_keep(struct store_txn *txn, const struct bundl
                                        bool *news);
 
 /* Get the newest state of a member; end with bundle_state_close, whatever the status.
- * STATUS_NOT_FOUND: it was never heard.  STATUS_NO_MEMORY, or a status of the store. */
+ * STATUS_NOT_FOUND: it was never heard.  Or a status of the store. */
 MUST_USE enum status bundle_state_newest(struct store_txn *txn, const char *network,
                                          const char *institution, struct bundle_state *out);
 

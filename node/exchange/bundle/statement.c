@@ -9,7 +9,7 @@
 #include "proto/text.h"
 #include "store/kv.h"
 
-/* The text that is signed: malloced, or NULL. */
+/* The text that is signed: malloced. */
 static uint8_t *
 signed_text(const struct statement *s, size_t *count)
 {

@@ -35,19 +35,14 @@ compare(const void *a, const void *b)
     return d != 0 ? d : strcmp(x->who, y->who);
 }
 
-enum status
-recall_audit_open(const char *network, recall_replaced_fn replaced, void *ctx,
-                  struct recall_audit **out)
+struct recall_audit *
+recall_audit_open(const char *network, recall_replaced_fn replaced, void *ctx)
 {
-    *out = NULL;
-    if (strlen(network) > NETWORK_CHARS_MAX) {
-        return STATUS_TOO_BIG;
-    }
-    struct recall_audit *a = *out = xcalloc(1, sizeof *a);
-    memcpy(a->network, network, strlen(network) + 1);
+    struct recall_audit *a = xcalloc(1, sizeof *a);
+    strncpy(a->network, network, NETWORK_CHARS_MAX);
     a->replaced = replaced;
     a->ctx = ctx;
-    return STATUS_OK;
+    return a;
 }
 
 void
@@ -79,8 +74,7 @@ find(struct recall_audit *a, const struct recall_case *key, struct recall_case *
     struct recall_case *c = xmalloc(sizeof *c);
     *c = *key;
     if (tsearch(c, &a->tree, compare) == NULL) {
-        free(c);
-        return STATUS_NO_MEMORY;
+        memory_exhausted();
     }
     a->cases[a->count++] = c;
     *out = c;

@@ -50,14 +50,13 @@ struct recall_audit; /* opaque */
  * this from its own copies of the logs. */
 typedef bool (*recall_replaced_fn)(void *ctx, const char *origin, uint64_t leaf, uint64_t *by);
 
-MUST_USE enum status recall_audit_open(const char *network, recall_replaced_fn replaced,
-                                       void *ctx, struct recall_audit **out);
+struct recall_audit *recall_audit_open(const char *network, recall_replaced_fn replaced,
+                                       void *ctx);
 void recall_audit_close(struct recall_audit *a); /* NULL is allowed */
 
 /* Take one entry of the exchange log of `author`, which stands at `place`; NULL: it cannot be
- * read here.  Statements about
- * others that the author cannot know are ignored.  STATUS_OK,
- * STATUS_NO_MEMORY, STATUS_TOO_BIG (over RECALL_AUDIT_CASES_MAX). */
+ * read here.  Statements about others that the author cannot know are ignored.
+ * STATUS_OK, STATUS_TOO_BIG (over RECALL_AUDIT_CASES_MAX). */
 MUST_USE enum status recall_audit_add(struct recall_audit *a, const char *author,
                                       struct audited_entry place, const Hr__ExchEntry *e);
 

@@ -225,7 +225,7 @@ static void
 apply_bundle(struct run *r, struct node *n, const char *path)
 {
     struct bundle_input in;
-    struct source source = {.file = &in, .contents = bundle_contents_make(FIXTURE_NETWORK)};
+    struct source source = {.file = &in, .contents = bundle_contents_make()};
     struct age_stream stream;
     size_t header;
     char error[FILE_ERROR_CHARS];

@@ -377,7 +377,7 @@ read_file(struct run *r, struct applied *f, struct bundle_input *in,
         snprintf(f->maker, sizeof f->maker, "%s", in->label.maker);
         return f->clock ? CLI_NO : CLI_YES;
     }
-    struct bundle_contents *c = bundle_contents_make(in->label.network);
+    struct bundle_contents *c = bundle_contents_make();
     enum status st = bundle_input_read(in, stream, header, c);
     f->damaged = in->damaged;
     f->cut = in->cut;

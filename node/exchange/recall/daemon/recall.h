@@ -20,7 +20,7 @@ void engine_recall_list(struct network *n, const json_t *args, struct call_sink 
 /* recall/daemon/recall_audit.c: read all exchange logs for recalls, a part in each turn. */
 void engine_recall_audit(struct network *n, const json_t *args, struct call_sink *sink);
 
-/* recall/daemon/recall_list.c: a time as JSON text; null for 0. */
+/* A time as JSON text; null for 0. */
 MUST_USE json_t *engine_recall_time(uint64_t at_ms);
 
 /* Collect what has waited for a member since this time, for its next offline letter. */

@@ -53,13 +53,6 @@ take(struct reading *reading, const struct reading_log *log, struct view entry,
 /* ---- the list ---- */
 
 static void
-send(struct recall_reading *r, json_t *o)
-{
-    engine_json(r->r.sink, o);
-    json_decref(o);
-}
-
-static void
 send_case(struct recall_reading *r, const struct recall_case *c, enum recall_judgement j)
 {
     struct audited_entry at = recall_grounds(c, j);
@@ -72,7 +65,7 @@ send_case(struct recall_reading *r, const struct recall_case *c, enum recall_jud
     if (r->names_reports) {
         report_name_add(r->r.network, r->r.txn, "", row);
     }
-    send(r, row);
+    engine_answer(r->r.sink, row);
 }
 
 static void
@@ -81,7 +74,7 @@ send_asked(struct recall_reading *r)
     for (size_t i = 0; i < r->asked.count; i++) {
         const struct asked_issuer *issuer = &r->asked.issuers[i];
         if (asked_in_vain(&r->asked, issuer)) {
-            send(r, asked_in_vain_json(issuer));
+            engine_answer(r->r.sink, asked_in_vain_json(issuer));
         }
     }
 }
@@ -110,14 +103,15 @@ over(struct reading *reading, enum status st)
     }
     if (st == STATUS_OK) {
         send_asked(r);
-        send(r,
-             json_pack("{s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I}", "state", "counts", "overdue",
-                       (json_int_t)counts[RECALL_OVERDUE], "not_told",
-                       (json_int_t)counts[RECALL_NOT_TOLD], "unconfirmed",
-                       (json_int_t)counts[RECALL_UNCONFIRMED], "waiting",
-                       (json_int_t)counts[RECALL_WAITING], "acknowledged",
-                       (json_int_t)counts[RECALL_CLOSED], "entries",
-                       (json_int_t)reading->entries, "logs", (json_int_t)reading->log_count));
+        engine_answer(r->r.sink,
+                      json_pack("{s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I}", "state", "counts",
+                                "overdue", (json_int_t)counts[RECALL_OVERDUE], "not_told",
+                                (json_int_t)counts[RECALL_NOT_TOLD], "unconfirmed",
+                                (json_int_t)counts[RECALL_UNCONFIRMED], "waiting",
+                                (json_int_t)counts[RECALL_WAITING], "acknowledged",
+                                (json_int_t)counts[RECALL_CLOSED], "entries",
+                                (json_int_t)reading->entries, "logs",
+                                (json_int_t)reading->log_count));
     }
     recall_audit_close(r->audit);
     asked_free(&r->asked);
@@ -131,11 +125,7 @@ void
 engine_recall_audit(struct network *n, const json_t *args, struct call_sink *sink)
 {
     struct recall_reading *r = xcalloc(1, sizeof *r);
-    if (recall_audit_open(n->name, replaced, r, &r->audit) != STATUS_OK) {
-        free(r);
-        engine_fail(sink, CALL_NO_MEMORY, "{}");
-        return;
-    }
+    r->audit = recall_audit_open(n->name, replaced, r);
     r->hours = engine_recall_hours(n, args);
     r->names_reports = !json_flag(args, "no_values") && !json_has_text(args, "member");
     reading_begin(&r->r, &kind, n, sink);

@@ -149,9 +149,7 @@ add_question(struct store_txn *txn, const struct recall_row *use, json_t *o)
         const Hr__ExchEntry *e = box.message;
         if (e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED &&
             e->decided->question.len == SHORT_HASH_BYTES) {
-            for (size_t i = 0; i < SHORT_HASH_BYTES; i++) {
-                snprintf(hex + 2 * i, 3, "%02x", e->decided->question.data[i]);
-            }
+            sodium_bin2hex(hex, sizeof hex, e->decided->question.data, SHORT_HASH_BYTES);
             json_object_set_new(o, "question", json_string(hex));
         }
     }
@@ -361,9 +359,7 @@ find_users(const struct network *n, struct store_txn *txn, const struct recall_r
         struct recall_row use = recall_row_of(RECALL_USE, "", heard->origin, leaf);
         bool begun = false;
         while ((st = recall_row_next(txn, n->name, RECALL_LEAF, &use, &begun)) == STATUS_OK) {
-            if (json_object_set_new(users, use.who, json_true()) != 0) {
-                return STATUS_NO_MEMORY;
-            }
+            json_set_flag(users, use.who, true);
         }
         if (st == STATUS_NOT_FOUND) {
             st = recall_earlier(txn, heard->origin, &leaf, &changed);
@@ -578,18 +574,17 @@ static const char cursor_start[] = "start";
 
 /* Put a notice into the next cursor, and return whether it is new to the caller. */
 static bool
-note_notice(const struct lister *l, const char *const texts[PRINT_TEXTS], json_t *known,
-            struct page *next)
+note_notice(struct lister *l, const char *const texts[PRINT_TEXTS])
 {
     uint8_t hash[HANDLE_BYTES];
     char print[PRINT_CHARS + 1];
     identity_hash(l->n->ledger_key, texts, PRINT_TEXTS, hash, sizeof hash);
     const json_t *listed =
-        json_object_get(known, sodium_bin2hex(print, sizeof print, hash, PRINT_BYTES));
+        json_object_get(l->known, sodium_bin2hex(print, sizeof print, hash, PRINT_BYTES));
     const bool is_new = listed == NULL;
     if (!json_is_true(listed)) {
-        page_put(next, "%s", print);
-        json_set_flag(known, print, true);
+        page_put(&l->next, "%s", print);
+        json_set_flag(l->known, print, true);
     }
     return is_new;
 }
@@ -597,15 +592,14 @@ note_notice(const struct lister *l, const char *const texts[PRINT_TEXTS], json_t
 /* Remove the uses that the caller knows, and return whether the recall
  * is still news.  One whose uses a restore has lost is news once. */
 static bool
-keep_news(const struct lister *l, const struct recall_row *row, json_t *recall, json_t *known,
-          struct page *next)
+keep_news(struct lister *l, const struct recall_row *row, json_t *recall)
 {
     char by[24], leaf[24];
     if (json_has_text(recall, "decisions_lost_until")) {
         snprintf(leaf, sizeof leaf, "%lld", json_number(recall, "leaf"));
         snprintf(by, sizeof by, "%lld", json_number(recall, "by"));
         const char *const texts[] = {"cursor", row->origin, leaf, word(row->what), by};
-        return note_notice(l, texts, known, next);
+        return note_notice(l, texts);
     }
     json_t *uses = json_object_get(recall, "uses");
     for (size_t i = json_array_size(uses); i-- > 0;) {
@@ -613,7 +607,7 @@ keep_news(const struct lister *l, const struct recall_row *row, json_t *recall, 
         snprintf(by, sizeof by, "%lld", json_number(use, "by"));
         const char *const texts[] = {"cursor", json_text(use, "decided"),
                                      json_text(use, "item"), json_text(use, "state"), by};
-        if (!note_notice(l, texts, known, next)) {
+        if (!note_notice(l, texts)) {
             json_array_remove(uses, i);
         }
     }
@@ -645,11 +639,11 @@ send_next(struct lister *l)
         json_object_set_new(lost, "decisions_lost_until", engine_recall_time(gap.until_ms));
     }
     const bool only_lost = lost != NULL && json_array_size(json_object_get(o, "uses")) == 0;
-    if (!only_lost && (!polls || keep_news(l, row, o, l->known, &l->next))) {
+    if (!only_lost && (!polls || keep_news(l, row, o))) {
         json_object_update(l->reader.unlogged, unlogged);
         send_row(l, json_incref(o));
     }
-    if (lost != NULL && (!polls || keep_news(l, row, lost, l->known, &l->next))) {
+    if (lost != NULL && (!polls || keep_news(l, row, lost))) {
         send_row(l, json_incref(lost));
     }
     return STATUS_OK;

@@ -164,7 +164,7 @@ tell(struct cli *cli, const struct ask *a, const json_t *question, const char *x
         probe_pages(status);
     }
     json_t *list = exit_code == CLI_YES ? todo_list(status) : NULL;
-    if (exit_code == CLI_YES && (status == NULL || list == NULL)) {
+    if (exit_code == CLI_YES && status == NULL) {
         exit_code = cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     } else if (exit_code == CLI_YES && xlsx != NULL) {
         exit_code = write_list(cli, list, xlsx);

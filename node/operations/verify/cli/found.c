@@ -168,29 +168,22 @@ print_found(struct cli *cli, const char *path, const struct evidence_found *f, c
     verify_recall_print(cli, o);
 }
 
-/* Print `o` as a line of JSON, or by `print` with texts that are safe to print.  False: an
- * error was written. */
-static bool
+/* Print `o` as a line of JSON, or in words with texts that are safe to print. */
+static void
 print_safely(struct cli *cli, const char *path, const struct evidence_found *f, json_t *o)
 {
     char shown[FILE_PATH_CHARS_MAX];
     if (cli->json) {
         cli_answer(cli, o);
-        return true;
+        return;
     }
-    json_t *safe = json_printable(o);
-    if (safe == NULL) {
-        cli_error(cli, CLI_TROUBLE, "%s: %s", path, status_text(STATUS_NO_MEMORY));
-        return false;
-    }
+    json_auto_t *safe = json_printable(o);
     text_show(text_view(path), shown, sizeof shown);
     if (f != NULL) {
         print_found(cli, shown, f, safe);
     } else {
         print_fork(cli, shown, safe);
     }
-    json_decref(safe);
-    return true;
 }
 
 /* Whether one of the patient's numbers in `found` is the one demanded.  NULL: the record is
@@ -279,9 +272,7 @@ verify_report_found(struct cli *cli, const char *path, struct evidence_found *f,
                    "counted"));
         return verify_report_failure(cli, path, &v);
     }
-    if (!print_safely(cli, path, f, f->json)) {
-        return CLI_TROUBLE;
-    }
+    print_safely(cli, path, f, f->json);
     if (told) {
         return meet_demands(cli, path, f, more);
     }
@@ -306,5 +297,6 @@ verify_report_fork(struct cli *cli, const char *path, json_t *fork)
     if (cli->json) {
         json_object_set_new(fork, "verified", json_true());
     }
-    return print_safely(cli, path, NULL, fork) ? CLI_YES : CLI_TROUBLE;
+    print_safely(cli, path, NULL, fork);
+    return CLI_YES;
 }

@@ -523,9 +523,9 @@ read_store(const char *home, const struct config *config, json_t *lists)
     THEN(st, store_begin_read(o.store, &o.txn));
     THEN(st, charter_store_load(o.txn, o.network, &charter, reason));
     o.impact = impact_open(charter);
-    THEN(st, recall_audit_open(o.network, take_reliance, &o, &o.recalls));
     if (st == STATUS_OK) {
         char path[FILE_PATH_CHARS_MAX];
+        o.recalls = recall_audit_open(o.network, take_reliance, &o);
         nightly_path(home, "oversight-1", path);
         (void)file_make_folders(path); /* A failure shows in the next call. */
         sql_open(&o.index, path, schema);
