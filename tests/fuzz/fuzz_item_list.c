@@ -27,8 +27,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct sheet sheet;
     struct item_preview p;
     char error[1024], *first, *more;
-    if (set == NULL && policy_set_load_catalog(&set) != STATUS_OK) {
-        abort();
+    if (set == NULL) {
+        set = policy_set_load_catalog();
     }
     if (sheet_read((struct view){data, size}, "t", &sheet, error, sizeof error) != STATUS_OK) {
         return 0;

@@ -15,7 +15,8 @@
 static int
 setup(void **state)
 {
-    return policy_set_load_catalog((struct policy_set **)state) != STATUS_OK;
+    *state = policy_set_load_catalog();
+    return 0;
 }
 
 static int
@@ -105,7 +106,7 @@ a_running_lookup_keeps_its_catalog(void **state)
 {
     const struct policy_set *running = *state;
     const struct hr_catalog *before = policy_set_catalog(running);
-    assert_int_equal(policy_set_renew((struct policy_set **)state), STATUS_OK);
+    policy_set_renew((struct policy_set **)state);
     (void)add(*state, "a", "虚构甲", "");
     assert_ptr_equal(policy_set_catalog(running), before);
     assert_int_equal(hr_catalog_count(policy_set_catalog(*state)),

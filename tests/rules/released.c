@@ -116,7 +116,7 @@ test_an_older_text_is_found_in_a_set_of_its_own(void **state)
     for (size_t i = 0; i < TEXTS; i++) {
         uint8_t hash[HASH_BYTES];
         hash_of(texts[i].address, hash);
-        assert_int_equal(policy_set_load_catalog(&own), STATUS_OK);
+        own = policy_set_load_catalog();
         assert_int_equal(policy_set_add_embedded(own, hash), STATUS_OK);
         assert_non_null(policy_set_pack(own, policy_set_find_hash(own, hash)));
         policy_set_free(own);

@@ -131,14 +131,13 @@ static enum status
 add_clinical(struct charter_source *s, const char *name, Hr__NetworkSettings *n)
 {
     char error[CLINICAL_ERROR_CHARS] = "", *rows = NULL;
-    struct policy_set *built_in = NULL;
     struct sheet sheet = {0};
     uint8_t *bytes;
     size_t count;
     TRY(source_read(s, name, HR_PACK_TEXT_BYTES_MAX, &bytes, &count));
-    enum status st = policy_set_load_catalog(&built_in);
+    struct policy_set *built_in = policy_set_load_catalog();
     const struct policy_set *set = s->o->policy != NULL ? s->o->policy : built_in;
-    THEN(st, sheet_read((struct view){bytes, count}, name, &sheet, error, sizeof error));
+    enum status st = sheet_read((struct view){bytes, count}, name, &sheet, error, sizeof error);
     THEN(st, clinical_sheet_read(&sheet, text_view(""), set, &rows, error));
     sheet_free(&sheet);
     policy_set_free(built_in);

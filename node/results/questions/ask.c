@@ -5,6 +5,9 @@
 #include "node/results/questions/nearest_name.h"
 
 #define MAY(role) (1U << (role))
+#define NETWORK_MEMBER                                                                         \
+    "network", "--network", ASK_TEXT, NULL, NULL,                                              \
+        "The network to ask in, if this node is in several."
 
 static const struct ask asks[] = {
     {"lookup",
@@ -16,8 +19,7 @@ static const struct ask asks[] = {
       {"items", "--item", ASK_ITEMS, NULL, NULL,
        "Examinations as the catalog or a doctor names them: LAB.K, 钾, 血常规, 胸部CT. None: "
        "all reports are listed, and none is opened."},
-      {"network", "--network", ASK_TEXT, NULL, NULL,
-       "The network to ask in, if this node is in several."},
+      {NETWORK_MEMBER},
       {"name", "--name", ASK_TEXT, NULL, NULL,
        "The patient's name. A result of another name is marked."},
       {"sex", "--sex", ASK_SEX, NULL, NULL, "The patient's sex, in any common form: F, 女, 2."},
@@ -79,8 +81,7 @@ static const struct ask asks[] = {
        "recognized or repeated; undone takes back within a minute what was recorded last; "
        "read: "
        "the doctor knows that the result was corrected or withdrawn since."},
-      {"network", "--network", ASK_TEXT, NULL, NULL,
-       "The network to ask in, if this node is in several."},
+      {NETWORK_MEMBER},
       {"note", "--note", ASK_TEXT, NULL, NULL,
        "The reason in words. It stays in this hospital."},
       {"codes", "--code", ASK_TEXTS, NULL, NULL,
@@ -119,8 +120,7 @@ static const struct ask asks[] = {
      {{"decision", NULL, ASK_TEXT, NULL, NULL,
        "The decision, as `decided` of a look-up names it."},
       {"reason", NULL, ASK_TEXT, NULL, NULL, "patient, value, images or other."},
-      {"network", "--network", ASK_TEXT, NULL, NULL,
-       "The network to ask in, if this node is in several."},
+      {NETWORK_MEMBER},
       {"note", "--note", ASK_TEXT, NULL, NULL,
        "What is wrong with it, in words. The issuer reads it."}}},
     {"status",
@@ -140,8 +140,7 @@ static const struct ask asks[] = {
      {{"action", NULL, ASK_WORD, "what", " list overdue ",
        "list: those that this hospital told others or heard. overdue: what the logs of all "
        "hospitals show."},
-      {"network", "--network", ASK_TEXT, NULL, NULL,
-       "The network to ask in, if this node is in several."},
+      {NETWORK_MEMBER},
       {"hours", "--hours", ASK_NUMBER, NULL, NULL,
        "After how many hours without an acknowledgement a notice is overdue."},
       {"open", "--open", ASK_FLAG, NULL, NULL, "Only those that nobody has acknowledged."},
@@ -152,9 +151,7 @@ static const struct ask asks[] = {
      MAY(LIVE_OPERATOR) | MAY(LIVE_AUDITOR),
      true,
      "Documents of the charter that this node refused.",
-     {{"action", NULL, ASK_WORD, NULL, " refused ", "refused."},
-      {"network", "--network", ASK_TEXT, NULL, NULL,
-       "The network to ask in, if this node is in several."}}},
+     {{"action", NULL, ASK_WORD, NULL, " refused ", "refused."}, {NETWORK_MEMBER}}},
     {"catalog",
      MAY(LIVE_DOCTOR) | MAY(LIVE_OPERATOR) | MAY(LIVE_AUDITOR) | MAY(LIVE_INTEGRATION),
      true,
@@ -176,8 +173,7 @@ static const struct ask asks[] = {
        "Who records it, at most 64 bytes. It stays in this hospital."},
       {"with_clinics", "--with-clinics", ASK_FLAG, NULL, NULL,
        "With out: record it for all clinics that this hospital hosts too."},
-      {"network", "--network", ASK_TEXT, NULL, NULL,
-       "The network to ask in, if this node is in several."}}},
+      {NETWORK_MEMBER}}},
     {"emergency",
      MAY(LIVE_OPERATOR) | MAY(LIVE_AFFAIRS),
      true,
@@ -188,8 +184,7 @@ static const struct ask asks[] = {
       {"ids", "--id", ASK_TEXTS, NULL, NULL, "The accesses that were reviewed."},
       {"person", "--person", ASK_TEXT, "person_id", NULL, "Who reviewed them."},
       {"note", "--note", ASK_TEXT, NULL, NULL, "What the review found, at most 500 bytes."},
-      {"network", "--network", ASK_TEXT, NULL, NULL,
-       "The network to ask in, if this node is in several."}}},
+      {NETWORK_MEMBER}}},
 };
 
 const struct ask *

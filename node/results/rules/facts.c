@@ -1,6 +1,5 @@
 #include "node/results/rules/facts.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "policy/text.h"
@@ -373,17 +372,6 @@ examined_text(const Hr__Report *report, const Hr__Item *item, char room[26])
     return text;
 }
 
-bool
-decision_names_instrument(const Hr__Report *report)
-{
-    for (size_t i = 0; i < report->n_items; i++) {
-        if (report->items[i]->device[0] != '\0') {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Whether the latest round up to this day was failed.  Of several rounds on that day the
  * last in the list counts. */
 static bool
@@ -523,7 +511,7 @@ result(const struct facts_source *g, const Hr__Report *report, const Hr__Item *i
     o->body_site = bounded(report->body_site, SITE_BYTES_MAX);
     SET(o, critical, item->critical);
     if (k->receiver == NULL) { /* this input is only for deriving the mark */
-        SET(o, instrument, decision_names_instrument(report));
+        SET(o, instrument, imaging_device(report)[0] != '\0');
     }
     if (k->in_doubt) {
         SET(o, in_doubt, 1);

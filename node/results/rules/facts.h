@@ -50,7 +50,7 @@ const struct hr_item *decision_whole(const struct hr_catalog *catalog, const Hr_
 
 /* Make only the member `quality` of an input: the charter's facts about issuer and item, for a
  * decision at `at_s` about an examination at this moment (NULL: unknown).  *out is NULL if
- * nothing is known.  STATUS_OK, STATUS_TOO_BIG, STATUS_NO_MEMORY. */
+ * nothing is known.  STATUS_OK, STATUS_TOO_BIG. */
 MUST_USE enum status decision_quality(const struct charter *c, const char *issuer,
                                       const char *item, int64_t at_s,
                                       const Hr__Decision__Moment *examined,
@@ -73,9 +73,6 @@ bool decision_drop_refuted(const struct charter *c, Hr__Decision__Input *input, 
 enum { DECISION_MARKS_MAX = 8 };
 size_t decision_marks(const Hr__Report *report, const Hr__Item *item,
                       char *out[DECISION_MARKS_MAX]);
-
-/* Whether any item of the report names the device that was used. */
-bool decision_names_instrument(const Hr__Report *report);
 
 /* The status of this row in the words of the contract; NULL if unknown.  If the report is
  * cancelled, so are all its rows. */

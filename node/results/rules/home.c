@@ -117,14 +117,26 @@ policy_home_add_items(struct store_txn *txn, struct policy_set *set)
 /* ---- packs and annexes ---- */
 
 enum status
+policy_home_add_parts(struct policy_set *set, struct view lines, struct view rules,
+                      struct view vectors, char *error, size_t error_bytes)
+{
+    uint8_t *file;
+    size_t count;
+    struct hash address;
+    pack_file_join(lines, rules, vectors, &file, &count);
+    const enum status st = policy_set_add_file(set, (struct view){file, count}, NULL, 0,
+                                               &address, error, error_bytes);
+    free(file);
+    return st;
+}
+
+enum status
 policy_home_add_one(struct store_txn *txn, struct policy_set *set,
                     const uint8_t hash[HASH_BYTES])
 {
     struct hash address;
     struct pack_header header;
     struct view lines, rules, vectors = {NULL, 0};
-    uint8_t *file = NULL;
-    size_t count;
     char error[ERROR_CHARS] = "";
     memcpy(address.bytes, hash, HASH_BYTES);
     if (policy_set_find_hash(set, hash) != SIZE_MAX) {
@@ -136,12 +148,7 @@ policy_home_add_one(struct store_txn *txn, struct policy_set *set,
     if (st == STATUS_OK && header.vectors_bytes > 0) {
         st = store_blob_get(txn, &header.vectors, &vectors);
     }
-    if (st == STATUS_OK) {
-        pack_file_join(lines, rules, vectors, &file, &count);
-        st = policy_set_add_file(set, (struct view){file, count}, NULL, 0, &address, error,
-                                 sizeof error);
-    }
-    free(file);
+    THEN(st, policy_home_add_parts(set, lines, rules, vectors, error, sizeof error));
     return st == STATUS_NO_MEMORY || st == STATUS_IO || st == STATUS_CORRUPT ? st : STATUS_OK;
 }
 

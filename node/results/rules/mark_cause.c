@@ -3,6 +3,7 @@
 
 #include "node/results/rules/facts.h"
 #include "proto/base.h"
+#include "proto/imaging.h"
 
 enum { ROUNDS_MAX = 16 }; /* An input has fewer (facts.c). */
 
@@ -244,7 +245,7 @@ mark_probe_of(const Hr__Report *report, int64_t now_s)
 {
     return (struct mark_probe){.at_s = marks_moment(report, now_s),
                                .detector_rows = report->detector_rows,
-                               .names_device = decision_names_instrument(report)};
+                               .names_device = imaging_device(report)[0] != '\0'};
 }
 
 bool

@@ -16,7 +16,7 @@ const struct hr_pack *again_rules(const struct policy_set *set, ProtobufCBinaryD
  *
  * STATUS_OK
  * STATUS_NOT_FOUND  the rules are not here, or no input was recorded.
- * STATUS_TOO_BIG, STATUS_NO_MEMORY */
+ * STATUS_TOO_BIG */
 MUST_USE enum status again_decide(const struct policy_set *set, ProtobufCBinaryData hash,
                                   const Hr__Decision__Input *input, struct hr_decision *out);
 

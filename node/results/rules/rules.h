@@ -29,7 +29,7 @@ struct policy_set; /* opaque; may be shared between threads */
 MUST_USE enum status policy_set_load_embedded(struct policy_set **out, char *error,
                                               size_t error_bytes);
 /* Load the catalog alone, for who knows which packs it needs. */
-MUST_USE enum status policy_set_load_catalog(struct policy_set **out);
+MUST_USE struct policy_set *policy_set_load_catalog(void);
 /* Add the pack of the binary with this hash, which the set does not have yet.
  * STATUS_NOT_FOUND, STATUS_TOO_BIG. */
 MUST_USE enum status policy_set_add_embedded(struct policy_set *set,
@@ -102,7 +102,7 @@ const struct network_item *policy_set_network_item(const struct policy_set *set,
                                                    const struct hr_item **twin);
 /* Replace *set by a copy, before items are added to a set that running look-ups use.  The old
  * set stays readable and unchanged until the copy is freed. */
-MUST_USE enum status policy_set_renew(struct policy_set **set);
+void policy_set_renew(struct policy_set **set);
 
 /* For policy_decision_to_json; one thread at a time.  The set's. */
 json_t *policy_set_texts(const struct policy_set *set);
@@ -153,7 +153,7 @@ MUST_USE enum status policy_json_parse(const char *json, size_t bytes, json_t **
  *
  * STATUS_MALFORMED  not an object, or it has no pack or no time.
  * STATUS_NOT_FOUND  the pack is not in the set.
- * STATUS_TOO_BIG, STATUS_NO_MEMORY */
+ * STATUS_TOO_BIG    the arena is full. */
 MUST_USE enum status policy_input_from_json(const struct policy_set *set, const json_t *input,
                                             json_t *problems, struct pb_arena *memory,
                                             const struct hr_pack **pack,

@@ -189,13 +189,12 @@ load_embedded(struct policy_set *set, const struct embedded_file *f, const struc
     return STATUS_OK;
 }
 
-enum status
-policy_set_load_catalog(struct policy_set **out)
+struct policy_set *
+policy_set_load_catalog(void)
 {
     struct hr_load_error bad = {0, ""};
     const struct embedded_file *f = embedded_find("policy/built/catalog.txt");
     struct policy_set *set = xcalloc(1, sizeof *set);
-    *out = set;
     set->texts = json_object();
     set->built_in =
         (struct catalog_texts){f->data, embedded_find("policy/catalog/catalog.csv")->data,
@@ -205,7 +204,7 @@ policy_set_load_catalog(struct policy_set **out)
     set->catalog_memory = xmalloc(bytes);
     set->catalog = hr_catalog_load(text.bytes, text.size, set->catalog_memory, bytes, &bad);
     assert(set->catalog != NULL); /* the build made it */
-    return STATUS_OK;
+    return set;
 }
 
 enum status
@@ -213,7 +212,8 @@ policy_set_load_embedded(struct policy_set **out, char *error, size_t error_byte
 {
     struct hash address;
     bool released;
-    enum status st = policy_set_load_catalog(out);
+    enum status st = STATUS_OK;
+    *out = policy_set_load_catalog();
     for (const struct embedded_file *f = embedded_files; st == STATUS_OK && f->path != NULL;
          f++) {
         if (embedded_address(f, &address, &released)) {
@@ -303,14 +303,13 @@ policy_set_network_item(const struct policy_set *set, size_t index, const struct
     return &set->extended->items[index];
 }
 
-enum status
+void
 policy_set_renew(struct policy_set **set)
 {
     struct policy_set *copy = xmalloc(sizeof *copy);
     *copy = **set;
     copy->earlier = *set;
     *set = copy;
-    return STATUS_OK;
 }
 
 size_t

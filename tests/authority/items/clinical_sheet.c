@@ -86,8 +86,8 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_unedited_export_changes_nothing_in_either_language),
         cmocka_unit_test(rows_are_merged_and_mistakes_are_named)};
-    int failed = policy_set_load_catalog(&set) != STATUS_OK ||
-                 cmocka_run_group_tests(tests, NULL, NULL) != 0;
+    set = policy_set_load_catalog();
+    int failed = cmocka_run_group_tests(tests, NULL, NULL) != 0;
     policy_set_free(set);
     return failed;
 }

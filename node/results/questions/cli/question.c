@@ -206,9 +206,7 @@ question_run(struct cli *cli, question_answer *answer, const char *usage, int ar
 static void
 read_item(struct cli *cli, const char *given, json_t *list)
 {
-    const struct policy_set *set = packs_kept();
-    const struct hr_text code = {given, strlen(given)};
-    bool known = set != NULL && hr_catalog_by_code(policy_set_catalog(set), code) != NULL;
+    const bool known = policy_set_item(packs_kept(), given) != NULL;
     const struct ordered_book *book = known ? NULL : orders_kept(cli);
     if (book == NULL) {
         json_array_append_new(list, json_pack("{s:s}", "item", given));

@@ -55,8 +55,7 @@ struct policy_set *
 packs_kept(void)
 {
     if (kept == NULL) {
-        const enum status st = policy_set_load_catalog(&kept);
-        assert(st == STATUS_OK);
+        kept = policy_set_load_catalog();
     }
     return kept;
 }

@@ -11,8 +11,7 @@
 MUST_USE bool policy_home_load(struct cli *cli, struct policy_set **out);
 
 /* The catalog and the packs that this process has needed so far.  They are kept until it ends:
- * a pack is known by the hash of its text, so none of them can become outdated.  NULL: memory
- * is short. */
+ * a pack is known by the hash of its text, so none of them can become outdated. */
 struct policy_set *packs_kept(void);
 /* Add the items of the home's networks to a set.  Without a readable store it adds none. */
 void packs_add_items(const struct cli *cli, struct policy_set *set);

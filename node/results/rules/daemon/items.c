@@ -30,7 +30,9 @@ items_written(void *ctx, enum status st)
     struct items_job *j = ctx;
     struct engine *e = j->network->engine;
     struct store_txn *txn = NULL;
-    THEN(st, policy_set_renew(&e->policy));
+    if (st == STATUS_OK) {
+        policy_set_renew(&e->policy);
+    }
     THEN(st, store_begin_read(e->store, &txn));
     THEN(st, policy_home_add_items(txn, e->policy));
     store_abort(txn);

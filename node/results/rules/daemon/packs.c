@@ -221,20 +221,6 @@ blob_or_want(struct look *l, const struct hash *hash, struct view *out)
     return st;
 }
 
-static enum status
-add_parts(struct engine *e, struct view head, struct view rules, struct view vectors,
-          char *error, size_t error_bytes)
-{
-    uint8_t *file;
-    size_t count;
-    struct hash address;
-    pack_file_join(head, rules, vectors, &file, &count);
-    const enum status st = policy_set_add_file(e->policy, (struct view){file, count}, NULL, 0,
-                                               &address, error, error_bytes);
-    free(file);
-    return st;
-}
-
 static void
 look_at(struct look *l, const char *pack, const uint8_t *hash, bool annex)
 {
@@ -266,7 +252,7 @@ look_at(struct look *l, const char *pack, const uint8_t *hash, bool annex)
     if (st != STATUS_OK || other != STATUS_OK) {
         return;
     }
-    st = add_parts(e, lines, rules, vectors, error, sizeof error);
+    st = policy_home_add_parts(e->policy, lines, rules, vectors, error, sizeof error);
     if (st == STATUS_OK) {
         engine_say(e, "%s: %s %s version %" PRIu32 " of the charter is stored here%s",
                    l->network->name, annex ? _("annex of pack") : _("pack"), header.id,
@@ -409,8 +395,6 @@ engine_packs_json(struct network *n, json_t *status)
 /* ---- pack-adopt: files from an operator -------------------------------------------------- */
 
 struct pack_adopt_run {
-    struct engine *engine;
-    struct call_sink *sink;
     size_t count;
     struct pack_file files[FILES_MAX]; /* point into the call's blobs */
     enum status status[FILES_MAX];
@@ -429,42 +413,38 @@ static enum status
 write_files(struct rpc *r, struct store_txn *txn)
 {
     struct pack_adopt_run *run = r->state;
-    enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && i < run->count; i++) {
+    for (size_t i = 0; i < run->count; i++) {
         struct pack_file *f = &run->files[i];
         char head[PACK_HEADER_BYTES_MAX];
         size_t count;
         if (!is_kept(run->status[i])) {
             continue;
         }
-        st = put_blobs(txn, f);
-        st = st == STATUS_OK ? pack_file_header(f, head, &count) : st;
-        if (st != STATUS_OK) {
-            return st;
+        TRY(put_blobs(txn, f));
+        if (run->status[i] != STATUS_FORK) {
+            TRY(policy_home_note(txn, &f->address));
+            continue;
         }
-        struct view lines = {(const uint8_t *)head, count};
-        if (st == STATUS_OK && run->status[i] != STATUS_FORK) {
-            st = policy_home_note(txn, &f->address);
-        }
-        for (size_t k = 0;
-             st == STATUS_OK && run->status[i] == STATUS_FORK && k < run->engine->network_count;
-             k++) {
-            const char *name = run->engine->networks[k].name;
-            st = store_refused_put(txn, text_view(name), STATUS_FORK, lines);
+        TRY(pack_file_header(f, head, &count));
+        for (size_t k = 0; k < r->engine->network_count; k++) {
+            TRY(store_refused_put(txn, text_view(r->engine->networks[k].name), STATUS_FORK,
+                                  (struct view){(const uint8_t *)head, count}));
         }
     }
-    return st;
+    return STATUS_OK;
 }
 
 static void
-send_file(const struct pack_adopt_run *run, size_t i)
+send_file(struct rpc *r, size_t i)
 {
+    const struct pack_adopt_run *run = r->state;
     const struct pack_file *f = &run->files[i];
     enum status st = run->status[i];
     bool good = st == STATUS_OK || st == STATUS_EXISTS;
     char hex[HEX_CHARS];
     sodium_bin2hex(hex, sizeof hex, f->address.bytes, HASH_BYTES);
-    engine_answer(run->sink,
+    r->exit_code |= !good;
+    engine_answer(r->sink,
                   json_pack("{s:s,s:I,s:b,s:s,s:s,s:s,s:s,s:b}", "pack", f->id, "version",
                             (json_int_t)f->version, "annex", f->annex, "address", hex, "result",
                             good ? "adopted" : "refused", "status", status_text(st), "reason",
@@ -476,8 +456,7 @@ tell_adopted(struct rpc *r)
 {
     struct pack_adopt_run *run = r->state;
     for (size_t i = 0; i < run->count; i++) {
-        send_file(run, i);
-        r->exit_code |= run->status[i] != STATUS_OK && run->status[i] != STATUS_EXISTS;
+        send_file(r, i);
     }
     for (size_t i = 0; i < r->engine->network_count; i++) {
         (void)engine_packs_look(&r->engine->networks[i]);
@@ -493,8 +472,6 @@ read_files(struct rpc *r, struct store_txn *txn)
     if (call->blob_count == 0 || call->blob_count > FILES_MAX) {
         return rpc_refuse(r, 2, CALL_FILE_COUNT, json_pack("{s:i}", "most", FILES_MAX));
     }
-    run->engine = r->engine;
-    run->sink = r->sink;
     for (; run->count < call->blob_count; run->count++) {
         size_t i = run->count;
         struct hash address;
