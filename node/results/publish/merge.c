@@ -25,8 +25,8 @@ struct old_leaf {
 
 /* An identifier under which results of the old patient may stand. */
 struct searched {
-    char *type, *value; /* malloced: they outlive the publisher's messages */
-    bool given_up;      /* the message names it */
+    Hr__Identifier id; /* Its texts are malloced: they outlive the publisher's messages. */
+    bool given_up;     /* the message names it */
 };
 
 struct merging {
@@ -37,7 +37,7 @@ struct merging {
     uint64_t into[LEDGER_NUMBERS_MAX];
     size_t into_count;
     struct searched owner[PUBLISH_IDENTIFIERS_MAX]; /* who has the results now */
-    size_t owner_count;
+    struct named to;                                /* points to these */
     struct searched searched[SEARCHED_MAX];
     size_t searched_count;
     struct old_leaf *leaves; /* malloced */
@@ -48,22 +48,18 @@ struct merging {
 static struct searched
 copy_identifier(const Hr__Identifier *id, bool given_up)
 {
-    return (struct searched){xstrdup(id->type), xstrdup(id->value), given_up};
-}
-
-static void
-identifier_of(const struct searched *s, Hr__Identifier *out)
-{
-    hr__identifier__init(out);
-    out->type = s->type;
-    out->value = s->value;
+    struct searched copy = {HR__IDENTIFIER__INIT, given_up};
+    copy.id.type = xstrdup(id->type);
+    copy.id.value = xstrdup(id->value);
+    return copy;
 }
 
 static bool
 is_one_of(const struct searched *list, size_t count, const Hr__Identifier *id)
 {
     for (size_t i = 0; i < count; i++) {
-        if (strcmp(list[i].type, id->type) == 0 && strcmp(list[i].value, id->value) == 0) {
+        if (strcmp(list[i].id.type, id->type) == 0 &&
+            strcmp(list[i].id.value, id->value) == 0) {
             return true;
         }
     }
@@ -74,14 +70,15 @@ static void
 free_merging(struct merging *g)
 {
     for (size_t i = 0; i < PUBLISH_IDENTIFIERS_MAX; i++) {
-        free(g->owner[i].type);
-        free(g->owner[i].value);
+        free(g->owner[i].id.type);
+        free(g->owner[i].id.value);
     }
     for (size_t i = 0; i < SEARCHED_MAX; i++) {
-        free(g->searched[i].type);
-        free(g->searched[i].value);
+        free(g->searched[i].id.type);
+        free(g->searched[i].id.value);
     }
     free(g->leaves);
+    free(g);
 }
 
 /* ---- who has the results now? ---- */
@@ -89,10 +86,12 @@ free_merging(struct merging *g)
 static void
 take_owner(struct merging *g, const Hr__Identifier *id)
 {
-    if (g->owner_count == PUBLISH_IDENTIFIERS_MAX || is_one_of(g->owner, g->owner_count, id)) {
+    if (g->to.count == PUBLISH_IDENTIFIERS_MAX || is_one_of(g->owner, g->to.count, id)) {
         return;
     }
-    g->owner[g->owner_count++] = copy_identifier(id, false);
+    struct searched *owner = &g->owner[g->to.count];
+    *owner = copy_identifier(id, false);
+    g->to.ids[g->to.count++] = &owner->id;
 }
 
 /* The new patient may have been merged into a third one since: then that one has the results.
@@ -137,7 +136,7 @@ find_owner(struct merging *g)
             take_owner(g, id);
         }
     }
-    if (st == STATUS_OK && (g->owner_count == 0 || (count == 0 && g->owner_count > 1))) {
+    if (st == STATUS_OK && (g->to.count == 0 || (count == 0 && g->to.count > 1))) {
         g->outcome = MERGE_NOBODY;
     }
     return st;
@@ -148,8 +147,8 @@ find_owner(struct merging *g)
 static void
 search_for(struct merging *g, const Hr__Identifier *id, bool given_up)
 {
-    if (is_one_of(g->owner, g->owner_count, id) ||
-        is_one_of(g->searched, g->searched_count, id) || g->searched_count == SEARCHED_MAX) {
+    if (is_one_of(g->owner, g->to.count, id) || is_one_of(g->searched, g->searched_count, id) ||
+        g->searched_count == SEARCHED_MAX) {
         return;
     }
     g->searched[g->searched_count++] = copy_identifier(id, given_up);
@@ -231,18 +230,17 @@ take_leaf(struct merging *g, const struct candidate *c, size_t person)
 {
     const Hr__Report *report = NULL;
     struct ledger_row row;
-    Hr__Identifier id;
+    const Hr__Identifier *id = &g->searched[person].id;
     if (c->log != g->p->log || c->state != CANDIDATE_LIVE) {
         return STATUS_OK;
     }
-    identifier_of(&g->searched[person], &id);
     enum status st = ledger_get(g->p->txn, g->p->log, c->leaf, &row);
-    st = st == STATUS_OK ? older_complete_row(g->p, &id, &row) : st;
+    st = st == STATUS_OK ? older_complete_row(g->p, id, &row) : st;
     if (st != STATUS_OK || row.replaced_by != NO_LEAF ||
         !is_meant(g, &g->searched[person], &row)) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st; /* it came back without its row */
     }
-    st = standing_open(g->p, &row, &id, &report);
+    st = standing_open(g->p, &row, id, &report);
     if (st == STATUS_OK && !has_name(g, report)) {
         g->outcome = MERGE_OTHER_NAME;
     }
@@ -257,9 +255,7 @@ static enum status
 find_leaves(struct merging *g, size_t person)
 {
     struct candidates list;
-    Hr__Identifier id;
-    identifier_of(&g->searched[person], &id);
-    enum status st = standing_all_candidates(g->p, &id, &list);
+    enum status st = standing_all_candidates(g->p, &g->searched[person].id, &list);
     for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
         st = take_leaf(g, &list.at[i], person);
     }
@@ -291,8 +287,7 @@ move_group(struct merging *g, size_t first)
 {
     struct publisher *p = g->p;
     const struct old_leaf *old = &g->leaves[first];
-    Hr__Identifier id, owner[PUBLISH_IDENTIFIERS_MAX];
-    const Hr__Identifier *ids[PUBLISH_IDENTIFIERS_MAX];
+    const Hr__Identifier *id = &g->searched[old->person].id, *const *ids = g->to.ids;
     uint64_t leaves[PUBLISH_IDENTIFIERS_MAX * 2];
     size_t count = 0;
     struct ledger_row row;
@@ -303,21 +298,16 @@ move_group(struct merging *g, size_t first)
             leaves[count++] = g->leaves[i].leaf;
         }
     }
-    identifier_of(&g->searched[old->person], &id);
-    for (size_t i = 0; i < g->owner_count; i++) {
-        identifier_of(&g->owner[i], &owner[i]);
-        ids[i] = &owner[i];
-    }
     enum status st = ledger_get(p->txn, p->log, old->leaf, &row);
-    st = st == STATUS_OK ? standing_open(p, &row, &id, &m.report) : st;
+    st = st == STATUS_OK ? standing_open(p, &row, id, &m.report) : st;
     st = st == STATUS_OK ? numbers_adopt(p, m.report, ids[0], &m.report) : st;
     if (st != STATUS_OK) {
         return st;
     }
     m.sent_s = row.version.sent_s;
     take_numbers(p, g, &row);
-    st = numbers_note(p, p->numbers, p->number_count, ids, g->owner_count);
-    return st == STATUS_OK ? publisher_move(p, &m, row.held, ids, g->owner_count, leaves, count)
+    st = numbers_note(p, p->numbers, p->number_count, ids, g->to.count);
+    return st == STATUS_OK ? publisher_move(p, &m, row.held, ids, g->to.count, leaves, count)
                            : st;
 }
 
@@ -336,21 +326,13 @@ is_first_of_group(const struct merging *g, size_t at)
 static enum status
 carry_opt_out(struct merging *g)
 {
-    Hr__Identifier from, owner[PUBLISH_IDENTIFIERS_MAX];
-    struct named to = {.count = g->owner_count};
-    enum status st = STATUS_OK;
-    for (size_t i = 0; i < g->owner_count; i++) {
-        identifier_of(&g->owner[i], &owner[i]);
-        to.ids[i] = &owner[i];
+    for (size_t i = 0; i < g->searched_count; i++) {
+        TRY(opt_out_carry(g->p, &g->searched[i].id, &g->to));
     }
-    for (size_t i = 0; st == STATUS_OK && i < g->searched_count; i++) {
-        identifier_of(&g->searched[i], &from);
-        st = opt_out_carry(g->p, &from, &to);
+    for (size_t i = 0; i < g->to.count; i++) {
+        TRY(opt_out_enforce(g->p, g->to.ids[i]));
     }
-    for (size_t i = 0; st == STATUS_OK && i < to.count; i++) {
-        st = opt_out_enforce(g->p, to.ids[i]);
-    }
-    return st;
+    return STATUS_OK;
 }
 
 static enum status
@@ -395,10 +377,8 @@ note_given_up(struct merging *g, uint64_t number, const Hr__Identifier *card)
     Hr__KnownPerson *owner[PUBLISH_IDENTIFIERS_MAX];
     uint64_t names[2];
     enum status st = numbers_read(g->p, number, &known);
-    for (size_t i = 0; st == STATUS_OK && i < g->owner_count; i++) {
-        Hr__Identifier id;
-        identifier_of(&g->owner[i], &id);
-        st = numbers_seal(g->p, &id, &owner[i]);
+    for (size_t i = 0; st == STATUS_OK && i < g->to.count; i++) {
+        st = numbers_seal(g->p, g->to.ids[i], &owner[i]);
         st = st == STATUS_OK ? note_erased_owner(g->p, owner[i], known) : st;
     }
     if (st != STATUS_OK) {
@@ -407,7 +387,7 @@ note_given_up(struct merging *g, uint64_t number, const Hr__Identifier *card)
     Hr__PatientNumber next = *known;
     next.changed = g->m->sent_s;
     next.owner = owner;
-    next.n_owner = g->owner_count;
+    next.n_owner = g->to.count;
     next.retired = g->m->retired;
     next.into = g->into;
     next.n_into = g->into_count;
@@ -438,26 +418,14 @@ note_kept(struct merging *g, uint64_t number)
     return numbers_change(g->p, number, &next, NULL);
 }
 
-/* Note whom the numbers that remain stand for: a later merge may name them alone. */
-static enum status
-note_remaining(struct merging *g)
-{
-    Hr__Identifier owner[PUBLISH_IDENTIFIERS_MAX];
-    const Hr__Identifier *ids[PUBLISH_IDENTIFIERS_MAX];
-    for (size_t i = 0; i < g->owner_count; i++) {
-        identifier_of(&g->owner[i], &owner[i]);
-        ids[i] = &owner[i];
-    }
-    return numbers_note(g->p, g->into, g->into_count, ids, g->owner_count);
-}
-
 static enum status
 note_merge(struct merging *g)
 {
 
     struct publisher *p = g->p;
     publisher_forget(p);
-    enum status st = note_remaining(g);
+    /* Note whom the numbers that remain stand for: a later merge may name them alone. */
+    enum status st = numbers_note(p, g->into, g->into_count, g->to.ids, g->to.count);
     for (size_t i = 0; st == STATUS_OK && i < g->given_up_count; i++) {
         st = note_given_up(g, g->given_up[i], NULL);
     }
@@ -470,10 +438,8 @@ note_merge(struct merging *g)
     for (size_t i = 0; st == STATUS_OK && i < g->into_count; i++) {
         st = note_kept(g, g->into[i]);
     }
-    for (size_t i = 0; st == STATUS_OK && i < g->owner_count; i++) {
-        Hr__Identifier id;
-        identifier_of(&g->owner[i], &id);
-        st = note_kept(g, numbers_identifier(p->context, &id));
+    for (size_t i = 0; st == STATUS_OK && i < g->to.count; i++) {
+        st = note_kept(g, numbers_identifier(p->context, g->to.ids[i]));
     }
     journal_attach(p);
     return st;
@@ -516,9 +482,7 @@ any_opted_out(struct publisher *p, const struct searched *list, size_t count, bo
 {
     for (size_t i = 0; i < count; i++) {
         struct opted_out who = {.count = 0};
-        Hr__Identifier id;
-        identifier_of(&list[i], &id);
-        TRY(opted_out_add_identifier(p, &id, &who));
+        TRY(opted_out_add_identifier(p, &list[i].id, &who));
         *any = *any || who.at_s != 0;
     }
     return STATUS_OK;
@@ -532,10 +496,9 @@ merge_opts_out(struct publisher *p, const struct merge *merge, bool *does)
     enum status st = find_owner(g);
     THEN(st, find_identifiers(g));
     THEN(st, any_opted_out(p, g->searched, g->searched_count, &former));
-    THEN(st, any_opted_out(p, g->owner, g->owner_count, &owner));
+    THEN(st, any_opted_out(p, g->owner, g->to.count, &owner));
     *does = g->outcome == MERGE_DONE && former && !owner;
     free_merging(g);
-    free(g);
     return st;
 }
 
@@ -546,7 +509,6 @@ merge_patients(struct publisher *p, const struct merge *merge, enum merge_outcom
     struct merging *g = merging_new(p, merge);
     *moved = 0;
     *fatal = false;
-    *outcome = MERGE_DONE;
     enum status st = find_all(g);
     *outcome = g->outcome;
     if (st == STATUS_OK && g->outcome == MERGE_DONE) {
@@ -556,6 +518,5 @@ merge_patients(struct publisher *p, const struct merge *merge, enum merge_outcom
         *fatal = st != STATUS_OK; /* some results may have moved already */
     }
     free_merging(g);
-    free(g);
     return st;
 }
