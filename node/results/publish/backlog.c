@@ -2,7 +2,6 @@
 
 #include "node/results/publish/identity.h"
 #include "proto/bigend.h"
-#include "proto/row.h"
 #include "store/kv.h"
 
 enum {

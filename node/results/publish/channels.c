@@ -255,18 +255,15 @@ enum status
 channels_erase(struct publisher *p, struct view name, const struct erased_persons *persons,
                int64_t older_s)
 {
-    struct document d = {.count = 0};
-    struct view value;
+    struct document d;
     if (name.count != HANDLE_BYTES) {
         return STATUS_OK; /* the list of programs */
     }
-    enum status st = get(p, name, &value);
-    memcpy(&d, value.bytes, value.count < sizeof d ? value.count : sizeof d);
+    enum status st = read_named(p, name.bytes, &d);
     bool goes = persons == NULL;
     for (size_t i = 0; !goes && d.count > 0 && i < persons->count; i++) {
         goes = memcmp(persons->at[i], d.person, PERSON_BYTES) == 0;
     }
-    st = d.count > HANDLES_MAX ? STATUS_CORRUPT : st;
     for (size_t i = 0; st == STATUS_OK && goes && i < d.count; i++) {
         struct rows rows = {.at = NULL};
         st = standing_rows(p, d.handles[i], &rows);

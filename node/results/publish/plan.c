@@ -19,8 +19,7 @@ enum fate {
     NEWS,      /* same value, but the message adds a later status or a code */
     CHANGED,   /* the message's version takes its place */
     OVERTAKEN, /* a newer version stands in another leaf */
-    GONE,      /* withdrawn */
-    FATES
+    GONE       /* withdrawn */
 };
 
 static const uint32_t NOWHERE = UINT32_MAX;
@@ -817,9 +816,13 @@ retire_part(struct planner *p, struct row *x, const struct row *whole)
         return;
     }
     const bool has_item = x->r.item->code[0] != '\0';
-    x->fate = whole->fate >= OVERTAKEN ? whole->fate : has_item ? OVERTAKEN : NEWS;
     x->said_by = whole->said_by;
-    for (size_t i = 0; whole->fate < OVERTAKEN && i < p->report->n_items; i++) {
+    if (whole->fate >= OVERTAKEN) {
+        x->fate = whole->fate;
+        return;
+    }
+    x->fate = has_item ? OVERTAKEN : NEWS;
+    for (size_t i = 0; i < p->report->n_items; i++) {
         const struct result said = said_by(p, i);
         if (p->is_new[i] && examination_is_part(said.item) && is_of_same_whole(&x->r, &said)) {
             x->fate = has_item ? CHANGED : NEWS;

@@ -1,11 +1,7 @@
 #include "node/results/publish/publish.h"
 #include "node/results/clinical/part.h"
 
-#include <assert.h>
 #include <sodium.h>
-
-#include <stdlib.h>
-#include <string.h>
 
 #include "crypto/record.h"
 #include "crypto/summary.h"

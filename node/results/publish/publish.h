@@ -130,7 +130,7 @@ struct publication {
 /* Make entry and record of a step.  `held_key` is used if the report is restricted.
  *
  * STATUS_OK, STATUS_TOO_BIG (the report is over REPORT_BYTES_MAX),
- * STATUS_MALFORMED (no usable day of examination), STATUS_NO_MEMORY. */
+ * STATUS_MALFORMED (no usable day of examination). */
 MUST_USE enum status publish_make(const struct publish_context *c,
                                   const struct publish_step *step,
                                   const uint8_t held_key[KEY_BYTES], struct publication *out);

@@ -3,7 +3,6 @@
 
 #include "node/results/publish/numbers.h"
 #include "node/results/publish/persons.h"
-#include "node/results/publish/returned.h"
 #include "node/results/publish/standing.h"
 
 /* Earlier releases kept an identifier only under the hospital's own numbers of the patient. */

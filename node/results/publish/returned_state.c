@@ -2,11 +2,8 @@
  * for their reports.  returned.c matches them with resent reports. */
 #include "node/results/publish/returned.h"
 
-#include <string.h>
-
 #include "crypto/tlog/origin.h"
 #include "proto/text.h"
-#include "store/index.h"
 #include "store/kv.h"
 #include "store/log.h"
 

@@ -11,7 +11,6 @@
 
 #include "node/core/logs/sealed_report.h"
 #include "node/results/publish/stand_in.h"
-#include "proto/memory.h"
 #include "store/log.h"
 
 enum { QUARTER_DAYS = 92, FUTURE_DAYS = 10 * 366, GONE_MAX = 32 };
@@ -134,7 +133,7 @@ standing_open(struct publisher *p, const struct ledger_row *row, const Hr__Ident
     }
     sodium_memzero(&keys, sizeof keys);
     sodium_memzero(k, sizeof k);
-    return st == STATUS_OK || st == STATUS_NO_MEMORY ? st : STATUS_NOT_FOUND;
+    return st == STATUS_OK ? STATUS_OK : STATUS_NOT_FOUND;
 }
 
 static enum status

@@ -8,7 +8,7 @@
 #include "node/results/source/rows.h"
 
 /* Add the sample's columns to `p`.  Columns that it has keep their fields; those that a table
- * or query no longer has are dropped.  STATUS_MALFORMED, STATUS_TOO_BIG, STATUS_NO_MEMORY. */
+ * or query no longer has are dropped.  STATUS_MALFORMED, STATUS_TOO_BIG. */
 MUST_USE enum status proposal_make(struct profile *p, const struct suggest *names,
                                    const struct rows *sample);
 

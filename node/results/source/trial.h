@@ -7,7 +7,7 @@
 #include "node/results/import/profile.h"
 #include "node/results/source/rows.h"
 
-/* Return the object of source_describe (cli/source.h), or NULL without memory.  `text` is the
+/* Return the object of source_describe (cli/source.h), or NULL on a failure.  `text` is the
  * sample as the importer reads it; for messages, `rows` is empty.  `file` is its name.
  * The further member `unnamed` lists the reports that wait unless the node knows their patient:
  * [{reason, numbers, report (packed)}]. */

@@ -1,7 +1,6 @@
 #include "node/results/publish/cli/own_reports.h"
 
 #include <sodium.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "crypto/record.h"
@@ -12,12 +11,10 @@
 #include "node/core/logs/sealed_report.h"
 #include "node/results/publish/restricted_keys.h"
 #include "proto/json/json_read.h"
-#include "proto/memory.h"
 #include "proto/patient/identifier.h"
 #include "proto/pbcheck.h"
 #include "proto/text.h"
 #include "proto/words.h"
-#include "store/kv.h"
 #include "store/log.h"
 
 enum { LOOK_BACK_QUARTERS = 80 };

@@ -7,7 +7,6 @@
 #include "node/core/gossip/catch_up.h"
 #include "node/core/logs/kept.h"
 #include "node/core/logs/walk.h"
-#include "node/results/publish/channels.h"
 #include "node/results/publish/journal/opt_out.h"
 #include "node/results/publish/opt_out_act.h"
 #include "node/results/publish/readings.h"

@@ -8,11 +8,9 @@
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/publish/recode.h"
 #include "node/results/publish/returned.h"
-#include "node/results/publish/uncoded.h"
 #include "proto/civil.h"
 #include "proto/text.h"
 #include "store/cursor.h"
-#include "store/kv.h"
 
 enum { ENGINE_BACKLOG_MAX = 1000 }; /* the status counts no further */
 

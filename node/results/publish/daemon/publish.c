@@ -34,7 +34,6 @@
 #include "node/results/publish/recode.h"
 #include "node/results/publish/relocation.h"
 #include "node/results/publish/report_time.h"
-#include "node/results/publish/returned.h"
 #include "node/results/rules/daemon/standing.h"
 #include "node/results/rules/marks.h"
 #include "proto/memory.h"

@@ -1,7 +1,6 @@
 /* publishing.c: one publisher serves all jobs of a transaction. */
 #include "node/results/publish/daemon/publishing.h"
 
-#include "node/core/charter/hosts.h"
 #include "node/results/publish/returned.h"
 #include "node/results/rules/marks.h"
 #include "node/results/rules/rules.h"

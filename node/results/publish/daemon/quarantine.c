@@ -4,9 +4,6 @@
  * seed: nonce || XChaCha20-Poly1305.  The nonce is the keyed BLAKE2b of the record, so that
  * the same record is kept only once. */
 #include <sodium.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "node/core/engine/counters.h"
 #include "node/core/engine/engine.h"
@@ -17,8 +14,6 @@
 #include "node/results/publish/stand_in.h"
 #include "proto/base.h"
 #include "proto/bigend.h"
-#include "proto/text.h"
-#include "proto/words.h"
 #include "store/cursor.h"
 #include "store/kv.h"
 
@@ -253,7 +248,7 @@ scope_of(const struct engine *e, const json_t *description, char out[SCOPE_CHARS
 
 /* What is kept beside record `i` of a call: {file, record, at}, `sender`, `network`, `hold`
  * and `zone` as the command gave them, `room` if it came from a laboratory system, `waits` and
- * `until` if it waits for something (import/import.h).  NULL: out of memory. */
+ * `until` if it waits for something (import/import.h).  NULL: a text is not UTF-8. */
 static json_t *
 description(const struct engine *e, const struct call *call, size_t i)
 {

@@ -4,7 +4,6 @@
 
 #include "node/results/publish/critical.h"
 #include "node/results/publish/daemon/publishing.h"
-#include "node/results/publish/returned.h"
 #include "proto/base.h"
 #include "store/index.h"
 #include "store/kv.h"

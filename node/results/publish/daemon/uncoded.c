@@ -10,7 +10,6 @@
  * compared them. If `settled` is false, some that are set aside now need a row in the code map.
  */
 #include <sodium.h>
-#include <stdio.h>
 
 #include "node/core/engine/engine.h"
 #include "node/core/engine/rpc.h"
@@ -23,10 +22,7 @@
 #include "node/results/publish/uncoded.h"
 #include "node/results/rules/rules.h"
 #include "proto/base.h"
-#include "proto/json/json_read.h"
-#include "proto/text.h"
 #include "store/cursor.h"
-#include "store/kv.h"
 
 enum { PAGE_REPORTS = 64, PAGE_LEAVES = 1024 };
 

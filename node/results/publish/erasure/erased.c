@@ -7,11 +7,9 @@
 #include "node/results/publish/moved.h"
 #include "node/results/publish/persons.h"
 #include "node/results/publish/readings.h"
-#include "node/results/publish/returned.h"
 #include "node/results/publish/steps.h"
 #include "node/results/publish/uncoded.h"
 #include "store/cursor.h"
-#include "store/index.h"
 #include "store/log.h"
 #include "store/spaces.h"
 

@@ -5,7 +5,6 @@
 #include "node/results/rules/cli/backlog.h"
 #include "node/results/source/cli/database.h"
 #include "node/results/source/cli/source.h"
-#include "node/results/source/profiles_io.h"
 #include "node/results/source/services.h"
 
 cli_run cmd_source;

@@ -9,7 +9,6 @@
 #include "node/core/commands/cli.h"
 #include "node/core/commands/subprocess.h"
 #include "node/core/home/file_io.h"
-#include "node/core/net/call.h"
 #include "node/core/net/net.h"
 #include "node/results/import/cli/importer.h"
 #include "node/results/source/database/cells.h"
@@ -56,7 +55,7 @@ receive(struct database *d, struct wire *w)
     return (w->kind != WIRE_ERROR && !d->login_refused) || fail(d, wire_text(w, 0));
 }
 
-/* Send a request.  `text` is freed; NULL means that it could not be written. */
+/* Send a request.  `text` is freed. */
 static bool
 request(struct database *d, enum wire_kind kind, char *text, const char *second)
 {

@@ -9,8 +9,6 @@
 #include <zlib.h>
 
 #include "node/results/import/cli/importer.h"
-#include "node/results/source/cli/database.h"
-#include "node/results/source/cli/source.h"
 #include "node/results/source/database/windows.h"
 
 enum {

@@ -24,7 +24,6 @@
 #include "proto/timer.h"
 #include "store/cursor.h"
 #include "store/index.h"
-#include "store/kv.h"
 
 enum { LOOK_MS = 1000, RECENT_AT_ONCE = 2000, DAY_S = 86400 };
 

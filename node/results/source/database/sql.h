@@ -1,12 +1,12 @@
 /* source/database/sql.h: connection strings, and the SQL around the operator's query.  Pure.
- * A function that returns a text allocates it, and returns NULL without memory. */
+ * A function that returns a text allocates it. */
 #ifndef NODE_SOURCE_DATABASE_SQL_H
 #define NODE_SOURCE_DATABASE_SQL_H
 
 #include "proto/base.h"
 
 /* The connection string for the form of cli/database.h, without its password.
- * NULL also if a text could add a keyword of its own. */
+ * NULL if a text could add a keyword of its own. */
 MUST_USE char *sql_connection_of_form(const json_t *form);
 /* The connection string of these settings, with the password and the driver's options. */
 MUST_USE char *sql_connection(const json_t *settings);

@@ -92,9 +92,6 @@ static enum status
 mark_published(void *user, const struct imported *n)
 {
     const struct desk *d = user;
-    if (n == NULL) {
-        return STATUS_OK;
-    }
     struct imported draft = *n;
     draft.may_stand_in = false; /* The clinic's doctor has not reviewed it yet. */
     return importer_pending(d->in.importer, &draft, false);
