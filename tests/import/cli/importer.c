@@ -12,7 +12,7 @@
 #include <cmocka.h>
 
 #include "node/results/import/cli/codemap.h"
-#include "node/results/import/cli/importer.h"
+#include "node/results/import/cli/importer_state.h"
 #include "node/results/import/codes/sensitive.h"
 #include "proto/report.h"
 #include "proto/text.h"
@@ -183,7 +183,7 @@ reports_go_in_parts_of_bounded_size(void **state)
     assert_int_equal(owner.reports, 300);
     assert_true(owner.publishes >= 3);
     assert_true(owner.largest_part < 9 * 1024 * 1024);
-    assert_int_equal(importer_counts(s->im)->published, 300);
+    assert_int_equal(s->im->counts.published, 300);
     assert_int_equal(lines(s), 300);
     free(large);
 }
@@ -205,7 +205,7 @@ what_is_not_to_be_published_is_said_and_not_sent(void **state)
     assert_int_equal(importer_report(s->im, &s->n), STATUS_OK);
     assert_true(importer_flush(s->im));
     assert_int_equal(owner.reports, 1);
-    assert_int_equal(importer_counts(s->im)->kept_out, 2);
+    assert_int_equal(s->im->counts.kept_out, 2);
     assert_int_equal(lines(s), 3);
     assert_non_null(strstr(s->text, "the sender has not released it"));
     assert_non_null(strstr(s->text, "larger than"));
@@ -221,12 +221,12 @@ a_part_that_failed_is_counted_and_the_next_one_goes_on(void **state)
     assert_int_equal(importer_report(s->im, &s->n), STATUS_OK);
     assert_int_equal(importer_report(s->im, &s->n), STATUS_OK);
     assert_false(importer_flush(s->im));
-    assert_int_equal(importer_counts(s->im)->failed, 2);
-    assert_int_equal(importer_counts(s->im)->published, 0);
+    assert_int_equal(s->im->counts.failed, 2);
+    assert_int_equal(s->im->counts.published, 0);
     assert_int_equal(importer_report(s->im, &s->n), STATUS_OK);
     assert_int_equal(importer_report(s->im, &s->n), STATUS_OK);
     assert_false(importer_flush(s->im)); /* of one report it is not known */
-    assert_int_equal(importer_counts(s->im)->published + importer_counts(s->im)->failed, 4);
+    assert_int_equal(s->im->counts.published + s->im->counts.failed, 4);
     assert_int_equal(importer_report(s->im, &s->n), STATUS_OK);
     assert_true(importer_flush(s->im));
     assert_true(importer_flush(s->im)); /* nothing waits */

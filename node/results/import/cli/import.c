@@ -16,6 +16,7 @@
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/ingest.h"
 #include "node/results/import/cli/large_file.h"
+#include "node/results/import/cli/outcome.h"
 #include "node/results/import/cli/pending_parts.h"
 #include "node/results/import/cli/refused_document.h"
 #include "node/results/import/cli/remap.h"
@@ -420,8 +421,7 @@ static bool
 store_files(void *user)
 {
     const struct import *im = user;
-    return im->importer == NULL ||
-           (importer_flush(im->importer) && !importer_has_lost(im->importer));
+    return im->importer == NULL || (importer_flush(im->importer) && !im->importer->lost);
 }
 
 /* A file, or all files of a folder. */
@@ -482,8 +482,8 @@ retry_record(void *user, const char *file, struct view raw)
     const struct import_handler handler = {im, print_report, print_problem,
                                            im->collects == NULL ? NULL : collect_unmapped};
     struct import_options options = *im->options;
-    options.sender = importer_named_sender(im->importer);
-    options.sender = options.sender != NULL ? options.sender : importer_sender(file);
+    const char *named = im->importer->sender;
+    options.sender = named != NULL ? named : importer_sender(file);
     options.institution = im->importer->member;
     options.live = importer_sender(file) != NULL;
     options.arrived_s = importer_arrived_s(im->importer);
@@ -492,7 +492,6 @@ retry_record(void *user, const char *file, struct view raw)
         return false;
     }
     im->waits = false;
-    const char *named = importer_named_sender(im->importer);
     if (im->source != NULL && named != NULL && strcmp(named, im->source) != 0) {
         return false;
     }
@@ -601,7 +600,7 @@ conclude(const struct import *im, bool ok)
     bool kept_out = false;
     if (im->importer != NULL) {
         ok = (!im->retrying || importer_count_quarantine(im->importer)) && ok;
-        const struct importer_counts *c = importer_counts(im->importer);
+        const struct importer_counts *c = &im->importer->counts;
         print_counts(im->cli, c);
         kept_out = c->kept_out > 0;
     }
@@ -675,8 +674,7 @@ import_sequel_of(const struct import *im, int code, const struct config *config)
         !config->map_exact) {
         return NO_SEQUEL;
     }
-    return im->refused == 0 && importer_counts(im->importer)->kept_out == 0 ? MAPPING_SETTLES
-                                                                            : MAPPING;
+    return im->refused == 0 && im->importer->counts.kept_out == 0 ? MAPPING_SETTLES : MAPPING;
 }
 
 /* ---- for pages and HTTP calls ---- */
@@ -736,15 +734,11 @@ upload_from(struct import *im, const char *sender, struct view file)
     int code = CLI_TROUBLE;
     if (ingest_begin(&in, im->cli, INGEST_REQUEST)) {
         im->importer = in.importer;
-        if (im->polled) {
-            importer_be_polled(in.importer);
-        }
+        in.importer->polled = im->polled;
         in.options.sender = sender;
         in.importer->sender = sender;
         importer_tell(in.importer, im->told, im->user);
-        if (im->atomic) {
-            in.importer->atomic = true;
-        }
+        in.importer->atomic = im->atomic;
         if (sender != NULL && import_profile_of(&in.options) == NULL) {
             (void)cli_error(im->cli, CLI_TROUBLE, "no source is named %s", sender);
         } else {
@@ -787,7 +781,7 @@ import_from_page(struct cli *cli, struct view file, bool patients, bool hold,
     if (ingest_begin(&in, cli, INGEST_REQUEST)) {
         struct import im = {
             .cli = cli, .importer = in.importer, .patients = patients, .hold = hold};
-        importer_keep_options(in.importer, hold, NULL);
+        in.importer->hold = hold;
         in.options.sender = import_clinic_source(&in.options);
         in.importer->sender = in.options.sender;
         code = conclude(&im, upload(&im, &in.options, "HTTP", file) == CLI_YES);
@@ -835,13 +829,6 @@ import_retry(struct cli *cli)
     return run_quarantined(cli, NULL, false);
 }
 
-static void
-ignore_outcome(void *user, const struct record_result *result)
-{
-    (void)user;
-    (void)result;
-}
-
 bool
 import_retry_source(struct cli *cli, const char *source)
 {
@@ -854,9 +841,9 @@ import_retry_source(struct cli *cli, const char *source)
     bool good = ingest_begin(&in, cli, INGEST_REQUEST);
     if (good) {
         im.importer = in.importer;
-        importer_tell(in.importer, ignore_outcome, NULL);
+        importer_tell(in.importer, outcome_ignore, NULL);
         good = retry_waiting(&im);
-        const struct importer_counts *c = importer_counts(in.importer);
+        const struct importer_counts *c = &in.importer->counts;
         if (c->published + c->corrected + c->withdrawn > 0) {
             good = importer_count_quarantine(in.importer) && good;
             print_counts(cli, c);

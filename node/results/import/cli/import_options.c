@@ -13,6 +13,7 @@
 #include "node/results/import/cli/codemap.h"
 #include "node/results/import/cli/command.h"
 #include "node/results/import/cli/folder.h"
+#include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/unmapped.h"
 #include "node/results/import/import.h"
 #include "node/results/source/profiles_io.h"
@@ -127,15 +128,17 @@ load_and_run(struct import *im, struct import_options *o, const struct choices *
     }
     if (!c->dry) {
         im->importer = importer_open(cli, c->network);
-        importer_keep_options(im->importer, im->hold, c->zone);
+        im->importer->hold = im->hold;
+        im->importer->zone = c->zone;
     }
     /* Other dry runs do not open the store. */
     if (c->dry && config != NULL) {
         codemap_set_members(m, own_members_ask(cli));
     }
     im->collects = c->unmapped ? unmapped_new() : NULL;
+    json_auto_t *sensitive = NULL;
     int exit_code =
-        im->importer == NULL || importer_add_sensitive(im->importer, m)
+        im->importer == NULL || importer_update_sensitive(im->importer, m, &sensitive)
             ? import_execute(im, o, c->retry, argc, argv)
         : cli->said
             ? CLI_TROUBLE /* the error was written */

@@ -145,24 +145,6 @@ importer_tell(struct importer *im, outcome_told *told, void *user)
     im->user = user;
 }
 
-void
-importer_be_polled(struct importer *im)
-{
-    im->polled = true;
-}
-
-bool
-importer_has_lost(const struct importer *im)
-{
-    return im->lost;
-}
-
-const struct importer_counts *
-importer_counts(const struct importer *im)
-{
-    return &im->counts;
-}
-
 /* Copy a text; NULL becomes the empty one. */
 static char *
 copy_text(const char *s)
@@ -247,15 +229,6 @@ importer_update_sensitive(struct importer *im, struct codemap *m, json_t **known
     }
     json_decref(*known);
     *known = ok ? json_copy(im->answers) : NULL;
-    return ok;
-}
-
-bool
-importer_add_sensitive(struct importer *im, struct codemap *m)
-{
-    json_t *known = NULL;
-    const bool ok = importer_update_sensitive(im, m, &known);
-    json_decref(known);
     return ok;
 }
 
@@ -742,25 +715,4 @@ importer_keep(struct importer *im, const struct imported *n)
         return STATUS_OK;
     }
     return keep_record(im, n->file, &as, n->raw);
-}
-
-const char *
-importer_named_sender(const struct importer *im)
-{
-    return im->sender;
-}
-
-const char *
-importer_act_for(struct importer *im, const char *member)
-{
-    const char *before = im->member;
-    im->member = member;
-    return before;
-}
-
-void
-importer_keep_options(struct importer *im, bool hold, const char *zone)
-{
-    im->hold = hold;
-    im->zone = zone;
 }

@@ -27,7 +27,7 @@ const char *importer_sender(const char *file);
  * that of China without a home. */
 int32_t importer_zone(const char *home);
 
-struct importer; /* opaque */
+struct importer; /* importer_state.h */
 
 struct importer_counts {
     uint32_t published, corrected, withdrawn, repeats; /* reports */
@@ -44,14 +44,9 @@ struct importer_counts {
 /* `network` may be NULL. */
 MUST_USE struct importer *importer_open(struct cli *cli, const char *network);
 
-/* The reports are what a database holds now (publish/plan.h). */
-void importer_be_polled(struct importer *im);
-
 /* Tell the code map which items the charter of the home calls sensitive.  False: the home
- * did not answer, so nothing may be imported. */
-MUST_USE bool importer_add_sensitive(struct importer *im, struct codemap *m);
-/* The same for a map that is kept.  *known is the answer that it has now, or NULL, and is the
- * caller's; an equal answer costs no pass over the catalog. */
+ * did not answer, so nothing may be imported.  *known is the answer that the map has now, or
+ * NULL, and is the caller's; an equal answer costs no pass over the catalog. */
 MUST_USE bool importer_update_sensitive(struct importer *im, struct codemap *m, json_t **known);
 
 /* Add a report, or an unreadable record for the quarantine.  When a part is full, it is
@@ -76,21 +71,8 @@ MUST_USE enum status importer_keep(struct importer *im, const struct imported *n
  * A report of a part that could not be stored is not told of. */
 void importer_tell(struct importer *im, outcome_told *told, void *user);
 
-/* Tell whether something could not be stored since the importer was opened. */
-bool importer_has_lost(const struct importer *im);
-
 /* Send the waiting reports; false if a part could not be stored. */
 MUST_USE bool importer_flush(struct importer *im);
-
-/* The sender as the command names it (--sender), which is kept with what goes into quarantine;
- * while a record is read again, as it was named for that. */
-const char *importer_named_sender(const struct importer *im);
-
-/* Likewise --member.  importer_act_for returns the member before. */
-const char *importer_act_for(struct importer *im, const char *member);
-
-/* Likewise --hold and --zone (NULL: not given). */
-void importer_keep_options(struct importer *im, bool hold, const char *zone);
 
 /* Drop records by their hashes. */
 MUST_USE bool importer_drop(struct importer *im, json_t *hashes);
@@ -105,7 +87,6 @@ MUST_USE bool importer_retry(struct importer *im, bool due, importer_retry_fn ea
 /* Make the count `quarantined` cover all records in quarantine, and not only the new ones. */
 MUST_USE bool importer_count_quarantine(struct importer *im);
 
-const struct importer_counts *importer_counts(const struct importer *im);
 void importer_close(struct importer *im);
 
 #endif

@@ -1,4 +1,4 @@
-/* import/cli/importer_state.h: the state that importer.c and importer_retry.c share. */
+/* import/cli/importer_state.h: the state of an importer, and the calls that use it directly. */
 #ifndef NODE_IMPORT_CLI_IMPORTER_STATE_H
 #define NODE_IMPORT_CLI_IMPORTER_STATE_H
 
@@ -18,7 +18,7 @@ struct importer {
     json_t *reports; /* the JSON arguments that go with the waiting reports */
     struct importer_counts counts;
     struct tally tally;
-    bool polled;
+    bool polled;   /* The reports are what a database holds now (publish/plan.h). */
     bool patients; /* The input is a patient table, which may still list erased patients. */
     bool repairs;  /* As many reports as possible share a transaction. */
     /* The answer to the current call: */

@@ -13,6 +13,7 @@
 #include "node/core/commands/listener.h"
 #include "node/core/commands/output.h"
 #include "node/core/home/file_io.h"
+#include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/ingest.h"
 #include "node/results/import/cli/senders.h"
 #include "node/results/import/mllp.h"
@@ -315,7 +316,7 @@ import_group(struct receiver *r, const struct mllp_message *list, struct taken *
                     : ok ? reader_import(r->cli->home, &o, t->name, t->raw, &handler, &counts)
                          : STATUS_UNAVAILABLE;
     }
-    /* importer_has_lost tells whether all was stored. */
+    /* im->lost tells whether all was stored. */
     (void)!(ok && importer_flush(im));
     for (size_t i = 0; i < count; i++) {
         if (taken[i].to_keep) {
@@ -342,7 +343,7 @@ store_group(struct receiver *r, struct cli *cli, const struct mllp_message *list
     for (size_t i = 0; i < count; i++) {
         struct taken *t = &taken[i];
         t->stored = t->status == STATUS_OK && t->told == t->given &&
-                    !(t->kept && (!ready || importer_has_lost(r->ingest.importer)));
+                    !(t->kept && (!ready || r->ingest.importer->lost));
     }
 }
 

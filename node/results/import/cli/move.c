@@ -4,7 +4,7 @@
 
 #include "node/core/commands/dialogue.h"
 #include "node/core/commands/patient.h"
-#include "node/results/import/cli/importer.h"
+#include "node/results/import/cli/importer_state.h"
 #include "proto/patient/identifier.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -35,7 +35,7 @@ move(struct cli *cli, const char *network, const struct imported *n)
     struct importer *im = importer_open(cli, network);
     bool ok = importer_report(im, n) == STATUS_OK;
     ok = importer_flush(im) && ok;
-    int exit_code = !ok ? CLI_TROUBLE : importer_counts(im)->merged == 1 ? CLI_YES : CLI_NO;
+    int exit_code = !ok ? CLI_TROUBLE : im->counts.merged == 1 ? CLI_YES : CLI_NO;
     importer_close(im);
     return exit_code;
 }

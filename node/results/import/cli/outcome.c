@@ -37,3 +37,9 @@ outcome_words(enum record_outcome outcome)
         [RECORD_REFUSED] = N_("refused")};
     return words[outcome] == NULL ? record_outcome_name(outcome) : _(words[outcome]);
 }
+
+void
+outcome_ignore(void *user, const struct record_result *result)
+{
+    (void)user, (void)result;
+}

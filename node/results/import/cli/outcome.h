@@ -7,4 +7,7 @@
 /* The words for an outcome of `huren import --json`, in the language of the user. */
 const char *outcome_words(enum record_outcome outcome);
 
+/* Tell nobody. */
+outcome_told outcome_ignore;
+
 #endif

@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 
+#include "node/results/import/cli/importer_state.h"
 #include "node/results/import/continuation.h"
 
 enum { PARTS_MAX = 1000, HASH_CHARS = 64, FILE_CHARS = 400 };
@@ -75,7 +76,7 @@ join(struct rest *r, struct part *first, json_t *hashes, struct view *text, uint
     *bytes = xmalloc(first->text.count + 1);
     memcpy(*bytes, first->text.bytes, first->text.count);
     *text = (struct view){*bytes, first->text.count};
-    for (;; first->taken = true) {
+    for (;;) {
         (void)json_array_append_new(hashes, json_string(p->hash));
         p->taken = true;
         if (p->names.behind.count == 0) {
@@ -105,11 +106,12 @@ rest_join(struct rest *r, struct importer *im, importer_retry_fn each, void *use
         struct view text = {NULL, 0};
         uint8_t *bytes = NULL;
         join(r, first, hashes, &text, &bytes);
-        const char *member = importer_act_for(im, first->clinic);
+        const char *member = im->member;
+        im->member = first->clinic;
         if (text.count > 0 && each(user, first->file, text)) {
             ok = importer_drop(im, hashes);
         }
-        (void)importer_act_for(im, member);
+        im->member = member;
         free(bytes);
         json_decref(hashes);
     }

@@ -3,6 +3,7 @@
 #include "crypto/sha256.h"
 #include "node/core/table/spreadsheet.h"
 #include "node/results/import/cli/importer_state.h"
+#include "node/results/import/cli/outcome.h"
 #include "node/results/import/specimen.h"
 #include "node/results/publish/identity.h"
 #include "node/results/source/sighting.h"
@@ -340,13 +341,6 @@ replace(struct repair *r, struct reading *readings, size_t count, enum verdict f
     return importer_flush(r->importer) ? STATUS_OK : STATUS_UNAVAILABLE;
 }
 
-static void
-ignore_outcome(void *user, const struct record_result *result)
-{
-    (void)user;
-    (void)result;
-}
-
 /* The rows count as polled, because the right reading may be one that was replaced before. */
 static enum status
 carry_out(struct repair *r, const struct repair_counts *counts, bool withdraws)
@@ -355,7 +349,7 @@ carry_out(struct repair *r, const struct repair_counts *counts, bool withdraws)
     const struct importer before = *im;
     enum status st = STATUS_OK;
     im->polled = im->repairs = true;
-    im->told = ignore_outcome;
+    im->told = outcome_ignore;
     for (size_t from = 0, end = 0; from < r->count; from = end) {
         size_t changed = 0, bytes = 0;
         for (; end < r->count && changed < TRANSACTION_REPORTS && bytes < TRANSACTION_BYTES;

@@ -8,6 +8,7 @@
 #include <sodium.h>
 
 #include "node/results/import/attachments.h"
+#include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/ingest.h"
 #include "node/results/publish/pending.h"
 #include "node/results/source/profiles_io.h"
@@ -425,7 +426,7 @@ static bool
 publish(struct run *r, struct report *reports, size_t count)
 {
     struct importer *importer = importer_open(r->cli, NULL);
-    importer_be_polled(importer);
+    importer->polled = true;
     enum status st = STATUS_OK;
     for (size_t i = 0; i < count; i++) {
         THEN(st, mark_published(importer, &reports[i]));

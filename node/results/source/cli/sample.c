@@ -6,7 +6,7 @@
 
 #include "node/core/table/open_io.h"
 #include "node/results/documents/open_io.h"
-#include "node/results/import/cli/importer.h"
+#include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/ingest.h"
 #include "node/results/import/sheets/heading_words.h"
 #include "node/results/import/sheets/layout.h"
@@ -228,7 +228,7 @@ gather(void *user, const char *file, struct view raw)
 {
     struct gathering *g = user;
     char error[SHEET_PLACE_CHARS];
-    const char *sender = importer_named_sender(g->importer);
+    const char *sender = g->importer->sender;
     sender = sender != NULL ? sender : importer_sender(file);
     const bool named = sender != NULL && strcmp(sender, g->profile->name) == 0;
     enum status st = STATUS_OK;
