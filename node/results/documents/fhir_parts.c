@@ -172,9 +172,6 @@ fhir_parts_check(const struct resources *all, const json_t *entry, const json_t 
 {
     struct walk w = {.all = all, .report = report, .seen = json_object()};
     w.found.confidential = fhir_is_confidential(all->root);
-    if (w.seen == NULL) { /* the caller counts failed allocations */
-        return w.found;
-    }
     if (has_modifier(entry) || json_object_get(all->root, "implicitRules") != NULL ||
         json_object_get(all->root, "modifierExtension") != NULL) {
         refuse(&w, "extension",

@@ -18,8 +18,9 @@ struct name_count {
     uint32_t count;
 };
 
-static enum status
-collect_segments(struct message *m, struct view text, const char **why)
+/* False: the message has too many segments. */
+static bool
+collect_segments(struct message *m, struct view text)
 {
     struct hl7_cursor c;
     struct hl7_segment s;
@@ -28,8 +29,7 @@ collect_segments(struct message *m, struct view text, const char **why)
     hl7_begin(&c, text, &m->d);
     while (hl7_next_segment(&c, &s)) {
         if (m->count == HL7_SEGMENTS_MAX) {
-            *why = _("has more segments than a message may have");
-            return STATUS_TOO_BIG;
+            return false;
         }
         list_grow(&m->segments, &m->room, m->count + 1, sizeof *m->segments);
         size_t k = 0;
@@ -56,7 +56,7 @@ collect_segments(struct message *m, struct view text, const char **why)
                     _("a segment ran into the line of another; cut apart"), text_view(""));
     }
     m->owner = xmalloc((m->count + 1) * sizeof *m->owner);
-    return STATUS_OK;
+    return true;
 }
 
 /* What MSH-9 says: NULL = a message of results; else why it is refused. */
@@ -218,12 +218,9 @@ read_message(struct message *m, struct view text)
         import_warn(r, (struct place){"MSH", 1, 2},
                     _("damaged delimiters; the default ones are used"), text_view(""));
     }
-    enum status st = collect_segments(m, text, &why);
-    if (st == STATUS_TOO_BIG) {
-        return import_refuse(r, (struct place){0}, why);
-    }
-    if (st != STATUS_OK) {
-        return st;
+    if (!collect_segments(m, text)) {
+        return import_refuse(r, (struct place){0},
+                             _("has more segments than a message may have"));
     }
     if (m->count == 0 || strcmp(m->segments[0].name, "MSH") != 0) {
         return import_refuse(r, (struct place){"MSH", 1, 0}, _("cannot be read"));
@@ -237,7 +234,7 @@ read_message(struct message *m, struct view text)
             return import_ignore(r, (struct place){"MSH", 1, 11}, m->ignored);
         }
         set_zone(m);
-        st = message_merges(m, &merges);
+        enum status st = message_merges(m, &merges);
         st = st == STATUS_OK && !merges ? message_identities(m, &merges) : st;
         if (st != STATUS_OK || merges) {
             return st;
@@ -256,9 +253,7 @@ read_message(struct message *m, struct view text)
     }
     check_processing(m);
     set_zone(m);
-    if ((st = message_group(m)) != STATUS_OK) {
-        return st;
-    }
+    TRY(message_group(m));
     return message_report(m);
 }
 

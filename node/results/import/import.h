@@ -91,7 +91,6 @@ struct imported {
     const struct assumed *assumed; /* may be NULL */
     bool maybe_hosts; /* It is a clinic's, but an earlier version may have been taken for the
                          host's. */
-    bool hosted;      /* Its issuer has or had a host, so another node may be in charge. */
     const char *file;
     uint32_t record;
     struct view raw;          /* the record as it stood in the file */

@@ -513,7 +513,7 @@ profile_decode(const json_t *stored, struct profile **out)
     }
     struct profile *p = profile_new(json_text(stored, "name"), kind);
     if (p == NULL) {
-        return STATUS_NO_MEMORY;
+        return STATUS_MALFORMED;
     }
     p->fill_down = json_flag(stored, "fill_down");
     p->own_numbers = json_flag(stored, "own_numbers");

@@ -125,7 +125,7 @@ bool profile_asks_numbers(const struct profile *p);
 bool profile_serves(const struct profile *p, const char *clinic);
 
 /* Each of these replaces an earlier answer.  STATUS_MALFORMED: the field cannot have this
- * meaning, or a text is no UTF-8.  STATUS_TOO_BIG, STATUS_NO_MEMORY. */
+ * meaning, or a text is no UTF-8.  STATUS_TOO_BIG. */
 MUST_USE enum status profile_set_column(struct profile *p, struct view heading, size_t field);
 MUST_USE enum status profile_set_constant(struct profile *p, size_t field, const char *text);
 MUST_USE enum status profile_set_meaning(struct profile *p, size_t field, struct view text,
@@ -149,7 +149,7 @@ bool profile_is_routine(const struct profile *p, struct view note);
 
 /* The stored form. */
 MUST_USE json_t *profile_encode(const struct profile *p);
-/* STATUS_MALFORMED, STATUS_TOO_BIG, STATUS_NO_MEMORY */
+/* STATUS_MALFORMED, STATUS_TOO_BIG */
 MUST_USE enum status profile_decode(const json_t *stored, struct profile **out);
 
 /* All sources of a node.  A zeroed list is empty. */

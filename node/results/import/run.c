@@ -178,7 +178,6 @@ name_issuer(const struct issuer *issuer, struct imported *n)
     n->clinic = issuer->clinic;
     n->maybe_hosts = issuer->clinic != NULL && issuer->is_indirect;
     n->own_sender = issuer->is_sole && issuer->sender[0] != '\0' ? issuer->sender : NULL;
-    n->hosted = json_flag(issuer->member, "hosted");
     if (issuer->clinic != NULL) {
         n->report->institution = (char *)(uintptr_t)issuer->clinic;
     }

@@ -214,7 +214,7 @@ test_what_the_charter_adds_is_known_by_name_too(void **state)
     static char name[] = "血清人绒毛膜促性腺激素", e[] = "乙肝e抗原", loinc[] = "31844-4";
     item.name = name;
     assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_NO);
-    assert_int_equal(codemap_add_sensitive(m, codes, 2), STATUS_OK);
+    codemap_add_sensitive(m, codes, 2);
     assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_YES);
     item.name = e;
     assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_YES);

@@ -52,12 +52,12 @@ screen_new(const struct network *n)
         s->versions[i] = version_of(n, i);
     }
     if (ordered_open(s->texts->items, s->texts->names,
-                     embedded_find("policy/catalog/orders.csv")->data, &s->book) != STATUS_OK ||
-        codemap_add_sensitive(ordered_map(s->book), (const char *const *)settings.sensitive,
-                              settings.sensitive_count) != STATUS_OK) {
+                     embedded_find("policy/catalog/orders.csv")->data, &s->book) != STATUS_OK) {
         screen_free(s);
         return NULL;
     }
+    codemap_add_sensitive(ordered_map(s->book), (const char *const *)settings.sensitive,
+                          settings.sensitive_count);
     return s;
 }
 

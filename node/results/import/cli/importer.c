@@ -223,8 +223,8 @@ importer_update_sensitive(struct importer *im, struct codemap *m, json_t **known
             codes[count++] = json_text(json_array_get(im->answers, i), "item");
         }
     }
-    ok = ok && codemap_add_sensitive(m, codes, count) == STATUS_OK;
     if (ok) {
+        codemap_add_sensitive(m, codes, count);
         codemap_set_clinical(m, clinical);
     }
     json_decref(*known);

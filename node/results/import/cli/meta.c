@@ -60,7 +60,7 @@ add_arrival(json_t *meta, const struct importer *im)
     }
 }
 
-/* What publish/daemon/assumptions.h reads.  False: a text is no UTF-8. */
+/* What publish/daemon/assumptions.h reads. */
 static void
 add_assumptions(json_t *meta, const struct imported *n)
 {

@@ -1,5 +1,5 @@
 /* import/cli/meta.h: builds the JSON object that goes with each report of the call "publish".
- * Both functions return NULL if a text is no UTF-8. */
+ */
 #ifndef NODE_IMPORT_CLI_META_H
 #define NODE_IMPORT_CLI_META_H
 

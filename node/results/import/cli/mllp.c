@@ -373,10 +373,7 @@ take_group(void *ctx, struct mllp_message *list, size_t count)
     struct cli cli = *r->cli;
     cli.err = errors;
     if (errors == NULL) {
-        for (size_t i = 0; i < count; i++) {
-            list[i].lost = true;
-        }
-        goto cleanup;
+        memory_exhausted();
     }
     store_group(r, &cli, list, taken, count);
     for (size_t i = 0; i < count; i++) {
@@ -388,12 +385,9 @@ take_group(void *ctx, struct mllp_message *list, size_t count)
         note_sender(r, &taken[i], &list[i]);
         answer(r, &taken[i], &list[i]);
     }
-cleanup:
     ingest_end(&r->ingest);
-    if (errors != NULL) {
-        (void)fclose(errors);
-        say_trouble(text == NULL ? "" : text);
-    }
+    (void)fclose(errors);
+    say_trouble(text == NULL ? "" : text);
     free(text);
     free(taken);
 }

@@ -8,7 +8,7 @@
 /* The catalog's names and panels, with the code map of the data directory.  They are read again
  * when either changes, so the result is valid until the next call.  A code map that
  * cannot be read is left out, which makes its codes unknown items; the import reports it. NULL:
- * memory is short. */
+ * the catalog cannot be read. */
 const struct ordered_book *orders_kept(const struct cli *cli);
 
 #endif

@@ -167,12 +167,11 @@ codemap_catalog(const struct codemap *m)
     return m->catalog;
 }
 
-enum status
+void
 codemap_add_sensitive(struct codemap *m, const char *const *codes, size_t count)
 {
     sensitive_free(m->sensitive);
     m->sensitive = sensitive_new(m->catalog, m->names, codes, count);
-    return STATUS_OK;
 }
 
 const struct suggest *
@@ -365,22 +364,17 @@ codemap_add(struct codemap *m, struct view csv, struct codemap_error *error)
     *error = (struct codemap_error){0};
     enum status st =
         sheet_read(csv, _("the table"), &sheet, error->reason, sizeof error->reason);
-    st = st == STATUS_OK ? read_sheet(&reader, &sheet) : st;
-    if (st != STATUS_OK) {
-        goto cleanup;
+    THEN(st, read_sheet(&reader, &sheet));
+    if (st == STATUS_OK && reader.count > 0 && report_arena_failed(m->arena)) {
+        st = STATUS_NO_MEMORY;
     }
-    if (reader.count > 0) {
-        if (report_arena_failed(m->arena)) {
-            st = STATUS_NO_MEMORY;
-            goto cleanup;
-        }
+    if (st == STATUS_OK && reader.count > 0) {
         struct map_row *all = xrealloc(m->map, (m->map_count + reader.count) * sizeof *all);
         memcpy(all + m->map_count, reader.rows, reader.count * sizeof *all);
         m->map = all;
         m->map_count += reader.count;
         qsort(m->map, m->map_count, sizeof *m->map, compare_map);
     }
-cleanup:
     free(reader.rows);
     sheet_free(&sheet);
     return st;

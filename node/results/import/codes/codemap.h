@@ -72,8 +72,7 @@ const struct catalog *codemap_catalog(const struct codemap *m);
 
 /* Make the list of sensitive items anew: those that the catalog marks, and the `count`
  * canonical codes that the charter names. */
-MUST_USE enum status codemap_add_sensitive(struct codemap *m, const char *const *codes,
-                                           size_t count);
+void codemap_add_sensitive(struct codemap *m, const char *const *codes, size_t count);
 const struct sensitive *codemap_sensitive(const struct codemap *m);
 
 /* Keep a copy of the network's own rows of the clinical table. */
@@ -100,7 +99,7 @@ void codemap_drop_rows(struct codemap *m);
  * codemap_add does that.  The caller frees *out.
  *
  * STATUS_MALFORMED  the file is no code map, or a row would be a comment: *error may say so.
- * STATUS_TOO_BIG, STATUS_NO_MEMORY */
+ * STATUS_TOO_BIG */
 enum { CODEMAP_CELLS = 6 };
 MUST_USE enum status codemap_with_rows(struct view old, const char *const *cells, size_t rows,
                                        char **out, size_t *count, struct codemap_error *error);

@@ -15,7 +15,7 @@
 
 struct ordered_book; /* opaque */
 
-/* The three tables of policy/catalog.  STATUS_MALFORMED, STATUS_NO_MEMORY. */
+/* The three tables of policy/catalog.  STATUS_MALFORMED, STATUS_TOO_BIG. */
 MUST_USE enum status ordered_open(struct view catalog, struct view names, struct view orders,
                                   struct ordered_book **out);
 void ordered_close(struct ordered_book *b); /* NULL is allowed */

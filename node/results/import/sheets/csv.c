@@ -871,12 +871,10 @@ make_reports(struct table *t)
     const struct table_row **groups = xcalloc(t->count + 1, sizeof(struct table_row *));
     size_t count = 0;
     enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && i < t->count; i += table_group(t, i)) {
+    for (size_t i = 0; i < t->count; i += table_group(t, i)) {
         groups[count++] = &t->rows[i];
     }
-    if (st == STATUS_OK) {
-        qsort(groups, count, sizeof(struct table_row *), compare_groups);
-    }
+    qsort(groups, count, sizeof(struct table_row *), compare_groups);
     for (size_t i = 0; st == STATUS_OK && i < count; i++) {
         st = make_report(t, groups[i], table_group(t, (size_t)(groups[i] - t->rows)));
     }

@@ -180,7 +180,7 @@ next_label(struct view v, size_t from)
     return v.count;
 }
 
-/* Take what a label says.  *whose: it says whose the results are. */
+/* Take what a label says.  *known is set if it names a column. */
 static void
 say(struct single *s, struct view label, struct view value, bool *known)
 {

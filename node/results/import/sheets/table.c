@@ -459,10 +459,7 @@ take_row(void *user, const struct csv_row *read)
 {
     struct table *t = user;
     const struct csv_row placed = place_row(t, read), *row = &placed;
-    const enum status followed = follow(t, row);
-    if (followed != STATUS_OK) {
-        return followed;
-    }
+    TRY(follow(t, row));
     if (t->part == NULL || t->upper.width > 0 || table_may_be_header(t, row)) {
         bool is_header = false;
         if (t->part == NULL && (t->tried++ >= HEADER_LINES_MAX ||
@@ -536,13 +533,13 @@ say_table(struct table *t)
                  _("a new value in the column '%.100s' is published as a remark, and a "
                    "question waits for your answer: huren source add %s"),
                  json_object_iter_key(at), t->profile->name);
-        TRY(table_warn(t, 0, said));
+        TRY(table_warn(t, said));
     }
     if (t->left_count == 0 || t->part_count == 0) {
         return STATUS_OK;
     }
     columns_tell(t->first_line, t->parts[0]->cells, t->count, t->left, t->left_count, said);
-    return table_warn(t, 0, said);
+    return table_warn(t, said);
 }
 
 enum status
@@ -550,7 +547,6 @@ table_read(struct table *t, struct view text)
 {
     struct csv_error error = {0};
     char line[400];
-    t->text = text;
     t->delimiter = csv_delimiter(text);
     t->sheet = "";
     read_name(t, t->run->file);

@@ -111,7 +111,6 @@ struct table {
     size_t known;         /* most known columns in one of them */
     char error[900];      /* what that line lacks */
     const char *missing;  /* the columns that `error` names as missing, or NULL */
-    struct view text;     /* all that is being read */
     struct view file;     /* as it came; its text begins at */
     const uint8_t *begin; /* after what an earlier part left */
     uint32_t shift;       /* from lines of this text to those of the file */

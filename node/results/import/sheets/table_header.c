@@ -15,10 +15,9 @@
 #include "proto/words.h"
 
 enum status
-table_warn(struct table *t, uint32_t line, const char *reason)
+table_warn(struct table *t, const char *reason)
 {
-    struct problem p = {
-        .kind = PROBLEM_WARNING, .file = t->run->file, .record = line, .reason = reason};
+    struct problem p = {.kind = PROBLEM_WARNING, .file = t->run->file, .reason = reason};
     t->run->counts->warnings++;
     return t->run->handler->problem(t->run->handler->user, &p);
 }
@@ -117,20 +116,20 @@ table_tell_header(struct table *t)
                  _("the meaning of these headings was inferred; confirm it with huren source "
                    "add: %s"),
                  guessed);
-        TRY(table_warn(t, 0, line));
+        TRY(table_warn(t, line));
     }
     if (unread[0] != '\0') {
         snprintf(line, sizeof line, _("columns that are not read: %s"), unread);
-        st = table_warn(t, 0, line);
+        st = table_warn(t, line);
     }
     if (st == STATUS_OK && doubled[0] != '\0') {
         snprintf(line, sizeof line, _("several columns have the same meaning: %s"), doubled);
-        st = table_warn(t, 0, line);
+        st = table_warn(t, line);
     }
     if (st == STATUS_OK && t->part->remark[0] != '\0') {
         text_show(text_view(t->part->remark), unread, sizeof unread);
         snprintf(line, sizeof line, _("the headings have a comment: %s"), unread);
-        st = table_warn(t, 0, line);
+        st = table_warn(t, line);
     }
     t->part->told = true;
     return st;

@@ -4,7 +4,7 @@
 
 #include "node/results/import/sheets/table.h"
 
-enum status table_warn(struct table *t, uint32_t line, const char *reason);
+enum status table_warn(struct table *t, const char *reason);
 /* Say which columns of the current table are not read, and which mean the same. */
 enum status table_tell_header(struct table *t);
 /* Is this row a header, alone or together with the row above?  If not, remember what it lacks,
