@@ -31,14 +31,12 @@ static struct examination
 stated_of(const struct examination_source *source, const struct hr_item *item)
 {
     char name[400];
-    struct examinations all;
     if (item == NULL || item->kind != HR_IMAGING) {
         return (struct examination){0};
     }
     text_show(name_of(item), name, sizeof name);
     const struct examinations meant = examinations_named(name);
-    examinations_read(source != NULL ? source : &(struct examination_source){.name = name},
-                      &all);
+    const struct examinations all = source != NULL ? examinations_read(source) : meant;
     return examinations_part(&all, &meant);
 }
 

@@ -2,7 +2,7 @@
  * import.  Pure.
  *
  * Segments are written one after another; within a segment, fields and their components rise.
- * Values are escaped here.  */
+ * Values are escaped here. */
 #ifndef NODE_DOCUMENTS_MESSAGE_H
 #define NODE_DOCUMENTS_MESSAGE_H
 

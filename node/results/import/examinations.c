@@ -23,12 +23,11 @@ static struct examinations
 examinations_of_result(const struct import_run *r, const Hr__Report *report,
                        const Hr__Item *item)
 {
-    struct examinations reading;
     struct examination_source source = examinations_source(r, report, item);
-    examinations_read(&source, &reading);
+    const struct examinations reading = examinations_read(&source);
     if (item->code[0] != '\0' && reading.lacks_modality) {
         source.modality = item->code;
-        examinations_read(&source, &reading);
+        return examinations_read(&source);
     }
     return reading;
 }

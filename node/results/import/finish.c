@@ -266,11 +266,11 @@ hand_over(struct import_run *r, struct draft *d)
         set_status(r, d);
     }
     imaging_finish(r, d);
+    struct imported n = import_of(r, d, IMPORT_PUBLISH);
+    n.uncoded = uncoded;
+    n.lost_item = lost_item;
+    n.reading = reading;
     if (r->again != NULL) {
-        struct imported n = import_of(r, d, IMPORT_PUBLISH);
-        n.uncoded = uncoded;
-        n.lost_item = lost_item;
-        n.reading = reading;
         return report_arena_failed(r->arena) ? STATUS_NO_MEMORY
                                              : r->handler->report(r->handler->user, &n);
     }
@@ -294,10 +294,6 @@ hand_over(struct import_run *r, struct draft *d)
             _("a report has more than 2,000 results, or more than 160 KiB of text: split it"),
             IMPORT_WAIT_MENDING);
     }
-    struct imported n = import_of(r, d, IMPORT_PUBLISH);
-    n.uncoded = uncoded;
-    n.lost_item = lost_item;
-    n.reading = reading;
     n.files = d->files;
     decide_action(r, d, &n);
     r->counts->ignored += n.action == IMPORT_IGNORE;
@@ -305,10 +301,7 @@ hand_over(struct import_run *r, struct draft *d)
         r->ignored_record = r->record; /* reported once for all reports of the record */
         struct problem p =
             import_problem(r, PROBLEM_IGNORED, (struct place){0}, n.action_reason);
-        enum status st = r->handler->problem(r->handler->user, &p);
-        if (st != STATUS_OK) {
-            return st;
-        }
+        TRY(r->handler->problem(r->handler->user, &p));
     }
     return import_give(r, &n);
 }

@@ -11,18 +11,12 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-static void
-set(json_t *o, const char *name, const char *value)
-{
-    (void)json_object_set_new(o, name, json_string(value));
-}
-
 /* Set a member only if it has a value. */
 static void
 set_filled(json_t *o, const char *name, const char *value)
 {
     if (value[0] != '\0') {
-        set(o, name, value);
+        json_set_text(o, name, value);
     }
 }
 
@@ -37,7 +31,7 @@ set_texts(json_t *o, const ProtobufCMessage *m, const char *always)
         const void *at = (const uint8_t *)m + f->offset;
         if (f->type == PROTOBUF_C_TYPE_STRING && f->label != PROTOBUF_C_LABEL_REPEATED &&
             ((*(char *const *)at)[0] != '\0' || text_is_any(text_view(f->name), always))) {
-            set(o, f->name, *(char *const *)at);
+            json_set_text(o, f->name, *(char *const *)at);
         }
     }
 }
@@ -70,15 +64,15 @@ patient_json(const Hr__Patient *p, const bool *usable)
     json_t *o = json_object(), *list = json_array();
     for (size_t i = 0; i < p->n_identifiers; i++) {
         json_t *id = json_object();
-        set(id, "type", p->identifiers[i]->type);
-        set(id, "value", p->identifiers[i]->value);
+        json_set_text(id, "type", p->identifiers[i]->type);
+        json_set_text(id, "value", p->identifiers[i]->value);
         (void)json_object_set_new(id, "usable", json_boolean(usable[i]));
         (void)json_array_append_new(list, id);
     }
     (void)json_object_set_new(o, "identifiers", list);
-    set(o, "name", p->name);
-    set(o, "sex", p->sex);
-    set(o, "birth_date", p->birth_date);
+    json_set_text(o, "name", p->name);
+    json_set_text(o, "sex", p->sex);
+    json_set_text(o, "birth_date", p->birth_date);
     return o;
 }
 
@@ -102,7 +96,7 @@ set_source(json_t *o, const struct imported *n)
     char *source = xmalloc(room);
     size_t used = text_show(text_view(n->file), source, room - 16);
     snprintf(source + used, room - used, ":%u", (unsigned)n->record);
-    set(o, "source", source);
+    json_set_text(o, "source", source);
     free(source);
 }
 
@@ -112,12 +106,12 @@ imported_json(const struct imported *n)
     const Hr__Report *r = n->report;
     json_t *o = json_object(), *items = json_array(), *warnings = json_array();
     set_source(o, n);
-    set(o, "report_id", r->report_id);
-    set(o, "kind", r->kind);
-    set(o, "status", r->status);
-    set(o, "action", import_action_text(n->action));
+    json_set_text(o, "report_id", r->report_id);
+    json_set_text(o, "kind", r->kind);
+    json_set_text(o, "status", r->status);
+    json_set_text(o, "action", import_action_text(n->action));
     if (n->action_reason != NULL) {
-        set(o, "action_reason", n->action_reason);
+        json_set_text(o, "action_reason", n->action_reason);
     }
     if (r->held) {
         (void)json_object_set_new(o, "held", json_true());
@@ -128,9 +122,9 @@ imported_json(const struct imported *n)
                                   patient_json(n->old->patient, n->old->usable));
     }
     set_attachments(o, r);
-    set(o, "service", r->service);
-    set(o, "examined_at", r->examined_at);
-    set(o, "reported_at", r->reported_at);
+    json_set_text(o, "service", r->service);
+    json_set_text(o, "examined_at", r->examined_at);
+    json_set_text(o, "reported_at", r->reported_at);
     const struct {
         const char *name, *value;
     } more[] = {{"placer_id", r->placer_id},
@@ -159,7 +153,7 @@ imported_json(const struct imported *n)
     if (r->link[0] != '\0') {
         char shown[LINK_SHOWN_CHARS];
         link_show(r->link, shown);
-        set(o, "link", shown);
+        json_set_text(o, "link", shown);
     }
     if (strcmp(r->kind, "imaging") == 0) {
         (void)json_object_set_new(o, "imaging", imaging_json(r, false));

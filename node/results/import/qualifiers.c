@@ -170,9 +170,7 @@ organism_of_parent(struct message *m, const struct order *o)
         const struct hl7_segment *s = &m->segments[i];
         struct view id = text_trim(hl7_value(&m->d, s, 3, 1));
         struct view sub = text_trim(hl7_field(&m->d, s, 4));
-        if (strcmp(s->name, "OBX") == 0 && id.count == code.count &&
-            sub.count == sub_id.count && memcmp(id.bytes, code.bytes, id.count) == 0 &&
-            memcmp(sub.bytes, sub_id.bytes, sub.count) == 0) {
+        if (strcmp(s->name, "OBX") == 0 && view_equal(id, code) && view_equal(sub, sub_id)) {
             struct observation obs;
             read_observation(m, s, &obs);
             return observation_value(m, &obs, "; ", &doubtful);

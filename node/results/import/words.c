@@ -151,9 +151,7 @@ has_word(struct view text, const char *word)
         }
         uint8_t before = at == 0 ? ' ' : text.bytes[at - 1];
         uint8_t behind = at + n == text.count ? ' ' : text.bytes[at + n];
-        bool letter_before = (before | 32) >= 'a' && (before | 32) <= 'z';
-        bool letter_behind = (behind | 32) >= 'a' && (behind | 32) <= 'z';
-        if (!letter_before && !letter_behind && behind != '-') {
+        if (!text_is_letter(before) && !text_is_letter(behind) && behind != '-') {
             return true;
         }
     }

@@ -40,9 +40,8 @@ close_catalog(void **state)
 static void
 expect(const struct examination_source *source, const char *codes)
 {
-    struct examinations reading;
     char got[1000] = "", wanted[1000];
-    examinations_read(source, &reading);
+    const struct examinations reading = examinations_read(source);
     const struct examination_items found = suggest_examinations(names, &reading);
     bool is_right = (found.missing != 0) == (strchr(codes, '?') != NULL);
     size_t count = 0;

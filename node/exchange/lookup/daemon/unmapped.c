@@ -19,8 +19,7 @@ names_modality(const struct examinations *reading)
 static bool
 says_plain(const struct examination_source *source)
 {
-    struct examinations stated;
-    examinations_read(source, &stated);
+    const struct examinations stated = examinations_read(source);
     bool says = false;
     for (size_t i = 0; i < stated.count; i++) {
         says |= (stated.at[i].traits & TRAIT_PLAIN) != 0;
@@ -36,9 +35,8 @@ examination_is_like(const struct catalog *catalog, const Hr__Report *report,
 {
     const struct catalog_item *held = catalog_by_code(catalog, text_view(item->code));
     const struct examination_source source = examination_source_of(report, item);
-    struct examinations done;
     if (held != NULL) {
-        done = examinations_of_item(held->code, held->name);
+        struct examinations done = examinations_of_item(held->code, held->name);
         const bool is_open = strcmp(item->local_code, item->code) != 0 && !says_plain(&source);
         for (size_t i = 0; is_open && i < done.count; i++) {
             done.at[i].traits &= ~(uint64_t)TRAIT_PLAIN;
@@ -51,7 +49,7 @@ examination_is_like(const struct catalog *catalog, const Hr__Report *report,
     if (!is_examination && text_is_decimal(text_view(item->value))) {
         return false;
     }
-    examinations_read(&source, &done);
+    const struct examinations done = examinations_read(&source);
     return (is_examination || names_modality(&done)) && examinations_could_be(&done, ordered);
 }
 

@@ -577,10 +577,8 @@ importer_report(struct importer *im, const struct imported *n)
                         "stored: split the file");
         im->spoiled = true;
     }
-    if (is_full(im)) {
-        if (!importer_flush(im)) {
-            return STATUS_UNAVAILABLE;
-        }
+    if (is_full(im) && !importer_flush(im)) {
+        return STATUS_UNAVAILABLE;
     }
     struct public_report public;
     keep_usable(n, &public);
@@ -677,9 +675,8 @@ keep_record(struct importer *im, const char *name, const struct kept *as, struct
     char file[sizeof im->kept_file];
     text_show(text_view(name), file, sizeof file);
     const struct view *last = im->kept_count == 0 ? NULL : &im->kept[im->kept_count - 1];
-    if (last != NULL && last->count == raw.count &&
-        strcmp(im->kept_as[im->kept_count - 1].clinic, as->clinic) == 0 &&
-        memcmp(last->bytes, raw.bytes, last->count) == 0) {
+    if (last != NULL && view_equal(*last, raw) &&
+        strcmp(im->kept_as[im->kept_count - 1].clinic, as->clinic) == 0) {
         return STATUS_OK; /* another report of the same message */
     }
     bool other = strcmp(file, im->kept_file) != 0;

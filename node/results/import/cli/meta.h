@@ -1,5 +1,4 @@
-/* import/cli/meta.h: builds the JSON object that goes with each report of the call "publish".
- */
+/* import/cli/meta.h: builds the JSON object for each report of the call "publish". */
 #ifndef NODE_IMPORT_CLI_META_H
 #define NODE_IMPORT_CLI_META_H
 

@@ -92,11 +92,10 @@ merge(struct entry *kept, const struct entry *next)
 static bool
 ask_for_word(const struct import_unmapped *u, struct entry *e)
 {
-    struct examinations reading;
     if (u->query == NULL || u->query->examined == NULL || u->certain || u->refused != NULL) {
         return false;
     }
-    examinations_read(u->query->examined, &reading);
+    const struct examinations reading = examinations_read(u->query->examined);
     const struct examinations name = examinations_named(u->name);
     if (reading.unknown[0] == '\0' || !examinations_say_something(&name)) {
         return false;

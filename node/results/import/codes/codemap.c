@@ -205,15 +205,9 @@ codemap_is_field(struct view v)
     if (v.count > 4 && v.bytes[0] == 'Z' && v.bytes[3] == '-') {
         return true;
     }
-    static const char *const fields[] = {"PID-3",     "OBX-3",  "OBX-11", "OBX-15", "OBR-24",
-                                         "MSH-7",     "MSH-15", "MSH-16", "MSH-18", "SPM-4",
-                                         "sensitive", "order",  "member", "word"};
-    for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
-        if (text_is(v, fields[i])) {
-            return true;
-        }
-    }
-    return false;
+    return text_lists(text_view("PID-3,OBX-3,OBX-11,OBX-15,OBR-24,MSH-7,MSH-15,MSH-16,MSH-18,"
+                                "SPM-4,sensitive,order,member,word"),
+                      v);
 }
 
 static const char *
@@ -413,13 +407,6 @@ take_header(void *user, const struct csv_row *r)
     return STATUS_OK;
 }
 
-/* Without these a file is no code map: sender, system, local_code, item, unit, specimen. */
-static bool
-is_needed(size_t k)
-{
-    return k == 2 || k == 3;
-}
-
 /* Add columns that the new row needs and the file has not, behind its others: rows from before
  * have nothing there, which means any.  `text` has room for their names. */
 static void
@@ -429,7 +416,8 @@ add_columns(struct header *h, const char *const cells[CODEMAP_CELLS], uint8_t *t
     for (size_t k = 0; k < CODEMAP_CELLS; k++) {
         const char *name;
         size_t length = (size_t)our_name(k, &name);
-        if (h->columns.at[k] == SIZE_MAX && cells[k][0] != '\0' && !is_needed(k)) {
+        if (h->columns.at[k] == SIZE_MAX && cells[k][0] != '\0' && k != LOCAL_CODE &&
+            k != ITEM) {
             memmove(text + at + length + 1, text + at, *n - at);
             text[at] = (uint8_t)h->delimiter;
             memcpy(text + at + 1, name, length);

@@ -108,11 +108,10 @@ add(struct examinations *out, struct examination e)
 static void
 add_settled(struct examinations *out, struct examination e)
 {
-    const uint64_t vascular = TRAIT_VESSELS | TRAIT_ARTERIES | TRAIT_VEINS;
     const uint64_t contrast = TRAIT_PLAIN | TRAIT_CONTRAST | TRAIT_OPACIFIED;
     if ((e.modalities & (MODALITY_CT | MODALITY_MR)) == e.modalities && technique_of(&e) != 0) {
         /* 冠脉CT is an angiography, but 冠脉CT平扫 is none. */
-        e.doubtful |= (e.traits & vascular) != 0 && (e.traits & contrast) == TRAIT_PLAIN;
+        e.doubtful |= (e.traits & TRAITS_VASCULAR) != 0 && (e.traits & contrast) == TRAIT_PLAIN;
         e.traits &= ~(uint64_t)TRAIT_OPACIFIED;
         e.traits &= e.modalities == MODALITY_CT ? ~contrast : UINT64_MAX;
     }
@@ -237,13 +236,13 @@ take_sides(struct examinations *out, uint8_t sides)
     }
 }
 
-void
-examinations_read(const struct examination_source *from, struct examinations *out)
+struct examinations
+examinations_read(const struct examination_source *from)
 {
     struct words words = {.count = 0};
     struct parsed all;
-    *out = (struct examinations){.count = 0};
-    words_append(&words, from->name == NULL ? "" : from->name, from, out);
+    struct examinations reading = {.count = 0};
+    words_append(&words, from->name == NULL ? "" : from->name, from, &reading);
     const struct gist site = gist_of(from->site, from), method = gist_of(from->method, from);
     uint8_t sides = gist_of(from->side, from).sides;
     if (from->site != NULL && from->site[0] != '\0') {
@@ -252,7 +251,7 @@ examinations_read(const struct examination_source *from, struct examinations *ou
             !name.has_region || (!name.has_definite_region && site.has_definite_region);
         const char *const texts[] = {"(", from->site, ")"};
         for (size_t i = 0; is_needed && i < 3; i++) {
-            words_append(&words, texts[i], from, out);
+            words_append(&words, texts[i], from, &reading);
         }
         sides = sides != 0 || is_needed ? sides : site.sides;
     }
@@ -260,32 +259,29 @@ examinations_read(const struct examination_source *from, struct examinations *ou
      */
     if (from->method != NULL && !method.has_unknown && !method.has_region) {
         const bool has_clauses = from->name != NULL && gist_of(from->name, from).has_region;
-        words_append(&words, has_clauses ? ";" : " ", from, out);
-        words_append(&words, from->method, from, out);
+        words_append(&words, has_clauses ? ";" : " ", from, &reading);
+        words_append(&words, from->method, from, &reading);
     }
     examinations_parse(&words, &all);
     const uint32_t of_method = leading_modalities(from->method);
     collect(&all,
             examination_is_one_modality(of_method) ? of_method
                                                    : examination_modalities(from->modality),
-            out);
-    take_sides(out, sides);
+            &reading);
+    take_sides(&reading, sides);
+    return reading;
 }
 
 struct examinations
 examinations_named(const char *name)
 {
-    struct examinations reading;
-    examinations_read(&(struct examination_source){.name = name}, &reading);
-    return reading;
+    return examinations_read(&(struct examination_source){.name = name});
 }
 
 struct examinations
 examinations_of_item(const char *code, const char *name)
 {
-    struct examinations reading;
-    examinations_read(&(struct examination_source){.name = name, .modality = code}, &reading);
-    return reading;
+    return examinations_read(&(struct examination_source){.name = name, .modality = code});
 }
 
 struct examination_source

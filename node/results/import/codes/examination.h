@@ -42,7 +42,7 @@ struct examination_source {
 uint32_t examination_modalities(const char *text);
 bool examination_is_one_modality(uint32_t modalities);
 
-void examinations_read(const struct examination_source *from, struct examinations *out);
+struct examinations examinations_read(const struct examination_source *from);
 /* Read an order. */
 struct examinations examinations_named(const char *name);
 /* Read an imaging item of the catalog.  Its code says the modality. */

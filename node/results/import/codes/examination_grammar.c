@@ -1,7 +1,5 @@
 #include "node/results/import/codes/examination_grammar.h"
 
-enum { VASCULAR = TRAIT_VESSELS | TRAIT_ARTERIES | TRAIT_VEINS };
-
 struct site {
     struct examination e;          /* Its traits are those that hold for this region alone. */
     bool is_dropped, has_contents; /* A remark has named something within it. */
@@ -35,12 +33,6 @@ examination_techniques(void)
     return words_traits(ROLE_TECHNIQUE) | words_traits(ROLE_SEQUENCE);
 }
 
-static bool
-is_method(enum word_role role)
-{
-    return role >= ROLE_MODALITY && role < ROLE_REGION;
-}
-
 /* ---- the end of a group ---- */
 
 /* What does not fit becomes one examination that could be any. */
@@ -63,7 +55,7 @@ end_run(struct group *g)
     const bool is_plain = (g->run & (TRAIT_PLAIN | TRAIT_CONTRAST)) == TRAIT_PLAIN;
     const bool follows_technique = g->techniques != 0;
     if (techniques != 0) {
-        const bool is_vascular = (techniques & VASCULAR) != 0;
+        const bool is_vascular = (techniques & TRAITS_VASCULAR) != 0;
         const bool is_added = !g->run_has_region && g->count > 0 && !follows_technique;
         g->has_scan |= (is_added && g->had_method) || ((is_added || is_plain) && !is_vascular);
         g->may_have_scan |= is_added || is_plain;
@@ -399,7 +391,7 @@ examinations_parse(const struct words *words, struct parsed *out)
         const struct word_meaning *word = words->at[p.at];
         if (word->role >= ROLE_REGION) {
             take_regions(&p, word);
-        } else if (is_method(word->role)) {
+        } else if (word->role >= ROLE_MODALITY) {
             take_method(&p, word);
         } else if (word->role == ROLE_PART) {
             take_part(&p, word);

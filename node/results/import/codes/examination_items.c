@@ -151,12 +151,12 @@ best_item(const struct examination_index *index, const struct examinations *read
     return best;
 }
 
-void
+struct examination_items
 examination_items_find(struct examination_index *index, const struct catalog *catalog,
-                       const struct examinations *reading, struct examination_items *out)
+                       const struct examinations *reading)
 {
     struct coverage c = {0};
-    *out = (struct examination_items){.count = 0};
+    struct examination_items found = {.count = 0};
     for (size_t i = 0; i < reading->count; i++) {
         if (!is_definite(&reading->at[i])) {
             continue;
@@ -165,20 +165,22 @@ examination_items_find(struct examination_index *index, const struct catalog *ca
             fill(index, catalog);
         }
         for (const struct item_reading *one;
-             out->count < EXAMINATION_ITEMS_MAX &&
+             found.count < EXAMINATION_ITEMS_MAX &&
              (one = best_item(index, reading, i, &c)) != NULL;) {
             (void)cover(one, reading, &c);
-            if (!examination_items_have(out, one->item)) {
-                out->at[out->count++] = one->item;
+            if (!examination_items_have(&found, one->item)) {
+                found.at[found.count++] = one->item;
             }
         }
     }
     for (size_t i = 0; i < reading->count; i++) {
         if ((c.of[i][0] == 0 || c.of[i][1] == 0) && !is_sequence_of_scan(reading, i, &c)) {
-            out->missing |= UINT32_C(1) << i;
+            found.missing |= UINT32_C(1) << i;
         }
-        out->lacks_view |= (reading->at[i].traits & words_traits(ROLE_VIEW) & ~c.of[i][0]) != 0;
+        found.lacks_view |=
+            (reading->at[i].traits & words_traits(ROLE_VIEW) & ~c.of[i][0]) != 0;
     }
+    return found;
 }
 
 bool

@@ -23,8 +23,9 @@ struct examination_index {
     size_t count, room;
 };
 
-void examination_items_find(struct examination_index *index, const struct catalog *catalog,
-                            const struct examinations *reading, struct examination_items *out);
+struct examination_items examination_items_find(struct examination_index *index,
+                                                const struct catalog *catalog,
+                                                const struct examinations *reading);
 
 bool examination_items_have(const struct examination_items *items,
                             const struct catalog_item *item);

@@ -3,6 +3,7 @@
 #include <stdatomic.h>
 
 #include "node/core/home/embedded.h"
+#include "node/results/clinical/row.h"
 #include "proto/list.h"
 
 enum { TERMS_MAX = 256, MEANINGS_MAX = 512, SPELLINGS_MAX = 4096, TEXT_BYTES_MAX = 2048 };
@@ -28,16 +29,6 @@ struct vocabulary {
 };
 
 /* ---- the table ---- */
-
-static bool
-next_piece(struct view *rest, char separator, struct view *piece)
-{
-    const uint8_t *end = rest->count == 0 ? NULL : memchr(rest->bytes, separator, rest->count);
-    *piece =
-        (struct view){rest->bytes, end == NULL ? rest->count : (size_t)(end - rest->bytes)};
-    *rest = view_from(*rest, piece->count + (end != NULL));
-    return piece->count > 0;
-}
 
 /* The first row that has a term declares it, and gives it the next bit or number. */
 static const struct word_meaning *
@@ -71,17 +62,16 @@ term_of(struct vocabulary *v, struct view name, enum word_role role)
 static void
 take_row(struct vocabulary *v, struct view row)
 {
-    struct view role, terms, within, one;
-    (void)next_piece(&row, ',', &role);
-    (void)next_piece(&row, ',', &terms);
-    (void)next_piece(&row, ',', &within);
+    const struct view role = clinical_cut(&row, ',');
+    struct view terms = clinical_cut(&row, ',');
+    struct view within = clinical_cut(&row, ','), one;
     assert(v->meaning_count < MEANINGS_MAX);
     struct word_meaning *m = &v->meanings[v->meaning_count++];
     while (!text_is(role, role_names[m->role])) {
         m->role++;
         assert(m->role < ROLE_COUNT);
     }
-    for (size_t regions = 0; next_piece(&terms, ' ', &one);) {
+    for (size_t regions = 0; (one = clinical_cut(&terms, ' ')).count > 0;) {
         const struct word_meaning *term = term_of(v, one, m->role);
         m->modalities |= term->modalities;
         m->traits |= term->traits;
@@ -91,13 +81,13 @@ take_row(struct vocabulary *v, struct view row)
         assert(regions <= WORD_REGIONS_MAX);
     }
     m->modalities = m->modalities == 0 ? EXAMINATION_ANY_MODALITY : m->modalities;
-    while (next_piece(&within, ' ', &one)) {
+    while ((one = clinical_cut(&within, ' ')).count > 0) {
         const uint8_t outer = term_of(v, one, ROLE_UNCLEAR)->regions[0];
         for (size_t i = 0; i < TERMS_MAX; i++) {
             v->within[m->regions[0]][i] |= v->within[outer][i];
         }
     }
-    while (next_piece(&row, '|', &one)) {
+    while ((one = clinical_cut(&row, '|')).count > 0) {
         assert(v->spelling_count < SPELLINGS_MAX);
         v->spellings[v->spelling_count++] = (struct spelling){one, m};
     }

@@ -249,10 +249,7 @@ choose_without_unit(const struct suggest *names, struct match_query q)
 static struct examinations
 examinations_of(const struct match_query *q)
 {
-    struct examinations reading;
-    const struct examination_source name_alone = {.name = q->name};
-    examinations_read(q->examined != NULL ? q->examined : &name_alone, &reading);
-    return reading;
+    return q->examined != NULL ? examinations_read(q->examined) : examinations_named(q->name);
 }
 
 static struct examination_items

@@ -82,11 +82,9 @@ static struct examinations
 examinations_in(const struct reading *r, struct view text)
 {
     char name[FOLD_BYTES_MAX];
-    struct examinations all;
     text_show(text.count < sizeof name ? text : text_view("?"), name, sizeof name);
-    examinations_read(
-        &(struct examination_source){.name = name, .explain = explain_word, .user = r}, &all);
-    return all;
+    return examinations_read(
+        &(struct examination_source){.name = name, .explain = explain_word, .user = r});
 }
 
 /* Add the examinations of a name, if each has an item. */
@@ -402,17 +400,16 @@ add_longest(const struct reading *r, struct view *rest, json_t *list)
         after[count] = text;
         count += words[count].count > 0;
     }
-    json_t *found = json_array();
+    json_auto_t *found = json_array();
     for (; count > 0; count--) {
         struct view run = run_of(words[0], words[count - 1]);
         if (add_named(r, run, found) || add_sum(r, run, found)) {
             json_array_extend(list, found);
             *rest = after[count - 1];
-            break;
+            return true;
         }
     }
-    json_decref(found);
-    return count > 0;
+    return false;
 }
 
 /* "vitamin D" is one name, but "ESR BNP" and "心电图 血沉" are two. */

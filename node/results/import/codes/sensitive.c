@@ -35,12 +35,6 @@ struct sensitive {
     const struct pattern *buckets[BUCKETS]; /* by their first two bytes */
 };
 
-static bool
-is_letter(uint8_t c)
-{
-    return c >= 'A' && c <= 'Z';
-}
-
 /* ---- the list ---- */
 
 static size_t
@@ -93,12 +87,6 @@ add_pattern(struct sensitive *s, const char *text, enum catalog_match match)
     s->patterns[s->count++] = p;
 }
 
-static int
-compare_codes(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static bool
 is_listed(const struct catalog_item *item, const char *const *codes, size_t count)
 {
@@ -149,7 +137,7 @@ sensitive_new(const struct catalog *c, const struct suggest *meant, const char *
             add_pattern(s, n->text, n->match);
         }
     }
-    qsort(s->codes, s->code_count, sizeof *s->codes, compare_codes);
+    qsort(s->codes, s->code_count, sizeof *s->codes, text_order);
     return s;
 }
 
@@ -179,10 +167,10 @@ stands_at(const struct pattern *p, const struct folded *f, size_t at, bool solid
             return false;
         }
     }
-    bool begins = p->open_left || at == 0 || f->after_gap[at] || !is_letter(f->upper[at]) ||
-                  !is_letter(f->upper[at - 1]);
+    bool begins = p->open_left || at == 0 || f->after_gap[at] ||
+                  !text_is_letter(f->upper[at]) || !text_is_letter(f->upper[at - 1]);
     bool ends = p->open_right || at + n == f->count || f->after_gap[at + n] ||
-                !is_letter(f->upper[at + n - 1]) || !is_letter(f->upper[at + n]);
+                !text_is_letter(f->upper[at + n - 1]) || !text_is_letter(f->upper[at + n]);
     return begins && ends;
 }
 
@@ -262,7 +250,7 @@ sensitive_code(const struct sensitive *s, struct view code)
     }
     memcpy(text, code.bytes, code.count);
     text[code.count] = '\0';
-    return bsearch(&key, s->codes, s->code_count, sizeof *s->codes, compare_codes) != NULL;
+    return bsearch(&key, s->codes, s->code_count, sizeof *s->codes, text_order) != NULL;
 }
 
 /* ---- one result ---- */

@@ -454,9 +454,7 @@ suggest_candidates(const struct suggest *s, struct view name, uint32_t specimens
 struct examination_items
 suggest_examinations(const struct suggest *s, const struct examinations *reading)
 {
-    struct examination_items found;
-    examination_items_find(s->examinations, s->catalog, reading, &found);
-    return found;
+    return examination_items_find(s->examinations, s->catalog, reading);
 }
 
 const struct catalog *

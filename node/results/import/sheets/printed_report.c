@@ -267,9 +267,7 @@ read_header(struct single *s, const struct csv_row *row)
     for (size_t p = s->width / 2; p >= 2; p--) {
         bool again = true;
         for (size_t i = 0; again && i + p < s->width; i++) {
-            again = s->headings[i].count == s->headings[i + p].count &&
-                    memcmp(s->headings[i].bytes, s->headings[i + p].bytes,
-                           s->headings[i].count) == 0;
+            again = view_equal(s->headings[i], s->headings[i + p]);
         }
         s->period = again ? p : s->period;
     }

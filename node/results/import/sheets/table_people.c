@@ -231,9 +231,10 @@ by_person(const void *a, const void *b)
     return by_line(a, b);
 }
 
-static enum status
-tell_people_apart(struct table *t)
+enum status
+table_together(struct table *t)
 {
+    sort_rows(t);
     struct people *p = xcalloc(1, sizeof *p);
     enum status st = STATUS_OK;
     size_t n = 0;
@@ -246,10 +247,4 @@ tell_people_apart(struct table *t)
     }
     free(p);
     return st;
-}
-enum status
-table_together(struct table *t)
-{
-    sort_rows(t);
-    return tell_people_apart(t);
 }
