@@ -536,22 +536,21 @@ pb_unpack(const ProtobufCMessageDescriptor *d, struct view bytes, size_t bytes_m
     return STATUS_OK;
 }
 
-enum status
-pb_compare(const ProtobufCMessage *a, const ProtobufCMessage *b, bool *same)
+bool
+pb_equal(const ProtobufCMessage *a, const ProtobufCMessage *b)
 {
     uint8_t here[PB_ARENA_BYTES];
     size_t count = protobuf_c_message_get_packed_size(a);
-    *same = count == protobuf_c_message_get_packed_size(b);
-    if (!*same) {
-        return STATUS_OK;
+    if (count != protobuf_c_message_get_packed_size(b)) {
+        return false;
     }
     uint8_t *bytes = count <= sizeof here ? here : xmalloc(count);
     (void)protobuf_c_message_pack(a, bytes);
-    *same = pb_is_canonical(b, (struct view){bytes, count});
+    const bool same = pb_is_canonical(b, (struct view){bytes, count});
     if (bytes != here) {
         free(bytes);
     }
-    return STATUS_OK;
+    return same;
 }
 
 enum status

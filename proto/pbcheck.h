@@ -99,8 +99,7 @@ void pb_box_init(struct pb_box *box);
 bool pb_is_canonical(const ProtobufCMessage *m, struct view bytes);
 
 /* Whether both messages are packed to the same bytes. */
-MUST_USE enum status pb_compare(const ProtobufCMessage *a, const ProtobufCMessage *b,
-                                bool *same);
+bool pb_equal(const ProtobufCMessage *a, const ProtobufCMessage *b);
 
 /* Pack `m` into `out`.
  *

@@ -98,8 +98,7 @@ write_next(struct store_txn *t, uint32_t id, uint64_t limit, struct store_archiv
     }
     TRY(block_ending(t, &log, to, &block));
     struct view *entries = xcalloc(ARCHIVE_BLOCK_ENTRIES, sizeof *entries);
-    enum status st = STATUS_OK;
-    THEN(st, store_entries_get(t, id, block.from, to - block.from, entries, &got));
+    enum status st = store_entries_get(t, id, block.from, to - block.from, entries, &got);
     THEN(st, block_write(t, &block, entries, &archived->last_bytes));
     free(entries);
     archived->to = to;

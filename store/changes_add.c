@@ -286,9 +286,7 @@ store_changes_add(struct store *s, FILE *changes)
     while (st == STATUS_OK && store_index_pending(s) > 0) {
         st = store_index_some(s, UINT64_MAX);
     }
-    if (a != NULL) {
-        free(a->value);
-    }
+    free(a->value);
     free(a);
     return st == STATUS_CORRUPT && ferror(changes) ? STATUS_IO : st;
 }

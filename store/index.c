@@ -383,14 +383,12 @@ index_flush(struct store_txn *t, uint64_t entries_max)
 {
     struct tail *tail = &t->s->tail;
     uint64_t *upto = xcalloc(LOGS_MAX + 1, sizeof *upto);
-    struct index_key *keys = NULL;
     size_t count = 0;
     struct store_log log;
-    enum status st = STATUS_OK;
 
     pthread_mutex_lock(&tail->lock);
     choose(tail, entries_max, upto);
-    keys = xmalloc(tail->count * sizeof *keys + 1);
+    struct index_key *keys = xmalloc(tail->count * sizeof *keys + 1);
     for (size_t i = 0; i < tail->count; i++) {
         const struct tail_row *row = &tail->rows[i];
         if (row->leaf >= tail->indexed[row->log] && row->leaf < upto[row->log]) {
@@ -400,9 +398,7 @@ index_flush(struct store_txn *t, uint64_t entries_max)
     pthread_mutex_unlock(&tail->lock);
     sort_keys(keys, count);
     index_warm(t, (const uint8_t *)keys, count);
-    if ((st = put_keys(t, keys, count)) != STATUS_OK) {
-        goto cleanup;
-    }
+    enum status st = put_keys(t, keys, count);
     /* The arrays of the tail change only when this writer commits. */
     for (uint32_t id = 1; id <= LOGS_MAX && st == STATUS_OK; id++) {
         if (upto[id] == tail->indexed[id]) {
@@ -413,7 +409,6 @@ index_flush(struct store_txn *t, uint64_t entries_max)
         }
         txn_fail(t, st);
     }
-cleanup:
     free(keys);
     free(upto);
     return st;

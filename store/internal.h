@@ -320,10 +320,10 @@ MUST_USE enum status tail_load(struct store_txn *t);
 /* Fill it anew: rows of logs were written by other ways than log.h, and no snapshot is open. */
 MUST_USE enum status tail_reload(struct store_txn *t);
 /* Note rows in the transaction; they are added to the tail after its commit. */
-MUST_USE enum status tail_note_row(struct store_txn *t, uint32_t log, uint64_t leaf,
-                                   const uint8_t handle[TOKEN_BYTES]);
-MUST_USE enum status tail_note_log(struct store_txn *t, uint32_t log, uint64_t size_before,
-                                   uint64_t size, uint64_t indexed);
+void tail_note_row(struct store_txn *t, uint32_t log, uint64_t leaf,
+                   const uint8_t handle[TOKEN_BYTES]);
+void tail_note_log(struct store_txn *t, uint32_t log, uint64_t size_before, uint64_t size,
+                   uint64_t indexed);
 /* Reserve memory for the transaction's rows before its commit, so that adding them to the
  * tail afterwards cannot fail. */
 MUST_USE enum status tail_prepare(struct store_txn *t);

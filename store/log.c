@@ -201,13 +201,11 @@ enum status
 log_set_indexed(struct store_txn *t, const struct store_log *log, uint64_t indexed_to)
 {
     struct store_log next = *log;
-    enum status st;
 
     next.indexed_to = indexed_to;
-    st = log_write(t, &next);
-    return st == STATUS_OK
-               ? txn_fail(t, tail_note_log(t, log->id, log->size, log->size, indexed_to))
-               : st;
+    TRY(log_write(t, &next));
+    tail_note_log(t, log->id, log->size, log->size, indexed_to);
+    return STATUS_OK;
 }
 
 /* ---- appending ---- */
@@ -264,26 +262,25 @@ hash_entries(struct store_txn *t, const struct store_log *log, const struct view
     return st;
 }
 
-/* Note the handles; a log whose entries have none needs no index. */
-static enum status
+/* Note the handles, and return whether there were any: a log without them needs no index. */
+static bool
 note_handles(struct store_txn *t, const struct store_log *log, const struct view *entries,
-             size_t count, bool *any)
+             size_t count)
 {
     const struct store_options *o = &t->s->options;
     uint8_t handle[TOKEN_BYTES], origin[ORIGIN_CHARS_MAX];
-    enum status st = STATUS_OK;
+    bool any = false;
 
-    *any = false;
     /* The origin lies in a row that moves while we write. */
     memcpy(origin, log->origin.bytes, log->origin.count);
-    for (size_t i = 0; i < count && o->handle_of != NULL && st == STATUS_OK; i++) {
+    for (size_t i = 0; i < count && o->handle_of != NULL; i++) {
         if (o->handle_of(o->handle_context, view_of(origin, log->origin.count), entries[i],
                          handle)) {
-            st = tail_note_row(t, log->id, log->size + i, handle);
-            *any = true;
+            tail_note_row(t, log->id, log->size + i, handle);
+            any = true;
         }
     }
-    return st;
+    return any;
 }
 
 /* Count the own rows that were put ahead of the entries [from, to) of a log. */
@@ -307,7 +304,6 @@ append(struct store_txn *t, uint32_t id, const struct view *entries, size_t coun
     struct store_log log;
     uint64_t before;
     enum status st;
-    bool any;
 
     if (store_index_pending(t->s) + count > UNINDEXED_ENTRIES_MAX &&
         (st = index_flush(t, UINT64_MAX)) != STATUS_OK) {
@@ -322,10 +318,10 @@ append(struct store_txn *t, uint32_t id, const struct view *entries, size_t coun
         return STATUS_TOO_BIG;
     }
     if ((st = put_entries(t, id, log.size, entries, count)) != STATUS_OK ||
-        (st = hash_entries(t, &log, entries, count, leaves)) != STATUS_OK ||
-        (st = note_handles(t, &log, entries, count, &any)) != STATUS_OK) {
+        (st = hash_entries(t, &log, entries, count, leaves)) != STATUS_OK) {
         return st;
     }
+    const bool any = note_handles(t, &log, entries, count);
     before = log.size;
     log.size += count;
     size_t ahead = rows_ahead(t, id, before, log.size);
@@ -333,11 +329,9 @@ append(struct store_txn *t, uint32_t id, const struct view *entries, size_t coun
     if (!any && ahead == 0 && log.indexed_to == before) {
         log.indexed_to = log.size;
     }
-    if ((st = root_of(t, id, log.size, &log.root)) != STATUS_OK ||
-        (st = tail_note_log(t, id, before, log.size, log.indexed_to)) != STATUS_OK ||
-        (st = log_write(t, &log)) != STATUS_OK) {
-        return st;
-    }
+    TRY(root_of(t, id, log.size, &log.root));
+    tail_note_log(t, id, before, log.size, log.indexed_to);
+    TRY(log_write(t, &log));
     if (root != NULL) {
         *root = log.root;
     }
@@ -443,8 +437,9 @@ clear(struct store_txn *t, const struct store_log *log, struct view witnessed)
         return st;
     }
     id_key(key, log->id);
-    st = raw_drop(t, DB_LOGS, view_of(key, sizeof key));
-    return st == STATUS_OK ? tail_note_log(t, log->id, log->size, log->size, log->size) : st;
+    TRY(raw_drop(t, DB_LOGS, view_of(key, sizeof key)));
+    tail_note_log(t, log->id, log->size, log->size, log->size);
+    return STATUS_OK;
 }
 
 enum status
@@ -509,9 +504,11 @@ store_own_put(struct store_txn *t, uint32_t id, uint64_t leaf, const struct stor
     if (st != STATUS_OK) {
         return st;
     }
-    return txn_fail(t, leaf < (touched != NULL ? touched->indexed : log.indexed_to)
-                           ? index_put(t, id, leaf, own->report)
-                           : tail_note_row(t, id, leaf, own->report));
+    if (leaf < (touched != NULL ? touched->indexed : log.indexed_to)) {
+        return txn_fail(t, index_put(t, id, leaf, own->report));
+    }
+    tail_note_row(t, id, leaf, own->report);
+    return STATUS_OK;
 }
 
 enum status

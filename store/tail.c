@@ -93,9 +93,8 @@ tail_reserve(struct tail *tail, size_t more)
         heads *= 2;
     }
     if (heads > tail->heads_count) {
-        uint32_t *bigger = xcalloc(heads, sizeof *bigger);
         free(tail->heads);
-        tail->heads = bigger;
+        tail->heads = xcalloc(heads, sizeof *tail->heads);
         tail->heads_count = heads;
         chain_all(tail);
     }
@@ -123,7 +122,7 @@ set_log(struct tail *tail, uint32_t log, uint64_t size, uint64_t indexed)
 
 /* ---- what a write transaction notes ---- */
 
-enum status
+void
 tail_note_row(struct store_txn *t, uint32_t log, uint64_t leaf,
               const uint8_t handle[TOKEN_BYTES])
 {
@@ -133,10 +132,9 @@ tail_note_row(struct store_txn *t, uint32_t log, uint64_t leaf,
     row->log = log;
     row->leaf = leaf;
     row->next = 0;
-    return STATUS_OK;
 }
 
-enum status
+void
 tail_note_log(struct store_txn *t, uint32_t log, uint64_t size_before, uint64_t size,
               uint64_t indexed)
 {
@@ -144,12 +142,11 @@ tail_note_log(struct store_txn *t, uint32_t log, uint64_t size_before, uint64_t 
         if (t->touched[i].id == log) {
             t->touched[i].size = size;
             t->touched[i].indexed = indexed;
-            return STATUS_OK;
+            return;
         }
     }
     list_grow(&t->touched, &t->touched_capacity, t->touched_count + 1, sizeof *t->touched);
     t->touched[t->touched_count++] = (struct txn_log){log, size_before, size, indexed};
-    return STATUS_OK;
 }
 
 enum status
@@ -328,7 +325,7 @@ struct found {
 };
 
 /* Chains and lists are walked from the newest row on, so that a quota keeps the newest rows. */
-static enum status
+static void
 collect(struct found *f, const struct tail_row *row)
 {
     if (f->quota != NULL) {
@@ -337,13 +334,12 @@ collect(struct found *f, const struct tail_row *row)
         }
         if (f->quota->taken[row->log] >= f->quota->most) {
             f->quota->more = true;
-            return STATUS_OK;
+            return;
         }
         f->quota->taken[row->log]++;
     }
     list_grow(&f->rows, &f->capacity, f->count + 1, sizeof *f->rows);
     f->rows[f->count++] = *row;
-    return STATUS_OK;
 }
 
 /* Add the rows that this transaction appended since the last call to its hash chains.
@@ -358,13 +354,11 @@ chain_pending(struct store_txn *t)
         while (heads < t->pending_count) {
             heads *= 2;
         }
-        uint32_t *bigger = xcalloc(heads, sizeof *bigger);
         if (t->pending_count >= UINT32_MAX) {
-            free(bigger);
             return false;
         }
         free(t->pending_heads);
-        t->pending_heads = bigger;
+        t->pending_heads = xcalloc(heads, sizeof *t->pending_heads);
         t->pending_heads_count = heads;
         t->pending_chained = 0;
     }
@@ -378,26 +372,23 @@ chain_pending(struct store_txn *t)
 }
 
 /* Add the rows that this transaction itself appended. */
-static enum status
+static void
 find_pending(struct store_txn *t, const uint8_t handle[TOKEN_BYTES], struct found *f)
 {
-    enum status st = STATUS_OK;
-
     if (t->pending_count > PENDING_WALKED && chain_pending(t)) {
         uint32_t i = t->pending_heads[head_among(&t->s->tail, t->pending_heads_count, handle)];
-        for (; i != 0 && st == STATUS_OK; i = t->pending[i - 1].next) {
+        for (; i != 0; i = t->pending[i - 1].next) {
             if (memcmp(t->pending[i - 1].handle, handle, TOKEN_BYTES) == 0) {
-                st = collect(f, &t->pending[i - 1]);
+                collect(f, &t->pending[i - 1]);
             }
         }
-        return st;
+        return;
     }
-    for (size_t i = t->pending_count; i > 0 && st == STATUS_OK; i--) {
+    for (size_t i = t->pending_count; i > 0; i--) {
         if (memcmp(t->pending[i - 1].handle, handle, TOKEN_BYTES) == 0) {
-            st = collect(f, &t->pending[i - 1]);
+            collect(f, &t->pending[i - 1]);
         }
     }
-    return st;
 }
 
 /* They were found newest first, so the many rows of one log only have to be turned round. */
@@ -423,28 +414,23 @@ tail_find(struct store_txn *t, const uint8_t handle[TOKEN_BYTES], struct tail_qu
 {
     struct tail *tail = &t->s->tail;
     struct found f = {.quota = quota};
-    enum status st = STATUS_OK;
 
     *rows = NULL;
     *count = 0;
-    if (t->s->options.read_only && (st = tail_load(t)) != STATUS_OK) {
-        return st;
+    if (t->s->options.read_only) {
+        TRY(tail_load(t));
     }
-    st = find_pending(t, handle, &f);
+    find_pending(t, handle, &f);
     pthread_mutex_lock(&tail->lock);
-    for (uint32_t i = tail->heads[head_of(tail, handle)]; i != 0 && st == STATUS_OK;) {
+    for (uint32_t i = tail->heads[head_of(tail, handle)]; i != 0;) {
         const struct tail_row *row = &tail->rows[i - 1];
         /* The values are public: no constant time is needed. */
         if (memcmp(row->handle, handle, TOKEN_BYTES) == 0) {
-            st = collect(&f, row);
+            collect(&f, row);
         }
         i = row->next;
     }
     pthread_mutex_unlock(&tail->lock);
-    if (st != STATUS_OK) {
-        free(f.rows);
-        return st;
-    }
     sort_found(&f);
     *rows = f.rows;
     *count = f.count;

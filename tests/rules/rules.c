@@ -57,15 +57,13 @@ assert_same_again(const json_t *input)
     struct pb_box a, b;
     ProtobufCMessage *first, *second;
     json_t *answers[2];
-    bool same = false;
     pb_box_init(&a);
     pb_box_init(&b);
     const ProtobufCMessageDescriptor *d = &hr__decision__input__descriptor;
     assert_int_equal(policy_message_from_json(input, d, &a.arena, NULL, &first), STATUS_OK);
     json_t *written = policy_message_to_json(first);
     assert_int_equal(policy_message_from_json(written, d, &b.arena, NULL, &second), STATUS_OK);
-    assert_int_equal(pb_compare(first, second, &same), STATUS_OK);
-    if (!same) {
+    if (!pb_equal(first, second)) {
         fail_msg("%s became %s", json_dumps(input, 0), json_dumps(written, 0));
     }
     assert_int_equal(policy_answer(set, POLICY_DECIDE, input, NULL, &answers[0]), STATUS_OK);

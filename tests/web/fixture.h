@@ -116,7 +116,7 @@ site_begin(struct site_options o)
         struct live_token t;
         live_token_make(random, tokens_of[role], &t);
         t.role = (enum live_role)role;
-        assert_int_equal(live_tokens_add(&tokens, &t), STATUS_OK);
+        live_tokens_add(&tokens, &t);
     }
     now_s = 1800000000;
     assert_int_equal(policy_set_load_embedded(&policy, error, sizeof error), STATUS_OK);

@@ -161,6 +161,5 @@ token_file_add(struct cli *cli, struct live_tokens *tokens, struct live_token *t
     t->made_s = (int64_t)time(NULL);
     memcpy(t->id, drawn.id, sizeof t->id);
     memcpy(t->member, cli->member, sizeof t->member);
-    const enum status st = live_tokens_add(tokens, t);
-    assert(st == STATUS_OK);
+    live_tokens_add(tokens, t);
 }

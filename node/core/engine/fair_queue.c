@@ -87,17 +87,16 @@ engine_queue_frame(struct network *n, uint32_t session, const char *institution,
                    const struct frame *f)
 {
     struct fair_queue *q = queue_of(n, institution);
-    if (q != NULL && q->first == NULL && q->taken < TURN_BYTES) {
+    if (q->first == NULL && q->taken < TURN_BYTES) {
         take(n, q, session, f);
         return;
     }
     size_t bytes = sizeof(struct waiting_request) + f->message.count;
-    struct waiting_request *w =
-        q == NULL || q->waiting_bytes + bytes > WAITING_BYTES_MAX ? NULL : xmalloc(bytes);
-    if (w == NULL) {
+    if (q->waiting_bytes + bytes > WAITING_BYTES_MAX) {
         net_close_session(n->engine->net, session);
         return;
     }
+    struct waiting_request *w = xmalloc(bytes);
     *w = (struct waiting_request){
         .session = session, .request = f->request, .kind = f->kind, .count = f->message.count};
     if (w->count > 0) {

@@ -233,7 +233,7 @@ head_news(struct step *s, struct gpeer *p, struct glog *log, const struct witnes
         if (largest) {
             ghead_set(&log->wanted, note, head->size, &head->root);
             log->wanted_hops = hops;
-        } else if (!largest && log->nearer.size <= log->size) {
+        } else if (log->nearer.size <= log->size) {
             ghead_set(&log->nearer, note, head->size, &head->root);
         }
     }

@@ -123,7 +123,7 @@ range_add_witnessed(struct store_txn *t, uint32_t log, Hr__HeadTell *tell)
     }
 }
 
-static enum status
+static void
 answer_head(struct store_txn *t, const struct range_asker *asker, const Hr__HeadAsk *ask,
             Hr__HeadTell *tell)
 {
@@ -131,7 +131,7 @@ answer_head(struct store_txn *t, const struct range_asker *asker, const Hr__Head
     struct origin origin;
     tell->origin = ask->origin;
     if (find_log(t, asker, ask->origin, &log, &origin) != STATUS_OK) {
-        return STATUS_OK; /* an answer without notes: we do not know this log */
+        return; /* an answer without notes: we do not know this log */
     }
     struct view note;
     if ((log.flags & STORE_LOG_FROZEN) != 0 &&
@@ -143,11 +143,11 @@ answer_head(struct store_txn *t, const struct range_asker *asker, const Hr__Head
             tell->cosigned =
                 (ProtobufCBinaryData){note.count, (uint8_t *)(uintptr_t)note.bytes};
         }
-        return STATUS_OK;
+        return;
     }
     if (!may_read(asker, &origin)) {
         /* the size would reveal how much a hospital looks up, hour by hour */
-        return STATUS_OK;
+        return;
     }
     if (store_note_get(t, log.id, STORE_NOTE_HEAD, &note) == STATUS_OK) {
         tell->note = (ProtobufCBinaryData){note.count, (uint8_t *)(uintptr_t)note.bytes};
@@ -163,7 +163,6 @@ answer_head(struct store_txn *t, const struct range_asker *asker, const Hr__Head
     if (!asker->newest_only) {
         range_add_witnessed(t, log.id, tell);
     }
-    return STATUS_OK;
 }
 
 /* Answer with as many entries as fit. */
@@ -510,7 +509,7 @@ answer(struct store_txn *t, const struct range_asker *asker, uint32_t session, u
     const ProtobufCMessage *out = NULL;
     switch (kind) {
     case FRAME_HEAD:
-        st = answer_head(t, asker, (const Hr__HeadAsk *)m, &head);
+        answer_head(t, asker, (const Hr__HeadAsk *)m, &head);
         out = &head.base;
         break;
     case FRAME_RANGE:

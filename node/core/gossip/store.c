@@ -16,13 +16,10 @@ store_fork(struct step *s, struct glog *log)
          (log->size < log->fork_after || log->offered_size < log->fork_after))) {
         return false;
     }
-    struct view ours = gossip_update_copy(s->u, bytes_view(&log->fork_ours));
-    struct view theirs = gossip_update_copy(s->u, bytes_view(&log->fork_theirs));
-    struct view proof = gossip_update_copy(s->u, bytes_view(&log->fork_proof));
     struct gossip_action *a = log_store_begin(s, log, GOSSIP_STORE_FORK);
-    a->note = ours;
-    a->other = theirs;
-    a->raw = proof;
+    a->note = gossip_update_copy(s->u, bytes_view(&log->fork_ours));
+    a->other = gossip_update_copy(s->u, bytes_view(&log->fork_theirs));
+    a->raw = gossip_update_copy(s->u, bytes_view(&log->fork_proof));
     /* The log is served up to the head that a majority of the witnesses had cosigned
      * (DESIGN 6). */
     size_t of = log_keys(s->g, log)->witness_count;
@@ -76,13 +73,12 @@ store_batch(struct step *s, struct glog *log)
         log_drop_sync(s->g, log);
         return false;
     }
-    struct view note = gossip_update_copy(s->u, bytes_view(&log->target.note));
     struct gossip_action *a = log_store_begin(s, log, GOSSIP_STORE_ENTRIES);
     a->first = log->batch.first;
     a->entries = log->batch.entries;
     a->leaves = log->batch.leaves;
     a->count = log->batch.count;
-    a->note = note;
+    a->note = gossip_update_copy(s->u, bytes_view(&log->target.note));
     a->complete = log->batch.complete;
     a->size = log->target.size;
     a->root = log->target.root;
@@ -142,10 +138,9 @@ store_head(struct step *s, struct glog *log)
         } else if (log->has_head && h->size <= log->head_size) {
             ghead_clear(h);
         } else {
-            struct view note = gossip_update_copy(s->u, bytes_view(&h->note));
             struct gossip_action *a = log_store_begin(s, log, GOSSIP_STORE_ENTRIES);
             a->first = log->size;
-            a->note = note;
+            a->note = gossip_update_copy(s->u, bytes_view(&h->note));
             a->complete = true;
             a->size = h->size;
             a->root = h->root;
@@ -273,10 +268,9 @@ store_returned(struct step *s, struct glog *log)
         ghead_clear(&log->returned);
         return false;
     }
-    struct view note = gossip_update_copy(s->u, bytes_view(&log->returned.note));
     struct gossip_action *a = log_store_begin(s, log, GOSSIP_STORE_COSIGNED);
+    a->note = gossip_update_copy(s->u, bytes_view(&log->returned.note));
     ghead_clear(&log->returned);
-    a->note = note;
     return true;
 }
 
@@ -299,9 +293,8 @@ store_cosign(struct step *s, struct glog *log)
         step_fail(s, st);
         return false;
     }
-    struct view note = gossip_update_copy(s->u, stored);
     struct gossip_action *a = log_store_begin(s, log, GOSSIP_COSIGN);
-    a->note = note;
+    a->note = gossip_update_copy(s->u, stored);
     a->size = log->offered_size;
     a->root = root;
     return true;
@@ -435,12 +428,10 @@ head_stored(struct step *s, struct glog *log)
 static void
 fork_stored(struct step *s, struct glog *log)
 {
-    struct view ours = gossip_update_copy(s->u, bytes_view(&log->fork_ours));
-    struct view theirs = gossip_update_copy(s->u, bytes_view(&log->fork_theirs));
     struct gossip_action *a = gossip_update_add(s->u, GOSSIP_FORK);
     a->origin = text_view(log->origin);
-    a->note = ours;
-    a->other = theirs;
+    a->note = gossip_update_copy(s->u, bytes_view(&log->fork_ours));
+    a->other = gossip_update_copy(s->u, bytes_view(&log->fork_theirs));
     log->frozen = true;
     log->push_due = true; /* head_push sends both heads */
     head_push(s, log);

@@ -231,11 +231,12 @@ line_open(struct line *l, const char *path)
     (void)flush(l); /* read_first tells if it fails */
     st = read_first(l, &kind, text);
     if (st != STATUS_IO) {
-        int version = kind == CONTROL_VERSION ? atoi(text) : 0;
-        return st != STATUS_OK             ? st
-               : version == FORMAT_CONTROL ? STATUS_OK
-               : version > FORMAT_CONTROL  ? STATUS_NEWER
-                                           : STATUS_UNSUPPORTED;
+        TRY(st);
+        const int version = kind == CONTROL_VERSION ? atoi(text) : 0;
+        if (version > FORMAT_CONTROL) {
+            return STATUS_NEWER;
+        }
+        return version == FORMAT_CONTROL ? STATUS_OK : STATUS_UNSUPPORTED;
     }
     hang_up(l);
     frame_queue_free(&l->queue);
@@ -372,9 +373,10 @@ control_call(const char *path, const struct call *call, struct call_sink *sink)
     size_t count;
     char *args = json_write_sorted(call->args, &count);
     struct view text = text_view(args);
-    enum status st = !call_fits(call, text) ? STATUS_TOO_BIG
-                     : l.fd < 0             ? line_open(&l, path)
-                                            : STATUS_OK;
+    enum status st = call_fits(call, text) ? STATUS_OK : STATUS_TOO_BIG;
+    if (st == STATUS_OK && l.fd < 0) {
+        st = line_open(&l, path);
+    }
     if (st == STATUS_OK) {
         /* If the daemon refuses the call while it is being sent, its answer is still read. */
         enum status sent = put_call(&l, call, text);

@@ -221,8 +221,8 @@ loop_dial(struct loop *l, const char *url, int64_t timeout_ms,
           void (*done)(void *owner, enum status st, nng_stream *stream), void *owner,
           struct loop_dial **out)
 {
-    struct loop_dial *d = *out = NULL;
-    d = xcalloc(1, sizeof *d);
+    *out = NULL;
+    struct loop_dial *d = xcalloc(1, sizeof *d);
     *d = (struct loop_dial){.loop = l, .done = done, .owner = owner};
     int rc = nng_stream_dialer_alloc(&d->dialer, url);
     if (rc != 0 || !op_init(&d->op, l, dial_done, d)) {

@@ -228,7 +228,7 @@ sheet_read(struct view file, const char *name, struct sheet *out, char *error,
     /* A byte order mark would hide the opening quote of the first cell. */
     const size_t mark = text_begins((struct view){text, count}, "\xEF\xBB\xBF") ? 3 : 0;
     struct view all = {text + mark, count - mark};
-    if (st == STATUS_OK && count > 0 && memchr(text, 0, count) != NULL) {
+    if (count > 0 && memchr(text, 0, count) != NULL) {
         st = STATUS_MALFORMED;
         bad.reason = _("the file has zero bytes, so it is no table");
     }

@@ -169,7 +169,7 @@ read_line(const char *line, struct live_token *t)
     return true;
 }
 
-enum status
+void
 live_tokens_add(struct live_tokens *tokens, const struct live_token *t)
 {
     if (tokens->places == NULL) {
@@ -180,7 +180,6 @@ live_tokens_add(struct live_tokens *tokens, const struct live_token *t)
         json_object_set_new(tokens->places, t->id, json_integer((json_int_t)tokens->count));
     }
     tokens->at[tokens->count++] = *t;
-    return STATUS_OK;
 }
 
 void
@@ -210,13 +209,13 @@ live_tokens_read(struct view file, struct live_tokens *out, size_t *line)
         if (strlen(text) != count || !read_line(text, &t)) {
             return STATUS_MALFORMED;
         }
-        TRY(live_tokens_add(out, &t));
+        live_tokens_add(out, &t);
         at += count + 1;
     }
     return STATUS_OK;
 }
 
-enum status
+void
 live_tokens_write(const struct live_tokens *tokens, char **out, size_t *size)
 {
     size_t room = tokens->count * LINE_CHARS + 1;
@@ -241,7 +240,6 @@ live_tokens_write(const struct live_tokens *tokens, char **out, size_t *size)
                      t->revoked_s, t->name);
         *size += (size_t)n;
     }
-    return STATUS_OK;
 }
 
 enum live_token_state

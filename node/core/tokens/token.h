@@ -77,8 +77,8 @@ struct live_tokens {
     json_t *places; /* by ID: the index of the first token that has it */
 };
 
-/* Append a copy of a token.  STATUS_NO_MEMORY. */
-MUST_USE enum status live_tokens_add(struct live_tokens *tokens, const struct live_token *t);
+/* Append a copy of a token. */
+void live_tokens_add(struct live_tokens *tokens, const struct live_token *t);
 void live_tokens_clear(struct live_tokens *tokens);
 
 /* "doctor" and so on; "" for LIVE_NOBODY.  Static. */
@@ -111,9 +111,8 @@ void live_token_of_client(const char *issuer, struct live_token *out);
  * ",bound", ",member=CODE", ",expires=TIME" and ",patients=N", so a release that cannot enforce
  * them refuses the file. STATUS_MALFORMED: *line is the number of the wrong one. */
 MUST_USE enum status live_tokens_read(struct view file, struct live_tokens *out, size_t *line);
-/* Write the same; the caller frees *out.  STATUS_NO_MEMORY. */
-MUST_USE enum status live_tokens_write(const struct live_tokens *tokens, char **out,
-                                       size_t *size);
+/* Write the same; the caller frees *out. */
+void live_tokens_write(const struct live_tokens *tokens, char **out, size_t *size);
 
 /* Translate the `what` of a line of the token log (changes_io.h). */
 const char *live_token_change_words(const char *what);

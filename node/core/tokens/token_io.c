@@ -46,8 +46,9 @@ tokens_save(const char *home, const struct live_tokens *tokens, char error[FILE_
     char path[FILE_PATH_CHARS_MAX], *text;
     size_t count;
     snprintf(path, sizeof path, "%s/tokens", home);
-    enum status st = live_tokens_write(tokens, &text, &count);
-    THEN(st, owner_io_write(home, path, (struct view){(uint8_t *)text, count}, error));
+    live_tokens_write(tokens, &text, &count);
+    const enum status st =
+        owner_io_write(home, path, (struct view){(uint8_t *)text, count}, error);
     free(text);
     return st;
 }

@@ -74,12 +74,11 @@ is_as_proven(struct checking *k, const Hr__Decision__Input *given, const Hr__Pol
     pb_box_init(&box);
     Hr__Decision__Input *made =
         decision_input(k->charter, &c, policy->pack, k->report, item, &box.arena);
-    enum status st = made == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     if (made != NULL) {
         take_annex(k, policy, c.at_s, given, made);
-        st = pb_compare(&made->base, &given->base, &same);
+        same = pb_equal(&made->base, &given->base);
     }
-    k->no_memory = k->no_memory || st != STATUS_OK;
+    k->no_memory = k->no_memory || made == NULL;
     pb_close(&box);
     return same;
 }

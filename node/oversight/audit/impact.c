@@ -243,7 +243,7 @@ take_decided(struct impact *m, const struct policy_set *policy, const Hr__Decide
         m->quality, input->issuer->code, input->item == NULL ? "" : input->item, at_s,
         input->result == NULL ? NULL : input->result->examined_at, &box.arena, &today);
     if (st == STATUS_OK && today != NULL && input->quality != NULL) {
-        st = pb_compare(&today->base, &input->quality->base, &same);
+        same = pb_equal(&today->base, &input->quality->base);
     }
     if (st == STATUS_OK && (!same || declares)) {
         st = compare(m, policy, d, at_s, today, row);

@@ -298,17 +298,14 @@ tokens(void *ctx)
     }
     json_decref(c->token_clients);
     c->token_clients = json_incref(now);
-    bool whole = tokens_load(c->home, &c->tokens, error);
-    if (!whole) {
+    if (!tokens_load(c->home, &c->tokens, error)) {
         fprintf(stderr, "%s\n", error);
+        c->tokens_seen = (struct file_seen){0}; /* The next request tries again. */
     }
     for (void *at = json_object_iter(now); at != NULL; at = json_object_iter_next(now, at)) {
         struct live_token client;
         live_token_of_client(json_object_iter_key(at), &client);
-        whole &= live_tokens_add(&c->tokens, &client) == STATUS_OK;
-    }
-    if (!whole) {
-        c->tokens_seen = (struct file_seen){0}; /* The next request tries again. */
+        live_tokens_add(&c->tokens, &client);
     }
     return &c->tokens;
 }

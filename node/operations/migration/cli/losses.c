@@ -264,22 +264,20 @@ cut_tokens(const struct loss_search *s)
     const struct live_tokens *all = s->kept_tokens;
     const int64_t now_s = (int64_t)time(NULL);
     struct live_tokens kept = {0};
-    enum status st = STATUS_OK;
     if (s->format >= 6 || all->count <= EARLIER_MAX) {
         return STATUS_OK;
     }
     for (unsigned rank = RANK_ESSENTIAL; rank < RANKS; rank++) {
         for (size_t i = 0; i < all->count && kept.count < KEPT; i++) {
             if (rank_of(&all->at[i], now_s) == rank) {
-                THEN(st, live_tokens_add(&kept, &all->at[i]));
+                live_tokens_add(&kept, &all->at[i]);
             }
         }
     }
-    THEN(st,
-         add_loss(
-             s, "tokens", "tokens", all->count - kept.count,
-             _("The earlier release holds only 512 access tokens, so all but 480 are deleted: "
-               "first the revoked and expired ones, then the newest of physicians.")));
+    const enum status st = add_loss(
+        s, "tokens", "tokens", all->count - kept.count,
+        _("The earlier release holds only 512 access tokens, so all but 480 are deleted: "
+          "first the revoked and expired ones, then the newest of physicians."));
     live_tokens_clear(s->kept_tokens);
     *s->kept_tokens = kept;
     return st;

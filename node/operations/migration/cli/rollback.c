@@ -197,7 +197,7 @@ write_tokens(struct rollback *r)
     if (access(path, F_OK) != 0) {
         return STATUS_OK;
     }
-    TRY(live_tokens_write(&r->kept_tokens, &text, &count));
+    live_tokens_write(&r->kept_tokens, &text, &count);
     const enum status st =
         file_write(path, (struct view){(uint8_t *)text, count}, 0600, true, r->error);
     free(text);

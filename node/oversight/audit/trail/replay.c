@@ -99,15 +99,9 @@ facts_of(struct replaying *p, const struct charter *c)
 }
 
 static bool
-is_same(struct replaying *p, const void *a, const void *b)
+is_same(const void *a, const void *b)
 {
-    bool same = false;
-    if (a == NULL || b == NULL) {
-        return a == b;
-    }
-    enum status st = pb_compare(a, b, &same);
-    p->memory->trouble = st == STATUS_OK ? p->memory->trouble : st;
-    return same;
+    return a == NULL || b == NULL ? a == b : pb_equal(a, b);
 }
 
 /* Whether the policy document had the rules in force on the day of the decision. */
@@ -150,10 +144,10 @@ compare_with(struct replaying *p, enum charter_kind kind, const struct charter *
             (is->has_in_force_from != was->has_in_force_from ||
              (is->has_in_force_from && is->in_force_from != was->in_force_from));
     } else if (kind == CHARTER_MEMBERS) {
-        wrong[PART_ISSUER] = wrong[PART_ISSUER] && !is_same(p, is->issuer, was->issuer);
-        wrong[PART_RECEIVER] = wrong[PART_RECEIVER] && !is_same(p, is->receiver, was->receiver);
+        wrong[PART_ISSUER] = wrong[PART_ISSUER] && !is_same(is->issuer, was->issuer);
+        wrong[PART_RECEIVER] = wrong[PART_RECEIVER] && !is_same(is->receiver, was->receiver);
     } else {
-        wrong[PART_QUALITY] = wrong[PART_QUALITY] && !is_same(p, is->quality, was->quality);
+        wrong[PART_QUALITY] = wrong[PART_QUALITY] && !is_same(is->quality, was->quality);
     }
 }
 

@@ -125,9 +125,7 @@ add_to_list(struct publisher *p, struct view name, Hr__TakenBack *one, bool *cha
     TRY(read_list(p, name, &old));
     size_t skip = old.n_items < TAKEN_BACK_MAX ? 0 : old.n_items - TAKEN_BACK_MAX + 1;
     for (size_t i = skip; i < old.n_items; i++) {
-        bool is_same;
-        TRY(pb_compare(&old.items[i]->base, &one->base, &is_same));
-        if (is_same) {
+        if (pb_equal(&old.items[i]->base, &one->base)) {
             return STATUS_OK;
         }
         items[list.n_items++] = old.items[i];
