@@ -269,3 +269,21 @@ report_join(struct report_arena *a, char *old, const char *between, char *more)
     memcpy(out + n + m, more, k + 1);
     return out;
 }
+
+Hr__Report *
+report_editable(struct report_arena *arena, const Hr__Report *report)
+{
+    Hr__Report *out = report_alloc(arena, sizeof *out);
+    Hr__Item **items = report_alloc(arena, (report->n_items + 1) * sizeof *items);
+    Hr__Item *copies = report_alloc(arena, (report->n_items + 1) * sizeof *copies);
+    if (out == NULL || items == NULL || copies == NULL) {
+        return NULL;
+    }
+    *out = *report;
+    out->items = items;
+    for (size_t i = 0; i < report->n_items; i++) {
+        copies[i] = *report->items[i];
+        items[i] = &copies[i];
+    }
+    return out;
+}

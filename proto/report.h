@@ -57,4 +57,7 @@ bool report_add_flag(struct report_arena *a, Hr__Item *item, char *flag);
 /* Append `more` to the text `old`, with `between` between them.  Never returns NULL. */
 char *report_join(struct report_arena *a, char *old, const char *between, char *more);
 
+/* Make a shallow copy whose items can be changed.  NULL: the arena is full. */
+Hr__Report *report_editable(struct report_arena *arena, const Hr__Report *report);
+
 #endif

@@ -95,6 +95,16 @@ text_is_utf8(struct view v, size_t *bad_at)
 }
 
 bool
+text_is_ascii(struct view v)
+{
+    size_t at = 0;
+    while (at < v.count && v.bytes[at] < 0x80) {
+        at++;
+    }
+    return at == v.count;
+}
+
+bool
 text_is_printable(uint32_t p)
 {
     if (p < 0x20 || (p >= 0x7F && p < 0xA0)) {

@@ -23,6 +23,7 @@ size_t text_put(uint32_t point, uint8_t out[4]);
 /* Return whether all of `v` is UTF-8.  `*bad_at`, unless NULL, is the place of
  * the first byte that is not, or v.count. */
 bool text_is_utf8(struct view v, size_t *bad_at);
+bool text_is_ascii(struct view v);
 
 /* Return whether `point` may be shown to a person: no control character, no surrogate, no
  * noncharacter, no character that changes the direction of text. */

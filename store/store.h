@@ -79,6 +79,13 @@ struct store_options {
 MUST_USE enum status store_open(const char *path, const struct store_options *options,
                                 struct store **out);
 
+/* Does this status of store_open say that the data file is gone, with or without its folder? */
+static inline bool
+store_is_lost(enum status st)
+{
+    return st == STATUS_LOST || st == STATUS_NOT_FOUND;
+}
+
 /* STATUS_UNSUPPORTED: the directory lies on a file system on which store_open refuses. */
 MUST_USE enum status store_check_place(const char *path);
 

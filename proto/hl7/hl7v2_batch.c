@@ -13,13 +13,6 @@ hl7_batch_begin(struct hl7_batch *b, struct view file)
     *b = (struct hl7_batch){.rest = file};
 }
 
-static void
-advance(struct view *v, size_t n)
-{
-    v->bytes += n;
-    v->count -= n;
-}
-
 static struct view
 without_bom(struct view v)
 {
@@ -58,7 +51,7 @@ hl7_begins(struct view v)
 {
     char name[4];
     if (v.count >= 3 && memcmp(v.bytes, "\xEF\xBB\xBF", 3) == 0) {
-        advance(&v, 3);
+        v = view_from(v, 3);
     }
     return v.count > 0 && v.bytes[0] >= 'A' && v.bytes[0] <= 'z' &&
            (hl7_is_header(v) || is_envelope(v, name));
@@ -78,7 +71,7 @@ next_line(struct view v)
 {
     struct view rest = v;
     while (rest.count > 0 && !ends_line(rest)) {
-        advance(&rest, 1);
+        rest = view_from(rest, 1);
     }
     return (struct view){v.bytes, v.count - rest.count};
 }
@@ -126,14 +119,14 @@ take_message(struct hl7_batch *b, struct hl7_record *r)
     struct view line = next_line(v);
     char name[4];
     for (;;) {
-        advance(&v, line.count);
+        v = view_from(v, line.count);
         bool framed = false;
         while (v.count > 0 && ends_line(v)) {
             framed = framed || v.bytes[0] == MLLP_BEGIN || v.bytes[0] == MLLP_END;
             if (framed) {
                 break;
             }
-            advance(&v, 1);
+            v = view_from(v, 1);
         }
         line = next_line(v);
         if (v.count == 0 || framed || hl7_is_header(line) || is_envelope(line, name)) {
@@ -155,7 +148,7 @@ hl7_batch_next(struct hl7_batch *b, struct hl7_record *r)
     *r = (struct hl7_record){.number = b->messages};
     while (b->rest.count > 0) {
         if (ends_line(b->rest) || b->rest.bytes[0] == MLLP_BEGIN) {
-            advance(&b->rest, 1);
+            b->rest = view_from(b->rest, 1);
             continue;
         }
         struct view line = next_line(b->rest);
@@ -164,7 +157,7 @@ hl7_batch_next(struct hl7_batch *b, struct hl7_record *r)
             return true;
         }
         if (is_envelope(line, name)) {
-            advance(&b->rest, line.count);
+            b->rest = view_from(b->rest, line.count);
             if (take_envelope(b, line, name, r)) {
                 return true;
             }
@@ -179,9 +172,9 @@ hl7_batch_next(struct hl7_batch *b, struct hl7_record *r)
                 break;
             }
             solid += text_trim(without_bom(line)).count;
-            advance(&b->rest, line.count);
+            b->rest = view_from(b->rest, line.count);
             while (b->rest.count > 0 && ends_line(b->rest)) {
-                advance(&b->rest, 1);
+                b->rest = view_from(b->rest, 1);
             }
         }
         if (solid > 0) {
@@ -209,9 +202,9 @@ hl7_is_likely(struct view file)
             return true;
         }
         lines += line.count > 0;
-        advance(&file, line.count);
+        file = view_from(file, line.count);
         while (file.count > 0 && ends_line(file)) {
-            advance(&file, 1);
+            file = view_from(file, 1);
         }
     }
     return false;

@@ -29,13 +29,6 @@ keep(struct mllp_reader *r, struct view v)
     r->count += v.count;
 }
 
-static void
-advance(struct view *v, size_t n)
-{
-    v->bytes += n;
-    v->count -= n;
-}
-
 /* Forget what stands before the last message that begins in the frame: its sender gave it up
  * without an end. */
 static void
@@ -82,7 +75,7 @@ take_open(struct mllp_reader *r, struct view *input, bool *ended)
     const uint8_t *found = memchr(input->bytes, MLLP_END, input->count);
     size_t n = found == NULL ? input->count : (size_t)(found - input->bytes);
     keep(r, (struct view){input->bytes, n});
-    advance(input, found == NULL ? n : n + 1);
+    *input = view_from(*input, found == NULL ? n : n + 1);
     if (found != NULL) {
         *ended =
             r->count == 0 || r->bytes[r->count - 1] == '\r' || r->bytes[r->count - 1] == '\n';
@@ -100,7 +93,8 @@ mllp_take(struct mllp_reader *r, struct view *input, struct mllp_frame *out)
         } else {
             const uint8_t *found = memchr(input->bytes, MLLP_BEGIN, input->count);
             r->open = found != NULL;
-            advance(input, found == NULL ? input->count : (size_t)(found - input->bytes) + 1);
+            *input = view_from(*input, found == NULL ? input->count
+                                                     : (size_t)(found - input->bytes) + 1);
         }
         if (ended) {
             mllp_end(r, out);

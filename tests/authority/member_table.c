@@ -42,10 +42,10 @@ test_a_table_of_members_says_the_same_as_yaml(void **state)
     assert_true(same_row(&table, &yaml, "h2"));
     struct charter *c = charter_of(&table);
     const Hr__MemberRow *h1 = charter_member(c, "h1"), *h2 = charter_member(c, "h2");
-    const Hr__Listing *listings[4];
-    assert_int_equal(charter_listings(h1, "p-1", listings, 4), 2);
-    assert_string_equal(listings[1]->reason, "late");
-    assert_int_equal(charter_listings(h1, "p-2", listings, 4), 0);
+    assert_int_equal(h1->n_listings, 2);
+    assert_string_equal(h1->listings[0]->pack, "p-1");
+    assert_string_equal(h1->listings[1]->pack, "p-1");
+    assert_string_equal(h1->listings[1]->reason, "late");
     assert_true(h2->alliances_known && h2->n_alliances == 0);
     assert_true(h2->listings_known && h2->n_listings == 0);
     assert_int_equal(h2->assessed, 2);

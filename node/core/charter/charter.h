@@ -285,13 +285,10 @@ size_t charter_cosigned(const struct charter *c, const char *institution,
 bool charter_clock_is_slow(const struct charter *c, const char *institution,
                            const struct note *note, int64_t now_s);
 
-/* The listing periods of a member for this pack, in the order of the document.  Fills out[0
- * .. min(max, n)) and returns n.  If n is 0, row->listings_known says whether the member is
- * on no list or its listings are unknown. */
-size_t charter_listings(const Hr__MemberRow *m, const char *pack, const Hr__Listing **out,
-                        size_t max);
-
 /* ---- quality -------------------------------------------------------------- */
+
+/* Whether the row, which may be NULL, has a round of this organiser, day and result. */
+bool charter_has_round(const Hr__QualityRow *q, const Hr__Round *r);
 
 /* The quality row of an item of an institution; with item "", the row of the institution as
  * a whole.  NULL if nothing is known. */

@@ -239,19 +239,6 @@ mean_member(struct diff *d, const Hr__MemberRow *a, const Hr__MemberRow *b)
 
 /* ---- quality -------------------------------------------------------------------- */
 
-static bool
-has_round(const Hr__QualityRow *q, const Hr__Round *r)
-{
-    for (size_t i = 0; q != NULL && i < q->n_rounds; i++) {
-        const Hr__Round *o = q->rounds[i];
-        if (strcmp(o->organiser, r->organiser) == 0 && strcmp(o->date, r->date) == 0 &&
-            o->passed == r->passed) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Whether the row has a round of this organiser and day, whatever its result. */
 static bool
 has_same_round(const Hr__QualityRow *q, const Hr__Round *r)
@@ -273,7 +260,7 @@ mean_rounds(struct diff *d, const char *name, const Hr__QualityRow *a, const Hr_
     for (size_t i = 0; b != NULL && i < b->n_rounds; i++) {
         const Hr__Round *r = b->rounds[i];
         bool past = strcmp(r->date, issued) <= 0;
-        if (has_round(a, r)) {
+        if (charter_has_round(a, r)) {
             continue;
         }
         if (!r->passed && past) {

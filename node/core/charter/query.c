@@ -308,22 +308,19 @@ charter_log_key_set(const Hr__MemberRow *m, const uint8_t log_public[KEY_BYTES])
     return NULL;
 }
 
-size_t
-charter_listings(const Hr__MemberRow *m, const char *pack, const Hr__Listing **out, size_t max)
+/* ---- quality -------------------------------------------------------------- */
+
+bool
+charter_has_round(const Hr__QualityRow *q, const Hr__Round *r)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < m->n_listings; i++) {
-        if (strcmp(m->listings[i]->pack, pack) == 0) {
-            if (count < max) {
-                out[count] = m->listings[i];
-            }
-            count++;
+    for (size_t i = 0; q != NULL && i < q->n_rounds; i++) {
+        if (strcmp(q->rounds[i]->organiser, r->organiser) == 0 &&
+            strcmp(q->rounds[i]->date, r->date) == 0 && q->rounds[i]->passed == r->passed) {
+            return true;
         }
     }
-    return count;
+    return false;
 }
-
-/* ---- quality -------------------------------------------------------------- */
 
 /* The order of compare_key, without building the row's key: every decision searches here. */
 static int

@@ -24,10 +24,7 @@ known_lines(const struct charter *c, enum charter_kind kind, const struct note *
     struct note_key *keys = xcalloc(CHARTER_KEYS_MAX, sizeof *keys);
     for (size_t r = 0; c != NULL && r < c->root_count; r++) {
         size_t count = 0;
-        uint32_t threshold;
-        if (charter_root_keys(&c->roots[r]->doc, kind, keys, &count, &threshold) != STATUS_OK) {
-            continue;
-        }
+        charter_add_root_keys(&c->roots[r]->doc, kind, keys, &count);
         for (size_t i = 0; i < note->signature_count; i++) {
             const struct note_signature *s = &note->signatures[i];
             for (size_t k = 0; k < count && (lines >> i & 1) == 0; k++) {

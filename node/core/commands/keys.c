@@ -34,16 +34,6 @@ state_text(const struct keychoice *choice, const Hr__MemberRow *row,
     return k->revoked ? _("revoked since") : "ended";
 }
 
-/* STATUS_NOT_FOUND means that its folder is gone too. */
-static bool
-store_is_lost(const struct cli *cli)
-{
-    struct beside b;
-    const enum status st = beside_open(cli, &b);
-    beside_close(&b);
-    return st == STATUS_LOST || st == STATUS_NOT_FOUND;
-}
-
 static int
 show_network(struct cli *cli, const struct config *c, const char *network,
              const struct seeds *seeds)
@@ -58,7 +48,10 @@ show_network(struct cli *cli, const struct config *c, const char *network,
         keys_public(&keys, &all[i]);
         keys_wipe(&keys);
     }
-    if (store_is_lost(cli)) {
+    struct beside b;
+    const enum status st = beside_open(cli, &b);
+    beside_close(&b);
+    if (store_is_lost(st)) {
         return cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, status_text(STATUS_LOST));
     }
     (void)!beside_charter(cli, network, &charter);

@@ -70,8 +70,8 @@ directory_is_empty(const char *path)
     return empty;
 }
 
-static bool
-has(const char *home, const char *name)
+bool
+home_io_has(const char *home, const char *name)
 {
     char path[HOME_IO_PATH_CHARS];
 
@@ -81,7 +81,7 @@ has(const char *home, const char *name)
 static bool
 is_unfinished(const char *home)
 {
-    return has(home, HOME_IO_FIRST_CONFIG) && !has(home, "config.yaml");
+    return home_io_has(home, HOME_IO_FIRST_CONFIG) && !home_io_has(home, "config.yaml");
 }
 
 bool
@@ -245,7 +245,7 @@ home_io_own(const char *path, struct home **out, pid_t *holder, char error[HOME_
         return st;
     }
     st = owner_io_may_run(path, error);
-    if (st == STATUS_NOT_FOUND && has(path, "seed")) {
+    if (st == STATUS_NOT_FOUND && home_io_has(path, "seed")) {
         return refuse(STATUS_LOST, error, "%s/store: %s", path, status_text(STATUS_LOST));
     }
     if (st == STATUS_NOT_FOUND || is_unfinished(path)) {

@@ -39,6 +39,9 @@ MUST_USE enum status home_io_create(const char *path, char error[HOME_IO_ERROR_C
 #define HOME_IO_FIRST_CONFIG "config.yaml.init"
 MUST_USE enum status home_io_begin(const char *path, char error[HOME_IO_ERROR_CHARS]);
 
+/* Whether the folder has a file or folder of this name. */
+bool home_io_has(const char *home, const char *name);
+
 /* Whether `path` is a home: it has a store directory, and its `init` has finished. */
 bool home_io_is_home(const char *path);
 

@@ -339,10 +339,8 @@ is_sentence(struct view v)
 {
     struct civil day;
     static const char *const signs[] = {"。", "；", "以下空白", ":"};
-    bool chinese = false, found = false;
-    for (size_t i = 0; i < v.count; i++) {
-        chinese = chinese || v.bytes[i] >= 0x80;
-    }
+    const bool chinese = !text_is_ascii(v);
+    bool found = false;
     for (size_t i = 0; chinese && !found && i < sizeof signs / sizeof *signs; i++) {
         found = text_has(v, signs[i]);
     }

@@ -3,31 +3,12 @@
 #include "proto/base.h"
 #include <sodium.h>
 
-/* A copy whose items can be changed; NULL: the arena is full. */
-static Hr__Report *
-copy_of(struct report_arena *arena, const Hr__Report *report)
-{
-    Hr__Report *out = report_alloc(arena, sizeof *out);
-    Hr__Item **items = report_alloc(arena, (report->n_items + 1) * sizeof *items);
-    Hr__Item *copies = report_alloc(arena, (report->n_items + 1) * sizeof *copies);
-    if (out == NULL || items == NULL || copies == NULL) {
-        return NULL;
-    }
-    *out = *report;
-    out->items = items;
-    for (size_t i = 0; i < report->n_items; i++) {
-        copies[i] = *report->items[i];
-        items[i] = &copies[i];
-    }
-    return out;
-}
-
 static char none[] = "";
 
 const Hr__Report *
 report_version2(struct report_arena *arena, const Hr__Report *report)
 {
-    Hr__Report *out = copy_of(arena, report);
+    Hr__Report *out = report_editable(arena, report);
     for (size_t i = 0; out != NULL && i < out->n_items; i++) {
         Hr__Item *item = out->items[i];
         item->specimen_id = item->specimen_site = item->specimen_state = item->organism =
@@ -45,7 +26,7 @@ const Hr__Report *
 report_version1(struct report_arena *arena, const Hr__Report *report)
 {
     const Hr__Report *newer = report_version2(arena, report);
-    Hr__Report *out = newer == NULL ? NULL : copy_of(arena, newer);
+    Hr__Report *out = newer == NULL ? NULL : report_editable(arena, newer);
     if (out == NULL) {
         return NULL;
     }

@@ -35,13 +35,6 @@ is_scheduled(const struct dirent *entry)
     return schedule_name_owner(entry->d_name) > 0;
 }
 
-static bool
-has_file(const char *folder, const char *name)
-{
-    char path[HOME_IO_PATH_CHARS];
-    return home_io_path(folder, name, path) == STATUS_OK && access(path, F_OK) == 0;
-}
-
 static struct listing
 list_target(const char *target)
 {
@@ -52,7 +45,7 @@ list_target(const char *target)
         char path[HOME_IO_PATH_CHARS];
         struct dirent *entry = l.at[i];
         if (home_io_path(target, entry->d_name, path) == STATUS_OK &&
-            has_file(path, SUPERSEDED)) {
+            home_io_has(path, SUPERSEDED)) {
             for (int k = i; k > marked; k--) {
                 l.at[k] = l.at[k - 1];
             }
@@ -85,13 +78,13 @@ find_newest(const char *from, char out[HOME_IO_PATH_CHARS], char error[BACKUP_ER
     const char *newest = NULL;
     enum status st = STATUS_OK;
     snprintf(out, HOME_IO_PATH_CHARS, "%s", from);
-    if (has_file(from, BACKUP_LIST)) {
+    if (home_io_has(from, BACKUP_LIST)) {
         return STATUS_OK;
     }
     const struct listing l = list_target(from);
     for (int i = 0; st == STATUS_OK && i < l.count; i++) {
         const char *name = l.at[i]->d_name;
-        if (home_io_path(from, name, path) != STATUS_OK || !has_file(path, BACKUP_LIST)) {
+        if (home_io_path(from, name, path) != STATUS_OK || !home_io_has(path, BACKUP_LIST)) {
             continue;
         }
         if (newest != NULL && !same_owner(newest, name)) {
@@ -111,7 +104,7 @@ backup_in_target(const char *from, char out[HOME_IO_PATH_CHARS], char error[BACK
 {
     char inner[HOME_IO_PATH_CHARS];
     TRY(find_newest(from, out, error));
-    if (has_file(out, BACKUP_LIST) || !has_file(from, BACKUP_SUBFOLDER)) {
+    if (home_io_has(out, BACKUP_LIST) || !home_io_has(from, BACKUP_SUBFOLDER)) {
         return STATUS_OK;
     }
     TRY(backup_path(from, BACKUP_SUBFOLDER, inner, error));
@@ -128,8 +121,8 @@ supersede_later_names(const char *target, const char *current, char *error)
     for (int i = 0; st == STATUS_OK && i < l.count; i++) {
         const char *name = l.at[i]->d_name;
         if (same_owner(name, current) && strcmp(name, current) > 0 &&
-            home_io_path(target, name, folder) == STATUS_OK && has_file(folder, BACKUP_LIST) &&
-            !has_file(folder, SUPERSEDED)) {
+            home_io_path(target, name, folder) == STATUS_OK &&
+            home_io_has(folder, BACKUP_LIST) && !home_io_has(folder, SUPERSEDED)) {
             st = backup_path(folder, SUPERSEDED, path, error);
             THEN(st, file_write_own(path, text_view(""), 0600, 0, error));
         }
@@ -180,7 +173,7 @@ prune(const struct config *c, const char *current, uint32_t keep)
             !S_ISDIR(sb.st_mode)) {
             continue;
         }
-        if (!has_file(path, BACKUP_LIST) && has_file(path, BACKUP_BEGUN)) {
+        if (!home_io_has(path, BACKUP_LIST) && home_io_has(path, BACKUP_BEGUN)) {
             backup_remove(path);
         } else if (backup_read_list(path, b, error) == STATUS_OK &&
                    strcmp(b->institution, c->institution) == 0 && ++kept > keep) {

@@ -179,8 +179,7 @@ is_no_dot(const struct dirent *d)
 static bool
 has_tiles(const char *folder)
 {
-    char path[HOME_IO_PATH_CHARS];
-    return home_io_path(folder, "tile", path) == STATUS_OK && access(path, F_OK) == 0;
+    return home_io_has(folder, "tile");
 }
 
 /* A folder of logs: each of its folders that has a checkpoint, or lost it. */

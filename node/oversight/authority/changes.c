@@ -510,18 +510,6 @@ say_fields(struct comparing *c, const Hr__MemberRow *m, const json_t *fields)
 
 /* ---- quality ---- */
 
-static bool
-has_round(const Hr__QualityRow *q, const Hr__Round *r)
-{
-    for (size_t i = 0; q != NULL && i < q->n_rounds; i++) {
-        if (strcmp(q->rounds[i]->organiser, r->organiser) == 0 &&
-            strcmp(q->rounds[i]->date, r->date) == 0 && q->rounds[i]->passed == r->passed) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void
 say_failure(struct comparing *c, const Hr__QualityRow *q, const Hr__Round *r)
 {
@@ -549,7 +537,8 @@ compare_quality(struct comparing *c, const struct charter_document *draft, char 
         st = charter_row_open(&draft->header, draft->rows[i], &box, reason);
         const Hr__QualityRow *q = st == STATUS_OK ? (const Hr__QualityRow *)box.message : NULL;
         for (size_t k = 0; q != NULL && k < q->n_rounds; k++) {
-            if (!has_round(charter_quality(c->before, q->institution, q->item), q->rounds[k])) {
+            if (!charter_has_round(charter_quality(c->before, q->institution, q->item),
+                                   q->rounds[k])) {
                 ++*(q->rounds[k]->passed ? &passed : &failed);
                 if (!q->rounds[k]->passed) {
                     say_failure(c, q, q->rounds[k]);

@@ -15,16 +15,6 @@ static const char mark[] = "huren network keys v2";
 
 /* ---- reading ---- */
 
-static struct view
-take_word(struct view *rest)
-{
-    const uint8_t *blank = memchr(rest->bytes, ' ', rest->count);
-    struct view word = {rest->bytes,
-                        blank == NULL ? rest->count : (size_t)(blank - rest->bytes)};
-    *rest = view_from(*rest, word.count + (blank != NULL));
-    return word;
-}
-
 static bool
 read_bytes(struct view text, uint8_t *out, size_t wanted)
 {
@@ -38,9 +28,9 @@ read_epoch(struct network_keys_file *f, struct view line)
     uint64_t number, from, ended;
     size_t i = f->keys.count;
     if (i == NETWORK_KEY_EPOCHS_MAX ||
-        line_decimal(take_word(&line), UINT32_MAX, &number) != STATUS_OK ||
-        !read_bytes(take_word(&line), f->epochs[i].check, NETWORK_KEY_CHECK_BYTES) ||
-        line_decimal(take_word(&line), INT64_MAX, &from) != STATUS_OK ||
+        line_decimal(line_take_word(&line), UINT32_MAX, &number) != STATUS_OK ||
+        !read_bytes(line_take_word(&line), f->epochs[i].check, NETWORK_KEY_CHECK_BYTES) ||
+        line_decimal(line_take_word(&line), INT64_MAX, &from) != STATUS_OK ||
         line_decimal(line, INT64_MAX, &ended) != STATUS_OK || (ended != 0 && ended < from) ||
         number <= (i == 0 ? 0 : f->keys.epochs[i - 1].key.epoch) ||
         (i > 0 && f->keys.epochs[i - 1].ended_s == 0)) {
@@ -60,7 +50,7 @@ read_copy(struct network_keys_file *f, struct view line)
         return false;
     }
     size_t i = e->count++;
-    return read_bytes(take_word(&line), e->copies[i].official, KEY_BYTES) &&
+    return read_bytes(line_take_word(&line), e->copies[i].official, KEY_BYTES) &&
            read_bytes(line, e->copies[i].sealed, NETWORK_KEY_SEALED_BYTES);
 }
 
@@ -82,7 +72,7 @@ decode(struct network_keys_file *f, struct view text, const char *network)
     bool good = true;
     while (good && rest.count > 0) {
         good = line_take(&rest, &line) == STATUS_OK;
-        struct view word = good ? take_word(&line) : text_view("");
+        struct view word = good ? line_take_word(&line) : text_view("");
         good = text_is(word, "epoch") ? read_epoch(f, line)
                                       : text_is(word, "for") && read_copy(f, line);
     }

@@ -211,15 +211,6 @@ is_loinc(const struct tree *coded)
     return strcmp(tree_attribute(coded, "codeSystem"), "2.16.840.1.113883.6.1") == 0;
 }
 
-static bool
-is_ascii(const char *text)
-{
-    while (*text != '\0' && (uint8_t)*text < 0x80) {
-        text++;
-    }
-    return *text == '\0';
-}
-
 /* Hospitals put a test's name or code into either of the two data elements.  An ASCII text is
  * taken as the code, unless the test has one already. */
 static void
@@ -229,7 +220,7 @@ read_test(struct clinical *c, struct outline_code *test, const struct tree *obse
     const char *text = outline_or(node_text(c, value), node_attribute(c, value, "", "value"));
     const char *code = node_attribute(c, value, "", "code");
     const char *name = node_attribute(c, value, "", "displayName");
-    if (is_ascii(text) && !outline_has(test->code)) {
+    if (text_is_ascii(text_view(text)) && !outline_has(test->code)) {
         code = outline_or(code, text);
     } else {
         name = outline_or(name, text);

@@ -288,10 +288,7 @@ import_charset(const struct import_options *o, struct view message)
     const struct charset_hints hints = {.stated = hl7_stated_charset(message, &name),
                                         .preferred = preferred_charset(o, message),
                                         .usual = charset_usual(message)};
-    bool plain = true; /* ASCII only, which does not show what the sender reads */
-    for (size_t i = 0; i < message.count && plain; i++) {
-        plain = message.bytes[i] < 0x80;
-    }
+    const bool plain = text_is_ascii(message); /* This does not show what the sender reads. */
     return plain && hints.stated != CHARSET_NONE ? hints.stated
            : plain                               ? hints.preferred
                                                  : charset_choose(message, &hints);

@@ -24,18 +24,12 @@ part_of(struct report_arena *arena, const Hr__Report *report, const bool *take)
 const Hr__Report *
 part_with_doubts(struct report_arena *arena, const Hr__Report *report, const bool *doubted)
 {
-    Hr__Report *copy = report_alloc(arena, sizeof *copy);
-    Hr__Item **items = report_alloc(arena, (report->n_items + 1) * sizeof *items);
-    Hr__Item *copies = report_alloc(arena, (report->n_items + 1) * sizeof *copies);
-    if (copy == NULL || items == NULL || copies == NULL) {
+    Hr__Report *copy = report_editable(arena, report);
+    if (copy == NULL) {
         return report;
     }
-    *copy = *report;
-    copy->items = items;
-    for (size_t i = 0; i < report->n_items; i++) {
-        copies[i] = *report->items[i];
-        copies[i].doubtful = copies[i].doubtful || doubted[i];
-        items[i] = &copies[i];
+    for (size_t i = 0; i < copy->n_items; i++) {
+        copy->items[i]->doubtful = copy->items[i]->doubtful || doubted[i];
     }
     return copy;
 }

@@ -128,11 +128,10 @@ covers(const Hr__Listing *l, const char *date)
 
 /* The listing periods for a pack.  Rules ask about two dates: that of the decision and that
  * of the examination (`examined`, may be "").  A long list is reduced to the last period
- * that covers each of them, and the last period of all. */
+ * that covers each of them, and the last period of all.  NULL: they are unknown. */
 static Hr__Decision__Listing *
 listings(const struct facts_source *g, const Hr__MemberRow *m)
 {
-    Hr__Decision__Listing *list = pb_new(g->memory, &hr__decision__listing__descriptor);
     const Hr__Listing *keep[3] = {NULL};
     size_t count = 0;
     for (size_t i = 0; i < m->n_listings; i++) {
@@ -145,6 +144,10 @@ listings(const struct facts_source *g, const Hr__MemberRow *m)
         keep[1] = g->examined[0] != '\0' && covers(l, g->examined) ? l : keep[1];
         keep[2] = l;
     }
+    if (count == 0 && !m->listings_known) {
+        return NULL;
+    }
+    Hr__Decision__Listing *list = pb_new(g->memory, &hr__decision__listing__descriptor);
     size_t room = count < LIST_MAX ? count : LIST_MAX;
     if (list == NULL ||
         (list->all = pb_new_list(g->memory, &hr__decision__period__descriptor, room)) == NULL) {
@@ -188,10 +191,7 @@ institution(const struct facts_source *g, const char *code, const char *other_co
     if (m->n_alliances > 0 || m->alliances_known) {
         o->alliances = alliances(g, m, other);
     }
-    const Hr__Listing *one;
-    if (m->listings_known || charter_listings(m, g->pack, &one, 1) > 0) {
-        o->listing = listings(g, m);
-    }
+    o->listing = listings(g, m);
     return o;
 }
 

@@ -155,15 +155,6 @@ phrase_heading(const struct desk *d, const struct line *l)
     return name;
 }
 
-static bool
-is_ascii(const char *text)
-{
-    while (*text != '\0' && (unsigned char)*text < 0x80) {
-        text++;
-    }
-    return *text == '\0';
-}
-
 /* Return whether the line is one order code, for which the hospital has given a name.  A
  * meaning with a dot lists catalog codes instead. */
 static bool
@@ -173,14 +164,15 @@ has_own_name(const struct line *l)
     LINE_PARTS (part, l) {
         named = named && (part->supplement || strcmp(part->said, l->parts->said) == 0);
     }
-    return named && !is_ascii(l->parts->said) && strchr(l->parts->said, '.') == NULL;
+    return named && !text_is_ascii(text_view(l->parts->said)) &&
+           strchr(l->parts->said, '.') == NULL;
 }
 
 struct phrase
 phrase_line(const struct desk *d, const struct line *l)
 {
     struct phrase out = {""};
-    if (modality_prefix(l->given) == NULL && !is_ascii(l->given)) {
+    if (modality_prefix(l->given) == NULL && !text_is_ascii(text_view(l->given))) {
         return phrase_of(l->given);
     }
     if (has_own_name(l)) {

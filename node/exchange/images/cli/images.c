@@ -230,9 +230,7 @@ work(void *ctx)
 static bool
 node_runs(const struct cli *cli)
 {
-    char control[HOME_IO_PATH_CHARS];
-    return home_io_path(cli->home, "control", control) == STATUS_OK &&
-           access(control, F_OK) == 0;
+    return home_io_has(cli->home, "control");
 }
 
 static int

@@ -41,8 +41,7 @@ path_of(const struct network *n, const char *origin, uint64_t leaf, const char *
 bool
 engine_parcels_are_here(const struct engine *e)
 {
-    char path[HOME_IO_PATH_CHARS];
-    return home_io_path(e->path, "images", path) == STATUS_OK && access(path, F_OK) == 0;
+    return home_io_has(e->path, "images");
 }
 
 bool

@@ -84,7 +84,7 @@ choose_release(struct rollback *r, struct store *now, struct store **copy)
         return STATUS_OK;
     }
     const enum status st = open_store(r, UPGRADE_COPY, copy);
-    TRY(st == STATUS_LOST ? STATUS_OK : none_is_fine(st));
+    TRY(store_is_lost(st) ? STATUS_OK : st);
     const struct release *before = reader_of(r, *copy);
     if (before != NULL && (r->release == NULL || before->form < r->release->form)) {
         r->release = before;
