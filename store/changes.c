@@ -59,7 +59,7 @@ record_sound(const struct run *r, struct view key)
     if (st != STATUS_OK || r->c->sealed_of == NULL) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st; /* a record may come before its entry */
     }
-    if (!r->c->sealed_of(NULL, log.origin, entry, sealed.bytes)) {
+    if (!r->c->sealed_of(log.origin, entry, sealed.bytes)) {
         return STATUS_CORRUPT;
     }
     return record_check(r->t, id, leaf, &sealed);

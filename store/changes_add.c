@@ -63,8 +63,7 @@ drop_handle(struct add *a, enum store_db db, struct view key, struct view value)
         }
         memcpy(handle, value.bytes + STORE_ROW_CHECK_BYTES, TOKEN_BYTES);
     } else if ((st = store_log_get(a->t, get_be32(key.bytes), &log)) != STATUS_OK ||
-               o->handle_of == NULL ||
-               !o->handle_of(o->handle_context, log.origin, value, handle)) {
+               o->handle_of == NULL || !o->handle_of(log.origin, value, handle)) {
         return st;
     }
     st = index_drop(a->t, get_be32(key.bytes), get_be64(key.bytes + 4), handle);

@@ -367,8 +367,7 @@ row_records(struct check *c, struct store_txn *t, struct view key, struct view v
     if (st != STATUS_OK) {
         return st;
     }
-    if (!o->sealed_of(o->sealed_context, view_of(c->origin, c->origin_chars), entry,
-                      sealed.bytes)) {
+    if (!o->sealed_of(view_of(c->origin, c->origin_chars), entry, sealed.bytes)) {
         check_report(c, "record", leaf, _("record of an entry that has none"));
         return STATUS_OK;
     }

@@ -27,7 +27,7 @@ struct store_check_totals {
 
 /* Gives the SHA-256 that the record of this entry must have, or returns false if the entry
  * has no record.  If the function is NULL, records are only counted. */
-typedef bool (*store_sealed_fn)(void *context, struct view origin, struct view entry,
+typedef bool (*store_sealed_fn)(struct view origin, struct view entry,
                                 uint8_t sealed[HASH_BYTES]);
 
 /* Reports progress: step `number` (one step for each log, then one for each table) has
@@ -48,7 +48,6 @@ struct store_check_options {
      * then names no row. */
     bool is_unwritten;
     store_sealed_fn sealed_of;
-    void *sealed_context;
     store_finding_fn finding; /* may be NULL */
     void *finding_context;
     store_step_fn step;   /* may be NULL */

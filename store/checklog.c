@@ -61,8 +61,7 @@ check_handles(struct check *c, struct store_txn *t, const struct store_log *log,
             break;
         }
         if (o->handle_of != NULL &&
-            o->handle_of(o->handle_context, view_of(c->origin, c->origin_chars), entries[i],
-                         handle)) {
+            o->handle_of(view_of(c->origin, c->origin_chars), entries[i], handle)) {
             st = expect_row(c, t, log->id, leaf, handle);
         }
         if (st == STATUS_OK && (log->flags & STORE_LOG_OWN) != 0) {

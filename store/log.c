@@ -274,8 +274,7 @@ note_handles(struct store_txn *t, const struct store_log *log, const struct view
     /* The origin lies in a row that moves while we write. */
     memcpy(origin, log->origin.bytes, log->origin.count);
     for (size_t i = 0; i < count && o->handle_of != NULL; i++) {
-        if (o->handle_of(o->handle_context, view_of(origin, log->origin.count), entries[i],
-                         handle)) {
+        if (o->handle_of(view_of(origin, log->origin.count), entries[i], handle)) {
             tail_note_row(t, log->id, log->size + i, handle);
             any = true;
         }
@@ -400,7 +399,7 @@ log_drop_handles(struct store_txn *t, uint32_t id, struct view origin, uint64_t 
             return st == STATUS_OK ? STATUS_CORRUPT : st;
         }
         for (size_t i = 0; i < got; i++) { /* all at first: a write ends the views */
-            if (o->handle_of(o->handle_context, origin, entries[i], keys[count])) {
+            if (o->handle_of(origin, entries[i], keys[count])) {
                 leaf_key(keys[count++] + TOKEN_BYTES, id, from + i);
             }
         }

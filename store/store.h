@@ -34,7 +34,7 @@ struct store_txn; /* opaque */
 /* Says which handle (token) an entry of the log `origin` has: fills `handle`
  * and returns true, or returns false when the entry has none.  Called with
  * bytes as stored; must be pure and quick, from any thread. */
-typedef bool (*store_handle_fn)(void *context, struct view origin, struct view entry,
+typedef bool (*store_handle_fn)(struct view origin, struct view entry,
                                 uint8_t handle[TOKEN_BYTES]);
 
 struct store_options {
@@ -49,7 +49,6 @@ struct store_options {
     bool spares_cache;         /* a scan, whose pages should leave the kernel's cache first */
     bool must_exist;           /* the owner does not create a missing store */
     store_handle_fn handle_of; /* NULL: entries have no handles */
-    void *handle_context;
     /* Whether store_log_changes counts changes of this log; NULL: nothing is counted. */
     bool (*counts)(struct view origin);
     /* All pages are checked before the store opens, which can take hours.  `checking` is told

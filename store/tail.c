@@ -231,8 +231,7 @@ load_entries(struct store_txn *t, const struct store_log *log, uint64_t from, ui
         }
         for (size_t i = 0; i < got && st == STATUS_OK; i++) {
             row.leaf = from + i;
-            if (o->handle_of != NULL &&
-                o->handle_of(o->handle_context, log->origin, entries[i], row.handle)) {
+            if (o->handle_of != NULL && o->handle_of(log->origin, entries[i], row.handle)) {
                 tail_add(tail, &row);
             }
             if ((log->flags & STORE_LOG_OWN) != 0) {

@@ -223,9 +223,6 @@ hl7_next_segment(struct hl7_cursor *c, struct hl7_segment *s)
         if (read_name(line_of(c->rest), c->d->field, s->name, &odd)) {
             break;
         }
-        if (text_trim(line_of(c->rest)).count > 0) {
-            c->junk_lines++;
-        }
         c->rest = view_from(c->rest, line_of(c->rest).count);
     }
     s->odd_name = odd;

@@ -39,8 +39,7 @@ MUST_USE enum status hl7_read_delimiters(struct view message, struct hl7_delimit
 struct hl7_cursor {
     struct view rest;
     const struct hl7_delimiters *d;
-    uint32_t junk_lines; /* lines before the first segment: skipped */
-    bool ran_in;         /* an OBX was cut out of another segment's line */
+    bool ran_in; /* an OBX was cut out of another segment's line */
 };
 void hl7_begin(struct hl7_cursor *c, struct view message, const struct hl7_delimiters *d);
 /* Get the next segment; false at the end.  `number` is left 0: the caller counts. */
@@ -112,7 +111,6 @@ struct hl7_record {
 struct hl7_batch {
     struct view rest;
     uint32_t messages, in_batch, batches;
-    bool batch_open, file_open;
 };
 
 /* Return whether `v` begins with the header of a message or a line around messages (FHS, BHS,

@@ -29,11 +29,11 @@ expect_found(const Hr__PubEntry *e)
     uint8_t handle[TOKEN_BYTES];
     struct view entry = packed(e);
     assert_int_equal(entry_check(ORIGIN_PUB, entry), STATUS_OK);
-    assert_true(candidates_handle_of(NULL, text("yx.cn/h9/pub/00000001"), entry, handle));
+    assert_true(candidates_handle_of(text("yx.cn/h9/pub/00000001"), entry, handle));
     assert_memory_equal(handle, filler, TOKEN_BYTES);
-    assert_false(candidates_handle_of(NULL, text("yx.cn/pub/exch/00000001"), entry, handle));
+    assert_false(candidates_handle_of(text("yx.cn/pub/exch/00000001"), entry, handle));
     entry.count = 2 + TOKEN_BYTES;
-    assert_false(candidates_handle_of(NULL, text("yx.cn/h9/pub"), entry, handle));
+    assert_false(candidates_handle_of(text("yx.cn/h9/pub"), entry, handle));
 }
 
 static void

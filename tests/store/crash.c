@@ -284,13 +284,12 @@ read_rest(struct store_txn *t)
 }
 
 static bool
-test_sealed_of(void *context, struct view origin, struct view entry, uint8_t sealed[HASH_BYTES])
+test_sealed_of(struct view origin, struct view entry, uint8_t sealed[HASH_BYTES])
 {
     uint32_t log = origin.bytes[2] == '1' ? 1 : 2;
     uint8_t bytes[700];
     struct hash hash;
 
-    (void)context;
     for (uint64_t i = 0; i < RECORDS; i++) {
         struct view other = test_entry(bytes, log * 10000 + i);
         if (entry.count == other.count && memcmp(entry.bytes, other.bytes, entry.count) == 0) {

@@ -60,10 +60,8 @@ text(const char *s)
 
 /* An entry that begins with 'P' has its bytes 1 to 16 as handle. */
 static inline bool
-test_handle_of(void *context, struct view origin, struct view entry,
-               uint8_t handle[TOKEN_BYTES])
+test_handle_of(struct view origin, struct view entry, uint8_t handle[TOKEN_BYTES])
 {
-    (void)context;
     (void)origin;
     if (entry.count < 1 + TOKEN_BYTES || entry.bytes[0] != 'P') {
         return false;

@@ -10,7 +10,7 @@
 #include "store/store.h"
 
 /* Keep a whole document.  Of each kind and version only the last one is kept.
- * STATUS_OK, STATUS_NO_MEMORY, STATUS_TOO_BIG, or a status of the store. */
+ * STATUS_OK, STATUS_TOO_BIG, or a status of the store. */
 MUST_USE enum status charter_later_put(struct store_txn *txn, const struct charter_document *d);
 
 struct charter_later {
@@ -34,7 +34,7 @@ bool charter_later_next_cancelled(struct store_txn *txn, const struct charter *c
                                   const struct charter_header *draft, struct charter_later *at);
 
 /* Forget a document, if this very file was kept; a bad copy of it drops nothing.  STATUS_OK
- * also when it was not kept, STATUS_NO_MEMORY, or a status of the store. */
+ * also when it was not kept, or a status of the store. */
 MUST_USE enum status charter_later_drop(struct store_txn *txn,
                                         const struct charter_document *d);
 

@@ -28,7 +28,7 @@ enum {
  * `reason` is in the present language.
  * `from` is the member that sent the document, or "" for a file.  Nothing changes if `note`
  * is not a charter note, or if its text is already kept with the same or a higher rank.
- * STATUS_OK, STATUS_NO_MEMORY, or a status of the store. */
+ * STATUS_OK, or a status of the store. */
 MUST_USE enum status charter_refused_put(struct store_txn *txn, const char *network,
                                          const struct charter *c, struct view note,
                                          enum status why, const char *reason, const char *from,
@@ -76,7 +76,7 @@ MUST_USE enum status charter_refused_count(struct store_txn *txn, const char *ne
 
 /* Count the contradictions that still need a person.  One is settled when the charter has this
  * text itself or a newer version of its kind, when a root declared it void, or when somebody
- * closed it.  STATUS_NO_MEMORY, or a status of the store. */
+ * closed it.  STATUS_OK, or a status of the store. */
 MUST_USE enum status charter_refused_open(struct store_txn *txn, const struct charter *c,
                                           size_t *count);
 

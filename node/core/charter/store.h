@@ -15,7 +15,7 @@ enum store_charter charter_store_kind(enum charter_kind kind);
  * STATUS_OK
  * STATUS_NOT_FOUND  no root was adopted for this network.
  * STATUS_CORRUPT    the stored documents do not form a charter; see `reason`.
- * STATUS_NO_MEMORY, or a status of the store. */
+ * Or a status of the store. */
 MUST_USE enum status charter_store_load(struct store_txn *txn, const char *network,
                                         struct charter **out,
                                         char reason[CHARTER_REASON_CHARS]);
@@ -53,8 +53,7 @@ MUST_USE enum status charter_store_reload(struct store_txn *txn, const char *net
                                           char reason[CHARTER_REASON_CHARS]);
 
 /* Read one stored version, in force or not, as a file (charter_file_encode).  *file is
- * allocated; the caller frees it.  STATUS_NOT_FOUND, STATUS_NO_MEMORY, or a status of the
- * store. */
+ * allocated; the caller frees it.  STATUS_NOT_FOUND, or a status of the store. */
 MUST_USE enum status charter_store_file(struct store_txn *txn, const char *network,
                                         enum charter_kind kind, uint64_t version,
                                         uint8_t **file, size_t *file_count);

@@ -14,11 +14,11 @@
  * stay.  Any message will do: an enum value that this release does not know is unknown.
  *
  * STATUS_OK
- * STATUS_TOO_BIG, STATUS_NO_MEMORY  from the arena. */
+ * STATUS_TOO_BIG  from the arena. */
 MUST_USE enum status policy_input_read(const Hr__Decision__Input *m, struct pb_arena *memory,
                                        struct hr_policy_input *out);
 
-/* The same, and decide.  STATUS_OK, STATUS_TOO_BIG, STATUS_NO_MEMORY. */
+/* The same, and decide.  STATUS_OK, STATUS_TOO_BIG. */
 MUST_USE enum status policy_input_decide(const struct hr_pack *pack,
                                          const struct hr_catalog *catalog,
                                          const Hr__Decision__Input *m, struct hr_decision *out);
@@ -39,7 +39,7 @@ enum policy_reason {
     POLICY_REASON_UNNOTED,  /* a code needs a note */
     POLICY_REASON_UNSIGNED  /* a physician of a higher title has to sign */
 };
-/* STATUS_OK, STATUS_TOO_BIG, STATUS_NO_MEMORY. */
+/* STATUS_OK, STATUS_TOO_BIG. */
 MUST_USE enum status policy_input_reason(const struct hr_pack *pack,
                                          const struct hr_catalog *catalog,
                                          const Hr__Decision__Input *m,

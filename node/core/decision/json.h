@@ -23,7 +23,7 @@ enum { POLICY_INPUT_HEAP_BYTES_MAX = 32 * JSON_BYTES_MAX };
  * contract does not have and for each value that cannot be read: PROBLEMS_MAX at most.
  *
  * STATUS_MALFORMED  `json` is not an object.
- * STATUS_TOO_BIG, STATUS_NO_MEMORY  from the arena. */
+ * STATUS_TOO_BIG  from the arena. */
 enum { POLICY_PROBLEMS_MAX = 64 };
 MUST_USE enum status policy_message_from_json(const json_t *json,
                                               const ProtobufCMessageDescriptor *d,

@@ -22,8 +22,7 @@ struct digest_entry {
  *
  * STATUS_OK
  * STATUS_NOT_FOUND  it is of another kind, also of a later release.
- * STATUS_MALFORMED  no entry, or a Digest over the limits: no set can belong to it.
- * STATUS_NO_MEMORY */
+ * STATUS_MALFORMED  no entry, or a Digest over the limits: no set can belong to it. */
 MUST_USE enum status digest_read(struct view entry, struct digest_entry *out);
 
 /* Write the entry. Returns how long it is. */

@@ -20,7 +20,7 @@ collect(digest_source_fn source, void *context, struct view origin, uint64_t fro
         struct view entry;
         st = source(context, i, &entry);
         if (st == STATUS_OK) {
-            out->count += candidates_handle_of(NULL, origin, entry, out->at[out->count].bytes);
+            out->count += candidates_handle_of(origin, entry, out->at[out->count].bytes);
         }
     }
     TRY(st);

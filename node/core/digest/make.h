@@ -22,7 +22,7 @@ struct digest_tokens {
  * STATUS_NOT_FOUND  the log does not reach that far, or there is none.
  * STATUS_TOO_BIG    more than DIGEST_ENTRIES_MAX entries, or DIGEST_TOKENS_MAX patients: take
  *                   half of the stretch.
- * STATUS_NO_MEMORY, STATUS_CORRUPT, STATUS_IO */
+ * Or a status of the store. */
 MUST_USE enum status digest_tokens(struct store_txn *txn, uint32_t log, uint64_t from,
                                    uint64_t to, struct digest_tokens *out);
 void digest_tokens_free(struct digest_tokens *t);
@@ -49,7 +49,7 @@ typedef enum status (*digest_source_fn)(void *context, uint64_t index, struct vi
  *
  * STATUS_OK         it is true.
  * STATUS_BAD_PROOF  it is not: a patient was left out or made up. The log itself proves that.
- * STATUS_NO_MEMORY, or a status of `source`. */
+ * Or a status of `source`. */
 MUST_USE enum status digest_check(const struct digest_entry *d, uint64_t leaf,
                                   struct view origin, digest_source_fn source, void *context);
 

@@ -23,7 +23,7 @@ struct shelf_place {
 };
 
 /* Put a set on the shelf of a day. *number is what to forget it by, never 0. Statuses as of
- * store_kv_put, and STATUS_NO_MEMORY. */
+ * store_kv_put. */
 MUST_USE enum status shelf_add(struct store_txn *txn, const char *network, uint32_t day,
                                int64_t now_s, const struct shelf_place *place,
                                const struct digest_set *set, uint32_t *number);

@@ -163,8 +163,7 @@ void engine_charter_status(struct network *n, json_t *o);
 bool engine_clock_wrong(struct network *n);
 
 /* engine/unseal.c: open what is sealed to us with whichever of our keys it was sealed to: whole
- * frames. *plain is malloced.  STATUS_OK, STATUS_NO_MEMORY, STATUS_BAD_KEY, or a status of
- * frame_next. */
+ * frames. *plain is malloced.  STATUS_OK, STATUS_BAD_KEY, or a status of frame_next. */
 MUST_USE enum status engine_unseal(const struct network *n, struct view sealed, uint8_t **plain,
                                    size_t *count);
 

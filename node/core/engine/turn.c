@@ -262,7 +262,6 @@ sign_log(struct network *n, struct own_log *log)
 
 struct head_job {
     struct job job;
-    struct network *network;
     uint32_t log;
     size_t count;
     uint8_t note[ENGINE_HEAD_BYTES_MAX];
@@ -279,7 +278,6 @@ static void
 keep_head(struct network *n, const struct own_log *log)
 {
     struct head_job *j = xcalloc(1, sizeof *j);
-    j->network = n;
     j->log = log->id;
     j->count = log->head_count;
     memcpy(j->note, log->head, log->head_count);

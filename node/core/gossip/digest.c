@@ -9,7 +9,6 @@
 #include "node/core/gossip/range.h"
 #include "node/core/gossip/state.h"
 #include "node/core/logs/entry_proof.h"
-#include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/pbcheck.h"
 #include "proto/wire.pb-c.h"

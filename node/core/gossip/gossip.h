@@ -104,7 +104,7 @@ struct gossip_options {
 struct gossip; /* opaque */
 
 /* Make the machine and read the state of all logs of the network from `txn`.
- * Options are copied.  STATUS_NO_MEMORY, or a status of the store. */
+ * Options are copied.  STATUS_OK, or a status of the store. */
 MUST_USE enum status gossip_open(const struct gossip_options *options, int64_t now_ms,
                                  struct store_txn *txn, struct gossip **out);
 void gossip_close(struct gossip *g); /* NULL is allowed. */
@@ -256,7 +256,6 @@ void gossip_update_reset(struct gossip_update *u); /* forget the actions */
 void gossip_update_free(struct gossip_update *u);
 
 /* Handle one event and append the actions that follow from it.
- * STATUS_NO_MEMORY: end the process.
  * STATUS_CORRUPT, STATUS_IO: errors of the store; the machine stays usable.
  * A peer's message never causes an error status. */
 MUST_USE enum status gossip_step(struct gossip *g, const struct gossip_event *event,
@@ -385,7 +384,7 @@ size_t gossip_log_count(const struct gossip *g);
 /* Write the lines of what we hold into the empty set `out` (frontier.h): what a bundle says of
  * its maker.  `with`: it is for this institution alone, and lists the exchange logs that both
  * may hold. NULL: for anybody, so no exchange log is listed: its size would tell how much a
- * hospital looks up. STATUS_OK or STATUS_NO_MEMORY. */
+ * hospital looks up. STATUS_OK, or a status of frontier_add. */
 struct frontier;
 MUST_USE enum status gossip_frontier(struct gossip *g, const char *with, struct frontier *out);
 

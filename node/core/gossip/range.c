@@ -10,7 +10,6 @@
 #include "node/core/ledger/withheld.h"
 #include "node/core/logs/replaced.h"
 #include "node/core/upgrade/entry.h"
-#include "proto/bigend.h"
 #include "proto/frame.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"

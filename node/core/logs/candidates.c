@@ -119,11 +119,9 @@ candidates_erases(struct view entry)
 }
 
 bool
-candidates_handle_of(void *context, struct view origin, struct view entry,
-                     uint8_t handle[TOKEN_BYTES])
+candidates_handle_of(struct view origin, struct view entry, uint8_t handle[TOKEN_BYTES])
 {
     enum { PUBLISH_TAG = 0x0a, CORRECT_TAG = 0x12, WITHDRAW_TAG = 0x1a, TOKEN_TAG = 0x0a };
-    (void)context;
     const uint8_t *b = entry.bytes;
     /* the tag and length of the kind, one byte or two, come before the token */
     size_t at = entry.count > 1 && b[1] < 0x80 ? 2 : 3;
@@ -377,7 +375,7 @@ add_elsewhere(struct candidate_search *s, struct store_txn *txn,
         log.id = st == STATUS_OK ? log.id : number;
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
         if (st != STATUS_OK || p->leaf < log.size ||
-            !candidates_handle_of(NULL, text_view(more[i].origin), p->entry, s->token.bytes)) {
+            !candidates_handle_of(text_view(more[i].origin), p->entry, s->token.bytes)) {
             continue;
         }
         s->patient = 0;
@@ -659,7 +657,7 @@ candidates_counts(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *coun
     enum status st = store_log_get(txn, log, &of);
     st = st == STATUS_OK ? store_entry_get(txn, log, leaf, &entry) : st;
     *counts = false;
-    if (st != STATUS_OK || !candidates_handle_of(NULL, of.origin, entry, s.token.bytes)) {
+    if (st != STATUS_OK || !candidates_handle_of(of.origin, entry, s.token.bytes)) {
         return st;
     }
     st = store_index_newest(txn, s.token.bytes, CANDIDATES_MAX, take_hit, &s, &more);

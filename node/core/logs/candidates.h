@@ -117,14 +117,13 @@ bool candidates_replaces(struct view entry, struct token *token, uint64_t *leaf)
 
 /* The token of a valid entry (entry.h) of a pub log, for store_options.handle_of.  It stands
  * first in each kind of entry, so that nothing is unpacked. */
-bool candidates_handle_of(void *context, struct view origin, struct view entry,
-                          uint8_t handle[TOKEN_BYTES]);
+bool candidates_handle_of(struct view origin, struct view entry, uint8_t handle[TOKEN_BYTES]);
 
 /* Find all leaves of logs of `network` under the patients' tokens of the
  * quarters first..last.  Free with candidates_free.
  *
  * STATUS_OK  also when there are none.
- * STATUS_NO_MEMORY, or a status of the store. */
+ * Or a status of the store. */
 MUST_USE enum status candidates_find(struct store_txn *txn, const char *network,
                                      const struct patient_keys *patients, size_t patient_count,
                                      uint32_t quarter_first, uint32_t quarter_last,
@@ -155,7 +154,7 @@ const struct candidate *candidates_at(const struct candidates *c, uint32_t log, 
  *
  * STATUS_OK
  * STATUS_TOO_BIG  there are too many entries under its token to tell.
- * STATUS_NO_MEMORY, or a status of the store. */
+ * Or a status of the store. */
 MUST_USE enum status candidates_counts(struct store_txn *txn, uint32_t log, uint64_t leaf,
                                        bool *counts);
 

@@ -1,7 +1,7 @@
 /* heard.h: the stored signs of life of each member's node, from which coverage.h judges.
  *
  * A time that the clock has not reached was noted while the clock was wrong, and is ignored.
- * The functions return STATUS_NO_MEMORY or a status of the store. */
+ * The functions return STATUS_OK or a status of the store. */
 #ifndef NODE_LOGS_HEARD_H
 #define NODE_LOGS_HEARD_H
 

@@ -82,7 +82,7 @@ bool control_answers(const char *path);
  * STATUS_MALFORMED    the answer does not follow the protocol.
  * STATUS_IO           the connection was lost; the call may have been carried out.
  * STATUS_BUSY         the daemon hangs, and the call is hurried; it may be carried out later.
- * STATUS_NO_MEMORY */
+ */
 MUST_USE enum status control_call(const char *path, const struct call *call,
                                   struct call_sink *sink);
 

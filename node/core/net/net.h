@@ -134,8 +134,7 @@ uint32_t net_next_request(struct net *n);
  * STATUS_TOO_BIG    over the limits of a frame.
  * STATUS_BUSY       SESSION_QUEUE_BYTES_MAX wait for this member, in all its sessions, or too
  *                   many requests of ours are in flight: try again later, elsewhere, or close
- *                   the session.
- * STATUS_NO_MEMORY */
+ *                   the session. */
 MUST_USE enum status net_send(struct net *n, uint32_t session, uint32_t request, uint8_t kind,
                               bool last, struct view message, struct view raw);
 

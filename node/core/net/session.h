@@ -107,8 +107,7 @@ bool session_is_knock(const struct session *s, size_t count);
  * STATUS_BAD_KEY      the bytes were changed on the way, or sealed with other keys.
  * STATUS_REFUSED      not a member of the network.
  * STATUS_TOO_BIG      a frame is too large, or too many requests are in flight.
- * STATUS_BUSY         the peer sends requests but does not read the answers.
- * STATUS_NO_MEMORY */
+ * STATUS_BUSY         the peer sends requests but does not read the answers. */
 MUST_USE enum status session_take(struct session *s, size_t count, struct session_time t,
                                   const struct session_sink *sink);
 

@@ -19,7 +19,7 @@
  * STATUS_OK
  * STATUS_NEWER      a later release wrote it, and this one cannot tell what it says.  Nothing
  *                   may be concluded from it, and nothing from what is missing beside it.
- * STATUS_MALFORMED, STATUS_TOO_BIG, STATUS_NO_MEMORY */
+ * STATUS_MALFORMED, STATUS_TOO_BIG */
 MUST_USE enum status exch_open(struct pb_box *box, struct view entry);
 
 /* The same for an entry of a publication log. */

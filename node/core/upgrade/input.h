@@ -13,7 +13,7 @@
 bool input_is_old(struct view bytes);
 
 /* Read an input into the arena; it does not point into `bytes`.
- * STATUS_MALFORMED, STATUS_TOO_BIG, STATUS_NO_MEMORY. */
+ * STATUS_MALFORMED, STATUS_TOO_BIG. */
 MUST_USE enum status input_open(struct view bytes, struct pb_arena *memory,
                                 Hr__Decision__Input **out);
 

@@ -226,7 +226,7 @@ find_sought(const struct places *p, const struct places_question *q, struct view
 {
     struct token token;
     size_t i = 0;
-    if (!candidates_handle_of(NULL, text_view(q->origin), entry, token.bytes)) {
+    if (!candidates_handle_of(text_view(q->origin), entry, token.bytes)) {
         return q->sought_count;
     }
     while (i < q->sought_count &&

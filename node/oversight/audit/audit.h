@@ -100,8 +100,7 @@ struct audit_claim {
 bool audit_claim_read(struct view entry, struct audit_claim *out, bool *readable);
 
 /* The hash that the record of a pub entry must have, for store_check_options. */
-bool audit_sealed_of(void *context, struct view origin, struct view entry,
-                     uint8_t sealed[HASH_BYTES]);
+bool audit_sealed_of(struct view origin, struct view entry, uint8_t sealed[HASH_BYTES]);
 
 /* Get the entry at `index` of the log that is being checked.  STATUS_NOT_FOUND and
  * STATUS_CORRUPT count as a missing entry; any other error ends the check. */

@@ -44,13 +44,11 @@ audit_claim_read(struct view entry, struct audit_claim *out, bool *readable)
 }
 
 bool
-audit_sealed_of(void *context, struct view origin, struct view entry,
-                uint8_t sealed[HASH_BYTES])
+audit_sealed_of(struct view origin, struct view entry, uint8_t sealed[HASH_BYTES])
 {
     struct pb_box box;
     const ProtobufCBinaryData *hash = NULL;
 
-    (void)context;
     (void)origin;
     if (pub_open(&box, entry) == STATUS_OK) {
         const Hr__PubEntry *e = box.message;
