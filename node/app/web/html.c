@@ -20,6 +20,14 @@ html_time(struct page *p, const char *time)
 }
 
 void
+html_unix_time(struct page *p, int64_t at_s)
+{
+    char text[CHARTER_TIME_CHARS];
+    charter_time_text(at_s, text);
+    html_time(p, text);
+}
+
+void
 html_why(struct page *p, const char *why)
 {
     if (why != NULL) {
@@ -33,6 +41,20 @@ html_proof(struct page *p, const struct live_session *s)
     page_html(p, "<input type=hidden name=proof value=%s>", s->proof);
 }
 
+void
+html_form(struct page *p, const struct live_session *s, const char *path)
+{
+    page_html(p, "<form method=post action=%s>", path);
+    html_proof(p, s);
+}
+
+void
+html_option(struct page *p, const char *value, const char *label, const char *chosen)
+{
+    page_html(p, "<option value=\"%s\"%s>%s", value,
+              chosen != NULL && strcmp(chosen, value) == 0 ? " selected" : "", label);
+}
+
 /* ---- whose page it is -------------------------------------------------------------------- */
 
 static const char *const cards[][2] = {{"RI", N_("Resident card")},
@@ -41,10 +63,18 @@ static const char *const cards[][2] = {{"RI", N_("Resident card")},
                                        {"TW", N_("Travel permit, Taiwan")},
                                        {"RP", N_("Residence permit")}};
 
-const char *
-html_card(size_t i)
+void
+html_patient_form(struct page *p, const struct live_session *s, const char *path,
+                  const char *chosen)
 {
-    return i < sizeof cards / sizeof *cards ? cards[i][0] : NULL;
+    page_html(p, "<form class=\"card fields\" method=post action=%s>", path);
+    html_proof(p, s);
+    page_html(p, "<label class=short>%s<select name=type>", _("Document"));
+    for (size_t i = 0; i < sizeof cards / sizeof *cards; i++) {
+        page_html(p, "<option value=%s%s>%s", cards[i][0],
+                  strcmp(chosen, cards[i][0]) == 0 ? " selected" : "", _(cards[i][1]));
+    }
+    page_html(p, "</select></label>");
 }
 
 const char *
@@ -250,8 +280,7 @@ put_user(struct page *p, const struct html_frame *f)
         page_html(p, "<button class=link formnovalidate formaction=/logout>%s</button>",
                   _("Sign out"));
     } else if (signs_out) {
-        page_html(p, "<form method=post action=/logout>");
-        html_proof(p, f->s);
+        html_form(p, f->s, "/logout");
         page_html(p, "<button class=link>%s</button></form>", _("Sign out"));
     }
     page_html(p, "</div>");

@@ -11,11 +11,11 @@
 
 /* "2026-12-14T08:30:00+08:00" as "2026-12-14 08:30". */
 void html_time(struct page *p, const char *time);
+void html_unix_time(struct page *p, int64_t at_s);
 /* Say why a part of the page is missing; nothing if `why` is NULL. */
 void html_why(struct page *p, const char *why);
 
-/* The types of documents by which patients are known, ended by NULL, and their names. */
-const char *html_card(size_t i);
+/* The name of a type of document by which patients are known. */
 const char *html_card_name(const char *type);
 
 struct html_frame {
@@ -37,6 +37,13 @@ void html_end(struct page *p);
 
 /* The hidden field that each form needs (live_session.proof). */
 void html_proof(struct page *p, const struct live_session *s);
+/* Begin a form with that field. */
+void html_form(struct page *p, const struct live_session *s, const char *path);
+/* The same for a form whose first field is the type of a patient's document. */
+void html_patient_form(struct page *p, const struct live_session *s, const char *path,
+                       const char *chosen);
+/* `chosen` may be NULL. */
+void html_option(struct page *p, const char *value, const char *label, const char *chosen);
 
 /* If an answer has `other_hosts`, warn that it covers only a part of the institution's history.
  */

@@ -18,21 +18,13 @@ struct whom {
 static void
 put_search(struct page *p, const struct live_session *s)
 {
-    page_html(p,
-              "<div class=screen><p class=note>%s</p><form class=\"card fields\" "
-              "method=post "
-              "action=/access/patient>",
-
+    page_html(p, "<div class=screen><p class=note>%s</p>",
               _("Check the patient's document first. You can then print who looked at the "
                 "results, or record that the patient refuses sharing."));
-    html_proof(p, s);
-    page_html(p, "<label class=short>%s<select name=type>", _("Document"));
-    for (size_t i = 0; html_card(i) != NULL; i++) {
-        page_html(p, "<option value=%s>%s", html_card(i), html_card_name(html_card(i)));
-    }
+    html_patient_form(p, s, "/access/patient", "");
     page_html(
         p,
-        "</select></label><label>%s<input name=number required maxlength=64 "
+        "<label>%s<input name=number required maxlength=64 "
         "autocomplete=off spellcheck=false></label><button class=main>%s</button></form></div>",
         _("Its number"), _("Show"));
 }
@@ -81,8 +73,7 @@ put_choice(struct page *p, const struct turn *t, const struct whom *w, const jso
                   _("Others may still read some reports. Ask the IT department to run huren "
                     "optout out."));
     }
-    page_html(p, "<form method=post action=/access/patient>");
-    html_proof(p, t->session);
+    html_form(p, t->session, "/access/patient");
     if (!out && t->token.member[0] == '\0' && json_array_size(t->site->members) > 1) {
         page_html(p, "<label class=tick><input type=checkbox name=clinics value=1> %s</label>",
                   _("Also for all clinics that this hospital hosts"));
@@ -124,15 +115,13 @@ static void
 put_sheet(struct page *p, const struct turn *t, const struct whom *w, const json_t *state,
           const json_t *holders, const char *table)
 {
-    char now[CHARTER_TIME_CHARS];
     size_t count = strlen(w->number);
-    charter_time_text(t->q->now_s, now);
     page_html(
         p, "<p class=\"note screen\">%s</p><section class=sheet><h2>%s</h2><p>%s · %s %s%s · ",
         _("Press Ctrl+P to print this sheet for the patient (A4)."),
         _("Who looked at my results"), turn_institution(t), html_card_name(w->type),
         _("Number ending in "), w->number + (count > NUMBER_SHOWN ? count - NUMBER_SHOWN : 0));
-    html_time(p, now);
+    html_unix_time(p, t->q->now_s);
     page_html(p, "</p><p>");
     if (state != NULL) {
         put_state(p, state);

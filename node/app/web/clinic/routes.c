@@ -12,16 +12,11 @@ report_form(struct turn *t)
 {
     struct page p = {0};
     turn_begin(t, &p, _("Print a report"));
-    page_html(&p,
-              "<p class=note>%s</p><form class=\"card fields\" method=post action=/reports>",
+    page_html(&p, "<p class=note>%s</p>",
               _("The browser saves the report as a file. Open it, and press Ctrl+P."));
-    html_proof(&p, t->session);
-    page_html(&p, "<label class=short>%s<select name=type>", _("Document"));
-    for (size_t i = 0; html_card(i) != NULL; i++) {
-        page_html(&p, "<option value=%s>%s", html_card(i), html_card_name(html_card(i)));
-    }
+    html_patient_form(&p, t->session, "/reports", "");
     page_html(&p,
-              "</select></label><label>%s<input name=number required maxlength=64 "
+              "<label>%s<input name=number required maxlength=64 "
               "autocomplete=off></label><label>%s<input name=report required maxlength=200 "
               "autocomplete=off></label>",
               _("Its number"), _("Number of the report"));

@@ -202,8 +202,7 @@ get_page(struct turn *t)
     json_object_foreach(unread, decision, pair)
     {
         recalls_put_use(t, &p, json_array_get(pair, 0), json_array_get(pair, 1));
-        page_html(&p, "<form method=post action=/corrections>");
-        html_proof(&p, t->session);
+        html_form(&p, t->session, "/corrections");
         page_html(&p,
                   "<input type=hidden name=decision value=\"%s\"><button class=small name=open "
                   "value=1>%s</button> <button class=small>%s</button></form>",

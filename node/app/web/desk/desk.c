@@ -61,16 +61,9 @@ put_paper_fields(struct page *p, const json_t *paper)
 void
 desk_ask(struct page *p, const struct live_session *s, const json_t *asked)
 {
-    page_html(p, "<form class=\"card fields\" method=post action=/lookup>");
-    html_proof(p, s);
-    page_html(p, "<label class=short>%s<select name=type>", _("Document"));
-    for (size_t i = 0; html_card(i) != NULL; i++) {
-        page_html(p, "<option value=%s%s>%s", html_card(i),
-                  strcmp(json_text(asked, "type"), html_card(i)) == 0 ? " selected" : "",
-                  html_card_name(html_card(i)));
-    }
+    html_patient_form(p, s, "/lookup", json_text(asked, "type"));
     page_html(p,
-              "</select></label><label class=short>%s<input name=number required maxlength=64 "
+              "<label class=short>%s<input name=number required maxlength=64 "
               "autocomplete=off spellcheck=false%s value=\"%s\"></label>",
               _("Its number"),
               asked == NULL || json_text(asked, "number")[0] != '\0' ? " autofocus" : "",

@@ -13,14 +13,6 @@ struct drive_visit {
     const char *trouble;
 };
 
-static void
-put_time(struct page *p, int64_t at_s)
-{
-    char text[CHARTER_TIME_CHARS];
-    charter_time_text(at_s, text);
-    html_time(p, text);
-}
-
 /* ---- what needs a person ---- */
 
 static void
@@ -147,7 +139,7 @@ put_acknowledged(struct page *p, const json_t *m)
                                                 : _("All our reports"));
     }
     page_html(p, " <span class=s>");
-    put_time(p, json_number(m, "acknowledged_s"));
+    html_unix_time(p, json_number(m, "acknowledged_s"));
     page_html(p, "</span>");
 }
 
@@ -163,7 +155,7 @@ put_member(struct page *p, const json_t *m, int64_t now_s)
     page_html(p, "<td>%s<td data-name=\"%s\">", json_text(m, "telephone"),
               _("Its data are here up to"));
     if (known_s > 0) {
-        put_time(p, known_s);
+        html_unix_time(p, known_s);
     }
     page_html(p, "<td data-name=\"%s\">", _("It has acknowledged"));
     put_acknowledged(p, m);
@@ -183,7 +175,7 @@ put_members(struct page *p, const json_t *members, int64_t now_s)
     page_html(p, "<section class=card><div class=hd><h2>%s</h2><span class=s>%s",
               _("Members without a line"),
               _("If the server's time is wrong, have it set first: "));
-    put_time(p, now_s);
+    html_unix_time(p, now_s);
     page_html(p,
               "</span></div><div class=scroll tabindex=0><table "
               "class=stacked><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s<tbody>",

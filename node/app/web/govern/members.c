@@ -19,22 +19,15 @@ put_input(struct page *p, const char *label, const char *name, const char *value
 }
 
 static void
-put_option(struct page *p, const char *value, const char *label, const char *present)
-{
-    page_html(p, "<option value=\"%s\"%s>%s", value,
-              strcmp(value, present) == 0 ? " selected" : "", label);
-}
-
-static void
 put_choice(struct page *p, const char *label, const char *name, const char *present,
            const char *const (*options)[2])
 {
     page_html(p, "<label>%s<select name=%s>", label, name);
     if (present[0] == '\0') {
-        put_option(p, "", _("Not stated"), present);
+        html_option(p, "", _("Not stated"), present);
     }
     for (; (*options)[0] != NULL; options++) {
-        put_option(p, (*options)[0], _((*options)[1]), present);
+        html_option(p, (*options)[0], _((*options)[1]), present);
     }
     page_html(p, "</select></label>");
 }
@@ -46,7 +39,7 @@ put_hosts(struct screen *s, const char *present)
     for (size_t i = 0; i < s->view->member_count; i++) {
         const struct govern_hospital *h = &s->view->members[i];
         if (h->is_hospital && !is_hosted(h) && h->left[0] == '\0') {
-            put_option(&s->p, h->institution, h->name, present);
+            html_option(&s->p, h->institution, h->name, present);
         }
     }
     page_html(&s->p, "</select></label>");

@@ -93,13 +93,6 @@ put_field(struct page *p, const char *label, const char *type, const char *name,
               value);
 }
 
-static void
-put_option(struct page *p, const char *value, const char *label, const char *chosen)
-{
-    page_html(p, "<option value=\"%s\"%s>%s", value,
-              chosen != NULL && strcmp(chosen, value) == 0 ? " selected" : "", label);
-}
-
 /* What a table may leave unsaid. */
 static void
 put_settings(struct screen *s, const struct govern_table *t)
@@ -107,9 +100,9 @@ put_settings(struct screen *s, const struct govern_table *t)
     struct page *p = &s->p;
     if (s->page == PAGE_QUALITY) {
         page_html(p, "<label>%s<select name=organiser>", _("Organiser"));
-        put_option(p, "", _("As the table says"), NULL);
-        put_option(p, "provincial", _("The provincial centre"), t->organiser);
-        put_option(p, "national", _("The national centre"), t->organiser);
+        html_option(p, "", _("As the table says"), NULL);
+        html_option(p, "provincial", _("The provincial centre"), t->organiser);
+        html_option(p, "national", _("The national centre"), t->organiser);
         page_html(p, "</select></label>");
         put_field(p, _("Date of the round, if the table has none"), "date", "date", t->date);
         put_field(p, _("Pass mark, if the table has none"), "text", "limit", t->limit);
@@ -120,7 +113,7 @@ put_settings(struct screen *s, const struct govern_table *t)
     page_html(p, "<label>%s<select name=pack>", _("Rules that the list belongs to"));
     for (size_t i = 0; i < s->view->pack_count; i++) {
         char title[TITLE_CHARS];
-        put_option(p, s->view->packs[i], pack_title(s, i, title), t->pack);
+        html_option(p, s->view->packs[i], pack_title(s, i, title), t->pack);
     }
     page_html(p, "</select></label>");
     put_field(p, _("Takes effect on (default: in a week)"), "date", "from", t->from);

@@ -86,8 +86,7 @@ put_entries(struct office *o, const json_t *order)
     if (json_object_get(first, "entry") == NULL) {
         return;
     }
-    page_html(&o->p, "<form method=post action=/entry.proof>");
-    html_proof(&o->p, o->t->session);
+    html_form(&o->p, o->t->session, "/entry.proof");
     page_html(&o->p, "<input type=hidden name=exch value=\"%s\">%s", json_text(first, "log"),
               _("Log entries: "));
     JSON_EACH (finding, order) {

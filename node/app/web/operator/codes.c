@@ -225,8 +225,7 @@ codes_post(struct turn *t)
         page_html(&p, _("%zu rows written to codemap.csv"), written);
         page_html(&p, "</p>");
     }
-    page_html(&p, "<pre>%s</pre><p><a href=/codes>%s</a></p>", r.text == NULL ? "" : r.text,
-              _("Back"));
+    page_html(&p, "<pre>%s</pre><p><a href=/codes>%s</a></p>", r.text, _("Back"));
     turn_page(t, &p);
     free(text);
     site_reply_free(&r);

@@ -1,19 +1,7 @@
+#include "node/app/web/desk/wording.h"
 #include "node/app/web/operator/operator.h"
 
 enum { FIELD_CHARS = 3100 };
-
-static const char *
-item_name(struct turn *t, const char *code, char out[200])
-{
-    const struct site_options *o = &t->site->options;
-    const struct hr_item *item = policy_set_item(o->policy(o->ctx), code);
-    if (item == NULL) {
-        return code;
-    }
-    const struct hr_text name = words_english() ? item->name_en : item->name_zh;
-    text_show((struct view){(const uint8_t *)name.bytes, name.size}, out, 200);
-    return out;
-}
 
 static void
 put_choice(struct page *p, size_t i, const char *type, const char *value, const char *label)
@@ -23,7 +11,8 @@ put_choice(struct page *p, size_t i, const char *type, const char *value, const 
 }
 
 static void
-put_question(struct turn *t, struct page *p, const json_t *question, size_t i, bool has_uses)
+put_question(const struct desk *d, struct page *p, const json_t *question, size_t i,
+             bool has_uses)
 {
     const bool is_word = json_has_text(question, "word");
     const char *field = is_word ? "word" : "name", *text = json_text(question, field);
@@ -38,9 +27,8 @@ put_question(struct turn *t, struct page *p, const json_t *question, size_t i, b
     }
     page_html(p, "</p><td><div class=choices>");
     JSON_EACH (code, json_object_get(question, "choices")) {
-        char name[200];
         put_choice(p, i, "checkbox", json_string_value(code),
-                   item_name(t, json_string_value(code), name));
+                   phrase_item(d, json_string_value(code)).text);
     }
     if (!is_word) {
         put_choice(p, i, "checkbox", "-", _("It is no test"));
@@ -62,7 +50,7 @@ put_question(struct turn *t, struct page *p, const json_t *question, size_t i, b
 }
 
 static void
-put_questions(struct turn *t, struct page *p, const json_t *questions)
+put_questions(const struct desk *d, struct page *p, const json_t *questions)
 {
     /* The first question may be a correction, which has no count. */
     const bool has_uses = json_number(json_array_get(questions, 0), "uses") > 0 ||
@@ -76,7 +64,7 @@ put_questions(struct turn *t, struct page *p, const json_t *questions)
     }
     page_html(p, "<tbody>");
     for (size_t i = 0; i < json_array_size(questions) && i < DICTIONARY_QUESTIONS_SHOWN; i++) {
-        put_question(t, p, json_array_get(questions, i), i, has_uses);
+        put_question(d, p, json_array_get(questions, i), i, has_uses);
     }
     page_html(p, "</table><p class=\"s empty\">%s",
               _("Leave open what you are unsure of. For an order that is not understood, the "
@@ -89,15 +77,14 @@ put_questions(struct turn *t, struct page *p, const json_t *questions)
 
 /* End a folded list whose summary has begun.  Each row can be asked about again. */
 static void
-put_folded(struct turn *t, struct page *p, const json_t *orders, const char *action)
+put_folded(const struct desk *d, struct page *p, const json_t *orders, const char *action)
 {
     page_html(p, "</summary><table>");
     JSON_EACH (order, orders) {
         page_html(p, "<tr><td>%s<td>", json_text(order, "name"));
         JSON_EACH (code, json_object_get(order, "items")) {
-            char name[200];
             page_html(p, "%s%s", code_at == 0 ? "" : _(", "),
-                      item_name(t, json_string_value(code), name));
+                      phrase_item(d, json_string_value(code)).text);
         }
         page_html(p, "<td class=r><button class=link name=change value=\"%s\">%s</button>",
                   json_text(order, "name"), action);
@@ -111,8 +98,9 @@ put_survey(struct turn *t, struct page *p, const json_t *survey)
     const json_t *questions = json_object_get(survey, "questions");
     const json_t *understood = json_object_get(survey, "understood");
     const json_t *skipped = json_object_get(survey, "skipped");
-    page_html(p, "<form method=post action=/dictionary>");
-    html_proof(p, t->session);
+    const struct desk *d =
+        &(struct desk){.policy = t->site->options.policy(t->site->options.ctx)};
+    html_form(p, t->session, "/dictionary");
     page_html(p, "<div class=sum><h1>");
     page_html(p, _("%lld orders, <span class=ok>%zu understood</span>"),
               json_number(survey, "orders"), json_array_size(understood));
@@ -123,15 +111,15 @@ put_survey(struct turn *t, struct page *p, const json_t *survey)
     page_html(p, "</h1><a href=#table>%s</a>", _("Upload again"));
     if (json_array_size(questions) > 0) {
         page_html(p, "<button class=main>%s</button></div>", _("Save the answers"));
-        put_questions(t, p, questions);
+        put_questions(d, p, questions);
     } else {
         page_html(p, "</div>");
     }
     page_html(p, "<details class=card><summary>%s", _("Show the orders that are understood"));
-    put_folded(t, p, understood, _("Correct it"));
+    put_folded(d, p, understood, _("Correct it"));
     page_html(p, "<details class=card><summary>");
     page_html(p, _("Skipped as drugs, supplies or fees: %zu"), json_array_size(skipped));
-    put_folded(t, p, skipped, _("This is a test"));
+    put_folded(d, p, skipped, _("This is a test"));
     page_html(p, "</form>");
 }
 

@@ -23,16 +23,12 @@ erase_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 {
     (void)list, (void)why;
     page_html(
-        p, "<p class=note>%s</p><form class=\"card fields\" method=post action=/erase>",
+        p, "<p class=note>%s</p>",
         _("First it is shown what there is. Results of other hospitals have to be deleted "
           "there."));
-    html_proof(p, t->session);
-    page_html(p, "<label class=short>%s<select name=type>", _("Document"));
-    for (size_t i = 0; html_card(i) != NULL; i++) {
-        page_html(p, "<option value=%s>%s", html_card(i), html_card_name(html_card(i)));
-    }
+    html_patient_form(p, t->session, "/erase", "");
     page_html(p,
-              "</select></label><label class=short>%s<input name=number required maxlength=64 "
+              "<label class=short>%s<input name=number required maxlength=64 "
               "autocomplete=off spellcheck=false></label><label class=short>%s<select "
               "name=reason>",
               _("Its number"), _("Reason"));
@@ -89,21 +85,13 @@ put_counts(struct page *p, const json_t *o)
 }
 
 static void
-put_hidden(struct page *p, const char *name, const char *value)
-{
-    page_html(p, "<input type=hidden name=%s value=\"", name);
-    page_html(p, "%s", value);
-    page_html(p, "\">");
-}
-
-static void
 put_question(const struct turn *t, struct page *p, const struct whom *w)
 {
-    page_html(p, "<form method=post action=/erase>");
-    html_proof(p, t->session);
-    put_hidden(p, "type", w->type);
-    put_hidden(p, "number", w->number);
-    put_hidden(p, "reason", w->reason);
+    html_form(p, t->session, "/erase");
+    page_html(p,
+              "<input type=hidden name=type value=\"%s\"><input type=hidden name=number "
+              "value=\"%s\"><input type=hidden name=reason value=\"%s\">",
+              w->type, w->number, w->reason);
     page_html(p, "<p class=do><button class=main name=do value=erase>%s</button></p></form>",
               _("Delete it for good"));
 }

@@ -81,8 +81,7 @@ put_member(struct page *p, const struct turn *t, const char *network, const json
     if (may_act && json_flag(m, "by_drive")) {
         page_html(p, "<a class=\"btn small\" href=/drive>%s</a>", _("Drive exchange"));
     } else if (may_act) {
-        page_html(p, "<form method=post action=/network>");
-        html_proof(p, t->session);
+        html_form(p, t->session, "/network");
         page_html(p,
                   "<input type=hidden name=network value=\"%s\"><input type=hidden name=member "
                   "value=\"%s\"><button>%s</button></form>",

@@ -19,7 +19,7 @@ show_text(struct turn *t, const char *title, struct site_reply r)
 {
     struct page p = {0};
     turn_begin(t, &p, title);
-    page_html(&p, "<pre>%s</pre>", r.text == NULL ? "" : r.text);
+    page_html(&p, "<pre>%s</pre>", r.text);
     if (r.why != NULL && r.why[0] != '\0') {
         html_why(&p, turn_reason(r.why));
     }
@@ -133,9 +133,7 @@ put_task(struct page *p, const struct turn *t, const json_t *o)
 static void
 todo_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 {
-    char now[26];
     size_t count = json_array_size(list);
-    charter_time_text(t->q->now_s, now);
     if (why != NULL) { /* the worst there is: nothing is known */
         page_html(p, "<p class=note>%s <code>huren serve</code></p>",
                   _("If the node does not run, start it:"));
@@ -146,7 +144,7 @@ todo_put(struct turn *t, struct page *p, const json_t *list, const char *why)
         } else {
             page_html(p, _("To do: %zu, as of "), count);
         }
-        html_time(p, now);
+        html_unix_time(p, t->q->now_s);
         page_html(p, "%s</p>", _("."));
     }
     for (size_t i = 0; i < count; i++) {
@@ -182,8 +180,7 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
         page_html(p, "<p class=done>%s</p>", _("All messages were taken in."));
     }
     if (may) {
-        page_html(p, "<form method=post action=/quarantine>");
-        html_proof(p, t->session);
+        html_form(p, t->session, "/quarantine");
     }
     page_html(p, "<p class=note>");
     page_html(p, _("Messages: %zu"), count);

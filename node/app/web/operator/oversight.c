@@ -26,8 +26,7 @@ put_proof(struct page *p, const struct turn *t, const struct proof *proof, const
     if (t->session == NULL) {
         return;
     }
-    page_html(p, "<form method=post action=%s>", proof->path);
-    html_proof(p, t->session);
+    html_form(p, t->session, proof->path);
     for (size_t i = 0; i < 2 && proof->fields[i] != NULL; i++) {
         const json_t *value = json_object_get(o, proof->fields[i]);
         page_html(p, "<input type=hidden name=%s value=\"", proof->fields[i]);

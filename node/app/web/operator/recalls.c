@@ -106,8 +106,7 @@ put_use(const struct desk *d, const struct turn *t, const json_t *row, const jso
         page_html(d->p, "%s", _("read on "));
         html_time(d->p, json_text(use, "read_at"));
     } else if (live_session_has(t->session, LIVE_OPERATOR) && json_has_text(use, "decided")) {
-        page_html(d->p, "<form method=post action=/recalls>");
-        html_proof(d->p, t->session);
+        html_form(d->p, t->session, "/recalls");
         page_html(d->p,
                   "<input type=hidden name=decision value=\"%s\"><button "
                   "class=small>%s</button></form>",
@@ -243,8 +242,7 @@ put_telephone(struct page *p, const struct turn *t, const json_t *row)
         page_html(p, "</ul></details>");
     }
     if (live_session_has(t->session, LIVE_OPERATOR)) {
-        page_html(p, "<form method=post action=/recalls>");
-        html_proof(p, t->session);
+        html_form(p, t->session, "/recalls");
         page_html(p, "<button name=done value=%lld>%s</button></form>", json_number(row, "by"),
                   _("Record that all were told"));
     }

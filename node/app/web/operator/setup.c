@@ -82,8 +82,7 @@ begin_report(struct turn *t, struct page *p, const char *verdict, struct site_re
     turn_begin(t, p, title_of(t));
     page_html(p,
               "<p class=%s role=status>%s</p><pre>%s</pre><pre class=no>%s</pre><p class=do>",
-              r.code == 0 ? "done" : "alert", verdict, r.text == NULL ? "" : r.text,
-              r.why == NULL ? "" : r.why);
+              r.code == 0 ? "done" : "alert", verdict, r.text, r.why);
     page_html(p, "<a class=btn href=%s>%s</a>", path_of(t), _("Back"));
     site_reply_free(&r);
 }

@@ -5,12 +5,6 @@
 #include "node/app/web/html.h"
 #include "node/results/rules/facts.h"
 
-static long long
-number(const json_t *o, const char *name)
-{
-    return json_number(o, name);
-}
-
 static void
 begin_row(struct page *p, const char *title)
 {
@@ -60,7 +54,7 @@ put_charter(struct page *p, const json_t *n)
     long long first = 0;
     json_object_foreach(documents, kind, one)
     {
-        long long until = number(one, "stale_after");
+        long long until = json_number(one, "stale_after");
         first = until > 0 && (first == 0 || until < first) ? until : first;
     }
     begin_row(p, _("Charter"));
@@ -93,7 +87,7 @@ put_state(struct page *p, const json_t *o)
         page_html(p, "%s", _("are imported from files"));
     }
     begin_row(p, _("Storage"));
-    page_html(p, _("%lld %% used"), number(space, "used_percent"));
+    page_html(p, _("%lld %% used"), json_number(space, "used_percent"));
     page_html(p, "</tbody></table>");
 }
 
@@ -106,7 +100,6 @@ state_put(struct turn *t, struct page *p, const json_t *list, const char *why)
         put_state(p, json_array_get(list, 0));
     }
     page_html(p, "<details><summary>%s</summary><pre>%s%s</pre></details>",
-              _("Everything, for engineers"), r.text == NULL ? "" : r.text,
-              r.why == NULL ? "" : r.why);
+              _("Everything, for engineers"), r.text, r.why);
     site_reply_free(&r);
 }

@@ -24,11 +24,9 @@ static const struct {
 static void
 put_time(struct page *p, const char *heading, long long at_s, const char *without)
 {
-    char text[CHARTER_TIME_CHARS];
     page_html(p, "<td data-name=\"%s\">%s", heading, at_s == 0 ? without : "");
     if (at_s != 0) {
-        charter_time_text(at_s, text);
-        html_time(p, text);
+        html_unix_time(p, at_s);
     }
 }
 

@@ -6,6 +6,7 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/app/web/desk/desk_part.h"
+#include "node/exchange/lookup/answer/alerts.h"
 #include "node/results/clinical/unit_text.h"
 
 enum { FINDINGS_SHOWN = 20 };
@@ -42,11 +43,8 @@ add_fact(struct verdict *v, const char *label, const char *text)
 static struct phrase
 time_text(const char *time)
 {
-    struct page p = {0};
     struct phrase out;
-    html_time(&p, time);
-    snprintf(out.text, sizeof out.text, "%s", p.size == 0 ? "" : p.bytes);
-    free(p.bytes);
+    alerts_time(time, out.text);
     return out;
 }
 
@@ -392,8 +390,8 @@ verification_post(struct turn *t)
               "<p class=screen><a class=btn href=/oversight>%s</a></p></div>"
               "<script src=/clinic.js></script>",
               found.code != 0 && json_array_size(found.answers) == 0 ? " open" : "",
-              _("Technical details, for auditors"), printed.text == NULL ? "" : printed.text,
-              printed.why == NULL ? "" : printed.why, _("Check another file"));
+              _("Technical details, for auditors"), printed.text, printed.why,
+              _("Check another file"));
     turn_page(t, &p);
     t->a->scripts = true;
     site_reply_free(&found);

@@ -1,4 +1,5 @@
 /* web/source/form.c: the page on which the operator confirms what a source's data means. */
+#include "node/app/web/desk/wording.h"
 #include "node/app/web/source/pages.h"
 #include "node/results/import/profile.h"
 #include "proto/plural.h"
@@ -124,13 +125,6 @@ begin_table(struct page *p, const char *first, const char *second)
 }
 
 static void
-put_option(struct page *p, const char *value, const char *label, const char *chosen)
-{
-    page_html(p, "<option value=\"%s\"%s>%s", value,
-              strcmp(value, chosen) == 0 ? " selected" : "", label);
-}
-
-static void
 put_prompt(struct page *p, const char *suggestion)
 {
     page_html(p, "<option value=\"\">");
@@ -176,8 +170,8 @@ put_login(struct page *p, const json_t *draft)
     bool has_password = json_flag(draft, "exists") || json_has_text(draft, "password");
     page_html(p, "<label>%s<select name=driver>", _("Database"));
     JSON_EACH (driver, json_object_get(draft, "drivers")) {
-        put_option(p, json_string_value(driver), json_string_value(driver),
-                   json_text(login, "driver"));
+        html_option(p, json_string_value(driver), json_string_value(driver),
+                    json_text(login, "driver"));
     }
     page_html(p, "</select></label>");
     put_input(p, _("Address"), login, "address",
@@ -253,9 +247,9 @@ put_layout_options(struct page *p, const json_t *draft, const json_t *trial)
         "class=set><select name=constant aria-label=\"%s\"><option value=\"\">—",
         _("Constant"), _("Constant"), _("Meaning"));
     for (size_t i = 0; i < COLUMN_COUNT; i++) {
-        put_option(p, field_name(i), field_label(i), "");
+        html_option(p, field_name(i), field_label(i), "");
     }
-    put_option(p, field_name(FIELD_INSTITUTION), field_label(FIELD_INSTITUTION), "");
+    html_option(p, field_name(FIELD_INSTITUTION), field_label(FIELD_INSTITUTION), "");
     page_html(p, "</select>");
     if (json_flag(trial, "asks_numbers") || json_flag(trial, "hospital_numbers")) {
         page_html(p,
@@ -280,8 +274,8 @@ put_layout_options(struct page *p, const json_t *draft, const json_t *trial)
         put_prompt(p, "");
         JSON_EACH (column, json_object_get(trial, "columns")) {
             const char *heading = json_text(column, "heading");
-            put_option(p, text_is_nocase(text_view(heading), changed) ? changed : heading,
-                       heading, changed);
+            html_option(p, text_is_nocase(text_view(heading), changed) ? changed : heading,
+                        heading, changed);
         }
         page_html(p, "</select>");
         if (json_has_text(trial, "encoding")) {
@@ -333,10 +327,10 @@ put_columns(struct page *p, const json_t *draft, const json_t *trial)
         if (open) {
             put_prompt(p, field_label(field_find(text_view(json_text(column, "suggestion")))));
         }
-        put_option(p, "-", known || open ? _("Do not read") : _("Not recognized: do not read"),
-                   "");
+        html_option(p, "-", known || open ? _("Do not read") : _("Not recognized: do not read"),
+                    "");
         for (size_t i = 0; i <= FIELD_TEST; i++) {
-            put_option(p, field_name(i), field_label(i), json_text(column, "field"));
+            html_option(p, field_name(i), field_label(i), json_text(column, "field"));
         }
         page_html(p, "</select>");
         if (json_has_text(column, "why")) {
@@ -387,12 +381,12 @@ put_codes(struct page *p, const json_t *codes)
         if (open) {
             put_prompt(p, meaning_label(json_text(code, "suggestion")));
         } else {
-            put_option(p, meaning, meaning_label(meaning), meaning);
+            html_option(p, meaning, meaning_label(meaning), meaning);
         }
         for (const char *const *other = offered_meanings(field);
              other != NULL && *other != NULL; other++) {
             if (strcmp(*other, meaning) != 0) {
-                put_option(p, *other, meaning_label(*other), meaning);
+                html_option(p, *other, meaning_label(*other), meaning);
             }
         }
         page_html(p, "</select>");
@@ -413,13 +407,7 @@ put_test(struct page *p, const struct policy_set *policy, const json_t *test, si
     enum test_state state = state_of_test(test);
     const char *name = json_text(test, json_has_text(test, "name") ? "name" : "code");
     const char *code = json_text(test, json_has_text(test, "item") ? "item" : "suggestion");
-    const struct hr_item *item = policy_set_item(policy, code);
-    char label[300];
-    snprintf(label, sizeof label, "%s", code);
-    if (item != NULL) {
-        struct hr_text text = words_english() ? item->name_en : item->name_zh;
-        text_show((struct view){(const uint8_t *)text.bytes, text.size}, label, sizeof label);
-    }
+    const struct phrase label = phrase_item(&(struct desk){.policy = policy}, code);
     page_html(p,
               "<tr class=\"%s\"><th>%s<td>%s<td>%s<td class=r>%s<td><span class=\"tag "
               "%s\">%s</span><td class=set>",
@@ -430,10 +418,10 @@ put_test(struct page *p, const struct policy_set *policy, const json_t *test, si
     } else {
         page_html(p, "<select name=test%zu required aria-label=\"%s\">", number, name);
         if (state == TEST_OPEN) {
-            put_prompt(p, label);
+            put_prompt(p, label.text);
         }
-        put_option(p, code, label, json_text(test, "choice"));
-        put_option(p, "no", _("Show under its own name"), json_text(test, "choice"));
+        html_option(p, code, label.text, json_text(test, "choice"));
+        html_option(p, "no", _("Show under its own name"), json_text(test, "choice"));
         page_html(p, "</select>");
     }
     if (state == TEST_CONTRADICTED) {

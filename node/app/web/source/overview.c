@@ -49,13 +49,11 @@ key_of(const char *name, char key[KEY_CHARS])
 static void
 put_time(struct page *p, int64_t at_s)
 {
-    char text[CHARTER_TIME_CHARS];
     if (at_s == 0) {
         page_html(p, "%s", _("not yet"));
-        return;
+    } else {
+        html_unix_time(p, at_s);
     }
-    charter_time_text(at_s, text);
-    html_time(p, text);
 }
 
 static void
