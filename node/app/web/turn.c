@@ -118,6 +118,17 @@ turn_say(struct turn *t, unsigned status, const char *text)
 }
 
 void
+turn_go_back(struct turn *t, struct site_reply r)
+{
+    if (r.code == 0) {
+        turn_go(t, t->back);
+    } else {
+        turn_say(t, 422, turn_reason(r.why));
+    }
+    site_reply_free(&r);
+}
+
+void
 turn_cookie(const struct turn *t, char name[TURN_COOKIE_CHARS])
 {
     const char *port = strrchr(t->site->options.url, ':');
@@ -159,6 +170,13 @@ turn_field(const struct turn *t, const char *name, char *out, size_t cap)
 }
 
 bool
+turn_is_ticked(const struct turn *t, const char *name)
+{
+    char value[80];
+    return turn_field(t, name, value, sizeof value)[0] != '\0';
+}
+
+bool
 turn_file(const struct turn *t, const char *name, struct view *out)
 {
     return live_form_part(t->q->type, t->q->body, name, out) && out->count > 0;
@@ -188,7 +206,7 @@ turn_reason(char *err)
 }
 
 struct site_reply
-turn_ask_with(struct turn *t, const char *name, const json_t *question, json_t *internal)
+turn_ask(struct turn *t, const char *name, const json_t *question, json_t *internal)
 {
     const struct site_options *o = &t->site->options;
     const struct ask *a = ask_find(name);
@@ -208,21 +226,11 @@ turn_ask_with(struct turn *t, const char *name, const json_t *question, json_t *
     return r;
 }
 
-int
-turn_ask(struct turn *t, const char *name, const json_t *question, json_t **answers, char **why)
-{
-    struct site_reply r = turn_ask_with(t, name, question, NULL);
-    *answers = r.answers == NULL ? json_array() : json_incref(r.answers);
-    *why = xstrdup(turn_reason(r.why));
-    site_reply_free(&r);
-    return r.code;
-}
-
 struct order_answer *
 turn_look_up(struct turn *t, const json_t *question, bool history_later, char **why)
 {
-    struct site_reply r = turn_ask_with(t, "lookup", question,
-                                        json_pack("{s:b}", "history_later", history_later));
+    struct site_reply r =
+        turn_ask(t, "lookup", question, json_pack("{s:b}", "history_later", history_later));
     struct order_answer *answer = order_answer_hold(r.typed);
     *why = xstrdup(turn_reason(r.why));
     site_reply_free(&r);
@@ -232,11 +240,7 @@ turn_look_up(struct turn *t, const json_t *question, bool history_later, char **
 json_t *
 turn_list(struct turn *t, const char *name, json_t *question, char **why)
 {
-    json_t *list;
-    if (turn_ask(t, name, question, &list, why) < TURN_TROUBLE) {
-        free(*why);
-        *why = NULL;
-    }
+    json_t *list = turn_rows(turn_ask(t, name, question, NULL), why);
     json_decref(question);
     return list;
 }

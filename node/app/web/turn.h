@@ -69,6 +69,8 @@ void turn_page(struct turn *t, struct page *p);
 void turn_go(struct turn *t, const char *path);
 /* A page that only says something, with a way back. */
 void turn_say(struct turn *t, unsigned status, const char *text);
+/* End a form: go to turn.back, or say why it failed.  This releases the reply. */
+void turn_go_back(struct turn *t, struct site_reply r);
 /* The name of the cookie: browsers do not tell the ports of a machine apart. */
 void turn_cookie(const struct turn *t, char name[TURN_COOKIE_CHARS]);
 /* Set a cookie for the pages below `path`, under the public URL's prefix and scheme. */
@@ -81,6 +83,8 @@ void turn_remember(struct turn *t);
 
 /* The value of a field of the form; "" if it has none. */
 const char *turn_field(const struct turn *t, const char *name, char *out, size_t cap);
+/* Was this box ticked, or this button pressed? */
+bool turn_is_ticked(const struct turn *t, const char *name);
 /* The file that a multipart form sent in this field; it lives as long as the request.  False:
  * the user chose none, or it is empty. */
 bool turn_file(const struct turn *t, const char *name, struct view *out);
@@ -90,15 +94,11 @@ bool turn_file(const struct turn *t, const char *name, struct view *out);
 /* Others may be answered meanwhile, so the session may have ended afterwards.  Texts that come
  * back are the caller's. */
 
-/* Put a question of questions/ask.h.  *answers is an array of objects, also after a failure,
- * and *why says what went wrong if the exit code is not 0.  Returns that. */
-int turn_ask(struct turn *t, const char *name, const json_t *question, json_t **answers,
-             char **why);
-/* The same with further members, which no caller of the API may send.  Takes `internal`, which
- * may be NULL. */
-struct site_reply turn_ask_with(struct turn *t, const char *name, const json_t *question,
-                                json_t *internal);
-/* Look up, and return the answer or NULL.  *why is as in turn_ask.  With `history_later`,
+/* Put a question of questions/ask.h.  Takes `internal`, which may be NULL: it has further
+ * members, which no caller of the API may send. */
+struct site_reply turn_ask(struct turn *t, const char *name, const json_t *question,
+                           json_t *internal);
+/* Look up, and return the answer or NULL.  *why says why there is none.  With `history_later`,
  * routine older reports are only counted (lookup/history.h). */
 struct order_answer *turn_look_up(struct turn *t, const json_t *question, bool history_later,
                                   char **why);

@@ -139,7 +139,7 @@ clerk_post(struct turn *t)
 {
     struct whom w;
     struct page p = {0};
-    char action[8], clinics[4], *why;
+    char action[8], *why;
     turn_field(t, "type", w.type, sizeof w.type);
     turn_field(t, "number", w.number, sizeof w.number);
     turn_field(t, "do", action, sizeof action);
@@ -153,8 +153,7 @@ clerk_post(struct turn *t)
     (void)turn_members(t);
     json_t *states =
         turn_list(t, "optout",
-                  json_pack("{s:b,s:s,s:s,s:s}", "with_clinics",
-                            turn_field(t, "clinics", clinics, sizeof clinics)[0] != '\0',
+                  json_pack("{s:b,s:s,s:s,s:s}", "with_clinics", turn_is_ticked(t, "clinics"),
                             "action", action[0] == '\0' ? "status" : action, "patient",
                             w.patient, "person", w.user),
                   &why);

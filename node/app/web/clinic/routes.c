@@ -68,7 +68,7 @@ send_report(struct turn *t, const char *type, const char *number, const char *id
 static void
 report_post(struct turn *t)
 {
-    char type[8], number[72], id[256], slip[4];
+    char type[8], number[72], id[256];
     json_auto_t *list = may_print_all(t) ? json_object() : today_load(t);
     const json_t *entered = NULL;
     if (list == NULL) {
@@ -84,9 +84,8 @@ report_post(struct turn *t)
         }
     }
     snprintf(t->back, sizeof t->back, "/reports");
-    struct site_reply r =
-        send_report(t, turn_field(t, "type", type, sizeof type), number, id,
-                    turn_field(t, "slip", slip, sizeof slip)[0] != '\0', entered);
+    struct site_reply r = send_report(t, turn_field(t, "type", type, sizeof type), number, id,
+                                      turn_is_ticked(t, "slip"), entered);
     if (t->session == NULL) {
         turn_go(t, "/");
     } else if (r.code != 0) {

@@ -234,7 +234,7 @@ mark_read(struct turn *t, const json_t *use)
 static void
 post_form(struct turn *t)
 {
-    char decision[ORIGIN_CHARS_MAX + 24], opens[2];
+    char decision[ORIGIN_CHARS_MAX + 24];
     snprintf(t->back, sizeof t->back, "/corrections");
     json_auto_t *unread = find_hers(t);
     if (unread == NULL) {
@@ -244,7 +244,7 @@ post_form(struct turn *t)
         json_object_get(unread, turn_field(t, "decision", decision, sizeof decision)), 1);
     if (use == NULL) {
         turn_go(t, t->back);
-    } else if (turn_field(t, "open", opens, sizeof opens)[0] != '\0') {
+    } else if (turn_is_ticked(t, "open")) {
         doctor_show_patient(t, json_text(use, "identifier"), json_text(use, "network"));
     } else {
         mark_read(t, use);

@@ -298,8 +298,8 @@ typed_paper(const struct turn *t)
         json_decref(paper);
         return NULL;
     }
-    json_set_flag(paper, "film", turn_field(t, "film", text, sizeof text)[0] != '\0');
-    json_set_flag(paper, "critical", turn_field(t, "critical", text, sizeof text)[0] != '\0');
+    json_set_flag(paper, "film", turn_is_ticked(t, "film"));
+    json_set_flag(paper, "critical", turn_is_ticked(t, "critical"));
     return paper;
 }
 
@@ -329,8 +329,7 @@ post_lookup(struct turn *t)
     if (t->session->user[0] != '\0') {
         json_set_text(question, "person", t->session->user);
     }
-    char tick[4];
-    if (turn_field(t, "inpatient", tick, sizeof tick)[0] != '\0') {
+    if (turn_is_ticked(t, "inpatient")) {
         json_set_text(question, "encounter", "inpatient");
     }
     json_t *paper = typed_paper(t);

@@ -66,14 +66,14 @@ note_alarms(const struct turn *t, struct live_view *v, const struct order_values
 {
     const struct site_options *o = &t->site->options;
     const struct order_row *r;
-    char name[32], value[8], time[32], person[100], line[600];
+    char name[32], time[32], person[100], line[600];
     int minute = (int)((t->q->now_s / 60 + CIVIL_CHINA_MIN) % (24 * 60));
-    bool all = turn_field(t, "notedall", value, sizeof value)[0] != '\0';
+    bool all = turn_is_ticked(t, "notedall");
     snprintf(time, sizeof time, "%02d:%02d", minute / 60, minute % 60);
     (void)text_show(text_view(json_text(v->asked, "person")), person, sizeof person);
     for (size_t i = 0; (r = order_alarm_at(a, i)) != NULL; i++) {
         snprintf(name, sizeof name, "noted%zu", i);
-        bool noted = all || turn_field(t, name, value, sizeof value)[0] != '\0';
+        bool noted = all || turn_is_ticked(t, name);
         if (noted && !json_has_text(v->noted, desk_alarm_key(r).text)) {
             json_set_text(v->noted, desk_alarm_key(r).text, time);
             snprintf(line, sizeof line,
@@ -175,7 +175,7 @@ call_outcome(struct turn *t, struct live_view **v, json_t *args, json_t *interna
         json_object_set(args, "department", json_object_get((*v)->asked, "department"));
     }
     json_object_set(args, "network", json_object_get((*v)->question, "network"));
-    struct site_reply r = turn_ask_with(t, "outcome", args, internal);
+    struct site_reply r = turn_ask(t, "outcome", args, internal);
     *v = t->session == NULL ? NULL : live_view_find(t->session, id);
     *why = r.code == 0 ? NULL : xstrdup(turn_reason(r.why));
     site_reply_free(&r);

@@ -59,8 +59,7 @@ note_doubt(struct live_view *v, const char *decision, const char *reason, bool i
 void
 doubt_post(struct turn *t, struct live_view *v)
 {
-    char id[LIVE_ID_CHARS], decision[80], reason[16], note[NOTE_CHARS], *why;
-    json_t *answers;
+    char id[LIVE_ID_CHARS], decision[80], reason[16], note[NOTE_CHARS];
     memcpy(id, v->id, sizeof id);
     turn_field(t, "decision", decision, sizeof decision);
     turn_field(t, "reason", reason, sizeof reason);
@@ -72,17 +71,11 @@ doubt_post(struct turn *t, struct live_view *v)
     json_t *args =
         json_pack("{s:s,s:s,s:s}", "decision", decision, "reason", reason, "note", note);
     json_object_set(args, "network", json_object_get(v->question, "network"));
-    if (turn_ask(t, "doubt", args, &answers, &why) != 0) {
-        turn_say(t, 422, why);
-    } else {
-        v = t->session == NULL ? NULL : live_view_find(t->session, id);
-        if (v != NULL) {
-            note_doubt(v, decision, reason,
-                       json_flag(json_array_get(answers, 0), "issuer_left"));
-        }
-        turn_go(t, t->back);
+    struct site_reply r = turn_ask(t, "doubt", args, NULL);
+    v = t->session == NULL ? NULL : live_view_find(t->session, id);
+    if (r.code == 0 && v != NULL) {
+        note_doubt(v, decision, reason, json_flag(json_array_get(r.answers, 0), "issuer_left"));
     }
+    turn_go_back(t, r);
     json_decref(args);
-    json_decref(answers);
-    free(why);
 }

@@ -127,9 +127,8 @@ film_keep(struct turn *t, struct live_view *v)
     if (r == NULL) {
         return;
     }
-    const enum images_step step = turn_field(t, "confirmed", row, sizeof row)[0] != '\0'
-                                      ? IMAGES_STEP_CONFIRMED
-                                      : IMAGES_STEP_CHECK;
+    const enum images_step step =
+        turn_is_ticked(t, "confirmed") ? IMAGES_STEP_CONFIRMED : IMAGES_STEP_CHECK;
     snprintf(view, sizeof view, "%s", v->id);
     snprintf(t->back, sizeof t->back, "/images/%s/%zu", view, at);
     turn_field(t, "number", number, sizeof number);

@@ -75,7 +75,7 @@ check(struct turn *t, const char *session, json_t *network, const json_t *accept
         if (internal == NULL) {
             return false;
         }
-        struct site_reply r = turn_ask_with(t, "outcome", args, internal);
+        struct site_reply r = turn_ask(t, "outcome", args, internal);
         if (r.code == REFUSED && count == 1) {
             ok = take_back_everywhere(t, session, decision, turn_reason(r.why));
         }
@@ -145,7 +145,7 @@ doctor_look_again(struct turn *t, const json_t *question, const struct order_ans
     if (internal == NULL) {
         return false;
     }
-    struct site_reply r = turn_ask_with(t, "lookup", compact, internal);
+    struct site_reply r = turn_ask(t, "lookup", compact, internal);
     *out = order_answer_hold(r.typed);
     /* Every other refusal has a reason. */
     const bool is_unchanged = r.code == REFUSED && r.why != NULL && r.why[0] == '\0';

@@ -84,9 +84,9 @@ static void
 answer(struct turn *t)
 {
     const struct site_options *o = &t->site->options;
-    char text[EVENT_TEXT_CHARS], flag[2], name[32], *bytes = NULL;
+    char text[EVENT_TEXT_CHARS], name[32], *bytes = NULL;
     size_t size = 0;
-    const bool saves = turn_field(t, "save", flag, sizeof flag)[0] != '\0';
+    const bool saves = turn_is_ticked(t, "save");
     json_auto_t *months = json_array(), *found = json_array();
     struct event_search s = {.text = turn_field(t, "text", text, sizeof text),
                              .copy = saves ? open_memstream(&bytes, &size) : NULL,

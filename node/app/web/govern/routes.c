@@ -148,13 +148,6 @@ struct change_fields {
     char witness[GOVERN_WORD_BYTES], threshold[GOVERN_WORD_BYTES];
 };
 
-static bool
-is_ticked(const struct turn *t, const char *name)
-{
-    char value[GOVERN_WORD_BYTES];
-    return turn_field(t, name, value, sizeof value)[0] != '\0';
-}
-
 static void
 read_change(const struct turn *t, struct change_fields *f, struct govern_request *q)
 {
@@ -171,10 +164,10 @@ read_change(const struct turn *t, struct change_fields *f, struct govern_request
     turn_field(t, "reason", q->standing.reason, sizeof q->standing.reason);
     q->successor = turn_field(t, "successor", f->successor, sizeof f->successor);
     q->threshold = turn_field(t, "threshold", f->threshold, sizeof f->threshold);
-    q->access.basis_required = is_ticked(t, "basis_required");
-    q->access.user_required = is_ticked(t, "user_required");
+    q->access.basis_required = turn_is_ticked(t, "basis_required");
+    q->access.user_required = turn_is_ticked(t, "user_required");
     for (uint32_t kind = BASIS_CONSENT; kind <= BASIS_EMERGENCY; kind++) {
-        q->access.accepted[kind] = is_ticked(t, basis_kind_name(kind));
+        q->access.accepted[kind] = turn_is_ticked(t, basis_kind_name(kind));
     }
 }
 

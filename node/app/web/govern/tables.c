@@ -378,14 +378,13 @@ static void
 read_upload(const struct screen *s, struct upload *u)
 {
     const struct turn *t = s->t;
-    char tick[FIELD_BYTES];
     u->table = (struct govern_table){.kind = kind_of(s),
                                      .upload = optional(t, "upload", u->upload),
                                      .limit = optional(t, "limit", u->limit),
                                      .organiser = optional(t, "organiser", u->organiser),
                                      .date = optional(t, "date", u->date),
-                                     .corrects = optional(t, "corrects", tick) != NULL,
-                                     .announced = optional(t, "announced", tick) != NULL,
+                                     .corrects = turn_is_ticked(t, "corrects"),
+                                     .announced = turn_is_ticked(t, "announced"),
                                      .pack = optional(t, "pack", u->pack),
                                      .citation = optional(t, "citation", u->citation),
                                      .from = optional(t, "from", u->from),

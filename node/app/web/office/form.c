@@ -348,7 +348,7 @@ read_correction(struct office *o, const struct office_column *c, json_t *all)
 void
 form_post(struct office *o)
 {
-    char name[OFFICE_RECORD_CHARS], wrong[OFFICE_ERROR_CHARS] = "", tick[8];
+    char name[OFFICE_RECORD_CHARS], wrong[OFFICE_ERROR_CHARS] = "";
     const char *member, *label;
     struct office_column c;
     json_t *row = json_deep_copy(fetch_row(o));
@@ -372,7 +372,7 @@ form_post(struct office *o)
             snprintf(wrong, sizeof wrong, _("%s: write at most 200 characters."), label);
         }
     }
-    if (turn_field(o->t, "submitted", tick, sizeof tick)[0] != '\0') {
+    if (turn_is_ticked(o->t, "submitted")) {
         const int64_t at_s = json_number(old, "submitted");
         json_object_set_new(record, "submitted", json_integer(at_s != 0 ? at_s : o->q.now_s));
     }

@@ -377,7 +377,7 @@ notice_get(struct office *o)
 void
 notice_post(struct office *o)
 {
-    char name[OFFICE_RECORD_CHARS], tick[8];
+    char name[OFFICE_RECORD_CHARS];
     const char *text = office_field(o, "text");
     o->q.filter = (struct office_filter){.month = o->q.filter.month, .states = OFFICE_PROMPTS};
     if (!office_fetch_figures(o, parts_of(o), _("Monthly notice"))) {
@@ -388,7 +388,7 @@ notice_post(struct office *o)
         return;
     }
     const int64_t was_s = json_number(office_document(&o->v, "notice", NULL, name), "issued");
-    const bool issued = turn_field(o->t, "issued", tick, sizeof tick)[0] != '\0';
+    const bool issued = turn_is_ticked(o->t, "issued");
     /* An unchanged draft follows the figures until it is issued. */
     text = text[0] == '\0' ? draft(o) : text;
     text = !issued && strcmp(text, draft(o)) == 0 ? "" : text;

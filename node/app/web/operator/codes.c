@@ -176,14 +176,12 @@ write_row(struct turn *t, size_t i, bool rest, struct page *p, size_t *written)
         snprintf(name, sizeof name, "%s%zu", parts[k], i);
         row[k] = turn_field(t, name, cells[k], sizeof cells[k]);
     }
-    char yes[4];
     snprintf(name, sizeof name, "advised%zu", i);
-    bool advised = turn_field(t, name, yes, sizeof yes)[0] != '\0';
+    bool advised = turn_is_ticked(t, name);
     snprintf(name, sizeof name, "yes%zu", i);
     bool none = rest && !advised && cells[ITEM][0] == '\0' && cells[CODE][0] != '\0';
-    bool antibiotic = strcmp(cells[ITEM], AST) == 0 &&
-                      turn_field(t, "antibiotics", yes, sizeof yes)[0] != '\0';
-    if (turn_field(t, name, yes, sizeof yes)[0] == '\0' && !none && !antibiotic) {
+    bool antibiotic = strcmp(cells[ITEM], AST) == 0 && turn_is_ticked(t, "antibiotics");
+    if (!turn_is_ticked(t, name) && !none && !antibiotic) {
         return cells[CODE][0] != '\0';
     }
     row[ITEM] = none ? "-" : cells[ITEM];
@@ -204,11 +202,10 @@ codes_post(struct turn *t)
     struct page errors = {0}, p = {0};
     struct site_reply r = {0};
     size_t written = 0;
-    char text_of_rest[4];
-    bool rest = turn_field(t, "rest", text_of_rest, sizeof text_of_rest)[0] != '\0';
+    bool rest = turn_is_ticked(t, "rest");
     for (size_t i = 0; i < ROWS_SHOWN && write_row(t, i, rest, &errors, &written); i++) {
     }
-    bool exact = turn_field(t, "exact", text_of_rest, sizeof text_of_rest)[0] != '\0';
+    bool exact = turn_is_ticked(t, "exact");
     if (exact) {
         r = TURN_SERVICE(t, SITE_TEXT, map_exact(t->cli, false));
         if (r.code > 1) {

@@ -174,13 +174,7 @@ dictionary_post_file(struct turn *t)
         turn_say(t, 400, _("Choose a file first."));
         return;
     }
-    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, dictionary_upload(t->cli, file));
-    if (r.code == 0) {
-        turn_go(t, "/dictionary");
-    } else {
-        turn_say(t, 422, turn_reason(r.why));
-    }
-    site_reply_free(&r);
+    turn_go_back(t, TURN_SERVICE(t, SITE_TEXT, dictionary_upload(t->cli, file)));
 }
 
 /* Write the answer to question `i` as a row of the code map.  False: it has none, or a bad one.

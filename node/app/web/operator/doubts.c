@@ -119,10 +119,5 @@ doubts_post(struct turn *t)
         t, "doubt",
         json_pack("{s:s,s:s,s:s}", "doubt", doubt, "reason", "confirmed", "note", note));
     snprintf(t->back, sizeof t->back, "/doubts");
-    if (r.code == 0) {
-        turn_go(t, t->back);
-    } else {
-        turn_say(t, 422, turn_reason(r.why));
-    }
-    site_reply_free(&r);
+    turn_go_back(t, r);
 }

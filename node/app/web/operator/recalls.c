@@ -272,18 +272,6 @@ recalls_put(struct turn *t, struct page *p, const json_t *list, const char *why)
     }
 }
 
-static void
-post_done(struct turn *t, uint64_t by)
-{
-    struct site_reply r = turn_call(t, "recall-done", json_pack("{s:I}", "by", (json_int_t)by));
-    if (r.code == 0) {
-        turn_go(t, t->back);
-    } else {
-        turn_say(t, 422, turn_reason(r.why));
-    }
-    site_reply_free(&r);
-}
-
 void
 recalls_post(struct turn *t)
 {
@@ -292,19 +280,11 @@ recalls_post(struct turn *t)
     snprintf(t->back, sizeof t->back, "/recalls");
     turn_field(t, "done", done, sizeof done);
     if (line_decimal(text_view(done), INT64_MAX, &by) == STATUS_OK) {
-        post_done(t, by);
+        turn_go_back(t, turn_call(t, "recall-done", json_pack("{s:I}", "by", (json_int_t)by)));
         return;
     }
-    char decision[80], *why;
-    json_t *answers,
-        *args = json_pack("{s:s,s:s}", "decision",
-                          turn_field(t, "decision", decision, sizeof decision), "what", "read");
-    if (turn_ask(t, "outcome", args, &answers, &why) == 0) {
-        turn_go(t, t->back);
-    } else {
-        turn_say(t, 422, why);
-    }
-    json_decref(answers);
-    json_decref(args);
-    free(why);
+    char decision[80];
+    turn_field(t, "decision", decision, sizeof decision);
+    json_auto_t *args = json_pack("{s:s,s:s}", "decision", decision, "what", "read");
+    turn_go_back(t, turn_ask(t, "outcome", args, NULL));
 }

@@ -92,13 +92,12 @@ upload(struct turn *t, bool patients)
 {
     struct page p = {0};
     struct view file;
-    char field[4];
     if (!turn_file(t, "file", &file)) {
         snprintf(t->back, sizeof t->back, "%s", path_of(t));
         turn_say(t, 400, _("Choose a file that is not empty."));
         return;
     }
-    bool hold = turn_field(t, "hold", field, sizeof field)[0] != '\0';
+    bool hold = turn_is_ticked(t, "hold");
     struct site_reply r =
         TURN_SERVICE(t, SITE_TEXT, import_by_hand(t->cli, file, patients, hold));
     begin_report(t, &p,

@@ -292,13 +292,6 @@ tokens_get(struct turn *t)
     show(t, NULL, NULL);
 }
 
-static bool
-has_field(const struct turn *t, const char *name)
-{
-    char value[4];
-    return turn_field(t, name, value, sizeof value)[0] != '\0';
-}
-
 static struct site_reply
 refusal_of(const char *why)
 {
@@ -343,7 +336,7 @@ read_roles(const struct turn *t, struct live_token *chosen)
 static bool
 is_bound(const struct turn *t, const struct live_token *chosen)
 {
-    return live_token_is_personal(chosen) && !has_field(t, "shared");
+    return live_token_is_personal(chosen) && !turn_is_ticked(t, "shared");
 }
 
 const char *
@@ -358,7 +351,7 @@ tokens_action(const struct turn *t)
     }
     struct live_token chosen = {0};
     const bool invites =
-        has_field(t, "invite") && read_roles(t, &chosen) && is_bound(t, &chosen);
+        turn_is_ticked(t, "invite") && read_roles(t, &chosen) && is_bound(t, &chosen);
     return invites ? "invite" : "create";
 }
 

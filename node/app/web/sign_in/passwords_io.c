@@ -324,7 +324,7 @@ post_invitation(struct turn *t)
         refuse_invitation(t, id == NULL ? N_("its invitation is not valid") : t->refusal);
         return;
     }
-    if (turn_field(t, "next", invitation, sizeof invitation)[0] != '\0') {
+    if (turn_is_ticked(t, "next")) {
         t->act = "/login/invitation/next";
         forms_invitation(t, &t->token, NULL);
         return;

@@ -203,11 +203,10 @@ take_layout(const struct turn *t, json_t *draft)
 {
     const json_t *trial = json_object_get(draft, "trial");
     char choice[CHOICE_CHARS], text[FIELD_CHARS];
-    bool fill_down = turn_field(t, "fill_down", choice, sizeof choice)[0] != '\0';
+    bool fill_down = turn_is_ticked(t, "fill_down");
     bool changed = fill_down != json_flag(trial, "fill_down");
     json_set_flag(draft, "fill_down", fill_down);
-    json_set_flag(draft, "hospital_numbers",
-                  turn_field(t, "hospital_numbers", choice, sizeof choice)[0] != '\0');
+    json_set_flag(draft, "hospital_numbers", turn_is_ticked(t, "hospital_numbers"));
     JSON_EACH (column, json_object_get(trial, "columns")) {
         if (chosen(t, "column", column_at, choice)) {
             const char *before =

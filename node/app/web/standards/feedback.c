@@ -53,8 +53,8 @@ static void
 record(struct turn *t, const json_t *entry, bool accepted, const struct card_id *id,
        struct tally *tally)
 {
-    int code = TURN_TROUBLE;
-    char *why = NULL, decision[CARD_DECISION_CHARS], other[CARD_DECISION_CHARS];
+    struct site_reply r = {.code = TURN_TROUBLE};
+    char decision[CARD_DECISION_CHARS], other[CARD_DECISION_CHARS];
     json_auto_t *also = json_array();
     size_t at = 0;
     if (!card_id_next(id, &at, decision)) {
@@ -63,25 +63,24 @@ record(struct turn *t, const json_t *entry, bool accepted, const struct card_id 
     while (card_id_next(id, &at, other)) {
         json_array_append_new(also, json_string(other));
     }
-    for (int coded = !accepted; code != 0 && coded >= 0; coded--) {
-        json_t *answers, *q = accepted ? json_pack("{s:s}", "what", "recognized")
-                                       : reason_question(entry, coded == 1);
-        free(why);
+    for (int coded = !accepted; r.code != 0 && coded >= 0; coded--) {
+        json_auto_t *q = accepted ? json_pack("{s:s}", "what", "recognized")
+                                  : reason_question(entry, coded == 1);
+        site_reply_free(&r);
         json_object_set_new(q, "same_person", json_true()); /* feedback names no user */
         json_set_text(q, "decision", decision);
         if (json_array_size(also) > 0) {
             json_object_set(q, "also", also);
         }
-        code = turn_ask(t, "outcome", q, &answers, &why);
-        json_decref(answers);
-        json_decref(q);
+        r = turn_ask(t, "outcome", q, NULL);
     }
-    tally->recorded += code == 0 ? 1 + json_array_size(also) : 0;
-    tally->failed = tally->failed || code >= TURN_TROUBLE;
-    if (code == 1) {
-        page_put(&tally->refusals, "%s%s", tally->refused++ == 0 ? "" : "\n", turn_reason(why));
+    tally->recorded += r.code == 0 ? 1 + json_array_size(also) : 0;
+    tally->failed = tally->failed || r.code >= TURN_TROUBLE;
+    if (r.code == 1) {
+        page_put(&tally->refusals, "%s%s", tally->refused++ == 0 ? "" : "\n",
+                 turn_reason(r.why));
     }
-    free(why);
+    site_reply_free(&r);
 }
 
 /* Clients also send `overridden` when a card is merely closed.  Only a reason says that the
