@@ -80,11 +80,11 @@ struct site_options {
     const char *(*root)(void *ctx);
     /* The rules and items as they are now, for their texts; valid likewise. */
     const struct policy_set *(*policy)(void *ctx);
-    /* Every rule pack of the program and the data directory; valid likewise.  NULL: no memory.
-     */
+    /* Every rule pack of the program and the data directory; valid likewise.  NULL: one is
+     * damaged. */
     const struct policy_set *(*all_packs)(void *ctx);
-    /* The names and codes of orders, as they are now; valid likewise.  NULL: memory is short.
-     */
+    /* The names and codes of orders, as they are now; valid likewise.  NULL: they cannot be
+     * read. */
     const struct ordered_book *(*orders)(void *ctx);
     /* Have another process answer by site_answer_handed, and let others run meanwhile.  False:
      * it failed.  NULL: this site answers the back office (lanes.h) itself. */

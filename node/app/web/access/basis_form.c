@@ -17,14 +17,12 @@ basis_form_for(struct turn *t, const json_t *question, const char *why)
                              json_object_get(question, "network"));
     struct site_reply r = turn_call(t, "access-policy", args);
     json_t *policy = json_array_get(r.answers, 0);
-    json_auto_t *form = json_flag(policy, "needs_basis") || json_flag(policy, "needs_user")
-                            ? json_pack("{s:O}", "policy", policy)
-                            : NULL;
-    site_reply_free(&r);
-    struct order_answer *answer = form == NULL ? NULL : order_answer_new();
-    if (answer != NULL) {
-        answer->basis_form = json_incref(form);
+    struct order_answer *answer = NULL;
+    if (json_flag(policy, "needs_basis") || json_flag(policy, "needs_user")) {
+        answer = order_answer_new();
+        answer->basis_form = json_pack("{s:O}", "policy", policy);
     }
+    site_reply_free(&r);
     return answer;
 }
 

@@ -197,9 +197,9 @@ add_order(const struct live_view *v, const struct policy_set *policy, json_t *ou
 {
     struct order_model all;
     const struct desk d = {.v = v, .lines = &all, .a = &all.answer, .policy = policy};
-    char *text = desk_model(v, &all) == STATUS_OK ? desk_record_text(&d) : NULL;
-    bool whole = text != NULL;
+    const bool whole = desk_model(v, &all) == STATUS_OK;
     if (whole) {
+        char *text = desk_record_text(&d);
         bool sent = all.count > 0 && all.at->sent;
         const json_t *ids = json_object_get(v->question, "line_ids");
         LINES_EACH (l, &all) {
@@ -213,6 +213,7 @@ add_order(const struct live_view *v, const struct policy_set *policy, json_t *ou
         add_known_until(&v->answer->told, out);
         json_object_set_new(out, "record",
                             json_sprintf("%s%s", json_text(out, "record"), text));
+        free(text);
         if (sent || json_array_size(json_object_get(out, "lines")) == 0) {
             json_set_flag(out, "settled", v->settled || !order_interrupts(&all));
         }
@@ -220,7 +221,6 @@ add_order(const struct live_view *v, const struct policy_set *policy, json_t *ou
             json_set_flag(out, "interrupt", true);
         }
     }
-    free(text);
     order_model_free(&all);
     return whole;
 }

@@ -66,16 +66,12 @@ check(struct turn *t, const char *session, json_t *network, const json_t *accept
         const char *decision = json_string_value(json_array_get(accepted, first));
         json_auto_t *args = json_pack("{s:s,s:s,s:[],s:O*}", "decision", decision, "what",
                                       "recognized", "also", "network", network);
+        for (size_t i = 1; i < count; i++) {
+            json_array_append(json_object_get(args, "also"),
+                              json_array_get(accepted, first + i));
+        }
+        struct site_reply r = turn_ask(t, "outcome", args, json_pack("{s:b}", "check", 1));
         bool ok = true;
-        for (size_t i = 1; ok && i < count; i++) {
-            ok = json_array_append(json_object_get(args, "also"),
-                                   json_array_get(accepted, first + i)) == 0;
-        }
-        json_t *internal = ok ? json_pack("{s:b}", "check", 1) : NULL;
-        if (internal == NULL) {
-            return false;
-        }
-        struct site_reply r = turn_ask(t, "outcome", args, internal);
         if (r.code == REFUSED && count == 1) {
             ok = take_back_everywhere(t, session, decision, turn_reason(r.why));
         }
@@ -98,9 +94,8 @@ check_accepted(struct turn *t, const char *session, const struct live_view *v)
     json_t *done;
     json_object_foreach(v->done, decision, done)
     {
-        if (json_says(done, "what", "recognized") &&
-            json_array_append_new(accepted, json_string(recorded_as(decision, done))) != 0) {
-            return false;
+        if (json_says(done, "what", "recognized")) {
+            json_array_append_new(accepted, json_string(recorded_as(decision, done)));
         }
     }
     return json_array_size(accepted) == 0 ||
@@ -142,9 +137,6 @@ doctor_look_again(struct turn *t, const json_t *question, const struct order_ans
     json_t *internal =
         json_pack("{s:I,s:I,s:b}", "unless_entries", known->outdated ? 0 : version, "known_at",
                   (json_int_t)known->told.answer->at, "history_later", 1);
-    if (internal == NULL) {
-        return false;
-    }
     struct site_reply r = turn_ask(t, "lookup", compact, internal);
     *out = order_answer_hold(r.typed);
     /* Every other refusal has a reason. */

@@ -69,39 +69,23 @@ static void
 show(struct turn *t, const struct govern_view *v, const json_t *progress)
 {
     struct step steps[STEPS] = {
-        {_("Create the network"),
-         _("The network is founded, and this node governs it."),
-         "/govern/members",
-         _("Member list"),
-         STEP_DONE,
-         {0}},
+        {_("Create the network"), _("The network is founded, and this node governs it."),
+         "/govern/members", _("Member list"), .state = STEP_DONE},
         {_("Each hospital applies"),
-         _("Send each hospital its invitation. A hosted clinic need not apply."),
-         "/govern",
-         _("Invitations"),
-         STEP_OTHERS,
-         {0}},
+         _("Send each hospital its invitation. A hosted clinic need not apply."), "/govern",
+         _("Invitations"), .state = STEP_OTHERS},
         {_("Check by telephone, and admit"),
          _("Have each hospital read out the five groups of digits on its screen, which show "
            "that the request is its own."),
-         "/govern",
-         _("Check the requests"),
-         STEP_LATER,
-         {0}},
+         "/govern", _("Check the requests"), .state = STEP_LATER},
         {_("Enter the quality assessment"),
          _("Upload the laboratory centre's results of this year and the last. Only items that "
            "passed must be recognized."),
-         "/govern/quality",
-         _("Upload the results"),
-         STEP_LATER,
-         {0}},
+         "/govern/quality", _("Upload the results"), .state = STEP_LATER},
         {_("Each hospital imports results"),
          _("The hospitals' IT departments do this. Physicians then see the others' results "
            "when they order."),
-         "/help/hospital",
-         _("Guide for hospitals"),
-         STEP_LATER,
-         {0}}};
+         "/help/hospital", _("Guide for hospitals"), .state = STEP_LATER}};
     struct page p = {0};
     const size_t waiting = judge(v, progress, steps);
     size_t done = 0;

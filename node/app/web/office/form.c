@@ -304,9 +304,7 @@ form_get(struct office *o)
     }
     const struct office_filter all = office_all(o);
     json_t *rows = office_form_corrected(row, record_of(o));
-    if (rows == NULL) {
-        turn_body(o->t, "", NULL);
-    } else if (office_word_is(o, "xlsx")) {
+    if (office_word_is(o, "xlsx")) {
         give_workbook(o, row, rows);
     } else {
         office_begin(o, _("Monthly form"));

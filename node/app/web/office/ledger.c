@@ -79,10 +79,9 @@ ledger_task(struct office *o)
     json_t *suggested = problems_suggested(&o->v, o->q.commission, o->q.now_s);
     const size_t waiting = json_object_size(suggested);
     json_decref(suggested);
-    office_task(o,
-                n.overdue > 0                                               ? "stop"
-                : n.in[PROBLEM_NEW] + n.in[PROBLEM_EXPLAINED] + waiting > 0 ? "warn"
-                                                                            : "done",
+    const char *look =
+        n.in[PROBLEM_NEW] + n.in[PROBLEM_EXPLAINED] + waiting > 0 ? "warn" : "done";
+    office_task(o, n.overdue > 0 ? "stop" : look,
                 office_html(o, "<b>%s</b> %p", _("Ledger of problems"), summary(o, n).html),
                 n.worst != NULL
                     ? office_html(o, _("%s: was due by %s"), json_text(n.worst, "who"),

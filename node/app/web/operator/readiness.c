@@ -12,19 +12,15 @@ static const char *const kinds[STEPS] = {
     "outside", "quality", "", "tokens", "certificate", "backup|backup_unencrypted", "alarm"};
 
 static const struct {
-    const char *title, *text, *path, *button;
+    const char *title, *path, *button;
 } rows[STEPS] = {
-    {N_("The network has admitted this node"), NULL, "/help/join", N_("How to do it")},
-    {N_("The authority has entered the quality rounds"), NULL, "/help/county",
-     N_("How to do it")},
-    {N_("The first results are published"),
-     N_("Type a report or upload a table. A laboratory system can be connected later, under "
-        "Sources."),
-     "/today", N_("Today's reports")},
-    {N_("Everybody signs in as herself"), NULL, "/tokens", N_("People and tokens")},
-    {N_("Other PCs reach the pages by HTTPS"), NULL, "/help/console", N_("How to do it")},
-    {N_("Encrypted backups go to another disk"), NULL, "/help/backup", N_("How to do it")},
-    {N_("Alarms have a recipient"), NULL, "/help/alarm", N_("How to do it")}};
+    {N_("The network has admitted this node"), "/help/join", N_("How to do it")},
+    {N_("The authority has entered the quality rounds"), "/help/county", N_("How to do it")},
+    {N_("The first results are published"), "/today", N_("Today's reports")},
+    {N_("Everybody signs in as herself"), "/tokens", N_("People and tokens")},
+    {N_("Other PCs reach the pages by HTTPS"), "/help/console", N_("How to do it")},
+    {N_("Encrypted backups go to another disk"), "/help/backup", N_("How to do it")},
+    {N_("Alarms have a recipient"), "/help/alarm", N_("How to do it")}};
 
 static void
 judge_admission(const struct readiness *r, const json_t *progress, struct step *s)
@@ -72,7 +68,8 @@ judge(const struct readiness *r, const json_t *todo, const json_t *progress,
         }
     }
     if (json_flag(progress, "awaits_first")) {
-        steps[RESULTS].text = _(rows[RESULTS].text);
+        steps[RESULTS].text = _("Type a report or upload a table. A laboratory system can be "
+                                "connected later, under Sources.");
         steps[RESULTS].state = STEP_YOURS;
     }
     if (steps[ADMISSION].state != STEP_DONE) {
