@@ -1,6 +1,7 @@
 #include "node/app/web/desk/chart_copy.h"
 
 #include "node/app/web/desk/desk_part.h"
+#include "node/app/web/desk/doctor.h"
 #include "node/core/attachments/attachment.h"
 #include "node/core/home/embedded.h"
 #include "node/exchange/paper/folder.h"
@@ -155,9 +156,8 @@ static enum status
 look_up(struct copy *c, struct order_answer **all)
 {
     char *why;
-    json_set_flag(c->question, "all", true);
-    json_set_flag(c->question, "compact", true);
-    *all = turn_look_up(c->t, c->question, false, &why);
+    json_auto_t *question = doctor_question(c->t, c->question);
+    *all = turn_look_up(c->t, question, false, &why);
     if (*all == NULL) {
         c->why = why;
         return STATUS_UNAVAILABLE;
@@ -170,9 +170,7 @@ look_up(struct copy *c, struct order_answer **all)
 void
 chart_copy_get(struct turn *t, struct live_view *v)
 {
-    static const char *const of_order[] = {"items",          "report",   "paper",
-                                           "order",          "critical", "whole_lines",
-                                           "patient_number", "line_ids"};
+    static const char *const of_order[] = {"items", "report", "paper", "order", "critical"};
     json_auto_t *question = json_deep_copy(v->question), *asked = json_incref(v->asked),
                 *seen = json_object();
     struct copy c = {.t = t, .question = question, .asked = asked};
