@@ -28,16 +28,6 @@ now_s(void)
     return (int64_t)time(NULL);
 }
 
-static bool
-read_kind(struct cli *cli, const char *text, enum charter_kind *kind)
-{
-    if (charter_kind_parse(text_view(text), kind)) {
-        return true;
-    }
-    cli_error(cli, CLI_TROUBLE, "'%s' is not root, members, quality or policy", text);
-    return false;
-}
-
 /* ---- new ------------------------------------------------------------------ */
 
 static int
@@ -53,7 +43,7 @@ charter_new(struct cli *cli, int argc, char **argv)
                       "say which: root, members, quality or policy")) {
         return CLI_TROUBLE;
     }
-    if (!read_kind(cli, argv[1], &kind)) {
+    if (!charter_read_kind(cli, argv[1], &kind)) {
         return CLI_TROUBLE;
     }
     if (out == NULL) {
@@ -171,13 +161,13 @@ look_back_days(void *user, const char *network)
 static struct charter_source_options
 default_options(struct here *here)
 {
-    return (struct charter_source_options){
-        .home = here->cli->home,
-        .policy = packs_tables(here->cli) == NULL ? NULL : packs_kept(),
-        .now_s = now_s(),
-        .look_back_epochs = 1,
-        .in_force = in_force,
-        .user = here};
+    (void)packs_tables(here->cli);
+    return (struct charter_source_options){.home = here->cli->home,
+                                           .policy = packs_kept(),
+                                           .now_s = now_s(),
+                                           .look_back_epochs = 1,
+                                           .in_force = in_force,
+                                           .user = here};
 }
 
 static int
@@ -210,7 +200,7 @@ charter_build_command(struct cli *cli, int argc, char **argv)
         return cli_error(cli, CLI_TROUBLE, "usage: huren charter build KIND SOURCE -o FILE");
     }
     o.path = argv[2];
-    if (!read_kind(cli, argv[1], &o.kind)) {
+    if (!charter_read_kind(cli, argv[1], &o.kind)) {
         return CLI_TROUBLE;
     }
     if (epochs != NULL && !text_to_u32(text_view(epochs), &o.look_back_epochs)) {

@@ -6,6 +6,9 @@
 #include "node/core/table/sheet.h"
 #include "node/oversight/authority/cli/signing.h"
 
+/* Read the kind of a document from an operand.  False: an error was written. */
+MUST_USE bool charter_read_kind(struct cli *cli, const char *text, enum charter_kind *kind);
+
 /* A file and the document in it. */
 struct charter_opened {
     uint8_t *bytes;

@@ -33,6 +33,16 @@ now_s(void)
 
 /* ---- opening ---------------------------------------------------------------- */
 
+bool
+charter_read_kind(struct cli *cli, const char *text, enum charter_kind *kind)
+{
+    if (charter_kind_parse(text_view(text), kind)) {
+        return true;
+    }
+    cli_error(cli, CLI_TROUBLE, "'%s' is not root, members, quality or policy", text);
+    return false;
+}
+
 void
 charter_opened_free(struct charter_opened *o)
 {

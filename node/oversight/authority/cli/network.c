@@ -86,16 +86,6 @@ end_member_change(struct command *c, int code)
     return end_change(c, CHARTER_MEMBERS, code);
 }
 
-static bool
-read_kind(struct cli *cli, const char *text, enum charter_kind *out)
-{
-    if (!charter_kind_parse(text_view(text), out)) {
-        cli_error(cli, CLI_TROUBLE, "'%s' is not root, members, quality or policy", text);
-        return false;
-    }
-    return true;
-}
-
 /* ---- members ---- */
 
 /* Map the code and the name of each invited hospital to its invitation, so that the register is
@@ -552,7 +542,7 @@ cmd_network_renew(struct cli *cli, int argc, char **argv)
         return CLI_TROUBLE;
     }
     for (int i = 1; i < argc; i++) {
-        if (!read_kind(cli, argv[i], &kind)) {
+        if (!charter_read_kind(cli, argv[i], &kind)) {
             return CLI_TROUBLE;
         }
         named[kind] = true;
@@ -582,7 +572,7 @@ choose_draft(struct drafts *d, const char *operand, enum charter_kind *out)
 {
     size_t found = 0;
     if (operand != NULL) {
-        return read_kind(d->cli, operand, out) ? CLI_YES : CLI_TROUBLE;
+        return charter_read_kind(d->cli, operand, out) ? CLI_YES : CLI_TROUBLE;
     }
     for (enum charter_kind kind = 0; kind < CHARTER_KIND_COUNT; kind++) {
         struct document_state s;
@@ -661,7 +651,8 @@ show_drafts(struct drafts *d, const char *operand)
 {
     enum charter_kind only = CHARTER_KIND_COUNT;
     size_t shown = 0;
-    int code = operand == NULL || read_kind(d->cli, operand, &only) ? CLI_YES : CLI_TROUBLE;
+    int code =
+        operand == NULL || charter_read_kind(d->cli, operand, &only) ? CLI_YES : CLI_TROUBLE;
     for (enum charter_kind kind = 0; code == CLI_YES && kind < CHARTER_KIND_COUNT; kind++) {
         struct document_state s;
         code = draft_state(d, kind, false, &s);

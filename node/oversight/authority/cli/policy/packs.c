@@ -260,8 +260,7 @@ check_file(struct cli *cli, struct policy_set *set, const char *path, const char
     uint8_t *bytes = NULL;
     size_t size = 0;
     for (size_t i = 0; i < vkey_count; i++) {
-        struct view vkey = {(const uint8_t *)vkeys[i], strlen(vkeys[i])};
-        if (note_key_parse(vkey, &keys[i]) != STATUS_OK) {
+        if (note_key_parse(text_view(vkeys[i]), &keys[i]) != STATUS_OK) {
             return cli_error(cli, CLI_TROUBLE, "--vkey %s is not a verifier key", vkeys[i]);
         }
     }
@@ -300,8 +299,7 @@ cmd_policy_check(struct cli *cli, int argc, char **argv)
         return CLI_TROUBLE;
     }
     if (argc == 2 && is_built_file(argv[1])) {
-        int good = sodium_init() < 0 ? cli_error(cli, CLI_TROUBLE, "libsodium did not start")
-                                     : check_file(cli, set, argv[1], vkeys.at, vkeys.count);
+        int good = check_file(cli, set, argv[1], vkeys.at, vkeys.count);
         policy_set_free(set);
         return good;
     }
@@ -335,8 +333,7 @@ read_signer(const char *path, struct view passphrase, struct note_signer *signer
         snprintf(error, ERROR_CHARS, _("%s: is not a signing key"), path);
         st = STATUS_BAD_KEY;
     } else {
-        struct view name = {(const uint8_t *)key.name, strlen(key.name)};
-        st = note_signer_make(name, NOTE_KEY_ED25519, key.secret, signer);
+        st = note_signer_make(text_view(key.name), NOTE_KEY_ED25519, key.secret, signer);
     }
     keyfile_wipe(&key);
     return st;
@@ -545,9 +542,6 @@ cmd_policy_build(struct cli *cli, int argc, char **argv)
         (version != NULL) != (annex != NULL)) {
         return cli_error(cli, CLI_TROUBLE,
                          "name the folder of one pack, or --annex, --pack and --version");
-    }
-    if (sodium_init() < 0) {
-        return cli_error(cli, CLI_TROUBLE, "libsodium did not start");
     }
     if (passphrase_file != NULL && key == NULL) {
         return cli_error(cli, CLI_TROUBLE, "--passphrase-file is for a --key");

@@ -16,9 +16,8 @@
 
 cli_run cmd_policy;
 
-/* Answer the line with this number; false when it could not be answered. */
-typedef bool answer_line(struct cli *, const struct policy_set *, const char *, size_t, size_t,
-                         const void *);
+/* What is printed for each line: an answer for programs, or an explanation for people. */
+enum line_answer { DECISION, MARK, EXPLAINED_PAGE, EXPLAINED_TABLE };
 
 static bool
 print_answer(struct cli *cli, const struct policy_set *set, const char *line, size_t bytes,
@@ -35,96 +34,8 @@ print_answer(struct cli *cli, const struct policy_set *set, const char *line, si
     return ok;
 }
 
-static bool
-decide_one(struct cli *cli, const struct policy_set *set, const char *line, size_t bytes,
-           size_t number, const void *context)
-{
-    (void)number;
-    (void)context;
-    return print_answer(cli, set, line, bytes, POLICY_DECIDE);
-}
-
-static bool
-mark_one(struct cli *cli, const struct policy_set *set, const char *line, size_t bytes,
-         size_t number, const void *context)
-{
-    (void)number;
-    (void)context;
-    return print_answer(cli, set, line, bytes, POLICY_MARK);
-}
-
-static int
-answer_lines(struct cli *cli, FILE *in, const char *name, answer_line *answer,
-             const void *context)
-{
-    struct policy_set *set = NULL;
-    char *line = NULL;
-    size_t room = 0;
-    size_t number = 0;
-    size_t bad = 0;
-    ssize_t got;
-    if (!policy_home_load(cli, &set)) {
-        return CLI_TROUBLE;
-    }
-    while ((got = getline(&line, &room, in)) > 0) {
-        size_t bytes = (size_t)got - (line[got - 1] == '\n');
-        number++;
-        bad += !answer(cli, set, line, bytes, number, context);
-    }
-    const int why = errno;
-    free(line);
-    policy_set_free(set);
-    if (!feof(in)) { /* getline sets no error flag if it lacks memory */
-        return cli_error(cli, CLI_TROUBLE, "%s: %s", name, _(strerror(why)));
-    }
-    if (ferror(cli->out)) {
-        return cli_error(cli, CLI_TROUBLE, "answers could not be written");
-    }
-    return bad == 0 ? CLI_YES : CLI_TROUBLE;
-}
-
-/* Answer the lines of the file that is named, or of standard input. */
-static int
-run_operand(struct cli *cli, int argc, char **argv, answer_line *answer, const void *context)
-{
-    if (argc > 2) {
-        return cli_error(cli, CLI_TROUBLE, "takes one file at most");
-    }
-    if (argc < 2 || strcmp(argv[1], "-") == 0) {
-        return answer_lines(cli, stdin, _("standard input"), answer, context);
-    }
-    int fd;
-    char error[FILE_ERROR_CHARS];
-    if (file_open(argv[1], &fd, error) != STATUS_OK) {
-        return cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
-    FILE *in = fdopen(fd, "r");
-    if (in == NULL) {
-        (void)close(fd);
-        return cli_error(cli, CLI_TROUBLE, "%s: %s", argv[1], _(strerror(errno)));
-    }
-    int exit_code = answer_lines(cli, in, argv[1], answer, context);
-    fclose(in);
-    return exit_code;
-}
-
-static int
-run_lines(struct cli *cli, int argc, char **argv, answer_line *answer)
-{
-    if (!cli_options(cli, NULL, &argc, argv)) {
-        return CLI_TROUBLE;
-    }
-    return run_operand(cli, argc, argv, answer, NULL);
-}
-
-/* The form of the page that `explain` prints. */
-struct explain_options {
-    bool table;
-};
-
 static enum status
-explain_input(const struct policy_set *set, const json_t *input,
-              const struct explain_options *options, char **page)
+explain_input(const struct policy_set *set, const json_t *input, bool table, char **page)
 {
     struct pb_box box;
     struct hr_policy_input facts;
@@ -134,8 +45,8 @@ explain_input(const struct policy_set *set, const json_t *input,
     enum status st = policy_input_from_json(set, input, NULL, &box.arena, &pack, &m);
     st = st == STATUS_OK ? policy_input_read(m, &box.arena, &facts) : st;
     if (st == STATUS_OK) {
-        *page = (options->table ? policy_explain_table
-                                : policy_explain_page)(pack, policy_set_catalog(set), &facts);
+        *page = (table ? policy_explain_table
+                       : policy_explain_page)(pack, policy_set_catalog(set), &facts);
     }
     pb_close(&box);
     return st;
@@ -144,7 +55,7 @@ explain_input(const struct policy_set *set, const json_t *input,
 /* Print the page for one line; false when it has none. */
 static bool
 explain_one(struct cli *cli, const struct policy_set *set, const char *line, size_t bytes,
-            size_t number, const void *options)
+            size_t number, bool table)
 {
     char error[256] = "";
     char *page = NULL;
@@ -153,7 +64,7 @@ explain_one(struct cli *cli, const struct policy_set *set, const char *line, siz
         return true;
     }
     enum status st = policy_json_parse(line, bytes, &input, error, sizeof error);
-    st = st == STATUS_OK ? explain_input(set, input, options, &page) : st;
+    st = st == STATUS_OK ? explain_input(set, input, table, &page) : st;
     if (st != STATUS_OK && error[0] == '\0') {
         policy_say_why(st, input, error, sizeof error);
     }
@@ -169,26 +80,87 @@ explain_one(struct cli *cli, const struct policy_set *set, const char *line, siz
 }
 
 static int
+answer_lines(struct cli *cli, FILE *in, const char *name, enum line_answer what)
+{
+    struct policy_set *set = NULL;
+    char *line = NULL;
+    size_t room = 0;
+    size_t number = 0;
+    size_t bad = 0;
+    ssize_t got;
+    if (!policy_home_load(cli, &set)) {
+        return CLI_TROUBLE;
+    }
+    while ((got = getline(&line, &room, in)) > 0) {
+        size_t bytes = (size_t)got - (line[got - 1] == '\n');
+        number++;
+        if (what == DECISION || what == MARK) {
+            bad += !print_answer(cli, set, line, bytes,
+                                 what == MARK ? POLICY_MARK : POLICY_DECIDE);
+        } else {
+            bad += !explain_one(cli, set, line, bytes, number, what == EXPLAINED_TABLE);
+        }
+    }
+    const int why = errno;
+    free(line);
+    policy_set_free(set);
+    if (!feof(in)) { /* getline sets no error flag if it lacks memory */
+        return cli_error(cli, CLI_TROUBLE, "%s: %s", name, _(strerror(why)));
+    }
+    if (ferror(cli->out)) {
+        return cli_error(cli, CLI_TROUBLE, "answers could not be written");
+    }
+    return bad == 0 ? CLI_YES : CLI_TROUBLE;
+}
+
+/* Answer the lines of the file that is named, or of standard input. */
+static int
+run_operand(struct cli *cli, int argc, char **argv, enum line_answer what)
+{
+    if (argc > 2) {
+        return cli_error(cli, CLI_TROUBLE, "takes one file at most");
+    }
+    if (argc < 2 || strcmp(argv[1], "-") == 0) {
+        return answer_lines(cli, stdin, _("standard input"), what);
+    }
+    int fd;
+    char error[FILE_ERROR_CHARS];
+    if (file_open(argv[1], &fd, error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    FILE *in = fdopen(fd, "r");
+    if (in == NULL) {
+        (void)close(fd);
+        return cli_error(cli, CLI_TROUBLE, "%s: %s", argv[1], _(strerror(errno)));
+    }
+    int exit_code = answer_lines(cli, in, argv[1], what);
+    fclose(in);
+    return exit_code;
+}
+
+static int
 run_decide(struct cli *cli, int argc, char **argv)
 {
-    return run_lines(cli, argc, argv, decide_one);
+    return cli_options(cli, NULL, &argc, argv) ? run_operand(cli, argc, argv, DECISION)
+                                               : CLI_TROUBLE;
 }
 
 static int
 run_mark(struct cli *cli, int argc, char **argv)
 {
-    return run_lines(cli, argc, argv, mark_one);
+    return cli_options(cli, NULL, &argc, argv) ? run_operand(cli, argc, argv, MARK)
+                                               : CLI_TROUBLE;
 }
 
 static int
 run_explain(struct cli *cli, int argc, char **argv)
 {
-    struct explain_options how;
-    const struct cli_option options[] = {{"--table", .flag = &how.table}, {0}};
+    bool table;
+    const struct cli_option options[] = {{"--table", .flag = &table}, {0}};
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
-    return run_operand(cli, argc, argv, explain_one, &how);
+    return run_operand(cli, argc, argv, table ? EXPLAINED_TABLE : EXPLAINED_PAGE);
 }
 
 static const struct cli_command subcommands[] = {{"decide", run_decide},

@@ -4,8 +4,10 @@
 
 #include "node/core/commands/cli.h"
 
-/* authority/cli/policy/packs.c */
+/* authority/cli/policy/items.c */
 int cmd_policy_items(struct cli *cli, int argc, char **argv);
+
+/* authority/cli/policy/packs.c */
 int cmd_policy_list(struct cli *cli, int argc, char **argv);
 int cmd_policy_check(struct cli *cli, int argc, char **argv);
 int cmd_policy_build(struct cli *cli, int argc, char **argv);

@@ -6,13 +6,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include <sodium.h>
-
 #include "crypto/tlog/checkpoint.h"
 #include "crypto/tlog/origin.h"
 #include "crypto/tlog/tile.h"
 #include "node/core/home/file_io.h"
 #include "node/core/net/call.h"
+#include "node/oversight/audit/held.h"
 #include "node/oversight/audit/simulate.h"
 #include "node/oversight/authority/cli/policy/policy.h"
 #include "node/results/rules/cli/packs.h"
@@ -22,6 +21,7 @@
 #include "proto/json/json_read.h"
 #include "proto/memory.h"
 #include "proto/page.h"
+#include "proto/text.h"
 #include "proto/words.h"
 
 enum {
@@ -216,14 +216,10 @@ home_blob(void *ctx, const char *name, struct view bytes)
         return; /* behind the newest head comes the newest that witnesses signed */
     }
     if (strcmp(name, "checkpoint") == 0) {
-        run->checkpoint = xmalloc(bytes.count + 1);
-        run->status = STATUS_OK;
-        memcpy(run->checkpoint, bytes.bytes, bytes.count);
-        run->checkpoint_bytes = bytes.count;
+        held_copy(bytes, &run->checkpoint, &run->checkpoint_bytes);
         return;
     }
-    struct view path = {(const uint8_t *)name, strlen(name)};
-    if (tile_path_parse(path, &tile, &entries) == STATUS_OK && entries) {
+    if (tile_path_parse(text_view(name), &tile, &entries) == STATUS_OK && entries) {
         run->status = simulate_bundle(run->simulate, bytes, tile.width);
     }
 }
@@ -402,7 +398,7 @@ put_row(struct page *p, const struct hr_catalog *catalog, const struct simulate_
     page_put(p, _("          why: %s\n"), r->words[words_english()]);
 }
 
-/* Write the answer as a page for people; the caller frees *out. */
+/* Write the answer as a page for people; the caller frees it. */
 static char *
 make_page(struct simulate_run *run, const struct hr_pack *draft,
           const struct hr_catalog *catalog)
@@ -497,13 +493,9 @@ cmd_policy_simulate(struct cli *cli, int argc, char **argv)
     for (int i = 1; i < argc && logs.count < OPERANDS_MAX; i++) {
         logs.at[logs.count++] = argv[i]; /* --log A B names two logs */
     }
-    if (sodium_init() < 0) {
-        return cli_error(cli, CLI_TROUBLE, "libsodium did not start");
-    }
     for (; run.key_count < vkeys.count; run.key_count++) {
         const char *text = vkeys.at[run.key_count];
-        struct view vkey = {(const uint8_t *)text, strlen(text)};
-        if (note_key_parse(vkey, &run.keys[run.key_count]) != STATUS_OK) {
+        if (note_key_parse(text_view(text), &run.keys[run.key_count]) != STATUS_OK) {
             return cli_error(cli, CLI_TROUBLE, "--vkey %s is not a verifier key", text);
         }
     }
