@@ -171,7 +171,7 @@ struct audit_taker {
 
 /* log->known and its keys have to be set before.  STATUS_OK, here and below, even if there are
  * findings; STATUS_NOT_FOUND: there is no checkpoint file; STATUS_MALFORMED: the file is not a
- * checkpoint; STATUS_NO_MEMORY, or a status of `read`. */
+ * checkpoint; or a status of `read`. */
 MUST_USE enum status audit_check_open(struct audit_log *log, size_t parts_max,
                                       struct audit_check **out);
 /* How many parts there are, and the first entry of each. */

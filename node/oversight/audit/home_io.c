@@ -352,7 +352,7 @@ counts_of(const struct home_audit *a, const struct store_pages_totals *pages,
                {"damages", a->sink.damages},
                {"contradictions", a->sink.contradictions}};
 
-    for (size_t i = 0; o != NULL && i < sizeof all / sizeof *all; i++) {
+    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
         json_object_set_new(o, all[i].name, json_integer((json_int_t)all[i].value));
     }
     return o;

@@ -228,7 +228,6 @@ take_decided(struct impact *m, const struct policy_set *policy, const Hr__Decide
     if (input->quality == NULL && !declares) {
         return STATUS_OK;
     }
-    m->totals.decisions++;
     int64_t at_s;
     if (!policy_moment_read(input->at, &at_s) || input->issuer == NULL ||
         input->issuer->code == NULL) {

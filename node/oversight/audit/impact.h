@@ -38,7 +38,6 @@ struct impact_row {
 struct impact_totals {
     uint64_t logs;
     uint64_t entries;    /* entries read in all logs */
-    uint64_t decisions;  /* decisions with a quality fact */
     uint64_t count;      /* decisions that would be weaker today */
     uint64_t recognized; /* those in the list whose Outcome says "recognized" */
     uint64_t untold;     /* facts differ, but the recorded pack is missing here */

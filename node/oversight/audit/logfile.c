@@ -132,7 +132,6 @@ logfile_check(const struct logfile *l, const struct audit_keys *keys, struct vie
     st = st == STATUS_OK ? best : st;
     if (st == STATUS_OK) {
         *what = l->proof ? describe(l->origin, entry) : json_object();
-        st = *what == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     }
     free(held);
     return st;

@@ -25,7 +25,6 @@ bool logfile_read(struct view file, struct logfile *out);
  * STATUS_OK
  * STATUS_NOT_FOUND      the file does not hold the entry, and none was given.
  * STATUS_UNAVAILABLE    there is no key of this log among `keys`.
- * STATUS_NO_MEMORY
  * STATUS_BAD_PROOF ...  it is not true; any status of tlogproof_check or checkpoint_open. */
 MUST_USE enum status logfile_check(const struct logfile *l, const struct audit_keys *keys,
                                    struct view entry, int64_t now_s, size_t *cosigned,

@@ -213,7 +213,7 @@ add_row(struct simulate *s, const struct simulate_row *row)
     s->rows[s->row_count++].count = 1;
 }
 
-static enum status
+static void
 compare_decided(struct simulate *s, const Hr__Decided *d, const struct hr_policy_input *input)
 {
     struct simulate_row row;
@@ -224,7 +224,7 @@ compare_decided(struct simulate *s, const Hr__Decided *d, const struct hr_policy
     memset(&row, 0, sizeof row);
     if (d->verdict > HR_MUST || d->at_best > HR_MUST) {
         s->totals.unreadable++;
-        return STATUS_OK;
+        return;
     }
     hr_decide(s->draft, policy_set_catalog(s->set), input, &after);
     const struct hr_pack *recorded = again_rules(s->set, d->pack_hash);
@@ -235,7 +235,7 @@ compare_decided(struct simulate *s, const Hr__Decided *d, const struct hr_policy
     s->totals.replayed++;
     if (after.verdict == verdict) {
         s->totals.best_only += after.at_best != best;
-        return STATUS_OK;
+        return;
     }
     s->totals.flipped++;
     row.before = verdict;
@@ -254,7 +254,6 @@ compare_decided(struct simulate *s, const Hr__Decided *d, const struct hr_policy
         (void)words_speak(spoken);
     }
     add_row(s, &row);
-    return STATUS_OK;
 }
 
 static enum status
@@ -274,7 +273,9 @@ replay(struct simulate *s, const Hr__Decided *d)
     }
     pb_box_init(&box);
     enum status st = policy_input_read(d->input, &box.arena, &input);
-    st = st == STATUS_OK ? compare_decided(s, d, &input) : st;
+    if (st == STATUS_OK) {
+        compare_decided(s, d, &input);
+    }
     pb_close(&box);
     return st;
 }

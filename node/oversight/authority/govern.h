@@ -1,5 +1,5 @@
 /* authority/govern.h: the changes that an official makes to a network, and their state.  The
- * commands and the pages share these types; web/services.h has the functions.  Pure. */
+ * commands and the pages share these types; services.h has the functions.  Pure. */
 #ifndef NODE_AUTHORITY_GOVERN_H
 #define NODE_AUTHORITY_GOVERN_H
 
@@ -197,8 +197,8 @@ struct review {
     struct review_question *questions;
     struct review_row *rows;
     size_t question_count, question_room, row_count, row_room;
-    size_t of[REVIEW_FATES], unsettled; /* rows of an item list */
-    char upload[GOVERN_HASH_CHARS];     /* names the stored file in the next request */
+    size_t of[REVIEW_FATES];        /* rows of an item list */
+    char upload[GOVERN_HASH_CHARS]; /* names the stored file in the next request */
     bool drafted;
 };
 

@@ -28,7 +28,7 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { DAY_S = 86400, UTC8_MIN = 480 };
+enum { DAY_S = 86400 };
 
 struct member_build {
     struct charter_source *s;

@@ -72,8 +72,6 @@ export_check_head(const struct export_files *f, const struct audit_work *w, stru
     if (st == STATUS_UNAVAILABLE) {
         f->could_not(f->ctx, head->log,
                      _("no key of this log is known here: give one with --vkey"));
-    } else if (st == STATUS_NO_MEMORY) {
-        f->could_not(f->ctx, head->log, status_text(st));
     } else if (st != STATUS_OK) {
         export_differs(f, "logs.csv", NULL, _("%s did not sign this head"), head->log);
     }

@@ -35,7 +35,7 @@ void months_close(struct months *m); /* NULL is allowed; what is not ended is lo
  * of months before `must` are left out. */
 void months_log(struct months *m, const char *origin, int32_t must);
 /* Take the next row, without the end of the line.
- * STATUS_OK, STATUS_NO_MEMORY, STATUS_NO_SPACE, STATUS_IO: `error` says why. */
+ * STATUS_OK, STATUS_NO_SPACE, STATUS_IO: `error` says why. */
 MUST_USE enum status months_row(struct months *m, int32_t month, uint64_t index,
                                 const char *row, char error[FILE_ERROR_CHARS]);
 /* Write what remains of the log.  Statuses as above. */

@@ -63,7 +63,7 @@ MUST_USE bool cache_unpack(struct view packed, size_t width, void *out, size_t c
 MUST_USE enum status cache_write(char *path, const struct cache_file *f,
                                  char error[FILE_ERROR_CHARS]);
 /* A zero byte follows `rest`.  A damaged file is removed, so that the next update rebuilds it.
- * STATUS_NOT_FOUND, STATUS_CORRUPT, STATUS_NO_MEMORY, STATUS_IO. */
+ * STATUS_NOT_FOUND, STATUS_CORRUPT, STATUS_IO. */
 MUST_USE enum status cache_read(const char *path, struct cache_file *out,
                                 char error[FILE_ERROR_CHARS]);
 /* Whether the file exists with this stamp; only its header is read. */

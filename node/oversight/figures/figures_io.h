@@ -84,7 +84,7 @@ struct figures_table {
  *
  * STATUS_NOT_FOUND  the cache has not been built yet.
  * STATUS_CORRUPT    a file of the cache is damaged; the next update rebuilds it.
- * STATUS_NO_MEMORY, STATUS_IO */
+ * STATUS_IO */
 MUST_USE enum status figures_table(const struct figures_query *q, unsigned by,
                                    struct figures_table *out, char error[FILE_ERROR_CHARS]);
 void figures_table_free(struct figures_table *t);

@@ -46,7 +46,7 @@ struct overview {
 };
 
 /* `network` NULL: the first one.  Free the overview whatever the status.
- * STATUS_NOT_FOUND: the cache has not been built yet; STATUS_CORRUPT, STATUS_NO_MEMORY. */
+ * STATUS_NOT_FOUND: the cache has not been built yet; STATUS_CORRUPT, STATUS_IO. */
 MUST_USE enum status overview_read(const char *home, const char *network, struct overview *out,
                                    char error[FILE_ERROR_CHARS]);
 void overview_free(struct overview *o);

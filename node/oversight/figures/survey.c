@@ -57,9 +57,8 @@ find_quality(struct survey *s, const struct hr_catalog *catalog)
             m->passed +=
                 last != NULL &&
                 form_has_passed(&(struct form_assessment){s->charter, catalog, date}, q, NULL);
-            if (last != NULL && !last->passed &&
-                json_array_append_new(m->failed, json_string(q->item)) != 0) {
-                st = STATUS_NO_MEMORY;
+            if (last != NULL && !last->passed) {
+                json_array_append_new(m->failed, json_string(q->item));
             }
         }
         pb_close(&box);
@@ -219,11 +218,11 @@ static json_t *
 network_json(const struct survey *s, const struct survey_logs *logs)
 {
     json_t *hospitals = json_array(), *documents = json_array();
-    bool ok = true;
-    for (size_t i = 0; ok && i < charter_member_count(s->charter); i++) {
+    for (size_t i = 0; i < charter_member_count(s->charter); i++) {
         const Hr__MemberRow *row = charter_member_at(s->charter, i);
-        ok = !charter_is_hospital(row) ||
-             json_array_append_new(hospitals, hospital_json(s, row, &logs[i])) == 0;
+        if (charter_is_hospital(row)) {
+            json_array_append_new(hospitals, hospital_json(s, row, &logs[i]));
+        }
     }
     for (enum charter_kind kind = 0; kind < CHARTER_KIND_COUNT; kind++) {
         const struct charter_document *d = charter_document(s->charter, kind);
@@ -231,12 +230,8 @@ network_json(const struct survey *s, const struct survey_logs *logs)
                               json_pack("[II]", (json_int_t)(d == NULL ? 0 : d->header.version),
                                         (json_int_t)(d == NULL ? 0 : d->header.stale_after_s)));
     }
-    json_t *o = ok ? json_pack("[sIOO]", charter_network(s->charter), (json_int_t)s->now_s,
-                               hospitals, documents)
-                   : NULL;
-    json_decref(hospitals);
-    json_decref(documents);
-    return o;
+    return json_pack("[sIoo]", charter_network(s->charter), (json_int_t)s->now_s, hospitals,
+                     documents);
 }
 
 enum status
@@ -260,5 +255,5 @@ survey_network(struct store_txn *txn, const struct charter *c, const struct hr_c
     }
     free(s.members);
     free(s.heard);
-    return st == STATUS_OK && *out == NULL ? STATUS_NO_MEMORY : st;
+    return st;
 }

@@ -95,8 +95,8 @@ read_entry(struct oversight *o, const char *origin, enum origin_log kind, take_e
     if (kind == ORIGIN_PUB) {
         return take(o, origin, bytes, NULL);
     }
-    enum status st = exch_open(&box, bytes);
-    st = take(o, origin, bytes, st == STATUS_OK ? box.message : NULL);
+    const bool is_read = exch_open(&box, bytes) == STATUS_OK;
+    const enum status st = take(o, origin, bytes, is_read ? box.message : NULL);
     pb_close(&box);
     TRY(st);
     TRY(o->index.trouble);
@@ -498,9 +498,9 @@ make_lists(struct oversight *o, const struct charter *charter, const struct hash
              quality == NULL ? "" : hex_of(quality->header.hash.bytes).text);
     TRY(update_state(o, basis));
     json_set_number(lists, "entries", o->entries);
-    const bool made = json_object_set_new(lists, "recalls", list_recalls(o)) == 0 &&
-                      json_object_set_new(lists, "impact", list_impact(o)) == 0;
-    return made ? STATUS_OK : STATUS_NO_MEMORY;
+    json_object_set_new(lists, "recalls", list_recalls(o));
+    json_object_set_new(lists, "impact", list_impact(o));
+    return STATUS_OK;
 }
 
 static enum status

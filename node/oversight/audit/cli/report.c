@@ -127,10 +127,10 @@ count_rows(struct counting *c, const struct report_arguments *a, int argc, char 
 }
 
 json_t *
-figures_form(struct cli *cli, int32_t month, const char *prices)
+figures_form(struct cli *cli, int32_t month)
 {
     const struct report_arguments a = {
-        .prices = prices, .threads = 1, .month = month, .now_ms = (int64_t)time(NULL) * 1000};
+        .threads = 1, .month = month, .now_ms = (int64_t)time(NULL) * 1000};
     char *no_logs[] = {NULL};
     json_t *rows = count_rows(&(struct counting){.cli = cli}, &a, 1, no_logs);
     if (rows != NULL) {

@@ -4,9 +4,9 @@
 
 #include "node/core/commands/cli.h"
 
-/* The rows of `huren audit report`, after form_finish (paper/form.h).  `prices` is the file of
- * --prices, or NULL.  What makes the numbers doubtful is reported by cli_error, and the rows
- * are returned all the same.  A new reference, or NULL after an error was written. */
-json_t *figures_form(struct cli *cli, int32_t month, const char *prices);
+/* The rows of `huren audit report`, after form_finish (paper/form.h).  What makes the numbers
+ * doubtful is reported by cli_error, and the rows are returned all the same.  A new reference,
+ * or NULL after an error was written. */
+json_t *figures_form(struct cli *cli, int32_t month);
 
 #endif

@@ -21,8 +21,7 @@ answers_load(struct cli *cli, const struct charter *c, const char *map, struct n
     uint8_t *bytes = NULL;
     size_t count;
     *out = NULL;
-    enum status st =
-        tables == NULL ? STATUS_NO_MEMORY : names_new(tables->items, tables->names, out);
+    enum status st = names_new(tables->items, tables->names, out);
     for (size_t i = 0; st == STATUS_OK && i < charter_member_count(c); i++) {
         const Hr__MemberRow *m = charter_member_at(c, i);
         st = names_add_member(*out, m->institution, m->name);

@@ -362,7 +362,6 @@ review_row(struct review *r, const struct policy_set *set, const struct item_row
         offer_choices(q, set, row, k);
     }
     if (row->fate == ITEM_TO_CONFIRM) {
-        r->unsettled++;
         return;
     }
     list_grow(&r->rows, &r->row_room, r->row_count + 1, sizeof *r->rows);

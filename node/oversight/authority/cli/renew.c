@@ -147,9 +147,7 @@ cmd_charter_calendar(struct cli *cli, int argc, char **argv)
     enum status st = charter_store_load(b.txn, network, &c, reason);
     json_t *events = c == NULL ? NULL : charter_calendar(c, (int64_t)time(NULL));
     if (events == NULL) {
-        code = cli_error(
-            cli, CLI_TROUBLE, "%s",
-            reason[0] != '\0' ? reason : status_text(st != STATUS_OK ? st : STATUS_NO_MEMORY));
+        code = cli_error(cli, CLI_TROUBLE, "%s", reason[0] != '\0' ? reason : status_text(st));
     }
     for (size_t i = 0; i < json_array_size(events); i++) {
         const json_t *e = json_array_get(events, i);

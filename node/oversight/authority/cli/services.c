@@ -1,4 +1,4 @@
-/* authority/cli/services.c: what the official's pages call (web/services.h). */
+/* authority/cli/services.c: what the official's pages call (authority/services.h). */
 #include "node/core/home/change_lock_io.h"
 
 #include "proto/base.h"

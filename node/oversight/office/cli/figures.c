@@ -258,7 +258,7 @@ load_form(struct loading *l)
 {
     struct figures_table money;
     const char *hospital = l->query.is[FIGURES_HOSPITAL];
-    json_t *rows = figures_form(l->cli, l->v->month, NULL), *row;
+    json_t *rows = figures_form(l->cli, l->v->month), *row;
     size_t i;
     if (rows == NULL) {
         return CLI_TROUBLE;

@@ -325,9 +325,7 @@ office_load(struct cli *cli, const struct office_query *q, struct office_view *v
         (q->filter.is[OFFICE_PERSON] != NULL || (q->parts & OFFICE_BIT(OFFICE_PERSON)) != 0)) {
         return cli_error(cli, CLI_NO, "The commission sees no figures of single physicians.");
     }
-    if (packs_tables(cli) == NULL) {
-        return no_memory(cli);
-    }
+    (void)packs_tables(cli);
     const struct office_names names = {v, &o, packs_kept()};
     int code = load_overview(cli, q, &names, &o, v);
     v->month = q->filter.month >= 0 ? q->filter.month
