@@ -64,6 +64,10 @@ expect 2 --home "$home" backup "$work/b-sealed"
 err_has "passphrase"
 expect 2 --home "$home" backup "$work/b-sealed" --passphrase-file "$work/wrong"
 err_has "not its passphrase"
+echo keys >"$work/back/network-keys-test" # Only an authority has such a file.
+for n in 1 2; do expect 0 --home "$work/back" backup "$work/keys"; done
+expect 0 --home "$work/keys-back" restore "$work/keys"
+out_has "Before you sign any change"
 
 # -- what befalls it ------------------------------------------------------------------------
 reports 300

@@ -199,8 +199,10 @@ print_advice(struct cli *cli, const struct backup *b, struct roles roles)
 static void
 print_authority(struct cli *cli, const struct backup *b)
 {
+    unsigned number;
     for (size_t i = 0; i < b->file_count; i++) {
-        if (text_begins(text_view(b->files[i].name), "network-keys-")) {
+        const char *name = backup_home_name(b->files[i].name, &number);
+        if (text_begins(text_view(name), "network-keys-")) {
             cli_print(
                 cli,
                 "This node is a network's authority. Before you sign any change, take the "
