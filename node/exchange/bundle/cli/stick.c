@@ -293,9 +293,9 @@ say_packed(struct packing *p, enum images_reason why)
     const char *to = json_text(p->wanted, "to");
     struct cli *cli = p->cli;
     if (cli->json) {
-        cli_answer(cli, json_pack("{s:s,s:s,s:I,s:s}", "images_for", to, "folder",
-                                  p->parcel.folder, "images", (json_int_t)p->total, "reason",
-                                  images_reason_name(why)));
+        cli_answer_new(cli, json_pack("{s:s,s:s,s:I,s:s}", "images_for", to, "folder",
+                                      p->parcel.folder, "images", (json_int_t)p->total,
+                                      "reason", images_reason_name(why)));
     } else if (why == IMAGES_SHOWN) {
         cli_print(cli, _("%s: %zu images for %s\n"), p->parcel.folder, p->total, to);
     } else if (attachment_count(p->wanted) == 0) {
@@ -518,9 +518,9 @@ take_parcel(struct taking *t, const char *folder, struct view list, const json_t
         return code;
     }
     if (t->cli->json) {
-        cli_answer(t->cli,
-                   json_pack("{s:s,s:I,s:O}", "images_of", name, "images", (json_int_t)t->total,
-                             "reason", json_object_get(told, "reason")));
+        cli_answer_new(t->cli, json_pack("{s:s,s:I,s:O}", "images_of", name, "images",
+                                         (json_int_t)t->total, "reason",
+                                         json_object_get(told, "reason")));
     } else if (shown || attachment_count(told) == 0) {
         cli_print(t->cli,
                   shown ? _("%s: %zu images came; they open from the result, as if it were "
@@ -539,7 +539,7 @@ say_unfinished(const struct taking *t, const char *path, const char *name)
         return; /* now */
     }
     if (t->cli->json) {
-        cli_answer(t->cli, json_pack("{s:s}", "images_unfinished", path));
+        cli_answer_new(t->cli, json_pack("{s:s}", "images_unfinished", path));
     } else {
         cli_print(
             t->cli,
