@@ -244,18 +244,6 @@ child(const char *path, const char *original, const struct backup *added, int fd
     _exit(file_put(fd, (struct view){(const uint8_t *)s, sizeof *s}) ? 0 : 2);
 }
 
-static void
-drop_leftovers(const char *path)
-{
-    static const char *const names[] = {"lock.mdb", "owner"};
-    char file[4096];
-    for (size_t i = 0; i < 2; i++) {
-        if ((size_t)snprintf(file, sizeof file, "%s/%s", path, names[i]) < sizeof file) {
-            (void)unlink(file);
-        }
-    }
-}
-
 enum status
 backup_check(const char *path, const char *original, const struct backup *added,
              struct backup *b, char error[BACKUP_ERROR_CHARS])
@@ -296,7 +284,8 @@ backup_check(const char *path, const char *original, const struct backup *added,
         b->log_count = s->log_count;
         memcpy(b->logs, s->logs, sizeof b->logs);
     }
-    drop_leftovers(path);
+    backup_unlink(path, "lock.mdb");
+    backup_unlink(path, "owner");
     free(s);
     return st;
 }

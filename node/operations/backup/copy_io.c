@@ -334,17 +334,23 @@ backup_open_store(const char *home, struct store **store, char *error)
                : backup_refuse(st, error, _("open the store %s: %s"), path, status_text(st));
 }
 
+void
+backup_unlink(const char *folder, const char *name)
+{
+    char path[HOME_IO_PATH_CHARS];
+    if (home_io_path(folder, name, path) == STATUS_OK) {
+        (void)unlink(path);
+    }
+}
+
 /* Remove the regular files of a folder, then the folder. */
 static void
 remove_folder(const char *path)
 {
     DIR *dir = opendir(path);
     const struct dirent *entry;
-    char file[HOME_IO_PATH_CHARS];
     while (dir != NULL && (entry = readdir(dir)) != NULL) {
-        if (home_io_path(path, entry->d_name, file) == STATUS_OK) {
-            (void)unlink(file); /* unlink fails on a folder, as it should */
-        }
+        backup_unlink(path, entry->d_name); /* It fails on a folder, as it should. */
     }
     if (dir != NULL) {
         (void)closedir(dir);
@@ -390,11 +396,8 @@ void
 backup_remove_listed(const char *folder, const struct backup *old, const struct backup *except)
 {
     char path[HOME_IO_PATH_CHARS], part[HOME_IO_PATH_CHARS + 16], marks[BACKUP_NAME_CHARS + 1];
-    const unsigned newest = backup_newest(old);
-    snprintf(marks, sizeof marks, "%u/%s", newest, BACKUP_MARKS);
-    if (home_io_path(folder, newest > 1 ? marks : BACKUP_MARKS, path) == STATUS_OK) {
-        (void)unlink(path);
-    }
+    backup_list_name(backup_newest(old), BACKUP_MARKS, marks);
+    backup_unlink(folder, marks);
     for (size_t i = 0; i < old->file_count; i++) {
         const char *name = old->files[i].name;
         bool kept = false;

@@ -53,6 +53,9 @@ FILE *backup_make_file(const char *folder, const char *name, char *error);
 
 MUST_USE enum status backup_sync_folder(const char *path, char *error);
 
+/* Remove the file FOLDER/name, if that is possible. */
+void backup_unlink(const char *folder, const char *name);
+
 /* Remove a folder with its regular files, its `store` and its `archive`.  Call it
  * only for what this process made, or an earlier one that was broken off. */
 void backup_remove(const char *path);

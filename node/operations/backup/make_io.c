@@ -266,9 +266,7 @@ copy_store(const struct making *m)
 static bool
 store_is_parted(const char *folder)
 {
-    char path[HOME_IO_PATH_CHARS];
-    return home_io_path(folder, BACKUP_STORE ".2", path) == STATUS_OK &&
-           access(path, F_OK) == 0;
+    return home_io_has(folder, BACKUP_STORE ".2");
 }
 
 /* LMDB can open the copy where it lies unless it is encrypted, in parts, or on a share. */
@@ -408,14 +406,10 @@ clear_begun(const struct making *m)
     char path[HOME_IO_PATH_CHARS];
     enum status st = list_files(m);
     for (size_t i = 0; st == STATUS_OK && i < m->b->file_count; i++) {
-        if (home_io_path(m->to, m->b->files[i].name, path) == STATUS_OK) {
-            (void)unlink(path);
-        }
+        backup_unlink(m->to, m->b->files[i].name);
     }
     m->b->file_count = 0;
-    if (home_io_path(m->to, BACKUP_MARKS, path) == STATUS_OK) {
-        (void)unlink(path);
-    }
+    backup_unlink(m->to, BACKUP_MARKS);
     THEN(st, backup_path(m->to, "store", path, m->error));
     if (st == STATUS_OK) {
         backup_remove(path);
@@ -533,7 +527,6 @@ static enum status
 end(const struct making *m)
 {
     struct backup *b = m->b;
-    char path[HOME_IO_PATH_CHARS];
     enum status st = m->old == NULL ? STATUS_OK : end_added(m);
     b->version = m->old == NULL ? WHOLE_VERSION : FORMAT_BACKUP;
     if (m->old == NULL && store_is_parted(m->to)) {
@@ -547,8 +540,8 @@ end(const struct making *m)
         backup_remove_listed(m->to, m->old, b);
         backup_attachments_prune(m->home, m->to, false);
     }
-    if (st == STATUS_OK && home_io_path(m->to, BACKUP_BEGUN, path) == STATUS_OK) {
-        (void)unlink(path);
+    if (st == STATUS_OK) {
+        backup_unlink(m->to, BACKUP_BEGUN);
     }
     return st;
 }

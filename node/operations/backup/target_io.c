@@ -144,15 +144,9 @@ remove_backup(const char *folder, const struct backup *b)
         backup_remove(path);
     }
     backup_remove_listed(folder, b, NULL);
-    if (home_io_path(folder, SUPERSEDED, path) == STATUS_OK) {
-        (void)unlink(path);
-    }
-    if (home_io_path(folder, BACKUP_BLOCKS, path) == STATUS_OK) {
-        (void)unlink(path);
-    }
-    if (home_io_path(folder, BACKUP_LIST, path) == STATUS_OK) {
-        (void)unlink(path);
-    }
+    backup_unlink(folder, SUPERSEDED);
+    backup_unlink(folder, BACKUP_BLOCKS);
+    backup_unlink(folder, BACKUP_LIST);
     (void)rmdir(folder);
 }
 

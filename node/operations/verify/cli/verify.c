@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "crypto/line.h"
 #include "node/core/charter/document.h"
@@ -301,14 +300,6 @@ read_patient(struct cli *cli, const char *given, json_t **out)
     return true;
 }
 
-/* Is this the folder of a backup? */
-static bool
-is_backup(const char *path)
-{
-    char list[HOME_IO_PATH_CHARS];
-    return home_io_path(path, BACKUP_LIST, list) == STATUS_OK && access(list, F_OK) == 0;
-}
-
 struct damage {
     const struct cli *cli;
     unsigned count;
@@ -395,7 +386,7 @@ cmd_verify(struct cli *cli, int argc, char **argv)
     if (!scan && backup_in_target(argv[1], backup, error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    if (!scan && is_backup(backup)) {
+    if (!scan && home_io_has(backup, BACKUP_LIST)) {
         return verify_backup(cli, backup, passphrase_file);
     }
     if (witnesses != NULL &&

@@ -12,14 +12,6 @@
 
 cli_run cmd_archive;
 
-static void
-keep_answer(void *ctx, struct view json)
-{
-    json_t **answer = ctx;
-    json_decref(*answer);
-    *answer = json_loadb((const char *)json.bytes, json.count, 0, NULL);
-}
-
 /* Each call archives one block, so that a daemon goes on answering. */
 static int
 archive_blocks(struct cli *cli, bool all)
@@ -32,7 +24,7 @@ archive_blocks(struct cli *cli, bool all)
     do {
         json_auto_t *args =
             json_pack("{s:b,s:I}", "all", all, "log", json_number(answer, "log"));
-        struct call_sink sink = {.ctx = (void *)&answer, .data = keep_answer};
+        struct call_sink sink = {.ctx = (void *)&answer, .data = call_keep_last};
         code = caller_run(caller, &(struct call){.command = "archive", .args = args}, &sink);
         progress_done(1);
     } while (code == CLI_YES && json_object_get(answer, "log") != NULL);
@@ -45,7 +37,7 @@ archive_blocks(struct cli *cli, bool all)
         return cli_error(cli, CLI_TROUBLE, "%s", json_text(answer, "error"));
     }
     if (cli->json) {
-        cli_answer_new(cli, json_incref(answer));
+        cli_answer(cli, answer);
     } else if (json_number(json_object_get(answer, "archive"), "entries") == 0) {
         cli_print(cli, "No block is due yet. huren archive --all archives every entry.\n");
     } else {
