@@ -583,9 +583,7 @@ listen_and_answer(struct cli *cli, const struct config *config, const char *addr
     }
     close_input();
     c.home = cli->home;
-    if (policy(&c) == NULL) {
-        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
-    }
+    (void)packs_kept();        /* The first request does not wait for the catalog. */
     pthread_mutex_lock(&turn); /* until there is a site to answer */
     if (live_server_open(
             &(struct live_server_options){.address = address,
