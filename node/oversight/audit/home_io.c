@@ -46,7 +46,6 @@ struct home_audit {
     struct audit_sink sink;
     struct claims claims;
     uint64_t told;           /* number of findings of the store's check */
-    bool failed;             /* something could not be read */
     uint64_t without_report; /* results that wait for their reports after a restore */
 };
 
@@ -151,11 +150,15 @@ claims_end(struct home_audit *a)
     struct reader l = {.log = c->log};
     struct view origin = text_view(c->origin);
 
-    if (c->count > 0 && store_begin_read(a->store, &l.txn) == STATUS_OK) {
-        if (audit_claims(c->at, c->count, origin, reader_entry, &l, &a->sink) != STATUS_OK) {
-            a->failed = true;
-        }
+    enum status st = STATUS_OK;
+    if (c->count > 0) {
+        st = store_begin_read(a->store, &l.txn);
+        THEN(st, audit_claims(c->at, c->count, origin, reader_entry, &l, &a->sink));
         store_abort(l.txn);
+    }
+    if (st != STATUS_OK) {
+        audit_report(&a->sink, AUDIT_UNKNOWN, "entry", origin, NULL,
+                     _("the store could not be read to the end: %s"), status_text(st));
     }
     if (c->left_out > 0) {
         audit_report(&a->sink, AUDIT_UNKNOWN, "entry", origin, NULL,

@@ -119,10 +119,12 @@ charter_tell_built(struct cli *cli, const char *path)
     }
     charter_tell_effects(cli, &o.doc);
     if (!cli->json && o.doc.header.kind == CHARTER_MEMBERS) {
-        if (charter_judge_open(cli, NULL, o.doc.header.network, &judge) &&
-            charter_show_unassessed(cli->out, &o.doc, judge.home, (int64_t)time(NULL)) !=
-                STATUS_OK) {
-            cli_error(cli, CLI_YES, "%s", status_text(STATUS_NO_MEMORY));
+        enum status st = STATUS_OK;
+        if (charter_judge_open(cli, NULL, o.doc.header.network, &judge)) {
+            st = charter_show_unassessed(cli->out, &o.doc, judge.home, (int64_t)time(NULL));
+        }
+        if (st != STATUS_OK) {
+            cli_error(cli, CLI_YES, "%s", status_text(st));
         }
         charter_judge_close(&judge);
     }
