@@ -10,14 +10,13 @@
 #include "proto/text.h"
 #include "proto/words.h"
 
-enum { ARENA_BYTES = 64 * 1024, HEAP_BYTES_MAX = 32 * 1024 * 1024 };
+enum { HEAP_BYTES_MAX = 32 * 1024 * 1024 };
 
 /* A file while it is read: its parts live in the arena. */
 struct bringing {
     struct checking k;
     struct evidence_found found;
     Hr__Evidence parts;
-    uint8_t memory[ARENA_BYTES];
 };
 
 static struct bringing *
@@ -25,7 +24,7 @@ begin(const struct charter *c, int64_t now_s, char reason[EVIDENCE_REASON_CHARS]
 {
     struct bringing *b = xcalloc(1, sizeof *b);
     reason[0] = '\0';
-    pb_arena_init(&b->k.arena, b->memory, sizeof b->memory, HEAP_BYTES_MAX);
+    pb_arena_init(&b->k.arena, b->k.memory, sizeof b->k.memory, HEAP_BYTES_MAX);
     b->k.found = &b->found;
     b->k.reason = reason;
     b->k.charter = (struct charter *)(uintptr_t)c;
@@ -66,14 +65,12 @@ bring_network(struct view file, char out[NETWORK_CHARS_MAX + 1])
     char reason[EVIDENCE_REASON_CHARS];
     struct origin o;
     struct bringing *b = begin(NULL, 0, reason);
-    bool is = b != NULL && read_parts(b, file) == STATUS_OK &&
+    bool is = read_parts(b, file) == STATUS_OK &&
               origin_parse(text_view(b->parts.origin), &o) == STATUS_OK;
     if (is) {
         memcpy(out, o.network, sizeof o.network);
     }
-    if (b != NULL) {
-        end(b);
-    }
+    end(b);
     return is;
 }
 
@@ -93,18 +90,6 @@ bring_check(struct view slip, const struct charter *charter, int64_t now_s,
     return st;
 }
 
-/* Whether the report is of the patient that the look-up is about. */
-static bool
-is_of(const Hr__Report *r, const struct lookup_question *q)
-{
-    bool is = false;
-    for (size_t i = 0; r->patient != NULL && i < r->patient->n_identifiers && !is; i++) {
-        is = strcmp(r->patient->identifiers[i]->type, q->type) == 0 &&
-             strcmp(r->patient->identifiers[i]->value, q->value) == 0;
-    }
-    return is;
-}
-
 static enum status
 add(struct bringing *b, struct lookup *l, struct store_txn *txn)
 {
@@ -113,7 +98,7 @@ add(struct bringing *b, struct lookup *l, struct store_txn *txn)
         return evidence_no(k, STATUS_REFUSED,
                            _("the record is withheld, so nobody can tell what it says"));
     }
-    if (!is_of(k->report, &l->question)) {
+    if (!lookup_names_patient(&l->question, k->report)) {
         return evidence_no(k, STATUS_REFUSED,
                            _("it is of ANOTHER PATIENT, or was published under another number "
                              "than the one looked up"));

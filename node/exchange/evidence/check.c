@@ -13,7 +13,6 @@
 #include "node/core/upgrade/entry.h"
 #include "node/exchange/evidence/format.h"
 #include "node/exchange/evidence/impl.h"
-#include "node/results/rules/facts.h"
 #include "proto/formats.h"
 #include "proto/log.pb-c.h"
 #include "proto/memory.h"
@@ -23,7 +22,6 @@
 enum {
     DOCUMENTS_MAX = 1024,
     ROWS_MAX = 65536,
-    ARENA_BYTES = 64 * 1024,
     HEAP_BYTES_MAX = 32 * 1024 * 1024,
     KEYS_MAX = 32
 };
@@ -33,8 +31,7 @@ static const int64_t seconds_max = INT64_C(65535) * 86400; /* the same limit as 
 bool
 evidence_is(struct view file)
 {
-    static const char any[] = "huren evidence v";
-    return file.count >= sizeof any - 1 && memcmp(file.bytes, any, sizeof any - 1) == 0;
+    return text_begins(file, "huren evidence v");
 }
 
 enum status
@@ -516,13 +513,12 @@ evidence_check(struct view file, const struct charter_document *root,
     *found = (struct evidence_found){0};
     reason[0] = '\0';
     struct checking *k = xcalloc(1, sizeof *k);
-    uint8_t *memory = xmalloc(ARENA_BYTES);
     enum status st;
     k->found = found;
     k->reason = reason;
     k->policy = policy;
     k->now_s = now_s;
-    pb_arena_init(&k->arena, memory, ARENA_BYTES, HEAP_BYTES_MAX);
+    pb_arena_init(&k->arena, k->memory, sizeof k->memory, HEAP_BYTES_MAX);
     if (file.count > EVIDENCE_BYTES_MAX) {
         st = evidence_no(k, STATUS_TOO_BIG, _("over %d bytes, which no evidence takes"),
                          EVIDENCE_BYTES_MAX);
@@ -537,7 +533,6 @@ evidence_check(struct view file, const struct charter_document *root,
         st = evidence_no(k, STATUS_NO_MEMORY, "%s", status_text(STATUS_NO_MEMORY));
     }
     evidence_forget(k);
-    free(memory);
     free(k);
     return st;
 }

@@ -8,6 +8,7 @@
 #include "node/core/charter/impl.h"
 #include "node/core/logs/forkproof.h"
 #include "node/exchange/evidence/impl.h"
+#include "node/exchange/evidence/making.h"
 #include "node/results/rules/pack/file.h"
 #include "proto/memory.h"
 #include "proto/text.h"
@@ -15,39 +16,15 @@
 
 #define FORK_HEAD "huren fork v1\n"
 #define PACK_FORK_HEAD "huren pack fork v1\n"
-enum {
-    NOTES_MAX = 512,
-    ROWS_MAX = 4096,
-    KEYS_MAX = 32,
-    ARENA_BYTES = 64 * 1024,
-    HEAP_BYTES_MAX = 8 * 1024 * 1024
-};
-
-static bool
-begins_with(struct view file, const char *head)
-{
-    return file.count >= strlen(head) && memcmp(file.bytes, head, strlen(head)) == 0;
-}
+enum { NOTES_MAX = 512, ROWS_MAX = 4096, KEYS_MAX = 32, HEAP_BYTES_MAX = 8 * 1024 * 1024 };
 
 bool
 forkfile_is(struct view file)
 {
-    return begins_with(file, FORK_HEAD) || begins_with(file, PACK_FORK_HEAD);
+    return text_begins(file, FORK_HEAD) || text_begins(file, PACK_FORK_HEAD);
 }
 
 /* ---- making ---- */
-
-struct one_row {
-    Hr__ProvenRow row;
-    ProtobufCBinaryData list[TREE_PROOF_HASHES_MAX];
-    struct hash proof[TREE_PROOF_HASHES_MAX];
-};
-
-struct making {
-    Hr__ForkFile file;
-    ProtobufCBinaryData notes[NOTES_MAX];
-    Hr__ProvenRow *rows[ROWS_MAX];
-};
 
 static ProtobufCBinaryData
 binary(struct view v)
@@ -56,117 +33,56 @@ binary(struct view v)
 }
 
 static enum status
-add_row(struct making *m, const struct charter_document *d, uint32_t index)
+add_member(struct making *m, const char *institution)
 {
-    if (m->file.n_rows == ROWS_MAX) {
-        return STATUS_TOO_BIG;
-    }
-    struct one_row *r = xcalloc(1, sizeof *r);
-    size_t count;
-    hr__proven_row__init(&r->row);
-    m->rows[m->file.n_rows++] = &r->row;
-    enum status st = charter_document_prove(d, index, r->proof, &count);
-    if (st != STATUS_OK) {
-        return st;
-    }
-    for (size_t i = 0; i < count; i++) {
-        r->list[i] = (ProtobufCBinaryData){HASH_BYTES, r->proof[i].bytes};
-    }
-    r->row.kind = (char *)(uintptr_t)charter_kind_text(d->header.kind);
-    r->row.version = d->header.version;
-    r->row.index = index;
-    r->row.row = binary(d->rows[index]);
-    r->row.proof = r->list;
-    r->row.n_proof = count;
-    return STATUS_OK;
-}
-
-static enum status
-add_note(struct making *m, const struct charter_document *d)
-{
-    if (m->file.n_charter == NOTES_MAX) {
-        return STATUS_TOO_BIG;
-    }
-    m->notes[m->file.n_charter++] = binary(d->note);
-    return STATUS_OK;
-}
-
-static struct making *
-making_open(void)
-{
-    struct making *m = xcalloc(1, sizeof *m);
-    hr__fork_file__init(&m->file);
-    m->file.charter = m->notes;
-    m->file.rows = m->rows;
-    return m;
-}
-
-static void
-making_close(struct making *m)
-{
-    for (size_t i = 0; m != NULL && i < m->file.n_rows; i++) {
-        free(m->rows[i]); /* the first member of the allocated struct one_row */
-    }
-    free(m);
-}
-
-static enum status
-add_roots(struct making *m, const struct charter *c)
-{
-    const struct charter_document *d;
-    enum status st = STATUS_OK;
-    for (uint64_t v = charter_first_root(c);
-         st == STATUS_OK && (d = charter_root_version(c, v)) != NULL; v++) {
-        st = add_note(m, d);
-        for (uint32_t i = 0; st == STATUS_OK && i < d->row_count; i++) {
-            st = add_row(m, d, i);
-        }
-    }
-    return st;
-}
-
-static enum status
-add_member(struct making *m, const struct charter *c, const char *institution)
-{
-    const struct charter_document *d = charter_document(c, CHARTER_MEMBERS);
+    const struct charter_document *d = charter_document(m->charter, CHARTER_MEMBERS);
     uint32_t index;
-    if (d == NULL ||
-        charter_row_index(c, CHARTER_MEMBERS, text_view(institution), &index) != STATUS_OK) {
+    if (d == NULL || charter_row_index(m->charter, CHARTER_MEMBERS, text_view(institution),
+                                       &index) != STATUS_OK) {
         return STATUS_NOT_FOUND;
     }
-    enum status st = add_note(m, d);
-    return st == STATUS_OK ? add_row(m, d, index) : st;
+    making_add_note(m, d);
+    making_add_row(m, d, index);
+    return STATUS_OK;
 }
 
-/* Encode the file with this first line.  *out is malloced. */
+/* Encode the file with this first line and with what `m` has collected.  *out is malloced. */
 static enum status
-encode(const struct making *m, const char *head, uint8_t **out, size_t *count)
+encode(const struct making *m, Hr__ForkFile *file, const char *head, uint8_t **out,
+       size_t *count)
 {
+    TRY(m->status);
+    file->charter = m->e.charter;
+    file->n_charter = m->e.n_charter;
+    file->rows = m->e.rows;
+    file->n_rows = m->e.n_rows;
     size_t head_bytes = strlen(head);
-    size_t body = hr__fork_file__get_packed_size(&m->file);
-    if (head_bytes + body > FORKFILE_BYTES_MAX) {
+    size_t body = hr__fork_file__get_packed_size(file);
+    if (file->n_charter > NOTES_MAX || file->n_rows > ROWS_MAX ||
+        head_bytes + body > FORKFILE_BYTES_MAX) {
         return STATUS_TOO_BIG;
     }
     *out = xmalloc(head_bytes + body);
     memcpy(*out, head, head_bytes);
-    *count = head_bytes + hr__fork_file__pack(&m->file, *out + head_bytes);
+    *count = head_bytes + hr__fork_file__pack(file, *out + head_bytes);
     return STATUS_OK;
 }
 
 enum status
 forkfile_make(const struct charter *c, struct view proof, uint8_t **out, size_t *count)
 {
-    struct making *m = making_open();
+    struct making *m = making_open(c);
+    Hr__ForkFile file = HR__FORK_FILE__INIT;
     struct forkproof *p = xcalloc(1, sizeof *p);
     struct origin o;
     *out = NULL;
     enum status st = forkproof_read(proof, p);
     if (st == STATUS_OK) {
-        m->file.proof = binary(proof);
+        file.proof = binary(proof);
+        making_add_roots(m);
         st = origin_parse(p->a.origin, &o);
-        st = st == STATUS_OK ? add_roots(m, c) : st;
-        st = st == STATUS_OK ? add_member(m, c, o.institution) : st;
-        st = st == STATUS_OK ? encode(m, FORK_HEAD, out, count) : st;
+        THEN(st, add_member(m, o.institution));
+        THEN(st, encode(m, &file, FORK_HEAD, out, count));
         forkproof_free(p);
     }
     free(p);
@@ -178,24 +94,21 @@ enum status
 forkfile_make_pack(const struct charter *c, const struct forkfile_text texts[2], uint8_t **out,
                    size_t *count)
 {
-    struct making *m = making_open();
+    struct making *m = making_open(c);
+    Hr__ForkFile file = HR__FORK_FILE__INIT;
     ProtobufCBinaryData lines[2] = {binary(texts[0].lines), binary(texts[1].lines)};
-    /* Both texts may be named by the same document, even by the same row if they are
-     * annexes. */
-    bool same = texts[0].policy->header.version == texts[1].policy->header.version;
+    file.packs = lines;
+    file.n_packs = 2;
     *out = NULL;
-    enum status st = add_roots(m, c);
-    if (st == STATUS_OK) {
-        m->file.packs = lines;
-        m->file.n_packs = 2;
-        st = add_note(m, texts[0].policy);
+    making_add_roots(m);
+    making_add_note(m, texts[0].policy);
+    making_add_row(m, texts[0].policy, texts[0].row);
+    /* One document may name both texts, and one row may if they are annexes. */
+    if (texts[0].policy->header.version != texts[1].policy->header.version) {
+        making_add_note(m, texts[1].policy);
     }
-    st = st == STATUS_OK ? add_row(m, texts[0].policy, texts[0].row) : st;
-    st = st == STATUS_OK && !same ? add_note(m, texts[1].policy) : st;
-    st = st == STATUS_OK && (!same || texts[0].row != texts[1].row)
-             ? add_row(m, texts[1].policy, texts[1].row)
-             : st;
-    st = st == STATUS_OK ? encode(m, PACK_FORK_HEAD, out, count) : st;
+    making_add_row(m, texts[1].policy, texts[1].row);
+    const enum status st = encode(m, &file, PACK_FORK_HEAD, out, count);
     making_close(m);
     return st;
 }
@@ -440,7 +353,7 @@ check_file(struct checking *k, struct view file, const struct charter_document *
 {
     ProtobufCMessage *any;
     Hr__Evidence e = HR__EVIDENCE__INIT;
-    bool pack = begins_with(file, PACK_FORK_HEAD);
+    bool pack = text_begins(file, PACK_FORK_HEAD);
     size_t head_bytes = strlen(pack ? PACK_FORK_HEAD : FORK_HEAD);
     struct view body = {file.bytes + head_bytes, file.count - head_bytes};
     enum status st =
@@ -462,20 +375,18 @@ forkfile_check(struct view file, const struct charter_document *root, int64_t no
                json_t **json, char reason[EVIDENCE_REASON_CHARS])
 {
     struct checking *k = xcalloc(1, sizeof *k);
-    uint8_t *memory = xmalloc(ARENA_BYTES);
     enum status st;
     *json = NULL;
     reason[0] = '\0';
     k->reason = reason;
     k->now_s = now_s;
-    pb_arena_init(&k->arena, memory, ARENA_BYTES, HEAP_BYTES_MAX);
+    pb_arena_init(&k->arena, k->memory, sizeof k->memory, HEAP_BYTES_MAX);
     if (file.count > FORKFILE_BYTES_MAX || !forkfile_is(file)) {
         st = evidence_no(k, STATUS_UNSUPPORTED, _("not a fork proof of a version known here"));
     } else {
         st = check_file(k, file, root, json);
     }
     evidence_forget(k);
-    free(memory);
     free(k);
     return st;
 }

@@ -23,7 +23,7 @@ bool forkfile_is(struct view file);
 
 /* Make the file about a log.  `proof` is an encoded ForkProof.  *out is malloced.
  * STATUS_NOT_FOUND: the log's institution is not in the charter.  STATUS_MALFORMED: `proof`
- * is not a ForkProof.  STATUS_TOO_BIG, STATUS_NO_MEMORY. */
+ * is not a ForkProof.  STATUS_TOO_BIG. */
 MUST_USE enum status forkfile_make(const struct charter *c, struct view proof, uint8_t **out,
                                    size_t *count);
 

@@ -11,6 +11,7 @@
 /* The state of one check.  `report` is NULL if record and key are not in the file. */
 struct checking {
     struct pb_arena arena;
+    uint8_t memory[64 * 1024];
     const Hr__Evidence *e;
     struct charter_document *documents;
     size_t document_count;

@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "crypto/tlog/checkpoint.h"
-#include "node/core/charter/hosts.h"
 #include "node/core/logs/entry_proof.h"
 #include "node/exchange/evidence/evidence.h"
 #include "node/exchange/evidence/format.h"
+#include "node/exchange/evidence/making.h"
 #include "node/results/rules/facts.h"
 #include "node/results/rules/replay.h"
 #include "proto/evidence.pb-c.h"
@@ -15,99 +15,6 @@
 #include "proto/imaging.h"
 #include "proto/memory.h"
 #include "store/log.h"
-
-enum { ROWS_MAX = MEMBER_ROWS_MAX + 2048, NOTES_MAX = 1024 };
-
-/* Memory for everything that the message points to; it is freed together. */
-struct making {
-    const struct charter *charter;
-    Hr__Evidence e;
-    ProtobufCBinaryData notes[NOTES_MAX];
-    Hr__ProvenRow *rows[ROWS_MAX];
-    void *blocks[ROWS_MAX * 3 + NOTES_MAX + 1024];
-    size_t block_count;
-    bool failed;
-};
-
-static void *
-take(struct making *m, size_t bytes)
-{
-    if (m->block_count == sizeof m->blocks / sizeof *m->blocks) {
-        m->failed = true;
-        return NULL;
-    }
-    return m->blocks[m->block_count++] = xcalloc(1, bytes + 1);
-}
-
-static ProtobufCBinaryData
-copy_of(struct making *m, const void *bytes, size_t count)
-{
-    uint8_t *p = take(m, count);
-    if (p == NULL) {
-        return (ProtobufCBinaryData){0, NULL};
-    }
-    if (count > 0) {
-        memcpy(p, bytes, count);
-    }
-    return (ProtobufCBinaryData){count, p};
-}
-
-static ProtobufCBinaryData
-packed(struct making *m, const ProtobufCMessage *message)
-{
-    const size_t count = protobuf_c_message_get_packed_size(message);
-    uint8_t *p = take(m, count);
-    return (ProtobufCBinaryData){p == NULL ? 0 : protobuf_c_message_pack(message, p), p};
-}
-
-/* Hashes as a list of byte strings.  The list and its bytes are one block of memory. */
-static ProtobufCBinaryData *
-hashes(struct making *m, const struct hash *list, size_t count)
-{
-    ProtobufCBinaryData *out = take(m, count * (sizeof *out + HASH_BYTES));
-    for (size_t i = 0; out != NULL && i < count; i++) {
-        out[i] = (ProtobufCBinaryData){HASH_BYTES, (uint8_t *)(out + count) + i * HASH_BYTES};
-        memcpy(out[i].data, list[i].bytes, HASH_BYTES);
-    }
-    return out;
-}
-
-static void
-add_note(struct making *m, const struct charter_document *d)
-{
-    if (m->e.n_charter == NOTES_MAX) {
-        m->failed = true;
-        return;
-    }
-    m->notes[m->e.n_charter++] = copy_of(m, d->note.bytes, d->note.count);
-}
-
-static void
-add_row(struct making *m, const struct charter_document *d, uint32_t index)
-{
-    struct hash proof[TREE_PROOF_HASHES_MAX];
-    size_t count;
-    for (size_t i = 0; i < m->e.n_rows; i++) {
-        if (m->rows[i]->version == d->header.version && m->rows[i]->index == index &&
-            strcmp(m->rows[i]->kind, charter_kind_text(d->header.kind)) == 0) {
-            return;
-        }
-    }
-    Hr__ProvenRow *row = take(m, sizeof *row);
-    if (row == NULL || m->e.n_rows == ROWS_MAX || index >= d->row_count ||
-        charter_document_prove(d, index, proof, &count) != STATUS_OK) {
-        m->failed = true;
-        return;
-    }
-    hr__proven_row__init(row);
-    row->kind = (char *)(uintptr_t)charter_kind_text(d->header.kind);
-    row->version = d->header.version;
-    row->index = index;
-    row->row = copy_of(m, d->rows[index].bytes, d->rows[index].count);
-    row->proof = hashes(m, proof, count);
-    row->n_proof = count;
-    m->rows[m->e.n_rows++] = row;
-}
 
 static void
 add_row_of(struct making *m, enum charter_kind kind, const char *institution, const char *item)
@@ -124,7 +31,7 @@ add_row_of(struct making *m, enum charter_kind kind, const char *institution, co
     const struct charter_document *d = charter_document(m->charter, kind);
     if (d != NULL && d->whole &&
         charter_row_index(m->charter, kind, (struct view){key, n}, &index) == STATUS_OK) {
-        add_row(m, d, index);
+        making_add_row(m, d, index);
     }
 }
 
@@ -140,7 +47,7 @@ add_witnesses_of_revoked(struct making *m, const char *institution)
         revoked = revoked || row->keys[i]->revoked;
     }
     for (uint32_t i = 0; revoked && d != NULL && d->whole && i < d->row_count; i++) {
-        add_row(m, d, i);
+        making_add_row(m, d, i);
     }
 }
 
@@ -150,20 +57,11 @@ static void
 add_charter(struct making *m, const struct lookup *l, const struct lookup_result *r,
             int64_t now_s)
 {
-    for (uint64_t v = charter_first_root(m->charter);; v++) {
-        const struct charter_document *d = charter_root_version(m->charter, v);
-        if (d == NULL) {
-            break;
-        }
-        add_note(m, d);
-        for (uint32_t i = 0; i < d->row_count; i++) {
-            add_row(m, d, i);
-        }
-    }
+    making_add_roots(m);
     for (enum charter_kind kind = CHARTER_MEMBERS; kind < CHARTER_KIND_COUNT; kind++) {
         const struct charter_document *d = charter_document(m->charter, kind);
         if (d != NULL) {
-            add_note(m, d);
+            making_add_note(m, d);
         }
     }
     const struct lookup_leaf *leaf = &l->leaves[r->leaf];
@@ -203,20 +101,17 @@ add_charter(struct making *m, const struct lookup *l, const struct lookup_result
 static void
 add_decisions(struct making *m, const struct lookup *l, const struct lookup_result *r)
 {
-    Hr__EvidenceDecision **list = take(m, (r->decision_count + 1) * sizeof *list);
-    for (size_t i = 0; list != NULL && i < r->decision_count; i++) {
+    Hr__EvidenceDecision **list = making_take(m, r->decision_count * sizeof *list);
+    for (size_t i = 0; i < r->decision_count; i++) {
         const struct lookup_decision *d = &r->decisions[i];
-        Hr__EvidenceDecision *one = take(m, sizeof *one);
-        if (one == NULL) {
-            return;
-        }
+        Hr__EvidenceDecision *one = making_take(m, sizeof *one);
         hr__evidence_decision__init(one);
         const char *verdict = hr_verdict_name(d->decision.verdict);
         struct hr_text id = hr_pack_id(policy_set_pack(l->place.policy, d->pack));
-        one->pack = (char *)copy_of(m, id.bytes, id.size).data;
-        one->pack = one->pack == NULL ? (char *)(uintptr_t)protobuf_c_empty_string : one->pack;
-        one->pack_hash = copy_of(m, policy_set_hash(l->place.policy, d->pack), HASH_BYTES);
-        one->input = packed(m, &d->input->base);
+        one->pack = (char *)making_copy(m, id.bytes, id.size).data;
+        one->pack_hash = making_copy(m, policy_set_hash(l->place.policy, d->pack), HASH_BYTES);
+        one->input.data = making_take(m, hr__decision__input__get_packed_size(d->input));
+        one->input.len = hr__decision__input__pack(d->input, one->input.data);
         one->verdict = (char *)(uintptr_t)verdict;
         one->at_best = (char *)(uintptr_t)hr_verdict_name(d->decision.at_best);
         list[m->e.n_decisions++] = one;
@@ -242,7 +137,7 @@ sign_file(struct making *m, const struct sign_key *statement)
     free(text);
     m->e.record = record;
     m->e.k = k;
-    m->e.signature = copy_of(m, signature, sizeof signature);
+    m->e.signature = making_copy(m, signature, sizeof signature);
 }
 
 /* The head that proves a leaf, with the entry and its path: from our copy of the log, or as a
@@ -270,9 +165,9 @@ prove(const struct candidate *c, struct store_txn *txn, struct making *m)
                              : st;
     }
     if (st == STATUS_OK) {
-        m->e.checkpoint = copy_of(m, note.bytes, note.count);
-        m->e.entry = copy_of(m, entry.bytes, entry.count);
-        m->e.inclusion = hashes(m, path, count);
+        m->e.checkpoint = making_copy(m, note.bytes, note.count);
+        m->e.entry = making_copy(m, entry.bytes, entry.count);
+        m->e.inclusion = making_hashes(m, path, count);
         m->e.n_inclusion = count;
     }
     return st;
@@ -282,7 +177,7 @@ static enum status
 pack_file(struct making *m, uint8_t **out, size_t *count)
 {
     size_t body = hr__evidence__get_packed_size(&m->e);
-    if (m->failed) {
+    if (m->status != STATUS_OK) {
         return STATUS_NO_MEMORY;
     }
     if (body + EVIDENCE_HEAD_BYTES > EVIDENCE_BYTES_MAX) {
@@ -300,21 +195,17 @@ evidence_make(const struct lookup *l, const struct lookup_result *r, struct stor
 {
     *out = NULL;
     const struct lookup_leaf *leaf = &l->leaves[r->leaf];
-    struct making *m = xcalloc(1, sizeof *m);
-    m->charter = l->place.charter;
-    hr__evidence__init(&m->e);
+    struct making *m = making_open(l->place.charter);
     m->e.format = 1;
     m->e.origin = (char *)(uintptr_t)leaf->c.origin;
     m->e.index = leaf->c.leaf;
     m->e.made_at_ms = (uint64_t)now_ms;
     m->e.made_by = (char *)(uintptr_t)l->place.institution;
-    m->e.charter = m->notes;
-    m->e.rows = m->rows;
     enum status st = prove(&leaf->c, txn, m);
     if (st == STATUS_OK) {
         if (leaf->report != NULL && r->item != NULL) {
-            m->e.record = copy_of(m, leaf->record, leaf->record_bytes);
-            m->e.k = copy_of(m, leaf->k, KEY_BYTES);
+            m->e.record = making_copy(m, leaf->record, leaf->record_bytes);
+            m->e.k = making_copy(m, leaf->k, KEY_BYTES);
             m->e.item = (char *)(uintptr_t)r->code;
         }
         add_charter(m, l, r, now_ms / 1000);
@@ -328,15 +219,9 @@ evidence_make(const struct lookup *l, const struct lookup_result *r, struct stor
         if (strcmp(leaf->c.institution, leaf->c.node) != 0 || lookup_member(l)[0] != '\0') {
             m->e.format = FORMAT_EVIDENCE;
         }
-        if (!m->failed) {
-            sign_file(m, statement);
-        }
+        sign_file(m, statement);
         st = pack_file(m, out, count);
     }
-    for (size_t i = 0; i < m->block_count; i++) {
-        free(m->blocks[i]);
-    }
-    sodium_memzero(m, sizeof *m);
-    free(m);
+    making_close(m);
     return st;
 }

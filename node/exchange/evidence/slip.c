@@ -13,6 +13,7 @@
 #include "node/core/logs/entry.h"
 #include "node/core/logs/entry_proof.h"
 #include "node/core/upgrade/entry.h"
+#include "proto/bigend.h"
 #include "proto/memory.h"
 #include "proto/text.h"
 #include "store/log.h"
@@ -69,9 +70,7 @@ take_lines(const struct note *note, const char *origin, const char *network, siz
         of_witnesses += !own;
         hr__slip_line__init(line);
         line->witness = own ? line->witness : witness;
-        for (size_t b = 0; b < NOTE_KEY_ID_BYTES; b++) {
-            bytes[b] = (uint8_t)(s->id >> (24 - 8 * b));
-        }
+        put_be32(bytes, s->id);
         memcpy(bytes + NOTE_KEY_ID_BYTES, s->payload, s->payload_count);
         line->signature = (ProtobufCBinaryData){NOTE_KEY_ID_BYTES + s->payload_count, bytes};
         out->list[out->count++] = line;

@@ -1,0 +1,35 @@
+/* evidence/making.h: collects the notes and proven rows of the charter for a file of evidence
+ * or of a fork. */
+#ifndef NODE_EVIDENCE_MAKING_H
+#define NODE_EVIDENCE_MAKING_H
+
+#include "node/core/charter/charter.h"
+#include "node/core/charter/hosts.h"
+#include "proto/evidence.pb-c.h"
+
+enum { MAKING_ROWS_MAX = MEMBER_ROWS_MAX + 2048, MAKING_NOTES_MAX = 1024 };
+
+struct making {
+    const struct charter *charter;
+    Hr__Evidence e;
+    ProtobufCBinaryData notes[MAKING_NOTES_MAX];
+    Hr__ProvenRow *rows[MAKING_ROWS_MAX];
+    void **blocks;
+    size_t block_count, block_room;
+    enum status status; /* why the first note or row could not be added */
+};
+
+struct making *making_open(const struct charter *charter);
+void making_close(struct making *m);
+
+/* This memory lives until making_close, and a zero byte follows it. */
+void *making_take(struct making *m, size_t bytes);
+ProtobufCBinaryData making_copy(struct making *m, const void *bytes, size_t count);
+ProtobufCBinaryData *making_hashes(struct making *m, const struct hash *list, size_t count);
+
+void making_add_note(struct making *m, const struct charter_document *d);
+/* A row that is there already is not added again. */
+void making_add_row(struct making *m, const struct charter_document *d, uint32_t index);
+void making_add_roots(struct making *m);
+
+#endif
