@@ -140,10 +140,11 @@ names_do_not_change_the_page(void **state)
     json_t *notice = json_pack("{s:s,s:s,s:[],s:[{s:s,s:s,s:s}]}", "network", "n", "date",
                                "2027-01-01", "documents", "rows", "part", "hospital", "name",
                                "<script>alert(1)</script>\"", "what", "=1+1");
-    char *(*const all[])(const json_t *) = {notice_html, notice_screen, notice_csv};
+    char *const all[] = {notice_html(notice), notice_screen(notice),
+                         notice_table(notice, false)};
     (void)state;
     for (size_t i = 0; i < 3; i++) {
-        char *text = all[i](notice);
+        char *text = all[i];
         assert_true(i == 2 || strstr(text, "<script") == NULL);
         assert_true(i != 2 || strstr(text, ",=1") == NULL);
         free(text);

@@ -338,9 +338,8 @@ row_of(struct checking *c, const char *institution)
     bool sum = columns_is_sum(text_view(institution));
     for (size_t i = 0; i < count; i++) {
         const json_t *row = json_array_get(c->rows, i);
-        const char *name = json_string_value(json_object_get(row, "name"));
-        if (strcmp(institution, json_string_value(json_object_get(row, "institution"))) == 0 ||
-            (name != NULL && name[0] != '\0' && strcmp(institution, name) == 0) ||
+        if (json_says(row, "institution", institution) ||
+            (institution[0] != '\0' && json_says(row, "name", institution)) ||
             (sum && i + 1 == count)) {
             c->has[i] = true;
             return row;
@@ -357,8 +356,7 @@ find_missing(const struct checking *c)
     const size_t count = json_array_size(c->rows);
     for (size_t i = 0; i < count; i++) {
         if (c->has[count - 1] && !c->has[i]) {
-            const char *name =
-                json_string_value(json_object_get(json_array_get(c->rows, i), "institution"));
+            const char *name = json_text(json_array_get(c->rows, i), "institution");
             c->differs(c->ctx,
                        &(struct form_difference){name, _(columns[0].heading), "", name});
         }

@@ -11,6 +11,7 @@
 #include "node/results/publish/assessment.h"
 #include "node/results/rules/marks.h"
 #include "node/results/rules/page_head.h"
+#include "proto/imaging.h"
 #include "proto/page.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -55,14 +56,7 @@ report_page_end(struct page *p)
 static bool
 is_same(const char *mark, struct hr_text t)
 {
-    return t.bytes != NULL && t.size > 0 && strlen(mark) == t.size &&
-           memcmp(mark, t.bytes, t.size) == 0;
-}
-
-static bool
-is_place(struct hr_text place, const char *name)
-{
-    return is_same(name, place);
+    return t.bytes != NULL && t.size > 0 && text_is(view_of(t), mark);
 }
 
 /* The entry of a rule pack that explains this mark, or NULL. */
@@ -99,7 +93,7 @@ is_sign_printed(const struct report_form *f, const char *mark)
     if (!bears_marks(f)) {
         return false;
     }
-    if (s == NULL || is_laboratory(r) || !is_place(s->place, "top_right")) {
+    if (s == NULL || is_laboratory(r) || !is_same("top_right", s->place)) {
         return true;
     }
     for (size_t i = 0; i < r->n_items; i++) {
@@ -151,15 +145,14 @@ put_name(struct page *p, const struct report_form *f, const Hr__Item *item)
 {
     for (size_t i = 0; i < item->n_marks; i++) {
         const struct hr_marking *s = sign_of(f, item->marks[i]);
-        if (is_sign_printed(f, item->marks[i]) &&
-            (s == NULL || !is_place(s->place, "at_row"))) {
+        if (is_sign_printed(f, item->marks[i]) && (s == NULL || !is_same("at_row", s->place))) {
             page_html(p, "<span class=\"sign\">%s</span>", item->marks[i]);
         }
     }
     page_put_html(p, bare_name(f, item));
     for (size_t i = 0; i < item->n_marks; i++) {
         const struct hr_marking *s = sign_of(f, item->marks[i]);
-        if (is_sign_printed(f, item->marks[i]) && s != NULL && is_place(s->place, "at_row")) {
+        if (is_sign_printed(f, item->marks[i]) && s != NULL && is_same("at_row", s->place)) {
             page_html(p, "<span class=\"at\">%s</span>", item->marks[i]);
         }
     }
@@ -570,15 +563,13 @@ put_laboratory(struct page *p, const struct report_form *f)
 
 /* ---- imaging and pathology ---- */
 
-/* The first device that the items name, or the first method if `device` is false; "" if
- * there is none. */
+/* The first method that the items name, or "". */
 static const char *
-first_of(const Hr__Report *r, bool device)
+method_of(const Hr__Report *r)
 {
     for (size_t i = 0; i < r->n_items; i++) {
-        const char *text = device ? r->items[i]->device : r->items[i]->method;
-        if (text[0] != '\0') {
-            return text;
+        if (r->items[i]->method[0] != '\0') {
+            return r->items[i]->method;
         }
     }
     return "";
@@ -601,9 +592,9 @@ put_examination_head(struct page *p, const struct report_form *f, bool imaging)
     put_label(p, imaging ? _("body part") : _("taken from"));
     page_html(p, "%s%s%s</div>\n", r->body_site,
               r->side[0] != '\0' && r->body_site[0] != '\0' ? " " : "", paper_side(r->side));
-    put_field(p, _("technique"), first_of(r, false));
+    put_field(p, _("technique"), method_of(r));
     put_field(p, imaging ? _("device") : _("specimen type"),
-              imaging ? first_of(r, true) : r->specimen);
+              imaging ? imaging_device(r) : r->specimen);
     page_html(p, "<div class=\"wide\"><b>%s</b>%s</div>\n</div>\n", _("clinical diagnosis"),
               f->fields[REPORT_CLINICAL_DIAGNOSIS]);
 }

@@ -257,14 +257,13 @@ name_barred(json_t *rows)
     json_t *row, *item;
     json_array_foreach(rows, i, row)
     {
-        const char *code = json_string_value(json_object_get(row, "item"));
-        if (strcmp(json_string_value(json_object_get(row, "part")), "barred") != 0) {
+        const char *code = json_text(row, "item");
+        if (!json_says(row, "part", "barred")) {
             continue;
         }
         json_array_foreach(rows, k, item)
         {
-            if (strcmp(json_string_value(json_object_get(item, "part")), "item") == 0 &&
-                strcmp(json_string_value(json_object_get(item, "what")), code) == 0) {
+            if (json_says(item, "part", "item") && json_says(item, "what", code)) {
                 json_object_set(row, "what", json_object_get(row, "item"));
                 json_object_set(row, "item", json_object_get(item, "item"));
                 break;

@@ -20,9 +20,8 @@ MUST_USE json_t *notice_make(const struct charter *c, const struct policy_set *p
                              int64_t now_s);
 
 /* As a table (RFC 4180, with a byte-order mark for spreadsheets), as a page for a web site or a
- * poster, and as a page for a screen, which turns by itself.  The caller frees the text. */
-MUST_USE char *notice_csv(const json_t *notice);
-/* The same; `for_people`: with headings and parts in their language, as a workbook has them. */
+ * poster, and as a page for a screen, which turns by itself.  The caller frees the text.
+ * `for_people`: with headings and parts in their language, as a workbook has them. */
 MUST_USE char *notice_table(const json_t *notice, bool for_people);
 MUST_USE char *notice_html(const json_t *notice);
 MUST_USE char *notice_screen(const json_t *notice);

@@ -63,12 +63,6 @@ notice_table(const json_t *notice, bool for_people)
     return page_take(&p);
 }
 
-char *
-notice_csv(const json_t *notice)
-{
-    return notice_table(notice, false);
-}
-
 /* ---- the tables for patients: arrays of {name, level, text, sanctioned} ---- */
 
 static void

@@ -4,9 +4,10 @@
 #include <errno.h>
 #include <png.h>
 #include <qrencode.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "proto/page.h"
 
 enum { WIDTH = 105 /* modules that a poor scan shows at QR_MM */ };
 
@@ -83,26 +84,21 @@ qr_free(struct qr *q)
 char *
 qr_svg(const struct qr *q)
 {
-    enum { RUN_CHARS = 32 }; /* one run of dark modules */
-    size_t room = 256 + q->side * (q->side / 2 + 1) * RUN_CHARS, count = 0;
-    char *out = xmalloc(room);
-    count += (size_t)snprintf(out, room,
-                              "<svg viewBox=\"0 0 %zu %zu\" shape-rendering=\"crispEdges\">"
-                              "<path d=\"",
-                              q->side, q->side);
+    struct page p = {0};
+    page_html(&p, "<svg viewBox=\"0 0 %zu %zu\" shape-rendering=\"crispEdges\"><path d=\"",
+              q->side, q->side);
     for (size_t y = 0; y < q->side; y++) {
         const uint8_t *row = q->white + y * q->side;
         for (size_t x = 0, run; x < q->side; x += run) {
             for (run = 1; x + run < q->side && row[x + run] == row[x]; run++) {
             }
             if (row[x] == 0) {
-                count += (size_t)snprintf(out + count, room - count, "M%zu %zuh%zuv1h-%zuz", x,
-                                          y, run, run);
+                page_html(&p, "M%zu %zuh%zuv1h-%zuz", x, y, run, run);
             }
         }
     }
-    snprintf(out + count, room - count, "\"/></svg>");
-    return out;
+    page_html(&p, "\"/></svg>");
+    return page_take(&p);
 }
 
 enum status

@@ -116,7 +116,7 @@ cmd_charter_notice(struct cli *cli, int argc, char **argv)
         code = text_or_say(cli, a.screen, 0644, notice_screen(notice));
     }
     if (a.csv && code == CLI_YES) {
-        code = text_or_say(cli, NULL, 0644, notice_csv(notice));
+        code = text_or_say(cli, NULL, 0644, notice_table(notice, false));
     }
     if (a.xlsx != NULL && code == CLI_YES) {
         code = book_or_say(cli, a.xlsx, _("Results that are recognized here"),
