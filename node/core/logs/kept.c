@@ -324,7 +324,9 @@ enum status
 kept_get(struct store_txn *txn, const uint8_t key[KEY_BYTES], uint32_t log, uint64_t entry,
          struct pb_arena *arena, uint8_t salt[STORE_SALT_BYTES], Hr__Kept **out)
 {
+    uint8_t unwanted[STORE_SALT_BYTES];
     struct row row;
+    salt = salt == NULL ? unwanted : salt;
     TRY(find_row(txn, log, entry, &row));
     if (row.sharers > 0) {
         return get_shared(&row, key, entry, arena, salt, out);

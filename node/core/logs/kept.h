@@ -37,7 +37,7 @@ MUST_USE enum status kept_put(struct store_txn *txn, const uint8_t key[KEY_BYTES
                               uint64_t entry, const uint8_t salt[STORE_SALT_BYTES],
                               const Hr__Kept *texts);
 /* Read them again.  Earlier releases kept the note alone: then *out has nothing else.  It lives
- * in the arena.  STATUS_NOT_FOUND: nothing is kept of this entry. */
+ * in the arena.  `salt` may be NULL.  STATUS_NOT_FOUND: nothing is kept of this entry. */
 MUST_USE enum status kept_get(struct store_txn *txn, const uint8_t key[KEY_BYTES], uint32_t log,
                               uint64_t entry, struct pb_arena *arena,
                               uint8_t salt[STORE_SALT_BYTES], Hr__Kept **out);

@@ -100,10 +100,9 @@ static enum status
 texts_of(const struct network *n, struct store_txn *txn, const char *origin, uint64_t entry,
          struct pb_arena *arena, Hr__Kept **out)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct store_log log;
     enum status st = store_log_find(txn, text_view(origin), &log);
-    THEN(st, kept_get(txn, n->ledger_key, log.id, entry, arena, salt, out));
+    THEN(st, kept_get(txn, n->ledger_key, log.id, entry, arena, NULL, out));
     if (st == STATUS_NOT_FOUND) {
         *out = pb_new(arena, &hr__kept__descriptor);
         st = *out == NULL ? STATUS_NO_MEMORY : STATUS_OK;

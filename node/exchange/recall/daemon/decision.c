@@ -53,11 +53,10 @@ open_entry(const struct network *n, struct store_txn *txn, uint64_t index, struc
 static enum status
 open_logged(const struct network *n, struct store_txn *txn, struct decision *d)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     d->logged = true;
     enum status st = open_entry(n, txn, d->entry, d);
     if (st == STATUS_OK) {
-        st = kept_get(txn, n->ledger_key, d->log, d->entry, &d->memory.arena, salt, &d->kept);
+        st = kept_get(txn, n->ledger_key, d->log, d->entry, &d->memory.arena, NULL, &d->kept);
         d->kept = st == STATUS_OK ? d->kept : NULL;
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }

@@ -242,12 +242,11 @@ static void
 add_words(const struct network *n, struct store_txn *txn, const struct recall_row *row,
           bool finds, const char *name, json_t *o)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept;
     pb_box_init(&box);
     enum status st =
-        kept_get(txn, n->ledger_key, row->exch_log, row->exch, &box.arena, salt, &kept);
+        kept_get(txn, n->ledger_key, row->exch_log, row->exch, &box.arena, NULL, &kept);
     struct view text = text_view(st == STATUS_OK ? kept->note : "");
     if (finds) {
         json_object_set_new(o, "item", take_line(&text));

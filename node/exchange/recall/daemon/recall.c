@@ -161,11 +161,10 @@ find_seen(void *ctx, struct store_txn *txn, const char *origin, uint64_t leaf,
     struct recall_row use = recall_row_of(RECALL_USE, "", origin, leaf);
     bool begun = false, found = salt_of_record(txn, origin, leaf, out);
     while (!found && recall_row_next(txn, n->name, RECALL_LEAF, &use, &begun) == STATUS_OK) {
-        uint8_t salt[STORE_SALT_BYTES];
         struct pb_box box;
         Hr__Kept *kept;
         pb_box_init(&box);
-        found = kept_get(txn, n->ledger_key, use.exch_log, use.exch, &box.arena, salt, &kept) ==
+        found = kept_get(txn, n->ledger_key, use.exch_log, use.exch, &box.arena, NULL, &kept) ==
                     STATUS_OK &&
                 kept->seen.len == SALT_BYTES;
         if (found) {

@@ -421,7 +421,6 @@ tell_decided(struct who_run *r, const Hr__Decided *d)
 static enum status
 was_shown(const struct who_run *r, const Hr__Kept *sample, bool *is)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct store_log log;
     enum status st = store_log_find(r->r.txn, text_view(sample->shown_of), &log);
     *is = false;
@@ -430,7 +429,7 @@ was_shown(const struct who_run *r, const Hr__Kept *sample, bool *is)
         Hr__Kept *kept;
         pb_box_init(&box);
         st = kept_get(r->r.txn, r->network->ledger_key, log.id, sample->shown[i], &box.arena,
-                      salt, &kept);
+                      NULL, &kept);
         struct parties by;
         *is = st == STATUS_OK && names_patient(r, kept) &&
               parties_read(r->r.txn, log.id, sample->shown[i], &by) &&
@@ -445,13 +444,12 @@ was_shown(const struct who_run *r, const Hr__Kept *sample, bool *is)
 static enum status
 tell_sampled(struct who_run *r, const Hr__Opened *m)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept;
     bool is = false;
     pb_box_init(&box);
     enum status st = kept_get(r->r.txn, r->network->ledger_key, r->r.logs[r->r.log].id, r->r.at,
-                              &box.arena, salt, &kept);
+                              &box.arena, NULL, &kept);
     st = st == STATUS_OK ? was_shown(r, kept, &is) : st;
     if (st == STATUS_OK && is) {
         tell(r, line_of(r, m->at_ms, m->institution, "sampled"));
@@ -464,14 +462,13 @@ tell_sampled(struct who_run *r, const Hr__Opened *m)
 static enum status
 tell_own_act(struct who_run *r, json_t *line)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept;
     const uint32_t log = r->r.logs[r->r.log].id;
     const bool is_this_list = log == r->network->exch.id && r->r.at == r->act;
     pb_box_init(&box);
     enum status st =
-        kept_get(r->r.txn, r->network->ledger_key, log, r->r.at, &box.arena, salt, &kept);
+        kept_get(r->r.txn, r->network->ledger_key, log, r->r.at, &box.arena, NULL, &kept);
     if (st == STATUS_OK && !is_this_list && is_own_act(r) && names_patient(r, kept)) {
         add_user(r, line, kept);
         tell(r, json_incref(line));

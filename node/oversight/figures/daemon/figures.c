@@ -110,11 +110,10 @@ static void
 add_texts(json_t *o, const struct network *n, struct store_txn *txn, uint32_t log,
           uint64_t entry)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept;
     pb_box_init(&box);
-    if (kept_get(txn, n->ledger_key, log, entry, &box.arena, salt, &kept) == STATUS_OK) {
+    if (kept_get(txn, n->ledger_key, log, entry, &box.arena, NULL, &kept) == STATUS_OK) {
         json_set_text(o, "person", kept->person);
         json_set_text(o, "encounter", kept->encounter);
     }

@@ -87,7 +87,6 @@ static enum status
 repeat_opt_out(struct network *n, struct publisher *p, const Hr__ExchEntry *e, uint32_t log,
                uint64_t index, struct pb_arena *arena)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct opted_out who = {.count = 0};
     Hr__Identifier id = HR__IDENTIFIER__INIT;
     Hr__Kept *kept;
@@ -95,7 +94,7 @@ repeat_opt_out(struct network *n, struct publisher *p, const Hr__ExchEntry *e, u
         e->member[0] == '\0') {
         return STATUS_OK;
     }
-    TRY(kept_get(p->txn, n->ledger_key, log, index, arena, salt, &kept));
+    TRY(kept_get(p->txn, n->ledger_key, log, index, arena, NULL, &kept));
     id.type = kept->type;
     id.value = kept->value;
     TRY(engine_publisher_for(n, e->member, p->txn, &p));

@@ -229,7 +229,6 @@ read_before_ms(const struct network *n, struct store_txn *txn, const struct reca
                const struct correction *c, const char *person)
 {
     struct recall_row row;
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept;
     if (!engine_after_use(n, txn, use, RECALL_READ, &row) || row.count != 0 ||
@@ -238,7 +237,7 @@ read_before_ms(const struct network *n, struct store_txn *txn, const struct reca
     }
     pb_box_init(&box);
     bool other = person[0] != '\0' &&
-                 kept_get(txn, n->ledger_key, n->exch.id, row.by, &box.arena, salt, &kept) ==
+                 kept_get(txn, n->ledger_key, n->exch.id, row.by, &box.arena, NULL, &kept) ==
                      STATUS_OK &&
                  kept->person[0] != '\0' && strcmp(kept->person, person) != 0;
     pb_close(&box);
