@@ -13,7 +13,6 @@ import sys
 
 # Why it is exported though the product does not need it: words, then the functions.
 KEPT = {
-    "both halves of a look-up in one call, for tests without private summaries": "lookup_open",
     "published vectors are about this step alone":
         "noise_read_1_payload noise_read_2_payload noise_write_1_payload "
         "noise_write_2_payload identifier_card_digit_is_right",

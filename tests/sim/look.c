@@ -2,6 +2,7 @@
 #include "crypto/token.h"
 #include "node/core/logs/candidates.h"
 #include "store/log.h"
+#include "tests/lookup/open.h"
 #include "tests/sim/learn.h"
 #include "tests/sim/lis_state.h"
 

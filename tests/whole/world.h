@@ -21,6 +21,7 @@
 #include "node/results/rules/marks.h"
 #include "node/results/rules/pack/file.h"
 #include "tests/charter/fixture.h"
+#include "tests/lookup/open.h"
 #include "tests/store/util.h"
 
 enum { WORLD_HOUSES = 4, WORLD_WITNESSES = 3, WORLD_STEPS_MAX = 16 };

@@ -25,7 +25,7 @@ struct lookup_proven {
     size_t cosigned_by, cosigned_of;
 };
 
-/* Add it, after lookup_open and before anybody is asked.
+/* Add it, after lookup_select and before anybody is asked.
  *
  * STATUS_OK
  * STATUS_FORK      our copy of the log has another entry there.

@@ -1,5 +1,4 @@
 /* lookup/decide.c: opens and checks the records, and lets the rules decide on each row. */
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -33,32 +32,36 @@ lookup_node_may_issue(const struct charter *c, const char *node, const Hr__Repor
            (publish_day(report, &day) && charter_hosts_day(c, node, report->institution, day));
 }
 
+bool
+lookup_names_patient(const struct lookup_question *q, const Hr__Report *r)
+{
+    bool named = false;
+    for (size_t i = 0; r->patient != NULL && i < r->patient->n_identifiers; i++) {
+        const Hr__Identifier *id = r->patient->identifiers[i];
+        named |= strcmp(id->type, q->type) == 0 && strcmp(id->value, q->value) == 0;
+    }
+    return named;
+}
+
 /* Does the opened report match its entry (DESIGN 5)? */
 static bool
 is_as_indexed(const struct lookup *l, const struct lookup_leaf *leaf, const Hr__Report *r)
 {
-    if (strcmp(r->institution, leaf->c.institution) != 0 || r->patient == NULL) {
+    if (strcmp(r->institution, leaf->c.institution) != 0 ||
+        !lookup_names_patient(&l->question, r) ||
+        !lookup_node_may_issue(l->place.charter, leaf->c.node, r)) {
         return false;
     }
-    if (!lookup_node_may_issue(l->place.charter, leaf->c.node, r)) {
-        return false;
-    }
-    bool named = false;
-    for (size_t i = 0; i < r->patient->n_identifiers; i++) {
-        named = named || (strcmp(r->patient->identifiers[i]->type, l->question.type) == 0 &&
-                          strcmp(r->patient->identifiers[i]->value, l->question.value) == 0);
-    }
-    if (!named || leaf->c.held || leaf->c.brief_bad) {
-        return named;
+    if (leaf->c.held || leaf->c.brief_bad) {
+        return true;
     }
     const struct hr_catalog *catalog = policy_set_catalog(l->place.policy);
     for (uint32_t k = 0; k < leaf->c.brief.count; k++) {
         const struct hr_item *item = hr_catalog_by_number(catalog, leaf->c.brief.numbers[k]);
         bool there = item == NULL; /* the item is of a later catalog: it cannot be checked */
         for (size_t i = 0; !there && i < r->n_items; i++) {
-            const char *code = r->items[i]->code;
-            there = strlen(code) == item->code.size &&
-                    memcmp(code, item->code.bytes, item->code.size) == 0;
+            there = text_is((struct view){(const uint8_t *)item->code.bytes, item->code.size},
+                            r->items[i]->code);
         }
         if (!there) {
             return false;
@@ -529,12 +532,8 @@ lookup_decide(struct lookup *l, struct store_txn *txn, int64_t now_s)
 struct lookup_cut
 lookup_cut_of(const struct lookup *l, const char *item)
 {
-    for (size_t i = 0; i < l->question.item_count; i++) {
-        if (strcmp(l->question.items[i], item) == 0) {
-            return l->cut[i];
-        }
-    }
-    return (struct lookup_cut){0};
+    const size_t at = lookup_item_place(l, item);
+    return at == SIZE_MAX ? (struct lookup_cut){0} : l->cut[at];
 }
 
 enum hr_verdict

@@ -100,7 +100,6 @@ lookup_decided(const struct lookup *l, const struct lookup_result *r,
     Hr__ExchEntry entry = HR__EXCH_ENTRY__INIT;
     uint8_t pack[HASH_BYTES];
     struct hash whole;
-    uint8_t as_of[SHORT_HASH_BYTES];
     const char *issuer = "";
     char *silent[SILENT_NAMES_MAX];
     e.at_ms = at_ms;
@@ -113,8 +112,7 @@ lookup_decided(const struct lookup *l, const struct lookup_result *r,
     if (l->question.department != NULL) {
         e.department = (char *)(uintptr_t)l->question.department;
     }
-    memcpy(as_of, l->as_of, sizeof as_of);
-    e.as_of = (ProtobufCBinaryData){sizeof as_of, as_of};
+    e.as_of = bytes_of((struct view){l->as_of, SHORT_HASH_BYTES});
     e.logs = l->log_count;
     e.silent = silent;
     e.n_silent = name_silent(l, silent, &e);

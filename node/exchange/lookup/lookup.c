@@ -23,7 +23,6 @@
 #include "proto/memory.h"
 #include "proto/pbcheck.h"
 #include "proto/text.h"
-#include "store/kv.h"
 #include "store/log.h"
 
 /* Look this far beyond the moment of the decision: clocks differ. */
@@ -164,7 +163,7 @@ is_released(const struct lookup *l, struct store_txn *txn, const struct candidat
     }
     *released = false;
     while (st == STATUS_OK && c != NULL && c->held && !*released) {
-        *released = released_has(r, c->origin, c->leaf, l->question.at_s);
+        *released = released_until(r, c->origin, c->leaf) > l->question.at_s;
         c = c->correct ? candidates_at(found, c->log, c->replaces) : NULL;
     }
     return st;
@@ -490,19 +489,6 @@ lookup_select(struct lookup *l, const struct lookup_place *place, struct store_t
     add_paper(l);
     unseen_find(&copies, &l->searched, &l->candidates, &l->unseen);
     return STATUS_OK;
-}
-
-enum status
-lookup_open(const struct lookup_question *question, const struct lookup_place *place,
-            struct store_txn *txn, struct lookup **out)
-{
-    TRY(lookup_find(question, place, txn, out));
-    enum status st = lookup_select(*out, place, txn);
-    if (st != STATUS_OK) {
-        lookup_free(*out);
-        *out = NULL;
-    }
-    return st;
 }
 
 enum status

@@ -136,7 +136,7 @@ struct lookup_place {
     const struct places *found;   /* what holders of other logs gave; NULL: nobody was asked */
     const struct witnessed_policy *witnessed; /* NULL: any number of witnesses will do */
     /* When each member was last heard, by its place in the charter (0: never).  Borrowed until
-     * lookup_open, or the last lookup_bring, returns.  NULL: copies are of today. */
+     * lookup_select, or the last lookup_bring, returns.  NULL: copies are of today. */
     const int64_t *heard_s;
     const bool
         *cut_off; /* likewise, for members that are cut off (coverage.h); NULL: none is */
@@ -352,6 +352,21 @@ lookup_day(int64_t unix_s)
 /* Did `node` act for the report's institution on the day of the examination? */
 bool lookup_node_may_issue(const struct charter *c, const char *node, const Hr__Report *report);
 
+/* Does the report have the identifier that is asked for? */
+bool lookup_names_patient(const struct lookup_question *q, const Hr__Report *r);
+
+/* Return the first place of an item in the question, or SIZE_MAX. */
+static inline size_t
+lookup_item_place(const struct lookup *l, const char *item)
+{
+    for (size_t i = 0; i < l->question.item_count; i++) {
+        if (strcmp(l->question.items[i], item) == 0) {
+            return i;
+        }
+    }
+    return SIZE_MAX;
+}
+
 /* The asker, as entries name it: a hosted member, or "". */
 const char *lookup_member(const struct lookup *l);
 /* Is it the asker's own result at this node?  All others must be asked for, also those of
@@ -361,22 +376,19 @@ bool lookup_is_local(const struct lookup *l, const struct candidate *c);
 /* The quarters whose tokens a look-up at this moment searches. */
 void lookup_quarters(int64_t at_s, uint32_t look_back_days, uint32_t *first, uint32_t *last);
 
-/* Find the candidates and take the records that are here.
+/* Find the candidates.
  *
  * STATUS_OK
  * STATUS_MALFORMED  an identifier, number of items or moment that cannot be.
  * STATUS_NOT_FOUND  an item that the catalog does not know.
  * STATUS_UNAVAILABLE this node has no network key.
  * STATUS_NO_MEMORY, STATUS_TOO_BIG, or what the store said. */
-MUST_USE enum status lookup_open(const struct lookup_question *question,
-                                 const struct lookup_place *place, struct store_txn *txn,
-                                 struct lookup **out);
-/* The two halves of lookup_open.  Between them, the issuers of closed summaries are asked for
- * their keys (listing.h).  `place` says whom we have heard by then, under the charter of then.
- */
 MUST_USE enum status lookup_find(const struct lookup_question *question,
                                  const struct lookup_place *place, struct store_txn *txn,
                                  struct lookup **out);
+/* Select reports, and take the records that are here.  The issuers of closed summaries are
+ * asked for their keys first (listing.h); `place` says whom we have heard by then, under the
+ * charter of then. */
 MUST_USE enum status lookup_select(struct lookup *l, const struct lookup_place *place,
                                    struct store_txn *txn);
 void lookup_free(struct lookup *l); /* wipes; NULL is allowed */
@@ -392,8 +404,7 @@ size_t lookup_wanted(struct lookup *l, const char *holder, const struct lookup_l
 /* Take what an issuer gave for a leaf: a record, checked here against its entry, and for a held
  * report the key that opens it (else NULL).  Bytes from outside.
  * STATUS_NOT_FOUND  nobody asked for this leaf.
- * STATUS_BAD_PROOF  another record than the one that was published.
- * STATUS_NO_MEMORY */
+ * STATUS_BAD_PROOF  another record than the one that was published. */
 MUST_USE enum status lookup_record(struct lookup *l, const char *holder, const char *origin,
                                    uint64_t leaf, struct view record, const uint8_t *key);
 /* The issuer did not give this leaf; `why` becomes its state. */

@@ -123,12 +123,11 @@ places_search(struct store_txn *txn, const char *network, const struct patient_k
     pb_arena_init(&p->memory.arena, p->memory.memory, sizeof p->memory.memory, FOUND_BYTES_MAX);
     size_t quarters = quarter_last - quarter_first + 1;
     p->tokens = xcalloc(patient_count * quarters + 1, sizeof *p->tokens);
-    enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && i < patient_count * quarters; i++) {
+    for (size_t i = 0; i < patient_count * quarters; i++) {
         token_make(&patients[i / quarters], quarter_first + (uint32_t)(i % quarters),
                    &p->tokens[p->token_count++]);
     }
-    THEN(st, digest_search(txn, network, p->tokens, p->token_count, from_s, &p->hits));
+    enum status st = digest_search(txn, network, p->tokens, p->token_count, from_s, &p->hits);
     p->left_out = p->hits.left_out;
     if (st == STATUS_OK && p->hits.count > 0) {
         qsort(p->hits.at, p->hits.count, sizeof *p->hits.at, by_log);

@@ -5,6 +5,7 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/core/gossip/gossip.h"
+#include "node/core/logs/forkproof.h"
 #include "node/exchange/lookup/receipts.h"
 #include "proto/pbcheck.h"
 #include "store/log.h"
@@ -50,17 +51,9 @@ bool
 receipt_proves(const Hr__ReceiptLeaf *l, const struct hash *leaf, const struct checkpoint *head)
 {
     struct hash proof[TREE_PROOF_HASHES_MAX];
-    if (l->n_proof > TREE_PROOF_HASHES_MAX) {
-        return false;
-    }
-    for (size_t i = 0; i < l->n_proof; i++) {
-        if (l->proof[i].len != HASH_BYTES) {
-            return false;
-        }
-        memcpy(proof[i].bytes, l->proof[i].data, HASH_BYTES);
-    }
-    return tree_check_inclusion(&head->root, head->size, leaf, l->index, proof, l->n_proof) ==
-           STATUS_OK;
+    return forkproof_hashes(l->proof, l->n_proof, proof, TREE_PROOF_HASHES_MAX) &&
+           tree_check_inclusion(&head->root, head->size, leaf, l->index, proof, l->n_proof) ==
+               STATUS_OK;
 }
 
 bool

@@ -1,5 +1,6 @@
 #include "node/exchange/lookup/receipts.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -100,9 +101,10 @@ static struct payer *
 find_or_add(struct receipts *r, const char *institution)
 {
     struct payer *p = find(r, institution);
-    if (p != NULL || strlen(institution) > INSTITUTION_CHARS_MAX) {
+    if (p != NULL) {
         return p;
     }
+    assert(strlen(institution) <= INSTITUTION_CHARS_MAX);
     p = xcalloc(1, sizeof *p);
     memcpy(p->institution, institution, strlen(institution) + 1);
     p->next = r->first;
@@ -139,10 +141,7 @@ owe(struct payer *p, uint64_t index)
 void
 receipts_owe(struct receipts *r, const char *institution, uint64_t index)
 {
-    struct payer *p = find_or_add(r, institution);
-    if (p != NULL) {
-        owe(p, index);
-    }
+    owe(find_or_add(r, institution), index);
 }
 
 void
@@ -188,10 +187,8 @@ receipts_expect(struct receipts *r, const char *institution, const char *origin,
         return false;
     }
     struct payer *p = find_or_add(r, institution);
-    if (p != NULL) {
-        d.since_ms = present_ms(p, now_ms);
-        p->changed = add_due(p, &d) || p->changed;
-    }
+    d.since_ms = present_ms(p, now_ms);
+    p->changed = add_due(p, &d) || p->changed;
     return true;
 }
 
@@ -217,7 +214,7 @@ size_t
 receipts_log(struct receipts *r, const char *institution, const char *origin, int64_t now_s)
 {
     struct payer *p = find_or_add(r, institution);
-    if (p == NULL || !exch_number(institution, origin, &p->log)) {
+    if (!exch_number(institution, origin, &p->log)) {
         return 0;
     }
     p->has_log = true;
@@ -337,9 +334,6 @@ receipts_peer(struct receipts *r, uint32_t session, const char *institution,
 {
     struct payer *p = find_or_add(r, institution);
     uint32_t before = receipts_session(r, institution);
-    if (p == NULL) {
-        return;
-    }
     if (instance != NULL) {
         session_up(p, session, instance, now_ms);
     } else {
@@ -555,7 +549,7 @@ receipts_named(struct receipts *r, struct store_txn *txn, uint32_t log, const ch
 {
     struct store_log l;
     struct payer *p = find_or_add(r, institution);
-    enum status st = p == NULL ? STATUS_NO_MEMORY : store_log_get(txn, log, &l);
+    enum status st = store_log_get(txn, log, &l);
     for (size_t i = 0; st == STATUS_OK && i < tell->n_owed && i < tell->n_owed_leaf; i++) {
         char to[INSTITUTION_CHARS_MAX + 1] = "";
         struct hash leaf = {{0}};
@@ -581,9 +575,7 @@ receipts_next(struct receipts *r, const char *after, uint64_t signed_size,
 {
     struct payer *p = r->first;
     if (after != NULL) {
-        while (p != NULL && strcmp(p->institution, after) != 0) {
-            p = p->next;
-        }
+        p = find(r, after);
         p = p == NULL ? NULL : p->next;
     }
     for (; p != NULL; p = p->next) {
@@ -685,7 +677,7 @@ receipts_take(struct receipts *r, const struct charter *c, const char *instituti
     struct checkpoint head;
     uint32_t log = 0;
     *out = (struct receipts_head){.count = 0};
-    if (p == NULL || c == NULL) {
+    if (c == NULL) {
         return false;
     }
     bool ok = pb_open(&box, &hr__receipt__descriptor, message, MESSAGE_BYTES_MAX) == STATUS_OK;

@@ -61,16 +61,12 @@ enum status
 released_read(struct view message, const char *network, const char *institution,
               struct released *out)
 {
-    uint8_t memory[PB_ARENA_BYTES];
-    struct pb_arena arena;
-    ProtobufCMessage *packed;
+    struct pb_box box;
     struct origin o;
     out->institution[0] = '\0';
     out->count = 0;
-    pb_arena_init(&arena, memory, sizeof memory, MESSAGE_HEAP_BYTES_MAX);
-    enum status st =
-        pb_unpack(&hr__release__descriptor, message, MESSAGE_BYTES_MAX, &arena, &packed);
-    const Hr__Release *m = st == STATUS_OK ? (const Hr__Release *)packed : NULL;
+    enum status st = pb_open(&box, &hr__release__descriptor, message, MESSAGE_BYTES_MAX);
+    const Hr__Release *m = box.message;
     if (st == STATUS_OK &&
         (origin_parse(text_view(m->origin), &o) != STATUS_OK || o.log != ORIGIN_PUB ||
          strcmp(o.network, network) != 0 || strcmp(o.institution, institution) != 0 ||
@@ -88,7 +84,7 @@ released_read(struct view message, const char *network, const char *institution,
         memcpy(out->origin, m->origin, strlen(m->origin) + 1);
         out->count = m->n_leaf;
     }
-    pb_free(&arena);
+    pb_close(&box);
     return st;
 }
 
@@ -116,10 +112,4 @@ released_until(const struct released *r, const char *origin, uint64_t leaf)
             ? NULL
             : bsearch(&key, r->at, r->count, sizeof *r->at, by_leaf);
     return found == NULL ? 0 : found->until_s;
-}
-
-bool
-released_has(const struct released *r, const char *origin, uint64_t leaf, int64_t at_s)
-{
-    return at_s < released_until(r, origin, leaf);
 }

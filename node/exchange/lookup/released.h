@@ -45,6 +45,5 @@ MUST_USE enum status released_load(struct store_txn *txn, const char *network,
 
 /* When the release of a leaf ends; 0: it has none. */
 int64_t released_until(const struct released *r, const char *origin, uint64_t leaf);
-bool released_has(const struct released *r, const char *origin, uint64_t leaf, int64_t at_s);
 
 #endif

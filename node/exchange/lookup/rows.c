@@ -442,9 +442,9 @@ limit_rows(struct rows *all)
 bool
 rows_is_culture(const struct hr_item *item)
 {
-    static const char category[] = "microbiology";
-    return item != NULL && item->category.size == sizeof category - 1 &&
-           memcmp(item->category.bytes, category, sizeof category - 1) == 0;
+    return item != NULL &&
+           text_is((struct view){(const uint8_t *)item->category.bytes, item->category.size},
+                   "microbiology");
 }
 
 /* Find out which rows are of one measurement.  What the patient brings on paper is of none. */

@@ -301,9 +301,7 @@ code_of(const struct lookup *l, uint32_t number, char out[CODE_CHARS_MAX + 1])
     if (item == NULL) {
         return "";
     }
-    const size_t size = item->code.size < CODE_CHARS_MAX ? item->code.size : CODE_CHARS_MAX;
-    memcpy(out, item->code.bytes, size);
-    out[size] = '\0';
+    snprintf(out, CODE_CHARS_MAX + 1, "%.*s", (int)item->code.size, item->code.bytes);
     return out;
 }
 
@@ -576,7 +574,7 @@ count_cut(struct selection *s)
     }
 }
 
-static bool
+static void
 select_reports(struct selection *s, const struct candidates *found, struct report **order)
 {
     list_reports(s, found);
@@ -601,7 +599,6 @@ select_reports(struct selection *s, const struct candidates *found, struct repor
     add_same_day(s);
     keep_within_limits(s, order);
     count_cut(s);
-    return s->l->memory.trouble == STATUS_OK;
 }
 
 enum status
@@ -616,15 +613,14 @@ choose_reports(struct lookup *l, const struct candidates *found, struct choice *
     struct report **order = xcalloc(found->count + 1, sizeof *order);
     *out = xcalloc(found->count + 1, sizeof **out);
     *count = 0;
-    bool ok = select_reports(&s, found, order);
+    select_reports(&s, found, order);
+    const bool ok = l->memory.trouble == STATUS_OK;
     for (size_t i = 0; ok && i < s.report_count; i++) {
         if (s.reports[i].choice.use.rank != unselected) {
             (*out)[(*count)++] = s.reports[i].choice;
         }
     }
-    if (ok) {
-        qsort(*out, *count, sizeof **out, by_place);
-    }
+    qsort(*out, *count, sizeof **out, by_place);
     free(s.reports);
     free(s.hospitals);
     free(s.mentions);

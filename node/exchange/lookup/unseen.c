@@ -274,10 +274,6 @@ unseen_drop_outdated(struct lookup *l)
 struct unseen_item
 unseen_of_item(const struct lookup *l, const char *item)
 {
-    for (size_t k = 0; l->unseen.items != NULL && k < l->question.item_count; k++) {
-        if (strcmp(l->question.items[k], item) == 0) {
-            return l->unseen.items[k];
-        }
-    }
-    return (struct unseen_item){.possible = false};
+    const size_t at = l->unseen.items == NULL ? SIZE_MAX : lookup_item_place(l, item);
+    return at == SIZE_MAX ? (struct unseen_item){.possible = false} : l->unseen.items[at];
 }

@@ -157,8 +157,7 @@ cell_type(const json_t *code)
 static bool
 same_type(const json_t *a, const json_t *b)
 {
-    struct view x = cell_type(a), y = cell_type(b);
-    return x.count == y.count && memcmp(x.bytes, y.bytes, x.count) == 0;
+    return view_equal(cell_type(a), cell_type(b));
 }
 
 /* Every method reports the first two cell types of a supplement: neutrophils and lymphocytes,

@@ -12,7 +12,6 @@
 #include "node/results/clinical/unit.h"
 #include "node/results/clinical/unit_text.h"
 #include "node/results/rules/facts.h"
-#include "proto/civil.h"
 #include "proto/list.h"
 
 enum { CRITICAL_NAMED_MAX = 8, RELATED_NAMED_MAX = 4, RELATED_CHARS = 400, DAY_S = 86400 };
@@ -64,15 +63,9 @@ is_in_doubt(const struct value *v)
 }
 
 static int64_t
-civil_day(int64_t unix_ms)
-{
-    return (unix_ms / 1000 + (int64_t)CIVIL_CHINA_MIN * 60) / DAY_S;
-}
-
-static int64_t
 age_days(const struct lookup *l, int64_t examined_ms)
 {
-    return civil_day(l->question.at_s * 1000) - civil_day(examined_ms);
+    return lookup_day(l->question.at_s) - lookup_day(examined_ms / 1000);
 }
 
 /* A large or corrected report may be spread over several entries of a log. */
@@ -247,8 +240,8 @@ was_measured_again(const struct values *all, const struct value *v)
         const struct candidate *c = &l->candidates.at[i];
         bool readable = c->state == CANDIDATE_LIVE && !c->held && !c->brief_bad && !c->disputed;
         bool is_final = c->brief.status == BRIEF_FINAL || c->brief.status == BRIEF_CORRECTED;
-        bool later = c->brief.day > civil_day(v->examined_ms) &&
-                     c->brief.day <= civil_day(l->question.at_s * 1000);
+        bool later = c->brief.day > lookup_day(v->examined_ms / 1000) &&
+                     c->brief.day <= lookup_day(l->question.at_s);
         if (readable && is_final && later && names_item(&c->brief, item->number)) {
             return true;
         }
@@ -467,7 +460,8 @@ find_change(struct lookup *l, const struct lookup_result *r, Hr__Answer__Row *ro
             v.examined_ms = rows_collected_ms(leaf, v.item);
             bool in_period =
                 v.examined_ms < r->examined_ms &&
-                civil_day(r->examined_ms) - civil_day(v.examined_ms) <= limit.change_days;
+                lookup_day(r->examined_ms / 1000) - lookup_day(v.examined_ms / 1000) <=
+                    limit.change_days;
             double change = in_period ? clinical_change(&limit, v.item, r->item) : 0;
             if (fabs(change) <= fabs(largest) || is_void(&v)) {
                 continue;

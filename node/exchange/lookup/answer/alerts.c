@@ -1,5 +1,6 @@
 #include "node/exchange/lookup/answer/alerts.h"
 
+#include "node/core/charter/charter.h"
 #include "proto/base.h"
 
 const char *
@@ -9,6 +10,14 @@ alerts_time(const char *time, char out[ALERT_TIME_CHARS])
     snprintf(out, ALERT_TIME_CHARS, whole ? "%.10s %.5s" : "%s%s", time,
              whole ? time + 11 : "");
     return out;
+}
+
+const char *
+alerts_moment(int64_t at_s, char out[ALERT_TIME_CHARS])
+{
+    char text[CHARTER_TIME_CHARS];
+    charter_time_text(at_s, text);
+    return alerts_time(text, out);
 }
 
 const char *

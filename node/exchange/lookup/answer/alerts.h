@@ -12,6 +12,7 @@ const char *alerts_words(const char *parts, char out[ALERT_CHARS]);
 
 /* "2026-12-14T08:30:00+08:00" as "2026-12-14 08:30"; another text as it is. */
 const char *alerts_time(const char *time, char out[ALERT_TIME_CHARS]);
+const char *alerts_moment(int64_t at_s, char out[ALERT_TIME_CHARS]);
 
 /* Return the English words in which people read the status of a result. */
 const char *alerts_status(const Hr__Answer__Result *r);

@@ -3,7 +3,6 @@
  */
 #include "proto/base.h"
 
-#include "node/core/charter/charter.h"
 #include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/answer/caveat_find.h"
 #include "node/results/clinical/unit_text.h"
@@ -51,15 +50,14 @@ what_became(const Hr__Answer__Correction *c, char out[SENTENCE_CHARS])
 void
 caveat_add_correction(struct caveat_list *list, const Hr__Answer__Correction *c)
 {
-    char sentence[SENTENCE_CHARS], text[CHARTER_TIME_CHARS], when[ALERT_TIME_CHARS];
+    char sentence[SENTENCE_CHARS], when[ALERT_TIME_CHARS];
     bool recognized = strcmp(c->outcome, "recognized") == 0;
     what_became(c, sentence);
-    charter_time_text(c->used_at, text);
     struct caveat *found = caveat_add(
         list, recognized || c->critical ? CAVEAT_KIND_correction : CAVEAT_KIND_correction_seen,
         recognized ? _("%s from %s: %s. It was recognized here on %s%s%s.")
                    : _("%s from %s: %s. It was shown here on %s%s%s."),
-        c->name, c->issuer_name, sentence, alerts_time(text, when),
+        c->name, c->issuer_name, sentence, alerts_moment(c->used_at, when),
         c->person[0] == '\0' ? "" : _(", physician "), c->person);
     found->acknowledge = c->decision;
     found->retry = c->state == HR__ANSWER__CORRECTION__STATE__awaited;

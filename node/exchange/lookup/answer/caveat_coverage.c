@@ -3,10 +3,10 @@
 #include "proto/base.h"
 
 #include "node/exchange/lookup/answer/caveat_find.h"
-#include "node/exchange/lookup/answer/show.h"
+#include "node/exchange/lookup/lookup.h"
 #include "proto/page.h"
 
-enum { LATE_NAMED_MAX = 10, DAY_S = 86400, CHINA_S = 8 * 3600 };
+enum { LATE_NAMED_MAX = 10 };
 
 struct date_text {
     char text[40];
@@ -22,12 +22,6 @@ date_of(int64_t at_s)
     snprintf(date.text, sizeof date.text, _("%02ld-%02ld %.5s"), strtol(time + 5, NULL, 10),
              strtol(time + 8, NULL, 10), time + 11);
     return date;
-}
-
-static long long
-days_since(const Hr__Answer__Lookup *a, int64_t at_s)
-{
-    return (a->at + CHINA_S) / DAY_S - (at_s + CHINA_S) / DAY_S;
 }
 
 /* The earliest date among the punctual members; 0: there is none. */
@@ -57,7 +51,7 @@ caveat_is_drive_late(const Hr__Answer__Lookup *a)
 static void
 add_punctual(struct caveat_list *list, const Hr__Answer__Lookup *a, int64_t until_s)
 {
-    const long long days = days_since(a, until_s);
+    const long long days = lookup_day(a->at) - lookup_day(until_s);
     caveat_add(list, CAVEAT_KIND_by_drive,
                days > 0 ? _("Results that come by USB drive are known up to %s, %lld day(s) "
                             "ago. Ask the patient about later tests.")

@@ -15,27 +15,25 @@ enum { UNHEARD_NAMED_MAX = 10 };
 static void
 add_cut_off(struct caveat_list *list, const char *hospital, int64_t heard_s)
 {
-    char time[CHARTER_TIME_CHARS], minute[ALERT_TIME_CHARS];
-    charter_time_text(heard_s, time);
+    char minute[ALERT_TIME_CHARS];
     struct caveat *c = caveat_add(
         list, CAVEAT_KIND_unseen,
         _("OUT OF CONTACT with %s (last heard: %s): its newer results and corrections "
           "may be missing; ask there"),
-        hospital, heard_s == 0 ? "-" : alerts_time(time, minute));
+        hospital, heard_s == 0 ? "-" : alerts_moment(heard_s, minute));
     c->retry = c->footnote = true;
 }
 
 static void
 add_gap(struct caveat_list *list, const char *hospital, const Hr__Answer__Unseen *u)
 {
-    char time[CHARTER_TIME_CHARS], minute[ALERT_TIME_CHARS];
-    charter_time_text(u->incomplete_since, time);
+    char minute[ALERT_TIME_CHARS];
     caveat_add(list, CAVEAT_KIND_unseen,
                u->source_unreadable
                    ? _("INCOMPLETE: new results and corrections of %s may be missing since %s, "
                        "because its source cannot be read; ask there")
                    : _("INCOMPLETE: some results of %s may be missing since %s; ask there"),
-               hospital, alerts_time(time, minute));
+               hospital, alerts_moment(u->incomplete_since, minute));
 }
 
 static void

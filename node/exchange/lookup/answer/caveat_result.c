@@ -1,7 +1,6 @@
 /* lookup/answer/caveat_result.c: the caveats of one result. */
 #include "proto/base.h"
 
-#include "node/core/charter/charter.h"
 #include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/answer/caveat_find.h"
 #include "node/exchange/recall/doubt_reason.h"
@@ -63,14 +62,6 @@ static const char *
 value_of(struct caveat_list *list, const Hr__Answer__Result *r)
 {
     return item_value(list, item_of(r), r->row->report->impression);
-}
-
-static const char *
-time_of(int64_t at_s, char out[ALERT_TIME_CHARS])
-{
-    char text[26];
-    charter_time_text(at_s, text);
-    return alerts_time(text, out);
 }
 
 /* ---- a newer value ---- */
@@ -266,7 +257,7 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Result *r)
     const char *old = used.text[0] != '\0' ? used.text : _("the earlier result");
     char when[ALERT_TIME_CHARS];
     struct caveat *found;
-    time_of(c->used_at, when);
+    alerts_moment(c->used_at, when);
     if (c->what == HR__ANSWER__RECALLED__WHAT__withdrawn) {
         found = caveat_add(
             list, CAVEAT_KIND_withdrawn_after_use,
@@ -301,7 +292,7 @@ add_withdrawal_time(struct caveat_list *list, const Hr__Answer__Recalled *c)
     char when[ALERT_TIME_CHARS];
     if (c != NULL && c->withdrawn_at != 0) {
         caveat_add(list, CAVEAT_KIND_withdrawn, "%s%s", _("taken back on "),
-                   time_of(c->withdrawn_at, when));
+                   alerts_moment(c->withdrawn_at, when));
     }
 }
 
@@ -525,7 +516,8 @@ add_entry(struct caveat_list *list, const Hr__Answer__Result *r)
         caveat_add(list, CAVEAT_KIND_witnesses,
                    _("TOO FEW WITNESSES: this hospital wants %lld and accepted fewer until %s"),
                    (long long)r->cosigned->wanted,
-                   r->cosigned->until == 0 ? _("now") : time_of(r->cosigned->until, until));
+                   r->cosigned->until == 0 ? _("now")
+                                           : alerts_moment(r->cosigned->until, until));
     }
 }
 

@@ -6,7 +6,6 @@
 #include "node/exchange/lookup/answer/fields.h"
 #include "node/exchange/lookup/answer/grouping.h"
 #include "node/exchange/lookup/answer/show.h"
-#include "node/results/rules/facts.h"
 #include "node/results/rules/replay.h"
 #include "proto/imaging.h"
 #include "proto/json/json_write.h"

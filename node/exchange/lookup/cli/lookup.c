@@ -89,7 +89,7 @@ print_line(struct cli *cli, const struct order_model *order, const json_t *args)
     return STATUS_OK;
 }
 
-/* The catalog, and the packs by which an answer was decided; NULL: memory is short. */
+/* The catalog, and the packs by which an answer was decided. */
 static const struct policy_set *
 packs_of(struct cli *cli, const Hr__Answer__Lookup *a)
 {

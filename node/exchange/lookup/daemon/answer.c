@@ -13,6 +13,7 @@
 #include "node/exchange/lookup/addressed.h"
 #include "node/exchange/lookup/daemon/letters.h"
 #include "node/exchange/lookup/daemon/lookup.h"
+#include "node/exchange/lookup/daemon/state.h"
 #include "node/exchange/lookup/listing.h"
 #include "node/exchange/lookup/receipts.h"
 #include "node/exchange/lookup/same_patient.h"
@@ -405,14 +406,11 @@ read_asked(struct answer *a, struct store_txn *txn, ProtobufCBinaryData bytes, s
         const bool are_hosted = charter_ever_hosts(c, here, party_code(here, e->peer_member)) &&
                                 charter_ever_hosts(c, a->institution, asker_of(a));
         bool ours;
-        const Hr__MemberRow *who = a->network->charter == NULL
-                                       ? NULL
-                                       : charter_member(a->network->charter, a->institution);
+        const Hr__MemberRow *who = c == NULL ? NULL : charter_member(c, a->institution);
         if (e->what_case == HR__EXCH_ENTRY__WHAT_ASKED &&
             e->asked->n_leaves + e->asked->n_listing > LOOKUP_LEAVES_ASKED_MAX) {
             st = STATUS_TOO_BIG;
-        } else if ((st = addressed_to_us(txn, a->network->name, a->network->engine->institution,
-                                         e, &ours)) != STATUS_OK ||
+        } else if ((st = addressed_to_us(txn, a->network->name, here, e, &ours)) != STATUS_OK ||
                    !are_hosted || (!ours && !is_early_letter(a, e))) {
             a->refused = REASON_NOT_HERE;
         } else if (who == NULL || !charter_is_member(who, now_s) ||
@@ -521,7 +519,7 @@ send_part(struct answer *a, size_t from, size_t to)
     tell.refused = to == a->count ? a->refused : 0;
     struct receipts_missing missing;
     if (a->overdue && from == 0) {
-        engine_receipts_missing(a->network, a->institution, &missing);
+        receipts_missing(lookups_in(a->network)->receipts, a->institution, &missing);
         tell.owed = missing.owed;
         tell.owed_leaf = missing.leaf;
         tell.n_owed = tell.n_owed_leaf = missing.count;
@@ -709,7 +707,8 @@ read_request(struct answer *a, struct view message)
     }
     if (st == STATUS_OK && !is_internal(a)) {
         engine_receipt_log(a->network, a->institution, ask->exch_origin);
-        a->overdue = engine_receipt_overdue(a->network, a->institution);
+        a->overdue =
+            receipts_overdue(lookups_in(a->network)->receipts, a->institution, net_time_ms());
         st = is_within_budget(a, ask) ? STATUS_OK : STATUS_BUSY;
     }
     if (st == STATUS_OK) {

@@ -75,6 +75,13 @@ fail(struct lookup_run *run, const char *what, enum status st)
     run_over(run);
 }
 
+static void
+fail_outside(struct lookup_run *run, const char *why)
+{
+    engine_fail(run->sink, CALL_OUTSIDE, "{s:s}", "why", why);
+    run_over(run);
+}
+
 /* ---- asking ---- */
 
 static enum status
@@ -225,8 +232,8 @@ wait_ms(const struct lookup_run *run, const char *institution)
         }
     }
     const struct patience *p = &lookups_in(run->network)->patience;
-    return run->person ? patience_person_ms(p, institution, net_time_ms())
-                       : patience_ms(p, institution);
+    return json_flag(run->args, "person") ? patience_person_ms(p, institution, net_time_ms())
+                                          : patience_ms(p, institution);
 }
 
 /* The Asked entries are about to be committed, so their places in the log are known: send the
@@ -270,6 +277,7 @@ asked_done(void *ctx, enum status st)
 static struct lookup_holder *
 add_holder(struct lookup_run *run, const struct candidate *of)
 {
+    list_grow(&run->holders, &run->holder_room, run->holder_count + 1, sizeof *run->holders);
     struct lookup_holder *h = &run->holders[run->holder_count++];
     *h = (struct lookup_holder){.state = ASK_WRITING, .listing = run->listing};
     strcpy(h->institution, of->institution);
@@ -288,14 +296,12 @@ add_listings(struct lookup_run *run)
     _Static_assert((int)LISTING_PSEUDONYMS_MAX <= (int)LOOKUP_LEAVES_ASKED_MAX,
                    "one question holds a listing");
     const struct candidates *found = &run->lookup->candidates;
-    size_t room = 0;
     for (const char *issuer = ""; (issuer = listing_next_issuer(found, issuer)) != NULL;) {
         const struct candidate *newest[LISTING_PSEUDONYMS_MAX];
         const size_t count = listing_wanted(found, issuer, run->automatic, newest);
         if (count == 0) {
             continue;
         }
-        list_grow(&run->holders, &room, run->holder_count + 1, sizeof *run->holders);
         run->listing = true;
         TRY(engine_lookup_asked(run, add_holder(run, newest[0]), newest, count));
     }
@@ -334,13 +340,6 @@ add_questions(struct lookup_run *run, const char *holder)
 static enum status
 add_round(struct lookup_run *run)
 {
-    size_t room = run->holder_count + run->lookup->leaf_count / LOOKUP_LEAVES_ASKED_MAX + 1;
-    for (const char *h = NULL; (h = lookup_holder_next(run->lookup, h)) != NULL;) {
-        room++;
-    }
-    struct lookup_holder *holders = xrealloc(run->holders, room * sizeof *holders);
-    memset(holders + run->holder_count, 0, (room - run->holder_count) * sizeof *holders);
-    run->holders = holders;
     run->round_first = run->holder_count;
     enum status st = STATUS_OK;
     for (const char *h = NULL;
@@ -480,8 +479,7 @@ ask_holders(struct lookup_run *run)
     char outside[ENGINE_OUTSIDE_CHARS];
     enum status st = begin(run);
     if (st == STATUS_UNAVAILABLE && engine_is_outside(run->network, outside)) {
-        engine_fail(sink, CALL_OUTSIDE, "{s:s}", "why", outside);
-        run_over(run);
+        fail_outside(run, outside);
         return;
     }
     if (st == STATUS_REFUSED) { /* The sink was told why, or nothing is new. */
@@ -538,35 +536,28 @@ engine_lookup_start(struct network *n, const struct call *call, struct call_sink
     run->english = words_english();
     pb_box_init(&run->memory);
     run->args = call->args;
-    run->evidence = json_flag(run->args, "evidence");
-    run->heads = json_flag(run->args, "heads");
-    run->person = json_flag(run->args, "person");
     run->at_ms = (uint64_t)engine_now_ms();
     run->network = n;
     run->next = lookups_of(e)->runs;
     lookups_of(e)->runs = run;
     e->charter_users++;
     copy_brought(run, call);
+    char outside[ENGINE_OUTSIDE_CHARS] = "";
     if (n->charter == NULL) {
-        char why[ENGINE_OUTSIDE_CHARS] = "";
-        (void)engine_is_outside(n, why);
-        engine_fail(sink, CALL_OUTSIDE, "{s:s}", "why", why);
-        run_over(run);
+        (void)engine_is_outside(n, outside);
+        fail_outside(run, outside);
         return;
     }
-    char outside[ENGINE_OUTSIDE_CHARS];
     if (engine_is_no_hospital(run->network, outside)) {
-        engine_fail(sink, CALL_OUTSIDE, "{s:s}", "why", outside);
-        run_over(run);
+        fail_outside(run, outside);
         return;
     }
     if (!charter_hosts_at(n->charter, e->institution,
                           acting_institution(n, acting_member(call)),
                           (int64_t)(run->at_ms / 1000))) {
-        engine_fail(
-            sink, CALL_OUTSIDE, "{s:s}", "why",
+        fail_outside(
+            run,
             _("this node does not host that institution today: look up at its present host"));
-        run_over(run);
         return;
     }
     bool valid = engine_lookup_question(run);

@@ -61,7 +61,6 @@ enum run_state {
     RUN_ASKING = 1,
     RUN_WAITING,
     RUN_DECIDING,
-    RUN_OVER,
     RUN_SEARCHING /* before the others: in logs that this home does not hold (places.h) */
 };
 
@@ -73,10 +72,7 @@ struct lookup_run {
     struct view *brought; /* a copy of the patient's slips and evidence; malloced */
     size_t brought_count;
     struct pb_box memory; /* of the question's order and doctor */
-    bool evidence;
-    bool heads;   /* the answer lists the logs that were searched */
-    bool person;  /* a person waits for the answer */
-    bool english; /* the language of the caller */
+    bool english;         /* the language of the caller */
     size_t given_count;
     struct lookup_given given[LOOKUP_ITEMS_MAX];
     struct lookup_question question;
@@ -102,7 +98,7 @@ struct lookup_run {
      * then nobody can get receipts for them, and what was not sent is not sent any more. */
     uint32_t exch;
     uint32_t first_exch; /* the log with the first holder's Asked entry; 0: it has none */
-    size_t holder_count;
+    size_t holder_count, holder_room;
     /* An answer has room for about 1 MB of records.  The rest is asked for in further rounds,
      * whose questions begin at `round_first`. */
     size_t rounds, round_first;
@@ -161,11 +157,6 @@ bool engine_receipt_expect(struct network *n, const char *institution, const cha
 /* Note the exch log that a member uses now.  A restored member starts a new log and cannot
  * give receipts for entries of the old one. */
 void engine_receipt_log(struct network *n, const char *institution, const char *origin);
-bool engine_receipt_overdue(struct network *n, const char *institution);
-/* The entries of the member's exch log whose receipts are missing. */
-struct receipts_missing;
-void engine_receipts_missing(const struct network *n, const char *institution,
-                             struct receipts_missing *out);
 /* A member refused a question because it misses the receipts that `tell` names: send them
  * again, or tell which will not come.  True: that was sent, so the question may be asked again.
  */

@@ -95,23 +95,11 @@ add_results(struct answering *w)
     return w->memory->trouble;
 }
 
-/* Return the first place of an item in the question, or SIZE_MAX. */
-static size_t
-index_of(const struct lookup *l, const char *item)
-{
-    for (size_t i = 0; i < l->question.item_count; i++) {
-        if (strcmp(l->question.items[i], item) == 0) {
-            return i;
-        }
-    }
-    return SIZE_MAX;
-}
-
 static void
 list_skipped(struct answering *w, Hr__Answer__Asked *o, size_t count)
 {
     struct lookup *l = w->run->lookup;
-    const size_t item = index_of(l, o->item);
+    const size_t item = lookup_item_place(l, o->item);
     o->skipped = pb_new_list(w->memory, &hr__answer__skipped__descriptor, count);
     for (size_t i = 0; o->skipped != NULL && i < l->leaf_count; i++) {
         struct lookup_leaf *leaf = &l->leaves[i];
@@ -146,7 +134,7 @@ add_items(struct answering *w)
             list_skipped(w, o, cut.skipped);
         }
         o->not_among_unmapped = !unseen_of_item(l, o->item).possible;
-        const size_t item = index_of(l, o->item);
+        const size_t item = lookup_item_place(l, o->item);
         for (size_t k = 0; k < l->result_count; k++) {
             const struct lookup_result *r = &l->results[k];
             if (r->ordered == item) {
@@ -219,8 +207,9 @@ add_heads(struct answering *w)
 {
     enum { NAMED = 5 };
     const struct gossip *g = w->run->network->gossip;
-    const int64_t *heard_s = w->run->heads ? find_heard(w->run->network) : NULL;
-    size_t count = w->run->heads ? gossip_log_count(g) : 0, named = 0;
+    const bool wanted = json_flag(w->run->args, "heads");
+    const int64_t *heard_s = wanted ? find_heard(w->run->network) : NULL;
+    size_t count = wanted ? gossip_log_count(g) : 0, named = 0;
     struct gossip_log_state s, least[NAMED + 1];
     w->a.as_of = pb_take(w->memory, (count + 1) * sizeof *w->a.as_of);
     for (size_t i = 0; w->a.as_of != NULL && i < count; i++) {
@@ -466,21 +455,20 @@ add_warnings(struct answering *w)
         o->count = (uint32_t)unlinked->uncovered_count - 1;
     }
     for (size_t i = 0; i < run->holder_count; i++) {
-        uint32_t reason = run->holders[i].reason;
         const struct lookup_holder *h = &run->holders[i];
+        const uint32_t reason = h->reason;
         if (h->continues && strcmp(h->institution, h[-1].institution) == 0 &&
             reason == h[-1].reason && (reason != 0 || !h[-1].listing)) {
             continue;
         }
-        if (run->holders[i].posted || run->holders[i].state == ASK_TRAVELS) {
+        if (h->posted || h->state == ASK_TRAVELS) {
             (void)warn(w,
-                       run->holders[i].posted ? HR__ANSWER__WARNING__WHAT__posted
-                                              : HR__ANSWER__WARNING__WHAT__travels,
-                       run->holders[i].institution);
+                       h->posted ? HR__ANSWER__WARNING__WHAT__posted
+                                 : HR__ANSWER__WARNING__WHAT__travels,
+                       h->institution);
         }
         if (reason != 0 && reason != REASON_HELD) { /* held reports are shown as such */
-            warn(w, HR__ANSWER__WARNING__WHAT__refused, run->holders[i].institution)->reason =
-                reason;
+            warn(w, HR__ANSWER__WARNING__WHAT__refused, h->institution)->reason = reason;
         }
     }
     warn_refused_letters(w);
@@ -584,7 +572,7 @@ exit_code_of(const struct answering *w)
         const Hr__Answer__Asked *one = w->a.items[i];
         int code =
             one->item[0] == '\0' || ((unsure || one->unread > 0) && one->results == 0) ? 2 : 1;
-        const size_t item = index_of(l, one->item);
+        const size_t item = lookup_item_place(l, one->item);
         for (size_t k = 0; k < l->result_count; k++) {
             const struct lookup_result *r = &l->results[k];
             code = r->ordered == item && lookup_strongest(r) >= HR_SHOULD ? 0 : code;
@@ -615,7 +603,7 @@ engine_lookup_answer(struct lookup_run *run)
     struct answering w = {run, &run->lookup->memory, engine_now_ms() / 1000,
                           HR__ANSWER__LOOKUP__INIT, false};
     /* The evidence goes first: a reader of the answer may stop reading early. */
-    if (run->evidence) {
+    if (json_flag(run->args, "evidence")) {
         send_evidence(run);
     }
     w.memory->trouble = STATUS_OK;

@@ -120,8 +120,7 @@ can_list(const struct lookup_run *run, const struct lookup_result *r,
             return false;
         }
     }
-    const struct view x = asked_for(run, r), y = asked_for(run, old);
-    return x.count == y.count && (x.count == 0 || memcmp(x.bytes, y.bytes, x.count) == 0) &&
+    return view_equal(asked_for(run, r), asked_for(run, old)) &&
            is_only_value(b->report, old->item) && !lookup_is_offered(run->lookup, old);
 }
 
@@ -318,6 +317,6 @@ engine_lookup_write_decided(struct store_txn *txn, void *ctx)
     sodium_memzero(w, sizeof *w);
     free(w);
     TRY(st);
-    TRY(st = correction_follow(run, txn));
+    TRY(correction_follow(run, txn));
     return engine_waiting_write(run, txn);
 }

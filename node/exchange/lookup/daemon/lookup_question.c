@@ -18,8 +18,7 @@
 static const char *
 text_arg(const json_t *args, const char *name)
 {
-    const char *s = json_string_value(json_object_get(args, name));
-    return s != NULL && s[0] != '\0' ? s : NULL;
+    return json_has_text(args, name) ? json_text(args, name) : NULL;
 }
 
 /* Return the code if it is in the catalog, or the code that the catalog gives for a LOINC

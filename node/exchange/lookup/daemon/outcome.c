@@ -12,7 +12,6 @@
 #include "node/core/logs/kept_batch.h"
 #include "node/core/logs/parties.h"
 #include "node/core/upgrade/entry.h"
-#include "node/exchange/lookup/daemon/correction/correction.h"
 #include "node/exchange/lookup/daemon/lookup.h"
 #include "node/exchange/lookup/daemon/repeated.h"
 #include "node/exchange/lookup/daemon/stated.h"
@@ -36,6 +35,7 @@ enum { CODES_MAX = 16, ENTRY_BYTES = 4096, UNDO_MS = 60 * 1000, DECISIONS_MAX = 
 /* The first two as in Outcome.what.  READ is no outcome: who decided has read that the result
  * was corrected or withdrawn since. */
 enum { RECOGNIZED = 1, REPEATED = 2, UNDONE = 3, READ = 4 };
+static const char *const whats[] = {"", N_("recognized"), N_("repeated"), N_("undone"), "read"};
 
 /* One of the decisions of a call. */
 struct outcome_one {
@@ -49,8 +49,7 @@ struct outcome_one {
     uint64_t leaf;
     uint64_t recall;           /* READ: the newest leaf that corrects or withdraws it */
     bool paper;                /* it relied on a report on paper */
-    bool first;                /* no outcome was logged for the decision before */
-    uint32_t before;           /* which one was, unless it was undone; 0: none */
+    uint32_t before;           /* the outcome that was logged before and not undone; 0: none */
     struct repeated_row again; /* if the examination is made; without an item: unknown whose */
     enum call_reason judged; /* what the rules say of the reasons; CALL_REASON_COUNT: nothing */
     uint8_t salt[STORE_SALT_BYTES];
@@ -347,7 +346,8 @@ write_one(struct outcome_run *run, struct outcome_one *one, struct kept_batch *t
         one->row.then_ms = one->recall;
         st = (one->what == READ ? recall_row_put : outcomes_put)(txn, n->name, &one->row);
     }
-    if (st == STATUS_OK && one->again.item[0] != '\0' && (one->first || one->what == UNDONE)) {
+    if (st == STATUS_OK && one->again.item[0] != '\0' &&
+        (one->before == 0 || one->what == UNDONE)) {
         st = (one->what == UNDONE ? engine_repeated_forget
                                   : engine_repeated_expect)(n, txn, &one->again);
     }
@@ -376,15 +376,6 @@ write_outcomes(struct store_txn *txn, void *ctx)
     return st;
 }
 
-static const char *
-what_text(uint32_t what)
-{
-    return what == RECOGNIZED ? N_("recognized")
-           : what == REPEATED ? N_("repeated")
-           : what == UNDONE   ? N_("undone")
-                              : "read";
-}
-
 static void
 outcome_done(void *ctx, enum status st)
 {
@@ -400,17 +391,16 @@ outcome_done(void *ctx, enum status st)
         for (size_t i = 0; i < run->count; i++) {
             const struct outcome_one *one = &run->all[i];
             run->network->exch.dirty = run->network->exch.dirty || !one->known;
-            counters_add(run->network->engine, COUNTER_OUTCOMES, what_text(one->what),
-                         !one->known);
+            counters_add(run->network->engine, COUNTER_OUTCOMES, whats[one->what], !one->known);
             before = before != 0 || one->known ? before : one->before;
         }
         if (before != 0 && run->what != UNDONE) {
-            engine_note(run->sink, CALL_OUTCOME_BEFORE, "{s:s}", "what", _(what_text(before)));
+            engine_note(run->sink, CALL_OUTCOME_BEFORE, "{s:s}", "what", _(whats[before]));
         }
         snprintf(logged, sizeof logged, "%.40s/%" PRIu64, suffix == NULL ? "" : suffix + 1,
                  run->all[0].logged);
-        engine_answer(run->sink, json_pack("{s:s,s:s}", "logged", logged, "outcome",
-                                           what_text(run->what)));
+        engine_answer(run->sink,
+                      json_pack("{s:s,s:s}", "logged", logged, "outcome", whats[run->what]));
         run->sink->done(run->sink->ctx, 0);
     }
     run_free(run);
@@ -425,12 +415,11 @@ outcome_done(void *ctx, enum status st)
 static bool
 is_code(const struct policy_set *set, const char *code)
 {
-    struct hr_text text = {code, strlen(code)};
     for (size_t i = 0; i < policy_set_count(set); i++) {
         const struct hr_pack *pack = policy_set_pack(set, i);
         for (size_t k = 0; k < hr_pack_exception_count(pack); k++) {
             struct hr_text one = hr_pack_exception(pack, k)->code;
-            if (one.size == text.size && memcmp(one.bytes, text.bytes, text.size) == 0) {
+            if (text_is((struct view){(const uint8_t *)one.bytes, one.size}, code)) {
                 return true;
             }
         }
@@ -457,22 +446,19 @@ read_codes(struct outcome_run *run, const json_t *list)
 static enum call_reason
 read_what(struct outcome_run *run, const json_t *args)
 {
-    const char *what = json_string_value(json_object_get(args, "what"));
-    const char *note = json_string_value(json_object_get(args, "note"));
-    run->what = what == NULL                      ? 0
-                : strcmp(what, "recognized") == 0 ? RECOGNIZED
-                : strcmp(what, "repeated") == 0   ? REPEATED
-                : strcmp(what, "undone") == 0     ? UNDONE
-                : strcmp(what, "read") == 0       ? READ
-                                                  : 0;
+    const char *note = json_text(args, "note");
+    run->what = READ;
+    while (run->what > 0 && !json_says(args, "what", whats[run->what])) {
+        run->what--;
+    }
     bool mixed = json_array_size(json_object_get(args, "recognized")) > 0;
     if (run->what == 0 || (mixed && run->what != REPEATED)) {
         return CALL_OUTCOME_UNKNOWN;
     }
-    if (note != NULL && strlen(note) > KEPT_NOTE_BYTES_MAX) {
+    if (strlen(note) > KEPT_NOTE_BYTES_MAX) {
         return CALL_NOTE_TOO_LONG;
     }
-    run->note = note == NULL || note[0] == '\0' ? NULL : xstrdup(note);
+    run->note = note[0] == '\0' ? NULL : xstrdup(note);
     enum call_reason wrong = read_codes(run, json_object_get(args, "codes"));
     return wrong == CALL_REASON_COUNT && run->what != REPEATED && run->code_count > 0
                ? CALL_CODE_NEEDLESS
@@ -626,7 +612,6 @@ check_decision(struct outcome_run *run, struct outcome_one *one, struct store_tx
         return one->judged;
     }
     one->before = before && row.what < UNDONE ? row.what : 0;
-    one->first = one->before == 0;
     return one->what == UNDONE ? judge_undo(&row, before) : CALL_REASON_COUNT;
 }
 
@@ -678,11 +663,10 @@ static bool
 read_patient(struct outcome_run *run, const json_t *args)
 {
     run->type = json_string_value(json_object_get(args, "type"));
-    const char *value = json_string_value(json_object_get(args, "value"));
-    const char *why = run->type == NULL
-                          ? NULL
-                          : engine_identifier(run->network, run->type,
-                                              value == NULL ? "" : value, run->value);
+    const char *why =
+        run->type == NULL
+            ? NULL
+            : engine_identifier(run->network, run->type, json_text(args, "value"), run->value);
     if (why != NULL) {
         engine_note(run->sink, CALL_LOOKUP_NUMBER, "{s:s}", "why", why);
     }
@@ -694,7 +678,6 @@ read_patient(struct outcome_run *run, const json_t *args)
 static const Hr__Outcome *
 open_repeat(struct network *n, const json_t *args, struct pb_box *box, Hr__Kept **kept)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct store_txn *txn;
     struct decision d = {0};
     struct view entry;
@@ -713,7 +696,7 @@ open_repeat(struct network *n, const json_t *args, struct pb_box *box, Hr__Kept 
         pb_box_init(box);
         enum status read = engine_own_entry(n, txn, logs[i], row.by, &entry);
         THEN(read, exch_open(box, entry));
-        THEN(read, kept_get(txn, n->ledger_key, logs[i], row.by, &box->arena, salt, kept));
+        THEN(read, kept_get(txn, n->ledger_key, logs[i], row.by, &box->arena, NULL, kept));
         const Hr__ExchEntry *e = read == STATUS_OK ? box->message : NULL;
         if (e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_OUTCOME &&
             e->outcome->decided.len == HASH_BYTES &&

@@ -9,8 +9,6 @@
 #include "node/core/engine/acting.h"
 #include "node/core/logs/sealed_report.h"
 #include "node/results/publish/restricted_keys.h"
-#include "proto/memory.h"
-#include "store/kv.h"
 #include "store/log.h"
 
 enum status

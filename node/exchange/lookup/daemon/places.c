@@ -26,7 +26,7 @@ struct places_here {
     struct hash heads[HEADS_MAX];
 };
 
-/* Return the network's caches, which are allocated at their first use, or NULL. */
+/* Return the network's caches, which are allocated at their first use. */
 static struct places_here *
 caches_of(struct network *n)
 {

@@ -74,34 +74,6 @@ engine_receipt_log(struct network *n, const char *institution, const char *origi
     }
 }
 
-bool
-engine_receipt_overdue(struct network *n, const char *institution)
-{
-    return receipts_overdue(lookups_in(n)->receipts, institution, net_time_ms());
-}
-
-void
-engine_receipts_missing(const struct network *n, const char *institution,
-                        struct receipts_missing *out)
-{
-    receipts_missing(lookups_in(n)->receipts, institution, out);
-}
-
-static size_t
-engine_receipts_due(const struct network *n, const char *institution)
-{
-    return lookups_in(n)->receipts == NULL ? 0
-                                           : receipts_due(lookups_in(n)->receipts, institution);
-}
-
-static uint64_t
-engine_receipts_lost(const struct network *n, const char *institution)
-{
-    return lookups_in(n)->receipts == NULL
-               ? 0
-               : receipts_lost(lookups_in(n)->receipts, institution);
-}
-
 static void
 on_peer(struct network *n, const struct net_event *ev)
 {
@@ -300,7 +272,7 @@ engine_receipt_frame(struct network *n, const struct net_event *ev)
         if (gossip_overdrawn(n->gossip, ev->institution)) {
             net_close_session(n->engine->net, ev->session);
         }
-        return; /* the member sends its receipts again in the next ev->session */
+        return; /* the member sends its receipts again in the next session */
     }
     bool ok = n->charter != NULL &&
               receipts_take(lookups_in(n)->receipts, n->charter, ev->institution, f->message,
@@ -328,10 +300,12 @@ static json_t *
 lost_json(const struct network *n)
 {
     json_t *list = json_array();
-    size_t count = n->charter == NULL ? 0 : charter_member_count(n->charter);
+    const struct receipts *receipts = lookups_in(n)->receipts;
+    size_t count =
+        n->charter == NULL || receipts == NULL ? 0 : charter_member_count(n->charter);
     for (size_t i = 0; i < count; i++) {
         const char *institution = charter_member_at(n->charter, i)->institution;
-        uint64_t lost = engine_receipts_lost(n, institution);
+        uint64_t lost = receipts_lost(receipts, institution);
         if (lost > 0) {
             json_array_append_new(list, json_pack("{s:s,s:I}", "institution", institution,
                                                   "receipts", (json_int_t)lost));
@@ -382,10 +356,12 @@ on_changed(struct network *n, unsigned what)
 static void
 on_network_status(struct network *n, json_t *o)
 {
+    const struct receipts *receipts = lookups_in(n)->receipts;
     json_t *peers = json_object_get(o, "peers");
     for (size_t i = 0; i < json_array_size(peers); i++) {
         json_t *peer = json_array_get(peers, i);
-        size_t due = engine_receipts_due(n, json_text(peer, "institution"));
+        size_t due =
+            receipts == NULL ? 0 : receipts_due(receipts, json_text(peer, "institution"));
         json_object_set_new(peer, "receipts_due", json_integer((json_int_t)due));
     }
     json_object_set_new(o, "asked_in_vain", asked_json(n, o));

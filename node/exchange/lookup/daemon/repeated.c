@@ -49,9 +49,8 @@ name_of(const struct network *n, const struct repeated_row *row,
         uint8_t name[STORE_KV_NAME_BYTES_MAX])
 {
     uint8_t person[HANDLE_BYTES];
-    Hr__Identifier id = HR__IDENTIFIER__INIT;
-    id.type = (char *)(uintptr_t)row->type;
-    id.value = (char *)(uintptr_t)row->value;
+    const Hr__Identifier id = {.type = (char *)(uintptr_t)row->type,
+                               .value = (char *)(uintptr_t)row->value};
     person_at(n, row->member, &id, person);
     size_t count = put_prefix(person, row->item, name);
     put_be32(name + count, row->log);
@@ -148,29 +147,22 @@ look_for(const struct own_result *r, const uint8_t person[HANDLE_BYTES])
     return c.status;
 }
 
-/* Most patients have no row at all, and a report has many items. */
-static enum status
-has_any(struct network *n, struct store_txn *txn, const uint8_t person[HANDLE_BYTES], bool *any)
-{
-    struct cursor c =
-        cursor_under(txn, SPACE_REPEATED, n->name, (struct view){person, HANDLE_BYTES});
-    *any = cursor_next(&c);
-    return c.status;
-}
-
 enum status
 engine_repeated_look(struct network *n, struct store_txn *txn, const struct publish_step *step,
                      uint64_t leaf)
 {
     const Hr__Report *report = step->plan.report;
     uint8_t person[HANDLE_BYTES];
-    bool any;
     if (step->plan.what != PUBLISH_NEW || step->plan.rest_of != NO_LEAF) {
         return STATUS_OK;
     }
     const char *member = publishing_in(n)->publisher.context->member;
     person_at(n, member, step->identifier, person);
-    enum status st = has_any(n, txn, person, &any);
+    /* Most patients have no row at all, and a report has many items. */
+    struct cursor c =
+        cursor_under(txn, SPACE_REPEATED, n->name, (struct view){person, HANDLE_BYTES});
+    const bool any = cursor_next(&c);
+    enum status st = c.status;
     for (size_t i = 0; st == STATUS_OK && any && i < report->n_items; i++) {
         const char *code = report->items[i]->code;
         struct own_result r = {.network = n, .txn = txn, .member = member, .leaf = leaf};

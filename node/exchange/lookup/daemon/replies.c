@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "node/core/upgrade/entry.h"
-#include "node/exchange/lookup/daemon/letters.h"
 #include "node/exchange/lookup/history.h"
 #include "node/exchange/lookup/listing.h"
 #include "proto/wire.pb-c.h"

@@ -15,42 +15,24 @@ static const char *const purposes[] = {"order", "treatment", "wish", "quality", 
 static const char *const informed[] = {"patient", "family", "nobody", NULL};
 static const char *const titles[] = {"junior", "intermediate", "associate", "chief", NULL};
 
-/* An empty text states nothing. */
-static const char *
-text_of(const json_t *args, const char *argument)
-{
-    const char *text = json_string_value(json_object_get(args, argument));
-    return text == NULL || text[0] == '\0' ? NULL : text;
-}
-
 /* Read one of `names` as its number, from 1. */
 static bool
 read_name(const json_t *args, const char *argument, const char *const *names, uint32_t *out)
 {
-    const char *text = text_of(args, argument);
+    const char *text = json_text(args, argument);
     *out = 0;
-    for (uint32_t i = 0; text != NULL && *out == 0 && names[i] != NULL; i++) {
+    for (uint32_t i = 0; *out == 0 && names[i] != NULL; i++) {
         *out = strcmp(names[i], text) == 0 ? i + 1 : 0;
     }
-    return text == NULL || *out != 0;
+    return text[0] == '\0' || *out != 0;
 }
 
 /* A number of an encounter, order or person, which only has to be short. */
 static bool
 read_id(const json_t *args, const char *argument, const char **out)
 {
-    const char *text = text_of(args, argument);
-    *out = text == NULL ? "" : text;
+    *out = json_text(args, argument);
     return strlen(*out) <= KEPT_NAME_CHARS_MAX;
-}
-
-/* The national list has codes like 03 and 03.01.  Names would be free text in a signed log. */
-static bool
-read_department(const json_t *args, const char **out)
-{
-    const char *text = text_of(args, "department");
-    *out = text == NULL ? "" : text;
-    return text == NULL || entry_department(text);
 }
 
 static bool
@@ -97,7 +79,9 @@ engine_stated(struct network *n, const json_t *args, struct stated *out, struct 
     if (!read_name(args, "informed", informed, &out->informed)) {
         return complain(sink, "--informed", _("is patient, family or nobody"));
     }
-    if (!read_department(args, &out->department)) {
+    /* The national list has codes like 03.01.  Names would be free text in a signed log. */
+    out->department = json_text(args, "department");
+    if (out->department[0] != '\0' && !entry_department(out->department)) {
         return complain(sink, "--department",
                         _("wants a code of the national list of clinical departments, such as "
                           "03 or 03.01"));
@@ -146,10 +130,9 @@ send_person(const struct network *n, struct store_txn *txn, uint32_t log, uint64
             struct call_sink *sink)
 {
     struct pb_box box;
-    uint8_t salt[STORE_SALT_BYTES];
     Hr__Kept *kept;
     pb_box_init(&box);
-    if (kept_get(txn, n->ledger_key, log, entry, &box.arena, salt, &kept) == STATUS_OK &&
+    if (kept_get(txn, n->ledger_key, log, entry, &box.arena, NULL, &kept) == STATUS_OK &&
         kept->person[0] != '\0') {
         engine_answer(
             sink, json_pack("{s:I,s:s}", "entry", (json_int_t)entry, "person", kept->person));

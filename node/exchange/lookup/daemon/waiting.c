@@ -4,7 +4,6 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "node/core/engine/acting.h"
 #include "node/core/engine/parts.h"
 #include "node/core/engine/rpc.h"
 #include "node/core/logs/candidates.h"
@@ -35,12 +34,11 @@
 static bool
 find_key(const struct network *n, struct store_txn *txn, struct lookup_leaf *leaf)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept = NULL;
     size_t count = 0;
     pb_box_init(&box);
-    bool found = kept_get(txn, n->ledger_key, leaf->c.log, leaf->c.leaf, &box.arena, salt,
+    bool found = kept_get(txn, n->ledger_key, leaf->c.log, leaf->c.leaf, &box.arena, NULL,
                           &kept) == STATUS_OK &&
                  sodium_hex2bin(leaf->k, sizeof leaf->k, kept->note, strlen(kept->note), NULL,
                                 &count, NULL) == 0 &&
@@ -203,19 +201,14 @@ engine_waiting_lost(const struct network *n, struct store_txn *txn, const struct
 static bool
 covers(const struct lookup_run *run, struct store_txn *txn, const struct waiting_question *q)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept = NULL;
     bool all = true;
     pb_box_init(&box);
-    if (kept_get(txn, run->network->ledger_key, q->log, q->index, &box.arena, salt, &kept) ==
+    if (kept_get(txn, run->network->ledger_key, q->log, q->index, &box.arena, NULL, &kept) ==
         STATUS_OK) {
         for (size_t i = 0; i < kept->n_items; i++) {
-            bool has = false;
-            for (size_t k = 0; k < run->question.item_count; k++) {
-                has = has || strcmp(run->question.items[k], kept->items[i]) == 0;
-            }
-            all = all && has;
+            all = all && lookup_item_place(run->lookup, kept->items[i]) != SIZE_MAX;
         }
     }
     pb_close(&box);
@@ -459,12 +452,11 @@ take_answer(struct answering *a, const Hr__ExchEntry *e, struct view *raw)
 static bool
 is_erased(const struct letter_part *part, const struct waiting_question *q)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept = NULL;
     pb_box_init(&box);
     const bool erased = kept_get(part->txn, part->network->ledger_key, q->log, q->index,
-                                 &box.arena, salt, &kept) == STATUS_OK &&
+                                 &box.arena, NULL, &kept) == STATUS_OK &&
                         kept->erased != 0;
     pb_close(&box);
     return erased;
@@ -543,11 +535,10 @@ static void
 tell_question(struct network *n, struct store_txn *txn, const struct waiting_question *q,
               const char *issuer, struct call_sink *sink)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept = NULL;
     pb_box_init(&box);
-    if (kept_get(txn, n->ledger_key, q->log, q->index, &box.arena, salt, &kept) == STATUS_OK) {
+    if (kept_get(txn, n->ledger_key, q->log, q->index, &box.arena, NULL, &kept) == STATUS_OK) {
         json_t *items = json_array();
         for (size_t i = 0; i < kept->n_items; i++) {
             json_array_append_new(items, json_string(kept->items[i]));

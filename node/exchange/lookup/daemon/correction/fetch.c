@@ -22,7 +22,7 @@ enum {
 static const uint64_t GIVE_UP_MS = UINT64_C(90) * 24 * 3600 * 1000;
 
 struct correction_fetch {
-    struct network *network;
+    struct network *network; /* NULL until the store has been read */
     int64_t due_ms, pause_ms;
     bool again;              /* something happened during this pass */
     bool open;               /* this pass left something open */
@@ -40,7 +40,7 @@ struct correction_fetch {
 
 extern const struct part engine_correction_part;
 
-static struct correction_fetch **
+static struct correction_fetch *
 fetch_in(const struct network *n)
 {
     return network_state(n, &engine_correction_part);
@@ -50,13 +50,11 @@ fetch_in(const struct network *n)
 static void
 correction_fetch_soon(struct network *n)
 {
-    struct correction_fetch *f = *fetch_in(n);
-    if (f != NULL) {
-        int64_t soon_ms = net_time_ms() + PAUSE_MIN_MS;
-        f->again = true;
-        f->pause_ms = PAUSE_MIN_MS;
-        f->due_ms = f->due_ms < soon_ms ? f->due_ms : soon_ms;
-    }
+    struct correction_fetch *f = fetch_in(n);
+    int64_t soon_ms = net_time_ms() + PAUSE_MIN_MS;
+    f->again = true;
+    f->pause_ms = PAUSE_MIN_MS;
+    f->due_ms = f->due_ms < soon_ms ? f->due_ms : soon_ms;
 }
 
 /* ---- the look-up ---- */
@@ -72,10 +70,7 @@ note_tried(const struct lookup_run *run, struct store_txn *txn)
         struct pb_box box;
         pb_box_init(&box);
         const struct correction c = correction_of(n, txn, &w.use, &box.arena);
-        bool asked = false;
-        for (size_t i = 0; i < run->question.item_count; i++) {
-            asked = asked || strcmp(run->question.items[i], w.use.item) == 0;
-        }
+        const bool asked = lookup_item_place(run->lookup, w.use.item) != SIZE_MAX;
         if (asked && c.open && c.kept->followed != NULL) {
             Hr__Followed f = *c.kept->followed;
             f.tries++;
@@ -313,13 +308,14 @@ go_on(struct correction_fetch *f, int64_t now_ms)
 static void
 recall_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
-    struct correction_fetch *f = *fetch_in(n);
+    struct correction_fetch *f = fetch_in(n);
     if (json_says(call->args, "what", "overdue") && json_has_text(call->args, "member")) {
         engine_fail(sink, CALL_OPTION, "{s:s,s:s}", "option", "--member", "why",
                     _("only the host can do this, because it concerns the whole node"));
     } else if (json_says(call->args, "what", "overdue")) {
         engine_recall_audit(n, call->args, sink);
-    } else if (n->engine->daemon || f == NULL || f->waiting != NULL || n->charter == NULL) {
+    } else if (n->engine->daemon || f->network == NULL || f->waiting != NULL ||
+               n->charter == NULL) {
         engine_recall_list(n, call->args, sink);
     } else {
         f->waiting_args = call->args;
@@ -337,9 +333,9 @@ recall_call(struct network *n, const struct call *call, struct call_sink *sink)
 static void
 compare_call(struct network *n, const struct call *call, struct call_sink *sink)
 {
-    struct correction_fetch *f = *fetch_in(n);
+    struct correction_fetch *f = fetch_in(n);
     (void)call;
-    if (f == NULL || f->waiting != NULL || n->charter == NULL) {
+    if (f->network == NULL || f->waiting != NULL || n->charter == NULL) {
         sink->done(sink->ctx, 0);
         return;
     }
@@ -355,8 +351,8 @@ compare_call(struct network *n, const struct call *call, struct call_sink *sink)
 static int64_t
 due_ms(const struct network *n)
 {
-    const struct correction_fetch *f = *fetch_in(n);
-    bool runs = f != NULL && f->args == NULL && n->charter != NULL &&
+    const struct correction_fetch *f = fetch_in(n);
+    bool runs = f->network != NULL && f->args == NULL && n->charter != NULL &&
                 (n->engine->daemon || f->waiting != NULL);
     return runs ? f->due_ms : INT64_MAX;
 }
@@ -364,7 +360,7 @@ due_ms(const struct network *n)
 static enum status
 on_open(struct network *n, struct store_txn *txn)
 {
-    struct correction_fetch *f = *fetch_in(n) = xmalloc(sizeof *f);
+    struct correction_fetch *f = fetch_in(n);
     (void)txn;
     *f = (struct correction_fetch){.network = n,
                                    .pause_ms = PAUSE_MIN_MS,
@@ -378,18 +374,17 @@ static void
 on_close(struct engine *e)
 {
     for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        if (*fetch_in(n) != NULL && (*fetch_in(n))->waiting != NULL) {
-            engine_fail((*fetch_in(n))->waiting, CALL_ENDED, "{}");
+        if (fetch_in(n)->waiting != NULL) {
+            engine_fail(fetch_in(n)->waiting, CALL_ENDED, "{}");
         }
-        free(*fetch_in(n));
-        *fetch_in(n) = NULL;
+        *fetch_in(n) = (struct correction_fetch){0};
     }
 }
 
 static void
 on_peer(struct network *n, const struct net_event *ev)
 {
-    if (ev->type == NET_UP && *fetch_in(n) != NULL && (*fetch_in(n))->due_ms != INT64_MAX) {
+    if (ev->type == NET_UP && fetch_in(n)->due_ms != INT64_MAX) {
         correction_fetch_soon(n);
     }
 }
@@ -399,7 +394,7 @@ on_tick(struct engine *e, int64_t now_ms)
 {
     for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
         if (now_ms >= due_ms(n)) {
-            go_on(*fetch_in(n), now_ms);
+            go_on(fetch_in(n), now_ms);
         }
     }
 }
@@ -430,7 +425,7 @@ static const struct part_call calls[] = {
 const struct part engine_correction_part = {
     .calls = calls,
     .changed = on_changed,
-    .network_bytes = sizeof(struct correction_fetch *),
+    .network_bytes = sizeof(struct correction_fetch),
     .open = on_open,
     .close = on_close,
     .peer = on_peer,

@@ -4,7 +4,6 @@
 #include "proto/base.h"
 
 #include "node/core/digest/collection.h"
-#include "node/exchange/lookup/answer/caveat_find.h"
 #include "node/exchange/lookup/daemon/correction/correction.h"
 #include "node/exchange/lookup/rows.h"
 #include "node/exchange/lookup/selection.h"
