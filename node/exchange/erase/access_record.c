@@ -33,9 +33,7 @@ access_record_reduce(const struct access_log *log, uint64_t entry, const Hr__Kep
         return kept_erase(log->txn, log->key, log->id, entry, erased_in, erased_by);
     }
     uint8_t patient[HANDLE_BYTES];
-    Hr__Identifier id = HR__IDENTIFIER__INIT;
-    id.type = texts->type;
-    id.value = texts->value;
+    const Hr__Identifier id = {.type = texts->type, .value = texts->value};
     char member[INSTITUTION_CHARS_MAX + 1];
     uint8_t key[KEY_BYTES];
     TRY(member_of_exchange(log->txn, log->id, entry, member));
@@ -92,11 +90,10 @@ access_records_are_due(const struct access_log *log)
 static enum status
 drop_record(const struct access_log *log, uint64_t entry)
 {
-    uint8_t salt[STORE_SALT_BYTES];
     struct pb_box box;
     Hr__Kept *kept;
     pb_box_init(&box);
-    enum status st = kept_get(log->txn, log->key, log->id, entry, &box.arena, salt, &kept);
+    enum status st = kept_get(log->txn, log->key, log->id, entry, &box.arena, NULL, &kept);
     if (st == STATUS_OK && kept->access != NULL) {
         st = kept->erased == 0 ? kept_drop(log->txn, log->key, log->id, entry)
                                : kept_erase(log->txn, log->key, log->id, entry, kept->erased_in,

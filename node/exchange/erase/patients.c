@@ -163,9 +163,7 @@ add_by_texts(struct indexing *x, const struct glance *g)
     THEN(st, member_of_exchange(x->txn, x->log, x->first + x->at, member));
     if (st == STATUS_OK && kept->value[0] != '\0') {
         uint8_t key[KEY_BYTES];
-        Hr__Identifier id = HR__IDENTIFIER__INIT;
-        id.type = kept->type;
-        id.value = kept->value;
+        const Hr__Identifier id = {.type = kept->type, .value = kept->value};
         identity_person(member_key(x->key, member, key), &id, person);
         add_run(x, patients_tag_of_person(person));
         x->question = g->question;

@@ -46,9 +46,7 @@ dicom_text(const json_t *o, enum dicom_tag tag)
 const char *
 dicom_bytes(const json_t *o, enum dicom_tag tag)
 {
-    const char *raw =
-        json_string_value(json_object_get(json_object_get(o, dicom_tag(tag)), "Bytes"));
-    return raw == NULL ? "" : raw;
+    return json_text(json_object_get(o, dicom_tag(tag)), "Bytes");
 }
 
 bool

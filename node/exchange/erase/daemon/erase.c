@@ -533,14 +533,11 @@ read_patients(struct erasing *g, const json_t *list)
         const json_t *o = json_array_get(list, i);
         const char *type = json_text(o, "type");
         char value[IDENTIFIER_CHARS_MAX + 1] = "";
-        Hr__Identifier id = HR__IDENTIFIER__INIT;
         why = i == ERASED_PERSONS_MAX || strlen(type) > IDENTIFIER_CHARS_MAX
                   ? ""
                   : engine_identifier(g->network, type, json_text(o, "value"), value);
         if (why == NULL) {
-            id.type = (char *)(uintptr_t)type;
-            id.value = value;
-            add_person(g, &id);
+            add_person(g, &(Hr__Identifier){.type = (char *)(uintptr_t)type, .value = value});
         }
         sodium_memzero(value, sizeof value);
     }

@@ -48,12 +48,10 @@ is_card(const struct seeking *k, char *field)
     enum { CARD_CHARS = 18 };
     static char type[] = "RI";
     uint8_t person[HANDLE_BYTES];
-    Hr__Identifier id = HR__IDENTIFIER__INIT;
     if (strlen(field) != CARD_CHARS) {
         return false;
     }
-    id.type = type;
-    id.value = field;
+    const Hr__Identifier id = {.type = type, .value = field};
     identity_person(k->who->key, &id, person);
     return erased_has(&k->who->persons, person, sizeof person);
 }
@@ -92,7 +90,7 @@ text_concerns(const struct seeking *k, struct view message)
     }
     free(text);
     text = does ? NULL : squeeze(message, false);
-    does = does || (text != NULL && has_own_number(k, text));
+    does = does || has_own_number(k, text);
     free(text);
     return does;
 }

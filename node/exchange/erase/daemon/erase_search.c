@@ -217,7 +217,7 @@ drop_copy(const struct network *n, const char *member, struct store_txn *txn, ui
         st = none_is_fine(store_record_drop(txn, log, leaf));
     }
     TRY(st);
-    TRY(st = none_is_fine(store_salt_drop(txn, log, leaf)));
+    TRY(none_is_fine(store_salt_drop(txn, log, leaf)));
     return none_is_fine(waiting_leaf_drop(txn, n->name, member, origin, leaf));
 }
 
@@ -297,9 +297,7 @@ is_patient(const struct reading_text *r)
     uint8_t person[HANDLE_BYTES], question[SHORT_HASH_BYTES];
     bool is = false;
     if (r->kept->value[0] != '\0') {
-        Hr__Identifier id = HR__IDENTIFIER__INIT;
-        id.type = r->kept->type;
-        id.value = r->kept->value;
+        const Hr__Identifier id = {.type = r->kept->type, .value = r->kept->value};
         identity_person(who->key, &id, person);
         return erased_has(&who->persons, person, sizeof person);
     }

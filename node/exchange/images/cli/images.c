@@ -10,7 +10,6 @@
 #include "node/core/home/config.h"
 #include "node/core/home/file_io.h"
 #include "node/core/home/home_io.h"
-#include "node/core/net/control.h"
 #include "node/exchange/images/archive_io.h"
 #include "node/exchange/images/cli/connect.h"
 #include "node/exchange/images/cli/download.h"

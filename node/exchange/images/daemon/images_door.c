@@ -341,12 +341,11 @@ ask_slice(struct images_doors *d, const struct images_asker *who, const Hr__Imag
     struct images_asker holder = *who; /* Later requests name only the handle. */
     memcpy(holder.member, door->member, sizeof holder.member);
     who = &holder;
-    if (door->own && !engine_images_is_offered(who, door->leaf)) {
-        images_refuse(who, IMAGES_NO_RESULT);
-        return;
-    }
-    if (!door->own &&
-        !engine_parcel_is_valid(who->network, json_text(door->report, "origin"), door->leaf)) {
+    const bool stands =
+        door->own ? engine_images_is_offered(who, door->leaf)
+                  : engine_parcel_is_valid(who->network, json_text(door->report, "origin"),
+                                           door->leaf);
+    if (!stands) {
         images_refuse(who, IMAGES_NO_RESULT);
         return;
     }

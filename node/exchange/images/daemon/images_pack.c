@@ -10,6 +10,7 @@
 #include "proto/base.h"
 #include <sodium.h>
 
+#include "crypto/blake2b.h"
 #include "node/core/attachments/daemon/files.h"
 #include "node/core/attachments/vault_io.h"
 #include "node/core/charter/hosts.h"
@@ -75,12 +76,9 @@ static void
 secret_of(const struct network *n, struct view row, const char *to, uint8_t out[KEY_BYTES])
 {
     static const char label[] = "huren images v1";
-    crypto_generichash_state h;
-    crypto_generichash_init(&h, n->ledger_key, KEY_BYTES, KEY_BYTES);
-    crypto_generichash_update(&h, (const uint8_t *)label, sizeof label);
-    crypto_generichash_update(&h, (const uint8_t *)to, strlen(to) + 1);
-    crypto_generichash_update(&h, row.bytes, row.count);
-    crypto_generichash_final(&h, out, KEY_BYTES);
+    const struct view parts[] = {
+        {(const uint8_t *)label, sizeof label}, {(const uint8_t *)to, strlen(to) + 1}, row};
+    blake2b_parts(n->ledger_key, parts, 3, out, KEY_BYTES);
 }
 
 /* Open the key of the record, and with it the record: {question}, or {reason}. */
@@ -132,9 +130,12 @@ wanted_json(struct network *n, struct view name, struct view row)
     }
     snprintf(to, sizeof to, "%.*s", (int)(name.count - sizeof "for " - LEAF_DIGITS),
              (const char *)name.bytes + sizeof "for " - 1);
-    if (!is_open(n, to, row) ||
-        pb_open(&box, &hr__image_ask__descriptor, (struct view){row.bytes + 8, row.count - 8},
+    if (!is_open(n, to, row)) {
+        return NULL;
+    }
+    if (pb_open(&box, &hr__image_ask__descriptor, (struct view){row.bytes + 8, row.count - 8},
                 row.count) != STATUS_OK) {
+        pb_close(&box);
         return NULL;
     }
     const Hr__ImageAsk *ask = box.message;
@@ -377,9 +378,8 @@ engine_images_came_call(struct engine *e, const struct call *call, struct call_s
     }
     const Hr__MemberRow *m = charter_member(n->charter, json_text(list, "from"));
     json_int_t images = 0;
-    for (size_t i = 0; i < json_array_size(json_object_get(list, "series")); i++) {
-        images += (json_int_t)json_array_size(
-            json_object_get(json_array_get(json_object_get(list, "series"), i), "frames"));
+    JSON_EACH (series, json_object_get(list, "series")) {
+        images += (json_int_t)json_array_size(json_object_get(series, "frames"));
     }
     engine_parcel_name(json_text(list, "origin"), (uint64_t)json_number(list, "leaf"), folder);
     engine_answer(sink, json_pack("{s:s,s:s,s:s,s:s,s:I,s:O*}", "name",

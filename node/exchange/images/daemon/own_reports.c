@@ -10,7 +10,6 @@
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/publish/numbers.h"
 #include "node/results/publish/standing.h"
-#include "store/log.h"
 
 enum { RECENT_ENTRIES = 5000, RECENT_REPORTS = 20 };
 

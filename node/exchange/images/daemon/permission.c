@@ -3,7 +3,6 @@
 #include "proto/base.h"
 #include <sodium.h>
 
-#include "crypto/record.h"
 #include "node/core/charter/hosts.h"
 #include "node/core/logs/candidates.h"
 #include "node/core/logs/parties.h"

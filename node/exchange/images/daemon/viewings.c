@@ -40,7 +40,6 @@ enum status
 viewing_write(const struct viewing *v, struct store_txn *txn, uint32_t why, Hr__Basis *basis)
 {
     char issuer[INSTITUTION_CHARS_MAX + 1] = "";
-    uint64_t index;
     Hr__Opened m = HR__OPENED__INIT;
     Hr__ExchEntry e = HR__EXCH_ENTRY__INIT;
     Hr__Leaf result = HR__LEAF__INIT;
@@ -58,7 +57,7 @@ viewing_write(const struct viewing *v, struct store_txn *txn, uint32_t why, Hr__
     e.opened = &m;
     (void)parties_publisher(txn, v->origin, v->leaf, issuer);
     parties_mark(&e, v->is_issuer ? issuer : v->member, v->is_issuer ? v->member : issuer);
-    return engine_exch_log(v->network, txn, &e, &index);
+    return engine_exch_log(v->network, txn, &e, NULL);
 }
 
 static enum status
