@@ -70,4 +70,7 @@ bool store_accept_damage(struct store_txn *t);
 /* Whether a block could not be read earlier and still cannot. */
 bool store_block_failing(struct store *s, struct store_block *out);
 
+/* Give what root has created at `path` to the node's user, who owns `folder`. */
+void store_give_to_owner(const char *folder, const char *path);
+
 #endif

@@ -356,13 +356,12 @@ sync_folder(const char *path)
     return st;
 }
 
-/* What root creates must belong to the node's user. */
-static void
-give_to_owner(const struct store *s, const char *path)
+void
+store_give_to_owner(const char *folder, const char *path)
 {
-    struct stat store;
-    if (geteuid() == 0 && stat(s->path, &store) == 0 &&
-        lchown(path, store.st_uid, store.st_gid) != 0) {
+    struct stat owner;
+    if (geteuid() == 0 && stat(folder, &owner) == 0 &&
+        lchown(path, owner.st_uid, owner.st_gid) != 0) {
         /* Some file systems have no owners. */
     }
 }
@@ -374,7 +373,7 @@ make_folder(const struct store *s, const char *path)
     if (mkdir(path, 0700) != 0 && errno != EEXIST) {
         return STATUS_IO;
     }
-    give_to_owner(s, path);
+    store_give_to_owner(s->path, path);
     join(path, "..", parent);
     return sync_folder(parent);
 }
@@ -399,7 +398,7 @@ block_write(struct store_txn *t, const struct store_block *block, const struct v
     if (fd < 0) {
         return STATUS_IO;
     }
-    give_to_owner(t->s, draft);
+    store_give_to_owner(t->s->path, draft);
     enum status st = write_frames(fd, entries, block->to - block->from, bytes);
     (void)close(fd);
     THEN(st, read_file(t, draft, block, NULL));

@@ -89,17 +89,6 @@ check_copy(const char *path, char *error)
     return st;
 }
 
-/* What root creates for a node must belong to the node's user. */
-static void
-give_to_owner(const char *home, const char *path)
-{
-    struct stat owner;
-    if (geteuid() == 0 && stat(home, &owner) == 0 &&
-        lchown(path, owner.st_uid, owner.st_gid) != 0) {
-        /* Some file systems have no owners. */
-    }
-}
-
 /* Write TOP/name, and make the folders between them. */
 static enum status
 write_below(const char *home, const char *top, const char *name, struct view bytes, char *error)
@@ -110,13 +99,13 @@ write_below(const char *home, const char *top, const char *name, struct view byt
          slash++) {
         *slash = '\0';
         if (mkdir(path, 0700) == 0) {
-            give_to_owner(home, path);
+            store_give_to_owner(home, path);
             TRY(file_sync_folder(path, error));
         }
         *slash = '/';
     }
     TRY(file_write(path, bytes, 0600, true, error));
-    give_to_owner(home, path);
+    store_give_to_owner(home, path);
     return STATUS_OK;
 }
 

@@ -328,7 +328,7 @@ backup_open_store(const char *home, struct store **store, char *error)
     enum status st = backup_path(home, "store", path, error);
     TRY(st);
     st = store_open(path, &options, store);
-    st = st == STATUS_NOT_FOUND ? STATUS_LOST : st; /* Its folder is gone too. */
+    st = store_is_lost(st) ? STATUS_LOST : st;
     return st == STATUS_OK
                ? st
                : backup_refuse(st, error, _("open the store %s: %s"), path, status_text(st));
