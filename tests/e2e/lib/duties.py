@@ -79,11 +79,17 @@ def publish():
     node.run("import", str(A / "reports.hl7"))
 
 
+def download(url):
+    return zipfile.ZipFile(io.BytesIO(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url).read()))
+
+
 def chart(clause):
     order = Order(4, "LAB.K", encounter="inpatient", encounter_id="ZY77")
     order.take(choice0="accept")
+    of_card = node.send("GET", order_card(4, "LAB.K")["links"][0]["url"].removeprefix(node.url)).headers["Location"]
+    check("a page that a card opened has its download", download(node.url + of_card + "/chart.zip").namelist() == ["sheet.html"])
     url = node.url + re.search(r'href="([^"]*chart.zip)', order.text)[1]
-    archive = zipfile.ZipFile(io.BytesIO(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url).read()))
+    archive = download(url)
     sheet, report = (archive.read(name).decode() for name in ("sheet.html", "report-1.html"))
     for text in "王测试", "Hospital 1", "4.2", "141", "某院自建指数":
         check(f"{clause}: the whole report is kept", text in report, text)

@@ -624,8 +624,9 @@ bundle_apply(struct cli *cli, char *const *paths, size_t count, const char *root
     struct run r = {.cli = cli, .root = root};
     struct stat sb;
     *stop = true;
-    if (home_io_path(cli->home, "parked", r.parked) != STATUS_OK) {
-        return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    const enum status named = home_io_path(cli->home, "parked", r.parked);
+    if (named != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, status_text(named));
     }
     r.caller = caller_open(cli);
     r.sizes = json_object();
