@@ -88,6 +88,7 @@ else()
     hr_add_test(worlds_change change ${worlds} --seed 3 --count 14)
     foreach(first RANGE 17 216 25)
         hr_add_test(worlds_full_${first} full ${worlds} --seed ${first} --count 25)
+        set_tests_properties(worlds_full_${first} PROPERTIES PROCESSORS 3) # It never waits, and so needs a core.
     endforeach()
     foreach(name recall_histories offline_histories outage_histories theft_histories busy_county)
         hr_add_test(${name} change ${Python3_EXECUTABLE} -B tests/sim/${name}.py $<TARGET_FILE:sim_machines>)
@@ -95,6 +96,7 @@ else()
     # 300 worlds of the gossip model in all.
     hr_add_test(sim_change change sim --count 80 --seed 21)
     hr_add_test(sim_full full sim --count 200 --seed 101)
+    set_tests_properties(sim_full PROPERTIES PROCESSORS 3)
     foreach(first 1 251 501 751) # 1,000 seeds
         hr_add_test(publish_model_${first} full test_publish_model 250 ${first})
     endforeach()
@@ -146,6 +148,9 @@ hr_add_test(platform_debian_12 full bash tests/platforms/debian.sh bookworm)
 hr_add_test(platform_debian_13 full bash tests/platforms/debian.sh trixie)
 hr_add_test(platform_arm64 full bash tests/platforms/arm64.sh $<TARGET_FILE:huren>)
 set_tests_properties(platform_debian_12 platform_debian_13 platform_arm64 PROPERTIES RUN_SERIAL ON TIMEOUT 3600)
+# Each of these runs several networks at once.
+set_tests_properties(e2e_combinations e2e_feature_walk e2e_bundle_dates PROPERTIES PROCESSORS 4 TIMEOUT 1800)
+set_tests_properties(e2e_wire_member PROPERTIES RUN_SERIAL ON) # Only elapsed time shows that a look-up waits for nobody.
 # They take longest: begin with them, so that none is left alone at the end.
 set_tests_properties(e2e_frozen e2e_receipts e2e_year e2e_wire_load short_mixed PROPERTIES COST 100)
 set_tests_properties(e2e_frozen PROPERTIES TIMEOUT 1800) # It opens seven releases, one after the other.
