@@ -481,6 +481,7 @@ store_acknowledged(struct store_txn *txn, const struct recall_place *p,
     }
     st = recall_row_drop(txn, p->network, &row);
     row.kind = RECALL_TOLD;
+    row.count = s->what; /* 1: `by` is a reissue, and `who` has opened its recall again. */
     row.then_ms = p->at_ms;
     st = st == STATUS_OK ? recall_row_put(txn, p->network, &row) : st;
     return st == STATUS_OK

@@ -110,11 +110,12 @@ take_kept(struct recall_context *s, struct peer *p, const char *origin, uint64_t
 
 static void
 take_acknowledged(struct recall_context *s, struct peer *p, const char *origin, uint64_t old,
-                  uint64_t by)
+                  uint64_t by, bool reopened)
 {
     struct recall_row row = recall_row_of(RECALL_TELLING, p->institution, origin, old);
     struct recall_store store =
         recall_store_of(RECALL_STORE_ACKNOWLEDGED, p->institution, origin, old, by);
+    store.what = reopened;
     if (recall_has_row(s, &row) && row.by == by) {
         if (!recall_under_way(s->r, &store)) {
             (void)recall_write(s, p, s->e->session, &store);
@@ -244,7 +245,7 @@ take_recall_message(struct recall_context *s, struct peer *p, const Hr__Recall *
     } else if (!recall_is_log_of(s, m->old->origin, issuer)) {
         recall_complain(s, p, _(FOREIGN));
     } else if (m->acknowledged) {
-        take_acknowledged(s, p, m->old->origin, m->old->index, m->by->index);
+        take_acknowledged(s, p, m->old->origin, m->old->index, m->by->index, m->entry.len > 0);
     } else {
         take_recall(s, p, m);
     }

@@ -1,4 +1,4 @@
-"""Reports that are withdrawn and issued again.  usage: recall_reissue.py WORK STORY"""
+"""Reports that are withdrawn and issued again.  usage: recall_reissue.py WORK STORY [RELEASE_0_7_0]"""
 import datetime
 import itertools
 import os
@@ -179,4 +179,52 @@ def disputed(work):
     until("the correction ends the mark on the rest of the report", lambda: is_offered(wrong, "LAB.NA"))
 
 
-{"online": online, "by_drive": by_drive, "disputed": disputed}[sys.argv[2]](sys.argv[1])
+def older_reader(work):
+    """h2 runs release 0.7.0, and so does the auditor.  h3 runs this one.  With full copies, neither reader fetches anything."""
+    present = os.environ["HUREN"]
+    os.environ["HUREN"] = sys.argv[3]
+    net = Network(work, 3, HR_REPLICATION=os.environ.get("HR_REPLICATION", "full"))
+    net.stop("h1", "h3")
+    os.environ["HUREN"] = net.file("huren", f'#!/bin/sh\ncase "$*" in */a/h[13]\\ *) exec "{present}" "$@" ;; esac\nexec "{sys.argv[3]}" "$@"\n')
+    os.chmod(os.environ["HUREN"], 0o700)
+    net.start("h1", "h3")
+    at_once, later, corrected = patients = [net.patient() for _ in range(3)]
+
+    def acknowledged(count):
+        until(f"{count} notices are acknowledged", lambda: sum(bool(row.get("acknowledged_at")) for row in net.run("h1", "recall", "list", codes=(0, 1))) == count, 60)
+
+    def contacts():
+        tasks = [row for row in net.run("h1", "recall", "list", codes=(0, 1)) if row["side"] == "telephone"]
+        return {row["report_id"]: [contact["institution"] for contact in row["contacts"]] for row in tasks}, tasks
+
+    for patient in patients:
+        send(net, patient, "F", K="4.2")
+    net.settle()
+    used = [recognize(net, patient) for patient in patients]
+    for patient in patients:
+        net.run("h3", "outcome", results(net, "h3", patient, "LAB.K", "--person", "D1")[0]["decisions"][0]["decided"], "recognized", "--person", "D1")
+    for patient in at_once, later:
+        send(net, patient, "R", K="4.2")
+    acknowledged(4)
+    send(net, at_once, "F", K="6.9")
+    send(net, later, "F", K="4.4")
+    acknowledged(8)
+    send(net, later, "C", K="6.8")
+    send(net, corrected, "C", K="6.7")
+    acknowledged(12)
+    told(net, used[2], new_value="6.7 mmol/L")
+    net.settle()
+    wanted = {f"R{patient.serial}": ["h2"] for patient in (at_once, later)}
+    assert contacts()[0] == wanted, contacts()
+    net.stop("h1")
+    net.start("h1")
+    assert contacts()[0] == wanted, contacts()
+    for task in contacts()[1]:
+        net.run("h1", "recall", "done", str(task["by"]))
+    assert not calls(net)
+    net.settle()
+    net.run("regulator", "audit", "verify")
+    net.run("regulator", "recall", "overdue", "--hours", "0")
+
+
+{"online": online, "by_drive": by_drive, "disputed": disputed, "older_reader": older_reader}[sys.argv[2]](sys.argv[1])

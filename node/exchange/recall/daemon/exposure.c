@@ -2,6 +2,7 @@
 
 #include "node/exchange/recall/proof.h"
 #include "node/results/publish/journal/opt_out.h"
+#include "store/log.h"
 
 enum { GROUP_WITHIN = 16 }; /* A report's entries under two identifiers stand together. */
 
@@ -10,6 +11,18 @@ struct search {
     struct store_txn *txn;
     struct exposure *out;
 };
+
+/* Release 0.7.0 acknowledges the notice of a reissue, but does not connect it or any later
+ * correction with the withdrawn result, so it tells no physician. */
+static bool
+misses_reissue(const struct search *s, const struct recall_row *row)
+{
+    struct view bytes;
+    struct recall_entry e;
+    return row->kind != RECALL_RELYING && row->count == 0 &&
+           store_entry_get(s->txn, s->n->pub.id, row->by, &bytes) == STATUS_OK &&
+           recall_entry_read(bytes, &e) == STATUS_OK && e.reissues;
+}
 
 /* Add the node of this row, and those of its clinics that had the result. */
 static enum status
@@ -25,6 +38,9 @@ add_user(const struct search *s, const struct recall_row *row)
         json_set_flag(user, "waits", true);
     } else if (row->then_ms / 1000 > (uint64_t)json_number(user, "acknowledged_s")) {
         json_set_number(user, "acknowledged_s", row->then_ms / 1000);
+    }
+    if (misses_reissue(s, row)) {
+        json_set_flag(user, "misses_reissue", true);
     }
     struct recall_row named = recall_row_of(RECALL_NAMED, row->who, row->origin, row->leaf);
     bool begun = false;

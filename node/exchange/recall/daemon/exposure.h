@@ -7,7 +7,8 @@
 
 struct exposure {
     /* By institution, the members that are known to have had an earlier version.  Each has
-     * `waits` or `acknowledged_s`, and `fetched_ms` if it was given the correction itself. */
+     * `waits` or `acknowledged_s`, and `fetched_ms` if it was given the correction itself.  It
+     * has `misses_reissue` unless its node said of each reissue that it reopened the recall. */
     json_t *users;
     uint64_t open_until;  /* The entry that ended the last unrestricted version; 0: none. */
     bool restricted;      /* The new value needs a grant, or was erased. */

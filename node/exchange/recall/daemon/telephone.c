@@ -117,7 +117,13 @@ user_lacks_value(const struct critical_correction *c, const struct exposure *x,
     const bool could_read = !x->restricted || json_number(user, "fetched_ms") != 0 ||
                             told_s < x->restricted_s || told_s < granted_s;
     const bool is_on_its_way = r->reachable && llabs(now_s - c->at_s) < ACKNOWLEDGE_S;
-    return !could_read || (waits && r->size <= c->by && !is_on_its_way);
+    if (!could_read) {
+        return true;
+    }
+    if (waits && is_on_its_way) {
+        return false;
+    }
+    return json_flag(user, "misses_reissue") || (waits && r->size <= c->by);
 }
 
 /* Without a copy of the records, a reader on the drive asks for the value by letter, and has it
