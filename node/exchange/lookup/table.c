@@ -104,11 +104,12 @@ put_line(struct page *p, const struct lookup_told *t, size_t at)
     }
     if (again->count > 0) {
         pad(p, REFERENCE_COLUMNS);
-        page_put(p, "%s  %s",
+        const char *reason = text_against_issuer(again, r);
+        page_put(p, "%s%s%s  %s",
                  text_needs_judgment(again)
                      ? _("for you to judge")
                      : hr_verdict_title(again->decisions[0].shown, words_english()),
-                 r->decisions[0]->entry);
+                 reason[0] == '\0' ? "" : _(": "), reason, r->decisions[0]->entry);
     }
     page_put(p, "\n");
     if (answers[0] != '\0' && policy_set_item(t->policy, r->asked) != NULL) {

@@ -7,7 +7,8 @@ import sys
 import traceback
 import urllib.request
 
-from network import Network
+from network import BEGUN, Network
+from nodes import until
 
 net = Network(sys.argv[1])
 with open(net.home("h1") + "/config.yaml", "a") as config:
@@ -168,6 +169,36 @@ def a_corrected_diagnosis_stands_once(patient):
     assert order.text.count("黑色素瘤") == 1 and NAEVUS not in order.text, order.text
 
 
+def check_reasons_about_the_issuer():
+    """This changes the standing of h1, so it comes after the cases."""
+    patient, failed, suspended = net.patient(), "质量评价不合格", "被暂停互认"
+    net.publish("h1", [patient.row(test, value, 单位="mmol/L", 参考范围=normal) for test, value, normal in [("钾", "4.1", "3.5-5.3"), ("钠", "140", "137-147")]])
+
+    def views(*lines):
+        order = net.order("h2", patient, list(lines))
+        items = [word for line in lines for word in ("--item", line)]
+        return [order.text, text(patient, *items, "--compact"), text(patient, *items, "--full")]
+
+    def adopt(*words):
+        net.official(*words)
+        until("h2 has the new charter", lambda: net.network("h2")["charter"] == net.network("authority")["charter"])
+
+    assert not any(failed in view or suspended in view for view in views("钾", "钠"))
+    last_round = min(f"{BEGUN:%Y}-{'03' if BEGUN.month < 7 else '09'}-10", f"{BEGUN:%F}")
+    adopt("quality", net.file("round.csv", f"institution,item,organiser,date,passed\nh1,LAB.K,national,{last_round},no\n"), "--corrects")
+    for view in views("钾") + views("钠+钾"):
+        assert failed in view and suspended not in view, view
+    assert not any(failed in view for view in views("钠"))
+    assert any(failed in card["detail"] for card in cards(patient, "钠+钾"))
+    adopt("edit", "h1", "--standing", "suspended", "--reason", "late")
+    page, table, full = views("钠")
+    assert f"不要求互认 出具机构已退出、{suspended}" in page and f"不要求互认：出具机构已退出、{suspended}" in table, (page, table)
+    assert suspended in full, full
+    unordered = net.order("h2", patient, []).text
+    assert f"不要求互认 出具机构已退出、{suspended}" in unordered, unordered
+    assert suspended not in net.order("h1", patient, ["钠"]).text
+
+
 def listings(patient):
     """Count the logged look-ups of a patient that name no item."""
     return sum(line.get("what") == "looked_up" and not line.get("item") for line in net.run("h2", "audit", "who", "--patient", "RI:" + patient.card))
@@ -246,6 +277,7 @@ for waiting in cases:
 net.settle()
 net.run("h1", "audit", "verify")
 assert "照常开单" in net.order("h2", unreachable, ["某某套餐"]).text
+check_reasons_about_the_issuer()
 net.stop("h1")
 unanswered = net.order("h2", unreachable, ["某某套餐"]).text
 assert "照常开单" not in unanswered and "保留医嘱" in unanswered, unanswered

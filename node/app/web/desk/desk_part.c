@@ -2,6 +2,7 @@
 
 #include "node/app/web/html.h"
 #include "node/core/attachments/attachment.h"
+#include "node/exchange/lookup/answer/text.h"
 #include "node/results/clinical/unit_text.h"
 #include "proto/civil.h"
 
@@ -103,6 +104,15 @@ desk_verdict(const struct order_row *r)
 }
 
 void
+desk_against_issuer(const struct desk *d, const struct order_row *r)
+{
+    const char *reason = text_against_issuer(r->verdicts, r->result);
+    if (reason[0] != '\0') {
+        page_html(d->p, " <span class=against>%s</span>", reason);
+    }
+}
+
+void
 desk_unordered_verdict(const struct desk *d, const struct order_row *r)
 {
     bool due = r->standing == ROW_OPEN && r->verdict > HR_MAY;
@@ -113,6 +123,7 @@ desk_unordered_verdict(const struct desk *d, const struct order_row *r)
     } else {
         page_html(d->p, "<span class=%s>%s</span>", due ? "ok" : "s", desk_verdict(r));
     }
+    desk_against_issuer(d, r);
 }
 
 /* ---- time and place ---- */

@@ -18,7 +18,9 @@ void desk_value(const struct desk *d, const struct order_row *r);
 void desk_unit(const struct desk *d, const struct order_row *r);
 /* What the rules say of a result, in one word. */
 const char *desk_verdict(const struct order_row *r);
-/* The same in colour, or what speaks against it, while nothing is ordered. */
+/* What they hold against its issuer, if anything.  It belongs beside each verdict. */
+void desk_against_issuer(const struct desk *d, const struct order_row *r);
+/* Both in colour, or what speaks against it, while nothing is ordered. */
 void desk_unordered_verdict(const struct desk *d, const struct order_row *r);
 /* The day of a time, as "today" or "12-21".  Returns its age in days, or -1. */
 int desk_day(const struct desk *d, const char *time);

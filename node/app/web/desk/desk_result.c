@@ -375,6 +375,7 @@ put_report(const struct desk *d, const struct order_row *r, const char *contradi
     put_source(p, r);
     page_html(p, "</span></h1><p class=tag>%s</p>",
               contradiction != NULL ? contradiction : desk_verdict(r));
+    desk_against_issuer(d, r);
     put_decision(d, r, contradiction != NULL);
     page_html(p, "</div><div class=report><article>");
     desk_form(d, "/again");
@@ -406,8 +407,10 @@ desk_result(const struct desk *d, const struct order_row *r)
         return;
     }
     begin_article(d);
-    page_html(d->p, "<p class=tag>%s</p><h1>%s ",
-              contradiction != NULL ? contradiction : desk_verdict(r), phrase_row(d, r).text);
+    page_html(d->p, "<p class=tag>%s</p>",
+              contradiction != NULL ? contradiction : desk_verdict(r));
+    desk_against_issuer(d, r);
+    page_html(d->p, "<h1>%s ", phrase_row(d, r).text);
     desk_value(d, r);
     desk_qualifiers(d, r);
     page_html(d->p, "</h1>");

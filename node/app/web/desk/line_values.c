@@ -328,6 +328,7 @@ put_sentence(const struct desk *d, const struct line *l, const struct line_entry
     page_html(d->p, "<div class=\"beside dense\"><span class=\"s v\">");
     desk_source(d, first->row);
     page_html(d->p, " <span class=tag>%s</span></span>", why_beside(l, first));
+    desk_against_issuer(d, first->row);
     LINE_ENTRIES (e, l) {
         const struct order_row *r = e->row;
         if (!share_sentence(l, e, first) ||

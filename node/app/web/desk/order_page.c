@@ -2,6 +2,7 @@
 #include "node/app/web/desk/desk_part.h"
 #include "node/app/web/desk/other_reports.h"
 #include "node/exchange/lookup/answer/caveat_find.h"
+#include "node/exchange/lookup/answer/text.h"
 #include "node/results/import/codes/examination.h"
 
 /* Return whether everything was searched, and no warning says that a result may be missing. */
@@ -97,6 +98,22 @@ put_specimen_field(const struct desk *d, const struct line *l)
     return consults;
 }
 
+/* Say what stands against the issuer of the line's lead, and name each offered test that has
+ * another reason, since quality is assessed test by test. */
+static void
+put_against_issuers(const struct desk *d, const struct line *l)
+{
+    const char *said = text_against_issuer(l->lead->verdicts, l->lead->result);
+    desk_against_issuer(d, l->lead);
+    LINE_ENTRIES (e, l) {
+        const char *reason = text_against_issuer(e->row->verdicts, e->row->result);
+        if (e->role == ROLE_OFFERED && reason[0] != '\0' && strcmp(reason, said) != 0) {
+            page_html(d->p, " <span class=against>%s%s%s</span>", phrase_row(d, e->row).text,
+                      _(": "), reason);
+        }
+    }
+}
+
 /* The style sheet shows the one block that belongs to the checked radio button. */
 static void
 put_decision(const struct desk *d, const struct line *l)
@@ -133,6 +150,7 @@ put_decision(const struct desk *d, const struct line *l)
     if (line_shows_verdict(d->a, l)) {
         page_html(d->p, "<p class=\"verdict s\">%s</p>", desk_verdict(l->lead));
     }
+    put_against_issuers(d, l);
     page_html(d->p, "</div>");
 }
 
@@ -218,9 +236,13 @@ put_line(const struct desk *d, const struct line *l)
     desk_line_sources(d, l);
     page_html(d->p, "</div>");
     if (l->offer == OFFER_NOTHING) {
-        page_html(d->p, "<p class=pick>%s</p><p class=why>%s</p>",
+        page_html(d->p, "<p class=pick>%s</p><p class=why>%s",
                   needs_check(d, l) ? _("Stays ordered") : _("Order as usual"),
                   why_no_choice(l));
+        if (l->draw != NULL) {
+            desk_against_issuer(d, l->draw);
+        }
+        page_html(d->p, "</p>");
     } else if (l->grey) {
         page_html(d->p,
                   "<p class=pick>%s</p><p class=why>%s <label class=anyway><input "

@@ -3,6 +3,7 @@
 #include "proto/base.h"
 
 #include "node/exchange/lookup/answer/alerts.h"
+#include "node/exchange/lookup/answer/text.h"
 #include "node/results/clinical/unit_text.h"
 
 enum { NAMED_ITEMS_MAX = 4 }; /* of a report that is only listed */
@@ -144,6 +145,7 @@ card_put_result(struct card_draft *d, const struct order_row *r, bool superseded
     page_put(p, "%s", phrase_arrow(r));
     put_between(p, " (", r->reference, ")");
     put_between(p, ": ", superseded ? _("earlier result") : verdict, "");
+    put_between(p, " (", text_against_issuer(r->verdicts, r->result), ")");
     page_put(p, "\n");
     CAVEATS_EACH (c, r->caveats) {
         bool repeated = d->relatives != NULL && strcmp(d->relatives, c->text) == 0;

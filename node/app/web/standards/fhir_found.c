@@ -10,6 +10,7 @@
 #include "node/app/web/standards/fhir_patient.h"
 #include "node/app/web/standards/order.h"
 #include "node/exchange/lookup/answer/caveat.h"
+#include "node/exchange/lookup/answer/text.h"
 #include "node/results/clinical/reading.h"
 #include "node/results/clinical/unit.h"
 #include "proto/civil.h"
@@ -263,6 +264,10 @@ notes_of(const struct order_row *r)
     }
     if (row_verdict_words(r)[0] != '\0') {
         json_array_append_new(notes, with_text(row_verdict_words(r)));
+    }
+    const char *reason = text_against_issuer(r->verdicts, r->result);
+    if (reason[0] != '\0') {
+        json_array_append_new(notes, with_text(reason));
     }
     return notes;
 }

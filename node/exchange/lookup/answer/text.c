@@ -259,6 +259,27 @@ text_needs_judgment(const struct lookup_again *result)
            caveat_class(worst->kind)->severity == CAVEAT_CRITICAL;
 }
 
+const char *
+text_against_issuer(const struct lookup_again *result, const Hr__Answer__Result *r)
+{
+    /* The gravest failure is named. */
+    static const enum hr_check checks[] = {
+        HR_ISSUER_STANDING, HR_ISSUER_NOT_RECTIFYING, HR_INSPECTION, HR_ISSUER_TERRITORY,
+        HR_ISSUER_CLASS,    HR_ISSUER_LISTED,         HR_QUALITY};
+    const struct hr_decision *d = result->decisions;
+    if (r->own || result->count == 0) {
+        return "";
+    }
+    for (size_t i = 0; i < sizeof checks / sizeof *checks; i++) {
+        /* Nobody has to be assessed for an item that is not on the list. */
+        const bool is_due = checks[i] != HR_QUALITY || d->checks[HR_ITEM_LISTED] != HR_FALSE;
+        if (is_due && d->checks[checks[i]] == HR_FALSE && d->caps[checks[i]] < HR_MUST) {
+            return hr_check_words(checks[i], HR_FALSE, words_english());
+        }
+    }
+    return "";
+}
+
 static void
 put_decisions(struct page *p, const struct lookup_again *again, const Hr__Answer__Result *r)
 {

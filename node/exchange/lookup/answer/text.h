@@ -12,6 +12,8 @@ void text_put_item(struct page *p, const struct policy_set *policy, const char *
 void text_put_caveat(struct page *p, const char *indent, const struct caveat *c);
 /* Does a critical caveat speak against a result that the rules say to recognize? */
 bool text_needs_judgment(const struct lookup_again *result);
+/* Return what the rules hold against the hospital or laboratory that issued `r`, or "". */
+const char *text_against_issuer(const struct lookup_again *result, const Hr__Answer__Result *r);
 /* The items without a result, and the caveats of the items and of the look-up. */
 void text_put_closing(struct page *p, const struct lookup_told *t);
 
