@@ -8,7 +8,8 @@
  *   kind       name                         meaning
  *   RELYING    origin, leaf, who            `who` relies on a leaf of ours since `at_ms`
  *   TELLING    who, origin, leaf            `who` must be told that `by` replaced the leaf
- *   TOLD       origin, leaf, who            `who` acknowledged that, at `then_ms`
+ *   TOLD       origin, leaf, who            `who` acknowledged that, at `then_ms`; `count` is
+ *                                           1 if it opened the recall again for a reissue
  *   NAMED      who, origin, leaf            our log says that the member `item` of the node
  * `who` has the leaf; with `item` = `who`: it names only hosted members, and not yet `who`
  * itself RELIED     origin, leaf                 we rely on a leaf of another institution,
