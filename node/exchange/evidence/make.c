@@ -177,9 +177,7 @@ static enum status
 pack_file(struct making *m, uint8_t **out, size_t *count)
 {
     size_t body = hr__evidence__get_packed_size(&m->e);
-    if (m->status != STATUS_OK) {
-        return STATUS_NO_MEMORY;
-    }
+    TRY(m->status);
     if (body + EVIDENCE_HEAD_BYTES > EVIDENCE_BYTES_MAX) {
         return STATUS_TOO_BIG;
     }

@@ -204,9 +204,7 @@ search_leaves(const struct report_home *h, const struct patient_keys *keys, size
             st = try_leaf(h, c, keys, s);
         }
     }
-    if (st == STATUS_OK) {
-        candidates_free(&found);
-    }
+    candidates_free(&found);
     return st;
 }
 

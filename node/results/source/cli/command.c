@@ -251,9 +251,12 @@ apply_answers(struct cli *cli, const struct request *r, struct profile *p,
         const size_t field = field_find(text_view(json_text(code, "field")));
         const char *meaning = json_text(code, field == COLUMN_FLAGS ? "suggestion" : "meaning");
         const bool proposed = meaning[0] != '\0' && p->kind != PROFILE_MESSAGES;
-        if (proposed && profile_set_meaning(p, field, text_view(json_text(code, "text")),
-                                            meaning) != STATUS_OK) {
-            (void)cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+        const struct view text = text_view(json_text(code, "text"));
+        const enum status st =
+            proposed ? profile_set_meaning(p, field, text, meaning) : STATUS_OK;
+        if (st != STATUS_OK) {
+            (void)cli_error(cli, CLI_TROUBLE, "%s: %s", json_text(code, "field"),
+                            status_text(st));
             return false;
         }
     }

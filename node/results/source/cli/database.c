@@ -96,8 +96,9 @@ read_sample(struct database *d, size_t rows, size_t bytes, struct rows *out)
     if (!database_query(d, pattern, (struct span){0})) {
         return false;
     }
-    if (rows_begin(out, d->headings.texts, d->headings.count) != STATUS_OK) {
-        (void)cli_error(d->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
+    const enum status st = rows_begin(out, d->headings.texts, d->headings.count);
+    if (st != STATUS_OK) {
+        (void)cli_error(d->cli, CLI_TROUBLE, "%s", status_text(st));
         return false;
     }
     while (out->count < rows && out->used < bytes && database_next(d) &&
