@@ -33,8 +33,8 @@ def call(name, body):
 
 
 class Order:
-    def __init__(self, patient, item, **more):
-        self.link = call("launch", {"patient": "RI:" + card(patient), "items": [item], "person": "D1", **more})
+    def __init__(self, patient, item, link=None, **more):
+        self.link = link or call("launch", {"patient": "RI:" + card(patient), "items": [item], "person": "D1", **more})
         self.path = node.send("GET", self.link["url"].removeprefix(node.url)).headers["Location"]
         self.text = node.send("GET", self.path).text
 
@@ -86,8 +86,6 @@ def download(url):
 def chart(clause):
     order = Order(4, "LAB.K", encounter="inpatient", encounter_id="ZY77")
     order.take(choice0="accept")
-    of_card = node.send("GET", order_card(4, "LAB.K")["links"][0]["url"].removeprefix(node.url)).headers["Location"]
-    check("a page that a card opened has its download", download(node.url + of_card + "/chart.zip").namelist() == ["sheet.html"])
     url = node.url + re.search(r'href="([^"]*chart.zip)', order.text)[1]
     archive = download(url)
     sheet, report = (archive.read(name).decode() for name in ("sheet.html", "report-1.html"))
@@ -227,6 +225,9 @@ def hubei():
     explanations("一（四）4", "LAB.K", code0="NEG.OTHER", note0='与"临床"不符')
     check("the consultation is logged", logged_assistance() == ["2"])
     corrected_sheets()
+    order = Order(1, "LAB.NA", order_card(1, "LAB.NA")["links"][0])
+    order.post("/take", choice0="accept")
+    check("a page that a card opened has its download", "report-1.html" in download(node.url + order.path + "/chart.zip").namelist())
 
 
 def rereading():
