@@ -435,10 +435,44 @@ a_correction_for_the_patient_whom_its_sender_gave_up_waits(void **state)
     assert_int_equal(standing(w, WORLD_OTHER_CARD), 1);
 }
 
+/* A report is withdrawn, and its two results return one by one. */
+static void
+all_parts_of_a_reissued_report_move(void **state)
+{
+    struct world *w = *state;
+    const char *number = "1001";
+    struct publish_message m = {.sent_s = BEFORE, .numbers = &number, .number_count = 1};
+    struct world_report r;
+    size_t moved;
+    world_report(&r, "R1", WORLD_CARD);
+    (void)world_item(&r, "LAB.NA", "140");
+    OK(world_message(w, 0, &r, &m));
+    m.sent_s++;
+    m.withdraw = REASON_IN_ERROR;
+    OK(world_message(w, 0, &r, &m));
+    assert_int_equal(standing(w, WORLD_CARD), 0);
+    m.withdraw = 0;
+    for (size_t i = 0; i < 2; i++) {
+        r.report.n_items = 0;
+        world_item(&r, i == 0 ? "LAB.K" : "LAB.NA", i == 0 ? "5.9" : "128")->status =
+            text_of("corrected");
+        m.sent_s++;
+        OK(world_message(w, 0, &r, &m));
+    }
+    assert_int_equal(standing(w, WORLD_CARD), 2);
+
+    const struct old_and_new said = {
+        .number = "1001", .into = "1002", .new_card = WORLD_OTHER_CARD};
+    assert_int_equal(merge(w, &said, &moved), MERGE_DONE);
+    assert_int_equal(standing(w, WORLD_CARD), 0);
+    assert_int_equal(standing(w, WORLD_OTHER_CARD), 2);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(all_parts_of_a_reissued_report_move, setup, teardown),
         cmocka_unit_test_setup_teardown(a_message_with_the_former_card_follows_its_report,
                                         setup, teardown),
         cmocka_unit_test_setup_teardown(

@@ -108,7 +108,8 @@ describe(const struct publisher *p, const struct publish_step *s, const struct l
     row->continues = s->plan.what == PUBLISH_NEW ? s->plan.continues
                      : s->plan.confirms          ? s->plan.replaces
                                                  : NO_LEAF;
-    row->group = old == NULL ? NO_LEAF : old->group;
+    /* A reissue begins a group: other results of the leaf that it follows may stand apart. */
+    row->group = old == NULL || s->plan.what == PUBLISH_NEW ? NO_LEAF : old->group;
     if (s->plan.what != PUBLISH_WITHDRAW) {
         memcpy(row->handle, s->handle, HANDLE_BYTES);
         row->held = s->plan.held;
