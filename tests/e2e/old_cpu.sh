@@ -5,7 +5,8 @@
 . tests/e2e/lib/common.sh
 [ "$(uname -m)" = x86_64 ] || { echo "SKIPPED HERE: this is no x86-64 machine"; exit 77; }
 command -v qemu-x86_64 >/dev/null || { echo "SKIPPED: no qemu-user: NO OLD CPU WAS TRIED"; exit 77; }
-printf '#!/bin/sh\nexec qemu-x86_64 -cpu qemu64 "%s" "$@"\n' "$HUREN" >"$work/huren"
+# Only the guest gets the library that moves the clock; in the emulator too, it would move it twice.
+printf '#!/bin/sh\nexec env -u LD_PRELOAD qemu-x86_64 -cpu qemu64 -E "LD_PRELOAD=$LD_PRELOAD" "%s" "$@"\n' "$HUREN" >"$work/huren"
 chmod +x "$work/huren"
 HUREN=$work/huren
 up 2
