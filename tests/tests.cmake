@@ -149,7 +149,7 @@ hr_add_test(platform_debian_13 full bash tests/platforms/debian.sh trixie)
 hr_add_test(platform_arm64 full bash tests/platforms/arm64.sh $<TARGET_FILE:huren>)
 set_tests_properties(platform_debian_12 platform_debian_13 platform_arm64 PROPERTIES RUN_SERIAL ON TIMEOUT 3600)
 # Each of these keeps many processes busy at once.
-set_tests_properties(e2e_combinations e2e_feature_walk e2e_bundle_dates e2e_demo e2e_figures_city
+set_tests_properties(e2e_combinations e2e_feature_walk e2e_bundle_dates e2e_demo e2e_figures_city e2e_memory
                      PROPERTIES PROCESSORS 4 TIMEOUT 1800)
 set_tests_properties(e2e_wire_member PROPERTIES RUN_SERIAL ON) # Only elapsed time shows that a look-up waits for nobody.
 # They take longest: begin with them, so that none is left alone at the end.
