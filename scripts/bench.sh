@@ -7,7 +7,7 @@
 # it on loopback with TLS in a temporary folder.  It then measures each row, Huren and PostgreSQL in
 # turn: first real work (tests/bench/real_work.py), then reports and look-ups of one item.  It prints
 # the table of node/docs/PERFORMANCE.md, with the median and range of each ratio over the rounds.
-# Nothing here passes or fails.  A run takes several minutes.
+# Nothing here passes or fails.  On two cores, two rounds of all rows take nearly three hours.
 #
 #   --quick       a fifth of the size and one round, to try the script
 #   --write       replace the table in node/docs/PERFORMANCE.md
