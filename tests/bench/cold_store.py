@@ -42,7 +42,7 @@ def publish(node: Node, first: int, count: int) -> None:
     """Publish in parts, so that the tables lie between each other in the file."""
     for at in range(first, first + count, count // 4):
         node.huren("import", node.write_file(panels.many(f"C{at}-", at, count // 4)))
-        node.cpu_s(lambda: None)  # This waits for the index.
+        node.wait_for_index()
     run("scripts/alliance.sh", "stop", node.home)
 
 

@@ -23,7 +23,7 @@ ORDERS, REPORTS, EXPIRY_DAYS = 300, 3000, 90
 
 def sizes(nodes: list[Node], archived: bool = True) -> list[tuple[int, int]]:
     run(sys.executable, "tests/e2e/lib/settle.py", nodes[0].home.parent, env={"HUREN": str(HUREN)})
-    time.sleep(INDEX_DELAY_S + 1)
+    time.sleep(INDEX_DELAY_S)
     if archived:
         for node in nodes:
             node.huren("archive", "--all")

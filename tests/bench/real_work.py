@@ -23,7 +23,7 @@ import panels
 HUREN = pathlib.Path(os.environ.get("HUREN", "build/huren")).resolve()
 HOLDERS, VISITS, IN_FLIGHT = 2, 4, 64  # an ordered patient has eight reports at two hospitals: 120 values of the 30 items
 WIPE_POLL_S = 1.2  # the daemon notices the end of a wipe within this time
-INDEX_DELAY_S = 2.0  # the daemon writes its index after so much idle time
+INDEX_DELAY_S = 3.0  # The daemon writes its index after two idle seconds, and notices that within one more.
 
 
 def run(*words: object, ok: tuple[int, ...] = (0,), text: str | None = None, env: dict[str, str] | None = None) -> str:
@@ -99,13 +99,20 @@ class Node:
             before = now
             time.sleep(0.3)
 
+    def wait_for_index(self) -> None:
+        """Checkpoints follow an import for some seconds, and the idle time begins only after the last of them."""
+        store, written = self.home / "store/data.mdb", 0
+        while (now := store.stat().st_mtime_ns) != written:
+            written = now
+            time.sleep(INDEX_DELAY_S)
+        self.settle()
+
     def cpu_s(self, work: Callable[[], object]) -> float:
         """The CPU time of the node's processes and of the commands that `work` runs, deferred work included."""
         self.settle()
         before = tree_cpu_s(self.pid()) + commands_cpu_s()
         work()
-        time.sleep(INDEX_DELAY_S)
-        self.settle()
+        self.wait_for_index()
         return tree_cpu_s(self.pid()) + commands_cpu_s() - before
 
     def connect(self) -> http.client.HTTPConnection:

@@ -55,7 +55,7 @@ class Server:
 def cpu_s(pids: list[int], work: Callable[[], object]) -> float:
     before = sum(map(tree_cpu_s, pids))
     work()
-    time.sleep(INDEX_DELAY_S + 1)
+    time.sleep(INDEX_DELAY_S)
     return sum(map(tree_cpu_s, pids)) - before
 
 
