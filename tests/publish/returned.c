@@ -309,6 +309,51 @@ what_stands_of_a_withdrawn_report_stays(void **state)
     whole(&p->after);
 }
 
+static void
+send_both_and_withdraw(struct world *w, struct world_report *a, struct world_report *b)
+{
+    struct publish_message first = {.sent_s = FIXTURE_NOW - 60};
+    struct publish_message withdrawal = {.withdraw = 3, .whole = true, .sent_s = FIXTURE_NOW};
+    OK(world_message(w, 0, a, &first));
+    OK(world_message(w, 0, b, &first));
+    OK(world_message(w, 0, b, &withdrawal));
+    assert_int_equal(world_size(w, 0), 4);
+}
+
+/* One specimen has two reports, and B is withdrawn.  That makes the results of A doubtful which
+ * B has, too.  No message holds that version of A. */
+static void
+resend_beside_a_withdrawal(struct pair *p, bool shares_sodium)
+{
+    struct world_report a, b;
+    world_report(&a, "A", WORLD_CARD);
+    world_report(&b, "B", WORLD_CARD);
+    (void)world_item(&a, "LAB.NA", "139");
+    if (shares_sodium) {
+        (void)world_item(&b, "LAB.NA", "141");
+    }
+    send_both_and_withdraw(&p->before, &a, &b);
+    take_back(p);
+    assert_int_equal(waiting(&p->after), 1);
+    for (unsigned i = 0; i < 2; i++) {
+        send_both_and_withdraw(&p->after, &a, &b);
+        assert_int_equal(waiting(&p->after), 0);
+    }
+    whole(&p->after);
+}
+
+static void
+a_report_that_a_withdrawal_made_doubtful_is_found_again(void **state)
+{
+    resend_beside_a_withdrawal(*state, true);
+}
+
+static void
+a_report_with_one_such_result_is_found_again(void **state)
+{
+    resend_beside_a_withdrawal(*state, false);
+}
+
 /* A correction came first.  After a restore it does, too, and the first version changes
  * nothing. */
 static void
@@ -769,6 +814,8 @@ main(void)
         TEST(what_was_published_under_an_earlier_key_is_found_again),
         TEST(a_withdrawn_report_that_comes_again_stays_withdrawn),
         TEST(what_stands_of_a_withdrawn_report_stays),
+        TEST(a_report_that_a_withdrawal_made_doubtful_is_found_again),
+        TEST(a_report_with_one_such_result_is_found_again),
         TEST(a_correction_without_its_first_version_is_found_again),
         TEST(a_held_report_takes_the_place_of_its_old_entry_once),
         TEST(a_report_of_an_earlier_release_is_found_by_what_that_knew),

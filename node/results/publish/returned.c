@@ -398,8 +398,9 @@ try_codings(struct matching *x, const struct source *from, const Hr__Report *rep
     return STATUS_OK;
 }
 
-/* No sender repeats the version that we marked as being corrected (pending.h), so it is rebuilt
- * here.  The mark is tried on all results, and in a short report on each one alone. */
+/* No sender repeats a version that we marked as being corrected (pending.h) or as doubtful
+ * (plan.h), so it is rebuilt here.  Each mark is tried on all results, and in a short report on
+ * each one alone. */
 static enum status
 try_marked(struct matching *x, const struct source *from)
 {
@@ -414,6 +415,7 @@ try_marked(struct matching *x, const struct source *from)
             marks[i] = t == 0 || t == i + 1;
         }
         TRY(try_report(x, from, part_being_corrected(x->p->arena, from->report, marks)));
+        TRY(try_report(x, from, part_with_doubts(x->p->arena, from->report, marks)));
     }
     return STATUS_OK;
 }
