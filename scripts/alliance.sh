@@ -273,16 +273,17 @@ up() {
     say "  scripts/alliance.sh down $dir"
 }
 
-# Ready: everybody has all four documents, may sign, and listens for HTTP and MLLP if it should.
+# Ready: everybody has all four documents and their packs, may sign, and listens for HTTP and MLLP if it should.
 wait_ready() {
     local dir=$1 h status waiting=" ${*:2}"
     local ready='"signing":\{"pub":\{"state":"open"[^}]*\},"exch":\{"state":"open".*"charter":\{("[a-z]+":\{[^}]*\},?){4}\}'
+    local lacks_pack='"annex":false,"in_force_from":"[^"]*","state":"missing"' # A node of another release has to fetch it.
     for _ in {1..600}; do
         set -- $waiting
         waiting=
         for h in "$@"; do
             status=$("$HUREN" --home "$dir/$h" --json status 2>/dev/null) || true
-            [[ $status =~ $ready && $status != *'"failed":["'* ]] || waiting="$waiting $h"
+            [[ $status =~ $ready && ! $status =~ $lacks_pack && $status != *'"failed":["'* ]] || waiting="$waiting $h"
         done
         [ -z "$waiting" ] && return 0
         sleep 0.1
