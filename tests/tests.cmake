@@ -104,7 +104,8 @@ else()
     hr_add_test(planted_apply quick bash scripts/planted.sh --check)
     foreach(part RANGE 1 8)
         hr_add_test(planted_${part} full bash scripts/planted.sh --part ${part} 8)
-        set_tests_properties(planted_${part} PROPERTIES PROCESSORS 2) # It never waits, unlike a scenario.
+        # Each part uses all processors, and the first fills the compiler's cache for the others.
+        set_tests_properties(planted_${part} PROPERTIES PROCESSORS 3 RESOURCE_LOCK planted)
     endforeach()
     # Figures of gossip at size, in simulated time: the same on any machine.
     hr_add_test(sim_idle change sim --scenario idle --nodes 30)
