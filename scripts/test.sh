@@ -52,7 +52,7 @@ part_lint() {
     count scripts/lint.sh
 }
 # The preset fuzz has the sanitizers of asan, so one build serves both parts.
-part_asan() { need test tools; run fuzz "quick test_export_engines" -R '^(test_|sim)'; }
+part_asan() { need test tools; run fuzz "quick test_export_engines test_images_render" -R '^(test_|sim)'; }
 part_fuzz() { count env HR_RUNS=2000 scripts/fuzz.sh 20; }
 part_tsan() { need test clang; run tsan threads -L '^threads$'; }
 part_unoptimized() { need test; run unoptimized huren -R '^e2e_(alliance|live)$'; }

@@ -49,7 +49,7 @@ foreach(source IN LISTS tests)
     elseif(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT HR_SANITIZE) # a third of the time; gcc then knows no ranges of numbers
         set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS "-Og;-Wno-format-truncation")
     endif()
-    if(name STREQUAL "test_export_engines") # it needs database servers
+    if(name MATCHES "^test_(export_engines|images_render)$") # They need database servers and the programs of DCMTK.
         hr_add_test(${name} change ${name})
     else()
         hr_add_test(${name} quick ${name})
