@@ -32,6 +32,8 @@ elseif(GOLD AND NOT CMAKE_CROSSCOMPILING)
 endif()
 add_library(seeded_random OBJECT tests/inject/seeded_random.c)
 target_link_libraries(seeded_random PRIVATE hr_flags)
+add_library(quiet_fork OBJECT tests/inject/quiet_fork.c)
+target_link_libraries(quiet_fork PRIVATE hr_flags)
 # tests/MODULE/FILE.c is the target test_MODULE_FILE, and tests/MODULE/daemon/FILE.c is test_MODULE_daemon_FILE.
 file(GLOB_RECURSE tests RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS tests/*.c)
 list(FILTER tests EXCLUDE REGEX "^tests/(attack|bench|e2e|fuzz|inject|vendor|sim)/")
@@ -40,6 +42,9 @@ foreach(source IN LISTS tests)
     string(REPLACE / _ name ${name})
     add_executable(${name} ${source})
     target_link_libraries(${name} PRIVATE hr_test seeded_random)
+    if(HR_SANITIZE MATCHES address)
+        target_link_libraries(${name} PRIVATE quiet_fork)
+    endif()
     target_compile_definitions(${name} PRIVATE HR_SOURCE_DIR=".") # an absolute path would defeat ccache
     if(HR_FUZZ) # no fuzzer follows the paths of a test
         set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -fno-sanitize=fuzzer-no-link)
