@@ -51,7 +51,7 @@ decision h2 1 >/dev/null
 wait_status "$A/h1" 60 "(n['doubts']['received'], n['doubts']['sent']) == (1, 0)"
 wait_status "$A/h3" 60 "(n['doubts']['received'], n['doubts']['sent']) == (0, 1)"
 expect 0 --home "$A/h1" status
-out_has "DOUBTED by other hospitals: 1 result"
+grep -qE "(DISPUTED|DOUBTED) by other hospitals: 1 result" "$work/out" || fail "the status lacks the dispute" # Older releases say DOUBTED.
 expect 2 --home "$A/h1" doubt answer "$name" withdrawn
 expect 0 --home "$A/h1" doubt answer "$name" confirmed --note "the label was checked"
 expect 1 --home "$A/h1" doubt answer "$name" confirmed

@@ -16,7 +16,7 @@ quality() { # VERSION DAYS ISSUED_AT: the authority signs the next quality docum
 }
 wait_todo "k == []"
 expect 0 --home "$A/h1" todo
-out_has "Nothing needs a person."
+out_has "There is nothing to do."
 
 messages 1 1 --tag A >"$work/a.hl7"
 expect 0 --home "$A/h1" import "$work/a.hl7"

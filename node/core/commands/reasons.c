@@ -143,13 +143,12 @@ static const char *const words[CALL_REASON_COUNT] = {
     [CALL_DOUBT_OWN] =
         N_("this is a result of this hospital itself: correct it in the system that "
            "it came from, and import the correction"),
-    [CALL_DOUBTED_BEFORE] = N_("this hospital doubts that result already, and its issuer has "
-                               "not answered yet|; huren doubt list shows it"),
-    [CALL_DOUBTS_MANY] =
-        N_("so many results of that hospital are in doubt here that it takes no "
-           "more until it has answered some: call there"),
+    [CALL_DOUBTED_BEFORE] = N_("this hospital has already disputed that result, and its issuer "
+                               "has not answered yet|; huren doubt list shows it"),
+    [CALL_DOUBTS_MANY] = N_("that hospital has too many open disputes from here, and accepts "
+                            "no more until it has answered some: telephone it"),
     [CALL_NO_DOUBT] =
-        N_("no such doubt waits for an answer; huren doubt list shows their names"),
+        N_("no such dispute waits for an answer; huren doubt list shows their names"),
     [CALL_NO_BUNDLE] = N_("this is not a file of huren bundle"),
     [CALL_BUNDLE_SEALED] = N_("it is not sealed to this data directory"),
     [CALL_BUNDLE_CHANGED] = N_("it is for this data directory, but cannot be opened: its begin "

@@ -43,12 +43,15 @@ static void
 put_network(struct page *w, const struct config_network *n)
 {
     page_put(w, "  - name: %s\n", n->name);
-    put_entry(w, _("    # Where this node answers others; without it, it only dials.\n"),
-              "listen", n->listen, "tcp://0.0.0.0:7411");
     put_entry(
-        w, _("    # What others dial when that is another address; it stands in HOME/join.\n"),
-        "advertise", n->advertise, "tcp://huren.hospital.example:7411");
-    page_put(w, _("    # Dial only these institutions; without it, any member.\n"));
+        w,
+        _("    # The address for other nodes.  Without it, this node only connects outward.\n"),
+        "listen", n->listen, "tcp://0.0.0.0:7411");
+    put_entry(w,
+              _("    # The address that others connect to, if it differs.  It goes into "
+                "HOME/join.\n"),
+              "advertise", n->advertise, "tcp://huren.hospital.example:7411");
+    page_put(w, _("    # Connect only to these institutions.  Default: any member.\n"));
     if (n->peer_count == 0) {
         page_put(w, "    # peers: [h2]\n");
     } else {
@@ -65,45 +68,42 @@ put_network(struct page *w, const struct config_network *n)
     if (n->start_wait_ms != 0) {
         page_put(w, "    start_wait_ms: %" PRIu32 "\n", n->start_wait_ms);
     }
-    put_number(w, _("Hours after which a recall that nobody acknowledged is overdue."),
+    put_number(w, _("Hours after which an unacknowledged correction notice is overdue."),
                "recall_overdue_hours", n->recall_hours, "24");
     if (n->witnesses == CONFIG_NO_WITNESS) {
         page_put(w, "    witnesses_wanted: none\n");
     } else {
         put_number(
             w,
-            _("Witnesses that must have seen a result of others (1 to 15, or none); without "
-              "it\n    # more than half of those that the members document names."),
+            _("How many witnesses must sign another hospital's result (1 to 15, or none).\n"
+              "    # By default, more than half of the network's witnesses."),
             "witnesses_wanted", n->witnesses, "2");
     }
-    put_number(
-        w,
-        _("For so many hours a result with fewer is accepted, and shown as such; later it "
-          "is\n    # shown and not suggested."),
-        "witnesses_wait_hours", n->witness_hours, "72");
-    put_number(
-        w,
-        _("Entries of the exchange log that look-ups of one member may cause in a day, half "
-          "of\n    # them at once; over it they are refused, and nothing is logged."),
-        "member_entries_day", n->entries_day, "1000000");
+    put_number(w,
+               _("For this many hours, a result with fewer witnesses is accepted with a note.\n"
+                 "    # After that it is shown, but not preselected."),
+               "witnesses_wait_hours", n->witness_hours, "72");
+    put_number(w,
+               _("How many log entries one member's look-ups may cause in a day, half of them\n"
+                 "    # at once.  Further look-ups are refused and not logged."),
+               "member_entries_day", n->entries_day, "1000000");
 }
 
 /* The checklist is that of a regulation, whose words its translation has:
  * 川卫医政函〔2022〕210号 annex 4. */
 static const char imaging_comment[] = N_(
-    "\n# What the radiology department declares of all its examinations, for reports that do\n"
-    "# not say it themselves; others see it as a declaration of the hospital.  Write only "
-    "what\n"
+    "\n# Facts about all radiology examinations, used where a report does not state them.\n"
+    "# Other hospitals see them as this hospital's declaration.  Write only what\n"
     "# is true, and leave out what you do not know.  See huren help import.\n"
     "#   modality           CT MR DR CR XR MG (breast) RF (contrast) PETCT PETMR SPECT\n"
-    "#   device             as reports name it; without it, all other devices of the modality\n"
+    "#   device             its name in reports; default: all other devices of the modality\n"
     "#   model              of the device\n"
     "#   detector_rows      of a CT: rows, not slices\n"
     "#   images             yes/no: can other hospitals retrieve the images?\n"
-    "#   images_days        for so many days after the examination\n"
+    "#   images_days        for how many days after the examination\n"
     "#   protocol_complete  yes/no: are all views, sequences and phases made as asked?\n"
-    "#   reviewed           yes/no: is each report written and reviewed by two, or issued by\n"
-    "#                      one who is authorized?\n");
+    "#   reviewed           yes/no: is each report written and reviewed by two physicians,\n"
+    "#                      or issued by one who is authorized?\n");
 
 static void
 put_answer(struct page *w, const char *entry, uint32_t answer)
@@ -162,9 +162,8 @@ static void
 put_http(struct page *w, const struct config *c)
 {
     page_put(
-        w,
-        _("\n# Pages for doctors and operators, and calls of the hospital's system.  Another\n"
-          "# address than this machine's own needs a certificate.  See huren help console.\n"));
+        w, _("\n# The address of the pages and the HTTP API.  If other machines can reach it,\n"
+             "# it needs a certificate.  See huren help console.\n"));
     if (c->http != NULL && c->http[0] != 0) {
         page_put(w, "http: %s\n", c->http);
     } else {
@@ -186,10 +185,9 @@ put_http(struct page *w, const struct config *c)
 static void
 put_alarm(struct page *w)
 {
-    page_put(
-        w, _("\n# Who is told of what is urgent: the webhook of a chat group, a mail address, "
-             "or a "
-             "command.\n# See huren help alarm.\n"));
+    page_put(w, _("\n# The recipient of alarms: a chat group's webhook, an email address, or a "
+                  "command.\n"
+                  "# See huren help alarm.\n"));
     page_put(w, "# alarm: https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=KEY\n"
                 "# alarm_secret: SECRET\n# alarm_smtp: smtp://mail.hospital.example:25\n");
 }
@@ -202,9 +200,8 @@ put_backup(struct page *w)
                 "#   passphrase_file: /etc/huren/backup.pass\n");
     page_put(w, _("\n# The folder for old log entries.  See huren help archive.\n"));
     page_put(w, "# archive: /mnt/archive\n");
-    page_put(w,
-             _("\n# When an auditor's node audits the exchange logs, or none.  See huren help "
-               "audit.\n"));
+    page_put(
+        w, _("\n# The time of an auditor's nightly audit, or none.  See huren help audit.\n"));
     page_put(w, "# audit: \"03:00\"\n# audit_export: /srv/huren-export\n"
                 "# audit_export_when: closing\n");
 }
@@ -212,10 +209,9 @@ put_backup(struct page *w)
 static void
 put_mllp(struct page *w)
 {
-    page_put(
-        w, _("\n# Where the laboratory system sends results as HL7 v2 (MLLP).  Another address "
-             "than "
-             "this\n# machine's own needs the senders.  See huren help mllp.\n"));
+    page_put(w, _("\n# The address that receives HL7 v2 results (MLLP).  If other machines can "
+                  "reach it,\n"
+                  "# list them in mllp_senders.  See huren help mllp.\n"));
     page_put(w, "# mllp: 127.0.0.1:2575\n"
                 "# mllp_senders: [10.1.2.3, 10.1.4.0/24]\n"
                 "# mllp_certificate: /etc/huren/node.pem\n"
@@ -229,11 +225,10 @@ put_mllp(struct page *w)
 static void
 put_keep(struct page *w, const struct config *c)
 {
-    page_put(
-        w, _("\n# Years after which results that this hospital published are erased, with all "
-             "that is\n"
-             "# kept beside the exchange log; without it, everything is kept.  See huren help "
-             "erase.\n"));
+    page_put(w, _("\n# After this many years, Huren erases this hospital's results and the "
+                  "details that it\n"
+                  "# stores beside the exchange log.  Default: it keeps everything.  See huren "
+                  "help erase.\n"));
     page_put(w, c->keep_years != 0 ? "keep_years: %" PRIu32 "\n" : "# keep_years: 15\n",
              c->keep_years);
 }
@@ -242,9 +237,11 @@ static void
 put_preselect(struct page *w, const struct preselect_days *set)
 {
     static const struct preselect_days defaults;
-    page_put(
-        w, _("\n# A category's days replace the clinical table's age limits for preselection.  "
-             "These are\n# examples; the verdict does not change.  See huren help lookup.\n"));
+    page_put(w,
+             _("\n# Age limits in days for preselecting a result, by category.  They replace "
+               "those of the\n"
+               "# clinical table, and change no verdict.  These values are examples.  See "
+               "huren help lookup.\n"));
     page_put(w, "%spreselect_days:\n", memcmp(set, &defaults, sizeof *set) == 0 ? "# " : "");
 #define X(name, days)                                                                          \
     page_put(w, "%s  " #name ": %" PRIu32 "\n", set->name == 0 ? "# " : "",                    \
@@ -258,32 +255,31 @@ config_write(const struct config *c, char *out, size_t out_bytes, size_t *count)
 {
     struct page w = {0};
     int32_t zone = c->zone_min < 0 ? -c->zone_min : c->zone_min;
-    page_put(&w,
-             _("# Configuration of this huren data directory.  A change is in force at once, "
-               "but for "
-               "networks, their\n"
-               "# listen, and store_bytes_max: these want a restart of `huren serve`.\n"
-               "# Keys belong to institution and network: change neither, make a new data "
-               "directory.\n"));
+    page_put(
+        &w,
+        _("# Configuration of this huren data directory.  Changes take effect immediately.\n"
+          "# Restart the service after changing `networks`, `listen` or `store_bytes_max`.\n"
+          "# Never change `institution` or a network's name; create a new data directory "
+          "instead.\n"));
     page_put(&w, "format: %d\ninstitution: %s\nname: ", FORMAT_CONFIG, c->institution);
     put_quoted(&w, c->name);
-    page_put(&w, _("\n# Zone of times that name none, as most messages of laboratories do.\n"));
+    page_put(
+        &w, _("\n# The time zone of times that state none, as in most laboratory messages.\n"));
     page_put(&w, "zone: \"%c%02d:%02d\"\n\n", c->zone_min < 0 ? '-' : '+', (int)(zone / 60),
              (int)(zone % 60));
-    page_put(&w,
-             _("# File with the passphrase of HOME/seed (0600), if the seed is under one.\n"));
+    page_put(
+        &w,
+        _("# If HOME/seed is encrypted, the file (mode 0600) that holds its passphrase.\n"));
     if (c->passphrase_file[0] != 0) {
         page_put(&w, "passphrase_file: ");
         put_quoted(&w, c->passphrase_file);
     } else {
         page_put(&w, "# passphrase_file: /etc/huren/passphrase\n");
     }
-    page_put(
-        &w,
-        _("\n# Bytes that HOME/store may grow to; without it, the disk is the bound.  A fifth "
-          "of\n"
-          "# the room (at most 1 GiB) is kept for the exchange log: publishing stops "
-          "before.\n"));
+    page_put(&w, _("\n# The largest size of HOME/store, in bytes.  Default: the whole disk.  "
+                   "Publishing stops\n"
+                   "# earlier, because a fifth of the space (at most 1 GiB) is reserved for "
+                   "the exchange log.\n"));
     if (c->store_bytes_max != 0) {
         page_put(&w, "store_bytes_max: %" PRIu64 "\n", c->store_bytes_max);
     } else {

@@ -22,7 +22,7 @@ write_message(struct recall_context *s, struct peer *p, struct recall_store *sto
         return;
     }
     if (!recall_peer_budget(s, p, 1)) {
-        recall_complain(s, p, _("sends more doubts at once than are accepted"));
+        recall_complain(s, p, _("sends more disputes at once than are accepted"));
         return;
     }
     uint8_t *copy = xmalloc(s->e->message.count);
@@ -59,7 +59,7 @@ has_result(struct recall_context *s, struct peer *p, const Hr__Doubt *m, const c
         return true;
     }
     if (!recall_has_row(s, &told[0]) && !recall_has_row(s, &told[1])) {
-        recall_complain(s, p, _("doubts a result that it was not given"));
+        recall_complain(s, p, _("disputes a result that it was not given"));
     }
     return false; /* who is told of its correction has its answer */
 }
@@ -82,7 +82,7 @@ take_doubted(struct recall_context *s, struct peer *p, const Hr__Doubt *m, const
             return; /* an earlier doubt that a stick brings late: it was answered */
         }
         if (row.what != DOUBT_CONFIRMED && now_ms < row.at_ms + DOUBT_AGAIN_MS) {
-            recall_complain(s, p, _("doubts a result again before it has an answer"));
+            recall_complain(s, p, _("disputes a result again before it has an answer"));
             return;
         }
     }
@@ -93,8 +93,8 @@ take_doubted(struct recall_context *s, struct peer *p, const Hr__Doubt *m, const
     s->status = st == STATUS_OK ? s->status : st;
     if (open >= DOUBT_OPEN_MAX) {
         recall_complain(s, p,
-                        _("doubts so many results that no more doubts of it are taken until "
-                          "some are answered"));
+                        _("disputes so many results that no more of its disputes are accepted "
+                          "until some are answered"));
         return;
     }
     struct recall_store store =
@@ -178,8 +178,8 @@ recall_take_doubt(struct recall_context *s, struct peer *p, const Hr__Doubt *m)
     } else {
         recall_complain(s, p,
                         st == STATUS_NEWER
-                            ? _("sent a doubt in a form of a newer version: upgrade this one")
-                            : _("sent a doubt that is none"));
+                            ? _("sent a dispute in a form of a newer version: upgrade this one")
+                            : _("sent an invalid dispute"));
     }
     pb_close(&box);
 }

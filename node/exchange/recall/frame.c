@@ -14,7 +14,7 @@
 
 enum { KEYS_MAX = 8 };
 
-static const char UNREADABLE[] = N_("sent a recall, reliance or doubt that cannot be read");
+static const char UNREADABLE[] = N_("sent a recall, reliance or dispute that cannot be read");
 static const char TOO_MANY[] =
     N_("sends more recalls at once than are accepted; it has to send the rest again");
 static const char FOREIGN[] =

@@ -24,7 +24,7 @@ static const char *const sentences[TRAIL_CODE_COUNT] = {
     [TRAIL_SIDES] = N_("The two hospitals' records of one exchange disagree."),
     [TRAIL_REFERENCE] = N_("The log refers to a request or decision that it does not contain."),
     [TRAIL_DOUBTED] =
-        N_("Another hospital questioned a result, and has had no answer for a week."),
+        N_("Another hospital disputed a result, and has had no answer for a week."),
     [TRAIL_REASON] = N_("Examinations were repeated without a reason that the rules accept."),
     [TRAIL_OTHER] = N_("Repeats gave only the reason \"other\"."),
     [TRAIL_OWN] = N_("The hospital registered its own results as recognized."),
@@ -44,14 +44,14 @@ static const char *const sentences[TRAIL_CODE_COUNT] = {
         N_("Repeats are said to have given another result; compare them with the charts."),
     [TRAIL_OMITTED] = N_("Examinations were repeated, and their results were not cited."),
     [TRAIL_OPEN] =
-        N_("Prompts have no outcome; the hospital's system may not be reporting them."),
+        N_("Eligible items have no outcome; the hospital's system may not be reporting them."),
     [TRAIL_SILENT] = N_("Other hospitals asked for its results and got no answer."),
     [TRAIL_CACHE] = N_("This node showed other figures than the signed logs give, and has "
                        "counted them again. That is no fault of the hospital: find out who can "
                        "write to this node's data directory."),
-    [TRAIL_UNCOUNTED] = N_("Repeats had no accepted reason, but do not count as improper: a "
-                           "later outcome replaced them, they followed no prompt, or they were "
-                           "recorded after the form was final."),
+    [TRAIL_UNCOUNTED] = N_("These repeats had no accepted reason, but do not count as "
+                           "improper. A later outcome replaced them, the item was not "
+                           "eligible, or they were recorded after the form was final."),
     [TRAIL_DIGEST] = N_("The hospital signed a list of its patients that its own log "
                         "contradicts, so other hospitals may have missed results."),
     [TRAIL_UNREAD] = N_("This node could not read part of the logs."),

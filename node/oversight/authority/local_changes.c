@@ -45,7 +45,7 @@ say_rules(const struct local_pack *p)
         say_rule(p, "", hr_pack_check_rule(p->rules, check));
     }
     for (size_t i = 0; i < hr_pack_exception_count(p->rules); i++) {
-        say_rule(p, _("Ground for repeating: "), &hr_pack_exception(p->rules, i)->rule);
+        say_rule(p, _("Reason for repeating: "), &hr_pack_exception(p->rules, i)->rule);
     }
     if (parent.size == 0) {
         changes_add(p->out, CHANGE_WARNING,

@@ -107,7 +107,7 @@ result 1007 "1007^^^HIS^PI~$one^^^^NNCHN" 张三 '' "$ahead" >"$work/ahead.hl7"
 expect 1 --home "$A/h1" import "$work/ahead.hl7"
 out_has "1 record in quarantine"
 "$HUREN" --home "$A/h1" --lang en todo >"$work/out" || true
-out_has "Results are dated ahead (1)"
+out_has "Results are dated in the future (1)"
 
 # A finding that goes on in a second message (HL7 v2.5.1, 2.10.2) waits for it, also live.
 wait_status "$A/h1" 30 "s['listen']['mllp']"

@@ -60,9 +60,8 @@ show(struct cli *cli, const json_t *o)
     put(cli, o, "texts",
         _("texts beside entries of the exchange log: who was looked up, notes"));
     put(cli, o, "left",
-        _("stay for now, because a doubt, a correction or the review of an emergency access is "
-          "not settled, or the store is full; "
-          "the daemon erases them afterwards"));
+        _("stay for now, because a dispute, a correction or the review of an emergency access "
+          "is not settled, or the store is full; the daemon erases them afterwards"));
     if (json_flag(o, "old_store")) {
         cli_print(cli,
                   "  the copy of the store from before the last upgrade, with the way back to "

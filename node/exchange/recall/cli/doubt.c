@@ -82,7 +82,7 @@ list(struct cli *cli, json_t *args)
     size_t count = 0;
     int exit_code = call_run_shown(cli, "doubts", args, show_doubt, &count);
     if (exit_code == CLI_YES && count == 0 && !cli->json) {
-        cli_print(cli, "nobody doubts a result\n");
+        cli_print(cli, "no result is disputed\n");
     }
     return exit_code;
 }
@@ -114,10 +114,9 @@ cmd_doubt(struct cli *cli, int argc, char **argv)
             "expected DECISION and what is wrong, or list, or answer; huren doubt --help");
     }
     if (answers && strcmp(argv[3], "confirmed") != 0) {
-        return cli_error(
-            cli, CLI_TROUBLE,
-            "only confirmed is said here: what is wrong is corrected or withdrawn in "
-            "the system that it came from, and that answers the doubt");
+        return cli_error(cli, CLI_TROUBLE,
+                         "only confirmed is said here: what is wrong is corrected or withdrawn "
+                         "in the system that it came from, and that answers the dispute");
     }
     json_t *args = cli_arguments(cli, options);
     if (args == NULL || lists) {

@@ -337,15 +337,14 @@ inspect(struct network *n, struct store_txn *txn, json_t *status)
                       (struct warning){WARNING_NOW, "doubt",
                                        .since_s = (int64_t)(since_ms / 1000),
                                        .command = command},
-                      _("Other hospitals think that results of ours are wrong (%lld): look "
-                        "into them, then correct or confirm them."),
+                      _("Other hospitals dispute %lld results of this hospital. Check each, "
+                        "then correct or confirm it."),
                       received);
     }
     if (sent > 0) {
-        warning_raise(
-            status, (struct warning){WARNING_WATCH, "doubt", .command = command},
-            _("Results of other hospitals that were doubted here have no answer yet (%lld)."),
-            sent);
+        warning_raise(status, (struct warning){WARNING_WATCH, "doubt", .command = command},
+                      _("This hospital has disputed %lld results, and has no answer yet."),
+                      sent);
     }
     json_object_set_new(status, "doubts",
                         json_pack("{s:I,s:o,s:I}", "received", received, "since",

@@ -20,13 +20,13 @@ recall_warn_unacknowledged(json_t *status, const struct charter *c,
                               .command = "huren recall list --open"};
     if (o->left) {
         warning_raise(status, w,
-                      _("%s used results of ours that were corrected or withdrawn since "
-                        "(%lld), and has left the network: tell it by telephone."),
+                      _("%s used %lld results that this hospital later corrected or withdrew. "
+                        "It has left the network, so tell it by telephone."),
                       who, o->count);
     } else {
         warning_raise(status, w,
-                      _("%s has not acknowledged corrections or withdrawals of our results "
-                        "(%lld), and may still use them: tell it by telephone."),
+                      _("%s has not acknowledged the correction or withdrawal of %lld results, "
+                        "and may still use the old values. Tell it by telephone."),
                       who, o->count);
     }
 }
@@ -48,16 +48,17 @@ recall_warn_unread(json_t *status, json_t *counts, const json_t *details, uint64
         if (clinic[0] == '\0') {
             warning_raise(
                 status, w,
-                _("%sResults of other hospitals that physicians here used were corrected or "
-                  "withdrawn since (%lld), and they do not know yet: tell them.%s"),
+                _("%sOther hospitals have corrected or withdrawn %lld results that physicians "
+                  "here used. Tell these physicians, who do not know yet.%s"),
                 lead, json_number(counts, clinic), contacts);
             continue;
         }
         snprintf(command, sizeof command, "huren recall list --member %s", clinic);
-        warning_raise(status, w,
-                      _("%sResults that physicians of the clinic %s used were corrected or "
-                        "withdrawn since (%lld), and they do not know yet: tell them.%s"),
-                      lead, clinic, json_number(counts, clinic), contacts);
+        warning_raise(
+            status, w,
+            _("%sPhysicians of the clinic %s used %lld results that were later corrected or "
+              "withdrawn. Tell these physicians, who do not know yet.%s"),
+            lead, clinic, json_number(counts, clinic), contacts);
     }
 }
 

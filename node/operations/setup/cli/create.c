@@ -382,8 +382,9 @@ say_founded(struct cli *cli, const struct create *c, const struct charter *chart
                         json_pack("{s:s,s:s}", "key", r->path, "passphrase", r->passphrase));
     if (!cli->json) {
         cli_print(cli,
-                  "%s stands in if a key or its passphrase is lost. Move it to a safe, with "
-                  "its own passphrase, which is shown only now:\n    %s\n",
+                  "%s is the spare key, in case a key or its passphrase is lost. Move it to a "
+                  "safe. Its own passphrase is shown only now:\n"
+                  "    %s\n",
                   r->path, r->passphrase);
     }
 }

@@ -162,8 +162,8 @@ say_state(struct cli *cli, const struct join *j, json_t *answer)
         cli_print(cli, "The authority exchanges only files, so this node cannot tell whether "
                        "the request has arrived.\n");
     } else if (j->offline) {
-        cli_print(
-            cli, "This node has no line, so it cannot tell whether the request has arrived.\n");
+        cli_print(cli,
+                  "This node is offline, so it cannot tell whether the request has arrived.\n");
     } else if (strcmp(j->state, "unsent") == 0) {
         cli_print(cli, "The request is not sent yet. The running node keeps trying.\n");
     } else {

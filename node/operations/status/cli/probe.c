@@ -95,7 +95,7 @@ probe_pages(json_t *status)
     snprintf(url, sizeof url, "%s/healthz", address);
     if (address[0] != '\0' && times_out(url)) {
         todo_add_urgent(json_object_get(status, "warnings"), "listen", "http",
-                        _("The doctors' pages and the HTTP API are down."),
+                        _("The physicians' pages and the HTTP API are down."),
                         "journalctl -u huren");
     }
 }

@@ -106,14 +106,14 @@ show_doubts(struct cli *cli, const json_t *d)
 {
     if (json_number(d, "received") > 0) {
         cli_print(cli,
-                  "  DOUBTED by other hospitals: %lld results of ours, the first since %s; "
+                  "  DISPUTED by other hospitals: %lld results of ours, the first since %s; "
                   "answer them (huren doubt list)\n",
                   json_number(d, "received"), json_text(d, "since"));
     }
     if (json_number(d, "sent") > 0) {
         cli_print(
             cli,
-            "  doubted by us: %lld results of others, not answered yet (huren doubt list)\n",
+            "  disputed by us: %lld results of others, not answered yet (huren doubt list)\n",
             json_number(d, "sent"));
     }
 }
@@ -188,11 +188,10 @@ show_fork(struct cli *cli, const json_t *f)
                   origin, json_number(f, "serves"));
         return;
     }
-    cli_print(
-        cli,
-        "  FORK of %s: two signed heads contradict each other; only its first %lld entries "
-        "count",
-        origin, json_number(f, "serves"));
+    cli_print(cli,
+              "  FORK of %s: two signed checkpoints contradict each other; only its first %lld "
+              "entries count",
+              origin, json_number(f, "serves"));
     if (json_flag(f, "proven")) {
         cli_print(cli, "; huren log fork %s FILE writes the proof", origin);
     }

@@ -183,7 +183,7 @@ tell(struct cli *cli, const struct ask *a, const json_t *question, const char *x
         }
         exit_code = todo_needs_person(list) ? CLI_NO : CLI_YES;
         if (json_array_size(list) == 0 && !cli->json) {
-            cli_print(cli, "Nothing needs a person.\n");
+            cli_print(cli, "There is nothing to do.\n");
         } else if (exit_code == CLI_YES && !cli->json) {
             cli_print(cli, "These tasks are advice, which the exit code does not count.\n");
         }

@@ -345,7 +345,7 @@ warn_of_listener(json_t *status, const char *name)
     const struct warning w = {WARNING_NOW, "listen", .about = name,
                               .command = "journalctl -u huren"};
     if (strcmp(name, "http") == 0) {
-        warning_raise(status, w, _("The doctors' pages and the HTTP API are down."));
+        warning_raise(status, w, _("The physicians' pages and the HTTP API are down."));
     } else if (strcmp(name, "mllp") == 0) {
         warning_raise(status, w,
                       _("The MLLP listener is down, so the laboratory cannot send results."));

@@ -102,7 +102,7 @@ print_summary(struct cli *cli, const char *path, const struct audit_result *r)
         return exit_code;
     }
     fprintf(cli->out, "%s: %s", path,
-            exit_code == CLI_YES  ? _("sound")
+            exit_code == CLI_YES  ? _("intact")
             : exit_code == CLI_NO ? _("DAMAGED")
                                   : _("could not be checked to the end"));
     if (damages > 0) {

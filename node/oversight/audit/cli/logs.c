@@ -290,7 +290,7 @@ print_log(struct cli *cli, const json_t *l)
     cli_print(cli, "%s: %s\n", path[0] != '\0' ? path : log,
               json_number(l, "damages") > 0    ? _("DAMAGED")
               : json_number(l, "unknowns") > 0 ? _("could not be checked to the end")
-                                               : _("sound"));
+                                               : _("intact"));
     cli_print(cli, "  %s: %lld of %lld entries, %lld tiles, %lld cosignatures\n", log,
               json_number(l, "entries"), json_number(l, "size"), json_number(l, "tiles"),
               json_number(l, "cosignatures"));

@@ -529,17 +529,16 @@ join_doubt(struct trail *t, struct trail_group *g, const struct trail_fact *f)
     } else if (f->role == ROLE_TAKEN && doubt != NULL && doubt->codes != f->codes) {
         struct trail_place other = place_of(t, doubt);
         tell(t, TRAIL_SIDES, TRAIL_PROOF, f, &other,
-             _("both sides give different reasons for one doubt"));
+             _("the two sides give different reasons for one dispute"));
     } else if (f->role == ROLE_TAKEN && doubt == NULL &&
                g->variant_count < sizeof g->variants / sizeof *g->variants) {
         /* All doubts found room, so it answers none of them. */
         tell_missing(t, TRAIL_UNASKED, f,
-                     _("it answers a doubt that the log of who doubts does not have"));
+                     _("it answers a dispute that the disputing hospital's log lacks"));
     } else if (f->role == ROLE_HEARD && doubt != NULL) {
         if ((doubt->flags & DOUBT_ANSWERED) == 0) {
             tell_missing(t, TRAIL_UNANSWERED, f,
-                         _("its doubt was answered, and the log of who answered does not have "
-                           "that"));
+                         _("it logged an answer to its dispute that the issuer's log lacks"));
         }
         doubt->flags |= DOUBT_ANSWERED;
     }
@@ -555,7 +554,7 @@ end_doubts(struct trail *t, const struct trail_group *g)
         if ((f->flags & DOUBT_ANSWERED) == 0 && log != NULL) {
             tell(t, TRAIL_DOUBTED, grade_of(log, TRAIL_DOUBT), f,
                  &(struct trail_place){.log = log->origin},
-                 _("its issuer has neither confirmed nor corrected the doubted result"));
+                 _("its issuer has neither confirmed nor corrected the disputed result"));
         }
     }
 }

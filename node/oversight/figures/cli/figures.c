@@ -67,7 +67,7 @@ print_row(struct cli *cli, const struct figures_row *row, unsigned by)
         }
     }
     cli_print(cli,
-              "%s: %" PRIu64 " prompts = %" PRIu64 " recognized + %" PRIu64
+              "%s: %" PRIu64 " eligible = %" PRIu64 " recognized + %" PRIu64
               " repeated with a reason + %" PRIu64 " against the rules + %" PRIu64
               " without an outcome\n",
               by == 0 ? _("total") : "", row->prompts, row->count[FIGURES_RECOGNIZED],

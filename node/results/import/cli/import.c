@@ -700,8 +700,8 @@ import_conclude(const struct import *im, bool ok)
     }
     if (im->held > 0 && !im->cli->json) {
         cli_print(im->cli,
-                  "%u of %u reports would wait or not be published; not checked: what this "
-                  "node knows of their patients and earlier versions\n",
+                  "%u of %u reports would wait or not be published. A dry run does not check "
+                  "them against this node's patients and earlier versions.\n",
                   (unsigned)im->held, (unsigned)im->reports);
     }
     if (im->unmapped > 0 && !im->cli->json) {

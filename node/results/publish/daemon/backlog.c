@@ -58,8 +58,8 @@ warn_of_quarantine(json_t *status, json_int_t total, json_int_t unidentified, js
         warning_raise(status,
                       (struct warning){WARNING_SOON, "quarantine", .since_s = since_s,
                                        .command = "huren quarantine list"},
-                      _("Messages of the hospital's systems could not be taken in (%s): nobody "
-                        "finds their results."),
+                      _("Messages from the hospital's systems could not be imported (%s), so "
+                        "nobody can find their results."),
                       count);
     }
     if (unidentified > 0) {
@@ -77,8 +77,8 @@ warn_of_quarantine(json_t *status, json_int_t total, json_int_t unidentified, js
         warning_raise(
             status,
             (struct warning){WARNING_WATCH, "later", .command = "huren quarantine list"},
-            _("Results are dated ahead (%lld): they are taken in when their time has come. If "
-              "that is wrong, correct the clock of their system."),
+            _("Results are dated in the future (%lld), and will be imported at that time. If "
+              "the date is wrong, correct the clock of the sending system."),
             early);
     }
 }
@@ -155,8 +155,8 @@ engine_uncoded_json(struct network *n, struct store_txn *txn, json_t *status)
         warning_raise(status,
                       (struct warning){WARNING_SOON, "codes", .since_s = seconds_of(since),
                                        .command = "huren import --unmapped"},
-                      _("Published reports have codes that the code map does not explain (%s): "
-                        "others do not find them by examination."),
+                      _("Published reports have unmapped codes (%s), so other hospitals' "
+                        "orders do not find these results."),
                       many);
     }
     if (engine_aside_is_unchecked(n, txn)) {

@@ -43,8 +43,8 @@ inspect(struct network *n, struct store_txn *txn, json_t *status)
                           (struct warning){WARNING_SOON, "feed", .about = f.name,
                                            .since_s = (int64_t)f.last * FEED_STEP_S,
                                            .command = "huren status"},
-                          _("No results have come from %s, though they usually come by this "
-                            "time: is that system running, and does it reach this machine?"),
+                          _("No results have come from %s, although they usually have by this "
+                            "time. Check that the system runs and can reach this machine."),
                           f.name[0] == '\0' ? _("files without a sender") : f.name);
         }
     }

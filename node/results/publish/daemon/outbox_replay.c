@@ -157,8 +157,8 @@ inspect(struct network *n, struct store_txn *txn, json_t *status)
                                        .since_s = json_number(first.call.args, "queued"),
                                        .command = "huren help networks"},
                       _("Reports and corrections wait here, because this node cannot publish "
-                        "in %s. That network may still offer replaced values. They are "
-                        "published by themselves once its other tasks are solved."),
+                        "in %s. That network may still offer replaced values. The node "
+                        "publishes them once that network's other tasks are done."),
                       n->name);
     }
     if (outbox_has_opt_out(n, txn)) {

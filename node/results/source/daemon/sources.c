@@ -566,9 +566,10 @@ ask_about_flags(const struct profile *p, json_t *status)
                       (struct warning){WARNING_SOON, "source_flags", .about = p->name,
                                        .command = "huren help source"},
                       _("The source %s reads the flag %s as %s, which an earlier release may "
-                        "have guessed. Confirm the source with --means flags:%s=%s, or with "
-                        "%s%s if the flag marks a critical value."),
-                      p->name, flag, side, flag, side, side, side);
+                        "have guessed. Answer %s, or %s%s if the flag marks a critical value: "
+                        "huren source add %s --means flags:%s=%s"),
+                      p->name, flag, side, side, side, side, shell_word(p->name).text,
+                      shell_word(flag).text, side);
     }
 }
 
