@@ -25,6 +25,7 @@ HAN = "\u3400-\u9fff"
 PIECE = re.compile(f" +|[{OPEN}]*(?:[{HAN}]|[^ {HAN}{OPEN}{CLOSE}]+)?[{CLOSE}]*")
 ITEM = re.compile(r"- |\d+\. ")
 TERM = re.compile(r"(`[^`]+`|\[[^\]]+\]\([^)]+\))(?:: |：)(.*)")
+EMPHASIS = re.compile(r"(?<![\w*`])\*([A-Za-z][\w -]*)\*(?![\w*`])")
 EXIT_CODE = re.compile("Exit code|退出码")
 OPTION = re.compile(r"(?<![\w-])--?[a-z][a-z-]*")
 ANY_OPTION = re.compile(r"\[(OPTION|ANSWER|选项|确认项)\]")
@@ -98,7 +99,7 @@ def join(a, b):
 
 def plain(text):
     """Without markup; what stands in one pair of backquotes is not parted at the end of a line."""
-    text = re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", text)
+    text = EMPHASIS.sub(r"\1", re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", text))
     text = re.sub(r"`([^`]+)`", lambda m: m[1].replace(" ", "\0") if len(m[1]) < 30 else m[1], text)
     return text.replace("**", "")
 
@@ -151,6 +152,7 @@ def as_text(page):
 
 def roff(text):
     """Text for man, of which no character is a command."""
+    text = EMPHASIS.sub(r"\1", text)
     text = re.sub(r"`([^`]+)`", "\1\\1\2", re.sub(r"\[([^\]]+)\]\([^)]+\)", r"`\1`", text))
     for a, b in (("\\", r"\e"), ("-", r"\-"), ("^", r"\(ha"), ("~", r"\(ti"), ("'", r"\(aq"),
                  ("\1", r"\fB"), ("\2", r"\fR"), ("**", "")):
