@@ -33,11 +33,11 @@ page "$url/erase"
 proof=$(grep -oE 'name=proof value=[0-9a-f]+' "$work/out" | head -1 | cut -d= -f3)
 for step in "" "&do=erase"; do
     page -d "proof=$proof&type=RI&number=$(card 1)&reason=wish$step" "$url/erase"
-    [ -n "$step" ] && out_has "Deleted." || out_has "This will be deleted, and cannot be brought back:"
-    out_has "Look-ups, notes and doubts: "
+    [ -n "$step" ] && out_has "Deleted." || out_has "The following will be deleted permanently:"
+    out_has "Look-ups, notes and disputes: "
 done
 page -d "proof=$proof&type=RI&number=$(card 1)&reason=wish&do=erase" "$url/erase"
-out_has "This hospital has nothing to delete of this patient."
+out_has "This hospital has no data of this patient to delete."
 # A token ends at once.
 expect 0 --home "$A/h2" token list
 id=$(awk '$2 == "operator" {print $1}' "$work/out")

@@ -253,7 +253,7 @@ test_a_line_of_two_draws_says_so_and_is_not_preselected(void **state)
            "00:00+08:00'}");
     launch();
     shows("", "<div class=from><p>today 08:00　First</p></div>", 1);
-    shows("", "yesterday 07:00　Second <span class=tag>another draw", 1);
+    shows("", "yesterday 07:00　Second <span class=tag>another sample", 1);
     shows("", " checked", 0);
 }
 
@@ -494,7 +494,7 @@ test_accepting_a_panel_whose_members_vary_drops_its_rest(void **state)
     }
     launch();
     shows("", " checked", 0);
-    shows("", "and covers only: Pepsinogen I, ", 1);
+    shows("", "cover only: Pepsinogen I, ", 1);
     post("/take", "choice0=accept", 303);
     orders_have("\"drop\",\"parts\":[]");
     orders_have("\"order\":[]");

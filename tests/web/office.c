@@ -139,7 +139,7 @@ test_large_pages_stay_small_and_names_stay_text(void **state)
                  {"/affairs/notice", "The downloaded notice lists all 1,714", 200},
                  {"/affairs/notice/html", "<h1>Notice on", 300},
                  {"/affairs/notice/p.h0001", "To &#60;img", 10},
-                 {"/affairs/ledger", "Enter the ticked ones", 30},
+                 {"/affairs/ledger", "Add the ticked problems", 30},
                  {"/affairs/cases/d.03", "&#60;img", 10},
                  {"/commission", "975 other hospitals", 80},
                  {"/commission", "Of 1,000 hospitals, data is interrupted at 200", 80},
@@ -148,9 +148,9 @@ test_large_pages_stay_small_and_names_stay_text(void **state)
                  {"/commission/members", "has published no result since", 250},
                  {"/commission/form/n.5", "0 received, 1,000 awaited", 120},
                  {"/commission/notice/h.h0001", "Audit findings", 10},
-                 {"/commission/notice/h.h0001", "may be in no figure: 1.", 10},
+                 {"/commission/notice/h.h0001", "cannot be reached: 1.", 10},
                  {"/commission/notice/h.h0001", "log is not current: h0001.", 10},
-                 {"/commission/notice/html", "may be in no figure: 100.", 300},
+                 {"/commission/notice/html", "cannot be reached: 100.", 300},
                  {"/commission/reminder/", "<h1>Reminder", 100},
                  {"/commission/ledger", "Choose a hospital", 150}};
     (void)state;

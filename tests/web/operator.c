@@ -207,7 +207,7 @@ test_the_first_page_says_what_to_do(void **state)
     (void)state;
     char cookie[100], proof[40];
     sign_in(LIVE_OPERATOR, cookie, proof);
-    expect(ask("/", cookie, "", NULL), 200, "Nothing needs a person", "<article");
+    expect(ask("/", cookie, "", NULL), 200, "There is nothing to do", "<article");
     answers[0] = (struct answer){
         "todo|", 1,
         "{\"level\":\"now\",\"kind\":\"quarantine\",\"text\":\"<script>x</script> "
@@ -221,7 +221,7 @@ test_the_first_page_says_what_to_do(void **state)
     expect(ask("/", cookie, "", NULL), 200, "href=/quarantine", "<img");
     expect(ask("/", cookie, "", NULL), 200, "second", "\xe2\x80\xae");
     answers[0] = (struct answer){"todo|", 2, "", "the daemon <hangs>\n"};
-    expect(ask("/", cookie, "", NULL), 200, "the daemon &#60;hangs&#62;", "Nothing needs");
+    expect(ask("/", cookie, "", NULL), 200, "the daemon &#60;hangs&#62;", "nothing to do");
 }
 
 static void
@@ -261,7 +261,7 @@ test_marked_messages_are_deleted_and_no_others(void **state)
     expect(ask("/quarantine", cookie, "", form), 200, NULL, NULL);
     assert_string_equal(said, "drop|ab12|--all|");
     snprintf(form, sizeof form, "proof=%s&do=drop", proof);
-    expect(ask("/quarantine", cookie, "", form), 400, "Mark the messages", NULL);
+    expect(ask("/quarantine", cookie, "", form), 400, "Tick the messages", NULL);
     assert_string_equal(said, ""); /* without a name all of them would go */
     snprintf(form, sizeof form, "proof=%s&do=retry", proof);
     answers[0] = (struct answer){"retry|", 0, "1 published\n", ""};
@@ -392,7 +392,7 @@ test_one_failing_source_empties_no_page(void **state)
     expect(ask("/oversight", cookie, "", NULL), 200, "name=number value=\"7\">", "<h2>/pub");
     assert_null(strstr(said, "charter-impact")); /* The daemon reads no log for a page. */
     expect(ask("/oversight", cookie, "", NULL), 200, "name=entry value=\"17\">", "<h3>");
-    expect(ask("/oversight", cookie, "", NULL), 200, "Some logs are not whole here", "<K>");
+    expect(ask("/oversight", cookie, "", NULL), 200, "Some logs are incomplete", "<K>");
     answers[0] = (struct answer){
         "oversight|recalls|", 1,
         "{\"state\":\"overdue\",\"issuer\":\"h1\",\"institution\":\"<i>2\",\"exch\":\"x\","
@@ -400,7 +400,7 @@ test_one_failing_source_empties_no_page(void **state)
         ""};
     expect(ask("/oversight", cookie, "", NULL), 200, "h1 told &#60;i&#62;2 of a correction",
            "<i>2");
-    expect(ask("/oversight", cookie, "", NULL), 200, "Exchange logs read: 2.", NULL);
+    expect(ask("/oversight", cookie, "", NULL), 200, "Exchange logs checked: 2.", NULL);
     expect(ask("/oversight", cookie, "", NULL), 200, "name=entry value=\"5\">", "counts");
     snprintf(form, sizeof form,
              "--xyz\r\n; name=\"proof\"\r\n\r\n%s\r\n--xyz\r\n; name=\"file\"\r\n\r\nEVIDENCE"
@@ -479,7 +479,7 @@ test_a_correction_names_the_physician_who_used_the_old_value(void **state)
         ""};
     expect(ask("/recalls", cookie, "", NULL), 200, "4.7 mmol/L", "<b>中医院");
     expect(ask("/recalls", cookie, "", NULL), 200, "M-7", "M-8");
-    expect(ask("/recalls", cookie, "", NULL), 200, "1 time a value was seen", NULL);
+    expect(ask("/recalls", cookie, "", NULL), 200, "have since changed: 1.", NULL);
 }
 
 static void
@@ -493,7 +493,8 @@ test_sources_are_counted_in_the_network_that_gets_results(void **state)
         "{\"networks\":[{\"network\":\"county\",\"sources\":[{\"name\":\"lis\",\"read\":3}]},"
         "{\"network\":\"city\",\"fed\":true,\"sources\":[{\"name\":\"lis\",\"read\":7}]}]}\n",
         ""};
-    expect(ask("/sources", cookie, "", NULL), 200, "<b>7</b> reports read", "in quarantine");
+    expect(ask("/sources", cookie, "", NULL), 200, "<b>7</b> reports read",
+           "Records in quarantine");
 }
 
 static void

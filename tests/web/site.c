@@ -313,14 +313,14 @@ test_a_result_is_doubted_from_the_page(void **state)
     snprintf(form, sizeof form, "proof=%s&type=RI&number=1&items=K", proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
     const char *view = a.location + strlen("/lookup/");
-    expect(ask(result_of(a.location), cookie, "", NULL), 200, "/doubt\"", "In doubt");
+    expect(ask(result_of(a.location), cookie, "", NULL), 200, "/doubt\"", "has disputed");
     snprintf(form, sizeof form, "view=%.32s&decision=b4db74c3/5&reason=value", view);
     expect(ask("/doubt", cookie, "", form), 403, NULL, NULL);
     snprintf(form, sizeof form,
              "proof=%s&view=%.32s&decision=b4db74c3/5&reason=value&note=--open", proof, view);
     exit_code = 1;
     expect(ask("/doubt", cookie, "", form), 422, a.location, NULL);
-    expect(ask(result_of(a.location), cookie, "", NULL), 200, "/doubt\"", "In doubt");
+    expect(ask(result_of(a.location), cookie, "", NULL), 200, "/doubt\"", "has disputed");
     exit_code = 0;
     expect(ask("/doubt", cookie, "", form), 303, NULL, NULL);
     assert_string_equal(

@@ -353,8 +353,8 @@ html_header(struct page *p, const struct html_frame *f)
         }
         if (f->s->launched) { /* This session may see no other patient. */
             page_html(p, " %s</span></aside>",
-                      _("They may be of other patients. Sign in to Huren to read them, or ask "
-                        "the IT department."));
+                      _("They may concern other patients. Sign in to Huren to read them, or "
+                        "ask the IT department."));
         } else {
             page_html(p, "</span><a href=/corrections>%s</a></aside>",
                       _("Read the corrections"));

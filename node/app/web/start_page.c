@@ -32,8 +32,8 @@ put_physician(struct page *p, const json_t *demo, const json_t *person)
         p,
         "<label class=wide>%s<input name=items maxlength=100 value=\"%s\" "
         "placeholder=\"%s\"></label><button class=main>%s</button></form></div></section>",
-        _("Examinations to be ordered"), json_text(demo, "order"),
-        _("as in the order: CBC, potassium, chest CT; empty: all reports"),
+        _("Examinations to order"), json_text(demo, "order"),
+        _("such as CBC, potassium, chest CT; leave empty to see all reports"),
         _("Go to the order"));
 }
 
@@ -47,7 +47,7 @@ put_people(struct page *p, const json_t *people, bool several)
         if (strcmp(roles, "doctor") != 0 && (strchr(roles, ',') != NULL) == several) {
             begin_card(p, person);
             page_html(p, "<p><a class=btn href=\"%s\">%s</a></p></div></section>",
-                      json_text(person, "link"), _("Enter in this role"));
+                      json_text(person, "link"), _("Open as this role"));
         }
     }
     page_html(p, "</div>");

@@ -115,7 +115,7 @@ def oversight():
     while "is being made" in auditor.get("/oversight").text:
         assert time.monotonic() < deadline, "the daemon does not make the lists"
         time.sleep(0.3)
-    assert auditor.get("/oversight").text.count(f"Exchange logs read: {rows(0, 'recall', 'overdue')[-1]['logs']}.") == 2
+    assert auditor.get("/oversight").text.count(f"Exchange logs checked: {rows(0, 'recall', 'overdue')[-1]['logs']}.") == 2
 
 
 rows(0, "figures", "--update")

@@ -112,7 +112,7 @@ def lookups():
         page = browser.get("month/" + today()[:7])
         assert "Hospital 1" in browser.get("/govern/notice.html").text
     assert [row["Look-ups per 100 reports"] for row in page.rows("By hospital") if "Hospital 3" in row["Hospital"]] == ["4.0"], page.rows("By hospital")
-    assert page.text.count("looks up far less") == page.text.count("Hospital 3 looks up far less") == 1
+    assert page.text.count("makes far fewer look-ups") == page.text.count("Hospital 3 makes far fewer look-ups") == 1
 
 
 def policy_in(days):

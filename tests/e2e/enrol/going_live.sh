@@ -61,7 +61,7 @@ operator=$("$HUREN" --home authority token new --role operator --name W02 --boun
 commission() { curl -fsSL --noproxy '*' --cacert authority/pages.pem -b jar -c jar -H 'Accept-Language: en' -o out "https://10.1.0.2:8420$1" "${@:2}"; }
 wait_until "the commission's operator signs in" commission /login -d "token=$operator"
 commission /setup
-out_has "Everybody signs in as herself"
+out_has "Everybody signs in with a personal account"
 ! grep -q "No physician" out || fail "the commission is asked to invite a physician"
 expect 0 --home h1 token new --role doctor --name D1 --bound
 is_ready() { get /login -d "token=$token" && get /setup && grep -q "before going live: 2" out; }

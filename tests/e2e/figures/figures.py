@@ -269,8 +269,8 @@ class Office:
         for table in re.findall(r"<table.*?</table>", page, re.S):
             head, *rows = [[html.unescape(re.sub("<[^>]*>", "", cell)).strip() for cell in re.split(r"<t[dh]\b[^>]*>", row)[1:]]
                            for row in re.split(r"<tr\b[^>]*>", table)[1:]]
-            if "Prompts" in head and "<tfoot" in table:
-                at = head.index("Prompts")
+            if "Eligible" in head and "<tfoot" in table:
+                at = head.index("Eligible")
                 *rows, total = [[int(cell.replace(",", "")) for cell in row[at:at + 5]] for row in rows if len(row) == len(head)]
                 same("tables that add up", [sum(column) for column in zip(*rows)], total, path)
                 assert all(row[0] == sum(row[1:]) for row in rows), (path, rows)

@@ -172,7 +172,7 @@ def wording():
     order.post("/again", meant0="US.ABD")
     line = order.take(choice0="accept")
     check("the HIS finds its own line again", (line["given"], line["action"], len(order.left["lines"])) == ("B超", "drop", 1), order.left)
-    for patient, words in (6, "All normal"), (7, "Others normal"), (8, "Normal as far as rated"):
+    for patient, words in (6, "All normal"), (7, "Others normal"), (8, "Rated values normal"):
         summaries = re.findall('"ok v">(.*?)<', Order(patient, "肝功能").text)
         check(f"the summary is {words}", summaries == [words], summaries)
 

@@ -146,15 +146,15 @@ def text(rows, charset):
 
 
 def adds_up(page, label, report):
-    """Each row's states add up to its prompts, the rows to the total, and that is the audit's."""
+    """Each row's states add up to its eligible items, the rows to the total, and that is the audit's."""
     *rows, total = page.rows(label)
-    states = "Heeded", "Justified", "Improper", "Unrecorded"
+    states = "Recognized", "Justified", "Improper", "Unrecorded"
     assert rows, label
     for row in rows:
-        assert sum(number(row[s]) for s in states) == number(row["Prompts"]), (label, row)
-    for column in {*states, "Prompts", "Saved, yuan"} & total.keys():
+        assert sum(number(row[s]) for s in states) == number(row["Eligible"]), (label, row)
+    for column in {*states, "Eligible", "Saved, yuan"} & total.keys():
         assert sum(number(row[column]) for row in rows) == number(total[column]), (label, column)
-    assert (number(total["Prompts"]), number(total["Heeded"])) == (report["prompts"], report["heeded"]), (label, total, report)
+    assert (number(total["Eligible"]), number(total["Recognized"])) == (report["prompts"], report["heeded"]), (label, total, report)
 
 
 def opens_cases(office, page):
@@ -178,14 +178,14 @@ def uploads(affairs):
              ["03.01", "二病区"], ["A7", "检验"], ["05", ""]]
     for data in text(names, "utf-8-sig"), text(names, "gbk"), xls(names), xlsx([["本院科室"], *names, ["合计", 11]]):
         page = affairs.upload("tables/x.departments", data)
-        assert "Of 11 rows, 8 were taken, 1 were merged with another row, and 2 were refused" in page.text, page.text
+        assert "Of 11 rows, 8 were accepted, 1 were merged with another row, and 2 were refused" in page.text, page.text
         assert [row["Content"].split() for row in page.rows("Refused rows")] == [["A7", "检验"], ["05"]]
     assert "1 row not read" in page.text
     staff = [["工号", "姓名", "科室"], *([1001 + i, f"{(MARKUP, FORMULA, '医师')[min(i, 2)]}{i}", "内科"] for i in range(32)), [7, "甲"], [7, "乙"]]
-    assert "Of 34 rows, 32 were taken, 0 were merged with another row, and 2 were refused" in affairs.upload("tables/x.physicians", xlsx(staff)).text
+    assert "Of 34 rows, 32 were accepted, 0 were merged with another row, and 2 were refused" in affairs.upload("tables/x.physicians", xlsx(staff)).text
     prices = [["项目名称", "单价（元）"], ["血清钾测定", 4.5], ["肌酐", "6元"], ["CT胸部平扫", "¥1,200.00"], ["DR.CHEST", 62],
               ["血常规", 15], ["床位费", 40], ["葡萄糖", "4.555"], ["尿酸", -3]]
-    assert "Of 8 rows, 4 were taken, 0 were merged with another row, and 4 were refused" in affairs.upload("tables/x.prices", xls(prices)).text
+    assert "Of 8 rows, 4 were accepted, 0 were merged with another row, and 4 were refused" in affairs.upload("tables/x.prices", xls(prices)).text
     for bad in b"\x00\x01\x02\xff", xlsx(prices)[:900], "a,b\n1,2\n".encode(), "项目名称,单价（万元）\n钾,1\n".encode(), "项目名称,单价\n床位费,1\n".encode():
         affairs.upload("tables/x.prices", bad, 422)
     assert "价格" in affairs.upload("tables/x.prices", "项目名称,三级医院\n钾,1\n".encode(), 422).text
@@ -203,7 +203,7 @@ def figures(affairs, month):
     counted, page = report("h4", month)["h4"], affairs.get("")
     for label in "By department", "By physician", "By item":
         adds_up(page, label, counted)
-    assert f"{counted['heeded']:,} heeded ÷ {counted['prompts']:,} prompts" in page.text
+    assert f"{counted['heeded']:,} of {counted['prompts']:,} eligible items were recognized" in page.text
     book = affairs.book(f"month/{month}/xlsx")
     by_code = {row[1]: (row[4], row[5]) for row in book["Department"][2:-1]}
     assert by_code == {k[3:]: (r["prompts"], r["heeded"]) for k, r in report("h4", month, "--by", "department").items() if k != "all"}
@@ -266,10 +266,10 @@ def region(commission, month, form):
     counted, page = report("regulator", month), commission.get("")
     adds_up(page, "By hospital", counted["all"])
     adds_up(page, "By item", counted["all"])
-    assert "No money is shown" in page.text and "yuan" not in page.text
+    assert "Savings need a price list" in page.text and "yuan" not in page.text
     for row in page.rows("By hospital")[:-1]:
         own = counted["h" + row["Hospital"].split()[1]]
-        assert (number(row["Prompts"]), number(row["Heeded"])) == (own["prompts"], own["heeded"])
+        assert (number(row["Eligible"]), number(row["Recognized"])) == (own["prompts"], own["heeded"])
         assert ("clearly below" in row["Hospital"]) == (own["by_prompt"] <= counted["all"]["by_prompt"] - 15), (row, own)
     assert re.search(r"of 4 hospitals,\s+\d clearly below", page.text) and "Newly found" in page.text
     commission.upload(f"form/{month}", form, hospital="h4", do="received")
@@ -290,7 +290,7 @@ def region(commission, month, form):
     assert "examinations were repeated against the rules" not in commission.get(f"ledger/{month}").text
 
     pages = [page, *opens_cases(commission, page), *map(commission.get, ("audit", "members", "form", "notice", "ledger", f"notice/{month}/h.h4"))]
-    assert all("Counted up to" in one.text for one in pages)
+    assert all("are counted up to" in one.text for one in pages)
     books = [commission.book(f"{path}/{month}/xlsx") for path in ("month", "cases", "form", "ledger")]
     assert "incomplete" not in str(books)
     names = re.compile(r"Ordering physician|Visit code|/p\.|医师\d")
@@ -301,12 +301,12 @@ def region(commission, month, form):
 
 def incomplete(month):
     """A node that is no auditor has one log of four, and its downloads say so."""
-    commission, said = Office("h4", "commission"), "which are in no figure: 3."
+    commission, said = Office("h4", "commission"), "not on this node: 3. The figures leave them out."
     for path in "", f"notice/{month}/html":
         assert said in commission.get(path).text, path
     assert "of 4 hospitals, 3 have too few cases to be ranked" in commission.get("").text
-    assert "in no figure: 1." in commission.get(f"notice/{month}/h.h2/html").text
-    assert "in no figure" not in commission.get(f"notice/{month}/h.h4/html").text
+    assert "not on this node: 1." in commission.get(f"notice/{month}/h.h2/html").text
+    assert not re.search("figures (leave|may lack)", commission.get(f"notice/{month}/h.h4/html").text)
     for path in f"month/{month}", f"form/{month}", f"cases/{month}", f"by/{month}/item":
         first, *_, last = commission.book(f"{path}/xlsx").values()
         assert "incomplete" in first[0][0] and said in last[2][0], path
@@ -320,7 +320,7 @@ def main():
     if sys.argv[1] == "edit":
         page = affairs.get("")
         month = re.search(r"/cases/(\d{4}-\d\d)", page.html)[1]
-        assert "No money is shown" in page.text and "yuan" not in page.text and "Upload the names" in page.text
+        assert "Savings need a price list" in page.text and "yuan" not in page.text and "Upload the names" in page.text
         assert "so there is no rate" in affairs.get("month/2001-01").text
         for path in "/commission", f"cases/{month}/h.h2", f"cases/{month}/s.99", "month/2026-13/x/y", f"ledger/{month}/x.none":
             affairs.get(path, 404)

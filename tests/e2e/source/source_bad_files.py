@@ -51,6 +51,6 @@ until("the death is reported", lambda: "died" in notices())
 until("the later file is published", lambda: poll_now() or "1 file that could not be imported" in str(net.todo("h1")))
 assert net.values(second) == ["4.1"] and not net.values(first)
 (inbox / "1.csv").chmod(0o644)
-until("the task ends", lambda: poll_now() or "could not be imported" not in str(net.todo("h1")))
+until("the task ends", lambda: poll_now() or "that could not be imported" not in str(net.todo("h1")))
 assert net.values(first) == ["4.1"] and notices() == "[]"
 assert "1.csv" not in pathlib.Path(net.home("h1"), "serve.log").read_text(), "the name of a file may name a patient"

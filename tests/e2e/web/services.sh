@@ -94,7 +94,7 @@ out_has "too short for an id"
 form quarantine "do=drop&id=$id"
 out_has "1 record dropped"
 page "$url/quarantine"
-out_has "All messages were taken in."
+out_has "All messages were imported."
 
 expect 0 --home "$A/h1" --json status
 read -r network member < <(python3 -c 'import json, sys
@@ -105,7 +105,7 @@ out_has "Charter: in order"
 page "$url/state"
 grep -q "<pre>[^<]" "$work/out" || fail "the state has no report for engineers"
 page "$url/doubts"
-out_has "No result is in doubt."
+out_has "No result is disputed."
 form doubts "doubt=none&note="
 out_has "class=alert"
 

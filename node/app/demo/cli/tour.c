@@ -162,8 +162,8 @@ tour_found(struct stage *s)
                  json_text(joined, "fingerprint"));
         json_decref(joined);
     }
-    stage_tell(s, _("Each hospital answers with huren join. The official compares a "
-                    "fingerprint by telephone, and approves."));
+    stage_tell(s, _("Each hospital applies with huren join. The official checks its "
+                    "fingerprint by telephone, and admits it."));
     stage_prepare(s, AUTHORITY, ARGS("network", "approve", heard[H1], heard[H2], heard[H3]));
     stage_write(s, "quality.csv", demo_quality_passed);
     json_decref(stage_ask(s, AUTHORITY, ARGS("network", "quality", "quality.csv")));
@@ -214,8 +214,8 @@ tour_work(struct stage *s)
     stage_heading(s, _("2. Two hospitals publish what their laboratory systems send"));
     publish(s, H1, "h1.hl7", demo_results_h1);
     publish(s, H2, "h2.hl7", demo_results_h2);
-    stage_tell(s, _("The others receive an index of pseudonyms, and cosign it. The reports "
-                    "stay where they were made."));
+    stage_tell(s, _("The other nodes receive and cosign an index without names. Each report "
+                    "stays at its own hospital."));
     await_log(s, H1, H3, has_witnessed);
     await_log(s, H2, H3, has_witnessed);
 
@@ -228,8 +228,8 @@ tour_work(struct stage *s)
     stage_expect(s, "141 mmol/L");
     stage_expect(s, "1.12 mmol/L");
     stage_expect(s, "建议复查");
-    stage_tell(s, _("The newest values are preselected, but not the phosphate: its laboratory "
-                    "advises a repeat."));
+    stage_tell(s, _("Huren preselects the newest values, except the phosphate, whose "
+                    "laboratory advises a repeat."));
     recognize(s, "4.7 mmol/L", true);
 
     stage_heading(s,
@@ -269,7 +269,7 @@ tour_work(struct stage *s)
     stage_expect(s, "6.4 10*9/L");
     stage_expect(s, words_english() ? "[ ] HGB" : "[ ] 血红蛋白");
 
-    stage_heading(s, _("8. While h2 is down, a look-up says so instead of \"none\""));
+    stage_heading(s, _("8. While h2 is down, a look-up warns that its results may be missing"));
     stage_stop(s, H2);
     stage_show(s, H3, CLI_TROUBLE,
                ARGS(ORDER(words_english() ? "Chest CT, plain" : "胸部CT平扫")));
@@ -328,7 +328,7 @@ tour_database(struct stage *s)
 void
 tour_clinics(struct stage *s)
 {
-    stage_heading(s, _("10. h1 hosts two clinics, and one sees what the other has published"));
+    stage_heading(s, _("10. h1 hosts two clinics, and one looks up a result of the other"));
     publish(s, H1, "clinics.csv", demo_results_clinics);
     await_log(s, H1, H1, has_entries);
     stage_show(
@@ -389,18 +389,18 @@ static const struct person {
     enum stage_node node;
     const char *roles, *page, *title, *question;
 } people[] = {
-    {H3, "doctor", "/", N_("Doctor"),
+    {H3, "doctor", "/", N_("Physician"),
      N_("Tian Xiulan has diabetes, and a cough and fever. Other hospitals examined "
         "her yesterday. Which of your seven orders need not be repeated?")},
     {H3, "affairs", "/affairs", N_("Medical affairs"),
      N_("What was last month's rate, and which departments lag?")},
     {H1, "operator", "/sources", N_("Operator"),
      N_("Are all reports published? How is a laboratory connected?")},
-    {AUTHORITY, "commission", "/commission", N_("Supervisor"),
+    {AUTHORITY, "commission", "/commission", N_("Regulator"),
      N_("Which hospitals lag, and what did the audit find?")},
     {AUTHORITY, "official", "/govern/members", N_("Signing official"),
      N_("Who is in the network, and what awaits a signature?")},
-    {AUTHORITY, "commission,official", "/commission", N_("Supervisor and official"),
+    {AUTHORITY, "commission,official", "/commission", N_("Regulator and official"),
      N_("One sign-in shows the pages of both roles in one menu.")},
     {H2, "affairs,operator", "/affairs", N_("Medical affairs and operator"),
      N_("In a small hospital, one person does both jobs.")},
@@ -457,17 +457,19 @@ open_start_page(struct stage *s)
     const char *link = json_text(json_array_get(all, 0), "link");
     if (stage_is_well(s)) {
         fprintf(s->cli->out, "%.*s\n", (int)(strlen(link) - strlen("/0")), link);
-        cli_print(s->cli,
-                  "Open this address in a browser on this machine, and choose a role.\nThe "
-                  "commands that ran after the founding are in %s/tour.txt.\n",
-                  s->directory);
+        cli_print(
+            s->cli,
+            "Open this address in a browser on this machine, and choose a role.\n"
+            "The commands that the demo ran after founding the network are in %s/tour.txt.\n",
+            s->directory);
     }
 }
 
 void
 tour_pages(struct stage *s)
 {
-    stage_heading(s, _("11. Another patient's results and the offices' tables fill the pages"));
+    stage_heading(
+        s, _("11. The demo loads a second patient and the offices' tables for the pages"));
     publish(s, H1, "visitor-h1.hl7", demo_visitor_h1);
     publish(s, H2, "visitor-h2.hl7", demo_visitor_h2);
     for (enum stage_node h = H2; h <= H3; h++) {

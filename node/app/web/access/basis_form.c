@@ -30,9 +30,10 @@ static void
 put_choice(struct page *p, enum basis_kind kind)
 {
     if (kind == BASIS_CONSENT) {
-        page_html(p, "<article><h2>%s</h2><p class=note>%s</p><p class=do>",
-                  _("The patient consents"),
-                  _("It is recorded with the present time, and holds for this visit."));
+        page_html(
+            p, "<article><h2>%s</h2><p class=note>%s</p><p class=do>",
+            _("The patient consents"),
+            _("Your answer is recorded with the current time, and applies to this visit."));
         for (uint32_t how = BASIS_WRITTEN; how <= BASIS_GUARDIAN; how++) {
             page_html(p, "<button name=consent value=%s>%s</button>", basis_how_name(how),
                       basis_how_words(how));
@@ -64,7 +65,8 @@ basis_form_put(struct page *p, const struct live_session *s, const struct live_v
         json_flag(policy, "needs_basis") ? json_object_get(policy, "bases") : NULL;
     page_html(
         p, "<div class=sum><h1>%s</h1></div><p class=note>%s</p>",
-        bases == NULL ? _("Who is looking?") : _("By what right do you look at these results?"),
+        bases == NULL ? _("Who is looking?")
+                      : _("What is your legal basis for viewing these results?"),
         _("Nothing was looked up yet. The network's policy requires this statement; it is "
           "logged, and the patient can see it."));
     if (json_has_text(v->answer->basis_form, "why")) {

@@ -26,7 +26,7 @@ put_search(struct page *p, const struct live_session *s)
         p,
         "<label>%s<input name=number required maxlength=64 "
         "autocomplete=off spellcheck=false></label><button class=main>%s</button></form></div>",
-        _("Its number"), _("Show"));
+        _("Document number"), _("Show"));
 }
 
 void
@@ -42,7 +42,8 @@ static void
 put_state(struct page *p, const json_t *state)
 {
     if (json_flag(state, "opted_out")) {
-        page_html(p, "%s", _("The patient refuses that this hospital shares results, since "));
+        page_html(p, "%s",
+                  _("The patient has refused the sharing of this hospital's results since "));
         html_time(p, json_text(state, "since"));
     } else {
         page_html(p, "%s", _("This hospital shares the patient's results within the network."));
@@ -102,7 +103,7 @@ put_choice(struct page *p, const struct turn *t, const struct whom *w, const jso
     page_html(p, " %s</p>",
               json_number(state, "clinics") > 0
                   ? _("It was recorded for the hosted clinics too.")
-                  : _("This holds for this hospital only."));
+                  : _("This applies to this hospital only."));
     put_waiting(p, state);
     html_other_hosts(p, state);
     if (json_number(state, "copied") > 0) {

@@ -88,7 +88,7 @@ emergencies_get(struct turn *t)
                   _("No emergency access waits for review."));
     }
     if (count > open) {
-        page_html(&p, "<h2>%s</h2>", _("The newest that were reviewed"));
+        page_html(&p, "<h2>%s</h2>", _("Recently reviewed"));
         put_head(&p);
         for (size_t i = count; i > open && count - i < REVIEWED_SHOWN; i--) {
             put_row(&p, json_array_get(list, i - 1), false);

@@ -19,11 +19,11 @@ report_form(struct turn *t)
               "<label>%s<input name=number required maxlength=64 "
               "autocomplete=off></label><label>%s<input name=report required maxlength=200 "
               "autocomplete=off></label>",
-              _("Its number"), _("Number of the report"));
+              _("Document number"), _("Report number"));
     page_html(&p,
               "<label class=tick><input type=checkbox name=slip value=1 checked> "
               "%s</label><button class=main>%s</button></form>",
-              _("With the codes by which other hospitals check it"), _("Print a report"));
+              _("Add the QR codes with which other hospitals verify it"), _("Print a report"));
     turn_page(t, &p);
 }
 

@@ -162,7 +162,7 @@ obstacle_of(const json_t *entry)
 {
     switch (json_number(json_object_get(entry, "view"), "obstacle")) {
     case ENTRY_UNREVIEWED:
-        return _("It is not reviewed yet. Upload it again afterwards.");
+        return _("This report has not been reviewed. Upload it again after the review.");
     case ENTRY_NEEDS_HOST:
         return _("The table has a new column or code. Ask the IT department to confirm it.");
     case ENTRY_UNREADABLE:
@@ -281,15 +281,15 @@ put_table(struct page *p, const struct turn *t, const struct sheet_of_day *s)
     if (s->counts[ROW_WRONG] + s->counts[ROW_READY] > 0) {
         page_html(p, "<tr class=group><td colspan=7>%s<span class=s>%s</span>",
                   _("Not yet published"),
-                  _("Correct the yellow ones here; they stay until you do"));
+                  _("Correct the yellow reports here; they wait on this page until you do"));
     }
     for (enum row_state state = ROW_WRONG; state < ROW_HIDDEN; state++) {
         if (state == ROW_PUBLISHED && s->counts[state] > 0) {
             page_html(p, "<tr class=group><td colspan=7>%s<span class=s>%s</span>",
                       _("Now published"),
                       s->by_drive
-                          ? _("Hospitals without a line see them once the USB drive has "
-                              "arrived; click a test to correct it")
+                          ? _("Offline hospitals see them once the USB drive has arrived; "
+                              "click a test to correct it")
                           : _("Other hospitals can see them; click a test to correct it"));
             if (s->by_drive && t->token.member[0] == '\0') {
                 page_html(p, " <a class=\"btn small\" href=/drive>%s</a>", _("Drive exchange"));

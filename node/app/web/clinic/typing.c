@@ -148,7 +148,7 @@ typing_put_form(struct page *p, const struct turn *t, const json_t *entries, con
     page_html(p,
               "<form class=\"card side\" id=typing method=post action=/today/type "
               "autocomplete=off><div class=hd><h2>%s</h2><span class=s>%s</span></div>",
-              _("Type results"), _("Leave empty what was not done"));
+              _("Type results"), _("Leave a test empty if it was not done"));
     html_proof(p, t->session);
     page_html(p,
               "<div class=fields><label>%s<input name=patient required "
@@ -168,7 +168,7 @@ typing_put_form(struct page *p, const struct turn *t, const json_t *entries, con
     for (size_t i = 0; i < PANELS; i++) {
         page_html(p, "<tbody data-panel=%zu%s>", i, i == 0 ? "" : " hidden");
         if (panels[i].specimen[0] == '\0') {
-            put_words(p, panels[i].items[0], ".findings", _("What was seen"));
+            put_words(p, panels[i].items[0], ".findings", _("Findings"));
             put_words(p, panels[i].items[0], ".impression", _("Conclusion of the report"));
             continue;
         }

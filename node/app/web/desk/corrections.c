@@ -176,10 +176,10 @@ get_page(struct turn *t)
     t->session->unread_recalls = 0; /* This page needs no banner. */
     turn_begin(t, &p, _("Corrections of values that you accepted"));
     if (is_typed(t)) {
-        page_html(
-            &p, "<p class=tell>%s</p>",
-            _("A shared token shows only corrections of values that were looked up with it. "
-              "For the others, sign in with your own account, or ask the IT department."));
+        page_html(&p, "<p class=tell>%s</p>",
+                  _("A shared token shows only the corrections of values that were looked up "
+                    "with that token. For the others, sign in with your own account, or ask "
+                    "the IT department."));
     } else if (json_object_size(unread) == 0) {
         page_html(&p, "<p class=done>%s</p>", _("You have no unread correction."));
     }

@@ -83,7 +83,7 @@ desk_ask(struct page *p, const struct live_session *s, const json_t *asked)
     page_html(p,
               "<label class=short>%s<input name=number required maxlength=64 "
               "autocomplete=off spellcheck=false%s value=\"%s\"></label>",
-              _("Its number"),
+              _("Document number"),
               asked == NULL || json_text(asked, "number")[0] != '\0' ? " autofocus" : "",
               json_text(asked, "number"));
     desk_field(p, _("Name of the patient"), "name=name maxlength=100",
@@ -91,8 +91,8 @@ desk_ask(struct page *p, const struct live_session *s, const json_t *asked)
     page_html(p,
               "<label class=long>%s<input name=items maxlength=2000 autocomplete=off "
               "placeholder=\"%s\" value=\"%s\"></label>",
-              _("Examinations to be ordered"),
-              _("as in the order: CBC, potassium, chest CT; empty: all reports"),
+              _("Examinations to order"),
+              _("such as CBC, potassium, chest CT; leave empty to see all reports"),
               json_text(asked, "items"));
     desk_tick(p, _("Inpatient"), "inpatient", json_says(asked, "encounter", "inpatient"));
     page_html(p, "<button class=main>%s</button>", _("Look up"));

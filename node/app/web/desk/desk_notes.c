@@ -213,7 +213,7 @@ whether_ordered(const struct desk *d, const struct order_row *r)
         return _("You accepted this value, so the test is not repeated.");
     }
     const char *test = result_is_other_assay(r->result) ? r->item : r->asked;
-    return lines_order(d->lines, test) ? _("This order has the test.") : "";
+    return lines_order(d->lines, test) ? _("Your order includes this test.") : "";
 }
 
 /* Write one banner for the values that count_alarms counts. */
@@ -360,7 +360,8 @@ desk_notes(const struct desk *d)
     if (d->a->reported_name[0] != '\0' &&
         !d->printed) { /* Only it reveals a mistyped number. */
         page_html(d->p, "<p class=\"tell info\">");
-        page_html(d->p, _("The reports are of %s. Is this your patient?"), d->a->reported_name);
+        page_html(d->p, _("The name on the reports is %s. Is this your patient?"),
+                  d->a->reported_name);
         page_html(d->p, "</p>");
     }
 }
@@ -387,10 +388,10 @@ desk_scope(const struct desk *d)
     const Hr__Answer__Scope *s = d->a->lookup->scope;
     struct phrase out = {""};
     if (s != NULL) {
-        plural_snprintf(
-            out.text, sizeof out.text,
-            _("Searched: the last %u days in the network %s, at %u of %u other hospitals."),
-            s->days, s->network, s->searched, s->hospitals);
+        plural_snprintf(out.text, sizeof out.text,
+                        _("Huren searched the last %u days in the network %s, at %u of %u "
+                          "other hospitals."),
+                        s->days, s->network, s->searched, s->hospitals);
     }
     return out;
 }
@@ -399,6 +400,6 @@ const char *
 desk_whose_limits(const struct desk *d)
 {
     return strcmp(d->a->lookup->clinical_table, "network") == 0
-               ? _("Critical limits and time limits: the network's own table.")
-               : _("Critical limits and time limits: the built-in table.");
+               ? _("Critical limits and time limits come from the network's own table.")
+               : _("Critical limits and time limits come from Huren's built-in table.");
 }

@@ -241,10 +241,10 @@ put_viewer(struct page *p, const Hr__Answer__Row *row)
             url, _("Open the images"));
     }
     if (row->viewer_code[0] != '\0') {
-        page_html(p, "<span>%s%s</span> ", _("to be typed in there: "), row->viewer_code);
+        page_html(p, "<span>%s%s</span> ", _("enter this when asked: "), row->viewer_code);
     }
     if (row->viewer_ended[0] != '\0') {
-        page_html(p, "<span>%s%s</span> ", _("the link to the images ended with "),
+        page_html(p, "<span>%s%s</span> ", _("the link to the images was valid until "),
                   row->viewer_ended);
     }
 }

@@ -46,11 +46,11 @@ put_sum(const struct desk *d, const struct flow *f)
     page_html(d->p, "<div class=sum><h1>");
     if (critical > 0) {
         page_html(d->p, "<span class=bad>");
-        page_html(d->p, _("Critical values in %zu tests: see to them first"), critical);
+        page_html(d->p, _("Critical values in %zu tests: attend to them first"), critical);
         page_html(d->p, "</span> ");
     }
     if (f->line_count + f->text_count > 0) {
-        page_html(d->p, _("%zu laboratory tests, %zu reports in words"), f->line_count,
+        page_html(d->p, _("%zu laboratory tests, %zu other reports"), f->line_count,
                   f->text_count);
     } else {
         page_html(d->p, "%s",
@@ -69,8 +69,7 @@ put_sum(const struct desk *d, const struct flow *f)
     page_html(d->p,
               "<input type=text name=items maxlength=2000 autocomplete=off aria-label=\"%s\" "
               "placeholder=\"%s\"><button class=main>%s</button></div>",
-              _("Examinations to be ordered"), _("Examinations to be ordered"),
-              _("Go to the order"));
+              _("Examinations to order"), _("Examinations to order"), _("Go to the order"));
 }
 
 /* ---- reports that were not read ---- */
@@ -240,8 +239,8 @@ desk_patient(const struct desk *d)
     }
     page_html(d->p, "</div>");
     desk_footnotes(d);
-    page_html(d->p, "<p class=s>%s %s</p></div></form>", desk_scope(d).text,
-              _("This look-up is logged. Whether a result is recognized is decided when you "
-                "order."));
+    page_html(
+        d->p, "<p class=s>%s %s</p></div></form>", desk_scope(d).text,
+        _("This look-up is logged. You decide whether to accept a result when you order."));
     flow_free(&f);
 }

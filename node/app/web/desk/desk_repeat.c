@@ -52,7 +52,7 @@ void
 desk_signer_field(const struct desk *d, const char *chosen, const char *signer)
 {
     page_html(d->p, "<select aria-label=\"%s\" name=title><option value=\"\">%s",
-              _("Title of who signs"), _("Title of who signs"));
+              _("Signer's title"), _("Signer's title"));
     desk_signing_titles(d->p, chosen);
     page_html(d->p,
               "<input type=text name=signer size=15 maxlength=21 aria-label=\"%s\" "
@@ -116,7 +116,7 @@ void
 desk_reason_fields(const struct desk *d, const struct order_row *r, const struct line *l)
 {
     page_html(d->p, "<select");
-    put_name(d->p, "code", l, _("Why it is repeated"));
+    put_name(d->p, "code", l, _("Reason for the repeat"));
     const enum cause cause = l == NULL ? offer_decide(r->causes)->cause : l->cause;
     const char *advice = advice_code(cause);
     page_html(d->p, ">");
@@ -160,7 +160,7 @@ desk_bulk_fields(const struct desk *d)
     if (unwarned > 0) {
         page_html(d->p, "<button formnovalidate formaction=\"%s/unwarned\">", d->s->base);
         page_html(d->p,
-                  takes_abnormal ? _("Accept %zu rows, with abnormal values")
+                  takes_abnormal ? _("Accept %zu rows, including abnormal values")
                                  : _("Accept %zu rows without a warning"),
                   unwarned);
         page_html(d->p, "</button>");

@@ -31,7 +31,7 @@ put_study(struct page *p, const struct order_row *r)
              r->details->accession[0] != '\0' ? r->details->accession : r->details->study_uid);
 
     if (images != NULL) {
-        page_html(p, "<span>%s%s%s%s</span> ", _("made anew from images of "),
+        page_html(p, "<span>%s%s%s%s</span> ", _("a new reading of images from "),
                   images->issuer_name, _(", report "), images->report_id);
     }
 }
@@ -181,13 +181,15 @@ put_why(struct page *p, const struct order_row *r)
     put_duties(p, r, false, _("If the examination is repeated"));
     page_html(p, "<p class=note>");
     if (cosigned != NULL && cosigned->of == 0) {
-        page_html(
-            p, _("Signed log of the issuer: entry %lld, in a network without other witnesses."),
-            r->leaf);
+        page_html(p,
+                  _("This is entry %lld of the issuer's signed log. The network has no other "
+                    "witnesses."),
+                  r->leaf);
     } else if (cosigned != NULL) {
-        page_html(
-            p, _("Signed log of the issuer: entry %lld, cosigned by %lld of %lld witnesses."),
-            r->leaf, (long long)cosigned->by, (long long)cosigned->of);
+        page_html(p,
+                  _("This is entry %lld of the issuer's signed log, cosigned by %lld of %lld "
+                    "witnesses."),
+                  r->leaf, (long long)cosigned->by, (long long)cosigned->of);
     }
     page_html(p, "%s%s</p></details>", _(" Decision "), r->decision);
 }
@@ -215,7 +217,7 @@ desk_grounds(const struct desk *d)
 {
     json_auto_t *seen = json_object();
     begin_article(d);
-    page_html(d->p, "<h1>%s</h1>", _("Grounds"));
+    page_html(d->p, "<h1>%s</h1>", _("Rules"));
     basis_line_put(d->p, d->a->lookup->basis);
     page_html(d->p, "<ul><li>%s", desk_whose_limits(d));
     ROWS_EACH (r, d->a->results) {

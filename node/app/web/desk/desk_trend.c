@@ -206,7 +206,7 @@ desk_history(const struct desk *d, const struct order_row *r)
     size_t count = collect(d, r, &points);
     if (count > 1) {
         struct desk_axis axis = desk_axis(d->a);
-        page_html(d->p, "<section class=history><h2>%s</h2>", _("Course"));
+        page_html(d->p, "<section class=history><h2>%s</h2>", _("Trend"));
         desk_trend(d, &axis, r);
         page_html(d->p, "<table><thead><tr><th>%s<th>%s<th>%s<th>%s</thead>", _("Sampled"),
                   _("Result"), _("Reference"), _("Hospital"));
@@ -239,7 +239,7 @@ desk_history(const struct desk *d, const struct order_row *r)
         is_cut |= item->older_left_out + item->unread > 0 && strcmp(item->item, r->asked) == 0;
     }
     if (is_cut) {
-        page_html(d->p, "<p class=s>%s", _("This course has only the latest results."));
+        page_html(d->p, "<p class=s>%s", _("This trend shows only the latest results."));
         if (!d->v->unordered) {
             desk_button(d, "/all", 0, _("All reports"));
         }

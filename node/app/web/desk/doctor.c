@@ -316,7 +316,7 @@ find_view(struct turn *t)
     char id[LIVE_ID_CHARS];
     struct live_view *v = live_view_find(t->session, turn_field(t, "view", id, sizeof id));
     if (v == NULL) {
-        turn_say(t, 404, _("This answer is no longer kept. Look up again."));
+        turn_say(t, 404, _("This look-up has expired. Look up the patient again."));
     } else {
         snprintf(t->back, sizeof t->back, "/lookup/%s", v->id);
     }
@@ -532,7 +532,7 @@ get_lookup(struct turn *t, const char *path)
     const bool exists =
         part[0] == '\0' || printed || is_chart || of_result || strcmp(part, "/grounds") == 0;
     if (v == NULL || !exists) {
-        turn_say(t, 404, _("This answer is no longer kept. Look up again."));
+        turn_say(t, 404, _("This look-up has expired. Look up the patient again."));
         return;
     }
     v = doctor_refresh_page(t, v);
@@ -604,7 +604,7 @@ doctor_open(struct turn *t, const char *id)
     if (l == NULL || !gate_id(t, l->token) || (l->question == NULL && opened == NULL)) {
         turn_say(
             t, 404,
-            _("This page has ended. Open it again from the order in the hospital's system."));
+            _("This page has expired. Open it again from the order in the hospital's system."));
         return;
     }
     if (opened != NULL) { /* a second click */
@@ -642,11 +642,12 @@ doctor_ended(struct turn *t)
     struct page p = {0};
     t->a->status = 404;
     turn_begin(t, &p, _("Results of other hospitals"));
-    page_html(&p, "<p class=alert>%s</p>",
-              _("This page has ended. Open it again from the order in the hospital's system."));
+    page_html(
+        &p, "<p class=alert>%s</p>",
+        _("This page has expired. Open it again from the order in the hospital's system."));
     if (t->q->post && turn_field(t, "note", note, sizeof note)[0] != '\0') {
         page_html(&p, "<label>%s<textarea readonly rows=4>%s</textarea></label>",
-                  _("What you typed, to be copied"), note);
+                  _("What you typed (you can copy it)"), note);
     }
     turn_page(t, &p);
 }

@@ -93,7 +93,7 @@ fee_json(const struct line *l)
         return NULL;
     }
     return json_pack("{s:s,s:s,s:b}", "name", "院内会诊费", "condition",
-                     _("It may be charged only if the examining department takes part."),
+                     _("A fee may be charged only if the examining department takes part."),
                      "applies", applies);
 }
 

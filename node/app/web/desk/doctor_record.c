@@ -446,7 +446,7 @@ why_undecidable(const struct order_model *all, const struct order_row *seen,
     }
     return lines_contradiction(all, now) == NULL
                ? NULL
-               : _("This report is not of what was ordered, so nothing was recorded.");
+               : _("This report does not match the order, so nothing was recorded.");
 }
 
 static void

@@ -23,7 +23,7 @@ doubt_form(struct page *p, const struct live_session *s, const struct live_view 
     page_html(p,
               "<details class=again><summary class=btn>%s</summary><form method=post "
               "action=\"%s/doubt\">",
-              _("Is it wrong? ..."), s->base);
+              _("Dispute this result ..."), s->base);
     html_proof(p, s);
     page_html(p,
               "<input type=hidden name=view value=%s><input type=hidden name=decision "
@@ -36,7 +36,7 @@ doubt_form(struct page *p, const struct live_session *s, const struct live_view 
               "</select></label><label>%s<input type=text name=note maxlength=500 "
               "autocomplete=off></label>"
               "<button>%s</button></form></details>",
-              _("Note for its issuer"), _("Tell its issuer"));
+              _("Note to the issuing hospital"), _("Send the dispute"));
 }
 
 /* Note in the answer that is shown that this hospital doubts the result. */
@@ -44,12 +44,13 @@ static void
 note_doubt(struct live_view *v, const char *decision, const char *reason, bool issuer_left)
 {
     size_t result = order_answer_find(v->answer, decision);
-    json_t *text =
-        json_sprintf("%s%s",
-                     issuer_left ? _("This hospital doubts the result. Its issuer has left the "
-                                     "network, so tell it by telephone: ")
-                                 : _("This hospital doubts the result and told its issuer: "),
-                     doubt_reason_words(doubt_reason_find(reason)));
+    json_t *text = json_sprintf(
+        "%s%s",
+        issuer_left
+            ? _("This hospital disputes the result. The issuing hospital has left the network, "
+                "so tell it by telephone: ")
+            : _("This hospital has disputed the result, and told the issuing hospital: "),
+        doubt_reason_words(doubt_reason_find(reason)));
     order_answer_object(v->answer, result, CAVEAT_KIND_doubted,
                         text == NULL ? reason : json_string_value(text));
     doctor_forget_choice(v, result);

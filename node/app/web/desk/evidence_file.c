@@ -15,7 +15,7 @@ evidence_file_get(struct turn *t, const char *path)
     const struct live_view *v = live_view_find(t->session, id);
     const size_t row = path[length] == '/' ? strtoul(path + length + 1, NULL, 10) : SIZE_MAX;
     if (v == NULL || row >= v->answer->told.answer->n_results) {
-        turn_say(t, 404, _("This answer is no longer kept. Look up again."));
+        turn_say(t, 404, _("This look-up has expired. Look up the patient again."));
         return;
     }
     const Hr__Answer__Result *result = v->answer->told.answer->results[row];

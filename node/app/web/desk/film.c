@@ -21,7 +21,7 @@ find_result(struct turn *t, const char *view, size_t row)
     const struct live_view *v = live_view_find(t->session, view);
     const Hr__Answer__Lookup *a = v == NULL ? NULL : v->answer->told.answer;
     if (a == NULL || row >= a->n_results || a->results[row]->row == NULL) {
-        turn_say(t, 404, _("This answer is no longer kept. Look up again."));
+        turn_say(t, 404, _("This look-up has expired. Look up the patient again."));
         return NULL;
     }
     return a->results[row];
@@ -74,9 +74,10 @@ film_post(struct turn *t, struct live_view *v)
     } else if (t->session == NULL) {
         turn_go(t, "/");
     } else if (by_stick) {
-        say_for(t, view, 200,
-                _("The question goes with the next USB drive, and the images come with one "
-                  "after that. Then they open from this result: look up again."));
+        say_for(
+            t, view, 200,
+            _("The request leaves with the next USB drive, and the images arrive with a later "
+              "one. Then look up the patient again, and open them from this result."));
     } else {
         snprintf(row, sizeof row, "%zu", at);
         json_object_set(films, row, door);

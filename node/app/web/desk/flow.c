@@ -31,7 +31,7 @@ static const char *const groups[][2] = {
     {"infectious_serology|antigen|molecular", N_("Infections")},
     {"urine_dipstick|urine_sediment|urine_chemistry", N_("Urine tests")},
     {"", N_("Other tests")},
-    {"", N_("Further tests, as their reports name them")}};
+    {"", N_("Further tests, under the names in their reports")}};
 enum { GROUPS = sizeof groups / sizeof *groups };
 
 const char *

@@ -99,7 +99,7 @@ put_linked_value(const struct desk *d, const struct order_row *r, const struct o
     page_html(d->p, "<div class=v>");
     desk_button(d, "/result", r->index, phrase_row(d, r).text);
     if (r->superseded) {
-        page_html(d->p, "<span class=tag>%s</span>", _("Measured again since"));
+        page_html(d->p, "<span class=tag>%s</span>", _("Newer value exists"));
     } else if (r->opened && !r->result->paper) {
         (r->germ[0] != '\0' ? desk_culture : desk_value)(d, r);
         if (r->abnormal || r->side != SIDE_INSIDE || d->printed) {
@@ -155,13 +155,13 @@ put_summary(const struct desk *d, const struct line *l, const size_t counts[PLAC
         partly |= place == PLACE_BESIDE;
         current |= place == PLACE_FOLDED && !e->row->superseded;
     }
-    const char *summary = partly ? _("Normal as far as tested") : _("All normal");
+    const char *summary = partly ? _("Tested values normal") : _("All normal");
     if (!current) {
-        summary = _("Measured again since");
+        summary = _("Newer value exists");
     } else if (others) {
         summary = _("Others normal");
     } else if (unrated) {
-        summary = _("Normal as far as rated");
+        summary = _("Rated values normal");
     } else if (l->offer == OFFER_REPEAT) {
         summary = _("Normal at that time");
     }
@@ -280,7 +280,7 @@ why_beside(const struct line *l, const struct line_entry *e)
 {
     const struct order_row *r = e->row;
     if (e->role == ROLE_OFFERED) {
-        return _("another draw, accepted with this line");
+        return _("another sample, accepted with this line");
     }
     if (r->outcome == ROW_REPEATED) {
         return _("to be repeated");

@@ -116,11 +116,15 @@ put_coverage(const struct desk *d, const struct line *l)
         drops_rest |= part->goes_along && l->offer != OFFER_NOTHING;
     }
     if (l->waives) {
-        page_html(d->p, _("<p class=s>Accepting drops the whole line, and waives: %s</p>"),
-                  phrase_parts(d, l, is_uncovered).text);
+        page_html(
+            d->p,
+            _("<p class=s>Accepting removes the whole line, so these are not tested: %s</p>"),
+            phrase_parts(d, l, is_uncovered).text);
     }
     if (drops_rest) {
-        page_html(d->p, _("<p class=s>Accepting drops the panel, and covers only: %s</p>"),
+        page_html(d->p,
+                  _("<p class=s>Accepting removes the panel from the order. The results cover "
+                    "only: %s</p>"),
                   phrase_parts(d, l, is_offered).text);
     }
 }
@@ -136,13 +140,13 @@ put_specimen_field(const struct desk *d, const struct line *l)
                       " <label class=ask><input type=checkbox name=same_specimen%zu value=1%s> "
                       "%s</label>",
                       l->index, l->same_specimen ? " checked" : "",
-                      _("No new specimen was taken, so drop the line"));
+                      _("No new specimen was taken: remove this line"));
             return true;
         }
         consults |= part->offered && part->consultation;
     }
     page_html(d->p, "%s",
-              consults ? _("The consultation stays ordered, and names these reports") : "");
+              consults ? _("The consultation stays ordered, and refers to these reports") : "");
     return consults;
 }
 
@@ -375,7 +379,7 @@ desk_order(const struct desk *d)
     page_html(d->p, "<div class=sum><h1>");
     put_heading(d);
     page_html(d->p, "</h1>");
-    desk_button(d, "/grounds", 0, _("Grounds"));
+    desk_button(d, "/grounds", 0, _("Rules"));
     desk_bulk_fields(d);
     put_duties(d);
     page_html(d->p, "<button class=main>%s</button></div>", _("Confirm the choices"));

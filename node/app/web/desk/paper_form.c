@@ -53,13 +53,12 @@ paper_form_put(const struct desk *d)
     page_html(
         p, "<details class=\"paper screen\"%s><summary>%s</summary><div class=\"card fields\">",
         is_draft ? " open" : "", _("The patient brings a report on paper or film"));
-    desk_field(p, _("Hospital that issued it"), "name=hospital maxlength=200",
+    desk_field(p, _("Issuing hospital"), "name=hospital maxlength=200",
                json_text(paper, "hospital"));
-    desk_field(p, _("Day of the examination"), "name=day type=date placeholder=YYYY-MM-DD",
+    desk_field(p, _("Examination date"), "name=day type=date placeholder=YYYY-MM-DD",
                json_text(paper, "day"));
-    desk_field(p, _("Number of the report"), "name=report maxlength=64",
-               json_text(paper, "number"));
-    desk_field(p, _("Mark of recognition printed on it"), "name=mark maxlength=32", mark);
+    desk_field(p, _("Report number"), "name=report maxlength=64", json_text(paper, "number"));
+    desk_field(p, _("Recognition mark on the report"), "name=mark maxlength=32", mark);
     desk_tick(p, _("the images are at hand"), "film", json_flag(paper, "film"));
     desk_tick(p, _("it has a critical value"), "critical", json_flag(paper, "critical"));
     LINES_EACH (l, d->lines) {
@@ -160,8 +159,9 @@ paper_form_post(struct turn *t, struct live_view *v)
     if (json_object_size(json_object_get(draft, "items")) > 0) {
         json_object_set(question, "paper_form", draft);
     } else if (json_object_del(question, "paper_form") != 0) {
-        scan_refuse(asked,
-                    _("Tick the lines that the report on paper answers, or clear its fields."));
+        scan_refuse(
+            asked,
+            _("Tick the order lines that the paper report covers, or clear its fields."));
         turn_go(t, t->back);
         return;
     }

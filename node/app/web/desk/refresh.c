@@ -255,7 +255,7 @@ explain(const struct order_model *now, struct objection o)
     }
     if (o.causes == CAUSE_NONE) {
         return json_sprintf(
-            _("%s of %s was corrected, withdrawn, replaced or restricted meanwhile."),
+            _("%s of %s has since been corrected, withdrawn, replaced or restricted."),
             name.text, r->issuer_name);
     }
     if (!r->opened) {

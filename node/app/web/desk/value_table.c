@@ -123,7 +123,7 @@ desk_value_table(const struct desk *d, const struct line *l,
         desk_unit(d, r);
         page_html(d->p, " <td class=\"s interval\">%s<td class=previous>", r->reference);
         if (r->superseded) {
-            page_html(d->p, " <span class=tag>%s</span>", _("Measured again since"));
+            page_html(d->p, " <span class=tag>%s</span>", _("Newer value exists"));
         } else if (r->details->changed_from != NULL) {
             desk_change(d, r);
             looks_back = true;

@@ -153,7 +153,7 @@ put_member(struct page *p, const json_t *m, int64_t now_s)
         page_html(p, _(" <span class=s>with %s</span>"), json_string_value(clinic));
     }
     page_html(p, "<td>%s<td data-name=\"%s\">", json_text(m, "telephone"),
-              _("Its data are here up to"));
+              _("Data received up to"));
     if (known_s > 0) {
         html_unix_time(p, known_s);
     }
@@ -173,13 +173,12 @@ static void
 put_members(struct page *p, const json_t *members, int64_t now_s)
 {
     page_html(p, "<section class=card><div class=hd><h2>%s</h2><span class=s>%s",
-              _("Members without a line"),
-              _("If the server's time is wrong, have it set first: "));
+              _("Offline members"), _("If the server's time is wrong, have it set first: "));
     html_unix_time(p, now_s);
     page_html(p,
               "</span></div><div class=scroll tabindex=0><table "
               "class=stacked><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s<tbody>",
-              _("Institution"), _("Telephone"), _("Its data are here up to"),
+              _("Institution"), _("Telephone"), _("Data received up to"),
               _("It has acknowledged"), _("Punctuality"));
     JSON_EACH (m, members) {
         put_member(p, m, now_s);

@@ -35,13 +35,13 @@ put_format(struct screen *s)
     struct page *p = &s->p;
     page_html(p, "<section class=card><div class=hd><h2>%s</h2></div>", _("Format 5"));
     screen_form(s, "/govern/do");
-    page_html(
-        p,
-        "<div class=in><p>%s</p><button class=small name=do "
-        "value=format>%s</button></div></form></section>",
-        _("In format 5, only the issuer opens a report's summary, and logs that; hospitals can "
-          "also host clinics. Update all nodes first, since there is no way back."),
-        _("Check the nodes, and draft the switch"));
+    page_html(p,
+              "<div class=in><p>%s</p><button class=small name=do "
+              "value=format>%s</button></div></form></section>",
+              _("In format 5, only the issuing hospital can open a report's summary, and it "
+                "logs each opening. Hospitals can also host clinics. Upgrade all nodes first, "
+                "because the switch cannot be undone."),
+              _("Check the nodes, and draft the switch"));
 }
 
 void
@@ -54,7 +54,7 @@ access_rules_show(struct screen *s)
     page_html(&s->p, "<div class=sum><h1>%s</h1></div>",
               now->basis_required && now->user_required
                   ? _("Every look-up states its legal basis and its user")
-                  : _("A look-up need not state both its legal basis and its user"));
+                  : _("Look-ups do not have to state both a legal basis and a user"));
     screen_notice(s);
     screen_draft_card(s, &s->view->documents[CHARTER_POLICY]);
     put_rules(s);

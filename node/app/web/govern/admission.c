@@ -146,8 +146,8 @@ put_request(struct screen *s, const struct govern_hospital *h)
         page_html(p, "%s", _("Call the hospital at the number in your own directory."));
     }
     page_html(p, "</p><p class=say>%s</p><p class=code>",
-              _("Have them read out the five groups on their screen. Compare the first four, "
-                "and type the last one as you hear it:"));
+              _("Have them read out the five groups of digits on their screen. Compare the "
+                "first four, and type the last one as you hear it:"));
     for (size_t at = 0; at + 4 <= strlen(h->fingerprint); at += 5) {
         char group[5] = "";
         memcpy(group, h->fingerprint + at, 4);
@@ -182,7 +182,7 @@ put_calls(struct screen *s)
         }
     }
     page_html(p, "<details class=in%s><summary>%s</summary>", s->by_drive ? " open" : "",
-              _("A request came as a file"));
+              _("Upload a request that came as a file"));
     screen_form(s, "/govern/do");
     page_html(p,
               "<div class=fields><label>%s<input type=file name=file required></label><button "
@@ -216,7 +216,7 @@ put_applicants(struct screen *s, enum applicant_state state)
         }
         if (state == APPLICANT_APPROVED) {
             page_html(&s->p, " <button class=link name=do value=refuse>%s</button>",
-                      _("Refuse after all"));
+                      _("Refuse instead"));
         }
         page_html(&s->p, "</p></form></div>");
     }

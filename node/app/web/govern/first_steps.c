@@ -98,12 +98,12 @@ show(struct turn *t, const struct govern_view *v, const json_t *progress, const 
          _("Send each hospital its invitation. A hosted clinic need not apply."), "/govern",
          _("Invitations"), .state = STEP_OTHERS},
         {_("Check by telephone, and admit"),
-         _("Have each hospital read out the five groups of digits on its screen, which show "
-           "that the request is its own."),
+         _("Have each hospital read out the five groups of digits on its screen. They prove "
+           "that the request came from that hospital."),
          "/govern", _("Check the requests"), .state = STEP_LATER},
         {_("Enter the quality assessment"),
-         _("Upload the laboratory centre's results of this year and the last. Only items that "
-           "passed must be recognized."),
+         _("Upload the laboratory centre's quality results for this year and last year. "
+           "Hospitals must recognize an item only if it passed."),
          "/govern/quality", _("Upload the results"), .state = STEP_LATER},
         {_("Each hospital imports results"),
          _("The hospitals' IT departments do this. Physicians then see the others' results "

@@ -87,7 +87,8 @@ put_new_keys(struct screen *s, const struct govern_hospital *h)
               "<div class=fields><label>%s<input type=file name=file></label>"
               "<label>%s<input type=date name=revoked></label>"
               "<label><input type=checkbox name=keys_lost value=yes> %s</label>",
-              _("Its file \"join\""), _("If the old keys were exposed: since when"),
+              _("Its file \"join\""),
+              _("If the old keys were exposed, the date of the exposure"),
               _("The old keys are lost"));
     screen_key_fields(s);
     page_html(p, "<button class=small name=do value=edit>%s</button></div></form></details>",
@@ -121,7 +122,7 @@ static void
 put_editor(struct screen *s, const struct govern_hospital *h)
 {
     static const char *const witness[][2] = {
-        {"yes", N_("Is a witness")}, {"no", N_("Is no witness")}, {NULL}};
+        {"yes", N_("Is a witness")}, {"no", N_("Is not a witness")}, {NULL}};
     struct page *p = &s->p;
     page_html(p, "<tr class=editing id=edit><td colspan=4>");
     screen_form(s, "/govern/do");
@@ -131,7 +132,7 @@ put_editor(struct screen *s, const struct govern_hospital *h)
     if (is_hosted(h)) {
         put_hosts(s, h->host);
         page_html(p, "<label>%s<input type=date name=host_from></label>",
-                  _("If it moves: from which day"));
+                  _("If it changes host, the date of the change"));
     } else {
         put_input(p, _("Address of its node"), "addresses", h->addresses, false);
         put_choice(p, _("Witness"), "witness", h->is_witness ? "yes" : "no", witness);

@@ -115,9 +115,9 @@ static struct govern_notice
 notice_of(struct turn *t, size_t action)
 {
     if (actions[action].action == GOVERN_PUBLISH && steps_flag(t, "by_drive")) {
-        return (struct govern_notice){.needs_drive = true,
-                                      .done = _("It is published. Members without a line get "
-                                                "it only with the next USB drive.")};
+        return (struct govern_notice){
+            .needs_drive = true,
+            .done = _("It is published. Offline members get it only with the next USB drive.")};
     }
     return (struct govern_notice){.done = _(actions[action].done)};
 }

@@ -307,8 +307,8 @@ static void
 put_signers(struct page *p, const struct document_state *d)
 {
     page_html(p, "<h3>%s <small>", _("Signatures"));
-    page_html(p, _("%zu officials may sign, %zu must, %zu did"), d->signer_count, d->threshold,
-              d->signed_count);
+    page_html(p, _("officials: %zu; signatures needed: %zu; given: %zu"), d->signer_count,
+              d->threshold, d->signed_count);
     page_html(p, "</small></h3><ul class=signers>");
     for (size_t i = 0; i < d->signer_count; i++) {
         bool did = d->signers[i].has_signed;
@@ -385,7 +385,7 @@ screen_draft(struct screen *s, const struct document_state *d)
     page_html(p,
               "<p class=acts><span class=s>%s</span><button name=do "
               "value=discard>%s</button>",
-              _("Publishing cannot be taken back; a mistake needs another version."),
+              _("Publishing cannot be undone. To correct a mistake, publish another version."),
               _("Discard the draft"));
     if (ready) {
         page_html(p, "<button class=main name=do value=publish>");

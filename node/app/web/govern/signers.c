@@ -53,9 +53,10 @@ signer_form(struct screen *s, const char *leaving)
         "<label>%s<input type=password name=repeated required "
         "autocomplete=new-password></label></div><p class=s>%s</p>",
         _("The new official's name, in lower-case pinyin"),
-        _("A passphrase of that person's own choice"), _("Once more"),
-        _("The same draft signs the current and waiting documents again, and hands over the "
-          "network keys. An official who leaves need not take part while enough keys remain."));
+        _("A passphrase of that person's own choice"), _("Repeat the passphrase"),
+        _("This draft also signs the current and scheduled documents again, and hands over the "
+          "network keys. A departing official need not sign, as long as enough other officials "
+          "do."));
     screen_change_buttons(s, "successor", _("Make the key, and add to the draft"));
     if (replaces) {
         page_html(

@@ -102,7 +102,8 @@ put_owner(struct screen *s, const struct govern_table *t)
     const bool is_first = s->view->pack_count == 0;
     if (!is_first) {
         page_html(p, "<label>%s<select name=pack>", _("Rules that the list belongs to"));
-        html_option(p, "", _("Those of the network, or of the territory below"), NULL);
+        html_option(p, "", _("The network's rules, or those of the territory entered below"),
+                    NULL);
         for (size_t i = 0; i < s->view->pack_count; i++) {
             char title[TITLE_CHARS];
             html_option(p, s->view->packs[i], pack_title(s, i, title), t->pack);
@@ -110,12 +111,13 @@ put_owner(struct screen *s, const struct govern_table *t)
         page_html(p, "</select></label>");
     }
     page_html(p, "<label>%s<input name=territory value=\"%s\" placeholder=\"%s\"></label>",
-              _("Territory of a local list, as its division code"), t->territory,
+              _("Division code of the territory (for a local list)"), t->territory,
               is_first ? s->view->territory : "");
     page_html(p, "<label>%s<input name=mark value=\"%s\" placeholder=\"%s\"></label>",
-              _("Its mark on reports, for its first list"), t->mark, is_first ? "互认" : "");
-    put_field(p, _("Number of the document, required for a first list"), "text", "citation",
-              t->citation);
+              _("Recognition mark on reports (for a territory's first list)"), t->mark,
+              is_first ? "互认" : "");
+    put_field(p, _("Number of the official document (required for a first list)"), "text",
+              "citation", t->citation);
 }
 
 /* What a table may leave unsaid. */
@@ -140,8 +142,9 @@ put_settings(struct screen *s, const struct govern_table *t)
     put_field(p, _("Takes effect on (default: in a week)"), "date", "from", t->from);
     page_html(p, "<label class=tick><input type=checkbox name=announced%s> %s</label>",
               t->announced ? " checked" : "",
-              _("At once: the hospitals have had this list for 48 hours"));
-    put_field(p, _("Time limit of rows without one, such as 7d"), "text", "limit", t->limit);
+              _("Take effect immediately (the hospitals have had this list for 48 hours)"));
+    put_field(p, _("Time limit for rows that state none, such as 7d"), "text", "limit",
+              t->limit);
 }
 
 /* ---- uploading ---- */
@@ -149,16 +152,16 @@ put_settings(struct screen *s, const struct govern_table *t)
 static void
 put_clinical(struct screen *s)
 {
-    page_html(
-        &s->p,
-        "<section class=card><h2>%s</h2><p class=in>%s <a "
-        "href=\"/govern/clinical.xlsx\">%s</a> %s</p></section>",
-        _("Critical limits, units and age limits"),
-        s->view->own_clinical_table
-            ? _("The network's own clinical table applies.")
-            : _("The built-in clinical table applies. No clinician has reviewed it."),
-        _("Download the workbook."),
-        _("Have the laboratory directors correct it, and upload it here like an item list."));
+    page_html(&s->p,
+              "<section class=card><h2>%s</h2><p class=in>%s <a "
+              "href=\"/govern/clinical.xlsx\">%s</a> %s</p></section>",
+              _("Critical limits, units and age limits"),
+              s->view->own_clinical_table
+                  ? _("The network's own clinical table applies.")
+                  : _("The built-in clinical table applies. No clinician has reviewed it."),
+              _("Download the workbook."),
+              _("Have the laboratory directors correct it, and then upload it here as you "
+                "would an item list."));
 }
 
 static void
@@ -323,7 +326,7 @@ static void
 put_rows(struct screen *s, const struct review *r, enum review_fate fate, size_t number)
 {
     static const char *const titles[REVIEW_FATES] = {
-        N_("Items of the catalog"), N_("New items, which join the catalog for good"),
+        N_("Items of the catalog"), N_("New items, which join the catalog permanently"),
         N_("Not recognized"), N_("Titles, headings, notes and repeats")};
     struct page *p = &s->p;
     if (r->of[fate] == 0) {

@@ -83,8 +83,9 @@ cases_sheet(struct office *o, struct office_sheet *s, const char *what)
     s->name = what;
 }
 
+/* A workbook keeps the names that programs read. */
 static const char *
-states_name(unsigned states)
+sheet_name(unsigned states)
 {
     for (enum office_state s = 0; s < OFFICE_STATES; s++) {
         if (states == OFFICE_BIT(s)) {
@@ -95,6 +96,21 @@ states_name(unsigned states)
            : states == OFFICE_REPEATS ? _("Repeated items")
            : states == OFFICE_SAVINGS ? _("Recognized items")
                                       : _("Cases");
+}
+
+const char *
+cases_title(unsigned states)
+{
+    switch (states) {
+    case OFFICE_PROMPTS:
+        return _("Eligible");
+    case OFFICE_BIT(OFFICE_RECOGNIZED):
+        return _("Recognized");
+    case OFFICE_BIT(OFFICE_UNPROMPTED):
+        return _("Recognized voluntarily");
+    default:
+        return sheet_name(states);
+    }
 }
 
 /* A physician's page ends after a while, so medical affairs records the later signatures, until
@@ -130,7 +146,7 @@ put_case(struct office *o, const struct office_case *c, bool named)
                   office_number((uint64_t)days).text);
     }
     page_html(&o->p, "<td class=w><span class=\"tag %s\">%s</span> %s", looks[c->state],
-              office_state_name(c->state), c->names[OFFICE_REASON]);
+              cases_title(OFFICE_BIT(c->state)), c->names[OFFICE_REASON]);
     if (o->v.prices != NULL) {
         page_html(&o->p, "<td class=r>%s",
                   c->fen < 0 ? _("no price") : office_yuan((uint64_t)c->fen, true).text);
@@ -204,7 +220,7 @@ give_workbook(struct office *o)
     office_view_free(&o->v);
     o->q.room = WORKBOOK_CASES_MAX;
     if (office_fetch_figures(o, OFFICE_CASES, _("Cases"))) {
-        cases_sheet(o, &sheet, states_name(o->q.filter.states));
+        cases_sheet(o, &sheet, sheet_name(o->q.filter.states));
         office_csv_cases(&sheet.csv, &o->v, o->q.commission);
         cases_give(o, sheet.title, &sheet, 1);
     }
@@ -219,10 +235,10 @@ put_signature_form(struct office *o)
               "<div class=fields><label class=field>%s<input name=signer required "
               "maxlength=21></label><label class=field>%s<select name=title required><option "
               "value=\"\">%s",
-              _("Staff number of who signed"), _("Title of who signs"), _("Please choose"));
+              _("Signer's staff number"), _("Signer's title"), _("Please choose"));
     desk_signing_titles(&o->p, "");
     page_html(&o->p, "</label></div><p class=acts><button class=main>%s</button></p></form>",
-              _("Record the signature for the marked repeats"));
+              _("Record the signature for the ticked repeats"));
 }
 
 void
@@ -249,11 +265,11 @@ cases_post(struct office *o)
         count++;
     }
     if (count == 0) {
-        office_refuse(o, 400, _("Mark the repeats, and enter who signed them."));
+        office_refuse(o, 400, _("Tick the repeats, and enter who signed them."));
         return;
     }
     snprintf(done, sizeof done,
-             _("Signatures recorded: %zu. The list follows in about a minute."), count);
+             _("Signatures recorded: %zu. The list will show them in about a minute."), count);
     turn_begin(t, &o->p, _("Cases"));
     page_html(&o->p, "<p class=done>%s</p><p><a href=\"%p\">%s</a></p>", done,
               office_url(o, "cases", &o->q.filter, NULL).html, _("Back"));
@@ -278,14 +294,14 @@ cases_get(struct office *o)
                     office_html(o, "%s › %p%p", office_month(o->v.month).text,
                                 cases_path(o).html,
                                 office_html(o, _("%s: <span id=total>%s</span>"),
-                                            states_name(o->q.filter.states),
+                                            cases_title(o->q.filter.states),
                                             office_number(o->v.case_total).text)
                                     .html),
                     "cases",
                     office_button(o, office_url(o, "cases", &o->q.filter, "xlsx"),
                                   _("Download workbook"), false));
     office_card(o, "", _("Cases"),
-                TEXT(o->q.commission ? _("they name no patient and no physician")
+                TEXT(o->q.commission ? _("the rows name no patient or physician")
                                      : _("one row for each item ordered in a visit")),
                 breakdowns(o));
     if (o->v.case_total == 0) {

@@ -40,7 +40,7 @@ change(struct office *o)
     return office_html(o,
                        now > before   ? _("up %s points")
                        : now < before ? _("down %s points")
-                                      : _("as the month before"),
+                                      : _("same as the month before"),
                        office_tenths(abs(now - before)).text);
 }
 
@@ -52,8 +52,7 @@ put_savings(struct office *o)
     const struct markup prices = office_url(o, "tables", NULL, NULL);
     page_html(&o->p, "<div><h2>%s</h2>", _("Money saved"));
     if (o->v.prices == NULL) {
-        page_html(&o->p, "<p class=s>%s</p><p>%p</p></div>",
-                  _("No money is shown without prices."),
+        page_html(&o->p, "<p class=s>%s</p><p>%p</p></div>", _("Savings need a price list."),
                   office_link(o, prices, _("Upload a price list")).html);
         return;
     }
@@ -86,7 +85,9 @@ put_adjusted_rate(struct office *o, const struct office_row *r)
     }
     page_html(&o->p, "<div><h2>%s</h2><p><span class=big>%s</span></p><p class=s>%p</p></div>",
               _("Adjusted rate"), office_percent(office_adjusted_rate(r)).text,
-              office_html(o, _("without %s advised and %s too old; it does not rank"),
+              office_html(o,
+                          _("leaves out %s advised repeats and %s results that were too old; "
+                            "not used for ranking"),
                           office_number(r->advised_by_network).text,
                           office_number(r->count[OFFICE_GREY]).text)
                   .html);
@@ -101,7 +102,7 @@ headline_card(struct office *o)
               "<section class=\"card figures\"><div class=kpi><div><h2>%s</h2><p><span "
               "class=\"big good\">%p</span> <span class=s>%p</span></p><p class=s>%p</p></div>",
               _("Recognition rate"), office_rated(o, all, r).html, change(o).html,
-              office_html(o, _("%p heeded ÷ %p prompts"),
+              office_html(o, _("%p of %p eligible items were recognized"),
                           office_counted(o, all, r, OFFICE_BIT(OFFICE_RECOGNIZED)).html,
                           office_counted(o, all, r, OFFICE_PROMPTS).html)
                   .html);
@@ -120,20 +121,20 @@ headline_card(struct office *o)
     for (enum office_state s = 0; s < OFFICE_STATES; s++) {
         if (office_shows_state(r, s)) {
             page_html(&o->p, "<span><i class=s%s></i>%s <b>%p</b></span>",
-                      office_number(s).text, office_state_name(s),
+                      office_number(s).text, cases_title(OFFICE_BIT(s)),
                       office_counted(o, all, r, OFFICE_BIT(s)).html);
         }
     }
     page_html(
         &o->p, "</p><p class=\"s in\">%p",
-        office_html(o, _("A <b>prompt</b> is an ordered item for which another hospital has a "
-                         "result that should be recognized. An item counts once a visit. Older "
-                         "results, own results and viewing images do not count."))
+        office_html(o, _("An ordered item is <b>eligible</b> if another hospital has a result "
+                         "that should be recognized. It counts once per visit. Older results, "
+                         "the hospital's own results and viewed images do not count."))
             .html);
     if (r->count[OFFICE_UNPROMPTED] > 0) {
         page_html(&o->p,
-                  _(" Another %p items were recognized without a prompt; they count in the "
-                    "savings and not in the rate."),
+                  _(" Another %p items were recognized voluntarily; they count in the savings, "
+                    "but not in the rate."),
                   office_counted(o, all, r, OFFICE_BIT(OFFICE_UNPROMPTED)).html);
     }
     page_html(&o->p, "</p></section>");
@@ -225,7 +226,7 @@ chart_card(struct office *o)
     if (t->total.prompts == 0) {
         page_html(&o->p, "<p class=empty>%s</p></section>",
                   _("Figures appear here once physicians order items that another hospital has "
-                    "examined already."));
+                    "already examined."));
         return;
     }
     page_html(&o->p,

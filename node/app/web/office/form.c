@@ -184,8 +184,8 @@ counted(struct office *o, const struct office_column *c, const json_t *value)
         return office_html(o, "<span class=s>%p</span> %p",
                            office_html(o,
                                        f.states == OFFICE_REPEATS
-                                           ? _("(%p after a prompt)")
-                                           : _("(%p with the last day's)"),
+                                           ? _("(%p eligible)")
+                                           : _("(%p including the last 24 hours)"),
                                        office_counted(o, f, &o->v.total, f.states).html)
                                .html,
                            text.html);
@@ -236,9 +236,8 @@ put_form(struct office *o, const json_t *row, const json_t *final)
     office_card(o, "narrow", _("Statistics of mutual recognition"),
                 TEXT(json_text(row, "name")), NOTHING);
     page_html(&o->p, "<p class=\"s in\">%s</p>",
-              _("The counted figures cannot be overwritten. A correction needs a reason, and "
-                "stands "
-                "beside the counted figure here and in the workbook."));
+              _("The counted figures cannot be overwritten. A correction needs a reason. It "
+                "appears beside the counted figure, here and in the workbook."));
     office_form_begin(o, office_url(o, "form", &all, NULL), false, record);
     OFFICE_TABLE(o, _("Monthly form"), _("Line of the form"));
     office_heading(o, _("Counted from the log"), true);
@@ -254,7 +253,7 @@ put_form(struct office *o, const json_t *row, const json_t *final)
     page_html(
         &o->p, "<p class=\"s in\">%p</p><div class=fields>",
         (o->v.prices == NULL
-             ? TEXT(_("No money is shown without prices."))
+             ? TEXT(_("Savings need a price list."))
              : office_html(
                    o,
                    _("Recognized items without a price, which add nothing to the savings: %s."),

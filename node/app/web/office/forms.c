@@ -141,9 +141,10 @@ static void
 put_entry(struct office *o)
 {
     const struct office_filter all = office_all(o);
-    office_card(o, "screen", _("Enter a form that was received"),
-                TEXT(_("a file is compared with the log, and never enters the figures")),
-                NOTHING);
+    office_card(
+        o, "screen", _("Record a form that you received"),
+        TEXT(_("the file is only compared with the log, and never changes the figures")),
+        NOTHING);
     office_form_begin(o, office_url(o, "form", &all, NULL), true, NULL);
     page_html(&o->p,
               "<div class=fields><label class=field>%s<select name=hospital required><option "

@@ -69,23 +69,22 @@ office_doubts(struct office *o, const char *out[OFFICE_DOUBTS_MAX])
         {absent > 0 && o->q.commission,
          office_html(
              o,
-             _("Hospitals whose log is not on this node, and which are in no figure: %s. Only "
+             _("Hospitals whose log is not on this node: %s. The figures leave them out. Only "
                "a node with the role auditor receives the logs of other hospitals."),
              office_number(absent).text)},
         {behind > 0, office_html(o,
-                                 _("Hospitals that cannot be reached, so that their latest "
-                                   "entries may be in no figure: %s."),
+                                 _("Hospitals that cannot be reached: %s. The figures may lack "
+                                   "their latest entries."),
                                  office_number(behind).text)},
         {uncounted > 0,
-         office_html(o,
-                     _("Log entries that are missing or unreadable, and are in no figure: %s."),
+         office_html(o, _("Missing or unreadable log entries: %s. The figures leave them out."),
                      office_number(uncounted).text)},
         {names.size > 0 && o->q.commission,
          office_html(o, _("Hospitals whose log is not current: %s."),
                      names.size > 0 ? names.bytes : "")},
         {misdated > 0,
          office_html(o,
-                     _("Log entries with a wrong date, which may count in another month: %s."),
+                     _("Log entries with a wrong date: %s. They may count in another month."),
                      office_number(misdated).text)}};
     free(names.bytes);
     if (v->trouble[0] != '\0') {
@@ -238,8 +237,9 @@ office_currency(struct office *o)
     const struct markup counted = office_html(
         o,
         o->q.commission
-            ? _("Counted up to %p from the hospitals' signed logs, not from their reports.")
-            : _("Counted up to %p from this hospital's signed log."),
+            ? _("The figures are counted up to %p. They come from the hospitals' signed logs, "
+                "not from their forms.")
+            : _("The figures are counted up to %p, from this hospital's signed log."),
         until.html);
     return o->v.updated_s > due_s
                ? counted
@@ -252,10 +252,10 @@ office_end(struct office *o)
 {
     if (o->v.updated_s != 0) {
         page_html(&o->p, "<footer><p>%p</p><p>%s</p></footer>", office_currency(o).html,
-                  _("Prompts = heeded + justified + improper + unrecorded + too old to need an "
-                    "answer. Rows with fewer than 20 "
-                    "prompts are not ranked, nor is the emergency department, most of whose "
-                    "repeats the rules allow."));
+                  _("Eligible items = recognized + justified repeats + improper repeats + "
+                    "unrecorded + too old to need an answer. Rows with fewer than 20 eligible "
+                    "items are not ranked. Nor is the emergency department, because the rules "
+                    "allow most of its repeats."));
     }
     page_html(&o->p, "</div>");
     turn_page(o->t, &o->p);

@@ -90,7 +90,7 @@ ledger_task(struct office *o)
                                   waiting > 0 ? _("Suggested by this month's figures: %s")
                                               : _("Nothing is overdue"),
                                   office_number(waiting).text),
-                office_button(o, office_url(o, "ledger", &all, NULL), _("Work on it"), false));
+                office_button(o, office_url(o, "ledger", &all, NULL), _("Follow up"), false));
 }
 
 /* The problem's text, which opens its cases if the figures suggested it. */
@@ -158,7 +158,7 @@ ledger_card(struct office *o)
         const json_t *r = all[i].record;
         page_html(&o->p,
                   "<li><div class=end>%p</div><span class=\"tag %s\">%s</span> <b>%s</b> %p",
-                  office_link(o, problem_url(o, all[i].id), _("Work on it")).html,
+                  office_link(o, problem_url(o, all[i].id), _("Follow up")).html,
                   looks[problem_state(r)], problem_state_name(problem_state(r)),
                   json_text(r, "who"), described(o, r).html);
     }
@@ -195,10 +195,10 @@ put_suggested(struct office *o)
                   "class=s>%p</span><button>%s</button></p></form></section>",
                   (n <= SUGGESTED_SHOWN
                        ? NOTHING
-                       : office_html(o, _("%s more follow once these are entered."),
+                       : office_html(o, _("%s more will appear once you have added these."),
                                      office_number(n - SUGGESTED_SHOWN).text))
                       .html,
-                  _("Enter the ticked ones"));
+                  _("Add the ticked problems"));
     }
     json_decref(suggested);
 }
@@ -336,7 +336,7 @@ put_list(struct office *o)
     office_card(o, "",
                 o->q.hospital == NULL ? _("Ledger of problems")
                                       : office_member_name(&o->v, o->q.hospital),
-                TEXT(_("of all months")), NOTHING);
+                TEXT(_("from all months")), NOTHING);
     put_filters(o);
     if (count == 0) {
         page_html(&o->p, "<p class=empty>%s</p>", _("There is no such problem."));

@@ -17,8 +17,8 @@ silence(struct office *o, const struct office_member *m)
     const int64_t since_s = m->unreachable ? m->heard_s : m->published_s;
     const struct markup since = TEXT(office_time(since_s).text);
     if (m->by_drive && m->unreachable && since_s != 0) {
-        return office_html(o, _("Its USB drive is late: its results are known only up to %p."),
-                           since.html);
+        return office_html(
+            o, _("Its USB drive is late, so its results are known only up to %p."), since.html);
     }
     if (m->by_drive && m->feed_silent) {
         return TEXT(_("Its USB drive arrives, but has brought no result for over eight days."));
@@ -28,7 +28,7 @@ silence(struct office *o, const struct office_member *m)
             o,
             since_s == 0
                 ? _("It has never been reached.")
-                : _("It has not been heard since %p, so others cannot fetch its results."),
+                : _("It has been out of contact since %p, so others cannot fetch its results."),
             since.html);
     }
     if (m->unreached_by > 0) {
@@ -51,8 +51,9 @@ silence(struct office *o, const struct office_member *m)
             since.html);
     }
     return office_html(o,
-                       m->has_log ? _("%s entries of its log are missing or unreadable.")
-                                  : _("Its log is not on this node, so it is in no figure."),
+                       m->has_log
+                           ? _("%s entries of its log are missing or unreadable.")
+                           : _("Its log is not on this node, so the figures leave it out."),
                        office_number(m->missing + m->unread).text);
 }
 
@@ -77,13 +78,13 @@ silent_summary(struct office *o)
     (void)count_silent(&o->v, &members, &silent);
     if (silent == 0 && o->v.reach_unknown > 0) {
         return office_html(o,
-                           _("All %s hospitals send data; for %s with an older release, it is "
-                             "unknown whether they reach the others"),
+                           _("All %s hospitals send data. Connections are unknown for %s with "
+                             "an older release"),
                            office_number(members).text, office_number(o->v.reach_unknown).text);
     }
     for (size_t i = 0; silent == 0 && i < o->v.member_count; i++) {
         if (o->v.members[i].by_drive) {
-            return office_html(o, _("The data of all %s hospitals arrive on time"),
+            return office_html(o, _("Data from all %s hospitals arrives on time"),
                                office_number(members).text);
         }
     }
@@ -102,7 +103,7 @@ publishing(struct office *o)
         never += !o->v.members[i].left && o->v.members[i].published_s == 0;
     }
     return office_html(o,
-                       never == 0 ? _("No feed of results has stopped")
+                       never == 0 ? _("No hospital has stopped publishing")
                                   : _("Hospitals that have not published a result yet: %s"),
                        office_number(never).text);
 }
@@ -163,7 +164,7 @@ void
 silent_card(struct office *o, size_t most)
 {
     size_t n = 0;
-    office_card(o, "", _("Silent hospitals and feeds"), NOTHING, NOTHING);
+    office_card(o, "", _("Hospitals whose data is interrupted"), NOTHING, NOTHING);
     for (size_t i = 0; i < o->v.member_count; i++) {
         const struct office_member *m = &o->v.members[i];
         const int64_t since_s = m->unreachable   ? m->heard_s
@@ -217,9 +218,11 @@ quality_card(struct office *o, size_t most)
     }
     office_card(
         o, "", _("Quality assessment"),
-        office_html(o, _("hospitals without a failed item: %s; with one: %s; not assessed: %s"),
-                    office_number(kinds[2]).text, office_number(kinds[0]).text,
-                    office_number(kinds[1]).text),
+        office_html(
+            o,
+            _("hospitals without a failed item: %s; with a failed item: %s; not assessed: %s"),
+            office_number(kinds[2]).text, office_number(kinds[0]).text,
+            office_number(kinds[1]).text),
         most == SIZE_MAX
             ? NOTHING
             : office_link(o, office_url(o, "members", NULL, NULL), _("Every hospital")));
@@ -311,7 +314,7 @@ documents_task(struct office *o)
                                                 : "warn",
         office_html(o, urgent ? "<b>%s</b> <b class=warn>%p</b>" : "<b>%s</b> %p",
                     _(documents[order[0]].name), remaining(o, order[0]).html),
-        TEXT(urgent ? _("Ask the officials who sign to renew it")
+        TEXT(urgent ? _("Ask the signing officials to renew it")
                     : _("No document expires within 30 days")),
         office_button(o, office_url(o, "members", NULL, NULL), _("See details"), false));
 }
@@ -321,7 +324,7 @@ documents_card(struct office *o)
 {
     size_t order[CHARTER_KIND_COUNT];
     sort_documents(&o->v, order);
-    office_card(o, "", _("Expiry of documents"), TEXT(_("the officials who sign renew them")),
+    office_card(o, "", _("Expiry of documents"), TEXT(_("the signing officials renew them")),
                 NOTHING);
     page_html(&o->p, "<table>");
     for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
@@ -345,10 +348,10 @@ documents_card(struct office *o)
 void
 members_get(struct office *o)
 {
-    if (!office_fetch_figures(o, OFFICE_ISSUERS, _("Feeds and quality"))) {
+    if (!office_fetch_figures(o, OFFICE_ISSUERS, _("Data and quality"))) {
         return;
     }
-    office_begin(o, _("Feeds and quality"));
+    office_begin(o, _("Data and quality"));
     office_headline(o, silent_summary(o), "members", NOTHING);
     reach_task(o);
     page_html(&o->p, "<div class=row>");

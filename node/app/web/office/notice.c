@@ -141,12 +141,12 @@ put_list(struct office *o, enum office_key key, enum office_state state)
             }
             if (listed == 1) {
                 OFFICE_TABLE(o, office_key_name(key), office_key_name(key));
-                office_heading(o, office_state_name(state), true);
-                office_heading(o, _("Prompts"), true);
+                office_heading(o, cases_title(OFFICE_BIT(state)), true);
+                office_heading(o, cases_title(OFFICE_PROMPTS), true);
                 office_heading(o, _("Recognition rate"), true);
                 page_html(&o->p,
                           o->standalone ? "<tbody>%s" : "<th scope=col class=r>%s<tbody>",
-                          o->standalone ? "" : _("Own notice"));
+                          o->standalone ? "" : _("Separate notice"));
             }
             page_html(&o->p,
                       "<tr><th scope=row>%s <span class=s>%s</span><td class=r>%p<td "
@@ -260,10 +260,11 @@ reminder_get(struct office *o)
             o->q.commission
                 ? _("The statistics of mutual recognition for %p are due by %p. The hospitals "
                     "below have not handed them in. Please do so as soon as possible.")
-            : late ? _("The departments below recorded no outcome for some prompts of %p. "
-                       "Outcomes counted until %p. Please record them at once in future.")
-                   : _("The departments below have recorded no outcome for some prompts of %p. "
-                       "Please record them by %p, or they count as not recognized."),
+            : late ? _("The departments below recorded no outcome for some eligible items of "
+                       "%p. The deadline was %p. In future, please record outcomes promptly.")
+                   : _("The departments below have recorded no outcome for some eligible items "
+                       "of %p. Please record the outcomes by %p, or the items will count as "
+                       "not recognized."),
             month.html, due.html)
             .html);
     if (o->q.commission) {
@@ -299,7 +300,7 @@ put_editor(struct office *o)
               "maxlength=10000>%s</textarea></label></div><p class=acts><label "
               "class=tick><input type=checkbox name=issued value=yes%p> %s</label><button "
               "class=main>%s</button></p></form>",
-              _("One paragraph a line. Empty the field to return to the draft."),
+              _("Each line is one paragraph. Empty the field to return to the draft."),
               is_edited(o) ? json_text(record, "text") : draft(o),
               ((struct markup){json_number(record, "issued") != 0 ? " checked" : ""}).html,
               _("The notice has been issued"), _("Save changes"));

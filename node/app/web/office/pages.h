@@ -49,6 +49,8 @@ bool forms_await(const struct office *o, const struct office_member *m);
 
 /* The filter's names, such as "Orthopaedics › CT"; NOTHING without a filter. */
 struct markup cases_path(struct office *o);
+/* What the pages call a set of states. */
+const char *cases_title(unsigned states);
 /* The view's cases as a table. */
 void cases_table(struct office *o);
 /* The title of a sheet: the institution, the month, the filter and `what`. */

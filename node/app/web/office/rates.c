@@ -58,13 +58,13 @@ grid_begin(struct office *o, enum office_key key, bool money)
     if (g.adjusted) {
         office_heading(o, _("Adjusted rate"), true);
     }
-    office_heading(o, _("Prompts"), true);
+    office_heading(o, cases_title(OFFICE_PROMPTS), true);
     for (enum office_state s = 0; s < OFFICE_STATES; s++) {
         if (office_shows_state(&t->total, s)) {
-            office_heading(o, office_state_name(s), true);
+            office_heading(o, cases_title(OFFICE_BIT(s)), true);
         }
         if (s == OFFICE_JUSTIFIED && t->total.advised > 0) {
-            office_heading(o, _("of these advised"), true);
+            office_heading(o, _("of which advised"), true);
         }
     }
     if (g.money) {
@@ -191,7 +191,7 @@ loss_words(struct office *o, const struct office_filter *f, const struct office_
     return office_html(
         o,
         loss == OFFICE_GREY
-            ? _("%p items have no outcome, because they were too old to need one")
+            ? _("%p items needed no outcome, because their results were too old")
             : _("%p items have no outcome; the hospital's system may not be sending them"),
         n.html);
 }
@@ -261,15 +261,16 @@ put_lookup_hints(struct office *o)
         if (o->v.members[i].looks_rarely) {
             page_html(&o->p, "<p class=\"in warn\">%p</p>",
                       office_html(o,
-                                  _("%s looks up far less than the others, so its rate may "
-                                    "miss repeats. This is a hint, not a finding."),
+                                  _("%s makes far fewer look-ups than the others, so its rate "
+                                    "may miss repeats. This is a hint, not a finding."),
                                   o->v.members[i].name)
                           .html);
         }
     }
     page_html(&o->p, "<p class=\"s in\">%s</p>",
-              _("Look-ups per 100 published reports are those of the month's median week; a "
-                "clinic counts with its host. Loading old reports lowers the figure."));
+              _("\"Look-ups per 100 reports\" compares a hospital's look-ups with the reports "
+                "that it published, in the month's median week. A clinic counts with its host. "
+                "Importing old reports lowers the figure."));
 }
 
 /* End with the sum of the rows that are not shown, so that the table adds up, and the total. */
@@ -392,7 +393,7 @@ put_unnamed(struct office *o, enum office_key key)
     if (count > 0 && !o->q.commission) {
         page_html(
             &o->p, "<p class=\"s in\">%p %p</p>",
-            office_html(o, _("Rows that show a code because their name is not known: %s."),
+            office_html(o, _("Rows without a known name: %s. They show a code instead."),
                         office_number(count).text)
                 .html,
             office_link(o, office_url(o, "tables", NULL, NULL), _("Upload the names")).html);
@@ -403,7 +404,7 @@ static const char *
 note_of(const struct office *o, enum office_key key)
 {
     return key == OFFICE_HOSPITAL ? _("from low to high; the line marks the average")
-           : key == OFFICE_PERSON ? _("not ranked below 20 prompts")
+           : key == OFFICE_PERSON ? _("ranking needs 20 eligible items")
            : key == OFFICE_ITEM && o->v.prices != NULL
                ? _("saved = recognized items × price on that day")
            : key < OFFICE_KIND || key == OFFICE_CITY
@@ -461,7 +462,8 @@ reasons_card(struct office *o)
     page_html(&o->p, "<table>");
     for (enum office_state s = OFFICE_JUSTIFIED; s <= OFFICE_VIOLATION; s++) {
         page_html(&o->p, "<tr class=group><th scope=row>%s<td class=r>%p<td class=s>%s",
-                  office_state_name(s), office_counted(o, f, &t->total, OFFICE_BIT(s)).html,
+                  cases_title(OFFICE_BIT(s)),
+                  office_counted(o, f, &t->total, OFFICE_BIT(s)).html,
                   s == OFFICE_JUSTIFIED ? _("the rules allow these") : "");
         for (size_t i = 0; i < t->count; i++) {
             const struct office_row *r = &t->rows[i];

@@ -64,7 +64,7 @@ const struct route office_routes[] = {
 
     {ROUTE_GET, "/commission", COMMISSION, get_first_page, N_("Overview"), NULL},
     {ROUTE_GET, "/commission/audit", COMMISSION, run_audit_get, NULL, NULL},
-    {ROUTE_GET, "/commission/members", COMMISSION, run_members_get, N_("Feeds and quality"),
+    {ROUTE_GET, "/commission/members", COMMISSION, run_members_get, N_("Data and quality"),
      NULL},
     {ROUTE_GET, "/commission/form", COMMISSION, run_forms_get, N_("Monthly form"), NULL},
     {ROUTE_GET, "/commission/notice", COMMISSION, run_notice_get, N_("Monthly notice"), NULL},

@@ -7,14 +7,15 @@ static const struct {
     const char *title, *columns;
 } lists[OFFICE_LISTS] = {
     {N_("Names of departments"),
-     N_("Columns: the code of the national list that the hospital's system sends (03.01), the "
-        "name, and optionally whether it is ranked (yes or no).")},
-    {N_("Names of physicians"), N_("Columns: the staff number that the hospital's system "
-                                   "sends, the name, and optionally the "
-                                   "department.")},
-    {N_("Price list"), N_("Columns: the item's code or name, its price in yuan, and optionally "
-                          "the first day of that "
-                          "price. Without a day, the price applies to all months.")}};
+     N_("The table needs two columns: the department's national code, as the hospital's system "
+        "sends it (03.01), and its name. An optional third says whether it is ranked (yes or "
+        "no).")},
+    {N_("Names of physicians"),
+     N_("The table needs two columns: the staff number, as the hospital's system sends it, and "
+        "the name. An optional third gives the department.")},
+    {N_("Price list"), N_("The table needs two columns: the item's code or name, and its price "
+                          "in yuan. An optional third gives the date from which the price "
+                          "applies; without a date, it applies to all months.")}};
 
 /* The table that the URL names, if this office has it; OFFICE_LISTS otherwise. */
 static enum office_list
@@ -35,8 +36,8 @@ put_account(struct office *o, const json_t *table, bool open)
     const uint64_t refused = (uint64_t)json_number(table, "refused");
     page_html(&o->p, "<p class=\"in account\">%p</p>",
               office_html(o,
-                          _("Of %s rows, %s were taken, %s were merged with another row, and "
-                            "%p were refused."),
+                          _("Of %s rows, %s were accepted, %s were merged with another row, "
+                            "and %p were refused."),
                           office_number((uint64_t)json_number(table, "read")).text,
                           office_number(json_array_size(json_object_get(table, "rows"))).text,
                           office_number((uint64_t)json_number(table, "repeated")).text,
@@ -139,7 +140,7 @@ refuse_all(struct office *o, const json_t *table)
     o->t->a->status = 422;
     office_begin(o, _("Not done"));
     page_html(&o->p, "<p class=\"tell stop\" role=alert>%s</p><section class=card>",
-              _("No row could be taken, so the earlier table stays in use."));
+              _("No row could be used, so the earlier table stays in use."));
     put_account(o, table, true);
     page_html(&o->p, "</section><p>%p</p>",
               office_link(o, office_url(o, "tables", NULL, NULL), _("Back")).html);

@@ -52,7 +52,7 @@ put_items(struct page *p, const struct policy_set *policy, bool examinations)
         page_html(p, "\">");
         put_text(p, name);
     }
-    page_html(p, "<option value=->%s<option value=no>%s</datalist>", _("the catalog has none"),
+    page_html(p, "<option value=->%s<option value=no>%s</datalist>", _("not in the catalog"),
               _("never map this code"));
 }
 
@@ -78,7 +78,7 @@ put_row(struct page *p, const struct policy_set *policy, const json_t *o, size_t
         "data-name=\"%s\">%lld</td><td data-name=\"%s\">",
         json_text(o, "local_code"), json_text(o, "sender"), _("Printed as"),
         json_text(o, "name"), json_text(o, "unit"), json_text(o, "specimen"),
-        _("Count of results"), json_number(o, "results"), _("Item"));
+        _("Number of results"), json_number(o, "results"), _("Item"));
     for (size_t k = 0; k < CODEMAP_CELLS; k++) {
         static const char *const members[CODEMAP_CELLS] = {
             "sender", "system", "local_code", NULL, "only_unit", "only_specimen"};
@@ -99,7 +99,7 @@ put_row(struct page *p, const struct policy_set *policy, const json_t *o, size_t
     page_html(p,
               "</td><td data-name=\"%s\"><input type=checkbox name=yes%zu value=1 "
               "aria-label=\"%s\">",
-              _("Right"), i, _("Right"));
+              _("Confirm"), i, _("Confirm"));
 }
 
 struct site_reply
@@ -116,13 +116,15 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
     size_t count = json_array_size(list);
     if (count == 0 || t->session == NULL) {
         page_html(p, "<p class=done>%s</p>",
-                  why == NULL ? _("Every code of this hospital's results has an item.") : "");
+                  why == NULL
+                      ? _("Every code in this hospital's results is mapped to a catalog item.")
+                      : "");
     } else {
         page_html(p, "<p class=note>");
         page_html(
             p,
-            _("%zu codes of this hospital's systems have no item, so others do not find their "
-              "results. Check the suggestions, mark the right ones, and write them."),
+            _("No catalog item is mapped to %zu codes of this hospital, so other hospitals "
+              "cannot find their results. Tick the correct suggestions, and save them."),
             count);
         page_html(p, " %s</p><form method=post action=/codes>",
                   _("This list covers up to 1,000 recent reports; huren import --unmapped "
@@ -138,7 +140,7 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
             "<table class=\"card stacked\"><thead><tr><th scope=col>%s<th scope=col>%s<th "
             "scope=col>%s<th "
             "scope=col>%s<th scope=col>%s</tr></thead><tbody>",
-            _("Code"), _("Printed as"), _("Count of results"), _("Item"), _("Right"));
+            _("Code"), _("Printed as"), _("Number of results"), _("Item"), _("Confirm"));
         size_t open = 0, antibiotics = 0;
         for (size_t i = 0; i < count && i < ROWS_SHOWN; i++) {
             put_row(p, policy, json_array_get(list, i), i);
@@ -156,13 +158,13 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
         if (open > 1) {
             page_html(p, "<p><label><input type=checkbox name=rest value=1> ");
             page_html(p,
-                      _("the catalog has none of the %zu that have no suggestion: other "
-                        "hospitals will not see these results"),
+                      _("the catalog has no item for the %zu codes without a suggestion; other "
+                        "hospitals will not see their results"),
                       open);
             page_html(p, "</label></p>");
         }
         page_html(p, "<p class=do><button class=main>%s</button></p></form>",
-                  _("Write the marked rows"));
+                  _("Save the ticked rows"));
     }
     review_put(t, p, count > 0);
 }

@@ -40,7 +40,7 @@ put_question(const struct desk *d, struct page *p, const json_t *question, size_
                    phrase_item(d, json_string_value(code)).text);
     }
     if (!is_word) {
-        put_choice(p, i, "checkbox", "-", _("It is no test"));
+        put_choice(p, i, "checkbox", "-", _("It is not a test"));
     } else if (!json_flag(question, "needed")) {
         put_choice(p, i, "radio", "ignore", _("Ignore this word"));
     }
@@ -74,8 +74,8 @@ put_questions(const struct desk *d, struct page *p, const json_t *questions)
         put_question(d, p, json_array_get(questions, i), i, has_uses);
     }
     page_html(p, "</table><p class=\"s empty\">%s",
-              _("Leave open what you are unsure of. For an order that is not understood, the "
-                "physician sees the names of other hospitals' recent reports."));
+              _("Skip a question if you are unsure. If Huren does not understand an order, it "
+                "shows the physician the names of other hospitals' recent reports."));
     if (json_array_size(questions) > DICTIONARY_QUESTIONS_SHOWN) {
         page_html(p, " %s", _("Further questions appear as you answer these."));
     }
@@ -188,13 +188,13 @@ show(struct turn *t, struct page *news, const char *changed)
         page_html(&p, "<form id=table class=\"card fields\" method=post "
                       "action=/dictionary/file enctype=multipart/form-data>");
         html_proof(&p, t->session);
-        page_html(
-            &p,
-            "<label class=wide>%s<input type=file name=file "
-            "required></label><button>%s</button></form>",
-            _("The HIS's order dictionary as a workbook or CSV, with the columns code, name "
-              "and, if it has them, members and category. It takes effect at once."),
-            _("Upload"));
+        page_html(&p,
+                  "<label class=wide>%s<input type=file name=file "
+                  "required></label><button>%s</button></form>",
+                  _("Upload the HIS's order dictionary as a workbook or CSV file. It needs the "
+                    "columns code and name; members and category are optional. It takes effect "
+                    "immediately."),
+                  _("Upload"));
     }
     turn_page(t, &p);
     site_reply_free(&r);

@@ -16,7 +16,7 @@ answer_words(const json_t *o)
         return _(
             "not delivered, because its issuer has left the network: tell it by telephone");
     }
-    return strcmp(answer, "confirmed") == 0   ? _("looked into: it stands")
+    return strcmp(answer, "confirmed") == 0   ? _("checked and confirmed")
            : strcmp(answer, "corrected") == 0 ? _("it was corrected")
            : strcmp(answer, "withdrawn") == 0 ? _("it was withdrawn")
                                               : _("not answered yet");
@@ -32,8 +32,8 @@ put_answer(const struct turn *t, struct page *p, const json_t *o)
               "<input type=hidden name=doubt value=\"%s\"><input name=note maxlength=500 "
               "autocomplete=off aria-label=\"%s\" placeholder=\"%s\"> <button "
               "class=small>%s</button></form>",
-              json_text(o, "doubt"), _("Note"), _("what was checked, for who doubts it"),
-              _("It is right"));
+              json_text(o, "doubt"), _("Note"),
+              _("what you checked; the other hospital reads this"), _("Confirm the result"));
 }
 
 static void
@@ -76,7 +76,7 @@ put_side(const struct desk *d, const struct turn *t, const json_t *list, const c
                           "<h2>%s</h2><table class=\"card "
                           "stacked\"><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s"
                           "<th>%s</thead>",
-                          title, _("Examination"), _("Report"), _("Hospital"), _("Doubted on"),
+                          title, _("Examination"), _("Report"), _("Hospital"), _("Disputed on"),
                           _("What is wrong"), _("Answer"));
             }
             put_doubt(d, t, o, strcmp(side, "received") == 0);
@@ -96,17 +96,16 @@ doubts_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 {
     const struct desk d = {.p = p, .policy = t->site->options.policy(t->site->options.ctx)};
     if (json_array_size(list) == 0 && why == NULL) {
-        page_html(p, "<p class=done>%s</p>", _("No result is in doubt."));
+        page_html(p, "<p class=done>%s</p>", _("No result is disputed."));
     }
     if (json_array_size(list) > 0) {
-        page_html(
-            p, "<p class=note>%s</p>",
-            _("Find the report by its number. If it is wrong, correct or withdraw it in the "
-              "system that it came from: that is the answer, and everybody who used it is "
-              "told."));
+        page_html(p, "<p class=note>%s</p>",
+                  _("Find the report by its number. If it is wrong, correct or withdraw it in "
+                    "the system that it came from. That answers the dispute, and Huren tells "
+                    "everybody who used the result."));
     }
-    put_side(&d, t, list, "received", _("Results of this hospital that others doubt"));
-    put_side(&d, t, list, "sent", _("Results of others that were doubted here"));
+    put_side(&d, t, list, "received", _("Results that other hospitals dispute"));
+    put_side(&d, t, list, "sent", _("Results that this hospital disputes"));
 }
 
 void

@@ -7,10 +7,10 @@
 enum { TYPE_CHARS = 8, NUMBER_CHARS = 72, REASON_CHARS = 16 };
 
 /* As `huren erase --reason` takes them. */
-static const char *const reasons[][2] = {{"wish", N_("The patient wants it")},
-                                         {"purpose", N_("It is not needed any more")},
-                                         {"period", N_("Its time is over")},
-                                         {"unlawful", N_("It was not lawful to have it")},
+static const char *const reasons[][2] = {{"wish", N_("The patient requests it")},
+                                         {"purpose", N_("The data is no longer needed")},
+                                         {"period", N_("The retention period has ended")},
+                                         {"unlawful", N_("The processing was unlawful")},
                                          {"other", N_("Another reason")}};
 
 /* Whom a form names, and why. */
@@ -22,21 +22,20 @@ void
 erase_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 {
     (void)list, (void)why;
-    page_html(
-        p, "<p class=note>%s</p>",
-        _("First it is shown what there is. Results of other hospitals have to be deleted "
-          "there."));
+    page_html(p, "<p class=note>%s</p>",
+              _("You will see what is stored before anything is deleted. Other hospitals must "
+                "delete their own results."));
     html_patient_form(p, t->session, "/erase", "");
     page_html(p,
               "<label class=short>%s<input name=number required maxlength=64 "
               "autocomplete=off spellcheck=false></label><label class=short>%s<select "
               "name=reason>",
-              _("Its number"), _("Reason"));
+              _("Document number"), _("Reason"));
     for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
         page_html(p, "<option value=%s>%s", reasons[i][0], _(reasons[i][1]));
     }
     page_html(p, "</select></label><button class=main>%s</button></form>",
-              _("Show what there is"));
+              _("Show what is stored"));
 }
 
 static void
@@ -54,12 +53,12 @@ put_counts(struct page *p, const json_t *o)
     const json_t *others = json_object_get(o, "others");
     page_html(p, "<ul>");
     put_count(p, o, "results", _("Results of this hospital"));
-    put_count(p, o, "copies", _("Results of others that came by letter"));
-    put_count(p, o, "messages", _("Messages that could not be taken in"));
-    put_count(p, o, "texts", _("Look-ups, notes and doubts"));
+    put_count(p, o, "copies", _("Other hospitals' results that came by USB drive"));
+    put_count(p, o, "messages", _("Messages in quarantine"));
+    put_count(p, o, "texts", _("Look-ups, notes and disputes"));
     put_count(p, o, "left",
-              _("In doubt, being corrected, awaiting an emergency review, or the disk is full: "
-                "deleted when that is over"));
+              _("Deleted later, because of a dispute, a correction, an emergency review or a "
+                "full disk"));
     page_html(p, "</ul>");
     JSON_EACH (one, json_object_get(o, "linked")) {
         page_html(p, "<p class=alert>%s %s %s</p>",
@@ -101,7 +100,7 @@ put_question(const struct turn *t, struct page *p, const struct whom *w)
               "value=\"%s\"><input type=hidden name=reason value=\"%s\">",
               w->type, w->number, w->reason);
     page_html(p, "<p class=do><button class=main name=do value=erase>%s</button></p></form>",
-              _("Delete it for good"));
+              _("Delete permanently"));
 }
 
 void
@@ -132,10 +131,9 @@ erase_post(struct turn *t)
     turn_begin(t, &p, _("Delete a patient's data"));
     html_why(&p, why);
     if (o != NULL) {
-        const char *message = _("This hospital has nothing to delete of this patient.");
+        const char *message = _("This hospital has no data of this patient to delete.");
         if (any) {
-            message =
-                sure ? _("Deleted.") : _("This will be deleted, and cannot be brought back:");
+            message = sure ? _("Deleted.") : _("The following will be deleted permanently:");
         }
         html_other_hosts(&p, o);
         if (any || !json_has_text(o, "other_hosts")) {

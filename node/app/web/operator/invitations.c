@@ -77,8 +77,8 @@ invitations_put_physicians(struct page *p, struct turn *t, const json_t *tokens,
     page_html(p, "<p class=\"note whole\">");
     page_html(
         p,
-        _("Physicians without an account in the table of medical affairs: %zu. Up to %d are "
-          "offered at a time, and nobody whose access was revoked."),
+        _("Physicians who are listed by medical affairs but have no account: %zu. This page "
+          "offers up to %d at a time, and leaves out anyone whose access was revoked."),
         count, AT_ONCE_MAX);
     page_html(p, "</p><button name=physicians value=1%s>%s</button></form></details>",
               count == 0 ? " disabled" : "", _("Invite the ticked physicians"));
@@ -130,11 +130,10 @@ invitations_put_codes(struct page *p, struct turn *t, const json_t *made)
     JSON_EACH (row, json_object_get(table, "rows")) {
         json_object_set_new(by_number, office_list_cell(row, OFFICE_KEY), json_deep_copy(row));
     }
-    page_html(
-        p, "<p class=done role=status>%s %s/login/invitation</p>",
-        _("Give each person her code now. It is not shown again, and sets a password once "
-          "within seven days, at:"),
-        t->site->options.public_url);
+    page_html(p, "<p class=done role=status>%s %s/login/invitation</p>",
+              _("Give each person their code now, because it is not shown again. It lets them "
+                "set a password once, within seven days, at:"),
+              t->site->options.public_url);
     if (gate_accounts(t)->level == LEVEL_3) {
         page_html(
             p, "<p>%s</p>",

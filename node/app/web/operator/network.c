@@ -30,11 +30,11 @@ put_state(struct page *p, const json_t *m)
                   _("by USB drive, up to"));
         html_time(p, heard);
     } else if (heard[0] == '\0') {
-        page_html(p, "<b class=no>%s</b>", _("never heard"));
+        page_html(p, "<b class=no>%s</b>", _("no contact yet"));
     } else {
         page_html(p, "<b class=%s>%s</b> %s", json_flag(m, "fails") ? "no" : "open",
                   json_flag(m, "fails") ? _("cannot be reached") : _("not connected"),
-                  _("last heard "));
+                  _("last contact "));
         html_time(p, heard);
     }
 }
@@ -46,9 +46,9 @@ put_member(struct page *p, const struct turn *t, const char *network, const json
     page_html(p, "<tr><th scope=row>%s <small>%s %s</small></th>", json_text(m, "name"),
               json_text(m, "institution"), json_text(m, "telephone"));
     put_state(p, m);
-    put_cell(p, _("Results here"));
+    put_cell(p, _("Entries received"));
     if (json_text(m, "covered")[0] != '\0') {
-        page_html(p, "%s ", _("by digests, until"));
+        page_html(p, "%s ", _("index only, up to"));
         html_time(p, json_text(m, "covered"));
     } else {
         page_html(p, "%lld", json_number(m, "entries"));
@@ -60,7 +60,7 @@ put_member(struct page *p, const struct turn *t, const char *network, const json
     }
     put_cell(p, _("Signed our logs"));
     if (!json_flag(m, "witness")) {
-        page_html(p, "%s", _("no witness"));
+        page_html(p, "%s", _("not a witness"));
     } else if (json_text(m, "cosigned")[0] == '\0') {
         page_html(p, "<b class=open>%s</b>", _("not yet"));
     } else {
@@ -70,7 +70,7 @@ put_member(struct page *p, const struct turn *t, const char *network, const json
     if (!json_is_integer(json_object_get(m, "clock_s"))) {
         page_html(p, "%s", _("not measured"));
     } else if (clock_s <= CLOCK_S && clock_s >= -CLOCK_S) {
-        page_html(p, "%s", _("right"));
+        page_html(p, "%s", _("accurate"));
     } else {
         page_html(p, "<b class=no>");
         page_put(p, _("%+lld s"), clock_s);
@@ -96,15 +96,15 @@ put_network(struct page *p, const struct turn *t, const json_t *n)
     const char *name = json_text(n, "network");
     page_html(p, "<h2>%s</h2>", name);
     if (json_array_size(members) == 0) {
-        page_html(p, "<p class=note>%s</p>", _("No charter names other members yet."));
+        page_html(p, "<p class=note>%s</p>", _("This node has no list of other members yet."));
         return;
     }
     page_html(p,
               "<table class=\"card stacked\"><thead><tr><th scope=col>%s<th scope=col>%s<th "
               "scope=col>%s<th "
               "scope=col>%s<th scope=col>%s<th scope=col>%s</tr></thead><tbody>",
-              _("Member"), _("Connection"), _("Results here"), _("Signed our logs"), _("Clock"),
-              _("Test"));
+              _("Member"), _("Connection"), _("Entries received"), _("Signed our logs"),
+              _("Clock"), _("Test"));
     for (size_t i = 0; i < json_array_size(members); i++) {
         put_member(p, t, name, json_array_get(members, i));
     }

@@ -41,31 +41,31 @@ static const struct {
 /* The page that deals with a kind of trouble, or does the job of the commands that begin so. */
 static const struct {
     const char *kind, *path, *title;
-} pages[] = {{"quarantine", "/quarantine", N_("Look at them")},
-             {"quarantine_full", "/quarantine", N_("Look at them")},
+} pages[] = {{"quarantine", "/quarantine", N_("Show the messages")},
+             {"quarantine_full", "/quarantine", N_("Show the messages")},
              {"meanings", "/quarantine", N_("Open the page")},
-             {"codes", "/codes", N_("Give them an item")},
-             {"mappings_lapsed", "/codes", N_("Show which")},
-             {"mappings_disputed", "/codes", N_("Show which")},
-             {"source_broken", "/sources", N_("Show which")},
-             {"source_vanished", "/sources", N_("Show which")},
-             {"source_confirm", "/sources", N_("Show which")},
-             {"recall", "/recalls", N_("Show which")},
-             {"used", "/recalls", N_("Show which")},
-             {"doubt", "/doubts", N_("Show which")},
-             {"emergency", "/access/emergencies", N_("Show which")},
+             {"codes", "/codes", N_("Map the codes")},
+             {"mappings_lapsed", "/codes", N_("Show details")},
+             {"mappings_disputed", "/codes", N_("Show details")},
+             {"source_broken", "/sources", N_("Show details")},
+             {"source_vanished", "/sources", N_("Show details")},
+             {"source_confirm", "/sources", N_("Show details")},
+             {"recall", "/recalls", N_("Show details")},
+             {"used", "/recalls", N_("Show details")},
+             {"doubt", "/doubts", N_("Show details")},
+             {"emergency", "/access/emergencies", N_("Show details")},
              {"huren bundle", "/drive", N_("Drive exchange")},
              {"clocks", "/network", N_("Show the network")},
              {"huren ping", "/network", N_("Test the connection")},
-             {"huren status", "/state", N_("State")},
-             {"huren --json status", "/state", N_("State")},
+             {"huren status", "/state", N_("Status")},
+             {"huren --json status", "/state", N_("Status")},
              {"huren token", "/tokens", N_("Tokens")},
-             {"huren source", "/sources", N_("Show which")},
-             {"huren quarantine", "/quarantine", N_("Look at them")},
-             {"huren recall list", "/recalls", N_("Show which")},
+             {"huren source", "/sources", N_("Show details")},
+             {"huren quarantine", "/quarantine", N_("Show the messages")},
+             {"huren recall list", "/recalls", N_("Show details")},
              {"huren map NAME ITEM --system order", "/dictionary", N_("Open the page")},
-             {"huren map", "/codes", N_("Give them an item")},
-             {"huren import --unmapped", "/codes", N_("Give them an item")},
+             {"huren map", "/codes", N_("Map the codes")},
+             {"huren import --unmapped", "/codes", N_("Map the codes")},
              {"huren import --patients", "/setup", N_("Patient table")},
              {"huren network quality", "/govern/quality", N_("Open the page")},
              {"huren network renew", "/govern/documents", N_("Open the page")},
@@ -143,7 +143,7 @@ todo_put(struct turn *t, struct page *p, const json_t *list, const char *why)
     } else {
         page_html(p, "<p class=%s role=status>", count == 0 ? "done" : "note");
         if (count == 0) {
-            page_html(p, "%s", _("Nothing needs a person, as of "));
+            page_html(p, "%s", _("There is nothing to do, as of "));
         } else {
             page_html(p, _("To do: %zu, as of "), count);
         }
@@ -180,7 +180,7 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
     size_t count = json_array_size(list);
     bool may = may_act(t);
     if (count == 0 && why == NULL) {
-        page_html(p, "<p class=done>%s</p>", _("All messages were taken in."));
+        page_html(p, "<p class=done>%s</p>", _("All messages were imported."));
     }
     if (may) {
         html_form(p, t->session, "/quarantine");
@@ -196,7 +196,7 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
         page_html(p,
                   "<p class=do><button class=main name=do value=retry>%s</button>"
                   "<button name=do value=drop>%s</button></p></form>",
-                  _("Take all up again"), _("Delete the marked ones"));
+                  _("Retry all"), _("Delete the ticked messages"));
     } else if (may) {
         page_html(p, "<p class=do><button name=do value=retry>%s</button></p></form>",
                   _("Apply the code map and patient tables to published reports"));
@@ -217,7 +217,7 @@ post_quarantine(struct turn *t)
     size_t count = 0;
     memcpy(t->back, "/quarantine", sizeof "/quarantine");
     if (strcmp(turn_field(t, "do", what, sizeof what), "retry") == 0) {
-        show_text(t, _("Taken up again"), TURN_SERVICE(t, SITE_TEXT, import_retry(t->cli)));
+        show_text(t, _("Retried"), TURN_SERVICE(t, SITE_TEXT, import_retry(t->cli)));
         return;
     }
     while (count < RECORDS_SHOWN &&
@@ -226,7 +226,7 @@ post_quarantine(struct turn *t)
         count++;
     }
     if (count == 0) {
-        turn_say(t, 400, _("Mark the messages that shall be deleted."));
+        turn_say(t, 400, _("Tick the messages to delete."));
     } else {
         show_text(t, _("Deleted"),
                   TURN_SERVICE(t, SITE_TEXT, quarantine_drop(t->cli, marked, count)));
@@ -305,14 +305,12 @@ const struct route todo_routes[] = {
 const struct route operator_routes[] = {
     {ROUTE_GET, "/codes", OPERATORS, show, N_("Codes"), "/sources"},
     {ROUTE_GET, "/dictionary", OPERATORS, dictionary_get, N_("Order dictionary"), "/sources"},
-    {ROUTE_GET, "/quarantine", OPERATORS, show, N_("Messages that could not be taken in"),
-     "/sources"},
-    {ROUTE_GET, "/quarantine", AUDITORS, show, N_("Messages that could not be taken in"),
-     "/state"},
+    {ROUTE_GET, "/quarantine", OPERATORS, show, N_("Messages in quarantine"), "/sources"},
+    {ROUTE_GET, "/quarantine", AUDITORS, show, N_("Messages in quarantine"), "/state"},
     {ROUTE_GET, "/oversight", AUDITORS | COMMISSION, show, N_("Check evidence"), NULL},
-    {ROUTE_GET, "/recalls", OPERATORS | AUDITORS, show, N_("Recalls"), NULL},
-    {ROUTE_GET, "/doubts", OPERATORS | AUDITORS, show, N_("Doubts"), "/recalls"},
-    {ROUTE_GET, "/state", OPERATORS | AUDITORS, show, N_("State"), NULL},
+    {ROUTE_GET, "/recalls", OPERATORS | AUDITORS, show, N_("Corrections"), NULL},
+    {ROUTE_GET, "/doubts", OPERATORS | AUDITORS, show, N_("Disputes"), "/recalls"},
+    {ROUTE_GET, "/state", OPERATORS | AUDITORS, show, N_("Status"), NULL},
     {ROUTE_GET, "/network", OPERATORS | AUDITORS, show, N_("Network"), "/state"},
     {ROUTE_GET, "/erase", ROUTE_CLINIC | OPERATORS, show, N_("Delete a patient's data"), NULL},
     {ROUTE_GET, "/erase", OPERATORS, show, N_("Delete a patient's data"), "/state"},

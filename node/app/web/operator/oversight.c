@@ -92,14 +92,15 @@ put_prepared(struct page *p, struct turn *t, const char *title, const char *name
         page_html(p, _("And %zu more."), (size_t)json_number(totals, "more"));
         page_html(p, " ");
     }
-    page_html(
-        p, _("Exchange logs read: %lld. Only an auditor's node has those of other hospitals."),
-        json_number(totals, "logs"));
+    page_html(p,
+              _("Exchange logs checked: %lld. Only an auditor's node has the logs of other "
+                "hospitals."),
+              json_number(totals, "logs"));
     page_html(p, " %s %s",
               json_flag(totals, "gaps")
-                  ? _("Some logs are not whole here, so there may be more.")
+                  ? _("Some logs are incomplete on this node, so there may be more.")
                   : "",
-              _("List made: "));
+              _("Last updated: "));
     html_time(p, json_text(totals, "at"));
     page_html(p, "</p>");
 }
@@ -107,7 +108,8 @@ put_prepared(struct page *p, struct turn *t, const char *title, const char *name
 static void
 put_fork(struct page *p, const struct turn *t, const json_t *f)
 {
-    page_html(p, "%s%s", json_text(f, "origin"), _(": two signed heads contradict each other"));
+    page_html(p, "%s%s", json_text(f, "origin"),
+              _(": two signed checkpoints contradict each other"));
     if (json_flag(f, "proven")) {
         put_proof(p, t, &fork_proof, f);
     }
@@ -157,13 +159,15 @@ put_overdue(struct page *p, const struct turn *t, const json_t *o)
              strcmp(state, "overdue") == 0
                  ? _("%s told %s of a correction, and no acknowledgement is logged.")
              : strcmp(state, "unconfirmed") == 0
-                 ? _("%s logged that %s acknowledged a correction; the log of the other has no "
-                     "such notice.")
+                 ? _("%s logged that %s acknowledged a correction, but the second hospital's "
+                     "log has no such notice.")
                  : _("%s corrected a result and did not tell %s, which had relied on it."),
              issuer, who);
     page_html(p, "%s", text);
     if (json_is_false(json_object_get(o, "sure"))) {
-        page_html(p, " %s", _("Not sure: entries of a newer version cannot be read here."));
+        page_html(p, " %s",
+                  _("This list may be incomplete, because this node cannot read the entries of "
+                    "a newer release."));
     }
     page_html(p, " <small>");
     html_time(p, json_text(o, json_text(o, "told_at")[0] == '\0' ? "relied_at" : "told_at"));
@@ -212,13 +216,14 @@ oversight_put(struct turn *t, struct page *p, const json_t *none, const char *no
     char *why;
     (void)none, (void)nothing;
     put_question(p, t);
-    put_prepared(p, t, _("Corrections that somebody was not told of"), "recalls", put_overdue);
+    put_prepared(p, t, _("Corrections that have not reached a hospital"), "recalls",
+                 put_overdue);
     put_forks(p, t);
     json_auto_t *list = turn_list(t, "charter", json_pack("{s:s}", "action", "refused"), &why);
     put_list(p, t, _("Refused charter documents"), list, why, put_refused);
     free(why);
-    put_prepared(p, t, _("Decisions on quality results that no longer hold"), "impact",
-                 put_impact);
+    put_prepared(p, t, _("Decisions based on quality results that have since changed"),
+                 "impact", put_impact);
 }
 
 /* Answer with the bytes of a reply as a file, and release the reply. */

@@ -17,7 +17,7 @@ static const struct {
     {N_("The network has admitted this node"), "/help/join", N_("How to do it")},
     {N_("The authority has entered the quality rounds"), "/help/county", N_("How to do it")},
     {N_("The first results are published"), "/today", N_("Today's reports")},
-    {N_("Everybody signs in as herself"), "/tokens", N_("People and tokens")},
+    {N_("Everybody signs in with a personal account"), "/tokens", N_("People and tokens")},
     {N_("Other PCs reach the pages by HTTPS"), "/help/console", N_("How to do it")},
     {N_("Encrypted backups go to another disk"), "/help/backup", N_("How to do it")},
     {N_("Alarms have a recipient"), "/help/alarm", N_("How to do it")}};
@@ -29,7 +29,7 @@ judge_admission(const struct readiness *r, const json_t *progress, struct step *
         return; /* The task says what is wrong. */
     }
     s->text =
-        _("The authority will telephone to check the request, and then admits this node.");
+        _("The authority will telephone to check the request, and will then admit this node.");
     s->state = STEP_OTHERS;
     if (json_flag(progress, "by_drive")) {
         s->text = _("Send the USB drive with the request to the authority, which will "
@@ -74,7 +74,7 @@ judge(const struct readiness *r, const json_t *todo, const json_t *progress,
     }
     if (steps[ADMISSION].state != STEP_DONE) {
         judge_admission(r, progress, &steps[ADMISSION]);
-        steps[QUALITY].text = _("This follows the admission.");
+        steps[QUALITY].text = _("This step comes after the admission.");
         steps[QUALITY].state = STEP_LATER;
         steps[RESULTS].state = steps[RESULTS].state == STEP_DONE ? STEP_DONE : STEP_LATER;
     }

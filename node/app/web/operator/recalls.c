@@ -101,8 +101,8 @@ recalls_put_head(struct page *p)
     page_html(p,
               "<table class=\"card "
               "stacked\"><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s<th>%s</thead>",
-              _("Value used, and new value"), _("What became of it"), _("Used on"), _("Visit"),
-              _("Physician"), _("Read"));
+              _("Value used, and new value"), _("What changed"), _("Used on"), _("Visit"),
+              _("Physician's staff no."), _("Read"));
 }
 
 void
@@ -234,25 +234,24 @@ put_heard(const struct desk *d, const struct turn *t, const json_t *list)
     page_html(d->p, used > 0 ? "</table><p class=note>" : "<p class=note>");
     if (used > 0) {
         page_html(d->p, "%s",
-                  _("Every look-up of the patient also shows this to the physician, until he "
-                    "acknowledges it there. "));
+                  _("Every look-up of the patient also shows this to the physician, until the "
+                    "physician acknowledges it. "));
     } else if (lost == 0 && !json_has_text(acting_row(t), "other_hosts")) {
         page_html(d->p, "%s",
-                  _("None that has arrived changes a value that physicians here used. "));
+                  _("No correction so far has changed a value that physicians here used. "));
     }
     if (lost > 0) {
         page_html(d->p,
-                  _("Corrections whose use here is unknown, because a restore lost decisions: "
-                    "%zu. Ask the operator to run huren recall list. "),
+                  _("A restore lost some decisions, so this node cannot tell whether the "
+                    "corrected values were used. Corrections affected: %zu. Ask the operator "
+                    "to run huren recall list. "),
                   lost);
     }
     if (unchanged > 0) {
-        page_html(d->p,
-                  _("Values that were used and that a corrected report left unchanged: %zu. "),
-                  unchanged);
+        page_html(d->p, _("Used values that a correction left unchanged: %zu. "), unchanged);
     }
     if (seen > 0) {
-        page_html(d->p, _("%zu times a value was seen here that changed since, and not used."),
+        page_html(d->p, _("Values that were viewed but not used, and have since changed: %zu."),
                   seen);
     }
     page_html(d->p, "</p>");
@@ -271,7 +270,7 @@ put_told(const struct desk *d, const json_t *list)
             page_html(d->p,
                       "<h2>%s</h2><table class=\"card "
                       "stacked\"><thead><tr><th>%s<th>%s<th>%s<th>%s</thead>",
-                      _("Corrections of this hospital"), _("Hospital"), _("Report"),
+                      _("Corrections that this hospital sent"), _("Hospital"), _("Report"),
                       _("Notice prepared on"), _("Acknowledged on"));
         }
         page_html(d->p, "<tr><td>%s<td>",

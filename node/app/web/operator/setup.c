@@ -30,7 +30,7 @@ is_clinic(const struct turn *t)
 static const char *
 title_of(const struct turn *t)
 {
-    return is_clinic(t) ? _("Other uploads") : _("Set-up");
+    return is_clinic(t) ? _("Other uploads") : _("Setup");
 }
 
 static const char *
@@ -48,15 +48,16 @@ setup_get(struct turn *t)
         readiness_put(t, &p, NULL);
     }
     put_upload(&p, t, "/setup/results", _("Publish results"),
-               _("An HL7, FHIR or WS/T 500 file, a workbook or a CSV file, of at most 16 MiB. "
+               _("Upload an HL7, FHIR, WS/T 500, Excel or CSV file of at most 16 MiB. "
                  "Uploading a file twice publishes its reports once."));
     page_html(&p,
               "<label><input type=checkbox name=hold value=1> %s</label>"
               "<button>%s</button></form>",
               _("Restrict these reports"), _("Upload and publish"));
-    put_upload(&p, t, "/setup/patients", _("Patient table"),
-               _("A table with the columns 病历号, 身份证号 and 姓名. Results that wait for a "
-                 "patient's ID number are then published."));
+    put_upload(
+        &p, t, "/setup/patients", _("Patient table"),
+        _("Upload a table with the columns 病历号 (record number), 身份证号 (ID number) and "
+          "姓名 (name). Results that wait for a patient's ID number are then published."));
     page_html(&p, "<button>%s</button></form>", _("Upload the table"));
     review_put_share(t, &p);
     if (is_clinic(t) || t->session == NULL) {
@@ -109,7 +110,7 @@ upload(struct turn *t, bool patients)
                  r);
     if (r.code == 1) {
         page_html(&p, "<a class=btn href=/codes>%s</a><a class=btn href=/quarantine>%s</a>",
-                  _("Codes"), _("Messages that could not be taken in"));
+                  _("Codes"), _("Messages in quarantine"));
     }
     page_html(&p, "</p>");
     turn_page(t, &p);
@@ -151,7 +152,7 @@ test_post(struct turn *t)
 #define OPERATORS ROUTE_FOR(LIVE_OPERATOR)
 
 const struct route setup_routes[] = {
-    {ROUTE_GET, "/setup", OPERATORS, setup_get, N_("Set-up"), NULL},
+    {ROUTE_GET, "/setup", OPERATORS, setup_get, N_("Setup"), NULL},
     {ROUTE_UPLOAD, "/setup/results", OPERATORS, results_post, NULL, NULL},
     {ROUTE_UPLOAD, "/setup/patients", OPERATORS, patients_post, NULL, NULL},
     {ROUTE_GET, "/setup/certificate", OPERATORS, readiness_get_certificate, NULL, NULL},

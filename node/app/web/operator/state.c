@@ -80,7 +80,7 @@ put_state(struct page *p, const json_t *o)
     }
     begin_row(p, _("Results of laboratory systems"));
     if (json_has_text(json_object_get(o, "listen"), "mllp")) {
-        page_html(p, "%s%s", _("are taken at "),
+        page_html(p, "%s%s", _("are received at "),
                   json_text(json_object_get(o, "listen"), "mllp"));
     } else {
         page_html(p, "%s", _("come from connected sources or imported files"));
@@ -99,6 +99,6 @@ state_put(struct turn *t, struct page *p, const json_t *list, const char *why)
         put_state(p, json_array_get(list, 0));
     }
     page_html(p, "<details><summary>%s</summary><pre>%s%s</pre></details>",
-              _("Everything, for engineers"), r.text, r.why);
+              _("Full status, for engineers"), r.text, r.why);
     site_reply_free(&r);
 }

@@ -9,17 +9,17 @@
 static const struct {
     const char *title, *use;
 } role_words[LIVE_ROLES] = {
-    [LIVE_DOCTOR] = {N_("Doctor"), N_("Looks up patients and accepts results")},
+    [LIVE_DOCTOR] = {N_("Physician"), N_("Looks up patients and accepts results")},
     [LIVE_OPERATOR] = {N_("Operator"), N_("Runs this node, and invites people")},
-    [LIVE_AUDITOR] = {N_("Auditor"), N_("Reads the state and the logs, without patients")},
+    [LIVE_AUDITOR] = {N_("Auditor"), N_("Reads the status and the logs, but sees no patients")},
     [LIVE_INTEGRATION] = {N_("Hospital system"), N_("Lets the HIS look up patients")},
     [LIVE_AFFAIRS] = {N_("Medical affairs"),
                       N_("Sees this hospital's rates, and reports them")},
-    [LIVE_COMMISSION] = {N_("Supervisor"), N_("Sees every hospital's rates and findings")},
+    [LIVE_COMMISSION] = {N_("Regulator"), N_("Sees every hospital's rates and findings")},
     [LIVE_OFFICIAL] = {N_("Signing official"), N_("Admits hospitals and signs rules")},
     [LIVE_SOURCE] = {N_("Source of results"), N_("Lets a laboratory system send results")},
     [LIVE_CLERK] = {N_("Drive clerk"), N_("Only reads and writes the USB drive")},
-    [LIVE_PROXY] = {N_("Sign-on proxy"), N_("Names the user for single sign-on")}};
+    [LIVE_PROXY] = {N_("Sign-on proxy"), N_("Identifies the user for single sign-on")}};
 
 static void
 put_time(struct page *p, const char *heading, long long at_s, const char *without)
@@ -169,7 +169,7 @@ put_changes(struct page *p, const json_t *changes)
               "<h2>%s</h2><table class=\"card stacked\"><thead><tr><th scope=col>%s<th "
               "scope=col>%s<th "
               "scope=col>%s<th scope=col>%s</thead><tbody>",
-              _("Latest changes of tokens"), _("Time"), _("Changed by"), _("What it did"),
+              _("Latest changes of tokens"), _("Time"), _("Changed by"), _("Type of change"),
               _("Holder"));
     for (size_t i = 0; i < count && i < SHOWN; i++) {
         const json_t *o = json_array_get(changes, count - 1 - i);
@@ -269,7 +269,7 @@ show(struct turn *t, const json_t *made, const char *refusal)
     html_why(&p, why);
     put_made(&p, t, made);
     if (t->session != NULL) {
-        page_html(&p, "<h2>%s</h2>", _("Invite a person, or change her roles"));
+        page_html(&p, "<h2>%s</h2>", _("Invite a person, or change their roles"));
         put_new_form(&p, t, seen, true);
         invitations_put_physicians(&p, t, list, seen);
         page_html(&p, "<details class=card><summary>%s</summary>",
@@ -366,7 +366,8 @@ create(struct turn *t, bool invites, const char *user)
     const unsigned long count = strtoul(turn_field(t, "days", days, sizeof days), &end, 10);
     if (turn_field(t, "name", name, sizeof name)[0] == '\0' || chosen.role == LIVE_NOBODY ||
         *end != '\0' || count > 3650 || (count == 0 && days[0] != '\0')) {
-        return refusal_of(_("Give the holder, a role, and 1 to 3650 days or none."));
+        return refusal_of(
+            _("Enter the holder and a role. The number of days must be 1 to 3650, or empty."));
     }
     turn_field(t, "member", chosen.member, sizeof chosen.member);
     if (invites) {

@@ -64,11 +64,12 @@ add_witnesses(struct verdict *v, long long count)
 {
     if (count > 0) {
         add_point(&v->checked, _("Others have witnessed it"),
-                  _("Institutions that signed this log too: %lld. A later change would show."),
+                  _("Other institutions that signed this log: %lld. A later change would be "
+                    "detected."),
                   count);
     } else {
         add_point(&v->unproven, _("That others saw the same"), "%s",
-                  _("The file has no signature of a witness. A newer one may have."));
+                  _("No witness has signed this file. A later download may have a signature."));
     }
 }
 
@@ -82,18 +83,19 @@ add_standing(struct verdict *v, const json_t *o)
         page_html(&v->sentence, "%s",
                   json_says(recalled, "what", "withdrawn") ? _(", but it was withdrawn later")
                                                            : _(", but it was corrected later"));
-        add_point(&v->checked, _("This result no longer stands"), "%s",
-                  _("The issuer's log says so. Ask for the evidence of the present result."));
+        add_point(&v->checked, _("This result is no longer current"), "%s",
+                  _("The issuer's log says so. Ask for the evidence of the current result."));
     } else if (!json_is_false(recalled)) {
         page_html(&v->sentence, "%s",
                   _("; this node cannot tell whether it was corrected later"));
-        add_point(&v->unproven, _("Whether it still stands"), "%s",
+        add_point(&v->unproven, _("Whether it is still current"), "%s",
                   _("This part of the issuer's log has not arrived here."));
     } else {
         page_html(&v->sentence, "%s", _(", and no correction or withdrawal is known"));
         add_point(&v->checked, _("The issuer's later entries were searched"),
-                  json_has_text(v->node, "heard") ? _("They are known here up to %s.")
-                                                  : _("As far as this node has them.%s"),
+                  json_has_text(v->node, "heard")
+                      ? _("This node has them up to %s.")
+                      : _("The search covered the entries that this node has.%s"),
                   time_text(json_text(v->node, "heard")).text);
     }
     v->grade = json_is_false(recalled) ? v->grade : GRADE_LIMITED;
@@ -137,7 +139,7 @@ describe_report(struct verdict *v, const json_t *o)
     }
     add_fact(v, _("Diagnostic impression"), json_text(o, "impression"));
     add_fact(v, _("Sampled or examined"), time_text(json_text(first, "examined_at")).text);
-    add_fact(v, _("Number of the report"), json_text(o, "report_id"));
+    add_fact(v, _("Report number"), json_text(o, "report_id"));
 }
 
 static void
@@ -162,10 +164,11 @@ describe_result(struct verdict *v, const json_t *o)
     add_decisions(v, o);
     add_point(&v->unproven, _("Whether it was measured correctly"), "%s",
               _("The file proves only what the hospital published."));
-    add_point(&v->unproven, _("What the physician ordered, and when"), "%s",
-              _("The file only states the order and the time of the verdict."));
+    add_point(
+        &v->unproven, _("What the physician ordered, and when"), "%s",
+        _("The file states the order and the time of the verdict, but cannot prove them."));
     add_point(&v->unproven, _("Whether the physician accepted the result"), "%s",
-              _("That stands in the exchange log of the ordering hospital."));
+              _("The ordering hospital's exchange log records that."));
 }
 
 /* ---- logs and their entries ---- */
@@ -175,7 +178,7 @@ add_limits_of_log(struct verdict *v)
 {
     add_point(&v->unproven, _("Whether the entries tell what really happened"), "%s",
               _("The nightly audit recomputes the verdicts and compares the hospitals' logs. "
-                "Only a sample of the charts shows more."));
+                "To check more, compare a sample with the medical records."));
 }
 
 static void
@@ -217,17 +220,18 @@ describe_log(struct verdict *v, const json_t *o)
               _("The content matches the hospital's electronic signature."));
     if (held > 0) {
         add_point(&v->checked, _("It agrees with what this node received before"),
-                  _("Entries that this node has of the log: %lld."), held);
+                  _("This node has %lld entries of the log."), held);
     }
     if (held < size) {
         add_point(&v->unproven, _("That its newest entries were never rewritten"),
-                  _("Entries that have not reached this node in another way: %lld."),
+                  _("This node has no copy of %lld entries, so it could not compare them."),
                   size - held);
     }
     add_limits_of_log(v);
-    add_point(&v->unproven, _("That the hospital logged nothing else"),
-              _("Later entries are not in the file. Its other logs that this node knows: %zu."),
-              json_array_size(json_object_get(log, "others")));
+    add_point(
+        &v->unproven, _("That the hospital logged nothing else"),
+        _("Later entries are not in the file. This node knows %zu other logs of the hospital."),
+        json_array_size(json_object_get(log, "others")));
 }
 
 static void

@@ -134,8 +134,8 @@ put_share(struct turn *t, struct page *p, const struct review_query *q)
     page_html(p, "<p class=note>");
     if (named > 0) {
         page_html(p,
-                  _("Confirmed: %lld of %lld rows with a name (%lld %%). Publishing does not "
-                    "wait for the review."),
+                  _("Confirmed: %lld of %lld rows with a name (%lld %%). Results are published "
+                    "whether or not the review is finished."),
                   confirmed, named, 100 * confirmed / named);
     }
     page_html(p, " %s</p>",
@@ -220,8 +220,8 @@ decide(struct turn *t, json_t *decisions, enum review_mode mode)
                   "<input type=hidden name=decisions value=\"%s\"><input type=hidden name=list "
                   "value=\"%s\">"
                   "<button class=main>%s</button> <a class=btn href=/codes>%s</a></form>",
-                  text, turn_field(t, "list", list, sizeof list), _("Carry this out"),
-                  _("Leave all as it is"));
+                  text, turn_field(t, "list", list, sizeof list), _("Apply the changes"),
+                  _("Change nothing"));
         free(text);
     } else {
         put_list(t, &p, mode == REVIEW_CONFIRM ? json_array_size(decisions) : 0, true);

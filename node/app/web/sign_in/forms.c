@@ -211,6 +211,6 @@ forms_renewal(struct turn *t, const struct live_token *account, const char *aler
               "<input type=hidden name=user value=\"%s\"><input type=hidden name=member "
               "value=\"%s\">",
               account->name, account->member);
-    put_password(&p, _("Present password"), "password", true);
+    put_password(&p, _("Current password"), "password", true);
     end_with_new_password(t, &p, !enrols, enrols ? account : NULL);
 }

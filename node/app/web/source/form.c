@@ -195,12 +195,12 @@ put_origin(struct page *p, const struct live_session *session)
         begin_step(
             p, 1, _("Connect a database view"),
             has_driver
-                ? _("Huren only reads, and fetches new reports by itself")
+                ? _("Huren only reads the database, and fetches new reports automatically")
                 : _("This node has no ODBC driver yet. Install the one for your database."));
     } else {
-        begin_step(
-            p, 1, _("Choose a sample file"),
-            _("Excel, CSV, XML, JSON or HL7. Name an HL7 source as its messages do in MSH-3."));
+        begin_step(p, 1, _("Choose a sample file"),
+                   _("Excel, CSV, XML, JSON or HL7. Give an HL7 source the name that its "
+                     "messages have in MSH-3."));
     }
     if (read && database) {
         page_html(p, "<span class=\"s ok\">✓ %s</span>", _("Connected"));
@@ -253,7 +253,7 @@ put_layout_options(struct page *p, const json_t *draft, const json_t *trial)
                   "<tr><td colspan=3><label><input type=checkbox name=hospital_numbers "
                   "value=1%s> %s</label>",
                   json_flag(trial, "hospital_numbers") ? " checked" : "",
-                  _("The patient numbers are those of the whole hospital"));
+                  _("These patient numbers are used throughout the hospital"));
     }
     if (json_says(trial, "kind", "table")) {
         page_html(p,
@@ -529,7 +529,7 @@ setup_show(struct turn *t)
         page_html(&p, "%s", _("Set up a source"));
     } else {
         size_t open = setup_open_questions(draft);
-        page_html(&p, _("%s: %lld reports read as a trial, "), json_text(draft, "name"),
+        page_html(&p, _("%s: %lld reports read in a trial run, "), json_text(draft, "name"),
                   json_number(json_object_get(trial, "counts"), "read"));
         page_html(&p, "<span class=%s>", open > 0 ? "warn" : "ok");
         if (open > 0) {

@@ -268,7 +268,7 @@ put_reasons(struct page *p, const json_t *sources, enum count kind, long long to
         }
     }
     if (quarantined) {
-        page_html(p, "<li><a href=/quarantine>%s</a>", _("Show which"));
+        page_html(p, "<li><a href=/quarantine>%s</a>", _("Show details"));
     }
     page_html(p, "</ul></section>");
 }
@@ -280,7 +280,7 @@ put_unmapped(struct page *p, const json_t *sources, const json_t *codes, long lo
     page_html(p, "<section class=card id=unmapped><div class=hd><h2>");
     page_html(p, _("%lld results not mapped"), total);
     page_html(p, "</h2><span class=s>%s</span></div><ul class=list>",
-              _("Physicians see them, but orders do not suggest them"));
+              _("Physicians can read them, but Huren does not offer them for an order"));
     JSON_EACH (source, sources) {
         size_t shown = 0;
         if (json_number(source, "unmapped") == 0) {
@@ -362,7 +362,7 @@ put_quarantine(struct page *p, const json_t *status)
                 "source."),
               records, records >= STATUS_COUNTS_UP_TO ? "+" : "");
     page_html(p, "</p><a class=\"btn small\" href=/quarantine>%s</a></div></div>",
-              _("Show which"));
+              _("Show details"));
 }
 
 void
