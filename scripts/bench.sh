@@ -13,7 +13,7 @@
 #   --write       replace the measured rows in node/docs/PERFORMANCE.md; its text, which names the machine, is yours to update
 #   HR_ROUNDS     rounds (default 3)
 #   HR_ROWS       which rows, of: launch dictionary review reports database orders three stalls recalls load release disk instructions lone cold metadata slice charter door lookup insert publish entries audit months nights (default all)
-#   HR_RELEASED   the program of release 0.8.0, which runs beside ours in the rows launch, dictionary, release and nights (default: built from the history)
+#   HR_RELEASED   the program that runs beside ours: 0.8.0 in the rows launch and dictionary, 0.9.0 in release and nights (default: built from the history)
 #   HR_BENCH_DIR  where to put data (default: a temporary folder; about 3 GB)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -34,7 +34,7 @@ PERCENT=${quick:+20}; PERCENT=${PERCENT:-100}
 RESULTS=$((500 * PERCENT)) INSERTS_8=$((15 * PERCENT)) INSERTS_64=$((60 * PERCENT)) ENTRIES=$((2000 * PERCENT)) EXCHANGES=$((500 * PERCENT))
 LOOKUPS_1=$((3 * PERCENT)) LOOKUPS_8=$((15 * PERCENT)) LOOKUPS_64=$((50 * PERCENT)) PATIENTS=$((50 * PERCENT))
 load=$(cut -d' ' -f1 /proc/loadavg)
-BASELINE=0.9.0 BASELINE_COMMIT=4429ee3c
+RELEASE_0_8=d863e2e9 RELEASE_0_9=4429ee3c # A goal keeps the release that it was set against.
 has() { [[ $ROWS == *" $1 "* ]]; }
 needs_no_postgres() { [[ $ROWS =~ ^( |launch|dictionary|review|nights)*$ ]]; }
 targets=(huren)
@@ -259,10 +259,10 @@ months_row() { # one round, because writing the histories takes long
     python3 -B tests/bench/figures.py build/huren $((3 * PERCENT / 2)) | tee "$dir/months.json" >&2
 }
 
-beside_release() { # ROW PROGRAM
+beside_release() { # COMMIT ROW PROGRAM
     local earlier
-    earlier=${HR_RELEASED:-$(HUREN=$here/build/huren released $BASELINE_COMMIT)}
-    HR_RELEASED=$earlier real_rows "$@"
+    earlier=${HR_RELEASED:-$(HUREN=$here/build/huren released "$1")}
+    HR_RELEASED=$earlier real_rows "${@:2}"
 }
 
 disk_row() { # one round, because the bytes hardly vary
@@ -289,8 +289,8 @@ door_row() {
 
 say "ready in a moment: servers and an alliance in $dir"
 needs_no_postgres || start_postgres
-if has launch; then beside_release launch pages.py; fi
-if has dictionary; then beside_release dictionary pages.py; fi
+if has launch; then beside_release $RELEASE_0_8 launch pages.py; fi
+if has dictionary; then beside_release $RELEASE_0_8 dictionary pages.py; fi
 if has review; then real_rows review pages.py; fi
 if has reports; then real_rows reports; fi
 if has database; then real_rows database database.py; fi
@@ -299,7 +299,7 @@ if has three; then real_rows three three_servers.py; fi
 if has stalls; then real_rows stalls stalls.py; fi
 if has recalls; then real_rows recalls stalls.py; fi
 if has load; then real_rows load stalls.py; fi
-if has release; then beside_release release stalls.py; fi
+if has release; then beside_release $RELEASE_0_9 release stalls.py; fi
 if has disk; then disk_row; fi
 if has instructions; then instructions_row; fi
 if has lone; then real_rows lone lone_order.py; fi
@@ -308,7 +308,7 @@ if has metadata; then metadata_row; fi
 if has slice; then slice_row; fi
 if has charter; then charter_row; fi
 if has months; then months_row; fi
-if has nights; then beside_release nights nights.py; fi
+if has nights; then beside_release $RELEASE_0_9 nights nights.py; fi
 if has door; then door_row >&2; fi
 if has lookup || has insert; then alliance main 3; fi
 if has lookup; then
@@ -330,4 +330,4 @@ if has entries; then entries_row; fi
 if has audit; then audit_row; fi
 
 say "measured in $SECONDS s"
-python3 scripts/bench_table.py "scripts/bench.sh${quick:+ --quick}" "$dir" "$load" $BASELINE $write
+python3 scripts/bench_table.py "scripts/bench.sh${quick:+ --quick}" "$dir" "$load" $write

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Prints the figures of scripts/bench.sh as medians of all rounds.  Every ratio is a cost, so a smaller one is better.
 
-usage: bench_table.py COMMAND FOLDER LOAD BASELINE [PAGE]
+usage: bench_table.py COMMAND FOLDER LOAD [PAGE]
 
 In FOLDER, `figures` has lines "ROW WHO FIGURE...", and `door`, `charter.json` and `months.json` have the output of door.py, charter.py
-and figures.py in tests/bench.  BASELINE is the version of the earlier release.  In PAGE, the rows that were measured are replaced,
-and the others keep their figures and their release."""
+and figures.py in tests/bench.  In PAGE, the rows that were measured are replaced, and the others keep their figures and their release.
+PAGE gets no comparison with an earlier release."""
 import collections
 import json
 import os
@@ -32,6 +32,7 @@ class Row(NamedTuple):
     unit: Unit
     baseline: str = ""  # This is the WHO of the figures to compare with.
     goal: float = 0  # It applies to the ratio, or without a baseline to the figure itself.
+    release: str = ""  # This version ran as the baseline "released".
 
 
 CPU, WAIT, RATE = Unit("{} ms CPU", 1000), Unit("{} ms"), Unit("{} a second", is_rate=True)
@@ -39,9 +40,9 @@ KB, MB, MIB, COUNT, MILLIONS = Unit("{} kB", 1e-3), Unit("{} MB", 1e-6), Unit("{
 BASELINES = {"small": "a tenth", "trip": "a round trip", "HL7": "its HL7 text", "order": "an order", "walk": "one walk", "store": "the store",
              "servers": "three PostgreSQL servers", "single": "one HTTP client", "compact": "the compact answer", "file": "a file"}
 PUBLISHED = (
-    Row("launch_10", "Launch a physician's order, with 10 reports", CPU, "released", 0.6),
-    Row("launch_300", "Launch it with 300 reports", CPU, "released", 0.5),
-    Row("confirmation", "Confirm it after 20 earlier orders", CPU, "released", 0.15),
+    Row("launch_10", "Launch a physician's order, with 10 reports", CPU, "released", 0.6, release="0.8.0"),
+    Row("launch_300", "Launch it with 300 reports", CPU, "released", 0.5, release="0.8.0"),
+    Row("confirmation", "Confirm it after 20 earlier orders", CPU, "released", 0.15, release="0.8.0"),
     Row("order", "Answer orders of 30 tests, 64 at a time", RATE, "PostgreSQL", 2.5),
     Row("lone_wait", "Answer one over a slow line and disk", WAIT, "trip"),
     Row("disk", "Store a report of about 23 values", KB, "HL7", 1.3),
@@ -57,12 +58,12 @@ PUBLISHED = (
     Row("slice_jpeg", "A CT slice in lossless JPEG", CPU, "Orthanc", 1),
     Row("backup_seeks", "Seeks of an encrypted backup", COUNT, "walk", 1),
     Row("verify", "`audit verify` of an entry, in signature checks", COUNT, goal=0.01),
-    Row("audit_update", "The first night after an update", CPU, "released", 0.05),
-    Row("audit_temporary", "A year's first audit: temporary files", MB, "released", 0.3),
-    Row("audit_serial", "Its serial part", CPU, "released", 0.25),
-    Row("closing_serial", "A closing's serial part", CPU, "released", 0.3),
-    Row("export_night", "A night with `audit_export_when`", CPU, "released", 0.1),
-    Row("backup", "A backup, with SHA instructions", CPU, "released", 0.6),
+    Row("audit_update", "The first night after an update", CPU, "released", 0.05, release="0.9.0"),
+    Row("audit_temporary", "A year's first audit: temporary files", MB, "released", 0.3, release="0.9.0"),
+    Row("audit_serial", "Its serial part", CPU, "released", 0.25, release="0.9.0"),
+    Row("closing_serial", "A closing's serial part", CPU, "released", 0.3, release="0.9.0"),
+    Row("export_night", "A night with `audit_export_when`", CPU, "released", 0.1, release="0.9.0"),
+    Row("backup", "A backup, with SHA instructions", CPU, "released", 0.6, release="0.9.0"),
     Row("power_cut", "Reads before the first answer after a power cut", MB, "small", 1),
     Row("healthz", "`/healthz`, with acknowledged corrections", CPU, "small", 1.1),
     Row("poll", "An empty poll for recalls, with the same", CPU, "small", 1.1),
@@ -73,11 +74,11 @@ PUBLISHED = (
     Row("office_page", "The office page that grows most", CPU, "small", 1.2),
 )
 OTHERS = (
-    Row("dictionary", "Saving ten answers about a dictionary of 20,000 orders", CPU, "released"),
+    Row("dictionary", "Saving ten answers about a dictionary of 20,000 orders", CPU, "released", release="0.8.0"),
     Row("review_page", "Showing the page Codes with 20,000 mappings", CPU, goal=300),
     Row("review_confirm", "Confirming ten of them", CPU, goal=300),
-    Row("confirmation_commits", "Commits of a confirmation", COUNT, "released"),
-    Row("release", "An order of 30 tests, at three hospitals", CPU, "released"),
+    Row("confirmation_commits", "Commits of a confirmation", COUNT, "released", release="0.8.0"),
+    Row("release", "An order of 30 tests, at three hospitals", CPU, "released", release="0.9.0"),
     Row("only_commits", "Its commits, with no other order within seconds", COUNT),
     Row("recognized_recent", "Its 60 recognized values in the store, in the first 90 days", KB),
     Row("answer", "Its answer by report", KB, "compact"),
@@ -108,7 +109,7 @@ OTHERS = (
     Row("entries", "Ingesting, verifying and indexing a peer's entry, in signature checks", COUNT),
     Row("verify_export", "`audit verify` of an exported entry, in signature checks", COUNT),
     Row("replay", "Decisions of `audit replay`, on one core", RATE),
-    Row("audit_cpu", "A year's first audit, on all threads", CPU, "released"),
+    Row("audit_cpu", "A year's first audit, on all threads", CPU, "released", release="0.9.0"),
     Row("audit_memory", "Peak memory of an audit, including mapped files", MIB),
 )
 
@@ -150,7 +151,8 @@ def compare(row: Row, figures: Figures) -> tuple[list[str], list[float]]:
     if not row.baseline:
         return [*cells, "", ""], ours
     ratios = [b / a if row.unit.is_rate else a / b for a, b in zip(ours, theirs)]
-    return [*cells, f"{BASELINES.get(row.baseline, row.baseline)}: {number(statistics.median(theirs))}", number(statistics.median(ratios))], ratios
+    label = f"Huren {row.release}" if row.release else BASELINES.get(row.baseline, row.baseline)
+    return [*cells, f"{label}: {number(statistics.median(theirs))}", number(statistics.median(ratios))], ratios
 
 
 def goal_cell(row: Row, results: list[float]) -> str:
@@ -179,8 +181,7 @@ def write(page: pathlib.Path, rows: dict[str, str]) -> None:
     page.write_text("\n".join(lines) + "\n", encoding="utf-8")
 
 
-def main(command: str, folder: str, load: str, baseline: str, page: str = "") -> None:
-    BASELINES["released"] = f"Huren {baseline}"
+def main(command: str, folder: str, load: str, page: str = "") -> None:
     figures, published = read_figures(pathlib.Path(folder)), {}
     version = re.findall(r"project\(huren VERSION (\S+)", (pathlib.Path(__file__).parents[1] / "CMakeLists.txt").read_text(encoding="utf-8"))[0]
     print(f"`{command}`, huren {version}, {machine(folder)}, initial load {load}\n")
@@ -188,13 +189,15 @@ def main(command: str, folder: str, load: str, baseline: str, page: str = "") ->
     for row in (row for row in PUBLISHED + OTHERS if figures[row.name, "ours"]):
         cells, results = compare(row, figures)
         print(line(*cells, f"{number(min(results))} to {number(max(results))}" if len(results) > 1 else "", goal_cell(row, results)))
-        if row in PUBLISHED:
+        if row in PUBLISHED and row.release:
+            published[row.task] = line(*cells[:2], "", "", "", version)
+        elif row in PUBLISHED:
             published[row.task] = line(*cells, goal_cell(row, results), version)
     if page:
         write(pathlib.Path(page), published)
 
 
 if __name__ == "__main__":
-    if len(sys.argv) not in (5, 6):
+    if len(sys.argv) not in (4, 5):
         sys.exit(__doc__)
     main(*sys.argv[1:])

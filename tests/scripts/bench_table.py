@@ -19,9 +19,10 @@ first_load both 300 1000040
 entries both 1.2 25
 audit both 200 40 40000 67
 """
-PUBLISHED = ("| 100 a second | PostgreSQL: 800 | 8 | 2.5, **missed** |", "| 10 ms CPU | Huren 0.0.1: 40 | 0.25 | 0.6 |",
+PUBLISHED = ("| 100 a second | PostgreSQL: 800 | 8 | 2.5, **missed** |", "| 10 ms CPU |  |  |  |",
              "| 300 MiB |  |  | 256, **missed** |", "| 0.005 |  |  | 0.01 |",
              "month | 11 ms CPU | a tenth: 10 | 1.1 | 1.2 |", "most | 30 ms CPU | a tenth: 10 | 3 | 1.2, **missed** |")
+PRINTED = ("| 10 ms CPU | Huren 0.8.0: 40 | 0.25 |  | 0.6 |", "| 12 ms CPU | one HTTP client: 2 | 6 |", "checks | 0.04 |", "members | 9.7 |")
 MONTHS = {name: {"one": 10, "ten": ten, "ratio": ten / 10} for name, ten in {"closing": 11, "form_page": 30, "audit_page": 20}.items()}
 
 before = (ROOT / "node/docs/PERFORMANCE.md").read_text(encoding="utf-8")
@@ -31,8 +32,8 @@ with tempfile.TemporaryDirectory() as folder:
              "door": "HTTP, 1 at once   300/s, median 3.0 ms, CPU 2.00 ms each\nhuren todo   60/s, median 15.0 ms, CPU 12.00 ms each\n"}
     for name, text in files.items():
         pathlib.Path(folder, name).write_text(text, encoding="utf-8")
-    printed = subprocess.check_output([sys.executable, ROOT / "scripts/bench_table.py", "bench", folder, "0", "0.0.1", f"{folder}/page"], text=True)
+    printed = subprocess.check_output([sys.executable, ROOT / "scripts/bench_table.py", "bench", folder, "0", f"{folder}/page"], text=True)
     after = pathlib.Path(folder, "page").read_text(encoding="utf-8")
 changed = [new for old, new in zip(before.splitlines(), after.splitlines(), strict=True) if old != new]
 assert len(changed) == len(PUBLISHED) and all(cells in "".join(changed) for cells in PUBLISHED), changed
-assert all(cells in printed for cells in ("| 12 ms CPU | one HTTP client: 2 | 6 |", "checks | 0.04 |", "members | 9.7 |")), printed
+assert all(cells in printed for cells in PRINTED), printed
