@@ -46,3 +46,6 @@ mv "$work/other.hre" "$work/k.hre"
 field h3 "left: $(day)"
 members
 wait_until "h3 has deleted its copies" grep -qaF "deleted $NET/h1/pub" "$A/h3/store/data.mdb"
+HR_BEFORE_STOP='' scripts/alliance.sh stop "$A/h3" # The last wipe follows a start.
+scripts/alliance.sh start "$A/h3"
+wait_until "no file of h3 has a part of the record" is_wiped h3

@@ -2,8 +2,9 @@
  * (store_wipe).
  *
  * A deletion notes a number in the store (SPACE_HOME, "wipe").  The daemon wipes soon after,
- * and once more after its next start: its own memory still holds pages of before, and may write
- * parts of them again. */
+ * and again after its next start: its own memory still holds pages of before, and may write
+ * parts of them again.  That last wipe has two rounds with a commit between them, because the
+ * pages that the newest commit has freed cannot be wiped yet. */
 #include "proto/base.h"
 #include <time.h>
 
@@ -17,8 +18,8 @@ extern const struct part engine_wipe_part;
 struct wipe_state {
     int64_t wipe_look_ms; /* when to look for data to wipe again */
     uint64_t wiping;      /* what is being wiped, 0: nothing */
+    unsigned rounds;      /* that are done since the start, or were not needed */
     bool asked;           /* for a wipe, since the last one began */
-    bool wiped;           /* something was deleted and wiped since the start */
     bool wipe_at_end;     /* a command deleted something */
 };
 
@@ -30,6 +31,7 @@ wipe_of(const struct engine *e)
 
 enum {
     ONCE_MORE = 1, /* after the next start; higher numbers: at the next occasion */
+    ROUNDS_AT_START = 2,
     LOOK_MS = 6 * 3600 * 1000,
     POLL_MS = 1000
 };
@@ -134,31 +136,45 @@ noted(struct engine *e)
 }
 
 static void
+end_round(struct engine *e)
+{
+    struct wipe_state *s = wipe_of(e);
+    struct wiping *w = xcalloc(1, sizeof *w);
+    s->rounds++;
+    w->noted = s->wiping;
+    w->last = s->wiping == ONCE_MORE && s->rounds == ROUNDS_AT_START;
+    engine_write(e, &w->job, STORE_EXCHANGE, 4096, write_done, engine_written, w);
+    s->wiping = 0;
+}
+
+static void
+begin_round(struct engine *e)
+{
+    struct wipe_state *s = wipe_of(e);
+    const uint64_t number = noted(e);
+    s->asked = false;
+    if (number > ONCE_MORE || (number == ONCE_MORE && s->rounds < ROUNDS_AT_START)) {
+        s->wiping = number;
+        store_wipe(e->store);
+    } else {
+        s->rounds = ROUNDS_AT_START;
+    }
+}
+
+static void
 on_tick(struct engine *e, int64_t now_ms)
 {
-    if (!e->daemon || now_ms < wipe_of(e)->wipe_look_ms) {
+    struct wipe_state *s = wipe_of(e);
+    if (!e->daemon || now_ms < s->wipe_look_ms) {
         return;
     }
-    if (wipe_of(e)->wiping != 0 && is_wiped(e->store)) {
-        struct wiping *w = xcalloc(1, sizeof *w);
-        w->noted = wipe_of(e)->wiping;
-        w->last = !wipe_of(e)->wiped;
-        engine_write(e, &w->job, STORE_EXCHANGE, 4096, write_done, engine_written, w);
-        wipe_of(e)->wiping = 0;
-        wipe_of(e)->wiped = true;
-        wipe_of(e)->wipe_look_ms = now_ms + (wipe_of(e)->asked ? POLL_MS : LOOK_MS);
-    } else if (wipe_of(e)->wiping == 0) {
-        uint64_t number = noted(e);
-        wipe_of(e)->asked = false;
-        if (number > ONCE_MORE || (number == ONCE_MORE && !wipe_of(e)->wiped)) {
-            wipe_of(e)->wiping = number;
-            store_wipe(e->store);
-        }
-        wipe_of(e)->wiped = wipe_of(e)->wiped || number == 0;
-        wipe_of(e)->wipe_look_ms = now_ms + (wipe_of(e)->wiping != 0 ? POLL_MS : LOOK_MS);
-    } else {
-        wipe_of(e)->wipe_look_ms = now_ms + POLL_MS;
+    if (s->wiping == 0) {
+        begin_round(e);
+    } else if (is_wiped(e->store)) {
+        end_round(e);
     }
+    const bool has_work = s->wiping != 0 || s->asked || s->rounds < ROUNDS_AT_START;
+    s->wipe_look_ms = now_ms + (has_work ? POLL_MS : LOOK_MS);
 }
 
 static int64_t
