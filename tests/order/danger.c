@@ -242,10 +242,42 @@ a_plain_lookup_says_what_it_leaves_out(void **state)
     }
 }
 
+static void
+a_correction_without_room_for_the_mark_is_told(void **state)
+{
+    struct asked *s = *state;
+    begin_report(s, 170, 12);
+    s->r.report.status = text_of("corrected");
+    add(s, (struct value){"LAB.K", "6.9", "3.5-5.3"})->status = s->r.report.status;
+    add(s, sodium);
+    OK(world_publish(&s->w, 0, &s->r, 0));
+    assert_int_equal(omission_of(s, "LAB.TSH"), 'w');
+    assert_int_equal(omission_of(s, "LAB.NA"), 'c');
+    assert_int_equal(omission_of(s, "LAB.K"), '.');
+}
+
+static void
+a_remark_does_not_hide_the_recheck_before_it(void **state)
+{
+    static const struct value normal = {"LAB.K", "4.2", "3.5-5.3"};
+    struct asked *s = *state;
+    for (unsigned is_rechecked = 0; is_rechecked < 2; is_rechecked++) {
+        bool alarms;
+        begin_report(s, 171 + is_rechecked, 11);
+        add(s, (struct value){"LAB.K", "6.9", "3.5-5.3"});
+        OK(world_publish(&s->w, 0, &s->r, 0));
+        publish_later(s, 171 + is_rechecked, 11, normal, is_rechecked ? FINAL : WORDS);
+        publish_later(s, 171 + is_rechecked, 12, normal, WORDS);
+        assert_int_equal(window_of(s, "LAB.TSH", &alarms), "w."[is_rechecked]);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {TEST(only_a_recheck_shuts_the_window),
-                                       TEST(a_plain_lookup_says_what_it_leaves_out)};
+                                       TEST(a_plain_lookup_says_what_it_leaves_out),
+                                       TEST(a_correction_without_room_for_the_mark_is_told),
+                                       TEST(a_remark_does_not_hide_the_recheck_before_it)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -420,11 +420,13 @@ is_earlier_danger(const struct selection *s, const struct report *r)
     return matters;
 }
 
-/* Return the newest final report that has an item and is not older than `since`, or NULL. */
+/* Return the newest final report from `r` on that has an item and is not older than `since`, or
+ * NULL. */
 static struct report *
-newest_with(struct selection *s, uint32_t number, const struct candidate *since)
+newest_with(struct selection *s, struct report *r, uint32_t number,
+            const struct candidate *since)
 {
-    for (struct report *r = s->reports; r < s->reports + s->report_count; r++) {
+    for (; r < s->reports + s->report_count; r++) {
         const struct candidate *c = r->choice.c;
         if (!choose_is_final(c) || c->brief.day < since->brief.day) {
             continue;
@@ -438,9 +440,8 @@ newest_with(struct selection *s, uint32_t number, const struct candidate *since)
     return NULL;
 }
 
-/* A corrected report that replaces no entry cannot carry the mark (crypto/brief.h). */
-static bool
-may_be_critical(const struct candidate *c)
+bool
+choose_may_be_critical(const struct candidate *c)
 {
     return c->brief.critical || (c->brief.status == BRIEF_CORRECTED && !c->correct);
 }
@@ -458,7 +459,7 @@ add_related(struct selection *s, const struct mention *m, const struct mention *
     for (struct report *r = s->reports; !is_own && r < s->reports + s->report_count; r++) {
         const struct candidate *c = r->choice.c;
         if (c == newest || c->state != CANDIDATE_LIVE || has_no_brief(c) ||
-            !may_be_critical(c) || c->brief.day < newest->brief.day ||
+            !choose_may_be_critical(c) || c->brief.day < newest->brief.day ||
             lookup_day(s->l->question.at_s) - c->brief.day > LOOKUP_LISTED_DAYS) {
             continue;
         }
@@ -477,7 +478,7 @@ add_critical(struct selection *s)
     uint32_t added = 0;
     for (struct report *r = s->reports; r < s->reports + s->report_count; r++) {
         const struct candidate *c = r->choice.c;
-        const bool is_recent = may_be_critical(c) && choose_is_recent(s->l, c);
+        const bool is_recent = choose_may_be_critical(c) && choose_is_recent(s->l, c);
         r->choice.use.critical |= is_recent ? c->brief.critical : is_earlier_danger(s, r);
         if (r->choice.use.rank != unselected || (!is_recent && !r->choice.use.critical)) {
             continue;
@@ -485,7 +486,7 @@ add_critical(struct selection *s)
         /* A long series of one test must leave room for a value that nobody has repeated. */
         bool is_repeated = !is_recent && !c->brief.unmapped;
         for (uint32_t i = 0; is_repeated && i < c->brief.count; i++) {
-            is_repeated = newest_with(s, c->brief.numbers[i], c) != NULL;
+            is_repeated = newest_with(s, s->reports, c->brief.numbers[i], c) != NULL;
         }
         if (added < (is_repeated ? LOOKUP_CRITICAL_MAX / 2 : LOOKUP_CRITICAL_MAX)) {
             rank(r, NEED_NOTICE, added++);
@@ -627,22 +628,25 @@ add_unjudged(struct selection *s)
     }
 }
 
-/* Select the reports that may have rechecked a critical value.  Only their content can end its
- * alarm, because the index does not tell a value from a remark such as "haemolysed". */
+/* Select the reports that may have rechecked a critical value: the newest of each test, or with
+ * `behind` the one before that.  Only their content can end its alarm, because the index does
+ * not tell a value from a remark such as "haemolysed". */
 static void
-add_rechecks(struct selection *s)
+add_rechecks(struct selection *s, bool behind, uint32_t *added)
 {
-    uint32_t added = 0;
     for (const struct report *r = s->reports; r < s->reports + s->report_count; r++) {
         const struct candidate *c = r->choice.c;
         if (r->choice.use.rank == unselected || !r->choice.use.critical) {
             continue;
         }
-        for (uint32_t i = 0; i < c->brief.count && added < LOOKUP_CRITICAL_MAX; i++) {
-            struct report *recheck = newest_with(s, c->brief.numbers[i], c);
+        for (uint32_t i = 0; i < c->brief.count && *added < LOOKUP_CRITICAL_MAX; i++) {
+            struct report *recheck = newest_with(s, s->reports, c->brief.numbers[i], c);
+            if (recheck != NULL && behind) {
+                recheck = newest_with(s, recheck + 1, c->brief.numbers[i], c);
+            }
             if (recheck != NULL && recheck->choice.use.rank == unselected &&
                 !recheck->choice.c->brief.critical) {
-                rank(recheck, NEED_HISTORY, added++);
+                rank(recheck, NEED_HISTORY, (*added)++);
             }
         }
     }
@@ -701,7 +705,9 @@ select_reports(struct selection *s, const struct candidates *found, struct repor
     add_critical(s);
     add_unmapped(s);
     add_unjudged(s);
-    add_rechecks(s);
+    uint32_t rechecks = 0;
+    add_rechecks(s, false, &rechecks);
+    add_rechecks(s, true, &rechecks);
     add_marked_earlier(s);
     add_same_day(s);
     keep_within_limits(s, order);

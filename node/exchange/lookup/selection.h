@@ -26,6 +26,9 @@ void choose_named(struct lookup *l, const struct candidate *c,
 /* Is this the report that the question wants to see whole? */
 bool choose_is_whole(const struct lookup *l, const struct candidate *c);
 
+/* Is the report marked critical, or a corrected one that replaces no entry?  That may be unable
+ * to carry the mark (crypto/brief.h). */
+bool choose_may_be_critical(const struct candidate *c);
 /* Is the report so recent that the question wants its critical values? */
 bool choose_is_recent(const struct lookup *l, const struct candidate *c);
 

@@ -76,8 +76,8 @@ def story(net, rows, cards, listings, patient):
     critical = [v for v in values if v.level == "critical"]
     standing = [v for v in critical if all(later.level == "remark" for later in later_finals(values, v))]
     current = [v for v in standing if v.hospital == "h1" and v.days <= 7]
-    # Of a test that is not ordered, only the newest final report is opened as its recheck.
-    rechecked = [v for v in critical if v not in standing and (v.test == test or later_finals(values, v)[0].level != "remark")]
+    # Of a test that is not ordered, only the two newest final reports are opened as its rechecks.
+    rechecked = [v for v in critical if v not in standing and (v.test == test or any(later.level != "remark" for later in later_finals(values, v)[:2]))]
     try:
         looked_up = [one for one in objects(net.ask("h2", "lookup", patient, [test])) if "severity" in one]
         assert listings(patient) == any(c["kind"] == "unordered_critical" for c in looked_up), "the log"

@@ -577,8 +577,15 @@ list_unresolved(const struct values *all, Hr__Answer__Lookup *a)
 
 /* ---- what a look-up without `critical` leaves out ---- */
 
+/* Only a private summary has room for the mark of every report. */
+static bool
+is_suspect(const struct candidate *c)
+{
+    return c->brief.critical || (c->summary.count == 0 && choose_may_be_critical(c));
+}
+
 /* Return whether another hospital's report may have a recent critical value that the question
- * does not ask for.  Of the reports that lack the mark, only opened ones can be judged. */
+ * does not ask for.  Of the reports that are not suspect, only opened ones can be judged. */
 static bool
 may_be_omitted(struct lookup *l, struct candidate *c)
 {
@@ -591,7 +598,7 @@ may_be_omitted(struct lookup *l, struct candidate *c)
     const struct lookup_leaf *leaf = entries_leaf(l, c);
     const bool is_open = leaf != NULL && leaf->report != NULL;
     const bool may_lack_mark = c->brief.status == BRIEF_CORRECTED || choose_may_lack_mark(l, c);
-    return (c->brief.critical || (is_open && may_lack_mark)) && l->place.is_sensitive != NULL &&
+    return (is_suspect(c) || (is_open && may_lack_mark)) && l->place.is_sensitive != NULL &&
            inventory_has(l, c);
 }
 
@@ -601,7 +608,7 @@ describe_omitted(const struct values *all, struct candidate *c)
 {
     const struct lookup_leaf *leaf = entries_leaf(all->l, c);
     const bool has_values = leaf != NULL && leaf->report != NULL && leaf->report->n_items > 0;
-    bool omits = !has_values && c->brief.critical, repeated = has_values;
+    bool omits = !has_values && is_suspect(c), repeated = has_values;
     for (size_t i = 0; i < all->count; i++) {
         const struct value *v = &all->at[i];
         if (v->leaf == leaf && !v->has_row && raises_alarm(all, v) && may_show(all->l, v)) {
@@ -612,6 +619,7 @@ describe_omitted(const struct values *all, struct candidate *c)
     Hr__Answer__Critical *report = omits ? describe_report(all->l, c) : NULL;
     if (report != NULL) {
         report->repeated = repeated;
+        report->critical = has_values || c->brief.critical;
     }
     return report;
 }
@@ -621,6 +629,9 @@ is_more_urgent(const Hr__Answer__Critical *a, const Hr__Answer__Critical *b)
 {
     if (a->repeated != b->repeated) {
         return b->repeated;
+    }
+    if (a->critical != b->critical) {
+        return a->critical;
     }
     return strcmp(a->examined_at, b->examined_at) > 0;
 }

@@ -107,6 +107,18 @@ add_critical(struct caveat_list *list, const Hr__Answer__Lookup *a,
     found->see_all = true;
 }
 
+static void
+add_unmarked(struct caveat_list *list, const Hr__Answer__Critical *c)
+{
+    struct caveat *found = caveat_add(
+        list, CAVEAT_KIND_unordered_critical,
+        _("A corrected report of %s at %s is not shown here, and may have a critical value; "
+          "to see it, open all reports of the patient (lookup --all), or look up with "
+          "--critical"),
+        c->examined_at, caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone));
+    caveat_lower(list, found, CAVEAT_WARNING)->see_all = true;
+}
+
 /* An unread report that repeats the test may have only a remark, so the caveat stays. */
 static void
 add_omitted(struct caveat_list *list, const Hr__Answer__Critical *c)
@@ -123,7 +135,7 @@ add_omitted(struct caveat_list *list, const Hr__Answer__Critical *c)
         c->examined_at, caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone));
     found->see_all = true;
     if (c->repeated) {
-        caveat_lower(list, found);
+        caveat_lower(list, found, CAVEAT_INFO);
     }
 }
 
@@ -189,8 +201,10 @@ caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
     for (size_t i = 0; i < a->n_critical_values; i++) {
         add_critical(&list, a, a->critical_values[i]);
     }
-    if (a->omitted != NULL) {
+    if (a->omitted != NULL && a->omitted->critical) {
         add_omitted(&list, a->omitted);
+    } else if (a->omitted != NULL) {
+        add_unmarked(&list, a->omitted);
     }
     add_cut(&list, a);
     caveat_add_silence(&list, a);

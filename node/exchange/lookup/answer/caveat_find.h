@@ -38,8 +38,9 @@ bool caveat_misses_distant(const Hr__Answer__Lookup *a);
 /* Add a caveat.  The result is never NULL. */
 __attribute__((format(printf, 3, 4))) struct caveat *
 caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, ...);
-/* Lower a caveat of the list to CAVEAT_INFO, and return it. */
-struct caveat *caveat_lower(struct caveat_list *list, struct caveat *c);
+/* Lower the severity of a caveat of the list, and return the caveat. */
+struct caveat *caveat_lower(struct caveat_list *list, struct caveat *c,
+                            enum caveat_severity to);
 
 /* Add a caveat if `a` has a related test's critical value that is at least as new as `r`. */
 void caveat_add_related(struct caveat_list *list, const Hr__Answer__Lookup *a,

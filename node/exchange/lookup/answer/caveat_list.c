@@ -52,12 +52,12 @@ caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, 
 }
 
 struct caveat *
-caveat_lower(struct caveat_list *list, struct caveat *c)
+caveat_lower(struct caveat_list *list, struct caveat *c, enum caveat_severity to)
 {
     for (struct caveat **at = &list->first; *at != NULL; at = &(*at)->next) {
         if (*at == c) {
             *at = c->next;
-            c->severity = CAVEAT_INFO;
+            c->severity = to;
             return insert(list, c);
         }
     }

@@ -239,7 +239,7 @@ add_newer_critical(struct caveat_list *list, const Hr__Answer__Lookup *a,
         issuer_of(list, critical));
     c->newer = critical;
     if (rechecked) {
-        caveat_lower(list, c);
+        caveat_lower(list, c, CAVEAT_INFO);
     }
 }
 
@@ -628,7 +628,7 @@ add_opened(struct caveat_list *list, const Hr__Answer__Lookup *a, const Hr__Answ
         struct caveat *c =
             caveat_add(list, CAVEAT_KIND_critical,
                        _("This critical value was rechecked since: %s"), value_of(list, r));
-        caveat_lower(list, c)->newer = newer.recheck;
+        caveat_lower(list, c, CAVEAT_INFO)->newer = newer.recheck;
     }
     add_clinical(list, r);
     add_place(list, r);
