@@ -236,7 +236,7 @@ findings_are_grouped_and_have_proofs(void **state)
     (void)state;
     hospitals_run(&x.hospitals, h0_lies, 0);
     exported_home(&x, 0);
-    OK(nightly_findings(x.home, NULL, &f, error));
+    OK(nightly_findings(x.home, NULL, NULL, &f, error));
     assert_int_equal(f.open + f.count, 0);
     nightly_path(x.home, "", folder);
     run_shell("mkdir $FOLDER/home/audit");
@@ -244,7 +244,7 @@ findings_are_grouped_and_have_proofs(void **state)
     const struct audit_logs logs = {.by = TRAIL_REPLAY | TRAIL_RECONCILE, .evidence = folder};
     json_decref(exported_run(&x, audit_trail, logs, NULL, enter, ledger));
     OK(ledger_save(ledger, error));
-    OK(nightly_findings(x.home, NULL, &f, error));
+    OK(nightly_findings(x.home, NULL, NULL, &f, error));
     const uint64_t open = f.open;
     const struct nightly_group verdicts = *group_of(&f, TRAIL_VERDICT);
     assert_int_equal(open, ledger_totals(ledger, NULL).groups);
@@ -259,9 +259,14 @@ findings_are_grouped_and_have_proofs(void **state)
     free(bytes);
     assert_int_equal(nightly_evidence(x.home, "../findings/abcd", 1, &bytes, &count, name),
                      STATUS_NOT_FOUND);
+    OK(nightly_findings(x.home, "another", NULL, &f, error));
+    assert_int_equal(f.open + f.count, 0);
+    snprintf(name, sizeof name, "%.*s", (int)strcspn(verdicts.log, "/"), verdicts.log);
+    OK(nightly_findings(x.home, name, NULL, &f, error));
+    assert_int_equal(f.open, open);
     OK(ledger_set(ledger, verdicts.id, "mended", NULL, 2));
     OK(ledger_save(ledger, error));
-    OK(nightly_findings(x.home, NULL, &f, error));
+    OK(nightly_findings(x.home, NULL, NULL, &f, error));
     assert_true(f.open == open - 1);
     assert_string_not_equal(group_of(&f, TRAIL_VERDICT)->id, verdicts.id);
     ledger_close(ledger);

@@ -82,6 +82,13 @@ indexed_bytes(struct ledger *l)
     return bytes == NULL ? -1 : (off_t)json_integer_value(bytes);
 }
 
+bool
+ledger_covers(const struct ledger *l, const json_t *f)
+{
+    const char *place = json_text(f, json_has_text(f, "hospital") ? "hospital" : "log");
+    return place[0] == '\0' || strncmp(place, l->prefix, strlen(l->prefix)) == 0;
+}
+
 static void
 index_finding(struct ledger *l, const json_t *f, const char *line)
 {
@@ -90,8 +97,7 @@ index_finding(struct ledger *l, const json_t *f, const char *line)
     if (strlen(id) != ID_CHARS || ledger_states[state] == NULL) {
         return; /* Somebody wrote into the file. */
     }
-    const char *place = json_text(f, json_has_text(f, "hospital") ? "hospital" : "log");
-    if (place[0] != '\0' && strncmp(place, l->prefix, strlen(l->prefix)) != 0) {
+    if (!ledger_covers(l, f)) {
         return;
     }
     const struct finding_group g = finding_group_of(f);

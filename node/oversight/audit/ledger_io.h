@@ -24,6 +24,8 @@ MUST_USE enum status ledger_open(const char *home, struct ledger **out,
  * their own, because the ID of a group names no network. */
 MUST_USE enum status ledger_open_network(const char *home, const char *network,
                                          struct ledger **out, char error[FILE_ERROR_CHARS]);
+/* Is the finding of a network for which the ledger was opened, or of this node? */
+bool ledger_covers(const struct ledger *l, const json_t *finding);
 void ledger_close(struct ledger *l); /* NULL is allowed. */
 
 /* The state of a finding; NULL: it is not in the ledger. */

@@ -95,7 +95,7 @@ take_group(void *ctx, json_t *group)
 
 /* Add what the last audit could not tell, once for each hospital and kind. */
 static void
-add_undetermined(const char *home, struct nightly_findings *all)
+add_undetermined(const char *home, const struct ledger *l, struct nightly_findings *all)
 {
     json_auto_t *unknown = nightly_read(home, "unknown");
     const size_t first = all->count;
@@ -107,25 +107,25 @@ add_undetermined(const char *home, struct nightly_findings *all)
             listed = all->groups[i].code == g.code &&
                      strcmp(all->groups[i].hospital, g.hospital) == 0;
         }
-        if (!listed && all->count < NIGHTLY_GROUPS_MAX) {
+        if (!listed && ledger_covers(l, f) && all->count < NIGHTLY_GROUPS_MAX) {
             all->groups[all->count++] = g;
         }
     }
 }
 
 enum status
-nightly_findings(const char *home, const char *hospital, struct nightly_findings *out,
-                 char error[FILE_ERROR_CHARS])
+nightly_findings(const char *home, const char *network, const char *hospital,
+                 struct nightly_findings *out, char error[FILE_ERROR_CHARS])
 {
     struct ledger *l;
-    TRY(ledger_open(home, &l, error));
+    TRY(ledger_open_network(home, network, &l, error));
     out->open = ledger_totals(l, hospital).open_groups;
     out->count = 0;
     ledger_groups(l, hospital, NULL,
                   out->open < OPEN_GROUPS_SHOWN ? out->open : OPEN_GROUPS_SHOWN, take_group,
                   out);
     out->more = out->open - out->count;
-    add_undetermined(home, out);
+    add_undetermined(home, l, out);
     const enum status st = ledger_save(l, error);
     ledger_close(l);
     return st;

@@ -34,9 +34,9 @@ struct nightly_findings {
     struct nightly_group groups[NIGHTLY_GROUPS_MAX];
 };
 /* List the first open groups of a hospital (NULL: of all), and then what the last audit could
- * not tell.  Statuses as ledger_open. */
-MUST_USE enum status nightly_findings(const char *home, const char *hospital,
-                                      struct nightly_findings *out,
+ * not tell.  `network` and the statuses are as in ledger_open_network. */
+MUST_USE enum status nightly_findings(const char *home, const char *network,
+                                      const char *hospital, struct nightly_findings *out,
                                       char error[FILE_ERROR_CHARS]);
 
 /* Read proof 1 or 2 of a finding, which `huren verify` checks.  Findings of the level "proof"

@@ -215,8 +215,8 @@ load_findings(struct cli *cli, const struct office_query *q, struct office_view 
     v->findings = xcalloc(NIGHTLY_GROUPS_MAX, sizeof *v->findings);
     nightly_run_read(cli->home, &run);
     v->audited_s = run.finished_s;
-    const bool read =
-        nightly_findings(cli->home, q->filter.is[OFFICE_HOSPITAL], all, error) == STATUS_OK;
+    const bool read = nightly_findings(cli->home, q->has_several ? q->network : NULL,
+                                       q->filter.is[OFFICE_HOSPITAL], all, error) == STATUS_OK;
     snprintf(v->audit_error, sizeof v->audit_error, "%s", read ? run.error : error);
     for (; read && v->finding_count < all->count; v->finding_count++) {
         const struct nightly_group *g = &all->groups[v->finding_count];
