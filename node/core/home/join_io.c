@@ -2,6 +2,7 @@
 #include "node/core/home/join_io.h"
 
 #include "proto/base.h"
+#include <unistd.h>
 
 #include "crypto/joinfile.h"
 #include "crypto/keys.h"
@@ -38,6 +39,18 @@ countersign(const struct seeds *seeds, const char *network, uint8_t *text, size_
     return st;
 }
 
+/* A network keeps its own file when the deletion of another has made it the first. */
+enum status
+join_io_path(const char *home, const struct config *c, const char *network,
+             char out[HOME_IO_PATH_CHARS])
+{
+    char file[NETWORK_CHARS_MAX + 8];
+    snprintf(file, sizeof file, "join.%s", network);
+    TRY(home_io_path(home, file, out));
+    const bool is_first = config_network(c, network) == c->networks;
+    return is_first && access(out, F_OK) != 0 ? home_io_path(home, "join", out) : STATUS_OK;
+}
+
 enum status
 join_io_write(const char *home, const struct config *c, const struct config_network *n,
               const struct seeds *seeds, char path[HOME_IO_PATH_CHARS],
@@ -47,7 +60,6 @@ join_io_write(const char *home, const struct config *c, const struct config_netw
     struct network_keys keys;
     uint8_t text[JOINFILE_BYTES_MAX];
     size_t count = 0;
-    char file[NETWORK_CHARS_MAX + 8];
     const char *address = reach_address(n);
     if (strlen(c->name) > JOINFILE_NAME_BYTES_MAX) {
         snprintf(error, FILE_ERROR_CHARS, _("the name of the institution is too long"));
@@ -63,11 +75,15 @@ join_io_write(const char *home, const struct config *c, const struct config_netw
     enum status st = joinfile_encode(&join, &keys, text, sizeof text, &count);
     keys_wipe(&keys);
     THEN(st, countersign(seeds, n->name, text, &count));
-    snprintf(file, sizeof file, n == c->networks ? "join" : "join.%s", n->name);
-    THEN(st, home_io_path(home, file, path));
+    THEN(st, join_io_path(home, c, n->name, path));
     if (st != STATUS_OK) {
         snprintf(error, FILE_ERROR_CHARS, _("join file for %s: %s"), n->name, status_text(st));
         return st;
+    }
+    char first[HOME_IO_PATH_CHARS]; /* Messages and programs name HOME/join. */
+    if (n == c->networks && home_io_path(home, "join", first) == STATUS_OK &&
+        strcmp(first, path) != 0) {
+        TRY(file_write(first, (struct view){text, count}, 0644, true, error));
     }
     return file_write(path, (struct view){text, count}, 0644, true, error);
 }

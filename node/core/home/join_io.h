@@ -10,6 +10,11 @@
 /* What members dial: `advertise`, else `listen`; "": nothing that could be dialled. */
 const char *reach_address(const struct config_network *n);
 
+/* The join file of a network: HOME/join for the first one in the configuration, and otherwise
+ * HOME/join.NETWORK.  The statuses are those of home_io_path. */
+MUST_USE enum status join_io_path(const char *home, const struct config *c, const char *network,
+                                  char out[HOME_IO_PATH_CHARS]);
+
 /* Write the join file of network `n` with the keys of the newest seed, and return its `path`.
  * A failure writes one line to `error`. */
 MUST_USE enum status join_io_write(const char *home, const struct config *c,

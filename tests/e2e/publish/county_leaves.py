@@ -32,6 +32,7 @@ net = Region(WORK, hospitals=0)
 ports = iter(subprocess.check_output(["scripts/alliance.sh", "ports", "4"], text=True).split())
 config = pathlib.Path(net.home("lead"), "config.yaml")
 counted = {network: collections.Counter() for network in BOTH}  # These are the prompts that each commission must see.
+fingerprints = {}  # These are those of the requests to join.
 barred = []  # These patients have opted out or were erased.
 
 
@@ -53,6 +54,7 @@ def found(network):
     for name in "lead", "town":
         pages = ["--http", f"127.0.0.1:{next(ports)}"] * (network == COUNTY)
         joined = net.run(name, "join", f"{out}/invitations/{name}.invitation", "--no-service", *pages)[0]
+        fingerprints[name, network] = joined["fingerprint"]
         heard.append(f"{out}/invitations/{name}.request={joined['fingerprint'].replace(' ', '-')}")
     sign(network, "approve", *heard)
     rows = [f"{name},LAB.{item},provincial,{ago(days)[:10]},yes\n" for name in ("lead", "town") for item in ("K", "NA", "CL") for days in range(20, 750, 90)]
@@ -69,6 +71,10 @@ def restart(settings):
 
 def feeding(*networks):
     return f"publish_to: [{', '.join(networks)}]\n" + re.sub(r"(?m)^publish_to: .*\n", "", config.read_text())
+
+
+def without_county():
+    return re.sub(rf"(?m)^  - name: {COUNTY}\n(    .*\n)*", "", feeding(CITY))
 
 
 def rows(patients, days=1, status="final", **values):
@@ -90,6 +96,10 @@ def erase(patient, *words, codes=(0,)):
 
 def accesses(patient):
     return [(line["at"], line["what"]) for line in net.run("lead", "audit", "who", "--patient", "RI:" + patient.card) if line["what"] != "viewed"]
+
+
+def readers(patient):
+    return [line.get("person") for line in net.run("lead", "audit", "who", "--patient", "RI:" + patient.card)]
 
 
 def reads(network, patient):
@@ -160,6 +170,7 @@ def the_county_alone():
     for patient in everybody[0:6:2]:
         request(patient, "optout", "out")
     for patient in everybody[1:6:2]:
+        request(patient, "lookup", "--item", "钾", "--person", "D1")
         erase(patient)
     barred.extend(everybody[:2])
     accepted, ignored = net.patient(), net.patient()
@@ -253,7 +264,9 @@ def a_change_may_arrive_in_one_network_first():
 def the_county_is_deleted(out, erased, back, again, stored):
     settings = feeding(CITY)
     before = accesses(out)
-    restart(re.sub(rf"(?m)^  - name: {COUNTY}\n(    .*\n)*", "", settings))
+    restart(without_county())
+    assert net.run("lead", "join")[0]["fingerprint"] == fingerprints["lead", CITY]
+    until("the copies of others' records go", lambda: f"deleted {COUNTY}/town/pub".encode() in config.with_name("store").joinpath("data.mdb").read_bytes())
     assert not urgent_tasks() and is_ready(), urgent_tasks()
     assert "opted_out" in [what for _, what in before] and accesses(out) == before, before
     assert request(out, "optout", "status")["opted_out"]
@@ -293,6 +306,18 @@ def the_county_removes_the_hospital():
     assert sorted(urgent_tasks()) == [(COUNTY, "outside"), (CITY, "outside")], urgent_tasks()
 
 
+def the_deleted_county_keeps_nothing_stale(erased):
+    restart(without_county())
+    own, first = (config.with_name(name) for name in ("join." + CITY, "join"))
+    before = own.read_text()
+    net.run("lead", "keys", "rotate")
+    assert before != own.read_text() == first.read_text()
+    assert "D1" in readers(erased)
+    net.set_clock(1100 * 86400)
+    restart(config.read_text())
+    until("the access records expire", lambda: "D1" not in readers(erased))
+
+
 os.environ["HR_BEFORE_STOP"] = ""
 earlier = the_county_alone()
 the_city_is_joined()
@@ -302,3 +327,4 @@ a_change_may_arrive_in_one_network_first()
 check_stage(*BOTH)
 the_county_is_deleted(*earlier)
 the_county_removes_the_hospital()
+the_deleted_county_keeps_nothing_stale(earlier[1])

@@ -19,18 +19,30 @@ write_sweep(struct network *n, struct store_txn *txn)
 }
 
 static bool
-find_expired_records(struct network *n, struct store_txn *txn)
+has_expired_records(const struct network *n, struct store_txn *txn, struct access_log *due)
 {
-    struct access_log *due = network_state(n, &engine_expire_part);
     char at[ORIGIN_CHARS_MAX + 1] = "";
     struct store_log log;
     struct origin o;
-    if (!engine_clock_is_trusted(n->engine)) {
-        return false;
-    }
     while (logwalk_next(txn, n->name, ORIGIN_EXCH, at, &log, &o) == STATUS_OK) {
         *due = (struct access_log){txn, n->ledger_key, log.id, (uint64_t)engine_now_ms()};
         if ((log.flags & STORE_LOG_OWN) != 0 && access_records_are_due(due)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A deleted network runs no chores, so the first network sweeps for all. */
+static bool
+find_expired_records(struct network *n, struct store_txn *txn)
+{
+    const struct engine *e = n->engine;
+    if (n != e->networks || !engine_clock_is_trusted(e)) {
+        return false;
+    }
+    for (size_t i = 0; i < engine_stored_count(e); i++) {
+        if (has_expired_records(&e->networks[i], txn, network_state(n, &engine_expire_part))) {
             return true;
         }
     }

@@ -6,6 +6,7 @@
 
 #include "node/core/commands/files.h"
 #include "node/core/home/config.h"
+#include "node/core/home/join_io.h"
 #include "node/core/home/owner_io.h"
 #include "node/core/home/pages_root_io.h"
 #include "node/core/home/pending_io.h"
@@ -389,13 +390,13 @@ operation_root(struct cli *cli, const char *step)
 static void
 find_fingerprint(const char *home, const struct config *c, char out[FINGERPRINT_CHARS + 1])
 {
-    char error[FILE_ERROR_CHARS], path[FILE_PATH_CHARS_MAX];
+    char error[FILE_ERROR_CHARS], path[HOME_IO_PATH_CHARS];
     struct invitation v;
     uint8_t *bytes;
     size_t count;
-    snprintf(path, sizeof path, "%s/join", home);
     if (pending_read(home, &v, error) == STATUS_OK && c->network_count > 0 &&
         strcmp(c->networks[0].name, v.network) == 0 &&
+        join_io_path(home, c, v.network, path) == STATUS_OK &&
         file_read_own(path, JOINFILE_BYTES_MAX, &bytes, &count, error) == STATUS_OK) {
         fingerprint_make(&v, (struct view){bytes, count}, out);
         free(bytes);

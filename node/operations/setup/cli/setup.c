@@ -15,6 +15,7 @@
 #include "node/core/commands/reachability.h"
 #include "node/core/commands/services.h"
 #include "node/core/commands/tokens.h"
+#include "node/core/home/join_io.h"
 #include "node/core/home/owner_io.h"
 #include "node/core/home/process_io.h"
 #include "node/core/net/call.h"
@@ -301,11 +302,12 @@ setup_join_path(struct cli *cli, const char *network, char out[HOME_IO_PATH_CHAR
         cli_error(cli, CLI_TROUBLE, "%s", error);
         return false;
     }
-    snprintf(out, HOME_IO_PATH_CHARS,
-             config_network(c, network) == c->networks ? "%s/join" : "%s/join.%s", cli->home,
-             network);
+    const enum status st = join_io_path(cli->home, c, network, out);
     config_free(c);
-    return true;
+    if (st != STATUS_OK) {
+        cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, status_text(st));
+    }
+    return st == STATUS_OK;
 }
 
 static void
