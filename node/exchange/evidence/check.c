@@ -267,15 +267,10 @@ is_signed_by(const struct checking *k, const Hr__MemberRow *m, struct view text)
     return false;
 }
 
-/* Check the maker's signature on the file.  The signature does not cover record and key, so
- * that they can be removed from the file later. */
 static enum status
 check_maker(struct checking *k)
 {
     const Hr__MemberRow *m = charter_member(k->charter, k->e->made_by);
-    Hr__Evidence e = *k->e;
-    e.record = e.k = e.signature = (ProtobufCBinaryData){0, NULL};
-    size_t body = hr__evidence__get_packed_size(&e);
     if (m == NULL) {
         return evidence_no(k, STATUS_REFUSED,
                            _("who made the file is not a member in this charter"));
@@ -283,10 +278,9 @@ check_maker(struct checking *k)
     if (k->e->signature.len != crypto_sign_BYTES) {
         return evidence_no(k, STATUS_BAD_SIGNATURE, _("its maker did not sign it"));
     }
-    uint8_t *text = xmalloc(EVIDENCE_HEAD_BYTES + body);
-    memcpy(text, EVIDENCE_HEAD, EVIDENCE_HEAD_BYTES);
-    hr__evidence__pack(&e, text + EVIDENCE_HEAD_BYTES);
-    const struct view signed_text = {text, EVIDENCE_HEAD_BYTES + body};
+    size_t count;
+    uint8_t *text = making_signed_text(k->e, &count);
+    const struct view signed_text = {text, count};
     const Hr__MemberRow *host =
         charter_member(k->charter, charter_node_at(m, (int64_t)(k->e->made_at_ms / 1000)));
     const bool good = is_signed_by(k, m, signed_text) ||

@@ -71,24 +71,15 @@ add_decisions(struct making *m, const struct lookup *l, const struct lookup_resu
     m->e.decisions = list;
 }
 
-/* Sign the file without record and key, so that the signature stays valid when they are
- * removed. */
 static void
 sign_file(struct making *m, const struct sign_key *statement)
 {
-    const ProtobufCBinaryData record = m->e.record, k = m->e.k, none = {0, NULL};
-    m->e.record = m->e.k = none;
-    size_t body = hr__evidence__get_packed_size(&m->e);
-    uint8_t *text = xmalloc(EVIDENCE_HEAD_BYTES + body);
     uint8_t signature[crypto_sign_BYTES];
-    memcpy(text, EVIDENCE_HEAD, EVIDENCE_HEAD_BYTES);
-    hr__evidence__pack(&m->e, text + EVIDENCE_HEAD_BYTES);
-    crypto_sign_detached(signature, NULL, text, EVIDENCE_HEAD_BYTES + body,
-                         statement->secret_key);
-    sodium_memzero(text, EVIDENCE_HEAD_BYTES + body);
+    size_t count;
+    uint8_t *text = making_signed_text(&m->e, &count);
+    crypto_sign_detached(signature, NULL, text, count, statement->secret_key);
+    sodium_memzero(text, count);
     free(text);
-    m->e.record = record;
-    m->e.k = k;
     m->e.signature = making_copy(m, signature, sizeof signature);
 }
 
@@ -133,9 +124,7 @@ pack_file(struct making *m, uint8_t **out, size_t *count)
     if (body + EVIDENCE_HEAD_BYTES > EVIDENCE_BYTES_MAX) {
         return STATUS_TOO_BIG;
     }
-    *out = xmalloc(body + EVIDENCE_HEAD_BYTES);
-    memcpy(*out, EVIDENCE_HEAD, EVIDENCE_HEAD_BYTES);
-    *count = EVIDENCE_HEAD_BYTES + hr__evidence__pack(&m->e, *out + EVIDENCE_HEAD_BYTES);
+    *out = making_pack(&m->e, count);
     return STATUS_OK;
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/exchange/evidence/format.h"
 #include "proto/imaging.h"
 #include "proto/list.h"
 #include "proto/memory.h"
@@ -56,6 +57,23 @@ making_hashes(struct making *m, const struct hash *list, size_t count)
         memcpy(out[i].data, list[i].bytes, HASH_BYTES);
     }
     return out;
+}
+
+uint8_t *
+making_pack(const Hr__Evidence *e, size_t *count)
+{
+    uint8_t *file = xmalloc(EVIDENCE_HEAD_BYTES + hr__evidence__get_packed_size(e));
+    memcpy(file, EVIDENCE_HEAD, EVIDENCE_HEAD_BYTES);
+    *count = EVIDENCE_HEAD_BYTES + hr__evidence__pack(e, file + EVIDENCE_HEAD_BYTES);
+    return file;
+}
+
+uint8_t *
+making_signed_text(const Hr__Evidence *e, size_t *count)
+{
+    Hr__Evidence rest = *e;
+    rest.record = rest.k = rest.signature = (ProtobufCBinaryData){0, NULL};
+    return making_pack(&rest, count);
 }
 
 void

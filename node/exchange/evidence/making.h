@@ -27,6 +27,11 @@ void *making_take(struct making *m, size_t bytes);
 ProtobufCBinaryData making_copy(struct making *m, const void *bytes, size_t count);
 ProtobufCBinaryData *making_hashes(struct making *m, const struct hash *list, size_t count);
 
+/* Return the file, or the text that its maker signs; the caller frees either.  The signature
+ * does not cover record and key, so that they can be removed from the file later. */
+uint8_t *making_pack(const Hr__Evidence *e, size_t *count);
+uint8_t *making_signed_text(const Hr__Evidence *e, size_t *count);
+
 /* Check the notes and rows that were collected in this way, and make a charter of them.  Its
  * roots must follow from `root`.  The statuses are those of evidence_check. */
 MUST_USE enum status evidence_charter(const Hr__Evidence *e,
