@@ -406,12 +406,6 @@ struct taking {
     int64_t shown_s;
 };
 
-static void
-worse(struct taking *t, int code)
-{
-    t->code = code > t->code ? code : t->code;
-}
-
 /* Copy the images; those that are here already stay. */
 static int
 copy_images(struct taking *t, const struct parcel *from, const char *to, const char *name)
@@ -587,7 +581,7 @@ look_at(void *ctx, const char *path, const char *name)
     } else if (st == STATUS_OK && code == CLI_NO) {
         code = cli_error(t->cli, CLI_NO, "%s: %s", name, json_text(told.data, "why"));
     }
-    worse(t, code);
+    t->code = code > t->code ? code : t->code;
     bundle_answer_free(&told);
     free(bytes);
 }

@@ -39,7 +39,7 @@ struct bundle_run {
 
 extern const struct part engine_bundle_part;
 
-static struct bundle_run **
+static struct bundle_run *
 run_in(const struct network *n)
 {
     return network_state(n, &engine_bundle_part);
@@ -104,7 +104,7 @@ hang_up(struct network *n)
 {
     unsigned refused = state_of(n).strikes;
     /* Each round asks for them again. */
-    (*run_in(n))->refused = refused > (*run_in(n))->refused ? refused : (*run_in(n))->refused;
+    run_in(n)->refused = refused > run_in(n)->refused ? refused : run_in(n)->refused;
     if (n->bundle.session != 0) {
         struct gossip_event down = {.type = GOSSIP_PEER_DOWN, .session = n->bundle.session};
         n->bundle.session = 0;
@@ -117,7 +117,7 @@ static void
 begin_round(struct network *n)
 {
     static uint32_t sessions;
-    struct bundle_run *r = *run_in(n);
+    struct bundle_run *r = run_in(n);
     hang_up(n);
     n->bundle = (struct bundle_peer){.session = BUNDLE_SESSION_FIRST + ++sessions,
                                      .asks.bytes_max = ASKS_BYTES_MAX};
@@ -169,7 +169,7 @@ records_json(const struct network *n)
 static void
 end_bundle(struct network *n, struct call_sink *sink)
 {
-    const struct bundle_run *r = *run_in(n);
+    const struct bundle_run *r = run_in(n);
     hang_up(n);
     if (n->stored.failed != r->before.failed) {
         char why[ENGINE_ROOM_CHARS];
@@ -199,7 +199,7 @@ end_bundle(struct network *n, struct call_sink *sink)
 static void
 go_on(struct network *n)
 {
-    struct bundle_run *r = *run_in(n);
+    struct bundle_run *r = run_in(n);
     struct call_sink *sink = r->sink;
     if (!n->bundle.closed && state_of(n).outstanding > 0) {
         r->sink = NULL;
@@ -248,7 +248,7 @@ take_answers(struct network *n, struct view bytes)
 static bool
 is_taken(const struct network *n)
 {
-    const struct bundle_run *r = *run_in(n);
+    const struct bundle_run *r = run_in(n);
     return r->sink != NULL ||
            (n->bundle.session != 0 && net_time_ms() - r->heard_ms < TAKE_OVER_MS);
 }
@@ -258,10 +258,7 @@ engine_bundle_talk_call(struct network *n, const struct call *call, struct call_
 {
     json_int_t number = json_number(call->args, "run");
     bool first = number == 0;
-    if (*run_in(n) == NULL) {
-        *run_in(n) = xcalloc(1, sizeof **run_in(n));
-    }
-    struct bundle_run *r = *run_in(n);
+    struct bundle_run *r = run_in(n);
     if (n->charter == NULL) {
         engine_fail(sink, CALL_NO_CHARTER, "{}");
     } else if (first ? is_taken(n)
@@ -296,10 +293,10 @@ on_after(struct engine *e, int64_t now_ms)
     }
     for (size_t i = 0; i < e->network_count; i++) {
         struct network *n = &e->networks[i];
-        if (*run_in(n) != NULL && (*run_in(n))->sink != NULL) {
+        if (run_in(n)->sink != NULL) {
             go_on(n);
         } else if (n->bundle.session != 0 &&
-                   net_time_ms() - (*run_in(n))->heard_ms >= GIVE_UP_MS) {
+                   net_time_ms() - run_in(n)->heard_ms >= GIVE_UP_MS) {
             hang_up(n); /* else the machine would go on to ask a file that nobody reads */
         }
     }
@@ -309,7 +306,7 @@ static int64_t
 deadline_ms(const struct engine *e)
 {
     for (size_t i = 0; i < e->network_count; i++) {
-        if (*run_in(&e->networks[i]) != NULL && (*run_in(&e->networks[i]))->sink != NULL) {
+        if (run_in(&e->networks[i])->sink != NULL) {
             return 0;
         }
     }
@@ -321,12 +318,10 @@ on_close(struct engine *e)
 {
     for (size_t i = 0; i < e->network_count; i++) {
         struct network *n = &e->networks[i];
-        if (*run_in(n) != NULL && (*run_in(n))->sink != NULL) {
-            engine_fail((*run_in(n))->sink, CALL_ENDED, "{}");
+        if (run_in(n)->sink != NULL) {
+            engine_fail(run_in(n)->sink, CALL_ENDED, "{}");
         }
         frame_queue_free(&n->bundle.asks);
-        free(*run_in(n));
-        *run_in(n) = NULL;
     }
 }
 
@@ -337,7 +332,7 @@ static const struct part_call calls[] = {
     {0}};
 
 const struct part engine_bundle_part = {
-    .network_bytes = sizeof(struct bundle_run *),
+    .network_bytes = sizeof(struct bundle_run),
     .calls = calls,
     .close = on_close,
     .after = on_after,

@@ -363,10 +363,8 @@ engine_bundle_look_call(struct rpc *r, struct store_txn *txn)
 struct heard_job {
     size_t count;
     struct frame frames[STATES_MAX]; /* their views point into the call's blob */
-    enum status maker;               /* of the first state */
     bool news;
-    char institution[INSTITUTION_CHARS_MAX + 1];
-    uint64_t at_ms;
+    char institution[INSTITUTION_CHARS_MAX + 1]; /* the maker of the first state */
 };
 
 static enum status
@@ -386,12 +384,10 @@ keep_one(struct network *n, struct heard_job *j, struct store_txn *txn, size_t i
         stored = clocks_note_ahead(n, txn, s.m);
     }
     if (i == 0) {
-        j->maker = st;
         j->news = news;
         j->institution[0] = '\0';
         if (st == STATUS_OK) {
             memcpy(j->institution, s.m->institution, strlen(s.m->institution) + 1);
-            j->at_ms = s.m->at_ms;
         }
         if (stored == STATUS_OK && news) {
             stored = log_state(n, txn, f->message, false, s.m->institution);
@@ -427,9 +423,7 @@ write_heard(struct rpc *r, struct store_txn *txn)
     for (size_t i = 0; i < j->count; i++) {
         TRY(keep_one(r->network, j, txn, i));
     }
-    return rpc_answer(r, json_pack("{s:s,s:s,s:b,s:I}", "maker", j->institution, "why",
-                                   j->maker == STATUS_OK ? "" : status_text(j->maker), "news",
-                                   j->news, "at_ms", (json_int_t)j->at_ms));
+    return rpc_answer(r, json_pack("{s:s,s:b}", "maker", j->institution, "news", j->news));
 }
 
 static void
