@@ -49,8 +49,8 @@ struct release_run {
     struct network *network;
     struct call_sink *sink;
     bool list, withdraw;
-    const char *member;
-    char type[16], value[IDENTIFIER_CHARS_MAX + 1], report[256];
+    const char *member, *type; /* in the arguments of the call */
+    char value[IDENTIFIER_CHARS_MAX + 1], report[256];
     char to[INSTITUTION_CHARS_MAX + 1];
     int64_t until_s;
     size_t lines; /* of the answer */
@@ -595,26 +595,17 @@ static bool
 read_args(struct release_run *run, const json_t *args)
 {
     struct network *n = run->network;
-    const char *type = json_text(args, "type"), *report = json_text(args, "report"), *why = "";
+    const char *type = json_text(args, "type"), *report = json_text(args, "report");
     int64_t now_s = engine_now_ms() / 1000;
     if (run->list) {
         return true;
     }
-    struct charter_settings settings;
-    charter_settings(n->charter, &settings);
-    enum status st =
-        identifier_normalise(type, text_view(json_text(args, "value")), (struct view){NULL, 0},
-                             IDENTIFIER_ANY_DAY, run->value, &why);
-    for (size_t i = 0; st == STATUS_UNSUPPORTED && i < settings.identifier_type_count; i++) {
-        st = strcmp(settings.identifier_types[i], type) == 0 ? STATUS_OK : st;
-    }
-    if (st != STATUS_OK || strlen(type) >= sizeof run->type) {
-        engine_fail(run->sink, CALL_PATIENT_NUMBER, "{s:s}", "why",
-                    why != NULL && why[0] != '\0' ? why
-                                                  : _("is of no type that is published under"));
+    const char *why = engine_identifier(n, type, json_text(args, "value"), run->value);
+    if (why != NULL) {
+        engine_fail(run->sink, CALL_PATIENT_NUMBER, "{s:s}", "why", why);
         return false;
     }
-    strcpy(run->type, type);
+    run->type = type;
     const Hr__MemberRow *m =
         origin_fold_institution(json_text(args, "to"), run->to) == STATUS_OK
             ? charter_member(n->charter, run->to)
