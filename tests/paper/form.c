@@ -172,10 +172,29 @@ what_is_no_such_table_is_told(void **state)
     assert_int_equal(f.count, 1); /* a hospital that has no log */
     assert_int_equal(form_check(rows, text_view("institution,lab\n"), differs, &f, said),
                      STATUS_NOT_FOUND);
-    f.count = 0; /* who reports the sum leaves no hospital out */
+    json_decref(rows);
+}
+
+static void
+only_the_form_of_one_hospital_may_leave_others_out(void **state)
+{
+    json_t *rows = rows_of(1);
+    struct found f = {0};
+    (void)state;
+    json_array_append_new(rows, json_pack("{s:s,s:i}", "institution", "h3", "lab", 4));
     form_finish(rows);
     assert_int_equal(
         form_check(rows, text_view("institution,lab\nall,1\nh1,1\n"), differs, &f, said),
+        STATUS_OK);
+    assert_int_equal(f.count, 0);
+    assert_non_null(strstr(said, "h1 alone"));
+    assert_int_equal(
+        form_check(rows, text_view("institution,lab\nh1,1\nall,2\n"), differs, &f, said),
+        STATUS_OK);
+    assert_int_equal(f.count, 1);
+    f.count = 0;
+    assert_int_equal(
+        form_check(rows, text_view("institution,lab\nall,5\nh1,1\nh3,4\n"), differs, &f, said),
         STATUS_OK);
     assert_int_equal(f.count, 1);
     assert_string_equal(f.computed, "h2");
@@ -207,6 +226,7 @@ main(void)
         cmocka_unit_test(only_other_numbers_are_differences),
         cmocka_unit_test(a_form_is_compared_as_offices_fill_it_in),
         cmocka_unit_test(what_is_no_such_table_is_told),
+        cmocka_unit_test(only_the_form_of_one_hospital_may_leave_others_out),
         cmocka_unit_test(a_page_holds_no_markup_from_outside),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

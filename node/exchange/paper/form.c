@@ -272,7 +272,8 @@ struct checking {
     const json_t *rows;
     struct sheet sheet;
     struct columns found;
-    bool *has; /* which of our rows the table has */
+    bool *has;         /* which of our rows the table has */
+    const json_t *own; /* the only hospital of a table that is its own form; else NULL */
     void (*differs)(void *ctx, const struct form_difference *d);
     void *ctx;
 };
@@ -348,8 +349,34 @@ row_of(struct checking *c, const char *institution)
     return NULL;
 }
 
-/* A hospital may report its row alone.  Whoever reports the sum, which comes last, leaves no
- * hospital out. */
+/* The code of a row of the table, or else its name. */
+static const char *
+key_of(const struct checking *c, size_t at)
+{
+    const char *code = columns_cell(&c->sheet, &c->found, at, 0);
+    return code[0] != '\0' ? code : columns_cell(&c->sheet, &c->found, at, 1);
+}
+
+/* The form that a hospital downloads has its row, and that row again as the sum. */
+static const json_t *
+find_own(struct checking *c)
+{
+    const size_t sum = json_array_size(c->rows) - 1;
+    const json_t *own = NULL;
+    size_t hospitals = 0;
+    for (size_t at = c->found.begin; at < c->sheet.row_count; at++) {
+        (void)row_of(c, key_of(c, at));
+    }
+    for (size_t i = 0; i < sum; i++) {
+        if (c->has[i]) {
+            own = json_array_get(c->rows, i);
+            hospitals++;
+        }
+    }
+    return hospitals == 1 && sum > 1 && c->has[sum] ? own : NULL;
+}
+
+/* Whoever reports the sum of several hospitals, which comes last, leaves none out. */
 static void
 find_missing(const struct checking *c)
 {
@@ -416,9 +443,11 @@ static bool
 check_row(struct checking *c, size_t at)
 {
     char institution[CELL_CHARS], reported[CELL_CHARS], computed[CELL_CHARS];
-    const char *key = columns_cell(&c->sheet, &c->found, at, 0);
-    key = key[0] == '\0' ? columns_cell(&c->sheet, &c->found, at, 1) : key;
+    const char *key = key_of(c, at);
     const json_t *row = row_of(c, key);
+    if (c->own != NULL && json_says(row, "institution", "all")) {
+        row = c->own;
+    }
     text_show(text_view(key), institution, sizeof institution);
     struct form_difference d = {institution, _(columns[0].heading), institution, ""};
     if (key[0] == '\0' ||
@@ -471,6 +500,9 @@ form_check(const json_t *rows, struct view table,
         snprintf(said, FORM_SAID_CHARS, _("no line names the columns; missing: %s"), missing);
         st = STATUS_NOT_FOUND;
     }
+    if (st == STATUS_OK) {
+        c.own = find_own(&c);
+    }
     for (size_t row = c.found.begin; st == STATUS_OK && row < c.sheet.row_count; row++) {
         c.found.rows += check_row(&c, row);
     }
@@ -479,8 +511,15 @@ form_check(const json_t *rows, struct view table,
         st = STATUS_NOT_FOUND;
     }
     if (st == STATUS_OK) {
-        find_missing(&c);
         columns_say(&c.sheet, &c.found, said);
+    }
+    if (st == STATUS_OK && c.own == NULL) {
+        find_missing(&c);
+    } else if (st == STATUS_OK) {
+        const size_t n = strlen(said);
+        snprintf(said + n, FORM_SAID_CHARS - n,
+                 _("%sthis is the form of %s alone, so no other hospital was compared"),
+                 n == 0 ? "" : _("; "), json_text(c.own, "institution"));
     }
     free(c.has);
     sheet_free(&c.sheet);
