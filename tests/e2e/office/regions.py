@@ -1,6 +1,7 @@
 """The steps of office_regions.sh.  `county` is in both networks, `town` and its city's auditor `hs` only in hb, and `city` only in yc."""
 import io
 import os
+import pathlib
 import re
 import sys
 import zipfile
@@ -87,6 +88,7 @@ def one_network_at_a_time():
         log = zipfile.ZipFile(io.BytesIO(affairs.ask(link(ledger, '/exchange-log[^"]*'))))
         assert log.read("checkpoint").startswith(f"{network}/county/exch".encode())
     assert [row["heeded"] for row in net.run("county", "audit", "report", "--month", MONTH)] == [1, 1]
+    assert net.run("county", "figures")[-1]["recognized"] == 1 and "counts the network hb" in net.last.stderr, net.last
     for network in HEEDED:
         assert "handed in on" not in affairs.get(f"form/{MONTH}/w.{network}").text
         assert "handed in on" in affairs.post(f"form/{MONTH}/w.{network}", revision=0, submitted="yes").text
@@ -113,6 +115,9 @@ def cities():
         return {row.get("city"): (row["prompts"], row["recognized"]) for row in net.run(name, "figures", "--by", "city", codes=(0, 1))}
 
     until(lambda: f"the province counts {figures('authority')}", lambda: figures("authority") == {"4202": (1, 0), "4205": (1, 1), None: (2, 1)} and figures("hs")[None] == (1, 0))
+    form = pathlib.Path(net.work, "form.xlsx")
+    form.write_bytes(offices.Office("county", "affairs").ask(f"form/{MONTH}/w.hb/xlsx"))
+    assert not net.run("authority", "audit", "report", "--month", MONTH, "--check", str(form)) and "county alone" in net.last.stderr
     province = offices.Office("authority", "commission")
     overview = province.get("")
     assert [row["City"].split()[1] for row in overview.rows("By city")[:2]] == ["4202", "4205"] and "hs院" in overview.rows("By city")[0]["City"]

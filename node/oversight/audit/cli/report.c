@@ -32,7 +32,7 @@ struct report_arguments {
     const char *stale; /* a sentence on logs that are not current, or NULL */
     struct hash command;
     const char *month_text, *by, *html, *xlsx, *check, *vkey, *prices, *network;
-    struct overview_choice choice;
+    char default_network[NETWORK_CHARS_MAX + 1];
     bool csv, notice;
     enum trail_apart apart;
     uint32_t threads;
@@ -392,22 +392,28 @@ finish_form(struct cli *cli, json_t **rows, const struct report_arguments *a)
     return a->check != NULL ? check_table(cli, *rows, a->check) : write_form(cli, *rows, a);
 }
 
-/* Each commission checks its own form, so those of several networks are never added up. */
-static bool
-choose_network(struct cli *cli, struct report_arguments *a)
+bool
+report_choose_network(struct cli *cli, const char **network, char chosen[NETWORK_CHARS_MAX + 1])
 {
     char error[FILE_ERROR_CHARS];
-    const char *member = cli->member[0] != '\0' ? cli->member : NULL;
-    const enum status st = overview_choose(cli->home, member, NULL, &a->choice, error);
-    if (st != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s", error);
-    } else if (a->network == NULL && a->choice.all != NULL) {
-        a->network = a->choice.network;
-        cli_error(cli, CLI_YES, "this counts the network %s; --network names another one",
-                  a->network);
+    struct overview_choice choice;
+    if (*network != NULL || !home_io_is_home(cli->home)) {
+        return true;
     }
-    json_decref(a->choice.all);
-    return st == STATUS_OK;
+    const char *member = cli->member[0] != '\0' ? cli->member : NULL;
+    if (overview_choose(cli->home, member, NULL, &choice, error) != STATUS_OK) {
+        cli_error(cli, CLI_TROUBLE, "%s", error);
+        return false;
+    }
+    if (choice.network[0] != '\0') {
+        *network = memcpy(chosen, choice.network, sizeof choice.network);
+    }
+    if (choice.all != NULL) {
+        cli_error(cli, CLI_YES, "this counts the network %s; --network names another one",
+                  choice.network);
+    }
+    json_decref(choice.all);
+    return true;
 }
 
 int
@@ -446,8 +452,10 @@ audit_report_form(struct cli *cli, int argc, char **argv)
         return cli_error(cli, CLI_TROUBLE, "--by needs class, department or person");
     }
     const bool held = argc < 2 || (argc == 2 && strcmp(argv[1], "exch") == 0);
-    const bool is_chosen = !held || !home_io_is_home(cli->home) || choose_network(cli, &a);
-    json_t *rows = is_chosen ? count_rows(&c, &a, argc, argv) : NULL;
+    if (held && !report_choose_network(cli, &a.network, a.default_network)) {
+        return CLI_TROUBLE;
+    }
+    json_t *rows = count_rows(&c, &a, argc, argv);
     if (rows == NULL) {
         return CLI_TROUBLE;
     }

@@ -6,6 +6,7 @@
 #include "node/core/home/process_io.h"
 #include "node/core/net/call.h"
 #include "node/oversight/audit/cli/logs.h"
+#include "node/oversight/audit/cli/report.h"
 #include "node/oversight/audit/cli/stale.h"
 #include "node/oversight/figures/cli/labels.h"
 #include "node/oversight/figures/overview_io.h"
@@ -286,6 +287,10 @@ cmd_figures(struct cli *cli, int argc, char **argv)
         cli_error(cli, CLI_NO, "%s; huren audit verify exch checks the logs", r.error);
     }
     if (!update && !rebuild) {
+        char chosen[NETWORK_CHARS_MAX + 1];
+        if (!report_choose_network(cli, &q.network, chosen)) {
+            return CLI_TROUBLE;
+        }
         return print_month(cli, &q, by);
     }
     print_update(cli, &r);
