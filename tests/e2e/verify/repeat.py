@@ -9,7 +9,7 @@ import shutil
 import sys
 
 import offices
-from network import Network, ago
+from network import Network, Patient, ago
 from nodes import until
 
 work = pathlib.Path(sys.argv[1])
@@ -85,6 +85,7 @@ def repeats():
     assert [o["improper"] for o in proven["mended"]["outcomes"]] == [True, False] and "changed its choice" in proven["mended"]["conclusion"]
     assert lines(proven["local"], "Examination") == "测试因子甲" and "测试文号" in lines(proven["local"], "Verdict, recomputed")
     verify(files["bare"], codes=(2,))
+    assert "on a node of that network" in net.last.stderr
     return cases, ids, files
 
 
@@ -150,9 +151,30 @@ def roots(files):
     shutil.rmtree(log + "/charter")
     net.run("regulator", "verify", log, *ROOT)
     net.run("regulator", "verify", log, *foreign, codes=(1,))
+    net.run("h1", "report", "--html", "--patient", "RI:" + Patient(1).card, "R1-0", "--slip", "--png", str(work / "slip"), "-o", str(work / "slip.html"))
+    scan = "verify", "--scan", *map(str, work.glob("slip-*.png"))
+    assert net.run("regulator", *scan, *ROOT)[0]["verified"]
+    assert net.run("regulator", *scan, *foreign, codes=(1,)) == [{"verified": False}]
+    net.run("none", *scan, *ROOT, codes=(2,))
+    return archive
+
+
+def revocation(files, archive):
+    """The hospital's key turns out to have been stolen before it signed its log."""
+    net.stop("h2")
+    net.official("edit", "h2", "--revoked", ago(2)[:10])
+    until("the regulator knows it", lambda: net.network("regulator")["charter"]["members"] == net.network("authority")["charter"]["members"])
+    # Only the node has the newer member list.
+    assert verify(files["bare"], *ROOT)[0]["without_node"] and net.run("none", "verify", archive, *ROOT)[-1]["sound"]
+    assert verify(files["bare"], *ROOT, home="regulator", codes=(1,)) == [{"verified": False}]
+    assert "revoked" in str(net.run("regulator", "verify", archive, *ROOT, codes=(2,)))
+    net.run("regulator", "log", "tiles", fields(files["bare"])[0][1].split(b"\n\n")[1].split()[0].decode(), str(work / "later"))
+    assert "revoked" in str(net.run("none", "verify", str(work / "later"), *ROOT, codes=(2,)))
+    net.run("regulator", "audit", "find", "--evidence", str(work / "void"), codes=(1,))
+    assert not list((work / "void").glob("*.repeat")) and net.last.stderr.count("has no evidence") == len(files), net.last.stderr
 
 
 cases, ids, files = repeats()
 forgeries(cases, files)
 pages(ids)
-roots(files)
+revocation(files, roots(files))

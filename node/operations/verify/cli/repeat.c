@@ -278,10 +278,11 @@ verify_repeat(struct cli *cli, const char *path, struct view file, struct policy
                    ? trust_find(cli, path, r->author.network, true, more, &t)
                    : verify_report_failure(cli, path, &r->v);
     if (code == CLI_YES && t.root == NULL) {
-        code = cli_error(cli, CLI_TROUBLE,
-                         "no root to check %s against: the data directory %s has none (%s); "
-                         "name one with --root",
-                         path, cli->home, status_text(STATUS_NOT_FOUND));
+        code =
+            cli_error(cli, CLI_TROUBLE,
+                      "%s is of the network %s, whose root is not here. Check it on a node of "
+                      "that network, or with huren verify FILE --root ROOT.",
+                      path, r->author.network);
     } else if (code == CLI_YES) {
         r->v.status = check(r, &t, policy);
         code = r->v.status == STATUS_OK

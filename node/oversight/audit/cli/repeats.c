@@ -12,6 +12,7 @@
 #include "node/core/upgrade/glance.h"
 #include "node/exchange/evidence/making.h"
 #include "node/oversight/audit/charters_io.h"
+#include "node/oversight/audit/logfile.h"
 #include "node/oversight/audit/offer.h"
 #include "node/oversight/audit/proof_io.h"
 #include "node/results/rules/items.h"
@@ -222,16 +223,16 @@ add_signers(struct maker *m, const struct origin *o, const Hr__ExchEntry *e, str
 static enum status
 add_rules(const struct maker *m, const Hr__Decided *d, struct making *to, Hr__RepeatFile *f)
 {
+    const char *const codes[] = {d->item, offer_ordered(d), d->input->item};
+    const size_t fields_max = sizeof codes / sizeof *codes * REPEAT_ITEM_FIELDS;
     const struct network_item *item;
     struct pack_file pack;
-    f->items = making_take(to, (size_t)3 * REPEAT_ITEM_FIELDS * sizeof *f->items);
-    const char *const codes[] = {d->item, offer_ordered(d), d->input->item};
+    f->items = making_take(to, fields_max * sizeof *f->items);
     for (size_t i = 0; (item = policy_set_network_item(m->policy, i, NULL)) != NULL; i++) {
         const bool is_named = strcmp(item->code, codes[0]) == 0 ||
                               strcmp(item->code, codes[1]) == 0 ||
                               (codes[2] != NULL && strcmp(item->code, codes[2]) == 0);
-        for (size_t k = 1;
-             is_named && k <= REPEAT_ITEM_FIELDS && f->n_items < (size_t)3 * REPEAT_ITEM_FIELDS;
+        for (size_t k = 1; is_named && k <= REPEAT_ITEM_FIELDS && f->n_items < fields_max;
              k++) {
             f->items[f->n_items++] = (char *)(uintptr_t)network_item_get(item, k);
         }
@@ -243,6 +244,23 @@ add_rules(const struct maker *m, const Hr__Decided *d, struct making *to, Hr__Re
     return pack_file_encode(&pack, NULL, &f->pack.data, &f->pack.len);
 }
 
+/* Apply the verifier's rule, so that no file is written that proves nothing. */
+static bool
+is_signed(const struct charter *signers, struct view proof)
+{
+    struct audit_keys keys;
+    struct logfile l;
+    json_auto_t *unused = NULL;
+    size_t cosigned;
+    if (!logfile_read(proof, &l)) {
+        return false;
+    }
+    audit_keys_of(signers, text_view(l.origin), NULL, &keys);
+    return logfile_check(&l, &keys, (struct view){NULL, 0}, (int64_t)time(NULL), &cosigned,
+                         &unused) == STATUS_OK;
+}
+
+/* STATUS_BAD_SIGNATURE: a log's checkpoint does not count under the charter of `to`. */
 static enum status
 add_proofs(const struct maker *m, const json_t *places, struct making *to, Hr__RepeatFile *f)
 {
@@ -253,6 +271,9 @@ add_proofs(const struct maker *m, const json_t *places, struct making *to, Hr__R
         TRY(proof_make(
             &m->sources, m->charters.store, json_string_value(json_array_get(place, 0)),
             (uint64_t)json_integer_value(json_array_get(place, 1)), proof->data, &proof->len));
+        if (!is_signed(to->charter, (struct view){proof->data, proof->len})) {
+            return STATUS_BAD_SIGNATURE;
+        }
     }
     return f->n_proofs > 1 ? STATUS_OK : STATUS_NOT_FOUND;
 }
@@ -285,8 +306,8 @@ write_repeat(struct cli *cli, struct maker *m, const json_t *finding, const char
     enum status st = open_decision(m, finding, &box, &places);
     const Hr__ExchEntry *e = box.message;
     THEN(st, origin_parse(text_view(json_text(finding, "log")), &o));
-    THEN(st, add_proofs(m, places, facts, &f));
     THEN(st, add_signers(m, &o, e, signers));
+    THEN(st, add_proofs(m, places, signers, &f));
     THEN(st, add_facts(m, &o, e, facts));
     THEN(st, add_rules(m, e->decided, facts, &f));
     if (st == STATUS_OK && folder == NULL) {
@@ -329,6 +350,7 @@ repeats_write(struct cli *cli, const json_t *findings, const json_t *logs, const
     char error[FILE_ERROR_CHARS] = "";
     struct maker m = {.places = json_object()};
     struct hash unused;
+    int code = CLI_YES;
     enum status st = sources_home(cli->home, &m.charters.store);
     if (st == STATUS_OK && m.charters.store == NULL) {
         snprintf(error, sizeof error, "%s", _("it needs the charter of a data directory"));
@@ -347,6 +369,14 @@ repeats_write(struct cli *cli, const json_t *findings, const json_t *logs, const
     THEN(st, find_outcomes(&m, findings));
     JSON_EACH (finding, findings) {
         THEN(st, write_repeat(cli, &m, finding, folder, error));
+        if (st == STATUS_BAD_SIGNATURE) { /* The files of other hospitals are still made. */
+            code =
+                cli_error(cli, CLI_TROUBLE,
+                          "%s has no evidence, because no valid key has signed the log %s. If "
+                          "the hospital's key was revoked, ask for the log again.",
+                          json_text(finding, "id"), json_text(finding, "log"));
+            st = STATUS_OK;
+        }
     }
     json_decref(m.places);
     policy_set_free(m.policy);
@@ -355,7 +385,7 @@ repeats_write(struct cli *cli, const json_t *findings, const json_t *logs, const
     sources_free(&m.sources);
     store_close(m.charters.store);
     if (st == STATUS_OK) {
-        return CLI_YES;
+        return code;
     }
     return cli_error(cli, CLI_TROUBLE, "the evidence of a repeat could not be made: %s",
                      error[0] != '\0' ? error : _(status_text(st)));

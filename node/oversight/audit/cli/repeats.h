@@ -17,7 +17,8 @@ enum { REPEAT_ITEM_FIELDS = 5 }; /* those of a network's item that follow its co
 
 /* Make a file for each finding of the kind "reason" in the list, as FOLDER/ID.repeat.  Without
  * a folder they go to cli->bytes.  `logs` are those of an audit's summary, which may have been
- * handed over, or NULL.  Returns the exit code. */
+ * handed over, or NULL.  A finding whose log has no valid signature is named, and gets no file.
+ * Returns the exit code. */
 int repeats_write(struct cli *cli, const json_t *findings, const json_t *logs,
                   const char *folder);
 
