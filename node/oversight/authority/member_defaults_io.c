@@ -15,14 +15,11 @@ keep(char **field, char *before)
     }
 }
 
-static enum status
+static void
 keep_lists(struct charter_source *s, const Hr__MemberRow *before, struct yaml_member *y)
 {
     if (y->alliances_count == 0 && y->alliances_known == NULL) {
         y->alliances = source_alloc(s, (before->n_alliances + 1) * sizeof *y->alliances);
-        if (y->alliances == NULL) {
-            return source_no_memory(s);
-        }
         y->alliances_known = before->alliances_known ? yes : no;
         for (size_t i = 0; i < before->n_alliances; i++) {
             const Hr__Alliance *a = before->alliances[i];
@@ -31,9 +28,6 @@ keep_lists(struct charter_source *s, const Hr__MemberRow *before, struct yaml_me
     }
     if (y->listings_count == 0 && y->listings_known == NULL) {
         y->listings = source_alloc(s, (before->n_listings + 1) * sizeof *y->listings);
-        if (y->listings == NULL) {
-            return source_no_memory(s);
-        }
         y->listings_known = before->listings_known ? yes : no;
         for (size_t i = 0; i < before->n_listings; i++) {
             const Hr__Listing *l = before->listings[i];
@@ -41,10 +35,9 @@ keep_lists(struct charter_source *s, const Hr__MemberRow *before, struct yaml_me
                 (struct yaml_listing){l->pack, l->status, l->from, l->to, l->reason};
         }
     }
-    return STATUS_OK;
 }
 
-enum status
+void
 charter_source_fill_member(struct charter_source *s, const Hr__MemberRow *before,
                            struct yaml_member *y)
 {
@@ -77,5 +70,5 @@ charter_source_fill_member(struct charter_source *s, const Hr__MemberRow *before
     if (y->linked.at_count == 0) {
         y->linked = (struct yaml_texts){before->linked, (uint32_t)before->n_linked};
     }
-    return keep_lists(s, before, y);
+    keep_lists(s, before, y);
 }

@@ -79,7 +79,7 @@ end_periods(struct charter_source *s, const char *from, Hr__MemberRow *row)
     }
     charter_date(((int64_t)civil_days(c.year, c.month, c.day) - 1) * DAY_S, eve);
     last->to = source_text(s, eve);
-    return last->to == NULL ? source_no_memory(s) : STATUS_OK;
+    return STATUS_OK;
 }
 
 static enum status
@@ -91,14 +91,11 @@ begin_period(struct charter_source *s, const Hr__MemberRow *host, const char *fr
         TRY(end_periods(s, from, row));
     }
     Hr__Host *period = source_alloc(s, sizeof *period);
-    if (period == NULL) {
-        return source_no_memory(s);
-    }
     hr__host__init(period);
     period->institution = host->institution;
     period->from = source_text(s, from);
     row->hosts[row->n_hosts++] = period;
-    return period->from == NULL ? source_no_memory(s) : STATUS_OK;
+    return STATUS_OK;
 }
 
 enum status
@@ -107,9 +104,6 @@ charter_source_hosts(struct charter_source *s, Hr__MemberRow *const *rows, size_
 {
     const size_t old = before == NULL ? 0 : before->n_hosts;
     row->hosts = source_alloc(s, (old + 1) * sizeof *row->hosts);
-    if (row->hosts == NULL) {
-        return source_no_memory(s);
-    }
     for (size_t i = 0; i < old; i++) {
         row->hosts[row->n_hosts++] = before->hosts[i];
     }

@@ -42,14 +42,15 @@ charter_source_join(struct charter_source *s, const struct yaml_member *y,
     return STATUS_OK;
 }
 
-static bool
-same_keys(const Hr__PublicKeys *k, const struct network_public *p)
+/* How many of the five keys are the same. */
+static int
+keys_in_common(const Hr__PublicKeys *k, const struct network_public *p)
 {
-    return memcmp(k->log.data, p->log, KEY_BYTES) == 0 &&
-           memcmp(k->witness.data, p->witness, KEY_BYTES) == 0 &&
-           memcmp(k->statement.data, p->statement, KEY_BYTES) == 0 &&
-           memcmp(k->session.data, p->session, KEY_BYTES) == 0 &&
-           memcmp(k->box.data, p->box, KEY_BYTES) == 0;
+    return (memcmp(k->log.data, p->log, KEY_BYTES) == 0) +
+           (memcmp(k->witness.data, p->witness, KEY_BYTES) == 0) +
+           (memcmp(k->statement.data, p->statement, KEY_BYTES) == 0) +
+           (memcmp(k->session.data, p->session, KEY_BYTES) == 0) +
+           (memcmp(k->box.data, p->box, KEY_BYTES) == 0);
 }
 
 static Hr__PublicKeys *
@@ -57,9 +58,6 @@ new_keys(struct charter_source *s, const struct network_public *p, uint64_t from
 {
     Hr__PublicKeys *k = source_alloc(s, sizeof *k);
     uint8_t *bytes = source_alloc(s, 5 * KEY_BYTES);
-    if (k == NULL || bytes == NULL) {
-        return NULL;
-    }
     hr__public_keys__init(k);
     ProtobufCBinaryData *fields[5] = {&k->log, &k->witness, &k->statement, &k->session,
                                       &k->box};
@@ -77,12 +75,7 @@ static bool
 used_before(const Hr__MemberRow *before, const struct network_public *p)
 {
     for (size_t i = 0; before != NULL && i < before->n_keys; i++) {
-        const Hr__PublicKeys *k = before->keys[i];
-        if (memcmp(k->log.data, p->log, KEY_BYTES) == 0 ||
-            memcmp(k->witness.data, p->witness, KEY_BYTES) == 0 ||
-            memcmp(k->statement.data, p->statement, KEY_BYTES) == 0 ||
-            memcmp(k->session.data, p->session, KEY_BYTES) == 0 ||
-            memcmp(k->box.data, p->box, KEY_BYTES) == 0) {
+        if (keys_in_common(before->keys[i], p) > 0) {
             return true;
         }
     }
@@ -187,16 +180,14 @@ charter_source_keys(struct charter_source *s, const struct yaml_member *y,
 {
     size_t old = before == NULL ? 0 : before->n_keys;
     uint64_t now = (uint64_t)s->header.issued_at_s, revoked_since;
-    enum status st = read_revoked(s, y, row, &revoked_since);
+    TRY(read_revoked(s, y, row, &revoked_since));
     row->keys = source_alloc(s, (old + 1) * sizeof *row->keys);
-    if (st != STATUS_OK || row->keys == NULL) {
-        return st != STATUS_OK ? st : source_no_memory(s);
-    }
     for (size_t i = 0; i < old; i++) {
         row->keys[row->n_keys++] = before->keys[i];
     }
     Hr__PublicKeys *last = old == 0 ? NULL : before->keys[old - 1]; /* our own copy */
-    bool follows = joined != NULL && (last == NULL || !same_keys(last, &joined->join.keys));
+    bool follows =
+        joined != NULL && (last == NULL || keys_in_common(last, &joined->join.keys) < 5);
     size_t meant = 0;
     if (last != NULL && revoked_since != 0) {
         /* A command is a new decision, unless it repeats one with the same join file. */
@@ -219,6 +210,6 @@ charter_source_keys(struct charter_source *s, const struct yaml_member *y,
     /* The first keys of a member have no start time.  Later keys start when the previous
      * ones end, or afterwards, so that a member never has two valid sets at once. */
     uint64_t from = last == NULL ? 0 : now > last->to ? now : last->to;
-    row->keys[row->n_keys] = new_keys(s, &joined->join.keys, from);
-    return row->keys[row->n_keys++] == NULL ? source_no_memory(s) : STATUS_OK;
+    row->keys[row->n_keys++] = new_keys(s, &joined->join.keys, from);
+    return STATUS_OK;
 }

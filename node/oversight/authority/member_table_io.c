@@ -239,29 +239,25 @@ cut_level(const char *text, char level[16], char grade[16])
 
 /* ---- lists in a cell ---------------------------------------------------------- */
 
-/* Split "a;b;c" and a、b；c; NULL: the source's budget is used up. */
+/* Split "a;b;c" and a、b；c. */
 static char **
 split(struct charter_source *s, const char *cell, uint32_t *count)
 {
     static const char *const wide[] = {"、", "；", "，"};
     size_t most = 1;
     char *narrow = source_text(s, cell);
-    for (size_t i = 0; narrow != NULL && i < sizeof wide / sizeof *wide; i++) {
+    for (size_t i = 0; i < sizeof wide / sizeof *wide; i++) {
         for (char *at = strstr(narrow, wide[i]); at != NULL; at = strstr(at, wide[i])) {
             at[0] = ';';
             memmove(at + 1, at + strlen(wide[i]), strlen(at + strlen(wide[i])) + 1);
         }
     }
-    cell = narrow == NULL ? "" : narrow;
-    for (const char *p = cell; *p != 0; p++) {
+    for (const char *p = narrow; *p != 0; p++) {
         most += *p == ';';
     }
-    char **parts = source_alloc(s, most * sizeof *parts), *copy = source_text(s, cell);
+    char **parts = source_alloc(s, most * sizeof *parts);
     *count = 0;
-    if (parts == NULL || copy == NULL) {
-        return NULL;
-    }
-    for (char *p = copy; p != NULL && *p != 0;) {
+    for (char *p = narrow; p != NULL && *p != 0;) {
         char *end = strchr(p, ';');
         if (end != NULL) {
             *end++ = 0;
@@ -299,9 +295,6 @@ read_alliances(struct charter_source *s, const char *cell, struct yaml_member *y
     }
     char **parts = split(s, cell, &count);
     y->alliances = source_alloc(s, (count + 1) * sizeof *y->alliances);
-    if (parts == NULL || y->alliances == NULL) {
-        return source_no_memory(s);
-    }
     for (uint32_t i = 0; i < count; i++) {
         char *two[2];
         cut(parts[i], two, 2);
@@ -320,26 +313,22 @@ read_alliances(struct charter_source *s, const char *cell, struct yaml_member *y
     return STATUS_OK;
 }
 
-static enum status
+static void
 read_listings(struct charter_source *s, const char *cell, struct yaml_member *y)
 {
     uint32_t count;
     if (strcmp(cell, "none") == 0) {
         y->listings_known = yes;
-        return STATUS_OK;
+        return;
     }
     char **parts = split(s, cell, &count);
     y->listings = source_alloc(s, (count + 1) * sizeof *y->listings);
-    if (parts == NULL || y->listings == NULL) {
-        return source_no_memory(s);
-    }
     for (uint32_t i = 0; i < count; i++) {
         char *five[5];
         cut(parts[i], five, 5);
         y->listings[i] = (struct yaml_listing){five[0], five[1], five[2], five[3], five[4]};
     }
     y->listings_count = count;
-    return STATUS_OK;
 }
 
 /* ---- one row ------------------------------------------------------------------ */
@@ -412,18 +401,17 @@ read_cell(struct table *t, enum field field, const char *cell, char **out)
                            _(offer));
     }
     *out = source_text(t->s, ours);
-    return *out == NULL ? source_no_memory(t->s) : STATUS_OK;
+    return STATUS_OK;
 }
 
 static enum status
 read_roles(struct table *t, const char *cell, struct yaml_texts *roles)
 {
-    enum status st = STATUS_OK;
     roles->at = split(t->s, cell, &roles->at_count);
-    for (uint32_t i = 0; roles->at != NULL && st == STATUS_OK && i < roles->at_count; i++) {
-        st = read_cell(t, ROLES, roles->at[i], &roles->at[i]);
+    for (uint32_t i = 0; i < roles->at_count; i++) {
+        TRY(read_cell(t, ROLES, roles->at[i], &roles->at[i]));
     }
-    return roles->at == NULL ? source_no_memory(t->s) : st;
+    return STATUS_OK;
 }
 
 /* Many lists have a telephone that nobody looked at: what cannot be called is left out, and
@@ -467,10 +455,9 @@ read_row(struct table *t, size_t row, struct yaml_member *y)
 {
     char date[CIVIL_CHARS_MAX], level[16], grade[16];
     char *cells[IGNORED];
-    enum status st = STATUS_OK;
     bool both = cut_level(explained(t, LEVEL, columns_cell(&t->sheet, &t->columns, row, LEVEL)),
                           level, grade);
-    for (unsigned f = 0; st == STATUS_OK && f < IGNORED; f++) {
+    for (unsigned f = 0; f < IGNORED; f++) {
         const char *cell = columns_cell(&t->sheet, &t->columns, row, f);
         cell = both && f == LEVEL                      ? level
                : both && f == GRADE && cell[0] == '\0' ? grade
@@ -482,13 +469,11 @@ read_row(struct table *t, size_t row, struct yaml_member *y)
                : f == GRADE && !own_level ? t->grade
                : f == OWNERSHIP           ? t->ownership
                                           : cell;
-        cells[f] = f == ROLES ? source_text(t->s, cell) : NULL;
-        st = f != ROLES         ? read_cell(t, (enum field)f, cell, &cells[f])
-             : cells[f] == NULL ? source_no_memory(t->s)
-                                : st;
-    }
-    if (st != STATUS_OK) {
-        return st;
+        if (f == ROLES) {
+            cells[f] = source_text(t->s, cell);
+        } else {
+            TRY(read_cell(t, (enum field)f, cell, &cells[f]));
+        }
     }
     clean_telephone(t, cells[TELEPHONE]);
     clean_code(cells[INSTITUTION]);
@@ -519,12 +504,9 @@ read_row(struct table *t, size_t row, struct yaml_member *y)
                               .telephone = cells[TELEPHONE]};
     y->addresses.at = split(t->s, cells[ADDRESSES], &y->addresses.at_count);
     y->linked.at = split(t->s, cells[LINKED], &y->linked.at_count);
-    if (y->addresses.at == NULL || y->linked.at == NULL) {
-        return source_no_memory(t->s);
-    }
-    st = read_roles(t, cells[ROLES], &y->roles);
-    st = st == STATUS_OK ? read_alliances(t->s, cells[ALLIANCES], y) : st;
-    return st == STATUS_OK ? read_listings(t->s, cells[LISTINGS], y) : st;
+    read_listings(t->s, cells[LISTINGS], y);
+    TRY(read_roles(t, cells[ROLES], &y->roles));
+    return read_alliances(t->s, cells[ALLIANCES], y);
 }
 
 /* ---- all ---------------------------------------------------------------------- */

@@ -52,9 +52,6 @@ load_before(struct member_build *b)
     char reason[CHARTER_REASON_CHARS];
     b->before = source_alloc(s, (d->row_count + 1) * sizeof *b->before);
     b->named = source_alloc(s, (d->row_count + 1) * sizeof *b->named);
-    if (b->before == NULL || b->named == NULL) {
-        return source_no_memory(s);
-    }
     for (size_t i = 0; i < d->row_count; i++) {
         ProtobufCMessage *m;
         enum status st = charter_row_decode(CHARTER_MEMBERS, d->header.network, d->rows[i],
@@ -106,20 +103,14 @@ set_left(struct charter_source *s, const struct yaml_member *y, Hr__MemberRow *r
     return STATUS_OK;
 }
 
-static enum status
-set_lists(struct charter_source *s, const struct yaml_member *y, Hr__MemberRow *row)
+enum status
+charter_source_lists(struct charter_source *s, const struct yaml_member *y, Hr__MemberRow *row)
 {
     bool known;
     row->alliances = source_alloc(s, (y->alliances_count + 1) * sizeof *row->alliances);
     row->listings = source_alloc(s, (y->listings_count + 1) * sizeof *row->listings);
-    if (row->alliances == NULL || row->listings == NULL) {
-        return source_no_memory(s);
-    }
     for (uint32_t i = 0; i < y->alliances_count; i++) {
         Hr__Alliance *a = source_alloc(s, sizeof *a);
-        if (a == NULL) {
-            return source_no_memory(s);
-        }
         hr__alliance__init(a);
         a->id = y->alliances[i].id;
         a->kind = y->alliances[i].kind;
@@ -128,9 +119,6 @@ set_lists(struct charter_source *s, const struct yaml_member *y, Hr__MemberRow *
     for (uint32_t i = 0; i < y->listings_count; i++) {
         const struct yaml_listing *from = &y->listings[i];
         Hr__Listing *l = source_alloc(s, sizeof *l);
-        if (l == NULL) {
-            return source_no_memory(s);
-        }
         hr__listing__init(l);
         l->pack = from->pack;
         l->status = from->status;
@@ -163,9 +151,6 @@ set_roles(struct charter_source *s, const struct yaml_member *y, bool has_host,
         return STATUS_OK; /* Roles belong to nodes. */
     }
     row->roles = source_alloc(s, (y->roles.at_count + 1) * sizeof *row->roles);
-    if (row->roles == NULL) {
-        return source_no_memory(s);
-    }
     for (size_t k = 0; k < 4; k++) {
         for (uint32_t i = 0; i < y->roles.at_count; i++) {
             if (strcmp(y->roles.at[i], order[k]) == 0) {
@@ -235,12 +220,8 @@ set_texts(struct charter_source *s, const struct yaml_member *y, const struct jo
         row->n_addresses = 0; /* It has lost its line. */
     } else if (row->n_addresses == 0 && join != NULL) {
         row->addresses = source_alloc(s, (JOINFILE_ADDRESSES_MAX + 1) * sizeof *row->addresses);
-        for (size_t i = 0; row->addresses != NULL && i < join->address_count; i++) {
-            row->addresses[i] = source_text(s, join->addresses[i]);
-            if (row->addresses[i] == NULL) {
-                return source_no_memory(s);
-            }
-            row->n_addresses++;
+        for (size_t i = 0; i < join->address_count; i++) {
+            row->addresses[row->n_addresses++] = source_text(s, join->addresses[i]);
         }
     } else if (row->n_addresses == 0 && before != NULL) {
         row->addresses = before->addresses;
@@ -248,9 +229,7 @@ set_texts(struct charter_source *s, const struct yaml_member *y, const struct jo
     }
     row->linked = y->linked.at;
     row->n_linked = y->linked.at_count;
-    return row->name == NULL || (row->n_addresses > 0 && row->addresses == NULL)
-               ? source_no_memory(s)
-               : STATUS_OK;
+    return STATUS_OK;
 }
 
 static enum status
@@ -308,14 +287,8 @@ add_member(struct member_build *b, struct yaml_member *y)
         }
     }
     Hr__MemberRow *row = source_alloc(s, sizeof *row);
-    if (row == NULL) {
-        return source_no_memory(s);
-    }
     hr__member_row__init(row);
     row->institution = source_text(s, institution);
-    if (row->institution == NULL) {
-        return source_no_memory(s);
-    }
     const Hr__MemberRow *before = find_before(b, institution);
     const bool has_host =
         (y->host != NULL && y->host[0] != 0) || (before != NULL && charter_is_hosted(before));
@@ -326,13 +299,13 @@ add_member(struct member_build *b, struct yaml_member *y)
                              "join file"),
                            institution);
     }
-    if (s->o->adds && before != NULL &&
-        (st = charter_source_fill_member(s, before, y)) != STATUS_OK) {
-        return st;
+    if (s->o->adds && before != NULL) {
+        charter_source_fill_member(s, before, y);
     }
     if ((st = charter_source_keys(s, y, joins ? &joined : NULL, before, row)) != STATUS_OK ||
         (st = set_texts(s, y, joins ? join : NULL, before, row)) != STATUS_OK ||
-        (st = set_left(s, y, row)) != STATUS_OK || (st = set_lists(s, y, row)) != STATUS_OK ||
+        (st = set_left(s, y, row)) != STATUS_OK ||
+        (st = charter_source_lists(s, y, row)) != STATUS_OK ||
         (st = set_roles(s, y, has_host, row)) != STATUS_OK ||
         (st = set_oversees(s, y, row)) != STATUS_OK ||
         (st = source_yes_no(s, institution, "network_key", y->network_key, hospital(row),
@@ -591,9 +564,6 @@ add_epochs_row(struct member_build *b)
     Hr__MemberRow *row = source_alloc(s, sizeof *row);
     Hr__NetworkEpoch **epochs = source_alloc(s, (most + 1) * sizeof *epochs);
     size_t count = 0;
-    if (row == NULL || epochs == NULL) {
-        return source_no_memory(s);
-    }
     for (size_t i = 0; old != NULL && i < old->n_epochs; i++) {
         uint32_t number = old->epochs[i]->epoch;
         bool ours = false;
@@ -611,9 +581,6 @@ add_epochs_row(struct member_build *b)
         const struct charter_epoch_key *e = &b->file->keys.epochs[i];
         Hr__NetworkEpoch *n = source_alloc(s, sizeof *n);
         uint8_t *check = source_alloc(s, NETWORK_KEY_CHECK_BYTES);
-        if (n == NULL || check == NULL) {
-            return source_no_memory(s);
-        }
         hr__network_epoch__init(n);
         network_keys_check(b->file, i, check);
         n->epoch = e->key.epoch;
@@ -670,9 +637,6 @@ seal_to(struct member_build *b, Hr__MemberRow *row)
     const Hr__PublicKeys *keys = row->keys[row->n_keys - 1];
     row->network_keys =
         source_alloc(s, (NETWORK_KEY_EPOCHS_MAX + 1) * sizeof *row->network_keys);
-    if (row->network_keys == NULL) {
-        return source_no_memory(s);
-    }
     for (size_t i = 0; i < b->file->keys.count; i++) {
         const struct network_key *key = &b->file->keys.epochs[i].key;
         const Hr__SealedNetworkKey *old = sealed_before(before, keys, key->epoch);
@@ -694,9 +658,6 @@ seal_to(struct member_build *b, Hr__MemberRow *row)
         }
         Hr__SealedNetworkKey *k = source_alloc(s, sizeof *k);
         uint8_t *sealed = source_alloc(s, NETWORK_KEY_SEALED_BYTES);
-        if (k == NULL || sealed == NULL) {
-            return source_no_memory(s);
-        }
         hr__sealed_network_key__init(k);
         k->epoch = key->epoch;
         k->sealed = (ProtobufCBinaryData){NETWORK_KEY_SEALED_BYTES, sealed};
@@ -799,10 +760,6 @@ charter_source_members(struct charter_source *s)
     b->rows = source_alloc(s, (MEMBER_ROWS_MAX + 1) * sizeof *b->rows);
     b->sealed = source_alloc(s, (MEMBER_ROWS_MAX + 1) * sizeof *b->sealed);
     b->hosts = source_alloc(s, (MEMBER_ROWS_MAX + 1) * sizeof *b->hosts);
-    if (b->rows == NULL || b->sealed == NULL || b->hosts == NULL) {
-        free(b);
-        return source_no_memory(s);
-    }
     if ((st = load_before(b)) == STATUS_OK && (st = read_members(b)) == STATUS_OK &&
         (st = keep_others(b)) == STATUS_OK && (st = set_hosts(b)) == STATUS_OK &&
         (st = read_network_keys(b)) == STATUS_OK && (st = check_epoch_keys(b)) == STATUS_OK &&

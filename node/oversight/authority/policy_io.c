@@ -47,17 +47,11 @@ add_pack(struct charter_source *s, const struct yaml_pack_row *p)
 {
     Hr__PolicyRow *row = source_alloc(s, sizeof *row);
     enum status st;
-    if (row == NULL) {
-        return source_no_memory(s);
-    }
     hr__policy_row__init(row);
     row->pack = p->id;
     row->hash.data = source_alloc(s, HASH_BYTES);
     row->hash.len = HASH_BYTES;
     row->annexes = source_alloc(s, (p->annexes.at_count + 1) * sizeof *row->annexes);
-    if (row->hash.data == NULL || row->annexes == NULL) {
-        return source_no_memory(s);
-    }
     if (strcmp(p->hash, "embedded") == 0) {
         if ((st = find_embedded(s, p->id, row->hash.data)) != STATUS_OK) {
             return st;
@@ -75,9 +69,6 @@ add_pack(struct charter_source *s, const struct yaml_pack_row *p)
     for (uint32_t i = 0; i < p->annexes.at_count; i++) {
         Hr__AnnexRef *a = source_alloc(s, sizeof *a);
         uint8_t *hash = source_alloc(s, HASH_BYTES);
-        if (a == NULL || hash == NULL) {
-            return source_no_memory(s);
-        }
         if (!source_hash(p->annexes.at[i], hash)) {
             return source_fail(s, STATUS_MALFORMED, p->id, p->annexes.at[i],
                                _("an annex of %s is not 64 hex digits"), p->id);
@@ -102,9 +93,6 @@ add_prices(struct charter_source *s, const char *name, Hr__NetworkSettings *n)
     uint8_t *bytes = NULL;
     size_t count = 0;
     n->prices.data = source_alloc(s, HASH_BYTES);
-    if (n->prices.data == NULL) {
-        return source_no_memory(s);
-    }
     n->prices.len = HASH_BYTES;
     if (source_hash(name, n->prices.data)) {
         return STATUS_OK;
@@ -124,10 +112,7 @@ add_prices(struct charter_source *s, const char *name, Hr__NetworkSettings *n)
     free(bytes);
     price_list_free(prices);
     policy_set_free(set);
-    return st == STATUS_OK ? st
-           : st == STATUS_NO_MEMORY
-               ? source_no_memory(s)
-               : source_fail(s, st, "settings", name, "%s: %s", name, error);
+    return st == STATUS_OK ? st : source_fail(s, st, "settings", name, "%s: %s", name, error);
 }
 
 static enum status
@@ -146,15 +131,11 @@ add_clinical(struct charter_source *s, const char *name, Hr__NetworkSettings *n)
     policy_set_free(built_in);
     free(bytes);
     if (st != STATUS_OK) {
-        return st == STATUS_NO_MEMORY ? source_no_memory(s)
-                                      : source_fail(s, st, "settings", name, "%s", error);
+        return source_fail(s, st, "settings", name, "%s", error);
     }
-    char *copy = source_alloc(s, strlen(rows) + 1);
-    if (copy != NULL) {
-        n->clinical_rows = memcpy(copy, rows, strlen(rows) + 1);
-    }
+    n->clinical_rows = source_text(s, rows);
     free(rows);
-    return copy != NULL ? STATUS_OK : source_no_memory(s);
+    return STATUS_OK;
 }
 
 static enum status
@@ -203,9 +184,6 @@ add_settings(struct charter_source *s, const struct yaml_settings *y)
     uint64_t numbers[sizeof fields / sizeof *fields] = {0};
     Hr__PolicyRow *row = source_alloc(s, sizeof *row);
     Hr__NetworkSettings *n = source_alloc(s, sizeof *n);
-    if (row == NULL || n == NULL) {
-        return source_no_memory(s);
-    }
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         if (fields[i].value != NULL && fields[i].value[0] != 0) {
             enum status st = source_number(s, "settings", fields[i].name, fields[i].value,

@@ -25,7 +25,7 @@ add_members(struct charter_source *s, struct names *names)
             st = names_add_member(names, row->institution, row->name);
         }
     }
-    return st == STATUS_OK ? st : source_no_memory(s);
+    return st == STATUS_OK ? st : source_fail(s, st, NULL, NULL, "%s", _(status_text(st)));
 }
 
 enum status
@@ -51,8 +51,8 @@ charter_source_quality(struct charter_source *s)
     }
     st = st == STATUS_OK ? sheet_read(text, table, &sheet, s->error, CHARTER_SOURCE_ERROR_CHARS)
                          : st;
-    if (st == STATUS_OK && names_new(tables.items, tables.names, &names) != STATUS_OK) {
-        st = source_no_memory(s);
+    if (st == STATUS_OK && (st = names_new(tables.items, tables.names, &names)) != STATUS_OK) {
+        st = source_fail(s, st, NULL, NULL, "%s", _(status_text(st)));
     }
     st = st == STATUS_OK ? add_members(s, names) : st;
     st = st == STATUS_OK ? rounds_read(&sheet, table, names, &fixed, s->o->now_s, &rounds,

@@ -49,9 +49,6 @@ read_key(struct charter_source *s, const struct yaml_charter_key *k, Hr__RootRow
     row->name = source_text(s, key.name);
     row->public_key.data = source_alloc(s, KEY_BYTES);
     row->public_key.len = KEY_BYTES;
-    if (row->name == NULL || row->public_key.data == NULL) {
-        return source_no_memory(s);
-    }
     memcpy(row->public_key.data, key.public_key, KEY_BYTES);
     return STATUS_OK;
 }
@@ -61,9 +58,6 @@ static enum status
 read_roles(struct charter_source *s, const struct yaml_charter_key *k, Hr__RootRow *row)
 {
     row->roles = source_alloc(s, (k->roles.at_count + 1) * sizeof *row->roles);
-    if (row->roles == NULL) {
-        return source_no_memory(s);
-    }
     for (unsigned kind = 0; kind < CHARTER_KIND_COUNT; kind++) {
         for (uint32_t i = 0; i < k->roles.at_count; i++) {
             if (strcmp(k->roles.at[i], charter_kind_text((enum charter_kind)kind)) == 0) {
@@ -84,21 +78,12 @@ static enum status
 add_hashes(struct charter_source *s, const char *name, const uint8_t *hashes, size_t count)
 {
     Hr__RootRow *row = source_alloc(s, sizeof *row);
-    if (row == NULL) {
-        return source_no_memory(s);
-    }
     hr__root_row__init(row);
     row->name = source_text(s, name);
     row->hashes = source_alloc(s, count * sizeof *row->hashes);
-    if (row->name == NULL || row->hashes == NULL) {
-        return source_no_memory(s);
-    }
     for (size_t i = 0; i < count; i++) {
         row->hashes[i].data = source_alloc(s, HASH_BYTES);
         row->hashes[i].len = HASH_BYTES;
-        if (row->hashes[i].data == NULL) {
-            return source_no_memory(s);
-        }
         memcpy(row->hashes[i].data, hashes + i * HASH_BYTES, HASH_BYTES);
     }
     row->n_hashes = count;
@@ -149,9 +134,6 @@ charter_source_root(struct charter_source *s)
     enum status st = STATUS_OK;
     for (uint32_t i = 0; st == STATUS_OK && i < s->y->keys_count; i++) {
         Hr__RootRow *row = source_alloc(s, sizeof *row);
-        if (row == NULL) {
-            return source_no_memory(s);
-        }
         hr__root_row__init(row);
         if ((st = read_key(s, &s->y->keys[i], row)) == STATUS_OK &&
             (st = read_roles(s, &s->y->keys[i], row)) == STATUS_OK) {
@@ -162,9 +144,6 @@ charter_source_root(struct charter_source *s)
         char name[32];
         uint64_t number;
         Hr__RootRow *row = source_alloc(s, sizeof *row);
-        if (row == NULL) {
-            return source_no_memory(s);
-        }
         hr__root_row__init(row);
         st = source_number(s, "thresholds", charter_kind_text((enum charter_kind)k),
                            thresholds[k], CHARTER_KEYS_MAX, &number);
@@ -173,8 +152,7 @@ charter_source_root(struct charter_source *s)
                      charter_kind_text((enum charter_kind)k));
             row->name = source_text(s, name);
             row->threshold = (uint32_t)number;
-            st = row->name == NULL ? source_no_memory(s)
-                                   : source_add(s, &row->base, "thresholds");
+            st = source_add(s, &row->base, "thresholds");
         }
     }
     if (st == STATUS_OK && s->previous.whole) {

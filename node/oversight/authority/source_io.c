@@ -24,9 +24,9 @@ source_is_table(const struct charter_source_options *o)
 void *
 source_alloc(struct charter_source *s, size_t bytes)
 {
-    void *p = s->arena.allocator.alloc(s->arena.allocator.allocator_data, bytes + 1);
-    if (p != NULL) {
-        memset(p, 0, bytes + 1);
+    void *p = pb_take(&s->arena, bytes + 1);
+    if (p == NULL) {
+        memory_exhausted();
     }
     return p;
 }
@@ -34,12 +34,8 @@ source_alloc(struct charter_source *s, size_t bytes)
 char *
 source_text(struct charter_source *s, const char *text)
 {
-    size_t count = strlen(text);
-    char *copy = source_alloc(s, count);
-    if (copy != NULL) {
-        memcpy(copy, text, count);
-    }
-    return copy;
+    const size_t count = strlen(text);
+    return memcpy(source_alloc(s, count), text, count);
 }
 
 enum status
@@ -59,12 +55,6 @@ source_fail(struct charter_source *s, enum status st, const char *entry, const c
     size_t line = s->table_name != NULL ? s->table_line : yaml_line(s->text, entry, value);
     snprintf(s->error, CHARTER_SOURCE_ERROR_CHARS, "%.300s:%zu: %s", name, line, what);
     return st;
-}
-
-enum status
-source_no_memory(struct charter_source *s)
-{
-    return source_fail(s, STATUS_NO_MEMORY, NULL, NULL, _("out of memory"));
 }
 
 enum status

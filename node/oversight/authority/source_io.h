@@ -78,9 +78,9 @@ struct charter_source {
 
 /* Whether the source is a table itself. */
 bool source_is_table(const struct charter_source_options *o);
-/* Zeroed memory that lives as long as the source; NULL if its budget is used up. */
+/* Zeroed memory that lives as long as the source.  Beyond its budget, the process ends. */
 void *source_alloc(struct charter_source *s, size_t bytes);
-/* A copy of the text in the source's memory; NULL if its budget is used up. */
+/* A copy of the text in the source's memory. */
 char *source_text(struct charter_source *s, const char *text);
 /* Write "file:line: ..." to the source's error.  The line is that of `value` in `entry`.
  * Returns `st`. */
@@ -103,8 +103,6 @@ MUST_USE enum status source_number(struct charter_source *s, const char *entry,
                                    const char *field, const char *value, uint64_t max,
                                    uint64_t *out);
 
-/* Set the error for a budget that is used up, and return STATUS_NO_MEMORY. */
-enum status source_no_memory(struct charter_source *s);
 /* Read 64 hex digits; false if the text is anything else. */
 bool source_hash(const char *text, uint8_t hash[HASH_BYTES]);
 
@@ -122,12 +120,14 @@ MUST_USE enum status
 charter_source_member_table(struct charter_source *s, struct view text, const char *name,
                             enum status (*use)(void *user, const struct yaml_member *y),
                             void *user);
+/* Fill in the alliances and listings of `row` (authority/members_io.c). */
+MUST_USE enum status charter_source_lists(struct charter_source *s, const struct yaml_member *y,
+                                          Hr__MemberRow *row);
 /* Is this the heading of a column of such a table? */
 bool member_is_heading(struct view heading);
 /* Take from the row of the version before what `y` leaves out. */
-MUST_USE enum status charter_source_fill_member(struct charter_source *s,
-                                                const Hr__MemberRow *before,
-                                                struct yaml_member *y);
+void charter_source_fill_member(struct charter_source *s, const Hr__MemberRow *before,
+                                struct yaml_member *y);
 
 /* ---- keys of members (authority/member_keys_io.c) ---------------------- */
 

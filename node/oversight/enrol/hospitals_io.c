@@ -95,28 +95,7 @@ vet_row(struct charter_source *s, const struct yaml_member *y, struct enrol_hosp
 {
     static char new_code[] = "new"; /* a code is given later */
     Hr__MemberRow row = HR__MEMBER_ROW__INIT;
-    Hr__Alliance *a = source_alloc(s, y->alliances_count * sizeof *a);
-    Hr__Listing *l = source_alloc(s, y->listings_count * sizeof *l);
-    row.alliances = source_alloc(s, y->alliances_count * sizeof *row.alliances);
-    row.listings = source_alloc(s, y->listings_count * sizeof *row.listings);
-    if (a == NULL || l == NULL || row.alliances == NULL || row.listings == NULL) {
-        return source_no_memory(s);
-    }
-    for (uint32_t i = 0; i < y->alliances_count; i++) {
-        hr__alliance__init(&a[i]);
-        a[i].id = y->alliances[i].id;
-        a[i].kind = y->alliances[i].kind;
-        row.alliances[row.n_alliances++] = &a[i];
-    }
-    for (uint32_t i = 0; i < y->listings_count; i++) {
-        hr__listing__init(&l[i]);
-        l[i].pack = y->listings[i].pack;
-        l[i].status = y->listings[i].status;
-        l[i].from = y->listings[i].from;
-        l[i].to = y->listings[i].to;
-        l[i].reason = y->listings[i].reason;
-        row.listings[row.n_listings++] = &l[i];
-    }
+    TRY(charter_source_lists(s, y, &row));
     row.alliances_known = row.listings_known = true;
     row.institution = h->institution[0] != '\0' ? h->institution : new_code;
     row.name = h->name;
