@@ -160,11 +160,14 @@ ranked(const struct sorter *s, size_t i)
 static enum status
 open_file(struct sorter *s)
 {
-    int fd = s->file != NULL || s->path == NULL
-                 ? -1
-                 : open(s->path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-    if (s->file == NULL) {
-        s->file = s->path == NULL ? temporary_file() : fd < 0 ? NULL : fdopen(fd, "r+");
+    if (s->file != NULL) {
+        return STATUS_OK;
+    }
+    if (s->path == NULL) {
+        s->file = temporary_file();
+    } else {
+        const int fd = open(s->path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+        s->file = fd < 0 ? NULL : fdopen(fd, "r+");
     }
     return s->file == NULL ? temporary_failure() : STATUS_OK;
 }
@@ -198,23 +201,24 @@ sorter_spill(struct sorter *s)
     if (s->count == 0) {
         return STATUS_OK;
     }
-    enum status st = open_file(s);
-    if (st == STATUS_OK &&
-        fseeko(s->file, (off_t)(run.from * sizeof *s->facts), SEEK_SET) != 0) {
-        st = temporary_failure();
+    TRY(open_file(s));
+    if (fseeko(s->file, (off_t)(run.from * sizeof *s->facts), SEEK_SET) != 0) {
+        return temporary_failure();
     }
     sort_facts(s);
     struct trail_fact together[READ_AHEAD];
-    for (size_t i = 0, n = 0; st == STATUS_OK && i < s->count; i++) {
+    for (size_t i = 0, n = 0; i < s->count; i++) {
         together[n] = *ranked(s, i);
         run.sum = add_sum(run.sum, &together[n++]);
         if (n == READ_AHEAD || i + 1 == s->count) {
-            st = fwrite(together, sizeof *together, n, s->file) == n ? st : temporary_failure();
+            if (fwrite(together, sizeof *together, n, s->file) != n) {
+                return temporary_failure();
+            }
             n = 0;
         }
     }
-    if (st != STATUS_OK || fflush(s->file) != 0) {
-        return st == STATUS_OK ? temporary_failure() : st;
+    if (fflush(s->file) != 0) {
+        return temporary_failure();
     }
     s->count = 0;
     sorter_take_run(s, &run);

@@ -53,8 +53,9 @@ struct trail_run {
  */
 
 static void
-tell_finding(struct trail_run *r, const struct trail_finding *f)
+tell_finding(void *ctx, const struct trail_finding *f)
 {
+    struct trail_run *r = ctx;
     if (f->grade == TRAIL_PROOF && r->logs->evidence != NULL) {
         char id[TRAIL_ID_CHARS];
         trail_finding_id(f, id);
@@ -67,13 +68,6 @@ tell_finding(struct trail_run *r, const struct trail_finding *f)
     }
     r->faults[f->grade]++;
     r->work->tell(r->work->context, trail_finding_json(f));
-}
-
-static void
-found(void *ctx, const struct trail_finding *f)
-{
-    struct trail_run *r = ctx;
-    tell_finding(r, f);
 }
 
 static void
@@ -185,15 +179,9 @@ static void
 join(struct trail_run *r)
 {
     r->trouble = sorter_each(r->sorter, r->work->threads > 1, take_fact, r);
-    if (r->trouble == STATUS_OK) {
-        r->trouble = trail_end(r->trail);
-    }
-    if (r->trouble == STATUS_OK) {
-        r->trouble = sorter_each(r->form, false, take_form_fact, r);
-    }
-    if (r->trouble == STATUS_OK) {
-        r->trouble = trail_form_end(r->trail);
-    }
+    THEN(r->trouble, trail_end(r->trail));
+    THEN(r->trouble, sorter_each(r->form, false, take_form_fact, r));
+    THEN(r->trouble, trail_form_end(r->trail));
 }
 
 /* ---- the monthly form ---- */
@@ -469,7 +457,7 @@ audit_trail(const struct audit_work *w)
         .limits = w->logs->limits,
         .now_ms = w->logs->now_ms,
         .replay = {HR_RELEASE, r->policy, r->store == NULL ? NULL : charters_one, &r->charters},
-        .found = found,
+        .found = tell_finding,
         .month = w->logs->month,
         .apart = w->logs->apart,
         .prices = r->prices,
@@ -494,10 +482,10 @@ audit_trail(const struct audit_work *w)
     }
     char no_room[FILE_ERROR_CHARS] = "";
     if (r->trouble != STATUS_OK) {
-        could_not(r, _("the audit ended early"),
-                  temporary_trouble(no_room) ? no_room
-                  : r->trouble == STATUS_IO  ? _(strerror(errno))
-                                             : status_text(r->trouble));
+        const char *why =
+            r->trouble == STATUS_IO ? _(strerror(errno)) : status_text(r->trouble);
+        const bool lacks_room = temporary_trouble(no_room);
+        could_not(r, _("the audit ended early"), lacks_room ? no_room : why);
     }
     if (r->unproved) {
         could_not(r, r->logs->evidence,

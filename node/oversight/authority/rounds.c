@@ -91,12 +91,17 @@ fail_missing(struct reader *r, bool limit)
         return fail(r, STATUS_MALFORMED,
                     _("this line does not say who organised the round, or when"));
     }
+    const char *ask_limit = limit ? _(" Give the pass mark (--limit 80).") : "";
+    const char *ask_date = date ? _(" Give the date of the round (--date 2026-05-20).") : "";
+    const char *ask_organiser = "", *gap = "", *advice = "";
+    if (organiser) {
+        ask_organiser = _(" Name the organiser (--organiser national or provincial).");
+        gap = " ";
+        advice = rounds_city_advice();
+    }
     return fail(r, STATUS_MALFORMED,
-                _("the table does not say enough of its rounds.%s%s%s%s%s"),
-                limit ? _(" Give the pass mark (--limit 80).") : "",
-                organiser ? _(" Name the organiser (--organiser national or provincial).") : "",
-                date ? _(" Give the date of the round (--date 2026-05-20).") : "",
-                organiser ? " " : "", organiser ? rounds_city_advice() : "");
+                _("the table does not say enough of its rounds.%s%s%s%s%s"), ask_limit,
+                ask_organiser, ask_date, gap, advice);
 }
 
 /* ---- names ------------------------------------------------------------------ */
@@ -168,11 +173,11 @@ read_date(struct reader *r, const char *organiser, const char *text, char out[12
     } else if (civil_parse(text_view(text), &c) != STATUS_OK) {
         why = N_("is no year");
     }
-    if (why != NULL || (!inspection && c.precision < CIVIL_DAY)) {
-        return fail(r, STATUS_MALFORMED, _("the date '%s' %s"), shown(text, cell),
-                    why != NULL
-                        ? _(why)
-                        : _("has no day; give the date of the round (--date 2026-05-20)"));
+    if (why == NULL && !inspection && c.precision < CIVIL_DAY) {
+        why = N_("has no day; give the date of the round (--date 2026-05-20)");
+    }
+    if (why != NULL) {
+        return fail(r, STATUS_MALFORMED, _("the date '%s' %s"), shown(text, cell), _(why));
     }
     if (c.year < FIRST_YEAR) {
         return fail(r, STATUS_MALFORMED, _("the date '%s' is too long ago"), shown(text, cell));

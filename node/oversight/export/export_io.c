@@ -511,15 +511,14 @@ export_run(const struct audit_work *w)
         r->trouble = check_rest(r);
     } else if (r->trouble == STATUS_OK && r->logs > 0) { /* logs.csv last: it vouches */
         r->trouble = write_schema(r);
-        r->trouble = r->trouble == STATUS_OK ? heads_write(&r->heads, r->task->folder, r->error)
-                                             : r->trouble;
+        THEN(r->trouble, heads_write(&r->heads, r->task->folder, r->error));
         THEN(r->trouble, export_parts_write(r->task->folder, r->parts, r->error));
     }
     if (r->trouble != STATUS_OK) {
-        could_not(r, r->task->folder,
-                  r->error[0] != '\0' || temporary_trouble(r->error) ? r->error
-                  : r->trouble == STATUS_IO                          ? _(strerror(errno))
-                                                                     : status_text(r->trouble));
+        const char *why =
+            r->trouble == STATUS_IO ? _(strerror(errno)) : status_text(r->trouble);
+        const bool is_explained = r->error[0] != '\0' || temporary_trouble(r->error);
+        could_not(r, r->task->folder, is_explained ? r->error : why);
     }
     json_t *counts = json_pack(
         "{s:I,s:I,s:I,s:I,s:I}", "logs", (json_int_t)r->logs, "hashed", (json_int_t)r->hashed,

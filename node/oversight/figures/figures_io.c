@@ -27,12 +27,12 @@ write_key(const struct selection *s, const struct cache_record *r, enum figures_
     } else if (key == FIGURES_PERSON && r->person != 0) {
         snprintf(out, FIGURES_KEY_CHARS, "%016" PRIx64, r->person);
     } else if (key != FIGURES_PERSON) {
-        const char *text = key == FIGURES_HOSPITAL ? s->institution
-                           : key == FIGURES_CITY   ? s->city
-                           : key == FIGURES_KIND   ? kinds[r->kind]
-                           : key == FIGURES_ITEM   ? s->texts + r->item
-                                                   : s->texts + r->reason;
-        memcpy(out, text, strnlen(text, FIGURES_KEY_CHARS - 1));
+        const char *const texts[FIGURES_KEYS] = {[FIGURES_HOSPITAL] = s->institution,
+                                                 [FIGURES_CITY] = s->city,
+                                                 [FIGURES_KIND] = kinds[r->kind],
+                                                 [FIGURES_ITEM] = s->texts + r->item,
+                                                 [FIGURES_REASON] = s->texts + r->reason};
+        memcpy(out, texts[key], strnlen(texts[key], FIGURES_KEY_CHARS - 1));
     }
 }
 
