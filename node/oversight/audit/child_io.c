@@ -190,21 +190,12 @@ clear_progress(FILE *out)
 }
 
 static void
-show_progress(FILE *out, const volatile struct audit_place *p)
+show_progress(FILE *out, struct audit_place p)
 {
-    char origin[ORIGIN_CHARS_MAX + 1];
-    char part[AUDIT_PART_CHARS];
-
-    for (size_t i = 0; i < sizeof origin; i++) {
-        origin[i] = p->origin[i];
-    }
-    for (size_t i = 0; i < sizeof part; i++) {
-        part[i] = p->part[i];
-    }
-    origin[sizeof origin - 1] = part[sizeof part - 1] = '\0';
+    p.origin[sizeof p.origin - 1] = p.part[sizeof p.part - 1] = '\0';
     fputs("\r\033[K", out);
-    fprintf(out, _("checking %s%s%s: %" PRIu64), origin, origin[0] == '\0' ? "" : ": ",
-            part[0] == '\0' ? _("the file") : part, p->done);
+    fprintf(out, _("checking %s%s%s: %" PRIu64), p.origin, p.origin[0] == '\0' ? "" : ": ",
+            p.part[0] == '\0' ? _("the file") : p.part, p.done);
     fflush(out);
 }
 
@@ -235,7 +226,7 @@ run_once(FILE *told, struct audit_work *work, json_t *(*run)(const struct audit_
             more = take_bytes(r, fd);
         } else if (ready == 0) {
             shown = true;
-            show_progress(told, work->place);
+            show_progress(told, *work->place);
         } else if (errno != EINTR) {
             break;
         }
@@ -252,40 +243,28 @@ run_once(FILE *told, struct audit_work *work, json_t *(*run)(const struct audit_
 static void
 tell_death(const struct audit_work *work, int status, json_t *findings)
 {
-    const volatile struct audit_place *p = work->place;
-    char origin[ORIGIN_CHARS_MAX + 1], part[AUDIT_PART_CHARS], what[AUDIT_WHAT_CHARS];
-    int number = p->signal != 0 ? p->signal : WIFSIGNALED(status) ? WTERMSIG(status) : 0;
-
-    for (size_t i = 0; i < sizeof origin; i++) {
-        origin[i] = p->origin[i];
-    }
-    for (size_t i = 0; i < sizeof part; i++) {
-        part[i] = p->part[i];
-    }
+    const struct audit_place p = *work->place;
+    char what[AUDIT_WHAT_CHARS];
+    int number = p.signal != 0 ? p.signal : WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     snprintf(what, sizeof what,
              _("the checking process died (signal %d) near number %" PRIu64
                ", so the rest of this part was not checked; repeat the check, if possible on "
                "another machine"),
-             number, p->done);
-    json_t *o =
-        json_pack("{s:s,s:s,s:s,s:I}", "kind", "unknown", "part",
-                  part[0] == '\0' ? "file" : part, "what", what, "index", (json_int_t)p->done);
-    json_set_stated(o, "log", origin);
+             number, p.done);
+    json_t *o = json_pack("{s:s,s:s,s:s,s:I}", "kind", "unknown", "part",
+                          p.part[0] == '\0' ? "file" : p.part, "what", what, "index",
+                          (json_int_t)p.done);
+    json_set_stated(o, "log", p.origin);
     json_array_append_new(findings, o);
 }
 
 static void
 count_kinds(struct audit_result *r)
 {
-    size_t i;
-    json_t *f;
-
-    json_array_foreach(r->findings, i, f)
-    {
-        const char *kind = json_string_value(json_object_get(f, "kind"));
-        r->damages += kind != NULL && strcmp(kind, "damage") == 0;
-        r->contradictions += kind != NULL && strcmp(kind, "contradiction") == 0;
-        r->unknowns += kind != NULL && strcmp(kind, "unknown") == 0;
+    JSON_EACH (f, r->findings) {
+        r->damages += json_says(f, "kind", "damage");
+        r->contradictions += json_says(f, "kind", "contradiction");
+        r->unknowns += json_says(f, "kind", "unknown");
     }
 }
 

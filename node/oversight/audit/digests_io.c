@@ -98,15 +98,11 @@ read_next_log(struct digest_audit *a, char origin[ORIGIN_CHARS_MAX + 1], bool an
 static bool
 may_use_digests(const struct digest_audit *a)
 {
-    char reason[CHARTER_REASON_CHARS];
     struct charter_settings settings = {.replication = CHARTER_DIGEST};
-    struct charter *charter = NULL;
-    struct store_txn *txn = NULL;
-    if (store_begin_read(a->store, &txn) == STATUS_OK &&
-        charter_store_load(txn, a->network, &charter, reason) == STATUS_OK) {
+    struct charter *charter;
+    if (sources_charter(a->store, a->network, &charter) == STATUS_OK && charter != NULL) {
         charter_settings(charter, &settings);
     }
-    store_abort(txn);
     charter_free(charter);
     return settings.replication == CHARTER_DIGEST;
 }

@@ -38,6 +38,9 @@ read_file(void *context, const char *name, size_t max, uint8_t **bytes, size_t *
 {
     struct audit_reading *a = context;
     char why[FILE_ERROR_CHARS];
+    if (a->one->path == NULL) {
+        return held_read(&a->held, name, max, bytes, count);
+    }
     enum status st = sources_read(a->one->path, name, max, bytes, count, why);
     if (st == STATUS_IO) {
         pthread_mutex_lock(&a->lock);
@@ -45,13 +48,6 @@ read_file(void *context, const char *name, size_t max, uint8_t **bytes, size_t *
         pthread_mutex_unlock(&a->lock);
     }
     return st;
-}
-
-static enum status
-read_held(void *context, const char *name, size_t max, uint8_t **bytes, size_t *count)
-{
-    struct audit_reading *a = context;
-    return held_read(&a->held, name, max, bytes, count);
 }
 
 /* ---- what the home knows of this log ---- */
@@ -266,7 +262,6 @@ open_log(struct audit_reading *a, size_t parts_max)
     enum status st = STATUS_OK;
     if (a->one->path == NULL) {
         st = held_open(a->one->store, text_view(a->one->origin), &a->held);
-        a->log.read = read_held;
     }
     st = st == STATUS_OK ? audit_log_head(&a->log) : st;
     if (st == STATUS_OK) {

@@ -320,13 +320,6 @@ check_signed(struct home_audit *a)
 
 /* ---- the whole ---- */
 
-/* Record the step even if the work starts after it, so that a crash is assigned to it. */
-static void
-set_step(const struct audit_work *w, unsigned step)
-{
-    w->place->step = step;
-}
-
 static json_t *
 counts_of(const struct home_audit *a, const struct store_pages_totals *pages,
           const struct store_check_totals *t)
@@ -380,7 +373,8 @@ audit_home(const struct audit_work *w)
         (void)check_pages(&a, path, &pages);
         return counts_of(&a, &pages, &totals);
     }
-    set_step(w, w->from == 0 ? STEP_OPEN : STEP_END - 1);
+    /* Record the step even if the work starts after it, so that a crash is assigned to it. */
+    w->place->step = w->from == 0 ? STEP_OPEN : STEP_END - 1;
     st = store_open(path, &options, &a.store);
     if (st != STATUS_OK) {
         enum status why = w->from == 0 ? check_pages(&a, path, &pages) : STATUS_OK;

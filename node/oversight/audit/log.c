@@ -98,7 +98,7 @@ judge_target(const struct audit_claim *claims, size_t count, struct view origin,
 {
     struct audit_claim target;
     struct view bytes;
-    bool readable = false, is_claim = false, taken = false;
+    bool readable = false, withdraw = false, taken = false;
     uint64_t by = 0;
     enum status st = entry(context, claims[0].replaces, &bytes);
 
@@ -109,17 +109,11 @@ judge_target(const struct audit_claim *claims, size_t count, struct view origin,
         return STATUS_OK; /* nobody here can tell what was replaced */
     }
     if (st == STATUS_OK) {
-        target.replaces = UINT64_MAX;
-        is_claim = audit_claim_read(bytes, &target, &readable);
-    }
-    /* struct audit_claim does not say whether the replaced entry is itself a Withdraw, so
-     * unpack that entry. */
-    bool withdraw = false;
-    if (is_claim) {
         struct pb_box box;
-        st = pub_open(&box, bytes);
-        const Hr__PubEntry *e = box.message;
-        withdraw = st == STATUS_OK && e->what_case == HR__PUB_ENTRY__WHAT_WITHDRAW;
+        (void)audit_claim_read(bytes, &target, &readable);
+        withdraw =
+            pub_open(&box, bytes) == STATUS_OK &&
+            ((const Hr__PubEntry *)box.message)->what_case == HR__PUB_ENTRY__WHAT_WITHDRAW;
         pb_close(&box);
     }
     for (size_t i = 0; i < count; i++) {

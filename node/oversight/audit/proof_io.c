@@ -180,12 +180,11 @@ enum status
 proof_write(const struct sources *s, struct store *store, const struct trail_place *place,
             const char *folder, const char *id, unsigned number)
 {
-    const char *path = place->log == NULL ? NULL : folder_of(s, place->log);
-    if (place->log == NULL || (path == NULL && store == NULL)) {
+    if (place->log == NULL || (folder_of(s, place->log) == NULL && store == NULL)) {
         return STATUS_OK;
     }
     struct proving *p = xcalloc(1, sizeof *p); /* too large for the stack */
-    p->path = path;
+    p->path = folder_of(s, place->log);
     enum status st =
         p->path == NULL ? held_open(store, text_view(place->log), &p->held) : STATUS_OK;
     if (st == STATUS_OK) {
@@ -265,8 +264,7 @@ read_handed(const char *folder, uint64_t index, uint8_t **bytes, size_t *count)
         held_copy(entry, bytes, count);
     }
     free(bundle);
-    free(p->note);
-    free(p);
+    close_log(p);
     return st;
 }
 

@@ -178,12 +178,6 @@ is_no_dot(const struct dirent *d)
     return d->d_name[0] != '.';
 }
 
-static bool
-has_tiles(const char *folder)
-{
-    return home_io_has(folder, "tile");
-}
-
 /* A folder of logs: each of its folders that has a checkpoint, or lost it. */
 static enum status
 add_folder(struct sources *s, const char *folder)
@@ -194,7 +188,7 @@ add_folder(struct sources *s, const char *folder)
     int count = scandir(folder, &names, is_no_dot, alphasort);
     for (int i = 0; i < count; i++) {
         if (i < NAMES_MAX && home_io_path(folder, names[i]->d_name, path) == STATUS_OK &&
-            (has_checkpoint(path) || has_tiles(path))) {
+            (has_checkpoint(path) || home_io_has(path, "tile"))) {
             source_add(s, path, NULL);
         }
         free(names[i]);
@@ -275,7 +269,7 @@ sources_list(struct sources *s, const struct audit_work *w, struct store *store,
             source_add(s, name, NULL);
         } else if (store != NULL && origin_parse(text_view(name), &o) == STATUS_OK) {
             source_add(s, NULL, name);
-        } else if (store != NULL && strcmp(name, "exch") == 0 && !has_tiles(name)) {
+        } else if (store != NULL && strcmp(name, "exch") == 0 && !home_io_has(name, "tile")) {
             st = add_held(s, store);
         } else if ((st = add_folder(s, name)) == STATUS_NOT_FOUND) {
             could_not(ctx, name,

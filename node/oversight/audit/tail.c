@@ -17,12 +17,10 @@ enum status
 tail_signed_root(const struct held *held, const struct charter *charter, const char *origin,
                  struct hash *root)
 {
-    struct audit_keys keys = {0};
+    struct audit_keys keys;
     struct note note;
     struct checkpoint head;
-    if (charter != NULL) {
-        audit_keys_of(charter, text_view(origin), NULL, &keys);
-    }
+    audit_keys_of(charter, text_view(origin), NULL, &keys);
     if (note_parse((struct view){held->note, held->note_count}, &note) != STATUS_OK ||
         checkpoint_parse(note.text, &head) != STATUS_OK || !text_is(head.origin, origin) ||
         !audit_by_author(&keys, &note)) {

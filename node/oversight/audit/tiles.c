@@ -307,10 +307,7 @@ audit_check_skim(const struct audit_check *c, size_t part,
 static void
 take_roots(struct audit_check *c, const struct tree_edge *units)
 {
-    size_t whole = 0;
-    for (uint64_t left = units->size; left != 0; left &= left - 1) {
-        whole++;
-    }
+    const size_t whole = (size_t)__builtin_popcountll(units->size);
     for (size_t i = 0; i < HEADS; i++) {
         struct tree_edge edge = {.size = head_size(c->log, i)};
         const struct rest *rest = NULL;

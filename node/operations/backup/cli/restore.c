@@ -71,25 +71,20 @@ roles_of(const char *home, const char *institution)
     struct roles roles = {0};
     struct config *config;
     struct store *store = NULL;
-    struct store_txn *txn;
     if (config_read(home, &config, reason, sizeof reason) != STATUS_OK) {
         return roles;
     }
-    if (sources_home(home, &store) == STATUS_OK && store != NULL &&
-        store_begin_read(store, &txn) == STATUS_OK) {
-        for (size_t i = 0; i < config->network_count; i++) {
-            struct charter *c = NULL;
-            const enum status st =
-                charter_store_load(txn, config->networks[i].name, &c, reason);
-            const Hr__MemberRow *m = st == STATUS_OK ? charter_member(c, institution) : NULL;
-            if (m != NULL) {
-                roles.known = true;
-                roles.hospital |= charter_has_role(m, "hospital");
-                roles.auditor |= charter_has_role(m, "auditor");
-            }
-            charter_free(c);
+    const bool is_open = sources_home(home, &store) == STATUS_OK && store != NULL;
+    for (size_t i = 0; is_open && i < config->network_count; i++) {
+        struct charter *c;
+        (void)!sources_charter(store, config->networks[i].name, &c);
+        const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, institution);
+        if (m != NULL) {
+            roles.known = true;
+            roles.hospital |= charter_has_role(m, "hospital");
+            roles.auditor |= charter_has_role(m, "auditor");
         }
-        store_abort(txn);
+        charter_free(c);
     }
     store_close(store);
     config_free(config);

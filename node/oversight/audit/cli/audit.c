@@ -30,9 +30,7 @@ print_finding(struct cli *cli, const char *path, json_t *f)
         fputc('\n', cli->out);
         return;
     }
-    json_t *origin = json_object_get(f, "log");
-    text_show(text_view(json_is_string(origin) ? json_string_value(origin) : ""), log,
-              sizeof log);
+    text_show(text_view(json_text(f, "log")), log, sizeof log);
     text_show(text_view(json_string_value(json_object_get(f, "what"))), what, sizeof what);
     fprintf(cli->out, "%s: %s%s%s", json_string_value(json_object_get(f, "kind")), log,
             log[0] == '\0' ? "" : ": ", part);
@@ -43,19 +41,11 @@ print_finding(struct cli *cli, const char *path, json_t *f)
         fprintf(cli->out, _(" of level %lld"), json_number(f, "level"));
     }
     if (page != NULL) {
-        json_t *p = json_object_get(f, "place");
-        text_show(text_view(json_is_string(p) ? json_string_value(p) : ""), place,
-                  sizeof place);
+        text_show(text_view(json_text(f, "place")), place, sizeof place);
         fprintf(cli->out, _(", page %lld of the file%s%s"), json_integer_value(page),
                 place[0] == '\0' ? "" : ", near ", place);
     }
     fprintf(cli->out, ": %s\n", what);
-}
-
-static json_int_t
-count_of(const struct audit_result *r, const char *name)
-{
-    return json_number(r->counts, name);
 }
 
 /* The members whose signed logs contradict themselves, as by a false digest. */
@@ -82,8 +72,8 @@ static int
 print_summary(struct cli *cli, const char *path, const struct audit_result *r)
 {
     /* Not every finding is printed, so the total may exceed the number printed. */
-    json_int_t damages = count_of(r, "damages") > (json_int_t)r->damages
-                             ? count_of(r, "damages")
+    json_int_t damages = json_number(r->counts, "damages") > (json_int_t)r->damages
+                             ? json_number(r->counts, "damages")
                              : (json_int_t)r->damages;
     bool whole = r->counts != NULL && r->unknowns == 0;
     int exit_code = damages > 0 ? CLI_NO : whole ? CLI_YES : CLI_TROUBLE;
@@ -115,15 +105,16 @@ print_summary(struct cli *cli, const char *path, const struct audit_result *r)
         cli_print(cli,
                   "\n  %lld logs, %lld entries, %lld tiles, %lld records, %lld index rows, "
                   "%lld signed heads, %lld charter documents",
-                  count_of(r, "logs"), count_of(r, "entries"), count_of(r, "tiles"),
-                  count_of(r, "records"), count_of(r, "index_rows"), count_of(r, "heads"),
-                  count_of(r, "documents"));
-        if (count_of(r, "without_report") > 0) {
+                  json_number(r->counts, "logs"), json_number(r->counts, "entries"),
+                  json_number(r->counts, "tiles"), json_number(r->counts, "records"),
+                  json_number(r->counts, "index_rows"), json_number(r->counts, "heads"),
+                  json_number(r->counts, "documents"));
+        if (json_number(r->counts, "without_report") > 0) {
             cli_print(
                 cli,
                 "\n  %lld results came back after a restore without their reports: import "
                 "these again",
-                (long long)count_of(r, "without_report"));
+                json_number(r->counts, "without_report"));
         }
     }
     fputc('\n', cli->out);

@@ -30,15 +30,10 @@ struct written {
 };
 
 static void
-write_file(struct written *w, struct view bytes)
+write_file(void *ctx, struct view bytes)
 {
+    struct written *w = ctx;
     w->done = write_or_say(w->cli, w->path, bytes, 0600, true) == CLI_YES;
-}
-
-static void
-take_request(void *ctx, struct view json)
-{
-    write_file(ctx, json);
 }
 
 static void
@@ -64,7 +59,7 @@ run_written(struct cli *cli, const char *command, json_t *args, struct written *
             const struct view *head)
 {
     struct call_sink sink = {
-        .ctx = w, .data = blob ? take_count : take_request, .blob = take_answer};
+        .ctx = w, .data = blob ? take_count : write_file, .blob = take_answer};
     struct call call = {
         .command = command, .args = args, .blobs = head, .blob_count = head != NULL};
     int code = args == NULL ? CLI_TROUBLE : call_run_sink(cli, &call, &sink);

@@ -314,13 +314,12 @@ audit_who_table(struct cli *cli, const char *patient, const char *person)
 }
 
 static int
-write_page(struct cli *cli, const char *path, const char *patient, const char *person,
+write_page(struct cli *cli, const char *path, const char *last_digits, const char *person,
            struct view_of_patient *v)
 {
     struct page p = {0};
-    size_t count = strlen(patient);
     char *rows = page_take(&v->page);
-    access_sheet_head(&p, patient + (count > 4 ? count - 4 : 0));
+    access_sheet_head(&p, last_digits);
     access_sheet_table(&p, rows, v->other_hosts, v->documents.bytes);
     json_auto_t *viewer = actor_name(cli, person);
     watermark_put_styled(&p, viewer == NULL ? "" : json_string_value(viewer),

@@ -170,9 +170,7 @@ impact_start(struct network *n)
     }
     engine_say(n->engine, "%s: recognitions that relied on quality results: %s", n->name,
                status_text(st));
-    if (run != NULL) {
-        run_free(run);
-    }
+    run_free(run);
 }
 
 static void
@@ -181,9 +179,7 @@ engine_impact_call(struct network *n, const struct call *call, struct call_sink 
     struct impact_run *run = NULL;
     enum status st = run_make(n, json_flag(call->args, "all"), &run);
     if (st != STATUS_OK) {
-        if (run != NULL) {
-            run_free(run);
-        }
+        run_free(run);
         engine_fail(sink, st == STATUS_NOT_FOUND ? CALL_NO_QUALITY : CALL_STORE, "{s:i}", "why",
                     (int)st);
         return;
