@@ -172,15 +172,11 @@ read_hex(struct view t, struct hash *out)
     if (t.count != HEX_CHARS) {
         return false;
     }
-    for (size_t i = 0; i < HEX_CHARS; i++) {
-        char c = (char)t.bytes[i];
-        int v = c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-        if (v < 0) {
-            return false;
-        }
-        out->bytes[i / 2] = (uint8_t)(i % 2 == 0 ? v << 4 : out->bytes[i / 2] | v);
-    }
-    return true;
+    char written[HEX_CHARS + 1];
+    /* Only the spelling that `hex` writes counts. */
+    return sodium_hex2bin(out->bytes, HASH_BYTES, (const char *)t.bytes, t.count, NULL, NULL,
+                          NULL) == 0 &&
+           text_is(t, hex(out, written));
 }
 
 static bool

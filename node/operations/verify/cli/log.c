@@ -99,9 +99,6 @@ verify_log(struct cli *cli, const char *path, const struct logfile *file,
                          "%s proves an entry that it does not hold: name its file with --entry",
                          path);
     }
-    if (st == STATUS_NO_MEMORY) {
-        return cli_error(cli, CLI_TROUBLE, "%s: %s", path, status_text(st));
-    }
     return verify_refuse(cli, path,
                          st == STATUS_REFUSED
                              ? _("its key is revoked, and too few witnesses saw it before that")

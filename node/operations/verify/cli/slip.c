@@ -10,21 +10,20 @@ static int
 verify_one(struct cli *cli, const struct slip_read *slip, const struct demands *more)
 {
     char name[32], network[NETWORK_CHARS_MAX + 1];
-    struct trust t = {0};
+    struct trust t;
     struct verified v = {.status = STATUS_MALFORMED};
     struct view bytes = {slip->bytes, slip->bytes_count};
     snprintf(name, sizeof name, _("slip %s"), slip->name);
-    const bool is_readable = bring_network(bytes, network);
-    int code = is_readable ? trust_find(cli, name, network, false, more, &t) : CLI_YES;
-    if (code == CLI_YES && is_readable && t.node == NULL) {
+    if (!bring_network(bytes, network)) {
+        return verify_report_failure(cli, name, &v);
+    }
+    int code = trust_find(cli, name, network, false, more, &t);
+    if (code == CLI_YES && t.node == NULL) {
         code = cli_error(cli, CLI_TROUBLE,
                          "%s: the data directory %s has no charter of %s to check it by (%s)",
                          name, cli->home, network, status_text(STATUS_NOT_FOUND));
-    }
-    if (code == CLI_YES && is_readable) {
+    } else if (code == CLI_YES) {
         v.status = bring_check(bytes, t.node, (int64_t)time(NULL), &v.found, v.reason);
-    }
-    if (code == CLI_YES) {
         code = v.status == STATUS_OK ? verify_report_found(cli, name, &v.found, more)
                                      : verify_report_failure(cli, name, &v);
     }
