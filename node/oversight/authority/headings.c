@@ -32,25 +32,22 @@ static const char *const names[COLUMN_KINDS] = {
     [COLUMN_FAILED_ITEMS] = "不合格项目",
     [COLUMN_REMARK] = "REMARK REMARKS NOTE *备注 *说明"};
 
-static bool
-ends_with(struct view v, const char *end)
-{
-    size_t n = strlen(end);
-    return v.count >= n && memcmp(v.bytes + v.count - n, end, n) == 0;
-}
-
 /* A score is one, whatever it is called.  What speaks of failures says the opposite of its end:
  * 不合格检测项目 lists no items that were passed, and 是 below 不合格情况 is no pass. */
 static size_t
 decide(const struct folded *heading)
 {
     const struct view v = {heading->upper, heading->count};
-    const bool failed = remark_names_failure(v);
-    return scoring_of(v) != SCORING_HIGH                      ? COLUMN_SCORE
-           : !failed                                          ? SIZE_MAX
-           : ends_with(v, "数") || ends_with(v, "率")         ? COLUMNS_IGNORED
-           : ends_with(v, "项目") || ends_with(v, "项目名称") ? COLUMN_FAILED_ITEMS
-                                                              : COLUMNS_UNKNOWN;
+    if (scoring_of(v) != SCORING_HIGH) {
+        return COLUMN_SCORE;
+    }
+    if (!remark_names_failure(v)) {
+        return SIZE_MAX;
+    }
+    if (text_ends_any(v, "数|率") > 0) {
+        return COLUMNS_IGNORED;
+    }
+    return text_ends_any(v, "项目|项目名称") > 0 ? COLUMN_FAILED_ITEMS : COLUMNS_UNKNOWN;
 }
 
 static const struct columns_wanted wanted = {
@@ -99,9 +96,7 @@ choose_score(struct columns *c)
         }
     }
     for (size_t i = 0; i < c->width && *at == SIZE_MAX && c->at[COLUMN_WORD] == SIZE_MAX; i++) {
-        bool share =
-            text_is(c->headings[i], "合格率") || text_is(c->headings[i], "合格率(%)") ||
-            text_is(c->headings[i], "合格率（%）") || text_is(c->headings[i], "合格率%");
+        bool share = text_is_any(c->headings[i], "合格率|合格率(%)|合格率（%）|合格率%");
         *at = share && c->at[COLUMN_ITEM] != SIZE_MAX ? i : *at;
     }
 }

@@ -89,13 +89,7 @@ score_limit(const char *text)
 bool
 score_is_meant(const char *text)
 {
-    static const char *const words[] = {"合格", "满意", "通过", "得分", "成绩", "分数"};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        if (strstr(text, words[i]) != NULL) {
-            return true;
-        }
-    }
-    return false;
+    return text_has_any(text_view(text), "合格|满意|通过|得分|成绩|分数");
 }
 
 bool

@@ -14,6 +14,7 @@
 #include "node/core/home/home_io.h"
 #include "node/core/home/keyfile_io.h"
 #include "node/oversight/authority/cli/charter.h"
+#include "node/oversight/authority/cli/signers.h"
 #include "node/oversight/authority/examples.h"
 #include "node/oversight/authority/source_io.h"
 #include "node/results/rules/cli/packs.h"
@@ -50,16 +51,13 @@ charter_new(struct cli *cli, int argc, char **argv)
 /* ---- keygen --------------------------------------------------------------- */
 
 static int
-write_public(struct cli *cli, const char *name, const char *secret_path,
-             const uint8_t public_key[KEY_BYTES])
+write_public(struct cli *cli, const char *secret_path, const struct charter_public_key *key)
 {
-    struct charter_public_key key;
+    const char *name = key->name;
     char path[FILE_PATH_CHARS_MAX], text[CHARTER_PUBLIC_KEY_BYTES_MAX];
     uint8_t b64[BASE64_CHARS(KEY_BYTES) + 1] = "";
-    strcpy(key.name, name);
-    memcpy(key.public_key, public_key, KEY_BYTES);
-    base64_encode((struct view){public_key, KEY_BYTES}, b64);
-    size_t count = charter_public_key_encode(&key, text);
+    base64_encode((struct view){key->public_key, KEY_BYTES}, b64);
+    size_t count = charter_public_key_encode(key, text);
     if (snprintf(path, sizeof path, "%s.pub", secret_path) >= (int)sizeof path) {
         return cli_error(cli, CLI_TROUBLE, "the name of the file is too long");
     }
@@ -103,21 +101,15 @@ charter_keygen(struct cli *cli, int argc, char **argv)
     if (!passphrase_read(cli, passphrase_file, &passphrase)) {
         return CLI_TROUBLE;
     }
-    struct keyfile key = {.kind = KEYFILE_SIGNING};
-    struct keyfile_lock lock = {
-        .passphrase = passphrase, .passes = KEYFILE_PASSES, .memory_kib = KEYFILE_MEMORY_KIB};
-    struct sign_key pair;
-    strcpy(key.name, argv[1]);
-    randombytes_buf(key.secret, sizeof key.secret);
-    randombytes_buf(lock.salt, sizeof lock.salt);
-    randombytes_buf(lock.nonce, sizeof lock.nonce);
-    keys_sign_key(key.secret, &pair);
+    struct signer s = {.is_new = true};
+    const struct keyfile_lock lock = signer_lock(passphrase);
+    strcpy(s.public.name, argv[1]);
+    signer_draw(&s);
     enum status st =
-        keyfile_io_write(path, &key, passphrase_file != NULL ? &lock : NULL, error);
+        keyfile_io_write(path, &s.key, passphrase_file != NULL ? &lock : NULL, error);
     int code = st != STATUS_OK ? cli_error(cli, CLI_TROUBLE, "%s", error)
-                               : write_public(cli, argv[1], path, pair.public_key);
-    keyfile_wipe(&key);
-    sodium_memzero(&pair, sizeof pair);
+                               : write_public(cli, path, &s.public);
+    keyfile_wipe(&s.key);
     passphrase_free(passphrase);
     return code;
 }

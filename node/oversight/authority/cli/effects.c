@@ -94,19 +94,15 @@ may_be_adopted(struct cli *cli, struct store_txn *txn, const struct charter *c,
 static size_t
 count_removed(const json_t *diff, const char **first)
 {
-    static const char *const taken[] = {"round_removed", "half_removed", "inspection_removed",
-                                        "removed", "pack_ends"};
-    enum { TAKEN = sizeof taken / sizeof taken[0] };
-    const json_t *meaning = json_object_get(diff, "meaning");
     size_t count = 0;
-    for (size_t i = 0; i < json_array_size(meaning); i++) {
-        const json_t *m = json_array_get(meaning, i);
-        for (size_t k = 0; k < TAKEN; k++) {
-            /* A pack may also end on a day that its row names; that is no alarm. */
-            if (strcmp(json_text(m, "what"), taken[k]) == 0 &&
-                (k < TAKEN - 1 || json_flag(m, "alarm")) && count++ == 0) {
-                *first = json_text(m, "text");
-            }
+    JSON_EACH (m, json_object_get(diff, "meaning")) {
+        /* A pack may also end on a day that its row names; that is no alarm. */
+        const bool is_removed =
+            text_is_any(text_view(json_text(m, "what")),
+                        "round_removed|half_removed|inspection_removed|removed") ||
+            (json_says(m, "what", "pack_ends") && json_flag(m, "alarm"));
+        if (is_removed && count++ == 0) {
+            *first = json_text(m, "text");
         }
     }
     return count;

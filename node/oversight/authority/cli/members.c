@@ -145,24 +145,17 @@ members_list(struct cli *cli, int argc, char **argv)
     const char *network, *xlsx;
     const struct cli_option options[] = {
         {"--network", .value = &network}, {"--xlsx", .value = &xlsx}, {0}};
-    char name[NETWORK_CHARS_MAX + 1], error[FILE_ERROR_CHARS] = "", *text = NULL;
-    struct beside b;
-    struct charter *c = NULL;
-    if (!cli_operands(cli, options, &argc, argv, 0, 0, "takes no arguments")) {
+    char *text = NULL;
+    struct charter *c;
+    if (!cli_operands(cli, options, &argc, argv, 0, 0, "takes no arguments") ||
+        !charter_load_home(cli, network, &c)) {
         return CLI_TROUBLE;
     }
-    if (!charter_beside(cli, network, &b, name)) {
-        return CLI_TROUBLE;
-    }
-    enum status st = charter_store_load(b.txn, name, &c, error);
-    const struct charter_document *d =
-        st == STATUS_OK ? charter_document(c, CHARTER_MEMBERS) : NULL;
-    st = st == STATUS_OK && d == NULL ? STATUS_NOT_FOUND : st;
-    st = st == STATUS_OK ? member_list_write(d, &text) : st;
+    const struct charter_document *d = charter_document(c, CHARTER_MEMBERS);
+    const enum status st = d == NULL ? STATUS_NOT_FOUND : member_list_write(d, &text);
     charter_free(c);
-    beside_close(&b);
     if (st != STATUS_OK) {
-        return cli_error(cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : status_text(st));
+        return cli_error(cli, CLI_TROUBLE, "%s", status_text(st));
     }
     if (xlsx == NULL && !words_english()) { /* without it Excel reads Chinese as GBK */
         fputs("\xEF\xBB\xBF", cli->bytes);

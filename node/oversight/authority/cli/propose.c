@@ -20,6 +20,7 @@
 #include "node/results/rules/cli/packs.h"
 #include "node/results/rules/pack/file.h"
 #include "proto/civil.h"
+#include "proto/list.h"
 
 enum { ERROR_CHARS = 1024, DAY_S = 86400, UTC8_MIN = 480, LIST_LEAD_DAYS = 7 };
 
@@ -51,6 +52,18 @@ save(struct drafts *d, const struct charter_next *next, uint8_t *file, size_t co
     int code = draft_save(d, next, (struct view){file, count});
     free(file);
     return code;
+}
+
+/* Store a copy of the base as the draft.  `edit`, unless it is NULL, changes each row. */
+static int
+save_copy(struct drafts *d, struct charter_next *next,
+          void (*edit)(ProtobufCMessage *row, void *user), void *user)
+{
+    uint8_t *file;
+    size_t count;
+    return charter_next_copy(d->cli, next, edit, user, &file, &count)
+               ? save(d, next, file, count)
+               : CLI_TROUBLE;
 }
 
 /* ---- members ---- */
@@ -381,10 +394,8 @@ put_link(struct drafts *d, struct sheet_builder *p, const struct charter *c, con
             d->cli, CLI_NO,
             "%s is not a new log of a member; huren todo at that member shows the name", log);
     }
-    for (size_t i = 0; i < m->n_linked; i++) {
-        if (strcmp(m->linked[i], log) == 0) {
-            return cli_error(d->cli, CLI_NO, "%s is linked already", log);
-        }
+    if (list_has_text(m->linked, m->n_linked, log)) {
+        return cli_error(d->cli, CLI_NO, "%s is linked already", log);
     }
     SHEET_ROW(p, "institution", "linked");
     SHEET_ROW(p, m->institution, "");
@@ -568,8 +579,6 @@ replace_list(struct drafts *d, const struct item_proposal *p, struct charter_nex
     struct new_list list = {
         .row = target->row, .annex = {.annex = true, .version = 1}, .settings = settings};
     char *first = NULL, *more = NULL;
-    uint8_t *file;
-    size_t count;
     if (p->review == NULL && !d->cli->json && item_list_is_fixed(set, pack)) {
         cli_print(d->cli,
                   "The rules %s have their own fixed list. This list changes no verdict; it "
@@ -594,9 +603,7 @@ replace_list(struct drafts *d, const struct item_proposal *p, struct charter_nex
         tell_dropped(d, next, target);
         next->base = charter_document(d->charter, CHARTER_POLICY);
         next->added = charter_pack(d->charter, pack) == NULL ? &target->row.base : NULL;
-        code = charter_next_copy(d->cli, next, name_annex, &list, &file, &count)
-                   ? save(d, next, file, count)
-                   : CLI_TROUBLE;
+        code = save_copy(d, next, name_annex, &list);
     }
     free(first);
     free(more);
@@ -632,21 +639,6 @@ set_clinical(ProtobufCMessage *row, void *rows)
     }
 }
 
-static int
-propose_clinical(struct drafts *d, const struct item_proposal *p, struct charter_next *next,
-                 char *rows)
-{
-    uint8_t *file;
-    size_t count;
-    int code = schedule(d, p, &next->header);
-    if (code != CLI_YES) {
-        return code;
-    }
-    return charter_next_copy(d->cli, next, set_clinical, rows, &file, &count)
-               ? save(d, next, file, count)
-               : CLI_TROUBLE;
-}
-
 /* Decode the settings of a policy, which may be NULL.  `*out` stays NULL if it has none. */
 static int
 read_settings(struct cli *cli, const struct charter_document *policy, struct pb_arena *arena,
@@ -679,7 +671,8 @@ propose_table(struct drafts *d, const struct item_proposal *p, struct charter_ne
         return propose_list(d, p, next, settings);
     }
     if (settings != NULL) {
-        code = propose_clinical(d, p, next, rows);
+        code = schedule(d, p, &next->header);
+        code = code == CLI_YES ? save_copy(d, next, set_clinical, rows) : code;
     } else {
         code = cli_error(d->cli, CLI_NO,
                          "the policy has no settings yet: name the table as settings.clinical "
@@ -784,8 +777,6 @@ propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days
                 bool new_epoch)
 {
     struct charter_next next = {.valid_days = valid_days, .new_epoch = new_epoch};
-    uint8_t *file;
-    size_t count;
     int code = draft_begin(d, kind, &next);
     if (code != CLI_YES) {
         /* the error was written */
@@ -799,9 +790,7 @@ propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days
     } else if (kind == CHARTER_MEMBERS) {
         code = change_members(d, &next, NULL, NULL);
     } else {
-        code = charter_next_copy(d->cli, &next, NULL, NULL, &file, &count)
-                   ? save(d, &next, file, count)
-                   : CLI_TROUBLE;
+        code = save_copy(d, &next, NULL, NULL);
     }
     charter_next_end(&next);
     return code;

@@ -139,20 +139,12 @@ cmd_charter_calendar(struct cli *cli, int argc, char **argv)
 {
     const char *given;
     const struct cli_option options[] = {{"--network", .value = &given}, {0}};
-    struct beside b;
-    struct charter *c = NULL;
-    char network[NETWORK_CHARS_MAX + 1], reason[CHARTER_REASON_CHARS] = "";
-    int code = CLI_YES;
-    if (!cli_options(cli, options, &argc, argv) || !charter_beside(cli, given, &b, network)) {
+    struct charter *c;
+    if (!cli_options(cli, options, &argc, argv) || !charter_load_home(cli, given, &c)) {
         return CLI_TROUBLE;
     }
-    enum status st = charter_store_load(b.txn, network, &c, reason);
-    json_t *events = c == NULL ? NULL : charter_calendar(c, (int64_t)time(NULL));
-    if (events == NULL) {
-        code = cli_error(cli, CLI_TROUBLE, "%s", reason[0] != '\0' ? reason : status_text(st));
-    }
-    for (size_t i = 0; i < json_array_size(events); i++) {
-        const json_t *e = json_array_get(events, i);
+    json_t *events = charter_calendar(c, (int64_t)time(NULL));
+    JSON_EACH (e, events) {
         if (cli->json) {
             cli_answer(cli, e);
         } else {
@@ -161,6 +153,5 @@ cmd_charter_calendar(struct cli *cli, int argc, char **argv)
     }
     json_decref(events);
     charter_free(c);
-    beside_close(&b);
-    return code;
+    return CLI_YES;
 }

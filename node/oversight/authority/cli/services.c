@@ -23,6 +23,7 @@
 #include "node/oversight/enrol/register_io.h"
 #include "node/results/rules/cli/packs.h"
 #include "node/results/rules/facts.h"
+#include "proto/list.h"
 
 #define COPY(to, from) snprintf(to, sizeof(to), "%.*s", (int)sizeof(to) - 1, from)
 
@@ -88,11 +89,7 @@ find_new_logs(struct drafts *d, const struct charter *c, struct govern_view *v)
         const Hr__MemberRow *m = origin_parse(text_view(name), &o) == STATUS_OK
                                      ? charter_member(c, o.institution)
                                      : NULL;
-        bool waits = m != NULL;
-        for (size_t i = 0; waits && i < m->n_linked; i++) {
-            waits = strcmp(m->linked[i], name) != 0;
-        }
-        if (waits) {
+        if (m != NULL && !list_has_text(m->linked, m->n_linked, name)) {
             COPY(v->members[charter_member_place(c, o.institution)].new_log, name);
         }
     }

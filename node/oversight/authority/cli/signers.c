@@ -103,8 +103,7 @@ ask_new(struct cli *cli, struct signer *s)
              s->public.name);
     bool good = passphrase_ask(cli, prompt, &s->passphrase) &&
                 passphrase_ask(cli, _("Type it again: "), &again);
-    if (good && (again.count != s->passphrase.count ||
-                 memcmp(again.bytes, s->passphrase.bytes, again.count) != 0)) {
+    if (good && !view_equal(again, s->passphrase)) {
         cli_error(cli, CLI_TROUBLE, "the two passphrases differ; nothing was created");
         good = false;
     }
