@@ -223,6 +223,25 @@ print_difference(void *ctx, const struct form_difference *d)
     }
 }
 
+/* The workbook that a hospital downloads, in either language, has a second sheet. */
+static enum status
+open_form(const char *path, uint8_t **bytes, size_t *count, char error[FILE_ERROR_CHARS])
+{
+    static const char *const form_sheets[] = {"Monthly form", "月报表"};
+    char unused[FILE_ERROR_CHARS];
+    enum status st = table_open(path, TABLE_BYTES_MAX, form_is_heading, bytes, count, error);
+    for (size_t i = 0; st == STATUS_MALFORMED && !table_has_wish() && i < 2; i++) {
+        table_wish_sheet(form_sheets[i]);
+        if (table_open(path, TABLE_BYTES_MAX, form_is_heading, bytes, count, unused) ==
+            STATUS_OK) {
+            st = STATUS_OK;
+            error[0] = '\0';
+        }
+        table_wish_sheet(NULL);
+    }
+    return st;
+}
+
 static int
 check_table(struct cli *cli, const json_t *rows, const char *path)
 {
@@ -230,8 +249,7 @@ check_table(struct cli *cli, const json_t *rows, const char *path)
     struct differences all = {.cli = cli};
     uint8_t *bytes;
     size_t count;
-    if (table_open(path, TABLE_BYTES_MAX, form_is_heading, &bytes, &count, error) !=
-        STATUS_OK) {
+    if (open_form(path, &bytes, &count, error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
     if (error[0] != '\0') {
