@@ -38,7 +38,11 @@ extern const char vocabulary_writing[], vocabulary_deleting[], vocabulary_critic
 /* These occur in the names, headings and results of a culture. */
 extern const char vocabulary_drug[], vocabulary_purpose[], vocabulary_resistance[],
     vocabulary_screening[], vocabulary_concentration[], vocabulary_inhibition_zone[],
-    vocabulary_verdict[], vocabulary_announcement[];
+    vocabulary_verdict[], vocabulary_announcement[], vocabulary_culture[],
+    vocabulary_microbiology[], vocabulary_culture_title[], vocabulary_colony_count[],
+    vocabulary_stain[], vocabulary_gram[];
+/* These tell a blood gas analyzer's results from those of the central laboratory. */
+extern const char vocabulary_blood_gas[], vocabulary_serum[];
 /* The whole names of observations that hold a text of their report, and no test. */
 extern const char vocabulary_findings[], vocabulary_impression[];
 /* These words of a heading speak of what was done to a row. */

@@ -41,7 +41,7 @@ culture_is_drug(const Hr__Item *item)
 bool
 culture_has_row(const Hr__Item *item)
 {
-    const bool names_culture = text_has_any(text_view(item->name), "培养|culture");
+    const bool names_culture = text_has_any(text_view(item->name), vocabulary_culture);
     return culture_is_item(item->code) || item->organism[0] != '\0' || culture_is_drug(item) ||
            (names_culture && clinical_is_positive(item->value));
 }
@@ -49,9 +49,5 @@ culture_has_row(const Hr__Item *item)
 bool
 culture_is_count(const char *text)
 {
-    static const char parts[] =
-        "0|1|2|3|4|5|6|7|8|9|⁴|⁵|⁶|³|.|,|^|*|×|x|E|+|-|~|～|<|>|=|＜|＞|≤|≥|/|:|：|(|)| |CFU|"
-        "mL|L|万|个|大于|小于|约|菌落|计数|数|少量|中量|多量|大量|colonies|colony|count|"
-        "生长|amount|of|growth|scanty|scant|rare|few|light|moderate|many|heavy";
-    return text[0] != '\0' && text_is_made_of(text_view(text), parts);
+    return text[0] != '\0' && text_is_made_of(text_view(text), vocabulary_colony_count);
 }

@@ -11,8 +11,8 @@ isolate_is_named(struct view text)
 {
     char name[120];
     text_show(text, name, sizeof name);
-    return clinical_is_growth(name) &&
-           !text_has_any(text, CULTURE_WORDS "|细菌|抗菌|菌素|bacteria") &&
+    return clinical_is_growth(name) && !text_has_any(text, vocabulary_microbiology) &&
+           !text_has_any(text, "细菌|抗菌|菌素|bacteria") &&
            (text_has_any(text,
                          "菌|酵母|曲霉|支原体|脲原体|aureus|philus|pneumoniae|neisseria") ||
             (clinical_is_positive(name) &&
@@ -68,9 +68,10 @@ shows_growth(const Hr__Report *report, const Hr__Item *row)
     if (row->organism[0] == '\0' || !clinical_is_growth(row->organism)) {
         return false;
     }
-    const bool is_of_culture = text_has_any(text_view(row->name), CULTURE_WORDS) ||
-                               text_has_any(text_view(report->service), CULTURE_WORDS) ||
-                               isolate_names_drug(text_view(row->name));
+    const bool is_of_culture =
+        text_has_any(text_view(row->name), vocabulary_microbiology) ||
+        text_has_any(text_view(report->service), vocabulary_microbiology) ||
+        isolate_names_drug(text_view(row->name));
     return isolate_is_susceptibility(row) ||
            (is_of_culture && (clinical_is_growth(row->value) || strtod(row->value, NULL) > 0));
 }
@@ -82,7 +83,8 @@ is_result_for(const Hr__Report *report, const Hr__Item *result, const Hr__Item *
     const bool is_same = strcmp(result->organism, row->organism) == 0;
     const bool names_it = (is_same || result->organism[0] == '\0') &&
                           strstr(result->value, row->organism) != NULL;
-    const bool affirms_it = is_same && text_has_any(text_view(result->name), "培养|culture") &&
+    const bool affirms_it = is_same &&
+                            text_has_any(text_view(result->name), vocabulary_culture) &&
                             clinical_is_positive(result->value);
     return (names_it || affirms_it) && clinical_is_growth(result->value) &&
            isolate_same_specimen(report, result, row);
@@ -107,7 +109,7 @@ isolate_is_detail(const Hr__Report *report, const Hr__Item *item)
     const bool is_drug = culture_is_drug(item) && !isolate_is_result(report, item);
     const bool names_count = (text_has_any(text_view(item->name), "菌落|colony") ||
                               text_has_nocase(text_view(item->value), "CFU")) &&
-                             !text_has_any(text_view(item->name), "培养|culture");
+                             !text_has_any(text_view(item->name), vocabulary_culture);
     const bool is_attached =
         item->organism[0] != '\0' && item->local_code[0] == '\0' && item->sub_id[0] != '\0';
     const bool is_count = culture_is_count(item->value) && (names_count || is_attached);
@@ -377,7 +379,7 @@ void
 isolates_add(struct import_run *r, struct draft *d)
 {
     Hr__Report *report = d->report;
-    if (text_has_any(text_view(report->service), "培养|culture")) {
+    if (text_has_any(text_view(report->service), vocabulary_culture)) {
         take_culture(r, d);
     }
     const size_t sent = report->n_items;

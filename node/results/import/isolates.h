@@ -6,8 +6,6 @@
 #include "node/results/clinical/culture.h"
 #include "node/results/import/run.h"
 
-#define CULTURE_WORDS "培养|鉴定|药敏|菌落|culture|suscept"
-
 /* Does the text name an organism, or an antimicrobial drug? */
 bool isolate_is_named(struct view text);
 bool isolate_names_drug(struct view text);

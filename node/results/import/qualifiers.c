@@ -230,15 +230,12 @@ organism_of_parent(struct message *m, const struct order *o)
 static char *
 organism_of_group(struct report_arena *arena, struct view service)
 {
-    static const char tests[] =
-        "培养|鉴定|药敏|试验|结果|报告|检验|微生物|culture|susceptibility|"
-        "susceptibilities|panel|report|microbiology";
-    for (size_t n; (n = text_ends_any(service, tests)) > 0;) {
+    for (size_t n; (n = text_ends_any(service, vocabulary_culture_title)) > 0;) {
         service = text_trim((struct view){service.bytes, service.count - n});
     }
     for (size_t at = 0; at < service.count; at++) {
         const struct view group = view_from(service, at + 1);
-        if (service.bytes[at] == ' ' && !text_has_any(group, tests) &&
+        if (service.bytes[at] == ' ' && !text_has_any(group, vocabulary_culture_title) &&
             isolate_is_named(group)) {
             return report_text(arena, group);
         }

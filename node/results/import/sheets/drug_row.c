@@ -14,7 +14,8 @@ is_verdict(struct view text)
 static bool
 names_culture(struct view text)
 {
-    return text_has_any(text, CULTURE_WORDS "|细菌|微生物") || isolate_is_named(text);
+    return text_has_any(text, vocabulary_microbiology) || text_has_any(text, "细菌|微生物") ||
+           isolate_is_named(text);
 }
 
 struct view
