@@ -82,7 +82,7 @@ test_a_susceptibility_names_its_organism(void **state)
         {ORDER("培养", "痰") "OBX|1|CE|ID^细菌鉴定|1|E1^甲菌||||||F\r"
                              "OBR|2||B2|Y^药敏|||20240301070000||||||||||||||||||F|ID^1\r" AST
                              "||R||||||F\r",
-         "1.items.0.organism", "甲菌"},
+         "0.items.1.organism", "甲菌"},
         {"OBR|2||B2|Y^药敏|||20240301070000||||||||||||||||||F|ID&x^1^丙菌\r" AST
          "||R||||||F\r",
          "0.items.0.organism", "丙菌"},
@@ -98,7 +98,7 @@ test_a_susceptibility_names_its_organism(void **state)
                              "OBX|2|ST|ID^分离株|1|甲菌||||||F\r"
                              "OBR|2||B2|Y^药敏|||20240301070000||||||||||||||||||F|ID^1\r" AST
                              "||R||||||F\r",
-         "1.items.0.organism", "甲菌"},
+         "0.items.2.organism", "甲菌"},
         {ORDER("培养", "痰") "OBX|1|ST|C^头孢曲松||S||||||F\rOBX|2|ST|C^美罗培南||R||||||F\r"
                              "OBX|3|ST|C^痰培养||甲菌||||||F\r",
          "0.items.1.local_code", ""},
@@ -112,6 +112,11 @@ test_a_susceptibility_names_its_organism(void **state)
     "OBR|2||B2|Y^药敏|||20240301070000|||||||||||||||20240301150000|||" status                 \
     "|C^1|||" parent "\r"
 #define RATED AST "|||||R|||C\r"
+#define LATER(number)                                                                          \
+    "OBR|2||" number "|Y^药敏|||20240301070000|||||||||||||||20240301150000|||F\r"
+#define OTHER "OBR|1||B3|S^痰培养|||20240301070000\rOBX|1|ST|C^结果|1|乙菌||||||F\r"
+#define SECOND "OBX|2|ST|C^结果|2|乙菌||||||F\r"
+#define STAIN "OBX|2|ST|G^革兰染色|1|革兰阴性杆菌||||||F\r"
 
 static void
 test_a_culture_is_one_report(void **state)
@@ -121,10 +126,20 @@ test_a_culture_is_one_report(void **state)
         {GROWN CHILD("C", "^B1") RATED, "0.items.1.status", "corrected"},
         {GROWN CHILD("C", "^B1") RATED, "0.items.1.organism", "甲菌"},
         {GROWN CHILD("C", "^B1") RATED, "0.reported_at", "2024-03-01T15:00:00+08:00"},
-        {GROWN CHILD("C", "B1^LIS") RATED, "0.items.1.sub_id", "1"},
+        {GROWN CHILD("C", "B1^LIS") RATED, "0.items.1.sub_id", "1@OBR-B2"},
         {CHILD("C", "^B1") RATED, "0.report_id", "B1"},
         {CHILD("C", "B1^LIS") RATED, "0.report_id", "B2"},
         {GROWN CHILD("R", "^B1") RATED, "1.report_id", "B2"},
+        {GROWN CHILD("R", "^B1") RATED, "1.items.0.organism", "甲菌"},
+        {GROWN CHILD("F", "") RATED, "0.items.1.organism", "甲菌"},
+        {GROWN OTHER CHILD("F", "") RATED, "1.items.1.organism", "乙菌"},
+        {GROWN OTHER CHILD("F", "^B1") RATED, "0.items.1.organism", "甲菌"},
+        {GROWN OTHER CHILD("F", "^B3") RATED, "1.items.1.organism", "乙菌"},
+        {GROWN LATER("B1") RATED, "0.items.1.organism", "甲菌"},
+        {GROWN LATER("B2") RATED, "1.items.0.organism", ""},
+        {GROWN SECOND LATER("B1") RATED, "0.items.2.name", "左氧氟沙星"},
+        {GROWN SECOND LATER("B1") RATED, "0.items.2.organism", ""},
+        {GROWN STAIN RATED, "0.items.2.organism", "甲菌"},
         {GROWN CHILD("F", "^B1") K, "1.report_id", "B2"},
         {GROWN "OBX|2|ST|C^结果|1|Moderate growth||||||F\r", "0.items.1.organism", "甲菌"},
         {GROWN "OBX|2|ST|C^结果|1|大量生长||||||F\r", "0.items.1.local_code", ""},
@@ -279,6 +294,9 @@ test_growth_or_none_is_the_result_of_the_title(void **state)
         {BLOOD ROW(1, "甲", "No growth after 5 days"), "0.items.0.code", CULTURE},
         {BLOOD ROW(1, "甲", "无细菌生长") ROW(2, "乙", "阳性"), "0.items.1.code", CULTURE},
         {BLOOD ROW(1, "革兰染色", "革兰阴性杆菌"), "0.items.1.code", CULTURE},
+        {BLOOD ROW(1, "革兰染色", "革兰阴性杆菌") ROW(2, "甲", "无菌生长"), "0.items.2.code",
+         CULTURE},
+        {BLOOD ROW(1, "革兰染色", "革兰阴性杆菌") ROW(2, "甲", "乙菌"), "0.items.2.code", ""},
         {BLOOD ROW(1, "甲", "屎肠球菌") ROW(2, "青霉素", "耐药"), "0.items.1.organism",
          "屎肠球菌"},
         {ORDER("双侧血培养", "全血") ROW(1, "甲", "阴性"), "0.items.0.code", CULTURE},
@@ -289,6 +307,8 @@ test_growth_or_none_is_the_result_of_the_title(void **state)
         {BLOOD ROW(1, "甲", "大肠埃希菌") ROW(2, "乙", "阴性"), "0.items.1.code", ""},
         {ORDER("痰培养", "痰") ROW(1, "白细胞", "++"), "0.items.0.code", ""},
         {ORDER("痰培养", "痰") ROW(1, "镜检", "未找到细菌"), "0.items.0.code", ""},
+        {ORDER("痰培养", "痰") ROW(1, "革兰染色", "革兰阳性球菌") ROW(2, "甲", "正常菌群生长"),
+         "0.items.2.code", ""},
         {ORDER("奴卡菌培养", "痰") ROW(1, "甲", "无菌生长"), "0.items.0.code", ""},
         {ORDER("淋巴细胞培养", "全血") ROW(1, "甲", "阳性"), "0.items.0.code", ""},
         {ORDER("血型鉴定", "全血") ROW(1, "甲", "阳性"), "0.items.0.code", ""}};

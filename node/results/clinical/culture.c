@@ -51,3 +51,17 @@ culture_is_count(const char *text)
 {
     return text[0] != '\0' && text_is_made_of(text_view(text), vocabulary_colony_count);
 }
+
+bool
+culture_is_stain(const Hr__Item *item)
+{
+    const struct view name = text_view(item->name);
+    return text_has_any(name, vocabulary_stain) && !text_has_any(name, vocabulary_microbiology);
+}
+
+const char *
+culture_child_number(const Hr__Item *item)
+{
+    const char *mark = strstr(item->sub_id, CULTURE_CHILD_MARK);
+    return mark == NULL ? "" : mark + strlen(CULTURE_CHILD_MARK);
+}

@@ -23,4 +23,14 @@ bool culture_has_row(const Hr__Item *item);
 /* Is the text only a colony count, such as ">10^5 CFU/mL" or "heavy growth"? */
 bool culture_is_count(const char *text);
 
+/* Is the row that of a stain or smear, which describes what a microscope shows? */
+bool culture_is_stain(const Hr__Item *item);
+
+/* HL7 sends the drugs of each isolate in a child order.  They join their culture's report, and
+ * their sub-IDs end with this mark and the number of their own order. */
+#define CULTURE_CHILD_MARK "@OBR-"
+
+/* Return that number, or "" if the row came in no child order. */
+const char *culture_child_number(const Hr__Item *item);
+
 #endif

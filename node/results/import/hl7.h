@@ -100,10 +100,14 @@ char *specimen_number(struct message *m, const struct hl7_segment *spm);
 /* Set the laboratory that made this result, if it is not the hospital's own. */
 void add_performer(struct message *m, Hr__Item *item, const struct hl7_segment *obx);
 
+/* Return the value of the result in `r` that the order names in OBR-26 as test^sub-ID.  Without
+ * that field, return the report's only organism.  NULL: there is none. */
+char *parent_result(struct message *m, const struct order *o, const Hr__Report *r);
+
 /* Say of the items of an order, from `first` on, what tells them apart and what qualifies them.
- * `service`: the name of what was ordered. */
+ * `service` is the name of what was ordered, and `parent` the report of its parent, or NULL. */
 void tell_apart(struct message *m, const struct order *o, Hr__Report *r, size_t first,
-                struct view service);
+                struct view service, const Hr__Report *parent);
 
 /* ---- import/unread_fields.c ---- */
 

@@ -32,6 +32,12 @@ isolate_begins(const char *value)
 }
 
 bool
+isolate_is_identified(const char *value)
+{
+    return isolate_begins(value) && !text_has_any(text_view(value), vocabulary_gram);
+}
+
+bool
 isolate_names_drug(struct view text)
 {
     return text_has_any(text, vocabulary_drug);
@@ -280,6 +286,27 @@ is_verdict(const struct import_run *r, const Hr__Item *row, bool has_organism)
            (denies || (value.count <= VERDICT_BYTES && clinical_is_positive(row->value)));
 }
 
+/* A stain stands for growth only until another row gives the culture's result.  In blood that
+ * must be an organism, because the other bottle may stay sterile. */
+static bool
+is_mere_stain(const Hr__Report *report, const Hr__Item *stain)
+{
+    const bool is_blood =
+        specimen_of_text(text_view(stated(stain->specimen, report->specimen))) ==
+            SPECIMEN_BLOOD ||
+        text_has(text_view(report->service), "血");
+    for (size_t i = 0; culture_is_stain(stain) && i < report->n_items; i++) {
+        const Hr__Item *row = report->items[i];
+        const bool is_final = !is_blood && !is_conditional(row->value) &&
+                              text_has_any(text_view(row->value), "生长|未检出|菌群|growth");
+        if (!culture_is_stain(row) && isolate_same_specimen(report, row, stain) &&
+            (isolate_is_identified(row->value) || shows_growth(report, row) || is_final)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 take_culture_row(struct import_run *r, struct draft *d, Hr__Item *row, bool has_organism)
 {
@@ -288,7 +315,8 @@ take_culture_row(struct import_run *r, struct draft *d, Hr__Item *row, bool has_
     const bool is_about_organism =
         clinical_is_growth(row->organism) && strstr(row->value, row->organism) == NULL;
     if (row->value[0] == '\0' || isolate_is_susceptibility(row) || is_about_organism ||
-        is_conditional(row->value) || (!grows && !is_verdict(r, row, has_organism))) {
+        is_conditional(row->value) || is_mere_stain(report, row) ||
+        (!grows && !is_verdict(r, row, has_organism))) {
         return;
     }
     const struct catalog_item *culture = isolate_item(r, report, row);

@@ -218,7 +218,6 @@ obr_kind(struct message *m, const struct order *o, const struct service *s,
 static char *
 read_examined(struct message *m, const struct order *o)
 {
-    enum { DATE_CHARS = 10 };
     static const uint32_t places[] = {7, 8, 14};
     const struct hl7_segment *obr = segment_at(m, o->obr), *spm = segment_at(m, o->spm);
     char *of_specimen = message_text(m, text_view("")), *at = of_specimen;

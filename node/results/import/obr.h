@@ -5,6 +5,8 @@
 
 #include "node/results/import/hl7.h"
 
+enum { DATE_CHARS = 10 };
+
 struct service {
     struct view field, code, system, name, other_code, other_system;
 };

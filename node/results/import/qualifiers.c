@@ -3,8 +3,8 @@
 #include "proto/base.h"
 
 #include "node/results/clinical/limits.h"
-#include "node/results/import/hl7.h"
 #include "node/results/import/isolates.h"
+#include "node/results/import/obr.h"
 #include "node/results/import/sheets/annotations.h"
 
 /* ---- the specimen ---- */
@@ -129,7 +129,7 @@ needs_organism(const Hr__Item *item)
 static char *
 organism_reported(const Hr__Item *item)
 {
-    if (needs_organism(item)) {
+    if (needs_organism(item) || culture_is_stain(item)) {
         return NULL;
     }
     if (isolate_is_named(text_view(item->organism))) {
@@ -142,10 +142,8 @@ organism_reported(const Hr__Item *item)
 static bool
 is_other_organism(const char *a, const char *b)
 {
-    static const char stains[] = "革兰|gram|G+|G-";
-    return isolate_begins(a) && isolate_begins(b) && strstr(a, b) == NULL &&
-           strstr(b, a) == NULL && !text_has_any(text_view(a), stains) &&
-           !text_has_any(text_view(b), stains);
+    return isolate_is_identified(a) && isolate_is_identified(b) && strstr(a, b) == NULL &&
+           strstr(b, a) == NULL;
 }
 
 /* Return whether a susceptibility's sub-ID belongs to an organism's: 1, 1.3 and 1-3 belong
@@ -191,38 +189,44 @@ organism_near(const Hr__Report *r, size_t first, size_t at)
     return is_unclear ? NULL : near;
 }
 
-/* Return the organism that this order tests for susceptibility.  OBR-26 names the parent result
- * as test^sub-ID^value.  If it omits the value, an earlier OBX segment supplies it.  A colony
- * count may share the organism's test and sub-ID. */
-static char *
-organism_of_parent(struct message *m, const struct order *o)
+char *
+parent_result(struct message *m, const struct order *o, const Hr__Report *r)
 {
-    const struct hl7_segment *obr = segment_at(m, o->obr);
-    struct view parent = obr == NULL ? text_view("") : hl7_field(&m->d, obr, 26);
-    struct view value = text_trim(hl7_component(&m->d, parent, 3));
-    bool doubtful;
-    char *found = message_text(m, value);
-    if (parent.count == 0 || (value.count > 0 && !culture_is_count(found))) {
-        return found;
-    }
-    found = message_text(m, text_view(""));
-    struct view code =
-        text_trim(hl7_piece(hl7_component(&m->d, parent, 1), m->d.subcomponent, 1));
-    struct view sub_id = text_trim(hl7_component(&m->d, parent, 2));
-    for (uint32_t i = 0; i < o->obr && !isolate_begins(found); i++) {
-        const struct hl7_segment *s = &m->segments[i];
-        struct view id = text_trim(hl7_value(&m->d, s, 3, 1));
-        struct view sub = text_trim(hl7_field(&m->d, s, 4));
-        if (strcmp(s->name, "OBX") == 0 && view_equal(id, code) && view_equal(sub, sub_id)) {
-            struct observation obs;
-            read_observation(m, s, &obs);
-            char *text = observation_value(m, &obs, "; ", &doubtful);
-            if (isolate_begins(text) || (found[0] == '\0' && !culture_is_count(text))) {
-                found = text;
-            }
+    const struct view named = obr_field(m, o->obr, 26);
+    const struct view code =
+        text_trim(hl7_piece(hl7_component(&m->d, named, 1), m->d.subcomponent, 1));
+    const struct view sub_id = text_trim(hl7_component(&m->d, named, 2));
+    char *found = NULL;
+    for (size_t i = 0; r != NULL && i < r->n_items; i++) {
+        const Hr__Item *row = r->items[i];
+        /* A colony count may share the organism's test and sub-ID. */
+        const bool is_named = text_is(code, row->local_code) && text_is(sub_id, row->sub_id) &&
+                              row->value[0] != '\0' && !culture_is_count(row->value);
+        char *value = named.count == 0 ? organism_reported(row) : row->value;
+        if (value == NULL || (named.count > 0 && !is_named)) {
+            continue;
+        }
+        if (named.count == 0 && found != NULL && is_other_organism(found, value)) {
+            return NULL;
+        }
+        if (found == NULL || (!isolate_is_identified(found) && isolate_begins(value))) {
+            found = value;
         }
     }
     return found;
+}
+
+/* Return the organism that OBR-26 names as test^sub-ID^value, or "". */
+static char *
+organism_of_parent(struct message *m, const struct order *o, const Hr__Report *parent)
+{
+    const struct view named = obr_field(m, o->obr, 26);
+    char *stated = message_text(m, hl7_component(&m->d, named, 3));
+    if (named.count == 0 || (stated[0] != '\0' && !culture_is_count(stated))) {
+        return stated;
+    }
+    char *found = parent_result(m, o, parent);
+    return found != NULL ? found : message_text(m, text_view(""));
 }
 
 /* A document may group drugs under the name of their organism.  The order's name then lists the
@@ -411,7 +415,7 @@ qualify_items(struct import_run *run, Hr__Report *r, size_t first, struct view s
 
 void
 tell_apart(struct message *m, const struct order *o, Hr__Report *r, size_t first,
-           struct view service)
+           struct view service, const Hr__Report *parent)
 {
     const struct hl7_segment *obr = segment_at(m, o->obr), *spm = segment_at(m, o->spm);
     Hr__Item about = HR__ITEM__INIT;
@@ -432,12 +436,13 @@ tell_apart(struct message *m, const struct order *o, Hr__Report *r, size_t first
         r->items[i]->specimen_site = about.specimen_site;
         r->items[i]->specimen_state = about.specimen_state;
     }
-    qualify_items(m->run, r, first, service, organism_of_parent(m, o));
+    qualify_items(m->run, r, first, service, organism_of_parent(m, o, parent));
     const bool is_document = text_is_any(m->run->sender.names[0], "FHIR|WST500");
-    for (size_t i = first; is_document && i < r->n_items; i++) {
+    for (size_t i = first; i < r->n_items; i++) {
         Hr__Item *item = r->items[i];
         if (item->organism[0] == '\0' && isolate_is_susceptibility(item)) {
-            char *named = organism_of_group(m->run->arena, service);
+            char *named = is_document ? organism_of_group(m->run->arena, service) : NULL;
+            named = named != NULL ? named : parent_result(m, o, parent);
             item->organism = named != NULL ? named : item->organism;
         }
     }

@@ -7,6 +7,7 @@
 #include "node/results/import/examinations.h"
 #include "node/results/import/hold.h"
 #include "node/results/import/imaging.h"
+#include "node/results/import/isolates.h"
 #include "node/results/import/link.h"
 #include "node/results/import/markup.h"
 #include "node/results/import/obr.h"
@@ -310,7 +311,6 @@ static struct draft *
 find_draft(struct draft *drafts, const uint32_t *pids, size_t count, const char *id,
            const struct order *o, const struct said *said, bool confidential)
 {
-    enum { DATE_CHARS = 10 };
     for (size_t i = 0; i < count; i++) {
         const Hr__Report *r = drafts[i].report;
         if (pids[i] == o->pid && r->held == confidential && !has_own_texts(r, o) &&
@@ -324,15 +324,13 @@ find_draft(struct draft *drafts, const uint32_t *pids, size_t count, const char 
     return NULL;
 }
 
-/* Does the order rate drugs for a result of its parent (OBR-26)?  One that is unverified or
- * taken back stays apart, or its whole culture would be so. */
+/* Does the order rate drugs?  One that is unverified or taken back stays apart from its
+ * culture, or all of that would be so. */
 static bool
 is_antibiogram(struct message *m, const struct order *o, const struct said *said)
 {
-    const bool is_child = obr_field(m, o->obr, 26).count > 0 &&
-                          obr_parent_number(m, o).count > 0 && said->status != 'R' &&
-                          !takes_back(said->status);
-    for (uint32_t i = o->first; is_child && i <= o->last && i < m->count; i++) {
+    const bool may_join = said->status != 'R' && !takes_back(said->status);
+    for (uint32_t i = o->first; may_join && i <= o->last && i < m->count; i++) {
         const struct hl7_segment *s = &m->segments[i];
         if (obr_owns(m, o, i) && strcmp(s->name, "OBX") == 0 &&
             (reading_is_susceptibility(hl7_value(&m->d, s, 8, 1)) ||
@@ -343,33 +341,68 @@ is_antibiogram(struct message *m, const struct order *o, const struct said *said
     return false;
 }
 
-/* Find the report of an order's parent.  Some senders write OBR-29 as number^application. */
-static struct draft *
-find_parent(struct message *m, struct draft *drafts, const uint32_t *pids, size_t count,
-            const struct order *o, bool confidential)
+/* Is the report of this order's parent?  OBR-29 names it, sometimes as number^application.
+ * Otherwise the order must be of the same day, and name one of its results, or be a further
+ * service under the number of a culture that has grown. */
+static bool
+may_be_parent(struct message *m, const struct order *o, const struct said *said, const char *id,
+              const Hr__Report *r)
 {
+    const bool names_result = obr_field(m, o->obr, 26).count > 0;
     const struct view number = obr_parent_number(m, o);
-    const struct view first = hl7_component(&m->d, obr_field(m, o->obr, 29), 1);
-    for (size_t i = 0; i < count; i++) {
-        const Hr__Report *r = drafts[i].report;
-        const bool is_named = text_is(number, r->report_id) || text_is(number, r->placer_id) ||
-                              text_is(first, r->report_id);
-        if (is_named && pids[i] == o->pid && r->held == confidential &&
-            !takes_back(drafts[i].order_status)) {
-            return &drafts[i];
-        }
+    if (names_result && number.count > 0) {
+        return text_is(number, r->report_id) || text_is(number, r->placer_id) ||
+               text_is(hl7_component(&m->d, obr_field(m, o->obr, 29), 1), r->report_id);
     }
-    return NULL;
+    if (!agree(r->examined_at, said->examined_at, DATE_CHARS)) {
+        return false;
+    }
+    if (names_result) {
+        return parent_result(m, o, r) != NULL;
+    }
+    bool has_grown = false;
+    for (size_t i = 0; strcmp(id, r->report_id) == 0 && i < r->n_items; i++) {
+        has_grown = has_grown || isolate_begins(r->items[i]->value);
+    }
+    return has_grown && !text_begins(text_view(r->service), said->service);
 }
 
-/* Under their parent's number, only its sub-ID tells the drugs of two isolates apart, if a
- * later message does not name the organism. */
-static void
-inherit_sub_id(struct message *m, const struct order *o, Hr__Report *r, size_t from)
+/* Find the nearest such report, or NULL.  One that has the parent result or the order's own
+ * number goes before others. */
+static struct draft *
+find_parent(struct message *m, struct draft *drafts, const uint32_t *pids, size_t count,
+            const struct order *o, const struct said *said, const char *id)
 {
-    char *sub_id = message_value(m, segment_at(m, o->obr), 26, 2);
+    struct draft *best = NULL;
+    int most = 0;
+    for (size_t i = 0; i < count; i++) {
+        const Hr__Report *r = drafts[i].report;
+        if (pids[i] != o->pid || takes_back(drafts[i].order_status) ||
+            !may_be_parent(m, o, said, id, r)) {
+            continue;
+        }
+        const int signs =
+            2 * (parent_result(m, o, r) != NULL) + (strcmp(id, r->report_id) == 0);
+        if (signs >= most) {
+            best = &drafts[i];
+            most = signs;
+        }
+    }
+    return best;
+}
+
+/* Only the parent's sub-ID tells the drugs of two isolates apart if a later message does not
+ * name the organism.  The order's own number says which of them its cancellation means. */
+static void
+mark_child_rows(struct message *m, const struct order *o, char *id, Hr__Report *r, size_t from)
+{
+    static char mark[] = CULTURE_CHILD_MARK;
+    struct report_arena *a = m->run->arena;
+    char *isolate = message_value(m, segment_at(m, o->obr), 26, 2);
+    char *order = report_join(a, mark, "", id);
     for (size_t i = from; i < r->n_items; i++) {
-        r->items[i]->sub_id = report_join(m->run->arena, sub_id, ".", r->items[i]->sub_id);
+        char *sub_id = report_join(a, isolate, ".", r->items[i]->sub_id);
+        r->items[i]->sub_id = report_join(a, sub_id, "", order);
     }
 }
 
@@ -459,11 +492,17 @@ build(struct message *m, struct draft *drafts, uint32_t *pids, size_t *count)
         m->specimens = obr_specimens(m, o, &s);
         const struct catalog_item *item = obr_item(m, segment_at(m, o->obr), &s);
         struct said said = obr_said(m, o, &s);
-        const bool is_child = is_antibiogram(m, o, &said), held = obr_is_confidential(m, o);
-        struct draft *d = is_child ? find_parent(m, drafts, pids, *count, o, held) : NULL;
-        char *parent = message_text(m, obr_parent_number(m, o));
+        const bool names_result = obr_field(m, o->obr, 26).count > 0;
+        const bool has_drugs = (names_result || *count > 0) && is_antibiogram(m, o, &said);
+        const bool is_child = has_drugs && names_result, held = obr_is_confidential(m, o);
+        struct draft *parent = has_drugs || names_result
+                                   ? find_parent(m, drafts, pids, *count, o, &said, id)
+                                   : NULL;
+        const bool joins = has_drugs && parent != NULL && parent->report->held == held;
+        struct draft *d = joins ? parent : NULL;
+        char *named = message_text(m, obr_parent_number(m, o));
         /* A parent that an earlier message brought is known only by its number. */
-        char *number = is_child && strpbrk(parent, "0123456789") != NULL ? parent : id;
+        char *number = is_child && strpbrk(named, "0123456789") != NULL ? named : id;
         if (d == NULL) {
             d = find_draft(drafts, pids, *count, number, o, &said, held);
         } else if (strcmp(said.reported_at, d->report->reported_at) > 0) {
@@ -490,10 +529,11 @@ build(struct message *m, struct draft *drafts, uint32_t *pids, size_t *count)
         fill(m, d, o, &s, item);
         keep_said(m, d, &said, from);
         if (d->service_item == NULL) {
-            tell_apart(m, o, d->report, from, text_view(said.service));
+            tell_apart(m, o, d->report, from, text_view(said.service),
+                       parent == NULL ? NULL : parent->report);
         }
-        if (strcmp(id, d->report->report_id) != 0) {
-            inherit_sub_id(m, o, d->report, from);
+        if (is_child) {
+            mark_child_rows(m, o, id, d->report, from);
         }
         if (!first && status != said.status) {
             d->order_status = '\0'; /* the statuses of the results decide */

@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "node/results/clinical/culture.h"
 #include "node/results/clinical/reading.h"
 #include "node/results/clinical/unit.h"
 #include "node/results/publish/narrative.h"
@@ -293,6 +294,24 @@ identity_other_source(const Hr__Item *i, const Hr__Item *j)
            !same_if_stated(i->organism, j->organism) || !same_if_stated(i->moment, j->moment);
 }
 
+/* A drug stays the same if its child order gets a new number, or is a report of its own, as it
+ * was until 0.9.0. */
+static bool
+same_sub_id(const struct result *a, const struct result *b)
+{
+    if (strcmp(a->item->sub_id, b->item->sub_id) == 0) {
+        return true;
+    }
+    const char *x = culture_child_number(a->item), *y = culture_child_number(b->item);
+    if (x[0] != '\0' && y[0] != '\0') {
+        const size_t before_number = (size_t)(x - a->item->sub_id);
+        return before_number > strlen(CULTURE_CHILD_MARK) &&
+               strncmp(a->item->sub_id, b->item->sub_id, before_number) == 0;
+    }
+    return (x[0] != '\0' && strcmp(x, b->report->report_id) == 0) ||
+           (y[0] != '\0' && strcmp(y, a->report->report_id) == 0);
+}
+
 bool
 identity_same_result(const struct result *a, const struct result *b, bool strictly)
 {
@@ -301,7 +320,7 @@ identity_same_result(const struct result *a, const struct result *b, bool strict
     bool same = coded ? strcmp(i->local_code, j->local_code) == 0 &&
                             same_if_stated(i->local_system, j->local_system)
                       : strcmp(i->name, j->name) == 0;
-    return same && strcmp(i->sub_id, j->sub_id) == 0 &&
+    return same && same_sub_id(a, b) &&
            (!strictly || same_time(i->examined_at, j->examined_at)) &&
            !identity_other_source(i, j) && identity_same_order(a, b);
 }

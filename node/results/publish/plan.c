@@ -60,6 +60,15 @@ is_left_out(const struct planner *p, const struct row *x)
            identity_withdraws(&p->version, &x->leaf->version);
 }
 
+/* A cancelled child order names its culture, whose other child orders stay. */
+static bool
+is_of_sibling(const struct planner *p, const struct row *x)
+{
+    const char *child = culture_child_number(x->r.item), *number = p->report->report_id;
+    return child[0] != '\0' && strcmp(child, number) != 0 &&
+           strcmp(x->r.report->report_id, number) != 0;
+}
+
 /* Is this result withdrawn, by this message with its whole order or by an earlier withdrawal?
  * What stood when that came was judged then; only what came back after a restore was not. */
 static bool
@@ -74,7 +83,7 @@ is_taken_back(struct planner *p, const struct row *x)
     const bool only_listed = m->polled && x->leaf->at->foreign;
     if (plan_is_whole(m) && !only_listed && identity_same_order(&all, &x->r)) {
         p->out->found = true;
-        return identity_withdraws(&p->version, &x->leaf->version);
+        return !is_of_sibling(p, x) && identity_withdraws(&p->version, &x->leaf->version);
     }
     const struct withdrawal *w = x->leaf->at->leaf < p->in->returned
                                      ? NULL

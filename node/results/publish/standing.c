@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "crypto/record.h"
+#include "node/results/clinical/culture.h"
 #include "node/results/publish/link.h"
 #include "node/results/publish/readings.h"
 #include "node/results/publish/restricted_keys.h"
@@ -178,6 +179,19 @@ static bool
 has_number_of(const Hr__Report *said, const Hr__Report *stands)
 {
     return strcmp(said->report_id, stands->report_id) == 0 || standing_is_named(said, stands);
+}
+
+/* Has a culture the drugs of the child order with this number, or of any if that is NULL? */
+static bool
+has_child_order(const Hr__Report *culture, const char *number)
+{
+    for (size_t i = 0; i < culture->n_items; i++) {
+        const char *child = culture_child_number(culture->items[i]);
+        if (is_equal_and_stated(child, number == NULL ? child : number)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The members of one node share its log and the patient's tokens, but nothing else. */
@@ -406,10 +420,9 @@ search_all(struct publisher *p, const struct publish_message *m, const Hr__Ident
             st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
             continue;
         }
-        /* Until 0.9.0, an antibiogram had the number of its own order. */
-        const bool is_child = report->n_items > 0 && report->items[0]->organism[0] != '\0' &&
-                              is_equal_and_stated(report->corrects, m->report->report_id);
-        bool numbered = has_number_of(m->report, report) || is_child ||
+        bool numbered = has_number_of(m->report, report) ||
+                        has_child_order(m->report, report->report_id) ||
+                        has_child_order(report, m->report->report_id) ||
                         (withdraws && identity_is_lone(m->report));
         bool same = speaks_of(m, report, false) ||
                     (identity_is_replacement(m->report) &&
@@ -581,13 +594,10 @@ standing_find(struct publisher *p, const struct publish_message *m, const Hr__Id
     for (size_t i = 0; !any && i < out->count; i++) {
         any = speaks_of(m, out->at[i].report, true);
     }
-    bool has_child = false; /* An earlier release may have published it apart. */
-    for (size_t i = 0; i < m->report->n_items; i++) {
-        const Hr__Item *item = m->report->items[i];
-        has_child |= item->organism[0] != '\0' && item->service_code[0] != '\0';
-    }
-    if (st == STATUS_OK &&
-        (plan_withdraws(m) || ((!any || has_child) && (is_undated || standing_is_marked(m))))) {
+    /* The drugs of a child order may stand under its own number, or under their culture's. */
+    const bool may_stand_elsewhere =
+        has_child_order(m->report, NULL) || (!any && (is_undated || standing_is_marked(m)));
+    if (st == STATUS_OK && (plan_withdraws(m) || may_stand_elsewhere)) {
         out->other_time = !any;
         st = search_all(p, m, id, out);
     }

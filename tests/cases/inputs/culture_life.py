@@ -123,8 +123,8 @@ def check_child_orders(net, carry):
     def order(number, service, hour, status="F", parent=""):
         return f"OBR|1||{number}|{service}|||{at(2, 8):%Y%m%d%H%M}||||||||全血|||||||{at(1, hour):%Y%m%d%H%M}|||{status}|{parent}"
 
-    def child(isolate, hour, rating, status="F"):
-        return [order(f"K7-{isolate}", "AST^药敏", hour, status, f"CUL^{isolate}|||^K7"), f"OBX|1|ST|MEM^美罗培南|||||{rating}|||{status}"]
+    def child(isolate, hour, rating, status="F", parent="CUL^{}|||^K7"):
+        return [order(f"K7-{isolate}", "AST^药敏", hour, status, parent.format(isolate)), f"OBX|1|ST|MEM^美罗培南|||||{rating}|||{status}"]
 
     def send(hour, segments):
         head = [f"MSH|^~\\&|MIC|H1|||{at(1, hour):%Y%m%d%H%M}||ORU^R01|K{hour}|P|2.5.1", f"PID|1||{life.patient.card}^^^^RI||{life.patient.name}"]
@@ -146,6 +146,19 @@ def check_child_orders(net, carry):
     assert ratings() == [("大肠埃希菌", "R"), ("粪肠球菌", "R")], ratings()
     send(13, child(2, 13, "I", "C"))
     assert [rating for _, rating in ratings()] in (["I", "R"], ["R", "I"]) and ("大肠埃希菌", "R") in ratings(), ratings()
+    send(14, child(2, 14, "", "X")[:1])
+    assert ratings() == [("大肠埃希菌", "R")], f"a cancelled child takes only its own drugs: {ratings()}"
+
+    # Children without OBR-26 are reports of their own, as all were in 0.9.0.  These corrections are not marked as such.
+    life = Life("hl7", False)
+    send(10, culture + child(1, 9, "S", parent="|||^K7") + child(2, 9, "R", parent="|||^K7"))
+    send(12, culture + child(1, 12, "I") + child(2, 9, "R"))
+    assert sorted(rating for _, rating in ratings()) == ["I", "R"], ratings()
+
+    life = Life("hl7", False)
+    send(10, culture + child(1, 9, "S", parent="CUL^{}") + child(2, 9, "S", parent="CUL^{}"))
+    send(12, child(2, 12, "R", parent="CUL^{}^粪肠球菌"))
+    assert ratings() == [("大肠埃希菌", "S"), ("粪肠球菌", "R")], ratings()
 
 
 def main(work, seed):
