@@ -22,8 +22,8 @@ struct published {
     /* These are set before the handler gets the report, or its open and its restricted part. */
     bool is_changed;
     bool loses_item;
-    bool
-        is_uncertain; /* A changed row may cover one of its results, which was left as it is. */
+    bool is_uncertain; /* A changed row may cover a result, which was left as it is. */
+    bool contradicts;  /* A result keeps its item, because it contradicts the changed row. */
 };
 
 /* STATUS_NO_MEMORY, or what the handler answered. */

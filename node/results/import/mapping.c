@@ -556,9 +556,11 @@ is_covered(struct pass *p, const Hr__Item *item, const struct codemap_key *key)
             return false;
         }
     }
-    if (named != NULL &&
-        strcmp(named->code, item->code) == 0) { /* Its name bears the item out. */
-        return is_newest && (now[0] != '\0' || strcmp(meaning, "-") == 0);
+    const bool name_bears_out = named != NULL && strcmp(named->code, item->code) == 0;
+    if (name_bears_out) {
+        const bool is_refused = mapping_is_refused(&(struct mapping_state){*key, meaning, now});
+        was->contradicts = was->contradicts || (is_newest && is_refused);
+        return is_newest && meaning[0] != '\0' && !is_refused;
     }
     const bool is_certain = is_newest || (named != NULL && strcmp(named->code, now) == 0);
     was->is_uncertain = was->is_uncertain || !is_certain;
@@ -612,6 +614,12 @@ mapping_state(struct import_run *r, const Hr__Report *report, const Hr__Item *it
     struct pass p = {.run = r, .report = report};
     const struct codemap_key key = key_of(&p, item);
     return (struct mapping_state){key, meaning_of(r, r->o->map, &key), item_of(&p, item, &key)};
+}
+
+bool
+mapping_is_refused(const struct mapping_state *s)
+{
+    return s->item[0] == '\0' && s->meaning[0] != '\0' && strcmp(s->meaning, "-") != 0;
 }
 
 const char *

@@ -38,6 +38,9 @@ struct mapping_state {
 struct mapping_state mapping_state(struct import_run *r, const Hr__Report *report,
                                    const Hr__Item *item);
 
+/* Does the result contradict the item that its code means? */
+bool mapping_is_refused(const struct mapping_state *s);
+
 /* Return the item that a result's setting or method shows it to be of, if it was published
  * under a namesake.  Otherwise return "". */
 const char *mapping_rival(struct import_run *r, const Hr__Report *report, const Hr__Item *item);

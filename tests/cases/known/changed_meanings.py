@@ -40,8 +40,8 @@ def reused_codes():
     publish("h1", "B2", 11, "4.20", code="B1^NEW^L", more=["NM|B3^NEW3^L||4.40|mmol/L|"])
     publish("h1", "B1", 10, "4.10", code="B1^OLD^L", more=["NM|B3^OLD3^L||4.30|mmol/L|"], examined=ago(3))
     publish("h1", "B3", 12, "4.10", code="B2^钾^L")
-    for code, item in ("B1", "LAB.UREA"), ("B2", "LAB.UREA"), ("B3", "LAB.GLU"):
-        must("h1", "map", code, item)
+    told = [text("h1", "map", code, item) for code, item in (("B1", "LAB.UREA"), ("B3", "LAB.GLU"), ("B2", "LAB.UREA"))]
+    assert ["keep their old one (1 in all)" in said for said in told] == [False, False, True], told
     assert "report B1 is unchanged" in retry()
     retry()
     assert "could not be applied" in text("h1", "todo") and not is_due()

@@ -20,6 +20,7 @@ struct walk {
     bool withholds;
     struct repair_counts counts;
     size_t left;       /* reports that may have to be sent again */
+    size_t refusing;   /* reports that contradict a changed row */
     size_t unmapped;   /* reports that have an unmapped code */
     bool aside_gained; /* A code that is mapped to "-" needs another row. */
     struct published was;
@@ -91,6 +92,7 @@ visit_report(struct walk *w, const json_t *facts, struct view packed)
     if (st == STATUS_OK && json_number(facts, "leaf") < w->size) {
         w->counts.published++;
         w->unmapped += counts.unmapped > 0;
+        w->refusing += w->was.contradicts;
         w->counts.withdraws += is_withdrawal(w);
         w->counts.corrects += is_changed(w) && !is_withdrawal(w);
         w->aside_gained |= counts.unmapped > 0 && !w->was.is_unexplained && !w->was.is_changed;
@@ -128,7 +130,7 @@ walk_reports(struct walk *w, const char *which, enum purpose purpose)
     struct importer *im = w->remap->importer;
     w->purpose = purpose;
     w->counts = (struct repair_counts){0};
-    w->left = 0;
+    w->left = w->refusing = 0;
     progress_step(purpose == TO_REPLACE ? _("correcting published reports")
                                         : _("comparing published reports"),
                   (uint64_t)w->size);
@@ -191,12 +193,21 @@ preview(struct walk *w, bool *is_needed)
     const struct repair_counts *c = &w->counts;
     progress_begin();
     enum status st = walk_reports(w, "all", TO_SURVEY);
-    THEN(st, c->corrects + c->withdraws > 0 ? walk_reports(w, "all", TO_COUNT) : STATUS_OK);
+    if (c->corrects + c->withdraws + w->refusing > 0) {
+        THEN(st, walk_reports(w, "all", TO_COUNT));
+    }
     progress_end();
     TRY(st);
     if (c->corrects + c->withdraws > 0 && !cli->json) {
         cli_print(cli, "This corrects %zu published reports and withdraws %zu.\n", c->corrects,
                   c->withdraws);
+    }
+    if (w->refusing > 0 && !cli->json) {
+        cli_print(cli,
+                  "Published reports that contradict the new item keep their old one (%zu in "
+                  "all), and new reports like them get none. Undo the change, or map the code "
+                  "to - if the old item is wrong.\n",
+                  w->refusing);
     }
     if (w->left > 0 && !cli->json) {
         cli_print(cli,

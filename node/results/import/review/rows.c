@@ -192,7 +192,7 @@ review_explain_row(struct review_list *l, const struct import_options *o,
     for (size_t i = 0; i < report->n_items; i++) {
         put_code(&items, report->items[i]->code);
     }
-    const bool is_refused = items.size == 0 && strlen(state.meaning) > strlen("-");
+    const bool is_refused = items.size == 0 && mapping_is_refused(&state);
     if (items.size ==
         0) { /* Without a row, its name or a second code may have given it an item. */
         put_code(&items,
