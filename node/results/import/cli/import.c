@@ -661,7 +661,8 @@ print_counts(struct cli *cli, const struct importer_counts *c)
               "%u published, %u corrected, %u withdrawn, %u unchanged, %u not published, %u "
               "records in quarantine\n",
               (unsigned)c->published, (unsigned)c->corrected, (unsigned)c->withdrawn,
-              (unsigned)c->repeats, (unsigned)c->kept_out, (unsigned)c->quarantined);
+              (unsigned)c->repeats, (unsigned)(c->kept_out + c->barred),
+              (unsigned)c->quarantined);
     if (c->noted > 0) {
         cli_print(cli, "%u patients: local numbers are now linked to ID numbers\n",
                   (unsigned)c->noted);

@@ -239,10 +239,9 @@ importer_update_sensitive(struct importer *im, struct codemap *m, json_t **known
 /* What was erased, or is too old, comes again each night: nobody has to be called, unless it
  * was wrong, which `reason` says then. */
 static bool
-is_settled(enum record_outcome outcome, const char *reason)
+is_barred(enum record_outcome outcome, const char *reason)
 {
-    return outcome == RECORD_REPEAT || outcome == RECORD_PAST ||
-           (reason[0] == '\0' && (outcome == RECORD_ERASED || outcome == RECORD_TOO_OLD));
+    return reason[0] == '\0' && (outcome == RECORD_ERASED || outcome == RECORD_TOO_OLD);
 }
 
 static void
@@ -254,8 +253,10 @@ count_outcome(struct importer *im, enum record_outcome outcome, const char *reas
         im->counts.corrected++;
     } else if (outcome == RECORD_WITHDRAWN) {
         im->counts.withdrawn++;
-    } else if (is_settled(outcome, reason)) {
+    } else if (outcome == RECORD_REPEAT || outcome == RECORD_PAST) {
         im->counts.repeats++;
+    } else if (is_barred(outcome, reason)) {
+        im->counts.barred++;
     } else if (outcome == RECORD_MOVED) {
         im->counts.merged++;
     } else if (outcome == RECORD_NOTED) {
