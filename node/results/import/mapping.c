@@ -36,8 +36,8 @@ name_of(const Hr__Item *item)
     return item->name[0] == '\0' && item->code[0] == '\0' ? item->local_code : item->name;
 }
 
-static const char *
-panel_of(const Hr__Report *report, const Hr__Item *item)
+const char *
+mapping_panel(const Hr__Report *report, const Hr__Item *item)
 {
     if (strcmp(item->specimen, SPECIMEN_NOT_STATED) == 0) {
         return "";
@@ -84,7 +84,7 @@ key_of(struct pass *p, const Hr__Item *item)
     bool own = item->specimen[0] != '\0';
     uint32_t kinds = kinds_of_result(p, item);
     /* The report's service lists its orders, and a result of a later order names its own. */
-    const char *panel = panel_of(p->report, item);
+    const char *panel = mapping_panel(p->report, item);
     const char *end = strstr(panel, "; ");
     struct view order = text_view(panel);
     order.count = end == NULL ? order.count : (size_t)(end - panel);
@@ -121,7 +121,7 @@ query_of(struct pass *p, const Hr__Item *item, uint32_t specimens)
                                 .reference = item->reference,
                                 .specimen = item->specimen[0] != '\0' ? item->specimen
                                                                       : report->specimen,
-                                .panel = panel_of(report, item),
+                                .panel = mapping_panel(report, item),
                                 .specimens = specimens,
                                 .neighbours = p->neighbours,
                                 .table = codemap_clinical(p->run->o->map)};
@@ -600,12 +600,6 @@ mapping_is_reviewed(const Hr__Report *report, const Hr__Item *item)
 {
     return is_searched(report, item) && !examination_is_part(item) &&
            (item->code[0] != '\0' || !is_of_antibiogram(report, item));
-}
-
-const char *
-mapping_panel(const Hr__Report *report, const Hr__Item *item)
-{
-    return panel_of(report, item);
 }
 
 struct mapping_state

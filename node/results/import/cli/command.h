@@ -37,13 +37,11 @@ bool import_survey_upload(struct cli *cli, struct view file);
 /* Map the exact names among the codes that a survey listed.  False: an error was written. */
 bool map_before_import(struct cli *cli, const json_t *codes);
 
-/* Add a row to the code map.  Unless its code `is_unmapped`, as for map_add, the published
- * reports have to be compared with it. */
-int map_add_row(struct cli *cli, const char *const cells[CODEMAP_CELLS], bool is_unmapped);
-/* The same for several rows, whoever acts. */
+/* Add rows to the code map for the member that acts.  Unless each code `is_unmapped`, as for
+ * map_add, the published reports have to be compared with them. */
+int map_add_checked(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped);
+/* The same without the checks, whoever acts. */
 int map_add_rows(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped);
-/* Add rows that may give mapped results other items, for the member that acts. */
-int map_change(struct cli *cli, const char *const *cells, size_t rows);
 /* Can a row of this system change published reports?  A record does not keep the other fields
  * that rows explain. */
 bool map_reaches_published(const char *system);

@@ -31,8 +31,8 @@ check_order(struct cli *cli, const char *order)
     return known;
 }
 
-static int
-add_checked(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped)
+int
+map_add_checked(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped)
 {
     const bool is_clinic = cli->member[0] != '\0';
     const size_t bytes = rows * CODEMAP_CELLS * sizeof *cells;
@@ -55,21 +55,9 @@ add_checked(struct cli *cli, const char *const *cells, size_t rows, bool is_unma
 }
 
 int
-map_add_row(struct cli *cli, const char *const cells[CODEMAP_CELLS], bool is_unmapped)
-{
-    return add_checked(cli, cells, 1, is_unmapped);
-}
-
-int
 map_add(struct cli *cli, const char *const *cells, size_t rows)
 {
-    return add_checked(cli, cells, rows, true);
-}
-
-int
-map_change(struct cli *cli, const char *const *cells, size_t rows)
-{
-    return add_checked(cli, cells, rows, false);
+    return map_add_checked(cli, cells, rows, true);
 }
 
 /* Only the operator may replace a "-", so an automatic run leaves such a code alone. */

@@ -56,18 +56,29 @@ print_row(struct cli *cli, const char *const cells[CODEMAP_CELLS])
     }
 }
 
-/* Run the one option that is given of those that concern a whole table. */
-static int
-run_table(struct cli *cli, const char *orders, const char *xlsx, const char *review,
-          bool agrees)
+static const char *
+or_any(const char *condition)
 {
-    if (orders != NULL) {
-        return map_dictionary(cli, orders);
+    return condition == NULL ? "" : condition;
+}
+
+static int
+add_row(struct cli *cli, const char *const cells[CODEMAP_CELLS], bool retry)
+{
+    const int code = map_add_checked(cli, cells, 1, false);
+    if (code != CLI_YES) {
+        return code;
     }
-    if (xlsx != NULL) {
-        return map_write_book(cli, xlsx);
+    if (retry) {
+        return import_retry(cli);
     }
-    return review != NULL ? map_read_book(cli, review, agrees) : review_update(cli);
+    if (!cli->json) {
+        print_row(cli, cells);
+    }
+    if (map_reaches_published(cells[1])) {
+        preview_retry(cli);
+    }
+    return CLI_YES;
 }
 
 int
@@ -94,17 +105,26 @@ cmd_map(struct cli *cli, int argc, char **argv)
     const bool has_row = argc > 1 || retry || sender != NULL || system != NULL ||
                          unit != NULL || specimen != NULL;
     const int tables = (orders != NULL) + (xlsx != NULL) + (review != NULL) + update;
-    if (orders != NULL && (has_row || exact || dry_run)) {
+    const bool has_others = has_row || exact || dry_run;
+    if (orders != NULL && has_others) {
         return cli_error(cli, CLI_TROUBLE, "--orders cannot be combined with other arguments");
     }
-    if (tables > 1 || (tables > 0 && (has_row || exact || dry_run)) ||
-        (agrees && review == NULL)) {
+    if (tables > 1 || (tables > 0 && has_others) || (agrees && review == NULL)) {
         return cli_error(
             cli, CLI_TROUBLE,
             "--xlsx, --review and --update stand alone, and --yes goes only with --review");
     }
-    if (tables > 0) {
-        return run_table(cli, orders, xlsx, review, agrees);
+    if (orders != NULL) {
+        return map_dictionary(cli, orders);
+    }
+    if (xlsx != NULL) {
+        return map_write_book(cli, xlsx);
+    }
+    if (review != NULL) {
+        return map_read_book(cli, review, agrees);
+    }
+    if (update) {
+        return review_update(cli);
     }
     if (exact && !has_row) {
         return map_exact(cli, dry_run);
@@ -117,7 +137,7 @@ cmd_map(struct cli *cli, int argc, char **argv)
         const size_t used = strlen(items);
         snprintf(items + used, sizeof items - used, "%s%s", i == 2 ? "" : " ", argv[i]);
     }
-    if (argc > 3 && (system == NULL || !codemap_is_field(text_view(system)))) {
+    if (argc > 3 && !codemap_is_field(text_view(or_any(system)))) {
         argv[2] = items;
         argc = 3;
     }
@@ -125,18 +145,7 @@ cmd_map(struct cli *cli, int argc, char **argv)
         return cli_error(cli, CLI_TROUBLE,
                          "expected a local code and the item that it means, or - for none");
     }
-    const char *const cells[CODEMAP_CELLS] = {
-        sender == NULL ? "" : sender, system == NULL ? "" : system,    argv[1], argv[2],
-        unit == NULL ? "" : unit,     specimen == NULL ? "" : specimen};
-    int code = map_add_row(cli, cells, false);
-    if (code == CLI_YES && retry) {
-        return import_retry(cli);
-    }
-    if (code == CLI_YES && !cli->json) {
-        print_row(cli, cells);
-    }
-    if (code == CLI_YES && map_reaches_published(cells[1])) {
-        preview_retry(cli);
-    }
-    return code;
+    const char *const cells[CODEMAP_CELLS] = {or_any(sender), or_any(system), argv[1],
+                                              argv[2],        or_any(unit),   or_any(specimen)};
+    return add_row(cli, cells, retry);
 }

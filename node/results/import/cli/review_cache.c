@@ -30,7 +30,9 @@ read_text(struct review_cache *c, const char *name, char error[FILE_ERROR_CHARS]
     snprintf(path, sizeof path, "%s/%s", c->cli->home, name);
     const enum status st = file_read_own(path, FILE_BYTES_MAX, &bytes, &count, error);
     char *text = report_alloc(c->list.arena, count + 1);
-    memcpy(text, st == STATUS_OK ? (const char *)bytes : "", st == STATUS_OK ? count + 1 : 1);
+    if (st == STATUS_OK) {
+        memcpy(text, bytes, count);
+    }
     free(bytes);
     return st == STATUS_OK || st == STATUS_NOT_FOUND ? text : NULL;
 }
@@ -113,10 +115,11 @@ read_network(struct review_cache *c, struct reading *r, bool is_first)
             r->left -= r->left > 0;
         }
         const json_int_t next = json_number(page, "next");
-        json_set_number(places, im->network, next > from ? next : from);
-        r->has_read |= next > from;
-        r->is_partial |= r->left == 0 && next < json_number(page, "size");
-        has_more = r->left > 0 && next > from && next < json_number(page, "size");
+        const bool has_moved = next > from, is_behind = next < json_number(page, "size");
+        json_set_number(places, im->network, has_moved ? next : from);
+        r->has_read |= has_moved;
+        r->is_partial |= r->left == 0 && is_behind;
+        has_more = r->left > 0 && has_moved && is_behind;
     }
     return STATUS_OK;
 }
@@ -235,12 +238,14 @@ review_open(struct review_cache *c, struct cli *cli, size_t reports_max)
         return false;
     }
     char *confirmations = read_text(c, REVIEW_CONFIRMATIONS, error);
-    if (confirmations == NULL || !review_take_confirmations(&c->list, confirmations)) {
-        (void)cli_error(cli, CLI_TROUBLE, "%s",
-                        confirmations == NULL
-                            ? error
-                            : _("confirmations.tsv is damaged; take it from a backup, or "
-                                "delete it and confirm the mappings again"));
+    if (confirmations == NULL) {
+        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
+        return false;
+    }
+    if (!review_take_confirmations(&c->list, confirmations)) {
+        (void)cli_error(cli, CLI_TROUBLE,
+                        "confirmations.tsv is damaged; take it from a backup, or "
+                        "delete it and confirm the mappings again");
         return false;
     }
     write_summary(c, reports_max == REPORTS_AT_ONCE);

@@ -330,7 +330,7 @@ review_decide(struct cli *cli, json_t *decisions, const char *person, enum revie
                   "corrected, and each hospital that has used one gets a notice.\n");
     }
     if (applies && p.changes > 0) {
-        code = map_change(cli, p.cells, p.changes);
+        code = map_add_checked(cli, p.cells, p.changes, false);
     }
     const bool repairs = applies && p.changes > 0 && code == CLI_YES;
     if (applies && p.confirmations > 0 && code == CLI_YES) {

@@ -176,6 +176,14 @@ put_code(struct page *items, const char *code)
     page_put(items, "%s%s", items->size > 0 && code[0] != '\0' ? " " : "", code);
 }
 
+/* Give the row the codes that put_code has collected, and free them. */
+static void
+set_items(struct review_list *l, struct review_line *row, struct page *items)
+{
+    review_set(l, row, REVIEW_ITEMS, items->size > 0 ? items->bytes : "?");
+    free(items->bytes);
+}
+
 void
 review_explain_row(struct review_list *l, const struct import_options *o,
                    struct review_line *row)
@@ -193,15 +201,15 @@ review_explain_row(struct review_list *l, const struct import_options *o,
         put_code(&items, report->items[i]->code);
     }
     const bool is_refused = items.size == 0 && mapping_is_refused(&state);
-    if (items.size ==
-        0) { /* Without a row, its name or a second code may have given it an item. */
-        put_code(&items,
-                 state.meaning[0] != '\0' ? state.meaning : row->cell[REVIEW_PUBLISHED]);
+    if (items.size == 0) {
+        put_code(&items, state.meaning);
     }
-    review_set(l, row, REVIEW_ITEMS, items.size > 0 ? items.bytes : "?");
+    if (items.size == 0) { /* Its name or a second code may have given it an item. */
+        put_code(&items, row->cell[REVIEW_PUBLISHED]);
+    }
+    set_items(l, row, &items);
     review_set(l, row, REVIEW_REFUSED, is_refused ? "refused" : "");
     find_rule(l, &r, &state.key, row);
-    free(items.bytes);
     report_arena_free(r.arena);
 }
 
@@ -217,8 +225,8 @@ add_order(struct review_list *l, const struct ordered_book *book, const json_t *
     const bool is_no_test = json_flag(json_array_get(list, 0), "no_test");
     const char *cells[REVIEW_CELLS] = {
         [REVIEW_KIND] = "order", [REVIEW_CODE] = code, [REVIEW_NAME] = name};
-    struct review_line *row =
-        is_no_test && json_has_text(order, "skipped") ? NULL : review_add(l, cells);
+    const bool needs_no_review = is_no_test && json_has_text(order, "skipped");
+    struct review_line *row = needs_no_review ? NULL : review_add(l, cells);
     if (row == NULL) {
         return;
     }
@@ -227,15 +235,14 @@ add_order(struct review_list *l, const struct ordered_book *book, const json_t *
         put_code(&items, item == NULL ? "?" : item->code);
     }
     row->count = json_number(order, "uses");
-    review_set(l, row, REVIEW_ITEMS, is_no_test ? "-" : items.size > 0 ? items.bytes : "?");
-    set_rule(
-        l, row,
-        &(struct codemap_row){.sender = "",
-                              .system = "order",
-                              .unit = "",
-                              .specimen = "",
-                              .code = own == NULL || strcmp(own, name) == 0 ? name : code});
-    free(items.bytes);
+    set_items(l, row, &items);
+    if (is_no_test) {
+        review_set(l, row, REVIEW_ITEMS, "-");
+    }
+    const bool has_own_members = own != NULL && strcmp(own, name) != 0;
+    const struct codemap_row rule = {"", "order", has_own_members ? code : name, .unit = "",
+                                     .specimen = ""};
+    set_rule(l, row, &rule);
 }
 
 /* Add a row of the code map that no report and no order of the dictionary uses. */
@@ -297,7 +304,9 @@ review_explain(struct review_list *l, const struct import_options *o,
         const char *const cells[CODEMAP_CELLS] = {r.sender, r.system, r.code,
                                                   "",       r.unit,   r.specimen};
         const bool is_order = strcmp(r.system, "order") == 0;
-        if (is_order ? !json_flag(ordered, r.code) : !json_flag(used, key_of(cells, key))) {
+        const bool is_used =
+            is_order ? json_flag(ordered, r.code) : json_flag(used, key_of(cells, key));
+        if (!is_used) {
             add_unused(l, book, &r);
         }
     }

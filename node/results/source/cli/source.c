@@ -490,7 +490,7 @@ map_tests(struct cli *cli, const char *source, const json_t *trial)
             json_text(test, "unit"),
             is_known ? json_text(test, "specimen") : ""};
         if (choice[0] != '\0' && !json_says(test, "item", choice) &&
-            map_add_row(cli, cells, !json_has_text(test, "item")) != CLI_YES) {
+            map_add_checked(cli, cells, 1, !json_has_text(test, "item")) != CLI_YES) {
             return false;
         }
     }
