@@ -33,9 +33,8 @@ put_back(struct message *m, const struct hl7_segment *obx, struct observation *o
         o->flags = nine;
         o->flags_field = 9;
         import_warn(m->run, message_place(obx, 9), _("holds the flag of OBX-8"), text_view(""));
-    } else if (o->flags.count == 0 && is_flag(ten) && !text_is(ten, "A") &&
-               !text_is(ten, "N") && !text_is(ten, "B") && !text_is(ten, "S") &&
-               !text_is(ten, "R")) {
+    } else if (o->flags.count == 0 && is_flag(ten) &&
+               !text_lists(text_view("A,N,B,S,R"), ten)) {
         o->flags = ten;
         o->flags_field = 10;
         import_warn(m->run, message_place(obx, 10), _("holds the flag of OBX-8"),
@@ -79,9 +78,7 @@ read_observation(struct message *m, const struct hl7_segment *obx, struct observ
     o->other_code = text_trim(hl7_component(d, o->id, 4));
     o->other_name = text_trim(hl7_component(d, o->id, 5));
     o->other_system = text_trim(hl7_component(d, o->id, 6));
-    if (o->name.count == 0) {
-        o->name = text_trim(hl7_component(d, o->id, 5));
-    }
+    o->name = view_or(o->name, o->other_name);
     if (o->name.count == 0) {
         o->name = text_trim(hl7_component(d, o->id, 9));
     }
@@ -106,8 +103,7 @@ read_observation(struct message *m, const struct hl7_segment *obx, struct observ
 static bool
 is_power_of_ten(struct view v)
 {
-    return text_is(v, "10") || text_is_nocase(v, "x10") || text_is(v, "×10") ||
-           text_is(v, "*10") || text_is(v, "X 10") || text_is(v, "x 10") || text_is(v, "× 10");
+    return text_is_any(v, "10|x10|×10|*10|x 10|× 10");
 }
 
 static char *

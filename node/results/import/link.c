@@ -12,14 +12,6 @@ enum { CODE_BYTES_MAX = 120 };
 static const char *const secrets[] = {"提取码", "验证码",   "访问码", "校验码", "密码", "密匙",
                                       "口令",   "password", "passwd", "pwd",    "pin",  "code"};
 
-/* Does the text begin so, in any case? */
-static bool
-begins_nocase(struct view v, const char *word)
-{
-    size_t n = strlen(word);
-    return v.count >= n && text_is_nocase((struct view){v.bytes, n}, word);
-}
-
 /* How many bytes begin an address, also as people type it by hand; 0: none do. */
 static size_t
 scheme_chars(struct view v)
@@ -74,8 +66,7 @@ bool
 link_is_address(struct view value)
 {
     return find_address(value) < value.count || text_has(value, "://") ||
-           text_begins(value, "\\\\") || begins_nocase(value, "javascript:") ||
-           begins_nocase(value, "data:") || begins_nocase(value, "file:");
+           text_begins_any(value, "\\\\|javascript:|data:|file:") > 0;
 }
 
 static bool
@@ -126,8 +117,9 @@ cut_end(char *address)
 static size_t
 copy_address(struct view v, char out[LINK_CHARS_MAX + 1])
 {
+    const bool is_secure = text_begins_any(v, "https") > 0;
     size_t at = scheme_chars(v),
-           used = (size_t)snprintf(out, 9, begins_nocase(v, "https") ? "https://" : "http://");
+           used = (size_t)snprintf(out, 9, is_secure ? "https://" : "http://");
     bool query = false;
     while (at < v.count && !parts_addresses(view_from(v, at))) {
         uint32_t point = 0;
@@ -163,7 +155,6 @@ copy_address(struct view v, char out[LINK_CHARS_MAX + 1])
 static bool
 is_reachable(const char *address)
 {
-    static const char *const own[] = {"127.", "0.0.0.0", "169.254.", "localhost", "[::1]"};
     const char *host = strstr(address, "://") + 3;
     size_t n = strcspn(host, "/?#");
     for (size_t i = 0; i < n; i++) { /* behind name and password */
@@ -173,10 +164,8 @@ is_reachable(const char *address)
             i = 0;
         }
     }
-    for (size_t i = 0; i < sizeof own / sizeof *own; i++) {
-        if (strncmp(host, own[i], strlen(own[i])) == 0) {
-            return false;
-        }
+    if (text_begins_any(text_view(host), "127.|0.0.0.0|169.254.|localhost|[::1]") > 0) {
+        return false;
     }
     return n > 2 && (host[0] == '[' || memchr(host + 1, '.', n - 2) != NULL);
 }
@@ -186,20 +175,13 @@ is_reachable(const char *address)
 static struct view
 secret_words(struct view v)
 {
-    static const char *const joints[] = {",", ";", "，", "；", "。", "、", "(", "（", " "};
-    bool named = false, more = true;
+    bool named = false;
     for (size_t i = 0; i < sizeof secrets / sizeof *secrets; i++) {
         named = named || text_has_nocase(v, secrets[i]);
     }
-    while (more) {
-        v = text_trim(v);
-        more = false;
-        for (size_t i = 0; i < sizeof joints / sizeof *joints; i++) {
-            if (text_begins(v, joints[i])) {
-                v = view_from(v, strlen(joints[i]));
-                more = true;
-            }
-        }
+    v = text_trim(v);
+    for (size_t n; (n = text_begins_any(v, ",|;|，|；|。|、|(|（")) > 0;) {
+        v = text_trim(view_from(v, n));
     }
     return named && v.count <= CODE_BYTES_MAX ? v : (struct view){v.bytes, 0};
 }
@@ -239,7 +221,7 @@ link_take(struct import_run *r, struct place at, struct draft *d, struct view va
         from = next; /* of several, the first that others can open */
         n = copy_address(view_from(value, from), address);
     }
-    if (begins_nocase(text_trim(value), "POST ") ||
+    if (text_begins_any(text_trim(value), "POST ") > 0 ||
         (text_has_nocase(value, "<form") && text_has_nocase(value, "post"))) {
         import_warn(
             r, at,
@@ -364,15 +346,8 @@ link_out_of(struct import_run *r, struct draft *d, char *text)
 static bool
 names_images(const struct observation *o)
 {
-    static const char *const words[] = {"影像", "图像", "胶片", "二维码", "阅片", "image",
-                                        "film", "pacs", "view", "study",  "qr"};
-    struct view name = o->name.count > 0 ? o->name : o->code;
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        if (text_has_nocase(name, words[i])) {
-            return true;
-        }
-    }
-    return false;
+    return text_has_any(view_or(o->name, o->code),
+                        "影像|图像|胶片|二维码|阅片|image|film|pacs|view|study|qr");
 }
 
 char *

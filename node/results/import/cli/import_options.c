@@ -135,13 +135,9 @@ load_and_run(struct import *im, struct import_options *o, const struct choices *
     }
     im->collects = c->unmapped ? unmapped_new() : NULL;
     json_auto_t *sensitive = NULL;
-    int exit_code =
-        im->importer == NULL || importer_update_sensitive(im->importer, m, &sensitive)
-            ? import_execute(im, o, c->retry, argc, argv)
-        : cli->said
-            ? CLI_TROUBLE /* the error was written */
-            : cli_error(cli, CLI_TROUBLE,
-                        "cannot read which items are sensitive from the data directory");
+    const bool is_ready =
+        im->importer == NULL || importer_update_sensitive(im->importer, m, &sensitive);
+    const int exit_code = is_ready ? import_execute(im, o, c->retry, argc, argv) : CLI_TROUBLE;
     unmapped_free(im->collects);
     importer_close(im->importer);
     config_free(config);

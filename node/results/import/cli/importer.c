@@ -228,6 +228,9 @@ importer_update_sensitive(struct importer *im, struct codemap *m, json_t **known
     if (ok) {
         codemap_add_sensitive(m, codes, count);
         codemap_set_clinical(m, clinical);
+    } else if (!im->cli->said) {
+        (void)cli_error(im->cli, CLI_TROUBLE,
+                        "cannot read which items are sensitive from the data directory");
     }
     json_decref(*known);
     *known = ok ? json_copy(im->answers) : NULL;

@@ -46,8 +46,8 @@ struct importer_counts {
 /* `network` may be NULL. */
 MUST_USE struct importer *importer_open(struct cli *cli, const char *network);
 
-/* Tell the code map which items the charter of the home calls sensitive.  False: the home
- * did not answer, so nothing may be imported.  *known is the answer that the map has now, or
+/* Tell the code map which items the charter of the home calls sensitive.  False: an error
+ * was written, and nothing may be imported.  *known is the answer that the map has now, or
  * NULL, and is the caller's; an equal answer costs no pass over the catalog. */
 MUST_USE bool importer_update_sensitive(struct importer *im, struct codemap *m, json_t **known);
 

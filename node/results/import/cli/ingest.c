@@ -126,10 +126,6 @@ ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
     if ((mode == INGEST_REQUEST || t->asked_s != now_s) &&
         !importer_update_sensitive(im, t->map, &t->sensitive)) {
         importer_close(im);
-        if (!cli->said) {
-            (void)cli_error(cli, CLI_TROUBLE,
-                            "cannot read which items are sensitive from the data directory");
-        }
         return false;
     }
     t->asked_s = now_s;
