@@ -142,7 +142,7 @@ test_large_pages_stay_small_and_names_stay_text(void **state)
                  {"/affairs/ledger", "Add the ticked problems", 30},
                  {"/affairs/cases/d.03", "&#60;img", 10},
                  {"/commission", "975 other hospitals", 80},
-                 {"/commission", "Of 1,000 hospitals, data is interrupted at 200", 80},
+                 {"/commission", "Hospitals: 1,000; no longer sending data: 200", 80},
                  {"/commission", "expires in 18 d", 80},
                  {"/commission/by/hospital", "1,000 rows", 250},
                  {"/commission/members", "has published no result since", 250},

@@ -253,11 +253,11 @@ demo_visitor_h1(FILE *out, int64_t now_s)
     put_rows(out, &chemistry, BLOOD_ROWS, BLOOD_ROWS + LIVER_AND_KIDNEY_ROWS);
     put_head(out, now_s,
              &(struct report){1, "NX0031", "NX^凝血功能", "HM", 1, .visitor = true});
-    fputs("OBX|1|NM|5902-2^凝血酶原时间^LN||12.4|s|11-14.5||||F\r"
-          "OBX|2|NM|6301-6^国际标准化比值^LN||1.02||0.8-1.2||||F\r"
-          "OBX|3|NM|14979-9^活化部分凝血活酶时间^LN||33.2|s|28-43||||F\r"
-          "OBX|4|NM|3243-3^凝血酶时间^LN||16.8|s|14-21||||F\r"
-          "OBX|5|NM|3255-7^纤维蛋白原^LN||3.82|g/L|2-4||||F\r",
+    fputs("OBX|1|NM|5902-2^PT^LN||12.4|s|11-14.5||||F\r"
+          "OBX|2|NM|6301-6^INR^LN||1.02||0.8-1.2||||F\r"
+          "OBX|3|NM|14979-9^APTT^LN||33.2|s|28-43||||F\r"
+          "OBX|4|NM|3243-3^TT^LN||16.8|s|14-21||||F\r"
+          "OBX|5|NM|3255-7^FIB^LN||3.82|g/L|2-4||||F\r",
           out);
     put_head(out, now_s,
              &(struct report){1, "CT0940", _("CT.CHEST.PLAIN^Plain chest CT"), "CT", 1,

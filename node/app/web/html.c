@@ -342,8 +342,9 @@ html_header(struct page *p, const struct html_frame *f)
     }
     if (f->s != NULL && f->s->unread_recalls > 0) {
         page_html(p, "<aside class=\"tell critical recalled\"><span>");
-        page_html(p, _("Reports that you accepted were corrected or withdrawn: %u."),
-                  f->s->unread_recalls);
+        page_html(
+            p, _("Other hospitals have corrected or withdrawn %u reports that you accepted."),
+            f->s->unread_recalls);
         if (f->s->recalled_critical) {
             page_html(p, " <b>%s</b>", _("A new value is critical."));
         }

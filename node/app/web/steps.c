@@ -80,7 +80,7 @@ steps_put_unsent(struct page *p, struct turn *t)
         }
         page_html(p, "<p class=tell><span>%s</span>", json_text(task, "text"));
         if (route_find(t->site->routes, false, "/drive", live_token_roles(&t->token)) != NULL) {
-            page_html(p, "<a class=btn href=/drive>%s</a>", _("Drive exchange"));
+            page_html(p, "<a class=btn href=/drive>%s</a>", _("USB exchange"));
         }
         page_html(p, "</p>");
     }

@@ -147,8 +147,9 @@ say_effect(struct changes *c, const struct rules_effect *e)
         say(c, CHANGE_WARNING, _("%s (%s): the rules will ask less strongly to recognize %s"),
             name, code, items);
     } else {
-        say(c, CHANGE_RECOGNIZED, _("%s (%s): where it performs them, %s will be recognized"),
-            name, code, items);
+        say(c, CHANGE_RECOGNIZED,
+            _("%s (%s) will have these tests recognized, if it performs them: %s"), name, code,
+            items);
     }
 }
 
@@ -285,8 +286,8 @@ compare_member(struct comparing *c, const Hr__MemberRow *was, const Hr__MemberRo
     if (!is_member(c, was) && is_member(c, m)) {
         say(c->out, CHANGE_ADDED,
             charter_is_hospital(m)
-                ? _("%s (%s) joins. Its doctors can read the results of the other hospitals, "
-                    "and they can read its results.")
+                ? _("%s (%s) joins. Its physicians can read the results of the other "
+                    "hospitals, and they can read its results.")
                 : _("%s (%s) joins, but not as a hospital: it cannot read results."),
             name, m->institution);
         if (charter_is_hosted(m)) {
@@ -322,7 +323,8 @@ compare_members(struct comparing *c)
     size_t to = count_role(c->after, "hospital", c->at_s);
     if (from != to) {
         say(c->out, to > from ? CHANGE_ADDED : CHANGE_REMOVED,
-            _("The number of hospitals goes from %zu to %zu."), from, to);
+            _("The number of hospitals, not counting hosted clinics, goes from %zu to %zu."),
+            from, to);
     }
     size_t witnesses = count_role(c->after, "witness", c->at_s);
     if (witnesses < WITNESSES_SAFE) {
@@ -504,7 +506,7 @@ compare_quality(struct comparing *c, const struct charter_document *draft, char 
         pb_close(&box);
     }
     if (passed + failed > 0) {
-        say(c->out, CHANGE_ADDED, _("%zu results of quality rounds: %zu passed, %zu failed."),
+        say(c->out, CHANGE_ADDED, _("Quality assessments: %zu in all, %zu passed, %zu failed."),
             passed + failed, passed, failed);
     }
     return st;

@@ -59,9 +59,10 @@ static const struct {
     [MARK_ROUND_FAILED] = {"round_failed",
                            N_("The latest quality round was failed. The department must pass a "
                               "new one, and the authority must enter it.")},
-    [MARK_ROUND_MISSING] = {"round_missing",
-                            N_("A required quality round is not on record. The laboratory must "
-                               "take part, and the authority must enter the result.")}};
+    [MARK_ROUND_MISSING] = {
+        "round_missing",
+        N_("A required round of external quality assessment is not on record. The laboratory "
+           "must take part, and the authority must enter the result.")}};
 
 /* What a reminder says, before it is put into words. */
 struct reminder {

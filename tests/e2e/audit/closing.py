@@ -90,7 +90,7 @@ def groups(commission):
     everything = commission.get("ledger").rows("Ledger of problems")
     for path, column, word in ("mended", "Progress", "Rectified"), ("new", "Progress", "Newly found"), (f"h.{hospital}", "Responsible", f"Hospital {hospital[1]}"):
         assert commission.get(f"ledger/{path}").rows("Ledger of problems") == [row for row in everything if row[column] == word], path
-    assert "no such problem" in commission.get(f"ledger/h.{hospital}/referred").text
+    assert "No problem matches" in commission.get(f"ledger/h.{hospital}/referred").text
 
     # A finding that was settled when it had fewer cases opens again, and keeps its note.
     pattern = ledger("other")[0]

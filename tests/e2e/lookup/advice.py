@@ -128,7 +128,7 @@ def banner():
     results(ACCEPTED, "--person", "D2")
     lab(SEEN, "5.11")
     lab(ACCEPTED, "6.93")
-    warning = "corrected or withdrawn: 1."
+    warning = "corrected or withdrawn 1 report that you accepted."
     wait_for("her first page has the banner", lambda: warning in page("D1", "/"))
     check("so has a page of the back office", warning in page("D1", "/state"))
     check("who only looked has none", "/corrections" not in page("D2", "/") and "no unread" in page("D2", "/corrections"))

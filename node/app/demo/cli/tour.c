@@ -214,8 +214,8 @@ tour_work(struct stage *s)
     stage_heading(s, _("2. Two hospitals publish what their laboratory systems send"));
     publish(s, H1, "h1.hl7", demo_results_h1);
     publish(s, H2, "h2.hl7", demo_results_h2);
-    stage_tell(s, _("The other nodes receive and cosign an index without names. Each report "
-                    "stays at its own hospital."));
+    stage_tell(s, _("The other nodes receive and cosign an index of the reports, which names "
+                    "no patient. Each report stays at its own hospital."));
     await_log(s, H1, H3, has_witnessed);
     await_log(s, H2, H3, has_witnessed);
 
@@ -260,8 +260,8 @@ tour_work(struct stage *s)
     stage_expect(s, ".pdf");
     stage_expect(s, ".png");
 
-    stage_heading(s,
-                  _("7. h2 fails a quality round, so its haemoglobin is no longer recognized"));
+    stage_heading(s, _("7. h2 fails an external quality assessment, so its haemoglobin is no "
+                       "longer recognized"));
     stage_write(s, "failed.csv", demo_quality_failed);
     stage_prepare(s, AUTHORITY, ARGS("network", "quality", "failed.csv"));
     stage_wait(s, H3, ARGS("status"), has_quality, &(int){3});
@@ -393,7 +393,7 @@ static const struct person {
      N_("Tian Xiulan has diabetes, and a cough and fever. Other hospitals examined "
         "her yesterday. Which of your seven orders need not be repeated?")},
     {H3, "affairs", "/affairs", N_("Medical affairs"),
-     N_("What was last month's rate, and which departments lag?")},
+     N_("What was last month's recognition rate, and which departments lag?")},
     {H1, "operator", "/sources", N_("Operator"),
      N_("Are all reports published? How is a laboratory connected?")},
     {AUTHORITY, "commission", "/commission", N_("Regulator"),
@@ -469,7 +469,7 @@ void
 tour_pages(struct stage *s)
 {
     stage_heading(
-        s, _("11. The demo loads a second patient and the offices' tables for the pages"));
+        s, _("11. The demo adds a second patient, staff names and prices, to fill the pages"));
     publish(s, H1, "visitor-h1.hl7", demo_visitor_h1);
     publish(s, H2, "visitor-h2.hl7", demo_visitor_h2);
     for (enum stage_node h = H2; h <= H3; h++) {

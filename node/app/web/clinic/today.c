@@ -292,7 +292,7 @@ put_table(struct page *p, const struct turn *t, const struct sheet_of_day *s)
                               "click a test to correct it")
                           : _("Other hospitals can see them; click a test to correct it"));
             if (s->by_drive && t->token.member[0] == '\0') {
-                page_html(p, " <a class=\"btn small\" href=/drive>%s</a>", _("Drive exchange"));
+                page_html(p, " <a class=\"btn small\" href=/drive>%s</a>", _("USB exchange"));
             }
         }
         for (const json_t **entry = s->sorted; *entry != NULL; entry++) {

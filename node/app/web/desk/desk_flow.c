@@ -37,7 +37,7 @@ put_dates(const struct sheet *s)
         }
         page_html(p, "</span>%s", desk_hospital(c->last));
     }
-    page_html(p, "<th>%s<th>%s", _("Trend"), _("Recognition of the latest"));
+    page_html(p, "<th>%s<th>%s", _("Trend"), _("Verdict on the latest value"));
 }
 
 /* The row's tag says that a value is critical, and its column says that it is earlier. */
@@ -171,10 +171,10 @@ desk_flow(const struct desk *d, const struct flow *f)
         put_table(&s, true);
         page_html(d->p, "</details>");
     }
-    page_html(
-        d->p, "<p class=s>%s %s</p></section>",
-        _("Each cell shows the last value of its period. The latest value is bold, and * marks "
-          "a remark. Arrows compare a value with its own laboratory's reference interval, "
-          "which the trend shows in green. Click a value to see its report and history."),
-        desk_whose_limits(d));
+    page_html(d->p, "<p class=s>%s %s</p></section>",
+              _("If a column has several values of a test, it shows the newest. Each test's "
+                "latest value is bold, and * marks a remark. An arrow means that the value is "
+                "outside the issuing laboratory's reference interval. In the Trend column, "
+                "that interval is green. Click a value to see its report and history."),
+              desk_whose_limits(d));
 }

@@ -265,11 +265,11 @@ desk_alarms(const struct desk *d)
                   _("Critical value"));
         put_alarm_value(d, r);
         if (r->reference[0] != '\0') {
-            page_html(d->p, _("Reference interval %s. "), r->reference);
+            page_html(d->p, _("Reference interval %s; "), r->reference);
         }
         put_alarm_source(d, r);
         page_html(d->p, "<b>%s%s</b></span>",
-                  d->a->source->news.any ? "" : _("No confirmed recheck was found. "),
+                  d->a->source->news.any ? "" : _("No final result of a recheck was found. "),
                   whether_ordered(d, r));
         snprintf(which, sizeof which, "%zu", i);
         put_acknowledgement(d, noted_at(d, r), which);
@@ -400,6 +400,8 @@ const char *
 desk_whose_limits(const struct desk *d)
 {
     return strcmp(d->a->lookup->clinical_table, "network") == 0
-               ? _("Critical limits and time limits come from the network's own table.")
-               : _("Critical limits and time limits come from Huren's built-in table.");
+               ? _("The limits for critical values and for a result's age come from the "
+                   "network's own table.")
+               : _("The limits for critical values and for a result's age come from Huren's "
+                   "built-in table.");
 }

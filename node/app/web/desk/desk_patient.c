@@ -46,7 +46,7 @@ put_sum(const struct desk *d, const struct flow *f)
     page_html(d->p, "<div class=sum><h1>");
     if (critical > 0) {
         page_html(d->p, "<span class=bad>");
-        page_html(d->p, _("Critical values in %zu tests: attend to them first"), critical);
+        page_html(d->p, _("Attend first to %zu tests with a critical value."), critical);
         page_html(d->p, "</span> ");
     }
     if (f->line_count + f->text_count > 0) {

@@ -160,7 +160,7 @@ desk_bulk_fields(const struct desk *d)
     if (unwarned > 0) {
         page_html(d->p, "<button formnovalidate formaction=\"%s/unwarned\">", d->s->base);
         page_html(d->p,
-                  takes_abnormal ? _("Accept %zu rows, including abnormal values")
+                  takes_abnormal ? _("Accept %zu rows, with abnormal values")
                                  : _("Accept %zu rows without a warning"),
                   unwarned);
         page_html(d->p, "</button>");
@@ -183,8 +183,9 @@ desk_assistance_field(const struct desk *d, const struct order_row *r, const str
         page_html(d->p, "<b>%s</b> ",
                   _("Read again here, with a new report. Do not scan again."));
     } else if (allowed != ASSISTANCE_NONE) {
-        const char *words = allowed == ASSISTANCE_REREADING ? _("Read the slides again")
-                                                            : _("Consult the department (fee)");
+        const char *words = allowed == ASSISTANCE_REREADING
+                                ? _("Read the slides again")
+                                : _("Consult our examining department (chargeable)");
         page_html(d->p, " <label class=s><input type=checkbox value=1");
         put_name(d->p, "assisted", l, words);
         page_html(d->p, "%s> %s</label> ", l != NULL && l->assisted ? " checked" : "", words);

@@ -187,8 +187,8 @@ put_why(struct page *p, const struct order_row *r)
                   r->leaf);
     } else if (cosigned != NULL) {
         page_html(p,
-                  _("This is entry %lld of the issuer's signed log, cosigned by %lld of %lld "
-                    "witnesses."),
+                  _("This is entry %lld of the issuer's signed log, which %lld of %lld "
+                    "witnessing institutions have also signed."),
                   r->leaf, (long long)cosigned->by, (long long)cosigned->of);
     }
     page_html(p, "%s%s</p></details>", _(" Decision "), r->decision);

@@ -65,7 +65,7 @@ paper_form_put(const struct desk *d)
         put_line(d, l, json_string_value(result_of(form, l->index)));
     }
     page_html(p, "<button formaction=\"%s/paper\">%s</button></div></details>", d->s->base,
-              _("Add it to the ticked lines"));
+              _("Use this report for the ticked tests"));
 }
 
 /* The look-up says what is missing. */

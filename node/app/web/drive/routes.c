@@ -157,7 +157,7 @@ put_member(struct page *p, const json_t *m, int64_t now_s)
     if (known_s > 0) {
         html_unix_time(p, known_s);
     }
-    page_html(p, "<td data-name=\"%s\">", _("It has acknowledged"));
+    page_html(p, "<td data-name=\"%s\">", _("What it has received"));
     put_acknowledged(p, m);
     if (known_s == 0) {
         page_html(p, "<td class=%s>%s", late ? "ask" : "s", _("Nothing has arrived yet"));
@@ -173,13 +173,15 @@ static void
 put_members(struct page *p, const json_t *members, int64_t now_s)
 {
     page_html(p, "<section class=card><div class=hd><h2>%s</h2><span class=s>%s",
-              _("Offline members"), _("If the server's time is wrong, have it set first: "));
+              _("Offline members"),
+              _("Check the server's clock first, and ask the IT department to correct it if it "
+                "is wrong: "));
     html_unix_time(p, now_s);
     page_html(p,
               "</span></div><div class=scroll tabindex=0><table "
               "class=stacked><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s<tbody>",
               _("Institution"), _("Telephone"), _("Data received up to"),
-              _("It has acknowledged"), _("Punctuality"));
+              _("What it has received"), _("Punctuality"));
     JSON_EACH (m, members) {
         put_member(p, m, now_s);
     }
@@ -201,7 +203,7 @@ put_heading(struct page *p, const struct drive_visit *v, const json_t *members)
     } else if (v->was_read) {
         page_html(p, _("<span class=ok>%u new entries have arrived</span>"), v->received);
     } else {
-        page_html(p, "%s", _("Drive exchange"));
+        page_html(p, "%s", _("USB exchange"));
     }
     if (most > 0) {
         page_html(p, _("; %lld entries of ours are not yet acknowledged by all"), most);
@@ -221,7 +223,7 @@ show(struct turn *t, const struct drive_visit *v)
     if (t->session == NULL) {
         turn_go(t, "/");
     } else {
-        turn_frame(t, &p, _("Drive exchange"), NULL);
+        turn_frame(t, &p, _("USB exchange"), NULL);
         html_why(&p, why != NULL ? why : why_no_tasks);
         put_tasks(&p, t, tasks);
         if (v->trouble != NULL && v->trouble[0] != '\0') {
@@ -337,7 +339,7 @@ get_file(struct turn *t)
 #define CLERKS (CARRIERS | ROUTE_FOR(LIVE_OFFICIAL))
 
 const struct route drive_routes[] = {
-    {ROUTE_GET, "/drive", CARRIERS, get_page, N_("Drive exchange"), NULL},
+    {ROUTE_GET, "/drive", CARRIERS, get_page, N_("USB exchange"), NULL},
     {ROUTE_GET, "/drive", CLERKS, get_page, NULL, NULL},
     {ROUTE_UPLOAD, "/drive/piece", CLERKS, post_piece, NULL, NULL},
     {ROUTE_UPLOAD, "/drive/read", CLERKS, post_read, NULL, NULL},

@@ -54,7 +54,8 @@ access_rules_show(struct screen *s)
     page_html(&s->p, "<div class=sum><h1>%s</h1></div>",
               now->basis_required && now->user_required
                   ? _("Every look-up states its legal basis and its user")
-                  : _("Look-ups do not have to state both a legal basis and a user"));
+                  : _("The network does not yet require both a legal basis and a named user "
+                      "for look-ups"));
     screen_notice(s);
     screen_draft_card(s, &s->view->documents[CHARTER_POLICY]);
     put_rules(s);

@@ -75,14 +75,13 @@ documents_show(struct screen *s)
     for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
         put_document(s, &all[i]);
     }
-    page_html(
-        p, "</table><p class=\"in s\">%s</p></section>",
-        _("When a document expires, its contents count as unknown, so Huren no longer suggests "
-          "results for recognition. Renewing a document does not change its contents."));
+    page_html(p, "</table><p class=\"in s\">%s</p></section>",
+              _("Huren cannot rely on an expired document, so it stops suggesting results for "
+                "recognition. Renewing a document does not change its contents."));
     screen_form(s, "/govern/do");
     page_html(p, "<p class=s>%s <button class=small name=do value=epoch>%s</button></p></form>",
               _("If a former official's key may be in the wrong hands:"),
-              _("Begin a new network key"));
+              _("Replace the network's shared key"));
     for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
         screen_draft_card(s, &all[i]);
     }

@@ -61,7 +61,7 @@ judge(const struct govern_view *v, const json_t *progress, struct step steps[STE
             _("Write the USB drive, which tells the hospitals of their admission and quality "
               "results. Their IT departments can then import.");
         steps[PUBLISH].path = "/drive";
-        steps[PUBLISH].button = _("Drive exchange");
+        steps[PUBLISH].button = _("USB exchange");
     }
     if (v->pack_count == 0 && v->documents[CHARTER_POLICY].waiting_version == 0) {
         steps[FOUND].text = _(

@@ -127,7 +127,8 @@ screen_change_buttons(struct screen *s, const char *action, const char *label)
     page_html(&s->p,
               "<div class=acts><span class=s>%s</span><a class=\"btn small\" "
               "href=\"/govern/members\">%s</a><button class=small name=do value=%s>%s</button>",
-              _("Whoever has signed the draft must sign again"), _("Cancel"), action, label);
+              _("If an unpublished draft has signatures, this change removes them"),
+              _("Cancel"), action, label);
 }
 
 static void
@@ -193,7 +194,7 @@ screen_notice(struct screen *s)
     put_lines(&s->p, "tell lines done", "status", s->notice.done);
     if (s->notice.needs_drive) {
         page_html(&s->p, "<p class=acts><a class=\"btn main\" href=/drive>%s</a></p>",
-                  _("Drive exchange"));
+                  _("USB exchange"));
     } else {
         steps_put_unsent(&s->p, s->t);
     }

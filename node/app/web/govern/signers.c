@@ -19,8 +19,8 @@ signers_card(struct screen *s)
                   "<li><p><b>%s</b> <span class=s>%s</span></p><a class=\"btn small\" "
                   "href=\"/govern/signer/%s\" aria-label=\"%s %s\">%s</a>",
                   screen_official(o->name),
-                  official_is_reserve(o) ? _("only for replacing officials") : "", o->name,
-                  _("Replace the official"), o->name, _("Replace the official"));
+                  official_is_reserve(o) ? _("can only be used to replace officials") : "",
+                  o->name, _("Replace the official"), o->name, _("Replace the official"));
     }
     page_html(p, "</ul><details class=in><summary>%s</summary>",
               _("Change the number of signatures"));
@@ -54,9 +54,9 @@ signer_form(struct screen *s, const char *leaving)
         "autocomplete=new-password></label></div><p class=s>%s</p>",
         _("The new official's name, in lower-case pinyin"),
         _("A passphrase of that person's own choice"), _("Repeat the passphrase"),
-        _("This draft also signs the current and scheduled documents again, and hands over the "
-          "network keys. A departing official need not sign, as long as enough other officials "
-          "do."));
+        _("Publishing this change also signs all current and future-dated documents again, and "
+          "gives the network's keys to the new officials. A departing official need not sign, "
+          "as long as enough other officials do."));
     screen_change_buttons(s, "successor", _("Make the key, and add to the draft"));
     if (replaces) {
         page_html(

@@ -76,9 +76,10 @@ end_top(struct screen *s, const struct govern_table *t, enum step now)
             char title[TITLE_CHARS];
             page_html(&s->p, "<p class=\"note amber\">");
             page_html(&s->p,
-                      _("The rules %s have their own fixed list. This list changes no verdict; "
-                        "it can only add items to the catalog. To extend the list, give a "
-                        "territory and its mark."),
+                      _("The rules \"%s\" come with a fixed item list. A list that you upload "
+                        "can add items to the catalog, but changes no verdict. To have more "
+                        "items recognized in your city or county, enter its division code and "
+                        "recognition mark below."),
                       pack_title(s, i, title));
             page_html(&s->p, "</p>");
         }
@@ -135,15 +136,16 @@ put_settings(struct screen *s, const struct govern_table *t)
                   t->date);
         put_field(p, _("Pass mark, if the table has none"), "text", "limit", t->limit);
         page_html(p, "<label class=tick><input type=checkbox name=corrects%s> %s</label>",
-                  t->corrects ? " checked" : "", _("It corrects earlier results"));
+                  t->corrects ? " checked" : "", _("This table corrects earlier assessments"));
         return;
     }
     put_owner(s, t);
     put_field(p, _("Takes effect on (default: in a week)"), "date", "from", t->from);
     page_html(p, "<label class=tick><input type=checkbox name=announced%s> %s</label>",
               t->announced ? " checked" : "",
-              _("Take effect immediately (the hospitals have had this list for 48 hours)"));
-    put_field(p, _("Time limit for rows that state none, such as 7d"), "text", "limit",
+              _("Take effect immediately; I confirm that the hospitals have had this list for "
+                "48 hours"));
+    put_field(p, _("Default for how long a result stays valid, such as 7d"), "text", "limit",
               t->limit);
 }
 
@@ -155,7 +157,7 @@ put_clinical(struct screen *s)
     page_html(&s->p,
               "<section class=card><h2>%s</h2><p class=in>%s <a "
               "href=\"/govern/clinical.xlsx\">%s</a> %s</p></section>",
-              _("Critical limits, units and age limits"),
+              _("Critical limits, units, and how old a result may be"),
               s->view->own_clinical_table
                   ? _("The network's own clinical table applies.")
                   : _("The built-in clinical table applies. No clinician has reviewed it."),

@@ -127,9 +127,10 @@ headline_card(struct office *o)
     }
     page_html(
         &o->p, "</p><p class=\"s in\">%p",
-        office_html(o, _("An ordered item is <b>eligible</b> if another hospital has a result "
-                         "that should be recognized. It counts once per visit. Older results, "
-                         "the hospital's own results and viewed images do not count."))
+        office_html(
+            o, _("An ordered item is <b>eligible</b> if another hospital has a result that "
+                 "should be recognized. It counts once per visit. Earlier values of the same "
+                 "test, the hospital's own results and merely viewing images do not count."))
             .html);
     if (r->count[OFFICE_UNPROMPTED] > 0) {
         page_html(&o->p,

@@ -60,7 +60,7 @@ form_task(struct office *o)
         office_html(o, "<b>%s</b> %p", _("Monthly form"), progress(o).html),
         office_html(o,
                     open && o->v.total.count[OFFICE_UNRECORDED] > 0
-                        ? _("Ready; %s outcomes can still be recorded")
+                        ? _("Ready; physicians can still record %s missing choices")
                         : _("Counted from the log"),
                     office_number(o->v.total.count[OFFICE_UNRECORDED]).text),
         office_button(o, office_url(o, "form", &all, NULL), _("Check the form"), !done));
@@ -109,17 +109,20 @@ form_card(struct office *o)
     office_table_end(o);
     page_html(
         &o->p, "<ul class=lines><li>%p",
-        office_html(o,
-                    corrections == 0
-                        ? _("The commission counts from the same log.")
-                        : _("These are the counted figures. The form has %s corrections."),
-                    office_number(corrections).text)
+        office_html(
+            o,
+            corrections == 0
+                ? _("The health commission checks your form against the hospital's signed log.")
+                : _("These are the counted figures. The form has %s corrections."),
+            office_number(corrections).text)
             .html);
     if (t->total.count[OFFICE_UNRECORDED] > 0) {
         page_html(
             &o->p, "<li><a class=end href=\"%p\">%s</a>%p",
             office_url(o, "reminder", &all, NULL).html, _("Reminder to departments"),
-            office_html(o, _("%p items have no outcome and count as not recognized."),
+            office_html(o,
+                        _("For %p items, no physician recorded an outcome (accept or repeat). "
+                          "They count as not recognized."),
                         office_counted(o, all, &t->total, OFFICE_BIT(OFFICE_UNRECORDED)).html)
                 .html);
     }

@@ -339,7 +339,7 @@ put_list(struct office *o)
                 TEXT(_("from all months")), NOTHING);
     put_filters(o);
     if (count == 0) {
-        page_html(&o->p, "<p class=empty>%s</p>", _("There is no such problem."));
+        page_html(&o->p, "<p class=empty>%s</p>", _("No problem matches this filter."));
     } else {
         put_problems(o);
     }
@@ -367,10 +367,10 @@ put_page(struct office *o, struct markup said)
     }
     put_list(o);
     put_suggested(o);
-    office_card(
-        o, "screen", _("Upload a filled-in workbook"),
-        TEXT(_("a row without an ID becomes a new problem; missing rows stay as they are")),
-        NOTHING);
+    office_card(o, "screen", _("Upload a filled-in workbook"),
+                TEXT(_("a row without a problem ID adds a problem; deleting a row does not "
+                       "delete its problem")),
+                NOTHING);
     office_form_begin(o, office_url(o, "ledger", &all, "upload"), true, NULL);
     page_html(&o->p,
               "<div class=fields><label class=field>%s<input type=file name=file "

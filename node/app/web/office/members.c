@@ -90,7 +90,7 @@ silent_summary(struct office *o)
     }
     return office_html(o,
                        silent == 0 ? _("All %s hospitals are reachable")
-                                   : _("Of %s hospitals, data is interrupted at %s"),
+                                   : _("Hospitals: %s; no longer sending data: %s"),
                        office_number(members).text, office_number(silent).text);
 }
 
@@ -164,7 +164,7 @@ void
 silent_card(struct office *o, size_t most)
 {
     size_t n = 0;
-    office_card(o, "", _("Hospitals whose data is interrupted"), NOTHING, NOTHING);
+    office_card(o, "", _("Hospitals that have stopped sending data"), NOTHING, NOTHING);
     for (size_t i = 0; i < o->v.member_count; i++) {
         const struct office_member *m = &o->v.members[i];
         const int64_t since_s = m->unreachable   ? m->heard_s
@@ -201,7 +201,7 @@ put_quality(struct office *o, const struct office_member *m)
     page_html(&o->p, "<tr><th scope=row>%s<td class=r>%s<td class=r>%s<td class=w>%p", m->name,
               office_number(m->passed).text, office_number(m->failed_count).text,
               (!m->assessed ? office_html(o, "<span class=warn>%s</span>",
-                                          _("The quality document does not mention it."))
+                                          _("The quality record does not mention it."))
                             : office_html(o, "<span class=bad>%s</span>", m->failed))
                   .html);
 }
@@ -258,12 +258,12 @@ quality_card(struct office *o, size_t most)
 static const struct {
     const char *name, *effect;
 } documents[CHARTER_KIND_COUNT] = {
-    [CHARTER_ROOT] = {N_("List of signers"), N_("After that, no hospital can join.")},
-    [CHARTER_MEMBERS] = {N_("List of members"),
+    [CHARTER_ROOT] = {N_("List of officials"), N_("After that, no hospital can join.")},
+    [CHARTER_MEMBERS] = {N_("Member list"),
                          N_("After that, each hospital's level and listing count as unknown.")},
-    [CHARTER_QUALITY] = {N_("Quality document"),
+    [CHARTER_QUALITY] = {N_("Quality record"),
                          N_("After that, quality counts as unknown, not as passed.")},
-    [CHARTER_POLICY] = {N_("Rules document"),
+    [CHARTER_POLICY] = {N_("Rules and item list"),
                         N_("After that, no rules count as being in force.")}};
 
 static bool

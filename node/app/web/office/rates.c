@@ -226,8 +226,8 @@ put_row(struct grid *g, size_t i)
             : TEXT(r->name);
     page_html(&o->p, "<tr%p><th scope=row>%p <span class=s>%s %s</span>",
               ((struct markup){r->low ? " class=low" : ""}).html, name.html, r->aside,
-              m != NULL && !m->has_log ? _("no log")
-              : rated && !r->ranked    ? _("not ranked")
+              m != NULL && !m->has_log ? _("(no log)")
+              : rated && !r->ranked    ? _("(not ranked)")
                                        : "");
     if (r->low) {
         page_html(&o->p, "<span class=heard>%s</span>", _("clearly below the average"));
@@ -267,10 +267,11 @@ put_lookup_hints(struct office *o)
                           .html);
         }
     }
-    page_html(&o->p, "<p class=\"s in\">%s</p>",
-              _("\"Look-ups per 100 reports\" compares a hospital's look-ups with the reports "
-                "that it published, in the month's median week. A clinic counts with its host. "
-                "Importing old reports lowers the figure."));
+    page_html(
+        &o->p, "<p class=\"s in\">%s</p>",
+        _("\"Look-ups per 100 reports\" compares a hospital's look-ups with the reports that "
+          "it published. It is the median of the month's weekly figures, and includes the "
+          "hospital's hosted clinics. Importing old reports lowers the figure."));
 }
 
 /* End with the sum of the rows that are not shown, so that the table adds up, and the total. */
@@ -372,7 +373,8 @@ put_hospitals(struct grid *g)
     for (size_t i = 0; i < g->t->count && i < HOSPITALS_SHOWN; i++) {
         if (low > 0 && i == 0) {
             put_group(g, _("Clearly below the average"),
-                      office_html(o, _("%s, by %s points or more"), office_number(low).text,
+                      office_html(o, _("(%s), by %s percentage points or more"),
+                                  office_number(low).text,
                                   office_number(OFFICE_LOW_POINTS).text));
         } else if (low > 0 && i == low) {
             put_group(g, _("The other hospitals"), NOTHING);
@@ -404,7 +406,8 @@ static const char *
 note_of(const struct office *o, enum office_key key)
 {
     return key == OFFICE_HOSPITAL ? _("from low to high; the line marks the average")
-           : key == OFFICE_PERSON ? _("ranking needs 20 eligible items")
+           : key == OFFICE_PERSON
+               ? _("only physicians with 20 or more eligible items are ranked")
            : key == OFFICE_ITEM && o->v.prices != NULL
                ? _("saved = recognized items × price on that day")
            : key < OFFICE_KIND || key == OFFICE_CITY

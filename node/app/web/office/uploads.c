@@ -124,7 +124,8 @@ uploads_get(struct office *o)
     office_headline(o,
                     TEXT(o->q.commission
                              ? _("Savings are counted with the prices that you upload")
-                             : _("Names and savings come from the tables that you upload")),
+                             : _("Upload the names of departments and physicians, and the "
+                                 "prices for counting savings")),
                     NULL, NOTHING);
     for (enum office_list list = o->q.commission ? OFFICE_PRICES : 0; list < OFFICE_LISTS;
          list++) {

@@ -192,8 +192,8 @@ show(struct turn *t, struct page *news, const char *changed)
                   "<label class=wide>%s<input type=file name=file "
                   "required></label><button>%s</button></form>",
                   _("Upload the HIS's order dictionary as a workbook or CSV file. It needs the "
-                    "columns code and name; members and category are optional. It takes effect "
-                    "immediately."),
+                    "columns \"code\" and \"name\". The columns \"members\" (a panel's tests) "
+                    "and \"category\" are optional. It takes effect immediately."),
                   _("Upload"));
     }
     turn_page(t, &p);

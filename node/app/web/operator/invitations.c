@@ -75,11 +75,11 @@ invitations_put_physicians(struct page *p, struct turn *t, const json_t *tokens,
         }
     }
     page_html(p, "<p class=\"note whole\">");
-    page_html(
-        p,
-        _("Physicians who are listed by medical affairs but have no account: %zu. This page "
-          "offers up to %d at a time, and leaves out anyone whose access was revoked."),
-        count, AT_ONCE_MAX);
+    page_html(p,
+              _("Physicians without an account: %zu. The names come from the table that "
+                "medical affairs uploaded. This page offers up to %d at a time, and leaves out "
+                "anyone whose access was revoked."),
+              count, AT_ONCE_MAX);
     page_html(p, "</p><button name=physicians value=1%s>%s</button></form></details>",
               count == 0 ? " disabled" : "", _("Invite the ticked physicians"));
 }

@@ -79,7 +79,7 @@ put_member(struct page *p, const struct turn *t, const char *network, const json
     page_html(p, "</td><td>");
     const bool may_act = live_session_has(t->session, LIVE_OPERATOR) && !json_flag(m, "left");
     if (may_act && json_flag(m, "by_drive")) {
-        page_html(p, "<a class=\"btn small\" href=/drive>%s</a>", _("Drive exchange"));
+        page_html(p, "<a class=\"btn small\" href=/drive>%s</a>", _("USB exchange"));
     } else if (may_act) {
         html_form(p, t->session, "/network");
         page_html(p,

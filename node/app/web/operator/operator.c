@@ -54,7 +54,7 @@ static const struct {
              {"used", "/recalls", N_("Show details")},
              {"doubt", "/doubts", N_("Show details")},
              {"emergency", "/access/emergencies", N_("Show details")},
-             {"huren bundle", "/drive", N_("Drive exchange")},
+             {"huren bundle", "/drive", N_("USB exchange")},
              {"clocks", "/network", N_("Show the network")},
              {"huren ping", "/network", N_("Test the connection")},
              {"huren status", "/state", N_("Status")},
@@ -145,7 +145,7 @@ todo_put(struct turn *t, struct page *p, const json_t *list, const char *why)
         if (count == 0) {
             page_html(p, "%s", _("There is nothing to do, as of "));
         } else {
-            page_html(p, _("To do: %zu, as of "), count);
+            page_html(p, _("Open tasks: %zu, as of "), count);
         }
         html_unix_time(p, t->q->now_s);
         page_html(p, "%s</p>", _("."));
@@ -199,7 +199,7 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
                   _("Retry all"), _("Delete the ticked messages"));
     } else if (may) {
         page_html(p, "<p class=do><button name=do value=retry>%s</button></p></form>",
-                  _("Apply the code map and patient tables to published reports"));
+                  _("Correct published reports with the current mappings and patient tables"));
     }
 }
 

@@ -63,7 +63,7 @@ put_list(struct page *p, const struct turn *t, const char *title, const json_t *
         page_html(p, _("And %zu more."), count - ROWS_SHOWN);
         page_html(p, "</p>");
     } else if (count == 0 && why == NULL) {
-        page_html(p, "<p class=note>%s</p>", _("None is known."));
+        page_html(p, "<p class=note>%s</p>", _("None was found."));
     }
 }
 
@@ -207,7 +207,9 @@ put_question(struct page *p, const struct turn *t)
     page_html(p,
               "<label>%s<input type=file name=file required></label><button "
               "class=main>%s</button></form>",
-              _("A result's evidence file, a hospital's exchange log, or a proof"), _("Check"));
+              _("A result's evidence file, a hospital's exchange log, or the evidence of an "
+                "audit finding"),
+              _("Check"));
 }
 
 void
@@ -222,7 +224,7 @@ oversight_put(struct turn *t, struct page *p, const json_t *none, const char *no
     json_auto_t *list = turn_list(t, "charter", json_pack("{s:s}", "action", "refused"), &why);
     put_list(p, t, _("Refused charter documents"), list, why, put_refused);
     free(why);
-    put_prepared(p, t, _("Decisions based on quality results that have since changed"),
+    put_prepared(p, t, _("Verdicts that relied on a quality assessment that has since changed"),
                  "impact", put_impact);
 }
 

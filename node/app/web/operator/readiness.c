@@ -15,7 +15,8 @@ static const struct {
     const char *title, *path, *button;
 } rows[STEPS] = {
     {N_("The network has admitted this node"), "/help/join", N_("How to do it")},
-    {N_("The authority has entered the quality rounds"), "/help/county", N_("How to do it")},
+    {N_("The authority has recorded the quality assessments"), "/help/county",
+     N_("How to do it")},
     {N_("The first results are published"), "/today", N_("Today's reports")},
     {N_("Everybody signs in with a personal account"), "/tokens", N_("People and tokens")},
     {N_("Other PCs reach the pages by HTTPS"), "/help/console", N_("How to do it")},
@@ -35,7 +36,7 @@ judge_admission(const struct readiness *r, const json_t *progress, struct step *
         s->text = _("Send the USB drive with the request to the authority, which will "
                     "telephone to check it. When the drive comes back, read it here.");
         s->path = "/drive";
-        s->button = _("Drive exchange");
+        s->button = _("USB exchange");
         s->state = STEP_YOURS;
     }
     if (r->fingerprint[0] != '\0') {
@@ -112,8 +113,8 @@ list_shared_tokens(const struct turn *t, struct page *list)
     const struct live_tokens *all = t->site->options.tokens(t->site->options.ctx);
     size_t count = 0;
     page_put(list, "%s",
-             _("These shared tokens accept any staff number. Invite their users under People "
-               "and tokens, and then revoke them:"));
+             _("Shared tokens accept any staff number. Invite their users under People and "
+               "tokens, and then revoke the tokens with these IDs:"));
     for (size_t i = 0; i < all->count; i++) {
         const struct live_token *one = &all->at[i];
         const bool is_valid = live_token_state(one, t->q->now_s) == LIVE_TOKEN_VALID;

@@ -134,7 +134,7 @@ put_share(struct turn *t, struct page *p, const struct review_query *q)
     page_html(p, "<p class=note>");
     if (named > 0) {
         page_html(p,
-                  _("Confirmed: %lld of %lld rows with a name (%lld %%). Results are published "
+                  _("Confirmed: %lld of %lld named tests (%lld %%). Results are published "
                     "whether or not the review is finished."),
                   confirmed, named, 100 * confirmed / named);
     }

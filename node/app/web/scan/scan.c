@@ -17,7 +17,7 @@ static const char too_long[] = N_("This is more than the codes of a report. Scan
 void
 scan_put_field(struct page *p, const struct live_session *s)
 {
-    const char *hint = _("Scan the QR code of a printed report");
+    const char *hint = _("Scan a printed report's QR code");
     page_html(p,
               "<span id=scan class=screen data-at=\"%s/photo\" data-failed=\"%s\" "
               "data-limit=%d data-too-long=\"%s\"><b class=ask role=status></b> <input name=qr "
@@ -28,7 +28,7 @@ scan_put_field(struct page *p, const struct live_session *s)
               " <button class=link formnovalidate formaction=\"%s/scan\">%s</button> <label "
               "class=link>%s<input class=heard type=file accept=\"image/jpeg,image/png\">"
               "</label></span><script src=/scan.js></script>",
-              s->base, _("Read the code"), _("Upload a photograph"));
+              s->base, _("Read the QR code"), _("Upload a photograph"));
 }
 
 void

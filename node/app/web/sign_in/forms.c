@@ -96,8 +96,8 @@ forms_sign_in(struct turn *t, const char *alert, const char *done)
             "name=token type=password required%s autocomplete=off></label><label>%s<input "
             "name=user maxlength=21 autocomplete=off></label><button%s>%s</button></form>",
             _("Token"), has_accounts ? "" : " autofocus",
-            _("Staff number, if the token is shared"), has_accounts ? "" : " class=main",
-            _("Sign in"));
+            _("Staff number, if colleagues use the same token"),
+            has_accounts ? "" : " class=main", _("Sign in"));
     }
     page_html(
         &p, "<p class=note>%s</p>",

@@ -83,7 +83,7 @@ put_headline(struct page *p, const struct turn *t, const json_t *sources)
     if (json_array_size(sources) == 0) {
         page_html(p, "%s", _("No source is set up yet"));
     } else {
-        page_html(p, _("Sources: %zu, <span class=ok>%zu working</span>"),
+        page_html(p, _("Sources: %zu in all, <span class=ok>%zu working</span>"),
                   json_array_size(sources), counts[HEALTHY]);
     }
     if (counts[INTERRUPTED] > 0) {
@@ -242,9 +242,9 @@ put_reasons(struct page *p, const json_t *sources, enum count kind, long long to
 {
     bool waiting = kind == WAITING, quarantined = false;
     page_html(p, "<section class=card id=%s><div class=hd><h2>", count_names[kind]);
-    page_html(p,
-              waiting ? _("%lld reports of the sources above wait") : _("%lld reports refused"),
-              total);
+    page_html(
+        p, waiting ? _("%lld reports waiting in the sources above") : _("%lld reports refused"),
+        total);
     page_html(p, "</h2><span class=s>%s</span></div><ul class=list>",
               waiting ? _("They are published once they are ready")
                       : _("Correct them in the source system"));
@@ -280,7 +280,8 @@ put_unmapped(struct page *p, const json_t *sources, const json_t *codes, long lo
     page_html(p, "<section class=card id=unmapped><div class=hd><h2>");
     page_html(p, _("%lld results not mapped"), total);
     page_html(p, "</h2><span class=s>%s</span></div><ul class=list>",
-              _("Physicians can read them, but Huren does not offer them for an order"));
+              _("Physicians can read these results, but are not shown them when they order the "
+                "same test"));
     JSON_EACH (source, sources) {
         size_t shown = 0;
         if (json_number(source, "unmapped") == 0) {
@@ -319,7 +320,7 @@ put_tools(struct page *p, const struct turn *t, const json_t *source)
         put_button(p, "read", _("Read now"));
     }
     page_html(p, "</div><details><summary>%s</summary>%s", _("Remove this source"),
-              _("Its profile is deleted. Its published reports remain."));
+              _("This deletes the source's settings. Its published reports remain."));
     put_button(p, "remove", _("Remove this source"));
     page_html(p, "</details></form></section></div>");
 }
@@ -476,7 +477,7 @@ sources_act(struct turn *t)
             _("Copy the new token now. It is not shown again."));
     } else if (text_is(what, "remove")) {
         show_reply(t, TURN_SERVICE(t, SITE_TEXT, source_delete(t->cli, name)),
-                   _("Its profile is deleted. Its published reports remain."));
+                   _("This deletes the source's settings. Its published reports remain."));
     } else if (text_is_any(what, "read|keep|withdraw")) {
         const char *vanished = text_is(what, "read") ? "" : action;
         show_reply(t, TURN_SERVICE(t, SITE_TEXT, source_read_now(t->cli, name, vanished)),

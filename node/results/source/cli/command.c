@@ -33,8 +33,8 @@ print_columns(struct cli *cli, const json_t *d)
 {
     JSON_EACH (c, json_object_get(d, "columns")) {
         if (c_at == 0) {
-            cli_print(cli,
-                      "Columns (change with --column HEADING=FIELD; ? and - are not read):\n");
+            cli_print(cli, "Columns (change with --column HEADING=FIELD; those marked ? or - "
+                           "are not read):\n");
         }
         fprintf(cli->out, "  %s = %s  ", json_text(c, "heading"),
                 field_label(field_find(text_view(json_text(c, "field")))));
@@ -75,8 +75,8 @@ print_codes_and_notes(struct cli *cli, const json_t *d)
 {
     JSON_EACH (c, json_object_get(d, "codes")) {
         if (c_at == 0) {
-            cli_print(cli,
-                      "Codes (change with --means FIELD:TEXT=MEANING; reports with ? wait):\n");
+            cli_print(cli, "Codes (change with --means FIELD:TEXT=MEANING; a report waits "
+                           "while its code is marked ?):\n");
         }
         fprintf(cli->out, "%7lld  %s:%s=%s%s\n", json_number(c, "count"), json_text(c, "field"),
                 json_text(c, "text"),
@@ -325,8 +325,8 @@ show_and_confirm(struct cli *cli, struct profile *p, const struct sample *sample
             cli, "Nothing was saved. To confirm the profile, repeat the command with --yes.\n");
     } else if (json_object_size(p->settings) > 0) {
         cli_print(cli,
-                  "The profile is saved, and the daemon reads the source. To read it now: "
-                  "huren source run %s\n",
+                  "The profile is saved, and the node will read the source regularly. To read "
+                  "it now: huren source run %s\n",
                   p->name);
     } else {
         cli_print(
