@@ -98,7 +98,7 @@ assert page.confirmed() == {"1002 钠"} and list(page.rows)[-1] == "1002 钠", p
 assert re.findall(r'name=category value="(.*?)"', page.load("GET", "/dictionary").html) == ["其他"], page.text
 assert "in effect: 2" in page.load("POST", "/dictionary", urllib.parse.urlencode({"proof": page.proof, "category": "其他"})).text, page.text
 assert page.confirmed("order") == {"J1 电解质"} and "no item" in page.rows["Q1 某某套盒"][1], page.rows
-assert "Confirmed: 2 of 11 rows" in page.load("GET", "/setup").text, page.text
+assert "Confirmed: 2 of 11 named tests" in page.load("GET", "/setup").text, page.text
 
 # A change waits for her second word, keeps the row's conditions, and reaches the hospital that used the result.
 before = code_map()

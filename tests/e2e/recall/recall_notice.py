@@ -88,7 +88,7 @@ expect([("awaited", True)] * 4)
 assert len(unread(cursor)) == 4
 for said in text("todo"), text("recall", "list"):
     assert said.count("CRITICAL") == 1 and said.count(TELEPHONE) == 1, said
-until("the banner says so", lambda: re.search(f"withdrawn: 1.*critical.*{TELEPHONE}", node.send("GET", "/", Cookie=cookie).text))
+until("the banner says so", lambda: re.search(f"withdrawn 1 report.*critical.*{TELEPHONE}", node.send("GET", "/", Cookie=cookie).text))
 page = order()
 assert re.search("Hospital 1.{,30}U 盘", page.text) and "h1" not in page.text, page.text
 (red,) = re.findall(r'<p class="\w+ critical">(.*?)</p>', page.html)
