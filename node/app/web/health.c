@@ -14,14 +14,12 @@ static void
 put_reasons(struct page *p, const json_t *status)
 {
     const json_t *networks = json_object_get(status, "networks"),
-                 *listen = json_object_get(status, "listen"),
-                 *failed = json_object_get(listen, "failed");
+                 *listen = json_object_get(status, "listen");
     if (json_flag(json_object_get(status, "space"), "publishing_stops")) {
         page_put(p, "space: nothing can be published\n");
     }
-    for (size_t i = 0; i < json_array_size(failed); i++) {
-        page_put(p, "address: nothing listens for %s\n",
-                 json_string_value(json_array_get(failed, i)));
+    JSON_EACH (failed, json_object_get(listen, "failed")) {
+        page_put(p, "address: nothing listens for %s\n", json_string_value(failed));
     }
     JSON_EACH (n, networks) {
         const char *name = json_string_value(json_object_get(n, "network"));

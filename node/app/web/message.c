@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include <sodium.h>
 #include <zlib.h>
 
 #include "proto/memory.h"
@@ -109,15 +110,6 @@ live_accepts(const char *accept, const char *type)
     return most;
 }
 
-static int
-digit(uint8_t c)
-{
-    return c >= '0' && c <= '9'   ? c - '0'
-           : c >= 'a' && c <= 'f' ? c - 'a' + 10
-           : c >= 'A' && c <= 'F' ? c - 'A' + 10
-                                  : -1;
-}
-
 /* Decode [at, end) to out[0..cap); false if it does not fit, or is not text. */
 static bool
 decode(const uint8_t *at, const uint8_t *end, char *out, size_t cap)
@@ -126,10 +118,10 @@ decode(const uint8_t *at, const uint8_t *end, char *out, size_t cap)
     for (; at < end; at++) {
         uint8_t c = *at == '+' ? ' ' : *at;
         if (c == '%') {
-            if (end - at < 3 || digit(at[1]) < 0 || digit(at[2]) < 0) {
+            if (end - at < 3 ||
+                sodium_hex2bin(&c, 1, (const char *)at + 1, 2, NULL, NULL, NULL) != 0) {
                 return false;
             }
-            c = (uint8_t)(digit(at[1]) << 4 | digit(at[2]));
             at += 2;
         }
         if (c == '\0' || n + 1 >= cap) {

@@ -24,10 +24,9 @@ metrics_signs(const json_t *network, const char *log)
 size_t
 metrics_connected(const json_t *network)
 {
-    const json_t *members = json_object_get(network, "members");
     size_t count = 0;
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        count += json_flag(json_array_get(members, i), "connected");
+    JSON_EACH (m, json_object_get(network, "members")) {
+        count += json_flag(m, "connected");
     }
     return count;
 }
@@ -63,8 +62,8 @@ put_each(struct page *p, const json_t *networks, const char *name, const char *h
 {
     put_head(p, name, help);
     JSON_EACH (n, networks) {
-        page_put(p, "huren_%s{network=\"%s\"} %.15g\n", name,
-                 json_string_value(json_object_get(n, "network")), value(n));
+        page_put(p, "huren_%s{network=\"%s\"} %.15g\n", name, json_text(n, "network"),
+                 value(n));
     }
 }
 
@@ -95,11 +94,8 @@ members_connected(const json_t *n)
 static double
 own_results(const json_t *n)
 {
-    const json_t *logs = json_object_get(n, "logs");
-    const char *own = json_string_value(json_object_get(n, "pub"));
-    for (size_t i = 0; own != NULL && i < json_array_size(logs); i++) {
-        const json_t *log = json_array_get(logs, i);
-        if (strcmp(json_string_value(json_object_get(log, "origin")), own) == 0) {
+    JSON_EACH (log, json_object_get(n, "logs")) {
+        if (json_says(log, "origin", json_text(n, "pub"))) {
             return number(log, "size");
         }
     }
@@ -120,7 +116,7 @@ put_todo(struct page *p, const json_t *todo)
     for (size_t i = 0; i < sizeof levels / sizeof *levels; i++) {
         size_t count = 0;
         JSON_EACH (one, todo) {
-            count += strcmp(json_string_value(json_object_get(one, "level")), levels[i]) == 0;
+            count += json_says(one, "level", levels[i]);
         }
         page_put(p, "huren_todo{level=\"%s\"} %zu\n", levels[i], count);
     }
@@ -154,9 +150,8 @@ put_feeds(struct page *p, const json_t *networks, int64_t now_s)
 {
     put_head(p, "feed_age_seconds",
              "Age of a sender's last result; up to 15 minutes too high.");
-    for (size_t i = 0; i < json_array_size(networks); i++) {
-        const json_t *n = json_array_get(networks, i), *feeds = json_object_get(n, "feeds");
-        JSON_EACH (feed, feeds) {
+    JSON_EACH (n, networks) {
+        JSON_EACH (feed, json_object_get(n, "feeds")) {
             page_put(p, "huren_feed_age_seconds{network=\"%s\",sender=\"",
                      json_text(n, "network"));
             for (const char *at = json_text(feed, "sender"); *at != '\0'; at++) {

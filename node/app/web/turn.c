@@ -1,15 +1,9 @@
 #include "node/app/web/turn.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "node/app/web/prefix.h"
 #include "node/core/home/embedded.h"
 #include "node/exchange/order/answer.h"
 #include "proto/base.h"
-#include "proto/text.h"
-#include "proto/words.h"
 
 /* ---- answers --------------------------------------------------------------------- */
 

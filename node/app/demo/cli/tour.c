@@ -49,10 +49,7 @@ is_signing(const json_t *status, const void *ctx)
 static const json_t *
 log_of(const json_t *status, const char *origin)
 {
-    const json_t *logs = json_object_get(network_of(status), "logs"), *log;
-    size_t i;
-    json_array_foreach(logs, i, log)
-    {
+    JSON_EACH (log, json_object_get(network_of(status), "logs")) {
         if (json_says(log, "origin", origin)) {
             return log;
         }

@@ -1,7 +1,6 @@
 #include "node/app/web/desk/desk.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "node/app/web/desk/desk_part.h"
 #include "node/app/web/html.h"

@@ -2,7 +2,6 @@
 
 #include "proto/base.h"
 
-#include "node/app/web/services.h"
 #include "node/exchange/images/web_request.h"
 
 /* Only UIDs narrow a search, since everything here is one patient's. */

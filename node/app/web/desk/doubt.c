@@ -2,7 +2,6 @@
 #include "node/app/web/desk/doctor.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "node/exchange/recall/doubt_reason.h"

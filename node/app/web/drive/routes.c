@@ -1,7 +1,6 @@
 #include "node/app/web/drive/routes.h"
 
 #include "node/app/web/turn.h"
-#include "node/results/rules/facts.h"
 
 /* What the request has done.  The page keeps nothing between requests. */
 struct drive_visit {

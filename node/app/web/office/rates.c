@@ -431,9 +431,8 @@ rates_card(struct office *o, enum office_key key, const char *look)
         const size_t n = put_chosen(&g, _("Most improper repeats"), by_violations, WORST_SHOWN);
         (void)put_chosen(&g, _("Highest rates"), by_rate, WORST_SHOWN + BEST_SHOWN - n);
     } else {
-        const size_t most = key == OFFICE_CITY   ? g.t->count
-                            : key == OFFICE_ITEM ? ITEMS_SHOWN
-                                                 : SHOWN;
+        const size_t limit = key == OFFICE_ITEM ? ITEMS_SHOWN : SHOWN;
+        const size_t most = key == OFFICE_CITY ? g.t->count : limit;
         for (size_t n = 0; n < most + (g.t->count == most + 1); n++) {
             (void)choose(&g, by_need);
         }

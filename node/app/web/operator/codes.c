@@ -27,10 +27,8 @@ static bool
 may_be_examination(const json_t *list)
 {
     bool may = false;
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *o = json_array_get(list, i);
-        may = may ||
-              (json_text(o, "unit")[0] == '\0' && json_text(o, "only_specimen")[0] == '\0');
+    JSON_EACH (o, list) {
+        may |= json_text(o, "unit")[0] == '\0' && json_text(o, "only_specimen")[0] == '\0';
     }
     return may;
 }
@@ -126,15 +124,13 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
             _("No catalog item is mapped to %zu codes of this hospital, so other hospitals "
               "cannot find their results. Tick the correct suggestions, and save them."),
             count);
-        page_html(p, " %s</p><form method=post action=/codes>",
+        page_html(p, " %s</p>",
                   _("This list covers up to 1,000 recent reports; huren import --unmapped "
                     "reads all."));
-        html_proof(p, t->session);
-        page_html(p,
-                  "<p class=do><button class=main name=exact value=1>%s</button></p></form>"
-                  "<form method=post action=/codes>",
+        html_form(p, t->session, "/codes");
+        page_html(p, "<p class=do><button class=main name=exact value=1>%s</button></p></form>",
                   _("Map all exact name matches"));
-        html_proof(p, t->session);
+        html_form(p, t->session, "/codes");
         page_html(
             p,
             "<table class=\"card stacked\"><thead><tr><th scope=col>%s<th scope=col>%s<th "

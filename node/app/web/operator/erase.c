@@ -50,7 +50,6 @@ put_count(struct page *p, const json_t *o, const char *name, const char *words)
 static void
 put_counts(struct page *p, const json_t *o)
 {
-    const json_t *others = json_object_get(o, "others");
     page_html(p, "<ul>");
     put_count(p, o, "results", _("Results of this hospital"));
     put_count(p, o, "copies", _("Other hospitals' results that came by USB drive"));
@@ -74,9 +73,8 @@ put_counts(struct page *p, const json_t *o)
                   json_string_value(one));
         page_html(p, "</p>");
     }
-    JSON_EACH (one, others) {
-        page_html(p, "<p class=note>");
-        page_html(p, "%s", json_text(one, "name"));
+    JSON_EACH (one, json_object_get(o, "others")) {
+        page_html(p, "<p class=note>%s", json_text(one, "name"));
         page_html(p,
                   _(" has %lld results of this patient; only that hospital can delete them."),
                   (long long)json_number(one, "results"));

@@ -1,7 +1,6 @@
 #include "node/app/web/operator/operator.h"
 #include "proto/json/json_read.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -105,8 +104,8 @@ put_network(struct page *p, const struct turn *t, const json_t *n)
               "scope=col>%s<th scope=col>%s<th scope=col>%s</tr></thead><tbody>",
               _("Member"), _("Connection"), _("Entries received"), _("Signed our logs"),
               _("Clock"), _("Test"));
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        put_member(p, t, name, json_array_get(members, i));
+    JSON_EACH (m, members) {
+        put_member(p, t, name, m);
     }
     page_html(p, "</tbody></table><p class=s>%s</p>",
               _("A witness is a member whose node also signs our log of results, so that "
@@ -116,10 +115,9 @@ put_network(struct page *p, const struct turn *t, const json_t *n)
 void
 network_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 {
-    const json_t *networks = json_object_get(json_array_get(list, 0), "networks");
     (void)why;
-    for (size_t i = 0; i < json_array_size(networks); i++) {
-        put_network(p, t, json_array_get(networks, i));
+    JSON_EACH (n, json_object_get(json_array_get(list, 0), "networks")) {
+        put_network(p, t, n);
     }
 }
 
@@ -144,8 +142,7 @@ network_post(struct turn *t)
         turn_rows(TURN_SERVICE(t, SITE_OBJECTS, ping_member(t->cli, network, member)), &why);
     turn_begin(t, &p, _("Test the connection"));
     page_html(&p, "<h2>%s</h2><ol class=steps>", member);
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *o = json_array_get(list, i);
+    JSON_EACH (o, list) {
         bool ok = json_flag(o, "ok");
         page_html(&p, "<li><b class=%s>%s: %s</b> %s", ok ? "ok" : "no",
                   step_title(json_text(o, "step")), ok ? _("in order") : _("BROKEN"),

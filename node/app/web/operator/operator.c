@@ -8,7 +8,6 @@
 #include "node/app/web/operator/readiness.h"
 #include "node/app/web/review/review.h"
 #include "node/app/web/steps.h"
-#include "node/results/rules/facts.h"
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 

@@ -120,9 +120,8 @@ put_forks(struct page *p, struct turn *t)
 {
     char *why;
     json_t *status = turn_list(t, "status", json_object(), &why), *forks = json_array();
-    const json_t *networks = json_object_get(json_array_get(status, 0), "networks");
-    for (size_t i = 0; i < json_array_size(networks); i++) {
-        (void)json_array_extend(forks, json_object_get(json_array_get(networks, i), "forks"));
+    JSON_EACH (n, json_object_get(json_array_get(status, 0), "networks")) {
+        (void)json_array_extend(forks, json_object_get(n, "forks"));
     }
     put_list(p, t, _("Logs that contradict themselves"), forks, why, put_fork);
     json_decref(forks);
@@ -145,25 +144,25 @@ put_refused(struct page *p, const struct turn *t, const json_t *o)
 static void
 put_overdue(struct page *p, const struct turn *t, const json_t *o)
 {
-    char text[TEXT_CHARS];
     const char *state = json_text(o, "state"), *issuer = json_text(o, "issuer");
     const char *who = json_text(o, "institution");
     if (strcmp(state, "asked_in_vain") == 0) {
-        snprintf(text, sizeof text,
-                 _("%s was asked for results %lld times, and none was ever used."), issuer,
-                 json_number(o, "questions"));
-        page_html(p, "%s", text);
+        page_html(p, _("%s was asked for results %lld times, and none was ever used."), issuer,
+                  json_number(o, "questions"));
         return;
     }
-    snprintf(text, sizeof text,
-             strcmp(state, "overdue") == 0
-                 ? _("%s told %s of a correction, and no acknowledgement is logged.")
-             : strcmp(state, "unconfirmed") == 0
-                 ? _("%s logged that %s acknowledged a correction, but the second hospital's "
-                     "log has no such notice.")
-                 : _("%s corrected a result and did not tell %s, which had relied on it."),
-             issuer, who);
-    page_html(p, "%s", text);
+    if (strcmp(state, "overdue") == 0) {
+        page_html(p, _("%s told %s of a correction, and no acknowledgement is logged."), issuer,
+                  who);
+    } else if (strcmp(state, "unconfirmed") == 0) {
+        page_html(p,
+                  _("%s logged that %s acknowledged a correction, but the second hospital's "
+                    "log has no such notice."),
+                  issuer, who);
+    } else {
+        page_html(p, _("%s corrected a result and did not tell %s, which had relied on it."),
+                  issuer, who);
+    }
     if (json_is_false(json_object_get(o, "sure"))) {
         page_html(p, " %s",
                   _("This list may be incomplete, because this node cannot read the entries of "

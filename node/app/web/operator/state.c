@@ -2,8 +2,6 @@
 
 #include "proto/base.h"
 
-#include "node/results/rules/facts.h"
-
 static void
 begin_row(struct page *p, const char *title)
 {

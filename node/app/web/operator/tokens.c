@@ -4,7 +4,6 @@
 #include "node/app/web/operator/invitations.h"
 #include "node/app/web/operator/setup.h"
 #include "node/app/web/turn.h"
-#include "node/results/rules/facts.h"
 
 static const struct {
     const char *title, *use;

@@ -2,7 +2,6 @@
  * notices.  source/state.h describes the objects that the page shows. */
 #include "node/app/web/source/pages.h"
 #include "node/results/import/profile.h"
-#include "node/results/rules/facts.h"
 #include "node/results/source/state.h"
 #include "proto/words_stored.h"
 

@@ -22,9 +22,9 @@ struct search {
 };
 
 static bool
-refuse(const struct search *s, unsigned status, const char *code, const char *text)
+refuse(const struct search *s, const char *code, const char *text)
 {
-    fhir_refuse(s->t, status, code, NULL, text);
+    fhir_refuse(s->t, 400, code, NULL, text);
     return false;
 }
 
@@ -58,12 +58,12 @@ take_patient(struct search *s, const char *name, char *value)
     const char *system, *number = split_token(value, &system);
     if (!fhir_identifier(system, "", number, patient)) {
         return refuse(
-            s, 400, "required",
+            s, "required",
             _("name the patient: patient.identifier=urn:oid:2.16.156.10011.1.3|NUMBER, a valid "
               "number of a document that other hospitals know"));
     }
     if (s->patient[0] != '\0' && strcmp(s->patient, patient) != 0) {
-        return refuse(s, 400, "not-supported",
+        return refuse(s, "not-supported",
                       _("a search is for one patient, named by one identifier"));
     }
     memcpy(s->patient, patient, sizeof patient);
@@ -88,7 +88,7 @@ take_codes(struct search *s, const char *name, char *value)
         bool known = system[0] == '\0' || order_coded(book, system, code, coded);
         if (json_array_size(s->items) + json_array_size(s->issues) >= ASK_ITEMS_MAX) {
             snprintf(text, sizeof text, _("a search has at most %d codes"), ASK_ITEMS_MAX);
-            return refuse(s, 400, "too-costly", text);
+            return refuse(s, "too-costly", text);
         }
         if (known) {
             code = system[0] == '\0' ? code : coded;
@@ -148,7 +148,7 @@ take(struct search *s, const char *name, char *value)
     }
     if (strcmp(name, "_count") == 0) {
         if (!text_to_u32(text_view(value), &count)) {
-            return refuse(s, 400, "invalid", _("_count has to be a whole number"));
+            return refuse(s, "invalid", _("_count has to be a whole number"));
         }
         s->count = count < s->count ? count : s->count;
         note_used(s, name, value);
@@ -157,7 +157,7 @@ take(struct search *s, const char *name, char *value)
     (void)text_show(text_view(name), shown, sizeof shown);
     if (strchr(name, ':') != NULL || live_prefers(s->t->q, "handling=strict")) {
         snprintf(text, sizeof text, _("the parameter or modifier %s is not supported"), shown);
-        return refuse(s, 400, "not-supported", text);
+        return refuse(s, "not-supported", text);
     }
     snprintf(text, sizeof text, _("the parameter %.60s does not count here"), shown);
     json_array_append_new(s->issues, fhir_issue("warning", "not-supported", NULL, text));
@@ -191,7 +191,7 @@ read_form(struct search *s, struct view form)
             seen < PARAMETERS_MAX && decode((struct view){begin, length}, name, sizeof name) &&
                     decode((struct view){begin + skip, count - skip}, value, sizeof value)
                 ? take(s, name, value)
-                : refuse(s, 400, "invalid",
+                : refuse(s, "invalid",
                          _("the parameters are too many or too long, or are no form in UTF-8"));
         at += count + 1;
     }

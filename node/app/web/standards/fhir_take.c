@@ -341,10 +341,8 @@ answer(const struct intake *in)
 static void
 take(struct intake *in, struct view messages)
 {
-    size_t i, reports = json_array_size(in->reading.records);
-    json_t *one;
-    json_array_foreach(in->reading.problems, i, one)
-    {
+    const size_t reports = json_array_size(in->reading.records);
+    JSON_EACH (one, in->reading.problems) {
         const char *place = json_text(one, "expression");
         note(&in->entries[index_at(in, place)], FATE_REFUSED,
              fhir_issue("error", json_text(one, "code"), place, _(json_text(one, "text"))));
