@@ -300,9 +300,7 @@ common(struct view v, const char *s, bool nocase)
 int
 text_compare(struct view v, const char *s)
 {
-    size_t n = strlen(s);
-    int c = memcmp(v.bytes, s, v.count < n ? v.count : n);
-    return c != 0 ? c : v.count < n ? -1 : v.count > n ? 1 : 0;
+    return view_compare(v, text_view(s));
 }
 
 int

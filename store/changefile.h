@@ -51,17 +51,14 @@ change_get_key(FILE *in, struct change_key *key)
 static inline int
 change_order(const struct change_key *a, const struct change_key *b)
 {
-    int order = memcmp(a->bytes, b->bytes, a->count < b->count ? a->count : b->count);
-    return order != 0 ? order : (int)a->count - (int)b->count;
+    return view_compare((struct view){a->bytes, a->count}, (struct view){b->bytes, b->count});
 }
 
 /* Whether a key lies at or behind the end of a range; an empty end is behind all. */
 static inline bool
 change_behind(struct view key, const struct change_key *to)
 {
-    const size_t least = key.count < to->count ? key.count : to->count;
-    const int order = memcmp(key.bytes, to->bytes, least);
-    return to->count > 0 && (order > 0 || (order == 0 && key.count >= to->count));
+    return to->count > 0 && view_compare(key, (struct view){to->bytes, to->count}) >= 0;
 }
 
 #endif

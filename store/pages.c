@@ -208,15 +208,11 @@ in_file(const struct walk *w, uint64_t page, uint64_t count)
 static int
 compare_keys(const struct walk *w, struct view a, struct view b)
 {
-    size_t n = a.count < b.count ? a.count : b.count;
-    int c = 0;
-
     if (w->free_list) {
         uint64_t x = u64_at(a.bytes), y = u64_at(b.bytes);
         return x < y ? -1 : x > y;
     }
-    c = n == 0 ? 0 : memcmp(a.bytes, b.bytes, n);
-    return c != 0 ? c : a.count < b.count ? -1 : a.count > b.count;
+    return view_compare(a, b);
 }
 
 static struct page_tree

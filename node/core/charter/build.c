@@ -22,9 +22,8 @@ static int
 compare_rows(const void *a, const void *b)
 {
     const struct built_row *x = a, *y = b;
-    int order =
-        memcmp(x->key, y->key, x->key_count < y->key_count ? x->key_count : y->key_count);
-    return order != 0 ? order : (x->key_count > y->key_count) - (x->key_count < y->key_count);
+    return view_compare((struct view){x->key, x->key_count},
+                        (struct view){y->key, y->key_count});
 }
 
 /* Whether the texts that form the key of a row fit into CHARTER_KEY_BYTES_MAX. */

@@ -235,12 +235,8 @@ compare_keys(const struct opened_row *a, const struct opened_row *b)
     if (a->box.message == NULL || b->box.message == NULL) {
         return a->box.message == NULL ? 1 : -1; /* never both */
     }
-    size_t n = a->key_count < b->key_count ? a->key_count : b->key_count;
-    int order = memcmp(a->key, b->key, n);
-    return order != 0                      ? order
-           : a->key_count < b->key_count   ? -1
-           : (a->key_count > b->key_count) ? 1
-                                           : 0;
+    return view_compare((struct view){a->key, a->key_count},
+                        (struct view){b->key, b->key_count});
 }
 
 static enum status

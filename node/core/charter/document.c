@@ -403,9 +403,8 @@ walk_row(struct row_walk *w, struct view row, char *reason)
     enum status st = charter_row_open(w->header, row, &box, reason);
     if (st == STATUS_OK) {
         size_t count = charter_row_key(w->header->kind, box.message, key);
-        size_t common = count < w->key_count ? count : w->key_count;
-        int order = memcmp(w->key, key, common);
-        if (w->any && (order > 0 || (order == 0 && w->key_count >= count))) {
+        const struct view before = {w->key, w->key_count};
+        if (w->any && view_compare(before, (struct view){key, count}) >= 0) {
             snprintf(reason, CHARTER_REASON_CHARS,
                      _("rows are twice or out of order at '%.*s'"),
                      (int)strnlen((const char *)key, count), (const char *)key);
