@@ -59,6 +59,14 @@ checkpoint_parse(struct view text, struct checkpoint *out)
 }
 
 enum status
+checkpoint_peek(struct view bytes, struct checkpoint *out)
+{
+    struct note note;
+    TRY(note_parse(bytes, &note));
+    return checkpoint_parse(note.text, out);
+}
+
+enum status
 checkpoint_encode(const struct checkpoint *c, uint8_t *out, size_t max, size_t *count)
 {
     uint8_t size[LINE_DECIMAL_CHARS_MAX];

@@ -25,6 +25,10 @@ struct checkpoint {
  *                   ORIGIN_CHARS_MAX. */
 MUST_USE enum status checkpoint_parse(struct view text, struct checkpoint *out);
 
+/* Read the checkpoint of a whole note and verify no signature.  Fails as note_parse or
+ * checkpoint_parse. */
+MUST_USE enum status checkpoint_peek(struct view bytes, struct checkpoint *out);
+
 /* Write the text; what is written can be parsed again.
  * STATUS_MALFORMED, STATUS_TOO_BIG: as above, or no room in out[0 .. max). */
 MUST_USE enum status checkpoint_encode(const struct checkpoint *c, uint8_t *out, size_t max,

@@ -30,7 +30,6 @@ engine_own_log_open(struct network *n, struct store_txn *txn, struct own_log *lo
 {
     struct store_log row;
     struct view note_bytes;
-    struct note note;
     struct checkpoint head;
     enum status st = store_log_find(txn, text_view(log->origin), &row);
     if (st == STATUS_NOT_FOUND) {
@@ -45,8 +44,8 @@ engine_own_log_open(struct network *n, struct store_txn *txn, struct own_log *lo
     /* Sign the head again after each start: it may not have been sent before a crash. */
     log->dirty = true;
     if (store_note_get(txn, log->id, STORE_NOTE_HEAD, &note_bytes) == STATUS_OK &&
-        note_bytes.count <= sizeof log->head && note_parse(note_bytes, &note) == STATUS_OK &&
-        checkpoint_parse(note.text, &head) == STATUS_OK && head.size <= row.size) {
+        note_bytes.count <= sizeof log->head &&
+        checkpoint_peek(note_bytes, &head) == STATUS_OK && head.size <= row.size) {
         memcpy(log->head, note_bytes.bytes, note_bytes.count);
         log->head_count = note_bytes.count;
         log->has_head = true;

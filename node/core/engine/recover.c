@@ -38,11 +38,10 @@ read_head(struct store_txn *txn, const struct own_log *log, enum store_note kind
           struct head_field *out)
 {
     struct view bytes;
-    struct note note;
     struct checkpoint c;
     hr__head__init(&out->message);
     if (store_note_get(txn, log->id, kind, &bytes) != STATUS_OK ||
-        note_parse(bytes, &note) != STATUS_OK || checkpoint_parse(note.text, &c) != STATUS_OK) {
+        checkpoint_peek(bytes, &c) != STATUS_OK) {
         return false;
     }
     out->root = c.root;

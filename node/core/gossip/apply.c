@@ -142,14 +142,10 @@ apply_cosigned(struct store_txn *t, const struct gossip_action *a)
 {
     struct store_log log;
     struct checkpoint c;
-    struct note note;
     struct hash root;
     enum status st = store_log_find(t, a->origin, &log);
     if (st == STATUS_OK) {
-        st = note_parse(a->note, &note);
-    }
-    if (st == STATUS_OK) {
-        st = checkpoint_parse(note.text, &c);
+        st = checkpoint_peek(a->note, &c);
     }
     if (st == STATUS_OK && c.size > log.size) {
         return STATUS_GAP;

@@ -61,18 +61,15 @@ static void
 fork_keep(struct step *s, struct glog *log, struct view ours, struct view theirs,
           const struct sync_fork *at, bool sure)
 {
-    struct forkproof_nodes *nodes = xcalloc(1, sizeof *nodes);
-    struct forkproof *p = xcalloc(1, sizeof *p);
     uint8_t *bytes = gossip_update_take(s->u, FORKPROOF_BYTES_MAX);
-    struct note note;
     struct checkpoint a, b;
     size_t count = 0;
     bool proven = false;
-    if (note_parse(ours, &note) != STATUS_OK || checkpoint_parse(note.text, &a) != STATUS_OK ||
-        note_parse(theirs, &note) != STATUS_OK ||
-        checkpoint_parse(note.text, &b) != STATUS_OK) {
-        goto cleanup;
+    if (checkpoint_peek(ours, &a) != STATUS_OK || checkpoint_peek(theirs, &b) != STATUS_OK) {
+        return;
     }
+    struct forkproof_nodes *nodes = xcalloc(1, sizeof *nodes);
+    struct forkproof *p = xcalloc(1, sizeof *p);
     bool have = a.size != b.size && fork_nodes(s, log, &a, &b, at, nodes);
     enum status st = forkproof_encode(ours, theirs, have ? nodes : NULL, bytes, &count);
     if (st == STATUS_OK && (st = forkproof_read((struct view){bytes, count}, p)) == STATUS_OK) {
@@ -84,7 +81,6 @@ fork_keep(struct step *s, struct glog *log, struct view ours, struct view theirs
         bytes_set(&log->fork_theirs, theirs);
         bytes_set(&log->fork_proof, (struct view){bytes, count});
     }
-cleanup:
     free(nodes);
     free(p);
 }

@@ -97,10 +97,8 @@ head_forked(struct step *s, struct gpeer *p, struct glog *log, struct view bytes
 static bool
 peek(struct view bytes, const struct glog *log, uint64_t *size, struct hash *root)
 {
-    struct note note;
     struct checkpoint c;
-    if (note_parse(bytes, &note) != STATUS_OK || checkpoint_parse(note.text, &c) != STATUS_OK ||
-        !text_is(c.origin, log->origin)) {
+    if (checkpoint_peek(bytes, &c) != STATUS_OK || !text_is(c.origin, log->origin)) {
         return false;
     }
     *size = c.size;

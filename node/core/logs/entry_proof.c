@@ -7,14 +7,6 @@
 #include "proto/pbcheck.h"
 #include "proto/wire.pb-c.h"
 
-static bool
-read_head(struct view bytes, struct checkpoint *head)
-{
-    struct note note;
-    return note_parse(bytes, &note) == STATUS_OK &&
-           checkpoint_parse(note.text, head) == STATUS_OK;
-}
-
 static enum status
 find_head(struct store_txn *txn, uint32_t log, uint64_t leaf, bool plain, struct view *note,
           struct checkpoint *head)
@@ -25,7 +17,7 @@ find_head(struct store_txn *txn, uint32_t log, uint64_t leaf, bool plain, struct
         if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
             return st;
         }
-        if (st == STATUS_OK && read_head(*note, head) && head->size > leaf) {
+        if (st == STATUS_OK && checkpoint_peek(*note, head) == STATUS_OK && head->size > leaf) {
             return STATUS_OK;
         }
     }
@@ -98,7 +90,7 @@ proven_read(struct view bytes, struct view before, struct pb_arena *memory, stru
     out->leaf = m->leaf;
     out->entry = view_of(&m->entry);
     out->note = m->note.len == 0 ? before : view_of(&m->note);
-    if (!read_head(out->note, &out->head)) {
+    if (checkpoint_peek(out->note, &out->head) != STATUS_OK) {
         return STATUS_MALFORMED;
     }
     tree_leaf_hash(out->entry.bytes, out->entry.count, &leaf);

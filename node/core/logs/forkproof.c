@@ -5,12 +5,10 @@
 static enum status
 read_head(struct view bytes, struct checkpoint *out)
 {
-    struct note note;
     if (bytes.count > FORKPROOF_NOTE_BYTES_MAX) {
         return STATUS_TOO_BIG;
     }
-    enum status st = note_parse(bytes, &note);
-    return st == STATUS_OK ? checkpoint_parse(note.text, out) : st;
+    return checkpoint_peek(bytes, out);
 }
 
 /* Let the byte strings of `list` point to the hashes. */

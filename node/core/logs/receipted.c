@@ -11,11 +11,8 @@
 static uint64_t
 size_of(struct view bytes)
 {
-    struct note note;
     struct checkpoint head;
-    bool good = note_parse(bytes, &note) == STATUS_OK &&
-                checkpoint_parse(note.text, &head) == STATUS_OK;
-    return good ? head.size : 0;
+    return checkpoint_peek(bytes, &head) == STATUS_OK ? head.size : 0;
 }
 
 enum status
@@ -59,13 +56,11 @@ has_room(struct store_txn *txn, const struct origin *o, bool *room)
 enum status
 receipted_keep(struct store_txn *txn, struct view bytes)
 {
-    struct note note;
     struct checkpoint head;
     struct origin o;
     struct view kept;
     bool room = true;
-    if (note_parse(bytes, &note) != STATUS_OK ||
-        checkpoint_parse(note.text, &head) != STATUS_OK ||
+    if (checkpoint_peek(bytes, &head) != STATUS_OK ||
         origin_parse(head.origin, &o) != STATUS_OK || o.log != ORIGIN_EXCH) {
         return STATUS_MALFORMED;
     }

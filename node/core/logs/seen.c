@@ -25,7 +25,6 @@ read_head(struct store_txn *txn, const char *network, const struct store_log *lo
           struct seen_head *out, bool *grew)
 {
     struct view bytes;
-    struct note note;
     struct checkpoint c;
     uint64_t named = 0;
     *grew = false;
@@ -36,8 +35,7 @@ read_head(struct store_txn *txn, const char *network, const struct store_log *lo
     st = st == STATUS_OK
              ? store_kv_get_u64(txn, SPACE_SEEN, text_view(network), log->origin, &named)
              : st;
-    if (st != STATUS_OK || note_parse(bytes, &note) != STATUS_OK ||
-        checkpoint_parse(note.text, &c) != STATUS_OK || c.size <= named) {
+    if (st != STATUS_OK || checkpoint_peek(bytes, &c) != STATUS_OK || c.size <= named) {
         return st;
     }
     *grew = true;
