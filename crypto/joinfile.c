@@ -48,16 +48,12 @@ static enum status
 vet_title(struct view title)
 {
     const struct view trimmed = text_trim(title);
-    uint32_t point;
 
     if (title.count > JOINFILE_NAME_BYTES_MAX) {
         return STATUS_TOO_BIG;
     }
-    for (size_t at = 0, n; at < title.count; at += n) {
-        n = text_next(title, at, &point);
-        if (n == 0 || !text_is_printable(point)) {
-            return STATUS_MALFORMED;
-        }
+    if (!text_all_printable(title)) {
+        return STATUS_MALFORMED;
     }
     return trimmed.count == title.count ? STATUS_OK : STATUS_MALFORMED;
 }

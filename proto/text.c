@@ -121,6 +121,19 @@ text_is_printable(uint32_t p)
              (p >= 0x2066 && p <= 0x2069) || p == 0x061C || p == 0xFEFF);
 }
 
+bool
+text_all_printable(struct view v)
+{
+    for (size_t at = 0, n; at < v.count; at += n) {
+        uint32_t point;
+        n = text_next(v, at, &point);
+        if (n == 0 || !text_is_printable(point)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static size_t
 show_code(char out[10], uint32_t value, bool is_point)
 {

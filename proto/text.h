@@ -28,6 +28,8 @@ bool text_is_ascii(struct view v);
 /* Return whether `point` may be shown to a person: no control character, no surrogate, no
  * noncharacter, no character that changes the direction of text. */
 bool text_is_printable(uint32_t point);
+/* Return whether `v` is UTF-8 of printable characters only. */
+bool text_all_printable(struct view v);
 
 /* Copy `v` to `out` (capacity `cap` > 0, always ends with a zero byte), each
  * unprintable character or wrong byte as <U+200E> or <FF>.  Line breaks and

@@ -107,13 +107,8 @@ printable(struct vet *v, const char *field, const char *value, size_t bytes_max,
     if (needed && t.count == 0) {
         return bad(v, field, NULL, _("is empty"));
     }
-    for (size_t at = 0; at < t.count;) {
-        uint32_t point;
-        size_t n = text_next(t, at, &point);
-        if (n == 0 || !text_is_printable(point)) {
-            return bad(v, field, value, _("has a character that cannot be shown"));
-        }
-        at += n;
+    if (!text_all_printable(t)) {
+        return bad(v, field, value, _("has a character that cannot be shown"));
     }
     return true;
 }

@@ -119,13 +119,8 @@ check_values(struct cli *cli, const struct init *in,
                          in->institution, INSTITUTION_CHARS_MAX);
     }
     struct view name = text_view(in->name);
-    for (size_t at = 0; at < name.count;) {
-        uint32_t point;
-        size_t n = text_next(name, at, &point);
-        if (n == 0 || !text_is_printable(point)) {
-            return cli_error(cli, CLI_TROUBLE, "the name has a character that cannot be shown");
-        }
-        at += n;
+    if (!text_all_printable(name)) {
+        return cli_error(cli, CLI_TROUBLE, "the name has a character that cannot be shown");
     }
     return name.count > 0 && name.count <= JOINFILE_NAME_BYTES_MAX
                ? CLI_YES
