@@ -226,7 +226,8 @@ size_t charter_member_count(const struct charter *c);
 const Hr__MemberRow *charter_member_at(const struct charter *c, size_t i);
 /* Where charter_member_at has this institution; charter_member_count if it has no row. */
 size_t charter_member_place(const struct charter *c, const char *institution);
-/* The row of an institution by its code in lower case; NULL if it was never a member. */
+/* The row of an institution by its code in lower case; NULL if it was never a member, or if
+ * `c` is NULL. */
 const Hr__MemberRow *charter_member(const struct charter *c, const char *institution);
 /* Whether the institution is a member at `at_s`: false after it has left. */
 bool charter_is_member(const Hr__MemberRow *m, int64_t at_s);

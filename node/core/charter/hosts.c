@@ -44,7 +44,7 @@ charter_ever_hosts(const struct charter *c, const char *node, const char *member
     if (strcmp(node, member) == 0) {
         return true;
     }
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, member);
+    const Hr__MemberRow *m = charter_member(c, member);
     return m != NULL && names_host(m, node);
 }
 
@@ -54,7 +54,7 @@ charter_hosts_at(const struct charter *c, const char *node, const char *member, 
     if (strcmp(node, member) == 0) {
         return true;
     }
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, member);
+    const Hr__MemberRow *m = charter_member(c, member);
     return m != NULL && charter_is_member(m, at_s) &&
            strcmp(charter_node_at(m, at_s), node) == 0;
 }
@@ -65,7 +65,7 @@ charter_hosts_day(const struct charter *c, const char *node, const char *member,
     if (strcmp(node, member) == 0) {
         return true;
     }
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, member);
+    const Hr__MemberRow *m = charter_member(c, member);
     return m != NULL && day >= 0 && strcmp(charter_node_at(m, day * 86400), node) == 0;
 }
 
@@ -85,7 +85,7 @@ const char *
 charter_other_hosts(const struct charter *c, const char *node, const char *member,
                     char out[OTHER_HOSTS_CHARS])
 {
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, member);
+    const Hr__MemberRow *m = charter_member(c, member);
     out[0] = '\0';
     for (size_t i = 0; m != NULL && i < m->n_hosts + !charter_is_hosted(m); i++) {
         const char *code = i < m->n_hosts ? m->hosts[i]->institution : m->institution;

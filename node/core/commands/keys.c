@@ -55,7 +55,7 @@ show_network(struct cli *cli, const struct config *c, const char *network,
         return cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, status_text(STATUS_LOST));
     }
     (void)!beside_charter(cli, network, &charter);
-    const Hr__MemberRow *row = charter == NULL ? NULL : charter_member(charter, c->institution);
+    const Hr__MemberRow *row = charter_member(charter, c->institution);
     keychoice_make(row, all, seeds->count, now_s, &choice);
     for (size_t i = 0; i < seeds->count; i++) {
         char b64[BASE64_CHARS(KEY_BYTES) + 1] = "", since[64], file[16];

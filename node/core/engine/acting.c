@@ -33,8 +33,7 @@ bool
 acting_has_left(const struct engine *e, const char *member)
 {
     for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        const Hr__MemberRow *row =
-            n->charter == NULL ? NULL : charter_member(n->charter, member);
+        const Hr__MemberRow *row = charter_member(n->charter, member);
         if (row != NULL && charter_is_member(row, engine_now_ms() / 1000)) {
             return false;
         }
@@ -162,8 +161,7 @@ acting_members_json(const struct engine *e)
     json_t *list = json_pack("[{s:s,s:s,s:[]}]", "institution", e->institution, "name",
                              e->config->name, "networks");
     for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        const Hr__MemberRow *row =
-            n->charter == NULL ? NULL : charter_member(n->charter, e->institution);
+        const Hr__MemberRow *row = charter_member(n->charter, e->institution);
         if (row != NULL) {
             (void)json_array_append_new(json_object_get(json_array_get(list, 0), "networks"),
                                         json_string(n->name));

@@ -14,6 +14,7 @@
 #include "node/core/engine/clock.h"
 #include "node/core/engine/departure.h"
 #include "node/core/engine/engine.h"
+#include "node/core/engine/replication_warnings.h"
 #include "node/core/engine/warnings.h"
 #include "node/core/gossip/catch_up.h"
 #include "proto/text.h"
@@ -102,8 +103,7 @@ clock_alarm(const struct network *n, json_t *o)
 static void
 stale_alarms(const struct network *n, int64_t now_s, json_t *o)
 {
-    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
-    bool authority = us != NULL && charter_has_role(us, "authority");
+    bool authority = network_is_authority(n);
     for (unsigned k = 0; k < CHARTER_KIND_COUNT; k++) {
         const struct charter_document *d = charter_document(n->charter, (enum charter_kind)k);
         char when[CHARTER_TIME_CHARS], text[CHARTER_DUE_CHARS], command[64];
@@ -144,11 +144,9 @@ stale_alarms(const struct network *n, int64_t now_s, json_t *o)
 static void
 key_age_alarm(const struct network *n, int64_t now_s, json_t *o)
 {
-    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
     const Hr__NetworkEpoch *const *epochs;
     const size_t count = charter_epochs(n->charter, &epochs);
-    if (us == NULL || !charter_has_role(us, "authority") || count == 0 ||
-        epochs[count - 1]->from == 0) {
+    if (!network_is_authority(n) || count == 0 || epochs[count - 1]->from == 0) {
         return;
     }
     enum { KEYS_SCARCE = 48 };
@@ -292,7 +290,7 @@ bool
 engine_is_no_hospital(const struct network *n, char text[ENGINE_OUTSIDE_CHARS])
 {
     const char *us = n->engine->institution;
-    const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, us);
+    const Hr__MemberRow *m = charter_member(n->charter, us);
     if (m == NULL || charter_may(m, RIGHT_RESULTS)) {
         return false;
     }

@@ -43,8 +43,7 @@ watch_of(const struct engine *e)
 static const Hr__MemberRow *
 member_of(const struct clock_reading *r)
 {
-    const struct charter *c = r->network->charter;
-    return c == NULL ? NULL : charter_member(c, r->institution);
+    return charter_member(r->network->charter, r->institution);
 }
 
 /* The true time is not before the newest charter document. */

@@ -157,8 +157,7 @@ engine_dial(struct network *n, const char *institution)
     if (net_is_dialling(n->engine->net, n->name, institution)) {
         return; /* while a member hangs, look-ups would open ever more connections to it */
     }
-    const Hr__MemberRow *m =
-        n->charter == NULL ? NULL : charter_member(n->charter, institution);
+    const Hr__MemberRow *m = charter_member(n->charter, institution);
     const Hr__PublicKeys *keys = m == NULL ? NULL : charter_keys_at(m, engine_now_ms() / 1000);
     if (keys == NULL || keys->session.len != KEY_BYTES) {
         return;

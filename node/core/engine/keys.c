@@ -104,8 +104,7 @@ static void
 choose(struct network *n)
 {
     struct network_public all[SEEDS_MAX];
-    const Hr__MemberRow *row =
-        n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
+    const Hr__MemberRow *row = charter_member(n->charter, n->engine->institution);
     for (size_t i = 0; i < n->generation_count; i++) {
         keys_public(&n->generations[i], &all[i]);
     }

@@ -16,8 +16,7 @@ extern const struct part engine_lost_keys_part;
 static bool
 newest_keys_are_retired(const struct network *n)
 {
-    const Hr__MemberRow *us =
-        n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
+    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
     const uint8_t *newest = n->generations[n->generation_count - 1].log.public_key;
     for (size_t i = 0; us != NULL && i + 1 < us->n_keys; i++) {
         if (memcmp(us->keys[i]->log.data, newest, KEY_BYTES) == 0) {

@@ -200,8 +200,7 @@ engine_heard(struct network *n, struct store_txn *txn, const int64_t **out)
 struct coverage
 engine_coverage(struct network *n, struct store_txn *txn, const char *institution)
 {
-    const Hr__MemberRow *row =
-        n->charter == NULL ? NULL : charter_member(n->charter, institution);
+    const Hr__MemberRow *row = charter_member(n->charter, institution);
     const int64_t *heard_s;
     if (row == NULL || engine_heard(n, txn, &heard_s) != STATUS_OK) {
         return (struct coverage){.late = true};

@@ -76,7 +76,7 @@ progress_call(struct rpc *r, struct store_txn *txn)
     /* Coverage cannot tell a member's route before the first drive has come. */
     by_drive |= !network_is_online(n) && n->heard.us.session_s == 0;
     find_results(n, txn, &has_published, &is_used);
-    const Hr__MemberRow *own = c == NULL ? NULL : charter_member(c, n->engine->institution);
+    const Hr__MemberRow *own = charter_member(c, n->engine->institution);
     const bool is_hospital = own == NULL || charter_is_hospital(own);
     return rpc_answer(
         r, json_pack("{s:b,s:b,s:b,s:b,s:b,s:b,s:b}", "by_drive", by_drive, "has_charter",

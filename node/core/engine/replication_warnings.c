@@ -33,8 +33,7 @@ network_is_online(const struct network *n)
 bool
 network_is_authority(const struct network *n)
 {
-    const Hr__MemberRow *us =
-        n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
+    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
     return us != NULL && charter_has_role(us, "authority");
 }
 

@@ -37,8 +37,7 @@ write_seen(struct store_txn *txn, void *ctx)
 static bool
 dates_heads(const struct network *n)
 {
-    const Hr__MemberRow *us =
-        n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
+    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
     return us != NULL && (charter_has_role(us, "witness") || charter_has_role(us, "auditor"));
 }
 

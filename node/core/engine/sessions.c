@@ -119,8 +119,7 @@ sends_too_much(struct network *n, const struct net_event *ev)
 static bool
 may_send(struct network *n, const struct net_event *ev)
 {
-    const Hr__MemberRow *m =
-        n->charter == NULL ? NULL : charter_member(n->charter, ev->institution);
+    const Hr__MemberRow *m = charter_member(n->charter, ev->institution);
     if ((ev->frame.kind & FRAME_ANSWER) != 0 ||
         charter_may_send(m, ev->frame.kind, engine_now_ms() / 1000)) {
         return true;

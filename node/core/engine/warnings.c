@@ -51,6 +51,6 @@ warning_unreadable(json_t *status, const char *what)
 const char *
 warning_member_name(const struct charter *c, const char *institution)
 {
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, institution);
+    const Hr__MemberRow *m = charter_member(c, institution);
     return m == NULL || m->name[0] == '\0' ? institution : m->name;
 }

@@ -12,7 +12,7 @@
 static bool
 named(const struct charter *c, const struct origin *o, struct view origin)
 {
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, o->institution);
+    const Hr__MemberRow *m = charter_member(c, o->institution);
     for (size_t i = 0; m != NULL && i < m->n_linked; i++) {
         if (strlen(m->linked[i]) == origin.count &&
             memcmp(m->linked[i], origin.bytes, origin.count) == 0) {

@@ -71,8 +71,7 @@ static bool
 publishes(const struct network *n)
 {
     struct charter_settings settings;
-    const Hr__MemberRow *us =
-        n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
+    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
     if (us == NULL || n->gossip == NULL || !charter_has_role(us, "hospital") ||
         !charter_is_member(us, engine_now_ms() / 1000) ||
         !gossip_may_sign(n->gossip, text_view(n->pub.origin))) {

@@ -164,8 +164,7 @@ static enum status
 remind_member(const struct network *n, const char *institution, json_t *list)
 {
     const struct mark_issuer_state issuer = issuer_of(n, institution);
-    const Hr__MemberRow *m =
-        n->charter == NULL ? NULL : charter_member(n->charter, institution);
+    const Hr__MemberRow *m = charter_member(n->charter, institution);
     if (m == NULL || !charter_is_member(m, issuer.now_s)) {
         return STATUS_OK;
     }
@@ -211,7 +210,7 @@ answer_standing(struct engine *e, const struct call *call, struct call_sink *sin
     for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
         const struct mark_issuer_state issuer =
             issuer_of(n, acting_institution(n, acting_member(call)));
-        if (n->charter != NULL && charter_member(n->charter, issuer.institution) != NULL) {
+        if (charter_member(n->charter, issuer.institution) != NULL) {
             THEN(st, read_performed(n, &issuer, &published));
             THEN(st, backlog != NULL ? remind_of_backlog(&issuer, backlog, list)
                                      : remind_member(n, issuer.institution, list));
