@@ -390,9 +390,7 @@ note_set(void *context, const struct shelf_place *place, size_t which)
     struct search *s = context;
     size_t before = 0;
     for (size_t i = 0; i < s->count; i++) {
-        const char *origin = s->at[i].origin;
-        before += strlen(origin) == place->origin.count &&
-                  memcmp(origin, place->origin.bytes, place->origin.count) == 0;
+        before += text_is(place->origin, s->at[i].origin);
     }
     if (before >= DIGEST_HITS_MAX) {
         s->left_out++;

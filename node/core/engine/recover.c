@@ -284,8 +284,7 @@ write_missing(struct store_txn *txn, void *ctx)
     memset(&before, 0, sizeof before);
     memcpy(before.origin, j->origin, sizeof before.origin);
     enum status st = store_kv_get(txn, SPACE_HOME, text_view(n->name), name_before, &named);
-    if (st != STATUS_OK || named.count != strlen(j->origin) ||
-        memcmp(named.bytes, j->origin, named.count) != 0) {
+    if (st != STATUS_OK || !text_is(named, j->origin)) {
         /* It is a log before the previous one. */
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }

@@ -119,8 +119,7 @@ check_one(struct step *s, struct glog *log, struct view bytes, struct view set, 
                           log->origin, (unsigned long long)p.leaf);
         return STATUS_FORK; /* whoever gave it is not to blame */
     }
-    if (p.note.count == signed_note->count &&
-        memcmp(p.note.bytes, signed_note->bytes, p.note.count) == 0) {
+    if (view_equal(p.note, *signed_note)) {
         return STATUS_OK;
     }
     *signed_note = p.note;

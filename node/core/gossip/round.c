@@ -447,8 +447,7 @@ claim_add(struct step *s, struct gpeer *p, const struct frontier_line *line)
     if (p->claim_count > 0) {
         /* skip a second line of the same log: its lines follow each other */
         const struct gclaim *last = &p->claims[p->claim_first + p->claim_count - 1];
-        if (strlen(last->name) == line->name.count &&
-            memcmp(last->name, line->name.bytes, line->name.count) == 0) {
+        if (text_is(line->name, last->name)) {
             return;
         }
     }

@@ -188,6 +188,13 @@ witness_open(struct view bytes, struct view origin, const struct witness_keys *k
     return STATUS_OK;
 }
 
+/* Whether name and key id of the line are those of this key. */
+static bool
+line_is_by(const struct note_signature *line, const struct note_key *key)
+{
+    return line->id == key->id && text_is(line->name, key->name);
+}
+
 enum status
 witness_recall(struct view bytes, struct view origin, const struct witness_keys *keys,
                int64_t now_s, struct witness_head *out)
@@ -208,10 +215,8 @@ witness_recall(struct view bytes, struct view origin, const struct witness_keys 
     for (size_t i = 0; i < note.signature_count; i++) {
         const struct note_signature *line = &note.signatures[i];
         for (size_t k = keys->log_count; k < keys->count; k++) {
-            if (line->id == keys->keys[k].id &&
-                line->payload_count == COSIGNATURE_PAYLOAD_BYTES &&
-                strlen(keys->keys[k].name) == line->name.count &&
-                memcmp(keys->keys[k].name, line->name.bytes, line->name.count) == 0) {
+            if (line_is_by(line, &keys->keys[k]) &&
+                line->payload_count == COSIGNATURE_PAYLOAD_BYTES) {
                 head.present |= UINT32_C(1) << keys->witness[k];
                 (void)count_witness(keys, k, (int64_t)get_be64(line->payload), now_s, &head);
             }
@@ -258,14 +263,6 @@ witness_same_text(struct view a, struct view b)
     struct note x, y;
     return note_parse(a, &x) == STATUS_OK && note_parse(b, &y) == STATUS_OK &&
            view_equal(x.text, y.text);
-}
-
-/* Whether name and key id of the line are those of this key. */
-static bool
-line_is_by(const struct note_signature *line, const struct note_key *key)
-{
-    return line->id == key->id && strlen(key->name) == line->name.count &&
-           memcmp(key->name, line->name.bytes, line->name.count) == 0;
 }
 
 static bool

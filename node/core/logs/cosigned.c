@@ -6,6 +6,7 @@
 #include "crypto/tlog/checkpoint.h"
 #include "crypto/tlog/cosignature.h"
 #include "proto/bigend.h"
+#include "proto/text.h"
 #include "store/log.h"
 
 size_t
@@ -37,8 +38,7 @@ cosigned_at(struct view bytes, const char *network, const char *witness)
     }
     for (size_t i = 0; i < note.signature_count; i++) {
         const struct note_signature *s = &note.signatures[i];
-        if (s->payload_count == COSIGNATURE_PAYLOAD_BYTES && s->name.count == (size_t)count &&
-            memcmp(s->name.bytes, name, (size_t)count) == 0) {
+        if (s->payload_count == COSIGNATURE_PAYLOAD_BYTES && text_is(s->name, name)) {
             int64_t time_s = (int64_t)get_be64(s->payload);
             at_s = time_s > at_s ? time_s : at_s;
         }

@@ -55,9 +55,7 @@ proven_write(struct store_txn *txn, uint32_t log, uint64_t leaf, bool plain, str
     Hr__Proven m = HR__PROVEN__INIT;
     m.leaf = leaf;
     m.entry = bytes_of(entry);
-    m.note = note->count == before.count && memcmp(note->bytes, before.bytes, before.count) == 0
-                 ? m.note
-                 : bytes_of(*note);
+    m.note = view_equal(*note, before) ? m.note : bytes_of(*note);
     m.path = hashes;
     m.n_path = path_count;
     return pb_pack(&m.base, out, max, count);

@@ -14,8 +14,7 @@ named(const struct charter *c, const struct origin *o, struct view origin)
 {
     const Hr__MemberRow *m = charter_member(c, o->institution);
     for (size_t i = 0; m != NULL && i < m->n_linked; i++) {
-        if (strlen(m->linked[i]) == origin.count &&
-            memcmp(m->linked[i], origin.bytes, origin.count) == 0) {
+        if (text_is(origin, m->linked[i])) {
             return true;
         }
     }
