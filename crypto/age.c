@@ -6,6 +6,7 @@
 
 #include "crypto/base64.h"
 #include "crypto/blake2b.h"
+#include "proto/bigend.h"
 #include "proto/text.h"
 
 enum {
@@ -91,9 +92,7 @@ static void
 draw(const uint8_t random[KEY_BYTES], uint64_t index, uint8_t out[KEY_BYTES])
 {
     uint8_t number[8];
-    for (size_t i = 0; i < sizeof number; i++) {
-        number[i] = (uint8_t)(index >> (56 - 8 * i));
-    }
+    put_be64(number, index);
     const struct view part = {number, sizeof number};
     blake2b_parts(random, &part, 1, out, KEY_BYTES);
 }
@@ -407,9 +406,7 @@ static void
 chunk_nonce(uint64_t index, bool last, uint8_t out[sizeof no_nonce])
 {
     memset(out, 0, sizeof no_nonce);
-    for (size_t i = 0; i < 8; i++) {
-        out[sizeof no_nonce - 2 - i] = (uint8_t)(index >> 8 * i);
-    }
+    put_be64(out + sizeof no_nonce - 9, index);
     out[sizeof no_nonce - 1] = last;
 }
 

@@ -4,6 +4,7 @@
 
 #include "crypto/line.h"
 #include "crypto/tlog/checkpoint.h"
+#include "proto/bigend.h"
 
 #define PREFIX "cosignature/v1\ntime "
 
@@ -44,9 +45,7 @@ cosignature_line(const struct note_signer *signer, struct view text, int64_t tim
     if (signer->key.type != NOTE_KEY_COSIGNATURE) {
         return STATUS_BAD_KEY;
     }
-    for (unsigned i = 0; i < 8; i++) {
-        payload[i] = (uint8_t)((uint64_t)time_s >> (56 - 8 * i));
-    }
+    put_be64(payload, (uint64_t)time_s);
     signed_bytes.count = write_message(text, (uint64_t)time_s, message);
     st = note_ed25519_sign(signer, signed_bytes, payload + 8);
     if (st != STATUS_OK) {
@@ -62,7 +61,6 @@ cosignature_check(const struct note_key *key, struct view text, struct view payl
 {
     uint8_t message[SIGNED_BYTES_MAX];
     struct view signed_bytes = {message, 0};
-    uint64_t time = 0;
 
     if (key->type != NOTE_KEY_COSIGNATURE) {
         return STATUS_BAD_KEY;
@@ -70,9 +68,7 @@ cosignature_check(const struct note_key *key, struct view text, struct view payl
     if (payload.count != COSIGNATURE_PAYLOAD_BYTES) {
         return STATUS_MALFORMED;
     }
-    for (unsigned i = 0; i < 8; i++) {
-        time = time << 8 | payload.bytes[i];
-    }
+    const uint64_t time = get_be64(payload.bytes);
     if (time > INT64_MAX) {
         return STATUS_MALFORMED;
     }

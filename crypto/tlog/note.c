@@ -6,6 +6,7 @@
 #include "crypto/base64.h"
 #include "crypto/line.h"
 #include "crypto/tlog/cosignature.h"
+#include "proto/bigend.h"
 #include "proto/text.h"
 
 /* U+2014 SP: how each signature line starts. */
@@ -39,8 +40,7 @@ parse_line(struct view line, struct note_signature *out)
         count <= NOTE_KEY_ID_BYTES) {
         return STATUS_MALFORMED;
     }
-    s.id = (uint32_t)decoded[0] << 24 | (uint32_t)decoded[1] << 16 | (uint32_t)decoded[2] << 8 |
-           (uint32_t)decoded[3];
+    s.id = get_be32(decoded);
     s.payload_count = count - NOTE_KEY_ID_BYTES;
     memcpy(s.payload, decoded + NOTE_KEY_ID_BYTES,
            s.payload_count < sizeof s.payload ? s.payload_count : sizeof s.payload);
@@ -278,9 +278,7 @@ note_line_write(const struct note_key *key, struct view payload, uint8_t *out, s
     size_t chars;
 
     assert(payload.count > 0 && payload.count <= NOTE_PAYLOAD_BYTES);
-    for (unsigned i = 0; i < NOTE_KEY_ID_BYTES; i++) {
-        raw[i] = (uint8_t)(key->id >> (24 - 8 * i));
-    }
+    put_be32(raw, key->id);
     memcpy(raw + NOTE_KEY_ID_BYTES, payload.bytes, payload.count);
     chars = base64_encode((struct view){raw, NOTE_KEY_ID_BYTES + payload.count}, base64);
     put(&w, (struct view){DASH, sizeof DASH});

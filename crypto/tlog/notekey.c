@@ -10,6 +10,7 @@
 #include "crypto/keys.h"
 #include "crypto/line.h"
 #include "crypto/sha256.h"
+#include "proto/bigend.h"
 
 _Static_assert(KEY_BYTES == crypto_sign_PUBLICKEYBYTES, "Ed25519 public key");
 _Static_assert(SIGNATURE_BYTES == crypto_sign_BYTES, "Ed25519 signature");
@@ -46,8 +47,7 @@ note_key_id(struct view name, uint8_t type, struct view public_key)
     struct hash hash;
 
     sha256_3(name, (struct view){middle, sizeof middle}, public_key, &hash);
-    return (uint32_t)hash.bytes[0] << 24 | (uint32_t)hash.bytes[1] << 16 |
-           (uint32_t)hash.bytes[2] << 8 | (uint32_t)hash.bytes[3];
+    return get_be32(hash.bytes);
 }
 
 enum status

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "crypto/line.h"
+#include "proto/bigend.h"
 #include "proto/text.h"
 
 enum {
@@ -235,8 +236,7 @@ tile_bundle_add(struct view entry, uint8_t *out, size_t max, size_t *used)
     if (entry.count > UINT16_MAX || entry.count + BUNDLE_LENGTH_BYTES > max - *used) {
         return STATUS_TOO_BIG;
     }
-    out[*used] = (uint8_t)(entry.count >> 8);
-    out[*used + 1] = (uint8_t)(entry.count & 0xff);
+    put_be16(out + *used, (uint16_t)entry.count);
     if (entry.count > 0) {
         memcpy(out + *used + BUNDLE_LENGTH_BYTES, entry.bytes, entry.count);
     }
@@ -255,7 +255,7 @@ tile_bundle_next(struct view *rest, struct view *entry)
     if (rest->count < BUNDLE_LENGTH_BYTES) {
         return STATUS_MALFORMED;
     }
-    length = (size_t)rest->bytes[0] << 8 | rest->bytes[1];
+    length = get_be16(rest->bytes);
     if (rest->count - BUNDLE_LENGTH_BYTES < length) {
         return STATUS_MALFORMED;
     }
