@@ -134,24 +134,6 @@ text_all_printable(struct view v)
     return true;
 }
 
-static size_t
-show_code(char out[10], uint32_t value, bool is_point)
-{
-    static const char hex[] = "0123456789ABCDEF";
-    size_t n = 0;
-    out[n++] = '<';
-    if (is_point) {
-        out[n++] = 'U';
-        out[n++] = '+';
-    }
-    int digits = !is_point ? 2 : value > 0xFFFFF ? 6 : value > 0xFFFF ? 5 : 4;
-    while (digits-- > 0) {
-        out[n++] = hex[value >> (4 * digits) & 15];
-    }
-    out[n++] = '>';
-    return n;
-}
-
 size_t
 text_show(struct view v, char *out, size_t cap)
 {
@@ -163,13 +145,13 @@ text_show(struct view v, char *out, size_t cap)
         uint32_t point = 0;
         size_t n = text_next(v, at, &point), put = n;
         if (n == 0) {
-            put = show_code(code, v.bytes[at], false);
+            put = (size_t)snprintf(code, sizeof code, "<%02X>", (unsigned)v.bytes[at]);
             from = code;
             n = 1;
         } else if (point == '\n' || point == '\r' || point == '\t') {
             from = " ";
         } else if (!text_is_printable(point)) {
-            put = show_code(code, point, true);
+            put = (size_t)snprintf(code, sizeof code, "<U+%04X>", (unsigned)point);
             from = code;
         }
         if (put >= cap - used) {

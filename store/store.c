@@ -78,12 +78,10 @@ registry_remove(struct store *s)
 static char *
 path_join(const char *dir, const char *name)
 {
-    size_t a = strlen(dir), b = strlen(name);
-    char *path = xmalloc(a + 1 + b + 1);
+    const size_t bytes = strlen(dir) + 1 + strlen(name) + 1;
+    char *path = xmalloc(bytes);
 
-    memcpy(path, dir, a);
-    path[a] = '/';
-    memcpy(path + a + 1, name, b + 1);
+    snprintf(path, bytes, "%s/%s", dir, name);
     return path;
 }
 

@@ -1,7 +1,9 @@
 #include "crypto/tlog/notekey.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <string.h>
 
 #include <sodium.h>
@@ -16,8 +18,6 @@ _Static_assert(KEY_BYTES == crypto_sign_PUBLICKEYBYTES, "Ed25519 public key");
 _Static_assert(SIGNATURE_BYTES == crypto_sign_BYTES, "Ed25519 signature");
 _Static_assert(NOTE_SEED_BYTES == crypto_sign_SEEDBYTES, "Ed25519 seed");
 _Static_assert(NOTE_SECRET_BYTES == crypto_sign_SECRETKEYBYTES, "Ed25519 secret key");
-
-enum { ID_CHARS = 2 * NOTE_KEY_ID_BYTES };
 
 static bool
 is_signing_type(uint8_t type)
@@ -122,23 +122,15 @@ note_key_parse(struct view vkey, struct note_key *out)
 void
 note_key_encode(const struct note_key *key, char out[NOTE_VKEY_BYTES_MAX])
 {
-    static const char digits[] = "0123456789abcdef";
-    size_t used = strlen(key->name), chars;
     uint8_t raw[1 + KEY_BYTES];
     uint8_t base64[BASE64_CHARS(sizeof raw)];
 
-    assert(used <= KEY_NAME_CHARS_MAX);
-    memcpy(out, key->name, used);
-    out[used++] = '+';
-    for (unsigned i = 0; i < ID_CHARS; i++) {
-        out[used++] = digits[key->id >> (28 - 4 * i) & 0xf];
-    }
-    out[used++] = '+';
+    assert(strlen(key->name) <= KEY_NAME_CHARS_MAX);
     raw[0] = key->type;
     memcpy(raw + 1, key->public_key, KEY_BYTES);
-    chars = base64_encode((struct view){raw, sizeof raw}, base64);
-    memcpy(out + used, base64, chars);
-    out[used + chars] = '\0';
+    const size_t chars = base64_encode((struct view){raw, sizeof raw}, base64);
+    snprintf(out, NOTE_VKEY_BYTES_MAX, "%s+%08" PRIx32 "+%.*s", key->name, key->id, (int)chars,
+             (const char *)base64);
 }
 
 enum status

@@ -19,6 +19,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <sodium.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -45,9 +46,7 @@ enum {
 static void
 to_hex(const struct hash *hash, char out[HEX_CHARS + 1])
 {
-    for (size_t i = 0; i < HASH_BYTES; i++) {
-        (void)snprintf(out + 2 * i, 3, "%02x", hash->bytes[i]);
-    }
+    sodium_bin2hex(out, HEX_CHARS + 1, hash->bytes, HASH_BYTES);
 }
 
 /* What the file says of its place. */
