@@ -24,8 +24,6 @@ KEPT = {
     "tests ask for a state that the product is only told of": "session_is_up",
     "the fuzz target compares what pb_unpack may skip": "pb_is_canonical",
     "the fuzz target decodes without a child process": "workbook_decode",
-    "tests look at what the store holds":
-        "store_charter_leaf",
     "measurements call it without the rest": "engine_sign",
     "the build compiles the rules with it": "catalog_compile",
 }

@@ -236,32 +236,6 @@ store_charter_drop(struct store_txn *t, const struct store_charter_key *key)
 }
 
 enum status
-store_charter_leaf(struct store_txn *t, const struct store_charter_key *key, uint32_t number,
-                   struct hash *leaf)
-{
-    size_t at = number % LIST_ROWS * sizeof *leaf;
-    uint8_t k[CHARTER_KEY_BYTES_MAX];
-    struct view list;
-    uint32_t rows;
-    enum status st;
-
-    if ((st = store_charter_get(t, key, &list, &rows)) != STATUS_OK) {
-        return st;
-    }
-    if (number >= rows) {
-        return STATUS_NOT_FOUND;
-    }
-    st = row_get(t, DB_LISTS, list_key(k, key, number / LIST_ROWS), &list);
-    if (st == STATUS_NOT_FOUND || (st == STATUS_OK && list.count < at + sizeof *leaf)) {
-        return STATUS_CORRUPT;
-    }
-    if (st == STATUS_OK) {
-        memcpy(leaf, list.bytes + at, sizeof *leaf);
-    }
-    return st;
-}
-
-enum status
 store_charter_leaves(struct store_txn *t, const struct store_charter_key *key, uint32_t first,
                      struct hash *leaves, size_t *count)
 {
@@ -314,14 +288,10 @@ enum status
 store_charter_row(struct store_txn *t, const struct store_charter_key *key, uint32_t number,
                   struct view *row)
 {
-    struct hash leaf;
-    enum status st = store_charter_leaf(t, key, number, &leaf);
+    size_t count = 1;
 
-    if (st != STATUS_OK) {
-        return st;
-    }
-    st = store_charter_row_by_hash(t, &leaf, row);
-    return st == STATUS_NOT_FOUND ? STATUS_CORRUPT : st;
+    TRY(store_charter_rows(t, key, number, row, &count));
+    return count == 1 ? STATUS_OK : STATUS_NOT_FOUND;
 }
 
 enum status

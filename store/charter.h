@@ -65,10 +65,6 @@ MUST_USE enum status store_charter_row(struct store_txn *t, const struct store_c
 MUST_USE enum status store_charter_rows(struct store_txn *t,
                                         const struct store_charter_key *key, uint32_t first,
                                         struct view *rows, size_t *count);
-/* Get the leaf hash of row `number`: for proofs, and to ask only for changed rows. */
-MUST_USE enum status store_charter_leaf(struct store_txn *t,
-                                        const struct store_charter_key *key, uint32_t number,
-                                        struct hash *leaf);
 /* Get the leaf hashes from row `first` on.  *count is the most that are wanted, and on
  * return the number that was found. */
 MUST_USE enum status store_charter_leaves(struct store_txn *t,

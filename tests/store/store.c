@@ -262,7 +262,8 @@ test_charter_versions_are_kept_and_share_rows(void **state)
     got = 1;
     OK(store_charter_rows(t, &key, ROWS, rows, &got));
     assert_int_equal(got, 0);
-    OK(store_charter_leaf(t, &key, 0, &leaf));
+    got = 1;
+    OK(store_charter_leaves(t, &key, 0, &leaf, &got));
     tree_leaf_hash((const uint8_t *)"row 0", 5, &other);
     assert_memory_equal(&leaf, &other, sizeof leaf);
     OK(store_charter_row_by_hash(t, &leaf, &row));
