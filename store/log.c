@@ -21,12 +21,6 @@ enum {
 
 /* ---- the row of a log ---- */
 
-static void
-id_key(uint8_t key[4], uint32_t id)
-{
-    put_be32(key, id);
-}
-
 static enum status
 log_write(struct store_txn *t, const struct store_log *log)
 {
@@ -38,7 +32,7 @@ log_write(struct store_txn *t, const struct store_log *log)
     t->changes_log =
         t->changes_log || (t->s->options.counts != NULL && t->s->options.counts(log->origin));
     memcpy(origin, log->origin.bytes, log->origin.count);
-    id_key(key, log->id);
+    put_be32(key, log->id);
     put_be32(row, log->flags);
     put_be64(row + 4, log->size);
     memcpy(row + 12, log->root.bytes, HASH_BYTES);
@@ -56,7 +50,7 @@ store_log_get(struct store_txn *t, uint32_t id, struct store_log *out)
     struct view row;
     enum status st;
 
-    id_key(key, id);
+    put_be32(key, id);
     if ((st = row_get(t, DB_LOGS, view_of(key, sizeof key), &row)) != STATUS_OK) {
         return st;
     }
@@ -215,10 +209,6 @@ root_of(struct store_txn *t, uint32_t id, uint64_t size, struct hash *root)
 {
     struct tiles_reader reader = {.t = t, .log = id};
 
-    if (size == 0) {
-        tree_empty_root(root);
-        return STATUS_OK;
-    }
     return tree_root_at(size, tiles_read_node, &reader, root);
 }
 
@@ -367,7 +357,7 @@ drop_rows(struct store_txn *t, enum store_db db, uint32_t id)
     if (rc != 0) {
         return status_of_mdb(rc);
     }
-    id_key(first, id);
+    put_be32(first, id);
     k = mdb_val_of(view_of(first, sizeof first));
     for (rc = mdb_cursor_get(c, &k, &v, MDB_SET_RANGE);
          rc == 0 && k.mv_size > sizeof first && get_be32(k.mv_data) == id;
@@ -435,7 +425,7 @@ clear(struct store_txn *t, const struct store_log *log, struct view witnessed)
                   : store_note_put(t, next, STORE_NOTE_WITNESSED, witnessed)) != STATUS_OK) {
         return st;
     }
-    id_key(key, log->id);
+    put_be32(key, log->id);
     TRY(raw_drop(t, DB_LOGS, view_of(key, sizeof key)));
     tail_note_log(t, log->id, log->size, log->size, log->size);
     return STATUS_OK;
