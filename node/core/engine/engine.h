@@ -124,7 +124,7 @@ MUST_USE enum status engine_note_heard(struct network *n, struct store_txn *txn,
 
 /* At an unclean start: begin a new exch log in each network, because heads that this home
  * no longer knows may have been signed for the old one. */
-MUST_USE enum status engine_recover_start(struct engine *e, struct store_txn *txn);
+MUST_USE enum status engine_recover_start(struct engine *e);
 /* The same once the home is open, unless the witnesses have confirmed the old logs.  A command
  * without a daemon calls it before it first writes to an exch log; one that only reads leaves a
  * restored home unchanged. */

@@ -54,12 +54,7 @@ open_machines(struct engine *e, char why[HOME_IO_ERROR_CHARS])
         !gate.clean && e->daemon && !e->renewed ? net_time_ms() + ENGINE_ASKING_MS : 0;
     if (!gate.clean && e->daemon && e->renewed) {
         store_abort(txn);
-        st = store_begin_write(e->store, STORE_EXCHANGE, 65536, &txn);
-        if (st == STATUS_OK && (st = engine_recover_start(e, txn)) == STATUS_OK) {
-            st = store_commit(txn);
-        } else {
-            store_abort(txn);
-        }
+        st = engine_recover_start(e);
         st = st == STATUS_OK ? store_begin_read(e->store, &txn) : st;
         if (st != STATUS_OK) {
             return st;

@@ -106,9 +106,10 @@ begin_exch(struct network *n, struct store_txn *txn, uint64_t missing, struct ow
 }
 
 enum status
-engine_recover_start(struct engine *e, struct store_txn *txn)
+engine_recover_start(struct engine *e)
 {
-    enum status st = STATUS_OK;
+    struct store_txn *txn;
+    enum status st = store_begin_write(e->store, STORE_EXCHANGE, 65536, &txn);
     for (size_t i = 0; st == STATUS_OK && i < e->network_count; i++) {
         struct network *n = &e->networks[i];
         struct own_log next;
@@ -128,7 +129,11 @@ engine_recover_start(struct engine *e, struct store_txn *txn)
         }
     }
     e->renewed = st == STATUS_OK;
-    return st;
+    if (st != STATUS_OK) {
+        store_abort(txn);
+        return st;
+    }
+    return store_commit(txn);
 }
 
 /* The same while the daemon runs. */
@@ -160,20 +165,10 @@ tell_gossip(struct network *n, const char *origin)
 enum status
 engine_recover_now(struct engine *e)
 {
-    struct store_txn *txn;
     if (!e->unclean || e->renewed || e->confirmed || e->asking_until_ms != 0) {
         return STATUS_OK;
     }
-    enum status st = store_begin_write(e->store, STORE_EXCHANGE, 65536, &txn);
-    if (st != STATUS_OK) {
-        return st;
-    }
-    st = engine_recover_start(e, txn);
-    if (st == STATUS_OK) {
-        st = store_commit(txn);
-    } else {
-        store_abort(txn);
-    }
+    const enum status st = engine_recover_start(e);
     for (size_t i = 0; st == STATUS_OK && i < e->network_count; i++) {
         parts_changed_now(&e->networks[i], CHANGED_EXCH);
         tell_gossip(&e->networks[i], e->networks[i].exch.origin);
