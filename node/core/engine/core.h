@@ -264,6 +264,12 @@ __attribute__((format(printf, 2, 3))) void engine_say(struct engine *e, const ch
 /* Whether the budget allows another log line about this member (gossip.h). */
 bool engine_may_say(struct network *n, const char *institution);
 
+/* The context of a job that needs nothing but its network. */
+struct network_job {
+    struct job job;
+    struct network *network;
+};
+
 /* Queue a job.  `bytes` is roughly how much it writes: the engine checks for that much room
  * first.  The job and `ctx` must live until `done`. */
 void engine_write(struct engine *e, struct job *job, enum store_purpose purpose, uint64_t bytes,

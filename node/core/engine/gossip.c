@@ -275,7 +275,7 @@ struct fork_job {
     struct job job;
     struct network *network;
     size_t a_count, b_count;
-    uint8_t *a, *b;
+    uint8_t notes[]; /* one behind the other */
 };
 
 static enum status
@@ -285,20 +285,11 @@ write_fork(struct store_txn *txn, void *ctx)
     Hr__Fork f = HR__FORK__INIT;
     Hr__ExchEntry entry = HR__EXCH_ENTRY__INIT;
     f.at_ms = (uint64_t)engine_now_ms();
-    f.note_a = (ProtobufCBinaryData){j->a_count, j->a};
-    f.note_b = (ProtobufCBinaryData){j->b_count, j->b};
+    f.note_a = (ProtobufCBinaryData){j->a_count, j->notes};
+    f.note_b = (ProtobufCBinaryData){j->b_count, j->notes + j->a_count};
     entry.what_case = HR__EXCH_ENTRY__WHAT_FORK;
     entry.fork = &f;
     return engine_exch_log(j->network, txn, &entry, NULL);
-}
-
-static void
-fork_done(void *ctx, enum status st)
-{
-    struct fork_job *j = ctx;
-    (void)st;
-    free(j->a);
-    free(j);
 }
 
 static void
@@ -307,16 +298,11 @@ log_fork(struct network *n, const struct gossip_action *a)
     engine_say(n->engine,
                "%s: FORK: two heads of %.*s contradict each other; the log is frozen", n->name,
                (int)a->origin.count, (const char *)a->origin.bytes);
-    struct fork_job *j = xcalloc(1, sizeof *j);
-    uint8_t *copy = xmalloc(a->note.count + a->other.count + 1);
-    memcpy(copy, a->note.bytes, a->note.count);
-    memcpy(copy + a->note.count, a->other.bytes, a->other.count);
-    *j = (struct fork_job){.network = n,
-                           .a = copy,
-                           .a_count = a->note.count,
-                           .b = copy + a->note.count,
-                           .b_count = a->other.count};
-    engine_write(n->engine, &j->job, STORE_EXCHANGE, 4096, write_fork, fork_done, j);
+    struct fork_job *j = xcalloc(1, sizeof *j + a->note.count + a->other.count);
+    *j = (struct fork_job){.network = n, .a_count = a->note.count, .b_count = a->other.count};
+    memcpy(j->notes, a->note.bytes, j->a_count);
+    memcpy(j->notes + j->a_count, a->other.bytes, j->b_count);
+    engine_write(n->engine, &j->job, STORE_EXCHANGE, 4096, write_fork, engine_written, j);
 }
 
 /* Keep an ask for the command that reads the bundle.  A push is of no use to it. */

@@ -193,15 +193,10 @@ note_due(const struct network *n, struct store_txn *txn, bool dry, size_t *chang
     return st;
 }
 
-struct log_notes_job {
-    struct job job;
-    struct network *network;
-};
-
 static enum status
 write_log_notes(struct store_txn *txn, void *ctx)
 {
-    struct log_notes_job *j = ctx;
+    struct network_job *j = ctx;
     size_t changed;
     return note_due(j->network, txn, false, &changed);
 }
@@ -209,7 +204,7 @@ write_log_notes(struct store_txn *txn, void *ctx)
 static void
 log_notes_done(void *ctx, enum status st)
 {
-    struct log_notes_job *j = ctx;
+    struct network_job *j = ctx;
     if (st != STATUS_OK) {
         engine_say(j->network->engine, "%s: noting what logs have come to: %s",
                    j->network->name, status_text(st));
@@ -223,7 +218,7 @@ note_logs(struct network *n)
 {
     struct store_txn *txn;
     size_t changed = 0;
-    struct log_notes_job *j = NULL;
+    struct network_job *j = NULL;
     if (n->charter == NULL || store_begin_read(n->engine->store, &txn) != STATUS_OK) {
         return;
     }

@@ -42,15 +42,10 @@ engine_note_heard(struct network *n, struct store_txn *txn, const char *institut
     return heard_note(txn, n->name, institution, HEARD_COMPLETE, now_s, at_s);
 }
 
-struct heard_job {
-    struct job job;
-    struct network *network;
-};
-
 static enum status
 write_heard(struct store_txn *txn, void *ctx)
 {
-    struct network *n = ((struct heard_job *)ctx)->network;
+    struct network *n = ((struct network_job *)ctx)->network;
     size_t count = n->charter == NULL ? 0 : charter_member_count(n->charter);
     enum status st = STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && i < count; i++) {
@@ -234,7 +229,7 @@ members_tick(struct engine *e, int64_t now_ms)
         return;
     }
     for (size_t i = 0; !first && i < e->network_count; i++) {
-        struct heard_job *j = xcalloc(1, sizeof *j);
+        struct network_job *j = xcalloc(1, sizeof *j);
         j->network = &e->networks[i];
         /* The next one follows in ten minutes. */
         engine_write(e, &j->job, STORE_PUBLISH, 65536, write_heard, engine_written, j);

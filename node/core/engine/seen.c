@@ -10,15 +10,10 @@
 
 enum { SEEN_MS = 3600 * 1000 };
 
-struct seen_job {
-    struct job job;
-    struct network *network;
-};
-
 static enum status
 write_seen(struct store_txn *txn, void *ctx)
 {
-    struct network *n = ((struct seen_job *)ctx)->network;
+    struct network *n = ((struct network_job *)ctx)->network;
     uint64_t at_ms = (uint64_t)engine_now_ms();
     char at[ORIGIN_CHARS_MAX + 1] = "";
     uint8_t entry[ENTRY_BYTES_MAX];
@@ -51,7 +46,7 @@ on_tick(struct engine *e, int64_t now_ms)
     }
     for (size_t i = 0; i < e->network_count; i++) {
         struct network *n = &e->networks[i];
-        struct seen_job *j = dates_heads(n) ? xcalloc(1, sizeof *j) : NULL;
+        struct network_job *j = dates_heads(n) ? xcalloc(1, sizeof *j) : NULL;
         if (j != NULL) {
             j->network = n;
             /* The next one follows in an hour. */
