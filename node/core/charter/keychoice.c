@@ -31,7 +31,6 @@ keychoice_make(const Hr__MemberRow *row, const struct network_public *generation
 {
     assert(count > 0 && count <= KEYCHOICE_MAX);
     const Hr__PublicKeys *listed[KEYCHOICE_MAX];
-    bool any = false;
     *out = (struct keychoice){.use = count - 1};
     for (size_t i = 0; i < count; i++) {
         listed[i] = listed_as(row, &generations[i]);
@@ -41,10 +40,6 @@ keychoice_make(const Hr__MemberRow *row, const struct network_public *generation
         } else if (listed[i] != NULL && !out->listed) {
             out->use = i;
         }
-        any = any || listed[i] != NULL;
-    }
-    if (!any) {
-        out->use = count - 1;
     }
     out->dial = out->use;
     out->pending =

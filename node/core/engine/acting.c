@@ -2,6 +2,7 @@
 
 #include "node/core/charter/hosts.h"
 #include "node/core/logs/member.h"
+#include "node/core/logs/parties.h"
 #include "proto/base.h"
 #include "store/kv.h"
 
@@ -101,10 +102,7 @@ acting_key(const struct network *n, const char *member, uint8_t out[KEY_BYTES])
 void
 acting_mark(Hr__ExchEntry *e, const char *member)
 {
-    if (member[0] != '\0') {
-        e->member = (char *)(uintptr_t)member;
-        e->needs = CHARTER_FORMAT_5;
-    }
+    parties_mark(e, member, NULL);
 }
 
 const Hr__MemberRow *

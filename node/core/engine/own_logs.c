@@ -18,13 +18,6 @@
 
 enum { UNCLEAN_LOOK_MS = 1000 };
 
-static enum status
-signer_of(struct own_log *log, const struct network *n)
-{
-    return note_signer_make(text_view(log->origin), NOTE_KEY_ED25519, n->keys.log.secret_key,
-                            &log->signer);
-}
-
 enum status
 engine_own_log_open(struct network *n, struct store_txn *txn, struct own_log *log)
 {
@@ -51,7 +44,8 @@ engine_own_log_open(struct network *n, struct store_txn *txn, struct own_log *lo
         log->has_head = true;
         log->signed_size = head.size;
     }
-    return signer_of(log, n);
+    return note_signer_make(text_view(log->origin), NOTE_KEY_ED25519, n->keys.log.secret_key,
+                            &log->signer);
 }
 
 void

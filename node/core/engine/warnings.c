@@ -4,12 +4,6 @@
 
 enum { TEXT_CHARS = 1200 };
 
-static void
-append(json_t *status, const char *list, json_t *item)
-{
-    json_array_append_new(json_array_in(status, list), item);
-}
-
 void
 warning_raise(json_t *status, struct warning w, const char *format, ...)
 {
@@ -32,11 +26,11 @@ warning_raise(json_t *status, struct warning w, const char *format, ...)
     if (w.advice) {
         json_set_flag(item, "advice", true);
     }
-    append(status, "warnings", item);
+    json_array_append_new(json_array_in(status, "warnings"), item);
     if (w.in_alarms) {
-        append(status, "alarms",
-               json_pack("{s:s,s:s,s:s,s:s}", "kind", w.kind, "text", text, "since", since,
-                         "command", command));
+        json_array_append_new(json_array_in(status, "alarms"),
+                              json_pack("{s:s,s:s,s:s,s:s}", "kind", w.kind, "text", text,
+                                        "since", since, "command", command));
     }
 }
 

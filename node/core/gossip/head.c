@@ -549,23 +549,15 @@ head_told(struct step *s, struct gpeer *p, struct view message, const char *aske
 /* ---- telling heads ----------------------------------------------------------------- */
 
 static void
-tell_of(const struct glog *log, struct view note, struct view cosigned, struct view fork,
-        uint32_t hops, Hr__HeadTell *m)
-{
-    hr__head_tell__init(m);
-    m->origin = (char *)(uintptr_t)log->origin;
-    m->note = (ProtobufCBinaryData){note.count, (uint8_t *)(uintptr_t)note.bytes};
-    m->cosigned = (ProtobufCBinaryData){cosigned.count, (uint8_t *)(uintptr_t)cosigned.bytes};
-    m->fork = (ProtobufCBinaryData){fork.count, (uint8_t *)(uintptr_t)fork.bytes};
-    m->hops = hops;
-}
-
-static void
 tell(struct step *s, struct glog *log, uint32_t session, uint32_t hops, struct view note,
      struct view cosigned, struct view fork)
 {
-    Hr__HeadTell m;
-    tell_of(log, note, cosigned, fork, hops, &m);
+    Hr__HeadTell m = HR__HEAD_TELL__INIT;
+    m.origin = log->origin;
+    m.note = (ProtobufCBinaryData){note.count, (uint8_t *)(uintptr_t)note.bytes};
+    m.cosigned = (ProtobufCBinaryData){cosigned.count, (uint8_t *)(uintptr_t)cosigned.bytes};
+    m.fork = (ProtobufCBinaryData){fork.count, (uint8_t *)(uintptr_t)fork.bytes};
+    m.hops = hops;
     if (s->g->slow_witness) {
         range_add_witnessed(s->e->txn, log->id, &m);
     }

@@ -128,13 +128,10 @@ on_frame(void *ctx, const struct frame *f)
     }
 }
 
-static const struct session_sink no_sink_ctx = {NULL, on_up, on_frame};
-
 void
 connection_take(struct connection *p, size_t count)
 {
-    struct session_sink sink = no_sink_ctx;
-    sink.ctx = p;
+    const struct session_sink sink = {p, on_up, on_frame};
     p->receiving = false;
     enum status st = session_take(p->session, count, net_session_time(), &sink);
     if (st != STATUS_OK) {
