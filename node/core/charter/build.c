@@ -26,37 +26,12 @@ compare_rows(const void *a, const void *b)
                         (struct view){y->key, y->key_count});
 }
 
-/* Whether the texts that form the key of a row fit into CHARTER_KEY_BYTES_MAX. */
-static bool
-key_fits(enum charter_kind kind, const ProtobufCMessage *row)
-{
-    const char *a = "", *b = "";
-    switch (kind) {
-    case CHARTER_ROOT:
-        a = ((const Hr__RootRow *)row)->name;
-        break;
-    case CHARTER_MEMBERS:
-        a = ((const Hr__MemberRow *)row)->institution;
-        break;
-    case CHARTER_QUALITY:
-        a = ((const Hr__QualityRow *)row)->institution;
-        b = ((const Hr__QualityRow *)row)->item;
-        break;
-    case CHARTER_POLICY:
-        a = ((const Hr__PolicyRow *)row)->pack;
-        break;
-    case CHARTER_KIND_COUNT:
-        break;
-    }
-    return strlen(a) <= INSTITUTION_CHARS_MAX && strlen(b) <= CODE_CHARS_MAX;
-}
-
 static enum status
 pack_rows(enum charter_kind kind, ProtobufCMessage *const *rows, size_t count,
           struct built_row *built, char *reason)
 {
     for (size_t i = 0; i < count; i++) {
-        if (!key_fits(kind, rows[i])) {
+        if (!charter_row_key_fits(kind, rows[i])) {
             snprintf(reason, CHARTER_REASON_CHARS, _("row %zu: its name or code is too long"),
                      i + 1);
             return STATUS_TOO_BIG;

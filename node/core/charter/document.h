@@ -171,6 +171,9 @@ MUST_USE enum status charter_row_open(const struct charter_header *head, struct 
 /* The longest key of a row: an institution code, a zero byte, an item code. */
 enum { CHARTER_KEY_BYTES_MAX = INSTITUTION_CHARS_MAX + 1 + CODE_CHARS_MAX };
 
+/* Whether the texts that form the key of a row fit into CHARTER_KEY_BYTES_MAX. */
+bool charter_row_key_fits(enum charter_kind kind, const ProtobufCMessage *row);
+
 /* Write the key of an unpacked row.  Keys are compared as bytes.  `out` has room for
  * CHARTER_KEY_BYTES_MAX bytes.  Returns the number of bytes written. */
 size_t charter_row_key(enum charter_kind kind, const ProtobufCMessage *row,

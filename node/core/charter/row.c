@@ -607,6 +607,14 @@ key_texts(enum charter_kind kind, const ProtobufCMessage *row, const char **a, c
     assert(false);
 }
 
+bool
+charter_row_key_fits(enum charter_kind kind, const ProtobufCMessage *row)
+{
+    const char *a, *b;
+    key_texts(kind, row, &a, &b);
+    return strlen(a) <= INSTITUTION_CHARS_MAX && (b == NULL || strlen(b) <= CODE_CHARS_MAX);
+}
+
 size_t
 charter_row_key(enum charter_kind kind, const ProtobufCMessage *row,
                 uint8_t out[CHARTER_KEY_BYTES_MAX])
