@@ -1,5 +1,6 @@
 #include "proto/pbcheck.h"
 #include "proto/memory.h"
+#include "proto/text.h"
 
 #include <assert.h>
 #include <stdbool.h>
@@ -176,43 +177,6 @@ scan_skip(struct scan *s, uint64_t count)
     return true;
 }
 
-/* Length in bytes of the UTF-8 character at `p` (RFC 3629); 0 if it is invalid or NUL. */
-static size_t
-utf8_character(const uint8_t *p, size_t count)
-{
-    uint32_t lead = p[0], v;
-    size_t n;
-    if (lead < 0x80) {
-        return lead == 0 ? 0 : 1;
-    }
-    if (lead >= 0xc2 && lead <= 0xdf) {
-        n = 2;
-        v = lead & 0x1f;
-    } else if (lead >= 0xe0 && lead <= 0xef) {
-        n = 3;
-        v = lead & 0x0f;
-    } else if (lead >= 0xf0 && lead <= 0xf4) {
-        n = 4;
-        v = lead & 0x07;
-    } else {
-        return 0;
-    }
-    if (n > count) {
-        return 0;
-    }
-    for (size_t i = 1; i < n; i++) {
-        if ((p[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-        v = v << 6 | (p[i] & 0x3f);
-    }
-    if ((n == 3 && v < 0x800) || (n == 4 && v < 0x10000) || v > 0x10ffff ||
-        (v >= 0xd800 && v <= 0xdfff)) {
-        return 0;
-    }
-    return n;
-}
-
 static bool
 utf8_text(const uint8_t *p, size_t count)
 {
@@ -226,8 +190,9 @@ utf8_text(const uint8_t *p, size_t count)
                 continue;
             }
         }
-        size_t n = utf8_character(p + i, count - i);
-        if (n == 0) {
+        uint32_t point;
+        size_t n = text_next((struct view){p, count}, i, &point);
+        if (n == 0 || point == 0) {
             return false;
         }
         i += n;
