@@ -1,6 +1,8 @@
 #include "crypto/tlog/tile.h"
 
 #include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "crypto/line.h"
@@ -36,77 +38,40 @@ tile_width(unsigned level, uint64_t index, uint64_t size)
 
 /* ---- paths ---- */
 
-static size_t
-put_text(char *out, size_t used, const char *s)
-{
-    size_t n = strlen(s);
-
-    memcpy(out + used, s, n);
-    return used + n;
-}
-
-static size_t
-put_decimal(char *out, size_t used, uint64_t value)
-{
-    uint8_t digits[LINE_DECIMAL_CHARS_MAX];
-    size_t n = line_put_decimal(value, digits);
-
-    memcpy(out + used, digits, n);
-    return used + n;
-}
-
-/* Groups of three digits, all but the last prefixed with 'x'. */
-static size_t
-put_index(char *out, size_t used, uint64_t index)
-{
-    uint64_t unit = 1;
-
-    while (index / unit >= 1000) {
-        unit *= 1000;
-    }
-    for (; unit > 0; unit /= 1000) {
-        uint64_t group = index / unit % 1000;
-        if (unit > 1) {
-            out[used++] = 'x';
-        }
-        out[used++] = (char)('0' + group / 100);
-        out[used++] = (char)('0' + group / 10 % 10);
-        out[used++] = (char)('0' + group % 10);
-        if (unit > 1) {
-            out[used++] = '/';
-        }
-    }
-    return used;
-}
-
+/* The index has groups of three digits, all but the last prefixed with 'x'. */
 static void
 put_rest(char *out, size_t used, uint64_t index, unsigned width)
 {
+    uint64_t unit = 1;
+
     assert(width >= 1 && width <= TILE_HASHES);
-    used = put_index(out, used, index);
+    while (index / unit >= 1000) {
+        unit *= 1000;
+    }
+    for (; unit > 1; unit /= 1000) {
+        used += (size_t)snprintf(out + used, TILE_PATH_BYTES_MAX - used, "x%03" PRIu64 "/",
+                                 index / unit % 1000);
+    }
+    used +=
+        (size_t)snprintf(out + used, TILE_PATH_BYTES_MAX - used, "%03" PRIu64, index % 1000);
     if (width < TILE_HASHES) {
-        used = put_text(out, used, ".p/");
-        used = put_decimal(out, used, width);
+        used += (size_t)snprintf(out + used, TILE_PATH_BYTES_MAX - used, ".p/%u", width);
     }
     assert(used < TILE_PATH_BYTES_MAX);
-    out[used] = '\0';
 }
 
 void
 tile_path(const struct tile *tile, char out[TILE_PATH_BYTES_MAX])
 {
-    size_t used = put_text(out, 0, "tile/");
-
     assert(tile->level <= TILE_LEVEL_MAX);
-    used = put_decimal(out, used, tile->level);
-    out[used++] = '/';
-    put_rest(out, used, tile->index, tile->width);
+    const int used = snprintf(out, TILE_PATH_BYTES_MAX, "tile/%u/", tile->level);
+    put_rest(out, (size_t)used, tile->index, tile->width);
 }
 
 void
 tile_entries_path(uint64_t index, unsigned width, char out[TILE_PATH_BYTES_MAX])
 {
-    put_rest(out, put_text(out, 0, "tile/entries/"), index, width);
+    put_rest(out, (size_t)snprintf(out, TILE_PATH_BYTES_MAX, "tile/entries/"), index, width);
 }
 
 /* Take the index off *rest. */
