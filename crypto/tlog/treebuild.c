@@ -3,22 +3,11 @@
 #include <assert.h>
 #include <string.h>
 
-static unsigned
-bits_set(uint64_t n)
-{
-    unsigned count = 0;
-
-    for (; n != 0; n &= n - 1) {
-        count++;
-    }
-    return count;
-}
-
 enum status
 tree_edge_append(struct tree_edge *edge, const struct hash *leaf, tree_emit_node emit,
                  void *ctx)
 {
-    unsigned held = bits_set(edge->size);
+    unsigned held = (unsigned)__builtin_popcountll(edge->size);
     unsigned level = 0;
     uint64_t index = edge->size;
     struct hash node = *leaf;
@@ -50,7 +39,7 @@ tree_edge_append(struct tree_edge *edge, const struct hash *leaf, tree_emit_node
 void
 tree_edge_root(const struct tree_edge *edge, struct hash *root)
 {
-    unsigned held = bits_set(edge->size);
+    unsigned held = (unsigned)__builtin_popcountll(edge->size);
     struct hash node;
 
     if (held == 0) {

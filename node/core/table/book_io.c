@@ -1,5 +1,7 @@
 #include "node/core/table/book_io.h"
 
+#include <ctype.h>
+
 #include "proto/base.h"
 
 #include "node/core/table/number.h"
@@ -57,12 +59,6 @@ book_fault(struct book *b, uint32_t row, uint32_t column, const char *why)
     }
 }
 
-static bool
-is_digit(uint8_t c)
-{
-    return c >= '0' && c <= '9';
-}
-
 void
 book_piece(struct book *b, struct view text, struct book_font font)
 {
@@ -74,9 +70,9 @@ book_piece(struct book *b, struct view text, struct book_font font)
     }
     const struct view digits = view_from(text, text_begins_any(text, "-|−"));
     /* A minus alone may have its digits in the next piece; Ca2+ and CD4+ have no power. */
-    if (font.raised && !b->raised && b->used > b->begin && is_digit(b->texts[b->used - 1]) &&
+    if (font.raised && !b->raised && b->used > b->begin && isdigit(b->texts[b->used - 1]) &&
         (digits.count == 0 ? b->used > b->begin + 1 && b->texts[b->used - 1] == '0'
-                           : is_digit(digits.bytes[0]))) {
+                           : isdigit(digits.bytes[0]))) {
         b->texts[b->used++] = '^';
     }
     for (size_t i = 0; i < text.count; i++) { /* no text may pass for a mark */
@@ -248,7 +244,7 @@ refuse_bare_days(struct book *b, struct book_sheet *s)
         }
         const struct view text = {b->texts + c->at, c->count};
         size_t digits = 0;
-        while (digits < text.count && is_digit(text.bytes[digits])) {
+        while (digits < text.count && isdigit(text.bytes[digits])) {
             digits++;
         }
         if (text_has_any(text, "时间|日期|年月|date|Date|DATE|time|Time|TIME|_at")) {

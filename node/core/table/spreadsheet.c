@@ -1,5 +1,6 @@
 #include "node/core/table/spreadsheet.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -24,12 +25,6 @@ spreadsheet_guard(const char *text)
     return strlen(text) > 1 && strchr("=+-@'`", text[0]) != NULL ? "'" : "";
 }
 
-static bool
-is_digit(uint8_t c)
-{
-    return c >= '0' && c <= '9';
-}
-
 struct view
 spreadsheet_number(struct view v)
 {
@@ -41,7 +36,7 @@ spreadsheet_number(struct view v)
         return v;
     }
     for (size_t i = 0; i + 1 < n; i++) {
-        if (!is_digit(v.bytes[i])) {
+        if (!isdigit(v.bytes[i])) {
             return v;
         }
     }
@@ -58,7 +53,7 @@ is_grouped(struct view v)
     for (size_t at = 0; at < v.count;) {
         uint32_t p = 0;
         size_t n = text_next(v, at, &p);
-        if (n == 1 && is_digit((uint8_t)p)) {
+        if (n == 1 && isdigit((uint8_t)p)) {
             digits++;
         } else if ((p == ',' || p == '.' || p == 0xA0 || p == 0x202F) && digits > 0 &&
                    (groups == 0 ? digits <= 3 : digits == 3)) {
@@ -486,7 +481,7 @@ add_clock(struct view clock, enum half half, struct civil *out)
         struct view rest = {clock.bytes + at, clock.count - at};
         bool hour = text_begins(rest, "时"), minute = text_begins(rest, "分");
         if (hour || minute) {
-            bool more = rest.count > 3 && is_digit(rest.bytes[3]);
+            bool more = rest.count > 3 && isdigit(rest.bytes[3]);
             n += (size_t)snprintf(text + n, 4, "%s", more ? ":" : hour ? ":00" : "");
             at += 2;
         } else {
