@@ -173,10 +173,7 @@ keys_vet_name(const char *name, size_t chars_max)
 void
 keys_ledger(const uint8_t seed[KEY_BYTES], const char *network, uint8_t out[KEY_BYTES])
 {
-    static const char context[] = "huren ledger v1";
-    crypto_generichash_state h;
-    crypto_generichash_init(&h, seed, KEY_BYTES, KEY_BYTES);
-    crypto_generichash_update(&h, (const uint8_t *)context, sizeof context - 1);
-    crypto_generichash_update(&h, (const uint8_t *)network, strlen(network));
-    crypto_generichash_final(&h, out, KEY_BYTES);
+    const struct view parts[] = {text_view("huren ledger v1"), text_view(network)};
+
+    blake2b_parts(seed, parts, 2, out, KEY_BYTES);
 }

@@ -133,9 +133,7 @@ frame_reader_next(struct frame_reader *r, struct view *input, struct frame *out,
             return st;
         }
         if (input->count - FRAME_LENGTH_BYTES >= length) {
-            st = frame_decode((struct view){input->bytes + FRAME_LENGTH_BYTES, length}, out);
-            input->bytes += FRAME_LENGTH_BYTES + length;
-            input->count -= FRAME_LENGTH_BYTES + length;
+            st = frame_next(input, out);
             *got = st == STATUS_OK;
             return st;
         }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "proto/list.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -28,12 +29,7 @@ imaging_fact_of(struct view name)
 bool
 imaging_is_declared(const Hr__Report *r, enum imaging_fact f)
 {
-    for (size_t i = 0; i < r->n_declared; i++) {
-        if (strcmp(r->declared[i], fact_names[f]) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return list_has_text(r->declared, r->n_declared, fact_names[f]);
 }
 
 /* Does the report bring a link that opens the images?  In evidence it stays sealed. */

@@ -57,15 +57,21 @@ identifier_is_person_wide(const char *type)
     return false;
 }
 
-bool
-identifier_card_digit_is_right(const char card[18])
+static char
+card_digit(const char card[17])
 {
     static const int weights[] = {7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2};
     int sum = 0;
     for (size_t i = 0; i < 17; i++) {
         sum += (card[i] - '0') * weights[i];
     }
-    return card[17] == "10X98765432"[sum % 11];
+    return "10X98765432"[sum % 11];
+}
+
+bool
+identifier_card_digit_is_right(const char card[18])
+{
+    return card[17] == card_digit(card);
 }
 
 bool
@@ -89,12 +95,7 @@ identifier_loinc_is_right(struct view code)
 static bool
 all_digits(const char *s, size_t n)
 {
-    for (size_t i = 0; i < n; i++) {
-        if (s[i] < '0' || s[i] > '9') {
-            return false;
-        }
-    }
-    return true;
+    return strspn(s, "0123456789") >= n;
 }
 
 /* Convert to half-width upper case without blanks and hyphens. */
@@ -137,14 +138,9 @@ check_card(char out[IDENTIFIER_CHARS_MAX + 1], bool permit, int32_t today)
         return NULL;
     }
     if (n == 15 && all_digits(out, 15) && !permit) {
-        static const int weights[] = {7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2};
-        int sum = 0;
         memmove(out + 8, out + 6, 9);
         memcpy(out + 6, "19", 2);
-        for (size_t i = 0; i < 17; i++) {
-            sum += (out[i] - '0') * weights[i];
-        }
-        out[17] = "10X98765432"[sum % 11];
+        out[17] = card_digit(out);
         out[18] = '\0';
         n = 18;
     }

@@ -598,13 +598,9 @@ compute_tile(const struct sync *s, const struct sync_ask *ask, struct view entri
         }
         memcpy(out, ours.bytes, known * sizeof *out);
     }
-    for (size_t at = 0; known < ask->count && at + 2 <= entries.count; known++) {
-        const size_t bytes = (size_t)entries.bytes[at] << 8 | entries.bytes[at + 1];
-        if (bytes > entries.count - at - 2) {
-            return false;
-        }
-        tree_leaf_hash(entries.bytes + at + 2, bytes, &out[known]);
-        at += 2 + bytes;
+    for (struct view entry;
+         known < ask->count && tile_bundle_next(&entries, &entry) == STATUS_OK; known++) {
+        tree_leaf_hash(entry.bytes, entry.count, &out[known]);
     }
     return known == ask->count;
 }

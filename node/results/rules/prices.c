@@ -81,13 +81,12 @@ static enum status
 read_row(struct price_list *p, const struct columns *c, size_t row)
 {
     struct civil from;
-    char code[CODE_CHARS_MAX + 1];
     struct view cells[COLUMNS];
     for (size_t k = 0; k < COLUMNS; k++) {
         cells[k] = text_view(columns_cell(&p->sheet, c, row, k));
     }
     struct hr_text item = {(const char *)cells[ITEM].bytes, cells[ITEM].count};
-    if (item.size == 0 || item.size >= sizeof code ||
+    if (item.size == 0 || item.size > CODE_CHARS_MAX ||
         hr_catalog_by_code(p->catalog, item) == NULL) {
         return complain(p, row, _("the catalog has no such item"));
     }
@@ -99,9 +98,7 @@ read_row(struct price_list *p, const struct columns *c, size_t row)
         from.precision != CIVIL_DAY) {
         return complain(p, row, _("from is a day like 2026-01-01"));
     }
-    memcpy(code, item.bytes, item.size);
-    code[item.size] = '\0';
-    price.item = price_item(code);
+    price.item = price_item(item.bytes);
     price.from = civil_days(from.year, from.month, from.day);
     list_grow(&p->at, &p->room, p->count + 1, sizeof *p->at);
     p->at[p->count++] = price;

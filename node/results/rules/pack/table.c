@@ -47,12 +47,8 @@ take_row(void *user, const struct csv_row *row)
     list_grow(&out->cells, &r->cell_room, r->cell_count + row->count, sizeof *out->cells);
     list_grow(&out->lines, &r->line_room, out->row_count + 1, sizeof *out->lines);
     for (size_t i = 0; i < row->count; i++) {
-        char *copy = xmalloc(row->cells[i].count + 1);
-        if (row->cells[i].count > 0) {
-            memcpy(copy, row->cells[i].bytes, row->cells[i].count);
-        }
-        copy[row->cells[i].count] = '\0';
-        out->cells[r->cell_count++] = copy;
+        const struct view cell = row->cells[i];
+        out->cells[r->cell_count++] = xstrndup((const char *)cell.bytes, cell.count);
     }
     out->column_count = row->count;
     out->lines[out->row_count] = row->line;

@@ -71,17 +71,14 @@ pack_vectors_run(const struct hr_pack *pack, const struct hr_catalog *catalog,
 {
     size_t line = 0;
     *count = 0;
-    for (size_t at = 0; at < vectors.count;) {
+    for (struct view text; text_next_line(&vectors, &text);) {
         char why[400] = "";
-        const char *start = (const char *)vectors.bytes + at;
-        const char *newline = memchr(start, '\n', vectors.count - at);
-        size_t size = newline == NULL ? vectors.count - at : (size_t)(newline - start);
         json_t *vector;
-        enum status st = policy_json_parse(start, size, &vector, why, sizeof why);
+        enum status st =
+            policy_json_parse((const char *)text.bytes, text.count, &vector, why, sizeof why);
         st = st == STATUS_OK ? run_one(pack, catalog, vector, why, sizeof why) : st;
         json_decref(vector);
         line++;
-        at += size + 1;
         if (st != STATUS_OK) {
             snprintf(error, error_bytes, "%s:%zu: %s", name, line,
                      why[0] != '\0' ? why : status_text(st));
