@@ -125,17 +125,17 @@ hr_lines_field(const struct lines *l, size_t index)
     return l->fields[index];
 }
 
-/* Remove the next blank-separated word from *rest. */
+/* Remove the next word, which ends at `separator`, from *rest. */
 static bool
-word_next(struct hr_text *rest, struct hr_text *word)
+word_next(struct hr_text *rest, char separator, struct hr_text *word)
 {
     if (rest->size == 0) {
         return false;
     }
-    const char *blank = memchr(rest->bytes, ' ', rest->size);
+    const char *end = memchr(rest->bytes, separator, rest->size);
     word->bytes = rest->bytes;
-    word->size = blank == NULL ? rest->size : (size_t)(blank - rest->bytes);
-    size_t used = word->size + (blank != NULL);
+    word->size = end == NULL ? rest->size : (size_t)(end - rest->bytes);
+    size_t used = word->size + (end != NULL);
     rest->bytes += used;
     rest->size -= used;
     return true;
@@ -146,7 +146,7 @@ hr_setting(struct hr_text settings, const char *key)
 {
     size_t size = strlen(key);
     struct hr_text word;
-    while (word_next(&settings, &word)) {
+    while (word_next(&settings, ' ', &word)) {
         if (word.size > size && memcmp(word.bytes, key, size) == 0 && word.bytes[size] == '=') {
             return (struct hr_text){word.bytes + size + 1, word.size - size - 1};
         }
@@ -157,23 +157,14 @@ hr_setting(struct hr_text settings, const char *key)
 bool
 hr_setting_next(struct hr_text *list, struct hr_text *one)
 {
-    if (list->size == 0) {
-        return false;
-    }
-    const char *comma = memchr(list->bytes, ',', list->size);
-    one->bytes = list->bytes;
-    one->size = comma == NULL ? list->size : (size_t)(comma - list->bytes);
-    size_t used = one->size + (comma != NULL);
-    list->bytes += used;
-    list->size -= used;
-    return true;
+    return word_next(list, ',', one);
 }
 
 bool
 hr_settings_only(struct hr_text settings, const char *keys)
 {
     struct hr_text word;
-    while (word_next(&settings, &word)) {
+    while (word_next(&settings, ' ', &word)) {
         const char *equals = word.size == 0 ? NULL : memchr(word.bytes, '=', word.size);
         if (equals == NULL) {
             return false;
@@ -182,7 +173,7 @@ hr_settings_only(struct hr_text settings, const char *keys)
         struct hr_text allowed = {keys, strlen(keys)};
         struct hr_text one;
         bool found = false;
-        while (!found && word_next(&allowed, &one)) {
+        while (!found && word_next(&allowed, ' ', &one)) {
             found = hr_text_equal(one, key);
         }
         if (!found) {
