@@ -1,7 +1,5 @@
 #include "policy/civil.h"
 
-#include <string.h>
-
 enum { CHINA_OFFSET_S = 8 * 3600, DAY_S = 86400 };
 
 static bool

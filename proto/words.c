@@ -1,8 +1,6 @@
 #include "proto/words.h"
 
 #include <stdatomic.h>
-#include <stdint.h>
-#include <string.h>
 
 #include "proto/base.h"
 #include "proto/words_stored.h"

@@ -1,7 +1,6 @@
 /* store/block_cache.c: keeps decompressed tiles until their transaction ends, as views require.
  * A long scan overflows into unnamed files, whose pages the kernel can evict. */
 #define _GNU_SOURCE /* O_TMPFILE */
-#include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>

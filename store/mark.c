@@ -7,7 +7,6 @@
 #define _GNU_SOURCE /* statx */
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>

@@ -4,7 +4,6 @@
  * The check reads one snapshot, whose pages stay as they are meanwhile.  Whoever needs the map
  * to grow, or freed pages to be used, interrupts it, and it begins anew. */
 #define _GNU_SOURCE /* syscall */
-#include <string.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <time.h>

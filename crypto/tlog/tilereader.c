@@ -1,7 +1,6 @@
 #include "crypto/tlog/tilereader.h"
 
 #include <assert.h>
-#include <string.h>
 
 /* The partial tiles of all levels are enough for the root: each digit of the
  * size, base 256, is the width of one of them, and its perfect subtrees are

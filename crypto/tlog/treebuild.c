@@ -1,7 +1,6 @@
 #include "crypto/tlog/treebuild.h"
 
 #include <assert.h>
-#include <string.h>
 
 enum status
 tree_edge_append(struct tree_edge *edge, const struct hash *leaf, tree_emit_node emit,

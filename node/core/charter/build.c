@@ -3,10 +3,8 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "node/core/charter/impl.h"
-#include "proto/charter.pb-c.h"
 #include "proto/list.h"
 #include "proto/memory.h"
 #include "proto/text.h"

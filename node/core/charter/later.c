@@ -1,14 +1,10 @@
 /* charter/later.c: see charter/later.h.  A named value has the day and the hash of the file. */
 #include "node/core/charter/later.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "proto/base.h"
 #include "proto/bigend.h"
 #include "proto/charter.pb-c.h"
 #include "proto/pbcheck.h"
-#include "proto/text.h"
 #include "store/kv.h"
 
 enum { NAME_BYTES = 9, VALUE_BYTES = 8 + HASH_BYTES };

@@ -1,6 +1,5 @@
 /* commands/init.c: huren init: make a home with its seed, store, configuration and join
  * file. */
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -1,7 +1,6 @@
 /* engine/alarms.c: finds the problems of the charter and the clock that a person must
  * solve. */
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -2,7 +2,6 @@
 
 #include "node/core/charter/hosts.h"
 #include "node/core/engine/acting.h"
-#include "node/core/engine/engine.h"
 #include "proto/base.h"
 
 struct branch {

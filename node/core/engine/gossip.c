@@ -1,7 +1,6 @@
 /* engine/gossip.c: passes events to the gossip machine and carries out the actions that it
  * returns. */
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,6 +1,4 @@
 /* gossip_apply: performs the store actions of gossip in a write transaction. */
-#include <stdlib.h>
-#include <string.h>
 
 #include "node/core/gossip/state.h"
 #include "node/core/ledger/returns.h"

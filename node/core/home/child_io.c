@@ -2,7 +2,6 @@
 #include "node/core/home/child_io.h"
 
 #include "proto/base.h"
-#include <fcntl.h>
 #include <pthread.h>
 #include <signal.h>
 #include <sodium.h>

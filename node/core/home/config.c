@@ -1,7 +1,6 @@
 /* config.c: see config.h. */
 #include "node/core/home/config.h"
 
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

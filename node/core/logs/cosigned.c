@@ -1,7 +1,6 @@
 #include "node/core/logs/cosigned.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "crypto/tlog/checkpoint.h"
 #include "crypto/tlog/cosignature.h"

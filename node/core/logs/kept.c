@@ -2,7 +2,6 @@
 
 #include <sodium.h>
 #include <stdatomic.h>
-#include <string.h>
 #include <zstd.h>
 
 #include "node/core/logs/kept_batch.h"

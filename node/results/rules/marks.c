@@ -1,7 +1,6 @@
 #include "node/results/rules/marks.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "node/results/rules/jurisdiction.h"
 #include "policy/text.h"

@@ -3,7 +3,6 @@
 #include "proto/base.h"
 
 #include "proto/list.h"
-#include "proto/text.h"
 
 void
 extended_free(struct extended *x)

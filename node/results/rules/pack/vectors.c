@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "node/results/rules/rules.h"
 #include "proto/words.h"
