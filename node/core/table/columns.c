@@ -14,12 +14,9 @@ enum { TITLE_ROWS_MAX = 30 };
 static struct view
 without_remark(struct view name)
 {
-    static const char *const opens[] = {"(", "（", "[", "【", "〔"};
     for (size_t i = 1; i < name.count; i++) {
-        for (size_t k = 0; k < sizeof opens / sizeof *opens; k++) {
-            if (text_begins(view_from(name, i), opens[k])) {
-                return (struct view){name.bytes, i};
-            }
+        if (text_begins_any(view_from(name, i), "(|（|[|【|〔") > 0) {
+            return (struct view){name.bytes, i};
         }
     }
     return name;
@@ -321,14 +318,10 @@ columns_lack(const struct columns_wanted *w, const struct columns *c,
 static bool
 has_sum(struct view v)
 {
-    static const char *const words[] = {"合计", "总计", "小计", "共计"};
     bool found = false;
     for (size_t at = 0; !found && at < v.count; at++) {
-        for (size_t i = 0; !found && i < sizeof words / sizeof *words; i++) {
-            size_t end = at + strlen(words[i]);
-            found = text_begins(view_from(v, at), words[i]) &&
-                    (end == v.count || v.bytes[end] < 0x80);
-        }
+        const size_t end = at + text_begins_any(view_from(v, at), "合计|总计|小计|共计");
+        found = end > at && (end == v.count || v.bytes[end] < 0x80);
     }
     return found;
 }
@@ -338,13 +331,8 @@ static bool
 is_sentence(struct view v)
 {
     struct civil day;
-    static const char *const signs[] = {"。", "；", "以下空白", ":"};
-    const bool chinese = !text_is_ascii(v);
-    bool found = false;
-    for (size_t i = 0; chinese && !found && i < sizeof signs / sizeof *signs; i++) {
-        found = text_has(v, signs[i]);
-    }
-    return found || (chinese && civil_parse(v, &day) == STATUS_OK);
+    return !text_is_ascii(v) &&
+           (text_has_any(v, "。|；|以下空白|:") || civil_parse(v, &day) == STATUS_OK);
 }
 
 /* Copy the beginning of a text with narrow signs and without blanks: 合 计 */
@@ -360,38 +348,22 @@ plain_of(struct view v, uint8_t room[256])
     return (struct view){room, n};
 }
 
-static bool
-is_one_of(struct view v, const char *const *words, size_t count, bool begins)
-{
-    bool found = false;
-    for (size_t i = 0; !found && i < count; i++) {
-        found = begins ? text_begins(v, words[i]) : text_is_nocase(v, words[i]);
-    }
-    return found;
-}
-
 bool
 columns_is_sum(struct view first)
 {
-    static const char *const whole[] = {"total", "sum"};
-    static const char *const begins[] = {"合计", "共计", "总数"};
     uint8_t room[256];
     struct view v = plain_of(first, room);
-    return has_sum(v) || is_one_of(v, whole, sizeof whole / sizeof *whole, false) ||
-           is_one_of(v, begins, sizeof begins / sizeof *begins, true);
+    return has_sum(v) || text_is_any(v, "total|sum") ||
+           text_begins_any(v, "合计|共计|总数") > 0;
 }
 
 bool
 columns_is_note(const struct view *cells, size_t count)
 {
-    static const char *const whole[] = {"注",     "备注",   "平均", "平均值",
-                                        "平均分", "平均数", "均值"};
-    static const char *const begins[] = {
-        "Compiledby", "制表",   "填表", "填报",    "审核人", "审核者",   "检验者",     "复核人",
-        "经办人",     "负责人", "打印", "盖章",    "签字",   "签名",     "备注:",      "注:",
-        "注1",        "说明:",  "共计", "联系人:", "记录数", "单位盖章", "单位(盖章)", "一、",
-        "二、",       "三、",   "四、", "五、",    "六、",   "七、",     "八、",       "(一)",
-        "(二)",       "(三)",   "(四)", "(五)"};
+    static const char begins[] =
+        "制表|填表|填报|审核人|审核者|检验者|复核人|经办人|负责人|打印|盖章|签字|签名|备注:|"
+        "注:|注1|说明:|共计|联系人:|记录数|单位盖章|单位(盖章)|一、|二、|三、|四、|五、|六、|"
+        "七、|八、|(一)|(二)|(三)|(四)|(五)";
     uint8_t room[256];
     size_t first = 0, filled = 0;
     while (first < count && cells[first].count == 0) {
@@ -405,8 +377,8 @@ columns_is_note(const struct view *cells, size_t count)
     }
     struct view v = plain_of(cells[first], room);
     return columns_is_sum(v) || (filled == 1 && is_sentence(v)) ||
-           is_one_of(v, whole, sizeof whole / sizeof *whole, false) ||
-           is_one_of(v, begins, sizeof begins / sizeof *begins, true);
+           text_is_any(v, "注|备注|平均|平均值|平均分|平均数|均值") ||
+           text_begins(v, "Compiledby") || text_begins_any(v, begins) > 0;
 }
 
 /* ---- a whole sheet ---------------------------------------------------------------- */

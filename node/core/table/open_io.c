@@ -75,10 +75,10 @@ table_decode(const char *name, bool (*known)(struct view heading), uint8_t **byt
 }
 
 static bool
-ends_with(const char *path, const char *end)
+ends_with(const char *path, const char *ends)
 {
-    size_t length = strlen(path), n = strlen(end);
-    return length > n && text_is_nocase(text_view(path + length - n), end);
+    const size_t n = text_ends_any(text_view(path), ends);
+    return n > 0 && n < strlen(path);
 }
 
 bool
@@ -90,10 +90,5 @@ table_is_book(const char *path)
 bool
 table_is_name(const char *path)
 {
-    static const char *const ends[] = {".csv", ".xlsx", ".xls", ".et", ".xlsm", ".tsv"};
-    bool is = false;
-    for (size_t i = 0; !is && i < sizeof ends / sizeof *ends; i++) {
-        is = ends_with(path, ends[i]);
-    }
-    return is;
+    return ends_with(path, ".csv|.xlsx|.xls|.et|.xlsm|.tsv");
 }

@@ -73,8 +73,6 @@ is_grouped(struct view v)
 static const char *
 spreadsheet_error(struct view v)
 {
-    static const char *const errors[] = {"#NAME?",  "#VALUE!", "#REF!", "#N/A",
-                                         "#DIV/0!", "#NUM!",   "#NULL!"};
     size_t hashes = 0;
     while (hashes < v.count && v.bytes[hashes] == '#') {
         hashes++;
@@ -82,12 +80,10 @@ spreadsheet_error(struct view v)
     if (hashes > 2 && hashes == v.count) {
         return _("shows only #: make the column wider in Excel and save again");
     }
-    for (size_t i = 0; i < sizeof errors / sizeof *errors; i++) {
-        if (text_is_nocase(v, errors[i])) {
-            return _("is an error of Excel, not what was typed; "
-                     "export it again and open the file in Excel by Data > From Text/CSV "
-                     "with this column as text");
-        }
+    if (text_is_any(v, "#NAME?|#VALUE!|#REF!|#N/A|#DIV/0!|#NUM!|#NULL!")) {
+        return _("is an error of Excel, not what was typed; "
+                 "export it again and open the file in Excel by Data > From Text/CSV "
+                 "with this column as text");
     }
     return NULL;
 }

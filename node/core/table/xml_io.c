@@ -5,7 +5,6 @@
 #include <expat.h>
 
 struct parsing {
-    struct book *book;
     const struct xml_handler *handler;
     void *user;
     XML_Parser parser;
@@ -77,7 +76,7 @@ void
 xml_parse(struct book *b, const char *charset, struct view (*next)(void *user),
           const struct xml_handler *h, void *user)
 {
-    struct parsing p = {b, h, user, XML_ParserCreate(charset)};
+    struct parsing p = {h, user, XML_ParserCreate(charset)};
     if (p.parser == NULL) {
         book_fail(b, STATUS_NO_MEMORY, NULL);
         return;
