@@ -139,6 +139,12 @@ signgate_resume(struct signgate *gate)
     }
 }
 
+static size_t
+heard_count(const struct signgate_log *log)
+{
+    return (size_t)__builtin_popcount(log->heard);
+}
+
 bool
 signgate_tick(struct signgate *gate, int64_t now_ms)
 {
@@ -151,8 +157,7 @@ signgate_tick(struct signgate *gate, int64_t now_ms)
         if (!gate->charter_known) {
             continue; /* the witnesses are not known yet */
         }
-        if (gate->witness_count > 0 &&
-            (size_t)__builtin_popcount(log->heard) > gate->witness_count / 2) {
+        if (gate->witness_count > 0 && heard_count(log) > gate->witness_count / 2) {
             set_state(gate, log, SIGNGATE_OPEN);
         } else if (gate->witness_count == 0 || over) {
             set_state(gate, log, gate->options.clean ? SIGNGATE_OPEN : SIGNGATE_HELD);

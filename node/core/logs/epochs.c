@@ -48,9 +48,7 @@ name_of(uint32_t epoch, const char *origin, uint8_t out[NAME_BYTES_MAX])
 {
     size_t n = strlen(origin);
     n = n > ORIGIN_CHARS_MAX ? ORIGIN_CHARS_MAX : n;
-    for (size_t i = 0; i < 4; i++) {
-        out[i] = (uint8_t)(epoch >> (24 - 8 * i));
-    }
+    put_be32(out, epoch);
     memcpy(out + 4, origin, n);
     return (struct view){out, 4 + n};
 }
