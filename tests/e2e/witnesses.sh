@@ -24,7 +24,7 @@ json "seen by one of three" "o['results'][0]['cosigned']['by'] == 1 and o['resul
     o['results'][0]['cosigned']['since'] < o['results'][0]['cosigned']['until']" <"$work/out"
 until=$(python3 -c 'import json, sys; print(json.load(sys.stdin)["results"][0]["cosigned"]["until"])' <"$work/out")
 expect 0 --home "$A/h3" lookup --patient "RI:$(card 2)" --item LAB.K
-out_has "not enough witnesses yet: this hospital requires 2, and accepts fewer until $until"
+out_has "not enough witnesses yet: this hospital requires 2; the result may still be used until $until"
 expect 0 --home "$A/h3" status
 out_has "fewer witnesses than this hospital requires, for entries since"
 ask 1 # what was cosigned before is

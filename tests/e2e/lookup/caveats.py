@@ -11,7 +11,7 @@ import urllib.request
 
 huren, home, card = sys.argv[1:]
 FACTS = {"LAB.NA": "140 mmol/L → 129", "LAB.CL": "A NEWER RESULT exists: 118", "LAB.K": "CRITICAL VALUE: 7.3",
-         "LAB.CA": "建议复查", "LAB.MG": "item is 7 days", "LAB.TC": "DOUBTED", "LAB.UREA": "may hold a critical value"}
+         "LAB.CA": "建议复查", "LAB.MG": "item is 7 days", "LAB.TC": "DISPUTED by", "LAB.UREA": "may hold a critical value"}
 ITEMS = [*FACTS, "LAB.GLU"]
 TEXTS = [*FACTS.values(), "NOT A FINAL RESULT", "SILENT: Hospital 2"]
 SYSTEM = "urn:oid:2.16.156.10011.1.3"

@@ -59,7 +59,7 @@ add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
             ->see_all = true;
     } else if (u->why != HR__ANSWER__UNSEEN__WHY__not_heard) {
         caveat_add(list, CAVEAT_KIND_unseen,
-                   _("NOTHING RECEIVED from %s so far: what it holds is not known here"), name);
+                   _("NOTHING RECEIVED from %s so far, so its results are unknown here"), name);
     } else if (u->incomplete_since != 0) {
         add_gap(list, name, u);
     } else if (u->incomplete) {
@@ -126,12 +126,10 @@ add_omitted(struct caveat_list *list, const Hr__Answer__Critical *c)
     struct caveat *found = caveat_add(
         list, CAVEAT_KIND_unordered_critical,
         c->repeated
-            ? _("A report of %s at %s has a critical value that is not shown here, and "
-                "a later report has the same test; to see both, open all reports of "
-                "the patient (lookup --all)")
-            : _("A report of %s at %s has a CRITICAL VALUE that is not shown here; to "
-                "see it, open all reports of the patient (lookup --all), or look up with "
-                "--critical"),
+            ? _("A report of %s at %s has a critical value that is not shown here, and a later "
+                "report has the same test; to see both, open all reports of the patient")
+            : _("A report of %s at %s has a CRITICAL VALUE that is not shown here; to see it, "
+                "open all reports of the patient"),
         c->examined_at, caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone));
     found->see_all = true;
     if (c->repeated) {

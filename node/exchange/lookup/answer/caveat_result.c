@@ -486,10 +486,11 @@ add_value(struct caveat_list *list, const Hr__Item *item, const char *report_not
     if (item->being_corrected) {
         caveat_add(list, CAVEAT_KIND_doubtful, "%s",
                    _("BEING CORRECTED: the issuer has a changed version that is not published "
-                     "yet, or is checking a doubt; ask there"));
+                     "yet, or is checking a dispute; ask there"));
     } else if (item->doubtful) {
-        caveat_add(list, CAVEAT_KIND_doubtful, "%s",
-                   _("DOUBTFUL: the issuer is not certain that this row is right; ask there"));
+        caveat_add(
+            list, CAVEAT_KIND_doubtful, "%s",
+            _("DOUBTFUL: the issuer is not certain that this result is right; ask there"));
     }
     if (!remark_is_routine(item->specimen_state, item->routine_remarks)) {
         caveat_add(list, CAVEAT_KIND_specimen, _("SPECIMEN CONDITION: %s"),
@@ -648,15 +649,15 @@ add_entry(struct caveat_list *list, const Hr__Answer__Result *r)
         const char *text;
     } flags[] = {
         {r->disputed, CAVEAT_KIND_disputed,
-         N_("DISPUTED: the issuer's log has two histories, or continues in a log that the "
-            "members document does not list yet")},
+         N_("CONFLICTING LOG: the issuer's log has two histories, or continues in a log that "
+            "the members document does not list yet")},
         {r->newer, CAVEAT_KIND_newer_software,
          N_("COULD NOT TELL whether it was corrected since: its hospital has a newer version "
             "of huren; ask there, and upgrade this one")},
         {r->late, CAVEAT_KIND_late, N_("late: published under a network key that had ended")},
         {r->old && !r->brought, CAVEAT_KIND_old_copy,
-         N_("OLD COPY: what its issuer published lately is not here, and may correct it; ask "
-            "there")}};
+         N_("OLD COPY: the issuer's latest results have not arrived here, and may correct this "
+            "one; ask there")}};
     char until[ALERT_TIME_CHARS];
     for (size_t i = 0; i < sizeof flags / sizeof *flags; i++) {
         if (flags[i].holds) {
@@ -719,12 +720,12 @@ caveats_of_result(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r,
     }
     if (r->doubted[0] != '\0') {
         caveat_add(&list, CAVEAT_KIND_doubted, "%s%s",
-                   _("DOUBTED by a hospital, and its issuer has not answered yet: "),
+                   _("DISPUTED by a hospital, and its issuer has not answered yet: "),
                    doubt_reason_words(doubt_reason_find(r->doubted)));
     }
     if (a->clock_wrong) {
         caveat_add(&list, CAVEAT_KIND_clock, "%s",
-                   _("CLOCK WRONG: what depends on time is doubtful"));
+                   _("CLOCK WRONG: ages and time limits may be wrong"));
     }
     add_entry(&list, r);
     return list;

@@ -201,7 +201,7 @@ put_report(struct page *p, const Hr__Answer__Result *r)
     }
     put_part(p, r->row->viewer, _("images: "));
     put_part(p, r->row->viewer_code, _("what opens them there: "));
-    put_part(p, r->row->viewer_ended, _("the link to the images ended with "));
+    put_part(p, r->row->viewer_ended, _("the link to the images was valid until "));
     if (r->row->images_of != NULL) {
         const Hr__Answer__Images *images = r->row->images_of;
         page_put(p, "    %s", _("made anew from images of: "));
@@ -236,7 +236,8 @@ put_witnesses(struct page *p, const Hr__Answer__Result *r)
     page_put(p, _("cosigned by %lld of %lld witnesses\n"), (long long)c->by, (long long)c->of);
     if (c->state == HR__ANSWER__COSIGNED__STATE__waits) {
         page_put(p, _("    not enough witnesses yet: this hospital requires %lld"), wanted);
-        page_put(p, "%s%s\n", until[0] == '\0' ? "" : _(", and accepts fewer until "), until);
+        page_put(p, "%s%s\n",
+                 until[0] == '\0' ? "" : _("; the result may still be used until "), until);
     }
 }
 
@@ -340,8 +341,8 @@ put_result(struct page *p, const struct lookup_told *t, size_t at, const Hr__Ans
         page_put(p, "    %s\n", _("suggested: recognize"));
     } else if (text_needs_judgment(&t->results[at])) {
         page_put(p, "    %s\n",
-                 _("NOT SUGGESTED, for you to judge: the verdict below does not weigh these "
-                   "warnings"));
+                 _("NOT SUGGESTED, for you to judge: the verdict of the rules below ignores "
+                   "the warnings above"));
     } else if (t->results[at].acceptable) {
         page_put(p, "    %s\n",
                  _("for you to judge: only values known to be normal are preselected, and only "
@@ -441,7 +442,7 @@ put_heads(struct page *p, const Hr__Answer__Lookup *a)
         page_put(p, "\n");
     }
     if (current > 0) {
-        page_put(p, _("    up to date within the last hour: %zu\n"), current);
+        page_put(p, _("    logs that are up to date within the last hour: %zu\n"), current);
     }
     if (a->more_covered > 0) {
         page_put(p, _("    %zu more are known by their digests until later\n"),
@@ -458,7 +459,7 @@ put_documents(struct page *p, const Hr__Answer__Charter *charter)
     const Hr__Answer__Document *const documents[] = {charter->root, charter->members,
                                                      charter->quality, charter->policy};
     static const char *const kinds[] = {"root", "members", "quality", "policy"};
-    page_put(p, "%s", _("by these documents:"));
+    page_put(p, "%s", _("versions of the network's documents:"));
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         const Hr__Answer__Document *d = documents[i];
         char words[AGE_CHARS];

@@ -84,8 +84,8 @@ print_place(struct cli *cli, const json_t *o)
     const json_t *key = json_object_get(o, "log_key"), *seen = json_object_get(o, "cosigned");
     fprintf(cli->out, _("  published by %s %s\n"), json_text(o, "issuer"),
             json_text(o, "issuer_name"));
-    fprintf(cli->out, _("  entry %lld of %s, in the tree of %lld\n"), json_number(o, "index"),
-            json_text(o, "origin"), json_number(o, "size"));
+    fprintf(cli->out, _("  entry %lld of the log %s, which had %lld entries\n"),
+            json_number(o, "index"), json_text(o, "origin"), json_number(o, "size"));
     const size_t witnesses =
         witness_total((size_t)json_number(seen, "by"), (size_t)json_number(seen, "of"));
     if (witnesses == 0) {

@@ -59,11 +59,10 @@ verify_recall_exit(struct cli *cli, const char *path, const json_t *found)
                          path);
     }
     if (json_is_null(r)) {
-        return cli_error(
-            cli, CLI_TROUBLE,
-            "%s: it is authentic; whether its result still stands this data directory "
-            "cannot tell: ask one that has the issuer's log",
-            path);
+        return cli_error(cli, CLI_TROUBLE,
+                         "%s: it is authentic; this data directory cannot tell whether its "
+                         "result is still current: ask a node that has the issuer's log",
+                         path);
     }
     return CLI_YES;
 }

@@ -713,9 +713,9 @@ import_conclude(const struct import *im, bool ok)
     }
     if (im->open > 0 && !im->cli->json) {
         cli_print(im->cli,
-                  "%u imaging reports are missing details that recognition may require (image "
-                  "access, complete series, review). Declare them in %s/config.yaml (huren "
-                  "help import)\n",
+                  "%u imaging reports are missing details that recognition may require: "
+                  "whether the images are available, complete and reviewed. Declare them in "
+                  "%s/config.yaml (huren help import)\n",
                   (unsigned)im->open, im->cli->home);
     }
     ok = fflush(im->cli->out) == 0 && ok;
