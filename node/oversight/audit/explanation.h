@@ -18,7 +18,6 @@ struct nightly_group {
     unsigned limit;
     /* The newest finding, and the entry that it is about, if any. */
     char id[TRAIL_ID_CHARS], log[ORIGIN_CHARS_MAX + 1], what[TRAIL_WHAT_CHARS];
-    bool has_entry;
     uint64_t entry;
 };
 

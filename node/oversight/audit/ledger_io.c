@@ -449,14 +449,13 @@ ledger_group(struct ledger *l, const char *id)
 }
 
 void
-ledger_cases(struct ledger *l, const char *group, size_t from, size_t most, sql_take *take,
-             void *ctx)
+ledger_cases(struct ledger *l, const char *group, sql_take *take, void *ctx)
 {
     sql_each(&l->index,
              "SELECT body, entry FROM findings WHERE problem = ?1 UNION ALL"
              " SELECT body, entry FROM findings WHERE former = ?1"
-             " AND ?1 NOT IN (SELECT id FROM problems) ORDER BY entry LIMIT ?2 OFFSET ?3",
-             SQL_VALUES(group, sql_number(most).text, sql_number(from).text), take, ctx);
+             " AND ?1 NOT IN (SELECT id FROM problems) ORDER BY entry",
+             SQL_VALUES(group), take, ctx);
 }
 
 struct group_change {
@@ -491,6 +490,6 @@ ledger_set_group(struct ledger *l, const json_t *group, const char *state, const
         .carrier = json_text(json_object_get(group, "carrier"), "id"),
         .note = note,
         .now_s = now_s};
-    ledger_cases(l, json_text(group, "id"), 0, SIZE_MAX, change_case, &c);
+    ledger_cases(l, json_text(group, "id"), change_case, &c);
     return l->index.trouble;
 }

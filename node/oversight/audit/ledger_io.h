@@ -76,8 +76,7 @@ json_t *ledger_group(struct ledger *l, const char *id);
 
 /* Give all findings, by ID. */
 void ledger_findings(struct ledger *l, sql_take *take, void *ctx);
-/* Give at most `most` findings of a group in the order of the log, after skipping `from`. */
-void ledger_cases(struct ledger *l, const char *group, size_t from, size_t most, sql_take *take,
-                  void *ctx);
+/* Give the findings of a group in the order of the log. */
+void ledger_cases(struct ledger *l, const char *group, sql_take *take, void *ctx);
 
 #endif

@@ -74,7 +74,6 @@ read_group(const json_t *f, struct nightly_group *g)
                                 .grade = trail_grade_of(json_text(f, "grade")),
                                 .base = (uint64_t)json_number(f, "base"),
                                 .limit = (unsigned)json_number(f, "limit"),
-                                .has_entry = json_object_get(f, "entry") != NULL,
                                 .entry = (uint64_t)json_number(f, "entry")};
     memcpy(g->hospital, name.hospital, sizeof g->hospital);
     memcpy(g->month, name.month, sizeof g->month);

@@ -85,8 +85,7 @@ read_extra(struct proving *p, uint64_t index, char **out)
 }
 
 static enum status
-prove(struct proving *p, const struct hash *root, uint64_t index, uint8_t *out, size_t max,
-      size_t *count)
+prove(struct proving *p, const struct hash *root, uint64_t index, uint8_t *out, size_t *count)
 {
     struct tlogproof proof = {
         .index = index, .has_extra = true, .checkpoint = {p->note, p->note_count}};
@@ -98,7 +97,7 @@ prove(struct proving *p, const struct hash *root, uint64_t index, uint8_t *out, 
         st = tree_prove_inclusion(p->size, index, tile_read_node, &p->reader, proof.hashes,
                                   &proof.hash_count);
     }
-    st = st == STATUS_OK ? tlogproof_encode(&proof, out, max, count) : st;
+    st = st == STATUS_OK ? tlogproof_encode(&proof, out, TLOGPROOF_BYTES_MAX, count) : st;
     free(entry);
     return st;
 }
@@ -129,7 +128,7 @@ write_one(struct proving *p, const struct trail_place *place, const char *folder
     size_t count = 0;
     enum status st = read_head(p, &root);
     if (st == STATUS_OK && place->has_entry) {
-        st = prove(p, &root, place->entry, out, TLOGPROOF_BYTES_MAX, &count);
+        st = prove(p, &root, place->entry, out, &count);
     }
     bool proven = st == STATUS_OK;
     if (proven &&
@@ -211,7 +210,7 @@ proof_make(const struct sources *s, struct store *store, const char *origin, uin
     struct hash root;
     enum status st = open_log(p, s, store, origin, &root);
     THEN(st, index < p->size ? STATUS_OK : STATUS_NOT_FOUND);
-    THEN(st, prove(p, &root, index, out, TLOGPROOF_BYTES_MAX, count));
+    THEN(st, prove(p, &root, index, out, count));
     close_log(p);
     return st;
 }

@@ -112,7 +112,7 @@ print_ledger(struct cli *cli, struct ledger *l, const char *group, const char *s
     char error[FILE_ERROR_CHARS];
     struct listing list = {.cli = cli, .state = state};
     if (group != NULL) {
-        ledger_cases(l, group, 0, SIZE_MAX, print_finding, &list);
+        ledger_cases(l, group, print_finding, &list);
     } else if (cli->json || state != NULL) {
         ledger_findings(l, print_finding, &list);
     } else {

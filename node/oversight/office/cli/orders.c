@@ -93,6 +93,6 @@ orders_load(struct cli *cli, struct ledger *l, const struct office_query *q,
     }
     struct joining j = {st == STATUS_OK ? b.txn : NULL, q, names, v, places};
     v->orders = json_array();
-    ledger_cases(l, v->group, 0, SIZE_MAX, take_finding, &j);
+    ledger_cases(l, v->group, take_finding, &j);
     beside_close(&b);
 }
