@@ -1,5 +1,3 @@
-#include <stdlib.h>
-#include <string.h>
 
 #include "crypto/tlog/origin.h"
 #include "node/exchange/bundle/file.h"
@@ -7,7 +5,6 @@
 #include "node/exchange/bundle/statement.h"
 #include "proto/base.h"
 #include "proto/bigend.h"
-#include "proto/text.h"
 #include "store/cursor.h"
 
 /* ---- letters that wait ---- */

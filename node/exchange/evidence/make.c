@@ -12,7 +12,6 @@
 #include "node/results/rules/replay.h"
 #include "proto/evidence.pb-c.h"
 #include "proto/formats.h"
-#include "proto/memory.h"
 #include "store/log.h"
 
 /* Add the charter: roots with all rows, other documents only with the rows that this result

@@ -10,7 +10,6 @@
 #include "node/exchange/images/dicom.h"
 #include "node/exchange/images/dictionary_io.h"
 #include "proto/list.h"
-#include "proto/memory.h"
 
 static _Thread_local bool *lacked_memory;
 

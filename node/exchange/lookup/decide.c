@@ -1,6 +1,4 @@
 /* lookup/decide.c: opens and checks the records, and lets the rules decide on each row. */
-#include <stdlib.h>
-#include <string.h>
 
 #include "crypto/record.h"
 #include "crypto/sha256.h"
@@ -21,7 +19,6 @@
 #include "node/results/rules/jurisdiction.h"
 #include "proto/base.h"
 #include "proto/pbcheck.h"
-#include "proto/text.h"
 
 /* ---- opening ---- */
 

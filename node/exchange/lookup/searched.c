@@ -1,7 +1,6 @@
 #include "node/exchange/lookup/searched.h"
 
 #include <sodium.h>
-#include <string.h>
 
 #include "node/core/digest/collection.h"
 #include "node/core/gossip/frontier.h"

@@ -1,5 +1,4 @@
 /* recall/doubt_say.c: sends doubts and answers to them: the message DOUBT. */
-#include <string.h>
 
 #include "node/exchange/recall/doubt.h"
 #include "node/exchange/recall/state.h"

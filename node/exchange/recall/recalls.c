@@ -9,7 +9,6 @@
 #include "proto/list.h"
 #include "proto/memory.h"
 #include "proto/text.h"
-#include "proto/words.h"
 
 struct recall_audit {
     char network[NETWORK_CHARS_MAX + 1];

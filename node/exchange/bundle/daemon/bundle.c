@@ -6,14 +6,12 @@
  * adopted may make heads count that nobody could judge before.  A round without any news is the
  * last one. */
 #include <sodium.h>
-#include <stdlib.h>
 
 #include "node/core/engine/engine.h"
 #include "node/core/engine/intake.h"
 #include "node/core/engine/parts.h"
 #include "node/exchange/bundle/daemon/acknowledged.h"
 #include "node/exchange/bundle/file.h"
-#include "proto/memory.h"
 #include "proto/text.h"
 
 enum {

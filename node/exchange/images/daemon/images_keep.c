@@ -12,7 +12,6 @@
 #include "node/exchange/images/daemon/images.h"
 #include "node/exchange/images/daemon/viewings.h"
 #include "node/exchange/lookup/daemon/stated.h"
-#include "proto/log.pb-c.h"
 
 enum { TASKS_MAX = 32, STATE_CHARS = 32 };
 

@@ -11,7 +11,6 @@
 #include "node/exchange/access/basis.h"
 #include "node/exchange/lookup/answer/attachments.h"
 #include "proto/imaging.h"
-#include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
 
 enum { PROBE_MS = 5000 };

@@ -18,7 +18,6 @@
 #include "node/exchange/lookup/history.h"
 #include "node/exchange/lookup/listing.h"
 #include "proto/list.h"
-#include "proto/log.pb-c.h"
 #include "proto/memory.h"
 #include "proto/pbcheck.h"
 #include "proto/wire.pb-c.h"

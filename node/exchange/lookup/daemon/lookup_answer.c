@@ -1,9 +1,5 @@
 /* lookup/daemon/lookup_answer.c: answers a look-up with data (proto/answer.proto). */
-#include <inttypes.h>
 #include <sodium.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "crypto/tlog/origin.h"
 #include "node/core/charter/hosts.h"
@@ -21,8 +17,6 @@
 #include "node/exchange/lookup/visibility.h"
 #include "proto/base.h"
 #include "proto/list.h"
-#include "proto/text.h"
-#include "proto/words.h"
 
 /* A hospital says each hour what it published (digest/schedule.h), so one that is reached is
  * never so far behind. */

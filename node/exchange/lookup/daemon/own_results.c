@@ -2,7 +2,6 @@
 #include "proto/report.pb-c.h"
 
 #include <sodium.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "crypto/record.h"

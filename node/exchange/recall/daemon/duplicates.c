@@ -3,7 +3,6 @@
 #include <sodium.h>
 
 #include "node/core/engine/parts.h"
-#include "node/exchange/recall/proof.h"
 #include "node/results/publish/fingerprint.h"
 #include "node/results/publish/identity.h"
 #include "node/results/rules/items.h"

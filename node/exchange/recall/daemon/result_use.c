@@ -2,7 +2,6 @@
  * corrected, its users can then be told, and a look-up can show it. */
 #include <string.h>
 
-#include "node/core/logs/kept.h"
 #include "node/core/upgrade/entry.h"
 #include "node/exchange/recall/daemon/recall.h"
 #include "node/exchange/recall/daemon/unread.h"
