@@ -30,9 +30,7 @@ number_from_content(struct message *m, const struct order *o)
         }
     }
     crypto_generichash_final(&state, hash, sizeof hash);
-    for (size_t i = 0; i < sizeof hash; i++) {
-        snprintf(text + 5 + 2 * i, 3, "%02x", hash[i]);
-    }
+    sodium_bin2hex(text + strlen(text), 2 * sizeof hash + 1, hash, sizeof hash);
     return report_text(m->run->arena, text_view(text));
 }
 

@@ -32,24 +32,16 @@ identity_hash(const uint8_t key[KEY_BYTES], const char *const *texts, size_t cou
     sodium_memzero(&state, sizeof state);
 }
 
-/* The handle of two names and a day. */
-static void
-day_handle(const uint8_t key[KEY_BYTES], const char *label, const char *first,
-           const char *second, uint16_t day, uint8_t out[HANDLE_BYTES])
+void
+identity_number(const uint8_t key[KEY_BYTES], const char *sender, const char *number,
+                uint16_t day, uint8_t out[HANDLE_BYTES])
 {
     char digits[6] = "00000";
     for (int i = 4; i >= 0; i--, day /= 10) {
         digits[i] = (char)('0' + day % 10);
     }
-    const char *texts[] = {label, first, second, digits};
+    const char *texts[] = {"huren number v1", sender, number, digits};
     identity_hash(key, texts, 4, out, HANDLE_BYTES);
-}
-
-void
-identity_number(const uint8_t key[KEY_BYTES], const char *sender, const char *number,
-                uint16_t day, uint8_t out[HANDLE_BYTES])
-{
-    day_handle(key, "huren number v1", sender, number, day, out);
 }
 
 void
