@@ -93,6 +93,7 @@ def unmarked(folder):
 # One word for each thing: the words that pages, messages and the manual avoid, and their replacements.
 AVOIDED = {"根文件": "签署人名单", "指纹": "校验码", "联署": "见证", "副署": "见证", "口令": "密码", "运维人员": "管理员",
            "管理机构": "主管部门", "发送系统": "数据来源", "代码对照表": "项目对照表", "异常消息队列": "等待队列", "隔离区": "等待队列",
+           "审计方": "审计机构", "见证方": "见证机构", "事件日志": "操作日志", "退出共享": "拒绝共享", "受限报告": "保密报告", "账号": "账户",
            "参考范围": "参考区间", "this home": "this data directory"}
 
 
