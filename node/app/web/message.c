@@ -1,15 +1,11 @@
 #include "node/app/web/message.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
+#include "proto/base.h"
+
 #include <strings.h>
 
 #include <sodium.h>
 #include <zlib.h>
-
-#include "proto/memory.h"
-#include "proto/text.h"
 
 bool
 live_is_own_host(const char *host, const char *own)

@@ -240,7 +240,7 @@ metrics_put(struct page *p, const json_t *status, const json_t *counters, bool o
 {
     const json_t *networks = json_object_get(status, "networks"),
                  *space = json_object_get(status, "space");
-    json_t *todo = todo_list(status);
+    json_auto_t *todo = todo_list(status);
     put_one(p, "running", "Is the daemon running?", json_flag(status, "running"));
     put_todo(p, todo);
     put_one(p, "store_used_bytes", "Bytes of the store in use.", number(space, "used_bytes"));
@@ -271,5 +271,4 @@ metrics_put(struct page *p, const json_t *status, const json_t *counters, bool o
                 "Longest hold of the HTTP process's lock in this minute and the last.",
                 json_object_get(counters, "longest_hold"));
     page_put(p, "# EOF\n");
-    json_decref(todo);
 }

@@ -190,7 +190,7 @@ clerk_post(struct turn *t)
         return;
     }
     (void)turn_members(t);
-    json_t *states =
+    json_auto_t *states =
         turn_list(t, "optout",
                   json_pack("{s:b,s:s,s:s,s:s}", "with_clinics", turn_is_ticked(t, "clinics"),
                             "action", action[0] == '\0' ? "status" : action, "patient",
@@ -220,7 +220,6 @@ clerk_post(struct turn *t)
     }
     site_reply_free(&who);
     site_reply_free(&holders);
-    json_decref(states);
     free(why);
     sodium_memzero(&w, sizeof w);
 }

@@ -74,7 +74,7 @@ emergencies_get(struct turn *t)
     struct page p = {0};
     char *why;
     size_t open = 0;
-    json_t *list = turn_list(t, "emergency", json_pack("{s:b}", "all", 1), &why);
+    json_auto_t *list = turn_list(t, "emergency", json_pack("{s:b}", "all", 1), &why);
     const size_t count = json_array_size(list);
     while (open < count && !json_has_text(json_array_get(list, open), "reviewed_at")) {
         open++;
@@ -96,7 +96,6 @@ emergencies_get(struct turn *t)
         page_html(&p, "</table>");
     }
     turn_page(t, &p);
-    json_decref(list);
     free(why);
 }
 

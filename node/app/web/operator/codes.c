@@ -1,12 +1,7 @@
 #include "node/app/web/operator/operator.h"
+
 #include "node/app/web/review/review.h"
-#include "proto/json/json_read.h"
-
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "proto/words.h"
+#include "proto/base.h"
 
 enum { ROWS_SHOWN = 40, CELL_CHARS = 300 };
 #define AST "LAB.BACT.AST"

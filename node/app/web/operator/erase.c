@@ -118,7 +118,7 @@ erase_post(struct turn *t)
         turn_say(t, 429, gate_limit_text());
         return;
     }
-    json_t *list =
+    json_auto_t *list =
         turn_rows(TURN_SERVICE(t, SITE_OBJECTS,
                                erase_one_patient(t->cli, patient, w.reason, user, !sure)),
                   &why);
@@ -151,6 +151,5 @@ erase_post(struct turn *t)
     }
     page_html(&p, "<p><a href=/erase>%s</a></p>", _("Back"));
     turn_page(t, &p);
-    json_decref(list);
     free(why);
 }

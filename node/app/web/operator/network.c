@@ -1,10 +1,6 @@
 #include "node/app/web/operator/operator.h"
-#include "proto/json/json_read.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "proto/words.h"
+#include "proto/base.h"
 
 enum { CODE_CHARS = 200, CLOCK_S = 60 };
 
@@ -138,7 +134,7 @@ network_post(struct turn *t)
     char member[CODE_CHARS], network[CODE_CHARS], *why;
     turn_field(t, "member", member, sizeof member);
     turn_field(t, "network", network, sizeof network);
-    json_t *list =
+    json_auto_t *list =
         turn_rows(TURN_SERVICE(t, SITE_OBJECTS, ping_member(t->cli, network, member)), &why);
     turn_begin(t, &p, _("Test the connection"));
     page_html(&p, "<h2>%s</h2><ol class=steps>", member);
@@ -152,6 +148,5 @@ network_post(struct turn *t)
     html_why(&p, why);
     page_html(&p, "<p><a href=/network>%s</a></p>", _("Back"));
     turn_page(t, &p);
-    json_decref(list);
     free(why);
 }

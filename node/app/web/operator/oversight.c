@@ -1,13 +1,8 @@
 #include "node/app/web/operator/operator.h"
-#include "proto/json/json_read.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
+#include "proto/base.h"
 
 #include "crypto/line.h"
-#include "proto/text.h"
-#include "proto/words.h"
 
 enum { ROWS_SHOWN = 200, TEXT_CHARS = 600 };
 
@@ -119,13 +114,12 @@ static void
 put_forks(struct page *p, struct turn *t)
 {
     char *why;
-    json_t *status = turn_list(t, "status", json_object(), &why), *forks = json_array();
+    json_auto_t *status = turn_list(t, "status", json_object(), &why);
+    json_auto_t *forks = json_array();
     JSON_EACH (n, json_object_get(json_array_get(status, 0), "networks")) {
         (void)json_array_extend(forks, json_object_get(n, "forks"));
     }
     put_list(p, t, _("Logs that contradict themselves"), forks, why, put_fork);
-    json_decref(forks);
-    json_decref(status);
     free(why);
 }
 

@@ -195,7 +195,8 @@ static void
 put_heard(const struct desk *d, const struct turn *t, const json_t *list)
 {
     size_t used = 0, seen = 0, unchanged = 0, lost = 0;
-    json_t *listed = json_object(); /* a report that was corrected twice names its uses twice */
+    json_auto_t *listed =
+        json_object(); /* a report that was corrected twice names its uses twice */
     json_auto_t *notices = json_object();
     const size_t count = json_array_size(list);
     for (size_t i = 2 * count; i-- > 0;) { /* The first of two passes lists what is unread. */
@@ -223,7 +224,6 @@ put_heard(const struct desk *d, const struct turn *t, const json_t *list)
             recalls_add_use(notices, row, use);
         }
     }
-    json_decref(listed);
     for (void *at = json_object_iter(notices); at != NULL;
          at = json_object_iter_next(notices, at)) {
         put_notice(d->p, t, json_object_iter_value(at));
