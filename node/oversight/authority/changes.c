@@ -286,8 +286,8 @@ compare_member(struct comparing *c, const Hr__MemberRow *was, const Hr__MemberRo
     if (!is_member(c, was) && is_member(c, m)) {
         say(c->out, CHANGE_ADDED,
             charter_is_hospital(m)
-                ? _("%s (%s) joins. Its physicians can read the results of the other "
-                    "hospitals, and they can read its results.")
+                ? _("%s (%s) joins. It and the other hospitals can then read each other's "
+                    "results.")
                 : _("%s (%s) joins, but not as a hospital: it cannot read results."),
             name, m->institution);
         if (charter_is_hosted(m)) {

@@ -183,9 +183,10 @@ desk_assistance_field(const struct desk *d, const struct order_row *r, const str
         page_html(d->p, "<b>%s</b> ",
                   _("Read again here, with a new report. Do not scan again."));
     } else if (allowed != ASSISTANCE_NONE) {
-        const char *words = allowed == ASSISTANCE_REREADING
-                                ? _("Read the slides again")
-                                : _("Consult our examining department (chargeable)");
+        const char *words =
+            allowed == ASSISTANCE_REREADING
+                ? _("Read the slides again")
+                : _("Consult our laboratory or imaging department (fee applies)");
         page_html(d->p, " <label class=s><input type=checkbox value=1");
         put_name(d->p, "assisted", l, words);
         page_html(d->p, "%s> %s</label> ", l != NULL && l->assisted ? " checked" : "", words);

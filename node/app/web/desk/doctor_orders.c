@@ -92,9 +92,10 @@ fee_json(const struct line *l)
     if (!allowed || l->action == LINE_KEEP) {
         return NULL;
     }
-    return json_pack("{s:s,s:s,s:b}", "name", "院内会诊费", "condition",
-                     _("A fee may be charged only if the examining department takes part."),
-                     "applies", applies);
+    return json_pack(
+        "{s:s,s:s,s:b}", "name", "院内会诊费", "condition",
+        _("A fee may be charged only if the laboratory or imaging department takes part."),
+        "applies", applies);
 }
 
 /* Return the accepted reports that a line's department must be told of, or NULL. */

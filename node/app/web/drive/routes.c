@@ -156,7 +156,7 @@ put_member(struct page *p, const json_t *m, int64_t now_s)
     if (known_s > 0) {
         html_unix_time(p, known_s);
     }
-    page_html(p, "<td data-name=\"%s\">", _("What it has received"));
+    page_html(p, "<td data-name=\"%s\">", _("Our data that it has confirmed"));
     put_acknowledged(p, m);
     if (known_s == 0) {
         page_html(p, "<td class=%s>%s", late ? "ask" : "s", _("Nothing has arrived yet"));
@@ -180,7 +180,7 @@ put_members(struct page *p, const json_t *members, int64_t now_s)
               "</span></div><div class=scroll tabindex=0><table "
               "class=stacked><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s<tbody>",
               _("Institution"), _("Telephone"), _("Data received up to"),
-              _("What it has received"), _("Punctuality"));
+              _("Our data that it has confirmed"), _("Punctuality"));
     JSON_EACH (m, members) {
         put_member(p, m, now_s);
     }

@@ -76,7 +76,7 @@ documents_show(struct screen *s)
         put_document(s, &all[i]);
     }
     page_html(p, "</table><p class=\"in s\">%s</p></section>",
-              _("Huren cannot rely on an expired document, so it stops suggesting results for "
+              _("If one of these documents expires, Huren stops suggesting results for "
                 "recognition. Renewing a document does not change its contents."));
     screen_form(s, "/govern/do");
     page_html(p, "<p class=s>%s <button class=small name=do value=epoch>%s</button></p></form>",

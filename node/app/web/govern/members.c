@@ -249,9 +249,9 @@ put_restored(struct screen *s)
                   _("Its node has begun a new log. Ask by telephone whether it was restored."),
                   h->new_log, _("Accept the log"));
     }
-    page_html(
-        p, "<details class=in><summary>%s</summary>",
-        _("Accept the new log of a hospital that restored a backup and is not listed here"));
+    page_html(p, "<details class=in><summary>%s</summary>",
+              _("If a hospital has restored a backup and its new log is not listed above, "
+                "enter the log here"));
     screen_form(s, "/govern/do");
     page_html(p, "<div class=fields>");
     put_input(p, _("Name of the log"), "subject", "", true);

@@ -127,7 +127,7 @@ screen_change_buttons(struct screen *s, const char *action, const char *label)
     page_html(&s->p,
               "<div class=acts><span class=s>%s</span><a class=\"btn small\" "
               "href=\"/govern/members\">%s</a><button class=small name=do value=%s>%s</button>",
-              _("If an unpublished draft has signatures, this change removes them"),
+              _("Officials who have already signed the waiting draft must sign it again"),
               _("Cancel"), action, label);
 }
 

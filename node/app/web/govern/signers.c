@@ -54,9 +54,9 @@ signer_form(struct screen *s, const char *leaving)
         "autocomplete=new-password></label></div><p class=s>%s</p>",
         _("The new official's name, in lower-case pinyin"),
         _("A passphrase of that person's own choice"), _("Repeat the passphrase"),
-        _("Publishing this change also signs all current and future-dated documents again, and "
-          "gives the network's keys to the new officials. A departing official need not sign, "
-          "as long as enough other officials do."));
+        _("When you publish this change, the officials also sign all current and upcoming "
+          "documents again. Each new official receives the network's keys. A departing "
+          "official need not sign, as long as enough other officials do."));
     screen_change_buttons(s, "successor", _("Make the key, and add to the draft"));
     if (replaces) {
         page_html(

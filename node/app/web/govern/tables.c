@@ -76,10 +76,10 @@ end_top(struct screen *s, const struct govern_table *t, enum step now)
             char title[TITLE_CHARS];
             page_html(&s->p, "<p class=\"note amber\">");
             page_html(&s->p,
-                      _("The rules \"%s\" come with a fixed item list. A list that you upload "
-                        "can add items to the catalog, but changes no verdict. To have more "
-                        "items recognized in your city or county, enter its division code and "
-                        "recognition mark below."),
+                      _("The rules \"%s\" come with a fixed item list. To recognize more tests "
+                        "in your city or county, enter its division code below, and the mark "
+                        "that its reports carry. Without these, your list only adds tests to "
+                        "the catalog, and does not make them recognized."),
                       pack_title(s, i, title));
             page_html(&s->p, "</p>");
         }
@@ -103,7 +103,8 @@ put_owner(struct screen *s, const struct govern_table *t)
     const bool is_first = s->view->pack_count == 0;
     if (!is_first) {
         page_html(p, "<label>%s<select name=pack>", _("Rules that the list belongs to"));
-        html_option(p, "", _("The network's rules, or those of the territory entered below"),
+        html_option(p, "",
+                    _("The rules that apply in the area entered below, or else the network's"),
                     NULL);
         for (size_t i = 0; i < s->view->pack_count; i++) {
             char title[TITLE_CHARS];
@@ -115,10 +116,10 @@ put_owner(struct screen *s, const struct govern_table *t)
               _("Division code of the territory (for a local list)"), t->territory,
               is_first ? s->view->territory : "");
     page_html(p, "<label>%s<input name=mark value=\"%s\" placeholder=\"%s\"></label>",
-              _("Recognition mark on reports (for a territory's first list)"), t->mark,
-              is_first ? "互认" : "");
-    put_field(p, _("Number of the official document (required for a first list)"), "text",
-              "citation", t->citation);
+              _("Recognition mark printed on reports (required for an area's first list)"),
+              t->mark, is_first ? "互认" : "");
+    put_field(p, _("Number of the official document (required for an area's first list)"),
+              "text", "citation", t->citation);
 }
 
 /* What a table may leave unsaid. */

@@ -125,13 +125,12 @@ headline_card(struct office *o)
                       office_counted(o, all, r, OFFICE_BIT(s)).html);
         }
     }
-    page_html(
-        &o->p, "</p><p class=\"s in\">%p",
-        office_html(
-            o, _("An ordered item is <b>eligible</b> if another hospital has a result that "
-                 "should be recognized. It counts once per visit. Earlier values of the same "
-                 "test, the hospital's own results and merely viewing images do not count."))
-            .html);
+    page_html(&o->p, "</p><p class=\"s in\">%p",
+              office_html(o, _("An ordered item is <b>eligible</b> if another hospital has a "
+                               "result that should be recognized. It counts once per visit. An "
+                               "earlier value of the same test does not make an item eligible. "
+                               "Neither does the hospital's own result, or a view of images."))
+                  .html);
     if (r->count[OFFICE_UNPROMPTED] > 0) {
         page_html(&o->p,
                   _(" Another %p items were recognized voluntarily; they count in the savings, "

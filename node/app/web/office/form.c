@@ -239,8 +239,8 @@ put_form(struct office *o, const json_t *row, const json_t *final)
     office_card(o, "narrow", _("Statistics of mutual recognition"),
                 TEXT(json_text(row, "name")), NOTHING);
     page_html(&o->p, "<p class=\"s in\">%s</p>",
-              _("The counted figures cannot be overwritten. A correction needs a reason. It "
-                "appears beside the counted figure, here and in the workbook."));
+              _("The counted figures cannot be overwritten. A correction needs a reason. The "
+                "corrected figure appears beside the counted one, here and in the workbook."));
     office_form_begin(o, office_url(o, "form", &all, NULL), false, record);
     OFFICE_TABLE(o, _("Monthly form"), _("Line of the form"));
     office_heading(o, _("Counted from the log"), true);

@@ -251,11 +251,12 @@ void
 office_end(struct office *o)
 {
     if (o->v.updated_s != 0) {
-        page_html(&o->p, "<footer><p>%p</p><p>%s</p></footer>", office_currency(o).html,
-                  _("Eligible items = recognized + justified repeats + improper repeats + "
-                    "unrecorded + those too old to need the physician's answer. Rows with "
-                    "fewer than 20 eligible items are not ranked. The emergency department is "
-                    "not ranked either, because the rules allow most of its repeats."));
+        page_html(
+            &o->p, "<footer><p>%p</p><p>%s</p></footer>", office_currency(o).html,
+            _("Eligible items = recognized + justified repeats + improper repeats + unrecorded "
+              "+ items whose result was so old that the physician did not have to answer. Rows "
+              "with fewer than 20 eligible items are not ranked. The emergency department is "
+              "not ranked either, because the rules allow most of its repeats."));
     }
     page_html(&o->p, "</div>");
     turn_page(o->t, &o->p);

@@ -267,11 +267,11 @@ put_lookup_hints(struct office *o)
                           .html);
         }
     }
-    page_html(
-        &o->p, "<p class=\"s in\">%s</p>",
-        _("\"Look-ups per 100 reports\" compares a hospital's look-ups with the reports that "
-          "it published. It is the median of the month's weekly figures, and includes the "
-          "hospital's hosted clinics. Importing old reports lowers the figure."));
+    page_html(&o->p, "<p class=\"s in\">%s</p>",
+              _("\"Look-ups per 100 reports\" compares a hospital's look-ups with the reports "
+                "that it published. Huren computes it for each week, and shows the month's "
+                "median. A hospital's figure includes the clinics that it hosts. Importing old "
+                "reports lowers the figure."));
 }
 
 /* End with the sum of the rows that are not shown, so that the table adds up, and the total. */

@@ -8,14 +8,14 @@ static const struct {
 } lists[OFFICE_LISTS] = {
     {N_("Names of departments"),
      N_("The table needs two columns: the department's national code, as the hospital's system "
-        "sends it (03.01), and its name. An optional third says whether it is ranked (yes or "
-        "no).")},
+        "sends it (03.01), and its name. An optional third column says whether the department "
+        "is ranked (yes or no).")},
     {N_("Names of physicians"),
      N_("The table needs two columns: the staff number, as the hospital's system sends it, and "
-        "the name. An optional third gives the department.")},
+        "the name. An optional third column gives the department.")},
     {N_("Price list"), N_("The table needs two columns: the item's code or name, and its price "
-                          "in yuan. An optional third gives the date from which the price "
-                          "applies; without a date, it applies to all months.")}};
+                          "in yuan. An optional third column gives the date from which the "
+                          "price applies; without a date, it applies to all months.")}};
 
 /* The table that the URL names, if this office has it; OFFICE_LISTS otherwise. */
 static enum office_list

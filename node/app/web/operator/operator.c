@@ -198,7 +198,7 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
                   _("Retry all"), _("Delete the ticked messages"));
     } else if (may) {
         page_html(p, "<p class=do><button name=do value=retry>%s</button></p></form>",
-                  _("Correct published reports with the current mappings and patient tables"));
+                  _("Apply the current mappings and patient tables to published reports"));
     }
 }
 

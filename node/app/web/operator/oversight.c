@@ -200,8 +200,8 @@ put_question(struct page *p, const struct turn *t)
     page_html(p,
               "<label>%s<input type=file name=file required></label><button "
               "class=main>%s</button></form>",
-              _("A result's evidence file, a hospital's exchange log, or the evidence of an "
-                "audit finding"),
+              _("Choose a file to verify: a result's evidence, an exchange log, or the proof "
+                "of an audit finding"),
               _("Check"));
 }
 

@@ -279,8 +279,8 @@ put_unmapped(struct page *p, const json_t *sources, const json_t *codes, long lo
     page_html(p, "<section class=card id=unmapped><div class=hd><h2>");
     page_html(p, _("%lld results not mapped"), total);
     page_html(p, "</h2><span class=s>%s</span></div><ul class=list>",
-              _("Physicians can read these results, but are not shown them when they order the "
-                "same test"));
+              _("Physicians can look these results up, but Huren does not suggest them for an "
+                "order"));
     JSON_EACH (source, sources) {
         size_t shown = 0;
         if (json_number(source, "unmapped") == 0) {

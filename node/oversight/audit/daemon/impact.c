@@ -390,16 +390,15 @@ on_network_status(struct network *n, json_t *o)
     const struct impact_state *s = impact_in(n);
     if (s->known && s->count > 0) {
         const struct charter_document *d = charter_document(n->charter, CHARTER_QUALITY);
-        warning_raise(
-            o,
-            (struct warning){WARNING_SOON, "impact",
-                             .since_s = d == NULL ? 0 : d->header.issued_at_s,
-                             .command = "huren charter impact", .in_alarms = true},
-            _("%" PRIu64
-              " recorded decisions relied on quality results that are no longer valid "
-              "(quality %" PRIu64 "), %" PRIu64
-              " of them recognized; huren charter impact lists them"),
-            s->count, s->version, s->recognized);
+        warning_raise(o,
+                      (struct warning){WARNING_SOON, "impact",
+                                       .since_s = d == NULL ? 0 : d->header.issued_at_s,
+                                       .command = "huren charter impact", .in_alarms = true},
+                      _("%" PRIu64 " recorded decisions relied on quality results that are no "
+                                   "longer valid (version %" PRIu64
+                        " of the quality record). Physicians accepted %" PRIu64
+                        " of them. To list them, run huren charter impact."),
+                      s->count, s->version, s->recognized);
     }
     json_object_set_new(o, "impact", engine_impact_json(n));
 }
