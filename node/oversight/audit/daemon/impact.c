@@ -395,7 +395,7 @@ on_network_status(struct network *n, json_t *o)
                                        .since_s = d == NULL ? 0 : d->header.issued_at_s,
                                        .command = "huren charter impact", .in_alarms = true},
                       _("%" PRIu64 " recorded decisions relied on quality results that are no "
-                                   "longer valid (version %" PRIu64
+                        "longer valid (version %" PRIu64
                         " of the quality record). Physicians accepted %" PRIu64
                         " of them. To list them, run huren charter impact."),
                       s->count, s->version, s->recognized);
