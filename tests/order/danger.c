@@ -5,9 +5,11 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 
+#include "node/exchange/lookup/answer/text.h"
 #include "node/exchange/order/attention.h"
 #include "tests/lookup/asked.h"
 
@@ -194,7 +196,12 @@ omission_of(struct asked *s, const char *item)
         return '.';
     }
     assert_true(c->kind == CAVEAT_KIND_unordered_critical && c->next == NULL);
-    assert_null(strstr(c->text, "6.9"));
+    struct page terminal = {0};
+    text_put_caveat(&terminal, "", c);
+    char *line = page_take(&terminal);
+    assert_null(strstr(line, "6.9"));
+    assert_non_null(strstr(line, "huren lookup --all"));
+    free(line);
     return caveat_severity_name(c->severity)[0];
 }
 

@@ -112,9 +112,8 @@ add_unmarked(struct caveat_list *list, const Hr__Answer__Critical *c)
 {
     struct caveat *found = caveat_add(
         list, CAVEAT_KIND_unordered_critical,
-        _("A corrected report of %s at %s is not shown here, and may have a critical value; "
-          "to see it, open all reports of the patient (lookup --all), or look up with "
-          "--critical"),
+        _("A corrected report of %s at %s is not shown here, and may have a critical value; to "
+          "see it, open all reports of the patient"),
         c->examined_at, caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone));
     caveat_lower(list, found, CAVEAT_WARNING)->see_all = true;
 }

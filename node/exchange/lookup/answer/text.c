@@ -248,6 +248,9 @@ text_put_caveat(struct page *p, const char *indent, const struct caveat *c)
         [CAVEAT_INFO] = "", [CAVEAT_WARNING] = "! ", [CAVEAT_CRITICAL] = "!! "};
     page_put(p, "%s%s", indent, marks[c->severity]);
     page_put_foreign(p, caveat_words(c));
+    if (c->kind == CAVEAT_KIND_unordered_critical && c->see_all) {
+        page_put(p, " (huren lookup --all)"); /* The pages have a link instead. */
+    }
     page_put(p, "\n");
 }
 
