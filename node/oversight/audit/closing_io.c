@@ -453,7 +453,9 @@ enum status
 closing_end(struct closing *c, int64_t now_ms)
 {
     json_auto_t *logs = checkpoints_of(c);
+    struct nightly_run last;
     TRY(c->trouble);
+    nightly_run_read(c->home, &last);
     for (int32_t month = FIRST_MONTH; month <= slot_of(trail_month_of(now_ms)); month++) {
         char name[8], error[FILE_ERROR_CHARS];
         if (!is_open(c, month)) {
@@ -464,9 +466,11 @@ closing_end(struct closing *c, int64_t now_ms)
             "{s:s,s:b,s:I,s:O,s:O}", "month", name, "closed", closes(c, month), "audited",
             (json_int_t)(now_ms / 1000), "logs", logs, "hospitals", c->sums[month]);
         json_auto_t *before = record_of_month(c->home, month);
-        /* A first audit may close a month in two of its steps, which reopens nothing. */
-        if (record_closed_s(before) != 0 && record_closed_s(before) != now_ms / 1000) {
-            json_set_number(record, "first_closed", record_closed_s(before));
+        /* Only a finished audit's closing counts.  A first audit may close a month in two of
+         * its steps, and a resumed one repeats a step; neither reopens it. */
+        const int64_t closed_s = record_closed_s(before);
+        if (closed_s != 0 && closed_s <= last.finished_s && closed_s != now_ms / 1000) {
+            json_set_number(record, "first_closed", closed_s);
         }
         TRY(nightly_write(c->home, record_name(month, "json").text, record, error));
         if (closes(c, month)) {

@@ -2,8 +2,10 @@
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
+import time
 
 from nodes import until
 from old_auditor import OldAuditor, huren
@@ -23,6 +25,11 @@ def result(home):
     return findings, {path.stem: record(home, path.stem) | {"audited": 0} for path in home.glob("audit/months/*.json")}
 
 
+def expect_wanted(home):
+    for ours, theirs in zip(result(home), wanted):
+        assert ours == theirs, [(ours.get(key), theirs.get(key)) for key in ours.keys() | theirs.keys() if ours.get(key) != theirs.get(key)][:3]
+
+
 audited = auditor.copy(OLD, WORK / "old")
 said, = huren(OLD, audited, "audit", "nightly")
 wanted = result(audited)
@@ -31,7 +38,7 @@ assert {"reason", "other"} <= {finding["finding"] for finding in wanted[0].value
 for threads in "1", "4":
     home = auditor.copy(NEW, WORK / f"threads-{threads}")
     assert huren(NEW, home, "audit", "nightly", "--threads", threads) == [said]
-    assert result(home) == wanted
+    expect_wanted(home)
 
 # The audit blocks when it opens the keys of October, and is killed there.
 home = auditor.copy(NEW, WORK / "killed")
@@ -43,8 +50,14 @@ with subprocess.Popen([NEW, "--lang", "en", "--home", home, "audit", "nightly"])
     finally:
         process.kill()
 (home / "audit/months/2026-10.keys").unlink()
+# In this copy, the audit was killed after it had closed months, but before it saved its position.
+unsaved = pathlib.Path(shutil.copytree(home, WORK / "unsaved"))
+(unsaved / "audit/positions").unlink()
 assert 0 < huren(NEW, home, "audit", "nightly")[0]["entries"] < said["entries"]
-assert result(home) == wanted
+expect_wanted(home)
+until("a later second", lambda: time.time() > record(unsaved, "2026-09")["audited"] + 1)
+huren(NEW, unsaved, "audit", "nightly")
+expect_wanted(unsaved)
 
 home = auditor.copy(NEW, WORK / "updated", audited)
 assert huren(NEW, home, "audit", "nightly") == [said | {"entries": 0, "new": 0, "monthly": False}]
