@@ -20,7 +20,7 @@ size=$(sed -n 2p "$work/old/checkpoint")
 origin=$(sed -n 1p "$work/old/checkpoint")
 wait_status "$A/regulator" 60 "log['h2/exch']['size'] >= $size"
 expect 0 "${r[@]}" audit verify "$work/old"
-out_has "sound"
+out_has "intact"
 expect 0 --home "$A/h2" lookup --patient "RI:$(card 3)" --item LAB.K
 wait_status "$A/regulator" 60 "log['h2/exch']['size'] > $size"
 expect 0 "${r[@]}" audit verify "$work/old" # it has grown since: that is no fault

@@ -15,7 +15,7 @@ settle
 expect 0 --home "$A/h1" lookup --patient "RI:$(card 100)" --item LAB.K
 wait_status "$A/h1" 30 "log['h1/pub']['cosigned_size'] == 40 and log['h1/exch']['head'] == log['h1/exch']['size']"
 expect 0 --home "$A/h1" audit verify # beside the daemon
-out_has "sound"
+out_has "intact"
 for h in h1 h2 authority regulator; do scripts/alliance.sh stop "$A/$h"; done
 if [ "${HR_FAULTS:-}" = all ]; then
     many=(--flips 500 --pages 100 --cuts 50)
