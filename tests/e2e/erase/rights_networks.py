@@ -249,7 +249,7 @@ def a_waiting_network_stops_no_other():
         assert re.findall(f"<p class=alert>[^<]*({CITY}|{COUNTY})[^<]*(?:stay readable|仍可读取)", part) == [CITY], part
     assert "opt_out_waits" in [task["kind"] for task in net.todo("h1")]
     assert request(other, "optout", "in")[0]["waits_in"] == [CITY]
-    assert [(loss["kind"], loss["subject"]) for loss in net.run("h1", "rollback", "--dry-run", codes=(1,))[0]["losses"]] == [("opt_ins", CITY)]
+    assert [(loss["kind"], loss["subject"]) for loss in net.run("h1", "rollback", "--to", "0.9.0", "--dry-run", codes=(1,))[0]["losses"]] == [("opt_ins", CITY)]
     request(other, "optout", "in", "--network", CITY, codes=(2,))
     assert CITY + ": the request FAILED" in net.last.stderr
     net.stop("h1")
