@@ -628,7 +628,7 @@ mapping_rival(struct import_run *r, const Hr__Report *report, const Hr__Item *it
     const struct match_query q = query_by_name(&p, item);
     const struct catalog_item *named = match_item(codemap_names(r->o->map), &q);
     if (named == NULL || !catalog_covers(catalog, own, named)) {
-        named = match_by_method(codemap_names(r->o->map), item->name, own);
+        named = suggest_by_method(codemap_names(r->o->map), item->name, own);
     }
     return named == NULL ? "" : named->code;
 }

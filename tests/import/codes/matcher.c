@@ -135,6 +135,20 @@ test_a_blood_gas_setting_and_a_method_outrank_a_synonym(void **state)
 }
 
 static void
+test_a_remembered_method_answers_only_for_its_own_item(void **state)
+{
+    const struct catalog_item *antibody = item_of("LAB.TPAB");
+    const struct catalog_item *reagin = item_of("LAB.SYPH.NONTREP");
+    (void)state;
+    for (int round = 0; round < 2; round++) {
+        assert_ptr_equal(suggest_by_method(names(), "梅毒抗体(TRUST法)", antibody), reagin);
+        assert_null(suggest_by_method(names(), "梅毒抗体(TPPA法)", antibody));
+        assert_null(suggest_by_method(names(), "梅毒抗体(TRUST法)", reagin));
+        assert_ptr_equal(suggest_by_method(names(), "梅毒抗体(TPPA法)", reagin), antibody);
+    }
+}
+
+static void
 test_doubt_leaves_a_name_undecided(void **state)
 {
     static const struct example examples[] = {
@@ -429,6 +443,7 @@ main(void)
         cmocka_unit_test(test_usual_spellings_are_matched),
         cmocka_unit_test(test_unit_specimen_and_panel_choose_among_namesakes),
         cmocka_unit_test(test_a_blood_gas_setting_and_a_method_outrank_a_synonym),
+        cmocka_unit_test(test_a_remembered_method_answers_only_for_its_own_item),
         cmocka_unit_test(test_doubt_leaves_a_name_undecided),
         cmocka_unit_test(test_an_abbreviation_that_adds_nothing_is_ignored),
         cmocka_unit_test(test_an_abbreviation_that_may_change_the_test_is_refused),

@@ -30,11 +30,6 @@ enum contradiction match_check(const struct match_query *q, const char *code);
 /* Return the item that the query means beyond doubt, or NULL. */
 const struct catalog_item *match_item(const struct suggest *names, const struct match_query *q);
 
-/* Return the other test that the method in a name of `item` names, as in 梅毒抗体(TRUST法), or
- * NULL.  `item` may be NULL. */
-const struct catalog_item *match_by_method(const struct suggest *names, const char *printed,
-                                           const struct catalog_item *item);
-
 /* One row of the code map may serve both a blood gas analyzer and the central laboratory.  A
  * stated serum outranks a row for the former, and a blood gas setting outranks a row for the
  * latter that `is_by_name`.  If match_has_twin, match_twin returns the code that holds. */

@@ -28,6 +28,11 @@ struct candidates suggest_candidates(const struct suggest *s, struct view name,
                                      uint32_t specimens);
 bool candidates_have(const struct candidates *c, const struct catalog_item *item);
 
+/* Return the other test that the method in a name of `item` names, as in 梅毒抗体(TRUST法), or
+ * NULL.  `item` may be NULL. */
+const struct catalog_item *suggest_by_method(const struct suggest *s, const char *printed,
+                                             const struct catalog_item *item);
+
 const struct catalog *suggest_catalog(const struct suggest *s);
 
 /* Give the catalog's names one by one, from 0.  Return false after the last one. */
