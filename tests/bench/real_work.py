@@ -34,7 +34,8 @@ def run(*words: object, ok: tuple[int, ...] = (0,), text: str | None = None, env
 
 
 def say(row: str, who: str, *figures: float) -> None:
-    print(row, who, *(f"{f:.6g}" for f in figures), flush=True)
+    """Print one line with one write, because two releases share the output."""
+    print(" ".join([row, who, *(f"{f:.6g}" for f in figures)]) + "\n", end="", flush=True)
 
 
 def tree_cpu_s(pid: int) -> float:
