@@ -175,10 +175,8 @@ add_line(struct bundle_contents *c, const struct frontier_line *line)
 static bool
 read_head(const ProtobufCBinaryData *bytes, struct checkpoint *out)
 {
-    struct note note;
     return bytes->len > 0 &&
-           note_parse((struct view){bytes->data, bytes->len}, &note) == STATUS_OK &&
-           checkpoint_parse(note.text, out) == STATUS_OK;
+           checkpoint_peek((struct view){bytes->data, bytes->len}, out) == STATUS_OK;
 }
 
 /* Note the lines by which the gossip machine sees whether this head is news. */

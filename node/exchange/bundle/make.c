@@ -487,9 +487,7 @@ static bool
 read_head(const Hr__HeadTell *tell, struct checkpoint *out)
 {
     const ProtobufCBinaryData *bytes = tell->note.len > 0 ? &tell->note : &tell->cosigned;
-    struct note note;
-    return note_parse((struct view){bytes->data, bytes->len}, &note) == STATUS_OK &&
-           checkpoint_parse(note.text, out) == STATUS_OK;
+    return checkpoint_peek((struct view){bytes->data, bytes->len}, out) == STATUS_OK;
 }
 
 /* Whether members take the entries of this log.  Of a pub log that the row of its member does

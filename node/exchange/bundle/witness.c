@@ -29,13 +29,11 @@ has_cosigned(struct store_txn *txn, const struct bundle_state *s)
         struct frontier_line line;
         struct store_log log;
         struct view bytes;
-        struct note note;
         struct checkpoint head;
         if (frontier_read(text, &line) == STATUS_OK && line.what == FRONTIER_COSIGNED &&
             (store_log_find(txn, line.name, &log) != STATUS_OK ||
              store_note_get(txn, log.id, STORE_NOTE_OFFERED, &bytes) != STATUS_OK ||
-             note_parse(bytes, &note) != STATUS_OK ||
-             checkpoint_parse(note.text, &head) != STATUS_OK || head.size < line.number)) {
+             checkpoint_peek(bytes, &head) != STATUS_OK || head.size < line.number)) {
             return false;
         }
     }

@@ -61,12 +61,10 @@ receipt_head(const struct charter *c, const char *institution, struct view bytes
              struct checkpoint *head, uint32_t *log, bool *key_unknown)
 {
     struct note_key keys[GOSSIP_MEMBER_KEYS_MAX];
-    struct note note;
     struct checkpoint_opened opened;
     struct origin origin;
     /* Larger heads are not kept for auditors: a member could hide a log behind them. */
-    if (bytes.count > RECEIPT_HEAD_BYTES_MAX || note_parse(bytes, &note) != STATUS_OK ||
-        checkpoint_parse(note.text, head) != STATUS_OK ||
+    if (bytes.count > RECEIPT_HEAD_BYTES_MAX || checkpoint_peek(bytes, head) != STATUS_OK ||
         origin_parse(head->origin, &origin) != STATUS_OK || origin.log != ORIGIN_EXCH ||
         strcmp(origin.institution, institution) != 0) {
         return false;

@@ -293,13 +293,11 @@ audit_receipts(struct store_txn *txn, uint8_t space, const char *network,
 
     while ((st = store_kv_next(txn, space, text_view(network), after, &name, &note_bytes)) ==
            STATUS_OK) {
-        struct note note;
         struct checkpoint head;
         struct audit_keys *keys = xmalloc(sizeof *keys);
         struct origin o;
         after = name;
-        if (note_parse(note_bytes, &note) != STATUS_OK ||
-            checkpoint_parse(note.text, &head) != STATUS_OK ||
+        if (checkpoint_peek(note_bytes, &head) != STATUS_OK ||
             origin_parse(head.origin, &o) != STATUS_OK ||
             !(view_equal(name, head.origin) ||
               view_equal(name, text_view(o.institution)))) { /* as version 1 named it */

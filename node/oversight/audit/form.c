@@ -79,7 +79,7 @@ add_counts(json_t *row, const struct trail_counts *n, bool priced)
 json_t *
 form_row(const struct charter *c, const struct trail_row_of *r, int64_t at_s, bool priced)
 {
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, r->institution);
+    const Hr__MemberRow *m = charter_member(c, r->institution);
     char date[CHARTER_DATE_CHARS];
     json_t *o = json_pack("{s:s,s:s,s:s}", "institution", r->institution, "name",
                           m == NULL ? "" : m->name, "class", m == NULL ? "" : class_of(m));

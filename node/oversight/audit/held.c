@@ -142,10 +142,6 @@ held_read(void *context, const char *path, size_t max, uint8_t **bytes, size_t *
 uint64_t
 held_size_of(struct view bytes)
 {
-    struct note note;
     struct checkpoint head;
-    return note_parse(bytes, &note) == STATUS_OK &&
-                   checkpoint_parse(note.text, &head) == STATUS_OK
-               ? head.size
-               : 0;
+    return checkpoint_peek(bytes, &head) == STATUS_OK ? head.size : 0;
 }

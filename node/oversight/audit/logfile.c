@@ -20,12 +20,10 @@ logfile_read(struct view file, struct logfile *out)
 {
     struct tlogproof proof;
     struct checkpoint head;
-    struct note note;
     *out = (struct logfile){.file = file};
     out->proof = tlogproof_parse(file, &proof) == STATUS_OK;
     struct view checkpoint = out->proof ? proof.checkpoint : file;
-    if (note_parse(checkpoint, &note) != STATUS_OK ||
-        checkpoint_parse(note.text, &head) != STATUS_OK ||
+    if (checkpoint_peek(checkpoint, &head) != STATUS_OK ||
         head.origin.count >= sizeof out->origin) {
         return false;
     }

@@ -310,8 +310,7 @@ add_row(void *ctx, const struct trail_row_of *r)
         f->priced = is_priced(f);
     }
     f->unpriced += f->priced ? r->counts.unpriced : 0;
-    const Hr__MemberRow *m =
-        f->charter == NULL ? NULL : charter_member(f->charter, r->institution);
+    const Hr__MemberRow *m = charter_member(f->charter, r->institution);
     if (f->run->logs->apart == TRAIL_PERSONS) {
         json_array_append_new(f->these, form_person(r, f->priced));
     } else if (f->run->logs->apart == TRAIL_DEPARTMENTS) {
@@ -414,7 +413,7 @@ hospitals_of(struct trail_run *r)
             c = charter_at(r, o.network, r->logs->now_ms / 1000);
             memcpy(network, o.network, sizeof network);
         }
-        const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, o.institution);
+        const Hr__MemberRow *m = charter_member(c, o.institution);
         count += m == NULL || charter_has_role(m, "hospital");
     }
     charter_free(c);

@@ -44,10 +44,8 @@ find_keys(const struct audit_work *w, struct store *store, const char *log,
 static bool
 says_the_same(const struct export_head *head, struct view bytes)
 {
-    struct note note;
     struct checkpoint c;
-    return note_parse(bytes, &note) == STATUS_OK &&
-           checkpoint_parse(note.text, &c) == STATUS_OK && text_is(c.origin, head->log) &&
+    return checkpoint_peek(bytes, &c) == STATUS_OK && text_is(c.origin, head->log) &&
            c.size == head->size && hash_equal(&c.root, &head->root);
 }
 

@@ -96,11 +96,10 @@ static void
 take_head(void *ctx, struct view bytes)
 {
     struct export_run *r = ctx;
-    struct note note;
     struct checkpoint c;
     free(r->head.note);
     r->head = (struct export_head){.note = xcalloc(1, BASE64_CHARS(bytes.count) + 1)};
-    if (note_parse(bytes, &note) == STATUS_OK && checkpoint_parse(note.text, &c) == STATUS_OK) {
+    if (checkpoint_peek(bytes, &c) == STATUS_OK) {
         (void)base64_encode(bytes, (uint8_t *)r->head.note);
         r->head.size = c.size;
         r->head.root = c.root;

@@ -320,8 +320,7 @@ inspect(struct network *n, struct store_txn *txn, json_t *o)
                                        .in_alarms = true},
                       "%s", engine_journal_lost_text());
     }
-    const Hr__MemberRow *row =
-        n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
+    const Hr__MemberRow *row = charter_member(n->charter, n->engine->institution);
     for (size_t place = 0; row != NULL; row = acting_next_clinic(n, &place)) {
         warn_of_move(n, txn, row, o);
     }

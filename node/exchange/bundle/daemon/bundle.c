@@ -69,8 +69,7 @@ engine_bundle_open_call(struct engine *e, const struct call *call, struct call_s
         engine_refuse(sink, ours ? CALL_BUNDLE_CHANGED : CALL_BUNDLE_SEALED, "{}");
         return;
     }
-    const Hr__MemberRow *maker =
-        n->charter == NULL ? NULL : charter_member(n->charter, label.maker);
+    const Hr__MemberRow *maker = charter_member(n->charter, label.maker);
     const bool is_member = maker != NULL && charter_is_member(maker, engine_now_ms() / 1000);
     const Hr__PublicKeys *keys = is_member ? charter_keys_newest(maker) : NULL;
     engine_answer(sink, json_pack("{s:I,s:b,s:b}", "header_bytes", (json_int_t)header_bytes,

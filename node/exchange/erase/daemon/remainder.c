@@ -63,7 +63,7 @@ erase_other_holders(const struct network *n, const struct erase_who *who, struct
     THEN(st, store_archive_status(txn));
     json_object_foreach(all, name, count)
     {
-        const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, name);
+        const Hr__MemberRow *m = charter_member(n->charter, name);
         json_array_append_new(list, json_pack("{s:s,s:s,s:O}", "institution", name, "name",
                                               m == NULL ? name : m->name, "results", count));
     }

@@ -660,10 +660,8 @@ engine_images_keep_call(struct network *n, const struct call *call, struct call_
 static void
 on_peer(struct network *n, const struct net_event *ev)
 {
-    const Hr__MemberRow *row =
-        n->charter == NULL ? NULL : charter_member(n->charter, ev->institution);
-    const Hr__MemberRow *we =
-        n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
+    const Hr__MemberRow *row = charter_member(n->charter, ev->institution);
+    const Hr__MemberRow *we = charter_member(n->charter, n->engine->institution);
     if (ev->type != NET_UP) {
         for (struct images_run *run = images_of(n->engine)->images->runs; run != NULL;
              run = run->next) {

@@ -111,7 +111,7 @@ static bool
 is_open(const struct network *n, const char *to, struct view row)
 {
     uint64_t at_ms;
-    const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, to);
+    const Hr__MemberRow *m = charter_member(n->charter, to);
     memcpy(&at_ms, row.bytes, sizeof at_ms);
     return m != NULL && charter_is_member(m, engine_now_ms() / 1000) &&
            at_ms + LETTER_DAYS * DAY_MS > (uint64_t)engine_now_ms();

@@ -209,8 +209,7 @@ engine_parcel_ask(const struct network *n, struct store_txn *txn, const char *in
                   const struct hash *asked, const Hr__ImageAsk *wish)
 {
     const struct mail_place mail = engine_mail_place(n);
-    const Hr__MemberRow *row =
-        n->charter == NULL ? NULL : charter_member(n->charter, institution);
+    const Hr__MemberRow *row = charter_member(n->charter, institution);
     const Hr__PublicKeys *keys = row == NULL ? NULL : charter_keys_newest(row);
     uint8_t sealed[KEY_BYTES + crypto_box_SEALBYTES], message[512];
     char name[NAME_CHARS + 8];

@@ -406,7 +406,7 @@ read_asked(struct answer *a, struct store_txn *txn, ProtobufCBinaryData bytes, s
         const bool are_hosted = charter_ever_hosts(c, here, party_code(here, e->peer_member)) &&
                                 charter_ever_hosts(c, a->institution, asker_of(a));
         bool ours;
-        const Hr__MemberRow *who = c == NULL ? NULL : charter_member(c, a->institution);
+        const Hr__MemberRow *who = charter_member(c, a->institution);
         if (e->what_case == HR__EXCH_ENTRY__WHAT_ASKED &&
             e->asked->n_leaves + e->asked->n_listing > LOOKUP_LEAVES_ASKED_MAX) {
             st = STATUS_TOO_BIG;

@@ -212,9 +212,7 @@ on_send(struct engine *e)
 static int64_t
 wait_ms(const struct lookup_run *run, const char *institution)
 {
-    const Hr__MemberRow *m = run->network->charter == NULL
-                                 ? NULL
-                                 : charter_member(run->network->charter, institution);
+    const Hr__MemberRow *m = charter_member(run->network->charter, institution);
     if (m == NULL) {
         return 0;
     }

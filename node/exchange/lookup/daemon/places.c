@@ -231,10 +231,8 @@ engine_places_begin(struct lookup_run *run, void (*then)(struct lookup_run *run)
 static bool
 head_is_of(struct view bytes, const char *origin)
 {
-    struct note note;
     struct checkpoint head;
-    return note_parse(bytes, &note) == STATUS_OK &&
-           checkpoint_parse(note.text, &head) == STATUS_OK && text_is(head.origin, origin);
+    return checkpoint_peek(bytes, &head) == STATUS_OK && text_is(head.origin, origin);
 }
 
 static bool

@@ -258,7 +258,7 @@ doubt_json(const struct network *n, struct store_txn *txn, const struct recall_r
         recall_row_of(RECALL_CONFIRMED, row->who, row->origin, row->leaf);
     struct recall_row send =
         recall_row_of(RECALL_DOUBT_SEND, side->node, row->origin, row->leaf);
-    const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, other);
+    const Hr__MemberRow *m = charter_member(n->charter, other);
     engine_entry_name(txn, row->exch_log, row->exch, name);
     json_t *out = json_pack(
         "{s:s,s:s,s:s,s:s,s:s,s:I,s:s,s:o,s:s?,s:o,s:b}", "side",

@@ -75,8 +75,7 @@ seal_words(void *ctx, struct store_txn *txn, uint32_t exch_log, uint64_t exch,
            const char *institution, uint8_t *out, size_t max)
 {
     const struct network *n = ctx;
-    const Hr__MemberRow *m =
-        n->charter == NULL ? NULL : charter_member(n->charter, institution);
+    const Hr__MemberRow *m = charter_member(n->charter, institution);
     const Hr__PublicKeys *keys = m == NULL ? NULL : charter_keys_newest(m);
     uint8_t words[DOUBT_WORDS_BYTES_MAX];
     struct pb_box box;

@@ -62,7 +62,7 @@ what_is(struct store_txn *txn, const char *origin, uint64_t by)
 bool
 recall_has_left(const struct network *n, const char *who)
 {
-    const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, who);
+    const Hr__MemberRow *m = charter_member(n->charter, who);
     return m != NULL && !charter_is_member(m, engine_now_ms() / 1000);
 }
 
@@ -91,7 +91,7 @@ recall_told_json(struct network *n, struct store_txn *txn, const struct recall_r
 {
     bool open = row->kind == RECALL_TELLING;
     bool left = open && recall_has_left(n, row->who);
-    const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, row->who);
+    const Hr__MemberRow *m = charter_member(n->charter, row->who);
     return json_pack("{s:s,s:s,s:s,s:s,s:I,s:I,s:s,s:o,s:o,s:b,s:b,s:o*}", "side", "told",
                      "institution", row->who, "name", m == NULL ? "" : m->name, "origin",
                      row->origin, "leaf", (json_int_t)row->leaf, "by", (json_int_t)row->by,
@@ -285,7 +285,7 @@ recall_heard_json(const struct recall_reader *reader, struct store_txn *txn,
     bool partly = store_log_find(txn, text_view(row->origin), &log) == STATUS_OK &&
                   recall_rest(txn, log.id, row->leaf, row->by, &rest) == STATUS_OK &&
                   rest != recall_reissued(txn, n->name, row->origin, row->leaf);
-    const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, issuer);
+    const Hr__MemberRow *m = charter_member(n->charter, issuer);
     *out =
         json_pack("{s:s,s:s,s:s,s:s,s:I,s:I,s:s,s:o,s:o,s:b}", "side", "heard", "institution",
                   issuer, "name", m == NULL ? "" : m->name, "origin", row->origin, "leaf",

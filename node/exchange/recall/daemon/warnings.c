@@ -8,7 +8,7 @@ void
 recall_warn_unacknowledged(json_t *status, const struct charter *c,
                            const struct open_recalls *o)
 {
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, o->who);
+    const Hr__MemberRow *m = charter_member(c, o->who);
     const char *who = warning_member_name(c, o->who);
     char contact[CONTACT_CHARS];
     if (m != NULL && m->telephone[0] != '\0') {

@@ -78,7 +78,7 @@ roles_of(const char *home, const char *institution)
     for (size_t i = 0; is_open && i < config->network_count; i++) {
         struct charter *c;
         (void)!sources_charter(store, config->networks[i].name, &c);
-        const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, institution);
+        const Hr__MemberRow *m = charter_member(c, institution);
         if (m != NULL) {
             roles.known = true;
             roles.hospital |= charter_has_role(m, "hospital");

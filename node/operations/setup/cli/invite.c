@@ -481,8 +481,7 @@ check_not_drafted(struct cli *cli, const char *network, const struct enrol_recor
     if (code == CLI_YES) {
         code = draft_charter(&d, &drafted);
     }
-    const Hr__MemberRow *m =
-        drafted == NULL ? NULL : charter_member(drafted, r->hospital.institution);
+    const Hr__MemberRow *m = charter_member(drafted, r->hospital.institution);
     if (m != NULL && charter_is_member(m, (int64_t)time(NULL))) {
         code =
             cli_error(cli, CLI_NO, "a draft admits %s; run huren network discard members first",

@@ -249,8 +249,7 @@ network_json(struct network *n)
                                       gate_json(n, n->exch.origin)));
         check_signing(n, o);
     }
-    const Hr__MemberRow *m =
-        n->charter == NULL ? NULL : charter_member(n->charter, n->engine->institution);
+    const Hr__MemberRow *m = charter_member(n->charter, n->engine->institution);
     bool member = m != NULL && charter_is_member(m, engine_now_ms() / 1000);
     json_object_set_new(o, "member", json_boolean(member));
     json_object_set_new(o, "left", json_boolean(m != NULL && !member));

@@ -224,11 +224,9 @@ draw(const struct wanted *want, const char *name, const struct view *head, const
 static bool
 read_author(struct view head, struct origin *o)
 {
-    struct note note;
     struct checkpoint c;
-    return note_parse(head, &note) == STATUS_OK &&
-           checkpoint_parse(note.text, &c) == STATUS_OK &&
-           origin_parse(c.origin, o) == STATUS_OK && o->log == ORIGIN_EXCH;
+    return checkpoint_peek(head, &c) == STATUS_OK && origin_parse(c.origin, o) == STATUS_OK &&
+           o->log == ORIGIN_EXCH;
 }
 
 static void

@@ -22,8 +22,7 @@ auditor_since_s(const struct engine *e)
     for (size_t i = 0; since_s == 0 && e->config->audit.period_s > 0 && i < e->network_count;
          i++) {
         const struct network *n = &e->networks[i];
-        const Hr__MemberRow *m =
-            n->charter == NULL ? NULL : charter_member(n->charter, e->institution);
+        const Hr__MemberRow *m = charter_member(n->charter, e->institution);
         struct store_txn *txn;
         struct store_log log;
         if (m != NULL && !n->left && charter_has_role(m, "auditor") &&

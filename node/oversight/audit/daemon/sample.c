@@ -50,11 +50,9 @@ find_head(struct store_txn *txn, const struct store_log *log, struct view *out)
     static const enum store_note kinds[] = {STORE_NOTE_COSIGNED, STORE_NOTE_HEAD};
     enum status st = STATUS_NOT_FOUND;
     for (size_t i = 0; i < 2 && st != STATUS_OK; i++) {
-        struct note note;
         struct checkpoint c;
         if (store_note_get(txn, log->id, kinds[i], out) == STATUS_OK &&
-            note_parse(*out, &note) == STATUS_OK &&
-            checkpoint_parse(note.text, &c) == STATUS_OK && c.size > 0 && c.size <= log->size) {
+            checkpoint_peek(*out, &c) == STATUS_OK && c.size > 0 && c.size <= log->size) {
             st = STATUS_OK;
         }
     }
@@ -429,7 +427,7 @@ static bool
 take_auditor(struct opening *o)
 {
     const struct charter *c = o->network->charter;
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, o->request.auditor);
+    const Hr__MemberRow *m = charter_member(c, o->request.auditor);
     const Hr__PublicKeys *keys = m == NULL ? NULL : charter_keys_newest(m);
     if (m == NULL || !charter_has_role(m, "auditor") ||
         !charter_is_member(m, engine_now_ms() / 1000) || keys == NULL ||

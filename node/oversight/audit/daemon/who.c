@@ -76,7 +76,7 @@ line_of(const struct who_run *r, uint64_t at_ms, const char *who, const char *wh
 {
     char at[CHARTER_TIME_CHARS];
     const struct charter *c = r->network->charter;
-    const Hr__MemberRow *m = c == NULL ? NULL : charter_member(c, who);
+    const Hr__MemberRow *m = charter_member(c, who);
     charter_time_text((int64_t)(at_ms / 1000), at);
     return json_pack("{s:s,s:s,s:s,s:s}", "at", at, "institution", who, "name",
                      m == NULL ? who : m->name, "what", what);

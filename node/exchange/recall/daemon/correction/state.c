@@ -41,7 +41,7 @@ correction_contact(const struct network *n, struct store_txn *txn, const struct 
 {
     char issuer[INSTITUTION_CHARS_MAX + 1];
     recall_issuer(txn, n->name, use->origin, use->leaf, issuer);
-    const Hr__MemberRow *m = n->charter == NULL ? NULL : charter_member(n->charter, issuer);
+    const Hr__MemberRow *m = charter_member(n->charter, issuer);
     if (m == NULL) {
         return json_string(issuer);
     }

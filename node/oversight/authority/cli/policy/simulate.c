@@ -174,7 +174,6 @@ static enum status
 read_folder(struct simulate_run *run)
 {
     char path[PATH_CHARS];
-    struct note note;
     struct checkpoint head;
     snprintf(path, sizeof path, "%.4000s/checkpoint", run->name);
     enum status st =
@@ -182,8 +181,8 @@ read_folder(struct simulate_run *run)
     if (st != STATUS_OK) {
         return st;
     }
-    if (note_parse((struct view){run->checkpoint, run->checkpoint_bytes}, &note) != STATUS_OK ||
-        checkpoint_parse(note.text, &head) != STATUS_OK) {
+    if (checkpoint_peek((struct view){run->checkpoint, run->checkpoint_bytes}, &head) !=
+        STATUS_OK) {
         return STATUS_OK; /* check_log reports the error */
     }
     for (uint64_t at = 0; st == STATUS_OK && at < head.size; at += TILE_HASHES) {
