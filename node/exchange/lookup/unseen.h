@@ -85,5 +85,9 @@ bool unseen_is_distant(const struct lookup *l, const struct unseen *u);
 MUST_USE enum status unseen_drop_outdated(struct lookup *l);
 /* Afterwards, return what remains for an ordered item. */
 struct unseen_item unseen_of_item(const struct lookup *l, const char *item);
+/* Afterwards, return a hospital with unmapped results that may be newer than this report and
+ * whose names the look-up does not compare, or NULL. */
+const struct unseen *unseen_unread_after(const struct lookup *l,
+                                         const struct candidate *report);
 
 #endif

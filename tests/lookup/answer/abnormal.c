@@ -38,19 +38,25 @@ is_secret(void *ctx, const Hr__Report *report, const Hr__Item *item)
 
 /* Publish the report, and return the answer.  It is valid until the next call. */
 static Hr__Answer__Lookup
-publish_and_ask(struct asked *s)
+publish_and_ask_as(struct asked *s, bool as_page)
 {
     static Hr__Answer__Result *results[16];
     Hr__Answer__Lookup a = HR__ANSWER__LOOKUP__INIT;
     OK(world_publish(&s->w, 0, &s->r, 0));
     s->a.place.is_sensitive = is_secret;
-    s->a.question.critical = true;
+    s->a.question.critical = as_page;
     struct lookup *l = decide(s);
     for (a.results = results; a.n_results < l->result_count; a.n_results++) {
         results[a.n_results] = lookup_answer_result(l, &l->results[a.n_results]);
     }
     abnormal_add(l, &a);
     return a;
+}
+
+static Hr__Answer__Lookup
+publish_and_ask(struct asked *s)
+{
+    return publish_and_ask_as(s, true);
 }
 
 static size_t
@@ -301,6 +307,38 @@ a_later_unmapped_value_that_may_be_the_test_speaks_against_it(void **state)
     }
 }
 
+static void
+a_plain_lookup_does_not_rely_on_a_value_that_an_unread_one_may_follow(void **state)
+{
+    struct asked *s = *state;
+    static const struct {
+        const char *at;
+        bool potassium, unmapped, against;
+    } steps[] = {{"2027-01-07T08:00:00+08:00", false, true, false},
+                 {"2027-01-08T08:00:00+08:00", true, false, false},
+                 {"2027-01-08T20:00:00+08:00", false, true, true},
+                 {"2027-01-09T08:00:00+08:00", true, true, false},
+                 {"2027-01-09T20:00:00+08:00", false, true, true},
+                 {"2027-01-10T08:00:00+08:00", true, false, false},
+                 {"2027-01-11T08:00:00+08:00", false, true, true}};
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+        begin_report(s, steps[i].at, steps[i].at);
+        if (steps[i].potassium) {
+            add(s, "LAB.K", "4.1", "mmol/L", "3.5-5.3");
+        }
+        if (steps[i].unmapped) {
+            add(s, "", "6.9", "mmol/L", "3.5-5.3")->name = text_of("K by another name");
+        }
+        Hr__Answer__Lookup a = publish_and_ask_as(s, false);
+        a.at = s->a.question.at_s;
+        const bool against =
+            a.n_results > 0 && caveats_of_result(&a, a.results[0], &s->a.l->memory).against;
+        if (against != steps[i].against) {
+            fail_msg("step %zu", i);
+        }
+    }
+}
+
 int
 main(void)
 {
@@ -311,6 +349,7 @@ main(void)
         TEST(only_a_normal_value_of_its_item_is_preselected),
         TEST(an_abnormal_differential_stops_its_blood_count_only),
         TEST(a_later_unmapped_value_that_may_be_the_test_speaks_against_it),
+        TEST(a_plain_lookup_does_not_rely_on_a_value_that_an_unread_one_may_follow),
         TEST(an_alarm_ends_with_a_reliable_value_or_after_a_week)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -350,22 +350,33 @@ judge_row(const struct values *all, const struct lookup_result *r, Hr__Answer__R
 
 /* ---- values outside the order ---- */
 
-/* Describe a critical report as far as the index knows it.  NULL as pb_take. */
+/* Describe a report by its hospital and day.  NULL as pb_take. */
 static Hr__Answer__Critical *
-describe_report(struct lookup *l, struct candidate *report)
+describe_day(struct lookup *l, char *institution, uint16_t examined_day)
 {
-    const Hr__MemberRow *member = charter_member(l->place.charter, report->institution);
+    const Hr__MemberRow *member = charter_member(l->place.charter, institution);
     Hr__Answer__Critical *c = pb_new(&l->memory, &hr__answer__critical__descriptor);
     char *day = pb_take(&l->memory, CHARTER_DATE_CHARS);
     if (c == NULL || day == NULL) {
         return NULL;
     }
-    charter_date((int64_t)report->brief.day * DAY_S, day);
+    charter_date((int64_t)examined_day * DAY_S, day);
     c->examined_at = day;
-    c->issuer = c->issuer_name = report->institution;
+    c->issuer = c->issuer_name = institution;
     if (member != NULL) {
         c->issuer_name = member->name;
         c->issuer_telephone = member->telephone;
+    }
+    return c;
+}
+
+/* Describe a critical report as far as the index knows it.  NULL as pb_take. */
+static Hr__Answer__Critical *
+describe_report(struct lookup *l, struct candidate *report)
+{
+    Hr__Answer__Critical *c = describe_day(l, report->institution, report->brief.day);
+    if (c == NULL) {
+        return NULL;
     }
     c->origin = report->origin;
     c->leaf = report->leaf;
@@ -423,9 +434,11 @@ describe_value(struct lookup *l, const struct value *v)
     return c;
 }
 
-/* A stand-in whose tests cannot be compared may follow any result from before it was logged. */
+/* Describe a report whose tests were not compared with the order, and which may follow this
+ * result.  A stand-in may follow any result from before it was logged.  Unmapped results count
+ * only against a laboratory's, because no others are preselected. */
 static Hr__Answer__Critical *
-describe_closed_stand_in(struct lookup *l, const struct lookup_result *r)
+describe_uncompared(struct lookup *l, const struct lookup_result *r)
 {
     for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
         const bool stands = leaf->c.waits_s != 0 && leaf->c.state == CANDIDATE_LIVE &&
@@ -436,7 +449,12 @@ describe_closed_stand_in(struct lookup *l, const struct lookup_result *r)
             return describe_report(l, &leaf->c);
         }
     }
-    return NULL;
+    const struct lookup_leaf *own = &l->leaves[r->leaf];
+    if (own->paper || strcmp(own->report->kind, "laboratory") != 0) {
+        return NULL;
+    }
+    const struct unseen *u = unseen_unread_after(l, &own->c);
+    return u == NULL ? NULL : describe_day(l, u->member->institution, u->newest_day);
 }
 
 /* Describe a later unmapped result that may be of the same test, or return NULL. */
@@ -450,7 +468,7 @@ describe_lookalike(struct lookup *l, const struct lookup_result *r)
                                    subject_is_tissue(l->leaves[r->leaf].report, r->item);
     if (found.lookalike == NULL || is_other_specimen || r->older ||
         found.examined_ms <= r->examined_ms) {
-        return r->older ? NULL : describe_closed_stand_in(l, r);
+        return r->older ? NULL : describe_uncompared(l, r);
     }
     const struct value v = {.leaf = &l->leaves[found.leaf], .item = found.lookalike};
     bool readable = may_show(l, &v) && !is_void(&v) && !is_in_doubt(&v);
