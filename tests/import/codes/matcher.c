@@ -129,6 +129,11 @@ test_a_blood_gas_setting_and_a_method_outrank_a_synonym(void **state)
         {"LAB.TPAB", RESULT("梅毒抗体(化学发光法)")},
         {"LAB.SYPH.NONTREP", RESULT("梅毒反应素(TRUST法)")},
         {"LAB.LDH", RESULT("乳酸脱氢酶(乳酸法)")},
+        {"LAB.TP", RESULT("总蛋白(双缩脲法)")},
+        {"", RESULT("总蛋白(邻苯三酚红法)")},
+        {"", RESULT("TP(苄索氯铵法)", .unit = "g/L")},
+        {"LAB.U.PROT", RESULT("总蛋白(邻苯三酚红法)", .unit = "mg/L", .specimen = "尿")},
+        {"LAB.CSF.PROT", RESULT("脑脊液总蛋白(磺基水杨酸法)")},
     };
     (void)state;
     expect_all(examples, sizeof examples / sizeof *examples);
