@@ -76,9 +76,9 @@ put_value(struct page *p, const Hr__Answer__Row *row)
     for (size_t i = 0; i < item->n_flags; i++) {
         page_put_foreign(p, strcmp(item->flags[i], "N") == 0 ? "" : item->flags[i]);
     }
-    if (item->n_flags == 0 && strcmp(row->interval, "above") == 0) {
+    if (item->n_flags == 0 && strcmp(alerts_side(row), "above") == 0) {
         page_put(p, "↑");
-    } else if (item->n_flags == 0 && strcmp(row->interval, "below") == 0) {
+    } else if (item->n_flags == 0 && strcmp(alerts_side(row), "below") == 0) {
         page_put(p, "↓");
     }
     pad(p, VALUE_COLUMNS);
@@ -228,8 +228,8 @@ lookup_show_table(const struct lookup_told *t, char **out)
     }
     text_put_closing(&p, t);
     page_put(&p,
-             _("%zu of %zu items have a result that is suggested for recognition [x].  --full "
-               "shows the rules and %zu older values.\n"),
+             _("Items with a preselected result [x]: %zu of %zu.  Older values: %zu.  Add "
+               "--full to see them and the rules.\n"),
              count_preselected(t), a->n_items, without_line);
     *out = page_take(&p);
     return STATUS_OK;

@@ -156,9 +156,7 @@ read_report(const Hr__Answer__Result *o, struct order_row *r)
     if (!r->opened && o->examined != 0) {
         charter_date(o->examined, r->day);
     }
-    const char *direction =
-        r->details->direction[0] != '\0' ? r->details->direction : r->details->interval;
-    read_time_and_side(r->opened ? r->report->examined_at : r->day, direction, r);
+    read_time_and_side(r->opened ? r->report->examined_at : r->day, alerts_side(r->details), r);
     r->silent = o->not_after != 0 && caveat_worst(r->caveats) < CAVEAT_CRITICAL;
     r->laboratory = strcmp(r->report->kind, "laboratory") == 0;
     r->brought = o->paper || o->brought;

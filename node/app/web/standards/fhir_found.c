@@ -265,10 +265,10 @@ notes_of(const struct order_row *r)
 static const char *
 interpretation_code(const struct order_row *r)
 {
-    if (strcmp(r->details->interval, "above") == 0) {
+    if (r->side == SIDE_ABOVE) {
         return r->critical ? "HH" : "H";
     }
-    if (strcmp(r->details->interval, "below") == 0) {
+    if (r->side == SIDE_BELOW) {
         return r->critical ? "LL" : "L";
     }
     return r->critical ? "AA" : "";

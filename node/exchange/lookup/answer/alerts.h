@@ -17,4 +17,12 @@ const char *alerts_moment(int64_t at_s, char out[ALERT_TIME_CHARS]);
 /* Return the English words in which people read the status of a result. */
 const char *alerts_status(const Hr__Answer__Result *r);
 
+/* Return where a value lies, as value_side_name says it.  The interval that rated the value
+ * decides, which is the usual one if the report has none. */
+static inline const char *
+alerts_side(const Hr__Answer__Row *row)
+{
+    return row->direction[0] != '\0' ? row->direction : row->interval;
+}
+
 #endif

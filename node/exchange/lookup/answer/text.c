@@ -364,7 +364,7 @@ put_items(struct page *p, const struct lookup_told *t, char *const *items, size_
         text_put_item(p, t->policy, items[i]);
     }
     page_put(p, "%s\n",
-             count == 0 ? _("what it is about is not listed")
+             count == 0 ? _("its tests are unknown")
              : more     ? _(" and others that are not listed")
                         : "");
 }
