@@ -56,7 +56,7 @@ LC_ALL=C sed 's/^-> X25519 ..../-> X25519 AAAA/' "$work/good.hrb" >"$work/begin/
 expect 1 --home "$A/h3" bundle apply "$work/begin"
 out_has "it is for this data directory, but cannot be opened"
 expect 0 --home "$A/h2" bundle apply "$work/begin"
-out_has "no file for this data directory"
+out_has "no file for this node"
 cp "$work/header.hrb" "$work/begin/h"$'\n'"h1: all is well.hrb" # cut in its header
 expect 1 --home "$A/h2" bundle apply "$work/begin"
 out_has "not a file of huren bundle"

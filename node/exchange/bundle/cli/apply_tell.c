@@ -175,6 +175,6 @@ apply_tell(struct run *r)
                         "with huren bundle create --all -o FOLDER",
                         other));
     } else if (told == 0 && r->code == CLI_YES && !r->cli->json) {
-        fprintf(r->cli->out, _("no file for this data directory is there\n"));
+        fprintf(r->cli->out, _("the drive has no file for this node\n"));
     }
 }

@@ -288,8 +288,8 @@ answer_recall(struct cli *cli, const struct ask *a, const json_t *question)
         !json_has_text(member, "other_hosts")) {
         fputs(only_open
                   ? _("no recall waits for an acknowledgement\n")
-                  : _("no recalled result is known to have been used; a use at a hospital "
-                      "without a line is known only when its USB drive has arrived\n"),
+                  : _("no recalled result is known to have been used; a use at an offline "
+                      "hospital is known only when its USB drive has arrived\n"),
               cli->out);
     }
     return exit_code;

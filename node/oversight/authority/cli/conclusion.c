@@ -131,11 +131,10 @@ draft_publish_and_print(struct drafts *d, const struct document_state *s)
     if (d->cli->json) {
         answer(d, s, waits ? "waiting" : "published");
     } else if (is_by_drive(d)) {
-        cli_print(
-            d->cli,
-            "Version %" PRIu64
-            " is published. Members without a line get it only with the next USB drive.\n",
-            s->draft_version);
+        cli_print(d->cli,
+                  "Version %" PRIu64
+                  " is published. Offline members get it only with the next USB drive.\n",
+                  s->draft_version);
     } else if (waits) {
         cli_print(d->cli,
                   "Version %" PRIu64 " is published. The members receive it on %s, when it "

@@ -65,7 +65,7 @@ member_dialogue_answer(void *user, const struct member_question *question)
 const char *
 dialogue_replication_question(void)
 {
-    return _("A hospital without a line sees values at a first look-up only if "
+    return _("An offline hospital sees values at a first look-up only if "
              "every hospital stores the others' reports. They can then read "
              "all unrestricted ones without a trace. Use full replication?");
 }
