@@ -280,7 +280,7 @@ rows_of_other_items_are_left_out(void **state)
     (void)world_item(&s->r, "", "unmapped");
     publish(s, 0, "R2", "141");
     struct lookup *l = decide(s);
-    assert_string_equal(shown(l), "+4.1");
+    assert_string_equal(shown(l), "4.1");         /* R2's unmapped result may be a newer one */
     assert_int_equal(l->leaf_count, 1);           /* the other one has no potassium */
     assert_int_equal(l->unseen.at[0].reports, 2); /* but nobody knows what is not mapped */
     s->a.items[1] = "LAB.NA";

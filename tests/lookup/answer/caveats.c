@@ -183,7 +183,8 @@ test_items_with_the_same_caveats_share_a_line(void **state)
     typed_tell(&t, set);
     assert_int_equal(lookup_show_table(&t.told, &table), STATUS_OK);
     assert_non_null(strstr(table, "\nPotassium, Chloride\n    17 older results are not shown\n"
-                                  "Sodium\n    3 older results are not shown\n1 of 3"));
+                                  "Sodium\n    3 older results are not shown\n"
+                                  "Items with a preselected result [x]: 1 of 3"));
     free(table);
     typed_close(&t);
 }
