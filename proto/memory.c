@@ -14,6 +14,9 @@ void
 memory_exhausted(void)
 {
     fprintf(stderr, "huren: %s\n", _("out of memory"));
+    if (!words_english()) { /* An English reader's command also makes some texts in Chinese. */
+        fputs("huren: out of memory\n", stderr);
+    }
     _Exit(EXIT_TROUBLE); /* exit() would flush buffered output, which is half an answer. */
 }
 
