@@ -53,7 +53,7 @@ add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
     if (u->reports > 0) {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("NOT SEARCHABLE at %s: %lld reports of this patient, the newest of %s, "
-                     "with tests that Huren could not identify; open all reports to read them"),
+                     "with tests that could not be identified; open all reports to read them"),
                    name, (long long)u->reports, day)
             ->see_all = true;
     } else if (u->why != HR__ANSWER__UNSEEN__WHY__not_heard) {
