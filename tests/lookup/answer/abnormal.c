@@ -339,6 +339,21 @@ a_plain_lookup_does_not_rely_on_a_value_that_an_unread_one_may_follow(void **sta
     }
 }
 
+static void
+another_hospitals_unmapped_result_of_the_same_day_may_follow_a_value(void **state)
+{
+    struct asked *s = *state;
+    begin_report(s, "evening", "2027-01-08T20:00:00+08:00");
+    add(s, "", "6.9", "mmol/L", "3.5-5.3")->name = text_of("K by another name");
+    OK(world_publish(&s->w, 1, &s->r, 0));
+    begin_report(s, "morning", "2027-01-08T08:00:00+08:00");
+    add(s, "LAB.K", "4.1", "mmol/L", "3.5-5.3");
+    add(s, "", "12", "umol/L", "10-20")->name = text_of("zinc");
+    Hr__Answer__Lookup a = publish_and_ask_as(s, false);
+    assert_non_null(a.results[0]->row->lookalike);
+    assert_string_equal(a.results[0]->row->lookalike->issuer, "h1");
+}
+
 int
 main(void)
 {
@@ -350,6 +365,7 @@ main(void)
         TEST(an_abnormal_differential_stops_its_blood_count_only),
         TEST(a_later_unmapped_value_that_may_be_the_test_speaks_against_it),
         TEST(a_plain_lookup_does_not_rely_on_a_value_that_an_unread_one_may_follow),
+        TEST(another_hospitals_unmapped_result_of_the_same_day_may_follow_a_value),
         TEST(an_alarm_ends_with_a_reliable_value_or_after_a_week)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
