@@ -94,7 +94,7 @@ verdict_of(const Hr__Answer__Result *r, const struct lookup_again *again)
     if (text_needs_judgment(again)) {
         return _("for you to judge");
     }
-    return hr_verdict_title(again->decisions[0].shown, words_english());
+    return alerts_verdict(again->decisions);
 }
 
 static void

@@ -1,4 +1,5 @@
 #include "node/exchange/order/answer.h"
+#include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/order/other_networks.h"
 #include "proto/memory.h"
 
@@ -94,17 +95,6 @@ lookup_of(const struct order_answer *a, const Hr__Answer__Result *r)
     return NULL;
 }
 
-static void
-translate_correction(struct order_answer *a, Hr__Answer__Correction *c)
-{
-    const struct hr_item *item = policy_set_item(a->told.policy, c->item);
-    if (item != NULL) {
-        const struct hr_text name = a->english ? item->name_en : item->name_zh;
-        char *copy = pb_take(&a->box.arena, name.size + 1);
-        c->name = copy == NULL ? c->name : memcpy(copy, name.bytes, name.size);
-    }
-}
-
 void
 order_answer_translate(struct order_answer *a)
 {
@@ -114,7 +104,8 @@ order_answer_translate(struct order_answer *a)
     }
     a->english = words_english();
     for (size_t i = 0; i < a->found->n_corrections; i++) {
-        translate_correction(a, a->found->corrections[i]);
+        Hr__Answer__Correction *c = a->found->corrections[i];
+        c->name = alerts_item_name(a->told.policy, c->item, memory);
     }
     a->told.caveats = caveats_of_lookup(a->found, memory);
     for (size_t i = 0; i < a->found->n_items; i++) {

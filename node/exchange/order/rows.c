@@ -96,7 +96,7 @@ row_verdict_words(const struct order_row *r)
         return _("of this hospital");
     }
     bool contradicts = r->verdict != HR_BARRED && row_is_warned(r);
-    return r->rules == NULL || contradicts ? "" : hr_verdict_title(r->verdict, words_english());
+    return r->rules == NULL || contradicts ? "" : alerts_verdict(r->rules);
 }
 
 bool

@@ -103,6 +103,26 @@ def a_line_that_is_no_test_lists_nothing(patient):
 
 
 @case
+def an_unlisted_item_reads_the_same_everywhere(patient):
+    rows.append(patient.row("C反应蛋白", "3", 1, 单位="mg/L", 参考范围="0-8"))
+    yield
+    views = [net.order("h2", patient, ["C反应蛋白"]).text, text(patient, "--item", "C反应蛋白", "--compact"), cards(patient, "C反应蛋白")[0]["detail"]]
+    for view in views:
+        assert "非互认项目" in view and "可以互认" not in view, view
+
+
+@case
+def the_alarm_of_a_nameless_value_has_the_name_of_the_catalog(patient):
+    net.publish("h1", [patient.report(1, item="LAB.CREA", 结果="900", 单位="umol/L")], settle=False)
+    yield
+    order = net.order("h2", patient, ["钾"])
+    assert "肌酐 900" in order.text and "LAB.CREA" not in order.text, order.text
+    assert "肌酐 900" in text(patient, "--item", "钾", "--critical", "--compact")
+    (alarm,) = net.ask("h2", "lookup", patient, ["钾"], critical=True)["critical_values"]
+    assert (alarm["name"], alarm["item"]) == ("Creatinine", "LAB.CREA"), alarm
+
+
+@case
 def the_alarm_of_a_bottle_names_its_culture(patient):
     rows.append(patient.row("需氧瓶", "金黄色葡萄球菌", 2, 检查项目="血培养"))
     yield

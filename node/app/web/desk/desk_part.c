@@ -2,6 +2,7 @@
 
 #include "node/app/web/html.h"
 #include "node/core/attachments/attachment.h"
+#include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/answer/text.h"
 #include "node/results/clinical/unit_text.h"
 #include "proto/civil.h"
@@ -100,7 +101,7 @@ desk_verdict(const struct order_row *r)
     if (r->verdict > HR_MAY && row_is_warned(r)) {
         return _("for you to judge");
     }
-    return r->unlisted ? _("outside the rules") : hr_verdict_title(r->verdict, words_english());
+    return alerts_verdict(r->rules);
 }
 
 void

@@ -8,6 +8,7 @@
 #include "node/app/web/desk/viewer.h"
 #include "node/app/web/html.h"
 #include "node/core/vocabulary/vocabulary.h"
+#include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/answer/fields.h"
 #include "proto/imaging.h"
 
@@ -238,9 +239,7 @@ desk_grounds(const struct desk *d)
             page_html(d->p, "<li><a href=\"");
             desk_link(d, r);
             page_html(d->p, "\">%s%s%s</a>", phrase_row(d, r).text, _(": "),
-                      r->standing == ROW_OPEN && !r->unlisted
-                          ? hr_verdict_title(r->verdict, words_english())
-                          : desk_verdict(r));
+                      r->standing == ROW_OPEN ? alerts_verdict(r->rules) : desk_verdict(r));
         }
         if (r->rules != NULL && r->result->has_evidence) {
             page_html(d->p, " <a class=\"btn small\" href=\"");

@@ -4,6 +4,7 @@
 
 #include "proto/base.h"
 
+#include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/entries.h"
 #include "node/exchange/lookup/inventory.h"
 #include "node/exchange/lookup/rows.h"
@@ -42,6 +43,16 @@ name_of(const Hr__Item *item)
         return item->name;
     }
     return item->code[0] != '\0' ? item->code : item->local_code;
+}
+
+/* A physician cannot read a code, so the catalog names a value that its report does not. */
+static const char *
+shown_name(struct lookup *l, const Hr__Item *item)
+{
+    if (item->name[0] == '\0' && item->code[0] != '\0') {
+        return alerts_item_name(l->place.policy, item->code, &l->memory);
+    }
+    return name_of(item);
 }
 
 static const char *
@@ -311,10 +322,10 @@ name_relatives(const struct values *all, const struct value *v, Hr__Answer__Row 
             was_measured_again(all, other)) {
             continue;
         }
-        size_t length =
-            (size_t)snprintf(text + used, sizeof text - used, "%s%s %s%s%s",
-                             named > 0 ? "; " : "", name_of(other->item), other->item->value,
-                             unit_gap(other->item->unit), unit_text(other->item->unit));
+        size_t length = (size_t)snprintf(text + used, sizeof text - used, "%s%s %s%s%s",
+                                         named > 0 ? "; " : "", shown_name(all->l, other->item),
+                                         other->item->value, unit_gap(other->item->unit),
+                                         unit_text(other->item->unit));
         if (used + length < sizeof text) {
             used += length;
             named++;
@@ -390,7 +401,7 @@ static const char *
 name_in_alarm(struct lookup *l, const struct value *v)
 {
     static const Hr__Item nameless = HR__ITEM__INIT; /* It is as sensitive as its title. */
-    const char *name = name_of(v->item), *title = v->leaf->report->service;
+    const char *name = shown_name(l, v->item), *title = v->leaf->report->service;
     const bool is_culture = rows_is_culture(policy_set_item(l->place.policy, v->item->code));
     if (!v->assessed.critical || !is_culture || strstr(name, title) != NULL ||
         !may_show(l, &(struct value){.leaf = v->leaf, .item = &nameless})) {

@@ -42,3 +42,27 @@ alerts_status(const Hr__Answer__Result *r)
 {
     return r->waits ? N_("waits at its issuer") : r->status;
 }
+
+char *
+alerts_item_name(const struct policy_set *policy, char *code, struct pb_arena *memory)
+{
+    const struct hr_item *item = policy_set_item(policy, code);
+    if (item == NULL) {
+        return code;
+    }
+    const struct hr_text name = words_english() ? item->name_en : item->name_zh;
+    char *copy = pb_take(memory, name.size + 1);
+    if (copy == NULL || name.size == 0) {
+        return code;
+    }
+    return memcpy(copy, name.bytes, name.size);
+}
+
+const char *
+alerts_verdict(const struct hr_decision *d)
+{
+    if (d->shown == HR_MAY && d->checks[HR_ITEM_LISTED] == HR_FALSE) {
+        return _("outside the rules");
+    }
+    return hr_verdict_title(d->shown, words_english());
+}

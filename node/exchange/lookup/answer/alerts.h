@@ -1,9 +1,11 @@
-/* lookup/answer/alerts.h: times and status words of an answer, in the user's language.  Pure.
- */
+/* lookup/answer/alerts.h: times, names and status words of an answer, in the user's language.
+ * Pure. */
 #ifndef NODE_LOOKUP_ALERTS_H
 #define NODE_LOOKUP_ALERTS_H
 
+#include "node/results/rules/rules.h"
 #include "proto/answer.pb-c.h"
+#include "proto/pbcheck.h"
 
 enum { ALERT_CHARS = 600, ALERT_TIME_CHARS = 26 };
 
@@ -16,6 +18,13 @@ const char *alerts_moment(int64_t at_s, char out[ALERT_TIME_CHARS]);
 
 /* Return the English words in which people read the status of a result. */
 const char *alerts_status(const Hr__Answer__Result *r);
+
+/* Return the catalog's name of an item, or `code` itself if the catalog has none. */
+char *alerts_item_name(const struct policy_set *policy, char *code, struct pb_arena *memory);
+
+/* Return the verdict as a row shows it.  The rules leave an unlisted item to the physician, but
+ * "may be recognized" would read as if they covered it. */
+const char *alerts_verdict(const struct hr_decision *d);
 
 /* Return where a value lies, as value_side_name says it.  The interval that rated the value
  * decides, which is the usual one if the report has none. */

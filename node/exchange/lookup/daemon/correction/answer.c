@@ -3,6 +3,7 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/core/upgrade/entry.h"
+#include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/daemon/correction/correction.h"
 #include "node/exchange/recall/daemon/duplicates.h"
 #include "node/exchange/recall/daemon/recall.h"
@@ -252,13 +253,8 @@ set_correction(const struct lookup_run *run, struct store_txn *txn, const struct
     }
     o->origin = copy_text(memory, u->use.origin);
     o->version = u->c.version;
-    o->name = o->item = copy_text(memory, u->use.item);
-    const struct hr_item *item = policy_set_item(run->lookup->place.policy, o->item);
-    if (item != NULL) {
-        const struct hr_text name = run->english ? item->name_en : item->name_zh;
-        char *copy = pb_take(memory, name.size + 1);
-        o->name = copy == NULL ? o->name : memcpy(copy, name.bytes, name.size);
-    }
+    o->item = copy_text(memory, u->use.item);
+    o->name = alerts_item_name(run->lookup->place.policy, o->item, memory);
     o->state = states[u->c.state];
     o->used_value = u->c.kept->decided_value;
     o->new_value = (char *)(uintptr_t)u->c.new_value;
