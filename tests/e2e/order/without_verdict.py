@@ -189,6 +189,20 @@ def a_corrected_diagnosis_stands_once(patient):
     assert order.text.count("黑色素瘤") == 1 and NAEVUS not in order.text, order.text
 
 
+def adopt(*words):
+    net.official(*words)
+    until("h2 has the new charter", lambda: net.network("h2")["charter"] == net.network("authority")["charter"])
+
+
+def check_that_no_name_hides_a_warning():
+    """This name contains that of the program, as the advice for an operator does."""
+    patient, name = net.patient(), "Shuren Hospital"
+    adopt("edit", "h1", "--name", name)
+    net.publish("h1", [patient.row("血清钾（二号机）", "4.4", 单位="mmol/L")], codes=(0, 1))
+    page = net.order("h2", patient, ["钾"]).text
+    assert "【无法按项目调阅】" + name in page, page
+
+
 def check_reasons_about_the_issuer():
     """This changes the standing of h1, so it comes after the cases."""
     patient, failed, suspended = net.patient(), "质量评价不合格", "被暂停互认"
@@ -198,10 +212,6 @@ def check_reasons_about_the_issuer():
         order = net.order("h2", patient, list(lines))
         items = [word for line in lines for word in ("--item", line)]
         return [order.text, text(patient, *items, "--compact"), text(patient, *items, "--full")]
-
-    def adopt(*words):
-        net.official(*words)
-        until("h2 has the new charter", lambda: net.network("h2")["charter"] == net.network("authority")["charter"])
 
     assert not any(failed in view or suspended in view for view in views("钾", "钠"))
     last_round = min(f"{BEGUN:%Y}-{'03' if BEGUN.month < 7 else '09'}-10", f"{BEGUN:%F}")
@@ -297,6 +307,7 @@ for waiting in cases:
 net.settle()
 net.run("h1", "audit", "verify")
 assert "照常开单" in net.order("h2", unreachable, ["某某套餐"]).text
+check_that_no_name_hides_a_warning()
 check_reasons_about_the_issuer()
 net.stop("h1")
 unanswered = net.order("h2", unreachable, ["某某套餐"]).text

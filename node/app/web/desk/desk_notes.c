@@ -281,9 +281,6 @@ desk_alarms(const struct desk *d)
 static const char *
 for_physician(const struct caveat *c)
 {
-    if (!text_has_any(text_view(c->text), "huren |--json|stale_after")) {
-        return caveat_words(c);
-    }
     if (c->kind == CAVEAT_KIND_posted) {
         return _("The request goes with the next USB drive. Look up again when it is back.");
     }
@@ -292,8 +289,7 @@ for_physician(const struct caveat *c)
         return _("The rules here are incomplete or out of date, so judge the results yourself. "
                  "Please tell the IT department.");
     }
-    if (c->kind == CAVEAT_KIND_unseen || c->kind == CAVEAT_KIND_uncovered ||
-        c->kind == CAVEAT_KIND_contradictions) {
+    if (c->kind == CAVEAT_KIND_contradictions) {
         return _("Results of some hospitals may be missing. Ask where the patient has been.");
     }
     return caveat_words(c);

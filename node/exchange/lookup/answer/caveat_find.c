@@ -223,7 +223,8 @@ caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
     }
     if (unheard > UNHEARD_NAMED_MAX) {
         caveat_add(&list, CAVEAT_KIND_unseen,
-                   _("%zu more were not heard, or not for long; --json names them all"),
+                   _("Other hospitals whose results may be missing: %zu. Ask where the patient "
+                     "has been."),
                    unheard - UNHEARD_NAMED_MAX);
     }
     for (size_t i = 0; i < a->n_warnings; i++) {

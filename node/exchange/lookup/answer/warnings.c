@@ -93,7 +93,7 @@ lookup_show_warning(const Hr__Answer__Warning *w, char out[LOOKUP_WARNING_CHARS]
                 ? _("what %s published in the last %u hours is not known here: if the "
                     "patient was there, ask there")
                 : _("what %s published in the last %u hours is not known here, nor of %u "
-                    "more (huren status): if the patient was there, ask there"),
+                    "more: if the patient was there, ask there"),
             w->institution, w->hours, w->count);
     } else if (w->what == HR__ANSWER__WARNING__WHAT__refused) {
         const char *why =
