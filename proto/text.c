@@ -380,7 +380,7 @@ stands_at(struct view v, size_t at, struct view word)
 
 /* The longest word of a list that stands at the beginning of `v`, given that the byte at
  * `offset` of such a word is `c`.  strchr skips the other words faster than a loop does. */
-static size_t
+static inline size_t
 longest_first(struct view v, const char *words, uint8_t c, size_t offset)
 {
     size_t longest = 0;

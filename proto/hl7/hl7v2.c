@@ -212,6 +212,7 @@ bool
 hl7_next_segment(struct hl7_cursor *c, struct hl7_segment *s)
 {
     bool odd = false;
+    struct view whole;
     *s = (struct hl7_segment){0};
     for (;;) {
         while (c->rest.count > 0 && is_line_end(c->rest.bytes[0])) {
@@ -220,13 +221,14 @@ hl7_next_segment(struct hl7_cursor *c, struct hl7_segment *s)
         if (c->rest.count == 0) {
             return false;
         }
-        if (read_name(line_of(c->rest), c->d->field, s->name, &odd)) {
+        whole = line_of(c->rest);
+        if (read_name(whole, c->d->field, s->name, &odd)) {
             break;
         }
-        c->rest = view_from(c->rest, line_of(c->rest).count);
+        c->rest = view_from(c->rest, whole.count);
     }
     s->odd_name = odd;
-    struct view start = skip_lead(c->rest), line = line_of(start);
+    struct view start = skip_lead(c->rest), line = skip_lead(whole);
     if (can_hold_run_in(s->name)) {
         size_t cut = find_run_in(line, c->d->field);
         if (cut > 0) {

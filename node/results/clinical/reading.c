@@ -134,5 +134,9 @@ reading_flag(struct view flag)
 bool
 reading_is_susceptibility(struct view text)
 {
-    return !text_is_decimal(text) && text_is_any(reading_flag(text), "S|I|R|SDD|NS");
+    static const char ratings[] = "S|I|R|SDD|NS";
+    if (text.count <= 1) { /* Most flags are empty or one letter, which is its own code. */
+        return text_is_any(text, ratings);
+    }
+    return !text_is_decimal(text) && text_is_any(reading_flag(text), ratings);
 }
