@@ -208,18 +208,22 @@ def acknowledge(node: Node, issuer: Node, patients: range) -> None:
 
 
 def recalls_row(folder: pathlib.Path, rounds: int, percent: int) -> None:
+    """Two networks answer in turn, because the machine's speed drifts by more than the goal allows."""
     calls = 2000
-    with alliance(folder / "recalls", 2, **SETTINGS) as (node, issuer):
-        node.connect().close()
-        for who, patients in ("small", range(percent)), ("ours", range(percent, 10 * percent)):
-            acknowledge(node, issuer, patients)
+    with alliance(folder / "recalls-small", 2, **SETTINGS) as small, alliance(folder / "recalls", 2, **SETTINGS) as large:
+        for (node, issuer), corrections in (small, percent), (large, 10 * percent):
+            node.connect().close()
+            acknowledge(node, issuer, range(corrections))
             node.huren("figures", "--update")
-            for row in ["healthz", "poll"] * rounds:
+        askers = {"small": small[0], "ours": large[0]}
+        for row in ["healthz", "poll"] * rounds:
+            for node in askers.values():
                 node.settle()
-                before = tree_cpu_s(node.pid())
-                for _ in range(calls):
-                    fetch(node, "/healthz") if row == "healthz" else call(node, "recall", '{"cursor":"start"}')
-                say(row, who, (tree_cpu_s(node.pid()) - before) / calls)
+            before = {who: tree_cpu_s(node.pid()) for who, node in askers.items()}
+            for node in [*askers.values()] * calls:
+                fetch(node, "/healthz") if row == "healthz" else call(node, "recall", '{"cursor":"start"}')
+            for who, node in askers.items():
+                say(row, who, (tree_cpu_s(node.pid()) - before[who]) / calls)
 
 
 def load_row(folder: pathlib.Path, _rounds: int, _percent: int) -> None:
