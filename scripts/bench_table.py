@@ -4,7 +4,7 @@
 usage: bench_table.py COMMAND FOLDER LOAD [PAGE]
 
 In FOLDER, `figures` has lines "ROW WHO FIGURE...", and `door`, `charter.json` and `months.json` have the output of door.py, charter.py
-and figures.py in tests/bench.  In PAGE, the rows that were measured are replaced, and the others keep their figures and their release.
+and figures.py in tests/bench.  In PAGE, the rows that were measured are replaced, and the others keep their figures.
 PAGE gets no comparison with an earlier release."""
 import collections
 import json
@@ -190,9 +190,9 @@ def main(command: str, folder: str, load: str, page: str = "") -> None:
         cells, results = compare(row, figures)
         print(line(*cells, f"{number(min(results))} to {number(max(results))}" if len(results) > 1 else "", goal_cell(row, results)))
         if row in PUBLISHED and row.release:
-            published[row.task] = line(*cells[:2], "", "", "", version)
+            published[row.task] = line(*cells[:2], "", "", "")
         elif row in PUBLISHED:
-            published[row.task] = line(*cells, goal_cell(row, results), version)
+            published[row.task] = line(*cells, goal_cell(row, results))
     if page:
         write(pathlib.Path(page), published)
 
