@@ -89,9 +89,18 @@ open_shape(enum shape shape)
     typed_tell(&typed, policy);
 }
 
+/* These kinds advise an operator, so the page and its sheet say what they mean instead. */
+static const char *const meanings[CAVEAT_KIND_COUNT] = {
+    [CAVEAT_KIND_no_pack] = "The rules here are incomplete",
+    [CAVEAT_KIND_no_annex] = "The rules here are incomplete",
+    [CAVEAT_KIND_stale] = "or out of date",
+    [CAVEAT_KIND_contradictions] = "Results of some hospitals may be missing",
+    [CAVEAT_KIND_posted] = "The request goes with the next USB drive"};
+
 /* Count the interfaces that drop `text`, or whose recommendation is not as expected. */
 static unsigned
-count_faults(enum shape shape, const char *text, bool against, const char *silent)
+count_faults(enum shape shape, const char *text, const char *meaning, bool against,
+             const char *silent)
 {
     unsigned faults = 0;
     answer = &typed.told;
@@ -103,10 +112,12 @@ count_faults(enum shape shape, const char *text, bool against, const char *silen
         bool recommends = f->recommends != NULL && strstr(shown, f->recommends) != NULL;
         bool plain = text[0] == '\0' && f->recommends != NULL;
         bool wanted = strstr(silent, f->name) == NULL;
-        const char *fault = wanted && strstr(shown, text) == NULL ? "drops"
-                            : against && recommends               ? "recommends despite"
-                            : plain && !recommends                ? "recommends nothing"
-                                                                  : NULL;
+        bool is_reworded = meaning != NULL && strstr("page sheet", f->name) != NULL;
+        const char *expected = is_reworded ? meaning : text;
+        const char *fault = wanted && strstr(shown, expected) == NULL ? "drops"
+                            : against && recommends                   ? "recommends despite"
+                            : plain && !recommends                    ? "recommends nothing"
+                                                                      : NULL;
         if (fault != NULL) {
             print_error("shape %d: %s %s %s\n", shape, f->name, fault, text);
             faults++;
@@ -124,7 +135,7 @@ test_every_kind_reaches_every_interface(void **state)
     (void)state;
     char text[40];
     open_shape(LABORATORY);
-    unsigned faults = count_faults(LABORATORY, "", false, "");
+    unsigned faults = count_faults(LABORATORY, "", NULL, false, "");
     for (enum caveat_kind kind = 0; kind < CAVEAT_KIND_COUNT; kind++) {
         const struct caveat_class *k = caveat_class(kind);
         for (enum shape shape = 0; shape < (k->scope == CAVEAT_OF_RESULT ? NO_RESULT : SHAPES);
@@ -134,7 +145,7 @@ test_every_kind_reaches_every_interface(void **state)
                                            ? &typed.told.results[0].caveats
                                        : k->scope == CAVEAT_OF_ITEM ? &typed.told.items[0]
                                                                     : &typed.told.caveats;
-            snprintf(text, sizeof text, "Caveat number %d here", (int)kind);
+            snprintf(text, sizeof text, "Caveat %d of Shuren Hospital", (int)kind);
             (void)caveat_add(list, kind, "%s", text);
             /* Pages and cards count no omitted values.  Pages show an age as a tag and related
              * values as values (tests/web/desk.c), and search other networks themselves. */
@@ -145,8 +156,8 @@ test_every_kind_reaches_every_interface(void **state)
                                    "too_old|related_abnormal|other_network")) {
                 silent = "page sheet";
             }
-            faults +=
-                count_faults(shape, text, k->against && k->scope == CAVEAT_OF_RESULT, silent);
+            faults += count_faults(shape, text, meanings[kind],
+                                   k->against && k->scope == CAVEAT_OF_RESULT, silent);
         }
     }
     assert_int_equal(faults, 0);
