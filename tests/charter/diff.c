@@ -200,6 +200,35 @@ test_who_joins_leaves_and_exits_is_said(void **state)
     fixture_doc_free(&b);
 }
 
+static void
+test_a_change_of_any_single_key_is_shown(void **state)
+{
+    (void)state;
+    struct fixture_member m, stranger;
+    fixture_member(&m, 0, true);
+    fixture_member(&stranger, 1, true);
+    ProtobufCMessage *rows[] = {&m.row.base};
+    ProtobufCBinaryData *keys[] = {&m.keys.log, &m.keys.witness, &m.keys.statement,
+                                   &m.keys.session, &m.keys.box};
+    const ProtobufCBinaryData others[] = {stranger.keys.log, stranger.keys.witness,
+                                          stranger.keys.statement, stranger.keys.session,
+                                          stranger.keys.box};
+
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        struct fixture_doc a = fixture_build(fixture_head(CHARTER_MEMBERS, 1), rows, 1, 0);
+        *keys[i] = others[i];
+        struct fixture_doc b = fixture_build(fixture_head(CHARTER_MEMBERS, 2), rows, 1, 0);
+        json_t *o = diff(&a, &b);
+        const json_t *row = json_array_get(json_object_get(o, "rows"), 0);
+        const json_t *field = json_array_get(json_object_get(row, "fields"), 0);
+        assert_non_null(field);
+        assert_string_equal(json_string_value(json_object_get(field, "field")), "keys");
+        json_decref(o);
+        fixture_doc_free(&a);
+        fixture_doc_free(&b);
+    }
+}
+
 static struct fixture_doc
 root(uint64_t version, unsigned keys, uint32_t threshold,
      const struct charter_document *previous, const struct charter_document *voided)
@@ -313,6 +342,7 @@ main(void)
         cmocka_unit_test(test_each_changed_setting_is_named),
         cmocka_unit_test(test_a_failure_in_the_past_is_an_alarm),
         cmocka_unit_test(test_a_failure_that_vanishes_is_an_alarm),
+        cmocka_unit_test(test_a_change_of_any_single_key_is_shown),
         cmocka_unit_test(test_who_joins_leaves_and_exits_is_said),
         cmocka_unit_test(test_keys_thresholds_and_void_texts_are_said),
         cmocka_unit_test(test_packs_that_start_and_end_are_said),

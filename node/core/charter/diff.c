@@ -68,7 +68,13 @@ message_words(const ProtobufCMessage *m)
         time_words(k->to, _("now on"), to);
         short_hex(&k->log, a);
         short_hex(&k->session, b);
-        return json_sprintf("log %s.., session %s.., from %s to %s", a, b, from, to);
+        char witness[24], statement[24], box[24];
+        short_hex(&k->witness, witness);
+        short_hex(&k->statement, statement);
+        short_hex(&k->box, box);
+        return json_sprintf(
+            "log %s.., session %s.., from %s to %s, witness %s.., statement %s.., box %s..", a,
+            b, from, to, witness, statement, box);
     }
     if (m->descriptor == &hr__sealed_network_key__descriptor) {
         const Hr__SealedNetworkKey *k = (const Hr__SealedNetworkKey *)m;
