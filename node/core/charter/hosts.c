@@ -27,6 +27,15 @@ charter_node_at(const Hr__MemberRow *m, int64_t at_s)
     return node_on(m, date);
 }
 
+const char *
+charter_final_host(const Hr__MemberRow *m)
+{
+    if (m->n_hosts == 0 || m->hosts[m->n_hosts - 1]->to[0] != '\0') {
+        return NULL;
+    }
+    return m->hosts[m->n_hosts - 1]->institution;
+}
+
 static bool
 names_host(const Hr__MemberRow *m, const char *node)
 {

@@ -19,6 +19,10 @@ charter_is_hosted(const Hr__MemberRow *m)
     return m->n_hosts > 0 && m->n_keys == 0;
 }
 
+/* Return the code of the host with which the member stays after all planned moves, or NULL if
+ * it then acts through its own node. */
+const char *charter_final_host(const Hr__MemberRow *m);
+
 /* Whether the member treats patients: it has the role "hospital", or it is hosted. */
 static inline bool
 charter_is_hospital(const Hr__MemberRow *m)

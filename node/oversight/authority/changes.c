@@ -194,7 +194,7 @@ is_member(const struct comparing *c, const Hr__MemberRow *m)
 static void
 say_host(struct comparing *c, const Hr__MemberRow *m, bool moves)
 {
-    if (m->n_hosts == 0 || m->hosts[m->n_hosts - 1]->to[0] != '\0') {
+    if (charter_final_host(m) == NULL) {
         say(c->out, CHANGE_OTHER, _("%s gets a node of its own."), m->name);
         return;
     }
@@ -277,6 +277,25 @@ compare_keys(struct comparing *c, const Hr__MemberRow *was, const Hr__MemberRow 
     }
 }
 
+/* Count the duties that the former node of a hosted member still has: one as a witness, and one
+ * for each member that stays hosted there.  `m` may be NULL. */
+static size_t
+count_former_duties(const struct charter *charter, const Hr__MemberRow *m, int64_t at_s)
+{
+    if (m == NULL || charter_is_hosted(m) || charter_final_host(m) == NULL) {
+        return 0;
+    }
+
+    size_t duties = charter_has_role(m, "witness");
+    for (size_t i = 0; i < charter_member_count(charter); i++) {
+        const Hr__MemberRow *clinic = charter_member_at(charter, i);
+        const char *host = charter_final_host(clinic);
+        duties += host != NULL && strcmp(host, m->institution) == 0 &&
+                  charter_is_member(clinic, at_s);
+    }
+    return duties;
+}
+
 static void
 compare_member(struct comparing *c, const Hr__MemberRow *was, const Hr__MemberRow *m)
 {
@@ -320,6 +339,14 @@ compare_member(struct comparing *c, const Hr__MemberRow *was, const Hr__MemberRo
         !(is_member(c, was) && charter_has_role(was, "witness"))) {
         say(c->out, CHANGE_OTHER,
             _("%s becomes a witness: its node countersigns the logs of the others."), name);
+    }
+
+    if (count_former_duties(c->after, m, c->at_s) >
+        count_former_duties(c->before, was, c->at_s)) {
+        say(c->out, CHANGE_WARNING,
+            _("%s has a host, but is also a witness or a host. Keep its own node running, or "
+              "give these duties to another hospital."),
+            name);
     }
 }
 

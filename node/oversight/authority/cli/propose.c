@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "node/core/charter/hosts.h"
 #include "node/core/charter/listing.h"
 #include "node/core/charter/pack_row.h"
 #include "node/core/commands/files.h"
@@ -220,7 +221,7 @@ put_removal(struct sheet_builder *p, const struct charter *c, const bool *leaves
         const Hr__MemberRow *m = charter_member_at(c, i);
         if (leaves[i] || m->left[0] != '\0' || !charter_has_role(m, "hospital") ||
             charter_has_role(m, "witness") || m->n_addresses == 0 ||
-            charter_keys_at(m, now_s) == NULL ||
+            charter_keys_at(m, now_s) == NULL || charter_final_host(m) != NULL ||
             !witness_machines_add(&machines, m->addresses[0])) {
             continue;
         }
