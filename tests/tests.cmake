@@ -119,6 +119,7 @@ if(NOT HR_SANITIZE) # Sanitizers are slow, and what they look for shows in few s
     set_tests_properties(sim_full PROPERTIES PROCESSORS 3)
     foreach(first 1 251 501 751) # 1,000 seeds
         hr_add_test(publish_model_${first} full test_publish_model 250 ${first})
+        set_tests_properties(publish_model_${first} PROPERTIES PROCESSORS 3)
     endforeach()
     # Every planted bug must still apply, and must be found.
     hr_add_test(planted_apply quick bash scripts/planted.sh --check)
@@ -186,6 +187,7 @@ set_tests_properties(platform_debian_12 platform_debian_13 platform_arm64 PROPER
 # Each of these keeps many processes busy at once.
 set_tests_properties(e2e_combinations e2e_feature_walk e2e_bundle_dates e2e_demo e2e_figures_city e2e_memory
                      PROPERTIES PROCESSORS 4 TIMEOUT 1800)
+set_tests_properties(e2e_authority_list_years PROPERTIES PROCESSORS 3) # It never waits, and so needs a core.
 set_tests_properties(e2e_wire_member PROPERTIES RUN_SERIAL ON) # Only elapsed time shows that a look-up waits for nobody.
 # They take longest: begin with them, so that none is left alone at the end.
 set_tests_properties(e2e_frozen e2e_receipts e2e_year e2e_wire_load e2e_mistakes e2e_bundle_routes short_mixed PROPERTIES COST 100)
