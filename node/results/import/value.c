@@ -238,6 +238,9 @@ static char *
 by_type(struct message *m, const struct observation *o, struct view rep, bool *doubtful)
 {
     struct civil c;
+    if (text_is_any(o->type, "NM")) { /* The commonest type skips the comparisons below. */
+        return plain(m, o, rep, doubtful);
+    }
     if (text_is_any(o->type, "CE|CWE|CNE|CF")) {
         return coded(m, rep);
     }

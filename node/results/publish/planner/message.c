@@ -5,12 +5,17 @@ uint32_t
 plan_reason(const struct publish_message *m, const Hr__Item *item)
 {
     const struct result r = {m->report, item};
-    bool emptied = identity_rank(&r) == RANK_CORRECTED && says_nothing(&r);
-    return m->withdraw != 0                         ? m->withdraw
-           : m->unsays || emptied                   ? REASON_IN_ERROR
-           : !identity_is_withdrawn(item)           ? 0
-           : strcmp(item->status, "cancelled") == 0 ? REASON_CANCELLED
-                                                    : REASON_IN_ERROR;
+    if (m->withdraw != 0) {
+        return m->withdraw;
+    }
+    const bool emptied = says_nothing(&r) && identity_rank(&r) == RANK_CORRECTED;
+    if (m->unsays || emptied) {
+        return REASON_IN_ERROR;
+    }
+    if (!identity_is_withdrawn(item)) {
+        return 0;
+    }
+    return strcmp(item->status, "cancelled") == 0 ? REASON_CANCELLED : REASON_IN_ERROR;
 }
 
 bool
