@@ -3,6 +3,7 @@
 #include "node/core/vocabulary/vocabulary.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/limits.h"
+#include "node/results/publish/rereading.h"
 
 #define ROWS_EACH(row, version)                                                                \
     for (struct culture_row * (row) = (version).rows;                                          \
@@ -138,8 +139,10 @@ culture_keeps_apart(const struct culture_row *a, const struct culture_row *b)
      * change what identifies its culture, and another program has its own names. */
     if (!culture_is_same(&x->r, &y->r)) {
         const bool is_derived = culture_is_derived(x->r.item) || culture_is_derived(y->r.item);
+        const bool is_reread =
+            rereading_is_renamed(&x->r, &y->r) && is_same_organism(x->organism, y->organism);
         const bool has_other_name =
-            !is_derived && strcmp(x->r.item->name, y->r.item->name) != 0;
+            !is_derived && !is_reread && strcmp(x->r.item->name, y->r.item->name) != 0;
         const bool is_marked = a->withdraws || identity_rank(&a->r) == RANK_CORRECTED;
         return x->partner != NULL || y->partner != NULL ||
                (has_other_name && !is_marked &&
