@@ -89,7 +89,7 @@ struct profile_column {
     size_t suggestion;
     enum column_doubt doubt; /* why the operator is asked about this column, if at all */
     /* The value that an unread column has held so far, or NULL.  A different value adds a
-     * remark to the result, or makes its row wait (sheets/layout.c). */
+     * remark to the result, or makes its row wait (sheets/unread_columns.c). */
     const char *usual;
     bool declined; /* The operator chose not to read this column, whatever it holds. */
     /* The operator has assigned or confirmed this column.  The flag is not stored. */

@@ -1,0 +1,157 @@
+/* import/sheets/unread_columns.c: checks the cells of the columns that a profile does not read,
+ * because they may warn about a result, void it, or be the result. */
+#include "node/core/table/spreadsheet.h"
+#include "node/core/vocabulary/unread_report.h"
+#include "node/results/clinical/reading.h"
+#include "node/results/import/sheets/heading_words.h"
+#include "node/results/import/sheets/headings.h"
+#include "node/results/import/sheets/layout_state.h"
+
+/* Is an unread column so harmless that its values need no check?  A new column of times or
+ * numbers is not, because it may identify the report. */
+static bool
+is_exempt(struct layout *l, size_t column)
+{
+    const uint64_t clerical = IDEA(CLERICAL) | IDEA(DIAGNOSIS) | IDEA(STAFF) | IDEA(DEPARTMENT);
+    const struct profile_column *c = l->columns[column];
+    if (!l->is_classified[column]) {
+        const bool is_open = l->inferred == NULL && layout_field(l, column) == FIELD_OPEN;
+        const bool is_asked = c != NULL && c->suggestion != FIELD_OPEN;
+        l->is_classified[column] = true;
+        l->concerns[column] = heading_concern(l->headings[column]);
+        l->is_exempt[column] =
+            heading_is_harmless(l->headings[column]) &&
+            (!is_open || (!is_asked && (heading_ideas(l->headings[column]) & clerical) != 0));
+    }
+    return l->is_exempt[column];
+}
+
+static bool
+is_known_harmless(const struct harmless *last, struct view text)
+{
+    return text.count > 0 && view_equal(text, (struct view){last->bytes, last->count});
+}
+
+static void
+remember_harmless(struct harmless *last, struct view text)
+{
+    if (text.count > 0 && text.count <= sizeof last->bytes) {
+        memcpy(last->bytes, text.bytes, text.count);
+        last->count = (uint8_t)text.count;
+    }
+}
+
+struct view
+layout_warning(struct layout *l, size_t column)
+{
+    if (column >= l->width || layout_field(l, column) < FIELD_UNREAD ||
+        (l->columns[column] != NULL && l->columns[column]->declined)) {
+        return text_view("");
+    }
+    const struct view text = spreadsheet_text(layout_cell(l, column));
+    struct harmless *last = &l->checked[column].of_warnings;
+    if (is_known_harmless(last, text)) {
+        return text_view("");
+    }
+
+    if (cell_is_warning(text) && !is_exempt(l, column)) {
+        return text;
+    }
+    remember_harmless(last, text);
+    return text_view("");
+}
+
+/* Return whether an unread cell may invalidate its row, and remember it if it does not. */
+static bool
+check_objection(struct layout *l, size_t column, struct view text)
+{
+    struct harmless *last = &l->checked[column].of_objections;
+    if (is_known_harmless(last, text)) {
+        return false;
+    }
+
+    if (cell_may_object(l->concerns[column], text) || cell_deletes(l->headings[column], text)) {
+        return true;
+    }
+    remember_harmless(last, text);
+    return false;
+}
+
+/* Does a column that is not read hold something that the operator has not seen? */
+static bool
+is_unusual(const struct layout *l, size_t column)
+{
+    const size_t field = layout_field(l, column);
+    const struct profile_column *c = l->columns[column];
+    const char *usual = c == NULL ? NULL : c->usual;
+    if (field < FIELD_UNREAD || (field == FIELD_UNREAD && usual == NULL)) {
+        return false;
+    }
+    const struct view text = spreadsheet_text(layout_cell(l, column));
+    if (c != NULL && c->doubt == DOUBT_DELETION) {
+        return text.count > 0 && !text_is_any(text, vocabulary_writing);
+    }
+    if (c != NULL && c->doubt == DOUBT_CRITICAL) {
+        return yes_or_no(spreadsheet_number(text)) == 1 || is_critical_flag(text);
+    }
+    return text.count > 0 && (usual == NULL || !text_is_nocase(text, usual));
+}
+
+/* May a cell that is not read be the result?  It may if the row has none.  In a table with a
+ * column for each test, it must look like a result instead. */
+static bool
+may_be_result(const struct layout *l, struct view text)
+{
+    static const size_t results[] = {COLUMN_VALUE, COLUMN_OBSERVATION, COLUMN_FINDINGS,
+                                     COLUMN_IMPRESSION, FIELD_ORGANISM};
+    if (l->first[FIELD_TEST] != SIZE_MAX) {
+        return (text_is_decimal(text) && yes_or_no(text) == 0) || says_how_much(text);
+    }
+    bool has_result = false;
+    for (size_t i = 0; i < sizeof results / sizeof *results; i++) {
+        has_result = has_result || l->fields[results[i]].count > 0;
+    }
+    return !has_result;
+}
+
+void
+unread_columns_check(struct layout *l)
+{
+    char name[LAYOUT_HEADING_CHARS];
+    for (size_t i = 0; i < l->width; i++) {
+        if (!is_unusual(l, i) || is_exempt(l, i)) {
+            continue;
+        }
+        const struct profile_column *c = l->columns[i];
+        const struct view text = spreadsheet_text(layout_cell(l, i));
+        const bool is_asked = c != NULL && c->field == FIELD_OPEN &&
+                              c->suggestion != FIELD_OPEN && c->doubt != DOUBT_CHANGED;
+        (void)layout_heading(l->headings, i, name);
+        const bool must_wait =
+            is_asked || may_be_result(l, text) || check_objection(l, i, text);
+        if (!must_wait || (c != NULL && c->doubt == DOUBT_CRITICAL)) {
+            l->row.remark = text_view(UNREAD_COLUMN_SENTENCE);
+            json_set_flag(l->remarked, name, true);
+            continue;
+        }
+        snprintf(
+            l->reason, sizeof l->reason,
+            layout_field(l, i) == FIELD_OPEN
+                ? _("waits until the meaning of the new column '%.300s' is confirmed: "
+                    "huren source add %s")
+                : _("waits because the column '%.300s', which is not read, has a new "
+                    "value: huren source add %s"),
+            name,
+            layout_answer(l, "--column", name, is_asked ? field_name(c->suggestion) : "FIELD"));
+        l->row.has_unknown_column = true;
+        l->row.uncovered = l->reason;
+        return;
+    }
+    if (l->vanished != NULL) {
+        snprintf(l->reason, sizeof l->reason,
+                 _("waits because the column '%.300s' is missing: huren source add %s"),
+                 l->vanished, l->profile->name);
+        l->row.has_unknown_column = true;
+        l->row.uncovered = l->reason;
+    }
+}
