@@ -59,7 +59,7 @@ def test_the_json_of_a_command_that_prints_prose_parses(net, words):
     assert [json.loads(line) for line in at_terminal(net, "--json", *words).splitlines()]
 
 
-@pytest.mark.parametrize("words", ["audit verify", "charter calendar"])
+@pytest.mark.parametrize("words", ["audit verify", "charter calendar", "policy list"])
 def test_the_prose_of_a_command_that_can_print_data_is_wrapped(net, words):
     piped = subprocess.run(command(net, words.split()), cwd=net.work, capture_output=True).stdout.decode()
     assert at_terminal(net, *words.split()).count("\n") > piped.count("\n")
