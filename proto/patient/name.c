@@ -7,6 +7,8 @@
 #include "proto/text.h"
 
 enum { LONG_LETTERS = 5, LETTERS_BYTES = 400 };
+/* the UTF-8 lengths of one, two and four Chinese characters */
+enum { ONE_BYTES = 3, TWO_BYTES = 2 * 3, FOUR_BYTES = 4 * 3 };
 
 /* Whether the code point is a blank, control or punctuation that separates a name's parts. */
 static bool
@@ -140,6 +142,23 @@ name_same(const char *a, const char *b)
 }
 
 bool
+name_extends(const char *name, const char *base)
+{
+    char whole[LETTERS_BYTES], start[LETTERS_BYTES];
+    take_letters(name, whole);
+    take_letters(base, start);
+    const size_t n = strlen(start);
+    if (n < TWO_BYTES || strncmp(whole, start, n) != 0 || name_same(name, base)) {
+        return false;
+    }
+
+    const char *suffix = whole + n;
+    const bool is_number = suffix[strspn(suffix, "0123456789")] == '\0';
+    const bool is_doubled = strcmp(suffix, start + n - ONE_BYTES) == 0;
+    return strlen(suffix) <= TWO_BYTES && !is_number && !is_doubled;
+}
+
+bool
 name_is_nobody(const char *name)
 {
     return name[0] == '\0' ||
@@ -151,8 +170,6 @@ name_is_nobody(const char *name)
 bool
 name_is_child(const char *name)
 {
-    /* the UTF-8 lengths of two and four Chinese characters */
-    enum { TWO_BYTES = 2 * 3, FOUR_BYTES = 4 * 3 };
     /* Chinese family names of two characters */
     static const char two_characters[] =
         "欧阳|上官|诸葛|司马|皇甫|慕容|尉迟|夏侯|司徒|令狐|宇文|端木|公孙";

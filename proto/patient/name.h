@@ -12,6 +12,11 @@
  * systems keep only twenty bytes, unless it names a newborn or an unknown patient. */
 bool name_same(const char *a, const char *b);
 
+/* Whether `name` is `base` with a short suffix, as a ward may call a mother's newborn: 王芳B,
+ * 王芳宝.  The number of a namesake (王芳2) and a doubled character (王芳芳) are no such
+ * suffix. */
+bool name_extends(const char *name, const char *base);
+
 /* Write a name's normalized letters without separators, truncated to `cap` bytes.  The output
  * must never change, because nodes store hashes of it
  * (node/results/publish/local_patients.h). */

@@ -143,11 +143,47 @@ an_identity_is_stated_by_name_sex_and_whole_birth_date(void **state)
     }
 }
 
+static void
+a_name_with_a_suffix_is_a_newborns_unless_the_holder_is_described(void **state)
+{
+    static const struct {
+        const char *situation, *type, *number;
+        struct person asked;
+        const char *reported_birth;
+        bool is_newborn;
+    } rows[] = {
+        {"only the name is stated", WOMAN, {.name = "王芳B"}, NULL, true},
+        {"an empty birth date", WOMAN, {"王芳B", "F", ""}, NULL, true},
+        {"a placeholder", WOMAN, {"王芳宝", "F", "1900-01-01"}, NULL, true},
+        {"a boy with her birth date", WOMAN, {"王芳B", "M", "1949-12-31"}, NULL, true},
+        {"a namesake", WOMAN, {"王芳B", "F", "1949-12-31"}, NULL, false},
+        {"a namesake's year of birth", WOMAN, {"王芳B", NULL, "1949"}, NULL, false},
+        {"a namesake's passport", PASSPORT, {"王芳B", "F", "1980-05-01"}, "1980-05-01", false},
+        {"the mother's passport", PASSPORT, {"王芳B", "F", "2027-01-01"}, "1980-05-01", true},
+        {"a misspelled name", WOMAN, {.name = "王方"}, NULL, false},
+        {"no name", WOMAN, {.name = NULL}, NULL, false},
+    };
+    (void)state;
+    FOR_ROWS (rows) {
+        Hr__Patient baby = patient_of(row->asked);
+        Hr__Patient mother = patient_of((struct person){"王芳", "F", row->reported_birth});
+        const Hr__Report own = {.patient = &baby}, hers = {.patient = &mother};
+
+        /* One leaf was not opened, and one report has the name that is asked for. */
+        struct lookup_leaf leaves[3] = {[1].report = &own, [2].report = &hers};
+        const struct lookup l = {.question = question_of(row->type, row->number, row->asked),
+                                 .leaves = leaves,
+                                 .leaf_count = 3};
+        assert_row(identity_suggests_newborn(&l), row->is_newborn);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_difference_is_named_once),
+        cmocka_unit_test(a_name_with_a_suffix_is_a_newborns_unless_the_holder_is_described),
         cmocka_unit_test(an_identity_is_stated_by_name_sex_and_whole_birth_date),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

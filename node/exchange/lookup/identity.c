@@ -43,6 +43,12 @@ is_known_sex(const char *s)
     return strcmp(s, "M") == 0 || strcmp(s, "F") == 0;
 }
 
+static bool
+sexes_differ(const char *a, const char *b)
+{
+    return both_given(a, b) && is_known_sex(a) && is_known_sex(b) && strcmp(a, b) != 0;
+}
+
 /* An 18-character resident ID number encodes the birth date and sex (GB 11643). */
 static bool
 has_resident_id(const struct lookup_question *q)
@@ -85,8 +91,7 @@ flag_differences(struct description a, struct description b, const struct descri
     if (both_given(a.name, b.name) && !name_same(a.name, b.name)) {
         mark_in_doubt(leaf, why->name);
     }
-    if (both_given(a.sex, b.sex) && is_known_sex(a.sex) && is_known_sex(b.sex) &&
-        strcmp(a.sex, b.sex) != 0) {
+    if (sexes_differ(a.sex, b.sex)) {
         mark_in_doubt(leaf, why->sex);
     }
     if (both_given(a.birth_date, b.birth_date) && dates_differ(a.birth_date, b.birth_date)) {
@@ -104,6 +109,14 @@ static const struct description between_reports = {
     N_("sex differs between results of this number"),
     N_("birth date differs between results of this number")};
 
+/* The description points into `birth`. */
+static struct description
+description_of_card(const char *number, char birth[CHARTER_DATE_CHARS])
+{
+    snprintf(birth, CHARTER_DATE_CHARS, "%.4s-%.2s-%.2s", number + 6, number + 10, number + 12);
+    return (struct description){NULL, (number[16] - '0') % 2 == 1 ? "M" : "F", birth};
+}
+
 /* Compare both the report and the question with the sex and birth date in the ID number.  A
  * report under that number is about the card's holder, even if it states neither.  So a
  * question about somebody else, such as her newborn, is a mismatch. */
@@ -111,9 +124,8 @@ static void
 compare_card(const struct lookup_question *q, struct description reported,
              struct lookup_leaf *leaf)
 {
-    char birth[11];
-    snprintf(birth, sizeof birth, "%.4s-%.2s-%.2s", q->value + 6, q->value + 10, q->value + 12);
-    const struct description card = {NULL, (q->value[16] - '0') % 2 == 1 ? "M" : "F", birth};
+    char birth[CHARTER_DATE_CHARS];
+    const struct description card = description_of_card(q->value, birth);
     flag_differences(card, reported, &from_card, leaf);
     /* A system that counts seconds stores an unknown date as 1970-01-01. */
     const bool is_epoch = q->birth_date != NULL && strcmp(q->birth_date, "1970-01-01") == 0;
@@ -151,4 +163,30 @@ identity_compare_with(const struct lookup *l, struct lookup_leaf *leaf)
             flag_differences(description_of(other->patient), unstated, &between_reports, leaf);
         }
     }
+}
+
+/* Return whether the question has the birth date of the card's holder, and no other sex. */
+static bool
+describes_holder(const struct lookup_question *q, const Hr__Patient *reported)
+{
+    char birth[CHARTER_DATE_CHARS];
+    const struct description holder =
+        has_resident_id(q) ? description_of_card(q->value, birth) : description_of(reported);
+    return both_given(q->birth_date, holder.birth_date) &&
+           strncmp(q->birth_date, holder.birth_date, strlen(q->birth_date)) == 0 &&
+           !sexes_differ(q->sex, holder.sex);
+}
+
+bool
+identity_suggests_newborn(const struct lookup *l)
+{
+    const struct lookup_question *q = &l->question;
+    for (const struct lookup_leaf *o = l->leaves; o < l->leaves + l->leaf_count; o++) {
+        if (q->name != NULL && o->report != NULL &&
+            name_extends(q->name, o->report->patient->name) &&
+            !describes_holder(q, o->report->patient)) {
+            return true;
+        }
+    }
+    return false;
 }

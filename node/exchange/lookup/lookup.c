@@ -467,9 +467,44 @@ add_paper(struct lookup *l)
     }
 }
 
+static void
+free_reports(struct lookup *l)
+{
+    for (size_t i = 0; i < l->leaf_count; i++) {
+        struct lookup_leaf *leaf = &l->leaves[i];
+        if (leaf->arena != NULL) {
+            pb_free(leaf->arena);
+            free(leaf->arena);
+        }
+        free(leaf->record);
+        brought_free(leaf->brought);
+        sodium_memzero(leaf->k, sizeof leaf->k);
+        sodium_memzero(leaf->c.summary_key, KEY_BYTES);
+    }
+    free(l->leaves);
+    candidates_free(&l->candidates);
+    free(l->unseen.at);
+}
+
+/* Sometimes only an opened report shows that the document is a relative's.  lookup_decide then
+ * selects again, and the look-up continues as if it had found nothing. */
+static void
+forget_reports(struct lookup *l)
+{
+    free_reports(l);
+    l->leaves = NULL;
+    l->unseen = (struct unseen_list){0};
+    l->leaf_count = l->brought_count = l->left_out = l->critical_unread = 0;
+    memset(l->cut, 0, sizeof l->cut);
+}
+
 enum status
 lookup_select(struct lookup *l, const struct lookup_place *place, struct store_txn *txn)
 {
+    if (l->of_relative) {
+        forget_reports(l);
+    }
+
     l->place.heard_s = place->heard_s;
     l->place.cut_off = place->cut_off;
     l->place.gaps = place->gaps;
@@ -551,24 +586,11 @@ lookup_free(struct lookup *l)
     if (l == NULL) {
         return;
     }
-    for (size_t i = 0; i < l->leaf_count; i++) {
-        struct lookup_leaf *leaf = &l->leaves[i];
-        if (leaf->arena != NULL) {
-            pb_free(leaf->arena);
-            free(leaf->arena);
-        }
-        free(leaf->record);
-        brought_free(leaf->brought);
-        sodium_memzero(leaf->k, sizeof leaf->k);
-        sodium_memzero(leaf->c.summary_key, KEY_BYTES);
-    }
+    free_reports(l);
     pb_free(&l->memory);
     free(l->listed_codes);
     free(l->visit.at);
     free(l->results);
-    free(l->leaves);
-    candidates_free(&l->candidates);
-    free(l->unseen.at);
     free_secret(l, sizeof *l);
 }
 

@@ -213,6 +213,17 @@ def test_a_baby_never_gets_the_mothers_results(net, clock):
             assert page.launched["interrupt"] and not page.launched["complete"]
             assert "4.27" not in page.html and "可能是家长的" in page.text and "已查 0 家" in page.text
 
+    # Only her report shows that these names are hers with a suffix.
+    for name in "林小禾B", "林小禾宝":
+        page = mother.order(["钾"], name=name)
+        assert page.launched["interrupt"] and not page.launched["complete"]
+        assert "4.27" not in page.html and "可能是家长的" in page.text
+        assert not net.ask("h2", "lookup", mother.patient, [], all=True, name=name)["results"]
+    card = mother.patient.card
+    for adult in {"name": "林小禾禾"}, {"name": "林小禾B", "birth_date": f"{card[6:10]}-{card[10:12]}-{card[12:14]}"}:
+        page = mother.order(["钾"], **adult)
+        assert "4.27" in page.text and not page.preselected()
+
     assert "4.37" not in in_ward.order(["钾"]).html
     page = in_nicu.order(["钾"])
     assert "4.47" in page.text and not page.preselected()

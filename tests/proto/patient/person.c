@@ -155,6 +155,31 @@ test_an_adults_name_may_resemble_a_newborns(void **state)
     }
 }
 
+static void
+test_a_newborns_name_may_be_its_mothers_with_a_suffix(void **state)
+{
+    static const struct {
+        const char *situation, *name, *base;
+        bool extends;
+    } rows[] = {{"a letter", "陈思羽B", "陈思羽", true},
+                {"a wide letter behind a dash", "王芳-Ｂ", "王芳", true},
+                {"a twin", "王芳1B", "王芳", true},
+                {"a character", "王芳宝", "王芳", true},
+                {"two characters", "张芳小毛", "張芳（自费）", true},
+                {"the same name", "王 芳", "王芳", false},
+                {"the mother's name is the shorter one", "王芳", "王芳B", false},
+                {"another name", "李娜B", "王芳", false},
+                {"a namesake's number", "王芳2", "王芳", false},
+                {"a doubled character", "王芳芳", "王芳", false},
+                {"a masked name", "王芳", "王*", false},
+                {"a father's name follows", "阿依古丽·买买提", "阿依古丽", false},
+                {"a long name was cut", "阿依古丽·买买提", "阿依古丽·买买", false}};
+    (void)state;
+    FOR_ROWS (rows) {
+        assert_row(name_extends(row->name, row->base), row->extends);
+    }
+}
+
 int
 main(void)
 {
@@ -165,6 +190,7 @@ main(void)
         cmocka_unit_test(test_the_letters_of_a_name_never_change),
         cmocka_unit_test(test_only_a_long_name_may_be_cut_or_turned),
         cmocka_unit_test(test_an_adults_name_may_resemble_a_newborns),
+        cmocka_unit_test(test_a_newborns_name_may_be_its_mothers_with_a_suffix),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

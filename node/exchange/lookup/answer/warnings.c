@@ -54,9 +54,9 @@ static const char *const warnings[] = {
         N_("REMOVED: this hospital is no member of the network any more, so it gets no results "
            "or corrections of other hospitals"),
     [HR__ANSWER__WARNING__WHAT__relative] =
-        N_("NOT SEARCHED: by name or birth date the patient is a child, and the ID document "
-           "may be a parent's. Its results are not shown. If the name or birth date is wrong, "
-           "correct it and look up again."),
+        N_("NOT SEARCHED: by name or birth date the patient may be a child, and the ID "
+           "document a parent's. Its results are not shown. If the name or birth date is wrong "
+           "or missing, correct it and look up again."),
     [HR__ANSWER__WARNING__WHAT__no_key] =
         N_("NOT SEARCHED: this node lacks a network key, so it cannot find the results that "
            "were published under that key; the operator finds the remedy in huren todo"),
