@@ -90,7 +90,11 @@ add_critical(struct caveat_list *list, const Hr__Answer__Lookup *a,
     const char *hospital = caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone);
     struct caveat *found;
     if (c->opened) {
-        char *later = c->n_later_reports > 0 ? caveat_later_report(c->later_reports[0]) : NULL;
+        const char *doubt = c->in_doubt ? _("; its patient or value is in doubt") : "";
+        const bool has_later = c->n_later_reports > 0;
+        const char *gap = has_later ? _("; ") : "";
+        char *later = has_later ? caveat_later_report(c->later_reports[0]) : xstrdup("");
+
         found = caveat_add(list, CAVEAT_KIND_unordered_critical,
                            c->unclear ? _("NOT PLAINLY NEGATIVE, outside this order: %s %s%s%s "
                                           "[%s], examined %s at %s%s%s%s")
@@ -98,8 +102,7 @@ add_critical(struct caveat_list *list, const Hr__Answer__Lookup *a,
                                           "examined %s at %s%s%s%s"),
                            c->name, c->value, unit_gap(c->unit), unit_text(c->unit),
                            alerts_words(c->status, words), alerts_time(c->examined_at, when),
-                           hospital, c->in_doubt ? _("; its patient or value is in doubt") : "",
-                           later != NULL ? _("; ") : "", later != NULL ? later : "");
+                           hospital, doubt, gap, later);
         free(later);
     } else {
         found =
