@@ -90,6 +90,10 @@ a_normal_value_does_not_make_every_test_safe_to_drop(void **state)
          "judged history unusual"},
     };
     assert_phrases(rows, cautions);
+
+    /* However a positive screen comes to be rated, it stays unusual. */
+    const Hr__Item screen = {.code = text_of("LAB.AB_SCREEN"), .value = text_of("阳性")};
+    assert_int_equal(caution_blood_traits(&screen, RATING_NORMAL), BLOOD_UNUSUAL);
 }
 
 static void

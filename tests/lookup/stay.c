@@ -1,7 +1,8 @@
 /* Goal: the earlier outcomes of a visit decide what is monitoring and what stands, as stay.h
  * promises, and frequency.h counts the days of a test.  Method: tables in the words of
  * staged.h. The visit's outcomes follow ">".  "K 1d 0#" accepts the potassium of the first
- * report yesterday, and is by the physician D1 unless it says D2. */
+ * report yesterday, and is by the physician D1 unless it says D2.  "CRP.HS CRP" accepts the
+ * first test in place of the second. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -31,6 +32,10 @@ add_outcome(struct lookup *l, char *phrase)
                                 .at_ms = (FIXTURE_NOW - age_s) * 1000 + (int64_t)at,
                                 .is_accepted = !phrase_take(phrase, "repeated"),
                                 .is_on_page = phrase_take(phrase, "on-page")};
+    o->is_inpatient = !phrase_take(phrase, "as-outpatient");
+    if (phrase_take(phrase, "at-once")) {
+        o->at_ms = o[-1].at_ms;
+    }
     hr__kept__init(&kept[at]);
     kept[at].person = text_of(phrase_take(phrase, "D2") ? "D2" : "D1");
 
@@ -43,7 +48,8 @@ add_outcome(struct lookup *l, char *phrase)
         kept[at].decided_print = (ProtobufCBinaryData){sizeof *prints, (uint8_t *)&prints[at]};
     }
     FOR_PARTS (name, phrase, " ") {
-        o->asked = o->item = phrase_code(name);
+        o->asked = phrase_code(name);
+        o->item = o->item == NULL ? o->asked : o->item;
     }
 }
 
@@ -53,9 +59,19 @@ stage_stay(const char *given)
     char *question = phrase_copy(given), *visit = strchr(question, '>');
     *visit++ = '\0';
     const bool is_outpatient = phrase_take(question, "outpatient");
+    const bool states_kind = !phrase_take(question, "unstated");
     struct lookup *l = stage(question, STAGE_ROWS);
-    l->question.encounter = is_outpatient ? HR__DECISION__ENCOUNTER__OF__outpatient
-                                          : HR__DECISION__ENCOUNTER__OF__inpatient;
+    if (states_kind) {
+        l->question.encounter = is_outpatient ? HR__DECISION__ENCOUNTER__OF__outpatient
+                                              : HR__DECISION__ENCOUNTER__OF__inpatient;
+    }
+    for (struct lookup_result *r = l->results; r < l->results + l->result_count; r++) {
+        r->asked = l->question.items[r->ordered];
+        if (l->leaves[r->leaf].paper) {
+            l->leaves[r->leaf].c.origin[0] = '\0';
+        }
+    }
+
     l->visit.at = outcomes;
     FOR_PARTS (outcome, visit, ";") {
         add_outcome(l, outcome);
@@ -91,6 +107,19 @@ an_inpatients_measurement_of_an_earlier_day_is_monitoring(void **state)
         {"it was accepted yesterday", "K | K=4 2d > K", "monitoring ends-wait"},
         {"it was accepted today", "K | K=4 2d > K 0d", "accepted"},
         {"she is an outpatient", "outpatient K | K=4 2d > K", "accepted"},
+        {"the order states no kind of visit", "unstated K | K=4 2d > K",
+         "monitoring ends-wait"},
+        {"it continues an outpatient's visit", "unstated K | K=4 2d > K as-outpatient",
+         "accepted"},
+        {"she was admitted since", "K | K=4 2d > K as-outpatient", "monitoring ends-wait"},
+        {"the catalog lacks the accepted test", "K | K=4 2d > NET.OWN", "open"},
+        {"a special form stood in for the test",
+         "CRP | CRP=5 0d h1; CRP.HS=4 2d > CRP.HS CRP 1#", "accepted monitoring ends-wait"},
+        {"that form is ordered now", "CRP.HS | CRP.HS=4 2d > CRP.HS CRP",
+         "monitoring ends-wait"},
+        {"only the report's other form shows", "CRP | CRP=5 2d > CRP.HS CRP",
+         "accepted ends-wait"},
+        {"the accepted value has no row", "K NA | NA=140 2d > K", "open ends-wait"},
         {"it was repeated", "K | K=4 2d > K repeated", "open"},
         {"only one test of the panel", "K NA | K=4 NA=140 2d > K", "monitoring open ends-wait"},
         {"another test is ordered", "NA | K=4 NA=140 2d > K", "open"},
@@ -100,21 +129,51 @@ an_inpatients_measurement_of_an_earlier_day_is_monitoring(void **state)
         {"an open page carries it", "K | K=4 2d > K on-page", "carried"},
         {"a newer outside result", "K | K=5 0d h1; K=4 2d > K 1#",
          "accepted monitoring ends-wait"},
+        {"one of the same hospital", "K | K=5 0d; K=4 2d > K 1#",
+         "accepted monitoring ends-wait"},
         {"another hospital's of the same hour", "K | K=5 2d h1; K=4 2d > K 1#",
          "accepted monitoring ends-wait"},
         {"an older one", "K | K=4 2d; K=5 4d h1 > K", "monitoring behind ends-wait"},
         {"the newer one was accepted too", "K | K=5 2d h1; K=4 4d > K 1d 0#; K 3d 1#",
          "monitoring behind ends-wait ends-wait"},
+        {"the older one is listed first", "K | K=5 2d h1; K=4 4d > K 3d 1#; K 1d 0#",
+         "monitoring behind ends-wait ends-wait"},
+        {"an older one could not be read", "K | K=4 2d; K=5 4d h1 silent > K",
+         "monitoring accepted ends-wait"},
         {"her own hospital's", "K | K=4 2d; K=5 4d own > K", "monitoring open ends-wait"},
         {"the value was corrected", "K | K=6 2d > K changed", "accepted ends-wait"},
         {"another value of its report was", "K | K=4 2d > K stayed", "monitoring ends-wait"},
-        {"its issuer is silent", "K | K=4 2d silent > K", "accepted ends-wait"},
+        {"its issuer is silent", "K | K=4 2d silent; K=5 4d h1 > K",
+         "accepted accepted ends-wait"},
         {"it was accepted on paper", "K | K=4 2d > K paper", "accepted ends-wait"},
+        {"another paper may show another value", "K | K=5 2d paper > K paper",
+         "accepted ends-wait"},
         {"she took it back", "K | K=4 2d > K; K repeated", "accepted ends-wait"},
         {"a colleague repeated it", "K | K=4 2d > K; K repeated D2", "monitoring ends-wait"},
         {"a report is opened whole", "K | K=4 2d whole > K", "open ends-wait"},
+        {"all reports are opened", "--all K | K=4 2d > K", "open ends-wait"},
     };
     assert_phrases(rows, marks);
+}
+
+static void
+named_acceptance(const char *given)
+{
+    struct lookup *l = stage_stay(given);
+    stay_mark(l);
+    SEE("%td", l->results->accepted - l->visit.at);
+}
+
+static void
+a_row_names_the_latest_acceptance_or_the_monitored_one(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"the second is later", "outpatient K | K=4 5d > K 3d; K 1d", "1"},
+        {"the first is later", "outpatient K | K=4 5d > K 1d; K 3d", "0"},
+        {"only the earlier one is monitored", "K | K=4 5d > K 2d; K 0d", "0"},
+    };
+    assert_phrases(rows, named_acceptance);
 }
 
 /* See whether the first outcome stands, and whose last outcome for potassium is a repeat. */
@@ -140,6 +199,9 @@ only_her_own_repeat_of_the_same_day_takes_an_acceptance_back(void **state)
         {"she repeats it", "K | K=4 > K; K repeated", "void next:1 D1"},
         {"she repeats it on later days", "K | K=4 > K 2d; K 0d repeated; K 1d repeated",
          "stands next:2 D1"},
+        {"the repeats are listed in order", "K | K=4 > K 2d; K 1d repeated; K 0d repeated",
+         "stands next:1 D1"},
+        {"both have the same time", "K | K=4 > K; K repeated at-once", "void next:1 D1"},
         {"a colleague repeats it", "K | K=4 > K; K repeated D2", "stands next:1 D2"},
         {"she repeats another test", "K | K=4 > K; NA repeated", "stands"},
         {"she had repeated it before", "K | K=4 > K; K 2d repeated", "stands"},
@@ -152,6 +214,10 @@ static void
 frequent_tests(const char *given)
 {
     struct lookup *l = stage(given, STAGE_ROWS);
+    if (strstr(given, " cancelled") != NULL) {
+        l->candidates.at[l->candidates.count - 1].brief.status = BRIEF_CANCELLED;
+    }
+
     const struct item_set frequent = frequency_find(l);
     for (size_t i = 0; i < l->question.item_count; i++) {
         see_word(item_set_has(&frequent, i) ? "frequent" : "rare");
@@ -170,6 +236,13 @@ a_test_of_three_days_in_thirty_is_frequent(void **state)
         {"one was withdrawn", "K | K 2d; K 9d; K 16d withdrawn unselected", "rare"},
         {"one is restricted and closed", "K | K 2d; K 9d; K 16d restricted unselected", "rare"},
         {"one is restricted and open", "K | K 2d; K 9d; K 16d restricted", "frequent"},
+        {"one is dated tomorrow", "K | K 2d; K 9d; K -1d", "rare"},
+        {"one has a damaged summary", "K | K 2d; K 9d; K 16d bad-summary unselected", "rare"},
+        {"one was cancelled", "K | K 2d; K 9d; K 16d cancelled unselected", "rare"},
+        {"a restricted value was", "K | K 2d; K 9d; K status:cancelled 16d restricted", "rare"},
+        {"a restricted one could not be read", "K | K 2d; K 9d; K 16d restricted silent",
+         "rare"},
+        {"one is of a wider test", "CRP.HS | CRP.HS 2d; CRP.HS 9d; CRP 16d", "rare"},
         {"one may have the test", "K | K 2d; K 9d; WBC 16d full unselected", "rare"},
     };
     assert_phrases(rows, frequent_tests);
@@ -180,6 +253,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_inpatients_measurement_of_an_earlier_day_is_monitoring),
+        cmocka_unit_test(a_row_names_the_latest_acceptance_or_the_monitored_one),
         cmocka_unit_test(only_her_own_repeat_of_the_same_day_takes_an_acceptance_back),
         cmocka_unit_test(a_test_of_three_days_in_thirty_is_frequent),
     };

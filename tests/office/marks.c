@@ -176,6 +176,7 @@ clearly_below_needs_15_points_20_items_and_more_than_chance(void **state)
     assert_int_equal(office_average(&t), 800);
     for (size_t i = 0; i < HOSPITALS; i++) {
         assert_int_equal(rows[i].low, i == LOW);
+        assert_int_equal(office_is_marked(&rows[i]), rows[i].high || i == LOW);
         assert_int_equal(rows[i].ranked, i != SMALL && i != EXEMPT);
     }
 }
@@ -371,21 +372,24 @@ inpatients_fail_no_cross_check(void **state)
     }
 }
 
-/* The trusted hospital recognizes 60 %.  Two that fail a cross-check recognize 70 and 100 %, so
- * the first of them lies below the total's rate. */
+/* The trusted hospitals recognize 60 %.  Two that fail a cross-check recognize 62 and 74 %, and
+ * a high one everything.  Either large hospital would lift the average above 62 %. */
 static void
 every_failing_hospital_above_the_trusted_ones_is_left_out(void **state)
 {
-    struct office_row rows[] = {
-        {.looked_up = {900, 1000}}, {.looked_up = {30, 100}}, {.looked_up = {30, 100}}};
+    enum { FAILING = 3, LARGE_AND_FAILING, LARGE_AND_HIGH };
+    const unsigned accepted[] = {600, 600, 600, 620, 7400, 10000},
+                   all[] = {1000, 1000, 1000, 1000, 10000, 10000};
+    struct office_row rows[HOSPITALS] = {0};
     (void)state;
-    add_visits(&rows[0], 600, 1, ACCEPTED);
-    add_visits(&rows[0], 400, 1, REPEATED);
-    add_visits(&rows[1], 700, 1, ACCEPTED);
-    add_visits(&rows[1], 300, 1, REPEATED);
-    add_visits(&rows[2], 1000, 1, ACCEPTED);
+    for (size_t i = 0; i < HOSPITALS; i++) {
+        const bool fails = i == FAILING || i == LARGE_AND_FAILING;
+        rows[i].looked_up = (struct portion){fails ? 30 : 90, 100};
+        add_rate(&rows[i], accepted[i], all[i]);
+    }
 
-    const struct office_table t = mark(rows, 3);
+    const struct office_table t = mark(rows, HOSPITALS);
+    assert_true(rows[LARGE_AND_HIGH].high && !rows[LARGE_AND_FAILING].high);
     assert_int_equal(office_average(&t), 600);
 }
 

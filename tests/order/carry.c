@@ -153,6 +153,10 @@ an_acceptance_holds_for_the_same_value_while_nothing_speaks_against_it(void **st
         {"her hospital has repeated the scan since",
          "CT.HEAD.PLAIN | CT.HEAD.PLAIN accepted > CT.HEAD.PLAIN | CT.HEAD.PLAIN remeasured",
          "open"},
+        {"her line has a second scan, which is still offered",
+         "CT.HEAD.PLAIN CT.CHEST.PLAIN | CT.HEAD.PLAIN accepted; CT.CHEST.PLAIN > "
+         "CT.HEAD.PLAIN CT.CHEST.PLAIN | CT.HEAD.PLAIN remeasured; CT.CHEST.PLAIN",
+         "open open"},
         {"the rules leave the new test to her, like the old",
          "K, CL | K=4 left-to-her accepted; CL=99 > K NA | K=4 left-to-her; NA=140 left-to-her",
          "accepted:a0 open"},

@@ -241,6 +241,7 @@ struct asking {
     int64_t at_ms;
     enum asked_by by;
     bool is_stored_early; /* The transaction is so long that the decision reaches the store. */
+    const char *clinic;   /* NULL: the host asks. */
 };
 
 static enum status
@@ -250,7 +251,7 @@ write_lookup(struct store_txn *txn, void *ctx)
     struct lookup_run *run = xcalloc(1, sizeof *run);
     run->network = n;
     run->at_ms = (uint64_t)a->at_ms;
-    run->stated.member = "";
+    run->stated.member = a->clinic == NULL ? "" : a->clinic;
     run->question.type = "PPN";
     run->question.value = a->patient.number;
     run->question.item_count = a->by == COMMAND_WITH_ITEMS;
@@ -549,6 +550,61 @@ only_a_look_up_for_an_order_counts(void **state)
     }
 }
 
+/* From the 2nd, our hospital hosts the clinics c1 and c2. */
+static enum status
+write_hosting(struct store_txn *txn, void *ctx)
+{
+    struct fixture_member us;
+    Hr__Host host = HR__HOST__INIT, *hosts[] = {&host};
+    Hr__MemberRow first = HR__MEMBER_ROW__INIT;
+    (void)ctx;
+    fixture_member(&us, 1, false);
+    host.institution = us.institution;
+    first.institution = first.name = text_of("c1");
+    first.hosts = hosts;
+    first.n_hosts = 1;
+    Hr__MemberRow second = first;
+    second.institution = second.name = text_of("c2");
+
+    struct charter_header h = fixture_head(CHARTER_MEMBERS, 2);
+    h.issued_at_s = h.valid_from_s = MARCH(2) / 1000;
+    h.stale_after_s = MARCH(100) / 1000;
+    struct fixture_doc d =
+        fixture_build(h, (ProtobufCMessage *[]){&first.base, &second.base, &us.row.base}, 3, 1);
+    OK(charter_store_put(txn, &d.doc));
+    fixture_doc_free(&d);
+    return STATUS_OK;
+}
+
+static void
+a_patient_whom_only_its_clinic_looked_up_does_not_count_for_the_host(void **state)
+{
+    static const struct {
+        const char *situation, *examiner, *askers[2];
+        unsigned patients, looked_up;
+    } rows[] = {{"nobody has looked her up", "", {NULL}, 1, 0},
+                {"the first clinic has", "", {"c1"}, 0, 0},
+                {"the second clinic has", "", {"c2"}, 0, 0},
+                {"the host has too", "", {"c1", ""}, 1, 1},
+                {"another clinic examines her", "c2", {"c1"}, 1, 0}};
+    (void)state;
+    write_with(write_hosting, NULL);
+    adopt_newest_list();
+    FOR_ROWS (rows) {
+        const struct logged_totals before = totals_in_a_bundle(row->examiner);
+        const struct passport patient = patient_of_h3();
+        for (size_t i = 0; i < 2 && row->askers[i] != NULL; i++) {
+            write_with(write_lookup,
+                       &(struct asking){patient, MARCH(9), .clinic = row->askers[i]});
+        }
+        examine(row->examiner, patient, MARCH(10));
+
+        const struct logged_totals after = totals_in_a_bundle(row->examiner);
+        assert_row(after.patients - before.patients, row->patients);
+        assert_row(after.looked_up - before.looked_up, row->looked_up);
+    }
+}
+
 static enum status
 check_what_is_queued(struct store_txn *txn, void *ctx)
 {
@@ -724,6 +780,7 @@ main(void)
         cmocka_unit_test(a_clinic_counts_from_its_admission),
         WITH_HOME(a_patient_counts_if_another_hospitals_result_was_here),
         WITH_HOME(only_a_look_up_for_an_order_counts),
+        WITH_HOME(a_patient_whom_only_its_clinic_looked_up_does_not_count_for_the_host),
         WITH_HOME(only_a_new_and_timely_report_is_an_examination),
         WITH_HOME(totals_are_logged_when_complete_and_due),
         WITH_HOME(rows_expire_only_by_a_trusted_clock),
