@@ -1,6 +1,7 @@
 /* Goal: nobody but the issuer, with a proof, can recall anything; reliance and
  * acknowledgement out of nothing change nothing, in no number and no order.
  * Method: as tests/recall/fixture.h says; hostile peers are played by hand. */
+#include "node/exchange/recall/recovery.h"
 #include "tests/recall/fixture.h"
 
 /* h1 gets these bytes from node `from`; what it would write is committed. */
@@ -143,6 +144,45 @@ test_reliance_and_acknowledgement_out_of_nothing_change_nothing(void **state)
     count = leaf_message(true, true, h0->pub, a, w + 1, bytes);
     say_to(0, 2, FRAME_RECALL, (struct view){bytes, count});
     assert_int_equal(rows(h0, RECALL_TELLING), 1);
+    close_world();
+}
+
+static void
+test_a_restored_issuer_blames_only_an_acknowledgement_that_its_log_refutes(void **state)
+{
+    (void)state;
+    open_world(8);
+    struct node *h0 = &nodes[0];
+    uint8_t bytes[1024];
+    struct store_txn *t;
+    const uint64_t a = publish(h0, 1, 0, 0, 1), w = publish(h0, 1, 2, a, 1);
+    const uint64_t other = publish(h0, 2, 0, 0, 1);
+    connect_nodes(0, 1, true);
+    const struct {
+        bool is_restored, is_blamed;
+        uint64_t old, by;
+    } cases[] = {{false, true, a, w},
+                 {false, true, other, other + 1},
+                 {true, false, a, w},
+                 {true, false, other, other + 1},
+                 {true, true, a, other}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        now_ms += RECALL_SAY_MS + 1;
+        if (cases[i].is_restored) {
+            const struct recall_place p = place(h0);
+            OK(store_begin_write(h0->store, STORE_EXCHANGE, 4096, &t));
+            OK(restored_ask(t, &p, h0->name, (struct restored_gap){0, p.at_ms}));
+            OK(store_commit(t));
+        }
+
+        const uint64_t size = exch_size(h0), complaints = said;
+        const size_t count =
+            leaf_message(true, true, h0->pub, cases[i].old, cases[i].by, bytes);
+        say_to(0, 1, FRAME_RECALL, (struct view){bytes, count});
+        assert_int_equal(said - complaints, cases[i].is_blamed);
+        assert_int_equal(exch_size(h0), size);
+        assert_int_equal(rows(h0, RECALL_TOLD), 0);
+    }
     close_world();
 }
 
@@ -436,6 +476,8 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_nobody_but_the_issuer_recalls_and_nothing_without_its_log),
         cmocka_unit_test(test_reliance_and_acknowledgement_out_of_nothing_change_nothing),
+        cmocka_unit_test(
+            test_a_restored_issuer_blames_only_an_acknowledgement_that_its_log_refutes),
         cmocka_unit_test(test_a_flood_of_reliance_is_bounded_and_starves_nobody),
         cmocka_unit_test(test_who_was_given_nothing_relies_on_little),
         cmocka_unit_test(test_the_same_write_a_second_time_writes_nothing),

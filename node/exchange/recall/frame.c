@@ -108,6 +108,23 @@ take_kept(struct recall_context *s, struct peer *p, const char *origin, uint64_t
     }
 }
 
+/* Whether a restore may have lost our notice that `by` replaced `old`.  Our log must agree with
+ * that, as far as it has come back. */
+static bool
+may_be_lost(struct recall_context *s, const char *origin, uint64_t old, uint64_t by)
+{
+    struct store_log log;
+    uint64_t first;
+    bool withdraw;
+    if (!restored_is_recent(s) ||
+        store_log_find(s->e->txn, text_view(origin), &log) != STATUS_OK) {
+        return false;
+    }
+    return by >= log.size ||
+           (recall_replaced(s->e->txn, log.id, old, &first, &withdraw) == STATUS_OK &&
+            first == by);
+}
+
 static void
 take_acknowledged(struct recall_context *s, struct peer *p, const char *origin, uint64_t old,
                   uint64_t by, bool reopened)
@@ -122,8 +139,11 @@ take_acknowledged(struct recall_context *s, struct peer *p, const char *origin, 
         }
         return;
     }
+
+    /* The acknowledgement of a lost notice counts for nothing: the notice is sent again. */
     row = recall_row_of(RECALL_TOLD, p->institution, origin, old);
-    if (!recall_has_row(s, &row) || row.by != by) {
+    const bool is_repeated = recall_has_row(s, &row) && row.by == by;
+    if (!is_repeated && !may_be_lost(s, origin, old, by)) {
         recall_complain(s, p, _("acknowledges a recall that was never sent to it"));
     }
 }
