@@ -10,7 +10,7 @@ import urllib.parse
 
 import pytest
 
-from drive_steps import order
+from drive_steps import order, recognize
 from harness import WORK, expect
 from http_node import Node
 from network import Network, ago
@@ -357,6 +357,78 @@ def test_a_restore_by_drive_keeps_a_dispute_and_an_erasure_that_no_drive_carried
 
     until("the erasure is repeated", has_settled)
     assert [seen(disputed), seen(corrected)] == [(["4.2"], False), (["4.8"], False)]
+
+
+def test_by_drive_a_restore_fails_no_exchange_and_drops_no_mark(county):
+    c, backup = county, f"{county.work}/backup"
+    c.found(("county", "t1", "clinic")).at(0, 9)
+    token = c.token("clinic", "doctor,operator")
+
+    def serve():
+        c.start("county")
+        return Clerk(f"{c.work}/county", token)
+
+    def drive(*homes):
+        for home in homes:
+            c.text(home, "bundle", "exchange", c.stick, codes=(0,))
+
+    def doubt(who):
+        order(c, "t1", who.serial)
+        c.must("t1", "doubt", c.decided()[0], "value")
+
+    def pub_size():
+        logs = c.json("county", "status")[0]["networks"][0]["logs"]
+        return next(log["size"] for log in logs if log["origin"].endswith("/420581001/pub"))
+
+    def is_marked(who):
+        order(c, "t1", who.serial)
+        assert c.values() == ["4.2"]
+        return "doubtful" in [caveat["kind"] for caveat in c.caveats()]
+
+    typed, loaded, late, undisputed, recalled = patients(5)
+    c.must("county", "backup", backup)
+    table = [row for who in (loaded, late, undisputed) for row in c.rows(f"R{who.serial}", who.serial)]
+    c.load("county", table)
+    desk = serve()
+    for who in typed, recalled:
+        desk.type(who, "4.2")
+    desk.publish()
+    drive("county", "t1")
+    recognize(c, "t1", recalled.serial)
+    doubt(typed)
+    doubt(loaded)
+    drive("t1", "county")
+    desk.press("remove", recalled)
+    drive("county", "office", "t1", "t1")
+    assert is_marked(typed) and is_marked(loaded)
+    c.stop()
+    shutil.rmtree(f"{c.work}/county")
+    doubt(late)
+
+    c.at(0, 11)
+    c.must("county", "restore", backup)
+    c.at(0, 12)
+    desk = serve()
+    desk.type(typed, "4.2")
+    form = urllib.parse.urlencode({"proof": desk.proof, "publish": re.search(r"name=publish value=(\d+)", desk.page())[1]})
+    for language, advice in ("en", "the USB drive has gone round twice"), ("zh", "U 盘传递两轮"):
+        reply = desk.host.send("POST", "/today/act", form, Cookie=f"{desk.cookie}; lang={language}")
+        assert reply.status == 503 and advice in reply.text
+
+    drive(*("county", "t1", "office") * 2, "county")
+    size = pub_size()
+    desk.publish()
+    assert "Now published" in desk.row(typed) and pub_size() == size, "the mark is not dropped even for a moment"
+    c.stop()
+    c.load("county", table)
+    drive("county", "t1")
+    assert [is_marked(who) for who in (typed, loaded, late, undisputed)] == [True, True, True, False]
+
+    for home in "county", "clinic":
+        for one in c.json(home, "doubt", "list", "--open"):
+            c.must(home, "doubt", "answer", one["doubt"], "confirmed")
+    drive("county", "t1")
+    assert not any(is_marked(who) for who in (typed, loaded, late))
 
 
 def test_a_long_form_is_refused_by_a_page():

@@ -2,6 +2,7 @@
 
 #include "node/exchange/recall/doubt.h"
 #include "node/results/publish/daemon/snapshot.h"
+#include "node/results/publish/part.h"
 #include "node/results/publish/persons.h"
 #include "node/results/publish/rivals.h"
 #include "node/results/publish/steps.h"
@@ -33,19 +34,74 @@ update_mark(struct network *n, struct store_txn *txn, uint64_t leaf)
     return reason != 0 ? rivals_mark(p, &row, DISPUTED_S) : rivals_end_dispute(p, &first);
 }
 
+bool
+dispute_can_mark(struct network *n)
+{
+    if (n->charter == NULL) {
+        return false;
+    }
+    struct charter_settings settings;
+    charter_settings(n->charter, &settings);
+    return settings.replication == CHARTER_FULL && engine_can_publish(n);
+}
+
 enum status
 dispute_publish(void *ctx, struct store_txn *txn, const char *origin, uint64_t leaf)
 {
     struct network *n = ctx;
-    struct charter_settings settings;
-    charter_settings(n->charter, &settings);
-    if (settings.replication != CHARTER_FULL || strcmp(origin, n->pub.origin) != 0 ||
-        !engine_can_publish(n)) {
+    if (strcmp(origin, n->pub.origin) != 0 || !dispute_can_mark(n)) {
         return STATUS_OK;
     }
     /* The dispute must be recorded even if its report can no longer be opened and marked. */
     const enum status st = update_mark(n, txn, leaf);
     return st == STATUS_NOT_FOUND || st == STATUS_UNAVAILABLE ? STATUS_OK : st;
+}
+
+static bool
+lacks_mark(struct network *n, struct store_txn *txn, uint64_t leaf)
+{
+    struct ledger_entry entry;
+    struct publisher p;
+    if (ledger_entry(txn, n->pub.id, leaf, &entry) != STATUS_OK ||
+        snapshot_publisher(n, entry.member, txn, &p) != STATUS_OK) {
+        return false;
+    }
+
+    struct ledger_row row;
+    struct reopened o;
+    uint32_t reason = 0;
+    enum status st = steps_row(&p, leaf, &row);
+    THEN(st, advance_to_newest(&p, &row));
+    THEN(st, doubt_of(txn, n->name, n->pub.origin, row.leaf, &reason));
+    const bool lacks = st == STATUS_OK && reason != 0 && ledger_is_live(&row) &&
+                       persons_open(&p, &row, &o) == STATUS_OK && !part_is_marked(o.report);
+    publisher_end(&p);
+    return lacks;
+}
+
+bool
+dispute_any_unmarked(struct network *n, struct store_txn *txn)
+{
+    struct recall_row open = recall_row_of(RECALL_DOUBT_OPEN, "", "", 0);
+    bool begun = false;
+    while (recall_row_next(txn, n->name, RECALL_ALL, &open, &begun) == STATUS_OK) {
+        if (strcmp(open.origin, n->pub.origin) == 0 && lacks_mark(n, txn, open.leaf)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum status
+dispute_publish_all(struct network *n, struct store_txn *txn)
+{
+    struct recall_row open = recall_row_of(RECALL_DOUBT_OPEN, "", "", 0);
+    bool begun = false;
+    enum status st;
+    while ((st = recall_row_next(txn, n->name, RECALL_ALL, &open, &begun)) == STATUS_OK) {
+        TRY(dispute_publish(n, txn, open.origin, open.leaf));
+    }
+    return none_is_fine(st);
 }
 
 enum status

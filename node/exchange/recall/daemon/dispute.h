@@ -10,10 +10,19 @@
 #include "node/core/engine/engine.h"
 
 /* Set or clear the dispute mark of one of this node's results.  This does nothing unless
- * replication is full and the node can publish.  It is the callback recall_place.doubted, and
+ * dispute_can_mark.  It is the callback recall_place.doubted, and
  * `ctx` is the network. */
 MUST_USE enum status dispute_publish(void *ctx, struct store_txn *txn, const char *origin,
                                      uint64_t leaf);
+
+/* Whether this node marks disputed results, and can do so now. */
+bool dispute_can_mark(struct network *n);
+
+/* Whether the current version of a disputed result of this node lacks its mark. */
+bool dispute_any_unmarked(struct network *n, struct store_txn *txn);
+
+/* Call dispute_publish for each unanswered dispute. */
+MUST_USE enum status dispute_publish_all(struct network *n, struct store_txn *txn);
 
 /* Send the current version of the report at `leaf` of our log as a blob (hr.Report).  Nothing
  * is sent if `member` did not issue it, or if it cannot be decrypted. */

@@ -1,9 +1,11 @@
 /* recall/daemon/restore.c: after a restore, asks every hospital to resend its recalls, and its
- * notices of which results it relies on (recall/recovery.h). */
+ * notices of which results it relies on (recall/recovery.h), and marks disputed results again.
+ */
 #include "proto/base.h"
 
 #include "node/core/charter/rights.h"
 #include "node/core/engine/parts.h"
+#include "node/exchange/recall/daemon/dispute.h"
 #include "node/exchange/recall/daemon/recall.h"
 #include "node/exchange/recall/daemon/unread.h"
 #include "node/exchange/recall/recovery.h"
@@ -85,4 +87,44 @@ on_changed(struct network *n, unsigned what)
     }
 }
 
-const struct part engine_recall_restore_part = {.changed = on_changed};
+/* ---- the marks of disputes ----
+ *
+ * A dispute may come back before its report, or before the node can publish.  A laboratory that
+ * resends the report also ends a mark that came back, because the log does not say why it was
+ * set.  So a restored node keeps looking for disputed results without a mark. */
+
+enum { LOOK_MS = 1000 };
+
+extern const struct part engine_recall_restore_part;
+
+static int64_t *
+next_look_ms(const struct network *n)
+{
+    return network_state(n, &engine_recall_restore_part);
+}
+
+/* This also runs without a daemon, so that an exchange by drive carries the marks. */
+static bool
+may_look(struct network *n)
+{
+    return net_time_ms() >= *next_look_ms(n) && dispute_can_mark(n);
+}
+
+static bool
+find_unmarked(struct network *n, struct store_txn *txn)
+{
+    struct restored_gap gap;
+    *next_look_ms(n) = net_time_ms() + LOOK_MS;
+    return restored_lately(txn, n->name, n->engine->institution, (uint64_t)engine_now_ms(),
+                           &gap) &&
+           dispute_any_unmarked(n, txn);
+}
+
+static const struct part_chore marking = {.may_run = may_look,
+                                          .find = find_unmarked,
+                                          .write = dispute_publish_all,
+                                          .purpose = STORE_PUBLISH,
+                                          .bytes = 1 << 20};
+
+const struct part engine_recall_restore_part = {
+    .network_bytes = sizeof(int64_t), .chore = &marking, .changed = on_changed};
