@@ -76,6 +76,10 @@ json_t *worklist_cell(struct view text);
 /* Do the views of two entries have the same text in `member`, and is it not empty? */
 bool worklist_agree(const json_t *a, const json_t *b, const char *member);
 
+/* When the entry last changed.  A withdrawn entry has no `changed`, so its withdrawal counts.
+ */
+int64_t worklist_changed_ms(const json_t *entry);
+
 /* Is the entry neither published nor declined, and free of obstacles and mistakes? */
 bool worklist_is_ready(const json_t *entry);
 

@@ -14,18 +14,15 @@ enum { CALL_ENTRIES = 16 };
 static json_t *
 list_for(const struct docket *d, const json_t *entry)
 {
-    const bool is_withdrawn = json_flag(entry, "withdrawn");
-    const int64_t last_ms =
-        is_withdrawn ? json_number(entry, "sent") * 1000 : json_number(entry, "changed");
     if (!json_flag(entry, "published")) {
         return d->entries;
     }
-    if (d->now_ms - last_ms > WORKLIST_DAYS * INT64_C(86400000) &&
+    if (d->now_ms - worklist_changed_ms(entry) > WORKLIST_DAYS * INT64_C(86400000) &&
         !json_flag(entry, "resend")) {
         return d->changed;
     }
     const bool is_gone = json_flag(entry, "gone") && !json_flag(entry, "missing");
-    return is_withdrawn || is_gone ? d->withdrawn : d->entries;
+    return json_flag(entry, "withdrawn") || is_gone ? d->withdrawn : d->entries;
 }
 
 enum status
@@ -55,10 +52,16 @@ docket_open(struct docket *d, struct cli *cli, const char *network)
     return STATUS_OK;
 }
 
+enum status
+docket_flush(struct docket *d)
+{
+    return importer_flush(d->in.importer) ? STATUS_OK : STATUS_UNAVAILABLE;
+}
+
 int
 docket_close(struct docket *d, enum status st)
 {
-    THEN(st, importer_flush(d->in.importer) ? STATUS_OK : STATUS_UNAVAILABLE);
+    THEN(st, docket_flush(d));
     for (size_t at = 0; st == STATUS_OK && at < json_array_size(d->changed);) {
         json_auto_t *args = json_pack("{s:s*,s:[]}", "network", d->network, "entries");
         for (size_t n = 0; n < CALL_ENTRIES && at < json_array_size(d->changed); n++, at++) {
@@ -180,7 +183,7 @@ docket_send_again(struct docket *d, json_t *version)
 
     /* Not even a report that followed a withdrawal may undo a later one. */
     TRY(docket_send(d, version, false));
-    return importer_flush(d->in.importer) ? STATUS_OK : STATUS_UNAVAILABLE;
+    return docket_flush(d);
 }
 
 enum status

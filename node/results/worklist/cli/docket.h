@@ -19,6 +19,9 @@ struct docket {
 /* Load the entries of cli->member.  Call docket_close in either case. */
 MUST_USE enum status docket_open(struct docket *d, struct cli *cli, const char *network);
 
+/* Send the reports that wait in the importer, so that their entries get their outcomes. */
+MUST_USE enum status docket_flush(struct docket *d);
+
 /* Store the changed entries if `st` is STATUS_OK, free the docket, and return the exit code.
  * For STATUS_REFUSED, the caller has already printed a message. */
 int docket_close(struct docket *d, enum status st);
