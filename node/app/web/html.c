@@ -346,7 +346,7 @@ html_header(struct page *p, const struct html_frame *f)
             p, _("Other hospitals have corrected or withdrawn %u reports that you accepted."),
             f->s->unread_recalls);
         if (f->s->recalled_critical) {
-            page_html(p, " <b>%s</b>", _("A new value is critical."));
+            page_html(p, " <b>%s</b>", _("A new result is critical or unclear."));
         }
         page_html(p, "%s", f->s->recalled_contacts);
         if (f->s->launched && f->s->recalled_visits[0] != '\0') {

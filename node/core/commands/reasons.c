@@ -76,9 +76,9 @@ static const char *const words[CALL_REASON_COUNT] = {
            "neither corrected nor withdrawn"),
     [CALL_VALUE_CORRECTED] = N_("{item} was corrected by its issuer to {value}, so the earlier "
                                 "value cannot be recognized; look the patient up again"),
-    [CALL_VALUE_CRITICAL] =
-        N_("{item} was corrected by its issuer to {value}, a CRITICAL VALUE, so the earlier "
-           "value cannot be recognized; assess the patient"),
+    [CALL_VALUE_CRITICAL] = N_("{item} was corrected by its issuer to {value}, treated as a "
+                               "CRITICAL VALUE, so the earlier "
+                               "value cannot be recognized; assess the patient"),
     [CALL_VALUE_WITHDRAWN] =
         N_("{item} was withdrawn by its issuer, so it cannot be recognized"),
     [CALL_REPORT_CORRECTED] =

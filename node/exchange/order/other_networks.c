@@ -284,7 +284,7 @@ objection_to(const struct order_answer *a, const struct other_answer *other,
             _("The network %s has a newer result of %s, examined %s%s."), other->network,
             newest->issuer_name,
             alerts_time(newest->row->report->examined_at, (char[ALERT_TIME_CHARS]){0}),
-            newest->row->critical ? _(", a CRITICAL VALUE") : "");
+            newest->row->critical ? _(", treated as a CRITICAL VALUE") : "");
     }
 
     is_recalled |=

@@ -44,7 +44,7 @@ unread 1
 
 look h3 0 --item LAB.GLU --person D017
 told "a look-up of another item" "$high"
-is "as a caveat" "[(c['severity'], c['acknowledge']) for c in o['caveats'] if '4.7 mmol/L → 6.9 mmol/L, a CRITICAL' in c['text']] == [('critical', '$k')]"
+is "as a caveat" "[(c['severity'], c['acknowledge']) for c in o['caveats'] if '4.7 mmol/L → 6.9 mmol/L, treated as a CRITICAL' in c['text']] == [('critical', '$k')]"
 look h3 0 --person D017
 told "a look-up without items" "$high"
 is "the report in the list" "(r := o['results'][0])['recalled']['used_value'] == '4.7 mmol/L' and r['recalled']['used_at'] == r['decided_before']"
@@ -58,7 +58,7 @@ for h in h3 h2; do
 done
 told "nobody at h2 used it" ""
 expect 1 --home "$A/h3" outcome "$k" recognized
-err_has "Potassium was corrected by its issuer to 6.9 mmol/L, a CRITICAL VALUE"
+err_has "Potassium was corrected by its issuer to 6.9 mmol/L, treated as a CRITICAL VALUE"
 expect 0 --home "$A/h3" outcome "$cl" recognized
 
 # -- only his own acknowledgement clears it ---------------------------------------------------------

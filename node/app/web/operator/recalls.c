@@ -69,8 +69,9 @@ put_values(struct page *p, const json_t *use, const json_t *next)
     }
     if (json_flag(use, "critical")) {
         page_html(p, " <b class=no>%s</b>",
-                  strcmp(state, "awaited") == 0 ? _("The new report has a critical value.")
-                                                : _("Critical value"));
+                  strcmp(state, "awaited") == 0
+                      ? _("The new report has a critical value or an unclear result.")
+                      : _("Critical value"));
     }
     if (now[0] == '\0' || strcmp(state, "changed") != 0) {
         page_html(p, "<br><b>%s</b>", recall_state_words(use));

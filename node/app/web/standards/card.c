@@ -206,8 +206,9 @@ put_dangers(struct found *f)
         if (danger_is_beside(d->a, l, r) && (l->searched || is_first_unknown(d, l))) {
             card_put_result(&f->draft, r, false);
             page_put(&f->draft.detail, "  - ⚠⚠ %s\n",
-                     r->opened ? row_alarm_label(r)
-                               : _("A report with a critical value could not be read"));
+                     r->opened
+                         ? row_alarm_label(r)
+                         : _("A report with a critical or unclear result could not be read"));
             if (r->in_doubt) {
                 page_put(&f->draft.detail, "  - ⚠ %s\n", _("patient or value in doubt"));
             }
@@ -388,7 +389,7 @@ summarize(const struct found *f, bool safe, char out[HEADLINE_BYTES])
         snprintf(out, HEADLINE_BYTES, _("%s: results of other hospitals may be missing"), name);
     } else if (r == f->gravest && !r->opened) {
         snprintf(out, HEADLINE_BYTES, "%s%s%s", name, _(": "),
-                 _("A report with a critical value could not be read"));
+                 _("A report with a critical or unclear result could not be read"));
     } else if (f->line->lapsed && r->details->lapsed && !alarming) {
         snprintf(out, HEADLINE_BYTES, _("%s: an old result, for reference only (%s, %.10s)"),
                  name, card_shorten(r->issuer_name, SHORT_CHARS, issuer), r->examined_at);

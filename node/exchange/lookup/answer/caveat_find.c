@@ -105,11 +105,11 @@ add_critical(struct caveat_list *list, const Hr__Answer__Lookup *a,
                            hospital, doubt, gap, later);
         free(later);
     } else {
-        found =
-            caveat_add(list, CAVEAT_KIND_unordered_critical,
-                       _("A report of %s at %s has a CRITICAL VALUE, and could not be read; "
-                         "ask there"),
-                       c->examined_at, hospital);
+        found = caveat_add(list, CAVEAT_KIND_unordered_critical,
+                           _("A report of %s at %s has a CRITICAL VALUE or an unclear result, "
+                             "and could not be read; "
+                             "ask there"),
+                           c->examined_at, hospital);
         found->in_notice = caveat_is_awaited(a, c);
         found->retry = true;
     }
@@ -128,17 +128,19 @@ add_possibly_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
     caveat_lower(list, found, CAVEAT_WARNING)->see_all = true;
 }
 
-/* Warn of a critical value that is not shown.  A later unread report of the same test only
- * lowers the severity, because that report may hold just a remark. */
+/* Warn of a critical value or an unclear result that is not shown.  A later unread report of
+ * the same test only lowers the severity, because that report may hold just a remark. */
 static void
 add_omitted_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
 {
     struct caveat *found = caveat_add(
         list, CAVEAT_KIND_unordered_critical,
         c->repeated
-            ? _("A report of %s at %s has a critical value that is not shown here, and a later "
+            ? _("A report of %s at %s has a critical value or an unclear result that is not "
+                "shown here, and a later "
                 "report has the same test; to see both, open all reports of the patient")
-            : _("A report of %s at %s has a CRITICAL VALUE that is not shown here; to see it, "
+            : _("A report of %s at %s has a CRITICAL VALUE or an unclear result that is not "
+                "shown here; to see it, "
                 "open all reports of the patient"),
         c->examined_at, caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone));
     found->see_all = true;

@@ -62,11 +62,11 @@ add_related_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
                        alerts_time(c->examined_at, (char[ALERT_TIME_CHARS]){0}), c->issuer_name,
                        c->in_doubt ? _("; its patient or value is in doubt") : "");
     } else {
-        added =
-            caveat_add(list, CAVEAT_KIND_related_critical,
-                       _("A report of %s at %s has a CRITICAL VALUE, and could not be read; "
-                         "ask there"),
-                       c->examined_at, c->issuer_name);
+        added = caveat_add(list, CAVEAT_KIND_related_critical,
+                           _("A report of %s at %s has a CRITICAL VALUE or an unclear result, "
+                             "and could not be read; "
+                             "ask there"),
+                           c->examined_at, c->issuer_name);
     }
     added->quoted = (struct quoted_value){c->origin, c->item, c->leaf};
 }

@@ -46,7 +46,9 @@ put_state(struct page *p, const json_t *recall, const json_t *use)
     if (json_has_text(use, "contact")) {
         json_auto_t *contacts = json_pack("{s:b}", json_text(use, "contact"), true);
         page_put(p, "%s%s",
-                 json_flag(use, "critical") ? _(" The new report has a CRITICAL VALUE.") : "",
+                 json_flag(use, "critical")
+                     ? _(" The new report has a CRITICAL VALUE or an unclear result.")
+                     : "",
                  recall_contacts_words(contacts, (char[RECALL_CONTACTS_CHARS]){0}));
     }
     page_put(p, "\n");

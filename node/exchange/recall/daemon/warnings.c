@@ -52,8 +52,9 @@ recall_warn_unread(json_t *status, json_t *counts, const json_t *details, uint64
         const json_t *own = json_object_get(details, clinic);
         char lead[LEAD_CHARS];
         snprintf(lead, sizeof lead, "%s%s",
-                 json_flag(own, "critical") ? _("A corrected report has a CRITICAL value. ")
-                                            : "",
+                 json_flag(own, "critical")
+                     ? _("A corrected report has a CRITICAL value or an unclear result. ")
+                     : "",
                  json_flag(own, "misfiled")
                      ? _("A report was filed under another patient, or two records were "
                          "merged; its notice says what to check. ")
