@@ -42,6 +42,9 @@ static const char *const quiet[] = {"阴性",
                                     "隐球菌荚膜抗原：阴性",
                                     "<1:2",
                                     "1:2阴性",
+                                    "隐球菌抗原滴度<1:2",
+                                    "标本1：无菌生长",
+                                    "培养中，如阳性将电话通知",
                                     "恶性疟、间日疟均阴性",
                                     "疟原虫(-)",
                                     "NO GROWTH.",
@@ -60,6 +63,8 @@ a_plain_denial_is_quiet(void **state)
     }
     assert_true(finding_is_nothing(text_view("")));
     assert_true(finding_is_nothing(text_view("/")));
+    /* A letter behind the text does not continue its last word. */
+    assert_true(finding_is_nothing((struct view){(const uint8_t *)"negx", 3}));
 }
 
 static void
@@ -72,6 +77,10 @@ any_other_wording_is_not(void **state)
                                         "＋",
                                         "阳",
                                         "考虑污染",
+                                        "未知",
+                                        "No growth; Hin",
+                                        "金葡，无阳性对照",
+                                        "未见细菌，形如真菌",
                                         "有生长，待鉴定",
                                         "未分型沙门菌",
                                         "未鉴定菌",
@@ -117,6 +126,11 @@ any_other_wording_is_not(void **state)
             fail_msg("%s", texts[i]);
         }
     }
+
+    /* No template is as long as this. */
+    char page[1002];
+    snprintf(page, sizeof page, "%-1001s", "阴性");
+    assert_false(finding_is_nothing(text_view(page)));
 }
 
 static const char *
@@ -199,6 +213,14 @@ an_operator_cannot_call_a_finding_negative(void **state)
                 {"another denial as the meaning", "大肠埃希菌", "无菌生长", true},
                 {"a finding follows a denial", "未见真菌，检出大肠埃希菌", "阴性", true},
                 {"growth without a name", "有生长", "阴性", true},
+                {"a titre", "1:640", "阴性", true},
+                {"a titre follows a denial", "墨汁阴性，抗原1：160", "阴性", true},
+                {"a template has a limit and a time", "11:30复核，滴度<1:2，不排除早期感染Ag",
+                 "阴性", false},
+                {"a denial has a caveat", "阴性，不排除污染", "阴性", false},
+                {"a pending culture", "细菌培养：待回报", "阴性", false},
+                {"a wide plus sign", "＋＋", "阴性", true},
+                {"a limit is cut short", "Ag<1:", "阴性", false},
                 {"an abbreviation", "MRSA", "阴性", true},
                 {"the meaning is positive too", "+", "阳性", false}};
     FOR_ROWS (rows) {

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/results/clinical/limits.h"
+#include "node/results/clinical/setting.h"
 #include "node/results/publish/assessment.h"
 #include "tests/whole/phrases.h"
 
@@ -37,9 +38,12 @@ a_value_is_critical_if_its_issuer_says_so(void **state)
         {"the value of an examination", "imaging scan=脑疝，危急值", "yes (yes)"},
         {"a laboratory's report in words", "smear=见疟原虫，危急值 type:report-text",
          "yes (yes)"},
+        {"its conclusion has the word", "smear=见疟原虫 type:report-text impression:危急值",
+         "yes (yes)"},
         {"a laboratory's footnote", "K=4.2 impression:*为危急值", "no (no)"},
         {"the flag of a warning limit", "K=5.9 flag:警戒值", "yes (yes)"},
         {"a laboratory's value", "BACT.CULT.STOOL=危急值：霍乱弧菌生长", "yes (yes)"},
+        {"the word ends the value", "BACT.CULT.STOOL=霍乱弧菌生长，危急值", "yes (yes)"},
         {"the value states its limits", "K=4.2（危急值<2.8）", "no (no)"},
         {"the value ends with a footer", "BACT.CULT.STOOL=阴性。如有危急值将电话通知",
          "no (no)"},
@@ -109,10 +113,118 @@ a_value_is_critical_at_a_limit_unless_its_interval_includes_it(void **state)
         {"an unmapped smear", "涂片=见真菌孢子 specimen:腹水", "yes (yes)"},
         {"a blood film", "血涂片=红细胞大小不等 specimen:全血", "no (no)"},
         {"an unmapped acid-fast smear", "痰找抗酸杆菌=1+", "yes (yes)"},
+        {"cryptococcal antigen in serum", "CRAG=阳性 CRAG=阴性 specimen:血清", "yes no (yes)"},
+        {"it is unmapped, and has no specimen", "隐球菌抗原滴度=1:320 隐球菌抗原滴度=<1:2",
+         "yes no (yes)"},
+        {"it is cancelled, but names an organism",
+         "BACT.CULT.BLOOD=大肠埃希菌 status:cancelled", "yes (yes)"},
+        {"a drug's MIC has the culture's code", "BACT.CULT.BLOOD=4 flag:S", "no (no)"},
         {"a cancelled culture", "BACT.CULT.BLOOD=标本漏液 status:cancelled", "no (no)"},
         {"a normal flag on a word", "GLU=HI flag:N ref:3.9-6.1", "yes (yes)"},
     };
     assert_phrases(rows, critical);
+}
+
+/* See the item whose limits judge the last row, or "sterile" for those of a blood culture. With
+ * "growth", the importer also takes the row for the finding of such a culture. */
+static void
+stand_in(const char *given)
+{
+    char *phrase = phrase_copy(given);
+    const bool has_own_specimen = phrase_take(phrase, "own-specimen");
+    const bool is_second = phrase_take(phrase, "second-isolate");
+    Hr__Report *report = phrase_report(phrase);
+    Hr__Item *item = report->items[report->n_items - 1];
+    item->sub_id = text_of(is_second ? "2" : "");
+    if (has_own_specimen) {
+        item->specimen = report->specimen;
+        report->specimen = text_of("");
+    }
+
+    const char *code = setting_stand_in(report, item);
+    if (code == NULL) {
+        see_word("-");
+    } else {
+        see_word(strcmp(code, "LAB.BACT.CULT.BLOOD") == 0 ? "sterile" : code);
+    }
+    if (setting_is_sterile_culture(report, item)) {
+        see_word("growth");
+    }
+}
+
+static void
+the_most_specific_site_decides_whether_a_culture_is_sterile(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"no site is known", "培养结果=MRSA specimen:引流液", "-"},
+        {"the specimen outranks the name", "血培养=MRSA specimen:尿", "-"},
+        {"it has HL7's code for a tip", "血培养=MRSA specimen:TIP", "-"},
+        {"a catheter", "血培养=MRSA specimen:导管", "-"},
+        {"blood from a catheter", "培养结果=MRSA specimen:导管血", "sterile"},
+        {"the title names the wound of a joint", "培养结果=MRSA title:关节伤口培养", "-"},
+        {"the title lists two orders", "培养结果=MRSA title:血培养;尿培养", "sterile"},
+        {"the item states its site", "BACT.CULT.URINE=大肠埃希菌 specimen:静脉血", "-"},
+    };
+    assert_phrases(rows, stand_in);
+}
+
+static void
+a_row_of_a_sterile_site_has_an_alarm_if_it_seeks_organisms(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"growth under any name", "第一瓶=大肠埃希菌 title:血培养", "sterile growth"},
+        {"the title is no culture", "第一瓶=大肠埃希菌 title:血常规", "-"},
+        {"a drug's rating repeats the organism", "BACT.ID=大肠埃希菌 flag:R title:血培养", "-"},
+        {"a stain is no growth", "涂片=大肠埃希菌 title:血培养", "sterile"},
+        {"nor is a count", "第一瓶=2+生长 title:血培养", "-"},
+        {"a number", "血培养=5", "-"},
+        {"a count stands alone", "血培养=10^5CFU/ml", "sterile"},
+        {"another row names what it counts", "血培养=大肠埃希菌 血培养=10^5CFU/ml", "-"},
+        {"that row is of another test", "需氧血培养=大肠埃希菌 厌氧血培养=10^5CFU/ml",
+         "sterile"},
+        {"it is of another isolate", "血培养=大肠埃希菌 血培养=10^5CFU/ml second-isolate",
+         "sterile"},
+        {"it is cancelled", "血培养=大肠埃希菌 status:cancelled 血培养=10^5CFU/ml", "sterile"},
+        {"a stain has limits of its own", "CSF.INK=阳性 name:墨汁染色 specimen:脑脊液", "-"},
+        {"the name is only that of the yeast", "隐球菌=阳性 specimen:脑脊液", "sterile"},
+        {"a smear shows spores", "涂片=见酵母样孢子 specimen:脑脊液", "sterile"},
+        {"only the title names the smear", "细菌=少量 title:脑脊液涂片", "sterile"},
+        {"only the title names its target", "结果=MRSA title:脑脊液细菌涂片", "sterile"},
+        {"that smear also counts cells", "白细胞=少量 title:脑脊液细菌涂片", "-"},
+        {"a smear is read only for cells", "结果=淋巴细胞为主 title:脑脊液涂片", "-"},
+        {"the result of another test", "结果=正常 title:血常规", "-"},
+        {"a culture of cells", "骨髓细胞培养=正常", "-"},
+        {"a pathologist's stain", "pathology 革兰染色=见球菌 specimen:淋巴结", "-"},
+    };
+    assert_phrases(rows, stand_in);
+}
+
+static void
+an_unmapped_test_is_judged_by_what_its_name_seeks(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"malaria", "疟原虫抗原=阳性", "LAB.MALARIA"},
+        {"antibodies to it", "疟原虫抗体=阳性", "-"},
+        {"that test is mapped", "MALARIA=阳性 name:疟原虫", "-"},
+        {"cryptococcal antigen", "隐球菌抗原滴度=1:320", "LAB.CRAG"},
+        {"the antigen is mapped", "CRAG=阳性 name:隐球菌抗原", "-"},
+        {"a smear for tuberculosis", "结核菌涂片=阳性", "LAB.AFB"},
+        {"it has its culture's code", "BACT.CULT.SPUTUM=阳性 name:抗酸染色", "LAB.AFB"},
+        {"another test for tuberculosis", "结核抗体=阳性", "-"},
+        {"its culture", "抗酸杆菌培养=阳性 specimen:痰", "-"},
+        {"an antioxidant", "抗酸化能力=阳性", "-"},
+        {"a pathologist's acid-fast stain", "pathology 抗酸染色=阳性", "-"},
+        {"glucose in serum", "餐后血糖=9 specimen:血清", "LAB.GLU"},
+        {"glucose in urine", "餐后血糖=9 specimen:尿", "-"},
+        {"only the row says urine", "餐后血糖=9 specimen:尿 own-specimen", "-"},
+        {"only the title says urine", "餐后血糖=9 title:尿糖", "-"},
+        {"the name lacks the analyte", "空腹=9", "-"},
+        {"the name has a further word", "血糖仪编号=9", "-"},
+    };
+    assert_phrases(rows, stand_in);
 }
 
 /* The phrase is "the notes of the rows", parted by "/", each on a potassium of 5.9. */
@@ -140,6 +252,7 @@ a_note_is_critical_only_if_it_is_the_results_own_and_begins_so(void **state)
         {"the word comes later", "本室按危急值流程报告", "no"},
         {"limits follow", "危急值：<2.8或>6.2", "no"},
         {"an interval follows", "危急值：2.8-6.2", "no"},
+        {"a dash precedes more words", "危急值-已电话通知", "yes"},
         {"the value follows", "危急值：5.9", "yes"},
         {"it is denied", "危急值：无", "no"},
         {"the operator calls it routine", "危急值将电话通知 confirmed", "no"},
@@ -178,7 +291,13 @@ an_alarm_is_unclear_if_nothing_calls_the_result_positive(void **state)
 static void
 questioned(const char *given)
 {
-    const Hr__Report *report = phrase_report(given);
+    char *phrase = phrase_copy(given);
+    const bool is_copied = phrase_take(phrase, "copied");
+    const Hr__Report *report = phrase_report(phrase);
+    for (size_t i = 0; is_copied && i < report->n_items; i++) {
+        report->items[i]->specimen_state = report->items[1]->value;
+    }
+
     const struct assessment a = value_assess(NULL, report, report->items[1]);
     see_word(a.questions_panel && a.rating == RATING_ABNORMAL ? "objects" : "routine");
 }
@@ -200,14 +319,24 @@ a_remark_that_is_not_routine_questions_its_panel(void **state)
         {"a film has other cells", "WBC=6 镜检=可见异型淋巴细胞", "objects"},
         {"they follow a denial", "WBC=6 SMEAR=未见幼稚细胞，见破碎红细胞", "objects"},
         {"a normal film", "WBC=6 细胞形态=红细胞大致正常，未见异常细胞", "routine"},
+        {"a mapped test is named like a remark", "K=4.2 HBSAG=阳性 name:乙肝提示", "routine"},
+        {"only its item tells the film", "K=4.2 SMEAR=见破碎红细胞 name:血象", "objects"},
+        {"another row of a blood count", "WBC=6 血型=待定", "routine"},
+        {"a normal clause goes on", "WBC=6 镜检=红细胞正常但有异型淋巴细胞", "objects"},
+        {"a footer follows a normal film", "WBC=6 镜检=红细胞大致正常，本结果仅对该标本负责",
+         "routine"},
+        {"a film has a count", "WBC=6 人工分类中性=60", "routine"},
+        {"a film is negative", "WBC=6 镜检=阴性", "routine"},
+        {"the results already carry the condition", "K=4.2 标本状态=溶血 copied", "routine"},
         {"the microscopy of urine", "UDIP.PRO=阴性 镜检=上皮少许", "routine"},
     };
     assert_phrases(rows, questioned);
 }
 
 /* This network has a titre of antibodies.  Its troponin is critical only from 2, and not from
- * the built-in 0.1 or 0.5. */
+ * the built-in 0.1 or 0.5.  Its malaria test has no unit. */
 static const char own_rows[] = "LAB.ABO.TITRE,number,1,,,,,,7\n"
+                               "LAB.MALARIA,qualitative,,,,,,,7,,,,,,positive\n"
                                "LAB.TNT,either,ng/mL,,0,5000,,,1,cardiac_injury,,,,,2\n";
 
 static void
@@ -234,6 +363,7 @@ the_limits_that_are_shown_are_those_that_judged_the_value(void **state)
         {"an item's own limits outrank its vague name", "TNT=1 name:肌钙蛋白", "..2"},
         {"growth in blood under another item", "BACT.ID=大肠埃希菌 specimen:静脉血",
          "..positive reached"},
+        {"an unmapped test in words", "疟原虫抗原=阳性", "..positive reached"},
         {"a wrongly mapped value", "K=2 unit:min", ".."},
         {"an unmapped value", "zinc=12", ".."},
     };
@@ -319,6 +449,7 @@ a_word_is_rated_only_if_its_meaning_is_clear(void **state)
     (void)state;
     static const struct phrase_row rows[] = {
         {"it repeats the reference", "colour=淡黄色 ref:淡黄色", "normal"},
+        {"the repeated reference has a slash", "look=黄/清 ref:黄/清", "normal"},
         {"the reference lists it", "UDIP.COLOR=黄色 ref:淡黄色或黄色", "normal"},
         {"the reference does not list it", "UDIP.COLOR=红色 ref:淡黄色或黄色", "unrated"},
         {"an unknown test's reference mentions it", "index=可疑 ref:1-2为可疑", "unrated"},
@@ -367,6 +498,8 @@ immature_cells_in_blood_are_abnormal(void **state)
         {"none is seen", "异常细胞=未见", "normal"},
         {"a smear has them in its second clause", "SMEAR=红细胞无异常，可见原始细胞",
          "abnormal"},
+        {"an unmapped row names them", "细胞分类=可见原始细胞", "abnormal"},
+        {"a count names them", "WBC=可见原始细胞", "abnormal"},
         {"a smear denies them", "SMEAR=未见原始细胞", "words"},
         {"the specimen is marrow", "早幼粒=3 unit:% specimen:骨髓", "unrated"},
         {"the title says marrow", "早幼粒=3 unit:% title:骨髓细胞学", "unrated"},
@@ -406,6 +539,9 @@ main(void)
         cmocka_unit_test(a_value_is_critical_if_its_issuer_says_so),
         cmocka_unit_test(a_report_without_rows_is_judged_by_its_impression),
         cmocka_unit_test(a_value_is_critical_at_a_limit_unless_its_interval_includes_it),
+        cmocka_unit_test(the_most_specific_site_decides_whether_a_culture_is_sterile),
+        cmocka_unit_test(a_row_of_a_sterile_site_has_an_alarm_if_it_seeks_organisms),
+        cmocka_unit_test(an_unmapped_test_is_judged_by_what_its_name_seeks),
         cmocka_unit_test(a_note_is_critical_only_if_it_is_the_results_own_and_begins_so),
         cmocka_unit_test(an_alarm_is_unclear_if_nothing_calls_the_result_positive),
         cmocka_unit_test(a_remark_that_is_not_routine_questions_its_panel),

@@ -422,6 +422,10 @@ another_item_by_a_new_release_causes_no_notice(void **state)
          "confirm 1: 4.1"},
         {"that happens to an older message",
          "K=4.1" K_BY_NAME " | K=4.1" AS_SODIUM K_BY_NAME OLDER, "nothing"},
+        {"a culture loses the item that its wording gave it",
+         "BACT.CULT.STOOL=志贺菌" CODE_BY_NAME
+         " | BACT.CULT.STOOL=志贺菌 local:c1" NO_ITEM BY_MAP SAME_TIME,
+         "confirm 1: 志贺菌"},
         {"the local code has no row", "K=4.1" CODE_BY_NAME " | K=4.1" AS_SODIUM CODE_BY_NAME,
          "confirm 1: 4.1"},
         {"the same row is not applied", "K=4.1" K_UNAPPLIED " | K=4.1" AS_SODIUM K_UNAPPLIED,

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/results/publish/rereading.h"
+#include "tests/whole/rows.h"
 
 static void
 expect(const char *note, const char *state, const char *compared_note,
@@ -96,10 +97,59 @@ test_a_count_or_an_uncertainty_becomes_a_note_without_a_recall(void **state)
     assert_false(is_better_reading(DRUG("6.9 ± 0.2", "", "H"), DRUG("6", "± 0.2", "H")));
 }
 
+/* A reading is given by its value, findings and conclusion. */
+static struct result
+narrative_read(const char *const texts[3], Hr__Report *report, Hr__Item *item)
+{
+    hr__report__init(report);
+    hr__item__init(item);
+    item->value_type = (char *)(uintptr_t) "report-text";
+    item->value = (char *)(uintptr_t)texts[0];
+    report->findings = (char *)(uintptr_t)texts[1];
+    report->impression = (char *)(uintptr_t)texts[2];
+    return (struct result){report, item};
+}
+
+#define GREW "大肠埃希菌生长"
+#define ADVICE "请结合临床"
+
+static void
+test_another_choice_between_the_same_texts_is_no_new_result(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *situation, *then[3], *now[3];
+        bool is_same;
+    } rows[] = {
+        {"the findings are chosen now", {ADVICE, GREW, ADVICE}, {GREW, GREW, ADVICE}, true},
+        {"the conclusion is chosen now", {GREW, GREW, ADVICE}, {ADVICE, GREW, ADVICE}, true},
+        {"the findings are new", {ADVICE, "无菌生长", ADVICE}, {GREW, GREW, ADVICE}, false},
+        {"the conclusion is new", {GREW, GREW, ADVICE}, {"污染", GREW, "污染"}, false},
+        {"the value is a third text", {ADVICE, GREW, ADVICE}, {"阴性", GREW, ADVICE}, false},
+        {"the rules for a repeat judge an equal value",
+         {GREW, GREW, GREW},
+         {GREW, GREW, GREW},
+         false}};
+    FOR_ROWS (rows) {
+        Hr__Report reports[2];
+        Hr__Item items[2];
+        const struct result stands = narrative_read(row->then, &reports[0], &items[0]);
+        const struct result said = narrative_read(row->now, &reports[1], &items[1]);
+        assert_row(rereading_is_same(&said, &stands, VERSION_SAME), row->is_same);
+
+        /* A report that is issued again or newly restricted is always news. */
+        reports[1].reported_at = (char *)(uintptr_t) "2024-03-30T09:00:00+08:00";
+        assert_row(rereading_is_same(&said, &stands, VERSION_NEWER), false);
+        reports[1].held = true;
+        assert_row(rereading_is_same(&said, &stands, VERSION_SAME), false);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_another_choice_between_the_same_texts_is_no_new_result),
         cmocka_unit_test(test_a_count_or_an_uncertainty_becomes_a_note_without_a_recall),
         cmocka_unit_test(test_only_the_senders_own_changes_count),
         cmocka_unit_test(test_a_drug_gains_its_mic_or_loses_a_code_without_a_recall)};

@@ -7,13 +7,19 @@ extern const char vocabulary_negative[], vocabulary_ordinary_look[], vocabulary_
     vocabulary_denial_verb[], vocabulary_denial_after[], vocabulary_target[],
     vocabulary_target_detail[], vocabulary_pending[], vocabulary_organism_sign[],
     vocabulary_finding_sign[], vocabulary_amount_sign[], vocabulary_cells[],
-    vocabulary_procedure[];
+    vocabulary_procedure[], vocabulary_organism_name[];
 /* These lists tell whether a result can raise an alarm. */
 extern const char vocabulary_sterile[], vocabulary_unsterile[], vocabulary_unsterile_code[],
     vocabulary_critical_flag[], vocabulary_above_range[], vocabulary_below_range[],
-    vocabulary_beyond_range[], vocabulary_no_clot[];
+    vocabulary_beyond_range[], vocabulary_no_clot[], vocabulary_critical_legend[],
+    vocabulary_critical_limit[];
+/* These lists know a test with an alarm by its name. */
+extern const char vocabulary_acid_fast[], vocabulary_mycobacteria[], vocabulary_not_acid_fast[],
+    vocabulary_malaria[], vocabulary_cryptococcus[], vocabulary_cryptococcal_antigen[],
+    vocabulary_antibody[], vocabulary_smear_target[];
 /* These lists find the rows that speak against their panel. */
-extern const char vocabulary_immature[], vocabulary_film_row[], vocabulary_remark_row[];
+extern const char vocabulary_immature[], vocabulary_film_row[], vocabulary_remark_row[],
+    vocabulary_normal_film[], vocabulary_not_normal_film[];
 /* These lists tell what stays behind a click. */
 extern const char vocabulary_intimate[], vocabulary_not_intimate[], vocabulary_intimate_study[],
     vocabulary_other_part[], vocabulary_no_other_part[];

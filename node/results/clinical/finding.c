@@ -8,6 +8,7 @@ enum { PLAIN_BYTES_MAX = 1000 };
 
 #define MARKS "-|－|—|(|)|（|）|。| "
 #define DIGITS "0|1|2|3|4|5|6|7|8|9"
+#define BELOW_TITRE "<1:|<1：|＜1:|＜1："
 
 /* Remove one of the words from the start of the text.  A Latin word must end there. */
 static bool
@@ -97,6 +98,24 @@ begins_titre(struct view text)
            text_begins_any(text, vocabulary_denial_after) == 0;
 }
 
+/* Skip a byte, or a number whole, so that the time 11:30 is no titre. */
+static struct view
+skip_one(struct view text)
+{
+    return take_run(&text, DIGITS, ".") ? text : view_from(text, 1);
+}
+
+bool
+finding_has_titre(struct view text)
+{
+    while (text.count > 0 && !begins_titre(text)) {
+        if (!take(&text, BELOW_TITRE)) {
+            text = skip_one(text);
+        }
+    }
+    return text.count > 0;
+}
+
 /* Return whether a clause has no sign of a finding, and set *denies if it has a denial. */
 static bool
 read_clause(struct view text, bool *denies)
@@ -107,7 +126,7 @@ read_clause(struct view text, bool *denies)
             continue;
         }
         if (take(&text, vocabulary_pending) || take_leading_denial(&text) ||
-            take(&text, vocabulary_denial_after) || take(&text, "<1:|<1：|＜1:|＜1：")) {
+            take(&text, vocabulary_denial_after) || take(&text, BELOW_TITRE)) {
             *denies = true;
             continue;
         }
@@ -118,10 +137,7 @@ read_clause(struct view text, bool *denies)
         if (is_sign || (!is_of_cells && text_begins_any(text, vocabulary_amount_sign) > 0)) {
             return false;
         }
-        /* Skip a number whole, so that the time 11:30 is no titre. */
-        if (!take_run(&text, DIGITS, ".")) {
-            text = view_from(text, 1);
-        }
+        text = skip_one(text);
     }
     return text.count == 0;
 }

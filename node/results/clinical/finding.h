@@ -15,4 +15,7 @@ bool finding_is_negative(struct view value);
  * organism or a finding, and no unknown Latin word.  Other Chinese words are skipped. */
 bool finding_is_nothing(struct view text);
 
+/* Return whether a text states a dilution that reacted, such as "1:640" but not "<1:2". */
+bool finding_has_titre(struct view text);
+
 #endif

@@ -10,15 +10,6 @@
 #include "node/results/clinical/span.h"
 #include "proto/civil.h"
 
-#define MINUS_SIGNS "(-)|（-）|（－）"
-
-/* The name of an organism has one of these parts. */
-#define ORGANISMS                                                                                         \
-    "菌|虫|曲霉|毛霉|酵母|阿米巴|恶性疟|间日疟|三日疟|卵形疟|环状体|滋养体|" \
-    "cocc|bacill|bacter|monas|ella|coli|candida|staph|strep|proteus|serratia|yeast|"                      \
-    "aureus|pneumoniae|aeruginosa|baumannii|faecalis|faecium|albicans|"                                   \
-    "haemophilus|neisseria|listeria|plasmodium|falciparum|vivax|malariae|p. ovale"
-
 /* A resident's identity number holds the date of birth and the sex. */
 enum {
     RESIDENT_ID_CHARS = 18,
@@ -174,7 +165,7 @@ denied_growth_bytes(struct view text)
 static bool
 begins_organism(struct view text)
 {
-    size_t word = text_begins_any(text, ORGANISMS);
+    size_t word = text_begins_any(text, vocabulary_organism_name);
     if (word == 0) {
         return false;
     }
@@ -182,7 +173,7 @@ begins_organism(struct view text)
         text = view_from(text, word);
         word = text_begins_any(text, "原虫|抗原|培养|:|：| ");
     }
-    return text_begins_any(text, MINUS_SIGNS) == 0;
+    return text_begins_any(text, "(-)|（-）|（－）") == 0;
 }
 
 /* Return whether the text reports a finding before its first negation.  A finding does not
@@ -234,10 +225,11 @@ states_own_finding(struct view phrase, bool is_after_denial)
     static const char classes[] = "细菌|真菌|霉菌|需氧菌|厌氧菌|致病菌|志贺菌|及|和|或|、|生长";
     const size_t verdict = text_ends_any(phrase, "阳性|报阳|(+)|（+）");
     const bool has_verdict = verdict > 0 && verdict < phrase.count;
-    const bool has_verb = text_has_any(phrase, verbs) && text_has_any(phrase, ORGANISMS) &&
+    const bool has_verb = text_has_any(phrase, verbs) &&
+                          text_has_any(phrase, vocabulary_organism_name) &&
                           (is_after_denial || !text_is_made_of(phrase, classes));
     const bool is_name = is_after_denial && phrase.count <= NAME_BYTES_MAX &&
-                         text_ends_any(phrase, ORGANISMS) > 0;
+                         text_ends_any(phrase, vocabulary_organism_name) > 0;
     return (has_verdict || has_verb || is_name) && begins_with_finding(phrase) &&
            !text_has_any(phrase, "未|<|＜|慢|限|能够|培养+|为阳性|假阳性|细胞(|细胞（");
 }
@@ -250,13 +242,18 @@ clinical_is_positive(const char *value)
     static const char remarks[] =
         "如|若|一旦|是否|建议|请|详见|参见|排除|可检|不能|抑制|影响|上次|"
         "包括|阳性对照|阳性质控|对照|质控|正常|杂菌|没有|参考";
+    /* These marks also stand inside the list of a denial, which only a new verb ends. */
+    static const char new_verbs[] = "、检出|、培养出|、分离|、找到|、查见|、可见|（检出|(检出";
+
     bool is_positive = begins_with_finding(text_view(value)), is_after_denial = false;
     for (struct view rest = text_view(value); !is_positive && rest.count > 0;) {
         struct view clause = span_cut(&rest, SPAN_CLAUSE_ENDS);
         clause.count = span_before_any(clause, remarks);
         while (!is_positive && clause.count > 0) {
             const struct view phrase = span_cut(&clause, " |但");
-            is_positive = states_own_finding(phrase, is_after_denial);
+            const struct view last = view_from(phrase, span_before_any(phrase, new_verbs));
+            is_positive =
+                states_own_finding(phrase, is_after_denial) || states_own_finding(last, false);
             is_after_denial |= text_ends_any(phrase, "生长") > 0 ||
                                (clause.count == 0 && text_ends_any(phrase, "阴性") > 0);
         }
@@ -284,7 +281,8 @@ clinical_hides_finding(const char *wording, const char *meaning)
                             text_has_any(text, vocabulary_denial_after);
     const bool has_sign = text_has_any(text, vocabulary_finding_sign) ||
                           text_has_any(text, vocabulary_resistance) || text_has(text, "＋");
-    const bool is_positive = clinical_is_positive(wording) || (has_sign && !has_denial);
+    const bool is_positive =
+        clinical_is_positive(wording) || finding_has_titre(text) || (has_sign && !has_denial);
     return is_positive && !text_is_made_of(text, "正常菌群|正常菌群生长|normal flora") &&
            !finding_is_nothing(text) && finding_is_nothing(text_view(meaning));
 }

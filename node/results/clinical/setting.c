@@ -246,7 +246,7 @@ is_of_site(const Hr__Report *report, const Hr__Item *item, bool (*names_site)(st
 static bool
 is_finding_of_any_site(const Hr__Report *report, const Hr__Item *item)
 {
-    if (text_is_decimal(text_view(item->value)) || !culture_takes_any_specimen(item->code)) {
+    if (!culture_takes_any_specimen(item->code)) {
         return false;
     }
     const bool is_unmapped_growth = item->code[0] == '\0' &&
@@ -267,20 +267,20 @@ setting_is_sterile_culture(const Hr__Report *report, const Hr__Item *item)
 static bool
 seeks_germ(const char *name, const char *germs)
 {
-    return has_word(name, germs) && !has_word(name, "抗体|IgG|IgM|antibod");
+    return has_word(name, germs) && !has_word(name, vocabulary_antibody);
 }
 
 /* One name may cover both a smear and a culture, and the row then has the culture's code. */
 static bool
 names_acid_fast_smear(const char *name)
 {
-    if (has_word(name, "抗酸化|抗酸性")) {
+    if (has_word(name, vocabulary_not_acid_fast)) {
         return false;
     }
-    if (has_word(name, vocabulary_stain) && has_word(name, "抗酸|结核|分枝杆菌")) {
+    if (has_word(name, vocabulary_stain) && has_word(name, vocabulary_mycobacteria)) {
         return true;
     }
-    return has_word(name, "抗酸|acid fast|acid-fast") && !has_word(name, "培养");
+    return has_word(name, vocabulary_acid_fast) && !has_word(name, "培养");
 }
 
 /* Return whether the row only counts an organism that another row of the same test names.  That
@@ -304,7 +304,6 @@ counts_named_organism(const Hr__Report *report, const Hr__Item *item)
 static bool
 seeks_organisms(const Hr__Report *report, const Hr__Item *item)
 {
-    static const char organisms[] = "菌|革兰|墨汁|微生物|gram|bacter|cocc|bacill|fung";
     if (item->code[0] != '\0') {
         return text_is_any(text_view(item->code), "LAB.GRAM|LAB.FUNGUS.SMEAR");
     }
@@ -313,14 +312,15 @@ seeks_organisms(const Hr__Report *report, const Hr__Item *item)
         counts_named_organism(report, item)) {
         return false;
     }
-    if (seeks_germ(item->name, "隐球菌|cryptococc")) {
+    if (seeks_germ(item->name, vocabulary_cryptococcus)) {
         return true;
     }
 
     const bool is_general = text_is_made_of(name, vocabulary_culture_result);
     if (culture_is_stain(item) || has_word(report->service, vocabulary_stain)) {
-        return text_has_any(name, organisms) || has_word(item->value, organisms) ||
-               (is_general && has_word(report->service, organisms));
+        return text_has_any(name, vocabulary_smear_target) ||
+               has_word(item->value, vocabulary_smear_target) ||
+               (is_general && has_word(report->service, vocabulary_smear_target));
     }
     const bool is_culture = text_ends_any(name, "培养|培养结果|culture") > 0 ||
                             (is_general && has_word(report->service, vocabulary_culture));
@@ -352,7 +352,7 @@ setting_stand_in(const Hr__Report *report, const Hr__Item *item)
         names_acid_fast_smear(item->name)) {
         return "LAB.AFB";
     }
-    if (is_unmapped_test && seeks_germ(item->name, "疟原虫|疟疾|malaria|plasmodium")) {
+    if (is_unmapped_test && seeks_germ(item->name, vocabulary_malaria)) {
         return "LAB.MALARIA";
     }
     /* A culture or smear of a sterile site is judged as a blood culture, whatever its row is
@@ -361,6 +361,9 @@ setting_stand_in(const Hr__Report *report, const Hr__Item *item)
                            (is_laboratory && seeks_organisms(report, item));
     if (is_sought && is_of_site(report, item, names_sterile_site)) {
         return "LAB.BACT.CULT.BLOOD";
+    }
+    if (is_unmapped_test && seeks_germ(item->name, vocabulary_cryptococcal_antigen)) {
+        return "LAB.CRAG";
     }
     for (size_t i = 0; i < sizeof stand_ins / sizeof *stand_ins; i++) {
         if (has_word(item->name, stand_ins[i].keys) &&

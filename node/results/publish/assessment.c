@@ -80,10 +80,6 @@ carries_impression(const Hr__Report *report, const Hr__Item *item)
 static bool
 laboratory_announces_critical(const char *text)
 {
-    static const char legends[] = "*为|★为|#为|表示|代表|如有|若有|如遇|如出现";
-    static const char limits[] =
-        "<|>|＜|＞|≤|≥|低于|高于|小于|大于|范围|界限|上限|下限|高限|低限|"
-        "区间|阈值|标准|制度|项目";
     const char *word = strstr(text, "危急值");
     if (word == NULL) {
         return false;
@@ -94,8 +90,8 @@ laboratory_announces_critical(const char *text)
     const struct view after = span_cut(&rest, SPAN_CLAUSE_ENDS);
     const bool is_interval = text_has_any(after, "-|~|～") &&
                              text_is_made_of(after, "0|1|2|3|4|5|6|7|8|9|.|-|~|～|:|：|)|）| ");
-    return text_ends_any(before, legends) == 0 && !is_interval &&
-           !text_has_any(after, limits) && announces_critical(text);
+    return text_ends_any(before, vocabulary_critical_legend) == 0 && !is_interval &&
+           !text_has_any(after, vocabulary_critical_limit) && announces_critical(text);
 }
 
 /* A note counts only if it begins with the word, because footers explain it too. */
@@ -130,7 +126,7 @@ value_is_flagged(const Hr__Report *report, const Hr__Item *item)
             return true;
         }
     }
-    if (item->note[0] != '\0' && note_announces_critical(item->note, item->routine_remarks) &&
+    if (note_announces_critical(item->note, item->routine_remarks) &&
         !has_footer_as_note(report, item)) {
         return true;
     }
@@ -175,6 +171,7 @@ find_substitute_item(const struct clinical_table *table, const Hr__Report *repor
     }
     const char *unit = reading_value(item->value, item->unit, &value) ? value.unit : item->unit;
     return out->kind == CLINICAL_TEXT || out->kind == CLINICAL_QUALITATIVE ||
+           text_is(out->unit, "1") ||
            clinical_unit_of(out, unit, &factor) == CLINICAL_UNIT_FITS;
 }
 

@@ -44,8 +44,8 @@ is_normal_film(struct view text)
 {
     while (text.count > 0) {
         const struct view clause = span_cut(&text, SPAN_CLAUSE_ENDS);
-        const bool is_normal = text_has_any(clause, "未见|未发现|无异常|无明显|正常|normal") &&
-                               !text_has_any(clause, "不正常|abnormal|可见|偶见|易见|但");
+        const bool is_normal = text_has_any(clause, vocabulary_normal_film) &&
+                               !text_has_any(clause, vocabulary_not_normal_film);
         if (!is_normal && !remark_is_harmless(clause)) {
             return false;
         }

@@ -280,6 +280,9 @@ a_normal_value_names_the_abnormal_ones_of_its_family(void **state)
         {"another family", "WBC | WBC=6 ALT=90", ""},
         {"neither value has a family", "K | K=4.2 ALT=90", ""},
         {"an unmapped value may be of any", "WBC | WBC=6 cells=9 flag:H", "cells 9"},
+        {"a remark counts without a family", "K | K=4.2 备注=结果存疑", "备注 结果存疑"},
+        {"that remark is cancelled", "K | K=4.2 备注=结果存疑 status:cancelled", ""},
+        {"a blood film does not", "K | K=4.2 SMEAR=见破碎红细胞", ""},
         {"the relative is cancelled", "WBC | WBC=6 HGB=90 status:cancelled", ""},
         {"it is superseded", "WBC HGB | WBC=6 id:1; HGB=90 id:1 superseded", ""},
         {"the row is abnormal itself", "WBC | WBC=12 HGB=90", ""},
@@ -491,6 +494,14 @@ a_banner_has_a_name_that_a_physician_can_read(void **state)
          "GRAM（血培养）=阳性球菌"},
         {"so does an unmapped culture", "page TSH | 培养结果=大肠埃希菌 title:血培养",
          "培养结果（血培养）=大肠埃希菌"},
+        {"a drug gets its organism",
+         "page TSH | 美罗培南=R flagged organism:大肠埃希菌 title:痰培养",
+         "美罗培南（大肠埃希菌）=R"},
+        {"without one it gets the title",
+         "page TSH | BACT.AST=R name:美罗培南 flagged title:痰培养", "美罗培南（痰培养）=R"},
+        {"a bottle with an organism is no drug",
+         "page TSH | BACT.CULT.BLOOD=阳性 name:需氧瓶 organism:大肠埃希菌 title:血培养",
+         "需氧瓶（血培养）=阳性"},
         {"the name has the title already",
          "page TSH | BACT.CULT.BLOOD=阳性 name:需氧血培养 title:血培养", "需氧血培养=阳性"},
         {"the title is sensitive", "page TSH | BACT.CULT.BLOOD=阳性 name:需氧瓶 title:secret",
@@ -569,6 +580,9 @@ unresolved(const char *given)
 {
     const Hr__Answer__Lookup *a = answer(given);
     see_values(a->unresolved, a->n_unresolved);
+    if (a->n_unresolved > 0 && a->unresolved[0]->own) {
+        see_word("own");
+    }
 }
 
 static void
@@ -599,7 +613,7 @@ an_order_lists_the_critical_values_that_nothing_has_replaced(void **state)
          "silent",
          "chest=危急值"},
         {"it is the asker's own", "page TSH | K=6.9 own", ""},
-        {"it is the asker's own, and related", "page PT | INR=8 own as-related", "INR=8"},
+        {"it is the asker's own, and related", "page PT | INR=8 own as-related", "INR=8 own"},
         {"its issuer is silent", "page PT | INR 20d as-danger silent", "h0@12-26"},
         {"a silent report has a banner instead", "page TSH | INR as-danger silent", ""},
         {"it has a banner, and is related", "page PT | INR as-danger as-related silent",
