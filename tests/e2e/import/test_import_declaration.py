@@ -14,6 +14,12 @@ imaging:
 networks:"""
 STATED = [{}, {"detector_rows": "16", "images": "否"}, {"protocol_complete": "见说明"}]
 CHEST = "CT.CHEST.PLAIN"
+# Release 0.12.0 takes these names in `source add --column`, and stores them in its sources.
+FIELDS = """report_id specimen_id kind status order_status resident_card identifier_type identifier country patient_id name family_name given_name
+sex birth_date item local_code system loinc item_name value observation unit reference reference_low reference_high flags critical examined_at reported_at
+specimen method device note service department placer_id orderer author reviewer findings impression side body_site study_uid accession sender processing
+held mark images protocol_complete reviewed detector_rows image_url image_code images_until attachment comparator specimen_state collection_site performer
+organism moment issuer age age_unit test""".split()
 
 
 @pytest.fixture(scope="module", autouse=True, name="net")
@@ -71,3 +77,10 @@ def test_a_late_mapping_gets_the_declared_facts():
     until("a changed item is recalled", recalls)
     moved = facts(late[0], "MR.BRAIN.PLAIN")
     assert (moved["protocol_complete"]["value"], moved["images"]["value"], moved["device"]["value"]) == (False, None, "R1"), moved
+
+
+def test_a_column_can_be_declared_as_any_released_field():
+    declared = {f"c{n}": field for n, field in enumerate(FIELDS)}
+    sample = net.file("fields.csv", ",".join(declared) + "\n" + ",".join("1" for _ in declared) + "\n")
+    proposal, = net.run("h1", "source", "add", "fields", sample, *(f"--column={heading}={field}" for heading, field in declared.items()), codes=(0, 1))
+    assert {column["heading"]: column["field"] for column in proposal["columns"]} == declared
