@@ -86,8 +86,7 @@ def browser(work):
         pytest.skip("no chromium: NO PAGE WAS OPENED")
     chromium = Browser(f"{work}/chromium")
     yield chromium
-    chromium.call("Browser.close")
-    chromium.process.wait()
+    chromium.close()
 
 
 @pytest.fixture(scope="module")

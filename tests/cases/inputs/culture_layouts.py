@@ -115,7 +115,7 @@ def check_cultures():
                 lib.run("h1", "source", "run", f"{source}{lib.FIRST}")
             else:
                 lib.run("h1", "import", "--sender", f"{source}{lib.FIRST}", *origin)
-        lib.settle()
+        lib.nodes.settle()
         for name, reports in cultures.items():
             whole = sum(map(is_whole, reports))
             wrong += len(reports) - whole

@@ -5,7 +5,7 @@ import json
 import random
 import re
 
-from lib import ROUTES, at, is_number, limits, line, report, result, seen, send, settle
+from lib import ROUTES, at, is_number, limits, line, nodes, report, result, seen, send
 
 # code, name, unit, reference, and the values that are no plain numbers: normal ones, and after "|" abnormal ones
 PANELS = {
@@ -113,7 +113,7 @@ def compare_routes(seed, count):
         sets[route] = [draw(rng, n) for n in range(count)]
         for step in (0, 1):
             send(route, [v[step] for _, v in sets[route] if step < len(v)])
-    settle()
+    nodes.settle()
     differing, odd_routes, results = 0, collections.Counter(), 0
     for n, (event, versions) in enumerate(sets["csv"]):
         views = {route: {json.dumps(meaning(r), ensure_ascii=False): r for r in seen(sets[route][n][1][0]["card"])} for route in ROUTES}

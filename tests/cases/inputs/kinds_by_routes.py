@@ -89,8 +89,7 @@ class Story:
 
 def start(work):
     net = Network(work)
-    with open(net.home("h1") + "/config.yaml", "a", encoding="utf-8") as config:
-        config.write("map: exact\n")
+    net.map_exact_names("h1")
     return net
 
 

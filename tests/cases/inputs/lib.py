@@ -8,17 +8,17 @@ import json
 import os
 import re
 import sqlite3
-import subprocess
 import tempfile
-import time
 import zipfile
 from xml.sax.saxutils import escape, quoteattr
 
 from harness import ALLIANCE
+from messages import CHINA
+from nodes import Nodes, run_at
 
-HUREN = os.environ["HUREN"]
-WORK = tempfile.mkdtemp(dir=os.path.dirname(ALLIANCE), prefix="in")
-TODAY = datetime.datetime.now(datetime.timezone(datetime.timedelta(hours=8))).replace(tzinfo=None, hour=0, minute=0, second=0, microsecond=0)
+nodes = Nodes(os.path.dirname(ALLIANCE))
+WORK = tempfile.mkdtemp(dir=nodes.work, prefix="in")
+TODAY = datetime.datetime.now(CHINA).replace(tzinfo=None, hour=0, minute=0, second=0, microsecond=0)
 FIRST = 1
 imports = []  # the arguments of each one so far
 count = {"patient": FIRST * 2000, "file": 0}
@@ -27,21 +27,14 @@ count = {"patient": FIRST * 2000, "file": 0}
 def begin_again():
     """What follows has other patients, sources and files in the same alliance."""
     global FIRST, WORK
-    FIRST, WORK = FIRST + 1, tempfile.mkdtemp(dir=os.path.dirname(ALLIANCE), prefix="in")
+    FIRST, WORK = FIRST + 1, tempfile.mkdtemp(dir=nodes.work, prefix="in")
     count["patient"] = FIRST * 2000
-
-
-def use_program(program):
-    global HUREN
-    HUREN = os.environ["HUREN"] = program
 
 
 def run(home, *args):
     if args[0] == "import" or args[:2] == ("source", "run"):
         imports.append(args)
-    p = subprocess.run(
-        [HUREN, "--lang", "en", "--home", f"{ALLIANCE}/{home}", *args], capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL
-    )
+    p = run_at(f"{ALLIANCE}/{home}", "--lang", "en", *args)
     run.code, run.said = p.returncode, (p.stdout + p.stderr).replace(WORK + "/", "")
     return p.stdout
 
@@ -445,21 +438,6 @@ def send(route, reports, name=""):
         assert run.code < 2, run.said
     run("h1", *(["source", "run", name, "--withdraw"] if route == "database" else ["import", "--sender", name, *origin]))
     return run.said
-
-
-def settle():
-    """Waits until h2 has all that h1 published."""
-
-    def size(home):
-        return [
-            h["size"] for h in json.loads(run(home, "--json", "lookup", "--patient", "PP:USA/000000001", "--item", "LAB.K"))["as_of"] if "/h1/" in h["origin"]
-        ]
-
-    for _ in range(90):
-        if size("h1") == size("h2"):
-            break
-        time.sleep(1)
-    time.sleep(2)
 
 
 def look(card, *order):

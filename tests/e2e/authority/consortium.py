@@ -10,9 +10,10 @@ import shutil
 
 import guide
 from browser import SIZES, Browser, shown
-from drive_county import CODE, NAME, fingerprint, free_port, when
+from drive_county import CODE, NAME, fingerprint, when
 from drive_steps import sign, tasks, use_release
 from messages import card
+from nodes import free_port
 
 PAGE = (guide.MANUAL / "zh/county.md").read_text(encoding="utf-8")
 NAME.update(clinic="石桥镇卫生院", t1="柳林镇卫生院", t2="某县中医医院")

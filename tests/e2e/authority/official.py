@@ -9,9 +9,9 @@ import os
 import pathlib
 import subprocess
 import sys
-import time
 
 from browser import SIZES, Browser, shown
+from nodes import run_command, until
 
 url, token = sys.argv[1:]
 here = pathlib.Path.cwd()
@@ -21,20 +21,11 @@ wrong = []
 
 
 def huren(*words):
-    done = subprocess.run([os.environ["HUREN"], *words], capture_output=True, text=True)
-    assert done.returncode == 0, (words, done.stderr)
-    return done.stdout
+    return run_command([os.environ["HUREN"], *words], (0,)).stdout
 
 
 def version(kind, home="authority"):
     return json.loads(huren("--home", home, "--json", "charter", "show", kind))["version"]
-
-
-def wait(what, condition):
-    until = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < until, "waited in vain until " + what
-        time.sleep(0.1)
 
 
 def text():
@@ -77,7 +68,7 @@ def unfold(selector):
 def download(selector, name):
     focus(selector)
     browser.key("Enter", 13)
-    wait(name + " is downloaded", (here / "downloads" / name).exists)
+    until(name + " is downloaded", (here / "downloads" / name).exists)
     return f"downloads/{name}"
 
 
@@ -198,7 +189,7 @@ def draft_clinical_table():
     press("nav a[href$=items]")
     says("内置临床参数表")
     unfold("a[href$=xlsx]")
-    wait("the table is downloaded", (here / "downloads/clinical.xlsx").exists)
+    until("the table is downloaded", (here / "downloads/clinical.xlsx").exists)
     edit = "import openpyxl; b = openpyxl.load_workbook('downloads/clinical.xlsx'); next(r for r in b.active if r[1].value == 'LAB.K')[15].value = 6; b.save('own.xlsx')"
     subprocess.run(["/usr/bin/python3", "-c", edit], check=True)
     choose("input[name=file]", "own.xlsx")

@@ -10,9 +10,10 @@ import time
 
 import pytest
 
-from drive_county import CODE, FIRST, NAME, dates, fingerprint, free_port, when
+from drive_county import CODE, FIRST, NAME, dates, fingerprint, when
 from founded import words
 from messages import card
+from nodes import free_port
 
 TWO = "county", "t1", "t2"
 

@@ -9,9 +9,10 @@ import urllib.parse
 
 import pytest
 
-from drive_county import CODE, NAME, free_port, when
+from drive_county import CODE, NAME, when
 from founded import words
 from network import RI
+from nodes import free_port
 
 TWO = "county", "t1", "t2"
 

@@ -11,9 +11,10 @@ import subprocess
 
 import pytest
 
-from drive_county import CODE, NAME, fingerprint, free_port, when
+from drive_county import CODE, NAME, fingerprint, when
 from founded import words
 from network import RI
+from nodes import free_port
 
 TWO = "county", "t1", "t2"
 CRITICAL, WITHDRAWN = "A result was corrected to a critical value", "A critical value was withdrawn"

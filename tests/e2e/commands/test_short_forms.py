@@ -19,8 +19,7 @@ SERUM = {"单位": "mmol/L", "标本类型": "血清"}
 def start():
     global LOOKUP, net, patient
     net = Network(WORK, HR_HTTP="no")
-    with open(net.home("h1") + "/config.yaml", "a", encoding="utf-8") as config:
-        config.write("map: exact\n")
+    net.map_exact_names("h1")
     patient = net.patient()
     LOOKUP = ("lookup", "--patient", "RI:" + patient.card)
     return net

@@ -1,12 +1,11 @@
 """Writes one report as HL7 v2, a table, FHIR R4 and WS/T 500.  It shares no code with the product.
 
-formats.py FOLDER SEED COUNT writes random reports as cases for the checker of the shared cases: each in all four
+write_cases writes random reports as cases for the checker of the shared cases: each in all four
 formats, for four patients, with the same expected answer.  It adds stories in which a later message, in any format
 and in either order of arrival, takes a result back."""
 import datetime
 import json
 import random
-import sys
 from xml.sax.saxutils import escape
 
 TESTS = [("LAB.K", "钾", "mmol/L", 3.5, 5.3), ("LAB.NA", "钠", "mmol/L", 137, 147),
@@ -150,7 +149,7 @@ def write_stories(folder, rng):
                     f.write(text)
 
 
-def main(folder, seed, count):
+def write_cases(folder, seed, count):
     rng = random.Random(seed)
     write_stories(folder, rng)
     for i in range(count):
@@ -161,7 +160,3 @@ def main(folder, seed, count):
                 f.write(write(report))
             with open(f"{folder}/{i}_{ending}.expect", "w", encoding="utf-8") as f:
                 f.writelines(expected(report, x) for x in report["results"])
-
-
-if __name__ == "__main__":
-    main(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]))

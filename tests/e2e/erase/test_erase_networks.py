@@ -38,14 +38,10 @@ def city(*words):
     return net.run("bureau", "network", *words, "--key", OUT + "/official.key")
 
 
-def states(name):
-    return {n["network"]: n for n in net.run(name, "status", codes=(0, 1))[0]["networks"]}
-
-
 def start(name):
     net.start(name)
-    until(lambda: f"{name} signs: {[n.get('signing') for n in states(name).values()]}",
-          lambda: all(n.get("signing", {}).get("pub", {}).get("state") == "open" for n in states(name).values()))
+    until(lambda: f"{name} signs: {[n.get('signing') for n in net.networks(name).values()]}",
+          lambda: all(n.get("signing", {}).get("pub", {}).get("state") == "open" for n in net.networks(name).values()))
 
 
 def potassium(patient, days):
@@ -70,7 +66,7 @@ def witnessed():
     def is_witnessed(network):
         log, = (log for log in network["logs"] if log["origin"] == network["pub"])
         return log.get("cosigned_size") == log["size"]
-    until("h1's logs are witnessed", lambda: all(map(is_witnessed, states("h1").values())))
+    until("h1's logs are witnessed", lambda: all(map(is_witnessed, net.networks("h1").values())))
 
 
 def readable(who):
@@ -110,7 +106,7 @@ def join():
         city("approve", name + "=" + joined["fingerprint"].replace(" ", "-"))
     net.start("h2")
     start("h1")
-    until("h2 is admitted", lambda: states("h2")[CITY]["network_keys"])
+    until("h2 is admitted", lambda: net.networks("h2")[CITY]["network_keys"])
 
 
 def test_earlier_requests_hold_in_a_later_network():
@@ -242,14 +238,14 @@ def test_a_waiting_network_stops_no_other():
         request(one, "optout", "out")
     config = pathlib.Path(net.home("h1"), "config.yaml")
     config.write_text((settings := config.read_text()) + f"publish_to: [{COUNTY}, {CITY}]\n")
-    until("both are fed", lambda: all(n["fed"] for n in states("h1").values()))
+    until("both are fed", lambda: all(n["fed"] for n in net.networks("h1").values()))
     net.run("h1", "import", net.file("unknown.hl7", message(late.serial, "4.1", status="Q")), codes=(1,))
     arrived()
     net.stop("h1", "bureau")
     os.rename(net.home("h1"), WORK + "/original")  # A copy waits for its witnesses, but answers look-ups.
     subprocess.run(["cp", "-a", WORK + "/original", net.home("h1")], check=True)
     net.start("h1")
-    until("only the county is open", lambda: [states("h1")[n]["signing"]["pub"]["state"] == "open" for n in BOTH] == [True, False])
+    until("only the county is open", lambda: [net.networks("h1")[n]["signing"]["pub"]["state"] == "open" for n in BOTH] == [True, False])
     until("both answer", lambda: readable(other) == [1, 1])
     net.run("h1", "map", "--system", "OBX-11", "Q", "final")
     net.run("h1", "import", "--retry")
@@ -291,7 +287,7 @@ def test_lists_stay_apart():
         table = net.file("list.csv", f"清单\n项目名称,单位,互认时限\n钾,,3天\n虚构甲因子,{unit},7天\n")
         sign("items", table, "--territory", "4205", "--mark", mark, "--citation", mark + "1号", "--means", "虚构甲因子=lab", "--new-items", "1", "--announced")
     for name in "h1", "h2":
-        until(lambda: states(name), lambda: [p["state"] for n in states(name).values() for p in n["packs"]] == ["held"] * 6)
+        until(lambda: net.networks(name), lambda: [p["state"] for n in net.networks(name).values() for p in n["packs"]] == ["held"] * 6)
         assert [int(p["version"]) for p in net.run(name, "policy", "list") if "list-4205" in p.values()] == [1] * 4, net.last.stdout
     patient = net.patient()
     for network in BOTH:

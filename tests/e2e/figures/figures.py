@@ -20,6 +20,7 @@ import urllib.parse
 import urllib.request
 
 import openpyxl
+from nodes import run_command
 
 HUREN, ALLIANCE, WORK = sys.argv[1], pathlib.Path(sys.argv[2]), pathlib.Path(sys.argv[3])
 HOSPITALS = sorted(p.name for p in ALLIANCE.glob("h[0-9]*"))
@@ -36,9 +37,7 @@ def same(what, got, want, where=""):
 
 
 def huren(home, *words):
-    done = subprocess.run([HUREN, "--home", ALLIANCE / home, *words], capture_output=True, text=True)
-    assert done.returncode == 0, (home, words, done.stderr)
-    return done.stdout
+    return run_command([HUREN, "--home", ALLIANCE / home, *words], (0,)).stdout
 
 
 def rows_of(home, *words):

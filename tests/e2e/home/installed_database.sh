@@ -12,8 +12,8 @@ in_tree=(env -C /made HUREN=/usr/bin/huren HR_HTTP=no HR_MLLP=no HUREN_LOOKUP_TI
 must "${in_tree[@]}" scripts/alliance.sh up /srv/a 2
 must "${in_tree[@]}" scripts/alliance.sh stop /srv/a/h1
 must sh -c 'cp -a /srv/a/h1/. /var/lib/huren && chown -R huren: /var/lib/huren && systemctl start huren'
-must "${in_tree[@]}" python3 -B "$lib/database.py" /var/lib/huren /srv/a/h2 {PostgreSQL,MariaDB}:polling
+must "${in_tree[@]}" python3 -B "$lib/database.py" /var/lib/huren /srv/a/h2 PostgreSQL MariaDB
 
 # On a system whose C library is older than ours, the drivers run with ours.
 must sed -i 's/GLIBC_2\.36/GLIBC_9.99/' /usr/bin/huren
-must "${in_tree[@]}" HR_FIRST=100 python3 -B "$lib/database.py" /var/lib/huren /srv/a/h2 {PostgreSQL,MariaDB}:polling
+must "${in_tree[@]}" HR_FIRST=100 python3 -B "$lib/database.py" /var/lib/huren /srv/a/h2 PostgreSQL MariaDB

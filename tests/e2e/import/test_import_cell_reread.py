@@ -13,9 +13,8 @@ from asked import table
 from cell_cases import AUREUS, BLOOD, CULTURE, DRUGS, OF_URINE, SPUTUM, TITLE, URINE, culture
 from culture_layouts import COLI, KLEBSIELLA, STERILE
 from harness import HUREN, WORK, needs_odbc, released
-from lib import report, result
+from lib import nodes, report, result
 from network import Network
-from nodes import Nodes
 
 pytestmark = needs_odbc("SQLite3")
 TESTS = "项目名称={test}=item_name 结果={value}=value 单位={unit}=unit 异常标志={flag}=flags 细菌名称={organism}=organism"
@@ -23,12 +22,11 @@ TESTS = "项目名称={test}=item_name 结果={value}=value 单位={unit}=unit �
 
 @pytest.fixture(scope="module", autouse=True, name="net")
 def start():
-    global OLD, nodes
+    global OLD
     OLD = released("4c803efd")
-    lib.use_program(OLD)
+    os.environ["HUREN"] = OLD
     net = Network(WORK, 2, HR_HTTP="no")
     net.map_exact_names("h1")
-    nodes = Nodes(os.path.dirname(lib.ALLIANCE))
     return net
 
 
@@ -72,7 +70,7 @@ def test_a_better_reading_recalls_nothing():
     for r, test, *_ in sent:
         order(r, test)
 
-    lib.use_program(HUREN)
+    os.environ["HUREN"] = HUREN
     nodes.script("stop", nodes.home("h1"))
     nodes.script("start", nodes.home("h1"))
     for command in list(lib.imports):

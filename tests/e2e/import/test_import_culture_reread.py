@@ -11,21 +11,19 @@ import pytest
 import lib
 from culture_walk import DATABASES, FILES, Life, deliver
 from harness import HUREN, WORK, needs_odbc, released
-from lib import at, report, result
+from lib import at, nodes, report, result
 from network import Network
-from nodes import Nodes
 
 pytestmark = needs_odbc("SQLite3")
 
 
 @pytest.fixture(scope="module", autouse=True, name="net")
 def start():
-    global OLD, nodes
+    global OLD
     OLD = released("6f5d9500")
-    lib.use_program(OLD)
+    os.environ["HUREN"] = OLD
     net = Network(WORK, 2, HR_HTTP="no")
     net.map_exact_names("h1")
-    nodes = Nodes(os.path.dirname(lib.ALLIANCE))
     return net
 
 
@@ -56,7 +54,7 @@ def test_cultures_are_read_again():
     for life in lives:
         assert order(life)["results"], str(life)
 
-    lib.use_program(HUREN)
+    os.environ["HUREN"] = HUREN
     nodes.script("stop", nodes.home("h1"))
     nodes.script("start", nodes.home("h1"))
     for command in list(lib.imports):

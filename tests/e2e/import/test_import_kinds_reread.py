@@ -23,7 +23,7 @@ pytestmark = needs_odbc("SQLite3")
 @pytest.fixture(scope="module", autouse=True, name="net")
 def start():
     global net
-    lib.use_program(old_release())
+    os.environ["HUREN"] = old_release()
     net = kinds.start(WORK)
     return net
 
@@ -77,8 +77,9 @@ def test_everything_is_imported_again():
     assert [items_of(r) for r in urines] == [["LAB.U24.VMA" if OLD_IS_0_8 else ""]] * 2
 
     net.stop("h1")
-    lib.HUREN = os.environ["HUREN"] = net.file("huren", f'#!/bin/sh\ncase "$*" in */a/h1\\ *) exec "{HUREN}" "$@" ;; esac\nexec "{lib.HUREN}" "$@"\n')
-    os.chmod(lib.HUREN, 0o700)
+    earlier = os.environ["HUREN"]
+    os.environ["HUREN"] = net.file("huren", f'#!/bin/sh\ncase "$*" in */a/h1\\ *) exec "{HUREN}" "$@" ;; esac\nexec "{earlier}" "$@"\n')
+    os.chmod(os.environ["HUREN"], 0o700)
     net.start("h1")
     net.systems.clear()
     lib.run("h1", "source", "run", "database1strip", "--all")

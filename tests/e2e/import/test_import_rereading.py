@@ -3,6 +3,7 @@
 # Method: 0.6.0 imports tests/cases/inputs, and this release repeats each import twice.
 """An earlier release imports all cases and drawn reports, and this one then imports them again."""
 import json
+import os
 import random
 import subprocess
 
@@ -19,7 +20,7 @@ pytestmark = needs_odbc("SQLite3")
 
 @pytest.fixture(scope="module", autouse=True, name="net")
 def start():
-    lib.use_program(released("7c513edd"))
+    os.environ["HUREN"] = released("7c513edd")
     net = Network(WORK, 1, HR_HTTP="no")
     net.map_exact_names("h1")
     return net
@@ -47,7 +48,7 @@ def test_only_better_readings_are_published_anew():
     for name, send in (cases.CASES | {route: lambda route=route: drawn(route) for route in lib.ROUTES} | {"noise": noise}).items():
         send()
         sent[name], lib.imports = lib.imports, []
-    lib.use_program(HUREN)
+    os.environ["HUREN"] = HUREN
     subprocess.run(["scripts/alliance.sh", "stop", lib.ALLIANCE + "/h1"], check=True)
     for is_first in True, False:
         changed, before = [], entries()

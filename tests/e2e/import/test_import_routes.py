@@ -30,7 +30,7 @@ def sent(request):
             checks[name] = CASES[name]()
         except Exception as error:
             checks[name] = [f"could not be tried: {error!r} {lib.run.said[-200:]}"]
-    lib.settle()
+    lib.nodes.settle()
     return checks
 
 

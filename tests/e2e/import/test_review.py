@@ -29,8 +29,7 @@ def start():
     # 7001 is a blood gas analyzer's potassium, which an earlier release took for serum.  No report has 9999.
     (home / "codemap.csv").write_text("sender,system,local_code,item,unit,specimen\n*,*,7001,LAB.K,,blood\n*,*,1002,LAB.NA,,\n*,*,1003,LAB.CL,,\n"
                                       "*,*,0042,LAB.UREA,,\n*,*,9999,LAB.MG,,\nh3,*,K01,LAB.K,,\n", encoding="utf-8")
-    with open(home / "config.yaml", "a", encoding="utf-8") as config:
-        config.write("map: exact\n")
+    net.map_exact_names("h1")
     first, second, third, villager = (net.patient() for _ in range(4))
     net.publish("h1", [result(first, "7001", "钾离子", "4.37", specimen="动脉血", panel="血气", interval="3.5-5.3")]
                 + [result(patient, "1002", "钠", "141.3") for patient in (second, third)]

@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Runs the commands of a transcript and compares what they answer with what it says.
-
-usage: answers.py FOLDER WORK [--update]     FOLDER: tests/e2e/answers; WORK: has the alliance in WORK/a
 
 A transcript (FOLDER/*.txt) has lines `$ HOME COMMAND ...`.  Each is run for a program (--json), for a reader of
 English and for one of Chinese; below it stand exit code and answer of each.  Other commands:
@@ -15,7 +12,7 @@ So that a change is made three times and not once, <11> is another patient in ea
 Answers to calls that the node describes (GET /api/v1/openapi.json) have to be as described.
 What differs from run to run is masked: days, times, ports, hashes, keys, and the members in VARIES.
 
-JSON and exit codes are promised: what was there stays, with its type and value; more may come.  --update records new
+JSON and exit codes are promised: what was there stays, with its type and value; more may come.  An update records new
 texts and new members, and a broken promise only if FOLDER/corrected.txt has a line for it: `TRANSCRIPT PATH REASON`."""
 import difflib
 import hashlib
@@ -324,8 +321,8 @@ def broken(was, now, path=""):
         yield path, f"was {json.dumps(was, ensure_ascii=False)[:80]}, is {json.dumps(now, ensure_ascii=False)[:80]}"
 
 
-def main():
-    folder, work, update = pathlib.Path(sys.argv[1]), sys.argv[2], "--update" in sys.argv
+def compare(folder, work, update):
+    """Play the transcripts of a folder on the alliance in WORK/a."""
     corrected = [line.split()[:2] for line in (folder / "corrected.txt").read_text(encoding="utf-8").splitlines() if line and line[0] != "#"]
     alliance, promises, texts = Alliance(work), 0, 0
     os.makedirs(work + "/desk", exist_ok=True)
@@ -362,12 +359,6 @@ def main():
         if update:
             write(path, calls)
         print(f"{path.name}: {sum(bool(a) for _, a in calls)} commands, {time.monotonic() - begun:.0f} s")
-    if texts and not update:
-        print(f"{texts} texts differ from the record.  If they are meant so: bash tests/e2e/commands/answers.sh build/huren --update")
-    if promises:
-        print(f"{promises} answers break what programs rely on.  Mend that; a corrected wrong result gets a line in {folder}/corrected.txt")
-    sys.exit(1 if promises or alliance.undescribed or (texts and not update) else 0)
-
-
-if __name__ == "__main__":
-    main()
+    assert promises == 0, f"Answers break what programs rely on.  Mend that; a corrected wrong result gets a line in {folder}/corrected.txt"
+    assert not alliance.undescribed
+    assert texts == 0 or update, "Texts differ from the record.  If they are meant so: HR_UPDATE=1 scripts/scenario.sh answers build/huren"

@@ -115,6 +115,16 @@ class Browser:
     def open(self, url):
         self.loaded(lambda: self.call("Page.navigate", url=url))
 
+    def click(self, selector):
+        """Click on something that opens a page, and wait for that."""
+        element = f"document.querySelector({json.dumps(selector)})"
+        assert self.value("!!" + element), (selector, self.value("document.body.innerText"))
+        self.loaded(lambda: self.value(element + ".click()"))
+
+    def close(self):
+        self.call("Browser.close")
+        self.process.wait()
+
 
 def spoken(browser):
     """What the loading of the page says."""
@@ -247,8 +257,7 @@ def main(profile, url, token, *paths):
             for trouble in troubles:
                 print(f"{path}, {language}: {trouble}")
                 bad = 1
-    browser.call("Browser.close")
-    browser.process.wait()
+    browser.close()
     return bad
 
 

@@ -16,6 +16,7 @@ import time
 from harness import HUREN, WORK
 from messages import CHINA, card
 from network import RI
+from nodes import objects, run_command
 
 work = WORK + "/story"
 A = work + "/a"
@@ -63,10 +64,8 @@ def log(*a):
 
 
 def alliance(*a, using=HUREN, **more):
-    r = subprocess.run(["scripts/alliance.sh", *a], env={**env, "HUREN": using, **more}, capture_output=True, text=True)
     log("alliance", *a)
-    if r.returncode:
-        raise Untried(f"alliance.sh {a[0]}: {r.stderr[-300:]}")
+    run_command(["scripts/alliance.sh", *a], (0,), env={**env, "HUREN": using, **more})
 
 
 def start(h):
@@ -82,17 +81,16 @@ def command(h, *a):
 
 
 def text(h, *a, codes=None):
-    r = subprocess.run(command(h, *a), env=env, capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL, cwd=work)
+    r = run_command(command(h, *a), env=env, cwd=work)
     run.code, run.out, run.said = r.returncode, r.stdout, (r.stdout + r.stderr).replace(work + "/", "")
     "status" in a or log("$", h, *a, "->", r.returncode, run.said[: 600 if "lookup" in a else 1500])
-    if codes and r.returncode not in codes:
-        raise Untried(f"{h}: {' '.join(map(str, a))}: exit {r.returncode}: {(r.stderr + r.stdout)[:400]}")
+    assert not codes or r.returncode in codes, (h, a, run.said)
     return run.said
 
 
 def run(h, *a, codes=None):
     text(h, "--json", *a, codes=codes)
-    return [json.loads(one) for one in run.out.splitlines() if one.startswith("{")]
+    return objects(run.out)
 
 
 def must(h, *a):

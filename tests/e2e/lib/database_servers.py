@@ -11,17 +11,11 @@ import sqlite3
 import subprocess
 import tempfile
 import threading
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
+
+from nodes import until
 
 PASSWORD = "s3cr;t+%41 pw"
-
-
-def wait_until(what: str, condition: Callable[[], object]) -> None:
-    end = time.monotonic() + 180
-    while not condition():
-        assert time.monotonic() < end, f"waited in vain until {what}"
-        time.sleep(0.2)
 
 
 class Line:
@@ -99,7 +93,7 @@ def start(kind: str) -> Iterator[Database]:
         subprocess.run(create, user=user, cwd=folder, stdout=subprocess.DEVNULL, check=True)
         with subprocess.Popen(serve, user=user, cwd=folder, stderr=subprocess.DEVNULL) as server:
             try:
-                wait_until(f"{kind} answers", lambda: subprocess.run([*db.client, first], input=b"", capture_output=True, check=False).returncode == 0)
+                until(f"{kind} answers", lambda: subprocess.run([*db.client, first], input=b"", capture_output=True, check=False).returncode == 0)
                 db.sql(account, first)
                 yield db
             finally:

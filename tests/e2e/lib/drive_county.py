@@ -8,13 +8,13 @@ import json
 import os
 import re
 import shutil
-import socket
 import subprocess
 import time
 
 from harness import HUREN
 from messages import CHINA, card
 from network import RI
+from nodes import free_port, objects, run_command
 
 CODE = dict(office="420581000", county="420581001", t1="420581101", t2="420581102", t3="420581103", clinic="420581104", city="420500001")
 NAME = dict(office="某县卫生健康局", county="某县人民医院", t1="石桥镇卫生院", t2="柳林镇卫生院", t3="青山乡卫生院", clinic="城关卫生院", city="某市中心医院")
@@ -32,12 +32,6 @@ FIRST += datetime.timedelta(days=-FIRST.weekday() % 7)
 
 def when(day, hour=0):
     return FIRST + datetime.timedelta(days=day, hours=hour)
-
-
-def free_port():
-    with socket.socket() as s:
-        s.bind(("127.0.0.1", 0))
-        return s.getsockname()[1]
 
 
 def dates(text, day, today):  # whether a text names this day, in any usual form
@@ -66,18 +60,11 @@ class County:
         return dict(os.environ, LC_ALL="C.UTF-8", HR_CLOCK_FILE=f"{self.work}/clock.{h}", HUREN_LOOKUP_TIMEOUT_MS="4000")
 
     def command(self, h, *a):
-        return [
-            HUREN,
-            "--lang",
-            self.lang,
-            "--home",
-            f"{self.work}/{'county' if h == 'clinic' else h}",
-            *(["--member", CODE[h]] if h == "clinic" else []),
-            *map(str, a),
-        ]
+        member = ["--member", CODE[h]] if h == "clinic" else []
+        return [HUREN, "--lang", self.lang, "--home", f"{self.work}/{'county' if h == 'clinic' else h}", *member, *map(str, a)]
 
     def text(self, h, *a, codes=None):
-        r = subprocess.run(self.command(h, *a), env=self.env(h), capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL, cwd=self.work)
+        r = run_command(self.command(h, *a), env=self.env(h), cwd=self.work)
         self.code, self.out, self.said = r.returncode, r.stdout, (r.stdout + r.stderr).replace(self.work + "/", "")
         with open(self.work + "/said", "a") as f:
             print(f"## day {self.day} {self.hour} {h}$", *a, "->", self.code, "\n" + self.said[: 200 if "--json" in a else 3000], file=f)
@@ -86,7 +73,7 @@ class County:
 
     def json(self, h, *a, codes=None):
         self.text(h, "--json", *a, codes=codes)
-        return [json.loads(line) for line in self.out.splitlines() if line.startswith("{")]
+        return objects(self.out)
 
     def must(self, h, *a):
         return self.json(h, *a, codes=(0,))

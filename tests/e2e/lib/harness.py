@@ -1,20 +1,25 @@
 """What a scenario in Python needs besides its fixtures: earlier releases, tools that may be missing, and the nodes' clock."""
+import contextlib
 import datetime
 import os
 import pathlib
 import re
 import shlex
 import shutil
+import socket
 import subprocess
+import sys
 import time
 
 import pytest
 
 from network import CHINA
+from nodes import run_command, until
 
 HUREN = os.environ["HUREN"]  # This stays the program under test when a scenario puts another into the environment.
 WORK = os.environ["HR_WORK"]  # This is the folder of the fixture `work`.
 ALLIANCE = WORK + "/a"
+NPM = pathlib.Path(os.environ["HR_ISOLATED"], "npm")  # It exists if the packages of the line "# npm: FOLDER" could be installed.
 SEED = int(os.environ["HR_SEED"])
 SHARED = pathlib.Path(os.environ.get("HUREN_SHARED", "../shared"))
 
@@ -42,6 +47,38 @@ def expect(code, *words):
         assert done.stdout or done.stderr, done
         assert not re.search("option --[^ ]* is not known|没有选项 --|there is no (command )?'", done.stderr), done
     return done.stdout
+
+
+def check_cases(checker, *words, known=()):
+    """Run a checker of tests/cases.  No case may fail, except with one of the `known` lines."""
+    done = run_command([sys.executable, checker, *words])
+    failed = [line for line in done.stdout.splitlines() if line.startswith("FAIL")]
+    assert [line for line in failed if line not in known] == []
+    assert done.returncode == bool(failed), done.stdout + done.stderr
+    return done.stdout
+
+
+def import_messages(net, name, *options):
+    """Publish what messages.py writes with these options."""
+    text = subprocess.check_output([sys.executable, "-S", "tests/e2e/lib/messages.py", *map(str, options)]).decode()
+    net.run(name, "import", net.file("messages.hl7", text))
+    net.settle()
+
+
+@contextlib.contextmanager
+def serving(port, *command, **options):
+    """Run another server, from the moment when it listens on this port of loopback."""
+    def listens():
+        assert process.poll() is None, command
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port)) == 0
+
+    with subprocess.Popen(command, cwd=WORK, **options) as process:
+        try:
+            until(f"{command[0]} listens", listens)
+            yield
+        finally:
+            process.terminate()
 
 
 def each_case(cases):

@@ -29,8 +29,12 @@ def wait_for(what, condition):
 
 
 class Node:
-    def __init__(self, home):
+    def __init__(self, home, running=True):
         self.home = home
+        if running:
+            self.connect()
+
+    def connect(self):
         self.url = wait_for("the web server listens", lambda: self.run("status")[0]["listen"]["http"])
         self.address = urllib.parse.urlsplit(self.url)
         assert self.address.hostname == "127.0.0.1" and self.address.port

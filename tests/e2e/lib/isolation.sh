@@ -2,7 +2,7 @@
 # Run a scenario on the fixed start date, and in a network namespace that has only loopback.  common.sh calls this.
 # usage: isolation.sh SCENARIO BINARY [ARGUMENT...]
 #   HR_START   another start, in China's time and the words of date(1); "now" leaves the clock alone
-#   HR_HEAD    the file that has the scenario's line "# npm:", if that is not SCENARIO
+#   HR_HEAD    the file that has the scenario's lines "# npm:" and "# Start:", if that is not SCENARIO
 # The scenario finds HR_OWN_NETWORK set if the system allowed the namespace.
 set -euo pipefail
 [ -z "${FAKETIME:-}" ] || unset FAKETIME LD_PRELOAD # scripts/at.sh has also set HR_START.
@@ -18,6 +18,9 @@ if [ -n "$packages" ] && command -v npm >/dev/null; then
         { tail -5 "$HR_ISOLATED/npm.log" && rm -rf "$HR_ISOLATED/npm"; }
 fi
 
+# A scenario whose cases need a certain date names it in a line "# Start: YYYY-MM-DD HH:MM".
+start=$(sed -n 's/^# Start: //p' "${HR_HEAD:-$1}")
+[ -z "$start" ] || export HR_START=$start
 if [ "${HR_START:=2026-12-28 10:00}" != now ]; then
     offset=$(($(TZ=Asia/Shanghai date -d "$HR_START" +%s) - $(date +%s)))
     export HR_DATE_LIBRARY=$HR_ISOLATED/start_date.so

@@ -142,6 +142,11 @@ class Order(html.parser.HTMLParser):
         """Accept every line that offers it, and confirm."""
         return self.confirm(**dict.fromkeys(self.accepts, "accept"))
 
+    def switch(self, network):
+        """Open the same order in another network."""
+        assert f'name=network value="{network}"' in self.html, self.text
+        return self.load(self.action.replace("/take", "/again"), urllib.parse.urlencode(self.fields | {"network": network}).encode())
+
     def sign(self):
         """What the hospital's system is told when the order is signed."""
         return self.network.call(self.hospital, "orders", page=self.launched["page"])

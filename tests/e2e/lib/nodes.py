@@ -1,18 +1,40 @@
 """The commands and daemons of an alliance of scripts/alliance.sh, for scenarios that are written in Python."""
 import json
 import os
+import socket
 import subprocess
 import time
 
 from settle import settle
 
 
-def until(what, condition, seconds=120):
+def until(what, condition, seconds=180):
     deadline = time.monotonic() + seconds
     while not (value := condition()):
         assert time.monotonic() < deadline, f"timed out waiting until {what() if callable(what) else what}"
         time.sleep(0.3)
     return value
+
+
+def run_command(words, codes=None, **options):
+    """Run a program without input, and return the completed process.  Without `codes`, any exit code will do."""
+    done = subprocess.run(list(map(str, words)), capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL, **options)
+    assert not codes or done.returncode in codes, f"{' '.join(done.args)}\n{done.stdout[-2000:]}{done.stderr[-2000:]}"
+    return done
+
+
+def run_at(home, *words, codes=None, **options):
+    """The same for $HUREN in a data directory."""
+    return run_command([os.environ["HUREN"], "--home", home, *words], codes, **options)
+
+
+def objects(output):
+    return [json.loads(line) for line in output.splitlines() if line.startswith("{")]
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return probe.getsockname()[1]
 
 
 class Nodes:
@@ -38,10 +60,15 @@ class Nodes:
 
     def run(self, name, *words, codes=(0,)):
         """Run a command with --json, and return its objects."""
-        command = [os.environ["HUREN"], "--home", self.home(name), "--lang", "en", "--json", *words]
-        self.last = subprocess.run(command, capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL)
-        assert self.last.returncode in codes, self.last
-        return [json.loads(line) for line in self.last.stdout.splitlines() if line.startswith("{")]
+        self.last = run_at(self.home(name), "--lang", "en", "--json", *words, codes=codes)
+        return objects(self.last.stdout)
+
+    def text(self, name, *words, codes=None):
+        """Run a command as a person does, and return its standard output."""
+        return run_at(self.home(name), *words, codes=codes).stdout
+
+    def networks(self, name):
+        return {one["network"]: one for one in self.run(name, "status", codes=(0, 1))[0]["networks"]}
 
     def network(self, name):
         return self.run(name, "status", codes=(0, 1))[0]["networks"][0]

@@ -11,15 +11,14 @@ import datetime
 import json
 import pathlib
 import random
-import subprocess
-import sys
 from typing import NamedTuple
 
 import pytest
 
-from harness import ALLIANCE, HUREN, SEED
+from harness import ALLIANCE, SEED
 from messages import card
 from network import Network
+from nodes import run_at
 
 CHANCE = random.Random(SEED)
 HOLDERS = ("h1", "h2")
@@ -57,10 +56,7 @@ def draw() -> dict[int, list[Report]]:
 
 
 def huren(home: str, *words: str) -> str:
-    done = subprocess.run([HUREN, "--home", f"{ALLIANCE}/{home}", *words], capture_output=True, text=True, check=False)
-    if done.returncode not in ((0, 1) if "lookup" in words else (0,)):
-        sys.exit(f"{words[:2]} at {home}: exit {done.returncode}\n{done.stderr[-800:]}")
-    return done.stdout
+    return run_at(f"{ALLIANCE}/{home}", *words, codes=(0, 1) if "lookup" in words else (0,)).stdout
 
 
 def message(patient: int, r: Report, midnight: datetime.datetime) -> str:

@@ -30,10 +30,6 @@ def start():
     return net
 
 
-def networks(name):
-    return {n["network"]: n for n in net.run(name, "status", codes=(0, 1))[0]["networks"]}
-
-
 def found():
     net.invite("county", "420581")
     net.invite("town", "420281")
@@ -55,7 +51,7 @@ def found():
         net.run("bureau", "network", *command, "--key", f"{out}/official.key")
     net.start("county", "city")
     for name in "county", "city":
-        until(f"{name} has the charter", lambda: networks(name)["yc"].get("charter", {}).keys() == networks("bureau")["yc"]["charter"].keys())
+        until(f"{name} has the charter", lambda: net.networks(name)["yc"].get("charter", {}).keys() == net.networks("bureau")["yc"]["charter"].keys())
 
 
 def published(issuer, asker, network):

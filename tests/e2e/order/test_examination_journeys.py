@@ -45,8 +45,7 @@ def start_network():
 
     network = Network(WORK, HR_PACK="shanxi-2021", HR_TERRITORY="140105", HR_LEVEL="tertiary", HR_QUALITY=table.name)
     for hospital in rows:
-        with open(network.home(hospital) + "/config.yaml", "a") as config:
-            config.write("map: exact\n")
+        network.map_exact_names(hospital)
     return network
 
 

@@ -19,8 +19,7 @@ def start():
     global beside_another, followed, high, low, net, preceded
     os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
     net = Network(WORK)
-    with open(net.home("h1") + "/config.yaml", "a") as config:
-        config.write("map: exact\n")
+    net.map_exact_names("h1")
     high, low, followed, preceded, beside_another = (net.patient() for _ in range(5))
     net.publish("h1", [potassium(high, "5.9", 1, interval=""), potassium(low, "3.1", 1, interval=""),
                        potassium(followed, "4.1", 2), potassium(followed, "6.9", 1, "钾(血气法)"),

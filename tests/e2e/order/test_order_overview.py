@@ -33,8 +33,7 @@ def start():
     os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
     net = Network(WORK)
     for hospital in "h1", "h2":
-        with open(net.home(hospital) + "/config.yaml", "a") as config:
-            config.write("map: exact\n")
+        net.map_exact_names(hospital)
     for test in cases:
         waiting.append(test(net.patient()))
         next(waiting[-1])

@@ -4,7 +4,6 @@
 """Orders and recalls at `county`, which shares both networks with `town` and `old`, and the second with `city`."""
 import io
 import os
-import urllib.parse
 import zipfile
 
 import pytest
@@ -50,7 +49,7 @@ def found():
     rows = [f"{name},LAB.{item},provincial,{ago(days)[:10]},yes\n" for name in members for item in ("K", "NA", "CL") for days in range(20, 750, 90)]
     bureau("quality", net.file("quality.csv", "institution,item,organiser,date,passed\n" + "".join(rows)))
     net.start(*members)
-    until("all are members", lambda: all(n["member"] for name in members for n in networks(name).values()))
+    until("all are members", lambda: all(n["member"] for name in members for n in net.networks(name).values()))
     for name, network in ("town", FIRST), ("town", SECOND), ("city", SECOND):
         publish(name, [network], net.patient(), 钾=4)
 
@@ -60,12 +59,8 @@ def found():
               lambda: all(net.order(name, stranger, ["钾"], network=network).launched["complete"] for network in (FIRST, SECOND)))
 
 
-def networks(name):
-    return {n["network"]: n for n in net.run(name, "status", codes=(0, 1))[0]["networks"]}
-
-
 def size(name, network, log):
-    return sum(row["size"] for row in networks(name)[network]["logs"] if f"/{log}" in row["origin"])
+    return sum(row["size"] for row in net.networks(name)[network]["logs"] if f"/{log}" in row["origin"])
 
 
 def publish(name, into, patient, days=1, reader="county", status="final", **values):
@@ -78,11 +73,6 @@ def publish(name, into, patient, days=1, reader="county", status="final", **valu
 
 def flags(order):
     return {flag for flag in ("show", "interrupt", "complete") if order.launched[flag]}
-
-
-def switch(order, network):
-    assert f'name=network value="{network}"' in order.html, order.text
-    return order.load(order.action.replace("/take", "/again"), urllib.parse.urlencode(order.fields | {"network": network}).encode())
 
 
 def actions(order):
@@ -131,7 +121,7 @@ def test_the_rule_of_the_page_decides_the_window():
         assert flags(order) == expected and order.launched["reports"] == (days == 1), (values, order.launched)
         assert ("有该患者的危急值" in order.text) == ("interrupt" in expected), order.text
         assert size("county", SECOND, "county/exch") > before
-    assert "未查到" not in order.text and "6.9" in switch(order, SECOND).text, order.text
+    assert "未查到" not in order.text and "6.9" in order.switch(SECOND).text, order.text
 
 
 def test_an_older_critical_value_is_named_until_either_network_has_a_recheck():
@@ -159,7 +149,7 @@ def test_a_newer_result_reopens_its_line_and_each_line_has_one_decision():
     publish("city", [SECOND], patient, 0.5, 钾=4.4)
     assert actions(order) == ["keep", "drop", "keep"] and SECOND in order.sign()["lines"][0]["why"], order.sign()
     assert net.order("county", patient, ["钾", "钠"]).preselected() == ["choice1"]
-    signed = switch(order.load(order.url), SECOND).accept().sign()
+    signed = order.load(order.url).switch(SECOND).accept().sign()
     assert [(line["id"], line["action"]) for line in signed["lines"]] == [("a", "drop"), ("b", "drop"), ("c", "keep")], signed
     assert signed["settled"] and len(signed["recognized"]) == 2 and [part["item"] for part in signed["order"]] == ["LAB.CL"], signed
     assert "4.4" in signed["record"] and "141" in signed["record"] and "4.2" not in signed["record"], signed
@@ -174,7 +164,7 @@ def test_a_panel_comes_from_one_network():
     patient = net.patient()
     publish("town", [FIRST], patient, 钾=4.2)
     publish("city", [SECOND], patient, 钠=141, 氯=101)
-    signed = switch(net.order("county", patient, ["电解质"]).accept(), SECOND).accept().sign()
+    signed = net.order("county", patient, ["电解质"]).accept().switch(SECOND).accept().sign()
     assert len(signed["lines"]) == 1 and "LAB.K" in [part["item"] for part in signed["lines"][0]["parts"]], signed
     assert {one["item"] for one in signed["recognized"]} == {"LAB.NA", "LAB.CL"} and "4.2" not in signed["record"], signed
 
@@ -252,8 +242,8 @@ def test_only_an_ignored_report_raises_a_finding():
     net.advance(25 * 3600)
     for network, expected in (FIRST, [("open", 2)]), (SECOND, []):
         net.ask("town", "lookup", net.patient(), ["钾"], network=network)
-        log, = [row["origin"] for row in networks("town")[network]["logs"] if "/town/exch/" in row["origin"]]
-        until("the log is signed", lambda: all(row["head"] == row["size"] for row in networks("town")[network]["logs"] if row["own"]))
+        log, = [row["origin"] for row in net.networks("town")[network]["logs"] if "/town/exch/" in row["origin"]]
+        until("the log is signed", lambda: all(row["head"] == row["size"] for row in net.networks("town")[network]["logs"] if row["own"]))
         said = net.run("town", "audit", "find", log, "--least", "1", "--open", "1", codes=(0, 1))
         assert [(row["finding"], row["count"]) for row in said if "finding" in row] == expected, said
 

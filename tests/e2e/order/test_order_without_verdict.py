@@ -24,8 +24,7 @@ def start():
     global net, unreachable
     os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
     net = Network(WORK)
-    with open(net.home("h1") + "/config.yaml", "a") as config:
-        config.write("map: exact\n")
+    net.map_exact_names("h1")
     for test in cases:
         waiting.append(test(net.patient()))
         next(waiting[-1])

@@ -119,11 +119,6 @@ def reads(network, patient):
     return [result["value"] for result in answer["results"] if result.get("value")]
 
 
-def switch(order, network):
-    assert f'name=network value="{network}"' in order.html, order.text
-    return order.load(order.action.replace("/take", "/again"), urllib.parse.urlencode(order.fields | {"network": network}).encode())
-
-
 def expect(network, **prompts):
     counted[network].update(prompts, prompts=sum(prompts.values()))
 
@@ -260,7 +255,7 @@ def test_each_item_prompts_in_one_network():
     expect(COUNTY, unrecorded=1)
     expect(CITY, unrecorded=1)
 
-    order = switch(net.order("lead", switched, ["钾", "钠"]), CITY).accept()
+    order = net.order("lead", switched, ["钾", "钠"]).switch(CITY).accept()
     order.load(order.action.replace("/take", "/undo"), urllib.parse.urlencode(order.fields).encode())
     assert [line["action"] for line in order.sign()["lines"]] == ["keep", "keep"]
     signed = order.accept().sign()
@@ -270,7 +265,7 @@ def test_each_item_prompts_in_one_network():
     assert not order.sign()["settled"] and "再次确认" in order.text, order.text
     assert "141" in order.confirm().text and not order.sign()["settled"] and order.accept().sign()["settled"]
 
-    order = switch(net.order("lead", left_open, ["钾", "钠"]), CITY).accept()
+    order = net.order("lead", left_open, ["钾", "钠"]).switch(CITY).accept()
     assert order.accepts == ["choice0"] and "4.2" in order.text and not order.sign()["settled"], order.text
     signed = order.accept().sign()
     assert signed["settled"] and [line["action"] for line in signed["lines"]] == ["drop", "drop"], signed
@@ -283,7 +278,7 @@ def test_the_page_agrees_with_the_order():
     town_publishes(COUNTY, rows([patient], 钾=4.2, 钠=141))
     town_publishes(CITY, rows([patient], 0.5, 氯=101))
     order = net.order("lead", patient, ["钾", "钠", "氯"]).confirm(choice0="accept", choice1="repeat", code1="NEG.EMERGENCY", informed="patient")
-    assert re.findall(r"<p class=pick>(.*?)</p>", switch(order, CITY).html)[:2] == ["不再开单", "保留医嘱"], order.text
+    assert re.findall(r"<p class=pick>(.*?)</p>", order.switch(CITY).html)[:2] == ["不再开单", "保留医嘱"], order.text
     record = order.accept().sign()["record"]
     assert "1 项照常开单， 2 项不再开单" in order.text and re.findall(r"<li><b class=name>(.*?)</b>", order.html) == ["钠", "氯", "钾"], order.text
     assert all(word in record for word in ("4.2", "钠", "101")) and record in html.unescape(order.html), order.text

@@ -19,24 +19,14 @@ import time
 
 from messages import card
 from network import Network
+from nodes import objects, run_at, until
 
 MEMBERS = ("h1", "h2", "h3", "h4")
 
 
 def huren(member, *args, codes=(0,)):
-    own = os.path.isdir(f"{ALLIANCE}/{member}")
-    where = ["--home", f"{ALLIANCE}/{member}"] if own else ["--home", f"{ALLIANCE}/h1", "--member", member]
-    done = subprocess.run([os.environ["HUREN"], "--json", *where, *args], capture_output=True, text=True)
-    assert done.returncode in codes, (member, args, done.returncode, done.stdout[-2000:], done.stderr)
-    return [json.loads(line) for line in done.stdout.splitlines()]
-
-
-def wait(what, condition):
-    until = time.monotonic() + 90
-    while not (found := condition()):
-        assert time.monotonic() < until, f"waited in vain until {what}"
-        time.sleep(0.1)
-    return found
+    where = [f"{ALLIANCE}/{member}"] if os.path.isdir(f"{ALLIANCE}/{member}") else [f"{ALLIANCE}/h1", "--member", member]
+    return objects(run_at(*where, "--json", *args, codes=codes).stdout)
 
 
 def tell(label, rows, *names):
@@ -55,7 +45,7 @@ def settle(kind, readers):
     def is_current(log, size):
         return log and min(log["size"], log["head"] or 0) >= size and (kind == "exch" or (log["cosigned_size"] >= size and log["cosigned_by"] >= 2))
     for reader in readers:
-        wait(f"{reader} has the logs", lambda: all(is_current(held.get(origin), size) for held in [logs(reader)] for origin, size in sizes.items()))
+        until(f"{reader} has the logs", lambda: all(is_current(held.get(origin), size) for held in [logs(reader)] for origin, size in sizes.items()))
 
 
 def publish(member, *options):
@@ -110,10 +100,10 @@ def exchange():
 def doubt(seen):
     for doubter, issuer in (("h4", "h3"), ("h2", "h4"), ("h3", "h2")):
         huren(doubter, "doubt", decision(seen[doubter][issuer]), "value", "--note", f"from {doubter}")
-        received = wait("the doubt arrives", lambda: [d for d in doubts(issuer) if d["side"] == "received"])
+        received = until("the doubt arrives", lambda: [d for d in doubts(issuer) if d["side"] == "received"])
         huren("h1", "doubt", "answer", received[0]["doubt"], "confirmed", codes=(1,))
         huren(issuer, "doubt", "answer", received[0]["doubt"], "confirmed", "--note", "measured twice")
-        wait("the answer arrives", lambda: all(d["answer"] for d in doubts(doubter)))
+        until("the answer arrives", lambda: all(d["answer"] for d in doubts(doubter)))
     for member in MEMBERS:
         tell(f"{member} doubts:", doubts(member), "side", "institution", "note", "answer", "answer_note")
 
@@ -140,7 +130,7 @@ def correct(seen):
     publish("h2", "0", "1", "--value", "4.80", "--days", "4", "--status", "C")
     settle("pub", NODES)
     for member in seen:
-        wait(f"{member} has the new values", lambda: {use.get("new_value", "")[:4] for use in uses(member)} == {"4.80", "4.90"})
+        until(f"{member} has the new values", lambda: {use.get("new_value", "")[:4] for use in uses(member)} == {"4.80", "4.90"})
     huren("h3", "outcome", decision(seen["h3"]["h2"]), "read", "--person", "007")
     for member in MEMBERS:
         tell(f"{member} recalls:", [{**use, "read": bool(use["read_at"])} for use in uses(member)], "issuer", "value", "new_value", "outcome", "read")
@@ -179,7 +169,7 @@ def grant():
     for issuer in ("h2", "h4"):
         huren(issuer, "release", *patient(1), "--to", "h3")
     settle("pub", NODES)
-    wait("the grants arrive", lambda: issuers("h3") == set(MEMBERS))
+    until("the grants arrive", lambda: issuers("h3") == set(MEMBERS))
     assert issuers("h1") == {"h1", "h3"}
     assert [len(huren(member, "release", "--list")) for member in MEMBERS] == [0, 1, 0, 1]
 

@@ -1,6 +1,5 @@
 """h1 publishes, and h2 looks up.  The stories from `channels` on share one database, and WORK/clock holds the offset of all clocks."""
 import datetime
-import json
 import os
 import pathlib
 import shutil
@@ -9,8 +8,8 @@ import sqlite3
 import subprocess
 
 import harness
-from database_servers import wait_until
 from messages import CHINA, card
+from nodes import objects, run_at, until
 from settle import settle
 
 ALLIANCE, WORK = pathlib.Path(harness.ALLIANCE), pathlib.Path(harness.WORK)
@@ -34,9 +33,7 @@ def advance(seconds):
 
 
 def huren(home, *words, ok=(0, 1)):
-    done = subprocess.run([os.environ["HUREN"], "--home", ALLIANCE / home, "--json", *map(str, words)], capture_output=True, text=True)
-    assert done.returncode in ok, done
-    return [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+    return objects(run_at(ALLIANCE / home, "--json", *words, codes=ok).stdout)
 
 
 def settled():
@@ -88,7 +85,7 @@ def send(*messages):
     def listens():
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", port)) == 0
-    wait_until("h1 takes messages", listens)
+    until("h1 takes messages", listens)
     with socket.create_connection(("127.0.0.1", port), timeout=60) as line:
         for one in messages:
             line.sendall(b"\x0b" + one.encode() + b"\x1c\r")
@@ -129,7 +126,7 @@ def remove_during_poll(name):
     with sqlite3.connect(WORK / "lis.db", timeout=60) as db:
         db.execute("BEGIN EXCLUSIVE")
         run = subprocess.Popen([os.environ["HUREN"], "--home", ALLIANCE / "h1", "source", "run", name])
-        wait_until("the poll has started its driver", lambda: subprocess.run(["pgrep", "-P", str(run.pid), "-f", "odbc"], capture_output=True).stdout)
+        until("the poll has started its driver", lambda: subprocess.run(["pgrep", "-P", str(run.pid), "-f", "odbc"], capture_output=True).stdout)
         huren("h1", "source", "remove", name, ok=(0,))
     run.wait()
     alliance("start", "h1")
@@ -212,23 +209,23 @@ def broken_source():
     cut_off()
     shows(16, "4.1!")
     restart_after(660)
-    wait_until("h2 hears of the broken source", gap)
+    until("h2 hears of the broken source", gap)
     assert gap()["source_unreadable"] and gap("h1")
     assert abs(datetime.datetime.fromisoformat(gap()["incomplete_since"]) - now(-660).replace(tzinfo=CHINA)).total_seconds() < 300
     shows(16, "4.1")
     reconnect()
-    wait_until("h2 preselects again", lambda: not gap() and look(16)["results"][0]["preselected"])
+    until("h2 preselects again", lambda: not gap() and look(16)["results"][0]["preselected"])
 
 
 def backlog():
     send(*(message(patient, "4.10", "Q8") for patient in range(20, 32)))
     restart_after(660)
-    wait_until("h2 hears of the waiting reports", gap)
+    until("h2 hears of the waiting reports", gap)
     assert "source_unreadable" not in gap()
     shows(16, "4.1!")
     huren("h1", "map", "--system", "OBX-11", "Q8", "final", ok=(0,))
     huren("h1", "import", "--retry")
-    wait_until("the warning ends", lambda: not gap())
+    until("the warning ends", lambda: not gap())
 
 
 def recalls():
@@ -243,9 +240,9 @@ def recalls():
     def has(value):
         uses = [use for row in huren("h2", "recall", "list") for use in row.get("uses", [])]
         return any(use.get("new_value", "").startswith(value) and use["value"].startswith("4.10") and use["critical"] and "patient" in use for use in uses)
-    wait_until("the recalls have their values", lambda: has("7.10") and has("7.20"))
+    until("the recalls have their values", lambda: has("7.10") and has("7.20"))
     send(message(40, "7.30", "C", now(5)))
-    wait_until("the second correction has its value", lambda: has("7.30"))
+    until("the second correction has its value", lambda: has("7.30"))
 
 
 def first_clinic():
@@ -263,11 +260,11 @@ def lost_block():
     huren("h1", "archive", "--all", ok=(0,))
     disk.rename(WORK / "unmounted")
     alliance("start", "h1")
-    wait_until("h2 hears of the lost block", gap)
+    until("h2 hears of the lost block", gap)
     assert "source_unreadable" not in gap()
     (WORK / "unmounted").rename(disk)
     huren("h1", "archive", "--verify", ok=(0,))
-    wait_until("the warning ends", lambda: not gap())
+    until("the warning ends", lambda: not gap())
 
 
 def restored_marks():
@@ -290,12 +287,12 @@ def restored_marks():
         store(patient, value)
     huren("h1", "restore", WORK / "backup", ok=(0,))
     alliance("start", "h1")
-    wait_until("the log is back", lambda: huren("h1", "restore", "--missing")[-1]["complete"])
+    until("the log is back", lambda: huren("h1", "restore", "--missing")[-1]["complete"])
     settled()
     poll()
     send(*messages)
     huren("h1", "restore", "--missing", ok=(0,))
-    wait_until("the warning ends", lambda: not gap())
+    until("the warning ends", lambda: not gap())
     shows(60, "4.1!")
     shows(61, "6.9")
     shows(62, "4.1!")

@@ -2,13 +2,12 @@
 import contextlib
 import datetime
 import json
-import os
 import pathlib
 import sqlite3
-import subprocess
 
 from harness import ALLIANCE
 from messages import CHINA, card
+from nodes import run_at
 
 NODES = pathlib.Path(ALLIANCE)
 CLOCK = NODES.parent / "clock"
@@ -17,8 +16,7 @@ FIELDS = {"bgdh": "report_id", "sfzh": "resident_card", "cjsj": "examined_at", "
 
 
 def huren(*words, home="h1", ok=(0, 1)):
-    done = subprocess.run([os.environ["HUREN"], "--home", NODES / home, *words], capture_output=True, text=True, check=False)
-    assert done.returncode in ok, done
+    done = run_at(NODES / home, *words, codes=ok)
     return done.stdout if "--json" in words else done.stdout + done.stderr
 
 

@@ -8,11 +8,11 @@ import time
 
 import pytest
 
-from database_servers import wait_until
 from database_table import NODES, Table, ago, huren, look_up, pass_time, values
 from harness import WORK, needs_odbc
 from messages import BEGUN
 from network import Network
+from nodes import until
 from sql_server import SqlServer
 
 pytestmark = needs_odbc("SQLite3", "FreeTDS")
@@ -185,7 +185,7 @@ def test_logins(daemon):
     table.run()
     pass_time(60)
     table.add(51, 0)
-    wait_until("the polls go on", lambda: scheduled(table, 1) or values(51) == ["4.1"])
+    until("the polls go on", lambda: scheduled(table, 1) or values(51) == ["4.1"])
 
 
 def test_resting(daemon):
@@ -205,7 +205,7 @@ def test_resting(daemon):
     scheduled(table, 1)
     assert values(57) == []
     pass_time(60)
-    wait_until("the polls go on", lambda: scheduled(table, 1) or values(57) == ["4.1"])
+    until("the polls go on", lambda: scheduled(table, 1) or values(57) == ["4.1"])
 
 
 def test_night(daemon):
@@ -219,7 +219,7 @@ def test_night(daemon):
     table.delete(77)
     table.sql("UPDATE jg SET jg = '6.9' WHERE bgdh = 'R80'")
     pass_time(24 * 60)
-    wait_until("the sweep has run", lambda: scheduled(table, 1) or (values(77), values(80)) == ([], ["6.9"]))
+    until("the sweep has run", lambda: scheduled(table, 1) or (values(77), values(80)) == ([], ["6.9"]))
 
 
 @pytest.fixture(autouse=True)

@@ -12,11 +12,11 @@ import re
 
 import pytest
 
-from database_servers import wait_until
 from database_table import NODES, Table, ago, card, huren, look_up, pass_time
 from harness import WORK, needs_odbc
 from messages import BEGUN
 from network import Network
+from nodes import until
 from settle import settle
 
 pytestmark = needs_odbc("SQLite3")
@@ -137,7 +137,7 @@ class Model:
         else:
             self.update(patient, f"bgzt = '{VOID}'")
         self.check([patient])
-        wait_until("each use is withdrawn", lambda: told() == dict.fromkeys(used, ("withdrawn", None)))
+        until("each use is withdrawn", lambda: told() == dict.fromkeys(used, ("withdrawn", None)))
         pass_time(0.05)
         for row in rows * is_deleted:
             self.table.sql(f"INSERT INTO jg VALUES ({', '.join('?' * len(row))})", *row)
@@ -146,7 +146,7 @@ class Model:
         self.check([patient])
         truth = dict(row[:2] for row in self.rows(patient))
         due = {decision: ("unchanged" if truth[test] == value else "changed", f"{truth[test]} mmol/L") for decision, (test, value) in used.items()}
-        wait_until("each user of the old value has the new one", lambda: told() == due)
+        until("each user of the old value has the new one", lambda: told() == due)
 
     def delete(self):
         self.table.delete(self.pick())
@@ -216,7 +216,7 @@ class Model:
             rows = map(json.loads, huren("--json", "recall", "list", home="h2").splitlines())
             return {use.get("decided") for row in rows for use in row.get("uses", []) if use["state"] in ("changed", "withdrawn")}
 
-        wait_until("each use of a wrong value has its recall", lambda: recalled() >= set(decisions))
+        until("each use of a wrong value has its recall", lambda: recalled() >= set(decisions))
         for patient in patients:
             seen = sorted((r["item"], r["value"]) for r in look_up(patient, home="h2")["results"] if r.get("value"))
             assert seen == sorted(({"钾": "LAB.K", "钠": "LAB.NA"}[test], value) for test, value, *_ in self.rows(patient)), seen
@@ -237,11 +237,11 @@ class Model:
         self.add()
         self.delete()
         pass_time(11)
-        wait_until("h2 hears of the outage", lambda: warns(ask(999)))
+        until("h2 hears of the outage", lambda: warns(ask(999)))
         self.check(self.touched)
         self.table.path, self.broken = self.table.path.rename(home), False
         self.table.run(ok=(0, 1))
-        wait_until("the warning ends", lambda: not warns(ask(999)))
+        until("the warning ends", lambda: not warns(ask(999)))
 
     # The oracle.
 

@@ -2,13 +2,11 @@
 # Goal: a status word or a specimen condition means the same in every format.
 # Method: it sends every word of node/core/vocabulary by every route, in trial imports.
 import csv
-import json
-import os
 import pathlib
-import subprocess
 
 from harness import ALLIANCE, WORK
 from network import Network, ago
+from nodes import objects, run_at
 
 HOME, FOLDER, DAY = ALLIANCE + "/h1", pathlib.Path(WORK), ago(1)[:10]
 CARD, TIME = "11010519491231002X", DAY.replace("-", "") + "073000"
@@ -50,9 +48,7 @@ def documents(element, words):
 
 
 def huren(*words):
-    done = subprocess.run([os.environ["HUREN"], "--home", HOME, "--json", *words], capture_output=True, text=True, check=False)
-    assert done.returncode < 2, done.stderr
-    return [json.loads(line) for line in done.stdout.splitlines()]
+    return objects(run_at(HOME, "--json", *words, codes=(0, 1)).stdout)
 
 
 def fate_of(report):

@@ -35,10 +35,6 @@ def fill(selector, value):
     browser.value(f"document.querySelector({json.dumps(selector)}).value = {json.dumps(value)}")
 
 
-def click(selector):
-    browser.loaded(lambda: browser.value(f"document.querySelector({json.dumps(selector)}).click()"))
-
-
 def upload(kind, name, hold=False):
     browser.open(url + "/setup")
     form = f"form[action$={kind}]"
@@ -46,12 +42,12 @@ def upload(kind, name, hold=False):
     browser.call("DOM.setFileInputFiles", files=[f"{work}/{name}"], objectId=field["result"]["objectId"])
     if hold:
         browser.value("document.querySelector('[name=hold]').checked = true")
-    click(form + " button")
+    browser.click(form + " button")
 
 
 def test(name):
     browser.open(url + "/setup")
-    click(f"button[value={name}]")
+    browser.click(f"button[value={name}]")
 
 
 def status_with(secret):
@@ -65,7 +61,7 @@ def status_with(secret):
 try:
     browser.open(url + "/en")
     fill("input[name=token]", token)
-    click("form button")
+    browser.click("form button")
     browser.open(url + "/setup")
     expect("setup", "Publish results", "Patient table", "Test the PACS")
     upload("results", "two.hl7")
@@ -93,7 +89,7 @@ try:
     fill("details input[name=name]", "<img src=x onerror=alert(1)>")
     fill("details input[name=days]", "30")
     began = int(time.time()) - 1  # The node reads a coarser clock, once for the expiry and once for the creation.
-    click("form.fields button:not([name])")
+    browser.click("form.fields button:not([name])")
     expect("tokens", "<img src=x onerror=alert(1)>", "not shown again")
     made = re.search("hr_[0-9a-f]{32}", text())[0]
     listed = subprocess.run([os.environ["HUREN"], "--home", home, "--json", "token", "list"], capture_output=True)
@@ -101,7 +97,7 @@ try:
     if newest["role"] != "doctor" or not began <= newest["expires"] - 30 * 86400 <= newest["made"]:
         failures.append(f"the token is {newest}")
     works = status_with(made)
-    click(f"button[name=revoke][value='{newest['id']}']")
+    browser.click(f"button[name=revoke][value='{newest['id']}']")
     expect("revoked", "revoked")
     if (works, status_with(made)) != (200, 401) or made in text():
         failures.append(f"the new token got {works}, and {status_with(made)} after its revocation")

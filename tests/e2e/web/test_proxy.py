@@ -1,7 +1,8 @@
-"""A physician's job in Chromium, through the nginx recipe of the manual.
-
-usage: proxy.py HOME WORK PREFIX N     WORK has portal.pem and portal.key; patients N to N + 2 have a potassium
-SHOTS, in the environment: a folder for screenshots"""
+# Tier: full
+# Goal: behind the manual's nginx recipe, with TLS and with or without a path prefix, a physician can do the whole job,
+# and nothing in the proxy's log opens a patient's page.
+# Method: the recipe is taken from the manual; only its ports, names and file paths are replaced.
+# SHOTS, in the environment, names a folder for screenshots.
 import base64
 import contextlib
 import http.client
@@ -10,34 +11,59 @@ import json
 import os
 import pathlib
 import re
-import socket
+import shutil
 import ssl
 import subprocess
-import sys
 import threading
 import time
 
+import pytest
+
 import browser as chromium
 import manual
-from http_node import Node, Reply, check, failures, wait_for
+from harness import HUREN, WORK, import_messages, needs, serving
+from http_node import Node, Reply, wait_for
 from messages import card
+from network import Network
+from nodes import free_port, run_at, run_command
 
-home, work, prefix, first = sys.argv[1], pathlib.Path(sys.argv[2]), sys.argv[3], int(sys.argv[4])
-node = Node(home)
-log = work / f"default-{first}.log"
-stack = contextlib.ExitStack()
-
-
-def start(*words, **options):
-    process = subprocess.Popen(words, **options)
-    stack.callback(process.wait)
-    stack.callback(process.terminate)
-    return process
+pytestmark = needs("nginx", "chromium")
+chromium.QUIET += "--ignore-certificate-errors", "--test-third-party-cookie-phaseout"  # the certificate is this test's own
+work = pathlib.Path(WORK)
 
 
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as s:
-        return s.getsockname()[1]
+@pytest.fixture(scope="module")
+def home():
+    global node
+    net = Network(WORK)
+    import_messages(net, "h1", 1, 6, "--tag", "A", "--days", 1)
+    node = Node(net.home("h2"))
+    run_command("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=DNS:localhost "
+                "-keyout portal.key -out portal.pem".split(), (0,), cwd=work)
+    shutil.copy(node.home + "/config.yaml", work)
+    return node.home
+
+
+@pytest.fixture(scope="module", params=[("/huren", 1), ("", 4)], ids=["with_prefix", "without_prefix"])
+def site(home, request):
+    """nginx stands before a web server of h2.  The patients `first` to `first + 2` have a potassium."""
+    global first, his, his_url, log, port, prefix, public
+    (prefix, first), port, his = request.param, free_port(), node.token("integration")["token"]
+    public, log = f"https://localhost:{port}{prefix}", work / f"default-{first}.log"
+    his_site = http.server.ThreadingHTTPServer(("127.0.0.1", 0), His)
+    threading.Thread(target=his_site.serve_forever, daemon=True).start()
+    his_url = f"http://127.0.0.1:{his_site.server_port}"
+    with contextlib.ExitStack() as stack:
+        start_servers(stack, home)
+        yield
+
+
+@pytest.mark.parametrize("wrong", ["https://h/a;b", "https://h/<b>", "https://h//x", "https://user@h", "https://h/../x", "h/x"])
+def test_a_wrong_public_url_is_refused(home, wrong):
+    pathlib.Path(home, "config.yaml").write_text((work / "config.yaml").read_text() + f"public_url: {wrong}\n")
+    said = run_at(home, "console", codes=(2,)).stderr
+    shutil.copy(work / "config.yaml", home)
+    assert "public_url" in said
 
 
 class His(http.server.BaseHTTPRequestHandler):
@@ -54,28 +80,22 @@ class His(http.server.BaseHTTPRequestHandler):
         pass
 
 
-his_site = http.server.ThreadingHTTPServer(("127.0.0.1", 0), His)
-threading.Thread(target=his_site.serve_forever, daemon=True).start()
-his_url, port = f"http://127.0.0.1:{his_site.server_port}", free_port()
-public = f"https://localhost:{port}{prefix}"
-tls = ssl.create_default_context(cafile=work / "portal.pem")
-
-
 def send(method, path, body=None, token=None):
-    c = http.client.HTTPSConnection("localhost", port, context=tls, timeout=60)
+    c = http.client.HTTPSConnection("localhost", port, context=ssl.create_default_context(cafile=work / "portal.pem"), timeout=60)
     c.request(method, path, json.dumps(body) if isinstance(body, dict) else body, {"Authorization": "Bearer " + token} if token else {})
     r = c.getresponse()
     return Reply(r.status, r.headers, r.read().decode(errors="replace"))
 
 
-def start_servers():
+def start_servers(stack, home):
     key = work / "jwt.pem"
     subprocess.run(["openssl", "genrsa", "-out", key, "2048"], check=True, capture_output=True)
     modulus = subprocess.run(["openssl", "rsa", "-in", key, "-noout", "-modulus"], check=True, capture_output=True, text=True).stdout.split("=")[1]
     (work / "clients.json").write_text(json.dumps({"his": {"keys": [{"kty": "RSA", "kid": "1", "e": "AQAB", "n": b64(bytes.fromhex(modulus))}]}}))
     pathlib.Path(home, "config.yaml").write_text(
         (work / "config.yaml").read_text() + f"\npublic_url: {public}/\nhttp_frames: {his_url}\nhttp_clients: {work}/clients.json\n")
-    console = start(os.environ["HUREN"], "--home", home, "console", "--http", "127.0.0.1:0", stdout=subprocess.PIPE, text=True)
+    console = stack.enter_context(subprocess.Popen([HUREN, "--home", home, "console", "--http", "127.0.0.1:0"], stdout=subprocess.PIPE, text=True))
+    stack.callback(console.terminate)
     own = console.stdout.readline().strip()
     assert own.startswith("http://127.0.0.1:"), own
     recipe = next(text for _, info, text in manual.blocks(manual.MANUAL / "en/console.md") if info == "nginx huren.conf")
@@ -86,12 +106,7 @@ def start_servers():
         recipe = recipe.replace(old, new)
     folders = "".join(f"{kind}_temp_path {work}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
     (work / "nginx.conf").write_text(f"daemon off; master_process off; pid {work}/nginx.pid; events {{}} http {{ {folders}\n{recipe} }}")
-    start("nginx", "-e", work / "error.log", "-c", work / "nginx.conf")
-
-    def listens():
-        with socket.socket() as s:
-            return s.connect_ex(("127.0.0.1", port)) == 0
-    wait_for("nginx listens", listens)
+    stack.enter_context(serving(port, "nginx", "-e", work / "error.log", "-c", work / "nginx.conf"))
 
 
 def b64(data):
@@ -107,7 +122,7 @@ def jwt(audience):
 
 def call(name, body, token=None):
     r = send("POST", f"{prefix}/api/v1/{name}", body, token or his)
-    check(f"the call {name}", r.status == 200, r)
+    assert r.status == 200, (f"the call {name}", r)
     return json.loads(r.text)
 
 
@@ -115,36 +130,34 @@ def launch(n):
     return call("launch", {"patient": "RI:" + card(n), "items": ["LAB.K", "LAB.NA"], "person": "D1024", "purpose": "order"})
 
 
-def programs():
-    check("OpenAPI names the public URL", json.loads(send("GET", prefix + "/api/v1/openapi.json").text)["servers"] == [{"url": public}])
-    check("FHIR names it", json.loads(send("GET", prefix + "/fhir/metadata").text)["implementation"]["url"] == public + "/fhir")
+def test_programs(site):
+    assert json.loads(send("GET", prefix + "/api/v1/openapi.json").text)["servers"] == [{"url": public}], "OpenAPI names the public URL"
+    assert json.loads(send("GET", prefix + "/fhir/metadata").text)["implementation"]["url"] == public + "/fhir", "FHIR names it"
     bundle = json.loads(send("GET", f"{prefix}/fhir/DiagnosticReport?patient.identifier={card(first)}", token=his).text)
-    check("and so does a search", bundle["link"][0]["url"].startswith(public + "/fhir/"), bundle)
-    check("the recipe's log has no patient", card(first) not in (work / "huren.log").read_text())
+    assert bundle["link"][0]["url"].startswith(public + "/fhir/"), ("and so does a search", bundle)
+    assert card(first) not in (work / "huren.log").read_text(), "the recipe's log has no patient"
     statuses = [send("POST", prefix + "/api/v1/status", {}, t).status for t in [jwt(public + "/api/v1/status")] * 2]
-    check("a JWT for the public URL passes once", statuses == [200, 401], statuses)
-    check("a JWT for another prefix fails", send("GET", prefix + "/cds-services", token=jwt(f"https://localhost:{port}/other/cds-services")).status == 401)
-    check("the proxy is no local client", [send("GET", prefix + "/metrics", token=t).status for t in (None, his)] == [403, 200])
-    check("a large file passes the proxy", send("POST", prefix + "/api/v1/results", b"x" * (3 << 20), his).status in (200, 422))
+    assert statuses == [200, 401], "a JWT for the public URL passes once"
+    assert send("GET", prefix + "/cds-services", token=jwt(f"https://localhost:{port}/other/cds-services")).status == 401, "a JWT for another prefix fails"
+    assert [send("GET", prefix + "/metrics", token=t).status for t in (None, his)] == [403, 200], "the proxy is no local client"
+    assert send("POST", prefix + "/api/v1/results", b"x" * (3 << 20), his).status in (200, 422), "a large file passes the proxy"
 
 
 def physician(b):
     def click(selector):
-        element = f"document.querySelector({json.dumps(selector)})"
-        assert b.value("!!" + element), (selector, b.value("document.body.innerHTML"))
-        b.loaded(lambda: b.value(element + ".click()"))
+        b.click(selector)
         look()
 
     def look():
-        check("the page has no error", not [line for line in chromium.spoken(b) if line.startswith("console")], list(chromium.spoken(b)))
+        assert not [line for line in chromium.spoken(b) if line.startswith("console")], ("the page has no error", list(chromium.spoken(b)))
         outside = b.value("[...document.querySelectorAll('[href],[action],[src]')].map(e => e.href || e.action || e.src)"
                           f".filter(u => !u.startsWith({json.dumps(public + '/')}))")
-        check("every URL of the page is under the public one", outside == [], outside)
-        check("the style is loaded", b.value("document.styleSheets[0].cssRules.length") > 50)
+        assert outside == [], "every URL of the page is under the public one"
+        assert b.value("document.styleSheets[0].cssRules.length") > 50, "the style is loaded"
 
     def shows(*texts):
         page = b.value("document.body.innerText")
-        check(f"the page shows {texts}", all(text in page for text in texts), page)
+        assert all(text in page for text in texts), (f"the page shows {texts}", page)
 
     def open_link(url):
         b.call("Page.navigate", url=url)
@@ -165,9 +178,9 @@ def physician(b):
     shows("4.10")
     answer = b.value("location.href")
     click(".sum .main")
-    check("the result is recognized", b.value("!!document.querySelector('#record') && !document.querySelector('.line')"))
+    assert b.value("!!document.querySelector('#record') && !document.querySelector('.line')"), "the result is recognized"
     click("a[lang=en]")
-    check("the language changes in place", b.value("[location.href, document.documentElement.lang]") == [answer, "en"])
+    assert b.value("[location.href, document.documentElement.lang]") == [answer, "en"], "the language changes in place"
     click("a[lang=zh-CN]")
     b.open(answer + "/0")
     look()
@@ -180,7 +193,7 @@ def physician(b):
     shows("4.10")
 
     one, two = launch(first + 1), launch(first + 2)
-    check("a link is under the public URL", one["url"].startswith(public + "/open/"), one)
+    assert one["url"].startswith(public + "/open/"), ("a link is under the public URL", one)
     open_link(one["url"])
     page = b.value("location.href")
     b.open("about:blank")
@@ -191,14 +204,14 @@ def physician(b):
     shot("launched")
     click(".sum .main")
     orders = call("orders", {"page": one["page"]})
-    check("the HIS learns what is left", orders["settled"] and [[x["item"] for x in orders[k]] for k in ("recognized", "order")] == [["LAB.K"], ["LAB.NA"]], orders)
+    assert orders["settled"] and [[x["item"] for x in orders[k]] for k in ("recognized", "order")] == [["LAB.K"], ["LAB.NA"]], ("the HIS learns what is left", orders)
     cookies = b.call("Network.getAllCookies")["cookies"]
-    check("cookies are secure and stay under the prefix", len(cookies) == 8 and all(c["secure"] and (c["path"] + "/").startswith(prefix + "/") for c in cookies), cookies)
+    assert len(cookies) == 8 and all(c["secure"] and (c["path"] + "/").startswith(prefix + "/") for c in cookies), ("cookies are secure and stay under the prefix", cookies)
 
     for c in cookies:
         if c.get("sameSite") == "None":  # Chromium 51 to 66 would have rejected it.
             b.call("Network.deleteCookies", **{k: c[k] for k in ("name", "domain", "path", "partitionKey") if k in c})
-    check("two cookies were deleted", len(b.call("Network.getAllCookies")["cookies"]) == 6)
+    assert len(b.call("Network.getAllCookies")["cookies"]) == 6, "two cookies were deleted"
     b.open(page)
     shows(card(first + 1)[-4:])
 
@@ -216,29 +229,22 @@ def reader_of_the_log(b, tickets):
     send("HEAD", unused["url"].partition("#")[0].removeprefix(f"https://localhost:{port}"))
     wait_for("the proxy has logged it", lambda: "HEAD" in log.read_text())
     text = log.read_text()
-    check("no ticket is in the log", not any(ticket in text for ticket in (*tickets, unused["page"])))
+    assert not any(ticket in text for ticket in (*tickets, unused["page"])), "no ticket is in the log"
     paths = sorted(set(re.findall(r'"(?:GET|HEAD|POST) (\S+)', text)))
-    check("the log has the pages", sum("/at/" in path for path in paths) >= 4 and sum("/open/" in path for path in paths) >= 4, paths)
+    assert sum("/at/" in path for path in paths) >= 4 and sum("/open/" in path for path in paths) >= 4, ("the log has the pages", paths)
     for path in paths:
         r = send("GET", path)
         if r.status == 303 and r.headers["Set-Cookie"].startswith("lang="):
             r = send("GET", r.headers["Location"])
-        check(f"{path} opens nothing", "4.10" not in r.text and not r.headers["Location"] and not r.headers["Set-Cookie"], r)
+        assert "4.10" not in r.text and not r.headers["Location"] and not r.headers["Set-Cookie"], (f"{path} opens nothing", r)
     for word in set(re.findall(r"/([0-9a-f]{12,})", text)):
-        check("no part of a URL is a ticket", send("POST", prefix + "/open", "ticket=" + word).status == 404)
-    check("the unused link still works for its owner", send("POST", prefix + "/open", "ticket=" + unused["page"]).status == 303)
+        assert send("POST", prefix + "/open", "ticket=" + word).status == 404, "no part of a URL is a ticket"
+    assert send("POST", prefix + "/open", "ticket=" + unused["page"]).status == 303, "the unused link still works for its owner"
     b.open(public + "/")
-    b.loaded(lambda: b.value("document.querySelector('header form button').click()"))
-    check("signing out leads to the sign-in", b.value("location.href + document.querySelector('[name=token]').name") == public + "/token")
+    b.click("header form button")
+    assert b.value("location.href + document.querySelector('[name=token]').name") == public + "/token", "signing out leads to the sign-in"
 
 
-with stack:
-    his = node.token("integration")["token"]
-    start_servers()
-    programs()
-    chromium.QUIET += "--ignore-certificate-errors", "--test-third-party-cookie-phaseout"  # the certificate is this test's own
-    chrome = chromium.Browser(work / f"profile-{first}")
-    stack.callback(chrome.process.wait)
-    stack.callback(chrome.process.terminate)
-    reader_of_the_log(chrome, physician(chrome))
-sys.exit(bool(failures))
+def test_a_physician_and_a_reader_of_the_log(site):
+    with contextlib.closing(chromium.Browser(work / f"profile-{first}")) as b:
+        reader_of_the_log(b, physician(b))

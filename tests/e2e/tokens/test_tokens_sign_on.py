@@ -1,26 +1,36 @@
-"""Signs in with a real browser, proxy and directory, and during a flood of wrong passwords.
-
-usage: sign_on.py HOME WORK PROXY_PORT LDAP_PORT"""
+# Tier: full
+# Goal: people sign in with Chromium and oathtool, and through the manual's Apache recipe with a directory's password.
+# During 1,000 wrong passwords, look-ups are answered and the web server grows by under 256 MiB.
+# Method: Chromium, slapd and Apache run on loopback.
 import base64
 import concurrent.futures
-import contextlib
 import copy
 import json
 import pathlib
 import re
-import socket
 import subprocess
-import sys
 import urllib.parse
 
-from accounts import FIRST, HOME, PATIENT, WORK, account, attempt, code, cookie_of, invite, listening, node, row
-from browser import LOOK, Browser
-from http_node import check, failures, wait_for
+import pytest
 
-PROXY_PORT, LDAP_PORT = map(int, sys.argv[3:])
+from accounts import FIRST, HOME, PATIENT, WORK, account, attempt, code, connect, cookie_of, invite, node, row
+from browser import LOOK
+from harness import needs, serving
+from http_node import wait_for
+from network import Network
+
+pytestmark = needs("oathtool", "chromium", "slapd", "apache2")
+PROXY_PORT, LDAP_PORT = map(int, subprocess.check_output(["scripts/alliance.sh", "ports", "2"]).split())
 
 
-def flood():
+@pytest.fixture(scope="module", autouse=True)
+def net(work):
+    started = Network(work, HR_WITNESSES="2")
+    connect()
+    return started
+
+
+def test_flood():
     def children(pid):
         return [child for task in pathlib.Path(f"/proc/{pid}/task").iterdir() for child in (task / "children").read_text().split()]
 
@@ -33,17 +43,18 @@ def flood():
     with concurrent.futures.ThreadPoolExecutor(50) as pool:
         guesses = [pool.submit(attempt, f"F{i % 5}", f"wrong {i}") for i in range(1000)]
         while concurrent.futures.wait(guesses, timeout=0.2).not_done:
-            check("a look-up is answered", node.send("POST", "/api/v1/lookup", PATIENT, his).status == 200)
+            assert node.send("POST", "/api/v1/lookup", PATIENT, his).status == 200, "a look-up is answered"
             answered += 1
-    check("all guesses are refused", {guess.result().status for guess in guesses} == {401})
-    check("the server stays small", answered > 1 and mib("VmHWM") - before < 256)
+    assert {guess.result().status for guess in guesses} == {401}, "all guesses are refused"
+    assert answered > 1 and mib("VmHWM") - before < 256, "the server stays small"
     print(f"{answered} look-ups during the flood; the web server grew by {mib('VmHWM') - before} MiB")
 
 
-def in_browser(b):
+def test_in_browser(browser):
+    b = browser
+
     def click(selector):
-        assert b.value(f"!!document.querySelector({json.dumps(selector)})"), (selector, b.value("document.body.innerText"))
-        b.loaded(lambda: b.value(f"document.querySelector({json.dumps(selector)}).click()"))
+        b.click(selector)
         return b.value("document.body.innerText")
 
     def send(**fields):
@@ -52,56 +63,41 @@ def in_browser(b):
         return click("main button.main")
 
     def look(name):
-        check(f"the page {name} is sound", b.value(LOOK) == [], b.value(LOOK))
+        assert b.value(LOOK) == [], f"the page {name} is sound"
         (WORK / f"{name}.png").write_bytes(base64.b64decode(b.call("Page.captureScreenshot")["data"]))
 
     def accept(invitation):
         b.open(node.url + "/zh")
         click("[href$=invitation]")
-        check("an invitation sets a password", "密码已设置" in send(invitation=invitation, new=FIRST, again=FIRST))
+        assert "密码已设置" in send(invitation=invitation, new=FIRST, again=FIRST), "an invitation sets a password"
 
     b.call("Emulation.setDeviceMetricsOverride", width=1366, height=768, deviceScaleFactor=1, mobile=False)
     accept(invite("IT1", "--role", "operator"))
     for password in ["wrong"] * 5 + [FIRST]:
-        check("five failures lock her out", "已锁定" in send(user="IT1", password=password))
+        assert "已锁定" in send(user="IT1", password=password), "five failures lock her out"
     look("locked")
     accept(invite("IT1"))
     send(user="IT1", password=FIRST)
     node.run("token", "level", "3", codes=(0,))
     click("[href$=password]")
     look("authenticator")
-    check("a phone can scan the code", b.value("(e => e.getBoundingClientRect().height > 150 && getComputedStyle(e).fill)(document.querySelector('path'))") == "rgb(0, 0, 0)")
+    assert b.value("(e => e.getBoundingClientRect().height > 150 && getComputedStyle(e).fill)(document.querySelector('path'))") == "rgb(0, 0, 0)", "a phone can scan the code"
     secret = b.value("document.querySelector('code').textContent")
     send(password=FIRST, code=code(secret))
     b.open(node.url + "/tokens")
     click("[action$=logout] button")
     b.value("history.back()")  # A page from the back/forward cache fires no load event.
     wait_for("the browser goes back", lambda: b.value("location.pathname == '/tokens' && document.readyState == 'complete'"))
-    check("Back shows nothing of her session", "我有邀请码" in b.value("document.body.innerText"))
+    assert "我有邀请码" in b.value("document.body.innerText"), "Back shows nothing of her session"
     b.open(node.url + "/")
-    check("a password is no longer enough", "有误" in send(user="IT1", password=FIRST))
+    assert "有误" in send(user="IT1", password=FIRST), "a password is no longer enough"
     send(user="IT1", password=FIRST, code=code(secret, 30))
     b.open(node.url + "/tokens")
     b.value("document.querySelector('[value=doctor]').click()")
-    check("she invites a physician", "请现在把邀请码交给本人" in send(name="D1024"))
+    assert "请现在把邀请码交给本人" in send(name="D1024"), "she invites a physician"
     look("people")
     node.run("token", "revoke", row("IT1")["id"], codes=(0,))
-    check("her session ends when she leaves", "我有邀请码" in click("nav a"))
-
-
-@contextlib.contextmanager
-def serving(port, *command):
-    def listens():
-        assert process.poll() is None, command
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", port)) == 0
-
-    with subprocess.Popen(command, cwd=WORK, start_new_session=True) as process:
-        try:
-            wait_for(f"{command[0]} listens", listens)
-            yield
-        finally:
-            process.terminate()
+    assert "我有邀请码" in click("nav a"), "her session ends when she leaves"
 
 
 def configure_directory():
@@ -125,39 +121,28 @@ def configure_apache(url):
                                       + "ErrorLog apache.log\n" + recipe)
 
 
-def through_apache(b):
+def test_through_apache(net, browser):
     def basic(name, password=FIRST):
         return "Basic " + base64.b64encode(f"{name}:{password}".encode()).decode()
 
-    subprocess.run(["scripts/alliance.sh", "stop", HOME], check=True)
+    net.stop("h1")
     with open(HOME / "config.yaml", "a", encoding="utf-8") as config:
         config.write(f"public_url: http://127.0.0.1:{PROXY_PORT}\n")
-    subprocess.run(["scripts/alliance.sh", "start", HOME], check=True)
-    direct = wait_for("the pages are served", listening)
-    front = copy.copy(direct)
+    net.start("h1")
+    connect()
+    front = copy.copy(node)
     front.address = urllib.parse.urlsplit(f"http://127.0.0.1:{PROXY_PORT}")
     configure_directory()
-    configure_apache(direct.url)
-    with serving(LDAP_PORT, "slapd", "-d", "0", "-f", "slapd.conf", "-h", f"ldap://127.0.0.1:{LDAP_PORT}"), \
-            serving(PROXY_PORT, "apache2", "-d", WORK, "-f", "apache.conf", "-DFOREGROUND"):
+    configure_apache(node.url)
+    with serving(LDAP_PORT, "slapd", "-d", "0", "-f", "slapd.conf", "-h", f"ldap://127.0.0.1:{LDAP_PORT}", start_new_session=True), \
+            serving(PROXY_PORT, "apache2", "-d", WORK, "-f", "apache.conf", "-DFOREGROUND", start_new_session=True):
         first = front.send("GET", "/", Authorization=basic("d1024"), Huren_User="F0")
-        check("the directory's user signs in as herself", "<span>D1024<" in first.text, first)
+        assert "<span>D1024<" in first.text, ("the directory's user signs in as herself", first)
         form = urllib.parse.urlencode({"proof": re.search(r"name=proof value=(\w+)", first.text)[1], "type": "RI", "number": PATIENT["patient"][3:]})
-        check("she looks a patient up", front.send("POST", "/lookup", form, Authorization=basic("D1024"), Cookie=cookie_of(first)).status == 303)
-        check("a wrong password is refused", front.send("GET", "/", Authorization=basic("D1024", "wrong")).status == 401)
-        check("an employee without an account is refused", front.send("GET", "/", Authorization=basic("D9999")).status == 403)
-        check("the header without the proxy's token is refused", direct.send("GET", "/", Huren_User="D1024").status == 403)
-        check("the exempt paths admit no stranger", front.send("GET", "/metrics").status == 403 and not cookie_of(front.send("GET", "/api", Huren_User="F0")))
-        b.open(json.loads(front.send("POST", "/api/v1/launch", PATIENT, node.token("integration")["token"]).text)["url"])
-        wait_for("a launched page opens without a sign-in", lambda: b.value("!!document.querySelector('.who')"))
-
-
-flood()
-browser = Browser(WORK / "profile")
-try:
-    in_browser(browser)
-    through_apache(browser)
-finally:
-    browser.call("Browser.close")
-    browser.process.wait()
-sys.exit(bool(failures))
+        assert front.send("POST", "/lookup", form, Authorization=basic("D1024"), Cookie=cookie_of(first)).status == 303, "she looks a patient up"
+        assert front.send("GET", "/", Authorization=basic("D1024", "wrong")).status == 401, "a wrong password is refused"
+        assert front.send("GET", "/", Authorization=basic("D9999")).status == 403, "an employee without an account is refused"
+        assert node.send("GET", "/", Huren_User="D1024").status == 403, "the header without the proxy's token is refused"
+        assert front.send("GET", "/metrics").status == 403 and not cookie_of(front.send("GET", "/api", Huren_User="F0")), "the exempt paths admit no stranger"
+        browser.open(json.loads(front.send("POST", "/api/v1/launch", PATIENT, node.token("integration")["token"]).text)["url"])
+        wait_for("a launched page opens without a sign-in", lambda: browser.value("!!document.querySelector('.who')"))

@@ -1,18 +1,43 @@
-"""The steps of publish_networks.sh.  usage: publish_networks.py WORK PACS STUDY_PREFIX"""
-import os
+# Tier: change
+# Goal: one MLLP feed and one database serve a county by drive and a city online, and nothing is shared unasked.
+# Method: a county hospital with a history joins the city, and then changes its setting.
+import json
 import pathlib
 import subprocess
 import sys
 import urllib.request
 
+import pytest
+
+from harness import HUREN, WORK, needs, needs_odbc, serving
 from messages import card
 from network import ago
-from nodes import until
+from nodes import free_port, run_command, until
 from two_networks import AUTHORITIES, CITY, COUNTY, READERS, TwoNetworks, message, pdf
 
-WORK, PACS, STUDY = sys.argv[1:]
-BOTH = COUNTY, CITY
-net = TwoNetworks(WORK)
+pytestmark = [needs_odbc("SQLite3"), needs("Orthanc")]
+BOTH, STUDY = (COUNTY, CITY), "1.2.826.0.1.3680043.9.77.4714"
+
+
+@pytest.fixture(scope="module")
+def pacs():
+    """The address of an archive that has a study of the patients 40 and 41."""
+    port, folder = free_port(), f"{WORK}/pacs"
+    settings = {"StorageDirectory": folder, "IndexDirectory": folder, "HttpPort": port, "RemoteAccessAllowed": False, "AuthenticationEnabled": False,
+                "DicomServerEnabled": False, "Plugins": ["/usr/share/orthanc/plugins/libOrthancDicomWeb.so"]}
+    pathlib.Path(WORK, "pacs.json").write_text(json.dumps(settings))
+    with serving(port, "Orthanc", "pacs.json", stderr=subprocess.DEVNULL):
+        for patient in 40, 41:
+            run_command([sys.executable, "tests/e2e/lib/dicom.py", f"{WORK}/dicom", f"patient=L{patient}", f"birth={card(patient)[6:14]}",
+                         f"sex={'FM'[int(card(patient)[16]) % 2]}", f"study={STUDY}.{patient}", "slices=1"], (0,))
+            run_command(["curl", "-sf", "--data-binary", f"@{WORK}/dicom/00001.dcm", f"http://127.0.0.1:{port}/instances"], (0,))
+        yield f"http://127.0.0.1:{port}/dicom-web"
+
+
+@pytest.fixture(scope="module", autouse=True, name="net")
+def start():
+    global net
+    net = TwoNetworks(WORK)
 
 
 def load(text, *options, codes=(0,)):
@@ -31,19 +56,6 @@ def expect_file(network, patient, content):
 def has_stand_in(network, patient):
     net.look(network, patient)
     return "NOT PUBLISHED YET" in net.last.stdout
-
-
-def the_county_has_a_history():
-    net.configure("pacs", PACS)
-    net.feed(message(1), message(2), message(2, "5.0", 1, "C"), message(3))
-    load(message(4), "--hold")
-    net.run("hospital", "move", f"RI:{card(3)}", "--to", f"RI:{card(5)}")
-    load(f"patient_id,resident_card,name\n700006,{card(6)},测试\n", "--patients")
-    net.put_row(20, attachment=pdf(20))
-    net.put_row(21)
-    net.connect()
-    net.poll()
-    net.expect(COUNTY, {1: "4.2", 2: "5.0", 5: "4.2", 20: "4.2", 3: None, 4: None})
 
 
 def feed_before_the_restart():
@@ -78,11 +90,24 @@ def retry_the_report_without_a_message():
 def expect_in_quarantine(text):
     record, = net.run("hospital", "quarantine", "list")
     assert "still names the former one" in record["reason"] and net.tasks("quarantine"), (record, net.todo("hospital"))
-    assert subprocess.check_output([os.environ["HUREN"], "--home", net.home("hospital"), "quarantine", "show", record["id"]]).decode().strip() == text.strip()
+    assert subprocess.check_output([HUREN, "--home", net.home("hospital"), "quarantine", "show", record["id"]]).decode().strip() == text.strip()
     net.run("hospital", "quarantine", "drop", record["id"])
 
 
-def reports_wait_for_the_admission_and_survive_a_kill():
+def test_the_county_has_a_history(pacs):
+    net.configure("pacs", pacs)
+    net.feed(message(1), message(2), message(2, "5.0", 1, "C"), message(3))
+    load(message(4), "--hold")
+    net.run("hospital", "move", f"RI:{card(3)}", "--to", f"RI:{card(5)}")
+    load(f"patient_id,resident_card,name\n700006,{card(6)},测试\n", "--patients")
+    net.put_row(20, attachment=pdf(20))
+    net.put_row(21)
+    net.connect()
+    net.poll()
+    net.expect(COUNTY, {1: "4.2", 2: "5.0", 5: "4.2", 20: "4.2", 3: None, 4: None})
+
+
+def test_reports_wait_for_the_admission_and_survive_a_kill():
     said = net.join_city("y", feed_before_the_restart)
     load(message(55, status="Q"), codes=(1,))
     until("the county has the stand-in", lambda: net.drive() or has_stand_in(COUNTY, 55))
@@ -96,8 +121,7 @@ def reports_wait_for_the_admission_and_survive_a_kill():
     net.poll()
     net.expect(COUNTY, {7: "4.2", 8: "4.8", 22: "4.2"})
     assert len(net.tasks("outbox")) == 1
-    todo = subprocess.run([os.environ["HUREN"], "--home", net.home("hospital"), "--lang", "en", "todo"], capture_output=True, text=True)
-    assert f"      in the network {CITY}\n" in todo.stdout, todo
+    assert f"      in the network {CITY}\n" in net.text("hospital", "--lang", "en", "todo")
     net.kill()
     net.approve(CITY, "hospital")
     net.start("hospital")
@@ -110,13 +134,13 @@ def reports_wait_for_the_admission_and_survive_a_kill():
     assert not net.tasks("outbox") and not net.tasks("other_network")
 
 
-def resent_reports_undo_nothing_in_the_new_network():
+def test_resent_reports_undo_nothing_in_the_new_network():
     net.feed(message(2), message(3), message(4), message(6, pid="700006^^^H^MR"))
     net.expect(CITY, {5: "4.2", 6: "4.2", 2: None, 3: None, 4: None})
     net.expect(COUNTY, {6: "4.2"})
 
 
-def files_and_images_reach_both():
+def test_files_and_images_reach_both():
     net.start("town")
     net.feed(message(40).split("OBX")[0].replace("P^检验", "CT.CHEST.PLAIN^胸部CT平扫").replace("|||F", "||CT|F")
              + f"OBX|1|TX|IMP^检查结论||未见异常||||||F\rOBX|2|ST|113014^Study^DCM||{STUDY}.40||||||F\r")
@@ -137,30 +161,7 @@ def files_and_images_reach_both():
             assert f"{STUDY}.{patient}".encode() in pathlib.Path(folder, "DICOMDIR").read_bytes()
 
 
-def items_are_each_networks_own_but_sensitivity_is_shared():
-    for network, rows in (COUNTY, "甲乙因子,,\n丙丁因子,,是\n"), (CITY, "甲乙因子,血清,\n丙丁因子,血清,\n"):
-        net.sign(network, "items", net.file("list.csv", "项目名称,标本,敏感\n" + rows), "--means=甲乙因子=lab", "--means=丙丁因子=lab",
-                 "--new-items", "2", "--limit", "7天", "--citation", "第1号", "--announced")
-
-    def codes(name):
-        return {item["name_zh"]: item["item"] for item in net.run(name, "policy", "items") if item["item"].startswith("NET")}
-    own = {network: codes(AUTHORITIES[network]) for network in BOTH}
-    assert own[COUNTY]["甲乙因子"] != own[CITY]["甲乙因子"], own
-    until("the lists arrive", lambda: net.drive() or sum(item["item"].startswith("NET") for item in net.run("hospital", "policy", "items")) == 4)
-    for name in own[CITY]:
-        net.run("hospital", "map", name, own[CITY][name])
-    net.feed(message(11, test="丙丁因子^丙丁因子"), message(10, test="甲乙因子^甲乙因子"))
-    net.put_row(23, item_name="甲乙因子")
-    net.poll()
-    for network in BOTH:
-        net.expect(network, {10: "4.2", 23: "4.2"}, item=own[network]["甲乙因子"])
-        assert net.look(network, 10, item=own[network]["甲乙因子"])[0]["item"] == own[network]["甲乙因子"]
-        net.expect(network, {11: None}, item=own[network]["丙丁因子"])
-    net.run("hospital", "map", "X2", "LAB.NA")
-    assert "corrected" not in [said.get("outcome") for said in net.run("hospital", "import", "--retry")]
-
-
-def a_name_or_a_membership_limits_new_results():
+def test_a_name_or_a_membership_limits_new_results():
     net.sign(CITY, "edit", "clinic", "--new", "--name", "卫生院", "--host", "hospital", "--host-from", ago(3)[:10])
     until("the clinic is known", lambda: net.run("hospital", "--member", "clinic", "quarantine", "list", codes=(0, 1, 2)) or net.last.returncode < 2)
     assert load(message(12), "--member", "clinic") == ["published"]
@@ -174,7 +175,7 @@ def a_name_or_a_membership_limits_new_results():
     net.expect(COUNTY, {12: None, 13: None, 7: "4.7", 14: "4.2"})
 
 
-def changes_reach_a_network_that_gets_nothing_new():
+def test_changes_reach_a_network_that_gets_nothing_new():
     net.publish_to(CITY)
     assert [task["about"] for task in net.tasks("other_network")] == [COUNTY]
     net.feed(message(15), message(1, "6.9", 1, "C"), message(8, "4.8", 2, "X"), message(2, "5.0", 2, "X"), message(2, "3.9", 3))
@@ -191,7 +192,7 @@ def changes_reach_a_network_that_gets_nothing_new():
     net.expect(COUNTY, {24: "4.2", 15: None})
 
 
-def repairs_reach_both():
+def test_repairs_reach_both():
     token = net.run("hospital", "token", "new", "--role", "integration")[0]["token"]
     url = net.run("hospital", "status", codes=(0, 1))[0]["listen"]["http"].rstrip("/")
     net.run("hospital", "map", "X1", "LAB.UREA")
@@ -213,8 +214,24 @@ def repairs_reach_both():
     net.publish_to(*BOTH)
 
 
-for step in (the_county_has_a_history, reports_wait_for_the_admission_and_survive_a_kill, resent_reports_undo_nothing_in_the_new_network,
-             files_and_images_reach_both, a_name_or_a_membership_limits_new_results, changes_reach_a_network_that_gets_nothing_new,
-             repairs_reach_both, items_are_each_networks_own_but_sensitivity_is_shared):
-    print(step.__name__, flush=True)
-    step()
+def test_items_are_each_networks_own_but_sensitivity_is_shared():
+    for network, rows in (COUNTY, "甲乙因子,,\n丙丁因子,,是\n"), (CITY, "甲乙因子,血清,\n丙丁因子,血清,\n"):
+        net.sign(network, "items", net.file("list.csv", "项目名称,标本,敏感\n" + rows), "--means=甲乙因子=lab", "--means=丙丁因子=lab",
+                 "--new-items", "2", "--limit", "7天", "--citation", "第1号", "--announced")
+
+    def codes(name):
+        return {item["name_zh"]: item["item"] for item in net.run(name, "policy", "items") if item["item"].startswith("NET")}
+    own = {network: codes(AUTHORITIES[network]) for network in BOTH}
+    assert own[COUNTY]["甲乙因子"] != own[CITY]["甲乙因子"], own
+    until("the lists arrive", lambda: net.drive() or sum(item["item"].startswith("NET") for item in net.run("hospital", "policy", "items")) == 4)
+    for name in own[CITY]:
+        net.run("hospital", "map", name, own[CITY][name])
+    net.feed(message(11, test="丙丁因子^丙丁因子"), message(10, test="甲乙因子^甲乙因子"))
+    net.put_row(23, item_name="甲乙因子")
+    net.poll()
+    for network in BOTH:
+        net.expect(network, {10: "4.2", 23: "4.2"}, item=own[network]["甲乙因子"])
+        assert net.look(network, 10, item=own[network]["甲乙因子"])[0]["item"] == own[network]["甲乙因子"]
+        net.expect(network, {11: None}, item=own[network]["丙丁因子"])
+    net.run("hospital", "map", "X2", "LAB.NA")
+    assert "corrected" not in [said.get("outcome") for said in net.run("hospital", "import", "--retry")]
