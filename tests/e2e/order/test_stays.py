@@ -229,6 +229,10 @@ def test_a_baby_never_gets_the_mothers_results(net, clock):
     assert "4.47" in page.text and not page.preselected()
     assert "身份存疑" in mother.order(["钾"], name="林晓禾").accept().sign()["record"]
 
+    # The issuer logged that it gave reports which the asker never judged, and that is no fault.
+    net.settle()
+    net.run("regulator", "audit", "find")
+
 
 def test_the_case_file_names_no_sensitive_test(net, clock):
     stay = Stay(net, clock)
