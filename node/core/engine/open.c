@@ -48,6 +48,8 @@ open_machines(struct engine *e, char why[HOME_IO_ERROR_CHARS])
         store_abort(txn);
         return st;
     }
+    why[0] = '\0'; /* The reason for an unclean start does not explain a failure below. */
+
     /* A command begins the new log only when it writes (engine_call), and the daemon when its
      * witnesses were asked. */
     e->asking_until_ms =

@@ -146,8 +146,10 @@ def one(name, data, number):
             fail(f"{name}: {what} died: {c}", so, se)
         elif c == 2:
             counts["refused"] += 1
-            if not se.strip():
-                fail(f"{name}: {what} does not say why")
+            if not se.strip() and not (what == "lookup" and unreadable(so)):
+                fail(f"{name}: {what} does not say why", so)
+            if "was copied" in se:
+                fail(f"{name}: {what} blames the copy for the damage", se)
             if harmless:
                 fail(f"{name}: {what} is refused, but audit verify found nothing", se, out)
         elif what == "lookup" and not harmless and unreadable(so):
