@@ -44,7 +44,7 @@ scripts/alliance.sh down "$A"
 in_days 3 try "${r[@]}" --json todo
 json "an overdue audit shows" "any(x.get('kind') == 'audit' and x['about'] == 'overdue' for x in o)" <"$work/out"
 in_days 3 scripts/alliance.sh start "$A/regulator"
-wait_status "$A/regulator" 60 "s['audit']['finished'] and not s['audit']['overdue']"
+wait_status "$A/regulator" $((15 * count)) "s['audit']['finished'] and not s['audit']['overdue']"
 scripts/alliance.sh stop "$A/regulator"
 try "${r[@]}" --json audit ledger
 # The history also has own results and the reason "other", whose shares exceed their thresholds in some months.
