@@ -29,7 +29,7 @@ declare -A sets=(
     [rpm]="rpm"
     [arm64]="gcc-aarch64-linux-gnu mmdebstrap"
     [platforms]="debootstrap qemu-user-static"
-    [bench]="postgresql:pg_lsclusters postgresql-client odbc-postgresql libsqliteodbc python3-openpyxl openssl wrk valgrind orthanc orthanc-dicomweb dcmtk curl iproute2"
+    [bench]="postgresql:pg_lsclusters postgresql-client odbc-postgresql libsqliteodbc python3-openpyxl openssl wrk valgrind orthanc orthanc-dicomweb dcmtk libgdcm-tools curl iproute2"
 )
 # Debian 13 has no ClickHouse, so its test is skipped there.
 ! grep -qs '^12\.' /etc/debian_version || sets[tools]+=" clickhouse-server clickhouse-client"
