@@ -1,17 +1,14 @@
 # Tier: change
 # Goal: a newcomer's first commands complete, name the real mistake, and fit a terminal of 80 columns.
-import os
 import pathlib
-import pty
 import re
 import subprocess
-import termios
 import unicodedata
 import urllib.request
 
 import pytest
 
-HUREN = os.environ["HUREN"]
+from harness import HUREN, in_terminal
 
 
 def said(*words):
@@ -19,18 +16,7 @@ def said(*words):
 
 
 def at_80_columns(*words):
-    ours, theirs = pty.openpty()
-    termios.tcsetwinsize(theirs, (24, 80))
-    process = subprocess.Popen([HUREN, *words], stdin=subprocess.DEVNULL, stdout=theirs, stderr=theirs)
-    os.close(theirs)
-    shown = b""
-    try:
-        while more := os.read(ours, 4096):
-            shown += more
-    except OSError:  # The command has ended.
-        os.close(ours)
-    process.wait()
-    return shown.decode().splitlines()
+    return in_terminal(80, *words).splitlines()
 
 
 def completions(*words):

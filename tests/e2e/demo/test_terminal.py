@@ -4,15 +4,13 @@
 import json
 import os
 import pathlib
-import pty
 import re
 import subprocess
-import termios
 import unicodedata
 
 import pytest
 
-from harness import ALLIANCE, expect
+from harness import ALLIANCE, expect, in_terminal
 from nodes import until
 
 demo = pathlib.Path(ALLIANCE)
@@ -33,18 +31,7 @@ def width(line: str) -> int:
 
 def at_terminal(columns: int, *words: str) -> str:
     """Return what a terminal shows.  Without `columns`, it has only a type, like a serial console."""
-    ours, theirs = pty.openpty()
-    termios.tcsetwinsize(theirs, (24, columns))
-    process = subprocess.Popen([HUREN, *words], stdin=subprocess.DEVNULL, stdout=theirs, stderr=theirs, env=os.environ | {"TERM": "vt220"})
-    os.close(theirs)
-    shown = b""
-    try:
-        while more := os.read(ours, 4096):
-            shown += more
-    except OSError:  # The command has ended.
-        os.close(ours)
-    process.wait()
-    text = shown.decode().replace("\r\n", "\n")
+    text = in_terminal(columns, *words, TERM="vt220")
     assert not re.search(r"\\u00|\\x|<U\+", text), text
     return text
 

@@ -35,7 +35,7 @@ BROKEN_WORDS = """(() => {
  return found })()"""
 HIDDEN = """[...document.querySelectorAll('.sum .main,.line .name')].slice(0, 4).filter(
     e => e.getBoundingClientRect().bottom > innerHeight).length"""
-AXE = os.environ.get("AXE") and open(os.environ["AXE"], encoding="utf-8").read() + """;
+RUN_AXE = """;
 axe.run({resultTypes: ['violations'], iframes: false}).then(r => r.violations
     .map(v => `axe: ${v.id}: ${v.nodes[0].html.slice(0, 120)}`))"""
 
@@ -145,8 +145,9 @@ def shown(browser, language, width, height, three):
         yield "not all of three results are on the first screen"
     found = browser.value(LOOK)
     yield from ["the page was not looked at"] if found is None else found
-    if AXE and (width > 500) == (language == "zh"):
-        found = browser.value(AXE)
+    if os.environ.get("AXE") and (width > 500) == (language == "zh"):
+        with open(os.environ["AXE"], encoding="utf-8") as axe:
+            found = browser.value(axe.read() + RUN_AXE)
         yield from ["axe-core did not run"] if found is None else found
 
 

@@ -3,12 +3,14 @@ import contextlib
 import datetime
 import os
 import pathlib
+import pty
 import re
 import shlex
 import shutil
 import socket
 import subprocess
 import sys
+import termios
 import time
 
 import pytest
@@ -47,6 +49,22 @@ def expect(code, *words):
         assert done.stdout or done.stderr, done
         assert not re.search("option --[^ ]* is not known|没有选项 --|there is no (command )?'", done.stderr), done
     return done.stdout
+
+
+def in_terminal(columns, *words, **environment):
+    """Run the program in a terminal of this width, and return what it shows."""
+    ours, theirs = pty.openpty()
+    termios.tcsetwinsize(theirs, (24, columns))
+    process = subprocess.Popen([HUREN, *words], stdin=subprocess.DEVNULL, stdout=theirs, stderr=theirs, env=os.environ | environment)
+    os.close(theirs)
+    shown = b""
+    try:
+        while more := os.read(ours, 4096):
+            shown += more
+    except OSError:  # The command has ended.
+        os.close(ours)
+    process.wait()
+    return shown.decode().replace("\r\n", "\n")
 
 
 def check_cases(checker, *words, known=()):
@@ -101,8 +119,16 @@ def needs(*programs):
     return pytest.mark.skipif(bool(missing), reason=f"no {', '.join(missing)} (scripts/setup.sh tools)")
 
 
+def use_axe():
+    """Let browser.py check pages with axe-core.  The scenario needs the line "# npm: clients"."""
+    if NPM.exists():
+        os.environ["AXE"] = f"{NPM}/node_modules/axe-core/axe.min.js"
+    else:
+        print("\nSKIPPED: no npm, or no packages: AXE-CORE LOOKED AT NO PAGE")
+
+
 def needs_odbc(*drivers):
-    """The same for ODBC drivers."""
+    """A mark like `needs`, for ODBC drivers."""
     listing = pathlib.Path("/etc/odbcinst.ini")
     missing = [driver for driver in drivers if not listing.exists() or driver not in listing.read_text()]
     return pytest.mark.skipif(bool(missing), reason=f"no ODBC driver {', '.join(missing)} (scripts/setup.sh test tools)")

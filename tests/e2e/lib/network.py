@@ -8,6 +8,7 @@ import io
 import itertools
 import json
 import os
+import pathlib
 import re
 import urllib.error
 import urllib.parse
@@ -59,6 +60,16 @@ class Network(Nodes):
     def stop(self, *names):
         for name in names:
             self.script("stop", self.home(name))
+
+    def clinic_leaves(self, name):
+        """The authority adopts the second version of `members`, in which this hosted clinic leaves today."""
+        authority = pathlib.Path(self.home("authority"))
+        source, built = authority / "members.yaml", authority / "members-2.charter"
+        text = source.read_text().replace(f"institution: {name}\n", f"institution: {name}\n    left: {BEGUN:%Y-%m-%d}\n")
+        source.write_text(re.sub(r"(?m)^version: .*", "version: 2\nprevious: members-1.charter", text))
+        self.run("authority", "charter", "build", "members", source, "-o", built)
+        self.run("authority", "charter", "sign", built, "--key", authority / "li.key")
+        self.run("authority", "charter", "adopt", built)
 
     def patient(self):
         return Patient(next(self.serials))

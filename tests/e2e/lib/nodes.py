@@ -1,6 +1,7 @@
 """The commands and daemons of an alliance of scripts/alliance.sh, for scenarios that are written in Python."""
 import json
 import os
+import pathlib
 import socket
 import subprocess
 import time
@@ -84,11 +85,13 @@ class Nodes:
             out.write(text)
         return out.name
 
+    def configure(self, name, settings):
+        """Add lines to config.yaml, which a daemon reads when it starts."""
+        config = pathlib.Path(self.home(name), "config.yaml")
+        config.write_text(config.read_text(encoding="utf-8").replace("\nnetworks:", f"\n{settings}\nnetworks:"), encoding="utf-8")
+
     def map_exact_names(self, name):
-        with open(self.home(name) + "/config.yaml", "r+", encoding="utf-8") as config:
-            text = config.read().replace("\nnetworks:", "\nmap: exact\nnetworks:")
-            config.seek(0)
-            config.write(text)
+        self.configure(name, "map: exact")
 
     def settle(self):
         left = settle(self.folder)

@@ -5,14 +5,13 @@
 # Method: the pages are filled by office_work.py; Chromium opens each.
 import base64
 import contextlib
-import os
 import re
 import sys
 
 import pytest
 
 from browser import Browser
-from harness import NPM, needs
+from harness import needs, use_axe
 from http_node import Node
 from nodes import run_command
 from office_work import edit, start
@@ -38,10 +37,7 @@ def office(net, request):
 
 
 def test_on_screens(office, folder):
-    if NPM.exists():
-        os.environ["AXE"] = f"{NPM}/node_modules/axe-core/axe.min.js"
-    else:
-        print("\nSKIPPED: no npm, or no packages: AXE-CORE LOOKED AT NO PAGE")
+    use_axe()
     done = run_command([sys.executable, "tests/e2e/lib/browser.py", f"{folder}/profile", *office])
     assert done.returncode == 0, done.stdout + done.stderr
 

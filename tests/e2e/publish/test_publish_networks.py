@@ -1,18 +1,17 @@
 # Tier: change
 # Goal: one MLLP feed and one database serve a county by drive and a city online, and nothing is shared unasked.
 # Method: a county hospital with a history joins the city, and then changes its setting.
-import json
 import pathlib
 import subprocess
-import sys
 import urllib.request
 
 import pytest
 
-from harness import HUREN, WORK, needs, needs_odbc, serving
+from harness import HUREN, WORK, needs, needs_odbc
 from messages import card
 from network import ago
-from nodes import free_port, run_command, until
+from nodes import until
+from pacs import orthanc
 from two_networks import AUTHORITIES, CITY, COUNTY, READERS, TwoNetworks, message, pdf
 
 pytestmark = [needs_odbc("SQLite3"), needs("Orthanc")]
@@ -22,16 +21,8 @@ BOTH, STUDY = (COUNTY, CITY), "1.2.826.0.1.3680043.9.77.4714"
 @pytest.fixture(scope="module")
 def pacs():
     """The address of an archive that has a study of the patients 40 and 41."""
-    port, folder = free_port(), f"{WORK}/pacs"
-    settings = {"StorageDirectory": folder, "IndexDirectory": folder, "HttpPort": port, "RemoteAccessAllowed": False, "AuthenticationEnabled": False,
-                "DicomServerEnabled": False, "Plugins": ["/usr/share/orthanc/plugins/libOrthancDicomWeb.so"]}
-    pathlib.Path(WORK, "pacs.json").write_text(json.dumps(settings))
-    with serving(port, "Orthanc", "pacs.json", stderr=subprocess.DEVNULL):
-        for patient in 40, 41:
-            run_command([sys.executable, "tests/e2e/lib/dicom.py", f"{WORK}/dicom", f"patient=L{patient}", f"birth={card(patient)[6:14]}",
-                         f"sex={'FM'[int(card(patient)[16]) % 2]}", f"study={STUDY}.{patient}", "slices=1"], (0,))
-            run_command(["curl", "-sf", "--data-binary", f"@{WORK}/dicom/00001.dcm", f"http://127.0.0.1:{port}/instances"], (0,))
-        yield f"http://127.0.0.1:{port}/dicom-web"
+    with orthanc({patient: f"{STUDY}.{patient}" for patient in (40, 41)}) as address:
+        yield address
 
 
 @pytest.fixture(scope="module", autouse=True, name="net")

@@ -1,24 +1,32 @@
-"""The steps of value_access.sh.  usage: value_access.py ALLIANCE publish|correct|probe|left
-
-The routes are those of routes.txt, which routes.py keeps complete, and the commands those of node/app/commands.h.
-Each request names the patient in every way that its kind of route knows, so a new route needs no code here."""
+# Tier: change
+# Goal: every route and command that gives out a value, a file or an image leaves a line on the patient's sheet, and every such
+# route ends with its token or with the clinic's membership.  The role auditor gets none of them.
+# Method: the stories try all routes and commands at h1, which hosts the clinic h3, and search the answers for marked data.
+# The routes are those of routes.txt, which routes.py keeps complete, and the commands those of node/app/commands.h.
+# Each request names the patient in every way that its kind of route knows, so a new route needs no code here.
 import base64
 import collections
+import functools
 import json
-import os
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import urllib.parse
 
-from http_node import Node, check, failures, wait_for
-from messages import BEGUN, card
-from order_data import Report, message
+import pytest
 
-A = pathlib.Path(sys.argv[1])
-node, issuer = Node(str(A / "h1")), Node(str(A / "h2"))
+from harness import ALLIANCE, HUREN, needs
+from http_node import Node
+from messages import BEGUN, card
+from network import Network
+from nodes import until
+from order_data import Report, message
+from pacs import orthanc
+
+pytestmark = needs("Orthanc", "dcmdump")
+A, STUDY = pathlib.Path(ALLIANCE), "1.2.826.0.1.3680043.9.77.87"
+node, issuer = Node(str(A / "h1"), running=False), Node(str(A / "h2"), running=False)
 NUMBER, PATIENT, CT, SYSTEM = card(1), "RI:" + card(1), "CT.CHEST.PLAIN", "urn:oid:2.16.156.10011.1.3"
 PDF = base64.b64encode(b"%PDF-1.4\nmarked file\n%%EOF\n").decode()
 TYPED = "77.7777"  # A doubt's note and a refused record have this value.  Operators read those without a line.
@@ -54,7 +62,7 @@ def publish():
     for to, member in (issuer, "h2"), (node, "h1"), (node, "h3"):
         send_report(to, member, 231.461)
     (A / "ct.csv").write_text("检查号,身份证号,病历号,姓名,互认项目代码,检查项目,检查结论,检查时间,StudyInstanceUID\n"
-                              f"E1,{NUMBER},L1,王测试,{CT},胸部CT平扫,磨玻璃影,{BEGUN:%Y-%m-%d} 00:00,1.2.826.0.1.3680043.9.77.87\n")
+                              f"E1,{NUMBER},L1,王测试,{CT},胸部CT平扫,磨玻璃影,{BEGUN:%Y-%m-%d} 00:00,{STUDY}\n")
     issuer.run("import", str(A / "ct.csv"), codes=(0,))
     (A / f"{TYPED}.hl7").write_text(message(2, Report("h1", "R2", -999, {"LAB.PLT": float(TYPED)}))[1], newline="")
     node.run("--member", "h1", "import", str(A / f"{TYPED}.hl7"))
@@ -64,9 +72,30 @@ def correct():
     decision = result("LAB.PLT")["decisions"][0]["decided"]
     node.run("outcome", decision, "recognized", codes=(0,))
     node.run("doubt", decision, "value", "--note", "We measured " + TYPED, codes=(0,))
-    wait_for("the doubt arrives", lambda: issuer.run("doubt", "list"))
+    until("the doubt arrives", lambda: issuer.run("doubt", "list"))
     send_report(issuer, "h2", 231.462, 1)
-    wait_for("h2 offers its images", lambda: result(CT).get("images_here"))
+    until("h2 offers its images", lambda: result(CT).get("images_here"))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def net(work):
+    """h2 has published and corrected the marked data, and h1 has used it."""
+    with orthanc({1: STUDY}, "size=16", "name=王测试") as pacs:
+        started = Network(work, HR_WITNESSES="2", HR_HOSTED="h1")
+        started.stop("h2")
+        started.configure("h2", "pacs: " + pacs)
+        started.start("h2")
+        node.connect()
+        issuer.connect()
+        for step in publish, correct:
+            step()
+            started.settle()
+        yield started
+
+
+@functools.cache
+def api():
+    return json.loads(node.send("GET", "/api/v1/openapi.json").text)
 
 
 class Caller:
@@ -120,9 +149,9 @@ class Caller:
             proof = re.search(r"name=proof value=(\w+)", node.send("GET", f"{base}/lookup/{view}").text)[1]
             self.send("POST", base + "/take", self.form(proof=proof, view=view))
             known["page"] = link["page"]
-        described = json.dumps(API["paths"][path]["post"]["requestBody"])
+        described = json.dumps(api()["paths"][path]["post"]["requestBody"])
         for name in re.findall(r"#/components/schemas/(\w+)", described):
-            described += json.dumps(API["components"]["schemas"][name])
+            described += json.dumps(api()["components"]["schemas"][name])
         self.visit("POST", path, {name: value for name, value in known.items() if re.search(f'"{name}": {{', described)})
 
     def try_route(self, method, path, roles):
@@ -168,74 +197,78 @@ def sheet(member="h1"):
 
 def check_lines(way, got, lines):
     for kind in got:
-        check(f"{way} leaves a line for its {kind}", LINES[kind] & {line["what"] for line in lines}, lines)
+        assert LINES[kind] & {line["what"] for line in lines}, (f"{way} leaves a line for its {kind}", lines)
     for what in "printed", "recall_shown":
-        check(f"{way} leaves only one line", sum(line["what"] == what for line in lines) <= 1, lines)
+        assert sum(line["what"] == what for line in lines) <= 1, (f"{way} leaves only one line", lines)
 
 
 def check_ended(way, requests):
     for method, path, body, headers in requests:
         reply = node.send(method, path, body, **headers)
-        check(f"{way} has ended", reply.status >= 400 and not kinds(reply.text), (path, reply))
+        assert reply.status >= 400 and not kinds(reply.text), (f"{way} has ended", (path, reply))
 
 
-def probe_routes():
-    ways, typed = [], set()
-    for (member, role), tried in routes().items():
-        for route, token in zip(tried, tokens(member, role, len(tried)), strict=True):
+def test_each_command_that_gives_out_data_leaves_a_line():
+    study = result(CT)
+    runs = [run.split() for run in RUNS.format(patient=PATIENT, log=study["origin"], leaf=study["leaf"]).split(";")]
+    commands = set(re.findall(r"^COMMAND\((\w+),", pathlib.Path("node/app/commands.h").read_text(), re.M))
+    assert commands == {*(run[0] for run in runs), *" ".join(NOT_RUN.values()).split()}, "each command is in RUNS or NOT_RUN"
+    ways, before = collections.defaultdict(set), len(sheet())
+    for run in runs:
+        with tempfile.TemporaryDirectory(dir=A) as folder:
+            done = subprocess.run([HUREN, "--home", node.home, *run], cwd=folder, capture_output=True, check=False)
+            files = [path.read_bytes() for path in pathlib.Path(folder).rglob("*") if path.is_file()]
+        assert done.returncode in (0, 1), (f"{run} works", done.stderr)
+        if got := kinds(b"".join([done.stdout, done.stderr, *files]).decode(errors="replace")):
+            lines = sheet()
+            check_lines(run, got, lines[before:])
+            assert len({line["lookup"] for line in lines[before:] if line["what"] == "looked_up"}) <= 1, (f"{run} is one look-up", lines[before:])
+            ways[run[0]] |= got
+            before = len(lines)
+    assert ways == {"lookup": {"value", "file"}, "images": {"image"}, "report": {"value"}, "recall": {"value"}}, ("the search finds the known commands", ways)
+
+
+@pytest.fixture(scope="module")
+def callers():
+    """Each route's member, role, path and caller, after the call."""
+    tried = []
+    for (member, role), listed in routes().items():
+        for route, token in zip(listed, tokens(member, role, len(listed)), strict=True):
             caller = Caller(token)
             caller.try_route(*route)
-            check(f"{route} shows an auditor nothing", role != "auditor" or not (kinds(caller.text) or TYPED in caller.text or NUMBER in caller.text))
-            if TYPED in caller.text:
-                typed.add(route[1])
-            if kinds(caller.text):
-                ways.append((member, route[1], caller))
-    check("the operator reads notes and refusals", typed == {"/doubts", "/quarantine"}, typed)
-    check("the search finds the known ways", not (missed := set(KNOWN.split()) - {path for _, path, _ in ways}), missed)
+            tried.append((member, role, route[1], caller))
+    return tried
+
+
+def test_an_auditor_sees_nothing(callers):
+    texts = [(path, caller.text) for _, role, path, caller in callers if role == "auditor"]
+    assert texts
+    assert [path for path, text in texts if kinds(text) or TYPED in text or NUMBER in text] == []
+
+
+def test_the_operator_reads_notes_and_refusals(callers):
+    assert {path for _, _, path, caller in callers if TYPED in caller.text} == {"/doubts", "/quarantine"}
+
+
+def test_each_route_that_gives_out_data_leaves_a_line_and_ends_with_its_token(callers):
+    ways = [(member, path, caller) for member, _, path, caller in callers if kinds(caller.text)]
+    assert set(KNOWN.split()) - {path for _, path, _ in ways} == set(), "the search finds the known ways"
     sheets = {member: sheet(member) for member in ("h1", "h3")}
     for member in sheets:
-        check(f"{member} got all kinds of data", kinds("".join(caller.text for at, _, caller in ways if at == member)) == set(MARKS))
+        assert kinds("".join(caller.text for at, _, caller in ways if at == member)) == set(MARKS), f"{member} got all kinds of data"
     for member, path, caller in ways:
         check_lines(f"{path} at {member}", kinds(caller.text), [line for line in sheets[member] if line.get("token") == caller.token["id"]])
         if member == "h1":
             node.run("token", "revoke", caller.token["id"], codes=(0,))
             check_ended(path, caller.requests)
-    (A / "clinic.json").write_text(json.dumps([(path, caller.requests) for member, path, caller in ways if member == "h3"]))
-    print(f"{len(ways)} of {sum(map(len, routes().values()))} tried routes give out data")
 
 
-def probe_commands():
-    study = result(CT)
-    runs = [run.split() for run in RUNS.format(patient=PATIENT, log=study["origin"], leaf=study["leaf"]).split(";")]
-    commands = set(re.findall(r"^COMMAND\((\w+),", pathlib.Path("node/app/commands.h").read_text(), re.M))
-    check("each command is in RUNS or NOT_RUN", not (odd := commands ^ {*(run[0] for run in runs), *" ".join(NOT_RUN.values()).split()}), odd)
-    ways, before = collections.defaultdict(set), len(sheet())
-    for run in runs:
-        with tempfile.TemporaryDirectory(dir=A) as folder:
-            done = subprocess.run([os.environ["HUREN"], "--home", node.home, *run], cwd=folder, capture_output=True, check=False)
-            files = [path.read_bytes() for path in pathlib.Path(folder).rglob("*") if path.is_file()]
-        check(f"{run} works", done.returncode in (0, 1), done.stderr)
-        if got := kinds(b"".join([done.stdout, done.stderr, *files]).decode(errors="replace")):
-            lines = sheet()
-            check_lines(run, got, lines[before:])
-            check(f"{run} is one look-up", len({line["lookup"] for line in lines[before:] if line["what"] == "looked_up"}) <= 1, lines[before:])
-            ways[run[0]] |= got
-            before = len(lines)
-    check("the search finds the known commands", ways == {"lookup": {"value", "file"}, "images": {"image"}, "report": {"value"}, "recall": {"value"}}, ways)
-
-
-def probe():
-    probe_commands()
-    probe_routes()
-
-
-def left():
-    ways = json.loads((A / "clinic.json").read_text())
-    wait_for("the pages know that the clinic has left", lambda: node.send("GET", "/lookup/", **ways[0][1][0][3]).status == 401)
+def test_each_route_ends_when_the_clinic_leaves(net, callers):
+    ways = [(path, caller.requests) for member, _, path, caller in callers if member == "h3" and kinds(caller.text)]
+    net.settle()
+    net.clinic_leaves("h3")
+    net.settle()
+    headers = ways[0][1][0][3]
+    until("the pages know that the clinic has left", lambda: node.send("GET", "/lookup/", **headers).status == 401)
     for way in ways:
         check_ended(*way)
-
-
-API = json.loads(node.send("GET", "/api/v1/openapi.json").text)
-globals()[sys.argv[2]]()
-sys.exit(1 if failures else 0)

@@ -1,31 +1,64 @@
-"""What a regulator does with closed months, the ledger and the pages.  For closing.sh.
-
-usage: closing.py check HUREN ALLIANCE"""
+# Tier: change
+# Goal: a regulator closes months, works on groups of findings, notices a rewritten cache and a hospital that does not answer,
+# and gets the same figures from a ClickHouse cluster.
+# Method: three hospitals get an invented history, and one is switched off while another asks it.  shards.py types the
+# commands of clickhouse.md.
 import collections
 import json
+import os
 import pathlib
 import re
 import struct
-import subprocess
-import time
+import sys
 import zlib
 
-from offices import ALLIANCE, HUREN, Office, huren
+import pytest
 
+import offices
+from harness import ALLIANCE, HUREN, import_messages
+from http_node import Node
+from network import RI, Network
+from nodes import objects, run_at, run_command, until
+from offices import Office, huren
+
+offices.HUREN, offices.ALLIANCE = HUREN, ALLIANCE
 HOME = pathlib.Path(ALLIANCE, "regulator")
 
 
+@pytest.fixture(scope="module", autouse=True)
+def net(work):
+    """h1 has asked h2 twenty times, and got four answers."""
+    def look_up(times):
+        return [started.text("h1", "lookup", "--patient", RI(0), "--item", "LAB.K") for _ in range(times)]
+
+    started = Network(work, 3, HR_BEFORE_START="tests/e2e/lib/year.sh", HR_MONTHS="3", HR_VISITS="80", HR_REORDERED="20")
+    import_messages(started, "h2", 0, 1)
+    decision = re.search(r"decision ([0-9a-f]+/\d+)", look_up(4)[-1])[1]
+    started.run("h1", "outcome", decision, "repeated", "--anyway")
+    started.run("h1", "outcome", decision, "recognized")
+    started.stop("h2")
+    look_up(16)
+    started.start("h2")
+    started.settle()
+    Node(HOME)
+    rows(0, "figures", "--update")
+    return started
+
+
+@pytest.fixture(scope="module")
+def commission():
+    return Office("regulator", "commission")
+
+
 def rows(code, *words):
-    done = subprocess.run([HUREN, "--home", HOME, "--json", *words], capture_output=True, text=True)
-    assert done.returncode == code, (words, done.returncode, done.stdout[-500:], done.stderr)
-    return [json.loads(line) for line in done.stdout.splitlines()]
+    return objects(run_at(HOME, "--json", *words, codes=(code,)).stdout)
 
 
 def ledger(kind):
     return [row for row in rows(0, "audit", "ledger") if row["finding"] == kind]
 
 
-def closed_months():
+def test_a_closed_month_is_not_read_again():
     rows(1, "audit", "nightly")
     assert not ledger("verdict"), "the invented history does not replay"
     paths = sorted(HOME.glob("audit/months/*.json"))
@@ -39,7 +72,7 @@ def closed_months():
     assert written == [path.stat().st_mtime_ns for path in files]
 
 
-def rewritten_cache():
+def test_a_rewritten_cache_is_found_and_mended():
     """One hospital gets the file of another, under its own stamp and with a fitting checksum."""
     for number, (month, ending, by) in enumerate([("2026-09", "sums", "item"), ("2026-12", "cases", "department")], 1):
         ours, theirs = (next(HOME.glob(f"figures/months/*/{month}/{h}.{ending}")) for h in ("h2", "h1"))
@@ -55,7 +88,7 @@ def rewritten_cache():
     rows(0, "audit", "nightly")
 
 
-def silent_hospital(commission):
+def test_a_hospital_that_does_not_answer_is_named(commission):
     row, = commission.get("members/2026-12").rows("Unanswered look-ups")
     assert list(row.values())[1:] == ["20", "16", "80.0%"], row
     assert "Unanswered look-ups: 16 Hospital 2 has the highest share, 80.0%." in commission.get("month/2026-12").text
@@ -71,7 +104,7 @@ def open_groups(commission):
     return int(numbers.pop())
 
 
-def groups(commission):
+def test_the_ledger_groups_findings(commission):
     names = collections.Counter({f"{month}-{row['hospital']}-reason": row["violations"] for month in ("2026-09", "2026-10", "2026-11", "2026-12")
                                  for row in rows(0, "figures", "--month", month, "--by", "hospital")[:-1] if row["violations"]})
     assert {name: len(rows(0, "audit", "ledger", name)) for name in names} == names
@@ -108,20 +141,17 @@ def groups(commission):
     assert [f["state"] for f in ledger("verdict")] == ["referred"] * 2 and open_groups(commission) == before - 1
 
 
-def oversight():
+def test_the_daemon_makes_the_lists_of_oversight():
     auditor = Office("regulator", "auditor")
-    deadline = time.monotonic() + 90
     assert "is being made" in auditor.get("/oversight").text
-    while "is being made" in auditor.get("/oversight").text:
-        assert time.monotonic() < deadline, "the daemon does not make the lists"
-        time.sleep(0.3)
+    until("the daemon makes the lists", lambda: "is being made" not in auditor.get("/oversight").text, 90)
     assert auditor.get("/oversight").text.count(f"Exchange logs checked: {rows(0, 'recall', 'overdue')[-1]['logs']}.") == 2
 
 
-rows(0, "figures", "--update")
-closed_months()
-rewritten_cache()
-office = Office("regulator", "commission")
-silent_hospital(office)
-groups(office)
-oversight()
+def test_a_clickhouse_cluster_gives_the_same_figures(net):
+    net.script("down", ALLIANCE)
+    done = run_command(["bash", "tests/export/cluster.sh", "env", "HUREN_PRELOAD=" + os.environ.get("LD_PRELOAD", ""),
+                        sys.executable, "tests/e2e/audit/shards.py", HUREN, HOME, net.work], (0, 77))
+    if done.returncode == 77:
+        pytest.skip("no ClickHouse")
+    print(done.stdout)  # With HR_DECISIONS and -s, these are the measurements.
