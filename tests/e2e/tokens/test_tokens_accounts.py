@@ -89,6 +89,13 @@ def test_management():
     assert told == [True, False, False, False], "only IE is warned, and only where it fails"
 
 
+def test_an_account_that_is_invited_on_the_page_ends_after_its_days():
+    invited = form_of(sign_in("IT1"))(invite=1, name="P9", role="doctor", days=30)
+    assert accept(re.search("<code>(.*?)<", invited)[1]).status == 200
+    account = row("P9")
+    assert round((account["expires"] - account["made"]) / 86400) == 30
+
+
 def test_persons():
     operator = sign_in("IT1")
     send, fields = form_of(operator), {"invite": 1, "name": "P4", "role": ["doctor", "clerk"]}
