@@ -18,7 +18,7 @@ import offices
 from harness import ALLIANCE, HUREN, import_messages
 from http_node import Node
 from network import RI, Network
-from nodes import objects, run_at, run_command, until
+from nodes import run_at, run_command, until
 from offices import Office, huren
 
 offices.HUREN, offices.ALLIANCE = HUREN, ALLIANCE
@@ -40,7 +40,7 @@ def net(work):
     look_up(16)
     started.start("h2")
     started.settle()
-    Node(HOME)
+    Node(HOME)  # This waits until the web server listens.
     rows(0, "figures", "--update")
     return started
 
@@ -51,7 +51,7 @@ def commission():
 
 
 def rows(code, *words):
-    return objects(run_at(HOME, "--json", *words, codes=(code,)).stdout)
+    return [json.loads(line) for line in run_at(HOME, "--json", *words, codes=(code,)).stdout.splitlines()]
 
 
 def ledger(kind):
