@@ -230,7 +230,8 @@ def make():
     }
     assert os.path.exists(f"authority/audit/months/{month}.json") and signers(month) == ["CHIEF2"] and len(expected["ledger"]) > 1, expected
     stop()
-    shutil.rmtree("tables/schema")
+    if not os.path.exists("tables/parts.json"):  # From 0.7.0 on, the check wants every file that this lists.
+        shutil.rmtree("tables/schema")
     tidy()
     (FOLDER / "months.json").write_text(json.dumps(expected, ensure_ascii=False))
     subprocess.run(["tar", "--sort=name", "--owner=0", "--group=0", "-cJf", FOLDER / "months.tar.xz", "."], check=True)

@@ -271,4 +271,5 @@ def check():
     holds("the draft and the withdrawal reach the township", lambda: texts(25) == [[FINDINGS, "窦性心动过缓"]] and not texts(23))
 
 
-main(make, check)
+if __name__ == "__main__":
+    main(make, check)
