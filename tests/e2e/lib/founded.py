@@ -95,6 +95,7 @@ class Founded(Network):
     def assess(self, hospitals, items):
         rows = [f"{name},{item},provincial,{ago(days)[:10]},yes\n" for name in hospitals for item in items for days in range(20, 750, 90)]
         self.official("quality", self.file("quality.csv", "institution,item,organiser,date,passed\n" + "".join(rows)))
+        self.settle()
 
     def page(self, name, role, path):
         url, token = self.system(name)[0], self.run(name, "token", "new", "--role", role)[0]["token"]

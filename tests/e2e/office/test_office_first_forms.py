@@ -36,6 +36,7 @@ def test_no_form_is_due_before_a_member_joined():
     net.invite("h2", "420202")
     net.admit("h2")
     net.official("edit", "clinic", "--new", "--name", "某卫生院", "--host", "h1")
+    net.settle()
     page = words(net.office("authority", "/form"))
     assert "0 received, 1 awaited" in page and "was due" in page and "h2院" not in page, page
     reminder = words(net.office("authority", "/reminder/" + month(0)))

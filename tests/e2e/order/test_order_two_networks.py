@@ -50,6 +50,7 @@ def found():
     bureau("quality", net.file("quality.csv", "institution,item,organiser,date,passed\n" + "".join(rows)))
     net.start(*members)
     until("all are members", lambda: all(n["member"] for name in members for n in net.networks(name).values()))
+    net.settle()
     for name, network in ("town", FIRST), ("town", SECOND), ("city", SECOND):
         publish(name, [network], net.patient(), 钾=4)
 
