@@ -55,6 +55,8 @@ make_line(const char *written, const char *subject, struct order_model *out)
         json_pack("[{s:O,s:O,s:b}]", "parts", parts, "subject", stated, "repeated",
                   json_flag(json_array_get(results, 0), "repeated"));
     struct order_answer *answer = written_answer(found, policy);
+    Hr__Answer__Lookup *lookup = (Hr__Answer__Lookup *)(uintptr_t)answer->told.answer;
+    lookup->inpatient = json_flag(json_array_get(results, 0), "inpatient");
     if (json_flag(json_array_get(results, 0), "followed")) {
         answer->told.results[0].caveats.first->newer = answer->told.answer->results[1];
     }
@@ -92,6 +94,10 @@ test_each_cause_leads_to_its_offer(void **state)
         {"[{'whole':true,'monitoring':true},{'item':'LAB.NA'},{'item':'LAB.CL'}]", "monitoring",
          "nothing", false},
         {"[{'frequent':true}]", "frequent", "acceptable", false},
+        {"[{'inpatient':true}]", "inpatient", "acceptable", true},
+        {"[{'inpatient':true,'abnormal':true}]", "abnormal", "acceptable", false},
+        {"[{'inpatient':true,'frequent':true}]", "frequent", "acceptable", false},
+        {"[{'inpatient':true,'urgent':true}]", "urgent", "acceptable", false},
         {"[{'in_words':true}]", "in_words", "acceptable", false},
         {"[{'abnormal':true}]", "abnormal", "acceptable", true},
         {"[{" CAVEAT("related_abnormal") "}]", "related_abnormal", "acceptable", true},

@@ -40,6 +40,7 @@ enum cause {
     CAUSE_MONITORING = 1 << 19,
     CAUSE_ACCEPTED = 1 << 20,
     CAUSE_FREQUENT = 1 << 21,
+    CAUSE_INPATIENT = 1 << 22,
     CAUSE_REPEATED = 1 << 23,
     CAUSE_URGENT = 1 << 24
 };

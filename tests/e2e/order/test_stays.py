@@ -173,7 +173,7 @@ def test_past_midnight_her_choice_is_carried_and_a_colleague_monitors(net, clock
     net.publish("h1", [by_card.row("LAB.K", "4.2")])
     assert not by_card.cards("钾", encounter="emergency")[0]["suggestions"][0]["isRecommended"]
     card, = by_card.cards("钾", encounter="inpatient")
-    assert card["suggestions"][0]["isRecommended"]
+    assert not card["suggestions"][0]["isRecommended"]
     accepted = {"card": card["uuid"], "outcome": "accepted", "acceptedSuggestions": [{"id": card["suggestions"][0]["uuid"]}]}
     assert by_card.post("/cds-services/huren-order-sign/feedback", {"feedback": [accepted]})["recorded"] == 1
     clock.advance(minutes=5)

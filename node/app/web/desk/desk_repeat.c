@@ -60,8 +60,7 @@ desk_informed_field(const struct desk *d, const char *chosen)
 {
     bool repeats = false;
     LINES_EACH (l, d->lines) {
-        repeats |= l->choice == LINE_REPEAT ||
-                   (l->choice == LINE_UNDECIDED && line_repeats_as_emergency(l));
+        repeats |= l->choice == LINE_REPEAT;
     }
     page_html(d->p, "<label class=%s>%s <select name=informed><option value=\"\">%s",
               repeats ? "ask" : "s", _("Repeats were explained to"), _("Please choose"));
@@ -140,7 +139,7 @@ desk_bulk_fields(const struct desk *d)
     bool takes_abnormal = false;
     struct reason reason;
     LINES_EACH (l, d->lines) {
-        if (line_has_choice(l) && l->choice == LINE_UNDECIDED) {
+        if (line_has_choice(l) && l->choice == LINE_UNDECIDED && !line_is_kept_as_urgent(l)) {
             const bool is_taken = line_lacks_warning(d->a, l);
             undecided++;
             unwarned += is_taken;
