@@ -32,7 +32,9 @@ add_outcome(struct lookup *l, char *phrase)
                                 .at_ms = (FIXTURE_NOW - age_s) * 1000 + (int64_t)at,
                                 .is_accepted = !phrase_take(phrase, "repeated"),
                                 .is_on_page = phrase_take(phrase, "on-page")};
-    o->is_inpatient = !phrase_take(phrase, "as-outpatient");
+    o->is_emergency = phrase_take(phrase, "emergency");
+    o->is_of_other_visit = o->is_emergency && !phrase_take(phrase, "same-number");
+    o->is_inpatient = !phrase_take(phrase, "as-outpatient") && !o->is_emergency;
     if (phrase_take(phrase, "at-once")) {
         o->at_ms = o[-1].at_ms;
     }
@@ -60,6 +62,7 @@ stage_stay(const char *given)
     *visit++ = '\0';
     const bool is_outpatient = phrase_take(question, "outpatient");
     const bool states_kind = !phrase_take(question, "unstated");
+    const int admitted_days = phrase_take_number(question, "d-admitted", -1);
     struct lookup *l = stage(question, STAGE_ROWS);
     if (states_kind) {
         l->question.encounter = is_outpatient ? HR__DECISION__ENCOUNTER__OF__outpatient
@@ -76,6 +79,10 @@ stage_stay(const char *given)
     FOR_PARTS (outcome, visit, ";") {
         add_outcome(l, outcome);
     }
+
+    /* The first outcome of a day has the very time of that day's admission. */
+    const int64_t admitted_ms = (FIXTURE_NOW - admitted_days * INT64_C(86400)) * 1000;
+    stay_admit(&l->visit, admitted_days < 0 ? INT64_MAX : admitted_ms);
     return l;
 }
 
@@ -157,6 +164,36 @@ an_inpatients_measurement_of_an_earlier_day_is_monitoring(void **state)
 }
 
 static void
+a_stay_includes_the_emergency_of_the_three_days_before_it(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"the ward orders on the same day", "0d-admitted K | K=4 9d > K 0d emergency",
+         "accepted ends-wait"},
+        {"the visit kept its number", "0d-admitted K | K=4 9d > K 0d emergency same-number",
+         "accepted ends-wait"},
+        {"three days before", "2d-admitted K | K=4 9d > K 5d emergency",
+         "monitoring ends-wait"},
+        {"four days before", "2d-admitted K | K=4 9d > K 6d emergency", "open"},
+        {"a later emergency", "2d-admitted K | K=4 9d > K 1d emergency", "open"},
+        {"a later one of the same day", "1d-admitted K | K=4 9d > NA; K emergency", "open"},
+        {"nobody admitted her", "unstated K | K=4 9d > K emergency", "open"},
+        {"the order states no kind of visit", "1d-admitted unstated K | K=4 9d > K emergency",
+         "monitoring ends-wait"},
+        {"it is an outpatient's", "1d-admitted outpatient K | K=4 9d > K emergency",
+         "accepted"},
+        {"the emergency repeated the test", "0d-admitted K | K=4 9d > K emergency repeated",
+         "open"},
+        {"a second CT",
+         "0d-admitted CT.HEAD.PLAIN | CT.HEAD.PLAIN 2d > CT.HEAD.PLAIN emergency",
+         "accepted ends-wait"},
+        {"an outcome shows an earlier admission",
+         "0d-admitted K | K=4 9d > NA 5d; K 6d emergency", "monitoring ends-wait"},
+    };
+    assert_phrases(rows, marks);
+}
+
+static void
 named_acceptance(const char *given)
 {
     struct lookup *l = stage_stay(given);
@@ -203,6 +240,15 @@ only_her_own_repeat_of_the_same_day_takes_an_acceptance_back(void **state)
          "stands next:1 D1"},
         {"both have the same time", "K | K=4 > K; K repeated at-once", "void next:1 D1"},
         {"a colleague repeats it", "K | K=4 > K; K repeated D2", "stands next:1 D2"},
+        {"she repeats it on the ward", "1d-admitted K | K=4 > K emergency; K repeated",
+         "stands next:1 D1"},
+        {"she does so urgently",
+         "1d-admitted K | K=4 > K emergency; K repeated emergency same-number",
+         "stands next:1 D1"},
+        {"she takes it back after the admission",
+         "1d-admitted K | K=4 > K emergency; K repeated emergency", "void next:1 D1"},
+        {"another emergency repeats it",
+         "1d-admitted K | K=4 > K emergency; K 0d repeated emergency", "stands"},
         {"she repeats another test", "K | K=4 > K; NA repeated", "stands"},
         {"she had repeated it before", "K | K=4 > K; K 2d repeated", "stands"},
         {"she accepts it once more", "K | K=4 > K; K repeated; K", "void next:1"},
@@ -253,6 +299,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_inpatients_measurement_of_an_earlier_day_is_monitoring),
+        cmocka_unit_test(a_stay_includes_the_emergency_of_the_three_days_before_it),
         cmocka_unit_test(a_row_names_the_latest_acceptance_or_the_monitored_one),
         cmocka_unit_test(only_her_own_repeat_of_the_same_day_takes_an_acceptance_back),
         cmocka_unit_test(a_test_of_three_days_in_thirty_is_frequent),

@@ -57,7 +57,9 @@ take_caveat(char *phrase)
     c->severity = phrase_take(phrase, "grave-caveat") ? CAVEAT_CRITICAL : CAVEAT_INFO;
     c->acknowledge = phrase_take(phrase, "unread-correction") ? "a decision" : NULL;
     c->footnote = phrase_take(phrase, "footnote");
-    c->of_own_ward = phrase_take(phrase, "about-own-ward");
+    if (phrase_take(phrase, "about-first-inr")) {
+        c->quoted = (struct quoted_value){"", phrase_code("INR"), 0};
+    }
 
     struct caveat_list *list = zeroed(sizeof *list);
     list->first = c;
@@ -138,6 +140,7 @@ add_row(char *phrase)
     r->caveats = take_caveat(phrase);
     r->causes = take_causes(phrase);
     r->abnormal = (r->causes & CAUSE_ABNORMAL) != 0;
+    r->critical = (r->causes & CAUSE_CRITICAL) != 0;
     r->in_words = (r->causes & CAUSE_IN_WORDS) != 0;
     r->issuer = "h0";
     r->alarm = phrase_take(phrase, "alarm");
@@ -436,8 +439,8 @@ the_lookup_opens_the_window_if_it_may_have_missed_a_recent_result(void **state)
         {"another network has something to decide", "K other-network |", "window"},
         {"a result is beyond a limit", "K beyond-limit |", "window"},
         {"a grave caveat", "K grave-caveat |", "window"},
-        {"it is an inpatient's own critical value", "K grave-caveat about-own-ward |",
-         "nothing"},
+        {"it is an inpatient's own critical value",
+         "K grave-caveat about-first-inr | unresolved INR critical own-ward", "nothing"},
         {"an unread correction", "K unread-correction |", "window"},
         {"a silent hospital has a recent entry", "K silent |", "window"},
         {"it has none", "K silent footnote never-heard |", "news"},

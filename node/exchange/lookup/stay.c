@@ -3,10 +3,47 @@
 #include "node/results/clinical/culture.h"
 #include "node/results/publish/fingerprint.h"
 
+enum { BEFORE_ADMISSION_MS = 3 * 86400 * 1000 };
+
 static int64_t
 day_of(const struct visit_outcome *o)
 {
     return lookup_day(o->at_ms / 1000);
+}
+
+static bool
+leads_to_admission(const struct visit_outcome *outcome, int64_t admitted_ms)
+{
+    if (!outcome->is_emergency || outcome->at_ms < admitted_ms - BEFORE_ADMISSION_MS) {
+        return false;
+    }
+
+    /* The emergency physician may still take an acceptance back after the ward's first order.
+     */
+    const bool may_take_back = !outcome->is_accepted && outcome->is_of_other_visit &&
+                               day_of(outcome) == lookup_day(admitted_ms / 1000);
+    return outcome->at_ms <= admitted_ms || may_take_back;
+}
+
+void
+stay_admit(struct visit_outcomes *visit, int64_t admitted_ms)
+{
+    /* Releases up to 0.13.0 stored no admission, so an outcome may show an earlier one. */
+    OUTCOMES_EACH (outcome, visit) {
+        if (outcome->is_inpatient && outcome->at_ms < admitted_ms) {
+            admitted_ms = outcome->at_ms;
+        }
+    }
+
+    size_t count = 0;
+    for (size_t i = 0; i < visit->count; i++) {
+        struct visit_outcome outcome = visit->at[i];
+        outcome.precedes_admission = leads_to_admission(&outcome, admitted_ms);
+        if (outcome.precedes_admission || !outcome.is_of_other_visit) {
+            visit->at[count++] = outcome;
+        }
+    }
+    visit->count = count;
 }
 
 static bool
@@ -21,6 +58,7 @@ stay_stands(const struct visit_outcomes *v, const struct visit_outcome *o)
 {
     OUTCOMES_EACH (other, v) {
         if (is_later_repeat(other, o) && day_of(other) == day_of(o) &&
+            other->precedes_admission == o->precedes_admission &&
             strcmp(other->kept->person, o->kept->person) == 0) {
             return false;
         }
@@ -61,7 +99,7 @@ static bool
 is_inpatient(const struct lookup *l, const struct visit_outcome *o)
 {
     if (l->question.encounter == 0) {
-        return o->is_inpatient;
+        return o->is_inpatient || o->precedes_admission;
     }
     return l->question.encounter == HR__DECISION__ENCOUNTER__OF__inpatient;
 }
@@ -87,7 +125,8 @@ accepts_test_of(const struct visit_outcome *o, const struct lookup_result *r)
 bool
 stay_monitors(const struct lookup *l, const struct visit_outcome *o)
 {
-    if (o->is_on_page || !has_stood_in(l, o)) {
+    const bool is_taken_over = o->is_accepted && o->precedes_admission && is_inpatient(l, o);
+    if (o->is_on_page || (!is_taken_over && !has_stood_in(l, o))) {
         return false;
     }
     bool is_ordered = lookup_item_place(l, o->asked) != SIZE_MAX;

@@ -2,7 +2,8 @@
  *
  * A result stands in for a test once in a visit.  When an inpatient's laboratory measurement is
  * ordered again on a later day, the ward wants to see how the value moves.  That order is
- * monitoring: it is no repeat, and the acceptance stands.  Pure. */
+ * monitoring: it is no repeat, and the acceptance stands.  A stay includes what the member's
+ * emergency department decided in the three days before the admission.  Pure. */
 #ifndef NODE_LOOKUP_STAY_H
 #define NODE_LOOKUP_STAY_H
 
@@ -18,9 +19,11 @@ struct visit_outcome {
     const char *asked, *item; /* the codes of the ordered test and of the result */
     char examined_on[CHARTER_DATE_CHARS];
     const Hr__Kept *kept;
-    int64_t at_ms;     /* the time of the outcome */
-    bool is_accepted;  /* Otherwise the test was repeated. */
-    bool is_inpatient; /* as its look-up stated */
+    int64_t at_ms;                   /* the time of the outcome */
+    bool is_accepted;                /* Otherwise the test was repeated. */
+    bool is_inpatient, is_emergency; /* as its look-up stated */
+    bool is_of_other_visit;
+    bool precedes_admission; /* It is of the emergency visit that led to this stay. */
     /* An open page has the acceptance, and may carry it into this order (order/carry.h). */
     bool is_on_page;
 };
@@ -28,8 +31,13 @@ struct visit_outcome {
 #define OUTCOMES_EACH(o, v)                                                                    \
     for (const struct visit_outcome *o = (v)->at; o != NULL && o < (v)->at + (v)->count; o++)
 
+/* Set `precedes_admission`, and remove the remaining outcomes of other visits.  `admitted_ms`
+ * is the time of the visit's first inpatient look-up, or INT64_MAX if none is known. */
+void stay_admit(struct visit_outcomes *visit, int64_t admitted_ms);
+
 /* Return whether `o` is an acceptance that was not taken back.  A physician takes it back by
- * repeating its test on the same day.  Any other repeat is a further order. */
+ * repeating its test on the same day, unless the patient was admitted in between.  Any other
+ * repeat is a further order. */
 bool stay_stands(const struct visit_outcomes *v, const struct visit_outcome *o);
 
 /* Return the first repeat of the test of `o` that was recorded after it, or NULL. */
@@ -40,7 +48,8 @@ const struct visit_outcome *stay_next_repeat(const struct visit_outcomes *v,
 bool stay_is_repeated(const struct visit_outcomes *v, const char *person, const char *asked);
 
 /* Return whether the look-up orders the test that `o` accepted, as monitoring.  That holds even
- * if the accepted report can no longer be opened. */
+ * if the accepted report can no longer be opened.  It also holds for the ward's order of any
+ * test that was accepted before the admission, even on the same day. */
 bool stay_monitors(const struct lookup *l, const struct visit_outcome *o);
 
 /* Set `accepted`, `stood_in` and `monitoring` of the decided results.  A value that is newer

@@ -110,22 +110,81 @@ put_marks(struct page *p, const Hr__Answer__Acceptance *one)
     }
 }
 
+static bool
+is_accepted_row(const struct order_row *row, const Hr__Answer__Acceptance *accepted)
+{
+    /* The accepted value ends in its unit, and is empty if it was long. */
+    const bool has_value =
+        accepted->value[0] == '\0' || text_begins(text_view(accepted->value), row->value);
+    return has_value && accepted->fate == HR__ANSWER__ACCEPTANCE__FATE__stands &&
+           accepted->item[0] != '\0' && strcmp(row->item, accepted->item) == 0 &&
+           strcmp(row->report_id, accepted->report_id) == 0 &&
+           strcmp(row->issuer_name, accepted->issuer_name) == 0;
+}
+
+/* Flag a value as the order's page does.  If its report is gone or changed, only the side of
+ * the reference interval that was kept with the decision is known. */
+static void
+put_flag(const struct desk *desk, const Hr__Answer__Acceptance *accepted)
+{
+    const enum value_side side = (enum value_side)accepted->side;
+    const struct order_row kept = {.side = side,
+                                   .abnormal = side != SIDE_UNKNOWN && side != SIDE_INSIDE};
+    const struct order_row *rated = &kept;
+    ROWS_EACH (row, desk->a->results) {
+        if (row->abnormal && is_accepted_row(row, accepted)) {
+            rated = row;
+        }
+    }
+
+    if (rated->abnormal) {
+        page_html(desk->p, "<b class=bad>%s %s</b>", phrase_arrow(rated),
+                  rated->critical ? row_alarm_label(rated) : _("abnormal"));
+    }
+}
+
 static void
 put_acceptance(const struct desk *d, const Hr__Answer__Acceptance *one)
 {
     char when[ALERT_TIME_CHARS];
     const bool is_on_paper = one->lack == HR__ANSWER__ACCEPTANCE__LACK__paper;
-    page_html(d->p, "<tr><th scope=row>%s<td>%s<td>%s %s%s%s<td>%s %s<td>",
+    page_html(d->p, "<tr><th scope=row>%s<td>%s",
               one->item[0] == '\0' ? _("A sensitive test") : phrase_item(d, one->item).text,
-              quantity_text(one->value).text, one->issuer_name,
+              quantity_text(one->value).text);
+    put_flag(d, one);
+
+    page_html(d->p, "<td>%s %s%s%s<td>%s %s<td>", one->issuer_name,
               is_on_paper ? "" : one->examined_at,
               one->report_id[0] == '\0' ? "" : _(", report no. "), one->report_id,
               alerts_moment(one->accepted_at, when), one->person);
     put_marks(d->p, one);
 }
 
+static void
+put_acceptances(const struct desk *desk, const Hr__Answer__CaseFile *file)
+{
+    for (size_t i = 0; i < file->n_accepted; i++) {
+        if (!file->accepted[i]->precedes_admission) {
+            put_acceptance(desk, file->accepted[i]);
+        }
+    }
+
+    size_t earlier_count = 0;
+    for (size_t i = 0; i < file->n_accepted; i++) {
+        if (!file->accepted[i]->precedes_admission) {
+            continue;
+        }
+        if (earlier_count++ == 0) {
+            page_html(desk->p, "<tbody><tr><th colspan=5 scope=rowgroup><h2>%s</h2>",
+                      _("Accepted in the emergency department before the admission"));
+        }
+        put_acceptance(desk, file->accepted[i]);
+    }
+}
+
 void
-acceptance_list_put(const struct desk *d, const json_t *asked, const json_t *unsaved)
+acceptance_list_put(const struct desk *d, const char *hospital, const json_t *asked,
+                    const json_t *unsaved)
 {
     const Hr__Answer__CaseFile *file = d->a->lookup->case_file;
     page_html(d->p, "<div class=sum><h1>%s</h1></div>",
@@ -133,18 +192,17 @@ acceptance_list_put(const struct desk *d, const json_t *asked, const json_t *uns
     put_gaps(d, unsaved);
 
     /* The head of the table is printed on each page, so each page names its patient. */
-    page_html(d->p, "<table class=\"card sheet\"><thead><tr><th colspan=5>");
+    page_html(d->p, "<table class=\"card sheet\"><thead><tr><th colspan=5>%s　", hospital);
     desk_sheet_patient(d, asked);
     page_html(d->p, "<tr><th>%s<th>%s<th>%s<th>%s<th>%s</thead>", _("Accepted test"),
               _("Accepted value"), _("Report"), _("Accepted on, and by"), _("Remarks"));
-    for (size_t i = 0; i < file->n_accepted; i++) {
-        put_acceptance(d, file->accepted[i]);
-    }
+    put_acceptances(d, file);
     if (file->n_accepted == 0) {
         page_html(d->p, "<tr><td colspan=5>%s", _("No acceptance of this visit was found."));
     }
 
     page_html(d->p, "</table><p class=s>%s %s", desk_scope(d).text, _("Looked up "));
     html_time(d->p, d->a->at);
-    page_html(d->p, "</p>");
+    page_html(d->p, "</p><p><br>%s</p>",
+              _("Physician's signature: ________________  Date: ____________"));
 }

@@ -10,7 +10,9 @@
 /* Return whether every acceptance is known, and has its report or was made on paper. */
 bool acceptance_list_is_whole(const struct order_values *a);
 
-/* `asked` describes the patient, and `unsaved` has a sentence for each file that is missing. */
-void acceptance_list_put(const struct desk *d, const json_t *asked, const json_t *unsaved);
+/* `hospital` is our name, `asked` describes the patient, and `unsaved` has a sentence for each
+ * file that is missing. */
+void acceptance_list_put(const struct desk *d, const char *hospital, const json_t *asked,
+                         const json_t *unsaved);
 
 #endif

@@ -77,7 +77,7 @@ add_list(struct copy *c)
     begin_sheet(&p, _("Accepted results of other hospitals"));
     acceptance_list_put(
         &(struct desk){.p = &p, .a = &c->found, .policy = o->policy(o->ctx), .printed = true},
-        c->asked, c->unsaved);
+        turn_institution(c->t), c->asked, c->unsaved);
     page_html(&p, "</main>");
     TRY(add_text(c, "accepted.html", page_take(&p)));
     return folder_add(&c->folder, "sheet.css", embedded_find("web/app.css")->data);
@@ -99,7 +99,9 @@ add_form(struct copy *c, const struct order_row *r, Hr__Report report)
     charter_time_text(c->t->q->now_s, now);
     report_page_begin(&p, r->report_id);
     watermark_put_styled(&p, json_text(c->asked, "person"), c->t->q->now_s);
-    page_html(&p, "<p>%s %s</p>",
+    page_html(&p, _("<p>Case file of %s: "), turn_institution(c->t));
+    desk_sheet_patient(&(struct desk){.p = &p, .a = &c->found}, c->asked);
+    page_html(&p, "</p><p>%s %s</p>",
               _("This copy was made from the issuer's data. Results of sensitive tests are "
                 "left out."),
               c->found.lookup->older_left_out > 0

@@ -123,8 +123,6 @@ struct caveat {
     bool footnote;
     /* The caveat concerns a whole report, so a page shows it once, at the top. */
     bool once;
-    bool
-        of_own_ward; /* It tells of an inpatient's critical value that her hospital measured. */
     bool since_lookup; /* The caveat was added while a page was showing the answer. */
     /* Programs get a caveat for each corrected value, but people read one notice for its
      * report. */
@@ -134,8 +132,8 @@ struct caveat {
     /* The ID of a decision, or NULL.  To acknowledge this caveat, record the outcome `read`
      * for that decision. */
     const char *acknowledge;
-    /* A caveat of the kind `related_critical` quotes this value.  The item is empty if its
-     * report could not be read. */
+    /* A caveat of the kind `related_critical` quotes this value, and one of the kind
+     * `unordered_critical` may.  The item is empty if its report could not be read. */
     struct quoted_value {
         const char *origin, *item;
         uint64_t leaf;

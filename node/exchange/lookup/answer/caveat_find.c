@@ -114,7 +114,7 @@ add_critical(struct caveat_list *list, const Hr__Answer__Lookup *a,
         found->retry = true;
     }
     found->see_all = true;
-    found->of_own_ward = a->inpatient && c->own;
+    found->quoted = (struct quoted_value){c->origin, c->item, c->leaf};
 }
 
 static void

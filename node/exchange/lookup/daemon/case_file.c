@@ -5,6 +5,7 @@
 #include "node/exchange/lookup/entries.h"
 #include "node/exchange/lookup/stay.h"
 #include "node/exchange/recall/recovery.h"
+#include "node/results/publish/side.h"
 #include "store/archive.h"
 
 /* Return whether `c` is the report that `o` accepted, or a later version of it. */
@@ -116,6 +117,7 @@ hide_if_sensitive(const struct lookup *l, Hr__Answer__Acceptance *to)
     if (l->place.is_sensitive(l->place.ctx, &report, &item) ||
         l->place.is_sensitive(l->place.ctx, &report, NULL)) {
         to->item = to->value = to->new_value = none;
+        to->side = SIDE_UNKNOWN;
     }
 }
 
@@ -129,6 +131,8 @@ describe(const struct lookup_run *run, struct store_txn *txn, const struct visit
     to->value = o->kept->decided_value;
     to->examined_at = (char *)(uintptr_t)o->examined_on;
     to->accepted_at = o->at_ms / 1000;
+    to->side = o->kept->side;
+    to->precedes_admission = o->precedes_admission;
     to->person = o->kept->person;
     to->repeated_at = repeat == NULL ? 0 : repeat->at_ms / 1000;
 

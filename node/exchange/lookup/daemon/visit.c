@@ -4,6 +4,7 @@
 #include "node/core/logs/kept_batch.h"
 #include "node/core/logs/outcome_kinds.h"
 #include "node/core/upgrade/entry.h"
+#include "node/exchange/lookup/daemon/admission.h"
 #include "node/exchange/lookup/daemon/repeated.h"
 #include "node/exchange/lookup/stay.h"
 #include "node/exchange/recall/daemon/decision.h"
@@ -34,6 +35,13 @@ copy_text(struct lookup *l, const char *text)
     return copy == NULL ? "" : memcpy(copy, text, strlen(text) + 1);
 }
 
+static bool
+is_emergency(const Hr__Decided *decided)
+{
+    return decided->input != NULL &&
+           decided->input->encounter == HR__DECISION__ENCOUNTER__OF__emergency;
+}
+
 /* Add an outcome of the visit, unless its decision was about another patient or was erased. */
 static enum status
 add_outcome(const struct lookup_run *run, struct store_txn *txn, const Hr__Decided *d,
@@ -44,7 +52,7 @@ add_outcome(const struct lookup_run *run, struct store_txn *txn, const Hr__Decid
     const enum status st =
         kept_get(txn, run->network->ledger_key, o.log, o.entry, &l->memory, NULL, &kept);
     if (st == STATUS_NOT_FOUND || (st == STATUS_OK && kept->erased != 0)) {
-        l->visit.has_erased |= o.is_accepted;
+        l->visit.has_erased |= o.is_accepted && !o.is_of_other_visit;
         return STATUS_OK;
     }
     TRY(st);
@@ -56,6 +64,7 @@ add_outcome(const struct lookup_run *run, struct store_txn *txn, const Hr__Decid
     const Hr__Decision__Order *order = d->input->order;
     o.kept = kept;
     o.is_inpatient = d->input->encounter == HR__DECISION__ENCOUNTER__OF__inpatient;
+    o.is_emergency = is_emergency(d);
     o.item = copy_text(l, d->item);
     o.asked = order != NULL && order->item != NULL ? copy_text(l, order->item) : o.item;
     o.origin = d->leaf == NULL ? "" : copy_text(l, d->leaf->origin);
@@ -71,7 +80,8 @@ add_outcome(const struct lookup_run *run, struct store_txn *txn, const Hr__Decid
     return l->memory.trouble;
 }
 
-/* `row` is of the kind RECALL_OUTCOME.  Set *is_foreign if its decision is of another visit. */
+/* `row` is of the kind RECALL_OUTCOME.  Set *is_foreign if its decision is of another visit
+ * that is no emergency.  stay_admit later chooses among the emergencies. */
 static enum status
 read_outcome(const struct lookup_run *run, struct store_txn *txn, const struct recall_row *row,
              bool is_on_page, bool *is_foreign)
@@ -91,14 +101,17 @@ read_outcome(const struct lookup_run *run, struct store_txn *txn, const struct r
     enum status st = exch_open(&box, bytes);
     const Hr__ExchEntry *e = st == STATUS_OK ? box.message : NULL;
     const bool is_decision = e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED;
-    *is_foreign = is_decision && !is_on_page &&
-                  !view_equal(pb_view(e->decided->encounter), run->question.encounter_hash);
+    const bool is_of_other_visit =
+        is_decision && !is_on_page &&
+        !view_equal(pb_view(e->decided->encounter), run->question.encounter_hash);
+    *is_foreign = is_of_other_visit && !is_emergency(e->decided);
     if (is_decision && !*is_foreign && e->decided->input != NULL) {
         st = add_outcome(run, txn, e->decided,
                          (struct visit_outcome){.log = row->exch_log,
                                                 .entry = row->exch,
                                                 .at_ms = (int64_t)row->at_ms,
                                                 .is_accepted = row->what == OUTCOME_RECOGNIZED,
+                                                .is_of_other_visit = is_of_other_visit,
                                                 .is_on_page = is_on_page});
     }
     pb_close(&box);
@@ -209,9 +222,13 @@ read_page_decision(const struct lookup_run *run, struct store_txn *txn, const ch
 static enum status
 read_encounter(const struct lookup_run *run, struct store_txn *txn)
 {
-    const struct lookup *l = run->lookup;
+    struct lookup *l = run->lookup;
+    int64_t admitted_ms;
+    TRY(admission_read(run, txn, &admitted_ms));
+
     struct use_spans spans = {0};
     enum status st = list_brought(run, txn, &spans);
+    THEN(st, admission_list_brought(run, txn, &spans));
     for (size_t i = 0; i < l->candidates.count; i++) {
         if (!lookup_is_local(l, &l->candidates.at[i])) {
             THEN(st, list_uses(run, txn, &l->candidates.at[i], &spans));
@@ -219,6 +236,7 @@ read_encounter(const struct lookup_run *run, struct store_txn *txn)
     }
 
     THEN(st, read_spans(run, txn, &spans));
+    stay_admit(&l->visit, admitted_ms);
     free(spans.at);
     return st;
 }
@@ -253,6 +271,11 @@ note_brought(const struct lookup_run *run, struct store_txn *txn, const struct l
         return STATUS_OK;
     }
 
+    TRY(admission_note_brought(run, txn, r));
+    if (run->stated.encounter[0] == '\0') {
+        return STATUS_OK;
+    }
+
     uint8_t name[NAME_BYTES];
     const uint8_t count = (uint8_t)r->decision_count;
     put_prefix(run, name);
@@ -276,13 +299,14 @@ enum status
 visit_write(const struct lookup_run *run, struct store_txn *txn)
 {
     const struct lookup *l = run->lookup;
+    for (size_t i = 0; i < l->result_count; i++) {
+        TRY(note_brought(run, txn, &l->results[i]));
+    }
     if (run->stated.encounter[0] == '\0') {
         return STATUS_OK;
     }
 
-    for (size_t i = 0; i < l->result_count; i++) {
-        TRY(note_brought(run, txn, &l->results[i]));
-    }
+    TRY(admission_write(run, txn));
     for (size_t i = 0; i < l->visit.count; i++) {
         if (stay_monitors(l, &l->visit.at[i])) {
             TRY(end_wait(run, txn, &l->visit.at[i]));

@@ -14,8 +14,8 @@
  * even if the question names none. */
 MUST_USE enum status visit_read(struct lookup_run *run, struct store_txn *txn);
 
-/* After the decisions are written, note those on reports that the patient brought.  Also stop
- * waiting for a repeat (repeated.h) of each test that the look-up orders as monitoring. */
+/* After the decisions are written, note an admission, and the decisions on reports that the
+ * patient brought.  Also stop waiting for a repeat (repeated.h) where stay_monitors holds. */
 MUST_USE enum status visit_write(const struct lookup_run *run, struct store_txn *txn);
 
 #endif
