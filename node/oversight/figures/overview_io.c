@@ -81,6 +81,7 @@ overview_read(const char *home, const char *network, struct overview *out,
     }
     if (st == STATUS_OK) {
         out->memory = all = json_loadb(f.rest, f.rest_bytes, 0, NULL);
+        out->counted_from = (int32_t)f.stamp;
         free(f.memory);
     }
     for (size_t i = 0; one == NULL && i < json_array_size(all); i++) {

@@ -72,6 +72,8 @@ struct overview {
     const json_t *auditors;
     int64_t updated_s;   /* the logs were read up to this time */
     int32_t first_month; /* the earliest `first_month` of any member */
+    /* The months before this one are still being counted (recent_io.h); 0 if none are. */
+    int32_t counted_from;
     size_t count;
     struct overview_hospital *hospitals; /* sorted by institution code */
     /* Maps the codes of members outside this auditor's territory to their names, unless entries

@@ -38,7 +38,8 @@ static struct markup
 change(struct office *o)
 {
     const int now = office_rate(&o->v.total);
-    const int before = office_rate(&o->v.tables[OFFICE_MONTH].rows[OFFICE_MONTHS - 2]);
+    const struct office_table *months = &o->v.tables[OFFICE_MONTH];
+    const int before = months->count < 2 ? -1 : office_rate(&months->rows[months->count - 2]);
     if (now < 0 || before < 0) {
         return NOTHING;
     }
@@ -47,6 +48,12 @@ change(struct office *o)
     }
     return office_html(o, now > before ? _("up %s points") : _("down %s points"),
                        office_tenths(abs(now - before)).text);
+}
+
+static bool
+is_year_counted(const struct office_view *view)
+{
+    return view->tables[OFFICE_MONTH].count == OFFICE_MONTHS;
 }
 
 /* ---- the five figures ---- */
@@ -110,12 +117,15 @@ put_savings(struct office *o, const struct office_row *r)
     }
 
     const uint64_t year_fen = o->v.tables[OFFICE_MONTH].total.fen;
-    const struct markup note = r->unpriced > 0
-                                   ? office_html(o, _("Not included: %s items without a price"),
-                                                 office_number(r->unpriced).text)
-                                   : office_html(o, _("%p %p in 12 months"),
-                                                 amount(o, year_fen, unit_for(year_fen)).html,
-                                                 unit_name(o, unit_for(year_fen)).html);
+    struct markup note = NOTHING;
+    if (r->unpriced > 0) {
+        note = office_html(o, _("Not included: %s items without a price"),
+                           office_number(r->unpriced).text);
+    } else if (is_year_counted(&o->v)) {
+        note = office_html(o, _("%p %p in 12 months"),
+                           amount(o, year_fen, unit_for(year_fen)).html,
+                           unit_name(o, unit_for(year_fen)).html);
+    }
     put_figure(
         o, _("Money saved"),
         office_cases(o, office_all(o), OFFICE_SAVINGS, amount(o, r->fen, unit_for(r->fen))),
@@ -277,6 +287,10 @@ put_month(struct office *o, const struct scale *s, int i)
 void
 chart_card(struct office *o)
 {
+    if (!is_year_counted(&o->v)) {
+        return; /* The warning at the top of the page says why. */
+    }
+
     const struct office_table *t = &o->v.tables[OFFICE_MONTH];
     const struct scale s = scale_of(&o->v);
     office_card(o, "trend", _("Last 12 months"), TEXT(_("recognition rate, %")),
