@@ -3,6 +3,7 @@
  *   logs/HASH/state                   how far a log was read (facts_io.h)
  *   logs/HASH/2026-11                 the facts of its entries that count in this month
  *   logs/HASH/2026-11.links           their index, until the month is final (link_index_io.h)
+ *   logs/recent/HASH/                 the same for two months, during a recount (recent_io.h)
  *   months/NETWORK/index              the months in which each hospital has cases
  *   months/NETWORK/2026-11/h3.cases   its cases, with h3.cases.older (cases_io.h)
  *   months/NETWORK/2026-11/h3.sums    the same, summed over departments and persons
@@ -19,7 +20,7 @@
 
 /* Raise the version with any change to a stored struct, or to what is counted. */
 enum {
-    CACHE_VERSION = 13,
+    CACHE_VERSION = 14,
     CACHE_FIRST_MONTH = 30 * 12, /* January 2000, in months since 1970 */
     CACHE_MONTHS = 1200
 };

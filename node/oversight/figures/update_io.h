@@ -33,5 +33,8 @@ MUST_USE enum status update_drop(const char *home, char error[FILE_ERROR_CHARS])
  * If the cache cannot be written or a log fails, read all logs directly instead, which also
  * reports the fault. */
 MUST_USE enum status update_read(struct read_plan *plan);
+/* The same for a page, which must not wait for the end of a recount: use the facts of the early
+ * pass if they cover the month. */
+MUST_USE enum status update_read_early(struct read_plan *plan);
 
 #endif

@@ -180,9 +180,13 @@ add_facts(struct maker *m, const struct origin *o, const json_t *place, const Hr
     const struct replay r = {version_release, m->policy, lend_charter, m};
     const struct replay_state adopted =
         adopted_before(m, json_text(place, "log"), (uint64_t)json_number(place, "entry"));
-    const struct replay_case c = {
-        o->network, party_code(o->institution, e->member), &adopted, d, offer_issuer(d, ""),
-        NULL};
+    const struct replay_case c = {o->network,
+                                  party_code(o->institution, e->member),
+                                  &adopted,
+                                  d,
+                                  offer_issuer(d, ""),
+                                  NULL,
+                                  NULL};
     struct replay_found found;
 
     for (enum charter_kind kind = CHARTER_MEMBERS; kind < CHARTER_KIND_COUNT; kind++) {

@@ -55,6 +55,7 @@ audit_month(const char *text, int32_t *month)
 /* ---- counting ---- */
 
 struct counting {
+    bool is_for_page;
     struct cli *cli;
     bool sound;
 };
@@ -108,6 +109,9 @@ count_rows(struct counting *c, const struct report_arguments *a, int argc, char 
                               .prices = a->prices,
                               .apart = a->notice ? TRAIL_DEPARTMENTS : a->apart,
                               .read = held && a->vkey == NULL ? update_read : NULL};
+    if (c->is_for_page) {
+        logs.read = update_read_early;
+    }
     struct audit_work work = {
         .home = c->cli->home, .vkey = a->vkey, .threads = a->threads, .logs = &logs};
     struct audit_result result = {.found = take_finding, .context = c};
@@ -136,7 +140,8 @@ figures_form(struct cli *cli, const char *network, int32_t month)
     const struct report_arguments a = {
         .network = network, .threads = 1, .month = month, .now_ms = (int64_t)time(NULL) * 1000};
     char *no_logs[] = {NULL};
-    json_t *rows = count_rows(&(struct counting){.cli = cli}, &a, 1, no_logs);
+    json_t *rows =
+        count_rows(&(struct counting){.cli = cli, .is_for_page = true}, &a, 1, no_logs);
     if (rows != NULL) {
         form_finish(rows);
     }

@@ -44,6 +44,9 @@ struct replay_case {
     const char
         *issuer; /* the hosted member that issued the result; NULL: the owner of its log */
     const char *issuer_name; /* what a fault calls the issuer; NULL: its code */
+    /* What the decision's rules give for its input, or NULL if the caller has not asked them.
+     */
+    const struct hr_decision *again;
 };
 
 enum { REPLAY_FAULTS_MAX = 6 };

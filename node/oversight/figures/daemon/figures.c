@@ -64,9 +64,11 @@ on_tick(struct engine *e, int64_t now_ms)
     }
     cache_path(path, e->path, "overview");
     if (file_changed(path, &f->overview)) {
-        f->updated = f->overview.bytes == 0 ? 0 : f->wanted;
+        /* The overview of an early pass has another stamp, and does not end the update. */
+        const bool is_whole = cache_is_current(path, 0);
+        f->updated = is_whole ? f->wanted : 0;
         f->updated_ms = now_ms;
-        f->due = false;
+        f->due = f->due && !is_whole;
     }
     if (!f->due) {
         f->wanted = logs_state(e);
