@@ -10,6 +10,7 @@
 
 #include "proto/memory.h"
 #include "store/block.h"
+#include "store/raw.h"
 
 enum {
     CHAINS = 1024,
@@ -46,6 +47,26 @@ block_cache_find(const struct store_txn *t, uint32_t id, uint64_t index)
         tile = tile->next;
     }
     return tile;
+}
+
+const struct hash *
+store_raw_hashes(const struct store_txn *txn, uint32_t id, uint64_t index, struct view first,
+                 struct hash *root)
+{
+    const struct block_tile *tile = block_cache_find(txn, id, index);
+    if (tile == NULL || tile->grid.width != TILE_HASHES ||
+        block_tile_entry(tile, 0).bytes != first.bytes) {
+        return NULL;
+    }
+
+    *root = tile->grid.nodes[TILE_NODES - 1];
+    return tile->grid.nodes;
+}
+
+size_t
+store_raw_cached_bytes(const struct store_txn *txn)
+{
+    return txn->blocks == NULL ? 0 : txn->blocks->bytes;
 }
 
 static struct chunk *

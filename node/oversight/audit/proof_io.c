@@ -266,17 +266,12 @@ read_handed(const char *folder, uint64_t index, uint8_t **bytes, size_t *count)
 }
 
 static enum status
-read_held(struct store *store, const char *origin, uint64_t index, uint8_t **bytes,
+read_held(struct store_txn *txn, const char *origin, uint64_t index, uint8_t **bytes,
           size_t *count)
 {
-    struct store_txn *txn;
     struct store_log log;
     struct view entry, note;
-    enum status st = store_begin_read(store, &txn);
-    if (st != STATUS_OK) {
-        return st;
-    }
-    st = store_log_find(txn, text_view(origin), &log);
+    enum status st = store_log_find(txn, text_view(origin), &log);
     bool here = st == STATUS_OK && index < log.size;
     /* The rest of a log may still be on its way. */
     bool ends = st == STATUS_OK && log.size > 0 && !here &&
@@ -288,19 +283,18 @@ read_held(struct store *store, const char *origin, uint64_t index, uint8_t **byt
     if (st == STATUS_OK) {
         held_copy(entry, bytes, count);
     }
-    store_abort(txn);
     return st;
 }
 
 enum status
-proof_entry(const struct sources *s, struct store *store, const char *origin, uint64_t index,
+proof_entry(const struct sources *s, struct store_txn *txn, const char *origin, uint64_t index,
             uint8_t **bytes, size_t *count)
 {
     const char *folder = folder_of(s, origin);
     *bytes = NULL;
-    return folder != NULL  ? read_handed(folder, index, bytes, count)
-           : store != NULL ? read_held(store, origin, index, bytes, count)
-                           : STATUS_UNAVAILABLE;
+    return folder != NULL ? read_handed(folder, index, bytes, count)
+           : txn != NULL  ? read_held(txn, origin, index, bytes, count)
+                          : STATUS_UNAVAILABLE;
 }
 
 /* ---- a sample ---- */

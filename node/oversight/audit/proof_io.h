@@ -18,11 +18,11 @@ MUST_USE enum status proof_write(const struct sources *s, struct store *store,
 MUST_USE enum status proof_write_head(struct view head, const char *folder, const char *id,
                                       unsigned number);
 
-/* Read an entry from the files that were handed over, else from the home.  *bytes is malloced.
- * STATUS_NOT_FOUND: the log does not go so far; STATUS_UNAVAILABLE: this part of it is not
- * here.
+/* Read an entry from the files that were handed over, else from the home's snapshot `txn`,
+ * which may be NULL.  *bytes is malloced. STATUS_NOT_FOUND: the log does not go so far;
+ * STATUS_UNAVAILABLE: this part of it is not here.
  */
-MUST_USE enum status proof_entry(const struct sources *s, struct store *store,
+MUST_USE enum status proof_entry(const struct sources *s, struct store_txn *txn,
                                  const char *origin, uint64_t index, uint8_t **bytes,
                                  size_t *count);
 

@@ -75,16 +75,24 @@ duties_of(const struct hr_decision *decision, const Hr__Decision__Input *input)
 enum status
 reasons_judge(const struct reasons *r, const Hr__Decided *d, struct reasons_accepted *out)
 {
-    const struct hr_pack *pack = again_rules(r->policy, d->pack_hash);
     struct hr_decision decision;
-    const enum status st = again_decide(r->policy, d->pack_hash, d->input, &decision);
-    *out = (struct reasons_accepted){.free = st != STATUS_OK || decision.repeat == HR_FREE,
-                                     .unjudged = st == STATUS_NOT_FOUND,
-                                     .duties =
-                                         st == STATUS_OK ? duties_of(&decision, d->input) : 0};
-    for (size_t i = 0; !out->free && i < r->count; i++) {
-        const struct hr_circumstance c = {.code = r->codes[i]};
-        const enum hr_value counts = hr_circumstance_counts(pack, &decision, &c);
+    return reasons_decide(r, d, out, &decision);
+}
+
+enum status
+reasons_decide(const struct reasons *known, const Hr__Decided *decided,
+               struct reasons_accepted *out, struct hr_decision *decision)
+{
+    const struct hr_pack *pack = again_rules(known->policy, decided->pack_hash);
+    const enum status st =
+        again_decide(known->policy, decided->pack_hash, decided->input, decision);
+    *out = (struct reasons_accepted){
+        .free = st != STATUS_OK || decision->repeat == HR_FREE,
+        .unjudged = st == STATUS_NOT_FOUND,
+        .duties = st == STATUS_OK ? duties_of(decision, decided->input) : 0};
+    for (size_t i = 0; !out->free && i < known->count; i++) {
+        const struct hr_circumstance reason = {.code = known->codes[i]};
+        const enum hr_value counts = hr_circumstance_counts(pack, decision, &reason);
         out->plain |= counts == HR_TRUE ? UINT32_C(1) << i : 0;
         out->noted |= counts != HR_FALSE ? UINT32_C(1) << i : 0;
     }

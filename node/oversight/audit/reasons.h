@@ -43,6 +43,11 @@ struct reasons_accepted {
 MUST_USE enum status reasons_judge(const struct reasons *r, const Hr__Decided *d,
                                    struct reasons_accepted *out);
 
+/* Like reasons_judge, but also write what the rules decide to *decision, unless out->unjudged.
+ */
+MUST_USE enum status reasons_decide(const struct reasons *known, const Hr__Decided *decided,
+                                    struct reasons_accepted *out, struct hr_decision *decision);
+
 /* Whether a repeat is excused, needs no reason, or gives one that the rules accept. */
 bool reasons_suffice(const struct reasons_accepted *a, uint32_t given, bool has_note,
                      bool is_excused);

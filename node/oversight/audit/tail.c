@@ -147,6 +147,17 @@ tail_cut(const struct held *held, uint64_t from, int64_t until_ms, struct hash *
     return end;
 }
 
+/* Append a full tile by its root.  The roots of the tiles form a tree with the same edge. */
+static enum status
+append_tile_root(struct tree_edge *edge, const struct hash *root)
+{
+    assert(edge->size % TILE_HASHES == 0);
+    edge->size /= TILE_HASHES;
+    const enum status st = tree_edge_append(edge, root, NULL, NULL);
+    edge->size *= TILE_HASHES;
+    return st;
+}
+
 /* Read the entries from edge->size to the end of their tile, pass them to `take`, and append
  * their hashes to `edge`. */
 static enum status
@@ -161,12 +172,28 @@ read_tile(const struct held *held, struct tree_edge *edge, tail_entry_fn take, v
     TRY(store_begin_read(held->store, &txn));
     enum status st = store_raw_entries(txn, held->log, edge->size, wanted, entries, &got);
     THEN(st, got == wanted ? STATUS_OK : STATUS_CORRUPT);
-    for (size_t i = 0; st == STATUS_OK && i < got; i++) {
-        struct hash leaf;
-        tree_leaf_hash(entries[i].bytes, entries[i].count, &leaf);
-        st = take == NULL ? STATUS_OK : take(ctx, edge->size, entries[i], &leaf);
-        THEN(st, tree_edge_append(edge, &leaf, NULL, NULL));
+
+    /* The store has just hashed an archived tile in order to verify it. */
+    struct hash root;
+    const struct hash *leaves = NULL;
+    if (st == STATUS_OK && got == TILE_HASHES) {
+        leaves = store_raw_hashes(txn, held->log, edge->size / TILE_HASHES, entries[0], &root);
     }
+
+    if (leaves != NULL) {
+        for (size_t i = 0; take != NULL && i < got; i++) {
+            THEN(st, take(ctx, edge->size + i, entries[i], &leaves[i]));
+        }
+        THEN(st, append_tile_root(edge, &root));
+    } else {
+        for (size_t i = 0; st == STATUS_OK && i < got; i++) {
+            struct hash leaf;
+            tree_leaf_hash(entries[i].bytes, entries[i].count, &leaf);
+            st = take == NULL ? STATUS_OK : take(ctx, edge->size, entries[i], &leaf);
+            THEN(st, tree_edge_append(edge, &leaf, NULL, NULL));
+        }
+    }
+
     store_abort(txn);
     if (edge->size % FORGET_ENTRIES == 0 || edge->size == held->size) {
         store_raw_forget(held->store);

@@ -18,6 +18,8 @@
 #include "node/oversight/audit/form.h"
 #include "node/oversight/audit/proof_io.h"
 #include "node/oversight/audit/read_io.h"
+#include "node/oversight/audit/skipped.h"
+#include "node/oversight/audit/snapshot.h"
 #include "node/oversight/audit/sorter_io.h"
 #include "node/oversight/audit/sources_io.h"
 #include "proto/json/json_set.h"
@@ -25,9 +27,8 @@
 #include "proto/text.h"
 #include "proto/words.h"
 #include "store/index.h"
-#include "store/raw.h"
 
-enum { FORM_IN_MEMORY = 256 * 1024, STEP_JOIN = 2, LOOKS_MAX = 512 };
+enum { FORM_IN_MEMORY = 256 * 1024, STEP_JOIN = 2 };
 
 struct trail_run {
     const struct audit_work *work;
@@ -42,8 +43,9 @@ struct trail_run {
     struct sources sources; /* all logs that were read */
     json_t *each;           /* [counts of audit_one_log] */
     struct charters charters;
-    uint8_t *again;     /* the entry that was read again last; malloced */
-    uint64_t looks;     /* into the store, for single entries */
+    uint8_t *again;           /* the entry that was read again last; malloced */
+    struct snapshot snapshot; /* for single entries */
+    struct skipped skipped;
     uint64_t faults[3]; /* findings of all logs, by grade */
     bool unproved;      /* a proof could not be written */
     enum status trouble;
@@ -56,6 +58,9 @@ static void
 tell_finding(void *ctx, const struct trail_finding *f)
 {
     struct trail_run *r = ctx;
+    if (r->snapshot.txn != NULL) {
+        snapshot_release(&r->snapshot); /* Whoever reads the findings may pause for hours. */
+    }
     if (f->grade == TRAIL_PROOF && r->logs->evidence != NULL) {
         char id[TRAIL_ID_CHARS];
         trail_finding_id(f, id);
@@ -94,23 +99,15 @@ is_linked(void *ctx, const char *origin)
 
 /* ---- reading again ---- */
 
-/* Count a look into the store, each of which may map some pages that no other one needs. */
-static void
-count_look(struct trail_run *r)
-{
-    if (++r->looks % LOOKS_MAX == 0 && r->store != NULL) {
-        store_raw_forget(r->store);
-    }
-}
-
 static enum status
 read_again(void *ctx, const char *origin, uint64_t leaf, struct view *entry)
 {
     struct trail_run *r = ctx;
     size_t count = 0;
-    count_look(r);
+    TRY(snapshot_prepare(&r->snapshot, r->store));
     free(r->again);
-    enum status st = proof_entry(&r->sources, r->store, origin, leaf, &r->again, &count);
+    enum status st = proof_entry(&r->sources, r->snapshot.txn, origin, leaf, &r->again, &count);
+    r->skipped.lacks_publication |= st == STATUS_UNAVAILABLE;
     *entry = (struct view){r->again, count};
     return st;
 }
@@ -146,12 +143,11 @@ is_published(void *ctx, const char *hospital, const uint8_t token[TOKEN_BYTES])
 {
     struct trail_run *r = ctx;
     struct publication p = {.hospital = hospital};
-    count_look(r);
-    if (r->store == NULL || store_begin_read(r->store, &p.txn) != STATUS_OK) {
+    if (r->store == NULL || snapshot_prepare(&r->snapshot, r->store) != STATUS_OK) {
         return false;
     }
+    p.txn = r->snapshot.txn;
     enum status st = store_index_find(p.txn, token, take_publication, &p);
-    store_abort(p.txn);
     return st == STATUS_OK && p.found;
 }
 
@@ -164,6 +160,7 @@ take_fact(void *ctx, const struct trail_fact *f)
     if (r->compared++ % 65536 == 0) {
         (void)audit_at(r->work, STEP_JOIN, _("comparisons"), text_view(""), r->compared);
     }
+    skipped_note_fact(&r->skipped, f);
     trail_fact(r->trail, f);
     return STATUS_OK;
 }
@@ -181,6 +178,7 @@ join(struct trail_run *r)
     r->trouble = sorter_each(r->sorter, r->work->threads > 1, take_fact, r);
     THEN(r->trouble, trail_end(r->trail));
     THEN(r->trouble, sorter_each(r->form, false, take_form_fact, r));
+    snapshot_release(&r->snapshot);
     THEN(r->trouble, trail_form_end(r->trail));
 }
 
@@ -225,6 +223,8 @@ name_members(struct trail_run *r)
             strcmp(o.network, network) != 0) {
             struct charter *c =
                 charter_at(r, strcpy(network, o.network), r->logs->now_ms / 1000);
+            r->skipped.lacks_charter |=
+                c == NULL || charter_document(c, CHARTER_POLICY) == NULL;
             if (c != NULL) {
                 trail_name_members(r->trail, c);
                 trail_name_issuers(r->trail, c, own_member(r, c));
@@ -420,6 +420,17 @@ hospitals_of(struct trail_run *r)
     return count;
 }
 
+static bool
+reads_export(const struct sources *sources)
+{
+    for (size_t i = 0; i < sources->count; i++) {
+        if (sources->at[i].path != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static json_t *
 counts_of(struct trail_run *r)
 {
@@ -428,12 +439,15 @@ counts_of(struct trail_run *r)
     const unsigned by = r->trouble == STATUS_OK ? r->logs->by : 0;
     json_t *form = (by & TRAIL_FORM) != 0 ? form_rows(r) : NULL;
     json_t *repeats = (by & TRAIL_NOTICE) != 0 ? repeats_of(r) : NULL;
+    r->skipped.lacks_home = r->store == NULL;
+    json_t *skipped = reads_export(&r->sources) ? skipped_checks(&r->skipped, by) : NULL;
     trail_totals(r->trail, &t);
-    return json_pack(
-        "{s:I,s:o*,s:o*,s:O,s:I,s:I,s:I,s:I,s:I}", "hospitals", hospitals_of(r), "form", form,
-        "repeats", repeats, "logs", r->each, "entries", (json_int_t)t.entries, "unread",
-        (json_int_t)t.unread, "proofs", (json_int_t)r->faults[TRAIL_PROOF], "doubts",
-        (json_int_t)r->faults[TRAIL_DOUBT], "unknowns", (json_int_t)r->faults[TRAIL_UNKNOWN]);
+    return json_pack("{s:I,s:o*,s:o*,s:O,s:I,s:I,s:I,s:I,s:I,s:o*}", "hospitals",
+                     hospitals_of(r), "form", form, "repeats", repeats, "logs", r->each,
+                     "entries", (json_int_t)t.entries, "unread", (json_int_t)t.unread, "proofs",
+                     (json_int_t)r->faults[TRAIL_PROOF], "doubts",
+                     (json_int_t)r->faults[TRAIL_DOUBT], "unknowns",
+                     (json_int_t)r->faults[TRAIL_UNKNOWN], "skipped", skipped);
 }
 
 json_t *

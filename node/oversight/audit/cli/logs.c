@@ -383,6 +383,26 @@ print_dealt_with(struct told *t)
 }
 
 static void
+print_skipped(struct cli *cli, const json_t *counts)
+{
+    const json_t *codes = json_object_get(counts, "skipped");
+    if (codes == NULL) {
+        return;
+    }
+
+    cli_print(
+        cli,
+        "These checks need more than exported logs, and were skipped wholly or in part:\n");
+    for (size_t i = 0; i < json_array_size(codes); i++) {
+        const char *code = json_string_value(json_array_get(codes, i));
+        fprintf(cli->out, "  %-10s %s\n", code, trail_code_words(code));
+    }
+    cli_print(
+        cli,
+        "To run them all, name an auditor's data directory with --home, and audit exch.\n");
+}
+
+static void
 print_summary(struct told *t, json_t *counts)
 {
     struct cli *cli = t->cli;
@@ -395,6 +415,7 @@ print_summary(struct told *t, json_t *counts)
     for (size_t i = 0; t->by == TRAIL_VERIFY && i < json_array_size(logs); i++) {
         print_log(cli, json_array_get(logs, i));
     }
+    print_skipped(cli, counts);
     cli_print(cli,
               "%zu logs with %lld entries read: %" PRIu64 " proofs, %" PRIu64
               " to be looked at, %" PRIu64 " could not be told\n",
@@ -451,9 +472,14 @@ audit_logs(struct cli *cli, unsigned by, const struct audit_arguments *a, int ar
     }
     bool whole = audit_read(cli, &work, audit_trail, &result);
     bool none = whole && held && audit_says_none(cli, result.counts);
+    if (a->only_reads) { /* huren verify states its own limits. */
+        (void)json_object_del(result.counts, "skipped");
+    }
     if (told.is_short) {
+        const bool has_skipped = json_object_get(result.counts, "skipped") != NULL;
         short_findings_print(&told.table, cli, result.counts,
-                             whole && !none && told.grades[TRAIL_UNKNOWN] == 0);
+                             whole && !none && told.grades[TRAIL_UNKNOWN] == 0 && !has_skipped);
+        print_skipped(cli, result.counts);
         print_dealt_with(&told);
     } else if (whole) {
         (void)json_object_update(result.counts, a->remarks);

@@ -15,6 +15,7 @@
 #include "node/oversight/audit/offer.h"
 #include "node/oversight/audit/proof_io.h"
 #include "node/oversight/audit/services.h"
+#include "node/oversight/audit/snapshot.h"
 #include "node/results/rules/items.h"
 #include "node/results/rules/pack/file.h"
 #include "node/results/rules/replay.h"
@@ -78,8 +79,12 @@ open_decision(struct maker *m, const json_t *finding, struct pb_box *box, json_t
     size_t count = 0;
     struct hash leaf;
     pb_box_init(box);
-    TRY(proof_entry(&m->sources, m->charters.store, log, (uint64_t)json_number(at, "entry"),
-                    &bytes, &count));
+    struct snapshot snapshot = {0};
+    TRY(snapshot_prepare(&snapshot, m->charters.store));
+    const enum status found = proof_entry(&m->sources, snapshot.txn, log,
+                                          (uint64_t)json_number(at, "entry"), &bytes, &count);
+    snapshot_release(&snapshot);
+    TRY(found);
     tree_leaf_hash(bytes, count, &leaf);
     const enum status st = exch_open(box, (struct view){bytes, count});
     free(bytes);

@@ -7,6 +7,7 @@
 #include "crypto/token.h"
 #include "node/core/upgrade/entry.h"
 #include "node/oversight/audit/trail/impl.h"
+#include "proto/bigend.h"
 #include "proto/log.pb-c.h"
 #include "proto/pbcheck.h"
 #include "proto/text.h"
@@ -101,9 +102,10 @@ is_of_author(const struct trail_row *log, const Hr__Leaf *leaf)
     return strcmp(hospital, log->hospital) == 0;
 }
 
-void
-trail_check_again(struct trail *t, const struct trail_fact *decided, const struct trail_fact *f,
-                  bool late)
+/* Whether an examination that was made again, `f`, is a published one of the same patient. */
+static void
+check_again(struct trail *t, const struct trail_fact *decided, const struct trail_fact *f,
+            bool late)
 {
     const struct trail_row *log = &t->rows[f->log];
     struct published own, first;
@@ -114,8 +116,7 @@ trail_check_again(struct trail *t, const struct trail_fact *decided, const struc
                                  .grade = TRAIL_DOUBT,
                                  .at = {log->origin, true, f->entry}};
     const char *what = NULL;
-    if (t->options.read == NULL ||
-        read_fact(t, f, HR__EXCH_ENTRY__WHAT_REPEATED, &box) != STATUS_OK) {
+    if (read_fact(t, f, HR__EXCH_ENTRY__WHAT_REPEATED, &box) != STATUS_OK) {
         return;
     }
     const Hr__Leaf *leaf = ((const Hr__ExchEntry *)box.message)->repeated->leaf;
@@ -140,12 +141,47 @@ trail_check_again(struct trail *t, const struct trail_fact *decided, const struc
     pb_close(&box);
 }
 
-bool
-trail_has_again(struct trail *t, const struct trail_fact *decided)
+/* Whether the hospital published anything of the patient in the quarter of the result. */
+static bool
+has_again(struct trail *t, const struct trail_fact *decided)
 {
     struct published first;
     int64_t examined_ms;
-    return t->options.read != NULL && t->options.published != NULL &&
+    return t->options.published != NULL &&
            read_first(t, decided, &first, &examined_ms) == STATUS_OK &&
            t->options.published(t->options.ctx, trail_hospital_of(t, decided), first.token);
+}
+
+/* The queued fact is a copy of the repeat's, or else of the decision's.  Its key is the place
+ * of the decision, and its flags are `is_late`. */
+void
+trail_queue_again(struct trail *trail, const struct trail_fact *decided,
+                  const struct trail_fact *repeated, bool is_late)
+{
+    if (trail->options.read == NULL || night_defers_repeats(trail, decided)) {
+        return;
+    }
+
+    struct trail_fact queued = repeated == NULL ? *decided : *repeated;
+    queued.topic = TRAIL_AGAIN;
+    queued.flags = is_late;
+    /* The sorter is fastest where the first seven bytes decide. */
+    put_be64(queued.key, (uint64_t)decided->log << 48 | decided->entry << 8);
+    put_be64(queued.key + 8, decided->entry);
+    THEN(trail->trouble, trail->options.keep_form(trail->options.ctx, &queued));
+}
+
+void
+trail_take_again(struct trail *trail, const struct trail_fact *queued)
+{
+    if (queued->role == ROLE_REPEATED) {
+        const struct trail_fact decided = {.log = get_be16(queued->key),
+                                           .entry = get_be64(queued->key + 8)};
+        check_again(trail, &decided, queued, queued->flags != 0);
+    } else if (has_again(trail, queued)) {
+        struct trail_month *month = trail_month_at(trail, queued, queued->at_ms);
+        assert(month != NULL);
+        month->omitted++;
+        month->remade++;
+    }
 }

@@ -214,6 +214,14 @@ night_follow_decision(const struct trail *t, const struct trail_group *g)
     }
 }
 
+bool
+night_defers_repeats(const struct trail *trail, const struct trail_fact *decided)
+{
+    const struct night_closing *closing = trail->night.closing;
+    return closing != NULL && closing->is_interim &&
+           trail_month_of(decided->at_ms) >= closing->due;
+}
+
 void
 night_skip_replayed(struct trail *part, const struct night_state *state)
 {

@@ -78,27 +78,6 @@ blame(struct replaying *p, enum trail_code code, enum trail_grade grade, const c
     p->found->count++;
 }
 
-/* The facts that a charter gives for this decision. */
-static Hr__Decision__Input *
-facts_of(struct replaying *p, const struct charter *c)
-{
-    Hr__Report report = HR__REPORT__INIT;
-    Hr__Item item = HR__ITEM__INIT;
-    char examined[26] = "";
-    const Hr__Decision__Result *result = p->input->result;
-    int64_t examined_s;
-    struct decision_case k = {.issuer = p->issuer,
-                              .receiver = p->c->receiver,
-                              .at_s = p->at_s,
-                              .policy = p->r->policy};
-    if (result != NULL && policy_moment_read(result->examined_at, &examined_s)) {
-        charter_time_text(examined_s, examined);
-    }
-    report.examined_at = examined;
-    item.code = p->input->item == NULL ? item.code : p->input->item;
-    return decision_input(c, &k, p->pack_id, &report, &item, p->memory);
-}
-
 static bool
 is_same(const void *a, const void *b)
 {
@@ -132,13 +111,16 @@ compare_with(struct replaying *p, enum charter_kind kind, const struct charter *
              bool wrong[PART_COUNT])
 {
     const Hr__Decision__Input *is = p->input;
-    const Hr__Decision__Input *was = p->pack == NULL ? NULL : facts_of(p, c);
+    const struct decision_case parties = {
+        .issuer = p->issuer, .receiver = p->c->receiver, .at_s = p->at_s};
+    Hr__Decision__Input facts = HR__DECISION__INPUT__INIT, *was = &facts;
     if (kind == CHARTER_POLICY) {
         wrong[PART_PACK] = wrong[PART_PACK] && !has_in_force(p, c);
     }
-    if (was == NULL) {
+    if (p->pack == NULL) {
         return;
     }
+    decision_document_facts(c, kind, &parties, p->pack_id, is, p->memory, was);
     if (kind == CHARTER_POLICY) {
         wrong[PART_BEGIN] =
             wrong[PART_BEGIN] &&
@@ -307,8 +289,12 @@ check_verdict(struct replaying *p)
                 "list are needed"));
         return STATUS_OK;
     }
-    enum status st =
-        policy_input_decide(p->pack, policy_set_catalog(p->r->policy), p->input, &again);
+    enum status st = STATUS_OK;
+    if (p->c->again != NULL) {
+        again = *p->c->again;
+    } else {
+        st = policy_input_decide(p->pack, policy_set_catalog(p->r->policy), p->input, &again);
+    }
     /* Whoever decides may also name a contract that there never was. */
     bool differs = (d->contract != 0 ? d->contract : d->later_contract) != HR_CONTRACT;
     enum trail_grade grade = differs ? TRAIL_DOUBT : TRAIL_PROOF;

@@ -1,0 +1,40 @@
+#include "node/oversight/audit/skipped.h"
+
+#include "proto/base.h"
+
+void
+skipped_note_fact(struct skipped *skipped, const struct trail_fact *fact)
+{
+    if (fact->topic == TRAIL_DATED) {
+        const bool is_head = fact->digest[0] == 0;
+        skipped->has_dates |= is_head;
+        skipped->needs_dates |= !is_head;
+    }
+}
+
+json_t *
+skipped_checks(const struct skipped *skipped, unsigned by)
+{
+    const bool lacks_publications = skipped->lacks_home || skipped->lacks_publication;
+    const struct {
+        const char *code;
+        bool is_skipped;
+    } checks[] = {
+        /* Only a member of the network knows what the log's author signed at other times. */
+        {"history", skipped->lacks_charter},
+        {"short", skipped->lacks_charter},
+        {"pack", skipped->lacks_charter},
+        {"fact", skipped->lacks_charter},
+        {"silent", skipped->lacks_charter},
+        {"repeat", lacks_publications},
+        {"omitted", lacks_publications},
+        {"backdated", skipped->needs_dates && !skipped->has_dates}};
+
+    json_auto_t *codes = json_array();
+    for (size_t i = 0; i < sizeof checks / sizeof *checks; i++) {
+        if (checks[i].is_skipped && (trail_code_by(trail_code_of(checks[i].code)) & by) != 0) {
+            json_array_append_new(codes, json_string(checks[i].code));
+        }
+    }
+    return json_array_size(codes) > 0 ? json_incref(codes) : NULL;
+}
