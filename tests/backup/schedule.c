@@ -82,10 +82,34 @@ test_backups_go_on_after_a_clock_that_ran_ahead(void **state)
     config_free(c);
 }
 
+static void
+test_only_a_later_backup_covers_a_decision(void **state)
+{
+    (void)state;
+    const struct backup_history history = {.tried_s = NOON_S};
+    assert_true(schedule_covers(&history, NOON_S - 1, NOON_S));
+    assert_false(schedule_covers(&history, NOON_S, NOON_S + HOUR_S));
+    /* The clock was set back after the backup. */
+    assert_false(schedule_covers(&history, NOON_S - HOUR_S, NOON_S - 1));
+}
+
+static void
+test_an_early_backup_displaces_no_day(void **state)
+{
+    (void)state;
+    struct config *config = configured("backup: {target: /b, keep: 1, schedule: '12:00'}");
+    assert_int_equal(schedule_days_kept(config, NOON_S - 1), 2);
+    assert_int_equal(schedule_days_kept(config, NOON_S), 1);
+    assert_int_equal(schedule_days_kept(config, NOON_S + 12 * HOUR_S), 2);
+    config_free(config);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_only_a_later_backup_covers_a_decision),
+        cmocka_unit_test(test_an_early_backup_displaces_no_day),
         cmocka_unit_test(test_due_once_in_each_period),
         cmocka_unit_test(test_backups_go_on_after_a_clock_that_ran_ahead),
         cmocka_unit_test(test_a_failed_or_killed_attempt_is_retried)};

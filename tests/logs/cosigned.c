@@ -11,6 +11,7 @@
 
 #include "node/core/logs/cosigned.h"
 #include "node/core/logs/witnessed.h"
+#include "node/results/publish/journal/last_decision.h"
 #include "store/cursor.h"
 #include "store/log.h"
 #include "tests/whole/rows.h"
@@ -289,6 +290,34 @@ the_beginning_of_an_overlong_name_is_not_that_witness(void **state)
     assert_int_equal(cosigned_at((struct view){note, count}, network, "h1"), 0);
 }
 
+static bool
+is_decision_cosigned(struct world *world, uint64_t leaf)
+{
+    struct last_decision decision;
+    struct store_txn *txn = begin_write(world->issuer);
+    OK(last_decision_put(txn, FIXTURE_NETWORK, (struct last_decision){FIXTURE_NOW, leaf}));
+    OK(last_decision_get(txn, FIXTURE_NETWORK, &decision));
+    assert_int_equal(decision.at_s, FIXTURE_NOW);
+
+    const bool is_cosigned = last_decision_is_cosigned(txn, world->houses[3].log, decision);
+    store_abort(txn);
+    return is_cosigned;
+}
+
+static void
+one_cosignature_makes_a_decision_safe(void **state)
+{
+    struct world *world = *state;
+    assert_false(is_decision_cosigned(world, 0));
+    put(world, STORE_NOTE_COSIGNED, 3, 0);
+    assert_false(is_decision_cosigned(world, 0));
+
+    put(world, STORE_NOTE_COSIGNED, 5, 1);
+    assert_true(is_decision_cosigned(world, 4));
+    assert_false(is_decision_cosigned(world, 5));
+    assert_false(is_decision_cosigned(world, LEAF_IN_OUTBOX));
+}
+
 int
 main(void)
 {
@@ -306,6 +335,7 @@ main(void)
         cmocka_unit_test_setup_teardown(the_log_of_a_witness_waits_only_for_the_other_witnesses,
                                         setup, teardown),
         cmocka_unit_test_setup_teardown(a_damaged_wait_counts_as_none, setup, teardown),
+        cmocka_unit_test_setup_teardown(one_cosignature_makes_a_decision_safe, setup, teardown),
         cmocka_unit_test(a_witness_signed_at_the_time_of_its_latest_cosignature),
         cmocka_unit_test(the_beginning_of_an_overlong_name_is_not_that_witness),
     };

@@ -71,6 +71,8 @@ def change(county, report, *arguments, codes=(0,)):
     look = Look(county, reader, report.patient) if county.is_up(county.hosts[reader]) and county.dice.random() < 0.2 else None
     county.wait(county.dice.uniform(0, 0.02))
     process = county.insist(report.issuer, *arguments, codes=codes)
+    if any("waits_in" in answer for answer in process.objects):  # The status is refused until a waiting opt-out is in the log.
+        county.insist(report.issuer, "optout", "status", *about(report.patient))
     county.oracle.acknowledged(county.now_s)
     if look:
         look.judge()

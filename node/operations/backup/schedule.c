@@ -24,6 +24,22 @@ schedule_is_due(const struct config *c, const struct backup_history *h, int64_t 
            period_of(c, now_s) != period_of(c, h->scheduled_s);
 }
 
+bool
+schedule_covers(const struct backup_history *history, int64_t at_s, int64_t now_s)
+{
+    /* After the clock was set back, a backup is older than its time says. */
+    return at_s < history->tried_s && history->tried_s <= now_s;
+}
+
+uint32_t
+schedule_days_kept(const struct config *config, int64_t now_s)
+{
+    enum { DAY_S = 86400 };
+    const bool is_early =
+        (now_s + (int64_t)config->zone_min * 60) % DAY_S < config->backup.offset_s;
+    return config->backup.keep + is_early;
+}
+
 size_t
 schedule_name_owner(const char *name)
 {

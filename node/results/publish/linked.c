@@ -159,14 +159,18 @@ linked_is_uncertain(const struct linked *all, size_t i)
 }
 
 json_t *
+linked_mask(const char *type, const char *value)
+{
+    const size_t count = strlen(value);
+    return json_sprintf("%s:*%s", type, value + (count > 4 ? count - 4 : 0));
+}
+
+json_t *
 linked_masked(const struct linked *all)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < all->count; i++) {
-        const size_t count = strlen(all->at[i].value);
-        json_array_append_new(list,
-                              json_sprintf("%s:*%s", all->at[i].type,
-                                           all->at[i].value + (count > 4 ? count - 4 : 0)));
+        json_array_append_new(list, linked_mask(all->at[i].type, all->at[i].value));
     }
     return list;
 }

@@ -43,7 +43,8 @@ bool linked_is_twin(const struct ledger_row *row, const struct ledger_row *other
  * have another name than those of the first document, or another network doubts the link. */
 bool linked_is_uncertain(const struct linked *all, size_t i);
 
-/* Return a new JSON list of the documents with masked numbers, such as "PP:*5678". */
+/* Return a document with a masked number, such as "PP:*5678", or a list of all, as new JSON. */
+json_t *linked_mask(const char *type, const char *value);
 json_t *linked_masked(const struct linked *all);
 
 #endif

@@ -43,6 +43,7 @@ struct merging {
     struct old_leaf *leaves; /* malloced */
     size_t leaf_count, leaf_room;
     enum merge_outcome outcome;
+    bool only_reads;
 };
 
 static struct searched
@@ -235,7 +236,7 @@ take_leaf(struct merging *g, const struct candidate *c, size_t person)
         return STATUS_OK;
     }
     enum status st = ledger_get(g->p->txn, g->p->log, c->leaf, &row);
-    st = st == STATUS_OK ? older_complete_row(g->p, id, &row) : st;
+    st = st == STATUS_OK && !g->only_reads ? older_complete_row(g->p, id, &row) : st;
     if (st != STATUS_OK || row.replaced_by != NO_LEAF ||
         !is_meant(g, &g->searched[person], &row)) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st; /* it came back without its row */
@@ -499,6 +500,40 @@ merge_opts_out(struct publisher *p, const struct merge *merge, bool *does)
     THEN(st, any_opted_out(p, g->owner, g->to.count, &owner));
     *does = g->outcome == MERGE_DONE && former && !owner;
     free_merging(g);
+    return st;
+}
+
+static enum status
+list_report(const struct merging *merging, const struct old_leaf *old, json_t *reports)
+{
+    struct publisher *publisher = merging->p;
+    const Hr__Identifier *id = &merging->searched[old->person].id;
+    const Hr__Report *report;
+    struct ledger_row row;
+    publisher_forget(publisher);
+    TRY(ledger_get(publisher->txn, publisher->log, old->leaf, &row));
+    TRY(standing_open(publisher, &row, id, &report));
+
+    json_array_append_new(reports,
+                          json_pack("{s:s,s:s,s:o}", "report_id", report->report_id, "name",
+                                    report->patient == NULL ? "" : report->patient->name,
+                                    "document", linked_mask(id->type, id->value)));
+    return STATUS_OK;
+}
+
+enum status
+merge_list_reports(struct publisher *publisher, const struct merge *merge, json_t *reports)
+{
+    struct merging *merging = merging_new(publisher, merge);
+    merging->only_reads = true;
+    enum status st = find_all(merging);
+
+    for (size_t i = 0; i < merging->leaf_count; i++) {
+        if (is_first_of_group(merging, i)) {
+            THEN(st, list_report(merging, &merging->leaves[i], reports));
+        }
+    }
+    free_merging(merging);
     return st;
 }
 

@@ -12,6 +12,8 @@
 #ifndef NODE_PUBLISH_MERGE_H
 #define NODE_PUBLISH_MERGE_H
 
+#include <jansson.h>
+
 #include "node/results/publish/publisher.h"
 
 struct merge {
@@ -46,5 +48,11 @@ MUST_USE enum status merge_patients(struct publisher *p, const struct merge *mer
 
 /* Would the merge carry an opt-out to a patient who has none?  This writes nothing. */
 MUST_USE enum status merge_opts_out(struct publisher *p, const struct merge *merge, bool *does);
+
+/* Append a {report_id, name, document} to `reports` for each report that the merge would move.
+ * The name and the masked document are those under which it stands now.  This writes nothing.
+ */
+MUST_USE enum status merge_list_reports(struct publisher *publisher, const struct merge *merge,
+                                        json_t *reports);
 
 #endif

@@ -311,8 +311,7 @@ numbers_change(struct publisher *p, uint64_t number, const Hr__PatientNumber *ne
     item.now = &now;
     TRY(st);
     TRY(numbers_apply(p, &item));
-    journal_add(p, HR__JOURNAL_ITEM__WHAT_NUMBER, &item);
-    return STATUS_OK;
+    return journal_add_decision(p, HR__JOURNAL_ITEM__WHAT_NUMBER, &item);
 }
 
 enum status

@@ -43,8 +43,8 @@ round h1 h2 regulator h1
 rm -r "${A:?}/h1" "$work"/stick/*
 expect 0 --home "$A/h1" restore "$work/backup"
 out_has "end again when the log is back"
-expect 2 --home "$A/h1" optout out --patient "RI:$(card 2)"
-err_has "cannot read or record an opt-out"
+expect 2 --home "$A/h1" optout in --patient "RI:$(card 1)"
+err_has "cannot read or lift one"
 expect 0 --home "$A/h1" bundle create --all -o "$work/stick" # the request arrives after a restart
 rm "$work"/stick/*
 for _ in 1 2 3; do

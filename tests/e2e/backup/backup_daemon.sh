@@ -37,7 +37,7 @@ lines 0
 
 # The target is not mounted, and is not created either.
 (umask 077 && echo secret >"$work/backup.pass")
-configure "target: $target, keep: 3, passphrase_file: $work/backup.pass"
+configure "target: $target, keep: 3, schedule: 24h, passphrase_file: $work/backup.pass"
 wait_status "$home" 20 "'cannot write' in s['backup']['error']"
 lines 1 failed missing
 [ ! -e "$target" ] || fail "the target was created"
@@ -55,6 +55,7 @@ expect 0 verify "$target"
 # Later runs of a day add to its directory.  Only our own oldest directories go.
 expect 0 --home "$home" backup --scheduled
 for day in 1 2 3 4; do cp -a "$target/$first" "$target/h1-2020010$day-020000"; done
+cp -a "$target/$first" "$target/h1-20200104-090000" # A second backup of a day displaces no earlier day.
 cp -a "$target/$first" "$target/h1-before-the-upgrade"
 echo ours >"$target/h1-20200101-020000/notes.txt"
 mkdir "$target/h1-20190101-020000" "$target/h1-20190102-020000"
@@ -73,7 +74,7 @@ expect 0 --home "$home" backup --scheduled
 newest=$(sed -n 's/.*"name": "\(.*\)".*/\1/p' "$home/.last-backup")
 if [ "$newest" = "$first" ]; then # midnight may pass
     left=$(cd "$target" && printf '%s\n' * | grep -v "^$first$" | xargs)
-    [ "$left" = "$(echo h1-{20170101,20180101,20190101,20200101,20200103,20200104}-020000 h1-before-the-upgrade h2-20200101-020000)" ] ||
+    [ "$left" = "$(echo h1-{20170101,20180101,20190101,20200101,20200103,20200104}-020000 h1-20200104-090000 h1-before-the-upgrade h2-20200101-020000)" ] ||
         fail "pruning left: $left"
     [ "$(ls "$target/h1-20200101-020000")" = notes.txt ] || fail "a pruned backup: $(ls "$target/h1-20200101-020000")"
 fi

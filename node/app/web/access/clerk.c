@@ -87,6 +87,23 @@ put_waiting(struct page *p, const json_t *state)
 }
 
 static void
+put_button(struct page *page, const struct turn *turn, const struct whom *whom, bool out)
+{
+    html_form(page, turn->session, "/access/patient");
+    if (!out && turn->token.member[0] == '\0' && json_array_size(turn->site->members) > 1) {
+        page_html(page,
+                  "<label class=tick><input type=checkbox name=clinics value=1> %s</label>",
+                  _("Also for all clinics that this hospital hosts"));
+    }
+    page_html(page,
+              "<input type=hidden name=type value=\"%s\"><input type=hidden name=number "
+              "value=\"%s\"><p class=do><button name=do value=%s>%s</button></p>"
+              "</form>",
+              whom->type, whom->number, out ? "in" : "out",
+              out ? _("The patient allows sharing again") : _("The patient refuses sharing"));
+}
+
+static void
 put_choice(struct page *p, const struct turn *t, const struct whom *w, const json_t *state)
 {
     const bool out = json_flag(state, "opted_out");
@@ -111,17 +128,8 @@ put_choice(struct page *p, const struct turn *t, const struct whom *w, const jso
                   _("Others may still read some reports. Ask the IT department to run huren "
                     "optout out."));
     }
-    html_form(p, t->session, "/access/patient");
-    if (!out && t->token.member[0] == '\0' && json_array_size(t->site->members) > 1) {
-        page_html(p, "<label class=tick><input type=checkbox name=clinics value=1> %s</label>",
-                  _("Also for all clinics that this hospital hosts"));
-    }
-    page_html(p,
-              "<input type=hidden name=type value=\"%s\"><input type=hidden name=number "
-              "value=\"%s\"><p class=do><button name=do value=%s>%s</button></p>"
-              "</form></article>",
-              w->type, w->number, out ? "in" : "out",
-              out ? _("The patient allows sharing again") : _("The patient refuses sharing"));
+    put_button(p, t, w, out);
+    page_html(p, "</article>");
 }
 
 /* List the other hospitals that hold the patient's results.  `holders` is the daemon's answer,
@@ -215,6 +223,11 @@ clerk_post(struct turn *t)
         html_why(&p, why != NULL || who.code == 0 ? why : turn_reason(who.why));
         if (state != NULL) {
             put_choice(&p, t, &w, state);
+        } else if (who.code == 0) {
+            /* A restored node cannot tell the state yet, but takes an opt-out. */
+            page_html(&p, "<div class=screen>");
+            put_button(&p, t, &w, false);
+            page_html(&p, "</div>");
         }
         if (who.code == 0 && who.text != NULL) {
             put_sheet(&p, t, &w, state, json_array_get(holders.answers, 0), who.text);

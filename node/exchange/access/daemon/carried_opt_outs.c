@@ -3,40 +3,7 @@
 #include "node/core/engine/warnings.h"
 #include "node/results/publish/carried.h"
 #include "node/results/publish/daemon/snapshot.h"
-#include "node/results/publish/merge.h"
 #include "node/results/publish/numbers.h"
-
-static Hr__Identifier
-identifier_in(const json_t *args, const char *name)
-{
-    Hr__Identifier id = HR__IDENTIFIER__INIT;
-    id.type = (char *)(uintptr_t)json_text(json_object_get(args, name), "type");
-    id.value = (char *)(uintptr_t)json_text(json_object_get(args, name), "value");
-    return id;
-}
-
-static enum status
-preview(struct publisher *p, const json_t *args, struct call_sink *sink)
-{
-    const Hr__Identifier from = identifier_in(args, "from");
-    Hr__Identifier to = identifier_in(args, "to");
-    Hr__Patient patient = HR__PATIENT__INIT;
-    patient.identifiers = (Hr__Identifier *[]){&to};
-    patient.n_identifiers = 1;
-    const bool is_document = identifier_is_person_wide(from.type);
-    const struct merge merge = {.numbers = (const char *[]){from.value},
-                                .number_count = !is_document,
-                                .identifiers = (const Hr__Identifier *[]){&from},
-                                .identifier_count = is_document,
-                                .old_name = "",
-                                .patient = &patient,
-                                .sent_s = p->context->now_s,
-                                .sure = true};
-    bool does;
-    TRY(merge_opts_out(p, &merge, &does));
-    engine_answer(sink, json_pack("{s:b}", "opts_out", does));
-    return STATUS_OK;
-}
 
 /* List the caller's carried-over opt-outs.  The host (`caller` is "") also sees its
  * clinics'. */
@@ -65,9 +32,7 @@ carried_call(struct rpc *r, struct store_txn *txn)
 {
     struct publisher p;
     TRY(snapshot_publisher(r->network, r->member, txn, &p));
-    const enum status st = json_object_get(r->args, "to") != NULL
-                               ? preview(&p, r->args, r->sink)
-                               : list(&p, r->member, r->sink);
+    const enum status st = list(&p, r->member, r->sink);
     publisher_end(&p);
     return st;
 }

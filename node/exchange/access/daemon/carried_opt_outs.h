@@ -6,8 +6,7 @@
 #include "node/core/engine/rpc.h"
 
 /* The RPC "optout-carried".  With args {network?}, it answers {patient, member} for each
- * unconfirmed opt-out that was carried over.  With {from, to}, each a {type, value}, it answers
- * {opts_out}: whether moving results between these identifiers would carry an opt-out over. */
+ * unconfirmed opt-out that was carried over. */
 enum status carried_call(struct rpc *r, struct store_txn *txn);
 
 void carried_warn(const struct network *n, struct store_txn *txn, json_t *status);

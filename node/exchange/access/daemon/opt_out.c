@@ -17,6 +17,7 @@
 #include "node/core/engine/rpc.h"
 #include "node/core/engine/warnings.h"
 #include "node/exchange/access/daemon/carried_opt_outs.h"
+#include "node/exchange/access/daemon/move_preview.h"
 #include "node/exchange/lookup/daemon/lookup.h"
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/publish/daemon/snapshot.h"
@@ -225,12 +226,11 @@ read_opting(struct rpc *r, struct store_txn *txn)
     const char *type = json_text(r->args, "type");
     o->action = action_named(json_text(r->args, "action"));
     o->waits = is_stalled(n, txn);
-    const bool may_wait =
-        o->action == OPT_OUT ? r->engine->network_count > 1 : has_running_network(r, txn);
+    const bool may_wait = o->action == OPT_OUT || has_running_network(r, txn);
     if (o->waits && !may_wait) {
         const char *why =
-            _("this node is waiting for its witnesses after a restore or a crash, and cannot "
-              "read or record an opt-out; try again when huren status says signing");
+            _("this node is waiting for its witnesses after a restore or a crash. It takes a "
+              "new opt-out, but cannot read or lift one until huren status says signing");
         return rpc_refuse(r, 2, CALL_NOT_CHANGED, json_pack("{s:s}", "why", why));
     }
     if (!o->waits && !n->deleted && !engine_may_publish(n, r->sink)) {
@@ -340,14 +340,6 @@ inspect(struct network *n, struct store_txn *txn, json_t *o)
     }
 }
 
-/* Merge the networks' answers: into one if `to` asks for the preview of a move, else into a
- * list. */
-static void
-combine_carried(json_t *all, json_t *objects, const json_t *args)
-{
-    (json_object_get(args, "to") != NULL ? fan_out_sum : fan_out_unite)(all, objects, args);
-}
-
 static const struct part_call calls[] = {
     {"optout", .read = read_opting, .write = write_opting, .purpose = STORE_EXCHANGE,
      .bytes = 1 << 20, .state_bytes = sizeof(struct opting), .failure = CALL_NOT_CHANGED,
@@ -358,7 +350,9 @@ static const struct part_call calls[] = {
      .failure = CALL_NOT_CHANGED, .for_clinics = true,
      .fan_out = &(const struct fan_out){fan_out_sum, .even_if_named = true, .needs_key = true}},
     {"optout-carried", .read = carried_call, .for_clinics = true,
-     .fan_out = &(const struct fan_out){combine_carried, .needs_key = true}},
+     .fan_out = &(const struct fan_out){fan_out_unite, .needs_key = true}},
+    {"move-preview", .read = move_preview_call, .for_clinics = true,
+     .fan_out = &(const struct fan_out){fan_out_sum, .even_if_named = true, .needs_key = true}},
     {0}};
 
 const struct part engine_opt_out_part = {.calls = calls, .inspect = inspect};

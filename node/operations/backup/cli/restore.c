@@ -16,6 +16,7 @@
 #include "node/core/net/call.h"
 #include "node/core/tokens/account_io.h"
 #include "node/core/tokens/revoked_io.h"
+#include "node/operations/backup/advice.h"
 #include "node/operations/backup/external_files_io.h"
 #include "node/operations/backup/list_io.h"
 #include "node/operations/backup/ownership_io.h"
@@ -253,6 +254,7 @@ print_advice(struct cli *cli, const struct backup *b, struct roles roles)
         cli_print(
             cli,
             "The sources and the code map are as in the backup too: repeat later changes.\n");
+        fprintf(cli->out, "%s\n", restore_advice());
     }
     if (roles.auditor) {
         cli_print(cli, "The next audit reads all logs again, and enters the later findings "

@@ -18,6 +18,7 @@
 #include "node/core/tokens/account_io.h"
 #include "node/core/tokens/daemon/current.h"
 #include "node/core/tokens/revoked_io.h"
+#include "node/operations/backup/advice.h"
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/publish/journal/journal.h"
 #include "node/results/publish/journal/settings.h"
@@ -348,6 +349,13 @@ inspect(struct network *n, struct store_txn *txn, json_t *o)
         }
     }
     const bool awaits_journal = !engine_is_rebuilt(n, txn);
+    if (awaits_journal && n->engine->restored && h.restored_s != 0 && n->current_key != NULL) {
+        warning_raise(o,
+                      (struct warning){WARNING_SOON, "restored_decisions",
+                                       .since_s = h.restored_s, .command = "huren help restore",
+                                       .advice = true},
+                      "%s", restore_advice());
+    }
     if (awaits_journal && engine_now_ms() / 1000 - h.restored_s < TOKENS_SHOWN_S &&
         has_tokens(n->engine)) {
         warning_raise(o,

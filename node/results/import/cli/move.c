@@ -40,25 +40,52 @@ move(struct cli *cli, const char *network, const struct imported *n)
     return exit_code;
 }
 
-/* Say whom the move opts out, and ask at a terminal.  Returns CLI_YES to go on. */
-static int
-confirm_opt_out(struct cli *cli, const char *network, const Hr__Identifier *from,
-                const Hr__Identifier *to)
+struct preview {
+    const Hr__Identifier *to;
+    size_t report_count;
+    bool opts_out;
+};
+
+static void
+show_preview(struct cli *cli, const json_t *answer, void *context)
 {
-    json_auto_t *o = NULL;
-    const int code = call_run_read(
-        cli, "optout-carried",
+    struct preview *preview = context;
+    JSON_EACH (report, json_object_get(answer, "reports")) {
+        cli_print(cli, "The move takes report %s from %s (%s).\n",
+                  json_text(report, "report_id"), json_text(report, "name"),
+                  json_text(report, "document"));
+        preview->report_count++;
+    }
+
+    preview->opts_out = json_flag(answer, "opts_out");
+    if (preview->opts_out) {
+        cli_print(cli,
+                  "The former patient has opted out, so this move opts out %s:%s too. Other "
+                  "hospitals then get none of that patient's results, even in an emergency.\n",
+                  preview->to->type, preview->to->value);
+    }
+}
+
+/* Say whose reports the move takes, and ask at a terminal if it opts somebody out.  Returns
+ * CLI_YES to go on. */
+static int
+announce(struct cli *cli, const char *network, const Hr__Identifier *from,
+         const Hr__Identifier *to, bool is_dry)
+{
+    struct preview preview = {.to = to};
+    const int code = call_run_shown(
+        cli, "move-preview",
         json_pack("{s:s*,s:{s:s,s:s},s:{s:s,s:s}}", "network", network, "from", "type",
                   from->type, "value", from->value, "to", "type", to->type, "value", to->value),
-        &o);
-    if (!json_flag(o, "opts_out")) {
+        show_preview, &preview);
+    if (code != CLI_YES || cli->json) {
         return code;
     }
-    cli_print(cli,
-              "The former patient has opted out, so this move opts out %s:%s too. Other "
-              "hospitals then get none of that patient's results, even in an emergency.\n",
-              to->type, to->value);
-    if (dialogue_declines(cli, _("Move the results?"))) {
+
+    if (is_dry) {
+        cli_print(cli, "This was a dry run. Reports that would be moved: %zu\n",
+                  preview.report_count);
+    } else if (preview.opts_out && dialogue_declines(cli, _("Move the results?"))) {
         return cli_error(cli, CLI_NO, "nothing was moved");
     }
     return CLI_YES;
@@ -67,7 +94,7 @@ confirm_opt_out(struct cli *cli, const char *network, const Hr__Identifier *from
 /* Move what `number` has to the patient `to`; both are {type, value}. */
 static int
 move_to(struct cli *cli, const char *network, const char *given, const json_t *to,
-        const json_t *number)
+        const json_t *number, bool is_dry)
 {
     char values[2][IDENTIFIER_CHARS_MAX + 1];
     const char *why = NULL;
@@ -94,16 +121,20 @@ move_to(struct cli *cli, const char *network, const char *given, const json_t *t
                          .action = IMPORT_MERGE,
                          .usable = {true},
                          .old = &old};
-    const int code = cli->json ? CLI_YES : confirm_opt_out(cli, network, &old_number, &owner);
-    return code == CLI_YES ? move(cli, network, &n) : code;
+    const int code =
+        cli->json && !is_dry ? CLI_YES : announce(cli, network, &old_number, &owner, is_dry);
+    return code == CLI_YES && !is_dry ? move(cli, network, &n) : code;
 }
 
 int
 cmd_move(struct cli *cli, int argc, char **argv)
 {
     const char *to, *network;
-    const struct cli_option options[] = {
-        {"--to", .value = &to}, {"--network", .value = &network}, {0}};
+    bool is_dry;
+    const struct cli_option options[] = {{"--to", .value = &to},
+                                         {"--network", .value = &network},
+                                         {"--dry-run", .flag = &is_dry},
+                                         {0}};
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
@@ -114,7 +145,7 @@ cmd_move(struct cli *cli, int argc, char **argv)
     json_t *owner = json_object(), *number = json_object();
     (void)!patient_split(argv[1], number); /* else it is a number of this hospital */
     int exit_code = patient_argument(cli, "--to", to, owner)
-                        ? move_to(cli, network, argv[1], owner, number)
+                        ? move_to(cli, network, argv[1], owner, number, is_dry)
                         : CLI_TROUBLE;
     json_decref(owner);
     json_decref(number);

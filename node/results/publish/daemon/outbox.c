@@ -4,6 +4,7 @@
 
 #include "node/results/publish/daemon/snapshot.h"
 #include "node/results/publish/daemon/targets.h"
+#include "node/results/publish/journal/last_decision.h"
 #include "node/results/publish/standing.h"
 #include "proto/bigend.h"
 #include "store/cursor.h"
@@ -103,6 +104,13 @@ put_sealed(const struct network *n, struct store_txn *txn, uint64_t turn, json_t
     return st;
 }
 
+static enum status
+note_decision(const struct network *network, struct store_txn *txn)
+{
+    return last_decision_put(txn, network->name,
+                             (struct last_decision){engine_now_ms() / 1000, LEAF_IN_OUTBOX});
+}
+
 enum status
 outbox_put(const struct publish_run *run, size_t i)
 {
@@ -110,6 +118,9 @@ outbox_put(const struct publish_run *run, size_t i)
     json_t *meta = json_array_get(json_object_get(args, "reports"), i);
     if (json_object_get(meta, "merge") != NULL && json_number(meta, "sent") == 0) {
         json_set_number(meta, "sent", engine_now_ms() / 1000);
+    }
+    if (json_object_get(meta, "merge") != NULL) {
+        TRY(note_decision(run->network, run->txn));
     }
     json_object_set_new(args, "reports", json_pack("[O]", meta));
     json_set_flag(args, "takes_new", !run->said[i].only_changes);
@@ -127,6 +138,7 @@ enum status
 outbox_put_opt_out(const struct network *n, struct store_txn *txn, json_t *request)
 {
     json_auto_t *args = json_pack("{s:O}", "opt_out", request);
+    TRY(note_decision(n, txn));
     return put_sealed(n, txn, 0, args, text_view(""));
 }
 

@@ -133,7 +133,10 @@ written(struct network *n, enum status st)
 static bool
 may_run(struct network *n)
 {
-    return !publishing_in(n)->outbox_is_empty && n->engine->asking_until_ms == 0;
+    /* Each look starts a pause, which a short command would not outlast.  The first one
+     * therefore waits until the network can publish. */
+    return !publishing_in(n)->outbox_is_empty && n->engine->asking_until_ms == 0 &&
+           (engine_can_publish(n) || !targets_includes(n) || outbox_of(n)->is_moving);
 }
 
 static bool
@@ -160,7 +163,8 @@ static void
 inspect(struct network *n, struct store_txn *txn, json_t *status)
 {
     struct queued_report first = {0};
-    if (outbox_next(n, txn, &first) == STATUS_OK) {
+    const bool has_only_requests = n->engine->network_count == 1 && outbox_has_request(n, txn);
+    if (outbox_next(n, txn, &first) == STATUS_OK && !has_only_requests) {
         warning_raise(status,
                       (struct warning){WARNING_NOW, "outbox",
                                        .since_s = json_number(first.call.args, "queued"),

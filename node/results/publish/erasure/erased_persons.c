@@ -79,8 +79,7 @@ put_and_journal(struct publisher *p, const uint8_t person[HANDLE_BYTES],
     item.now = &now;
     p->erased = true;
     TRY(erased_put(p->txn, p->context->network, person, said));
-    journal_add(p, HR__JOURNAL_ITEM__WHAT_ERASURE, &item);
-    return STATUS_OK;
+    return journal_add_decision(p, HR__JOURNAL_ITEM__WHAT_ERASURE, &item);
 }
 
 enum status

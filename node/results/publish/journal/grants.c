@@ -38,8 +38,7 @@ apply_and_journal(struct publisher *p, ProtobufCBinaryData name, uint64_t leaf, 
     item.until = until_s;
     item.leaf = leaf;
     TRY(grants_apply(p, &item));
-    journal_add(p, HR__JOURNAL_ITEM__WHAT_GRANT, &item);
-    return STATUS_OK;
+    return journal_add_decision(p, HR__JOURNAL_ITEM__WHAT_GRANT, &item);
 }
 
 enum status

@@ -4,6 +4,7 @@
 #include <sodium.h>
 
 #include "node/core/logs/entry.h"
+#include "node/results/publish/journal/last_decision.h"
 #include "proto/bigend.h"
 #include "proto/list.h"
 #include "proto/log.pb-c.h"
@@ -45,6 +46,19 @@ journal_add(struct publisher *p, Hr__JournalItem__WhatCase what, const void *bod
     one.items = &items;
     one.n_items = 1;
     add_packed(p, &one);
+}
+
+enum status
+journal_add_decision(struct publisher *publisher, Hr__JournalItem__WhatCase what,
+                     const void *body)
+{
+    journal_add(publisher, what, body);
+
+    /* The item goes into a queued entry or a later one, and a head covers whole transactions.
+     */
+    const struct last_decision decision = {publisher->context->now_s,
+                                           publisher->next - publisher->count};
+    return last_decision_put(publisher->txn, publisher->context->network, decision);
 }
 
 void

@@ -14,6 +14,10 @@
  * publisher_flush at the latest.  A node without a network key adds nothing. */
 void journal_add(struct publisher *p, Hr__JournalItem__WhatCase what, const void *body);
 
+/* Like journal_add, for an item that no source can send again (last_decision.h). */
+MUST_USE enum status journal_add_decision(struct publisher *publisher,
+                                          Hr__JournalItem__WhatCase what, const void *body);
+
 /* Add a setting (settings.h).  Call publisher_flush next, because no item may follow it. */
 void journal_add_setting(struct publisher *p, const char *name, uint64_t digest);
 

@@ -96,8 +96,7 @@ opted_out_change(struct publisher *p, const struct opted_out *who, bool out)
     item.at = out ? who->at_s : p->context->now_s;
     item.size = who->size;
     TRY(opted_out_apply(p, &item));
-    journal_add(p, HR__JOURNAL_ITEM__WHAT_OPT_OUT, &item);
-    return STATUS_OK;
+    return journal_add_decision(p, HR__JOURNAL_ITEM__WHAT_OPT_OUT, &item);
 }
 
 enum status

@@ -1,9 +1,11 @@
 /* worklist/daemon/resending.c: after a restore has put saved entries back (saved_io.h), runs
- * the worker that resends their reports.  That waits until the network's log is back.
+ * the worker that resends their reports.  That waits until the network's log is back, and
+ * the waiting opt-outs are applied.
  *
  *   worklist-restored  answers with each `network` that is due, and the `members` with entries
  *   worklist-resent    notes that the call's network is done */
 #include "node/core/engine/rpc.h"
+#include "node/results/publish/daemon/outbox.h"
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/worklist/saved_io.h"
 #include "proto/timer.h"
@@ -30,7 +32,8 @@ waits(const struct network *n, struct store_txn *txn)
 static bool
 is_due(struct network *n, struct store_txn *txn)
 {
-    return waits(n, txn) && engine_can_publish(n) && engine_is_rebuilt(n, txn);
+    return waits(n, txn) && engine_can_publish(n) && engine_is_rebuilt(n, txn) &&
+           !outbox_has_request(n, txn);
 }
 
 static void
