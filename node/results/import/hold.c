@@ -55,6 +55,10 @@ is_sensitive(struct import_run *r, const struct draft *d, const Hr__Item *item, 
     const struct sensitive *list = codemap_sensitive(r->o->map);
     enum sensitivity judged =
         is_marked(d, item) ? SENSITIVE_YES : sensitive_result(list, &bare, panel);
+    if (judged == SENSITIVE_NO && item->code[0] == '\0' &&
+        sensitive_title(list, text_view(d->report->service))) {
+        judged = SENSITIVE_DOUBT;
+    }
     const char *said = judged == SENSITIVE_YES ? NULL : said_of(r, item);
     if (said != NULL) {
         return !text_is_nocase(text_view(said), "no");

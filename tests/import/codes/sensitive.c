@@ -284,6 +284,97 @@ test_words_are_found_at_every_place(void **state)
     codemap_free(m);
 }
 
+static void
+expect_held(const char *title, const char *name, bool expected)
+{
+    char results[400];
+    snprintf(results, sizeof results, "OBX|1|ST|X1^%s||阳性||||||F\r", name);
+    struct outcome outcome = run_order(title, results, NULL);
+    if (is_held(&outcome, "阳性") != expected) {
+        fail_msg("%s under %s is %s", name, title, expected ? "open" : "restricted");
+    }
+    outcome_free(&outcome);
+}
+
+/* Each row has three model-written spellings of one sensitive item. */
+static void
+test_every_sensitive_item_is_restricted_under_its_ordinary_names(void **state)
+{
+    static const char *const names[][3] = {
+        {"HIV抗体初筛", "艾滋病抗体(ELISA)", "抗HIV(1+2)"},
+        {"梅毒抗体测定", "TPPA滴度", "抗梅毒螺旋体IgG"},
+        {"TRUST滴度", "梅毒RPR定性", "血浆反应素试验"},
+        {"沙眼衣原体抗原", "CT-DNA定量", "衣原体核酸检测"},
+        {"淋球菌DNA测定", "NG-RNA", "淋病奈瑟氏菌核酸"},
+        {"解脲脲原体RNA", "UU-DNA定量", "解脲支原体(PCR)"},
+        {"滴虫镜检", "毛滴虫", "滴虫(TV)"},
+        {"毒品五项", "尿液药物滥用检测", "滥用药物五联检"},
+        {"吗啡(MOP)", "阿片类物质", "吗啡试验"},
+        {"苯丙胺(AMP)", "苯丙胺类", "安非他明定性"},
+        {"甲基苯丙胺(MET)", "冰毒检测", "甲基安非他明"},
+        {"氯胺酮(KET)", "K粉检测", "氯胺酮试验"},
+        {"摇头丸检测", "MDMA定性", "亚甲二氧基甲基苯丙胺"},
+        {"大麻(THC)", "四氢大麻酚酸", "大麻类"},
+        {"可卡因(COC)", "可卡因代谢物", "可卡因试验"},
+        {"美沙酮(MTD)", "美沙酮代谢物", "美沙酮试验"},
+        {"苯二氮卓(BZO)", "苯二氮䓬类药物", "苯二氮卓类试验"},
+        {"巴比妥类(BAR)", "巴比妥类药物", "尿巴比妥定性"},
+        {"HIV确证", "HIV-1抗体免疫印迹", "艾滋病确证试验"},
+        {"HTLV-I/II抗体", "人类T淋巴细胞白血病病毒抗体", "人嗜T细胞病毒抗体"},
+        {"HSV-2IgG", "单纯疱疹病毒Ⅱ型IgG抗体", "抗单纯疱疹病毒2型抗体"},
+        {"HIV-1病毒载量", "HIV-RNA定量", "艾滋病毒核酸"},
+        {"生殖支原体DNA", "MG-RNA", "MG-DNA检测"},
+        {"染色体核型检查", "外周血染色体检查(550带)", "染色体G显带分析"},
+        {"羊水细胞染色体核型分析", "羊水核型分析", "羊水染色体检查"},
+        {"染色体微阵列(CMA)", "染色体芯片检测", "CNV-seq检测"},
+        {"NIPT-plus", "无创产前筛查", "胎儿游离DNA检测"},
+        {"地贫基因检测", "地中海贫血基因诊断", "α-地贫缺失型"},
+        {"耳聋基因筛查", "遗传性耳聋基因芯片", "耳聋相关基因"},
+        {"BRCA1基因突变", "BRCA1/2基因检测", "BRCA2突变"},
+        {"ApoE基因多态性", "载脂蛋白E基因检测", "APOE分型"},
+        {"SMN1拷贝数", "SMA携带者筛查", "脊肌萎缩症基因"},
+        {"Y染色体AZF微缺失", "Y染色体缺失检测", "无精子因子检测"},
+        {"全外显子组检测", "家系全外显子测序", "全外显子基因检测"},
+        {"淋球菌培养及药敏", "淋菌培养", "淋病奈瑟菌培养鉴定"},
+        {"解脲脲原体培养", "人型支原体计数", "泌尿生殖道支原体培养"}};
+    (void)state;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        for (size_t k = 0; k < 3; k++) {
+            expect_held("检验", names[i][k], true);
+        }
+    }
+    expect_held("检验", "外周血细胞染色体检查", true);
+    expect_held("BRCA1/2基因检测", "BRCA1", true);
+    expect_held("ApoE基因检测", "基因型", true);
+}
+
+static void
+test_a_protein_a_disease_or_an_advice_restricts_nothing(void **state)
+{
+    static const char *const names[] = {"BRCA1蛋白",
+                                        "BRCA1",
+                                        "ApoE",
+                                        "载脂蛋白E",
+                                        "地贫筛查",
+                                        "EGFR基因突变",
+                                        "骨髓染色体核型分析",
+                                        "抗核抗体核型",
+                                        "苯巴比妥",
+                                        "肠道滴虫",
+                                        "大麻花粉IgE",
+                                        "乙肝病毒载量",
+                                        "SMA",
+                                        "肺炎支原体培养"};
+    (void)state;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        expect_held(names[i], names[i], false);
+    }
+    expect_held("血常规+地贫基因", "靶形红细胞", false);
+
+    const struct sensitive *list = codemap_sensitive(fixture_map(NULL));
+    assert_false(sensitive_text(list, text_view("建议行BRCA1基因检测或无创DNA检查")));
+}
+
 int
 main(void)
 {
@@ -295,6 +386,8 @@ main(void)
         cmocka_unit_test(test_a_doubt_is_held_said_and_settled_by_the_code_map),
         cmocka_unit_test(test_what_the_charter_adds_is_known_by_name_too),
         cmocka_unit_test(test_other_names_of_sensitive_items_restrict_no_ordinary_test),
+        cmocka_unit_test(test_every_sensitive_item_is_restricted_under_its_ordinary_names),
+        cmocka_unit_test(test_a_protein_a_disease_or_an_advice_restricts_nothing),
         cmocka_unit_test(test_words_are_found_at_every_place),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

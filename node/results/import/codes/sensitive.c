@@ -203,7 +203,8 @@ has_word(const struct sensitive *s, const struct folded *f, enum catalog_match m
         }
         for (const struct pattern *p = s->buckets[bucket_of(f->upper + at)]; p != NULL;
              p = p->next) {
-            if (p->match == match && stands_at(p, f, at, false) &&
+            const bool may_be_part = match != MATCH_LIKE || p->open_left;
+            if (p->match == match && may_be_part && stands_at(p, f, at, false) &&
                 !is_excepted(s, f, at, at + p->count)) {
                 return true;
             }
@@ -232,6 +233,12 @@ bool
 sensitive_text(const struct sensitive *s, struct view text)
 {
     return text_has_match(s, text, MATCH_WORD);
+}
+
+bool
+sensitive_title(const struct sensitive *list, struct view title)
+{
+    return !text_has_any(title, "+|＋|;|；|、|,|，") && text_has_match(list, title, MATCH_LIKE);
 }
 
 bool
@@ -279,6 +286,16 @@ is_concentration(const Hr__Item *item)
     struct view unit = text_view(item->unit);
     return text_is_decimal(text_view(item->value)) &&
            (text_is_nocase(unit, "g/L") || text_is_nocase(unit, "g/dL"));
+}
+
+/* Is the name another spelling of a sensitive item's, or has it a part that suggests one? */
+static bool
+resembles_sensitive(const struct sensitive *list, struct view name)
+{
+    const struct candidates found = suggest_candidates(list->names, name, 0);
+    const bool is_spelling = found.count == 1 && !found.shared[0] &&
+                             sensitive_code(list, text_view(found.items[0]->code));
+    return is_spelling || text_has_match(list, name, MATCH_LIKE);
 }
 
 /* What a whole name means. */
@@ -346,6 +363,8 @@ sensitive_result(const struct sensitive *s, const Hr__Item *item, bool panel)
     enum sensitivity code = of_name(s, item, text_view(item->local_code));
     return name == SENSITIVE_YES || code == SENSITIVE_YES ? SENSITIVE_YES
            : name == SENSITIVE_DOUBT || code == SENSITIVE_DOUBT ||
+                   resembles_sensitive(
+                       s, view_or(text_view(item->name), text_view(item->local_code))) ||
                    (panel && says_nothing(s, item))
                ? SENSITIVE_DOUBT
                : SENSITIVE_NO;

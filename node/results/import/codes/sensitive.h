@@ -30,6 +30,10 @@ bool sensitive_code(const struct sensitive *s, struct view code);
 /* Does an order of this name (术前八项) include sensitive tests among others? */
 bool sensitive_panel(const struct sensitive *s, struct view service);
 
+/* Does a title name one test, which may be sensitive?  Its rows may be named 基因型 or BRCA1.
+ */
+bool sensitive_title(const struct sensitive *list, struct view title);
+
 enum sensitivity {
     SENSITIVE_NO,
     SENSITIVE_DOUBT, /* its name may mean a sensitive test, or names no test in an order that
