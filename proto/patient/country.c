@@ -4,8 +4,8 @@
 
 #include "proto/text.h"
 
-/* Each row begins with the alpha-3 code.  The rows are based on the ISO 3166-1 list of Debian's
- * iso-codes (LGPL 2.1 or later), with the Chinese names changed to those in mainland use. */
+/* Each row begins with the alpha-3 code.  The codes and names are facts of ISO 3166-1, as read
+ * from Debian's iso-codes, with the Chinese names changed to those in mainland use. */
 static const char *const countries[] = {
     "ABW|AW|533|阿鲁巴|Aruba",
     "AFG|AF|004|阿富汗|Afghanistan",
