@@ -25,6 +25,7 @@
     X(engine_lost_keys_part) \
     X(engine_packs_part) \
     X(engine_standing_part) \
+    X(engine_outside_task_part) \
     X(engine_recover_part) \
     X(engine_rebuild_part) \
     X(engine_sharing_part) \

@@ -299,6 +299,9 @@ is_own(const struct import_run *r, struct view code, struct view name)
         r->issuer.clinic != NULL ? json_text(r->issuer.member, "name") : r->o->hospital;
     const char *said =
         codemap_field(r->o->map, &r->sender, "OBX-15", code.count > 0 ? code : name);
+    if (said == NULL && name.count > 0) {
+        said = codemap_field(r->o->map, &r->sender, "OBX-15", name);
+    }
     if (said != NULL) {
         return text_is_nocase(text_view(said), "own");
     }

@@ -6,6 +6,7 @@
 #include "node/core/engine/parts.h"
 #include "node/core/engine/replication_warnings.h"
 #include "node/core/engine/warnings.h"
+#include "node/results/rules/daemon/outside_task.h"
 #include "node/results/rules/daemon/quality_task.h"
 #include "node/results/rules/facts.h"
 #include "node/results/rules/reminders.h"
@@ -86,6 +87,7 @@ standing_note(const struct network *n, struct store_txn *txn, const Hr__Report *
         const Hr__Item *item = report->items[i];
         const bool marked = item->n_marks + report->n_marks > 0;
         if (!mark_probe_set_item(&probe, item)) {
+            TRY(outside_task_note(n, txn, report, item));
             continue;
         }
         TRY(note_item(n, txn, report->institution, &probe, marked));
