@@ -7,6 +7,7 @@
 #include "node/results/import/attachments.h"
 #include "node/results/import/codes/word_tables.h"
 #include "node/results/import/conditions.h"
+#include "node/results/import/conflicts.h"
 #include "node/results/import/examinations.h"
 #include "node/results/import/hold.h"
 #include "node/results/import/imaging.h"
@@ -347,6 +348,7 @@ hand_over(struct import_run *r, struct draft *d)
     if (r->again == NULL) {
         set_status(r, d);
         date_by_report(r, d);
+        conflicts_flag(r, d);
     }
     imaging_finish(r, d);
     struct imported n = import_of(r, d, IMPORT_PUBLISH);

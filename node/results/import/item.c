@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/results/import/conflicts.h"
 #include "node/results/import/hl7.h"
 #include "node/results/import/specimen.h"
 #include "proto/text.h"
@@ -132,24 +133,32 @@ observation_unit(struct message *m, struct view unit)
 
 /* ---- codes ---- */
 
-const struct catalog_item *
-observation_item(struct message *m, const struct hl7_segment *obx, const struct observation *o,
-                 struct view unit)
+static const struct catalog_item *
+find_item(struct message *m, const struct hl7_segment *obx, const struct observation *o,
+          struct view unit, struct printed_result *printed)
 {
     struct place at = message_place(obx, 3);
     struct codemap_key key = {o->system, o->code, unit, m->specimens};
-    const struct catalog_item *item = import_find_item(m->run, at, &key, o->name);
+    const struct catalog_item *item = import_find_result(m->run, at, &key, printed);
     if (item == NULL && o->other_code.count > 0) {
         key.system = o->other_system;
         key.code = o->other_code;
-        item = import_find_item(m->run, at, &key, o->name);
+        item = import_find_result(m->run, at, &key, printed);
     }
     if (item == NULL && o->code.count == 0 && o->name.count > 0) {
         key.system = o->system;
         key.code = name_without_claims(o->name);
-        item = import_find_item(m->run, at, &key, o->name);
+        item = import_find_result(m->run, at, &key, printed);
     }
     return item;
+}
+
+const struct catalog_item *
+observation_item(struct message *m, const struct hl7_segment *obx, const struct observation *o,
+                 struct view unit)
+{
+    return find_item(m, obx, o, unit,
+                     &(struct printed_result){.name = o->name, .local_code = o->code});
 }
 
 /* If the second code of a result means another test than the first one, say so in a note. */
@@ -296,7 +305,14 @@ add_result(struct message *m, struct draft *d, const struct hl7_segment *obx,
     item->device = message_value(m, obx, 18, 1);
     item->examined_at = time_text(r, message_place(obx, 14), o->time, m->offset_min);
     set_item_status(m, d, obx, o, item);
-    const struct catalog_item *found = observation_item(m, obx, o, text_view(item->unit));
+    struct printed_result printed = {.name = text_view(item->name),
+                                     .local_code = text_view(item->local_code),
+                                     .value = text_view(item->value),
+                                     .reference = text_view(item->reference),
+                                     .specimen = text_view(d->report->specimen),
+                                     .panel = text_view(d->report->service)};
+    const struct catalog_item *found = find_item(m, obx, o, text_view(item->unit), &printed);
+    conflicts_add(r, d, item, printed.conflict);
     if (found != NULL) {
         item->code = report_text(r->arena, text_view(found->code));
         check_other_code(m, obx, o, found, item);

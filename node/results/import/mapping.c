@@ -4,7 +4,8 @@
 
 #include "node/results/clinical/limits.h"
 #include "node/results/import/again.h"
-#include "node/results/import/codes/matcher.h"
+#include "node/results/import/codes/name_check.h"
+#include "node/results/import/conflicts.h"
 #include "node/results/import/examinations.h"
 #include "node/results/import/isolates.h"
 #include "node/results/import/issuer.h"
@@ -241,10 +242,25 @@ contradiction_of(const struct import_run *r, const struct codemap_key *key,
     }
     enum contradiction found = match_check(q, mapped->code);
     if (found == CONTRADICTION_NONE &&
-        codemap_contradicted(r->o->map, &r->sender, key, text_view(q->name), mapped) != NULL) {
+        name_check(r->o->map, &r->sender, key, q, mapped) != NULL) {
         return CONTRADICTION_NAME;
     }
     return found;
+}
+
+/* A table without a column of names gives all results of a panel the panel's name. */
+static bool
+has_name_of_panel(const Hr__Report *report, const Hr__Item *item)
+{
+    const bool is_title = strcmp(item->name, report->service) == 0;
+    for (size_t i = 0; is_title && i < report->n_items; i++) {
+        const Hr__Item *other = report->items[i];
+        if (strcmp(other->name, item->name) == 0 &&
+            strcmp(other->local_code, item->local_code) != 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The item that a result's own code gives it, or "". */
@@ -255,7 +271,10 @@ item_of(struct pass *p, const Hr__Item *item, const struct codemap_key *key)
     if (found == NULL) {
         return "";
     }
-    const struct match_query q = query_of(p, item, key->specimens);
+    struct match_query q = query_of(p, item, key->specimens);
+    if (has_name_of_panel(p->report, item)) {
+        q.name = "";
+    }
     const bool fits = contradiction_of(p->run, key, &q, found) == CONTRADICTION_NONE;
     return fits ? in_setting(p, item, found->code) : "";
 }
@@ -608,6 +627,7 @@ mapping_again(struct import_run *r, struct draft *d)
             draft_mark_sensitive(r, d, item, text_view(meaning_of(r, r->o->map, &key)),
                                  text_view(""));
             item->code = report_text(r->arena, text_view(item_of(&p, item, &key)));
+            conflicts_unflag(r, item);
         }
         r->sender.names[2] = stored_name;
     }
@@ -681,6 +701,10 @@ mapping_rival(struct import_run *r, const Hr__Report *report, const Hr__Item *it
     const struct catalog_item *named = match_item(codemap_names(r->o->map), &q);
     if (named == NULL || !catalog_covers(catalog, own, named)) {
         named = suggest_by_method(codemap_names(r->o->map), item->name, own);
+    }
+    if (named == NULL && !has_name_of_panel(report, item)) {
+        const struct codemap_key key = key_of(&p, item);
+        named = name_check(r->o->map, &r->sender, &key, &q, own);
     }
     return named == NULL ? "" : named->code;
 }

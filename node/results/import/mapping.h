@@ -56,7 +56,7 @@ const char *mapping_suggestion(struct import_run *r, const Hr__Report *report,
                                const Hr__Item *item, char **nearest);
 
 /* If a result was published under one item, but its setting or method points to another of the
- * same name, return that other item.  Otherwise return "". */
+ * same name, or its name to another test, return that other item.  Otherwise return "". */
 const char *mapping_rival(struct import_run *r, const Hr__Report *report, const Hr__Item *item);
 
 #endif

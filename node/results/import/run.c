@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/results/import/codes/name_check.h"
 #include "node/results/import/issuer.h"
 #include "node/results/import/specimen.h"
 #include "proto/remark.h"
@@ -220,34 +221,66 @@ import_specimen(struct import_run *r, struct view specimen)
     return specimen_of_text(said != NULL ? text_view(said) : specimen);
 }
 
+/* Return the other test than `coded` that a result's name means, or NULL. */
+static const struct catalog_item *
+find_other_test(struct import_run *run, const struct codemap_key *key,
+                const struct printed_result *printed, const struct catalog_item *coded)
+{
+    const struct view name = name_without_claims(printed->name);
+    if (!name_needs_check(run->o->map, name, key->specimens, coded)) {
+        return NULL;
+    }
+
+    const struct match_query query = {.name = report_text(run->arena, name),
+                                      .code = report_text(run->arena, printed->local_code),
+                                      .value = report_text(run->arena, printed->value),
+                                      .unit = report_text(run->arena, key->unit),
+                                      .reference = report_text(run->arena, printed->reference),
+                                      .specimen = report_text(run->arena, printed->specimen),
+                                      .panel = report_text(run->arena, printed->panel)};
+    return name_check(run->o->map, &run->sender, key, &query, coded);
+}
+
 const struct catalog_item *
-import_find_item(struct import_run *r, struct place at, const struct codemap_key *key,
-                 struct view name)
+import_find_result(struct import_run *run, struct place at, const struct codemap_key *key,
+                   struct printed_result *printed)
 {
     struct codemap_key whole = *key;
-    char line[300], words[80];
     whole.specimens =
-        specimen_join(key->specimens, specimen_of_name(name.count > 0 ? name : key->code));
-    const struct catalog_item *item = codemap_find(r->o->map, &r->sender, &whole);
+        specimen_join(key->specimens, specimen_of_name(view_or(printed->name, key->code)));
+    const struct catalog_item *item = codemap_find(run->o->map, &run->sender, &whole);
     if (item == NULL) {
         return NULL;
     }
-    if (!specimen_fits(whole.specimens, item->specimens)) {
+
+    const bool fits = specimen_fits(whole.specimens, item->specimens);
+    const struct catalog_item *named = find_other_test(run, &whole, printed, item);
+    if (fits && named == NULL) {
+        return item;
+    }
+    if (printed->conflict.named == NULL) {
+        printed->conflict = (struct code_conflict){.named = named, .coded = fits ? item : NULL};
+    }
+
+    char line[300], words[80];
+    if (!fits) {
         snprintf(line, sizeof line, _("was measured in %s, %s is measured in %s; not mapped"),
                  specimen_words(whole.specimens, words), item->code, item->specimen);
     } else {
-        name = name_without_claims(name);
-        const struct catalog_item *named =
-            codemap_contradicted(r->o->map, &r->sender, &whole, name, item);
-        if (named == NULL) {
-            return item;
-        }
-        text_show(name, words, sizeof words);
+        text_show(name_without_claims(printed->name), words, sizeof words);
         snprintf(line, sizeof line,
                  _("the code means %s, its name means %s; not mapped. Correct the row of the "
                    "code map; if it is right, add the row *,*,%s,%s"),
                  item->code, named->code, words, item->code);
     }
-    import_warn(r, at, line, key->code.count < 40 ? key->code : text_view(""));
+    import_warn(run, at, line, key->code.count < 40 ? key->code : text_view(""));
     return NULL;
+}
+
+const struct catalog_item *
+import_find_item(struct import_run *r, struct place at, const struct codemap_key *key,
+                 struct view name)
+{
+    return import_find_result(r, at, key,
+                              &(struct printed_result){.name = name, .local_code = key->code});
 }

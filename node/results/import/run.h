@@ -106,6 +106,13 @@ enum text_part {
     PART_OTHER_UID
 };
 
+/* A result whose code and name mean different tests (conflicts.h). */
+struct code_conflict {
+    Hr__Item *result;
+    const struct catalog_item *named; /* NULL: there is no conflict. */
+    const struct catalog_item *coded; /* NULL: the specimen rules that test out. */
+};
+
 /* A report that is being built. */
 struct draft {
     Hr__Report *report;
@@ -143,6 +150,8 @@ struct draft {
     /* results whose alternate coding, which the report does not keep, names a sensitive test */
     const Hr__Item *sensitive[DRAFT_SENSITIVE_MAX];
     size_t sensitive_count;
+    struct code_conflict *conflicts;
+    size_t conflict_count, conflict_room;
     struct view
         link_code;     /* what opens the link to the images, as a password; empty: nothing */
     uint32_t doubtful; /* 1 << enum imaging_fact: stated, but unreadable */
@@ -174,6 +183,17 @@ void draft_drop_relatives(struct draft *d);
  * the specimen of the result is refused with a warning. */
 const struct catalog_item *import_find_item(struct import_run *r, struct place at,
                                             const struct codemap_key *key, struct view name);
+
+/* What a reader knows of a result when it looks up its codes.  Any text may be empty. */
+struct printed_result {
+    struct view name, local_code, value, reference, specimen, panel;
+    struct code_conflict conflict; /* import_find_result writes the first one that it finds. */
+};
+
+/* Do what import_find_item does, for a result whose other texts help to read its name. */
+const struct catalog_item *import_find_result(struct import_run *run, struct place at,
+                                              const struct codemap_key *key,
+                                              struct printed_result *printed);
 
 /* The kinds of specimen that this text names.  The sender's rows of the code map are applied
  * first. */

@@ -5,6 +5,9 @@
 
 #include "node/core/home/file_io.h"
 #include "node/core/table/open_io.h"
+#include "node/results/import/codes/name_check.h"
+#include "node/results/import/review/files_io.h"
+#include "node/results/import/review/list.h"
 #include "node/results/rules/cli/packs.h"
 #include "proto/limits.h"
 
@@ -40,6 +43,25 @@ load_map(struct cli *cli, struct codemap *m, const char *path, bool must)
     return true;
 }
 
+/* An unreadable file confirms nothing.  It must not stop the import, and the review reports it.
+ */
+static void
+load_confirmations(const char *home, struct codemap *map)
+{
+    char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
+    uint8_t *bytes = NULL;
+    size_t count = 0;
+    snprintf(path, sizeof path, "%s/" REVIEW_CONFIRMATIONS, home);
+    if (file_read_own(path, IMPORT_FILE_BYTES_MAX, &bytes, &count, error) != STATUS_OK) {
+        return;
+    }
+
+    char *text = xrealloc(bytes, count + 1);
+    text[count] = '\0';
+    review_index_confirmations(text, codemap_confirmations(map));
+    free(text);
+}
+
 struct codemap *
 codemap_load(struct cli *cli, const char *const *paths, size_t count)
 {
@@ -50,6 +72,7 @@ codemap_load(struct cli *cli, const char *const *paths, size_t count)
         (void)cli_error(cli, CLI_TROUBLE, "the built-in catalog cannot be read");
         return NULL;
     }
+    load_confirmations(cli->home, m);
     int n = snprintf(path, sizeof path, "%s/codemap.csv", cli->home);
     bool ok = n < 0 || (size_t)n >= sizeof path || load_map(cli, m, path, false);
     for (size_t i = 0; ok && i < count; i++) {

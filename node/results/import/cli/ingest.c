@@ -6,6 +6,7 @@
 #include "node/core/home/file_io.h"
 #include "node/core/home/home_io.h"
 #include "node/results/import/cli/codemap.h"
+#include "node/results/import/review/files_io.h"
 #include "node/results/rules/cli/packs.h"
 #include "node/results/source/profiles_io.h"
 
@@ -23,7 +24,7 @@ struct ingest_tables {
 /* The cached tables.  The HTTP process uses these variables only under its lock
  * (serve/cli/console.c). */
 static struct ingest_tables *current;
-static struct file_seen map_seen, config_seen, profiles_seen;
+static struct file_seen map_seen, confirmations_seen, config_seen, profiles_seen;
 static bool broken; /* the last attempt to load failed */
 
 static void
@@ -62,7 +63,9 @@ files_changed(const struct cli *cli)
         home_io_path(home, "codemap.csv", path) != STATUS_OK || file_changed(path, &map_seen);
     const bool profiles = home_io_path(home, PROFILES_FILE, path) != STATUS_OK ||
                           file_changed(path, &profiles_seen);
-    return config_changed(home, &config_seen) || profiles || map || catalog;
+    const bool confirmations = home_io_path(home, REVIEW_CONFIRMATIONS, path) != STATUS_OK ||
+                               file_changed(path, &confirmations_seen);
+    return config_changed(home, &config_seen) || confirmations || profiles || map || catalog;
 }
 
 /* Replace the current tables, unless a file is broken. */

@@ -158,7 +158,7 @@ static bool
 refresh(struct review_cache *c, size_t reports_max)
 {
     const json_int_t stamp =
-        review_stamp(c->cli->home, false) ^ (json_int_t)packs_tables(c->cli)->items.count;
+        review_stamp(c->cli->home) ^ (json_int_t)packs_tables(c->cli)->items.count;
     struct reading r = {.left = reports_max,
                         .needs_items = json_number(c->head, "stamp") != stamp};
     if (reports_max == 0 && !r.needs_items) {
@@ -234,7 +234,7 @@ review_open(struct review_cache *c, struct cli *cli, size_t reports_max)
 {
     char error[FILE_ERROR_CHARS];
     *c = (struct review_cache){
-        .cli = cli, .list = review_list_new(), .files = review_stamp(cli->home, true)};
+        .cli = cli, .list = review_list_new(), .files = review_stamp(cli->home)};
     const struct catalog_texts *tables = packs_tables(cli);
     if (codemap_new(tables->items, tables->names, &c->catalog) != STATUS_OK) {
         return cli_fail(cli, "the built-in catalog cannot be read");

@@ -23,6 +23,7 @@ struct plan {
     const char **cells; /* the new rows of the code map */
     struct review_line **changed; /* for each new code map row, the review row that caused it */
     size_t decided, changes, confirmations, refusals;
+    bool confirms_refused; /* A confirmation may give unmapped results their item. */
     json_t *changed_codes;
 };
 
@@ -143,6 +144,7 @@ plan_decision(struct plan *p, const json_t *decision)
     const char *refusal = is_changed ? plan_change(p, row, items) : NULL;
     if (refusal == NULL) {
         row->wanted = is_changed ? items : row->cell[REVIEW_ITEMS];
+        p->confirms_refused |= row->cell[REVIEW_REFUSED][0] != '\0';
         p->decided++;
     }
     return refusal;
@@ -337,7 +339,7 @@ review_decide(struct cli *cli, json_t *decisions, const char *person, enum revie
     if (applies && p.changes > 0) {
         code = map_add_checked(cli, p.cells, p.changes, false);
     }
-    const bool repairs = applies && p.changes > 0 && code == CLI_YES;
+    const bool repairs = applies && (p.changes > 0 || p.confirms_refused) && code == CLI_YES;
     if (applies && p.confirmations > 0 && code == CLI_YES) {
         code = write_confirmations(&p, person);
     }

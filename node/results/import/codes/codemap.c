@@ -8,6 +8,7 @@
 #include "node/core/table/spreadsheet.h"
 #include "node/results/clinical/table.h"
 #include "node/results/import/codes/memo.h"
+#include "node/results/import/codes/name_check.h"
 #include "node/results/import/codes/sensitive.h"
 #include "node/results/import/codes/suggest.h"
 #include "node/results/import/specimen.h"
@@ -45,7 +46,7 @@ struct codemap {
     struct report_arena *arena; /* texts of the rows */
     struct map_row *map;
     size_t map_count;
-    json_t *members, *memo;
+    json_t *members, *memo, *confirmations;
     char *clinical_rows;
     struct clinical_table clinical;
 };
@@ -108,6 +109,7 @@ codemap_new(struct view catalog, struct view names, struct codemap **out)
     *out = NULL;
     m->arena = report_arena_new(MAP_BYTES_MAX);
     m->memo = json_object();
+    m->confirmations = json_object();
     enum status st = catalog_new(catalog, names, &m->catalog);
     if (st != STATUS_OK) {
         codemap_free(m);
@@ -129,6 +131,7 @@ codemap_free(struct codemap *m)
         report_arena_free(m->arena);
         json_decref(m->members);
         json_decref(m->memo);
+        json_decref(m->confirmations);
         free(m->clinical_rows);
         free(m->map);
         free(m);
@@ -141,6 +144,12 @@ codemap_memo(const struct codemap *m)
     return m->memo;
 }
 
+json_t *
+codemap_confirmations(const struct codemap *map)
+{
+    return map->confirmations;
+}
+
 void
 codemap_set_clinical(struct codemap *m, const char *rows)
 {
@@ -148,6 +157,7 @@ codemap_set_clinical(struct codemap *m, const char *rows)
     free(m->clinical_rows);
     m->clinical_rows = copy;
     m->clinical.rows = text_view(copy);
+    json_object_clear(m->memo);
 }
 
 void
@@ -670,26 +680,6 @@ codemap_word(const struct codemap *m, const struct codemap_sender *sender, struc
     const struct catalog_item *item =
         meaning == NULL ? NULL : catalog_by_code(m->catalog, text_view(meaning));
     return item != NULL ? item->name : meaning;
-}
-
-const struct catalog_item *
-codemap_contradicted(const struct codemap *m, const struct codemap_sender *sender,
-                     const struct codemap_key *key, struct view name,
-                     const struct catalog_item *item)
-{
-    enum { LETTERS_MIN = 3 }; /* TT, PT and TP stand for too much */
-    struct codemap_key by_name = *key;
-    const struct catalog_item *named =
-        name.count < LETTERS_MIN || item->sensitive || strcmp(item->kind, "laboratory") != 0
-            ? NULL
-            : suggest_named(m->names, name, item->specimens);
-    by_name.code = name;
-    if (named == NULL || named == item || catalog_covers(m->catalog, item, named) ||
-        catalog_covers(m->catalog, named, item) || codemap_find(m, sender, &by_name) == item) {
-        return NULL;
-    }
-    const struct candidates namesakes = suggest_candidates(m->names, name, item->specimens);
-    return candidates_have(&namesakes, item) ? NULL : named;
 }
 
 const char *

@@ -39,6 +39,8 @@ const struct catalog_item *match_item(const struct suggest *names, const struct 
 bool match_has_twin(const char *code, bool is_by_name);
 const char *match_twin(const struct suggest *names, const struct match_query *q,
                        const char *code);
+/* Is `gas` the blood gas twin of the laboratory item `central`? */
+bool match_is_gas_twin(const struct catalog_item *gas, const struct catalog_item *central);
 
 /* Return the item that the query means if the words that are not understood do not matter, or
  * NULL.  A person must confirm it. */

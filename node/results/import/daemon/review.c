@@ -46,7 +46,7 @@ on_tick(struct engine *e, int64_t now_ms)
     const bool is_wanted = summary != NULL || (size > 0 && e->config->http[0] != '\0');
     s->is_unchecked = is_first ? is_wanted : s->is_unchecked && !is_written;
     const bool is_edited =
-        summary != NULL && json_number(summary, "files") != review_stamp(e->path, true);
+        summary != NULL && json_number(summary, "files") != review_stamp(e->path);
     s->is_due = s->is_unchecked || is_edited ||
                 (is_behind && (has_waited || json_flag(summary, "is_partial")));
 }

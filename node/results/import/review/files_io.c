@@ -4,11 +4,11 @@
 #include "node/core/home/state_file_io.h"
 
 json_int_t
-review_stamp(const char *home, bool with_confirmations)
+review_stamp(const char *home)
 {
     static const char *const names[] = {"codemap.csv", "dictionary.csv", REVIEW_CONFIRMATIONS};
     uint64_t stamp = 0;
-    for (size_t i = 0; i < (with_confirmations ? 3U : 2U); i++) {
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         char path[HOME_IO_PATH_CHARS];
         struct file_seen seen = {0};
         if (home_io_path(home, names[i], path) == STATUS_OK && file_changed(path, &seen)) {

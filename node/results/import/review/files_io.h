@@ -11,9 +11,9 @@
 #define REVIEW_LIST "codes/list"
 #define REVIEW_SUMMARY "codes/summary"
 
-/* Return a number that changes with the code map and the order dictionary, and with the
- * confirmations if they are asked for. */
-json_int_t review_stamp(const char *home, bool with_confirmations);
+/* Return a number that changes with the code map, the order dictionary and the confirmations.
+ */
+json_int_t review_stamp(const char *home);
 
 /* Read the review's summary file.  Return NULL if it is missing or unreadable. */
 MUST_USE json_t *review_summary(const char *home);

@@ -1,6 +1,7 @@
 #include "node/results/import/review/list.h"
 
 #include "crypto/sha256.h"
+#include "proto/json/json_set.h"
 #include "proto/list.h"
 #include "proto/report.h"
 
@@ -172,7 +173,6 @@ review_take_rows(struct review_list *l, char *text)
     return true;
 }
 
-/* Code and name are written only for people who read the file. */
 void
 review_put_confirmation(const struct review_line *row, struct page *out)
 {
@@ -195,4 +195,15 @@ review_take_confirmations(struct review_list *l, char *text)
         }
     }
     return true;
+}
+
+void
+review_index_confirmations(char *text, json_t *index)
+{
+    enum { ID, ITEMS, BY, AT, CODE, NAME, CELLS };
+    const char *cells[CELLS];
+    while (take_line(&text, cells, CELLS)) {
+        json_t *rows = json_object_in(json_object_in(index, cells[CODE]), cells[NAME]);
+        (void)json_set_text(rows, cells[ID], cells[ITEMS]);
+    }
 }

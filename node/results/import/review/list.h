@@ -88,5 +88,8 @@ bool review_take_rows(struct review_list *l, char *text);
  * Reading returns false if the text is damaged. */
 void review_put_confirmation(const struct review_line *row, struct page *out);
 bool review_take_confirmations(struct review_list *l, char *text);
+/* Add the confirmations before any damaged line to `index`, which is that of
+ * codemap_confirmations.  `text` is split in place. */
+void review_index_confirmations(char *text, json_t *index);
 
 #endif
