@@ -169,12 +169,15 @@ a_name_with_a_suffix_is_a_newborns_unless_the_holder_is_described(void **state)
         Hr__Patient mother = patient_of((struct person){"王芳", "F", row->reported_birth});
         const Hr__Report own = {.patient = &baby}, hers = {.patient = &mother};
 
-        /* One leaf was not opened, and one report has the name that is asked for. */
-        struct lookup_leaf leaves[3] = {[1].report = &own, [2].report = &hers};
+        /* One leaf was not opened, and another only later. */
+        struct lookup_leaf leaves[3] = {[2].report = &hers};
         const struct lookup l = {.question = question_of(row->type, row->number, row->asked),
                                  .leaves = leaves,
                                  .leaf_count = 3};
         assert_row(identity_suggests_newborn(&l), row->is_newborn);
+
+        leaves[1].report = &own;
+        assert_row(identity_suggests_newborn(&l), false);
     }
 }
 

@@ -80,7 +80,7 @@ check(const char *name, const struct line lines[ROWS])
                                             .unfounded = n->unfounded};
         want[count] = n->want;
     }
-    together_judge(rows, count, out);
+    together_judge(rows, count, NULL, NULL, out);
     for (size_t i = 0; i < count; i++) {
         got[i] = out[i].place == TOGETHER_LEADS     ? 'L'
                  : out[i].place == TOGETHER_PERHAPS ? '?'

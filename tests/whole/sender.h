@@ -209,7 +209,7 @@ sender_values(struct sender *s, const char *card, struct sender_values *out)
         }
         count++;
     }
-    together_judge(rows, out->count, judged);
+    together_judge(rows, out->count, NULL, NULL, judged);
     for (size_t i = 0; i < out->count; i++) {
         const Hr__Item *item = rows[i].r.item;
         (void)snprintf(out->at[i], SENDER_VALUE_CHARS, "%s=%s%s%s", item->name, item->value,

@@ -197,22 +197,20 @@ entries_other_assay(struct lookup *l, const char *ordered)
     return newest;
 }
 
-bool
-entries_insert_by_time(Hr__Answer__Critical **list, size_t *count, size_t most,
-                       Hr__Answer__Critical *c)
+/* Insert `c`, unless it is NULL, into a list that keeps the `most` newest and has room for one
+ * more. */
+static void
+insert_by_time(Hr__Answer__Critical **list, size_t *count, size_t most, Hr__Answer__Critical *c)
 {
     if (c == NULL) {
-        return false;
+        return;
     }
     size_t at = *count;
     for (; at > 0 && strcmp(list[at - 1]->examined_at, c->examined_at) < 0; at--) {
         list[at] = list[at - 1];
     }
     list[at] = c;
-
-    const bool is_full = *count == most;
-    *count += !is_full;
-    return is_full;
+    *count += *count < most;
 }
 
 void
@@ -226,8 +224,8 @@ entries_list_examinations(struct lookup *l, Hr__Answer__Lookup *a)
             const struct hr_item *item = hr_catalog_by_number(catalog, c->brief.numbers[k]);
             if (item != NULL && item->kind != HR_LAB && may_be_listed(l, c) &&
                 !study_is_part(l->place.policy, &c->brief, item)) {
-                entries_insert_by_time(a->examinations, &a->n_examinations, EXAMINATIONS_MAX,
-                                       describe_test(l, c, entries_listed_code(l, item)));
+                insert_by_time(a->examinations, &a->n_examinations, EXAMINATIONS_MAX,
+                               describe_test(l, c, entries_listed_code(l, item)));
             }
         }
     }

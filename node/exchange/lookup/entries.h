@@ -24,11 +24,6 @@ char *entries_listed_code(struct lookup *l, const struct hr_item *item);
  * values directly. */
 Hr__Answer__Critical *entries_other_assay(struct lookup *l, const char *ordered);
 
-/* Insert `c`, unless it is NULL, into a list that keeps the `most` newest and has room for one
- * more.  Return whether the oldest was dropped. */
-bool entries_insert_by_time(Hr__Answer__Critical **list, size_t *count, size_t most,
-                            Hr__Answer__Critical *c);
-
 /* These fill Lookup.examinations and Lookup.recent_reports.  A failed allocation sets
  * l->memory.trouble. */
 void entries_list_examinations(struct lookup *l, Hr__Answer__Lookup *a);

@@ -200,13 +200,18 @@ history_want_if_needed(struct lookup *l)
         any |= leaf->state == LOOKUP_SKIPPED;
         needed |= leaf->in_doubt || (leaf->state == LOOKUP_SKIPPED && !leaf->same_patient);
     }
-    if (!any || (!needed && is_patient_confirmed(l))) {
-        return false;
-    }
-    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
-        if (leaf->state == LOOKUP_SKIPPED) {
-            leaf->state = LOOKUP_WANTED;
+    return any && (needed || !is_patient_confirmed(l)) && history_want_all(l);
+}
+
+bool
+history_want_all(struct lookup *lookup)
+{
+    bool any = false;
+    for (size_t i = 0; i < lookup->leaf_count; i++) {
+        if (lookup->leaves[i].state == LOOKUP_SKIPPED) {
+            lookup->leaves[i].state = LOOKUP_WANTED;
+            any = true;
         }
     }
-    return true;
+    return any;
 }

@@ -35,4 +35,7 @@ void history_give_up(struct lookup *l, const char *holder);
  * Return whether that happened. */
 bool history_want_if_needed(struct lookup *l);
 
+/* Make all skipped leaves wanted again, and return whether there were any. */
+bool history_want_all(struct lookup *lookup);
+
 #endif

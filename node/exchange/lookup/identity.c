@@ -142,6 +142,32 @@ description_of(const Hr__Patient *p)
     return (struct description){p->name, p->sex, p->birth_date};
 }
 
+/* Return whether the question has the birth date of the card's holder, and no other sex. */
+static bool
+describes_holder(const struct lookup_question *q, const Hr__Patient *reported)
+{
+    char birth[CHARTER_DATE_CHARS];
+    const struct description holder =
+        has_resident_id(q) ? description_of_card(q->value, birth) : description_of(reported);
+    return both_given(q->birth_date, holder.birth_date) &&
+           strncmp(q->birth_date, holder.birth_date, strlen(q->birth_date)) == 0 &&
+           !sexes_differ(q->sex, holder.sex);
+}
+
+static bool
+extends_reported_name(const struct lookup *lookup)
+{
+    const struct lookup_question *question = &lookup->question;
+    for (size_t i = 0; question->name != NULL && i < lookup->leaf_count; i++) {
+        const Hr__Report *report = lookup->leaves[i].report;
+        if (report != NULL && name_extends(question->name, report->patient->name) &&
+            !describes_holder(question, report->patient)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 identity_compare_with(const struct lookup *l, struct lookup_leaf *leaf)
 {
@@ -151,6 +177,10 @@ identity_compare_with(const struct lookup *l, struct lookup_leaf *leaf)
                      &from_question, leaf);
     if (has_resident_id(q)) {
         compare_card(q, reported, leaf);
+    }
+    /* If a mother and her baby may share the card, a nameless report may be either's. */
+    if (reported.name[0] == '\0' && extends_reported_name(l)) {
+        mark_in_doubt(leaf, between_reports.name);
     }
     /* Compare reports with each other only in the fields that neither the question nor the ID
      * number gives, so that one hospital's wrong report casts no doubt on those of others. */
@@ -165,28 +195,13 @@ identity_compare_with(const struct lookup *l, struct lookup_leaf *leaf)
     }
 }
 
-/* Return whether the question has the birth date of the card's holder, and no other sex. */
-static bool
-describes_holder(const struct lookup_question *q, const Hr__Patient *reported)
-{
-    char birth[CHARTER_DATE_CHARS];
-    const struct description holder =
-        has_resident_id(q) ? description_of_card(q->value, birth) : description_of(reported);
-    return both_given(q->birth_date, holder.birth_date) &&
-           strncmp(q->birth_date, holder.birth_date, strlen(q->birth_date)) == 0 &&
-           !sexes_differ(q->sex, holder.sex);
-}
-
 bool
 identity_suggests_newborn(const struct lookup *l)
 {
-    const struct lookup_question *q = &l->question;
-    for (const struct lookup_leaf *o = l->leaves; o < l->leaves + l->leaf_count; o++) {
-        if (q->name != NULL && o->report != NULL &&
-            name_extends(q->name, o->report->patient->name) &&
-            !describes_holder(q, o->report->patient)) {
-            return true;
-        }
+    bool suggests = extends_reported_name(l);
+    for (size_t i = 0; suggests && i < l->leaf_count; i++) {
+        const Hr__Report *report = l->leaves[i].report;
+        suggests = report == NULL || !name_same(l->question.name, report->patient->name);
     }
-    return false;
+    return suggests;
 }

@@ -8,9 +8,9 @@
  * other reports.  A mismatch sets leaf->in_doubt. */
 void identity_compare_with(const struct lookup *l, struct lookup_leaf *leaf);
 
-/* Return whether the question's name is that of an opened report with a suffix (name_extends).
- * Hospitals mark namesakes in the same way, so the birth date of the document's holder rules a
- * newborn out, unless the sex differs. */
+/* Return whether the question's name is that of an opened report with a suffix (name_extends),
+ * and no opened report has that very name.  Hospitals mark namesakes in the same way, so the
+ * birth date of the document's holder rules a newborn out, unless the sex differs. */
 bool identity_suggests_newborn(const struct lookup *l);
 
 /* Return whether the question gives the name, sex and birth date, the last two perhaps by the

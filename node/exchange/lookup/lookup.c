@@ -210,23 +210,20 @@ first_version(const struct candidates *found, const struct candidate *c, bool al
     return c;
 }
 
+/* Append the chosen reports to `leaves`, which must have room for them. */
 static enum status
-take_leaves(struct lookup *l, struct store_txn *txn, const struct candidates *found,
+take_chosen(struct lookup *l, struct store_txn *txn, const struct choice *chosen, size_t count,
             const struct copies *copies)
 {
     const bool opens = lookup_has_order(&l->question) || l->question.all;
-    struct choice *chosen;
-    size_t count;
-    enum status st = choose_reports(l, found, &chosen, &count);
+    const struct candidates *found = &l->candidates;
+    enum status st = STATUS_OK;
     struct released *r = xmalloc(sizeof *r);
-    size_t unanswered = l->place.found == NULL ? 0 : l->place.found->question_count;
-    l->leaves = xcalloc(count + 1 + LOOKUP_BROUGHT_MAX + unanswered, sizeof *l->leaves);
     r->institution[0] = '\0'; /* it is large, and mostly not needed */
     for (size_t i = 0; st == STATUS_OK && i < count; i++) {
         const struct candidate *c = chosen[i].c;
         struct lookup_leaf *leaf = &l->leaves[l->leaf_count++];
-        leaf->c = *c;
-        leaf->use = chosen[i].use;
+        *leaf = (struct lookup_leaf){.c = *c, .use = chosen[i].use};
         /* A log that continues another one counts only once the document `members` names it
          * (DESIGN 6). */
         leaf->c.disputed =
@@ -265,8 +262,33 @@ take_leaves(struct lookup *l, struct store_txn *txn, const struct candidates *fo
         }
     }
     free(r);
+    return st;
+}
+
+static enum status
+take_leaves(struct lookup *l, struct store_txn *txn, const struct copies *copies)
+{
+    struct choice *chosen;
+    size_t count;
+    enum status st = choose_reports(l, &l->candidates, &chosen, &count);
+    size_t unanswered = l->place.found == NULL ? 0 : l->place.found->question_count;
+    l->leaves = xcalloc(count + 1 + LOOKUP_BROUGHT_MAX + unanswered, sizeof *l->leaves);
+    THEN(st, take_chosen(l, txn, chosen, count, copies));
     free(chosen);
     return st;
+}
+
+enum status
+lookup_add_report(struct lookup *lookup, struct store_txn *txn, const struct candidate *report)
+{
+    /* The leaves hold keys, which realloc would leave behind. */
+    const size_t bytes = lookup->leaf_count * sizeof *lookup->leaves;
+    struct lookup_leaf *leaves = memcpy(xmalloc(bytes + sizeof *leaves), lookup->leaves, bytes);
+    free_secret(lookup->leaves, bytes);
+    lookup->leaves = leaves;
+
+    const struct copies copies = lookup_copies(lookup);
+    return take_chosen(lookup, txn, &(struct choice){.c = report}, 1, &copies);
 }
 
 /* The digest of a log names the patient, and no holder of it has answered: its author may have
@@ -521,7 +543,7 @@ lookup_select(struct lookup *l, const struct lookup_place *place, struct store_t
         }
     }
     const struct copies copies = lookup_copies(l);
-    TRY(take_leaves(l, txn, &l->candidates, &copies));
+    TRY(take_leaves(l, txn, &copies));
     if (l->place.found != NULL && !l->of_relative) {
         add_unanswered(l, l->place.found);
     }

@@ -330,10 +330,11 @@ may_be_one_measurement(const struct value *a, const struct value *b, unsigned *w
 }
 
 /* Decide whether `v` is the value that counts.  The last version of its measurement that was
- * reported after it supersedes it.  Otherwise `v` is in doubt if a version of unknown order has
- * another value. */
+ * reported after it supersedes it, unless it spares it.  Otherwise `v` is in doubt if a version
+ * of unknown order has another value. */
 static struct together_judged
-judge_value(const struct value *values, size_t count, const struct value *v)
+judge_value(const struct value *values, size_t count, const struct value *v,
+            together_spares *spares, const void *context)
 {
     struct together_judged judged = {.place = TOGETHER_LEADS};
     for (size_t k = 0; k < count; k++) {
@@ -346,10 +347,19 @@ judge_value(const struct value *values, size_t count, const struct value *v)
         bool differs = has_other_value(&v->row->r, &rival->row->r);
         bool last_so_far = judged.place != TOGETHER_EARLIER ||
                            reporting_order(rival, &values[judged.by]) == VERSION_NEWER;
-        if (order == VERSION_NEWER && last_so_far) {
-            judged = (struct together_judged){TOGETHER_EARLIER, k, differs, judged.words};
-        } else if (order == VERSION_SAME && differs && judged.place == TOGETHER_LEADS) {
-            judged = (struct together_judged){TOGETHER_PERHAPS, k, differs, judged.words};
+        /* A correction that has a first version corrects that, and no other report. */
+        const bool is_second_report = order == VERSION_NEWER &&
+                                      !share_report_number(v, rival) &&
+                                      !is_orphaned_correction(rival);
+        const bool spared =
+            is_second_report && spares != NULL && spares(context, rival->row, v->row, differs);
+        const bool is_open = spared || (order == VERSION_SAME && differs);
+        if (order == VERSION_NEWER && !spared && last_so_far) {
+            judged =
+                (struct together_judged){TOGETHER_EARLIER, k, differs, false, judged.words};
+        } else if (is_open && judged.place == TOGETHER_LEADS) {
+            judged =
+                (struct together_judged){TOGETHER_PERHAPS, k, differs, spared, judged.words};
         }
     }
     assert(judged.place == TOGETHER_LEADS || &values[judged.by] != v);
@@ -357,7 +367,8 @@ judge_value(const struct value *values, size_t count, const struct value *v)
 }
 
 void
-together_judge(const struct together_row *rows, size_t count, struct together_judged *out)
+together_judge(const struct together_row *rows, size_t count, together_spares *spares,
+               const void *context, struct together_judged *out)
 {
     struct value *values = xcalloc(count + 1, sizeof *values);
     for (size_t i = 0; i < count; i++) {
@@ -369,7 +380,7 @@ together_judge(const struct together_row *rows, size_t count, struct together_ju
         }
     }
     for (size_t i = 0; i < count; i++) {
-        out[i] = judge_value(values, count, &values[i]);
+        out[i] = judge_value(values, count, &values[i], spares, context);
     }
     free(values);
 }

@@ -12,6 +12,8 @@
  *      measured before the first report cannot be a rerun.
  *   3. If neither rule decides, the values may be the same measurement.  That happens if they
  *      were reported at once, or have different report numbers and only a day of collection.
+ *   4. A later report with another number that is no correction leads, but it may spare the
+ *      earlier value (second_report.h).  That value then counts as in rule 3.
  *
  * Only this code ranks values, so the import just records what a message says.  Pure. */
 #ifndef NODE_LOOKUP_MEASUREMENT_H
@@ -54,12 +56,19 @@ struct together_judged {
     enum together_place place;
     size_t by;      /* the index of the competing row, unless `place` is TOGETHER_LEADS */
     bool differs;   /* The row `by` has a different value. */
+    bool spared;    /* The row `by` was reported later, but does not supersede this one. */
     unsigned words; /* together_word bits that distinguish this row from others */
 };
 
+/* Return whether `first` stays valid although `second` was reported later under another number.
+ * `differs` says whether their values or texts differ. */
+typedef bool together_spares(const void *context, const struct together_row *second,
+                             const struct together_row *first, bool differs);
+
 /* Compare each row with all others, and store in out[i] whether row i is the value that counts
- * for its measurement. */
-void together_judge(const struct together_row *rows, size_t count, struct together_judged *out);
+ * for its measurement.  If `spares` is NULL, no value is spared. */
+void together_judge(const struct together_row *rows, size_t count, together_spares *spares,
+                    const void *context, struct together_judged *out);
 
 /* Return when the value was reported, or else when its message was sent, or else "". */
 const char *together_reported_at(const Hr__Report *report);

@@ -314,7 +314,7 @@ test_what_is_on_its_way_is_not_asked_for_again(void **state)
     run->at_ms = row.at_ms + 1000;
     write_now(put_waiting, &row); /* what was given before is lost */
     assert_int_equal(store_begin_read(home.engine->store, &txn), STATUS_OK);
-    assert_int_equal(engine_waiting_look(run, txn), STATUS_OK);
+    assert_int_equal(engine_waiting_look(run, txn, 0), STATUS_OK);
     store_abort(txn);
     assert_true(leaf.travels && !leaf.given);
     free(run);

@@ -227,6 +227,44 @@ a_critical_value_is_an_alarm_for_seven_days_or_until_its_recheck(void **state)
 }
 
 static void
+only_a_result_of_a_fitting_kind_is_a_recheck(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"a number follows a number", "TNI | TNI=12 2d; TNI=<0.01", "rechecked"},
+        {"it has a remark", "K | K=6.9 2d; K=7.5(已复查)", "rechecked"},
+        {"a remark follows", "TNI | TNI=12 2d; TNI=见备注", "alarm"},
+        {"a negative strip follows", "TNI | TNI=12 2d; TNI=阴性", "alarm"},
+        {"words follow an abnormal number", "TNI | TNI=0.2 flag:H 2d; TNI=见备注", ""},
+        {"words follow abnormal words", "UDIP.KET | UDIP.KET=3+ 2d; UDIP.KET=1+", "rechecked"},
+        {"they follow an alarm", "UDIP.KET | UDIP.KET=3+ flagged 2d; UDIP.KET=1+", "alarm"},
+        {"a number follows it", "UDIP.KET | UDIP.KET=3+ flagged 2d; UDIP.KET=0", "rechecked"},
+        {"a negative word", "MALARIA | MALARIA=阳性 2d; MALARIA=阴性", "rechecked"},
+        {"a negative sign", "MALARIA | MALARIA=阳性 2d; MALARIA=(-)", "rechecked"},
+        {"a denial", "MALARIA | MALARIA=阳性 2d; MALARIA=未见疟原虫", "rechecked"},
+        {"a denial beside a finding", "MALARIA | MALARIA=阳性 2d; MALARIA=阴性，见环状体",
+         "alarm"},
+        {"dashes", "MALARIA | MALARIA=阳性 2d; MALARIA=---", "alarm"},
+        {"a slash", "MALARIA | MALARIA=阳性 2d; MALARIA=/", "alarm"},
+        {"a pending result", "MALARIA | MALARIA=阳性 2d; MALARIA=暂无结果", "alarm"},
+        {"a culture", "--all | BACT.CULT.BLOOD=大肠埃希菌 2d; 血培养=阴性", "alarm"},
+        {"a screen without an alarm", "--all | CRE.SCREEN=阳性 2d; CRE.SCREEN=阴性",
+         "rechecked"},
+        {"an ink stain", "CSF.INK | CSF.INK=阳性 2d; CSF.INK=阴性", "alarm"},
+        {"a smear's count", "AFB | AFB=5 2d; AFB=0 flag:A", "alarm"},
+        {"an unmapped smear", "--all | 涂片=阳性 flagged 2d; 涂片=阴性", "alarm"},
+        {"it is judged as one", "--all | 抗酸杆菌=阳性 2d; 抗酸杆菌=阴性", "alarm"},
+        {"an unmapped culture", "--all | 尿培养=900 flagged 2d; 尿培养=0", "alarm"},
+        {"only its title says so", "--all | n=900 flagged title:尿培养 2d; n=0", "alarm"},
+        {"a drug's row", "--all | 美罗培南=R flagged 2d; 美罗培南=1", "alarm"},
+        {"another test under that title", "K | K=6.9 title:血培养 2d; K=4.2", "rechecked"},
+        {"a count under the microscope", "PLT | PLT=9 name:血小板镜检 2d; PLT=150",
+         "rechecked"},
+    };
+    assert_phrases(rows, alarm_of_first_row);
+}
+
+static void
 change(const char *given)
 {
     const Hr__Answer__Row *row = answer(given)->results[0]->row;
@@ -434,10 +472,64 @@ an_unordered_critical_value_of_seven_days_has_a_banner(void **state)
         {"a silent report without the mark", "page TSH | K silent", ""},
         {"a silent report of eight days", "page TSH | K marked silent 8d", ""},
         {"its issuer has just withdrawn it", "page TSH | K marked said-withdrawn", ""},
-        {"the newest eight are named", "page TSH | NA=110 3d; K=7 7x; GLU=30 2d",
-         "K=7 K=7 K=7 K=7 K=7 K=7 K=7 GLU=30 and 1 more"},
+        {"all are named, the newest first", "page TSH | NA=110 3d; K=7 7x; GLU=30 2d",
+         "K=7 K=7 K=7 K=7 K=7 K=7 K=7 GLU=30 NA=110"},
+        {"unclear results come last", "page TSH | AFB=见备注; K=7 2d", "K=7 AFB=见备注"},
     };
     assert_phrases(rows, banners);
+}
+
+/* See the number of each report that has a banner, beginning with the rows. */
+static void
+reports_with_banner(const char *given)
+{
+    const Hr__Answer__Lookup *found = answer(given);
+    for (size_t i = 0; i < found->n_results; i++) {
+        if (found->results[i]->row->alarm) {
+            see_word(staged.leaves[staged.results[i].leaf].report->report_id);
+        }
+    }
+    for (size_t i = 0; i < found->n_critical_values; i++) {
+        see_word(found->critical_values[i]->report_id);
+    }
+}
+
+static void
+equal_findings_share_the_banner_of_the_surest(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"the newest", "page | AFB=阳性 id:1; AFB=阳性 id:2 2d", "1"},
+        {"they are ordered", "AFB | AFB=阳性 id:1 2d; AFB=阳性 id:2", "2"},
+        {"one time", "page | AFB=阳性 id:1; AFB=阳性 id:2", "2"},
+        {"one report", "page | K=4 AFB=阳性 AFB=阳性 id:1", "1"},
+        {"the final one", "page | AFB=阳性 id:1 preliminary; AFB=阳性 id:2 2d", "2"},
+        {"the undoubted one", "page | AFB=阳性 id:1 other-name; AFB=阳性 id:2 2d preliminary",
+         "2"},
+        {"the row", "page AFB | AFB=阳性 id:1 rowless; AFB=阳性 id:2 2d", "2"},
+        {"a row yields only to a row", "AFB | AFB=阳性 id:1 preliminary; AFB=阳性 id:2 rowless",
+         "1"},
+        {"the final one is too old", "AFB | AFB=阳性 id:1 preliminary; AFB=阳性 id:2 8d", "1"},
+        {"the newest is restricted", "page | AFB=阳性 id:1 restricted; AFB=阳性 id:2 2d", "2"},
+        {"it is the asker's own", "page | AFB=阳性 id:1 own; AFB=阳性 id:2 2d", "1 2"},
+        {"it is only unclear", "page | AFB=见备注 id:1; AFB=见备注 flagged id:2 2d", "2 1"},
+        {"both are unclear", "page | AFB=见备注 id:1; AFB=见备注 id:2 2d", "1"},
+        {"other words", "page | AFB=1+ id:1; AFB=3+ id:2 2d", "1 2"},
+        {"another organism", "page | AFB=阳性 id:1; AFB=阳性 organism:诺卡菌 id:2 2d", "1 2"},
+        {"another impression", "page | AFB=阳性 id:1; AFB=阳性 impression:耐药 id:2 2d", "1 2"},
+        {"another name", "page | AFB=阳性 id:1; AFB=阳性 name:弱抗酸 id:2 2d", "1 2"},
+        {"the words name the organism",
+         "page | AFB=诺卡菌 id:1; AFB=诺卡菌 name:弱抗酸 id:2 2d", "1"},
+        {"another test", "page | BACT.CULT.CSF=诺卡菌 id:1; AFB=诺卡菌 id:2 2d", "1 2"},
+        {"another specimen", "page | AFB=阳性 specimen:痰 id:1; AFB=阳性 specimen:胸水 id:2 2d",
+         "1 2"},
+        {"one kind", "page | AFB=阳性 specimen:痰 id:1; AFB=阳性 specimen:痰液 id:2 2d", "1"},
+        {"the titles imply it", "page | AFB=阳性 title:痰 id:1; AFB=阳性 title:胸水 id:2 2d",
+         "1 2"},
+        {"the names do", "page | AFB=诺卡菌 name:痰 id:1; AFB=诺卡菌 name:胸水 id:2 2d", "1 2"},
+        {"examinations", "page | scan=脑疝 flagged imaging id:1 2daily", "1 1"},
+    };
+    assert_phrases(rows, reports_with_banner);
 }
 
 #define HEAD_AND_CHEST "CT.HEAD.PLAIN name:head CT.CHEST.PLAIN name:chest imaging "
@@ -791,6 +883,8 @@ main(void)
         cmocka_unit_test(a_row_names_a_later_report_that_may_be_of_its_test),
         cmocka_unit_test(unread_unmapped_results_speak_only_against_what_could_be_preselected),
         cmocka_unit_test(an_unordered_critical_value_of_seven_days_has_a_banner),
+        cmocka_unit_test(only_a_result_of_a_fitting_kind_is_a_recheck),
+        cmocka_unit_test(equal_findings_share_the_banner_of_the_surest),
         cmocka_unit_test(the_body_parts_of_one_report_share_a_banner),
         cmocka_unit_test(a_banner_has_a_name_that_a_physician_can_read),
         cmocka_unit_test(a_banner_says_who_measured_when_and_how_surely),

@@ -412,8 +412,8 @@ static const struct answer_member lookup[] = {
     {"older_left_out", "With `all`: older results that are not shown.", IF_ANY},
     {"unread", "With `all`: the oldest reports, which exceed the limits of a look-up.", IF_ANY},
     {"critical_values",
-     "With `critical`: the newest critical values of the last 7 days that are not in "
-     "`results`.",
+     "With `critical`: the standing critical values of the last 7 days that are not in "
+     "`results`. Unclear ones come last.",
      IF_ANY},
     {"recent_reports",
      "With `critical` and an unknown item: the newest 64 unrestricted reports of other "
@@ -423,7 +423,7 @@ static const struct answer_member lookup[] = {
     {"other_abnormal",
      "With `critical`: the other abnormal values of the reports that are offered.", IF_ANY},
     {"clinical_table", "Whose clinical limits apply: built_in or network.", IF_ANY},
-    {"more_critical", "How many more such values or reports there are.", IF_ANY},
+    {"more_critical", "How many more critical reports were not opened.", IF_ANY},
     {"more_covered", "How many more logs were searched by their digests.", IF_ANY},
     {"silent", "Members that did not answer in time: their results may be missing.", ALWAYS},
     {"silent_names", "Their names, in the same order.", ALWAYS},

@@ -143,7 +143,8 @@ const uint8_t *engine_told_key(const Hr__LookupTell *tell, const Hr__Leaf *leaf)
 
 /* lookup/daemon/waiting.c: a look-up begins: use what letters brought.  With the decisions: let
  * questions to silent holders travel with the next letter. */
-MUST_USE enum status engine_waiting_look(struct lookup_run *run, struct store_txn *txn);
+MUST_USE enum status engine_waiting_look(struct lookup_run *run, struct store_txn *txn,
+                                         size_t first_leaf);
 MUST_USE enum status engine_waiting_write(struct lookup_run *run, struct store_txn *txn);
 
 /* lookup/daemon/lookup_decided.c: write the decisions of a look-up to the exchange log.  `run`

@@ -96,11 +96,11 @@ take_row(struct lookup_run *run, struct store_txn *txn, struct lookup_leaf *leaf
 }
 
 enum status
-engine_waiting_look(struct lookup_run *run, struct store_txn *txn)
+engine_waiting_look(struct lookup_run *run, struct store_txn *txn, size_t first_leaf)
 {
     struct network *n = run->network;
     enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && i < run->lookup->leaf_count; i++) {
+    for (size_t i = first_leaf; st == STATUS_OK && i < run->lookup->leaf_count; i++) {
         struct lookup_leaf *leaf = &run->lookup->leaves[i];
         struct waiting_leaf row;
         leaf->by_drive = engine_coverage(n, txn, leaf->c.node).by_drive;

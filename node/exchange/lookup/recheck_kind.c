@@ -1,0 +1,67 @@
+#include "node/exchange/lookup/recheck_kind.h"
+
+#include "proto/base.h"
+
+#include "node/core/vocabulary/clinical_words.h"
+#include "node/core/vocabulary/vocabulary.h"
+#include "node/results/clinical/culture.h"
+#include "node/results/clinical/finding.h"
+#include "node/results/clinical/reading.h"
+#include "node/results/clinical/setting.h"
+#include "node/results/clinical/span.h"
+
+bool
+recheck_is_number(const Hr__Item *item)
+{
+    struct printed_number number;
+    if (reading_value(item->value, item->unit, &number)) {
+        return true;
+    }
+
+    char before_remark[NOTATION_CHARS];
+    struct view value = text_view(item->value);
+    text_show(span_cut(&value, "(|（|,|，|;|；|已|复|危"), before_remark, sizeof before_remark);
+    return reading_value(before_remark, item->unit, &number);
+}
+
+bool
+recheck_is_impossible(struct result earlier)
+{
+    const Hr__Item *item = earlier.item;
+    const char *stand_in = setting_stand_in(earlier.report, item);
+    const bool is_judged_as_one = stand_in != NULL && culture_role(stand_in) != MICRO_NONE;
+
+    const bool names_culture =
+        text_has_any(text_view(item->name), vocabulary_culture) ||
+        (item->code[0] == '\0' &&
+         text_has_any(text_view(earlier.report->service), vocabulary_culture));
+
+    /* A count under the microscope, such as one of platelets, is an ordinary number. */
+    const bool is_smear = strcmp(item->code, "LAB.CSF.INK") == 0 ||
+                          (culture_is_stain(item) && !recheck_is_number(item));
+
+    return culture_role(item->code) != MICRO_NONE || culture_has_row(item) ||
+           is_judged_as_one || names_culture || is_smear;
+}
+
+/* A pending result and a placeholder such as "---" raise no alarm, but they deny nothing. */
+static bool
+is_plain_negative(struct view value)
+{
+    const bool denies = text_has_any(value, vocabulary_negative) ||
+                        (finding_is_negative(value) && !text_has_any(value, "--|－－"));
+    return denies && finding_is_nothing(value) && !text_has_any(value, vocabulary_pending);
+}
+
+bool
+recheck_kind_fits(const Hr__Item *later, struct result earlier, bool is_critical)
+{
+    if (is_critical && recheck_is_impossible(earlier)) {
+        return false;
+    }
+    if (recheck_is_number(later)) {
+        return true;
+    }
+    return !recheck_is_number(earlier.item) &&
+           (!is_critical || is_plain_negative(text_view(later->value)));
+}

@@ -1,0 +1,47 @@
+#include "node/exchange/lookup/second_report.h"
+
+#include "node/exchange/lookup/cautions.h"
+#include "node/exchange/lookup/recheck.h"
+#include "node/exchange/lookup/recheck_kind.h"
+#include "node/exchange/lookup/rows.h"
+#include "node/exchange/lookup/sequel.h"
+
+struct weight {
+    bool is_critical, is_reliable;
+    uint32_t blood_traits;
+};
+
+static struct weight
+weight_of(const struct lookup *lookup, const struct together_row *row)
+{
+    assert(row->entry < lookup->leaf_count);
+    const struct lookup_leaf *leaf = &lookup->leaves[row->entry];
+    const Hr__Item *item = row->r.item;
+    const struct assessment assessed = rows_assess(lookup, leaf, item);
+
+    return (struct weight){.is_critical = assessed.critical,
+                           .is_reliable = !assessed.other_test &&
+                                          recheck_counts(lookup, leaf, item, &assessed,
+                                                         rows_collected_ms(leaf, item)),
+                           .blood_traits = caution_blood_traits(item, assessed.rating)};
+}
+
+bool
+second_report_spares(const void *context, const struct together_row *second,
+                     const struct together_row *first, bool differs)
+{
+    const struct weight earlier = weight_of(context, first), later = weight_of(context, second);
+    const bool is_examination = sequel_applies(first->r);
+    const bool lacks_blood_trait = (earlier.blood_traits & ~later.blood_traits) != 0;
+    if (lacks_blood_trait || (is_examination && differs)) {
+        return true;
+    }
+
+    const bool takes_over_alarm =
+        !differs && later.is_critical && (later.is_reliable || !earlier.is_reliable);
+    if (!earlier.is_critical || takes_over_alarm) {
+        return false;
+    }
+    return is_examination || !later.is_reliable ||
+           !recheck_kind_fits(second->r.item, first->r, true);
+}
