@@ -3,6 +3,7 @@
 #include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/answer/caveat_find.h"
 #include "node/exchange/lookup/answer/fields.h"
+#include "node/exchange/order/alarms.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/limits.h"
 #include "node/results/publish/narrative.h"
@@ -63,32 +64,10 @@ repeat_reason_read(const json_t *fields)
                                   json_text(fields, "signer")};
 }
 
-static bool
-shares_earlier_banner(const struct order_values *a, const struct order_row *r)
-{
-    const bool has_parts = sequel_applies((struct result){r->report, r->measured});
-    for (const struct order_row *o = a->results.at; has_parts && o < r; o++) {
-        if (o->alarm && rows_same_report(o, r) && strcmp(o->value, r->value) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 const struct order_row *
 order_alarm_at(const struct order_values *a, size_t i)
 {
-    ROWS_EACH (r, a->results) {
-        if (r->alarm && !shares_earlier_banner(a, r) && i-- == 0) {
-            return r;
-        }
-    }
-    ROWS_EACH (r, a->critical) {
-        if (r->opened && i-- == 0) {
-            return r;
-        }
-    }
-    return NULL;
+    return i < a->alarm_count ? a->alarms[i] : NULL;
 }
 
 bool
@@ -461,6 +440,7 @@ order_values_read(struct order_answer *answer, json_t *done, struct order_values
             r->alarm |= rows_same_value(r, announced);
         }
     }
+    alarms_list(out);
     return STATUS_OK;
 }
 
@@ -470,4 +450,5 @@ order_values_free(struct order_values *a)
     order_answer_release(a->source);
     json_decref(a->done);
     free(a->results.at);
+    free(a->alarms);
 }

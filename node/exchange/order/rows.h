@@ -113,6 +113,8 @@ struct order_values {
     struct order_rows unresolved;
     /* Non-laboratory examinations as their summaries list them, the newest first. */
     struct order_rows examinations;
+    const struct order_row **alarms; /* the values that get a banner (alarms.h) */
+    size_t alarm_count;
 };
 
 /* Build the rows of an answer.  `done` maps decision IDs to outcomes.  `out` needs
@@ -124,8 +126,7 @@ void order_values_free(struct order_values *a);
 /* Return whether `at_ms` is unknown (0), or at most `days` days before the look-up. */
 bool order_is_within(const struct order_values *a, int64_t at_ms, int days);
 
-/* Return the i-th critical value that gets an alarm banner, or NULL past the last.  The body
- * parts of one report share a banner. */
+/* Return the i-th critical value that gets an alarm banner, or NULL past the last. */
 const struct order_row *order_alarm_at(const struct order_values *a, size_t i);
 
 struct repeat_reason repeat_reason_read(const json_t *fields);

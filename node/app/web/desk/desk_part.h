@@ -80,6 +80,9 @@ bool desk_has_banner(const struct desk *d, const struct order_row *r, const stru
 /* Return an alarm's key in live_view.noted, which maps alarms to the times when they were
  * noted. */
 struct phrase desk_alarm_key(const struct order_row *r);
+/* Return the number of the banner that has one of values->alarms: the index of its first value.
+ */
+size_t desk_banner_of(const struct order_values *values, const struct order_row *alarm);
 /* The caveats of the whole look-up: its banners, and its footnotes. */
 void desk_notes(const struct desk *d);
 void desk_footnotes(const struct desk *d);

@@ -5,6 +5,7 @@
 #include "node/app/web/access/basis_form.h"
 #include "node/app/web/desk/desk_part.h"
 #include "node/app/web/desk/flow.h"
+#include "node/exchange/order/alarms.h"
 
 /* Longer lists of text reports, and of unread reports without a critical caveat, are folded. */
 enum { TEXTS_OPEN = 6, UNREAD_OPEN = 2 };
@@ -52,7 +53,7 @@ put_sum(const struct desk *d, const struct flow *f)
         page_html(d->p,
                   has_unclear ? _("Attend first to %zu tests with an alarm.")
                               : _("Attend first to %zu tests with a critical value."),
-                  critical);
+                  alarms_count_tests(d->a));
         page_html(d->p, "</span> ");
     }
     if (f->line_count + f->text_count > 0) {
