@@ -53,6 +53,35 @@ cells_that_are_valid_in_both_encodings_follow_their_source(void **state)
 }
 
 static void
+half_a_character_costs_no_other(void **state)
+{
+    (void)state;
+    /* Without an encoding, the cell is as SQL Server stores it. */
+    static const struct {
+        const char *encoding, *cell, *text;
+    } rows[] = {{"GBK", "\315\267\302\255CT\306\275\311", "头颅CT平"},
+                {"GBK", "\315\267\302\255CT\306 \311\250", "头颅CT\uFFFD 扫"},
+                {"UTF-8", "头颅CT平\346\211", "头颅CT平"},
+                {"UTF-8", "头颅CT平\346", "头颅CT平"},
+                {"UTF-8", "CT\346\265", "CT娴"},
+                {NULL, "\315\267\302\255CT\306\275\311", "头颅CT平"},
+                {NULL, "\305\256", "女"},
+                {NULL, "头颅", "头颅"},
+                {NULL, "5 \265mol/L", "5 µmol/L"},
+                {NULL, "", ""}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        uint8_t room[100];
+        const struct view cell = text_view(rows[i].cell);
+        const struct view text = rows[i].encoding == NULL
+                                     ? cell_decode_stored(cell, room)
+                                     : cell_decode(cell, rows[i].encoding, room);
+        if (!text_is(text, rows[i].text)) {
+            fail_msg("row %zu reads %.*s", i, (int)text.count, (const char *)text.bytes);
+        }
+    }
+}
+
+static void
 a_counters_window_is_never_too_short_and_needs_few_marks(void **state)
 {
     json_auto_t *marks = json_array();
@@ -96,6 +125,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_float_is_printed_as_it_was_typed),
         cmocka_unit_test(cells_that_are_valid_in_both_encodings_follow_their_source),
+        cmocka_unit_test(half_a_character_costs_no_other),
         cmocka_unit_test(a_counters_window_is_never_too_short_and_needs_few_marks),
         cmocka_unit_test(stragglers_hide_no_edge_and_a_deletion_makes_none)};
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -26,7 +26,7 @@ def done(status=0, rows=0):
 
 def cell(kind, value):
     if kind == "text":
-        data = str(value).encode("gbk")
+        data = value if isinstance(value, bytes) else str(value).encode("gbk")
         return struct.pack("<QI", len(data), len(data)) + data + bytes(4) if value else b"\xff" * 8
     if value is None:
         return b"\0"

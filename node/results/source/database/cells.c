@@ -80,6 +80,28 @@ is_gbk(struct view cell, const char *encoding)
     return evidence == ONLY_GBK || (evidence < ONLY_GBK && strcmp(encoding, "GBK") == 0);
 }
 
+/* Return the length of a Chinese text in UTF-8 before its cut last character, or 0 if the cell
+ * is no such text. */
+static size_t
+length_before_cut(struct view cell)
+{
+    size_t whole;
+    const bool is_cut =
+        !text_is_utf8(cell, &whole) && cell.count - whole < 3 && cell.bytes[whole] >= 0xE0;
+    return is_cut && evidence_of((struct view){cell.bytes, whole}) == ONLY_UTF8 ? whole : 0;
+}
+
+/* Decode GBK without a last half character.  A half elsewhere becomes U+FFFD. */
+static bool
+decode_cut_gbk(struct view cell, uint8_t *room, size_t *count)
+{
+    struct charset_choice choice;
+    return charset_decode_as(CHARSET_GB18030, (struct view){cell.bytes, cell.count - 1}, room,
+                             count) ||
+           charset_decode(cell, &(struct charset_hints){.stated = CHARSET_GB18030}, room, count,
+                          &choice) == STATUS_OK;
+}
+
 struct view
 cell_decode(struct view cell, const char *encoding, uint8_t *room)
 {
@@ -87,10 +109,33 @@ cell_decode(struct view cell, const char *encoding, uint8_t *room)
     if (!is_gbk(cell, encoding)) {
         return cell;
     }
-    if (!charset_decode_as(CHARSET_GB18030, cell, room, &count)) {
+
+    const bool is_of_gbk = strcmp(encoding, "GBK") == 0;
+    count = is_of_gbk ? 0 : length_before_cut(cell);
+    if (count > 0) {
+        memcpy(room, cell.bytes, count);
+    } else if (!charset_decode_as(CHARSET_GB18030, cell, room, &count) &&
+               !(is_of_gbk && decode_cut_gbk(cell, room, &count))) {
         count = text_show(cell, (char *)room, 3 * cell.count + 1);
     }
     return (struct view){room, count};
+}
+
+struct view
+cell_decode_stored(struct view cell, uint8_t *room)
+{
+    /* Common Chinese characters have two high bytes, whereas a Latin µ or ° stands alone. */
+    bool has_pair = false;
+    for (size_t i = 1; !has_pair && i < cell.count; i++) {
+        has_pair = cell.bytes[i - 1] >= 0x80 && cell.bytes[i] >= 0x80;
+    }
+
+    size_t count;
+    if (!has_pair && !text_is_ascii(cell) &&
+        charset_decode_as(CHARSET_CP1252, cell, room, &count)) {
+        return (struct view){room, count};
+    }
+    return cell_decode(cell, "GBK", room);
 }
 
 void

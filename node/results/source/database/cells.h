@@ -15,8 +15,11 @@ void cell_of_number(double value, bool single, char out[CELL_NUMBER_CHARS]);
  * also valid UTF-8. */
 const char *cells_encoding(const struct rows *rows);
 /* Return a cell as UTF-8.  `encoding` decides if the cell could be either GBK or UTF-8.  The
- * result may point into `room`, which must hold 3 * cell.count + 1 bytes. */
+ * result may point into `room`, which must hold 3 * cell.count + 1 bytes.  A last character
+ * that the column's width has cut in half is dropped. */
 struct view cell_decode(struct view cell, const char *encoding, uint8_t *room);
+/* Do the same for a `varchar` that SQL Server has sent in its own, unknown code page. */
+struct view cell_decode_stored(struct view cell, uint8_t *room);
 /* Convert every cell of `rows` to UTF-8 with cell_decode. */
 void cells_decode(struct rows *rows, const char *encoding);
 

@@ -12,7 +12,7 @@
 #include "node/results/source/database/wire_io.h"
 #include "proto/page.h"
 
-enum { CHUNK_BYTES = 1000, NAME_BYTES = 512, LOGIN_S = 20 };
+enum { CHUNK_BYTES = 1000, NAME_BYTES = 512, LOGIN_S = 20, UNWRITTEN = 0xFF };
 
 /* clang-format off */
 #define FUNCTIONS(X) \
@@ -31,7 +31,8 @@ struct odbc {
     SQLSMALLINT width, types[CSV_COLUMNS_MAX];
     bool is_attachment[CSV_COLUMNS_MAX]; /* The column is named "attachment" or "报告附件". */
     bool is_float[CSV_COLUMNS_MAX];
-    char product[NAME_BYTES];
+    bool is_raw[CSV_COLUMNS_MAX]; /* The column's text is fetched as the server stores it. */
+    char product[NAME_BYTES], driver[NAME_BYTES];
     uint8_t cell[CSV_CELL_BYTES_MAX], scratch[ATTACHMENT_BYTES_MAX + 1];
 };
 
@@ -230,6 +231,7 @@ log_in(struct odbc *o, const char *connection, const char *zone)
         return fail_as_driver(o, SQL_HANDLE_DBC, o->connection);
     }
     (void)o->SQLGetInfo(o->connection, SQL_DBMS_NAME, o->product, sizeof o->product, &length);
+    (void)o->SQLGetInfo(o->connection, SQL_DRIVER_NAME, o->driver, sizeof o->driver, &length);
     (void)o->SQLGetInfo(o->connection, SQL_IDENTIFIER_QUOTE_CHAR, quote, sizeof quote, &length);
     if (!prepare_session(o, zone)) {
         return false;
@@ -292,6 +294,10 @@ describe(struct odbc *o)
         const bool prints_well = is_product(o, "Oracle|SQLite") ||
                                  (is_product(o, "MariaDB|MySQL") && digits > 0 && digits < 15);
         o->is_float[i] = is_approximate(o->types[i]) && !prints_well;
+        /* Microsoft's driver converts a long text in pieces, and splits GBK's characters. */
+        o->is_raw[i] = text_has_nocase(text_view(o->driver), "msodbcsql") &&
+                       (o->types[i] == SQL_VARCHAR || o->types[i] == SQL_LONGVARCHAR) &&
+                       (size == 0 || size >= CHUNK_BYTES);
         o->is_attachment[i] = text_is_any(text_view(name), "attachment|报告附件");
         add_text(o, text_view(name));
     }
@@ -330,15 +336,13 @@ add_float(struct odbc *o, SQLSMALLINT column)
     return true;
 }
 
-/* Append a binary cell to the answer in Base64.  An oversized file is cut to one byte above the
- * limit, so that it is still refused later. */
+/* Fetch up to `room` bytes of a cell without conversion. */
 static bool
-add_file(struct odbc *o, SQLSMALLINT column)
+fetch_bytes(struct odbc *o, SQLSMALLINT column, uint8_t *bytes, SQLLEN room, size_t *used)
 {
-    const SQLLEN room = ATTACHMENT_BYTES_MAX + 1;
     SQLLEN count = 0;
     const SQLRETURN code = o->SQLGetData(o->statement, (SQLUSMALLINT)(column + 1), SQL_C_BINARY,
-                                         o->scratch, room, &count);
+                                         bytes, room, &count);
     if (code != SQL_NO_DATA && !SQL_SUCCEEDED(code)) {
         return fail_as_driver(o, SQL_HANDLE_STMT, o->statement);
     }
@@ -347,8 +351,42 @@ add_file(struct odbc *o, SQLSMALLINT column)
     } else if (count < 0 || count > room) {
         count = room;
     }
-    add_bytes(o, strlen(sodium_bin2base64((char *)o->cell, sizeof o->cell, o->scratch,
-                                          (size_t)count, sodium_base64_VARIANT_ORIGINAL)));
+    *used = (size_t)count;
+    return true;
+}
+
+/* Append a binary cell to the answer in Base64.  An oversized file is cut to one byte above the
+ * limit, so that it is still refused later. */
+static bool
+add_file(struct odbc *o, SQLSMALLINT column)
+{
+    size_t count = 0;
+    if (!fetch_bytes(o, column, o->scratch, ATTACHMENT_BYTES_MAX + 1, &count)) {
+        return false;
+    }
+    add_bytes(o, strlen(sodium_bin2base64((char *)o->cell, sizeof o->cell, o->scratch, count,
+                                          sodium_base64_VARIANT_ORIGINAL)));
+    return true;
+}
+
+/* Append a text that is fetched as bytes.  One that is too large for a report needs no
+ * decoding, since it is either a file in Base64 or refused. */
+static bool
+add_raw_text(struct odbc *odbc, SQLSMALLINT column)
+{
+    static_assert(3 * REPORT_BYTES_MAX < ATTACHMENT_BYTES_MAX, "a decoded text fits");
+    size_t count = 0;
+    if (!fetch_bytes(odbc, column, odbc->cell, sizeof odbc->cell - 1, &count)) {
+        return false;
+    }
+
+    if (count <= REPORT_BYTES_MAX) {
+        const struct view text =
+            cell_decode_stored((struct view){odbc->cell, count}, odbc->scratch);
+        memmove(odbc->cell, text.bytes, text.count);
+        count = text.count;
+    }
+    add_bytes(odbc, count);
     return true;
 }
 
@@ -380,18 +418,25 @@ add_cell(struct odbc *o, SQLSMALLINT column)
     if (!more && o->is_attachment[column]) {
         return add_file(o, column);
     }
+    if (o->is_raw[column]) {
+        return add_raw_text(o, column);
+    }
     while (more && used + CHUNK_BYTES <= sizeof o->cell) {
         /* Fetch ever larger chunks, because some drivers scan the whole text for each chunk. */
         const size_t wanted = CHUNK_BYTES + 8 * used, rest = sizeof o->cell - used;
         const SQLLEN room = (SQLLEN)(wanted < rest ? wanted : rest);
         SQLLEN left = 0;
         memset(o->cell + used, 0, (size_t)room);
+        o->cell[used + 1] = UNWRITTEN;
         const SQLRETURN code = o->SQLGetData(o->statement, (SQLUSMALLINT)(column + 1),
                                              SQL_C_CHAR, o->cell + used, room, &left);
         if (code != SQL_NO_DATA && !SQL_SUCCEEDED(code)) {
             return fail_as_driver(o, SQL_HANDLE_STMT, o->statement);
         }
-        if (code == SQL_NO_DATA || left == SQL_NULL_DATA) {
+        /* FreeTDS never delivers a last half character, but keeps announcing it.  The mark
+         * tells such a fetch from one that brings NULs. */
+        const bool brought_nothing = o->cell[used] == 0 && o->cell[used + 1] == UNWRITTEN;
+        if (code == SQL_NO_DATA || left == SQL_NULL_DATA || brought_nothing) {
             break;
         }
         more = left < 0 || left >= room;
