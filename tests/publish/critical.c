@@ -170,6 +170,9 @@ notes(const char *story)
     struct critical_correction c = {0};
     enum status st;
     while ((st = critical_next(own.txn, FIXTURE_NETWORK, &c)) == STATUS_OK) {
+        if (c.is_unclear) {
+            see_word("unclear");
+        }
         see_word(causes[c.cause]);
         SEE(" %u>%u", (unsigned)c.leaf, (unsigned)c.by);
     }
@@ -217,6 +220,7 @@ a_version_that_brings_a_critical_value_is_noted(void **state)
 }
 
 #define NO_GROWTH "BACT.CULT.BLOOD=无菌生长"
+#define UNCLEAR "BACT.CULT.BLOOD=未检出苛养菌"
 #define GROWTH "BACT.CULT.BLOOD=大肠埃希菌 organism:大肠埃希菌"
 #define URINE "BACT.CULT.URINE=大肠埃希菌 organism:大肠埃希菌"
 #define DRUG(result) " 青霉素=" result " organism:大肠埃希菌"
@@ -233,6 +237,11 @@ each_change_of_a_critical_culture_is_noted(void **state)
          "K=6.9 " URINE DRUG("S") "; K=6.9 " URINE DRUG("R"), ""},
         {"only a value beside it becomes critical", "K=4.1 " GROWTH "; K=6.9 " GROWTH,
          "new 0>1"},
+        {"it turns unclear", NO_GROWTH "; " UNCLEAR, "unclear culture 0>1"},
+        {"an unclear one turns positive", UNCLEAR "; " GROWTH, "culture 0>1"},
+        {"it turns unclear beside a danger", "K=4.1 " NO_GROWTH "; K=6.9 " UNCLEAR,
+         "culture 0>1"},
+        {"an unclear one is withdrawn", UNCLEAR "; withdraw " UNCLEAR, "unclear withdrawn 0>1"},
         {"it is withdrawn", GROWTH "; withdraw " GROWTH, "withdrawn 0>1"},
     };
     assert_phrases(rows, notes);

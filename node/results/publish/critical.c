@@ -16,7 +16,8 @@
 
 enum {
     VALUE_BYTES = 25,
-    TREATED_DAYS = 30 /* how long after the examination a value may still guide treatment */
+    NO_FURTHER_CAUSE = 2, /* the 26th byte of a row that needs only its 27th */
+    TREATED_DAYS = 30     /* how long after the examination a value may still guide treatment */
 };
 
 /* An entry that peers returned after a restore has no ledger group yet, so its key uses its
@@ -40,7 +41,8 @@ critical_next(struct store_txn *txn, const char *network, struct critical_correc
     c->by = get_be64(value.bytes + 8);
     c->at_s = (int64_t)get_be64(value.bytes + 16);
     c->cause = value.bytes[24];
-    if (value.count > VALUE_BYTES) {
+    c->is_unclear = value.count > VALUE_BYTES + 1;
+    if (value.count > VALUE_BYTES && value.bytes[VALUE_BYTES] != NO_FURTHER_CAUSE) {
         c->cause = value.bytes[VALUE_BYTES] == 1 ? CRITICAL_BESIDE : CRITICAL_CULTURE;
     }
     return STATUS_OK;
@@ -67,14 +69,47 @@ drop_old(struct publisher *p)
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+static struct clinical_table
+table_of(const struct publish_context *c)
+{
+    struct clinical_table table = {0};
+    if (c->clinical_rows != NULL) {
+        table.rows = c->clinical_rows(c->ctx);
+    }
+    return table;
+}
+
+/* Return whether a report has an unclear result, and no other alarm. */
+static bool
+is_only_unclear(const struct publisher *publisher, const Hr__Report *report)
+{
+    const struct clinical_table table = table_of(publisher->context);
+    bool has_unclear = false;
+    for (size_t i = 0; i < report->n_items; i++) {
+        const struct assessment assessed = value_assess(&table, report, report->items[i]);
+        if (assessed.critical && !assessed.unclear) {
+            return false;
+        }
+        has_unclear |= assessed.unclear;
+    }
+    return has_unclear;
+}
+
+/* `alarming` is the version that has or had the critical value, or NULL if it is unknown. */
 static enum status
 put_row(struct publisher *p, uint64_t group, uint64_t leaf, uint64_t by,
-        enum critical_cause cause)
+        enum critical_cause cause, const Hr__Report *alarming)
 {
     uint8_t name[CRITICAL_NAME_BYTES];
     const bool is_extended = cause > CRITICAL_UNKNOWN;
-    uint8_t value[VALUE_BYTES + 1] = {[24] = (uint8_t)(is_extended ? CRITICAL_NEW : cause),
-                                      [VALUE_BYTES] = cause == CRITICAL_BESIDE};
+    uint8_t value[VALUE_BYTES + 2] = {[24] = (uint8_t)(is_extended ? CRITICAL_NEW : cause),
+                                      [VALUE_BYTES] = is_extended ? cause == CRITICAL_BESIDE
+                                                                  : NO_FURTHER_CAUSE};
+    size_t bytes = VALUE_BYTES + (size_t)is_extended;
+    if (alarming != NULL && is_only_unclear(p, alarming)) {
+        bytes = sizeof value;
+    }
+
     put_be32(name, p->log);
     put_be64(name + 4, group);
     put_be64(value, leaf);
@@ -82,8 +117,7 @@ put_row(struct publisher *p, uint64_t group, uint64_t leaf, uint64_t by,
     put_be64(value + 16, (uint64_t)p->context->now_s);
     TRY(drop_old(p));
     return store_kv_put(p->txn, SPACE_CRITICAL, text_view(p->context->network),
-                        (struct view){name, sizeof name},
-                        (struct view){value, VALUE_BYTES + (size_t)is_extended});
+                        (struct view){name, sizeof name}, (struct view){value, bytes});
 }
 
 static enum status
@@ -141,16 +175,6 @@ new_critical_cause(const struct clinical_table *table, const Hr__Report *before,
         }
     }
     return CRITICAL_NEW;
-}
-
-static struct clinical_table
-table_of(const struct publish_context *c)
-{
-    struct clinical_table table = {0};
-    if (c->clinical_rows != NULL) {
-        table.rows = c->clinical_rows(c->ctx);
-    }
-    return table;
 }
 
 static size_t
@@ -234,9 +258,10 @@ critical_note_step(struct publisher *p, const struct publish_step *step,
     /* After a withdrawal, even an unchanged critical value must be reported again. */
     if (plan->reissues) {
         const bool is_critical = replaces && report_critical(&table, plan->report);
-        return is_critical ? put_row(p, row->group, earlier, row->leaf,
-                                     new_critical_cause(&table, NULL, plan->report))
-                           : STATUS_OK;
+        return is_critical
+                   ? put_row(p, row->group, earlier, row->leaf,
+                             new_critical_cause(&table, NULL, plan->report), plan->report)
+                   : STATUS_OK;
     }
 
     struct reopened old;
@@ -255,7 +280,7 @@ critical_note_step(struct publisher *p, const struct publish_step *step,
     if (brings_one) {
         TRY(drop_unknown(p, earlier));
         return put_row(p, row->group, earlier, row->leaf,
-                       new_critical_cause(&table, known, plan->report));
+                       new_critical_cause(&table, known, plan->report), plan->report);
     }
 
     if (!replaces || !may_be_treated(p, old.row.day) ||
@@ -264,7 +289,7 @@ critical_note_step(struct publisher *p, const struct publish_step *step,
     }
     const bool is_gone = withdraws && plan->reason != REASON_CORRECTED;
     return put_row(p, row->group, earlier, row->leaf,
-                   is_gone ? CRITICAL_WITHDRAWN : CRITICAL_CORRECTED);
+                   is_gone ? CRITICAL_WITHDRAWN : CRITICAL_CORRECTED, old.report);
 }
 
 enum status
@@ -288,7 +313,8 @@ critical_note_doubts(struct publisher *p, const Hr__Report *correction)
         const struct ledger_row *row = &p->queue[i].row;
         const bool never_left = row->group >= p->next - p->appended;
         TRY(never_left ? STATUS_OK
-                       : put_row(p, row->group, row->replaces, row->leaf, CRITICAL_BESIDE));
+                       : put_row(p, row->group, row->replaces, row->leaf, CRITICAL_BESIDE,
+                                 correction));
     }
     return STATUS_OK;
 }
@@ -371,12 +397,12 @@ note_returned(struct publisher *p, uint64_t leaf)
         TRY(open_version(p, entry.replaces, NULL, &old));
     }
     if (old.report == NULL) {
-        return put_row(p, RETURNED_BIT | leaf, entry.replaces, leaf, CRITICAL_UNKNOWN);
+        return put_row(p, RETURNED_BIT | leaf, entry.replaces, leaf, CRITICAL_UNKNOWN, NULL);
     }
 
     const struct clinical_table table = table_of(p->context);
     return report_critical(&table, old.report)
-               ? put_row(p, old.row.group, entry.replaces, leaf, CRITICAL_WITHDRAWN)
+               ? put_row(p, old.row.group, entry.replaces, leaf, CRITICAL_WITHDRAWN, old.report)
                : STATUS_OK;
 }
 

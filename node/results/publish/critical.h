@@ -30,6 +30,7 @@ struct critical_correction {
     uint64_t leaf, by; /* The entry that others may have used, and its correction. */
     int64_t at_s;
     enum critical_cause cause;
+    bool is_unclear; /* The report alarms only because it is not plainly negative. */
 };
 
 /* Does the correction still wait in an outbox?  It has no entry then, so `by` is the entry that
