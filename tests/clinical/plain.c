@@ -38,6 +38,9 @@ static const char *const quiet[] = {"阴性",
                                     "抗酸杆菌涂片阴性",
                                     "未见抗酸阳性杆菌",
                                     "未找到抗酸杆菌/300视野",
+                                    "未查见抗酸杆菌 (0条/300视野)",
+                                    "0条/300视野",
+                                    "抗酸杆菌：0条/300视野",
                                     "墨汁染色未见新型隐球菌",
                                     "隐球菌荚膜抗原：阴性",
                                     "<1:2",
@@ -102,6 +105,11 @@ any_other_wording_is_not(void **state)
                                         "金葡（1/4瓶），余瓶阴性",
                                         "墨汁阴性，抗原1:160",
                                         "未见真菌，3条/300视野",
+                                        "未见真菌，10条/300视野",
+                                        "未见真菌，1.0条/视野",
+                                        "未见真菌，0-2条/视野",
+                                        "未见真菌，>0条/视野",
+                                        "0条/300视野，查见真菌",
                                         "若干细菌生长",
                                         "如下：金葡",
                                         "未检出沙门菌、检出宋内志贺菌",
@@ -169,7 +177,10 @@ an_invented_organism_is_never_quiet(void **state)
         const bool is_first = rand_r(&seed) % 2 == 0;
         snprintf(text, sizeof text, "%s%s%s", is_first ? clause : denial, separator,
                  is_first ? denial : clause);
-        if (finding_is_nothing(text_view(text))) {
+        /* A laboratory cannot confirm it either, if the organism has its own clause. */
+        const bool is_apart = strchr(separator, ' ') == NULL;
+        if (finding_is_nothing(text_view(text)) ||
+            (is_apart && finding_may_be_template(text_view(text)))) {
             fail_msg("%s", text);
         }
     }
@@ -213,6 +224,7 @@ an_operator_cannot_call_a_finding_negative(void **state)
                 {"another denial as the meaning", "大肠埃希菌", "无菌生长", true},
                 {"a finding follows a denial", "未见真菌，检出大肠埃希菌", "阴性", true},
                 {"growth without a name", "有生长", "阴性", true},
+                {"a count that ends in zero", "10条/300视野", "阴性", true},
                 {"a titre", "1:640", "阴性", true},
                 {"a titre follows a denial", "墨汁阴性，抗原1：160", "阴性", true},
                 {"a template has a limit and a time", "11:30复核，滴度<1:2，不排除早期感染Ag",
@@ -228,13 +240,102 @@ an_operator_cannot_call_a_finding_negative(void **state)
     }
 }
 
+static void
+a_template_denies_each_of_its_signs(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *situation, *text;
+        bool is_template;
+    } rows[] = {
+        {"an unknown organism is denied", "培养5天无细菌生长；未检出苛养菌", true},
+        {"its growth is denied", "五日未见布鲁菌生长", true},
+        {"the denial follows it", "诺卡菌：阴性", true},
+        {"it follows after a blank", "诺卡菌 阴性", true},
+        {"a bare denial has known words", "布鲁菌培养无细菌生长", true},
+        {"a denied name has a negation", "未检出无乳链球菌", true},
+        {"a count of zero", "诺卡菌0条/300视野", true},
+        {"a device is named", "BACTEC培养5天无细菌生长", true},
+        {"a method follows", "未见抗酸杆菌(Ziehl-Neelsen)", true},
+        {"a procedure follows", "布鲁菌阴性 已增菌", true},
+        {"a condition follows", "布鲁菌阴性 如有细菌生长另发报告", true},
+        {"English", "No Brucella isolated", true},
+        {"cells are counted", "1+ (per field): leukocytes. No microorganisms seen.", true},
+        {"a plain denial needs no answer", "无细菌生长", false},
+        {"no denial", "见备注", false},
+        {"neither a denial nor a sign", "金葡", false},
+        {"a name begins with 未", "未分型沙门菌", false},
+        {"a name begins with 无", "无名假丝酵母生长", false},
+        {"a name has 阴性", "未见真菌，革兰阴性", false},
+        {"an English name has it", "No yeast. Gram negative rods", false},
+        {"a Latin word ends with no", "Actino", false},
+        {"another clause has a finding", "需氧瓶阴性，厌氧瓶报警", false},
+        {"another clause has a Latin word", "未检出苛养菌；CRAB", false},
+        {"a finding follows the verdict", "需氧瓶阴性厌氧瓶报警", false},
+        {"an amount follows it", "需氧瓶阴性厌氧瓶2+", false},
+        {"an organism follows the verb", "未见真菌生长肠球菌", false},
+        {"a finding follows a blank", "未见真菌 厌氧瓶报警", false},
+        {"a finding precedes a blank", "厌氧瓶报警 需氧瓶阴性", false},
+        {"something else is seen", "未见真菌可见球菌", false},
+        {"an exception", "未见真菌但有球菌", false},
+        {"another sentence names an organism", "No fungi. E. coli isolated", false},
+        {"it names a resistance", "No fungi. MRSA", false},
+        {"it is positive", "Pf negative. Pv positive", false},
+        {"pending is no denial", "肠球菌未完成", false},
+        {"a condition is none", "CRAB 如有细菌生长另发报告", false},
+        {"a titre", "墨汁阴性抗原1:160", false},
+    };
+    FOR_ROWS (rows) {
+        assert_row(finding_may_be_template(text_view(row->text)), row->is_template);
+    }
+
+    char page[1002];
+    snprintf(page, sizeof page, "%-1001s", "未检出苛养菌");
+    assert_false(finding_may_be_template(text_view(page)));
+}
+
+static void
+a_confirmation_silences_only_a_template_without_other_signs(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *situation, *value, *flag, *organism;
+        bool is_confirmed, alarms;
+    } rows[] = {
+        {"unconfirmed", "未检出苛养菌", NULL, "", false, true},
+        {"confirmed", "未检出苛养菌", NULL, "", true, false},
+        {"a normal flag", "未检出苛养菌", "N", "", true, false},
+        {"a negative flag", "未检出苛养菌", "NEG", "", true, false},
+        {"an abnormal flag", "未检出苛养菌", "A", "", true, true},
+        {"an organism", "未检出苛养菌", NULL, "未分型沙门菌", true, true},
+        {"the organism's column repeats it", "未检出苛养菌", NULL, "未检出苛养菌", true, false},
+        {"no template", "未分型沙门菌", NULL, "", true, true},
+        {"only a resistance is denied", "大肠埃希菌ESBL阴性", NULL, "", true, true}};
+    struct clinical_item culture;
+    assert_true(clinical_find(NULL, "LAB.BACT.CULT.BLOOD", &culture));
+    FOR_ROWS (rows) {
+        const Hr__Report report = HR__REPORT__INIT;
+        Hr__Item result = HR__ITEM__INIT;
+        char *flag = (char *)(uintptr_t)row->flag;
+        result.value = (char *)(uintptr_t)row->value;
+        result.organism = (char *)(uintptr_t)row->organism;
+        result.flags = &flag;
+        result.n_flags = flag != NULL;
+        result.routine_wording = row->is_confirmed;
+        assert_row(clinical_reaches_limit(&culture, &report, &result), row->alarms);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_plain_denial_is_quiet), cmocka_unit_test(any_other_wording_is_not),
+        cmocka_unit_test(a_plain_denial_is_quiet),
+        cmocka_unit_test(any_other_wording_is_not),
         cmocka_unit_test(an_invented_organism_is_never_quiet),
         cmocka_unit_test(a_value_is_negative_only_if_all_its_words_are),
+        cmocka_unit_test(a_template_denies_each_of_its_signs),
+        cmocka_unit_test(a_confirmation_silences_only_a_template_without_other_signs),
         cmocka_unit_test(an_operator_cannot_call_a_finding_negative)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -13,7 +13,7 @@ report_version2(struct report_arena *arena, const Hr__Report *report)
         Hr__Item *item = out->items[i];
         item->specimen_id = item->specimen_site = item->specimen_state = item->organism =
             item->moment = item->performer = none;
-        item->routine_remarks = false;
+        item->routine_remarks = item->routine_wording = false;
     }
     if (out != NULL) {
         out->sent_at = none;

@@ -181,10 +181,7 @@ begins_organism(struct view text)
 static bool
 begins_with_finding(struct view text)
 {
-    /* These names of organisms contain a negation. */
-    static const char names[] =
-        "革兰阴性|革兰氏阴性|酶阴性|阴性杆菌|阴性球菌|无乳|无色杆菌|"
-        "gram negative|gram-negative|coagulase negative|coagulase-negative";
+    static const char names[] = FINDING_NEGATIVE_NAMES;
     static const char negations[] = "阴性|未|无|培养中|negative|no |not |non|pending";
     static const char findings[] = "阳性|报阳|+|±|检出|查见|找到|positive|reactive";
     /* These phrases negate only a resistance, and not the organism that precedes them. */
@@ -444,6 +441,22 @@ reading_reaches(const struct clinical_item *item, struct limits limits, const Hr
     return false;
 }
 
+bool
+clinical_may_confirm(const Hr__Item *result)
+{
+    for (size_t i = 0; i < result->n_flags; i++) {
+        const struct view flag = text_view(result->flags[i]);
+        if (!text_is(reading_flag(flag), "N") && !finding_is_negative(flag)) {
+            return false;
+        }
+    }
+
+    const bool has_organism = strcmp(result->organism, result->value) != 0 &&
+                              !finding_is_nothing(text_view(result->organism));
+    return !has_organism && finding_may_be_template(text_trim(text_view(result->value))) &&
+           !clinical_is_positive(result->value);
+}
+
 /* Judge a result of a test whose limit is `positive`. */
 static bool
 may_be_positive(const Hr__Item *result)
@@ -460,6 +473,9 @@ may_be_positive(const Hr__Item *result)
     }
     if (reading_value(result->value, result->unit, &number)) {
         return number.number > 0 && number.bound >= 0;
+    }
+    if (result->routine_wording && clinical_may_confirm(result)) {
+        return false;
     }
     return !finding_is_nothing(text_trim(text_view(result->value)));
 }

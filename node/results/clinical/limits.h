@@ -9,7 +9,8 @@
 /* Return whether the value reaches a limit that applies to the patient's age and the specimen.
  * A missing or unknown unit counts as the item's own, because a false alarm costs only a look
  * at the report.  An implausibly low percentage without a unit is read as a fraction.
- * Whatever is not plainly negative (finding.h) reaches the limit `positive`. */
+ * Whatever is not plainly negative (finding.h) reaches the limit `positive`, unless the issuer
+ * has confirmed its wording. */
 bool clinical_reaches_limit(const struct clinical_item *item, const Hr__Report *report,
                             const Hr__Item *result);
 
@@ -80,6 +81,10 @@ bool clinical_is_growth(const char *text);
 /* Return whether an operator would hide a finding by declaring that `wording` means `meaning`.
  */
 bool clinical_hides_finding(const char *wording, const char *meaning);
+
+/* Return whether the issuer's confirmation, Item.routine_wording, can hold for this result. Its
+ * value must be a possible template (finding.h), without an abnormal flag or an organism. */
+bool clinical_may_confirm(const Hr__Item *result);
 
 /* The name of a result that the importer adds for an organism (import/isolates.h). */
 #define CLINICAL_ISOLATE "检出菌"
