@@ -91,8 +91,11 @@ field_label(size_t field)
 size_t
 field_find(struct view name)
 {
+    /* Oracle and other servers write the names of a view's columns in capitals. */
+    const bool is_in_capitals = name.count > 1 && text_is_upper(name.bytes[1]);
     for (size_t field = 0; field < FIELD_OPEN; field++) {
-        if (text_is(name, fields[field][0]) || text_is(name, fields[field][1])) {
+        if (text_is(name, fields[field][0]) || text_is(name, fields[field][1]) ||
+            (is_in_capitals && text_is_nocase(name, fields[field][0]))) {
             return field;
         }
     }
@@ -177,6 +180,7 @@ profile_new(const char *name, enum profile_kind kind)
     p->kind = kind;
     p->means = json_object();
     p->notes = json_object();
+    p->wordings = json_object();
     p->settings = json_object();
     p->texts = json_array();
     p->earlier = json_array();
@@ -196,6 +200,7 @@ profile_free(struct profile *p)
     }
     json_decref(p->means);
     json_decref(p->notes);
+    json_decref(p->wordings);
     json_decref(p->settings);
     json_decref(p->texts);
     json_decref(p->earlier);
@@ -399,6 +404,23 @@ profile_is_routine(const struct profile *p, struct view note)
     return p != NULL && json_is_true(get_member(p->notes, note));
 }
 
+void
+profile_set_wording(struct profile *profile, const char *wording, bool routine)
+{
+    char key[PROFILE_WORDING_CHARS];
+    text_show(text_trim(text_view(wording)), key, sizeof key);
+    json_set_flag(profile->wordings, key, routine);
+}
+
+bool
+profile_confirms_wording(const struct profile *profile, const char *wording)
+{
+    char key[PROFILE_WORDING_CHARS];
+    return json_object_size(profile->wordings) > 0 &&
+           text_show(text_trim(text_view(wording)), key, sizeof key) > 0 &&
+           json_flag(profile->wordings, key);
+}
+
 /* ---- the stored form ---- */
 
 static const char *const kinds[] = {"table", "database", "document", "messages"};
@@ -440,12 +462,12 @@ profile_encode(const struct profile *p)
         json_set_stated(constants, field_name(field), p->constants[field]);
     }
     return json_pack(
-        "{s:s,s:s,s:b,s:b,s:O,s:O,s:O,s:O,s:O,s:O*,s:O*,s:o*}", "name", p->name, "kind",
+        "{s:s,s:s,s:b,s:b,s:O,s:O,s:O,s:O,s:O,s:O*,s:O*,s:O*,s:o*}", "name", p->name, "kind",
         kinds[p->kind], "fill_down", p->fill_down, "own_numbers", p->own_numbers, "columns",
         columns, "constants", constants, "means", p->means, "notes", p->notes, "settings",
         p->settings, "earlier", json_array_size(p->earlier) > 0 ? p->earlier : NULL,
         "guessed_flags", json_object_get(p->means, "flags") != NULL ? p->guessed_flags : NULL,
-        "hospital_numbers",
+        "wordings", json_object_size(p->wordings) > 0 ? p->wordings : NULL, "hospital_numbers",
         p->numbers == NUMBERS_ASSUMED ? NULL : json_boolean(p->numbers == NUMBERS_CONFIRMED));
 }
 
@@ -515,6 +537,7 @@ decode_answers(struct profile *p, const json_t *stored)
     {
         TRY(profile_set_note(p, text_view(text), json_is_true(value)));
     }
+    (void)json_object_update(p->wordings, json_object_get(stored, "wordings"));
     json_object_foreach(json_object_get(stored, "settings"), name, value)
     {
         TRY(set_member(p->settings, text_view(name), json_deep_copy(value)));

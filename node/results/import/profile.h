@@ -8,7 +8,7 @@
 
 #include "node/results/import/sheets/csv.h"
 
-enum { PROFILE_NAME_BYTES_MAX = 60, PROFILES_MAX = 200 };
+enum { PROFILE_NAME_BYTES_MAX = 60, PROFILES_MAX = 200, PROFILE_WORDING_CHARS = 1024 };
 
 /* A field is an enum csv_column, or one of these. */
 enum {
@@ -114,7 +114,8 @@ struct profile {
     const char *constants[FIELD_TEST];
     /* the confirmed meanings of codes: {FIELD: {TEXT: MEANING}} */
     json_t *means;
-    json_t *notes; /* {NOTE: true if it is routine, false if it warns} */
+    json_t *notes;    /* {NOTE: true if it is routine, false if it warns} */
+    json_t *wordings; /* {VALUE: true if it means "nothing found", false if it must alarm} */
     /* How the source is reached: "database", "query", "changed", "folder" and so on.  It may
      * hold a password, so it is never printed. */
     json_t *settings;
@@ -152,6 +153,8 @@ MUST_USE enum status profile_set_constant(struct profile *p, size_t field, const
 MUST_USE enum status profile_set_meaning(struct profile *p, size_t field, struct view text,
                                          const char *meaning);
 MUST_USE enum status profile_set_note(struct profile *p, struct view note, bool routine);
+/* A line break in a wording counts as a blank, so that the operator can type it. */
+void profile_set_wording(struct profile *profile, const char *wording, bool routine);
 
 MUST_USE enum status profile_set_usual(struct profile *p, size_t column, struct view text);
 
@@ -171,6 +174,8 @@ void profile_close_columns(struct profile *p);
 const char *profile_meaning(const struct profile *p, size_t field, struct view text);
 /* Has the operator called this note routine?  `p` may be NULL. */
 bool profile_is_routine(const struct profile *p, struct view note);
+/* Has the operator confirmed that this value means "nothing found"? */
+bool profile_confirms_wording(const struct profile *profile, const char *wording);
 
 /* Return the profile as the JSON that is stored. */
 MUST_USE json_t *profile_encode(const struct profile *p);

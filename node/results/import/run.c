@@ -175,6 +175,15 @@ mark_routine_remarks(const struct profile *profile, Hr__Report *report)
 }
 
 static void
+mark_routine_wordings(const struct profile *profile, Hr__Report *report)
+{
+    for (size_t i = 0; profile != NULL && i < report->n_items; i++) {
+        Hr__Item *item = report->items[i];
+        item->routine_wording = profile_confirms_wording(profile, item->value);
+    }
+}
+
+static void
 name_issuer(const struct issuer *issuer, struct imported *n)
 {
     n->clinic = issuer->clinic;
@@ -208,6 +217,7 @@ import_give(struct import_run *r, struct imported *n)
 {
     name_issuer(&r->issuer, n);
     mark_routine_remarks(import_profile(r), n->report);
+    mark_routine_wordings(import_profile(r), n->report);
     n->warnings = r->warnings;
     n->warning_count = r->warning_count;
     r->counts->reports++;

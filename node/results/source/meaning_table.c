@@ -1,5 +1,7 @@
 #include "node/results/source/meaning_table.h"
 
+#include "node/results/import/sheets/heading_words.h"
+
 /* The kinds of source that cannot have some meanings. */
 enum { PANELS = 1 << 0, EXAMINATIONS = 1 << 1, WIDE = 1 << 2 /* a column for each test */ };
 
@@ -41,6 +43,16 @@ kind_of_source(const struct profile *p, bool has_only_panels)
     return has_only_panels ? PANELS : 0;
 }
 
+/* Such a column may tell drafts from reviewed reports, even if its codes look like no status.
+ * It is only pointed out, because a question would make the reports of existing scripts wait.
+ */
+static bool
+is_unread_status(const struct profile_column *column)
+{
+    return column->field >= FIELD_UNREAD && !column->declined &&
+           (heading_ideas(text_view(column->heading)) & IDEA(STATUS)) != 0;
+}
+
 static json_t *
 describe_row(const struct meaning *m, const struct profile *p, const json_t *columns)
 {
@@ -51,7 +63,8 @@ describe_row(const struct meaning *m, const struct profile *p, const json_t *col
             json_array_append_new(read,
                                   json_pack("{s:s,s:O*}", "heading", c->heading, "examples",
                                             json_object_get(column, "examples")));
-        } else if (json_says(column, "suggestion", field_name(m->field))) {
+        } else if (json_says(column, "suggestion", field_name(m->field)) ||
+                   (m->field == COLUMN_STATUS && is_unread_status(c))) {
             json_array_append_new(suggested, json_string(c->heading));
         }
     }

@@ -9,6 +9,7 @@
 #include "node/results/publish/rivals.h"
 #include "node/results/publish/stand_in.h"
 #include "node/results/publish/steps.h"
+#include "node/results/source/wordings.h"
 #include "proto/bigend.h"
 #include "proto/row.h"
 #include "store/cursor.h"
@@ -457,6 +458,30 @@ register_erase(struct source_register *r, const uint64_t *patients, size_t count
     return STATUS_OK;
 }
 
+/* ---- unclear wordings ---- */
+
+/* Return a keyed hash of a text, or 0 if there is none. */
+static uint64_t
+hash_text(const struct source_register *source, const char *text)
+{
+    uint8_t hash[8] = {0};
+    if (text != NULL) {
+        identity_hash(source->ledger_key, (const char *[]){"huren wording v1", text}, 2, hash,
+                      sizeof hash);
+    }
+    return get_be64(hash);
+}
+
+static void
+count_wording(struct source_register *source, const struct sighting *report)
+{
+    const uint64_t hash = hash_text(source, report->wording);
+    if (hash != 0) {
+        wordings_count(source->state, report->wording, hash,
+                       (uint16_t)hash_text(source, report->id), source->now_s);
+    }
+}
+
 /* ---- reports of a database ---- */
 
 /* Choose *sent_s: now, or later than that of every sighting with the same number and day.  The
@@ -580,6 +605,10 @@ register_compare(struct source_register *r, struct sighting next, bool retry,
     const bool is_news = old.last != next.last;
     r->has_news = r->has_news || is_news;
     next.counted.at_s = is_news ? r->now_s : old.counted.at_s;
+    if (next.counted.fate == FATE_IN_TRANSIT &&
+        (is_news || old.counted.fate == FATE_UNCONFIRMED)) {
+        count_wording(r, &next);
+    }
     const bool aged_out = next.day <= r->aged_until_day && next.first > old.first;
     const bool is_kept =
         lost_rows && (r->keeps_lost_rows || aged_out) && sighting_is_part(&old, &next);
@@ -636,6 +665,14 @@ register_count(struct source_register *r, struct sighting next)
     r->has_news = r->has_news || (counts && old.last == VANISHED);
     next.last = r->now_s;
     next.counted.at_s = counts ? r->now_s : 0;
+
+    /* A file that is read again must not count its wordings twice. */
+    if (next.counted.fate == FATE_PUBLISHED) {
+        next.digest = blind(key, hash_text(r, next.wording));
+        if (next.digest != old.digest) {
+            count_wording(r, &next);
+        }
+    }
     TRY(replace(r, key, &old, &next));
     return drop_oldest(r);
 }

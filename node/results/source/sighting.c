@@ -2,6 +2,7 @@
 
 #include "node/results/import/isolates.h"
 #include "node/results/publish/publish.h"
+#include "node/results/source/wordings.h"
 #include "proto/bigend.h"
 #include "proto/memory.h"
 #include "proto/row.h"
@@ -48,6 +49,10 @@ sighting_of(const struct imported *n)
         const Hr__Item *item = r->items[i];
         if (!is_laboratory && item->value[0] != '\0') {
             continue; /* Measurements outside the laboratory have no catalog items. */
+        }
+        if (s.wording == NULL && !item->routine_wording &&
+            wordings_needs_confirmation(r, item)) {
+            s.wording = item->value;
         }
         s.counted.results++;
         s.drugs += isolate_is_susceptibility(item);
@@ -189,7 +194,16 @@ sighting_are_many(size_t vanished, size_t compared)
 uint8_t *
 sighting_encode(const struct sighting *s, bool named, size_t *count)
 {
-    const char *texts[] = {s->number, s->id_type, s->id, s->detail,
+    /* A report in transit needs no reason, so its wording takes that place, after a tab.  A
+     * daemon of release 0.13.0 would read a further text as the shape. */
+    char wording[1 + PROFILE_WORDING_CHARS];
+    const char *detail = s->detail;
+    if (named && s->wording != NULL && s->counted.fate == FATE_IN_TRANSIT) {
+        snprintf(wording, sizeof wording, "\t%s", s->wording);
+        detail = wording;
+    }
+
+    const char *texts[] = {s->number, s->id_type, s->id, detail,
                            s->clinic == NULL ? "" : s->clinic};
     size_t room = SIGHTING_BYTES + sizeof s->day + sizeof s->drugs + 2 + s->shape.count,
            used = 0;
@@ -240,6 +254,10 @@ sighting_decode(struct view bytes, bool named, struct sighting *out)
             return false;
         }
         bytes = (struct view){bytes.bytes + length, bytes.count - length};
+    }
+    if (named && whole && out->detail[0] == '\t') {
+        out->wording = out->detail + 1;
+        out->detail = "";
     }
     out->shape = bytes;
     return whole && (!named || strlen(out->clinic) <= INSTITUTION_CHARS_MAX) &&

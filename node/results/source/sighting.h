@@ -28,14 +28,17 @@ struct sighting {
     uint16_t day;
     uint16_t drugs;           /* the number of results that are drug susceptibilities */
     const char *id_type, *id; /* the patient's identifier; the type is "" for a local number */
+    const char *wording;      /* its first unconfirmed wording (wordings.h), or NULL */
     const char *detail;       /* why the report is not published */
 
     struct counted counted;
     /* The lowest and highest position (database/sql.h) of the report's rows.  For a report from
      * a file or message, `last` is the time when it was counted. */
     int64_t first, last;
-    uint32_t group;  /* a hash of the key columns of the report's rows */
-    uint64_t digest; /* a hash of the report's content; 0 forces it to be sent again */
+    uint32_t group; /* a hash of the key columns of the report's rows */
+    /* A hash of the report's content; 0 forces it to be sent again.  For a report from a file
+     * or message, it covers only `wording`. */
+    uint64_t digest;
     int64_t sent_s, reported_s;
     /* Four-byte hashes that tell which results the report has, and the rank of each
      * (preliminary, final or corrected). */

@@ -2,6 +2,7 @@
 
 #include "node/results/import/profile.h"
 #include "node/results/publish/backlog.h"
+#include "node/results/source/wordings.h"
 #include "proto/civil.h"
 #include "proto/json/json_set.h"
 #include "proto/plural.h"
@@ -146,6 +147,7 @@ state_age(json_t *state, int64_t now_s)
             (void)json_object_del(days, name);
         }
     }
+    wordings_age(state, now_s);
     if (sum(state, fates[FATE_UNCONFIRMED].name, 0) == 0) {
         (void)json_object_del(state, "confirm_since");
     } else if (json_number(state, "confirm_since") == 0) {

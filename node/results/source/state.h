@@ -18,6 +18,7 @@
  *   left_out   a sentence on the last file of a database that was not published, or ""
  *   sweep_behind
  *              the comparison of a database's older reports has taken more than a week
+ *   wordings   [{text, count, since}]: unclear wordings that await an answer (wordings.h)
  *   notices    [{kind, since, count, detail}], worst first; the kinds are
  *                "broken"    the database or folder cannot be read, and `detail` says why;
  *                            `count` logins were refused
@@ -79,7 +80,8 @@ int64_t state_counted_until_s(const json_t *state);
  * unconfirmed reports or a backlog. */
 void state_age(json_t *state, int64_t now_s);
 
-/* Return a source's status object (see the top of this file), without `name` and `way`. */
+/* Return a source's status object (see the top of this file), without `name`, `way` and
+ * `wordings`. */
 json_t *state_describe(const json_t *state, bool silent, int64_t now_s);
 
 /* Give the translated sentence for a `reason`, or for a notice, of a source's status. */

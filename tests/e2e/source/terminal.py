@@ -27,6 +27,8 @@ class Terminal:
                 assert self.process.wait() == 0, shown.decode()
                 break
         self.screen = shown.decode()
+        if "Check which column" in self.screen:
+            self.last_table = self.screen
         return self.screen
 
     def type(self, line):
@@ -40,9 +42,9 @@ class Terminal:
         assert "The profile is saved" in self.screen, self.screen
 
     def table(self):
-        """Map the number of each row of the table of meanings to its columns."""
+        """Map the number of each row of the last table of meanings to its columns."""
         rows, number = {}, None
-        for line in self.screen.partition("Check which column")[2].partition("To change a row")[0].splitlines():
+        for line in re.split("Check which column|To change a row|Still open", self.last_table)[1].splitlines():
             if row := re.match(r" ?(\d+) +\S.*?  +(\S+)", line):
                 number = int(row[1])
                 rows[number] = [] if row[2] == "(none)" else [row[2]]

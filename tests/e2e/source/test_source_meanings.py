@@ -9,6 +9,7 @@ import pytest
 
 from harness import needs_odbc
 from network import ago
+from sql_server import SqlServer
 from terminal import Terminal
 
 NUMBER, TIME, STATUS, TITLE, SPECIMEN, TEST, VALUE, FLAG, CRITICAL, ORGANISM, COUNT, FINDINGS, IMPRESSION = range(1, 14)
@@ -57,7 +58,8 @@ def test_swapped_texts_change_places_and_no_discards_the_changes(hospital):
         assert (terminal.table()[FINDINGS], terminal.table()[IMPRESSION]) == (["检查结论"], [])
         terminal.type("13 检查所见")
         if last == "n":
-            assert "discarded" in terminal.type("n")
+            assert "Nothing was saved" in terminal.type("n")
+            assert terminal.screen.splitlines()[-2:] == ["12 检查结论", "13 检查所见"]
             hospital.run("h1", "source", "add", name, codes=(2,))
     terminal.save()
     assert [(r["findings"], r["impression"]) for r in read(hospital, name, path)][-1] == BLEEDING
@@ -234,6 +236,67 @@ def test_a_nul_in_a_database_loses_no_text(hospital):
     hospital.run("h1", "source", "add", "nul", "--database", f"Driver=SQLite3;Database={path}", "--query", "SELECT * FROM v", "--changed", "changed_at", "--yes")
     hospital.run("h1", "source", "run", "nul")
     assert [r["impression"] for r in shown(hospital, patient.card)] == ['鼻窦炎 "轻"。 脑出血。']
+
+
+@needs_odbc("FreeTDS")
+@pytest.mark.parametrize("is_microsofts", [False, True])
+def test_long_and_cut_texts_of_sql_server_arrive_whole(hospital, folder, is_microsofts):
+    long = "纵隔内未见肿大淋巴结,".join("甲乙" * 60) + "肺癌。"
+    cells = {long.encode("gbk"): long, long.encode("gbk")[:-1]: long[:-1], "脑出血。".encode("gbk")[:-1]: "脑出血"}
+    name, path = fresh(hospital), f"{folder}/texts.db"
+    connection = SqlServer(path, {}).connection
+    if is_microsofts:  # Debian lacks Microsoft's driver, so a copy of FreeTDS takes its name.  Only a fetch of bytes can read the added cell.
+        driver, freetds = pathlib.Path(folder, "driver.so"), next(pathlib.Path("/usr/lib").glob("*/odbc/libtdsodbc.so"))
+        driver.write_bytes(freetds.read_bytes().replace(b"libtdsodbc.so", b"libmsodbcsql."))
+        connection = connection.replace("FreeTDS", str(driver))
+        cells["气胸。".encode()] = "气胸。"
+
+    patients = {cell: hospital.patient() for cell in cells}
+    with sqlite3.connect(path) as db:
+        db.execute("CREATE TABLE v (report_id, resident_card, name, examined_at, service, impression, note, changed_at)")
+        db.executemany("INSERT INTO v VALUES (?, ?, ?, ?, '胸部CT平扫', ?, NULL, ?)",
+                       [(f"T{patient.serial}", patient.card, patient.name, ago(1), cell, ago(1)) for cell, patient in patients.items()])
+    hospital.run("h1", "source", "add", name, "--database", connection, "--query", "v", "--changed", "changed_at", "--yes")
+    hospital.run("h1", "source", "run", name)
+    hospital.run("h1", "source", "remove", name)
+    assert {cell: shown(hospital, patient.card)[0]["impression"] for cell, patient in patients.items()} == cells
+
+
+def test_headings_in_capitals_give_the_same_report(hospital):
+    patient, reports = hospital.patient(), []
+    row = dict(report_id="C1", resident_card=patient.card, name=patient.name, examined_at=ago(1), item_name="钾", value="4.1", unit="mmol/L", performer="县检验中心")
+    for spell in str.lower, str.upper:
+        name, path = fresh(hospital), hospital.table([{spell(heading): cell for heading, cell in row.items()}])
+        hospital.run("h1", "source", "add", name, path, "--yes")
+        reports += [(report.get("note"), report["items"]) for report in read(hospital, name, path)]
+    assert reports[0] == reports[1]
+
+
+def test_a_heading_suggests_a_column_but_no_meaning_of_its_codes(hospital):
+    path = hospital.table([row | dict(Status="120", DeleteMark=mark, 审核标志=review) for row, mark, review in zip(scans(hospital), "0N", "01")])
+    trial = hospital.run("h1", "source", "add", fresh(hospital), path, "--column=DeleteMark=status", "--column=审核标志=status")[0]
+    assert [code["suggestion"] for code in trial["codes"]] == [None] * 4
+    assert trial["meanings"][STATUS - 1]["suggested"] == ["Status"]
+
+    trial = hospital.run("h1", "source", "add", fresh(hospital), path, "--column=Status=-")[0]
+    assert "Status" not in trial["meanings"][STATUS - 1]["suggested"]
+
+
+def test_the_prompt_leads_through_an_antibiogram_without_mics(hospital):
+    patient = hospital.patient()
+    rows = [patient.report(检查项目="尿培养", 标本类型="尿液", 细菌名称=COLI, 项目名称=drug, qux=code) for drug, code in (("氨苄西林", "7"), ("头孢曲松", "8"))]
+    name, path = fresh(hospital), hospital.table(rows)
+    terminal = Terminal(hospital.home("h1"), name, path)
+    assert "细菌名称=organism  or  细菌名称=-" in terminal.screen and "--column" not in terminal.screen
+    assert "if the drugs have no MICs" in terminal.type("细菌名称=organism")
+
+    assert re.findall(r"flags:\d", terminal.type("8 qux").partition("Still open")[2]) == ["flags:7", "flags:8"]
+    assert re.findall(r"flags:\d", terminal.type("flags:7=R").partition("Still open")[2]) == ["flags:8"]
+    assert "报告单号" not in terminal.screen
+    assert "Still open" not in terminal.type("flags:8=S")
+    terminal.save()
+    drugs = [item for item in read(hospital, name, path)[0]["items"] if item["name"] in ("氨苄西林", "头孢曲松")]
+    assert [item.get("value") or item["flags"][0] for item in drugs] == ["R", "S"]
 
 
 def items_of(hospital, title, specimen, *results):

@@ -8,13 +8,14 @@
  *   login, password    {driver, address, user}; no page shows the password
  *   settings           {query, changed, patient_query, folder}
  *   file               the bytes of the sample
- *   columns, constants, codes, notes, tests, fill_down, hospital_numbers
+ *   columns, constants, codes, notes, wordings, tests, fill_down, hospital_numbers
  *                      the operator's answers
  *   meanings           the changes to the table of meanings (results/source/meaning_table.h)
  *   trial, error       the result of source_describe, in which each test has its `choice`
  *   report             the number of the report in the preview */
 #include "node/app/web/source/pages.h"
 #include "node/results/source/meaning_table.h"
+#include "proto/json/json_set.h"
 
 enum { FIELD_CHARS = 16 * 1024, CHOICE_CHARS = 80 };
 
@@ -297,6 +298,12 @@ take_codes_tests_and_notes(const struct turn *t, json_t *draft)
     JSON_EACH (note, json_object_get(trial, "notes")) {
         if (chosen(t, "note", note_at, choice)) {
             json_set_flag(json_object_get(draft, "notes"), json_text(note, "text"),
+                          strcmp(choice, "routine") == 0);
+        }
+    }
+    JSON_EACH (wording, json_object_get(trial, "wordings")) {
+        if (chosen(t, "wording", wording_at, choice)) {
+            json_set_flag(json_object_in(draft, "wordings"), json_text(wording, "text"),
                           strcmp(choice, "routine") == 0);
         }
     }

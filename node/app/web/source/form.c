@@ -496,6 +496,41 @@ put_notes(struct page *p, const json_t *notes)
     page_html(p, "</ul></section>");
 }
 
+/* An answer is optional, because the operator may have to ask the laboratory first. */
+static void
+put_wordings(struct page *page, const json_t *wordings)
+{
+    if (json_array_size(wordings) == 0) {
+        return;
+    }
+
+    page_html(page,
+              "<div class=row><section class=card><div class=hd><h2>%s</h2><span "
+              "class=s>%s</span></div><ul class=list>",
+              _("Unclear wordings"),
+              _("They alarm physicians at other hospitals until you confirm that they always "
+                "mean that nothing was found"));
+    JSON_EACH (wording, wordings) {
+        const bool is_open = note_is_open(wording), is_routine = json_flag(wording, "routine");
+        page_html(page, "<li class=\"%s\"><p>%s", is_open ? "low" : "",
+                  json_text(wording, "text"));
+        if (json_number(wording, "count") > 0) {
+            page_html(page, " <span class=s>× %lld</span>", json_number(wording, "count"));
+        }
+        put_question_tag(page, is_open);
+        page_html(page,
+                  "</p><span class=toggle role=radiogroup aria-label=\"%s\"><label><input "
+                  "type=radio name=wording%zu value=routine%s><span>%s</span></label>"
+                  "<label><input type=radio name=wording%zu "
+                  "value=warning%s><span>%s</span></label></span>",
+                  json_text(wording, "text"), wording_at, is_routine ? " checked" : "",
+                  _("Means nothing found"), wording_at,
+                  !is_routine && json_flag(wording, "confirmed") ? " checked" : "",
+                  _("Warn the physician"));
+    }
+    page_html(page, "</ul></section></div>");
+}
+
 /* Write the control that changes a row of the table of meanings. */
 static void
 put_column_choice(struct page *p, const json_t *trial, const json_t *row, size_t index)
@@ -531,6 +566,10 @@ put_meaning(struct page *p, const json_t *trial, const json_t *row, size_t index
                   json_has_text(row, "constant") ? _("Constant") : _("No column"),
                   json_text(row, "constant"));
     }
+    JSON_EACH (heading, json_object_get(row, "suggested")) {
+        page_html(p, "<div class=warn>%s<code>%s</code></div>", _("suggested, but not read: "),
+                  json_string_value(heading));
+    }
 
     page_html(p, "<td class=set>");
     put_column_choice(p, trial, row, index);
@@ -564,6 +603,7 @@ put_trial(struct page *p, const struct turn *t, const json_t *draft, const json_
     const struct site_options *options = &t->site->options;
     page_html(p, "<form method=post action=/sources/draft>");
     put_hidden_fields(p, t->session);
+    put_wordings(p, json_object_get(trial, "wordings"));
     page_html(p, "<div class=row>");
     begin_step(p, 2, _("Preview"), _("What a physician at another hospital receives"));
     page_html(

@@ -4,6 +4,7 @@
 #include "node/app/web/source/pages.h"
 #include "node/results/import/profile.h"
 #include "node/results/source/state.h"
+#include "node/results/source/wordings.h"
 #include "proto/words_stored.h"
 
 enum {
@@ -36,7 +37,11 @@ health_of_notice(const json_t *notice)
 static enum health
 health_of(const json_t *source)
 {
-    return health_of_notice(json_array_get(json_object_get(source, "notices"), 0));
+    const json_t *notice = json_array_get(json_object_get(source, "notices"), 0);
+    if (notice == NULL && json_array_size(json_object_get(source, "wordings")) > 0) {
+        return ASKING;
+    }
+    return health_of_notice(notice);
 }
 
 /* Encode a source's name in hexadecimal, because URL paths must be ASCII. */
@@ -128,6 +133,21 @@ put_notice(struct page *p, const struct turn *t, const json_t *source, const jso
         put_button(p, "open", interrupted ? _("Check the connection") : _("Confirm now"));
     }
     page_html(p, "</form></div>");
+}
+
+static void
+put_wordings_notice(struct page *page, const struct turn *turn, const json_t *source)
+{
+    const json_t *wordings = json_object_get(source, "wordings");
+    if (json_array_size(wordings) == 0) {
+        return;
+    }
+
+    json_auto_t *notice = wordings_notice(json_text(source, "name"), wordings);
+    page_html(page, "<div class=tell><p>%s</p>", json_string_value(notice));
+    begin_form(page, turn, "/sources/open", source);
+    put_button(page, "open", _("Confirm now"));
+    page_html(page, "</form></div>");
 }
 
 /* Write the cells with a source's counts.  The waiting, refused and unmapped counts link to
@@ -337,6 +357,7 @@ put_sources(struct page *p, const struct turn *t, const json_t *sources, const j
         JSON_EACH (notice, json_object_get(source, "notices")) {
             put_notice(p, t, source, notice);
         }
+        put_wordings_notice(p, t, source);
     }
     page_html(p, "</div>");
     put_table(p, t, sources, total);

@@ -34,7 +34,7 @@ struct reading {
     int64_t since, until; /* the range of leaves published under the earlier profile */
     bool is_foreign;      /* The report's log entry lies outside [since, until). */
     bool sensitive, held;
-    int routine_notes;
+    int routine_notes, routine_wordings;
     enum verdict verdict;
 };
 
@@ -88,6 +88,10 @@ reads_otherwise(const struct profile *saved, const struct profile *next)
     {
         differs =
             differs || (json_is_true(is_routine) && !profile_is_routine(next, text_view(note)));
+    }
+    json_object_foreach(saved->wordings, note, is_routine)
+    {
+        differs |= json_is_true(is_routine) && !profile_confirms_wording(next, note);
     }
     for (size_t i = 0; i < saved->column_count; i++) {
         const struct profile_column *old = &saved->columns[i],
@@ -169,6 +173,7 @@ describe(struct report_arena *arena, const struct imported *n, struct reading *o
     for (size_t i = 0; i < r->n_items; i++) {
         const Hr__Item *item = r->items[i];
         out->routine_notes += item->routine_remarks;
+        out->routine_wordings += item->routine_wording;
         const char *specimen = identity_specimen(&(struct result){r, item});
         HASH_TEXTS(&out->meaning, item->code, item->local_code, item->name, item->value,
                    item->unit, item->reference, item->status, item->note, item->specimen_state,
@@ -223,6 +228,7 @@ compare(void *user, const struct imported *n)
     const bool fits = !sighting_drops_results(&old->sighting, &now.sighting) &&
                       memcmp(&now.order, &old->order, sizeof now.order) == 0;
     const bool is_same = fits && now.routine_notes >= old->routine_notes &&
+                         now.routine_wordings >= old->routine_wordings &&
                          memcmp(&now.meaning, &old->meaning, sizeof now.meaning) == 0;
     const bool is_repaired =
         old->is_foreign && memcmp(now.content, old->content, sizeof now.content) == 0;

@@ -82,10 +82,13 @@ apply_answers(struct cli *cli, struct profile *profile, const json_t *draft)
     json_t *routine;
     json_object_foreach(json_object_get(draft, "notes"), note, routine)
     {
-        if (!source_answer(cli, profile,
-                           json_is_true(routine) ? ANSWER_ROUTINE : ANSWER_WARNING, note)) {
+        if (!source_answer_note(cli, profile, note, json_is_true(routine))) {
             return false;
         }
+    }
+    json_object_foreach(json_object_get(draft, "wordings"), note, routine)
+    {
+        profile_set_wording(profile, note, json_is_true(routine));
     }
     if (json_flag(draft, "hospital_numbers")) {
         profile->numbers = NUMBERS_CONFIRMED;

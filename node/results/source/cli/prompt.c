@@ -56,6 +56,90 @@ prompt_print_meanings(struct cli *cli, const json_t *trial)
     }
 }
 
+/* ---- what has changed, and what is open ---- */
+
+/* Return what `print` writes.  The caller frees it. */
+static char *
+capture(struct cli *cli, prompt_printer *print, const json_t *trial)
+{
+    char *text = NULL;
+    size_t bytes;
+    struct cli silent = *cli;
+    silent.out = open_memstream(&text, &bytes);
+    if (silent.out == NULL) {
+        memory_exhausted();
+    }
+
+    print(&silent, trial);
+    if (fclose(silent.out) != 0 || text == NULL) {
+        memory_exhausted();
+    }
+    return text;
+}
+
+void
+prompt_print_changes(struct cli *cli, const char *title, prompt_printer *print,
+                     const json_t *before, const json_t *trial)
+{
+    char *old = capture(cli, print, before), *now = capture(cli, print, trial);
+    json_auto_t *known = json_object();
+    for (struct view rest = text_view(old), line; text_next_line(&rest, &line);) {
+        json_object_setn_nocheck(known, (const char *)line.bytes, line.count, json_true());
+    }
+
+    for (struct view rest = text_view(now), line; text_next_line(&rest, &line);) {
+        if (json_object_getn(known, (const char *)line.bytes, line.count) == NULL) {
+            fprintf(cli->out, "%s%.*s\n", title, (int)line.count, (const char *)line.bytes);
+            title = "";
+        }
+    }
+    free(old);
+    free(now);
+}
+
+static void
+put_open_code(struct page *page, const json_t *code)
+{
+    const char *const *meaning =
+        field_meanings(field_find(text_view(json_text(code, "field"))));
+    page_put(page, "  %s:%s=?  ", json_text(code, "field"), json_text(code, "text"));
+    for (; meaning != NULL && *meaning != NULL; meaning++) {
+        page_put(page, " %s", *meaning);
+    }
+    page_put(page, "\n");
+}
+
+/* Print the open questions in the syntax that the prompt accepts. */
+static void
+print_open(struct cli *cli, const json_t *trial)
+{
+    struct page open = {0};
+    JSON_EACH (column, json_object_get(trial, "columns")) {
+        if (json_has_text(column, "suggestion")) {
+            const size_t field = field_find(text_view(json_text(column, "suggestion")));
+            page_put(&open, _("  %s=%s  or  %s=-\n"), json_text(column, "heading"),
+                     field_label(field), json_text(column, "heading"));
+        }
+    }
+    JSON_EACH (code, json_object_get(trial, "codes")) {
+        if (!json_has_text(code, "meaning")) {
+            put_open_code(&open, code);
+        }
+    }
+    JSON_EACH (wording, json_object_get(trial, "wordings")) {
+        if (!json_flag(wording, "confirmed") && json_number(wording, "count") > 1) {
+            page_put(&open, _("  %s=?   routine (nothing was found), warning\n"),
+                     json_text(wording, "text"));
+        }
+    }
+
+    if (open.size > 0) {
+        cli_print(cli, "Still open (type one answer, with a meaning in place of the ?):\n");
+        fputs(open.bytes, cli->out);
+    }
+    free(open.bytes);
+}
+
 /* ---- what the operator types ---- */
 
 /* Ask a question, and return the trimmed line, which the caller frees.  Return NULL at the end
@@ -76,8 +160,8 @@ read_reply(struct cli *cli, const char *question)
     return reply;
 }
 
-static bool
-is_terminal(void)
+bool
+prompt_has_terminal(void)
 {
     return isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1;
 }
@@ -91,7 +175,7 @@ is_yes(const char *reply)
 bool
 prompt_agrees(struct cli *cli, const char *question)
 {
-    char *reply = is_terminal() ? read_reply(cli, question) : NULL;
+    char *reply = prompt_has_terminal() ? read_reply(cli, question) : NULL;
     const bool agrees = is_yes(reply);
     free(reply);
     return agrees;
@@ -139,10 +223,21 @@ read_row(struct cli *cli, struct profile *p, const json_t *row, struct view list
     return changes;
 }
 
-/* Apply an answer in the form of --means or --column.  A heading may contain a colon too. */
+/* Apply an answer in the form of --means or --column, or TEXT=routine or TEXT=warning.  A
+ * heading may contain a colon too. */
 static bool
 apply_answer(struct cli *cli, struct profile *p, const char *text)
 {
+    const size_t verdict = text_ends_any(text_view(text), "=routine|=warning");
+    if (verdict > 0) {
+        char *subject = xstrndup(text, strlen(text) - verdict);
+        const bool is_routine = text_ends_any(text_view(text), "=routine") > 0;
+        const bool is_accepted =
+            source_answer(cli, p, is_routine ? ANSWER_ROUTINE : ANSWER_WARNING, subject);
+        free(subject);
+        return is_accepted;
+    }
+
     const struct view field = {(const uint8_t *)text, strcspn(text, ":")};
     return source_answer(cli, p, field_find(field) == FIELD_OPEN ? ANSWER_COLUMN : ANSWER_MEANS,
                          text);
@@ -172,14 +267,15 @@ read_change(struct cli *cli, struct profile *p, const json_t *trial, const char 
 enum prompt_reply
 prompt_ask(struct cli *cli, struct profile *p, const json_t *trial, json_t *typed)
 {
-    if (!is_terminal()) {
-        return PROMPT_DECLINED;
+    if (json_array_size(typed) == 0 &&
+        json_array_size(json_object_get(trial, "meanings")) > 0) {
+        cli_print(
+            cli,
+            "To change a row, type its number and its columns, as in \"1 BGDH\", "
+            "or \"1 -\" for none. A row of times, statuses or notes keeps its columns and adds "
+            "yours.\nYou may also type HEADING=FIELD or FIELD:TEXT=MEANING.\n");
     }
-    if (json_array_size(json_object_get(trial, "meanings")) > 0) {
-        cli_print(cli, "To change a row, type its number and its columns, as in \"7 JG, MIC\", "
-                       "or \"7 -\" for none. Rows 2, 3 and 11 keep their columns and add "
-                       "yours.\nYou may also type HEADING=FIELD or FIELD:TEXT=MEANING.\n");
-    }
+    print_open(cli, trial);
 
     const bool is_complete = json_array_size(json_object_get(trial, "missing")) == 0;
     const char *question = is_complete ? _("Save this profile? [y/N] ")
@@ -194,18 +290,32 @@ prompt_ask(struct cli *cli, struct profile *p, const json_t *trial, json_t *type
         }
 
         json_t *change = is_yes(reply) ? NULL : read_change(cli, p, trial, reply);
+        json_auto_t *line = json_string_nocheck(reply);
         free(reply);
         if (change != NULL) {
-            json_array_append_new(typed, change);
+            json_array_append_new(typed,
+                                  json_pack("{s:O,s:o}", "line", line, "change", change));
             return PROMPT_CHANGED;
         }
+    }
+}
+
+void
+prompt_print_typed(struct cli *cli, const json_t *typed)
+{
+    JSON_EACH (answer, typed) {
+        if (answer_at == 0) {
+            cli_print(cli, "To go on later, repeat the command and paste your answers:\n");
+        }
+        fprintf(cli->out, "%s\n", json_text(answer, "line"));
     }
 }
 
 bool
 prompt_replay(struct cli *cli, struct profile *p, const json_t *typed)
 {
-    JSON_EACH (change, typed) {
+    JSON_EACH (answer, typed) {
+        const json_t *change = json_object_get(answer, "change");
         if (json_is_object(change)) {
             meaning_table_apply(p, change);
         } else if (!apply_answer(cli, p, json_string_value(change))) {

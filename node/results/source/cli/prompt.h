@@ -7,12 +7,20 @@
 
 void prompt_print_meanings(struct cli *cli, const json_t *trial);
 
+bool prompt_has_terminal(void);
+
+/* Print the lines that `print` writes for `trial` but not for `before`, under `title`. */
+typedef void prompt_printer(struct cli *cli, const json_t *trial);
+void prompt_print_changes(struct cli *cli, const char *title, prompt_printer *print,
+                          const json_t *before, const json_t *trial);
+
 /* Ask a question of yes or no.  Without a terminal, the answer is no. */
 bool prompt_agrees(struct cli *cli, const char *question);
 
 enum prompt_reply { PROMPT_DECLINED, PROMPT_CONFIRMED, PROMPT_CHANGED };
 
-/* Ask whether to save the profile that `trial` describes.  Without a terminal, it is declined.
+/* List what is open, and ask whether to save the profile that `trial` describes.  This needs a
+ * terminal.
  * After PROMPT_CHANGED, the array `typed` has one more change, and the caller must replace `p`
  * with a new proposal. */
 enum prompt_reply prompt_ask(struct cli *cli, struct profile *p, const json_t *trial,
@@ -20,5 +28,7 @@ enum prompt_reply prompt_ask(struct cli *cli, struct profile *p, const json_t *t
 
 /* Apply the changes in `typed` to a new proposal, in their order. */
 MUST_USE bool prompt_replay(struct cli *cli, struct profile *p, const json_t *typed);
+/* Print the lines in `typed`, if any, so that the operator can enter them again. */
+void prompt_print_typed(struct cli *cli, const json_t *typed);
 
 #endif

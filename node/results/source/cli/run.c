@@ -15,6 +15,7 @@
 #include "node/results/import/cli/command.h"
 #include "node/results/source/cli/database.h"
 #include "node/results/source/profiles_io.h"
+#include "node/results/source/wordings.h"
 #include "proto/json/json_printable.h"
 #include "proto/words_stored.h"
 
@@ -41,6 +42,10 @@ show_details(struct cli *cli, const char *name, const json_t *source)
     if (json_flag(source, "sweep_behind")) {
         cli_print(cli, "Comparing the older reports takes more than a week. Shorten the view, "
                        "or index its change column.\n");
+    }
+    if (json_array_size(json_object_get(source, "wordings")) > 0) {
+        json_auto_t *notice = wordings_notice(name, json_object_get(source, "wordings"));
+        fprintf(cli->out, "%s\n", json_string_value(notice));
     }
     JSON_EACH (notice, json_object_get(source, "notices")) {
         source_notice_text(name, notice, text);

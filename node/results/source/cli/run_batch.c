@@ -117,6 +117,9 @@ find_report(struct batch *b, struct sighting s, const struct group *g, struct re
         (*out)->sighting.counted.unmapped += s.counted.unmapped;
         return STATUS_OK;
     }
+    if (s.wording != NULL) {
+        s.wording = report_text(b->arena, text_view(s.wording));
+    }
     if (report_arena_failed(b->arena)) {
         return STATUS_NO_MEMORY;
     }

@@ -1,5 +1,8 @@
 #include "node/results/source/cli/source.h"
 
+#include "node/core/net/call.h"
+#include "node/core/vocabulary/clinical_words.h"
+#include "node/results/clinical/finding.h"
 #include "node/results/clinical/limits.h"
 #include "node/results/import/cli/command.h"
 #include "node/results/import/cli/folder.h"
@@ -16,6 +19,7 @@
 #include "node/results/source/profiles_io.h"
 #include "node/results/source/proposal.h"
 #include "node/results/source/trial.h"
+#include "node/results/source/wordings.h"
 #include "proto/memory.h"
 #include "proto/remark.h"
 
@@ -229,8 +233,8 @@ accepted(struct cli *cli, size_t field, enum status st)
     return false;
 }
 
-static bool
-answer_note(struct cli *cli, struct profile *p, const char *note, bool routine)
+bool
+source_answer_note(struct cli *cli, struct profile *p, const char *note, bool routine)
 {
     for (struct view rest = text_view(note), line; text_next_line(&rest, &line);) {
         if (routine && !remark_is_harmless(line) && remark_is_warning(line)) {
@@ -243,6 +247,34 @@ answer_note(struct cli *cli, struct profile *p, const char *note, bool routine)
         }
     }
     return true;
+}
+
+static bool
+looks_like_finding(const char *text)
+{
+    const struct view words = text_view(text);
+    return !finding_is_nothing(words) && (text_has_any(words, vocabulary_organism_sign) ||
+                                          text_has_any(words, vocabulary_finding_sign));
+}
+
+/* The text may be a note, a wording or both, and need not be in the sample. */
+static bool
+answer_text(struct cli *cli, struct profile *profile, const char *text, bool routine)
+{
+    Hr__Item result = HR__ITEM__INIT;
+    result.value = (char *)(uintptr_t)text;
+    if (clinical_may_confirm(&result) || json_object_get(profile->wordings, text) != NULL) {
+        profile_set_wording(profile, text, routine);
+        if (remark_is_warning(text_view(text)) && !remark_is_harmless(text_view(text))) {
+            return true; /* As a note, the text goes on warning. */
+        }
+    } else if (routine && looks_like_finding(text)) {
+        (void)cli_error(cli, CLI_YES,
+                        "this text may report a finding, so it is routine only as a note, and "
+                        "still alarms as a result: %s",
+                        text);
+    }
+    return source_answer_note(cli, profile, text, routine);
 }
 
 static bool
@@ -266,7 +298,7 @@ source_answer(struct cli *cli, struct profile *p, enum source_answer kind, const
 {
     static const char *const forms[] = {"HEADING=FIELD", "FIELD=TEXT", "FIELD:TEXT=MEANING"};
     if (kind == ANSWER_ROUTINE || kind == ANSWER_WARNING) {
-        return answer_note(cli, p, text, kind == ANSWER_ROUTINE);
+        return answer_text(cli, p, text, kind == ANSWER_ROUTINE);
     }
     const char *equals = kind == ANSWER_CONSTANT ? strchr(text, '=') : strrchr(text, '=');
     const char *first_end = kind == ANSWER_MEANS ? strchr(text, ':') : equals;
@@ -436,6 +468,24 @@ source_try(struct cli *cli, const struct profile *p, const struct sample *sample
     return description;
 }
 
+/* Add the wordings of a saved source's recent reports, which its sample may lack.  The setup
+ * goes on without them if the daemon cannot tell. */
+static void
+offer_recent_wordings(struct cli *cli, const struct profile *profile, json_t *trial)
+{
+    json_auto_t *saved = NULL, *answer = NULL;
+    if (!source_settings(cli, profile->name, &saved) || saved == NULL ||
+        call_run_read(cli, "source-wordings", json_pack("{s:s}", "source", profile->name),
+                      &answer) != CLI_YES) {
+        return;
+    }
+
+    JSON_EACH (wording, json_object_get(answer, "wordings")) {
+        wordings_offer(json_object_get(trial, "wordings"), profile, json_text(wording, "text"),
+                       json_number(wording, "count"));
+    }
+}
+
 json_t *
 source_describe(struct cli *cli, const struct profile *p, const struct sample *sample)
 {
@@ -459,6 +509,7 @@ source_describe(struct cli *cli, const struct profile *p, const struct sample *s
                   (int)counts.corrects, "withdraws", (int)counts.withdraws, "many",
                   counts.are_many, "repairs", json_array_size(p->earlier) > 0);
     json_object_set_new(trial, "changes", changes);
+    offer_recent_wordings(cli, p, trial);
     return json_incref(trial);
 }
 

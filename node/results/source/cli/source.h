@@ -57,11 +57,14 @@ enum source_answer {
     ANSWER_COLUMN,   /* The answer has the form HEADING=FIELD. */
     ANSWER_CONSTANT, /* The answer has the form FIELD=TEXT. */
     ANSWER_MEANS,    /* The answer has the form FIELD:TEXT=MEANING. */
-    ANSWER_ROUTINE,  /* The answer is the text of a routine note. */
-    ANSWER_WARNING   /* The answer is the text of a note that warns the physician. */
+    ANSWER_ROUTINE,  /* The answer is the text of a routine note or wording. */
+    ANSWER_WARNING   /* The answer is the text of a note or wording that warns. */
 };
 MUST_USE bool source_answer(struct cli *cli, struct profile *p, enum source_answer kind,
                             const char *text);
+/* Answer for a note alone, even if the same text could be a wording (source/wordings.h). */
+MUST_USE bool source_answer_note(struct cli *cli, struct profile *p, const char *note,
+                                 bool routine);
 
 /* Try the profile on the sample, and raise a question about each column that makes the reports
  * look wrong.  Call this once, after the last source_answer. */
@@ -77,6 +80,8 @@ MUST_USE bool source_judge(struct cli *cli, struct profile *p, const struct samp
  *   codes     [{field, text, count, meaning (null: its rows wait), suggestion (or null)}]
  *   tests     [{code, name, unit, specimen, example, count, item, suggestion}], null for none
  *   notes     [{text, count, routine, confirmed, quality (it can never be routine)}]
+ *   wordings  [{text, count, routine, confirmed}]: unclear values of the sample or of recent
+ *             reports, and those with an answer
  *   changes   {corrects, withdraws, many, repairs (it has earlier versions), complete (no other
  *             report can change)}
  *   counts    {read, published, waiting, refused}, in reports
@@ -90,7 +95,8 @@ MUST_USE bool source_judge(struct cli *cli, struct profile *p, const struct samp
 MUST_USE json_t *source_describe(struct cli *cli, const struct profile *p,
                                  const struct sample *sample);
 
-/* Like source_describe, but without the member `changes`, which may take long to count. */
+/* Like source_describe, but without recent wordings, and without the member `changes`, which
+ * may take long to count. */
 MUST_USE json_t *source_try(struct cli *cli, const struct profile *p,
                             const struct sample *sample);
 

@@ -9,6 +9,7 @@
  *   source-vanish   its blobs are keys; with `keep`, nothing is withdrawn
  *   source-end      withdraws the stand-ins of a removed database, and answers with `withdrew`
  *   source-recent   its blob is a place; answers with one blob of the next `struct recent`
+ *   source-wordings answers with `wordings`, those of all networks that await an answer
  *   source-orphans  names none; answers with {NAME: the end of its last counted day} for the
  *                   sources without a profile, because release 0.6.0 did not note a removal */
 #include "proto/base.h"
@@ -28,6 +29,7 @@
 #include "node/results/source/daemon/sources.h"
 #include "node/results/source/profiles_io.h"
 #include "node/results/source/register.h"
+#include "node/results/source/wordings.h"
 #include "proto/timer.h"
 #include "store/cursor.h"
 #include "store/index.h"
@@ -577,6 +579,39 @@ ask_about_flags(const struct profile *p, json_t *status)
     }
 }
 
+/* This is only advice, so that `todo` and `doctor` keep their exit codes. */
+static void
+ask_about_wordings(const char *source, const json_t *unanswered, json_t *status)
+{
+    if (json_array_size(unanswered) == 0) {
+        return;
+    }
+
+    json_auto_t *notice = wordings_notice(source, unanswered);
+    json_auto_t *command = json_sprintf("huren source add %s", shell_word(source).text);
+    warning_raise(status,
+                  (struct warning){WARNING_SOON, "source_wordings", .about = source,
+                                   .command = json_string_value(command), .advice = true},
+                  "%s", json_string_value(notice));
+}
+
+static enum status
+list_wordings(struct rpc *call, struct store_txn *txn)
+{
+    const struct profile *profile = profiles_find(current_profiles(call->engine),
+                                                  text_view(json_text(call->args, "source")));
+    json_auto_t *all = json_array();
+    for (size_t i = 0; profile != NULL && i < call->engine->network_count; i++) {
+        struct source_register source =
+            register_of(&call->engine->networks[i], txn, profile->name);
+        TRY(register_load(&source));
+        json_auto_t *unanswered = wordings_unanswered(source.state, profile, source.now_s);
+        json_array_extend(all, unanswered);
+        json_decref(source.state);
+    }
+    return rpc_answer(call, json_pack("{s:O}", "wordings", all));
+}
+
 /* Add the sources and their warnings to the network's status `o`.  This must run after the part
  * that sets "feeds" in `o`. */
 static void
@@ -612,6 +647,8 @@ on_network_status(struct network *n, json_t *o)
                   "undo the change."),
                 r.source, undecided);
         }
+        json_object_set_new(one, "wordings", wordings_unanswered(r.state, all->at[i], r.now_s));
+        ask_about_wordings(r.source, json_object_get(one, "wordings"), o);
         ask_about_flags(all->at[i], o);
         ask_about_critical(all->at[i], o);
         ask_about_values(all->at[i], o);
@@ -672,6 +709,8 @@ static const struct part_call calls[] = {
     {"source-count", .engine = on_count, .for_clinics = true},
     {"source-vanish", .network = on_write},
     {"source-orphans", .read = list_orphans, .without_network = true, .only_reads = true,
+     .for_clinics = true},
+    {"source-wordings", .read = list_wordings, .without_network = true, .only_reads = true,
      .for_clinics = true},
     {"source-end", .network = on_end},
     {"source-recent", .read = on_recent, .only_reads = true},
