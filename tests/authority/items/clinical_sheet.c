@@ -144,6 +144,27 @@ the_mark_lasts_until_a_row_changes(void **state)
     free(csv);
 }
 
+static void
+a_removed_limit_is_named_as_a_lost_alarm(void **state)
+{
+    static const char *const cases[][2] = {
+        {"LAB.AFB,either,,,,,,,3,,,,,,,network,,,\n" POTASSIUM, "Results of "},
+        {"LAB.K,number,mmol/L,,1,12,,,3,,,,,3,,network,,,\n",
+         "Some results of Potassium (LAB.K) no longer raise an alarm"},
+        {POTASSIUM "LAB.K,,,,,,,,,,,28,,,7,network,,,\n", "Some results of Potassium"},
+        {POTASSIUM "LAB.K,,,,,,,,,,,28,,2,7,network,,,\n", ""},
+        {"LAB.K,number,mmol/L,,1,12,,,3,,,,,3,6.5,network,,,\n", ""}};
+    (void)state;
+    (void)words_speak(true);
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct page said = {0};
+        clinical_sheet_lost_alarms(text_view(POTASSIUM), text_view(cases[i][0]), set, &said);
+        assert_int_equal(said.size == 0, cases[i][1][0] == '\0');
+        assert_true(said.size == 0 || text_begins(text_view(said.bytes), cases[i][1]));
+        free(said.bytes);
+    }
+}
+
 int
 main(void)
 {
@@ -151,6 +172,7 @@ main(void)
         cmocka_unit_test(an_unedited_export_changes_nothing_in_either_language),
         cmocka_unit_test(only_a_whole_reviewed_table_gets_the_mark),
         cmocka_unit_test(the_mark_lasts_until_a_row_changes),
+        cmocka_unit_test(a_removed_limit_is_named_as_a_lost_alarm),
         cmocka_unit_test(rows_are_merged_and_mistakes_are_named)};
     set = policy_set_load_catalog();
     int failed = cmocka_run_group_tests(tests, NULL, NULL) != 0;

@@ -211,6 +211,60 @@ clinical_sheet_compare(struct view rows_before, struct view rows_after,
     }
 }
 
+enum { LIMIT_LOW = 1, LIMIT_HIGH = 2 };
+
+static unsigned
+limits_of(const struct clinical_row *row)
+{
+    return (row->cells[CLINICAL_CRITICAL_LOW].count > 0 ? LIMIT_LOW : 0U) |
+           (row->cells[CLINICAL_CRITICAL_HIGH].count > 0 ? LIMIT_HIGH : 0U);
+}
+
+/* Return the limits that an item's rows have for the age and specimen of `group`. */
+static unsigned
+limits_for(struct view rows, const struct clinical_row *group)
+{
+    struct clinical_row general = {0}, special;
+    clinical_next_row(&rows, &general);
+    while (clinical_next_row(&rows, &special)) {
+        if (!differs(&special, group, CLINICAL_UNTIL_AGE_DAYS) &&
+            !differs(&special, group, CLINICAL_SPECIMEN)) {
+            return limits_of(&special);
+        }
+    }
+    return limits_of(&general);
+}
+
+void
+clinical_sheet_lost_alarms(struct view rows_before, struct view rows_after,
+                           const struct policy_set *set, struct page *out)
+{
+    struct view lists[2] = {rows_before, rows_after};
+    char code[CELL_CHARS] = "", name[CELL_CHARS];
+    while (next_code(lists, code)) {
+        const struct view before = rows_in_force(rows_before, code),
+                          after = rows_in_force(rows_after, code);
+        struct clinical_row row;
+        unsigned lost = 0, left = 0;
+        for (struct view rest = before; clinical_next_row(&rest, &row);) {
+            lost |= limits_of(&row) & ~limits_for(after, &row);
+        }
+        for (struct view rest = after; clinical_next_row(&rest, &row);) {
+            lost |= limits_for(before, &row) & ~limits_of(&row);
+            left |= limits_of(&row);
+        }
+
+        if (lost != 0) {
+            page_put(out,
+                     left == 0 ? _("Results of %s (%s) no longer raise an alarm, unless the "
+                                   "laboratory flags them.\n")
+                               : _("Some results of %s (%s) no longer raise an alarm, because "
+                                   "a critical limit is removed.\n"),
+                     item_name(set, code, name), code);
+        }
+    }
+}
+
 /* ---- reading ---- */
 
 struct entry {
