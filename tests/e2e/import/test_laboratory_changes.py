@@ -68,6 +68,16 @@ def test_a_confirmed_row_holds_only_for_its_name(net, folder):
     assert not is_offered(net, publish(net, "1002", "低密度脂蛋白胆固醇测定", "1.3", codes=(1,)), "LAB.HDLC")
 
 
+def test_a_task_names_what_was_published_under_an_old_code(net):
+    # With this further row the import reads as the last release did.
+    lenient = net.file("lenient.csv", "local_code,item\n尿素测定,LAB.HDLC\n")
+    net.run("h1", "map", "1003", "LAB.HDLC")
+    net.publish("h1", [row(net.patient(), "1003", "尿素测定", "3.2")], "--map", lenient)
+
+    net.run("h1", "map", "--update")
+    assert "1003 尿素测定" in tasks(net, "mappings_disputed")
+
+
 def test_the_page_and_the_record_name_an_outside_laboratory(net):
     patient = net.patient()
     net.publish("h1", [row(patient, "LAB.K", "钾", "4.1", 检测机构="<甲>医学检验所"), row(patient, "LAB.NA", "钠", "140", 检测机构="检验科")])

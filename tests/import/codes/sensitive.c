@@ -364,6 +364,7 @@ test_a_protein_a_disease_or_an_advice_restricts_nothing(void **state)
                                         "大麻花粉IgE",
                                         "乙肝病毒载量",
                                         "SMA",
+                                        "胎儿染色体软指标",
                                         "肺炎支原体培养"};
     (void)state;
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
