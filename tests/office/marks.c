@@ -11,7 +11,7 @@
 #include "node/oversight/office/marks.h"
 #include "tests/whole/rows.h"
 
-enum { HOSPITALS = 6, COUNTY = 12, MODELLED_MONTHS = 500 };
+enum { COUNTY = 12, REGION = 14, MODELLED_MONTHS = 500 };
 
 /* ---- chance ---- */
 
@@ -116,7 +116,7 @@ add_visits(struct office_row *r, uint64_t visits, uint64_t items, enum fate fate
 static struct office_table
 mark(struct office_row *rows, size_t count)
 {
-    struct office_row sorted[COUNTY];
+    struct office_row sorted[REGION];
     struct office_table t = {.rows = sorted, .count = count};
     for (size_t i = 0; i < count; i++) {
         sorted[i] = rows[i];
@@ -162,19 +162,19 @@ one_patient_causes_no_mark_but_several_do(void **state)
 static void
 clearly_below_needs_15_points_20_items_and_more_than_chance(void **state)
 {
-    enum { LARGE, SMALL, EXEMPT, NEAR, LOW, BY_CHANCE };
-    const unsigned accepted[] = {800000, 0, 0, 651, 650, 12},
-                   all[] = {1000000, 19, 100, 1000, 1000, 20};
-    struct office_row rows[HOSPITALS] = {[EXEMPT] = {.exempt = true}};
+    enum { LARGE, SMALL, EXEMPT, NEAR, LOW, BY_CHANCE, USUAL, COUNT = USUAL + 3 };
+    const unsigned accepted[] = {800000, 0, 0, 651, 650, 12, 80, 80, 80},
+                   all[] = {1000000, 19, 100, 1000, 1000, 20, 100, 100, 100};
+    struct office_row rows[COUNT] = {[EXEMPT] = {.exempt = true}};
     (void)state;
-    for (size_t i = 0; i < HOSPITALS; i++) {
+    for (size_t i = 0; i < COUNT; i++) {
         add_visits(&rows[i], accepted[i], 1, ACCEPTED);
         add_visits(&rows[i], all[i] - accepted[i], 1, REPEATED);
     }
 
-    const struct office_table t = mark(rows, HOSPITALS);
-    assert_int_equal(office_average(&t), 800);
-    for (size_t i = 0; i < HOSPITALS; i++) {
+    const struct office_table t = mark(rows, COUNT);
+    assert_int_equal(office_standard(&t), 800);
+    for (size_t i = 0; i < COUNT; i++) {
         assert_int_equal(rows[i].low, i == LOW);
         assert_int_equal(office_is_marked(&rows[i]), rows[i].high || i == LOW);
         assert_int_equal(rows[i].ranked, i != SMALL && i != EXEMPT);
@@ -182,7 +182,7 @@ clearly_below_needs_15_points_20_items_and_more_than_chance(void **state)
 }
 
 static void
-a_failed_cross_check_never_raises_the_average(void **state)
+only_a_high_rate_that_fails_a_cross_check_is_in_doubt(void **state)
 {
     (void)state;
     for (unsigned rate = 0; rate <= 100; rate += 100) {
@@ -197,10 +197,11 @@ a_failed_cross_check_never_raises_the_average(void **state)
         const struct office_table t = mark(rows, 3);
         assert_true(rows[2].looks_up_rarely);
         assert_int_equal(office_is_doubtful(&rows[2]), rate == 100);
-        assert_false(rows[1].looks_up_rarely || rows[0].low);
+        assert_false(rows[1].looks_up_rarely);
+        assert_int_equal(rows[0].low, rate == 100);
         assert_int_equal(rows[2].low, rate == 0);
         assert_int_equal(office_rate(&t.total), rate == 100 ? 800 : 300);
-        assert_int_equal(office_average(&t), rate == 100 ? 600 : 167);
+        assert_int_equal(office_standard(&t), rate == 100 ? 700 : 500);
         assert_int_equal(rows[1].high, rate == 0);
     }
 }
@@ -311,26 +312,52 @@ a_rate_is_high_15_points_above_the_median_of_three(void **state)
 }
 
 static void
-a_high_rate_is_left_out_of_the_average_and_never_low(void **state)
+a_rate_is_low_15_points_below_the_median_of_three(void **state)
+{
+    static const struct {
+        const char *situation;
+        struct portion visits[3]; /* The first hospital is the one in question. */
+        int standard;
+        bool is_low;
+    } rows[] = {
+        {"the largest hospital lags", {{3500, 10000}, {60, 100}, {63, 100}}, 600, true},
+        {"40, 60 and 80 %", {{400, 1000}, {600, 1000}, {800, 1000}}, 600, true},
+        {"a large evader marks nobody", {{500, 1000}, {600, 1000}, {9700, 10000}}, 600, false},
+        {"two hospitals keep the average", {{300, 1000}, {600, 1000}}, 450, true},
+        {"the median is 0", {{0, 1000}, {0, 1000}, {900, 1000}}, 0, false}};
+    (void)state;
+    FOR_ROWS (rows) {
+        struct office_row hospitals[3] = {0};
+        for (size_t i = 0; i < 3; i++) {
+            add_rate(&hospitals[i], (unsigned)row->visits[i].part,
+                     (unsigned)row->visits[i].whole);
+        }
+        const struct office_table table = mark(hospitals, 3);
+        assert_row(office_standard(&table), row->standard);
+        assert_row(hospitals[0].low, row->is_low);
+    }
+}
+
+static void
+two_clinics_with_one_patient_each_mark_nobody(void **state)
 {
     (void)state;
-    struct office_row rows[4] = {[3] = {.exempt = true}};
-    add_rate(&rows[0], 9700, 10000);
-    add_rate(&rows[1], 600, 1000);
-    add_rate(&rows[2], 500, 1000);
-    struct office_table t = mark(rows, 3);
-    assert_int_equal(office_average(&t), 550);
-    assert_false(office_is_marked(&rows[1]) || office_is_marked(&rows[2]));
+    for (enum fate fate = ACCEPTED; fate <= REPEATED; fate++) {
+        for (unsigned accepted = 0; accepted <= 900; accepted += 45) {
+            struct office_row rows[3] = {0};
+            add_rate(&rows[0], accepted, 900);
+            add_visits(&rows[1], 1, 27, fate);
+            add_visits(&rows[2], 1, 27, fate);
+            (void)mark(rows, 3);
+            assert_false(office_is_marked(&rows[0]) || office_is_marked(&rows[1]));
 
-    /* A hospital that is not ranked lifts the average far above the high one. */
-    memset(rows, 0, 3 * sizeof *rows);
-    add_rate(&rows[0], 500, 1000);
-    add_rate(&rows[1], 200, 1000);
-    add_rate(&rows[2], 200, 1000);
-    add_rate(&rows[3], 98000, 98000);
-    t = mark(rows, 4);
-    assert_int_equal(office_average(&t), 984);
-    assert_true(rows[0].high && !rows[0].low && rows[1].low);
+            add_visits(&rows[1], 4, 1, fate);
+            add_visits(&rows[2], 3, 1, fate);
+            assert_false(mark(rows, 3).has_median);
+            add_visits(&rows[2], 1, 1, fate);
+            assert_true(mark(rows, 3).has_median);
+        }
+    }
 }
 
 static void
@@ -345,7 +372,7 @@ only_hospitals_can_be_high(void **state)
     }
     office_rank(&t);
     assert_false(departments[2].high);
-    assert_int_equal(office_average(&t), 800);
+    assert_int_equal(office_standard(&t), 800);
 }
 
 /* An inpatient's items count in the rate and in `reordered`, but in no cross-check. */
@@ -370,27 +397,6 @@ inpatients_fail_no_cross_check(void **state)
         (void)mark(rows, 2);
         assert_int_equal(rows[0].reorders_often, hides_outpatients);
     }
-}
-
-/* The trusted hospitals recognize 60 %.  Two that fail a cross-check recognize 62 and 74 %, and
- * a high one everything.  Either large hospital would lift the average above 62 %. */
-static void
-every_failing_hospital_above_the_trusted_ones_is_left_out(void **state)
-{
-    enum { FAILING = 3, LARGE_AND_FAILING, LARGE_AND_HIGH };
-    const unsigned accepted[] = {600, 600, 600, 620, 7400, 10000},
-                   all[] = {1000, 1000, 1000, 1000, 10000, 10000};
-    struct office_row rows[HOSPITALS] = {0};
-    (void)state;
-    for (size_t i = 0; i < HOSPITALS; i++) {
-        const bool fails = i == FAILING || i == LARGE_AND_FAILING;
-        rows[i].looked_up = (struct portion){fails ? 30 : 90, 100};
-        add_rate(&rows[i], accepted[i], all[i]);
-    }
-
-    const struct office_table t = mark(rows, HOSPITALS);
-    assert_true(rows[LARGE_AND_HIGH].high && !rows[LARGE_AND_FAILING].high);
-    assert_int_equal(office_average(&t), 600);
 }
 
 static void
@@ -602,6 +608,44 @@ marks_hit_evaders_and_spare_honest_hospitals(void **state)
     assert_share("evaders whom a cross-check can see, and sees", failing, 1 / 2.0, 1);
 }
 
+/* Ordinary hospitals accept 52 to 68 %.  In every second month, the largest lags behind their
+ * 60 % by 20 to 35 points. */
+static void
+model_region(size_t count)
+{
+    static const unsigned patients[] = {900, 400, 150};
+    struct portion lagging = {0}, ordinary = {0};
+    for (unsigned month = 0; month < 4 * MODELLED_MONTHS; month++) {
+        const size_t laggards = month % 2;
+        struct office_row rows[REGION] = {0};
+        for (size_t i = 0; i < count; i++) {
+            const struct model model = {.patients = i < 3 ? patients[i] : 35,
+                                        .accepts = i < laggards ? 0.60 - between(0.20, 0.35)
+                                                                : between(0.52, 0.68),
+                                        .looks_up = between(0.75, 0.95)};
+            for (unsigned k = 0; k < model.patients; k++) {
+                add_patient(&model, &rows[i]);
+            }
+        }
+
+        (void)mark(rows, count);
+        for (size_t i = 0; i < count; i++) {
+            note(i < laggards ? &lagging : &ordinary, true, rows[i].low);
+        }
+    }
+
+    assert_share("months in which the lagging largest hospital is low", lagging, 4 / 5.0, 1);
+    assert_share("ordinary hospitals that are low", ordinary, 0, 1 / 40.0);
+}
+
+static void
+the_largest_hospital_is_marked_if_it_lags(void **state)
+{
+    (void)state;
+    model_region(3);
+    model_region(REGION);
+}
+
 int
 main(void)
 {
@@ -610,16 +654,17 @@ main(void)
         cmocka_unit_test(fishers_test_equals_its_definition),
         cmocka_unit_test(one_patient_causes_no_mark_but_several_do),
         cmocka_unit_test(clearly_below_needs_15_points_20_items_and_more_than_chance),
-        cmocka_unit_test(a_failed_cross_check_never_raises_the_average),
+        cmocka_unit_test(only_a_high_rate_that_fails_a_cross_check_is_in_doubt),
         cmocka_unit_test(a_cross_check_needs_15_points_and_more_than_chance),
         cmocka_unit_test(a_rate_is_high_15_points_above_the_median_of_three),
-        cmocka_unit_test(a_high_rate_is_left_out_of_the_average_and_never_low),
+        cmocka_unit_test(a_rate_is_low_15_points_below_the_median_of_three),
         cmocka_unit_test(only_hospitals_can_be_high),
         cmocka_unit_test(inpatients_fail_no_cross_check),
         cmocka_unit_test(improper_repeats_stand_out_at_twice_the_totals_rate),
-        cmocka_unit_test(every_failing_hospital_above_the_trusted_ones_is_left_out),
+        cmocka_unit_test(two_clinics_with_one_patient_each_mark_nobody),
         cmocka_unit_test(low_rows_come_first_and_unranked_ones_last),
         cmocka_unit_test(marks_hit_evaders_and_spare_honest_hospitals),
+        cmocka_unit_test(the_largest_hospital_is_marked_if_it_lags),
     };
     fill_triangle();
     return cmocka_run_group_tests(tests, NULL, NULL);

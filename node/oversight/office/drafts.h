@@ -9,7 +9,10 @@
  * departments for medical affairs. */
 enum office_key office_unit(bool commission);
 
-/* List the names of the rows that are clearly below the average, at most `most` of them.
+/* Return "the median" or "the average", whichever office_standard gives for the table. */
+const char *office_standard_name(const struct office_table *table);
+
+/* List the names of the rows that are marked as low, at most `most` of them.
  * Returns how many such rows there are. */
 size_t office_list_low(struct page *p, const struct office_table *t, size_t most);
 

@@ -10,20 +10,20 @@
 struct portion office_without(struct portion all, struct portion some);
 /* Return the accepted items, and those of them that were done again within three days. */
 struct portion office_reordered(const struct office_row *r);
-/* Return the rate against which rows are marked as low: that of the total without `left_out`.
- */
-int office_average(const struct office_table *t);
+/* Return the rate against which rows are marked as low: the median if the table has one, and
+ * otherwise the total's. */
+int office_standard(const struct office_table *t);
 
 /* In a table of hospitals, mark those whose rate is clearly above the median, and those that
  * fail a cross-check: their look-up rate is clearly below, or their repeats after acceptance
- * are clearly above, those of the others together.  Set `left_out`, so that neither kind raises
- * the average.  Call this before office_rank.  The rows must add up to the total. */
+ * are clearly above, those of the others together.  Set the median.  Call this before
+ * office_rank.  The rows must add up to the total. */
 void office_mark_hospitals(struct office_table *t);
 /* Return whether a hospital's rate is high, and it fails a cross-check too. */
 bool office_is_doubtful(const struct office_row *r);
 /* Return whether a row is low or high, or fails a cross-check. */
 bool office_is_marked(const struct office_row *r);
-/* Set each row's `ranked` and `low` (clearly below office_average).  Then sort the low rows
+/* Set each row's `ranked` and `low` (clearly below office_standard).  Then sort the low rows
  * first. Ranked rows go by rising rate, followed by the others by falling number of eligible
  * items. */
 void office_rank(struct office_table *t);

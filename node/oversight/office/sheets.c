@@ -47,7 +47,9 @@ put_row(struct page *p, const struct office_view *v, const struct office_row *r,
         page_put(p, ",%" PRIu64, r->unpriced);
     }
     page_put(p, ",");
-    put_cell(p, r->low ? _("clearly below the average") : "");
+    const char *mark = v->tables[key].has_median ? _("clearly below the median")
+                                                 : _("clearly below the average");
+    put_cell(p, r->low ? mark : "");
     page_put(p, "%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",", r->advised,
              r->lacking[OFFICE_UNEXPLAINED], r->lacking[OFFICE_UNSIGNED]);
     const int adjusted = office_adjusted_rate(r);

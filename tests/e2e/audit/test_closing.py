@@ -121,6 +121,7 @@ def test_the_ledger_groups_findings(commission):
     assert len(rows(0, "audit", "ledger", "--state", "mended")) == count and open_groups(commission) == before - 1
     hospital = name.split("-")[2]
     everything = commission.get("ledger").rows("Ledger of problems")
+    assert name not in commission.get("ledger").text and name in commission.get(f"ledger/x.{name}").text
     for path, column, word in ("mended", "Progress", "Rectified"), ("new", "Progress", "Newly found"), (f"h.{hospital}", "Responsible", f"Hospital {hospital[1]}"):
         assert commission.get(f"ledger/{path}").rows("Ledger of problems") == [row for row in everything if row[column] == word], path
     assert "No problem matches" in commission.get(f"ledger/h.{hospital}/referred").text

@@ -170,7 +170,7 @@ def pages(c):
             if name in ("file", "key"):
                 browser.call("DOM.setFileInputFiles", objectId=field, files=[f"{c.work}/{text}"])
             else:
-                browser.value(f"document.querySelector('[name={name}]').value = '{text}'")
+                browser.value(f"document.querySelector('{button}').form.elements['{name}'].value = '{text}'")
         browser.loaded(lambda: browser.value(f"document.querySelector('{button}').click()"))
 
     found(c, "430124")
@@ -198,7 +198,7 @@ def pages(c):
         for page in "quality", "items":
             browser.open(c.url("office") + "/en")
             browser.open(c.url("office") + "/govern/" + page)
-            look(page + "-en", "outside the duty" if page == "quality" else "Start from the whole catalog")
+            look(page + "-en", "outside the duty" if page == "quality" else "Put the townships under the duty")
     finally:
         browser.process.terminate()
         browser.process.wait()

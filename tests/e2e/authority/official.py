@@ -192,8 +192,10 @@ def draft_clinical_table():
     until("the table is downloaded", (here / "downloads/clinical.xlsx").exists)
     edit = "import openpyxl; b = openpyxl.load_workbook('downloads/clinical.xlsx'); next(r for r in b.active if r[1].value == 'LAB.K')[15].value = 6; b.save('own.xlsx')"
     subprocess.run(["/usr/bin/python3", "-c", edit], check=True)
-    choose("input[name=file]", "own.xlsx")
-    press(".form > button")
+    unfold("#clinical summary")
+    assert "文号（" not in text(), "a task unfolds only its own fields"
+    choose("#clinical input[name=file]", "own.xlsx")
+    press("#clinical button")
     says("危急值高限 6.2 → 6")
     look("clinical")
     do("discard")
@@ -201,8 +203,9 @@ def draft_clinical_table():
 
 def enter_items():
     press("nav a[href$=items]")
-    choose("input[name=file]", "items.csv")
-    press(".form > button")
+    unfold("#list summary")
+    choose("#list input[name=file]", "items.csv")
+    press("#list button")
     says("已识别 2 项，新项目 1 个", "2 处请您确认", "6小时 氯")
     look("items")
     focus("input[name=choice0]")

@@ -17,7 +17,7 @@ page() { curl -sL --noproxy '*' -b jar -c jar -H "Accept-Language: $language" -o
 refused() { # PAGE TABLE ENGLISH CHINESE
     for language in en zh; do
         page "/govern/$1"
-        page /govern/table -F "proof=$(grep -oPm1 'name=proof value=\K\w+' out | head -1)" -F "page=$1" -F "file=@$2"
+        page /govern/table -F "proof=$(grep -oPm1 'name=proof value=\K\w+' out | head -1)" -F "page=$1" -F task=list -F "file=@$2"
         if [ $language = en ]; then out_has "$3"; else out_has "$4"; fi
         ! grep -oP '.{40}(?<![\w-])--[a-z]+' out || fail "the page $1 names an option"
     done
@@ -32,3 +32,5 @@ printf '%s\n' institution,item,organiser,date,passed 410122000,LAB.K,provincial,
 refused quality month.csv "Row 2 of the table: the date &#39;2026-05&#39; has no day; give the date of the round</p>" '表格第 2 行：日期“2026-05”没有写明哪一天，请填写这一轮的日期</p>'
 printf '%s\n' 项目名称,互认时限 钾,3天 >list.csv
 refused items list.csv "needs the number of its document</p>" "文号</p>"
+out_has "<details id=list open>"
+out_has "<details id=clinical>"

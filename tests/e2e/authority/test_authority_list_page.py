@@ -56,8 +56,8 @@ def write(name, text):
     browser.call("Input.insertText", text=text)
 
 
-def choose(name, path):
-    field = browser.call("Runtime.evaluate", expression=f"document.querySelector('input[name={name}]')")["result"]["objectId"]
+def choose(name, path, within=""):
+    field = browser.call("Runtime.evaluate", expression=f"document.querySelector('{within} input[name={name}]')")["result"]["objectId"]
     browser.call("DOM.setFileInputFiles", objectId=field, files=[path])
 
 
@@ -94,13 +94,14 @@ def admit():
 def load_list():
     browser.open(url + "/")
     press("main a[href$='govern/items']")
-    choose("file", net.file("list.csv", pathlib.Path(published_list).read_text() + "52,免疫,氨基末端虚构脑利钠肽前体测定\n"))
+    click("#list summary")
+    choose("file", net.file("list.csv", pathlib.Path(published_list).read_text() + "52,免疫,氨基末端虚构脑利钠肽前体测定\n"), "#list")
     write("mark", "淳安HR")
     write("citation", "淳卫〔2026〕<b>1号")
     write("limit", "15天")
-    click("input[name=announced]")
+    click("#list input[name=announced]")
     look("upload")
-    press(".form > button")
+    press("#list button")
     if not browser.value("document.querySelector('button[name=new_items]') !== null"):
         browser.value("document.querySelectorAll('tr.low [role=group]').forEach(group => group.querySelector('input').click())")
         press(".acts button")

@@ -4,6 +4,7 @@ import html
 import io
 import json
 import re
+import statistics
 from decimal import Decimal
 
 import openpyxl
@@ -195,12 +196,15 @@ def region(commission, month, form):
     adds_up(hospitals, "By hospital", counted["all"])
     adds_up(items, "By item", counted["all"])
     assert "Savings need a price list" in page.text and "yuan" not in page.text
+    median = statistics.median(own["by_prompt"] for code, own in counted.items() if code != "all" and own["prompts"] >= 20)
+    for path in "notice", f"notice/{month}/h.h4":
+        assert abs(float(re.search(r"median was ([\d.]+)%", commission.get(path).text)[1]) - median) < 0.11
     for row in hospitals.rows("By hospital")[:-1]:
         own = counted["h" + row["Hospital"].split()[1]]
         assert (number(row["Eligible"]), number(row["Recognized"])) == (own["prompts"], own["heeded"])
-        assert ("clearly below" in row["Hospital"]) == (own["by_prompt"] <= counted["all"]["by_prompt"] - 15), (row, own)
-        assert (f"Hospital {row['Hospital'].split()[1]} is clearly below the average" in page.text) == ("clearly below" in row["Hospital"])
-    assert "is clearly below the average" in page.text and "Newly found" in page.text
+        assert ("clearly below" in row["Hospital"]) == (own["by_prompt"] <= median - 15), (row, own)
+        assert (f"Hospital {row['Hospital'].split()[1]} is clearly below the median" in page.text) == ("clearly below" in row["Hospital"])
+    assert "is clearly below the median" in page.text and "Newly found" in page.text
     commission.upload(f"form/{month}", form, hospital="h4", do="received")
     assert f"CT recognized: reported 7777, counted {counted['h4']['ct']}" in commission.get("form").text
     commission.language = "zh"  # the row of sums has another name

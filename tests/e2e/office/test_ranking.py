@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from drive_county import CODE, NAME, PANELS, when
+from drive_county import CODE, NAME, PANELS, RI, when
 from drive_steps import TWO
 
 THREE = (*TWO, "t2")
@@ -97,8 +97,26 @@ def many_patients_mark_it(c):
     assert township_mark(c) == "low", "the township repeated the tests of all its 22 patients, and is not marked"
 
 
+def an_emergency_physician_is_not_marked(c):
+    """D1 accepts everything.  D2 and D3 accept nothing, and have 11 and 10 of their 20 patients in the emergency department."""
+    county_has_tested(c, range(60))
+    for first, person, urgent, outcome in (0, "D1", 0, "recognized"), (20, "D2", 11, "repeated --anyway"), (40, "D3", 10, "repeated --anyway"):
+        decided = []
+        for i in range(20):
+            department = ["--department", "20"] * (i < urgent)
+            c.answer, = c.json("t1", "lookup", "--patient", RI(first + i), "--item", "钾", "--person", person, "--encounter-id", f"V{first + i}", "--purpose", "order", *department)
+            decided += c.decided()
+        c.must("t1", "outcome", decided[0], *outcome.split(), "--person", person, *(word for one in decided[1:] for word in ("--also", one)))
+    c.text("t1", "figures", "--update")
+    c.start("t1")
+
+    page = c.page("t1", "affairs", f"/affairs/by/{MONTH}/physician")
+    assert sorted(re.findall(r"<tr(?: class=(\w+))?><th scope=row>(D\d)", page)) == [("", "D1"), ("", "D2"), ("low", "D3")]
+    assert "<th scope=row>D2" in c.page("t1", "affairs", f"/affairs/notice/{MONTH}"), "her improper repeats are still listed"
+
+
 STORIES = [drawn_next_morning_and_published_late, a_few_patients_get_worse, one_patient_is_drawn_again, one_patient_marks_no_hospital,
-           many_patients_mark_it]
+           many_patients_mark_it, an_emergency_physician_is_not_marked]
 
 
 @pytest.mark.parametrize("story", STORIES)

@@ -61,6 +61,18 @@ def test_one_verdict_with_other_clauses_makes_another_group(net):
         ("原则上应予互认", "胸部CT平扫", True), ("原则上应予互认", "头颅CT平扫", False)}
 
 
+def test_a_result_past_hurens_own_limit_has_its_own_group(net):
+    patient = net.patient()
+    net.publish("h1", [potassium(patient, "4.1"), patient.row("糖化血红蛋白", "5.4", days=120, 互认项目代码="LAB.HBA1C", 单位="%", 参考区间="4-6")])
+    order = net.order("h2", patient, ["钾", "糖化血红蛋白"])
+    assert "照常开单" in order.text
+
+    fresh, (verdict, lines, clauses, markup) = groups_of(order)
+    assert list(fresh[1]) == ["钾"] and NO_CHARGE in fresh[2]
+    assert verdict == "已过建议时限" and list(lines) == ["糖化血红蛋白"] and "照常开单" in markup and "本系统" in clauses
+    assert not any(promise in clauses for promise in (NO_CHARGE, CHARGED, CONSULTATION_ONLY))
+
+
 def test_evidence_files_are_folded_under_their_line(net, patient):
     order = net.order("h2", patient, ORDER)
     markup = groups_of(order)[0][3]

@@ -14,13 +14,15 @@
 struct ground {
     const struct line *line;
     const struct order_row *row;
-    int rank;      /* the verdict, or RANK_UNDECIDED */
+    int rank;      /* the verdict, or one of the ranks below */
     char *heading; /* the markup above the group's lines */
     char *clauses; /* the markup below them */
 };
 
-/* The rank of a result on which the physician does not decide, such as this hospital's own. */
-enum { RANK_UNDECIDED = -1 };
+enum {
+    RANK_TOO_OLD = -1,  /* The result is past an age limit that is not the regulation's. */
+    RANK_UNDECIDED = -2 /* The physician does not decide on it, as on this hospital's own. */
+};
 
 /* ---- the clauses of one result ---- */
 
@@ -92,6 +94,19 @@ put_clauses(struct page *p, const struct order_row *r)
     put_clause(p, _("If you repeat"), "", &r->rules->fee_if_repeated->rule);
 }
 
+static void
+put_own_limit(struct page *page, const struct order_row *row)
+{
+    page_html(page, "<div class=clause><span class=s>%s</span><p>%s</p></div>", _("Grounds"),
+              row->details->hospital_limit
+                  ? _("These results are past this hospital's own age limit, which is not the "
+                      "regulation's.")
+                  : _("These results are past the age limit in Huren's clinical table, which "
+                      "is not the regulation's."));
+    page_html(page, "<div class=clause><span class=s>%s</span><p>%s</p></div>", _("The fee"),
+              _("This limit does not decide the fee. If in doubt, ask medical affairs."));
+}
+
 static const char *
 colour_of(enum hr_verdict verdict)
 {
@@ -110,7 +125,13 @@ ground_of(const struct line *l, const struct line_entry *e)
     struct page heading = {0}, clauses = {0};
     int rank = RANK_UNDECIDED;
 
-    if (is_judged && !is_past) {
+    if (r->standing == ROW_OPEN && !is_past && r->too_old && !r->past_regulation) {
+        const bool stays_ordered = !line_has_choice(l) && l->choice != LINE_ACCEPT;
+        rank = RANK_TOO_OLD;
+        page_html(&heading, "<h2 class=tag>%s</h2><p>%s</p>", phrase_too_old(r),
+                  stays_ordered ? _("Order as usual") : _("Accepting is not suggested."));
+        put_own_limit(&clauses, r);
+    } else if (is_judged && !is_past) {
         rank = (int)r->rules->shown;
         page_html(&heading, "<h2 class=\"tag %s\">%s</h2><p>%s</p>", colour_of(r->rules->shown),
                   alerts_verdict(r->rules), hr_verdict_words(r->rules->shown, words_english()));

@@ -57,6 +57,8 @@ void screen_message(struct page *p, struct view message);
 /* Begin a form that posts to `path`.  Its buttons name the action in the field `do`. */
 void screen_form(struct screen *s, const char *path);
 void screen_hidden(struct screen *s, const char *name, const char *value);
+void screen_field(struct screen *screen, const char *label, const char *type, const char *name,
+                  const char *value);
 /* The fields for an official's key file and passphrase. */
 void screen_key_fields(struct screen *s);
 /* Begin the row of buttons of a form that changes the draft.  The caller closes its div. */

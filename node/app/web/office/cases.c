@@ -207,9 +207,6 @@ put_case(struct office *o, const struct office_case *c, bool named)
         page_html(&o->p, "<td class=r>%s",
                   c->fen < 0 ? _("no price") : office_yuan((uint64_t)c->fen, true).text);
     }
-    if (!o->standalone) {
-        page_html(&o->p, "<td class=\"s w\">%s", c->decision);
-    }
 }
 
 void
@@ -229,9 +226,6 @@ cases_table(struct office *o)
     office_heading(o, _("What happened"), false);
     if (o->v.prices != NULL) {
         office_heading(o, _("Price, yuan"), true);
-    }
-    if (!o->standalone) {
-        office_heading(o, _("ID of the decision"), false);
     }
     page_html(&o->p, "<tbody>");
     for (size_t i = 0; i < o->v.case_count; i++) {

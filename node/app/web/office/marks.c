@@ -43,8 +43,7 @@ loss_words(struct office *o, const struct office_row *r)
         return office_html(o, _("%p items were improper repeats"), n.html);
     }
     if (loss == OFFICE_JUSTIFIED) {
-        return office_html(o, _("%p items were repeated with a reason; check the reasons"),
-                           n.html);
+        return office_html(o, _("%p items were repeated with a reason"), n.html);
     }
     return office_html(
         o,
@@ -63,11 +62,20 @@ say_low(struct office *o, const struct office_row *r, struct remark *out)
         return false;
     }
     const struct office_filter f = hospital_of(o, r);
-    *out =
-        (struct remark){"warn", office_html(o, _("%s is clearly below the average"), r->name),
-                        office_html(o, _("Its rate is %s; %p."),
-                                    office_percent(office_rate(r)).text, loss_words(o, r).html),
-                        office_url(o, "notice", &f, "html"), _("Rectification notice")};
+    const struct office_table *table = &o->v.tables[OFFICE_HOSPITAL];
+    const struct markup notice =
+        office_html(o, "<a class=n href=\"%p\">%s</a>",
+                    office_url(o, "notice", &f, "html").html, _("rectification notice"));
+    *out = (struct remark){
+        "warn",
+        office_html(o, _("%s is clearly below %s"), r->name, office_standard_name(table)),
+        office_html(o,
+                    _("Its rate is %s and %s %s; %p. A referral hospital may honestly run "
+                      "below its townships, so ask for its reasons before you send a %p."),
+                    office_percent(office_rate(r)).text, office_standard_name(table),
+                    office_percent(office_standard(table)).text, loss_words(o, r).html,
+                    notice.html),
+        office_url(o, "by", &f, office_key_word(OFFICE_REASON)), _("See the reasons")};
     return true;
 }
 
@@ -140,7 +148,7 @@ say_reorders(struct office *o, const struct office_row *r, struct remark *out)
 static const struct mark_kind {
     bool (*say)(struct office *o, const struct office_row *r, struct remark *out);
     const char *plural;
-} kinds[] = {{say_low, N_("Hospitals clearly below the average")},
+} kinds[] = {{say_low, N_("Hospitals clearly below the others")},
              {say_high, N_("Hospitals clearly above the others")},
              {say_rare_lookups, N_("Hospitals with a low look-up rate")},
              {say_reorders, N_("Hospitals that often accept, then test again")}};

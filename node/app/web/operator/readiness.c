@@ -105,28 +105,17 @@ put_steps(struct page *p, const struct turn *t, struct step steps[STEPS])
     page_html(p, "</section>");
 }
 
-/* Name up to NAMED_MAX of the valid personal tokens that accept any staff number, and return
- * how many there are in all. */
+/* Count the valid personal tokens that accept any staff number. */
 static size_t
-list_shared_tokens(const struct turn *t, struct page *list)
+count_shared_tokens(const struct turn *t)
 {
-    enum { NAMED_MAX = 50 };
     const struct live_tokens *all = t->site->options.tokens(t->site->options.ctx);
     size_t count = 0;
-    page_put(list, "%s",
-             _("Shared tokens accept any staff number. Invite their users under People and "
-               "tokens, and then revoke the tokens with these IDs:"));
     for (size_t i = 0; i < all->count; i++) {
         const struct live_token *one = &all->at[i];
         const bool is_valid = live_token_state(one, t->q->now_s) == LIVE_TOKEN_VALID;
-        if (is_valid && !one->bound && live_token_is_personal(one) && count++ < NAMED_MAX) {
-            page_put(list, " ");
-            page_put_foreign(list, one->id);
-            page_put(list, "%s", one->name[0] == '\0' ? "" : " ");
-            page_put_foreign(list, one->name);
-        }
+        count += is_valid && !one->bound && live_token_is_personal(one);
     }
-    page_put(list, "%s", count > NAMED_MAX ? " …" : "");
     return count;
 }
 
@@ -159,7 +148,12 @@ readiness_put(struct turn *t, struct page *p, json_t *shown)
         struct step steps[STEPS];
         struct page shared = {0};
         judge(&r, todo, progress, steps);
-        if (list_shared_tokens(t, &shared) > 0) {
+        const size_t shared_count = count_shared_tokens(t);
+        if (shared_count > 0) {
+            page_put(&shared,
+                     _("Shared tokens, which accept any staff number: %zu. Invite their users "
+                       "under People and tokens, and then revoke these tokens there."),
+                     shared_count);
             steps[PEOPLE].text = shared.bytes;
             steps[PEOPLE].state = STEP_YOURS;
         } else if (json_flag(progress, "is_hospital") && !has_physicians(t)) {

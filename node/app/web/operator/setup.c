@@ -77,15 +77,49 @@ setup_get(struct turn *t)
     turn_page(t, &p);
 }
 
-/* Begin the page that shows a service's report, and release the report. */
+/* Write the first lines of `text`, which may be NULL, as paragraphs. */
 static void
-begin_report(struct turn *t, struct page *p, const char *verdict, struct site_reply r)
+put_first_lines(struct page *page, const char *look, const char *text)
+{
+    enum { LINES_SHOWN = 6 };
+    for (size_t i = 0; i < LINES_SHOWN && text != NULL && *text != '\0'; i++) {
+        const size_t count = strcspn(text, "\n");
+        page_html(page, "<p class=\"tell %s\">", look);
+        page_put_html(page, (struct view){(const uint8_t *)text, count});
+        page_html(page, "</p>");
+        text += count + (text[count] == '\n');
+    }
+}
+
+/* Return an import's totals, which follow its last empty line, or NULL if it has none. */
+static const char *
+totals_of(const char *report)
+{
+    const char *totals = NULL;
+    for (const char *at = report; at != NULL && (at = strstr(at, "\n\n")) != NULL; at++) {
+        totals = at + 2;
+    }
+    return totals;
+}
+
+/* Begin the page that shows a service's report, and release the report.  With a `summary`, the
+ * report is folded. */
+static void
+begin_report(struct turn *t, struct page *p, const char *verdict, const char *summary,
+             struct site_reply r)
 {
     t->a->failed |= r.code != 0;
     turn_begin(t, p, title_of(t));
+    page_html(p, "<p class=%s role=status>%s</p>", r.code == 0 ? "done" : "alert", verdict);
+    if (summary != NULL) {
+        put_first_lines(p, "act", summary);
+        put_first_lines(p, "warn", r.why);
+    }
+
     page_html(p,
-              "<p class=%s role=status>%s</p><pre>%s</pre><pre class=no>%s</pre><p class=do>",
-              r.code == 0 ? "done" : "alert", verdict, r.text, r.why);
+              "<details class=card%s><summary>%s</summary><div class=in><pre>%s</pre><pre "
+              "class=no>%s</pre></div></details><p class=do>",
+              summary == NULL ? " open" : "", _("See details"), r.text, r.why);
     page_html(p, "<a class=btn href=%s>%s</a>", path_of(t), _("Back"));
     site_reply_free(&r);
 }
@@ -114,7 +148,7 @@ upload_post(struct turn *t)
     bool hold = turn_is_ticked(t, "hold");
     struct site_reply r =
         TURN_SERVICE(t, SITE_TEXT, import_by_hand(t->cli, file, patients, hold));
-    begin_report(t, &p, import_words(r.code), r);
+    begin_report(t, &p, import_words(r.code), totals_of(r.text), r);
     if (r.code == 1) {
         page_html(&p, "<a class=btn href=/codes>%s</a><a class=btn href=/quarantine>%s</a>",
                   _("Codes"), _("Messages in quarantine"));
@@ -137,7 +171,7 @@ test_post(struct turn *t)
                                : TURN_SERVICE(t, SITE_TEXT, alarm_test(t->cli));
     const char *success =
         pacs ? _("The PACS answers.") : _("The receiver accepted the test alarm.");
-    begin_report(t, &p, r.code != 0 ? _("The test failed.") : success, r);
+    begin_report(t, &p, r.code != 0 ? _("The test failed.") : success, NULL, r);
     page_html(&p, "</p>");
     turn_page(t, &p);
 }

@@ -44,7 +44,14 @@ kind_of(const json_t *o)
     if (json_has_text(o, "account")) {
         return json_says(o, "account", "active") ? _("has a password") : _("has no password");
     }
-    return json_flag(o, "bound") ? _("bound to its holder") : "";
+    if (json_flag(o, "bound")) {
+        return _("bound to its holder");
+    }
+
+    struct live_token token = {0};
+    const bool is_shared =
+        live_token_add_roles(&token, json_text(o, "roles")) && live_token_is_personal(&token);
+    return is_shared ? _("shared token") : "";
 }
 
 static void

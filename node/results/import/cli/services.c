@@ -89,8 +89,10 @@ import_from_page(struct cli *cli, struct view file, bool patients, bool hold)
         in.importer->hold = hold;
         in.options.sender = import_clinic_source(&in.options);
         in.importer->sender = in.options.sender;
-        code =
-            import_conclude(&im, import_from_memory(&im, &in.options, "HTTP", file) == CLI_YES);
+        const bool is_read = import_from_memory(&im, &in.options, "HTTP", file) == CLI_YES;
+        fputs("\n\n",
+              cli->out); /* The page shows what follows the last empty line as the summary. */
+        code = import_conclude(&im, is_read);
     }
     ingest_end(&in);
     return code;
