@@ -56,6 +56,7 @@ take_caveat(char *phrase)
     c->kind = phrase_take(phrase, "silent") ? CAVEAT_KIND_silent : CAVEAT_KIND_related_critical;
     c->severity = phrase_take(phrase, "grave-caveat") ? CAVEAT_CRITICAL : CAVEAT_INFO;
     c->acknowledge = phrase_take(phrase, "unread-correction") ? "a decision" : NULL;
+    c->against = strstr(phrase, "warned") != NULL;
     c->footnote = phrase_take(phrase, "footnote");
     if (phrase_take(phrase, "about-first-inr")) {
         c->quoted = (struct quoted_value){"", phrase_code("INR"), 0};
@@ -145,6 +146,7 @@ add_row(char *phrase)
     r->issuer = "h0";
     r->alarm = phrase_take(phrase, "alarm");
     r->of_own_ward = phrase_take(phrase, "own-ward");
+    r->known = r->of_own_ward || phrase_take(phrase, "known");
     r->void_value = phrase_take(phrase, "cancelled");
     r->carried = phrase_take(phrase, "carried");
     if (phrase_take(phrase, "accepted")) {
@@ -267,7 +269,8 @@ make_order(const char *given)
     FOR_PARTS (row, given + strlen(head) + 1, ";") {
         add_row(row);
     }
-    made.line.danger = danger_of_line(&made.order.answer, &made.line);
+    made.line.danger = danger_of_line(&made.order.answer, &made.line, DANGERS_ALL);
+    made.line.new_danger = danger_of_line(&made.order.answer, &made.line, DANGERS_NEW);
     return &made.order;
 }
 
@@ -414,7 +417,13 @@ a_row_opens_the_window_for_a_warning_that_still_matters(void **state)
         {"a repeat is carried over", "K | K carried repeated", "news"},
         {"the acceptance was made on this page", "K | K accepted", "news"},
         {"a warning of 7 days", "K | K warned 7d", "line"},
-        {"one of 8 days", "K | K warned 8d", "news"},
+        {"she knows the value, but the warning stays", "K | K warned known", "line"},
+        {"she knows a marked change", "K | K changed known", "news"},
+        {"she knows the other assay's danger", "TNT | TNI other-assay critical known", "news"},
+        {"she knows the critical value that it quotes",
+         "PT | unresolved INR critical known; PT warned about-first-inr", "news"},
+        {"she does not", "PT | unresolved INR critical; PT warned about-first-inr", "line"},
+        {"a warning of 8 days", "K | K warned 8d", "news"},
         {"the warned value is the asker's own", "K | K warned own", "nothing"},
         {"it has no verdict", "TNT | TNI warned other-assay", "news"},
         {"it was measured again", "K | K warned remeasured", "news"},

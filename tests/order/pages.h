@@ -55,6 +55,8 @@ page_take_caveats(char *phrase, struct caveat_list *list)
                  {"used-and-withdrawn", CAVEAT_KIND_withdrawn_after_use, NULL},
                  {"too-old", CAVEAT_KIND_too_old, NULL},
                  {"published-late", CAVEAT_KIND_late, NULL},
+                 {"marked-change", CAVEAT_KIND_changed, NULL},
+                 {"groups-differ", CAVEAT_KIND_groups_differ, NULL},
                  {"newer-in-county", CAVEAT_KIND_newer_value, "county"},
                  {"newer-in-city", CAVEAT_KIND_newer_value, "city"}};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {

@@ -30,6 +30,7 @@ view_clear(struct live_view *v)
     json_decref(v->done);
     json_decref(v->acknowledged);
     json_decref(v->noted);
+    json_decref(v->shown);
     json_decref(v->films);
     json_decref(v->lines);
     json_decref(v->form);
@@ -85,6 +86,8 @@ live_sessions_clear(struct live_sessions *all)
     for (size_t i = 0; i < LIVE_LAUNCHES_MAX; i++) {
         launch_clear(&all->launches[i]);
     }
+    json_decref(all->noted);
+    all->noted = NULL;
 }
 
 struct live_session *

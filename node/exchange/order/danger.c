@@ -100,22 +100,32 @@ danger_is_beside(const struct order_values *a, const struct line *l,
            (line_is_unknown(l) && order_is_within(a, critical->at_ms, LOOKUP_LISTED_DAYS));
 }
 
+static bool
+is_in_scope(const struct order_row *row, enum danger_scope scope)
+{
+    return scope == DANGERS_ALL || !row->known;
+}
+
 enum danger
-danger_of_line(const struct order_values *a, const struct line *l)
+danger_of_line(const struct order_values *a, const struct line *l, enum danger_scope scope)
 {
     ROWS_EACH (r, a->unresolved) {
-        if (!r->of_own_ward && danger_is_beside(a, l, r)) {
+        if (!r->of_own_ward && is_in_scope(r, scope) && danger_is_beside(a, l, r)) {
             return DANGER_GRAVE;
         }
     }
     enum danger worst = DANGER_NONE;
     LINE_ENTRIES (e, l) {
         const enum danger danger = danger_of_row(a, e->row);
-        worst = danger > worst ? danger : worst;
+        if (danger > worst && is_in_scope(e->row, scope)) {
+            worst = danger;
+        }
     }
     for (size_t i = 0; i < l->other_count; i++) {
         const enum danger danger = danger_of_other(a, l, l->others[i].row);
-        worst = danger > worst ? danger : worst;
+        if (danger > worst && is_in_scope(l->others[i].row, scope)) {
+            worst = danger;
+        }
     }
     return worst;
 }

@@ -7,7 +7,7 @@
 
 #include "node/exchange/order/rows.h"
 
-/* A notable or grave danger interrupts the physician until the value has been rechecked.
+/* A notable or grave danger interrupts the physician until it is known or rechecked.
  * Differing blood groups are a grave danger at any age, even among this hospital's own results,
  * and no recheck ends it. */
 enum danger {
@@ -17,9 +17,13 @@ enum danger {
     DANGER_GRAVE
 };
 
+/* The new dangers are those that the physician does not know yet (known.h). */
+enum danger_scope { DANGERS_ALL, DANGERS_NEW };
+
 struct line;
 
-enum danger danger_of_line(const struct order_values *a, const struct line *l);
+enum danger danger_of_line(const struct order_values *a, const struct line *l,
+                           enum danger_scope scope);
 enum danger danger_of_row(const struct order_values *a, const struct order_row *r);
 /* Return the danger of a row in l->others.  It is DANGER_NONE unless the row is an alternative
  * assay of an ordered test. */

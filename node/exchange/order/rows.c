@@ -156,6 +156,7 @@ read_report(const Hr__Answer__Result *o, struct order_row *r)
     r->report = r->opened ? o->row->report : &no_report;
     r->measured = r->opened ? r->report->items[0] : &no_item;
 
+    r->own = o->own;
     r->issuer = o->issuer;
     r->issuer_name = o->issuer_name;
     r->telephone = o->issuer_telephone;
@@ -389,6 +390,7 @@ read_values_outside_order(const Hr__Answer__Lookup *a, Hr__Answer__Critical *con
         r->in_doubt = c->in_doubt;
         r->critical = c->critical;
         r->unclear = c->unclear;
+        r->own = c->own;
         r->of_own_ward = a->inpatient && c->own;
         r->later = c->n_later_reports > 0 ? c->later_reports[0] : NULL;
         r->abnormal = true;

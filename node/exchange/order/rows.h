@@ -59,6 +59,8 @@ struct order_row {
     /* It is an inpatient's value that her own hospital measured.  The laboratory telephones a
      * critical one to the ward. */
     bool of_own_ward;
+    bool own;             /* This hospital issued it. */
+    bool known;           /* The physician knows of its danger (known.h). */
     bool past_regulation; /* The result is older than the regulation's own time limit. */
     /* The issuer did not deliver the report, and it has no critical caveat. */
     bool silent;

@@ -95,6 +95,18 @@ def test_a_patient_without_foreign_entries_is_not_looked_up_there():
     assert size("county", SECOND, "county/exch") == before
 
 
+def test_a_danger_of_the_second_network_interrupts_until_she_confirms_it_there(net):
+    patient, visit = net.patient(), {"encounter_id": "V1"}
+    publish("city", [SECOND], patient, 钾=6.9)
+    net.order("county", patient, ["钠"], **visit).confirm()
+    page = net.order("county", patient, ["钠"], **visit)
+    assert page.launched["interrupt"] and "6.9" in page.switch(SECOND).text
+
+    page.confirm()
+    page = net.order("county", patient, ["钠"], **visit)
+    assert not page.launched["interrupt"] and "危急值" in page.text
+
+
 def test_the_record_quotes_a_later_reading_from_the_other_network_once():
     for networks_of_reading, issuer in ([SECOND], "city"), ([FIRST, SECOND], "town"):
         patient = net.patient()

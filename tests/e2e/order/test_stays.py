@@ -1,5 +1,6 @@
 # Tier: change
-# Goal: through a stay, monitoring is never dropped or held against the ward, and the case file holds exactly what was accepted.
+# Goal: from the emergency visit through the stay, each physician gets one window for each outside danger, monitoring is never dropped
+# or held against the ward, and the case file holds exactly what was accepted.
 # Method: a model predicts seeded stays across a month's end, with a restart each day.  The regulator runs the last release.
 import collections
 import datetime
@@ -24,6 +25,7 @@ Analyte = collections.namedtuple("Analyte", "name reference normal abnormal")
 TESTS = {"LAB.K": Analyte("钾", "3.5-5.3", "4.2", "5.7"),
          "LAB.NA": Analyte("钠", "137-147", "145.1", "148.1"),
          "LAB.CL": Analyte("氯", "99-110", "104.3", "112.3")}
+EMERGENCY_HEADING = "Accepted in the emergency department before the admission"
 CaseFile = collections.namedtuple("CaseFile", "name rows text reports")
 PANEL = "钾+钠+氯"
 NODES = "h1", "h2", "authority", "regulator"
@@ -50,6 +52,7 @@ class Stay:
     def __init__(self, net, clock):
         self.net, self.clock, self.patient, self.accepted = net, clock, net.patient(), {}
         self.visit = {"encounter": "inpatient", "encounter_id": f"ZY{self.patient.serial}"}
+        self.emergency = {"encounter": "emergency", "encounter_id": f"JZ{self.patient.serial}", "person": "E1"}
         self.report, self.drawn = f"R{self.patient.serial}", clock.now() - datetime.timedelta(days=1)
 
     def row(self, item, value, **columns):
@@ -59,6 +62,11 @@ class Stay:
     def own_row(self, item, value, minutes=2):
         drawn = self.clock.now() + datetime.timedelta(minutes=minutes)
         return self.row(item, value, 报告单号=f"W{self.patient.serial}-{drawn:%d}", 采样时间=f"{drawn:%Y-%m-%d %H:%M}")
+
+    def danger_row(self, organism, number=1, **columns):
+        """A positive blood culture, which no later result ends."""
+        return self.patient.row("血培养", organism) | {"报告单号": f"M{self.patient.serial}-{number}", "互认项目代码": "LAB.BACT.CULT.BLOOD",
+                                                    "采样时间": f"{self.drawn + datetime.timedelta(hours=number):%Y-%m-%d %H:%M}", **columns}
 
     def order(self, lines, **more):
         return self.net.order("h2", self.patient, lines, **self.visit | more)
@@ -87,14 +95,24 @@ class Stay:
         files = zipfile.ZipFile(io.BytesIO(reply.read()))
         listed = files.read("accepted.html").decode()
         rows = [[html.unescape(re.sub("<[^>]*>", " ", cell)).strip() for cell in row.split("<td>")]
-                for row in listed.partition("</table>")[0].split("<tr><th scope=row>")[1:]]
+                for row in listed.partition("</table>")[0].replace(EMERGENCY_HEADING, "").split("<tr><th scope=row>")[1:]]
         reports = "".join(files.read(name).decode() for name in files.namelist() if name.startswith("report-"))
         return CaseFile(reply.headers.get_filename(), rows, html.unescape(listed), reports)
+
+
+def meet_danger(stay, **who):
+    """The physician's first unrelated order opens a window for an outside danger, and her second opens none."""
+    if stay.has_danger:
+        page = stay.order(["血糖"], **who)
+        assert page.launched["interrupt"] and "金黄色葡萄球菌" in page.text
+        assert page.confirm().sign()["settled"]
+    assert not stay.launch(["血糖"], **who)["interrupt"]
 
 
 def order_again(stay, dice):
     """Place a later day's order as a standing order or on a page, and return the tests that are drawn."""
     monitored, person = sorted(stay.accepted), dice.choice(["D1", "D2", "N1"])
+    meet_danger(stay, person=person)
     if dice.random() < 0.5:
         launched = stay.launch([TESTS[item].name for item in monitored], person=person)
         signed = stay.net.call("h2", "orders", page=launched["page"])
@@ -118,7 +136,7 @@ def figures(net, name, months):
     return {key: sum(row[key] for row in rows) for key in ("recognized", "unprompted", "unrecorded", "violations", "reordered")}
 
 
-def test_seeded_stays_from_the_admission_to_the_case_file(net, clock):
+def test_seeded_stays_from_the_emergency_visit_to_the_case_file(net, clock):
     dice = random.Random(f"{os.environ['HR_SEED']} stays")
     new_month = (clock.now().replace(day=1, hour=9) + datetime.timedelta(days=33)).replace(day=1)
     move_to(net, clock, max(clock.now(), new_month - datetime.timedelta(days=1)))
@@ -127,13 +145,21 @@ def test_seeded_stays_from_the_admission_to_the_case_file(net, clock):
     stays = [Stay(net, clock) for _ in range(int(os.environ.get("HR_PATIENTS", 8)))]
     for stay in stays:
         stay.outside = {item: dice.choice([test.normal, test.normal, test.abnormal]) + "7" for item, test in TESTS.items()}
-    net.publish("h1", [stay.row(item, value) for stay in stays for item, value in stay.outside.items()])
+        stay.has_danger = stay is stays[1] or dice.random() < 0.25
+    net.publish("h1", [stay.row(item, value) for stay in stays for item, value in stay.outside.items()]
+                + [stay.danger_row("金黄色葡萄球菌") for stay in stays if stay.has_danger])
     for stay in stays:
         stay.accepted = {item: stay.outside[item] for item in dice.sample(sorted(TESTS), dice.randint(1, 3))}
         lines = [TESTS[item].name for item in stay.accepted]
-        signed = stay.order(lines).accept().sign()
-        assert not signed["order"] and signed["record"].count(f"报告单号 {stay.report}") == 1
-        assert not any(r["preselected"] for r in net.ask("h2", "lookup", stay.patient, lines, person="D2", **stay.visit)["results"])
+        stay.in_emergency = dice.randint(stay is stays[1], len(lines))
+        for who, ordered in (stay.emergency, lines[:stay.in_emergency]), ({"person": dice.choice(["D1", "E1"])}, lines[stay.in_emergency:]):
+            meet_danger(stay, **who)
+            if ordered:
+                page = stay.order(ordered, **who)
+                assert page.launched["interrupt"] and not page.preselected()
+                signed = page.accept().sign()
+                assert not signed["order"] and signed["record"].count(f"报告单号 {stay.report}") == 1
+                assert not any(r["preselected"] for r in net.ask("h2", "lookup", stay.patient, ordered, **stay.visit | who | {"person": "D2"})["results"])
 
     for day in range(2):
         move_to(net, clock, new_month + datetime.timedelta(days=day))
@@ -146,7 +172,10 @@ def test_seeded_stays_from_the_admission_to_the_case_file(net, clock):
     for stay in stays:
         found = stay.case_file()
         assert found.name == "chart.zip"
-        assert sorted(row[1] for row in found.rows) == sorted(f"{value} mmol/L" for value in stay.accepted.values())
+        flagged = [f"{value} mmol/L" + " ↑ abnormal" * value.startswith(TESTS[test].abnormal) for test, value in stay.accepted.items()]
+        assert sorted(" ".join(row[1].split()) for row in found.rows) == sorted(flagged)
+        assert sorted(re.findall(r"<td>([\d.]+) mmol", found.text.partition(EMERGENCY_HEADING)[2])) == sorted(list(stay.accepted.values())[:stay.in_emergency])
+        assert all("Hospital 2" in text and stay.visit["encounter_id"] in text for text in (found.text, found.reports)) and "signature" in found.text
         assert [row[4] for row in found.rows if row[4]] == [f"Corrected since: {values[item]} mmol/L"] * (stay is corrected)
         assert all(value in found.reports for value in (values if stay is corrected else stay.accepted).values())
         assert f"W{stay.patient.serial}-" not in found.reports
@@ -202,6 +231,108 @@ def test_her_own_hospitals_critical_value_opens_no_window_on_the_ward(net, clock
         page = stay.order([line])
         assert not page.launched["interrupt"] and "危急值" in page.text and "6.9" in page.text
         assert stay.launch([line], encounter="outpatient")["interrupt"]
+        assert not stay.launch([line], **stay.emergency)["interrupt"]
+
+
+def test_one_button_accepts_what_an_outpatient_has_preselected(net, clock):
+    stay, lines = Stay(net, clock), ["钾", "钠", "氯"]
+    net.publish("h1", [stay.row("LAB.K", "5.7", 报告单号="P1"), stay.row("LAB.NA", "141"), stay.row("LAB.CL", "104")])
+    clinic = {"encounter": "outpatient", "encounter_id": "MZ1"}
+    page = stay.order(lines)
+    assert not page.preselected() and "采用无警示的 2 项" in page.text
+    page.load(page.action.replace("/take", "/unwarned"), urllib.parse.urlencode(page.fields).encode())
+    assert page.preselected() == stay.order(lines, **clinic).preselected() == ["choice1", "choice2"]
+    result, = net.ask("h2", "lookup", stay.patient, ["钠"], **stay.visit)["results"]
+    assert result["acceptable"] and not result["preselected"]
+
+    stay.order(["钠"], **clinic).confirm()
+    assert stay.order(["钠+氯"], **clinic).preselected() and not stay.order(["钠+氯"], person="D2", **clinic).preselected()
+
+
+def test_an_emergency_demands_a_choice_only_for_a_grave_row(net, clock):
+    stay = Stay(net, clock)
+    net.publish("h1", [stay.row("LAB.NA", "148"), stay.row("LAB.CL", "112"), stay.own_row("LAB.K", "6.9", minutes=-3000)])
+    page = stay.order(["钾", "钠", "氯"], **stay.emergency)
+    assert page.html.count("<div class=cells>") == 1 and "1 项请您决定" in page.text and page.text.count("确认后照常开立") == 1
+    assert not any(markup in page.html for markup in ("name=rest", '"verdict', "<span class=tag>急诊"))
+    assert page.confirm().sign()["record"].count("急诊、急救等紧急情况") == 3
+
+    mixed = stay.order(["急查钠", "氯"])
+    assert mixed.html.count("<div class=cells>") == mixed.html.count('"verdict') == mixed.html.count("name=rest") == 1
+
+
+def test_only_what_she_confirmed_opens_no_second_window(net, clock):
+    stay = Stay(net, clock)
+    net.publish("h1", [stay.danger_row("金黄色葡萄球菌")])
+    page = stay.order(["血糖"])
+    assert stay.launch(["血糖"])["interrupt"]
+
+    # A value arrives in the same banner while she reads the page, and is later corrected.
+    net.publish("h1", [stay.danger_row("大肠埃希菌", 2)])
+    page.confirm(noted0="1")
+    page = stay.order(["血糖"])
+    assert page.launched["interrupt"] and page.html.count("name=noted") == 1
+    page.confirm(noted0="1")
+    page = stay.order(["血糖"])
+    assert not page.launched["interrupt"] and page.launched["show"] and "大肠埃希菌" in page.text and "name=noted" not in page.html
+    quiet = stay.launch(["血糖"])
+    assert "interrupt" not in net.call("h2", "orders", page=quiet["page"])
+    net.publish("h1", [stay.danger_row("肺炎克雷伯菌", 2, 结果状态="更正")])
+    assert net.call("h2", "orders", page=quiet["page"])["interrupt"] and stay.launch(["血糖"])["interrupt"]
+
+    for nobody in {"person": ""}, {"encounter_id": ""}:
+        stay.order(["血糖"], **nobody).confirm(noted0="1")
+        assert stay.launch(["血糖"], **nobody)["interrupt"]
+
+
+def test_an_examination_opens_one_window_for_each_emergency_physician(net, clock):
+    stay = Stay(net, clock)
+    for name in "头颅CT平扫", "胸部CT平扫":
+        net.publish("h1", [stay.patient.examination(name, "未见异常") | {"报告单号": name, "采样时间": f"{stay.drawn:%Y-%m-%d %H:%M}"}])
+        page = stay.order(["血糖"], **stay.emergency)
+        assert page.launched["interrupt"] and page.confirm().sign()["settled"]
+        assert not stay.launch(["血糖"], **stay.emergency)["interrupt"]
+    assert stay.launch(["血糖"], **stay.emergency | {"person": "E2"})["interrupt"]
+
+
+def test_one_danger_needs_one_noted(net, clock):
+    stay = Stay(net, clock)
+    net.publish("h1", [stay.row("LAB.K", "6.9")])
+    for person, box in ("D1", {"noted0": "1"}), ("D2", {"choice0": "repeat"}):
+        page = stay.order([PANEL], person=person, whole_lines=True)
+        assert not page.confirm().sign()["settled"]
+        assert page.confirm(**box).sign()["settled"] and "name=noted" not in page.html
+        assert not stay.launch(["血糖"], person=person)["interrupt"]
+
+
+def test_a_stay_keeps_its_own_emergency_visit_until_an_erasure(net, clock):
+    move_to(net, clock, (clock.now() + datetime.timedelta(days=1)).replace(hour=9))
+    stay, sent_home = Stay(net, clock), Stay(net, clock)
+    net.publish("h1", [one.row("LAB.K", "4.2") for one in (stay, sent_home)] + [stay.row("LAB.NA", "141")])
+    for one in stay, sent_home:
+        one.order(["钾"], **one.emergency).accept()
+    paper = {"hospital": "县医院", "number": "Z78", "day": f"{stay.drawn:%Y-%m-%d}"}
+    answer = net.ask("h2", "lookup", stay.patient, ["氯"], paper=paper, encounter="emergency")
+    net.call("h2", "outcome", decision=answer["results"][0]["decisions"][0]["decided"], what="recognized")
+
+    # Both are drawn on the same day, but only the ward has ordered that.
+    month = [f"{clock.now():%Y-%m}"]
+    before = figures(net, "h2", month)["reordered"]
+    stay.launch(["钾"])
+    net.publish("h2", [one.own_row("LAB.K", "4.0") for one in (stay, sent_home)])
+    assert figures(net, "h2", month)["reordered"] == before + 1
+
+    move_to(net, clock, clock.now() + datetime.timedelta(hours=73))
+    assert stay.order(["钠"], **stay.emergency | {"encounter_id": "later"}).accept().sign()["recognized"]
+    assert len(stay.case_file().rows) == 2 and not sent_home.case_file().rows
+    del stay.visit["encounter"]
+    assert all(text in stay.case_file().text.partition(EMERGENCY_HEADING)[2] for text in ("4.2 mmol/L", "Z78"))
+
+    # Only without the stored admission does the same number begin a new stay.
+    net.run("h2", "erase", "--patient", "RI:" + stay.patient.card, "--reason", "wish", "--yes")
+    assert not stay.case_file().rows
+    stay.order(["钠"], **stay.emergency | {"encounter_id": "last"}).accept()
+    assert [row[1] for row in stay.case_file(encounter="inpatient").rows] == ["141 mmol/L"]
 
 
 def test_a_baby_never_gets_the_mothers_results(net, clock):

@@ -25,7 +25,8 @@ desk_model_without(const struct live_view *v, const json_t *elsewhere, struct or
         json_object_get(v->question, "order"),
         json_text(v->question, "encounter"),
         json_object_get(json_object_get(v->question, "paper_form"), "lines"),
-        elsewhere};
+        elsewhere,
+        v->noted};
     order_answer_translate(v->answer);
     return order_model_make(v->answer, &state, out);
 }

@@ -77,9 +77,6 @@ const struct caveat *desk_notice_of(const struct order_values *a,
 unsigned desk_corrected_alarms(const struct desk *d);
 /* Whether a banner on the page already conveys the caveat `c` of the result `r`. */
 bool desk_has_banner(const struct desk *d, const struct order_row *r, const struct caveat *c);
-/* Return an alarm's key in live_view.noted, which maps alarms to the times when they were
- * noted. */
-struct phrase desk_alarm_key(const struct order_row *r);
 /* Return the number of the banner that has one of values->alarms: the index of its first value.
  */
 size_t desk_banner_of(const struct order_values *values, const struct order_row *alarm);

@@ -8,9 +8,11 @@
 #include "node/app/web/desk/chart_copy.h"
 #include "node/app/web/desk/desk_part.h"
 #include "node/app/web/desk/film.h"
+#include "node/app/web/desk/noted.h"
 #include "node/app/web/desk/paper_form.h"
 #include "node/app/web/scan/scan.h"
 #include "node/exchange/order/impressions.h"
+#include "node/exchange/order/known.h"
 #include "node/exchange/order/other_networks.h"
 #include "node/exchange/order/revision.h"
 #include "node/results/import/codes/examination.h"
@@ -156,6 +158,7 @@ show_answer(struct turn *t, const json_t *question, json_t *asked, struct order_
         json_object_set(json_array_get(v->lines, i), "subject", json_array_get(subjects, i));
     }
     t->session->visit = doctor_visit(t->session->token, question);
+    noted_join_visit(&t->site->sessions, t->session->token, v);
     doctor_carry_on(&t->site->sessions, t->session, t->session->token, v);
     snprintf(path, sizeof path, "/lookup/%s", v->id);
     turn_go(t, path);
@@ -481,9 +484,16 @@ post_take(struct turn *t, struct live_view *v)
     char id[LIVE_ID_CHARS];
     const bool goes_on = v->turn > 0 || json_flag(v->question, "switched");
     memcpy(id, v->id, sizeof id);
+    /* She confirms the page that she saw, and not what has arrived since. */
+    json_auto_t *shown = json_incref(v->shown);
     doctor_post_take(t, v);
     v = t->session == NULL ? NULL : live_view_newest(t->session, id);
-    const char *network = v != NULL && v->settled ? doctor_open_network(t->session, v) : NULL;
+    if (v == NULL || !v->settled) {
+        return;
+    }
+
+    json_object_update_missing(v->noted, shown);
+    const char *network = doctor_open_network(t->session, v);
     if (network == NULL) {
         return;
     }
@@ -619,6 +629,9 @@ get_lookup(struct turn *t, const char *path)
         order_model_free(&lines);
         turn_body(t, "text/html; charset=utf-8", NULL);
         return;
+    }
+    if (deciding && v->shown == NULL) {
+        v->shown = known_after_page(&lines);
     }
     if (v->answer->basis_form != NULL) {
         turn_frame(t, &p, _("Results of other hospitals"), v->asked);

@@ -5,10 +5,12 @@
 #include "node/app/web/access/visits.h"
 #include "node/app/web/desk/desk_part.h"
 #include "node/app/web/desk/doctor.h"
+#include "node/app/web/desk/noted.h"
 #include "node/app/web/scan/scan.h"
 #include "node/exchange/lookup/answer/caveat_find.h"
 #include "node/exchange/lookup/prompts.h"
 #include "node/exchange/order/attention.h"
+#include "node/exchange/order/known.h"
 #include "node/exchange/order/other_networks.h"
 #include "node/exchange/order/revision.h"
 #include "node/results/clinical/unit_text.h"
@@ -168,7 +170,11 @@ add_other_answer(struct turn *t, json_t *question, const char *network, struct o
     prompts_note(json_object_in(question, "prompts"), &answer->told);
     json_auto_t *lines =
         order_divide(o->orders(o->ctx), json_object_get(there, "items"), false, answer->found);
-    const struct live_view view = {.answer = answer, .lines = lines, .question = there};
+    const struct live_view view = {.answer = answer,
+                                   .lines = lines,
+                                   .question = there,
+                                   .noted =
+                                       noted_in_visit(&t->site->sessions, t->token.id, there)};
     struct order_model all = {0};
     const bool failed = r.typed == NULL || desk_model(&view, &all) != STATUS_OK;
     struct other_answer *other = xmalloc(sizeof *other);
@@ -290,10 +296,10 @@ has_new_alarm(const struct order_model *seen, const struct order_model *now)
     const struct order_row *r;
     bool any = now->answer.source->news.alarms > seen->answer.source->news.alarms;
     for (size_t i = 0; (r = order_alarm_at(&seen->answer, i)) != NULL; i++) {
-        json_set_flag(known, desk_alarm_key(r).text, true);
+        json_set_flag(known, known_key_of_row(r).text, true);
     }
     for (size_t i = 0; (r = order_alarm_at(&now->answer, i)) != NULL; i++) {
-        any |= !r->of_own_ward && !json_flag(known, desk_alarm_key(r).text);
+        any |= !r->known && !json_flag(known, known_key_of_row(r).text);
     }
     return any || now->answer.lookup->n_silent > seen->answer.lookup->n_silent;
 }
@@ -338,7 +344,7 @@ succeed(struct turn *t, struct live_session *s, struct live_view *v,
 {
     struct order_model seen = {0}, now;
     const struct live_view fresh = {
-        .answer = answer, .lines = v->lines, .question = v->question};
+        .answer = answer, .lines = v->lines, .question = v->question, .noted = v->noted};
     const bool ok =
         desk_model(&fresh, &now) == STATUS_OK && take_back_objected(t, s->id, v, &now) &&
         desk_model(v, &seen) == STATUS_OK && order_keep_decided(&seen, &now) == STATUS_OK;

@@ -1,0 +1,111 @@
+/* Goal: only what a confirmed page has shown opens no second window (known.h).  Method: tables
+ * of two pages in the words of pages.h.  The physician confirms the one before ">". */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "node/exchange/order/attention.h"
+#include "node/exchange/order/known.h"
+#include "tests/order/pages.h"
+
+static void
+second_order(const char *given)
+{
+    struct test_page first, second;
+    char *earlier = phrase_copy(given), *later = strchr(earlier, '>');
+    *later++ = '\0';
+    page_open(&first, 'a', earlier);
+    page_open(&second, 'b', later);
+
+    json_auto_t *noted = known_after_page(&first.model);
+    const enum danger danger = second.model.at->danger;
+    second.state.noted = noted;
+    page_remake(&second);
+    assert_int_equal(second.model.at->danger, danger);
+
+    see_word(order_interrupts(&second.model) ? "window" : "quiet");
+    SEE("%s", line_needs_note(second.model.at) ? " note" : "");
+    page_close(&first);
+    page_close(&second);
+}
+
+#define HIGH "K=6.9 critical barred 1#"
+
+static void
+a_confirmed_danger_opens_no_second_window(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"the same value", "K | " HIGH " > K | " HIGH, "quiet"},
+        {"only its banner showed it", "NA | " HIGH " > K | " HIGH, "quiet"},
+        {"it came afterwards", "K | > K | " HIGH, "window note"},
+        {"a further value of the test",
+         "K | " HIGH " > K | " HIGH "; K=6.9 critical barred 2# 0d", "window note"},
+        {"another value of the entry", "K | " HIGH " > K | K=7.4 critical barred 1#",
+         "window note"},
+        {"another test of the entry", "K | " HIGH " > CA | CA=6.9 critical barred 1#",
+         "window note"},
+        {"another hospital's entry", "K | " HIGH " > K | " HIGH " h2", "window note"},
+        {"its patient was in doubt", "K | " HIGH " other-name > K | " HIGH, "window note"},
+        {"it was only abnormal", "K | K=6.9 abnormal barred 1# > K | " HIGH, "window note"},
+        {"an abnormal value", "K | K=6 abnormal barred 1# > K | K=6 abnormal barred 1#",
+         "quiet"},
+        {"no line showed it", "NA | K=6 abnormal barred 1# > K | K=6 abnormal barred 1#",
+         "window"},
+        {"it is now a marked change",
+         "K | K=6 abnormal barred 1# > K | K=6 abnormal marked-change barred 1#",
+         "window note"},
+        {"a critical value is one", "K | " HIGH " > K | " HIGH " marked-change", "quiet"},
+        {"it is still offered", "K | K=6.9 critical 1# > K urgent | K=6.9 critical 1#",
+         "window"},
+        {"it is disputed since", "K | " HIGH " > K | " HIGH " disputed", "window"},
+        {"it is her own hospital's", "K | " HIGH " own > K | " HIGH " own", "window"},
+        {"blood groups differ",
+         "ABO | ABO=A groups-differ barred 1# > ABO | ABO=A groups-differ barred 1#",
+         "window note"},
+    };
+    assert_phrases(rows, second_order);
+}
+
+static void
+own_value(const char *given)
+{
+    struct test_page page;
+    char *phrase = phrase_copy(given);
+    const int64_t age_s = phrase_take_number(phrase, "min", 0) * INT64_C(60);
+    const bool is_emergency = phrase_take(phrase, "emergency");
+    page_open(&page, 'a', phrase);
+    page.lookup.at = page.results[0]->examined_ms / 1000 + age_s;
+    page.state.encounter = is_emergency ? "emergency" : "outpatient";
+    page_remake(&page);
+
+    assert_true(order_has_news(&page.model));
+    see_word(order_interrupts(&page.model) ? "window" : "quiet");
+    page_close(&page);
+}
+
+static void
+an_emergency_knows_its_own_critical_values_of_six_hours(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"six hours", "emergency 360min K | " HIGH " own", "quiet"},
+        {"a minute more", "emergency 361min K | " HIGH " own", "window"},
+        {"another hospital's", "emergency 60min K | " HIGH, "window"},
+        {"an outpatient's urgent line", "60min K urgent | " HIGH " own", "window"},
+    };
+    assert_phrases(rows, own_value);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_confirmed_danger_opens_no_second_window),
+        cmocka_unit_test(an_emergency_knows_its_own_critical_values_of_six_hours),
+    };
+    return cmocka_run_group_tests(tests, pages_begin, pages_end);
+}
