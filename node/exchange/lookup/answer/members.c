@@ -35,8 +35,8 @@ static const struct answer_member result[] = {
      "It may be suggested for recognition. It is normal, and no caveat speaks against it.",
      ALWAYS, .made = "boolean"},
     {"acceptable",
-     "It is not preselected only because it or its family is not known to be normal, or "
-     "because its line takes values from two draws.",
+     "It is not preselected only because it or its family is not known to be normal, "
+     "its line takes values from two draws, or the visit is an emergency or a stay.",
      IF_ANY, .made = "boolean"},
     {"caveats", "What a doctor has to know about it, the most severe first.", ALWAYS,
      .made = "[Caveat]"},
