@@ -58,6 +58,7 @@ a_second_report_hides_no_text_blood_group_or_alarm(void **state)
         {"it is preliminary", "| K=6.9; K=4.2 id:2 preliminary", "stays"},
         {"it is of another test", "| K=6.9; K=2 unit:min id:2", "stays"},
         {"words follow it", "| TNI=12; TNI=阳性 flagged id:2", "stays"},
+        {"a smear is reissued", "| CSF.INK=阳性; CSF.INK=阴性 id:2", "stays"},
         {"a copy of an alarm", "| MALARIA=阳性; MALARIA=阳性 id:2", "goes"},
         {"the copy is preliminary", "| K=6.9; K=6.9 id:2 preliminary", "stays"},
         {"both are", "| K=6.9 preliminary; K=6.9 id:2 preliminary", "goes"},

@@ -36,7 +36,9 @@ caveat_add_other_group(struct caveat_list *list, const Hr__Answer__Lookup *a,
     }
 
     /* Both results get the same sentence, so that a page prints it once. */
-    const bool is_later = r->examined_ms > differing->examined_ms;
+    const bool is_later =
+        r->examined_ms > differing->examined_ms ||
+        (r->examined_ms == differing->examined_ms && traits > caveat_blood_traits(differing));
     const Hr__Answer__Result *first = is_later ? differing : r,
                              *second = is_later ? r : differing;
 

@@ -3,7 +3,6 @@
 #include "proto/base.h"
 
 #include "node/exchange/lookup/recheck.h"
-#include "node/exchange/lookup/recheck_kind.h"
 #include "node/exchange/lookup/sequel.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/subject.h"
@@ -34,7 +33,7 @@ are_equal(struct result one, struct result other)
                                  strcmp(one.item->note, other.item->note) == 0 &&
                                  strcmp(one.report->note, other.report->note) == 0 &&
                                  strcmp(one.report->impression, other.report->impression) == 0;
-    if (!has_equal_words || sequel_applies(one) || recheck_is_number(one.item)) {
+    if (!has_equal_words || sequel_applies(one)) {
         return false;
     }
 

@@ -5,9 +5,9 @@
 
 #include "node/exchange/lookup/answer/value.h"
 
-/* Return whether the banner of `one` makes that of `other` needless.  Both must be critical
- * values of one test.  They need equal words and notes, and one kind of specimen.  Numbers
- * never qualify, because each is a new measurement.  No two values stand for each other. */
+/* Return whether the banner of `one` makes that of `other` needless.  Both must be alarms in
+ * words of one test.  They need equal words and notes, and one kind of specimen.  No two values
+ * stand for each other. */
 bool finding_stands_for(const struct lookup *lookup, const struct value *one,
                         const struct value *other);
 

@@ -12,6 +12,7 @@ struct value {
     bool has_row;    /* The answer shows this value as one of its results. */
     bool superseded; /* Another value of its measurement was reported later. */
     bool of_offered_report;
+    bool is_recheck; /* It is reliable enough to recheck an earlier value. */
 };
 
 static inline struct result
