@@ -5,11 +5,8 @@
 void
 skipped_note_fact(struct skipped *skipped, const struct trail_fact *fact)
 {
-    if (fact->topic == TRAIL_DATED) {
-        const bool is_head = fact->digest[0] == 0;
-        skipped->has_dates |= is_head;
-        skipped->needs_dates |= !is_head;
-    }
+    skipped->has_dates |= trail_is_head(fact);
+    skipped->needs_dates |= fact->topic == TRAIL_DATED;
 }
 
 json_t *

@@ -189,6 +189,6 @@ trail_take_lookup(const struct trail_reading *r, const struct glance *g)
     } else if (has_question && g->kind == HR__EXCH_ENTRY__WHAT_DECIDED) {
         st = take_decisions(r, g);
     }
-    return st == STATUS_OK && g->leaf.count > 0 && (by & TRAIL_VERIFY) != 0 ? take_visit(r, g)
-                                                                            : st;
+    const bool wants_visit = g->leaf.count > 0 && (by & TRAIL_VERIFY) != 0 && !r->t->skims;
+    return st == STATUS_OK && wants_visit ? take_visit(r, g) : st;
 }

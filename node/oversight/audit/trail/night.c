@@ -21,6 +21,18 @@ night_is_indexed(const struct trail_fact *f)
 }
 
 bool
+night_needs_context(const struct trail_fact *fact)
+{
+    return fact->topic == TRAIL_LOOKUP || fact->topic == TRAIL_MINUTES || trail_is_head(fact);
+}
+
+void
+night_skim(struct trail *part)
+{
+    part->skims = true;
+}
+
+bool
 night_is_redundant(const struct trail_fact *before, const struct trail_fact *f)
 {
     const bool may_recur = f->topic == TRAIL_VISITS || f->topic == TRAIL_RESULTS ||

@@ -52,6 +52,13 @@ void night_begin(struct trail *t, const struct night_options *options);
 bool night_compares(const struct trail_fact *f);
 /* Whether facts of this topic go into the keys file when their month closes. */
 bool night_is_indexed(const struct trail_fact *f);
+/* Whether a reader must have seen earlier look-ups or heads to give this fact correctly.  It
+ * gives any other fact during the fact's own entry, and needs at most the earlier decisions of
+ * the same look-up. */
+bool night_needs_context(const struct trail_fact *fact);
+/* From now on, let the log reader `part` omit facts that need no context.  That saves unpacking
+ * nearly all entries, so none of the remaining ones may be malformed. */
+void night_skim(struct trail *part);
 /* Whether a comparison learns nothing from `f` after it has seen `before`. */
 bool night_is_redundant(const struct trail_fact *before, const struct trail_fact *f);
 /* Whether `count` facts that share a key can give a finding.  `alike` says that they all have
