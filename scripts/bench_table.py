@@ -83,6 +83,8 @@ OTHERS = (
     Row("audit_cpu", "A year's first audit, on all threads", CPU, "released"),
     Row("audit_serial", "Its serial part", CPU, "released"),
     Row("audit_temporary", "Its temporary files", MB, last=25.2),
+    Row("audit_reconcile", "`audit reconcile` of that year", CPU, "released"),
+    Row("closing_cpu", "Closing its last month", CPU, "released"),
     Row("closing_serial", "A closing's serial part", CPU, "released"),
     Row("export_night", "A night with `audit_export_when`", CPU, "released"),
     Row("figures_first", "Counting a month of 4,000 orders from nothing", CPU, "released"),

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """What an auditor's nights cost, beside the program $HR_RELEASED.  Both run at the same time, on copies of one data directory.
 
-Eight hospitals have an invented year of 30-item orders.  The serial CPU time is that of the processes' main threads, and the temporary
-bytes are the peak of their files without a name; both are sampled.  The closing closes all months again.  The night with an export
+Eight hospitals have an invented year of 30-item orders, and repeat a third of them.  The auditor has archived their logs, and has
+their publications and the whole charter.  The serial CPU time is that of the processes' main threads, and the temporary
+bytes are the peak of their files without a name; both are sampled.  The closing closes the last final month again.  The night with an export
 has a few new entries.  The run stops if the releases' findings or sums differ.
 usage: nights.py FOLDER ROUNDS PERCENT ROW"""
 import concurrent.futures
@@ -65,9 +66,10 @@ def one_round(auditor: Any, folder: pathlib.Path) -> None:
     both(lambda who: huren(PROGRAMS[who], homes[who], "figures", "--update"))
     first = both(lambda who: cost(who, homes[who], "audit", "nightly"))
     assert result("ours", homes["ours"]) == result("released", homes["released"]), "the releases' audits differ"
-    for path in (path for home in homes.values() for path in home.glob("audit/months/*.json")):
-        path.unlink()  # A month without its record is closed again.
+    for home in homes.values():  # A month without its record is closed again.
+        max(path for path in home.glob("audit/months/*.json") if json.loads(path.read_text())["closed"]).unlink()
     closing = both(lambda who: cost(who, homes[who], "audit", "nightly", "--monthly"))
+    reconcile = both(lambda who: cost(who, homes[who], "audit", "reconcile"))
     backup = both(lambda who: cost(who, homes[who], "backup", folder / f"{who}.backup"))
 
     settings = {who: [f"audit_export: {folder / who}.tables", "audit_export_when: closing"] for who in PROGRAMS}
@@ -81,6 +83,7 @@ def one_round(auditor: Any, folder: pathlib.Path) -> None:
     say("audit_update", "first", first["ours"][0])
     for who in PROGRAMS:
         for row, figure in {"audit_cpu": first[who][0], "audit_serial": first[who][1], "audit_temporary": first[who][2],
+                            "closing_cpu": closing[who][0], "audit_reconcile": reconcile[who][0],
                             "closing_serial": closing[who][1], "export_night": night[who][0], "backup": backup[who][0]}.items():
             say(row, who, figure)
     shutil.rmtree(folder)
@@ -88,7 +91,8 @@ def one_round(auditor: Any, folder: pathlib.Path) -> None:
 
 def main() -> None:
     TOP.mkdir()
-    auditor = OldAuditor(TOP / "network", HUREN, PROGRAMS["released"], 8, 12, ORDERS, 55, 3, 6, 1, "panels")
+    auditor = OldAuditor(TOP / "network", HUREN, PROGRAMS["released"], 8, 12, ORDERS, 55, 3, 6, 1, "panels", repeated=33)
+    auditor.archive()
     for number in range(ROUNDS):
         one_round(auditor, TOP / str(number))
     shutil.rmtree(TOP)

@@ -28,8 +28,12 @@ struct history_plan {
     unsigned reordered;
     unsigned looked_up; /* the approximate look-up rate in per cent; 0 logs none */
     /* Each visit orders 30 items with two results each, like the order in the sizing guide.
-     * Every outcome is then "recognized". */
+     * Every outcome is then "recognized", unless the visit is `repeated`. */
     bool panels;
+    /* The percentage of panels that are repeated with a reason.  Unless it is 0, the entries
+     * cite four publications for each visit of each hospital, numbered from 0, which the caller
+     * must supply. */
+    unsigned repeated;
 };
 
 struct history_node {

@@ -17,9 +17,10 @@ def huren(program, home, *words, codes=(0, 1), **settings):
 
 
 class OldAuditor:
-    """`history` has the arguments of tests/e2e/lib/history.c from MONTHS on.  That program must be built beside `new`."""
+    """`history` has the arguments of tests/e2e/lib/history.c from MONTHS on.  That program must be built beside `new`.
+    `repeated` is the percentage of panels that are repeated.  With it, the auditor also gets publications and the whole charter."""
 
-    def __init__(self, folder, new, old, hospitals, *history):
+    def __init__(self, folder, new, old, hospitals, *history, repeated=0):
         self.top, self.new, self.old = pathlib.Path(folder), str(new), str(old)
         self.home, self.hospitals = self.top / "regulator", [self.top / f"h{n + 1}" for n in range(hospitals)]
         # A failing hook ends alliance.sh before it starts the daemons.
@@ -27,18 +28,20 @@ class OldAuditor:
         assert made.returncode == 1 and all(home.is_dir() for home in self.hospitals), made
         with open(self.home / "config.yaml", "a") as config:
             config.write("audit: none\n")
+        if repeated:
+            huren(old, self.home, "charter", "adopt", *(self.top / f"authority/{kind}-1.charter" for kind in ("quality", "policy")))
         for home in self.top / "authority", *self.hospitals:
             huren(new, home, "status")  # This converts the store.
         for home in self.hospitals:
             subprocess.run([pathlib.Path(new).with_name("history"), home, self.top / "authority", str(int(time.time()) - 60), *map(str, history)],
-                           stdout=subprocess.DEVNULL, check=True)
+                           env=os.environ | {"HR_REPEATED": str(repeated), "HR_HOSPITALS": str(hospitals)}, stdout=subprocess.DEVNULL, check=True)
         self.collect()
 
     def script(self, program, *words, **settings):
         return subprocess.run(["scripts/alliance.sh", *words], env=os.environ | {"HUREN": str(program), "HR_BEFORE_STOP": "", **settings}, capture_output=True)
 
     def sizes(self, program, home):
-        return {log["origin"]: log["size"] for log in huren(program, home, "status")[0]["networks"][0]["logs"] if "/exch/" in log["origin"]}
+        return {log["origin"]: log["size"] for log in huren(program, home, "status")[0]["networks"][0]["logs"]}
 
     def collect(self):
         """Run the network until the auditor holds every entry."""
@@ -46,10 +49,16 @@ class OldAuditor:
             for program, home in (self.old, self.home), *((self.new, home) for home in self.hospitals):
                 self.script(program, "start", home).check_returncode()
             for home in self.hospitals:
-                (origin, size), = (pair for pair in self.sizes(self.new, home).items() if f"/{home.name}/" in pair[0])
-                until(f"the auditor has the log of {home.name}", lambda: self.sizes(self.old, self.home).get(origin, 0) >= size, 1200)
+                own = {origin: size for origin, size in self.sizes(self.new, home).items() if f"/{home.name}/" in origin}
+                for origin, size in own.items():
+                    until(f"the auditor has {origin}", lambda: self.sizes(self.old, self.home).get(origin, 0) >= size, 1200)
         finally:
             self.script(self.new, "down", self.top)
+
+    def archive(self):
+        """Do what a running auditor does every minute."""
+        huren(self.old, self.home, "archive", codes=(0,))
+        assert any(self.home.glob("archive/*/*")), "nothing was archived"
 
     def add_entries(self):
         for home in self.hospitals:
