@@ -11,14 +11,45 @@
 #include "node/exchange/order/known.h"
 #include "tests/order/pages.h"
 
+/* Open a page that may also have unordered reports: a critical potassium in the entry 1, with a
+ * banner or as unresolved, and today's examination in the entry N. */
+static void
+open_page(struct test_page *page, char name, char *phrase)
+{
+    const bool has_banner = phrase_take(phrase, "with-banner");
+    const bool has_unresolved = phrase_take(phrase, "with-unresolved");
+    const int examination = phrase_take_number(phrase, "-examination", 0);
+    page_open(page, name, phrase);
+
+    Hr__Answer__Critical **values = page_take_bytes(sizeof *values);
+    values[0] = page_message(&hr__answer__critical__descriptor);
+    values[0]->opened = values[0]->critical = true;
+    values[0]->origin = text_of("h1");
+    values[0]->leaf = 1;
+    values[0]->item = phrase_code("K");
+    values[0]->value = text_of("6.9");
+    page->lookup.critical_values = page->lookup.unresolved = values;
+    page->lookup.n_critical_values = has_banner;
+    page->lookup.n_unresolved = has_unresolved;
+
+    Hr__Answer__Listed **reports = page_take_bytes(sizeof *reports);
+    reports[0] = page_message(&hr__answer__listed__descriptor);
+    reports[0]->examination = true;
+    reports[0]->leaf = (uint64_t)examination;
+    page->lookup.inventory = page_message(&hr__answer__inventory__descriptor);
+    page->lookup.inventory->recent = reports;
+    page->lookup.inventory->n_recent = examination > 0;
+    page_remake(page);
+}
+
 static void
 second_order(const char *given)
 {
     struct test_page first, second;
     char *earlier = phrase_copy(given), *later = strchr(earlier, '>');
     *later++ = '\0';
-    page_open(&first, 'a', earlier);
-    page_open(&second, 'b', later);
+    open_page(&first, 'a', earlier);
+    open_page(&second, 'b', later);
 
     json_auto_t *noted = known_after_page(&first.model);
     const enum danger danger = second.model.at->danger;
@@ -41,6 +72,11 @@ a_confirmed_danger_opens_no_second_window(void **state)
     static const struct phrase_row rows[] = {
         {"the same value", "K | " HIGH " > K | " HIGH, "quiet"},
         {"only its banner showed it", "NA | " HIGH " > K | " HIGH, "quiet"},
+        {"it was not ordered", "TSH with-banner | > K | " HIGH, "quiet"},
+        {"it stood beside a line", "K with-unresolved | > K with-unresolved |", "quiet"},
+        {"it concerned no line", "TSH with-unresolved | > K with-unresolved |", "window note"},
+        {"a listed examination", "K 1-examination | > K urgent 1-examination |", "quiet"},
+        {"another one", "K 1-examination | > K urgent 2-examination |", "window"},
         {"it came afterwards", "K | > K | " HIGH, "window note"},
         {"a further value of the test",
          "K | " HIGH " > K | " HIGH "; K=6.9 critical barred 2# 0d", "window note"},
