@@ -93,7 +93,7 @@ put_line(struct page *p, const struct lookup_told *t, size_t at)
         page_put_foreign(p, unit_text(item->unit));
         page_put(p, "%s", item->value[0] == '\0' ? "" : " ");
         table_put_flags(p, r->row);
-        page_put(p, "%s\t", r->row->critical ? _(" CRITICAL") : "");
+        page_put(p, "%s\t", text_alarm_label(r));
         page_put_foreign(p, item->reference);
     }
 

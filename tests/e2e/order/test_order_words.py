@@ -1,6 +1,7 @@
 # Tier: change
 # Goal: a result in words is quiet only if it is plainly negative, and a doubtful remark ends the preselection of its panel.
 from network import ago
+from nodes import run_at
 
 TEMPLATE = "经5天培养无细菌生长，不排除苛养菌感染"
 
@@ -23,6 +24,15 @@ def test_an_unknown_wording_alarms_in_its_own_words(net):
     record = net.order("h2", patient, ["血培养"]).accept().sign()["record"]
     assert "非明确阴性：血培养（血液） MRSA" in record
     assert "危急值" not in record
+
+
+def test_a_newer_unclear_result_is_not_called_critical(net):
+    patient = net.patient()
+    net.publish("h1", [culture(patient, "无菌生长", days=2, status="final"), culture(patient, TEMPLATE, status="preliminary")])
+
+    said = run_at(net.home("h2"), "lookup", "--patient", "RI:" + patient.card, "--item", "血培养", codes=(0, 1)).stdout
+    assert " UNCLEAR" in said and "A newer result is NOT PLAINLY NEGATIVE" in said
+    assert "CRITICAL" not in said
 
 
 def test_a_shared_banner_of_unclear_results_calls_none_critical(net):

@@ -55,12 +55,14 @@ add_related_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
 {
     struct caveat *added;
     if (c->opened) {
-        added =
-            caveat_add(list, CAVEAT_KIND_related_critical,
-                       _("A RELATED TEST has a CRITICAL VALUE: %s %s%s%s, examined %s at %s%s"),
-                       c->name, c->value, unit_gap(c->unit), unit_text(c->unit),
-                       alerts_time(c->examined_at, (char[ALERT_TIME_CHARS]){0}), c->issuer_name,
-                       c->in_doubt ? _("; its patient or value is in doubt") : "");
+        added = caveat_add(
+            list, CAVEAT_KIND_related_critical,
+            c->unclear
+                ? _("A RELATED TEST is NOT PLAINLY NEGATIVE: %s %s%s%s, examined %s at %s%s")
+                : _("A RELATED TEST has a CRITICAL VALUE: %s %s%s%s, examined %s at %s%s"),
+            c->name, c->value, unit_gap(c->unit), unit_text(c->unit),
+            alerts_time(c->examined_at, (char[ALERT_TIME_CHARS]){0}), c->issuer_name,
+            c->in_doubt ? _("; its patient or value is in doubt") : "");
     } else {
         added = caveat_add(list, CAVEAT_KIND_related_critical,
                            _("A report of %s at %s has a CRITICAL VALUE or an unclear result, "
@@ -92,6 +94,7 @@ caveat_add_related(struct caveat_list *list, const Hr__Answer__Lookup *a,
             const Hr__Item *item = o->row->report->items[0];
             add_related_critical(
                 list, &(Hr__Answer__Critical){.opened = true,
+                                              .unclear = o->row->unclear,
                                               .origin = o->origin,
                                               .leaf = o->leaf,
                                               .item = o->item,

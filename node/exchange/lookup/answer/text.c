@@ -89,6 +89,15 @@ put_apart(struct page *p, const Hr__Answer__Apart *apart)
 
 static const Hr__Item unopened = HR__ITEM__INIT;
 
+const char *
+text_alarm_label(const Hr__Answer__Result *result)
+{
+    if (result->row == NULL || !result->row->critical) {
+        return "";
+    }
+    return result->row->unclear ? _(" UNCLEAR") : _(" CRITICAL");
+}
+
 void
 text_put_name(struct page *p, const struct policy_set *policy, const Hr__Answer__Result *r)
 {
@@ -145,7 +154,7 @@ put_value(struct page *p, const struct policy_set *policy, const Hr__Answer__Res
             page_put_foreign(p, flag);
         }
     }
-    page_put(p, "%s  [", r->row != NULL && r->row->critical ? _(" CRITICAL") : "");
+    page_put(p, "%s  [", text_alarm_label(r));
     page_put_foreign(p, alerts_words(alerts_status(r), words));
     page_put(p, "]\n");
     put_members(p, r, true);

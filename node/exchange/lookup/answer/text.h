@@ -15,6 +15,8 @@ void text_put_name(struct page *p, const struct policy_set *policy,
  * members TEXT_NOTES are left to the caller, because a caveat may already quote them. */
 #define TEXT_NOTES "note|report_note|specimen_state"
 void text_put_essentials(struct page *p, const Hr__Answer__Result *r);
+/* Return the label that follows a critical or unclear value, or "". */
+const char *text_alarm_label(const Hr__Answer__Result *result);
 /* Write a caveat as one line, marked by its severity. */
 void text_put_caveat(struct page *p, const char *indent, const struct caveat *c);
 /* Return whether a result that the rules say to recognize has a caveat of a critical kind, even
