@@ -135,7 +135,9 @@ def test_persons():
 def test_shared_tokens():
     shared = node.token("doctor,operator")
     typed = cookie_of(post("/login", token=shared["token"], user="kept"))
-    assert shared["id"] in page(typed, "/setup") and row("kept")["id"] not in page(typed, "/setup"), "Set-up lists only shared tokens"
+    marked = re.findall(r"(\w+) (?:shared token|共用令牌)</small>", page(typed, "/tokens"))
+    assert shared["id"] in marked and row("kept")["id"] not in marked, "only shared tokens are marked"
+    assert shared["id"] not in page(typed, "/setup") and re.search("Shared tokens|个共用令牌", page(typed, "/setup"))
     for cookie in typed, sign_in("kept"):
         post("/lookup", cookie, proof=proof_of(cookie), type="RI", number=card(2), items="钾")
     sheet = node.run("audit", "who", "--patient", "RI:" + card(2))
