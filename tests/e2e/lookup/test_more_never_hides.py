@@ -66,6 +66,7 @@ def test_a_second_report_leads_and_the_first_stays_contradicted(net, test, first
 
     page = visible(net.order("h3", patient, [TESTS[test].item]).html)
     assert page.index(second) < page.index(first)
+    assert page.count("【血型不一致】") == (test == "group")
 
 
 def test_equal_bottles_share_the_banner_of_the_final_one(net):
@@ -89,7 +90,7 @@ def test_one_test_has_one_banner_and_unclear_results_come_last(net):
     patient = patient_with(net, report("smear", "白细胞少量"), report("blood", "大肠埃希菌", 45), *counts)
     order = net.order("h3", patient, [TESTS["smear"].item])
     platelets, culture, smear = banners(order)
-    assert re.findall(r"血小板计数 (\d+)", platelets) == ["11", "12", "13", "14", "15"]
+    assert platelets.count("血小板计数") == 1 and re.findall(r"(\d+)(?: ×10⁹/L)?\s*↓", platelets) == ["11", "12", "13", "14", "15"]
     assert "大肠埃希菌" in culture and "白细胞少量" in smear
 
     order.load(order.action.replace("/take", "/noted"), urllib.parse.urlencode(order.fields | {"noted0": "1"}).encode())
