@@ -1,0 +1,118 @@
+# Tier: full
+# Goal: a further report hides no danger if it comes by USB drive, from a second network or from a clinic's page.
+# Method: the stories of further_reports.py, with other ways to send and deliver their reports.
+import csv
+import io
+import os
+import re
+
+import pytest
+
+from founded import Founded
+from further_reports import DANGERS, FIXED, TESTS, UNRELATED, MoreNeverHides
+from http_node import Node
+from nodes import until
+from twins import assert_holds, seeded
+
+HOSPITALS = "h1", "h2", "h3"
+STORIES = 30
+
+
+class ByDrive(MoreNeverHides):
+    """Where the drive carries only the index, h3 must ask by letter.  The names in one answer may make it ask again."""
+
+    def __init__(self, letters):
+        self.letters = letters
+
+    def carry(self, net):
+        for hospital in "h3", "h1", "h2", "h3":
+            net.run(hospital, "bundle", "exchange", net.work + "/drive", codes=(0, 1))
+
+    def deliver(self, net, cast):
+        self.carry(net)
+        for _ in range(self.letters):
+            for story, patient in cast:
+                for item in TESTS[DANGERS[story["danger"]].test].item, UNRELATED:
+                    net.ask("h3", "launch", patient, [item], peek=True)
+            self.carry(net)
+        self.carry(net)
+
+
+class FromSecondNetwork(MoreNeverHides):
+    def send(self, net, hospital, rows, are_further):
+        net.publish(hospital, rows, "--network", "second" if are_further else "hb", codes=(0, 1), settle=False)
+
+
+class FromClinic(MoreNeverHides):
+    """The clinic h4 uploads the further reports in place of h1 and h2, and publishes those that its page accepts."""
+
+    def __init__(self, host):
+        self.host, self.published = host, 0
+        self.cookie, self.proof = host.sign_in(host.token("doctor,operator", "--member", "h4", "--name", "A1")["token"])
+
+    def send(self, net, hospital, rows, are_further):
+        if not are_further or hospital == "h3":
+            return super().send(net, hospital, rows, are_further)
+
+        sheet = io.StringIO()
+        table = csv.DictWriter(sheet, list({heading: None for row in rows for heading in row}))
+        table.writeheader()
+        table.writerows(rows)
+        parts = [f'--B\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{text}\r\n' for name, text in (("proof", self.proof), ("file", sheet.getvalue()))]
+        self.submit("/today/upload", "".join(parts) + "--B--\r\n", Content_Type="multipart/form-data; boundary=B")
+
+        page = self.host.send("GET", "/today", Cookie=self.cookie).text
+        shown_at, ready = re.search(r"name=publish value=(\d+)[^>]*>Publish (\d+)", page).groups()
+        self.submit("/today/act", f"proof={self.proof}&publish={shown_at}")
+        self.published += int(ready)
+
+    def submit(self, path, form, **headers):
+        reply = self.host.send("POST", path, form.encode(), Cookie=self.cookie, **headers)
+        assert reply.status == 303, reply.text
+
+
+@pytest.mark.parametrize("replication, letters", [("full", 0), ("index", 2)])
+def test_by_drive(network, replication, letters):
+    net = network(3, HR_OFFLINE="1", HR_REPLICATION=replication)
+    os.mkdir(net.work + "/drive")
+    net.run("authority", "charter", "export", net.work + "/charter")
+    for hospital in HOSPITALS:
+        net.run(hospital, "charter", "adopt", net.work + "/charter")
+    net.start("h3")
+
+    law = ByDrive(letters)
+    assert_holds(net, law, FIXED | seeded(law, STORIES, f"drive with {replication}"))
+
+
+def test_from_a_second_network(folder):
+    net = Founded(folder)
+    for hospital in HOSPITALS:
+        net.invite(hospital, "420581")
+    net.admit(*HOSPITALS)
+    net.assess(HOSPITALS, ["LAB.K", "LAB.GLU", "LAB.HGB"])
+
+    os.mkdir(out := folder + "/second")
+    net.run("bureau", "network", "create", "--name", "市卫生健康委", "--institution", "bureau", "--region", "420500", "--network", "second",
+            "--no-passphrase", "--no-recovery", "--out", out, *net.addresses("bureau"))
+    net.start("bureau")
+    net.stop(*HOSPITALS)
+    heard = []
+    for hospital in HOSPITALS:
+        net.run("bureau", "network", "invite", hospital, "--name", f"{hospital}院", "--level", "三级甲等", "--ownership", "public", "--territory", "420581", "--out", out)
+        joined = net.run(hospital, "join", f"{out}/invitations/{hospital}.invitation", "--no-service")[0]
+        heard.append(f"{hospital}={joined['fingerprint'].replace(' ', '-')}")
+    net.run("bureau", "network", "approve", *heard, "--key", out + "/official.key")
+    net.start(*HOSPITALS)
+    until("all are members", lambda: all(net.networks(hospital)["second"]["member"] for hospital in HOSPITALS))
+    net.settle()
+
+    law = FromSecondNetwork()
+    assert_holds(net, law, FIXED | seeded(law, STORIES, "second network"))
+    assert sum(log["size"] for log in net.networks("h3")["second"]["logs"] if "h1/pub" in log["origin"]) > STORIES
+
+
+def test_from_the_page_of_a_clinic(network):
+    net = network(3, HR_HOSTED="h1")
+    law = FromClinic(Node(net.home("h1")))
+    assert_holds(net, law, FIXED | seeded(law, STORIES, "clinic"))
+    assert law.published > STORIES
