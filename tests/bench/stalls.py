@@ -31,6 +31,7 @@ from typing import Any
 import openpyxl
 import panels
 import real_work
+import urllib3
 from real_work import Node, alliance, order_body, run, say, tree_cpu_s
 from releases import side_by_side
 from three_servers import HOLDERS, PATIENTS, catch_up, huren_order_s, publish_histories
@@ -88,6 +89,7 @@ def fetch(node: Node, path: str, body: bytes | None = None, **headers: str) -> s
 
 # ---- the longest turn or hold ----
 
+
 def upload(node: Node, cookie: str, count: int) -> None:
     book, file = openpyxl.Workbook(write_only=True), io.BytesIO()
     sheet = book.create_sheet()
@@ -95,9 +97,8 @@ def upload(node: Node, cookie: str, count: int) -> None:
         sheet.append([cell for cell, field in zip(row, FIELDS) if field != "-"])
     book.save(file)
     proof = re.findall(r"name=proof value=(\w+)", fetch(node, "/setup", Cookie=cookie))[0]
-    part = b'--PART\r\nContent-Disposition: form-data; name="%s"\r\n\r\n%s\r\n'
-    fetch(node, "/setup/results", part % (b"proof", proof.encode()) + part % (b"file", file.getvalue()) + b"--PART--\r\n",
-          Cookie=cookie, Content_Type="multipart/form-data; boundary=PART")
+    body, kind = urllib3.encode_multipart_formdata({"proof": proof, "file": file.getvalue()})
+    fetch(node, "/setup/results", body, Cookie=cookie, Content_Type=kind)
 
 
 def read_backlog(node: Node, count: int) -> None:
@@ -200,6 +201,7 @@ def stalls_row(folder: pathlib.Path, _: int, percent: int) -> None:
 
 
 # ---- acknowledged corrections, and a first load ----
+
 
 def acknowledge(node: Node, issuer: Node, patients: range) -> None:
     publish(issuer, patients)

@@ -21,6 +21,8 @@ import subprocess
 import sys
 import time
 
+import urllib3
+
 sys.dont_write_bytecode = True
 from county import FOLDER, HERE, card, holds, huren, look, main, results, serve, signs, stop, tidy, until, values, write  # noqa: E402
 
@@ -57,7 +59,7 @@ def is_marked(at):
 
 def send(port, path, body=None, **headers):
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=30)
-    connection.request("GET" if body is None else "POST", path, body and body.encode(), {"Content-Type": "application/x-www-form-urlencoded", **headers})
+    connection.request("GET" if body is None else "POST", path, body, {"Content-Type": "application/x-www-form-urlencoded", **headers})
     reply = connection.getresponse()
     return reply, reply.read().decode()
 
@@ -191,17 +193,9 @@ def make():
     until(lambda: huren("a", "source", "run", "db") is not None)
     token = huren("a", "token", "new", "--member", X, "--role", "doctor,operator", "--name", "D21")[0]["token"]
     cookie, page = until(lambda: clinic_page(token))
-    fields = {
-        '"proof"': re.findall(r"name=proof value=(\w+)", page)[0],
-        '"file"; filename="day.csv"': pathlib.Path(results("day.csv", [potassium("W1", 10, day, "4.44")])).read_text(),
-    }
-    send(
-        27484,
-        "/today/upload",
-        "".join(f"--cut\r\nContent-Disposition: form-data; name={name}\r\n\r\n{text}\r\n" for name, text in fields.items()) + "--cut--\r\n",
-        Cookie=cookie,
-        **{"Content-Type": "multipart/form-data; boundary=cut"},
-    )
+    table = pathlib.Path(results("day.csv", [potassium("W1", 10, day, "4.44")])).read_text()
+    body, kind = urllib3.encode_multipart_formdata({"proof": re.findall(r"name=proof value=(\w+)", page)[0], "file": ("day.csv", table)})
+    send(27484, "/today/upload", body, Cookie=cookie, **{"Content-Type": kind})
     assert "4.44" in clinic_page(token)[1]
     revoked = huren("a", "token", "new", "--role", "operator", "--name", "D22")[0]
     huren("a", "token", "revoke", revoked["id"])

@@ -21,6 +21,8 @@ import sys
 import time
 import urllib.parse
 
+import urllib3
+
 sys.dont_write_bytecode = True
 from county import A, FOLDER, card, holds, huren, main, serve, stop, tidy, until, write  # noqa: E402
 
@@ -74,7 +76,7 @@ class Clerk:
 
     def send(self, path, body=None, kind="application/x-www-form-urlencoded"):
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", 27483, timeout=60)) as connection:
-            connection.request("GET" if body is None else "POST", path, body and body.encode(), {"Content-Type": kind, "Cookie": self.cookie, "Accept-Language": "en"})
+            connection.request("GET" if body is None else "POST", path, body, {"Content-Type": kind, "Cookie": self.cookie, "Accept-Language": "en"})
             reply = connection.getresponse()
             self.cookie = self.cookie or reply.getheader("Set-Cookie", "").split(";")[0]
             return reply.read().decode()
@@ -90,8 +92,7 @@ class Clerk:
         self.post("/today/type", ("patient", f"试验{patient}"), ("number", card(patient)), ("time", f"{examined:%F %R}"), *[("EP.ECG." + part, text) for part, text in texts.items()])
 
     def uploads(self, *rows):
-        parts = ('name="proof"', self.proof), ('name="file"; filename="day.csv"', "\n".join([TABLE, *rows]))
-        self.send("/today/upload", "".join(f"--cut\r\nContent-Disposition: form-data; {head}\r\n\r\n{text}\r\n" for head, text in parts) + "--cut--\r\n", "multipart/form-data; boundary=cut")
+        self.send("/today/upload", *urllib3.encode_multipart_formdata({"proof": self.proof, "file": ("day.csv", "\n".join([TABLE, *rows]))}))
 
     def publishes(self):
         for seen in re.findall(r'name="?publish"? value="?(\d+)', self.send("/today"))[:1]:

@@ -21,6 +21,7 @@ import urllib.request
 
 import openpyxl
 from nodes import run_command
+from session import multipart
 
 HUREN, ALLIANCE, WORK = sys.argv[1], pathlib.Path(sys.argv[2]), pathlib.Path(sys.argv[3])
 HOSPITALS = sorted(p.name for p in ALLIANCE.glob("h[0-9]*"))
@@ -45,6 +46,7 @@ def rows_of(home, *words):
 
 
 # ---- the independent count ----
+
 
 def fields(data):
     found, at = collections.defaultdict(list), 0
@@ -170,6 +172,7 @@ def rate(cases):
 
 # ---- commands, the form's workbook, and SQL ----
 
+
 def check_table(home, month, keys):
     *rows, total = rows_of(home, "figures", "--month", month, *[f"--by={key}" for key in keys])
     cases = select(month) if home == "regulator" else select(month, hospital=home)
@@ -225,6 +228,7 @@ def check_commands():
 
 # ---- the pages ----
 
+
 class Office:
     def __init__(self, home, role):
         self.url = rows_of(home, "status")[0]["listen"]["http"]
@@ -233,9 +237,8 @@ class Office:
         token = huren(home, "token", "new", "--role", role).strip()
         proof = re.search(r"name=proof value=(\w+)", self.ask("/login", urllib.parse.urlencode({"token": token}).encode()).decode())[1]
         table = "item,yuan,from\n" + "".join(",".join(row) + "\n" for row in PRICES)
-        parts = [('name="proof"', proof), ('name="file"; filename="prices.csv"', table)]
-        body = "".join(f"--B0UND\r\nContent-Disposition: form-data; {name}\r\n\r\n{value}\r\n" for name, value in parts) + "--B0UND--\r\n"
-        self.ask(f"/{role}/tables/x.prices", body.encode(), **{"Content-Type": "multipart/form-data; boundary=B0UND"})
+        body, header = multipart({"proof": proof, "file": ("prices.csv", table)})
+        self.ask(f"/{role}/tables/x.prices", body, **header)
 
     def ask(self, path, body=None, **headers):
         return self.opener.open(urllib.request.Request(self.url + path, body, {"Accept-Language": "en", **headers}), timeout=100).read()

@@ -12,6 +12,7 @@ from html.parser import HTMLParser
 import openpyxl
 
 from nodes import run_command
+from session import multipart
 
 HUREN, ALLIANCE = [*sys.argv[2:4], None, None][:2]  # A script that imports this one may set them.
 
@@ -90,9 +91,8 @@ class Office:
         return Page(self.ask(path, urllib.parse.urlencode({"proof": self.proof, **fields}, True).encode(), status).decode())
 
     def upload(self, path, data, status=200, **fields):
-        parts = [(f'name="{k}"', v.encode()) for k, v in {"proof": self.proof, **fields}.items()] + [('name="file"; filename="t"', data)]
-        body = b"".join(b"--B0UND\r\nContent-Disposition: form-data; %s\r\n\r\n%s\r\n" % (k.encode(), v) for k, v in parts) + b"--B0UND--\r\n"
-        return Page(self.ask(path, body, status, **{"Content-Type": "multipart/form-data; boundary=B0UND"}).decode())
+        body, header = multipart({"proof": self.proof, **fields, "file": ("t", data)})
+        return Page(self.ask(path, body, status, **header).decode())
 
     def book(self, path):
         """{sheet: rows}; no cell may be a formula."""

@@ -12,6 +12,7 @@ from founded import Founded
 from further_reports import DANGERS, FIXED, TESTS, UNRELATED, MoreNeverHides
 from http_node import Node
 from nodes import until
+from session import Session
 from twins import assert_holds, seeded
 
 HOSPITALS = "h1", "h2", "h3"
@@ -47,8 +48,8 @@ class FromClinic(MoreNeverHides):
     """The clinic h4 uploads the further reports in place of h1 and h2, and publishes those that its page accepts."""
 
     def __init__(self, host):
-        self.host, self.published = host, 0
-        self.cookie, self.proof = host.sign_in(host.token("doctor,operator", "--member", "h4", "--name", "A1")["token"])
+        self.published = 0
+        self.clerk = Session.of_new_token(host, "doctor,operator", "--member", "h4", "--name", "A1")
 
     def send(self, net, hospital, rows, are_further):
         if not are_further or hospital == "h3":
@@ -58,17 +59,14 @@ class FromClinic(MoreNeverHides):
         table = csv.DictWriter(sheet, list({heading: None for row in rows for heading in row}))
         table.writeheader()
         table.writerows(rows)
-        parts = [f'--B\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{text}\r\n' for name, text in (("proof", self.proof), ("file", sheet.getvalue()))]
-        self.submit("/today/upload", "".join(parts) + "--B--\r\n", Content_Type="multipart/form-data; boundary=B")
-
-        page = self.host.send("GET", "/today", Cookie=self.cookie).text
-        shown_at, ready = re.search(r"name=publish value=(\d+)[^>]*>Publish (\d+)", page).groups()
-        self.submit("/today/act", f"proof={self.proof}&publish={shown_at}")
-        self.published += int(ready)
-
-    def submit(self, path, form, **headers):
-        reply = self.host.send("POST", path, form.encode(), Cookie=self.cookie, **headers)
+        reply = self.clerk.upload("/today/upload", sheet.getvalue())
         assert reply.status == 303, reply.text
+
+        page = self.clerk.get("/today").text
+        shown_at, ready = re.search(r"name=publish value=(\d+)[^>]*>Publish (\d+)", page).groups()
+        reply = self.clerk.post("/today/act", publish=shown_at)
+        assert reply.status == 303, reply.text
+        self.published += int(ready)
 
 
 @pytest.mark.parametrize("replication, letters", [("full", 0), ("index", 2)])

@@ -16,6 +16,7 @@ from harness import needs
 from http_node import wait_for
 from messages import card
 from network import Network
+from session import multipart
 
 pytestmark = needs("oathtool")
 
@@ -57,9 +58,8 @@ def test_after_restore(net):
 
 def test_management():
     operator = account("IT1", "operator,affairs")
-    parts = {'proof"': proof_of(operator), 'file"; filename="a.csv"': "工号,姓名,科室\nP1,<b>甲,内科\nP2,乙,外科\nkept,丙,内科\n"}
-    body = "".join(f'--x\r\nContent-Disposition: form-data; name="{name}\r\n\r\n{value}\r\n' for name, value in parts.items()) + "--x--\r\n"
-    node.send("POST", "/affairs/tables/x.physicians", body.encode(), Cookie=operator, Content_Type="multipart/form-data; boundary=x")
+    body, header = multipart({"proof": proof_of(operator), "file": ("a.csv", "工号,姓名,科室\nP1,<b>甲,内科\nP2,乙,外科\nkept,丙,内科\n")})
+    node.send("POST", "/affairs/tables/x.physicians", body, Cookie=operator, **header)
 
     def offered():
         return re.findall(r'name=staff value="(\w+)"', page(operator, "/tokens"))
