@@ -22,6 +22,7 @@ LONG_NAME = "an unknown test with a very long name\x1b[2J"
 @pytest.fixture(scope="module", autouse=True)
 def published(net):
     net.publish("h1", [PATIENT.row("钾", "4.1", 互认项目代码="LAB.K", 单位="mmol/L")])
+    net.run("h1", "lookup", *WHO, "--item", "LAB.K")  # `audit who` needs an access to list.
     net.file("case.jsonl", json.dumps({"pack": "hubei-2023", "item": "LAB.K", "at": "2026-12-28T10:00:00+08:00"}))
     net.file("codes.csv", f"报告单号,身份证号,项目代码,项目名称,结果,采样时间\nR9,{PATIENT.card},X 1,{LONG_NAME},1,2026-12-27 08:00\n")
 

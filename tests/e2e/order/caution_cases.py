@@ -170,15 +170,6 @@ def only_a_program_can_recognize_a_rechecked_value(net, p):
 
 
 @case
-def a_page_gives_the_limit_and_a_harmless_department(net, p):
-    yield {"h1": [row(p, "K", "6.1↑↑", 9, 申请科室="血液净化中心"), row(p, "CREA", "70", 2, 申请科室="皮肤性病科")]}
-    text = value_page(net, p, "钾").text
-    for words in "≤ 2.8、≥ 6.2 mmol/L（本系统内置", "实验室已将此结果标记", "建议时限", "科室：血液净化中心":
-        assert words in text, (words, text)
-    assert not re.search("科室：|性病|标记为危急值", value_page(net, p, "肌酐").html)
-
-
-@case
 def a_card_names_its_order_and_lets_old_values_rest(net, p):
     yield {"h1": [row(p, "PLT", "340", 204), row(p, "PLT", "210", 200), row(p, "K", "4.2", 1), row(p, "TNI", "32", 1)]}
     card = next(card for card in ask_cards(net, "h2", p, ["血钾"]) if "suggestions" in card)
@@ -242,10 +233,21 @@ def sign_table(net, rows):
     net.settle()
 
 
+def a_page_gives_the_limit_and_a_harmless_department(net, p):
+    text = value_page(net, p, "钾").text
+    for words in "≤ 2.8、≥ 6.2 mmol/L（本系统内置", "实验室已将此结果标记", "建议时限", "科室：血液净化中心":
+        assert words in text, (words, text)
+    assert not re.search("科室：|性病|标记为危急值", value_page(net, p, "肌酐").html)
+
+
 @case
 def only_a_changed_limit_is_the_networks(net, p):
-    """This case comes last, because it changes the network's table."""
-    yield {"h1": [row(p, "K", "4.2", 1), row(p, "CREA", "70", 1)]}
+    """This case changes the network's table, so it first reads a page with the built-in limit."""
+    critical = net.patient()
+    yield {"h1": [row(p, "K", "4.2", 1), row(p, "CREA", "70", 1),
+                  row(critical, "K", "6.1↑↑", 9, 申请科室="血液净化中心"), row(critical, "CREA", "70", 2, 申请科室="皮肤性病科")]}
+    a_page_gives_the_limit_and_a_harmless_department(net, critical)
+
     with open("policy/catalog/clinical.csv", encoding="utf-8") as built_in:
         table = list(csv.DictReader(built_in))
     potassium = next(one for one in table if one["code"] == "LAB.K")

@@ -22,21 +22,16 @@ Study = collections.namedtuple("Study", "region has_contrast days")
 REGIONS = ["头颅", "胸部", "上腹部"]
 SPECIMENS = ["左颈部淋巴结", "右颈部淋巴结", "胃窦", "乙状结肠"]
 FOLLOW_UPS = ["repeat", "repeat with contrast", "reading by name", "reading by UID", "another region"]
-rows, numbers = {"h1": [], "h2": []}, itertools.count(1000)
+HOSPITALS = "h1", "h2"
+numbers = itertools.count(1000)
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
-    os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
-    net = start_network()
-    return net
-
-
-def start_network():
+@pytest.fixture(scope="module")
+def net():
     """Both hospitals have passed their assessments, so that the rules demand an answer."""
+    os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
     quality = ["institution,item,organiser,date,passed"]
-    for hospital in rows:
+    for hospital in HOSPITALS:
         quality += [f"{hospital},,inspection,{BEGUN.year - 1},yes"]
         quality += [f"{hospital},,half_year,{half},yes" for half in (f"{BEGUN.year - 1}H1", f"{BEGUN.year - 1}H2", f"{BEGUN.year}H1")]
         quality += [f"{hospital},{item},provincial,{ago(days)[:10]},yes" for item in ("CT", "PATH.REPORT") for days in (1, 180, 360, 540)]
@@ -44,12 +39,18 @@ def start_network():
         table.write("\n".join(quality) + "\n")
 
     network = Network(WORK, HR_PACK="shanxi-2021", HR_TERRITORY="140105", HR_LEVEL="tertiary", HR_QUALITY=table.name)
-    for hospital in rows:
+    for hospital in HOSPITALS:
         network.map_exact_names(hospital)
     return network
 
 
-def add_report(patient, hospital, kind, name, days, subject=None, is_final=True, **columns):
+@pytest.fixture
+def rows():
+    """The reports that each hospital has not published yet."""
+    return {hospital: [] for hospital in HOSPITALS}
+
+
+def add_report(rows, patient, hospital, kind, name, days, subject=None, is_final=True, **columns):
     number = next(numbers)
     text = f"第{number}号结论"
     if kind == "CT":
@@ -60,7 +61,7 @@ def add_report(patient, hospital, kind, name, days, subject=None, is_final=True,
     return Report(text, hospital, days, subject, is_final)
 
 
-def publish():
+def publish(net, rows):
     for hospital, table in rows.items():
         if table:
             net.publish(hospital, table, settle=False)
@@ -68,7 +69,7 @@ def publish():
     net.settle()
 
 
-def views_of_programs(patient, line):
+def views_of_programs(net, patient, line):
     """Return what a plain look-up, FHIR and the cards say, as texts."""
     views = net.ask("h2", "lookup", patient, [line]), ask_fhir(net, "h2", patient, line), ask_cards(net, "h2", patient, [line])
     return [json.dumps(view, ensure_ascii=False) for view in views]
@@ -81,11 +82,12 @@ def name_of(study):
 class Scan:
     """Hospital 1 made a CT, one of the two hospitals followed it up, and a physician of Hospital 2 orders that CT."""
 
-    def __init__(self, dice, follow_up, hospital):
+    def __init__(self, net, rows, dice, follow_up, hospital):
+        self.net = net
         self.patient, self.is_critical = net.patient(), dice.random() < 0.5
         region, other_region = dice.sample(REGIONS, 2)
         study, uid = Study(region, dice.random() < 0.3, 5), f"1.2.826.{self.patient.serial}"
-        self.first = add_report(self.patient, "h1", "CT", name_of(study), 5, study, 检查实例号=uid, 危急值="是" * self.is_critical)
+        self.first = add_report(rows, self.patient, "h1", "CT", name_of(study), 5, study, 检查实例号=uid, 危急值="是" * self.is_critical)
 
         if follow_up.startswith("reading"):
             name, columns = name_of(study), {"检查实例号": uid}
@@ -94,7 +96,7 @@ class Scan:
         else:
             study = Study(other_region if follow_up == "another region" else region, follow_up == "repeat with contrast", 2)
             name, columns = name_of(study), {}
-        self.second = add_report(self.patient, hospital, "CT", name, 2, study, dice.random() < 0.8, **columns)
+        self.second = add_report(rows, self.patient, hospital, "CT", name, 2, study, dice.random() < 0.8, **columns)
 
     def check(self):
         """Return how many reports she accepted."""
@@ -103,8 +105,8 @@ class Scan:
         is_redone = follows and second.hospital == "h2" and second.is_final
         has_alarm = self.is_critical and not (is_redone and second.subject != first.subject)
 
-        order = net.order("h2", self.patient, [line])
-        seen, views = unfolded(order), views_of_programs(self.patient, line)
+        order = self.net.order("h2", self.patient, [line])
+        seen, views = unfolded(order), views_of_programs(self.net, self.patient, line)
         assert bool(order.accepts) == (not is_redone), seen
         assert order.html.count("tell alarm") == has_alarm and order.launched["interrupt"] == (has_alarm or not is_redone), seen
         assert first.text in seen or (follows and not is_redone and not has_alarm), seen
@@ -113,8 +115,8 @@ class Scan:
             assert second.text in view or first.text not in view or not follows, view
 
         if has_alarm:
-            blood_count = net.order("h2", self.patient, ["血常规"])
-            for view in unfolded(blood_count), json.dumps(ask_cards(net, "h2", self.patient, ["血常规"]), ensure_ascii=False):
+            blood_count = self.net.order("h2", self.patient, ["血常规"])
+            for view in unfolded(blood_count), json.dumps(ask_cards(self.net, "h2", self.patient, ["血常规"]), ensure_ascii=False):
                 assert first.text in view and (second.text in view or not follows), view
             assert blood_count.launched["interrupt"]
         if is_redone:
@@ -129,26 +131,27 @@ class Scan:
 class Biopsy:
     """Hospital 1 diagnosed two specimens, one of them was read again, and a physician of Hospital 2 orders histology."""
 
-    def __init__(self, dice, name, hospital):
+    def __init__(self, net, rows, dice, name, hospital):
+        self.net = net
         self.patient, self.is_stated = net.patient(), dice.random() < 0.6
         specimen, other, unknown = dice.sample(SPECIMENS, 3)
-        self.first = add_report(self.patient, "h1", "病理", "常规病理", 20, specimen, 标本名称=specimen, 病理号=f"BL{self.patient.serial}0")
-        self.second = add_report(self.patient, hospital, "病理", name, 12, specimen, 标本名称=specimen * self.is_stated)
-        self.other = add_report(self.patient, "h1", "病理", "常规病理", 9, other, 标本名称=other)
-        self.stranger = add_report(self.patient, "h1", "病理", "病理会诊", 3, unknown, 标本名称=unknown)
+        self.first = add_report(rows, self.patient, "h1", "病理", "常规病理", 20, specimen, 标本名称=specimen, 病理号=f"BL{self.patient.serial}0")
+        self.second = add_report(rows, self.patient, hospital, "病理", name, 12, specimen, 标本名称=specimen * self.is_stated)
+        self.other = add_report(rows, self.patient, "h1", "病理", "常规病理", 9, other, 标本名称=other)
+        self.stranger = add_report(rows, self.patient, "h1", "病理", "病理会诊", 3, unknown, 标本名称=unknown)
 
     def check_what_was_asked_for_comes_first(self, results):
         texts = [result["impression"] for result in results]
         assert texts[:2] == [self.other.text, self.first.text] and self.second.text in texts[2:], texts
 
-        bundle = ask_fhir(net, "h2", self.patient, "常规病理", _count=1)
+        bundle = ask_fhir(self.net, "h2", self.patient, "常规病理", _count=1)
         found = [(entry["search"]["mode"], entry["resource"].get("conclusion")) for entry in bundle["entry"]]
         assert found[0] == ("match", self.other.text) and ("include", self.second.text) in found, found
         assert bundle["total"] == 2 and [mode for mode, _ in found].count("match") == 1, bundle
 
     def check(self):
-        order = net.order("h2", self.patient, ["常规病理"])
-        seen, views = unfolded(order), views_of_programs(self.patient, "常规病理")
+        order = self.net.order("h2", self.patient, ["常规病理"])
+        seen, views = unfolded(order), views_of_programs(self.net, self.patient, "常规病理")
         for view in seen, views[2]:
             assert view.index(self.other.text) < view.index(self.second.text) < view.index(self.first.text), view
         self.check_what_was_asked_for_comes_first(json.loads(views[0])["results"])
@@ -164,41 +167,47 @@ class Biopsy:
         return 2
 
 
-def test_journeys():
+def check_audit(net):
+    findings = [line for line in net.run("regulator", "audit", "nightly") if "finding" in line]
+    assert not findings, findings
+
+
+def test_journeys(net, rows):
     count = int(os.environ.get("HR_PATIENTS", 10))
     dice = random.Random(f"{os.environ['HR_SEED']} examinations")
-    scans = itertools.cycle(itertools.product(FOLLOW_UPS, rows))
+    scans = itertools.cycle(itertools.product(FOLLOW_UPS, HOSPITALS))
     readings = itertools.cycle(["病理会诊", "免疫组化", "病理复阅"])
-    journeys = [Scan(dice, *next(scans)) for _ in range(count)] + [Biopsy(dice, next(readings), dice.choice(list(rows))) for _ in range(count // 3)]
-    publish()
+    journeys = [Scan(net, rows, dice, *next(scans)) for _ in range(count)] + [Biopsy(net, rows, dice, next(readings), dice.choice(HOSPITALS)) for _ in range(count // 3)]
+    publish(net, rows)
 
-    accepted = 0
+    accepted, earlier = 0, read_decisions(net, "h2")
     for journey in journeys:
         try:
             accepted += journey.check()
         except (AssertionError, ValueError) as fault:
             raise AssertionError(vars(journey)) from fault
 
-    decisions = read_decisions(net, "h2").values()
+    decisions = [row for place, row in read_decisions(net, "h2").items() if place not in earlier]
     recognized = [row for row in decisions if row["outcome"] == "recognized"]
     assert len(recognized) == accepted and not any(row["item"] in ("PATH.CONSULT", "PATH.IHC") for row in recognized), recognized
     prompted = {(row["result_log"], row["result_idx"]) for row in decisions if row["offered"] == "yes"}
     assert prompted and prompted <= {(row["result_log"], row["result_idx"]) for row in recognized}, prompted
+    check_audit(net)
 
 
-def count_repeats():
+def count_repeats(net):
     return sum(entry["kind"] == "repeated" for entry in read_export(net, "h2", "entries"))
 
 
-def test_second_readings():
+def test_second_readings(net, rows):
     named, by_uid, scanned, heart, trauma, overlooked = (net.patient() for _ in range(6))
     for patient in named, by_uid, scanned:
-        add_report(patient, "h1", "CT", "胸部CT平扫", 3, 检查实例号=f"1.2.826.{patient.serial}", 影像号=f"YX{patient.serial}0")
-    add_report(heart, "h1", "心电图", "常规心电图", 1)
-    injuries = add_report(trauma, "h1", "CT", "头颅CT平扫,胸部CT平扫,全腹部CT平扫", 1, 危急值="是")
-    add_report(overlooked, "h2", "CT", "胸部CT平扫", 12)
-    add_report(overlooked, "h1", "CT", "胸部CT平扫（影像复阅）", 1, 危急值="是")
-    publish()
+        add_report(rows, patient, "h1", "CT", "胸部CT平扫", 3, 检查实例号=f"1.2.826.{patient.serial}", 影像号=f"YX{patient.serial}0")
+    add_report(rows, heart, "h1", "心电图", "常规心电图", 1)
+    injuries = add_report(rows, trauma, "h1", "CT", "头颅CT平扫,胸部CT平扫,全腹部CT平扫", 1, 危急值="是")
+    add_report(rows, overlooked, "h2", "CT", "胸部CT平扫", 12)
+    add_report(rows, overlooked, "h1", "CT", "胸部CT平扫（影像复阅）", 1, 危急值="是")
+    publish(net, rows)
 
     assert "tell alarm" in net.order("h2", overlooked, ["胸部CT平扫"]).html
     assert net.order("h2", heart, ["心电图"]).accept().sign()["lines"][0]["action"] == "drop"
@@ -212,19 +221,15 @@ def test_second_readings():
         assert signed["lines"][0]["reread"] and f"影像号 YX{patient.serial}0" in signed["record"], signed
 
     now = dict.fromkeys(["检查时间", "报告时间"], f"{datetime.datetime.now(CHINA):%Y-%m-%d %H:%M:%S}")
-    add_report(named, "h2", "CT", "影像复阅", 0, 检查部位="胸部", **now)
-    add_report(by_uid, "h2", "CT", "胸部CT平扫", 0, 检查实例号=f"1.2.826.{by_uid.serial}", **now)
-    publish()
-    assert count_repeats() == 0
+    add_report(rows, named, "h2", "CT", "影像复阅", 0, 检查部位="胸部", **now)
+    add_report(rows, by_uid, "h2", "CT", "胸部CT平扫", 0, 检查实例号=f"1.2.826.{by_uid.serial}", **now)
+    publish(net, rows)
+    assert count_repeats(net) == 0
     for patient in named, by_uid:
         reading, study = net.ask("h1", "lookup", patient, ["胸部CT平扫"])["results"]
         assert reading["issuer"] == "h2" and reading["decisions"] and reading["examined_at"] == study["examined_at"], reading
 
-    add_report(scanned, "h2", "CT", "胸部CT平扫（远程读片）", 0, 互认项目代码="CT.CHEST.PLAIN", 检查实例号="1.2.826.0.1", **now)
-    publish()
-    assert count_repeats() == 1
-
-
-def test_the_audit_finds_nothing():
-    findings = [line for line in net.run("regulator", "audit", "nightly") if "finding" in line]
-    assert not findings, findings
+    add_report(rows, scanned, "h2", "CT", "胸部CT平扫（远程读片）", 0, 互认项目代码="CT.CHEST.PLAIN", 检查实例号="1.2.826.0.1", **now)
+    publish(net, rows)
+    assert count_repeats(net) == 1
+    check_audit(net)

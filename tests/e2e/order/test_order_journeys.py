@@ -30,16 +30,15 @@ STAGES = [Stage("the referral", 5, "h1", "h2", "stay"),
           Stage("the check at home", 1, "h1", "h1", "check")]
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
+@pytest.fixture(scope="module")
+def net():
     os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
-    net = Network(WORK)
-    return net
+    return Network(WORK)
 
 
 class Journey:
-    def __init__(self):
+    def __init__(self, net):
+        self.net = net
         self.patient, self.values, self.entries = net.patient(), [], {}
         self.dice = random.Random(f"{os.environ['HR_SEED']} journey {self.patient.serial}")
 
@@ -68,18 +67,18 @@ class Journey:
 
     def check_programs(self, hospital):
         offered = {v.text for v in self.offered(hospital)}
-        answer = net.ask(hospital, "lookup", self.patient, [PANEL])
+        answer = self.net.ask(hospital, "lookup", self.patient, [PANEL])
         self.entries = {r["value"]: (r["origin"], str(r["leaf"]), r["item"]) for r in answer["results"]}
         preselected = {r["value"] for r in answer["results"] if r["preselected"]}
         assert preselected <= offered, answer
         assert (answer["lines"][0]["offer"] != "nothing") == bool(offered), answer["lines"]
 
         chosen = {"url": "urn:huren:preselected", "valueBoolean": True}
-        bundle = ask_fhir(net, hospital, self.patient, PANEL)
+        bundle = ask_fhir(self.net, hospital, self.patient, PANEL)
         in_fhir = {str(o["valueQuantity"]["value"]) for o in objects(bundle) if chosen in o.get("extension", [])}
         assert in_fhir == preselected, bundle
 
-        cards = ask_cards(net, hospital, self.patient, [PANEL])
+        cards = ask_cards(self.net, hospital, self.patient, [PANEL])
         assert bool(cards) == bool(offered), cards
         if any(o.get("type") == "delete" for o in objects(cards)):
             assert len(offered) == len(TESTS), cards
@@ -89,8 +88,8 @@ class Journey:
         offered = self.offered(stage.orders)
         whole_lines = len(offered) != 1 and self.dice.random() < 0.3
         # Each day has another physician, so that no choice is carried from the day before.
-        order = net.order(stage.orders, self.patient, [PANEL], whole_lines=whole_lines, person=f"D{stage.days}",
-                          encounter_id=f"{stage.visit}{self.patient.serial}")
+        order = self.net.order(stage.orders, self.patient, [PANEL], whole_lines=whole_lines, person=f"D{stage.days}",
+                               encounter_id=f"{stage.visit}{self.patient.serial}")
         seen = unfolded(order)
         assert bool(order.accepts) == bool(offered), seen
         if not offered:
@@ -115,8 +114,9 @@ def entries_of(decisions, column, cell):
     return sorted((row["result_log"], row["result_idx"], row["item"]) for row in decisions if row[column] == cell)
 
 
-def test_journeys():
-    journeys, logged = [Journey() for _ in range(int(os.environ.get("HR_PATIENTS", 10)))], {}
+def test_journeys(net):
+    journeys = [Journey(net) for _ in range(int(os.environ.get("HR_PATIENTS", 10)))]
+    logged = read_decisions(net, "h1") | read_decisions(net, "h2")
     for stage in STAGES:
         net.publish(stage.measures, [row for journey in journeys for row in journey.measure(stage)])
         expected = {}
@@ -134,8 +134,6 @@ def test_journeys():
         assert finals <= set(entries_of(new.values(), "offered", "yes")) <= set(expected), stage
         assert not entries_of(new.values(), "outcome", "repeated"), stage
 
-
-def test_the_audit_finds_nothing():
     findings = [line for line in net.run("regulator", "audit", "nightly") if "finding" in line]
     assert not findings, findings
 

@@ -22,36 +22,31 @@ import panels
 from harness import WORK
 from http_node import Node, wait_for
 from network import Network
+from session import Session
 
 pool = concurrent.futures.ThreadPoolExecutor(40)
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
+@pytest.fixture(scope="module")
+def net():
     net = Network(WORK, 1)
     config = pathlib.Path(net.home("authority"), "config.yaml")
     first, *rest = [line for line in config.read_text().splitlines(True) if not line.startswith("http:")]
     config.write_text("".join([first, "http: 127.0.0.1:0\n", *rest]))
-    connect("h1")
     return net
 
 
-class Browser:
-    def __init__(self, role, *options):
-        self.token = node.token(role, "--name", "U1", *options)
-        self.cookie, self.proof = node.sign_in(self.token["token"])
+@pytest.fixture(scope="module")
+def node(net):
+    return Node(net.home("h1"))
 
-    def get(self, path):
-        return node.send("GET", path, Cookie=self.cookie)
 
-    def post(self, path, fields):
-        return node.send("POST", path, f"proof={self.proof}&{fields}", Cookie=self.cookie)
+def signed_in(node, role, *options):
+    return Session.of_new_token(node, role, "--name", "U1", *options)
 
-    def upload(self, file, path="/setup/results"):
-        part = b'--PART\r\nContent-Disposition: form-data; name="%s"\r\n\r\n%s\r\n'
-        body = part % (b"proof", self.proof.encode()) + part % (b"page", b"quality") + part % (b"file", file) + b"--PART--\r\n"
-        return node.send("POST", path, body, Cookie=self.cookie, Content_Type="multipart/form-data; boundary=PART")
+
+def upload(session, file, path="/setup/results"):
+    return session.upload(path, file, page="quality")
 
 
 def children(*parents):
@@ -68,12 +63,9 @@ def is_console(pid):
         return pathlib.Path(f"/proc/{pid}/cmdline").read_bytes().endswith(b"console\0")
 
 
-def connect(name):
-    global console, his, home, node
-    home = pathlib.Path(net.home(name))
-    node = Node(str(home))
-    his = node.token("integration")["token"]
-    console, = filter(is_console, children(int((home / "serve.pid").read_text())))
+def console_of(node):
+    console, = filter(is_console, children(int(pathlib.Path(node.home, "serve.pid").read_text())))
+    return console
 
 
 def long_workbook():
@@ -97,33 +89,23 @@ def is_confined(pid):
         return re.search(r"Max open files +0 ", pathlib.Path(f"/proc/{pid}/limits").read_text())
 
 
-def stop_decoder(upload, stopped):
+def stop_decoder(console, pending, stopped):
     while not (new := set(filter(is_confined, children(*children(console)))) - stopped):
-        assert not upload.done(), upload.result()
+        assert not pending.done(), pending.result()
         time.sleep(0.002)
     os.kill(*new, signal.SIGSTOP)
     stopped |= new
 
 
-def beside_an_officials_table():
-    official = Browser("official")
-    stop_decoder(pool.submit(official.upload, long_workbook(), "/govern/table"), set())
-    uploader, = children(console)
-    try:
-        assert official.get("/govern/member/h1").status == 200, "a member's page is answered"
-        assert official.post("/govern/do", "page=documents&do=renew&kind=members").status == 303, "the drafts can be changed"
-    finally:
-        os.kill(uploader, signal.SIGKILL)
-
-
-def test_beside_hanging_uploads():
-    operator, leaver, book, decoders, hanging = Browser("operator"), Browser("operator"), long_workbook(), set(), []
+def test_beside_hanging_uploads(node):
+    console, his = console_of(node), node.token("integration")["token"]
+    operator, leaver, book, decoders, hanging = signed_in(node, "operator"), signed_in(node, "operator"), long_workbook(), set(), []
     for _ in range(3):
-        hanging.append(pool.submit(operator.upload, book))
-        stop_decoder(hanging[-1], decoders)
+        hanging.append(pool.submit(upload, operator, book))
+        stop_decoder(console, hanging[-1], decoders)
     uploaders = children(console)
     try:
-        waiting = [pool.submit(leaver.upload, reports([99])) for _ in range(20)]
+        waiting = [pool.submit(upload, leaver, reports([99])) for _ in range(20)]
         assert all(os.getpriority(os.PRIO_PROCESS, pid) >= min(19, os.nice(0) + 1) for pid in uploaders), "children have a lower priority"
         for patients in (range(1), range(1, 21)):
             r = node.send("POST", "/api/v1/results", reports(patients), his)
@@ -131,8 +113,8 @@ def test_beside_hanging_uploads():
         r = node.send("POST", "/api/v1/lookup", {"patient": "RI:" + panels.card(20), "items": ["LAB.K"], "person": "D1"}, his)
         assert r.status == 200 and "LAB.K" in r.text, ("a look-up is answered", r)
         assert operator.get("/state").status == 200, "another page is answered"
-        assert operator.post("/access/patient", f"type=RI&number={panels.card(1)}&do=out").status == 200, "an opt-out is recorded"
-        assert operator.post("/tokens", "revoke=" + leaver.token["id"]).status == 200, "a token is revoked"
+        assert operator.post("/access/patient", type="RI", number=panels.card(1), do="out").status == 200, "an opt-out is recorded"
+        assert operator.post("/tokens", revoke=leaver.token_id).status == 200, "a token is revoked"
         assert sorted(children(console)) == sorted(uploaders) and not any(u.done() for u in hanging), "further uploads wait without a process"
     finally:
         for pid in uploaders:
@@ -141,35 +123,43 @@ def test_beside_hanging_uploads():
     assert all(u.result().status == 401 for u in waiting), ("what waited ends with its token", [u.result().status for u in waiting])
     longest = re.findall(r'(?m)^huren_longest_(?:turn|hold)_seconds{clock="(?:wall|cpu)"} (.+)', node.send("GET", "/metrics").text)
     assert len(longest) == 4 and all(float(seconds) > 0 for seconds in longest), ("the longest turn and hold are measured", longest)
-    assert operator.upload(reports([30])).status == 200, "the session outlives the crash"
+    assert upload(operator, reports([30])).status == 200, "the session outlives the crash"
 
 
-def test_saving_at_once():
+def test_saving_at_once(node):
     """Both clerks reach the file while a third process changes it."""
-    clerks = [Browser("operator,affairs"), Browser("operator,affairs")]
-    year = panels.NOW.year - 1
-    forms = {"codemap.csv": lambda n: ("/codes", f"local_code0=MARK{n}&item0=LAB.K&yes0=1"),
-             f"affairs-{year}.json": lambda n: (f"/affairs/notice/{year}-1{n}", f"text=MARK{n}&revision=0")}
+    clerks = [signed_in(node, "operator,affairs"), signed_in(node, "operator,affairs")]
+    home, year = pathlib.Path(node.home), panels.NOW.year - 1
+    forms = {"codemap.csv": lambda n: ("/codes", dict(local_code0=f"MARK{n}", item0="LAB.K", yes0=1)),
+             f"affairs-{year}.json": lambda n: (f"/affairs/notice/{year}-1{n}", dict(text=f"MARK{n}", revision=0))}
     node.run("figures", "--update")
     for name, form in forms.items():
         with open(home / "lock", "r+") as lock:
             byte = zlib.crc32(name.encode())
             fcntl.lockf(lock, fcntl.LOCK_EX, 1, byte)
-            saves = [pool.submit(clerk.post, *form(n)) for n, clerk in enumerate(clerks)]
+            saves = [pool.submit(clerk.post, path, **fields) for clerk, (path, fields) in zip(clerks, map(form, range(2)))]
             line = f":{os.fstat(lock.fileno()).st_ino} {byte} "
             wait_for("both wait", lambda: any(s.done() for s in saves) or pathlib.Path("/proc/locks").read_text().count(line) == 3)
             assert not any(s.done() for s in saves), f"changes of {name} take turns"
-            assert clerks[0].post("/tokens", "role=doctor&name=D2").status == 200, "another file can be changed"
+            assert clerks[0].post("/tokens", role="doctor", name="D2").status == 200, "another file can be changed"
         assert all(s.result().status in (200, 303) for s in saves), (f"{name} is saved", [s.result().text[-500:] for s in saves])
         assert all(mark in (home / name).read_text() for mark in ("MARK0", "MARK1")), f"{name} has both changes"
 
 
-def test_limit_on_patients():
-    clerk = Browser("affairs", "--patients", "2")
-    statuses = pool.map(lambda n: clerk.post("/access/patient", f"type=RI&number={panels.card(n)}").status, range(4))
+def test_limit_on_patients(node):
+    clerk = signed_in(node, "affairs", "--patients", "2")
+    statuses = pool.map(lambda n: clerk.post("/access/patient", type="RI", number=panels.card(n)).status, range(4))
     assert sorted(statuses) == [200, 200, 429, 429], "children share one limit"
 
 
-def test_beside_an_officials_table():
-    connect("authority")
-    beside_an_officials_table()
+def test_beside_an_officials_table(net):
+    node = Node(net.home("authority"))
+    console = console_of(node)
+    official = signed_in(node, "official")
+    stop_decoder(console, pool.submit(upload, official, long_workbook(), "/govern/table"), set())
+    uploader, = children(console)
+    try:
+        assert official.get("/govern/member/h1").status == 200, "a member's page is answered"
+        assert official.post("/govern/do", page="documents", do="renew", kind="members").status == 303, "the drafts can be changed"
+    finally:
+        os.kill(uploader, signal.SIGKILL)
