@@ -9,23 +9,13 @@ import re
 import urllib.parse
 import urllib.request
 
-import pytest
-
 import changed_orders
 import recent_examinations
-from harness import WORK
-from network import Network, ago
+from network import ago
 from nodes import until
 
 NORMAL = {"K": ("钾", "4.2", "3.5-5.3"), "NA": ("钠", "140", "137-147"), "CL": ("氯", "102", "99-110"), "CA": ("钙", "2.3", "2.1-2.6"),
           "UREA": ("尿素", "5.1", "2.6-7.5"), "PHOS": ("磷", "1.1", "0.85-1.51"), "MG": ("镁", "0.9", "0.75-1.02")}
-
-
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
-    net = Network(WORK)
-    return net
 
 
 def rows(patient, codes, days=1):
@@ -40,7 +30,7 @@ def actions(page):
     return [" ".join([line["action"], *(part["name"] for part in line.get("waived", []))]) for line in page.sign()["lines"]]
 
 
-def test_chinese_record():
+def test_chinese_record(net):
     studies = [("右侧膝关节磁共振平扫", "", "右膝关节MR平扫", "膝"), ("左大腿正侧位DR", "", "左股骨DR", "左"), ("DR正侧位", "左小腿", "左胫腓骨DR", "小腿|胫腓骨"),
                ("胸部CT平扫", "CHEST", "胸部CT", "【胸部CT平扫】")]
     patients = [net.patient() for _ in studies]
@@ -54,7 +44,7 @@ def test_chinese_record():
         assert re.search(said, record) and "随访" in record and not re.search("[A-Za-z]{3}", record.replace("Hospital", "")), (ordered, record)
 
 
-def test_incomplete_panels():
+def test_incomplete_panels(net):
     most, half, stale = (net.patient() for _ in range(3))
     net.publish("h1", rows(most, "K NA CL") + rows(half, "K NA") + rows(stale, "K NA CL") + rows(stale, "CA", 60))
 
@@ -86,7 +76,7 @@ def test_incomplete_panels():
     assert actions(page) == ["keep"], "a late member neither splits the line nor is dropped unseen"
 
 
-def test_varying_panels():
+def test_varying_panels(net):
     whole, partial = net.patient(), net.patient()
     net.publish("h1", rows(whole, "K NA CL CA PHOS MG") + rows(partial, "K NA CL CA PHOS"))
     for more in {}, {"whole_lines": True}:
@@ -105,7 +95,7 @@ def test_varying_panels():
     assert page.sign()["settled"] and actions(page)[0] == "keep", page.sign()
 
 
-def test_corrected_to_critical():
+def test_corrected_to_critical(net):
     patient = net.patient()
     reported = rows(patient, "K NA")
     net.publish("h1", [row | {"报告时间": ago(0.9)} for row in reported])
@@ -124,7 +114,7 @@ def test_corrected_to_critical():
     assert not unread() and re.search("critical value noted: .* person D7", log.read_text()) and "name=noted" not in page.html, page.text
 
 
-def test_optional_lines():
+def test_optional_lines(net):
     """Hubei's list has no ECG."""
     patient, critical = net.patient(), net.patient()
     net.publish("h1", rows(patient, "K NA"), settle=False)
@@ -147,15 +137,15 @@ def test_optional_lines():
     assert not page.sign()["settled"] and page.confirm(choice0="repeat").sign()["settled"], page.text
 
 
-def test_changed_orders():
+def test_changed_orders(net):
     changed_orders.check(net)
 
 
-def test_recent_examinations():
+def test_recent_examinations(net):
     recent_examinations.check(net)
 
 
-def test_paper():
+def test_paper(net):
     patient = net.patient()
     net.publish("h1", rows(patient, "K NA UREA", 2))
     report = dict(hospital="<b>县医院", day=ago(1)[:10], report="L7")

@@ -7,7 +7,7 @@ import os
 
 import pytest
 
-from harness import WORK, old_release
+from harness import WORK
 from network import Network, ago
 
 # A report, the orders that it answers, and those that it does not.
@@ -66,14 +66,11 @@ DUTIES = [
 work = WORK
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net, old
+@pytest.fixture(scope="module")
+def net(old):
     os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
-    old = old_release()
-    keep_old("h1|h3")
-    net = Network(work, 3, HR_PACK="hubei-2023", HR_TERRITORY="420581", HR_LEVEL="tertiary")
-    return net
+    keep_old(old, "h1|h3")
+    return Network(work, 3, HR_PACK="hubei-2023", HR_TERRITORY="420581", HR_LEVEL="tertiary")
 
 
 def write(name, text):
@@ -83,7 +80,7 @@ def write(name, text):
     return out.name
 
 
-def keep_old(homes, new=os.environ["HUREN"]):
+def keep_old(old, homes, new=os.environ["HUREN"]):
     os.environ["HUREN"] = write("huren", f"""#!/bin/bash
 home=${{HUREN_HOME:-}} last=
 for word; do [ "$last" != --home ] || home=$word; last=$word; done
@@ -92,12 +89,12 @@ exec "{new}" "$@"
 """)
 
 
-def reports():
+def reports(net):
     patients = {name: net.patient() for name, *_ in PAIRS + CAVEATS + DUTIES}
     return patients, [p.examination(name, "未见异常", 报告时间=ago(0.9)) for name, p in patients.items()]
 
 
-def results(hospital, patient, lines):
+def results(net, hospital, patient, lines):
     return net.ask(hospital, "lookup", patient, lines)["results"]
 
 
@@ -106,42 +103,41 @@ def is_listed(result):
     return checks["item_listed"] == "true" and not {checks.get(c) for c in ("item_asked", "side", "site")} & {"false", "unknown"}
 
 
-def recalls():
+def recalls(net):
     return [o for hospital in ("h2", "h3") for o in net.run(hospital, "recall", "list", codes=(0, 1)) if o]
 
 
-def reports_listed(patient):
+def reports_listed(net, patient):
     return net.ask("h2", "lookup", patient, [], all=True)["results"]
 
 
-def test_reports_of_the_older_release():
-    global earlier, earlier_rows, hospital
-    earlier, earlier_rows = reports()
+def reports_of_the_older_release(net):
+    earlier, earlier_rows = reports(net)
     net.publish("h1", earlier_rows, codes=(0, 1))
     for name, line in DUTIES[:4] + [("腹部(包括盆腔)CT平扫", "腹部CT"), ("头颅CT,胸部薄层CT", "胸部CT"), ("胸部CT;左股骨CT;右肱骨CT", "胸部CT"),
                                     ("左上肢CT;胸部CT", "胸部CT")]:
         for hospital in "h2", "h3":
             assert net.order(hospital, earlier[name], [line]).accept().sign()["lines"][0]["action"] == "drop", name
     assert not net.order("h2", earlier["胎儿双肾彩超"], ["双肾彩超"]).accepts
+    return earlier, earlier_rows
 
 
-def test_an_upgrade_recalls_nothing():
+def an_upgrade_recalls_nothing(net, old, earlier, earlier_rows):
     net.stop("h1")
-    keep_old("h3")
+    keep_old(old, "h3")
     net.start("h1")
     net.publish("h1", earlier_rows, codes=(0, 1))
-    assert not recalls(), recalls()
+    assert not recalls(net), recalls(net)
     for name, patient in earlier.items():
-        assert len({r["leaf"] for r in reports_listed(patient)}) == 1, name
+        assert len({r["leaf"] for r in reports_listed(net, patient)}) == 1, name
     assert net.order("h2", earlier["左桡骨CT"], ["左桡骨CT"]).accepts
     net.run("h1", "import", "--retry", codes=(0, 1))
     net.settle()
-    assert not recalls(), recalls()
+    assert not recalls(net), recalls(net)
 
 
-def test_extent_of_new_reports():
-    global hospital
-    patients, rows = reports()
+def extent_of_new_reports(net):
+    patients, rows = reports(net)
     net.publish("h1", rows, codes=(0, 1))
     wrong = [(name, line) for name, answered, others in PAIRS for line in (answered + " " + others).split()
              if bool(net.order("h2", patients[name], [line]).accepts) != (line in answered.split())]
@@ -158,9 +154,15 @@ def test_extent_of_new_reports():
         assert order.accepts and "检查范围未确认" not in order.text, name
         assert "检查范围未确认" in net.order("h2", patients[name], [fuller]).text, name
     for name, line in DUTIES:
-        found = results("h2", patients[name], [line])
+        found = results(net, "h2", patients[name], [line])
         assert len(found) == 1 and is_listed(found[0]), (name, found)
-        assert len(reports_listed(patients[name])) == 1, name
+        assert len(reports_listed(net, patients[name])) == 1, name
         beside = net.order("h2", patients[name], ["血钾"]).text
         assert beside.count("CT") + beside.count("MR") == 1, beside
-        assert any(is_listed(r) for r in results("h3", patients[name], [line])), name
+        assert any(is_listed(r) for r in results(net, "h3", patients[name], [line])), name
+
+
+def test_extent_across_an_upgrade(net, old):
+    earlier, earlier_rows = reports_of_the_older_release(net)
+    an_upgrade_recalls_nothing(net, old, earlier, earlier_rows)
+    extent_of_new_reports(net)

@@ -53,13 +53,14 @@ LINES = """[...document.querySelectorAll('.line')].map(e => [e.querySelector('in
     e.querySelectorAll('.from p:not(.earlier)').length])"""
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start(browser):
-    global b, node, token
-    b = browser
-    net = Network(WORK, 4)
-    node, token = order_model.connect()
-    return net
+@pytest.fixture(scope="module")
+def net(browser):
+    return Network(WORK, 4)
+
+
+@pytest.fixture(scope="module")
+def his(net):
+    return order_model.connect(net)
 
 
 def history(patient: int) -> list[Report]:
@@ -86,38 +87,40 @@ def publish(reports: list[tuple[int, Report]], status: str = "F", waits: bool = 
     assert not settle(work)
 
 
-def look_up(patient: int, items: list[str], **more: object) -> dict:
-    return call("lookup", {"patient": "RI:" + card(patient), "items": items, "critical": True, **more})
+def look_up(his, patient: int, items: list[str], **more: object) -> dict:
+    return call(his, "lookup", {"patient": "RI:" + card(patient), "items": items, "critical": True, **more})
 
 
-def show(patient: int, items: list[str], **more: object) -> tuple[list[Line], str, int]:
+def show(his, browser, phase, patient: int, items: list[str], **more: object) -> tuple[list[Line], str, int]:
     """Return the lines of the Chinese page, its visible text, and its height without the list of other reports."""
-    b.open(launch(patient, items, peek=False, name="王测试", person="2048", **more)["url"])  # She has no unread correction.
+    # This physician has no unread correction.
+    browser.open(launch(his, patient, items, peek=False, name="王测试", person="2048", **more)["url"])
     if os.environ.get("SHOTS"):
-        pathlib.Path(os.environ["SHOTS"], f"{phase}-{patient}.png").write_bytes(base64.b64decode(b.call("Page.captureScreenshot")["data"]))
-    return [Line(*one) for one in b.value(LINES)], *b.value("[document.body.innerText, document.body.scrollHeight - (document.querySelector('.outside li:has(.recent)')?.offsetHeight ?? 0)]")
+        pathlib.Path(os.environ["SHOTS"], f"{phase}-{patient}.png").write_bytes(base64.b64decode(browser.call("Page.captureScreenshot")["data"]))
+    lines = [Line(*one) for one in browser.value(LINES)]
+    return lines, *browser.value("[document.body.innerText, document.body.scrollHeight - (document.querySelector('.outside li:has(.recent)')?.offsetHeight ?? 0)]")
 
 
-def check_agreement(patient: int, name: str, line: Line) -> None:
-    answer = look_up(patient, [name + "+白细胞分类" * (name == "血常规")])
+def check_agreement(his, patient: int, name: str, line: Line) -> None:
+    answer = look_up(his, patient, [name + "+白细胞分类" * (name == "血常规")])
     preselected = line.choice == "accept"
     assert (answer["lines"][0]["offer"] == "preselected") == preselected, ("page and JSON agree", (patient, name, answer["lines"], line))
-    assert any(s[0] for s in suggestion(patient, {"text": name})[0]) == preselected, ("page and card agree", (patient, name, line))
+    assert any(s[0] for s in suggestion(his, patient, {"text": name})[0]) == preselected, ("page and card agree", (patient, name, line))
     chosen = [r for r in answer["results"] if r["preselected"]]
     assert preselected <= len({r["report_id"] for r in chosen}) <= 1, ("preselected values are of one report", (patient, name))
     query = urllib.parse.urlencode({"patient.identifier": "urn:oid:2.16.156.10011.1.3|" + card(patient), "code": name})
-    bundle = json.loads(node.send("POST", "/fhir/DiagnosticReport/_search", query, token).text)
+    bundle = json.loads(his.node.send("POST", "/fhir/DiagnosticReport/_search", query, his.token).text)
     rows = [o for e in bundle["entry"] for o in e["resource"].get("contained", [])]
     values = {o["valueQuantity"]["value"] for o in rows if any(x["valueBoolean"] for x in o.get("extension", []))}
     assert values == {float(r["value"]) for r in chosen if r["item"] not in data.DIFFERENTIAL}, ("FHIR and JSON agree", (patient, name, values))
     assert all("note" in o for o in rows if "interpretation" in o), ("an abnormal Observation has a note", (patient, name))
 
 
-def check_history(patient: int) -> int:
+def check_history(his, browser, phase, patient: int) -> int:
     reports = [r for r in history(patient) if phase == "online" or r.hospital != "h4"]
     newest = {code: r for r in reversed(reports) for code in r.values}
     current = {r.values[code]: r for code, r in newest.items()}
-    lines, text, height = show(patient, list(PANELS))
+    lines, text, height = show(his, browser, phase, patient, list(PANELS))
     for (name, tests), line in zip(PANELS.items(), lines, strict=True):
         assert line.source <= 1, ("a line has one time and hospital", line)
         assert line.choice != "repeat" or "应当互认" not in line.text, ("a preselected repeat has no verdict beside it", line)
@@ -134,22 +137,22 @@ def check_history(patient: int) -> int:
         folded = sum(map(int, re.findall(r"另有 (\d+) 项异常", line.text)))
         assert len(abnormal - {value for value, _ in line.current}) == folded and not (abnormal and line.choice == "accept"), \
             ("every current abnormal value is visible or counted", (patient, abnormal, line))
-        check_agreement(patient, name, line)
+        check_agreement(his, patient, name, line)
     if len(reports) < 30:
         assert text.count("Hospital 4") == 1 and all(x.choice != "accept" for x in lines), ("a silent hospital is named once, and ends preselection", text)
     return height
 
 
-def check_signing(patient: int) -> None:
+def check_signing(his, patient: int) -> None:
     """Accept everything, let the issuer change one accepted report, and sign."""
     dice = random.Random(f"{os.environ['HR_SEED']} sign {patient}")
-    Page(link := launch(patient, list(PANELS))).post("/take", {f"choice{i}": "accept" for i in range(len(PANELS))})
-    before = call("orders", {"page": link["page"]})
+    Page(his, link := launch(his, patient, list(PANELS))).post("/take", {f"choice{i}": "accept" for i in range(len(PANELS))})
+    before = call(his, "orders", {"page": link["page"]})
     code = dice.choice(sorted(r["item"] for r in before["recognized"]))
     report = next(r for r in history(patient) if code in r.values and r.hospital != "h3")
     withdrawn = patient % 2 == 0
     publish([(patient, report if withdrawn else report._replace(values=report.values | {code: round(report.values[code] * 1.1, 2)}))], "X" if withdrawn else "C")
-    left = wait_for("the change is known", lambda: (now := call("orders", {"page": link["page"]})) != before and now)
+    left = wait_for("the change is known", lambda: (now := call(his, "orders", {"page": link["page"]})) != before and now)
     accepted, ordered = {r["item"] for r in left["recognized"]}, {r["item"] or r["given"] for r in left["order"]}
     for tests, was, line in zip(PANELS.values(), before["lines"], left["lines"], strict=True):
         assert code not in tests or (line["action"] == "keep" and line.get("why")), ("a changed line is kept and says why", (patient, line))
@@ -161,132 +164,130 @@ def check_signing(patient: int) -> None:
     assert not re.search(f"{data.TESTS[code].name} {report.values[code]:g}\\b", "".join(quoted)), ("the record does not quote the old value", left["record"])
 
 
-def check_waiting_correction(patient: int) -> None:
+def check_waiting_correction(his, patient: int) -> None:
     """After the click, a correction waits at the issuer because its status is unknown."""
     def accept() -> dict:
-        Page(link := launch(patient, ["钾"])).post("/take", {"choice0": "accept"})
+        Page(his, link := launch(his, patient, ["钾"])).post("/take", {"choice0": "accept"})
         return {"page": link["page"]}
     report = Report("h1", "WAITS", 2, normal([], K=4.1))
     publish([(patient, report)])
     page = accept()
-    assert call("orders", page)["lines"][0]["action"] == "drop", "an accepted line is dropped"
+    assert call(his, "orders", page)["lines"][0]["action"] == "drop", "an accepted line is dropped"
     publish([(patient, report._replace(values=normal([], K=6.9)))], "Q7", waits=True)
-    line = call("orders", page)["lines"][0]
+    line = call(his, "orders", page)["lines"][0]
     assert line["action"] == "keep" and "correcting" in line["why"], ("a value that is being corrected stays ordered", line)
-    assert call("orders", accept())["lines"][0]["action"] == "drop", "a physician who has seen the warning may accept"
+    assert call(his, "orders", accept())["lines"][0]["action"] == "drop", "a physician who has seen the warning may accept"
 
 
-def check_new_report(patient: int) -> None:
+def check_new_report(his, patient: int) -> None:
     """After the click, another hospital reports a normal and then a critical value."""
     def actions() -> list[str]:
-        return [line["action"] for line in call("orders", {"page": link["page"]})["lines"]]
+        return [line["action"] for line in call(his, "orders", {"page": link["page"]})["lines"]]
 
     def lookups() -> int:
-        return len({line["lookup"] for line in node.run("audit", "who", "--patient", "RI:" + card(patient)) if line.get("what") == "looked_up"})
+        return len({line["lookup"] for line in his.node.run("audit", "who", "--patient", "RI:" + card(patient)) if line.get("what") == "looked_up"})
     publish([(patient, Report("h1", "FIRST", 5, normal([], K=4.1, CL=100)))])
-    Page(link := launch(patient, ["钾", "氯"])).post("/take", {"choice0": "accept", "choice1": "accept"})
+    Page(his, link := launch(his, patient, ["钾", "氯"])).post("/take", {"choice0": "accept", "choice1": "accept"})
     assert actions() == ["drop", "drop"] and lookups() == 1, "without a new report nothing is looked up"
     publish([(patient, Report("h2", "SECOND", 3, normal([], K=4.3)))])
     assert actions() == actions() == ["drop", "drop"] and lookups() == 2, "a normal report is read once"
     publish([(patient, Report("h2", "THIRD", 1, normal([], K=6.9)))])
-    assert actions() == ["keep", "drop"] and "6.9" in call("orders", {"page": link["page"]})["lines"][0]["why"], "a new critical value keeps its line"
+    assert actions() == ["keep", "drop"] and "6.9" in call(his, "orders", {"page": link["page"]})["lines"][0]["why"], "a new critical value keeps its line"
 
 
-def check_unread_report(patient: int, other: int) -> None:
+def check_unread_report(his, patient: int, other: int) -> None:
     """After the click, h2 publishes reports and stops.  The physician has seen its earlier ones."""
     publish([(p, Report(at, f"U{p}", hours, normal([], K=4.1))) for p in (patient, other) for at, hours in (("h1", 5), ("h2", 50))])
-    links = [launch(p, ["钾"]) for p in (patient, other)]
+    links = [launch(his, p, ["钾"]) for p in (patient, other)]
     for link in links:
-        Page(link).post("/take", {"choice0": "accept"})
+        Page(his, link).post("/take", {"choice0": "accept"})
     publish([(patient, Report("h2", "UNREAD", 1, normal([], K=6.9))), (other, Report("h1", "READ", 1, normal([], CL=100)))])
     subprocess.run(["scripts/alliance.sh", "stop", f"{alliance}/h2"], check=True)
-    lines = [call("orders", {"page": link["page"]})["lines"][0] for link in links]
+    lines = [call(his, "orders", {"page": link["page"]})["lines"][0] for link in links]
     assert [x["action"] for x in lines] == ["keep", "drop"] and "Hospital 2" in lines[0]["why"], ("only a new unreadable report keeps its line", lines)
 
 
-def check_one_banner(patient: int) -> None:
+def check_one_banner(his, patient: int) -> None:
     """A value is viewed in one version of its report, accepted in the next, and corrected in the third."""
     report = Report("h1", "THRICE", 2, normal([], K=4.1, CL=100))
     publish([(patient, report)])
-    look_up(patient, ["钾"])
+    look_up(his, patient, ["钾"])
     publish([(patient, report._replace(values=normal([], K=4.1, CL=101)))], "C")
-    Page(launch(patient, ["钾"])).post("/take", {"choice0": "accept"})
+    Page(his, launch(his, patient, ["钾"])).post("/take", {"choice0": "accept"})
     publish([(patient, report._replace(values=normal([], K=4.9, CL=101)))], "C", version=2)
-    banners = [c["kind"] for c in look_up(patient, ["钾"])["caveats"] if "acknowledge" in c]
+    banners = [c["kind"] for c in look_up(his, patient, ["钾"])["caveats"] if "acknowledge" in c]
     assert banners == ["correction"], ("one correction has one banner", banners)
 
 
-def online() -> None:
+def online(his, browser) -> None:
+    phase = "online"
     publish([(p, Report(at, f"A{p}x{n}", hours, values)) for p, reports in AIMED.items() for n, (at, hours, values) in enumerate(reports)] + [(p, r) for p in ILL for r in history(p)])
     for patient, name, choice, has, lacks in (
             (RISEN, "肾功能", "", ["明显升高", "为 42"], ["应当互认", "全部正常"]), (STEADY, "肾功能", "", ["此前另有 2 份"], ["升高"]),
             (RECHECKED, "肝功能", "accept", ["91 ↓"], ["3.1", "131"]), (MIXED, "血常规", "", ["另一份报告", "131"], ["132"]),
             (OWN_NEWER, "血常规", "", ["本院此后已检验", "照常开单"], ["12.3", "应当互认"]), (NEW_ENTRY, "钾", "", ["2.4 ↓↓"], ["危急值", "应当互认"])):
-        line = show(patient, [name])[0][0]
-        line = line._replace(text=line.text + b.value("document.querySelector('.outside')?.innerText ?? ''"))
+        line = show(his, browser, phase, patient, [name])[0][0]
+        line = line._replace(text=line.text + browser.value("document.querySelector('.outside')?.innerText ?? ''"))
         assert line.choice == choice and all(line.text.count(x) == 1 for x in has) and not any(x in line.text for x in lacks), \
             (f"the line of patient {patient}", line)
-        check_agreement(patient, name, line)
+        check_agreement(his, patient, name, line)
     for patient in NOBODY, NO_ENTRY:
-        line = show(patient, ["血常规"], paper={"hospital": "县医院", "day": f"{BEGUN:%Y-%m-%d}", "number": "L1"})[0][0]
+        line = show(his, browser, phase, patient, ["血常规"], paper={"hospital": "县医院", "day": f"{BEGUN:%Y-%m-%d}", "number": "L1"})[0][0]
         assert line.choice == "" and len(line.text) < 300, ("a report on paper takes a few lines", line)
-    heights = [check_history(patient) for patient in ILL]
+    heights = [check_history(his, browser, phase, patient) for patient in ILL]
     print(f"{sum(h <= 768 for h in heights)} of {len(heights)} long histories fit one screen:", sorted(heights))
     assert max(heights) <= 768, "all of them fit"
     for patient in ILL[:2]:
-        check_signing(patient)
-    check_waiting_correction(70)
-    check_new_report(71)
-    check_one_banner(72)
-    Page(launch(RISEN, ["LAB.CREA"])).post("/take", {"choice0": "repeat", "code0": "changed"})
+        check_signing(his, patient)
+    check_waiting_correction(his, 70)
+    check_new_report(his, 71)
+    check_one_banner(his, 72)
+    Page(his, launch(his, RISEN, ["LAB.CREA"])).post("/take", {"choice0": "repeat", "code0": "changed"})
 
 
-def silent() -> None:
-    received = datetime.datetime.fromisoformat(look_up(DRAWN_LATER, ["钾"])["results"][0]["received_at"])
+def silent(his, browser) -> None:
+    phase = "silent"
+    received = datetime.datetime.fromisoformat(look_up(his, DRAWN_LATER, ["钾"])["results"][0]["received_at"])
     hours = (BEGUN.replace(tzinfo=None) - received.replace(tzinfo=None)).total_seconds() / 3600
     publish([(DRAWN_LATER, Report("h1", "LATER", hours - 2 / 3600, HEALTHY))])
-    wait_for("the hospital is missed", lambda: look_up(NOBODY, ["钾"])["unseen"])
+    wait_for("the hospital is missed", lambda: look_up(his, NOBODY, ["钾"])["unseen"])
     for patient, choice, banners in (NO_ENTRY, "accept", 0), (OLD_ENTRY, "accept", 0), (NEW_ENTRY, "", 1), (DRAWN_LATER, "accept", 1):
-        lines, text, height = show(patient, FOUR)
+        lines, text, height = show(his, browser, phase, patient, FOUR)
         assert [x.choice for x in lines] == [choice] * 3 + [""], ("an entry's arrival decides on preselection", (patient, text))
         assert text.count("Hospital 4") == 1 and height <= 650 and "暂未查到" in lines[3].text, ("the page names the hospital once and fits", (height, text))
-        assert b.value("document.querySelectorAll('.tell').length") == text.count("不能排除危急值") == text.count("收到的报告") == banners, \
+        assert browser.value("document.querySelectorAll('.tell').length") == text.count("不能排除危急值") == text.count("收到的报告") == banners, \
             ("only a recent report has a banner", text)
-        answer, details = look_up(patient, FOUR), "".join(c.get("detail", "") for c in suggestion(patient, {"text": "血常规"})[1])
+        answer, details = look_up(his, patient, FOUR), "".join(c.get("detail", "") for c in suggestion(his, patient, {"text": "血常规"})[1])
         told = "".join(c["text"] for owner in (answer, *answer["items"], *answer["results"]) for c in owner["caveats"])
         assert all((x.count("Hospital 4"), x.count("may hold a critical")) == (1, banners) for x in (told, details)), ("JSON and cards warn once", (told, details))
         assert (answer["items"][-1]["found"], answer["items"][-1]["state"]) == ("none", "not_asked"), \
             ("a test that was never done has no results", answer["items"][-1])
-        check_agreement(patient, FOUR[1], lines[1])
+        check_agreement(his, patient, FOUR[1], lines[1])
     for patient, opens in (NOBODY, False), (ONLY_OLD, False), (NEW_ENTRY, True):
-        link = launch(patient, ["糖化血红蛋白"])
+        link = launch(his, patient, ["糖化血红蛋白"])
         assert (link["interrupt"], link["show"], link["complete"]) == (opens, True, False), ("only a recent entry opens a window", (patient, link))
     for patient in ILL[2:4]:
-        check_history(patient)
-    check_unread_report(73, 74)
+        check_history(his, browser, phase, patient)
+    check_unread_report(his, 73, 74)
 
 
-def open_start_page(name):
-    global phase
-    phase = name
-    b.call("Network.clearBrowserCookies")
-    b.call("Emulation.setDeviceMetricsOverride", width=1366, height=768, deviceScaleFactor=1, mobile=False)
-    b.open(node.url + "/zh")
+def open_start_page(his, browser):
+    browser.call("Network.clearBrowserCookies")
+    browser.call("Emulation.setDeviceMetricsOverride", width=1366, height=768, deviceScaleFactor=1, mobile=False)
+    browser.open(his.node.url + "/zh")
 
 
-def test_all_hospitals_online():
-    open_start_page("online")
-    online()
-
-
-def test_the_regulator_counts_the_advised_repeat(net):
+def the_regulator_counts_the_advised_repeat(net):
     def figures():
         return subprocess.run([HUREN, "--home", net.home("regulator"), "figures"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
 
     until(lambda: f"the repeat is counted in {figures()}", lambda: "the page advised: 1" in figures())
 
 
-def test_a_silent_hospital(net):
+def test_good_and_bad_days(his, browser, net):
+    open_start_page(his, browser)
+    online(his, browser)
+    the_regulator_counts_the_advised_repeat(net)
     net.stop("h4")
-    open_start_page("silent")
-    silent()
+    open_start_page(his, browser)
+    silent(his, browser)

@@ -4,6 +4,7 @@
 # one_story.py asks every interface about the same random histories.
 """HR_PATIENTS sets the number of random patients."""
 import collections
+import functools
 import os
 import random
 import re
@@ -24,23 +25,29 @@ TESTS = {"钾": Test("mmol/L", "3.5-5.3", 4.21, 5.41, 6.81, "电解质"),
 EXAMINATIONS = ["胸部CT平扫", "常规心电图", "头颅MR平扫"]
 CIRCUMSTANCES = [{}, {"whole_lines": True}, {"encounter": "emergency"}, {"whole_lines": True, "encounter": "emergency"}]
 UNKNOWN = "某某套餐"
-rows, cases = {"h1": [], "h2": []}, []
+cases = []
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
+@pytest.fixture(scope="module")
+def net():
     os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
     net = Network(WORK)
     for hospital in "h1", "h2":
         net.map_exact_names(hospital)
+    return net
+
+
+@pytest.fixture(scope="module")
+def waiting(net):
+    """The cases, each after its rows were published."""
+    rows, waiting = {"h1": [], "h2": []}, []
     for test in cases:
-        waiting.append(test(net.patient()))
+        waiting.append(test(net, rows, net.patient()))
         next(waiting[-1])
     for hospital, table in rows.items():
         for kind in (True, False), (True, True), (False, False):
             net.publish(hospital, [row for row in table if ("结果" in row, "结果状态" in row) == kind], codes=(0, 1))
-    return net
+    return waiting
 
 
 def case(test):
@@ -48,16 +55,16 @@ def case(test):
     cases.append(test)
 
 
-def measured(patient, days, name, level="normal", at="h1", spelled=None, **columns):
+def measured(rows, patient, days, name, level="normal", at="h1", spelled=None, **columns):
     test = TESTS[name]
     rows[at].append(patient.row(spelled or name, getattr(test, level, level), days, 单位=test.unit, 参考范围=test.reference, **columns))
 
 
-def examined(patient, days, name, impression, at="h1"):
+def examined(rows, patient, days, name, impression, at="h1"):
     rows[at].append(patient.examination(name, impression, days, 检查类型="心电" if "心电" in name else "影像"))
 
 
-def interrupts(patient, *lines, **more):
+def interrupts(net, patient, *lines, **more):
     return net.ask("h2", "launch", patient, list(lines), peek=True, **more)["interrupt"]
 
 
@@ -70,19 +77,19 @@ def older(order):
     return sum(map(int, re.findall(r"30 天以前另有 (\d+) 份", order.text)))
 
 
-def accesses(patient, hospital="h2"):
+def accesses(net, patient, hospital="h2"):
     return net.run(hospital, "audit", "who", "--patient", "RI:" + patient.card)
 
 
-def listings(patient):
-    return sum(line.get("what") == "looked_up" and not line.get("item") for line in accesses(patient))
+def listings(net, patient):
+    return sum(line.get("what") == "looked_up" and not line.get("item") for line in accesses(net, patient))
 
 
 @case
-def nothing_found_says_what_was_searched(patient):
+def nothing_found_says_what_was_searched(net, rows, patient):
     yield
     order = net.order("h2", patient, ["胸部CT"])
-    assert not order.launched["show"] and order.launched["reports"] == 0 and listings(patient) == 0, order.launched
+    assert not order.launched["show"] and order.launched["reports"] == 0 and listings(net, patient) == 0, order.launched
     assert "<h1>未查到外院的相同项目</h1>" in order.html and "未查到此项" in order.text and "照常开单" in order.text, order.text
     for page in order, net.order("h2", patient, []):
         assert re.search(r"网络 \S+ 近 \d+ 天的报告，1 家外院中已查 1 家", page.text), page.text
@@ -90,36 +97,36 @@ def nothing_found_says_what_was_searched(patient):
 
 
 @case
-def the_list_names_examinations_and_counts_the_rest(patient):
-    examined(patient, 30, "胸部CT平扫", "右肺上叶占位。")
+def the_list_names_examinations_and_counts_the_rest(net, rows, patient):
+    examined(rows, patient, 30, "胸部CT平扫", "右肺上叶占位。")
     for days in 2, 3, 4, 5, 6, 7, 31, 200:
-        measured(patient, days, "钾")
-        measured(patient, days, "肌酐")
-    measured(patient, 9, "钾", at="h2")
+        measured(rows, patient, days, "钾")
+        measured(rows, patient, days, "肌酐")
+    measured(rows, patient, 9, "钾", at="h2")
     yield
     order = net.order("h2", patient, ["胸部CT增强"])
     assert order.launched["show"] and not order.launched["interrupt"] and order.launched["reports"] == 7, order.launched
     assert listed(order.html.split("<details><summary><i>")[0]) == {30: "胸部CT平扫", **dict.fromkeys((2, 3, 4, 5), "报告（2 项）")}, order.text
-    assert len(listed(order.html)) == 7 and older(order) == 2 and "肌酐" not in order.html and listings(patient) == 1, order.text
+    assert len(listed(order.html)) == 7 and older(order) == 2 and "肌酐" not in order.html and listings(net, patient) == 1, order.text
     assert "肌酐" in order.load(order.action.replace("/take", "/all"), "&".join(map("=".join, order.fields.items())).encode()).text
     assert "肌酐" in listed(net.order("h2", patient, [UNKNOWN]).html)[2]
     assert not {"inventory", "scope", "recent_reports"} & set(net.ask("h2", "lookup", patient, ["胸部CT增强"], critical=True))
 
 
 @case
-def only_a_report_that_is_shown_in_part_is_listed_and_logged(patient):
-    measured(patient, 2, "钾")
-    measured(patient, 2, "肌酐")
-    examined(patient, 3, "胸部+上腹部CT平扫", "未见异常。")
+def only_a_report_that_is_shown_in_part_is_listed_and_logged(net, rows, patient):
+    measured(rows, patient, 2, "钾")
+    measured(rows, patient, 2, "肌酐")
+    examined(rows, patient, 3, "胸部+上腹部CT平扫", "未见异常。")
     yield
-    assert not listed(net.order("h2", patient, ["钾", "肌酐", "胸部CT平扫", UNKNOWN]).html) and listings(patient) == 0
-    assert list(listed(net.order("h2", patient, ["钾", "胸部CT平扫"]).html)) == [2] and listings(patient) == 1
+    assert not listed(net.order("h2", patient, ["钾", "肌酐", "胸部CT平扫", UNKNOWN]).html) and listings(net, patient) == 0
+    assert list(listed(net.order("h2", patient, ["钾", "胸部CT平扫"]).html)) == [2] and listings(net, patient) == 1
 
 
 @case
-def an_opt_out_empties_the_list(patient):
-    measured(patient, 9, "钾", "critical")
-    measured(patient, 50, "钾")
+def an_opt_out_empties_the_list(net, rows, patient):
+    measured(rows, patient, 9, "钾", "critical")
+    measured(rows, patient, 50, "钾")
     yield
     net.run("h1", "optout", "out", "--patient", "RI:" + patient.card)
     net.settle()
@@ -128,8 +135,8 @@ def an_opt_out_empties_the_list(patient):
 
 
 @case
-def a_finding_past_its_limit_is_not_grey_and_needs_no_answer(patient):
-    examined(patient, 2, "常规心电图", "急性前壁心肌梗死。")
+def a_finding_past_its_limit_is_not_grey_and_needs_no_answer(net, rows, patient):
+    examined(rows, patient, 2, "常规心电图", "急性前壁心肌梗死。")
     rows["h1"].append(patient.row("肌钙蛋白I", "0.4", 3, 单位="ng/mL", 参考范围="0-0.04"))
     yield
     for line in "心电图", "肌钙蛋白I":
@@ -139,48 +146,48 @@ def a_finding_past_its_limit_is_not_grey_and_needs_no_answer(patient):
 
 
 @case
-def what_this_hospital_has_repeated_is_no_danger(patient):
-    examined(patient, 4, "常规心电图", "急性前壁心肌梗死。")
-    examined(patient, 2, "常规心电图", "陈旧性心肌梗死。", at="h2")
-    measured(patient, 20, "钾", "critical")
-    measured(patient, 10, "钾", at="h2")
+def what_this_hospital_has_repeated_is_no_danger(net, rows, patient):
+    examined(rows, patient, 4, "常规心电图", "急性前壁心肌梗死。")
+    examined(rows, patient, 2, "常规心电图", "陈旧性心肌梗死。", at="h2")
+    measured(rows, patient, 20, "钾", "critical")
+    measured(rows, patient, 10, "钾", at="h2")
     yield
-    assert not interrupts(patient, "心电图", "钾") and not interrupts(patient, "心电图", UNKNOWN)
+    assert not interrupts(net, patient, "心电图", "钾") and not interrupts(net, patient, "心电图", UNKNOWN)
 
 
 @case
-def another_examination_is_no_newer_result(patient):
-    examined(patient, 5, "十二导联动态心电图", "心房颤动。")
-    examined(patient, 2, "常规心电图", "窦性心律。", at="h2")
+def another_examination_is_no_newer_result(net, rows, patient):
+    examined(rows, patient, 5, "十二导联动态心电图", "心房颤动。")
+    examined(rows, patient, 2, "常规心电图", "窦性心律。", at="h2")
     yield
     results = net.ask("h2", "lookup", patient, ["心电图"], critical=True)["results"]
     (holter,) = (result for result in results if result["item"] == "EP.HOLTER")
-    assert "NEWER" not in str(holter) and interrupts(patient, "动态心电图", "心电图"), holter
+    assert "NEWER" not in str(holter) and interrupts(net, patient, "动态心电图", "心电图"), holter
 
 
 @case
-def a_lesser_examination_ends_no_danger(patient):
-    examined(patient, 4, "十八导联心电图", "急性后壁心肌梗死。")
-    examined(patient, 2, "常规心电图", "窦性心律。", at="h2")
+def a_lesser_examination_ends_no_danger(net, rows, patient):
+    examined(rows, patient, 4, "十八导联心电图", "急性后壁心肌梗死。")
+    examined(rows, patient, 2, "常规心电图", "窦性心律。", at="h2")
     yield
     order = net.order("h2", patient, ["心电图"])
     assert order.launched["interrupt"] and "后壁" in order.text, order.text
 
 
 @case
-def a_critical_value_outside_the_panel_interrupts_if_recent_or_of_its_draw(recent):
+def a_critical_value_outside_the_panel_interrupts_if_recent_or_of_its_draw(net, rows, recent):
     lone, beside = net.patient(), net.patient()
     rows["h1"] += [patient.row("INR", "7.5", days) for patient, days in ((recent, 5), (lone, 85), (beside, 85))]
     rows["h1"].append(beside.row("纤维蛋白原", "3.0", 85, 单位="g/L"))
     yield
-    assert [interrupts(patient, "凝血四项") for patient in (recent, lone, beside)] == [True, False, True]
-    assert interrupts(lone, "凝血功能")
+    assert [interrupts(net, patient, "凝血四项") for patient in (recent, lone, beside)] == [True, False, True]
+    assert interrupts(net, lone, "凝血功能")
 
 
 @case
-def a_remark_is_no_recheck(patient):
-    measured(patient, 20, "钾", "critical")
-    measured(patient, 19, "钾", "标本溶血")
+def a_remark_is_no_recheck(net, rows, patient):
+    measured(rows, patient, 20, "钾", "critical")
+    measured(rows, patient, 19, "钾", "标本溶血")
     yield
     for line in "钾", UNKNOWN:
         order = net.order("h2", patient, [line])
@@ -188,19 +195,19 @@ def a_remark_is_no_recheck(patient):
 
 
 @case
-def a_critical_value_in_another_report_of_the_draw_needs_an_answer(patient):
-    measured(patient, 40, "肌酐")
-    measured(patient, 40, "钾", "critical", 报告单号="SALTS")
+def a_critical_value_in_another_report_of_the_draw_needs_an_answer(net, rows, patient):
+    measured(rows, patient, 40, "肌酐")
+    measured(rows, patient, 40, "钾", "critical", 报告单号="SALTS")
     yield
     for more in CIRCUMSTANCES:
         order = net.order("h2", patient, ["肌酐"], **more)
         assert order.launched["interrupt"] and order.text.count("6.81") == 1 and "radiogroup" in order.html, order.text
-    assert not interrupts(patient, UNKNOWN)
+    assert not interrupts(net, patient, UNKNOWN)
 
 
 @case
-def an_incomplete_panel_with_a_critical_value_needs_an_answer(patient):
-    measured(patient, 10, "肌酐", "critical")
+def an_incomplete_panel_with_a_critical_value_needs_an_answer(net, rows, patient):
+    measured(rows, patient, 10, "肌酐", "critical")
     rows["h1"].append(patient.row("尿素", "5.1", 10, 单位="mmol/L", 参考范围="2.6-7.5"))
     yield
     order = net.order("h2", patient, ["肾功能"], whole_lines=True)
@@ -210,36 +217,36 @@ def an_incomplete_panel_with_a_critical_value_needs_an_answer(patient):
 
 
 @case
-def a_critical_value_of_a_related_test_interrupts_until_it_is_rechecked(patient):
+def a_critical_value_of_a_related_test_interrupts_until_it_is_rechecked(net, rows, patient):
     rechecked = net.patient()
     for one in patient, rechecked:
         rows["h1"].append(one.row("肌钙蛋白I", "8.61", 12, 单位="ng/mL", 参考范围="0-0.04"))
     rows["h2"].append(rechecked.row("肌钙蛋白T", "0.01", 9, 单位="ng/mL", 参考范围="0-0.03"))
     rows["h1"].append(patient.row("INR", "7.51", 20))
-    measured(patient, 25, "钾", "critical")
+    measured(rows, patient, 25, "钾", "critical")
     yield
     for line, value in ("肌钙蛋白T", "8.61"), ("高敏肌钙蛋白I", "8.61"), ("凝血四项", "7.51"), ("LAB.BG.K", "6.81"):
         order = net.order("h2", patient, [line])
         assert order.launched["interrupt"] and re.findall(r"8\.61|7\.51|6\.81", order.text)[0] == value, order.text
-    assert not interrupts(patient, "肝功能") and not interrupts(rechecked, "肌钙蛋白T")
+    assert not interrupts(net, patient, "肝功能") and not interrupts(net, rechecked, "肌钙蛋白T")
 
 
 @case
-def a_later_critical_value_of_a_related_test_ends_the_preselection(patient):
+def a_later_critical_value_of_a_related_test_ends_the_preselection(net, rows, patient):
     recovered = net.patient()
     for one, days in (patient, 1), (recovered, 3):
-        measured(one, 2, "白细胞计数")
+        measured(rows, one, 2, "白细胞计数")
         rows["h1"].append(one.row("中性粒细胞绝对值", "0.21", days, 单位="10^9/L", 参考范围="1.8-6.3"))
     yield
     assert ["value=accept checked" in net.order("h2", one, ["白细胞计数"]).html for one in (patient, recovered)] == [False, True]
 
 
-def cards(patient, lines):
+def cards(net, patient, lines):
     return ask_cards(net, "h2", patient, lines)
 
 
 @case
-def every_interface_heeds_the_critical_value_of_a_related_test(_):
+def every_interface_heeds_the_critical_value_of_a_related_test(net, rows, _):
     pairs = [("白细胞计数", "5.1", "3.5-9.5", "中性粒细胞绝对值", "0.21", "3.1", "1.8-6.3", "10^9/L"),
              ("钙", "2.3", "2.1-2.6", "离子钙", "0.61", "1.2", "1.1-1.3", "mmol/L")]
     histories = []
@@ -254,34 +261,34 @@ def every_interface_heeds_the_critical_value_of_a_related_test(_):
     yield
     for patient, lines, normal, critical, is_safe in histories:
         (result,) = (r for r in net.ask("h2", "lookup", patient, lines)["results"] if r["value"] == normal)
-        offers = result["preselected"], "ServiceRequest/o0" in str(cards(patient, lines)), "choice0" in net.order("h2", patient, lines).preselected()
+        offers = result["preselected"], "ServiceRequest/o0" in str(cards(net, patient, lines)), "choice0" in net.order("h2", patient, lines).preselected()
         assert offers == (is_safe,) * 3 and (critical in str(result["caveats"])) != is_safe, (patient.serial, lines, offers, result["caveats"])
 
 
 @case
-def a_card_follows_the_danger_of_its_line(_):
+def a_card_follows_the_danger_of_its_line(net, rows, _):
     high, changed, earlier, beside, in_words = patients = [net.patient() for _ in range(5)]
     for patient in patients:
         rows["h1"].append(patient.row("钠", "149" if patient is high else "140", 2, 单位="mmol/L", 参考范围="137-147"))
-    measured(high, 2, "钾", "6.01")
-    measured(changed, 3, "肌酐", "50.1")
-    measured(changed, 2, "肌酐", "105.1")
+    measured(rows, high, 2, "钾", "6.01")
+    measured(rows, changed, 3, "肌酐", "50.1")
+    measured(rows, changed, 2, "肌酐", "105.1")
     rows["h1"].append(earlier.row("INR", "7.51", 20))
-    measured(beside, 2, "肌酐", "critical")
-    examined(in_words, 3, "胸部CT平扫", "右肺上叶占位。")
+    measured(rows, beside, 2, "肌酐", "critical")
+    examined(rows, in_words, 3, "胸部CT平扫", "右肺上叶占位。")
     yield
     for patient, line, indicator, said, suggests in [(high, "电解质", "warning", "6.01", True), (changed, "肾功能", "critical", "105.1", False),
                                                      (earlier, "凝血酶原时间", "critical", "7.51", False), (beside, "钠", "critical", "1013.1", True),
                                                      (in_words, "胸部CT平扫", "info", "胸部CT", None)]:
-        card = cards(patient, [line])[-1]
+        card = cards(net, patient, [line])[-1]
         assert card["indicator"] == indicator and said in card["summary"] and suggests in (None, "suggestions" in card), card
         assert not any(suggestion["isRecommended"] for suggestion in card.get("suggestions", [])), card
-    (card,) = cards(changed, ["钠"])
+    (card,) = cards(net, changed, ["钠"])
     assert card["indicator"] == "info" and card["suggestions"][0]["isRecommended"], card
 
 
 @case
-def the_other_assay_is_shown_and_interrupts_only_as_a_danger(_):
+def the_other_assay_is_shown_and_interrupts_only_as_a_danger(net, rows, _):
     assays = {"TNI": ("ng/mL", "0-0.04"), "TNT.HS": ("ng/L", "0-14"), "NTPROBNP": ("pg/mL", "0-125"), "CKMB.MASS": ("ng/mL", "0-5"), "CKMB.ACT": ("U/L", "0-25")}
     # Each history has its values, the order, the values that are shown, and the card's indicator.  Only `info` opens no window.
     histories = [([("TNI", "0.31", 2)], "肌钙蛋白T", ["0.31"], "warning"),
@@ -299,7 +306,7 @@ def the_other_assay_is_shown_and_interrupts_only_as_a_danger(_):
                        for code, value, days, *status in values]
     yield
     for patient, (values, line, shown, indicator) in zip(patients, histories):
-        order, (card,) = net.order("h2", patient, [line]), cards(patient, [line])
+        order, (card,) = net.order("h2", patient, [line]), cards(net, patient, [line])
         is_answered = line == "LAB.CKMB.ACT"
         assert order.launched["interrupt"] == (indicator != "info") and bool(order.accepts) == is_answered and not order.preselected(), order.text
         assert card["indicator"] == indicator and (is_answered or "suggestions" not in card), card
@@ -309,7 +316,7 @@ def the_other_assay_is_shown_and_interrupts_only_as_a_danger(_):
 
 
 @case
-def the_banner_of_the_other_assay_claims_neither_the_test_nor_a_recheck(patient):
+def the_banner_of_the_other_assay_claims_neither_the_test_nor_a_recheck(net, rows, patient):
     rows["h1"] += [patient.row("肌钙蛋白I", value, days, 单位="ng/mL", 参考范围="0-0.04", 结果状态=status)
                    for value, days, status in (("8.61", 0.4, "已审核"), ("0.011", 0.2, "初步"))]
     yield
@@ -319,7 +326,7 @@ def the_banner_of_the_other_assay_claims_neither_the_test_nor_a_recheck(patient)
 
 
 @case
-def the_other_assay_hides_no_unmapped_result(patient):
+def the_other_assay_hides_no_unmapped_result(net, rows, patient):
     rows["h1"] += [patient.row(name, "0.011", 2, 单位="ng/mL", 参考范围="0-0.04") for name in ("肌钙蛋白I", "本院自编肌钙蛋白T乙法")]
     yield
     order = net.order("h2", patient, ["肌钙蛋白T"])
@@ -327,40 +334,40 @@ def the_other_assay_hides_no_unmapped_result(patient):
 
 
 @case
-def lines_past_their_limit_share_a_card(patient):
-    measured(patient, 60, "钾", "abnormal")
-    measured(patient, 60, "肌酐")
+def lines_past_their_limit_share_a_card(net, rows, patient):
+    measured(rows, patient, 60, "钾", "abnormal")
+    measured(rows, patient, 60, "肌酐")
     rows["h1"].append(patient.row("钠", "140", 61, 单位="mmol/L", 参考范围="137-147"))
-    measured(patient, 62, "白细胞计数", "critical")
-    measured(patient, 2, "丙氨酸氨基转移酶")
+    measured(rows, patient, 62, "白细胞计数", "critical")
+    measured(rows, patient, 2, "丙氨酸氨基转移酶")
     yield
-    old, critical, recent = cards(patient, ["电解质", "白细胞计数", "肌酐", "丙氨酸氨基转移酶"])
+    old, critical, recent = cards(net, patient, ["电解质", "白细胞计数", "肌酐", "丙氨酸氨基转移酶"])
     assert old["indicator"] == "info" and "电解质、肌酐" in old["summary"] and "5.41" in old["detail"] and "106.1" in old["detail"] and old["links"], old
     assert critical["indicator"] == "critical" and recent["suggestions"][0]["isRecommended"], (critical, recent)
 
 
 @case
-def no_card_suggests_to_drop_a_varying_panel(patient):
+def no_card_suggests_to_drop_a_varying_panel(net, rows, patient):
     for name, value, unit in ("铁蛋白", "90", "ng/mL"), ("叶酸", "12.1", "ng/mL"), ("维生素B12", "400", "pg/mL"):
         rows["h1"].append(patient.row(name, value, 2, 单位=unit, 异常标志="N"))
     yield
-    (card,) = cards(patient, ["贫血四项"])
+    (card,) = cards(net, patient, ["贫血四项"])
     assert "uuid" in card and "suggestions" not in card, card
 
 
 @case
-def the_bulk_button_says_whether_it_takes_abnormal_values(patient):
-    measured(patient, 2, "钾", "abnormal")
-    measured(patient, 2, "肌酐")
+def the_bulk_button_says_whether_it_takes_abnormal_values(net, rows, patient):
+    measured(rows, patient, 2, "钾", "abnormal")
+    measured(rows, patient, 2, "肌酐")
     yield
     assert "采用 1 项（含异常值）" in net.order("h2", patient, ["钾", "肌酐"]).text
 
 
 @case
-def no_row_repeats_a_banner(_):
+def no_row_repeats_a_banner(net, rows, _):
     recent, earlier = net.patient(), net.patient()
     for patient, days in (recent, 2), (earlier, 9):
-        measured(patient, days + 1, "白细胞计数")
+        measured(rows, patient, days + 1, "白细胞计数")
         rows["h1"].append(patient.row("中性粒细胞绝对值", "0.21", days, 单位="10^9/L", 参考范围="1.8-6.3"))
     yield
     for lines in ["白细胞计数"], ["白细胞计数", "中性粒细胞绝对值"]:
@@ -371,23 +378,23 @@ def no_row_repeats_a_banner(_):
 
 
 @case
-def unnamed_reports_of_one_day_share_a_row(patient):
+def unnamed_reports_of_one_day_share_a_row(net, rows, patient):
     for number, name in enumerate(TESTS):
-        measured(patient, 3, name, 报告单号=f"D{patient.serial}-{number}")
-    measured(patient, 4, "钾")
-    examined(patient, 3, "胸部CT平扫", "未见异常。")
+        measured(rows, patient, 3, name, 报告单号=f"D{patient.serial}-{number}")
+    measured(rows, patient, 4, "钾")
+    examined(rows, patient, 3, "胸部CT平扫", "未见异常。")
     yield
     for line, titles in ("腹部彩超", ["胸部CT平扫", "4 份报告", "报告（1 项）"]), (UNKNOWN, ["胸部CT平扫", *TESTS, "钾"]):
         assert sorted(re.findall("<p class=recent>.*?<button[^>]*>(.*?)<", net.order("h2", patient, [line]).html)) == sorted(titles), line
 
 
 @case
-def a_value_leads_to_the_other_values_of_its_report(patient):
-    measured(patient, 2, "钾")
-    measured(patient, 2, "肌酐")
+def a_value_leads_to_the_other_values_of_its_report(net, rows, patient):
+    measured(rows, patient, 2, "钾")
+    measured(rows, patient, 2, "肌酐")
     rows["h1"].append(patient.row("HIV抗体", "阴性", 2))
-    measured(patient, 2, "白细胞计数", 报告单号=f"W{patient.serial}")
-    measured(patient, 1, "肌酐", "99.1")
+    measured(rows, patient, 2, "白细胞计数", 报告单号=f"W{patient.serial}")
+    measured(rows, patient, 1, "肌酐", "99.1")
     yield
     order = net.order("h2", patient, ["钾"])
     order.load(order.url + "/0")
@@ -398,18 +405,18 @@ def a_value_leads_to_the_other_values_of_its_report(patient):
 
 
 @case
-def a_plain_lookup_names_no_unrelated_critical_value(patient):
-    measured(patient, 3, "肌酐")
-    measured(patient, 2, "钾", "critical")
+def a_plain_lookup_names_no_unrelated_critical_value(net, rows, patient):
+    measured(rows, patient, 3, "肌酐")
+    measured(rows, patient, 2, "钾", "critical")
     yield
     answer = net.ask("h2", "lookup", patient, ["肌酐"])
     assert answer["results"][0]["preselected"] and "6.81" not in str(answer), answer
 
 
 @case
-def a_critical_value_that_cannot_be_accepted_must_be_noted(patient):
-    measured(patient, 10, "白细胞计数", "critical")
-    measured(patient, 2, "肌酐", "abnormal")
+def a_critical_value_that_cannot_be_accepted_must_be_noted(net, rows, patient):
+    measured(rows, patient, 10, "白细胞计数", "critical")
+    measured(rows, patient, 2, "肌酐", "abnormal")
     yield
     order = net.order("h2", patient, ["血常规", "肾功能"], whole_lines=True)
     assert re.findall(r"name=(choice\d) value=(\w+)", order.html) == [("choice0", "repeat")], order.html
@@ -421,40 +428,40 @@ def a_critical_value_that_cannot_be_accepted_must_be_noted(patient):
 
 
 @case
-def a_banner_does_not_deny_that_a_test_is_ordered(patient):
-    measured(patient, 2, "钾", "critical")
+def a_banner_does_not_deny_that_a_test_is_ordered(net, rows, patient):
+    measured(rows, patient, 2, "钾", "critical")
     yield
     known, unknown = (re.search(r'tell alarm.*<b>(.*?)</b></span><label', net.order("h2", patient, [line]).html)[1] for line in ("钾", UNKNOWN))
     assert "医嘱" in known and "医嘱" not in unknown, (known, unknown)
 
 
 @case
-def a_treatment_is_no_test(patient):
-    measured(patient, 2, "肌酐")
+def a_treatment_is_no_test(net, rows, patient):
+    measured(rows, patient, 2, "肌酐")
     yield
     treatments = ["吸氧", "测血压", "静脉采血", "一级护理", "内科护理常规", "心电监护", "PICC护理", "吸氧 2L/min", "叶酸片", "低盐低脂饮食", "床位费",
                   "二甲双胍片0.5g", "氯化钾缓释片 0.5g tid", "5%葡萄糖注射液 250ml 静滴 qd", "测血氧饱和度", "硝苯地平片", "今日出院", "青霉素皮试"]
     tests = ["动脉采血血气", "静脉采血(肝功)", "采血查钾", "麻醉前检验组合", "吸氧 甲乙丙", "抽血血脂", "钡灌肠", "24小时血压监测", "体检包", "生化丙组",
              "中毒颗粒", "OGTT 75g 口服", "生化丙组 5ml st", "生化丙组 呋塞米 20mg iv", "地塞米松抑制试验 1mg po"]
     unknown = [line for line in tests if not net.ask("h2", "lookup", patient, [line, "钾"])["items"][0].get("item")]
-    opened = [line for line in treatments + unknown if interrupts(patient, line)]
+    opened = [line for line in treatments + unknown if interrupts(net, patient, line)]
     assert opened == unknown and len(unknown) > 4, (opened, unknown)
     net.run("h2", "map", "--orders", net.file("orders.csv", "医嘱名称,类别\n甲乙丙采血,检验\n"), codes=(0, 1))
-    assert interrupts(patient, "甲乙丙采血") and not interrupts(patient, "丁戊己采血")
+    assert interrupts(net, patient, "甲乙丙采血") and not interrupts(net, patient, "丁戊己采血")
 
 
 @case
-def a_treatment_opens_no_report(patient):
-    measured(patient, 9, "钾", "critical")
+def a_treatment_opens_no_report(net, rows, patient):
+    measured(rows, patient, 9, "钾", "critical")
     yield
     for line, opens in ("吸氧", False), (UNKNOWN, True):
-        assert interrupts(patient, line) == opens
-        assert any(access.get("what") == "given" for access in accesses(patient, "h1")) == opens, line
+        assert interrupts(net, patient, line) == opens
+        assert any(access.get("what") == "given" for access in accesses(net, patient, "h1")) == opens, line
 
 
 @case
-def a_dose_is_no_mammography_and_no_magnesium(patient):
-    examined(patient, 3, "胸部CT平扫", "右肺上叶占位。")
+def a_dose_is_no_mammography_and_no_magnesium(net, rows, patient):
+    examined(rows, patient, 3, "胸部CT平扫", "右肺上叶占位。")
     rows["h1"] += [patient.row("镁", "0.91", 2, 单位="mmol/L"), patient.row("叶酸", "12.1", 2, 单位="ng/mL")]
     yield
     for drug in "阿司匹林肠溶片 100mg qd", "阿司匹林肠溶片100mg", "氨氯地平片 5 mg qd", "叶酸 5mg po", "呋塞米 20mg 静脉注射", "青霉素80万u im bid", "缬沙坦胶囊,80mg,口服", "超声雾化":
@@ -465,27 +472,27 @@ def a_dose_is_no_mammography_and_no_magnesium(patient):
 
 
 @case
-def a_rechecked_series_hides_no_earlier_critical_value(patient):
-    measured(patient, 25, "钾", "critical")
+def a_rechecked_series_hides_no_earlier_critical_value(net, rows, patient):
+    measured(rows, patient, 25, "钾", "critical")
     for days in range(10, 20):
-        measured(patient, days, "白细胞计数", "critical")
-    measured(patient, 9, "白细胞计数")
+        measured(rows, patient, days, "白细胞计数", "critical")
+    measured(rows, patient, 9, "白细胞计数")
     yield
     order = net.order("h2", patient, [UNKNOWN])
     assert order.launched["interrupt"] and "6.81" in order.text and "1.31" not in order.text, order.text
 
 
 @case
-def an_unmapped_drug_screen_is_not_counted(patient):
+def an_unmapped_drug_screen_is_not_counted(net, rows, patient):
     for days, name in enumerate(["尿吗啡筛查", "甲基安非他明(金标)", "尿液氯胺酮初筛", "毒品五联检", "大麻酚酸"], 1):
         rows["h1"].append(patient.row(name, "阳性", days))
-    examined(patient, 9, "胸部CT平扫", "氯胺酮镇静、吗啡镇痛下检查，未见异常。")
+    examined(rows, patient, 9, "胸部CT平扫", "氯胺酮镇静、吗啡镇痛下检查，未见异常。")
     yield
     order = net.order("h2", patient, [UNKNOWN])
     assert order.launched["reports"] == 1 and list(listed(order.html)) == [9], order.text
 
 
-def random_history(patient):
+def random_history(net, rows, patient):
     """Each report has a day of its own, by which the page identifies it."""
     dice = random.Random(f"{os.environ['HR_SEED']} {patient.serial}")
 
@@ -503,10 +510,10 @@ def random_history(patient):
             spelled, level = garbled(name), dice.choice(["normal", "normal", "abnormal", "critical"])
             if kind == "laboratory":
                 mark = f"{getattr(TESTS[name], level)}{days:02}1"
-                measured(patient, days, name, mark, spelled=spelled)
+                measured(rows, patient, days, name, mark, spelled=spelled)
             else:
                 mark, level = f"第{days}号所见。", "words"
-                examined(patient, days, spelled, mark)
+                examined(rows, patient, days, spelled, mark)
             marks.setdefault(days, []).append(mark)
             if spelled == name:
                 newest[name] = days, level, mark
@@ -527,22 +534,19 @@ def random_history(patient):
         assert all(order.launched["interrupt"] and mark in order.text for mark in dangers), about
 
 
-def one_story(patient):
-    return story(net, rows, cards, listings, patient)
-
-
-waiting = []
+def one_story(net, rows, patient):
+    return story(net, rows, functools.partial(cards, net), functools.partial(listings, net), patient)
 
 
 cases += [random_history, one_story] * int(os.environ.get("HR_PATIENTS", 24))
 
 
 @each_case(cases)
-def test_case(number):
+def test_case(waiting, number):
     next(waiting[number], None)
 
 
-def test_a_silent_hospital_is_not_counted_as_searched():
+def test_a_silent_hospital_is_not_counted_as_searched(net):
     unreachable = net.patient()
     net.publish("h1", [unreachable.row("钾", "6.81", 9, 单位="mmol/L")])
     net.run("h1", "audit", "verify")

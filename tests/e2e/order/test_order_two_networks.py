@@ -9,7 +9,7 @@ import zipfile
 import pytest
 
 from founded import Founded, words
-from harness import WORK, old_release
+from harness import WORK
 from network import OLD_IS_0_8, ago
 from nodes import until
 
@@ -17,20 +17,18 @@ FIRST, SECOND = "hb", "yc"
 UNITS = {"钾": ("mmol/L", "3.5-5.3"), "钠": ("mmol/L", "137-147"), "氯": ("mmol/L", "99-110")}
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
-    old = old_release()
+@pytest.fixture(scope="module")
+def net(old):
     net = Founded(WORK, old=old)
-    found()
+    found(net)
     return net
 
 
-def bureau(*command):
+def bureau(net, *command):
     net.run("bureau", "network", *command, "--key", f"{net.work}/yc/official.key")
 
 
-def found():
+def found(net):
     for name in "county", "town", "old":
         net.invite(name, "420581")
     net.admit("county", "town", "old")
@@ -45,14 +43,14 @@ def found():
         net.run("bureau", "network", "invite", name, "--name", f"{name}院", "--level", "三级甲等", "--ownership", "public", "--territory", "420581", "--out", out)
         joined = net.run(name, "join", f"{out}/invitations/{name}.invitation", *(net.addresses(name) if name == "city" else ["--no-service"]))[0]
         heard.append(f"{name}={joined['fingerprint'].replace(' ', '-')}")
-    bureau("approve", *heard)
+    bureau(net, "approve", *heard)
     rows = [f"{name},LAB.{item},provincial,{ago(days)[:10]},yes\n" for name in members for item in ("K", "NA", "CL") for days in range(20, 750, 90)]
-    bureau("quality", net.file("quality.csv", "institution,item,organiser,date,passed\n" + "".join(rows)))
+    bureau(net, "quality", net.file("quality.csv", "institution,item,organiser,date,passed\n" + "".join(rows)))
     net.start(*members)
     until("all are members", lambda: all(n["member"] for name in members for n in net.networks(name).values()))
     net.settle()
     for name, network in ("town", FIRST), ("town", SECOND), ("city", SECOND):
-        publish(name, [network], net.patient(), 钾=4)
+        publish(net, name, [network], net.patient(), 钾=4)
 
     stranger = net.patient()
     for name in "county", "town":
@@ -60,16 +58,16 @@ def found():
               lambda: all(net.order(name, stranger, ["钾"], network=network).launched["complete"] for network in (FIRST, SECOND)))
 
 
-def size(name, network, log):
+def size(net, name, network, log):
     return sum(row["size"] for row in net.networks(name)[network]["logs"] if f"/{log}" in row["origin"])
 
 
-def publish(name, into, patient, days=1, reader="county", status="final", **values):
+def publish(net, name, into, patient, days=1, reader="county", status="final", **values):
     rows = [patient.row(test, str(value), days, status=status, 单位=UNITS[test][0], 参考区间=UNITS[test][1]) for test, value in values.items()]
     for network in into:
         net.publish(name, rows, "--network", network, settle=False)
-        wanted = size(name, network, f"{name}/pub")
-        until("the report arrives", lambda: size(reader, network, f"{name}/pub") == wanted)
+        wanted = size(net, name, network, f"{name}/pub")
+        until("the report arrives", lambda: size(net, reader, network, f"{name}/pub") == wanted)
 
 
 def flags(order):
@@ -80,24 +78,24 @@ def actions(order):
     return [line["action"] for line in order.sign()["lines"]]
 
 
-def poll(visit, cursor="start", **more):
+def poll(net, visit, cursor="start", **more):
     rows = net.call("county", "recall", cursor=cursor, **more)
     assert [row["side"] for row in rows].count("cursor") == 1, rows
     return [use for row in rows for use in row.get("uses", []) if use.get("encounter") == visit], rows[-1]["cursor"]
 
 
-def test_a_patient_without_foreign_entries_is_not_looked_up_there():
+def test_a_patient_without_foreign_entries_is_not_looked_up_there(net):
     patient = net.patient()
-    publish("county", [SECOND], patient, 钠=140)
-    before = size("county", SECOND, "county/exch")
+    publish(net, "county", [SECOND], patient, 钠=140)
+    before = size(net, "county", SECOND, "county/exch")
     order = net.order("county", patient, ["钾"])
     assert flags(order) == {"complete"} and "name=network" not in order.html, (order.launched, order.text)
-    assert size("county", SECOND, "county/exch") == before
+    assert size(net, "county", SECOND, "county/exch") == before
 
 
 def test_a_danger_of_the_second_network_interrupts_until_she_confirms_it_there(net):
     patient, visit = net.patient(), {"encounter_id": "V1"}
-    publish("city", [SECOND], patient, 钾=6.9)
+    publish(net, "city", [SECOND], patient, 钾=6.9)
     net.order("county", patient, ["钠"], **visit).confirm()
     page = net.order("county", patient, ["钠"], **visit)
     assert page.launched["interrupt"] and "6.9" in page.switch(SECOND).text
@@ -107,7 +105,7 @@ def test_a_danger_of_the_second_network_interrupts_until_she_confirms_it_there(n
     assert not page.launched["interrupt"] and "危急值" in page.text
 
 
-def test_the_record_quotes_a_later_reading_from_the_other_network_once():
+def test_the_record_quotes_a_later_reading_from_the_other_network_once(net):
     for networks_of_reading, issuer in ([SECOND], "city"), ([FIRST, SECOND], "town"):
         patient = net.patient()
         study = patient.examination("胸部CT平扫", "考虑炎症。", 4, 互认项目代码="CT.CHEST.PLAIN")
@@ -115,8 +113,8 @@ def test_the_record_quotes_a_later_reading_from_the_other_network_once():
         unrelated = patient.examination("头颅CT平扫", "老年性脑改变。", 1, 互认项目代码="CT.HEAD.PLAIN")
         for name, network, row in ("town", FIRST, study), ("city", SECOND, unrelated), *((issuer, network, reading) for network in networks_of_reading):
             net.publish(name, [row], "--network", network, settle=False)
-            wanted = size(name, network, f"{name}/pub")
-            until("the report arrives", lambda: size("county", network, f"{name}/pub") == wanted)
+            wanted = size(net, name, network, f"{name}/pub")
+            until("the report arrives", lambda: size(net, "county", network, f"{name}/pub") == wanted)
 
         order = net.order("county", patient, ["胸部CT平扫"])
         assert "肺癌" in order.text
@@ -124,42 +122,42 @@ def test_the_record_quotes_a_later_reading_from_the_other_network_once():
         assert ("炎症" in record, record.count("肺癌"), "脑改变" in record) == (True, 1, False), record
 
 
-def test_the_rule_of_the_page_decides_the_window():
+def test_the_rule_of_the_page_decides_the_window(net):
     for days, values, expected in (1, {"钠": 140}, {"show"}), (60, {"钠": 140}, {"complete"}), (1, {"钠": 112}, {"show", "interrupt"}), (1, {"钾": 6.9}, {"show", "interrupt"}):
         patient = net.patient()
-        publish("city", [SECOND], patient, days, **values)
-        before = size("county", SECOND, "county/exch")
-        assert flags(net.order("county", patient, ["钾"], network=FIRST)) == {"complete"} and size("county", SECOND, "county/exch") == before
+        publish(net, "city", [SECOND], patient, days, **values)
+        before = size(net, "county", SECOND, "county/exch")
+        assert flags(net.order("county", patient, ["钾"], network=FIRST)) == {"complete"} and size(net, "county", SECOND, "county/exch") == before
         order = net.order("county", patient, ["钾"])
         assert flags(order) == expected and order.launched["reports"] == (days == 1), (values, order.launched)
         assert ("有该患者的危急值" in order.text) == ("interrupt" in expected), order.text
-        assert size("county", SECOND, "county/exch") > before
+        assert size(net, "county", SECOND, "county/exch") > before
     assert "未查到" not in order.text and "6.9" in order.switch(SECOND).text, order.text
 
 
-def test_an_older_critical_value_is_named_until_either_network_has_a_recheck():
+def test_an_older_critical_value_is_named_until_either_network_has_a_recheck(net):
     for rechecked_in in FIRST, SECOND:
         patient = net.patient()
-        publish("city", [SECOND], patient, 40, 钾=6.9)
+        publish(net, "city", [SECOND], patient, 40, 钾=6.9)
         assert "有该患者的危急值" in net.order("county", patient, ["钾"]).text
-        publish("town", [rechecked_in], patient, 钾=4.2)
+        publish(net, "town", [rechecked_in], patient, 钾=4.2)
         assert "有该患者的危急值" not in net.order("county", patient, ["钾"]).text
 
 
-def test_a_late_critical_value_interrupts_an_unopened_link():
+def test_a_late_critical_value_interrupts_an_unopened_link(net):
     patient = net.patient()
     link = net.ask("county", "launch", patient, ["钾"], peek=True)
-    publish("city", [SECOND], patient, 钾=6.9)
+    publish(net, "city", [SECOND], patient, 钾=6.9)
     assert net.call("county", "orders", page=link["page"])["interrupt"]
 
 
-def test_a_newer_result_reopens_its_line_and_each_line_has_one_decision():
+def test_a_newer_result_reopens_its_line_and_each_line_has_one_decision(net):
     patient = net.patient()
-    publish("town", [FIRST], patient, 1, 钾=4.2, 钠=141)
+    publish(net, "town", [FIRST], patient, 1, 钾=4.2, 钠=141)
     order = net.order("county", patient, ["钾", "钠", "氯"], line_ids=["a", "b", "c"])
     assert order.preselected() == ["choice0", "choice1"], order.text
     assert actions(order.confirm()) == ["drop", "drop", "keep"]
-    publish("city", [SECOND], patient, 0.5, 钾=4.4)
+    publish(net, "city", [SECOND], patient, 0.5, 钾=4.4)
     assert actions(order) == ["keep", "drop", "keep"] and SECOND in order.sign()["lines"][0]["why"], order.sign()
     assert net.order("county", patient, ["钾", "钠"]).preselected() == ["choice1"]
     signed = order.load(order.url).switch(SECOND).accept().sign()
@@ -169,76 +167,76 @@ def test_a_newer_result_reopens_its_line_and_each_line_has_one_decision():
     assert "已在另一网络中作出决定：钠" in order.text, order.text
     sheet = zipfile.ZipFile(io.BytesIO(net.browser.open(order.url + "/chart.zip").read())).read("sheet.html").decode()
     assert "<th scope=row>钾<" in sheet and "<th scope=row>钠<" not in sheet and "钠</p>" in sheet, sheet
-    publish("town", [FIRST], patient, 0.2, 钾=4.5)
+    publish(net, "town", [FIRST], patient, 0.2, 钾=4.5)
     assert actions(order) == ["keep", "drop", "keep"]
 
 
-def test_a_panel_comes_from_one_network():
+def test_a_panel_comes_from_one_network(net):
     patient = net.patient()
-    publish("town", [FIRST], patient, 钾=4.2)
-    publish("city", [SECOND], patient, 钠=141, 氯=101)
+    publish(net, "town", [FIRST], patient, 钾=4.2)
+    publish(net, "city", [SECOND], patient, 钠=141, 氯=101)
     signed = net.order("county", patient, ["电解质"]).accept().switch(SECOND).accept().sign()
     assert len(signed["lines"]) == 1 and "LAB.K" in [part["item"] for part in signed["lines"][0]["parts"]], signed
     assert {one["item"] for one in signed["recognized"]} == {"LAB.NA", "LAB.CL"} and "4.2" not in signed["record"], signed
 
 
-def test_a_report_in_both_is_shown_once_and_recalled_once():
+def test_a_report_in_both_is_shown_once_and_recalled_once(net):
     patient = net.patient()
-    publish("town", [FIRST, SECOND], patient, 钾=4.2)
+    publish(net, "town", [FIRST, SECOND], patient, 钾=4.2)
     order = net.order("county", patient, ["钾"], encounter_id="both")
     assert order.preselected() and "complete" in flags(order) and order.launched["reports"] == 1 and "name=network" not in order.html, order.text
     order.confirm()
-    publish("town", [FIRST, SECOND], patient, 钾=6.8)
+    publish(net, "town", [FIRST, SECOND], patient, 钾=6.8)
     for network in FIRST, SECOND:
-        until("the correction arrives", lambda: [use["state"] for use in poll("both", network=network)[0]] == ["changed"])
-    (use,), cursor = poll("both")
-    assert use["outcome"] == "recognized" and not poll("both", cursor)[0] and not poll("both", poll("both", network=FIRST)[1])[0]
+        until("the correction arrives", lambda: [use["state"] for use in poll(net, "both", network=network)[0]] == ["changed"])
+    (use,), cursor = poll(net, "both")
+    assert use["outcome"] == "recognized" and not poll(net, "both", cursor)[0] and not poll(net, "both", poll(net, "both", network=FIRST)[1])[0]
     assert [task["kind"] for task in net.todo("county")].count("used") == 1
     assert words(net.page("county", "operator", "/recalls")).count("6.8") == 1
     assert "name=network" not in net.order("county", patient, ["钾"]).html
     net.call("county", "outcome", decision=use["decided"], what="read", person="D1")
-    assert not poll("both")[0] and "used" not in [task["kind"] for task in net.todo("county")]
+    assert not poll(net, "both")[0] and "used" not in [task["kind"] for task in net.todo("county")]
     assert "name=network" not in net.order("county", patient, ["钾"]).html
 
 
-def a_change_may_arrive_in_one_network_first():
+def a_change_may_arrive_in_one_network_first(net):
     """Release 0.8.0 changes a report only in the network that it is told, which stands for a late USB drive."""
     for network, value, status in (SECOND, 4.9, "corrected"), (SECOND, 4.2, "cancelled"), (FIRST, 4.9, "corrected"):
         patient = net.patient()
-        publish("old", [FIRST, SECOND], patient, 钾=4.2)
+        publish(net, "old", [FIRST, SECOND], patient, 钾=4.2)
         order = net.order("county", patient, ["钾"], person="D2").confirm()
         assert actions(order) == ["drop"]
-        publish("old", [network], patient, status=status, 钾=value)
+        publish(net, "old", [network], patient, status=status, 钾=value)
         assert actions(order) == ["keep"]
         again = net.order("county", patient, ["钾"], person="D3")
         assert not again.preselected() and ("name=network" in again.html) == (network == SECOND), again.text
 
 
-def test_recall_and_outcome_need_no_network():
+def test_recall_and_outcome_need_no_network(net):
     patient = net.patient()
-    publish("city", [SECOND], patient, 钾=4.2)
+    publish(net, "city", [SECOND], patient, 钾=4.2)
     decided = net.ask("county", "lookup", patient, ["钾"], network=SECOND, encounter_id="city")["results"][0]["decisions"][0]["decided"]
     net.run("county", "outcome", decided, "recognized", "--network", FIRST, codes=(1,))
     net.run("county", "outcome", "00000000/1", "recognized", codes=(1,))
     net.run("county", "outcome", decided, "recognized", "--person", "D1")
-    old_cursor = poll("city", network=FIRST)[1]
-    publish("city", [SECOND], patient, 钾=6.8)
-    until("the correction arrives", lambda: [use["state"] for use in poll("city", old_cursor)[0]] == ["changed"])
-    assert not poll("city", poll("city")[1])[0] and not poll("city", network=FIRST)[0]
+    old_cursor = poll(net, "city", network=FIRST)[1]
+    publish(net, "city", [SECOND], patient, 钾=6.8)
+    until("the correction arrives", lambda: [use["state"] for use in poll(net, "city", old_cursor)[0]] == ["changed"])
+    assert not poll(net, "city", poll(net, "city")[1])[0] and not poll(net, "city", network=FIRST)[0]
     net.call("county", "outcome", decision=decided, what="read", person="D1")
-    assert not poll("city")[0]
+    assert not poll(net, "city")[0]
     assert [row["state"] for row in net.run("county", "recall", "overdue")] == ["counts"]
 
 
-def test_a_change_in_one_network_first():
+def test_a_change_in_one_network_first(net):
     if OLD_IS_0_8:
-        a_change_may_arrive_in_one_network_first()
+        a_change_may_arrive_in_one_network_first(net)
 
 
-def test_an_issuer_that_is_silent_there_ends_the_preselection():
+def test_an_issuer_that_is_silent_there_ends_the_preselection(net):
     patient = net.patient()
-    publish("town", [FIRST], patient, 钾=4.2)
-    publish("city", [SECOND], patient, 0.5, 钾=4.4)
+    publish(net, "town", [FIRST], patient, 钾=4.2)
+    publish(net, "city", [SECOND], patient, 0.5, 钾=4.4)
     net.stop("city")
     order = net.order("county", patient, ["钾"])
     assert flags(order) == {"show", "interrupt"} and not order.preselected(), order.text
@@ -246,10 +244,10 @@ def test_an_issuer_that_is_silent_there_ends_the_preselection():
     assert "另一网络中可能有此项结果" in order.text and "未查到" not in order.text, order.text
 
 
-def test_only_an_ignored_report_raises_a_finding():
+def test_only_an_ignored_report_raises_a_finding(net):
     patients = [net.patient() for _ in range(3)]
     for patient, into in zip(patients, ([FIRST, SECOND], [FIRST, SECOND], [FIRST])):
-        publish("county", into, patient, reader="town", 钾=4.2)
+        publish(net, "county", into, patient, reader="town", 钾=4.2)
     orders = [net.order("town", patient, ["钾"]) for patient in patients]
     orders[0].accept()
     net.advance(25 * 3600)
@@ -261,7 +259,7 @@ def test_only_an_ignored_report_raises_a_finding():
         assert [(row["finding"], row["count"]) for row in said if "finding" in row] == expected, said
 
 
-def test_a_stopped_node_lists_both_networks():
+def test_a_stopped_node_lists_both_networks(net):
     net.stop("county")
     assert {row["network"] for row in net.run("county", "recall", "list")} == {FIRST, SECOND}
     assert [row["side"] for row in net.run("county", "recall", "list", "--cursor", "start")].count("cursor") == 1
