@@ -38,7 +38,7 @@ dice, work = random.Random(args.seed), tempfile.mkdtemp(prefix="huren-walk.")
 A, env = work + "/a", dict(os.environ, HUREN=args.huren, LC_ALL="C.UTF-8", HR_HTTP="no", HR_MLLP="no", HR_REPLICATION=args.replication)
 reports, sent, steps, erased = [], [], [], set()  # sent: (file, options)
 owner = {n: n for n in PATIENTS}  # the hospital's number -> whose it is
-backup = None  # (messages before it, releases then)
+backups = []  # Each has the number of messages before it, and the releases then.
 
 
 class Fault(Exception):
@@ -140,7 +140,6 @@ def check(patients):
 
 def step(op):
     """Returns what was done and the patients concerned, or None if it is not possible now."""
-    global backup
     live = [r for r in reports if r["stands"]]
     r = dice.choice(live) if live else None
     n = dice.choice(PATIENTS)
@@ -193,9 +192,9 @@ def step(op):
         return f"patient {n}", [n]
     if op == "backup":
         run("h1", "backup", work + "/backup")
-        backup = len(sent), {x["id"] for x in reports if x["released"]}
+        backups.append((len(sent), {x["id"] for x in reports if x["released"]}))
         return "", []
-    if op == "restore" and backup:  # as `huren help restore` says
+    if op == "restore" and backups:  # as `huren help restore` says
         soon(lambda: size("regulator") == size("h1"), lambda: "the regulator does not get the log")
         time.sleep(2)
         alliance("stop", A + "/h1")
@@ -210,7 +209,7 @@ def step(op):
             lambda: network("h1")["charter"] and network("h1")["charter"]["members"]["version"] == network("h2")["charter"]["members"]["version"],
             lambda: "h1 gets no charter",
         )
-        for name, options in sent[backup[0]:]:
+        for name, options in sent[backups[-1][0]:]:
             run("h1", "import", *options, name, codes=(0, 1))
         for x in reports:  # releases are made again by hand
             x["forgotten"] = True
@@ -228,7 +227,7 @@ def step(op):
                     codes=(0, 1),
                 )
         members("h1", "linked: [%s]" % ", ".join(sorted({one["origin"] for h in ("h1", "regulator") for one in network(h)["logs"] if "/h1/exch/" in one["origin"]})))
-        return f"and messages from {backup[0]} again", PATIENTS
+        return f"and messages from {backups[-1][0]} again", PATIENTS
     if op == "kill":
         h = dice.choice(("h1", "h2"))
         os.kill(int(open(f"{A}/{h}/serve.pid").read()), signal.SIGKILL)

@@ -102,7 +102,7 @@ def confirm(name, origin, fields, means, answers):
 
 def connect(name, origin, fields, means, reports, files=()):
     """Returns the questions that were asked."""
-    name, answers = f"{name}{lib.FIRST}", []
+    name, answers = f"{name}{lib.count['round']}", []
     confirm(name, origin, fields, means, answers)
     if not {"resident_card", "identifier"} & set(fields.values()):
         run("h1", "import", "--sender", name, "--patients", as_csv([dict(病历号=r["patient"], 身份证号=r["card"], 姓名=r["name"]) for r in reports]))

@@ -112,9 +112,9 @@ def check_cultures():
             if day == 0:
                 connect(source, origin, fields, {}, reports)
             elif "--database" in origin:
-                lib.run("h1", "source", "run", f"{source}{lib.FIRST}")
+                lib.run("h1", "source", "run", f"{source}{lib.count['round']}")
             else:
-                lib.run("h1", "import", "--sender", f"{source}{lib.FIRST}", *origin)
+                lib.run("h1", "import", "--sender", f"{source}{lib.count['round']}", *origin)
         lib.nodes.settle()
         for name, reports in cultures.items():
             whole = sum(map(is_whole, reports))

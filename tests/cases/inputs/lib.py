@@ -8,7 +8,6 @@ import json
 import os
 import re
 import sqlite3
-import tempfile
 import zipfile
 from xml.sax.saxutils import escape, quoteattr
 
@@ -17,25 +16,28 @@ from messages import CHINA
 from nodes import Nodes, run_at
 
 nodes = Nodes(os.path.dirname(ALLIANCE))
-WORK = tempfile.mkdtemp(dir=nodes.work, prefix="in")
 TODAY = datetime.datetime.now(CHINA).replace(tzinfo=None, hour=0, minute=0, second=0, microsecond=0)
-FIRST = 1
 imports = []  # the arguments of each one so far
-count = {"patient": FIRST * 2000, "file": 0}
+count = {"round": 1, "patient": 2000, "file": 0}
 
 
 def begin_again():
     """What follows has other patients, sources and files in the same alliance."""
-    global FIRST, WORK
-    FIRST, WORK = FIRST + 1, tempfile.mkdtemp(dir=nodes.work, prefix="in")
-    count["patient"] = FIRST * 2000
+    count["round"] += 1
+    count["patient"] = count["round"] * 2000
+
+
+def input_folder():
+    path = f"{nodes.work}/in{count['round']}"
+    os.makedirs(path, exist_ok=True)
+    return path
 
 
 def run(home, *args):
     if args[0] == "import" or args[:2] == ("source", "run"):
         imports.append(args)
     p = run_at(f"{ALLIANCE}/{home}", "--lang", "en", *args)
-    run.code, run.said = p.returncode, (p.stdout + p.stderr).replace(WORK + "/", "")
+    run.code, run.said = p.returncode, (p.stdout + p.stderr).replace(input_folder() + "/", "")
     return p.stdout
 
 
@@ -88,7 +90,7 @@ def report(service, specimen, results, **more):
 
 def save(extension, content):
     count["file"] += 1
-    path = f"{WORK}/{count['file']}.{extension}"
+    path = f"{input_folder()}/{count['file']}.{extension}"
     with open(path, "wb") as f:
         f.write(content if isinstance(content, bytes) else content.encode())
     return path
@@ -228,13 +230,13 @@ def as_xml(reports):
 
 def as_database(name, table, key, changed):
     """Replaces the rows with the same key. Returns the options of `source add`."""
-    db = sqlite3.connect(f"{WORK}/{name}.db", timeout=30)
+    db = sqlite3.connect(f"{input_folder()}/{name}.db", timeout=30)
     with db:
         db.execute("CREATE TABLE IF NOT EXISTS v (" + ",".join(f'"{c}" TEXT' for c in table[0]) + ")")
         db.executemany(f'DELETE FROM v WHERE "{key}" = ?', [[r[key]] for r in table])
         db.executemany(f"INSERT INTO v VALUES ({','.join('?' * len(table[0]))})", [[str(v) for v in r.values()] for r in table])
     db.close()
-    return ["--database", f"Driver=SQLite3;Database={WORK}/{name}.db", "--query", "SELECT * FROM v", "--changed", changed]
+    return ["--database", f"Driver=SQLite3;Database={input_folder()}/{name}.db", "--query", "SELECT * FROM v", "--changed", changed]
 
 
 # ---- the three standards ----
@@ -416,7 +418,7 @@ connected = set()
 
 def send(route, reports, name=""):
     """Sources get every answer, so that only the route differs. Returns what the operator is told."""
-    name = f"{route}{FIRST}{name}"
+    name = f"{route}{count['round']}{name}"
     if route == "database":
         origin = as_database(name, [r | {"gxsj": r["报告时间"]} for r in rows(reports)], "报告单号", "gxsj")
     else:

@@ -2,15 +2,14 @@
 # Goal: a hospital teaches its order names once, by `map --orders` or on a page, and is asked only for the rest.
 """The order dictionary.  All codes and names are made up."""
 import re
-import urllib.error
-import urllib.parse
-import urllib.request
 
 import pytest
 
 from harness import WORK
+from http_node import Node
 from network import Network
 from nodes import until
+from session import Session
 
 TABLE = """某县医院医嘱字典
 医嘱代码;医嘱名称;类别;包含项目;标本;开单次数
@@ -28,103 +27,93 @@ Y2;阿莫西林胶囊;;;;50
 """
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net, patient, url
-    net = Network(WORK, hospitals=1)
-    patient = net.patient()
-    url = net.system("h1")[0]
-    return net
+@pytest.fixture(scope="module")
+def net():
+    return Network(WORK, hospitals=1)
 
 
-def items(line):
+@pytest.fixture(scope="module")
+def patient(net):
+    return net.patient()
+
+
+def items(net, patient, line):
     answer = net.ask("h1", "lookup", patient, [line, "LAB.LI"])
     return [(one.get("item") or "?").removeprefix("LAB.") for one in answer["items"] if one["ordered"] == 0]
 
 
-def upload(table, codes=(0,)):
+def upload(net, table, codes=(0,)):
     path = net.file("orders.csv", "")
     with open(path, "wb") as out:
         out.write(table.encode("gbk"))
     return net.run("h1", "map", "--orders", path, codes=codes)
 
 
-def code_map():
+def code_map(net):
     with open(net.home("h1") + "/codemap.csv", encoding="utf-8") as rows:
         return rows.read()
 
 
-def page(path, data=None, **headers):
-    try:
-        return net.browser.open(urllib.request.Request(url + path, data, {"Accept-Language": "en", **headers}), timeout=60).read().decode()
-    except urllib.error.HTTPError as refusal:
-        return f"{refusal.code} {refusal.read().decode()}"
-
-
-def post(path, *fields):
-    return page(path, urllib.parse.urlencode(fields).encode())
-
-
-def test_a_dictionary_is_surveyed_and_completed():
-    survey = upload(TABLE)[0]
+def test_a_dictionary_is_surveyed_and_completed(net, patient):
+    survey = upload(net, TABLE)[0]
     assert [one["name"] for one in survey["skipped"]] == ["叶酸", "阿莫西林胶囊"], survey
     assert [(one.get("name"), one.get("word"), one["orders"]) for one in survey["questions"]] == [("肝功3项", None, 1), (None, "东区", 2), ("某某因子", None, 1)], survey
-    assert items("J2") == items("肾功5项") == ["UREA", "CREA", "UA", "GLU", "B2M"]
-    assert items("J6") == ["U.AMY"] and items("淀粉酶") == ["AMY"]
-    assert items("J7") == items("叶酸") == ["FOLATE"] and items("Y1") == ["?"]
-    assert items("J3") == ["?"] and items("J8") == ["FERR", "?"]
+    assert items(net, patient, "J2") == items(net, patient, "肾功5项") == ["UREA", "CREA", "UA", "GLU", "B2M"]
+    assert items(net, patient, "J6") == ["U.AMY"] and items(net, patient, "淀粉酶") == ["AMY"]
+    assert items(net, patient, "J7") == items(net, patient, "叶酸") == ["FOLATE"] and items(net, patient, "Y1") == ["?"]
+    assert items(net, patient, "J3") == ["?"] and items(net, patient, "J8") == ["FERR", "?"]
 
     # The page asks the same questions, and an answer about a name holds for its code.
-    post("/login", ("token", net.run("h1", "token", "new", "--role", "operator", "--name", "IT")[0]["token"]), ("user", "it"))
-    shown = page("/dictionary")
+    operator = Session.of_new_token(Node(net.home("h1")), "operator", "--name", "IT")
+    shown = operator.get("/dictionary").text
     assert "answer 3 questions" in shown and "&#60;b&#62;贫血组合" in shown and "<b>贫血组合" not in shown and not re.search("<input[^>]* checked", shown), shown
-    proof = re.search(r'action=\S*/dictionary>\s*<input type=hidden name=(\w+) value="?([^">]+)', shown).groups()
-    shown = post("/dictionary", proof, ("name0", "肝功3项"), ("means0", "LAB.ALT"), ("means0", "LAB.AST"), ("means0", "GGT"),
-                 ("word1", "东区"), ("means1", "ignore"), ("name2", "某某因子"), ("means2", "无此项目"))
+    assert re.search(rf'action=\S*/dictionary>\s*<input type=hidden name=proof value="?{operator.proof}', shown), shown
+    shown = operator.post("/dictionary", name0="肝功3项", means0=["LAB.ALT", "LAB.AST", "GGT"], word1="东区", means1="ignore",
+                          name2="某某因子", means2="无此项目").text
     assert "in effect: 2" in shown and "no item or panel" in shown and "answer 1 question" in shown, shown
-    assert items("J3") == ["ALT", "AST", "GGT"] and items("J4") == ["AFP"] and items("铁蛋白(东区)") == ["FERR"]
+    assert items(net, patient, "J3") == ["ALT", "AST", "GGT"] and items(net, patient, "J4") == ["AFP"] and items(net, patient, "铁蛋白(东区)") == ["FERR"]
     assert "阿莫西林" not in shown and "fees: 2</button>" in shown, shown
     # The button that lists the skipped rows saves the answers too, and a bad one costs no other.
-    shown = post("/dictionary", proof, ("word0", "西区"), ("means0", "无此词"), ("name1", "某某组合"), ("means1", "钾+钠"), ("skipped", "1"))
+    shown = operator.post("/dictionary", word0="西区", means0="无此词", name1="某某组合", means1="钾+钠", skipped="1").text
     assert 'name=change value="阿莫西林胶囊"' in shown and "in effect: 1" in shown and shown.count("unknown word") == 1, shown
-    assert items("某某组合") == ["K", "NA"] and "西区" not in code_map()
+    assert items(net, patient, "某某组合") == ["K", "NA"] and "西区" not in code_map(net)
     headed = net.order("h1", patient, ["J3", "J2,J4"]).text
     assert headed.count("肝功3项") == 1 and "肾功5项" not in headed, headed
 
     # The same table adds nothing and keeps a correction.  A changed row replaces its meaning, and a bad table changes nothing.
     net.run("h1", "map", "J1", "血常规+CRP", "--system", "order")
-    before = code_map()
-    upload(TABLE)
-    upload("代码,价格\n1,2\n", codes=(2,))
-    assert "no column of order names" in net.last.stderr and code_map() == before
+    before = code_map(net)
+    upload(net, TABLE)
+    upload(net, "代码,价格\n1,2\n", codes=(2,))
+    assert "no column of order names" in net.last.stderr and code_map(net) == before
     changed = TABLE.replace("尿素、肌酐、尿酸、葡萄糖、β2微球蛋白、静脉采血", "").replace("J7;叶酸", "J7;某某试验") + "J6;铁蛋白;检验;;;1\n"
-    body = "".join(f'--x\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{value}\r\n' for name, value in (proof, ("file", changed))) + "--x--\r\n"
-    assert "11 orders" in page("/dictionary/file", body.encode(), **{"Content-Type": "multipart/form-data; boundary=x"})
-    assert "CYSC" in items("J2") and items("J7") == items("J6") == ["?"] and items("J1")[-1] == "CRP" and items("J3") == ["ALT", "AST", "GGT"]
+    assert "11 orders" in operator.upload("/dictionary/file", changed).text
+    assert "CYSC" in items(net, patient, "J2") and items(net, patient, "J7") == items(net, patient, "J6") == ["?"]
+    assert items(net, patient, "J1")[-1] == "CRP" and items(net, patient, "J3") == ["ALT", "AST", "GGT"]
 
     # Each code of a repeated name counts, and keeps its own category and answer.
     net.run("h1", "map", "N3", "钾", "--system", "order")
-    survey = upload("代码,名称,类别\nN1,某甲,检验\nN2,某甲,检验\nN3,某甲,检验\nLAB.NA,某甲,检验\nN4,某甲,西药\nN5,某甲,西药\n")[0]
+    survey = upload(net, "代码,名称,类别\nN1,某甲,检验\nN2,某甲,检验\nN3,某甲,检验\nLAB.NA,某甲,检验\nN4,某甲,西药\nN5,某甲,西药\n")[0]
     assert [one["orders"] for one in survey["questions"]] == [2] and survey["skipped"] == 2 * [{"name": "某甲", "drug": True}], survey
     assert [one["items"] for one in survey["understood"]] == [["LAB.K"], ["LAB.NA"]], survey
 
     # A name that only resembles another test's gets no choices, and neither does a panel of another specimen.
     UNLIKE = ["HTLV核酸检测", "肿瘤常规6", "彩超(胰脾)", "生化20", "肝功7项(尿)"]
-    asked = upload("\n".join(["医嘱名称", "肝功7项", *UNLIKE]))[0]["questions"]
+    asked = upload(net, "\n".join(["医嘱名称", "肝功7项", *UNLIKE]))[0]["questions"]
     choices = {one["name"]: one["choices"] for one in asked if "name" in one}
     assert "LAB.ALT" in choices["肝功7项"] and not any(choices[name] for name in UNLIKE), choices
-    shown = page("/dictionary")
+    shown = operator.get("/dictionary").text
     assert "彩超(胰脾)</b> is which examination?" in shown and "肝功7项</b> includes which tests?" in shown, shown
 
     # A panel whose members vary is asked about, whether it is in the dictionary, within another panel, or only ordered.
-    asked = upload("代码,名称,包含项目\nV1,凝血五项(急诊),\nV2,血常规,\nV3,感染三项,CRP、血沉、IL-6\nV4,某某套餐,钾、肝癌三项\nV5,OGTT,\n")[0]["questions"]
+    asked = upload(net, "代码,名称,包含项目\nV1,凝血五项(急诊),\nV2,血常规,\nV3,感染三项,CRP、血沉、IL-6\nV4,某某套餐,钾、肝癌三项\nV5,OGTT,\n")[0]["questions"]
     assert [one["name"] for one in asked] == ["凝血五项(急诊)", "肝癌三项的其余项目"], asked
     assert asked[0]["choices"] == ["LAB.PT", "LAB.INR", "LAB.APTT", "LAB.TT", "LAB.FIB", "LAB.DDIMER.ANY"], asked
     net.ask("h1", "lookup", patient, ["V1", "尿常规", "风湿四项"])
     until("a task names the panel", lambda: "风湿四项" in str(net.todo("h1")))
-    shown = page("/dictionary")
+    shown = operator.get("/dictionary").text
     assert shown.count("includes which tests?") == 3 and 'value="LAB.ASO"' in shown and "尿常规" not in str(net.todo("h1")), shown
-    shown = post("/dictionary", proof, ("name0", "凝血五项(急诊)"), *(("means0", code) for code in asked[0]["choices"]),
-                 ("name1", "肝癌三项的其余项目"), ("means1", "-"), ("name2", "风湿四项"), ("means2", "LAB.ASO"), ("means2", "RF+CRP+抗CCP抗体"))
-    assert "in effect: 3" in shown and "includes which tests?" not in shown and "?" not in items("V4"), shown
+    shown = operator.post("/dictionary", name0="凝血五项(急诊)", means0=asked[0]["choices"], name1="肝癌三项的其余项目", means1="-",
+                          name2="风湿四项", means2=["LAB.ASO", "RF+CRP+抗CCP抗体"]).text
+    assert "in effect: 3" in shown and "includes which tests?" not in shown and "?" not in items(net, patient, "V4"), shown
     until("the task no longer names them", lambda: not {"V1", "风湿四项"} & set(net.run("h1", "status", codes=(0, 1))[0]["unknown_orders"]))

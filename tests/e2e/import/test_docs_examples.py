@@ -15,11 +15,9 @@ from network import Network, ago
 from nodes import until
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
-    net = Network(WORK, HR_HTTP="no")
-    return net
+@pytest.fixture(scope="module")
+def net():
+    return Network(WORK, HR_HTTP="no")
 
 
 def blocks(page):
@@ -39,7 +37,7 @@ def excerpt(actual, shown):
     return actual
 
 
-def check_transcript(transcript):
+def check_transcript(net, transcript):
     """Run each command at h2.  Three dots match any text, and the width of spaces does not count."""
     steps = transcript.split("$ huren ")[1:]
     assert steps, transcript
@@ -50,22 +48,22 @@ def check_transcript(transcript):
         assert re.fullmatch(pattern, " ".join(done.stdout.split())), f"huren {words} printed:\n{done.stdout}{done.stderr}"
 
 
-def has_new_value():
+def has_new_value(net):
     return any(use["state"] == "changed" for row in net.run("h2", "recall", "list", codes=(0, 1)) for use in row.get("uses", []))
 
 
-def test_the_example_of_interfaces():
+def test_the_example_of_interfaces(net):
     message, report = blocks("INTERFACES.md")
     (printed,) = net.run("h1", "import", "--dry-run", net.file("message.hl7", message), codes=(0, 1))
     assert excerpt(printed, json.loads(report)) == json.loads(report), printed
 
 
-def test_the_examples_of_results():
+def test_the_examples_of_results(net):
     panel, before, correction, after = blocks("RESULTS.md")
     net.run("h1", "import", net.file("panel.csv", panel))
     net.settle()
-    check_transcript(before)
+    check_transcript(net, before)
     net.run("h1", "import", net.file("correction.csv", correction))
     net.settle()
-    until("the corrected value has arrived", has_new_value)
-    check_transcript(after)
+    until("the corrected value has arrived", lambda: has_new_value(net))
+    check_transcript(net, after)

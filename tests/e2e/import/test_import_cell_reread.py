@@ -20,11 +20,14 @@ pytestmark = needs_odbc("SQLite3")
 TESTS = "项目名称={test}=item_name 结果={value}=value 单位={unit}=unit 异常标志={flag}=flags 细菌名称={organism}=organism"
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global OLD
-    OLD = released("4c803efd")
-    os.environ["HUREN"] = OLD
+@pytest.fixture(scope="module")
+def old():
+    return released("4c803efd")
+
+
+@pytest.fixture(scope="module")
+def net(old):
+    os.environ["HUREN"] = old
     net = Network(WORK, 2, HR_HTTP="no")
     net.map_exact_names("h1")
     return net
@@ -51,13 +54,13 @@ def kinds():
     yield TESTS, report("电解质", "血清", [result("", "钾", "4.1 ± 0.2", "mmol/L")]), "钾", ("4.1", "LAB.K")
 
 
-def order(r, test):
+def order(old, r, test):
     """The physician's hospital keeps the old release."""
-    command = [OLD, "--home", lib.ALLIANCE + "/h2", "--json", "lookup", "--patient", "RI:" + r["card"], "--item", test]
+    command = [old, "--home", lib.ALLIANCE + "/h2", "--json", "lookup", "--patient", "RI:" + r["card"], "--item", test]
     return json.loads(subprocess.run(command, capture_output=True).stdout)
 
 
-def test_a_better_reading_recalls_nothing():
+def test_a_better_reading_recalls_nothing(net, old):
     sent = []
     for is_database in False, True:
         for columns, r, test, expected in kinds():
@@ -68,7 +71,7 @@ def test_a_better_reading_recalls_nothing():
             sent.append((r, test, expected, origin[0]))
     nodes.settle()
     for r, test, *_ in sent:
-        order(r, test)
+        order(old, r, test)
 
     os.environ["HUREN"] = HUREN
     nodes.script("stop", nodes.home("h1"))
@@ -81,7 +84,7 @@ def test_a_better_reading_recalls_nothing():
     for r, test, expected, route in sent:
         shown = [x for x in lib.look(r["card"])["results"] if x["status"] != "withdrawn"]
         is_doubted = any(x.get("doubtful") or x.get("contradicted") for x in shown)
-        is_recalled = bool(order(r, test).get("corrections"))
+        is_recalled = bool(order(old, r, test).get("corrections"))
         if is_doubted or is_recalled or expected not in [(x.get("value"), x.get("item") or None) for x in shown]:
             wrong.append(f"{route} {r['service']} {'recalled' * is_recalled} {[lib.line(x) for x in shown]}")
     assert not wrong, "\n".join(wrong)

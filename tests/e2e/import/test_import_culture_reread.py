@@ -17,19 +17,22 @@ from network import Network
 pytestmark = needs_odbc("SQLite3")
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global OLD
-    OLD = released("6f5d9500")
-    os.environ["HUREN"] = OLD
+@pytest.fixture(scope="module")
+def old():
+    return released("6f5d9500")
+
+
+@pytest.fixture(scope="module")
+def net(old):
+    os.environ["HUREN"] = old
     net = Network(WORK, 2, HR_HTTP="no")
     net.map_exact_names("h1")
     return net
 
 
-def order(life):
+def order(old, life):
     """The physician's hospital keeps the old release."""
-    command = [OLD, "--home", lib.ALLIANCE + "/h2", "--json", "lookup", "--patient", "RI:" + life.patient.card]
+    command = [old, "--home", lib.ALLIANCE + "/h2", "--json", "lookup", "--patient", "RI:" + life.patient.card]
     return json.loads(subprocess.run([*command, "--item", "血培养"], capture_output=True).stdout)
 
 
@@ -42,7 +45,7 @@ def potassium(value):
     return [result("K", "钾", value, "mmol/L")]
 
 
-def test_cultures_are_read_again():
+def test_cultures_are_read_again(net, old):
     lives = [Life(n, route, False) for n in range(3) for route in FILES + DATABASES]
     for step in range(3):
         deliver(lives, step)
@@ -52,7 +55,7 @@ def test_cultures_are_read_again():
 
     nodes.settle()
     for life in lives:
-        assert order(life)["results"], str(life)
+        assert order(old, life)["results"], str(life)
 
     os.environ["HUREN"] = HUREN
     nodes.script("stop", nodes.home("h1"))
@@ -60,7 +63,7 @@ def test_cultures_are_read_again():
     for command in list(lib.imports):
         lib.run("h1", *command, *["--all"] * (command[0] == "source"))
     nodes.settle()
-    recalled = [str(life) for life in lives if order(life).get("corrections")]
+    recalled = [str(life) for life in lives if order(old, life).get("corrections")]
     assert not recalled, "\n".join(recalled)
     assert values(resent) == ["4.1"], values(resent)
     assert values(gone) == [], values(gone)
@@ -73,5 +76,5 @@ def test_cultures_are_read_again():
 
     deliver(lives, 3)
     nodes.settle()
-    untold = [str(life) for life in lives if life.has_changed and not order(life).get("corrections")]
+    untold = [str(life) for life in lives if life.has_changed and not order(old, life).get("corrections")]
     assert not untold, "\n".join(untold)

@@ -22,9 +22,8 @@ held mark images protocol_complete reviewed detector_rows image_url image_code i
 organism moment issuer age age_unit test""".split()
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
+@pytest.fixture(scope="module")
+def net():
     net = Network(WORK)
     net.stop("h1")
     with open(net.home("h1") + "/config.yaml", "r+", encoding="utf-8") as config:
@@ -40,31 +39,31 @@ def rows(patients, name):
             for p, stated in zip(patients, STATED)]
 
 
-def facts(patient, item):
+def facts(net, patient, item):
     (result,) = net.ask("h2", "lookup", patient, [item])["results"]
     return result["imaging"]
 
 
-def recalls():
+def recalls(net):
     return net.run("h2", "recall", "list", codes=(0, 1))
 
 
-def remap(item):
+def remap(net, item):
     net.run("h1", "map", "本院项目甲", item)
     net.run("h1", "import", "--retry")
     net.settle()
 
 
-def test_a_late_mapping_gets_the_declared_facts():
+def test_a_late_mapping_gets_the_declared_facts(net):
     fresh, late = [[net.patient() for _ in STATED] for _ in range(2)]
     net.publish("h1", rows(fresh, "胸部CT平扫") + rows(late, "本院项目甲"), codes=(0, 1))
     net.ask("h2", "lookup", late[0], [], all=True)
-    remap(CHEST)
+    remap(net, CHEST)
     for one, other in zip(fresh, late):
-        assert facts(other, CHEST) == facts(one, CHEST), (facts(other, CHEST), facts(one, CHEST))
-    assert [facts(p, CHEST)["detector_rows"]["value"] for p in late] == [64, 16, 64]
-    assert [facts(p, CHEST)["protocol_complete"]["value"] for p in late] == [True, True, None]
-    assert not recalls(), net.last.stdout
+        assert facts(net, other, CHEST) == facts(net, one, CHEST), (facts(net, other, CHEST), facts(net, one, CHEST))
+    assert [facts(net, p, CHEST)["detector_rows"]["value"] for p in late] == [64, 16, 64]
+    assert [facts(net, p, CHEST)["protocol_complete"]["value"] for p in late] == [True, True, None]
+    assert not recalls(net), net.last.stdout
 
     order = net.order("h2", late[0], [CHEST])
     page = order.load(order.url + "/0")
@@ -73,13 +72,13 @@ def test_a_late_mapping_gets_the_declared_facts():
     assert places == sorted(places) and "value=recognized" in page.html, page.html
 
     net.order("h2", late[0], [CHEST]).accept()
-    remap("MR.BRAIN.PLAIN")
-    until("a changed item is recalled", recalls)
-    moved = facts(late[0], "MR.BRAIN.PLAIN")
+    remap(net, "MR.BRAIN.PLAIN")
+    until("a changed item is recalled", lambda: recalls(net))
+    moved = facts(net, late[0], "MR.BRAIN.PLAIN")
     assert (moved["protocol_complete"]["value"], moved["images"]["value"], moved["device"]["value"]) == (False, None, "R1"), moved
 
 
-def test_a_column_can_be_declared_as_any_released_field():
+def test_a_column_can_be_declared_as_any_released_field(net):
     declared = {f"c{n}": field for n, field in enumerate(FIELDS)}
     sample = net.file("fields.csv", ",".join(declared) + "\n" + ",".join("1" for _ in declared) + "\n")
     proposal, = net.run("h1", "source", "add", "fields", sample, *(f"--column={heading}={field}" for heading, field in declared.items()), codes=(0, 1))

@@ -20,15 +20,13 @@ from nodes import until
 pytestmark = needs_odbc("SQLite3")
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
+@pytest.fixture(scope="module")
+def net():
     os.environ["HUREN"] = old_release()
-    net = kinds.start(WORK)
-    return net
+    return kinds.start(WORK)
 
 
-def upload(*reports, sent=None):
+def upload(net, *reports, sent=None):
     url, token = net.system("h1")
     for r in reports:
         message = lib.hl7(r, "web").replace(f"{r['reported']:%Y%m%d%H%M}", f"{sent or r['reported']:%Y%m%d%H%M}", 1)
@@ -39,11 +37,11 @@ def items_of(r):
     return [x.get("item") or "" for x in lib.seen(r["card"])]
 
 
-def notices():
+def notices(net):
     return [(row["report_id"], row["what"]) for row in net.run("h1", "recall", "list", codes=(0, 1)) if row and row["side"] != "telephone"]
 
 
-def test_everything_is_imported_again():
+def test_everything_is_imported_again(net):
     choices = [(kind, "corrected") for kind in (kinds.words, kinds.pdf, kinds.drugs, kinds.imaging)] + [(kinds.imaging, "critical")]
     stories = [kinds.Story(7, *choice, False, route, received=True) for choice, route in itertools.product(choices, kinds.ROUTES)]
     kinds.deliver(net, stories, 0)
@@ -54,7 +52,7 @@ def test_everything_is_imported_again():
     # 0.8.0 took a spot urine for that of a day.  The code map has no row for these.
     urines = [lib.report("检验", "尿液", [lib.result(code, "尿香草扁桃酸", "12")]) for code in ("V1", "V2")]
     study = lib.report("胎儿双肾彩超", "", [], impression="未见异常")
-    upload(urines[1], study)
+    upload(net, urines[1], study)
     for route in "fhir", "cda", "hl7", "csv":
         lib.send(route, [without_values.electrolytes(impression="标本溶血，建议复查")])
     lib.send("csv", [lib.report("生化", "血清", [lib.result("MG", "镁", "0.9", "mmol/L"), lib.result("CA", "钙", "2.3", "mmol/L")], impression="未见异常")])
@@ -83,7 +81,7 @@ def test_everything_is_imported_again():
     net.start("h1")
     net.systems.clear()
     lib.run("h1", "source", "run", "database1strip", "--all")
-    upload(urines[1], study, sent=lib.at(1, 18))
+    upload(net, urines[1], study, sent=lib.at(1, 18))
     commands, sizes = list(lib.imports), []
     for _ in range(2):
         for command in commands:
@@ -99,7 +97,7 @@ def test_everything_is_imported_again():
     revealed = [s for s in stories if OLD_IS_0_8 and s.key[1] == "critical" and s.route in ("hl7", "fhir", "cda")]
     kinds.await_recalls(net, revealed)
     assert kinds.uses_of(net).keys() - {None} == {d for s in revealed for d in s.decisions.values()}, kinds.uses_of(net)
-    until(lambda: f"only {len(revealed)} notices are listed: {notices()}", lambda: len(notices()) == len(revealed))
+    until(lambda: f"only {len(revealed)} notices are listed: {notices(net)}", lambda: len(notices(net)) == len(revealed))
     assert not (wrong := {name: bad for name, check in checks.items() if (bad := check())}), wrong
     for story in stories:
         names = collections.Counter(r["name"] for r in story.results(net, everything=True))

@@ -14,10 +14,10 @@ def items(*patients):
     return found
 
 
-def switch_to(release):
+def switch_to(old, release):
     before = size("h1")
     stop("h1")
-    if release == OLD:
+    if release == old:
         must("h1", "rollback", "--yes")
     program["h1"] = release
     start("h1")
@@ -46,10 +46,9 @@ def is_doubtful(patient, **more):
 
 
 def test_repairs_across_an_upgrade(fresh_steps):
-    global OLD
-    OLD = released("7c513edd")
-    up(using=OLD)
-    program.update(dict.fromkeys(homes, OLD))
+    old = released("7c513edd")
+    up(using=old)
+    program.update(dict.fromkeys(homes, old))
     must("h1", "map", "A", "LAB.K")
     publish("h1", "NUMBERED", 1, "4.10", code="A^XM^L", number="77001234")
     closed = publish("h1", "CLOSED", 2, "4.10", code="A^XM^L")
@@ -65,7 +64,7 @@ def test_repairs_across_an_upgrade(fresh_steps):
     must("h1", "source", "add", "sh", flagged, "--means", "flags:PH=H", "--yes")
     assert not is_doubtful(30)
 
-    switch_to(HUREN)
+    switch_to(old, HUREN)
     assert is_doubtful(31) and not look("h1", 30), "the rival of a report that cannot be reopened has no mark"
     assert not is_doubtful(31, 状态="corrected")
     assert "import --retry" not in todo("h1") and "flags:PH=H" in todo("h1")
@@ -80,12 +79,12 @@ def test_repairs_across_an_upgrade(fresh_steps):
     publish("h1", "NEW", 6, "4.10", code="C^XM^L")
     delete_claimed(10)
 
-    switch_to(OLD)
+    switch_to(old, old)
     remap("C", "LAB.K")
     assert items(4, 5, 6) == ["LAB.K", "", "LAB.K"]
     delete_claimed(11)
 
-    switch_to(HUREN)
+    switch_to(old, HUREN)
     remap("D", "LAB.K")
     assert items(5) == ["LAB.K"]
     delete_claimed(12)

@@ -15,20 +15,22 @@ from settle import settle
 ALLIANCE, WORK = pathlib.Path(harness.ALLIANCE), pathlib.Path(harness.WORK)
 COLUMNS = "report_id,resident_card,examined_at,reported_at,status,item_name,value,unit,reference"
 NOBODY = 999
-offset = 0
+
+
+def ahead_s():
+    clock = WORK / "clock"
+    return int(clock.read_text()) if clock.exists() else 0
 
 
 def now(seconds=0):
-    return datetime.datetime.now(CHINA).replace(tzinfo=None, microsecond=0) + datetime.timedelta(seconds=offset + seconds)
+    return datetime.datetime.now(CHINA).replace(tzinfo=None, microsecond=0) + datetime.timedelta(seconds=ahead_s() + seconds)
 
 
 TAKEN, REPORTED = now(-7200), now(-3600)
 
 
 def advance(seconds):
-    global offset
-    offset += seconds
-    (WORK / "clock.new").write_text(f"{offset:+d}\n")
+    (WORK / "clock.new").write_text(f"{ahead_s() + seconds:+d}\n")
     (WORK / "clock.new").replace(WORK / "clock")
 
 

@@ -18,9 +18,8 @@ from sql_server import SqlServer
 pytestmark = needs_odbc("SQLite3", "FreeTDS")
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start(clock):
-    global net
+@pytest.fixture(scope="module")
+def net(clock):
     clock.set(f"{BEGUN:%F} 12:00")
     net = Network(WORK, 1, HR_HTTP="no")
     net.stop("h1")  # At first, only the stories poll.
@@ -41,7 +40,7 @@ def multiply(table, patient, rows):
     table.sql(f"WITH RECURSIVE n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < {rows}) INSERT INTO jg SELECT jg.* FROM jg, n WHERE bgdh = 'R{patient}'")
 
 
-def test_encodings():
+def test_encodings(net):
     """A later poll reads a short text by the source's encoding, although it is valid in both."""
     for patient, encoding in (10, "GBK"), (12, "UTF-8"):
         table = Table(encoding.lower())
@@ -57,12 +56,12 @@ def test_encodings():
         assert values(patient + 1) == [f"1{value}"] and f"read as {encoding}" in huren("source", "list")
 
 
-def test_loader():
+def test_loader(net):
     (NODES / "driver.so").write_text("This is not a library. " * 9)
     assert "invalid ELF header" in Table("loader").connect(connection=f"Driver={NODES}/driver.so", ok=(2,))
 
 
-def test_sql_server():
+def test_sql_server(net):
     """Floats lose their noise, the sample is limited, and a rowversion is not taken for seconds."""
     table = Table("mssql", single="value", note="note")
     server = SqlServer(table.path, {"cjsj": "datetime", "gxsj": "bigint", "jg": "float", "single": "real"})
@@ -84,7 +83,7 @@ def test_sql_server():
     assert "1 withdrawn" in table.run()
 
 
-def test_ageing():
+def test_ageing(net):
     """Reports and rows that age out stay, beside a straggler; an old report that is deleted does not."""
     table = Table("rolling")
     for days in (*range(1, 18), 20):
@@ -102,7 +101,7 @@ def test_ageing():
     assert "withdraw or keep" in table.run(ok=(1,))
 
 
-def test_short_view():
+def test_short_view(net):
     """The operator confirms a view of a few days once."""
     table = Table("short")
     for days in range(5):
@@ -117,7 +116,7 @@ def test_short_view():
     assert values(143) == values(144) == ["4.1"]
 
 
-def test_removed_file():
+def test_removed_file(net):
     table = Table("files", attachment="attachment")
     table.add(30, attachment=pdf(5))
     table.connect()
@@ -127,7 +126,7 @@ def test_removed_file():
         assert files(30) == expected and values(30) == ["4.1"]
 
 
-def test_oversized():
+def test_oversized(net):
     """Each oversized report is named, and the next one is published."""
     table = Table("large", attachment="attachment", note="note")
     table.add(39)
@@ -152,7 +151,7 @@ def test_oversized():
     assert files(47) == [1 << 20], "a file that each row repeats counts once"
 
 
-def test_oversized_files():
+def test_oversized_files(net):
     for name, text, message in ("a.csv", "a,b\n1," + "x" * (33 << 20), "more than 32 MiB"), ("a.json", '{"a":[' + "{}," * 2100000 + "{}]}", "4 million"):
         (NODES / name).write_text(text)
         assert message in huren(*(["import", "--dry-run"] if name == "a.csv" else ["source", "add", "json"]), NODES / name, ok=(1, 2))
@@ -230,5 +229,5 @@ def sources_are_removed():
 
 
 @pytest.fixture(scope="module")
-def daemon():
+def daemon(net):
     net.start("h1")
