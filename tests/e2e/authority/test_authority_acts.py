@@ -102,10 +102,10 @@ def revocations():
         must("regulator", "audit", audit)
 
 
-def policy_in(days):
+def policy_in(old, days):
     """The item lists that a copy of the old node follows on that day, and whether it requires a user."""
     shutil.copytree(home("h2"), home("later"))
-    ahead, program["later"] = env.get("HR_AHEAD_S", "0"), OLD
+    ahead, program["later"] = env.get("HR_AHEAD_S", "0"), old
     env["HR_AHEAD_S"] = str(int(ahead) + days * 86400)
     run("later", "recall", "list")  # Any such command adopts what is due.
     settings, *packs = must("later", "charter", "show", "policy")[0]["rows"]
@@ -114,15 +114,15 @@ def policy_in(days):
     return [pack["annexes"] for pack in packs], settings["settings"]["user_required"]
 
 
-def waiting_list():
+def waiting_list(old):
     def items(limit, *when):
         answer = official("items", write("items.csv", f"code,limit_days,citation\nLAB.K,{limit},annex 1\n"), *when)
         carry()
         return answer["state"]
 
-    present = policy_in(0)[0]
+    present = policy_in(old, 0)[0]
     assert items(3, "--from", today(60)) == "waiting"
-    first = policy_in(61)[0]
+    first = policy_in(old, 61)[0]
     for _ in range(3):
         assert official("renew", "policy")["state"] == "published"
     official("access", "--require-user", "--draft")
@@ -131,30 +131,29 @@ def waiting_list():
         must("authority", "charter", "sign", path, *KEY)
         assert must("authority", "network", "sign", "--file", path)[-1]["state"] == state
     carry()
-    assert first != present and [policy_in(0), policy_in(61)] == [(present, True), (first, True)]
+    assert first != present and [policy_in(old, 0), policy_in(old, 61)] == [(present, True), (first, True)]
     items(4, "--from", today(70))
-    second = policy_in(71)[0]
-    assert policy_in(61) == (present, True) and second not in (present, first)
+    second = policy_in(old, 71)[0]
+    assert policy_in(old, 61) == (present, True) and second not in (present, first)
 
     text("authority", "network", "items", "--export-clinical", work + "/clinical.xlsx", codes=(0,))
     for days in 7, 80:
         official("items", work + "/clinical.xlsx", "--from", today(days))
         carry()
-        assert [policy_in(day)[0] for day in (8, 71, 81)] == [present, second, second]
+        assert [policy_in(old, day)[0] for day in (8, 71, 81)] == [present, second, second]
     assert items(5, "--announced") == "published"
-    assert policy_in(0) == policy_in(81) and policy_in(0)[0] not in (present, first, second)
+    assert policy_in(old, 0) == policy_in(old, 81) and policy_in(old, 0)[0] not in (present, first, second)
     assert "waits" not in text("authority", "charter", "show")
 
 
 def test_acts_of_the_authority(fresh_steps):
-    global OLD
-    OLD = released("7c513edd")
-    program.update(h2=OLD, regulator=OLD)
-    up(3, usb=True, using=OLD, HR_REPLICATION="full")
+    old = released("7c513edd")
+    program.update(h2=old, regulator=old)
+    up(3, usb=True, using=old, HR_REPLICATION="full")
     for h in "authority", "regulator":
         setting(h, "http: 127.0.0.1:0")
     carry()
     standing()
     revocations()
     del program["regulator"]
-    waiting_list()
+    waiting_list(old)

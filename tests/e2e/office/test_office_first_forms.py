@@ -10,18 +10,16 @@ from harness import WORK
 from network import BEGUN
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
-    net = Founded(WORK)
-    return net
+@pytest.fixture(scope="module")
+def net():
+    return Founded(WORK)
 
 
 def month(offset):
     return f"{BEGUN.replace(day=15) + datetime.timedelta(days=30 * offset):%Y-%m}"
 
 
-def test_no_form_is_due_before_a_member_joined():
+def test_no_form_is_due_before_a_member_joined(net):
     net.invite("h1", "420202")
     net.admit("h1")
     net.publish("h1", [net.patient().row("钾", "4.1", 单位="mmol/L")])

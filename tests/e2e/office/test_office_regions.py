@@ -17,20 +17,18 @@ from network import ago
 from nodes import until
 
 HEEDED = {"hb": 1, "yc": 2}
+MONTH = ago(0)[:7]
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global MONTH, net, patient_of_city
+@pytest.fixture(scope="module")
+def net():
     net = Founded(WORK)
     offices.HUREN, offices.ALLIANCE = os.environ["HUREN"], net.folder
-    MONTH = ago(0)[:7]
-    found()
-    patient_of_city = orders()
+    found(net)
     return net
 
 
-def found():
+def found(net):
     net.invite("county", "420581")
     net.invite("town", "420281")
     net.invite("hs", "420200", "--roles", "auditor", "--oversees", "420200")
@@ -54,7 +52,7 @@ def found():
         until(f"{name} has the charter", lambda: net.networks(name)["yc"].get("charter", {}).keys() == net.networks("bureau")["yc"]["charter"].keys())
 
 
-def published(issuer, asker, network):
+def published(net, issuer, asker, network):
     """Return a patient whose result the asker sees, and the decision on it."""
     patient = net.patient()
     net.publish(issuer, [patient.row("钾", "4.1", 项目代码="LAB.K", 单位="mmol/L")], "--network", network, settle=False)
@@ -66,21 +64,25 @@ def published(issuer, asker, network):
     return patient, until("the result arrives", decisions)[0]["decided"]
 
 
-def orders():
+@pytest.fixture(scope="module")
+def orders(net):
+    """The patients of five orders.  The last one has a result of `city`."""
+    patients = []
     for issuer, asker, network, *outcome in [("town", "county", "hb", "recognized"), ("county", "town", "hb", "repeated", "--anyway"), ("city", "county", "yc", "recognized"),
                                              ("city", "county", "yc", "recognized"), ("city", "county", "yc", "repeated", "--anyway")]:
-        patient, decided = published(issuer, asker, network)
+        patient, decided = published(net, issuer, asker, network)
+        patients.append(patient)
         net.run(asker, "outcome", decided, *outcome, "--network", network)
     until("the audit finds the repeat", lambda: "reason" in str(net.run("county", "audit", "find", codes=(0, 1))))
     net.run("county", "figures", "--update")
-    return patient
+    return patients
 
 
 def link(page, pattern):
     return re.search(f'href="({pattern})"', page.html)[1]
 
 
-def test_one_network_at_a_time():
+def test_one_network_at_a_time(net, orders):
     affairs = offices.Office("county", "affairs")
     first = affairs.get("")
     assert re.search(r'w\.hb" aria-current=true>省卫生健康委', first.html)
@@ -104,12 +106,12 @@ def test_one_network_at_a_time():
     affairs.get("form/w.other", status=403)
 
 
-def emergencies(patient):
+def test_emergencies(net, orders):
     def tasks():
         return sorted(task["command"] for task in net.todo("county") if task.get("kind") == "emergency")
 
     for reason in "昏迷", "休克":
-        net.order("county", patient, ["钾"], basis="emergency", emergency_reason=reason)
+        net.order("county", orders[-1], ["钾"], basis="emergency", emergency_reason=reason)
     assert tasks() == [f"huren emergency list --network {network}" for network in HEEDED]
     assert len(net.run("county", "emergency", "list", "--network", "yc")) == 2
     for left in 2, 1:
@@ -119,11 +121,7 @@ def emergencies(patient):
     assert not tasks()
 
 
-def test_emergencies():
-    emergencies(patient_of_city)
-
-
-def test_cities():
+def test_cities(net, orders):
     def figures(name):
         return {row.get("city"): (row["prompts"], row["recognized"]) for row in net.run(name, "figures", "--by", "city", codes=(0, 1))}
 
@@ -146,7 +144,7 @@ def test_cities():
         assert set(re.findall(r"[a-z]+院", office.get("/govern/notice.html").text)) == wanted
 
 
-def test_lists_and_rounds():
+def test_lists_and_rounds(net):
     for territory in "4202", "4205":
         said = net.official("items", net.file("items.csv", "项目名称,互认时限\nNT-proBNP,7天\n"), "--territory", territory, "--mark", "市HR", "--citation", "第1号")
     assert "territory 4205 gets" in said and "4202" not in said and "waiting version" in said, said

@@ -7,11 +7,10 @@ import json
 import pathlib
 import re
 
-from harness import ALLIANCE
-from http_node import Node, wait_for
+from http_node import wait_for
 
 
-def passes(method, path, token, cookie, proof):
+def passes(node, method, path, token, cookie, proof):
     """Does the request reach its handler?  Programs show only the token, and browsers only the cookie."""
     if re.match(r"/(api/|fhir|cds-services|healthz|readyz|metrics)", path):
         r = node.send(method, path, {} if method == "POST" else None, token, X_Forwarded_For="127.0.0.1")
@@ -21,9 +20,7 @@ def passes(method, path, token, cookie, proof):
     return r.status not in (401, 403) and not unrouted and "action=/login>" not in r.text
 
 
-def try_every_route():
-    global node
-    node = Node(ALLIANCE + "/h2")
+def try_every_route(node):
     ROLES = re.findall(r'"(\w+)"', re.search(r"role_names\[LIVE_ROLES\] = (.*?);", pathlib.Path("node/core/tokens/token.c").read_text(), re.S)[1])
     expected = {}  # (method, path): roles
     for line in (pathlib.Path(__file__).parents[1] / "lib/routes.txt").read_text().splitlines():
@@ -75,7 +72,7 @@ def try_every_route():
             roles = expected.get((method, path), set())
             for name, role, *credentials in callers:
                 wanted = "anybody" in roles or not roles.isdisjoint((role or "").split(","))
-                assert passes(method, path, *credentials) == wanted, f"{method} {path} is {'open' if wanted else 'closed'} to {name}"
+                assert passes(node, method, path, *credentials) == wanted, f"{method} {path} is {'open' if wanted else 'closed'} to {name}"
                 tried += 1
     for name, role, token, *_ in callers[:-2]:
         assert node.send("POST", "/login", "token=" + token).status == (303 if role else 401), f"the sign-in of {name}"

@@ -4,6 +4,7 @@
 # Method: the recipe is taken from the manual; only its ports, names and file paths are replaced.
 # SHOTS, in the environment, names a folder for screenshots.
 import base64
+import collections
 import contextlib
 import http.client
 import http.server
@@ -30,32 +31,37 @@ from nodes import free_port, run_at, run_command
 pytestmark = needs("nginx", "chromium")
 chromium.QUIET += "--ignore-certificate-errors", "--test-third-party-cookie-phaseout"  # the certificate is this test's own
 work = pathlib.Path(WORK)
+Site = collections.namedtuple("Site", "prefix port public log first his his_url")
 
 
 @pytest.fixture(scope="module")
-def home():
-    global node
+def node():
     net = Network(WORK)
     import_messages(net, "h1", 1, 6, "--tag", "A", "--days", 1)
     node = Node(net.home("h2"))
     run_command("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=DNS:localhost "
                 "-keyout portal.key -out portal.pem".split(), (0,), cwd=work)
     shutil.copy(node.home + "/config.yaml", work)
+    return node
+
+
+@pytest.fixture(scope="module")
+def home(node):
     return node.home
 
 
 @pytest.fixture(scope="module", params=[("/huren", 1), ("", 4)], ids=["with_prefix", "without_prefix"])
-def site(home, request):
+def site(node, home, request):
     """nginx stands before a web server of h2.  The patients `first` to `first + 2` have a potassium."""
-    global first, his, his_url, log, port, prefix, public
     (prefix, first), port, his = request.param, free_port(), node.token("integration")["token"]
     public, log = f"https://localhost:{port}{prefix}", work / f"default-{first}.log"
     his_site = http.server.ThreadingHTTPServer(("127.0.0.1", 0), His)
     threading.Thread(target=his_site.serve_forever, daemon=True).start()
     his_url = f"http://127.0.0.1:{his_site.server_port}"
+    site = Site(prefix, port, public, log, first, his, his_url)
     with contextlib.ExitStack() as stack:
-        start_servers(stack, home)
-        yield
+        start_servers(site, stack, home)
+        yield site
 
 
 @pytest.mark.parametrize("wrong", ["https://h/a;b", "https://h/<b>", "https://h//x", "https://user@h", "https://h/../x", "h/x"])
@@ -80,33 +86,33 @@ class His(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def send(method, path, body=None, token=None):
-    c = http.client.HTTPSConnection("localhost", port, context=ssl.create_default_context(cafile=work / "portal.pem"), timeout=60)
+def send(site, method, path, body=None, token=None):
+    c = http.client.HTTPSConnection("localhost", site.port, context=ssl.create_default_context(cafile=work / "portal.pem"), timeout=60)
     c.request(method, path, json.dumps(body) if isinstance(body, dict) else body, {"Authorization": "Bearer " + token} if token else {})
     r = c.getresponse()
     return Reply(r.status, r.headers, r.read().decode(errors="replace"))
 
 
-def start_servers(stack, home):
+def start_servers(site, stack, home):
     key = work / "jwt.pem"
     subprocess.run(["openssl", "genrsa", "-out", key, "2048"], check=True, capture_output=True)
     modulus = subprocess.run(["openssl", "rsa", "-in", key, "-noout", "-modulus"], check=True, capture_output=True, text=True).stdout.split("=")[1]
     (work / "clients.json").write_text(json.dumps({"his": {"keys": [{"kty": "RSA", "kid": "1", "e": "AQAB", "n": b64(bytes.fromhex(modulus))}]}}))
     pathlib.Path(home, "config.yaml").write_text(
-        (work / "config.yaml").read_text() + f"\npublic_url: {public}/\nhttp_frames: {his_url}\nhttp_clients: {work}/clients.json\n")
+        (work / "config.yaml").read_text() + f"\npublic_url: {site.public}/\nhttp_frames: {site.his_url}\nhttp_clients: {work}/clients.json\n")
     console = stack.enter_context(subprocess.Popen([HUREN, "--home", home, "console", "--http", "127.0.0.1:0"], stdout=subprocess.PIPE, text=True))
     stack.callback(console.terminate)
     own = console.stdout.readline().strip()
     assert own.startswith("http://127.0.0.1:"), own
     recipe = next(text for _, info, text in manual.blocks(manual.MANUAL / "en/console.md") if info == "nginx huren.conf")
-    for old, new in (("listen 443", f"listen 127.0.0.1:{port}"), ("portal.hospital.example", "localhost"), ("/etc/nginx", str(work)),
-                     ("http://127.0.0.1:8420", own), ("location /huren/", f"location {prefix}/"),
-                     ("access_log /var/log/nginx", f"access_log {log}; access_log {work}")):  # nginx's default format logs more
+    for old, new in (("listen 443", f"listen 127.0.0.1:{site.port}"), ("portal.hospital.example", "localhost"), ("/etc/nginx", str(work)),
+                     ("http://127.0.0.1:8420", own), ("location /huren/", f"location {site.prefix}/"),
+                     ("access_log /var/log/nginx", f"access_log {site.log}; access_log {work}")):  # nginx's default format logs more
         assert old in recipe, old
         recipe = recipe.replace(old, new)
     folders = "".join(f"{kind}_temp_path {work}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
     (work / "nginx.conf").write_text(f"daemon off; master_process off; pid {work}/nginx.pid; events {{}} http {{ {folders}\n{recipe} }}")
-    stack.enter_context(serving(port, "nginx", "-e", work / "error.log", "-c", work / "nginx.conf"))
+    stack.enter_context(serving(site.port, "nginx", "-e", work / "error.log", "-c", work / "nginx.conf"))
 
 
 def b64(data):
@@ -120,30 +126,30 @@ def jwt(audience):
     return signed + "." + b64(subprocess.run(["openssl", "dgst", "-sha384", "-sign", work / "jwt.pem"], input=signed.encode(), capture_output=True, check=True).stdout)
 
 
-def call(name, body, token=None):
-    r = send("POST", f"{prefix}/api/v1/{name}", body, token or his)
+def call(site, name, body, token=None):
+    r = send(site, "POST", f"{site.prefix}/api/v1/{name}", body, token or site.his)
     assert r.status == 200, (f"the call {name}", r)
     return json.loads(r.text)
 
 
-def launch(n):
-    return call("launch", {"patient": "RI:" + card(n), "items": ["LAB.K", "LAB.NA"], "person": "D1024", "purpose": "order"})
+def launch(site, n):
+    return call(site, "launch", {"patient": "RI:" + card(n), "items": ["LAB.K", "LAB.NA"], "person": "D1024", "purpose": "order"})
 
 
 def test_programs(site):
-    assert json.loads(send("GET", prefix + "/api/v1/openapi.json").text)["servers"] == [{"url": public}], "OpenAPI names the public URL"
-    assert json.loads(send("GET", prefix + "/fhir/metadata").text)["implementation"]["url"] == public + "/fhir", "FHIR names it"
-    bundle = json.loads(send("GET", f"{prefix}/fhir/DiagnosticReport?patient.identifier={card(first)}", token=his).text)
-    assert bundle["link"][0]["url"].startswith(public + "/fhir/"), ("and so does a search", bundle)
-    assert card(first) not in (work / "huren.log").read_text(), "the recipe's log has no patient"
-    statuses = [send("POST", prefix + "/api/v1/status", {}, t).status for t in [jwt(public + "/api/v1/status")] * 2]
+    assert json.loads(send(site, "GET", site.prefix + "/api/v1/openapi.json").text)["servers"] == [{"url": site.public}], "OpenAPI names the public URL"
+    assert json.loads(send(site, "GET", site.prefix + "/fhir/metadata").text)["implementation"]["url"] == site.public + "/fhir", "FHIR names it"
+    bundle = json.loads(send(site, "GET", f"{site.prefix}/fhir/DiagnosticReport?patient.identifier={card(site.first)}", token=site.his).text)
+    assert bundle["link"][0]["url"].startswith(site.public + "/fhir/"), ("and so does a search", bundle)
+    assert card(site.first) not in (work / "huren.log").read_text(), "the recipe's log has no patient"
+    statuses = [send(site, "POST", site.prefix + "/api/v1/status", {}, t).status for t in [jwt(site.public + "/api/v1/status")] * 2]
     assert statuses == [200, 401], "a JWT for the public URL passes once"
-    assert send("GET", prefix + "/cds-services", token=jwt(f"https://localhost:{port}/other/cds-services")).status == 401, "a JWT for another prefix fails"
-    assert [send("GET", prefix + "/metrics", token=t).status for t in (None, his)] == [403, 200], "the proxy is no local client"
-    assert send("POST", prefix + "/api/v1/results", b"x" * (3 << 20), his).status in (200, 422), "a large file passes the proxy"
+    assert send(site, "GET", site.prefix + "/cds-services", token=jwt(f"https://localhost:{site.port}/other/cds-services")).status == 401, "a JWT for another prefix fails"
+    assert [send(site, "GET", site.prefix + "/metrics", token=t).status for t in (None, site.his)] == [403, 200], "the proxy is no local client"
+    assert send(site, "POST", site.prefix + "/api/v1/results", b"x" * (3 << 20), site.his).status in (200, 422), "a large file passes the proxy"
 
 
-def physician(b):
+def physician(node, site, b):
     def click(selector):
         b.click(selector)
         look()
@@ -151,7 +157,7 @@ def physician(b):
     def look():
         assert not [line for line in chromium.spoken(b) if line.startswith("console")], ("the page has no error", list(chromium.spoken(b)))
         outside = b.value("[...document.querySelectorAll('[href],[action],[src]')].map(e => e.href || e.action || e.src)"
-                          f".filter(u => !u.startsWith({json.dumps(public + '/')}))")
+                          f".filter(u => !u.startsWith({json.dumps(site.public + '/')}))")
         assert outside == [], "every URL of the page is under the public one"
         assert b.value("document.styleSheets[0].cssRules.length") > 50, "the style is loaded"
 
@@ -169,11 +175,11 @@ def physician(b):
             pathlib.Path(os.environ["SHOTS"], name + ".png").write_bytes(base64.b64decode(b.call("Page.captureScreenshot")["data"]))
 
     b.call("Emulation.setDeviceMetricsOverride", width=1366, height=768, deviceScaleFactor=1, mobile=False)
-    b.open(public + "/zh")
+    b.open(site.public + "/zh")
     look()
     b.value(f"document.querySelector('[name=token]').value = {json.dumps(node.token('doctor', '--name', 'D1')['token'])}")
     click("form.fields button")
-    chromium.look_up(b, public, card(first), "LAB.K")
+    chromium.look_up(b, site.public, card(site.first), "LAB.K")
     look()
     shows("4.10")
     answer = b.value("location.href")
@@ -192,59 +198,59 @@ def physician(b):
     click("nav button")
     shows("4.10")
 
-    one, two = launch(first + 1), launch(first + 2)
-    assert one["url"].startswith(public + "/open/"), ("a link is under the public URL", one)
+    one, two = launch(site, site.first + 1), launch(site, site.first + 2)
+    assert one["url"].startswith(site.public + "/open/"), ("a link is under the public URL", one)
     open_link(one["url"])
     page = b.value("location.href")
     b.open("about:blank")
     open_link(two["url"])
-    shows(card(first + 2)[-4:])
+    shows(card(site.first + 2)[-4:])
     b.open(page)
-    shows(card(first + 1)[-4:], "4.10")
+    shows(card(site.first + 1)[-4:], "4.10")
     shot("launched")
     click(".sum .main")
-    orders = call("orders", {"page": one["page"]})
+    orders = call(site, "orders", {"page": one["page"]})
     assert orders["settled"] and [[x["item"] for x in orders[k]] for k in ("recognized", "order")] == [["LAB.K"], ["LAB.NA"]], ("the HIS learns what is left", orders)
     cookies = b.call("Network.getAllCookies")["cookies"]
-    assert len(cookies) == 8 and all(c["secure"] and (c["path"] + "/").startswith(prefix + "/") for c in cookies), ("cookies are secure and stay under the prefix", cookies)
+    assert len(cookies) == 8 and all(c["secure"] and (c["path"] + "/").startswith(site.prefix + "/") for c in cookies), ("cookies are secure and stay under the prefix", cookies)
 
     for c in cookies:
         if c.get("sameSite") == "None":  # Chromium 51 to 66 would have rejected it.
             b.call("Network.deleteCookies", **{k: c[k] for k in ("name", "domain", "path", "partitionKey") if k in c})
     assert len(b.call("Network.getAllCookies")["cookies"]) == 6, "two cookies were deleted"
     b.open(page)
-    shows(card(first + 1)[-4:])
+    shows(card(site.first + 1)[-4:])
 
-    before = len(log.read_text())
-    His.link = launch(first)["url"]
-    b.open(his_url)
-    wait_for("the page opens in a frame of another site", lambda: re.search(r'GET \S*/at/\w+/lookup/\w+ HTTP/1.1" 200', log.read_text()[before:]))
+    before = len(site.log.read_text())
+    His.link = launch(site, site.first)["url"]
+    b.open(site.his_url)
+    wait_for("the page opens in a frame of another site", lambda: re.search(r'GET \S*/at/\w+/lookup/\w+ HTTP/1.1" 200', site.log.read_text()[before:]))
     shot("framed")
     return one["page"], two["page"]
 
 
-def reader_of_the_log(b, tickets):
+def reader_of_the_log(site, b, tickets):
     """All sessions are still open, and one link has been seen by the proxy but not used."""
-    unused = launch(first)
-    send("HEAD", unused["url"].partition("#")[0].removeprefix(f"https://localhost:{port}"))
-    wait_for("the proxy has logged it", lambda: "HEAD" in log.read_text())
-    text = log.read_text()
+    unused = launch(site, site.first)
+    send(site, "HEAD", unused["url"].partition("#")[0].removeprefix(f"https://localhost:{site.port}"))
+    wait_for("the proxy has logged it", lambda: "HEAD" in site.log.read_text())
+    text = site.log.read_text()
     assert not any(ticket in text for ticket in (*tickets, unused["page"])), "no ticket is in the log"
     paths = sorted(set(re.findall(r'"(?:GET|HEAD|POST) (\S+)', text)))
     assert sum("/at/" in path for path in paths) >= 4 and sum("/open/" in path for path in paths) >= 4, ("the log has the pages", paths)
     for path in paths:
-        r = send("GET", path)
+        r = send(site, "GET", path)
         if r.status == 303 and r.headers["Set-Cookie"].startswith("lang="):
-            r = send("GET", r.headers["Location"])
+            r = send(site, "GET", r.headers["Location"])
         assert "4.10" not in r.text and not r.headers["Location"] and not r.headers["Set-Cookie"], (f"{path} opens nothing", r)
     for word in set(re.findall(r"/([0-9a-f]{12,})", text)):
-        assert send("POST", prefix + "/open", "ticket=" + word).status == 404, "no part of a URL is a ticket"
-    assert send("POST", prefix + "/open", "ticket=" + unused["page"]).status == 303, "the unused link still works for its owner"
-    b.open(public + "/")
+        assert send(site, "POST", site.prefix + "/open", "ticket=" + word).status == 404, "no part of a URL is a ticket"
+    assert send(site, "POST", site.prefix + "/open", "ticket=" + unused["page"]).status == 303, "the unused link still works for its owner"
+    b.open(site.public + "/")
     b.click("header form button")
-    assert b.value("location.href + document.querySelector('[name=token]').name") == public + "/token", "signing out leads to the sign-in"
+    assert b.value("location.href + document.querySelector('[name=token]').name") == site.public + "/token", "signing out leads to the sign-in"
 
 
-def test_a_physician_and_a_reader_of_the_log(site):
-    with contextlib.closing(chromium.Browser(work / f"profile-{first}")) as b:
-        reader_of_the_log(b, physician(b))
+def test_a_physician_and_a_reader_of_the_log(node, site):
+    with contextlib.closing(chromium.Browser(work / f"profile-{site.first}")) as b:
+        reader_of_the_log(site, b, physician(node, site, b))

@@ -13,14 +13,12 @@ from harness import WORK, expect
 from network import Network
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
-    net = Network(WORK, 1)
-    return net
+@pytest.fixture(scope="module")
+def net():
+    return Network(WORK, 1)
 
 
-def test_the_served_pages_equal_the_manual():
+def test_the_served_pages_equal_the_manual(net):
     url, _ = net.system("h1")
     for language in "zh", "en":
         pages = {}
@@ -45,6 +43,6 @@ def test_words_without_a_home():
     assert "LAB.NA" in expect(0, "catalog", "sodium")
 
 
-def test_a_bare_card_number_is_checked():
+def test_a_bare_card_number_is_checked(net):
     expect(1, "--home", net.home("h1"), "lookup", "--patient", "11010519491231002X", "--item", "LAB.K")
     expect(2, "--home", net.home("h1"), "lookup", "--patient", "110105194912310021", "--item", "LAB.K")

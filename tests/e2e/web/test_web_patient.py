@@ -8,21 +8,18 @@ import urllib.error
 
 import pytest
 
-from harness import WORK
-from network import Network, Order
+from network import Order
 from nodes import until
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net, patient
-    net = Network(WORK)
+@pytest.fixture(scope="module")
+def patient(net):
     patient = net.patient()
     net.publish("h1", [patient.row("钠", "140", days, item="LAB.NA", 单位="mmol/L") for days in range(1, 8)])
-    return net
+    return patient
 
 
-def test_a_page_and_its_print_name_the_patient():
+def test_a_page_and_its_print_name_the_patient(net, patient):
     # The header is the same whether or not the hospital's system states the type of a resident number.
     headers = []
     for number in "RI:" + patient.card, patient.card:
@@ -35,7 +32,7 @@ def test_a_page_and_its_print_name_the_patient():
         assert re.sub("<details>.*?</details>", "", page).count("<p class=recent>") == unfolded, page
 
 
-def test_the_log_names_no_patient():
+def test_the_log_names_no_patient(net, patient):
     # A client that guesses an address may put the patient into it.
     try:
         net.browser.open(f"{net.system('h2')[0]}/fhir/{patient.card}")

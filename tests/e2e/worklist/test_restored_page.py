@@ -15,6 +15,7 @@ from harness import WORK, expect
 from http_node import Node
 from network import Network, ago
 from nodes import until
+from session import Session
 
 TARGET = pathlib.Path(WORK, "target")
 SAVED = TARGET / "h1.reports"
@@ -23,36 +24,41 @@ OTHERS = "h2", "authority", "regulator"
 HELD = "older than the restore"
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net, token
-    net = Network(WORK, HR_HOSTED="h1")
+@pytest.fixture(scope="module")
+def net():
+    return Network(WORK, HR_HOSTED="h1")
+
+
+@pytest.fixture(scope="module")
+def clerk(net):
+    """The clerk of h3, whose host makes scheduled backups."""
     token = net.run("h1", "token", "new", "--role", "doctor,operator", "--member", "h3")[0]["token"]
     TARGET.mkdir()
     config = pathlib.Path(net.home("h1"), "config.yaml")
     config.write_text(f"backup:\n  target: {TARGET}\n" + config.read_text())
     net.stop("h1")
-    start_host()
-    return net
+    start_host(net)
+    return Clerk(net.home("h1"), token)
 
 
-def start_host():
-    global clerk
+def start_host(net):
     net.start("h1")
     until("the first backup is made", lambda: net.run("h1", "status", codes=(0, 1))[0]["backup"]["made"])
-    clerk = Clerk(net.home("h1"), token)
 
 
 class Clerk:
     def __init__(self, home, token):
-        self.host = Node(home)
-        self.cookie, self.proof = self.host.sign_in(token)
+        self.session = Session(Node(home), token)
+
+    def sign_in_again(self):
+        self.session.node.connect()
+        self.session.sign_in()
 
     def page(self, path="/today"):
-        return html.unescape(self.host.send("GET", path, Cookie=self.cookie).text)
+        return html.unescape(self.session.get(path).text)
 
     def post(self, path, **fields):
-        reply = self.host.send("POST", path, urllib.parse.urlencode({"proof": self.proof, **fields}), Cookie=self.cookie)
+        reply = self.session.post(path, **fields)
         assert reply.status == 303, reply
 
     def row(self, who):
@@ -66,9 +72,7 @@ class Clerk:
 
     def upload(self, who, value):
         table = f"报告单号,身份证号,姓名,项目名称,互认项目代码,结果,单位,采样时间\nU{who.serial},{who.card},{who.name},钾,LAB.K,{value},mmol/L,{TAKEN}\n"
-        part = '--B\r\nContent-Disposition: form-data; name="%s"%s\r\n\r\n%s\r\n'
-        body = part % ("proof", "", self.proof) + part % ("file", '; filename="a.csv"', table) + "--B--\r\n"
-        assert self.host.send("POST", "/today/upload", body.encode(), Cookie=self.cookie, Content_Type="multipart/form-data; boundary=B").status == 303
+        assert self.session.upload("/today/upload", table).status == 303
 
     def change(self, who, value):
         self.post("/today/act", cell=self.id_of(who) + ":value 0", text=value)
@@ -80,72 +84,73 @@ class Clerk:
         self.post("/today/act", publish=re.search(r"name=publish value=(\d+)", self.page())[1])
 
 
-def patients(count):
+def patients(net, count):
     found = [net.patient() for _ in range(count)]
     for who in found:
         who.name = f"患者{who.serial}号"
     return found
 
 
-def results(who):
+def results(net, who):
     return net.run("h2", "lookup", "--patient", "RI:" + who.card, "--item", "LAB.K", "--person", "D1", codes=(0, 1, 2))[0]["results"]
 
 
-def county_sees(who):
+def county_sees(net, who):
     """The current values.  A report that cannot be read counts as None."""
-    return [r.get("value") or None for r in results(who) if not r.get("recalled") and r["status"] not in ("withdrawn", "erased")]
+    return [r.get("value") or None for r in results(net, who) if not r.get("recalled") and r["status"] not in ("withdrawn", "erased")]
 
 
-def log_size():
+def log_size(net):
     return next(log["size"] for log in net.network("h1")["logs"] if log["origin"].endswith("/h1/pub"))
 
 
-def back_up():
+def back_up(net):
     net.run("h1", "backup", "--scheduled")
 
 
-def await_saving():
+def await_saving(net, clerk):
     """Of two savings from now on, the second has begun after all earlier changes."""
-    for who in patients(2):
+    for who in patients(net, 2):
         before = SAVED.exists() and SAVED.read_bytes()
         clerk.type(who, "4.0")
         until("the rows are saved", lambda: SAVED.exists() and SAVED.read_bytes() != before)
 
 
-def restore():
+def restore(net, clerk):
     """The host is stopped.  Return what the command says."""
     shutil.rmtree(net.home("h1"))
     said = expect(0, "--home", net.home("h1"), "--lang", "en", "restore", TARGET)
-    start_host()
-    until("the log is back", lambda: missing()[-1]["complete"])
+    start_host(net)
+    clerk.sign_in_again()
+    until("the log is back", lambda: missing(net)[-1]["complete"])
     return said
 
 
-def missing():
+def missing(net):
     return net.run("h1", "restore", "--missing", codes=(0, 1))
 
 
-def await_resending():
+def await_resending(net):
     events = pathlib.Path(net.home("h1"))
     until("the worker has ended", lambda: any(re.search(r'restore --resend.*"done"', f.read_text()) for f in events.glob("events-*")))
     net.settle()
 
 
-def dispute(who):
-    net.run("h2", "doubt", results(who)[0]["decisions"][0]["decided"], "patient", "--note", f"note-{who.serial}")
+def dispute(net, who):
+    net.run("h2", "doubt", results(net, who)[0]["decisions"][0]["decided"], "patient", "--note", f"note-{who.serial}")
 
 
-def test_saved_rows_come_back_by_themselves():
-    typed, uploaded, corrected, twice, withdrawn, retyped, waiting, fresh, mended, draft, erased, answered, disputed = patients(13)
+def test_saved_rows_come_back_by_themselves(net, clerk):
+    typed, uploaded, corrected, twice, withdrawn, retyped, waiting, fresh, mended, draft, erased, answered, disputed = patients(net, 13)
     for who in corrected, withdrawn, retyped, waiting, erased, answered, disputed:
         clerk.type(who, "4.2")
     clerk.publish()
     clerk.press("remove", retyped)
     net.settle()
-    dispute(answered)
+    dispute(net, answered)
     until("the dispute arrives", lambda: f"note-{answered.serial}" in clerk.page())
     clerk.type(mended, "3.6")
-    back_up()
+    back_up(net)
 
     clerk.change(mended, "4.6")
     clerk.change(corrected, "5.9")
@@ -161,23 +166,23 @@ def test_saved_rows_come_back_by_themselves():
     clerk.type(draft, "4.7")
     net.settle()
     clerk.post("/doubts", doubt=re.search(r'name=doubt value="([^"]+)"', clerk.page("/doubts"))[1])
-    dispute(disputed)
-    dispute(typed)
-    await_saving()
+    dispute(net, disputed)
+    dispute(net, typed)
+    await_saving(net, clerk)
     before = SAVED.read_bytes()
     assert erased.card.encode() not in before and b"h3/" not in before
     net.run("h1", "erase", "--member", "h3", "--patient", "RI:" + erased.card, "--reason", "wish", "--yes")
     until("the erased row leaves the file", lambda: SAVED.stat().st_size < len(before))
     net.settle()
-    size = log_size()
+    size = log_size(net)
     net.stop("h1")
 
-    assert "The node resends them" in restore()
-    await_resending()
-    assert missing() == [{"reports": 0, "unnamed": 0, "complete": True}]
-    assert log_size() == size, "a resent report corrects nothing"
+    assert "The node resends them" in restore(net, clerk)
+    await_resending(net)
+    assert missing(net) == [{"reports": 0, "unnamed": 0, "complete": True}]
+    assert log_size(net) == size, "a resent report corrects nothing"
     for who, *values in ((typed, "4.1"), (uploaded, "4.5"), (corrected, "5.9"), (twice, "4.3"), (withdrawn,), (retyped, "4.1"), (mended, "4.6"), (draft,), (erased,)):
-        assert county_sees(who) == values, who.name
+        assert county_sees(net, who) == values, who.name
     page = clerk.page()
     assert HELD not in page and "lost reports" not in page and "Enter later" not in page and erased.name not in page and withdrawn.name not in page
     assert "0 to correct" in re.sub("<[^>]*>", "", page) and "Not yet usable" not in page
@@ -190,35 +195,35 @@ def test_saved_rows_come_back_by_themselves():
 
     clerk.publish()
     net.settle()
-    assert [county_sees(who) for who in (waiting, fresh, draft)] == [["4.4"], ["4.4"], ["4.7"]]
+    assert [county_sees(net, who) for who in (waiting, fresh, draft)] == [["4.4"], ["4.4"], ["4.7"]]
 
 
-def test_what_never_left_the_node_is_published_again():
-    typed, corrected, withdrawn = patients(3)
+def test_what_never_left_the_node_is_published_again(net, clerk):
+    typed, corrected, withdrawn = patients(net, 3)
     for who in corrected, withdrawn:
         clerk.type(who, "4.2")
     clerk.publish()
-    back_up()
+    back_up(net)
     net.stop(*OTHERS)
     clerk.type(typed, "4.1")
     clerk.change(corrected, "4.8")
     clerk.publish()
     clerk.press("remove", withdrawn)
-    await_saving()
+    await_saving(net, clerk)
     net.stop("h1")
     net.start(*OTHERS)
 
-    restore()
-    until("the county has her current reports", lambda: [county_sees(who) for who in (typed, corrected, withdrawn)] == [["4.1"], ["4.8"], []])
+    restore(net, clerk)
+    until("the county has her current reports", lambda: [county_sees(net, who) for who in (typed, corrected, withdrawn)] == [["4.1"], ["4.8"], []])
 
 
-def test_without_saved_rows_the_clerk_can_enter_everything_again():
-    lost, corrected, late, replaced, mended, untouched = patients(6)
+def test_without_saved_rows_the_clerk_can_enter_everything_again(net, clerk):
+    lost, corrected, late, replaced, mended, untouched = patients(net, 6)
     clerk.type(corrected, "4.2")
     clerk.publish()
     clerk.type(mended, "3.6")
     clerk.type(untouched, "3.9")
-    back_up()
+    back_up(net)
     clerk.press("remove", untouched)
     clerk.change(mended, "4.6")
     clerk.type(lost, "4.1")
@@ -233,20 +238,20 @@ def test_without_saved_rows_the_clerk_can_enter_everything_again():
     net.stop("h1")
     SAVED.write_bytes(SAVED.read_bytes()[:-1])
 
-    assert "resends" not in restore()
+    assert "resends" not in restore(net, clerk)
     page = clerk.page()
     backup_time = net.run("h1", "status", codes=(0, 1))[0]["backup"]["lost_from"]
     assert f"as it was at {backup_time[:10]} {backup_time[11:16]}" in page and f"Sampled on {TAKEN[:10]}: 5<" in page
     assert HELD in clerk.row(mended) and HELD in clerk.row(untouched) and "lost a later correction" in clerk.row(corrected)
     assert "--day DAY --member h3\n" in expect(1, "--home", net.home("h1"), "--lang", "en", "restore", "--missing")
 
-    size = log_size()
+    size = log_size(net)
     clerk.upload(late, "4.2")
     for value in "4.2", "5.0":
         clerk.type(replaced, value)
         clerk.publish()
         assert "not accepted" in clerk.row(replaced), value
-    assert "not accepted" in clerk.row(late) and log_size() == size, "neither an old draft nor a replaced version is published"
+    assert "not accepted" in clerk.row(late) and log_size(net) == size, "neither an old draft nor a replaced version is published"
 
     clerk.type(lost, "4.1")
     clerk.type(corrected, "5.9")
@@ -256,18 +261,18 @@ def test_without_saved_rows_the_clerk_can_enter_everything_again():
     clerk.press("save", untouched)
     clerk.publish()
     net.settle()
-    assert [county_sees(who) for who in (lost, corrected, late, replaced, mended, untouched)] == [["4.1"], ["5.9"], ["5.9"], ["5.9"], ["4.6"], ["3.9"]]
+    assert [county_sees(net, who) for who in (lost, corrected, late, replaced, mended, untouched)] == [["4.1"], ["5.9"], ["5.9"], ["5.9"], ["4.6"], ["3.9"]]
     assert "lost reports" not in clerk.page()
 
 
-def test_an_unreachable_target_delays_nobody_and_its_old_rows_harm_nobody():
-    mended, withdrawn, corrected, erased = patients(4)
-    back_up()
+def test_an_unreachable_target_delays_nobody_and_its_old_rows_harm_nobody(net, clerk):
+    mended, withdrawn, corrected, erased = patients(net, 4)
+    back_up(net)
     for who in withdrawn, corrected, erased:
         clerk.type(who, "4.2")
     clerk.publish()
     clerk.type(mended, "3.6")
-    await_saving()
+    await_saving(net, clerk)
     os.rename(TARGET, f"{TARGET}.away")
     clerk.change(mended, "4.6")
     clerk.change(corrected, "5.9")
@@ -276,18 +281,18 @@ def test_an_unreachable_target_delays_nobody_and_its_old_rows_harm_nobody():
     net.run("h1", "erase", "--member", "h3", "--patient", "RI:" + erased.card, "--reason", "wish", "--yes")
     until("the operator is told", lambda: any(task["about"] == "typed_reports" for task in net.todo("h1")))
     net.settle()
-    size = log_size()
+    size = log_size(net)
     net.stop("h1")
     os.rename(f"{TARGET}.away", TARGET)
 
-    restore()
+    restore(net, clerk)
     until("her page has come to rest", lambda: not clerk.row(withdrawn) and not clerk.row(erased) and "lost a later correction" in clerk.row(corrected))
-    assert HELD in clerk.row(mended) and log_size() == size
-    assert county_sees(withdrawn) == county_sees(erased) == []
+    assert HELD in clerk.row(mended) and log_size(net) == size
+    assert county_sees(net, withdrawn) == county_sees(net, erased) == []
 
 
 @pytest.mark.parametrize("is_saved", [True, False], ids=["saved", "unsaved"])
-def test_a_restore_by_drive_keeps_a_dispute_and_an_erasure_that_no_drive_carried(county, is_saved):
+def test_a_restore_by_drive_keeps_a_dispute_and_an_erasure_that_no_drive_carried(net, county, is_saved):
     c, target = county, pathlib.Path(county.work, "target")
     c.found(("county", "t1", "clinic")).at(0, 9)
     target.mkdir()
@@ -307,7 +312,7 @@ def test_a_restore_by_drive_keeps_a_dispute_and_an_erasure_that_no_drive_carried
         order(c, "t1", who.serial)
         return c.values(), "doubtful" in [caveat["kind"] for caveat in c.caveats()]
 
-    disputed, erased, corrected = patients(3)
+    disputed, erased, corrected = patients(net, 3)
     desk = serve()
     for who in disputed, erased, corrected:
         desk.type(who, "4.2")
@@ -359,7 +364,7 @@ def test_a_restore_by_drive_keeps_a_dispute_and_an_erasure_that_no_drive_carried
     assert [seen(disputed), seen(corrected)] == [(["4.2"], False), (["4.8"], False)]
 
 
-def test_by_drive_a_restore_fails_no_exchange_and_drops_no_mark(county):
+def test_by_drive_a_restore_fails_no_exchange_and_drops_no_mark(net, county):
     c, backup = county, f"{county.work}/backup"
     c.found(("county", "t1", "clinic")).at(0, 9)
     token = c.token("clinic", "doctor,operator")
@@ -385,7 +390,7 @@ def test_by_drive_a_restore_fails_no_exchange_and_drops_no_mark(county):
         assert c.values() == ["4.2"]
         return "doubtful" in [caveat["kind"] for caveat in c.caveats()]
 
-    typed, loaded, late, undisputed, recalled = patients(5)
+    typed, loaded, late, undisputed, recalled = patients(net, 5)
     c.must("county", "backup", backup)
     table = [row for who in (loaded, late, undisputed) for row in c.rows(f"R{who.serial}", who.serial)]
     c.load("county", table)
@@ -410,9 +415,9 @@ def test_by_drive_a_restore_fails_no_exchange_and_drops_no_mark(county):
     c.at(0, 12)
     desk = serve()
     desk.type(typed, "4.2")
-    form = urllib.parse.urlencode({"proof": desk.proof, "publish": re.search(r"name=publish value=(\d+)", desk.page())[1]})
+    form = urllib.parse.urlencode({"proof": desk.session.proof, "publish": re.search(r"name=publish value=(\d+)", desk.page())[1]})
     for language, advice in ("en", "the USB drive has gone round twice"), ("zh", "U 盘传递两轮"):
-        reply = desk.host.send("POST", "/today/act", form, Cookie=f"{desk.cookie}; lang={language}")
+        reply = desk.session.node.send("POST", "/today/act", form, Cookie=f"{desk.session.cookie}; lang={language}")
         assert reply.status == 503 and advice in reply.text
 
     drive(*("county", "t1", "office") * 2, "county")
@@ -431,12 +436,12 @@ def test_by_drive_a_restore_fails_no_exchange_and_drops_no_mark(county):
     assert not any(is_marked(who) for who in (typed, loaded, late))
 
 
-def test_a_long_form_is_refused_by_a_page():
-    reply = clerk.host.send("POST", "/today/type", "patient=" + "x" * 140000, Cookie=clerk.cookie + "; lang=zh")
+def test_a_long_form_is_refused_by_a_page(clerk):
+    reply = clerk.session.node.send("POST", "/today/type", "patient=" + "x" * 140000, Cookie=clerk.session.cookie + "; lang=zh")
     assert reply.status == 413 and reply.headers["Content-Type"].startswith("text/html") and "超过 128 KB" in reply.text
 
 
-def test_a_rollback_names_and_deletes_the_saved_rows():
+def test_a_rollback_names_and_deletes_the_saved_rows(net, clerk):
     net.stop("h1")
     (answer,) = net.run("h1", "rollback", "--to", "0.12.0", "--yes")
     assert "saved_reports" in [loss["kind"] for loss in answer["losses"]] and not SAVED.exists()
