@@ -1,6 +1,7 @@
 """Basis, policy, opt-out and interface on real nodes.
 
 [mixed]     mixed: h3 and the regulator run an earlier release"""
+import collections
 import csv
 import datetime
 import glob
@@ -26,6 +27,7 @@ STATED = {None: {}, "treatment": {"basis": "treatment"},
           "consent": {"basis": "consent", "consent_how": "written", "consent_at": WHEN},
           "emergency": {"basis": "emergency", "emergency_reason": REASON}}
 ALLOWED = {**STATED["consent"], "person": "D1"}
+Servers = collections.namedtuple("Servers", "urls tokens")  # The tokens are listed by home and holder.
 visits = itertools.count()
 
 
@@ -102,28 +104,29 @@ HELD = "held by the issuer"
 
 # ---- the interfaces: each says "value", "restricted", "refused" or "asks" ----
 
-def send(method, path, body=None, home="h2", **headers):
-    c = http.client.HTTPConnection(urllib.parse.urlsplit(urls[home]).netloc, timeout=60)
+
+def send(servers, method, path, body=None, home="h2", **headers):
+    c = http.client.HTTPConnection(urllib.parse.urlsplit(servers.urls[home]).netloc, timeout=60)
     c.request(method, path, body, {"Accept-Language": "en", **{k.replace("_", "-"): v for k, v in headers.items()}})
     r = c.getresponse()
     return r.status, r.read().decode(), r.headers
 
 
-def call(name, args, token="his", home="h2"):
-    status, body, _ = send("POST", "/api/v1/" + name, json.dumps(args), home, Authorization="Bearer " + tokens[home, token],
+def call(servers, name, args, token="his", home="h2"):
+    status, body, _ = send(servers, "POST", "/api/v1/" + name, json.dumps(args), home, Authorization="Bearer " + servers.tokens[home, token],
                            Accept="application/json")
     return status, json.loads(body)
 
 
-def page(path, form=None, home="h2", **headers):
+def page(servers, path, form=None, home="h2", **headers):
     body = None if form is None else urllib.parse.urlencode(form, doseq=True)
-    status, text, got = send("GET" if form is None else "POST", path, body, home,
+    status, text, got = send(servers, "GET" if form is None else "POST", path, body, home,
                              Content_Type="application/x-www-form-urlencoded", **headers)
     if "huren" in got.get("Set-Cookie", ""):
         return got["Set-Cookie"].split(";")[0]
     if status == 303:
         assert messages.card(1)[:12] not in got["Location"], ("no patient in a URL", got["Location"])
-        return page(got["Location"], None, home, **headers)
+        return page(servers, got["Location"], None, home, **headers)
     return text
 
 
@@ -135,43 +138,43 @@ def is_text(text):
     return REASON not in text and REASON in html.unescape(text)
 
 
-def click(text, **fields):
-    return page(re.search(r'action="([^"]*/basis)"', text)[1], {**hidden(text), **fields})
+def click(servers, text, **fields):
+    return page(servers, re.search(r'action="([^"]*/basis)"', text)[1], {**hidden(text), **fields})
 
 
 def shows(text):
     return "value" if "4.10" in text else "restricted" if re.search("held|restricted", text, re.I) else text
 
 
-def by_command(n, stated):
+def by_command(servers, n, stated):
     r = look(patient(n), stated)
     return "refused" if r.returncode == 2 and not r.stdout and "policy" in r.stderr else shows(r.stdout)
 
 
-def by_api(n, stated):
-    status, o = call("lookup", {"patient": patient(n), "items": ["LAB.K"], **stated})
+def by_api(servers, n, stated):
+    status, o = call(servers, "lookup", {"patient": patient(n), "items": ["LAB.K"], **stated})
     return "refused" if status == 422 and o["member"] in ("basis", "person") else shows(json.dumps(o["results"]))
 
 
-def launch(n, stated):
-    o = call("launch", {"patient": patient(n), "items": ["LAB.K"], "encounter_id": f"V{next(visits)}", **stated})[1]
-    return o["page"], page(urllib.parse.urlsplit(o["url"]).path)
+def launch(servers, n, stated):
+    o = call(servers, "launch", {"patient": patient(n), "items": ["LAB.K"], "encounter_id": f"V{next(visits)}", **stated})[1]
+    return o["page"], page(servers, urllib.parse.urlsplit(o["url"]).path)
 
 
-def by_page(n, stated):
-    text = launch(n, stated)[1]
+def by_page(servers, n, stated):
+    text = launch(servers, n, stated)[1]
     return "asks" if '/basis"' in text and "4.10" not in text else shows(text)
 
 
-def by_fhir(n, stated):
+def by_fhir(servers, n, stated):
     form = {"patient.identifier": "urn:oid:2.16.156.10011.1.3|" + messages.card(n), "code": "LAB.K",
             **{"user" if k == "person" else k.replace("_", "-"): v for k, v in stated.items()}}
-    status, text, _ = send("POST", "/fhir/DiagnosticReport/_search", urllib.parse.urlencode(form),
-                           Authorization="Bearer " + tokens["h2", "his"], Content_Type="application/x-www-form-urlencoded")
+    status, text, _ = send(servers, "POST", "/fhir/DiagnosticReport/_search", urllib.parse.urlencode(form),
+                           Authorization="Bearer " + servers.tokens["h2", "his"], Content_Type="application/x-www-form-urlencoded")
     return "refused" if status == 422 and "policy" in text and "--" not in text else shows(text)
 
 
-def cards(n, stated, visit):
+def cards(servers, n, stated, visit):
     order = {"resourceType": "ServiceRequest", "id": "1", "status": "draft", "subject": {"reference": "Patient/p"},
              "code": {"coding": [{"system": "http://loinc.org", "code": "2823-3"}]}}
     body = {"hook": "order-sign", "hookInstance": "1", "extension": {"huren": {k: v for k, v in stated.items() if k != "person"}},
@@ -179,19 +182,20 @@ def cards(n, stated, visit):
                         "draftOrders": {"resourceType": "Bundle", "entry": [{"resource": order}]}},
             "prefetch": {"patient": {"resourceType": "Patient", "id": "p",
                                      "identifier": [{"system": "urn:oid:2.16.156.10011.1.3", "value": messages.card(n)}]}}}
-    return json.loads(send("POST", "/cds-services/huren-order-sign", json.dumps(body),
-                           Authorization="Bearer " + tokens["h2", "his"])[1])["cards"]
+    return json.loads(send(servers, "POST", "/cds-services/huren-order-sign", json.dumps(body),
+                           Authorization="Bearer " + servers.tokens["h2", "his"])[1])["cards"]
 
 
-def by_hook(n, stated):
-    got = cards(n, stated, f"V{next(visits)}")
+def by_hook(servers, n, stated):
+    got = cards(servers, n, stated, f"V{next(visits)}")
     text = json.dumps([(c["summary"], c.get("detail")) for c in got])
     return "asks" if "policy requires" in text and got[0]["links"] else shows(text)
 
 
 # ---- the policy ----
 
-def set_policy(settings):
+
+def set_policy(hospitals, settings):
     version = network("h1")["charter"]["policy"]["version"] + 1
     required = [f"--require-{what}" for what in ("basis", "user") if settings.get(what + "_required")]
     said = must("authority", "network", "access", "--key", "li.key", *(f"--basis={b}" for b in settings.get("bases", [])),
@@ -210,7 +214,7 @@ def permits(settings, basis, named):
     return fits and (named or not settings.get("user_required"))
 
 
-def matrix(settings):
+def matrix(servers, settings):
     """Patient 1 shares, and patient 2 has opted out.  Returns the number of emergency accesses."""
     emergencies = 0
     for basis, named, n, door in itertools.product(STATED, (True, False), (1, 2), (by_command, by_api, by_page, by_fhir, by_hook)):
@@ -218,7 +222,7 @@ def matrix(settings):
         if not permits(settings, basis, named):
             want = "asks" if door in (by_page, by_hook) else "refused"
         emergencies += basis == "emergency" and want in ("value", "restricted")
-        got = door(n, {**STATED[basis], **({"person": "D1"} if named else {})})
+        got = door(servers, n, {**STATED[basis], **({"person": "D1"} if named else {})})
         assert got == want, (f"{settings}, {basis}, named {named}, patient {n}, {door.__name__}: {want}", got)
     return emergencies
 
@@ -237,6 +241,7 @@ def old_node(settings):
 
 # ---- the parts ----
 
+
 def wrong_statements():
     for stated, word in [({"basis": "correction"}, "--basis"), ({"basis": "consent", "consent_at": WHEN}, "--consent-how"),
                          ({"basis": "consent", "consent_how": "oral"}, "--consent-at"),
@@ -253,56 +258,56 @@ def accesses(n, home="h2"):
     return rows(home, "audit", "who", "--patient", patient(n))
 
 
-def grounds(order):
-    return page(re.search(r'href="([^"]*/lookup/\w+)"', order)[1] + "/grounds")
+def grounds(servers, order):
+    return page(servers, re.search(r'href="([^"]*/lookup/\w+)"', order)[1] + "/grounds")
 
 
-def one_click():
+def one_click(servers):
     visit = {"person": "D7", "encounter_id": "visit-1"}
-    name, form = launch(1, visit)
+    name, form = launch(servers, 1, visit)
     assert "value=written" in form and "value=treatment" not in form, ("only accepted bases are offered", form)
-    assert call("orders", {"page": name})[0] == 404, "the form orders nothing"
-    assert "4.10" not in click(form, basis="treatment"), "a basis that is not offered"
-    assert "Say why" in click(form, basis="emergency", reason=""), "an emergency without a reason"
-    text = click(form, consent="oral")
-    assert "4.10" in text and "given orally" in grounds(text), ("one click shows the results and the basis", text)
-    assert call("orders", {"page": name})[0] == 200, "the orders follow"
-    assert by_page(1, visit) == "value", "the visit is remembered"
-    card = cards(1, {"person": "D7"}, "visit-1")[0]
+    assert call(servers, "orders", {"page": name})[0] == 404, "the form orders nothing"
+    assert "4.10" not in click(servers, form, basis="treatment"), "a basis that is not offered"
+    assert "Say why" in click(servers, form, basis="emergency", reason=""), "an emergency without a reason"
+    text = click(servers, form, consent="oral")
+    assert "4.10" in text and "given orally" in grounds(servers, text), ("one click shows the results and the basis", text)
+    assert call(servers, "orders", {"page": name})[0] == 200, "the orders follow"
+    assert by_page(servers, 1, visit) == "value", "the visit is remembered"
+    card = cards(servers, 1, {"person": "D7"}, "visit-1")[0]
     assert "4.10" in json.dumps(card), ("for cards too", card)
     for other, n in ({"encounter_id": "visit-2"}, 1), ({"person": "D8"}, 1), ({}, 3):
-        assert by_page(n, {**visit, **other}) == "asks", f"not for {other}, patient {n}"
+        assert by_page(servers, n, {**visit, **other}) == "asks", f"not for {other}, patient {n}"
     feedback = {"feedback": [{"card": card["uuid"], "outcome": "accepted"}]}
-    got = send("POST", "/cds-services/huren-order-sign/feedback", json.dumps(feedback), Authorization="Bearer " + tokens["h2", "his"])
+    got = send(servers, "POST", "/cds-services/huren-order-sign/feedback", json.dumps(feedback), Authorization="Bearer " + servers.tokens["h2", "his"])
     assert json.loads(got[1]).get("recorded") == 1, ("feedback is recorded", got[1])
-    link = urllib.parse.urlsplit(cards(3, {}, "visit-3")[0]["links"][0]["url"]).path
-    text = click(page(link), basis="emergency", reason=REASON, person="D9")
-    assert "4.10" in text and is_text(grounds(text)), ("a card's link asks, and the reason stays text", text)
-    assert call("lookup", {"patient": patient(3), **STATED["consent"]}, "doctor")[0] == 200, "a doctor's token names its user"
+    link = urllib.parse.urlsplit(cards(servers, 3, {}, "visit-3")[0]["links"][0]["url"]).path
+    text = click(servers, page(servers, link), basis="emergency", reason=REASON, person="D9")
+    assert "4.10" in text and is_text(grounds(servers, text)), ("a card's link asks, and the reason stays text", text)
+    assert call(servers, "lookup", {"patient": patient(3), **STATED["consent"]}, "doctor")[0] == 200, "a doctor's token names its user"
     for user in "", "0417":
-        cookie = page("/login", {"token": tokens["h2", "doctor"], "user": user})
-        form = page("/lookup", {**hidden(page("/", Cookie=cookie)), "type": "RI", "number": messages.card(3), "items": "钾"}, Cookie=cookie)
-        assert "4.10" in page("/basis", {**hidden(form), "consent": "written"}, Cookie=cookie), "after a sign-in"
+        cookie = page(servers, "/login", {"token": servers.tokens["h2", "doctor"], "user": user})
+        form = page(servers, "/lookup", {**hidden(page(servers, "/", Cookie=cookie)), "type": "RI", "number": messages.card(3), "items": "钾"}, Cookie=cookie)
+        assert "4.10" in page(servers, "/basis", {**hidden(form), "consent": "written"}, Cookie=cookie), "after a sign-in"
     got = {(r.get("person"), r.get("consent_how")) for r in accesses(3) if r["what"] == "looked_up"}
     assert got == {("D9", None), ("DrWang", "written"), ("0417", "written")}, ("who looked", got)
     got = {r.get("basis") for r in accesses(3, "h1") if r["what"] == "given"}
     assert got == {"consent", "emergency"}, ("the issuer's log has the basis", got)
 
 
-def review(expected):
+def review(servers, expected):
     listed = rows("h2", "emergency", "list")
     assert len(listed) == expected and {r["reason"] for r in listed} == {REASON}, ("each emergency access is listed", len(listed))
     assert any(r["kind"] == "emergency" for r in map(json.loads, run("h2", "--json", "todo").stdout.splitlines())), "todo"
-    assert call("emergency", {}, "doctor")[0] == 403 and call("emergency", {})[0] == 403, "a doctor does not review"
+    assert call(servers, "emergency", {}, "doctor")[0] == 403 and call(servers, "emergency", {})[0] == 403, "a doctor does not review"
     assert run("h2", "emergency", "review", "--id", listed[0]["id"], "--id", "1-1", "--person", "M").returncode == 2, "an unknown id"
     assert run("h2", "emergency", "review", "--id", listed[0]["id"]).returncode == 2, "no reviewer"
-    cookie = page("/login", {"token": tokens["h2", "affairs"]})
-    text = page("/access/emergencies", Cookie=cookie)
+    cookie = page(servers, "/login", {"token": servers.tokens["h2", "affairs"]})
+    text = page(servers, "/access/emergencies", Cookie=cookie)
     assert is_text(text) and listed[0]["id"] in text, ("the page lists them as text", text)
-    page("/access/emergencies", {**hidden(text), "id": [listed[0]["id"]], "note": "合理"}, Cookie=cookie)
+    page(servers, "/access/emergencies", {**hidden(text), "id": [listed[0]["id"]], "note": "合理"}, Cookie=cookie)
     for at in range(0, len(listed), 64):
         must("h2", "emergency", "review", "--person", "M2", *(f"--id={r['id']}" for r in listed[at:at + 64]))
-    done = call("emergency", {"all": True}, "affairs")[1]
+    done = call(servers, "emergency", {"all": True}, "affairs")[1]
     assert [(r["reviewed_by"], r["review_note"]) for r in done] == [("Li", "合理")] + [("M2", "")] * (expected - 1), ("the first review stays", done)
     assert rows("h2", "emergency", "list") == [] and "emergency" not in run("h2", "--json", "todo").stdout, "none waits"
     must("h2", "erase", "--patient", patient(3), "--reason", "wish", "--yes")
@@ -322,14 +327,14 @@ def opt(action, who):
     return rows("h1", "optout", action, "--patient", who)[0]
 
 
-def opting():
+def opting(servers):
     card, passport = messages.card(5), "E12345678"
     publish(5, "A", "4.11", pid=f"{card}^^^^NI~{passport}^^^^PPN~55^^^^MR")
     publish(5, "B", "4.12", hold=True, days=3)
-    cookie = page("/login", {"token": tokens["h1", "affairs"]}, "h1")
-    form = {**hidden(page("/access/patient", None, "h1", Cookie=cookie)), "type": "RI", "number": card}
+    cookie = page(servers, "/login", {"token": servers.tokens["h1", "affairs"]}, "h1")
+    form = {**hidden(page(servers, "/access/patient", None, "h1", Cookie=cookie)), "type": "RI", "number": card}
     sees("before the opt-out", "PP:" + passport, ["4.11"])
-    text = page("/access/patient", {**form, "do": "out"}, "h1", Cookie=cookie)
+    text = page(servers, "/access/patient", {**form, "do": "out"}, "h1", Cookie=cookie)
     assert all(w in text for w in ("refuses sharing", "Li", card[-4:])), ("the clerk's sheet", text)
     publish(5, "C", "4.13", days=4)
     publish(5, "D", "4.14", pid=f"{passport}^^^^PPN", days=5)
@@ -345,8 +350,8 @@ def opting():
     sees("a release overrides it", patient(5), ["4.11"] + [HELD] * 3)
     must("h1", "release", "--patient", patient(5), "--to", "h2", "--withdraw")
     sees("until it is revoked", patient(5), [HELD] * 4)
-    assert call("optout", {"action": "in", "patient": patient(5)}, "doctor", "h1")[0] == 403, "a doctor cannot"
-    assert call("optout", {"action": "in", "patient": patient(5)}, "his", "h1")[1]["restricted"] == 2, "back in"
+    assert call(servers, "optout", {"action": "in", "patient": patient(5)}, "doctor", "h1")[0] == 403, "a doctor cannot"
+    assert call(servers, "optout", {"action": "in", "patient": patient(5)}, "his", "h1")[1]["restricted"] == 2, "back in"
     sees("confidential reports stay restricted", patient(5), ["4.11", "4.13", HELD, HELD])
     sees("the passport is back in", "PP:" + passport, ["4.11", "4.14", "4.15"])
 
@@ -383,7 +388,7 @@ def restoring():
     sees("and it survives an erasure", patient(8), [HELD])
 
 
-def logs(emergencies):
+def logs(hospitals, emergencies):
     for home in hospitals + ["regulator"]:
         must(home, "audit", "verify")
     for check_of in "reconcile", "replay":
@@ -406,33 +411,32 @@ def logs(emergencies):
 
 def play(is_mixed):
     """Run all steps on a running alliance.  In a mixed one, h3 and the regulator run an older release."""
-    global OLD, hospitals, tokens, urls
-    OLD = is_mixed
-    hospitals = ["h1", "h2"] + ["h3"] * OLD
+    hospitals = ["h1", "h2"] + ["h3"] * is_mixed
     urls = {home: rows(home, "status")[0]["listen"]["http"] for home in ("h1", "h2")}
     tokens = {(home, short): must(home, "token", "new", "--role", role, "--name", name).strip() for home in urls
               for short, role, name in [("his", "integration", "HIS"), ("doctor", "doctor", "DrWang"), ("affairs", "affairs", "Li")]}
+    servers = Servers(urls, tokens)
     for n in 1, 2, 3, 4, 8:
         publish(n, "A")
     opt("out", patient(2))
-    if OLD:
+    if is_mixed:
         publish(9, "A", home="h3")
         spread("h3")
     spread(readers=hospitals[1:])
     sees("a network that demands nothing", patient(1), ["4.10"], stated={})
     STRICT = {"bases": ["emergency", "consent"], "basis_required": True, "user_required": True}
     count = 1  # that of one_click
-    for settings in [{}, {"basis_required": True}, {"bases": ["treatment"]}, {"user_required": True}, STRICT] if OLD else [STRICT]:
+    for settings in [{}, {"basis_required": True}, {"bases": ["treatment"]}, {"user_required": True}, STRICT] if is_mixed else [STRICT]:
         if settings:
-            set_policy(settings)
-        count += matrix(settings)
-        if OLD:
+            set_policy(hospitals, settings)
+        count += matrix(servers, settings)
+        if is_mixed:
             old_node(settings)
     wrong_statements()
-    one_click()
-    review(count)
+    one_click(servers)
+    review(servers, count)
     correction()
-    opting()
+    opting(servers)
     moving()
     restoring()
-    logs(count)
+    logs(hospitals, count)

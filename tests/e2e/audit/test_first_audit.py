@@ -2,6 +2,7 @@
 # Goal: a first audit finds what the last release finds, with one thread, with four, and if it is killed and resumed.  An update
 # repeats no audit, and a failure of the temporary files names their folder.
 # Method: an auditor on the last release collects five invented months, and this release audits copies of its data directory.
+import collections
 import json
 import os
 import pathlib
@@ -12,22 +13,26 @@ import time
 import pytest
 
 import harness
-from harness import old_release
 from nodes import until
 from old_auditor import OldAuditor, huren
 
 WORK, NEW = pathlib.Path(harness.WORK), os.environ["HUREN"]
+Audit = collections.namedtuple("Audit", "home said wanted")
 
 
-@pytest.fixture(scope="module", autouse=True)
-def start():
-    global audited, auditor, said, wanted
-    OLD = old_release()
-    auditor = OldAuditor(WORK / "a", NEW, OLD, 4, 5, 40, 55, 3, 60)
-    audited = auditor.copy(OLD, WORK / "old")
-    said, = huren(OLD, audited, "audit", "nightly")
-    wanted = result(audited)
+@pytest.fixture(scope="module")
+def auditor(old):
+    return OldAuditor(WORK / "a", NEW, old, 4, 5, 40, 55, 3, 60)
+
+
+@pytest.fixture(scope="module")
+def reference(auditor, old):
+    """The last release's audit: its data directory, what it said, and its result."""
+    home = auditor.copy(old, WORK / "old")
+    said, = huren(old, home, "audit", "nightly")
+    wanted = result(home)
     assert {"reason", "other"} <= {finding["finding"] for finding in wanted[0].values()} and len(wanted[1]) > 5, wanted
+    return Audit(home, said, wanted)
 
 
 def record(home, month):
@@ -41,21 +46,19 @@ def result(home):
     return findings, {path.stem: record(home, path.stem) | {"audited": 0} for path in home.glob("audit/months/*.json")}
 
 
-def expect_wanted(home):
-    for ours, theirs in zip(result(home), wanted):
+def expect_wanted(reference, home):
+    for ours, theirs in zip(result(home), reference.wanted):
         assert ours == theirs, [(ours.get(key), theirs.get(key)) for key in ours.keys() | theirs.keys() if ours.get(key) != theirs.get(key)][:3]
 
 
-def test_any_number_of_threads_finds_the_same():
-    global home
+def test_any_number_of_threads_finds_the_same(auditor, reference):
     for threads in "1", "4":
         home = auditor.copy(NEW, WORK / f"threads-{threads}")
-        assert huren(NEW, home, "audit", "nightly", "--threads", threads) == [said]
-        expect_wanted(home)
+        assert huren(NEW, home, "audit", "nightly", "--threads", threads) == [reference.said]
+        expect_wanted(reference, home)
 
 
-def test_a_killed_audit_resumes():
-    global home
+def test_a_killed_audit_resumes(auditor, reference):
     # The audit blocks when it opens the keys of October, and is killed there.
     home = auditor.copy(NEW, WORK / "killed")
     (home / "audit/months").mkdir(parents=True)
@@ -69,23 +72,21 @@ def test_a_killed_audit_resumes():
     # In this copy, the audit was killed after it had closed months, but before it saved its position.
     unsaved = pathlib.Path(shutil.copytree(home, WORK / "unsaved"))
     (unsaved / "audit/positions").unlink()
-    assert 0 < huren(NEW, home, "audit", "nightly")[0]["entries"] < said["entries"]
-    expect_wanted(home)
+    assert 0 < huren(NEW, home, "audit", "nightly")[0]["entries"] < reference.said["entries"]
+    expect_wanted(reference, home)
     until("a later second", lambda: time.time() > record(unsaved, "2026-09")["audited"] + 1)
     huren(NEW, unsaved, "audit", "nightly")
-    expect_wanted(unsaved)
+    expect_wanted(reference, unsaved)
 
 
-def test_an_update_audits_nothing_again():
-    global home
-    home = auditor.copy(NEW, WORK / "updated", audited)
-    assert huren(NEW, home, "audit", "nightly") == [said | {"entries": 0, "new": 0, "monthly": False}]
+def test_an_update_audits_nothing_again(auditor, reference):
+    home = auditor.copy(NEW, WORK / "updated", reference.home)
+    assert huren(NEW, home, "audit", "nightly") == [reference.said | {"entries": 0, "new": 0, "monthly": False}]
 
 
-def test_a_missing_temporary_folder_is_named():
-    global home
+def test_a_missing_temporary_folder_is_named(auditor, reference):
     home, folder = auditor.copy(NEW, WORK / "temporary"), WORK / "large disk"
     for words in ("nightly",), ("export", WORK / "tables"):
         assert f"cannot be written in {folder}" in huren(NEW, home, "audit", *words, codes=(2,), TMPDIR=str(folder))
     folder.mkdir()
-    assert huren(NEW, home, "audit", "nightly", TMPDIR=str(folder)) == [said] and not os.listdir(folder)
+    assert huren(NEW, home, "audit", "nightly", TMPDIR=str(folder)) == [reference.said] and not os.listdir(folder)

@@ -22,19 +22,18 @@ def commands(language):
     return re.findall(r"(?s)```\n(huren .*?)```", pathlib.Path(f"node/manual/{language}/province.md").read_text())
 
 
-def type_in(block):
+def type_in(net, block):
     done = subprocess.run(["bash", "-ec", 'huren() { "$HUREN" "$@"; }\n' + block], cwd=work, env=os.environ | {"HUREN_HOME": net.home("authority")},
                           stdin=subprocess.DEVNULL, capture_output=True, text=True)
     assert done.returncode == 0, done
     return done.stdout
 
 
-def level(name, about):
+def level(net, name, about):
     return next((task["level"] for task in net.todo(name) if task.get("kind") == "silent" and task["about"] == about), None)
 
 
 def test_a_province_follows_the_guide():
-    global net
     city, witnesses, digests = commands("en")
     assert [city.replace("DOCUMENT_NUMBER", "文号"), witnesses, digests] == commands("zh")
     net = Founded(str(work))
@@ -46,17 +45,17 @@ def test_a_province_follows_the_guide():
         net.invite(name, name[:6], "--roles", "auditor", "--oversees", name[:6])
     net.admit(*HOSPITALS, *EARLIER_AUDITORS)
     write_workbook(work / "huangshi.xlsx", [["项目名称", "互认时限"], ["脂蛋白相关磷脂酶A2", "30天"]])
-    type_in(city)
+    type_in(net, city)
     net.admit(HUANGSHI)
-    type_in(witnesses)
+    type_in(net, witnesses)
     assert {member["institution"] for member in net.network("authority")["members"] if member["witness"]} == set(re.findall(r"\d{9}", witnesses))
 
     net.stop(ISSUER)
     config = pathlib.Path(net.home(ISSUER), "config.yaml")
     config.write_text(re.sub(r"(?m)^    listen:.*\n", r"\g<0>    digest_s: 1\n", config.read_text()))
     net.start(ISSUER)
-    type_in(digests)
-    shown = type_in("huren --lang en charter show policy:3")
+    type_in(net, digests)
+    shown = type_in(net, "huren --lang en charter show policy:3")
     assert "cosign_s 60, replication digest" in shown and "open_summaries false" in shown, shown
     patient = net.patient()
     net.publish(ISSUER, [patient.row("钾", "4.1", 单位="mmol/L")], settle=False)
@@ -69,14 +68,14 @@ def test_a_province_follows_the_guide():
     net.stop(ASKER)
     net.advance(120)
     for name in HUANGSHI, "420202001", "authority":
-        until(f"{name} must act", lambda: level(name, ASKER) == "soon")
+        until(f"{name} must act", lambda: level(net, name, ASKER) == "soon")
     for name in YICHANG, ISSUER:
-        assert until(f"{name} notices the outage", lambda: level(name, ASKER)) == "watch"
+        assert until(f"{name} notices the outage", lambda: level(net, name, ASKER)) == "watch"
     net.publish(ISSUER, [patient.row("钾", "4.4", 单位="mmol/L", 状态="更正")], settle=False)
-    until("the issuer must act", lambda: level(ISSUER, ASKER) == "soon")
+    until("the issuer must act", lambda: level(net, ISSUER, ASKER) == "soon")
 
     # The city's list has waited for its first day, and keeps the digests.
     net.advance(8 * 86400)
     until("the list is in force", lambda: net.network("authority")["charter"]["policy"]["version"] == 4)
-    shown = type_in("huren --lang en charter show policy:4")
+    shown = type_in(net, "huren --lang en charter show policy:4")
     assert "cosign_s 60, replication digest" in shown and "list-4202" in shown, shown

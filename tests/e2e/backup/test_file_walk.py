@@ -27,23 +27,18 @@ from http_node import Node
 from messages import CHINA, card
 from nodes import Nodes, until
 from oracle import Oracle, Pending, Report, Use, values_of
+from session import Session
 from settle import answers, settle
 
 EDITED_BY_OPERATORS = ("config.yaml", "codemap.csv", "departments.csv")
 COLUMNS = ("report_id", "resident_card", "examined_at", "reported_at", "item", "value", "unit")
-forgotten = []
-
-
-@pytest.fixture(scope="module", autouse=True)
-def start():
-    global draw, nodes, oracle
-    nodes, oracle, draw = Nodes(WORK), Oracle({"h1": "h1", "h2": "h2"}, has_copies=False), random.Random(SEED)
 
 
 class Laboratory:
     """Hospital 1's laboratory and patients.  Each report has a patient of its own."""
 
-    def __init__(self):
+    def __init__(self, nodes, oracle, draw):
+        self.nodes, self.oracle, self.draw = nodes, oracle, draw
         self.days, self.versions, self.messages, self.files, self.has_secrets = 0, 0, [], {}, False
         self.examined = datetime.datetime.now(CHINA) - datetime.timedelta(days=1)
         self.database = sqlite3.connect(f"{WORK}/lis.db", isolation_level=None)
@@ -51,13 +46,13 @@ class Laboratory:
 
     def connect(self, secrets):
         meanings = ["--column=bm=held", "--means=held:a=no", "--means=held:b=no", "--means=held:c=yes"] if secrets else ["--column=bm=-"]
-        nodes.run("h1", "source", "add", "lis", "--database", f"Driver=SQLite3;Database={WORK}/lis.db", "--query", "SELECT * FROM results",
-                  "--changed", "changed", "--column=changed=-", *(f"--column={c}={c}" for c in COLUMNS), *meanings, "--yes", codes=(0, 1))
+        self.nodes.run("h1", "source", "add", "lis", "--database", f"Driver=SQLite3;Database={WORK}/lis.db", "--query", "SELECT * FROM results",
+                       "--changed", "changed", "--column=changed=-", *(f"--column={c}={c}" for c in COLUMNS), *meanings, "--yes", codes=(0, 1))
         self.has_secrets = secrets
 
     def new_report(self, channel, held=False):
-        patient = len(oracle.reports) + 1
-        return oracle.reports.setdefault(f"{channel}{patient}", Report(f"{channel}{patient}", "h1", patient, None, held=held))
+        patient = len(self.oracle.reports) + 1
+        return self.oracle.reports.setdefault(f"{channel}{patient}", Report(f"{channel}{patient}", "h1", patient, None, held=held))
 
     def issue(self, report, status="F"):
         self.versions += 1
@@ -70,18 +65,18 @@ class Laboratory:
             return
         pdf = f"%PDF-1.4\n1 0 obj<</Title({value})>>endobj\ntrailer<</Root 1 0 R>>\n%%EOF\n".encode()
         self.files[report.number] = hashlib.sha256(pdf).hexdigest()
-        self.messages.append(nodes.file(f"{self.versions}.hl7", "\r".join([
+        self.messages.append(self.nodes.file(f"{self.versions}.hl7", "\r".join([
             f"MSH|^~\\&|HIS|H1|||{at:%Y%m%d%H%M%S}||ORU^R01|{self.versions}|P|2.5.1", f"PID|1||{card(report.patient)}^^^^NI",
             f"OBR|1||{report.number}|24321-2^^LN|||{self.examined:%Y%m%d%H%M%S}|||||||||||||||{at:%Y%m%d%H%M%S}||CH|{status}",
             f"OBX|1|NM|2823-3^^LN||{value}|mmol/L|3.5-5.3||||{status}", f"OBX|2|ED|FILE||^application^pdf^Base64^{base64.b64encode(pdf).decode()}||||||{status}", ""])))
-        nodes.run("h1", "import", self.messages[-1], codes=(0, 1))
+        self.nodes.run("h1", "import", self.messages[-1], codes=(0, 1))
 
     def poll(self, codes=(0, 1)):
-        nodes.run("h1", "source", "run", "lis", codes=codes)
+        self.nodes.run("h1", "source", "run", "lis", codes=codes)
 
     def step(self, kind):
-        standing = [report for report in oracle.reports.values() if report.must_be_seen("h2", report.patient)]
-        report = draw.choice(standing) if len(standing) > 2 else None
+        standing = [report for report in self.oracle.reports.values() if report.must_be_seen("h2", report.patient)]
+        report = self.draw.choice(standing) if len(standing) > 2 else None
         print(kind, report and report.number, flush=True)
         if kind == "secret":
             self.connect(secrets=True)
@@ -91,86 +86,100 @@ class Laboratory:
         elif kind == "withdraw" and report and report.number in self.files:
             self.issue(report, "X")
         elif kind == "opt_out" and report:
-            nodes.run("h1", "optout", "out", "--patient", "RI:" + card(report.patient))
+            self.nodes.run("h1", "optout", "out", "--patient", "RI:" + card(report.patient))
             report.opted_out = True
         elif kind == "erase" and report:
-            nodes.settle()  # An erasure keeps a result whose recall is on its way.
-            nodes.run("h1", "erase", "--patient", "RI:" + card(report.patient), "--reason", "wish", "--yes")
+            self.nodes.settle()  # An erasure keeps a result whose recall is on its way.
+            self.nodes.run("h1", "erase", "--patient", "RI:" + card(report.patient), "--reason", "wish", "--yes")
             report.erased = True
         else:
             self.issue(self.new_report("D" if kind == "row" else "M"))
         self.poll()
 
 
-def lacking():
+class Walk:
+    """The nodes, the model of what they hold, and the seeded choices.  The faults strike `victim`, whose restore loses the `forgotten` uses."""
+
+    def __init__(self):
+        self.nodes, self.oracle, self.draw = Nodes(WORK), Oracle({"h1": "h1", "h2": "h2"}, has_copies=False), random.Random(SEED)
+        self.lab = Laboratory(self.nodes, self.oracle, self.draw)
+        self.victim, self.forgotten = self.draw.choice(("h1", "h1", "h1", "h2")), []
+
+
+@pytest.fixture
+def walk():
+    return Walk()
+
+
+def lacking(walk):
     """Judge what hospital 2 sees of every patient, and return what it lacks."""
-    oracle.acknowledged(0)
-    oracle.settled()
+    walk.oracle.acknowledged(0)
+    walk.oracle.settled()
     lacks = []
-    for report in oracle.reports.values():
+    for report in walk.oracle.reports.values():
         folder = tempfile.mkdtemp(dir=WORK)
-        answer = nodes.run("h2", "lookup", "--patient", "RI:" + card(report.patient), "--item", "LAB.K", "--attachments", folder, codes=(0, 1, 2))
+        answer = walk.nodes.run("h2", "lookup", "--patient", "RI:" + card(report.patient), "--item", "LAB.K", "--attachments", folder, codes=(0, 1, 2))
         files = {hashlib.sha256(path.read_bytes()).hexdigest() for path in pathlib.Path(folder).iterdir()}
-        due = {lab.files[report.number]} if report.number in lab.files and report.must_be_seen("h2", report.patient) else set()
+        due = {walk.lab.files[report.number]} if report.number in walk.lab.files and report.must_be_seen("h2", report.patient) else set()
         assert files <= due, f"hospital 2 gets a wrong file of {report}"
-        assert answer or nodes.last.stderr, "the look-up fails without a word"
-        if not answer or oracle.judge_lookup("h2", report.patient, answer[0], 0, 0) or files != due:
+        assert answer or walk.nodes.last.stderr, "the look-up fails without a word"
+        if not answer or walk.oracle.judge_lookup("h2", report.patient, answer[0], 0, 0) or files != due:
             lacks.append(report.number)
         for result in values_of(answer[0]) if answer else []:
-            if result["decisions"] and all(use.value != result["value"] for use in oracle.uses):
-                oracle.uses.append(Use("h2", result["decisions"][0]["decided"], report.number, report.patient, result["value"], 0))
+            if result["decisions"] and all(use.value != result["value"] for use in walk.oracle.uses):
+                walk.oracle.uses.append(Use("h2", result["decisions"][0]["decided"], report.number, report.patient, result["value"], 0))
     return lacks
 
 
-def missing_recall():
+def missing_recall(walk):
     try:
-        lost_uses.judge(oracle, forgotten, lambda name: nodes.run(name, "recall", "list", codes=(0, 1)))
-        return oracle.judge_recalls("h2", nodes.run("h2", "recall", "list", codes=(0, 1)))
+        lost_uses.judge(walk.oracle, walk.forgotten, lambda name: walk.nodes.run(name, "recall", "list", codes=(0, 1)))
+        return walk.oracle.judge_recalls("h2", walk.nodes.run("h2", "recall", "list", codes=(0, 1)))
     except Pending as pending:
         return str(pending)
 
 
-def check_recalls():
-    until(lambda: f"this has ended: {missing_recall()}", lambda: not missing_recall())
+def check_recalls(walk):
+    until(lambda: f"this has ended: {missing_recall(walk)}", lambda: not missing_recall(walk))
 
 
-def alarms(name):
-    if not answers(nodes.home(name)):
-        return {pathlib.Path(nodes.home(name), "serve.log").read_text(errors="replace").splitlines()[-1]}
-    tasks = nodes.run(name, "todo", codes=(0, 1, 2))
-    return {task["kind"] for task in tasks if task["level"] != "watch"} | ({nodes.last.stderr} if nodes.last.returncode == 2 else set())
+def alarms(walk, name):
+    if not answers(walk.nodes.home(name)):
+        return {pathlib.Path(walk.nodes.home(name), "serve.log").read_text(errors="replace").splitlines()[-1]}
+    tasks = walk.nodes.run(name, "todo", codes=(0, 1, 2))
+    return {task["kind"] for task in tasks if task["level"] != "watch"} | ({walk.nodes.last.stderr} if walk.nodes.last.returncode == 2 else set())
 
 
-def back_up_next_day():
+def back_up_next_day(walk):
     """The nodes are stopped.  Returns whether the backup says that it succeeded."""
-    lab.days += 1
-    nodes.set_clock(lab.days * 86400 + lab.days * 60)
-    nodes.run(victim, "backup", "--scheduled", codes=(0, 1, 2))
-    return nodes.last.returncode == 0
+    walk.lab.days += 1
+    walk.nodes.set_clock(walk.lab.days * 86400 + walk.lab.days * 60)
+    walk.nodes.run(walk.victim, "backup", "--scheduled", codes=(0, 1, 2))
+    return walk.nodes.last.returncode == 0
 
 
-def type_a_draft():
+def type_a_draft(walk):
     """This puts the file of saved reports into the backup target, so that the faults strike it too."""
-    host = Node(nodes.home(victim))
-    cookie, proof = host.sign_in(host.token("operator")["token"])
-    host.send("POST", "/today/type", f"proof={proof}&patient=A&number={card(999)}&time={lab.examined:%F}&LAB.K=4.1", Cookie=cookie)
-    until("the draft is saved", lambda: os.path.exists(f"{WORK}/target/{victim}.reports"))
+    host = Node(walk.nodes.home(walk.victim))
+    clerk = Session.of_new_token(host, "operator")
+    clerk.post("/today/type", patient="A", number=card(999), time=f"{walk.lab.examined:%F}", **{"LAB.K": "4.1"})
+    until("the draft is saved", lambda: os.path.exists(f"{WORK}/target/{walk.victim}.reports"))
 
 
-def work_a_day(steps):
-    nodes.start("regulator", "h1", "h2")
-    nodes.settle()
+def work_a_day(walk, steps):
+    walk.nodes.start("regulator", "h1", "h2")
+    walk.nodes.settle()
     if os.path.exists(f"{WORK}/target"):
-        type_a_draft()
+        type_a_draft(walk)
     for kind in steps:
-        lab.step(kind)
-    nodes.settle()
-    check_recalls()  # This comes first, because a look-up would fetch the new values too.
-    assert not lacking()
-    nodes.run(victim, "archive", "--all")
-    nodes.settle()
-    usual = alarms(victim)
-    nodes.script("down", nodes.folder)
+        walk.lab.step(kind)
+    walk.nodes.settle()
+    check_recalls(walk)  # This comes first, because a look-up would fetch the new values too.
+    assert not lacking(walk)
+    walk.nodes.run(walk.victim, "archive", "--all")
+    walk.nodes.settle()
+    usual = alarms(walk, walk.victim)
+    walk.nodes.script("down", walk.nodes.folder)
     return usual
 
 
@@ -178,19 +187,19 @@ def files_of(folder):
     return {path: path.read_bytes() for path in sorted(pathlib.Path(folder).rglob("*")) if path.is_file() and not path.name.startswith("serve.")}
 
 
-def one_of_each_kind(folder):
+def one_of_each_kind(walk, folder):
     """Rare kinds of file are struck as often as common ones."""
     kinds = {}
     for path in files_of(folder):
         kinds.setdefault(re.sub(r"\b[0-9a-f]{2,}\b|\d+", "#", str(path.relative_to(folder))), []).append(path)
-    return [draw.choice(kinds[kind]) for kind in sorted(kinds)]
+    return [walk.draw.choice(kinds[kind]) for kind in sorted(kinds)]
 
 
-def strike(path, earlier):
+def strike(walk, path, earlier):
     content = path.read_bytes()
     can_revert = earlier.get(path, content) != content and path.name not in EDITED_BY_OPERATORS
-    fault = draw.choice(["lose"] + ["cut", "garble"] * bool(content) + ["revert"] * 2 * can_revert)
-    at = int(draw.random() * len(content))
+    fault = walk.draw.choice(["lose"] + ["cut", "garble"] * bool(content) + ["revert"] * 2 * can_revert)
+    at = int(walk.draw.random() * len(content))
     print(fault, path.relative_to(WORK), flush=True)
     if fault == "lose":
         path.unlink()
@@ -199,96 +208,95 @@ def strike(path, earlier):
     path.write_bytes({"cut": content[:at], "garble": garbled, "revert": earlier.get(path)}[fault])
 
 
-def survives_fault(earlier, usual):
+def survives_fault(walk, earlier, usual):
     """Strike the data directory.  Returns false if the node then needs its restore."""
-    strike(draw.choice(one_of_each_kind(nodes.home(victim))), earlier)
-    nodes.start(*sorted({"regulator", "h1", "h2"} - {victim}))
-    nodes.script("start", nodes.home(victim), check=False)
-    settle(nodes.folder, 20)
-    if lab.has_secrets and answers(nodes.home("h1")):
-        lab.issue(lab.new_report("D", held=True))
-        lab.poll(codes=(0, 1, 2))
-        settle(nodes.folder, 20)
-    until(lambda: f"{lacking()} are back, or an alarm is raised", lambda: not lacking() or alarms(victim) - usual)
-    raised = alarms(victim) - usual
+    strike(walk, walk.draw.choice(one_of_each_kind(walk, walk.nodes.home(walk.victim))), earlier)
+    walk.nodes.start(*sorted({"regulator", "h1", "h2"} - {walk.victim}))
+    walk.nodes.script("start", walk.nodes.home(walk.victim), check=False)
+    settle(walk.nodes.folder, 20)
+    if walk.lab.has_secrets and answers(walk.nodes.home("h1")):
+        walk.lab.issue(walk.lab.new_report("D", held=True))
+        walk.lab.poll(codes=(0, 1, 2))
+        settle(walk.nodes.folder, 20)
+    until(lambda: f"{lacking(walk)} are back, or an alarm is raised", lambda: not lacking(walk) or alarms(walk, walk.victim) - usual)
+    raised = alarms(walk, walk.victim) - usual
     print("alarms:", raised, flush=True)
-    nodes.script("down", nodes.folder)
+    walk.nodes.script("down", walk.nodes.folder)
     return not raised
 
 
-def strike_backups(earlier):
+def strike_backups(walk, earlier):
     """Strike each file in turn.  If the next backup then says that it succeeded, it must restore whole."""
     target, intact = f"{WORK}/target", f"{WORK}/intact"
-    assert back_up_next_day(), nodes.last
+    assert back_up_next_day(walk), walk.nodes.last
     shutil.copytree(target, intact)
     paths = list(files_of(target))
-    for path in draw.sample(paths, len(paths)):
+    for path in walk.draw.sample(paths, len(paths)):
         shutil.rmtree(target)
         shutil.copytree(intact, target)
-        strike(path, earlier)
-        lab.days = 2
-        is_checked = back_up_next_day()
-        assert is_checked or nodes.last.stderr, "the backup fails without a word"
+        strike(walk, path, earlier)
+        walk.lab.days = 2
+        is_checked = back_up_next_day(walk)
+        assert is_checked or walk.nodes.last.stderr, "the backup fails without a word"
         if is_checked:
-            nodes.run("trial", "restore", target)
-            shutil.rmtree(nodes.home("trial"))
+            walk.nodes.run("trial", "restore", target)
+            shutil.rmtree(walk.nodes.home("trial"))
     return is_checked
 
 
-def restore(options):
-    shutil.rmtree(nodes.home(victim))
-    nodes.run(victim, "restore", f"{WORK}/target", *options)
-    if victim == "h2":
-        forgotten.extend(lost_uses.lose(oracle, oracle.uses[uses_in_backup:]))
-    nodes.start("regulator", "h1", "h2")
-    nodes.settle()
-    if lab.has_secrets:  # The laboratory does not wait until the operator has read her tasks.
-        lab.issue(lab.new_report("D", held=True))
-    lab.poll(codes=(0, 1, 2))
-    nodes.settle()
-    lacking()
-    nodes.run("h1", "import", *lab.messages, codes=(0, 1))
-    nodes.settle()
-    is_told_of_source = any(task["about"] == "lis" for task in nodes.todo("h1"))
+def restore(walk, uses_in_backup, options):
+    shutil.rmtree(walk.nodes.home(walk.victim))
+    walk.nodes.run(walk.victim, "restore", f"{WORK}/target", *options)
+    if walk.victim == "h2":
+        walk.forgotten.extend(lost_uses.lose(walk.oracle, walk.oracle.uses[uses_in_backup:]))
+    walk.nodes.start("regulator", "h1", "h2")
+    walk.nodes.settle()
+    if walk.lab.has_secrets:  # The laboratory does not wait until the operator has read her tasks.
+        walk.lab.issue(walk.lab.new_report("D", held=True))
+    walk.lab.poll(codes=(0, 1, 2))
+    walk.nodes.settle()
+    lacking(walk)
+    walk.nodes.run("h1", "import", *walk.lab.messages, codes=(0, 1))
+    walk.nodes.settle()
+    is_told_of_source = any(task["about"] == "lis" for task in walk.nodes.todo("h1"))
     if is_told_of_source:
-        lab.connect(lab.has_secrets)
-        until("the source resumes", lambda: all(task["kind"] != "restored_settings" for task in nodes.todo("h1")))
-        lab.poll()
-    if lab.has_secrets:
-        lab.issue(lab.new_report("D", held=True))
-        lab.poll()
-    nodes.settle()
-    until(lambda: f"{lacking()} are back after the restore", lambda: not lacking())
-    for report in oracle.reports.values():
+        walk.lab.connect(walk.lab.has_secrets)
+        until("the source resumes", lambda: all(task["kind"] != "restored_settings" for task in walk.nodes.todo("h1")))
+        walk.lab.poll()
+    if walk.lab.has_secrets:
+        walk.lab.issue(walk.lab.new_report("D", held=True))
+        walk.lab.poll()
+    walk.nodes.settle()
+    until(lambda: f"{lacking(walk)} are back after the restore", lambda: not lacking(walk))
+    for report in walk.oracle.reports.values():
         if report.must_be_seen("h2", report.patient):
-            lab.issue(report, "C")
-    lab.poll()
-    check_recalls()
+            walk.lab.issue(report, "C")
+    walk.lab.poll()
+    check_recalls(walk)
 
 
-def some_steps(*more):
-    return [*draw.choices(("message", "row", "correct", "correct", "withdraw", "opt_out", "erase"), k=4), *more]
+def some_steps(walk, *more):
+    return [*walk.draw.choices(("message", "row", "correct", "correct", "withdraw", "opt_out", "erase"), k=4), *more]
 
 
-def test_a_walk():
-    global lab, uses_in_backup, victim
-    lab, victim, in_backup = Laboratory(), draw.choice(("h1", "h1", "h1", "h2")), draw.random() < 0.4
+def test_a_walk(walk):
+    in_backup = walk.draw.random() < 0.4
     rounds = "".join(f"h1,LAB.K,national,{time.strftime('%F', time.gmtime(time.time() - days * 86400))},yes\n" for days in (30, 365))
-    nodes.script("up", nodes.folder, "2", HR_HTTP="yes", HR_QUALITY=nodes.file("quality.csv", "institution,item,organiser,date,passed\n" + rounds))
-    lab.issue(lab.new_report("D"))
-    lab.issue(lab.new_report("D"))
-    lab.connect(secrets=False)
-    nodes.script("down", nodes.folder)
-    work_a_day(["message", *some_steps()])
+    walk.nodes.script("up", walk.nodes.folder, "2", HR_HTTP="yes", HR_QUALITY=walk.nodes.file("quality.csv", "institution,item,organiser,date,passed\n" + rounds))
+    walk.lab.issue(walk.lab.new_report("D"))
+    walk.lab.issue(walk.lab.new_report("D"))
+    walk.lab.connect(secrets=False)
+    walk.nodes.script("down", walk.nodes.folder)
+    work_a_day(walk, ["message", *some_steps(walk)])
     os.mkdir(f"{WORK}/target")
-    config = pathlib.Path(nodes.home(victim), "config.yaml")
+    config = pathlib.Path(walk.nodes.home(walk.victim), "config.yaml")
     config.write_text(f"backup:\n  target: {WORK}/target\n" + config.read_text())
-    assert back_up_next_day(), nodes.last
-    uses_in_backup = len(oracle.uses)
-    yesterday = files_of(nodes.home(victim)) | files_of(f"{WORK}/target")
-    usual_alarms = work_a_day(some_steps(*["secret"] * (draw.random() < 0.7)))
+    assert back_up_next_day(walk), walk.nodes.last
+    uses_in_backup = len(walk.oracle.uses)
+    yesterday = files_of(walk.nodes.home(walk.victim)) | files_of(f"{WORK}/target")
+    usual_alarms = work_a_day(walk, some_steps(walk, *["secret"] * (walk.draw.random() < 0.7)))
     if in_backup:
-        restore([] if strike_backups(yesterday) else ["--partly"])
+        restore(walk, uses_in_backup, [] if strike_backups(walk, yesterday) else ["--partly"])
     else:
-        all(survives_fault(yesterday, usual_alarms) for _ in range(3))
-        restore([])
+        all(survives_fault(walk, yesterday, usual_alarms) for _ in range(3))
+        restore(walk, uses_in_backup, [])

@@ -17,32 +17,42 @@ from network import Network
 
 work, library, places = WORK, os.path.dirname(HUREN) + "/libfail_alloc.so", int(os.environ.get("HR_PLACES", 4))
 NEVER = 2  # The allocation that makes a count 1 fails.
-counts = {}
-sent = {}
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net, seen_at_h1
+@pytest.fixture(scope="module")
+def counts():
+    """The number of allocations of each process, in a file that the library shares."""
     if not os.path.exists(library):
         pytest.skip(f"{library} is not built: NO ALLOCATION FAILED")
     if re.search(rb"lib[at]san|__[at]san_init", pathlib.Path(HUREN).read_bytes()):
         pytest.skip("HERE: a sanitizer has its own malloc: NO ALLOCATION FAILED")
     os.mkdir(f"{work}/counts")
+    counts = {}
     for process in "serve", "console", "import":
         with open(f"{work}/counts/{process}", "w+b") as file:
             file.truncate(8)
             counts[process] = memoryview(mmap.mmap(file.fileno(), 8)).cast("q")
         counts[process][0] = NEVER
 
+    return counts
+
+
+@pytest.fixture(scope="module")
+def net(counts):
     net = Network(work)
     net.stop("h1")
     os.environ.update(HR_FAIL_COUNTS=f"{work}/counts", HR_FAIL_TRACE=f"{work}/place", LD_PRELOAD=f"{library}:{os.environ.get('LD_PRELOAD', '')}")
     net.start("h1")
+    return net
+
+
+@pytest.fixture(scope="module")
+def seen_at_h1(net):
+    """A patient of h2, whom h1 looks up."""
     seen_at_h1 = net.patient()
     net.publish("h2", rows_of(seen_at_h1))
     net.system("h1")
-    return net
+    return seen_at_h1
 
 
 def rows_of(patient):
@@ -53,7 +63,7 @@ def values(answer):
     return [result["value"] for result in answer["results"]]
 
 
-def publish(patient):
+def publish(net, patient):
     """Whether the report was acknowledged."""
     said = net.publish("h1", rows_of(patient), codes=(0, 2), settle=False)
     acknowledged = any(line.get("outcome") == "published" for line in said)
@@ -61,7 +71,7 @@ def publish(patient):
     return acknowledged
 
 
-def look_up():
+def look_up(net, seen_at_h1):
     """An answer without a caveat has the value of the other hospital."""
     try:
         answer = net.ask("h1", "lookup", seen_at_h1, ["LAB.K"])
@@ -70,13 +80,13 @@ def look_up():
     assert answer["caveats"] or values(answer) == [rows_of(seen_at_h1)[0]["结果"]], answer
 
 
-def work_once():
+def work_once(net, seen_at_h1, sent):
     patient = net.patient()
-    sent[patient] = publish(patient)
-    look_up()
+    sent[patient] = publish(net, patient)
+    look_up(net, seen_at_h1)
 
 
-def restart():
+def restart(net):
     log = pathlib.Path(net.home("h1"), "serve.log").read_text(errors="replace")
     net.script("stop", net.home("h1"), HR_BEFORE_STOP="")
     net.start("h1")
@@ -86,21 +96,21 @@ def restart():
     return log
 
 
-def test_a_failed_allocation_loses_nothing():
-    draw, exits = random.Random(int(os.environ["HR_SEED"])), 0
+def test_a_failed_allocation_loses_nothing(net, counts, seen_at_h1):
+    draw, exits, sent = random.Random(int(os.environ["HR_SEED"])), 0, {}
     for process, count in counts.items():
         before = count[0]
-        work_once()
+        work_once(net, seen_at_h1, sent)
         allocations = count[0] - before
         assert allocations > 100, f"{process} does not count its allocations"
         for part in range(places):
             count[0] = -int(allocations * (part + draw.random()) / places)
             for _ in range(20):
-                work_once()
+                work_once(net, seen_at_h1, sent)
                 if count[0] > 0:
                     break
             assert count[0] > 0, f"no allocation of {process} failed"
-            exits += "huren: out of memory\n" in net.last.stderr + restart()
+            exits += "huren: out of memory\n" in net.last.stderr + restart(net)
     assert exits > 0, "no process said that it lacked memory"
 
     # The acknowledged reports are there before anything is sent again, and a laboratory resends the others.

@@ -2,6 +2,7 @@
 # Goal: a patient's opt-out, erasure and sheet cover all networks of a hospital, and the networks' lists never conflict.
 # Method: two hospitals of a county join a city's network too, and one of them reads in both.
 """Patients' requests and item lists at a hospital in two networks."""
+import functools
 import glob
 import os
 import pathlib
@@ -13,7 +14,7 @@ import urllib.parse
 
 import pytest
 
-from harness import WORK, old_release
+from harness import WORK
 from network import OLD_IS_0_8, Network
 from nodes import until
 from two_networks import message
@@ -22,23 +23,20 @@ BOTH = COUNTY, CITY = "yx-county.hb.cn", "huren-420500"
 OUT = WORK + "/city"
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def set_up():
-    global OLD, net
-    OLD = old_release()
-    net = Network(WORK, HR_HOSTED="h1")
-    return net
+@pytest.fixture(scope="module")
+def net():
+    return Network(WORK, HR_HOSTED="h1")
 
 
 def address():
     return "127.0.0.1:" + subprocess.check_output(["scripts/alliance.sh", "ports", "1"], text=True).strip()
 
 
-def city(*words):
+def city(net, *words):
     return net.run("bureau", "network", *words, "--key", OUT + "/official.key")
 
 
-def start(name):
+def start(net, name):
     net.start(name)
     until(lambda: f"{name} signs: {[n.get('signing') for n in net.networks(name).values()]}",
           lambda: all(n.get("signing", {}).get("pub", {}).get("state") == "open" for n in net.networks(name).values()))
@@ -48,20 +46,20 @@ def potassium(patient, days):
     return patient.row("钾", "4.1", days, 项目代码="LAB.K", 单位="mmol/L", 病历号=f"8800123{patient.serial}")
 
 
-def send(patients, networks=BOTH, days=1):
+def send(net, patients, networks=BOTH, days=1):
     rows = [potassium(p, days) for p in patients]
     for network in networks:
         net.publish("h1", rows, "--network", network, codes=(0, 1), settle=False)
 
 
-def arrived():
+def arrived(net):
     """Wait until h2 has all that h1 has published."""
     marker = net.patient()
-    send([marker])
-    until("h2 is up to date", lambda: readable(marker) == [1, 1])
+    send(net, [marker])
+    until("h2 is up to date", lambda: readable(net, marker) == [1, 1])
 
 
-def witnessed():
+def witnessed(net):
     """Wait until the witnesses hold all of h1's entries.  A restore can get back only those."""
     def is_witnessed(network):
         log, = (log for log in network["logs"] if log["origin"] == network["pub"])
@@ -69,19 +67,19 @@ def witnessed():
     until("h1's logs are witnessed", lambda: all(map(is_witnessed, net.networks("h1").values())))
 
 
-def readable(who):
+def readable(net, who):
     return [sum(r.get("value") == "4.1" for r in net.ask("h2", "lookup", who, ["LAB.K"], network=n)["results"]) for n in BOTH]
 
 
-def request(patient, *words, codes=(0,)):
+def request(net, patient, *words, codes=(0,)):
     return net.run("h1", *words, "--patient", "RI:" + patient.card, codes=codes)
 
 
-def erase(patient, *words, codes=(0,)):
-    return request(patient, "erase", "--reason", "wish", "--yes", *words, codes=codes)[0]
+def erase(net, patient, *words, codes=(0,)):
+    return request(net, patient, "erase", "--reason", "wish", "--yes", *words, codes=codes)[0]
 
 
-def page(path, patient, **fields):
+def page(net, path, patient, **fields):
     def post(to, **form):
         return net.browser.open(net.system("h1")[0] + to, urllib.parse.urlencode(form).encode()).read().decode()
     post("/login", token=net.run("h1", "token", "new", "--role", "operator")[0]["token"])
@@ -90,7 +88,7 @@ def page(path, patient, **fields):
     return post(path, **hidden | dict(type="RI", number=patient.card) | fields)
 
 
-def join():
+def join(net):
     os.mkdir(OUT)
     roster = net.file("roster.csv", "institution,name,level,ownership\nh9,甲医院,二级,公立\nh2,乙医院,二级,公立\n")
     net.run("bureau", "network", "create", "--name", "市卫生健康委", "--region", "420500", "--hospitals", roster, "--listen", "tcp://" + address(),
@@ -103,187 +101,176 @@ def join():
     net.run("bureau", *shlex.split(re.search("huren (network invite .*')", net.last.stderr)[1]), "--out", OUT)
     for name in "h1", "h2":
         joined = net.run(name, "join", f"{OUT}/invitations/{name}.invitation", "--listen", "tcp://" + address(), "--no-service")[0]
-        city("approve", name + "=" + joined["fingerprint"].replace(" ", "-"))
+        city(net, "approve", name + "=" + joined["fingerprint"].replace(" ", "-"))
     net.start("h2")
-    start("h1")
+    start(net, "h1")
     until("h2 is admitted", lambda: net.networks("h2")[CITY]["network_keys"])
 
 
-def test_earlier_requests_hold_in_a_later_network():
+def earlier_requests_hold_in_a_later_network(net):
     everybody = out, erased, traveller, other = [net.patient() for _ in range(4)]
-    send(everybody, [COUNTY])
-    request(out, "optout", "out")
-    request(traveller, "optout", "out")
-    request(other, "--member", "h3", "optout", "out")
-    erase(erased)
-    join()
-    send([out, erased, other], [CITY])
+    send(net, everybody, [COUNTY])
+    request(net, out, "optout", "out")
+    request(net, traveller, "optout", "out")
+    request(net, other, "--member", "h3", "optout", "out")
+    erase(net, erased)
+    join(net)
+    send(net, [out, erased, other], [CITY])
     abroad = potassium(traveller, 2) | {"证件类型": "护照", "证件号码": "E12345678"}
     del abroad["身份证号"]
     net.publish("h1", [abroad], "--network", CITY, settle=False)
-    arrived()
-    assert (found := [readable(p) for p in (out, erased, other)]) == [[0, 0], [0, 0], [1, 1]], found
+    arrived(net)
+    assert (found := [readable(net, p) for p in (out, erased, other)]) == [[0, 0], [0, 0], [1, 1]], found
     assert net.run("h1", "optout", "status", "--patient", "PP:E12345678", "--network", CITY)[0]["restricted"] == 1, net.last.stdout
-    assert request(other, "--member", "h3", "optout", "in")[0]["networks"] == [COUNTY]
-    request(out, "optout", "in", "--network", COUNTY)
-    request(erased, "erase", "--take-again", "--network", CITY)
-    send([erased])
-    arrived()
-    assert readable(out) == readable(erased) == [1, 1]
+    assert request(net, other, "--member", "h3", "optout", "in")[0]["networks"] == [COUNTY]
+    request(net, out, "optout", "in", "--network", COUNTY)
+    request(net, erased, "erase", "--take-again", "--network", CITY)
+    send(net, [erased])
+    arrived(net)
+    assert readable(net, out) == readable(net, erased) == [1, 1]
 
 
-def new_requests_reach_both():
+def new_requests_reach_both(net):
     everybody = out, erased, by_page, in_county = [net.patient() for _ in range(4)]
-    send(everybody)
-    arrived()
-    assert readable(out) == [1, 1]
+    send(net, everybody)
+    arrived(net)
+    assert readable(net, out) == [1, 1]
     net.run("h1", "backup", WORK + "/backup")
     assert net.call("h1", "optout", action="out", patient="RI:" + out.card)["restricted"] == 2
-    sheet = request(out, "audit", "who")
+    sheet = request(net, out, "audit", "who")
     assert [line["at"] for line in sheet] == sorted(line["at"] for line in sheet)
     assert sum(line["what"] == "given" for line in sheet) == 2
-    assert sum(line["what"] == "given" for line in request(out, "audit", "who", "--network", CITY)) == 1
-    assert "乙医院" in page("/access/patient", out)
-    request(out, "release", "--to", "h2", "--network", CITY)
-    assert erase(erased)["results"] == 2
-    assert erase(erased, "--dry-run", "--network", CITY, codes=(1,))["also_in"] == []
-    page("/erase", by_page, reason="wish", do="erase")
-    said = erase(in_county, "--network", COUNTY)
+    assert sum(line["what"] == "given" for line in request(net, out, "audit", "who", "--network", CITY)) == 1
+    assert "乙医院" in page(net, "/access/patient", out)
+    request(net, out, "release", "--to", "h2", "--network", CITY)
+    assert erase(net, erased)["results"] == 2
+    assert erase(net, erased, "--dry-run", "--network", CITY, codes=(1,))["also_in"] == []
+    page(net, "/erase", by_page, reason="wish", do="erase")
+    said = erase(net, in_county, "--network", COUNTY)
     assert (said["results"], said["only_in"], said["also_in"]) == (1, COUNTY, [CITY]), said
     for is_restored in False, True:
         if is_restored:
-            witnessed()
+            witnessed(net)
             net.stop("h1")
             shutil.rmtree(net.home("h1"))
             net.run("h1", "restore", WORK + "/backup")
-            start("h1")
-        send(everybody)
-        send([in_county], days=2)
-        arrived()
-        assert (found := [readable(p) for p in everybody]) == [[0, 1], [0, 0], [0, 0], [0, 1]], (is_restored, found)
+            start(net, "h1")
+        send(net, everybody)
+        send(net, [in_county], days=2)
+        arrived(net)
+        assert (found := [readable(net, p) for p in everybody]) == [[0, 1], [0, 0], [0, 0], [0, 1]], (is_restored, found)
     return in_county
 
 
-def a_rollback_names_an_erasure_in_one_network(patient):
+def a_rollback_names_an_erasure_in_one_network(net, old, patient):
     net.stop("h1")
     losses = net.run("h1", "rollback", "--to", "0.8.0", "--yes")[0]["losses"]
     assert [(loss["kind"], loss["subject"], loss["count"]) for loss in losses] == [("erased_elsewhere", CITY, 1)], losses
-    new, os.environ["HUREN"] = os.environ["HUREN"], OLD
-    start("h1")
-    send([patient], days=3)
-    arrived()
-    assert (found := readable(patient)) == [0, 1], found
+    new, os.environ["HUREN"] = os.environ["HUREN"], old
+    start(net, "h1")
+    send(net, [patient], days=3)
+    arrived(net)
+    assert (found := readable(net, patient)) == [0, 1], found
     net.stop("h1")
     os.environ["HUREN"] = new
-    start("h1")
+    start(net, "h1")
 
 
-def an_upgrade_asks_for_the_requests_again():
+def an_upgrade_asks_for_the_requests_again(net, old):
     def has_task():
         return any(task["kind"] == "opt_out_networks" for task in net.todo("h1"))
     everybody = seen, unseen = net.patient(), net.patient()
-    send(everybody)
+    send(net, everybody)
     assert not has_task()
     net.stop("h1")
-    assert erase(seen, "--dry-run")["results"] == 2
+    assert erase(net, seen, "--dry-run")["results"] == 2
     net.run("h1", "rollback", "--to", "0.8.0", "--yes")
-    new, os.environ["HUREN"] = os.environ["HUREN"], OLD
-    start("h1")
+    new, os.environ["HUREN"] = os.environ["HUREN"], old
+    start(net, "h1")
     for patient in seen, unseen:
-        request(patient, "optout", "out", "--network", COUNTY)
+        request(net, patient, "optout", "out", "--network", COUNTY)
     net.stop("h1")
     os.environ["HUREN"] = new
-    start("h1")
-    assert has_task() and request(unseen, "optout", "status")[0]["copied"] == 1
-    send([seen], [CITY], 2)
-    request(unseen, "optout", "out")
+    start(net, "h1")
+    assert has_task() and request(net, unseen, "optout", "status")[0]["copied"] == 1
+    send(net, [seen], [CITY], 2)
+    request(net, unseen, "optout", "out")
     net.run("h1", "optout", "confirm")
-    arrived()
-    assert not has_task() and readable(seen) == readable(unseen) == [0, 0]
+    arrived(net)
+    assert not has_task() and readable(net, seen) == readable(net, unseen) == [0, 0]
 
 
-def calls():
+def calls(net):
     return [task["text"] for task in net.todo("h1") if task["kind"] == "critical_correction" and task["network"] == CITY]
 
 
-def opt_ins_wait(back, twice, other):
-    said = request(back, "optout", "status")[0]
+def opt_ins_wait(net, back, twice, other):
+    said = request(net, back, "optout", "status")[0]
     assert said["opted_out"] and said["waits_in"] == [CITY], said
-    said = request(other, "optout", "status", "--network", COUNTY)[0]
+    said = request(net, other, "optout", "status", "--network", COUNTY)[0]
     assert not said["opted_out"] and said["uncertain"] and said["waits_in"] == [CITY], said
-    request(other, "optout", "status", "--network", CITY, codes=(2,))
+    request(net, other, "optout", "status", "--network", CITY, codes=(2,))
     for patient in back, twice:
-        assert request(patient, "optout", "in")[0]["waits_in"] == [CITY]
+        assert request(net, patient, "optout", "in")[0]["waits_in"] == [CITY]
     net.publish("h1", [potassium(back, 2)], settle=False)  # The county must not copy the city's opt-out now.
-    until("only the county shares again", lambda: readable(back) == [2, 0])
-    assert readable(other) == [1, 1] and not request(back, "optout", "status")[0]["opted_out"]
-    request(twice, "optout", "out")
+    until("only the county shares again", lambda: readable(net, back) == [2, 0])
+    assert readable(net, other) == [1, 1] and not request(net, back, "optout", "status")[0]["opted_out"]
+    request(net, twice, "optout", "out")
 
 
-def a_waiting_correction_is_telephoned(patient):
+def a_waiting_correction_is_telephoned(net, patient):
     for value, is_critical in ("4.4", False), ("6.9", True):
         net.publish("h1", [potassium(patient, 1) | {"结果": value, "status": "corrected"}], settle=False)
-        assert ["乙医院" in text for text in calls()] == [True] * is_critical, calls()
+        assert ["乙医院" in text for text in calls(net)] == [True] * is_critical, calls(net)
 
 
-def test_an_upgrade_asks_for_the_requests_again():
-    if OLD_IS_0_8:
-        an_upgrade_asks_for_the_requests_again()
-
-
-def test_a_waiting_network_stops_no_other():
+def a_waiting_network_stops_no_other(net):
     patient, other, late, back, twice, raised = [net.patient() for _ in range(6)]
-    send([patient, other, back, twice, raised])
+    send(net, [patient, other, back, twice, raised])
     for one in back, twice:
-        request(one, "optout", "out")
+        request(net, one, "optout", "out")
     config = pathlib.Path(net.home("h1"), "config.yaml")
     config.write_text((settings := config.read_text()) + f"publish_to: [{COUNTY}, {CITY}]\n")
     until("both are fed", lambda: all(n["fed"] for n in net.networks("h1").values()))
     net.run("h1", "import", net.file("unknown.hl7", message(late.serial, "4.1", status="Q")), codes=(1,))
-    arrived()
+    arrived(net)
     net.stop("h1", "bureau")
     os.rename(net.home("h1"), WORK + "/original")  # A copy waits for its witnesses, but answers look-ups.
     subprocess.run(["cp", "-a", WORK + "/original", net.home("h1")], check=True)
     net.start("h1")
     until("only the county is open", lambda: [net.networks("h1")[n]["signing"]["pub"]["state"] == "open" for n in BOTH] == [True, False])
-    until("both answer", lambda: readable(other) == [1, 1])
+    until("both answer", lambda: readable(net, other) == [1, 1])
     net.run("h1", "map", "--system", "OBX-11", "Q", "final")
     net.run("h1", "import", "--retry")
     assert not net.run("h1", "quarantine", "list")
-    a_waiting_correction_is_telephoned(raised)
-    opt_ins_wait(back, twice, other)
-    said = request(patient, "optout", "out")[0]
-    assert said["waits_in"] == [CITY] and said["restricted"] == 1 and readable(patient) == [0, 0], said
-    shown = page("/access/patient", other)
+    a_waiting_correction_is_telephoned(net, raised)
+    opt_ins_wait(net, back, twice, other)
+    said = request(net, patient, "optout", "out")[0]
+    assert said["waits_in"] == [CITY] and said["restricted"] == 1 and readable(net, patient) == [0, 0], said
+    shown = page(net, "/access/patient", other)
     assert "name=do value=out" in shown and re.search(f"{CITY} (cannot answer now|目前无法回答)", shown), shown
-    screen, sheet = page("/access/patient", net.patient(), do="out").split("<section class=sheet>")
+    screen, sheet = page(net, "/access/patient", net.patient(), do="out").split("<section class=sheet>")
     for part in screen, sheet:
         assert re.findall(f"<p class=alert>[^<]*({CITY}|{COUNTY})[^<]*(?:stay readable|仍可读取)", part) == [CITY], part
     assert "opt_out_waits" in [task["kind"] for task in net.todo("h1")]
-    assert request(other, "optout", "in")[0]["waits_in"] == [CITY]
+    assert request(net, other, "optout", "in")[0]["waits_in"] == [CITY]
     assert [(loss["kind"], loss["subject"]) for loss in net.run("h1", "rollback", "--to", "0.9.0", "--dry-run", codes=(1,))[0]["losses"]] == [("opt_ins", CITY)]
-    request(other, "optout", "in", "--network", CITY, codes=(2,))
+    request(net, other, "optout", "in", "--network", CITY, codes=(2,))
     assert CITY + ": the request FAILED" in net.last.stderr
     net.stop("h1")
     net.systems.pop("h1")  # Its web server gets another port.
     config.write_text(settings)
     net.start("bureau")
-    start("h1")
-    arrived()
-    assert request(patient, "optout", "status")[0]["restricted"] == 2 and readable(late) == [1, 1]
-    assert readable(back) == [2, 2] and readable(twice) == [0, 0]
-    until("the published correction needs no call", lambda: not calls())
+    start(net, "h1")
+    arrived(net)
+    assert request(net, patient, "optout", "status")[0]["restricted"] == 2 and readable(net, late) == [1, 1]
+    assert readable(net, back) == [2, 2] and readable(net, twice) == [0, 0]
+    until("the published correction needs no call", lambda: not calls(net))
 
 
-def test_new_requests_reach_both():
-    erased_in_county = new_requests_reach_both()
-    if OLD_IS_0_8:
-        a_rollback_names_an_erasure_in_one_network(erased_in_county)
-
-
-def test_lists_stay_apart():
+def lists_stay_apart(net):
     marks = "甲HR", "乙HR"
-    for sign, mark, unit in zip((net.official, city), marks, ("", "ng/L")):
+    for sign, mark, unit in zip((net.official, functools.partial(city, net)), marks, ("", "ng/L")):
         table = net.file("list.csv", f"清单\n项目名称,单位,互认时限\n钾,,3天\n虚构甲因子,{unit},7天\n")
         sign("items", table, "--territory", "4205", "--mark", mark, "--citation", mark + "1号", "--means", "虚构甲因子=lab", "--new-items", "1", "--announced")
     for name in "h1", "h2":
@@ -294,7 +281,7 @@ def test_lists_stay_apart():
         net.publish("h1", [patient.row("虚构甲因子", "17.3", 单位="ng/L")], "--network", network, codes=(0, 1), settle=False)
         if network == COUNTY:
             net.run("h1", "map", "--exact")
-    arrived()
+    arrived(net)
     codes = set()
     for network, mark, foreign in zip(BOTH, marks, reversed(marks)):
         result = net.ask("h2", "lookup", patient, ["虚构甲因子"], network=network)["results"][0]
@@ -304,26 +291,38 @@ def test_lists_stay_apart():
     assert len(codes) == 2
 
 
-def test_a_lost_journal_pauses_both():
+def a_lost_journal_pauses_both(net):
     everybody = out, other = net.patient(), net.patient()
-    request(out, "optout", "out")
-    witnessed()
+    request(net, out, "optout", "out")
+    witnessed(net)
     net.stop("h1")
     with open(net.home("h1") + "/config.yaml") as config:
         lines = re.findall(r'(?m)^ +listen: *"?([^"\s]+)', config.read())
     shutil.rmtree(net.home("h1"))
-    for network, line, authority, sign in zip(BOTH, lines, ("authority", "bureau"), (net.official, city)):
+    for network, line, authority, sign in zip(BOTH, lines, ("authority", "bureau"), (net.official, functools.partial(city, net))):
         net.run("h1", "init", "--institution", "h1", "--name", "甲医院", "--network", network, "--listen", line, *["--again"] * (network == COUNTY))
         sign("edit", "h1", "--join", net.home("h1") + ("/join" if network == COUNTY else "/join." + CITY), "--keys-lost")
         net.run(authority, "charter", "export", folder := f"{WORK}/{network}")
         net.run("h1", "charter", "adopt", *glob.glob(folder + "/*.charter"))
-    start("h1")
+    start(net, "h1")
     until("the loss is known", lambda: "journal" in [task["kind"] for task in net.todo("h1")])
     for options in (), ("--network", CITY):
         net.publish("h1", [potassium(out, 1)], *options, codes=(2,), settle=False)
         assert "huren optout confirm" in net.last.stderr
-    request(out, "optout", "out")
+    request(net, out, "optout", "out")
     net.run("h1", "optout", "confirm")
-    send(everybody)
-    arrived()
-    assert [readable(p) for p in everybody] == [[0, 0], [1, 1]]
+    send(net, everybody)
+    arrived(net)
+    assert [readable(net, p) for p in everybody] == [[0, 0], [1, 1]]
+
+
+def test_a_hospital_joins_a_second_network(net, old):
+    earlier_requests_hold_in_a_later_network(net)
+    if OLD_IS_0_8:
+        an_upgrade_asks_for_the_requests_again(net, old)
+    a_waiting_network_stops_no_other(net)
+    erased_in_county = new_requests_reach_both(net)
+    if OLD_IS_0_8:
+        a_rollback_names_an_erasure_in_one_network(net, old, erased_in_county)
+    lists_stay_apart(net)
+    a_lost_journal_pauses_both(net)

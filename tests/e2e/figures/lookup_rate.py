@@ -36,13 +36,14 @@ def when(day, hour):
 @dataclasses.dataclass
 class Model:
     joined: datetime.datetime
+    by_drive: bool
     exams: list = dataclasses.field(default_factory=list)
     lookups: list = dataclasses.field(default_factory=list)
     accepted: list = dataclasses.field(default_factory=list)
     drives: list = dataclasses.field(default_factory=list)
 
     def has_arrived(self, exam, member, at):
-        if BY_DRIVE and NODE[exam.member] != NODE[member]:
+        if self.by_drive and NODE[exam.member] != NODE[member]:
             return any(exam.published < drive < at for drive in self.drives)
         return exam.published < at
 
@@ -66,18 +67,19 @@ class Model:
 
 
 class County(Network):
-    def __init__(self):
-        self.programs = dict.fromkeys(("h3", "regulator"), OLD) if BY_DRIVE else {}
+    def __init__(self, route, old):
+        self.route, self.old, self.by_drive, self.habits = route, old, route == "drive", HABITS_BY_ROUTE[route]
+        self.programs = dict.fromkeys(("h3", "regulator"), self.old) if self.by_drive else {}
         self.plan, self.now, self.ahead_s = collections.defaultdict(list), BEGUN, 0
         self.passports = {}  # by member and patient
         rounds = [f"{member},LAB.K,national,{when(day, 0):%F},yes\n" for member in NODE for day in range(-700, 0, 90)]
         super().__init__(WORK, 0)
         settings = {"online": {}, "digests": {"HR_REPLICATION": "digest", "HR_ALLIANCE": "1", "HR_WITNESSES": "1"},
-                    "drive": {"HR_OFFLINE": "1", "HR_REPLICATION": "full", "HUREN": OLD}}[ROUTE]
+                    "drive": {"HR_OFFLINE": "1", "HR_REPLICATION": "full", "HUREN": self.old}}[self.route]
         self.script("up", self.folder, "3", HR_HOSTED="h1", HR_HTTP="no", HR_MLLP="no",
                     HR_QUALITY=self.file("quality.csv", "institution,item,organiser,date,passed\n" + "".join(rounds)), **settings)
-        self.model = Model(BEGUN)
-        if BY_DRIVE:
+        self.model = Model(BEGUN, self.by_drive)
+        if self.by_drive:
             os.mkdir(WORK + "/stick")
             self.run("authority", "charter", "export", WORK + "/charter")
             for node in "h1", "h2", "h3", "regulator":
@@ -105,14 +107,14 @@ class County(Network):
 
     def spread(self):
         """Every node learns what the others have published."""
-        if BY_DRIVE:
+        if self.by_drive:
             for node in "h1", "h2", "h3", "h1", "h2", "regulator":
                 self.run(node, "bundle", "exchange", WORK + "/stick", codes=(0, 1))
             self.model.drives.append(self.now)
             return
 
         self.settle()
-        if ROUTE == "digests":
+        if self.route == "digests":
             networks = {node: self.network(node) for node in ("h1", "h2", "h3")}
             sizes = {node: log["size"] for node, one in networks.items() for log in one["logs"] if log["origin"] == one["pub"]}
             self.move_to(self.now + HOUR)
@@ -245,7 +247,7 @@ def check_figures(county, month):
         found = county.figures("regulator", month)
         return {member: (found.get(member), figures) for member, figures in expected.items() if found.get(member, (0, 0, 0)) != figures}
 
-    until(lambda: f"{month} has the model's figures: {differences()}", lambda: not differences(), 0 if BY_DRIVE else 120)
+    until(lambda: f"{month} has the model's figures: {differences()}", lambda: not differences(), 0 if county.by_drive else 120)
     print(month, expected)
     for member in "h2", "h4":
         assert county.figures(member, month)["total"] == expected[member], f"{member} sees other figures of its own"
@@ -265,8 +267,8 @@ def check_marks(county, month):
     reasons = "It looked up", "of its accepted items again"
     rows = re.findall(r"<th scope=row>Hospital (\d)(.*?)(?=<th scope=row>)", page.html, re.S)
     marked = {("h" + number, reason) for number, row in rows for reason in reasons if reason in row}
-    assert marked == {(member, reasons[habit in ("same day", "next morning")]) for member, habit in HABITS.items()}, marked
-    if BY_DRIVE and OLD_LOGS_NO_TOTALS:
+    assert marked == {(member, reasons[habit in ("same day", "next morning")]) for member, habit in county.habits.items()}, marked
+    if county.by_drive and OLD_LOGS_NO_TOTALS:
         assert [row["Look-up rate"] for row in page.rows("By hospital") if "Hospital 3" in row["Hospital"]] == ["unknown"]
 
 
@@ -278,7 +280,7 @@ def check_old_auditor(county):
     assert findings <= {"late"}, findings
     shutil.copytree(county.home("h2"), county.home("older"))
     county.run("older", "rollback", "--to", county.run("h3", "version")[0]["version"], "--yes")
-    county.programs["older"] = OLD
+    county.programs["older"] = county.old
     county.run("older", "audit", "verify")
     sheet = county.run("older", "audit", "who", "--patient", "RI:" + card(9999), codes=(0, 1))
     assert {row["what"] for row in sheet} <= {"gap", "viewed"}, sheet  # The copy has begun a new log.
@@ -287,24 +289,22 @@ def check_old_auditor(county):
 
 def play(route, old=None):
     """Only the route by drive has nodes of an `old` release.  The caller needs the fixture `clock`."""
-    global BY_DRIVE, HABITS, OLD, ROUTE
-    ROUTE, OLD, BY_DRIVE, HABITS = route, old, route == "drive", HABITS_BY_ROUTE[route]
-    county = County()
+    county = County(route, old)
     for member in NODE:
-        for _ in range(12 if member in HABITS else 8):
-            visit(county, member, HABITS.get(member, "honest"))
+        for _ in range(12 if member in county.habits else 8):
+            visit(county, member, county.habits.get(member, "honest"))
     for member in "h2", "h4":
         plan_edges(county, member)
     spreads = [when(day, 16) for day in (FIRST_DAY, LATE_SOURCE_DAY, LAST_DAY, EARLY_DAY + 32)]
-    for at in spreads + ([] if BY_DRIVE else [when(VISIT_DAY, 16), when(LAST_DAY, 11)]):
+    for at in spreads + ([] if county.by_drive else [when(VISIT_DAY, 16), when(LAST_DAY, 11)]):
         county.plan[at].append("spread")
     county.live()
 
-    if BY_DRIVE:
+    if county.by_drive:
         check_old_auditor(county)
     december, january = f"{when(EARLY_DAY, 0):%Y-%m}", f"{when(VISIT_DAY, 0):%Y-%m}"
     check_figures(county, december)
     check_figures(county, january)
-    if BY_DRIVE and OLD_LOGS_NO_TOTALS:
+    if county.by_drive and OLD_LOGS_NO_TOTALS:
         assert county.figures("regulator", january)["h3"][:2] == (None, None)
     check_marks(county, january)

@@ -9,13 +9,14 @@ import socket
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 
 unit, huren, home = sys.argv[1:]
 settings = dict(line.strip().split("=", 1) for line in open(unit) if "=" in line and not line.startswith("#"))
 assert settings["Type"] == "notify" and settings["Restart"] == "on-failure"
 command = settings["ExecStart"].replace("/usr/bin/huren", huren + " --home " + home).split()
-stopping = False
+stopping = threading.Event()
 folder = tempfile.mkdtemp()
 notify = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 notify.bind(folder + "/notify")
@@ -26,14 +27,9 @@ def say(*words: object) -> None:
     print(*words, flush=True)
 
 
-def stop(*_: object) -> None:
-    global stopping
-    stopping = True
-
-
-signal.signal(signal.SIGTERM, stop)
+signal.signal(signal.SIGTERM, lambda *_: stopping.set())
 starts: list[float] = []
-while not stopping:
+while not stopping.is_set():
     # Defaults of systemd: 5 starts in 10 seconds; an interval of 0 switches the limit off.
     starts = [at for at in starts if time.monotonic() - at < float(settings.get("StartLimitIntervalSec", 10))]
     if len(starts) >= int(settings.get("StartLimitBurst", 5)):
@@ -48,13 +44,13 @@ while not stopping:
             say("notify", notify.recv(4096).decode())
         except TimeoutError:
             pass
-        if stopping:
+        if stopping.is_set():
             service.terminate()
-            stopping = service.wait() is not None
+            service.wait()
     say("end", service.returncode)
     if service.returncode == 0:
         break
     for _ in range(int(float(settings.get("RestartSec", 0.1)) * 10)):
-        time.sleep(0 if stopping else 0.1)
+        time.sleep(0 if stopping.is_set() else 0.1)
 os.unlink(folder + "/notify")
 os.rmdir(folder)

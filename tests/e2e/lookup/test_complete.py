@@ -13,8 +13,6 @@ import pathlib
 import random
 from typing import NamedTuple
 
-import pytest
-
 from harness import ALLIANCE, SEED
 from messages import card
 from network import Network
@@ -24,15 +22,10 @@ CHANCE = random.Random(SEED)
 HOLDERS = ("h1", "h2")
 HISTORY = 5
 BURIED, SEPARATE, RESTRICTED = 1, 2, 3  # patients whose history is not random
-
-
-@pytest.fixture(scope="module", autouse=True)
-def start():
-    global BLOOD, ITEMS, LABORATORY, LIVER
-    with open("policy/catalog/catalog.csv", encoding="utf-8") as catalog:
-        LABORATORY = [row["code"] for row in csv.DictReader(catalog) if row["code"].startswith("LAB.")]
-    ITEMS = LABORATORY[:45]
-    LIVER, BLOOD = ITEMS[13:21], ITEMS[37:45]
+with open("policy/catalog/catalog.csv", encoding="utf-8") as catalog:
+    LABORATORY = [row["code"] for row in csv.DictReader(catalog) if row["code"].startswith("LAB.")]
+ITEMS = LABORATORY[:45]
+LIVER, BLOOD = ITEMS[13:21], ITEMS[37:45]
 
 
 class Report(NamedTuple):

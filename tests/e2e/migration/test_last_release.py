@@ -7,32 +7,26 @@ import subprocess
 
 import pytest
 
-from harness import WORK, old_release
+from harness import HUREN, WORK
 from network import Network
 from nodes import until
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global PRESENT, PREVIOUS, VERSION, first, net
-    PREVIOUS = old_release()
-    PRESENT = os.environ["HUREN"]
-    VERSION = subprocess.run([PREVIOUS, "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
-    os.environ["HUREN"] = PREVIOUS
+@pytest.fixture(scope="module")
+def net(old):
+    os.environ["HUREN"] = old
     net = Network(WORK, HR_HTTP="no")
     net.run("h1", "map", "钾", "LAB.K")
-    first = accept("4.1")
-    net.stop("h1", "h2")
     return net
 
 
-def run_hospitals(program):
+def run_hospitals(net, program):
     os.environ["HUREN"] = program
     net.start("h1", "h2")
     net.settle()
 
 
-def accept(value):
+def accept(net, value):
     """h1 publishes a potassium, which a physician of h2 accepts."""
     patient = net.patient()
     net.publish("h1", [patient.row("钾", value, 单位="mmol/L")])
@@ -41,44 +35,45 @@ def accept(value):
     return patient
 
 
-def correct(patient, value):
+def correct(net, patient, value):
     net.publish("h1", [patient.row("钾", value, 单位="mmol/L", 状态="更正")])
 
 
-def expect_recalls(*changes):
+def expect_recalls(net, *changes):
     def told():
         uses = [use for row in net.run("h2", "recall", "list", codes=(0, 1)) for use in row.get("uses", [])]
         return {(use["value"], use["new_value"]) for use in uses if use["outcome"] == "recognized"}
     until(lambda: f"h2 has the recalls {changes}, not {told()}", lambda: told() == {(f"{old} mmol/L", f"{new} mmol/L") for old, new in changes}, 60)
 
 
-def test_there_and_back():
-    global plan
-    run_hospitals(PRESENT)
-    correct(first, "4.2")
-    second = accept("4.3")
-    expect_recalls(("4.1", "4.2"))
+def there_and_back(net, old, first):
+    net.stop("h1", "h2")
+
+    version = subprocess.run([old, "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
+    run_hospitals(net, HUREN)
+    correct(net, first, "4.2")
+    second = accept(net, "4.3")
+    expect_recalls(net, ("4.1", "4.2"))
     net.stop("h1", "h2")
     for name in "h1", "h2":
         assert os.path.exists(net.home(name) + "/store-before-upgrade/data.mdb")
-        refused = subprocess.run([PREVIOUS, "--home", net.home(name), "--lang", "en", "recall", "list"], capture_output=True, text=True)
+        refused = subprocess.run([old, "--home", net.home(name), "--lang", "en", "recall", "list"], capture_output=True, text=True)
         assert refused.returncode == 2 and "newer version" in refused.stderr, refused
         plan, = net.run(name, "rollback")
-        assert (plan["release"], plan["losses"], plan["replaces_store"], plan["done"]) == (VERSION, [], False, True), plan
+        assert (plan["release"], plan["losses"], plan["replaces_store"], plan["done"]) == (version, [], False, True), plan
 
-    run_hospitals(PREVIOUS)
-    correct(second, "4.4")
-    third = accept("4.5")
-    expect_recalls(("4.1", "4.2"), ("4.3", "4.4"))
+    run_hospitals(net, old)
+    correct(net, second, "4.4")
+    third = accept(net, "4.5")
+    expect_recalls(net, ("4.1", "4.2"), ("4.3", "4.4"))
     net.stop("h1", "h2")
 
-    run_hospitals(PRESENT)
-    correct(third, "4.6")
-    expect_recalls(("4.1", "4.2"), ("4.3", "4.4"), ("4.5", "4.6"))
+    run_hospitals(net, HUREN)
+    correct(net, third, "4.6")
+    expect_recalls(net, ("4.1", "4.2"), ("4.3", "4.4"), ("4.5", "4.6"))
 
 
-def test_a_rollback_names_its_losses():
-    global plan
+def a_rollback_names_its_losses(net, first):
     # What 0.9.0 would refuse or ignore is named first.
     net.run("h1", "optout", "out", "--patient", "RI:" + first.card)
     network = net.network("h1")["network"]
@@ -89,3 +84,9 @@ def test_a_rollback_names_its_losses():
     assert net.run("h1", "rollback", "--to", "0.10.0", "--dry-run")[0]["losses"] == []
     plan, = net.run("h1", "rollback", "--to", "0.9.0", codes=(1,))
     assert [(loss["kind"], loss["subject"]) for loss in plan["losses"]] == [("setting", "audit_export_when"), ("deleted_network", network)] and not plan["done"], plan
+
+
+def test_an_update_and_its_rollbacks(net, old):
+    first = accept(net, "4.1")
+    there_and_back(net, old, first)
+    a_rollback_names_its_losses(net, first)

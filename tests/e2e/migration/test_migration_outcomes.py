@@ -20,10 +20,9 @@ REASON = "--code", "NEG.EMERGENCY", "--note", "急腹症", "--anyway"
 RECALL, REPEATED, DAY_S = 24, 36, 86400
 
 
-@pytest.fixture(scope="module", autouse=True)
-def start():
-    global PREVIOUS
-    PREVIOUS = released("22b6d780")
+@pytest.fixture(scope="module")
+def old():
+    return released("22b6d780")
 
 
 class Value(ctypes.Structure):
@@ -46,8 +45,8 @@ def count_rows(home, space, kind=b""):
 
 
 @contextlib.contextmanager
-def previous_release():
-    present, os.environ["HUREN"] = os.environ["HUREN"], PREVIOUS
+def previous_release(old):
+    present, os.environ["HUREN"] = os.environ["HUREN"], old
     yield
     os.environ["HUREN"] = present
 
@@ -71,20 +70,20 @@ def outcomes(recalls):
     return {use["decided"]: use["outcome"] for row in recalls for use in row.get("uses", []) if use.get("decided")}
 
 
-def test_frozen():
+def test_frozen(old):
     for archive, folder, month, names in ("homes", "/a", "2026-12", ["h2"]), ("months", "", "2026-11", ["b", "authority"]):
         nodes = Nodes(f"{WORK}/{archive}")
         nodes.folder = nodes.work + folder
         os.mkdir(nodes.work)
         subprocess.run(["tar", "--no-same-owner", "-m", "-C", nodes.work, "-xJf", f"{FROZEN}/{archive}.tar.xz"], check=True)
         for name in names:
-            with previous_release():
+            with previous_release(old):
                 before = answers(nodes, name, month)
             assert before[1] and (name == "authority" or "recognized" in outcomes(before[0]).values()), before
             upgraded = answers(nodes, name, month)
             assert os.path.exists(nodes.home(name) + "/store-before-upgrade") and is_within(list(before), list(upgraded)), (before, upgraded)
             assert nodes.run(name, "rollback", "--to", "0.7.0")[0]["release"] == "0.7.0"
-            with previous_release():
+            with previous_release(old):
                 assert (after := answers(nodes, name, month)) == before, (before, after)
                 nodes.run(name, "audit", "verify")
 
@@ -112,7 +111,7 @@ def listed(net):
     return outcomes(net.run("h2", "recall", "list", codes=(0, 1)))
 
 
-def go_back(net, expected, unsigned):
+def go_back(old, net, expected, unsigned):
     """The earlier release finds each outcome and its entry, and reads the code map."""
     net.run("h2", "map", "脑壳", "头颅", "--system", "word")
     net.run("h2", "map", "联合扫描", "CT.HEAD.PLAIN")
@@ -127,7 +126,7 @@ def go_back(net, expected, unsigned):
     assert losses == {"code_map": 2, "dictionary": 1, "age_columns": 1}, losses
     net.run("h2", "rollback", "--to", "0.7.0", "--yes")
     assert (count_rows(net.home("h2"), RECALL, b"Y"), count_rows(net.home("h2"), RECALL, b"O")) == (0, len(expected))
-    with previous_release():
+    with previous_release(old):
         net.start("h2")
         assert listed(net) == expected
         sign(net, unsigned)
@@ -149,7 +148,7 @@ def move_clock(net, days):
     net.start(*names)
 
 
-def test_live():
+def test_live(old):
     net = Network(WORK, HR_HTTP="no")
     home, read, unread, later = net.home("h2"), net.patient(), net.patient(), net.patient()
     for test, item in zip(PANEL, ITEMS):
@@ -168,7 +167,7 @@ def test_live():
     expected = dict(zip(first + second, ["recognized", None, "recognized", "recognized", "recognized", "recognized", "repeated", "repeated"]))
     until(lambda: f"h2 lists {expected}, and not {listed(net)}", lambda: listed(net) == expected, 60)
     until("h2 has both new values", lambda: str(net.run("h2", "recall", "list", codes=(0, 1))).count("'state': 'changed'") == 2, 60)
-    go_back(net, expected, second[3])
+    go_back(old, net, expected, second[3])
     record(net, first[:1], "read")
     record(net, first[2:3], "repeated", "--anyway")  # It now has a row of each format.
 

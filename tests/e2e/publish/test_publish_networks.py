@@ -25,17 +25,16 @@ def pacs():
         yield address
 
 
-@pytest.fixture(scope="module", autouse=True, name="net")
-def start():
-    global net
-    net = TwoNetworks(WORK)
+@pytest.fixture(scope="module")
+def net():
+    return TwoNetworks(WORK)
 
 
-def load(text, *options, codes=(0,)):
+def load(net, text, *options, codes=(0,)):
     return [said["outcome"] for said in net.run("hospital", "import", net.file("input", text), *options, codes=codes) if "outcome" in said]
 
 
-def expect_file(network, patient, content):
+def expect_file(net, network, patient, content):
     folder = pathlib.Path(f"{WORK}/files-{network}-{patient}")
 
     def arrives():
@@ -44,53 +43,53 @@ def expect_file(network, patient, content):
     until(f"{network} has the file of {patient}", arrives)
 
 
-def has_stand_in(network, patient):
+def has_stand_in(net, network, patient):
     net.look(network, patient)
     return "NOT PUBLISHED YET" in net.last.stdout
 
 
-def feed_before_the_restart():
+def feed_before_the_restart(net):
     net.feed(message(50), message(50, "6.1", 1, "C"), message(51), message(52))
     net.run("hospital", "optout", "out", "--patient", f"RI:{card(51)}")
     net.run("hospital", "erase", "--network", COUNTY, "--patient", f"RI:{card(52)}", "--reason", "wish", "--yes")
     assert [task["about"] for task in net.tasks("outbox")] == [CITY]
 
 
-def feed_what_only_the_city_cannot_decide():
+def feed_what_only_the_city_cannot_decide(net):
     """The laboratory moves a report to another patient, and then corrects it for the former one."""
     net.publish_to(CITY)
     net.feed(message(53), message(53, "4.2", 1, "C").replace(card(53), card(54)), disputed := message(53, "6.9", 2, "C"))
     net.feed(message(56), message(56, "4.2", 1, "C").replace(card(56), card(57)))
     # Like a report from a page, the last one of so many is queued without its message.
-    load(message(58) * 500 + message(56, "5.1", 2, "C", file=pdf(56)), "--atomic")
+    load(net, message(58) * 500 + message(56, "5.1", 2, "C", file=pdf(56)), "--atomic")
     net.publish_to(*BOTH)
     assert not net.run("hospital", "quarantine", "list", codes=(0, 1))
     return disputed
 
 
-def retry_the_report_without_a_message():
+def retry_the_report_without_a_message(net):
     until("the outbox is empty", lambda: not net.tasks("outbox"))
     net.run("hospital", "import", "--retry", codes=(1,))
     assert ["still names the former one" in record["reason"] for record in net.run("hospital", "quarantine", "list")] == [True, True]
     net.run("hospital", "move", f"RI:{card(57)}", "--to", f"RI:{card(56)}")
     net.run("hospital", "import", "--retry", codes=(1,))
     net.expect(CITY, {56: "5.1"})
-    expect_file(CITY, 56, pdf(56))
+    expect_file(net, CITY, 56, pdf(56))
 
 
-def expect_in_quarantine(text):
+def expect_in_quarantine(net, text):
     record, = net.run("hospital", "quarantine", "list")
     assert "still names the former one" in record["reason"] and net.tasks("quarantine"), (record, net.todo("hospital"))
     assert subprocess.check_output([HUREN, "--home", net.home("hospital"), "quarantine", "show", record["id"]]).decode().strip() == text.strip()
     net.run("hospital", "quarantine", "drop", record["id"])
 
 
-def test_the_county_has_a_history(pacs):
+def the_county_has_a_history(net, pacs):
     net.configure("pacs", pacs)
     net.feed(message(1), message(2), message(2, "5.0", 1, "C"), message(3))
-    load(message(4), "--hold")
+    load(net, message(4), "--hold")
     net.run("hospital", "move", f"RI:{card(3)}", "--to", f"RI:{card(5)}")
-    load(f"patient_id,resident_card,name\n700006,{card(6)},测试\n", "--patients")
+    load(net, f"patient_id,resident_card,name\n700006,{card(6)},测试\n", "--patients")
     net.put_row(20, attachment=pdf(20))
     net.put_row(21)
     net.connect()
@@ -98,12 +97,12 @@ def test_the_county_has_a_history(pacs):
     net.expect(COUNTY, {1: "4.2", 2: "5.0", 5: "4.2", 20: "4.2", 3: None, 4: None})
 
 
-def test_reports_wait_for_the_admission_and_survive_a_kill():
-    said = net.join_city("y", feed_before_the_restart)
-    load(message(55, status="Q"), codes=(1,))
-    until("the county has the stand-in", lambda: net.drive() or has_stand_in(COUNTY, 55))
+def reports_wait_for_the_admission_and_survive_a_kill(net):
+    said = net.join_city("y", lambda: feed_before_the_restart(net))
+    load(net, message(55, status="Q"), codes=(1,))
+    until("the county has the stand-in", lambda: net.drive() or has_stand_in(net, COUNTY, 55))
     net.run("hospital", "quarantine", "drop", "--all")
-    disputed = feed_what_only_the_city_cannot_decide()
+    disputed = feed_what_only_the_city_cannot_decide(net)
     assert "all earlier reports that a connected database shows" in said and "gets no results" not in said, said
     net.feed(message(7, file=pdf(7, 600000)), message(8), message(8, "4.8", 1, "C"), message(9))
     erased = net.run("hospital", "erase", "--network", COUNTY, "--patient", f"RI:{card(9)}", "--reason", "wish", "--yes")
@@ -117,29 +116,29 @@ def test_reports_wait_for_the_admission_and_survive_a_kill():
     net.approve(CITY, "hospital")
     net.start("hospital")
     net.expect(CITY, {7: "4.2", 8: "4.8", 50: "6.1", 51: None, 52: None})
-    retry_the_report_without_a_message()
-    expect_in_quarantine(disputed)
-    assert not has_stand_in(CITY, 55)
+    retry_the_report_without_a_message(net)
+    expect_in_quarantine(net, disputed)
+    assert not has_stand_in(net, CITY, 55)
     net.poll()
     net.expect(CITY, {20: "4.2", 21: "4.2", 22: "4.2", 9: None, 1: None})
     assert not net.tasks("outbox") and not net.tasks("other_network")
 
 
-def test_resent_reports_undo_nothing_in_the_new_network():
+def resent_reports_undo_nothing_in_the_new_network(net):
     net.feed(message(2), message(3), message(4), message(6, pid="700006^^^H^MR"))
     net.expect(CITY, {5: "4.2", 6: "4.2", 2: None, 3: None, 4: None})
     net.expect(COUNTY, {6: "4.2"})
 
 
-def test_files_and_images_reach_both():
+def files_and_images_reach_both(net):
     net.start("town")
     net.feed(message(40).split("OBX")[0].replace("P^检验", "CT.CHEST.PLAIN^胸部CT平扫").replace("|||F", "||CT|F")
              + f"OBX|1|TX|IMP^检查结论||未见异常||||||F\rOBX|2|ST|113014^Study^DCM||{STUDY}.40||||||F\r")
     net.put_row(41, "", item_name="胸部CT平扫", unit="", impression="未见异常", study_uid=f"{STUDY}.41")
     net.poll()
     for network in BOTH:
-        expect_file(network, 7, pdf(7, 600000))
-        expect_file(network, 20, pdf(20))
+        expect_file(net, network, 7, pdf(7, 600000))
+        expect_file(net, network, 20, pdf(20))
         for patient in 40, 41:
             def study():
                 return net.look(network, patient, item="CT.CHEST.PLAIN")
@@ -152,25 +151,25 @@ def test_files_and_images_reach_both():
             assert f"{STUDY}.{patient}".encode() in pathlib.Path(folder, "DICOMDIR").read_bytes()
 
 
-def test_a_name_or_a_membership_limits_new_results():
+def a_name_or_a_membership_limits_new_results(net):
     net.sign(CITY, "edit", "clinic", "--new", "--name", "卫生院", "--host", "hospital", "--host-from", ago(3)[:10])
     until("the clinic is known", lambda: net.run("hospital", "--member", "clinic", "quarantine", "list", codes=(0, 1, 2)) or net.last.returncode < 2)
-    assert load(message(12), "--member", "clinic") == ["published"]
+    assert load(net, message(12), "--member", "clinic") == ["published"]
     net.run("hospital", "--member", "clinic", "import", "--retry")  # Mapping a new name does this too.  The county has no such clinic.
     assert not net.last.stderr, net.last
-    assert load(message(13) + message(7, "4.7", 1, "C"), "--network", CITY) == ["published", "corrected"]
+    assert load(net, message(13) + message(7, "4.7", 1, "C"), "--network", CITY) == ["published", "corrected"]
     net.feed(message(14, pid="700014^^^H^MR"))
     assert len(net.run("hospital", "quarantine", "list", codes=(0, 1))) == 1
-    load(f"patient_id,resident_card,name\n700014,{card(14)},测试\n", "--patients")
+    load(net, f"patient_id,resident_card,name\n700014,{card(14)},测试\n", "--patients")
     net.expect(CITY, {12: "4.2", 13: "4.2", 7: "4.7", 14: "4.2"})
     net.expect(COUNTY, {12: None, 13: None, 7: "4.7", 14: "4.2"})
 
 
-def test_changes_reach_a_network_that_gets_nothing_new():
+def changes_reach_a_network_that_gets_nothing_new(net):
     net.publish_to(CITY)
     assert [task["about"] for task in net.tasks("other_network")] == [COUNTY]
     net.feed(message(15), message(1, "6.9", 1, "C"), message(8, "4.8", 2, "X"), message(2, "5.0", 2, "X"), message(2, "3.9", 3))
-    load(message(7, "4.7", 1, "C"), "--hold")
+    load(net, message(7, "4.7", 1, "C"), "--hold")
     net.run("hospital", "move", f"RI:{card(14)}", "--to", f"RI:{card(16)}")
     net.put_row(24)
     net.put_row(21, "5.1", 1)
@@ -183,7 +182,7 @@ def test_changes_reach_a_network_that_gets_nothing_new():
     net.expect(COUNTY, {24: "4.2", 15: None})
 
 
-def test_repairs_reach_both():
+def repairs_reach_both(net):
     token = net.run("hospital", "token", "new", "--role", "integration")[0]["token"]
     url = net.run("hospital", "status", codes=(0, 1))[0]["listen"]["http"].rstrip("/")
     net.run("hospital", "map", "X1", "LAB.UREA")
@@ -205,7 +204,7 @@ def test_repairs_reach_both():
     net.publish_to(*BOTH)
 
 
-def test_items_are_each_networks_own_but_sensitivity_is_shared():
+def items_are_each_networks_own_but_sensitivity_is_shared(net):
     for network, rows in (COUNTY, "甲乙因子,,\n丙丁因子,,是\n"), (CITY, "甲乙因子,血清,\n丙丁因子,血清,\n"):
         net.sign(network, "items", net.file("list.csv", "项目名称,标本,敏感\n" + rows), "--means=甲乙因子=lab", "--means=丙丁因子=lab",
                  "--new-items", "2", "--limit", "7天", "--citation", "第1号", "--announced")
@@ -226,3 +225,14 @@ def test_items_are_each_networks_own_but_sensitivity_is_shared():
         net.expect(network, {11: None}, item=own[network]["丙丁因子"])
     net.run("hospital", "map", "X2", "LAB.NA")
     assert "corrected" not in [said.get("outcome") for said in net.run("hospital", "import", "--retry")]
+
+
+def test_a_county_hospital_joins_the_city(net, pacs):
+    the_county_has_a_history(net, pacs)
+    reports_wait_for_the_admission_and_survive_a_kill(net)
+    resent_reports_undo_nothing_in_the_new_network(net)
+    files_and_images_reach_both(net)
+    a_name_or_a_membership_limits_new_results(net)
+    changes_reach_a_network_that_gets_nothing_new(net)
+    repairs_reach_both(net)
+    items_are_each_networks_own_but_sensitivity_is_shared(net)

@@ -24,22 +24,21 @@ DAYS = "2026-12-28 2027-01-02 2027-03-20 2027-06-20 2027-07-01 2027-07-12 2027-0
 HEADING = "institution,item,organiser,date,passed\n"
 
 
-@pytest.fixture(scope="module", autouse=True)
-def start():
-    global nodes
-    nodes = Nodes(WORK)
+@pytest.fixture(scope="module")
+def nodes():
+    return Nodes(WORK)
 
 
 def round_rows(day, failed=""):
     return "".join(f"h1,{item},provincial,{day},{'no' if item == failed else 'yes'}\n" for item in ("LAB.K", "LAB.NA", "LAB.GLU"))
 
 
-def found():
+def found(nodes):
     history = round_rows("2025-09-10") + round_rows("2026-03-10") + round_rows("2026-09-10", "LAB.NA") + "h1,,half_year,2026H1,yes\nh1,,inspection,2025,yes\n"
     nodes.script("up", nodes.folder, "2", HR_PACK=PACK, HR_TERRITORY=TERRITORY, HR_LEVEL="tertiary", HR_QUALITY=nodes.file("quality.csv", HEADING + history))
 
 
-def go_to(day):
+def go_to(nodes, day):
     nodes.script("down", nodes.folder)
     noon = datetime.datetime.fromisoformat(day).replace(hour=12, tzinfo=CHINA)
     nodes.set_clock(noon.timestamp() - time.time())
@@ -47,7 +46,7 @@ def go_to(day):
     nodes.settle()
 
 
-def official_acts(day):
+def official_acts(nodes, day):
     """The official reads her own list, and hospital 1 passes on its urgent tasks."""
     tasks = [task for name in ("authority", "h1") for task in nodes.todo(name) if task["level"] != "watch"]
     arrived = [held for held, arrival in ROUNDS.items() if arrival <= day]
@@ -62,7 +61,7 @@ def official_acts(day):
     nodes.settle()
 
 
-def received_without_mark(day, patient):
+def received_without_mark(nodes, day, patient):
     """Hospital 1 publishes each item in a report of its own.  Its head CT names no device."""
     rows = "".join(f"R{patient}-{item},{card(patient)},欧阳测试,{item},{value},{'' if IMAGING else 'mmol/L'},{day} 08:00,{'' if 'HEAD' in item else 'X1'}\n"
                    for item, value in VALUES.items())
@@ -73,8 +72,8 @@ def received_without_mark(day, patient):
     return {result["item"] for result in results if not result["marks"]}
 
 
-def check_day(day, patient):
-    unmarked, reminders = received_without_mark(day, patient), nodes.network("h1")["reminders"]
+def check_day(nodes, day, patient):
+    unmarked, reminders = received_without_mark(nodes, day, patient), nodes.network("h1")["reminders"]
     levels = {task["text"]: task["level"] for task in nodes.todo("h1")}
     told = {item: r["cause"] for r in reminders if r["what"] == "unmarked" for item in r["items"]}
     print(day, told, [(r["what"], r["by"], r["level"]) for r in reminders if r["by"]], flush=True)
@@ -86,14 +85,14 @@ def check_day(day, patient):
     return told, [r["by"] for r in reminders if r["by"] and "LAB.K" in r["items"]]
 
 
-def test_fourteen_months():
-    found()
+def test_fourteen_months(nodes):
+    found(nodes)
     seen = {}
     for number, today in enumerate(DAYS):
         if number > 0:
-            go_to(today)
-            official_acts(today)
-        seen[today] = check_day(today, number + 1)
+            go_to(nodes, today)
+            official_acts(nodes, today)
+        seen[today] = check_day(nodes, today, number + 1)
     network = nodes.network("h2")
     assert all(document["version"] > 1 and not document["stale"] for document in network["charter"].values()), network["charter"]
     assert network["network_keys"] > 1, "the network key is older than a year"

@@ -5,8 +5,7 @@ import socket
 import threading
 import time
 
-from founded import Founded, address, reserve, words
-from harness import WORK
+from founded import address, reserve, words
 from network import OLD_IS_0_8, ago
 from nodes import until
 
@@ -19,7 +18,7 @@ def relay(caller, port):
             (node if source is caller else caller).sendall(data)
 
 
-def forward(name):
+def forward(net, name):
     """Follow the manual's recipe for one hospital."""
     def accept():
         while True:
@@ -30,71 +29,65 @@ def forward(name):
     net.official("edit", name, "--addresses", "tcp://" + address(port))
 
 
-def unreached():
+def unreached(net):
     return net.network("authority")["unreached"]
 
 
-def task():
+def task(net):
     return " ".join(one["text"] for one in net.todo("authority") if one["kind"] == "reachability")
 
 
-def join(names, walls):
+def join(net, names, walls):
     for name in names:
         net.invite(name, "420202")
     net.admit(*names, **walls)
 
 
-def small_network():
+def small_network(net):
     walls = {name: reserve() for name in ("h1", "h2", "h3", "off")}
     if OLD_IS_0_8:  # It reports nothing, so it changes no count.
         walls["old"] = reserve()
-    join(walls, walls)
+    join(net, walls, walls)
     net.official("edit", "h3", "--addresses", "-")
     for name in "h1", "h2", "h3":
         until(f"{name} has tried", lambda: all(m["fails"] for m in net.network(name)["members"] if m["institution"] in ("h1", "h2")))
     time.sleep(REPORT_S)
     net.advance(3000)
     time.sleep(REPORT_S)
-    assert not task(), "fifty minutes raise no task"
+    assert not task(net), "fifty minutes raise no task"
 
     net.advance(700)
-    until(unreached, lambda: unreached() == dict.fromkeys(("h1", "h2", "h3", "off"), 3))
+    until(lambda: unreached(net), lambda: unreached(net) == dict.fromkeys(("h1", "h2", "h3", "off"), 3))
     net.stop("off")
-    until(unreached, lambda: unreached() == {"h1": 2, "h2": 2, "h3": 2})  # Three hospitals reach only the commission.
-    assert {name for name in walls if f"{name}院" in task()} == {"h1", "h2", "h3"}
+    until(lambda: unreached(net), lambda: unreached(net) == {"h1": 2, "h2": 2, "h3": 2})  # Three hospitals reach only the commission.
+    assert {name for name in walls if f"{name}院" in task(net)} == {"h1", "h2", "h3"}
     for path in "", "/members", "/month/" + ago(0)[:7]:
         page = net.office("authority", path)
-        assert 'href="/help/ports"' in page and task() in words(page) and "are reachable" not in page, words(page)
+        assert 'href="/help/ports"' in page and task(net) in words(page) and "are reachable" not in page, words(page)
     assert "--addresses" in net.page("authority", "commission", "/help/ports")
 
-    forward("h1")
-    until(unreached, lambda: unreached() == {"h2": 1, "h3": 1})  # Two hospitals only dial out.
-    forward("h2")
-    forward("h3")
-    until("forwarded ports end the task", lambda: not task())
+    forward(net, "h1")
+    until(lambda: unreached(net), lambda: unreached(net) == {"h2": 1, "h3": 1})  # Two hospitals only dial out.
+    forward(net, "h2")
+    forward(net, "h3")
+    until("forwarded ports end the task", lambda: not task(net))
 
     net.advance(3700)
     net.stop("h1", "authority")
     net.start("authority", "h1", "off")  # The others have failed to reach one of them for two hours.
     end = time.monotonic() + REPORT_S
     while time.monotonic() < end:
-        assert not task(), "a restart raises no task"
+        assert not task(net), "a restart raises no task"
         time.sleep(0.5)
     if OLD_IS_0_8:
         until("the older release counts as unknown", lambda: "for 1 with an older release" in net.office("authority", "/members"))
 
 
-def large_network():
+def large_network(net):
     """One of 29 nodes only dials out, and keeps sessions with about 16."""
     wall = reserve()
-    join([f"h{i}" for i in range(1, 29)], {"h28": wall})
+    join(net, [f"h{i}" for i in range(1, 29)], {"h28": wall})
     time.sleep(5 * REPORT_S)  # Each node probes one hospital a second.
     net.advance(3700)
-    until(unreached, lambda: unreached().keys() == {"h28"}, 400)  # The next dial may take four minutes.
-    assert task().startswith("For over an hour, h28院 could not"), task()
-
-
-def play(story, old):
-    global net
-    net = Founded(WORK, old=old)
-    story()
+    until(lambda: unreached(net), lambda: unreached(net).keys() == {"h28"}, 400)  # The next dial may take four minutes.
+    assert task(net).startswith("For over an hour, h28院 could not"), task(net)

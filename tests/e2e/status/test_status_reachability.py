@@ -1,8 +1,9 @@
 # Tier: change
 # Goal: the commission gets a task if hospitals cannot reach each other, but none for forwarded ports, a restart or a node that is off.
 # Method: it closes and forwards ports on loopback, and moves the clocks.
-from reachability import play, small_network
+from founded import Founded
+from reachability import small_network
 
 
-def test_a_small_network(old):
-    play(small_network, old)
+def test_a_small_network(work, old):
+    small_network(Founded(work, old=old))
