@@ -160,7 +160,7 @@ def test_city_list(net):
 def test_careless_auditor(net, old, patient_of_yc1):
     """An auditor on 0.8.0 asks for all logs, so only the senders' checks protect them, by line and by drive."""
     net.programs["old"] = old
-    net.invite("old", "420200", "--roles", "auditor", "--oversees", "420200")
+    net.invite("old", "420100", "--roles", "auditor", "--oversees", "420200")  # It sits in Wuhan, so neither city audits its own log.
     net.admit("old")
     reachable = {"hs1", "hs2", "yc2"} if OLD_IS_0_8 else {"hs1", "hs2"}
     until("it has the logs that it can get", lambda: exchange_logs(net, "old").keys() >= reachable)

@@ -87,7 +87,7 @@ def test_a_dictionary_is_surveyed_and_completed(net, patient):
     upload(net, "代码,价格\n1,2\n", codes=(2,))
     assert "no column of order names" in net.last.stderr and code_map(net) == before
     changed = TABLE.replace("尿素、肌酐、尿酸、葡萄糖、β2微球蛋白、静脉采血", "").replace("J7;叶酸", "J7;某某试验") + "J6;铁蛋白;检验;;;1\n"
-    assert "11 orders" in operator.upload("/dictionary/file", changed).text
+    assert "11 orders" in operator.get(operator.upload("/dictionary/file", changed).headers["Location"]).text
     assert "CYSC" in items(net, patient, "J2") and items(net, patient, "J7") == items(net, patient, "J6") == ["?"]
     assert items(net, patient, "J1")[-1] == "CRP" and items(net, patient, "J3") == ["ALT", "AST", "GGT"]
 
