@@ -279,10 +279,16 @@ class Office:
         return [url for url, _, _ in links]
 
     def check_cases(self, url):
-        listed, page = [], 1
-        while more := re.findall(r"/(\w+)/exch/\w+/(\d+)", self.ask(f"{url}/n.{page}").decode()):
-            listed, page = listed + [(hospital, int(index)) for hospital, index in more], page + 1
-        same("lists of cases", sorted(listed), sorted((c["hospital"], c["index"]) for c in self.cases_of(url)[1]), url)
+        """The workbook names each case's decision, and the pages have a row with its day."""
+        cases = self.cases_of(url)[1]
+        sheet = openpyxl.load_workbook(io.BytesIO(self.ask(f"{url}/xlsx"))).worksheets[0]
+        named = [(hospital, int(index)) for hospital, index in re.findall(r"/(\w+)/exch/\w+/(\d+)", str(list(sheet.values)))]
+        same("workbooks of cases", sorted(named), sorted((c["hospital"], c["index"]) for c in cases), url)
+
+        days, page = [], 1
+        while more := re.findall(r"<tr><td>(\d{4}-\d\d-\d\d)", self.ask(f"{url}/n.{page}").decode()):
+            days, page = days + more, page + 1
+        same("lists of cases", sorted(days), sorted(c["day"] for c in cases), url)
 
     def check_workbook(self):
         keys = {"Hospital": "hospital", "Department": "department", "Item": "item"}
