@@ -13,6 +13,7 @@ json_t *
 skipped_checks(const struct skipped *skipped, unsigned by)
 {
     const bool lacks_publications = skipped->lacks_home || skipped->lacks_publication;
+    const bool lacks_other_side = skipped->lacks_charter || skipped->lacks_hospital;
     const struct {
         const char *code;
         bool is_skipped;
@@ -22,7 +23,13 @@ skipped_checks(const struct skipped *skipped, unsigned by)
         {"short", skipped->lacks_charter},
         {"pack", skipped->lacks_charter},
         {"fact", skipped->lacks_charter},
-        {"silent", skipped->lacks_charter},
+        /* These checks compare the logs of two hospitals. */
+        {"result", lacks_other_side},
+        {"unanswered", lacks_other_side},
+        {"unasked", lacks_other_side},
+        {"sides", lacks_other_side},
+        {"doubted", lacks_other_side},
+        {"silent", lacks_other_side},
         {"repeat", lacks_publications},
         {"omitted", lacks_publications},
         {"backdated", skipped->needs_dates && !skipped->has_dates}};

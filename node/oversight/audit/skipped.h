@@ -7,6 +7,7 @@
 
 struct skipped {
     bool lacks_home, lacks_charter;
+    bool lacks_hospital; /* A hospital of the network has no log among those that are read. */
     bool lacks_publication; /* The check of a repeat needed an entry that is not here. */
     /* Whether a decision used a publication, and whether an auditor's log dated any. */
     bool needs_dates, has_dates;

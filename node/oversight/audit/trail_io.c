@@ -212,6 +212,35 @@ own_member(struct trail_run *r, const struct charter *c)
     return us;
 }
 
+static bool
+has_log_of(const struct sources *sources, const char *network, const char *institution)
+{
+    char prefix[ORIGIN_CHARS_MAX + 1];
+    snprintf(prefix, sizeof prefix, "%s/%s/exch/", network, institution);
+    for (size_t i = 0; i < sources->count; i++) {
+        const char *origin = sources->at[i].origin;
+        if (origin != NULL && text_begins(text_view(origin), prefix)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+lacks_hospital(const struct sources *sources, const struct charter *charter)
+{
+    for (size_t i = 0; i < charter_member_count(charter); i++) {
+        const Hr__MemberRow *member = charter_member_at(charter, i);
+        const bool has_own_node =
+            charter_has_role(member, "hospital") && !charter_is_hosted(member);
+        if (has_own_node &&
+            !has_log_of(sources, charter_network(charter), member->institution)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 name_members(struct trail_run *r)
 {
@@ -226,6 +255,7 @@ name_members(struct trail_run *r)
             r->skipped.lacks_charter |=
                 c == NULL || charter_document(c, CHARTER_POLICY) == NULL;
             if (c != NULL) {
+                r->skipped.lacks_hospital |= lacks_hospital(&r->sources, c);
                 trail_name_members(r->trail, c);
                 trail_name_issuers(r->trail, c, own_member(r, c));
             }

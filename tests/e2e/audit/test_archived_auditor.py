@@ -135,10 +135,15 @@ def test_an_audit_of_an_export_names_what_it_skipped(auditor, home):
         return json.loads(lines[-1])["summary"].get("skipped")
 
     assert skipped(nowhere, "verify", export, "--vkey", key) == ["history", "short"]
-    assert skipped(nowhere, "replay", export, "--vkey", key) == ["pack", "fact"]
+    assert skipped(nowhere, "replay", export, "--vkey", key) == ["pack", "fact", "result"]
+    assert skipped(nowhere, "reconcile", export, "--vkey", key) == skipped(home, "reconcile", export) == ["unanswered", "unasked", "sides", "doubted"]
     assert skipped(nowhere, "find", export, "--vkey", key) == ["silent", "repeat", "omitted", "backdated"]
-    assert skipped(auditor.top / "authority", "find", export) == ["repeat", "omitted", "backdated"]
-    assert skipped(home, "replay", export) is skipped(home, "find", "exch") is None
+    assert skipped(home, "replay", export) == ["result"]
+
+    other, = (origin for origin in auditor.sizes(NEW, home) if "/h2/exch/" in origin)
+    subprocess.check_call([NEW, "--home", home, "log", "tiles", other, second := home.with_name("second")])
+    assert skipped(auditor.top / "authority", "find", export, second) == ["repeat", "omitted", "backdated"]
+    assert skipped(home, "replay", export, second) is skipped(home, "reconcile", export, second) is skipped(home, "find", "exch") is None
 
     for form in "--full", "--compact":  # The exit code is 0.
         text = subprocess.check_output([NEW, "--lang", "en", "--home", nowhere, "audit", "replay", export, "--vkey", key, form], text=True)

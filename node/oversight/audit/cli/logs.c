@@ -390,16 +390,15 @@ print_skipped(struct cli *cli, const json_t *counts)
         return;
     }
 
-    cli_print(
-        cli,
-        "These checks need more than exported logs, and were skipped wholly or in part:\n");
+    cli_print(cli,
+              "These exported logs are not enough to look for the following faults, so their "
+              "checks were skipped wholly or in part:\n");
     for (size_t i = 0; i < json_array_size(codes); i++) {
         const char *code = json_string_value(json_array_get(codes, i));
         fprintf(cli->out, "  %-10s %s\n", code, trail_code_words(code));
     }
-    cli_print(
-        cli,
-        "To run them all, name an auditor's data directory with --home, and audit exch.\n");
+    cli_print(cli, "To run them all, name an auditor's data directory with --home, and write "
+                   "exch in place of the exported logs.\n");
 }
 
 static void
