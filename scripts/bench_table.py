@@ -82,7 +82,7 @@ OTHERS = (
     Row("audit_update", "An auditor's first night after an update", CPU, "first", 0.05),
     Row("audit_cpu", "A year's first audit, on all threads", CPU, "released"),
     Row("audit_serial", "Its serial part", CPU, "released"),
-    Row("audit_temporary", "Its temporary files", MB, last=25.2),
+    Row("audit_temporary", "Its temporary files", MB, last=27.9),
     Row("audit_reconcile", "`audit reconcile` of that year", CPU, "released"),
     Row("closing_cpu", "Closing its last month", CPU, "released"),
     Row("closing_serial", "A closing's serial part", CPU, "released"),
