@@ -12,8 +12,4 @@
  * l->results.  l->memory.trouble tells of a failure. */
 void abnormal_add(struct lookup *l, Hr__Answer__Lookup *a);
 
-/* Return the most urgent report that may have a recent critical value which the answer does not
- * show, or NULL.  Call this after lookup_decide.  It opens no report. */
-Hr__Answer__Critical *abnormal_omitted(struct lookup *l);
-
 #endif

@@ -1,4 +1,5 @@
-/* lookup/answer/value.h: a value of an opened report, as abnormal.c and its rules see it. */
+/* lookup/answer/value.h: the values of a look-up's opened reports, whether or not they were
+ * ordered.  Pure but for memory. */
 #ifndef NODE_LOOKUP_ANSWER_VALUE_H
 #define NODE_LOOKUP_ANSWER_VALUE_H
 
@@ -15,10 +16,45 @@ struct value {
     bool is_recheck; /* It is reliable enough to recheck an earlier value. */
 };
 
+struct values {
+    struct lookup *l;
+    struct value *at;
+    size_t count, room;
+    /* From this day on, `at` holds every value of the opened reports, except paper ones. */
+    int64_t since_day;
+};
+
 static inline struct result
 result_of(const struct value *v)
 {
     return (struct result){v->leaf->report, v->item};
 }
+
+/* Return the item's name, or else its catalog code or its local code. */
+const char *value_item_name(const Hr__Item *item);
+
+/* Return the name to display.  If the report has only a catalog code, use the catalog's
+ * name. */
+const char *value_shown_name(struct lookup *l, const Hr__Item *item);
+
+/* Return the status that the rules see. */
+const char *value_status(const struct value *v);
+
+/* Return whether a value was superseded, cancelled or entered in error. */
+bool value_is_void(const struct value *v);
+
+/* A large or corrected report may be spread over several entries of a log. */
+bool leaves_share_report(const struct lookup_leaf *a, const struct lookup_leaf *b);
+
+/* A value that nobody ordered is named only after the check for sensitive tests. */
+bool value_may_show(const struct lookup *l, const struct value *v);
+
+/* Return whether `v` is reliable enough to end the alarm of an earlier value, or to hide that
+ * value.  Clients read this in Row.counts_as_recheck. */
+bool value_counts_as_recheck(const struct lookup *l, const struct value *v);
+
+/* Collect and assess the relevant values of the opened reports.  The caller frees the array
+ * `at`. */
+struct values values_collect(struct lookup *l);
 
 #endif
