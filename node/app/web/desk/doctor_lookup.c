@@ -1,0 +1,436 @@
+#include "node/app/web/desk/doctor_lookup.h"
+
+#include "proto/base.h"
+
+#include <sodium.h>
+
+#include "node/app/web/access/basis_form.h"
+#include "node/app/web/desk/desk_part.h"
+#include "node/app/web/desk/doctor.h"
+#include "node/app/web/desk/doctor_page.h"
+#include "node/app/web/desk/noted.h"
+#include "node/exchange/order/other_networks.h"
+#include "node/results/import/codes/examination.h"
+#include "proto/json/json_set.h"
+#include "proto/patient/person.h"
+
+enum { FIELD_CHARS = 6200, NUMBER_CHARS = 80, TYPE_CHARS = 8, NAME_CHARS = 400 };
+
+/* ---- the patient in the page's header ---- */
+
+/* Mask "11010519491231002X" as "1101…002X", which is enough to tell two patients apart.  A
+ * number of fewer than ten characters stays whole.  The caller has converted the full-width
+ * characters of `number` (text_narrow). */
+static json_t *
+masked_number(struct view number)
+{
+    enum { ENDS = 4, WHOLE = 10 };
+    size_t signs[NUMBER_CHARS], count = 0, size;
+    for (size_t at = 0; at < number.count; at += size) {
+        uint32_t point;
+        signs[count++] = at;
+        size = text_next(number, at, &point);
+        size = size == 0 ? 1 : size;
+    }
+    size_t head = count < WHOLE ? number.count : signs[ENDS];
+    size_t tail = count < WHOLE ? number.count : signs[count - ENDS];
+    return json_sprintf("%.*s%s%.*s", (int)head, (const char *)number.bytes,
+                        count < WHOLE ? "" : "…", (int)(number.count - tail),
+                        (const char *)number.bytes + tail);
+}
+
+/* Build the details of the patient and the request that a page displays.  If the request omits
+ * sex or birth date, they come from the resident ID number (GB 11643).  The number itself is
+ * included as masked_number returns it. */
+static json_t *
+make_asked(const json_t *question, const char *items)
+{
+    enum { CARD_CHARS = 18, BIRTH = 6, SEX = 16 };
+    static const char *const kept[] = {"name", "encounter", "encounter_id", "person",
+                                       "department"};
+    const char *patient = json_text(question, "patient"), *colon = strchr(patient, ':');
+    /* A patient number without a "TYPE:" prefix is a resident ID number. */
+    json_t *type =
+        colon == NULL ? json_string("RI") : json_stringn(patient, (size_t)(colon - patient));
+    const char *sex = json_string_value(json_object_get(question, "sex"));
+    const char *birth = json_string_value(json_object_get(question, "birth_date"));
+    char date[PERSON_DATE_CHARS] = "";
+    uint8_t narrow[NUMBER_CHARS];
+    struct view v = text_trim(text_view(colon == NULL ? patient : colon + 1));
+    v = (struct view){narrow, v.count > sizeof narrow ? 0 : text_narrow(v, narrow)};
+    json_t *asked = json_pack("{s:o,s:s,s:o}", "type", type, "items", items, "number_shown",
+                              masked_number(v));
+    for (size_t i = 0; i < sizeof kept / sizeof *kept; i++) {
+        if (json_is_string(json_object_get(question, kept[i]))) {
+            json_object_set(asked, kept[i], json_object_get(question, kept[i]));
+        }
+    }
+    bool card = json_says(asked, "type", "RI") && v.count == CARD_CHARS;
+    if (sex != NULL) {
+        sex = person_sex(text_view(sex));
+    } else if (card) {
+        sex = narrow[SEX] % 2 ? "M" : "F";
+    } else {
+        sex = "";
+    }
+
+    if ((birth != NULL && person_birth_date(text_view(birth), date)) ||
+        (card && person_birth_date((struct view){narrow + BIRTH, 8}, date))) {
+        json_set_text(asked, "birth_date", date);
+    }
+    json_set_text(asked, "sex", sex);
+    sodium_memzero(narrow, sizeof narrow);
+    return asked;
+}
+
+/* ---- looking up ---- */
+
+/* Say why a look-up failed.  If the session has a search form, show it as it was filled in, so
+ * that one wrong digit can be mended. */
+static void
+ask_again(struct turn *t, unsigned status, const char *why, const json_t *question,
+          json_t *asked)
+{
+    const char *patient = json_string_value(json_object_get(question, "patient"));
+    const char *number = patient == NULL ? NULL : strchr(patient, ':');
+    struct page p = {0};
+    if (t->session == NULL || t->session->launched || number == NULL) {
+        turn_say(t, status, why);
+        return;
+    }
+    json_set_text(asked, "number", number + 1);
+    t->a->status = status;
+    turn_begin(t, &p, _("Look up"));
+    desk_ask(&p, t->session, asked);
+    page_html(&p, "<p class=alert>%s</p>", why);
+    turn_page(t, &p);
+}
+
+/* Without an order, a page shows all reports of the patient. */
+static bool
+is_unordered(const json_t *question)
+{
+    return json_array_size(json_object_get(question, "items")) == 0;
+}
+
+/* Keep an answer in the session, and go to its page. */
+static void
+show_answer(struct turn *t, const json_t *question, json_t *asked, struct order_answer *answer)
+{
+    char path[64];
+    /* Going back and forth to the patient's page must not push the order out of the session. */
+    const struct live_view *last = live_view_last(t->session);
+    if (last != NULL && t->session->launched && last->answer->told.answer->all &&
+        is_unordered(question)) {
+        t->session->next = (size_t)(last - t->session->views);
+    }
+    struct live_view *v = live_view_add(t->session, t->q->chance + 32, json_incref(asked),
+                                        order_answer_hold(answer));
+
+    v->question = json_deep_copy(question);
+    v->unordered = is_unordered(question);
+    v->lines = order_divide(t->site->options.orders(t->site->options.ctx),
+                            json_object_get(question, "items"), json_has_text(asked, "items"),
+                            answer->told.answer);
+    JSON_EACH (given, json_object_get(asked, "sent")) {
+        json_set_text(json_array_get(v->lines, given_at), "given", json_string_value(given));
+    }
+    /* A CDS Hooks call supplies a subject for each order. */
+    json_t *subjects = json_object_get(question, "subjects");
+    for (size_t i = 0; !json_has_text(asked, "items") && i < json_array_size(subjects); i++) {
+        json_object_set(json_array_get(v->lines, i), "subject", json_array_get(subjects, i));
+    }
+    t->session->visit = doctor_visit(t->session->token, question);
+    noted_join_visit(&t->site->sessions, t->session->token, v);
+    doctor_carry_on(&t->site->sessions, t->session, t->session->token, v);
+    snprintf(path, sizeof path, "/lookup/%s", v->id);
+    turn_go(t, path);
+}
+
+struct order_answer *
+doctor_look_up(struct turn *t, json_t *question, char **why)
+{
+    visit_recall(&t->site->visits, t->token.member, question, t->q->now_s);
+    struct order_answer *answer = doctor_find(t, question, why);
+    return answer == NULL ? basis_form_for(t, question, *why) : answer;
+}
+
+static bool
+is_decided_order(const struct live_view *v, const char *patient)
+{
+    return v->successor[0] == '\0' && json_object_size(v->done) > 0 && !v->unordered &&
+           json_says(v->question, "patient", patient);
+}
+
+static bool
+has_unopened_report(const Hr__Answer__Lookup *a)
+{
+    for (size_t i = 0; i < a->n_results; i++) {
+        if (a->results[i]->row == NULL) {
+            return true;
+        }
+    }
+    return a->n_silent > 0;
+}
+
+/* A new order takes over the patient's earlier acceptances, so those must still hold.  Return
+ * false, with the request answered, if they could not be checked. */
+static bool
+refresh_decided(struct turn *t, const char *patient)
+{
+    /* Force a new look-up if a report could not be opened: no log entry changes when an issuer
+     * answers again or ends an opt-out. */
+    for (size_t i = 0; t->session != NULL && i < LIVE_VIEWS_MAX; i++) {
+        const struct live_view *v = &t->session->views[i];
+        if (is_decided_order(v, patient)) {
+            v->answer->outdated |= has_unopened_report(v->answer->told.answer);
+        }
+    }
+    for (size_t i = 0; t->session != NULL && i < LIVE_VIEWS_MAX; i++) {
+        const struct live_view *v = &t->session->views[i];
+        if (is_decided_order(v, patient) && doctor_refresh_page(t, v) == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Look up and show the answer, or the form that the access policy requires.  This releases
+ * `asked`. */
+static void
+look_up(struct turn *t, const json_t *given, json_t *asked)
+{
+    char *why;
+    json_auto_t *question = json_deep_copy(given);
+    if (!is_unordered(question) && !refresh_decided(t, json_text(question, "patient"))) {
+        json_decref(asked);
+        return;
+    }
+    struct order_answer *answer = doctor_look_up(t, question, &why);
+    if (answer == NULL) {
+        ask_again(t, 422, why, question, asked);
+    } else if (t->session == NULL) {
+        turn_go(t, "/");
+    } else {
+        show_answer(t, question, asked, answer);
+    }
+    json_decref(asked);
+    order_answer_release(answer);
+    free(why);
+}
+
+/* ---- the requests that start a look-up ---- */
+
+void
+doctor_post_basis(struct turn *t, struct live_view *v)
+{
+    char *why;
+    json_auto_t *question = basis_form_read(t, v), *form = json_incref(v->answer->basis_form);
+    json_auto_t *asked = json_deep_copy(v->asked);
+    const bool stated = !json_equal(json_object_get(question, "basis"),
+                                    json_object_get(v->question, "basis")) &&
+                        json_object_get(question, "basis") != NULL;
+    struct order_answer *answer = doctor_find(t, question, &why);
+    if (t->session == NULL) {
+        turn_go(t, "/");
+    } else if (answer == NULL) {
+        bool bare = json_says(question, "basis", "emergency") &&
+                    text_trim(text_view(json_text(question, "emergency_reason"))).count == 0;
+        json_object_set_new(form, "why",
+                            json_string(bare ? _("Say why the patient cannot consent.") : why));
+        turn_go(t, t->back);
+    } else {
+        if (stated) {
+            visit_remember(&t->site->visits, t->token.member, question, t->q->now_s);
+        }
+        json_object_set(asked, "person", json_object_get(question, "person"));
+        show_answer(t, question, asked, answer);
+    }
+    order_answer_release(answer);
+    free(why);
+}
+
+/* Return a list that holds the typed examinations as one string, or an empty list for blank
+ * text. */
+static json_t *
+typed_items(const char *items)
+{
+    json_t *list = json_array();
+    if (text_trim(text_view(items)).count > 0) {
+        json_array_append_new(list, json_string(items));
+    }
+    return list;
+}
+
+void
+doctor_post_lookup(struct turn *t)
+{
+    char type[TYPE_CHARS], number[NUMBER_CHARS], items[FIELD_CHARS], name[NAME_CHARS];
+    turn_field(t, "type", type, sizeof type);
+    turn_field(t, "number", number, sizeof number);
+    turn_field(t, "items", items, sizeof items);
+    json_auto_t *question =
+        json_pack("{s:o,s:o}", "patient", json_sprintf("%s:%s", type, number), "items",
+                  typed_items(items));
+    json_set_stated(question, "name", turn_field(t, "name", name, sizeof name));
+    json_set_stated(question, "person", t->session->user);
+    if (turn_is_ticked(t, "inpatient")) {
+        json_set_text(question, "encounter", "inpatient");
+    }
+    look_up(t, question, make_asked(question, items));
+    sodium_memzero(number, sizeof number);
+}
+
+void
+doctor_show_patient(struct turn *t, const char *patient, const char *network)
+{
+    json_auto_t *question = json_pack("{s:s,s:[]}", "patient", patient, "items");
+    if (network[0] != '\0') {
+        doctor_switch_network(question, network);
+    }
+    json_set_stated(question, "person", t->session->user);
+    look_up(t, question, make_asked(question, ""));
+}
+
+void
+doctor_post_all(struct turn *t, struct live_view *v)
+{
+    char id[LIVE_ID_CHARS], field[16];
+    uint32_t row;
+    memcpy(id, v->id, sizeof id);
+    json_auto_t *question = doctor_question_without_order(v);
+    look_up(t, question, json_deep_copy(v->asked));
+    const bool is_shown = t->session != NULL && t->a->status == 303;
+    if (is_shown &&
+        text_to_u32(text_view(turn_field(t, "report_of", field, sizeof field)), &row)) {
+        doctor_go_to_same_result(t, id, row, live_view_last(t->session));
+    }
+}
+
+/* Replace vague order lines, such as B超 (ultrasound), with the examinations that the physician
+ * chose.  The HIS identifies lines by their original text, so that text is kept in `asked`. */
+static void
+read_examinations(const struct turn *t, const struct live_view *v, json_t *question,
+                  json_t *asked)
+{
+    char field[32], code[CODE_CHARS_MAX + 1];
+    const bool typed = json_has_text(asked, "items");
+    json_t *before = json_object_get(v->question, "items");
+    json_auto_t *items = typed ? json_array() : json_copy(before);
+    bool chosen = false;
+    JSON_EACH (line, v->lines) {
+        const json_t *parts = json_object_get(line, "parts");
+        const char *prefix = modality_prefix(json_text(json_array_get(parts, 0), "given"));
+        if (typed) {
+            json_array_append(items, json_object_get(line, "given"));
+        }
+        snprintf(field, sizeof field, "meant%zu", line_at);
+        turn_field(t, field, code, sizeof code);
+        if (json_array_size(parts) == 1 && prefix != NULL &&
+            text_begins(text_view(code), prefix)) {
+            chosen |= json_array_set_new(items, line_at, json_string(code)) == 0;
+        }
+    }
+    if (chosen) {
+        json_object_set(question, "items", items);
+    }
+    if (chosen && !typed && json_object_get(asked, "sent") == NULL) {
+        json_object_set(asked, "sent", before);
+    }
+}
+
+void
+doctor_post_again(struct turn *t, struct live_view *v)
+{
+    char items[FIELD_CHARS];
+    json_auto_t *question = json_deep_copy(v->question);
+    json_t *asked = json_deep_copy(v->asked);
+    char network[NAME_CHARS];
+    if (turn_field(t, "network", network, sizeof network)[0] != '\0') {
+        doctor_switch_network(question, network);
+    }
+    if (turn_field(t, "items", items, sizeof items)[0] != '\0') {
+        json_object_set_new(question, "items", typed_items(items));
+        json_set_text(asked, "items", items);
+        json_object_del(question, "report");
+        json_object_del(question, "all");
+        json_object_del(asked, "sent");
+        json_object_del(question, "paper_form");
+        json_object_del(asked, "paper_draft");
+    } else {
+        read_examinations(t, v, question, asked);
+    }
+    look_up(t, question, asked);
+}
+
+void
+doctor_post_confirmation(struct turn *t, struct live_view *v)
+{
+    char id[LIVE_ID_CHARS];
+    const bool goes_on = v->turn > 0 || json_flag(v->question, "switched");
+    memcpy(id, v->id, sizeof id);
+    /* She confirms the page that she saw, and not what has arrived since. */
+    json_auto_t *shown = json_incref(v->shown);
+    doctor_post_take(t, v);
+    v = t->session == NULL ? NULL : live_view_newest(t->session, id);
+    if (v == NULL || !v->settled) {
+        return;
+    }
+
+    json_object_update_missing(v->noted, shown);
+    const char *network = doctor_open_network(t->session, v);
+    if (network == NULL) {
+        return;
+    }
+    if (!goes_on) {
+        v->settled = false;
+        json_object_set_new(v->form, "trouble", other_networks_open_text(network));
+        return;
+    }
+    json_auto_t *question = json_deep_copy(v->question);
+    doctor_switch_network(question, network);
+    t->a->location[0] = '\0';
+    look_up(t, question, json_deep_copy(v->asked));
+}
+
+void
+doctor_open(struct turn *t, const char *id)
+{
+    struct live_launch *l = live_launch_find(&t->site->sessions, id, t->q->now_s);
+    struct live_session *opened =
+        l == NULL || l->question != NULL
+            ? NULL
+            : live_session_find(&t->site->sessions, l->session, t->q->now_s);
+    if (l == NULL || !gate_id(t, l->token) || (l->question == NULL && opened == NULL)) {
+        turn_say(
+            t, 404,
+            _("This page has expired. Open it again from the order in the hospital's system."));
+        return;
+    }
+    if (opened != NULL) { /* The link was already opened, so reuse its session. */
+        t->session = opened;
+        doctor_get_last_answer(t);
+        return;
+    }
+    struct live_token doctor = t->token;
+    json_t *question = l->question;
+    struct order_answer *answer = l->answer;
+
+    doctor.role = LIVE_DOCTOR;
+    l->question = NULL;
+    l->answer = NULL;
+    t->session = live_session_begin(&t->site->sessions, &doctor, t->q->chance, t->q->now_s);
+    live_session_launch(&t->site->sessions, t->session, l);
+    memcpy(t->session_id, t->session->id, sizeof t->session_id);
+    json_t *asked = make_asked(question, "");
+    if (answer != NULL && (!is_unordered(question) || answer->told.answer->all)) {
+        /* Reuse the answer that was made with the link, so that its decisions keep their ids.
+         */
+        show_answer(t, question, asked, answer);
+        json_decref(asked);
+    } else {
+        look_up(t, question, asked);
+    }
+    order_answer_release(answer);
+    json_decref(question);
+}
