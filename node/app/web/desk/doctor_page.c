@@ -150,12 +150,47 @@ prepare_order_page(struct turn *t, const struct live_view *seen)
     return v;
 }
 
-void
-doctor_get_page(struct turn *t, const char *path)
+/* Respond with the page of an up-to-date view.  `part` is the rest of the path after its id. */
+static void
+serve_view(struct turn *t, struct live_view *v, const char *part, bool of_result)
 {
     const struct site_options *o = &t->site->options;
     struct page p = {0};
     struct order_model lines;
+    const bool printed = strcmp(part, "/print") == 0;
+    v->unseen_alarm &= part[0] != '\0';
+    bool deciding = part[0] == '\0' && !v->unordered && !v->settled;
+    json_auto_t *elsewhere = doctor_lines_elsewhere(t->session, v);
+    if (desk_model_without(v, v->settled && !of_result ? elsewhere : NULL, &lines) !=
+        STATUS_OK) {
+        order_model_free(&lines);
+        turn_body(t, "text/html; charset=utf-8", NULL);
+        return;
+    }
+    if (deciding && v->shown == NULL) {
+        v->shown = known_after_page(&lines);
+    }
+    if (v->answer->basis_form != NULL) {
+        turn_frame(t, &p, _("Results of other hospitals"), v->asked);
+        basis_form_put(&p, t->session, v);
+        html_end(&p);
+    } else {
+        json_auto_t *whole = json_array_size(elsewhere) == 0
+                                 ? NULL
+                                 : doctor_orders(t->session, v, o->policy(o->ctx));
+        put_page(t,
+                 &(struct desk){&p, t->session, v, &lines, &lines.answer, o->policy(o->ctx),
+                                t->token.member[0] == '\0' ? o->return_url : NULL, printed,
+                                deciding, elsewhere, whole},
+                 part);
+    }
+    order_model_free(&lines);
+    turn_body(t, "text/html; charset=utf-8", page_take(&p));
+}
+
+void
+doctor_get_page(struct turn *t, const char *path)
+{
     char id[LIVE_ID_CHARS];
     uint32_t row = 0;
     size_t count = strcspn(path, "/");
@@ -193,34 +228,7 @@ doctor_get_page(struct turn *t, const char *path)
         doctor_go_to_same_result(t, id, row, v);
         return;
     }
-    v->unseen_alarm &= part[0] != '\0';
-    bool deciding = part[0] == '\0' && !v->unordered && !v->settled;
-    json_auto_t *elsewhere = doctor_lines_elsewhere(t->session, v);
-    if (desk_model_without(v, v->settled && !of_result ? elsewhere : NULL, &lines) !=
-        STATUS_OK) {
-        order_model_free(&lines);
-        turn_body(t, "text/html; charset=utf-8", NULL);
-        return;
-    }
-    if (deciding && v->shown == NULL) {
-        v->shown = known_after_page(&lines);
-    }
-    if (v->answer->basis_form != NULL) {
-        turn_frame(t, &p, _("Results of other hospitals"), v->asked);
-        basis_form_put(&p, t->session, v);
-        html_end(&p);
-    } else {
-        json_auto_t *whole = json_array_size(elsewhere) == 0
-                                 ? NULL
-                                 : doctor_orders(t->session, v, o->policy(o->ctx));
-        put_page(t,
-                 &(struct desk){&p, t->session, v, &lines, &lines.answer, o->policy(o->ctx),
-                                t->token.member[0] == '\0' ? o->return_url : NULL, printed,
-                                deciding, elsewhere, whole},
-                 part);
-    }
-    order_model_free(&lines);
-    turn_body(t, "text/html; charset=utf-8", page_take(&p));
+    serve_view(t, v, part, of_result);
 }
 
 void
