@@ -8,6 +8,7 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/core/commands/dialogue.h"
+#include "node/core/commands/short_form.h"
 #include "node/core/commands/store_reader.h"
 #include "node/operations/setup/cli/founding.h"
 #include "node/operations/setup/cli/network.h"
@@ -27,7 +28,9 @@ struct create {
     struct founding founding;
     struct hospitals list;
     size_t numbered;
-    bool is_hospital; /* The authority is itself one of the listed hospitals. */
+    bool is_listed;   /* The list had a row for the authority. */
+    bool is_hospital; /* That row makes it a hospital. */
+    bool is_short;    /* The routine lines of the plan are not printed. */
 };
 
 static int
@@ -95,6 +98,13 @@ vet_options(struct cli *cli, struct create *c)
     if (c->require_nothing && (f->basis_required || f->user_required)) {
         return cli_error(cli, CLI_TROUBLE, "--require-nothing excludes the other requirements");
     }
+    if (c->institution != NULL &&
+        origin_fold_institution(c->institution, f->authority.institution) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "institution '%s' is not a code", c->institution);
+    }
+    if (strlen(c->name) >= sizeof f->authority.name) {
+        return cli_error(cli, CLI_TROUBLE, "--%s is too long", "name");
+    }
     c->folder = c->folder != NULL ? c->folder : ".";
     return vet_officials(cli, c);
 }
@@ -105,7 +115,7 @@ static bool
 ask_about_network(struct cli *cli, struct create *c)
 {
     struct founding *f = &c->founding;
-    bool lacks_alliance = false;
+    bool lacks_alliance = c->is_listed && f->authority.alliances[0] == '\0';
     for (size_t i = 0; i < c->list.count; i++) {
         lacks_alliance = lacks_alliance || c->list.at[i].alliances[0] == '\0';
     }
@@ -143,11 +153,11 @@ take_own_row(struct create *c)
 {
     struct hospitals *list = &c->list;
     struct enrol_hospital *own = &c->founding.authority;
-    for (size_t i = 0; !c->is_hospital && i < list->count; i++) {
-        c->is_hospital = own->institution[0] != '\0' && list->at[i].institution[0] != '\0'
-                             ? strcmp(list->at[i].institution, own->institution) == 0
-                             : strcmp(list->at[i].name, c->name) == 0;
-        if (c->is_hospital) {
+    for (size_t i = 0; !c->is_listed && i < list->count; i++) {
+        c->is_listed = own->institution[0] != '\0' && list->at[i].institution[0] != '\0'
+                           ? strcmp(list->at[i].institution, own->institution) == 0
+                           : strcmp(list->at[i].name, c->name) == 0;
+        if (c->is_listed) {
             if (list->at[i].institution[0] == '\0') {
                 strcpy(list->at[i].institution, own->institution);
             }
@@ -155,8 +165,7 @@ take_own_row(struct create *c)
             memmove(&list->at[i], &list->at[i + 1], (--list->count - i) * sizeof *list->at);
         }
     }
-    c->is_hospital =
-        c->is_hospital && (own->roles[0] == '\0' || strstr(own->roles, "hospital"));
+    c->is_hospital = c->is_listed && (own->roles[0] == '\0' || strstr(own->roles, "hospital"));
 }
 
 static bool
@@ -177,46 +186,17 @@ lacks_host(const struct create *c, const struct enrol_hospital *h)
     return !found;
 }
 
-/* Complete the authority's row and those of the hospitals.  Returns the exit code. */
+/* Give every member a code, and check the codes and hosts.  Returns the exit code. */
 static int
-plan_members(struct cli *cli, struct create *c)
+vet_members(struct cli *cli, struct create *c)
 {
-    struct founding *f = &c->founding;
-    struct enrol_hospital *own = &f->authority;
-    char error[ENROL_ERROR_CHARS];
-    if (c->institution != NULL &&
-        origin_fold_institution(c->institution, own->institution) != STATUS_OK) {
-        return cli_error(cli, CLI_TROUBLE, "institution '%s' is not a code", c->institution);
-    }
-    if (!ask_about_network(cli, c) && !c->dry_run) {
-        return cli_error(
-            cli, CLI_TROUBLE,
-            "nothing was created: answer y or n, or give --replication full or index");
-    }
-    for (size_t i = 0; c->alliance != NULL && i < c->list.count; i++) {
-        struct enrol_hospital *h = &c->list.at[i];
-        if (h->alliances[0] == '\0') {
-            snprintf(h->alliances, sizeof h->alliances, "%s:%s", c->region, c->alliance);
-        }
-    }
+    struct enrol_hospital *own = &c->founding.authority;
     take_own_row(c);
     if (own->institution[0] == '\0') {
         snprintf(own->institution, sizeof own->institution, "%s000", c->region);
     }
-    if ((size_t)snprintf(own->name, sizeof own->name, "%s", c->name) >= sizeof own->name) {
-        return cli_error(cli, CLI_TROUBLE, "--%s is too long", "name");
-    }
-    snprintf(own->roles, sizeof own->roles, "%sauthority;witness%s",
-             c->is_hospital ? "hospital;" : "", c->no_auditor ? "" : ";auditor");
-    if (!c->is_hospital) {
-        strcpy(own->level, "none");
-        strcpy(own->ownership, "public");
-    }
-    const bool unlisted = c->is_hospital && own->listings[0] == '\0';
-    for (size_t i = 0; unlisted && i < f->pack_count; i++) {
-        hospital_list_under(own, f->packs[i].id, f->packs[i].since);
-    }
-    hospital_complete(own, c->region, false);
+    snprintf(own->name, sizeof own->name, "%s", c->name);
+
     struct enrol_record taken = {.hospital = *own};
     c->numbered = invite_number(&c->list, c->region, NULL, &taken, 1);
     for (size_t i = 0; i < c->list.count; i++) {
@@ -232,6 +212,47 @@ plan_members(struct cli *cli, struct create *c)
                              own->institution);
         }
     }
+    return CLI_YES;
+}
+
+static void
+give_alliance(const struct create *c, struct enrol_hospital *hospital)
+{
+    if (c->alliance != NULL && hospital->alliances[0] == '\0') {
+        snprintf(hospital->alliances, sizeof hospital->alliances, "%s:%s", c->region,
+                 c->alliance);
+    }
+}
+
+/* Ask about the network, and complete the members' rows.  Returns the exit code. */
+static int
+plan_members(struct cli *cli, struct create *c)
+{
+    struct founding *f = &c->founding;
+    struct enrol_hospital *own = &f->authority;
+    char error[ENROL_ERROR_CHARS];
+    if (!ask_about_network(cli, c) && !c->dry_run) {
+        return cli_error(
+            cli, CLI_TROUBLE,
+            "nothing was created: answer y or n, or give --replication full or index");
+    }
+    for (size_t i = 0; i < c->list.count; i++) {
+        give_alliance(c, &c->list.at[i]);
+    }
+    if (c->is_listed) {
+        give_alliance(c, own);
+    }
+    snprintf(own->roles, sizeof own->roles, "%sauthority;witness%s",
+             c->is_hospital ? "hospital;" : "", c->no_auditor ? "" : ";auditor");
+    if (!c->is_hospital) {
+        strcpy(own->level, "none");
+        strcpy(own->ownership, "public");
+    }
+    const bool unlisted = c->is_hospital && own->listings[0] == '\0';
+    for (size_t i = 0; unlisted && i < f->pack_count; i++) {
+        hospital_list_under(own, f->packs[i].id, f->packs[i].since);
+    }
+    hospital_complete(own, c->region, false);
     return hospital_vet(own, error) == STATUS_OK ? CLI_YES
                                                  : cli_error(cli, CLI_TROUBLE, "%s", error);
 }
@@ -253,21 +274,28 @@ show_plan(struct cli *cli, const struct create *c)
         cli_print(cli, "The other members must be able to reach %s.\n",
                   c->setup.advertise != NULL ? c->setup.advertise : c->setup.listen);
     }
-    cli_print(cli, "Officials: %zu; signatures needed for a change: %u\n",
-              c->signers.names.count, (unsigned)c->signers.threshold);
+    if (!c->is_short) {
+        cli_print(cli, "Officials: %zu; signatures needed for a change: %u\n",
+                  c->signers.names.count, (unsigned)c->signers.threshold);
+    }
     for (const struct founding_pack *p = f->packs; p < f->packs + f->pack_count; p++) {
-        cli_print(
-            cli, "Rules: %s (%s), applied since %s; admitted hospitals are listed under them\n",
-            p->id, p->title, p->since);
+        if (!c->is_short || p->items == 0) {
+            cli_print(
+                cli,
+                "Rules: %s (%s), applied since %s; admitted hospitals are listed under them\n",
+                p->id, p->title, p->since);
+        }
         if (p->items == 0) {
             cli_print(cli,
                       "  They have no items yet: add the list with huren network items.\n");
         }
     }
-    cli_print(
-        cli,
-        "Witnesses: %zu (the authority and the first hospitals, at most one on each machine)\n",
-        witnesses);
+    if (!c->is_short || witnesses < WITNESSES_WITH_RESERVE) {
+        cli_print(cli,
+                  "Witnesses: %zu (the authority and the first hospitals, at most one on each "
+                  "machine)\n",
+                  witnesses);
+    }
     if (witnesses < WITNESSES_WITH_RESERVE) {
         cli_print(cli,
                   "  Until there are four, new results lack a cosignature while any node is "
@@ -287,10 +315,10 @@ show_plan(struct cli *cli, const struct create *c)
         cli_print(cli, "Look-ups need not state both a legal basis and a user. Recommended: "
                        "--require-basis --require-user\n");
     }
-    if (!c->no_auditor) {
+    if (!c->is_short && !c->no_auditor) {
         cli_print(cli, "The authority is also the auditor: it receives the exchange logs.\n");
     }
-    if (c->is_hospital) {
+    if (!c->is_short && c->is_hospital) {
         cli_print(cli, "The authority is in the list, so it is a hospital too.\n");
     }
     if (c->is_hospital && !c->no_auditor) {
@@ -298,8 +326,10 @@ show_plan(struct cli *cli, const struct create *c)
                        "look-ups to its own patients. Add --no-auditor, or let the health "
                        "commission found the network.\n");
     }
-    cli_print(cli, "Hospitals to invite: %zu\n", c->list.count - clinics);
-    if (clinics > 0) {
+    if (!c->is_short) {
+        cli_print(cli, "Hospitals to invite: %zu\n", c->list.count - clinics);
+    }
+    if (!c->is_short && clinics > 0) {
         cli_print(cli, "Hosted clinics, which join with their hosts: %zu\n", clinics);
     }
 }
@@ -400,7 +430,7 @@ found(struct cli *cli, struct create *c, json_t *answer)
     struct charter *charter = NULL;
     const bool has_spare_key = c->signers.threshold < c->signers.names.count;
     bool good =
-        signers_prepare(cli, &c->signers, c->folder) &&
+        (c->signers.count > 0 || signers_prepare(cli, &c->signers, c->folder)) &&
         setup_home(cli, &c->setup, f->authority.institution, c->name, f->network) &&
         signers_write(cli, &c->signers) &&
         (has_spare_key || c->no_recovery || recovery_write(cli, c->folder, &f->recovery)) &&
@@ -420,22 +450,33 @@ found(struct cli *cli, struct create *c, json_t *answer)
     return good ? CLI_YES : CLI_TROUBLE;
 }
 
+/* Refuse whatever is wrong with the options.  This asks nothing, so no answer is in vain. */
+static bool
+vet_all(struct cli *cli, struct create *c)
+{
+    const bool reads_passphrases = c->signers.passphrase_files.count > 0 && !c->dry_run;
+    return vet_options(cli, c) == CLI_YES &&
+           founding_find_packs(cli, &c->founding, c->region, c->since) &&
+           setup_addresses(cli, &c->setup, !c->offline, NULL) &&
+           vet_places(cli, c) == CLI_YES &&
+           (!reads_passphrases || signers_prepare(cli, &c->signers, c->folder));
+}
+
 static int
 create(struct cli *cli, struct create *c)
 {
-    int code = vet_options(cli, c);
     c->setup.is_trial = c->dry_run;
     c->founding.now_s = time(NULL);
-    if (code != CLI_YES || !founding_find_packs(cli, &c->founding, c->region, c->since) ||
+    if (!vet_all(cli, c) ||
         (c->table != NULL && !invite_read(cli, c->table, &c->means, &c->list)) ||
-        plan_members(cli, c) != CLI_YES || vet_places(cli, c) != CLI_YES ||
-        !setup_addresses(cli, &c->setup, !c->offline, NULL)) {
+        vet_members(cli, c) != CLI_YES || plan_members(cli, c) != CLI_YES ||
+        !setup_ask(cli, &c->setup)) {
         return CLI_TROUBLE;
     }
     if (!cli->json) {
         show_plan(cli, c);
     }
-    invite_show(cli, &c->list, c->region, c->numbered);
+    invite_show(cli, &c->list, c->region, c->numbered, c->is_short);
     if (c->offline && strcmp(c->founding.replication, "full") != 0) {
         cli_error(cli, CLI_YES,
                   "without --replication full, a first look-up shows no values: a drive must "
@@ -450,7 +491,7 @@ create(struct cli *cli, struct create *c)
             c->region);
     }
     json_t *answer = plan_json(c);
-    code = c->dry_run ? CLI_YES : found(cli, c, answer);
+    const int code = c->dry_run ? CLI_YES : found(cli, c, answer);
     /* Print newly issued tokens even if a later step failed. */
     if (cli->json && (code == CLI_YES || json_object_get(answer, "tokens") != NULL)) {
         cli_answer(cli, answer);
@@ -463,6 +504,7 @@ int
 cmd_network_create(struct cli *cli, int argc, char **argv)
 {
     struct create *c = xcalloc(1, sizeof *c);
+    struct short_options form;
     const struct cli_option options[] = {
         {"--name", .value = &c->name},
         {"--region", .value = &c->region},
@@ -487,9 +529,13 @@ cmd_network_create(struct cli *cli, int argc, char **argv)
         {"--out", .value = &c->folder},
         {"--dry-run", .flag = &c->dry_run},
         SETUP_OPTIONS(c->setup),
+        SHORT_OPTIONS(form),
         {0}};
-    int code =
-        cli_operands(cli, options, &argc, argv, 0, 0, NULL) ? create(cli, c) : CLI_TROUBLE;
+    int code = CLI_TROUBLE;
+    if (cli_operands(cli, options, &argc, argv, 0, 0, NULL)) {
+        c->is_short = !c->dry_run && short_form_is_wanted(cli, form);
+        code = create(cli, c);
+    }
     signers_wipe(&c->signers);
     sodium_memzero(&c->founding.recovery, sizeof c->founding.recovery);
     free(c->list.at);

@@ -142,19 +142,24 @@ lacks_city(const struct enrol_hospital *h, const char *region)
 }
 
 void
-invite_show(struct cli *cli, const struct hospitals *list, const char *region, size_t numbered)
+invite_show(struct cli *cli, const struct hospitals *list, const char *region, size_t numbered,
+            bool is_short)
 {
     size_t unknown = 0, unreachable = 0, cityless = 0;
     for (const struct enrol_hospital *h = list->at; h < list->at + list->count; h++) {
         const char *level = word(h->level), *ownership = word(h->ownership);
-        unknown += is_hospital(h) && (level[0] == '?' || ownership[0] == '?');
+        const bool is_unknown = is_hospital(h) && (level[0] == '?' || ownership[0] == '?');
+        unknown += is_unknown;
         cityless += lacks_city(h, region);
         unreachable += h->telephone[0] == '\0' && h->host[0] == '\0';
-        if (!cli->json) {
-            fprintf(cli->out, "  %s  %s  %s, %s  %s\n", h->institution, h->name, level,
-                    ownership, h->telephone);
+        const bool is_routine = numbered == 0 && !is_unknown && !lacks_city(h, region);
+        if (cli->json || (is_short && is_routine)) {
+            continue;
         }
-        if (!cli->json && h->host[0] != '\0') {
+
+        fprintf(cli->out, "  %s  %s  %s, %s  %s\n", h->institution, h->name, level, ownership,
+                h->telephone);
+        if (h->host[0] != '\0') {
             cli_print(cli, "      hosted by %s\n", h->host);
         }
     }
@@ -339,6 +344,10 @@ one_hospital(struct cli *cli, const struct authority *a, const char *named,
             cli, "'%s' was not invited before; usage: huren network invite CODE --name NAME",
             named);
     }
+    if (hospital_vet(h, error) != STATUS_OK) {
+        return cli_fail(cli, "%s", error);
+    }
+
     char city[DIALOGUE_CHARS], area[TERRITORY_CHARS];
     while (lacks_city(h, a->region) &&
            dialogue_ask(cli, _("Six-digit division code of its city or county"), "", city) &&
@@ -346,9 +355,6 @@ one_hospital(struct cli *cli, const struct authority *a, const char *named,
         if (territory_read(city, area)) {
             snprintf(h->territory, sizeof h->territory, "%s%s", area, &"000000"[strlen(area)]);
         }
-    }
-    if (hospital_vet(h, error) != STATUS_OK) {
-        return cli_fail(cli, "%s", error);
     }
     return true;
 }
@@ -394,7 +400,7 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
     }
     if (good) {
         invite_show(cli, &list, a.region,
-                    invite_number(&list, a.region, a.charter, a.records, a.count));
+                    invite_number(&list, a.region, a.charter, a.records, a.count), false);
         good = invite_write(cli, a.charter, a.institution, &list, folder != NULL ? folder : ".",
                             answer);
     }

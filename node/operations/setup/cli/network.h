@@ -22,9 +22,10 @@ size_t invite_number(struct hospitals *list, const char *region, const struct ch
                      const struct enrol_record *taken, size_t taken_count);
 
 /* Print the hospitals, and warn about missing levels, ownerships, cities and telephone numbers.
- * `numbered` is the number of hospitals whose code was generated. */
+ * `numbered` is the number of hospitals whose code was generated.  The short form has only
+ * the rows that a warning about codes, levels, ownerships or cities may concern. */
 void invite_show(struct cli *cli, const struct hospitals *list, const char *region,
-                 size_t numbered);
+                 size_t numbered, bool is_short);
 
 /* Record the invitations, and write FOLDER/invitations/CODE.invitation for each hospital that
  * is not hosted.  List the files in `answer`.  Return false after printing an error. */

@@ -84,6 +84,16 @@ check_text(const char *text, const char *name, char error[CONFIG_ERROR_CHARS])
 
 /* ---- asking ---- */
 
+/* config.yaml takes any text for the pages' address, which then fails only at the start. */
+static bool
+is_host_and_port(const char *address)
+{
+    const char *colon = strrchr(address, ':');
+    uint32_t port;
+    return colon != NULL && colon > address && strchr(address, '/') == NULL &&
+           text_to_u32(text_view(colon + 1), &port) && port <= UINT16_MAX;
+}
+
 static bool
 vet(struct cli *cli, enum operation_setting setting, const char *value)
 {
@@ -98,6 +108,9 @@ vet(struct cli *cli, enum operation_setting setting, const char *value)
          * sees. */
         const char *reason = strstr(error, ": ");
         return cli_fail(cli, "%s", reason != NULL ? reason + 2 : _(status_text(st)));
+    }
+    if (setting == OPERATION_HTTP && value[0] != '\0' && !is_host_and_port(value)) {
+        return cli_fail(cli, "%s is no address like 127.0.0.1:8420", value);
     }
     const bool is_folder = setting == OPERATION_BACKUP && value[0] == '/';
     if (is_folder && (stat(value, &sb) != 0 || !S_ISDIR(sb.st_mode))) {
@@ -134,6 +147,17 @@ ask_passphrase(struct cli *cli, struct operation *o)
 }
 
 bool
+operation_vet(struct cli *cli, const struct operation *o)
+{
+    for (enum operation_setting i = 0; i < OPERATION_SETTINGS; i++) {
+        if (o->values[i] != NULL && !vet(cli, i, o->values[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
 operation_ask(struct cli *cli, struct operation *o, const char *proposed_http)
 {
     static const char *const questions[OPERATION_SETTINGS] = {
@@ -141,9 +165,6 @@ operation_ask(struct cli *cli, struct operation *o, const char *proposed_http)
         N_("Which directory, on another disk, takes the nightly backups? (- skips this)"),
         N_("Where do alarms go: a chat bot's URL, or an email address? (- skips this)")};
     for (enum operation_setting i = 0; i < OPERATION_SETTINGS; i++) {
-        if (o->values[i] != NULL && !vet(cli, i, o->values[i])) {
-            return false;
-        }
         const char *proposal = i == OPERATION_HTTP ? proposed_http : "-";
         while (proposed_http != NULL && o->values[i] == NULL &&
                dialogue_ask(cli, _(questions[i]), proposal, o->typed[i]) &&
@@ -331,7 +352,8 @@ operation_revise(struct cli *cli, struct operation *o)
         return cli_fail(cli, "%s", error);
     }
     o->has_passphrase = c->backup.passphrase_file[0] != '\0';
-    const bool asked = operation_ask(cli, o, c->http[0] != '\0' ? c->http : "-");
+    const bool asked =
+        operation_vet(cli, o) && operation_ask(cli, o, c->http[0] != '\0' ? c->http : "-");
     /* Apply the current address again, so that a missing certificate is created. */
     if (o->values[OPERATION_HTTP] == NULL) {
         snprintf(o->typed[OPERATION_HTTP], DIALOGUE_CHARS, "%s", c->http);

@@ -31,8 +31,10 @@ struct operation {
     {"--alarm", .value = &(o).values[OPERATION_ALARM]}
 /* clang-format on */
 
-/* Check the settings that options gave.  Unless `proposed_http` is NULL, ask at a terminal for
- * the missing ones, and propose that address for the pages. */
+/* Check the settings that options gave. */
+MUST_USE bool operation_vet(struct cli *cli, const struct operation *o);
+/* Unless `proposed_http` is NULL, ask at a terminal for the missing settings, and propose that
+ * address for the pages. */
 MUST_USE bool operation_ask(struct cli *cli, struct operation *o, const char *proposed_http);
 /* Write the settings to config.yaml, with a certificate if other machines reach the pages. */
 MUST_USE bool operation_apply(struct cli *cli, const struct operation *o);

@@ -91,7 +91,7 @@ only_host(char out[HOST_CHARS])
 /* Validate the addresses before anything is created, by writing and parsing a dummy
  * configuration in memory. */
 static bool
-vet_addresses(struct cli *cli, const struct setup *s, struct config_network n)
+vet_addresses(struct cli *cli, struct config_network n)
 {
     static char text[CONFIG_BYTES_MAX];
     char error[CONFIG_ERROR_CHARS];
@@ -101,7 +101,7 @@ vet_addresses(struct cli *cli, const struct setup *s, struct config_network n)
     const struct config c = {.institution = "i",
                              .name = "i",
                              .passphrase_file = "",
-                             .http = s->http,
+                             .http = "",
                              .network_count = 1,
                              .networks = &n};
     snprintf(error, sizeof error, "%s", _(status_text(STATUS_TOO_BIG)));
@@ -116,16 +116,13 @@ vet_addresses(struct cli *cli, const struct setup *s, struct config_network n)
     return good;
 }
 
-/* Check the settings for pages, backups and alarms.  For a new node, except in a dry run, ask
- * for the missing ones, and propose the host of s->listen for the pages. */
-static bool
-ask_operation(struct cli *cli, struct setup *s)
+bool
+setup_ask(struct cli *cli, struct setup *s)
 {
     char host[HOST_CHARS], proposal[HOST_CHARS + 16];
     const bool asks = !s->is_trial && !home_io_is_home(cli->home);
     const char *port = s->listen == NULL ? NULL : strrchr(s->listen, ':');
-    const bool has_host = port != NULL && port > s->listen + strlen("tcp://");
-    if (has_host) {
+    if (port != NULL) {
         const char *from = s->listen + strlen("tcp://");
         snprintf(host, sizeof host, "%.*s", (int)(port - from), from);
     } else if (!only_host(host)) {
@@ -139,6 +136,11 @@ ask_operation(struct cli *cli, struct setup *s)
     /* Adding a network to a node does not change the address of its pages. */
     if (home_io_is_home(cli->home)) {
         s->operation.values[OPERATION_HTTP] = NULL;
+    }
+    if (s->http == NULL) {
+        snprintf(s->own_http, sizeof s->own_http, "127.0.0.1:%u",
+                 ports_choose(cli->home, "127.0.0.1", PAGES_PORT));
+        s->http = s->own_http;
     }
     return good;
 }
@@ -175,15 +177,7 @@ setup_addresses(struct cli *cli, struct setup *s, bool online, const char *peer)
             cli, "other members cannot connect to %s: add --advertise tcp://ADDRESS:PORT",
             given.listen);
     }
-    if (!ask_operation(cli, s)) {
-        return false;
-    }
-    if (s->http == NULL) {
-        snprintf(s->own_http, sizeof s->own_http, "127.0.0.1:%u",
-                 ports_choose(cli->home, "127.0.0.1", PAGES_PORT));
-        s->http = s->own_http;
-    }
-    return vet_addresses(cli, s, given);
+    return vet_addresses(cli, given) && operation_vet(cli, &s->operation);
 }
 
 /* ---- the data directory ---------------------------------------------------- */

@@ -7,8 +7,8 @@
 #include "node/operations/setup/cli/operation.h"
 
 struct setup {
-    /* The addresses from the options, or NULL.  setup_addresses chooses defaults for `listen`
-     * and `http`. */
+    /* The addresses from the options, or NULL.  setup_addresses chooses a default for
+     * `listen`, and setup_ask for `http`. */
     const char *listen, *advertise, *http;
     bool service, no_service;
     /* This is a dry run, so the user is not asked about pages, backups or alarms. */
@@ -29,10 +29,14 @@ struct setup {
     {"--no-service", .flag = &(s).no_service}
 /* clang-format on */
 
-/* Choose the addresses that no option gave, with free ports.  A new `online` node listens at
- * the address from which this machine reaches `peer`, or at the machine's only IPv4 address if
- * `peer` is NULL.  Return false after printing an error. */
+/* Check the options, without asking anything.  Without --listen, a new `online` node listens on
+ * a free port of the address from which this machine reaches `peer`, or of the machine's only
+ * IPv4 address if `peer` is NULL.  Return false after printing an error. */
 MUST_USE bool setup_addresses(struct cli *cli, struct setup *s, bool online, const char *peer);
+
+/* After setup_addresses, ask for a new node's missing settings of pages, backups and alarms.
+ * Return false if a required answer is missing. */
+MUST_USE bool setup_ask(struct cli *cli, struct setup *s);
 
 /* Create the data directory, or add the network to the institution's existing one.  Return
  * false after printing an error. */
