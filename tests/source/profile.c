@@ -547,8 +547,9 @@ test_the_sender_of_a_row_outlives_the_row(void **state)
 {
     (void)state;
     profiles_free(&sources);
+    sources = (struct profiles){{profile_new("north", PROFILE_MESSAGES)}, 1};
     deliver("来源,状态," HEAD "\n\"north\",3," ROW);
-    assert_non_null(strstr(text_of(&last, "0.action_reason"), "north,OBX-11,3,final"));
+    assert_non_null(strstr(text_of(&last, "0.action_reason"), "huren source add north"));
 }
 
 static void

@@ -49,3 +49,48 @@ advice_row(struct import_run *r, const char *reason, struct advised_row row)
              reason, sender, row.field, sent, row.meaning, advice_command(r, row, true));
     return report_text(r->arena, text_view(line));
 }
+
+const char *
+advice_source(struct import_run *r, const char *reason)
+{
+    char line[2 * sizeof(struct shell_word)];
+    const struct profile *source =
+        r->fitting_source != NULL ? r->fitting_source : import_profile(r);
+    snprintf(line, sizeof line,
+             r->fitting_source != NULL
+                 ? _("%s, read the table with its saved source: huren source add %s FILE")
+                 : _("%s, explain the table with: huren source add %s FILE"),
+             reason, source != NULL ? shell_word(source->name).text : "NAME");
+    return report_text(r->arena, text_view(line));
+}
+
+static bool
+fits(const struct profile *source, const json_t *headings)
+{
+    size_t absent = 0; /* the columns that the source reads, and the table lacks */
+    for (size_t i = 0; i < source->column_count; i++) {
+        absent += source->columns[i].field < FIELD_UNREAD;
+    }
+    JSON_EACH (heading, headings) {
+        const struct profile_column *column =
+            profile_column(source, text_view(json_string_value(heading)));
+        if (column == NULL) {
+            return false;
+        }
+        absent -= column->field < FIELD_UNREAD;
+    }
+    return absent == 0;
+}
+
+const struct profile *
+advice_fitting_source(const struct import_options *options, enum profile_kind kind,
+                      const json_t *headings)
+{
+    const struct profiles *all = options->profiles;
+    for (size_t i = 0; all != NULL && options->sender == NULL && i < all->count; i++) {
+        if (all->at[i]->kind == kind && fits(all->at[i], headings)) {
+            return all->at[i];
+        }
+    }
+    return NULL;
+}

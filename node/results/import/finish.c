@@ -101,17 +101,26 @@ unexplained_type(const struct import_run *r, const struct draft *d)
     return NULL;
 }
 
+/* A table is explained by its source's profile, and a message by the code map. */
+static const char *
+ask_for_meaning(struct import_run *r, const char *reason, struct advised_row row)
+{
+    r->row_helps = true;
+    return r->is_table ? advice_source(r, reason) : advice_row(r, reason, row);
+}
+
 static const char *
 why_no_status(struct import_run *r, const struct draft *d, bool has_identifier)
 {
     const struct advised_row status = {"OBX-11", d->odd_status, "final"};
     const struct advised_row card = {"PID-3", unexplained_type(r, d), "RI"};
-    if (has_identifier || card.sent == NULL) {
-        return advice_row(r,
-                          d->odd_status[0] != '\0'
-                              ? _("has an unknown status; if it means final")
-                              : _("has no status; if this sender sends only final results"),
-                          status);
+    if (has_identifier || card.sent == NULL || r->is_table) {
+        return ask_for_meaning(
+            r,
+            d->odd_status[0] != '\0'
+                ? _("has an unknown status; if it means final")
+                : _("has no status; if this sender sends only final results"),
+            status);
     }
     char line[600];
     r->row_helps = true;
@@ -140,10 +149,10 @@ why_nobody(struct import_run *r, const struct draft *d)
             "the patient's; it waits until a message has the right one alone");
     }
     if (card.sent != NULL) {
-        return advice_row(r,
-                          _("has no patient identifier that other hospitals can use; if "
-                            "numbers of this type are resident IDs"),
-                          card);
+        return ask_for_meaning(r,
+                               _("has no patient identifier that other hospitals can use; if "
+                                 "numbers of this type are resident IDs"),
+                               card);
     }
     if (patient->n_identifiers == 0) {
         return _("has no patient identifier at all; add one, and send the report again");
@@ -231,6 +240,24 @@ why_hold(struct import_run *r, const struct draft *d)
     return when;
 }
 
+/* A table without a profile may have what its report lacks, under a heading that was not
+ * understood.  Return the reason of a waiting report, with that advice if it applies. */
+static const char *
+add_source_advice(struct import_run *r, const Hr__Report *report, const char *reason)
+{
+    const bool lacks_column =
+        report->patient->n_identifiers == 0 || report->examined_at[0] == '\0';
+    const bool may_be_misread =
+        r->is_table && import_profile(r) == NULL && (lacks_column || r->fitting_source != NULL);
+    if (!may_be_misread || r->row_helps) {
+        return reason;
+    }
+
+    char line[2 * sizeof(struct shell_word)];
+    snprintf(line, sizeof line, _("%s; if a column was not understood"), reason);
+    return advice_source(r, line);
+}
+
 static void
 decide_action(struct import_run *r, const struct draft *d, struct imported *n)
 {
@@ -256,6 +283,9 @@ decide_action(struct import_run *r, const struct draft *d, struct imported *n)
         n->until_s = n->waits ? r->until_s : 0;
         n->lacking = r->lacking && !n->waits;
         n->unnamed = r->unnamed;
+        if (n->waits || n->lacking || n->unnamed) {
+            n->action_reason = add_source_advice(r, d->report, n->action_reason);
+        }
         n->unsays = d->unverified || strcmp(status, "registered") == 0 ||
                     (!has_content(d->report) && strcmp(status, "corrected") == 0);
     }

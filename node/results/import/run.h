@@ -51,6 +51,9 @@ struct import_run {
     uint32_t ignored_record;  /* the last one that was reported as ignored */
     uint32_t warnings_cut;    /* above REPORT_WARNINGS_MAX */
     struct import_more *more; /* the file is a part of a table; NULL: it is whole */
+    bool is_table;
+    /* The table is read without a profile, but this source has its columns.  It may be NULL. */
+    const struct profile *fitting_source;
 };
 
 /* Of a table that is read in parts: title and header, which stand before these bytes; and

@@ -128,6 +128,13 @@ begin_report(struct turn *t, struct page *p, const char *verdict, const char *su
     site_reply_free(&r);
 }
 
+/* Does the importer's text, which may be NULL, advise a new or a saved source? */
+static bool
+names_source(const char *text)
+{
+    return text != NULL && strstr(text, "huren source add") != NULL;
+}
+
 static const char *
 import_words(int exit_code)
 {
@@ -152,7 +159,11 @@ upload_post(struct turn *t)
     bool hold = turn_is_ticked(t, "hold");
     struct site_reply r =
         TURN_SERVICE(t, SITE_TEXT, import_by_hand(t->cli, file, patients, hold));
+    const bool needs_source = names_source(r.text) || names_source(r.why);
     begin_report(t, &p, import_words(r.code), totals_of(r.text), r);
+    if (needs_source) {
+        page_html(&p, "<a class=btn href=/sources>%s</a>", _("Sources"));
+    }
     if (r.code == 1) {
         page_html(&p, "<a class=btn href=/codes>%s</a><a class=btn href=/quarantine>%s</a>",
                   _("Codes"), _("Messages in quarantine"));

@@ -11,23 +11,6 @@
 #include "node/results/source/table_sample.h"
 #include "proto/page.h"
 
-/* Return an existing source with the same kind and headings as `p`, or NULL.  A second source
- * for the same files would publish their reports twice. */
-static const struct profile *
-source_like(const struct profiles *all, const struct profile *p)
-{
-    for (size_t i = 0; i < all->count; i++) {
-        bool fits = all->at[i]->kind == p->kind && all->at[i]->column_count == p->column_count;
-        for (size_t k = 0; fits && k < p->column_count; k++) {
-            fits = profile_column(all->at[i], text_view(p->columns[k].heading)) != NULL;
-        }
-        if (fits) {
-            return all->at[i];
-        }
-    }
-    return NULL;
-}
-
 /* May the advised command include the suggestion for column `c`?  Users may paste it unread, so
  * it must not choose between similar columns, or take another person's ID number for the
  * patient's. */
@@ -47,7 +30,11 @@ static void
 print_command(struct cli *cli, const struct import_options *o, const char *path,
               const struct profile *p)
 {
-    const struct profile *known = o->sender == NULL ? source_like(o->profiles, p) : NULL;
+    json_auto_t *headings = json_array();
+    for (size_t i = 0; i < p->column_count; i++) {
+        json_array_append_new(headings, json_string_nocheck(p->columns[i].heading));
+    }
+    const struct profile *known = advice_fitting_source(o, p->kind, headings);
     char unused[32] = "lab";
     for (int n = 2; profiles_find(o->profiles, text_view(unused)) != NULL; n++) {
         snprintf(unused, sizeof unused, "lab%d", n);

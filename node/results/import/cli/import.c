@@ -94,8 +94,10 @@ print_report(void *user, const struct imported *n)
         n->report->held || im->hold || (im->importer != NULL && im->importer->hold);
     im->open += n->action == IMPORT_PUBLISH && imaging_is_open(n->report);
     const bool names_nobody = n->lacking && n->report->patient->n_identifiers == 0;
-    if (names_nobody && may_advise(im) && import_profile_of(im->options) == NULL) {
-        if (first_table_has_unread_card(im->options, im->path, n->raw)) {
+    const bool awaits_source = n->waits && strstr(n->action_reason, "huren source add") != NULL;
+    if ((names_nobody || awaits_source) && may_advise(im) &&
+        import_profile_of(im->options) == NULL) {
+        if (awaits_source || first_table_has_unread_card(im->options, im->path, n->raw)) {
             first_table_advise(im->cli, im->options, im->path, n->raw);
         }
         im->path = NULL; /* The check is slow, so only the file's first such report gets it. */
@@ -537,21 +539,7 @@ import_backlog_is_accepted(const struct import *im, const struct import_options 
     return backlog_is_accepted(im->cli, backlog);
 }
 
-/* Do the source's resident numbers stand under a heading that only its profile explains? */
-static bool
-card_needs_profile(const struct import *im)
-{
-    const struct profile *p = profiles_find(im->options->profiles, text_view(im->source));
-    for (size_t i = 0; p != NULL && i < p->column_count; i++) {
-        if (p->columns[i].field == COLUMN_RESIDENT_CARD) {
-            return !heading_is_understood(text_view(p->columns[i].heading));
-        }
-    }
-    return false;
-}
-
-/* Is the record a sheet or waiting row of the source's sample, which was imported before it had
- * a profile? */
+/* Is the record from the source's sample, which was imported without the profile? */
 static bool
 is_refused_sample(const struct import *im, const char *file)
 {
@@ -559,8 +547,6 @@ is_refused_sample(const struct import *im, const char *file)
     const bool is_sample = im->path != NULL && text_begins(text_view(file), im->path) &&
                            strchr("[", file[strlen(im->path)]) != NULL;
     return is_sample && importer->sender == NULL &&
-           (json_number(importer->waited, "record") == 0 ||
-            json_says(importer->waited, "waits", "row") || card_needs_profile(im)) &&
            strcmp(importer->member, im->cli->member) == 0;
 }
 
@@ -740,12 +726,7 @@ import_execute(struct import *im, const struct import_options *o, bool retry, in
     im->retrying = retry;
     if (im->importer != NULL) {
         im->importer->sender = o->sender;
-    }
-    if (im->atomic) {
-        if (im->importer == NULL || argc != 2 || folder_is_one(argv[1])) {
-            return cli_error(im->cli, CLI_TROUBLE, "--atomic needs exactly one file to store");
-        }
-        im->importer->atomic = true;
+        im->importer->atomic = im->atomic;
     }
     if (retry) {
         im->rest = rest_new();

@@ -221,6 +221,9 @@ import_command(struct cli *cli, int argc, char **argv, bool surveys, struct fold
                          c.retry ? N_("--retry takes neither files nor --dry-run")
                                  : N_("name at least one file, or - for standard input"));
     }
+    if (im.atomic && (c.dry || argc != 2 || folder_is_one(argv[1]))) {
+        return cli_error(cli, CLI_TROUBLE, "--atomic needs exactly one file to store");
+    }
     if (c.zone != NULL && !civil_parse_offset(text_view(c.zone), &o.offset_min)) {
         return cli_error(cli, CLI_TROUBLE, "--zone %s is not a UTC offset; write it as +08:00",
                          c.zone);

@@ -3,11 +3,16 @@
 #include "node/results/import/cli/importer_state.h"
 
 static const char *
-verdict_of(const struct importer_counts *c, bool is_clean)
+verdict_of(const struct importer_counts *c, int exit_code, bool has_warnings)
 {
     const bool has_changed =
         c->published + c->corrected + c->withdrawn + c->refilled + c->merged + c->noted > 0;
-    const bool is_done = is_clean && c->queued + c->waiting + c->barred + c->quarantined == 0;
+    const bool is_done =
+        exit_code == CLI_YES && c->queued + c->waiting + c->barred + c->quarantined == 0;
+    if (is_done && has_warnings) {
+        return has_changed ? _("imported; please read the notes below")
+                           : _("there was nothing new to publish; please read the notes below");
+    }
     if (is_done) {
         return has_changed ? _("the import is complete")
                            : _("there was nothing new to publish");
@@ -44,8 +49,7 @@ short_import_execute(struct import *im, const struct import_options *o, bool ret
 
     const struct importer_counts *c = &im->importer->counts;
     page_put_foreign(&verdict, argc == 2 ? argv[1] : "huren import");
-    page_put(&verdict, "%s%s\n", _(": "),
-             verdict_of(c, exit_code == CLI_YES && errors.size == 0));
+    page_put(&verdict, "%s%s\n", _(": "), verdict_of(c, exit_code, errors.size > 0));
     put_count(&verdict, c->published, _("published"));
     put_count(&verdict, c->corrected, _("corrected"));
     put_count(&verdict, c->withdrawn, _("withdrawn"));
@@ -55,6 +59,9 @@ short_import_execute(struct import *im, const struct import_options *o, bool ret
     if (c->corrected + c->withdrawn > 0) {
         page_put(&verdict, "%s\n",
                  _("See whether anybody must be told by telephone: huren todo"));
+    } else if (c->published > 0 && exit_code == CLI_YES) {
+        page_put(&verdict, "%s\n",
+                 _("See what a physician gets: huren lookup --patient ID_NUMBER --all"));
     }
 
     short_form_print(out, &verdict);

@@ -63,6 +63,8 @@ make_report(struct table *t, const struct table_row *rows, size_t count)
     r->warnings_cut = 0;
     r->assumed = (struct assumed){0};
     r->foreign_zone[0] = '\0';
+    r->is_table = true;
+    r->fitting_source = rows[0].part->fitting_source;
     r->record = rows[0].line;
     r->file = rows[0].file;
     r->raw = table_raw(t, rows, count);

@@ -35,8 +35,9 @@ struct table_part {
     struct columns header;
     /* It reads the rows, by the profile of the source or by one that the headings imply. */
     struct layout *layout;
-    size_t cells;      /* of the header, with empty ones */
-    bool told;         /* that some are not read */
+    const struct profile *fitting_source; /* as in struct import_run */
+    size_t cells;                         /* of the header, with empty ones */
+    bool told;                            /* that some are not read */
     size_t rows, over; /* below it; those that go on behind its last heading */
     struct view header_raw;
     const char *why; /* why all its rows are refused, or NULL */

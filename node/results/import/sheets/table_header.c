@@ -7,6 +7,7 @@
 #include "node/core/table/columns.h"
 #include "node/core/table/sheet.h"
 #include "node/core/table/spreadsheet.h"
+#include "node/results/import/advice.h"
 #include "node/results/import/issuer.h"
 #include "node/results/import/sheets/headings.h"
 #include "node/results/import/specimen.h"
@@ -277,6 +278,23 @@ fits_profile(struct table *t, const struct view *cells, size_t count)
     return known >= 3 && 2 * known > filled;
 }
 
+/* Return the saved source that could read a table with this header, or NULL.  A clinic gets
+ * none, because that source may be its host's. */
+static const struct profile *
+fitting_source(const struct import_options *options, const struct view *cells, size_t count)
+{
+    json_auto_t *headings = json_array();
+    for (size_t i = 0; i < count; i++) {
+        char name[LAYOUT_HEADING_CHARS];
+        const struct view heading = layout_heading(cells, i, name);
+        json_array_append_new(headings,
+                              json_stringn_nocheck((const char *)heading.bytes, heading.count));
+    }
+    return issuer_acting_clinic(options) == NULL
+               ? advice_fitting_source(options, PROFILE_TABLE, headings)
+               : NULL;
+}
+
 /* Read a row as headings, combined with the row above if `joins` is set.  Return false if they
  * do not form a usable header. */
 static bool
@@ -302,6 +320,7 @@ read_header(struct table *t, const struct csv_row *row, bool joins, struct table
         memcpy(part->header.headings, cells, row->count * sizeof *cells);
         return table_is_generated(t) || fits_profile(t, cells, row->count);
     }
+    part->fitting_source = fitting_source(t->run->o, cells, row->count);
     const size_t known = columns_read(&csv_wanted, cells, row->count, &part->header);
     if (csv_is_wide(&part->header) && is_wide(t, row->line, part)) {
         return true;
@@ -310,7 +329,14 @@ read_header(struct table *t, const struct csv_row *row, bool joins, struct table
     if (!columns_lack(&csv_wanted, &part->header, missing)) {
         return true;
     }
-    if (t->part == NULL && (t->known == 0 || known > t->known)) {
+    if (t->part == NULL && part->fitting_source != NULL) {
+        t->known = SIZE_MAX; /* Keep this error: no later line may replace it. */
+        t->missing = report_text(t->texts, text_view(missing));
+        snprintf(
+            t->error, sizeof t->error,
+            _("has the columns of a saved source; read it with: huren source add %.200s FILE"),
+            shell_word(part->fitting_source->name).text);
+    } else if (t->part == NULL && (t->known == 0 || known > t->known)) {
         t->known = known;
         t->missing = report_text(t->texts, text_view(missing));
         snprintf(t->error, sizeof t->error,
