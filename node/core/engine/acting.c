@@ -159,12 +159,14 @@ acting_members_json(const struct engine *e)
 {
     json_t *list = json_pack("[{s:s,s:s,s:[]}]", "institution", e->institution, "name",
                              e->config->name, "networks");
+    bool is_hospital = false;
     for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
         const Hr__MemberRow *row = charter_member(n->charter, e->institution);
         if (row != NULL) {
             (void)json_array_append_new(json_object_get(json_array_get(list, 0), "networks"),
                                         json_string(n->name));
         }
+        is_hospital = is_hospital || row == NULL || charter_is_hospital(row);
         if (row != NULL && row->n_hosts > 0) {
             json_set_flag(json_array_get(list, 0), "hosted", true);
             acting_add_other_hosts(n, "", json_array_get(list, 0));
@@ -177,6 +179,9 @@ acting_members_json(const struct engine *e)
             acting_add_other_hosts(n, row->institution,
                                    json_array_get(list, json_array_size(list) - 1));
         }
+    }
+    if (!is_hospital) {
+        json_set_flag(json_array_get(list, 0), "no_hospital", true);
     }
     (void)json_object_set_new(json_array_get(list, 0), "senders", senders_json(e));
     return list;

@@ -1,6 +1,5 @@
 #include "node/oversight/audit/access_sheet.h"
 
-#include "node/core/charter/hosts.h"
 #include "node/results/rules/page_head.h"
 #include "proto/words.h"
 
@@ -14,12 +13,12 @@ const char access_sheet_limits[] = N_(
     "from before version 0.5.0.");
 
 void
-access_sheet_table(struct page *p, const char *rows, const char *other_hosts,
+access_sheet_table(struct page *p, const char *rows, const char *referral,
                    const char *documents)
 {
-    const bool is_partial = other_hosts[0] != '\0';
+    const bool is_partial = referral[0] != '\0';
     if (is_partial) {
-        page_html(p, "<p><b>%s%s</b>", charter_other_hosts_notice(), other_hosts);
+        page_html(p, "<p><b>%s</b>", referral);
     }
     if (rows == NULL || rows[0] == '\0') {
         page_html(p, "<p>%s", is_partial ? "" : _(access_sheet_empty));

@@ -15,8 +15,8 @@ void access_sheet_head(struct page *p, const char *ending);
 void access_sheet_row(struct page *p, const char *time, const char *hospital, const char *act,
                       const char *results, const char *reasons);
 /* Write the table and the notes below it.  `rows` is the output of access_sheet_row, or
- * NULL. */
-void access_sheet_table(struct page *p, const char *rows, const char *other_hosts,
+ * NULL.  `referral` says who else must be asked, or is empty. */
+void access_sheet_table(struct page *p, const char *rows, const char *referral,
                         const char *documents);
 
 #endif

@@ -31,7 +31,7 @@ struct view_of_patient {
     bool html;
     json_t *lookup; /* the lines of one of our look-ups, which are shown as one */
     size_t count;
-    char other_hosts[OTHER_HOSTS_CHARS];
+    char referral[2 * OTHER_HOSTS_CHARS]; /* who else must be asked, or "" */
 };
 
 /* ---- words ---- */
@@ -274,10 +274,19 @@ read_lines(struct cli *cli, json_t *args, struct view_of_patient *v)
     int code = call_run_shown(cli, "who", args, show, v);
     flush_line(cli, v);
     json_auto_t *member = code == CLI_YES ? own_members_acting(cli) : NULL;
-    snprintf(v->other_hosts, sizeof v->other_hosts, "%s", json_text(member, "other_hosts"));
+    if (json_flag(member, "no_hospital")) {
+        snprintf(v->referral, sizeof v->referral, "%s",
+                 _("This node is no hospital, so it cannot tell who looked at a patient. Ask "
+                   "each hospital that issued the patient's results for its list."));
+    } else if (json_has_text(member, "other_hosts")) {
+        snprintf(v->referral, sizeof v->referral, "%s%s", charter_other_hosts_notice(),
+                 json_text(member, "other_hosts"));
+    }
     if (!v->html) {
         fputs(v->documents.size == 0 ? "" : v->documents.bytes, cli->out);
-        own_members_print_hosts(cli, member);
+    }
+    if (!v->html && v->referral[0] != '\0') {
+        fprintf(cli->json ? cli->err : cli->out, "%s\n", v->referral);
     }
     json_decref(v->lookup);
     catalog_free(v->catalog);
@@ -296,7 +305,7 @@ audit_who_table(struct cli *cli, const char *patient, const char *person)
     }
     int code = read_lines(cli, args, &v);
     char *rows = page_take(&v.page);
-    access_sheet_table(&p, rows, v.other_hosts, v.documents.bytes);
+    access_sheet_table(&p, rows, v.referral, v.documents.bytes);
     free(v.documents.bytes);
     char *text = page_take(&p);
     if (code == CLI_YES) {
@@ -314,7 +323,7 @@ write_page(struct cli *cli, const char *path, const char *last_digits, const cha
     struct page p = {0};
     char *rows = page_take(&v->page);
     access_sheet_head(&p, last_digits);
-    access_sheet_table(&p, rows, v->other_hosts, v->documents.bytes);
+    access_sheet_table(&p, rows, v->referral, v->documents.bytes);
     json_auto_t *viewer = actor_name(cli, person);
     watermark_put_styled(&p, viewer == NULL ? "" : json_string_value(viewer),
                          (int64_t)time(NULL));
@@ -356,7 +365,7 @@ audit_who(struct cli *cli, int argc, char **argv)
         free(v.page.bytes);
     }
     free(v.documents.bytes);
-    if (code == CLI_YES && v.count == 0 && v.other_hosts[0] == '\0' && !cli->json) {
+    if (code == CLI_YES && v.count == 0 && v.referral[0] == '\0' && !cli->json) {
         fprintf(cli->out, "%s\n", _(access_sheet_empty));
     }
     if (code == CLI_YES && !v.html && !cli->json) {
