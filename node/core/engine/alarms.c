@@ -9,6 +9,7 @@
 #include "node/core/charter/hosts.h"
 #include "node/core/charter/refused.h"
 #include "node/core/charter/rights.h"
+#include "node/core/engine/admission.h"
 #include "node/core/engine/cancelled.h"
 #include "node/core/engine/clock.h"
 #include "node/core/engine/departure.h"
@@ -269,6 +270,13 @@ warn_of_membership(const struct network *n, json_t *o)
                                        .command = "huren help networks", .advice = true},
                       _("This hospital has left %s, and exchanges only corrections there. "
                         "Delete that network from config.yaml when it has closed."),
+                      n->name);
+    } else if (admission_is_awaited(n)) {
+        warning_raise(o,
+                      (struct warning){WARNING_WATCH, "outside", .command = "huren join",
+                                       .in_alarms = true},
+                      _("This node waits for the authority of %s to approve its request to "
+                        "join. Until then it exchanges no results."),
                       n->name);
     } else if (engine_is_outside(n, outside)) {
         warning_raise(

@@ -3,6 +3,7 @@
 
 #include "node/core/charter/hosts.h"
 #include "node/core/engine/acting.h"
+#include "node/core/engine/admission.h"
 #include "node/core/engine/engine.h"
 #include "node/core/engine/parts.h"
 #include "node/core/engine/replication_warnings.h"
@@ -228,6 +229,11 @@ gate_json(const struct network *n, const char *origin)
 static void
 check_signing(const struct network *n, json_t *status)
 {
+    /* A node has no witnesses before its admission, which has a task of its own. */
+    if (admission_is_awaited(n)) {
+        return;
+    }
+
     const enum signgate_state pub = signgate_state(gossip_gate(n->gossip), n->pub.origin);
     const enum signgate_state exch = signgate_state(gossip_gate(n->gossip), n->exch.origin);
     warn_of_signing(status, "pub", pub, engine_accepts_members(n->engine));
