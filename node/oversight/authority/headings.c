@@ -18,8 +18,8 @@ static const char *const names[COLUMN_KINDS] = {
                     "*测定项目 *互认项目 *参评项目",
     [COLUMN_PLAN] = "专业 计划 类别 专业组 *质评计划 *计划名称 *质评专业 *项目类别",
     [COLUMN_SPECIMEN] = "SPECIMEN 标本 样本 *标本类型 *样本类型 *标本种类 *样本种类 基质",
-    [COLUMN_ORGANISER] =
-        "ORGANISER 组织者 *组织单位 *组织机构 *主办单位 *质评机构 *质评中心 *质评级别",
+    [COLUMN_ORGANISER] = "ORGANISER ORGANIZER 组织者 *组织单位 *组织机构 *主办单位 *质评机构 "
+                         "*质评中心 *质评级别",
     [COLUMN_DATE] = "DATE 日期 时间 *DATE *日期 *时间",
     [COLUMN_LIMIT] = "LIMIT *合格线 *合格标准 *及格线 *合格分 *合格分数 *合格分数线 *通过标准",
     [COLUMN_WORD] =
