@@ -257,6 +257,38 @@ plan_members(struct cli *cli, struct create *c)
                                                  : cli_error(cli, CLI_TROUBLE, "%s", error);
 }
 
+/* Say who can learn what about patients. */
+static void
+show_privacy(struct cli *cli, const struct create *c)
+{
+    const struct founding *f = &c->founding;
+    if (strcmp(f->replication, "full") == 0) {
+        cli_print(cli, "Every hospital stores the others' reports, and can read all "
+                       "unrestricted ones, with their values, without a trace.\n");
+    } else if (f->open_summaries) {
+        cli_print(cli, "Summaries are open: every hospital can read the days and items of a "
+                       "patient's reports without a trace.\n");
+    } else {
+        cli_print(cli, "Summaries are private. If a hospital will exchange by USB drive, add "
+                       "--replication full, or at least --open-summaries.\n");
+    }
+    if (!f->basis_required || !f->user_required) {
+        cli_print(cli, "Look-ups need not state both a legal basis and a user. Recommended: "
+                       "--require-basis --require-user\n");
+    }
+    if (!c->is_short && !c->no_auditor) {
+        cli_print(cli, "The authority is also the auditor: it receives the exchange logs.\n");
+    }
+    if (!c->is_short && c->is_hospital) {
+        cli_print(cli, "The authority is in the list, so it is a hospital too.\n");
+    }
+    if (c->is_hospital && !c->no_auditor) {
+        cli_print(cli, "WARNING: a hospital that is the auditor can link all other hospitals' "
+                       "look-ups to its own patients. Add --no-auditor, or let the health "
+                       "commission found the network.\n");
+    }
+}
+
 static void
 show_plan(struct cli *cli, const struct create *c)
 {
@@ -301,31 +333,7 @@ show_plan(struct cli *cli, const struct create *c)
                   "  Until there are four, new results lack a cosignature while any node is "
                   "down.\n");
     }
-    if (strcmp(f->replication, "full") == 0) {
-        cli_print(cli, "Every hospital stores the others' reports, and can read all "
-                       "unrestricted ones, with their values, without a trace.\n");
-    } else if (f->open_summaries) {
-        cli_print(cli, "Summaries are open: every hospital can read the days and items of a "
-                       "patient's reports without a trace.\n");
-    } else {
-        cli_print(cli, "Summaries are private. If a hospital will exchange by USB drive, add "
-                       "--replication full, or at least --open-summaries.\n");
-    }
-    if (!f->basis_required || !f->user_required) {
-        cli_print(cli, "Look-ups need not state both a legal basis and a user. Recommended: "
-                       "--require-basis --require-user\n");
-    }
-    if (!c->is_short && !c->no_auditor) {
-        cli_print(cli, "The authority is also the auditor: it receives the exchange logs.\n");
-    }
-    if (!c->is_short && c->is_hospital) {
-        cli_print(cli, "The authority is in the list, so it is a hospital too.\n");
-    }
-    if (c->is_hospital && !c->no_auditor) {
-        cli_print(cli, "WARNING: a hospital that is the auditor can link all other hospitals' "
-                       "look-ups to its own patients. Add --no-auditor, or let the health "
-                       "commission found the network.\n");
-    }
+    show_privacy(cli, c);
     if (!c->is_short) {
         cli_print(cli, "Hospitals to invite: %zu\n", c->list.count - clinics);
     }
