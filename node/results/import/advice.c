@@ -50,20 +50,6 @@ advice_row(struct import_run *r, const char *reason, struct advised_row row)
     return report_text(r->arena, text_view(line));
 }
 
-const char *
-advice_source(struct import_run *r, const char *reason)
-{
-    char line[2 * sizeof(struct shell_word)];
-    const struct profile *source =
-        r->fitting_source != NULL ? r->fitting_source : import_profile(r);
-    snprintf(line, sizeof line,
-             r->fitting_source != NULL
-                 ? _("%s, read the table with its saved source: huren source add %s FILE")
-                 : _("%s, explain the table with: huren source add %s FILE"),
-             reason, source != NULL ? shell_word(source->name).text : "NAME");
-    return report_text(r->arena, text_view(line));
-}
-
 static bool
 fits(const struct profile *source, const json_t *headings)
 {

@@ -22,9 +22,6 @@ const char *advice_command(struct import_run *r, struct advised_row row, bool re
 /* Note that a row of the code map would help the current report.  Return `reason`, followed by
  * that row and the command that adds it. */
 const char *advice_row(struct import_run *r, const char *reason, struct advised_row row);
-/* Return `reason`, which ends with a condition, followed by `huren source add` for the current
- * table.  Unlike a new import, that command releases the waiting copies with their options. */
-const char *advice_source(struct import_run *r, const char *reason);
 
 /* Return the saved source that knows all these `headings` and reads no others, or NULL.  A
  * second source for the same files would publish their reports twice.  An import that names its

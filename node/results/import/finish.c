@@ -101,12 +101,28 @@ unexplained_type(const struct import_run *r, const struct draft *d)
     return NULL;
 }
 
+/* Return `reason`, which ends with a condition, followed by `huren source add` for the current
+ * table.  Unlike a new import, that command releases the waiting copies with their options. */
+static const char *
+ask_for_source(struct import_run *r, const char *reason)
+{
+    char line[2 * sizeof(struct shell_word)];
+    const struct profile *source =
+        r->fitting_source != NULL ? r->fitting_source : import_profile(r);
+    snprintf(line, sizeof line,
+             r->fitting_source != NULL
+                 ? _("%s, read the table with its saved source: huren source add %s FILE")
+                 : _("%s, explain the table with: huren source add %s FILE"),
+             reason, source != NULL ? shell_word(source->name).text : "NAME");
+    return report_text(r->arena, text_view(line));
+}
+
 /* A table is explained by its source's profile, and a message by the code map. */
 static const char *
 ask_for_meaning(struct import_run *r, const char *reason, struct advised_row row)
 {
     r->row_helps = true;
-    return r->is_table ? advice_source(r, reason) : advice_row(r, reason, row);
+    return r->is_table ? ask_for_source(r, reason) : advice_row(r, reason, row);
 }
 
 static const char *
@@ -255,7 +271,7 @@ add_source_advice(struct import_run *r, const Hr__Report *report, const char *re
 
     char line[2 * sizeof(struct shell_word)];
     snprintf(line, sizeof line, _("%s; if a column was not understood"), reason);
-    return advice_source(r, line);
+    return ask_for_source(r, line);
 }
 
 static void
