@@ -4,13 +4,6 @@
 
 #include "node/exchange/lookup/lookup.h"
 
-/* Return whether a value is reliable enough to count as a recheck of an earlier one.  It need
- * not be a row of the answer.  The caller must ensure that no later report of the same
- * measurement supersedes it. */
-bool recheck_counts(const struct lookup *l, const struct lookup_leaf *leaf,
-                    const Hr__Item *item, const struct assessment *assessed,
-                    int64_t examined_ms);
-
 /* Set `remeasured` for each laboratory value that a later result replaces, so that pages, cards
  * and the log do not offer it for recognition.  Cultures and paper reports are exempt.  The
  * later result must be usable: one that is contradicted or lacks witnesses does not count.  Set

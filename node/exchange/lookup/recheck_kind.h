@@ -2,7 +2,14 @@
 #ifndef NODE_LOOKUP_RECHECK_KIND_H
 #define NODE_LOOKUP_RECHECK_KIND_H
 
-#include "node/results/publish/identity.h"
+#include "node/exchange/lookup/lookup.h"
+
+/* Return whether a value is reliable enough to count as a recheck of an earlier one.  It need
+ * not be a row of the answer.  The caller must ensure that no later report of the same
+ * measurement supersedes it. */
+bool recheck_counts(const struct lookup *l, const struct lookup_leaf *leaf,
+                    const Hr__Item *item, const struct assessment *assessed,
+                    int64_t examined_ms);
 
 /* Return whether a value is a number, such as "<0.01" or "7.5(已复查)", but not "3+". */
 bool recheck_is_number(const Hr__Item *item);

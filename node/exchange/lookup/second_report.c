@@ -1,9 +1,7 @@
 #include "node/exchange/lookup/second_report.h"
 
 #include "node/exchange/lookup/cautions.h"
-#include "node/exchange/lookup/recheck.h"
 #include "node/exchange/lookup/recheck_kind.h"
-#include "node/exchange/lookup/rows.h"
 #include "node/exchange/lookup/sequel.h"
 
 struct weight {
@@ -17,12 +15,13 @@ weight_of(const struct lookup *lookup, const struct together_row *row)
     assert(row->entry < lookup->leaf_count);
     const struct lookup_leaf *leaf = &lookup->leaves[row->entry];
     const Hr__Item *item = row->r.item;
-    const struct assessment assessed = rows_assess(lookup, leaf, item);
+    const struct clinical_table table = {charter_clinical_rows(lookup->place.charter)};
+    const struct assessment assessed = value_assess(&table, leaf->report, item);
+    const int64_t day_ms = (int64_t)leaf->c.brief.day * 86400000;
 
     return (struct weight){.is_critical = assessed.critical,
                            .is_reliable = !assessed.other_test &&
-                                          recheck_counts(lookup, leaf, item, &assessed,
-                                                         rows_collected_ms(leaf, item)),
+                                          recheck_counts(lookup, leaf, item, &assessed, day_ms),
                            .blood_traits = caution_blood_traits(item, assessed.rating)};
 }
 

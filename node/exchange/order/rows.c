@@ -11,13 +11,6 @@
 #include "proto/memory.h"
 
 bool
-rows_same_report(const struct order_row *a, const struct order_row *b)
-{
-    return a->leaf == b->leaf && strcmp(a->origin, b->origin) == 0 &&
-           strcmp(a->report_id, b->report_id) == 0;
-}
-
-bool
 rows_same_value(const struct order_row *a, const struct order_row *b)
 {
     return rows_same_report(a, b) && strcmp(a->name, b->name) == 0 &&

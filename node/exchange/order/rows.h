@@ -132,7 +132,14 @@ bool order_is_within(const struct order_values *a, int64_t at_ms, int days);
 const struct order_row *order_alarm_at(const struct order_values *a, size_t i);
 
 struct repeat_reason repeat_reason_read(const json_t *fields);
-bool rows_same_report(const struct order_row *a, const struct order_row *b);
+
+static inline bool
+rows_same_report(const struct order_row *one, const struct order_row *other)
+{
+    return one->leaf == other->leaf && strcmp(one->origin, other->origin) == 0 &&
+           strcmp(one->report_id, other->report_id) == 0;
+}
+
 bool rows_same_value(const struct order_row *a, const struct order_row *b);
 /* A draw is one report, or the reports that one hospital collected at the same moment. */
 bool rows_same_draw(const struct order_row *a, const struct order_row *b);

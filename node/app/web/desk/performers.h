@@ -2,7 +2,8 @@
 #ifndef NODE_WEB_DESK_PERFORMERS_H
 #define NODE_WEB_DESK_PERFORMERS_H
 
-#include "node/app/web/desk/wording.h"
+#include "node/app/web/desk/phrase.h"
+#include "node/exchange/order/rows.h"
 
 /* Add a result to `performers`, which begins as an empty object. */
 void performers_add(json_t *performers, const struct order_row *row);

@@ -4,14 +4,8 @@
 #define NODE_LIVE_DESK_WORDING_H
 
 #include "node/app/web/desk/desk.h"
+#include "node/app/web/desk/phrase.h"
 
-/* A phrase is returned by value, so its text lasts until the end of the calling statement. */
-struct phrase {
-    char text[1000];
-};
-
-/* Append a text, with the separator if there is a text on both sides of it. */
-void phrase_append(struct phrase *to, const char *separator, const char *text);
 struct phrase phrase_item(const struct desk *d, const char *code);
 /* A result's own name, with the side, site and specimen that its report states. */
 struct phrase phrase_row(const struct desk *d, const struct order_row *r);

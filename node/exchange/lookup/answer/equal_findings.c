@@ -2,7 +2,7 @@
 
 #include "proto/base.h"
 
-#include "node/exchange/lookup/recheck.h"
+#include "node/exchange/lookup/recheck_kind.h"
 #include "node/exchange/lookup/sequel.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/subject.h"

@@ -3,7 +3,7 @@
 #include "proto/base.h"
 
 #include "node/exchange/lookup/answer/alerts.h"
-#include "node/exchange/lookup/recheck.h"
+#include "node/exchange/lookup/recheck_kind.h"
 #include "node/exchange/lookup/rows.h"
 #include "node/exchange/lookup/selection.h"
 #include "node/results/rules/facts.h"
