@@ -286,82 +286,142 @@ judge_item(const struct planner *p, size_t i, const struct row *x, enum version_
     return order == VERSION_SAME ? CHANGED : LEFT;
 }
 
-/* Decide what result `i` of the message does to the published result `x`. */
 static enum fate
-judge_value(struct planner *p, size_t i, const struct result said, struct row *x, bool *older,
-            bool *contradicts)
+judge_withdrawal(const struct planner *planner, const struct row *row, bool *older)
 {
-    if (plan_reason(p->in->message, said.item) != 0) {
-        bool reaches = identity_withdraws(&p->version, &x->leaf->version);
-        *older = *older || !reaches;
-        return reaches ? GONE : LEFT;
-    }
-    if (p->in->message->again != 0) {
-        return judge_mapping(p, &said, x);
-    }
-
-    const Hr__Report whole = comparable_report(p, said, x);
-    enum version_order order = planner_compare_versions(p, &said, x);
-    /* A newer preliminary version withdraws a verified result.  Cultures are exempt, because a
-     * final culture becomes preliminary again when a further organism grows. */
-    if (order == VERSION_NEWER && p->delivered.rows[i].partner == NULL &&
-        identity_rank(&said) == RANK_PRELIMINARY && identity_rank(&x->r) != RANK_PRELIMINARY) {
+    if (identity_withdraws(&planner->version, &row->leaf->version)) {
         return GONE;
     }
-    if (says_nothing(&said) && !says_nothing(&x->r)) {
-        return LEFT;
-    }
+    *older = true;
+    return LEFT;
+}
 
-    if (is_echo(p, &said, x)) {
-        return judge_echo(p, &said, x);
+/* A newer preliminary version withdraws a verified result.  Cultures are exempt, because a
+ * final culture becomes preliminary again when a further organism grows. */
+static bool
+ends_verification(const struct planner *planner, size_t i, const struct row *row,
+                  enum version_order order)
+{
+    const struct result said = said_by(planner, i);
+    return order == VERSION_NEWER && planner->delivered.rows[i].partner == NULL &&
+           identity_rank(&said) == RANK_PRELIMINARY &&
+           identity_rank(&row->r) != RANK_PRELIMINARY;
+}
+
+/* Judge a value that was published before, but that comes from another program, with another
+ * warning, or from a better importer.  LEFT means that none of this applies. */
+static enum fate
+judge_rereading(const struct planner *planner, const struct result *said, const struct row *row,
+                enum version_order order)
+{
+    if (is_echo(planner, said, row)) {
+        return judge_echo(planner, said, row);
     }
-    if ((order != VERSION_OLDER && rereading_adds_condition(&said, &x->r)) ||
-        changes_urgency(&said, &x->r, order)) {
+    if ((order != VERSION_OLDER && rereading_adds_condition(said, &row->r)) ||
+        changes_urgency(said, &row->r, order)) {
         return CHANGED;
     }
-    if (rereading_improves(p->arena, &said, &x->r)) {
+    if (rereading_improves(planner->arena, said, &row->r)) {
         return order == VERSION_OLDER ? SAME : NEWS;
     }
-    if (rereading_is_same(&said, &x->r, order)) {
-        return SAME;
-    }
+    return rereading_is_same(said, &row->r, order) ? SAME : LEFT;
+}
 
-    bool new_context = order == VERSION_NEWER && corrects_context(p->arena, &said, &x->r);
+/* Judge a result that repeats the published value.  LEFT means that it differs. */
+static enum fate
+judge_repeat(const struct planner *planner, size_t i, const struct result *said,
+             const struct row *row, enum version_order order)
+{
+    const Hr__Report whole = comparable_report(planner, *said, row);
+    const bool new_context =
+        order == VERSION_NEWER && corrects_context(planner->arena, said, &row->r);
     const bool same_value =
-        identity_same_value(&(struct result){&whole, said.item}, &x->r) && !new_context;
+        identity_same_value(&(struct result){&whole, said->item}, &row->r) && !new_context;
+    const bool other_item = had_other_item(said, &row->r);
+
     const enum fate by_item =
-        same_value && had_other_item(&said, &x->r) ? judge_item(p, i, x, order) : LEFT;
+        same_value && other_item ? judge_item(planner, i, row, order) : LEFT;
     if (by_item != LEFT) {
         return by_item;
     }
-    if (says_nothing(&said) || (same_value && !had_other_item(&said, &x->r))) {
-        const bool news = has_news(p, &said, x->leaf, &x->r) ||
-                          changes_files(p, said.report, x->r.report, order);
-        return order != VERSION_OLDER && news ? NEWS : SAME;
-    }
-
-    if (order == VERSION_OLDER || (order == VERSION_UNKNOWN && p->in->seen_before)) {
-        *older = true;
-        /* If a polled database contradicts another program's value, mark that as doubtful: the
-         * database may lag, or may just not date its changes. */
-        const bool lags =
-            p->in->message->polled && !identity_same_program(p->report, x->r.report);
-        const bool reverts = order == VERSION_UNKNOWN && may_revert(p, i, x);
-        x->doubted =
-            (lags || reverts) && !x->r.item->doubtful && !identity_values_agree(&said, &x->r);
-        p->out->contradicts = p->out->contradicts || (reverts && x->doubted);
+    if (!says_nothing(said) && (!same_value || other_item)) {
         return LEFT;
     }
 
-    /* Without times the later arrival wins.  A message that waited is not later than what was
-     * published meanwhile. */
-    const uint64_t waited_from = p->in->message->waited_from;
-    if (order == VERSION_UNKNOWN && waited_from != 0 && x->leaf->at->leaf >= waited_from - 1 &&
-        !x->r.item->being_corrected) {
-        order = VERSION_SAME;
+    const bool news = has_news(planner, said, row->leaf, &row->r) ||
+                      changes_files(planner, said->report, row->r.report, order);
+    return order != VERSION_OLDER && news ? NEWS : SAME;
+}
+
+/* An outdated value may still make the published one doubtful.  A polled database that
+ * contradicts another program's value may lag, or may just not date its changes. */
+static void
+doubt_by_outdated(struct planner *planner, size_t i, const struct result *said, struct row *row,
+                  enum version_order order)
+{
+    const bool lags =
+        planner->in->message->polled && !identity_same_program(planner->report, row->r.report);
+    const bool reverts = order == VERSION_UNKNOWN && may_revert(planner, i, row);
+    row->doubted =
+        (lags || reverts) && !row->r.item->doubtful && !identity_values_agree(said, &row->r);
+    planner->out->contradicts = planner->out->contradicts || (reverts && row->doubted);
+}
+
+static bool
+is_published_meanwhile(const struct planner *planner, const struct row *row)
+{
+    const uint64_t waited_from = planner->in->message->waited_from;
+    return waited_from != 0 && row->leaf->at->leaf >= waited_from - 1 &&
+           !row->r.item->being_corrected;
+}
+
+/* Without times the later arrival wins.  A message that waited is not later than what was
+ * published meanwhile. */
+static enum fate
+judge_other_value(struct planner *planner, size_t i, const struct result *said, struct row *row,
+                  enum version_order order, bool *older, bool *contradicts)
+{
+    if (order == VERSION_OLDER || (order == VERSION_UNKNOWN && planner->in->seen_before)) {
+        *older = true;
+        doubt_by_outdated(planner, i, said, row, order);
+        return LEFT;
     }
-    *contradicts = *contradicts || order == VERSION_SAME;
-    return order == VERSION_SAME ? LEFT : CHANGED;
+    if (order == VERSION_SAME ||
+        (order == VERSION_UNKNOWN && is_published_meanwhile(planner, row))) {
+        *contradicts = true;
+        return LEFT;
+    }
+    return CHANGED;
+}
+
+/* Decide what result `i` of the message does to the published result `row`. */
+static enum fate
+judge_value(struct planner *planner, size_t i, const struct result said, struct row *row,
+            bool *older, bool *contradicts)
+{
+    if (plan_reason(planner->in->message, said.item) != 0) {
+        return judge_withdrawal(planner, row, older);
+    }
+    if (planner->in->message->again != 0) {
+        return judge_mapping(planner, &said, row);
+    }
+
+    const enum version_order order = planner_compare_versions(planner, &said, row);
+    if (ends_verification(planner, i, row, order)) {
+        return GONE;
+    }
+    if (says_nothing(&said) && !says_nothing(&row->r)) {
+        return LEFT;
+    }
+
+    enum fate fate = judge_rereading(planner, &said, row, order);
+    if (fate == LEFT) {
+        fate = judge_repeat(planner, i, &said, row, order);
+    }
+    if (fate == LEFT) {
+        fate = judge_other_value(planner, i, &said, row, order, older, contradicts);
+    }
+    return fate;
 }
 
 /* Decide the fate of `x` as judge_value does, but ignoring remarks that the importer added.  A
