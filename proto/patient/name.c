@@ -163,8 +163,8 @@ name_is_nobody(const char *name)
 {
     return name[0] == '\0' ||
            text_has_any(text_view(name),
-                        "无名|佚名|未知|不详|身份不明|无主|三无人员|姓名待查|unknown|"
-                        "no name|john doe|jane doe");
+                        "无名|佚名|未知|不详|身份不明|无主|三无人员|三无患者|三无病人|姓名待查|"
+                        "unknown|no name|john doe|jane doe");
 }
 
 bool

@@ -29,6 +29,26 @@ is_newborn(const Hr__Identifier *id, const char *examined_at)
            sscanf(examined_at, "%4d", &examined) == 1 && examined - born <= 1;
 }
 
+bool
+known_birth_is_estimate(const Hr__Report *report, const Hr__Identifier *id)
+{
+    enum { BIRTH_AT = 6, SEX_AT = 16, ADULT_YEARS = 18, OFF_YEARS_MAX = 12 };
+    const Hr__Patient *patient = report->patient;
+    if (patient == NULL || patient->name[0] == '\0' || !name_is_nobody(patient->name) ||
+        name_is_child(patient->name) || fits_birth(id, patient->birth_date)) {
+        return false;
+    }
+
+    int born = 0, stated = 0, examined = 0;
+    const bool has_years = sscanf(id->value + BIRTH_AT, "%4d", &born) == 1 &&
+                           sscanf(patient->birth_date, "%4d", &stated) == 1 &&
+                           sscanf(report->examined_at, "%4d", &examined) == 1;
+    const bool are_adults = examined - born >= ADULT_YEARS && examined - stated >= ADULT_YEARS;
+    const char *other_sex = (id->value[SEX_AT] - '0') % 2 == 1 ? "F" : "M";
+    return has_years && are_adults && abs(born - stated) <= OFF_YEARS_MAX &&
+           strcmp(patient->sex, other_sex) != 0;
+}
+
 /* Only the letters of the name are hashed, so that its formatting does not matter. */
 uint64_t
 known_name_hash(const struct publish_context *c, const char *name)
@@ -180,10 +200,11 @@ check_link(struct publisher *p, const struct publish_message *m, const Hr__Patie
     }
 
     TRY(numbers_open(p, known->persons[known->n_persons - 1], id));
-    const bool fits = fits_birth(*id, patient->birth_date) &&
-                      stated_age_fit(m->age, (*id)->type, (*id)->value, patient->birth_date,
-                                     examined_at) != AGE_CONTRADICTS &&
-                      (!child || is_newborn(*id, examined_at));
+    const bool fits =
+        (fits_birth(*id, patient->birth_date) || known_birth_is_estimate(m->report, *id)) &&
+        stated_age_fit(m->age, (*id)->type, (*id)->value, patient->birth_date, examined_at) !=
+            AGE_CONTRADICTS &&
+        (!child || is_newborn(*id, examined_at));
     *why = fits ? OBSTACLE_NONE : OBSTACLE_LINK_OTHER_AGE;
     return STATUS_OK;
 }

@@ -17,6 +17,11 @@ MUST_USE enum status known_patient(struct publisher *p, const struct publish_mes
                                    const Hr__Identifier *ids[PUBLISH_IDENTIFIERS_MAX],
                                    size_t *count, enum obstacle *why);
 
+/* Whether a report under a placeholder name, such as 无名氏, states another birth year than the
+ * resident card `id`, but one that staff may have estimated: both are an adult's, they are at
+ * most twelve years apart, and the sex does not differ. */
+bool known_birth_is_estimate(const Hr__Report *report, const Hr__Identifier *id);
+
 /* Link the local `numbers` to `patient`, without publishing anything.  Call publisher_forget
  * first. */
 MUST_USE enum status known_note(struct publisher *p, const Hr__Patient *patient,

@@ -454,12 +454,14 @@ take_numbers(struct publisher *p, const struct publish_message *m)
 /* The importer could not compare the age with a card that only the hospital's number gave. */
 static const Hr__Report *
 with_doubt_of_age(struct publisher *p, const struct publish_message *m,
-                  const Hr__Identifier *id, const Hr__Report *adopted)
+                  const Hr__Identifier *id, bool is_linked, const Hr__Report *adopted)
 {
     const char *birth = m->report->patient == NULL ? "" : m->report->patient->birth_date;
     const enum age_fit fit =
         stated_age_fit(m->age, id->type, id->value, birth, adopted->examined_at);
-    bool *all = fit == AGE_DOUBTFUL ? report_alloc(p->arena, adopted->n_items + 1) : NULL;
+    const bool is_doubtful =
+        fit == AGE_DOUBTFUL || (is_linked && known_birth_is_estimate(m->report, id));
+    bool *all = is_doubtful ? report_alloc(p->arena, adopted->n_items + 1) : NULL;
     return all == NULL
                ? adopted
                : part_with_doubts(p->arena, adopted, memset(all, true, adopted->n_items));
@@ -481,6 +483,7 @@ find_patient(struct adding *a, bool *doubt)
     if (st == STATUS_OK && !*doubt && a->named.count == 0 && a->m->withdraw != 0) {
         st = whose_unnamed(p, a->m, &a->any_found);
     }
+    const bool needs_link = a->named.count == 0;
     if (st == STATUS_OK && !*doubt && !a->any_found) {
         st = known_patient(p, a->m, a->named.ids, &a->named.count, &a->unlinked);
     }
@@ -495,7 +498,8 @@ find_patient(struct adding *a, bool *doubt)
         a->adopted = *a->m;
         a->m = &a->adopted;
         st = numbers_adopt(p, a->m->report, a->named.ids[0], &a->adopted.report);
-        a->adopted.report = with_doubt_of_age(p, a->said, a->named.ids[0], a->adopted.report);
+        a->adopted.report =
+            with_doubt_of_age(p, a->said, a->named.ids[0], needs_link, a->adopted.report);
     }
     return st == STATUS_OK ? numbers_moved_since(p, a->m->sent_s, &p->by_number) : st;
 }

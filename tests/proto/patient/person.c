@@ -87,6 +87,7 @@ test_names_say_who_is_a_newborn_or_unknown(void **state)
         assert_false(name_is_child(others[i]) || name_is_nobody(others[i]));
         assert_true(name_is_nobody(nobody[i]));
     }
+    assert_true(name_is_nobody("三无患者"));
 }
 
 static void
